@@ -35,6 +35,10 @@ type Exercise struct {
 	Pending func(*judge.Rule) bool
 }
 
+// ExerciseRuns is the number of seeds in which an exercise without Scripts runs every fault script
+// at least twice.
+const ExerciseRuns = linkedSeeds + 6
+
 // maxAttempts limits the runs for one seed of an exercise. If all of them break a pending rule, the
 // last one counts as far as it got.
 const maxAttempts = 4
@@ -77,7 +81,7 @@ func (l *Lab) require(trial *trial) error {
 }
 
 func trapNamed(name string) trap {
-	for _, t := range slices.Concat(traps, exerciseTraps) {
+	for _, t := range slices.Concat(traps, exerciseTraps, laterTraps) {
 		if t.name == name {
 			return t
 		}
@@ -104,6 +108,7 @@ func (l *Lab) tryScript(ctx context.Context, seed uint64) (o *Outcome, err error
 	nodes := cmp.Or(l.nodes, max(t.nodes, 3+2*int(earlierRuns%2)))
 	for attempt := range uint64(maxAttempts) {
 		run := l.newRun(seed+attempt<<32, nodes)
+		run.awaitsLoss = t.needs&awaitsLoss != 0
 		if l.Snapshots {
 			run.snapshotEvery = 3 + int(seed%4)
 		}

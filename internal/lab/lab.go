@@ -51,6 +51,8 @@ type Profile struct {
 	// noRestarts and noSnapshots are the reasons why the lab cannot test these features even if the
 	// program has them. They are empty if there is no such reason.
 	noRestarts, noSnapshots string
+
+	usesPreVotes bool // see engine.Config.UsesPreVotes
 }
 
 // Run holds the configuration and commands from which a simulation can be replayed.
@@ -58,6 +60,7 @@ type Run struct {
 	scenario.Case
 	snapshotEvery int
 	slowFailures  bool // see engine.Config.SlowFailures
+	awaitsLoss    bool // see judge.Config.AwaitsLoss
 }
 
 // normalLink is the default network link. Its latency is low, because users write their programs
@@ -99,6 +102,7 @@ type cluster struct {
 func (l *Lab) start(r *Run, cfg engine.Config) (*cluster, error) {
 	cfg.Program, cfg.Dialect, cfg.Timeout = l.Program, l.Dialect, l.Timeout
 	cfg.SnapshotEvery, cfg.SlowFailures = r.snapshotEvery, r.slowFailures
+	cfg.AwaitsLoss, cfg.UsesPreVotes = r.awaitsLoss, l.usesPreVotes
 	if l.exercise != nil {
 		cfg.Strict, cfg.NeedsNoVotes = true, l.exercise.NeedsNoVotes
 		cfg.KeepsTimer = l.exercise.KeepsTimer

@@ -69,6 +69,7 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 			"trial run, which exceeds its budget: let it sleep longer between polls",
 			program.Info().Name, engine.MaxSteps, t.Now()/raft.Millisecond)
 	}
+	l.usesPreVotes = seen.PreVotes
 	l.Timeout, l.Replicates = t.timeout, seen.Applies || seen.Entries
 	if !l.hasHandlers() {
 		l.Dialect = dialect.Calibrate(t.samples, t.written, opt.Mapping)

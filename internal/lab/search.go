@@ -35,8 +35,16 @@ type Outcome struct {
 	prints []verdict.Print
 }
 
-// usableTraps returns the fault scripts (traps) whose required features the program implements.
+// usableTraps returns the fault scripts (traps) of the search.
 func (l *Lab) usableTraps() []trap {
+	if l.exercise != nil {
+		return l.usable(traps, exerciseTraps, laterTraps)
+	}
+	return l.usable(traps, laterTraps)
+}
+
+// usable returns those fault scripts of the lists whose required features the program implements.
+func (l *Lab) usable(lists ...[]trap) []trap {
 	has := atStart | slowFailures
 	for need, ok := range map[needs]bool{needsLog: l.Replicates, needsDisk: l.Persists,
 		needsSnapshots: l.Snapshots, needsReads: l.hasReads(), needsForwarding: !l.isCourse(),
@@ -45,11 +53,7 @@ func (l *Lab) usableTraps() []trap {
 			has |= need
 		}
 	}
-	all := slices.Clone(traps)
-	if l.exercise != nil {
-		all = append(all, exerciseTraps...)
-	}
-	return slices.DeleteFunc(all, func(t trap) bool {
+	return slices.DeleteFunc(slices.Concat(lists...), func(t trap) bool {
 		return t.needs&^has != 0 || l.nodes != 0 && t.nodes > max(l.nodes, 3)
 	})
 }
@@ -59,9 +63,15 @@ func (l *Lab) usableTraps() []trap {
 // scripts.
 func (l *Lab) plan(seed uint64) (Run, []trap) {
 	usable, r := l.usableTraps(), rng.New(seed).Split("plan", 0)
+	if l.exercise != nil && seed <= linkedSeeds {
+		usable = l.usable(traps, exerciseTraps)
+	}
 	count := uint64(len(usable))
 	chosen, nodes := []trap{usable[(seed+count-2)%count]}, 3
-	if seed > 2*count {
+	if later := l.usable(laterTraps); l.exercise != nil && seed > linkedSeeds &&
+		seed <= ExerciseRuns && len(later) > 0 {
+		chosen[0] = later[seed%uint64(len(later))]
+	} else if seed > 2*count {
 		for range r.Below(3) {
 			chosen = append(chosen, usable[r.Below(int64(count))])
 		}
@@ -128,6 +138,12 @@ func (l *Lab) try(ctx context.Context, seed uint64, run Run, chosen []trap) (*Ou
 	d.awaitRecovery()
 	if d.finish(); ctx.Err() != nil { // cancellation kills processes, which would look like a crash
 		return o, nil
+	}
+	if c.finding() == nil && c.session.Judge.HasPostponed() {
+		// The entry was not lost, so repeat the run and stop at the commit.
+		again := l.newRun(run.Config.Seed, run.Config.Nodes)
+		again.snapshotEvery = run.snapshotEvery
+		return l.try(ctx, seed, again, chosen)
 	}
 	o.Run, o.Finding, o.Messages = run, c.finding(), c.session.Messages
 	o.Inconclusive, o.cost = o.Finding == nil && c.session.OverBudget(), c.cost()

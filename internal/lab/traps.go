@@ -16,7 +16,7 @@ type trap struct {
 }
 
 // needs is a bit set of the features that a program must implement for a fault script to apply.
-type needs uint8
+type needs uint16
 
 const (
 	needsLog needs = 1 << iota
@@ -29,9 +29,11 @@ const (
 	atStart
 	// slowFailures is not a feature either: it sets engine.Config.SlowFailures for the run.
 	slowFailures
+	// awaitsLoss likewise sets judge.Config.AwaitsLoss, in an exercise that names the script.
+	awaitsLoss
 )
 
-// traps lists all fault scripts in the order in which the search tries them, common bugs first.
+// traps lists the fault scripts in the order in which the search tries them, common bugs first.
 var traps = []trap{
 	{"delayed and duplicated appends", needsLog, 3, lateAppend},
 	{"two candidates in one term", 0, 3, splitElection},
@@ -73,6 +75,17 @@ var traps = []trap{
 	{"a re-election during a pause", needsPauses | needsLog, 5, pausedAcks},
 	{"random pauses", needsPauses, 3, randomPauses},
 }
+
+// laterTraps follow the other scripts in the search. An exercise uses them only after linkedSeeds.
+var laterTraps = []trap{
+	{"a conflict in the middle of a batch", needsLog, 3, conflictInBatch},
+	{"a delayed append with an earlier term's entry", needsLog, 3, lateRepair},
+	{"a snapshot from a later term", needsSnapshots | needsDisk, 3, snapshotOfLaterTerm},
+}
+
+// linkedSeeds is the number of seeds of an exercise without Scripts that must keep their runs,
+// because links to failing runs of the last test contain them.
+const linkedSeeds = 150
 
 var appends = []trace.Class{trace.ClassAppend, trace.ClassHeartbeat}
 

@@ -34,6 +34,7 @@ var exerciseTraps = []trap{
 	{"Figure 8 with a new write", needsLog, 3, figure8WithWrite},
 	{"a snapshot of entries that the follower has", needsSnapshots, 3, coveredSnapshot},
 	{"a read before old acknowledgements", needsLog | needsReads, 3, readBeforeOldAcks},
+	{"Figure 8 until the entry is overwritten", needsLog | awaitsLoss, 3, figure8ToTheEnd},
 }
 
 // startup is longer than it takes all servers to start.

@@ -80,3 +80,33 @@ func snapshotOverConflict(d *driver, old raft.NodeID) {
 	d.commit(leader, 1)
 	d.wait(d.timeout / 2)
 }
+
+// snapshotOfLaterTerm makes a snapshot the first message that a follower gets in a new term. The
+// follower is down during the election, because it would otherwise raise its term by itself.
+func snapshotOfLaterTerm(d *driver, old raft.NodeID) {
+	follower := d.randomServer(old)
+	d.commit(old, 1)
+	d.nodeCommand(trace.CommandKill, follower)
+	d.crashAndRestart(old)
+	leader := d.replaceLeader(old, d.randomServer(old, follower))
+	if leader == 0 {
+		return
+	}
+	d.commitSnapshot(leader)
+	d.nodeCommand(trace.CommandRestart, follower)
+	answers := sends(follower, 0, trace.ClassSnapshotReply)
+	isAppend := sends(0, follower, appends...)
+	for limit := d.Now() + d.timeout; d.Now() < limit; {
+		d.handleMessages(trace.HandHold, 0, follower, appends...)
+		ev := d.await(d.timeout, func(ev *trace.Event) bool { return answers(ev) || isAppend(ev) })
+		if ev == nil {
+			return
+		}
+		if answers(ev) {
+			d.isolate(follower)
+			d.wait(d.timeout / 3)
+			d.revealLog(follower)
+			return
+		}
+	}
+}

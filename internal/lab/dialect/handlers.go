@@ -1,5 +1,7 @@
 package dialect
 
+import "maps"
+
 // HandlersPayload is the field of a message's body in which package jsraft puts the object that the
 // program sent. The program's own fields therefore cannot collide with type and msg_id.
 const HandlersPayload = "rpc"
@@ -22,4 +24,15 @@ func Handlers() *Dialect {
 			"InstallSnapshot": {Is: Snapshot, Term: p + "term", LastIndex: p + "lastIncludedIndex",
 				LastTerm: p + "lastIncludedTerm", Reply: ReplyShape{Term: p + "term"}},
 		}}
+}
+
+// OwnVoteFields returns the fields that a program of package jsraft has added to those of Figure 2
+// in the vote request m.
+func OwnVoteFields(m *Raw) map[string]any {
+	payload, _ := m.Body[HandlersPayload].(map[string]any)
+	own := maps.Clone(payload)
+	for _, name := range []string{"term", "candidateId", "lastLogIndex", "lastLogTerm"} {
+		delete(own, name)
+	}
+	return own
 }

@@ -73,7 +73,9 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 			m.Kind = m.request.Kind // votes and pre-votes may share a message type
 		}
 	} else {
-		m.Meaning = e.reader.Request(raw)
+		if m.Meaning = e.reader.Request(raw); e.handlers && m.Kind == dialect.Vote {
+			e.classifyVote(m)
+		}
 		e.campaigned = e.campaigned || m.Kind == dialect.Vote || m.Kind == dialect.PreVote
 		e.Entries = e.Entries || m.Opaque || len(m.Entries) > 0
 		if e.course && !e.handlers {

@@ -43,6 +43,7 @@ type server struct {
 	answers     []raft.Answer
 	results     map[raft.Ref][]byte
 	campaigned  bool
+	candidacy   candidacy // only for a program with handlers
 	traffic     traffic
 }
 
@@ -162,6 +163,9 @@ func (e *server) run() {
 	}
 	for _, text := range result.Prints {
 		e.print(text)
+	}
+	if e.handlers {
+		e.trackCandidacy(result.Messages)
 	}
 	for _, line := range result.Messages {
 		if raw := dialect.Parse(line); raw == nil {

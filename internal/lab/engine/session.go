@@ -26,8 +26,10 @@ type Config struct {
 	SnapshotEvery int
 	// SlowFailures makes a call of the MIT lab to an unreachable server block for several seconds.
 	SlowFailures bool
-	// Strict, NeedsNoVotes and KeepsTimer are passed to the judge; see judge.Config.
-	Strict, NeedsNoVotes, KeepsTimer bool
+	// Strict, NeedsNoVotes, KeepsTimer and AwaitsLoss are passed to the judge; see judge.Config.
+	Strict, NeedsNoVotes, KeepsTimer, AwaitsLoss bool
+	// UsesPreVotes is the value of Observed.PreVotes after the trial run.
+	UsesPreVotes bool
 	// The Loss field, if set, describes log entries that a server was found to have lost in an
 	// earlier execution of this run. The replay truncates that server's displayed log at the time
 	// of the loss.
@@ -66,6 +68,7 @@ type Observed struct {
 	Applies      bool // a server has applied a client's write
 	Acknowledges bool // a server has acknowledged a client's write
 	Entries      bool // a message has carried, or may have carried, log entries
+	PreVotes     bool // a server with handlers has used a pre-vote
 	// Acknowledger is the server that received the most recently acknowledged write.
 	Acknowledger raft.NodeID
 
@@ -116,7 +119,7 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 	s.outages.cut = map[fault]bool{}
 	s.Judge = judge.New(judge.Config{Dialect: cfg.Dialect, Servers: cluster.Nodes,
 		Applies: s.course, Handlers: s.handlers, Timeout: cfg.Timeout, Strict: cfg.Strict,
-		NeedsNoVotes: cfg.NeedsNoVotes, KeepsTimer: cfg.KeepsTimer})
+		NeedsNoVotes: cfg.NeedsNoVotes, KeepsTimer: cfg.KeepsTimer, AwaitsLoss: cfg.AwaitsLoss})
 	if !s.course || cfg.Program.Info().Reads {
 		s.reads = told.NewJudge(false)
 	}

@@ -90,8 +90,13 @@ func (c *code) checkAssignments() *SourceError {
 	return nil
 }
 
-func isRole(t jsmark.Token) bool {
-	return slices.Contains([]string{"follower", "candidate", "leader"}, strings.Trim(t.Text, `"'`))
+func isRole(t jsmark.Token) bool { return isRoleName(strings.Trim(t.Text, `"'`)) }
+
+// isRoleName reports whether this.role may have a value. The role of a server that asks for
+// pre-votes has no standard spelling, so it only has to start with "pre".
+func isRoleName(name string) bool {
+	return slices.Contains([]string{"follower", "candidate", "leader"}, name) ||
+		strings.HasPrefix(name, "pre")
 }
 
 // isRead reports whether the value of a field may be used. An increment does not use it.

@@ -223,12 +223,13 @@ func (p *process) setState(r *record) *problem {
 	case !isTerm:
 		mistake = badTerm.problem(codeOf(r.fields[0]))
 		mistake.line, _ = strconv.Atoi(r.fields[2])
-	case role != "follower" && role != "candidate" && role != "leader":
+	case !isRoleName(role):
 		mistake = badRole.problem(codeOf(r.fields[1]))
 		mistake.line, _ = strconv.Atoi(r.fields[3])
 	default:
 		p.term, p.role = term, role
-		p.tellLab(step.CourseBody{Type: step.CourseState, Term: term, Leader: role == "leader"}, -1)
+		p.tellLab(step.CourseBody{Type: step.CourseState, Term: term, Leader: role == "leader",
+			Candidate: role == "candidate"}, -1)
 	}
 	return mistake
 }

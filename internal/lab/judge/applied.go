@@ -36,10 +36,17 @@ func (j *Judge) Applied(id raft.NodeID, index, value int64) {
 		j.checkValueCommit(s, value, how)
 	}
 	applies := j.at(id, "%v %s.", id, how)
+	j.checkOverwritten(index, value, applies)
 	wrongStep := wrong(applies)
 	first, seen := j.applied[index]
 	switch {
 	case seen && first.value != value:
+		if e, sent := j.History.Place(value); sent {
+			if kept, _ := j.ignoredConflict(s, e); kept != nil {
+				j.reportFollowerCommit(s, e, applies) // the mistake was made in that append
+				break
+			}
+		}
 		j.violation(&sameEntries, id, textf("%v and %v applied different entries at index %d",
 			first.server, id, index), stepAt(first.at, first.server, "%v applies entry %d (%s).",
 			first.server, index, valueText(first.value)), neutral(applies)) // either may be right

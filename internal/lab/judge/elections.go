@@ -85,7 +85,7 @@ func (j *Judge) bindingVote(s *server, term raft.Term) (vote, bool) {
 // checkGrant checks a vote that a server grants.
 func (j *Judge) checkGrant(s *server, d *Delivery) {
 	v, voted := j.bindingVote(s, d.Term)
-	if voted && v.candidate == d.From {
+	if voted && (v.candidate == d.From || j.hasWonWithout(s, d.From, d.Term)) {
 		return
 	}
 	if voted {
@@ -98,6 +98,19 @@ func (j *Judge) checkGrant(s *server, d *Delivery) {
 		return textf("votes for %v in term %d", d.From, d.Term)
 	})
 	j.checkRestriction(s, d)
+}
+
+// hasWonWithout reports whether a candidate already leads term, with a majority that does not need
+// the voter. A second vote for that candidate cannot elect anyone. Programs that set votedFor to
+// their leader grant it. It is not recorded, so the first vote stays binding.
+func (j *Judge) hasWonWithout(voter *server, candidate raft.NodeID, term raft.Term) bool {
+	if l := j.leaders[term]; l == nil || l.id != candidate {
+		return false
+	}
+	others := slices.DeleteFunc(j.voters(j.servers[candidate], term), func(id raft.NodeID) bool {
+		return id == voter.id
+	})
+	return len(others) >= j.majority()
 }
 
 // checkRestriction checks that the voter's log is not more up to date than the candidate's log (the
@@ -175,7 +188,9 @@ func (j *Judge) checkLeader(s *server, term raft.Term, how string) {
 	leads := j.at(s.id, "%v acts as the leader of term %d: it %s.", s.id, term, how)
 	j.confirmCampaign(s, term, how)
 	if j.NeedsNoVotes {
-		j.checkEarlyTimeout(s, term)
+		if len(s.voteRequests) == 0 { // otherwise its requests have shown when it timed out
+			j.checkEarlyTimeout(s, term)
+		}
 	} else if voters := j.voters(s, term); j.Dialect.Votes && len(voters) < j.majority() {
 		j.reportNoMajority(s, term, voters, leads)
 		return
@@ -204,8 +219,8 @@ func (j *Judge) voters(candidate *server, term raft.Term) []raft.NodeID {
 	var ids []raft.NodeID
 	for _, s := range j.servers[1:] {
 		if s == candidate || slices.ContainsFunc(s.requests, func(d *Delivery) bool {
-			return d.Kind == dialect.Vote && d.From == candidate.id && d.Term == term &&
-				d.answer != dialect.No
+			return (d.Kind == dialect.Vote || d.MayBeVote) && d.From == candidate.id &&
+				d.Term == term && d.answer != dialect.No
 		}) {
 			ids = append(ids, s.id)
 		}

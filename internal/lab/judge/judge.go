@@ -38,6 +38,9 @@ type Config struct {
 	NeedsNoVotes bool
 	// KeepsTimer allows a server to grant a vote without restarting its election timer.
 	KeepsTimer bool
+	// AwaitsLoss postpones the report that a leader has committed an entry of an earlier term,
+	// until that entry is lost or another rule is violated.
+	AwaitsLoss bool
 }
 
 // Message is a message between two servers.
@@ -47,6 +50,9 @@ type Message struct {
 	SentAt   raft.Time
 	// Request is the delivered request that a reply answers, or nil if that request is unknown.
 	Request *Delivery
+	// MayBeVote is set for a pre-vote request that could also be a vote request. Granting it does
+	// not bind the voter, but may count for the sender's majority.
+	MayBeVote bool
 }
 
 // Delivery is one arrival of a message. A duplicated message has several deliveries.
@@ -117,6 +123,7 @@ type Judge struct {
 	lost      []LostMessage
 	progress  progress
 	finding   *Finding
+	postponed *Finding // see Config.AwaitsLoss
 	suspect   raft.NodeID
 
 	highestApplied int64 // the highest key of applied
@@ -195,6 +202,9 @@ func (j *Judge) Report(f *Finding) {
 	if j.finding != nil {
 		return
 	}
+	if f = j.postpone(f); f == nil {
+		return
+	}
 	if j.finding, f.Lost = f, j.lost; f.Rule.Kind == verdict.Liveness && f.Omissions == nil {
 		f.Omissions = j.omissions(f)
 	}
@@ -237,8 +247,11 @@ func (j *Judge) Sent(m *Message) {
 	case m.Kind == dialect.Vote || m.Kind == dialect.PreVote:
 		j.checkTimer(s)
 		j.checkNewTerm(s, m)
-		j.checkEarlyTimeout(s, m.Term)
-		j.checkTimeoutAfterVote(s, m.Term)
+		if s.showsTimeout(m) {
+			j.checkEarlyTimeout(s, m.Term)
+			j.checkTimeoutAfterVote(s, m.Term)
+		}
+		j.checkSnapshotTerm(s, m)
 		j.checkCampaign(s, m)
 		s.voteRequests = append(s.voteRequests, m)
 	case m.Kind == dialect.Append || m.Kind == dialect.Snapshot:
@@ -313,6 +326,9 @@ func (j *Judge) checkReply(s *server, reply *Message) {
 	}
 	if d.Kind == dialect.Append && d.answer == dialect.No {
 		j.recordRejection(s, d, reply)
+	}
+	if d.Kind == dialect.PreVote && d.Accepted() {
+		s.excusedAt = j.now
 	}
 	if d.answer != dialect.Yes || d.Kind != dialect.Vote && d.Kind != dialect.Append {
 		return

@@ -1,6 +1,6 @@
 package judge
 
-// This file checks the log that a follower has after it has installed a leader's snapshot.
+// This file checks a follower's log and term after it has installed a leader's snapshot.
 
 import (
 	"slices"
@@ -48,4 +48,34 @@ func (j *Judge) checkSuffix(s *server, m *Message) {
 	story = append(story, j.leaderSteps(d.Term)...)
 	j.violation(&dropsConflict, s.id,
 		textf("%v kept entries that conflict with a snapshot", s.id), story...)
+}
+
+// checkSnapshotTerm reports a candidate that has installed a leader's snapshot without adopting
+// that leader's term. The snapshot's reply does not show this, because a program may fill it in
+// before it adopts the term. As in checkSuffix, only a forced election in a new term counts.
+func (j *Judge) checkSnapshotTerm(s *server, m *Message) {
+	in := s.installed
+	if in.at <= s.bootedAt || s.forcedAt <= in.at || j.mayBeStale(s) || m.Term <= s.floor().term {
+		return
+	}
+	var d *Delivery // of the requests that may have been installed, the one with the lowest term
+	for _, r := range s.requests {
+		if r.Kind == dialect.Snapshot && r.At >= s.bootedAt && r.At <= in.at &&
+			(d == nil || r.Term < d.Term) {
+			d = r
+		}
+	}
+	if d == nil || !d.answered || d.answer == dialect.No || m.Term > d.Term ||
+		s.reported.term >= d.Term {
+		return
+	}
+	if m.Kind == dialect.PreVote && m.Term == d.Term && !j.Strict {
+		return // a pre-vote may carry the current term, and GetState may lag behind
+	}
+	stays := j.Arrival(d)
+	stays.Text += textf(" It stays in term %d.", s.reported.term)
+	j.violation(&adoptsTerm, s.id, textf("%v ignored a later term", s.id),
+		append(j.leaderSteps(d.Term), inferred(stays), j.at(s.id, "The lab lets %v's election "+
+			"timeout expire. %v sends %s of term %d to %v.", s.id, s.id, j.describe(m), m.Term,
+			m.To))...)
 }

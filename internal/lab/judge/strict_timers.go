@@ -29,6 +29,15 @@ func (j *Judge) Stopped(id raft.NodeID, stopped bool) {
 	}
 }
 
+// showsTimeout reports whether the request m shows that the election timer of s has just fired. The
+// handler that sends m must have raised the term, which it reports afterwards. An election that
+// follows a pre-vote is started by the replies, and not by the timer.
+func (s *server) showsTimeout(m *Message) bool {
+	n := len(s.voteRequests)
+	return m.Kind == dialect.Vote && m.Term > s.reported.term &&
+		(n == 0 || s.voteRequests[n-1].Kind == dialect.Vote && s.voteRequests[n-1].Term != m.Term)
+}
+
 // checkEarlyTimeout is called when s starts an election, or leads, in the given term. That is too
 // early if the leader of the term before is in office, and its last append has only just arrived
 // over a network without faults.

@@ -58,7 +58,28 @@ var lessons = map[int]lesson{
 		"Figure 8", "Figure 8 with a new write"}},
 }
 
-// scriptsOf returns the script of each run of a required level. The level's own scripts run with
+// laterScripts are further scripts of each level. They have the last seeds, so that the seeds in
+// links to failing runs keep their scripts.
+var laterScripts = map[int][]string{
+	6:  {"a conflict in the middle of a batch", "a delayed append with an earlier term's entry"},
+	10: {openingScript},
+}
+
+// openingScript runs first in its level, because it shows the harm that the placeholder does.
+const openingScript = "Figure 8 until the entry is overwritten"
+
+// Seed returns the seed of one of the level's runs, which are numbered from 1 to Runs.
+func (l Level) Seed(run int) uint64 {
+	switch opening := slices.Index(l.Options().Exercise.Scripts, openingScript) + 1; {
+	case run > opening:
+		return uint64(run)
+	case run == 1:
+		return uint64(opening)
+	}
+	return uint64(run - 1)
+}
+
+// scriptsOf returns the script of each seed of a required level. The level's own scripts run with
 // three servers, with five, and once more with three after those of the earlier levels.
 func scriptsOf(number int) []string {
 	own := lessons[number].scripts
@@ -66,7 +87,11 @@ func scriptsOf(number int) []string {
 	for earlier := 1; earlier < number; earlier++ {
 		scripts = append(scripts, lessons[earlier].scripts...)
 	}
-	return append(scripts, own...)
+	scripts = slices.Concat(scripts, own, laterScripts[number], laterScripts[number])
+	for earlier := 1; earlier < number; earlier++ {
+		scripts = append(scripts, laterScripts[earlier]...)
+	}
+	return scripts
 }
 
 // withRuns sets the number of runs of the required levels.

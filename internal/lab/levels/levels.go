@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/raftarium/raftarium/internal/lab"
 )
 
 // Level is one exercise.
@@ -23,7 +25,8 @@ type Level struct {
 	CourseStep   string // the ID of the step of the course that explains the idea
 	PaperSection string // the section of the Raft paper, such as "5.2"
 
-	// Runs is the number of runs that a solution must pass. Their seeds are 1 to Runs.
+	// Runs is the number of runs that a solution must pass. Their seeds are 1 to Runs, in the
+	// order of Seed.
 	Runs int
 }
 
@@ -32,13 +35,17 @@ func All() []Level { return slices.Clone(all) }
 
 // Final returns the last test, which is the lab's whole search. Its starter and its solution are
 // both our finished Raft.
-func Final() Level { return final }
+func Final() Level {
+	l := final
+	l.Runs = lab.ExerciseRuns
+	return l
+}
 
 // Find returns the level with the given ID or number. The ID "final" names the last test.
 func Find(idOrNumber string) (Level, bool) {
 	name := strings.ToLower(strings.TrimSpace(idOrNumber))
 	if name == final.ID {
-		return final, true
+		return Final(), true
 	}
 	number, _ := strconv.Atoi(name)
 	k := slices.IndexFunc(all, func(l Level) bool { return l.ID == name || l.Number == number })

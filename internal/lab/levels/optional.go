@@ -43,10 +43,11 @@ var optional = []Level{{
 // The scripts of the optional levels. Each runs with three servers, with five, and again with
 // three. The first exposes the placeholder.
 var (
-	snapshotScripts = slices.Repeat([]string{"a stale snapshot",
+	snapshotScripts = slices.Concat(slices.Repeat([]string{"a stale snapshot",
 		"a snapshot over a conflicting log",
 		"a stale snapshot after a restart", "a snapshot of entries that the follower has",
-		"a restart of all servers", "delayed and duplicated appends"}, 3)
+		"a restart of all servers", "delayed and duplicated appends"}, 3),
+		slices.Repeat([]string{"a snapshot from a later term"}, 3))
 	readScripts = slices.Repeat([]string{"reads at a deposed leader", "a read at a new leader",
 		"a read before old acknowledgements", "a write whose leader is deposed"}, 3)
 )

@@ -144,7 +144,7 @@ func (t *Test) search(ctx context.Context, l *lab.Lab) (*lab.Outcome, lab.Totals
 	progress(&lab.Totals{})
 	return l.Search(ctx, lab.Search{Jobs: t.Jobs, Progress: progress, Next: func() (uint64, bool) {
 		seed++
-		return seed, seed <= uint64(t.Level.Runs) && !givenUp
+		return t.Level.Seed(int(seed)), seed <= uint64(t.Level.Runs) && !givenUp
 	}})
 }
 

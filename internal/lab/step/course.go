@@ -66,6 +66,8 @@ type CourseBody struct {
 	Term    int64  `json:"term,omitempty"`
 	Leader  bool   `json:"leader,omitempty"`
 	Holds   int64  `json:"holds,omitempty"`
+	// Candidate is set in CourseState if a program with Info.Handlers has that role.
+	Candidate bool `json:"candidate,omitempty"`
 	Note
 }
 
