@@ -1,0 +1,106 @@
+// Package examples tests one server of a visitor's Raft on every small case of a level.
+//
+// An example brings a server into a state through the API of docs/build-api.md, delivers a message,
+// and compares what the server does with what Raft requires. It reads no variable except
+// currentTerm and role, and never compares with our solution.
+//
+// No correct Raft may fail an example. If a server does something that is allowed, but that the
+// example cannot continue from, the example is skipped. The examples of a level do not need the
+// code of any later level.
+package examples
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/lab/verdict"
+)
+
+// Example is one small case.
+type Example struct {
+	level int
+	size  int // orders the examples of a level
+	run   func(*world)
+}
+
+// all returns the examples of all levels. A level comes after those whose code it uses to prepare
+// a server, and its smallest example comes first.
+var all = sync.OnceValue(func() (list []Example) {
+	for _, level := range [][]Example{heartbeatExamples(), campaignExamples(), voteExamples(),
+		termExamples(), repairExamples(), upToDateExamples(), sendExamples(), commitExamples(),
+		figure8Examples(), restartExamples()} {
+		slices.SortStableFunc(level, func(a, b Example) int { return cmp.Compare(a.size, b.size) })
+		list = append(list, level...)
+	}
+	return list
+})
+
+// For returns the examples of a level, followed by those of the earlier levels. Level 0 is the last
+// test, which has all examples.
+func For(level int) []Example {
+	return append(Of(level), slices.DeleteFunc(slices.Clone(all()), func(e Example) bool {
+		return level != 0 && e.level >= level
+	})...)
+}
+
+// Of returns only the examples that a level adds.
+func Of(level int) []Example {
+	return slices.DeleteFunc(slices.Clone(all()), func(e Example) bool { return e.level != level })
+}
+
+// Result is the result of running examples until one fails.
+type Result struct {
+	Passed, Skipped int
+	Verdict         *verdict.Verdict // nil if no example failed
+	Failed          Example          // valid if Verdict is set
+}
+
+// maxCalls is the number of handler calls after which the remaining examples are skipped. It is
+// reached only by a program that counts time in very short ticks.
+const maxCalls = 200_000
+
+// Run runs examples on a program of package jsraft. It calls progress, unless that is nil, before
+// each example. An error means that ctx was cancelled, or that a server could not be started.
+func Run(ctx context.Context, program step.Program, list []Example,
+	progress func(done, total int)) (Result, error) {
+	var r Result
+	base, calls := world{ctx: ctx, program: program}, 0
+	base.style = findStyle(base)
+	for i, e := range list {
+		if calls > maxCalls {
+			r.Skipped += len(list) - i
+			break
+		}
+		if progress != nil {
+			progress(i, len(list))
+		}
+		o := base.attempt(e.run)
+		switch calls += o.calls; {
+		case o.err != nil:
+			return r, o.err
+		case o.verdict != nil:
+			r.Failed, r.Verdict = e, cmp.Or(explain(base, e), o.verdict)
+			shown := r.Verdict.Example
+			shown.Level, shown.Passed, shown.Total = e.level, i, len(list)
+			return r, ctx.Err()
+		case o.skipped:
+			r.Skipped++
+		default:
+			r.Passed++
+		}
+	}
+	return r, nil
+}
+
+// explain repeats a failing example, and records the lines that run.
+func explain(w world, e Example) *verdict.Verdict {
+	w.traced, w.thorough = true, true
+	if v := w.attempt(e.run).verdict; v != nil {
+		return v
+	}
+	w.thorough = false
+	return w.attempt(e.run).verdict
+}

@@ -1,0 +1,48 @@
+package examples
+
+// This file carries a leader's requests to a peer, and the replies back.
+
+import (
+	"fmt"
+	"slices"
+)
+
+// maxExchanges is the number of requests that a leader may need to replicate a small log.
+const maxExchanges = 60
+
+// exchange is an append that a peer has handled.
+type exchange struct {
+	request   *request
+	handled   *call // in the peer
+	confirmed int   // the last index that the reply confirms, or -1 for a refusal
+}
+
+// nextAppend returns the leader's latest request to a peer, and waits for one if necessary. Earlier
+// requests to that peer are lost.
+func (s *server) nextAppend(peer int) *request {
+	s.wait(patience, func() bool { return latestTo(s.appends, peer) != nil || s.Role() != leader })
+	skipIf(s.Role() != leader) // a leader may step down if it hears from too few peers
+	r := latestTo(s.appends, peer)
+	if r == nil {
+		s.show()
+		s.world.fail(replicates, "Your leader stopped sending to a follower",
+			note("It sends heartbeats to every peer."),
+			note(fmt.Sprintf("It sends nothing to S%d.", peer)))
+	}
+	s.appends = slices.DeleteFunc(s.appends, func(r *request) bool { return r.To == peer })
+	return r
+}
+
+// exchange lets a peer handle the leader's next request.
+func (s *server) exchange(peer *server) exchange {
+	x := exchange{request: s.nextAppend(peer.id), confirmed: -1}
+	peer.Now = max(peer.Now, s.Now)
+	if peer.receive(s.id, appendEntries, x.request.Payload).Success {
+		x.confirmed = x.request.message().end()
+	}
+	x.handled = peer.last
+	return x
+}
+
+// deliver gives the leader the reply of an exchange.
+func (s *server) deliver(x exchange) { s.answer(x.request, x.handled.Reply) }
