@@ -21,6 +21,9 @@ import (
 // fileName is the name of the visitor's code in verdicts and line queries.
 const fileName = "raft.js"
 
+// examplesPerUpdate is the number of examples between two reports of progress.
+const examplesPerUpdate = 100
+
 // job is a request to test or play the visitor's code. Its program is never closed, because the
 // job's runs outlive it. A program holds only Go memory, which is freed with the last of them.
 type job struct {
@@ -59,10 +62,13 @@ func (j *job) build() (err error) {
 	if j.level, ok = levels.Find(j.Level); !ok {
 		return fmt.Errorf("there is no level %.40q", j.Level)
 	}
-	w, id := j.worker, j.ID
-	engine := leveltest.Yielding(w.engine, func() { w.takeTurn(id) })
-	j.program, err = jsraft.New(engine, fileName, j.Code)
+	j.program, err = j.compile(j.Code)
 	return err
+}
+
+func (j *job) compile(source string) (step.Program, error) {
+	w, id := j.worker, j.ID
+	return jsraft.New(leveltest.Yielding(w.engine, func() { w.takeTurn(id) }), fileName, source)
 }
 
 func (j *job) report(u *update) {
@@ -79,8 +85,14 @@ func (j *job) test() (*update, error) {
 	j.report(&update{State: "running", Total: j.level.Runs})
 	result, err := leveltest.Run(j.ctx, j.program, leveltest.Test{Level: j.level, Source: j.Code,
 		Seed: seed, Previous: j.worker.failures[j.level.ID],
+		Build: j.compile, SkipExamples: j.SkipExamples,
+		ExampleProgress: func(done, total int) {
+			if done%examplesPerUpdate == 0 {
+				j.report(&update{State: "running", Phase: "examples", Done: done, Total: total})
+			}
+		},
 		Progress: func(done, total int) {
-			j.report(&update{State: "running", Done: done, Total: total})
+			j.report(&update{State: "running", Phase: "cluster", Done: done, Total: total})
 		},
 		Failed: func(r *leveltest.Result) { j.report(j.failed(r, false)) }})
 	switch {
@@ -93,18 +105,21 @@ func (j *job) test() (*update, error) {
 	return j.passed(result, max(seed, 1)), nil // the run that failed last, or else the first
 }
 
-// failed retains a failure for the stage and for the next test, and returns its update.
+// failed retains a failing run for the stage and for the next test, and returns its update.
 func (j *job) failed(r *leveltest.Result, shrunk bool) *update {
 	f := r.Failure
-	j.worker.failures[j.level.ID] = f
-	u := &update{State: "failed", Shrunk: shrunk, Verdict: f.Verdict.WithPlainPrints(),
-		Done: r.Totals.Runs, Total: j.level.Runs, Trap: strings.Join(f.Traps, ", "),
-		URI: j.worker.runs.add(f.Open, fmt.Sprintf("&at=%d", f.Verdict.At))}
-	if !f.Replayed {
-		u.Seed = f.Verdict.Seed
-	}
+	u := &update{State: "failed", Shrunk: true, Verdict: f.Verdict.WithPlainPrints(),
+		Done: r.Totals.Runs, Total: j.level.Runs, Trap: strings.Join(f.Traps, ", ")}
 	if f.EarlierLevel != nil {
 		u.EarlierLevel = f.EarlierLevel.ID
+	}
+	if f.Verdict.Example != nil {
+		return u
+	}
+	j.worker.failures[j.level.ID] = f
+	u.Shrunk, u.URI = shrunk, j.worker.runs.add(f.Open, fmt.Sprintf("&at=%d", f.Verdict.At))
+	if !f.Replayed {
+		u.Seed = f.Verdict.Seed
 	}
 	return u
 }
@@ -112,7 +127,8 @@ func (j *job) failed(r *leveltest.Result, shrunk bool) *update {
 // passed returns the update for a pass, with the run of the given seed for the stage.
 func (j *job) passed(r *leveltest.Result, seed uint64) *update {
 	t := &r.Totals
-	return &update{State: "passed", Runs: t.Runs, Traps: t.Traps, Messages: t.Messages,
+	return &update{State: "passed", Examples: r.Examples, Runs: t.Runs, Traps: t.Traps,
+		Messages:         t.Messages,
 		SimulatedSeconds: float64(t.Simulated) / float64(raft.Second),
 		NotChecked:       r.Lab.NotChecked(), Hash: fmt.Sprintf("%016x", t.Hash),
 		URI: j.worker.runs.add(func() (trace.Source, error) { return r.Lab.OpenSeed(seed) }, "")}

@@ -30,6 +30,8 @@ type request struct {
 	URI    string        `json:"uri"`
 	Query  linelog.Query `json:"query"`
 	Branch int           `json:"branch"`
+	// SkipExamples makes a test start with the cluster, so that a failure has a run for the stage.
+	SkipExamples bool `json:"skipExamples"`
 }
 
 // response is a message to the page. Apart from the responses to requests, there is the type
@@ -48,8 +50,9 @@ type update struct {
 	State string `json:"state"`
 	Final bool   `json:"final"` // no further update follows
 
-	Done  int `json:"done"`
-	Total int `json:"total"`
+	Phase string `json:"phase,omitempty"` // "examples" or "cluster"
+	Done  int    `json:"done"`
+	Total int    `json:"total"`
 
 	Line   int    `json:"line"`
 	Column int    `json:"column"`
@@ -63,6 +66,7 @@ type update struct {
 	Trap         string           `json:"trap"`
 	EarlierLevel string           `json:"earlierLevel,omitempty"`
 
+	Examples         int            `json:"examples,omitempty"`
 	Runs             int            `json:"runs,omitempty"`
 	Traps            map[string]int `json:"traps,omitempty"`
 	Messages         int            `json:"messages"`

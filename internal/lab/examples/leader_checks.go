@@ -215,7 +215,7 @@ func (l *leading) failField(broken rule, title string, r *request, name string, 
 	}
 	if !slices.Contains([]string{"prevLogTerm", "entries"}, name) ||
 		m.PrevLogIndex == l.expectedPrevious(r.To) {
-		r.call.wrongLine = l.FieldLine(r.Request, name)
+		r.call.wrongLine = r.FieldLines[name]
 	}
 	required.Message = true
 	l.world.show(r.call)

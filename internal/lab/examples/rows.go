@@ -96,24 +96,43 @@ func (m *message) appendRow() row {
 // maxEntries is the number of entries that a row shows. Only a faulty server has more.
 const maxEntries = 14
 
+var (
+	commandField = regexp.MustCompile(`\bcommand(:| =) \d{3}\b( → \d{3}\b)?`)
+	digits       = regexp.MustCompile(`\d+`)
+)
+
 // nameCommands replaces the commands with letters, which cannot be mistaken for terms or indexes.
 func nameCommands(e *verdict.Example) {
 	letters := map[string]string{"": ""}
-	rename := func(r *row) {
+	letter := func(command string) string {
+		if _, ok := letters[command]; !ok {
+			letters[command] = string(rune('a' + (len(letters)-1)%26))
+		}
+		return letters[command]
+	}
+	inText := func(text *string) {
+		*text = commandField.ReplaceAllStringFunc(*text, func(field string) string {
+			return digits.ReplaceAllStringFunc(field, letter)
+		})
+	}
+	rows := append(slices.Clone(e.Given), e.Required, e.Actual)
+	for i := range rows {
+		r := &rows[i]
 		r.Entries = slices.Clone(r.Entries[:min(len(r.Entries), maxEntries)])
-		for i, shown := range r.Entries {
-			if _, ok := letters[shown.Command]; !ok {
-				letters[shown.Command] = string(rune('a' + (len(letters)-1)%26))
-			}
-			r.Entries[i].Command = letters[shown.Command]
+		for k, shown := range r.Entries {
+			r.Entries[k].Command = letter(shown.Command)
+		}
+		for k := range r.Fields {
+			inText(&r.Fields[k].Value)
 		}
 	}
-	e.Given = slices.Clone(e.Given)
-	for i := range e.Given {
-		rename(&e.Given[i])
+	n := len(e.Given)
+	e.Given, e.Required, e.Actual = rows[:n:n], rows[n], rows[n+1]
+	for _, c := range e.Calls {
+		for i := range c.Lines {
+			inText(&c.Lines[i].Values)
+		}
 	}
-	rename(&e.Required)
-	rename(&e.Actual)
 }
 
 var jsonKey = regexp.MustCompile(`"(\w+)":`)

@@ -96,14 +96,13 @@ func (w *world) fail(broken rule, title string, required, actual row) {
 		actual.Label = "Your server"
 	}
 	e := &verdict.Example{Given: w.given, Required: required, Actual: actual}
-	nameCommands(e)
 	v := &verdict.Verdict{Program: w.program.Info().Name, Kind: broken.kind, Check: broken.check,
 		Rule: broken.text, Section: broken.section, Title: title, Example: e, Server: 1,
 		Servers: w.servers[0].size}
 	for id := range v.Servers {
 		v.Names = append(v.Names, fmt.Sprintf("S%d", id+1))
 	}
-	last := verdict.Step{Server: 1, Text: e.Actual.String(), Wrong: true}
+	last := verdict.Step{Server: 1, Wrong: true}
 	for _, c := range w.shown {
 		if lines := c.lines(); len(lines) > 0 {
 			e.Calls = append(e.Calls, verdict.Call{Handler: c.Handler, Lines: lines})
@@ -115,6 +114,8 @@ func (w *world) fail(broken rule, title string, required, actual row) {
 			last.Lines = []verdict.Line{{File: v.Program, Number: c.wrongLine, Main: true}}
 		}
 	}
+	nameCommands(e)
+	last.Text = e.Actual.String()
 	for _, r := range append(slices.Clone(e.Given), e.Required) {
 		v.Story = append(v.Story, verdict.Step{Server: 1, Text: r.String()})
 	}
@@ -132,4 +133,18 @@ func (w *world) crash(c *call) {
 	w.fail(rule{kind: verdict.Crash, check: string(c.Failure.Kind)},
 		fmt.Sprintf("Your code stopped with an error in line %d", c.Failure.Line),
 		note("It keeps running."), note(c.Failure.Text))
+}
+
+// lines returns the lines that ran in the call, with their values.
+func (c *call) lines() (lines []verdict.ValueLine) {
+	found := c.wrongLine == 0
+	for _, value := range c.Trace.Summary() {
+		wrong := value.Line == c.wrongLine
+		lines = append(lines, verdict.ValueLine{Number: value.Line, Values: value.Text, Wrong: wrong})
+		found = found || wrong
+	}
+	if !found {
+		lines = append(lines, verdict.ValueLine{Number: c.wrongLine, Wrong: true})
+	}
+	return lines
 }

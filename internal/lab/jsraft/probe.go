@@ -36,7 +36,8 @@ type Request struct {
 	To      int
 	Kind    string // such as RequestVote
 	Payload []byte
-	Line    int // of the statement that sent it; 0 without Boot.Trace
+	// FieldLines has the source line that set each field, where a trace has recorded it.
+	FieldLines map[string]int
 }
 
 // NewProbe creates a server of a program that New returned. The caller must call Start first, and
@@ -74,12 +75,6 @@ func (p *Probe) Due() raft.Time { return slices.Min(p.process.timers[:]) }
 // MissedField reports whether the program has read a field that a message or an entry did not have,
 // and that the program's own messages may have.
 func (p *Probe) MissedField() bool { return p.process.missedField }
-
-// FieldLine returns the line at which the statement that sent a request names one of its fields,
-// or else the statement's first line.
-func (p *Probe) FieldLine(r Request, name string) int {
-	return p.process.code.lineOfKey(r.Line, name)
-}
 
 // Start constructs the server in a cluster of the given size, and calls onStart.
 func (p *Probe) Start(servers int) Effects {
@@ -151,8 +146,8 @@ func (e *Effects) add(i int, line []byte) {
 	}
 	node, _ := wholeNumber(string(receiver[1:]), 0, maxIndex)
 	r := Request{To: int(node) + 1, Kind: m.kind, Payload: m.payload}
-	if t := e.Trace; t != nil && t.SentBy[i] >= 0 && t.SentBy[i] < len(t.Lines) {
-		r.Line = t.Lines[t.SentBy[i]].Number
+	if t := e.Trace; t != nil && i < len(t.FieldLines) {
+		r.FieldLines = t.FieldLines[i]
 	}
 	e.Requests = append(e.Requests, r)
 }

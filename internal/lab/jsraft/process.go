@@ -31,6 +31,8 @@ type process struct {
 	machine stateMachine
 	disk    disk
 
+	missedField bool // see Probe.MissedField
+
 	fuel, bytes, prints budget
 	rateSince           raft.Time
 	rate                int // messages since rateSince

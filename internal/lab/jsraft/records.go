@@ -82,7 +82,7 @@ func (p *process) processRecord(c *call, r *record) *problem {
 		return p.setState(r)
 	case "missing":
 		line := cmp.Or(r.line, p.code.lineOfMethod(c.handler)) // parameters precede all statements
-		return p.code.checkMissing(newMissing(line, r.fields[:]))
+		return p.readMissing(newMissing(line, r.fields[:]))
 	case "exception":
 		return p.code.explainException(r)
 	case "loop":

@@ -1,8 +1,8 @@
 // Package leveltest tests one source at one level. The page, 'raftarium lab --level' and the tests
 // of the levels all use it, so they make the same runs and reach the same verdicts.
 //
-// A test is a fixed number of runs. It has no time limit, so its result does not depend on the
-// speed of the machine.
+// A test is the level's examples for one server, and then a fixed number of runs of a cluster. It
+// has no time limit, so its result does not depend on the speed of the machine.
 package leveltest
 
 import (
@@ -21,6 +21,10 @@ import (
 type Test struct {
 	Level  levels.Level
 	Source string // the text from which the program was built
+	// Build builds an edited source. Without it, no earlier level is blamed.
+	Build func(source string) (step.Program, error)
+	// SkipExamples starts with the cluster, for a caller that needs a run to show.
+	SkipExamples bool
 
 	// Seed is run before the level's own seeds, unless it is 0. It defaults to the seed of
 	// Previous.
@@ -32,22 +36,27 @@ type Test struct {
 	// it.
 	Jobs int
 
+	// ExampleProgress is called before each example.
+	ExampleProgress func(done, total int)
 	// Progress is called before the first of the level's runs, and after each of them.
 	Progress func(done, total int)
-	// Failed is called as soon as a run fails, with the result for the run that is not yet shrunk.
+	// Failed is called as soon as an example or a run fails, before the run is shrunk and before an
+	// earlier level is blamed.
 	Failed func(*Result)
 }
 
 // Result is the result of a test. If Failure is nil, no run broke a rule. That does not show that
 // the program is correct: Totals says what was tried, and Lab.NotChecked what was not.
 type Result struct {
-	Lab *lab.Lab
+	Lab      *lab.Lab // nil if an example failed
+	Examples int      // the number of examples that passed
 	// Totals covers the level's own runs, and not the run that was repeated first.
 	Totals  lab.Totals
 	Failure *Failure
 }
 
-// Failure is a failing run with its verdict.
+// Failure is a failing run with its verdict. If Verdict.Example is set, an example failed, and
+// there is no run to open or record.
 type Failure struct {
 	*lab.Failure
 	Traps []string // the names of the run's fault scripts
@@ -69,16 +78,29 @@ const maxInconclusive = 2
 // Run tests a program, and shrinks its failing run if there is one. An error means that there is no
 // verdict: ctx was cancelled, or the program could not be judged.
 func Run(ctx context.Context, program step.Program, t Test) (*Result, error) {
+	r, err := t.runExamples(ctx, program)
+	if err != nil || r.Failure != nil {
+		return r, err
+	}
 	l, err := lab.New(ctx, program, t.Level.Options())
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
-	return RunIn(ctx, l, t)
+	return t.runCluster(ctx, l, r)
 }
 
 // RunIn is like Run, for a caller that has already created a lab with the level's options.
 func RunIn(ctx context.Context, l *lab.Lab, t Test) (*Result, error) {
-	r := &Result{Lab: l}
+	r, err := t.runExamples(ctx, l.Program)
+	if err != nil || r.Failure != nil {
+		return r, err
+	}
+	return t.runCluster(ctx, l, r)
+}
+
+// runCluster makes the level's runs, and adds their result to that of the examples.
+func (t *Test) runCluster(ctx context.Context, l *lab.Lab, r *Result) (*Result, error) {
+	r.Lab = l
 	failed, replayed, err := t.rerun(ctx, l)
 	if err == nil && failed == nil {
 		failed, r.Totals, err = t.search(ctx, l)
@@ -98,13 +120,20 @@ func RunIn(ctx context.Context, l *lab.Lab, t Test) (*Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		t.Failed(&Result{Lab: l, Totals: r.Totals, Failure: t.blame(unshrunk, failed, replayed)})
+		t.Failed(&Result{Lab: l, Examples: r.Examples, Totals: r.Totals,
+			Failure: &Failure{Failure: unshrunk, Traps: failed.Traps, Replayed: replayed}})
 	}
 	shrunk, err := l.Explain(ctx, failed)
 	if err != nil {
 		return nil, err
 	}
-	r.Failure = t.blame(shrunk, failed, replayed)
+	r.Failure = &Failure{Failure: shrunk, Traps: failed.Traps, Replayed: replayed}
+	if !replayed {
+		r.Failure.EarlierLevel = t.BlameRun(ctx, shrunk.Verdict.Seed)
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	return r, nil
 }
 
@@ -146,13 +175,4 @@ func (t *Test) search(ctx context.Context, l *lab.Lab) (*lab.Outcome, lab.Totals
 		seed++
 		return t.Level.Seed(int(seed)), seed <= uint64(t.Level.Runs) && !givenUp
 	}})
-}
-
-// blame completes the failure of an outcome with the level to which its bug belongs.
-func (t *Test) blame(f *lab.Failure, o *lab.Outcome, replayed bool) *Failure {
-	failure := &Failure{Failure: f, Traps: o.Traps, Replayed: replayed}
-	if earlier, ok := t.Level.Blame(t.Source, &f.Verdict); ok {
-		failure.EarlierLevel = &earlier
-	}
-	return failure
 }

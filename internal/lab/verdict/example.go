@@ -1,5 +1,11 @@
 package verdict
 
+import (
+	"cmp"
+	"fmt"
+	"strings"
+)
+
 // Example describes a small case in which one server, S1, did not do what Raft requires.
 type Example struct {
 	// Level is the number of the level whose rule the example tests. The mistake may be elsewhere.
@@ -26,14 +32,55 @@ type Row struct {
 	Note    string  `json:"note,omitempty"`
 }
 
+// Parts returns the row's entries, its fields and its note as text, and omits those that it lacks.
+func (r Row) Parts() (parts []string) {
+	var entries, fields []string
+	for _, e := range r.Entries {
+		entries = append(entries, e.String())
+	}
+	if r.Entries != nil {
+		parts = append(parts, cmp.Or(strings.Join(entries, " "), "no entries"))
+	}
+	for _, f := range r.Fields {
+		text := f.Name + ": " + f.Value
+		if f.Wrong {
+			text += " (wrong)"
+		}
+		fields = append(fields, text)
+	}
+	if len(fields) > 0 {
+		parts = append(parts, strings.Join(fields, ", "))
+	}
+	if r.Note != "" {
+		parts = append(parts, r.Note)
+	}
+	return parts
+}
+
+// String returns the row as one line of text.
+func (r Row) String() string {
+	return strings.TrimSuffix(r.Label+": "+strings.Join(r.Parts(), "; "), ": ")
+}
+
 // Entry is a log entry in a Row.
 type Entry struct {
 	Index int `json:"index"`
 	Term  int `json:"term"` // 0 if the entry exists, but could not be observed
-	// Command is a letter that stands for the command. It is empty for a no-op, or if Term is 0.
+	// Command is a letter that stands for the command. It is empty for a no-op, or if unknown.
 	Command   string `json:"command"`
 	Committed bool   `json:"committed,omitempty"`
 	Wrong     bool   `json:"wrong,omitempty"`
+}
+
+// String returns the entry as text, such as "[2: b, term 1]".
+func (e Entry) String() string {
+	switch {
+	case e.Term == 0:
+		return fmt.Sprintf("[%d: ?]", e.Index)
+	case e.Command == "":
+		return fmt.Sprintf("[%d: term %d]", e.Index, e.Term)
+	}
+	return fmt.Sprintf("[%d: %s, term %d]", e.Index, e.Command, e.Term)
 }
 
 // Field is a field of a message or of the server. Its name and value are not translated.
@@ -49,7 +96,7 @@ type Call struct {
 	Lines   []ValueLine `json:"lines"`
 }
 
-// ValueLine is one execution of a line, with the values that it computed.
+// ValueLine is a line that ran, with the values that it computed.
 type ValueLine struct {
 	Number int    `json:"line"`
 	Values string `json:"values,omitempty"`

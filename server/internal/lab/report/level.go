@@ -3,6 +3,8 @@ package report
 import (
 	"fmt"
 	"io"
+
+	"github.com/raftarium/raftarium/internal/humanize"
 )
 
 // Level identifies one of the page's levels.
@@ -16,6 +18,8 @@ type Level struct {
 type LevelTest struct {
 	Level
 	Passed bool `json:"passed"`
+	// Examples is the number of examples for one server that passed before the runs.
+	Examples int `json:"examples"`
 }
 
 // name returns the level's name in the middle of a sentence.
@@ -33,10 +37,13 @@ func (r *Report) writeLevel(w io.Writer) {
 	case r.Level == nil:
 	case r.Level.Passed:
 		paragraph(w, "", r.Program+" passes "+r.Level.name()+".", plain)
+		fmt.Fprintf(w, "One server did what Raft requires in %s.\n",
+			humanize.Count(r.Level.Examples, "small example"))
 	default:
 		paragraph(w, "", r.Program+" does not pass "+r.Level.name()+".", plain)
 	}
 	if r.EarlierLevel != nil {
-		paragraph(w, "", "The bug appears to be in the code of "+r.EarlierLevel.name()+".", plain)
+		paragraph(w, "", "The bug is in the code of "+r.EarlierLevel.name()+": with our code for "+
+			"that level, the failure disappears.", plain)
 	}
 }

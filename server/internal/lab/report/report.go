@@ -52,6 +52,8 @@ type Report struct {
 	Verdict *verdict.Verdict `json:"verdict,omitempty"` // nil if nothing was found
 	// Source is the program's step.Info.Source. Only WriteResult shows source text.
 	Source func(file string) (text string, ok bool) `json:"-"`
+	// ExampleFile is the name under which Source finds the lines of the verdict's example.
+	ExampleFile string `json:"-"`
 	// The Repeat field holds the command line that reproduces the verdict. It is empty if the
 	// run was not generated from its seed, but taken over from an earlier build.
 	Repeat    string `json:"repeat,omitempty"`

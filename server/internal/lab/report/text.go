@@ -80,9 +80,12 @@ func (r *Report) WriteProgram(w io.Writer) {
 // WriteResult writes the verdict, or a summary of the search if no rule was violated. On a
 // terminal, the heading and the step with the wrong decision are red.
 func (r *Report) WriteResult(w io.Writer) {
-	if r.Verdict != nil {
+	switch {
+	case r.Verdict != nil && r.Verdict.Example != nil:
+		r.writeExample(w)
+	case r.Verdict != nil:
 		r.writeVerdict(w)
-	} else {
+	default:
 		r.writeSummary(w)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/humanize"
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
@@ -66,43 +67,81 @@ func (s *session) limitLevel(ctx context.Context) (context.Context, context.Canc
 			s.name(), s.Seconds))
 }
 
-// testLevel makes the runs that the page makes. It returns nil if none of them fails.
+// levelTest returns the test of the current build, which must have a level.
+func (s *session) levelTest() leveltest.Test {
+	level, _ := s.level()
+	script := s.program.(*target.Script)
+	return leveltest.Test{Level: level, Jobs: s.Jobs, Source: script.Text, Build: script.Edited,
+		Previous: s.levelFailure}
+}
+
+// testLevel runs the examples and makes the runs that the page does. It returns the failing run, if
+// there is one.
 func (s *session) testLevel(ctx context.Context, l *lab.Lab,
 	r *report.Report) (*lab.Failure, error) {
-	level, _ := s.level()
-	r.Level = &report.LevelTest{Level: *describeLevel(level)}
-	began := time.Now()
-	result, err := leveltest.RunIn(ctx, l, leveltest.Test{Level: level, Jobs: s.Jobs,
-		Source: s.program.(*target.Script).Text, Previous: s.levelFailure,
-		Progress: func(done, total int) {
-			r.SearchSeconds = time.Since(began).Seconds()
-			s.progress.Update("Testing: %d of %d runs", done, total)
-		}})
+	test, began := s.levelTest(), time.Now()
+	r.Level = &report.LevelTest{Level: *describeLevel(test.Level)}
+	test.ExampleProgress = func(done, total int) {
+		s.progress.Update("Testing: %d of %d examples", done, total)
+	}
+	test.Progress = func(done, total int) {
+		r.SearchSeconds = time.Since(began).Seconds()
+		s.progress.Update("Testing: %d of %d runs", done, total)
+	}
+	result, err := leveltest.RunIn(ctx, l, test)
 	if errors.Is(err, leveltest.ErrInconclusive) {
 		return nil, fmt.Errorf("%s: %w", s.name(), err)
 	} else if err != nil {
 		return nil, err
 	}
 	addTotals(r, &result.Totals)
-	if s.levelFailure = result.Failure; result.Failure == nil {
-		r.Level.Passed = true
+	f := result.Failure
+	if r.Level.Examples = result.Examples; f == nil {
+		s.levelFailure, r.Level.Passed = nil, true
 		return nil, nil
 	}
-	if !result.Failure.Replayed {
-		r.Repeat = s.repeatCommand(result.Failure.Verdict.Seed)
+	if f.EarlierLevel != nil {
+		r.EarlierLevel = describeLevel(*f.EarlierLevel)
 	}
-	s.addFailure(r, result.Failure.Failure)
-	return result.Failure.Failure, nil
+	if f.Verdict.Example != nil {
+		return s.addExample(ctx, l, r, f), nil
+	}
+	if s.levelFailure = f; !f.Replayed {
+		r.Repeat = s.repeatCommand(f.Verdict.Seed)
+	}
+	s.addFailure(r, f.Failure)
+	return f.Failure, nil
 }
 
-// blame records in the report which earlier level's code caused the failure, if any.
-func (s *session) blame(r *report.Report) {
-	level, ok := s.level()
-	if !ok {
+// addExample adds a failing example to the report. The page and --record need a run of a cluster,
+// so for them it also searches for a failing run, and returns it if there is one.
+func (s *session) addExample(ctx context.Context, l *lab.Lab, r *report.Report,
+	f *leveltest.Failure) (run *lab.Failure) {
+	if s.Record != "" || s.showsFailures() {
+		s.progress.Update("Searching for a run that shows the failure in a cluster")
+		test := s.levelTest()
+		test.SkipExamples, test.Build = true, nil
+		if result, err := leveltest.RunIn(ctx, l, test); err == nil && result.Failure != nil {
+			s.levelFailure, run = result.Failure, result.Failure.Failure
+			s.addFailure(r, run)
+		} else if s.progress.Clear(); s.Record != "" {
+			fmt.Fprintln(s.log, "raftarium: nothing was recorded, because no run of a cluster failed")
+		}
+	}
+	words := []string{"raftarium", "lab", "--level", r.Level.ID, s.Target.Path}
+	r.Verdict, r.Source, r.Repeat = &f.Verdict, s.program.Info().Source, humanize.Shell(words...)
+	r.ExampleFile, r.Verdict.Program = r.Verdict.Program, r.Program
+	return run
+}
+
+// blame records in the report which earlier level's code made a search fail, if any.
+func (s *session) blame(ctx context.Context, r *report.Report) {
+	if _, ok := s.level(); !ok || r.Verdict == nil {
 		return
 	}
-	if earlier, ok := level.Blame(s.program.(*target.Script).Text, r.Verdict); ok {
-		r.EarlierLevel = describeLevel(earlier)
+	test := s.levelTest()
+	if earlier := test.BlameRun(ctx, r.Verdict.Seed); earlier != nil {
+		r.EarlierLevel = describeLevel(*earlier)
 	}
 }
 

@@ -108,7 +108,6 @@ func (s *session) addFailure(r *report.Report, failure *lab.Failure) {
 	// The failure keeps the program's short name, because a recording should not reveal a path.
 	verdict := failure.Verdict
 	verdict.Program, r.Verdict, s.unfixed = r.Program, &verdict, failure
-	s.blame(r)
 	if s.Record != "" {
 		var recording bytes.Buffer
 		if err := cmp.Or(failure.Record(&recording),

@@ -167,6 +167,7 @@ func (s *session) round(ctx, round context.Context) error {
 		failure, err = s.testLevel(limited, l, r)
 	} else if err == nil {
 		failure, err = s.search(limited, l, r)
+		s.blame(limited, r)
 	}
 	if err != nil && errors.Is(limited.Err(), context.DeadlineExceeded) {
 		err = context.Cause(limited)
@@ -184,18 +185,28 @@ func (s *session) round(ctx, round context.Context) error {
 	if err := s.report(r, err); err != nil {
 		return err
 	}
-	if failure == nil {
+	if r.Verdict == nil {
 		s.status(fmt.Sprintf("No broken rule was found in %s.", humanize.Count(r.Runs, "run")))
 		return nil
 	}
-	if !s.NoPage && !s.JSON && (s.Watch || console.IsTerminal(s.out) || s.ForcePage) {
+	if failure == nil {
+		s.status("An example failed. The terminal shows it.")
+	} else if s.showsFailures() {
 		if err := s.show(ctx, pageserver.Show{Title: failure.Verdict.Program, Open: failure.Open,
 			Verdict: &failure.Verdict}); err != nil {
 			fmt.Fprintln(s.log, "raftarium: the page cannot be shown:", err)
 		}
 	}
+	if r.Verdict.Example != nil {
+		return exit.Error{Status: exit.Violation, Err: errors.New("the lab found a failing example")}
+	}
 	return exit.Error{Status: exit.Violation,
 		Err: fmt.Errorf("the lab found a failure with seed %d", r.Verdict.Seed)}
+}
+
+// showsFailures reports whether a failing run is shown on the page.
+func (s *session) showsFailures() bool {
+	return !s.NoPage && !s.JSON && (s.Watch || console.IsTerminal(s.out) || s.ForcePage)
 }
 
 // report writes the result of a round, and returns the round's error or else an error of writing.

@@ -43,6 +43,11 @@ func (s *Script) Info() step.Info {
 	return info
 }
 
+// Edited builds another source with the script's engine. The caller must close the result first.
+func (s *Script) Edited(source string) (step.Program, error) {
+	return jsraft.New(s.engine, s.Info().Name, source)
+}
+
 // Close releases the program and its JavaScript engine.
 func (s *Script) Close() error { return errors.Join(s.Program.Close(), s.engine.Close()) }
 

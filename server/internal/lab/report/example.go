@@ -1,0 +1,95 @@
+package report
+
+// This file writes a failing example of a level.
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+func (r *Report) writeExample(w io.Writer) {
+	v, e := r.Verdict, r.Verdict.Example
+	fmt.Fprintln(w)
+	paragraph(w, "", v.Title+".", emphasised)
+	fmt.Fprintf(w, "Example %d of %d is the smallest that fails. Your server is S1.\n", e.Passed+1,
+		e.Total)
+	rows, width := append(slices.Clone(e.Given), e.Required, e.Actual), 0
+	for _, row := range rows {
+		width = max(width, len(row.Label))
+	}
+	for i, row := range rows {
+		if i == 0 || i == len(e.Given) {
+			fmt.Fprintln(w)
+		}
+		writeRow(w, row, width, i == len(rows)-1)
+	}
+	for _, c := range e.Calls {
+		fmt.Fprintf(w, "\nLines that ran in %s:\n", c.Handler)
+		for _, line := range c.Lines {
+			r.writeValues(w, line)
+		}
+	}
+	if len(v.Prints) > 0 {
+		fmt.Fprintln(w, "\nPrinted by these lines:")
+	}
+	for _, p := range v.Prints {
+		fmt.Fprintln(w, " ", trace.PlainText(p.Text))
+	}
+	if v.Rule != "" {
+		fmt.Fprintln(w)
+		paragraph(w, "", fmt.Sprintf("The rule (section %s of the paper): %s", v.Section, v.Rule),
+			plain)
+	}
+	r.writeNextSteps(w)
+}
+
+// writeRow writes a row's label, and beside it each of its parts on a line of its own.
+func writeRow(w io.Writer, row verdict.Row, width int, wrong bool) {
+	lead, parts := fmt.Sprintf("%s %-*s  ", marker(wrong), width, row.Label), row.Parts()
+	if len(parts) == 0 {
+		fmt.Fprintln(w, strings.TrimRight(lead, " "))
+	}
+	for _, part := range parts {
+		paragraph(w, lead, part, wrong)
+		lead = strings.Repeat(" ", len(lead))
+	}
+}
+
+func marker(wrong bool) string {
+	if wrong {
+		return ">"
+	}
+	return " "
+}
+
+// writeValues writes a line of the program, with its values beside it or else below it.
+func (r *Report) writeValues(w io.Writer, line verdict.ValueLine) {
+	const indent, valueColumn = 8, 60
+	code := ""
+	if r.Source != nil {
+		source, _ := r.Source(r.ExampleFile)
+		if all := strings.Split(source, "\n"); line.Number >= 1 && line.Number <= len(all) {
+			code = escape(withoutComment("", strings.TrimSpace(all[line.Number-1])))
+		}
+	}
+	lead := fmt.Sprintf("%s %4d  ", marker(line.Wrong), line.Number)
+	rows, values := wrapCode(code, columns-indent), escape(line.Values)
+	last := &rows[len(rows)-1]
+	beside := fmt.Sprintf("%-*s  // %s", valueColumn-indent-2, *last, values)
+	if values != "" && indent+utf8.RuneCountInString(beside) <= columns {
+		*last, values = beside, ""
+	}
+	for _, row := range rows {
+		fmt.Fprintln(w, strings.TrimRight(lead+row, " "))
+		lead = strings.Repeat(" ", indent)
+	}
+	if values != "" {
+		paragraph(w, lead+"    // ", values, plain)
+	}
+}
