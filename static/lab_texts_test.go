@@ -25,7 +25,7 @@ var (
 )
 
 // labSources are the packages whose texts the page shows.
-var labSources = []string{".", "judge", "engine", "decision", "leveltest"}
+var labSources = []string{".", "judge", "engine", "decision", "leveltest", "examples"}
 
 // notShown lists the files, and the starts of single texts, that only the terminal shows, that
 // explain why a Go or Maelstrom program cannot be tested, or that are no messages.

@@ -148,7 +148,7 @@ internal/lab/decision : internal/lab/judge raft internal/humanize internal/lab/d
 internal/lab : internal/lab/observed internal/lab/decision internal/naming raft raft/rng raft/scenario raft/sim raft/trace internal/lab/dialect internal/lab/engine internal/lab/judge internal/lab/step internal/lab/verdict internal/lab/linelog
 internal/lab/levels : internal/lab internal/lab/judge
 internal/lab/examples : raft internal/lab/jsraft internal/lab/step internal/lab/verdict
-internal/lab/leveltest : internal/lab/examples internal/quickjs internal/lab internal/lab/engine internal/lab/levels internal/lab/step
+internal/lab/leveltest : internal/lab/verdict internal/lab/examples internal/quickjs internal/lab internal/lab/engine internal/lab/levels internal/lab/step
 server/internal/lab/target : internal/lab/levels raft/textfile internal/lab/jsraft internal/quickjs internal/quickjs/wazerohost internal/lab/step server/internal/lab/mit server/internal/lab/native server/internal/lab/wasi
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/foreign/etcd server/internal/foreign/probe server/internal/foreign/consul server/internal/foreign/vault server/internal/foreign/rqlite server/internal/foreign/etcd/tap server/wire static
 server/internal/local/rundir : server store internal/jsonfile

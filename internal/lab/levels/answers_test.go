@@ -1,6 +1,7 @@
 package levels_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -62,7 +63,8 @@ func writeAnswers(t *testing.T, path string, answers []*answer) {
 // edit applies the answer's edits to the level's section of a file.
 func (a *answer) edit(t *testing.T, l levels.Level, file string) string {
 	t.Helper()
-	section := l.Section()
+	original := cmp.Or(l.Section(), file) // the last test has no section
+	section := original
 	for rest := a.edits; len(rest) > 0; {
 		var before, after []string
 		for ; len(rest) > 0 && rest[0][0] == '-'; rest = rest[1:] {
@@ -77,7 +79,7 @@ func (a *answer) edit(t *testing.T, l levels.Level, file string) string {
 		}
 		section = old.ReplaceAllLiteralString(section, strings.Join(after, "\n"))
 	}
-	return strings.Replace(file, l.Section(), section, 1)
+	return strings.Replace(file, original, section, 1)
 }
 
 // A wrong answer must fail at its own level, with a line of that level's section. Only an
@@ -121,12 +123,7 @@ func (a *answer) check(t *testing.T, l levels.Level) []string {
 	if v.Kind == verdict.Crash && v.Rule != "" {
 		t.Errorf("an error is shown with the rule %q", v.Rule)
 	}
-	// A visitor's earlier sections are correct too, but differ from ours.
-	reworded := regexp.MustCompile(`(?m)^  }$`).ReplaceAllString(source, "  };")
-	if earlier, ok := l.Blame(reworded, v); ok {
-		t.Errorf("the bug is blamed on level %d", earlier.Number)
-	}
-	line := levels.MainLine(v)
+	line := mainLine(v)
 	if at := levelAt(source, line); at != l.Number && (at != 0 || v.Kind != verdict.Crash) {
 		t.Errorf("the main line, %d, is not in the level's section", line)
 	}

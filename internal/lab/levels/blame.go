@@ -33,6 +33,19 @@ func (l Level) HasOurSection(source string) bool {
 	return codeOf(sectionsOf(source)[l.Number]) == codeOf(l.Section())
 }
 
+// Line reports whether a line of a source is in the level's section, and if so, whether our
+// solution has the same code.
+func (l Level) Line(source string, number int) (inSection, isOurs bool) {
+	lines := strings.Split(source, "\n")
+	if l.ID == final.ID || number < 1 || number > len(lines) ||
+		levelOfLines(lines)[number-1] != l.Number {
+		return false, false
+	}
+	return true, slices.ContainsFunc(strings.Split(l.Section(), "\n"), func(ours string) bool {
+		return codeOf(ours) == codeOf(lines[number-1])
+	})
+}
+
 var commentOrSpace = regexp.MustCompile(`//.*|\s+`)
 
 // codeOf returns a text without its comments and white space.

@@ -5,13 +5,24 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/lab/jsraft"
 	"github.com/raftarium/raftarium/internal/lab/levels"
+	"github.com/raftarium/raftarium/internal/lab/leveltest"
+	"github.com/raftarium/raftarium/internal/lab/step"
 )
 
 // blamed tests a source at a level, and returns the ID of the earlier level that is blamed, or "".
 func blamed(t *testing.T, l levels.Level, source string) string {
 	t.Helper()
-	f := failure(t, l, source, false)
+	engine, _ := sharedEngine() // load reports the error
+	r, err := leveltest.Run(t.Context(), load(t, source), leveltest.Test{Level: l, Source: source,
+		Build: func(edited string) (step.Program, error) {
+			return jsraft.New(engine, "raft.js", edited)
+		}})
+	if err != nil || r.Failure == nil {
+		t.Fatalf("level %s finds no bug; the error is %v", l.ID, err)
+	}
+	f := r.Failure
 	t.Log(describe(source, f))
 	if f.EarlierLevel == nil {
 		return ""
@@ -42,6 +53,32 @@ func TestBugsOfEarlierLevelsAreReportedAsSuch(t *testing.T) {
 			l := find(t, c.level)
 			if got := blamed(t, l, strings.Replace(l.Solution(), c.old, c.new, 1)); got != c.earlier {
 				t.Errorf("the bug is blamed on %q, want %q", got, c.earlier)
+			}
+		})
+	}
+}
+
+func TestALevelIsBlamedOnlyIfItAloneCuresTheFailure(t *testing.T) {
+	for _, c := range []struct {
+		name, level, want string
+		edits             []string
+	}{
+		{"the bug is in the current level", "figure-8", "",
+			[]string{"this.termAt(index) !==", "this.termAt(index - 1) !=="}},
+		{"the bug is in the given code", "terms", "", []string{"count > (", "count + 1 > ("}},
+		{"the bug is in one earlier level", "terms", "grant-votes",
+			[]string{"this.votedFor = from;", ""}},
+		{"another example still fails", "terms", "",
+			[]string{"this.votedFor = from;", "", "this.votedFor = this.id;", ""}},
+		{"the current level cures it too", "grant-votes", "", []string{
+			"this.votedFor = this.id;", "this.votedFor = 0;", "this.votedFor === null", "!this.votedFor"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			// A visitor's other sections are correct, but differ from ours.
+			l, edits := find(t, c.level), append(c.edits, "\n  }\n", "\n  };\n")
+			if got := blamed(t, l, strings.NewReplacer(edits...).Replace(l.Solution())); got != c.want {
+				t.Errorf("the bug is blamed on %q, want %q", got, c.want)
 			}
 		})
 	}

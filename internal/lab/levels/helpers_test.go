@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/internal/quickjs"
 	"github.com/raftarium/raftarium/internal/quickjs/wazerohost"
 )
@@ -50,14 +51,14 @@ func (p untraced) Info() step.Info {
 	return info
 }
 
-// failure returns the failure of a source at a level. Shrinking takes most of the time of a test, so
-// it is optional.
+// failure returns the failing run of a source at a level. Shrinking takes most of the time of a
+// test, so it is optional.
 func failure(t *testing.T, l levels.Level, source string, shrink bool) (f *leveltest.Failure) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	r, err := leveltest.Run(ctx, load(t, source), leveltest.Test{Level: l, Source: source,
-		Failed: func(r *leveltest.Result) {
+		SkipExamples: true, Failed: func(r *leveltest.Result) {
 			if f = r.Failure; !shrink {
 				cancel()
 			}
@@ -71,6 +72,18 @@ func failure(t *testing.T, l levels.Level, source string, shrink bool) (f *level
 		t.Fatal(err)
 	}
 	return f
+}
+
+// mainLine returns the number of the line that a verdict opens on, or 0.
+func mainLine(v *verdict.Verdict) int {
+	for _, s := range v.Story {
+		for _, line := range s.Lines {
+			if line.Main {
+				return line.Number
+			}
+		}
+	}
+	return 0
 }
 
 func textAt(source string, line int) string {

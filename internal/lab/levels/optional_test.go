@@ -49,7 +49,8 @@ func TestBothOptionalSolutionsPassTheLastTest(t *testing.T) {
 func TestAnOptionalLevelDoesNotPassWithoutItsSection(t *testing.T) {
 	snapshots, reads := optionalLevels()
 	for method, l := range map[string]levels.Level{"onSnapshot": snapshots, "onRead": reads} {
-		_, err := leveltest.Run(t.Context(), load(t, levels.Final().Solution()), leveltest.Test{Level: l})
+		_, err := leveltest.Run(t.Context(), load(t, levels.Final().Solution()),
+			leveltest.Test{Level: l, SkipExamples: true})
 		if err == nil || !strings.Contains(err.Error(), method) {
 			t.Errorf("%s: the error is %v, want one that names %s", l.ID, err, method)
 		}
@@ -71,7 +72,7 @@ func TestWrongArgumentsOfTheOptionalCallsAreExplainedAtTheirLine(t *testing.T) {
 	} {
 		source := strings.Replace(c.level.Solution(), c.old, c.new, 1)
 		v := &failure(t, c.level, source, false).Verdict
-		if !strings.Contains(textAt(source, levels.MainLine(v)), c.new) ||
+		if !strings.Contains(textAt(source, mainLine(v)), c.new) ||
 			!strings.Contains(v.Story[len(v.Story)-1].Text, c.want) {
 			t.Errorf("%s: the verdict is %+v", c.new, v)
 		}

@@ -15,7 +15,8 @@ import (
 
 func mustPass(t *testing.T, l levels.Level, source string) {
 	t.Helper()
-	r, err := leveltest.Run(t.Context(), untraced{load(t, source)}, leveltest.Test{Level: l})
+	r, err := leveltest.Run(t.Context(), untraced{load(t, source)},
+		leveltest.Test{Level: l, SkipExamples: !*everyRun})
 	if err != nil {
 		t.Errorf("level %s: %v", l.ID, err)
 	} else if r.Failure != nil {

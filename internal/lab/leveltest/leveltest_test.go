@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/jsraft"
 	"github.com/raftarium/raftarium/internal/lab/levels"
+	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/quickjs"
 	"github.com/raftarium/raftarium/internal/quickjs/wazerohost"
 )
@@ -20,7 +21,8 @@ var sharedEngine = sync.OnceValues(func() (quickjs.Engine, error) {
 
 var votes, _ = levels.Find("grant-votes")
 
-// run builds test.Source and tests it at the level about granting votes.
+// run builds test.Source and tests it at the level about granting votes. It skips the examples
+// unless the test follows their progress.
 func run(ctx context.Context, t *testing.T, test Test, yield func()) (*Result, error) {
 	t.Helper()
 	engine, err := sharedEngine()
@@ -32,7 +34,10 @@ func run(ctx context.Context, t *testing.T, test Test, yield func()) (*Result, e
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { program.Close() })
-	test.Level = votes
+	test.Level, test.SkipExamples = votes, test.ExampleProgress == nil
+	test.Build = func(source string) (step.Program, error) {
+		return jsraft.New(engine, "raft.js", source)
+	}
 	return Run(ctx, program, test)
 }
 
@@ -43,6 +48,26 @@ func mustRun(t *testing.T, test Test) *Result {
 		t.Fatal(err)
 	}
 	return r
+}
+
+func TestTheExamplesComeBeforeTheRuns(t *testing.T) {
+	total := 0
+	test := Test{Source: votes.Starter(), ExampleProgress: func(_, n int) { total = n }}
+	if r := mustRun(t, test); r.Failure == nil || r.Failure.Verdict.Example == nil ||
+		r.Totals.Runs != 0 {
+		t.Errorf("the starter has the result %+v, want a failing example", r)
+	}
+	test.Source = votes.Solution()
+	if r := mustRun(t, test); r.Failure != nil || r.Examples != total || r.Totals.Runs != votes.Runs {
+		t.Errorf("the solution has the result %+v, want %d examples and all runs", r, total)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	started := 0
+	test.ExampleProgress = func(int, int) { started++; cancel() }
+	if _, err := run(ctx, t, test, func() {}); !errors.Is(err, context.Canceled) || started != 1 {
+		t.Errorf("a cancelled test started %d examples, and returned %v", started, err)
+	}
 }
 
 func TestAFailureIsReportedBeforeItIsShrunk(t *testing.T) {

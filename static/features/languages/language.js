@@ -55,7 +55,7 @@ const FILES = ["shell", "welcome", "page", "features", "stage", "events", "check
 	"scenarios", "museum", "course", "course-two", "exam", "coach", "lab", "source", "editor", "saved-work", "testing",
 	"levels", "level-page", "mistakes", "front-room"];
 
-const LAB_FILES = ["lab/stories", "lab/rules"];
+const LAB_FILES = ["lab/stories", "lab/rules", "lab/examples"];
 
 async function texts(names) {
 	const files = await Promise.all(names.map(async name => {

@@ -1,0 +1,148 @@
+package levels_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/lab/examples"
+	"github.com/raftarium/raftarium/internal/lab/levels"
+	"github.com/raftarium/raftarium/internal/lab/leveltest"
+	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv/labtexts"
+)
+
+func mustPassExamples(t *testing.T, source string, list []examples.Example) examples.Result {
+	t.Helper()
+	r, err := examples.Run(t.Context(), load(t, source), list, nil)
+	if err != nil {
+		t.Fatal(err)
+	} else if r.Verdict != nil {
+		t.Fatalf("correct code fails an example:\n%s", picture(source, r.Verdict))
+	}
+	return r
+}
+
+// picture returns an example's title, its rows and its wrong lines, each as a line after "> ".
+func picture(source string, v *verdict.Verdict) string {
+	text := "> " + v.Title + "\n"
+	for _, s := range v.Story {
+		text += "> " + s.Text + "\n"
+	}
+	for _, c := range v.Example.Calls {
+		for _, line := range c.Lines {
+			if line.Wrong {
+				text += fmt.Sprintf("> Wrong line: %s\n", textAt(source, line.Number))
+			}
+		}
+	}
+	return text
+}
+
+func TestCorrectAnswersPassTheExamplesOfTheirLevel(t *testing.T) {
+	for _, l := range requiredLevels() {
+		t.Run(l.ID, func(t *testing.T) {
+			t.Parallel()
+			list := examples.Of(l.Number)
+			if r := mustPassExamples(t, l.Solution(), list); r.Passed == 0 || r.Skipped > 0 {
+				t.Errorf("our solution passes %d examples, and skips %d", r.Passed, r.Skipped)
+			}
+			for _, a := range readAnswers(t, "testdata/right/"+l.ID+".txt") {
+				t.Run(a.name, func(t *testing.T) {
+					mustPassExamples(t, a.edit(t, l, l.Solution()), list)
+				})
+			}
+		})
+	}
+}
+
+func TestUnusualRaftsPassTheExamples(t *testing.T) {
+	sources := map[string]string{}
+	paths, _ := filepath.Glob("testdata/complete/*.js")
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sources[filepath.Base(path)] = string(text)
+	}
+	for _, a := range readAnswers(t, "testdata/examples/right.txt") {
+		sources[a.name] = a.edit(t, levels.Final(), levels.Final().Solution())
+	}
+	var list []examples.Example
+	for _, l := range requiredLevels() {
+		const sample = 25 // the approximate number of examples of each level
+		own := examples.Of(l.Number)
+		for i, e := range own {
+			if *everyRun || i%(len(own)/sample+1) == 0 {
+				list = append(list, e)
+			}
+		}
+	}
+	for name, source := range sources {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := mustPassExamples(t, source, list)
+			t.Logf("%d examples pass, and %d are skipped", r.Passed, r.Skipped)
+		})
+	}
+}
+
+// failingExample returns the verdict of a wrong answer, which must show values in its section.
+func failingExample(t *testing.T, l levels.Level, a *answer) (source string, v *verdict.Verdict) {
+	t.Helper()
+	if source = l.Starter(); len(a.edits) > 0 {
+		source = a.edit(t, l, l.Solution())
+	}
+	r, err := leveltest.Run(t.Context(), load(t, source), leveltest.Test{Level: l, Source: source})
+	if err != nil || r.Failure == nil || r.Failure.Verdict.Example == nil {
+		t.Fatalf("%s: no example fails; the error is %v", a.name, err)
+	}
+	v = &r.Failure.Verdict
+	if len(a.edits) > 0 && !slices.ContainsFunc(v.Example.Calls, func(c verdict.Call) bool {
+		return slices.ContainsFunc(c.Lines, func(line verdict.ValueLine) bool {
+			return line.Values != "" && levelAt(source, line.Number) == l.Number
+		})
+	}) {
+		t.Errorf("%s: no line of the level has values:\n%s", a.name, picture(source, v))
+	}
+	return source, v
+}
+
+func TestStartersAndWrongAnswersFailAnExample(t *testing.T) {
+	for _, l := range requiredLevels() {
+		t.Run(l.ID, func(t *testing.T) {
+			t.Parallel()
+			for _, a := range readAnswers(t, "testdata/wrong/"+l.ID+".txt") {
+				t.Logf("%s\n%s", a.name, picture(failingExample(t, l, a)))
+			}
+		})
+	}
+}
+
+func TestTheSmallestFailingExampleIsShown(t *testing.T) {
+	t.Parallel()
+	const path = "testdata/examples/wrong.txt"
+	var texts []string
+	answers := readAnswers(t, path)
+	for _, a := range answers {
+		level, _, _ := strings.Cut(a.name, ":")
+		source, v := failingExample(t, find(t, level), a)
+		if got := picture(source, v); *rewrite {
+			a.want = got
+		} else if got != a.want {
+			t.Errorf("%s: got\n%swant\n%s", a.name, got, a.want)
+		}
+		texts = append(texts, v.Title, v.Rule)
+		for _, row := range append(v.Example.Given, v.Example.Required, v.Example.Actual) {
+			texts = append(texts, row.Label, row.Note)
+		}
+	}
+	if *rewrite {
+		writeAnswers(t, path, answers)
+	}
+	labtexts.Check(t, slices.DeleteFunc(texts, func(text string) bool { return text == "" }))
+}
