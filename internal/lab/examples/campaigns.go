@@ -97,7 +97,7 @@ func (s *server) campaign() []*request {
 			w.show(timeout)
 			w.fail(campaigns, "Your server did not ask every peer for its vote",
 				note(fmt.Sprintf("It asks all %d peers.", s.size-1)),
-				note(fmt.Sprintf("It sends nothing to S%d.", peer)))
+				note(fmt.Sprintf("It sends nothing to %s.", nameOf(peer))))
 		}
 		requests = append(requests, r)
 	}

@@ -27,7 +27,7 @@ func (s *server) nextAppend(peer int) *request {
 		s.show()
 		s.world.fail(replicates, "Your leader stopped sending to a follower",
 			note("It sends heartbeats to every peer."),
-			note(fmt.Sprintf("It sends nothing to S%d.", peer)))
+			note(fmt.Sprintf("It sends nothing to %s.", nameOf(peer))))
 	}
 	s.appends = slices.DeleteFunc(s.appends, func(r *request) bool { return r.To == peer })
 	return r

@@ -124,7 +124,7 @@ func (l *leading) follows(index int, entries []entry) bool {
 }
 
 // expectedPrevious returns the prevLogIndex of Figure 2 for a peer that has refused nothing. Others
-// are allowed. It only helps to find the wrong field in a request whose fields contradict each other.
+// are allowed. It only helps to find the wrong field of an inconsistent request.
 func (l *leading) expectedPrevious(peer int) int {
 	if index, ok := l.confirmed[peer]; ok {
 		return index
@@ -199,11 +199,11 @@ func (l *leading) failToReplicate(x exchange) {
 	w.show(r.call)
 	w.shown = append(w.shown, x.handled)
 	w.fail(replicates, title, note("After a refusal, it tries again from an earlier entry."),
-		noted(sentRow(r), fmt.Sprintf("S%d refuses this request again and again.", r.To)))
+		noted(sentRow(r), nameOf(r.To)+" refuses this request again and again."))
 }
 
 func sentRow(r *request) row {
-	return labelled(fmt.Sprintf("Your request to S%d", r.To), r.message().appendRow())
+	return labelled("Your request to "+nameOf(r.To), r.message().appendRow())
 }
 
 // failField fails because of one field of a request. The right prevLogTerm and entries depend on

@@ -175,7 +175,7 @@ func (l *leading) draw() {
 	w.given = []row{labelled("Its log is", noted(entryRow(0, l.log),
 		fmt.Sprintf("It leads term %d in a cluster of %d servers.", l.term, l.size)))}
 	for id := 2; id <= l.size; id++ {
-		w.tell(labelled(fmt.Sprintf("S%d has confirmed", id), entryRow(0, l.log[:l.confirmed[id]])))
+		w.tell(labelled(nameOf(id)+" has confirmed", entryRow(0, l.log[:l.confirmed[id]])))
 	}
 }
 

@@ -26,7 +26,7 @@ func restartExamples() (list []Example) {
 		for _, check := range []restartStep{(*restartCase).checkVote, (*restartCase).checkLog} {
 			list = append(list, Example{9, len(steps), func(w *world) {
 				c := &restartCase{server: w.start(1, 5)}
-				for _, step := range slices.Concat(steps, []restartStep{(*restartCase).crash, check}) {
+				for _, step := range append(slices.Clone(steps), (*restartCase).crash, check) {
 					c.pause()
 					step(c)
 				}

@@ -14,6 +14,8 @@ import (
 
 type row = verdict.Row
 
+func nameOf(id int) string { return "S" + strconv.Itoa(id) }
+
 func note(text string) row { return row{Note: text} }
 
 func labelled(label string, r row) row {

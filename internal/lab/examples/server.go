@@ -150,7 +150,7 @@ func (s *server) pause() { s.Now += 60 * raft.Second }
 func (s *server) receive(from int, kind string, payload []byte) *message {
 	s.record(s.Receive(from, kind, payload), func() row {
 		if kind == requestVote {
-			return labelled(fmt.Sprintf("S%d asks for a vote", from), decode(payload).voteRow())
+			return labelled(nameOf(from)+" asks for a vote", decode(payload).voteRow())
 		}
 		return labelled("The leader sends", decode(payload).appendRow())
 	})
@@ -207,7 +207,7 @@ func (s *server) answer(r *request, reply []byte) {
 			shown = fields("term", m.Term, "voteGranted", m.VoteGranted)
 		}
 		shown.Message = true
-		return labelled(fmt.Sprintf("S%d replies", r.To), shown)
+		return labelled(nameOf(r.To)+" replies", shown)
 	})
 }
 

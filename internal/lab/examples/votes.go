@@ -79,7 +79,7 @@ func voted(id, term int) string {
 	if id == 1 {
 		return fmt.Sprintf("As a candidate, it has voted for itself in term %d.", term)
 	}
-	return fmt.Sprintf("It has voted for S%d in term %d.", id, term)
+	return fmt.Sprintf("It has voted for %s in term %d.", nameOf(id), term)
 }
 
 func (w *world) failVote(broken rule, title string, required bool, reason string) {
@@ -110,7 +110,7 @@ func upToDateExamples() (list []Example) {
 			}
 		}
 	}
-	// These expose comparing numbers as strings, and combining the term and the index in one number.
+	// These expose comparing numbers as strings, and combining term and index in one number.
 	long := slices.Repeat(log{1}, 11)
 	for _, short := range []log{{2}, {1, 1}} {
 		add(short, long)

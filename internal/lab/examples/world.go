@@ -100,7 +100,7 @@ func (w *world) fail(broken rule, title string, required, actual row) {
 		Rule: broken.text, Section: broken.section, Title: title, Example: e, Server: 1,
 		Servers: w.servers[0].size}
 	for id := range v.Servers {
-		v.Names = append(v.Names, fmt.Sprintf("S%d", id+1))
+		v.Names = append(v.Names, nameOf(id+1))
 	}
 	last := verdict.Step{Server: 1, Wrong: true}
 	for _, c := range w.shown {
@@ -140,7 +140,8 @@ func (c *call) lines() (lines []verdict.ValueLine) {
 	found := c.wrongLine == 0
 	for _, value := range c.Trace.Summary() {
 		wrong := value.Line == c.wrongLine
-		lines = append(lines, verdict.ValueLine{Number: value.Line, Values: value.Text, Wrong: wrong})
+		lines = append(lines, verdict.ValueLine{Number: value.Line, Values: value.Text,
+			Wrong: wrong})
 		found = found || wrong
 	}
 	if !found {

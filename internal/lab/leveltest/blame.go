@@ -21,8 +21,8 @@ const (
 	cured
 )
 
-// experiment repeats a failing example or run with another program. If confirm is set, a cure counts
-// only if the program also passes the level's other tests.
+// experiment repeats a failing example or run with another program. If confirm is set, a cure
+// counts only if the program also passes the level's other tests.
 type experiment func(program step.Program, confirm bool) finding
 
 // blame returns the earlier level whose section has the bug, or nil if that is not established. The
@@ -37,7 +37,8 @@ func (t *Test) blame(repeat experiment) (culprit *levels.Level) {
 	if t.Level.ID == levels.Final().ID {
 		control, found = t.Source, true // the last test has no section
 	}
-	if t.Build == nil || len(suspects) == 0 || !found || t.try(control, repeat, false) != stillFails {
+	if t.Build == nil || len(suspects) == 0 || !found ||
+		t.try(control, repeat, false) != stillFails {
 		return nil
 	}
 	for _, l := range suspects {

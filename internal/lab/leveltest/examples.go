@@ -43,9 +43,10 @@ func (t *Test) runExamples(ctx context.Context, program step.Program) (*Result, 
 	return r, nil
 }
 
-// exampleFailure returns the failure for a verdict. A correct line throws an error, or sends a wrong
-// field, if another line has given it a bad value. A line therefore stays marked as wrong only in the
-// section of the current or the blamed level, and not if it throws although it is also our line.
+// exampleFailure returns the failure for a verdict. A correct line throws an error, or sends a
+// wrong field, if another line has given it a bad value. A line therefore stays marked as wrong
+// only in the section of the current or the blamed level. A line that throws must also differ from
+// the lines of our solution.
 func (t *Test) exampleFailure(v verdict.Verdict, earlier *levels.Level) *Failure {
 	level := cmp.Or(earlier, &t.Level)
 	v.Example = new(*v.Example)

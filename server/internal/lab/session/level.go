@@ -125,7 +125,7 @@ func (s *session) addExample(ctx context.Context, l *lab.Lab, r *report.Report,
 			s.levelFailure, run = result.Failure, result.Failure.Failure
 			s.addFailure(r, run)
 		} else if s.progress.Clear(); s.Record != "" {
-			fmt.Fprintln(s.log, "raftarium: nothing was recorded, because no run of a cluster failed")
+			fmt.Fprintln(s.log, "raftarium: nothing was recorded, because no cluster run failed")
 		}
 	}
 	words := []string{"raftarium", "lab", "--level", r.Level.ID, s.Target.Path}

@@ -198,7 +198,8 @@ func (s *session) round(ctx, round context.Context) error {
 		}
 	}
 	if r.Verdict.Example != nil {
-		return exit.Error{Status: exit.Violation, Err: errors.New("the lab found a failing example")}
+		return exit.Error{Status: exit.Violation,
+			Err: errors.New("the lab found a failing example")}
 	}
 	return exit.Error{Status: exit.Violation,
 		Err: fmt.Errorf("the lab found a failure with seed %d", r.Verdict.Seed)}

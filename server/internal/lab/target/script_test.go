@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -104,14 +105,29 @@ func testsScript(t *testing.T, command func(...string) *exec.Cmd) {
 	}
 
 	junit := filepath.Join(t.TempDir(), "lab.xml")
-	failed := run(3, "--level", level.ID, "--junit", junit, starter)
-	seed := fmt.Sprint(failed.Verdict.Seed)
+	failed := run(3, "--level", level.ID, "--junit", junit, "--record", junit+".run", starter)
 	if xml, _ := os.ReadFile(junit); failed.Level.Passed ||
 		!strings.Contains(string(xml), `name="level `+level.ID) ||
-		!strings.Contains(failed.Repeat, "--seed "+seed+" --level "+level.ID) {
+		failed.Verdict.Example == nil || failed.Recording == "" ||
+		!strings.Contains(failed.Repeat, "lab --level "+level.ID) {
 		t.Errorf("the starter: %+v\n%s", failed, xml)
 	}
-	if r := run(3, "--seed", seed, "--level", level.ID, starter); r.Level != nil ||
+	text, _ := command("lab", "--level", level.ID, starter).Output()
+	for _, want := range []string{`Raft requires +voteGranted: false`,
+		`> Your server replies +voteGranted: true \(wrong\)`,
+		`const voteGranted = .*\s+// .*voteGranted = true`} {
+		if !regexp.MustCompile(want).Match(text) {
+			t.Errorf("the starter's example does not match %q:\n%s", want, text)
+		}
+	}
+	// No example of this level needs a leader's heartbeats, so only a cluster finds this bug.
+	silent := writeScript(t, strings.Replace(level.Solution(), "Timer(100)", "Timer(null)", 1))
+	failed = run(3, "--level", level.ID, silent)
+	seed := fmt.Sprint(failed.Verdict.Seed)
+	if !strings.Contains(failed.Repeat, "--seed "+seed+" --level "+level.ID) {
+		t.Errorf("a silent leader: %+v", failed)
+	}
+	if r := run(3, "--seed", seed, "--level", level.ID, silent); r.Level != nil ||
 		r.Verdict.Title != failed.Verdict.Title || r.Verdict.At != failed.Verdict.At {
 		t.Errorf("repeating %+v gave %+v", failed.Verdict, r.Verdict)
 	}
