@@ -22,10 +22,10 @@ func BenchmarkBuild(b *testing.B) {
 		tab := openLab(b, a)
 		waits := map[string][]float64{}
 		var cpuAtStart time.Duration
-		begin := func(level levels.Level, code string) {
+		begin := func(level levels.Level, request string) {
 			fmt.Printf("\n%-14s", level.ID)
 			cpuAtStart = pageCPU()
-			tab.runNow(`window.ended = runTest(` + testRequest(level, code) + `); 1`)
+			tab.runNow(`window.ended = runTest(` + request + `); 1`)
 		}
 		await := func(wait, promise, state string) {
 			u := eval[labUpdate](tab, "%s", promise)
@@ -37,16 +37,20 @@ func BenchmarkBuild(b *testing.B) {
 			waits[wait], waits[wait+"-cpu"] = append(waits[wait], u.Millis), append(waits[wait+"-cpu"], cpu)
 		}
 		for _, level := range levels.All() {
-			begin(level, level.Starter())
+			begin(level, clusterRequest(level, level.Starter()))
 			await("failure", "firstResult", "failed")
 			await("shrunk", "ended", "failed")
-			begin(level, level.Solution())
+			if !level.Optional {
+				begin(level, testRequest(level, level.Starter()))
+				await("example", "firstResult", "failed")
+			}
+			begin(level, testRequest(level, level.Solution()))
 			await("pass", "ended", "passed")
 		}
 		tab.runNow(`window.longestTask = 0; new PerformanceObserver(list => {
 			longestTask = Math.max(longestTask, ...list.getEntries().map(e => e.duration));
 		}).observe({ type: "longtask" })`)
-		begin(levels.Final(), levels.Final().Solution())
+		begin(levels.Final(), testRequest(levels.Final(), levels.Final().Solution()))
 		await("last-test", "ended", "passed")
 		fmt.Println()
 		for wait, millis := range waits {
@@ -68,7 +72,8 @@ func BenchmarkBuildMemory(b *testing.B) {
 	for range b.N {
 		tab := openLab(b, a)
 		for tests := 1; tests <= 60; tests++ {
-			eval[any](tab, `ask({type: "open", uri: %q})`, tab.testCode(level, code).URI)
+			eval[any](tab, `runTest(%s).then(({uri}) => ask({type: "open", uri}))`,
+				clusterRequest(level, code))
 			if tests%20 == 0 {
 				b.ReportMetric(memory(b), fmt.Sprintf("MB-after-%d-tests", tests))
 			}

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -47,6 +48,11 @@ func testRequest(level levels.Level, code string) string {
 	return string(request)
 }
 
+// clusterRequest is like testRequest, for a test that skips the examples.
+func clusterRequest(level levels.Level, code string) string {
+	return `{...` + testRequest(level, code) + `, skipExamples: true}`
+}
+
 // testCode tests code in the page. The page's time stands still meanwhile.
 func (b *browser) testCode(level levels.Level, code string) labUpdate {
 	b.t.Helper()
@@ -66,14 +72,15 @@ func (b *browser) runNow(script string) {
 }
 
 // testFile tests code with 'raftarium lab'.
-func testFile(t *testing.T, level levels.Level, code string) (report labUpdate) {
+func testFile(t *testing.T, level levels.Level, code string, flags ...string) (report labUpdate) {
 	t.Helper()
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "raft.js"), []byte(code), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	path, _ := filepath.Abs(program)
-	cmd := exec.Command(path, "lab", "--json", "--level", level.ID, "raft.js")
+	cmd := exec.Command(path, "lab", "--json", "--level", level.ID)
+	cmd.Args = append(append(cmd.Args, flags...), "raft.js")
 	cmd.Dir = dir
 	out, status := cmd.Output() // the status is not 0 if a rule is broken
 	if err := json.Unmarshal(out, &report); err != nil {
@@ -86,8 +93,17 @@ func TestThePageAndTheCommandMakeTheSameRuns(t *testing.T) {
 	b := open(t, served(t).url+"/?nodes=3", 1280, 800)
 	eval[any](b, labHelpers)
 	level, _ := levels.Find("grant-votes")
-	failed := b.testCode(level, level.Starter())
-	if want := testFile(t, level, level.Starter()).Verdict; want == nil ||
+	example := b.testCode(level, level.Starter())
+	if want := testFile(t, level, level.Starter()).Verdict; want == nil || want.Example == nil ||
+		!reflect.DeepEqual(example.Verdict, want) {
+		t.Fatalf("the page has the example\n%+v, and the command\n%+v", example.Verdict, want)
+	}
+	failed, err := evaluate[labUpdate](b, `runTest(`+clusterRequest(level, level.Starter())+`)`)
+	if err != nil || failed.Verdict == nil {
+		t.Fatalf("the starter has the result %+v in a cluster: %v", failed, err)
+	}
+	seed := fmt.Sprint("--seed=", failed.Verdict.Seed)
+	if want := testFile(t, level, level.Starter(), seed).Verdict; want == nil ||
 		!reflect.DeepEqual(failed.Verdict, want) {
 		t.Fatalf("the page has %+v with the verdict\n%+v, and the command\n%+v", failed,
 			failed.Verdict, want)
