@@ -17,8 +17,9 @@ type exchange struct {
 	confirmed int   // the last index that the reply confirms, or -1 for a refusal
 }
 
-// nextAppend returns the leader's latest request to a peer, and waits for one if necessary. Earlier
-// requests to that peer are lost.
+// nextAppend returns the leader's next request to a peer, and waits for one if necessary. It skips
+// to the latest call that sent any, as if earlier requests were lost. The requests of one call may
+// depend on each other, so they all arrive, in order.
 func (s *server) nextAppend(peer int) *request {
 	s.wait(patience, func() bool { return latestTo(s.appends, peer) != nil || s.Role() != leader })
 	skipIf(s.Role() != leader) // a leader may step down if it hears from too few peers
@@ -29,7 +30,15 @@ func (s *server) nextAppend(peer int) *request {
 			note("It sends heartbeats to every peer."),
 			note(fmt.Sprintf("It sends nothing to %s.", nameOf(peer))))
 	}
-	s.appends = slices.DeleteFunc(s.appends, func(r *request) bool { return r.To == peer })
+	i := slices.IndexFunc(s.appends, func(other *request) bool {
+		return other.To == peer && (other.call == s.delivering[peer] || other.call == r.call)
+	})
+	r = s.appends[i]
+	s.delivering[peer] = r.call
+	later := slices.Clone(s.appends[i+1:])
+	s.appends = append(slices.DeleteFunc(s.appends[:i], func(lost *request) bool {
+		return lost.To == peer
+	}), later...)
 	return r
 }
 

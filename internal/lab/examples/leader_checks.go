@@ -56,7 +56,8 @@ func (l *leading) check() {
 		l.failCommit(broken, title, l.last, limit, reason)
 	}
 	for _, r := range l.appends {
-		if r.call == l.last {
+		if !r.checked {
+			r.checked = true
 			l.checkRequest(r)
 		}
 	}
@@ -102,7 +103,7 @@ func (l *leading) checkProgress() {
 	for i := 0; ; i++ {
 		l.appends = nil
 		r := l.nextAppend(2)
-		if r.message().LeaderCommit >= min(required, l.confirmed[2]) {
+		if l.announced[2] >= min(required, l.confirmed[2]) {
 			return
 		} else if i == heartbeats {
 			l.failField(replicates, "Your leader does not announce what is committed", r,
@@ -148,6 +149,7 @@ func (l *leading) learnNoOps(m *message) {
 func (l *leading) checkRequest(r *request) {
 	m := r.message()
 	l.learnNoOps(m)
+	l.announced[r.To] = max(l.announced[r.To], m.LeaderCommit)
 	previous, expected := m.PrevLogIndex, l.expectedPrevious(r.To)
 	termFits := previous == 0 || m.PrevLogTerm == l.termAt(previous)
 	entriesFit := l.follows(previous, m.Entries)

@@ -105,13 +105,14 @@ type leading struct {
 	term      int
 	log       []entry     // the leader's log, as far as it is known
 	confirmed map[int]int // by peer, the last index in the successful replies that have arrived
+	announced map[int]int // by peer, the highest leaderCommit that was sent
 	lastReply *call
 }
 
 func (c leaderCase) run(w *world) {
 	s := w.start(1, len(c.progress)+1)
 	l := &leading{leaderCase: c, server: s, peers: map[int]*server{}, log: c.own.entries(),
-		confirmed: map[int]int{}}
+		confirmed: map[int]int{}, announced: map[int]int{}}
 	var held []exchange
 	if c.stale {
 		held = append(held, l.staleReply())

@@ -16,6 +16,8 @@ const (
 	follower, candidate, leader = "follower", "candidate", "leader"
 	requestVote, appendEntries  = "RequestVote", "AppendEntries"
 
+	maxServers = 5
+
 	// patience is how long a server may take to do what it must do eventually.
 	patience = 2000 * raft.Second
 	// maxTimeouts limits the timers that fire during one wait.
@@ -31,8 +33,9 @@ type server struct {
 	votes, appends []*request        // the requests that it has sent
 	applied        []step.CourseBody // without no-ops
 	last           *call
-	electionTerm   int    // the term of its latest election
-	afterCall      func() // may be nil
+	delivering     [maxServers + 1]*call // by peer, the call whose appends are being delivered
+	electionTerm   int                   // the term of its latest election
+	afterCall      func()                // may be nil
 }
 
 // request is a request that a server has sent.
@@ -40,6 +43,7 @@ type request struct {
 	jsraft.Request
 	call    *call
 	decoded *message
+	checked bool
 }
 
 func (r *request) message() *message {
@@ -60,7 +64,7 @@ func (w *world) start(id, size int) *server {
 // restart returns the server that results from a crash and a restart.
 func (s *server) restart() *server {
 	saved, disk := s.Disk()
-	next := &server{world: s.world, id: s.id, size: s.size}
+	next := &server{world: s.world, id: s.id, size: s.size, electionTerm: s.electionTerm}
 	next.boot(disk, s.Now, func() row {
 		return labelled("It crashes and restarts", fields("saved", readable(saved)))
 	})

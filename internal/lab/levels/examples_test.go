@@ -72,6 +72,9 @@ func TestUnusualRaftsPassTheExamples(t *testing.T) {
 	for _, a := range readAnswers(t, "testdata/examples/right.txt") {
 		sources[a.name] = a.edit(t, levels.Final(), levels.Final().Solution())
 	}
+	for _, l := range levels.All()[len(requiredLevels()):] {
+		sources[l.ID] = l.Solution()
+	}
 	var list []examples.Example
 	for _, l := range requiredLevels() {
 		const sample = 25 // the approximate number of examples of each level

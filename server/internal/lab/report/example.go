@@ -29,12 +29,7 @@ func (r *Report) writeExample(w io.Writer) {
 		}
 		writeRow(w, row, width, i == len(rows)-1)
 	}
-	for _, c := range e.Calls {
-		fmt.Fprintf(w, "\nLines that ran in %s:\n", c.Handler)
-		for _, line := range c.Lines {
-			r.writeValues(w, line)
-		}
-	}
+	r.writeCalls(w)
 	if len(v.Prints) > 0 {
 		fmt.Fprintln(w, "\nPrinted by these lines:")
 	}
@@ -47,6 +42,32 @@ func (r *Report) writeExample(w io.Writer) {
 			plain)
 	}
 	r.writeNextSteps(w)
+}
+
+// writeCalls writes the lines that ran. Without r.Verbose it omits those outside the level's
+// section, unless none of that section ran.
+func (r *Report) writeCalls(w io.Writer) {
+	v := r.Verdict
+	inSection := func(line verdict.ValueLine) bool {
+		return r.InSection != nil && r.InSection(line.Number)
+	}
+	brief := !r.Verbose && slices.ContainsFunc(v.Example.Calls, func(c verdict.Call) bool {
+		return slices.ContainsFunc(c.Lines, inSection)
+	})
+	last := v.Story[len(v.Story)-1].Lines // has the line of an error or of a wrong field
+	for _, c := range v.Example.Calls {
+		heading := "\nLines that ran in " + c.Handler + ":\n"
+		for _, line := range c.Lines {
+			if !brief || inSection(line) || len(last) > 0 && last[0].Number == line.Number {
+				fmt.Fprint(w, heading)
+				r.writeValues(w, line)
+				heading = ""
+			}
+		}
+	}
+	if brief {
+		fmt.Fprintln(w, "--verbose also shows the lines outside the level's section.")
+	}
 }
 
 // writeRow writes a row's label, and beside it each of its parts on a line of its own.

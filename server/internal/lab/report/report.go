@@ -54,6 +54,8 @@ type Report struct {
 	Source func(file string) (text string, ok bool) `json:"-"`
 	// ExampleFile is the name under which Source finds the lines of the verdict's example.
 	ExampleFile string `json:"-"`
+	// InSection reports whether a line of that file belongs to the tested or the blamed level.
+	InSection func(line int) bool `json:"-"`
 	// The Repeat field holds the command line that reproduces the verdict. It is empty if the
 	// run was not generated from its seed, but taken over from an earlier build.
 	Repeat    string `json:"repeat,omitempty"`

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -117,9 +118,9 @@ func (s *session) testLevel(ctx context.Context, l *lab.Lab,
 // so for them it also searches for a failing run, and returns it if there is one.
 func (s *session) addExample(ctx context.Context, l *lab.Lab, r *report.Report,
 	f *leveltest.Failure) (run *lab.Failure) {
+	test := s.levelTest()
 	if s.Record != "" || s.showsFailures() {
 		s.progress.Update("Searching for a run that shows the failure in a cluster")
-		test := s.levelTest()
 		test.SkipExamples, test.Build = true, nil
 		if result, err := leveltest.RunIn(ctx, l, test); err == nil && result.Failure != nil {
 			s.levelFailure, run = result.Failure, result.Failure.Failure
@@ -131,6 +132,10 @@ func (s *session) addExample(ctx context.Context, l *lab.Lab, r *report.Report,
 	words := []string{"raftarium", "lab", "--level", r.Level.ID, s.Target.Path}
 	r.Verdict, r.Source, r.Repeat = &f.Verdict, s.program.Info().Source, humanize.Shell(words...)
 	r.ExampleFile, r.Verdict.Program = r.Verdict.Program, r.Program
+	r.InSection = func(line int) bool {
+		inSection, _ := cmp.Or(f.EarlierLevel, &test.Level).Line(test.Source, line)
+		return inSection
+	}
 	return run
 }
 
