@@ -72,7 +72,7 @@ func (r *Report) writeCalls(w io.Writer) {
 
 // writeRow writes a row's label, and beside it each of its parts on a line of its own.
 func writeRow(w io.Writer, row verdict.Row, width int, wrong bool) {
-	lead, parts := fmt.Sprintf("%s %-*s  ", marker(wrong), width, row.Label), row.Parts()
+	lead, parts := fmt.Sprintf("%s %-*s  ", marker(">", wrong), width, row.Label), row.Parts()
 	if len(parts) == 0 {
 		fmt.Fprintln(w, strings.TrimRight(lead, " "))
 	}
@@ -82,9 +82,9 @@ func writeRow(w io.Writer, row verdict.Row, width int, wrong bool) {
 	}
 }
 
-func marker(wrong bool) string {
+func marker(sign string, wrong bool) string {
 	if wrong {
-		return ">"
+		return sign
 	}
 	return " "
 }
@@ -99,7 +99,7 @@ func (r *Report) writeValues(w io.Writer, line verdict.ValueLine) {
 			code = escape(withoutComment("", strings.TrimSpace(all[line.Number-1])))
 		}
 	}
-	lead := fmt.Sprintf("%s %4d  ", marker(line.Wrong), line.Number)
+	lead := fmt.Sprintf("%s %4d  ", marker("!", line.Wrong), line.Number)
 	rows, values := wrapCode(code, columns-indent), escape(line.Values)
 	last := &rows[len(rows)-1]
 	beside := fmt.Sprintf("%-*s  // %s", valueColumn-indent-2, *last, values)
