@@ -142,6 +142,9 @@ class Raft extends Server {
   onElectionTimeout() {
     /(a*)*b/.test("a".repeat(60));
   }
+  onAppendEntries(from, { term }) {
+    return { term, success: true };
+  }
 }`
 	failed = run(3, writeScript(t, backtracking))
 	if failed.Level.ID != levels.Final().ID {
