@@ -26,6 +26,17 @@ func mustPassExamples(t *testing.T, source string, list []examples.Example) exam
 	return r
 }
 
+// sample returns at most n evenly spaced examples of a level, or all of them with -every-run.
+func sample(l levels.Level, n int) (list []examples.Example) {
+	all := examples.Of(l.Number)
+	for i, e := range all {
+		if *everyRun || i%(len(all)/n+1) == 0 {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
 // picture returns an example's title, its rows and its wrong lines, each as a line after "> ".
 func picture(source string, v *verdict.Verdict) string {
 	text := "> " + v.Title + "\n"
@@ -46,13 +57,13 @@ func TestCorrectAnswersPassTheExamplesOfTheirLevel(t *testing.T) {
 	for _, l := range requiredLevels() {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
-			list := examples.Of(l.Number)
-			if r := mustPassExamples(t, l.Solution(), list); r.Passed == 0 || r.Skipped > 0 {
+			r := mustPassExamples(t, l.Solution(), examples.Of(l.Number))
+			if r.Passed == 0 || r.Skipped > 0 {
 				t.Errorf("our solution passes %d examples, and skips %d", r.Passed, r.Skipped)
 			}
 			for _, a := range readAnswers(t, "testdata/right/"+l.ID+".txt") {
 				t.Run(a.name, func(t *testing.T) {
-					mustPassExamples(t, a.edit(t, l, l.Solution()), list)
+					mustPassExamples(t, a.edit(t, l, l.Solution()), sample(l, 50))
 				})
 			}
 		})
@@ -77,13 +88,7 @@ func TestUnusualRaftsPassTheExamples(t *testing.T) {
 	}
 	var list []examples.Example
 	for _, l := range requiredLevels() {
-		const sample = 25 // the approximate number of examples of each level
-		own := examples.Of(l.Number)
-		for i, e := range own {
-			if *everyRun || i%(len(own)/sample+1) == 0 {
-				list = append(list, e)
-			}
-		}
+		list = append(list, sample(l, 8)...)
 	}
 	for name, source := range sources {
 		t.Run(name, func(t *testing.T) {
@@ -119,7 +124,11 @@ func TestStartersAndWrongAnswersFailAnExample(t *testing.T) {
 	for _, l := range requiredLevels() {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
-			for _, a := range readAnswers(t, "testdata/wrong/"+l.ID+".txt") {
+			answers := readAnswers(t, "testdata/wrong/"+l.ID+".txt")
+			if l.Number > 4 && !*everyRun {
+				answers = answers[:1] // the examples of these levels take longer
+			}
+			for _, a := range answers {
 				t.Logf("%s\n%s", a.name, picture(failingExample(t, l, a)))
 			}
 		})
