@@ -165,6 +165,8 @@ func (l *leading) checkRequest(r *request) {
 		l.failField(describesLog, misplaced, r, "prevLogIndex", fields("prevLogIndex", expected))
 	case !termFits:
 		l.failPreviousTerm(r)
+	case slices.ContainsFunc(m.Entries, func(e entry) bool { return !slices.Contains(l.log, e) }):
+		l.failEntries(describesLog, "An entry in your request differs from the leader's log", r)
 	default:
 		l.failEntries(describesLog, misplaced, r)
 	}
