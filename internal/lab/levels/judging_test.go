@@ -174,3 +174,43 @@ func TestLevel10OpensWithTheLossAndRunsEverySeed(t *testing.T) {
 		}
 	}
 }
+
+// The lab has neither the strict checks nor a list of scripts for other programs.
+func TestTheUsualSearchFindsAnIgnoredSnapshotTerm(t *testing.T) {
+	l, _ := levels.Find("snapshots")
+	source := strings.Replace(l.Solution(), "!this.checkTerm(request.term)) return {",
+		"request.term < this.currentTerm) return {", 1)
+	tested, err := lab.New(t.Context(), untraced{load(t, source)}, lab.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := 1; seed <= 40; seed++ {
+		if f := trySeed(t, tested, seed).Finding; f != nil {
+			if !strings.Contains(f.Title, "ignored a later term") {
+				t.Errorf("seed %d: %s", seed, f.Title)
+			}
+			return
+		}
+	}
+	t.Error("the bug was not found")
+}
+
+// Links to failing runs contain a level and a seed, so new scripts must get new seeds.
+func TestSeedsInLinksKeepTheirScripts(t *testing.T) {
+	for _, c := range []struct {
+		level string
+		seed  int
+		want  string
+	}{
+		{"6", 26, "diverging logs"},
+		{"10", 1, "Figure 8"},
+		{"10", 38, "Figure 8 with a new write"},
+		{"11", 18, "delayed and duplicated appends"},
+		{"final", 44, "delayed and duplicated appends"},
+	} {
+		_, tested := editedLab(t, c.level)
+		if got := trySeed(t, tested, c.seed).Traps; got[0] != c.want {
+			t.Errorf("seed %d of level %s runs %q, want %q", c.seed, c.level, got, c.want)
+		}
+	}
+}
