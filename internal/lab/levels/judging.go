@@ -17,44 +17,42 @@ type lesson struct {
 	// subject names the rules that apply from this level on. Until then, its placeholder may break
 	// them.
 	subject judge.Subject
-	// method is the method of the level's section that the other sections rely on.
-	method string
 	// scripts are the fault scripts that aim at the level's mistakes. The first exposes its
 	// placeholder. None may need the code of a later level.
 	scripts []string
 }
 
 var lessons = map[int]lesson{
-	1: {judge.Heartbeats, "resetElectionTimer", []string{
+	1: {judge.Heartbeats, []string{
 		"no faults", "a leader that falls silent"}},
-	2: {judge.Campaigning, "onElectionTimeout", []string{
+	2: {judge.Campaigning, []string{
 		"a split vote", "two candidates that ask each other",
 		"too few votes in two elections", "each leader is cut off in turn"}},
-	3: {judge.Voting, "onRequestVote", []string{
+	3: {judge.Voting, []string{
 		"two candidates in one term",
 		"a refused vote request that is repeated", "a vote just before a timeout"}},
-	4: {judge.Terms, "checkTerm", []string{
+	4: {judge.Terms, []string{
 		"votes from an earlier term",
 		"a leader that steps down and is cut off"}},
-	5: {judge.Appending, "replicate", []string{
+	5: {judge.Appending, []string{
 		"a series of writes", "several lost appends in a row",
 		"writes in several terms"}},
-	6: {judge.Repairing, "storeEntries", []string{
+	6: {judge.Repairing, []string{
 		"a conflict at the previous entry", "a long conflicting log",
 		"delayed and duplicated appends", "diverging logs"}},
-	7: {judge.Committing, "majorityIndex", []string{
+	7: {judge.Committing, []string{
 		"a follower that stays unreachable", "a leader with a minority",
 		"delayed acknowledgements", "a follower that is far behind",
 		"followers that confirm different entries"}},
-	8: {judge.Restricting, "isUpToDate", []string{
+	8: {judge.Restricting, []string{
 		"a candidate with a shorter log",
 		"a longer log from an earlier term", "a candidate whose log was truncated",
 		"appends from an earlier term"}},
-	9: {judge.Saving, "persist", []string{
+	9: {judge.Saving, []string{
 		"a crash right after a vote",
 		"a crash right after an acknowledgement", "a restart of all servers",
 		"a crash after a vote in a known term", "a crash right after a commit"}},
-	10: {judge.CommittingOldEntries, "advanceCommitIndex", []string{
+	10: {judge.CommittingOldEntries, []string{
 		"Figure 8", "Figure 8 with a new write"}},
 }
 
