@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/raftarium/raftarium/internal/lab"
 )
 
 // Level is one exercise.
@@ -35,17 +33,13 @@ func All() []Level { return slices.Clone(all) }
 
 // Final returns the last test, which is the lab's whole search. Its starter and its solution are
 // both our finished Raft.
-func Final() Level {
-	l := final
-	l.Runs = lab.ExerciseRuns
-	return l
-}
+func Final() Level { return final }
 
 // Find returns the level with the given ID or number. The ID "final" names the last test.
 func Find(idOrNumber string) (Level, bool) {
 	name := strings.ToLower(strings.TrimSpace(idOrNumber))
 	if name == final.ID {
-		return Final(), true
+		return final, true
 	}
 	number, _ := strconv.Atoi(name)
 	k := slices.IndexFunc(all, func(l Level) bool { return l.ID == name || l.Number == number })

@@ -3,6 +3,8 @@ package levels
 // This file lists the levels. A task states the rule, and its hints give the method. The page's
 // translations of these texts are in static/features/languages/texts/levels.txt.
 
+import "github.com/raftarium/raftarium/internal/lab"
+
 var all = append(withRuns([]Level{{
 	ID: "heartbeats", Number: 1, Title: "Heartbeats",
 	CourseStep: "heartbeats", PaperSection: "5.2",
@@ -136,7 +138,8 @@ var all = append(withRuns([]Level{{
 }}), optional...)
 
 var final = Level{
-	ID: "final", Title: "The last test", CourseStep: "end", PaperSection: "5", Runs: 150,
+	ID: "final", Title: "The last test", CourseStep: "end", PaperSection: "5",
+	Runs: lab.ExerciseRuns,
 	Task: "The lab now tries all its faults on your Raft, alone and combined, with three and " +
 		"five servers. Passing shows that these runs found no bug. It does not prove that there " +
 		"is none.",
