@@ -89,19 +89,6 @@ func decider(e *event, name *regexp.Regexp) *event {
 	return nil
 }
 
-// definitions returns the earlier statements of the same call that assign what e uses, the latest
-// first.
-func definitions(e *event) (all []*event) {
-	for d := e.previous; d != nil; d = d.previous {
-		if slices.ContainsFunc(d.defines, func(name string) bool {
-			return name != "this" && slices.Contains(e.uses, name)
-		}) {
-			all = append(all, d)
-		}
-	}
-	return all
-}
-
 // skippedBy returns the number of a line that matches a pattern, and that did not run in this step
 // because of the condition e. It returns 0 if there is none.
 func (x *explainer) skippedBy(e *event, ran []*event, pattern *regexp.Regexp) int {

@@ -127,15 +127,22 @@ func (s slicer) inputs(e *event, end int, score float64) {
 			s.input(result, score*resultFactor)
 		}
 	}
+	for _, d := range definitions(e) {
+		s.input(d, score*definitionFactor)
+	}
+}
+
+// definitions returns the last assignment of each local variable that e uses, the latest first.
+func definitions(e *event) (all []*event) {
 	wanted := slices.Clone(e.uses)
 	for d := e.previous; d != nil; d = d.previous {
 		before := len(wanted)
-		wanted = slices.DeleteFunc(wanted,
-			func(name string) bool { return slices.Contains(d.defines, name) })
+		wanted = slices.DeleteFunc(wanted, func(v string) bool { return d.feeds(e.statement, v) })
 		if len(wanted) < before {
-			s.input(d, score*definitionFactor)
+			all = append(all, d)
 		}
 	}
+	return all
 }
 
 // input proposes a statement that provided a value, and the conditions that selected it.

@@ -52,8 +52,9 @@ type statement struct {
 
 // function is a function of the program, or the top level of a file.
 type function struct {
-	name  string // in lower case; empty if it has none
-	start position
+	name        string // in lower case; empty if it has none
+	start       position
+	occurrences int // of its name before a parenthesis; 0 until they are counted
 }
 
 // calls reports whether a statement may have called a function directly.
@@ -177,7 +178,7 @@ func (c *sourceCode) enclosing(file string, number int) *function {
 	}
 	key := position{file, start}
 	if c.functions[key] == nil {
-		c.functions[key] = &function{strings.ToLower(name), key}
+		c.functions[key] = &function{name: strings.ToLower(name), start: key}
 	}
 	return c.functions[key]
 }
@@ -197,14 +198,23 @@ func (c *sourceCode) length(f *function) (n int) {
 	return n
 }
 
-// callSites returns the number of statements that have run and that call a function.
-func (c *sourceCode) callSites(f *function) (n int) {
-	for _, s := range c.statements {
-		if f.name != "" && s.function != f && s.calls(f) {
-			n++
+// callSites returns the number of calls of a function in the files that have run.
+func (c *sourceCode) callSites(f *function) int {
+	if f.occurrences == 0 && f.name != "" {
+		name := pattern(`(?i)\b` + f.name + `\(`)
+		for _, lines := range c.files {
+			f.occurrences += len(name.FindAllString(strings.Join(lines, "\n"), -1))
 		}
 	}
-	return n
+	return f.occurrences - 1 // the declaration
+}
+
+// feeds reports whether s assigns a local variable that another statement uses. The assignment of a
+// field counts only if that field or the whole variable is used.
+func (s *statement) feeds(user *statement, name string) bool {
+	field, isField := strings.CutPrefix(s.text, name+".")
+	return slices.Contains(s.defines, name) && (!isField ||
+		user.mentions(anyName.FindString(field)) || !strings.Contains(user.text, name+"."))
 }
 
 // functionName reports whether a line starts a function, and returns the function's name if it has
