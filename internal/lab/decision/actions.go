@@ -84,7 +84,6 @@ var (
 	installingSnapshot = &action{missing: "ends without applying the snapshot",
 		statement: pattern(`applysnapshot\(|snapshotvalid|apply\w* *<-`)}
 	answeringRead = &action{missing: "ends without answering the read",
-		statement: pattern(`answerread\(`)}
+		statement: pattern(`answerread\(`), attempt: pattern(`refuseread\(`)}
 	appliesEntry = call{pattern(`this\.apply\(`)}
-	refusesRead  = call{pattern(`this\.refuseread\(`)}
 )

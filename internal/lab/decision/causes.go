@@ -34,10 +34,8 @@ func (x *explainer) findCauses() {
 		x.secondVote()
 	case "votesLawful":
 		x.unlawfulVote()
-	case "electionQuorum", "electionSafety":
-		x.wrongLeader()
-	case "leaderCompleteness":
-		if x.marked.From != 0 {
+	case "electionQuorum", "electionSafety", "leaderCompleteness":
+		if x.Check == "leaderCompleteness" && x.marked.From != 0 {
 			x.unlawfulVote()
 		} else {
 			x.wrongLeader()

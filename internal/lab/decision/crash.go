@@ -24,9 +24,7 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 	}
 	x := h.newExplainer(v, story[k])
 	if h.Deadlocked && x.followLock() {
-		s := x.stepAt(x.main.at, "takes a lock, and never releases it.")
-		s.Wrong, s.Neutral, story[k].Wrong = true, true, false
-		return x.addLines(insertStep(story, s, s.At+1))
+		return x.addLines(markStep(story, x.marked))
 	}
 	colon := strings.LastIndexByte(where, ':')
 	file, line := where[:max(colon, 0)], int(number(where[colon+1:]))
@@ -71,8 +69,7 @@ func (x *explainer) followValues(failed *event) *event {
 	users, numbers := x.valueSources(failed), integer.FindAllString(failure.Text, -1)
 	var named, others []*event
 	seen := map[string]bool{}
-	for _, e := range slices.Backward(x.events[x.lastRestart().index:max(failed.index,
-		x.lastRestart().index)]) {
+	for _, e := range slices.Backward(x.events[min(x.restart.index, failed.index):failed.index]) {
 		for _, c := range e.Changes {
 			if seen[c.Name] || e.statement == nil || x.roleOf(c) == Log && !c.Length ||
 				!slices.ContainsFunc(users, func(u *event) bool { return u.mentions(c.Name) }) {
@@ -94,7 +91,7 @@ func (x *explainer) followValues(failed *event) *event {
 	for _, e := range setters[:min(len(setters), 2)] {
 		x.follow(x.remarked(e, ""), 0.85, aboutAnything)
 		if e.startup {
-			x.add(x.latest(x.lastRestart().index, saves), 0.88)
+			x.add(x.latest(x.restart.index, saves), 0.88)
 		}
 	}
 	return cmp.Or(setters...)

@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,13 +19,9 @@ var (
 	becomesLeader = regexp.MustCompile(`(?:role|state|status)\w* *=[^=]*leader|leader\w* *= *true`)
 )
 
-// granted returns the statement of x.focus that recorded the vote. If the server did not
-// record it, it returns the statement that set the reply.
+// granted returns the statement of x.focus that recorded the vote, or else that set the reply.
 func (x *explainer) granted() *event {
-	if e := x.during(x.changesIf(Vote, isVote)); e != nil {
-		return e
-	}
-	return x.during(func(e *event) bool { return e.statement != nil && grants.MatchString(e.text) })
+	return cmp.Or(x.during(x.changesIf(Vote, isVote)), x.during(call{grants}.ran))
 }
 
 // isVote reports whether the new value of the vote names a server.
@@ -55,7 +52,8 @@ func (x *explainer) secondVote() {
 	x.refuted = x.tracks(Vote)
 	switch holdsVote := x.changesIf(Vote, isVote); {
 	case x.tracks(Vote) && x.focus.At < x.shown.At && (first == nil || !holdsVote(first)):
-		x.main = x.endOfStep("ends without recording the vote")
+		x.main = x.remarked(responsible(x.ran(), nil), "ends without recording the vote")
+		x.follow(x.granted(), 0.9, aboutVotes)
 		x.follow(x.during(x.changes(Vote)), 0.9, aboutTerms)
 	case first == nil || last == nil || last.index <= first.index || holdsVote(last) && overwrites:
 		x.add(last, 0.6)
@@ -73,18 +71,13 @@ func (x *explainer) secondVote() {
 		x.refuted = !x.inFocus(last)
 	}
 	x.focus = x.shown
-	if x.follow(grant, score, aboutVotes); grant == nil {
-		x.followReply(score, aboutVotes)
-	}
+	x.follow(cmp.Or(grant, x.sender()), score, aboutVotes)
 }
 
 // unlawfulVote explains a vote for an outdated log, or a vote request that misreports the log.
 func (x *explainer) unlawfulVote() {
 	if x.focus = x.marked; x.focus.From != 0 {
-		grant := x.granted()
-		if x.follow(grant, 1, aboutLastLog); grant == nil {
-			x.followReply(1, aboutLastLog)
-		}
+		x.follow(cmp.Or(x.granted(), x.sender()), 1, aboutLastLog)
 		x.followChecks(0.85, lastLogCheck)
 		return
 	}
@@ -119,7 +112,12 @@ func (x *explainer) wrongLeader() {
 	})
 	if elected != nil && (term == nil || elected.index > term.index) {
 		x.follow(elected, 1, aboutLeading)
-		x.add(term, 0.6)
+		if x.add(term, 0.6); term != nil && term.at == elected.at {
+			x.add(term, 0.99)
+		}
+		x.follow(x.latest(elected.index, func(e *event) bool { // another thread may have counted
+			return e.at == elected.at && e.Thread != elected.Thread && len(e.Changes) > 0
+		}), 0.99, aboutLeading)
 		if x.focus = x.marked; x.marked.Neutral && x.marked.From != 0 && x.inFocus(elected) {
 			x.decided = elected
 		}

@@ -49,15 +49,12 @@ func (x *explainer) checks() (first, last *event) {
 
 // wrongTerm returns the check that accepted an old term, or where a candidate kept its term.
 func (x *explainer) wrongTerm() *event {
-	if fall := x.during(x.changesIf(Term, falls)); fall != nil {
-		return fall
-	}
 	m, rise := x.request(), x.during(x.changesIf(Term, rises))
 	switch check, _ := x.checks(); {
 	case m == nil || x.marked.From != 0:
-		return check
+		return cmp.Or(x.during(x.changesIf(Term, falls)), check)
 	case rise == nil:
-		return x.endOfStep(raisingTerm.missing)
+		return x.remarked(responsible(x.ran(), nil), raisingTerm.missing)
 	case rise.index > m.sender.index:
 		return x.remarked(rise, "runs only after the request was sent")
 	}
@@ -83,12 +80,10 @@ func (x *explainer) wrongElection() *event {
 	}
 	// Prefer where the election initialized what this condition counts.
 	x.add(e, 1)
-	e = cmp.Or(x.earliest(x.since(term.at), x.since(term.at+1), func(o *event) bool {
-		return o.statement != nil && slices.ContainsFunc(o.words, func(field string) bool {
-			return e.mentions(field) && !slices.Contains(e.uses, field) && !o.assigns(field)
-		})
+	return cmp.Or(x.earliest(x.since(term.at), x.since(term.at+1), func(o *event) bool {
+		return o.statement != nil && slices.ContainsFunc(e.fields(),
+			func(field string) bool { return o.mentions(field) && !o.assigns(field) })
 	}), e)
-	return e
 }
 
 // wrongCommit returns the statement that chose a commit index which is too high.
@@ -119,14 +114,6 @@ func origin(e *event) *event {
 		}
 	}
 	return e
-}
-
-// endOfStep proposes the last statement of the handler that ran in x.focus, and returns it or nil.
-func (x *explainer) endOfStep(remark string) *event {
-	if m := x.reply(); m != nil && m.sender != nil {
-		return x.remarked(m.sender, remark)
-	}
-	return x.remarked(responsible(x.ran(), nil), remark)
 }
 
 // payload returns the fields of a message that the choice of a line depends on.

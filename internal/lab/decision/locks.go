@@ -21,7 +21,7 @@ type hold struct {
 // of each thread.
 func (x *explainer) holds() (all []hold, last map[int]*event) {
 	last = map[int]*event{}
-	for _, e := range x.events[x.lastRestart().index:] {
+	for _, e := range x.events[x.restart.index:] {
 		if e.statement == nil || e.onlyPrints() ||
 			e.caller != nil && takesLock.MatchString(e.caller.text) { // in a wrapper of the lock
 			continue
@@ -59,13 +59,16 @@ func (x *explainer) followLock() bool {
 			end = end.next
 		}
 		returned := returns(end) && (end == stop || !calledBy(stop, end))
-		if waiter == nil || returned && h.deferred {
+		if waiter == nil || returned && h.deferred ||
+			x.history.Stalled && waiter.at-stop.at < maxPollInterval {
 			continue
 		}
-		x.remarked(h.event, "takes the lock")
+		x.moveTo(x.remarked(h.event, "takes the lock"), "takes a lock, and never releases it.")
+		x.marked.Neutral = true
 		if returned {
 			x.main = x.remarked(end, "returns without releasing the lock")
 			x.add(guard(end), 0.9)
+			x.add(end.previous, 0.8)
 			continue
 		}
 		x.main = x.remarked(stop, "last line that ran while the lock was held")

@@ -149,8 +149,9 @@ func (x *explainer) appliedOutOfOrder() {
 	x.follow(sender, 0.9, aboutApplying)
 	// An assignment that moves the applied index by more than one, or backwards, is more telling
 	// than the increment in the loop that applies.
+	x.follow(x.latest(end, x.changesIf(Commit, falls)), 0.94, aboutApplying)
 	index := applied
-	if !x.tracks(applied) {
+	if x.latest(end, x.changesIf(applied, rises)) == nil {
 		index = Commit // it then is the applied index too
 	}
 	x.follow(x.latest(end, func(e *event) bool {
@@ -159,10 +160,11 @@ func (x *explainer) appliedOutOfOrder() {
 				(number(c.New) != number(c.Old)+1 || index == Commit && e.assigns(c.Name))
 		})(e)
 	}), 0.95, aboutApplying)
-	last := x.latest(end, x.changes(applied))
+	moves := func(e *event) bool { return x.changes(applied)(e) && (e.boot > 1 || !e.startup) }
+	last := x.latest(end, moves)
 	if x.follow(last, 0.85, aboutApplying); last != nil {
 		x.follow(x.latest(last.index, func(e *event) bool {
-			return e.statement != last.statement && e.boot == last.boot && x.changes(applied)(e)
+			return e.statement != last.statement && e.boot == last.boot && moves(e)
 		}), 0.85, aboutApplying)
 	}
 }
@@ -178,7 +180,7 @@ func (x *explainer) wrongSnapshot() {
 	set := x.latest(x.end(), func(e *event) bool {
 		return x.changesIf(snapshot, rises)(e) && !e.startup
 	})
-	if x.follow(set, 0.9, aboutApplying); set != nil && set.boot != x.lastRestart().boot {
-		x.followSave(x.earliest(set.index, x.lastRestart().index, saves), 1)
+	if x.follow(set, 0.9, aboutApplying); set != nil && set.boot != x.restart.boot {
+		x.followSave(x.earliest(set.index, x.restart.index, saves), 1)
 	}
 }

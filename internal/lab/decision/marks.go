@@ -5,6 +5,7 @@ package decision
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/verdict"
@@ -60,10 +61,7 @@ func (x *explainer) stepAt(at raft.Time, text string) (s verdict.Step) {
 
 // insertStep adds a step to a story before its first step at or after the given time.
 func insertStep(story []verdict.Step, s verdict.Step, before int64) []verdict.Step {
-	i := 0
-	for i < len(story) && story[i].At < before {
-		i++
-	}
+	i := sort.Search(len(story), func(i int) bool { return story[i].At >= before })
 	return slices.Insert(story, i, s)
 }
 

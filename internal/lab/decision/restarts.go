@@ -13,18 +13,11 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// lastRestart returns the first event of the server's last process, or nil if there are no events.
-func (x *explainer) lastRestart() *event {
-	return x.earliest(0, len(x.events),
-		func(e *event) bool { return e.boot == x.events[len(x.events)-1].boot })
-}
-
 // restartedInStory reports whether the server restarted after one of its steps in the story.
 func (x *explainer) restartedInStory() bool {
-	restart := x.lastRestart()
-	return restart != nil && restart.boot > 1 &&
+	return x.restart != nil && x.restart.boot > 1 &&
 		slices.ContainsFunc(x.Story, func(s verdict.Step) bool {
-			return s.Server == x.marked.Server && x.since(raft.Time(s.At)) < restart.index
+			return s.Server == x.marked.Server && x.since(raft.Time(s.At)) < x.restart.index
 		})
 }
 
@@ -33,11 +26,10 @@ func saves(e *event) bool { return e.saves && e.statement != nil }
 // lostInRestart explains a variable that had an older value after the last restart. Either no save
 // followed its last change, or the save left it out, or the restart did not restore it.
 func (x *explainer) lostInRestart(role Role) {
-	restart := x.lastRestart()
-	if restart == nil {
+	if x.restart == nil {
 		return
 	}
-	change := x.latest(restart.index, func(e *event) bool {
+	change := x.latest(x.restart.index, func(e *event) bool {
 		return x.changes(role)(e) && !e.startup
 	})
 	if change == nil {
@@ -49,7 +41,7 @@ func (x *explainer) lostInRestart(role Role) {
 	for _, e := range x.events {
 		sites[e.statement] = sites[e.statement] || e.Saved && e.statement != nil
 	}
-	save := x.earliest(change.index, restart.index, func(e *event) bool {
+	save := x.earliest(change.index, x.restart.index, func(e *event) bool {
 		return e.boot == change.boot && (e.saves || sites[e.statement] && e.Condition != "false") &&
 			x.earliest(e.index+1, x.since(e.at+1), func(o *event) bool {
 				return o.saves && calledBy(o, e)
@@ -128,13 +120,12 @@ func (x *explainer) checkSave(save *event, c step.Change, name string) bool {
 // unrestored proposes the statements of the last restart that set a variable or overwrote the saved
 // state. If none restored the variable, it proposes the last one that restored another.
 func (x *explainer) unrestored(role Role, name string) {
-	restart := x.lastRestart()
 	initial := map[*statement]bool{} // they also ran when there was nothing to restore
 	for _, e := range x.events[:x.since(x.events[0].at+1)] {
 		initial[e.statement] = e.boot == 1
 	}
 	var set, restored *event
-	for _, e := range x.events[restart.index:x.since(restart.at+1)] {
+	for _, e := range x.events[x.restart.index:x.since(x.restart.at+1)] {
 		if e.statement == nil || !e.startup || e.onlyPrints() {
 			continue
 		}

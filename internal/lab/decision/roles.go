@@ -61,11 +61,10 @@ func (x *explainer) identify(name string) Role {
 			return role
 		}
 	}
-	role := guess(name)
-	if x.Variables[role] != "" {
-		return other
+	if role := guess(name); x.Variables[role] == "" {
+		return role
 	}
-	return role
+	return other
 }
 
 func guess(name string) Role {

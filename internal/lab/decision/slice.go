@@ -125,6 +125,9 @@ func (s slicer) inputs(e *event, end int, score float64) {
 	for _, result := range e.results {
 		if result.index < end && !s.isAccessor(result) {
 			s.input(result, score*resultFactor)
+			if returns(result) && e.defines != nil {
+				s.add(result, score*resultFactor)
+			}
 		}
 	}
 	for _, d := range definitions(e) {
@@ -150,7 +153,8 @@ func (s slicer) input(e *event, score float64) {
 	if routine.MatchString(e.text) {
 		return
 	}
-	if comparison.MatchString(e.text) || e.defines != nil && arithmetic.MatchString(e.text) {
+	if comparison.MatchString(e.text) ||
+		(e.defines != nil || returns(e)) && arithmetic.MatchString(e.text) {
 		s.propose(e, score)
 	} else {
 		s.propose(e, score*plainFactor)
@@ -165,7 +169,8 @@ func (s slicer) input(e *event, score float64) {
 // isAccessor reports whether e is the result of a short function that several statements use for a
 // value, such as the last index or a minimum. Its body would take the place of a relevant line.
 func (x *explainer) isAccessor(e *event) bool {
-	const maxLines = 6
+	const linesPerCall, maxLines = 6, 16
 	return len(e.Changes) == 0 && !decides.MatchString(e.text) &&
-		x.code.length(e.function) <= maxLines && x.code.callSites(e.function) > 1
+		max(x.code.length(e.function), 1) <=
+			min(linesPerCall*(x.code.callSites(e.function)-1), maxLines)
 }

@@ -15,13 +15,14 @@ var (
 	namedBlock = regexp.MustCompile(`^(?:const |let |var )?(\w+) *:?= *(?:async )?` +
 		`(?:func(?:tion)?\b.*|.*=> *)\{$|^(?:static |async )*#?(\w+) *\([^()]*\) *\{$`)
 	// emptyMethod matches the first line of a method. Only if it has no statements does it run.
-	emptyMethod    = regexp.MustCompile(`^\s+(\w+) *\([^()]*\) *\{ *\}?$`)
-	anonymousBlock = regexp.MustCompile(`(?:\bfunc(?:tion)? *\(.*|=> *)\{$`)
-	condition      = regexp.MustCompile(`^(?:\} *)?(?:else )?(?:if|elif|case|switch|for|while)\b`)
+	emptyMethod     = regexp.MustCompile(`^\s+(\w+) *\([^()]*\) *\{ *\}?$`)
+	oneLineFunction = regexp.MustCompile(`^(?:const|let) \w+ = (?:\w+|\([^()]*\)) => `)
+	anonymousBlock  = regexp.MustCompile(`(?:\bfunc(?:tion)? *\(.*|=> *)\{$`)
+	condition       = regexp.MustCompile(`^(?:\} *)?(?:else )?(?:if|elif|case|switch|for|while)\b`)
 	// assignment captures the local variables on the left side of an assignment.
 	assignment = regexp.MustCompile(`^(?:\} *)?(?:else )?(?:if |for |var |let |const )?` +
 		`(\w+(?:, *\w+)*)(?:\.\w+| +[\w.\[\]*]+)? *(?:[:+-]?=[^=]|\+\+|--)`)
-	leftSide  = regexp.MustCompile(`^[\w.\[\], ]+(?:= |=\b|\.(?:reset|stop|cancel)\()`)
+	leftSide  = regexp.MustCompile(`^[\w.\[\], ]+(?:= |=\b|<-|\.(?:reset|stop|cancel)\()`)
 	anyName   = regexp.MustCompile(`[a-z_]\w*`)
 	localName = regexp.MustCompile(`(?:^|[^.\w])([A-Za-z_]\w*)`)
 	literal   = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|//.*|(?:^|\s)#(?:\s.*|$)`)

@@ -24,7 +24,10 @@ func (h *History) ExplainStall(v *Violation, omissions []judge.Omission) []verdi
 	for _, o := range omissions {
 		x := h.newExplainer(v, o.Step)
 		x.complete = !h.full[raft.NodeID(o.Step.Server)]
-		if x.examine(o); len(x.scores) > 0 {
+		if !x.complete || h.lines[raft.NodeID(o.Step.Server)] > maxRetained/2 || !x.followLock() {
+			x.examine(o)
+		}
+		if len(x.scores) > 0 {
 			return x.addLines(markStep(story, x.marked))
 		}
 	}
@@ -42,7 +45,7 @@ func markStep(story []verdict.Step, s verdict.Step) []verdict.Step {
 	if s.Wrong = true; k < 0 {
 		return insertStep(story, s, s.At+1)
 	}
-	story[k].Wrong = true
+	story[k].Wrong, story[k].Neutral = true, true
 	return story
 }
 
@@ -68,6 +71,13 @@ func (x *explainer) examine(o judge.Omission) {
 		x.omitted(settingTimer)
 	case is(judge.VaryTimeout, judge.AwaitHeartbeat):
 		x.follow(timer, 1, aboutAnything)
+	case is(judge.KeepTimer) && !x.Handlers:
+		fields := testedFields(x.electionPath())
+		x.followReply(0.6, aboutAnything)
+		x.follow(x.during(func(e *event) bool {
+			return e.statement != nil && len(e.Changes) == 0 &&
+				(slices.ContainsFunc(fields, e.assigns) || matches(settingTimer.statement, e.text))
+		}), 1, aboutAnything)
 	case is(judge.KeepTimer):
 		x.follow(origin(timer), 1, aboutAnything)
 	case is(judge.GrantVote):
@@ -92,16 +102,17 @@ func (x *explainer) examine(o judge.Omission) {
 		x.omitted(backtracking)
 	case is(judge.Advance) && kept(nextIndex):
 		x.omitted(advancing)
+	case is(judge.CommitEntry) && x.tracks(match) && kept(match) &&
+		x.earliest(x.start(), len(x.events), x.changesIf(match, rises)) == nil:
+		x.omitted(recordingMatch)
 	case is(judge.CommitEntry):
-		x.noCommit()
+		x.notApplied(committing)
 	case is(judge.FollowCommit):
 		x.notApplied(followingCommit)
 	case is(judge.InstallSnapshot):
 		x.omitted(installingSnapshot)
 	case is(judge.AnswerRead):
-		if x.follow(x.during(refusesRead.ran), 1, aboutAnything); len(x.scores) == 0 {
-			x.omitted(answeringRead)
-		}
+		x.omitted(answeringRead)
 	}
 }
 
@@ -134,16 +145,6 @@ func (x *explainer) canBacktrack() bool {
 	beyond := func(c step.Change) bool { return number(c.New) > 1 && !c.Length }
 	return !x.tracks(nextIndex) || x.during(x.changesIf(nextIndex, falls)) == nil &&
 		x.latest(x.end(), x.changesIf(nextIndex, beyond)) != nil
-}
-
-// noCommit explains a leader that knows that a majority has an entry, but does not apply it.
-func (x *explainer) noCommit() {
-	if x.tracks(match) && x.during(x.changes(match)) == nil &&
-		x.earliest(x.start(), len(x.events), x.changesIf(match, rises)) == nil {
-		x.omitted(recordingMatch)
-		return
-	}
-	x.notApplied(committing)
 }
 
 // notApplied explains a server that does not apply a committed entry: either its commit index does

@@ -3,6 +3,7 @@ package decision
 import (
 	"bytes"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/dialect"
@@ -42,6 +43,7 @@ type message struct {
 // timeline holds the events of one server in the order of their execution.
 type timeline struct {
 	events         []*event
+	restart        *event // the first event of the last process; nil if there are no events
 	sent, received []message
 	code           *sourceCode
 }
@@ -72,6 +74,8 @@ func newTimeline(steps []*engine.Execution, code *sourceCode) *timeline {
 		}
 		t.addMessages(s, t.events[first:])
 	}
+	t.restart = t.earliest(0, len(t.events),
+		func(e *event) bool { return e.boot == t.events[len(t.events)-1].boot })
 	return t
 }
 
@@ -110,6 +114,9 @@ func (t *timeline) addMessages(s *engine.Execution, events []*event) {
 // so short that they can only forward what their caller has built.
 func (t *timeline) outsideHelpers(e *event) *event {
 	const maxHelperLines = 5
+	for e.index > 0 && e.statement != nil && oneLineFunction.MatchString(e.text) {
+		e = t.events[e.index-1]
+	}
 	for e.statement != nil && e.caller != nil && t.code.length(e.function) <= maxHelperLines &&
 		guard(e) == nil && !e.isCondition && e.nextLine-e.Number <= 2 {
 		e = e.caller
@@ -207,8 +214,5 @@ func (t *timeline) earliest(start, end int, matches func(*event) bool) *event {
 
 // since returns the index of the first event at or after a time.
 func (t *timeline) since(at raft.Time) int {
-	i, _ := slices.BinarySearchFunc(t.events, at, func(e *event, at raft.Time) int {
-		return int(min(max(e.at-at, -1), 1))
-	})
-	return i
+	return sort.Search(len(t.events), func(i int) bool { return t.events[i].at >= at })
 }

@@ -54,7 +54,7 @@ func (x *explainer) noElection() {
 	if !x.complete || len(x.events) == 0 {
 		return
 	}
-	start, timeout := x.lastRestart(), x.latest(len(x.events), timesOut)
+	start, timeout := x.restart, x.latest(len(x.events), timesOut)
 	switch set := x.latest(len(x.events), setsElectionTimer.ran); {
 	case set == nil || set.boot != start.boot:
 		x.moveTo(start, "starts, and does not set its election timer.")
@@ -100,20 +100,14 @@ func (x *explainer) electionPath() (path []*event) {
 func (x *explainer) silentTimer() {
 	path := x.electionPath()
 	var latest *event
-	for _, p := range path {
-		if !p.isCondition && !strings.Contains(p.text, "<-") || routine.MatchString(p.text) {
-			continue
-		}
-		x.add(x.latest(len(x.events), func(e *event) bool { return e.statement == p.statement }),
-			0.9)
-		for _, input := range slices.Concat([]*event{p}, definitions(p), p.results) {
-			for _, field := range input.words {
-				if set := x.lastWrite(field); set != nil && !slices.Contains(input.uses, field) {
-					if x.follow(set, 0.95, aboutAnything); latest == nil || set.at > latest.at {
-						latest = set
-					}
-				}
-			}
+	for _, p := range slices.DeleteFunc(slices.Clone(path), testsNothing) {
+		same := func(e *event) bool { return e.statement == p.statement }
+		x.add(x.latest(len(x.events), same), 0.9)
+	}
+	for _, field := range testedFields(path) {
+		set := x.lastWrite(field)
+		if x.follow(set, 0.95, aboutAnything); set != nil && (latest == nil || set.at > latest.at) {
+			latest = set
 		}
 	}
 	last := x.latest(len(x.events), func(e *event) bool {
@@ -128,6 +122,20 @@ func (x *explainer) silentTimer() {
 		x.moveTo(latest, "starts no further election.")
 		x.main = latest
 	}
+}
+
+func testsNothing(e *event) bool {
+	return !e.isCondition && !strings.Contains(e.text, "<-") || routine.MatchString(e.text)
+}
+
+// testedFields returns the fields that the conditions and channel operations of a path use.
+func testedFields(path []*event) (fields []string) {
+	for _, p := range slices.DeleteFunc(slices.Clone(path), testsNothing) {
+		for _, e := range slices.Concat([]*event{p}, definitions(p), p.results) {
+			fields = append(fields, e.fields()...)
+		}
+	}
+	return fields
 }
 
 // maxPollInterval is the time after which a loop that has not run is taken to have stopped.

@@ -44,3 +44,9 @@ func (t *timeline) lastWrite(field string) *event {
 		return e.statement != nil && e.assigns(field)
 	}))
 }
+
+// fields returns the names in a statement that are not local variables.
+func (s *statement) fields() []string {
+	isLocal := func(word string) bool { return slices.Contains(s.uses, word) }
+	return slices.DeleteFunc(slices.Clone(s.words), isLocal)
+}

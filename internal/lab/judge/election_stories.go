@@ -214,7 +214,7 @@ func (j *Judge) voteReplyStep(d *Delivery, term raft.Term) step {
 		what = "reply"
 	}
 	s := j.arrival(d, "%v gets %v's %s for term %d.", d.To, d.From, what, r.Term)
-	if r.Term < term {
+	if r.Term < term && d.floor.term == term {
 		s.Text += textf(" By now it is in term %d.", term)
 	}
 	return s

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +22,13 @@ const (
 	maxRows, maxLocation = 2, 32
 	// effectGap is the minimum number of spaces before a line's effect.
 	effectGap = 4
+)
+
+var (
+	// opensLiteral matches an assignment or call whose struct or object continues on the next line.
+	opensLiteral = regexp.MustCompile(`(?:[^=!<>]=|<-|return|[(,]) *&?[\w.]*\{$`)
+	field        = regexp.MustCompile(`^\w+(?::[^=].*)?,$`)
+	alignment    = regexp.MustCompile(`^(\w+: ) +`)
 )
 
 // writeLines writes the program's lines under a step of the story. Each has its location, its
@@ -114,8 +122,9 @@ func (r *Report) statementAt(line verdict.Line) string {
 			continue
 		}
 		row = withoutComment(line.File, strings.TrimSpace(row[:min(len(row), maxBytes)]))
-		text = strings.TrimSpace(text + " " + row)
-		if len(text) >= maxBytes || strings.TrimRight(text, `&|,(\`) == text {
+		text = strings.TrimSpace(text + " " + alignment.ReplaceAllString(row, "$1"))
+		continues := strings.TrimRight(text, `&|,(\`) != text || opensLiteral.MatchString(text)
+		if len(text) >= maxBytes || !continues || field.MatchString(text) {
 			break
 		}
 	}
@@ -154,12 +163,15 @@ func escape(text string) string {
 	return out.String()
 }
 
-// wrapCode breaks a statement into at most maxRows rows, at spaces if possible. It ends the last
-// row with "..." if the statement is longer.
+// wrapCode breaks a statement into a few rows, at spaces if possible. It ends the last row
+// with "..." if the statement is longer.
 func wrapCode(code string, width int) (rows []string) {
-	rest := []rune(code)
+	rest, limit := []rune(code), maxRows
+	if strings.HasSuffix(strings.TrimRight(code, ");"), ", }") {
+		limit *= 2 // any field of a literal may be the wrong one
+	}
 	for len(rest) > width {
-		if len(rows) == maxRows-1 {
+		if len(rows) == limit-1 {
 			return append(rows, string(rest[:width-3])+"...")
 		}
 		end := width

@@ -92,3 +92,12 @@ func TestANeutralStepAndItsMainLineAreNotMarkedAsWrong(t *testing.T) {
 		}
 	}
 }
+
+func TestALiteralIsShownWithItsFieldsAndAFieldAlone(t *testing.T) {
+	r := &Report{Source: func(string) (string, bool) { return "a := T{\n\tB:  1,\n\tCC: 2,\n}\nf()\n", true }}
+	for number, want := range map[int]string{1: "a := T{ B: 1, CC: 2, }", 2: "B: 1,"} {
+		if got := r.statementAt(verdict.Line{Number: number}); got != want {
+			t.Errorf("line %d is %q, want %q", number, got, want)
+		}
+	}
+}
