@@ -51,7 +51,7 @@ func (x *explainer) followLock() bool {
 	}
 	holds, last := x.holds()
 	for _, h := range holds {
-		waiter := x.latest(len(x.events), func(e *event) bool {
+		waiter := x.earliest(0, len(x.events), func(e *event) bool {
 			return last[e.Thread] == e && takesLock.MatchString(e.text) && e.mentions(h.lock)
 		})
 		end, stop := h.event, last[h.Thread]
@@ -59,9 +59,9 @@ func (x *explainer) followLock() bool {
 			end = end.next
 		}
 		returned := returns(end) && (end == stop || !calledBy(stop, end))
-		if waiter == nil || returned && h.deferred ||
-			x.history.Stalled && waiter.at-stop.at < maxPollInterval {
-			continue
+		if waiter == nil || returned && h.deferred || x.history.Stalled &&
+			(waiter.index > maxRetained/2 || x.since(waiter.at+maxPollInterval) == len(x.events)) {
+			continue // in a stall, only a long wait in the complete part of the record counts
 		}
 		x.moveTo(x.remarked(h.event, "takes the lock"), "takes a lock, and never releases it.")
 		x.marked.Neutral = true

@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/judge"
@@ -138,4 +139,16 @@ func TestARequestMayArriveBeforeTheProcessStarts(t *testing.T) {
 		! s.votedFor = -1 | votedFor: 2 -> -1
 		5 false again
 		s.votedFor = a.From | votedFor: -1 -> 1`)
+}
+
+func TestAStallShowsALockThatIsHeldForLong(t *testing.T) {
+	for end, want := range map[raft.Time]bool{4: false, 9 * raft.Second: true} {
+		r := started(History{Stalled: true}).step(2, "s.mu.Lock()\nif r.Stale | true\nreturn").
+			step(3, "s.mu.Lock() // waits").step(end, "s.mu.Lock() // waits")
+		got := linesOf(r.ExplainStall(r.violation(), []judge.Omission{{Action: judge.AcceptEntries,
+			Step: arrival(3, "append")}}))
+		if strings.Contains(got, "21 true returns without releasing") != want {
+			t.Errorf("a run that ends at %d has the lines %q", end, got)
+		}
+	}
 }

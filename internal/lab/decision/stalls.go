@@ -24,7 +24,7 @@ func (h *History) ExplainStall(v *Violation, omissions []judge.Omission) []verdi
 	for _, o := range omissions {
 		x := h.newExplainer(v, o.Step)
 		x.complete = !h.full[raft.NodeID(o.Step.Server)]
-		if !x.complete || h.lines[raft.NodeID(o.Step.Server)] > maxRetained/2 || !x.followLock() {
+		if !x.followLock() {
 			x.examine(o)
 		}
 		if len(x.scores) > 0 {
@@ -74,10 +74,10 @@ func (x *explainer) examine(o judge.Omission) {
 	case is(judge.KeepTimer) && !x.Handlers:
 		fields := testedFields(x.electionPath())
 		x.followReply(0.6, aboutAnything)
-		x.follow(x.during(func(e *event) bool {
+		x.follow(origin(x.during(func(e *event) bool {
 			return e.statement != nil && len(e.Changes) == 0 &&
 				(slices.ContainsFunc(fields, e.assigns) || matches(settingTimer.statement, e.text))
-		}), 1, aboutAnything)
+		})), 1, aboutAnything)
 	case is(judge.KeepTimer):
 		x.follow(origin(timer), 1, aboutAnything)
 	case is(judge.GrantVote):
