@@ -140,6 +140,15 @@ func TestTheLastLevelLeadsToTheLastTestAndTheFullView(t *testing.T) {
 	v.waitFor("the step's line is marked", editorRoot+`.querySelector("[aria-current]")`)
 	v.shot("build-figure-8")
 	v.levelFits("the story of Figure 8", 16)
+
+	v.use("run-bar .run")
+	v.waitFor("the example shows an entry that must not be committed", `
+		document.querySelector(".example .actual .entry[data-committed][data-wrong]") &&
+		document.querySelector(".example .required .entry:not([data-committed])")`)
+	v.waitFor("the editor shows the values", `[...`+editorRoot+`.querySelectorAll("[data-run] .effects")]
+		.some(note => /index = \d/.test(note.textContent))`)
+	v.shot("build-example")
+	v.levelFits("a failing example", 16)
 	eval[any](v.browser, toBlankLine, 10)
 	v.write(lastFix)
 	v.pressCtrlEnter()
@@ -207,6 +216,12 @@ func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
 	eval[any](v.browser, toBlankLine, 1)
 	v.size(360, 400, 1)
 	v.waitFor("the editor has the space above the keyboard", editorLines+` >= 16`)
+	v.write("resetElectionTimer();")
+	v.use("run-bar .run")
+	v.waitFor("the translated example shows names as code", `(row => row?.checkVisibility() &&
+		row.querySelector("code")?.textContent === "resetElectionTimer" &&
+		!/\x60|There is/.test(row.textContent))(document.querySelector(".example .actual"))`)
+	v.translated()
 	v.quiet()
 }
 

@@ -195,6 +195,8 @@ func (b *pen) violationOf(id raft.NodeID) cause {
 			c.text = "Won without both majorities"
 		} else if v.Check == "votesLawful" && len(v.Nodes) > 1 { // the second is the candidate
 			c.text = "Voted for an outdated log"
+		} else if n := b.s.Node(id); v.Check == "broken" && n.Down == "broken" {
+			c.text, c.brief = "Its program failed", "Error"
 		}
 		return c
 	}

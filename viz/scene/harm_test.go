@@ -51,6 +51,14 @@ func TestAServerAtFaultKeepsItsRole(t *testing.T) {
 	p.expect("Voted for an outdated log", "Follower", "not Broken promise")
 }
 
+func TestAnErrorInAProgramIsNotCalledABrokenPromise(t *testing.T) {
+	p := script(t, 3, behind, scene.LayoutRows).slowly().finish()
+	p.state.Broken = []trace.Violation{{Check: "broken", Nodes: []raft.NodeID{2}}}
+	n := p.state.Node(2)
+	n.Alive, n.Down = false, "broken"
+	p.expect("Its program failed", "not Broken promise")
+}
+
 func TestEveryDisabledRuleIsNamedOnEveryStage(t *testing.T) {
 	for _, m := range mutant.All() {
 		if !scene.HasRuleName(m.Name) {

@@ -167,10 +167,10 @@ export class Build extends RunPresenter {
 		super.showLine(at);
 	}
 
-	/** showProblem moves the cursor to the line of the result's problem. */
-	showProblem() {
+	/** goToLine moves the cursor to a line. @param {number} line */
+	goToLine(line) {
 		this.showPane("code");
-		if ("line" in this.result && this.result.line) this.editor.reveal(this.result.line);
+		this.editor.reveal(line);
 		this.editor.focus();
 	}
 

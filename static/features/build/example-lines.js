@@ -3,6 +3,7 @@
 import { sectionsOf } from "../editor/lines.js";
 
 const MAX_LINES_ABOVE_WRONG = 10;
+const MAX_HEAD_LINES = 6; // from a section's heading to the first statement of its first method
 
 /**
  * topLine returns the line to show at the top of the editor, or 0 if no line ran. It prefers the section
@@ -17,7 +18,10 @@ export function topLine({ calls = [], level }, code, openLevel) {
 	const wrong = ran.find(line => line.wrong)?.line;
 	for (const wanted of wrong ? [levelAt(wrong)] : [openLevel, level]) {
 		const lines = ran.map(({ line }) => line).filter(line => levelAt(line) === wanted);
-		if (lines.length > 0) return Math.max(1, Math.min(...lines) - 1, (wrong ?? 0) - MAX_LINES_ABOVE_WRONG);
+		if (lines.length === 0) continue;
+		const first = Math.min(...lines), heading = sections.find(section => section.level === wanted)?.first ?? 0;
+		const top = first - heading <= MAX_HEAD_LINES ? Math.min(first - 1, heading + 1) : first - 1;
+		return Math.max(1, top, (wrong ?? 0) - MAX_LINES_ABOVE_WRONG);
 	}
 	return calls.at(-1)?.lines?.[0]?.line ?? 0;
 }

@@ -2,7 +2,7 @@
 // story, a problem in the code, or a pass. A failing example has no run, so its card covers the stage.
 
 import { define } from "../../panels/panel.js";
-import { element, fill, html, setAttr, setText } from "../../text/html.js";
+import { element, fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { VerdictCard } from "../lab/verdict-card.js";
 import { addressOf, FINAL } from "./levels.js";
 import { blameMarkup, progressText, resultText } from "./result-text.js";
@@ -19,8 +19,11 @@ class ResultCard extends VerdictCard {
 		this.buildCard(html`<a class="button filled next" data-level=""></a>
 			<button type="button" class="button filled" data-act="fullView">Kill, cut and rewind it</button>
 			<button type="button" class="button" data-act="download">Download it</button>
+			<button type="button" class="button only-icon" data-act="back" title="Step back" aria-label="Step back">${icon("back")}</button>
+			<button type="button" class="button only-icon" data-act="forward" title="Step forward" aria-label="Step forward">${icon("on")}</button>
 			<button type="button" class="button" data-act="play"></button>
 			<button type="button" class="button again">Try again</button>`);
+		this.find(".words").tabIndex = 0; // on a small screen it scrolls, and may contain no control
 		this.find(".words").after(element(html`<p class="blame" role="status"></p>`));
 		this.listen("click", ".lab", () => this.intent("labIntro"));
 		this.listen("click", ".again", () => this.intent("lab", { act: "openAddress" }));
@@ -65,7 +68,7 @@ class ResultCard extends VerdictCard {
 			setAttr(link, "href", addressOf(next.id));
 			setAttr(link, "data-level", next.id);
 		}
-		const shown = { fullView: finished, download: finished, play: "uri" in result && !finished };
+		const shown = { fullView: finished, download: finished, back: story, forward: story, play: "uri" in result && !finished };
 		for (const [act, visible] of Object.entries(shown)) {
 			const button = this.find(`.buttons [data-act=${act}]`);
 			button.hidden = !visible;

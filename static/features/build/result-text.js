@@ -16,6 +16,10 @@ const titled = (title, body) => ({ title, markup: html`<h2 id="lab-title">${titl
 /** @param {import("./levels.js").Level} level */
 const levelLink = level => html`<a href="${addressOf(level.id)}" data-level="${level.id}">${levelName(level)}</a>`;
 
+/** @param {number} [line] */
+const lineLink = line => Boolean(line)
+	&& html`<p><button type="button" data-act="goToLine" data-of="${line}">Go to line ${line}</button></p>`;
+
 /** blameMarkup says to which earlier level a failure belongs. @param {Build} build */
 export const blameMarkup = ({ earlierLevel: level, editing: { own } }) => html`${level && html`<b>${own && !own.borrowed
 	? `This bug is in your code of level ${level.number}.` : `This bug is in the code of level ${level.number}.`}</b>
@@ -47,16 +51,16 @@ function passText({ level, nextLevel, editing: { own } }, result) {
 }
 
 /** @param {string} title @param {{text: string, line?: number}} problem @returns {Text} */
-const problemText = (title, { text, line }) => titled(title, html`<p>${labText(text)}</p>
-	${Boolean(line) && html`<p><button type="button" data-act="showProblem">Go to line ${line}</button></p>`}`);
+const problemText = (title, { text, line }) => titled(title, html`<p>${labText(text)}</p>${lineLink(line)}`);
 
 /** @param {import("./lab-worker.js").Verdict} verdict @returns {Text} */
 function failureText(verdict) {
 	const { title, rule, example } = verdict;
-	if (!example) return { title, markup: verdictMarkup(verdict) };
+	if (!example) return { title, markup: verdictMarkup(verdict, { stepsAreButtons: false }) };
 	return { title, markup: html`<h2 id="lab-title">${labText(title)}</h2>
 		<p class="rule">This is the smallest example that fails. Your code runs on S1.</p>
-		${exampleMarkup(example)}${rule && html`<p>${labText(rule)}</p>`}` };
+		${exampleMarkup(example)}${rule && html`<p>${labText(rule)}</p>`}
+		${verdict.kind === "crash" && lineLink(verdict.story?.at(-1)?.lines?.[0]?.line)}` };
 }
 
 /** progressText says how far the tests are. @param {import("./lab-worker.js").Running} result */

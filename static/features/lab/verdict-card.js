@@ -29,12 +29,14 @@ const linesMarkup = (lines, step) => lines && html`<ul class="lines">${lines.map
 	html`<li ${main && "data-main"} ${wrong && "data-culprit"}><button type="button" data-step="${step}" data-line="${i}" title="Show this line in the source"
 		>${verbatim(`${file}:${line}`)} <code translate="no"></code> <b>${labText(effect?.replaceAll(" -> ", " → ") ?? "")}</b></button></li>`)}</ul>`;
 
-/** @param {import("./lab-link.js").Step} step @param {number} index */
-const stepMarkup = ({ text, wrong, neutral, inferred, lines }, index) => html`<li><button type="button" data-act="goTo"
-	data-of="${index}">${wrong || neutral ? html`<strong>${labText(text)}</strong>` : labText(text)}${neutral
+/** @param {import("./lab-link.js").Step} step @param {number} index @param {boolean} isButton */
+function stepMarkup({ text, wrong, neutral, inferred, lines }, index, isButton) {
+	const words = html`${wrong || neutral ? html`<strong>${labText(text)}</strong>` : labText(text)}${neutral
 		&& html` <i title="This step may be correct in itself.">look here first</i>`}${inferred
-		&& html` <i title="This was not observed. It follows from the messages that the server sent.">inferred</i>`
-	}</button>${linesMarkup(lines, index)}</li>`;
+		&& html` <i title="This was not observed. It follows from the messages that the server sent.">inferred</i>`}`;
+	return html`<li>${isButton ? html`<button type="button" class="step" data-act="goTo" data-of="${index}">${words}</button>`
+		: html`<p class="step">${words}</p>`}${linesMarkup(lines, index)}</li>`;
+}
 
 /** @param {Verdict} verdict */
 function ruleMarkup({ rule, section: place, exhibit }) {
@@ -49,13 +51,13 @@ function ruleMarkup({ rule, section: place, exhibit }) {
 }
 
 /** verdictMarkup returns the title, the story and the details of a verdict. @param {Verdict} verdict */
-export function verdictMarkup(verdict) {
+export function verdictMarkup(verdict, { stepsAreButtons = true } = {}) {
 	const { kind, title, story, prints = [], detail, names } = verdict;
 	const lines = prints.map(p => `${time(p.atMicros).replace(" s", "")} ${names[p.server - 1]}  ${p.text}`)
 		.join("\n");
 	return html`<p class="kind">${HEADINGS[kind] ?? HEADINGS.crash}</p>
 		<h2 id="lab-title">${labText(title)}</h2>
-		<ol class="story">${(story ?? []).map(stepMarkup)}</ol>
+		<ol class="story">${(story ?? []).map((step, i) => stepMarkup(step, i, stepsAreButtons))}</ol>
 		${verdict.rule && html`<p class="rule">${ruleMarkup(verdict)}</p>`}
 		<story-diagram></story-diagram>
 		${lines && html`<pre class="prints" tabindex="0" role="group" aria-label="What the program printed"
@@ -113,8 +115,8 @@ export class VerdictCard extends Panel {
 		const { story, source: labSource } = page.lab;
 		// Reopening a run replaces its program, and cancels the old program's requests.
 		if (labSource?.program !== this.#program) this.#showCode(story?.steps ?? [], labSource);
-		this.querySelectorAll(".story [data-act]").forEach((button, i) =>
-			setAttr(button, "aria-current", i === story?.index && "step"));
+		this.querySelectorAll(".story .step").forEach((step, i) =>
+			setAttr(step, "aria-current", i === story?.index && "step"));
 		this.find("story-diagram")?.render(view, page);
 		if (story && story.index !== (this.#index ?? story.index)) this.#revealStep(story.steps[story.index]?.text);
 		this.#index = story?.index;
