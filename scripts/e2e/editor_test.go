@@ -107,8 +107,8 @@ func (v visitor) checkTypingAcrossLines() {
 			return err
 		})
 	}
-	v.typeText("§")
-	addsOnly("§")
+	v.typeText("@")
+	addsOnly("@")
 }
 
 // TestCodeMirrorCompletesFoldsAndUndoes also fails if the content security policy is violated,
