@@ -118,8 +118,8 @@ func (x *explainer) request() *message {
 	return nil
 }
 
-// followField proposes the statement that sent a message, and returns it. If the record has the
-// line that set one of the message's fields, that line stands for the statement.
+// followField adds the statement that sent a message to the lines to show, and returns it. If the
+// record has the line that set one of the message's fields, it uses that line instead.
 func (x *explainer) followField(m *message, field string) *event {
 	x.follow(m.sender, 1, aboutCommitOrLog)
 	x.scores[m.sender.statement] = candidate{event: m.sender, score: 1, isCause: true,

@@ -13,7 +13,7 @@ import (
 )
 
 // decide records that the change made by an event violates the rule, so that its step is wrong. The
-// format describes the change after the server's name.
+// step's text is the server's name, followed by the formatted text.
 func (x *explainer) decide(e *event, format string, args ...any) {
 	x.decided, x.decidedStory = e, fmt.Sprintf(format, args...)
 }

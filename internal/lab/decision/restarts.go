@@ -161,7 +161,7 @@ func (x *explainer) followSave(save *event, score float64) {
 }
 
 // discardedSnapshot reports whether the marked step overwrote the saved snapshot with an older one,
-// and if so proposes that save.
+// and if so adds that save to the lines to show.
 func (x *explainer) discardedSnapshot() bool {
 	m := x.history.Messages
 	if m == nil || x.Check != "snapshotsTrue" && x.Check != "marksInOrder" || x.marked.Inferred ||

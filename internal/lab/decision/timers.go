@@ -95,8 +95,8 @@ func (x *explainer) electionPath() (path []*event) {
 	return path
 }
 
-// silentTimer proposes where the server last was in the code that starts elections, and the last
-// assignments of the fields that this code tests.
+// silentTimer adds to the lines to show the last line that the server ran in the code that starts
+// elections, and the last assignments of the fields that this code tests.
 func (x *explainer) silentTimer() {
 	path := x.electionPath()
 	var latest *event

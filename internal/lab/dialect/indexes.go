@@ -73,8 +73,8 @@ func (c *calibration) findValue(name string) {
 	c.Values = s.entryValue != ""
 }
 
-// findEntryTerm returns the only part of an entry that behaves like its term, or "". It is for
-// entries whose parts have no names, such as the pair [message, term].
+// findEntryTerm returns the part of an entry whose values match its term, or "" unless exactly one
+// does. It is for entries whose parts have no names, such as the pair [message, term].
 func (c *calibration) findEntryTerm(name string) string {
 	f := fields{}
 	c.eachEntry(name, func(_ *Sample, _ int64, entry any) { f.add("", entry) })

@@ -30,7 +30,7 @@ var (
 	follows = rule{verdict.Liveness, "termsSettle", "5.2",
 		"A server follows a leader whose term is at least its own."}
 	matching = rule{verdict.Safety, "acksTrue", "5.3",
-		"A follower accepts a request if and only if its log has the preceding entry that the " +
+		"A follower accepts its leader's request exactly if it has the preceding entry that the " +
 			"request names, with the same term."}
 	stores = rule{verdict.Safety, "acksTrue", "5.3",
 		"A follower that accepts an append stores each entry at the same index as the leader. " +

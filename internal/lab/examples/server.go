@@ -66,7 +66,7 @@ func (s *server) restart() *server {
 	saved, disk := s.Disk()
 	next := &server{world: s.world, id: s.id, size: s.size, electionTerm: s.electionTerm}
 	next.boot(disk, s.Now, func() row {
-		return labelled("It crashes and restarts", fields("saved", readable(saved)))
+		return labelled("S1 crashes and restarts", fields("saved", readable(saved)))
 	})
 	return next
 }

@@ -88,7 +88,8 @@ func (c *termCase) voteRequest() {
 }
 
 // lateReply delivers an old vote, or a refusal with a later term. The refusal answers a request of
-// the server's own term, because the server may drop the replies to older ones unread.
+// the server's own term, because the server may ignore replies to older requests without checking
+// their term.
 func (c *termCase) lateReply() {
 	if c.term < c.own {
 		c.reply(c.old, c.term, true)

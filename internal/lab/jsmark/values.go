@@ -1,7 +1,7 @@
 package jsmark
 
-// This file adds hooks that report the values of statements. operands.go handles the parts of
-// expressions.
+// This file adds hooks that report the values that statements assign, test or return. operands.go
+// handles subexpressions.
 
 import (
 	"fmt"

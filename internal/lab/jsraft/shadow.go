@@ -58,7 +58,7 @@ type recording struct {
 	values     string // the log for addValues, which follows the JSON
 }
 
-// origin says which lines produced a record.
+// origin says which lines produced a record of the program's output.
 type origin struct {
 	index      int            // of the statement in the trace, or -1
 	fieldLines map[string]int // see step.Trace.FieldLine

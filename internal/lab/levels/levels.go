@@ -23,8 +23,8 @@ type Level struct {
 	CourseStep   string // the ID of the step of the course that explains the idea
 	PaperSection string // the section of the Raft paper, such as "5.2"
 
-	// Runs is the number of runs that a solution must pass. Their seeds are 1 to Runs, in the
-	// order of Seed.
+	// Runs is the number of runs that a solution must pass. Their seeds are 1 to Runs, and the
+	// method Seed gives their order.
 	Runs int
 }
 

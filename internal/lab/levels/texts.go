@@ -45,7 +45,7 @@ var all = append(withRuns([]Level{{
 }, {
 	ID: "terms", Number: 4, Title: "Terms",
 	CourseStep: "higher-term", PaperSection: "5.1",
-	Task: "Messages can arrive late. One from a term that is over must not count, and all " +
+	Task: "Messages can arrive late. Those from earlier terms must not count, but all " +
 		"others must. A later term already makes a leader step down. But a leader has no " +
 		"election timer running, and every follower needs one.",
 	Hints: []string{

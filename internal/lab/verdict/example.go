@@ -100,6 +100,6 @@ type Call struct {
 type ValueLine struct {
 	Number int    `json:"line"`
 	Values string `json:"values,omitempty"`
-	// Wrong is set only if the line threw the error, or is the wrong field of a request.
+	// Wrong is set only if the line threw the error, or set a field of a request to a wrong value.
 	Wrong bool `json:"wrong,omitempty"`
 }

@@ -210,7 +210,7 @@ export class Build extends RunPresenter {
 		if (this.watching) return this.#watch();
 		const { level, editor: { value } } = this;
 		if (this.visits === 1 && this.work.hungLastTime && value !== level.starter) return this.#show({ state: "held" });
-		// A new level first shows on the stage what goes wrong without its rule. A link shows its own run.
+		// Unedited code skips the examples, so that its failure is animated. So does a link with a seed.
 		this.runTests({ seed, skipExamples: Boolean(seed) || isUntouched(value, level) });
 		this.#entering = this.editing.own !== null;
 	}

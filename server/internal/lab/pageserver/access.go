@@ -21,7 +21,7 @@ const subprotocol = "raftarium-lab"
 // hiddenError replaces the status of a failed build or trial run for a page without the token.
 const hiddenError = "The program could not be tested. The terminal shows the error."
 
-// hasToken reports whether a request has the token from the address that the lab prints.
+// hasToken reports whether a request has the access token of the URL printed at startup.
 func (s *Server) hasToken(r *http.Request) bool {
 	token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	if !ok {
