@@ -23,8 +23,8 @@ type Move string
 
 const (
 	notPossible = "That move is not possible here."
-	// maxCampaigns bounds the elections of one "timeout". A refusal tells the candidate the voter's
-	// term, so the second election normally has a fresh term.
+	// maxCampaigns limits the elections that one "timeout" move starts. A rejection carries the
+	// voter's term, so the second election normally has a fresh term.
 	maxCampaigns = 3
 	// requestSettle is long enough for a request to be refused when there is no leader.
 	requestSettle = 44 * raft.Millisecond

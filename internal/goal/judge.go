@@ -106,7 +106,7 @@ func (j *Judge) State() *trace.State { return &j.state }
 // Reached reports whether the condition has held at any time since the goal's start.
 func (j *Judge) Reached() bool { return j.reached }
 
-// Mentions reports whether the condition contains the given test, such as "deposed".
+// Mentions reports whether the goal's condition includes the given predicate, such as "deposed".
 func (j *Judge) Mentions(test string) bool { return j.condition.mentions(test) }
 
 // Holds reports whether the condition holds after the last observed event.

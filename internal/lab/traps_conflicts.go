@@ -108,7 +108,7 @@ func figure8ToTheEnd(d *driver, first raft.NodeID) {
 	d.isolate(second)
 	d.writeN(second, 1)
 	for _, id := range []raft.NodeID{first, second} {
-		// A leader cannot campaign until a reply has told it that it was deposed.
+		// A leader cannot campaign until a reply with a higher term makes it step down.
 		d.runUntil(d.timeout, func() bool {
 			status, _ := d.Status(id)
 			return status.Role != raft.Leader

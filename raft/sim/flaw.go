@@ -47,8 +47,8 @@ func (f Flaw) String() string {
 // not wait for it.
 const slowSnapshot = 10
 
-// reportUnsavedSnapshot tells viewers which snapshot a server wrongly believes to be durable, or
-// with index 0 that there is none. The event is not part of the run, and so changes no hash.
+// reportUnsavedSnapshot emits the index of a snapshot that a server treats as durable although it
+// is not. Index 0 clears the report. The event is not part of the run, and so changes no hash.
 func (c *Cluster) reportUnsavedSnapshot(s *server, index raft.Index) {
 	if index == s.unsavedSnapshot {
 		return

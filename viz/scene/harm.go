@@ -14,7 +14,8 @@ type harm struct {
 	cause cause
 	// A committed entry that the server deleted; its index is 0 if there is none.
 	lost cell
-	// An entry that differs from one that another server has committed, or that was applied twice.
+	// disputed is the index of the entry to outline in red: it conflicts with another server's
+	// committed entry, or it repeats a write.
 	disputed raft.Index
 }
 

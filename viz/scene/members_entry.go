@@ -2,7 +2,7 @@ package scene
 
 import "github.com/raftarium/raftarium/raft"
 
-// This file words the entries that hold a configuration.
+// This file builds the labels of configuration entries.
 
 // The forms in which a list of servers is written, from the longest to the shortest.
 const (

@@ -68,7 +68,7 @@ func (b *pen) messageText(m *raft.Message, routine bool) (string, rank) {
 	return "", rankRoutine
 }
 
-// purposeText words an AppendEntries or its reply by its purpose, if that is to confirm a read or
+// purposeText labels an AppendEntries or its reply by its purpose, if that is to confirm a read or
 // to find the last matching entry. It also marks a delayed message. Otherwise the text is "".
 func (b *pen) purposeText(f *trace.Flight) (string, rank) {
 	w, past := &b.p.words, b.past.find(f.Msg)

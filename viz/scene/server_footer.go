@@ -53,7 +53,7 @@ func (b *pen) valuesOf(n *trace.NodeState) *values {
 }
 
 // appliedValues returns the values that a server has applied, or nil if they are unknown. Replaying
-// the log cannot tell them if a faulty state machine may have been restored from a snapshot.
+// the log cannot determine them if a faulty state machine may have been restored from a snapshot.
 func (b *pen) appliedValues(n *trace.NodeState) *values {
 	rule := b.v.DisabledRule
 	if b.v.Bodies == nil || n.Snapshot.Index > 0 &&

@@ -16,7 +16,8 @@ var subjectNames = map[string]subject{
 	"disk": subjectDisk, "serials": subjectSerials, "members": subjectMembers,
 }
 
-// ruleSubjects has the subjects of the rules that can be switched off, by their names in ruleNames.
+// ruleSubjects maps a rule's name (a value of ruleNames) to the details that are drawn while the
+// rule is disabled.
 var ruleSubjects = map[string]subject{
 	"save a vote first":              subjectDisk,
 	"save before replying":           subjectDisk,

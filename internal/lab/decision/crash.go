@@ -49,7 +49,7 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 		s := x.stepAt(set.at, "sets a value that the failing line uses.")
 		story = insertStep(story, s, s.At+1)
 	}
-	// The error's own line is more exact than the first line of the statement.
+	// A statement can span several lines, so use the line that the error reports.
 	x.scores[x.main.statement] = candidate{event: x.main, score: 1, remark: stoppedHere, line: line}
 	if set != nil && set.at == at && x.changesIf(Log, removesEntries)(set) {
 		x.main = set

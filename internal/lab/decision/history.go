@@ -27,7 +27,8 @@ type History struct {
 	lines map[raft.NodeID]int
 }
 
-// Messages provides what is known from the messages of a run. It is implemented by judge.Judge.
+// Messages answers queries about the messages that were delivered in a run. It is implemented by
+// judge.Judge.
 type Messages interface {
 	ArrivalAt(raft.NodeID, raft.Time) (verdict.Step, bool)
 	DiscardedSnapshot(raft.NodeID, raft.Time) bool

@@ -26,7 +26,8 @@ var (
 	anyName   = regexp.MustCompile(`[a-z_]\w*`)
 	localName = regexp.MustCompile(`(?:^|[^.\w])([A-Za-z_]\w*)`)
 	literal   = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|//.*|(?:^|\s)#(?:\s.*|$)`)
-	// printCall matches a call that prints: a known one, or one with a sentence as an argument.
+	// printCall matches a logging call, by the function's name or by a string argument that
+	// contains a space.
 	printCall = regexp.MustCompile(`(?i)^\s*(?:defer )?(?:[\w.]*(?:print|debug|logger|logging|` +
 		`console\.|stderr)[\w.]*\(|[\w.]+\((?:[\w.]+, *)*f?["'\x60][^"']* )`)
 	ignored = regexp.MustCompile(`^(?:$|[)}]|/?\*|\w+:$)`)

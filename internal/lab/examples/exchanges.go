@@ -53,5 +53,5 @@ func (s *server) exchange(peer *server) exchange {
 	return x
 }
 
-// deliver gives the leader the reply of an exchange.
+// deliver passes the follower's reply in x to the leader's reply handler.
 func (s *server) deliver(x exchange) { s.answer(x.request, x.handled.Reply) }

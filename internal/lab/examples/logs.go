@@ -74,7 +74,7 @@ func tuples[T any](length int, items ...T) (list [][]T) {
 	return list
 }
 
-// message has the fields of all requests and replies.
+// message is the union of the JSON fields of all RPC requests and replies.
 type message struct {
 	Term         int     `json:"term"`
 	CandidateID  int     `json:"candidateId"`

@@ -4,7 +4,7 @@ package examples
 
 import "slices"
 
-// restartCase is a server, and what it must remember.
+// restartCase holds a server under test and its state before the restart.
 type restartCase struct {
 	*server
 	log               log

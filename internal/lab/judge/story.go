@@ -38,7 +38,7 @@ func wrong(s step) step {
 	return s
 }
 
-// neutral marks a step as the one to look at, although it may obey Raft.
+// neutral highlights a story step without claiming that it violates Raft.
 func neutral(s step) step {
 	s.Wrong, s.Neutral = true, true
 	return s

@@ -78,7 +78,7 @@ func Listen(ctx context.Context, address string, logLine func(line string)) (*Se
 	return s, nil
 }
 
-// PrivateURL returns the address of the page with the token, which gives access to the source code.
+// PrivateURL returns the page's URL including the token, which authorizes reading the source code.
 // The token is in the fragment, so browsers send it in neither the request nor the Referer header.
 func (s *Server) PrivateURL() string { return s.URL() + "/?lab#token=" + s.token }
 
