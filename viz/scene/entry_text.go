@@ -14,9 +14,10 @@ import (
 // cellKey is the cache key for the text of an entry. It includes the address of the data, because
 // entries with the same index and term can differ when a Raft rule is switched off.
 type cellKey struct {
-	index raft.Index
-	term  raft.Term
-	data  *byte
+	index   raft.Index
+	term    raft.Term
+	data    *byte
+	serials bool // the label includes the serial number
 }
 
 // entryLabel holds the texts that can be written on an entry.
@@ -45,7 +46,8 @@ func (b *pen) label(c cell) *entryLabel {
 	if !ok {
 		return &unknownLabel
 	}
-	key := cellKey{index: c.index, term: c.term}
+	key := cellKey{index: c.index, term: c.term,
+		serials: b.p.lay.shows.subjects&subjectSerials != 0}
 	if len(e.Data) > 0 {
 		key.data = &e.Data[0]
 	}
@@ -55,7 +57,10 @@ func (b *pen) label(c cell) *entryLabel {
 	if b.p.cellTexts == nil || len(b.p.cellTexts) >= maxCellTexts {
 		b.p.cellTexts = map[cellKey]*entryLabel{}
 	}
-	l := &entryLabel{text: describe(&e, c.holder.Machine), serial: b.p.serialOf(&e)}
+	l := &entryLabel{text: describe(&e, c.holder.Machine)}
+	if key.serials { // a new session requires a scan of all entries
+		l.serial = b.p.serialOf(&e)
+	}
 	if e.Kind == raft.EntryConfig {
 		*l = b.p.words.configLabel(&e)
 	}

@@ -38,14 +38,8 @@ func (p *Picture) serialOf(e *raft.Entry) string {
 	return string(rune('A'+letter)) + strconv.FormatUint(c.Seq, 10)
 }
 
-// serial returns the client's serial number in an entry if serial numbers are shown, and otherwise
-// "".
-func (b *pen) serial(c cell) string {
-	if b.p.lay.shows.subjects&subjectSerials == 0 {
-		return ""
-	}
-	return b.label(c).serial
-}
+// serial returns the client's serial number in an entry, or "" if serial numbers are not shown.
+func (b *pen) serial(c cell) string { return b.label(c).serial }
 
 // receiptText is like requestText, but adds the serial number of a write that is in a log.
 func (b *pen) receiptText(r *receipts.Receipt) string {
