@@ -25,6 +25,7 @@ const (
 	InputShort                        // the disk is full, except for what frees room: see Spare
 	InputUnquiesce                    // the host needs the node to be awake
 	InputProgress                     // the pending write is not finished, but the disk is working
+	InputCompact                      // compact the log up to the snapshot, ignoring Trailing
 )
 
 // Input is one thing that happened to a node. Each kind uses the fields named at it, and no other.

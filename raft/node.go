@@ -328,6 +328,10 @@ func (n *Node) take(in *Input) {
 		n.applied = max(n.applied, in.Index)
 	case InputSnapshotted:
 		n.snapshotted(*in.Snapshot)
+	case InputCompact:
+		if !n.installing {
+			n.compactLog(0)
+		}
 	case InputChunk:
 		n.sendChunk(in.Chunk)
 	case InputInstalled:

@@ -39,6 +39,11 @@ func (n *Node) cutBehindSnapshot() {
 	if n.full {
 		trailing = 0
 	}
+	n.compactLog(trailing)
+}
+
+// compactLog removes the entries that the newest snapshot covers, except for the trailing ones.
+func (n *Node) compactLog(trailing Index) {
 	to := n.snapshot.Index - min(trailing, n.snapshot.Index)
 	if to <= n.log.base.Index {
 		return

@@ -24,11 +24,12 @@ func (p place) at() int64            { return int64(uint32(p >> 8)) }
 // holds. With it a body is found and checked without reading anything but the body.
 type view struct {
 	log  tail
-	segs []*segment // oldest first; their ids and paths alone are read
+	segs []*segment // oldest first; their headers and paths alone are read
+	end  int64      // where the last batch of the newest segment ends
 }
 
 // show lets those who read see what is durable now.
-func (f *File) show() { f.shown.Store(&view{f.log, f.segs}) }
+func (f *File) show() { f.shown.Store(&view{f.log, f.segs, f.end}) }
 
 // segment finds the file of a place. The ids follow each other, but for one that was left out now
 // and then where the log went on behind a torn tail.

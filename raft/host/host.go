@@ -24,6 +24,11 @@ type Options struct {
 	// LongestLog is how many bytes of the log since the last snapshot make the next one due,
 	// however large the machine is; 0 for no limit.
 	LongestLog uint64
+	// ShrinkAfter is how long the host waits before it frees disk space after the key-value data
+	// has shrunk by half, and by at least ShrinkBytes (shrink.go); 0 for never. It has no effect
+	// with another Engine.
+	ShrinkAfter raft.Time
+	ShrinkBytes uint64
 	// Batch lets a leader hold requests back while earlier ones are in progress (batch.go).
 	Batch bool
 	// FirstAnswers makes the answer to a retried write name the index and term at which the write
@@ -93,6 +98,7 @@ type Host struct {
 
 	batch     batch
 	retention retention
+	shrink    shrinkState
 	expirer   expirer
 	terms     [8]termRun // newest first; see termAt
 }
@@ -151,6 +157,10 @@ func (h *Host) Start(now raft.Time, im *raft.Image) {
 		Members: h.cfg.Members, Term: im.Term, Vote: im.Vote, Base: im.Base, Runs: Runs(im),
 		Snapshot: im.Snapshot})
 	h.loadAges()
+	if h.shrinks() {
+		h.shrink.startPos = h.node.Status().Last.Pos
+	}
+	h.estimatePeak()
 	h.Do(now)
 }
 
@@ -292,15 +302,23 @@ func (h *Host) Do(now raft.Time) {
 	defer h.catch()
 	h.now = now
 	h.expirer.clock.advance(now)
+	h.stepAll()
+	if h.shrinks() {
+		h.freeSpace()
+	}
+	if !h.broken && (h.opt.RetainAge > 0 || h.opt.RetainBytes > 0) {
+		h.retain()
+	}
+}
+
+// stepAll steps the core with the queued inputs, and with the expiries that become due.
+func (h *Host) stepAll() {
 	for again := true; again; again = h.expire() {
 		if h.opt.Batch {
 			h.stepBatched()
 		} else {
 			h.step()
 		}
-	}
-	if !h.broken && (h.opt.RetainAge > 0 || h.opt.RetainBytes > 0) {
-		h.retain()
 	}
 }
 
@@ -417,6 +435,7 @@ func (h *Host) apply() (results []result) {
 			results[i].first = h.kv.FirstApplied()
 			h.recordTerm(&es[i])
 			h.reschedule()
+			h.recordPeak()
 		} else if h.levels != nil {
 			h.recordLevel(&es[i])
 		}

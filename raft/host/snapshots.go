@@ -152,6 +152,7 @@ func (h *Host) install(ref raft.SnapshotRef) (again bool) {
 	}
 	h.applied = ref.Index
 	h.expirer.rescan()
+	h.estimatePeak()
 	h.record(trace.EventID{}, trace.Loaded{Snapshot: ref})
 	h.queue = append(h.queue, raft.Installed(ref))
 	return true

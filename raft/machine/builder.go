@@ -23,6 +23,7 @@ func (b *builder) flush() {
 	}
 	l := leaf{owner: b.s.owner, entries: cloneEntries(b.entries, false)}
 	l.index()
+	b.s.bytes += int64(len(l.entries))
 	k := len(b.s.branches)
 	if k == 0 || len(b.s.branches[k-1].leaves) == branchSize {
 		b.s.branches = append(b.s.branches, &branch{owner: b.s.owner})

@@ -47,6 +47,11 @@ func (*KV) Name() string { return "kv" }
 // Len returns the number of keys.
 func (kv *KV) Len() int { return kv.values.len() }
 
+// Size returns the approximate size of a snapshot in bytes, in constant time.
+func (kv *KV) Size() uint64 {
+	return uint64(kv.values.bytes + kv.sessions.bytes + kv.expiries.bytes)
+}
+
 // Get reads a key as this server has it, which may be behind the others.
 func (kv *KV) Get(key string) (value string, found bool) {
 	v, found := kv.values.get([]byte(key))

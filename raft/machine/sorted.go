@@ -13,6 +13,7 @@ type sorted struct {
 	branches []*branch // in order; none is empty
 	owner    *owner    // identifies the branches and leaves that this map may modify in place
 	count    int
+	bytes    int64 // the encoded size of all entries
 }
 
 // branch holds a contiguous range of leaves. This second level keeps insertions fast, because a
@@ -34,7 +35,7 @@ func newSorted() *sorted { return &sorted{owner: new(owner)} }
 // copy returns a copy-on-write clone of the map. Afterwards neither map owns the shared leaves.
 func (s *sorted) copy() *sorted {
 	s.owner = new(owner)
-	return &sorted{slices.Clone(s.branches), new(owner), s.count}
+	return &sorted{slices.Clone(s.branches), new(owner), s.count, s.bytes}
 }
 
 func (s *sorted) len() int { return s.count }
@@ -127,6 +128,7 @@ func (s *sorted) set(key, value []byte) (found bool) {
 	found = at < end
 	size := sizeOf(key) + sizeOf(value)
 	appendText(appendText(l.splice(s.owner, at, end, size)[:0], key), value)
+	s.bytes += int64(size - (end - at))
 	if !found {
 		s.count++
 	}
@@ -181,6 +183,7 @@ func (s *sorted) delete(key []byte) (found bool) {
 		return false
 	}
 	s.count--
+	s.bytes -= int64(end - at)
 	br := s.mutableBranch(b)
 	br.leaves[n].splice(s.owner, at, end, 0)
 	br.leaves[n].index()

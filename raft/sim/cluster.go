@@ -232,7 +232,7 @@ func (c *Cluster) next() (at raft.Time, sleeper *server) {
 // happen dispatches what is due. What concerns a paused node waits for its end.
 func (c *Cluster) happen(it *item) {
 	switch it.kind {
-	case dueDeliver, dueSaved, dueSnapshot, dueChunk, dueArrive, dueEnd,
+	case dueDeliver, dueSaved, dueSnapshot, dueChunk, dueShrink, dueArrive, dueEnd,
 		dueUnsent, dueRoom:
 		s := c.server(it.node)
 		if it.kind == dueDeliver && c.clogged(it) {

@@ -76,6 +76,10 @@ type Config struct {
 	// MixedVersions starts some servers with a version that knows no TTLs, changes their versions
 	// at restarts, and adds some members that never connect (versions.go). It needs KeyTTL.
 	MixedVersions bool
+	// ShrinkAfter and ShrinkBytes are the options of the same names in host.Options. ShrinkAfter
+	// also makes clients write values of very different sizes (shrink.go).
+	ShrinkAfter raft.Time
+	ShrinkBytes uint64
 
 	SnapshotEvery uint64
 	SnapshotBytes uint64      // as host.Options has it
@@ -132,6 +136,8 @@ func (c *Config) validate() error {
 		return say.Errorf("sim: delays cannot be negative")
 	case c.RetainAge < 0:
 		return say.Errorf("sim: retainAge cannot be negative")
+	case c.ShrinkAfter != 0 && (c.ShrinkAfter < raft.Millisecond || c.ShrinkAfter > machine.MaxTTL):
+		return say.Errorf("sim: shrinkAfter must be 0, or from 1 ms to ten years")
 	case c.MaxSessions < 0 || c.KeyTTL < 0 || c.KeyTTL > machine.MaxTTL || c.WatchHistory < 0:
 		return say.Errorf("sim: maxSessions, keyTTL or watchHistory is out of range")
 	case c.TimeoutFactor > maxTimeoutFactor:

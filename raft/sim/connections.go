@@ -11,7 +11,8 @@ const probeInterval = raft.Second
 
 // planProbe schedules the next probe, if any setting needs one.
 func (c *Cluster) planProbe() {
-	if c.cfg.Raft.QuiesceAfter > 0 || c.cfg.RetainAge > 0 || c.cfg.WatchHistory > 0 {
+	if c.cfg.Raft.QuiesceAfter > 0 || c.cfg.RetainAge > 0 || c.cfg.WatchHistory > 0 ||
+		c.cfg.ShrinkAfter > 0 {
 		c.plan(c.now+probeInterval, item{kind: dueProbe})
 	}
 }
@@ -21,6 +22,7 @@ func (c *Cluster) probe() {
 	for i := range c.servers {
 		if s := &c.servers[i]; s.host != nil && !s.paused {
 			c.auditRetention(s)
+			c.auditShrink(s)
 			if c.cfg.Raft.QuiesceAfter > 0 && c.closeDeadConnections(s.id) {
 				s.host.Unquiesce()
 				c.soon(s)

@@ -160,6 +160,9 @@ func (c *Cluster) diskDone(s *server, it *item) {
 	case d.set.Stuck:
 		d.held = append(d.held, *it)
 		return
+	case it.kind == dueShrink:
+		c.survives(s, 0, d.real.(ShrinkingStorage).Shrink(c.now))
+		return
 	case it.kind == dueChunk:
 		s.host.Fetched(s.clock.reads(c.now), d.read(it.chunk))
 	case (d.set.Full || d.set.Failing) && c.cfg.Flaw == RetriesSync && it.kind == dueSaved:

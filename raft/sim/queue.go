@@ -24,6 +24,7 @@ const (
 	dueRoom                      // a node hears whether its disk is full
 	dueEnd                       // a server that is being stopped has taken too long
 	dueProbe                     // connections and retention are checked
+	dueShrink                    // a Storage removes obsolete files
 )
 
 // item is something that will happen at a time. It is plain data, so that a queue can be copied.

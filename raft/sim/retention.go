@@ -8,7 +8,8 @@ import (
 )
 
 // RetentionCheck is the name of the violation that the simulator reports when a healthy server
-// keeps entries for longer than Config.RetainAge allows.
+// keeps entries for longer than Config.RetainAge allows, or deleted data for longer than
+// Config.ShrinkAfter allows.
 const RetentionCheck = "retention"
 
 var _ host.AgeKeeper = env{}

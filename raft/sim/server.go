@@ -93,6 +93,7 @@ func (c *Cluster) start(s *server) error {
 	opt := host.Options{Store: c.cfg.Store, Restart: s.boot > 0,
 		SnapshotEvery: c.cfg.SnapshotEvery, SnapshotBytes: c.cfg.SnapshotBytes, Batch: c.cfg.Batch,
 		FirstAnswers: c.cfg.auditsStore(), ContinueTTL: c.cfg.ContinueTTL,
+		ShrinkAfter: c.cfg.ShrinkAfter, ShrinkBytes: c.cfg.ShrinkBytes,
 		CheckLevels: c.cfg.mixesVersions()}
 	if c.cfg.Machine == "ledger" && (c.cfg.RetainBytes > 0 || c.cfg.RetainAge > 0) {
 		opt.RetainBytes, opt.RetainAge = c.cfg.RetainBytes, c.cfg.RetainAge

@@ -66,6 +66,8 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	turn(f, 57, &r.StableLeader)
 	turn(f, 58, &c.ContinueTTL)
 	turn(f, 59, &c.MixedVersions)
+	knob(f, 61, &c.ShrinkAfter)
+	knob(f, 62, &c.ShrinkBytes)
 }
 
 // mostKnobs is above every number.

@@ -14,9 +14,10 @@ import (
 // affect the linearizability check.
 const expiringKey = "lock"
 
-// auditsStore reports whether the run tests session eviction, key expiry or watches.
+// auditsStore reports whether the run tests session eviction, key expiry, watches or shrinking.
 func (c *Config) auditsStore() bool {
-	return c.Machine == "kv" && (c.MaxSessions > 0 || c.KeyTTL > 0 || c.WatchHistory > 0)
+	return c.Machine == "kv" &&
+		(c.MaxSessions > 0 || c.KeyTTL > 0 || c.WatchHistory > 0 || c.ShrinkAfter > 0)
 }
 
 // store randomizes the settings for sessions, key expiry and watches. It is used from version 6 of
@@ -46,11 +47,11 @@ func (c *Config) auditedMachine(m machine.StateMachine) machine.StateMachine {
 }
 
 // adaptWrite assigns a unique value to a client's next write. Sometimes it turns the write into a
-// put or a renewal of expiringKey.
+// put or a renewal of expiringKey, or into a put of bulkKey.
 func (c *Cluster) adaptWrite(cl *client) {
 	cmd := &cl.command
 	cmd.Value = strconv.Itoa(cl.number) + "." + strconv.FormatUint(cl.seq, 10)
-	if c.cfg.KeyTTL == 0 {
+	if c.cfg.ShrinkAfter > 0 && writeBulk(cl) || c.cfg.KeyTTL == 0 {
 		return
 	}
 	switch cl.rand.Below(8) {

@@ -25,7 +25,7 @@ const (
 )
 
 // auditedKeys are all keys that the simulated clients write.
-var auditedKeys = [...]string{"x", "y", "z", expiringKey}
+var auditedKeys = [...]string{"x", "y", "z", expiringKey, bulkKey}
 
 // effect is a change that a log entry made to a key.
 type effect struct {

@@ -24,7 +24,8 @@ import (
 //   - 7: TTLs may continue across leader changes, slow and unstable leaders may be avoided, a
 //     server's links may flap, and the leader's disk may stay slow for seconds.
 //     Servers may run different versions, and new members may never connect.
-const NewestReach = 7
+//   - 8: the data may grow and shrink, and servers then free the space.
+const NewestReach = 8
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its
 // options, its load and its accidents are all drawn, so that each seed goes where the others do
@@ -65,6 +66,10 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 		d.leaders(&cfg)
 		d = drawer{rng.New(seed).Split("versions", 0)}
 		d.versions(&cfg)
+	}
+	if reach > 7 {
+		d := drawer{rng.New(seed).Split("shrink", 0)}
+		d.shrink(&cfg)
 	}
 	return cfg
 }

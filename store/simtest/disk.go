@@ -42,7 +42,10 @@ type disk struct {
 	copied        raft.Time   // when recent was made
 }
 
-var _ sim.Storage = (*disk)(nil)
+var (
+	_ sim.Storage          = (*disk)(nil)
+	_ sim.ShrinkingStorage = (*disk)(nil)
+)
 
 func newDisk(id raft.NodeID, r *run) *disk {
 	d := &disk{id: id, run: r, rand: rng.New(r.Seed).Split("file", uint64(id))}
@@ -103,6 +106,12 @@ func (d *disk) Save(now raft.Time, ws []raft.Write) error {
 func (d *disk) SaveSnapshot(now raft.Time, ref raft.SnapshotRef, data []byte) error {
 	return d.withFaults(now, true, func() error { return d.file.SaveSnapshot(ref, data) })
 }
+
+// ObsoleteBytes implements sim.ShrinkingStorage.
+func (d *disk) ObsoleteBytes() uint64 { return d.file.ObsoleteBytes() }
+
+// Shrink implements sim.ShrinkingStorage.
+func (d *disk) Shrink(now raft.Time) error { return d.withFaults(now, true, d.file.Shrink) }
 
 // Cut implements sim.Storage.
 func (d *disk) Cut(torn []raft.Write) {

@@ -58,6 +58,7 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 	opt := host.Options{Store: c.Store.Kind(), Restart: im.Term > 0,
 		SnapshotEvery: c.SnapshotEvery, SnapshotBytes: c.SnapshotBytes, Batch: true,
 		FirstAnswers: true, ContinueTTL: true, CheckLevels: true,
+		ShrinkAfter: shrinkAfter, ShrinkBytes: shrinkBytes,
 		RetainBytes: c.RetainBytes, RetainAge: raft.Time(c.RetainAge.Microseconds())}
 	if c.Store.Kind() == store.KindMemory {
 		opt.LongestLog = c.SnapshotBytes / 4 // the store must fit two snapshots plus the log
