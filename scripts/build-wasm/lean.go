@@ -37,20 +37,23 @@ func leanFiles() map[string]string {
 	return files
 }
 
-// lean makes a copy of Ebitengine without what the page does not need, in a folder of the cache,
-// and gives the go.mod that uses it. It is made once for each version and each lean.txt.
+// lean copies Ebitengine without what the page does not need, and returns the path of a go.mod in
+// the cache that uses the copy. The copy is made once for each version and each lean.txt. It is
+// inside the checkout because Go writes its path into the program, and only a relative path is the
+// same on every machine.
 func lean(root, cache string) (modfile string, err error) {
 	module, err := download(root, engine)
 	if err != nil {
 		return "", err
 	}
-	to := filepath.Join(cache, "ebiten-"+module.Version+"-"+hash([]byte(leanText)))
+	relative := "./bin/lean/ebiten-" + module.Version + "-" + hash([]byte(leanText))
+	to := filepath.Join(root, filepath.FromSlash(relative))
 	if _, err := os.Stat(to); err != nil {
 		if err := copyLean(module.Dir, to); err != nil {
 			return "", fmt.Errorf("making a lean copy of %s %s: %w", engine, module.Version, err)
 		}
 	}
-	return writeModfile(root, to)
+	return writeModfile(root, cache, relative)
 }
 
 // module is what go says of one that it has downloaded.
@@ -70,8 +73,9 @@ func download(root, name string) (m module, err error) {
 	return m, nil
 }
 
-// writeModfile writes a go.mod beside the copy, which says where that lies.
-func writeModfile(root, to string) (string, error) {
+// writeModfile writes a go.mod into the cache that replaces Ebitengine with the directory at the
+// given path relative to root.
+func writeModfile(root, cache, relative string) (string, error) {
 	mod, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {
 		return "", err
@@ -80,39 +84,19 @@ func writeModfile(root, to string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	from, err := linkTo(root, to)
-	if err != nil {
-		return "", err
-	}
-	mod = fmt.Appendf(mod, "\nreplace %s => %s\n", engine, from)
-	name := to + "-" + hash(append(mod, sum...))
+	mod = fmt.Appendf(mod, "\nreplace %s => %s\n", engine, relative)
+	name := filepath.Join(cache, "stage-"+hash(append(mod, sum...)))
 	return name + ".mod", errors.Join(writeChanged(name+".mod", mod),
 		writeChanged(name+".sum", sum))
-}
-
-// linkTo makes a link to the copy within the checkout and returns its path from there. Go writes
-// that path into the program, so it must not name the home of whoever builds: the same source gives
-// the same program everywhere.
-func linkTo(root, copied string) (string, error) {
-	name := "bin/" + filepath.Base(copied)
-	link := filepath.Join(root, filepath.FromSlash(name))
-	if at, err := os.Readlink(link); err == nil && at == copied {
-		return "./" + name, nil
-	}
-	if err := os.MkdirAll(filepath.Dir(link), 0o755); err != nil {
-		return "", err
-	}
-	_ = os.Remove(link) // it leads to the cache of somebody else
-	if err := os.Symlink(copied, link); err != nil && !errors.Is(err, fs.ErrExist) {
-		return "", fmt.Errorf("linking to the copy of %s: %w", engine, err)
-	}
-	return "./" + name, nil
 }
 
 // copyLean copies the module's packages. It is written aside and renamed, so that a build that was
 // stopped leaves no half copy.
 func copyLean(from, to string) error {
-	aside, err := os.MkdirTemp(filepath.Dir(to), "half-*")
+	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
+		return err
+	}
+	aside, err := os.MkdirTemp(filepath.Dir(to), "_half-*") // ./... skips names that start with _
 	if err != nil {
 		return err
 	}

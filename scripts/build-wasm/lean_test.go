@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -69,5 +70,30 @@ func TestTheLeanCopyReplacesWhatIsThere(t *testing.T) {
 	if !bytes.Contains(named, []byte("\nconst source8 =")) ||
 		bytes.Contains(named, []byte("const source9")) {
 		t.Error("defs.go has not the nine shaders that lean.txt names")
+	}
+}
+
+// Windows lets only privileged users create symbolic links.
+func TestTheLeanCopyNeedsNoSymbolicLinkAndNoAbsolutePath(t *testing.T) {
+	root := t.TempDir()
+	for _, name := range []string{"go.mod", "go.sum"} {
+		body, err := os.ReadFile(filepath.Join("../..", name))
+		if err = errors.Join(err, putFile(filepath.Join(root, name), body)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	modfile, err := lean(root, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command("go", "list", "-modfile="+modfile, "-m", "-f", "{{.Replace.Path}}", engine)
+	cmd.Dir, cmd.Stderr = root, os.Stderr
+	out, err := cmd.Output()
+	copied := strings.TrimSpace(string(out))
+	if err != nil || !filepath.IsLocal(copied) {
+		t.Fatalf("the copy is at %q, want a path in the checkout: %v", copied, err)
+	}
+	if info, err := os.Lstat(filepath.Join(root, copied)); err != nil || !info.IsDir() {
+		t.Errorf("%s is not a plain directory: %v", copied, err)
 	}
 }

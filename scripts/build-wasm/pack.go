@@ -77,8 +77,8 @@ func pack(root, cache string) error {
 	return cmp.Or(err, checkLabBudget(lab))
 }
 
-// cacheIn gives the folder of what need not be made again: compressed copies, and the lean one of
-// Ebitengine. It is the user's own where none is named.
+// cacheIn gives the folder of what need not be made again: compressed copies, and the go.mod of
+// the stage. It is the user's own where none is named.
 func cacheIn(cache string) (string, error) {
 	if cache == "" {
 		base, err := os.UserCacheDir()
