@@ -13,7 +13,7 @@ import (
 )
 
 // Unmarshal is like json.Unmarshal.
-func Unmarshal(text []byte, v any) error { return locate(text, json.Unmarshal(text, v)) }
+func Unmarshal(text []byte, v any) error { return locate(text, 0, json.Unmarshal(text, v)) }
 
 // UnmarshalStrict is like Unmarshal, but rejects fields that v does not have.
 func UnmarshalStrict(text []byte, v any) error {
@@ -21,21 +21,23 @@ func UnmarshalStrict(text []byte, v any) error {
 	if err := Unmarshal(text, new(json.RawMessage)); err != nil {
 		return err
 	}
-	dec := json.NewDecoder(bytes.NewReader(text))
+	// A Decoder's offsets include leading white space in Go 1.26, but not in Go 1.27.
+	value := bytes.TrimLeft(text, " \t\r\n")
+	dec := json.NewDecoder(bytes.NewReader(value))
 	dec.DisallowUnknownFields()
-	return locate(text, dec.Decode(v))
+	return locate(text, len(text)-len(value), dec.Decode(v))
 }
 
-// locate prefixes err with its position in text, if that is known.
-func locate(text []byte, err error) error {
+// locate prefixes err with its position in text, if that is known. Decoding began at text[start].
+func locate(text []byte, start int, err error) error {
 	if err == nil {
 		return nil
 	}
-	offset := errorOffset(text, err)
+	offset := errorOffset(text[start:], err)
 	if offset < 0 {
 		return err
 	}
-	before := text[:offset]
+	before := text[:start+offset]
 	line := before[bytes.LastIndexByte(before, '\n')+1:]
 	return fmt.Errorf("line %d, column %d: %w", bytes.Count(before, []byte("\n"))+1,
 		utf8.RuneCount(line)+1, err)

@@ -24,3 +24,17 @@ func TestErrorsNameTheLineAndColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestTypeErrorsHaveTheSamePositionInEveryGoVersion(t *testing.T) {
+	for value, column := range map[string]string{"1234": "9", `"abc"`: "10", "[\n1]": "6",
+		"{\n}": "6"} {
+		for _, unmarshal := range []func([]byte, any) error{Unmarshal, UnmarshalStrict} {
+			var v struct{ A bool }
+			err := unmarshal([]byte(" \r\n\t{\n\"a\": "+value+"}"), &v)
+			if want := "line 3, column " + column + ":"; err == nil ||
+				!strings.HasPrefix(err.Error(), want) {
+				t.Errorf("%q: got %v, want %s", value, err, want)
+			}
+		}
+	}
+}
