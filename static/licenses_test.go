@@ -13,3 +13,16 @@ func TestLicensesAreThoseOfWhatIsLinked(t *testing.T) {
 		t.Errorf("%v: %s", err, strings.TrimSpace(string(out)))
 	}
 }
+
+func TestLicensesCoverTheCodeInsideQuickJS(t *testing.T) {
+	text, err := files.ReadFile("licenses.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, holder := range []string{"Fabrice Bellard", "Rich Felker", "Sun Microsystems", "Nuxi",
+		"Unicode, Inc."} {
+		if !strings.Contains(string(text), holder) {
+			t.Errorf("licenses.txt lacks the copyright notice of %s", holder)
+		}
+	}
+}

@@ -66,8 +66,9 @@ const head = `Raftarium is licensed under the Apache License 2.0. The program an
 parts of the following projects, under the licences and with the notices below. The page
 contains a modified copy of Ebitengine; scripts/build-wasm/lean.txt in Raftarium's source lists
 the changed files. Both contain a modified copy of QuickJS-NG, from go-quickjs-wasi-reactor;
-internal/quickjs/confined describes the changes. That build includes parts of wasi-libc, which is
-available under the Apache License 2.0 and other permissive licences.
+internal/quickjs/confined describes the changes. That build includes parts of wasi-libc, musl
+and cloudlibc, and tables made from Unicode's data files. Unicode's notice also applies to the
+character tables of Go and of the code editor.
 `
 
 // generate returns the contents of licenses.txt.
@@ -116,7 +117,7 @@ func notices() (map[string]string, error) {
 	if err := add(all, "Go", strings.TrimSpace(string(root)), ""); err != nil {
 		return nil, err
 	}
-	if err := addNPM(all); err != nil {
+	if err := errors.Join(addNPM(all), addQuickJS(all)); err != nil {
 		return nil, err
 	}
 	for _, b := range builds {
@@ -150,7 +151,7 @@ func notices() (map[string]string, error) {
 	return all, nil
 }
 
-var isNotice = regexp.MustCompile(`(?i)^(licen[sc]e|notice|copying|patents)(\.|$)`)
+var isNotice = regexp.MustCompile(`(?i)^(licen[sc]e|notice|copying|copyright|patents)([-_.]|$)`)
 
 // add adds the licence files in dir to all. part names the dependency, and subdir is the path of
 // dir within it.
