@@ -28,7 +28,8 @@ func TestTheLeaderNoticesAFollowerWithOlderData(t *testing.T) {
 	if out, err := exec.Command("cp", "-a", dir, dir+"-copy").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	if err := os.Remove(filepath.Join(dir+"-copy", "origin")); err != nil {
+	// Only Linux writes this file, by which the follower would detect the copy.
+	if err := os.RemoveAll(filepath.Join(dir+"-copy", "origin")); err != nil {
 		t.Fatal(err)
 	}
 	c.start(follower)

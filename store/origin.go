@@ -79,18 +79,21 @@ func readOrigin(fsys FS, dir string) (n originNote, found bool, err error) {
 	return n, true, nil
 }
 
-// load reads the origin file into n, and reports whether the directory was copied after that file
-// was written.
-func (n *originNote) load(fsys FS, dir string) (found, copied bool, err error) {
+// load reads the origin file into n, and records in rep whether the directory was copied after that
+// file was written.
+func (n *originNote) load(fsys FS, dir string, rep *Report) (found bool, err error) {
+	rep.Copied, rep.CopyUnknown = false, true
 	l, ok := fsys.(locator)
 	if !ok {
-		return false, false, nil
+		return false, nil
 	}
 	if *n, found, err = readOrigin(fsys, dir); !found || err != nil {
-		return false, false, err
+		return false, err
 	}
-	now, err := l.origin(filepath.Join(dir, originName))
-	return true, err == nil && now.differs(n.origin), nil
+	if now, err := l.origin(filepath.Join(dir, originName)); err == nil && now.fsType != "" {
+		rep.Copied, rep.CopyUnknown = now.differs(n.origin), false
+	}
+	return true, nil
 }
 
 // writeOrigin atomically replaces the origin file with a new one that records its own inode.
@@ -126,7 +129,7 @@ func writeOrigin(fsys FS, dir string, copied bool) error {
 // detectCopy sets rep.Copied if the directory is a copy. known is false if the directory has no
 // origin file yet.
 func (f *File) detectCopy(rep *Report) (n originNote, known bool, err error) {
-	known, rep.Copied, err = n.load(f.fs, f.dir)
+	known, err = n.load(f.fs, f.dir, rep)
 	if err != nil {
 		return n, false, fmt.Errorf("store: reading %s: %w", filepath.Join(f.dir, originName), err)
 	}

@@ -209,3 +209,19 @@ func TestACopyWithATornBatchIsForgot(t *testing.T) {
 		}
 	}
 }
+
+// withoutOrigins is the real file system as it behaves on macOS and Windows.
+type withoutOrigins struct{ FS }
+
+func (withoutOrigins) origin(string) (origin, error) { return origin{}, nil }
+
+func TestAnUndetectableCopyIsReportedAsUnknown(t *testing.T) {
+	dir := written(t)
+	if in, err := Inspect(dir, ReadOnly()); err != nil || in.Report.CopyUnknown {
+		t.Errorf("the original: %+v, %v", in, err)
+	}
+	in, err := Inspect(copied(t, dir), withoutOrigins{ReadOnly()})
+	if err != nil || in.Report.Copied || !in.Report.CopyUnknown {
+		t.Errorf("a copy on another system: %+v, %v", in, err)
+	}
+}

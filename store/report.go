@@ -19,6 +19,10 @@ type Report struct {
 	// doubt then.
 	Copied bool
 
+	// CopyUnknown says that a copy could not have been detected, because the operating system or
+	// the file system does not support that, or because the directory had no valid origin file.
+	CopyUnknown bool
+
 	// Spoilt says that a copy is damaged of which there is another, good one: an identity or a
 	// snapshot.
 	Spoilt bool

@@ -193,6 +193,17 @@ func TestCopied(t *testing.T) {
 	says(t, exit.Usage, append(moved, "--as-learner"), "cannot be used together")
 }
 
+// Only Linux writes the origin file.
+func TestDoctorSaysWhenItCannotDetectACopy(t *testing.T) {
+	dir := t.TempDir()
+	patient(t, dir)
+	if err := os.RemoveAll(filepath.Join(dir, "origin")); err != nil {
+		t.Fatal(err)
+	}
+	says(t, 0, []string{"doctor", dir, "--moved"}, "cannot tell whether", "nothing was changed")
+	says(t, 0, []string{"doctor", dir, "--moved", "--json"}, `"copyUnknown": true`)
+}
+
 // TestDoubtful cuts the last batch.
 func TestDoubtful(t *testing.T) {
 	dir := t.TempDir()

@@ -46,6 +46,9 @@ type Report struct {
 	Notes     []string    `json:"notes"`
 	Damage    []Damage    `json:"damage"`
 
+	// CopyUnknown is set if Copied is false only because a copy cannot be detected.
+	CopyUnknown bool `json:"copyUnknown,omitempty"`
+
 	Config raft.Configuration `json:"-"` // has no voters if no file records them
 	Boot   uint32             `json:"-"` // 0 if no server has started on the store
 }
@@ -65,8 +68,8 @@ func Verify(dir string) (*Report, error) {
 	}
 	v := &Report{Directory: dir, Verdict: Whole, Node: in.Identity.Node,
 		Cluster: uuid.UUID(in.Identity.Cluster).String(), InUse: in.InUse, Term: in.Term,
-		Copied: in.Report.Copied,
-		Vote:   in.Vote, First: in.Base.Index + 1, Last: in.Last.Index, LastTerm: in.Last.Term,
+		Copied: in.Report.Copied, CopyUnknown: in.Report.CopyUnknown && !in.Report.Copied,
+		Vote: in.Vote, First: in.Base.Index + 1, Last: in.Last.Index, LastTerm: in.Last.Term,
 		Boot:     in.Boot,
 		Segments: in.Report.Segments, Snapshots: len(in.Snapshots), Damage: []Damage{},
 		Notes: append([]string{}, in.Report.Notes...)}

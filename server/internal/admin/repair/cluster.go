@@ -103,8 +103,8 @@ func RunDir(dirs []string) string {
 
 // ConfirmMove records that a data directory was moved after a clean stop and so has lost no
 // acknowledged data. Without this confirmation, a server on a copied directory assumes that it may
-// have lost data until it has caught up with a leader. ConfirmMove changes nothing if the directory
-// was not copied.
+// have lost data until it has caught up with a leader. ConfirmMove changes nothing if no copy was
+// detected.
 func ConfirmMove(out io.Writer, v *datadir.Report) error {
 	switch {
 	case v.InUse:
@@ -114,8 +114,14 @@ func ConfirmMove(out io.Writer, v *datadir.Report) error {
 	case !v.Copied && v.Verdict == datadir.Doubtful:
 		return fmt.Errorf("%s is in doubt because the end of its log is damaged, not because it "+
 			"was moved; start %v as usual, and it catches up", v.Directory, v.Node)
+	case v.CopyUnknown:
+		fmt.Fprintf(out, "cannot tell whether %s is a copy: that needs Linux, a supported file "+
+			"system and the directory's origin file\n%v needs no confirmation to start on it; "+
+			"nothing was changed\n", v.Directory, v.Node)
+		return nil
 	case !v.Copied:
-		fmt.Fprintf(out, "%s was not copied or moved; nothing was changed\n", v.Directory)
+		fmt.Fprintf(out, "%s was not copied or moved to another disk, as far as its files show; "+
+			"nothing was changed\n", v.Directory)
 		return nil
 	}
 	cluster, err := uuid.Parse(v.Cluster)
