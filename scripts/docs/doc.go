@@ -6,7 +6,7 @@
 //     such as 127.0.0.1:8080 and 10.0.0.1:7001 are replaced with free loopback ports.
 //   - A `text` or `json` block after a `sh` block is the expected output of that block. Any number
 //     matches any other number, and ... matches any text. Commands without expected output must
-//     succeed.
+//     succeed. A `text alternative` block directly after it is the output on other systems.
 //   - A `sh skip` block shows commands that cannot run in a test. Only the flags that it passes to
 //     raftarium are checked.
 //   - An HTML comment that starts with <!-- sh contains commands that run but are hidden from the

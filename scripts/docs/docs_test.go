@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -105,8 +106,10 @@ func runPage(t *testing.T, path string, all []block) {
 		"LOGS="+logs, "DEFAULT_LISTEN="+at.at("127.0.0.1:8080"))
 	out, failed := cmd.CombinedOutput()
 	printed := split(at.restore(string(out)))
-	for i, b := range shown {
-		if said, ran := printed[i]; ran && !outputMatches(b.text, said) {
+	for i, accepted := range shown {
+		said, ran := printed[i]
+		matches := func(b block) bool { return outputMatches(b.text, said) }
+		if b := accepted[0]; ran && !slices.ContainsFunc(accepted, matches) {
 			t.Errorf("%s: the page shows\n%s\nand the commands print\n%s", place(path, b), b.text,
 				said)
 		}
@@ -132,15 +135,16 @@ func printServerLogs(t *testing.T, dir string) {
 
 // outputs returns the blocks of expected output, keyed by the index of the shell block that each
 // belongs to.
-func outputs(all []block) map[int]block {
-	shown := map[int]block{}
+func outputs(all []block) map[int][]block {
+	shown := map[int][]block{}
 	commands := -1
 	for i, b := range all {
 		switch {
 		case b.is("sh"):
 			commands = i
-		case b.is("text", "json") && commands >= 0:
-			shown[commands], commands = b, -1
+		case b.is("text", "json") && commands >= 0 && shown[commands] == nil,
+			b.is("text alternative") && shown[commands] != nil:
+			shown[commands] = append(shown[commands], b)
 		default:
 			commands = -1
 		}

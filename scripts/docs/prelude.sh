@@ -1,5 +1,6 @@
 # This script runs before the examples of a page. It wraps raftarium, curl, make and go so that the
-# examples can run unattended.
+# examples can run unattended. The wrappers start the real programs with env, because in bash 3.2, which
+# macOS has, a failure of the builtin 'command' can trigger 'set -e' even in a condition.
 set -euo pipefail
 export RAFTARIUM_ENDPOINTS=$DEFAULT_LISTEN
 servers=() # PID, URL and data directory of each server that the page has started
@@ -10,7 +11,7 @@ raftarium() {
 	serve) serve_for_the_page "$@" ;;
 	*)
 		settle
-		command raftarium "$@"
+		env raftarium "$@"
 		;;
 	esac
 }
@@ -44,9 +45,9 @@ serve_for_the_page() {
 	esac
 	log=$(mktemp "$LOGS/XXXXXX")
 	url=$scheme://$listen
-	command raftarium "$@" >"$log" 2>&1 &
+	env raftarium "$@" >"$log" 2>&1 &
 	servers+=("$! $url $data")
-	until command curl -sk -o /dev/null "$url/healthz"; do
+	until env curl -sk -o /dev/null "$url/healthz"; do
 		if ! kill -0 $! 2>/dev/null; then
 			cat "$log"
 			return 1
@@ -61,7 +62,7 @@ settle() {
 	for server in ${servers[@]+"${servers[@]}"}; do
 		read -r pid url data <<<"$server"
 		until ! kill -0 "$pid" 2>/dev/null ||
-			command curl -sk "$url/readyz" | grep -qE '"ok":true|"why":"removed"'; do
+			env curl -sk "$url/readyz" | grep -qE '"ok":true|"why":"removed"'; do
 			sleep 0.05
 		done
 	done
@@ -82,10 +83,10 @@ stop() {
 
 curl() {
 	settle
-	command curl -sS --fail-with-body "$@"
+	env curl -sS --fail-with-body "$@"
 }
 
-make() { command make -n -C "$CHECKOUT" "$@" >/dev/null; }
+make() { env make -n -C "$CHECKOUT" "$@" >/dev/null; }
 
 go() {
 	local verb=$1 arg
@@ -93,7 +94,7 @@ go() {
 	for arg in "$@"; do
 		case $arg in
 		github.com/raftarium/raftarium | github.com/raftarium/raftarium@*) ;;
-		./* | github.com/raftarium/*) (cd "$CHECKOUT" && command go list "${arg%@*}" >/dev/null) ;;
+		./* | github.com/raftarium/*) (cd "$CHECKOUT" && env go list "${arg%@*}" >/dev/null) ;;
 		esac
 	done
 }
