@@ -1,4 +1,4 @@
-# Runs all checks on Linux, and the tests that need only Go on macOS.
+# Runs all checks on Linux with Go 1.26, and 'make test' with Go 1.27 and on macOS.
 name: Check
 
 on:
@@ -23,29 +23,36 @@ jobs:
       image: golang:1.26-bookworm
       options: --privileged --init --shm-size=1g
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the linters and the tests of earlier releases need the history
       - name: Let git use the checkout, which another user owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: .ci/run
       - name: Keep the screenshots of failed browser tests
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: screenshots
           path: _shots
           if-no-files-found: ignore
 
-  macos:
-    runs-on: macos-latest
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, go: "1.27" }
+          - { os: macos-latest, go: "1.26" }
+          - { os: macos-latest, go: "1.27" }
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: ${{ matrix.go }}
       - run: make test
