@@ -20,7 +20,7 @@ in_each_module() {
 }
 
 # vet vets the current module, unless it contains only WebAssembly programs.
-vet() { [ -z "$(go list ./... 2>/dev/null)" ] || go vet ./...; }
+vet() { [ -z "$(go list ./... 2>/dev/null)" ] || go vet "$@" ./...; }
 
 check_format() {
 	step "format"
@@ -63,9 +63,11 @@ rest() {
 	GOOS=js GOARCH=wasm go vet ./raft/sim ./raft/world ./raft/branch
 	GOOS=js GOARCH=wasm go vet -C server/engine/etcd .
 
-	step "the program for Windows and macOS, which is built and not tried"
-	GOOS=windows go build ./server/cmd/raftarium ./server/client
-	GOOS=darwin GOARCH=arm64 go build ./server/cmd/raftarium ./server/client
+	step "vet for Windows and macOS"
+	# Vet compiles every imported package, but needs only its types, so optimization is turned off.
+	local types_only='-gcflags=all=-N -l -dwarf=false'
+	GOOS=windows GOARCH=amd64 GOGC=400 in_each_module vet "$types_only"
+	GOOS=darwin GOARCH=arm64 GOGC=400 in_each_module vet "$types_only"
 
 	step "linters, for files that are newer than release 0.1"
 	bash scripts/lint.sh

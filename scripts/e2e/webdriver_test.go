@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"syscall"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
@@ -78,19 +77,6 @@ func startDisplay(t *testing.T) string {
 		t.Fatalf("Xvfb did not report its display: %v", err)
 	}
 	return fmt.Sprintf(":%d", number)
-}
-
-// startGroup starts a program, and stops it and its child processes when the test ends.
-func startGroup(t *testing.T, cmd *exec.Cmd) {
-	t.Helper()
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM)
-		_ = cmd.Wait() // the exit status after a signal does not matter
-	})
 }
 
 // request sends one command, and decodes the value of its response into result unless that is nil.

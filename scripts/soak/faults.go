@@ -142,10 +142,12 @@ func (f *faults) start(s *server) {
 }
 
 func (f *faults) pause(s *server) {
-	_ = s.Signal(syscall.SIGSTOP) // OnExit reports a server that is not running
+	if s.Suspend() != nil {
+		return // not supported, or the server is not running, which OnExit reports
+	}
 	f.cluster.observer.emit(trace.Paused{Node: s.ID})
 	f.sleepBetween(0.2, 5)
-	_ = s.Signal(syscall.SIGCONT)
+	_ = s.Resume()
 	f.cluster.observer.emit(trace.Resumed{Node: s.ID})
 }
 

@@ -14,13 +14,13 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/apitest"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -146,7 +146,7 @@ func (p *program) children() map[raft.NodeID]int {
 	found := map[raft.NodeID]int{}
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
-		p.t.Skip("there is no /proc here")
+		testenv.Missing(p.t, "/proc")
 	}
 	for _, e := range entries {
 		pid, err := strconv.Atoi(e.Name())
@@ -417,7 +417,11 @@ func (v *page) equal() {
 
 func sigkill(t *testing.T, pid int) {
 	t.Helper()
-	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
+	process, err := os.FindProcess(pid)
+	if err == nil {
+		err = process.Kill()
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -240,9 +239,7 @@ func TestWhoseDataIsGoneIsSucceeded(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := syscall.Kill(p.child(2), syscall.SIGKILL); err != nil {
-			t.Fatal(err)
-		}
+		sigkill(t, p.child(2))
 		p.says("S2 has stopped unexpectedly .*, and its data is gone; a new node replaces it")
 		v.voters(1, 3, 4)
 		p.says("S4 has caught up and has replaced S2 as a voter")

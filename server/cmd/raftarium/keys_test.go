@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -20,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
+	"github.com/raftarium/raftarium/server/internal/local/childproc"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -218,7 +218,7 @@ func checkFrozenServer(t *testing.T, s *served) {
 		s.must("put", "x", "1") // generate events: only the first subscriber gets the history
 		return said.String() != ""
 	})
-	if err := s.procs[leader].Process.Signal(syscall.SIGSTOP); err != nil {
+	if err := childproc.Suspend(s.procs[leader].Process, true); err != nil {
 		t.Fatal(err)
 	}
 	defer s.procs[leader].Process.Kill() //nolint:errcheck // the cleanup waits for its end

@@ -7,13 +7,13 @@ import (
 	"os"
 	"os/exec"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/raftarium/raftarium/server/wire"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/server/internal/local/childproc"
 )
 
 // inNamespace is the environment variable that marks the test process inside the network namespace.
@@ -114,7 +114,7 @@ func TestAPausedServerIsTakenBack(t *testing.T) {
 	leader := int(*before.Leader)
 	follower := leader%3 + 1
 	process := s.procs[follower-1].Process
-	if err := process.Signal(syscall.SIGSTOP); err != nil {
+	if err := childproc.Suspend(process, true); err != nil {
 		t.Fatal(err)
 	}
 	for end := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
@@ -126,7 +126,7 @@ func TestAPausedServerIsTakenBack(t *testing.T) {
 			break
 		}
 	}
-	if err := process.Signal(syscall.SIGCONT); err != nil {
+	if err := childproc.Suspend(process, false); err != nil {
 		t.Fatal(err)
 	}
 	s.put(follower, "x", "2")
