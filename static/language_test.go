@@ -189,7 +189,7 @@ func told(t *testing.T) []string {
 	}
 	for _, p := range check.Properties() {
 		texts[p.Text], texts[banner(p.Text, p.Section)] = true, true
-		for limit := check.Reported; limit <= check.MessagesOnly; limit <<= 1 {
+		for limit := check.Reported; limit <= check.ComparesChecksums; limit <<= 1 {
 			for _, with := range []check.Limits{0, check.Reported, check.Reported | check.Sampling} {
 				if _, why := (limit | with).Status(p.Name); why != "" {
 					texts[why] = true

@@ -38,8 +38,8 @@ type Checker struct {
 	// shortest is the shortest election time-out; 0 if the source does not say.
 	shortest raft.Time
 	looked   bool // servers are only looked at: their states are old
-	// padded is true if snapshots may record a feature level; see differByLevel.
-	padded bool
+	// snapshots selects what sameState compares of two snapshots.
+	snapshots snapshotEvidence
 
 	cover       Coverage
 	orderedFrom raft.Time  // until then a gap may have left events out of causal order
@@ -55,8 +55,7 @@ const hashicorp = "github.com/hashicorp/raft"
 func New(h trace.Header) *Checker {
 	c := &Checker{told: map[culprit]bool{}, shortest: h.ElectionMin,
 		asksFirst: h.Engine == hashicorp, looked: h.Caps&trace.Looked != 0, cover: *NewCoverage(h),
-		padded: h.Kind == trace.Live && h.Engine == "raftarium" &&
-			(h.Machine == "" || h.Machine == "kv")}
+		snapshots: snapshotEvidenceOf(h)}
 	for i := range h.Members {
 		c.nodeOf(h.Members[i].ID)
 	}
@@ -132,6 +131,9 @@ func (c *Checker) Observe(ev *trace.Event) []trace.Violation {
 		return nil
 	case trace.KeyFrame:
 		c.keyFrame(b.State)
+		return c.found
+	case trace.Measured:
+		c.compareChecksums(b.Node, b.Facts)
 		return c.found
 	case trace.Returned:
 		c.acknowledged(b.Outcome, b.Index, b.Term, ev.ID.Node)

@@ -17,6 +17,8 @@ type Coverage struct {
 	// The joining field is set while a browser client waits for its first key frame (full state).
 	joining bool
 	servers []electionState
+	// uncompared is set once a server has applied entries without reporting a checksum.
+	uncompared bool
 }
 
 // electionState is the last reported term, vote and leadership of a server. After a gap in the
@@ -31,6 +33,7 @@ type electionState struct {
 	vote     raft.NodeID
 	leads    bool
 	askedFor raft.Term // the last term in which the server requested votes
+	checksum checksumState
 }
 
 // sampledFor is how long Coverage assumes that a server keeps sampling its events after it last
@@ -42,7 +45,7 @@ func NewCoverage(h trace.Header) *Coverage {
 	c := &Coverage{limits: Reported}
 	c.add(MessagesOnly, h.Engine == trace.LabEngine)
 	c.add(Polled, h.Caps&trace.Looked != 0)
-	c.add(RealServers, h.Epoch != 0)
+	c.add(RealServers|ComparesChecksums, h.Epoch != 0)
 	c.add(Adapted, h.Epoch != 0 && !ownEngine(h))
 	c.add(LateConfigs, !ownEngine(h) && h.Engine != hashicorp)
 	return c
@@ -54,8 +57,9 @@ func NewCoverage(h trace.Header) *Coverage {
 func NewViewerCoverage(h trace.Header) *Coverage {
 	c := NewCoverage(h)
 	if h.Kind == trace.Live {
-		c.limits = c.limits&^Reported | Limits(h.CheckLimits)&^(ServerUnknown|NothingKnown)
-		c.joining = true
+		c.limits &^= Reported | ComparesChecksums
+		c.limits |= Limits(h.CheckLimits) &^ (ServerUnknown | NothingKnown)
+		c.joining, c.uncompared = true, c.limits&NoChecksums != 0
 	}
 	return c
 }
@@ -107,6 +111,9 @@ func (c *Coverage) Observe(ev *trace.Event) {
 		if r, ok := b.Message.Body.(*raft.RequestVote); ok && !r.Pre {
 			c.server(ev.ID.Node).askedFor = r.ForTerm
 		}
+	}
+	if c.limits&RealServers != 0 {
+		c.observeChecksums(ev)
 	}
 }
 

@@ -26,9 +26,10 @@ type facts struct {
 	// confsLost says that there were configurations that are not in confs.
 	confsLost bool
 	// untold is the last index at which a configuration may stand that nobody told of.
-	untold raft.Index
-	states []stateFact
-	newest quorumFact
+	untold    raft.Index
+	states    []stateFact
+	checksums []checksumFact // see checksumSlot
+	newest    quorumFact
 	// told is the highest index that somebody was told of, and by which event.
 	told   raft.Index
 	toldBy trace.EventID
@@ -74,6 +75,7 @@ func (f *facts) clone() facts {
 	c.leaders, c.entries = slices.Clone(f.leaders), f.entries.clone()
 	c.chosen, c.acked = slices.Clone(f.chosen), slices.Clone(f.acked)
 	c.confs, c.states = slices.Clone(f.confs), slices.Clone(f.states)
+	c.checksums = slices.Clone(f.checksums)
 	return c
 }
 

@@ -76,6 +76,7 @@ func (c *Checker) keyFrame(s *trace.State) {
 	}
 	for i := range s.Nodes {
 		f := &s.Nodes[i]
+		c.compareChecksums(f.ID, f.Facts)
 		n := c.nodeOf(f.ID)
 		if n == nil || n.armed || n.skipping || !f.Known ||
 			f.Boot == n.boot && f.LastN < n.reached {

@@ -45,6 +45,12 @@ const (
 	// are only inferred from their messages, so a Checker does not check them. The lab runs its own
 	// checks, and reports violations as events.
 	MessagesOnly
+	// NoChecksums means that a real server does not or did not report checksums of its state. It
+	// runs an older version or a machine other than the key-value store, or it withholds values.
+	NoChecksums
+	// ComparesChecksums is set for real servers by every version that compares their checksums. If
+	// a stream header lacks it, the hub runs an older version, which only forwards them.
+	ComparesChecksums
 )
 
 // checkedByLab are the properties that the lab checks on the messages of a program.
@@ -137,7 +143,7 @@ func (l Limits) whyUnchecked(p property) string {
 
 // whyPartial returns the reason why a property is or was checked only in part, or an empty string.
 func (l Limits) whyPartial(p property) string {
-	switch {
+	switch missing := l.missingEvidence(p); {
 	case l&Polled != 0:
 		return "Only the leaders that were found by polling are compared."
 	case l&SomePolled != 0:
@@ -150,16 +156,55 @@ func (l Limits) whyPartial(p property) string {
 		return whyGaps
 	case loadSpecs[p] == complete:
 		return ""
+	case missing != "":
+		return missing
 	case l&Sampling != 0 && p == termsGrow:
 		return "Every change of term is checked, but only a sample of the entries and messages."
 	case l&Sampling != 0:
 		return "Checked only on the sample of events that the busy servers report."
 	case l&Gaps != 0:
 		return whyGaps
+	}
+	return ""
+}
+
+// missingEvidence returns what the source cannot supply for a property even if no event is lost, or
+// an empty string. It does not matter whether the situation that the property describes has arisen.
+func (l Limits) missingEvidence(p property) string {
+	switch {
 	case l&RealServers != 0 && p == damageTold:
 		return "Only what a real server reports about its own disk is checked."
-	case l&Adapted != 0 && p == sameState:
+	case l&NoDigests != 0 && (p == stateMachineSafety || p == restartsTrue || p == snapshotsTrue),
+		l&NoConfigs != 0 && (p == configInForce || p == snapshotsTrue):
+		return whyPartlyReported
+	case l&Adapted != 0:
+		return l.missingFromAdapter(p)
+	case l&NoChecksums != 0 && p == sameState:
+		return "Servers that report no checksums of their state are not compared. Only " +
+			"key-value stores newer than release 0.4 report them, unless they withhold values."
+	case l&RealServers != 0 && l&ComparesChecksums == 0 && p == sameState:
+		return "This version of the server does not compare checksums of the state."
+	}
+	return ""
+}
+
+const whyPartlyReported = "The servers report only a part of what this check needs."
+
+// missingFromAdapter is missingEvidence for server/adapter, which sees only the inputs and outputs
+// of another Raft library.
+func (l Limits) missingFromAdapter(p property) string {
+	etcd := l&LateConfigs != 0
+	switch {
+	case p == sameState:
 		return "The servers report no checksums of their state, only the sizes of some snapshots."
+	case p == logMatching, p == stateMachineSafety:
+		return "The terms of all entries are compared, but the contents of only some."
+	case p == matchTrue, // derived from the responses, and not read from the leader
+		p == commitRule,            // a leader's commit in an older term is reported as learned
+		p == transferClean,         // the start and the end of a transfer are not visible
+		p == snapshotsTrue && etcd, // the program takes snapshots and compacts by itself
+		p == marksInOrder && !etcd: // hashicorp/raft's indexes are polled
+		return whyPartlyReported
 	}
 	return ""
 }

@@ -43,6 +43,7 @@ func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
 	n.durable = n.log.last().Index
 	c.startsDamaged(n)
 	c.logIsWhole(n, s)
+	c.snapshots.crc = c.snapshots.crc || isCustomMachine(s.Machine) // the header may not name it
 	c.stateAt(n, s.Snapshot.Index, s.Snapshot.CRC, s.Snapshot.Size)
 	c.configAtStart(n, s)
 	c.committed(n, s.Snapshot.Index)

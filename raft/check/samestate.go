@@ -32,13 +32,9 @@ func (c *Checker) stateAt(n *node, index raft.Index, crc uint32, size uint64) {
 		if s.index != index {
 			continue
 		}
-		if c.padded && differByLevel(s.size, size) {
-			return
-		}
-		if s.crc != 0 && crc != 0 && s.crc != crc || s.size != 0 && size != 0 && s.size != size {
-			c.violate(sameState, n, say.Textf("The state machine of %v at index %d differs from "+
-				"that of %v there, though both have applied the same log.", n.id, index,
-				s.event.Node), []raft.NodeID{s.event.Node}, s.event)
+		if c.snapshots.crc && s.crc != 0 && crc != 0 && s.crc != crc ||
+			c.snapshots.size && s.size != 0 && size != 0 && s.size != size {
+			c.statesDiffer(n, index, s.event.Node, s.event)
 		}
 		s.crc, s.size = max(s.crc, crc), max(s.size, size)
 		return
@@ -49,11 +45,25 @@ func (c *Checker) stateAt(n *node, index raft.Index, crc uint32, size uint64) {
 	c.facts.states = append(states, stateFact{index, crc, size, c.at})
 }
 
-// differByLevel reports whether two snapshots may differ only in the feature level that they
-// record, which takes up to three bytes (raft/machine/level.go). After an upgrade, servers with the
-// same state may know different levels, because the snapshots of older releases do not record it.
-func differByLevel(size, other uint64) bool {
-	const maxRecord = 3
-	return size != 0 && other != 0 && size != other &&
-		max(size, other)-min(size, other) <= maxRecord
+// statesDiffer reports that the state of n differs from the one that other reported in event.
+func (c *Checker) statesDiffer(n *node, index raft.Index, other raft.NodeID, event trace.EventID) {
+	c.violate(sameState, n, say.Textf("The state machine of %v at index %d differs from "+
+		"that of %v there, though both have applied the same log.", n.id, index, other),
+		[]raft.NodeID{other}, event)
 }
+
+// snapshotEvidence selects the properties of snapshots that must be equal if the states are.
+type snapshotEvidence struct{ crc, size bool }
+
+// snapshotEvidenceOf returns what can be compared for a source. On real servers, equal states of
+// the built-in machines can have different snapshots: those depend on the server's version, on the
+// feature level that it knows, and on where it has trimmed a ledger. A custom machine must produce
+// the same bytes on every server.
+func snapshotEvidenceOf(h trace.Header) snapshotEvidence {
+	if !ownEngine(h) || h.Epoch == 0 && h.Kind != trace.Live {
+		return snapshotEvidence{crc: true, size: true}
+	}
+	return snapshotEvidence{crc: isCustomMachine(h.Machine)}
+}
+
+func isCustomMachine(name string) bool { return name != "" && name != "kv" && name != "ledger" }

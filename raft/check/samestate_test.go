@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-func TestLiveSnapshotsMayDifferByTheirRecordedLevel(t *testing.T) {
+func TestLiveSnapshotsOfBuiltInMachinesAreNotCompared(t *testing.T) {
 	for _, c := range []struct {
 		kind            trace.SourceKind
 		engine, machine string
@@ -16,8 +16,9 @@ func TestLiveSnapshotsMayDifferByTheirRecordedLevel(t *testing.T) {
 		differs         bool
 	}{
 		{trace.Live, "raftarium", "kv", 103, false},
-		{trace.Live, "raftarium", "kv", 104, true},
-		{trace.Live, "raftarium", "kv", 100, true},
+		{trace.Live, "raftarium", "kv", 104, false},
+		{trace.Live, "raftarium", "kv", 100, false},
+		{trace.Live, "raftarium", "ledger", 104, false},
 		{trace.Live, "raftarium", "counter", 103, true},
 		{trace.Live, "go.etcd.io/raft", "kv", 103, true},
 		{trace.Simulation, "raftarium", "kv", 103, true},

@@ -44,6 +44,9 @@ type Options struct {
 	// CheckLevels keeps commands and snapshots of the key-value machine from members whose version
 	// is too old for them (level.go). It requires an Env that is a LevelEnv.
 	CheckLevels bool
+	// Checksums reports checksums of the key-value machine's state as events (checksum.go). It has
+	// no effect with another machine.
+	Checksums bool
 	// Engine makes the core; nil for raft.New.
 	Engine Maker
 }
@@ -130,6 +133,7 @@ func New(cfg raft.Config, opt Options, im raft.Image, snapshot []byte, m machine
 	h := &Host{cfg: cfg, opt: opt, node: node, machine: m, env: env, applied: im.Snapshot.Index,
 		requests: map[raft.Ref]request{}}
 	h.kv = h.KV()
+	h.opt.Checksums = opt.Checksums && h.kv != nil && m.Name() == "kv"
 	h.opt.ContinueTTL = opt.ContinueTTL && h.Node() != nil
 	if opt.CheckLevels && m.Name() == "kv" {
 		if h.levels, _ = env.(LevelEnv); h.levels == nil {
@@ -156,6 +160,7 @@ func (h *Host) Start(now raft.Time, im *raft.Image) {
 		Restart: h.opt.Restart, Store: h.opt.Store, Machine: h.machine.Name(),
 		Members: h.cfg.Members, Term: im.Term, Vote: im.Vote, Base: im.Base, Runs: Runs(im),
 		Snapshot: im.Snapshot})
+	h.recordChecksum(nil)
 	h.loadAges()
 	if h.shrinks() {
 		h.shrink.startPos = h.node.Status().Last.Pos
@@ -428,6 +433,9 @@ func (h *Host) apply() (results []result) {
 		return nil
 	}
 	results = make([]result, len(es))
+	last := es[len(es)-1].Index
+	aligned := alignedIndex(es[0].Index, last)
+	var checksums []trace.Fact
 	for i := range es {
 		h.applying = es[i].Index
 		results[i].data = h.machine.Apply(es[i])
@@ -439,9 +447,12 @@ func (h *Host) apply() (results []result) {
 		} else if h.levels != nil {
 			h.recordLevel(&es[i])
 		}
+		if es[i].Index == aligned && aligned != last {
+			checksums = h.appendChecksum(checksums, aligned)
+		}
 	}
-	last := es[len(es)-1].Index
 	h.applying, h.applied = 0, last
+	h.recordChecksum(checksums)
 	ref, data := h.snapshotDue(&es[len(es)-1])
 	ev := h.record(trace.EventID{}, trace.Applied{From: es[0].Index, To: last, CRC: ref.CRC})
 	h.queue = append(h.queue, raft.Applied(raft.Ref(ev.N), last))

@@ -153,6 +153,7 @@ func (h *Host) install(ref raft.SnapshotRef) (again bool) {
 	h.applied = ref.Index
 	h.expirer.rescan()
 	h.estimatePeak()
+	h.recordChecksum(nil)
 	h.record(trace.EventID{}, trace.Loaded{Snapshot: ref})
 	h.queue = append(h.queue, raft.Installed(ref))
 	return true

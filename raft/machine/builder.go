@@ -12,7 +12,9 @@ func (b *builder) add(key, value []byte) {
 	if size := sizeOf(key) + sizeOf(value); len(b.entries) > 0 && len(b.entries)+size > leafSize {
 		b.flush()
 	}
+	at := len(b.entries)
 	b.entries = appendText(appendText(b.entries, key), value)
+	b.s.sum += b.s.hashing.of(b.entries[at:])
 	b.s.count++
 }
 

@@ -35,8 +35,8 @@ type replicated struct {
 
 // NewKV returns an empty map.
 func NewKV() *KV {
-	return &KV{replicated: replicated{values: newSorted(), sessions: newSorted(),
-		expiries: newSorted()}, local: newLocal()}
+	return &KV{replicated: replicated{values: newSummed(hashValues), sessions: newSorted(),
+		expiries: newSummed(hashTTLs)}, local: newLocal()}
 }
 
 func newLocal() *local { return &local{eviction: eviction{limit: MaxSessions}} }

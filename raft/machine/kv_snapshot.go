@@ -113,16 +113,16 @@ func (kv *KV) replace(fresh *replicated) {
 // readKV decodes a snapshot.
 func readKV(r *reader) (*replicated, error) {
 	format := r.format()
-	kv := &replicated{expiries: newSorted(), applied: raft.Index(r.number())}
-	kv.values = r.sorted(r.text, r.text)
+	kv := &replicated{expiries: newSummed(hashTTLs), applied: raft.Index(r.number())}
+	kv.values = r.sorted(hashValues, r.text, r.text)
 	kv.level = min(r.padding(), MaxLevel)
-	kv.sessions = r.sorted(func() []byte { return r.raw(16) }, func() []byte {
+	kv.sessions = r.sorted(hashNothing, func() []byte { return r.raw(16) }, func() []byte {
 		s := session{seq: r.number(), used: raft.Index(r.number()), result: r.text()}
 		return s.append(nil)
 	})
 	if format == formatExpiries {
 		kv.level = LevelExpiry
-		if kv.expiries = r.sorted(r.text, r.expiry); kv.expiries.len() == 0 {
+		if kv.expiries = r.sorted(hashTTLs, r.text, r.expiry); kv.expiries.len() == 0 {
 			r.fail(errKind)
 		}
 	}
@@ -152,8 +152,8 @@ func (r *reader) expiry() []byte {
 }
 
 // sorted decodes a map, which is stored as the number of entries followed by each key and value.
-func (r *reader) sorted(key, value func() []byte) *sorted {
-	b := builder{s: newSorted()}
+func (r *reader) sorted(h hashing, key, value func() []byte) *sorted {
+	b := builder{s: newSummed(h)}
 	r.scan(key, func(k []byte) { b.add(k, value()) })
 	return b.done()
 }

@@ -14,6 +14,8 @@ type sorted struct {
 	owner    *owner    // identifies the branches and leaves that this map may modify in place
 	count    int
 	bytes    int64 // the encoded size of all entries
+	hashing  hashing
+	sum      uint64 // of the hashes of all entries; see KV.Checksum
 }
 
 // branch holds a contiguous range of leaves. This second level keeps insertions fast, because a
@@ -35,7 +37,9 @@ func newSorted() *sorted { return &sorted{owner: new(owner)} }
 // copy returns a copy-on-write clone of the map. Afterwards neither map owns the shared leaves.
 func (s *sorted) copy() *sorted {
 	s.owner = new(owner)
-	return &sorted{slices.Clone(s.branches), new(owner), s.count, s.bytes}
+	c := *s
+	c.branches, c.owner = slices.Clone(s.branches), new(owner)
+	return &c
 }
 
 func (s *sorted) len() int { return s.count }
@@ -127,8 +131,10 @@ func (s *sorted) set(key, value []byte) (found bool) {
 	at, end := l.find(key)
 	found = at < end
 	size := sizeOf(key) + sizeOf(value)
+	s.sum -= s.hashing.of(l.entries[at:end])
 	appendText(appendText(l.splice(s.owner, at, end, size)[:0], key), value)
 	s.bytes += int64(size - (end - at))
+	s.sum += s.hashing.of(l.entries[at : at+size])
 	if !found {
 		s.count++
 	}
@@ -185,6 +191,7 @@ func (s *sorted) delete(key []byte) (found bool) {
 	s.count--
 	s.bytes -= int64(end - at)
 	br := s.mutableBranch(b)
+	s.sum -= s.hashing.of(br.leaves[n].entries[at:end])
 	br.leaves[n].splice(s.owner, at, end, 0)
 	br.leaves[n].index()
 	switch {

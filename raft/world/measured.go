@@ -64,6 +64,12 @@ func measuredText(m *trace.Measured, s *trace.State) string {
 	}) {
 		return "is not visible from here"
 	}
+	if k := len(m.Facts); k > 0 {
+		if sum, ok := m.Facts[k-1].Checksum(); ok {
+			return say.Textf("has the state checksum %s at index %d", trace.HashText(sum.Sum),
+				sum.Index)
+		}
+	}
 	return "reports its status"
 }
 

@@ -124,7 +124,7 @@ func (h *Hub) takeNode(k *trace.KeyFrame, ev *trace.Event) {
 	}
 	n := *told
 	n.Paused, n.Silent, n.Stays = old.Paused && old.Boot == n.Boot, false, false
-	n.Facts = old.Facts // the node tells none
+	n.Facts = mergeFacts(old, told)
 	// Its moments are by its own clock; the event's time is the same moment by ours.
 	for _, t := range []*raft.Time{&n.Deadline, &n.DeadlineFrom, &n.Since, &n.Lease, &n.LeaseFrom} {
 		if *t != 0 {

@@ -1,6 +1,8 @@
 package panel
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -254,9 +256,13 @@ func (n *Node) write(w *writer) {
 }
 
 func writeFacts(w *writer, facts []trace.Fact) {
-	if len(facts) > 0 {
+	shown := func(f trace.Fact) bool { return f.Name != trace.FactChecksum }
+	if slices.ContainsFunc(facts, shown) {
 		w.list("facts")
 		for _, f := range facts {
+			if !shown(f) {
+				continue
+			}
 			w.open('{')
 			w.textAt("name", f.Name)
 			w.textAt("value", f.Value)

@@ -51,7 +51,8 @@ func (s *Subscriber) setMode(text string) {
 // leadership, membership or faults.
 func isRoutine(ev *trace.Event) bool {
 	switch b := ev.Body.(type) {
-	case trace.Sent, trace.Delivered, trace.Requested, trace.Answered, trace.Saved, trace.Applied:
+	case trace.Sent, trace.Delivered, trace.Requested, trace.Answered, trace.Saved, trace.Applied,
+		trace.Measured:
 		return true
 	case trace.Decided:
 		switch b.Note.Kind {

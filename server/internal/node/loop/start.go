@@ -60,6 +60,7 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 		FirstAnswers: true, ContinueTTL: true, CheckLevels: true,
 		ShrinkAfter: shrinkAfter, ShrinkBytes: shrinkBytes,
 		RetainBytes: c.RetainBytes, RetainAge: raft.Time(c.RetainAge.Microseconds())}
+	opt.Checksums = !c.Withhold // two consecutive checksums would confirm a guess of a value
 	if c.Store.Kind() == store.KindMemory {
 		opt.LongestLog = c.SnapshotBytes / 4 // the store must fit two snapshots plus the log
 	}
