@@ -89,6 +89,10 @@ type Config struct {
 	// Caps are what Act can do; 0 means what a supervisor can.
 	Caps trace.Caps
 
+	// AwaitViewer delays the events that nodes replay from before the hub's start until a viewer is
+	// connected, for a few seconds at most. Set it if the hub is started for its first viewer.
+	AwaitViewer bool
+
 	// Metrics returns the metrics of a member. Nil means GET /metrics at its address, with the
 	// secret.
 	Metrics func(context.Context, trace.Member) ([]byte, error)
@@ -121,6 +125,7 @@ type Hub struct {
 
 	// The rest belongs to the loop.
 	merger   trace.Merger
+	held     []heldFrame // frames that wait for the replays of other nodes; see latestart.go
 	state    trace.State
 	bodies   trace.Bodies
 	checker  *check.Checker
@@ -284,6 +289,7 @@ func (h *Hub) advance() {
 			in.look(now)
 		}
 	}
+	h.mergeReplays(now)
 	h.pop(now)
 	h.updateVisibility()
 	h.send(now)
@@ -320,7 +326,7 @@ func (h *Hub) settled() bool {
 			return false
 		}
 	}
-	return h.merger.Held() == 0
+	return h.merger.Held() == 0 && len(h.held) == 0
 }
 
 // Settle waits until viewers have received the last events of nodes that have ended, but not longer

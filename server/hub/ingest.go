@@ -47,6 +47,8 @@ type ingest struct {
 	end   *trace.Crashed // told by the supervisor, and waits for the end of the stream
 	endAt raft.Time
 	told  []chan struct{} // closed when the crash stands in the order
+
+	contacted bool // a frame has arrived, or an attempt to connect has failed
 }
 
 func (in *ingest) run() {
@@ -256,10 +258,8 @@ func (in *ingest) paused() bool {
 	return n != nil && n.Paused
 }
 
-// take puts a frame's events into the order.
-func (in *ingest) take(at, came raft.Time, items []wire.StreamItem) {
-	in.tune(at, came)
-	in.detectLateStart(at, came, items)
+// push passes a frame's events to the merger.
+func (in *ingest) push(items []wire.StreamItem) {
 	h, now := in.hub, in.hub.now()
 	for i := range items {
 		it := &items[i]
@@ -332,6 +332,7 @@ func (in *ingest) tune(at, came raft.Time) {
 
 // down tells the order that nothing more comes of what this incarnation has sent.
 func (in *ingest) down() {
+	in.contacted = true
 	if in.up {
 		in.up, in.lost, in.clock = false, in.hub.now(), clock{}
 		in.hub.merger.EndStream(in.stream())

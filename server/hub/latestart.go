@@ -1,18 +1,117 @@
 package hub
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// detectLateStart reports a gap in the events to the safety checker if a node's first frame has
-// events from before the hub connected. The node replays its events since startup, but the hub may
-// have missed the events of other nodes that caused them. For example, the checker would see a
-// newly joined server receive entries, without having seen a leader create them, and would report a
-// violation. Browser clients are not notified, because they have missed nothing.
-func (in *ingest) detectLateStart(at, came raft.Time, items []wire.StreamItem) {
-	if in.boot == 0 && len(items) > 0 && items[0].Event.At < at-came {
-		in.hub.checker.Observe(&trace.Event{At: in.hub.given, Body: trace.Missed{Count: 1}})
+// A node that has recorded few events replays all of them to each hub that connects. Times in the
+// merged stream never decrease, so a replayed event that is merged late would appear to be new.
+// This file prevents that in two ways:
+//
+//   - A new hub waits for the replays of all nodes, and merges them before any new event. They get
+//     time 0, which viewers show as "earlier".
+//   - A replay that arrives after that is replaced by the key frame that ends it. Its important
+//     events still reach viewers with their real times, through the event history.
+const (
+	// connectGrace is how long a new hub waits for its first event and its first viewer.
+	connectGrace = 3 * raft.Second
+	// replayWait is how long the first replay waits for those of the other nodes.
+	replayWait = raft.Second
+	// maxReplayDelay is how far an event from the hub's lifetime may be moved forward. It covers
+	// the time that the hub needs to reconnect to a restarted node.
+	maxReplayDelay = 2 * raft.Second
+)
+
+// heldFrame is a node's frame that waits for the replays of the other nodes.
+type heldFrame struct {
+	from  *ingest
+	came  raft.Time
+	items []wire.StreamItem
+}
+
+// connecting reports whether a new hub is still waiting for its first events. Time must not advance
+// yet.
+func (h *Hub) connecting(now raft.Time) bool {
+	for _, in := range h.ingests {
+		if in.boot != 0 {
+			return false
+		}
 	}
+	return len(h.held) > 0 || len(h.ingests) > 0 && now < connectGrace
+}
+
+// timeFor returns the time for an event that does not come from a node's stream. A measurement does
+// not advance the time of a hub that is still connecting.
+func (h *Hub) timeFor(body trace.Body) raft.Time {
+	if body.Kind() == trace.KindMeasured && h.connecting(h.now()) {
+		return h.given
+	}
+	return h.now()
+}
+
+// take merges a node's frame, or holds it until the other nodes have sent their replays. The node
+// sent the frame at the time sent by its own clock, and it arrived at the hub's time came.
+func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
+	h, first := in.hub, !in.clock.begun
+	in.tune(sent, came)
+	in.contacted = true
+	unseen := slices.IndexFunc(items, func(it wire.StreamItem) bool {
+		return it.Event.ID.Boot != in.boot || it.Event.ID.N > in.heard
+	})
+	hold := len(h.held) > 0
+	if first && unseen >= 0 {
+		oldest := items[unseen].Event.At - sent + came
+		late := h.given > 0 && oldest < max(0, h.given-maxReplayDelay)
+		if in.boot == 0 && (oldest < 0 || late) {
+			// The hub may have missed the events of other nodes that caused these. For example, the
+			// checker would see a new server receive entries that no leader has created.
+			h.checker.Observe(&trace.Event{At: h.given, Body: trace.Missed{Count: 1}})
+		}
+		if late {
+			items = fromKeyFrame(items)
+		}
+		hold = hold || oldest < 0 && !late && h.connecting(came)
+	}
+	if hold {
+		h.held = append(h.held, heldFrame{in, came, items})
+		return
+	}
+	in.push(items)
+}
+
+// fromKeyFrame returns the first key frame and the items after it, or all items if there is none.
+func fromKeyFrame(items []wire.StreamItem) []wire.StreamItem {
+	return items[max(0, slices.IndexFunc(items, func(it wire.StreamItem) bool {
+		return it.Event.Body.Kind() == trace.KindKeyFrame
+	})):]
+}
+
+// mergeReplays merges the held frames once every node has sent a frame or has failed to connect.
+func (h *Hub) mergeReplays(now raft.Time) {
+	if len(h.held) == 0 || h.cfg.AwaitViewer && len(h.viewers) == 0 && now < connectGrace {
+		return
+	}
+	for _, in := range h.ingests {
+		if !in.contacted && now < h.held[0].came+replayWait {
+			return
+		}
+	}
+	for _, f := range h.held {
+		f.from.push(f.items)
+	}
+	// A replayed receipt must not wait for the send event of a node that is not connected, or new
+	// events would overtake it.
+	for _, f := range h.held {
+		for i := range f.items {
+			d, ok := f.items[i].Event.Body.(trace.Delivered)
+			if from := h.ingests[d.Msg.Node]; ok && (from == nil || from.boot == 0 || !from.up) {
+				h.merger.EndStream(trace.Stream{Node: d.Msg.Node, Boot: d.Msg.Boot})
+			}
+		}
+	}
+	h.held = nil
 }

@@ -35,11 +35,54 @@ func TestAHubThatComesLateSeesNoViolation(t *testing.T) {
 	}
 }
 
-// sendAged sends events whose timestamps are backdated by age.
+func TestReplayedEventsPrecedeThePresent(t *testing.T) {
+	one, two, down := newFakeNode(t, 1), newFakeNode(t, 2), newFakeNode(t, 3)
+	down.away.Store(true)
+	f := start(t, Config{AwaitViewer: true}, one, two, down)
+	streams := []*fakeStream{one.next(), two.next()}
+	for _, s := range streams {
+		s.sendAged(time.Hour, event(1, trace.Started{}),
+			delivered(3, s.node.id, uint64(s.node.id), 2), event(3, trace.Saved{}), s.keyFrame(1, 3))
+		<-f.hub.Tell(trace.Measured{Node: s.node.id})
+		time.Sleep(2 * tick) // lets a hub that does not wait merge this replay alone
+	}
+	v := f.watch()
+	for _, s := range streams {
+		i := v.await("the replay", numbered(s.node.id, 3))
+		if at := v.events[i].At; at != 0 {
+			t.Errorf("an event of %v from an hour ago has the time %v", s.node.id, at)
+		}
+	}
+}
+
+func TestALateReplayIsReplacedByItsKeyFrame(t *testing.T) {
+	// The replay is from before the hub's start, or from a time when the node was unreachable.
+	for _, age := range []time.Duration{time.Hour, 30 * time.Second} {
+		one, two := newFakeNode(t, 1), newFakeNode(t, 2)
+		f := startAt(t, time.Now().Add(-time.Minute), patient(), Config{}, one, two)
+		v := f.watch()
+		one.next().send(event(1, trace.Started{}))
+		v.await("the start of S1", numbered(1, 1))
+		s := two.next()
+		s.sendAged(age, event(1, trace.Started{}), s.keyFrame(1, 1), event(2, trace.Saved{Term: 1}))
+		v.await("the new event of S2", numbered(2, 2))
+		if i := v.place(numbered(2, 1)); i >= 0 {
+			t.Errorf("an event from %v ago is shown at %v", age, v.events[i].At)
+		}
+		if n := v.node(2); !n.Known || !n.Alive {
+			t.Errorf("S2 is shown as %+v", n)
+		}
+	}
+}
+
+// sendAged sends events, and backdates those before the first key frame by age.
 func (s *fakeStream) sendAged(age time.Duration, items ...wire.StreamItem) {
 	s.node.t.Helper()
 	frame := s.enc.Begin(nil)
 	for i := range items {
+		if items[i].Event.Body.Kind() == trace.KindKeyFrame {
+			age = 0
+		}
 		items[i].Event.At = s.node.now() - raft.Time(age.Microseconds())
 		items[i].Event.ID.Node, items[i].Event.ID.Boot = s.node.id, 1
 		frame = s.enc.Append(frame, &items[i])

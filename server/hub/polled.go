@@ -18,7 +18,7 @@ func (h *Hub) Found(events ...trace.Event) {
 	}
 	h.do(func() {
 		for i := range events {
-			events[i].At = h.now()
+			events[i].At = h.timeFor(events[i].Body)
 			h.take(&events[i])
 		}
 	})

@@ -128,20 +128,6 @@ func (h *Hub) send(now raft.Time) {
 	h.flush()
 }
 
-// connectGrace is how long a new hub waits for its first event before it lets time advance.
-const connectGrace = 3 * raft.Second
-
-// connecting reports whether a new hub is still waiting for its first event. Time must not advance
-// yet, or events from before the hub's start would be stamped with the time of their arrival.
-func (h *Hub) connecting(now raft.Time) bool {
-	for _, in := range h.ingests {
-		if in.boot != 0 {
-			return false
-		}
-	}
-	return len(h.ingests) > 0 && now < connectGrace
-}
-
 // flush sends the frame that has gathered.
 func (h *Hub) flush() {
 	h.lastSent = time.Now()

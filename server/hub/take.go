@@ -29,7 +29,7 @@ func (h *Hub) Tell(body trace.Body) (told <-chan struct{}) {
 
 // tell makes an event of somebody who is no node, and takes it.
 func (h *Hub) tell(who raft.NodeID, body trace.Body) {
-	h.take(&trace.Event{ID: h.nextID(who), At: max(h.given, h.now()), Body: body})
+	h.take(&trace.Event{ID: h.nextID(who), At: h.timeFor(body), Body: body})
 }
 
 // nextID numbers the events of those who are no nodes.
@@ -46,6 +46,7 @@ func (h *Hub) nextID(who raft.NodeID) trace.EventID {
 
 // take folds an event, judges it and puts it into the frame.
 func (h *Hub) take(ev *trace.Event) {
+	happened := ev.At + raft.Time(h.header.Epoch)
 	ev.At = max(ev.At, h.given, 0)
 	h.given = ev.At
 	if ev.ID.N == 0 && ev.ID.Node >= raft.FirstOutsider {
@@ -64,7 +65,7 @@ func (h *Hub) take(ev *trace.Event) {
 			return // the supervisor and the node both tell it
 		}
 	}
-	h.past.Observe(ev, ev.At+raft.Time(h.header.Epoch), &h.state)
+	h.past.Observe(ev, happened, &h.state)
 	world.Apply(&h.state, &h.bodies, ev)
 	h.put(ev)
 	if ev.Body.Kind() == trace.KindAnswered {

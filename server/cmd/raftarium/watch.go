@@ -87,7 +87,8 @@ func (w *watch) open() *hub.Hub {
 		Group: w.group, Groups: w.groups, Members: w.members(), Secrets: w.server.Secrets,
 		NeedsSecret: w.server.NeedsSecret, TLS: w.server.TLS(), Dial: w.server.Dial,
 		Store: w.cfg.Store, Machine: w.machine(), Title: "seen from " + w.cfg.ID.String(),
-		Build: w.cfg.Build, Raft: raft.DefaultConfig(), May: mayWatch, Log: w.cfg.Log})
+		Build: w.cfg.Build, Raft: raft.DefaultConfig(), May: mayWatch, Log: w.cfg.Log,
+		AwaitViewer: true})
 	return w.hub
 }
 

@@ -151,9 +151,10 @@ class EventList extends Panel {
 
 	#make(row) {
 		const { epoch } = this.#view.source;
+		const replayed = row.k >= 0 && row.at === 0; // a server replayed it, and its time is unknown
 		const item = element(html`<li><button type="button" data-k="${row.k}">
 			<time>${row.k < 0 ? "" : html`<span>${time(row.at)}</span>`}${epoch
-				? html`<i>${clock(epoch + row.at)}</i>` : ""}</time>${icon("follower")}
+				? html`<i>${replayed ? "earlier" : clock(epoch + row.at)}</i>` : ""}</time>${icon("follower")}
 			<span class="what"><b>${row.node ?? ""}</b> <span class="text"></span> <small>${section(row.section)}</small></span>
 			</button></li>`);
 		setIcon(item, row.icon);
