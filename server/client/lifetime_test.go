@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httputil"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -73,6 +74,7 @@ func TestCloseInterruptsEveryCall(t *testing.T) {
 	frozen.Store(true)
 	calls := everyCall(c)
 	delete(calls, "Status")
+	reads := []string{"Get", "GetStale", "List", "ListStale", "Entry", "Bytes"}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	var all sync.WaitGroup
@@ -81,7 +83,8 @@ func TestCloseInterruptsEveryCall(t *testing.T) {
 			err := call(ctx)
 			var unknown *client.UnknownError
 			if !errors.Is(err, client.ErrClosed) || ctx.Err() != nil ||
-				method == "Put" && !errors.As(err, &unknown) {
+				method == "Put" && !errors.As(err, &unknown) ||
+				slices.Contains(reads, method) && errors.As(err, &unknown) {
 				t.Errorf("%s returned %v", method, err)
 			}
 		})

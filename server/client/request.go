@@ -22,7 +22,7 @@ var ErrNotFound = errors.New("client: no such key or entry")
 
 // RefusedError reports that a request did not happen and never will.
 type RefusedError struct {
-	Status int    // of HTTP; 0 when no server could be reached
+	Status int    // of HTTP; 0 when no server could be reached, or none answered a read
 	Why    string // the name of the core's reason, as notLeader; may be empty
 	Text   string // a sentence for people
 
@@ -32,11 +32,12 @@ type RefusedError struct {
 // Error implements error.
 func (e *RefusedError) Error() string { return "client: refused: " + e.Text }
 
-// Unwrap returns ErrClosed, a *ClusterError or the error of the caller's context, if one of them is
-// the reason, and otherwise nil.
+// Unwrap returns ErrClosed, a *ClusterError, the error of the caller's context or the network error
+// of a read, if one of them is the reason, and otherwise nil.
 func (e *RefusedError) Unwrap() error { return e.cause }
 
-// UnknownError reports that a request may have happened, or may still happen.
+// UnknownError reports that a request may have happened, or may still happen. A read changes
+// nothing, so an unanswered read fails with a *RefusedError instead.
 type UnknownError struct{ Err error }
 
 // Error implements error.
@@ -72,6 +73,9 @@ type request struct {
 	guarded bool       // since is set
 	since   raft.Index // see guard
 }
+
+// isRead reports whether the request changes nothing, so that its outcome is never in doubt.
+func (q *request) isRead() bool { return q.again == always && !q.write }
 
 // complete fills in what HTTP needs of a request for a key, which is made for a pipe.
 func (q *request) complete() {
@@ -140,6 +144,10 @@ func (c *Client) retry(caller context.Context, q *request, first *call) (respons
 		}
 		r, err := c.attempt(ctx, q, addr, first)
 		first = nil
+		if lost, ok := errors.AsType[*UnknownError](err); ok && q.isRead() {
+			err = &RefusedError{Text: "the read was not answered: " + lost.Err.Error(),
+				cause: lost.Err}
+		}
 		var refused *RefusedError
 		var unknown *UnknownError
 		var expired expiredError

@@ -165,7 +165,12 @@ func (a *connection) explainError(what string, err error) error {
 		return fmt.Errorf("%s: %w", what, a.WrongCluster((*endpoint.ClusterError)(foreign)))
 	case !errors.As(err, &refused):
 		return fmt.Errorf("%s: %w", what, err)
-	case refused.Status == 0, refused.Status == http.StatusBadRequest:
+	case refused.Status == 0: // the last attempt got no response, but other servers may know why
+		if err = a.CheckReachable(); err == nil {
+			err = survey.ExplainStall(a.Cluster, errors.New(refused.Text))
+		}
+		return fmt.Errorf("%s: %w", what, err)
+	case refused.Status == http.StatusBadRequest:
 		if err := a.CheckReachable(); err != nil {
 			return fmt.Errorf("%s: %w", what, err)
 		}
