@@ -75,6 +75,7 @@ func (r *report) endTest(pkg string, ev event) {
 		r.summary.skip(pkg+" "+ev.Test, skipReason(output))
 	case ev.Action == "fail":
 		r.print(output...)
+		r.summary.keepMessages(output)
 		if topLevel {
 			r.summary.failed = append(r.summary.failed, pkg+" "+ev.Test)
 		}

@@ -37,6 +37,7 @@ type summary struct {
 	packages, passedTests int
 	failed                []string            // "PACKAGE TEST", or only the package
 	skipped               map[string][]string // the same, by reason; without intended skips
+	messages              []string            // the last messages of each failed test
 	short                 bool                // the suite runs with -short, which skips slow tests
 }
 
@@ -45,6 +46,15 @@ func (s *summary) skip(test, reason string) {
 		(!s.short || strings.HasPrefix(reason, "needs ")) {
 		s.skipped[reason] = append(s.skipped[reason], test)
 	}
+}
+
+// keepMessages retains the last messages of a failed test for the summary. In the test's own output
+// they are often buried under the logs of its servers.
+func (s *summary) keepMessages(output []string) {
+	messages := slices.DeleteFunc(slices.Clone(output), func(line string) bool {
+		return !logLine.MatchString(line)
+	})
+	s.messages = append(s.messages, messages[max(0, len(messages)-3):]...)
 }
 
 // failPackage records that a package failed, unless one of its tests is already recorded.
@@ -70,6 +80,7 @@ func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed b
 	switch {
 	case len(s.failed) > 0:
 		fmt.Fprintf(w, "FAILED, with the details above:\n  %s\n", strings.Join(s.failed, "\n  "))
+		fmt.Fprint(w, strings.Join(s.messages, ""))
 	case forbidSkips && len(s.skipped) > 0:
 		fmt.Fprintln(w, "FAILED because tests were skipped. "+
 			"Install what they need, or set ALLOW_SKIPS=1.")
