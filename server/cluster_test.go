@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/internal/apitest"
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -70,7 +71,7 @@ func fixedLeader(cfg *server.Config) {
 func (c *cluster) listenFor(ids ...raft.NodeID) {
 	c.t.Helper()
 	for _, id := range ids {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		l, err := net.Listen("tcp", ports.MustReserve(c.t, 1)[0])
 		if err != nil {
 			c.t.Fatal(err)
 		}
@@ -131,7 +132,7 @@ func (c *cluster) start(id raft.NodeID) *server.Server {
 // join starts a server that was not there at the beginning, with nothing.
 func (c *cluster) join(id raft.NodeID) *server.Server {
 	c.t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", ports.MustReserve(c.t, 1)[0])
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -18,7 +19,7 @@ import (
 // moveToNewPort assigns a server a new port, which appears only in that server's own configuration.
 func (c *cluster) moveToNewPort(id raft.NodeID) {
 	c.t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", ports.MustReserve(c.t, 1)[0])
 	if err != nil {
 		c.t.Fatal(err)
 	}

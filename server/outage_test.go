@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -31,7 +32,7 @@ type faultyLink struct {
 }
 
 func newFaultyLink(t testing.TB, to string) *faultyLink {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", ports.MustReserve(t, 1)[0])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +117,7 @@ func newProxiedCluster(t *testing.T, n int, adjust func(*server.Config)) (*clust
 	links := map[raft.NodeID]*faultyLink{}
 	c := newCluster(t, 0, nil)
 	for id := range raft.NodeID(n) {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		l, err := net.Listen("tcp", ports.MustReserve(t, 1)[0])
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -15,6 +15,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
@@ -36,7 +37,7 @@ type etcd struct {
 }
 
 func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, error) {
-	free, err := harness.FreeAddresses(clusterSize)
+	free, err := ports.Reserve(clusterSize)
 	if err != nil {
 		return nil, err
 	}

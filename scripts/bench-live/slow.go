@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/relay"
 	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
 )
@@ -23,11 +23,11 @@ type routes struct {
 }
 
 func newRoutes(in condition) (r routes, err error) {
-	if r.listen, err = harness.FreeAddresses(clusterSize); err != nil {
+	if r.listen, err = ports.Reserve(clusterSize); err != nil {
 		return r, err
 	}
 	if r.advertised = r.listen; in.roundTrip > 0 {
-		r.advertised, err = harness.FreeAddresses(clusterSize)
+		r.advertised, err = ports.Reserve(clusterSize)
 	}
 	return r, err
 }

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
@@ -51,7 +52,7 @@ type cluster struct {
 
 // newCluster writes a cluster's secret files and picks free ports. It starts no servers.
 func newCluster(t *testing.T) *cluster {
-	addresses, err := harness.FreeAddresses(5)
+	addresses, err := ports.Reserve(5)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 )
 
 // foreignHostName is a host name that browsers resolve to loopback, and that the server does not accept by
@@ -29,12 +30,7 @@ func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 	dir := t.TempDir()
 	var all strings.Builder
 	for _, server := range servers {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		addr := l.Addr().String()
-		_ = l.Close() // release the port for nginx
+		addr := ports.MustReserve(t, 1)[0]
 		server = strings.Replace(server, "listen 80;", "listen "+addr+";", 1)
 		all.WriteString(strings.ReplaceAll(server, "127.0.0.1:8080", a.host()))
 		urls = append(urls, "http://"+foreignHostName+addr[strings.LastIndex(addr, ":"):])

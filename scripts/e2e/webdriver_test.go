@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 )
 
 // webDriver is a session of a browser that is controlled through the W3C WebDriver protocol. Its
@@ -42,18 +43,14 @@ func startWebKit(t *testing.T) *webDriver {
 // browser offers WebGL.
 func startWebDriver(t *testing.T, program string, capabilities map[string]any) *webDriver {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	host, port, _ := net.SplitHostPort(l.Addr().String())
-	_ = l.Close() // release the port for the driver
+	address := ports.MustReserve(t, 1)[0]
+	host, port, _ := net.SplitHostPort(address)
 	cmd := exec.Command(program, "--host="+host, "--port="+port)
 	cmd.Env = append(os.Environ(), "DISPLAY="+startDisplay(t), "HOME="+t.TempDir(),
 		"LIBGL_ALWAYS_SOFTWARE=1", "NO_AT_BRIDGE=1", "GIO_USE_PROXY_RESOLVER=dummy",
 		"MOZ_CRASHREPORTER_DISABLE=1")
 	startGroup(t, cmd)
-	w := &webDriver{t: t, url: "http://" + l.Addr().String()}
+	w := &webDriver{t: t, url: "http://" + address}
 	poll(t, program+" listens", func() bool { return w.request("GET", "/status", nil, nil) == nil })
 	var session struct{ SessionID string }
 	w.must("/session", map[string]any{"capabilities": map[string]any{"alwaysMatch": capabilities}}, &session)

@@ -129,6 +129,7 @@ server/internal/lab/mit/guest/adapt :
 server/internal/lab/mit/guest/codec :
 server/internal/lab/mit : internal/lab/step server/internal/lab/wasi
 internal/lab/verdict : raft/trace
+internal/testenv/ports :
 internal/testenv/labtexts : internal/testenv internal/lab/verdict
 internal/lab/jsmark :
 internal/lab/variables : internal/lab/step
@@ -191,7 +192,7 @@ scripts/docs         :
 scripts/internal/gotest : internal/testenv
 scripts/internal/relay : raft
 scripts/internal/slowdisk :
-scripts/internal/harness : raft scripts/internal/slowdisk
+scripts/internal/harness : internal/testenv/ports raft scripts/internal/slowdisk
 scripts/internal/stable :
 scripts/internal/course : internal/coach internal/goal raft raft/trace raft/world raft/machine raft/sim raft/branch raft/mutant raft/scenario raft/shared viz/player internal/receipts
 scripts/build-wasm   : internal/frontroom scripts/internal/codemirror internal/lab/levels internal/quickjs/confined scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme

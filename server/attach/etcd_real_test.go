@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 
@@ -67,17 +68,7 @@ func (c *realCluster) kill(i int) {
 	}
 }
 
-func freePorts(t *testing.T, n int) (all []string) {
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close() // keep every port open until all are chosen, so that they differ
-		all = append(all, l.Addr().String())
-	}
-	return all
-}
+func freePorts(t *testing.T, n int) []string { return ports.MustReserve(t, n) }
 
 // put writes a key through member i and reports whether the write succeeded.
 func (c *realCluster) put(i int) bool {

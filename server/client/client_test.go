@@ -21,6 +21,7 @@ import (
 	"github.com/google/uuid"
 	"go.uber.org/goleak"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/client"
@@ -52,7 +53,7 @@ func newGroup(t *testing.T, machine string) *group {
 		servers: map[raft.NodeID]*server.Server{}}
 	listeners := map[raft.NodeID]net.Listener{}
 	for id := raft.NodeID(1); id <= 3; id++ {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		l, err := net.Listen("tcp", ports.MustReserve(t, 1)[0])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -314,7 +315,7 @@ func TestDoubtIsKept(t *testing.T) {
 }
 
 func TestNobodyThereIsARefusal(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", ports.MustReserve(t, 1)[0])
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
 )
@@ -45,7 +46,7 @@ func TestNoRequestReachesAReplacedCluster(t *testing.T) {
 			t.Parallel()
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
-			old := newSingle(t, "127.0.0.1:0", "kv", front)
+			old := newSingle(t, ports.MustReserve(t, 1)[0], "kv", front)
 			// Each call gets its own client, which has not yet noticed that the cluster was
 			// replaced.
 			calls := map[string]func(context.Context) error{}
@@ -109,7 +110,7 @@ func TestFollowEndsWhenTheClusterIsReplaced(t *testing.T) {
 	for _, name := range []string{"pipe", "older pipe"} {
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		defer cancel()
-		old := newSingle(t, "127.0.0.1:0", "ledger", frontends[name])
+		old := newSingle(t, ports.MustReserve(t, 1)[0], "ledger", frontends[name])
 		c := dial(t, client.Options{Refresh: time.Hour}, old.addr)
 		if _, err := c.Append(ctx, []byte("old")); err != nil {
 			t.Fatal(err)

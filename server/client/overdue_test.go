@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/wire"
@@ -207,7 +208,7 @@ func TestSlowLeaderIsWaitedFor(t *testing.T) {
 // One of the client's addresses refuses all connections.
 func TestDeadAddressesAreSkipped(t *testing.T) {
 	s := newFakeCluster(t)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", ports.MustReserve(t, 1)[0])
 	if err != nil {
 		t.Fatal(err)
 	}

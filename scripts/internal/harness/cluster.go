@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -73,7 +74,7 @@ func (c *Cluster) addCredential(name, value string) error {
 // Add registers a server with the next ID. It neither starts the server nor changes the cluster's
 // membership.
 func (c *Cluster) Add() (*Server, error) {
-	free, err := FreeAddresses(2)
+	free, err := ports.Reserve(2)
 	if err != nil {
 		return nil, err
 	}

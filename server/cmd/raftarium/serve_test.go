@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/apitest"
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -41,19 +41,8 @@ const (
 	servedSecret  = "0123456789abcdef0123456789abcdef"
 )
 
-// freeAddresses finds three addresses on which nobody listens.
-func freeAddresses(t *testing.T) (addrs []string) {
-	t.Helper()
-	for range 3 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close() // when all are found, so that they differ
-		addrs = append(addrs, l.Addr().String())
-	}
-	return addrs
-}
+// freeAddresses returns three addresses that no other test uses.
+func freeAddresses(t *testing.T) []string { return ports.MustReserve(t, 3) }
 
 // serveThree starts three nodes. Their standard input ends with the tests, and they with it.
 func serveThree(t *testing.T, args ...string) *served {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -163,13 +164,7 @@ type Place struct {
 
 // Places returns count places with unused addresses.
 func Places(t *testing.T, count int) (all []*Place) {
-	for range count {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close() // keep every port open until all are chosen, so that they differ
-		at := l.Addr().String()
+	for _, at := range ports.MustReserve(t, count) {
 		all = append(all, &Place{URL: "http://" + at, t: t, At: at, cut: map[string]bool{}})
 	}
 	return all
