@@ -135,6 +135,9 @@ func (c *Checker) Observe(ev *trace.Event) []trace.Violation {
 	case trace.Measured:
 		c.compareChecksums(b.Node, b.Facts)
 		return c.found
+	case trace.NewHistory:
+		c.beginHistory()
+		return nil
 	case trace.Returned:
 		c.acknowledged(b.Outcome, b.Index, b.Term, ev.ID.Node)
 		return c.found

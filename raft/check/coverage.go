@@ -100,6 +100,8 @@ func (c *Coverage) Observe(ev *trace.Event) {
 		}
 	case trace.Flow:
 		c.limits |= Gaps
+	case trace.NewHistory:
+		c.servers = nil
 	case trace.KeyFrame:
 		c.keyFrame(b.State)
 	case trace.Started:

@@ -145,6 +145,9 @@ func (p *perfetto) before(ev *trace.Event) {
 		p.returned(ev, &b)
 	case trace.Printed:
 		p.mark("prints: "+trace.PlainText(b.Text), b.Node, ev.At)
+	case trace.NewHistory:
+		p.event("i", "new history", clusterProcess, 0, ev.At,
+			`,"s":"g","args":{"text":`+quoted(b.Why)+`}`)
 	case trace.Violation:
 		p.event("i", "broken: "+b.Check, clusterProcess, 0, ev.At,
 			`,"s":"g","args":{"text":`+quoted(p.labels.Relabel(b.Text))+`}`)

@@ -225,6 +225,10 @@ func (p *pass) besideBody(k Kind, b Body) Body {
 		num(p, "node", &v.Node)
 		list(p, "facts", &v.Facts, mostItems, (*pass).fact)
 		return done(p, b, v)
+	case KindNewHistory:
+		v, _ := b.(NewHistory)
+		p.text("why", &v.Why)
+		return done(p, b, v)
 	case KindPrinted:
 		v, _ := b.(Printed)
 		num(p, "node", &v.Node)

@@ -14,7 +14,7 @@ var kindNames = [...]string{
 	KindLinkSet: "linkSet", KindAccepted: "accepted", KindRefused: "refused",
 	KindViolation: "violation", KindCaption: "caption", KindKeyFrame: "keyFrame",
 	KindMissed: "missed", KindSilent: "silent", KindDiskSet: "diskSet", KindClockSet: "clockSet",
-	KindMeasured: "measured", KindPrinted: "printed",
+	KindMeasured: "measured", KindPrinted: "printed", KindNewHistory: "newHistory",
 }
 
 // Known reports whether this version knows the kind.

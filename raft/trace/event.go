@@ -89,6 +89,7 @@ const (
 	KindClockSet    Kind = 33
 	KindMeasured    Kind = 34
 	KindPrinted     Kind = 35
+	KindNewHistory  Kind = 36
 )
 
 // InRun reports whether events of this kind are part of the run: counted and hashed. The others lie
@@ -96,7 +97,7 @@ const (
 func (k Kind) InRun() bool {
 	switch k {
 	case KindFlow, KindAccepted, KindRefused, KindViolation, KindCaption, KindKeyFrame, KindMissed,
-		KindSilent, KindMeasured, KindPrinted:
+		KindSilent, KindMeasured, KindPrinted, KindNewHistory:
 		return false
 	}
 	return k <= KindLinkSet || k == KindDiskSet || k == KindClockSet

@@ -107,6 +107,8 @@ func beside(s *trace.State, b *trace.Bodies, ev *trace.Event) {
 		}
 	case trace.KeyFrame:
 		keyFrame(s, b, ev, &body)
+	case trace.NewHistory:
+		s.Nodes, s.Flights, s.Requests, s.Broken = nil, nil, nil, nil
 	case trace.Missed:
 		missed(s, ev.ID.Node, body.Count)
 	case trace.Measured:

@@ -31,7 +31,7 @@ func IconIn(ev *trace.Event, s *trace.State) string {
 		case s == nil || cut(s, b.From, b.To):
 			return "heal"
 		}
-	case trace.Started:
+	case trace.Started, trace.NewHistory:
 		return "restart"
 	case trace.Crashed, trace.Stopped, trace.SaveFailed:
 		return "kill"

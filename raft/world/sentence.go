@@ -258,6 +258,8 @@ func besideText(ev *trace.Event) string {
 		return b.Text
 	case trace.Printed:
 		return "prints: " + trace.PlainText(b.Text)
+	case trace.NewHistory:
+		return "The cluster was restored, wiped or replaced, so a new history begins: " + b.Why
 	case trace.KeyFrame:
 		return "From here on the whole state is known again"
 	case trace.Missed:

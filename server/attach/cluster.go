@@ -84,10 +84,11 @@ type Cluster struct {
 	writes chan struct{}
 
 	// The fields below are only accessed by the loop goroutine.
-	id        etcd.ID // the etcd cluster ID; 0 until a member reports it
-	model     *model
-	addresses addresses
-	members   []etcd.Member
+	id         etcd.ID // the etcd cluster ID; 0 until a member reports it
+	model      *model
+	continuity *continuity
+	addresses  addresses
+	members    []etcd.Member
 	// listed is false until the member list has been read. Until then, members contains only the
 	// IDs that appeared in status responses.
 	listed      bool

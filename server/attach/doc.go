@@ -11,7 +11,7 @@
 //
 // The other files are shared. model.go, diff.go and log.go turn samples into events. addresses.go
 // decides which URLs may be polled, and visibility.go tracks the members that cannot be. page.go
-// and ondemand.go serve the UI.
+// and ondemand.go serve the UI. continuity.go detects that a cluster was restored or replaced.
 //
 // The HTTP clients for these products are in server/internal/foreign.
 package attach

@@ -137,6 +137,7 @@ func openEtcd(ctx context.Context, cfg Config) (*Cluster, error) {
 			responded: map[etcd.ID]string{}, allHosts: cfg.AllHosts}}
 	c.etcd = etcd.New(etcd.Options{TLS: cfg.TLS, User: cfg.User, Password: cfg.Password,
 		Trusted: slices.AppendSeq(slices.Clone(cfg.URLs), maps.Values(cfg.Members))})
+	c.continuity = newContinuity(pollInterval, cfg.pollTimeout())
 	c.model.managed = cfg.Host != nil || len(cfg.Relays) > 0
 	discover := c.discover
 	if len(cfg.Relays) > 0 {

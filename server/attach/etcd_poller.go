@@ -34,6 +34,7 @@ type poller struct {
 	visible []etcd.ID // the members that respond
 	err     error     // the error of the last round, if no member responded
 	foreign bool      // whether the last status came from another cluster
+	unknown bool      // whether neither the last sample's sender nor its leader is a member
 }
 
 const (

@@ -146,7 +146,9 @@ func (r *relays) drain() relayBatch {
 // sender or receiver, it also schedules an early poll of both.
 func (c *Cluster) handleRelayed(s relayBatch) (events []trace.Event) {
 	for _, h := range s.messages {
-		events = append(events, c.model.messageEvents(h.message, h.fate)...)
+		if c.admitMessage(h.message) {
+			events = append(events, c.model.messageEvents(h.message, h.fate)...)
+		}
 		if !isRoutine(h.message) {
 			c.pollSoon(h.message.From)
 			c.pollSoon(h.message.To)

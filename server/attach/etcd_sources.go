@@ -49,7 +49,7 @@ func (c *Cluster) handleSample(w *poller, got sample) {
 	if got.status != nil {
 		c.handleStatus(w, got.status)
 	}
-	if w.foreign {
+	if !c.admit(w, r) {
 		return
 	}
 	if !c.listed {
@@ -207,7 +207,7 @@ func (c *Cluster) whyNotVisible(m *etcd.Member, s *memberState) (reason, remedy 
 			remedy = "" // the URL is correct, so --member would not help
 		}
 		return etcd.Reason(w.err), remedy, w.err
-	case w.balanced():
+	case w.balanced() && !w.foreign && !w.unknown:
 		return fmt.Sprintf("it does not answer through the load balancer at %s", w.at), remedy, nil
 	case slices.ContainsFunc(c.members, func(other etcd.Member) bool { return w.sees(other.ID) }):
 		return fmt.Sprintf("another member answers at %s", w.at), remedy, nil

@@ -34,14 +34,27 @@ type product struct {
 	program probe.Program
 
 	// The fields below are only accessed by the loop goroutine.
+	servers map[string]*productServer // by URL
+	productHistory
+}
+
+// productHistory is the state that is discarded when the cluster is restored or replaced.
+type productHistory struct {
 	nodeIDs    map[string]raft.NodeID    // by member ID
 	reported   []probe.Member            // the members in the latest report
-	servers    map[string]*productServer // by URL
 	shared     map[string]bool           // URLs that several members advertise
 	config     raft.Packed               // the Raft configuration; empty if the voters are unknown
 	history    map[string]*productMember // by member ID
 	term       raft.Term                 // the highest term for which a leader was published
 	termLeader raft.NodeID               // the leader of that term
+
+	clusterID      string         // empty if the product reports none
+	otherList      []probe.Member // the latest member list, if it has none of the known members
+	removalPending bool           // the latest member list lacks a member, and was not applied yet
+}
+
+func newProductHistory() productHistory {
+	return productHistory{nodeIDs: map[string]raft.NodeID{}, history: map[string]*productMember{}}
 }
 
 // productMember holds the information about a member that is retained across reports.
@@ -101,11 +114,11 @@ func newProductClient(name string, cfg *Config) probe.Program {
 // openProduct attaches to a Consul, Nomad, Vault or rqlite cluster. It returns nil, nil if none of
 // these products responds at the URLs.
 func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
-	p := &product{nodeIDs: map[string]raft.NodeID{}, servers: map[string]*productServer{},
-		history: map[string]*productMember{}}
+	p := &product{servers: map[string]*productServer{}, productHistory: newProductHistory()}
 	p.Cluster = &Cluster{cfg: cfg, work: make(chan func(), 64),
-		model:     newModel(uint32(time.Now().Unix())),
-		addresses: addresses{named: cfg.URLs}}
+		model:      newModel(uint32(time.Now().Unix())),
+		continuity: newContinuity(productInterval, requestTimeout),
+		addresses:  addresses{named: cfg.URLs}}
 	if p.name = recognise(ctx, &cfg); p.name == "" {
 		return nil, nil
 	}
@@ -138,7 +151,7 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 	for _, at := range cfg.Members {
 		p.startPolling(at)
 	}
-	p.handleReport(all)
+	p.offerReport("", all)
 	p.wait.Go(func() {
 		p.loop()
 		p.program.Close()
@@ -178,12 +191,16 @@ func (p *product) pollReports() {
 	last := ""
 	every(p.ctx, productInterval, nil, func() {
 		urls := make(chan []string, 1)
-		p.do(func() { urls <- p.urls(last) })
+		var known []probe.Member
+		p.do(func() {
+			known = slices.Clone(p.reported)
+			urls <- p.urls(last)
+		})
 		select {
 		case all := <-urls:
-			var found []probe.Member
-			if found, last = p.report(all); p.ctx.Err() == nil {
-				p.do(func() { p.handleReport(found) })
+			found, from, failed := p.report(all, known)
+			if last = failed; p.ctx.Err() == nil {
+				p.do(func() { p.offerReport(from, found) })
 			}
 		case <-p.ctx.Done():
 		}
@@ -193,22 +210,23 @@ func (p *product) pollReports() {
 // report requests the member list, with at most two attempts. It returns the first list that has a
 // leader, or else any list. failed is the last URL that did not report a leader. If there is only
 // one URL it is tried twice, because a load balancer may have chosen a server that is down or
-// partitioned.
-func (p *product) report(urls []string) (all []probe.Member, failed string) {
+// partitioned. A list with some of the known members is preferred. from is the list's URL.
+func (p *product) report(urls []string, known []probe.Member) (all []probe.Member,
+	from, failed string) {
 	for try := range 2 {
 		at := urls[try%len(urls)]
 		ctx, cancel := context.WithTimeout(p.ctx, requestTimeout)
 		found, err := p.program.Cluster(ctx, at)
 		cancel()
-		if err == nil && len(found) > 0 {
-			all = found
+		if err == nil && len(found) > 0 && (all == nil || !disjoint(known, found)) {
+			all, from = found, at
 		}
-		if slices.ContainsFunc(all, func(m probe.Member) bool { return m.Leader }) {
+		if hasLeader(all) && !disjoint(known, all) {
 			break
 		}
 		failed = at
 	}
-	return all, failed
+	return all, from, failed
 }
 
 // urls returns the URLs from which to request the member list, in order of preference: leaders
@@ -217,7 +235,7 @@ func (p *product) urls(failed string) []string {
 	var leaders, after, before []string
 	for _, at := range slices.Sorted(maps.Keys(p.servers)) {
 		switch s := p.servers[at]; {
-		case !s.running() && !probe.Unauthorized(s.err), p.foreign(s):
+		case !s.running() && !probe.Unauthorized(s.err), p.foreign(s), p.otherClusterID(s):
 		case s.found.State == probe.Leader:
 			leaders = append(leaders, at)
 		case at > failed:
@@ -244,7 +262,11 @@ func (p *product) foreign(s *productServer) bool {
 func (p *product) handleSamples(s *productServer, samples []productSample) {
 	for i := range samples {
 		s.record(&samples[i])
-		if samples[i].err == nil && !p.foreign(s) {
+		if samples[i].err != nil {
+			continue
+		}
+		p.trackStatus(s)
+		if !p.foreign(s) {
 			p.learn(s)
 		}
 	}
@@ -326,7 +348,7 @@ func (p *product) syncMembers(all []probe.Member) {
 		p.hub.Join(trace.Member{ID: p.nodeIDs[m.ID], EngineID: cmp.Or(m.Name, m.ID)})
 	}
 	for _, m := range p.reported {
-		if !slices.ContainsFunc(all, func(o probe.Member) bool { return o.ID == m.ID }) {
+		if !hasMember(all, m.ID) {
 			id := p.nodeIDs[m.ID]
 			p.hub.Found(p.model.remove(id)...)
 			p.hub.Leave(id)

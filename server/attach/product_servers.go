@@ -169,8 +169,13 @@ func (p *product) mappedURL(m *probe.Member) string {
 	return cmp.Or(p.cfg.Members[m.ID], p.cfg.Members[cmp.Or(m.Name, m.ID)])
 }
 
-// isFrom reports whether a status response identifies its sender as member m.
+// isFrom reports whether a status response identifies its sender as member m. A server with
+// another ID at the member's address is not that member, except with Raft protocol 2 of Consul and
+// Nomad, whose member lists have addresses in place of IDs.
 func isFrom(found *probe.Server, m *probe.Member) bool {
+	if found.ID != "" && m.ID != m.Address {
+		return found.ID == m.ID
+	}
 	return found.ID != "" && found.ID == m.ID || found.Address != "" && found.Address == m.Address
 }
 
@@ -196,6 +201,11 @@ func (p *product) serverOf(m *probe.Member) (best *productServer) {
 func (p *product) whyNotVisible(m *probe.Member, s *productServer) (reason, remedy string) {
 	remedy = memberFlag(cmp.Or(m.Name, m.ID))
 	expected := cmp.Or(p.mappedURL(m), m.URL)
+	for _, at := range slices.Sorted(maps.Keys(p.servers)) {
+		if other := p.servers[at]; p.foreign(other) && other.found.Address == m.Address {
+			expected = cmp.Or(expected, at)
+		}
+	}
 	polled := p.servers[expected]
 	switch {
 	case s != nil && errors.Is(s.err, probe.ErrBusy):

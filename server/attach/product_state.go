@@ -35,6 +35,9 @@ const reasonNoTerm = "its term is not reported"
 // publish sends the changes of all members in one batch, so that the UI never shows a partial
 // update. The leader comes last, so that the previous leader has stepped down by then.
 func (p *product) publish() {
+	if p.undecided() {
+		return
+	}
 	var events []trace.Event
 	for _, leaders := range []bool{false, true} {
 		for i := range p.reported {

@@ -74,6 +74,11 @@ func (h *Hub) refresh(v *viewer, why string) {
 		b = enc.Append(b, &missed)
 		n++
 	}
+	if v.missedHistory != nil {
+		b = enc.Append(b, &trace.Event{ID: h.nextID(trace.FirstHub), At: key.At,
+			Body: *v.missedHistory})
+		n++
+	}
 	b = enc.Append(b, &key)
 	frame := wire.Append(nil, v.stream, wire.Events{First: h.state.Events, Reached: h.given, N: n,
 		Bytes: b})
@@ -85,7 +90,7 @@ func (h *Hub) refresh(v *viewer, why string) {
 	if v.missed > 0 {
 		h.sendAllAsides(v)
 	}
-	v.missed, v.behind, v.sieve = 0, false, nil
+	v.missed, v.behind, v.sieve, v.missedHistory = 0, false, nil, nil
 }
 
 // answer tells a viewer what became of its command. It goes also to one that is behind.

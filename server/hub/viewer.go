@@ -53,6 +53,9 @@ type viewer struct {
 	behind bool
 	need   int64  // the credit with which it goes on when it is behind
 	sieve  *sieve // it was further than this hub; nil for most
+	// missedHistory is set if a new history began while the viewer was behind. Without that event,
+	// a recording would mix the terms of two clusters.
+	missedHistory *trace.NewHistory
 
 	mu    sync.Mutex
 	queue []item

@@ -22,6 +22,7 @@ type Book struct {
 	linksAt    raft.Time
 	lanes      lanes
 	violations []violation
+	histories  []Row // where a new history began
 	reads      []Read
 	cuts       []erased
 	acks       []ack
@@ -85,6 +86,9 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 		if n.Kind == raft.NoteTruncated {
 			b.erase(ev.At, id, n, text)
 		}
+	}
+	if _, ok := ev.Body.(trace.NewHistory); ok {
+		b.histories = append(b.histories, r)
 	}
 	b.add(r)
 }
@@ -159,8 +163,9 @@ func (b *Book) Row(k uint64) (Row, bool) {
 }
 
 func (b *Book) violationsUpTo(dst []Violation, k uint64) []Violation {
+	start := b.historyStart(k).K
 	for _, v := range b.violations {
-		if v.k < k {
+		if start <= v.k && v.k < k {
 			dst = append(dst, v.v)
 		}
 	}

@@ -109,6 +109,7 @@ func Build(v *View, in *Input) {
 			v.Why.Text += " This is inferred from the program's messages."
 		default:
 			in.Book.deposed.explain(&v.Why, in)
+			in.Book.explainHistory(&v.Why, in)
 		}
 	}
 }

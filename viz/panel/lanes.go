@@ -49,6 +49,11 @@ func (l *lanes) observe(ev *trace.Event, s *trace.State) {
 			l.flags = append(l.flags, Flag{ev.At, "violation"})
 		}
 		return
+	case trace.NewHistory: // the new cluster may have fewer servers
+		for i := range l.nodes {
+			l.span(ev.At, &trace.NodeState{ID: l.nodes[i].ID})
+		}
+		return
 	case trace.KeyFrame:
 		l.wrong(ev.At, s)
 	case trace.Decided:

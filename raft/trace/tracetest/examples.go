@@ -238,6 +238,7 @@ func Events() []trace.Event {
 	add(trace.Sent{Message: timedMessage()})
 	notes(raft.NoteMemberForgot+1, raft.NoteOther)
 	add(trace.Printed{Node: 2, Text: "log is now [1 1]"})
+	add(trace.NewHistory{Why: "the term went back from 7 to 2"})
 	return evs
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/raft/check/linear"
 	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/recording"
 )
@@ -72,6 +73,10 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 			return fmt.Errorf("reading %s after %d events: %w", path, f.events, err)
 		}
 		f.take(&ev, c.Observe(&ev))
+		if ev.Body.Kind() == trace.KindNewHistory {
+			text, _ := world.Sentence(&ev, nil)
+			fmt.Fprintf(out, "Event %d: %s.\n", f.events, trace.PlainText(text))
+		}
 		if linearly && !f.gaps { // a write that is missing would make a correct read look wrong
 			h.Observe(&ev)
 		}

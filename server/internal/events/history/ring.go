@@ -104,7 +104,7 @@ func mayBeImportant(ev *trace.Event) bool {
 		}
 	case trace.Started, trace.Stopped, trace.Crashed, trace.Paused, trace.Resumed, trace.Silent,
 		trace.SaveFailed, trace.DiskSet, trace.ClockSet, trace.LinkSet, trace.Violation,
-		trace.Measured:
+		trace.Measured, trace.NewHistory:
 		return true
 	}
 	return false

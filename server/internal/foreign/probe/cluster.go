@@ -61,6 +61,7 @@ type Server struct {
 	// ID or Address identifies the member. Both are empty for a Vault standby and for an agent that
 	// does not run Raft.
 	ID, Address string
+	Cluster     string // the cluster ID, which only Vault reports
 	State       State
 	Term        uint64
 	Commit      uint64

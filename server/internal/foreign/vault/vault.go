@@ -78,6 +78,7 @@ func identify(ctx context.Context, api *probe.Client, at string) error {
 
 type sealStatus struct {
 	Sealed  *bool  `json:"sealed"`
+	Cluster string `json:"cluster_id"`
 	Storage string `json:"storage_type"`
 	Version string `json:"version"`
 }
@@ -219,6 +220,10 @@ func (c *Client) Server(ctx context.Context, at string) (probe.Server, error) {
 		return probe.Server{}, err
 	}
 	s := probe.Server{Commit: uint64(l.Committed), Applied: uint64(l.Applied)}
+	var seal sealStatus
+	if c.api.Get(ctx, at, "/v1/sys/seal-status", &seal) == nil {
+		s.Cluster = seal.Cluster
+	}
 	s.SetLeader(l.Cluster)
 	s.Leader = strings.TrimPrefix(s.Leader, "https://")
 	switch l.Self {
