@@ -19,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/adapter"
 	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
@@ -59,7 +60,7 @@ func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, erro
 	}
 	found := p.pollAll(ctx)
 	switch {
-	case len(found) == 0 && strings.HasSuffix(before.Error(), "as an etcd does"):
+	case len(found) == 0 && etcd.OtherProgram(before):
 		return nil, fmt.Errorf("%w, nor as Consul, Nomad, Vault or rqlite. If it is your own "+
 			"program, it serves nothing at %s", before, adapter.Path)
 	case len(found) == 0:

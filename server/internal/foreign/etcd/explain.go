@@ -22,8 +22,7 @@ func (c *Client) explain(at string, err error) error {
 	switch {
 	case errors.As(err, &apiErr):
 		why = c.explainAPIError(apiErr)
-	case errors.As(err, &unexpected) &&
-		bytes.HasPrefix(unexpected.Body, []byte("CommonName of client")):
+	case errors.As(err, &unexpected) && refusesCommonName(unexpected):
 		why = "does not serve gRPC, and etcd's JSON gateway refuses client certificates with a " +
 			"common name: name the port that etcdctl uses"
 	case errors.As(err, &unexpected):
@@ -38,6 +37,22 @@ func (c *Client) explain(at string, err error) error {
 		return fmt.Errorf("asking %s: %w", at, err)
 	}
 	return &probe.ExplainedError{Text: at + " " + why, Err: err}
+}
+
+func refusesCommonName(res *probe.ResponseError) bool {
+	return bytes.HasPrefix(res.Body, []byte("CommonName of client"))
+}
+
+// OtherProgram reports whether err is a response of a program other than etcd, and has no more
+// specific cause, such as TLS, a proxy or a redirect. Of joined errors, it examines the last.
+func OtherProgram(err error) bool {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		all := joined.Unwrap()
+		err = all[len(all)-1]
+	}
+	var res *probe.ResponseError
+	return errors.As(err, &res) && !refusesCommonName(res) && !res.WantsTLS() &&
+		res.ContentType != "text/html" && res.Code/100 != 3
 }
 
 // explainPeer is like explain, but for a peer URL (--listen-peer-urls) instead of a client URL.
