@@ -126,11 +126,12 @@ func (t *telling) crashSteps(e *episode) []verdict.Step {
 	crash := verdict.Step{At: int64(e.from), Server: uint32(e.server), Text: e.text + "."}
 	name := e.server.String()
 	k := slices.IndexFunc(t.story, func(s verdict.Step) bool {
-		return s.At == int64(e.until) && strings.HasPrefix(s.Text, name+" restarts")
+		return s.At == int64(e.until) && s.Restart && s.Server == crash.Server
 	})
 	switch {
 	case k >= 0 && clock(e.from) == clock(e.until):
 		t.story[k].Text = e.text + ", and" + strings.TrimPrefix(t.story[k].Text, name)
+		t.story[k].Restart = false
 		return nil
 	case k >= 0 || e.until > t.end:
 		return []verdict.Step{crash}

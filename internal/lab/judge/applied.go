@@ -73,7 +73,7 @@ func valueText(value int64) string {
 
 func (j *Judge) serviceStep(s *server) step {
 	if s.service.how == "" && s.bootedAt > 0 {
-		return stepAt(s.bootedAt, s.id, "%v restarts with an empty state machine.", s.id)
+		return restartStep(s, "with an empty state machine")
 	}
 	if s.service.how == "" {
 		return stepAt(s.bootedAt, s.id, "%v starts with an empty state machine.", s.id)

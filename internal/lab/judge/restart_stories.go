@@ -39,7 +39,7 @@ func (j *Judge) SavedSnapshot(id raft.NodeID, holds int64) {
 // is the wrong one unless s saved its state later, when it had the thing in memory. In that case
 // the saved state or its loading is incomplete.
 func (j *Judge) forgotten(s *server, promise step, at raft.Time, what string) []step {
-	restart := stepAt(s.bootedAt, s.id, "%v restarts without %s.", s.id, what)
+	restart := restartStep(s, "without "+what)
 	restart.Inferred = true
 	switch savedAt := s.crashed.savedAt; {
 	case savedAt > at:
@@ -137,4 +137,11 @@ func (j *Judge) reportMismatch(s *server, index int64, loads step) {
 	}
 	j.violation(&snapshotMatches, owner.id,
 		textf("%v loaded a snapshot that does not match its index", s.id), append(story, loads)...)
+}
+
+// restartStep returns the step for the latest restart of s. how completes the sentence.
+func restartStep(s *server, how string) step {
+	restart := stepAt(s.bootedAt, s.id, "%v restarts %s.", s.id, how)
+	restart.Restart = true
+	return restart
 }

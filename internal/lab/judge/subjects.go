@@ -18,15 +18,17 @@ const (
 	CommittingOldEntries
 )
 
+// subjects also lists the rules that share a text, so that rewording one keeps its subject.
 var subjects = map[Subject][]*Rule{
-	Heartbeats:           {&timerWaits},
-	Campaigning:          {&newTerm, &timerRepeats},
-	Voting:               {&oneVote, &oneLeader, &timerRuns, &timerYields},
-	Terms:                {&termRises, &adoptsTerm, &stepsDown, &oldTerm, &timerResumes},
-	Appending:            {&trueIndex, &truePrevious},
-	Repairing:            {&matching, &replacesConflict, &keepsEntries, &followerCommit},
+	Heartbeats:  {&timerWaits},
+	Campaigning: {&newTerm, &timerRepeats},
+	Voting:      {&oneVote, &voteKept, &oneLeader, &timerRuns, &timerYields},
+	Terms:       {&termRises, &adoptsTerm, &stepsDown, &oldTerm, &timerResumes},
+	Appending:   {&trueIndex, &truePrevious},
+	Repairing: {&matching, &replacesConflict, &keepsEntries, &keepsOnRefusal,
+		&followerCommit},
 	Committing:           {&majorityCommits, &confirmedCommits},
-	Restricting:          {&restriction, &completeLeader},
+	Restricting:          {&restriction, &restrictionByTerm, &restrictionByIndex, &completeLeader},
 	Saving:               {&voteSaved, &termSaved, &logSaved, &appliesAgain},
 	CommittingOldEntries: {&ownTermCommit},
 }

@@ -96,6 +96,9 @@ type Step struct {
 	Neutral bool `json:"neutral,omitempty"`
 	// Inferred marks a step that was not observed, but follows from what the server did later.
 	Inferred bool `json:"inferred,omitempty"`
+	// Restart marks the step at which Server restarts, while the lab builds the story. The text of
+	// such a step starts with the server's name.
+	Restart bool `json:"-"`
 	// Lines are the most relevant lines of the program that ran at this step.
 	Lines []Line `json:"lines,omitempty"`
 }

@@ -17,11 +17,17 @@ var errClosed = errors.New("the lab has stopped the program")
 type child struct {
 	stdin, stdout, stderr *os.File // the lab's ends of the pipes
 	processes             *processSet
-	// wait waits for the process and returns its status, such as "exit status 1". It is idempotent.
-	wait func() string
+	// wait waits for the process and returns its status. It is idempotent.
+	wait func() exitStatus
 
 	mu    sync.Mutex
 	group *group // nil once the process is reaped, because its ID may then be reused
+}
+
+// exitStatus describes how a process ended.
+type exitStatus struct {
+	text    string // such as "exit status 1"
+	success bool
 }
 
 // usage is the resource usage of a process group. A field is 0 if its value is unknown.
@@ -52,22 +58,22 @@ func (f *processSet) removeAtEnd(dir string) { f.reaper.remove(dir) }
 
 // start runs a command in a new process group.
 func (f *processSet) start(cmd *exec.Cmd) (*child, error) {
-	return f.create(func(stdio [3]*os.File) (*group, func() string, error) {
+	return f.create(func(stdio [3]*os.File) (*group, func() exitStatus, error) {
 		cmd.Stdin, cmd.Stdout, cmd.Stderr = stdio[0], stdio[1], stdio[2]
 		group, err := startGroup(cmd)
 		if err != nil {
 			return nil, nil, fmt.Errorf("starting %s: %w", cmd.Path, err)
 		}
-		return group, func() string {
-			_ = cmd.Wait() // ProcessState carries the exit status
-			return cmd.ProcessState.String()
+		return group, func() exitStatus {
+			err := cmd.Wait()
+			return exitStatus{cmd.ProcessState.String(), err == nil}
 		}, nil
 	}, true)
 }
 
 // create creates the standard pipes, and calls spawn to start a process with them. If eager is set,
 // a goroutine waits for the process, so that its descendants are killed as soon as it exits.
-func (f *processSet) create(spawn func(stdio [3]*os.File) (*group, func() string, error),
+func (f *processSet) create(spawn func(stdio [3]*os.File) (*group, func() exitStatus, error),
 	eager bool) (*child, error) {
 	var ours, theirs [3]*os.File
 	defer func() { closeAll(theirs[:]...) }()
@@ -87,7 +93,7 @@ func (f *processSet) create(spawn func(stdio [3]*os.File) (*group, func() string
 		return nil, err
 	}
 	c := &child{stdin: ours[0], stdout: ours[1], stderr: ours[2], processes: f, group: group}
-	c.wait = sync.OnceValue(func() string {
+	c.wait = sync.OnceValue(func() exitStatus {
 		defer c.onExit()
 		return wait()
 	})
@@ -175,7 +181,7 @@ func (c *child) onExit() {
 
 // status returns the exit status of a process that has closed its output. It kills the process if
 // it does not exit within a second.
-func (c *child) status() string {
+func (c *child) status() exitStatus {
 	timer := time.AfterFunc(time.Second, c.kill)
 	defer timer.Stop()
 	return c.wait()

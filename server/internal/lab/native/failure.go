@@ -43,10 +43,10 @@ func (l limits) exceeded(kind step.FailureKind) *step.Failure {
 }
 
 // exitFailure derives the cause of a process's exit from its status and its last printed lines.
-func exitFailure(status string, prints []string, l limits) *step.Failure {
-	f := &step.Failure{Kind: step.Exited, Text: "the process ended with " + status,
+func exitFailure(status exitStatus, prints []string, l limits) *step.Failure {
+	f := &step.Failure{Kind: step.Exited, Text: "the process ended with " + status.text,
 		Detail: strings.Join(prints, "\n")}
-	if status == "exit status 0" {
+	if status.success {
 		return f
 	}
 	if slices.ContainsFunc(prints, outOfMemory.MatchString) {

@@ -62,7 +62,7 @@ func startForkServer(f *processSet, cmd *exec.Cmd, timeout time.Duration) (*fork
 // explainEnd returns the last line that the fork server printed before it exited, or its exit
 // status.
 func (s *forkServer) explainEnd() string {
-	status := s.child.status()
+	status := s.child.status().text
 	text, _ := io.ReadAll(s.child.stderr)
 	s.child.close()
 	lines := strings.Split(strings.TrimSpace(status+"\n"+string(text)), "\n")
@@ -91,25 +91,26 @@ func socketPair() (*net.UnixConn, *os.File, error) {
 }
 
 func (s *forkServer) fork() (*child, error) {
-	return s.child.processes.create(func(stdio [3]*os.File) (*group, func() string, error) {
+	return s.child.processes.create(func(stdio [3]*os.File) (*group, func() exitStatus, error) {
 		rights := syscall.UnixRights(int(stdio[0].Fd()), int(stdio[1].Fd()), int(stdio[2].Fd()))
 		pid, err := s.call(map[string]bool{"fork": true}, rights)
 		if err != nil {
 			return nil, nil, err
 		}
-		return &group{pid: pid}, func() string { return s.wait(pid) }, nil
+		return &group{pid: pid}, func() exitStatus { return s.wait(pid) }, nil
 	}, false)
 }
 
-func (s *forkServer) wait(pid int) string {
+func (s *forkServer) wait(pid int) exitStatus {
 	answer, err := s.call(map[string]int{"wait": pid}, nil)
 	switch status := syscall.WaitStatus(answer); {
 	case err != nil:
-		return "an unknown status"
+		return exitStatus{text: "an unknown status"}
 	case status.Signaled():
-		return "signal: " + status.Signal().String()
+		return exitStatus{text: "signal: " + status.Signal().String()}
 	default:
-		return "exit status " + strconv.Itoa(status.ExitStatus())
+		code := status.ExitStatus()
+		return exitStatus{"exit status " + strconv.Itoa(code), code == 0}
 	}
 }
 

@@ -56,7 +56,8 @@ func TestCrashesOfOtherRuntimesAreRecognized(t *testing.T) {
 		{"panic: bad index\n\ngoroutine 1 [running]:\nmain.get()\n\t/home/u/log.go:9 +0x1d",
 			"panic: bad index", "log.go:9"},
 	} {
-		f := exitFailure("exit status 1", strings.Split("debug x.py:1\n"+c.printed, "\n"), tight())
+		f := exitFailure(exitStatus{text: "exit status 1"},
+			strings.Split("debug x.py:1\n"+c.printed, "\n"), tight())
 		if f.Kind != step.Panicked || !strings.Contains(f.Text, c.text) || f.Where != c.where {
 			t.Errorf("%+v, want %q at %s", f, c.text, c.where)
 		}
