@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -98,7 +97,7 @@ func (r *replayer) apply(es []raft.Entry) error {
 	}
 	for _, e := range es {
 		result, _ := machine.DecodeResult(r.kv.Apply(e)) // only a command has a result
-		if strings.HasPrefix(result.Err, "entry ") {
+		if result.Err != "" && !isClientCommand(e.Data) {
 			return fmt.Errorf("the index cannot be advanced, because the log has a command that "+
 				"this program cannot apply (%s); restore without advancing it, back up the new "+
 				"cluster, and restore that backup", result.Err)
@@ -106,6 +105,17 @@ func (r *replayer) apply(es []raft.Entry) error {
 		r.last = r.last.After(e)
 	}
 	return nil
+}
+
+// isClientCommand reports whether data is a well-formed command or batch. The machine rejects those
+// only because of their session, and the old cluster has then rejected them too.
+func isClientCommand(data []byte) bool {
+	if machine.OpOf(data) == machine.OpBatch {
+		_, err := machine.DecodeBatch(data)
+		return err == nil
+	}
+	_, err := machine.DecodeCommand(data)
+	return err == nil
 }
 
 // saveBumped writes the replayed state to the stores, as a snapshot at the part's BumpedIndex.

@@ -140,11 +140,24 @@ func TestABumpThatWouldBeWrongCreatesNothing(t *testing.T) {
 		{group(), MaxBumpedIndex, "at most 999999999999999"},
 		{group(), math.MaxUint64, "at most 999999999999999"},
 		{group([]byte{200}), 1, "operation 200 is unknown"},
+		{group([]byte{byte(machine.OpBatch), 200}), 1, "cannot apply"},
+		{group([]byte{byte(machine.OpExpire), 200}), 1, "cannot apply"},
 	} {
 		dir := filepath.Join(t.TempDir(), "new")
 		_, err := restoreBumped(t, dir, test.backup, test.bump)
 		if _, missing := os.Stat(dir); !strings.Contains(fmt.Sprint(err), test.says) || missing == nil {
 			t.Errorf("a bump by %d: %v; the directory: %v", test.bump, err, missing)
 		}
+	}
+}
+
+func TestAWriteThatItsSessionRejectedDoesNotPreventABump(t *testing.T) {
+	session := [16]byte{1}
+	g := withCommands(kvGroup(oldCluster, "first", machine.Command{Key: "x"}),
+		machine.Command{Op: machine.OpPut, Key: "k", Session: session, Seq: 3}.Encode(),
+		machine.Command{Op: machine.OpPut, Key: "k", Session: session, Seq: 2, TTL: 1}.Encode(),
+		machine.Batch{Writes: []machine.Write{{Key: "k"}}, Session: session, Seq: 1}.Encode())
+	if _, err := restoreBumped(t, t.TempDir(), g.bytes(t), 1); err != nil {
+		t.Error(err)
 	}
 }
