@@ -13,10 +13,12 @@ import (
 
 	"github.com/raftarium/raftarium/internal/humanize"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/console"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
+	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -91,7 +93,12 @@ func (m *Changer) change(ctx context.Context, what string, c wire.ChangeRequest)
 	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
 	m.changed = c
-	return submit(ctx, m.Cluster, what, "/v1/admin/change", c)
+	err := submit(ctx, m.Cluster, what, "/v1/admin/change", c)
+	r, refused := errors.AsType[*endpoint.StatusError](err)
+	if refused && r.Why == raft.WhyWouldStall.Name() && !exit.Interrupted(ctx) {
+		return m.explainLostQuorum(err)
+	}
+	return err
 }
 
 // Add adds a server as a learner, unless it is one already. s is a current survey of the cluster.
@@ -107,6 +114,9 @@ func (m *Changer) Add(ctx context.Context, s *survey.Survey, id raft.NodeID, add
 	}
 	c := wire.ChangeRequest{Learn: []raft.NodeID{id}}
 	if address != "" {
+		if err := m.checkAddress(ctx, s, id, address); err != nil {
+			return err
+		}
 		c.Addresses = map[raft.NodeID]string{id: address}
 	}
 	if err := m.change(ctx, fmt.Sprintf("adding %v", id), c); err != nil {

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestARefusedMembershipChangeNamesTheServerInTheWay(t *testing.T) {
+	t.Parallel()
+	s, foreign := serveThree(t), serveThree(t)
+	foreign.put(1, "x", "1")
+	s.put(2, "x", "1")
+	refused := func(want string, args ...string) {
+		t.Helper()
+		_, _, err := s.operate("", append([]string{"members"}, args...)...)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Fatalf("%q: %v, want %q", args, err, want)
+		}
+	}
+	alias := strings.Replace(s.addrs[1], "127.0.0.1", "localhost", 1)
+	refused("address of S2", "add", "4="+s.addrs[1], "--learner")
+	refused("address of S2", "add", "4="+alias, "--learner")
+	refused("address of S2", "replace", "3", "4="+s.addrs[1])
+	refused("another cluster", "add", "4="+foreign.addrs[0], "--learner")
+	if members := s.must("members", "list"); strings.Contains(members, "S4") {
+		t.Fatalf("the learner was added:\n%s", members)
+	}
+	s.kill(3)
+	s.put(1, "x", "2")
+	// A leader of a later term has never had a response from S3.
+	killedIn := s.status(1).Term
+	until(t, "there is a new term", func() bool {
+		_, _, _ = s.operate("", "transfer", "1") // one of the two leads already
+		_, _, _ = s.operate("", "transfer", "2")
+		return s.status(1).Term > killedIn
+	})
+	s.put(1, "x", "3")
+	refused("S3 at "+s.addrs[2]+" is unavailable", "remove", "2")
+	s.must("members", "add", "4="+s.addrs[2], "--learner")
+}
