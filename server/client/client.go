@@ -35,6 +35,9 @@ type Options struct {
 	Attempt time.Duration
 	Give    time.Duration // when to give up, if the caller's context does not end before; 30 s
 	Refresh time.Duration // how often to ask who leads; 3 s
+	// LockLabel is appended to the random value of each lock, after a space, so that others can see
+	// who holds it. It should be short, such as a host name.
+	LockLabel string
 }
 
 // The pause before a request is made again: it doubles.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/ttl"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 )
 
 // PutTTL sets a key that expires after the time to live ttl, unless it is renewed or overwritten
@@ -46,8 +47,8 @@ func (c *Client) Renew(ctx context.Context, key string, ttl time.Duration) (Plac
 	case !unmet.Found:
 		return at, ErrNotFound
 	}
-	return at, &RefusedError{Status: http.StatusConflict, Text: "the key " + strconv.Quote(key) +
-		" has no TTL to renew; specify one"}
+	return at, &RefusedError{Status: http.StatusConflict, Why: errcode.NoTTL,
+		Text: "the key " + strconv.Quote(key) + " has no TTL to renew; specify one"}
 }
 
 // commitTTL commits cmd with the TTL d, which may be 0 only for a renewal. The TTL is always sent

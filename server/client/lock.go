@@ -104,6 +104,9 @@ func (l *Lock) lost(why string) error {
 // the indexes of lost writes, so its tokens can be smaller than earlier ones.
 func (l *Lock) Token() raft.Index { return l.token }
 
+// Value returns the value of the lock's key, which is unique to this acquisition.
+func (l *Lock) Value() string { return l.holder }
+
 // Done returns a channel that is closed when the lock is no longer held. If renewals fail, the
 // channel is closed before the cluster can expire the key, as measured by this process's monotonic
 // clock.

@@ -120,6 +120,9 @@ func (a *acquisition) attempt(ctx context.Context) (Place, error) {
 		return Place{}, err
 	}
 	l := &Lock{client: a.client, key: a.key, holder: uuid.NewString(), ttl: a.ttl}
+	if label := a.client.opt.LockLabel; label != "" {
+		l.holder += " " + label
+	}
 	at, err := a.create(ctx, l)
 	if err == nil || errors.As(err, new(*UnknownError)) {
 		a.pending = l

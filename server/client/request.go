@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"regexp"
 
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -252,9 +252,6 @@ func adrift(addr string, err error) error {
 	return &UnknownError{fmt.Errorf("asking %s: %w", addr, err)}
 }
 
-// unknownOp matches the error of a server that does not know the operation of an encoded command.
-var unknownOp = regexp.MustCompile(`^the command is malformed: operation \d+ is unknown$`)
-
 // err says what an answer of the server at addr means.
 func (r *response) err(q *request, addr string) error {
 	if r.none {
@@ -279,7 +276,7 @@ func outcomeOf(e *endpoint.StatusError, q *request, addr string) error {
 	case e.UnknownGroup():
 	case q.encoded && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed):
 		b.Error = "the server has an older version, which does not know this request"
-	case q.write && status == http.StatusBadRequest && unknownOp.MatchString(b.Error):
+	case q.write && b.Why == errcode.UnknownOperation:
 		status = http.StatusConflict
 		b.Error = addr + " has an older version, which does not know this kind of write; upgrade " +
 			"it first"

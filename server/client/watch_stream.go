@@ -10,12 +10,12 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/watch"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 )
 
 const (
@@ -88,12 +88,13 @@ func (w *watcher) open(ctx context.Context, addr string) (io.ReadCloser, error) 
 	}
 	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
 	err = cmp.Or(streamError(resp, addr), fmt.Errorf("%s answered %s", addr, resp.Status))
+	refused, _ := errors.AsType[*RefusedError](err)
 	switch status := resp.StatusCode; {
 	case status == http.StatusGone:
 		return nil, &CompactedError{From: w.opt.From, First: parsePlace(resp.Header).Index}
 	// older servers serve only the web UI's websocket at this path
 	case status == http.StatusUpgradeRequired,
-		status == http.StatusNotFound && strings.Contains(err.Error(), "no such path"):
+		refused != nil && refused.Why == errcode.UnknownPath:
 		return nil, errOldServer
 	}
 	return nil, err

@@ -30,4 +30,6 @@ type EtcdConfig = runner.Config
 type Etcd = runner.Cluster
 
 // StartEtcd starts a local etcd cluster, waits until it responds, and serves the web UI for it.
-func StartEtcd(ctx context.Context, cfg EtcdConfig) (*Etcd, error) { return runner.Start(ctx, cfg) }
+func StartEtcd(ctx context.Context, cfg EtcdConfig) (*Etcd, error) {
+	return runner.Start(ctx, cfg, 0)
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/local/childproc"
 )
 
 // maxPresent bounds the nodes of a local cluster at one time.
@@ -16,7 +17,8 @@ const maxPresent = 16
 // roster is which nodes there are and where: those that the cluster began with, until new ones come
 // or take the place of others. An id is never given twice. It is safe for several goroutines.
 type roster struct {
-	dir string // of the cluster; what changes is kept in it before it is true
+	dir   string // of the cluster; what changes is kept in it before it is true
+	ports childproc.Ports
 
 	mu        sync.Mutex
 	held      cluster
@@ -30,10 +32,10 @@ type succession struct {
 }
 
 // newRoster finds an address for every node of a cluster.
-func newRoster(c cluster) (*roster, error) {
-	r := &roster{dir: c.dir, held: c, addresses: map[raft.NodeID]string{}}
+func newRoster(c cluster, ports childproc.Ports) (*roster, error) {
+	r := &roster{dir: c.dir, ports: ports, held: c, addresses: map[raft.NodeID]string{}}
 	ids := c.ids()
-	found, err := FreeAddresses(len(ids))
+	found, err := findAddresses(ports, ids...)
 	if err != nil {
 		return nil, err
 	}
@@ -41,6 +43,21 @@ func newRoster(c cluster) (*roster, error) {
 		r.addresses[id] = found[i]
 	}
 	return r, nil
+}
+
+// findAddresses returns a free address for each node. A chosen port depends only on the node's ID.
+func findAddresses(ports childproc.Ports, ids ...raft.NodeID) (all []string, err error) {
+	if ports == 0 {
+		return FreeAddresses(len(ids)) // one call, so that the ports differ
+	}
+	for _, id := range ids {
+		found, err := ports.Addresses(int(id)-1, 1)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found...)
+	}
+	return all, nil
 }
 
 // ids lists the nodes that there are, sorted.
@@ -139,7 +156,7 @@ func (r *roster) admit(id raft.NodeID) error {
 // comes first: a node without one when the cluster starts again has lost its data. The caller holds
 // the lock.
 func (r *roster) take(id raft.NodeID, next cluster) error {
-	found, err := FreeAddresses(1)
+	found, err := findAddresses(r.ports, id)
 	if err != nil {
 		return err
 	}

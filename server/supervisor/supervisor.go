@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -105,6 +106,11 @@ type Supervisor struct {
 // Start opens the data directory and the address, starts the processes and serves the page. The
 // error is one sentence that names what was in the way.
 func Start(cfg Config) (*Supervisor, error) {
+	return startOnPorts(cfg, childproc.Ports(childproc.FirstPort.Load()))
+}
+
+// startOnPorts is like Start, and assigns the given ports to the nodes in the order of their IDs.
+func startOnPorts(cfg Config, ports childproc.Ports) (*Supervisor, error) {
 	if cfg.Nodes < 1 || cfg.Nodes > 9 {
 		return nil, fmt.Errorf("--nodes %d: a local cluster has 1 to 9 nodes", cfg.Nodes)
 	}
@@ -120,12 +126,18 @@ func Start(cfg Config) (*Supervisor, error) {
 	if err != nil {
 		return nil, cmp.Or(rundir.InUse(cfg.Dir), err)
 	}
+	if _, err := os.Stat(filepath.Join(cfg.Dir, "cluster.json")); err != nil && ports != 0 {
+		if _, err := ports.Addresses(0, cfg.Nodes); err != nil {
+			_ = l.Close()
+			return nil, err
+		}
+	}
 	c, unlock, err := openCluster(cfg)
 	if err != nil {
 		_ = l.Close()
 		return nil, err
 	}
-	who, err := newRoster(c)
+	who, err := newRoster(c, ports)
 	if err != nil {
 		_ = l.Close()
 		unlock()

@@ -83,6 +83,7 @@ func (o *casOptions) run(cmd *cobra.Command, args []string) (err error) {
 	return o.call(cmd, "setting "+quote(args[0]), func(ctx context.Context,
 		c *client.Client) error {
 		at, err := o.set(ctx, c, args, value)
+		warnOfExpiry(cmd, args[0], o.ttl, err)
 		return printCommit(cmd, o.json, at, conditionError(err))
 	})
 }

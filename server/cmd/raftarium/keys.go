@@ -1,10 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"net/http"
-	"strings"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,6 +12,7 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/node/ttl"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 )
 
 // kvHelp is the last paragraph in the help of every key-value command.
@@ -47,6 +48,7 @@ func putCommand() *cobra.Command {
 				c *client.Client) error {
 				if ttl > 0 {
 					at, err := c.PutTTL(ctx, args[0], value, ttl)
+					warnOfExpiry(cmd, args[0], ttl, err)
 					return printCommit(cmd, a.json, at, err)
 				}
 				at, err := c.Put(ctx, args[0], value)
@@ -126,9 +128,30 @@ func ttlFlag(cmd *cobra.Command, to *time.Duration) {
 // computes a TTL of 0 does not make a key permanent by accident.
 func checkTTL(cmd *cobra.Command, d time.Duration) error {
 	if _, err := ttl.Of(d); err != nil && cmd.Flags().Changed("ttl") {
-		return exit.Usagef("--ttl: %w", err)
+		return exit.Usagef("%s: %w", cmp.Or(settingSource(cmd, "ttl"), "--ttl"), err)
 	}
 	return nil
+}
+
+// warnOfExpiry prints a notice if a write has taken its TTL from the environment or the settings
+// file, where it may have been meant for lock. err is the result of the write.
+func warnOfExpiry(cmd *cobra.Command, key string, d time.Duration, err error) {
+	source, condition := settingSource(cmd, "ttl"), ""
+	switch {
+	case source == "":
+		return
+	case errors.As(err, new(*client.UnknownError)):
+		condition = "if it was written, "
+	case err != nil:
+		return
+	}
+	forLocks := "lock-ttl"
+	if source == envName("ttl") {
+		forLocks = envName(forLocks)
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "raftarium: %sthe key %s will expire after %v, because of a "+
+		"setting (%s); if that TTL is meant only for locks, rename it to %s\n", condition,
+		quote(key), d, source, forLocks)
 }
 
 func renewCommand() *cobra.Command {
@@ -154,6 +177,7 @@ func renewCommand() *cobra.Command {
 			return a.call(cmd, "renewing "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
 				at, err := c.Renew(ctx, args[0], d)
+				warnOfExpiry(cmd, args[0], d, err)
 				return printCommit(cmd, a.json, at, renewalError(err))
 			})
 		},
@@ -170,8 +194,7 @@ func renewalError(err error) error {
 	switch {
 	case errors.Is(err, client.ErrNotFound):
 		return errors.New("the key has expired or does not exist")
-	case errors.As(err, &refused) && refused.Status == http.StatusConflict &&
-		strings.Contains(refused.Text, "has no TTL"):
+	case errors.As(err, &refused) && refused.Why == errcode.NoTTL:
 		return errors.New("the key has no TTL to renew; give it one with --ttl")
 	}
 	return err

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"github.com/raftarium/raftarium/internal/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/lockrun"
+	"github.com/raftarium/raftarium/server/internal/node/ttl"
 )
 
 const (
@@ -23,7 +25,7 @@ const (
 // lockOptions holds the flags of lock.
 type lockOptions struct {
 	connection
-	ttl, wait time.Duration
+	ttl, lockTTL, wait time.Duration
 }
 
 func lockCommand() *cobra.Command {
@@ -54,6 +56,8 @@ func lockCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.DurationVar(&o.ttl, "ttl", defaultLockTTL, "how long the lock outlives a holder that has "+
 		"died; choose several times the duration of a failover")
+	f.DurationVar(&o.lockTTL, "lock-ttl", 0, "the same as --ttl; use this name in a settings "+
+		"file or the environment, where ttl also applies to put, cas and renew")
 	f.DurationVar(&o.wait, "wait", 0, "how long to wait for another holder, e.g. 10m, or 0 to "+
 		"fail at once; no limit by default")
 	f.Lookup("timeout").Usage = "how long to wait for the cluster, e.g. 500ms or 1m; see --wait " +
@@ -75,19 +79,33 @@ func checkLockArgs(cmd *cobra.Command, args []string) error {
 	return namedArgs("KEY")(cmd, args[:dash])
 }
 
-func (o *lockOptions) run(cmd *cobra.Command, args []string) error {
-	errs := []error{o.checkTimeout(cmd)}
-	if o.ttl < minLockTTL {
-		errs = append(errs, exit.Usagef("--ttl %v: must be at least %v", o.ttl, minLockTTL))
-	} else {
-		errs = append(errs, checkTTL(cmd, o.ttl))
+// resolveTTL sets o.ttl and validates it. lock-ttl overrides ttl, unless ttl is on the command
+// line.
+func (o *lockOptions) resolveTTL(cmd *cobra.Command) error {
+	name := "ttl"
+	explicit := cmd.Flags().Changed(name) && settingSource(cmd, name) == ""
+	if cmd.Flags().Changed("lock-ttl") && !explicit {
+		name, o.ttl = "lock-ttl", o.lockTTL
 	}
+	source := cmp.Or(settingSource(cmd, name), "--"+name)
+	if o.ttl < minLockTTL {
+		return exit.Usagef("%s %v: must be at least %v", source, o.ttl, minLockTTL)
+	}
+	if _, err := ttl.Of(o.ttl); err != nil {
+		return exit.Usagef("%s: %w", source, err)
+	}
+	return nil
+}
+
+func (o *lockOptions) run(cmd *cobra.Command, args []string) error {
+	errs := []error{o.checkTimeout(cmd), o.resolveTTL(cmd)}
 	if o.wait < 0 {
 		errs = append(errs, exit.Usagef("--wait %v: must not be negative", o.wait))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
+	o.LockLabel = lockrun.Label()
 	job := lockrun.Job{Key: args[0], TTL: o.ttl, Wait: lockrun.Forever, Timeout: o.Timeout,
 		Command: args[1:], Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 		Log: cmd.ErrOrStderr(), Connect: o.Connect,

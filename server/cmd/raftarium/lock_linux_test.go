@@ -1,9 +1,11 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -26,6 +28,7 @@ func startLockScript(t *testing.T, s *served, onTerminal bool, script string) *l
 	t.Helper()
 	p := &lockScript{Cmd: exec.Command("/bin/sh", "-c", script), t: t, ended: make(chan struct{})}
 	p.Env = append(os.Environ(), asProgram+"=1", "GORACE=atexit_sleep_ms=0",
+		"RAFTARIUM="+os.Args[0], "RAFTARIUM_ENDPOINTS="+strings.Join(s.addrs, ","),
 		"LOCK="+os.Args[0]+" lock --endpoints "+strings.Join(s.addrs, ","))
 	p.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: onTerminal}
 	var ours, theirs *os.File
@@ -87,6 +90,10 @@ func TestLock(t *testing.T) {
 		"the group ends if raftarium is killed":   checkLockKilled,
 		"the command can use the terminal":        checkLockTerminal,
 		"Ctrl-C also ends the calling script":     checkLockInterrupt,
+		"a waiter names the holder":               checkLockHolder,
+		"a nested lock is recognized":             checkLockNested,
+		"ignored signals stay ignored":            checkLockIgnoredSignals,
+		"a TTL from a setting is reported":        checkTTLSettings,
 	} {
 		t.Run(name, func(t *testing.T) {
 			own := *s
@@ -121,6 +128,8 @@ func checkLockTurns(t *testing.T, s *served) {
 	}
 	second, impatient := startLockScript(t, s, false, holder), startLockScript(t, s, false, holder)
 	second.await("waiting for the lock")
+	host, _ := os.Hostname()
+	second.await(fmt.Sprintf(` host=%s pid=%d"`, host, first.Process.Pid))
 	impatient.await("waiting for the lock")
 	_ = impatient.Process.Signal(syscall.SIGTERM)
 	impatient.wantExit(143)
@@ -180,4 +189,53 @@ func checkLockInterrupt(t *testing.T, s *served) {
 	p.send("\x03")
 	p.wantExit(-1)
 	wantReleased(t, s, "loop")
+}
+
+func checkLockHolder(t *testing.T, s *served) {
+	s.must("put", "data", "a script", "--ttl", "1h")
+	p := startLockScript(t, s, false, `exec $LOCK data -- true`)
+	p.await(`is held by "a script"`)
+	s.must("put", "data", "5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11 host=a pid=1")
+	_, status, err := s.operate("", "lock", "data", "--wait", "0", "--", "true")
+	if status != exit.LockBusy || !strings.Contains(err.Error(), "no TTL") {
+		t.Errorf("status %d, %v", status, err)
+	}
+	p.await("no TTL")
+	s.must("del", "data")
+	p.wantExit(0)
+}
+
+func checkLockNested(t *testing.T, s *served) {
+	p := startLockScript(t, s, false, `$LOCK outer -- $LOCK inner -- $LOCK outer --wait 1ms -- true`)
+	p.wantExit(exit.LockBusy)
+	p.await("nested lock")
+}
+
+func checkLockIgnoredSignals(t *testing.T, s *served) {
+	startLockScript(t, s, false, `trap "" INT HUP
+		$LOCK ignored -- sh -c 'kill -s INT $PPID $$; kill -s HUP $PPID $$; exit 7'`).wantExit(7)
+}
+
+func checkTTLSettings(t *testing.T, s *served) {
+	file := filepath.Join(t.TempDir(), "jobs.yaml")
+	write(t, file, []byte("ttl: 41s\nlock-ttl: 42s\n"))
+	const show = ` l -- $RAFTARIUM get l --json`
+	for _, c := range []struct{ script, want string }{
+		{`$RAFTARIUM put k v --config ` + file, "expire after 41s, because of a setting (" + file},
+		{`RAFTARIUM_TTL=1h $RAFTARIUM cas k v w >/dev/null`, "expire after 1h"},
+		{`RAFTARIUM_TTL=1h $RAFTARIUM renew k`, "expire after 1h0m0s, because of a setting (RAFT"},
+		{`! RAFTARIUM_TTL=1h $RAFTARIUM cas k v w`, "nothing was changed"},
+		{`RAFTARIUM_TTL=1h $RAFTARIUM put k v --ttl 2h`, "index"},
+		{`RAFTARIUM_LOCK_TTL=1h $RAFTARIUM put k v`, "index"},
+		{`RAFTARIUM_TTL=43s $LOCK` + show, `"43s"`},
+		{`RAFTARIUM_TTL=1ms $LOCK --config ` + file + show, `"42s"`},
+		{`$LOCK --ttl 44s --config ` + file + show, `"44s"`},
+	} {
+		p := startLockScript(t, s, false, c.script)
+		p.wantExit(0)
+		if got := p.output.String(); !strings.Contains(got, c.want) ||
+			strings.Contains(got, "expire") != strings.Contains(c.want, "expire") {
+			t.Errorf("%s prints %q, want %q", c.script, got, c.want)
+		}
+	}
 }

@@ -1,14 +1,20 @@
 package main
 
 import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 )
 
 func TestARefusedMembershipChangeNamesTheServerInTheWay(t *testing.T) {
 	t.Parallel()
-	s, foreign := serveThree(t), serveThree(t)
-	foreign.put(1, "x", "1")
+	foreign := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"id":4,"cluster":"11111111-1111-4111-8111-111111111111"}`)
+	}))
+	defer foreign.Close()
+	s := serveThree(t)
 	s.put(2, "x", "1")
 	refused := func(want string, args ...string) {
 		t.Helper()
@@ -21,7 +27,7 @@ func TestARefusedMembershipChangeNamesTheServerInTheWay(t *testing.T) {
 	refused("address of S2", "add", "4="+s.addrs[1], "--learner")
 	refused("address of S2", "add", "4="+alias, "--learner")
 	refused("address of S2", "replace", "3", "4="+s.addrs[1])
-	refused("another cluster", "add", "4="+foreign.addrs[0], "--learner")
+	refused("another cluster", "add", "4="+foreign.Listener.Addr().String(), "--learner")
 	if members := s.must("members", "list"); strings.Contains(members, "S4") {
 		t.Fatalf("the learner was added:\n%s", members)
 	}

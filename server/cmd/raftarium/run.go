@@ -15,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/local/childproc"
 	"github.com/raftarium/raftarium/server/internal/web/pagebuild"
 	"github.com/raftarium/raftarium/server/supervisor"
 )
@@ -30,6 +31,7 @@ type runOptions struct {
 	logLevel  string
 	engine    string
 	etcd      string
+	firstPort childproc.Ports
 }
 
 func runCommand() *cobra.Command {
@@ -70,6 +72,8 @@ func runCommand() *cobra.Command {
 	f.BoolVar(&o.class, "class", false, "let a class on other machines follow your view; listens "+
 		"on :8080 unless --listen is set, and prints the address")
 	f.IntVar(&o.cfg.Nodes, "nodes", 3, "`number` of nodes, 1 to 9")
+	f.IntVar((*int)(&o.firstPort), "first-port", 0, "`port` of the first node; the other nodes "+
+		"use the ports after it; random free ports by default")
 	f.StringVar(&o.cfg.Dir, "data", "data", "`directory` for the cluster's data")
 	choiceFlag(cmd, &o.engine, "engine", "raftarium", []string{"raftarium", "etcd"},
 		"the Raft implementation that the nodes run")
@@ -105,6 +109,10 @@ func (o *runOptions) check() error {
 	if o.cfg.Dir == "" {
 		errs = append(errs, exit.Usagef("--data is empty: name a directory for the cluster's data"))
 	}
+	if o.firstPort < 0 || int(o.firstPort) > max(65536-o.cfg.Nodes, 0) {
+		errs = append(errs, exit.Usagef("--first-port %d: the ports of all nodes must be "+
+			"between 1 and 65535", o.firstPort))
+	}
 	if o.cfg.Nodes < 1 || o.cfg.Nodes > 9 {
 		return errors.Join(append(errs,
 			exit.Usagef("--nodes %d: a local cluster has 1 to 9 nodes", o.cfg.Nodes))...)
@@ -136,6 +144,7 @@ func (o *runOptions) run(out io.Writer) error {
 	attached := !signal.Ignored(syscall.SIGHUP) && hasTerminal()
 	hangup, stopHangups := notifyHangup()
 	defer stopHangups()
+	childproc.FirstPort.Store(int32(o.firstPort))
 	s, err := supervisor.Start(o.cfg)
 	if err != nil {
 		return remote.TLSFlagError(err)

@@ -15,12 +15,13 @@ import (
 	"github.com/raftarium/raftarium/server/attach"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
-	"github.com/raftarium/raftarium/server/supervisor"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd/runner"
 )
 
 // etcdRunFlags is the set of run flags that may be used with --engine etcd.
 var etcdRunFlags = map[string]bool{"listen": true, "nodes": true, "data": true, "engine": true,
-	"etcd": true, "restart": true, "allow-host": true, "allow-origin": true, "log-level": true}
+	"etcd": true, "restart": true, "allow-host": true, "allow-origin": true, "log-level": true,
+	"first-port": true}
 
 // runEtcd runs a local cluster of etcd processes.
 func (o *runOptions) runEtcd(cmd *cobra.Command) error {
@@ -40,10 +41,11 @@ func (o *runOptions) runEtcd(cmd *cobra.Command) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
 	lines := newMessageQueue()
-	e, err := supervisor.StartEtcd(ctx, supervisor.EtcdConfig{Program: o.etcd, Dir: o.cfg.Dir,
+	e, err := runner.Start(ctx, runner.Config{Program: o.etcd, Dir: o.cfg.Dir,
 		Nodes: o.cfg.Nodes, Restart: o.restart == "always", Build: version(),
 		Page: attach.Access{Listen: o.cfg.Listen, AllowHosts: o.cfg.AllowHosts,
-			AllowOrigins: o.cfg.AllowOrigins}, Log: logger(o.logLevel), Tell: lines.add})
+			AllowOrigins: o.cfg.AllowOrigins}, Log: logger(o.logLevel), Tell: lines.add},
+		o.firstPort)
 	if err != nil && ctx.Err() != nil {
 		return nil // the user interrupted the startup
 	}

@@ -76,8 +76,18 @@ func settable(f *pflag.Flag) bool {
 		f.Annotations[commandLineOnlyKey] == nil
 }
 
-// setFlag sets a flag. from names the source of the value for error messages.
+// sourceKey is the annotation in which setFlag records where a flag's value came from.
+const sourceKey = "raftarium-source"
+
+// settingSource returns where a flag's value came from, such as "RAFTARIUM_TTL" or "jobs.yaml:
+// ttl". It returns "" for a default and for a value from the command line.
+func settingSource(cmd *cobra.Command, name string) string {
+	return strings.Join(cmd.Flag(name).Annotations[sourceKey], "")
+}
+
+// setFlag sets a flag. from names the source of the value for messages.
 func setFlag(cmd *cobra.Command, name, from, value string) error {
+	_ = cmd.Flags().SetAnnotation(name, sourceKey, []string{from}) // the flag exists
 	err := cmd.Flags().Set(name, value)
 	var invalid *pflag.InvalidValueError
 	if errors.As(err, &invalid) {

@@ -10,20 +10,20 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"slices"
 	"syscall"
 )
 
 // windowChanged is forwarded, but does not end the wait for the lock.
 var windowChanged os.Signal = syscall.SIGWINCH
 
-// forwardedSignals returns the signals that are forwarded to the command.
+// forwardedSignals returns the signals that are forwarded to the command. It omits those that
+// the caller ignores, as nohup does, because the command inherits that only if there is no handler.
+// The Go runtime preserves an ignored SIGINT and SIGHUP, and replaces the others before main.
 func forwardedSignals() []os.Signal {
-	all := []os.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGQUIT, syscall.SIGUSR1,
-		syscall.SIGUSR2, syscall.SIGALRM, windowChanged}
-	if !signal.Ignored(syscall.SIGHUP) { // under nohup, the command must ignore it too
-		all = append(all, syscall.SIGHUP)
-	}
-	return all
+	return slices.DeleteFunc([]os.Signal{syscall.SIGINT, syscall.SIGHUP, syscall.SIGTERM,
+		syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2, syscall.SIGALRM, windowChanged},
+		signal.Ignored)
 }
 
 // group is the command's process group.

@@ -12,18 +12,14 @@ package lockrun
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"os/exec"
 	"os/signal"
 	"syscall"
 	"time"
 
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // TokenVariable is the environment variable in which the command receives the fencing token.
@@ -49,6 +45,7 @@ type Job struct {
 	Explain func(error) error
 
 	signals chan os.Signal
+	value   string // the value of the key, once the lock has been acquired
 }
 
 // Result describes how the command ended, or the signal that ended the wait for the lock.
@@ -63,8 +60,8 @@ type Result struct {
 // did not run or the lock was lost; exit.Status returns the status for it.
 func (j *Job) Run(ctx context.Context) (Result, error) {
 	// Report a mistyped command now, instead of after a long wait.
-	if _, err := exec.LookPath(j.Command[0]); err != nil {
-		return Result{}, j.startError(err)
+	if err := j.checkCommand(); err != nil {
+		return Result{}, err
 	}
 	// One subscription covers the wait, the command and the release, so that no signal can end this
 	// process while it holds the lock.
@@ -92,7 +89,12 @@ func (j *Job) Run(ctx context.Context) (Result, error) {
 	case err != nil:
 		return Result{}, err
 	}
-	return j.runHolding(lock)
+	j.value = lock.Value()
+	result, err := j.runHolding(lock)
+	if err == nil && result.Status != 0 {
+		j.warnOfLineEndings()
+	}
+	return result, err
 }
 
 // untilSignal calls f, and cancels its context when a signal arrives. It waits for f to return, and
@@ -116,48 +118,6 @@ func (j *Job) untilSignal(ctx context.Context, f func(context.Context)) (receive
 			}
 		}
 	}
-}
-
-// acquire tries the lock once, and then waits for it if another client holds it.
-func (j *Job) acquire(ctx context.Context, c *client.Client) (*client.Lock, error) {
-	first, cancel := context.WithTimeout(ctx, j.Timeout)
-	defer cancel()
-	lock, err := c.TryLock(first, j.Key, j.TTL)
-	if !errors.As(err, new(*client.ConditionError)) {
-		return lock, j.Explain(err)
-	}
-	if j.Wait == 0 {
-		return nil, exit.Error{Status: exit.LockBusy,
-			Err: fmt.Errorf("the lock %q is held by another client; the command was not run",
-				j.Key)}
-	}
-	if j.Wait != Forever {
-		ctx, cancel = context.WithTimeout(ctx, j.Wait)
-		defer cancel()
-	}
-	j.notify("waiting for the lock %q, which another client holds", j.Key)
-	lock, err = c.Lock(ctx, j.Key, j.TTL)
-	switch {
-	case err == nil:
-		return lock, nil
-	case errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return nil, exit.Error{Status: exit.LockBusy, Err: fmt.Errorf("the lock %q was not "+
-			"acquired within --wait %v; the command was not run", j.Key, j.Wait)}
-	}
-	return nil, j.Explain(err)
-}
-
-// startError returns the error for a command that cannot be started, with the status that a shell
-// would use.
-func (j *Job) startError(err error) error {
-	status := exit.CannotRun
-	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
-		status = exit.NotFound
-	}
-	for errors.Unwrap(err) != nil { // the wrappers only repeat the program's name
-		err = errors.Unwrap(err)
-	}
-	return exit.Error{Status: status, Err: fmt.Errorf("cannot run %q: %w", j.Command[0], err)}
 }
 
 func (j *Job) notify(format string, args ...any) {

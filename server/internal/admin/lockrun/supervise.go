@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"strings"
 	"syscall"
 	"time"
 
@@ -56,7 +57,8 @@ func (j *Job) runHolding(lock heldLock) (Result, error) {
 		return Result{}, j.lostError(lost, "the command was not run")
 	}
 	cmd := exec.Command(j.Command[0], j.Command[1:]...)
-	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d", TokenVariable, lock.Token()))
+	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d", TokenVariable, lock.Token()),
+		heldVariable+"="+strings.Join(append(enclosingLocks(), j.value), ","))
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = j.Stdin, j.Stdout, j.Stderr
 	g, err := startGroup(cmd, j.notify)
 	if err != nil {

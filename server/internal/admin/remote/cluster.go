@@ -27,6 +27,7 @@ type Cluster struct {
 	Group     string // the Raft group; empty for the first group
 	AllGroups bool   // the command applies to the whole cluster, whatever Group is
 	Timeout   time.Duration
+	LockLabel string          // see client.Options
 	TLS       tlsconfig.Files // from --tls-ca, --tls-cert and --tls-key
 
 	// Pool validates the fields, and returns the same pool at every call. It contacts no server.
@@ -112,7 +113,7 @@ func (c *Cluster) ClientFor(addresses []string) (*client.Client, error) {
 		cluster = c.UUID.String()
 	}
 	return client.New(addresses, client.Options{Token: opt.Token, Group: opt.Group, TLS: opt.TLS,
-		Give: c.Timeout, Cluster: cluster})
+		Give: c.Timeout, Cluster: cluster, LockLabel: c.LockLabel})
 }
 
 // Connect probes the endpoints, as Responsive does, and then returns a client.

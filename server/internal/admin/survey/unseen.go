@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 )
 
 // This file describes the members that have not sent their status. That this command cannot reach a
@@ -43,8 +43,7 @@ func (c *collector) describeUnseen(r *Server, newest *report) {
 
 // isStopped reports whether a member's reason for not reaching another member shows that the other
 // one is not running. Any other reason, such as a timeout, could also mean that the reporting
-// member is the one that is cut off. The texts are those of peers.DescribeError.
+// member is the one that is cut off.
 func isStopped(unreachable string) bool {
-	return strings.Contains(unreachable, "connection refused") ||
-		strings.Contains(unreachable, "closed the connection")
+	return unreachable == errcode.PeerRefused || unreachable == errcode.PeerClosed
 }

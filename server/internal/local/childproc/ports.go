@@ -3,8 +3,10 @@ package childproc
 import (
 	"crypto/rand"
 	"fmt"
+	"math"
 	"math/big"
 	"net"
+	"sync/atomic"
 )
 
 // FreeAddresses returns n addresses on 127.0.0.1 whose ports are free. The ports are below the
@@ -25,6 +27,38 @@ func FreeAddresses(n int) ([]string, error) {
 	}
 	if len(found) < n {
 		return nil, fmt.Errorf("finding %d free ports on 127.0.0.1: too few are free", n)
+	}
+	return found, nil
+}
+
+// Ports assigns ports on 127.0.0.1 to the servers of a local cluster. Its value is the first port,
+// or 0 for random ports.
+type Ports int
+
+// FirstPort holds the Ports that supervisor.Start uses. 'raftarium run' sets it. It is not a field
+// of supervisor.Config, because that package's exported API must not grow.
+var FirstPort atomic.Int32
+
+// Addresses returns n addresses with consecutive ports, starting offset ports after the first one.
+// It returns an error if one of them is not free. If p is 0, it returns FreeAddresses(n).
+func (p Ports) Addresses(offset, n int) ([]string, error) {
+	if p == 0 {
+		return FreeAddresses(n)
+	}
+	first := int(p) + offset
+	if first < 1 || first+n-1 > math.MaxUint16 {
+		return nil, fmt.Errorf("--first-port %d: the nodes need the ports up to %d, but ports go "+
+			"from 1 to 65535", p, first+n-1)
+	}
+	found := make([]string, n)
+	for i := range found {
+		found[i] = fmt.Sprintf("127.0.0.1:%d", first+i)
+		l, err := net.Listen("tcp", found[i])
+		if err != nil {
+			return nil, fmt.Errorf("--first-port %d: %w; choose a range of free ports that does "+
+				"not include the port of --listen", p, err)
+		}
+		_ = l.Close()
 	}
 	return found, nil
 }

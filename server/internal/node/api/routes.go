@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/server/internal/events/stream"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
@@ -88,8 +89,8 @@ func NoRoute(mux *http.ServeMux, r *http.Request, catchAll string) *respond.Prob
 
 // NoPath returns the status 404 error for an unknown path.
 func NoPath(r *http.Request) *respond.Problem {
-	return &respond.Problem{Status: http.StatusNotFound, Text: "no such path: " +
-		respond.Quote(r.URL.Path)}
+	return &respond.Problem{Status: http.StatusNotFound, Code: errcode.UnknownPath,
+		Text: "no such path: " + respond.Quote(r.URL.Path)}
 }
 
 // Methods returns the Allow header value for r's path. See server.Methods.

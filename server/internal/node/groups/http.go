@@ -10,6 +10,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -50,8 +51,9 @@ func (s *Set) serveUnknown(w http.ResponseWriter, r *http.Request) {
 	for _, g := range s.all() {
 		names = append(names, g.name)
 	}
-	meter.WriteError(w, &respond.Problem{Status: http.StatusNotFound, Text: "there is no group " +
-		respond.Quote(name) + "; there are: " + strings.Join(names, ", ")})
+	meter.WriteError(w, &respond.Problem{Status: http.StatusNotFound, Code: errcode.UnknownGroup,
+		Text: "there is no group " + respond.Quote(name) + "; there are: " +
+			strings.Join(names, ", ")})
 }
 
 // confirmAbsent returns nil if the cluster has no group of that name, and otherwise an error that

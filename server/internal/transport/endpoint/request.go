@@ -11,6 +11,7 @@ import (
 	"net/http/httptrace"
 	"strings"
 
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -140,7 +141,7 @@ func (e *StatusError) Error() string { return e.ErrorBody.Error }
 
 // UnknownGroup reports whether the request named a Raft group that does not exist.
 func (e *StatusError) UnknownGroup() bool {
-	return e.Status == http.StatusNotFound && strings.HasPrefix(e.Error(), "there is no group ")
+	return e.Why == errcode.UnknownGroup
 }
 
 // fromProxy reports whether the response did not come from a Raftarium server, but for example from
@@ -151,7 +152,10 @@ func (e *StatusError) fromProxy() bool { return e.Outcome == "" && e.Status < 50
 func ResponseError(addr string, status int, header http.Header, body []byte) *StatusError {
 	e := &StatusError{Status: status}
 	if json.Unmarshal(body, &e.ErrorBody) == nil && e.Error() != "" {
-		if HasPrefix(addr) && strings.HasPrefix(e.Error(), "no such path") {
+		if e.Why == "" {
+			e.Why = errcode.OfOlderServer(status, e.Error())
+		}
+		if HasPrefix(addr) && e.Why == errcode.UnknownPath {
 			e.ErrorBody.Error += "; check the path in the address " + addr
 		}
 		return e

@@ -18,6 +18,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -41,7 +42,7 @@ func DescribeError(err error) string {
 	case errors.As(err, &closed) && closed.Reason != "":
 		return "it refuses this server: " + closed.Reason
 	case hints.Refused(err):
-		return "connection refused: no server listens there"
+		return errcode.PeerRefused
 	case errors.As(err, &plain), errors.Is(err, http.ErrSchemeMismatch):
 		return "it does not use TLS, and this server does"
 	case errors.As(err, &authority):
@@ -52,7 +53,7 @@ func DescribeError(err error) string {
 		return "it does not accept the certificate of this server (" + tlsconfig.Alert(err) +
 			"): check its dates, and --tls-ca there"
 	case errors.Is(err, io.EOF), hints.Reset(err):
-		return "the other end closed the connection"
+		return errcode.PeerClosed
 	case hints.NoRoute(err):
 		return "there is no route to it"
 	case errors.As(err, &name) && !name.IsTimeout:

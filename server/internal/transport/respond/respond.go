@@ -186,10 +186,12 @@ func ReadProblem(r *http.Response, body []byte) *Problem {
 	}
 	p := &Problem{Status: r.StatusCode, Text: b.Error, Leader: b.Leader,
 		Retry: r.Header.Get("Retry-After") != "", Present: b.Present}
-	p.Why, _ = raft.ReasonNamed(b.Why)
+	if p.Why, _ = raft.ReasonNamed(b.Why); p.Why == raft.WhyNone {
+		p.Code = b.Why
+	}
 	if b.Why == wire.WhySessionExpired {
 		index, _ := strconv.ParseUint(r.Header.Get(wire.HeaderIndex), 10, 64) // 0 if it is missing
-		p.Code, p.Index = b.Why, raft.Index(index)
+		p.Index = raft.Index(index)
 	}
 	if b.Outcome == raft.OutcomeUnknown.String() {
 		p.Outcome = raft.OutcomeUnknown

@@ -55,8 +55,8 @@ var nextStep = map[string]string{
 	"quickjs-": "the lab, which tests a Raft that is written in the page",
 }
 
-// noticeStart starts the notice that scripts/build-wasm prints last if npm is missing or fails.
-const noticeStart = "The code editor "
+// noticeStart marks the notice that scripts/build-wasm prints last if npm is missing or fails.
+const noticeStart = "[!] "
 
 // build compiles the web UI and moves the result into the cache. It works in a copy of the source,
 // because the module cache is read-only.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -35,7 +36,8 @@ func (d *dataDir) path(name string) string { return filepath.Join(d.dir, name) }
 func (d *dataDir) file() string { return d.path("etcd.json") }
 
 // openDataDir opens or creates the data directory, locks it, and assigns the members' addresses.
-func openDataDir(dir string, nodes int) (d dataDir, unlock func(), err error) {
+func openDataDir(dir string, nodes int, ports childproc.Ports) (d dataDir, unlock func(),
+	err error) {
 	none := func() {}
 	if _, err := os.Stat(filepath.Join(dir, "cluster.json")); err == nil {
 		return d, none, fmt.Errorf("--data %s: the directory belongs to a cluster of Raftarium's "+
@@ -48,7 +50,7 @@ func openDataDir(dir string, nodes int) (d dataDir, unlock func(), err error) {
 		return d, none, err
 	}
 	d.dir = dir
-	if err = d.read(nodes); err != nil {
+	if err = d.read(nodes, ports); err != nil {
 		unlock()
 		return d, none, err
 	}
@@ -56,14 +58,14 @@ func openDataDir(dir string, nodes int) (d dataDir, unlock func(), err error) {
 }
 
 // read loads etcd.json, or creates it for a new cluster.
-func (d *dataDir) read(nodes int) error {
+func (d *dataDir) read(nodes int, ports childproc.Ports) error {
 	switch err := rundir.ReadSettings(d.file(), d); {
 	case errors.Is(err, os.ErrNotExist):
-		addresses, err := childproc.FreeAddresses(2 * nodes)
+		addresses, err := ports.Addresses(0, 2*nodes)
 		if err != nil {
 			return err
 		}
-		d.Token, d.Peers, d.Clients = uuid.NewString(), addresses[:nodes], addresses[nodes:]
+		d.Token, d.Clients, d.Peers = uuid.NewString(), addresses[:nodes], addresses[nodes:]
 		return d.write()
 	case err != nil:
 		return err
@@ -75,7 +77,19 @@ func (d *dataDir) read(nodes int) error {
 		return fmt.Errorf("%s holds a cluster with --nodes %d, not %d: use the same flags, or "+
 			"another --data", d.dir, len(d.Peers), nodes)
 	}
-	return d.freeClients()
+	if ports == 0 {
+		return d.freeClients()
+	}
+	addresses, err := ports.Addresses(0, 2*nodes)
+	if err != nil {
+		return err
+	}
+	if !slices.Equal(d.Peers, addresses[nodes:]) {
+		return fmt.Errorf("--first-port %d: %s holds a cluster with other ports, which etcd has "+
+			"stored: omit the flag, or use another --data", ports, d.dir)
+	}
+	d.Clients = addresses[:nodes]
+	return d.write()
 }
 
 func (d *dataDir) write() error {

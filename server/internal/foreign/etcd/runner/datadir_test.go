@@ -9,7 +9,7 @@ import (
 
 func TestTheDirectoryOfARaftariumClusterIsRefused(t *testing.T) {
 	dir := t.TempDir()
-	_, unlock, err := openDataDir(dir, 3)
+	_, unlock, err := openDataDir(dir, 3, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -17,7 +17,7 @@ func TestTheDirectoryOfARaftariumClusterIsRefused(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "cluster.json"), []byte("{}"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := openDataDir(dir, 3); err == nil || !strings.Contains(err.Error(),
+	if _, _, err := openDataDir(dir, 3, 0); err == nil || !strings.Contains(err.Error(),
 		"belongs to a cluster of Raftarium's own servers") {
 		t.Errorf("a directory with cluster.json: %v", err)
 	}

@@ -60,22 +60,23 @@ type member struct {
 var _ attach.Host = (*Cluster)(nil)
 
 // Start starts the etcd processes, waits until they respond, and serves the web UI. Its errors are
-// worded for the user of the command line.
-func Start(ctx context.Context, cfg Config) (*Cluster, error) {
+// worded for the user of the command line. The members use three ranges of ports in a row: those
+// for clients, those of the relays, and those to which the relays forward.
+func Start(ctx context.Context, cfg Config, ports childproc.Ports) (*Cluster, error) {
 	if cfg.Log == nil {
 		cfg.Log = slog.Default()
 	}
 	c := &Cluster{cfg: cfg, starter: childproc.NewStarter(), life: make(chan attach.Life, 64),
 		unlock: func() {}}
 	c.ctx, c.cancel = context.WithCancelCause(ctx)
-	if err := c.open(); err != nil {
+	if err := c.open(ports); err != nil {
 		c.Stop()
 		return nil, err
 	}
 	return c, nil
 }
 
-func (c *Cluster) open() (err error) {
+func (c *Cluster) open(ports childproc.Ports) (err error) {
 	if c.cfg.Program, c.version, err = findEtcd(c.cfg.Program); err != nil {
 		return err
 	}
@@ -84,11 +85,16 @@ func (c *Cluster) open() (err error) {
 	if err != nil {
 		return cmp.Or(rundir.InUse(c.cfg.Dir), hints.ListenError(c.cfg.Page.Listen, err))
 	}
+	n := c.cfg.Nodes
+	_, err = ports.Addresses(0, 3*n)
 	_ = trial.Close()
-	if c.dir, c.unlock, err = openDataDir(c.cfg.Dir, c.cfg.Nodes); err != nil {
+	if err != nil {
+		return cmp.Or(rundir.InUse(c.cfg.Dir), err)
+	}
+	if c.dir, c.unlock, err = openDataDir(c.cfg.Dir, n, ports); err != nil {
 		return err
 	}
-	if c.peers, err = childproc.FreeAddresses(c.cfg.Nodes); err != nil {
+	if c.peers, err = ports.Addresses(2*n, n); err != nil {
 		return err
 	}
 	relays, err := c.relays()

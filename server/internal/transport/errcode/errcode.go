@@ -1,0 +1,47 @@
+// Package errcode defines the values by which clients tell errors apart, so that they do not depend
+// on the wording of messages. The values are part of the protocol, and must not change.
+package errcode
+
+import (
+	"net/http"
+	"regexp"
+)
+
+// Values of the field why of an error response, in addition to those in package wire.
+const (
+	UnknownPath      = "unknownPath"      // the server has no such route
+	UnknownGroup     = "unknownGroup"     // the cluster has no such Raft group
+	UnknownOperation = "unknownOperation" // the server is too old for an encoded command
+	NoTTL            = "noTTL"            // the key to renew has no TTL
+)
+
+// Values of wire.MemberStatus.Unreachable which show that the member is not running. They are also
+// shown to the user.
+const (
+	PeerRefused = "connection refused: no server listens there"
+	PeerClosed  = "the other end closed the connection"
+)
+
+// released lists the responses that releases up to 0.4 send without a code. The patterns describe
+// those programs, so they stay as they are if a current message is reworded.
+var released = []struct {
+	status int
+	text   *regexp.Regexp
+	code   string
+}{
+	{http.StatusNotFound, regexp.MustCompile(`^no such path`), UnknownPath},
+	{http.StatusNotFound, regexp.MustCompile(`^there is no group `), UnknownGroup},
+	{http.StatusBadRequest,
+		regexp.MustCompile(`^the command is malformed: operation \d+ is unknown$`),
+		UnknownOperation},
+}
+
+// OfOlderServer returns the code for an error response that has none, or "".
+func OfOlderServer(status int, text string) string {
+	for _, r := range released {
+		if r.status == status && r.text.MatchString(text) {
+			return r.code
+		}
+	}
+	return ""
+}
