@@ -142,21 +142,29 @@ func TestWatchStreamsChangesFromEveryServer(t *testing.T) {
 
 func TestWatchLeavesAGroupQuiescent(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
+	c := newCluster(t, 3, quiescingSoon("a"))
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1")
 	var watches []*keyWatch
 	for id := range c.servers {
 		watches = append(watches, c.watchKeys(id, "/v1/groups/a/watch?key=x"))
 	}
 	c.awaitQuiescent(1)
-	for range 4 { // longer than the time after which a leaderless server ends a watch
+	// Any server that wakes up, however briefly, makes the leader send heartbeats.
+	const heartbeats = `messages_sent_total{class="heartbeat",group="a"}`
+	leader := *c.groups(1)[1].Leader
+	before := c.metric(leader, heartbeats)
+	// This is longer than the time after which a leaderless server ends a watch. Counting progress
+	// lines would not ensure that, because some of them are already buffered.
+	for start := time.Now(); time.Since(start) < 4*time.Second; {
 		for _, w := range watches {
 			if line, text := w.next(); line.Error != "" {
 				t.Fatal(text)
 			}
 		}
 	}
-	c.awaitQuiescent(1)
+	if after := c.metric(leader, heartbeats); after != before {
+		t.Errorf("the group woke up: the leader's heartbeats went from %s to %s", before, after)
+	}
 	write := c.must(1, "PUT", "/v1/groups/a/kv/x", "2")
 	for _, w := range watches {
 		w.expect(write, `{"type":"put","key":"x","value":"2"}`)

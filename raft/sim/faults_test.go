@@ -76,11 +76,12 @@ func faultsThenPeace(t *testing.T, seed uint64, cfg Config, until raft.Time) (el
 	return elections
 }
 
-// peace asks for a write and expects it to be done within thirty election time-outs: more than
-// package swarm allows without a remark, as here the clients go on.
+// peace asks for a write and expects it to be done within 20 election timeouts, or 6 of the longer
+// timeouts of slow disks and links, while the clients continue. That is 6 to 18 s with a real
+// server's settings. The slowest of the first 2,000 seeds use 81% and 83% of these two limits.
 func peace(t *testing.T, seed uint64, c *Cluster, src trace.Source) []trace.Event {
 	t.Helper()
-	patience := max(30*c.cfg.Raft.ElectionMax, 10*c.cfg.longestTimeout()) // disks may be slow
+	patience := max(20*c.cfg.Raft.ElectionMax, 6*c.cfg.longestTimeout())
 	from := c.Now()
 	if err := src.Do(trace.Command{ID: 9, Kind: trace.CommandPropose, Key: "peace",
 		Value: "1"}); err != nil {
