@@ -19,6 +19,8 @@
 //     orders.backup is one in format 1. lab.raftrace and lab.ndjson are a recording of the lab,
 //     with printed lines and one violation.
 //   - 0.4: level.backup, whose snapshot records feature level 3 though no key has a TTL. The key k
-//     has a long value, which is omitted from the session of a failed conditional write. Samples
-//     of work in the levels are in static/testdata/work.
+//     has a long value, which is omitted from the session of a failed conditional write.
+//     groups/1 to groups/3 are a cluster like that of 0.2, with a TTL in the log of the first
+//     group, and a TTL and a session in the snapshot of "orders"; all.backup.gz is its backup.
+//     Samples of work in the levels are in static/testdata/work.
 package released

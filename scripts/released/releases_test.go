@@ -62,6 +62,18 @@ func TestNamesOfTheReleasesAreStillListed(t *testing.T) {
 	}
 }
 
+// The tests of package static open these samples, so they must stay as they were released.
+func TestSamplesOfSavedWorkAreUnchanged(t *testing.T) {
+	testenv.History(t, v04.commit)
+	for _, name := range []string{"export-1.json", "link-1.txt", "storage-1.json"} {
+		path := "static/testdata/work/" + name
+		released, err := exec.Command("git", "show", v04.commit+":"+path).Output()
+		if err != nil || string(released) != readFile(t, "../../"+path) {
+			t.Errorf("%s is not the sample of release 0.4: %v", path, err)
+		}
+	}
+}
+
 func (r *release) checkListedNames(t *testing.T) {
 	testenv.History(t, r.commit)
 	files, err := exec.Command("git", "ls-tree", "--name-only", r.commit, "testdata/names/").

@@ -60,6 +60,24 @@ func TestDataDirectoriesWithGroupsOpenWhole(t *testing.T) {
 	c.do(3, "POST", "/v1/groups/log/ledger", "appended by this version")
 }
 
+func TestDataAndBackupOfRelease04OpenWhole(t *testing.T) {
+	t.Parallel()
+	dir := v04.unpack(t)
+	opened := newCluster(t, filepath.Join(dir, "groups"), 3, 3)
+	opened.startAll(currentBinary)
+	for _, c := range []*cluster{opened, restore(t, filepath.Join(dir, "all.backup.gz"), "kv")} {
+		for id := 1; id <= len(c.servers); id++ {
+			c.hasFirstGroup(id)
+			c.hasLedger(id, "/v1/groups/log")
+			c.hasLastValues(id, orders)
+			c.remembersSession(id, orders, "2")
+			c.hasTTL(id, "/v1/kv/owner", true)
+			c.hasTTL(id, orders+"/kv/lease", true)
+			c.hasTTL(id, orders+"/kv/key0", false)
+		}
+	}
+}
+
 func TestBackupsAreRestored(t *testing.T) {
 	t.Parallel()
 	dir := v02.unpack(t)
@@ -81,8 +99,8 @@ func restore(t *testing.T, backup, machine string, flags ...string) *cluster {
 	return c
 }
 
-// hasFirstGroup checks that a server has exactly the keys that release 0.2 wrote to the first
-// Raft group.
+// hasFirstGroup checks that a server has exactly the keys that releases 0.2 and 0.4 wrote to the
+// first Raft group.
 func (c *cluster) hasFirstGroup(id int) {
 	c.t.Helper()
 	const want = `{"keys":[{"key":"colour","value":"blue"},{"key":"jobs/1","value":"done"},` +
@@ -92,7 +110,7 @@ func (c *cluster) hasFirstGroup(id int) {
 	}
 }
 
-// hasLedger checks that a server has the ledger entries that releases 0.2 and 0.3 appended, at
+// hasLedger checks that a server has the ledger entries that releases 0.2 to 0.4 appended, at
 // their original indexes.
 func (c *cluster) hasLedger(id int, prefix string) {
 	c.t.Helper()

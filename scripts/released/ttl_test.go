@@ -78,7 +78,7 @@ func (c *cluster) hasOrdersWithTTLs(id int, prefix string) {
 	c.hasTTL(id, prefix+"/kv/key0", false)
 }
 
-// remembersSession retries a write that release 0.3 applied at index, and later overwrote. The
+// remembersSession retries a write that a release applied at index, and later overwrote. The
 // server must return that index, and must not apply the write again.
 func (c *cluster) remembersSession(id int, prefix, index string) {
 	c.t.Helper()
