@@ -33,3 +33,22 @@ func TestMatchIndexMayDropAfterAFollowerLostData(t *testing.T) {
 		}
 	}
 }
+
+// A hub that connects after a follower's restart receives the leader's earlier events, but none
+// from the follower's earlier process.
+func TestMatchIndexMayDropAfterARestartThatIsTheFirstKnownStart(t *testing.T) {
+	counts := func(match raft.Index) trace.Body {
+		return note(raft.Note{Kind: raft.NoteProgress, Peer: 3, Match: match, Next: match + 1})
+	}
+	s := led().tell(1, counts(1))
+	s.tell(3, trace.Started{Restart: true, Members: ids(1, 2, 3), Term: 1}).tell(1, counts(0))
+	c := check.New(trace.Header{})
+	for i := range s.evs {
+		if id := s.evs[i].ID; id.Node == 3 && id.Boot == 1 {
+			continue
+		}
+		for _, v := range c.Observe(&s.evs[i]) {
+			t.Errorf("%s: %s", v.Check, v.Text)
+		}
+	}
+}

@@ -15,7 +15,7 @@ type node struct {
 	armed     bool // enough is known of it to judge
 	skipping  bool // it has announced a gap in its events, which has not ended yet
 	resumes   bool // its own stream had a gap, so the next key frame is its own report
-	restarted bool // this is not the first incarnation that was told of
+	restarted bool // the server has run before, or may have
 	doubtful  bool // it may have lost what it acknowledged, and says so
 	forgot    bool // this incarnation may have lost its term and vote
 	failed    bool // its disk has failed
