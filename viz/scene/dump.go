@@ -30,11 +30,14 @@ func (w *writer) text(s string) { w.b = append(w.b, s...) }
 
 // lengths writes rounded numbers, each behind a space.
 func (w *writer) lengths(vs ...float32) {
+	// Many lengths end in exactly .5. The margin rounds them the same way on processors that fuse
+	// multiplication and addition, such as arm64, where the last bit can differ.
+	const half = 0.5 + 1.0/4096
 	for _, v := range vs {
 		w.b = append(w.b, ' ')
-		n := int64(v + 0.5)
+		n := int64(v + half)
 		if v < 0 {
-			n = -int64(0.5 - v)
+			n = -int64(half - v)
 		}
 		w.b = strconv.AppendInt(w.b, n, 10)
 	}

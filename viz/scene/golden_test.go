@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"flag"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -31,6 +32,15 @@ func TestDumps(t *testing.T) {
 			scene.Build(&p, e.State, view(830, 670, 1))
 			golden(t, e.Name+".txt", scene.Dump(&p))
 		})
+	}
+}
+
+func TestADumpIgnoresTheLastBitOfAHalfPixel(t *testing.T) {
+	dump := func(x float32) string {
+		return scene.Dump(&scene.Picture{Shapes: []scene.Shape{{Kind: scene.Disc, X: x, Spot: -1}}})
+	}
+	if exact, fused := dump(362.5), dump(math.Nextafter32(362.5, 0)); exact != fused {
+		t.Errorf("got %q and %q", exact, fused)
 	}
 }
 
