@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 	"sync"
 	"time"
 
@@ -29,7 +28,8 @@ func (f *features) expireKey(ctx context.Context, c *client.Client, r *rand.Rand
 	renewed := time.Now()
 	supported := f.expired.Load() > 0
 	_, err := c.PutTTL(ctx, key, nil, ttl)
-	if err != nil && supported && strings.Contains(err.Error(), "version") {
+	if refused, ok := errors.AsType[*client.RefusedError](err); ok && supported &&
+		(refused.Why == raft.WhyOldMember.Name() || refused.Why == raft.WhyUnannounced.Name()) {
 		f.report.violation("expiry", "after keys have expired, a write with a TTL was refused "+
 			"because of a member's version: "+err.Error())
 	}
