@@ -23,16 +23,20 @@ func TestMain(m *testing.M) {
 	if os.Getenv(labRole) != "" {
 		playLab()
 	}
-	var err error
-	if cacheDir, err = os.MkdirTemp("", "native"); err != nil {
+	dir, err := os.MkdirTemp("", "native")
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
+	}
+	// The cache is behind a symbolic link, like every temporary directory on macOS.
+	if cacheDir = filepath.Join(dir, "link"); os.Symlink(dir, cacheDir) != nil {
+		cacheDir = dir // Windows needs a privilege for links
 	}
 	status := m.Run()
 	for _, p := range sharedPrograms {
 		_ = p.Close()
 	}
-	_ = os.RemoveAll(cacheDir)
+	_ = os.RemoveAll(dir)
 	os.Exit(status)
 }
 

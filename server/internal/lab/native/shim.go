@@ -49,6 +49,8 @@ type loaded struct {
 }
 
 // unpackShims writes the shims to a subdirectory of cache that is named after their content hash.
+// It returns a path without symbolic links. Python resolves those in the paths of imported modules
+// but not in that of boot.py, which the shim would then mistake for one of the user's files.
 func unpackShims(cache string) (string, error) {
 	hash := sha256.New()
 	err := fs.WalkDir(shimFiles, ".", func(path string, _ fs.DirEntry, err error) error {
@@ -65,7 +67,7 @@ func unpackShims(cache string) (string, error) {
 		return "", err
 	}
 	if _, err := os.Stat(dir); err == nil {
-		return dir, nil
+		return filepath.EvalSymlinks(dir)
 	}
 	if err := os.MkdirAll(cache, 0o700); err != nil {
 		return "", err
@@ -84,7 +86,7 @@ func unpackShims(cache string) (string, error) {
 			return "", err
 		}
 	}
-	return dir, nil
+	return filepath.EvalSymlinks(dir)
 }
 
 // shimCommand returns the command that starts the interpreter with the shim. The interpreter starts
