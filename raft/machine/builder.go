@@ -14,7 +14,7 @@ func (b *builder) add(key, value []byte) {
 	}
 	at := len(b.entries)
 	b.entries = appendText(appendText(b.entries, key), value)
-	b.s.sum += b.s.hashing.of(b.entries[at:])
+	b.s.sum.add(key, b.entries[at:])
 	b.s.count++
 }
 

@@ -10,8 +10,45 @@ import (
 // it, so its definition must not change.
 //
 // It is the sum of one hash per entry, and takes constant time: a write subtracts the hash of the
-// stored entry and adds that of the new one.
-func (kv *KV) Checksum() uint64 { return kv.values.sum + kv.expiries.sum }
+// old entry and adds that of the new one.
+func (kv *KV) Checksum() uint64 { return kv.values.sum.total + kv.expiries.sum.total }
+
+// entrySum is the sum of the hashes of a sorted map's entries.
+type entrySum struct {
+	hashing hashing
+	total   uint64
+	// large caches the hashes of entries with at least largeEntry bytes, by key. Reading an old
+	// entry from main memory costs more than hashing a new one, which is in the CPU's cache.
+	large *sorted
+}
+
+const largeEntry = 4 << 10
+
+func (s *entrySum) add(key, entry []byte) {
+	hash := s.hashing.of(entry)
+	s.total += hash
+	if s.large != nil && len(entry) >= largeEntry {
+		s.large.set(key, binary.LittleEndian.AppendUint64(nil, hash))
+	}
+}
+
+func (s *entrySum) remove(key, entry []byte) {
+	if s.large == nil || len(entry) < largeEntry {
+		s.total -= s.hashing.of(entry)
+		return
+	}
+	hash, _ := s.large.get(key)
+	s.total -= binary.LittleEndian.Uint64(hash)
+	s.large.delete(key)
+}
+
+func (s *entrySum) copy() entrySum {
+	c := *s
+	if s.large != nil {
+		c.large = s.large.copy()
+	}
+	return c
+}
 
 // hashing selects what a sorted map's entries contribute to its sum.
 type hashing uint8
@@ -25,7 +62,9 @@ const (
 // newSummed returns an empty map that maintains the sum of its entries' hashes.
 func newSummed(h hashing) *sorted {
 	s := newSorted()
-	s.hashing = h
+	if s.sum.hashing = h; h == hashValues {
+		s.sum.large = newSorted()
+	}
 	return s
 }
 

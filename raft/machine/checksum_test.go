@@ -72,5 +72,8 @@ func TestIncrementalChecksumEqualsThatOfARestoredSnapshot(t *testing.T) {
 			t.Fatalf("at index %d the checksum is %#x, and %#x after a restore", i, got, want)
 		}
 		kv = restored.Clone().(*KV)
+		for key := range 200 { // this must not affect the clone
+			play(t, restored, i+1, Command{Op: OpDelete, Key: strconv.Itoa(key)})
+		}
 	}
 }

@@ -14,8 +14,7 @@ type sorted struct {
 	owner    *owner    // identifies the branches and leaves that this map may modify in place
 	count    int
 	bytes    int64 // the encoded size of all entries
-	hashing  hashing
-	sum      uint64 // of the hashes of all entries; see KV.Checksum
+	sum      entrySum
 }
 
 // branch holds a contiguous range of leaves. This second level keeps insertions fast, because a
@@ -38,7 +37,7 @@ func newSorted() *sorted { return &sorted{owner: new(owner)} }
 func (s *sorted) copy() *sorted {
 	s.owner = new(owner)
 	c := *s
-	c.branches, c.owner = slices.Clone(s.branches), new(owner)
+	c.branches, c.owner, c.sum = slices.Clone(s.branches), new(owner), s.sum.copy()
 	return &c
 }
 
@@ -131,10 +130,10 @@ func (s *sorted) set(key, value []byte) (found bool) {
 	at, end := l.find(key)
 	found = at < end
 	size := sizeOf(key) + sizeOf(value)
-	s.sum -= s.hashing.of(l.entries[at:end])
+	s.sum.remove(key, l.entries[at:end])
 	appendText(appendText(l.splice(s.owner, at, end, size)[:0], key), value)
 	s.bytes += int64(size - (end - at))
-	s.sum += s.hashing.of(l.entries[at : at+size])
+	s.sum.add(key, l.entries[at:at+size])
 	if !found {
 		s.count++
 	}
@@ -191,7 +190,7 @@ func (s *sorted) delete(key []byte) (found bool) {
 	s.count--
 	s.bytes -= int64(end - at)
 	br := s.mutableBranch(b)
-	s.sum -= s.hashing.of(br.leaves[n].entries[at:end])
+	s.sum.remove(key, br.leaves[n].entries[at:end])
 	br.leaves[n].splice(s.owner, at, end, 0)
 	br.leaves[n].index()
 	switch {
