@@ -12,8 +12,8 @@ import (
 // before.
 func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
 	fresh := node{id: n.id, boot: boot, armed: true, restarted: n.boot != 0 || s.Restart,
-		votes: n.votes, campaigns: n.campaigns, echoes: n.echoes, wordFrom: n.wordFrom, deaf: n.deaf,
-		term: s.Term, log: nodeLog{base: s.Base, runs: slices.Clone(s.Runs)},
+		votes: n.votes, campaigns: n.campaigns, echoes: n.echoes, wordFrom: n.wordFrom,
+		deaf: n.deaf, term: s.Term, log: nodeLog{base: s.Base, runs: slices.Clone(s.Runs)},
 		savedTerm: s.Term, savedVote: s.Vote, savedBy: c.at, applied: s.Snapshot.Index,
 		snapshot: s.Snapshot.Index, starting: true,
 		doubtful: n.doubtful, harm: n.harm, drift: n.drift,
