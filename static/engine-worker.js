@@ -2,6 +2,7 @@
 // first; after that both sides send frames as ArrayBuffers, and to the kit (wasm/kit) the page sends
 // {file}, {export} and {question} too. Each of them takes {clients}: what those were told, to be judged.
 // Says {ready: true}, {died: text} and {run} (wasm/worker/checkpoint.go).
+// It sends {partFailed: true} if a file could not be loaded (start/parts.js).
 // The browser tests send {idle: true}, and get the same back when all earlier messages are handled.
 // {engine: url, glue: url} starts an engine of an earlier version
 // (static/earlier), which is gzipped, with the wasm_exec.js of the Go that built it. So what this file
@@ -30,9 +31,15 @@ globalThis.raftariumPost = bytes => {
 	postMessage(copy, [copy]);
 };
 
-globalThis.raftariumDisks = name => import("./features/offline/kept-disks.js").then(m => m.open(name));
+function partFailed(error) {
+	postMessage({ partFailed: true });
+	throw error;
+}
+
+globalThis.raftariumDisks = name => import("./features/offline/kept-disks.js").catch(partFailed)
+	.then(m => m.open(name));
 globalThis.raftariumQuickJS = (url, loaded) => import("./features/build/quickjs-host.js")
-	.then(m => m.loadQuickJS(url)).then(loaded, died);
+	.then(m => m.loadQuickJS(url)).catch(partFailed).then(loaded, died);
 
 // Go sets its object while it starts; frames that came before wait for it.
 let engine;
@@ -74,7 +81,7 @@ function replace(glue) {
 const unpacked = ({ body }) => new Response(body.pipeThrough(new DecompressionStream("gzip")),
 	{ headers: { "Content-Type": "application/wasm" } });
 
-async function start({ engine: url, glue }) {
+async function load({ engine: url, glue }) {
 	if (glue) replace(glue);
 	const go = new Go();
 	let answer = await fetch(url);
@@ -83,6 +90,11 @@ async function start({ engine: url, glue }) {
 	const spare = answer.clone();
 	const { instance } = await WebAssembly.instantiateStreaming(answer, go.importObject)
 		.catch(async () => WebAssembly.instantiate(await spare.arrayBuffer(), go.importObject));
+	return { go, instance };
+}
+
+async function start(program) {
+	const { go, instance } = await load(program).catch(partFailed);
 	await go.run(instance);
 	died("");
 }

@@ -7,7 +7,8 @@
 // Which build a visitor sees hangs on the page that is kept, not on the worker that serves it: any
 // worker serves any build. So a new one need not push out the old one, which goes wrong if the page
 // asks for something just then: Chromium wakes the old one again, lets the new one wait for minutes,
-// and a reload meanwhile may never be answered. It takes over when no page is open.
+// and a reload meanwhile may never be answered. It takes over when no page is open, or to reload a
+// page of release 0.4 that cannot start (strandedPages).
 //
 // labFiles are the files that only /?build needs. They are cached only after the visitor has used that
 // page, and from then on with every new build.
@@ -18,10 +19,11 @@ const { build, files, labFiles } = self.site ?? {};
 const OURS = `raftarium ${self.registration.scope} `; // other pages of this host have their own
 const mine = OURS + build;
 const PAGE = OURS + "page"; // where the page of the newest build lies that is kept whole
+const OUTDATED = self.registration.scope + "outdated"; // in PAGE, if the host has another page
 const held = key => "raftarium build " + key;
 
 self.addEventListener("install", e => {
-	e.waitUntil(build ? keep() : withdraw());
+	e.waitUntil(build ? install() : withdraw());
 });
 
 self.addEventListener("activate", e => e.waitUntil(build ? begin() : retire()));
@@ -31,6 +33,7 @@ self.addEventListener("fetch", e => {
 	const url = new URL(e.request.url);
 	if (!url.href.startsWith(self.registration.scope)) return;
 	if (e.request.mode === "navigate") e.respondWith(page(e.request, url));
+	else if (url.href === self.registration.scope + "index.html") e.respondWith(checkPage(e.request));
 	else e.respondWith(part(e.request));
 });
 
@@ -41,6 +44,11 @@ self.addEventListener("message", e => {
 		e.waitUntil(self.navigator.locks.request(held(build), { mode: "shared" }, cacheLab));
 	}
 });
+
+async function install() {
+	await keep();
+	if ((await strandedPages()).length > 0) self.skipWaiting(); // only the active worker may reload them
+}
 
 /** keep fetches the whole build, and only then its page takes the place of the one before; if a file
  * is missing there is no new build. It holds the lock that an open page holds, so nobody sweeps it. */
@@ -55,7 +63,9 @@ function keep() {
 		try {
 			for (const name of files) await take(cache, new URL(name, scope).href);
 			await cacheLab();
-			await (await caches.open(PAGE)).put(scope, page);
+			const pages = await caches.open(PAGE);
+			await pages.put(scope, page);
+			await pages.delete(OUTDATED);
 		} catch (error) {
 			await caches.delete(mine);
 			throw error;
@@ -85,6 +95,38 @@ async function got(url, cache) {
 async function begin() {
 	await self.clients.claim();
 	await sweep();
+	for (const client of await strandedPages()) {
+		// Navigating to the same address with a fragment would only scroll. before-paint.js removes the ";".
+		const url = new URL(client.url);
+		if (url.hash) url.search += ";";
+		client.navigate(url).catch(() => {});
+	}
+}
+
+/** strandedPages returns the open pages that cannot start and cannot update themselves, because they
+ * are from release 0.4 or earlier. */
+async function strandedPages() {
+	const { held: locks } = await self.navigator.locks.query();
+	const stranded = [];
+	for (const client of await self.clients.matchAll({ type: "window", includeUncontrolled: true })) {
+		const names = locks.filter(lock => lock.clientId === client.id).map(lock => lock.name);
+		const itsBuild = names.find(name => name.startsWith(held("")))?.slice(held("").length);
+		if (!itsBuild || itsBuild === build || names.includes("raftarium updates itself")) continue;
+		if (await lacksProgram(client.url, itsBuild).catch(() => false)) stranded.push(client);
+	}
+	return stranded;
+}
+
+/** lacksProgram reports whether an address needs a program that is neither cached nor on the host. */
+async function lacksProgram(address, itsBuild) {
+	const { scope } = self.registration, query = new URL(address).searchParams;
+	const program = query.has("build") ? "lab" : query.get("engine");
+	if (!program || !address.startsWith(scope)) return false;
+	const dist = `${scope}${itsBuild}/dist/`;
+	const manifest = await (await part(dist + "manifest.json")).json();
+	const response = await part(new Request(dist + manifest[program].file, { cache: "force-cache" }));
+	await response.body?.cancel();
+	return !response.ok;
 }
 
 /** sweep lets go of older builds, but of those that a page which is open consists of. In this order
@@ -124,7 +166,20 @@ const kept = () => caches.match(self.registration.scope, { cacheName: PAGE });
 async function page(request, url) {
 	const top = new URL(self.registration.scope).pathname;
 	const isPage = url.pathname === top || url.pathname === top + "index.html";
-	return isPage && await kept() || fetch(request);
+	const cached = isPage && await kept();
+	if (!cached) return fetch(request);
+	if (!await caches.match(OUTDATED, { cacheName: PAGE })) return cached;
+	return got(self.registration.scope, "no-store").catch(() => cached);
+}
+
+/** checkPage fetches the host's page for site-update.js. If it differs from the cached page, that one
+ * is from then on served only without a network, until the new build is cached. */
+async function checkPage(request) {
+	const response = await fetch(request);
+	if (response.ok && await response.clone().text() !== await (await kept())?.text()) {
+		await (await caches.open(PAGE)).put(OUTDATED, new Response()).catch(() => {}); // storage is full
+	}
+	return response;
 }
 
 /** part answers with a file of any build that is kept. */

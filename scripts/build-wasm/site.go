@@ -3,6 +3,7 @@ package main
 import (
 	"crypto/sha256"
 	_ "embed"
+	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -24,6 +25,9 @@ var howTo string
 // workerName is the site's service worker. It stands beside index.html, as it may serve nothing
 // that lies above it.
 const workerName = "service-worker.js"
+
+// updateScript is inlined in the site's index.html, and reloads it after a deployment.
+const updateScript = "site-update.js"
 
 // site is the page as files for any host of the web, below one folder whose name says which build
 // it is: so files of two builds never mix, whatever caches stand between, and all may be kept for
@@ -239,6 +243,12 @@ func (s *site) index(page, policy string) (string, error) {
 	}
 	page = links.ReplaceAllString(page, "${1}"+s.build+"/${2}")
 	page = strings.Replace(page, open, `<html lang="en" data-site="`+s.build+`">`, 1)
+	// Browsers convert line endings before they compute a script's hash.
+	script := strings.ReplaceAll(string(s.files[updateScript]), "\r\n", "\n")
+	sum := sha256.Sum256([]byte(script))
+	policy = strings.Replace(policy, "script-src ",
+		"script-src 'sha256-"+base64.StdEncoding.EncodeToString(sum[:])+"' ", 1)
+	page = strings.Replace(page, "<script ", "<script>"+script+"</script>\n<script ", 1)
 	return strings.Replace(page, head, head+"\n"+
 		`<meta http-equiv="Content-Security-Policy" content="`+policy+`">`, 1), nil
 }

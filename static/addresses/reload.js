@@ -12,6 +12,9 @@ let saveOnExit = true; // false during reloadFromAddress
  * @param {() => Place} place
  */
 export function saveForReload(place) {
+	addEventListener("beforesiteupdate", e => {
+		if (place().lost) e.preventDefault(); // the run has too many actions to be restored
+	});
 	addEventListener("pagehide", () => {
 		try {
 			if (saveOnExit) sessionStorage.setItem(KEY, JSON.stringify({ href: location.href, place: place() }));

@@ -127,6 +127,13 @@ export class Api {
 		this.#known = view.violations.length;
 	}
 
+	/** standAlone resolves ready on a page that has no cluster of its own, and refuses all requests. */
+	standAlone() {
+		const why = "No cluster is open.";
+		this.attach(() => NOTHING, async () => ({ accepted: false, why }), () => Promise.reject(new Error(why)));
+		this.#settle.resolve();
+	}
+
 	/** fail rejects ready: there will never be a view. */
 	fail(text) { this.#settle.reject(new Error(text)); }
 

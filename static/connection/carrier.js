@@ -1,6 +1,7 @@
 // Carries frames between the stage and a source of events: the engine in a Worker, or a live
 // cluster behind a WebSocket. It never looks into a frame.
 
+import { startWorker } from "../start/parts.js";
 import { watchHeartbeats, withHeartbeats } from "./dead-socket.js";
 import { askLocalServer } from "./attach-fallback.js";
 import { fetched } from "../start/on-demand.js";
@@ -145,7 +146,7 @@ class Waiting {
 
 /** Engine is the simulation in a Worker, or the kit, which may be given {file} or {moment} first. */
 class Engine {
-	#worker = new Worker(new URL("../engine-worker.js", import.meta.url));
+	#worker = startWorker();
 	#to = null;
 	#told;
 	#early = [];

@@ -49,7 +49,10 @@
 	// A page whose modules do not come would say for ever that it is loading.
 	addEventListener("error", ({ target }) => {
 		const said = target.localName === "script" && document.querySelector("#load-text");
-		if (said) said.textContent = "A part of this page could not be loaded. Reload it, or check whether a "
-			+ "proxy blocks it.";
+		if (!said) return;
+		said.textContent = location.protocol === "file:"
+			? "This page needs a web server, because browsers do not run it from a file. Publish its folder, "
+				+ "or run “python3 -m http.server” in it and open http://localhost:8000."
+			: "A part of this page could not be loaded. Reload it, or check whether a proxy blocks it.";
 	}, true);
 }

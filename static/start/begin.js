@@ -2,12 +2,15 @@
 // painted.
 
 import { fetched } from "./on-demand.js";
+import { partFailed } from "./parts.js";
 import { alone, api, say, shown } from "./ready.js";
 
 /** @type {Record<string, () => Promise<any>>} */
 const layouts = { print: () => fetched("sharing/print-sheet"), compare: () => fetched("compare/compare-desk"),
 	museum: () => fetched("scenarios/museum-hall"), lessons: () => fetched("scenarios/lesson-hall", false) };
-const first = () => (alone ? layouts[alone]().then(m => m.lay()) : import("../app.js"));
+const first = () => (alone ? layouts[alone]().then(m => m.lay()).then(() => api.standAlone())
+	: import("../app.js").catch(partFailed));
+const header = () => import("../panels/layout/page-header.js").catch(partFailed);
 
 const { lang } = document.documentElement; // see before-paint.js
 const speak = async () => (await fetched("languages/language", false)).speak(lang);
@@ -16,7 +19,7 @@ const translated = lang !== "en" && speak().catch(error => {
 	console.info("raftarium: reading the translations:", error);
 });
 
-shown.then(() => translated).then(() => Promise.all([import("../panels/layout/page-header.js"), first()])).catch(error => {
+shown.then(() => translated).then(() => Promise.all([header(), first()])).catch(error => {
 	api.fail(error.message);
 	say("A part of this page could not be loaded. Check the connection and reload the page.");
 	console.error("raftarium:", error);

@@ -1,12 +1,14 @@
 // What most visits do not need stands in features/, a folder for each, with its style sheets. It is
 // fetched when it is first asked for.
 
+import { partFailed } from "./parts.js";
+
 const waiting = new Map();
 
 /** fetched brings the module features/NAME.js and, if it is a panel, its style sheet, once. */
 export function fetched(name, sheet = true) {
 	if (!waiting.has(name)) {
-		const both = Promise.all([import(`../features/${name}.js`), sheet && styled(name)])
+		const both = Promise.all([import(`../features/${name}.js`).catch(partFailed), sheet && styled(name)])
 			.catch(error => { throw new Error(why(), { cause: error }); });
 		both.catch(() => waiting.delete(name)); // the next use tries again
 		waiting.set(name, both);
@@ -47,5 +49,5 @@ export function styled(name, parent = document.head) {
 			failed(new Error(`${name}.css could not be fetched`));
 		};
 		parent.append(link);
-	});
+	}).catch(partFailed);
 }

@@ -1,11 +1,13 @@
 // Fetches, compiles and starts the stage's Go program, and notices when it ends.
 
+import { fetchPart, partFailed } from "./parts.js";
+
 const KEPT = 60; // lines of the program's last words
 
 /** programs reads which files this build of the page consists of. */
 export async function programs() {
 	const url = new URL("../dist/manifest.json", import.meta.url);
-	const answer = await fetch(url);
+	const answer = await fetchPart(url);
 	if (!answer.ok) throw new Error(`reading ${url.pathname}: ${answer.status}`);
 	const manifest = await answer.json();
 	const at = file => new URL("../dist/" + file, import.meta.url).href;
@@ -46,7 +48,7 @@ export async function compile({ url, bytes }, progress) {
  * @param {(text: string) => void} ended the program has ended; text is its last words
  */
 export async function start(program, ended) {
-	await import("../dist/wasm_exec.js");
+	await import("../dist/wasm_exec.js").catch(partFailed);
 	const last = lastWords();
 	const go = new globalThis.Go();
 	ignoreAfterExit(go);
@@ -63,7 +65,7 @@ function ignoreAfterExit(go) {
 }
 
 async function load(url) {
-	const answer = await fetch(url, { priority: "high" });
+	const answer = await fetchPart(url, { priority: "high" });
 	if (!answer.ok) throw new Error(`fetching ${url}: ${answer.status}`);
 	return answer;
 }

@@ -2,6 +2,7 @@
 // described in wasm/lab/messages.go.
 
 import { fetched } from "../../start/on-demand.js";
+import { startWorker } from "../../start/parts.js";
 import { programs } from "../../start/programs.js";
 import { Watchdog } from "./watchdog.js";
 
@@ -19,7 +20,7 @@ export class LabThread {
 	/** whether the program has been downloaded and started */ ready = false;
 	/** the ID of the job whose code the worker ran last, or 0 */ runningJob = 0;
 
-	#worker = new Worker(new URL("../../engine-worker.js", import.meta.url));
+	#worker = startWorker();
 	#watchdog = new Watchdog(() => this.send({ type: "ping" }), () => this.end(HUNG, this.runningJob));
 	#owner;
 	/** why the thread has ended, or "" */ #endText = "";

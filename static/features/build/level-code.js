@@ -97,7 +97,9 @@ export class LevelCode {
 	pass(text) {
 		const { id, number, section } = this.#level, own = sectionOf(text, number);
 		this.#work.setFailing(id, false);
-		if (this.borrowed && !section || this.#work.passed.has(id)) return; // our Raft does not count as theirs
+		if (this.borrowed && !section) return; // our Raft does not count as theirs
+		this.#work.requestPersistence();
+		if (this.#work.passed.has(id)) return;
 		this.#work.markPassed(id);
 		if (own) this.#updateLater(file => (hasSection(file, number, section) ? withSection(file, number, own) : null));
 	}

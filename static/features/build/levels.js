@@ -2,6 +2,7 @@
 
 import { LOOKS, mannered } from "../../addresses/uri.js";
 import { why } from "../../start/on-demand.js";
+import { fetchPart } from "../../start/parts.js";
 
 /**
  * @typedef {object} Level
@@ -28,7 +29,7 @@ export const FINAL = "final", WATCH = "watch";
  * @returns {Promise<Level[]>}
  */
 export async function loadLevels() {
-	const response = await fetch(new URL("../../dist/levels.json", import.meta.url)).catch(() => null);
+	const response = await fetchPart(new URL("../../dist/levels.json", import.meta.url)).catch(() => null);
 	if (!response?.ok) throw new Error(why());
 	/** @type {{levels: Level[], final: Level}} */
 	const { levels, final } = await response.json();

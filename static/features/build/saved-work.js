@@ -117,6 +117,14 @@ export class SavedWork {
 		this.#report();
 	}
 
+	/** requestPersistence asks the browser not to evict the work. It asks only once, because Firefox shows a prompt. */
+	requestPersistence() {
+		if (this.#storage.get("persistenceRequested")) return;
+		this.#storage.set("persistenceRequested", "yes");
+		if (this.#storage.problem) this.#storage.remove("persistenceRequested"); // it would ask at every visit
+		else globalThis.navigator?.storage?.persist?.().catch(() => {});
+	}
+
 	/** failing holds the IDs of the passed levels whose code failed its latest test. */
 	get failing() { return new Set(this.#storage.names("failing.")); }
 

@@ -76,9 +76,11 @@ class WorkMenu extends Panel {
 		this.#attached = host;
 		host.work.onStatus(() => this.#showStatus());
 		this.#showStatus();
-		addEventListener("beforeunload", e => {
-			if (host.work.problem && Object.keys(host.work.contents().code).length > 0) e.preventDefault();
-		});
+		for (const type of ["beforeunload", "beforesiteupdate"]) {
+			addEventListener(type, e => {
+				if (host.work.problem && Object.keys(host.work.contents().code).length > 0) e.preventDefault();
+			});
+		}
 	}
 
 	/** open shows the dialog. */
@@ -109,7 +111,8 @@ class WorkMenu extends Panel {
 
 	#showStatus() {
 		const { problem, notice } = this.#host.work;
-		setText(this.find(".state"), problem || "Your work is saved in this browser at each change.");
+		setText(this.find(".state"), problem || "Your work is saved in this browser at each change. "
+			+ "A browser may delete it, for example after a week without a visit, so export it to keep a copy.");
 		setText(this.find(".opener"), problem ? "Not saved" : "Your work");
 		this.toggleAttribute("data-unsaved", problem !== "");
 		const text = problem !== this.#warned && problem || notice;

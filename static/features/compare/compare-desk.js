@@ -124,6 +124,7 @@ async function shown(box, query) {
 	frame.src = `${query}&embed=pair`;
 	box.append(frame);
 	await new Promise(done => { frame.onload = done; });
+	frame.onload = () => location.reload(); // the frame has replaced itself after a deployment
 	const api = frame.contentWindow.raftarium;
 	await api.ready;
 	// The frame's own header is hidden, so it follows this page's choice of language.

@@ -10,6 +10,7 @@ import { isCommand } from "../../commands/commands.js";
 import { mannered, toQuery } from "../../addresses/uri.js";
 import { ask, board, find, page as untypedPage, toast } from "../../page/page.js";
 import { complete } from "../../panels/progress.js";
+import { fetchPart } from "../../start/parts.js";
 import { built } from "../../start/ready.js";
 import { shareLink } from "../../page/share-link.js";
 import { spoken } from "../../text/html.js";
@@ -83,7 +84,7 @@ export class Course {
 		await this.go(this.index, "replace");
 		// Runs with a Raft rule switched off are simulated by a second WebAssembly module
 		// (wasm/kit), so prefetch that module.
-		fetch((await built).kit.url, { priority: "low" }).then(r => r.blob()).catch(() => {});
+		fetchPart((await built).kit.url, { priority: "low" }).then(r => r.blob()).catch(() => {});
 		return true;
 	}
 

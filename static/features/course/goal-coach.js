@@ -3,6 +3,7 @@
 // delays the stage.
 
 import { transports } from "../../connection/carrier.js";
+import { startWorker } from "../../start/parts.js";
 import { built } from "../../start/ready.js";
 
 /** @typedef {import("./steps.js").Goal & {uri: string, at: number}} Task see coach.Task */
@@ -21,7 +22,7 @@ class CoachWorker {
 
 	start() {
 		if (this.#worker) return this.#worker;
-		const worker = this.#worker = new Worker(new URL("../../engine-worker.js", import.meta.url));
+		const worker = this.#worker = startWorker();
 		worker.onmessage = ({ data }) => this.#receive(data);
 		worker.onerror = ({ message }) => this.#fail(message || "It could not be started.");
 		built.then((/** @type {any} */ { kit }) => worker.postMessage({ engine: kit.url }));

@@ -1,5 +1,7 @@
 // Loads the course's steps, which scripts/internal/course compiles.
 
+import { fetchPart } from "../../start/parts.js";
+
 /**
  * @typedef {object} Step one screen; see Step in scripts/internal/course for the fields
  * @property {string} id
@@ -66,7 +68,7 @@ export const chapterKey = chapter => `course-${chapter + 1}`;
  * @param {string} name
  */
 export async function fetchJSON(name) {
-	const response = await fetch(new URL(`../../dist/${name}.json`, import.meta.url));
+	const response = await fetchPart(new URL(`../../dist/${name}.json`, import.meta.url));
 	if (!response.ok) throw new Error(`fetching ${name}.json: status ${response.status}`);
 	return response.json();
 }

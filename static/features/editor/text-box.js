@@ -2,6 +2,7 @@
 // CodeMirror (scripts/internal/codemirror) if this build has it, and otherwise PlainBox.
 
 import { styled } from "../../start/on-demand.js";
+import { partFailed } from "../../start/parts.js";
 import { programs } from "../../start/programs.js";
 import { PlainBox } from "./plain-box.js";
 
@@ -62,7 +63,8 @@ export async function createTextBox(parent, host) {
 		if (codeMirror) {
 			parent.append(container);
 			const root = container.attachShadow({ mode: "open" });
-			const [{ CodeMirrorBox }] = await Promise.all([import(codeMirror.url), styled("editor/codemirror", root)]);
+			const [{ CodeMirrorBox }] = await Promise.all([import(codeMirror.url).catch(partFailed),
+				styled("editor/codemirror", root)]);
 			const listing = Object.assign(document.createElement("div"), { className: "listing editable" });
 			return new CodeMirrorBox(root.appendChild(listing), host);
 		}

@@ -5,6 +5,7 @@ import { args } from "../../commands/intents.js";
 import { withHistoryEntry } from "../../addresses/history.js";
 import { place } from "../../page/page-intents.js";
 import { fetched } from "../../start/on-demand.js";
+import { startWorker } from "../../start/parts.js";
 import { saveFile } from "./save-file.js";
 
 const MOST = 256; // MB of a file
@@ -132,7 +133,7 @@ class FileDesk {
 	/** ask gives a kit of its own a file and a wish, and waits for what comes of it. */
 	async #ask(file, wish) {
 		const [url, bytes] = await Promise.all([this.#kit(), file.arrayBuffer()]);
-		const worker = new Worker(new URL("../../engine-worker.js", import.meta.url));
+		const worker = startWorker();
 		try {
 			const done = await new Promise((answer, failed) => {
 				const fail = text => failed(new Error(text));

@@ -2,6 +2,7 @@
 // wasm/film/main.go lists its requests.
 
 import { why as loadFailure } from "../../start/on-demand.js";
+import { startWorker } from "../../start/parts.js";
 
 const FAILED = "The picture could not be encoded.";
 
@@ -9,7 +10,7 @@ const FAILED = "The picture could not be encoded.";
 
 /** Encoder is the worker of one film. It responds to requests in the order they were sent. */
 export class Encoder {
-	#worker = new Worker(new URL("../../engine-worker.js", import.meta.url));
+	#worker = startWorker();
 	/** @type {{resolve: (bytes: Bytes) => void, reject: (error: unknown) => void}[]} */
 	#pending = [];
 	/** @type {unknown} why the worker was terminated; null while it runs */

@@ -1,5 +1,6 @@
 // The page in another language than English, by the rows of the files in texts.
 
+import { fetchPart, partFailed } from "../../start/parts.js";
 import { fill, READ, shown, spoken } from "../../text/html.js";
 import { withInlineCode } from "./inline-code.js";
 import { Phrases, rowsOf } from "./phrases.js";
@@ -38,7 +39,8 @@ async function translateLabTexts() {
 	const own = phrases, code = document.documentElement.lang;
 	if (!own || !labIncluded) return;
 	try {
-		const [{ LabPhrases }, file] = await Promise.all([import("./lab-phrases.js"), texts(LAB_FILES)]);
+		const [{ LabPhrases }, file] = await Promise.all([import("./lab-phrases.js").catch(partFailed),
+			texts(LAB_FILES)]);
 		if (own !== phrases) return; // the language has changed meanwhile
 		labPhrases = new LabPhrases(rowsOf(file, code), text => own.say(text));
 		fillLabTexts(document);
@@ -59,7 +61,7 @@ const LAB_FILES = ["lab/stories", "lab/rules", "lab/examples"];
 
 async function texts(names) {
 	const files = await Promise.all(names.map(async name => {
-		const file = await fetch(new URL(`texts/${name}.txt`, import.meta.url));
+		const file = await fetchPart(new URL(`texts/${name}.txt`, import.meta.url));
 		if (!file.ok) throw new Error(`reading the translations in ${name}.txt: ${file.status}`);
 		return file.text();
 	}));
@@ -81,7 +83,7 @@ export async function choose(code) {
 	} catch {
 		query.set("lang", code); // then the address keeps it
 	}
-	history.replaceState(history.state, "", "?" + query);
+	history.replaceState(history.state, "", "?" + query + location.hash);
 }
 
 // fillLabTexts translates the elements that have their English text in data-lab-text.

@@ -1,5 +1,6 @@
 // The library of scenarios: runs with captions, each a link. Fetched when it is first asked for.
 
+import { fetchPart } from "../../start/parts.js";
 import { exhibitNamed } from "./exhibits.js";
 
 const asked = new Map();
@@ -7,7 +8,7 @@ const asked = new Map();
 // read gives a file of the library, made into what the page needs; it is fetched once.
 function read(name, make) {
 	if (!asked.has(name)) {
-		const all = fetch(new URL(`../../dist/${name}.json`, import.meta.url)).then(async answer => {
+		const all = fetchPart(new URL(`../../dist/${name}.json`, import.meta.url)).then(async answer => {
 			if (!answer.ok) throw new Error(`reading the ${name}: ${answer.status}`);
 			return make(await answer.json());
 		});

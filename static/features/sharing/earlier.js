@@ -2,6 +2,7 @@
 // earlier/) that created a shared link.
 
 import { editionOf } from "../../addresses/uri.js";
+import { fetchPart } from "../../start/parts.js";
 import { exhibitNamed } from "../scenarios/exhibits.js";
 
 /** @typedef {{rules: number, earlier: number[], etcd: ?{url: string}}} Programs from programs() of start/programs.js */
@@ -44,7 +45,7 @@ export function engine(rules, programs, toast) {
 export async function edition(name, wanted, { earlier }) {
 	for (const rules of earlier.toReversed()) {
 		const [tours, museum] = await Promise.all(["scenarios.json", "museum.json"].map(async file =>
-			(await fetch(fileUrl(rules, file))).json()));
+			(await fetchPart(fileUrl(rules, file))).json()));
 		const found = tours.find((/** @type {{name: string}} */ t) => t.name === name)
 			?? exhibitNamed(museum, name);
 		if (found && editionOf(found.uri) === wanted) return found;

@@ -90,8 +90,8 @@ class ShareCard extends Card {
 		const code = frameFor(this.#url(withLayout("") + "&embed"), own ? `Raftarium: ${own}` : "Raftarium");
 		const { site } = document.documentElement.dataset;
 		this.#copy(code, site === undefined
-			? "Copied, but other sites cannot reach this machine. Run “make site”, publish the "
-				+ "folder that it writes, and copy the code there"
+			? "Copied, but this server does not allow other sites to show its page in a frame. "
+				+ "Run “make site”, publish the folder that it writes, and copy the code there"
 			: "Copied. Paste it into the HTML of your page");
 	}
 

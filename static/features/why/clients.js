@@ -3,6 +3,7 @@
 // this run, so that nothing more is fetched.
 
 import { engineOf } from "../../addresses/uri.js";
+import { startWorker } from "../../start/parts.js";
 
 const OFTEN = 1000; // milliseconds between two looks
 const SOON = 20;    // while there is more than one look takes
@@ -68,7 +69,7 @@ class Clients {
 		if (program === this.#program) return;
 		this.#worker?.terminate();
 		this.#program = program;
-		this.#worker = new Worker(new URL("../../engine-worker.js", import.meta.url));
+		this.#worker = startWorker();
 		this.#worker.postMessage({ engine: this.#programs[program].url });
 	}
 

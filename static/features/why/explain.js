@@ -1,5 +1,7 @@
 // Why it is as it is: the kit (wasm/kit) answers, in a Worker that stays for the next question.
 
+import { startWorker } from "../../start/parts.js";
+
 const QUESTIONS = ["leader", "commit", "read", "win"];
 
 let kit = null;
@@ -31,7 +33,7 @@ export async function explain(url, now, names, question, about = 0) {
 }
 
 function begin(url) {
-	const worker = new Worker(new URL("../../engine-worker.js", import.meta.url));
+	const worker = startWorker();
 	const end = text => {
 		worker.terminate();
 		kit = null; // the next question starts another one
