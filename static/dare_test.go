@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/viz/panel"
 )
 
 // These values mirror the rules of the game in features/dare, in which a player injects faults to
@@ -30,7 +31,9 @@ type player struct {
 	state   trace.State
 	alone   []bool // whether each server is isolated
 	moves   []string
-	lost    string // text of the violation that reports a lost write
+	lost    string      // text of the violation that reports a lost write
+	book    *panel.Book // nil while searching for a winning game
+	events  uint64      // the number of events in the book
 }
 
 func newPlayer(t *testing.T, uri, bug string) *player {
@@ -58,13 +61,35 @@ func (p *player) run(span raft.Time) {
 		var evs []trace.Event
 		evs, reached, _ = p.cluster.Next(end, nil)
 		for i := range evs {
+			p.record(&evs[i])
 			world.Apply(&p.state, nil, &evs[i])
 			for _, v := range p.checker.Observe(&evs[i]) {
-				if v.Check == "writesKept" {
+				if v.Check == "writesKept" && p.lost == "" {
 					p.lost = v.Text
+					p.record(&trace.Event{At: evs[i].At, Body: v})
 				}
 			}
 		}
+	}
+}
+
+func (p *player) record(ev *trace.Event) {
+	if p.book != nil {
+		p.book.Write(p.events, ev, &p.state)
+		p.events++
+	}
+}
+
+// checkReportedWrite plays a winning game, and checks that the view names the write that is lost.
+func (p *player) checkReportedWrite(t *testing.T, seed uint64) {
+	p.book = panel.NewBook(p.cluster.Header())
+	p.play(seed)
+	var v panel.View
+	panel.Build(&v, &panel.Input{Header: p.cluster.Header(), State: &p.state, Book: p.book,
+		Ordinal: p.events})
+	write := v.Log.Reported
+	if !strings.Contains(p.lost, fmt.Sprintf(" %d of term %d ", write.Index, write.Term)) {
+		t.Errorf("the view reports the write %+v for %q", write, p.lost)
 	}
 }
 
@@ -136,7 +161,7 @@ func (p *player) play(seed uint64) {
 // TestTheDareIsWonByAFewMoves searches for random games that lose an acknowledged write. It must
 // find one at every level except the first, which runs correct Raft.
 func TestTheDareIsWonByAFewMoves(t *testing.T) {
-	levels, game := read(t, "features/dare/levels.js"), read(t, "features/dare/game.js")
+	levels := read(t, "features/dare/levels.js")
 	uri := regexp.MustCompile(`"(sim:[^"]+)"`).FindStringSubmatch(levels)
 	bugs := regexp.MustCompile(`\bbug: "([\w-]*)"`).FindAllStringSubmatch(levels, -1)
 	if uri == nil || len(bugs) < 3 || !strings.Contains(levels,
@@ -144,7 +169,6 @@ func TestTheDareIsWonByAFewMoves(t *testing.T) {
 		t.Fatalf("levels.js has no cluster, not %d moves, or few levels: %v", dareMoves, bugs)
 	}
 	const standard, maxGames = 400, 6000 // numbers of games to try
-	const place = `(?:index|entry) (\d+) of term (\d+)`
 	for _, bug := range bugs {
 		games := maxGames
 		if bug[1] == "" {
@@ -155,10 +179,7 @@ func TestTheDareIsWonByAFewMoves(t *testing.T) {
 			p := newPlayer(t, uri[1], bug[1])
 			p.play(uint64(seed))
 			if won = p.lost != ""; won {
-				found := regexp.MustCompile(place).MatchString(p.lost)
-				if !strings.Contains(game, place) || !found {
-					t.Errorf("game.js does not find the place of the write in %q", p.lost)
-				}
+				newPlayer(t, uri[1], bug[1]).checkReportedWrite(t, uint64(seed))
 				t.Logf("%s: game %d: %s: %s", bug[1], seed, strings.Join(p.moves, ", "), p.lost)
 				break
 			}

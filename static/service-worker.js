@@ -20,6 +20,7 @@ const OURS = `raftarium ${self.registration.scope} `; // other pages of this hos
 const mine = OURS + build;
 const PAGE = OURS + "page"; // where the page of the newest build lies that is kept whole
 const OUTDATED = self.registration.scope + "outdated"; // in PAGE, if the host has another page
+const UPDATES_ITSELF = "raftarium updates itself"; // the lock of site-update.js
 const held = key => "raftarium build " + key;
 
 self.addEventListener("install", e => {
@@ -111,7 +112,7 @@ async function strandedPages() {
 	for (const client of await self.clients.matchAll({ type: "window", includeUncontrolled: true })) {
 		const names = locks.filter(lock => lock.clientId === client.id).map(lock => lock.name);
 		const itsBuild = names.find(name => name.startsWith(held("")))?.slice(held("").length);
-		if (!itsBuild || itsBuild === build || names.includes("raftarium updates itself")) continue;
+		if (!itsBuild || itsBuild === build || names.includes(UPDATES_ITSELF)) continue;
 		if (await lacksProgram(client.url, itsBuild).catch(() => false)) stranded.push(client);
 	}
 	return stranded;

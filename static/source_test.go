@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -90,18 +89,32 @@ func TestNoIntentIsTwoThings(t *testing.T) {
 	}
 }
 
-// TestThePageKnowsWhatItIsTold holds that the answers by which the page does something are still given.
-func TestThePageKnowsWhatItIsTold(t *testing.T) {
-	for _, c := range []struct{ page, source, words string }{
-		{"page/page.js", "../viz/player/hunt.go", "Stopped before that happened."},
-		{"panels/notices/alert-banner.js", "../raft/sim/redo.go", "the run that was shared"},
-	} {
-		source, err := os.ReadFile(c.source)
-		if err != nil {
-			t.Fatal(err)
+// The page decides by fields, so that any message can be reworded.
+func TestNoModuleComparesWithAnEnglishPhrase(t *testing.T) {
+	comparison := regexp.MustCompile(
+		`(?:[=!]== |case |\.(?:includes|startsWith|endsWith)\()"[A-Za-z]{3,} [^"]*"|` +
+			`/[^/\n]*[a-z]{2} [a-z]{2}[^/\n]*/i?\.(?:test|exec)\(|\.test\(\w+\.message\)`)
+	for name, body := range modules(t) {
+		for _, found := range comparison.FindAllString(body, -1) {
+			t.Errorf("%s depends on the wording of a message: %s", name, found)
 		}
-		if !strings.Contains(read(t, c.page), c.words) || !strings.Contains(string(source), c.words) {
-			t.Errorf("%s and %s do not both say %q", c.page, c.source, c.words)
+	}
+}
+
+// A file that is loaded in another way would stay missing after a deployment of the site.
+func TestModulesLoadFilesThroughParts(t *testing.T) {
+	exempt := []string{"start/parts.js", "service-worker.js", "engine-worker.js",
+		"features/build/quickjs-host.js", // runs in the worker
+		// These send requests to a server.
+		"features/lab/lab-program.js", "features/servers/identify.js",
+		"features/servers/refusal.js"}
+	comment := regexp.MustCompile(`(?s)/\*\*.*?\*/`)
+	load := regexp.MustCompile(`\b(?:fetch|new Worker|import)\([^)]*\)(\.catch\(partFailed\))?`)
+	for name, body := range modules(t) {
+		for _, m := range load.FindAllStringSubmatch(comment.ReplaceAllString(body, ""), -1) {
+			if m[1] == "" && !slices.Contains(exempt, name) {
+				t.Errorf("%s: %s does not use start/parts.js", name, m[0])
+			}
 		}
 	}
 }

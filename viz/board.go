@@ -69,6 +69,7 @@ func (g *Game) publish() {
 // shorten leaves out what can grow, so that the answers and the nodes still reach the page.
 func (b *board) shorten() {
 	b.view.Lanes, b.view.Log, b.view.Links = panel.Lanes{}, panel.Logs{}, nil
+	b.view.Steady = ""
 	b.view.Summary = "the view is too large for the page: logs, links and timeline are left out"
 	b.out = append(b.out[:0], `{"serial":`...)
 	b.out = strconv.AppendUint(b.out, b.serial, 10)

@@ -143,8 +143,11 @@ func (g *Game) undo(ticket uint64) {
 	for first > 0 && acts[first-1].together(&acts[last]) {
 		first--
 	}
-	g.branch(acts[first].Place, ticket, nil,
-		"without "+several(acts[first].what, last-first+1))
+	undone := several(acts[first].what, last-first+1)
+	g.branch(acts[first].Place, ticket, nil, "without "+undone)
+	if g.next != nil {
+		g.next.undone = undone
+	}
 }
 
 // act is something that somebody did, and its place.
@@ -297,6 +300,7 @@ func (g *Game) listBranches(dst []panel.Branch) []panel.Branch {
 		b := panel.Branch{Name: "Run", On: x == g.exhibited}
 		if x.from != nil {
 			b.Name, b.What, b.At = "Branch "+strconv.Itoa(i), x.what, x.at
+			b.Undone = x.undone
 		}
 		dst = append(dst, b)
 	}

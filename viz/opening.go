@@ -26,10 +26,11 @@ type exhibit struct {
 	ticket uint64      // of the open that is not answered yet
 	causes causes
 
-	from *exhibit        // of a branch: what it is a branch of
-	at   raft.Time       // and where it begins
-	what string          // and by what
-	then []trace.Command // what is done as soon as it is there
+	from   *exhibit        // of a branch: what it is a branch of
+	at     raft.Time       // and where it begins
+	what   string          // and by what
+	undone string          // the action that it omits, if Undo created it
+	then   []trace.Command // what is done as soon as it is there
 
 	asked   map[uint64]wish // what was handed over, by its ticket
 	acts    []act           // and accepted, in order

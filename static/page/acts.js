@@ -71,12 +71,12 @@ export class Acts {
 
 	// A branch without what was done is how undo is seen; it gives whether another one has begun.
 	#branched({ branches, source }) {
-		const { what = "" } = branches.at(-1) ?? {};
+		const { undone } = branches.at(-1) ?? {};
 		const more = source.uri === this.#uri && branches.length > Math.max(1, this.#branches);
 		this.#branches = branches.length;
 		this.#uri = source.uri;
-		if (!more || !what.startsWith("without ")) return more;
-		this.#say(`Undone: ${what.slice(8)}. The run continues without it.`);
+		if (!more || !undone) return more;
+		this.#say(`Undone: ${undone}. The run continues without it.`);
 		return false;
 	}
 

@@ -66,9 +66,9 @@ export function send(type, values) {
 /** ask sends an intent to the stage, says why it was refused, and reports whether it was accepted. */
 export async function ask(detail) {
 	page.asked?.(detail);
-	const { accepted, why } = await send(detail.type, args(detail));
+	const { accepted, why, interrupted } = await send(detail.type, args(detail));
 	const told = detail.type === "open" && why === board.view.source.error // by the banner
-		|| detail.type === "runUntil" && why === "Stopped before that happened."; // by another key
+		|| interrupted; // by another key
 	if (!accepted && why && !told) toast.say(why);
 	return accepted;
 }
@@ -114,7 +114,7 @@ function urgent(view) {
 	api.publish(view);
 	page.acts += view.acts.length;
 	if (view.source.uri) follow(view.source.uri);
-	narrate(view.summary);
+	narrate(view);
 	readReceipts(view.receipts);
 	acts.take(view);
 	const on = view.branches.findIndex(b => b.on);

@@ -4,12 +4,12 @@ import { setText } from "../text/html.js";
 
 const SPOKEN = 2000; // milliseconds between two sentences
 
-/** narrator gives the function that is told each summary, and says in an element what is new. */
+/** narrator gives the function that is told each view, and says in an element what is new. */
 export function narrator(element) {
 	let told = "", at = -SPOKEN, timer = 0;
-	return summary => {
+	return ({ summary, steady }) => {
 		// Messages in flight change all the time; only what else changes is worth saying.
-		const news = summary.replace(/, \d+ messages? in flight$/, "");
+		const news = steady || summary;
 		if (news === told) return;
 		told = news;
 		clearTimeout(timer);

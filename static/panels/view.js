@@ -26,6 +26,7 @@ export function complete(v) {
 		time: { at: 0, edge: 0, start: 0, folded: false, live: true, playing: false, speed: 1, auto: false, lag: 0,
 			events: 0, hash: null, ...v.time },
 		summary: v.summary ?? "",
+		steady: v.steady ?? "",
 		checks: { holds: checks.holds ?? 0, gravest: checks.gravest ?? 0, broken: list(checks.broken),
 			note: checks.note ?? "", list: list(checks.list) },
 		service: { writes: false, down: 0, ...v.service },

@@ -360,7 +360,7 @@ test("each stream has a carrier of its own, and lets go of it alone", t => {
 test("a run is played by the version of the simulation that its link names", async t => {
 	const programs = { rules: 5, earlier: [4], engine: { url: "engine" }, kit: { url: "kit" } };
 	const started = [];
-	globalThis.Worker = class {
+	globalThis.Worker = class extends EventTarget {
 		postMessage(message) { started.push(message.engine); }
 		terminate() { started.push("ended"); }
 	};

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
+import { LevelCode } from "./features/build/level-code.js";
 import { SavedWork } from "./features/build/saved-work.js";
 
 /** newBrowser installs an empty localStorage. Its storage events wait until deliver is called. */
@@ -40,6 +41,24 @@ function newBrowser(items = {}) {
 }
 
 const kept = work => work.versions.map(v => `${v.reason}: ${v.code}`).sort();
+
+test("persistent storage is requested once, and not while storage is blocked", () => {
+	let requests = 0;
+	const storage = { persist: async () => { requests++; return false; } };
+	Object.defineProperty(globalThis, "navigator", { configurable: true, value: { storage } });
+	const browser = newBrowser(), level = { id: "one", number: 1, section: "ours", starter: "" };
+	const open = () => new LevelCode([level], level, browser.openTab());
+	open().edit("mine");
+	open().fail();
+	browser.blocked = true;
+	open().pass("mine");
+	assert.equal(requests, 0);
+	browser.blocked = false;
+	open().pass("mine");
+	assert.equal(requests, 1);
+	open().pass("mine");
+	assert.equal(requests, 1);
+});
 
 test("code, passed levels and the last level survive a reload", () => {
 	const { openTab } = newBrowser();

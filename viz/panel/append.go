@@ -15,6 +15,7 @@ func (v *View) Append(b []byte) []byte {
 	w.names = v.names
 	v.Time.write(w)
 	w.textAt("summary", v.Summary)
+	w.textAt("steady", v.Steady)
 	v.Checks.write(w)
 	v.Service.write(w)
 	writeVisibility(w, &v.Visibility)
@@ -214,6 +215,7 @@ func (n *Node) write(w *writer) {
 	w.boolAt("silent", n.Silent)
 	if n.NotVisible != "" {
 		w.textAt("notVisible", n.NotVisible)
+		w.boolAt("reportedDown", n.ReportedDown)
 	}
 	if n.Followed {
 		w.object("seen")
@@ -413,36 +415,6 @@ func writeReads(w *writer, rs []Read) {
 		numberAt(w, "index", r.Index)
 		w.textAt("outcome", r.Outcome.String())
 		w.textAt("why", r.Why)
-		w.close('}')
-	}
-	w.close(']')
-}
-
-func writeAnswers(w *writer, as []Answer) {
-	w.list("answers")
-	for i := range as {
-		w.open('{')
-		numberAt(w, "ticket", as[i].Ticket)
-		w.boolAt("accepted", as[i].Accepted)
-		if !as[i].Accepted {
-			w.textAt("why", as[i].Why)
-		}
-		if as[i].Link != "" {
-			w.textAt("link", as[i].Link)
-		}
-		w.close('}')
-	}
-	w.close(']')
-}
-
-func writeBranches(w *writer, bs []Branch) {
-	w.list("branches")
-	for i := range bs {
-		w.open('{')
-		w.textAt("name", bs[i].Name)
-		w.textAt("what", bs[i].What)
-		numberAt(w, "at", bs[i].At)
-		w.boolAt("on", bs[i].On)
 		w.close('}')
 	}
 	w.close(']')

@@ -25,6 +25,12 @@ func (l *Logs) write(w *writer) {
 	}
 	w.close(']')
 	w.boolAt("fixed", l.Fixed)
+	if l.Reported.Index > 0 {
+		w.object("reported")
+		numberAt(w, "index", l.Reported.Index)
+		numberAt(w, "term", l.Reported.Term)
+		w.close('}')
+	}
 	if l.Lost.Index > 0 {
 		w.object("lost")
 		numberAt(w, "index", l.Lost.Index)

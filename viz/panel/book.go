@@ -31,8 +31,9 @@ type Book struct {
 }
 
 type violation struct {
-	k uint64
-	v Violation
+	k     uint64
+	v     Violation
+	write Lost // the acknowledged write in its evidence, if any
 }
 
 // NewBook begins an empty book for a source.
@@ -50,7 +51,8 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	case trace.Violation:
 		if len(b.violations) < flagLimit {
 			b.violations = append(b.violations,
-				violation{k, Violation{body.Check, body.Text, body.Section, ev.At}})
+				violation{k, Violation{body.Check, body.Text, body.Section, ev.At},
+					b.writeIn(body.Evidence)})
 		}
 	}
 	b.read(ev, before)

@@ -85,16 +85,16 @@ func Build(v *View, in *Input) {
 	v.Camps = camps(v.Camps[:0], s)
 	v.Bears, v.Outlook = world.Bears(s), outlook.Of(h, s)
 	v.Sides = append(v.Sides, in.Sides...)
-	v.Summary = summary(in, s, v.Source.Sampled)
+	v.Summary, v.Steady = summary(in, s, v.Source.Sampled)
 	if v.Visibility = world.Summarize(s); v.Visibility.Title != "" && in.Error == "" {
-		v.Summary = v.Visibility.Title
+		v.Summary, v.Steady = v.Visibility.Title, ""
 	}
 	v.Clients = world.Asking(s, clientsShown)
 	v.Log.build(in, s)
 	v.Checks.build(limits, s)
 	v.Events.build(in)
 	v.Lanes.build(in)
-	v.Service, v.Log.Lost = Service{}, Lost{}
+	v.Service, v.Log.Lost, v.Log.Reported = Service{}, Lost{}, Lost{}
 	if in.Book != nil {
 		v.Service = in.Book.lanes.outages.at(in.Clock.At)
 		if v.Service.Writes && v.Visibility.Title != "" && !world.TakesWrites(s) {
@@ -103,6 +103,7 @@ func Build(v *View, in *Input) {
 		v.Violations = in.Book.violationsUpTo(v.Violations, in.Ordinal)
 		v.Reads = in.Book.readsUpTo(v.Reads, in.Clock.At)
 		v.Log.Lost = in.Book.lost(in.Ordinal, s, in.Bodies)
+		v.Log.Reported = in.Book.reportedLoss(in.Ordinal)
 		switch {
 		case !v.Why.ofState || len(s.Broken) > 0:
 		case h.Engine == trace.LabEngine:
@@ -114,13 +115,13 @@ func Build(v *View, in *Input) {
 	}
 }
 
-// summary says how the cluster is in one sentence.
-func summary(in *Input, s *trace.State, sampled bool) string {
+// summary says how the cluster is in one sentence. See View.Steady for the second result.
+func summary(in *Input, s *trace.State, sampled bool) (text, steady string) {
 	if in.Error != "" {
-		return in.Error
+		return in.Error, ""
 	}
 	if len(s.Nodes) == 0 {
-		return "waiting for the cluster"
+		return "waiting for the cluster", ""
 	}
 	var b []byte
 	term, up := raft.Term(0), 0
@@ -147,10 +148,12 @@ func summary(in *Input, s *trace.State, sampled bool) string {
 		b = append(appendCount(b, k, "learner"), ", "...)
 	}
 	if sampled {
-		return string(append(b, "only a sample of the events is shown"...))
+		return string(append(b, "only a sample of the events is shown"...)), ""
 	}
+	end := len(b) - len(", ")
 	b = appendCount(b, flying(s), "message")
-	return string(append(b, " in flight"...))
+	text = string(append(b, " in flight"...))
+	return text, text[:end]
 }
 
 // leadership says who leads. Two may think so, of different terms.

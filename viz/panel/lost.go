@@ -9,26 +9,57 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// ackLimit is the maximum number of acknowledged writes that a Book retains.
-const ackLimit = 1024
+// ackLimit is the maximum number of acknowledgements that a Book retains. A write has two: the
+// server sends one, and the client receives it.
+const ackLimit = 2048
 
 // ack is a log entry whose write was acknowledged to a client.
 type ack struct {
-	k     uint64 // the ordinal of the event that acknowledged it
-	index raft.Index
-	term  raft.Term
+	k        uint64 // the ordinal of the event that acknowledged it
+	index    raft.Index
+	term     raft.Term
+	event    trace.EventID
+	received bool // the event is the client's
 }
 
 // acknowledge records the k-th event if it acknowledges a write to a client.
 func (b *Book) acknowledge(k uint64, ev *trace.Event) {
-	e, ok := ev.Body.(trace.Returned)
-	if !ok || e.Outcome != raft.OutcomeOK || e.Index == 0 || e.Term == 0 {
+	a, ok := ack{k: k, event: ev.ID}, false
+	switch e := ev.Body.(type) {
+	case trace.Answered:
+		a.index, a.term, ok = e.Index, e.Term, e.Outcome == raft.OutcomeOK
+	case trace.Returned:
+		a.index, a.term, ok = e.Index, e.Term, e.Outcome == raft.OutcomeOK
+		a.received = true
+	}
+	if !ok || a.index == 0 || a.term == 0 {
 		return
 	}
 	if len(b.acks) >= ackLimit {
 		b.acks = append(b.acks[:0], b.acks[ackLimit/4:]...)
 	}
-	b.acks = append(b.acks, ack{k, e.Index, e.Term})
+	b.acks = append(b.acks, a)
+}
+
+// reportedLoss returns the write whose acknowledgement is the evidence of the first writesKept
+// violation before an ordinal.
+func (b *Book) reportedLoss(ordinal uint64) Lost {
+	for _, v := range b.violations {
+		if v.k < ordinal && v.v.Check == "writesKept" {
+			return v.write
+		}
+	}
+	return Lost{}
+}
+
+// writeIn returns the write that one of the events acknowledges.
+func (b *Book) writeIn(events []trace.EventID) Lost {
+	for _, a := range b.acks {
+		if slices.Contains(events, a.event) {
+			return Lost{a.index, a.term}
+		}
+	}
+	return Lost{}
 }
 
 // Lost identifies an acknowledged write that a server has overwritten. Index is 0 if there is none.
@@ -52,6 +83,9 @@ func (b *Book) lost(ordinal uint64, s *trace.State, bodies *trace.Bodies) (found
 	for _, a := range b.acks {
 		if a.k >= ordinal {
 			break
+		}
+		if !a.received {
+			continue
 		}
 		if seen := visibleLoss(s, bodies, a); seen > 0 && seen >= best {
 			best, found = seen, Lost{a.index, a.term}

@@ -15,6 +15,7 @@ type View struct {
 	Source     Source
 	Time       Clock
 	Summary    string // one sentence for the live region of screen readers
+	Steady     string // Summary without the number of messages in flight, if it has that number
 	Checks     Checks
 	Service    Service
 	Visibility world.Summary // of a cluster with members that are not visible; else zero
@@ -142,6 +143,7 @@ type Node struct {
 	Leader        raft.NodeID // whom it follows; 0 for nobody
 	Silent        bool
 	NotVisible    string // why the observer cannot reach it, and what would help; else empty
+	ReportedDown  bool   // it is not visible, and the leader reports that it does not respond
 	// Seen is what the leader knows of it, if Followed.
 	Seen       trace.Progress
 	Followed   bool
@@ -195,6 +197,7 @@ type Logs struct {
 	Minimap        []Stretch
 	Fixed          bool // the window does not follow the commit index
 	Lost           Lost
+	Reported       Lost // the write of the first writesKept violation
 }
 
 // LogRow is one node's part of the window.
@@ -334,6 +337,8 @@ type Answer struct {
 	Accepted bool
 	Why      string
 	Link     string
+
+	Interrupted bool // a later request has cancelled this one
 }
 
 // Branch is a run, or one that began as it did and went on differently.
@@ -342,4 +347,6 @@ type Branch struct {
 	What string    // was done first in a branch
 	At   raft.Time // where it begins
 	On   bool      // it is what is shown
+
+	Undone string // the action that the branch omits, if Undo created it
 }

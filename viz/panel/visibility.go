@@ -23,6 +23,7 @@ func anyStale(s *trace.State) bool {
 // shows it as failed or displays its stale state.
 func (v *Node) markNotVisible(s *trace.State, n *trace.NodeState) {
 	v.NotVisible, v.Caption = world.NotVisibleText(n), "not visible from here"
+	v.ReportedDown = n.Fact(trace.FactReported) == trace.ReportedInactive
 	if stale(n) {
 		v.Alive, v.Silent, v.Known = true, true, false
 		v.Role, v.Leader, v.HandsTo = raft.Follower, 0, 0

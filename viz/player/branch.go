@@ -39,7 +39,7 @@ func (p *Player) InPast() bool {
 // Branch gives a player of a source that goes on from a place of this one's: what is shown before
 // it is the same, and it goes at the same pace.
 func (p *Player) Branch(src trace.Source, at Place) *Player {
-	p.endHunt(putOff)
+	p.interruptHunt()
 	b := New(src, p.desk)
 	b.line, b.yours = p.line.Branch(at.Ordinal), p.yours.Branch(at.Ordinal)
 	b.reached, b.aim, b.head, b.opened = at.At, at.At, at.At, true

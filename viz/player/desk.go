@@ -6,6 +6,8 @@ type Answer struct {
 	Accepted bool
 	Why      string // of a refusal, a sentence for people
 	Link     string // what was asked for, when that is a link
+
+	Interrupted bool // a later request has cancelled this one
 }
 
 // Desk gives tickets and keeps the answers until they are fetched. It outlives the sources, so that
@@ -40,6 +42,13 @@ func (d *Desk) SettleLink(ticket uint64, link, why string) {
 	d.Settle(ticket, why == "", why)
 	if ticket != 0 {
 		d.done[len(d.done)-1].Link = link
+	}
+}
+
+// interrupt records that a later request has cancelled this one.
+func (d *Desk) interrupt(ticket uint64, why string) {
+	if ticket != 0 {
+		d.done = append(d.done, Answer{Ticket: ticket, Why: why, Interrupted: true})
 	}
 }
 

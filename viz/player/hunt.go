@@ -163,3 +163,11 @@ func (p *Player) endHunt(why string) {
 		p.desk.Settle(h.ticket, why == "", why)
 	}
 }
+
+// interruptHunt cancels RunUntil, because the user has asked for something else.
+func (p *Player) interruptHunt() {
+	if h := p.hunt; h != nil {
+		p.hunt, p.seek, p.playing = nil, stretch{}, false
+		p.desk.interrupt(h.ticket, putOff)
+	}
+}

@@ -185,7 +185,8 @@ func TestWhatDoesNotCome(t *testing.T) {
 			got = p.desk.Fetch(nil)
 			p.Tick(frame)
 		}
-		if len(got) == 0 || got[0] != (Answer{Ticket: ticket, Why: c.want}) {
+		want := Answer{Ticket: ticket, Why: c.want, Interrupted: c.act != nil}
+		if len(got) == 0 || got[0] != want {
 			t.Errorf("%s: the answer is %+v", c.name, got)
 		}
 	}

@@ -285,6 +285,6 @@ func (p *Player) walk() {
 
 // stopWork ends a seek, a step or a hunt that is under way. What was asked for last still comes.
 func (p *Player) stopWork() {
-	p.endHunt(putOff)
+	p.interruptHunt()
 	p.seek, p.step, p.stop, p.replay = stretch{}, stepping{}, 0, nil
 }

@@ -20,7 +20,7 @@ var (
 
 // Play lets the play-head move. At the end of a recording it begins anew.
 func (p *Player) Play() {
-	p.endHunt(putOff)
+	p.interruptHunt()
 	if p.over && p.head >= p.reached && p.started {
 		p.head, p.back, p.exact = p.line.Start(), true, false
 	}
@@ -252,7 +252,7 @@ func (p *Player) wait(wall raft.Time) {
 
 // Close ends the source. What was asked and has no answer is refused.
 func (p *Player) Close() error {
-	p.endHunt(putOff)
+	p.interruptHunt()
 	for _, c := range p.queue {
 		p.desk.Settle(c.ID, false, "the run was closed")
 	}

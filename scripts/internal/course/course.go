@@ -69,6 +69,9 @@ type Step struct {
 	Beside []Figure `json:"beside,omitempty"`
 	// Exam is true for the steps of the exam, of which the visitor sees only some.
 	Exam bool `json:"exam,omitempty"`
+	// ShownTitle replaces a Title that credits the visitor, if they did not make the moves.
+	ShownTitle string `json:"shownTitle,omitempty"`
+
 	// Ending is true for the last step of a part, which lists what was Learned.
 	Ending  bool     `json:"ending,omitempty"`
 	Learned []string `json:"learned,omitempty"`

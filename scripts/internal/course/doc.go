@@ -19,6 +19,7 @@
 //	on                   after rewind: runs this cluster with all rules
 //	draw SUBJECT         adds details to this cluster's pictures: disk, serials or members
 //	step ID: TITLE       starts a step; its address is /?course=ID
+//	shown TITLE          the title if the visitor did not reach the previous goal on their own
 //	was ID...            the addresses of removed steps that now open this step
 //	> TEXT               the caption
 //	- ANSWER, + ANSWER   a wrong and the right answer to the caption's question

@@ -80,7 +80,7 @@ func (p *parser) line(word, rest string) error {
 		p.setDisplay(word, rest)
 	case ">", "-", "+", "button", "tap", "you", "light", "entry", "value", "=", "*",
 		"receipt", "was", "beside", "goal", "impossible", "pick", "hint", "moves", "move",
-		"route", "why", "because":
+		"route", "why", "because", "shown":
 		if p.step == nil {
 			return fmt.Errorf("%q needs a step line before it", word)
 		}
@@ -172,6 +172,8 @@ func (p *parser) setDisplay(word, rest string) {
 func (p *parser) stepLine(s *script, word, rest string) error {
 	step := p.step
 	switch word {
+	case "shown":
+		step.ShownTitle = rest
 	case ">":
 		step.Text = rest
 	case "-", "+":

@@ -28,10 +28,11 @@ class RunOutput extends Panel {
 		this.#searched = moment;
 		/** @type {Row[]} */
 		const found = staged && page.ask("search", 0, 0, 0, "print")?.rows || [];
-		const rows = example ? rowsOf(result.verdict) : found.filter(row => row.icon === "print");
+		const rows = example ? rowsOf(result.verdict) : found.filter(row => row.icon === "print")
+			.map(row => ({ ...row, text: row.text.replace(/^.*?: /, "") })); // without the event's label
 		this.hidden = rows.length === 0;
 		const markup = html`${rows.map(row => html`<li class="${row.at > at && "later"}">${!example && html`<time>${time(row.at)}</time>`}
-			<b>${row.node}</b> <span>${row.text.replace(/^prints: /, "")}${row.times > 1 && ` (×${row.times})`}</span></li>`)}`;
+			<b>${row.node}</b> <span>${row.text}${row.times > 1 && ` (×${row.times})`}</span></li>`)}`;
 		if (String(markup) === this.#listed) return;
 		this.#listed = String(markup);
 		const list = this.find("ol");

@@ -62,7 +62,7 @@ function nextLabel({ data, step, phase, index }) {
  * @param {Course} course
  */
 function titleOf({ step, ownOutcome }) {
-	return step.title === "You broke Raft" && (!ownOutcome || ownOutcome.shown) ? "This breaks Raft" : step.title;
+	return step.shownTitle && (!ownOutcome || ownOutcome.shown) ? step.shownTitle : step.title;
 }
 
 /** @param {Course} course */

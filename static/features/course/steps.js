@@ -10,6 +10,7 @@ import { fetchPart } from "../../start/parts.js";
  * @property {number} chapter
  * @property {number} run
  * @property {string} title
+ * @property {string} [shownTitle]
  * @property {string} text
  * @property {number} at
  * @property {number} until

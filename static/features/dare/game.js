@@ -11,7 +11,7 @@ import { isolated, leaderOf, most } from "../../commands/actions.js";
  * @property {any[]} links
  * @property {{check: string, text: string, at: number}[]} violations
  * @property {{rows: {id: number, cells: {i: number, t: number, w?: string}[]}[],
- *	lost?: {index: number, term: number}}} log
+ *	lost?: {index: number, term: number}, reported?: {index: number, term: number}}} log
  */
 
 /** MOVES lists the moves. Repeating kill, cut or pause on the same server undoes it. */
@@ -65,19 +65,10 @@ export const FORBIDDEN = ["wipe", "disk"];
 export const lost = ({ violations }) => violations.find(v => v.check === "writesKept");
 
 /**
- * placeIn extracts the log index and term from the text of a violation.
- * @param {string} text
- */
-function placeIn(text) {
-	const [, index, term] = /(?:index|entry) (\d+) of term (\d+)/.exec(text) ?? [];
-	return { index: Number(index), term: Number(term) };
-}
-
-/**
  * placeOf returns the log index and term of the lost write that is easiest to see in the picture.
  * @param {View} view
  */
-export const placeOf = view => view.log.lost ?? placeIn(lost(view)?.text ?? "");
+export const placeOf = view => view.log.lost ?? view.log.reported ?? { index: 0, term: 0 };
 
 /**
  * entriesAt returns each server's entry at the index of a write. kept is true if the entry is that

@@ -126,11 +126,15 @@ export class Video {
 	}
 
 	#open() {
+		let worked = false;
 		const codec = new VideoEncoder({
-			output: (chunk, metadata) => this.#store(chunk, metadata),
+			output: (chunk, metadata) => {
+				worked = true;
+				this.#store(chunk, metadata);
+			},
 			error: error => {
 				// Browsers reclaim the idle codec of a background tab. The next frame opens a new one.
-				const reclaimed = error.name === "QuotaExceededError" && /reclaim/i.test(error.message);
+				const reclaimed = error.name === "QuotaExceededError" && (worked || document.hidden);
 				if (reclaimed) this.#codec = null;
 				else this.#fail(error);
 				this.#wake();

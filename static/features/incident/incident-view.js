@@ -123,8 +123,7 @@ class IncidentView extends Panel {
 			const [title, facts, link, list, times] = cards[i].children;
 			const of = (/** @type {string} */ name) => n.facts?.find((/** @type {any} */ f) => f.name === name)?.value;
 			setText(title, `${n.name}: ${n.notVisible ? n.caption : n.silent ? "silent" : standing(n)}`);
-			setAttr(cards[i], "data-down", n.notVisible ? of("Reported by the leader") === "not responding"
-				: !n.alive || n.silent);
+			setAttr(cards[i], "data-down", n.notVisible ? n.reportedDown : !n.alive || n.silent);
 			setText(facts, [of("Address"), n.alive && of("Process") && `process ${of("Process")}`].filter(Boolean).join(" · "));
 			link.hidden = !looked || !of("Address");
 			setAttr(link, "href", `http://${of("Address")}/metrics`);

@@ -55,12 +55,20 @@ class PageHeader extends Panel {
 
 	/** @param {string} code */
 	async #chooseLanguage(code) {
+		// If a deployment has removed the translations, the new page must open in this language.
+		const remember = () => {
+			try {
+				localStorage.setItem("raftarium.language", code);
+			} catch { /* Storage is blocked, so the visitor must choose again. */ }
+		};
+		addEventListener("beforesiteupdate", remember);
 		try {
 			await (await fetched("languages/language", false)).choose(code);
 			this.intent("translated");
 		} catch (error) {
 			this.intent("say", { text: /** @type {Error} */ (error).message });
 		}
+		removeEventListener("beforesiteupdate", remember);
 		this.#update();
 	}
 

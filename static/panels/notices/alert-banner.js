@@ -61,8 +61,9 @@ class AlertBanner extends Panel {
 	#lost(view, page) {
 		const never = view.nodes.length === 0 || page.uri.startsWith("rec:");
 		const sim = /^(sim|rec|build):/.test(page.uri);
-		const { error, retrying } = view.source;
-		const strayed = sim && !never && error.includes("the run that was shared");
+		const { error, retrying, connected } = view.source;
+		// An engine that is still running stops a shared run only if its replay differs from the link.
+		const strayed = connected && !never && /^sim:.*\brun=/.test(page.uri) && !page.uri.includes("varied=1");
 		// An address that never gave a cluster will not give one the second time. With varied=1 what
 		// was done is done at its times, and no rung is held against it.
 		this.#uri = sim ? (never ? "sim:" : page.uri + (strayed ? "&varied=1" : "")) : liveUri(page.uri);

@@ -19,7 +19,7 @@ const named = (nodes, id) => nodes.find(o => o.id === id)?.name ?? (id ? "S" + i
 
 /** Each variable: its name, what a node has, and the number that is held against the leader's. */
 export const VARIABLES = [
-	{ name: "Role", text: n => (n.notVisible && !n.known ? "not visible" : standing(n)),
+	{ name: "Role", alwaysKnown: true, text: n => (n.notVisible && !n.known ? "not visible" : standing(n)),
 		title: n => n.notVisible ?? n.down },
 	{ name: "Follows", text: (n, nodes) => (n.role === "leader" ? "itself" : named(nodes, n.leader)),
 		hint: "The leader that it follows" },
@@ -181,7 +181,7 @@ class NodeTable extends Panel {
 	#cell(cell, node, variable, leader, nodes) {
 		this.#node(cell, node, leader);
 		const [value, by] = cell.children;
-		setText(value, node.known || variable.name === "Role" || variable.fact && node.notVisible
+		setText(value, node.known || variable.alwaysKnown || variable.fact && node.notVisible
 			? variable.text(node, nodes) : "?");
 		const term = variable.term?.(node) ?? 0;
 		setAttr(value, "data-t", term ? termColour(term) : null);

@@ -1,0 +1,39 @@
+package panel
+
+// This file writes the results of the user's requests: answers and branches.
+
+func writeAnswers(w *writer, as []Answer) {
+	w.list("answers")
+	for i := range as {
+		w.open('{')
+		numberAt(w, "ticket", as[i].Ticket)
+		w.boolAt("accepted", as[i].Accepted)
+		if !as[i].Accepted {
+			w.textAt("why", as[i].Why)
+		}
+		if as[i].Interrupted {
+			w.boolAt("interrupted", true)
+		}
+		if as[i].Link != "" {
+			w.textAt("link", as[i].Link)
+		}
+		w.close('}')
+	}
+	w.close(']')
+}
+
+func writeBranches(w *writer, bs []Branch) {
+	w.list("branches")
+	for i := range bs {
+		w.open('{')
+		w.textAt("name", bs[i].Name)
+		w.textAt("what", bs[i].What)
+		if bs[i].Undone != "" {
+			w.textAt("undone", bs[i].Undone)
+		}
+		numberAt(w, "at", bs[i].At)
+		w.boolAt("on", bs[i].On)
+		w.close('}')
+	}
+	w.close(']')
+}
