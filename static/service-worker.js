@@ -107,13 +107,14 @@ async function begin() {
 /** strandedPages returns the open pages that cannot start and cannot update themselves, because they
  * are from release 0.4 or earlier. */
 async function strandedPages() {
-	const { held: locks } = await self.navigator.locks.query();
+	// A lock does not identify its page, because its clientId can differ from the ID of the Client.
+	const locks = (await self.navigator.locks.query()).held.map(lock => lock.name);
+	if (locks.includes(UPDATES_ITSELF)) return [];
+	const builds = locks.filter(name => name.startsWith(held(""))).map(name => name.slice(held("").length));
 	const stranded = [];
 	for (const client of await self.clients.matchAll({ type: "window", includeUncontrolled: true })) {
-		const names = locks.filter(lock => lock.clientId === client.id).map(lock => lock.name);
-		const itsBuild = names.find(name => name.startsWith(held("")))?.slice(held("").length);
-		if (!itsBuild || itsBuild === build || names.includes(UPDATES_ITSELF)) continue;
-		if (await lacksProgram(client.url, itsBuild).catch(() => false)) stranded.push(client);
+		const lacking = builds.filter(old => old !== build).map(old => lacksProgram(client.url, old).catch(() => false));
+		if ((await Promise.all(lacking)).includes(true)) stranded.push(client);
 	}
 	return stranded;
 }

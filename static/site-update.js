@@ -69,7 +69,7 @@
 		if (target instanceof HTMLScriptElement || target instanceof HTMLLinkElement) raftariumUpdate();
 	}, true);
 	for (const type of ["pointerdown", "keydown"]) addEventListener(type, () => { hadInput = true; }, true);
-	// service-worker.js does not reload a page that holds this lock.
+	// service-worker.js reloads no page while this lock is held.
 	navigator.locks?.request("raftarium updates itself", { mode: "shared" }, () => new Promise(() => {}))
 		.catch(() => {});
 }

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -75,13 +76,23 @@ func (b *browser) start(script string) {
 	}
 }
 
+// awaitAcrossReloads waits until a script is true. Each attempt is short, because a page that is
+// replaced before it responds never does.
+func (b *browser) awaitAcrossReloads(what, script string) {
+	b.t.Helper()
+	poll(b.t, what, func() bool {
+		ctx, cancel := context.WithTimeout(b.ctx, 2*time.Second)
+		defer cancel()
+		holds, _ := evaluate[bool](&browser{t: b.t, ctx: ctx}, script)
+		return holds
+	})
+}
+
 // awaitBuild waits until the page of the host's current build is ready.
 func (b *browser) awaitBuild(h *pagesHost, cause string) {
 	b.t.Helper()
-	poll(b.t, "the current page is loaded because of "+cause, func() bool {
-		build, _ := evaluate[string](b, `window.raftarium && document.documentElement.dataset.site`)
-		return build == h.build()
-	})
+	b.awaitAcrossReloads("the current page is loaded because of "+cause, fmt.Sprintf(
+		`window.raftarium && document.documentElement.dataset.site === %q`, h.build()))
 	eval[any](b, `raftarium.ready`)
 }
 
@@ -134,7 +145,7 @@ func TestACachedPageIsUpdatedTwiceWithItsWork(t *testing.T) {
 	h.deployment.Add(1)
 	b.start(`location.search = "?build=1"`)
 	b.awaitBuild(h, "the levels")
-	b.awaitShrunkFailure("the first level is tested")
+	b.waitFor("the tests start", `document.querySelector("result-card[data-state=failed]")`)
 	eval[any](b, toBlankLine, 1)
 	v := visitor{browser: b}
 
@@ -148,7 +159,7 @@ func TestACachedPageIsUpdatedTwiceWithItsWork(t *testing.T) {
 	b.awaitBuild(h, "a panel")
 	b.waitFor("the work is intact", editorCode+`.includes("// unsaved, then saved")`)
 
-	h.Close()
+	_ = h.Config.Close() // also aborts downloads
 	b.run(chromedp.Navigate(h.url("?lessons")))
 	eval[any](b, `raftarium.ready`)
 	if got := b.buildShown(); got != buildName(0) {
@@ -163,11 +174,9 @@ func TestAPageThatStaysOutdatedReloadsOnlyOnce(t *testing.T) {
 	h.deployment.Add(1)
 	b := open(t, "about:blank", 800, 600)
 	b.start(fmt.Sprintf(`location.href = %q`, h.url("?museum")))
-	poll(t, "the page has reloaded and stays", func() bool {
-		stays, _ := evaluate[bool](b, `performance.getEntriesByType("navigation")[0].type === "reload"
+	b.awaitAcrossReloads("the page has reloaded and stays",
+		`performance.getEntriesByType("navigation")[0].type === "reload"
 			&& raftariumUpdate().then(() => true)`)
-		return stays
-	})
 	if got := h.pageLoads.Load(); got != 2 {
 		t.Errorf("the page was loaded %d times, want 2", got)
 	}
