@@ -26,6 +26,7 @@ var notDrawn = map[string]string{
 	"raft.Config.StrictRollback": "always on, as in a server; it is off only in links of earlier releases",
 
 	"host.Options.Engine":       "as sim.Config.Engine",
+	"host.Options.Checksums":    "it only adds events; package server tests it with real servers",
 	"host.Options.LongestLog":   "it concerns machines of more than 1 MiB, which no simulation has",
 	"host.Options.FirstAnswers": "it is on with MaxSessions, KeyTTL and WatchHistory",
 	"host.Options.Restart":      "the cluster sets it: all servers start, and most are restarted",

@@ -26,6 +26,8 @@ func TestSettingsAreKept(t *testing.T) {
 			return 1 - v // a switch
 		case 28:
 			return 0x0302
+		case 61: // ShrinkAfter has a minimum
+			return uint64(raft.Second)
 		}
 		return v + uint64(k)
 	})
@@ -44,7 +46,7 @@ func TestSettingsAreKept(t *testing.T) {
 		t.Errorf("%+v became %+v, %v", odd, got, err)
 	}
 	for what, damaged := range map[string][]byte{"cut": b[:len(b)-1], "twice": append(b, b...),
-		"an unknown one": {62, 1}, "too large": {200, 1, 1}} {
+		"an unknown one": {63, 1}, "too large": {200, 1, 1}} {
 		if again := DefaultConfig(); again.TakeSettings(damaged) == nil {
 			t.Errorf("%s: it is taken", what)
 		}
