@@ -178,8 +178,11 @@ func TestACachedPageIsUpdatedTwiceWithItsWork(t *testing.T) {
 	eval[any](b, `void (Storage.prototype.setItem = setItem)`)
 	v.write(", then saved")
 	b.start(siteModule + `("start/on-demand.js").then(m => m.fetched("film/film-card"))`)
-	b.awaitBuild(h, "a panel")
-	b.waitFor("the work is intact", editorCode+`.includes("// unsaved, then saved")`)
+	// The edited code fails an example, so no cluster is shown and raftarium.ready stays pending.
+	b.awaitAcrossReloads("the current page is loaded because of a panel",
+		fmt.Sprintf(`document.documentElement.dataset.site === %q`, h.build()))
+	b.waitFor("the work is intact",
+		`document.querySelector("code-editor")?.value?.includes("// unsaved, then saved")`)
 
 	_ = h.Config.Close() // also aborts downloads
 	b.run(chromedp.Navigate(h.url("?lessons")))
