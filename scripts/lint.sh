@@ -127,7 +127,7 @@ lint_codemirror() {
 # lint_node checks the JavaScript that runs in Node.js: the lab's shim and its skeleton program.
 lint_node() {
 	local files
-	files=$(added 'server/*.[cm]js' | grep -v /testdata/)
+	files=$(added 'internal/lab/runner/*.[cm]js' | grep -v /testdata/)
 	"$tools/node_modules/.bin/eslint" -c "$tools/eslint.config.js" $files
 	"$tools/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --target es2023 \
 		--module nodenext --lib es2023 --skipLibCheck --typeRoots "$tools/node_modules/@types" \

@@ -1,14 +1,3 @@
-// Package lab finds bugs in a user's own implementation of Raft.
-//
-// It runs the program in the simulator. A trial run first detects which features the program has
-// (profile.go). The search then runs one fault script, called a trap, or several for each seed
-// (search.go, traps.go). A run that violates a rule is shrunk and explained (explain.go), and can
-// be replayed in the browser (source.go).
-//
-// The subpackages define the interface to the program (step), parse its messages (dialect), connect
-// it to the simulator (engine), check it (judge), and describe the result (verdict). Package
-// reference is the Raft implementation with which the lab itself is tested. The packages that build
-// and run programs, and present results, are under server/internal/lab.
 package lab
 
 import (

@@ -1,6 +1,6 @@
 package main
 
-import "github.com/raftarium/raftarium/internal/quickjs/confined"
+import "github.com/raftarium/raftarium/internal/lab/quickjs/confined"
 
 const quickJSName = "quickjs"
 

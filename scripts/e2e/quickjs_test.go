@@ -12,9 +12,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/raftarium/raftarium/internal/quickjs/confined"
-	"github.com/raftarium/raftarium/internal/quickjs/limittest"
-	"github.com/raftarium/raftarium/internal/quickjs/wazerohost"
+	"github.com/raftarium/raftarium/internal/lab/quickjs/confined"
+	"github.com/raftarium/raftarium/internal/lab/quickjs/limittest"
+	"github.com/raftarium/raftarium/internal/lab/runner/wazerohost"
 )
 
 // limitsPage starts limitsWorker, and posts its results or its error to the test. It posts only the

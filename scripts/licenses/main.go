@@ -66,7 +66,7 @@ const head = `Raftarium is licensed under the Apache License 2.0. The program an
 parts of the following projects, under the licences and with the notices below. The page
 contains a modified copy of Ebitengine; scripts/build-wasm/lean.txt in Raftarium's source lists
 the changed files. Both contain a modified copy of QuickJS-NG, from go-quickjs-wasi-reactor;
-internal/quickjs/confined describes the changes. That build includes parts of wasi-libc, musl
+internal/lab/quickjs/confined describes the changes. That build includes parts of wasi-libc, musl
 and cloudlibc, and tables made from Unicode's data files. Unicode's notice also applies to the
 character tables of Go and of the code editor.
 `

@@ -114,21 +114,21 @@ server/internal/foreign/vault : server/internal/foreign/probe
 server/internal/foreign/rqlite : server/internal/foreign/probe
 server/internal/foreign/etcd/tap :
 server/internal/web/qrcode : server/internal/transport/respond
-server/internal/local/childproc : raft
-internal/wasmcode :
-internal/wasmcache :
-internal/quickjs :
-internal/quickjs/confined : internal/quickjs internal/wasmcode
-internal/quickjs/wazerohost : internal/quickjs internal/quickjs/confined internal/wasmcache
-internal/quickjs/browserhost : internal/quickjs
-internal/quickjs/limittest : internal/quickjs
+internal/childproc : raft
+internal/lab/wasmcode :
+internal/lab/runner/wasmcache :
+internal/lab/quickjs :
+internal/lab/quickjs/confined : internal/lab/quickjs internal/lab/wasmcode
+internal/lab/runner/wazerohost : internal/lab/quickjs internal/lab/quickjs/confined internal/lab/runner/wasmcache
+internal/lab/quickjs/browserhost : internal/lab/quickjs
+internal/lab/quickjs/limittest : internal/lab/quickjs
 internal/lab/step : raft
-server/internal/lab/wasi/gostate : internal/lab/step
-server/internal/lab/wasi/markers :
-server/internal/lab/wasi : internal/wasmcache internal/wasmcode raft internal/lab/step server/internal/lab/wasi/gostate server/internal/lab/wasi/markers
-server/internal/lab/mit/guest/adapt :
-server/internal/lab/mit/guest/codec :
-server/internal/lab/mit : internal/lab/step server/internal/lab/wasi
+internal/lab/runner/wasi/gostate : internal/lab/step
+internal/lab/runner/wasi/markers :
+internal/lab/runner/wasi : internal/lab/runner/wasmcache internal/lab/wasmcode raft internal/lab/step internal/lab/runner/wasi/gostate internal/lab/runner/wasi/markers
+internal/lab/runner/mit/guest/adapt :
+internal/lab/runner/mit/guest/codec :
+internal/lab/runner/mit : internal/lab/step internal/lab/runner/wasi
 internal/lab/verdict : raft/trace
 internal/testenv/ports :
 internal/testenv/labtexts : internal/testenv internal/lab/verdict
@@ -137,12 +137,12 @@ internal/lab/variables : internal/lab/step
 internal/lab/observed : raft raft/trace raft/world internal/lab/step internal/lab/variables
 internal/lab/reference/replica : raft raft/mutant raft/rng
 internal/lab/reference : raft raft/mutant internal/lab/step internal/lab/reference/replica
-server/internal/lab/native : raft internal/lab/jsmark internal/lab/step server/internal/local/childproc
+internal/lab/runner/native : raft internal/lab/jsmark internal/lab/step internal/childproc
 internal/lab/reference/write-reference : internal/lab/step internal/lab/reference
 internal/lab/dialect : raft internal/jsonfile
 internal/lab/judge : raft internal/humanize internal/lab/dialect internal/lab/verdict
 internal/lab/engine : raft raft/check/told raft/host raft/machine raft/rng raft/sim raft/trace internal/lab/dialect internal/lab/judge internal/lab/step internal/lab/verdict
-internal/lab/jsraft : raft raft/rng raft/textfile raft/trace internal/lab/dialect internal/lab/engine internal/lab/jsmark internal/lab/step internal/quickjs internal/spelling
+internal/lab/jsraft : raft raft/rng raft/textfile raft/trace internal/lab/dialect internal/lab/engine internal/lab/jsmark internal/lab/step internal/lab/quickjs internal/spelling
 internal/lab/linelog : raft raft/trace internal/lab/dialect internal/lab/engine internal/lab/step internal/lab/variables
 server/internal/lab/pageserver : raft raft/trace server/internal/admin/hints server/internal/transport/respond server/internal/auth/authz internal/lab/verdict server/internal/web/pagebuild server/internal/transport/wsconn server/wire static internal/lab/linelog server/internal/transport/address
 server/internal/lab/report : raft/trace internal/humanize internal/lab/engine internal/lab/verdict server/internal/console
@@ -150,24 +150,24 @@ internal/lab/decision : internal/lab/judge raft internal/humanize internal/lab/d
 internal/lab : internal/lab/observed internal/lab/decision internal/naming raft raft/rng raft/scenario raft/sim raft/trace internal/lab/dialect internal/lab/engine internal/lab/judge internal/lab/step internal/lab/verdict internal/lab/linelog
 internal/lab/levels : internal/lab internal/lab/judge
 internal/lab/examples : raft internal/lab/jsraft internal/lab/step internal/lab/verdict
-internal/lab/leveltest : internal/lab/verdict internal/lab/examples internal/quickjs internal/lab internal/lab/engine internal/lab/levels internal/lab/step
-server/internal/lab/target : internal/lab/levels raft/textfile internal/lab/jsraft internal/quickjs internal/quickjs/wazerohost internal/lab/step server/internal/lab/mit server/internal/lab/native server/internal/lab/wasi
+internal/lab/leveltest : internal/lab/verdict internal/lab/examples internal/lab/quickjs internal/lab internal/lab/engine internal/lab/levels internal/lab/step
+internal/lab/runner/target : internal/lab/levels raft/textfile internal/lab/jsraft internal/lab/quickjs internal/lab/runner/wazerohost internal/lab/step internal/lab/runner/mit internal/lab/runner/native internal/lab/runner/wasi
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/foreign/etcd server/internal/foreign/probe server/internal/foreign/consul server/internal/foreign/vault server/internal/foreign/rqlite server/internal/foreign/etcd/tap server/wire static
 server/internal/local/rundir : server store internal/jsonfile
-server/internal/foreign/etcd/runner : raft raft/trace server/attach server/internal/admin/hints server/internal/local/childproc server/internal/local/rundir
-server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/auth/tlsconfig server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/node/api server/internal/transport/wsconn server/internal/transport/peers server/internal/web/qrcode server/hub server/wire store static server/internal/transport/connlimit server/internal/auth/credential server/internal/auth/authz server/internal/local/childproc server/internal/local/rundir server/internal/foreign/etcd/runner
+server/internal/foreign/etcd/runner : raft raft/trace server/attach server/internal/admin/hints internal/childproc server/internal/local/rundir
+server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/auth/tlsconfig server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/node/api server/internal/transport/wsconn server/internal/transport/peers server/internal/web/qrcode server/hub server/wire store static server/internal/transport/connlimit server/internal/auth/credential server/internal/auth/authz internal/childproc server/internal/local/rundir server/internal/foreign/etcd/runner
 server/internal/admin/exit :
 server/internal/admin/remote : server server/client server/internal/admin/backup server/internal/admin/exit server/internal/auth/tlsconfig internal/humanize server/internal/timeutil server/wire server/internal/transport/endpoint
 server/internal/admin/survey : raft raft/host raft/machine server/internal/node/levels server server/internal/admin/exit server/internal/admin/remote server/internal/auth/tlsconfig server/internal/timeutil server/wire server/internal/transport/endpoint server/internal/transport/errcode
 server/internal/admin/membership : raft server/internal/admin/exit server/internal/admin/remote server/internal/admin/survey server/internal/console internal/humanize server/internal/timeutil server/wire server/internal/transport/endpoint
-server/internal/admin/lockrun : raft server/client server/internal/admin/exit server/internal/console server/internal/local/childproc raft/machine internal/humanize server/internal/timeutil
+server/internal/admin/lockrun : raft server/client server/internal/admin/exit server/internal/console internal/childproc raft/machine internal/humanize server/internal/timeutil
 server/internal/admin/loadgen : server/client server/internal/admin/remote server/internal/console server/internal/timeutil
 server/internal/admin/recording : raft raft/export raft/trace raft/trace/ndjson raft/world server/internal/admin/backup server/internal/admin/exit server/internal/admin/remote internal/humanize
 server/internal/admin/datadir : raft raft/textfile server server/internal/admin/backup server/internal/admin/exit internal/humanize server/internal/node/catalog store
 server/internal/admin/repair : raft server server/internal/admin/backup server/internal/admin/datadir server/internal/admin/exit server/internal/admin/hints server/internal/admin/survey server/internal/console internal/humanize server/internal/transport/address server/supervisor store
 server/internal/foreign/connect : server/attach server/internal/admin/exit server/internal/admin/hints server/internal/foreign/etcd/etcdctl
-server/internal/lab/session : internal/lab/levels internal/lab/leveltest raft raft/textfile raft/trace server/internal/admin/exit server/internal/console internal/humanize internal/lab server/internal/lab/target internal/lab/dialect server/internal/lab/pageserver server/internal/lab/report internal/lab/step
-server/cmd/raftarium : internal/lab/levels internal/wasmcache internal/naming raft raft/branch raft/check raft/check/linear raft/check/told raft/export raft/machine raft/mutant raft/scenario raft/shared raft/sim raft/sim/swarm raft/trace raft/world server server/attach server/client server/hub server/internal/admin/backup server/internal/admin/datadir server/internal/admin/exit server/internal/admin/hints server/internal/admin/loadgen server/internal/admin/membership server/internal/admin/recording server/internal/admin/remote server/internal/admin/repair server/internal/admin/survey server/internal/auth/credential server/internal/auth/tlsconfig server/internal/console server/internal/foreign/connect server/internal/foreign/etcd/etcdctl internal/humanize server/internal/lab/native server/internal/lab/pageserver server/internal/lab/session server/internal/lab/target server/internal/node/ttl server/internal/timeutil server/internal/web/pagebuild server/internal/web/qrcode server/supervisor server/wire static store viz/still server/internal/transport/endpoint server/internal/homedir server/internal/admin/lockrun server/internal/local/childproc server/internal/foreign/etcd/runner server/internal/transport/errcode
+server/internal/lab/session : internal/lab/levels internal/lab/leveltest raft raft/textfile raft/trace server/internal/admin/exit server/internal/console internal/humanize internal/lab internal/lab/runner/target internal/lab/dialect server/internal/lab/pageserver server/internal/lab/report internal/lab/step
+server/cmd/raftarium : internal/lab/levels internal/lab/runner/wasmcache internal/naming raft raft/branch raft/check raft/check/linear raft/check/told raft/export raft/machine raft/mutant raft/scenario raft/shared raft/sim raft/sim/swarm raft/trace raft/world server server/attach server/client server/hub server/internal/admin/backup server/internal/admin/datadir server/internal/admin/exit server/internal/admin/hints server/internal/admin/loadgen server/internal/admin/membership server/internal/admin/recording server/internal/admin/remote server/internal/admin/repair server/internal/admin/survey server/internal/auth/credential server/internal/auth/tlsconfig server/internal/console server/internal/foreign/connect server/internal/foreign/etcd/etcdctl internal/humanize internal/lab/runner/native server/internal/lab/pageserver server/internal/lab/session internal/lab/runner/target server/internal/node/ttl server/internal/timeutil server/internal/web/pagebuild server/internal/web/qrcode server/supervisor server/wire static store viz/still server/internal/transport/endpoint server/internal/homedir server/internal/admin/lockrun internal/childproc server/internal/foreign/etcd/runner server/internal/transport/errcode
 
 wasm/line            : raft raft/trace server/wire
 wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/scene viz/panel viz/input viz/draw viz/theme
@@ -176,7 +176,7 @@ wasm/worker          : wasm/internal/yield raft raft/trace raft/check/told serve
 wasm/engine          : raft raft/say raft/trace raft/branch server/wire wasm/worker
 internal/coach       : raft raft/say raft/trace raft/sim raft/check raft/branch raft/mutant internal/goal
 wasm/kit             : internal/coach internal/naming raft raft/say raft/trace raft/world raft/branch raft/kept raft/moment raft/mutant raft/export server/wire wasm/worker
-wasm/lab             : raft raft/trace internal/quickjs internal/quickjs/browserhost internal/lab internal/lab/jsraft internal/lab/levels internal/lab/leveltest internal/lab/linelog internal/lab/step internal/lab/verdict wasm/internal/yield wasm/worker
+wasm/lab             : raft raft/trace internal/lab/quickjs internal/lab/quickjs/browserhost internal/lab internal/lab/jsraft internal/lab/levels internal/lab/leveltest internal/lab/linelog internal/lab/step internal/lab/verdict wasm/internal/yield wasm/worker
 wasm/film/internal/gifstream :
 wasm/film/internal/mp4header :
 wasm/film            : wasm/film/internal/gifstream wasm/film/internal/mp4header
@@ -196,7 +196,7 @@ scripts/internal/slowdisk :
 scripts/internal/harness : internal/testenv/ports raft scripts/internal/slowdisk
 scripts/internal/stable :
 scripts/internal/course : internal/coach internal/goal raft raft/trace raft/world raft/machine raft/sim raft/branch raft/mutant raft/scenario raft/shared viz/player internal/receipts
-scripts/build-wasm   : internal/frontroom scripts/internal/codemirror internal/lab/levels internal/quickjs/confined scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme
+scripts/build-wasm   : internal/frontroom scripts/internal/codemirror internal/lab/levels internal/lab/quickjs/confined scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme
 scripts/bench        : raft raft/trace raft/sim raft/check raft/world viz/scene viz/draw viz/theme
 scripts/soak         : scripts/internal/harness scripts/internal/relay scripts/internal/slowdisk scripts/internal/stable raft raft/machine raft/trace raft/check/linear raft/check/told server/wire server/client server/hub
 scripts/bench-lab    :
@@ -231,10 +231,13 @@ var nevers = []struct {
 		[]string{"net/http", module + "store", module + "server/client", module + "server/hub",
 			module + "server/supervisor", module + "server/cmd"}},
 	{"the lab's search also runs in the page",
-		[]string{"internal/lab"}, []string{"internal/lab/reference", "internal/lab/step"},
-		[]string{"os", "net", module + "server"}},
-	{"the lab is bounded by counts, so that its results do not depend on the machine",
-		[]string{"internal/lab"}, nil, []string{"time"}},
+		[]string{"internal/lab"}, []string{"internal/lab/runner", "internal/lab/reference"},
+		[]string{"os", "net"}},
+	{"the lab does not depend on the server", []string{"internal/lab"}, nil,
+		[]string{module + "server"}},
+	{"only the runners use clocks and processes, so that verdicts do not depend on the machine",
+		[]string{"internal/lab"}, []string{"internal/lab/runner"},
+		[]string{"time", "os/exec", module + "internal/childproc", module + "internal/lab/runner"}},
 	{"the engine draws nothing", []string{"wasm/engine", "wasm/kit", "wasm/worker"}, nil,
 		[]string{ebiten}},
 	{"only the engine simulates", []string{"wasm/stage"}, nil, []string{module + "raft/sim"}},
@@ -361,7 +364,7 @@ var outputFolders = []string{"bin", "dist", "_trace", "_shots", "data", "_swarm"
 // TestFolders holds the shape of the house.
 func TestFolders(t *testing.T) {
 	given := []string{"raft", "store", "server", "viz", "wasm", "static", "scripts", "docs",
-		"internal"} // helpers that several of the other folders import; see DECISIONS.md
+		"internal"} // the lab, and helpers that several of the other folders import
 	entries, err := os.ReadDir("../..")
 	if err != nil {
 		t.Fatal(err)

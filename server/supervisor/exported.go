@@ -3,8 +3,8 @@ package supervisor
 import (
 	"context"
 
+	"github.com/raftarium/raftarium/internal/childproc"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd/runner"
-	"github.com/raftarium/raftarium/server/internal/local/childproc"
 )
 
 // Children starts child processes that do not outlive this process, even if it crashes. Its method

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/childproc"
 	"github.com/raftarium/raftarium/internal/testenv/ports"
-	"github.com/raftarium/raftarium/server/internal/local/childproc"
 )
 
 func TestChosenPortsFollowTheIDsAndMustBeFree(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"os/exec"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/childproc"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
-	"github.com/raftarium/raftarium/server/internal/local/childproc"
 )
 
 // process is one node: a process while it is up. The supervisor's lock guards it.

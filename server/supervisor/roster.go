@@ -6,9 +6,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/childproc"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/local/childproc"
 )
 
 // maxPresent bounds the nodes of a local cluster at one time.

@@ -15,8 +15,8 @@ import (
 	"syscall/js"
 
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
-	"github.com/raftarium/raftarium/internal/quickjs"
-	"github.com/raftarium/raftarium/internal/quickjs/browserhost"
+	"github.com/raftarium/raftarium/internal/lab/quickjs"
+	"github.com/raftarium/raftarium/internal/lab/quickjs/browserhost"
 	"github.com/raftarium/raftarium/wasm/internal/yield"
 	"github.com/raftarium/raftarium/wasm/worker"
 )

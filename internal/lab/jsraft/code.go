@@ -9,7 +9,7 @@ import (
 	"github.com/tdewolff/parse/v2/js"
 
 	"github.com/raftarium/raftarium/internal/lab/jsmark"
-	"github.com/raftarium/raftarium/internal/quickjs"
+	"github.com/raftarium/raftarium/internal/lab/quickjs"
 )
 
 // code is a program's source and the results of its static analysis. It is immutable after

@@ -10,8 +10,8 @@ import (
 
 	"github.com/tdewolff/parse/v2/js"
 
+	"github.com/raftarium/raftarium/internal/lab/quickjs"
 	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/internal/quickjs"
 )
 
 // The patterns match the messages of QuickJS.

@@ -16,8 +16,8 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/lab/quickjs"
 	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/internal/quickjs"
 	"github.com/raftarium/raftarium/raft/textfile"
 )
 

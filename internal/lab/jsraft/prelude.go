@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/jsmark"
+	"github.com/raftarium/raftarium/internal/lab/quickjs"
 	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/internal/quickjs"
 )
 
 //go:embed prelude/*.js

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/raftarium/raftarium/internal/lab/quickjs"
 	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/internal/quickjs"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/rng"
 )

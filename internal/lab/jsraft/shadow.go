@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/jsmark"
+	"github.com/raftarium/raftarium/internal/lab/quickjs"
 	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/internal/quickjs"
 )
 
 // shadow is a second VM that repeats each call of a process, and records the lines that run and

@@ -10,7 +10,7 @@ import (
 
 	"github.com/tdewolff/parse/v2/js"
 
-	"github.com/raftarium/raftarium/internal/quickjs"
+	"github.com/raftarium/raftarium/internal/lab/quickjs"
 )
 
 // syntaxError explains why a source could not be marked. QuickJS finds the position, unless it

@@ -10,9 +10,9 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/jsraft"
 	"github.com/raftarium/raftarium/internal/lab/levels"
+	"github.com/raftarium/raftarium/internal/lab/quickjs"
+	"github.com/raftarium/raftarium/internal/lab/runner/wazerohost"
 	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/internal/quickjs"
-	"github.com/raftarium/raftarium/internal/quickjs/wazerohost"
 )
 
 var sharedEngine = sync.OnceValues(func() (quickjs.Engine, error) {

@@ -1,6 +1,6 @@
 package leveltest
 
-import "github.com/raftarium/raftarium/internal/quickjs"
+import "github.com/raftarium/raftarium/internal/lab/quickjs"
 
 // Yielding returns an engine that calls yield each time before it runs JavaScript. A caller with a
 // single thread, such as the page's worker, can do other work in yield, for example cancel the

@@ -7,7 +7,6 @@ import (
 	"go/format"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"strings"
@@ -62,11 +61,11 @@ func (c checkout) write(dir string, names ...string) error {
 	if err := c.Variant.Validate(); err != nil {
 		return err
 	}
-	root, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", ourModule).Output()
+	root, err := moduleRoot()
 	if err != nil {
 		return fmt.Errorf("finding %s from the working directory: %w", ourModule, err)
 	}
-	c.Root, c.Schema = strings.TrimSpace(string(root)), replica.CourseSchema(c.Variant)
+	c.Root, c.Schema = root, replica.CourseSchema(c.Variant)
 	files := map[string][]byte{}
 	if files["go.mod"], err = c.render("go.mod"); err != nil {
 		return err
@@ -110,4 +109,19 @@ func (c checkout) render(name string) ([]byte, error) {
 		return b.Bytes(), nil
 	}
 	return format.Source(b.Bytes())
+}
+
+// moduleRoot returns the root of the Raftarium checkout that contains the working directory.
+func moduleRoot() (string, error) {
+	dir, err := os.Getwd()
+	if err != nil {
+		return "", err
+	}
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		mod, _ := os.ReadFile(filepath.Join(dir, "go.mod")) // most directories have none
+		if strings.Contains(string(mod), "module "+ourModule+"\n") {
+			return dir, nil
+		}
+	}
+	return "", fs.ErrNotExist
 }

@@ -18,12 +18,12 @@ import (
 
 	"github.com/raftarium/raftarium/internal/humanize"
 	"github.com/raftarium/raftarium/internal/lab/levels"
-	"github.com/raftarium/raftarium/internal/wasmcache"
+	"github.com/raftarium/raftarium/internal/lab/runner/native"
+	"github.com/raftarium/raftarium/internal/lab/runner/target"
+	"github.com/raftarium/raftarium/internal/lab/runner/wasmcache"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/lab/native"
 	"github.com/raftarium/raftarium/server/internal/lab/pageserver"
 	"github.com/raftarium/raftarium/server/internal/lab/session"
-	"github.com/raftarium/raftarium/server/internal/lab/target"
 )
 
 // labOptions holds the flags and arguments of the lab command.

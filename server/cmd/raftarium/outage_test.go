@@ -12,8 +12,8 @@ import (
 
 	"github.com/raftarium/raftarium/server/wire"
 
+	"github.com/raftarium/raftarium/internal/childproc"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/local/childproc"
 )
 
 // inNamespace is the environment variable that marks the test process inside the network namespace.

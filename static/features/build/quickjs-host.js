@@ -1,4 +1,4 @@
-// The JavaScript side of internal/quickjs/browserhost. It exists because Go's syscall/js cannot
+// The JavaScript side of internal/lab/quickjs/browserhost. It exists because Go's syscall/js cannot
 // handle the BigInt values of i64 parameters and results, and is slow at creating typed arrays.
 
 const TRANSFER_SIZE = 64 << 10;

@@ -7,8 +7,8 @@ import (
 	"encoding/json"
 	"syscall/js"
 
-	"github.com/raftarium/raftarium/internal/quickjs/browserhost"
-	"github.com/raftarium/raftarium/internal/quickjs/limittest"
+	"github.com/raftarium/raftarium/internal/lab/quickjs/browserhost"
+	"github.com/raftarium/raftarium/internal/lab/quickjs/limittest"
 )
 
 func main() {

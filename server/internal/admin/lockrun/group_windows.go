@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"github.com/raftarium/raftarium/server/internal/local/childproc"
+	"github.com/raftarium/raftarium/internal/childproc"
 )
 
 // windowChanged is nil, because Windows has no such signal.

@@ -11,9 +11,9 @@ import (
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
+	"github.com/raftarium/raftarium/internal/lab/runner/target"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
-	"github.com/raftarium/raftarium/server/internal/lab/target"
 )
 
 // build builds the target. With --level, only a file from the page is accepted.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftarium/raftarium/server/internal/lab/target"
+	"github.com/raftarium/raftarium/internal/lab/runner/target"
 )
 
 func TestSeedsThatFailedBeforeRunFirst(t *testing.T) {

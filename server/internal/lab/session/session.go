@@ -19,13 +19,13 @@ import (
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
+	"github.com/raftarium/raftarium/internal/lab/runner/target"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/console"
 	"github.com/raftarium/raftarium/server/internal/lab/pageserver"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
-	"github.com/raftarium/raftarium/server/internal/lab/target"
 )
 
 // Options configures a session. Most fields correspond to flags of 'raftarium lab'.

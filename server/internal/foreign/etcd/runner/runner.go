@@ -11,11 +11,11 @@ import (
 	"net"
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/childproc"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/attach"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
-	"github.com/raftarium/raftarium/server/internal/local/childproc"
 	"github.com/raftarium/raftarium/server/internal/local/rundir"
 )
 

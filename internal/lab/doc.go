@@ -1,0 +1,75 @@
+// Package lab finds bugs in a user's own implementation of Raft. It serves both 'raftarium lab' and
+// the levels in the page.
+//
+// The lab runs the program in the simulator (raft/sim) in place of our Raft core, injects faults,
+// and checks the program's messages. It shrinks a run that violates a rule, and explains the run
+// with the source lines that made the wrong decision.
+//
+// # Reading order
+//
+//  1. Package step is the interface to a user's process, which advances only when it is given the
+//     time and its input.
+//  2. Package engine connects such a process to the simulator.
+//  3. judge/rules.go lists the rules that are checked.
+//  4. profile.go is the trial run, which detects the program's features, and assumptions.go
+//     verifies them. For a level, exercise.go replaces them with what the level requires.
+//  5. search.go runs fault scripts for each seed. The code calls a fault script a trap. traps.go
+//     lists them, the traps_*.go files implement them, and driver.go runs them.
+//  6. explain.go and retry.go shrink a failing run and produce its verdict.
+//  7. source.go replays that run for the page.
+//
+// # Map
+//
+// Running a program:
+//
+//	step               the interface that every runner implements
+//	runner/target      chooses the runner for a path or a command
+//	runner/wasi        runs Go programs, which it compiles to WASI
+//	runner/mit         adds the harness for MIT 6.5840 to runner/wasi
+//	runner/native      runs other commands, with shims for Python and Node.js
+//	runner/wazerohost  runs QuickJS outside the browser
+//	runner/wasmcache   caches the machine code of WebAssembly modules
+//	jsraft             runs a Raft that is written for the page's API, and explains its mistakes
+//	quickjs            the JavaScript engine, which counts its own steps, memory and call depth
+//	wasmcode           parses and rewrites WebAssembly modules, for quickjs and runner/wasi
+//
+// Checking it:
+//
+//	dialect    recognizes the message formats, and whether log indexes start at 0 or 1
+//	engine     wraps a process as a host.Engine, and infers its state for display only
+//	judge      the checks; they use only messages, because raft/check needs internal state
+//	reference  our own core behind the MIT and Maelstrom interfaces, with bugs to test the lab
+//
+// Explaining a failure:
+//
+//	verdict    the result as a data type
+//	decision   chooses the source lines that explain a verdict, in any language
+//	linelog    maps a run's messages and events to the lines that it executed
+//	jsmark     inserts line markers into JavaScript; runner/wasi/markers does so for Go
+//	variables  tracks a server's variables from the changes that the line markers record
+//	observed   confirms which variables hold the term, vote, log and commit index
+//
+// The levels:
+//
+//	levels     their code, tasks and hints, and the fault scripts and rules of each
+//	examples   tests one server on every small case, and describes the smallest that fails
+//	leveltest  runs the examples and then the cluster tests, for the page and for the command
+//
+// The user interfaces are elsewhere. server/internal/lab has the command's loop, its reports and
+// its web server, which need the server's packages. wasm/lab is the page's Web Worker.
+//
+// # Invariants
+//
+// Only the packages under runner use a clock or start processes. The others also compile for the
+// browser. They bound runs and shrinking by counts of steps, so that a seed gives the same verdict
+// on every machine.
+//
+// Recording does not change a run. A program is always built with line markers, and records a
+// step.Trace only in a replay. In a Go program a marker calls the host, which reads the variables
+// from the module's memory without running any code there. In QuickJS a second VM repeats each call
+// and records it. Package observed rewrites events only after the simulator has produced them.
+//
+// A pause of one thread is a command in the run, so it is replayed and shrunk like any other fault.
+// The simulator does not know these commands: this package passes them to engine, which uses
+// step.Pausable. judge/pauses.go lists the inferences that a pause makes unsound.
+package lab

@@ -1,0 +1,75 @@
+package session_test
+
+import (
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/lab"
+	"github.com/raftarium/raftarium/internal/lab/reference"
+	"github.com/raftarium/raftarium/internal/lab/runner/target"
+)
+
+// Compiling a module takes seconds, so these tests cover one layout and one variant for each
+// interface. scripts/bench-lab builds the others.
+
+func TestWrittenCourseRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a Go program")
+	}
+	dir, v := t.TempDir(), reference.Variant{Style: reference.Prefixed, PreVote: true, MatchIndex: true, Shift: -1}
+	if err := reference.WriteCourse(dir, v, 2021); err != nil {
+		t.Fatal(err)
+	}
+	if l := passes(t, dir); !l.Persists || !l.Snapshots {
+		t.Errorf("persistence: %v, snapshots: %v", l.Persists, l.Snapshots)
+	}
+}
+
+func TestWrittenMaelstromRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a Go program")
+	}
+	dir, v := t.TempDir(), reference.Variant{Forward: true}
+	if err := reference.WriteMaelstrom(dir, v); err != nil {
+		t.Fatal(err)
+	}
+	passes(t, dir)
+}
+
+// passes builds the program in dir, and checks that it replicates and that its first runs pass.
+func passes(t *testing.T, dir string) *lab.Lab {
+	l := open(t, target.Target{Path: dir})
+	if !l.Replicates {
+		t.Error("the trial run found no replication")
+	}
+	if failed, _ := search(t, l, 3); failed != nil {
+		t.Errorf("seed %d: %s", failed.Seed, failed.Finding.Title)
+	}
+	return l
+}
+
+// open builds the subject and makes the trial run.
+func open(t *testing.T, subject target.Target) *lab.Lab {
+	program, err := subject.Build(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { program.Close() })
+	l, err := lab.New(t.Context(), program, lab.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return l
+}
+
+// search runs the seeds from 1 to last, or to the first that fails.
+func search(t *testing.T, l *lab.Lab, last uint64) (*lab.Outcome, lab.Totals) {
+	var seed uint64
+	failed, totals, err := l.Search(t.Context(), lab.Search{Next: func() (uint64, bool) {
+		seed++
+		return seed, seed <= last
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return failed, totals
+}
