@@ -39,6 +39,7 @@ test: ## the Go tests of all modules; needs only Go and installs nothing
 check: ## everything that CI checks; as root on Debian it installs what is missing
 	bash scripts/check.sh prerequisites
 	$(MAKE) test RACE=1 FORBID_SKIPS=$(if $(ALLOW_SKIPS),,1)
+	bash scripts/check.sh suites
 	bash scripts/check.sh rest
 
 quick: ## format, vet, structure tests and short unit tests

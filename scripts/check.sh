@@ -2,7 +2,7 @@
 # The parts of 'make check' and 'make quick' that are not Go tests; scripts/internal/gotest runs those.
 # A check that is skipped because the machine lacks something is a failure, unless ALLOW_SKIPS=1.
 #
-# usage: check.sh prerequisites | rest | quick
+# usage: check.sh prerequisites | suites | rest | analyze | quick
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export CGO_ENABLED=0
@@ -40,21 +40,7 @@ prerequisites() {
 	go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.etcd.io/etcd/server/v3
 }
 
-rest() {
-	check_format
-
-	# The cluster under faults mostly waits, so the next steps run beside it. None of them listens on
-	# a port, which could be that of a server that is down at the moment.
-	step "start a real cluster under faults"
-	go build -o bin/soak ./scripts/soak
-	go build -o bin/soaked ./server/cmd/raftarium
-	bin/soak -program bin/soaked -for 2m >bin/soak.log 2>&1 &
-	soak=$!
-	trap 'kill $soak 2>/dev/null || true' EXIT
-
-	step "go.mod and go.sum of every module"
-	in_each_module go mod tidy -diff
-
+analyze() {
 	step "vet, for the server and for the page"
 	in_each_module vet
 	GOOS=js GOARCH=wasm go vet ./wasm/... ./viz/... # raft/... has tests that need what no page links
@@ -71,6 +57,28 @@ rest() {
 
 	step "linters, for files that are newer than release 0.1"
 	bash scripts/lint.sh
+}
+
+suites() {
+	check_format
+	step "earlier releases, installation, deployment files and the browser suite"
+	go run ./scripts/internal/gotest -forbid-skips="$([ -z "${ALLOW_SKIPS:-}" ] && echo true || echo false)" rest
+}
+
+rest() {
+	# The cluster under faults mostly waits, so the next steps run beside it. None of them listens on
+	# a port, which could be that of a server that is down at the moment.
+	step "start a real cluster under faults"
+	go build -o bin/soak ./scripts/soak
+	go build -o bin/soaked ./server/cmd/raftarium
+	bin/soak -program bin/soaked -for 2m >bin/soak.log 2>&1 &
+	soak=$!
+	trap 'kill $soak 2>/dev/null || true' EXIT
+
+	step "go.mod and go.sum of every module"
+	in_each_module go mod tidy -diff
+
+	analyze
 
 	step "a second of fuzzing for each of the main decoders"
 	bash scripts/fuzz.sh 1 raft raft/trace server/wire store
@@ -79,9 +87,6 @@ rest() {
 	wait $soak || { cat bin/soak.log; exit 1; }
 	trap - EXIT
 	cat bin/soak.log
-
-	step "earlier releases, installation, deployment files and the browser suite"
-	go run ./scripts/internal/gotest -forbid-skips="$([ -z "${ALLOW_SKIPS:-}" ] && echo true || echo false)" rest
 	step "all checks have passed"
 }
 
@@ -94,6 +99,6 @@ quick() {
 }
 
 case ${1:-} in
-prerequisites | rest | quick) "$1" ;;
-*) echo "usage: check.sh prerequisites | rest | quick" >&2 && exit 2 ;;
+prerequisites | suites | rest | analyze | quick) "$1" ;;
+*) echo "usage: check.sh prerequisites | suites | rest | analyze | quick" >&2 && exit 2 ;;
 esac
