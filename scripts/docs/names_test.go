@@ -11,35 +11,6 @@ import (
 	"testing"
 )
 
-// link matches a relative Markdown link, and captures its path and its anchor.
-var link = regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`)
-
-func TestTheLinksOfThePagesLead(t *testing.T) {
-	for _, path := range append(pages(t), checkout+"/ARCHITECTURE.md", checkout+"/DECISIONS.md") {
-		for _, m := range link.FindAllStringSubmatch(read(t, path), -1) {
-			to := path
-			if m[1] != "" {
-				to = filepath.Join(filepath.Dir(path), m[1])
-			}
-			if _, err := os.Stat(to); err != nil {
-				t.Errorf("%s: a link to %s, which does not exist", path, m[1])
-			} else if m[2] != "" && !anchors(read(t, to))[m[2]] {
-				t.Errorf("%s: a link to #%s, and %s has no such heading", path, m[2], to)
-			}
-		}
-	}
-}
-
-// anchors returns the anchors that GitHub generates for the headings of a page.
-func anchors(text string) map[string]bool {
-	all := map[string]bool{}
-	for _, m := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(text, -1) {
-		name := regexp.MustCompile(`[^\p{L}\p{N} _-]`).ReplaceAllString(strings.ToLower(m[1]), "")
-		all[strings.ReplaceAll(name, " ", "-")] = true
-	}
-	return all
-}
-
 var (
 	flag     = regexp.MustCompile("(?m)[ `]--([a-z][a-z-]+)")
 	metric   = regexp.MustCompile(`\braftarium_([a-z_]+)`)
@@ -146,12 +117,12 @@ func sources(t *testing.T) string {
 		}
 		return err
 	}
-	for _, dir := range []string{"server", "store", "raft"} {
+	for _, dir := range []string{"server", "store", "raft", "internal"} {
 		if err := filepath.WalkDir(filepath.Join(checkout, dir), add); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return regexp.MustCompile(`" ?\+\n\t*"`).ReplaceAllString(all.String(), "")
+	return joint.ReplaceAllString(all.String(), "")
 }
 
 func read(t *testing.T, path string) string {

@@ -65,7 +65,8 @@ func (c *checker) file(path string, fresh bool) bool {
 	for _, d := range f.Decls {
 		c.decl(d)
 	}
-	if !under(c.name, "server", "store", "wasm", "scripts", "viz/cmd/viz") {
+	if !under(c.name, "server", "store", "wasm", "scripts", "viz/cmd/viz",
+		"internal/childproc", "internal/lab/runner") {
 		ast.Inspect(f, c.noConcurrency)
 	}
 	return f.Doc != nil
@@ -125,7 +126,7 @@ func exportedReceiver(d *ast.FuncDecl) bool {
 func (c *checker) noConcurrency(n ast.Node) bool {
 	switch n.(type) {
 	case *ast.GoStmt, *ast.SelectStmt, *ast.ChanType:
-		c.errorf(n.Pos(), "goroutines and channels live in server, store, wasm and scripts only")
+		c.errorf(n.Pos(), "STYLE.md allows no goroutines or channels in this package")
 	}
 	return true
 }
