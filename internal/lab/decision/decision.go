@@ -11,6 +11,33 @@
 // Which lines are shown depends on names and on indentation, so it is a heuristic. A line is called
 // wrong only if its recorded change violates the rule (see convict). The lines never decide whether
 // there is a verdict.
+//
+// These lines are shown for each violation, without debug output and the bodies of short accessors:
+//
+//   - A second vote in a term: the line that cleared the first vote, if there is one, and the
+//     conditions of the second.
+//   - A vote for an outdated log: the assignment of the vote, the conditions that guard it, and the
+//     comparisons that they used.
+//   - A commit without a majority: the line that raised the match index of a server that lacks the
+//     entry; if there is none, the lines that count the replicas.
+//   - Deleted entries: the line that shortened or overwrote the log, and its conditions.
+//   - State that is lost in a restart: if it was not saved, the line that changed it and the last
+//     save; if the save left it out, that save, its call and what it contains; otherwise the lines
+//     that restored it.
+//   - A request that should have been refused: the last conditions that were evaluated, and what
+//     was changed.
+//   - No progress: the statement that should have granted the vote, lowered the next index or
+//     committed the entry, for example; or the condition that skipped it; or the last line of the
+//     function that should have had it.
+//   - An election never starts: the conditions that started other elections of the run, and the
+//     lines that last set their fields.
+//   - A crash: the line at which the program stopped, and the lines that last changed the variables
+//     that it used.
+//   - A deadlock: where the holder took the lock, and where it returned or stopped.
+//
+// A deletion or a lost vote is not called wrong inside a condition or a shared helper, because the
+// mistake may be in the condition or the caller. If no server ever starts an election, the timer
+// has a line only in a Raft from the levels.
 package decision
 
 import (

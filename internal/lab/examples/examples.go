@@ -7,6 +7,27 @@
 // No correct Raft may fail an example. If a server does something that is allowed, but that the
 // example cannot continue from, the example is skipped. The examples of a level do not need the
 // code of any later level.
+//
+// The last test and the optional levels run all examples. These are the cases, which run from the
+// smallest to the largest:
+//
+//   - Level 1: a leader's message just before the timeout, and silence after it.
+//   - Level 2: every combination of votes, in a first and a second election, with three and five
+//     servers.
+//   - Level 3: every sequence of up to three vote requests and timeouts.
+//   - Level 4: each role, with requests and replies from an earlier, the same and a later term.
+//   - Level 5: a leader with up to two old and two new entries, whose followers have any prefix of
+//     the old ones.
+//   - Levels 6 and 8: every pair of logs with up to three entries and terms that can occur in one
+//     cluster.
+//   - Levels 7 and 10: a leader whose followers have confirmed any part of a short log.
+//   - Level 9: a restart after every sequence of up to two votes, timeouts and appends.
+//
+// The examples allow pre-votes, no-ops, refusing to repeat a vote, staying with a live leader,
+// cutting the log on a refusal, and committing at a later heartbeat. An old entry may be committed
+// if every server has it, or if it is from the term just before the leader's. If the server's
+// messages have fields of their own that an example cannot fill in, a failure of that example does
+// not count, and the cluster alone judges the case.
 package examples
 
 import (

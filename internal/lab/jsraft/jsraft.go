@@ -8,6 +8,25 @@
 // which also records values (values.go).
 //
 // Mistakes are explained in plain words, at their line. All such texts are in texts.go.
+//
+// Some mistakes that JavaScript accepts silently are reported too, but not correct code that
+// resembles them:
+//
+//   - Reported: reading a misspelling of an existing field, such as this.votedfor. Accepted: a
+//     field that some line creates later, as in this.votes ??= new Set().
+//   - Reported: using a field of this that nothing in the file sets. Accepted: testing such a
+//     field, as in if (this.debug).
+//   - Reported: reading a field of a message or entry that nothing in the file sends. Accepted:
+//     reading it with ?? or ?., or comparing it with undefined.
+//   - Reported: saving a field under one name, and reading a similar name from saved. Accepted: a
+//     field that saved lacks because it was saved as undefined.
+//   - Reported: assigning to a misspelling of another field. Accepted: a new field whose name is
+//     unlike the others.
+//   - Reported: a misspelled handler, a method that is defined twice in one level, or one that
+//     hides a method of Server. Accepted: other methods that are never called.
+//   - Reported: if (this.role = "leader"), and a method that is named but not called, as in if
+//     (this.isLeader). Accepted: an assignment in double parentheses, and a method that is passed
+//     as an argument.
 package jsraft
 
 import (

@@ -1,5 +1,34 @@
 package judge
 
+// Each story has one marked step, which depends on the violation:
+//
+//   - A second vote in a term: the second vote, or the leader's message after which the first was
+//     forgotten.
+//   - A leader without a majority: the reply that it counted, or the message that raised a leader's
+//     term without making it step down.
+//   - A commit without a majority, or of an old entry: the reply that the leader counted.
+//   - A follower applies an uncommitted entry: the append whose commit index it adopted, or whose
+//     conflicting entry it ignored.
+//   - Deleted entries: the request that shortened the log.
+//   - A vote, term or entry is lost in a restart: the step at which it had to be saved; or the
+//     restart, if the server saved later, so that restoring is the likelier cause.
+//   - Entries are skipped after a restart: the snapshot that was not saved, or the save that
+//     overwrote it; or the restart, if no snapshot covers the entries.
+//   - A snapshot does not match its index: the message that made a server save an older snapshot
+//     over a newer one; otherwise the loading.
+//   - A deadlock: the step in which the lock was taken.
+//   - A stale read, or a failed write that took effect: the server's response to the client.
+//   - No progress: the first step at which a server left out a necessary action, if the lab has its
+//     lines; otherwise an early round of the exchange that repeats: "S1 sends the same append
+//     (after entry 4 of term 2) 140 times, and S2 rejects each".
+//
+// If the messages do not show an earlier decision, the mark is on the step that revealed the
+// violation. A lack of progress always has a neutral mark.
+//
+// A story does not list every fault of the run. It has at most three faults of the network, in at
+// most two steps, and only those that lost or delayed a message between the servers of the story
+// before the decision.
+
 import (
 	"cmp"
 	"fmt"

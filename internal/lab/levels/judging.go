@@ -1,6 +1,13 @@
 package levels
 
 // This file says with which fault scripts and rules the lab judges each level.
+//
+// Only in level 1 may a server lead without votes. The sections of later levels contain stub code,
+// which can break those levels' rules. If it does, the lab discards the run and tries the fault
+// script again with other timings. The fourth such run is judged up to that violation.
+//
+// A run normally ends at the first violation. The first run of level 10 continues after the early
+// commit, until another leader has overwritten the entry.
 
 import (
 	"slices"
