@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
@@ -36,33 +35,45 @@ func TestTheManualSaysWhatTheProgramDoes(t *testing.T) {
 			t.Errorf("%s does not explain exit status %d", manual, status)
 		}
 	}
-	root := command()
-	var now strings.Builder
-	for _, g := range root.Groups() {
-		fmt.Fprintf(&now, "\n### %s\n", strings.TrimSuffix(g.Title, ":"))
-		for _, c := range root.Commands() {
-			if c.GroupID == g.ID {
-				describeCommand(&now, c)
-			}
-		}
-	}
-	if now.String() == written {
+	now := describeProgram(t)
+	if now == written {
 		return
 	}
 	if !*rewrite {
 		t.Fatalf("%s differs from what the program says of itself; write it anew with\n"+
 			"  go test ./server/cmd/raftarium -run %s -args -rewrite", manual, t.Name())
 	}
-	if err := os.WriteFile(manual, []byte(byHand+reference+now.String()), 0o644); err != nil {
+	if err := os.WriteFile(manual, []byte(byHand+reference+now), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
 
+// describeProgram returns the generated part of the manual: the commands, then the shared flags.
+func describeProgram(t *testing.T) string {
+	root := command()
+	shared := sharedFlagSets(t, root)
+	var out strings.Builder
+	for _, g := range root.Groups() {
+		fmt.Fprintf(&out, "\n### %s\n", strings.TrimSuffix(g.Title, ":"))
+		for _, c := range root.Commands() {
+			if c.GroupID == g.ID {
+				describeCommand(&out, c, shared)
+			}
+		}
+	}
+	out.WriteString("\n## Shared flags\n\n" +
+		"If a command lists one of these flags itself, its own description and default apply.\n")
+	for _, set := range shared {
+		fmt.Fprintf(&out, "\n### %s flags\n%s", set.title, set.rows.table())
+	}
+	return out.String()
+}
+
 // describeCommand writes the help of a command and its subcommands as Markdown.
-func describeCommand(out *strings.Builder, c *cobra.Command) {
+func describeCommand(out *strings.Builder, c *cobra.Command, shared []sharedFlags) {
 	if c.HasSubCommands() && c.Name() != "completion" {
 		for _, sub := range c.Commands() {
-			describeCommand(out, sub)
+			describeCommand(out, sub, shared)
 		}
 		return
 	}
@@ -71,33 +82,34 @@ func describeCommand(out *strings.Builder, c *cobra.Command) {
 		text = c.Short + "."
 	}
 	fmt.Fprintf(out, "\n#### %s\n", strings.TrimPrefix(c.CommandPath(), "raftarium "))
+	if _, arguments, ok := strings.Cut(c.Use, " "); ok {
+		fmt.Fprintf(out, "\n`%s %s`\n", c.CommandPath(), arguments)
+	}
 	for part := range strings.SplitSeq(text, "\n\n") {
+		if part == kvHelp || part == ledgerHelp {
+			continue // the table at the top of the page says this once
+		}
 		if strings.HasPrefix(part, "  ") { // an indented list keeps its line breaks
 			part = "```text\n" + part + "\n```"
 		}
 		fmt.Fprintf(out, "\n%s\n", part)
 	}
 	if c.Example != "" {
-		fmt.Fprintf(out, "\n```sh skip\n%s\n```\n", strings.ReplaceAll(c.Example[2:], "\n  ", "\n"))
+		fmt.Fprintf(out, "\n```sh skip\n%s\n```\n", firstExample(c))
 	}
-	var rows strings.Builder
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if f.Hidden || f.Name == "help" {
-			return
+	out.WriteString(describeFlags(flagRowsOf(c), shared))
+}
+
+// firstExample returns the first command of a help text's examples, with its continuation lines.
+func firstExample(c *cobra.Command) string {
+	var example strings.Builder
+	for line := range strings.Lines(c.Example) {
+		example.WriteString(strings.TrimPrefix(line, "  "))
+		if !strings.HasSuffix(line, "\\\n") {
+			break
 		}
-		name, usage := pflag.UnquoteUsage(f)
-		flag := strings.TrimSpace("--" + f.Name + " " + name)
-		if f.Shorthand != "" {
-			flag = "-" + f.Shorthand + ", " + flag
-		}
-		if value := f.DefValue; strings.Trim(value, "0") != "" && value != "false" && value != "[]" {
-			usage += " (default `" + value + "`)"
-		}
-		fmt.Fprintf(&rows, "| `%s` | %s |\n", strings.ReplaceAll(flag, "|", `\|`), usage)
-	})
-	if rows.Len() > 0 {
-		fmt.Fprintf(out, "\n| flag | |\n|---|---|\n%s", rows.String())
 	}
+	return strings.TrimSpace(example.String())
 }
 
 // TestExamplesCanBeTyped parses each example of the help texts.
