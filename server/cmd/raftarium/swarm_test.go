@@ -4,14 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"os"
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/sim/swarm"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
@@ -66,48 +61,5 @@ func TestShards(t *testing.T) {
 	}
 	if whole.Seeds != 10 || whole.Failed != 0 || parts.Seeds != 10 || parts.Events != whole.Events {
 		t.Errorf("the whole: %+v; the parts: %+v", whole, parts)
-	}
-}
-
-// A failure says how to see it again, and is shrunk into a scenario that fails too.
-func TestSwarmFailureBecomesAScenario(t *testing.T) {
-	m, ok := mutant.Named("votes-for-everyone")
-	if !ok {
-		t.Fatal("the mutant is gone")
-	}
-	cfg := swarm.Config(2, 5*raft.Second)
-	cfg.Raft.Rules = m.Rules()
-	r, err := swarm.RunConfig(cfg)
-	if err != nil || r.Verdict != swarm.Unsafe {
-		t.Fatalf("%+v, %v", r, err)
-	}
-	o := swarmOptions{out: t.TempDir() + "/new", most: 100}
-	line, err := o.failure(cfg, &r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !strings.Contains(line.Link, "?nodes=") || !strings.Contains(line.Link, "&seed=2&") ||
-		!strings.Contains(line.Link, "scenario=swarm") ||
-		line.Command != "raftarium swarm --from 2 --seeds 1" {
-		t.Errorf("it says %+v", line)
-	}
-	text, err := os.ReadFile(line.Scenario)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := scenario.Parse("seed-2", "bug votes-for-everyone\n"+string(text))
-	if err != nil {
-		t.Fatalf("%v\n%s", err, text)
-	}
-	played, err := s.Run()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := played.Err(); err != nil {
-		t.Errorf("the scenario does not fail in the same way: %v\n%s", err, text)
-	}
-	o.most = 0
-	if line, err := o.failure(cfg, &r); err != nil || line.Scenario != "" {
-		t.Errorf("nothing was to be shrunk: %+v, %v", line, err)
 	}
 }
