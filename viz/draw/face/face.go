@@ -46,7 +46,7 @@ func (l *Labels) Label(text string, size int, bold bool) (w, h int, alpha []byte
 	ras := vector.NewRasterizer(w, h)
 	for _, r := range text {
 		g := f.glyph(r)
-		f.outline(g, 0, func(pts []point) { contour(ras, pts, pen, base, scale) })
+		f.outline(ras, g, pen, base, scale)
 		pen += float32(f.advance(g)) * scale
 	}
 	mask := image.NewAlpha(image.Rect(0, 0, w, h))
@@ -65,38 +65,4 @@ func (l *Labels) Measure(text string, bold bool) (width float32) {
 		width += float32(f.advance(f.glyph(r)))
 	}
 	return width / float32(f.unitsPerEm)
-}
-
-// contour adds one closed outline of quadratic curves; between two points off the curve lies one
-// on it.
-func contour(ras *vector.Rasterizer, pts []point, x, y, scale float32) {
-	n := len(pts)
-	if n < 2 {
-		return
-	}
-	at := func(p point) (float32, float32) { return x + p.x*scale, y - p.y*scale }
-	mid := func(p, q point) point { return point{(p.x + q.x) / 2, (p.y + q.y) / 2, true} }
-	start := pts[0]
-	if !start.on {
-		if start = pts[n-1]; !start.on {
-			start = mid(pts[0], pts[n-1])
-		}
-	}
-	ras.MoveTo(at(start))
-	for i, p := range pts {
-		next := pts[(i+1)%n]
-		switch {
-		case p.on:
-			ras.LineTo(at(p))
-		case next.on:
-			cx, cy := at(p)
-			ex, ey := at(next)
-			ras.QuadTo(cx, cy, ex, ey)
-		default:
-			cx, cy := at(p)
-			ex, ey := at(mid(p, next))
-			ras.QuadTo(cx, cy, ex, ey)
-		}
-	}
-	ras.ClosePath()
 }
