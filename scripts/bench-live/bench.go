@@ -261,8 +261,8 @@ func (b *bench) load(ctx context.Context, bc benchCase, round int, c *cluster) e
 			return err
 		}
 		p50, p99 := harness.Percentile(delays, 0.5), harness.Percentile(delays, 0.99)
-		b.results.add(bc.String(), arrivalFigure, c.name, millis(p50))
-		b.results.add(bc.String(), lateArrivalFigure, c.name, millis(p99))
+		b.results.add(bc.String(), "from a write to its watcher, p50, ms", c.name, millis(p50))
+		b.results.add(bc.String(), "from a write to its watcher, p99, ms", c.name, millis(p99))
 	}
 	return profiled()
 }
@@ -271,7 +271,7 @@ func (b *bench) load(ctx context.Context, bc benchCase, round int, c *cluster) e
 func (b *bench) record(bc, system string, times []time.Duration, used usage) {
 	count := float64(len(times))
 	add := func(figure string, value float64) { b.results.add(bc, figure, system, value) }
-	add(throughputFigure, count/used.length.Seconds())
+	add("operations/s", count/used.length.Seconds())
 	add("p50, ms", millis(harness.Percentile(times, 0.5)))
 	add("p99, ms", millis(harness.Percentile(times, 0.99)))
 	add("CPU of the servers, µs an operation", micros(used.servers)/count)

@@ -30,7 +30,7 @@ const (
 // maxClients limits the clients of a case, to stay below the servers' open-file limit.
 const maxClients = 1000
 
-// defaultCases lists every case that has a target, except the long-running election counts.
+// defaultCases is the default of -cases. It leaves out the long-running election counts.
 const defaultCases = "size,writes1,writes64,writes256,reads64,writes64@rtt2ms,rest,failover," +
 	"slow-failover,million,watchers,expiry"
 

@@ -45,3 +45,11 @@ func TestCases(t *testing.T) {
 		}
 	}
 }
+
+func TestAWriteThatBypassesTheDelayIsAnError(t *testing.T) {
+	for _, in := range []condition{{roundTrip: time.Second}, {sync: time.Second}} {
+		if in.checkDelay(time.Second) != nil || in.checkDelay(time.Second-1) == nil {
+			t.Errorf("%v: writes must take at least a second", in)
+		}
+	}
+}

@@ -2,8 +2,7 @@
 
 // Command bench-live benchmarks Raftarium against etcd. It builds both, runs three processes of
 // each on loopback with fsync enabled, and drives them through their own Go clients. Some cases
-// inject network or fsync latency. The results and their targets are printed as Markdown. It runs
-// only on Linux.
+// inject network or fsync latency. The results are printed as Markdown. It runs only on Linux.
 package main
 
 import (
@@ -119,7 +118,7 @@ func run(ctx context.Context, opt *options) (err error) {
 	if err := b.measure(ctx); err != nil {
 		return err
 	}
-	b.results.evaluate(opt.cases)
+	b.results.finish(opt.cases)
 	write := b.results.writeTable
 	if opt.json {
 		write = b.results.writeJSON

@@ -47,7 +47,7 @@ func (b *bench) million(ctx context.Context, c *cluster) error {
 		rates[part] = float64(n) / time.Since(start).Seconds()
 		progress(string(million), ourName, rates[part], "writes/s")
 	}
-	add(rateFigure, rates[len(rates)-1]/rates[0])
+	add("writes/s, last tenth of the load to the first", rates[len(rates)-1]/rates[0])
 	slowdown := w.takeSlowdown()
 	disk, err := diskUse(c.dir)
 	if err != nil {
@@ -63,7 +63,7 @@ func (b *bench) million(ctx context.Context, c *cluster) error {
 		return errors.Join(append(failed, err)...)
 	}
 	if slowdown = max(slowdown, w.takeSlowdown()); slowdown > 0 {
-		add(snapshotFigure, slowdown)
+		add("p99 during snapshots, times that of other writes", slowdown)
 	}
 	if err := harness.Sleep(ctx, idleTime); err != nil {
 		return err
@@ -87,7 +87,7 @@ func measureRestarts(ctx context.Context, c *cluster, add func(figure string, v 
 			peak, slowest = max(peak, memory), max(slowest, took)
 		}
 	}
-	add(startFigure, slowest.Seconds())
+	add("restart until clients are served, s", slowest.Seconds())
 	_ = c.servers[0].Stop(syscall.SIGTERM)
 	if err := os.RemoveAll(c.servers[0].data); err != nil {
 		return err
@@ -104,7 +104,7 @@ func measureRestarts(ctx context.Context, c *cluster, add func(figure string, v 
 		}
 		peak = max(peak, memory)
 	}
-	add(memoryFigure, float64(peak)/millionBytes)
+	add("peak memory of a server, times the data", float64(peak)/millionBytes)
 	return nil
 }
 

@@ -34,7 +34,6 @@ type results struct {
 	// ElectionSeconds is how long elections were counted.
 	ElectionSeconds float64   `json:"electionSeconds,omitempty"`
 	Failures        []failure `json:"failures,omitempty"`
-	Verdicts        []verdict `json:"verdicts,omitempty"`
 }
 
 // failure records why a system did not complete a case or a round. Results from its successful
@@ -65,6 +64,12 @@ func (r *results) failures(in, system string) (n int) {
 	}
 	return n
 }
+
+// The names of the figures that are used in several places.
+const (
+	failoverFigure  = "time without a write, ms"
+	electionsFigure = "elections without a failure"
+)
 
 // figure holds the values of one metric for both systems, one value per round.
 type figure struct {
@@ -105,6 +110,20 @@ func (r *results) add(in, name, system string, value float64) {
 	}
 }
 
+// finish sorts the figures in the order of cases. It also replaces the ratio of each failover
+// under injected latency with an unpaired one.
+func (r *results) finish(cases []benchCase) {
+	position := func(f *figure) int {
+		return slices.IndexFunc(cases, func(c benchCase) bool { return c.String() == f.Case })
+	}
+	slices.SortStableFunc(r.Figures, func(a, b *figure) int { return position(a) - position(b) })
+	for _, c := range cases {
+		if f := r.find(c.String(), failoverFigure); f != nil && f.Ratio != nil && c.in != loopback {
+			*f.Ratio = unpairedRatio(spreadOf(f.Raftarium), spreadOf(f.Etcd))
+		}
+	}
+}
+
 func (r *results) writeJSON(w io.Writer) error {
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
@@ -140,7 +159,6 @@ func (r *results) writeTable(w io.Writer) error {
 	}
 	var text strings.Builder
 	writeRows(&text, rows)
-	r.writeVerdicts(&text)
 	if len(r.SyncMicros) > 0 {
 		fmt.Fprintf(&text, "\n%d processors. A write of %d bytes with fdatasync takes %s µs, and "+
 			"a round trip over\nloopback %s µs.\n", r.Processors, valueSize,

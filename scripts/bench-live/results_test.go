@@ -40,6 +40,26 @@ something failed
 	}
 }
 
+func TestFinishSortsAndUnpairsSlowFailovers(t *testing.T) {
+	cases, err := parseCases("failover,failover@sync200ms")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var r results
+	for _, in := range []string{"failover@sync200ms", "failover"} {
+		r.add(in, failoverFigure, ourName, 100)
+		r.add(in, failoverFigure, etcdName, 1000)
+		r.add(in, failoverFigure, ourName, 900) // etcd failed in this round
+	}
+	r.finish(cases)
+	for i, want := range []float64{0.1, 0.5} {
+		if f := r.Figures[i]; f.Case != cases[i].String() || f.Ratio.Median != want {
+			t.Errorf("figure %d is %s with the ratio %v, want %v with %v", i, f.Case,
+				f.Ratio.Median, cases[i], want)
+		}
+	}
+}
+
 func TestNumbers(t *testing.T) {
 	for v, want := range map[float64]string{0: "0.00", 0.156: "0.16", 9.99: "9.99", 9.999: "10.0",
 		99.94: "99.9", 99.96: "100", 12345.6: "12346"} {
