@@ -46,19 +46,22 @@ func newLab(t testing.TB, source string) *lab.Lab {
 	return l
 }
 
-func readTestdata(t testing.TB, name string) string {
+// solution returns the solution of the levels, a correct Raft.
+func solution(t testing.TB) string { return readFile(t, "../levels/code/solution.js") }
+
+func readFile(t testing.TB, path string) string {
 	t.Helper()
-	text, err := os.ReadFile("testdata/" + name)
+	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return string(text)
 }
 
-// edited returns the file testdata/raft.js after replacing each old text by the new one after it.
+// edited returns the solution after replacing each old text by the new one after it.
 func edited(t testing.TB, oldAndNew ...string) string {
 	t.Helper()
-	source := readTestdata(t, "raft.js")
+	source := solution(t)
 	for i := 0; i < len(oldAndNew); i += 2 {
 		if !strings.Contains(source, oldAndNew[i]) {
 			t.Fatalf("the program does not contain %q", oldAndNew[i])

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// mistake replaces old by new in testdata/raft.js. The error must be at the line that contains at,
+// mistake replaces old by new in the solution. The error must be at the line that contains at,
 // or else new, and must contain want.
 type mistake struct{ old, new, at, want string }
 

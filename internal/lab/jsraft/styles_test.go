@@ -9,7 +9,7 @@ import (
 )
 
 func TestARaftInAnotherStylePasses(t *testing.T) {
-	l := newLab(t, readTestdata(t, "other-style.js"))
+	l := newLab(t, readFile(t, "testdata/other-style.js"))
 	if failed := search(t, l, 12); failed != nil {
 		t.Fatalf("seed %d: %+v", failed.Seed, failed.Finding)
 	}

@@ -127,7 +127,7 @@ func TestAFieldOfAMessageHasTheLineThatSetIt(t *testing.T) {
 }
 
 func TestRequestsAndRepliesKeepTheLinesOfTheirFields(t *testing.T) {
-	source := readTestdata(t, "raft.js")
+	source := solution(t)
 	lines := strings.Split("\n"+source, "\n")
 	for _, r := range record(t, source, step.Boot{Trace: true}).results {
 		for i, message := range r.Messages {
