@@ -12,12 +12,12 @@ func campaignExamples() (list []Example) {
 		for _, granted := range tuples(size-1, true, false) {
 			list = append(list, Example{2, size, func(w *world) {
 				s := w.start(1, size)
-				s.count(s.campaignShown(), granted)
+				s.deliverVotes(s.campaignAndShow(), granted)
 			}}, Example{2, size + 1, func(w *world) {
 				// The first election ends one vote short of a majority.
 				s := w.start(1, size)
-				s.count(s.campaignShown()[size-2:], []bool{size == 5})
-				s.count(s.campaignShown(), granted)
+				s.deliverVotes(s.campaignAndShow()[size-2:], []bool{size == 5})
+				s.deliverVotes(s.campaignAndShow(), granted)
 			}})
 		}
 		list = append(list, Example{2, size, func(w *world) {
@@ -27,8 +27,9 @@ func campaignExamples() (list []Example) {
 	return list
 }
 
-// count delivers replies to vote requests, and checks that the server leads once it has a majority.
-func (s *server) count(requests []*request, granted []bool) {
+// deliverVotes delivers replies to vote requests, and checks that the server leads once it has a
+// majority.
+func (s *server) deliverVotes(requests []*request, granted []bool) {
 	votes, term := 1, s.Term()
 	for i, r := range requests {
 		s.reply(r, term, granted[i])
@@ -46,30 +47,30 @@ func (s *server) checkVotes(votes, term int) {
 	if votes > s.size/2 {
 		reply, before := s.last, s.Role()
 		// It may count the votes when a timer fires.
-		s.wait(patience, func() bool { return s.Role() != candidate || s.Term() != term })
+		s.wait(maxWait, func() bool { return s.Role() != candidate || s.Term() != term })
 		if s.Role() == leader {
 			return
 		}
 		s.world.show(reply)
 		s.world.require(campaigns, "Your server has a majority, but does not lead",
-			s.tally(leader, votes, term), fields("role", before))
+			s.tallyRow(leader, votes, term), fields("role", before))
 	} else if s.Role() == leader {
 		s.show()
 		s.world.require(elected, "Your server became leader without a majority",
-			s.tally(candidate, votes, term), fields("role", leader))
+			s.tallyRow(candidate, votes, term), fields("role", leader))
 	}
 }
 
-func (s *server) tally(role string, votes, term int) row {
-	return noted(fields("role", role),
+func (s *server) tallyRow(role string, votes, term int) row {
+	return withNote(fields("role", role),
 		fmt.Sprintf("With its own vote, it has %d of %d votes in term %d.", votes, s.size, term))
 }
 
-// campaignShown is like campaign, and adds the timeout to the picture.
-func (s *server) campaignShown() []*request {
+// campaignAndShow is like campaign, and adds the timeout to the picture.
+func (s *server) campaignAndShow() []*request {
 	w := s.world
 	if len(w.given) == 0 {
-		w.tell(labelled("It was", s.state()))
+		w.addRows(withLabel("It was", s.state()))
 	}
 	requests := s.campaign()
 	w.show(requests[0].call)
@@ -91,7 +92,7 @@ func (s *server) campaign() []*request {
 	s.votes = slices.DeleteFunc(s.votes, func(r *request) bool { return r.call != timeout })
 	var requests []*request
 	for peer := 2; peer <= s.size; peer++ {
-		s.wait(patience, func() bool { return latestTo(s.votes, peer) != nil || s.Term() > term })
+		s.wait(maxWait, func() bool { return latestTo(s.votes, peer) != nil || s.Term() > term })
 		r := latestTo(s.votes, peer)
 		if r == nil || s.Term() > term {
 			w.show(timeout)
@@ -104,7 +105,7 @@ func (s *server) campaign() []*request {
 	if m := requests[0].message(); m.Term != term {
 		w.show(requests[0].call)
 		w.require(campaigns, "Your vote request does not have the new term", fields("term", term),
-			labelled("Your server sends", m.voteRow()))
+			withLabel("Your server sends", m.voteRow()))
 	}
 	return requests
 }
@@ -115,7 +116,7 @@ func (s *server) startTerm() {
 	skipIf(s.Role() == leader)
 	s.votes = nil
 	s.pause()
-	if !s.wait(patience, func() bool {
+	if !s.wait(maxWait, func() bool {
 		if s.Term() > term || s.Role() == leader {
 			return true
 		}
@@ -145,10 +146,10 @@ func (s *server) startTerm() {
 }
 
 // elect makes S1 the leader of a new term.
-func (s *server) elect() { s.win(s.campaign()) }
+func (s *server) elect() { s.grantVotes(s.campaign()) }
 
-// win grants a candidate the votes that it needs.
-func (s *server) win(requests []*request) {
+// grantVotes grants a candidate the votes that it needs.
+func (s *server) grantVotes(requests []*request) {
 	term := s.Term()
 	s.appends = nil
 	for _, r := range requests[:s.size/2] {

@@ -21,7 +21,7 @@ type exchange struct {
 // to the latest call that sent any, as if earlier requests were lost. The requests of one call may
 // depend on each other, so they all arrive, in order.
 func (s *server) nextAppend(peer int) *request {
-	s.wait(patience, func() bool { return latestTo(s.appends, peer) != nil || s.Role() != leader })
+	s.wait(maxWait, func() bool { return latestTo(s.appends, peer) != nil || s.Role() != leader })
 	skipIf(s.Role() != leader) // a leader may step down if it hears from too few peers
 	r := latestTo(s.appends, peer)
 	if r == nil {
@@ -54,4 +54,4 @@ func (s *server) exchange(peer *server) exchange {
 }
 
 // deliver passes the follower's reply in x to the leader's reply handler.
-func (s *server) deliver(x exchange) { s.answer(x.request, x.handled.Reply) }
+func (s *server) deliver(x exchange) { s.deliverReply(x.request, x.handled.Reply) }

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// copies returns the number of servers that are known to have an entry, including the leader.
-func (l *leading) copies(index int) int {
+// replicaCount returns the number of servers that are known to have an entry, including the leader.
+func (l *leading) replicaCount(index int) int {
 	n := 1
 	for _, confirmed := range l.confirmed {
 		if confirmed >= index {
@@ -18,12 +18,12 @@ func (l *leading) copies(index int) int {
 	return n
 }
 
-// mayCommit returns the highest index that is safe to commit. An entry of an earlier term is also
-// safe if every server has it, or if no term lies between its term and the leader's. Before level
-// 10, any entry on a majority may be committed.
-func (l *leading) mayCommit() int {
+// maxCommitIndex returns the highest index that is safe to commit. An entry of an earlier term is
+// also safe if every server has it, or if no term lies between its term and the leader's. Before
+// level 10, any entry on a majority may be committed.
+func (l *leading) maxCommitIndex() int {
 	for index := len(l.log); index > 0; index-- {
-		if n := l.copies(index); n == l.size ||
+		if n := l.replicaCount(index); n == l.size ||
 			n > l.size/2 && (l.level < 10 || l.log[index-1].Term >= l.term-1) {
 			return index
 		}
@@ -31,10 +31,10 @@ func (l *leading) mayCommit() int {
 	return 0
 }
 
-// mustCommit returns the index of the last command of the leader's term that a majority has.
-func (l *leading) mustCommit() int {
+// minCommitIndex returns the index of the last command of the leader's term that a majority has.
+func (l *leading) minCommitIndex() int {
 	for index := len(l.log); index > len(l.own); index-- {
-		if l.copies(index) > l.size/2 && l.log[index-1].Command != 0 {
+		if l.replicaCount(index) > l.size/2 && l.log[index-1].Command != 0 {
 			return index
 		}
 	}
@@ -44,10 +44,10 @@ func (l *leading) mustCommit() int {
 // check checks the leader's latest call.
 func (l *leading) check() {
 	skipIf(l.Role() != leader || l.Term() != l.term)
-	if limit, index := l.mayCommit(), l.lastApplied(); index > limit {
+	if limit, index := l.maxCommitIndex(), l.lastApplied(); index > limit {
 		broken, title := majority, "Your leader committed an entry that no majority has"
-		reason := l.copiesNote(index)
-		if l.copies(index) > l.size/2 {
+		reason := l.replicasNote(index)
+		if l.replicaCount(index) > l.size/2 {
 			broken = ownTerm
 			title = "Your leader committed an entry of an earlier term by counting copies"
 			reason = fmt.Sprintf("Entry %d is not from term %d, so a later leader can still "+
@@ -63,9 +63,9 @@ func (l *leading) check() {
 	}
 }
 
-func (l *leading) copiesNote(index int) string {
+func (l *leading) replicasNote(index int) string {
 	return fmt.Sprintf("Entry %d is on %d of %d servers, including the leader.", index,
-		l.copies(index), l.size)
+		l.replicaCount(index), l.size)
 }
 
 func (l *leading) failCommit(broken rule, title string, c *call, required int, reason string) {
@@ -78,21 +78,22 @@ func (l *leading) failCommit(broken rule, title string, c *call, required int, r
 		return r
 	}
 	l.world.show(c)
-	l.world.require(broken, title, noted(committed(required), reason), committed(l.lastApplied()))
+	l.world.require(broken, title, withNote(committed(required), reason),
+		committed(l.lastApplied()))
 }
 
 // checkProgress checks that the leader commits what it must, and announces it. It may wait for its
 // next heartbeats to do so.
 func (l *leading) checkProgress() {
 	const heartbeats = 3
-	required := l.mustCommit()
+	required := l.minCommitIndex()
 	for i := 0; l.lastApplied() < required; i++ {
 		if i == heartbeats+required { // it may apply only one entry at a time
 			if l.level == 5 {
 				return // committing is the subject of level 7
 			}
 			l.failCommit(commits, "Your leader did not commit an entry that a majority has",
-				l.lastReply, required, l.copiesNote(required))
+				l.lastReply, required, l.replicasNote(required))
 		}
 		l.appends = nil
 		l.nextAppend(2)
@@ -107,7 +108,8 @@ func (l *leading) checkProgress() {
 			return
 		} else if i == heartbeats {
 			l.failField(replicates, "Your leader does not announce what is committed", r,
-				"leaderCommit", noted(fields("leaderCommit", required), l.copiesNote(required)))
+				"leaderCommit",
+				withNote(fields("leaderCommit", required), l.replicasNote(required)))
 		}
 	}
 }
@@ -119,9 +121,10 @@ func (l *leading) termAt(index int) int {
 	return l.log[index-1].Term
 }
 
-// follows reports whether the leader's log has the entries directly after an index.
-func (l *leading) follows(index int, entries []entry) bool {
-	return index >= 0 && index <= len(l.log) && common(l.log[index:], entries) == len(entries)
+// hasEntriesAfter reports whether the leader's log has the entries directly after an index.
+func (l *leading) hasEntriesAfter(index int, entries []entry) bool {
+	return index >= 0 && index <= len(l.log) &&
+		commonPrefixLen(l.log[index:], entries) == len(entries)
 }
 
 // expectedPrevious returns the prevLogIndex of Figure 2 for a peer that has refused nothing. Others
@@ -152,7 +155,7 @@ func (l *leading) checkRequest(r *request) {
 	l.announced[r.To] = max(l.announced[r.To], m.LeaderCommit)
 	previous, expected := m.PrevLogIndex, l.expectedPrevious(r.To)
 	termFits := previous == 0 || m.PrevLogTerm == l.termAt(previous)
-	entriesFit := l.follows(previous, m.Entries)
+	entriesFit := l.hasEntriesAfter(previous, m.Entries)
 	switch {
 	case m.Term != l.term:
 		l.failField(terms, "Your request does not have the leader's term", r, "term",
@@ -161,7 +164,7 @@ func (l *leading) checkRequest(r *request) {
 		l.failField(describesLog, "Your request names an entry that the leader does not have", r,
 			"prevLogIndex", fields("prevLogIndex", expected))
 	case termFits && entriesFit:
-	case l.follows(expected, m.Entries) && max(m.PrevLogTerm, 0) == l.termAt(expected):
+	case l.hasEntriesAfter(expected, m.Entries) && max(m.PrevLogTerm, 0) == l.termAt(expected):
 		l.failField(describesLog, misplaced, r, "prevLogIndex", fields("prevLogIndex", expected))
 	case !termFits:
 		l.failPreviousTerm(r)
@@ -170,7 +173,7 @@ func (l *leading) checkRequest(r *request) {
 	default:
 		l.failEntries(describesLog, misplaced, r)
 	}
-	if limit := l.mayCommit(); m.LeaderCommit > limit {
+	if limit := l.maxCommitIndex(); m.LeaderCommit > limit {
 		l.failField(majority, "Your leader announces an entry as committed too early", r,
 			"leaderCommit", fields("leaderCommit", limit))
 	}
@@ -203,17 +206,17 @@ func (l *leading) failToReplicate(x exchange) {
 	w.show(r.call)
 	w.shown = append(w.shown, x.handled)
 	w.fail(replicates, title, note("After a refusal, it tries again from an earlier entry."),
-		noted(sentRow(r), nameOf(r.To)+" refuses this request again and again."))
+		withNote(sentRow(r), nameOf(r.To)+" refuses this request again and again."))
 }
 
 func sentRow(r *request) row {
-	return labelled("Your request to "+nameOf(r.To), r.message().appendRow())
+	return withLabel("Your request to "+nameOf(r.To), r.message().appendRow())
 }
 
 // failField fails because of one field of a request. The right prevLogTerm and entries depend on
 // prevLogIndex, so their lines are marked only if that field has the usual value.
 func (l *leading) failField(broken rule, title string, r *request, name string, required row) {
-	m, actual := r.message(), differing(required, sentRow(r))
+	m, actual := r.message(), markDifferences(required, sentRow(r))
 	if name == "entries" {
 		actual.Entries = comparedRow(m.PrevLogIndex, l.log[m.PrevLogIndex:], m.Entries).Entries
 	}

@@ -32,9 +32,9 @@ func (c leaderCase) example() Example {
 	return Example{c.level, size, c.run}
 }
 
-// everyProgress returns c with each combination of values for the peers of a cluster. If there are
+// progressCases returns c with each combination of values for the peers of a cluster. If there are
 // many, it leaves out those that differ only in the order of the peers.
-func (c leaderCase) everyProgress(size int, values ...int) (list []Example) {
+func (c leaderCase) progressCases(size int, values ...int) (list []Example) {
 	combinations := tuples(size-1, values...)
 	for _, c.progress = range combinations {
 		if len(combinations) <= 16 || slices.IsSorted(c.progress) {
@@ -49,12 +49,12 @@ func sendExamples() (list []Example) {
 		for has := range len(own) + 1 {
 			for n := 1; n <= 2; n++ {
 				c := leaderCase{level: 5, own: own, peerLog: own[:has], commands: n}
-				list = append(list, c.everyProgress(3, n)...)
+				list = append(list, c.progressCases(3, n)...)
 			}
 		}
 	}
-	return slices.Concat(list, leaderCase{level: 5, commands: 2}.everyProgress(5, silent, 2),
-		leaderCase{level: 5, padding: 3, commands: 1}.everyProgress(3, 1))
+	return slices.Concat(list, leaderCase{level: 5, commands: 2}.progressCases(5, silent, 2),
+		leaderCase{level: 5, padding: 3, commands: 1}.progressCases(3, 1))
 }
 
 func commitExamples() (list []Example) {
@@ -63,20 +63,20 @@ func commitExamples() (list []Example) {
 		for n := 1; n <= 4-size/2; n++ {
 			values = append(values, n)
 			c := leaderCase{level: 7, commands: n}
-			list = append(list, c.everyProgress(size, values...)...)
+			list = append(list, c.progressCases(size, values...)...)
 			if c.reversed = true; n > 1 {
-				list = append(list, c.everyProgress(size, values...)...)
+				list = append(list, c.progressCases(size, values...)...)
 			}
 		}
 		c := leaderCase{level: 7, own: log{1}, peerLog: log{1}, commands: 1}
-		list = append(list, c.everyProgress(size, silent, 0, 1)...)
+		list = append(list, c.progressCases(size, silent, 0, 1)...)
 	}
 	longerPeers := leaderCase{level: 7, own: log{1}, peerLog: log{1, 1, 1}, commands: 1,
 		progress: []int{0, 0, silent, silent}}
 	// Indexes 9 and 10 expose sorting numbers as strings.
 	twoDigits := leaderCase{level: 7, padding: 8, commands: 2}
-	return slices.Concat(list, twoDigits.everyProgress(3, silent, 1, 2),
-		twoDigits.everyProgress(5, 1, 2), []Example{longerPeers.example()})
+	return slices.Concat(list, twoDigits.progressCases(3, silent, 1, 2),
+		twoDigits.progressCases(5, 1, 2), []Example{longerPeers.example()})
 }
 
 func figure8Examples() (list []Example) {
@@ -86,14 +86,14 @@ func figure8Examples() (list []Example) {
 			values = append(values, n)
 			c := leaderCase{level: 10, own: own, peerLog: own, commands: n}
 			if len(own)+n > 0 {
-				list = append(list, c.everyProgress(3, values...)...)
+				list = append(list, c.progressCases(3, values...)...)
 			}
 		}
 	}
 	five := leaderCase{level: 10, own: log{1}, peerLog: log{1}, commands: 1}
 	stale := leaderCase{level: 10, own: log{2}, commands: 1, stale: true,
 		progress: []int{silent, 1, silent, silent}}
-	return slices.Concat(list, five.everyProgress(5, silent, 0, 1), []Example{stale.example()})
+	return slices.Concat(list, five.progressCases(5, silent, 0, 1), []Example{stale.example()})
 }
 
 // leading is a leaderCase that is running.
@@ -117,13 +117,13 @@ func (c leaderCase) run(w *world) {
 	if c.stale {
 		held = append(held, l.staleReply())
 	}
-	if s.give(c.own); c.level == 10 && len(c.own) > 0 {
+	if s.seedLog(c.own); c.level == 10 && len(c.own) > 0 {
 		s.campaign() // another server may have led this term, and may have other entries
 	}
-	w.tell(c.own.row("Its log was"))
+	w.addRows(c.own.row("Its log was"))
 	s.elect()
 	l.term, s.afterCall = s.Term(), l.check
-	l.draw()
+	l.showProgress()
 	l.check()
 	for range c.padding {
 		l.addCommand()
@@ -162,21 +162,21 @@ func (l *leading) staleReply() exchange {
 func (l *leading) peer(id int) *server {
 	if l.peers[id] == nil {
 		l.peers[id] = l.world.start(id, l.size)
-		l.peers[id].give(l.peerLog)
+		l.peers[id].seedLog(l.peerLog)
 	}
 	return l.peers[id]
 }
 
-// draw replaces the picture with the leader's log and what its peers have confirmed.
-func (l *leading) draw() {
+// showProgress replaces the picture with the leader's log and what its peers have confirmed.
+func (l *leading) showProgress() {
 	w := l.world
 	if !w.traced {
 		return
 	}
-	w.given = []row{labelled("Its log is", noted(entryRow(0, l.log),
+	w.given = []row{withLabel("Its log is", withNote(entryRow(0, l.log),
 		fmt.Sprintf("It leads term %d in a cluster of %d servers.", l.term, l.size)))}
 	for id := 2; id <= l.size; id++ {
-		w.tell(labelled(nameOf(id)+" has confirmed", entryRow(0, l.log[:l.confirmed[id]])))
+		w.addRows(withLabel(nameOf(id)+" has confirmed", entryRow(0, l.log[:l.confirmed[id]])))
 	}
 }
 
@@ -194,7 +194,7 @@ func (l *leading) addCommand() {
 		l.log = append(l.log, entry{Term: l.term}) // a no-op that it has not yet sent
 	}
 	l.log, l.afterCall = append(l.log, entry{l.term, command}), l.check
-	l.draw()
+	l.showProgress()
 	l.check()
 }
 
@@ -221,7 +221,7 @@ func (l *leading) replicate(id int) exchange {
 func (l *leading) confirm(x exchange) {
 	if id := x.request.To; x.request.message().Term == l.term && x.confirmed >= 0 {
 		l.confirmed[id] = max(l.confirmed[id], x.confirmed)
-		l.draw()
+		l.showProgress()
 	}
 	l.deliver(x)
 	l.lastReply = l.last

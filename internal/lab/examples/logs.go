@@ -45,19 +45,19 @@ func logs(maxLength, maxTerm int) []log {
 	return list
 }
 
-// common returns the length of the longest common prefix.
-func common[S ~[]E, E comparable](a, b S) (n int) {
+// commonPrefixLen returns the length of the longest common prefix.
+func commonPrefixLen[S ~[]E, E comparable](a, b S) (n int) {
 	for n < len(a) && n < len(b) && a[n] == b[n] {
 		n++
 	}
 	return n
 }
 
-// coexist reports whether two servers of one cluster can have these logs. A term has one leader, so
-// a term that is in both logs starts at the same index, after the same entries.
-func coexist(a, b log) bool {
+// canCoexist reports whether two servers of one cluster can have these logs. A term has one leader,
+// so a term that is in both logs starts at the same index, after the same entries.
+func canCoexist(a, b log) bool {
 	return !slices.ContainsFunc(a, func(term int) bool {
-		return slices.Contains(b, term) && slices.Index(a, term) >= common(a, b)
+		return slices.Contains(b, term) && slices.Index(a, term) >= commonPrefixLen(a, b)
 	})
 }
 

@@ -30,10 +30,10 @@ func repairExamples() (list []Example) {
 	}
 	for _, pair := range tuples(2, logs(3, 3)...) {
 		own, theirs := pair[0], pair[1]
-		if !coexist(own, theirs) {
+		if !canCoexist(own, theirs) {
 			continue
 		}
-		term, shared := max(own.lastTerm(), theirs.lastTerm(), 1), common(own, theirs)
+		term, shared := max(own.lastTerm(), theirs.lastTerm(), 1), commonPrefixLen(own, theirs)
 		if own.lastTerm() == term && shared < len(own) {
 			term++ // the leader of that term would have all of the follower's entries
 		}
@@ -50,16 +50,17 @@ func repairExamples() (list []Example) {
 // Further appends would run the code that is being tested. A thorough run commits nothing, because
 // applying a damaged log throws an error in correct code.
 func (c *repairCase) run(w *world) {
-	s, equal, commit := w.start(1, 3), common(c.own, c.sent), len(c.sent)
+	s, equal, commit := w.start(1, 3), commonPrefixLen(c.own, c.sent), len(c.sent)
 	if w.thorough {
 		commit = 0
 	}
-	s.give(c.own)
-	w.tell(c.own.row("Its log was"))
-	fits, accepted := equal >= c.previous, s.append(c.term, c.sent, c.previous, commit).Success
+	s.seedLog(c.own)
+	w.addRows(c.own.row("Its log was"))
+	fits := equal >= c.previous
+	accepted := s.receiveAppend(c.term, c.sent, c.previous, commit).Success
 	if s.show(); fits && !accepted && equal < min(len(c.own), len(c.sent)) {
 		// It may delete the conflicting entries first, and accept the leader's next attempt.
-		accepted = s.append(c.term, c.sent, c.previous, commit).Success
+		accepted = s.receiveAppend(c.term, c.sent, c.previous, commit).Success
 	}
 	if accepted != fits {
 		s.failSuccess(fits)
@@ -93,8 +94,8 @@ func (s *server) failSuccess(required bool) {
 		title = "Your server refused a request that fits its log"
 		reason = "Its log agrees with the leader's up to `prevLogIndex`."
 	}
-	s.world.require(matching, title, noted(fields("success", required), reason),
-		replied("success", !required))
+	s.world.require(matching, title, withNote(fields("success", required), reason),
+		replyRow("success", !required))
 }
 
 // firstWrong returns the position of the first entry of a row that is marked as wrong, or -1.
@@ -108,11 +109,11 @@ func firstWrong(r row) int {
 }
 
 func (c *repairCase) fail(w *world, required log, actual []entry, fits bool) {
-	shown := labelled("Your log is", comparedRow(0, required.entries(), actual))
+	shown := withLabel("Your log is", comparedRow(0, required.entries(), actual))
 	i, own := firstWrong(shown), c.own.entries()
 	broken, title, format := stores, "Your server stored a wrong entry", "Entry %d is wrong."
 	switch {
-	case i < 0 && len(actual) < common(c.own, required):
+	case i < 0 && len(actual) < commonPrefixLen(c.own, required):
 		broken, title = keeps, "Your server deleted an entry that does not conflict"
 		i, format = len(actual), "Entry %d was deleted."
 	case i < 0:
@@ -129,7 +130,7 @@ func (c *repairCase) fail(w *world, required log, actual []entry, fits bool) {
 	}
 	wanted := required.row("")
 	wanted.Fields = fields("success", fits).Fields
-	w.fail(broken, title, wanted, noted(shown, fmt.Sprintf(format, i+1)))
+	w.fail(broken, title, wanted, withNote(shown, fmt.Sprintf(format, i+1)))
 }
 
 // readLog returns the server's log, with zeros for what cannot be observed. The server's vote
@@ -146,7 +147,7 @@ func (s *server) readLog() []entry {
 	}
 	given, shown := w.given, w.shown
 	try(func() {
-		s.win(requests)
+		s.grantVotes(requests)
 		peer, read := w.start(2, s.size), slices.Clone(entries)
 		for range maxExchanges {
 			x := s.exchange(peer)
@@ -175,6 +176,6 @@ func (s *server) appliedEntries() (entries []entry) {
 func (s *server) checkApplied(committed log) {
 	if actual := comparedRow(0, committed.entries(), s.appliedEntries()); firstWrong(actual) >= 0 {
 		s.world.fail(applies, "Your server applied a wrong entry", committed.row(""),
-			labelled("Your server applies", actual))
+			withLabel("Your server applies", actual))
 	}
 }

@@ -40,7 +40,7 @@ func (c *restartCase) vote()           { c.voteIn(c.Term() + 1) }
 func (c *restartCase) voteInSameTerm() { c.voteIn(c.Term()) }
 
 func (c *restartCase) voteIn(term int) {
-	skipIf(!c.ask(2, term, c.log).VoteGranted)
+	skipIf(!c.receiveVoteRequest(2, term, c.log).VoteGranted)
 	c.votedFor, c.votedIn = 2, term
 	c.show()
 	c.world.given[len(c.world.given)-1].Note = "It grants the vote."
@@ -49,13 +49,13 @@ func (c *restartCase) voteIn(term int) {
 // refuse lets the server learn a new term from a candidate whose log is too short.
 func (c *restartCase) refuse() {
 	term := c.Term() + 1
-	skipIf(c.ask(4, term, nil).VoteGranted || c.Term() != term)
+	skipIf(c.receiveVoteRequest(4, term, nil).VoteGranted || c.Term() != term)
 	c.show()
 	c.world.given[len(c.world.given)-1].Note = "It refuses."
 }
 
 func (c *restartCase) timeout() {
-	c.campaignShown()
+	c.campaignAndShow()
 	c.votedFor, c.votedIn = c.id, c.Term()
 }
 
@@ -72,7 +72,7 @@ func (c *restartCase) commit() {
 
 func (c *restartCase) storeAfter(previous, term int) {
 	c.log = slices.Concat(c.log[:previous], log{term})
-	skipIf(!c.append(term, c.log, previous, c.committed).Success)
+	skipIf(!c.receiveAppend(term, c.log, previous, c.committed).Success)
 	c.show()
 }
 
@@ -86,10 +86,10 @@ func (c *restartCase) crash() {
 }
 
 func (c *restartCase) checkVote() {
-	if c.votedIn > 0 && c.ask(3, c.votedIn, c.log).VoteGranted {
+	if c.votedIn > 0 && c.receiveVoteRequest(3, c.votedIn, c.log).VoteGranted {
 		c.show()
 		c.world.failVote(persists, "Your server forgot its vote in a restart", false,
-			voted(c.votedFor, c.votedIn))
+			voteNote(c.votedFor, c.votedIn))
 	}
 }
 
@@ -99,18 +99,18 @@ func (c *restartCase) checkLog() {
 	w, entries := c.world, c.readLog()
 	if actual := comparedRow(0, c.log.entries(), entries); len(entries) < len(c.log) ||
 		firstWrong(actual) >= 0 {
-		w.fail(persists, lostEntries, c.log.row(""), labelled("Your log is", actual))
+		w.fail(persists, lostEntries, c.log.row(""), withLabel("Your log is", actual))
 	}
 	skipIf(w.thorough) // it has become leader in readLog
-	skipIf(!c.append(c.Term()+1, c.log, len(c.log), len(c.log)).Success)
+	skipIf(!c.receiveAppend(c.Term()+1, c.log, len(c.log), len(c.log)).Success)
 	c.show()
 	term := c.Term()
-	c.wait(patience, func() bool {
+	c.wait(maxWait, func() bool {
 		return len(c.applied) >= len(c.log) || c.Term() > term+len(c.log)
 	})
 	if len(c.applied) < len(c.log) {
 		w.fail(appliesAgain, "Your server did not apply its entries again after a restart",
-			c.log.row(""), labelled("Your server applies", entryRow(0, c.appliedEntries())))
+			c.log.row(""), withLabel("Your server applies", entryRow(0, c.appliedEntries())))
 	}
 	c.checkApplied(c.log)
 }
@@ -119,14 +119,14 @@ func (c *restartCase) checkLog() {
 func leaderRestarts(w *world) {
 	c, peer := &restartCase{server: w.start(1, 3)}, w.start(2, 3)
 	c.elect()
-	w.tell(labelled("It was", c.state()))
+	w.addRows(withLabel("It was", c.state()))
 	index := c.command(firstCommand)
 	c.show()
 	for i := 0; c.lastApplied() < index; i++ {
 		skipIf(i == maxExchanges)
 		c.deliver(c.exchange(peer))
 	}
-	w.tell(row{Label: "Then", Note: "It commits the entry."})
+	w.addRows(row{Label: "Then", Note: "It commits the entry."})
 	if c.crash(); c.Role() == leader {
 		c.command(firstCommand + 1) // it is safe to go on leading, if the server is able to
 		return

@@ -18,12 +18,12 @@ func nameOf(id int) string { return "S" + strconv.Itoa(id) }
 
 func note(text string) row { return row{Note: text} }
 
-func labelled(label string, r row) row {
+func withLabel(label string, r row) row {
 	r.Label = label
 	return r
 }
 
-func noted(r row, text string) row {
+func withNote(r row, text string) row {
 	r.Note = text
 	return r
 }
@@ -37,8 +37,8 @@ func fields(pairs ...any) (r row) {
 	return r
 }
 
-// differing returns actual, in which the fields are marked that have another value in required.
-func differing(required, actual row) row {
+// markDifferences returns actual, with a mark on each field that differs from required.
+func markDifferences(required, actual row) row {
 	for i, f := range actual.Fields {
 		actual.Fields[i].Wrong = slices.ContainsFunc(required.Fields, func(r verdict.Field) bool {
 			return r.Name == f.Name && r.Value != f.Value
@@ -49,14 +49,14 @@ func differing(required, actual row) row {
 
 // require fails unless the fields of required have the same values in actual.
 func (w *world) require(broken rule, title string, required, actual row) {
-	actual = differing(required, actual)
+	actual = markDifferences(required, actual)
 	if slices.ContainsFunc(actual.Fields, func(f verdict.Field) bool { return f.Wrong }) {
 		w.fail(broken, title, required, actual)
 	}
 }
 
-// replied returns a row with fields of the server's reply.
-func replied(pairs ...any) row { return labelled("Your server replies", fields(pairs...)) }
+// replyRow returns a row with fields of the server's reply.
+func replyRow(pairs ...any) row { return withLabel("Your server replies", fields(pairs...)) }
 
 // entryRow returns a row with entries that follow the index previous.
 func entryRow(previous int, entries []entry) row {
@@ -70,7 +70,7 @@ func entryRow(previous int, entries []entry) row {
 	return r
 }
 
-func (l log) row(label string) row { return labelled(label, entryRow(0, l.entries())) }
+func (l log) row(label string) row { return withLabel(label, entryRow(0, l.entries())) }
 
 // comparedRow is like entryRow for actual, and marks the entries that differ from required.
 func comparedRow(previous int, required, actual []entry) row {
@@ -139,8 +139,8 @@ func nameCommands(e *verdict.Example) {
 
 var jsonKey = regexp.MustCompile(`"(\w+)":`)
 
-// readable formats the start of a JSON value like a JavaScript literal.
-func readable(value string) string {
+// formatValue formats the start of a JSON value like a JavaScript literal.
+func formatValue(value string) string {
 	const maxLength = 160
 	if len(value) > maxLength {
 		value = strings.ToValidUTF8(value[:maxLength], "") + "…"

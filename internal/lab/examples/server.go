@@ -18,8 +18,8 @@ const (
 
 	maxServers = 5
 
-	// patience is how long a server may take to do what it must do eventually.
-	patience = 2000 * raft.Second
+	// maxWait is how long a server may take to do what it must do eventually.
+	maxWait = 2000 * raft.Second
 	// maxTimeouts limits the timers that fire during one wait.
 	maxTimeouts = 3000
 )
@@ -66,7 +66,7 @@ func (s *server) restart() *server {
 	saved, disk := s.Disk()
 	next := &server{world: s.world, id: s.id, size: s.size, electionTerm: s.electionTerm}
 	next.boot(disk, s.Now, func() row {
-		return labelled("S1 crashes and restarts", fields("saved", readable(saved)))
+		return withLabel("S1 crashes and restarts", fields("saved", formatValue(saved)))
 	})
 	return next
 }
@@ -154,15 +154,15 @@ func (s *server) pause() { s.Now += 60 * raft.Second }
 func (s *server) receive(from int, kind string, payload []byte) *message {
 	s.record(s.Receive(from, kind, payload), func() row {
 		if kind == requestVote {
-			return labelled(nameOf(from)+" asks for a vote", decode(payload).voteRow())
+			return withLabel(nameOf(from)+" asks for a vote", decode(payload).voteRow())
 		}
-		return labelled("The leader sends", decode(payload).appendRow())
+		return withLabel("The leader sends", decode(payload).appendRow())
 	})
 	return decode(s.last.Reply)
 }
 
-// ask delivers the vote request of a candidate with the given log.
-func (s *server) ask(from, term int, l log) *message {
+// receiveVoteRequest delivers the vote request of a candidate with the given log.
+func (s *server) receiveVoteRequest(from, term int, l log) *message {
 	lastTerm := l.lastTerm()
 	if len(l) == 0 {
 		lastTerm = s.world.style.noLastTerm
@@ -172,8 +172,8 @@ func (s *server) ask(from, term int, l log) *message {
 		term, from, len(l), lastTerm))
 }
 
-// append delivers the entries of l after the index previous, from the leader of a term.
-func (s *server) append(term int, l log, previous, commit int) *message {
+// receiveAppend delivers the entries of l after the index previous, from the leader of a term.
+func (s *server) receiveAppend(term int, l log, previous, commit int) *message {
 	w, previousTerm := s.world, l[:previous].lastTerm()
 	if previous == 0 {
 		previousTerm = w.style.noPreviousTerm
@@ -189,12 +189,12 @@ func (s *server) append(term int, l log, previous, commit int) *message {
 		term, from, previous, previousTerm, entries, commit))
 }
 
-// give replicates a log to the server, without committing it.
-func (s *server) give(l log) {
+// seedLog replicates a log to the server, without committing it.
+func (s *server) seedLog(l log) {
 	skipIf(len(l) > 0 && s.Term() > l.lastTerm())
 	for stored := 0; stored < len(l); {
 		end := stored + min(len(l)-stored, s.world.style.maxBatch)
-		if !s.append(l.lastTerm(), l[:end], stored, 0).Success {
+		if !s.receiveAppend(l.lastTerm(), l[:end], stored, 0).Success {
 			s.show()
 			s.failSuccess(true)
 		}
@@ -202,8 +202,8 @@ func (s *server) give(l log) {
 	}
 }
 
-// answer delivers the reply to a request.
-func (s *server) answer(r *request, reply []byte) {
+// deliverReply delivers the reply to a request.
+func (s *server) deliverReply(r *request, reply []byte) {
 	s.record(s.Answer(r.Request, reply), func() row {
 		m := decode(reply)
 		shown := fields("term", m.Term, "success", m.Success)
@@ -211,7 +211,7 @@ func (s *server) answer(r *request, reply []byte) {
 			shown = fields("term", m.Term, "voteGranted", m.VoteGranted)
 		}
 		shown.Message = true
-		return labelled(nameOf(r.To)+" replies", shown)
+		return withLabel(nameOf(r.To)+" replies", shown)
 	})
 }
 
@@ -221,7 +221,7 @@ func (s *server) reply(r *request, term int, agrees bool) {
 	if r.Kind == requestVote {
 		name = "voteGranted"
 	}
-	s.answer(r, fmt.Appendf(nil, `{"term":%d,"%s":%t}`, term, name, agrees))
+	s.deliverReply(r, fmt.Appendf(nil, `{"term":%d,"%s":%t}`, term, name, agrees))
 }
 
 // command delivers a command to a leader, and returns the index of its entry.

@@ -36,7 +36,7 @@ func newTermCase(w *world, role string, offset int) *termCase {
 	switch role {
 	case follower:
 		first := termCase{server: s, role: candidate, own: s.Term(), term: s.Term() + 1}
-		w.tell(labelled("It was", s.state()))
+		w.addRows(withLabel("It was", s.state()))
 		first.checkHeartbeat()
 		w.given, w.shown = nil, nil
 	case candidate:
@@ -48,7 +48,7 @@ func newTermCase(w *world, role string, offset int) *termCase {
 	if c.own, c.term = s.Term(), s.Term()+offset; offset < 0 {
 		c.term = c.old.message().Term
 	}
-	w.tell(labelled("It was", s.state()))
+	w.addRows(withLabel("It was", s.state()))
 	return c
 }
 
@@ -58,9 +58,9 @@ func (c *termCase) heartbeat() {
 }
 
 func (c *termCase) checkHeartbeat() {
-	reply := c.append(c.term, nil, 0, 0)
+	reply := c.receiveAppend(c.term, nil, 0, 0)
 	c.checkState()
-	actual := replied("term", reply.Term, "success", reply.Success)
+	actual := replyRow("term", reply.Term, "success", reply.Success)
 	if c.term < c.own {
 		c.world.require(terms, notRejected, fields("term", c.own, "success", false), actual)
 		return
@@ -73,16 +73,16 @@ func (c *termCase) checkHeartbeat() {
 const notRejected = "Your server did not reject a message from an earlier term"
 
 func (c *termCase) voteRequest() {
-	reply := c.ask(2, c.term, nil)
+	reply := c.receiveVoteRequest(2, c.term, nil)
 	if c.term > c.own && c.Term() == c.own && !reply.VoteGranted {
 		return // it may stay with its leader (section 6 of the paper)
 	}
 	c.checkState()
 	if c.term < c.own {
 		c.world.require(terms, notRejected, fields("term", c.own, "voteGranted", false),
-			replied("term", reply.Term, "voteGranted", reply.VoteGranted))
+			replyRow("term", reply.Term, "voteGranted", reply.VoteGranted))
 	} else if c.term == c.own && c.role != follower && reply.VoteGranted {
-		c.world.failVote(oneVote, "Your server voted twice in one term", false, voted(1, c.own))
+		c.world.failVote(oneVote, "Your server voted twice in one term", false, voteNote(1, c.own))
 	}
 	c.checkTimer()
 }

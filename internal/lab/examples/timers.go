@@ -13,17 +13,17 @@ func heartbeatExamples() (list []Example) {
 		for _, known := range []bool{false, true} {
 			prepare := func(s *server) {
 				if known {
-					s.append(1, nil, 0, 0)
+					s.receiveAppend(1, nil, 0, 0)
 				}
 			}
 			list = append(list, Example{1, len(l), func(w *world) {
-				w.postpones("Your server timed out right after it heard from the leader", prepare,
-					func(s *server) { s.append(1, l, 0, 0) })
+				w.checkTimerReset("Your server timed out right after it heard from the leader",
+					prepare, func(s *server) { s.receiveAppend(1, l, 0, 0) })
 			}})
 		}
 		list = append(list, Example{1, len(l) - 1, func(w *world) {
 			s := w.start(1, 3)
-			s.append(1, l, 0, 0)
+			s.receiveAppend(1, l, 0, 0)
 			s.show()
 			s.mustTimeOut()
 		}})
@@ -43,7 +43,7 @@ func (s *server) timesOut(duration raft.Time) bool {
 // mustTimeOut returns the time after which a follower times out.
 func (s *server) mustTimeOut() raft.Time {
 	began := s.Now
-	if !s.timesOut(patience) {
+	if !s.timesOut(maxWait) {
 		s.failToCampaign()
 	}
 	return s.Now - began
@@ -57,24 +57,24 @@ func (s *server) failToCampaign() {
 	if s.last.Handler == "onElectionTimeout" || len(w.shown) == 0 {
 		s.show()
 	}
-	w.tell(row{Label: "Then", Note: "No more messages arrive."})
-	actual := noted(s.state(), "It waits forever.")
-	if s.Due() > s.Now+patience {
+	w.addRows(row{Label: "Then", Note: "No more messages arrive."})
+	actual := withNote(s.state(), "It waits forever.")
+	if s.Due() > s.Now+maxWait {
 		actual.Note = "Its election timer is not running, so it waits forever."
 	}
 	w.fail(broken, "Your server never starts the next election",
 		note("It starts an election after its timeout."), actual)
 }
 
-// postpones checks that an event just before the election timeout restarts that timeout. A twin
-// with the same random numbers shows when the timeout is due.
-func (w *world) postpones(title string, prepare, event func(*server)) {
+// checkTimerReset checks that an event just before the election timeout restarts that timeout. A
+// twin with the same random numbers shows when the timeout is due.
+func (w *world) checkTimerReset(title string, prepare, event func(*server)) {
 	twin, s := w.start(1, 3), w.start(1, 3)
 	prepare(twin)
 	prepare(s)
 	timeout := twin.mustTimeOut()
 	skipIf(s.timesOut(timeout - raft.Millisecond))
-	w.tell(labelled("It was", noted(s.state(), "Its election timeout ends in 1 ms.")))
+	w.addRows(withLabel("It was", withNote(s.state(), "Its election timeout ends in 1 ms.")))
 	event(s)
 	if s.show(); s.timesOut(raft.Millisecond) {
 		w.fail(timerRuns, title, note("It waits for a whole new election timeout."),
@@ -90,7 +90,7 @@ func betweenHeartbeats(w *world) {
 	var heard raft.Time
 	var heartbeat *call
 	for range tries {
-		s.append(s.Term()+1, nil, 0, 0)
+		s.receiveAppend(s.Term()+1, nil, 0, 0)
 		skipIf(s.Role() != follower)
 		if heard, heartbeat = s.Now, s.last; !s.timesOut(w.style.heartbeat) {
 			return
@@ -104,19 +104,19 @@ func betweenHeartbeats(w *world) {
 }
 
 func voteBeforeTimeout(w *world) {
-	w.postpones("Your server timed out right after it granted a vote", func(*server) {},
-		func(s *server) { skipIf(!s.ask(2, 1, nil).VoteGranted) })
+	w.checkTimerReset("Your server timed out right after it granted a vote", func(*server) {},
+		func(s *server) { skipIf(!s.receiveVoteRequest(2, 1, nil).VoteGranted) })
 }
 
 func repeatedRefusals(w *world) {
 	twin, s := w.start(1, 3), w.start(1, 3)
-	skipIf(!twin.ask(2, 1, nil).VoteGranted)
+	skipIf(!twin.receiveVoteRequest(2, 1, nil).VoteGranted)
 	twin.show()
 	timeout := twin.mustTimeOut()
-	s.ask(2, 1, nil)
+	s.receiveVoteRequest(2, 1, nil)
 	var refusal *call
 	for range 40 {
-		skipIf(s.ask(3, 1, nil).VoteGranted)
+		skipIf(s.receiveVoteRequest(3, 1, nil).VoteGranted)
 		if refusal = s.last; s.timesOut(timeout / 4) {
 			return
 		}

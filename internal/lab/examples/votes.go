@@ -32,10 +32,10 @@ func voteExamples() (list []Example) {
 // voteSequence checks each reply in a sequence of events. A server may refuse to repeat a vote.
 func (w *world) voteSequence(size int, events []voteEvent) {
 	s, votedFor := w.start(1, size), map[int]int{}
-	w.tell(labelled("It was", s.state()))
+	w.addRows(withLabel("It was", s.state()))
 	for _, e := range events {
 		if e.from == 0 {
-			s.campaignShown()
+			s.campaignAndShow()
 			votedFor[s.Term()] = s.id
 			continue
 		}
@@ -44,7 +44,7 @@ func (w *world) voteSequence(size int, events []voteEvent) {
 			term = s.Term() + 1
 		}
 		s.pause()
-		reply := s.ask(e.from, term, nil)
+		reply := s.receiveVoteRequest(e.from, term, nil)
 		s.show()
 		switch earlier := votedFor[term]; {
 		case earlier == 0 && !reply.VoteGranted:
@@ -52,7 +52,8 @@ func (w *world) voteSequence(size int, events []voteEvent) {
 			w.failVote(grants, "Your server refused a vote that it had not yet given", true,
 				fmt.Sprintf("It has not voted in term %d.", term))
 		case earlier != 0 && earlier != e.from && reply.VoteGranted:
-			w.failVote(oneVote, "Your server voted twice in one term", false, voted(earlier, term))
+			w.failVote(oneVote, "Your server voted twice in one term", false,
+				voteNote(earlier, term))
 		case reply.VoteGranted:
 			votedFor[term], w.given[len(w.given)-1].Note = e.from, "It grants the vote."
 		default:
@@ -65,17 +66,17 @@ func (w *world) voteSequence(size int, events []voteEvent) {
 func voteAfterHeartbeat(w *world) {
 	s := w.start(1, 3)
 	s.pause()
-	skipIf(!s.ask(3, 1, nil).VoteGranted)
+	skipIf(!s.receiveVoteRequest(3, 1, nil).VoteGranted)
 	s.show()
-	s.append(1, nil, 0, 0)
+	s.receiveAppend(1, nil, 0, 0)
 	s.show()
-	if s.pause(); s.ask(2, 1, nil).VoteGranted {
+	if s.pause(); s.receiveVoteRequest(2, 1, nil).VoteGranted {
 		s.show()
-		w.failVote(oneVote, "Your server voted twice in one term", false, voted(3, 1))
+		w.failVote(oneVote, "Your server voted twice in one term", false, voteNote(3, 1))
 	}
 }
 
-func voted(id, term int) string {
+func voteNote(id, term int) string {
 	if id == 1 {
 		return fmt.Sprintf("As a candidate, it has voted for itself in term %d.", term)
 	}
@@ -83,8 +84,8 @@ func voted(id, term int) string {
 }
 
 func (w *world) failVote(broken rule, title string, required bool, reason string) {
-	w.require(broken, title, noted(fields("voteGranted", required), reason),
-		replied("voteGranted", !required))
+	w.require(broken, title, withNote(fields("voteGranted", required), reason),
+		replyRow("voteGranted", !required))
 }
 
 // grantsAfterTimeout reports whether a server that refused a candidate votes for it once its own
@@ -92,7 +93,7 @@ func (w *world) failVote(broken rule, title string, required bool, reason string
 func (s *server) grantsAfterTimeout(term int, l log) bool {
 	s.campaign()
 	s.pause()
-	return s.ask(2, max(term, s.Term())+1, l).VoteGranted
+	return s.receiveVoteRequest(2, max(term, s.Term())+1, l).VoteGranted
 }
 
 func upToDateExamples() (list []Example) {
@@ -104,7 +105,8 @@ func upToDateExamples() (list []Example) {
 	for _, own := range logs(3, 3) {
 		seen := map[[2]int]bool{} // a request describes only the end of a log
 		for _, theirs := range logs(3, 3) {
-			if end := [2]int{len(theirs), theirs.lastTerm()}; coexist(own, theirs) && !seen[end] {
+			end := [2]int{len(theirs), theirs.lastTerm()}
+			if canCoexist(own, theirs) && !seen[end] {
 				seen[end] = true
 				add(own, theirs)
 			}
@@ -121,11 +123,11 @@ func upToDateExamples() (list []Example) {
 
 func (w *world) compareLogs(own, theirs log) {
 	s := w.start(1, 5)
-	s.give(own)
+	s.seedLog(own)
 	s.pause()
-	w.tell(own.row("Its log was"), theirs.row("The candidate's log"))
+	w.addRows(own.row("Its log was"), theirs.row("The candidate's log"))
 	term := max(own.lastTerm(), theirs.lastTerm()) + 1 + len(own)%2
-	granted := s.ask(2, term, theirs).VoteGranted
+	granted := s.receiveVoteRequest(2, term, theirs).VoteGranted
 	s.show()
 	byTerm, byLength := theirs.lastTerm()-own.lastTerm(), len(theirs)-len(own)
 	reason := "The logs are equally up to date."

@@ -80,8 +80,8 @@ func skipIf(condition bool) {
 	}
 }
 
-// tell adds rows to the picture.
-func (w *world) tell(rows ...row) { w.given = append(w.given, rows...) }
+// addRows adds rows to the picture.
+func (w *world) addRows(rows ...row) { w.given = append(w.given, rows...) }
 
 // show adds a call to the picture, unless it is already there.
 func (w *world) show(c *call) {
