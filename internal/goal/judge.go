@@ -1,6 +1,14 @@
 // Package goal decides from a run's events whether a visitor has reached a goal of the course, and
 // describes what came of the visitor's last moves. The page and the course's build use the same
 // code. It is linked into the web UI's WebAssembly binary, so it must not import fmt.
+//
+// Goals are turn-based: simulated time passes only after a move, so no goal depends on how fast a
+// visitor can click. For the same reason, the chapter on the one-vote rule also disables the log
+// comparison (votes-unconditionally). Otherwise a second leader could win only in the 20 ms before
+// the first leader's no-op arrives.
+//
+// Goals have their own condition language because the scenario language is part of the simulator,
+// which the renderer must not import.
 package goal
 
 import (

@@ -1,8 +1,5 @@
 //go:build linux
 
-// Command bench-live benchmarks Raftarium against etcd. It builds both, runs three processes of
-// each on loopback with fsync enabled, and drives them through their own Go clients. Some cases
-// inject network or fsync latency. The results are printed as Markdown. It runs only on Linux.
 package main
 
 import (

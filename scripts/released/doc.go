@@ -23,4 +23,12 @@
 //     groups/1 to groups/3 are a cluster like that of 0.2, with a TTL in the log of the first
 //     group, and a TTL and a session in the snapshot of "orders"; all.backup.gz is its backup.
 //     Samples of work in the levels are in static/testdata/work.
+//
+// # Adding a release
+//
+//  1. Add the version and its commit to releases_test.go, and a case to upgrade_test.go.
+//  2. Save its exported API as testdata/VERSION.api.gz; api_test.go has the command.
+//  3. Run the released binary to write a recording and a sample of each new format. Save them as
+//     testdata/VERSION.tar.gz, describe them above, and add a test that opens them.
+//  4. Add the release and its formats to docs/compatibility.md, and its steps to docs/upgrading.md.
 package released

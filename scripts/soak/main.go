@@ -1,7 +1,3 @@
-// Command soak runs a cluster of real 'raftarium serve' processes and injects faults while clients
-// read and write. It checks the clients' history for linearizability and the servers' events for
-// Raft's safety properties. Additional clients check watches, key expiry and locks. It exits with
-// status 1 if it finds a violation.
 package main
 
 import (

@@ -3,6 +3,9 @@
 // Command etcd simulates clusters of etcd's Raft library in a Web Worker of the page. It is
 // wasm/engine with that library in place of Raftarium's core, and is a separate module so that the
 // root module does not depend on etcd.
+//
+// The module replaces the protobuf libraries, which the core barely uses, with small stubs. That
+// more than halves its download.
 package main
 
 import (

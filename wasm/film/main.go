@@ -12,6 +12,11 @@
 //	{type: "gif-frame"}      one frame of that GIF
 //	{type: "gif-trailer"}    the end of that GIF
 //	{type: "mp4-header"}     the part of an MP4 file that precedes the encoded frames
+//
+// JavaScript encoders would be a tenth of this program's size, but they would have to be committed,
+// or be missing from a build without npm. The program is not part of wasm/kit because its libraries
+// link fmt and reflect, which a visitor who opens a recording should not download. The browser
+// compresses the video, with WebCodecs.
 package main
 
 import (

@@ -17,6 +17,9 @@
 // The parser's syntax tree has no positions. The markers are therefore placed by a walk over the
 // lexer's tokens (statements.go, expressions.go), and the parser then verifies that the marked code
 // has the same tree as the original (verify.go).
+//
+// The other Go parsers that compile to WebAssembly do not fit: goja's has positions but does not
+// read ES modules, and esbuild's is not exported.
 package jsmark
 
 import (

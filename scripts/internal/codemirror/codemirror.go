@@ -8,6 +8,10 @@
 // Do not use @codemirror/view 6.44.3. When it reads an edit back from the DOM, it drops the line
 // break after the placeholder for the lines above the viewport. The browser test
 // TestCodeMirrorCompletesFoldsAndUndoes fails with a version that has this bug.
+//
+// esbuild comes from npm too, because as a Go module it would be compiled even by builds that
+// cannot use it. CodeMirror runs in a shadow root, where its styles need no exception from the
+// content security policy.
 package codemirror
 
 import (

@@ -10,6 +10,10 @@
 //   - The memory has a maximum. The size that the C code sees is a variable, so that an instance
 //     whose memory has grown can be reused and still behaves like a new one (added.go).
 //   - Debug information is removed.
+//
+// QuickJS's own memory limit is not enough, because a script can catch its error. The limit on
+// depth allows about 450 nested JavaScript calls. Chromium's workers had the smallest stack of the
+// three tested browsers: it held 1.7 times the limit, but not 2.5 times.
 package confined
 
 import (

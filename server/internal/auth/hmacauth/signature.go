@@ -11,6 +11,10 @@
 //
 // An eavesdropper can therefore neither learn the secret nor replay a request. The body is not
 // signed, so protection against tampering requires TLS.
+//
+// All clients get the same challenge, and the server tracks the sequence numbers of authenticated
+// clients only. A request therefore needs no extra round trip, and an unauthenticated client uses
+// no memory on the server.
 package hmacauth
 
 import (

@@ -6,6 +6,9 @@
 // /raft/stream/msgapp/ID and /raft/stream/message/ID), and the other member writes its messages
 // into the response bodies. While no stream is open, messages are posted to /raft. Snapshots are
 // always posted to /raft/snapshot.
+//
+// The decoder skips entry payloads, so its memory use is bounded. etcd's own packages would bring
+// in gRPC, and an HTTP proxy would alter headers.
 package tap
 
 import (

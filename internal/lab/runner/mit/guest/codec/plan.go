@@ -11,6 +11,9 @@
 // written as {"type": NAME, "value": VALUE}.
 //
 // The package is compiled into the student's module, so it uses only features of Go 1.21.
+//
+// Gob itself compiles a decoder for every message, which is slow in WebAssembly. A property test
+// compares the two encodings.
 package codec
 
 import (
