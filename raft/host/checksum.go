@@ -10,8 +10,8 @@ import (
 // With Options.Checksums, the host reports the checksum of the key-value state, so that raft/check
 // can compare servers. It does so at startup, after installing a snapshot, and at two indexes of
 // each batch of applied entries: the last one, which all servers share whenever the writes pause,
-// and alignedIndex, which they share under load. A checksum is recorded before the Applied or
-// Loaded event that it belongs to.
+// and alignedIndex, which they share even if their batches end at different indexes. A checksum is
+// recorded before the Applied or Loaded event that it belongs to.
 
 // alignedIndex returns the index in [from, to] that is divisible by the highest power of two.
 // Servers divide the log into batches differently. But if no batch has more than 2^k entries, every

@@ -48,9 +48,10 @@ type shrinkState struct {
 // shrinks reports whether the host frees the space of deleted data.
 func (h *Host) shrinks() bool { return h.opt.ShrinkAfter > 0 && h.kv != nil && h.Node() != nil }
 
-// estimatePeak is called when the machine was loaded from a snapshot. The data may have shrunk
-// before that snapshot, which shows only in the size of the older files. Half of their size counts,
-// because the previous snapshot and the log after it each hold about one copy of the data.
+// estimatePeak estimates the largest earlier size of the data after a snapshot was loaded.
+//
+// The data may have shrunk before that snapshot, which shows only in the older files. The previous
+// snapshot and the log after it each hold about one copy, so the estimate is half of their size.
 func (h *Host) estimatePeak() {
 	if !h.shrinks() {
 		return

@@ -61,8 +61,8 @@ type continuity struct {
 	records           map[string]*memberRecord // by member ID, or by URL for foreign responses
 	leaders           map[uint64]string        // by term
 	urls              map[string]bool          // where this history has been observed
-	// successor is set if another history came before. A member without a leader may be left over
-	// from that one, so it gets no baseline.
+	// successor is set if another history came before. A member without a leader may still belong
+	// to that earlier history, so its term and index are not used for later comparisons.
 	successor bool
 	// lost is the evidence that all members have lost their state. It is retained until they have a
 	// leader, because their term and index may have passed the old ones by then.
@@ -177,8 +177,9 @@ func (c *continuity) accept(r *memberRecord, o *observation) {
 	}
 }
 
-// ended reports whether a suspect shows that the history has ended. If a witness shows the
-// opposite, it marks the suspect as excused.
+// ended reports whether a member that contradicts its earlier responses (the suspect) means that
+// the whole cluster was reset. If another member still has the old history, ended records the time
+// in suspect.excused.
 func (c *continuity) ended(now time.Time, suspect *memberRecord, members int) bool {
 	suspects := 0
 	for _, r := range c.records {

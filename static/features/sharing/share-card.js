@@ -91,7 +91,7 @@ class ShareCard extends Card {
 		const { site } = document.documentElement.dataset;
 		this.#copy(code, site === undefined
 			? "Copied, but this server does not allow other sites to show its page in a frame. "
-				+ "Run “make site”, publish the folder that it writes, and copy the code there"
+				+ "Run “make site”, publish the folder that it writes, and copy the code from that site"
 			: "Copied. Paste it into the HTML of your page");
 	}
 

@@ -62,7 +62,7 @@ class AlertBanner extends Panel {
 		const never = view.nodes.length === 0 || page.uri.startsWith("rec:");
 		const sim = /^(sim|rec|build):/.test(page.uri);
 		const { error, retrying, connected } = view.source;
-		// An engine that is still running stops a shared run only if its replay differs from the link.
+		// If a shared run stops while its engine is connected, the replay has diverged from the link's hashes.
 		const strayed = connected && !never && /^sim:.*\brun=/.test(page.uri) && !page.uri.includes("varied=1");
 		// An address that never gave a cluster will not give one the second time. With varied=1 what
 		// was done is done at its times, and no rung is held against it.

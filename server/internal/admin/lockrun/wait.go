@@ -28,7 +28,7 @@ const (
 	maxShownBytes = 160
 	// inspectTimeout limits a read of the key, which is needed only for messages.
 	inspectTimeout = 2 * time.Second
-	// reportInterval is the minimum time between two notices about the holder.
+	// reportInterval is the minimum time between two messages that name the lock's holder.
 	reportInterval = time.Second
 )
 
