@@ -6,7 +6,9 @@ package raft
 //
 // The followers that acknowledge first get each entry at once. If one of them stalls, a lazy
 // follower gets the entry within the interval, completes the majority and takes its place. This
-// only delays messages, so the rules for commits and votes are the same.
+// only delays messages, so the rules for commits and votes are the same. The leader needs no
+// latency statistics. Without this mode, with frequent small writes to three servers, the slowest
+// does a third of all fsyncs, although no client waits for it.
 
 // chooseLazy marks as lazy the followers that were not part of the quorum for the latest commit.
 func (n *Node) chooseLazy() {

@@ -1,5 +1,6 @@
 // Package frontroom holds the staged exhibits of the museum of bugs. Each is a short script in
-// which a bug of a real system harms the visitor's own write or read.
+// which a bug of a real system harms the visitor's own write or read. The exhibits have names of
+// their own, so that a link with a bug's name still plays its run in raft/museum.
 //
 // A file in exhibits/ is named NUMBER-NAME.txt. Links find a run by NAME, so a released script must
 // keep its name and its commands. The files use the scenario language (raftarium scenario

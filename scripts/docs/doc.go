@@ -1,5 +1,5 @@
 // Package docs tests the examples in the README and in the pages under docs/ by running them as a
-// reader would.
+// reader would. Unlike other tests, the examples do not retry requests.
 //
 //   - All `sh` blocks of a page run in order in one shell, in an empty directory. 'raftarium run'
 //     and 'raftarium serve' keep running in the background until the end of the page. Addresses

@@ -20,7 +20,8 @@
 // tests install the packages of package.json when they first need them.
 //
 // BenchmarkFPS waits for two seconds and counts frames for six, with each of Chromium's two
-// compositors. To compare two builds after 'make dev-page build':
+// compositors. On SwiftShader, composing the page takes about two thirds of a frame's time.
+// To compare two builds after 'make dev-page build':
 //
 //	go test ./scripts/e2e -run '^$' -bench FPS -benchtime 2x -args -baseline /path/to/raftarium
 package e2e

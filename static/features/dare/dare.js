@@ -1,6 +1,7 @@
 // The dare is a game: the player has five moves (faults) to make a simulated cluster lose an
 // acknowledged write, as judged by the safety checks. The first level runs correct Raft; the others
 // disable one rule. Moves are ordinary commands, so a win can be shared as a link to the run.
+// Whoever opens that link sees the sender's moves only after making their own attempt.
 
 import { isCommand } from "../../commands/commands.js";
 import { args } from "../../commands/intents.js";
