@@ -178,9 +178,9 @@ wasm/engine          : raft raft/say raft/trace raft/branch server/wire wasm/wor
 internal/coach       : raft raft/say raft/trace raft/sim raft/check raft/branch raft/mutant internal/goal
 wasm/kit             : internal/coach internal/naming raft raft/say raft/trace raft/world raft/branch raft/kept raft/moment raft/mutant raft/export server/wire wasm/worker
 wasm/lab             : raft raft/trace internal/lab/quickjs internal/lab/quickjs/browserhost internal/lab internal/lab/jsraft internal/lab/levels internal/lab/leveltest internal/lab/linelog internal/lab/step internal/lab/verdict wasm/internal/yield wasm/worker
-wasm/film/internal/gifstream :
+internal/gifstream :
 wasm/film/internal/mp4header :
-wasm/film            : wasm/film/internal/gifstream wasm/film/internal/mp4header
+wasm/film            : internal/gifstream wasm/film/internal/mp4header
 viz/cmd/viz          : raft raft/trace raft/sim raft/branch viz viz/input viz/draw/face
 
 scripts/tidy         :
