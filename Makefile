@@ -2,7 +2,7 @@
 GO ?= go
 export CGO_ENABLED ?= 0
 
-.PHONY: help need-go run build page dev-page site release test check quick e2e bench bench-live bench-lab fuzz soak soak-live crash simtest swarm museum clean
+.PHONY: help need-go run build page dev-page site release pictures test check quick e2e bench bench-live bench-lab fuzz soak soak-live crash simtest swarm museum clean
 
 help: ## what there is
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 14
@@ -32,6 +32,9 @@ release: ## archives, packages and the site, for others, into dist/; needs npm
 
 site: ## the page as files for any web host, no server needed, in the folder SITE (default _site); needs npm
 	$(GO) run -trimpath ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
+
+pictures: dev-page build ## the README's film and pictures; needs Linux, Chromium, npm and the font Inter
+	$(GO) test -trimpath -count=1 -run TestReadme ./scripts/e2e -args -pictures
 
 test: ## the Go tests of all modules; needs only Go and installs nothing
 	@$(GO) run -trimpath ./scripts/internal/gotest $(if $(RACE),-race) $(if $(FORBID_SKIPS),-forbid-skips) test
