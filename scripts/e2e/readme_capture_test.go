@@ -98,7 +98,7 @@ func (b *browser) savePicture(name string, file []byte) {
 }
 
 // screencast records the whole page, including its card. It steps the page's clock for each frame,
-// so the result does not depend on the speed of the machine.
+// so a slow machine drops no frames.
 type screencast struct {
 	*browser
 	frames []screencastFrame

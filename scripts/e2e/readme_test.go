@@ -124,7 +124,7 @@ func pictureLab(t *testing.T) {
 	const (
 		command = "raftarium lab --no-page --seed 2 myraft.js"
 		before  = "let index = prevLogIndex;"
-		mistake = "this.log.length = prevLogIndex;"
+		mistake = "this.log = this.log.slice(0, prevLogIndex).concat(entries);"
 	)
 	dir := t.TempDir()
 	source := strings.Replace(levels.Final().Solution(), before, mistake+"\n"+before, 1)
@@ -143,7 +143,8 @@ func pictureLab(t *testing.T) {
 	// The picture leaves out the paragraphs before the verdict and after its rule.
 	verdict := regexp.MustCompile(`.*Your Raft broke a rule(?s:.*)The rule \((?s:.*?)\.\r`).
 		FindString(string(out))
-	if cmd.ProcessState.ExitCode() != 3 || !strings.Contains(verdict, mistake) {
+	marked := regexp.MustCompile(`! +myraft.js:\d+ +` + regexp.QuoteMeta(mistake))
+	if cmd.ProcessState.ExitCode() != 3 || !marked.MatchString(verdict) {
 		t.Fatalf("%s did not report the wrong line: %v\n%s", command, err, out)
 	}
 	v := openTerminal(t, "$ "+command+"\n...\n"+verdict+"\n...")
