@@ -70,7 +70,7 @@ func testsScript(t *testing.T, command func(...string) *exec.Cmd) {
 		t.Errorf("repeating %+v gave %+v", failed.Verdict, r.Verdict)
 	}
 	// The engine's limit ends the handler, so no line of it is recorded.
-	const backtracking = marker + `
+	const backtracking = `// raftarium api 1
 class Raft extends Server {
   onStart() {
     this.role = "follower";
