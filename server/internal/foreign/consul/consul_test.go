@@ -16,12 +16,12 @@ func TestBothProgramsAreRead(t *testing.T) {
 	for _, test := range []struct{ file, program, member, server string }{
 		{"consul", Consul, "{6c77e872-e29e-bd5f-3729-c6bb8abf2392 consul-2 127.0.0.1:31522  yes " +
 			"true " +
-			"yes 40 2 0s healthy 1.7.3}", "{6c77e872-e29e-bd5f-3729-c6bb8abf2392 127.0.0.1:31522 " +
+			"yes 40 2 0s healthy 1.7.3}", "{6c77e872-e29e-bd5f-3729-c6bb8abf2392 127.0.0.1:31522  " +
 			"Leader 2 40 40 40 2 0 1.7.3 unknown }"},
 		{"nomad", Nomad, "{57f9c34a-53af-29f7-00e7-1e34906409b7 nomad-3.global 127.0.0.1:31613  " +
 			"yes " +
 			"true yes 11 2 0s healthy 1.11.3}", "{0b4d3bcb-c054-255d-0dbd-070bdb691414 " +
-			"127.0.0.1:31612 Follower 2 11 11 11 2 0 1.11.3 unknown }"},
+			"127.0.0.1:31612  Follower 2 11 11 11 2 0 1.11.3 unknown }"},
 	} {
 		c := probetest.Serve(t, 3, probetest.Read(t, "testdata/"+test.file+".json"))
 		if got := Recognise(t.Context(), c.URLs[0], nil); got != test.program {

@@ -31,7 +31,7 @@ func TestAClusterIsRead(t *testing.T) {
 		t.Error("it got no login")
 	}
 	s, err := client.Server(t.Context(), c.URLs[0])
-	if want := "{node1  Leader 2 9 9 9 2 0 v8.36.0 yes localhost:40012}"; err != nil ||
+	if want := "{node1   Leader 2 9 9 9 2 0 v8.36.0 yes localhost:40012}"; err != nil ||
 		fmt.Sprint(s) != want {
 		t.Errorf("the leader says %v, %v; want %s", s, err, want)
 	}
