@@ -71,16 +71,16 @@ import (
 //   - It uses none of Maelstrom's services, such as lin-kv. Verified: By the destination of every
 //     message. Otherwise: Status 1.
 //   - It takes the names of its peers from node_ids. Verified: By the destination of every message.
-//     Otherwise: The message is dropped. A lack of progress then gives status 1 instead of a
+//     Otherwise: The message is dropped. A lack of progress then means status 1 instead of a
 //     verdict.
 //   - It serves the lin-kv workload. Verified: A write must get write_ok, cas_ok, or an error other
-//     than 10 and 12. Otherwise: A lack of progress gives status 1 instead of a verdict.
+//     than 10 and 12. Otherwise: A lack of progress means status 1 instead of a verdict.
 //   - An error means that a request had no effect. Verified: The code must be one that Maelstrom
 //     defines as definite. Otherwise: The outcome counts as unknown. So does a read_ok without
 //     value.
 //   - in_reply_to identifies one request. Verified: IDs may be strings or numbers of any length.
 //     The value 0 is ignored in a request. Otherwise: If an ID is reused, a reply belongs to the
-//     request that has just arrived. Without one, a broken rule gives status 1 instead of a
+//     request that has just arrived. Without one, a broken rule means status 1 instead of a
 //     verdict.
 //   - It saves a string to disk, or nothing. Verified: By every message to disk. Otherwise: Status
 //     1.

@@ -67,7 +67,7 @@
 // Recording does not change a run. A program is always built with line markers, and records a
 // step.Trace only in a replay. In a Go program a marker calls the host, which reads the variables
 // from the module's memory without running any code there. In QuickJS a second VM repeats each call
-// and records it. Package observed rewrites events only after the simulator has produced them.
+// and records it. The observed package rewrites events only after the simulation.
 //
 // A pause of one thread is a command in the run, so it is replayed and shrunk like any other fault.
 // The simulator does not know these commands: this package passes them to engine, which uses

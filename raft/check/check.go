@@ -38,7 +38,7 @@ type Checker struct {
 	// shortest is the shortest election time-out; 0 if the source does not say.
 	shortest raft.Time
 	looked   bool // servers are only looked at: their states are old
-	// snapshots selects what sameState compares of two snapshots.
+	// snapshots selects how the sameState check compares two snapshots.
 	snapshots snapshotEvidence
 
 	cover       Coverage

@@ -11,7 +11,7 @@ type result struct {
 	first raft.Index // see machine.KV.FirstApplied
 }
 
-// apply gives the machine its entries and collects the results, in the order of the entries.
+// apply applies entries to the state machine, and collects the results in log order.
 func (h *Host) apply() (results []result) {
 	es := h.out.Apply
 	if len(es) == 0 {

@@ -77,7 +77,7 @@ func pack(root, cache string) error {
 	return cmp.Or(err, checkLabBudget(lab))
 }
 
-// cacheIn gives the folder of what need not be made again: compressed copies, and the go.mod of
+// cacheIn returns the directory of cached build outputs: compressed copies, and the go.mod of
 // the stage. It is the user's own where none is named.
 func cacheIn(cache string) (string, error) {
 	if cache == "" {

@@ -192,7 +192,7 @@ func TestACachedPageIsUpdatedTwiceWithItsWork(t *testing.T) {
 	}
 }
 
-// The page comes from a cache, and even its first script is gone.
+// The page comes from a cache, and even its first script has been deleted from the host.
 func TestAPageThatStaysOutdatedReloadsOnlyOnce(t *testing.T) {
 	h := newPagesHost(t)
 	h.stalePage.Store(true)

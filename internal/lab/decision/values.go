@@ -24,7 +24,7 @@ func fieldOf(variable string) string {
 	return strings.ToLower(path[strings.LastIndexByte(path, '.')+1:])
 }
 
-// mentions reports whether a statement has the name of a variable.
+// mentions reports whether a statement contains a variable's name.
 func (s *statement) mentions(variable string) bool {
 	return slices.Contains(s.words, fieldOf(variable))
 }

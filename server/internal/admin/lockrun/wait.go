@@ -46,7 +46,7 @@ func enclosingLocks() []string {
 	return strings.FieldsFunc(os.Getenv(heldVariable), func(r rune) bool { return r == ',' })
 }
 
-// holder is what is known about the key of a lock that is taken. Any client may hold a lock with
+// holder is the observed state of the key of a held lock. Any client may hold a lock with
 // any value, so the value is shown but never parsed.
 type holder struct {
 	value     string
