@@ -29,14 +29,20 @@ func (c *Checker) progressed(n *node, note *raft.Note) {
 		c.violate(matchTrue, n, say.Textf("%v counts index %d for %v and sends from %d on, and "+
 			"its own log ends at %d.", n.id, note.Match, note.Peer, note.Next, last),
 			[]raft.NodeID{note.Peer}, n.ledBy)
-	case note.Match < was.match && (note.Match != 0 || m != nil && m.armed && !m.restarted &&
-		!was.forgot):
+	case note.Match < was.match && (note.Match != 0 || !was.mayReset(m)):
 		c.violate(matchTrue, n, say.Textf("%v had counted index %d for %v and counts %d now.",
 			n.id, was.match, note.Peer, note.Match), []raft.NodeID{note.Peer}, n.ledBy)
 	case note.Match > was.match:
 		c.matchSaved(n, m, note.Match)
 	}
 	was.match = note.Match
+}
+
+// mayReset reports whether a leader may reset its match index for the member m to zero. A member
+// that started without its data can have a match index before the leader hears of that, because the
+// reply to a snapshot does not report a loss of data.
+func (f *matchFact) mayReset(m *node) bool {
+	return m == nil || !m.armed || m.restarted || m.forgot || f.forgot
 }
 
 // matchSaved looks whether a server has saved what its leader counts. One that has gone on to

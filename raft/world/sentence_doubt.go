@@ -19,12 +19,18 @@ func doubtText(n *raft.Note) string {
 	case n.Kind == raft.NoteForgot && n.Index == 0:
 		return say.Textf("learns from %v that it has run since this data was saved: its data was "+
 			"probably restored from an older copy", n.Peer)
+	case n.Kind == raft.NoteForgot && n.Index <= n.To:
+		return say.Textf("learns from %v that its data is out of date: it was probably restored "+
+			"from an older copy", n.Peer)
 	case n.Kind == raft.NoteForgot:
 		return say.Textf("had acknowledged entries up to %d to %v, but its log ends at %d: its "+
 			"data was probably restored from an older copy", n.Index, n.Peer, n.To)
 	case n.Kind == raft.NoteMemberForgot && n.Index == 0:
 		return say.Textf("learns that %v has started without its data: what %v acknowledges "+
 			"counts again when a new entry is committed", n.Peer, n.Peer)
+	case n.Kind == raft.NoteMemberForgot && n.Index <= n.To:
+		return say.Textf("learns that %v has started with no data or with old data: what %v "+
+			"acknowledges counts again when a new entry is committed", n.Peer, n.Peer)
 	case n.Kind == raft.NoteMemberForgot:
 		return say.Textf("learns that %v has lost entries: it had acknowledged them up to %d, and "+
 			"its log ends at %d", n.Peer, n.Index, n.To)

@@ -115,6 +115,11 @@ func (r *reporter) logMemberLostEntries(n *raft.Note) {
 			n.Peer.String())
 		return
 	}
+	if n.Index <= n.To { // for example, a new member that was first sent a snapshot
+		r.log.Info("a member started with no data or with old data; it counts towards majorities "+
+			"when it has caught up", "member", n.Peer.String())
+		return
+	}
 	r.log.Warn("a member has lost entries that it had acknowledged, probably because its data "+
 		"directory was restored from an older copy; it does not count towards majorities until "+
 		"it has caught up", "member",

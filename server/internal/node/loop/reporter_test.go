@@ -57,6 +57,12 @@ func TestAnElectionWithoutRefusalsNamesNone(t *testing.T) {
 		`why="it did not hear from a leader within the timeout" votes=1 noAnswer="S2, S3"`)
 }
 
+func TestAMemberThatLacksNoEntriesCausesNoWarning(t *testing.T) {
+	r, out := newTestReporter()
+	r.observeNote(&raft.Note{Kind: raft.NoteMemberForgot, Peer: 3, Index: 5, To: 5})
+	wrote(t, out, `"a member started with no data or with old data; .*" node=S1 member=S3`)
+}
+
 func TestTheLogTellsWhoLeadsAndWhy(t *testing.T) {
 	r, out := newTestReporter()
 	for _, n := range []raft.Note{
