@@ -149,7 +149,8 @@ func (l Limits) whyUnchecked(p property) string {
 func (l Limits) whyPartial(p property) string {
 	switch missing := l.missingEvidence(p); {
 	case l&Polled != 0:
-		return "Only the leaders that were found by polling are compared."
+		return "Only the leaders that polling finds, and that report their current term, are " +
+			"compared."
 	case l&SomePolled != 0:
 		return "Servers that were only polled are not checked."
 	case l&ServerUnknown != 0:
