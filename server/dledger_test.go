@@ -11,7 +11,7 @@ import (
 )
 
 // TestDLedger runs those behaviours of DLedger's server that other tests do not hold, by their
-// numbers; see docs/dledger.md.
+// numbers; see raft/dledger_test.go.
 func TestDLedger(t *testing.T) {
 	t.Parallel()
 	for _, b := range []struct {
