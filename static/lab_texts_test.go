@@ -28,6 +28,7 @@ var notShown = []string{
 	"assumptions.go", "unsupported.go", "profile.go", "engine/maelstrom.go", "engine/clients.go",
 	"It has elections", "It replicates no entries", "ended after it tried", "starting %s",
 	"the lab has no fault script", "the lab cannot judge this code", "extends Server",
+	"interruption.go", "Recording the program's variables", "the run was interrupted",
 }
 
 func labRows(t *testing.T) (all []row) {

@@ -62,7 +62,8 @@
 //
 // Only the packages under runner use a clock or start processes. The others also compile for the
 // browser. They bound runs and shrinking by counts of steps, so that a seed gives the same verdict
-// on every machine.
+// on every machine. A caller's time limit can only interrupt a run, which then has no result
+// (interruption.go).
 //
 // Recording does not change a run. A program is always built with line markers, and records a
 // step.Trace only in a replay. In a Go program a marker calls the host, which reads the variables

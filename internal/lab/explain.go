@@ -83,7 +83,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 // replayRun replays a run to its end or first finding, stops its processes, and returns the
 // cluster.
 func (l *Lab) replayRun(ctx context.Context, r *Run, cfg engine.Config) (*cluster, error) {
-	c, err := l.start(r, cfg)
+	c, err := l.start(ctx, r, cfg)
 	if err != nil {
 		return nil, err
 	}

@@ -18,9 +18,11 @@ func (l *Lab) findFields(ctx context.Context) error {
 	if l.Program.Info().Source == nil || l.isRealTime() {
 		return nil
 	}
+	limited, cancel := l.limitRun(ctx)
+	defer cancel()
 	r := l.newTrialRun(3)
 	evidence := observed.NewTrial(r.Config.Nodes, l.Dialect.LastEntry)
-	c, err := l.start(&r, engine.Config{Executed: func(e *engine.Execution) {
+	c, err := l.start(limited, &r, engine.Config{Executed: func(e *engine.Execution) {
 		evidence.Executed(e.Server, e.Result)
 	}})
 	if err != nil {
@@ -28,7 +30,7 @@ func (l *Lab) findFields(ctx context.Context) error {
 	}
 	defer c.session.Close()
 	c.observe = evidence.Observe
-	trialCtx, stop := context.WithCancel(ctx)
+	trialCtx, stop := context.WithCancel(limited)
 	defer stop()
 	c.endStep = func(now raft.Time) {
 		// Recording a stalled trial run to its end is slow and confirms little. With handlers, the
@@ -39,7 +41,12 @@ func (l *Lab) findFields(ctx context.Context) error {
 	}
 	t := &trial{driver: l.newDriver(trialCtx, c, &r)}
 	t.onlyCrashes = true
-	t.play()
+	if t.play(); ctx.Err() == nil && limited.Err() != nil {
+		// Recording is much slower than running, and no check needs the variables.
+		l.Warnings = append(l.Warnings, "Recording the program's variables took too long, so "+
+			"replays show inferred values. Raise --seconds to see the real ones.")
+		return nil
+	}
 	if l.Fields = evidence.Confirm(t.written); l.hasHandlers() {
 		l.Fields = evidence.Complete(l.Fields)
 	}
@@ -50,7 +57,7 @@ func (l *Lab) findFields(ctx context.Context) error {
 // The events about the servers' states have the real values where the lab can read them.
 func (l *Lab) startShown(r *Run, cfg engine.Config, emit func(*trace.Event)) (*cluster, error) {
 	if l.Fields.IsZero() {
-		c, err := l.start(r, cfg)
+		c, err := l.start(context.Background(), r, cfg)
 		if err == nil {
 			c.observe = func(ev *trace.Event) { emit(new(markInferred(ev))) }
 		}
@@ -69,7 +76,7 @@ func (l *Lab) startShown(r *Run, cfg engine.Config, emit func(*trace.Event)) (*c
 			executed(e)
 		}
 	}
-	c, err := l.start(r, cfg)
+	c, err := l.start(context.Background(), r, cfg)
 	if err == nil {
 		c.observe, c.endStep = overlay.Observe, overlay.EndStep
 	}

@@ -23,6 +23,8 @@ type Lab struct {
 	points       []pausePoint // empty if no thread can be paused
 	shrinkBudget int          // the constant of that name, except in tests
 	exercise     *Exercise    // nil unless Options has one
+	runLimit     RunLimit     // may be nil
+	shrinking    func(int)    // see Options.Shrinking
 }
 
 // Profile describes the features of a program, as detected in the trial run.
@@ -88,7 +90,9 @@ type cluster struct {
 }
 
 // start starts the cluster for a run. It sets Program, Dialect, Timeout and SnapshotEvery in cfg.
-func (l *Lab) start(r *Run, cfg engine.Config) (*cluster, error) {
+// Cancelling ctx interrupts the processes, and the caller must then discard the run.
+func (l *Lab) start(ctx context.Context, r *Run, cfg engine.Config) (*cluster, error) {
+	cfg.Context = ctx
 	cfg.Program, cfg.Dialect, cfg.Timeout = l.Program, l.Dialect, l.Timeout
 	cfg.SnapshotEvery, cfg.SlowFailures = r.snapshotEvery, r.slowFailures
 	cfg.AwaitsLoss, cfg.UsesPreVotes = r.awaitsLoss, l.usesPreVotes

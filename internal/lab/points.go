@@ -27,20 +27,22 @@ func (l *Lab) findPausePoints(ctx context.Context) error {
 	if l.Program.Info().ThreadNoun == "" {
 		return nil
 	}
+	limited, cancel := l.limitRun(ctx)
+	defer cancel()
 	r := l.newRun(trialSeed, 3)
 	if l.Snapshots {
 		r.snapshotEvery = 3
 	}
-	c, err := l.start(&r, engine.Config{Reached: l.addPausePoints})
+	c, err := l.start(limited, &r, engine.Config{Reached: l.addPausePoints})
 	if err != nil {
 		return err
 	}
 	defer c.session.Close()
-	d := l.newDriver(ctx, c, &r)
+	d := l.newDriver(limited, c, &r)
 	d.onlyCrashes = true
 	old := d.awaitLeader(0)
 	if old == 0 {
-		return ctx.Err()
+		return c.interruption(ctx, limited)
 	}
 	d.commit(old, 1)
 	d.wait(d.timeout / 2)
@@ -53,7 +55,7 @@ func (l *Lab) findPausePoints(ctx context.Context) error {
 		d.heal()
 		d.wait(d.timeout)
 	}
-	return ctx.Err()
+	return c.interruption(ctx, limited)
 }
 
 // addPausePoints records the points that a server reached in one step.

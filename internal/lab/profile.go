@@ -19,6 +19,12 @@ type Options struct {
 	Mapping dialect.Mapping // overrides the recognised message formats; may be nil
 	// Exercise, if set, states what the program must do, whatever its trial run shows.
 	Exercise *Exercise
+	// RunLimit, if set, limits each run that is not part of a search or of an explanation, such as
+	// the trial runs.
+	RunLimit RunLimit
+	// Shrinking, if set, is called after each replay of Explain with the used percentage of the
+	// budget for shrinking.
+	Shrinking func(percent int)
 }
 
 const (
@@ -44,8 +50,8 @@ type trial struct {
 // New performs the trial run of a program, and returns a Lab that tests the program.
 func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	l := &Lab{Program: program, nodes: opt.Nodes, shrinkBudget: shrinkBudget,
-		exercise: opt.Exercise,
-		Profile:  Profile{Dialect: &dialect.Dialect{Mapping: opt.Mapping}, Timeout: raft.Second}}
+		exercise: opt.Exercise, runLimit: opt.RunLimit, shrinking: opt.Shrinking,
+		Profile: Profile{Dialect: &dialect.Dialect{Mapping: opt.Mapping}, Timeout: raft.Second}}
 	if l.hasHandlers() {
 		l.Dialect = dialect.Handlers()
 	}
@@ -100,22 +106,24 @@ func (l *Lab) newTrialRun(nodes int) Run {
 
 // runTrial performs the trial run, and stops its processes.
 func (l *Lab) runTrial(ctx context.Context) (*trial, error) {
+	limited, cancel := l.limitRun(ctx)
+	defer cancel()
 	t, r := &trial{}, l.newTrialRun(3)
 	var cfg engine.Config
 	if !l.hasHandlers() { // otherwise the message format is known
 		cfg.Sample, cfg.Print = t.sample, t.print
 	}
-	c, err := l.start(&r, cfg)
+	c, err := l.start(limited, &r, cfg)
 	if err != nil {
 		return nil, err
 	}
 	defer c.session.Close()
-	t.driver = l.newDriver(ctx, c, &r)
+	t.driver = l.newDriver(limited, c, &r)
 	t.onlyCrashes = true
 	if t.play(); r.snapshotEvery != 0 && noted(&c.session.Observed, step.NoteOwnSnapshots) != "" {
 		t.ownSnapshotsWork = t.followerCatchesUp()
 	}
-	return t, ctx.Err()
+	return t, c.interruption(ctx, limited)
 }
 
 func (t *trial) sample(s *dialect.Sample) {

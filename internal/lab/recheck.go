@@ -25,8 +25,10 @@ func (l *Lab) Recheck(ctx context.Context, earlier *Failure) (Recheck, error) {
 		was.Snapshots && !l.Snapshots {
 		return Recheck{}, nil // the run cannot be repeated, or needs a feature that is now missing
 	}
+	ctx, cancel := l.limitRun(ctx)
+	defer cancel()
 	o, err := l.Try(ctx, earlier.outcome.Seed)
-	if err != nil || o.Finding != nil || o.Inconclusive {
+	if err != nil || ctx.Err() != nil || o.Finding != nil || o.Inconclusive {
 		return Recheck{}, err
 	}
 	run := earlier.outcome.Run

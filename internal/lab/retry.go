@@ -40,6 +40,13 @@ func (l *Lab) newRetrier(ctx context.Context, o *Outcome) *retrier {
 	return &retrier{Lab: l, ctx: ctx, want: o.Finding.Rule, left: l.shrinkBudget, next: o.cost}
 }
 
+// spend charges a replay to the budget.
+func (t *retrier) spend(c *cluster) {
+	if t.left -= c.cost(); t.shrinking != nil {
+		t.shrinking(100 * (t.shrinkBudget - max(t.left, 0)) / max(t.shrinkBudget, 1))
+	}
+}
+
 // fails reports whether and when r violates the same rule as the original run. It returns false
 // without a replay if the rest of the budget does not suffice for one.
 func (t *retrier) fails(r Run) (raft.Time, bool) {
@@ -49,13 +56,13 @@ func (t *retrier) fails(r Run) (raft.Time, bool) {
 	if t.isStall() {
 		r.End.At += 4 * t.Timeout // a simpler run may reach the liveness timeout a little later
 	}
-	c, err := t.start(&r, engine.Config{})
+	c, err := t.start(t.ctx, &r, engine.Config{})
 	if err != nil {
 		return 0, false
 	}
 	defer c.session.Close()
 	c.replay(t.ctx, &r, t.cannotStall(c, &r))
-	t.left -= c.cost()
+	t.spend(c)
 	f := c.finding()
 	if f == nil || f.Rule.Check != t.want.Check || f.Rule.Text != t.want.Text {
 		return 0, false

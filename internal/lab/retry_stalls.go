@@ -93,13 +93,13 @@ func (t *retrier) simplestActions(r Run) []sim.Action {
 	}
 	write := r.Actions[k]
 	r.Actions = nil
-	c, err := t.start(&r, engine.Config{})
+	c, err := t.start(t.ctx, &r, engine.Config{})
 	if err != nil {
 		return nil
 	}
 	defer c.session.Close()
 	c.replay(t.ctx, &r, func() bool { return c.session.Judge.Leader() != 0 })
-	t.left -= c.cost()
+	t.spend(c)
 	write.At, write.Command.Node = c.Now()+2*roundTrip, c.session.Judge.Leader()
 	actions := []sim.Action{write}
 	for i := 0; i < judge.MinReads && t.needsReads(); i++ {

@@ -26,6 +26,7 @@ type Outcome struct {
 	// Inconclusive is set if the run was ended without a finding because it exceeded its budget.
 	Inconclusive bool
 	cost         int // see cluster.cost
+	activity     Activity
 
 	warnings []string // the warnings of the MIT lab's harness
 
@@ -110,7 +111,7 @@ func (l *Lab) try(ctx context.Context, seed uint64, run Run, chosen []trap) (*Ou
 	if l.isRealTime() {
 		cfg.Print = func(p verdict.Print) { o.prints = keepRecent(o.prints, p) }
 	}
-	c, err := l.start(&run, cfg)
+	c, err := l.start(ctx, &run, cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +137,8 @@ func (l *Lab) try(ctx context.Context, seed uint64, run Run, chosen []trap) (*Ou
 		}
 	}
 	d.awaitRecovery()
-	if d.finish(); ctx.Err() != nil { // cancellation kills processes, which would look like a crash
+	d.finish()
+	if o.activity = c.activity(); ctx.Err() != nil {
 		return o, nil
 	}
 	if c.finding() == nil && c.session.Judge.HasPostponed() {
@@ -162,6 +164,12 @@ type Totals struct {
 	Messages     int
 	Traps        map[string]int // number of runs of each fault script, by name
 	Hash         uint64         // the sum of the runs' hashes
+
+	// Interrupted is the number of runs that were in progress when the search was cancelled. They
+	// have no result, and the fields above do not include them.
+	Interrupted int
+	// Unfinished describes the longest of the interrupted and inconclusive runs.
+	Unfinished Activity
 }
 
 // Search configures Lab.Search.
@@ -205,6 +213,9 @@ func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Tot
 					if totals.add(o); s.Progress != nil {
 						s.Progress(&totals)
 					}
+				default:
+					totals.Interrupted++
+					totals.addUnfinished(o)
 				}
 				mu.Unlock()
 			}
@@ -214,9 +225,16 @@ func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Tot
 	return failed, totals, err
 }
 
+func (t *Totals) addUnfinished(o *Outcome) {
+	if o.activity.Steps > t.Unfinished.Steps {
+		t.Unfinished = o.activity
+	}
+}
+
 func (t *Totals) add(o *Outcome) {
 	if t.Runs++; o.Inconclusive {
 		t.Inconclusive++
+		t.addUnfinished(o)
 	}
 	t.Hash += o.Hash
 	t.Simulated += o.Run.End.At

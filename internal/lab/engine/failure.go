@@ -62,6 +62,15 @@ func (e *server) fail(failure *step.Failure) {
 	e.Judge.Report(f)
 }
 
+// interrupt stops the server after Config.Context was cancelled. The result of its last step may
+// be incomplete, so the judge does not see it.
+func (e *server) interrupt(result *step.Result) {
+	if f := result.Failure; f != nil && f.Kind == step.Interrupted {
+		e.InterruptedAt = f.Where
+	}
+	e.failure = &step.Failure{Kind: step.Interrupted, Text: "the run was interrupted"}
+}
+
 // describeHandlerFailure rewrites the finding for a failure that explains itself and has a line.
 func (e *server) describeHandlerFailure(f *judge.Finding, failure *step.Failure) {
 	f.Title = fmt.Sprintf("%v stopped with an error in line %d", e.id, failure.Line)

@@ -151,7 +151,13 @@ func (e *server) run() {
 	e.inbox = nil
 	e.Steps++
 	result := e.process.Step(e.now+e.clockOffset, inbox)
-	e.wake = result.Wake
+	if e.Context != nil && e.Context.Err() != nil {
+		e.interrupt(&result)
+		return
+	}
+	if e.wake = result.Wake; result.Polling != "" {
+		e.Polls[result.Polling]++
+	}
 	e.notePauses(&result)
 	if result.Trace != nil {
 		e.Executed(&Execution{At: e.now, Server: e.id, Boot: int(e.boot), Inbox: inbox,

@@ -4,6 +4,8 @@
 package engine
 
 import (
+	"context"
+
 	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/step"
@@ -44,6 +46,9 @@ type Config struct {
 	// Executed, if set, makes the processes record the lines that they execute. It is called after
 	// each step of a process that has line markers, before the step's messages are routed.
 	Executed func(*Execution)
+	// Context may be nil. Cancelling it stops the processes, even in the middle of a step. The
+	// judge does not take that for a crash, and the caller must end the run.
+	Context context.Context
 }
 
 // Execution is one recorded step of a server's process.
@@ -75,6 +80,11 @@ type Observed struct {
 	Installs         bool // a server has given a snapshot to its service
 	ChangesSnapshots bool // a server has saved a snapshot that no service can read
 	Notes            []step.Note
+
+	// Polls counts the steps by their step.Result.Polling, if that is set.
+	Polls map[string]int
+	// InterruptedAt is the location of the loop that Config.Context stopped, if that is known.
+	InterruptedAt string
 }
 
 // Session is one run of a program. After each simulation step, the caller must pass the step's
@@ -116,7 +126,7 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 		entries: map[dialect.Mark]raft.Entry{}, clients: newClients(),
 		tracker: faultTracker{normal: cluster.Link, faults: map[fault]bool{}}}
 	s.handlers = cfg.Program.Info().Handlers
-	s.outages.cut = map[fault]bool{}
+	s.outages.cut, s.Polls = map[fault]bool{}, map[string]int{}
 	s.Judge = judge.New(judge.Config{Dialect: cfg.Dialect, Servers: cluster.Nodes,
 		Applies: s.course, Handlers: s.handlers, Timeout: cfg.Timeout, Strict: cfg.Strict,
 		NeedsNoVotes: cfg.NeedsNoVotes, KeepsTimer: cfg.KeepsTimer, AwaitsLoss: cfg.AwaitsLoss})
@@ -132,6 +142,7 @@ func (s *Session) start(cfg raft.Config, im raft.Image) (host.Engine, error) {
 	r := s.rand.Split("process", uint64(cfg.ID)<<32|uint64(cfg.Boot))
 	boot := step.Boot{Node: int(cfg.ID) - 1, Seed: r.Uint64(), Trace: s.Executed != nil}
 	boot.ListPoints, boot.Quiet = s.Reached != nil, s.Print == nil
+	boot.Context = s.Context
 	disk, viaInit := s.disks[cfg.ID], s.clients.savesByMessage
 	if !viaInit {
 		boot.Disk = disk

@@ -7,6 +7,9 @@
 package step
 
 import (
+	"cmp"
+	"context"
+
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -68,7 +71,13 @@ type Boot struct {
 	Trace bool
 	// Quiet allows the process to leave Result.Prints empty, because the caller ignores it.
 	Quiet bool
+	// Context is that of the run, or nil. Once it is done, the caller has abandoned the run, and a
+	// Step should return as soon as it can, with a Failure of any kind.
+	Context context.Context
 }
+
+// RunContext returns b.Context, or a context that is never done if that is nil.
+func (b Boot) RunContext() context.Context { return cmp.Or(b.Context, context.Background()) }
 
 // Process is one running server. It is not safe for concurrent use.
 type Process interface {
@@ -104,6 +113,9 @@ type Result struct {
 	Paused []int
 	// Reached lists the first MaxReached points that threads reached, if Boot.ListPoints is set.
 	Reached []Point
+	// Polling is the location of a loop that kept running without waiting, so that the runner had
+	// to suspend it in this step, such as "raft.go:217". It is empty if there was none.
+	Polling string
 	// Wake is the time at which the process must be stepped again even without input. It is later
 	// than the time of this step.
 	Wake    raft.Time
@@ -123,6 +135,8 @@ const (
 	Memory   FailureKind = "memory"   // it needed more than MaxMemory
 	Output   FailureKind = "output"   // it wrote more than MaxOutput in one step
 	Protocol FailureKind = "protocol" // it broke the step protocol
+	// Interrupted means that Boot.Context stopped the process in the loop at Failure.Where.
+	Interrupted FailureKind = "interrupted"
 )
 
 // Failure describes why a process terminated or was killed.

@@ -135,7 +135,7 @@ func (p *program) start(m mode, boot step.Boot) (step.Process, error) {
 	}
 	switch m.clock {
 	case realClock:
-		return &realProcess{program: p, dir: dir}, nil
+		return &realProcess{program: p, dir: dir, interrupt: boot.RunContext().Done()}, nil
 	case steppedClock:
 		return &steppedProcess{program: p, dir: dir, boot: boot}, nil
 	}

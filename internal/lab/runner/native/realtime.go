@@ -32,6 +32,8 @@ const (
 type realProcess struct {
 	program *program
 	dir     string // its private working directory, if it has one
+	// interrupt is closed when step.Boot.Context is done.
+	interrupt <-chan struct{}
 
 	child    *child // nil before the first step
 	output   output
@@ -207,6 +209,9 @@ func (r *realProcess) watch() {
 	for {
 		select {
 		case <-r.ended:
+			return
+		case <-r.interrupt:
+			r.child.kill()
 			return
 		case <-ticker.C:
 		}

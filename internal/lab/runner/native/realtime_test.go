@@ -1,6 +1,7 @@
 package native
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -24,6 +25,16 @@ func TestAProgramWithoutAShimRunsInRealTime(t *testing.T) {
 		t.Errorf("detail %q", s.failure.Detail)
 	}
 	boot(t, p, step.Boot{}).send("flood").await(1).wantFailure(step.Output, "1 MiB", "", "")
+}
+
+func TestAnInterruptEndsAWaitForTheRealClock(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	p := mustOpen(t, script(t, "server.sh"), Options{}, defaultLimits)
+	s := boot(t, p, step.Boot{Context: ctx})
+	interrupt()
+	if r := s.process.Step(20*raft.Second, nil); r.Failure == nil {
+		t.Errorf("the process survived: %+v", r)
+	}
 }
 
 // This test checks only lower bounds on wall time, so it also passes on a heavily loaded machine.

@@ -1,6 +1,7 @@
 package native
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -58,5 +59,15 @@ func TestASteppedProgramThatMisbehavesFails(t *testing.T) {
 			s := boot(t, p, step.Boot{}).send(c.message)
 			s.wantFailure(c.kind, c.text, "stepper.py", c.mark)
 		})
+	}
+}
+
+func TestAnInterruptEndsAStepBeforeAnyLimit(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	p := mustOpen(t, script(t, "stepper.py"), Options{Step: true}, defaultLimits)
+	s := boot(t, p, step.Boot{Context: ctx})
+	interrupt()
+	if s.send("silent"); s.failure == nil || s.failure.Kind != step.Exited {
+		t.Errorf("the failure is %+v", s.failure)
 	}
 }

@@ -10,8 +10,8 @@ import (
 // uses a little CPU time for its runtime's timers.
 const minProgress = 100 * time.Millisecond
 
-// watch kills the process if it exceeds a limit, which unblocks a Step that is waiting for the
-// reply.
+// watch kills the process if it exceeds a limit or is interrupted, which unblocks a Step that is
+// waiting for the reply.
 //
 // Neither time limit uses the wall clock, so that a heavily loaded or suspended machine does not
 // cause false failures. A busy loop is detected by its CPU time, and an unresponsive process by
@@ -27,6 +27,9 @@ func (s *steppedProcess) watch() {
 	for {
 		select {
 		case <-s.done:
+			return
+		case <-s.boot.RunContext().Done():
+			s.child.kill()
 			return
 		case <-ticker.C:
 		}

@@ -34,6 +34,7 @@ type buildResult struct {
 	code    userCode
 	marked  *markedCode  // nil if the program has no line markers
 	points  []step.Point // by the number that is passed to the hook Point
+	loops   []string     // see loopHooks.sites
 	sources []string     // the directories of the user's packages
 	// whyUnmarked is the compiler's error for the line markers, if marked is nil.
 	whyUnmarked string
@@ -244,16 +245,18 @@ func (b *builder) instrument(packages []listedPackage) (*buildResult, map[string
 			if err != nil {
 				return nil, nil, err
 			}
-			if changed := loops.insert(fset, file, text); changed != nil {
+			shown := filepath.ToSlash(b.relative(path))
+			if changed := loops.insert(fset, file, shown, text); changed != nil {
 				hooked[path] = changed
 			}
-			result.code[p.ImportPath+"/"+name] = userFile{
-				name: filepath.ToSlash(b.relative(path)), lockedAt: lockedLines(fset, file)}
+			result.code[p.ImportPath+"/"+name] = userFile{name: shown,
+				lockedAt: lockedLines(fset, file)}
 			if !slices.Contains(result.sources, p.Dir) {
 				result.sources = append(result.sources, p.Dir)
 			}
 		}
 	}
+	result.loops = loops.sites
 	return result, hooked, nil
 }
 

@@ -73,6 +73,9 @@ func (p *process) loop(args []uint64) uint64 {
 	if p.consumeFuel(loopFuel) < reserveFuel {
 		p.abort(step.BusyLoop, busyText)
 	}
+	if p.runContext.Err() != nil {
+		p.abort(step.Interrupted, "was interrupted")
+	}
 	if p.failure != nil {
 		return ^uint64(0)
 	}
@@ -91,7 +94,9 @@ func (p *process) loop(args []uint64) uint64 {
 	if loop.calls++; loop.calls < pollsBeforeSleep && now >= loop.until {
 		return 0
 	}
-	loop.until = now + pollMemory
+	if loop.until = now + pollMemory; int(site) < len(p.program.loops) {
+		p.result.Polling = p.program.loops[site]
+	}
 	return uint64(pollSleep)
 }
 

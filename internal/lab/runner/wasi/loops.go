@@ -23,11 +23,12 @@ import (
 // server number would otherwise choose the same timeouts on all servers, or in all runs.
 type loopHooks struct {
 	importPath string
-	sites      int // the number of polling loops so far
+	sites      []string // the locations of the loops that may poll, by the argument of Poll
 }
 
 // insert returns the instrumented text of a file, or nil if the file needs no instrumentation.
-func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, text []byte) []byte {
+// name is the file's name in messages.
+func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, name string, text []byte) []byte {
 	type insertion struct {
 		offset int
 		text   string
@@ -60,8 +61,8 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, text []byte) []b
 				break
 			}
 			// The counter is local to each execution of the loop, so short loops never call Poll.
-			poll := fmt.Sprintf("raftariumHooks.Poll(%d)", h.sites)
-			h.sites++
+			poll := fmt.Sprintf("raftariumHooks.Poll(%d)", len(h.sites))
+			h.sites = append(h.sites, fmt.Sprintf("%s:%d", name, fset.Position(s.For).Line))
 			if hasClauses(fset, s, text) {
 				add(s.Body.Lbrace+1, "if raftariumHooks.Due() {"+poll+"};")
 				break

@@ -26,6 +26,8 @@ type process struct {
 	stop   func()
 	yield  func(struct{}) bool
 	closed bool
+	// runContext is step.Boot.Context. Only the user's loops check it; fuel bounds all other code.
+	runContext context.Context
 
 	module api.Module
 	memory memory
@@ -55,7 +57,7 @@ func newProcess(owner *program, boot step.Boot) *process {
 	binary.LittleEndian.PutUint64(seed[:], boot.Seed)
 	binary.LittleEndian.PutUint64(seed[8:], uint64(boot.Node))
 	p := &process{program: owner, random: rand.NewChaCha8(seed), loops: map[int32]*pollingLoop{}}
-	p.pauses.list = boot.ListPoints
+	p.pauses.list, p.runContext = boot.ListPoints, boot.RunContext()
 	p.clock, p.env = newClock(p.random), boot.Env
 	p.harness.disk = append([]byte(nil), boot.Disk...)
 	if boot.Trace && owner.marked != nil {

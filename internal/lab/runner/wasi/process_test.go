@@ -181,6 +181,31 @@ func TestPollingLetsTimePass(t *testing.T) {
 	}
 }
 
+func TestAPollingLoopIsNamedByItsLine(t *testing.T) {
+	source, err := os.ReadFile("testdata/toy/main.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, _, _ := strings.Cut(string(source), "for done := false")
+	loop := fmt.Sprint("main.go:", strings.Count(before, "\n")+1)
+	for action, want := range map[string]string{"spinOnLock": loop, "nap": ""} {
+		if got := startToy(t, step.Boot{}).Step(0, ask(action)).Polling; got != want {
+			t.Errorf("%s polls at %q, want %q", action, got, want)
+		}
+	}
+}
+
+func TestAnInterruptEndsAStepInsideItsLoop(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	p := startToy(t, step.Boot{Context: ctx})
+	p.Step(0, nil)
+	interrupt()
+	if f := p.Step(1, ask("loop")).Failure; f == nil || f.Kind != step.Interrupted ||
+		!strings.HasPrefix(f.Where, "main.go:") {
+		t.Errorf("the failure is %+v", f)
+	}
+}
+
 func TestFailuresNameTheirLine(t *testing.T) {
 	source, err := os.ReadFile("testdata/toy/main.go")
 	if err != nil {

@@ -110,6 +110,7 @@ func Load(ctx context.Context, source Source, cacheDir string) (step.Program, er
 			Mode: "as a WASI module in virtual time", Sources: built.sources,
 			ThreadNoun: "goroutine"},
 		points:    built.points,
+		loops:     built.loops,
 		engine:    engine,
 		code:      built.code,
 		marked:    built.marked,
@@ -130,6 +131,7 @@ type program struct {
 	code     userCode
 	marked   *markedCode // nil if the program has no line markers
 	points   []step.Point
+	loops    []string // see loopHooks.sites
 	memories memoryPool
 
 	mu        sync.Mutex

@@ -43,6 +43,10 @@ type Report struct {
 	Hash          string  `json:"hash"`
 	SearchSeconds float64 `json:"searchSeconds"`
 	Seconds       float64 `json:"seconds"`
+	// Interrupted is the number of runs that --seconds ended. They are not counted in Runs.
+	Interrupted int `json:"interrupted,omitempty"`
+	// Polling is a sentence about a loop that slowed down an unfinished run, or empty.
+	Polling string `json:"-"`
 
 	// Level is set if the runs are those of the page's test of a level.
 	Level *LevelTest `json:"level,omitempty"`

@@ -21,10 +21,7 @@ func (r *Report) writeSummary(w io.Writer) {
 	fmt.Fprintf(w, "No broken rule was found in %s (%s, %s).\n", humanize.Count(r.Runs, "run"),
 		humanize.Count(int(r.SimulatedSeconds+0.5), "simulated second"),
 		humanize.Count(r.Messages, "message"))
-	if r.Inconclusive > 0 {
-		paragraph(w, "", fmt.Sprintf("Inconclusive: %s exceeded %s.",
-			humanize.Count(r.Inconclusive, "run"), Budget), plain)
-	}
+	r.writeInconclusive(w)
 	fmt.Fprint(w, "That does not rule out a bug.")
 	if r.Verbose || r.Level != nil && r.Level.Number > 0 {
 		fmt.Fprintln(w, "\n\nTried (a run may have several):")
@@ -46,5 +43,20 @@ func (r *Report) writeSummary(w io.Writer) {
 			return
 		}
 		fmt.Fprint(w, item.String())
+	}
+}
+
+// writeInconclusive writes how many runs ended without a result, if any did.
+func (r *Report) writeInconclusive(w io.Writer) {
+	var reasons []string
+	if r.Inconclusive > 0 {
+		reasons = append(reasons, humanize.Count(r.Inconclusive, "run")+" exceeded "+Budget)
+	}
+	if r.Interrupted > 0 {
+		reasons = append(reasons,
+			"--seconds interrupted "+humanize.Count(r.Interrupted, "further run"))
+	}
+	if len(reasons) > 0 {
+		paragraph(w, "", "Inconclusive: "+strings.Join(reasons, ", and ")+". "+r.Polling, plain)
 	}
 }

@@ -125,8 +125,8 @@ func (s *session) addExample(ctx context.Context, l *lab.Lab, r *report.Report,
 		if result, err := leveltest.RunIn(ctx, l, test); err == nil && result.Failure != nil {
 			s.levelFailure, run = result.Failure, result.Failure.Failure
 			s.addFailure(r, run)
-		} else if s.progress.Clear(); s.Record != "" {
-			fmt.Fprintln(s.log, "raftarium: nothing was recorded, because no cluster run failed")
+		} else if s.Record != "" {
+			s.progress.Step("raftarium: nothing was recorded, because no cluster run failed")
 		}
 	}
 	words := []string{"raftarium", "lab", "--level", r.Level.ID, s.Target.Path}
@@ -144,6 +144,7 @@ func (s *session) blame(ctx context.Context, r *report.Report) {
 	if _, ok := s.level(); !ok || r.Verdict == nil {
 		return
 	}
+	s.progress.Update("Searching for the level that has the bug")
 	test := s.levelTest()
 	if earlier := test.BlameRun(ctx, r.Verdict.Seed); earlier != nil {
 		r.EarlierLevel = describeLevel(*earlier)

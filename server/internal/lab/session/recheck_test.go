@@ -13,7 +13,7 @@ import (
 func TestAFixIsAnnouncedOnce(t *testing.T) {
 	var out, log strings.Builder
 	s := &session{Options: &Options{Seeds: 3, ShardCount: 1}, out: &out, log: &log}
-	s.progress.Out = s.log
+	s.progress = newProgress(s.log)
 	for round, bug := range []string{"truncate-always", "truncate-always", "", ""} {
 		program := reference.InProcess(reference.Variant{Bug: bug, NoNoop: true}, step.Course)
 		l, err := lab.New(t.Context(), program, lab.Options{})

@@ -16,7 +16,6 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/console"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
 )
 
@@ -47,21 +46,17 @@ func (s *session) search(ctx context.Context, l *lab.Lab, r *report.Report) (*la
 		r.Runs, r.Messages = 1, replayed.Messages
 		return s.explain(ctx, l, replayed, r)
 	}
-	limited, began, reported := ctx, time.Now(), time.Now()
+	limited, began := ctx, time.Now()
 	if s.Timed {
 		var cancel context.CancelFunc
 		limited, cancel = context.WithTimeout(ctx, time.Duration(s.Seconds)*time.Second)
 		defer cancel()
 	}
+	s.progress.Update("Searching: no run has ended yet")
 	failed, totals, err := l.Search(limited, lab.Search{Next: s.nextSeed(), Jobs: s.Jobs,
 		Progress: func(t *lab.Totals) {
-			text := fmt.Sprintf("Searching: %s and %d simulated seconds in %.0f s",
-				humanize.Count(t.Runs, "run"), t.Simulated/raft.Second, time.Since(began).Seconds())
-			if s.progress.Update("%s", text); !console.IsTerminal(s.log) &&
-				time.Since(reported) > 15*time.Second {
-				reported = time.Now()
-				fmt.Fprintln(s.log, text)
-			}
+			s.progress.Update("Searching: %s and %d simulated seconds",
+				humanize.Count(t.Runs, "run"), t.Simulated/raft.Second)
 		}})
 	addTotals(r, &totals)
 	r.SearchSeconds = time.Since(began).Seconds()
@@ -69,11 +64,12 @@ func (s *session) search(ctx context.Context, l *lab.Lab, r *report.Report) (*la
 	case err != nil:
 		return nil, err
 	case failed == nil && totals.Runs == 0:
-		return nil, fmt.Errorf("no run of %s ended within %d s: raise --seconds", r.Program,
-			s.Seconds)
+		return nil, tooSlow(fmt.Sprintf("no run of %s ended within %d s", r.Program, s.Seconds),
+			totals.Unfinished)
 	case failed == nil && totals.Inconclusive == totals.Runs:
 		return nil, fmt.Errorf("%s could not be tested: every run exceeded %s. Let the program "+
-			"wait longer between its messages or polls", r.Program, report.Budget)
+			"wait longer between its messages or polls. %v", r.Program, report.Budget,
+			totals.Unfinished)
 	case failed == nil:
 		return nil, nil
 	}
@@ -87,13 +83,14 @@ func (s *session) search(ctx context.Context, l *lab.Lab, r *report.Report) (*la
 func addTotals(r *report.Report, totals *lab.Totals) {
 	r.Runs, r.Messages, r.Tried = totals.Runs, totals.Messages, totals.Traps
 	r.Inconclusive, r.Hash = totals.Inconclusive, fmt.Sprintf("%016x", totals.Hash)
+	r.Interrupted, r.Polling = totals.Interrupted, totals.Unfinished.Polling()
 	r.SimulatedSeconds = float64(totals.Simulated) / float64(raft.Second)
 }
 
 // explain minimizes a failing run, and adds its verdict to the report.
 func (s *session) explain(ctx context.Context, l *lab.Lab, failed *lab.Outcome,
 	r *report.Report) (*lab.Failure, error) {
-	s.progress.Update("Seed %d failed. Shortening its run", failed.Seed)
+	s.progress.Update("Seed %d failed. Shortening and explaining its run", failed.Seed)
 	failure, err := l.Explain(ctx, failed)
 	if err != nil {
 		return nil, err
@@ -112,7 +109,7 @@ func (s *session) addFailure(r *report.Report, failure *lab.Failure) {
 		var recording bytes.Buffer
 		if err := cmp.Or(failure.Record(&recording),
 			os.WriteFile(s.Record, recording.Bytes(), 0o666)); err != nil {
-			fmt.Fprintln(s.log, "raftarium: writing the recording:", err)
+			s.progress.Step("raftarium: writing the recording: %v", err)
 		} else {
 			r.Recording = s.Record
 		}

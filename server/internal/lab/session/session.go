@@ -55,7 +55,7 @@ type Options struct {
 type session struct {
 	*Options
 	out, log io.Writer
-	progress console.Progress
+	progress *progress
 	page     *pageserver.Server // nil until there is something to show
 	program  step.Program       // the build that is being tested or shown
 	sources  []string           // the files that --watch monitors
@@ -72,7 +72,8 @@ var errInterrupted = errors.New("the lab was interrupted before it had a result"
 func Run(ctx context.Context, o *Options, out, log io.Writer) error {
 	s := &session{Options: o, out: out, log: log,
 		sources: append([]string{o.Target.Path, o.Mapping}, o.Target.Command...)}
-	s.progress.Out = s.log
+	s.progress = newProgress(log)
+	defer s.progress.start()()
 	defer s.close()
 	for {
 		round, again := context.WithCancel(ctx)
@@ -84,6 +85,7 @@ func Run(ctx context.Context, o *Options, out, log io.Writer) error {
 				again()
 			}()
 		}
+		s.progress.Restart()
 		err := s.round(ctx, round)
 		s.progress.Clear()
 		if exit.Status(err) != exit.Usage && (o.Watch || s.page != nil) && round.Err() == nil {
@@ -158,6 +160,7 @@ func (s *session) round(ctx, round context.Context) error {
 	defer cancel()
 	l, err := s.prepare(limited, r)
 	if err == nil && s.Play {
+		s.progress.Clear()
 		seed := max(s.Seed, 1)
 		return s.show(ctx, pageserver.Show{Title: l.Program.Info().Name,
 			Open: func() (trace.Source, error) { return l.Play(seed) }})
@@ -269,8 +272,8 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 			console.Escape(info.Name))
 	}
 	s.progress.Update("Making a trial run of %s", info.Name)
-	if l, err = lab.New(ctx, program, s.labOptions()); err != nil {
-		return nil, err
+	if l, err = lab.New(ctx, program, s.withLimits(s.labOptions())); err != nil {
+		return nil, s.explainSlowTrial(err)
 	}
 	r.Mode, r.Repeatable, r.Stage = info.Mode, !info.RealTime, l.Stage()
 	r.Recognised, r.Unsure, r.NotChecked = l.Dialect.Describe(), l.Dialect.Unsure, l.NotChecked()
@@ -281,6 +284,7 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 	if s.progress.Clear(); !s.JSON {
 		r.WriteProgram(s.out)
 	}
+	s.progress.Update("Testing %s", info.Name)
 	return l, nil
 }
 
@@ -295,7 +299,7 @@ func (s *session) writeDraft(draft []byte) string {
 	}
 	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777),
 		os.WriteFile(path, draft, 0o666)); err != nil {
-		fmt.Fprintln(s.log, "raftarium: writing a draft of the mapping:", err)
+		s.progress.Step("raftarium: writing a draft of the mapping: %v", err)
 		return ""
 	}
 	return path
