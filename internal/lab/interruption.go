@@ -73,7 +73,7 @@ func (a Activity) Polling() string {
 		a.Loop, humanize.Count(a.Polls, "time"))
 }
 
-// String describes the activity in full sentences.
+// String describes the activity in full sentences, one on each line.
 func (a Activity) String() string {
 	if a.RealTime {
 		return "The program runs in real time, so each run lasts as long as its timeouts do."
@@ -82,10 +82,10 @@ func (a Activity) String() string {
 		a.Simulated/raft.Millisecond, humanize.Count(a.Steps, "time"),
 		humanize.Count(a.Messages, "message"))
 	if polling := a.Polling(); polling != "" {
-		return text + " " + polling
+		return text + "\n" + polling
 	}
 	if a.InterruptedAt != "" {
-		text += " When the time ended, a server was running the loop at " + a.InterruptedAt + "."
+		text += "\nWhen the time ended, a server was running the loop at " + a.InterruptedAt + "."
 	}
 	return text
 }

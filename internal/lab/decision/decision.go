@@ -29,15 +29,18 @@
 //   - No progress: the statement that should have granted the vote, lowered the next index or
 //     committed the entry, for example; or the condition that skipped it; or the last line of the
 //     function that should have had it.
-//   - An election never starts: the conditions that started other elections of the run, and the
-//     lines that last set their fields.
+//   - A write that is stuck: the line that created its entry, and the condition or wait that kept
+//     it from being committed or applied (writes.go, skipped.go).
+//   - An election never starts: the conditions that started other elections of the run, or that
+//     skipped the rise of the term, and the lines that last set their fields (silences.go).
+//   - Elections never end: the timer's condition, the line that last set the timer, and the handler
+//     of the last heartbeat (deadlines.go).
 //   - A crash: the line at which the program stopped, and the lines that last changed the variables
 //     that it used.
 //   - A deadlock: where the holder took the lock, and where it returned or stopped.
 //
 // A deletion or a lost vote is not called wrong inside a condition or a shared helper, because the
-// mistake may be in the condition or the caller. If no server ever starts an election, the timer
-// has a line only in a Raft from the levels.
+// mistake may be in the condition or the caller.
 package decision
 
 import (
@@ -98,6 +101,8 @@ type explainer struct {
 	refuted bool
 	// main is set if one event explains the violation best. It is shown at the marked step.
 	main *event
+	// notes are sentences that follow the text of the marked step of a run without progress.
+	notes []string
 	// complete is true if the timeline lasts until the end of a run without progress.
 	complete bool
 }

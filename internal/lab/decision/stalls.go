@@ -5,7 +5,9 @@ package decision
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/step"
@@ -28,7 +30,7 @@ func (h *History) ExplainStall(v *Violation, omissions []judge.Omission) []verdi
 			x.examine(o)
 		}
 		if len(x.scores) > 0 {
-			return x.addLines(markStep(story, x.marked))
+			return x.addLines(x.addNotes(markStep(story, x.marked)))
 		}
 	}
 	return story
@@ -46,6 +48,17 @@ func markStep(story []verdict.Step, s verdict.Step) []verdict.Step {
 		return insertStep(story, s, s.At+1)
 	}
 	story[k].Wrong, story[k].Neutral = true, true
+	return story
+}
+
+// note adds a sentence to the marked step. It must state only what the record shows.
+func (x *explainer) note(format string, args ...any) {
+	x.notes = append(x.notes, fmt.Sprintf(format, args...))
+}
+
+func (x *explainer) addNotes(story []verdict.Step) []verdict.Step {
+	s := &story[slices.IndexFunc(story, func(s verdict.Step) bool { return s.Wrong })]
+	s.Text = strings.Join(append([]string{s.Text}, x.notes...), " ")
 	return story
 }
 
@@ -67,8 +80,10 @@ func (x *explainer) examine(o judge.Omission) {
 		call := cmp.Or(request.sender.caller, request.sender)
 		x.follow(request.sender, 0.9, aboutAnything)
 		x.main = cmp.Or(guard(request.sender), guard(call), call)
-	case is(judge.AwaitCandidate, judge.ResetTimer) && x.Handlers && timer == nil:
+	case is(judge.AwaitCandidate, judge.ResetTimer) && x.Handlers && timer == nil && x.keptTimer():
 		x.omitted(settingTimer)
+	case is(judge.ResetTimer) && !x.Handlers:
+		x.timerNotReset()
 	case is(judge.VaryTimeout, judge.AwaitHeartbeat):
 		x.follow(timer, 1, aboutAnything)
 	case is(judge.KeepTimer) && !x.Handlers:
@@ -88,12 +103,25 @@ func (x *explainer) examine(o judge.Omission) {
 		x.follow(x.during(x.changesIf(Term, rises)), 1, aboutLeading)
 	case is(judge.SendHeartbeat):
 		x.noHeartbeat(o.Until)
+	case is(judge.Lead) && request == nil:
+		x.omitted(sendingAppend)
+	default:
+		x.examineReplication(o)
+	}
+}
+
+// examineReplication is the part of examine for the actions that follow an election.
+func (x *explainer) examineReplication(o judge.Omission) {
+	request := x.request()
+	kept := func(role Role) bool { return x.during(x.changes(role)) == nil }
+	is := func(actions ...judge.Action) bool { return slices.Contains(actions, o.Action) }
+	switch {
 	case is(judge.AppendCommand, judge.StoreEntries, judge.ResetLog) && x.tracks(Log) && kept(Log):
 		x.omitted(storingEntries)
-	case is(judge.Lead, judge.SendEntry, judge.AnnounceCommit) && request == nil:
+	case is(judge.SendEntry, judge.AnnounceCommit) && request == nil:
 		x.omitted(sendingAppend)
 	case is(judge.SendEntry):
-		x.followField(request, "entries")
+		x.notSent(request)
 	case is(judge.AnnounceCommit):
 		x.followField(request, "leaderCommit")
 	case is(judge.AcceptEntries):
@@ -102,17 +130,17 @@ func (x *explainer) examine(o judge.Omission) {
 		x.omitted(backtracking)
 	case is(judge.Advance) && kept(nextIndex):
 		x.omitted(advancing)
-	case is(judge.CommitEntry) && x.tracks(match) && kept(match) &&
-		x.earliest(x.start(), len(x.events), x.changesIf(match, rises)) == nil:
-		x.omitted(recordingMatch)
-	case is(judge.CommitEntry):
-		x.notApplied(committing)
+	case is(judge.CommitEntry) && (o.Unread == 0 || x.hasSent(o.Unread)):
+		x.notCommitted()
 	case is(judge.FollowCommit):
 		x.notApplied(followingCommit)
 	case is(judge.InstallSnapshot):
 		x.omitted(installingSnapshot)
 	case is(judge.AnswerRead):
 		x.omitted(answeringRead)
+	}
+	if is(judge.SendEntry, judge.CommitEntry) {
+		x.showCreation()
 	}
 }
 
@@ -127,7 +155,7 @@ func (x *explainer) noVote() {
 	end := x.end()
 	vote, term := x.latest(end, x.changes(Vote)), x.latest(end, x.changesIf(Term, rises))
 	if vote == nil || term == nil || vote.at >= term.at || vote.boot != term.boot ||
-		!x.changesIf(Vote, isVote)(vote) {
+		!x.changesIf(Vote, isVote)(vote) || !x.keepsVote(vote, term) {
 		x.omitted(grantingVote)
 		return
 	}
@@ -139,22 +167,21 @@ func (x *explainer) noVote() {
 	x.add(vote, 0.6)
 }
 
+// keepsVote reports whether a vote is known to outlive a rise of the term, and to matter in
+// x.focus. The record lacks an assignment of the same value, with which a server may vote again.
+func (x *explainer) keepsVote(vote, term *event) bool {
+	name := x.changeOf(vote, Vote).Name
+	return (x.Handlers || x.Variables[Vote] != "" && x.Variables[Term] != "") &&
+		x.during(func(e *event) bool { return e.statement != nil && e.mentions(name) }) != nil &&
+		x.earliest(x.since(term.at), x.end(), func(e *event) bool {
+			return e.statement != nil && !e.isCondition && e.assigns(name)
+		}) == nil
+}
+
 // canBacktrack reports whether a leader's next index can be the reason why it repeats a rejected
 // append. It cannot if it is lowered, or has never been beyond the start of the log.
 func (x *explainer) canBacktrack() bool {
 	beyond := func(c step.Change) bool { return number(c.New) > 1 && !c.Length }
 	return !x.tracks(nextIndex) || x.during(x.changesIf(nextIndex, falls)) == nil &&
 		x.latest(x.end(), x.changesIf(nextIndex, beyond)) != nil
-}
-
-// notApplied explains a server that does not apply a committed entry: either its commit index does
-// not rise, or nothing follows from that.
-func (x *explainer) notApplied(commit *action) {
-	raise := x.during(x.changesIf(Commit, rises))
-	if raise == nil || x.Handlers && x.during(appliesEntry.ran) != nil { // it rose too little
-		x.omitted(commit)
-		return
-	}
-	x.omitted(applying)
-	x.add(raise, 0.7)
 }

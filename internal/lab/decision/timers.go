@@ -1,15 +1,14 @@
 package decision
 
 // This file explains elections and heartbeats that do not happen. The programs of package jsraft
-// set their timers through known calls. In others, an election that did start shows the timer.
+// set their timers through known calls, and the record has their election timer. The timers of
+// other programs are in deadlines.go and silences.go.
 
 import (
-	"cmp"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -17,9 +16,9 @@ import (
 type call struct{ *regexp.Regexp }
 
 var (
-	setsElectionTimer  = call{regexp.MustCompile(`this\.setelectiontimer\(`)}
-	stopsElectionTimer = call{regexp.MustCompile(`this\.setelectiontimer\( *null`)}
-	setsHeartbeatTimer = call{regexp.MustCompile(`this\.setheartbeattimer\(`)}
+	setsElectionTimer  = call{regexp.MustCompile(`\.setelectiontimer\(`)}
+	stopsElectionTimer = call{regexp.MustCompile(`\.setelectiontimer\( *null`)}
+	setsHeartbeatTimer = call{regexp.MustCompile(`\.setheartbeattimer\(`)}
 )
 
 // ran reports whether e made the call. An if statement of one line may have skipped it.
@@ -56,86 +55,52 @@ func (x *explainer) noElection() {
 	}
 	start, timeout := x.restart, x.latest(len(x.events), timesOut)
 	switch set := x.latest(len(x.events), setsElectionTimer.ran); {
-	case set == nil || set.boot != start.boot:
+	case (set == nil || set.boot != start.boot) && x.timerStays(start.at, false):
 		x.moveTo(start, "starts, and does not set its election timer.")
 		x.omitted(settingTimer)
-	case timeout != nil && timeout.at > set.at:
+	case set == nil:
+	case timeout != nil && timeout.at > set.at && x.timerStays(timeout.at, false):
 		x.moveTo(timeout, "times out, and does not set its election timer again.")
 		x.omitted(settingTimer)
-	case stopsElectionTimer.ran(set):
+	case stopsElectionTimer.ran(set) && x.timerStays(set.at, false):
 		x.stoppedTimer(set)
-	default:
+	case x.timerStays(set.at, true):
 		x.moveTo(set, "sets its election timer for the last time. The timer does not fire.")
 		x.follow(set, 1, aboutAnything)
 	}
 }
 
-// electionPath returns the calls and conditions that led to an election of any server, from the
-// inside out. An election is a rise of the term that no message caused.
-func (x *explainer) electionPath() (path []*event) {
-	for _, id := range slices.Sorted(maps.Keys(x.history.steps)) {
-		o := *x
-		o.timeline, o.marked.Server = newTimeline(x.history.steps[id], x.code), uint32(id)
-		for e := o.earliest(0, len(o.events), func(e *event) bool {
-			return o.changesIf(Term, rises)(e) && !e.startup && o.stepAt(e.at, "").From == 0
-		}); e != nil; e = cmp.Or(e.caller, e.starter) {
-			if path != nil && e.at != path[0].at {
-				break // this statement only started the loop
-			}
-			for c := e; c != nil; c = c.previous {
-				if c.isCondition && c.at == e.at || c == e || strings.Contains(c.text, "<-") {
-					path = append(path, c)
-				}
-			}
-		}
-		if path != nil {
-			break
+// timerStays reports whether the election timer has the same deadline after every step from the
+// given time on. The timer must be running if isSet is true, and otherwise stopped.
+func (x *explainer) timerStays(from raft.Time, isSet bool) bool {
+	steps := x.history.steps[raft.NodeID(x.marked.Server)]
+	due := steps[len(steps)-1].ElectionDue
+	for _, s := range steps {
+		if s.At >= from && s.ElectionDue != due {
+			return false
 		}
 	}
-	return path
+	return (due != 0) == isSet && x.window(x.since(from), len(x.events)).final
 }
 
-// silentTimer adds to the lines to show the last line that the server ran in the code that starts
-// elections, and the last assignments of the fields that this code tests.
-func (x *explainer) silentTimer() {
-	path := x.electionPath()
-	var latest *event
-	for _, p := range slices.DeleteFunc(slices.Clone(path), testsNothing) {
-		same := func(e *event) bool { return e.statement == p.statement }
-		x.add(x.latest(len(x.events), same), 0.9)
-	}
-	for _, field := range testedFields(path) {
-		set := x.lastWrite(field)
-		if x.follow(set, 0.95, aboutAnything); set != nil && (latest == nil || set.at > latest.at) {
-			latest = set
+// keptTimer reports whether the step x.focus left the deadline of the election timer as it was.
+func (x *explainer) keptTimer() bool {
+	var before, after raft.Time
+	for _, s := range x.history.steps[raft.NodeID(x.marked.Server)] {
+		if int64(s.At) < x.focus.At {
+			before = s.ElectionDue
+		}
+		if int64(s.At) <= x.focus.At {
+			after = s.ElectionDue
 		}
 	}
-	last := x.latest(len(x.events), func(e *event) bool {
-		return e.statement != nil && !e.onlyPrints() &&
-			slices.ContainsFunc(path, func(p *event) bool { return p.function == e.function })
-	})
-	if last != nil && x.complete && x.events[len(x.events)-1].at-last.at > maxPollInterval {
-		x.remarked(last, "last line that ran in the code that starts elections")
-		x.follow(last, 0.9, aboutAnything)
-	}
-	if latest = cmp.Or(latest, last); latest != nil {
-		x.moveTo(latest, "starts no further election.")
-		x.main = latest
-	}
+	return before == after
 }
 
-func testsNothing(e *event) bool {
-	return !e.isCondition && !strings.Contains(e.text, "<-") || routine.MatchString(e.text)
-}
-
-// testedFields returns the fields that the conditions and channel operations of a path use.
-func testedFields(path []*event) (fields []string) {
-	for _, p := range slices.DeleteFunc(slices.Clone(path), testsNothing) {
-		for _, e := range slices.Concat([]*event{p}, definitions(p), p.results) {
-			fields = append(fields, e.fields()...)
-		}
-	}
-	return fields
+// endsLeadership reports whether a change replaces a value that says "leader".
+func endsLeadership(c step.Change) bool {
+	return strings.Contains(strings.ToLower(c.Old), "leader") ||
+		c.Old == "true" && strings.Contains(fieldOf(c.Name), "lead")
 }
 
 // maxPollInterval is the time after which a loop that has not run is taken to have stopped.
@@ -144,7 +109,7 @@ const maxPollInterval = 5 * raft.Second
 // stoppedTimer explains an election timer that was stopped for good. A leader may do that, but must
 // restart the timer when it steps down.
 func (x *explainer) stoppedTimer(stop *event) {
-	change := x.earliest(x.since(stop.at+1), len(x.events), x.changes(status))
+	change := x.earliest(x.since(stop.at+1), len(x.events), x.changesIf(status, endsLeadership))
 	if change == nil {
 		x.moveTo(stop, "stops its election timer, and never sets it again.")
 		x.follow(stop, 1, aboutAnything)
@@ -162,12 +127,15 @@ func (x *explainer) stoppedTimer(stop *event) {
 // noHeartbeat explains a leader that is silent from x.marked until a follower starts an election.
 func (x *explainer) noHeartbeat(until raft.Time) {
 	from, end := x.since(raft.Time(x.marked.At)+1), x.since(until)
-	if e := x.earliest(from, end, x.changes(status)); e != nil {
+	if e := x.earliest(from, end, x.changesIf(status, endsLeadership)); e != nil {
 		x.moveTo(e, "stops leading.")
 		x.follow(e, 1, aboutTerms)
 		return
 	}
+	// A number does not show which role it stands for, so its change is shown without a sentence.
+	x.follow(x.earliest(from, end, x.changes(status)), 1, aboutTerms)
 	if !x.Handlers {
+		x.silentLeader(end)
 		return
 	}
 	fires := inFunction("onheartbeattimeout")
@@ -182,6 +150,9 @@ func (x *explainer) noHeartbeat(until raft.Time) {
 		x.omitted(settingHeartbeatTimer)
 	default:
 		x.follow(set, 1, aboutAnything)
-		x.remark(set, "does not fire before the next election")
+		if set.at+raft.Time(set.FiresInMillis-1)*raft.Millisecond > until &&
+			x.earliest(from, end, setsHeartbeatTimer.ran) == nil {
+			x.remark(set, "does not fire before the next election")
+		}
 	}
 }

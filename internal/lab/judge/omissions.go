@@ -20,6 +20,9 @@ type Omission struct {
 	Step verdict.Step
 	// Until is the time at which a follower started an election, for SendHeartbeat.
 	Until raft.Time
+	// Unread is the value of a write, if the omission assumes that appends whose entries the lab
+	// could not read have carried it.
+	Unread int64
 }
 
 // Action is something that a server must do for the cluster to make progress.

@@ -29,12 +29,29 @@ func (j *Judge) replicationOmissions(since raft.Time) []Omission {
 	}
 	all := []Omission{{Action: AppendCommand, Step: stepAt(w.at, w.server, "%v takes the write %d.",
 		w.server, w.value)}}
+	if d := j.unreadMajorityAck(leader, w); d != nil {
+		all = append(all, Omission{Action: CommitEntry, Step: j.Arrival(d), Unread: w.value})
+	}
 	for _, s := range followers {
 		if s != leader {
 			all = append(all, j.followerOmissions(s, w, since)...)
 		}
 	}
 	return all
+}
+
+// unreadMajorityAck returns the reply with which a majority has accepted unreadable entries that
+// the leader sent after it took the write w, or nil.
+func (j *Judge) unreadMajorityAck(leader *server, w offer) *Delivery {
+	holders := map[raft.NodeID]bool{leader.id: true}
+	for _, d := range leader.replies {
+		if r := d.Request; r != nil && r.Opaque && r.SentAt >= w.at && r.Accepted() {
+			if holders[d.From] = true; len(holders) >= j.majority() {
+				return d
+			}
+		}
+	}
+	return nil
 }
 
 // stuckWrite returns the write that makes no progress, and the servers that it has yet to reach.

@@ -68,7 +68,7 @@ func (s *session) search(ctx context.Context, l *lab.Lab, r *report.Report) (*la
 			totals.Unfinished)
 	case failed == nil && totals.Inconclusive == totals.Runs:
 		return nil, fmt.Errorf("%s could not be tested: every run exceeded %s. Let the program "+
-			"wait longer between its messages or polls. %v", r.Program, report.Budget,
+			"wait longer between its messages or polls.\n%v", r.Program, report.Budget,
 			totals.Unfinished)
 	case failed == nil:
 		return nil, nil
