@@ -174,9 +174,10 @@ func (s *serverLog) execution(i int) *Execution {
 func (r *record) position(index int) Position { return Position{r.Server, r.Number, index, r.At} }
 
 // isStop reports whether the source view can stop at r.Lines[i]. With effectOnly, the line must
-// also have changed a variable or sent a message.
+// also have changed a variable or sent a message. It does not stop in the lab's own calls.
 func (r *record) isStop(i int, effectOnly bool) bool {
-	return r.Lines[i].File != "" && (!effectOnly || len(r.Lines[i].Changes) > 0 ||
+	return r.Lines[i].File != "" && !r.Lines[i].Probe && (!effectOnly ||
+		len(r.Lines[i].Changes) > 0 ||
 		slices.ContainsFunc(r.Sent, func(m Message) bool { return m.Index == i }))
 }
 

@@ -34,6 +34,9 @@ type Line struct {
 	Number int    `json:"line,omitempty"` // the statement's first line, from 1
 	// Thread identifies the goroutine, thread or task within its process. It is 0 if unknown.
 	Thread int `json:"thread,omitempty"`
+	// Probe is true if the statement ran only because the lab was observing the program, as when
+	// it polls GetState or reads the persister.
+	Probe bool `json:"-"`
 	// Condition is "true" or "false" if the statement is a condition whose outcome is known.
 	Condition string `json:"condition,omitempty"`
 	// Saved is true if the statement changed the server's saved state.

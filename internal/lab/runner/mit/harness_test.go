@@ -117,8 +117,14 @@ func inBothLayouts(t *testing.T, test func(t *testing.T, open func() (step.Progr
 }
 
 // lowerCase is the warning that a process sends when it first encodes or decodes CopyArgs.
-const lowerCase = "note,note:warning,text:labgob: the field hidden of raft.CopyArgs is in " +
-	"lower case, so it is neither sent nor saved."
+var lowerCase = "note,note:warning,text:labgob: " + toyLine("hidden") + ": the field hidden of " +
+	"raft.CopyArgs is in lower case, so it is neither sent nor saved."
+
+// toyLine returns the location of the toy's line that ends with a comment.
+func toyLine(comment string) string {
+	before, _, _ := strings.Cut(toySource(), "// "+comment+"\n")
+	return fmt.Sprint("raft.go:", strings.Count(before, "\n")+1)
+}
 
 func TestCallsAreRepliedToOrFailed(t *testing.T) {
 	inBothLayouts(t, func(t *testing.T, open func() (step.Program, error)) {
@@ -131,8 +137,8 @@ func TestCallsAreRepliedToOrFailed(t *testing.T) {
 		b.step(request).expect(lowerCase, "CopyReply,Count:1,Hidden:0", "state,term:1,leader:true")
 		reply := b.reply()
 		// the unexported field and the zero value are not transmitted
-		a.step(reply).expect("note,note:warning,text:labgob: decoding into a variable of type "+
-			"raft.CopyReply, but its field Hidden already has a value. A zero in the data may not "+
+		a.step(reply).expect("note,note:warning,text:labgob: "+toyLine("call")+": decoding into a "+
+			"variable of type raft.CopyReply, but its field Hidden already has a value. A zero in the data may not "+
 			"overwrite that value.", "true {1 9}")
 		a.step(reply).expect()
 
@@ -197,8 +203,10 @@ func TestFailuresNameTheMostTellingLine(t *testing.T) {
 		{"result", 12, step.Panicked, 0, "must be an exported method without results"},
 		{"spin", 10, step.BusyLoop, 5, "(*Raft).Start loops without waiting"},
 	} {
-		before, _, _ := strings.Cut(toySource(), "// "+c.marker+"\n")
-		where := fmt.Sprint("raft.go:", strings.Count(before, "\n")+1)
+		where := toyLine(c.marker)
+		if c.marker == "leak" { // a goroutine that only waits is named in the text alone
+			c.text, where = where+", and "+c.text, ""
+		}
 		f := startServer(t, newLayout, step.Boot{}).step(start(c.command)).wait(c.within * raft.Second)
 		if f == nil || f.Kind != c.kind || f.Where != where || !strings.Contains(f.Text, c.text) {
 			t.Errorf("%s: want %s at %s, have %+v", c.marker, c.kind, where, f)

@@ -129,6 +129,7 @@ func main() {
 		Install:          harness.%s,
 		IgnoresOvertaken: %t,
 		CustomRPC:        %t,
+		Declarations:     %#v,
 		Methods: func(rf reflect.Value) map[string]reflect.Value {
 			return map[string]reflect.Value{%s}
 		},
@@ -163,6 +164,6 @@ func (c *checkout) addMain(p *raftPackage) {
 	c.Support[filepath.Join(c.Main, "main.go")] = fmt.Appendf(nil, mainTemplate,
 		c.module+"/"+supportDir+"/harness", c.importPath(c.Dir), c.Constructor,
 		persister, p.otherSave(), p.installMode(c.Dir), p.ignoresOvertaken(), c.hasCustomRPC(p),
-		methods)
+		p.declarations(), methods)
 	c.Support[filepath.Join(c.Main, "seed.go")] = []byte(seedSetting)
 }

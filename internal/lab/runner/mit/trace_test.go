@@ -32,6 +32,10 @@ func TestTraceNamesTheLinesThatChangeSaveAndSend(t *testing.T) {
 					have = append(have,
 						fmt.Sprintf("%s %s>%s by %s", c.Name, c.Old, c.New, sourceOf(program, line)))
 				}
+				if strings.HasPrefix(sourceOf(program, line), "return len(rf.log), len(") != line.Probe &&
+					(!line.Probe || len(line.Changes) > 0) {
+					t.Errorf("only the lines of GetState are the lab's own, but have %+v", line)
+				}
 				if line.Saved {
 					have = append(have, "saved")
 				}

@@ -14,6 +14,8 @@ const (
 	eventBeforeRoot = -1
 	eventAfterRoot  = -2
 	eventApplied    = -3
+	eventBeginProbe = -4
+	eventEndProbe   = -5
 )
 
 // reservedLines is the part of step.MaxLines that is kept for the lines that the last event, the
@@ -73,6 +75,8 @@ func (p *process) mark(args []uint64) uint64 {
 		r.collect(nil)
 	case eventApplied:
 		r.applied(r.threads.current(p))
+	case eventBeginProbe, eventEndProbe:
+		r.threads.current(p).probes = event == eventBeginProbe
 	default:
 		if site, kind := event.Split(); event >= 0 && site < len(p.program.marked.Sites) {
 			r.record(&p.program.marked.Sites[site], kind)
@@ -142,7 +146,8 @@ func (r *recorder) persisterChanged() bool {
 
 func (r *recorder) appendLine(s *statement) {
 	s.trace, s.line = r.trace, len(r.trace.Lines)
-	r.trace.Lines = append(r.trace.Lines, step.Line{File: s.File, Number: s.Line, Thread: s.thread})
+	r.trace.Lines = append(r.trace.Lines, step.Line{File: s.File, Number: s.Line, Thread: s.thread,
+		Probe: s.probe})
 }
 
 // lineOf returns the index of a statement in the trace. It adds the statement if it began in an

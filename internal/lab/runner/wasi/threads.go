@@ -18,6 +18,7 @@ const (
 type statement struct {
 	*markers.Site
 	thread int
+	probe  bool   // see step.Line.Probe
 	depth  uint64 // the number of bytes on the goroutine's stack
 	// trace is the latest trace that contains the statement, and line is its index there.
 	trace *step.Trace
@@ -35,6 +36,8 @@ type thread struct {
 	// the statement that sent the latest value, if it is known.
 	forwards  bool
 	forwarded *statement
+	// probes is true while the harness calls the user's code on this goroutine to observe it.
+	probes bool
 }
 
 // threads identifies the goroutines of a process.
@@ -89,7 +92,7 @@ func (t *thread) begin(site *markers.Site) *statement {
 	}); i >= 0 {
 		t.stack = t.stack[:i]
 	}
-	t.stack = append(t.stack, &statement{Site: site, thread: t.id, depth: t.depth})
+	t.stack = append(t.stack, &statement{Site: site, thread: t.id, probe: t.probes, depth: t.depth})
 	return t.stack[len(t.stack)-1]
 }
 

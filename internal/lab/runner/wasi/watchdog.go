@@ -129,6 +129,7 @@ func explainBlocked(goroutines []goroutine, method, symptom string) *step.Failur
 		failure.Text += ", and appears to hold the lock that was acquired at " + first.heldLock()
 	case first.waitsForLock():
 		failure.Text += ", and no goroutine was found that holds it"
+		failure.Where = "" // the line of a goroutine that only waits is not at fault
 	}
 	if first.isPolling() {
 		failure.Kind = step.BusyLoop

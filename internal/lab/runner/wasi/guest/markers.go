@@ -14,6 +14,8 @@ const (
 	eventBeforeRoot = -1
 	eventAfterRoot  = -2
 	eventApplied    = -3
+	eventBeginProbe = -4
+	eventEndProbe   = -5
 )
 
 // shared is read and written by the host. Its layout must match wasi/recorder.go.
@@ -81,6 +83,13 @@ func SetApplyChannel(channel unsafe.Pointer) { applyChannel = channel }
 // Applied must be called after each receive from the apply channel. The calling goroutine's next
 // messages are attributed to the statement that sent the received value.
 func Applied() { Note(eventApplied) }
+
+// BeginProbe is called before the harness calls the user's code only to observe it, as when it
+// polls GetState. The lines that the goroutine runs until EndProbe have step.Line.Probe set.
+func BeginProbe() { Note(eventBeginProbe) }
+
+// EndProbe is called after such a call has returned.
+func EndProbe() { Note(eventEndProbe) }
 
 // pointerIn returns the pointer or channel that an interface value holds.
 func pointerIn(value any) unsafe.Pointer { return (*[2]unsafe.Pointer)(unsafe.Pointer(&value))[1] }

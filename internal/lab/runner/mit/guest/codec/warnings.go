@@ -4,35 +4,52 @@ package codec
 
 import (
 	"fmt"
+	"path"
 	"reflect"
+	"runtime"
 )
 
 // The course's labgob warns of two mistakes that make gob lose data silently. This file detects the
 // same mistakes.
 
+// warning is one distinct mistake.
+type warning struct {
+	text     string
+	location string // such as "raft.go:12", if it is known
+	field    string // the key of the field in the declarations, if the warning is about one
+}
+
 var (
-	warned    []string // in the order of their first occurrence
-	onWarning func(text string)
+	warned    []warning // in the order of their first occurrence
+	onWarning func(warning)
 )
 
 // OnWarning sets the function that is called once for each distinct warning. It is also called for
-// the warnings that occurred earlier, during package initialization.
-func OnWarning(f func(text string)) {
-	onWarning = f
-	for _, text := range warned {
-		f(text)
+// the warnings that occurred earlier, during package initialization. The argument declarations maps
+// unexported fields, such as "raft.Args.term", to their locations.
+func OnWarning(declarations map[string]string, f func(text string)) {
+	onWarning = func(w warning) {
+		if w.field != "" {
+			w.location = declarations[w.field]
+		}
+		if w.location != "" {
+			w.text = w.location + ": " + w.text
+		}
+		f("labgob: " + w.text)
+	}
+	for _, w := range warned {
+		onWarning(w)
 	}
 }
 
-func warn(format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
+func warn(w warning) {
 	for _, earlier := range warned {
-		if earlier == text {
+		if earlier == w {
 			return
 		}
 	}
-	if warned = append(warned, text); onWarning != nil {
-		onWarning(text)
+	if warned = append(warned, w); onWarning != nil {
+		onWarning(w)
 	}
 }
 
@@ -45,20 +62,25 @@ func CheckFields(value any) {
 }
 
 func warnOfUnexported(typ reflect.Type, field string) {
-	warn("labgob: the field %s of %v is in lower case, so it is neither sent nor saved.", field,
-		typ)
+	warn(warning{field: typ.String() + "." + field, text: fmt.Sprintf(
+		"the field %s of %v is in lower case, so it is neither sent nor saved.", field, typ)})
 }
 
 // CheckTarget warns if the variable that target points to already has a value. gob omits fields
-// with zero values, so decoding does not overwrite such a field.
+// with zero values, so decoding does not overwrite such a field. The warning has the location from
+// which the caller of CheckTarget was called.
 func CheckTarget(target any) {
 	v := reflect.ValueOf(target)
 	if v.Kind() != reflect.Pointer || v.IsNil() {
 		return
 	}
 	if name, found := nonZero(v.Elem(), planOf(v.Type().Elem())); found {
-		warn("labgob: decoding into a variable of type %v, but %s already has a value. A zero in "+
-			"the data may not overwrite that value.", v.Type().Elem(), name)
+		w := warning{text: fmt.Sprintf("decoding into a variable of type %v, but %s already has a "+
+			"value. A zero in the data may not overwrite that value.", v.Type().Elem(), name)}
+		if _, file, line, ok := runtime.Caller(2); ok {
+			w.location = fmt.Sprintf("%s:%d", path.Base(file), line)
+		}
+		warn(w)
 	}
 }
 

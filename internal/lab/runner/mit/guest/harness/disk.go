@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/raftarium/raftarium/internal/lab/runner/mit/guest/adapt"
+	hooks "github.com/raftarium/raftarium/internal/lab/runner/wasi/guest"
 )
 
 // disk connects the student's persister to the lab, which keeps its contents across restarts.
@@ -38,6 +39,8 @@ func (s *server) newPersister() any {
 
 // restore loads the saved state into a new persister, and its snapshot into the state machine.
 func (s *server) restore() {
+	hooks.BeginProbe()
+	defer hooks.EndProbe()
 	state, snapshot := loadPart(0), loadPart(1)
 	s.persister = s.newPersister()
 	if s.state, s.snapshot = adapt.CourseFields(s.persister); s.state != nil {
@@ -80,7 +83,9 @@ func loadPart(part int32) []byte {
 // mirror updates the variables that the lab reads, unless they are the persister's own fields.
 func (d *disk) mirror() {
 	if d.storage != nil {
+		hooks.BeginProbe()
 		*d.state, *d.snapshot = d.storage.Read(d.persister)
+		hooks.EndProbe()
 	}
 }
 

@@ -43,6 +43,8 @@ type Program struct {
 	IgnoresOvertaken bool
 	// CustomRPC is true if the checkout's labrpc may accept handlers that the course's rejects.
 	CustomRPC bool
+	// Declarations has the locations of unexported fields. See codec.OnWarning.
+	Declarations map[string]string
 }
 
 // server is the state of the harness. It needs no lock, because goroutines in a WebAssembly module
@@ -166,7 +168,7 @@ func (s *server) start(init message) {
 	s.snapshotEvery = init.number("snapshot_every")
 	s.initCalls()
 	s.stateWanted = make(chan struct{}, 1)
-	codec.OnWarning(func(text string) { s.note("warning", text) })
+	codec.OnWarning(s.Declarations, func(text string) { s.note("warning", text) })
 	go s.watch()
 	go func() {
 		s.restore()

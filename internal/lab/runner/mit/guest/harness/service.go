@@ -66,7 +66,9 @@ func (s *server) reportState() {
 		}
 		call := s.enter("GetState")
 		hooks.NoPauses = true
+		hooks.BeginProbe()
 		term, leader := s.methods.GetState()
+		hooks.EndProbe()
 		hooks.NoPauses = false
 		s.leave(call)
 		if term != s.term || leader != s.leader {

@@ -22,7 +22,7 @@ type Entry struct {
 
 type CopyArgs struct {
 	Entries []Entry
-	hidden  int
+	hidden  int // hidden
 }
 
 type CopyReply struct{ Count, Hidden int }
