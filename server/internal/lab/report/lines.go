@@ -18,17 +18,18 @@ const (
 	// storyIndent is the column at which the text of a story's step starts.
 	storyIndent = 14
 	// A statement takes at most maxRows rows of the terminal, and its location at most maxLocation
-	// columns.
-	maxRows, maxLocation = 2, 32
+	// columns. Any part of a statement may be the faulty one, so only huge ones are cut off.
+	maxRows, maxLocation = 8, 32
 	// effectGap is the minimum number of spaces before a line's effect.
 	effectGap = 4
 )
 
 var (
 	// opensLiteral matches an assignment or call whose struct or object continues on the next line.
-	opensLiteral = regexp.MustCompile(`(?:[^=!<>]=|<-|return|[(,]) *&?[\w.]*\{$`)
-	field        = regexp.MustCompile(`^\w+(?::[^=].*)?,$`)
-	alignment    = regexp.MustCompile(`^(\w+: ) +`)
+	opensLiteral     = regexp.MustCompile(`(?:[^=!<>]=|<-|return|[(,]) *&?[\w.]*\{$`)
+	endsWithOperator = regexp.MustCompile(`(?: [-+*/<>]|[=!<>]=)$`)
+	field            = regexp.MustCompile(`^\w+(?::[^=].*)?,$`)
+	alignment        = regexp.MustCompile(`^(\w+: ) +`)
 )
 
 // writeLines writes the program's lines under a step of the story. Each has its location, its
@@ -123,12 +124,22 @@ func (r *Report) statementAt(line verdict.Line) string {
 		}
 		row = withoutComment(line.File, strings.TrimSpace(row[:min(len(row), maxBytes)]))
 		text = strings.TrimSpace(text + " " + alignment.ReplaceAllString(row, "$1"))
-		continues := strings.TrimRight(text, `&|,(\`) != text || opensLiteral.MatchString(text)
+		continues := strings.TrimRight(text, `&|,(\`) != text || opensLiteral.MatchString(text) ||
+			endsWithOperator.MatchString(text) || hasOpenCondition(text)
 		if len(text) >= maxBytes || !continues || field.MatchString(text) {
 			break
 		}
 	}
 	return text
+}
+
+// hasOpenCondition reports whether text starts a condition whose parentheses are still open. In
+// Python and JavaScript, its next line may start with the operator.
+func hasOpenCondition(text string) bool {
+	keyword, _, _ := strings.Cut(strings.TrimPrefix(text, "} else "), " ")
+	return slices.Contains([]string{"if", "elif", "while"}, keyword) &&
+		!strings.HasSuffix(text, "{") && !strings.HasSuffix(text, ":") &&
+		strings.Count(text, "(") > strings.Count(text, ")")
 }
 
 // withoutComment removes a comment from the end of a line, unless it may be part of a string.
@@ -166,12 +177,9 @@ func escape(text string) string {
 // wrapCode breaks a statement into a few rows, at spaces if possible. It ends the last row
 // with "..." if the statement is longer.
 func wrapCode(code string, width int) (rows []string) {
-	rest, limit := []rune(code), maxRows
-	if strings.HasSuffix(strings.TrimRight(code, ");"), ", }") {
-		limit *= 2 // any field of a literal may be the wrong one
-	}
+	rest := []rune(code)
 	for len(rest) > width {
-		if len(rows) == limit-1 {
+		if len(rows) == maxRows-1 {
 			return append(rows, string(rest[:width-3])+"...")
 		}
 		end := width

@@ -101,3 +101,18 @@ func TestALiteralIsShownWithItsFieldsAndAFieldAlone(t *testing.T) {
 		}
 	}
 }
+
+func TestALongConditionIsShownInFull(t *testing.T) {
+	const first = "(rf.votedFor == -1 || rf.votedFor == args.CandidateId)"
+	for _, source := range []string{
+		"if " + strings.Repeat(first+" && ", 3) + "mine >= theirs {\n\tgrant()\n",
+		"if " + first + " && mine >=\n\ttheirs {\n\tgrant()\n",
+		"if (" + first + "\n        and mine >= theirs):\n    grant()\n",
+	} {
+		have := result(withLines(source, verdict.Line{File: "raft.go", Number: 1, At: 382_000}))
+		if words := strings.Join(strings.Fields(have), " "); !strings.Contains(words, "mine >= theirs") ||
+			strings.Contains(words, "...") || strings.Contains(words, "grant") {
+			t.Error(have)
+		}
+	}
+}
