@@ -113,11 +113,11 @@ func TestALongRunNeedsBoundedMemory(t *testing.T) {
 	}
 }
 
-func TestALineInsideAStatementIsFoundByItsValue(t *testing.T) {
+func TestALineInsideAStatementIsFound(t *testing.T) {
 	l, send := New(1, 1<<20), line(5)
 	send.Values = []step.Value{{Line: 7, Text: "term: 1"}}
 	run(l, 10, line(4), send, line(9))
-	for number, want := range map[int]int{7: 5, 8: 0} {
+	for number, want := range map[int]int{7: 5, 8: 5, 3: 0, 99: 0} {
 		q := Query{Find: Line, File: "raft.go", Number: number, Position: Position{At: 10}}
 		if got := lineOf(t, l, q); got != want {
 			t.Errorf("line %d leads to the statement in line %d, want %d", number, got, want)

@@ -57,7 +57,7 @@ func (l *Log) find(q *Query) (Position, bool) {
 		p, ok := l.causes[q.Event]
 		return p, ok || l.covers(q.At)
 	case q.Find == Line:
-		return l.findLine(q), l.covers(q.At)
+		return l.findStatement(*q), l.covers(q.At)
 	case s == nil || len(s.records) == 0:
 		return Position{}, true
 	case q.Find == Exact:
@@ -112,6 +112,21 @@ func (s *serverLog) latest(q *Query) Position {
 		return p
 	}
 	return s.previous(last, from, false)
+}
+
+// maxStatementLines is the length of the longest statement whose later lines can be found.
+const maxStatementLines = 16
+
+// findStatement answers Line. Only the first line of a statement is recorded, but a crash may be
+// reported at a later one. That line is found as the nearest executed statement above it.
+func (l *Log) findStatement(q Query) Position {
+	for range maxStatementLines {
+		if p := l.findLine(&q); p.Server != 0 || q.Number <= 1 {
+			return p
+		}
+		q.Number--
+	}
+	return Position{}
 }
 
 // findLine prefers the query's server to the others, and an execution of the line that changed a

@@ -108,7 +108,11 @@ export class Follower {
 	show(query, { wrong = false, movesStage = false } = {}) {
 		this.#enqueue(async () => {
 			const { atMicros = 0 } = query;
-			if (movesStage && atMicros > board.view.time.edge) await seek(atMicros); // the line has yet to run
+			const { at, edge, playing } = board.view.time;
+			if (atMicros > edge && (movesStage || !playing)) { // the line has yet to run
+				await seek(atMicros);
+				if (!movesStage) await seek(at);
+			}
 			if (await this.#load(query) && wrong) [this.wrong, this.wrongLine] = [this.position, this.line];
 			await this.#settle(movesStage);
 		});
