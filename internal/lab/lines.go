@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/lab/decision"
@@ -14,7 +15,7 @@ import (
 func (l *Lab) addLines(f *judge.Finding, h *decision.History, o *Outcome) {
 	term, vote, log, commit := l.Fields.Names()
 	v := &decision.Violation{Check: f.Rule.Check, Story: f.Story, Source: l.Program.Info().Source,
-		Handlers: l.hasHandlers(),
+		Handlers: l.hasHandlers(), Course: l.isCourse(), Index: f.Index,
 		Variables: map[decision.Role]string{decision.Term: term, decision.Vote: vote,
 			decision.Log: log, decision.Commit: commit}}
 	for id := raft.NodeID(1); f.Holders != nil && int(id) <= o.Run.Config.Nodes; id++ {
@@ -34,7 +35,11 @@ func (l *Lab) addLines(f *judge.Finding, h *decision.History, o *Outcome) {
 	case verdict.Liveness:
 		f.Story = h.ExplainStall(v, f.Omissions)
 	case verdict.Crash:
-		f.Story = h.ExplainCrash(v, f.Where)
+		if story, title := h.ExplainDeadlock(v, f.Where); story != nil {
+			f.Story, f.Title = story, cmp.Or(title, f.Title)
+		} else {
+			f.Story = h.ExplainCrash(v, f.Where)
+		}
 	}
 	if k := slices.IndexFunc(f.Story, func(s verdict.Step) bool { return s.Wrong }); k >= 0 {
 		f.At = raft.Time(f.Story[k].At)

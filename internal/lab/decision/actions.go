@@ -5,9 +5,11 @@ import "regexp"
 // action describes how programs usually take one of the actions that progress needs. The patterns
 // apply to text in lower case, and may be nil.
 type action struct {
-	// missing is the remark for the last line of a function that did not take the action. It states
-	// only what the messages or the recorded variables show.
+	// missing is the remark for the last line of a function that did not take the action. Use it
+	// only through explainer.missing.
 	missing string
+	// variable is the role of the variable that must be recorded to prove that remark, if any.
+	variable Role
 	// statement matches a statement that takes the action, or that calls a function for it.
 	statement *regexp.Regexp
 	// attempt matches a statement that should have had the effect, if it ran.
@@ -30,7 +32,7 @@ var (
 	askingForVotes = &action{missing: "ends without asking a majority for votes",
 		statement: pattern(`(?:request|ask\w*)vote\w*\(|(?:start|begin)\w*election\w*\(`),
 		function:  pattern(`election|campaign|candidate`)}
-	raisingTerm = &action{missing: "ends without raising the term",
+	raisingTerm = &action{missing: "ends without raising the term", variable: Term,
 		statement: pattern(`\.\w*term` + assigns), attempt: pattern(`\.\w*term` + assigns),
 		function: pattern(`election|campaign|candidate|(?:check|update|observe)_?term`)}
 	grantingVote = &action{missing: "ends without granting the vote",
@@ -60,13 +62,13 @@ var (
 	acceptingEntries = &action{missing: "ends without accepting the request",
 		statement: pattern(`success\W* *[=:] *true|return true`),
 		function:  pattern(`store|append|snapshot`), decider: pattern(`store|match|check`)}
-	backtracking = &action{missing: "ends without lowering the next index",
+	backtracking = &action{missing: "ends without lowering the next index", variable: nextIndex,
 		statement: pattern(`next\w*(?:\[.*\])? *(?:--|-=|=.*(?:- *1|conflict|hint))`),
 		attempt:   pattern(`next` + assigns), function: pattern(`reply|response`)}
-	advancing = &action{missing: "ends without raising the next index",
+	advancing = &action{missing: "ends without raising the next index", variable: nextIndex,
 		statement: pattern(`next\w*(?:\[.*\])? *(?:\+\+|\+=|=.*\+)`),
 		attempt:   pattern(`next` + assigns), function: pattern(`reply|response`)}
-	recordingMatch = &action{missing: "ends without raising the match index",
+	recordingMatch = &action{missing: "ends without raising the match index", variable: match,
 		statement: pattern(`match` + assigns), attempt: pattern(`\.match` + assigns),
 		function: pattern(`reply|response`)}
 	committing = &action{missing: "ends without committing the entry",

@@ -28,7 +28,9 @@ func (x *explainer) findCauses() {
 	if x.discardedSnapshot() {
 		return
 	}
-	x.focus = x.shown
+	if x.focus = x.shown; x.loweredTerm() {
+		return
+	}
 	switch x.Check {
 	case "votesKept":
 		x.secondVote()

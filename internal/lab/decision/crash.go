@@ -2,6 +2,7 @@ package decision
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -23,9 +24,6 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 		return story
 	}
 	x := h.newExplainer(v, story[k])
-	if h.Deadlocked && x.followLock() {
-		return x.addLines(markStep(story, x.marked))
-	}
 	colon := strings.LastIndexByte(where, ':')
 	file, line := where[:max(colon, 0)], int(number(where[colon+1:]))
 	at := raft.Time(story[k].At) - 1 // the simulator crashes a server just after its last step
@@ -43,31 +41,48 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 	story[k].Lines = nil
 	x.follow(x.main, 0.9, aboutAnything)
 	x.add(x.main.caller, 0.9)
-	set := x.followValues(x.main)
-	if set != nil && set.at < at && !slices.ContainsFunc(story,
+	set := cmp.Or(x.followValues(x.main)...)
+	if set.event != nil && set.at < at && !slices.ContainsFunc(story,
 		func(s verdict.Step) bool { return s.Server == x.marked.Server && s.At == int64(set.at) }) {
-		s := x.stepAt(set.at, "sets a value that the failing line uses.")
+		s := x.stepAt(set.at, set.sentence())
 		story = insertStep(story, s, s.At+1)
 	}
 	// A statement can span several lines, so use the line that the error reports.
 	x.scores[x.main.statement] = candidate{event: x.main, score: 1, remark: stoppedHere, line: line}
-	if set != nil && set.at == at && x.changesIf(Log, removesEntries)(set) {
-		x.main = set
+	if set.event != nil && set.at == at && x.changesIf(Log, removesEntries)(set.event) {
+		x.main = set.event
 	}
 	return x.addLines(story)
 }
 
+// setter is the last change of a variable whose name a failed statement or its inputs contain.
+type setter struct {
+	*event
+	change step.Change
+	rank   int // the likeliest cause has the lowest rank
+}
+
+// sentence states the change. It does not claim that the failed statement used the value, because
+// a name does not identify a variable or its element.
+func (s setter) sentence() string {
+	name, value := shorten(s.change.Name, maxName), shorten(s.change.New, maxValue)
+	if s.change.Length {
+		return fmt.Sprintf("changes the length of %s to %s.", name, value)
+	}
+	return fmt.Sprintf("sets %s to %s.", name, value)
+}
+
 // followValues proposes the statements that last changed the variables which a failed statement
-// used, and returns the most relevant one or nil. Variables with a number that the error names come
-// first, and then those that changed last.
-func (x *explainer) followValues(failed *event) *event {
+// may have used, and returns them, the most relevant first.
+func (x *explainer) followValues(failed *event) []setter {
+	const maxSetters = 2
 	steps := x.history.steps[raft.NodeID(x.marked.Server)]
 	failure := steps[len(steps)-1].Result.Failure
 	if failure == nil || failure.Kind != step.Panicked && failure.Kind != step.Exited {
 		return nil
 	}
 	users, numbers := x.valueSources(failed), integer.FindAllString(failure.Text, -1)
-	var named, others []*event
+	var all []setter
 	seen := map[string]bool{}
 	for _, e := range slices.Backward(x.events[min(x.restart.index, failed.index):failed.index]) {
 		for _, c := range e.Changes {
@@ -76,36 +91,62 @@ func (x *explainer) followValues(failed *event) *event {
 				continue
 			}
 			seen[c.Name] = true
-			if x.roleOf(c) != Term && integer.FindString(c.New) == c.New && c.Old != "" &&
-				slices.ContainsFunc(numbers, func(n string) bool {
-					return number(c.New) == number(n) || number(c.New)-1 == number(n)
-				}) {
-				named = append(named, e)
-			} else if x.roleOf(c) != Term && (e.boot > 1 || !e.startup) {
-				others = append(others, e)
+			rank, named := x.rankAsCause(c, numbers)
+			if x.roleOf(c) != Term && c.New != "" && (named || e.boot > 1 || !e.startup) {
+				all = append(all, setter{e, c, rank})
 			}
 		}
 	}
-	setters := slices.CompactFunc(append(named, others...),
-		func(a, b *event) bool { return a.statement == b.statement })
-	for _, e := range setters[:min(len(setters), 2)] {
-		x.follow(x.remarked(e, ""), 0.85, aboutAnything)
-		if e.startup {
+	slices.SortStableFunc(all, func(a, b setter) int { return a.rank - b.rank })
+	var best []setter
+	for _, s := range all {
+		if len(best) == maxSetters || slices.ContainsFunc(best, func(o setter) bool {
+			return o.statement == s.statement || fieldOf(o.change.Name) == fieldOf(s.change.Name)
+		}) {
+			continue
+		}
+		best = append(best, s)
+		x.follow(x.remarked(s.event, ""), 0.85, aboutAnything)
+		if s.startup {
 			x.add(x.latest(x.restart.index, saves), 0.88)
 		}
 	}
-	return cmp.Or(setters...)
+	return best
+}
+
+// rankAsCause rates the last change of a variable as the cause of an error that contains the given
+// numbers, and reports whether the value is among them. An error about an index names the length of
+// the list whichever of the two is wrong, so a list that has grown comes after all indexes.
+func (x *explainer) rankAsCause(c step.Change, numbers []string) (rank int, named bool) {
+	named = c.Old != "" && integer.FindString(c.New) == c.New &&
+		slices.ContainsFunc(numbers, func(n string) bool {
+			return number(c.New) == number(n) || number(c.New)-1 == number(n)
+		})
+	role := x.roleOf(c)
+	return slices.Index([]bool{
+		named && c.Length && falls(c),
+		named && !c.Length,
+		!c.Length && role == nextIndex,
+		c.Length && falls(c),
+		!c.Length && slices.Contains([]Role{match, Commit, applied, snapshot}, role),
+		named,
+		true,
+	}, true), named
 }
 
 var integer = pattern(`-?\d+`)
 
 // valueSources returns a statement and those from which its values came: the assignments of its
-// local variables, the results of its calls, the loop around it, and the call of a short helper.
+// local variables, the results of its calls, the loop around it, the call of a short helper, and
+// the call or go statement that passed it arguments.
 func (x *explainer) valueSources(e *event) []*event {
 	const maxSources, maxHelperLines = 16, 6
 	all := []*event{e}
 	for ; e.caller != nil && x.code.length(e.function) <= maxHelperLines; e = e.caller {
 		all = append(all, e.caller)
+	}
+	if call := cmp.Or(e.caller, e.starter); call != nil {
+		all = append(all, call)
 	}
 	if g := guard(e); g != nil && !slices.Contains(g.words, "if") {
 		all = append(all, g)

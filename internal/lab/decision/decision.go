@@ -12,6 +12,13 @@
 // wrong only if its recorded change violates the rule (see convict). The lines never decide whether
 // there is a verdict.
 //
+// A remark beside a line, and the text of a step that this package adds, need the same evidence:
+// they state what was recorded, such as the value of a variable or that the saved bytes did not
+// change. They never follow from the words in a statement alone, because a program may use a
+// helper, a copy or another goroutine for anything. A text may call a variable the term, the vote,
+// the log or an index only if holds reports that it is. The lab's own calls, such as its polls of
+// GetState, are shown only if they cause a deadlock or crash.
+//
 // These lines are shown for each violation, without debug output and the bodies of short accessors:
 //
 //   - A second vote in a term: the line that cleared the first vote, if there is one, and the
@@ -21,9 +28,10 @@
 //   - A commit without a majority: the line that raised the match index of a server that lacks the
 //     entry; if there is none, the lines that count the replicas.
 //   - Deleted entries: the line that shortened or overwrote the log, and its conditions.
-//   - State that is lost in a restart: if it was not saved, the line that changed it and the last
-//     save; if the save left it out, that save, its call and what it contains; otherwise the lines
-//     that restored it.
+//   - State that is lost in a restart: if it was restored, the line that then reset it; if no save
+//     followed, the line that changed it and the last save; if the save may have left it out, that
+//     save, its call and what it contains; otherwise the lines that restore the state.
+//   - A term that falls: the line that lowered it, and its conditions.
 //   - A request that should have been refused: the last conditions that were evaluated, and what
 //     was changed.
 //   - No progress: the statement that should have granted the vote, lowered the next index or
@@ -67,11 +75,16 @@ type Violation struct {
 	Story []verdict.Step
 	// Lacking lists the servers that do not have an entry that a leader has committed.
 	Lacking []raft.NodeID
+	// Index is the index of the entry that a leader has committed too early, or 0 if it is unknown.
+	Index raft.Index
 	// Variables names the variables that are known to hold parts of Raft's state. The others are
 	// recognised by their names.
 	Variables map[Role]string
 	// Resumptions lists when paused threads of the server continued.
 	Resumptions []Resumption
+	// Course is true if the program has the MIT lab's interface, and so indexes its lists of peers
+	// by their IDs.
+	Course bool
 	// Handlers is the program's step.Info.Handlers. Such a program numbers its servers from 1, and
 	// sets its timers through known calls.
 	Handlers bool
@@ -91,10 +104,11 @@ type explainer struct {
 	scores               map[*statement]candidate
 	// followed holds the highest score with which each input has been followed.
 	followed map[*event]float64
-	// decided is set if a recorded change is known to be the decision, and decidedStory describes
-	// it.
+	// decided is set if a recorded change is taken for the decision, and decidedStory describes
+	// it. If unproven is set, the record does not show that the change violates the rule.
 	decided      *event
 	decidedStory string
+	unproven     bool
 	// culprit is set if a statement is known to be wrong.
 	culprit *event
 	// refuted is set if the record contradicts what the judge has inferred about the marked step.
@@ -150,10 +164,13 @@ func (h *History) Explain(v *Violation) []verdict.Step {
 }
 
 func (h *History) newExplainer(v *Violation, marked verdict.Step) *explainer {
+	return h.explainerOf(v, marked,
+		newTimeline(h.steps[raft.NodeID(marked.Server)], newSourceCode(v.Source)))
+}
+
+func (h *History) explainerOf(v *Violation, marked verdict.Step, t *timeline) *explainer {
 	x := &explainer{Violation: v, marked: marked, focus: marked, roles: map[string]Role{},
-		timeline: newTimeline(h.steps[raft.NodeID(marked.Server)], newSourceCode(v.Source)),
-		history:  h,
-		scores:   map[*statement]candidate{}, followed: map[*event]float64{}}
+		timeline: t, history: h, scores: map[*statement]candidate{}, followed: map[*event]float64{}}
 	for _, e := range x.events {
 		for _, c := range e.Changes {
 			if _, known := x.roles[c.Name]; !known {

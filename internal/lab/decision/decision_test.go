@@ -154,7 +154,7 @@ func TestLostStateShowsTheChangeAndTheSaveBeforeIt(t *testing.T) {
 		Violation{Check: "votesKept", Story: []verdict.Step{arrival(2, ">votes"), arrival(5, "again")}}, `
 		2 true votes
 		s.disk.Save(s.state()) | last change of the saved state
-		s.votedFor = a.From | votedFor: -1 -> 1, not saved before the crash
+		s.votedFor = a.From | votedFor: -1 -> 1, the saved state does not change before the crash
 		5 false again`)
 }
 

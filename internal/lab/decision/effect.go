@@ -45,12 +45,12 @@ func (e *event) outcome() string {
 		return e.Condition
 	case !e.isCondition || !isIf || !hasBody || e.next == nil || e.next.at != e.at:
 		return ""
-	case e.next.statement == e.statement:
+	case e.next.statement == e.statement || !e.hasIndentedBody:
 		return ""
-	case e.next.indent <= e.indent:
-		return "false"
 	case e.next.Number == e.nextLine:
 		return "true"
+	case e.next.indent <= e.indent && !e.mayHaveThrown:
+		return "false"
 	}
 	return ""
 }
@@ -101,6 +101,11 @@ func (x *explainer) describe(c step.Change) string {
 		return name + ": " + count(after)
 	}
 	return name + ": " + count(before) + " -> " + after
+}
+
+// valueOf states the new value of a change, such as "votedFor is -1".
+func valueOf(c step.Change) string {
+	return shorten(c.Name, maxName) + " is " + shorten(c.New, maxValue)
 }
 
 func shorten(text string, limit int) string {

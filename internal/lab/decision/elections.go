@@ -52,9 +52,7 @@ func (x *explainer) secondVote() {
 	x.refuted = x.tracks(Vote)
 	switch holdsVote := x.changesIf(Vote, isVote); {
 	case x.tracks(Vote) && x.focus.At < x.shown.At && (first == nil || !holdsVote(first)):
-		x.main = x.remarked(responsible(x.ran(), nil), "ends without recording the vote")
-		x.follow(x.granted(), 0.9, aboutVotes)
-		x.follow(x.during(x.changes(Vote)), 0.9, aboutTerms)
+		x.unrecordedVote(first)
 	case first == nil || last == nil || last.index <= first.index || holdsVote(last) && overwrites:
 		x.add(last, 0.6)
 		score = 1
@@ -63,8 +61,10 @@ func (x *explainer) secondVote() {
 		x.add(last, 0.9)
 	default:
 		x.follow(last, 1, aboutTerms)
-		if x.decide(last, "clears its vote, and stays in the same term."); holdsVote(last) {
-			x.decide(last, "overwrites its vote, and stays in the same term.")
+		if holdsVote(last) {
+			x.decideFor(Vote, last, "overwrites its vote, and stays in the same term.")
+		} else {
+			x.decideFor(Vote, last, "clears its vote, and stays in the same term.")
 		}
 		x.convict(last)
 		x.focus = x.marked
@@ -72,6 +72,25 @@ func (x *explainer) secondVote() {
 	}
 	x.focus = x.shown
 	x.follow(cmp.Or(grant, x.sender()), score, aboutVotes)
+}
+
+// unrecordedVote explains a vote in x.focus after which the variable for the vote names no server.
+// The argument last is that variable's last change, or nil.
+func (x *explainer) unrecordedVote(last *event) {
+	vote := cmp.Or(x.during(call{grants}.ran), x.sender())
+	if x.focus.From == 0 {
+		vote = cmp.Or(x.during(x.changesIf(Term, rises)), vote) // the server votes for itself
+	}
+	x.follow(vote, 1, aboutVotes)
+	x.follow(x.during(x.changes(Vote)), 0.9, aboutTerms)
+	if x.Handlers && len(x.ran()) > 0 {
+		vote = responsible(x.ran(), nil)
+	}
+	if x.main = vote; last != nil && x.holds(last, Vote) {
+		if c := x.changeOf(last, Vote); c.New != "" && !x.events[x.end()-1].truncated {
+			x.remarked(vote, valueOf(c)+" after this step")
+		}
+	}
 }
 
 // unlawfulVote explains a vote for an outdated log, or a vote request that misreports the log.
@@ -129,17 +148,46 @@ func (x *explainer) wrongLeader() {
 
 // oldTerm explains a server that accepted a request from an earlier term.
 func (x *explainer) oldTerm() {
-	if lowered := x.latest(x.end(), x.changesIf(Term, falls)); lowered != nil {
-		x.follow(lowered, 1, aboutTerms)
-	} else if x.termWasLost() {
+	lowered := x.latest(x.end(), x.changesIf(Term, falls))
+	if (lowered == nil || lowered.startup) && x.termWasLost() {
 		x.lostInRestart(Term)
 		return
 	}
+	x.follow(lowered, 1, aboutTerms)
 	x.focus = x.marked
 	x.followChecks(0.9, termCheck)
 	x.follow(x.during(x.changes(Vote)), 0.85, termCheck)
 	x.follow(x.during(x.changes(Log)), 0.85, termCheck)
 	x.followReply(0.8, termCheck)
+}
+
+// termChecks are the properties that a server can violate because its term has fallen.
+var termChecks = []string{"termsGrow", "votesKept", "electionQuorum", "electionSafety"}
+
+// loweredTerm looks for a step that left the server in an earlier term than before, if the server
+// has not passed its former term since. That step violates Raft, and the later ones may be correct.
+// It reports whether there is one.
+func (x *explainer) loweredTerm() bool {
+	end := x.end()
+	e := x.latest(end, x.changesIf(Term, falls))
+	if !slices.Contains(termChecks, x.Check) || e == nil || e.startup || !x.holds(e, Term) ||
+		e.boot != x.events[end-1].boot {
+		return false
+	}
+	c := x.changeOf(e, Term)
+	reaches := func(term int64) func(*event) bool {
+		return x.changesIf(Term, func(o step.Change) bool { return number(o.New) >= term })
+	}
+	first := x.earliest(x.since(e.at), e.index+1, x.changes(Term))
+	if number(x.changeOf(first, Term).Old) <= number(c.New) || // it only undoes a rise
+		x.earliest(e.index, min(end, x.since(e.at+1)), reaches(number(c.Old))) != nil ||
+		x.earliest(e.index, end, reaches(number(c.Old)+1)) != nil {
+		return false
+	}
+	x.follow(e, 1, aboutTerms)
+	x.decide(e, "lowers its term from %d to %d.", number(c.Old), number(c.New))
+	x.convict(e)
+	return true
 }
 
 // termWasLost reports whether the server's term at x.focus is below its term in an earlier

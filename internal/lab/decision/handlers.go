@@ -54,7 +54,7 @@ func (x *explainer) wrongTerm() *event {
 	case m == nil || x.marked.From != 0:
 		return cmp.Or(x.during(x.changesIf(Term, falls)), check)
 	case rise == nil:
-		return x.remarked(responsible(x.ran(), nil), raisingTerm.missing)
+		return x.remarked(responsible(x.ran(), nil), x.missing(raisingTerm))
 	case rise.index > m.sender.index:
 		return x.remarked(rise, "runs only after the request was sent")
 	}

@@ -23,7 +23,7 @@ func (x *explainer) removedEntries() {
 	x.focus = x.marked
 	if removal := x.during(x.changesIf(Log, removesEntries)); removal != nil {
 		x.follow(removal, 1, aboutEntries)
-		if x.marked.Inferred {
+		if x.marked.Inferred && x.holds(removal, Log) {
 			x.decide(removal, "removes entries from its log.")
 		}
 		if x.Check == "committedStays" && x.marked.Inferred {
@@ -75,11 +75,16 @@ func (x *explainer) leaderCommit() {
 		x.followReply(1, aboutCommits)
 		return
 	}
+	// A commit index below the entry may be correct, with the mistake in the code that applies.
+	x.unproven = number(x.changeOf(commit, Commit).New) < int64(x.Index)
+	if x.unproven {
+		x.followReply(0.95, aboutApplying)
+	}
 	raise, server, value := x.wrongMatch(commit)
 	if raise == nil {
 		x.follow(commit, 1, aboutCommits)
 		x.refuted = x.tracks(match)
-		if int64(commit.at) != x.marked.At || x.marked.From != 0 {
+		if (int64(commit.at) != x.marked.At || x.marked.From != 0) && x.holds(commit, Commit) {
 			x.decide(commit, "raises its commit index.")
 		}
 		return
@@ -88,8 +93,15 @@ func (x *explainer) leaderCommit() {
 	x.main, x.refuted = raise, int64(raise.at) != x.marked.At
 	x.add(commit, 0.85)
 	slicer{x, aboutCommits}.conditions(commit, 0.66)
-	x.decide(raise, "raises its match index for %v to %d.", server, value)
+	// A Maelstrom program may index a list by the position among its peers.
+	if x.Course || x.Handlers || namesNode.MatchString(x.changeOf(raise, match).Name) ||
+		x.stepAt(raise.at, "").From == uint32(server) {
+		x.decideFor(match, raise, "raises its match index for %v to %d.", server, value)
+	}
 }
+
+// namesNode matches the element of a map whose key is a Maelstrom node ID, such as "n1".
+var namesNode = pattern(`\bn\d+\b`)
 
 // wrongMatch finds a server in x.Lacking whose match index had reached the new commit index at the
 // time of the commit. It returns the statement that raised the match index that far.

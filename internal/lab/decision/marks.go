@@ -18,11 +18,21 @@ func (x *explainer) decide(e *event, format string, args ...any) {
 	x.decided, x.decidedStory = e, fmt.Sprintf(format, args...)
 }
 
-// convict calls a statement wrong, whose recorded change violates the rule. It does not if the
-// mistake may as well be in a condition around the statement or its inputs, or in one of several
-// callers. The statement becomes the main line in either case.
+// decideFor is like decide for a text about the variable with a role. If that role is only a guess,
+// e just becomes the main line.
+func (x *explainer) decideFor(role Role, e *event, format string, args ...any) {
+	if x.main = e; x.holds(e, role) {
+		x.decide(e, format, args...)
+	}
+}
+
+// convict calls a statement wrong that has been passed to decide. It does not if the mistake may as
+// well be in a condition around the statement or its inputs, or in one of several callers. The
+// statement becomes the main line in either case.
 func (x *explainer) convict(e *event) {
-	x.main = e
+	if x.main = e; x.decided != e {
+		return
+	}
 	for c := e; c != nil; c = c.caller {
 		if guard(c) != nil || c.caller != nil && x.code.callSites(c.function) > 1 {
 			return
@@ -66,20 +76,29 @@ func insertStep(story []verdict.Step, s verdict.Step, before int64) []verdict.St
 }
 
 // moveMark marks x.decided as the wrong step instead of story[k]. It reuses the arrival of a
-// message at that time, and otherwise inserts a step.
+// message at that time or the server's restart, and otherwise inserts a step.
 func (x *explainer) moveMark(story []verdict.Step, k int) []verdict.Step {
 	if x.focus = x.marked; x.marked.From != 0 && x.inFocus(x.decided) {
-		story[k].Inferred, story[k].Neutral = false, false // the record confirms it
+		if !x.unproven {
+			story[k].Inferred, story[k].Neutral = false, false // the record confirms it
+		}
 		return story
 	}
 	story[k].Wrong = false
+	if i := slices.IndexFunc(story, func(o verdict.Step) bool {
+		return o.Restart && o.Server == x.marked.Server && x.decided.startup
+	}); i >= 0 {
+		story[i].Wrong, story[i].Inferred, story[i].Neutral = true, false, x.unproven
+		return story
+	}
 	s := x.stepAt(x.decided.at, x.decidedStory)
-	s.Wrong = true
+	s.Wrong, s.Neutral = true, x.unproven
 	if i := slices.IndexFunc(story, func(o verdict.Step) bool {
 		return o.Server == s.Server && o.At == s.At && o.From != 0
 	}); i >= 0 {
 		s.Text = story[i].Text + " " + raft.NodeID(s.Server).String() + " " + x.decidedStory
 		story[i].Text, story[i].Wrong = s.Text, true
+		story[i].Neutral = story[i].Neutral || x.unproven
 		return story
 	}
 	return insertStep(story, s, s.At)

@@ -25,15 +25,50 @@ func (x *explainer) omitted(a *action) {
 	}
 	for _, e := range ran {
 		if line := x.skippedBy(e, ran, a.statement); line != 0 && (!a.local || e.caller == nil) {
-			if x.show(e, a, ""); line != e.Number {
+			if x.show(e, a, ""); line != e.Number && x.provesSkip(e, line) {
 				x.remark(e, fmt.Sprintf("so line %d did not run", line))
 			}
 			return
 		}
 	}
 	last := responsible(ran, a.function)
-	x.show(last, a, a.missing)
+	x.show(last, a, x.missing(a))
 }
+
+// missing returns the remark for the last line of a function that did not take an action, or "" if
+// the record cannot prove it. Only a program with Handlers must act before its handler returns. Any
+// other may leave the action to another thread, or to a later step.
+func (x *explainer) missing(a *action) string {
+	if !x.Handlers || a.variable != other && !x.tracks(a.variable) {
+		return ""
+	}
+	return a.missing
+}
+
+// provesSkip reports whether the outcome of the condition e is the reason why a line did not run in
+// x.focus: the line is in the body that e skipped, or follows a return to which e led.
+func (x *explainer) provesSkip(e *event, line int) bool {
+	if e.outcome() == "" || e.truncated ||
+		x.during(func(o *event) bool {
+			return o.statement != nil && o.File == e.File && o.Number <= line && line < o.nextLine
+		}) != nil {
+		return false
+	}
+	body := x.code.lines(e.File)[min(e.nextLine-1, line):line]
+	endsBody := func(l string) bool { return l != "" && indentOf(l) <= e.indent }
+	if !slices.ContainsFunc(body, endsBody) {
+		return e.outcome() == "false"
+	}
+	for c := e; c != nil && c.at == e.at && (c == e || c.indent > e.indent); c = c.next {
+		if returnsEarly.MatchString(c.text) && c.Condition != "false" {
+			return true
+		}
+	}
+	return false
+}
+
+// returnsEarly matches a return statement, and an if statement of one line that has one.
+var returnsEarly = regexp.MustCompile(`(?:^|\) \{? *)return\b`)
 
 func matches(p *regexp.Regexp, text string) bool { return p != nil && p.MatchString(text) }
 

@@ -22,7 +22,7 @@ func (x *explainer) followResumptions() {
 			continue
 		}
 		x.add(e, 1)
-		if r.StaleWrite && x.decided == nil && x.changes(Log)(e) {
+		if r.StaleWrite && x.decided == nil && x.changes(Log)(e) && x.holds(e, Log) {
 			x.follow(e, 1, aboutLeading)
 			x.decide(e, "changes its log.")
 		}

@@ -77,7 +77,7 @@ func TestAFieldThatIsNeverSavedShowsTheSaveAndItsCall(t *testing.T) {
 		s.term, s.votedFor = a.Term, a.From | term: 0 -> 1, votedFor: -1 -> 2
 		s.persist()
 		e.Encode(s.term)
-		s.disk.Save(e.Bytes(), s.snap) | no line of this save uses votedFor
+		s.disk.Save(e.Bytes(), s.snap)
 		5 false again`)
 }
 
@@ -101,7 +101,12 @@ func TestAStaleSnapshotIsFollowedBackToItsSave(t *testing.T) {
 func TestADeadlockShowsWhereTheHolderLockedAndReturned(t *testing.T) {
 	r := started(History{Deadlocked: true}).step(1, "s.mu.Lock()\nif r.Stale | false\ns.mu.Unlock").
 		step(2, "s.mu.Lock()\nif r.Stale | true\nreturn").step(3, "s.mu.Lock() // waits")
-	expectLines(t, r.ExplainCrash(r.violation(arrival(9, ">stuck")), "f:29"),
+	story, title := r.ExplainDeadlock(r.violation(arrival(9, ">stuck")), "f:29")
+	if title != "S1 is deadlocked by the lock taken at f:19" ||
+		story[1].Text != "S1 is deadlocked. It waits for the lock taken at f:19." {
+		t.Errorf("the title is %q, and the story %+v", title, story)
+	}
+	expectLines(t, story,
 		"S1 takes a lock, and never releases it.; 19 false takes the lock; 20 false was true; "+
 			"21 true returns without releasing the lock")
 }
@@ -126,7 +131,7 @@ func TestDebugOutputAndItsHelpersAreLeftOut(t *testing.T) {
 	r := started(History{Stalled: true}).step(1, "entries :=\ns.say\nfunc (s *server) end")
 	r.steps[1][1].Result.Messages = nil
 	expectLines(t, r.ExplainStall(r.violation(), []judge.Omission{{Action: judge.SendEntry,
-		Step: arrival(1, "write")}}), "write; 33 true ends without sending the append")
+		Step: arrival(1, "write")}}), "write; 33 true ")
 }
 
 func TestARequestMayArriveBeforeTheProcessStarts(t *testing.T) {

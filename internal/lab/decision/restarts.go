@@ -3,8 +3,8 @@ package decision
 // This file follows state that is wrong after a restart back to the save that wrote it.
 
 import (
-	"bytes"
 	"cmp"
+	"encoding/json"
 	"slices"
 	"strings"
 
@@ -23,8 +23,9 @@ func (x *explainer) restartedInStory() bool {
 
 func saves(e *event) bool { return e.saves && e.statement != nil }
 
-// lostInRestart explains a variable that had an older value after the last restart. Either no save
-// followed its last change, or the save left it out, or the restart did not restore it.
+// lostInRestart explains a variable that had an older value after a restart. The restart restored
+// and then reset it, or no save followed its last change, or the save left it out, or the restart
+// did not restore it.
 func (x *explainer) lostInRestart(role Role) {
 	if x.restart == nil {
 		return
@@ -35,44 +36,62 @@ func (x *explainer) lostInRestart(role Role) {
 	if change == nil {
 		return
 	}
-	name, _, _ := strings.Cut(x.changeOf(change, role).Name, "[")
+	c := x.changeOf(change, role)
+	name, _, _ := strings.Cut(c.Name, "[")
 	x.remarked(change, "")
+	boot := x.bootAfter(change)
+	if x.resetAfterRestore(boot, role, name) {
+		return
+	}
+	if save := x.saveAfter(change); save == nil {
+		x.unsaved(change)
+	} else if save.statement == nil || !x.checkSave(save, c, name) {
+		x.add(save, 0.8)
+		x.unrestored(boot, role, name)
+	}
+	after := x.valueAt(x.since(boot.at+1), name)
+	if x.main != nil && x.scores[x.main.statement].remark == "" && role != Log &&
+		after.New != "" && after.New != c.New {
+		x.remarked(x.main, valueOf(after)+" after the restart")
+	}
+}
+
+// saveAfter returns the first statement that saved the state after a change, in the same process.
+// It returns nil if there is none.
+func (x *explainer) saveAfter(change *event) *event {
 	sites := map[*statement]bool{} // a save that writes the same bytes again is not recorded as one
 	for _, e := range x.events {
 		sites[e.statement] = sites[e.statement] || e.Saved && e.statement != nil
 	}
-	save := x.earliest(change.index, x.restart.index, func(e *event) bool {
+	return x.earliest(change.index, x.restart.index, func(e *event) bool {
 		return e.boot == change.boot && (e.saves || sites[e.statement] && e.Condition != "false") &&
 			x.earliest(e.index+1, x.since(e.at+1), func(o *event) bool {
 				return o.saves && calledBy(o, e)
 			}) == nil
 	})
-	if save == nil {
-		x.unsaved(change)
-	} else if save.statement == nil || !x.checkSave(save, x.changeOf(change, role), name) {
-		x.add(save, 0.8)
-		x.unrestored(role, name)
-	}
 }
 
-// unsaved explains a change after which the server did not save its state.
+// unsaved explains a change after which the saved state stayed as it was. The program may have
+// saved the new value before it assigned it, so the remark does not say that it was not saved.
 func (x *explainer) unsaved(change *event) {
-	x.main = x.remarked(change, "not saved before the crash")
+	x.main = x.remarked(change, "the saved state does not change before the crash")
 	x.add(change.caller, 0.75)
 	for e := change.next; e != nil && e.at == change.at; e = e.next {
 		if e.outcome() != "" { // it may have skipped the save
 			slicer{x, aboutAnything}.propose(e, 0.7)
 		}
 	}
-	if save := x.latest(change.index, saves); save != nil {
+	if save := x.latest(change.index, func(e *event) bool { return e.saves }); save != nil {
 		x.remarked(cmp.Or(save.caller, save), "last change of the saved state")
 	} else if e := x.earliest(change.index, x.since(change.at+1), func(e *event) bool {
 		return x.Handlers && e.statement != nil && e.function.start.line == e.Number &&
-			x.code.length(e.function) == 0
+			x.code.length(e.function) == 0 && savingName.MatchString(e.function.name)
 	}); e != nil {
 		x.main = x.remarked(e, "saves nothing")
 	}
 }
+
+var savingName = pattern(`persist|save`)
 
 // contents returns the statements of a save that use a part of Raft's state.
 func (x *explainer) contents(save *event) []*event {
@@ -91,21 +110,19 @@ func (x *explainer) contents(save *event) []*event {
 	})
 }
 
-// checkSave proposes the save after a change, with its call and contents, if it lacks the variable.
-// It reports whether that is so.
+// checkSave proposes the save after a change, with its call and contents, if it may lack the
+// variable. It reports whether that is so. Only the saved bytes can prove it: a save that does not
+// name the variable may still reach it through a struct, a copy or a pointer.
 func (x *explainer) checkSave(save *event, c step.Change, name string) bool {
-	contents, key := x.contents(save), `"`+name+`":`
-	list, _, _ := strings.Cut(name, ".")
+	contents, saved := x.contents(save), savedValue(save.disk, name)
 	switch {
-	case x.earliest(save.index, x.since(save.at+1), saves) == nil:
+	case x.earliest(save.index, x.since(save.at+1), func(e *event) bool { return e.saves }) == nil:
 		x.remarked(save, "leaves the saved state as it was, although "+name+" has changed")
-	case x.Handlers && x.roleOf(c) != Log && bytes.Contains(save.disk, []byte(key)) &&
-		!bytes.Contains(save.disk, []byte(key+c.New)):
-		x.remarked(save, "does not save "+name)
-	case len(contents) > 0 && !slices.ContainsFunc(contents, func(e *event) bool {
-		return e.mentions(name) || guess(list) == Log && e.mentions(list)
-	}):
-		x.remarked(save, "no line of this save uses "+name)
+	case x.Handlers && x.roleOf(c) != Log && saved != "" && saved != c.New:
+		x.remarked(save, "saves "+name+" as "+shorten(saved, maxValue))
+	case len(contents) > 0 &&
+		!slices.ContainsFunc(contents, func(e *event) bool { return e.mayInclude(name) }):
+		x.remarked(save, "")
 	default:
 		return false
 	}
@@ -117,34 +134,20 @@ func (x *explainer) checkSave(save *event, c step.Change, name string) bool {
 	return true
 }
 
-// unrestored proposes the statements of the last restart that set a variable or overwrote the saved
-// state. If none restored the variable, it proposes the last one that restored another.
-func (x *explainer) unrestored(role Role, name string) {
-	initial := map[*statement]bool{} // they also ran when there was nothing to restore
-	for _, e := range x.events[:x.since(x.events[0].at+1)] {
-		initial[e.statement] = e.boot == 1
-	}
-	var set, restored *event
-	for _, e := range x.events[x.restart.index:x.since(x.restart.at+1)] {
-		if e.statement == nil || !e.startup || e.onlyPrints() {
-			continue
-		}
-		if x.changes(role)(e) && (set != nil || !initial[e.statement]) ||
-			!initial[e.statement] && e.assigns(name) {
-			set = e
-			x.follow(e, 0.9, aboutAnything)
-		} else if !initial[e.statement] && (restored == nil || len(e.Changes) > 0 ||
-			e.function == restored.function) {
-			restored = e
-		}
-		if e.saves {
-			x.remarked(cmp.Or(e.caller, e), "last change of the saved state")
-		}
-	}
-	if x.main = set; set == nil {
-		x.main = x.remarked(restored, "ends without restoring "+name)
-		x.follow(restored, 0.9, aboutAnything)
-	}
+// savedValue returns a field of a saved JSON object, or "" if there is no such field.
+func savedValue(disk []byte, name string) string {
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal(disk, &fields) // anything else has no fields
+	return string(fields[name])
+}
+
+// mayInclude reports whether a statement names a variable, or uses a struct that contains it as a
+// whole.
+func (s *statement) mayInclude(variable string) bool {
+	parts := strings.Split(strings.ToLower(variable), ".")
+	return s.mentions(variable) || slices.ContainsFunc(parts, func(part string) bool {
+		return s.mentions(part) && (guess(part) == Log || !strings.Contains(s.text, part+"."))
+	})
 }
 
 // followSave proposes a save, its calls, and the statement before each, which often set the value.
@@ -168,7 +171,10 @@ func (x *explainer) discardedSnapshot() bool {
 		!m.DiscardedSnapshot(raft.NodeID(x.marked.Server), raft.Time(x.marked.At)) {
 		return false
 	}
-	x.main = x.remarked(x.during(saves), "overwrites the saved snapshot")
+	x.main = x.remarked(x.during(saves), "")
+	if x.main != nil && x.earliest(x.start(), x.end(), saves) == x.main { // the step's only save
+		x.remark(x.main, "overwrites the saved snapshot")
+	}
 	x.followSave(x.main, 1)
 	return x.main != nil
 }

@@ -120,6 +120,24 @@ func removesEntries(c step.Change) bool {
 		!c.Length && c.Old != "" && c.New != "" && strings.Contains(c.Name, "[")
 }
 
+// paperNames matches the last part of the names that leave no doubt about a variable's role.
+var paperNames = map[Role]*regexp.Regexp{
+	Term:      pattern(`^(?:cur(?:r|rent)?)?term$`),
+	Vote:      pattern(`^voted?for$`),
+	Log:       pattern(`^(?:logs?|(?:log)?entries)$`),
+	Commit:    pattern(`^commit(?:t?ed)?(?:index|idx)$`),
+	match:     pattern(`^match(?:ed)?(?:index|indexe?s|idx)?$`),
+	nextIndex: pattern(`^next(?:index|indexe?s|idx)?$`),
+}
+
+// holds reports whether the variable that e changes is known to have a role: the trial run has
+// confirmed it, or it has the paper's name. Other names are enough to choose a line, but not to
+// make a statement about it.
+func (x *explainer) holds(e *event, role Role) bool {
+	name := strings.ReplaceAll(fieldOf(x.changeOf(e, role).Name), "_", "")
+	return x.Variables[role] != "" || matches(paperNames[role], name)
+}
+
 // tracks reports whether the record has a variable with a role. If not, the absence of a change
 // shows nothing.
 func (x *explainer) tracks(role Role) bool {

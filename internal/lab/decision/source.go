@@ -45,11 +45,12 @@ type statement struct {
 	nextLine int // the number of the first line after it that is not blank
 	function *function
 	// isCondition is true for the head of an if statement, a loop, a switch or a case.
-	isCondition    bool
-	isPrint        bool
-	defines        []string // the local variables that it assigns
-	words, targets []string // all names in it, and those on the left side of its assignment
-	uses           []string // the names in it, except for fields and methods
+	isCondition     bool
+	isPrint         bool
+	hasIndentedBody bool     // the next line is indented further
+	defines         []string // the local variables that it assigns
+	words, targets  []string // all names in it, and those on the left side of its assignment
+	uses            []string // the names in it, except for fields and methods
 }
 
 // function is a function of the program, or the top level of a file.
@@ -122,6 +123,7 @@ func (c *sourceCode) statement(file string, number int) *statement {
 	for s.nextLine <= len(lines) && lines[s.nextLine-1] == "" {
 		s.nextLine++
 	}
+	s.hasIndentedBody = s.nextLine <= len(lines) && indentOf(lines[s.nextLine-1]) > s.indent
 	s.isCondition, s.isPrint = condition.MatchString(s.text), c.prints[position{file, number}]
 	if m := assignment.FindStringSubmatch(s.text); m != nil {
 		s.defines = strings.Fields(strings.ReplaceAll(m[1], ",", " "))
@@ -183,6 +185,17 @@ func (c *sourceCode) enclosing(file string, number int) *function {
 		c.functions[key] = &function{name: strings.ToLower(name), start: key}
 	}
 	return c.functions[key]
+}
+
+// handlesException matches a line at which a function continues after an exception.
+var handlesException = regexp.MustCompile(`^\W*(?:except|catch|finally|(?:async )?with)\b`)
+
+// unwinds reports whether an exception can lead from one line of a function to another.
+func (c *sourceCode) unwinds(file string, from, to int) bool {
+	lines := c.lines(file)
+	return slices.ContainsFunc(lines[min(from, to-1):to], func(line string) bool {
+		return handlesException.MatchString(line) && indentOf(line) < indentOf(lines[from-1])
+	})
 }
 
 // length returns the number of lines in the body of a function.

@@ -23,6 +23,9 @@ type event struct {
 	disk       []byte // what its step saved
 	startup    bool   // it ran while its process started
 	sends      bool   // it sent a message
+	truncated  bool   // its step ran more statements than were recorded
+	// mayHaveThrown is true if an exception can explain why next followed this statement.
+	mayHaveThrown bool
 	// previous is the preceding statement in the same call of the function. The chain of these
 	// links leaves out earlier iterations of loops, so its line numbers decrease.
 	previous *event
@@ -48,7 +51,14 @@ type timeline struct {
 	code           *sourceCode
 }
 
+// newTimeline links the lines of a server's steps. The lines of the lab's own calls get no
+// statement, so that no story can show them.
 func newTimeline(steps []*engine.Execution, code *sourceCode) *timeline {
+	return linkSteps(steps, code, false)
+}
+
+// linkSteps is like newTimeline, but retains the lab's own calls if withProbes is set.
+func linkSteps(steps []*engine.Execution, code *sourceCode, withProbes bool) *timeline {
 	type thread struct{ boot, id int }
 	t := &timeline{code: code}
 	latest := map[thread]*event{}
@@ -57,9 +67,11 @@ func newTimeline(steps []*engine.Execution, code *sourceCode) *timeline {
 		trace, first := s.Result.Trace, len(t.events)
 		for i := range trace.Lines {
 			line := &trace.Lines[i]
-			e := &event{Line: line, statement: t.code.statement(line.File, line.Number),
-				index: len(t.events), at: s.At, boot: s.Boot, saves: line.Saved,
-				disk: s.Result.Disk}
+			e := &event{Line: line, index: len(t.events), at: s.At, boot: s.Boot,
+				saves: line.Saved, disk: s.Result.Disk, truncated: trace.Omitted > 0}
+			if !line.Probe || withProbes {
+				e.statement = t.code.statement(line.File, line.Number)
+			}
 			if t.events = append(t.events, e); e.statement != nil {
 				key := thread{s.Boot, line.Thread}
 				if e.link(latest[key]); latest[key] == nil {
@@ -73,6 +85,10 @@ func newTimeline(steps []*engine.Execution, code *sourceCode) *timeline {
 			}
 		}
 		t.addMessages(s, t.events[first:])
+	}
+	for _, e := range t.events {
+		e.mayHaveThrown = e.next != nil && e.isCondition && e.Condition == "" &&
+			t.code.unwinds(e.File, e.Number, e.next.Number)
 	}
 	t.restart = t.earliest(0, len(t.events),
 		func(e *event) bool { return e.boot == t.events[len(t.events)-1].boot })

@@ -23,7 +23,7 @@ func (j *Judge) reportOldTermCommit(s *server, term raft.Term, e dialect.Mark,
 	}
 	j.violation(&ownTermCommit, s.id,
 		textf("%v committed an entry of an earlier term by counting copies", s.id),
-		append(j.leaderSteps(term), j.creation(e), counts, shows)...)
+		append(j.leaderSteps(term), j.creation(e), counts, shows)...).Index = e.Index
 }
 
 // completingReply returns the reply with which s, the leader of term, had acknowledgements of e
@@ -57,7 +57,8 @@ func (j *Judge) reportMinorityCommit(s *server, term raft.Term, entry string, in
 	d := j.misleadingReply(s, term, index, value, holders)
 	if d == nil {
 		rule.Exhibit = ""
-		j.violation(&rule, s.id, title, append(story, wrong(shows))...).Holders = holders
+		f := j.violation(&rule, s.id, title, append(story, wrong(shows))...)
+		f.Holders, f.Index = holders, index
 		return
 	}
 	r := d.Request
@@ -70,7 +71,8 @@ func (j *Judge) reportMinorityCommit(s *server, term raft.Term, entry string, in
 			r.Term,
 			s.id, d.From, entry)
 	}
-	j.violation(&rule, s.id, title, append(story, inferred(counted), shows)...).Holders = holders
+	f := j.violation(&rule, s.id, title, append(story, inferred(counted), shows)...)
+	f.Holders, f.Index = holders, index
 }
 
 // misleadingReply returns the reply that made s, the leader of term, overcount the replicas of an

@@ -34,7 +34,9 @@ type leadership struct {
 // checkCampaign checks a vote request or a pre-vote request.
 func (j *Judge) checkCampaign(s *server, m *Message) {
 	c := campaign{m.Kind, m.Term, m.Last}
-	j.progress.campaigned(m)
+	if j.progress.campaigned(m); m.Kind == dialect.Vote {
+		s.lastTerm = max(s.lastTerm, m.Term)
+	}
 	if s.campaigns[c] {
 		return
 	}
@@ -182,7 +184,7 @@ func (j *Judge) reportOldTerm(s *server, d *Delivery) {
 func (j *Judge) checkLeader(s *server, term raft.Term, how string) {
 	l := j.leaders[term]
 	if l != nil && l.id == s.id {
-		j.progress.led(j.now, s.id, term)
+		j.led(s, term)
 		return
 	}
 	leads := j.at(s.id, "%v acts as the leader of term %d: it %s.", s.id, term, how)
@@ -207,7 +209,7 @@ func (j *Judge) checkLeader(s *server, term raft.Term, how string) {
 		j.History.elected(term, v.last)
 	}
 	s.observedTerm.raise(term, j.now, func() string { return textf("leads term %d", term) })
-	j.progress.led(j.now, s.id, term)
+	j.led(s, term)
 	if e := j.committed; e.Index > 0 && e.Term < term && !j.mayHave(s, e) &&
 		j.committedBefore(e, term) {
 		j.reportIncomplete(s, term, e, leads)

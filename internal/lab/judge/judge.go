@@ -89,6 +89,8 @@ type Finding struct {
 	// Holders is set if a leader committed an entry that no majority has. It lists the servers that
 	// may have the entry.
 	Holders []raft.NodeID
+	// Index is the index of the entry that a leader has committed too early, or 0.
+	Index raft.Index
 	// Ambiguous is set if the finding could also be explained by an earlier loss of entries. The
 	// caller can find out by replaying the run and forcing the server to campaign just before At.
 	Ambiguous bool
@@ -146,6 +148,9 @@ type server struct {
 	// restart.
 	observedTerm, durableTerm termFloor
 	leaderTerm                raft.Term // highest term of any append or snapshot received
+	// lastTerm is the term that the server has shown most recently. It is no bound: it survives a
+	// restart, and falls only when the server shows a lower term.
+	lastTerm raft.Term
 
 	acked requiredPrefix // entries that the server must keep, even across a restart
 	sent  requiredPrefix // entries that the server sent as leader, possibly unpersisted
@@ -311,6 +316,7 @@ func (j *Judge) checkReply(s *server, reply *Message) {
 		return
 	}
 	d.answered, d.answer = true, reply.Answer
+	s.sawReply(reply)
 	if s.resumedAfter(d.At) && j.mayBeStale(s) {
 		d.resumedAt = j.now
 	}
@@ -350,6 +356,7 @@ func (j *Judge) State(id raft.NodeID, term raft.Term, leader bool) {
 	j.checkState(s, term, leader)
 	s.observedTerm.raise(term, j.now, func() string { return textf("is in term %d", term) })
 	j.progress.sawTerm(term)
+	s.lastTerm = term
 	if leader {
 		how := "says so in GetState"
 		if j.Handlers {

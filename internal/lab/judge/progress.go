@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/lab/dialect"
@@ -19,6 +20,8 @@ type progress struct {
 	settled bool      // a leader has been stable, or has committed a write
 	lasted  bool      // a leader has been stable
 
+	outdated outdatedLeader // the last server that acted as the leader of an earlier term
+
 	firstTerm  raft.Term // value of term when the last fault ended
 	leaders    int
 	candidates []raft.NodeID
@@ -35,6 +38,13 @@ type progress struct {
 	index  int64 // applied index of commit
 
 	reads reads
+}
+
+// outdatedLeader is a server that acted as the leader of a term while another was in a later one.
+type outdatedLeader struct {
+	id   raft.NodeID
+	term raft.Term
+	at   raft.Time
 }
 
 // offer is a client write that a leader has accepted.
@@ -70,9 +80,35 @@ func (p *progress) campaigned(m *Message) {
 	}
 }
 
-func (p *progress) led(now raft.Time, id raft.NodeID, term raft.Term) {
+// sawReply updates s.lastTerm from a reply that s sends. A server that accepts an append as soon as
+// it arrives is in the leader's term, whatever term it has shown before.
+func (s *server) sawReply(reply *Message) {
+	switch d := reply.Request; {
+	case d.Kind == dialect.Append && reply.Answer == dialect.Yes && reply.SentAt == d.At:
+		s.lastTerm = max(d.Term, reply.Term)
+	case d.Kind != dialect.PreVote && d.Kind != dialect.Other:
+		s.lastTerm = max(s.lastTerm, reply.Term)
+	}
+}
+
+// newestServer returns the server that has shown the highest term most recently.
+func (j *Judge) newestServer() *server {
+	return slices.MaxFunc(j.servers[1:],
+		func(a, b *server) int { return cmp.Compare(a.lastTerm, b.lastTerm) })
+}
+
+// led records that s acts as the leader of a term. It counts as the cluster's leader unless some
+// server is in a later term. The highest term of the cluster can fall, because a candidate need not
+// save its term before it asks for votes, and may lose it in a restart.
+func (j *Judge) led(s *server, term raft.Term) {
+	p, now, id := &j.progress, j.now, s.id
+	s.lastTerm = max(s.lastTerm, term)
 	if p.sawTerm(term); term < p.term {
-		return
+		if j.newestServer().lastTerm > term {
+			p.outdated = outdatedLeader{id, term, now}
+			return
+		}
+		p.term, p.firstTerm, p.leader, p.commit = term, min(p.firstTerm, term), 0, firstApply{}
 	}
 	if p.leader != id || p.leaders == 0 {
 		p.leader, p.ledFrom, p.leaders = id, max(now, p.since), p.leaders+1
@@ -118,6 +154,27 @@ func (p *progress) done(now raft.Time, id raft.NodeID, value, index int64) {
 	if p.first, p.settled = (offer{}), true; term == p.term && p.commit.server == 0 {
 		p.commit, p.index = firstApply{id, now, value}, index
 	}
+}
+
+// outdatedLeader returns the leader of an earlier term if it is still active, or nil.
+func (j *Judge) outdatedLeader() *outdatedLeader {
+	old := &j.progress.outdated
+	if old.id == 0 || j.now-old.at > j.Timeout || j.newestServer().lastTerm <= old.term {
+		return nil
+	}
+	return old
+}
+
+// noLeaderTexts returns the title and the last sentence for a cluster that has had no leader for a
+// time. They say so if the leader of an earlier term is still active.
+func (j *Judge) noLeaderTexts(waited string) (title, sentence string) {
+	old, newest := j.outdatedLeader(), j.newestServer()
+	if old == nil {
+		return "No leader is elected", textf("After %s there is still no leader.", waited)
+	}
+	return "No leader is elected for the latest term",
+		textf("After %s, %v still acts as the leader of term %d, although %v is in term %d.",
+			waited, old.id, old.term, newest.id, newest.lastTerm)
 }
 
 // Patience returns the liveness timeout: how long a fault-free cluster may take for each stage of

@@ -45,7 +45,7 @@ func (j *Judge) forgotten(s *server, promise step, at raft.Time, what string) []
 	case savedAt > at:
 		restart.Wrong = true
 	case int64(savedAt) < promise.At:
-		promise.Text += " It saves nothing from here until it crashes."
+		promise.Text += " Its saved state does not change from here until it crashes."
 		promise = wrong(promise)
 	default:
 		promise = neutral(promise)

@@ -82,21 +82,21 @@ func (j *Judge) reportNoLeader() {
 				humanize.Count(len(j.allExchanges(dialect.Append)), "append"), waited,
 				seconds(3*j.Timeout))})...)
 		return
-	case len(p.candidates) == 0:
+	case len(p.candidates) == 0 && j.outdatedLeader() == nil:
 		j.stall(&leaderElected, 0, "No server starts an election", append(story,
 			j.at(0, "After %s there is no leader, and no server has asked for votes.%s", waited,
 				j.silenceText(p.since)))...)
 		return
 	}
 	yes, no, silent, unread := tally(requests)
-	end := j.at(0, "After %s there is still no leader. Of %s, %d were granted, %d refused and %d "+
-		"not answered.%s", waited, humanize.Count(len(requests), "vote request"), yes, no, silent,
-		unread)
-	end.Text += j.silenceText(p.since)
+	title, sentence := j.noLeaderTexts(waited)
+	end := j.at(0, "Of %s, %d were granted, %d refused and %d not answered.%s",
+		humanize.Count(len(requests), "vote request"), yes, no, silent, unread)
+	end.Text = sentence + " " + end.Text + j.silenceText(p.since)
 	if same := repetition(requests); same != nil {
 		story = append(story, j.repetitionSteps(same)...)
 	}
-	j.stall(&leaderElected, 0, "No leader is elected", append(story, end)...)
+	j.stall(&leaderElected, 0, title, append(story, end)...)
 }
 
 // firstDeposal returns the first leadership since the last fault that an election ended, the server

@@ -131,7 +131,7 @@ var stories = map[string]struct {
 		s.restart(2)
 		s.request(3, 2, voteRequest(1), dialect.Yes)
 	}, `S2 forgot its vote in a restart, and voted again [vote-not-saved]
-		> 2 S2 votes for S1 in term 1. It saves nothing from here until it crashes.
+		> 2 S2 votes for S1 in term 1. Its saved state does not change from here until it crashes.
 		3 S2 restarts without its vote.
 		5 S2 also votes for S3 in term 1.`},
 	"vote that later saves leave out": {3, func(s script) {

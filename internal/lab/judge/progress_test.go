@@ -1,0 +1,60 @@
+package judge
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/lab/dialect"
+	"github.com/raftarium/raftarium/raft"
+)
+
+// afterLostElection returns a run in which S1 leads term 1, and S3 has campaigned in term 2 while
+// it was cut off and has then restarted. The faults have ended.
+func afterLostElection(applies bool) script {
+	s := newScript(3)
+	s.Applies = applies
+	s.elect(1, 1, 2)
+	s.Faulty(true, s.now)
+	s.Sent(&Message{Meaning: voteRequest(2), From: 3, To: 2, SentAt: s.now})
+	s.restart(3)
+	s.Faulty(false, s.now)
+	return s
+}
+
+// heartbeats lets S1 send heartbeats of term 1 for longer than the liveness timeout. S2 accepts
+// them, and S3 answers with the given term.
+func (s script) heartbeats(termOfS3 raft.Term) {
+	for end := s.now + 2*s.Patience(); s.now < end && s.finding == nil; s.pass(100) {
+		s.deliver(s.request(1, 2, appendOf(1), dialect.Yes))
+		if termOfS3 == 1 {
+			s.deliver(s.request(1, 3, appendOf(1), dialect.Yes))
+		} else {
+			s.State(3, termOfS3, false)
+		}
+		s.CheckProgress()
+	}
+}
+
+func TestALeaderCountsOnceACandidateHasLostItsUnsavedTerm(t *testing.T) {
+	for _, applies := range []bool{true, false} {
+		s := afterLostElection(applies)
+		if s.heartbeats(1); s.finding != nil {
+			t.Errorf("a cluster with a stable leader has the verdict %q", s.finding.Title)
+		}
+		if s.Leader() != 1 || !s.Settled() {
+			t.Errorf("the leader is %v, want a settled S1", s.Leader())
+		}
+	}
+}
+
+func TestALeaderOfAnOutdatedTermIsNamedInTheVerdict(t *testing.T) {
+	s := afterLostElection(true)
+	if s.heartbeats(2); s.finding == nil {
+		t.Fatal("S3 never follows a leader, but there is no verdict")
+	}
+	title, end := s.finding.Title, s.finding.Story[len(s.finding.Story)-1].Text
+	if title != "No leader is elected for the latest term" ||
+		!strings.Contains(end, "S1 still acts as the leader of term 1, although S3 is in term 2.") {
+		t.Errorf("the verdict is %q, and ends with %q", title, end)
+	}
+}
