@@ -57,6 +57,13 @@ const (
 	CourseNote = "note"
 )
 
+// Tester describes the edition of the course's tests that a solution was written for.
+type Tester struct {
+	Tests []string // the names of the test functions in the solution's package
+	// Lab is the number of the Raft lab in that edition, such as "3". It is empty if it is unknown.
+	Lab string
+}
+
 // CourseBody is the body of a message between the lab and the harness.
 type CourseBody struct {
 	Type    string `json:"type"`

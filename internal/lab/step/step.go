@@ -56,6 +56,7 @@ type Info struct {
 	// Source returns the text, as it was built, of a file that a Trace names. It is nil if the
 	// program has no line markers.
 	Source func(file string) (text string, ok bool)
+	Tester Tester // set only for a solution of the MIT lab
 }
 
 // Boot holds the parameters with which a process starts.

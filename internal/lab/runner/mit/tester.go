@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/raftarium/raftarium/internal/lab/step"
 )
 
 // This file reads from a checkout how the course's tester of that year treats the program. The
@@ -25,6 +27,26 @@ func (p *raftPackage) testers() []*sourceFile {
 
 func (p *raftPackage) ownFiles() []*sourceFile {
 	return slices.DeleteFunc(slices.Clone(p.files), func(f *sourceFile) bool { return f.isHarness })
+}
+
+// edition returns the package's tests, and the number of the Raft lab if the imports reveal it. The
+// module 6.5840 does not, because the number changed from 2 to 3 between 2023 and 2024.
+func (p *raftPackage) edition() (tester step.Tester) {
+	for _, f := range p.files {
+		for _, declaration := range f.syntax.Decls {
+			for _, name := range declaredNames(declaration) {
+				if f.isTest() && strings.HasPrefix(name, "Test") {
+					tester.Tests = append(tester.Tests, name)
+				}
+			}
+		}
+	}
+	if p.imports("tester1") {
+		tester.Lab = "3"
+	} else if p.importOf("labrpc") == "6.824/labrpc" {
+		tester.Lab = "2"
+	}
+	return tester
 }
 
 // countUses returns how often the files select a field, method or function with the given name.

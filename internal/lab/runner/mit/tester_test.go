@@ -3,6 +3,7 @@ package mit
 import (
 	"maps"
 	"path/filepath"
+	"slices"
 	"testing"
 )
 
@@ -39,6 +40,23 @@ func TestTheCheckoutDecidesHowSnapshotsAreInstalled(t *testing.T) {
 		if mode, ignores := p.installMode(dir), p.ignoresOvertaken(); mode != c.mode ||
 			ignores != c.ignores {
 			t.Errorf("%s: got %s and %v, want %s and %v", name, mode, ignores, c.mode, c.ignores)
+		}
+	}
+}
+
+func TestTheCheckoutRevealsTheEdition(t *testing.T) {
+	for imports, lab := range map[string]string{`"6.824/labrpc"`: "2", `"6.5840/labrpc"`: "",
+		`"6.5840/labrpc"; "6.5840/tester1"`: "3"} {
+		p, err := readPackage(tree{
+			"raft.go": "package raft\nimport (" + imports + ")\n" +
+				"func Make(_ []*labrpc.ClientEnd) {}\nfunc TestOwn() {}\n",
+			"test_test.go": "package raft\nfunc TestCount2B() {}\nfunc helper() {}\n",
+		}.write(t.TempDir()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := p.edition(); got.Lab != lab || !slices.Equal(got.Tests, []string{"TestCount2B"}) {
+			t.Errorf("%s: got %+v, want lab %q and TestCount2B", imports, got, lab)
 		}
 	}
 }

@@ -58,6 +58,8 @@ type Source struct {
 	// output.
 	Name      string
 	Interface step.Interface
+	// Tester is copied to step.Info.
+	Tester step.Tester
 }
 
 // HooksImport is the import path that files in Source.Support use for the hooks package. The build
@@ -108,7 +110,7 @@ func Load(ctx context.Context, source Source, cacheDir string) (step.Program, er
 	loaded := &program{
 		info: step.Info{Name: source.Name, Interface: source.Interface,
 			Mode: "as a WASI module in virtual time", Sources: built.sources,
-			ThreadNoun: "goroutine"},
+			ThreadNoun: "goroutine", Tester: source.Tester},
 		points:    built.points,
 		loops:     built.loops,
 		engine:    engine,

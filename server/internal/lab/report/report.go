@@ -30,6 +30,8 @@ type Report struct {
 	Unsure   []string `json:"unsure,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`     // from the trial run
 	Draft    string   `json:"mappingDraft,omitempty"` // path of the draft mapping file
+	// CourseWarnings are about the MIT course's tests. In JSON they are part of the warnings.
+	CourseWarnings []string `json:"-"`
 
 	Shard            string         `json:"shard"`
 	Runs             int            `json:"runs"`
@@ -67,7 +69,10 @@ type Report struct {
 }
 
 // WriteJSON writes the report as one line of JSON.
-func (r *Report) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode(r) }
+func (r Report) WriteJSON(w io.Writer) error {
+	r.Warnings = slices.Concat(r.Warnings, r.CourseWarnings)
+	return json.NewEncoder(w).Encode(r)
+}
 
 type junitSuite struct {
 	XMLName  xml.Name  `xml:"testsuite"`

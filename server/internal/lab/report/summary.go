@@ -60,3 +60,11 @@ func (r *Report) writeInconclusive(w io.Writer) {
 		paragraph(w, "", "Inconclusive: "+strings.Join(reasons, ", and ")+". "+r.Polling, plain)
 	}
 }
+
+// writeCourseWarnings writes the warnings about the course's tests, each as a paragraph.
+func (r *Report) writeCourseWarnings(w io.Writer) {
+	for _, text := range r.CourseWarnings {
+		fmt.Fprintln(w)
+		paragraph(w, "Warning: ", text, plain)
+	}
+}

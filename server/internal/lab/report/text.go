@@ -87,6 +87,7 @@ func (r *Report) WriteResult(w io.Writer) {
 		r.writeVerdict(w)
 	default:
 		r.writeSummary(w)
+		r.writeCourseWarnings(w)
 	}
 }
 

@@ -171,6 +171,9 @@ func (s *session) round(ctx, round context.Context) error {
 	} else if err == nil {
 		failure, err = s.search(limited, l, r)
 		s.blame(limited, r)
+		if err == nil && failure == nil {
+			err = s.rehearse(limited, l, r)
+		}
 	}
 	if err != nil && errors.Is(limited.Err(), context.DeadlineExceeded) {
 		err = context.Cause(limited)

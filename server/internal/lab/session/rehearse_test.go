@@ -1,0 +1,68 @@
+package session
+
+import (
+	"encoding/json"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/lab"
+	"github.com/raftarium/raftarium/internal/lab/reference"
+	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/server/internal/lab/report"
+)
+
+// withTwoTests is a checkout that has only two of the course's tests.
+type withTwoTests struct{ step.Program }
+
+func (p withTwoTests) Info() step.Info {
+	info := p.Program.Info()
+	info.Tester.Tests = []string{"TestInitialElection2A", "TestBasicAgree2B"}
+	return info
+}
+
+// rehearsed returns the report about a program whose no-op entries fail TestBasicAgree.
+func rehearsed(t *testing.T, o Options, api step.Interface) *report.Report {
+	l, err := lab.New(t.Context(), withTwoTests{reference.InProcess(reference.Variant{}, api)},
+		lab.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, r := &session{Options: &o, progress: newProgress(io.Discard)}, &report.Report{}
+	if err := s.rehearse(t.Context(), l, r); err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func TestACourseWarningIsOnceInEachFormat(t *testing.T) {
+	const want = "TestBasicAgree2B is likely to fail"
+	r := rehearsed(t, Options{}, step.Course)
+	var text, junit, line strings.Builder
+	r.WriteProgram(&text)
+	r.WriteResult(&text)
+	if err := r.WriteJUnit(&junit); err != nil || strings.Count(junit.String(), want) != 1 ||
+		!strings.Contains(junit.String(), `failures="0"`) {
+		t.Errorf("JUnit: %v\n%s", err, &junit)
+	}
+	if strings.Count(text.String(), "\nWarning: "+want) != 1 {
+		t.Errorf("text:\n%s", &text)
+	}
+	var decoded report.Report
+	if r.WriteJSON(&line) != nil || json.Unmarshal([]byte(line.String()), &decoded) != nil ||
+		len(decoded.Warnings) != 1 || !strings.HasPrefix(decoded.Warnings[0], want) {
+		t.Errorf("JSON: %s", &line)
+	}
+}
+
+func TestOnlyTheFirstShardOfAnMITSolutionIsRehearsed(t *testing.T) {
+	for name, r := range map[string]*report.Report{
+		"--seed":      rehearsed(t, Options{OneSeed: true}, step.Course),
+		"--shard 1/2": rehearsed(t, Options{ShardIndex: 1, ShardCount: 2}, step.Course),
+		"Maelstrom":   rehearsed(t, Options{}, step.Maelstrom),
+	} {
+		if r.CourseWarnings != nil || r.NotChecked != nil {
+			t.Errorf("%s: %q, %q", name, r.CourseWarnings, r.NotChecked)
+		}
+	}
+}
