@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"runtime"
 	"strconv"
+	"sync"
 	"unsafe"
 
 	"github.com/raftarium/raftarium/internal/lab/runner/mit/guest/adapt"
@@ -47,8 +48,12 @@ type Program struct {
 	Declarations map[string]string
 }
 
-// server is the state of the harness. It needs no lock, because goroutines in a WebAssembly module
-// are not preempted.
+// mu guards the pending calls, the idle workers and the watchdog's list, which several goroutines
+// change. The garbage collector can switch goroutines while a map or a slice grows.
+var mu sync.Mutex
+
+// server is the state of the harness. Most of it needs no lock, because goroutines in a WebAssembly
+// module never run in parallel.
 type server struct {
 	Program
 	name    string        // such as "n0"

@@ -49,7 +49,9 @@ func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 		panic(fmt.Sprintf("encoding the arguments of %s: %v", name, err))
 	}
 	done := make(chan []byte, 1)
+	mu.Lock()
 	s.calls[id], s.quietTicks = done, 0
+	mu.Unlock()
 	if e.endname == s.name {
 		s.spawn(func() { // a call to the server itself does not use the network
 			response := s.handle(parse(append(request, '}')))
@@ -70,6 +72,8 @@ func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 }
 
 func (s *server) complete(id int64, body []byte) {
+	mu.Lock()
+	defer mu.Unlock()
 	if done := s.calls[id]; done != nil {
 		delete(s.calls, id)
 		s.quietTicks = 0
@@ -120,6 +124,8 @@ func (s *server) handle(request message) []byte {
 // spawn runs task on an idle worker goroutine, or on a new one. No task runs before Make has
 // returned.
 func (s *server) spawn(task func()) {
+	mu.Lock()
+	defer mu.Unlock()
 	if last := len(s.workers) - 1; last >= 0 {
 		worker := s.workers[last]
 		s.workers = s.workers[:last]
@@ -130,7 +136,9 @@ func (s *server) spawn(task func()) {
 		<-s.ready
 		for tasks := make(chan func(), 1); ; task = <-tasks {
 			task()
+			mu.Lock()
 			s.workers = append(s.workers, tasks)
+			mu.Unlock()
 		}
 	}()
 }

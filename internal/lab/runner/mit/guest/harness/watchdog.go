@@ -40,11 +40,15 @@ type methodCall struct {
 
 func (w *watchdog) enter(method string) *methodCall {
 	call := &methodCall{method: method, started: w.ticks}
+	mu.Lock()
+	defer mu.Unlock()
 	w.entered = append(w.entered, call)
 	return call
 }
 
 func (w *watchdog) leave(call *methodCall) {
+	mu.Lock()
+	defer mu.Unlock()
 	for i, entered := range w.entered {
 		if entered == call {
 			w.entered = append(w.entered[:i], w.entered[i+1:]...)
