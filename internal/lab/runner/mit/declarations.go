@@ -3,12 +3,14 @@ package mit
 import (
 	"fmt"
 	"go/ast"
+	"maps"
 	"path/filepath"
+	"slices"
 )
 
 // declarations returns the value of harness.Program.Declarations, with which a warning about an
 // unexported field names the field's line.
-func (p *raftPackage) declarations() map[string]string {
+func (p *raftPackage) declarations() (pairs [][2]string) {
 	locations := map[string]string{}
 	for _, f := range p.files {
 		if f.isHarness {
@@ -31,7 +33,10 @@ func (p *raftPackage) declarations() map[string]string {
 			return true
 		})
 	}
-	return locations
+	for _, key := range slices.Sorted(maps.Keys(locations)) {
+		pairs = append(pairs, [2]string{key, locations[key]})
+	}
+	return pairs
 }
 
 // unexportedFields returns the names of the unexported fields of a type, if it is a struct.

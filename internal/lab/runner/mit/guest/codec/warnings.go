@@ -25,12 +25,15 @@ var (
 )
 
 // OnWarning sets the function that is called once for each distinct warning. It is also called for
-// the warnings that occurred earlier, during package initialization. The argument declarations maps
-// unexported fields, such as "raft.Args.term", to their locations.
-func OnWarning(declarations map[string]string, f func(text string)) {
+// the warnings that occurred earlier, during package initialization. The argument declarations has
+// pairs of an unexported field, such as "raft.Args.term", and its location. It is not a map,
+// which would draw random numbers and so make a seed's run depend on the number of fields.
+func OnWarning(declarations [][2]string, f func(text string)) {
 	onWarning = func(w warning) {
-		if w.field != "" {
-			w.location = declarations[w.field]
+		for _, d := range declarations {
+			if d[0] == w.field {
+				w.location = d[1]
+			}
 		}
 		if w.location != "" {
 			w.text = w.location + ": " + w.text

@@ -45,7 +45,7 @@ type Program struct {
 	// CustomRPC is true if the checkout's labrpc may accept handlers that the course's rejects.
 	CustomRPC bool
 	// Declarations has the locations of unexported fields. See codec.OnWarning.
-	Declarations map[string]string
+	Declarations [][2]string
 }
 
 // mu guards the pending calls, the idle workers and the watchdog's list, which several goroutines
