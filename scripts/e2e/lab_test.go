@@ -137,5 +137,13 @@ func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 		raftarium.state().nodes[0].alive && !document.querySelector("lab-card [aria-disabled]")`)
 	v.use("lab-card .story button")
 	v.waitFor("the stage is at the first step", `raftarium.state().time === verdict.story[0].atMicros`)
+
+	// A story's line may run later than its step, and so later than the stage has been.
+	v.waitFor("the source view is idle", `!document.querySelector("source-view").follower.pending`)
+	eval[any](v.browser, `document.querySelector("source-view").follower.show(
+		{find: "latest", server: verdict.server, atMicros: verdict.endMicros + 2e6})`)
+	v.waitFor("a later line is found, and the stage stays at the step", `(({follower: f}) => !f.pending &&
+		f.execution?.atMicros > verdict.endMicros)(document.querySelector("source-view")) &&
+		raftarium.state().time === verdict.story[0].atMicros`)
 	v.quiet()
 }

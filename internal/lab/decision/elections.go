@@ -82,7 +82,9 @@ func (x *explainer) unrecordedVote(last *event) {
 		vote = cmp.Or(x.during(x.changesIf(Term, rises)), vote) // the server votes for itself
 	}
 	x.follow(vote, 1, aboutVotes)
-	x.follow(x.during(x.changes(Vote)), 0.9, aboutTerms)
+	if last != nil && x.inFocus(last) && !last.startup {
+		x.follow(last, 0.9, aboutTerms)
+	}
 	if x.Handlers && len(x.ran()) > 0 {
 		vote = responsible(x.ran(), nil)
 	}
