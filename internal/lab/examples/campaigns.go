@@ -110,6 +110,15 @@ func (s *server) campaign() []*request {
 	return requests
 }
 
+// checkLastEntry checks that a vote request describes the end of the candidate's log.
+func (s *server) checkLastEntry(r *request, l log) {
+	if len(l) > 0 { // a program may choose the term of an empty log
+		s.world.require(describesEnd, "Your vote request does not describe your last entry",
+			fields("lastLogIndex", len(l), "lastLogTerm", l.lastTerm()),
+			withLabel("Your server sends", r.message().voteRow()))
+	}
+}
+
 // startTerm waits until the server has raised its term. It grants a pre-vote on the way.
 func (s *server) startTerm() {
 	term, resent := s.Term(), 0

@@ -1,4 +1,5 @@
-// Package examples tests one server of a visitor's Raft on every small case of a level.
+// Package examples tests one server of a visitor's Raft on every small case of a level, and on a
+// few large ones.
 //
 // An example brings a server into a state through the API of docs/build-api.md, delivers a message,
 // and compares what the server does with what Raft requires. It reads no variable except
@@ -23,6 +24,9 @@
 //   - Levels 7 and 10: a leader whose followers have confirmed any part of a short log.
 //   - Level 9: a restart after every sequence of up to two votes, timeouts and appends.
 //
+// The large cases (large.go) have long logs, large terms and terms that jump. They run after all
+// small cases.
+//
 // The examples allow pre-votes, no-ops, refusing to repeat a vote, staying with a live leader,
 // cutting the log on a refusal, and committing at a later heartbeat. An old entry may be committed
 // if every server has it, or if it is from the term just before the leader's. If the server's
@@ -40,12 +44,15 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 )
 
-// Example is one small case.
+// Example is one case.
 type Example struct {
 	level int
 	size  int // orders the examples of a level
 	run   func(*world)
 }
+
+// IsLarge reports whether the example is one of those with long logs or large terms.
+func (e Example) IsLarge() bool { return e.size == largeSize }
 
 // all returns the examples of all levels. A level comes after those whose code it uses to prepare
 // a server, and its smallest example comes first.
@@ -56,15 +63,18 @@ var all = sync.OnceValue(func() (list []Example) {
 		slices.SortStableFunc(level, func(a, b Example) int { return cmp.Compare(a.size, b.size) })
 		list = append(list, level...)
 	}
-	return list
+	return append(list, largeExamples()...)
 })
 
-// For returns the examples of a level, followed by those of the earlier levels. Level 0 is the last
-// test, which has all examples.
+// For returns the small examples of a level, those of the earlier levels, and then the large ones
+// in the same order. Level 0 is the last test, which has all examples.
 func For(level int) []Example {
-	return append(Of(level), slices.DeleteFunc(slices.Clone(all()), func(e Example) bool {
+	list := append(Of(level), slices.DeleteFunc(slices.Clone(all()), func(e Example) bool {
 		return level != 0 && e.level >= level
 	})...)
+	small := slices.DeleteFunc(slices.Clone(list), Example.IsLarge)
+	large := slices.DeleteFunc(list, func(e Example) bool { return !e.IsLarge() })
+	return append(small, large...)
 }
 
 // Of returns only the examples that a level adds.

@@ -87,16 +87,22 @@ func (l *leading) failCommit(broken rule, title string, c *call, required int, r
 func (l *leading) checkProgress() {
 	const heartbeats = 3
 	required := l.minCommitIndex()
-	for i := 0; l.lastApplied() < required; i++ {
-		if i == heartbeats+required { // it may apply only one entry at a time
+	if l.world.large {
+		l.exchangeWhileCommitting(required)
+	}
+	for idle := 0; l.lastApplied() < required; idle++ {
+		if idle == heartbeats+min(required, maxNoOps) { // it may apply only one entry at a time
 			if l.level == 5 {
 				return // committing is the subject of level 7
 			}
 			l.failCommit(commits, "Your leader did not commit an entry that a majority has",
 				l.lastReply, required, l.replicasNote(required))
 		}
+		before := l.lastApplied()
 		l.appends = nil
-		l.nextAppend(2)
+		if l.nextAppend(2); l.lastApplied() > before {
+			idle = -1
+		}
 	}
 	if l.level != 5 {
 		return
@@ -111,6 +117,19 @@ func (l *leading) checkProgress() {
 				"leaderCommit",
 				withNote(fields("leaderCommit", required), l.replicasNote(required)))
 		}
+	}
+}
+
+// exchangeWhileCommitting lets a peer that has the whole log reply to further heartbeats, for as
+// long as that helps. A leader may commit only a limited number of entries for each reply.
+func (l *leading) exchangeWhileCommitting(required int) {
+	peer := slices.Index(l.progress, l.commands) + 2
+	for i, before := 0, -1; peer >= 2 && before < l.lastApplied(); i++ {
+		if before = l.lastApplied(); before >= required {
+			return
+		}
+		skipIf(i == maxExchanges)
+		l.confirm(l.exchange(l.peer(peer)))
 	}
 }
 

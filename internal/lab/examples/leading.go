@@ -11,10 +11,14 @@ import (
 // silent is the progress of a peer that never replies.
 const silent = -1
 
+// maxNoOps is the number of entries that a leader may add by itself before a command.
+const maxNoOps = 12
+
 // leaderCase is a leader whose peers confirm different parts of its log.
 type leaderCase struct {
 	level        int
 	own, peerLog log // the logs before the election
+	after        int // the leader's term is later than this one
 	// padding is a number of commands that all peers get at once, and commands the number that
 	// follow one by one.
 	padding, commands int
@@ -117,7 +121,8 @@ func (c leaderCase) run(w *world) {
 	if c.stale {
 		held = append(held, l.staleReply())
 	}
-	if s.seedLog(c.own); c.level == 10 && len(c.own) > 0 {
+	s.seedLog(c.own)
+	if s.enterTerm(c.after, c.own); c.level == 10 && len(c.own) > 0 {
 		s.campaign() // another server may have led this term, and may have other entries
 	}
 	w.addRows(c.own.row("Its log was"))
@@ -189,7 +194,7 @@ func (l *leading) addCommand() {
 		l.world.require(describesLog, "Your leader gave a command an index that is already taken",
 			fields("index", len(l.log)+1), fields("index", index))
 	}
-	skipIf(index > maxEntries)
+	skipIf(index > len(l.log)+1+maxNoOps)
 	for len(l.log) < index-1 {
 		l.log = append(l.log, entry{Term: l.term}) // a no-op that it has not yet sent
 	}
@@ -202,15 +207,17 @@ func (l *leading) addCommand() {
 // reply, but returns it.
 func (l *leading) replicate(id int) exchange {
 	var first exchange
+	repeats := 0
 	for i, last := 0, len(l.log); ; i++ {
 		x := l.exchange(l.peer(id))
 		if x.confirmed >= last {
 			return x
 		}
-		if i == 0 || string(x.request.Payload) != string(first.request.Payload) {
-			first = x // the first of a series of equal requests
+		if repeats++; i == 0 || string(x.request.Payload) != string(first.request.Payload) {
+			first, repeats = x, 0 // the first of a series of equal requests
 		}
 		if i == maxExchanges {
+			skipIf(l.world.large && repeats < maxExchanges/2) // it may send a long log in parts
 			l.failToReplicate(first)
 		}
 		l.confirm(x)

@@ -1,6 +1,6 @@
 package examples
 
-// This file enumerates small logs, and decodes messages.
+// This file builds and enumerates logs, and decodes messages.
 
 import (
 	"encoding/json"
@@ -19,10 +19,37 @@ type entry struct {
 // firstCommand is the first command that an example sends to a leader. No log contains it.
 const firstCommand = 901
 
-func (l log) entries() []entry {
-	entries := make([]entry, len(l))
-	for i, term := range l {
-		entries[i] = entry{term, 100*term + i + 1}
+// A command is a multiple of its entry's term, plus the index. The short form takes less space in
+// the values beside the code.
+const shortBase, longBase = 100, 10_000
+
+func commandOf(term, index int) int {
+	if index < shortBase && term < firstCommand/shortBase {
+		return shortBase*term + index
+	}
+	return longBase*term + index
+}
+
+// termOf returns the term from which commandOf has built a command.
+func termOf(command int) int {
+	if command < longBase {
+		return command / shortBase
+	}
+	return command / longBase
+}
+
+// logOf returns a log of n entries from one term.
+func logOf(n, term int) log { return slices.Repeat(log{term}, n) }
+
+// then returns a copy of l with n more entries from a term.
+func (l log) then(n, term int) log { return slices.Concat(l, logOf(n, term)) }
+
+func (l log) entries() []entry { return l.entriesAfter(0) }
+
+func (l log) entriesAfter(previous int) []entry {
+	entries := make([]entry, len(l)-previous)
+	for i, term := range l[previous:] {
+		entries[i] = entry{term, commandOf(term, previous+i+1)}
 	}
 	return entries
 }

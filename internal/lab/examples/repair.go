@@ -15,6 +15,16 @@ type repairCase struct {
 	shared         int // the number of the follower's entries that the leader has too
 }
 
+// newRepairCase returns the case in which a leader with the log theirs sends the entries from
+// previous+1 to end.
+func newRepairCase(own, theirs log, previous, end int) repairCase {
+	term, shared := max(own.lastTerm(), theirs.lastTerm(), 1), commonPrefixLen(own, theirs)
+	if own.lastTerm() == term && shared < len(own) {
+		term++ // the leader of that term would have all of the follower's entries
+	}
+	return repairCase{own, theirs[:end], previous, term, shared}
+}
+
 func repairExamples() (list []Example) {
 	// Several leaders' logs lead to the same request. The one that shares most is the strictest.
 	cases := map[string]*repairCase{}
@@ -33,13 +43,9 @@ func repairExamples() (list []Example) {
 		if !canCoexist(own, theirs) {
 			continue
 		}
-		term, shared := max(own.lastTerm(), theirs.lastTerm(), 1), commonPrefixLen(own, theirs)
-		if own.lastTerm() == term && shared < len(own) {
-			term++ // the leader of that term would have all of the follower's entries
-		}
 		for end := range len(theirs) + 1 {
 			for previous := range end + 1 {
-				add(repairCase{own, theirs[:end], previous, term, shared})
+				add(newRepairCase(own, theirs, previous, end))
 			}
 		}
 	}
@@ -133,13 +139,16 @@ func (c *repairCase) fail(w *world, required log, actual []entry, fits bool) {
 	w.fail(broken, title, wanted, withNote(shown, fmt.Sprintf(format, i+1)))
 }
 
+// maxRead is the number of entries at the end of a log that readLog tries to observe.
+const maxRead = 14
+
 // readLog returns the server's log, with zeros for what cannot be observed. The server's vote
 // request shows the end of the log. In a thorough run it wins, and sends its log to an empty peer.
 func (s *server) readLog() []entry {
 	w, requests := s.world, s.campaign()
 	m := requests[0].message()
-	entries := make([]entry, min(m.LastLogIndex, maxEntries))
-	if len(entries) > 0 && len(entries) == m.LastLogIndex {
+	entries := make([]entry, max(m.LastLogIndex, 0))
+	if len(entries) > 0 {
 		entries[len(entries)-1].Term = m.LastLogTerm
 	}
 	if !w.thorough {
@@ -153,7 +162,8 @@ func (s *server) readLog() []entry {
 			x := s.exchange(peer)
 			sent := x.request.message()
 			copy(read[min(sent.PrevLogIndex, len(read)):], sent.Entries)
-			if !slices.ContainsFunc(read, func(e entry) bool { return e.Command == 0 }) {
+			tail := read[max(len(read)-maxRead, 0):]
+			if !slices.ContainsFunc(tail, func(e entry) bool { return e.Command == 0 }) {
 				entries = read
 				return
 			}
@@ -167,7 +177,7 @@ func (s *server) readLog() []entry {
 // appliedEntries returns the entries that a follower has applied, in that order.
 func (s *server) appliedEntries() (entries []entry) {
 	for _, a := range s.applied {
-		entries = append(entries, entry{int(a.Command) / 100, int(a.Command)})
+		entries = append(entries, entry{termOf(int(a.Command)), int(a.Command)})
 	}
 	return entries
 }

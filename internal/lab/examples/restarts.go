@@ -25,15 +25,20 @@ func restartExamples() (list []Example) {
 	for _, steps := range sequences {
 		for _, check := range []restartStep{(*restartCase).checkVote, (*restartCase).checkLog} {
 			list = append(list, Example{9, len(steps), func(w *world) {
-				c := &restartCase{server: w.start(1, 5)}
-				for _, step := range append(slices.Clone(steps), (*restartCase).crash, check) {
-					c.pause()
-					step(c)
-				}
+				w.restartAfter(steps, check)
 			}})
 		}
 	}
 	return append(list, Example{9, 2, leaderRestarts})
+}
+
+// restartAfter restarts a server after some events, and then checks it.
+func (w *world) restartAfter(events []restartStep, check restartStep) {
+	c := &restartCase{server: w.start(1, 5)}
+	for _, step := range append(slices.Clone(events), (*restartCase).crash, check) {
+		c.pause()
+		step(c)
+	}
 }
 
 func (c *restartCase) vote()           { c.voteIn(c.Term() + 1) }
@@ -74,6 +79,13 @@ func (c *restartCase) storeAfter(previous, term int) {
 	c.log = slices.Concat(c.log[:previous], log{term})
 	skipIf(!c.receiveAppend(term, c.log, previous, c.committed).Success)
 	c.show()
+}
+
+// storeLog replicates a whole log to a server that has none.
+func (c *restartCase) storeLog(l log) {
+	c.log = l
+	c.seedLog(l)
+	c.world.addRows(l.row("Its log was"))
 }
 
 func (c *restartCase) crash() {

@@ -95,11 +95,8 @@ func (m *message) appendRow() row {
 	return r
 }
 
-// maxEntries is the number of entries that a row shows. Only a faulty server has more.
-const maxEntries = 14
-
 var (
-	commandField = regexp.MustCompile(`\bcommand(:| =) \d{3}\b( → \d{3}\b)?`)
+	commandField = regexp.MustCompile(`\bcommand(:| =) \d{3,}\b( → \d{3,}\b)?`)
 	digits       = regexp.MustCompile(`\d+`)
 )
 
@@ -120,7 +117,7 @@ func nameCommands(e *verdict.Example) {
 	rows := append(slices.Clone(e.Given), e.Required, e.Actual)
 	for i := range rows {
 		r := &rows[i]
-		r.Entries = slices.Clone(r.Entries[:min(len(r.Entries), maxEntries)])
+		r.Entries = slices.Clone(r.Entries)
 		for k, shown := range r.Entries {
 			r.Entries[k].Command = letter(shown.Command)
 		}
@@ -143,7 +140,8 @@ var jsonKey = regexp.MustCompile(`"(\w+)":`)
 func formatValue(value string) string {
 	const maxLength = 160
 	if len(value) > maxLength {
-		value = strings.ToValidUTF8(value[:maxLength], "") + "…"
+		// The start of a number would look like another number.
+		value = strings.TrimRight(strings.ToValidUTF8(value[:maxLength], ""), "0123456789") + "…"
 	}
 	return strings.ReplaceAll(jsonKey.ReplaceAllString(value, "$1: "), ",", ", ")
 }

@@ -24,6 +24,8 @@ var (
 			"date as its own."}
 	restriction = rule{verdict.Safety, "votesLawful", "5.4.1",
 		"A server votes only for a candidate whose log is at least as up to date as its own."}
+	describesEnd = rule{verdict.Safety, "votesLawful", "5.4.1",
+		"A vote request has the index and the term of the candidate's last entry."}
 	terms = rule{verdict.Safety, "termsGrow", "5.1",
 		"A server rejects messages from earlier terms, and becomes a follower when it sees a " +
 			"later term."}

@@ -91,6 +91,7 @@ func (s *server) record(e jsraft.Effects, event func() row) {
 	w.calls++
 	w.foreign = w.foreign || s.MissedField()
 	if s.last = (&call{Effects: e, event: event}); e.Failure != nil {
+		skipIf(w.large && s.ExceededLimit())
 		w.crash(s.last)
 	}
 	for _, r := range e.Requests {
@@ -183,7 +184,7 @@ func (s *server) receiveAppend(term int, l log, previous, commit int) *message {
 	if s.id == from {
 		from--
 	}
-	entries, _ := json.Marshal(l.entries()[previous:])
+	entries, _ := json.Marshal(l.entriesAfter(previous))
 	return s.receive(from, appendEntries, fmt.Appendf(nil, `{"term":%d,"leaderId":%d,`+
 		`"prevLogIndex":%d,"prevLogTerm":%d,"entries":%s,"leaderCommit":%d}`,
 		term, from, previous, previousTerm, entries, commit))
@@ -192,13 +193,32 @@ func (s *server) receiveAppend(term int, l log, previous, commit int) *message {
 // seedLog replicates a log to the server, without committing it.
 func (s *server) seedLog(l log) {
 	skipIf(len(l) > 0 && s.Term() > l.lastTerm())
+	skipIf(len(l)/s.world.style.maxBatch > maxExchanges)
 	for stored := 0; stored < len(l); {
 		end := stored + min(len(l)-stored, s.world.style.maxBatch)
 		if !s.receiveAppend(l.lastTerm(), l[:end], stored, 0).Success {
+			skipIf(s.world.large)
 			s.show()
 			s.failSuccess(true)
 		}
 		stored = end
+	}
+	// A server need not store more entries at once than its own leader would send.
+	skipIf(s.world.large && len(l) > 0 && !s.endsLike(l))
+}
+
+// endsLike reports whether the server's replies to heartbeats show that its log ends where l does.
+func (s *server) endsLike(l log) bool {
+	term := l.lastTerm()
+	return !s.receiveAppend(term, l.then(1, term), len(l)+1, 0).Success &&
+		s.receiveAppend(term, l, len(l), 0).Success
+}
+
+// enterTerm makes a server with the log l a follower in a term, unless it has reached that term.
+func (s *server) enterTerm(term int, l log) {
+	if s.Term() < term {
+		s.receiveAppend(term, l, len(l), 0)
+		skipIf(s.Term() != term || s.Role() != follower)
 	}
 }
 

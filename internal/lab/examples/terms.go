@@ -16,7 +16,7 @@ func termExamples() (list []Example) {
 		for offset := -1; offset <= 1; offset++ {
 			add := func(deliver func(*termCase)) {
 				list = append(list, Example{4, size, func(w *world) {
-					deliver(newTermCase(w, role, offset))
+					deliver(newTermCase(w, role, 0, offset))
 				}})
 			}
 			if role != leader || offset != 0 { // a term has only one leader
@@ -30,9 +30,13 @@ func termExamples() (list []Example) {
 	return list
 }
 
-func newTermCase(w *world, role string, offset int) *termCase {
+// newTermCase prepares a server that starts in the term start, for a message whose term differs
+// from its own by offset.
+func newTermCase(w *world, role string, start, offset int) *termCase {
 	s := w.start(1, 3)
+	s.enterTerm(start, nil)
 	c := &termCase{server: s, role: role, old: s.campaign()[0]}
+	s.enterTerm(s.Term()-offset-1, nil) // only for a message that is several terms old
 	switch role {
 	case follower:
 		first := termCase{server: s, role: candidate, own: s.Term(), term: s.Term() + 1}

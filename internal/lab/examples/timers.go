@@ -5,8 +5,11 @@ package examples
 import (
 	"fmt"
 
+	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/raft"
 )
+
+const timedOutAfterHeartbeat = "Your server timed out right after it heard from the leader"
 
 func heartbeatExamples() (list []Example) {
 	for _, l := range []log{{}, {1}} {
@@ -17,8 +20,8 @@ func heartbeatExamples() (list []Example) {
 				}
 			}
 			list = append(list, Example{1, len(l), func(w *world) {
-				w.checkTimerReset("Your server timed out right after it heard from the leader",
-					prepare, func(s *server) { s.receiveAppend(1, l, 0, 0) })
+				w.checkTimerReset(timedOutAfterHeartbeat, prepare,
+					func(s *server) { s.receiveAppend(1, l, 0, 0) })
 			}})
 		}
 		list = append(list, Example{1, len(l) - 1, func(w *world) {
@@ -59,8 +62,10 @@ func (s *server) failToCampaign() {
 	}
 	w.addRows(row{Label: "Then", Note: "No more messages arrive."})
 	actual := withNote(s.state(), "It waits forever.")
-	if s.Due() > s.Now+maxWait {
+	if s.Due() == step.Never {
 		actual.Note = "Its election timer is not running, so it waits forever."
+	} else if s.Due() > s.Now+maxWait {
+		actual.Note = fmt.Sprintf("It waits for more than %d seconds.", maxWait/raft.Second)
 	}
 	w.fail(broken, "Your server never starts the next election",
 		note("It starts an election after its timeout."), actual)

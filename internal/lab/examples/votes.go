@@ -5,20 +5,20 @@ package examples
 import (
 	"cmp"
 	"fmt"
-	"slices"
 )
 
 // voteEvent is a vote request, or the server's own election timeout if from is 0.
 type voteEvent struct {
-	from    int
-	newTerm bool
+	from int
+	jump int // the request's term minus the server's
+	log  log // the candidate's
 }
 
 func voteExamples() (list []Example) {
 	for length := 1; length <= 3; length++ {
-		for _, events := range tuples(length, voteEvent{2, false}, voteEvent{3, false},
-			voteEvent{2, true}, voteEvent{3, true}, voteEvent{}) {
-			if !events[0].newTerm && events[length-1].from != 0 {
+		for _, events := range tuples(length, voteEvent{from: 2}, voteEvent{from: 3},
+			voteEvent{from: 2, jump: 1}, voteEvent{from: 3, jump: 1}, voteEvent{}) {
+			if events[0].jump == 0 && events[length-1].from != 0 {
 				list = append(list, Example{3, length, func(w *world) {
 					w.voteSequence(3, events)
 				}})
@@ -39,16 +39,13 @@ func (w *world) voteSequence(size int, events []voteEvent) {
 			votedFor[s.Term()] = s.id
 			continue
 		}
-		term := max(s.Term(), 1)
-		if e.newTerm {
-			term = s.Term() + 1
-		}
+		term := max(s.Term()+e.jump, 1)
 		s.pause()
-		reply := s.receiveVoteRequest(e.from, term, nil)
+		reply := s.receiveVoteRequest(e.from, term, e.log)
 		s.show()
 		switch earlier := votedFor[term]; {
 		case earlier == 0 && !reply.VoteGranted:
-			skipIf(s.Term() < term && s.grantsAfterTimeout(term, nil))
+			skipIf(s.Term() < term && s.grantsAfterTimeout(term, e.log))
 			w.failVote(grants, "Your server refused a vote that it had not yet given", true,
 				fmt.Sprintf("It has not voted in term %d.", term))
 		case earlier != 0 && earlier != e.from && reply.VoteGranted:
@@ -112,12 +109,6 @@ func upToDateExamples() (list []Example) {
 			}
 		}
 	}
-	// These expose comparing numbers as strings, and combining term and index in one number.
-	long := slices.Repeat(log{1}, 11)
-	for _, short := range []log{{2}, {1, 1}} {
-		add(short, long)
-		add(long, short)
-	}
 	return list
 }
 
@@ -125,7 +116,9 @@ func (w *world) compareLogs(own, theirs log) {
 	s := w.start(1, 5)
 	s.seedLog(own)
 	s.pause()
-	w.addRows(own.row("Its log was"), theirs.row("The candidate's log"))
+	if w.traced { // the candidate's log can be too long to list in every attempt
+		w.addRows(own.row("Its log was"), theirs.row("The candidate's log"))
+	}
 	term := max(own.lastTerm(), theirs.lastTerm()) + 1 + len(own)%2
 	granted := s.receiveVoteRequest(2, term, theirs).VoteGranted
 	s.show()

@@ -19,6 +19,7 @@ type world struct {
 	style    style
 	traced   bool // record the lines that run
 	thorough bool // read the whole log, which is too slow to do for every example
+	large    bool // the example is skipped if a correct program may be too slow for it
 
 	servers []*server
 	calls   int
@@ -114,6 +115,7 @@ func (w *world) fail(broken rule, title string, required, actual row) {
 			last.Lines = []verdict.Line{{File: v.Program, Number: c.wrongLine, Main: true}}
 		}
 	}
+	abbreviate(e)
 	nameCommands(e)
 	last.Text = e.Actual.String()
 	for _, r := range append(slices.Clone(e.Given), e.Required) {

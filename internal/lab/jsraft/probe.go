@@ -76,6 +76,14 @@ func (p *Probe) Due() raft.Time { return slices.Min(p.process.timers[:]) }
 // and that the program's own messages may have.
 func (p *Probe) MissedField() bool { return p.process.missedField }
 
+// ExceededLimit reports whether the server has failed because it exceeded a limit on work, output,
+// memory or nested calls.
+func (p *Probe) ExceededLimit() bool {
+	f := p.process.result.Failure
+	return f != nil && (f.Kind == step.BusyLoop || f.Kind == step.Output || f.Kind == step.Memory ||
+		f.Text == endlessRecursion.problem().text)
+}
+
 // Start constructs the server in a cluster of the given size, and calls onStart.
 func (p *Probe) Start(servers int) Effects {
 	s := p.process

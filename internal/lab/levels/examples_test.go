@@ -70,7 +70,8 @@ func TestCorrectAnswersPassTheExamplesOfTheirLevel(t *testing.T) {
 	}
 }
 
-func TestUnusualRaftsPassTheExamples(t *testing.T) {
+// unusualRafts returns correct programs in other styles, by name.
+func unusualRafts(t *testing.T) map[string]string {
 	sources := map[string]string{}
 	paths, _ := filepath.Glob("testdata/complete/*.js")
 	for _, path := range paths {
@@ -86,11 +87,15 @@ func TestUnusualRaftsPassTheExamples(t *testing.T) {
 	for _, l := range levels.All()[len(requiredLevels()):] {
 		sources[l.ID] = l.Solution()
 	}
+	return sources
+}
+
+func TestUnusualRaftsPassTheExamples(t *testing.T) {
 	var list []examples.Example
 	for _, l := range requiredLevels() {
 		list = append(list, sample(l, 8)...)
 	}
-	for name, source := range sources {
+	for name, source := range unusualRafts(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := mustPassExamples(t, source, list)

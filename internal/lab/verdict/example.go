@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Example describes a small case in which one server, S1, did not do what Raft requires.
+// Example describes a case in which one server, S1, did not do what Raft requires.
 type Example struct {
 	// Level is the number of the level whose rule the example tests. The mistake may be elsewhere.
 	Level int `json:"level"`
@@ -25,7 +25,8 @@ type Example struct {
 // Row is one line in the picture of an example. Only Label is always set.
 type Row struct {
 	Label string `json:"label"`
-	// Entries is nil if the row shows no entries, and empty if it shows that there are none.
+	// Entries is nil if the row shows no entries, and empty if it shows that there are none. A long
+	// log is abbreviated: it has its first and last entry, but omits others, so its indexes jump.
 	Entries []Entry `json:"entries,omitzero"`
 	Message bool    `json:"message,omitempty"` // the row is a message, and not a server's state
 	Fields  []Field `json:"fields,omitempty"`
@@ -35,7 +36,10 @@ type Row struct {
 // Parts returns the row's entries, its fields and its note as text, and omits those that it lacks.
 func (r Row) Parts() (parts []string) {
 	var entries, fields []string
-	for _, e := range r.Entries {
+	for i, e := range r.Entries {
+		if i > 0 && e.Index > r.Entries[i-1].Index+1 {
+			entries = append(entries, "…")
+		}
 		entries = append(entries, e.String())
 	}
 	if r.Entries != nil {

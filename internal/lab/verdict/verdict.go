@@ -22,7 +22,7 @@ type Verdict struct {
 	At     int64  `json:"atMicros"`         // time of the marked step
 	End    int64  `json:"endMicros"`        // end of the run, after the last step of Story
 
-	// Example is set if one server failed a small example of a level. There is then no run, so
+	// Example is set if one server failed an example of a level. There is then no run, so
 	// Seed is 0, and Story only repeats the example.
 	Example *Example `json:"example,omitempty"`
 

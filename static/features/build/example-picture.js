@@ -16,19 +16,34 @@ import { labText } from "../lab/lab-text.js";
 
 const TERM_COLOURS = 8; // theme.Terms
 const MAX_WIDE_COLUMNS = 4;
+const MAX_NARROW_NUMBER = 999; // the largest index or term that fits a narrow column
+const GAP = 0; // stands among a picture's indexes for those that were omitted
 const WRONG = html`<span class="unseen">wrong</span>`;
 
 /** @param {Entry} entry */
-const entryMarkup = ({ index, term, command, committed, wrong }) => html`<span class="entry"
+export const entryMarkup = ({ index, term, command, committed, wrong }) => html`<span class="entry"
 	data-colour="${term > 0 ? (term - 1) % TERM_COLOURS + 1 : 0}" ${committed && "data-committed"} ${wrong && "data-wrong"}
 	><span class="unseen">entry ${index}</span> <b translate="no">${command || (term ? "–" : "?")}</b>
 	${term > 0 && html`<small data-term="${term}"><span>term ${term}</span></small>`}
 	${committed && html`<span class="unseen">committed</span>`} ${wrong && WRONG}</span>`;
 
+/**
+ * columnsOf returns the index of each column. The lab abbreviates long logs, so there may be gaps.
+ * @param {Entry[]} entries of all rows
+ */
+function columnsOf(entries) {
+	const indexes = [...new Set(entries.map(entry => entry.index))].sort((a, b) => a - b);
+	return indexes.flatMap((index, i) => (index > indexes[i - 1] + 1 ? [GAP, index] : [index]));
+}
+
 /** @param {Entry[]} entries @param {number[]} indexes of the picture's columns */
 function entriesMarkup(entries, indexes) {
 	if (entries.length === 0) return html`<span class="entries none">no entries</span>`;
-	return html`<span class="entries">${indexes.map(index => {
+	return html`<span class="entries">${indexes.map((index, i) => {
+		if (index === GAP) {
+			const isInside = entries[0].index <= indexes[i - 1] && entries[entries.length - 1].index >= indexes[i + 1];
+			return html`<span class="gap">${isInside && "…"}</span>`;
+		}
 		const entry = entries.find(e => e.index === index);
 		return entry ? entryMarkup(entry) : html`<span></span>`;
 	})}</span>`;
@@ -46,11 +61,15 @@ const rowMarkup = ({ label, entries, message, fields = [], note }, kind, indexes
 
 /** exampleMarkup returns the picture. @param {Example} example */
 export function exampleMarkup({ given, required, actual }) {
-	const used = [...given, required, actual].flatMap(row => row.entries ?? []).map(entry => entry.index);
-	const indexes = [...new Set(used)].sort((a, b) => a - b), narrow = indexes.length > MAX_WIDE_COLUMNS;
-	return html`<dl class="example" ${narrow && "data-narrow"}>
+	const entries = [...given, required, actual].flatMap(row => row.entries ?? []);
+	const indexes = columnsOf(entries), large = entries.some(({ index, term }) => Math.max(index, term) > MAX_NARROW_NUMBER);
+	const narrow = large || indexes.length > MAX_WIDE_COLUMNS;
+	/** @param {number} index */
+	const heading = index => (index === GAP ? html`<span class="gap"></span>`
+		: html`<span><span>${narrow ? index : `entry ${index}`}</span></span>`);
+	return html`<dl class="example" ${narrow && "data-narrow"} ${large && "data-large"}>
 		${indexes.length > 0 && html`<div class="indexes" aria-hidden="true"><dt></dt><dd><span class="entries"
-			>${indexes.map(index => html`<span>${narrow ? index : `entry ${index}`}</span>`)}</span></dd></div>`}
+			>${indexes.map(heading)}</span></dd></div>`}
 		${given.map(row => rowMarkup(row, "given", indexes))}
 		${rowMarkup(required, "required", indexes)}${rowMarkup(actual, "actual", indexes)}</dl>`;
 }

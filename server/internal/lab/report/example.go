@@ -76,10 +76,26 @@ func writeRow(w io.Writer, row verdict.Row, width int, wrong bool) {
 	if len(parts) == 0 {
 		fmt.Fprintln(w, strings.TrimRight(lead, " "))
 	}
+	if len(row.Entries) > 0 {
+		parts = append(wrapEntries(parts[0], columns-len(lead)), parts[1:]...)
+	}
 	for _, part := range parts {
 		paragraph(w, lead, part, wrong)
 		lead = strings.Repeat(" ", len(lead))
 	}
+}
+
+// wrapEntries splits a list of entries into lines that are shorter than width. It does not split an
+// entry.
+func wrapEntries(entries string, width int) (lines []string) {
+	line := ""
+	for entry := range strings.SplitAfterSeq(entries, "] ") {
+		if line != "" && utf8.RuneCountInString(line+entry) >= width {
+			lines, line = append(lines, line), ""
+		}
+		line += entry
+	}
+	return append(lines, line)
 }
 
 func marker(sign string, wrong bool) string {

@@ -38,7 +38,7 @@ func (r *Report) writeLevel(w io.Writer) {
 	case r.Level.Passed:
 		paragraph(w, "", r.Program+" passes "+r.Level.name()+".", plain)
 		fmt.Fprintf(w, "One server did what Raft requires in %s.\n",
-			humanize.Count(r.Level.Examples, "small example"))
+			humanize.Count(r.Level.Examples, "example"))
 	default:
 		paragraph(w, "", r.Program+" does not pass "+r.Level.name()+".", plain)
 	}
