@@ -21,6 +21,7 @@ func TestAnOptionalLevelAddsItsSectionToTheVisitorsFile(t *testing.T) {
 	})`, own)
 
 	v.run(chromedp.Navigate(url + "/?build=snapshots"))
+	v.runOpenedLevel()
 	v.waitFor("the verdict names the omission",
 		`document.querySelector("result-card")?.textContent.includes("without applying the snapshot")`)
 	want := strings.TrimSuffix(own, "}\n") + "\n" + snapshots.Addition() + "}\n"

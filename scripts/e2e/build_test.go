@@ -20,6 +20,8 @@ const (
 		document.querySelector("code-editor .listing"))`
 	// resultIs is true if the result card is in a state, with its final run on the stage.
 	resultIs = `document.querySelector("result-card[data-state=%s][data-staged] .note:empty")`
+	// levelIsReady is true if a level is open, and its tests have not been started.
+	levelIsReady = `document.querySelector("result-card[data-state=ready]")`
 	// toBlankLine puts the cursor on the blank line after a starter's instruction for a level.
 	toBlankLine = `(editor => {
 		const lines = editor.value.split("\n");
@@ -63,6 +65,13 @@ func (v visitor) awaitResult(state string) {
 	}
 }
 
+// runOpenedLevel waits for a level to open, and runs its tests.
+func (v visitor) runOpenedLevel() {
+	v.t.Helper()
+	v.waitFor("the level waits for its first test", levelIsReady)
+	v.pressCtrlEnter()
+}
+
 func (v visitor) awaitLevel(title string) {
 	v.t.Helper()
 	v.waitFor(title+" is open", `document.querySelector("level-task h2")?.textContent === %q`, title)
@@ -72,6 +81,8 @@ func (v visitor) awaitLevel(title string) {
 func TestTheFirstLevelIsSolvedInTheEditor(t *testing.T) {
 	first, second := levels.All()[0], levels.All()[1]
 	v := newVisitor(t, served(t).url+"/?build", "mouse", 1366, 625)
+	v.opensCalmly("the first level")
+	v.use("run-bar .run")
 	v.awaitResult("failed")
 	v.waitFor("the wrong step is current", `document.querySelector("result-card [aria-current] strong")`)
 	v.shot("build-failure")
@@ -96,6 +107,7 @@ func TestTheFirstLevelIsSolvedInTheEditor(t *testing.T) {
 	solved := eval[string](v.browser, editorCode)
 	v.use("result-card .next")
 	v.awaitLevel(second.Title)
+	v.opensCalmly("the level after a pass")
 	if got := eval[string](v.browser, editorCode); got != solved {
 		t.Errorf("the second level starts from\n%s\nwant the visitor's code", got)
 	}
@@ -135,12 +147,15 @@ func (v visitor) useTheSolutionAndUndoIt(level levels.Level) {
 // TestTheLastLevelLeadsToTheLastTestAndTheFullView starts from our code of the earlier levels.
 func TestTheLastLevelLeadsToTheLastTestAndTheFullView(t *testing.T) {
 	v := newVisitor(t, served(t).url+"/?build=10", "mouse", 1366, 625)
+	v.runOpenedLevel()
 	v.awaitResult("failed")
 	v.click("result-card .lines [data-main] button")
 	v.waitFor("the step's line is marked", editorRoot+`.querySelector("[aria-current]")`)
 	v.shot("build-figure-8")
 	v.levelFits("the story of Figure 8", 16)
 
+	eval[any](v.browser, toBlankLine, 10)
+	v.write("/* edited */") // an unedited section skips the examples
 	v.use("run-bar .run")
 	v.waitFor("the example shows an entry that must not be committed", `
 		document.querySelector(".example .actual .entry[data-committed][data-wrong]") &&
@@ -149,6 +164,7 @@ func TestTheLastLevelLeadsToTheLastTestAndTheFullView(t *testing.T) {
 		.some(note => /index = \d/.test(note.textContent))`)
 	v.shot("build-example")
 	v.levelFits("a failing example", 16)
+	eval[any](v.browser, `document.querySelector("code-editor").stepHistory("undo")`)
 	eval[any](v.browser, toBlankLine, 10)
 	v.write(lastFix)
 	v.pressCtrlEnter()
@@ -156,6 +172,7 @@ func TestTheLastLevelLeadsToTheLastTestAndTheFullView(t *testing.T) {
 
 	v.use("result-card .next")
 	v.awaitLevel(levels.Final().Title)
+	v.runOpenedLevel()
 	v.waitFor("the last test shows its progress", `document.querySelector("result-card progress")?.value > 0`)
 	v.awaitResult("passed")
 	text := eval[string](v.browser, `document.querySelector("result-card").innerText`)
@@ -191,6 +208,7 @@ func TestCodeThatNeverRanDoesNotCountAsHung(t *testing.T) {
 		postMessage() { queueMicrotask(() => this.onerror({ message: "aborted" })); }
 	}`)
 	v.run(chromedp.Navigate(url + "/?build=1"))
+	v.runOpenedLevel()
 	v.waitFor("the lab has stopped", `document.querySelector("result-card[data-state=stopped]")`)
 	if eval[bool](v.browser, `"raftarium.build.1.running" in localStorage`) {
 		t.Error("the next visit would say that the code may hang")
@@ -211,7 +229,10 @@ func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
 	const savedWork = `import("./features/build/saved-work.js").then(m => new m.SavedWork())`
 	eval[any](v.browser, savedWork+`.then(work => work.beginRun())`)
 	v.run(chromedp.Navigate(url + "/?build=1&lang=de"))
-	v.awaitResult("failed") // our own starter does not hang
+	v.opensCalmly("a phone") // our own starter does not hang
+	v.translated()
+	v.use("run-bar .run")
+	v.awaitResult("failed")
 	first := levels.All()[0]
 	eval[any](v.browser, savedWork+`.then(work => { work.save(%q, %q); work.beginRun(); })`,
 		first.ID, first.Starter()+"// edited")
@@ -219,6 +240,7 @@ func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
 	v.waitFor("the tests wait for the visitor", `document.querySelector("result-card[data-state=held]")`)
 	eval[any](v.browser, `document.querySelector("run-bar .run").click(), 1`)
 	v.run(chromedp.Reload()) // a test that the visitor interrupts does not count as hung
+	v.runOpenedLevel()
 	v.awaitResult("failed")
 	v.use("run-bar .hint")
 	v.waitFor("the code and a hint are shown", `document.querySelector("level-help .text p")?.checkVisibility() &&
@@ -246,7 +268,10 @@ func (w *webDriver) solveFirstLevel(site string) {
 	w.t.Helper()
 	w.navigate(site + "/?build=1")
 	w.waitFor("the task is shown", `document.querySelector("level-task h2")`)
-	w.waitFor("the lab has started", `document.querySelector("result-card:not([data-state=loading])")`)
+	w.waitFor("the level waits for its first test", levelIsReady)
+	w.click("run-bar .run")
+	w.waitFor("the lab has started",
+		`document.querySelector("result-card:not([data-state=ready], [data-state=loading])")`)
 	w.waitFor("the starter fails", `document.querySelector("result-card[data-state=failed]")`)
 	w.waitFor("its run is on the stage", resultIs, "failed")
 	w.waitFor("the cursor is in the editor", toBlankLine, 1)

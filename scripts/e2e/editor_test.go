@@ -116,6 +116,7 @@ func (v visitor) checkTypingAcrossLines() {
 func TestCodeMirrorCompletesFoldsAndUndoes(t *testing.T) {
 	testenv.Program(t, "npm")
 	v := newVisitor(t, served(t).url+"/?build=1", "keyboard", 1366, 625)
+	v.runOpenedLevel()
 	v.awaitResult("failed")
 	v.waitFor("CodeMirror shows the step's line", editorRoot+`.querySelector(".cm-line[aria-current]")`)
 	const lastSection = `[...` + editorRoot + `.querySelectorAll(".cm-line")]
@@ -140,6 +141,12 @@ func TestCodeMirrorCompletesFoldsAndUndoes(t *testing.T) {
 	v.waitFor("the field is completed and indented",
 		editorCode+`.includes("\n    request.prevLogTerm\n")`)
 	v.checkEditing()
+
+	eval[any](v.browser, toBlankLine, 2)
+	v.typeText("this.ro")
+	v.waitFor("names are offered", editorRoot+`.querySelector("[role=listbox]")`)
+	v.pressCtrlEnter()
+	v.is("running the tests closes the list", "!"+editorRoot+`.querySelector("[role=listbox]")`)
 	v.quiet()
 }
 
@@ -147,6 +154,7 @@ func TestALevelIsSolvedInThePlainTextBox(t *testing.T) {
 	v := newVisitor(t, "about:blank", "keyboard", 1366, 625)
 	v.beforePage(withoutCodeMirror)
 	v.run(chromedp.Navigate(served(t).url + "/?build=1"))
+	v.runOpenedLevel()
 	v.awaitResult("failed")
 	const inView = `(row => row && (({ top, bottom }, box) => top >= box.top && bottom <= box.bottom)(
 		row.getBoundingClientRect(), row.closest(".plain-box").getBoundingClientRect()))(

@@ -56,6 +56,7 @@ func TestAllTextIsLegible(t *testing.T) {
 		{"museum", "?museum", "a[href*='museum=']", nil},
 		{"dare", "?dare", "dare-card button", nil},
 		{"board", "?logs", "position-card .safe select", nil},
+		{"level", "?build=8", "result-card .level-picture", nil},
 		{"build", "?build=1", "result-card[data-staged]:has(.note:empty) [aria-current] strong", []dialog{
 			{Click: "level-actions .api", Shows: "#api-reference"},
 			{Click: "level-menu .lab", Shows: "lab-intro dialog"}}},
@@ -64,6 +65,9 @@ func TestAllTextIsLegible(t *testing.T) {
 		t.Run(part.name, func(t *testing.T) {
 			t.Parallel()
 			b := open(t, a.url+"/"+part.query, 1920, 1080)
+			if part.name == "build" {
+				visitor{browser: b}.runOpenedLevel()
+			}
 			b.waitFor("the part is shown", `document.querySelector(%q)?.checkVisibility()`, part.shows)
 			b.pass(500)
 			eval[any](b, `void window.raftarium?.do({type: "hold"})`) // a paused page draws no frames

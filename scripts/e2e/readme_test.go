@@ -115,6 +115,7 @@ func pictureBoard(t *testing.T) {
 // pictureBuild shows a level whose unfinished code breaks a rule.
 func pictureBuild(t *testing.T) {
 	v := openForPicture(t, served(t).url+"/?build=3", 1100, 620)
+	v.runOpenedLevel()
 	v.awaitResult("failed")
 	if !eval[bool](v.browser, `!!`+editorRoot+`.querySelector(".cm-editor")`) {
 		t.Fatal("the page has no CodeMirror; install npm")

@@ -33,6 +33,7 @@ func (v visitor) awaitText(selector, text string) {
 func TestWorkIsNeverLost(t *testing.T) {
 	url, level := served(t).url, levels.All()[0]
 	v := newVisitor(t, url+"/?build=1&lang=de", "mouse", 1366, 625)
+	v.runOpenedLevel()
 	v.awaitResult("failed")
 	v.awaitText("result-card .story", "Leader von Term")
 	v.shot("work-verdict")

@@ -131,11 +131,13 @@ func (b *browser) keepsWholeLab(build string) bool {
 	return strings.Contains(b.keptLabFiles(build), "styles/reset.css")
 }
 
-// awaitShrunkFailure waits until /?build has tested the level's starter.
+// awaitShrunkFailure runs the tests at /?build, and waits until the level's starter has failed.
 func (b *browser) awaitShrunkFailure(what string) {
 	b.t.Helper()
 	eval[any](b, `import("./" + document.documentElement.dataset.site + "/page/page.js")
 		.then(module => void (window.app = module.page))`)
+	b.eventually("the level is open", func() bool { return eval[bool](b, "!!"+levelIsReady) })
+	eval[any](b, `document.querySelector("run-bar .run").click()`)
 	b.eventually(what, func() bool { return eval[bool](b, `app.firstMode?.result?.shrunk === true`) })
 }
 

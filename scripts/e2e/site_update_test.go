@@ -167,9 +167,10 @@ func TestACachedPageIsUpdatedTwiceWithItsWork(t *testing.T) {
 	h.deployment.Add(1)
 	b.start(`location.search = "?build=1"`)
 	b.awaitBuild(h, "the levels")
+	v := visitor{browser: b}
+	v.runOpenedLevel()
 	b.waitFor("the tests start", `document.querySelector("result-card[data-state=failed]")`)
 	eval[any](b, toBlankLine, 1)
-	v := visitor{browser: b}
 
 	h.deployment.Add(1)
 	eval[any](b, `window.setItem = Storage.prototype.setItem, Storage.prototype.setItem = null`)

@@ -4,10 +4,10 @@
 // CodeMirror adds a style element to a document, which the content security policy forbids. In a
 // shadow root it uses a constructed style sheet instead.
 
-import { acceptCompletion, closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
+import { acceptCompletion, closeBrackets, closeBracketsKeymap, closeCompletion } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory, redo, undo } from "@codemirror/commands";
 import { javascriptLanguage } from "@codemirror/lang-javascript";
-import { bracketMatching, HighlightStyle, indentOnInput, syntaxHighlighting } from "@codemirror/language";
+import { bracketMatching, forceParsing, HighlightStyle, indentOnInput, syntaxHighlighting } from "@codemirror/language";
 import { Annotation, Compartment, EditorState } from "@codemirror/state";
 import { EditorView, highlightSpecialChars, keymap, lineNumbers, tooltips } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
@@ -83,6 +83,7 @@ export class CodeMirrorBox {
 	/** @param {string} text */
 	reset(text) {
 		this.#view.setState(this.#newState(text));
+		forceParsing(this.#view, text.length); // otherwise the colours appear later
 		this.foldExcept(this.#level);
 	}
 
@@ -122,6 +123,8 @@ export class CodeMirrorBox {
 		this.#align = align;
 		this.#view.dispatch({ effects: EditorView.scrollIntoView(this.#startOf(line), { y: "center" }) });
 	}
+
+	closeCompletion() { closeCompletion(this.#view); }
 
 	focus() { this.#view.focus(); }
 

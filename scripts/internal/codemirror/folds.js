@@ -1,12 +1,13 @@
 // Folds the sections of the other levels. A folded section shows only its heading. It opens while a
-// mark or the problem is inside it, and stays open once the cursor has been there.
+// mark or the problem is inside it, and stays open once the cursor has been there. A later level's
+// section has that level's instructions, so it opens only for the current line or a wrong one.
 
 import { StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, WidgetType } from "@codemirror/view";
 import { setNotes } from "./notes.js";
 
 /** @import { StateEffectType, Text, Transaction } from "@codemirror/state" */
-/** @import { Host, Section } from "../../../static/features/editor/text-box.js" */
+/** @import { Host, Note, Section } from "../../../static/features/editor/text-box.js" */
 
 /**
  * @typedef {object} Folds
@@ -40,6 +41,16 @@ class FoldLabel extends WidgetType {
 const levelsAt = (sections, lines) =>
 	sections.filter(({ first, last }) => lines.some(line => line >= first && line <= last)).map(s => s.level);
 
+/**
+ * markedLevels returns the levels whose sections the marks open.
+ * @param {Section[]} sections @param {Note[]} marks @param {number | null} shown
+ */
+function markedLevels(sections, marks, shown) {
+	const urgent = marks.filter(({ attributes }) => "aria-current" in attributes || "data-wrong" in attributes);
+	return [...levelsAt(sections, marks.map(mark => mark.line)).filter(level => level < (shown ?? Infinity)),
+		...levelsAt(sections, urgent.map(mark => mark.line))];
+}
+
 /** @param {Folds} old @param {Transaction} tr @param {Host} host @returns {Folds} */
 function updated(old, tr, host) {
 	let { level, opened, noted } = old;
@@ -53,7 +64,7 @@ function updated(old, tr, host) {
 		} else if (effect.is(setNotes)) {
 			const { marks, problem, steady } = effect.value;
 			const forProblem = levelsAt(sections, problem ? [problem.line] : []);
-			noted = [...new Set([...forProblem, ...steady ? noted : levelsAt(sections, marks.map(mark => mark.line))])];
+			noted = [...new Set([...forProblem, ...steady ? noted : markedLevels(sections, marks, level)])];
 		}
 	}
 	return { level, sections, opened, noted };

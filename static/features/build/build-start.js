@@ -13,7 +13,7 @@ import { followScreenKeyboard } from "./screen-keyboard.js";
 const PANELS = ["level-menu", "level-task", "code-editor", "run-output", "level-help", "run-bar", "work-menu",
 	"result-card", "api-reference", "explore-bar", "level-actions"];
 
-/** start shows the level's task and code, and starts its tests. The stage and the lab load meanwhile. */
+/** start shows the level's task, code and picture. The stage and the lab load meanwhile. */
 export async function start() {
 	const [levels] = await Promise.all([loadLevels(), fetched("lab/verdict-card"), fetched("lab/story-diagram"),
 		fetched("build/level-menu"), fetched("build/level-task"), fetched("build/code-editor"), fetched("build/run-output"),

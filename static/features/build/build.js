@@ -1,7 +1,7 @@
 // The mode of "Build your own Raft" (/?build). It opens the level that the address names, runs
-// its tests, and presents their results.
+// its tests on request, and presents their results.
 
-import { ask, board, page } from "../../page/page.js";
+import { ask, board } from "../../page/page.js";
 import { reducedMotion } from "../course/stage-picture.js";
 import { sectionsOf } from "../editor/lines.js";
 import { RunPresenter } from "../lab/run-presenter.js";
@@ -16,9 +16,9 @@ import { download } from "./transfer.js";
 
 /** @typedef {import("./levels.js").Level} Level */
 /**
- * Result is the latest update of the lab, or one of the page's own states: "held" if the tests were not
- * started because the last run never ended, and "watching" for a run of our finished Raft.
- * @typedef {import("./lab-worker.js").Update | {state: "held"}
+ * Result is the latest update of the lab, or one of the page's own states: "ready" before a level's
+ * first test, "held" instead if the last test never ended, and "watching" for a run of our finished Raft.
+ * @typedef {import("./lab-worker.js").Update | {state: "ready"} | {state: "held"}
  *   | import("./lab-worker.js").Shown & {state: "watching"}} Result
  */
 
@@ -30,17 +30,26 @@ const PHONE = "(max-width: 559px), (max-height: 499px) and (pointer: coarse)";
 const UNKNOWN_LEVEL = "This address names no level, so another one was opened.";
 
 /** @param {Result} result */
-const isUnfinished = result => ["loading", "running"].includes(result.state) || result.state === "failed" && !result.shrunk;
+const isUnfinished = result => ["loading", "running"].includes(result.state);
+
+/**
+ * withoutUnshrunkRun reports a failing run as progress until it has been shrunk, so that its story is
+ * not replaced while the visitor reads it.
+ * @param {import("./lab-worker.js").Update} update @returns {import("./lab-worker.js").Update}
+ */
+const withoutUnshrunkRun = update => (update.state === "failed" && !update.shrunk
+	? { state: "running", phase: "shrinking", done: update.done, total: update.total } : update);
 
 export class Build extends RunPresenter {
 	work = new SavedWork();
 	/** whether our finished Raft is shown; the level is then the last test */ watching = false;
-	/** @type {Result} */ result = { state: "loading" };
+	/** @type {Result} */ result = { state: "ready" };
 	/** the code that the result belongs to */ testedCode = "";
 	/** counts the levels that were opened */ visits = 0;
 	#worker = new LabWorker();
+	#testing = false; // this page has started a test since the level was opened
 	/** counts the tests and plays that were started */ requests = 0;
-	#entering = false; // the tests were started by opening the level, and not by the visitor
+	#untouched = false; // the tested code has the starter's section, which the visitor has yet to edit
 	#unfoldedEarlier = false; // the section of an earlier level is open in place of this level's
 
 	/**
@@ -58,7 +67,7 @@ export class Build extends RunPresenter {
 	}
 
 	/** stale reports whether the code has changed since the result. */
-	get stale() { return !["held", "loading"].includes(this.result.state) && this.testedCode !== this.editor.value; }
+	get stale() { return !["ready", "held", "loading"].includes(this.result.state) && this.testedCode !== this.editor.value; }
 
 	/** @returns {Level | undefined} */
 	get nextLevel() { return this.levels[this.levels.indexOf(this.level) + 1]; }
@@ -98,11 +107,11 @@ export class Build extends RunPresenter {
 		if (!this.watching && !shared) work.lastLevel = this.level.id;
 		this.#unfoldedEarlier = false;
 		root.toggleAttribute("data-watching", this.watching);
-		this.showPane("result");
-		root.toggleAttribute("data-source", true);
 		this.editing.open(this.watching ? this.level.solution : shared?.code);
 		if (problem) this.editing.say({ text: problem });
-		this.editor.ready.then(() => visit === this.visits && this.#startLevel(shared?.seed));
+		this.#stopTests();
+		this.#begin({ state: this.watching || shared ? "loading" : "ready" });
+		this.editor.ready.then(() => visit === this.visits && this.#startLevel(shared));
 	}
 
 	/** go opens a level with its saved code, or WATCH. @param {string} id */
@@ -119,15 +128,19 @@ export class Build extends RunPresenter {
 	}
 
 	/**
-	 * runTests tests the code in the editor: first on the examples, and then in a cluster.
+	 * runTests tests the code in the editor: first on the examples, and then in a cluster. An unedited
+	 * section skips the examples, so that its failure is animated. So does a link with a seed.
 	 * @param {{seed?: string, skipExamples?: boolean}} [options] seed is the run to try first
 	 */
-	runTests({ seed, skipExamples } = {}) {
+	runTests({ seed, skipExamples = Boolean(seed) || isUntouched(this.editor.value, this.level) } = {}) {
 		if (this.watching) return;
 		const code = this.#begin({ state: "running", done: 0, total: 0 });
+		this.#testing = true;
 		this.work.beginRun();
-		this.#worker.test({ code, level: this.level.id, seed, skipExamples }, update => {
-			if (update.state === "passed" && skipExamples) return this.runTests(); // a pass needs the examples too
+		this.#worker.test({ code, level: this.level.id, seed, skipExamples }, reported => {
+			const update = withoutUnshrunkRun(reported);
+			// A pass needs the examples too.
+			if (update.state === "passed" && skipExamples) return this.runTests({ skipExamples: false });
 			// Code that has stopped the lab counts as hung, unless the lab could not even be loaded.
 			if (update.state === "stopped" ? update.neverRan : !isUnfinished(update)) this.work.endRun();
 			if (update.state === "passed") this.editing.own?.pass(code);
@@ -137,14 +150,14 @@ export class Build extends RunPresenter {
 	}
 
 	/** unload is called when the page is closed or reloaded. A test that this interrupts does not count as hung. */
-	unload() { if (!this.watching && isUnfinished(this.result)) this.work.endRun(); }
+	unload() { if (this.#testing && isUnfinished(this.result)) this.work.endRun(); }
 
 	/** present returns to the card, and opens the run of the latest result. */
 	present() {
 		const { result } = this;
 		if (!("uri" in result) && this.staged) ask({ type: "hold" });
-		// Whoever enters a level must first see its section, and after a pass their own lines.
-		this.editor.pinned = result.state === "passed" || this.#entering && !this.#blamesOpenSection;
+		// The editor stays at the level's section until it has been edited, and after a pass.
+		this.editor.pinned = result.state === "passed" || this.#untouched && !this.#blamesOpenSection;
 		root.toggleAttribute("data-source", true);
 		return this.presentRun("uri" in result ? result : {});
 	}
@@ -210,19 +223,26 @@ export class Build extends RunPresenter {
 		return super.takesAlways(intent.type === "source" ? { type: "lab", act: "toggleCode" } : intent);
 	}
 
-	/** startLevel starts what a level shows first. @param {string} [seed] */
-	#startLevel(seed) {
+	/**
+	 * startLevel runs our finished Raft or the code of a link. The visitor's own code waits for them.
+	 * @param {{seed?: string} | null | void} shared
+	 */
+	#startLevel(shared) {
 		if (this.watching) return this.#watch();
+		if (this.#testing) return; // the visitor was faster than the editor's download
 		const { level, editor: { value } } = this;
 		if (this.visits === 1 && this.work.hungLastTime && value !== level.starter) return this.#show({ state: "held" });
-		// Unedited code skips the examples, so that its failure is animated. So does a link with a seed.
-		this.runTests({ seed, skipExamples: Boolean(seed) || isUntouched(value, level) });
-		this.#entering = this.editing.own !== null;
+		return shared ? this.runTests({ seed: shared.seed }) : this.#worker.preload();
+	}
+
+	/** stopTests cancels the test of the level that was open before. It does not count as hung. */
+	#stopTests() {
+		this.#worker.cancel();
+		if (this.#testing) this.work.endRun();
+		this.#testing = false;
 	}
 
 	async #watch() {
-		this.#worker.cancel();
-		if (this.visits > 1) this.work.endRun();
 		const code = this.#begin({ state: "loading" }), request = this.requests;
 		/** @param {Result} result */
 		const show = result => { if (request === this.requests) this.#show(result); };
@@ -233,11 +253,12 @@ export class Build extends RunPresenter {
 	/** begin discards the result, and returns the code to run. @param {Result} result */
 	#begin(result) {
 		this.requests++;
-		this.#entering = false;
+		this.#untouched = this.editing.own !== null && isUntouched(this.editor.value, this.level);
 		this.result = result;
+		this.editor.closeCompletion();
 		this.editor.showProblem(null);
 		this.editor.showExample(null);
-		this.showPane("result");
+		this.showPane(result.state === "ready" ? "code" : "result");
 		this.present();
 		return this.testedCode = this.editor.value;
 	}
@@ -248,8 +269,8 @@ export class Build extends RunPresenter {
 		this.result = result;
 		if ("text" in result && "line" in result && !this.stale) this.editor.showProblem(result);
 		if (result.state === "failed") this.#unfoldBlamedSection();
-		// A shrunk run waits while the visitor explores the first one in the full view.
-		if ("uri" in result ? page.mode === this : hadRun) this.present();
+		if (result.state === "held") this.showPane("result");
+		if ("uri" in result || hadRun) this.present();
 		if (this.example && (!hadExample || this.earlierLevel)) this.#showExampleLines(this.example);
 		board.refresh();
 	}

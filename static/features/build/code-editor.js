@@ -131,6 +131,9 @@ export class CodeEditor extends RunView {
 		if (top && !this.#attention?.editing) this.#scrollTo(top, "start");
 	}
 
+	/** closeCompletion closes the list of suggested names. */
+	closeCompletion() { this.#box?.closeCompletion(); }
+
 	/** @param {"undo" | "redo"} direction */
 	stepHistory(direction) { this.#box?.step(direction); }
 

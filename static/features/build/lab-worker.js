@@ -15,7 +15,7 @@ import { LabThread } from "./lab-thread.js";
  */
 
 /** @typedef {{state: "loading"}} Loading the lab is being downloaded or started */
-/** @typedef {{state: "running", phase?: "examples" | "cluster", done: number, total: number}} Running */
+/** @typedef {{state: "running", phase?: "examples" | "cluster" | "shrinking", done: number, total: number}} Running */
 /** @typedef {{state: "invalid", line: number, column: number, text: string}} Invalid line may be 0 */
 /**
  * Failed is reported at once, and again when the run is shrunk. `seed` is absent if the code fails

@@ -7,7 +7,7 @@ import { LevelCode } from "./level-code.js";
 /** @typedef {import("./levels.js").Level} Level */
 /**
  * Notice is a message above the editor. An action names a method of LevelEditing. A permanent notice
- * cannot be closed, and a small screen shows a minor one only with the code.
+ * cannot be closed. A minor one waits for the first test, and a small screen shows it only with the code.
  * @typedef {{text: string, actions?: [label: string, method: string][], permanent?: boolean, minor?: boolean}} Notice
  */
 
@@ -98,7 +98,7 @@ export class LevelEditing {
 		this.own.replace(this.#editor.value, reason);
 		this.#editor.focusLevel(this.#build.level.number || null);
 		this.say(message ? { text: message, actions: [["Undo", "undo"]] } : null);
-		this.#build.runTests();
+		if (this.#build.result.state !== "ready") this.#build.runTests();
 	}
 
 	#edited() {

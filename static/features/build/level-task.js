@@ -40,7 +40,8 @@ class LevelTask extends Panel {
 
 	/** @param {any} _ @param {{firstMode: Build}} page */
 	render(_, { firstMode: build }) {
-		const { level, watching, editing: { notice } } = build;
+		const { level, watching, editing, result } = build;
+		const notice = editing.notice?.minor && result.state === "ready" ? null : editing.notice;
 		const state = [level, watching, root.lang];
 		if (state.some((part, i) => part !== this.#shown[i])) {
 			const moved = this.#shown.length > 0 && root.lang === this.#shown.at(-1);

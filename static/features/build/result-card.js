@@ -1,5 +1,6 @@
 // The card below the stage. It shows the progress of the tests and their result: a verdict with its
-// story, a problem in the code, or a pass. A failing example has no run, so its card covers the stage.
+// story, a problem in the code, or a pass. Before the first test it shows the level's picture. That and
+// a failing example have no run, so their card covers the stage.
 
 import { define } from "../../panels/panel.js";
 import { element, fill, html, icon, setAttr, setText } from "../../text/html.js";
@@ -48,8 +49,9 @@ class ResultCard extends VerdictCard {
 		setAttr(this, "data-staged", staged);
 		setAttr(this, "data-example", Boolean(example));
 		// The stage stays covered until there is a new run, so that it does not flash between two examples.
-		setAttr(this, "data-alone", !run.uri && (Boolean(example) || view.nodes.length === 0 || this.hasAttribute("data-alone")));
-		const shrinking = result.state === "failed" && !result.shrunk;
+		const covers = Boolean(example) || result.state === "ready" || view.nodes.length === 0;
+		setAttr(this, "data-alone", !run.uri && (covers || this.hasAttribute("data-alone")));
+		const shrinking = result.state === "running" && result.phase === "shrinking";
 		setText(this.find(".note"), stale ? STALE : staged && view.source.error || (shrinking ? SHRINKING : ""));
 		this.#renderButtons(build, view);
 		this.renderStory(view, page);

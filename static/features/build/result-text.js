@@ -5,6 +5,7 @@ import { html } from "../../text/html.js";
 import { labText } from "../lab/lab-text.js";
 import { verdictMarkup } from "../lab/verdict-card.js";
 import { exampleMarkup } from "./example-picture.js";
+import { pictureMarkup } from "./level-picture.js";
 import { addressOf, FINAL, levelName } from "./levels.js";
 
 /** @typedef {import("./build.js").Build} Build */
@@ -71,6 +72,8 @@ export const progressText = ({ phase, done, total }) =>
 export function resultText(build) {
 	const { result } = build;
 	switch (result.state) {
+	case "ready":
+		return { title: "", markup: pictureMarkup(build.level) };
 	case "loading":
 		return titled("Loading the lab", html`<p>The lab runs in your browser. The code is sent nowhere.</p>`);
 	case "running":

@@ -94,6 +94,9 @@ export class PlainBox {
 	/** A textarea cannot fold its text. */
 	foldExcept() {}
 
+	/** A textarea suggests no names. */
+	closeCompletion() {}
+
 	/** @param {number} line */
 	moveCursor(line) {
 		const at = this.text().split("\n", line - 1).reduce((sum, text) => sum + text.length + 1, 0);

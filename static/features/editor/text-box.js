@@ -48,6 +48,7 @@ import { PlainBox } from "./plain-box.js";
  * @property {(level: number | null) => void} foldExcept folds all sections but one, or none for null
  * @property {(line: number) => void} moveCursor
  * @property {(line: number, align: "start" | "center") => void} scrollTo does not center a line that is well within view
+ * @property {() => void} closeCompletion
  * @property {() => void} focus
  */
 
