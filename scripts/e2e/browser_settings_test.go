@@ -30,6 +30,9 @@ func TestTheSiteWorksWithBlockedStorage(t *testing.T) {
 	b := open(t, "about:blank", 1280, 800, chromedp.UserDataDir(profile))
 	for _, query := range []string{"", "?course", "?build=1", "?nodes=3&store=browser&lang=de"} {
 		b.run(chromedp.Navigate(h.url(query)))
+		if query == "?build=1" {
+			visitor{browser: b}.runOpenedLevel()
+		}
 		b.waitFor("the stage is drawn at /"+query, `document.querySelector("#stage[data-drawn]")`)
 		b.longStep(25) // the site registers its service worker after two seconds
 	}

@@ -33,6 +33,7 @@ func TestEveryLevelOpensCalmly(t *testing.T) {
 	testenv.Program(t, "npm") // only CodeMirror folds the other levels
 	v := newVisitor(t, served(t).url+"/?build=1&lang=de", "mouse", 1366, 625)
 	v.waitFor("the first level is open", levelIsReady)
+	eval[any](v.browser, `raftarium.ready`) // must not wait for the first test
 	open := func(level levels.Level) {
 		eval[any](v.browser, `import("./page/page.js").then(m => m.page.firstMode.go(%q))`, level.ID)
 		v.opensCalmly(level.ID)

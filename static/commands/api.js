@@ -147,6 +147,9 @@ export class Api {
 		this.#settle.resolve();
 	}
 
+	/** readyWithoutCluster resolves ready on a page that opens its first cluster only on request. */
+	readyWithoutCluster() { this.#settle.resolve(); }
+
 	/** fail rejects ready: there will never be a view. */
 	fail(text) { this.#settle.reject(new Error(unmarked(text))); }
 

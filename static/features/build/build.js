@@ -2,6 +2,7 @@
 // its tests on request, and presents their results.
 
 import { ask, board } from "../../page/page.js";
+import { api } from "../../start/ready.js";
 import { reducedMotion } from "../course/stage-picture.js";
 import { sectionsOf } from "../editor/lines.js";
 import { RunPresenter } from "../lab/run-presenter.js";
@@ -160,6 +161,12 @@ export class Build extends RunPresenter {
 		this.editor.pinned = result.state === "passed" || this.#untouched && !this.#blamesOpenSection;
 		root.toggleAttribute("data-source", true);
 		return this.presentRun("uri" in result ? result : {});
+	}
+
+	/** open is called once the stage runs. The visitor's own code has no cluster to wait for. */
+	open() {
+		if (this.editing.own) api.readyWithoutCluster();
+		return super.open();
 	}
 
 	onStaged() {
