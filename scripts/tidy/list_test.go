@@ -26,16 +26,18 @@ type pkg struct {
 // name gives the package's folder within the project.
 func (p *pkg) name() string { return strings.TrimPrefix(p.ImportPath, module) }
 
+// listed caches the results of list, by platform. The tests do not run in parallel.
+var listed = map[string][]pkg{}
+
 // list gives the project's packages with at least one file on a platform.
 func list(t *testing.T, env []string) (ps []pkg) {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-e", "-deps=false",
-		"-json=ImportPath,Dir,Imports,Deps,GoFiles", module+"...")
-	cmd.Env = append(os.Environ(), append(env, "CGO_ENABLED=0")...)
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("listing the packages: %v", err)
+	platform := strings.Join(env, " ")
+	if known, ok := listed[platform]; ok {
+		return known
 	}
+	out := goOutput(t, env, "list", "-e", "-deps=false",
+		"-json=ImportPath,Dir,Imports,Deps,GoFiles", module+"...")
 	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
 		var p pkg
 		if err := dec.Decode(&p); err != nil {
@@ -45,7 +47,20 @@ func list(t *testing.T, env []string) (ps []pkg) {
 			ps = append(ps, p)
 		}
 	}
+	listed[platform] = ps
 	return ps
+}
+
+// goOutput runs the go command for a platform, and returns its standard output.
+func goOutput(t *testing.T, env []string, args ...string) []byte {
+	t.Helper()
+	cmd := exec.Command("go", args...)
+	cmd.Env, cmd.Stderr = append(os.Environ(), append(env, "CGO_ENABLED=0")...), os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("running go %s: %v", args[0], err)
+	}
+	return out
 }
 
 // under reports whether a path is one of the prefixes or stands below one.

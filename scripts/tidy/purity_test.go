@@ -6,6 +6,8 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -14,11 +16,10 @@ import (
 // TestDeterminism holds what a run's being a function of its seed rests on: under raft/ nobody
 // ranges over a map, uses a floating-point number, or changes a package variable.
 func TestDeterminism(t *testing.T) {
-	l := newLoader(t)
-	for _, p := range list(t, platforms[0]) {
-		if !under(p.name(), "raft") || under(p.name(), "raft/check/linear") {
-			continue
-		}
+	l := newLoader(t, func(p pkg) bool {
+		return under(p.name(), "raft") && !under(p.name(), "raft/check/linear")
+	})
+	for _, p := range l.packages {
 		files, info := l.load(p)
 		d := &determinism{t: t, fset: l.fset, info: info}
 		for _, f := range files {
@@ -27,16 +28,34 @@ func TestDeterminism(t *testing.T) {
 	}
 }
 
-// loader reads packages with their types. One loader reads what several packages import once.
+// loader reads packages with their types. It takes the types of their imports from the compiler's
+// export data in the build cache, which is much faster than checking the imports' sources.
 type loader struct {
-	t    *testing.T
-	fset *token.FileSet
-	imp  types.Importer
+	t        *testing.T
+	fset     *token.FileSet
+	imp      types.Importer
+	packages []pkg
 }
 
-func newLoader(t *testing.T) *loader {
-	fset := token.NewFileSet()
-	return &loader{t: t, fset: fset, imp: importer.ForCompiler(fset, "source", nil)}
+// newLoader returns a loader for the selected packages of the project.
+func newLoader(t *testing.T, selected func(pkg) bool) *loader {
+	t.Helper()
+	l := &loader{t: t, fset: token.NewFileSet()}
+	args := []string{"list", "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}"}
+	for _, p := range list(t, platforms[0]) {
+		if selected(p) {
+			l.packages, args = append(l.packages, p), append(args, p.ImportPath)
+		}
+	}
+	exports := map[string]string{}
+	for line := range strings.Lines(string(goOutput(t, platforms[0], args...))) {
+		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		exports[path] = file
+	}
+	l.imp = importer.ForCompiler(l.fset, "gc", func(path string) (io.ReadCloser, error) {
+		return os.Open(exports[path])
+	})
+	return l
 }
 
 func (l *loader) load(p pkg) ([]*ast.File, *types.Info) {

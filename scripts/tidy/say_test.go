@@ -30,11 +30,8 @@ func TestEngineAndKitAreLight(t *testing.T) {
 // TestSayKnowsItsArguments finds what package say cannot see for want of reflection and go vet
 // takes for right: a named integer that is not a say.Number, a slice, a pointer.
 func TestSayKnowsItsArguments(t *testing.T) {
-	l := newLoader(t)
-	for _, p := range list(t, platforms[0]) {
-		if !slices.Contains(p.Imports, say) {
-			continue
-		}
+	l := newLoader(t, func(p pkg) bool { return slices.Contains(p.Imports, say) })
+	for _, p := range l.packages {
 		files, info := l.load(p)
 		for _, f := range files {
 			ast.Inspect(f, func(n ast.Node) bool {
