@@ -1,4 +1,4 @@
-//go:build linux
+//go:build linux && !omitetcd
 
 package main
 
@@ -18,12 +18,6 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
-
-// etcdOptions configures the etcd clients.
-type etcdOptions struct {
-	connections int  // number of clients that the requests are spread over
-	everywhere  bool // round-robin over all servers, as etcd's client does by default
-}
 
 // etcd drives an etcd cluster through etcd's Go client. That client does not discover the leader;
 // followers forward its requests. To spare etcd the extra hop, the client is given only the

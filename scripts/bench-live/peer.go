@@ -10,6 +10,12 @@ import (
 	"runtime/debug"
 )
 
+// etcdOptions configures the etcd clients.
+type etcdOptions struct {
+	connections int  // number of clients that the requests are spread over
+	everywhere  bool // round-robin over all servers, as etcd's client does by default
+}
+
 // embeddedCases is the default of -cases with -against hashicorp.
 const embeddedCases = "writes1,writes64"
 
