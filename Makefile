@@ -36,12 +36,13 @@ site: ## the page as files for any web host, no server needed, in the folder SIT
 pictures: dev-page build ## the README's film and pictures; needs Linux, Chromium, npm and the font Inter
 	$(GO) test -trimpath -count=1 -run TestReadme ./scripts/e2e -args -pictures
 
-test: ## the Go tests of all modules; needs only Go and installs nothing
-	@$(GO) run -trimpath ./scripts/internal/gotest $(if $(RACE),-race) $(if $(FORBID_SKIPS),-forbid-skips) test
+test: ## the Go tests of all modules, with reduced sweeps unless FULL=1; needs only Go
+	@$(GO) run -trimpath ./scripts/internal/gotest $(if $(RACE),-race) $(if $(FORBID_SKIPS),-forbid-skips) \
+		$(if $(FULL),test,short)
 
 check: ## everything that CI checks; as root on Debian it installs what is missing
 	bash scripts/check.sh prerequisites
-	$(MAKE) test RACE=1 FORBID_SKIPS=$(if $(ALLOW_SKIPS),,1)
+	$(MAKE) test FULL=1 RACE=1 FORBID_SKIPS=$(if $(ALLOW_SKIPS),,1)
 	bash scripts/check.sh suites
 	bash scripts/check.sh rest
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -12,7 +13,7 @@ import (
 func TestEveryChangeEnds(t *testing.T) {
 	for voters := 1; voters <= 3; voters++ {
 		for dead := 0; dead < 1<<(voters+2); dead += 2 {
-			for code := 1; code < 1<<(2*voters+4); code++ {
+			for code := 1; code < 1<<(2*voters+4); code += testenv.Size(1, 11) {
 				everyChange(t, voters, dead, code)
 			}
 		}

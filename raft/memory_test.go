@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // heap gives how many MiB are in use.
@@ -32,6 +34,7 @@ func TestALoadedLogIsShed(t *testing.T) {
 
 // A log keeps little more memory than its entries need.
 func TestTheLogKeepsNoRoom(t *testing.T) {
+	testenv.SkipIfShort(t, "allocates a gigabyte")
 	for what, move := range map[string]func(*log){
 		"entries of 64 KiB are shed": func(l *log) {
 			l.appendOne(1, EntryCommand, make([]byte, 64<<10), 1)

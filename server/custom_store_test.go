@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/admin/datadir"
@@ -37,6 +38,7 @@ func (c *cluster) stopFollowersFirst() {
 }
 
 func TestCustomStoreSurvivesRestartsAndInstallsSnapshots(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c, stores := gobCluster(t)
 	c.start(1)

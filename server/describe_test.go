@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -25,6 +26,7 @@ func (*describedJournal) Describe(command []byte) string {
 }
 
 func TestStreamsDescribeCommandsUnlessValuesAreWithheld(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	for _, withhold := range []bool{false, true} {
 		c := newEmbedded(t, 2, func(cfg *server.Config) {

@@ -5,10 +5,13 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // A follower whose disk is full falls behind the others, so it forwards reads to the leader.
 func TestAFullFollowerForwardsReads(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 3, fixedLeader)
 	full := c.follower()

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -46,6 +47,7 @@ func (c *cluster) saysFull(id raft.NodeID) bool {
 // Alone, a server on a full disk refuses writes with that reason, can be read, and takes writes
 // again as soon as there is room.
 func TestFullDiskRefusesWritesUntilThereIsRoom(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 1)
 	c.leader()
@@ -79,6 +81,7 @@ func TestFullDiskRefusesWritesUntilThereIsRoom(t *testing.T) {
 // When the disk of the leader becomes full another one leads, nothing that was acknowledged is
 // lost, and writes go on. The server itself never stops, and catches up when it has room.
 func TestFullDiskOfTheLeaderGivesWayAndComesBack(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 3)
 	full := c.leader()
@@ -120,6 +123,7 @@ func TestFullDiskOfTheLeaderGivesWayAndComesBack(t *testing.T) {
 
 // In memory the log of a key-value machine is dropped before it fills the store.
 func TestMemoryDropsItsLogInTime(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c := newCluster(t, 1, inMemory)
 	for range 200 { // twice what it may hold
@@ -172,6 +176,7 @@ func inMemory(cfg *server.Config) {
 // also after a restart. After enough of them there is room for writes again. Nothing that was acknowledged is
 // lost, and no server stops.
 func TestDeletesMakeRoomOnFullDisks(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	for name, room := range map[string]int{"by their data": 28 << 20, "by others": 1 << 20} {
 		t.Run(name, func(t *testing.T) {

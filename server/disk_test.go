@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/store"
@@ -133,6 +134,7 @@ func TestUnsavedEntriesAreMeasured(t *testing.T) {
 // A leader whose newest snapshot rots makes another, so that who needs one gets it though nobody
 // writes anything; with a ledger it is the same one again.
 func TestASnapshotThatRotsOnTheLeaderIsReplaced(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	for _, m := range []string{"kv", "ledger"} {
 		t.Run(m, func(t *testing.T) {

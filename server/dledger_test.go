@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -13,6 +14,7 @@ import (
 // TestDLedger runs those behaviours of DLedger's server that other tests do not hold, by their
 // numbers; see raft/dledger_test.go.
 func TestDLedger(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	for _, b := range []struct {
 		name  string

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
@@ -144,6 +145,7 @@ func TestATTLIsRefusedWhereNothingWouldExpireIt(t *testing.T) {
 }
 
 func TestKeysExpireAfterAFailoverAndARestart(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	const ttl = time.Second
 	c := newCluster(t, 3, nil)

@@ -13,12 +13,14 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
 func TestGobStoreConforms(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	storetest.Run(t, func(t *testing.T, dir string) store.Store { return openGobStore(t, dir) })
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -26,6 +27,7 @@ func (c *cluster) groups(id raft.NodeID) []wire.GroupStatus {
 
 // The same key holds a different value in each group, on every server and across a restart.
 func TestGroupsHoldDataOfTheirOwn(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	for _, kind := range []string{"file", "memory"} {
 		t.Run(kind, func(t *testing.T) {
@@ -94,6 +96,7 @@ func TestAnUnknownGroupIsNamed(t *testing.T) {
 // A group can be added through any server. It then exists on all servers, including a server that
 // was down at the time, and survives a restart.
 func TestAGroupIsAddedWhileTheClusterRuns(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	add := func(id raft.NodeID, body string) answer {
@@ -207,6 +210,7 @@ func (c *cluster) awaitQuiescent(groups int) {
 // A quiescent group serves requests without an election. When its leader shuts down, it elects a
 // new leader even though it receives no requests.
 func TestAQuiescentGroupServesRequestsAndFailsOver(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	names := []string{"a", "b", "c", "d", "e", "f"}
 	c := newCluster(t, 3, quiescingSoon(names...))
@@ -249,6 +253,7 @@ func TestAQuiescentGroupServesRequestsAndFailsOver(t *testing.T) {
 // The network silently drops all traffic to the leader of a quiescent group. The followers must
 // notice that and elect a new leader.
 func TestAQuiescentGroupReplacesAnUnreachableLeader(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c, links := newProxiedCluster(t, 3, quiescingSoon("a"))
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1")

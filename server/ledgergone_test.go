@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
@@ -30,6 +31,7 @@ func (d *heldDisk) Open(name string) (store.Handle, error) {
 // TestWhatIsCutWhileItIsReadIsGone and who asked for it is told where the ledger begins now, not
 // where it began before.
 func TestWhatIsCutWhileItIsReadIsGone(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	disk := &heldDisk{FS: store.OS()}
 	c := newCluster(t, 1, func(cfg *server.Config) {

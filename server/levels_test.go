@@ -11,6 +11,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
@@ -32,6 +33,7 @@ func (c *cluster) restartWithoutS3() {
 }
 
 func TestOnlyTheFirstNewWriteNeedsAllVersions(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.SnapshotEvery = 5 })
 	c.must(1, "PUT", "/v1/kv/x", "1")

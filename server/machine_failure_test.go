@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 )
@@ -56,6 +57,7 @@ func TestAPanicInReadFailsOnlyThatRead(t *testing.T) {
 }
 
 func TestAFailedSnapshotIsRetried(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	for status, fault := range map[string]func() error{"Snapshot panicked: a bug": machineBug,
 		"Stream panicked: a bug": machineBug, "Stream failed: database is locked": lockedDatabase} {
 		t.Run(status, func(t *testing.T) {

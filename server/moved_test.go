@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
@@ -89,6 +90,7 @@ func TestAFounderMayMove(t *testing.T) {
 
 // While two of three servers are down, the third reports which peers it cannot reach.
 func TestALeaderlessServerReportsUnreachablePeers(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	var told lockedBuffer
 	c := newCluster(t, 3, func(cfg *server.Config) {

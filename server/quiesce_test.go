@@ -8,6 +8,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
@@ -16,6 +17,7 @@ import (
 // Additional groups quiesce even if the round-trip time is close to the heartbeat interval. The
 // first group never quiesces.
 func TestOnlyAdditionalGroupsQuiesce(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c, links := newProxiedCluster(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
 	c.leader()

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server"
 )
 
@@ -12,6 +13,7 @@ import (
 // unreachable. The TCP connections stay open, so the server can know this only from its list of cut
 // links.
 func TestACutOffServerReportsThatItReachesNobody(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	var log lockedBuffer
 	c := newCluster(t, 3, func(cfg *server.Config) {

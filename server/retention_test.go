@@ -7,12 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 )
 
 // The server restarts every 25 minutes on a fake clock, and retains entries for one hour.
 func TestAgesOfLedgerEntriesSurviveRestarts(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	for name, damaged := range map[string]bool{"intact": false, "damaged": true} {
 		t.Run(name, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/store"
@@ -26,6 +27,7 @@ func (d *countedDisk) Open(name string) (store.Handle, error) {
 
 // TestAStartReadsWhatItNeeds from the store, whatever of it is in memory.
 func TestAStartReadsWhatItNeeds(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	for _, keep := range []int{1, 500, 1 << 20} {
 		c := newCluster(t, 1, func(cfg *server.Config) { cfg.Raft.KeepBytes = keep })
@@ -51,6 +53,7 @@ func wholeLedger(c *cluster, id raft.NodeID) string {
 
 // TestAFollowerFarBehindIsSentWhatOnlyTheDiskHas byte for byte, whatever the machine and the store.
 func TestAFollowerFarBehindIsSentWhatOnlyTheDiskHas(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	for _, kind := range []string{"file", "memory"} {
 		disks := map[raft.NodeID]*countedDisk{}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -141,6 +142,7 @@ func TestWatchStreamsChangesFromEveryServer(t *testing.T) {
 }
 
 func TestWatchLeavesAGroupQuiescent(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	c := newCluster(t, 3, quiescingSoon("a"))
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1")

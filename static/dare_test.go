@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -161,6 +162,7 @@ func (p *player) play(seed uint64) {
 // TestTheDareIsWonByAFewMoves searches for random games that lose an acknowledged write. It must
 // find one at every level except the first, which runs correct Raft.
 func TestTheDareIsWonByAFewMoves(t *testing.T) {
+	testenv.SkipIfShort(t, "searches thousands of games")
 	levels := read(t, "features/dare/levels.js")
 	uri := regexp.MustCompile(`"(sim:[^"]+)"`).FindStringSubmatch(levels)
 	bugs := regexp.MustCompile(`\bbug: "([\w-]*)"`).FindAllStringSubmatch(levels, -1)

@@ -169,7 +169,7 @@ func told(t *testing.T) []string {
 	for _, g := range scenario.Groups() {
 		texts[g.Title] = true
 	}
-	for _, s := range all {
+	for _, s := range testenv.Sample(all, 6) {
 		texts[s.Title], texts[s.Lesson] = true, true
 		before := ""
 		for _, step := range s.Steps {
@@ -321,6 +321,7 @@ func TestNumbersAreWrittenAsInTheLanguage(t *testing.T) {
 
 // TestTheOrderOfRowsDoesNotMatter holds that two rows never compete by where they stand.
 func TestTheOrderOfRowsDoesNotMatter(t *testing.T) {
+	testenv.SkipIfShort(t, "translates the library twice")
 	texts := told(t)
 	var turned strings.Builder
 	for _, r := range slices.Backward(rows(t)) {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/frontroom"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/mutant"
 )
@@ -11,6 +12,7 @@ import (
 // TestTheMuseumIsTranslated holds that all that is told of each bug, and what the page says when the bug
 // breaks a promise, is there in every language.
 func TestTheMuseumIsTranslated(t *testing.T) {
+	testenv.SkipIfShort(t, "plays every exhibit")
 	runs, err := museum.All()
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/crashfs"
 	"github.com/raftarium/raftarium/store/storetest"
@@ -49,7 +50,7 @@ func openHistory(disk store.FS) (*store.File, error) {
 // TestHistory loses power before each call of a history, tears each of its writes and flips the bits
 // of its files. HISTORY=1000 (make crash) makes it that long and leaves nothing out.
 func TestHistory(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	steps, part := 100, 53
 	if n, err := strconv.Atoi(os.Getenv("HISTORY")); err == nil {
 		steps, part = n, 1
@@ -268,9 +269,7 @@ func (f watchedFile) Sync() error {
 	return f.Handle.Sync()
 }
 
-func skipIfShort(t *testing.T) {
+func skipIfQuick(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("tries many faults, or writes a lot of data")
-	}
+	testenv.SkipIfQuick(t, "tries many faults, or writes a lot of data")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/crashfs"
 	"github.com/raftarium/raftarium/store/storetest"
@@ -24,6 +25,7 @@ type unsure struct {
 // at each call of that start and behind it. What was acknowledged before and what the new start
 // found is there.
 func TestFailedSync(t *testing.T) {
+	testenv.SkipIfShort(t, "tries many faults, or writes a lot of data")
 	for seed := range uint64(3) {
 		whole := &unsure{TB: t, disk: crashfs.New(seed)}
 		if err := whole.script(seed); err != nil {

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/crashfs"
@@ -223,6 +224,7 @@ func TestAStoreWithoutAnyRoomStops(t *testing.T) {
 
 // TestFullAtEachByte runs a script on disks of all sizes, with all kinds of writes.
 func TestFullAtEachByte(t *testing.T) {
+	testenv.SkipIfShort(t, "tries many faults, or writes a lot of data")
 	stops, full := 0, 0
 	for n := range 800 {
 		disk := crashfs.New(uint64(n))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/crashfs"
@@ -14,6 +15,7 @@ import (
 // entry is in the same segment. It recovers all remaining entries after a power failure at any file
 // system call.
 func TestAThriftyStoreKeepsLittle(t *testing.T) {
+	testenv.SkipIfShort(t, "tries many faults, or writes a lot of data")
 	calls := 0
 	for crash := 0; crash <= calls; crash++ {
 		disk, m := crashfs.New(uint64(crash)), &storetest.Model{}

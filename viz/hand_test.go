@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/input"
@@ -205,7 +206,7 @@ func TestHandsWithoutAMessage(t *testing.T) {
 
 // What a pointer does can be undone as well, and is told of.
 func TestUndoOfAStroke(t *testing.T) {
-	for _, nodes := range []string{"3", "101"} {
+	for _, nodes := range []string{"3", testenv.Size("101", "25")} {
 		t.Run(nodes, func(t *testing.T) { undoStroke(t, "sim:?seed=3&nodes="+nodes) })
 	}
 }

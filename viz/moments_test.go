@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -34,7 +35,7 @@ func TestEveryClaimIsTrueAndTheSameAfterASeek(t *testing.T) {
 	for seed := range uint64(momenttest.Runs) {
 		seeds = append(seeds, seed)
 	}
-	for _, seed := range seeds {
+	for _, seed := range testenv.Sample(seeds, 8) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			checkRun(t, seed, claims)
 			runs++

@@ -56,3 +56,4 @@ jobs:
         with:
           go-version: ${{ matrix.go }}
       - run: make test
+      - run: make test FULL=1

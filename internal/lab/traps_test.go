@@ -7,21 +7,19 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // The lab completes only 10 to 30 runs per second with a compiled program, so each bug must be
 // found within the first few hundred seeds.
 func TestPlantedBugsAreFoundEarly(t *testing.T) {
-	if testing.Short() {
-		t.Skip("searches for every planted bug")
-	}
 	// The lab is not expected to find these bugs. They only delay elections or cause extra ones,
 	// and a fault-free cluster almost always recovers in time.
 	missed := []string{"old-term-unanswered", "time-out-by-success"}
 	crashes := []string{"commit-beyond-end"} // this bug makes raft.Node panic
 	exhibits := map[string]string{"refused-and-done": "refused-and-done",
 		"old-append-counts": "old-append-counts", "old-answer-counts": "old-answer-counts"}
-	for _, bug := range reference.Bugs() {
+	for _, bug := range testenv.Sample(reference.Bugs(), 6) {
 		if bug.Excluded != "" || slices.Contains(missed, bug.Name) {
 			continue
 		}

@@ -3,6 +3,7 @@ package check_test
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/quorum"
@@ -150,6 +151,9 @@ func TestBrokenRules(t *testing.T) {
 	for name, test := range brokenRules {
 		t.Run(name, func(t *testing.T) {
 			for seed := uint64(1); seed <= 2000; seed++ {
+				if seed > 30 {
+					testenv.SkipIfShort(t, "only a late seed breaks this rule")
+				}
 				cfg := sim.Swarm(seed, 15*raft.Second)
 				cfg.Scenario = "first" // the swarm's own would draw all anew, the rules too
 				cfg.Raft.Rules = raft.Standard()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/moment"
@@ -52,7 +53,7 @@ func TestASimulationGoesOnFromAMoment(t *testing.T) {
 		machine string
 		at      raft.Time
 	}{{"kv", raft.Second}, {"kv", 30 * raft.Second}, {"ledger", 30 * raft.Second}} {
-		for seed := range 8 {
+		for seed := range testenv.Size(8, 2) {
 			t.Run(fmt.Sprint(c.machine, c.at/raft.Second, "-", seed), func(t *testing.T) {
 				address := fmt.Sprintf("sim:?nodes=5&seed=%d&machine=%s", seed, c.machine)
 				first, err := branch.Open(address)

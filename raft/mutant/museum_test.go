@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -115,7 +116,7 @@ func writeSeeds(t *testing.T, seeds map[string]uint64) {
 // The standard rules break nothing in the clusters in which the bugs show. MUSEUM_SEEDS asks for
 // more of them.
 func TestRightRulesSurvive(t *testing.T) {
-	count := uint64(5)
+	count := testenv.Size[uint64](5, 1)
 	if n := asked(t); n > 0 {
 		count = n
 	}

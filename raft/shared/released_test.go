@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -44,7 +45,9 @@ func TestLinksOfTheFirstReleaseShowTheSameRuns(t *testing.T) {
 		case strings.Contains(query, "edition="):
 			scenarios++
 		default:
-			runs++
+			if runs++; runs%testenv.Size(1, 8) != 0 {
+				continue
+			}
 			if got := twoSecondsOn(t, l.Address); got != want {
 				t.Errorf("%.150s: events and hash are %s, want %s", query, got, want)
 			}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -20,13 +21,13 @@ var (
 	oneSeed = flag.Uint64("seed", 0, "run the random tests with this seed only")
 )
 
-// seeds gives the seeds of a random test: n of them, or what -seed, -long or SEEDS ask for.
+// seeds returns the seeds of a random test: n of them, or what the flags or SEEDS ask for.
 func seeds(t testing.TB, n uint64) []uint64 {
 	t.Helper()
 	if *oneSeed != 0 {
 		return []uint64{*oneSeed}
 	}
-	if *long {
+	if n = testenv.Size(n, (n+3)/4); *long {
 		n *= 10
 	}
 	if s := os.Getenv("SEEDS"); s != "" {

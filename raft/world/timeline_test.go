@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -91,7 +92,7 @@ func TestSeekEqualsFold(t *testing.T) {
 	}
 	rnd := rand.New(rand.NewPCG(1, 2))
 	c := tl.Cursor()
-	for range 120 {
+	for range testenv.Size(120, 20) {
 		k := rnd.Uint64N(tl.Len() + 1)
 		c.SeekOrdinal(k)
 		if c.Ordinal() != k {
@@ -105,7 +106,7 @@ func TestSeekEqualsFold(t *testing.T) {
 			check("Step", c)
 		}
 	}
-	for range 120 {
+	for range testenv.Size(120, 20) {
 		at := raft.Time(rnd.Int64N(int64(151*raft.Second))) - raft.Second/2
 		c.SeekTime(at)
 		checkTime(t, events, c, at)

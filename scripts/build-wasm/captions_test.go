@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/scenario"
@@ -117,7 +118,7 @@ func TestExhibitCaptionsDescribeWhatIsShown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, e := range all {
+	for _, e := range testenv.Sample(all, 8) {
 		var x exhibit
 		if err := x.play(&e); err != nil {
 			t.Fatal(err)
@@ -134,11 +135,12 @@ func TestExhibitCaptionsDescribeWhatIsShown(t *testing.T) {
 // Every step must last at least two seconds in each playback mode: step by step (lesson card and
 // presenter mode), continuous (embeds), and film export.
 func TestEveryStepLastsTwoSeconds(t *testing.T) {
+	testenv.SkipIfShort(t, "plays every exhibit")
 	ls, err := lessons()
 	if err != nil {
 		t.Fatal(err)
 	}
-	xs, err := exhibits()
+	xs, err := playedExhibits()
 	if err != nil {
 		t.Fatal(err)
 	}

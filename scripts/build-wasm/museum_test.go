@@ -3,8 +3,10 @@ package main
 import (
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/mutant"
 )
@@ -32,8 +34,12 @@ func TestAnExhibitHasOneName(t *testing.T) {
 	}
 }
 
+// playedExhibits plays the exhibits once for all tests, which must not modify them.
+var playedExhibits = sync.OnceValues(exhibits)
+
 func TestExhibitsShowWhatTheirStoriesState(t *testing.T) {
-	all, err := exhibits()
+	testenv.SkipIfShort(t, "plays every exhibit")
+	all, err := playedExhibits()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "docs")
 	if err == nil {
 		program = dir
-		build := exec.Command("go", "build", "-o", dir, "./server/cmd/raftarium")
+		build := exec.Command("go", "build", "-ldflags=-s -w", "-o", dir, "./server/cmd/raftarium")
 		build.Dir, build.Stderr = checkout, os.Stderr
 		err = build.Run()
 	}
@@ -55,12 +55,19 @@ func pages(t *testing.T) []string {
 	return append(all, checkout+"/README.md", checkout+"/CONTRIBUTING.md")
 }
 
+// slowPages are the pages whose commands do not run with -short.
+var slowPages = []string{"build.md", "data.md", "deploying.md", "embedding.md", "groups.md",
+	"http-api.md", "members.md", "upgrading.md", "watch.md"}
+
 func TestTheCommandsOfThePagesWork(t *testing.T) {
 	testenv.Program(t, "bash")
 	testenv.Program(t, "curl")
 	for _, path := range pages(t) {
 		all := blocks(t, path)
 		t.Run(filepath.Base(path), func(t *testing.T) {
+			if slices.Contains(slowPages, filepath.Base(path)) {
+				testenv.SkipIfShort(t, "starts several clusters, or builds programs")
+			}
 			t.Parallel()
 			runPage(t, path, all)
 		})

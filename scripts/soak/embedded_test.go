@@ -18,6 +18,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/relay"
@@ -30,9 +31,7 @@ var embeddedFor = flag.Duration("embedded-for", 0,
 // a custom state machine. They run this test binary, so -race applies to them too. There is no
 // seed: the order of the faults is fixed, and the rest depends on the timing of real processes.
 func TestEmbeddedServersSurviveFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts real processes")
-	}
+	testenv.SkipIfQuick(t, "starts real processes")
 	e := startEmbedded(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	var clients sync.WaitGroup

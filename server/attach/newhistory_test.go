@@ -5,6 +5,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
@@ -63,6 +64,7 @@ func TestANewServerAtAnOldAddressIsNotTheOldMember(t *testing.T) {
 
 // The setups run concurrently, because they spend most of their time waiting.
 func TestAReplacedProductBeginsANewHistory(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	var all sync.WaitGroup
 	defer all.Wait()

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -473,6 +474,7 @@ func TestWithoutANodeClientsAreTold(t *testing.T) {
 }
 
 func TestRestartNeverLeavesItDown(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	p := run(t, t.TempDir(), "--nodes", "1", "--restart", "never")
 	v := p.own()
 	v.leader(0)

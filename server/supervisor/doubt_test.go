@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -78,6 +79,7 @@ func TestANodeWithATornLogCatchesUp(t *testing.T) {
 // TestAClusterOfDoubtfulNodesElectsAgain damages the logs of all nodes at once, as a power loss
 // does. None alone may be elected; all together may.
 func TestAClusterOfDoubtfulNodesElectsAgain(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	p := run(t, t.TempDir(), "--nodes", "3")
 	v := p.own()
 	v.leader(0)

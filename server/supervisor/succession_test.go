@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -224,6 +225,7 @@ func TestTheOnlyNodeIsNotWiped(t *testing.T) {
 // TestWhoseDataIsGoneIsSucceeded takes a node's directory away while it runs, and kills it: it does
 // not come back as a voter that has forgotten its vote, be its folder missing or empty.
 func TestWhoseDataIsGoneIsSucceeded(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	for _, empty := range []bool{false, true} {
 		dir := t.TempDir()
 		p := run(t, dir, "--nodes", "3")

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store/simtest"
 )
@@ -15,7 +16,7 @@ const span = 10 * raft.Second
 // TestClusters runs clusters on file stores whose disks fail. SEED=n repeats one; FOR=n (make
 // simtest) goes on for so many seconds.
 func TestClusters(t *testing.T) {
-	from, count, end := uint64(1), uint64(400), time.Time{}
+	from, count, end := uint64(1), testenv.Size[uint64](400, 40), time.Time{}
 	if s, err := strconv.ParseUint(os.Getenv("SEED"), 10, 64); err == nil {
 		from, count = s, 1
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -45,10 +46,10 @@ func TestTextsDoNotOverlap(t *testing.T) {
 		all = append(all, s)
 	}
 	frames := 0
-	for _, s := range all {
+	for _, s := range testenv.Sample(all, 5) {
 		t.Run(s.Title, func(t *testing.T) { frames += checkNoOverlaps(t, s) })
 	}
-	if frames < 5000 {
+	if frames < testenv.Size(5000, 500) {
 		t.Errorf("only %d frames were looked at", frames)
 	}
 }

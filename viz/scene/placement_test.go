@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/momenttest"
@@ -18,7 +19,7 @@ import (
 
 func TestNoLabelAtRestCoversAnotherOrLeavesTheStage(t *testing.T) {
 	sizes := [...][2]float32{{1000, 500}, {360, 360}} // the stages of a desktop and a phone
-	for seed := range uint64(momenttest.Runs) {
+	for seed := range testenv.Size[uint64](momenttest.Runs, 12) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			var pictures [len(sizes)]scene.Picture

@@ -3,6 +3,8 @@ package jsraft_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // mistake replaces old by new in the solution. The error must be at the line that contains at,
@@ -195,6 +197,7 @@ func TestMistakesInCalls(t *testing.T) {
 }
 
 func TestLimits(t *testing.T) {
+	testenv.SkipIfShort(t, "runs for a long time in QuickJS")
 	const loop = "The loop in this line does not end"
 	checkMistakes(t, []mistake{
 		{inTimeout, "for (;;);", "", loop},

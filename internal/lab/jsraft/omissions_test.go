@@ -7,11 +7,12 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // These mistakes are in the code that the levels give, so their wrong answers do not cover them.
 func TestALackOfProgressHasItsLineAndAShortStory(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Sample([]struct {
 		name, old, new string
 		line, effect   string
 		faults         int
@@ -33,7 +34,7 @@ func TestALackOfProgressHasItsLineAndAShortStory(t *testing.T) {
 		{"nextIndex never goes back", "this.nextIndex[from] -= 1; // try again from one entry earlier\n" +
 			"      this.replicate(from);", "this.rejected = true;",
 			"this.rejected = true", "without lowering the next index", 3},
-	} {
+	}, 4) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			source := edited(t, c.old, c.new)

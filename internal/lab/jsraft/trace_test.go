@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -86,6 +87,7 @@ func TestATraceSaysWhatEachLineDid(t *testing.T) {
 }
 
 func TestRecordingDoesNotChangeARun(t *testing.T) {
+	testenv.SkipIfShort(t, "runs for a long time in QuickJS")
 	for _, code := range []string{
 		"",
 		// The recorder and console.log call getters.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/labtexts"
 )
 
@@ -85,8 +86,8 @@ func (a *answer) edit(t *testing.T, l levels.Level, file string) string {
 // A wrong answer must fail at its own level, with a line of that level's section. Only an
 // exception may happen in the given code instead.
 func TestStartersAndWrongAnswersFail(t *testing.T) {
-	skipIfShort(t)
-	for _, l := range levels.All() {
+	skipIfQuick(t)
+	for _, l := range testenv.Sample(levels.All(), 3) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
 			path := "testdata/wrong/" + l.ID + ".txt"
@@ -95,7 +96,7 @@ func TestStartersAndWrongAnswersFail(t *testing.T) {
 				t.Fatalf("%s must have the starter and at least three wrong answers", path)
 			}
 			var texts []string
-			for _, a := range answers {
+			for _, a := range testenv.Size(answers, answers[l.Number%4:][:1]) {
 				t.Run(a.name, func(t *testing.T) { texts = append(texts, a.check(t, l)...) })
 			}
 			t.Run("translations", func(t *testing.T) { labtexts.Check(t, texts) })

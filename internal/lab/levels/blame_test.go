@@ -9,6 +9,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // blamed tests a source at a level, and returns the ID of the earlier level that is blamed, or "".
@@ -40,6 +41,7 @@ func find(t *testing.T, id string) levels.Level {
 }
 
 func TestBugsOfEarlierLevelsAreReportedAsSuch(t *testing.T) {
+	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
 	for _, c := range []struct{ level, earlier, old, new string }{
 		{"terms", "heartbeats", "this.resetElectionTimer();\n    const", "const"},
 		{"append", "grant-votes", "this.votedFor = from;", ""},
@@ -59,7 +61,7 @@ func TestBugsOfEarlierLevelsAreReportedAsSuch(t *testing.T) {
 }
 
 func TestALevelIsBlamedOnlyIfItAloneCuresTheFailure(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Sample([]struct {
 		name, level, want string
 		edits             []string
 	}{
@@ -72,7 +74,7 @@ func TestALevelIsBlamedOnlyIfItAloneCuresTheFailure(t *testing.T) {
 			[]string{"this.votedFor = from;", "", "this.votedFor = this.id;", ""}},
 		{"the current level cures it too", "grant-votes", "", []string{
 			"this.votedFor = this.id;", "this.votedFor = 0;", "this.votedFor === null", "!this.votedFor"}},
-	} {
+	}, 4) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			// A visitor's other sections are correct, but differ from ours.
@@ -96,14 +98,14 @@ func TestFileWithoutSectionsNamesNoLevel(t *testing.T) {
 // The trial run of these programs shows no elections, no entries, no commits or no saves. That must
 // not switch the checks off.
 func TestLeavingAFeatureOutDoesNotPass(t *testing.T) {
-	for _, c := range []struct{ level, removed string }{
+	for _, c := range testenv.Sample([]struct{ level, removed string }{
 		{"heartbeats", `this\.setElectionTimer\(300.*`},
 		{"ask-for-votes", `for .* this\.askForVote.*`},
 		{"append", `(?s)this\.log\.push\(\{ term.*?return this\.log\.length;`},
 		{"commit", `this\.apply\(.*`},
 		{"final", `this\.save\(\{.*`},
 		{"final", `this\.apply\(.*`},
-	} {
+	}, 3) {
 		t.Run(c.level, func(t *testing.T) {
 			t.Parallel()
 			l := find(t, c.level)

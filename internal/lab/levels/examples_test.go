@@ -12,12 +12,13 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/labtexts"
 )
 
 func mustPassExamples(t *testing.T, source string, list []examples.Example) examples.Result {
 	t.Helper()
-	r, err := examples.Run(t.Context(), load(t, source), list, nil)
+	r, err := examples.Run(t.Context(), load(t, source), testenv.Sample(list, 11), nil)
 	if err != nil {
 		t.Fatal(err)
 	} else if r.Verdict != nil {
@@ -54,7 +55,7 @@ func picture(source string, v *verdict.Verdict) string {
 }
 
 func TestCorrectAnswersPassTheExamplesOfTheirLevel(t *testing.T) {
-	for _, l := range requiredLevels() {
+	for _, l := range testenv.Sample(requiredLevels(), 3) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
 			r := mustPassExamples(t, l.Solution(), examples.Of(l.Number))
@@ -91,6 +92,7 @@ func unusualRafts(t *testing.T) map[string]string {
 }
 
 func TestUnusualRaftsPassTheExamples(t *testing.T) {
+	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
 	var list []examples.Example
 	for _, l := range requiredLevels() {
 		list = append(list, sample(l, 8)...)
@@ -126,7 +128,7 @@ func failingExample(t *testing.T, l levels.Level, a *answer) (source string, v *
 }
 
 func TestStartersAndWrongAnswersFailAnExample(t *testing.T) {
-	for _, l := range requiredLevels() {
+	for _, l := range testenv.Sample(requiredLevels(), 4) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
 			answers := readAnswers(t, "testdata/wrong/"+l.ID+".txt")
@@ -145,7 +147,7 @@ func TestTheSmallestFailingExampleIsShown(t *testing.T) {
 	const path = "testdata/examples/wrong.txt"
 	var texts []string
 	answers := readAnswers(t, path)
-	for _, a := range answers {
+	for _, a := range testenv.Sample(answers, 6) {
 		level, _, _ := strings.Cut(a.name, ":")
 		source, v := failingExample(t, find(t, level), a)
 		if got := picture(source, v); *rewrite {

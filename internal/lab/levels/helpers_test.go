@@ -17,6 +17,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/runner/wazerohost"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 var sharedEngine = sync.OnceValues(func() (quickjs.Engine, error) {
@@ -27,16 +28,14 @@ func requiredLevels() []levels.Level {
 	return slices.DeleteFunc(levels.All(), func(l levels.Level) bool { return l.Optional })
 }
 
-func skipIfShort(t *testing.T) {
+func skipIfQuick(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("runs a Raft in QuickJS")
-	}
+	testenv.SkipIfQuick(t, "runs a Raft in QuickJS")
 }
 
 func load(t *testing.T, source string) step.Program {
 	t.Helper()
-	skipIfShort(t)
+	skipIfQuick(t)
 	engine, err := sharedEngine()
 	if err != nil {
 		t.Fatal(err)

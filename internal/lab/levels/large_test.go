@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/examples"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/labtexts"
 )
 
@@ -27,12 +28,12 @@ func TestEveryLevelEndsWithLargeExamples(t *testing.T) {
 }
 
 func TestAnswersThatAssumeSmallNumbersFail(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	t.Parallel()
 	const path = "testdata/examples/large-wrong.txt"
 	var texts []string
 	answers := readAnswers(t, path)
-	for _, a := range answers {
+	for _, a := range testenv.Sample(answers, 8) {
 		number, _, _ := strings.Cut(a.name, ":")
 		l := find(t, number)
 		source := a.edit(t, l, l.Solution())
@@ -56,6 +57,7 @@ func TestAnswersThatAssumeSmallNumbersFail(t *testing.T) {
 
 // These answers are correct, but do too much work for a long log, or handle it in parts.
 func TestSlowAnswersFailNoLargeExample(t *testing.T) {
+	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
 	for _, a := range readAnswers(t, "testdata/examples/large-right.txt") {
 		t.Run(a.name, func(t *testing.T) {
 			t.Parallel()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // withSections returns our finished Raft with further sections.
@@ -21,6 +22,7 @@ func optionalLevels() (snapshots, reads levels.Level) {
 }
 
 func TestAnOptionalLevelDoesNotDependOnTheOther(t *testing.T) {
+	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
 	t.Parallel()
 	snapshots, reads := optionalLevels()
 	for _, pair := range [][2]levels.Level{{snapshots, reads}, {reads, snapshots}} {
@@ -58,6 +60,7 @@ func TestAnOptionalLevelDoesNotPassWithoutItsSection(t *testing.T) {
 }
 
 func TestWrongArgumentsOfTheOptionalCallsAreExplainedAtTheirLine(t *testing.T) {
+	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
 	t.Parallel()
 	snapshots, reads := optionalLevels()
 	for _, c := range []struct {

@@ -11,10 +11,12 @@ import (
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func mustPass(t *testing.T, l levels.Level, source string) {
 	t.Helper()
+	l.Runs = testenv.Size(l.Runs, min(l.Runs, 2))
 	r, err := leveltest.Run(t.Context(), untraced{load(t, source)},
 		leveltest.Test{Level: l, SkipExamples: !*everyRun})
 	if err != nil {
@@ -50,7 +52,7 @@ func mustPassWithoutLaterLevels(t *testing.T, l levels.Level) {
 	}
 	pending, own := options.Exercise.Pending, shortened(l).Runs
 	options.Exercise.Pending = nil
-	for run := range l.Runs {
+	for run := range testenv.Size(l.Runs, 3) {
 		if run == own {
 			options.Exercise.Pending = pending
 		}
@@ -77,7 +79,7 @@ func shortened(l levels.Level) levels.Level {
 }
 
 func TestOtherAnswersPass(t *testing.T) {
-	for _, l := range requiredLevels() {
+	for _, l := range testenv.Sample(requiredLevels(), 4) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
 			for _, a := range readAnswers(t, "testdata/right/"+l.ID+".txt") {
@@ -91,6 +93,7 @@ func TestOtherAnswersPass(t *testing.T) {
 
 // The placeholders of later levels are still in these files, and must not be blamed.
 func TestOtherTimingsPass(t *testing.T) {
+	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
 	for name, edits := range map[string][]string{
 		"fast": {"300 + Math.random() * 300", "100 + Math.random() * 50", "Timer(100)", "Timer(50)"},
 		"slow": {"300 + Math.random() * 300", "2000 + Math.random() * 3000", "Timer(100)",
@@ -127,14 +130,14 @@ func TestCompleteRaftsPassEveryLevel(t *testing.T) {
 	if paths = append(paths, "code/solution.js"); *everyRun {
 		paths = append(paths, "../jsraft/testdata/other-style.js")
 	}
-	for _, path := range paths {
+	for _, path := range testenv.Sample(paths, 3) {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			t.Parallel()
 			source, err := os.ReadFile(path)
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, l := range requiredLevels() {
+			for _, l := range testenv.Sample(requiredLevels(), 5) {
 				mustPass(t, shortened(l), string(source))
 			}
 			if *everyRun {

@@ -13,6 +13,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/quickjs"
 	"github.com/raftarium/raftarium/internal/lab/runner/wazerohost"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 var sharedEngine = sync.OnceValues(func() (quickjs.Engine, error) {
@@ -87,6 +88,7 @@ func TestAFailureIsReportedBeforeItIsShrunk(t *testing.T) {
 }
 
 func TestTheLastFailingRunComesFirst(t *testing.T) {
+	testenv.SkipIfShort(t, "tests a level several times")
 	previous := mustRun(t, Test{Source: votes.Starter()}).Failure
 	for _, test := range []Test{{Previous: previous}, {Seed: previous.Verdict.Seed}} {
 		test.Source = votes.Starter()
@@ -98,6 +100,7 @@ func TestTheLastFailingRunComesFirst(t *testing.T) {
 }
 
 func TestAPassHasTheSameRunsWhateverCameBefore(t *testing.T) {
+	testenv.SkipIfShort(t, "tests a level several times")
 	var progress, want []int
 	for done := range votes.Runs + 1 {
 		want = append(want, done)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check/linear"
 	"github.com/raftarium/raftarium/raft/check/told"
@@ -73,8 +74,8 @@ func babble(r *rng.Rand, length int, lies int64) string {
 // Two searches that share nothing but the list of operations say the same of any history, and name
 // the same answer as the first that nothing explains; however often the one that follows is asked.
 func TestBothSearchesAgree(t *testing.T) {
-	broken := 0
-	for seed := range uint64(6000) {
+	broken, count := 0, testenv.Size(6000, 1200)
+	for seed := range uint64(count) {
 		r, anything := rng.New(seed), seed%2 > 0
 		words := babble(&r, 20+int(r.Below(60)), r.Below(3))
 		evs := history(t, words)
@@ -103,8 +104,8 @@ func TestBothSearchesAgree(t *testing.T) {
 			broken++
 		}
 	}
-	if broken < 500 || broken > 5000 {
-		t.Errorf("%d of 6000 histories are broken", broken)
+	if broken < count/12 || broken > count*5/6 {
+		t.Errorf("%d of %d histories are broken", broken, count)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -13,7 +14,7 @@ var oneSeed = flag.Uint64("seed", 0, "run the swarm with this seed only")
 
 // A small swarm with fixed seeds: nothing is broken, and all is well when the accidents are over.
 func TestSwarm(t *testing.T) {
-	from, to := uint64(1), uint64(300)
+	from, to := uint64(1), testenv.Size[uint64](300, 40)
 	if *oneSeed != 0 {
 		from, to = *oneSeed, *oneSeed
 	}
@@ -84,7 +85,7 @@ func TestEndlessAccidentsAreRefused(t *testing.T) {
 
 // A swarm whose rules are broken finds it: by safety, or by what must happen in peace.
 func TestSwarmFindsBrokenRules(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Sample([]struct {
 		name   string
 		want   Verdict
 		change func(*raft.Rules)
@@ -101,7 +102,7 @@ func TestSwarmFindsBrokenRules(t *testing.T) {
 		{"what is lost is not found", NotAlive, func(r *raft.Rules) {
 			r.BeatsWhenFull = func(full bool) bool { return !full }
 		}},
-	} {
+	}, 2) {
 		found := Result{}
 		for seed := uint64(1); seed <= 300 && found.Verdict != c.want; seed++ {
 			cfg := Config(seed, 10*raft.Second)
@@ -130,8 +131,8 @@ func TestStuck(t *testing.T) {
 		r.LeavesJoint = func(bool, bool, bool) bool { return false }
 		return r
 	}(), true}} {
-		found := 0
-		for seed := uint64(1); seed <= 40; seed++ {
+		found, count := 0, testenv.Size[uint64](40, 10)
+		for seed := uint64(1); seed <= count; seed++ {
 			cfg := Config(seed, 6*raft.Second)
 			cfg.Raft.Rules = c.rules
 			r, err := RunConfig(cfg)
@@ -150,7 +151,7 @@ func TestStuck(t *testing.T) {
 			}
 		}
 		if (found > 0) != c.want {
-			t.Errorf("of 40 seeds %d are stuck", found)
+			t.Errorf("of %d seeds %d are stuck", count, found)
 		}
 	}
 }

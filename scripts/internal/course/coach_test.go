@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/coach"
 	"github.com/raftarium/raftarium/internal/goal"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 var coachSeeds = flag.Uint64("coach-seeds", 9, "the number of random tries at each goal")
@@ -100,7 +101,7 @@ func TestHintsLeadToEveryGoalAfterRandomMoves(t *testing.T) {
 		if s.Goal == nil || s.Goal.Condition == "" {
 			continue
 		}
-		for seed := range *coachSeeds {
+		for seed := range testenv.Size(*coachSeeds, 1) {
 			t.Run(fmt.Sprintf("%s/seed-%d", s.ID, seed), func(t *testing.T) {
 				r, random := newTry(t, c, s), rand.New(rand.NewPCG(seed, uint64(s.At)))
 				moves := r.task.Moves(len(s.State.Nodes))

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/receipts"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -45,7 +46,7 @@ func TestNoStepHasClippedOrOverlappingText(t *testing.T) {
 		book := newPhrasebook(t, language)
 		for _, book.stretch = range []float32{1, wideFont} {
 			for _, canvas := range canvases {
-				for _, f := range frames {
+				for _, f := range testenv.Sample(frames, 7) {
 					v := f.view
 					if v.Playing && book.stretch == 1 {
 						continue // the wide font is the harder case, and this halves the time

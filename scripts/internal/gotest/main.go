@@ -5,7 +5,7 @@
 //
 // Usage, from the root of the checkout:
 //
-//	gotest [-race] [-forbid-skips] test|quick|rest|e2e [flags for the test binaries]
+//	gotest [-race] [-forbid-skips] short|test|quick|rest|e2e [flags for the test binaries]
 //
 // suites.go defines the suites.
 package main
@@ -38,7 +38,8 @@ func main() {
 // end.
 func runSuite(w io.Writer, args []string, race, forbidSkips bool) (passed bool, err error) {
 	if len(args) == 0 || suites[args[0]] == nil {
-		return false, fmt.Errorf("%q is not a test suite: name test, quick, rest or e2e", args)
+		return false, fmt.Errorf("%q is not a test suite: name short, test, quick, rest or e2e",
+			args)
 	}
 	if err := setEnvironment(); err != nil {
 		return false, err
@@ -74,7 +75,7 @@ func setEnvironment() error {
 	// With the same flags everywhere, also in the builds that tests start, each package is compiled
 	// once. -trimpath lets the cache serve other checkouts too, such as those of earlier releases.
 	env := map[string]string{"GOFLAGS": strings.TrimSpace(flags + " -trimpath"), "CGO_ENABLED": "0",
-		"GOROOT": goroot, // scripts/tidy reads the sources of the standard library
+		"GOROOT": goroot, // programs that are built with -trimpath do not know it otherwise
 		// By default each process sleeps for a second before it exits, and the tests start
 		// hundreds.
 		"GORACE": "atexit_sleep_ms=0 " + os.Getenv("GORACE"),

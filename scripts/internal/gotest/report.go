@@ -31,7 +31,7 @@ type report struct {
 }
 
 func newReport(w io.Writer) *report {
-	return &report{w: w, summary: &summary{skipped: map[string][]string{}}, began: time.Now(),
+	return &report{w: w, summary: newSummary(), began: time.Now(),
 		running: map[string]map[string][]string{}}
 }
 
@@ -80,7 +80,7 @@ func (r *report) endTest(pkg string, ev event) {
 			r.summary.failed = append(r.summary.failed, pkg+" "+ev.Test)
 		}
 	case topLevel:
-		r.summary.passedTests++
+		r.summary.passed[pkg]++
 	}
 }
 
@@ -109,7 +109,7 @@ func (r *report) printRunning() {
 		r.status("compiling")
 		return
 	}
-	r.status(fmt.Sprintf("%d tests have passed; running %s", r.summary.passedTests,
+	r.status(fmt.Sprintf("%d tests have passed; running %s", total(r.summary.passed),
 		strings.Join(slices.Sorted(maps.Keys(r.running)), ", ")))
 }
 

@@ -32,7 +32,8 @@ type job struct {
 	packages  []string
 	flags     []string
 	testFlags []string
-	cached    bool // Go may repeat the results of packages whose inputs have not changed
+	env       []string // additional variables for the go command and the tests
+	cached    bool     // Go may repeat the results of packages whose inputs have not changed
 }
 
 // run runs the job and passes its results to r. A failed test is a result. The error reports that
@@ -50,8 +51,9 @@ func (j job) run(r *report, stall time.Duration) error {
 	}
 	cmd := exec.Command("go", slices.Concat(args, j.flags, j.packages, j.testFlags)...)
 	cmd.Dir, cmd.Stderr = j.dir, os.Stderr
+	cmd.Env = append(os.Environ(), j.env...)
 	if slices.Contains(j.flags, "-race") {
-		cmd.Env = append(os.Environ(), "CGO_ENABLED=1")
+		cmd.Env = append(cmd.Env, "CGO_ENABLED=1")
 	}
 	// Use a process group so that signals also reach the test binaries and the servers that they
 	// start.

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 const sample = `package sample
@@ -37,6 +39,7 @@ func TestHangs(t *testing.T) {
 `
 
 func TestResultsAreReported(t *testing.T) {
+	testenv.SkipIfShort(t, "builds several test binaries")
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{"go.mod": "module sample\n", "a_test.go": sample,
 		"broken/a_test.go": "package broken\n\nvar _ = missing\n"} {
@@ -83,6 +86,7 @@ func TestResultsAreReported(t *testing.T) {
 // TestCheckRunsEveryPackageOnce compares the suites of 'make check' with the directories that
 // contain tests.
 func TestCheckRunsEveryPackageOnce(t *testing.T) {
+	testenv.SkipIfShort(t, "lists the packages of every module")
 	t.Chdir("../../..")
 	p := &plan{summary: newReport(io.Discard).summary}
 	if err := errors.Join(suites["test"](p), suites["rest"](p)); err != nil {

@@ -46,18 +46,21 @@ var parallelFlag = fmt.Sprint("-parallel=", packagesAtOnce)
 // shortBrowserTests are the browser tests of 'make test'.
 const shortBrowserTests = "^(TestAVisitorBreaksTheClusterInThePage|TestAttachByTheAddress)$"
 
-// suites add their jobs to a plan. Together, "test" and "rest" run every test.
+// lessGC makes the simulations, which allocate much and keep little, collect garbage less often.
+// The full suites leave it out, so that servers run with their own default.
+const lessGC = "GOGC=400"
+
+// suites add their jobs to a plan. Together, "test" and "rest" run every test. "short" has the
+// packages of "test", and runs them with -short.
 var suites = map[string]func(*plan) error{
-	"test": func(p *plan) error {
-		selected := func(name string) bool { return !checkOnly.MatchString(name) }
-		err := errors.Join(p.addMainModule(selected), p.addOtherModules())
-		if err != nil {
-			return err
-		}
-		// Several packages' tests build the program, and would otherwise compile it side by side.
-		p.jobs[0].before = [][]string{{"build", "-o", os.DevNull, "./server/cmd/raftarium"}}
-		p.addBrowser("-run=" + shortBrowserTests)
-		return nil
+	"test": (*plan).addAllModules,
+	"short": func(p *plan) error {
+		p.summary.short, p.summary.everyPackage = true, true
+		// scripts/bench-live/etcd_omitted.go explains the tag. The reduced tests compute less but
+		// wait as long, so one more package runs at a time.
+		p.flags = []string{"-short", "-tags=omitetcd", fmt.Sprint("-p=", packagesAtOnce+1)}
+		p.env = []string{lessGC}
+		return p.addAllModules()
 	},
 	"rest": func(p *plan) error {
 		err := p.addMainModule(checkOnly.MatchString)
@@ -66,14 +69,15 @@ var suites = map[string]func(*plan) error{
 	},
 	"quick": func(p *plan) error {
 		p.summary.short = true
+		p.flags, p.env = []string{"-short"}, []string{lessGC, testenv.QuickVariable + "=1"}
 		err := p.addMainModule(func(name string) bool {
 			return !checkOnly.MatchString(name) && !buildsPrograms.MatchString(name) &&
 				!uncacheable.MatchString(name)
-		}, "-short")
+		})
 		for i := range p.jobs {
 			p.jobs[i].cached = true
 		}
-		return errors.Join(err, p.addMainModule(uncacheable.MatchString, "-short"))
+		return errors.Join(err, p.addMainModule(uncacheable.MatchString))
 	},
 	"e2e": func(p *plan) error {
 		p.addBrowser()
@@ -83,21 +87,35 @@ var suites = map[string]func(*plan) error{
 
 // plan collects the jobs of a suite.
 type plan struct {
-	jobs      []job
-	summary   *summary // receives what the plan has to leave out
-	race      bool
-	testFlags []string // for the test binaries
+	jobs       []job
+	summary    *summary // receives what the plan has to leave out
+	race       bool
+	testFlags  []string // for the test binaries
+	flags, env []string // for all jobs
 }
 
 func (p *plan) add(dir string, packages []string, flags ...string) {
 	if len(packages) > 0 {
-		p.jobs = append(p.jobs, job{dir: dir, packages: packages, flags: flags,
-			testFlags: p.testFlags})
+		p.jobs = append(p.jobs, job{dir: dir, packages: packages, flags: append(flags, p.flags...),
+			testFlags: p.testFlags, env: p.env})
 	}
 }
 
+// addAllModules adds the packages of 'make test'.
+func (p *plan) addAllModules() error {
+	selected := func(name string) bool { return !checkOnly.MatchString(name) }
+	if err := errors.Join(p.addMainModule(selected), p.addOtherModules()); err != nil {
+		return err
+	}
+	// Several packages' tests build the program, and would otherwise compile it side by side.
+	// 'go list -export' compiles it without linking.
+	p.jobs[0].before = [][]string{{"list", "-export", "./server/cmd/raftarium"}}
+	p.addBrowser("-run=" + shortBrowserTests)
+	return nil
+}
+
 // addMainModule adds the selected packages of the main module, except for the browser tests.
-func (p *plan) addMainModule(selected func(name string) bool, flags ...string) error {
+func (p *plan) addMainModule(selected func(name string) bool) error {
 	all, err := packagesWithTests(".")
 	if p.race && !hasCCompiler() {
 		p.race = false
@@ -115,11 +133,11 @@ func (p *plan) addMainModule(selected func(name string) bool, flags ...string) e
 			plain = append(plain, name)
 		}
 	}
-	p.add(".", slowestFirst(plain), flags...)
-	p.add(".", slowestFirst(raced), append(flags, "-race")...)
+	p.add(".", slowestFirst(plain))
+	p.add(".", slowestFirst(raced), "-race")
 	// The tests of package server run whole clusters in one process, with the product's deadlines.
 	// Under the race detector they miss those deadlines if other packages share the processors.
-	p.add(".", racedAlone, slices.Concat(flags, []string{"-race", parallelFlag})...)
+	p.add(".", racedAlone, "-race", parallelFlag)
 	return err
 }
 

@@ -34,18 +34,45 @@ func skipReason(output []string) string {
 
 // summary collects the results of a suite.
 type summary struct {
-	packages, passedTests int
-	failed                []string            // "PACKAGE TEST", or only the package
-	skipped               map[string][]string // the same, by reason; without intended skips
-	messages              []string            // the last messages of each failed test
-	short                 bool                // the suite runs with -short, which skips slow tests
+	packages int
+	failed   []string            // "PACKAGE TEST", or only the package
+	skipped  map[string][]string // the same, by reason; without intended skips
+	messages []string            // the last messages of each failed test
+
+	short        bool           // the suite runs with -short, which reduces or skips slow tests
+	everyPackage bool           // -short must leave each package at least one test
+	passed       map[string]int // numbers of top-level tests, by package
+	slow         map[string]int // numbers of tests and subtests that -short skipped, by package
+}
+
+func newSummary() *summary {
+	return &summary{skipped: map[string][]string{}, passed: map[string]int{},
+		slow: map[string]int{}}
 }
 
 func (s *summary) skip(test, reason string) {
-	if !slices.Contains(intendedSkips, reason) &&
-		(!s.short || strings.HasPrefix(reason, "needs ")) {
+	switch {
+	case slices.Contains(intendedSkips, reason):
+	case s.short && !strings.HasPrefix(reason, "needs "):
+		pkg, _, _ := strings.Cut(test, " ")
+		s.slow[pkg]++
+	default:
 		s.skipped[reason] = append(s.skipped[reason], test)
 	}
+}
+
+// untested returns the packages in which -short has skipped tests, and no test has passed.
+func (s *summary) untested() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.slow)), func(pkg string) bool {
+		return s.passed[pkg] > 0
+	})
+}
+
+func total(counts map[string]int) (sum int) {
+	for _, n := range counts {
+		sum += n
+	}
+	return sum
 }
 
 // keepMessages retains the last messages of a failed test for the summary. In the test's own output
@@ -69,8 +96,12 @@ func (s *summary) failPackage(pkg string) {
 
 // print writes the summary, and reports whether the suite has passed.
 func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed bool) {
-	fmt.Fprintf(w, "\nPassed: %d tests in %d packages, in %s.\n", s.passedTests, s.packages,
+	fmt.Fprintf(w, "\nPassed: %d tests in %d packages, in %s.\n", total(s.passed), s.packages,
 		elapsed)
+	if s.short {
+		fmt.Fprintf(w, "Reduced: long sweeps ran fewer seeds or cases, and %d slow tests were "+
+			"left out. 'make test FULL=1' runs them all.\n", total(s.slow))
+	}
 	if len(s.skipped) > 0 {
 		fmt.Fprintln(w, "Skipped:")
 	}
@@ -81,6 +112,9 @@ func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed b
 	case len(s.failed) > 0:
 		fmt.Fprintf(w, "FAILED, with the details above:\n  %s\n", strings.Join(s.failed, "\n  "))
 		fmt.Fprint(w, strings.Join(s.messages, ""))
+	case s.everyPackage && len(s.untested()) > 0:
+		fmt.Fprintf(w, "FAILED because -short skips every test of %s. Keep at least one.\n",
+			strings.Join(s.untested(), ", "))
 	case forbidSkips && len(s.skipped) > 0:
 		fmt.Fprintln(w, "FAILED because tests were skipped. "+
 			"Install what they need, or set ALLOW_SKIPS=1.")

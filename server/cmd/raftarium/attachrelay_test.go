@@ -5,9 +5,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func TestAttachAcceptsRaftariumServers(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	servers, clients := certify(t)
 	t.Run("plain", func(t *testing.T) { attachToServers(t, nil, nil) })

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/datadir"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
@@ -337,6 +338,7 @@ func (s *served) holds(dir, word string) (segment string) {
 
 // TestANewServerTakesThePlaceOfADamagedOne does what the doctor says, with real processes.
 func TestANewServerTakesThePlaceOfADamagedOne(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	s := serveThree(t)
 	dir := filepath.Join(s.dir, "2")
 	s.put(1, "x", "a-word")

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/datadir"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
@@ -20,6 +21,7 @@ import (
 // later. It restores both from a gzipped backup on standard input, and from a single surviving
 // server.
 func TestAllGroupsAreSavedAndRestored(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	s := serveThree(t, "--groups", "orders")
 	s.put(1, "x", "0")

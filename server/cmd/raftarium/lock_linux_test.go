@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
@@ -82,6 +83,7 @@ func (p *lockScript) wantExit(status int) {
 }
 
 func TestLock(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	for name, check := range map[string]func(*testing.T, *served){

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/raftarium/raftarium/internal/apitest"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
@@ -123,6 +124,7 @@ func leakConnections(t *testing.T, addr string, n int) {
 }
 
 func TestIdleConnectionsStopNeitherSnapshotsNorPeers(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	dir, addrs, api := t.TempDir(), freeAddresses(t)[:2], apitest.New(t)
 	first, second := serveLimited(t, dir, 1, addrs), serveLimited(t, dir, 2, addrs)

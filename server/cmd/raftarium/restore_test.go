@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
@@ -13,6 +14,7 @@ import (
 // TestIndexesAfterARestore restores a backup that lacks the last writes, with and without
 // --bump-index. It then restores a backup of the bumped cluster.
 func TestIndexesAfterARestore(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	s := serveThree(t)
 	restore := func(file, dir string, flags ...string) (*served, string) {

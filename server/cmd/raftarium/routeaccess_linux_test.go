@@ -14,6 +14,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/denial"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -204,6 +205,7 @@ func streamAdmits(t *testing.T, url, headerToken, helloToken string) bool {
 }
 
 func TestRevokingATokenEndsItsStreams(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	file := writeFile(t, filepath.Join(t.TempDir(), "read-token"), routeReadToken)
 	s := serveThree(t, "--read-token-file", file, "--rotation-grace", "1ms")

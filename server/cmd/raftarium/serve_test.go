@@ -14,6 +14,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/apitest"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -171,6 +172,7 @@ func (v *visitor) whole(but raft.NodeID) (leader raft.NodeID) {
 // TestAnyNodeShowsTheWholeCluster attaches to each of three nodes, and goes on to watch when
 // another one, the leader, dies.
 func TestAnyNodeShowsTheWholeCluster(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	var leader raft.NodeID

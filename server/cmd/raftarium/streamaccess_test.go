@@ -7,9 +7,12 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func TestRecordAndEventsNeedAValidToken(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	dir := t.TempDir()
 	token, file := filepath.Join(dir, "read-token"), filepath.Join(dir, "live.raftrace")

@@ -6,11 +6,14 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // One follower is down, and the other one comes back with a torn write after the leader has stepped
 // down. No acknowledged data is missing, so the two servers must accept writes again.
 func TestATornWriteDoesNotStopTheRemainingMajority(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")

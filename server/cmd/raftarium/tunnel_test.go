@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
@@ -69,6 +70,7 @@ func (s *served) background(args ...string) (out, errOut *lines, stop func()) {
 }
 
 func TestCommandsWorkThroughAProxyToOneFollower(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	s, fourth := serveThree(t), freeAddresses(t)[0]
 	s.must("status", "--wait", patience.String())
@@ -113,6 +115,7 @@ func TestCommandsWorkThroughAProxyToOneFollower(t *testing.T) {
 }
 
 func TestThroughAProxyALostQuorumIsReported(t *testing.T) {
+	testenv.SkipIfShort(t, "takes several seconds")
 	t.Parallel()
 	s := serveThree(t)
 	far := *s

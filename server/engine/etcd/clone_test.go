@@ -3,6 +3,7 @@ package etcd
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 )
@@ -10,7 +11,7 @@ import (
 // TestCopyGoesOn runs a cluster and its clone alternately, and checks that both behave identically
 // and do not affect each other.
 func TestCopyGoesOn(t *testing.T) {
-	for seed := uint64(1); seed <= 40; seed++ {
+	for seed := uint64(1); seed <= testenv.Size[uint64](40, 8); seed++ {
 		c, err := sim.New(swarmOf(seed, noFault))
 		if err != nil {
 			t.Fatal(err)

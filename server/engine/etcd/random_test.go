@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // kinds are what happens in random scenarios beside faults.
@@ -166,7 +168,7 @@ func random(kind string, seed uint64) string {
 // wherever they rest, unless servers of several terms have met. A few more may differ, as it can
 // happen that a client comes to a candidate in the moment in which that wins.
 func TestRandomScenarios(t *testing.T) {
-	count := uint64(60)
+	count := testenv.Size[uint64](60, 8)
 	if *seeds > 0 {
 		count = *seeds
 	}

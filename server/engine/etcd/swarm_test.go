@@ -4,6 +4,7 @@ import (
 	"flag"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/raft/host"
@@ -68,7 +69,7 @@ func runSeed(t *testing.T, seed uint64, f fault, blind string) seedResult {
 // uses an outdated configuration, and etcd may be unable to elect a leader (etcd-io/etcd issue
 // 12359).
 func TestSwarm(t *testing.T) {
-	count, stuck := uint64(300), uint64(0)
+	count, stuck := testenv.Size[uint64](300, 30), uint64(0)
 	if *seeds > 0 {
 		count = *seeds
 	}
@@ -105,6 +106,9 @@ func TestFaultsAreFound(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for seed := uint64(1); seed <= 400; seed++ {
+				if seed > 20 {
+					testenv.SkipIfShort(t, "only a late seed shows this fault")
+				}
 				if r := runSeed(t, seed, c.fault, c.blind); r.Verdict == swarm.Unsafe {
 					t.Logf("seed %d: %s: %s", seed, r.Check, r.Text)
 					return

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/facts"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -228,7 +229,7 @@ func checkRun(t *testing.T, line *world.Timeline, perStory int, seen map[string]
 func TestTheDecidingCheckAgreesWithTheNotesAndWithItsValues(t *testing.T) {
 	const runs = 50
 	seen := map[string]int{}
-	for seed := range uint64(runs) {
+	for seed := range testenv.Size[uint64](runs, 8) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			run := momenttest.NewRun(t, seed)
 			for range run.Moments() {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -220,7 +221,7 @@ func newRun(t *testing.T, seed uint64, random *rand.Rand) *run {
 
 func TestTheSimulatorDoesWhatTheTextClaims(t *testing.T) {
 	counts := map[string]int{}
-	for seed := range *seeds {
+	for seed := range testenv.Size(*seeds, *seeds/8) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		r := newRun(t, seed, random)
 		for range 10 {
@@ -235,7 +236,7 @@ func TestTheSimulatorDoesWhatTheTextClaims(t *testing.T) {
 	}
 	t.Log(counts)
 	for _, c := range claims {
-		if counts[c.pattern] == 0 {
+		if counts[c.pattern] == 0 && !testing.Short() {
 			t.Errorf("no state led to the sentence %q", c.pattern)
 		}
 	}

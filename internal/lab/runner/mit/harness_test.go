@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -24,9 +25,7 @@ type server struct {
 
 func startServer(t testing.TB, open func() (step.Program, error), boot step.Boot) *server {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("builds a Go program")
-	}
+	testenv.SkipIfQuick(t, "builds a Go program")
 	program, err := open()
 	if err != nil {
 		t.Fatal(err)
@@ -113,7 +112,10 @@ func (s *server) expect(want ...string) *server {
 
 func inBothLayouts(t *testing.T, test func(t *testing.T, open func() (step.Program, error))) {
 	t.Run("new", func(t *testing.T) { test(t, newLayout) })
-	t.Run("old", func(t *testing.T) { test(t, oldLayout) })
+	t.Run("old", func(t *testing.T) {
+		testenv.SkipIfShort(t, "builds a second Go program")
+		test(t, oldLayout)
+	})
 }
 
 // lowerCase is the warning that a process sends when it first encodes or decodes CopyArgs.

@@ -111,10 +111,8 @@ func sharedCases(t *testing.T, file string) *program {
 	return p
 }
 
-func skipIfShort(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts many interpreters, or waits for a limit")
-	}
+func skipIfQuick(t *testing.T) {
+	testenv.SkipIfQuick(t, "starts many interpreters, or waits for a limit")
 }
 
 // server steps one process as the simulator would, and records what it does.

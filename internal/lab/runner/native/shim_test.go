@@ -81,13 +81,13 @@ func TestALoopThatResendsUntilItGetsAResponseIsNoFailure(t *testing.T) {
 }
 
 func TestShimsSupportTheUsualWaysToReadInput(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	for file, ways := range map[string][]string{
 		"cases.py": {"input", "buffer", "wrapper", "open", "fileinput", "select", "selector",
 			"nonblocking", "thread", "executor", "pipe"},
 		"cases.cjs": {"data", "chunks", "device", "sync"},
 	} {
-		for _, way := range ways {
+		for _, way := range testenv.Sample(ways, 4) {
 			t.Run(file+"/"+way, func(t *testing.T) {
 				t.Parallel()
 				s := boot(t, openShimmed(t, script(t, file, way), defaultLimits), step.Boot{})
@@ -99,7 +99,7 @@ func TestShimsSupportTheUsualWaysToReadInput(t *testing.T) {
 }
 
 func TestTheSeedDeterminesARun(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	for _, file := range []string{"cases.py", "cases.cjs"} {
 		first := sharedCases(t, file)
 		second := openShimmed(t, script(t, file, "iterate"), defaultLimits)
@@ -134,7 +134,7 @@ func TestShimsKeepPrintsAndFilesApart(t *testing.T) {
 }
 
 func TestShimsReportFailuresWithTheUsersLine(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	type failure struct {
 		message    string
 		kind       step.FailureKind
@@ -164,7 +164,7 @@ func TestShimsReportFailuresWithTheUsersLine(t *testing.T) {
 		},
 	} {
 		p := openShimmed(t, script(t, file, "iterate"), defaultLimits)
-		for _, f := range append(failures, common...) {
+		for _, f := range testenv.Sample(append(failures, common...), 4) {
 			t.Run(file+"/"+f.message, func(t *testing.T) {
 				p.limits = tight()
 				if f.kind != step.BusyLoop && f.message != "spin" {
@@ -178,7 +178,7 @@ func TestShimsReportFailuresWithTheUsersLine(t *testing.T) {
 }
 
 func TestAnESModuleRunsInVirtualTime(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	p := openShimmed(t, script(t, "module.mjs"), defaultLimits)
 	a := boot(t, p, step.Boot{}).send("ping").run(raft.Second)
 	b := boot(t, p, step.Boot{}).send("ping").run(raft.Second)
@@ -192,7 +192,7 @@ func TestAnESModuleRunsInVirtualTime(t *testing.T) {
 // The fork server acquires the standard library's locks at each fork, and the shim counts lock
 // calls to detect polling loops. The fork server's calls must not be counted against later runs.
 func TestARunDoesNotDependOnTheRunsBeforeIt(t *testing.T) {
-	skipIfShort(t)
+	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
 	p := sharedCases(t, "cases.py")
 	first := boot(t, p, step.Boot{}).send("readings").run(raft.Second).sent
 	if len(first) != 1 {
@@ -250,7 +250,7 @@ func TestAPackageRunsWithItsImportsAsSources(t *testing.T) {
 }
 
 func TestAThreadThatSpinsOnAVariableIsPreempted(t *testing.T) {
-	skipIfShort(t)
+	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
 	path := writeFile(t, "spin.py", `import json, sys, threading
 due = False
 def wait():
@@ -268,7 +268,7 @@ threading.Timer(0.1, lambda: globals().update(due=True)).start()
 }
 
 func TestSkeletonsAnswerInVirtualAndRealTime(t *testing.T) {
-	skipIfShort(t)
+	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
 	interpreters := map[string]string{"python": testenv.Python(t), "javascript": testenv.Node(t)}
 	for language, interpreter := range interpreters {
 		name, content, ok := Skeleton(language)
@@ -287,7 +287,7 @@ func TestSkeletonsAnswerInVirtualAndRealTime(t *testing.T) {
 }
 
 func TestSkeletonsHaveWorkingTimersCallsAndSaves(t *testing.T) {
-	skipIfShort(t)
+	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
 	testenv.Python(t)
 	testenv.Node(t)
 	for language, code := range map[string]string{

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -37,7 +38,7 @@ func TestOtherLinesArePrintsOfTheSameStep(t *testing.T) {
 }
 
 func TestASteppedProgramThatMisbehavesFails(t *testing.T) {
-	skipIfShort(t)
+	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
 	p := mustOpen(t, script(t, "stepper.py"), Options{Step: true}, tight())
 	for _, c := range []struct {
 		message    string

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 type tree map[string]string
@@ -43,7 +45,7 @@ func readTree(root string) tree {
 }
 
 func TestLayoutsBuildWithoutChanges(t *testing.T) {
-	skipIfShort(t)
+	testenv.SkipIfShort(t, "builds several Go programs")
 	const (
 		main = "package main\n\nimport \"example.com/lib/x\"\n\nfunc main() { for { x.F() } }\n"
 		lib  = "package x\n\nfunc F() { for range []int{1} {} }\n"
@@ -97,7 +99,7 @@ func TestLayoutsBuildWithoutChanges(t *testing.T) {
 }
 
 func TestEveryFormOfLoopGetsAHook(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	dir := tree{"main.go": `package main // comment
 const debug, time = 1, 2
 func f() bool { return true }
@@ -120,7 +122,7 @@ outer:
 }
 
 func TestCompileErrorIsTheCompilersOutput(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	dir := tree{"go.mod": "module app\ngo 1.21\n",
 		"main.go": "package main\n\nfunc main() {\n\tfor { missing() }\n}\n"}.write(t)
 	_, err := Open(t.Context(), dir, "")

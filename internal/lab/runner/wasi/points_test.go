@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -56,6 +57,7 @@ func (r *R) f() {
 }
 
 func TestWaitingForAPausedGoroutineIsNoFailure(t *testing.T) {
+	testenv.SkipIfShort(t, "lets a goroutine spin for a long time")
 	source, err := os.ReadFile("testdata/toy/main.go")
 	if err != nil {
 		t.Fatal(err)

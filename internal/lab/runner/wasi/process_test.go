@@ -15,6 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -34,10 +35,8 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func skipIfShort(t testing.TB) {
-	if testing.Short() {
-		t.Skip("builds a Go program")
-	}
+func skipIfQuick(t testing.TB) {
+	testenv.SkipIfQuick(t, "builds a Go program")
 }
 
 func openToy() (step.Program, error) {
@@ -48,7 +47,7 @@ var sharedToy = sync.OnceValues(openToy)
 
 func startToy(t testing.TB, boot step.Boot) step.Process {
 	t.Helper()
-	skipIfShort(t)
+	skipIfQuick(t)
 	toy, err := sharedToy()
 	if err != nil {
 		t.Fatal(err)
@@ -105,7 +104,7 @@ func TestTimersRunWhileTheProgramReadsItsInput(t *testing.T) {
 }
 
 func TestSeedDeterminesClockAndRandomNumbers(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	chance := func(p step.Process) []string {
 		return strings.Fields(texts(p.Step(0, ask("chance")))[0])
 	}
@@ -211,7 +210,7 @@ func TestFailuresNameTheirLine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []struct {
+	for _, c := range testenv.Sample([]struct {
 		action string
 		kind   step.FailureKind
 		text   string
@@ -229,7 +228,7 @@ func TestFailuresNameTheirLine(t *testing.T) {
 		{"stuck", step.BusyLoop, "loops without waiting"},
 		{"block", step.Deadlock, "main waits to receive from a channel"},
 		{"deadlock", step.Deadlock, "appears to hold the lock"},
-	} {
+	}, 4) {
 		t.Run(c.action, func(t *testing.T) {
 			where := ""
 			if before, _, ok := strings.Cut(string(source), "// "+c.action+"\n"); ok {
@@ -260,7 +259,7 @@ func TestPauseIsNoDeadlock(t *testing.T) {
 }
 
 func TestConcurrentProcessesAreIndependentAndLeaveNothing(t *testing.T) {
-	skipIfShort(t)
+	skipIfQuick(t)
 	want := startToy(t, step.Boot{Seed: 5}).Step(0, ask("chance"))
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	toy, err := openToy()

@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // futureGo is a go command of a later release, whose compiler accepts every program.
@@ -38,7 +40,7 @@ func TestSyntaxThatOnlyTheCompilerKnowsIsAnError(t *testing.T) {
 }
 
 func TestInstrumentationThatDoesNotCompileIsReported(t *testing.T) {
-	skipIfShort(t)
+	testenv.SkipIfShort(t, "builds several Go programs")
 	shadow := func(name string) (*buildResult, error) {
 		dir := tree{"main.go": "package main\nfunc main() {}\n" +
 			"func f(" + name + " int) { for { main() } }\n"}.write(t)

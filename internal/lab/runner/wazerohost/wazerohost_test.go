@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/quickjs/confined"
 	"github.com/raftarium/raftarium/internal/lab/quickjs/limittest"
 	"github.com/raftarium/raftarium/internal/lab/runner/wasmcache"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // compiled is shared by all tests, and is never closed.
@@ -94,6 +95,7 @@ func evaluate(image quickjs.Image, pieces ...string) (output string) {
 }
 
 func TestLimitsHold(t *testing.T) {
+	testenv.SkipIfShort(t, "runs programs until they reach the limits")
 	engine, _ := newEngine(t)
 	for _, c := range limittest.Cases {
 		if err := c.Check(c.Run(engine)); err != nil {

@@ -21,9 +21,7 @@ import (
 // These tests are not in server/cmd/raftarium because that package is tested under the race
 // detector, which makes compiling a WebAssembly module ten times slower.
 func TestTheCommand(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a Go program")
-	}
+	testenv.SkipIfQuick(t, "builds a Go program")
 	program := filepath.Join(t.TempDir(), "raftarium")
 	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", program, "../../../cmd/raftarium")
 	if out, err := build.CombinedOutput(); err != nil {
@@ -45,7 +43,10 @@ func TestTheCommand(t *testing.T) {
 	})
 	t.Run("reports a compile error as JSON", func(t *testing.T) { doesNotCompile(t, command) })
 	t.Run("tests again after a save", func(t *testing.T) { watches(t, command) })
-	t.Run("tests a file from the page", func(t *testing.T) { testsScript(t, command) })
+	t.Run("tests a file from the page", func(t *testing.T) {
+		testenv.SkipIfShort(t, "tests several whole levels")
+		testsScript(t, command)
+	})
 	t.Run("names the remedy for bad input", func(t *testing.T) { refuses(t, command) })
 }
 

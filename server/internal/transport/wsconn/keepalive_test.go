@@ -9,6 +9,8 @@ import (
 
 	"github.com/coder/websocket"
 	"go.uber.org/goleak"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 const (
@@ -122,6 +124,7 @@ func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 }
 
 func TestReceiverKeepsASenderThatNeverPings(t *testing.T) {
+	testenv.SkipIfShort(t, "waits for the timeout of a ping")
 	t.Parallel()
 	for _, h := range []*Keepalive{ForReceiver(), ForStream()} {
 		leavesAlone(t, h)

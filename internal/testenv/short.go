@@ -1,0 +1,44 @@
+package testenv
+
+import (
+	"os"
+	"testing"
+)
+
+// QuickVariable is the environment variable that 'make quick' sets in addition to -short.
+const QuickVariable = "RAFTARIUM_QUICK_TESTS"
+
+// Size returns the size of a sweep, such as its number of seeds: short with the flag -short, which
+// 'make test' passes, and full otherwise.
+func Size[T any](full, short T) T {
+	if testing.Short() {
+		return short
+	}
+	return full
+}
+
+// Sample returns all cases. With -short it returns the first case and every nth one after it.
+func Sample[T any](cases []T, n int) []T {
+	var sample []T
+	for i := 0; i < len(cases); i += Size(1, n) {
+		sample = append(sample, cases[i])
+	}
+	return sample
+}
+
+// SkipIfShort skips a slow test that cannot be made smaller, so that only 'make test FULL=1' and
+// 'make check' run it.
+func SkipIfShort(t testing.TB, reason string) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip(reason)
+	}
+}
+
+// SkipIfQuick skips a test in 'make quick', which builds no programs and runs no clusters.
+func SkipIfQuick(t testing.TB, reason string) {
+	t.Helper()
+	if os.Getenv(QuickVariable) != "" {
+		t.Skip(reason)
+	}
+}

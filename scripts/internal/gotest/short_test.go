@@ -1,0 +1,70 @@
+//go:build unix
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
+)
+
+func TestShortHasThePackagesOfTheFullSuite(t *testing.T) {
+	testenv.SkipIfShort(t, "lists the packages of every module")
+	t.Chdir("../../..")
+	short, full := &plan{summary: newSummary()}, &plan{summary: newSummary()}
+	if err := errors.Join(suites["short"](short), suites["test"](full)); err != nil {
+		t.Fatal(err)
+	}
+	packages := func(p *plan) (all []string) {
+		for _, j := range p.jobs {
+			if slices.Contains(j.flags, "-short") != (p == short) {
+				t.Errorf("the flags for %v are %v", j.packages, j.flags)
+			}
+			all = append(all, j.packages...)
+		}
+		return slices.Sorted(slices.Values(all))
+	}
+	if got, want := packages(short), packages(full); !slices.Equal(got, want) {
+		t.Errorf("'make test' runs %v, want %v", got, want)
+	}
+}
+
+func TestCIRunsTheFullSuite(t *testing.T) {
+	for path, want := range map[string]string{".ci/run": "\nmake test FULL=1 RACE=1",
+		"Makefile": "\t$(MAKE) test FULL=1 RACE=1"} {
+		text, err := os.ReadFile("../../../" + path)
+		if err != nil || !strings.Contains(string(text), want) {
+			t.Errorf("%s does not contain %q; the error is %v", path, want, err)
+		}
+	}
+}
+
+func TestShortMustLeaveEachPackageATest(t *testing.T) {
+	for _, c := range []struct {
+		reason, other string // why one test is skipped, and the result of the package's other test
+		passed        bool
+		prints        string
+	}{
+		{"is slow", "pass", true, "and 1 slow tests were left out. 'make test FULL=1'"},
+		{"is slow", "skip", false, "-short skips every test of p."},
+		{"needs a tool", "skip", true, "needs a tool: 2 in p"},
+	} {
+		var out strings.Builder
+		r := newReport(&out)
+		r.summary.short, r.summary.everyPackage = true, true
+		for test, action := range map[string]string{"TestA": "skip", "TestB": c.other} {
+			const line = `{"Package":"p","Test":%q,"Action":%q,"Output":%q}`
+			r.add(fmt.Appendf(nil, line, test, "output", "    a_test.go:1: "+c.reason))
+			r.add(fmt.Appendf(nil, line, test, action, ""))
+		}
+		passed := r.summary.print(&out, "0:01", false)
+		if passed != c.passed || !strings.Contains(out.String(), c.prints) {
+			t.Errorf("%+v: passed is %v, with the output:\n%s", c, passed, &out)
+		}
+	}
+}
