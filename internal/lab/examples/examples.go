@@ -9,8 +9,8 @@
 // example cannot continue from, the example is skipped. The examples of a level do not need the
 // code of any later level.
 //
-// The last test and the optional levels run all examples. These are the cases, which run from the
-// smallest to the largest:
+// The last test and the optional levels run the examples of all required levels. These are the
+// cases, which run from the smallest to the largest:
 //
 //   - Level 1: a leader's message just before the timeout, and silence after it.
 //   - Level 2: every combination of votes, in a first and a second election, with three and five
@@ -67,10 +67,10 @@ var all = sync.OnceValue(func() (list []Example) {
 })
 
 // For returns the small examples of a level, those of the earlier levels, and then the large ones
-// in the same order. Level 0 is the last test, which has all examples.
+// in the same order. Level 0 is the last test, which has the examples of all required levels.
 func For(level int) []Example {
 	list := append(Of(level), slices.DeleteFunc(slices.Clone(all()), func(e Example) bool {
-		return level != 0 && e.level >= level
+		return level != 0 && e.level >= level || e.level == snapshotLevel
 	})...)
 	small := slices.DeleteFunc(slices.Clone(list), Example.IsLarge)
 	large := slices.DeleteFunc(list, func(e Example) bool { return !e.IsLarge() })

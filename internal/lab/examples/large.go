@@ -33,6 +33,7 @@ func largeExamples() (list []Example) {
 	add(7, largeCommits())
 	add(10, largeFigure8s())
 	add(9, largeRestarts())
+	add(snapshotLevel, largeSnapshots())
 	return list
 }
 

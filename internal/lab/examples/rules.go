@@ -52,6 +52,9 @@ var (
 	ownTerm = rule{verdict.Safety, "commitRule", "5.4.2",
 		"A leader commits only entries of its own term by counting copies. Earlier entries are " +
 			"committed with them (Figure 8)."}
+	installs = rule{verdict.Safety, "snapshotsTrue", "7",
+		"A follower's log continues from the leader's snapshot. It keeps the later entries " +
+			"exactly if it has the snapshot's last entry, with the same term."}
 	persists = rule{verdict.Safety, "restartsTrue", "5.2",
 		"A server's term, vote and log survive a restart."}
 	appliesAgain = rule{verdict.Safety, "marksInOrder", "5.3",

@@ -22,6 +22,9 @@ type stateMachine struct {
 // snapshotPrefix and an index make the data of a snapshot.
 const snapshotPrefix = "state after entry "
 
+// SnapshotData returns the data of a snapshot of the entries up to an index.
+func SnapshotData(index int) string { return snapshotPrefix + strconv.Itoa(index) }
+
 // snapshotIndex returns the last index that the data of a snapshot covers, or -1 if it is invalid.
 func snapshotIndex(data string) int64 {
 	text, hasPrefix := strings.CutPrefix(data, snapshotPrefix)
