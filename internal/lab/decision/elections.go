@@ -17,6 +17,8 @@ var (
 	buildsRequest = regexp.MustCompile(`(?:args|req\w*)\{.*term|args\w*\.term *=[^=].*term`)
 	// becomesLeader matches a statement that sets the role to leader.
 	becomesLeader = regexp.MustCompile(`(?:role|state|status)\w* *=[^=]*leader|leader\w* *= *true`)
+	// countsVote matches a statement that increments a number of votes, which may be a local.
+	countsVote = regexp.MustCompile(`(?:vot|grant|count)\w* *(?:\+\+|\+=)`)
 )
 
 // granted returns the statement of x.focus that recorded the vote, or else that set the reply.
@@ -132,7 +134,9 @@ func (x *explainer) wrongLeader() {
 				e.caller != nil && strings.Contains(e.caller.text, "leader")))
 	})
 	if elected != nil && (term == nil || elected.index > term.index) {
-		x.follow(elected, 1, aboutLeading)
+		if x.follow(elected, 1, aboutLeading); int64(elected.at) > x.marked.At {
+			x.followVoteReply(term)
+		}
 		if x.add(term, 0.6); term != nil && term.at == elected.at {
 			x.add(term, 0.99)
 		}
@@ -145,7 +149,25 @@ func (x *explainer) wrongLeader() {
 		return
 	}
 	x.follow(term, 0.9, aboutTerms)
-	x.followRequest(1, aboutLeading, "append", "heartbeat", "snapshot")
+	score := 1.0
+	if x.followVoteReply(term) {
+		score = 0.6 // the request only reveals the violation
+	}
+	x.followRequest(score, aboutLeading, "append", "heartbeat", "snapshot")
+}
+
+// followVoteReply proposes the last change of the marked step, such as a count of votes, if that
+// step is the arrival of a message after the term's last change. It reports whether there is one.
+func (x *explainer) followVoteReply(term *event) bool {
+	defer func(focus verdict.Step) { x.focus = focus }(x.focus)
+	if x.focus = x.marked; x.marked.From == 0 || term != nil && term.index >= x.start() {
+		return false
+	}
+	counted := x.during(func(e *event) bool {
+		return e.statement != nil && (len(e.Changes) > 0 || countsVote.MatchString(e.text))
+	})
+	x.follow(counted, 1, aboutLeading)
+	return counted != nil
 }
 
 // oldTerm explains a server that accepted a request from an earlier term.
