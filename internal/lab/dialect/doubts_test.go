@@ -81,3 +81,16 @@ func TestAVaguelyNamedIndexMustBehaveLikeThePreviousIndex(t *testing.T) {
 		}
 	}
 }
+
+func TestAWrongLastIndexIsNotReportedAsMissing(t *testing.T) {
+	for field, want := range map[string]string{
+		`"last_index":0`: "last_index in vote was 0 after the leader had sent entries up to index 2.",
+		`"other":"x"`:    "The index and term of the candidate's last entry were not found in vote.",
+	} {
+		samples := rewritten(t, "append", `"last_index":2`, field, `"last_index":1`, field)
+		d := Calibrate(samples, []int64{101}, nil)
+		if d.LastEntry || len(d.Unsure) != 1 || !strings.HasPrefix(d.Unsure[0], want) {
+			t.Errorf("%s: LastEntry is %v, and the notes are %q", field, d.LastEntry, d.Unsure)
+		}
+	}
+}

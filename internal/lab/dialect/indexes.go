@@ -204,10 +204,18 @@ func (c *calibration) calibrateLastEntry() {
 		if k < 0 {
 			continue
 		}
-		ahead := number(c.requests[name][k].Body, s.LastIndex) - c.lastRaw
-		c.LastEntry = s.LastIndex != "" && s.LastTerm != "" && ahead >= -1 && ahead <= 1
-		if c.lastOffset = c.indexOffset + ahead; !c.LastEntry {
+		claimed := number(c.requests[name][k].Body, s.LastIndex)
+		ahead := claimed - c.lastRaw
+		c.lastOffset = c.indexOffset + ahead
+		switch {
+		case s.LastIndex == "" || s.LastTerm == "":
 			c.warn("The index and term of the candidate's last entry were not found in %s.", name)
+		case ahead < -1 || ahead > 1:
+			c.warn("%s in %s was %d after the leader had sent entries up to index %d. It should "+
+				"be the index of the candidate's last entry.",
+				s.LastIndex, name, claimed, c.lastRaw)
+		default:
+			c.LastEntry = true
 		}
 		return
 	}

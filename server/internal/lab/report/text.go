@@ -72,8 +72,8 @@ func (r *Report) WriteProgram(w io.Writer) {
 		paragraph(w, "Warning: ", line, plain)
 	}
 	if r.Draft != "" {
-		fmt.Fprintf(w, "Some rules cannot be checked without a mapping. Complete this draft, and "+
-			"pass it with --mapping:\n  %s\n", r.Draft)
+		fmt.Fprintf(w, "Some rules cannot be checked. If a line with ? shows a bug, fix that. "+
+			"Otherwise complete\nthis draft, and pass it with --mapping:\n  %s\n", r.Draft)
 	}
 }
 
