@@ -67,10 +67,12 @@ func (h *harness) Receive(now raft.Time, message []byte) (err error) {
 	case h.replica == nil:
 		return nil
 	case kind == step.CourseStart:
-		command := e.Int("command")
-		index, term, leader := h.replica.Start(now, strconv.AppendInt(nil, command, 10))
-		h.report(step.CourseBody{Type: step.CourseStarted, Command: command, Index: int64(index),
-			Term: int64(term), Leader: leader})
+		for i := range e.Int("more") + 1 {
+			command := e.Int("command") + i
+			index, term, leader := h.replica.Start(now, strconv.AppendInt(nil, command, 10))
+			h.report(step.CourseBody{Type: step.CourseStarted, Command: command,
+				Index: int64(index), Term: int64(term), Leader: leader})
+		}
 	case kind == step.CourseFail:
 		h.network.Fail(now, h.replica, e.Int("msg_id"))
 	default:

@@ -58,14 +58,21 @@ func (c *cluster) newCommand() int64 {
 
 // start calls Start on a server, and returns the command's index if the server is a leader.
 func (c *cluster) start(s *server, command int64) (index int64, ok bool) {
+	result := c.startMany(s, command, 1)[0]
+	return result.Index, result.Leader
+}
+
+// startMany calls Start on a server with count consecutive commands, without a pause between the
+// calls, and returns the results. They are zero if a call does not return.
+func (c *cluster) startMany(s *server, first int64, count int) []step.CourseBody {
 	s.started = nil
-	c.tell(s, step.CourseBody{Type: step.CourseStart, Command: command})
-	if !c.runUntil(testLimit, func() bool { return s.started != nil }) {
+	c.tell(s, step.CourseBody{Type: step.CourseStart, Command: first, More: int64(count - 1)})
+	if !c.runUntil(testLimit, func() bool { return len(s.started) == count }) {
 		c.fail("a call of Start on %v did not return within %s", s, seconds(testLimit))
-		return 0, false
+		return make([]step.CourseBody, count)
 	}
-	c.sleep(c.between(1, minLatency)) // the time that the call takes
-	return s.started.Index, s.started.Leader
+	c.sleep(c.between(1, minLatency)) // the time that the calls take
+	return s.started
 }
 
 // applications returns how many servers have applied a command at an index.

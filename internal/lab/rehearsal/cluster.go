@@ -34,8 +34,8 @@ type server struct {
 
 	term    int64
 	leader  bool
-	started *step.CourseBody // the result of the latest Start; nil while that call blocks
-	applied map[int64]int64  // commands by index
+	started []step.CourseBody // the results of the latest calls of Start
+	applied map[int64]int64   // commands by index
 
 	// rejections counts the appends that the server has rejected since the current agreement began,
 	// and rejectedAt is the time of the latest.
@@ -198,7 +198,8 @@ func (c *cluster) observe(s *server, raw *dialect.Raw) {
 		}
 		s.term, s.leader = number("term"), leader
 	case step.CourseStarted:
-		s.started = &step.CourseBody{Index: number("index"), Term: number("term"), Leader: leader}
+		s.started = append(s.started, step.CourseBody{Command: number("command"),
+			Index: number("index"), Leader: leader})
 	case step.CourseApplied:
 		index, command := number("index"), number("command")
 		for _, other := range c.servers {

@@ -155,6 +155,19 @@ func TestFrequentHeartbeatsExceedTheMessageCount(t *testing.T) {
 	expect(t, s, "TestCount", `^TestCount .* sent (3\d RPCs in the first|80 RPCs in an idle second)`)
 }
 
+// With a pause after each Start, a leader that batches would send one request for each command.
+func TestTheCommandsOfABurstCanShareARequest(t *testing.T) {
+	s, largest := plain(), 0
+	s.edit = func(body, _ map[string]any) bool {
+		entries, _ := body["Entries"].([]any)
+		largest = max(largest, len(entries))
+		return true
+	}
+	if expect(t, s, "TestCount", `^$`); largest != 12 {
+		t.Errorf("the largest request had %d entries, want 12", largest)
+	}
+}
+
 func TestRepeatedEntriesExceedTheByteCount(t *testing.T) {
 	s := plain()
 	s.edit = func(body, _ map[string]any) bool {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -68,16 +69,14 @@ func burst(c *cluster) bool {
 	changed := func() bool {
 		return slices.ContainsFunc(c.servers, func(s *server) bool { return s.term != term })
 	}
-	var awaited, index int64
-	for i := range commands {
-		command := c.newCommand()
-		if at, ok := c.start(leader, command); !ok {
-			return false
-		} else if i < commands-1 {
-			awaited, index = command, at
-		}
+	// The test's loop is faster than a goroutine wakes up, so one request may carry all commands.
+	results := c.startMany(leader, c.commands+1, commands)
+	c.commands += commands
+	if slices.ContainsFunc(results, func(r step.CourseBody) bool { return !r.Leader }) {
+		return false
 	}
-	for poll := firstPoll; c.applications(index, awaited) < len(c.servers); {
+	awaited := results[commands-2]
+	for poll := firstPoll; c.applications(awaited.Index, awaited.Command) < len(c.servers); {
 		if c.now-began > maxWait {
 			c.fail("a burst of %d commands was not applied within %s", commands, seconds(maxWait))
 		}

@@ -73,6 +73,9 @@ type CourseBody struct {
 	Term    int64  `json:"term,omitempty"`
 	Leader  bool   `json:"leader,omitempty"`
 	Holds   int64  `json:"holds,omitempty"`
+	// More is the number of further calls of Start in CourseStart, with Command+1 and so on. One
+	// thread makes them without a pause. Programs with Info.Handlers ignore it.
+	More int64 `json:"more,omitempty"`
 	// Candidate is set in CourseState if a program with Info.Handlers has that role.
 	Candidate bool `json:"candidate,omitempty"`
 	Note

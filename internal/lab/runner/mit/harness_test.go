@@ -178,6 +178,15 @@ func TestServiceAppliesSnapshotsAndRestores(t *testing.T) {
 	})
 }
 
+func TestSeveralStartsRunBeforeOtherGoroutines(t *testing.T) {
+	startServer(t, newLayout, step.Boot{}).
+		step(fromLab(step.CourseBody{Type: step.CourseStart, Command: 100, More: 1})).
+		expect("started,command:100,index:1,term:1,leader:true",
+			"started,command:101,index:2,term:1,leader:true", "applied,index:1,command:100",
+			"applied,index:2,command:101", "snapshot,index:2", "snapshotSaved,holds:2",
+			"state,term:2,leader:true")
+}
+
 func TestPrintsAreNeverMessagesAndConstantSeedsDiffer(t *testing.T) {
 	inBothLayouts(t, func(t *testing.T, open func() (step.Program, error)) {
 		a := startServer(t, open, step.Boot{}).step(start(3)).last

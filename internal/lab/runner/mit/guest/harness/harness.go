@@ -149,7 +149,11 @@ func (s *server) dispatch(m message) {
 	case m.kind == "fail":
 		s.complete(m.id, nil)
 	case m.kind == "start":
-		s.spawn(func() { s.startCommand(m.number("command")) })
+		s.spawn(func() {
+			for i := 0; i <= m.number("more"); i++ {
+				s.startCommand(m.number("command") + i)
+			}
+		})
 	case m.inReplyTo != 0:
 		s.complete(m.inReplyTo, m.body)
 	default:
