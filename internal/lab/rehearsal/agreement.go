@@ -188,6 +188,8 @@ func (c *cluster) describe(a *agreement, reached bool, limit raft.Time) string {
 		text = fmt.Sprintf("%d servers needed %s to apply a new command", a.servers, elapsed)
 	case a.index == 0:
 		text = fmt.Sprintf("no server accepted a command for %s", elapsed)
+	case a.servers == 1:
+		text = fmt.Sprintf("no server had applied a new command after %s", elapsed)
 	default:
 		text = fmt.Sprintf("%d of %d servers had applied a new command after %s",
 			c.applications(a.index, a.command), a.servers, elapsed)

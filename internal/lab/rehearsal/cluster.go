@@ -91,7 +91,7 @@ func newCluster(ctx context.Context, cfg *Config, size int, r rng.Rand) (*cluste
 	for _, s := range c.servers {
 		c.after(c.between(1, maxStagger), func() {
 			c.tell(s, map[string]any{"type": "init", "msg_id": 1, "node_id": s.address,
-				"node_ids": addresses})
+				"node_ids": addresses, step.RouteOwnCalls: 1})
 		})
 	}
 	c.sleep(maxStagger)

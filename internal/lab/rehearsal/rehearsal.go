@@ -57,6 +57,7 @@ var tests = []test{
 	{"TestCount", "B", 3, messageCount},
 	{"TestFailAgree", "B", 3, absentFollower},
 	{"TestBackup", "B", 5, conflictingLogs},
+	{"TestUnreliableAgree", "C", 5, concurrentClients},
 	{"TestFigure8Unreliable", "C", 5, leaderChurn},
 }
 

@@ -140,6 +140,20 @@ func TestBackingUpByOneEntryFailsOnlyOnTheUnreliableNetwork(t *testing.T) {
 	}
 }
 
+// The leader replicates only about 20 entries, so a client of a later round waits in vain.
+func TestAConcurrentClientThatWaitsTooLongFailsTheTest(t *testing.T) {
+	expect(t, plain(), "TestUnreliableAgree", `^$`)
+	s := plain()
+	s.edit = func(body, _ map[string]any) bool {
+		entries, _ := body["Entries"].([]any)
+		if len(entries) > 0 && body["PrevLogIndex"].(float64) >= 20 {
+			body["Entries"] = []any{}
+		}
+		return true
+	}
+	expect(t, s, "TestUnreliableAgree", `is likely to fail .* No server had applied a new command after 10(\.\d)? s.*; the test allows 10 s\.$`)
+}
+
 func TestChangesOfLeaderAreMeasuredWithoutAPrediction(t *testing.T) {
 	s := plain()
 	s.edit = func(body, _ map[string]any) bool { return body["type"] != "AppendEntries" }

@@ -84,3 +84,7 @@ type CourseBody struct {
 // SnapshotEvery is the name of an additional field of "init". If the field is not 0, the harness
 // calls Snapshot after applying each entry whose index is a multiple of its value.
 const SnapshotEvery = "snapshot_every"
+
+// RouteOwnCalls is the name of an additional field of "init". If the field is not 0, the harness
+// sends a server's calls to itself as messages, which the course's network may lose like any other.
+const RouteOwnCalls = "route_own_calls"

@@ -25,6 +25,13 @@ type server struct {
 
 func startServer(t testing.TB, open func() (step.Program, error), boot step.Boot) *server {
 	t.Helper()
+	return startServerWith(t, open, boot, step.SnapshotEvery)
+}
+
+// startServerWith sets the named field of "init" to 2.
+func startServerWith(t testing.TB, open func() (step.Program, error), boot step.Boot,
+	field string) *server {
+	t.Helper()
 	testenv.SkipIfQuick(t, "builds a Go program")
 	program, err := open()
 	if err != nil {
@@ -37,7 +44,7 @@ func startServer(t testing.TB, open func() (step.Program, error), boot step.Boot
 	t.Cleanup(process.Close)
 	s := &server{t: t, process: process}
 	return s.step(fmt.Sprintf(`{"body":{"msg_id":1,"node_id":"n%d","node_ids":["n0","n1"],`+
-		`%q:2,"type":"init"},"dest":"n%[1]d","src":"lab"}`, boot.Node, step.SnapshotEvery))
+		`%q:2,"type":"init"},"dest":"n%[1]d","src":"lab"}`, boot.Node, field))
 }
 
 func (s *server) step(messages ...string) *server {
@@ -185,6 +192,19 @@ func TestSeveralStartsRunBeforeOtherGoroutines(t *testing.T) {
 			"started,command:101,index:2,term:1,leader:true", "applied,index:1,command:100",
 			"applied,index:2,command:101", "snapshot,index:2", "snapshotSaved,holds:2",
 			"state,term:2,leader:true")
+}
+
+func TestARoutedCallToTheServerItselfCanBeLost(t *testing.T) {
+	s := startServerWith(t, newLayout, step.Boot{}, step.RouteOwnCalls)
+	request, fail := s.step(start(2)).request()
+	if !strings.Contains(request, `"dest":"n0"`) {
+		t.Fatalf("the request is %q", request)
+	}
+	s.step(fail).expect("false {0 9}")
+	request, _ = s.step(start(2)).request()
+	s.step(s.step(request).reply()).expect("note,note:warning,text:labgob: "+toyLine("call")+
+		": decoding into a variable of type raft.CopyReply, but its field Hidden already has a "+
+		"value. A zero in the data may not overwrite that value.", "true {0 9}")
 }
 
 func TestPrintsAreNeverMessagesAndConstantSeedsDiffer(t *testing.T) {

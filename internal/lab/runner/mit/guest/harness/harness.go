@@ -170,7 +170,7 @@ func (s *server) start(init message) {
 	for in.Enter('['); in.More(); {
 		peer := &ClientEnd{server: s, endname: in.Text()}
 		if peer.endname == s.name {
-			me = len(peers)
+			me, peer.isLocal = len(peers), init.number("route_own_calls") == 0
 		}
 		peers = append(peers, peer)
 	}

@@ -24,6 +24,7 @@ type rpc struct {
 
 // ClientEnd is the connection to one peer.
 type ClientEnd struct {
+	isLocal bool // calls go to the server itself, without the network
 	endname string
 	server  *server
 }
@@ -52,8 +53,8 @@ func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 	mu.Lock()
 	s.calls[id], s.quietTicks = done, 0
 	mu.Unlock()
-	if e.endname == s.name {
-		s.spawn(func() { // a call to the server itself does not use the network
+	if e.isLocal {
+		s.spawn(func() {
 			response := s.handle(parse(append(request, '}')))
 			s.complete(id, parse(append(response, '}')).body)
 		})
