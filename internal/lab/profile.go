@@ -22,8 +22,8 @@ type Options struct {
 	// RunLimit, if set, limits each run that is not part of a search or of an explanation, such as
 	// the trial runs.
 	RunLimit RunLimit
-	// Shrinking, if set, is called after each replay of Explain with the used percentage of the
-	// budget for shrinking.
+	// Shrinking, if set, is called after each replay in Explain, with the percentage of the
+	// shrinking budget that has been used.
 	Shrinking func(percent int)
 }
 

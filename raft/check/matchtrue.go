@@ -38,9 +38,9 @@ func (c *Checker) progressed(n *node, note *raft.Note) {
 	was.match = note.Match
 }
 
-// mayReset reports whether a leader may reset its match index for the member m to zero. A member
-// that started without its data can have a match index before the leader hears of that, because the
-// reply to a snapshot does not report a loss of data.
+// mayReset reports whether a leader may reset its match index for the member m to zero. A leader
+// can record a match index for a member before it learns that the member started without its data,
+// because the reply to a snapshot does not report data loss.
 func (f *matchFact) mayReset(m *node) bool {
 	return m == nil || !m.armed || m.restarted || m.forgot || f.forgot
 }

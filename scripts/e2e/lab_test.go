@@ -138,7 +138,7 @@ func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 	v.use("lab-card .story button")
 	v.waitFor("the stage is at the first step", `raftarium.state().time === verdict.story[0].atMicros`)
 
-	// A story's line may run later than its step, and so later than the stage has been.
+	// A story's line may run later than its step, at a time that the stage has not reached yet.
 	v.waitFor("the source view is idle", `!document.querySelector("source-view").follower.pending`)
 	eval[any](v.browser, `document.querySelector("source-view").follower.show(
 		{find: "latest", server: verdict.server, atMicros: verdict.endMicros + 2e6})`)

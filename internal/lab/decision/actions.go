@@ -8,7 +8,8 @@ type action struct {
 	// missing is the remark for the last line of a function that did not take the action. Use it
 	// only through explainer.missing.
 	missing string
-	// variable is the role of the variable that must be recorded to prove that remark, if any.
+	// variable is the role of the variable that the action changes, if any. The remark is shown
+	// only if that variable was recorded.
 	variable Role
 	// statement matches a statement that takes the action, or that calls a function for it.
 	statement *regexp.Regexp

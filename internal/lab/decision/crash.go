@@ -55,15 +55,16 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 	return x.addLines(story)
 }
 
-// setter is the last change of a variable whose name a failed statement or its inputs contain.
+// setter is the last change of a variable whose name occurs in a failed statement or its inputs.
 type setter struct {
 	*event
 	change step.Change
 	rank   int // the likeliest cause has the lowest rank
 }
 
-// sentence states the change. It does not claim that the failed statement used the value, because
-// a name does not identify a variable or its element.
+// sentence describes the change for the story. It does not claim that the failed statement read
+// this value, because variables are matched only by name: the statement may have used another
+// variable of that name, or another element.
 func (s setter) sentence() string {
 	name, value := shorten(s.change.Name, maxName), shorten(s.change.New, maxValue)
 	if s.change.Length {
@@ -114,9 +115,10 @@ func (x *explainer) followValues(failed *event) []setter {
 	return best
 }
 
-// rankAsCause rates the last change of a variable as the cause of an error that contains the given
-// numbers, and reports whether the value is among them. An error about an index names the length of
-// the list whichever of the two is wrong, so a list that has grown comes after all indexes.
+// rankAsCause ranks the last change of a variable as the cause of an error message that contains
+// the given numbers; rank 0 is the likeliest. named is true if the new value, or that value minus
+// 1, is among the numbers. An out-of-range error reports both the index and the length, whichever
+// is wrong, so a list that has grown ranks after all indexes.
 func (x *explainer) rankAsCause(c step.Change, numbers []string) (rank int, named bool) {
 	named = c.Old != "" && integer.FindString(c.New) == c.New &&
 		slices.ContainsFunc(numbers, func(n string) bool {

@@ -15,7 +15,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// notTimer matches the fields that often stand beside the timer in its conditions.
+// notTimer matches the names of fields that are often tested in the same condition as the election
+// timer, but are not part of it.
 var notTimer = pattern(`^(?:me|id|node_?id)$|peer|nodes|dead$|kill|stop|done|quit|shut|vote`)
 
 var timerName = pattern(`time|deadline|heart|beat|hear|elect|tick|expir|alarm|re(?:cv|ceiv)`)
@@ -25,7 +26,8 @@ func (x *explainer) startsElection(e *event) bool {
 	return x.changesIf(Term, rises)(e) && !e.startup && x.stepAt(e.at, "").From == 0
 }
 
-// electionPath returns the path to the first election of any server, or nil.
+// electionPath returns the result of pathTo for the first election of the lowest-numbered server
+// that started one. It returns nil if no server did.
 func (x *explainer) electionPath() []*event {
 	for _, id := range slices.Sorted(maps.Keys(x.history.steps)) {
 		o := *x
@@ -39,7 +41,7 @@ func (x *explainer) electionPath() []*event {
 
 // pathTo returns the calls, conditions and channel operations that led to e, from the inside out.
 func pathTo(e *event) (path []*event) {
-	// A statement of an earlier time only started the loop.
+	// Stop at a caller that ran at an earlier time, because it only started the timer's loop.
 	for ; e != nil && (path == nil || e.at == path[0].at); e = cmp.Or(e.caller, e.starter) {
 		for c := e; c != nil; c = c.previous {
 			if c.isCondition && c.at == e.at || c == e || strings.Contains(c.text, "<-") {

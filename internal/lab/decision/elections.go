@@ -76,8 +76,8 @@ func (x *explainer) secondVote() {
 	x.follow(cmp.Or(grant, x.sender()), score, aboutVotes)
 }
 
-// unrecordedVote explains a vote in x.focus after which the variable for the vote names no server.
-// The argument last is that variable's last change, or nil.
+// unrecordedVote explains a server that votes in x.focus, but whose votedFor variable holds no
+// server afterwards. last is the last change of that variable, or nil.
 func (x *explainer) unrecordedVote(last *event) {
 	vote := cmp.Or(x.during(call{grants}.ran), x.sender())
 	if x.focus.From == 0 {
@@ -188,9 +188,9 @@ func (x *explainer) oldTerm() {
 // termChecks are the properties that a server can violate because its term has fallen.
 var termChecks = []string{"termsGrow", "votesKept", "electionQuorum", "electionSafety"}
 
-// loweredTerm looks for a step that left the server in an earlier term than before, if the server
-// has not passed its former term since. That step violates Raft, and the later ones may be correct.
-// It reports whether there is one.
+// loweredTerm looks for a step that lowered the server's term, and reports whether it found one.
+// That step violates Raft, even if the later ones are correct. It is ignored if the term has since
+// risen above its old value.
 func (x *explainer) loweredTerm() bool {
 	end := x.end()
 	e := x.latest(end, x.changesIf(Term, falls))

@@ -33,7 +33,8 @@ func (h *History) ExplainDeadlock(v *Violation, where string) (story []verdict.S
 	if !h.Deadlocked || k < 0 || v.Source == nil {
 		return nil, ""
 	}
-	// The holder may be a GetState that does not unlock, so this includes the lab's own calls.
+	// Include the lab's own calls in the timeline, because the program's GetState may be the
+	// function that fails to release the lock.
 	id := raft.NodeID(v.Story[k].Server)
 	x := h.explainerOf(v, v.Story[k], linkSteps(h.steps[id], newSourceCode(v.Source), true))
 	held := x.heldLock()
@@ -57,7 +58,8 @@ type hold struct {
 	*event
 	lock     string
 	deferred bool // it is released when the function returns
-	// end is the last statement of the function that took the lock, and stop that of its thread.
+	// end is the last statement that ran in the function that took the lock, and stop is the last
+	// one that ran in its thread.
 	end, stop *event
 	leaked    bool // that function has returned, although it is responsible for the release
 }
@@ -139,7 +141,8 @@ func (x *explainer) heldLock() (found *hold) {
 		case wait != nil && !strings.Contains(wait[1], "wg") && !strings.Contains(wait[1], "group"):
 		case x.history.Stalled &&
 			(waiter.index > maxRetained/2 || x.since(waiter.at+maxPollInterval) == len(x.events)):
-			// In a stall, only a long wait in the complete part of the record counts.
+			// Without a reported deadlock, the lock counts only if the waiter has been blocked for
+			// long, and began to wait before History started to drop idle steps.
 		case found == nil || !found.leaked:
 			// A function that never unlocks may be meant to return with the lock held.
 			h.leaked = returned && (h.caller == nil || x.code.unlocks(h.function))

@@ -26,9 +26,9 @@ func (x *explainer) decideFor(role Role, e *event, format string, args ...any) {
 	}
 }
 
-// convict calls a statement wrong that has been passed to decide. It does not if the mistake may as
-// well be in a condition around the statement or its inputs, or in one of several callers. The
-// statement becomes the main line in either case.
+// convict marks a statement as wrong, if it has been passed to decide. It leaves it unmarked if the
+// mistake could also be in a condition around the statement or its inputs, or in one of several
+// callers. The statement becomes the main line in either case.
 func (x *explainer) convict(e *event) {
 	if x.main = e; x.decided != e {
 		return

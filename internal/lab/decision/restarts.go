@@ -23,9 +23,9 @@ func (x *explainer) restartedInStory() bool {
 
 func saves(e *event) bool { return e.saves && e.statement != nil }
 
-// lostInRestart explains a variable that had an older value after a restart. The restart restored
-// and then reset it, or no save followed its last change, or the save left it out, or the restart
-// did not restore it.
+// lostInRestart explains a variable that had an older value after a restart. There are four causes:
+// it was restored and then reset, no save followed its last change, the save left it out, or it was
+// not restored.
 func (x *explainer) lostInRestart(role Role) {
 	if x.restart == nil {
 		return
@@ -71,8 +71,8 @@ func (x *explainer) saveAfter(change *event) *event {
 	})
 }
 
-// unsaved explains a change after which the saved state stayed as it was. The program may have
-// saved the new value before it assigned it, so the remark does not say that it was not saved.
+// unsaved explains a change that no write to the persistent state followed. The remark does not
+// claim that the value was not saved, because the program may have saved it before assigning it.
 func (x *explainer) unsaved(change *event) {
 	x.main = x.remarked(change, "the saved state does not change before the crash")
 	x.add(change.caller, 0.75)

@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/step"
 )
 
-// bootAfter returns the first event of the process that follows that of e. There must be one.
+// bootAfter returns the first event after the restart that follows e. There must be such a restart.
 func (x *explainer) bootAfter(e *event) *event {
 	return x.earliest(e.index, len(x.events), func(o *event) bool { return o.boot != e.boot })
 }
@@ -20,7 +20,8 @@ func (x *explainer) startup(boot *event) []*event {
 		func(e *event) bool { return e.statement == nil || !e.startup || e.onlyPrints() })
 }
 
-// initialStatements returns the statements that also ran when there was nothing to restore.
+// initialStatements returns the statements that ran during the server's first boot, when it had no
+// persistent state. They initialize variables rather than restore them.
 func (x *explainer) initialStatements() map[*statement]bool {
 	initial := map[*statement]bool{}
 	for _, e := range x.events[:x.since(x.events[0].at+1)] {
@@ -47,10 +48,10 @@ func (x *explainer) valueAt(end int, name string) step.Change {
 	return step.Change{}
 }
 
-// resetAfterRestore looks for a statement that changed a variable from its value at the crash while
-// the next process started, after that process had begun to restore its state. It reports whether
-// there is one. The statement is wrong if the record shows that the value was restored, and that
-// the statement put the value of a new server in its place.
+// resetAfterRestore looks for a startup statement that overwrote a variable's pre-crash value after
+// the server had begun to restore its state, and reports whether it found one. The statement is
+// marked as wrong if the record shows that the value was restored, and that the statement replaced
+// it with the initial value of a new server.
 func (x *explainer) resetAfterRestore(boot *event, role Role, name string) bool {
 	crashed, initial := x.valueAt(boot.index, name).New, x.initialStatements()
 	var restore, reset *event

@@ -130,9 +130,9 @@ var paperNames = map[Role]*regexp.Regexp{
 	nextIndex: pattern(`^next(?:index|indexe?s|idx)?$`),
 }
 
-// holds reports whether the variable that e changes is known to have a role: the trial run has
-// confirmed it, or it has the paper's name. Other names are enough to choose a line, but not to
-// make a statement about it.
+// holds reports whether the variable that e changes is known to have the given role: the trial run
+// has confirmed it, or it has the name that the Raft paper uses. A role that is guessed from any
+// other name is enough to select a line, but the story's text must not rely on it.
 func (x *explainer) holds(e *event, role Role) bool {
 	name := strings.ReplaceAll(fieldOf(x.changeOf(e, role).Name), "_", "")
 	return x.Variables[role] != "" || matches(paperNames[role], name)

@@ -72,7 +72,7 @@ func (x *explainer) noElectionEver() {
 	}
 	targets := x.code.linesThat(incrementsTerm.MatchString)
 	if all := x.obstacles(targets, w); all != nil {
-		// The timer is not due at first, so the last evaluation says more.
+		// Show the last evaluation of the condition. At the first, the timer had not expired yet.
 		o := all[0]
 		x.main = x.remarked(x.latest(w.events[len(w.events)-1].index+1, func(e *event) bool {
 			return e.statement == o.statement && e.outcome() == o.outcome()

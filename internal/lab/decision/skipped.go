@@ -78,7 +78,8 @@ func (c *sourceCode) linesThat(match func(text string) bool) (all []position) {
 	return all
 }
 
-// callers returns the lines that may call a function, or the line of a function literal.
+// callers returns the lines that may call f, judging by its name. For a function literal, which has
+// no name, it returns the line on which the literal starts.
 func (c *sourceCode) callers(f *function) []position {
 	switch {
 	case f.start.line == 0:
@@ -182,14 +183,15 @@ func (x *explainer) branchAround(e *event, line int) *event {
 	return nil
 }
 
-// showObstacle proposes an obstacle as the main line, with the statements that it depended on.
+// showObstacle makes the statement of o the story's main line, and proposes the conditions, calls
+// and assignments on which it depended.
 func (x *explainer) showObstacle(o obstacle) {
 	x.follow(x.remarked(o.event, o.remark), 1, aboutAnything)
 	x.main = o.event
 }
 
-// noteUncalled adds a sentence about a function that has one of the given lines, has a matching
-// name, and never runs on the server.
+// noteUncalled adds a note to the story if a function never ran on this server. It considers only
+// the functions that contain one of the target lines and whose names match name.
 func (x *explainer) noteUncalled(targets []position, name topic) {
 	w := x.window(0, len(x.events))
 	for _, p := range targets {

@@ -167,8 +167,9 @@ func (x *explainer) noVote() {
 	x.add(vote, 0.6)
 }
 
-// keepsVote reports whether a vote is known to outlive a rise of the term, and to matter in
-// x.focus. The record lacks an assignment of the same value, with which a server may vote again.
+// keepsVote reports whether the record shows that the server kept its vote when its term rose, and
+// used that variable in x.focus. Any assignment since then rules this out: the server may have
+// voted for the same candidate again, which is not recorded as a change.
 func (x *explainer) keepsVote(vote, term *event) bool {
 	name := x.changeOf(vote, Vote).Name
 	return (x.Handlers || x.Variables[Vote] != "" && x.Variables[Term] != "") &&

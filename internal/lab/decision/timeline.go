@@ -51,8 +51,9 @@ type timeline struct {
 	code           *sourceCode
 }
 
-// newTimeline links the lines of a server's steps. The lines of the lab's own calls get no
-// statement, so that no story can show them.
+// newTimeline builds the timeline of a server from its recorded steps. Lines that ran in the lab's
+// own calls, such as its polls of GetState, become events with a nil statement, so that they never
+// appear in a story.
 func newTimeline(steps []*engine.Execution, code *sourceCode) *timeline {
 	return linkSteps(steps, code, false)
 }

@@ -97,7 +97,7 @@ func (x *explainer) keptTimer() bool {
 	return before == after
 }
 
-// endsLeadership reports whether a change replaces a value that says "leader".
+// endsLeadership reports whether the variable's value before a change marked the server as leader.
 func endsLeadership(c step.Change) bool {
 	return strings.Contains(strings.ToLower(c.Old), "leader") ||
 		c.Old == "true" && strings.Contains(fieldOf(c.Name), "lead")
@@ -132,7 +132,8 @@ func (x *explainer) noHeartbeat(until raft.Time) {
 		x.follow(e, 1, aboutTerms)
 		return
 	}
-	// A number does not show which role it stands for, so its change is shown without a sentence.
+	// If the role is stored as a number, its meaning is unknown. Show the change, but do not claim
+	// that the server stepped down.
 	x.follow(x.earliest(from, end, x.changes(status)), 1, aboutTerms)
 	if !x.Handlers {
 		x.silentLeader(end)

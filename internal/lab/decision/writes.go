@@ -77,7 +77,7 @@ func (x *explainer) notCommitted() {
 	}
 }
 
-// showCommitCheck proposes the condition that skipped the commit, beside an earlier cause.
+// showCommitCheck proposes the condition that skipped the commit, without changing the main line.
 func (x *explainer) showCommitCheck() {
 	if all := x.obstacles(x.assignments(Commit), x.rest(x.start())); all != nil {
 		x.remarked(all[0].event, all[0].remark)
@@ -85,7 +85,7 @@ func (x *explainer) showCommitCheck() {
 }
 
 // notApplied explains a server that does not apply a committed entry: either its commit index does
-// not rise, or nothing follows from that.
+// not advance, or it advances and the entry is still not applied.
 func (x *explainer) notApplied(commit *action) {
 	raise := x.during(x.changesIf(Commit, rises))
 	if !x.Handlers { // another thread may commit later
@@ -109,7 +109,8 @@ func (x *explainer) notApplied(commit *action) {
 
 var aboutCommitting = pattern(`commit`)
 
-// notDelivered explains a commit index that rises in vain.
+// notDelivered explains a server that advances its commit index in raise, but does not pass the
+// entry to the state machine.
 func (x *explainer) notDelivered(raise *event) {
 	targets := x.code.linesThat(func(text string) bool {
 		return appliesCommand.MatchString(text) && !aboutSnapshots.MatchString(text)

@@ -81,7 +81,7 @@ type Observed struct {
 	ChangesSnapshots bool // a server has saved a snapshot that no service can read
 	Notes            []step.Note
 
-	// Polls counts the steps by their step.Result.Polling, if that is set.
+	// Polls counts how often each polling loop was suspended, by location (step.Result.Polling).
 	Polls map[string]int
 	// InterruptedAt is the location of the loop that Config.Context stopped, if that is known.
 	InterruptedAt string

@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 )
 
-// maxColumns is the number of different indexes up to which a picture is not abbreviated.
+// maxColumns is the maximum number of distinct indexes in a picture that is not abbreviated.
 const maxColumns = 7
 
 // abbreviate removes the entries that are not needed to understand an example. All rows keep the
@@ -43,8 +43,9 @@ func abbreviate(e *verdict.Example) {
 	}
 }
 
-// essentialIndexes returns the indexes of a row's first and last entry, of its first wrong entry,
-// of the first entry of its last term, and those that its fields name.
+// essentialIndexes returns the log indexes that must stay visible when a row is abbreviated: its
+// prevLogIndex and commitIndex, its first and last entry, its first wrong entry, and the first
+// entry of its last term.
 func essentialIndexes(r row) (indexes []int) {
 	for _, f := range r.Fields {
 		if f.Name == "prevLogIndex" || f.Name == "commitIndex" {

@@ -37,8 +37,8 @@ func largeExamples() (list []Example) {
 	return list
 }
 
-// largeHeartbeats come from a leader that is far ahead. Its heartbeat restarts the timer even if
-// the follower must refuse it.
+// largeHeartbeats returns cases with a leader whose term or log is far ahead. Its heartbeat must
+// restart the election timer even if the follower rejects it.
 func largeHeartbeats() (cases []steps) {
 	for _, c := range []struct{ term, length int }{{1, 11}, {10, 0}, {1001, 0}, {12, 1001}} {
 		heartbeat := func(s *server) {
@@ -74,7 +74,8 @@ func largeCampaigns() (cases []steps) {
 	return cases
 }
 
-// largeVotes have candidates whose logs are better than the voter's, or than each other's.
+// largeVotes returns cases in which a candidate's log is more up to date than that of the voter or
+// of another candidate.
 func largeVotes() (cases []steps) {
 	timeout := voteEvent{}
 	sequences := [][]voteEvent{
@@ -97,7 +98,8 @@ func largeVotes() (cases []steps) {
 }
 
 func largeTerms() (cases []steps) {
-	// A server that starts in term 7 gets the message in term 9, and one from term 8 in term 10.
+	// The starting terms 7 and 8 make the server compare the terms 9 and 10, which are in the
+	// opposite order as strings.
 	for _, c := range []struct{ start, offset int }{{0, 2}, {0, -2}, {7, 1}, {8, -1}, {0, 1001},
 		{0, -1001}} {
 		roles := []string{follower, candidate, leader}
@@ -195,7 +197,8 @@ func largeCommits() []steps {
 			progress: []int{1, silent}})
 }
 
-// largeFigure8s first let a majority confirm only the old entries, and then also a new one.
+// largeFigure8s returns two cases of Figure 8 for each log. In one, a majority acknowledges only
+// the entries of earlier terms. In the other, it also acknowledges an entry of the leader's term.
 func largeFigure8s() (cases []steps) {
 	for _, c := range []leaderCase{{own: log{1}, after: 2}, {own: log{9}}, {own: log{1}, after: 9},
 		{own: log{2}, after: 1000}, {own: logOf(12, 1)}, {own: logOf(101, 1).then(1, 7)}} {

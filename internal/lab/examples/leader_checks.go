@@ -120,8 +120,9 @@ func (l *leading) checkProgress() {
 	}
 }
 
-// exchangeWhileCommitting lets a peer that has the whole log reply to further heartbeats, for as
-// long as that helps. A leader may commit only a limited number of entries for each reply.
+// exchangeWhileCommitting lets a peer that has the whole log reply to further heartbeats, until the
+// leader has applied the required index or stops making progress. A leader may commit only a
+// limited number of entries for each reply.
 func (l *leading) exchangeWhileCommitting(required int) {
 	peer := slices.Index(l.progress, l.commands) + 2
 	for i, before := 0, -1; peer >= 2 && before < l.lastApplied(); i++ {

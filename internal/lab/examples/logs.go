@@ -19,8 +19,8 @@ type entry struct {
 // firstCommand is the first command that an example sends to a leader. No log contains it.
 const firstCommand = 901
 
-// A command is a multiple of its entry's term, plus the index. The short form takes less space in
-// the values beside the code.
+// An entry's command is base*term + index. The short base is used where it fits, so that the values
+// shown beside the code are shorter.
 const shortBase, longBase = 100, 10_000
 
 func commandOf(term, index int) int {

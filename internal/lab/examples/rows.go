@@ -140,7 +140,7 @@ var jsonKey = regexp.MustCompile(`"(\w+)":`)
 func formatValue(value string) string {
 	const maxLength = 160
 	if len(value) > maxLength {
-		// The start of a number would look like another number.
+		// Drop trailing digits, because a truncated number would look like a different number.
 		value = strings.TrimRight(strings.ToValidUTF8(value[:maxLength], ""), "0123456789") + "…"
 	}
 	return strings.ReplaceAll(jsonKey.ReplaceAllString(value, "$1: "), ",", ", ")

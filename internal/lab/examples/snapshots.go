@@ -31,8 +31,9 @@ func (w *world) installSnapshot(own, covered log) {
 		required = own
 	}
 	s.seedLog(own)
-	// While it stores entries, the given code reads a field that its empty snapshot lacks. After a
-	// restart, only the fields that are missed from then on count.
+	// While it stores entries, the provided code reads a field that its empty snapshot lacks, which
+	// sets w.foreign. Restart the server and clear the flag, so that only later reads of missing
+	// fields count.
 	s, w.foreign = s.restart(), false
 	w.addRows(own.row("Its log was"))
 	term := max(own.lastTerm(), covered.lastTerm()) + 1

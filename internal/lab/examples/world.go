@@ -19,7 +19,7 @@ type world struct {
 	style    style
 	traced   bool // record the lines that run
 	thorough bool // read the whole log, which is too slow to do for every example
-	large    bool // the example is skipped if a correct program may be too slow for it
+	large    bool // a large example, which is skipped if it exceeds a limit on work or batch size
 
 	servers []*server
 	calls   int

@@ -148,8 +148,9 @@ type server struct {
 	// restart.
 	observedTerm, durableTerm termFloor
 	leaderTerm                raft.Term // highest term of any append or snapshot received
-	// lastTerm is the term that the server has shown most recently. It is no bound: it survives a
-	// restart, and falls only when the server shows a lower term.
+	// lastTerm is the server's current term, as far as its messages and GetState reveal it. Unlike
+	// observedTerm, it is not a lower bound that the checks enforce. A restart does not reset it,
+	// and it decreases only when the server reveals a lower term.
 	lastTerm raft.Term
 
 	acked requiredPrefix // entries that the server must keep, even across a restart

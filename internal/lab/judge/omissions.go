@@ -20,8 +20,8 @@ type Omission struct {
 	Step verdict.Step
 	// Until is the time at which a follower started an election, for SendHeartbeat.
 	Until raft.Time
-	// Unread is the value of a write, if the omission assumes that appends whose entries the lab
-	// could not read have carried it.
+	// Unread is the value of the stuck write if the lab could not decode the entries of the
+	// appends, and only assumes that they carried it. Otherwise it is 0.
 	Unread int64
 }
 

@@ -40,8 +40,9 @@ func (j *Judge) replicationOmissions(since raft.Time) []Omission {
 	return all
 }
 
-// unreadMajorityAck returns the reply with which a majority has accepted unreadable entries that
-// the leader sent after it took the write w, or nil.
+// unreadMajorityAck returns the reply that completes a majority for appends that the leader sent
+// after it accepted the write w, and whose entries the lab could not decode. It returns nil if
+// there is no such majority.
 func (j *Judge) unreadMajorityAck(leader *server, w offer) *Delivery {
 	holders := map[raft.NodeID]bool{leader.id: true}
 	for _, d := range leader.replies {

@@ -91,7 +91,7 @@ func (s *server) sawReply(reply *Message) {
 	}
 }
 
-// newestServer returns the server that has shown the highest term most recently.
+// newestServer returns the server with the highest lastTerm.
 func (j *Judge) newestServer() *server {
 	return slices.MaxFunc(j.servers[1:],
 		func(a, b *server) int { return cmp.Compare(a.lastTerm, b.lastTerm) })
@@ -165,8 +165,8 @@ func (j *Judge) outdatedLeader() *outdatedLeader {
 	return old
 }
 
-// noLeaderTexts returns the title and the last sentence for a cluster that has had no leader for a
-// time. They say so if the leader of an earlier term is still active.
+// noLeaderTexts returns the title and the last sentence for a cluster that has had no leader for
+// the duration waited. If the leader of an earlier term is still active, both reflect that.
 func (j *Judge) noLeaderTexts(waited string) (title, sentence string) {
 	old, newest := j.outdatedLeader(), j.newestServer()
 	if old == nil {

@@ -114,11 +114,11 @@ func (s *serverLog) latest(q *Query) Position {
 	return s.previous(last, from, false)
 }
 
-// maxStatementLines is the length of the longest statement whose later lines can be found.
+// maxStatementLines is the maximum number of lines that findStatement searches.
 const maxStatementLines = 16
 
-// findStatement answers Line. Only the first line of a statement is recorded, but a crash may be
-// reported at a later one. That line is found as the nearest executed statement above it.
+// findStatement answers a query of the kind Line. Only the first line of a statement is recorded,
+// but a crash may be reported at a later one, so it searches upwards for the nearest executed line.
 func (l *Log) findStatement(q Query) Position {
 	for range maxStatementLines {
 		if p := l.findLine(&q); p.Server != 0 || q.Number <= 1 {

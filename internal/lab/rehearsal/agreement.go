@@ -16,18 +16,18 @@ const (
 	leaderPolls = 10
 	leaderPoll  = 500 * raft.Millisecond
 
-	// A test waits for attemptLimit after a leader has accepted a command. If the test retries, it
-	// begins new attempts until agreementLimit has elapsed.
+	// After a leader has accepted a command, a test waits up to attemptLimit for it to be applied.
+	// A test that retries starts new attempts until agreementLimit has elapsed.
 	attemptLimit   = 2 * raft.Second
 	agreementLimit = 10 * raft.Second
 	appliedPoll    = 20 * raft.Millisecond
 	startPoll      = 50 * raft.Millisecond
-	// The lab observes an agreement that has missed its limit until it is overtimeLimit old, or
-	// until that has cost overtimeWork.
+	// To measure an agreement that has missed its limit, the lab lets it continue until it has
+	// taken overtimeLimit in total, or has used another overtimeWork units of work (see maxWork).
 	overtimeLimit = 30 * raft.Second
 	overtimeWork  = 20_000
 
-	// minRepairRounds is the number of rejected appends from which a delay counts as a log repair.
+	// minRepairRounds is the minimum number of rejected appends to attribute a delay to log repair.
 	minRepairRounds = 8
 )
 

@@ -29,7 +29,8 @@ func stableLeader(c *cluster) {
 	}
 }
 
-// failover requires a leader after the loss of a leader, and after a period without a quorum.
+// failover checks that a leader is elected after the old one is disconnected, and after a period
+// without a quorum.
 func failover(c *cluster) {
 	c.connectOnly(c.others(c.awaitLeader())...)
 	c.awaitLeader()
@@ -43,7 +44,7 @@ func failover(c *cluster) {
 	c.awaitLeader()
 }
 
-// repeatedFailover requires a leader while up to three random servers are disconnected.
+// repeatedFailover checks that there is a leader while up to three random servers are disconnected.
 func repeatedFailover(c *cluster) {
 	const rounds, maxDisconnected = 9, 3
 	c.awaitLeader()

@@ -18,7 +18,7 @@ type outcome struct {
 	uncertain bool
 	// bug is set if the problem is a crash or a safety violation, for which one run is evidence.
 	bug bool
-	// tolerated is set if the course's test only complains about the problem.
+	// tolerated is set if the course's test prints a warning about the problem, but still passes.
 	tolerated bool
 	// abandoned is set if the run ended without a result.
 	abandoned bool
@@ -64,7 +64,7 @@ const (
 	certainRuns = 5
 	// maxRuns is the number of runs if some pass and some fail.
 	maxRuns = 8
-	// minFailures is the number of failures from which the lab reports a risk.
+	// minFailures is the minimum number of failures for a warning.
 	minFailures = 2
 )
 

@@ -116,7 +116,8 @@ func (cfg *Config) repeat(ctx context.Context, t test, name string) (results tal
 // suffix matches the number and the part of the lab at the end of a test's name.
 var suffix = regexp.MustCompile(`\d[A-D]$`)
 
-// declared returns the name under which the checkout declares a test, or "".
+// declared returns the full name of a test in the student's checkout, such as "TestCount3B" for
+// "TestCount". It returns "" if the checkout does not have the test.
 func (cfg *Config) declared(name string) string {
 	for _, declared := range cfg.Program.Info().Tester.Tests {
 		if suffix.ReplaceAllString(declared, "") == name {
@@ -126,8 +127,8 @@ func (cfg *Config) declared(name string) string {
 	return ""
 }
 
-// hasCourseTests reports whether the checkout includes the course's tests. Every edition has the
-// test that it looks for.
+// hasCourseTests reports whether the checkout includes the course's tests. It looks for
+// TestInitialElection, which every edition has.
 func (cfg *Config) hasCourseTests() bool {
 	return cfg.declared("TestInitialElection") != ""
 }

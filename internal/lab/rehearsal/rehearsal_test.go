@@ -140,7 +140,7 @@ func TestBackingUpByOneEntryFailsOnlyOnTheUnreliableNetwork(t *testing.T) {
 	}
 }
 
-// The leader replicates only about 20 entries, so a client of a later round waits in vain.
+// The leader replicates only about 20 entries, so a client of a later round times out.
 func TestAConcurrentClientThatWaitsTooLongFailsTheTest(t *testing.T) {
 	expect(t, plain(), "TestUnreliableAgree", `^$`)
 	s := plain()

@@ -21,8 +21,8 @@ func firstIndexes(c *cluster) {
 	}
 }
 
-// byteCount limits the bytes that the replication of ten large commands takes. The lab's commands
-// are integers, so it counts how often each is sent and adds the size of the course's commands.
+// byteCount checks how many bytes are sent to replicate ten large commands. The lab's commands are
+// integers, so it counts how often each is sent and adds the size of the course's commands.
 func byteCount(c *cluster) {
 	const commands, commandBytes, maxBytes = 10, 5000, 200_000
 	c.agreeOnce(c.newCommand(), len(c.servers))
@@ -38,8 +38,8 @@ func byteCount(c *cluster) {
 		commandBytes/1000, float64(c.copies)/commands, maxBytes/1000)
 }
 
-// messageCount limits the requests for the first election, for a burst of commands, and in an idle
-// second.
+// messageCount checks the number of RPCs in the first election, in a burst of commands, and in an
+// idle second.
 func messageCount(c *cluster) {
 	const maxElection, maxIdle, tries, backoff = 30, 60, 5, 3 * raft.Second
 	c.awaitLeader()
@@ -58,8 +58,8 @@ func messageCount(c *cluster) {
 		"allows %d", c.requests-before, maxIdle)
 }
 
-// burst submits commands without waiting, and limits the requests until the servers have applied
-// them. It reports whether the term stayed the same, because the count is void otherwise.
+// burst submits commands back to back, and fails the run if the servers need too many RPCs to apply
+// them. If the term changes meanwhile, it returns false without checking the count.
 func burst(c *cluster) bool {
 	// The test does not wait for the last command. It polls with exponential backoff.
 	const commands, maxRequests = 12, 42

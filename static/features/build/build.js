@@ -140,7 +140,7 @@ export class Build extends RunPresenter {
 		this.work.beginRun();
 		this.#worker.test({ code, level: this.level.id, seed, skipExamples }, reported => {
 			const update = withoutUnshrunkRun(reported);
-			// A pass needs the examples too.
+			// The level is passed only if the skipped examples pass too.
 			if (update.state === "passed" && skipExamples) return this.runTests({ skipExamples: false });
 			// Code that has stopped the lab counts as hung, unless the lab could not even be loaded.
 			if (update.state === "stopped" ? update.neverRan : !isUnfinished(update)) this.work.endRun();
@@ -163,7 +163,7 @@ export class Build extends RunPresenter {
 		return this.presentRun("uri" in result ? result : {});
 	}
 
-	/** open is called once the stage runs. The visitor's own code has no cluster to wait for. */
+	/** open is called once the stage runs. For the visitor's own code, the page is ready without a cluster. */
 	open() {
 		if (this.editing.own) api.readyWithoutCluster();
 		return super.open();
@@ -231,12 +231,12 @@ export class Build extends RunPresenter {
 	}
 
 	/**
-	 * startLevel runs our finished Raft or the code of a link. The visitor's own code waits for them.
+	 * startLevel runs our finished Raft or the code of a link. The visitor's own code runs only on request.
 	 * @param {{seed?: string} | null | void} shared
 	 */
 	#startLevel(shared) {
 		if (this.watching) return this.#watch();
-		if (this.#testing) return; // the visitor was faster than the editor's download
+		if (this.#testing) return; // the visitor started a test before the editor had loaded
 		const { level, editor: { value } } = this;
 		if (this.visits === 1 && this.work.hungLastTime && value !== level.starter) return this.#show({ state: "held" });
 		return shared ? this.runTests({ seed: shared.seed }) : this.#worker.preload();

@@ -17,7 +17,7 @@ import { labText } from "../lab/lab-text.js";
 const TERM_COLOURS = 8; // theme.Terms
 const MAX_WIDE_COLUMNS = 4;
 const MAX_NARROW_NUMBER = 999; // the largest index or term that fits a narrow column
-const GAP = 0; // stands among a picture's indexes for those that were omitted
+const GAP = 0; // the placeholder for a range of omitted indexes
 const WRONG = html`<span class="unseen">wrong</span>`;
 
 /** @param {Entry} entry */

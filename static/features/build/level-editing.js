@@ -7,7 +7,7 @@ import { LevelCode } from "./level-code.js";
 /** @typedef {import("./levels.js").Level} Level */
 /**
  * Notice is a message above the editor. An action names a method of LevelEditing. A permanent notice
- * cannot be closed. A minor one waits for the first test, and a small screen shows it only with the code.
+ * cannot be closed. A minor one is hidden until the first test, and a small screen shows it only with the code.
  * @typedef {{text: string, actions?: [label: string, method: string][], permanent?: boolean, minor?: boolean}} Notice
  */
 

@@ -1,6 +1,6 @@
 // The card below the stage. It shows the progress of the tests and their result: a verdict with its
-// story, a problem in the code, or a pass. Before the first test it shows the level's picture. That and
-// a failing example have no run, so their card covers the stage.
+// story, a problem in the code, or a pass. Before the first test it shows the level's picture. There is no
+// run to animate for that picture or for a failing example, so the card then covers the stage.
 
 import { define } from "../../panels/panel.js";
 import { element, fill, html, icon, setAttr, setText } from "../../text/html.js";

@@ -30,7 +30,7 @@ func (p *raftPackage) ownFiles() []*sourceFile {
 }
 
 // edition returns the package's tests, and the number of the Raft lab if the imports reveal it. The
-// module 6.5840 does not, because the number changed from 2 to 3 between 2023 and 2024.
+// module name 6.5840 is not enough, because Raft was lab 2 in 2023 and lab 3 in 2024.
 func (p *raftPackage) edition() (tester step.Tester) {
 	for _, f := range p.files {
 		for _, declaration := range f.syntax.Decls {

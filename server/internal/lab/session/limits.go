@@ -12,8 +12,9 @@ import (
 	"github.com/raftarium/raftarium/internal/lab"
 )
 
-// minRunSeconds is the shortest limit for a run outside the search. The first runs also load the
-// program, which must not exhaust a short --seconds on a slow machine.
+// minRunSeconds is the minimum timeout for a run that is not part of the search, such as a trial
+// run. The first runs also load the program, which on a slow machine can take longer than a small
+// value of --seconds.
 const minRunSeconds = 10
 
 // runSeconds returns the limit for one run outside the search. The search starts by repeating the
