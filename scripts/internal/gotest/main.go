@@ -53,10 +53,12 @@ func runSuite(w io.Writer, args []string, race, forbidSkips bool) (passed bool, 
 	for _, j := range p.jobs {
 		r.total += len(j.packages)
 	}
-	for _, j := range p.jobs {
-		if err := j.run(r, maxStall); err != nil {
-			return false, err
-		}
+	run := runInOrder
+	if p.overlap {
+		run = runOverlapped
+	}
+	if err := run(r, p.jobs); err != nil {
+		return false, err
 	}
 	return r.summary.print(w, r.elapsed(), forbidSkips), nil
 }

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -21,6 +22,7 @@ type event struct {
 // report prints the progress of 'go test -json': a line for each package, and the output of each
 // test that fails.
 type report struct {
+	mu      sync.Mutex // held by the methods that jobs call while their tests run
 	w       io.Writer
 	summary *summary
 	began   time.Time
@@ -38,6 +40,8 @@ func newReport(w io.Writer) *report {
 // add processes one line of 'go test -json', and reports whether it counts as progress. Log output
 // does not count, because a hung test may keep logging.
 func (r *report) add(line []byte) (progress bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	var ev event
 	if json.Unmarshal(line, &ev) != nil {
 		ev = event{Action: "build-output", Output: string(line)}
@@ -104,7 +108,27 @@ func (r *report) endPackage(pkg string, ev event) {
 	r.status(fmt.Sprintf("%s %s (%.0f s)", result, pkg, ev.Elapsed))
 }
 
-func (r *report) printRunning() {
+// failures returns the number of failed tests and packages so far.
+func (r *report) failures() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.summary.failed)
+}
+
+// isRunning reports whether the tests of any package are running.
+func (r *report) isRunning() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.running) > 0
+}
+
+// breakSilence prints what is running, if nothing has been printed for maxSilence.
+func (r *report) breakSilence() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if time.Since(r.printed) < maxSilence {
+		return
+	}
 	if len(r.running) == 0 {
 		r.status("compiling")
 		return

@@ -36,14 +36,47 @@ type job struct {
 	cached    bool     // Go may repeat the results of packages whose inputs have not changed
 }
 
-// run runs the job and passes its results to r. A failed test is a result. The error reports that
-// the remaining jobs should not run.
-func (j job) run(r *report, stall time.Duration) error {
+// runInOrder runs one job after the other.
+func runInOrder(r *report, jobs []job) error {
+	for _, j := range jobs {
+		if err := j.run(r, maxStall); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// runOverlapped runs the first job, and meanwhile the others in order. Those are small, and leave a
+// processor idle when they run alone. All jobs are prepared first, because building the page
+// changes files that the first job compiles.
+func runOverlapped(r *report, jobs []job) error {
+	for i := range jobs {
+		if err := jobs[i].prepare(r); err != nil {
+			return err
+		}
+		jobs[i].before = nil
+	}
+	others := make(chan error)
+	go func() { others <- runInOrder(r, jobs[1:]) }()
+	return errors.Join(runInOrder(r, jobs[:1]), <-others)
+}
+
+// prepare runs the commands that the job's tests depend on.
+func (j job) prepare(r *report) error {
 	for _, args := range j.before {
 		r.status("go " + strings.Join(args, " "))
 		if _, err := goOutput(j.dir, args...); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// run runs the job and passes its results to r. A failed test is a result. The error reports that
+// the remaining jobs should not run.
+func (j job) run(r *report, stall time.Duration) error {
+	if err := j.prepare(r); err != nil {
+		return err
 	}
 	args := []string{"test", "-json", "-timeout=0", "-vet=off", fmt.Sprint("-p=", packagesAtOnce)}
 	if !j.cached {
@@ -65,12 +98,12 @@ func (j job) run(r *report, stall time.Duration) error {
 	if err != nil {
 		return err
 	}
-	failures := len(r.summary.failed)
+	failures := r.failures()
 	// The group may be empty by the time of a signal.
 	stopped := watch(r, readLines(out), stall, func(s syscall.Signal) {
 		_ = syscall.Kill(-cmd.Process.Pid, s)
 	})
-	if err := cmd.Wait(); err != nil && len(r.summary.failed) == failures {
+	if err := cmd.Wait(); err != nil && r.failures() == failures {
 		return errors.Join(stopped, fmt.Errorf("running go test in %s: %w", j.dir, err))
 	}
 	return stopped
@@ -99,12 +132,10 @@ func watch(r *report, lines <-chan []byte, stall time.Duration,
 			stopped = fmt.Errorf("stopped by a signal (%v)", s)
 			kill(s.(syscall.Signal))
 		case <-silence.C:
-			if time.Since(r.printed) >= maxSilence {
-				r.printRunning()
-			}
+			r.breakSilence()
 		case <-watchdog.C:
 			// While no package is running, the compiler is still building the tests.
-			if len(r.running) > 0 {
+			if r.isRunning() {
 				stopped = fmt.Errorf("stopped because no test has started or ended for %v", stall)
 				kill(syscall.SIGQUIT)
 			}

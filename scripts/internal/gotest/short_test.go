@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
@@ -66,5 +67,39 @@ func TestShortMustLeaveEachPackageATest(t *testing.T) {
 		if passed != c.passed || !strings.Contains(out.String(), c.prints) {
 			t.Errorf("%+v: passed is %v, with the output:\n%s", c, passed, &out)
 		}
+	}
+}
+
+// meetsOther is a test that passes only while the test of another package is running. Opening a
+// named pipe blocks until its other end is opened.
+const meetsOther = `package sample
+
+import (
+	"os"
+	"testing"
+)
+
+func TestMeets(t *testing.T) {
+	if _, err := os.OpenFile("../pipe", os.%s, 0); err != nil {
+		t.Fatal(err)
+	}
+}
+`
+
+func TestOverlappedJobsRunAtTheSameTime(t *testing.T) {
+	testenv.SkipIfShort(t, "builds several test binaries")
+	t.Chdir(t.TempDir())
+	if err := errors.Join(syscall.Mkfifo("pipe", 0o600), os.Mkdir("a", 0o750), os.Mkdir("b", 0o750),
+		os.WriteFile("go.mod", []byte("module sample\n"), 0o600),
+		os.WriteFile("a/a_test.go", fmt.Appendf(nil, meetsOther, "O_RDONLY"), 0o600),
+		os.WriteFile("b/b_test.go", fmt.Appendf(nil, meetsOther, "O_WRONLY"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	r := newReport(&out)
+	flags := []string{"-timeout=2m"}
+	err := runOverlapped(r, []job{{dir: "a", flags: flags}, {dir: "b", flags: flags}})
+	if err != nil || len(r.summary.passed) != 2 {
+		t.Errorf("%d packages passed, want 2; the error is %v:\n%s", len(r.summary.passed), err, &out)
 	}
 }

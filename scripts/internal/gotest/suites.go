@@ -59,7 +59,7 @@ var suites = map[string]func(*plan) error{
 		// scripts/bench-live/etcd_omitted.go explains the tag. The reduced tests compute less but
 		// wait as long, so one more package runs at a time.
 		p.flags = []string{"-short", "-tags=omitetcd", fmt.Sprint("-p=", packagesAtOnce+1)}
-		p.env = []string{lessGC}
+		p.env, p.overlap = []string{lessGC}, !p.race
 		return p.addAllModules()
 	},
 	"rest": func(p *plan) error {
@@ -90,6 +90,7 @@ type plan struct {
 	jobs       []job
 	summary    *summary // receives what the plan has to leave out
 	race       bool
+	overlap    bool     // the first job runs at the same time as the others
 	testFlags  []string // for the test binaries
 	flags, env []string // for all jobs
 }
