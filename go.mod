@@ -28,11 +28,11 @@ require (
 require (
 	github.com/abema/go-mp4 v1.7.1
 	github.com/prometheus/client_model v0.6.2
-	github.com/prometheus/common v0.66.1
+	github.com/prometheus/common v0.67.5
 	github.com/soniakeys/quant v1.0.0
-	github.com/spf13/pflag v1.0.9
-	go.yaml.in/yaml/v2 v2.4.2
-	google.golang.org/protobuf v1.36.8
+	github.com/spf13/pflag v1.0.10
+	go.yaml.in/yaml/v2 v2.4.3
+	google.golang.org/protobuf v1.36.11
 	rsc.io/qr v0.2.0
 )
 
