@@ -103,12 +103,16 @@ func (t *tally) warning(name string) string {
 	if o.tolerated {
 		return fmt.Sprintf("In a simulation of %s, %s.", name, o.problem)
 	}
-	forecast := "may fail"
-	if t.alwaysFails() && !slices.ContainsFunc(t.failed, func(o outcome) bool {
-		return o.uncertain || o.tolerated
-	}) {
-		forecast = "is likely to fail"
+	forecast, caveat := "may fail", ""
+	if t.alwaysFails() {
+		isMarginal := func(o outcome) bool { return o.uncertain || o.tolerated }
+		if slices.ContainsFunc(t.failed, isMarginal) {
+			caveat = " A real machine may stay within the limit."
+		} else {
+			forecast = "is likely to fail"
+		}
 	}
-	return fmt.Sprintf("%s %s (it failed %d of %s). %s%s.", name, forecast, len(t.failed),
-		humanize.Count(t.runs, "simulated run"), strings.ToUpper(o.problem[:1]), o.problem[1:])
+	return fmt.Sprintf("%s %s (it failed %d of %s). %s%s.%s", name, forecast, len(t.failed),
+		humanize.Count(t.runs, "simulated run"), strings.ToUpper(o.problem[:1]), o.problem[1:],
+		caveat)
 }

@@ -212,8 +212,9 @@ func TestOnlyConsistentFailuresArePredicted(t *testing.T) {
 		"F....F..": "T may fail (it failed 2 of 8 simulated runs). Slow.",
 		".B......": "T may fail (it failed 1 of 8 simulated runs). Crash.",
 		"FFFF.FFF": "T may fail (it failed 7 of 8 simulated runs). Slow.",
-		"FFFuF":    "T may fail (it failed 5 of 5 simulated runs). Slow.",
 		"FFFFF":    "T is likely to fail (it failed 5 of 5 simulated runs). Slow.",
+		"FFFuF": "T may fail (it failed 5 of 5 simulated runs). Slow. " +
+			"A real machine may stay within the limit.",
 	} {
 		var all tally
 		for i, run := range runs {
