@@ -115,8 +115,13 @@ func TestKeysAreListed(t *testing.T) {
 		for seen := false; !seen; { // every server eventually applies the write
 			page, place, err := c.ListStale(ctx, machine.List{Keys: 1})
 			value, _, err2 := c.GetStale(ctx, "k00")
-			if err != nil || err2 != nil && !errors.Is(err2, client.ErrNotFound) || place.Index == 0 {
-				t.Fatalf("%s: stale reads: %+v, %v, %v", name, place, err, err2)
+			if err != nil || err2 != nil && !errors.Is(err2, client.ErrNotFound) {
+				t.Fatalf("%s: stale reads: %v, %v", name, err, err2)
+			}
+			// The index is 0 at a follower that has not applied any entry yet.
+			if applied := place.Index >= at.Index; applied != (len(page.Entries) == 1) {
+				t.Fatalf("%s: a stale read at index %d lists %d keys, and the write has index %d",
+					name, place.Index, len(page.Entries), at.Index)
 			}
 			seen = place.Index >= at.Index && len(page.Entries) == 1 && string(value) == "0"
 		}
