@@ -85,7 +85,8 @@ func (a Activity) String() string {
 		return text + "\n" + polling
 	}
 	if a.InterruptedAt != "" {
-		text += "\nWhen the time limit expired, a server was running the loop at " + a.InterruptedAt + "."
+		text += "\nWhen the time limit expired, a server was running the loop at " +
+			a.InterruptedAt + "."
 	}
 	return text
 }
