@@ -133,8 +133,8 @@ func (x *explainer) notDelivered(raise *event) {
 }
 
 // unchanged proposes the lines that show why a variable keeps its value in a window: an assignment
-// without effect, or what kept an assignment from running. If there is neither, it proposes how
-// far the step x.focus got, and returns false.
+// without effect, or what kept an assignment from running. If there is neither, it falls back to
+// showLastChange and returns false.
 func (x *explainer) unchanged(a *action, role Role, w window) bool {
 	targets := x.assignments(role)
 	if attempt := lastRun(targets, w); attempt != nil {

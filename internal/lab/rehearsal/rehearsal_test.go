@@ -123,7 +123,7 @@ func TestBackingUpByOneEntryFailsOnlyOnTheUnreliableNetwork(t *testing.T) {
 	}
 	expect(t, s, "TestBackup", `^$`)
 
-	// One run is enough here, and takes a second. The deadline comes before the next.
+	// Each run takes a second, so the test cancels the context before the second run.
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	cfg, runs := configOf(t, s), 0
