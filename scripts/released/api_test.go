@@ -94,13 +94,7 @@ var addition = regexp.MustCompile(
 // wireAdditions lists the fields that server/wire has gained since the latest release, each with
 // its reason. The package is not supported, but it defines the JSON of the HTTP API and the frames
 // of the event stream, whose fields must be exported. Keys have the form "Type.Field".
-var wireAdditions = map[string]string{
-	"Record":                  "servers and 'raftarium members add' compare the initial voters and the machine",
-	"Mismatch":                "'raftarium status' names both sides of a difference between two records",
-	"Metadata.Record":         "see Record",
-	"Metadata.Mismatches":     "see Mismatch",
-	"NodeStatus.MachineStuck": "'raftarium status' names a call to the machine that does not return",
-}
+var wireAdditions = map[string]string{}
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because
 // every exported name has to keep working.

@@ -30,6 +30,10 @@
 //     entry of their own. described.raftrace and described.ndjson are a recording of a custom state
 //     machine that describes its command. tls.backup has the key colour, and is from a cluster that
 //     requires client certificates.
+//   - 0.7: its run is a simulation with reach 11 and the note retentionEnded. ledger/1 to ledger/4
+//     are a ledger with 20 entries and the file ages. S4 listed itself in --peers, and adopted the
+//     cluster's record in founders when it was added. Samples of script links are in
+//     internal/learn/script/testdata.
 //
 // # Adding a release
 //

@@ -2,7 +2,6 @@ package released
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -30,7 +29,8 @@ var (
 	v04      = &release{version: "0.4", commit: "de6cabb4927aa1ab23d96f50a89832d4c899c0d7"}
 	v05      = &release{version: "0.5", commit: "62d2b68b6dfd4450b708a9b0385c41edbd688fb4"}
 	v06      = &release{version: "0.6", commit: "95870bdd7c9940968218c4a783f8e9f6f8fcb437"}
-	releases = []*release{v01, v02, v03, v04, v05, v06}
+	v07      = &release{version: "0.7", commit: "810c9e6e44765af23149f07ef4b8d3e15a2a983e"}
+	releases = []*release{v01, v02, v03, v04, v05, v06, v07}
 	latest   = releases[len(releases)-1]
 )
 
@@ -84,6 +84,12 @@ func TestSamplesOfSavedWorkAreUnchanged(t *testing.T) {
 	}
 }
 
+// A browser test opens each link in this file.
+func TestReleasedScriptLinksAreStillListed(t *testing.T) {
+	testenv.History(t, v07.commit)
+	v07.checkLinesAreKept(t, "../../internal/learn/script/testdata/links.txt")
+}
+
 func (r *release) checkListedNames(t *testing.T) {
 	testenv.History(t, r.commit)
 	files, err := exec.Command("git", "ls-tree", "--name-only", r.commit, "testdata/names/").
@@ -92,18 +98,20 @@ func (r *release) checkListedNames(t *testing.T) {
 		t.Fatalf("listing testdata/names of %s: %q, %v", r.version, files, err)
 	}
 	for _, file := range strings.Fields(string(files)) {
-		released, err := exec.Command("git", "show", r.commit+":./"+file).Output()
-		if err != nil {
-			t.Fatalf("reading %s of %s: %v", file, r.version, err)
-		}
-		listed, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for line := range strings.Lines(string(released)) {
-			if !strings.Contains("\n"+string(listed), "\n"+line) {
-				t.Errorf("%s lacks %q, which %s released", file, strings.TrimSpace(line), r.version)
-			}
+		r.checkLinesAreKept(t, file)
+	}
+}
+
+// checkLinesAreKept checks that a file still has every line that it had in the release.
+func (r *release) checkLinesAreKept(t *testing.T, file string) {
+	released, err := exec.Command("git", "show", r.commit+":./"+file).Output()
+	if err != nil {
+		t.Fatalf("reading %s of %s: %v", file, r.version, err)
+	}
+	listed := "\n" + readFile(t, file)
+	for line := range strings.Lines(string(released)) {
+		if !strings.Contains(listed, "\n"+line) {
+			t.Errorf("%s lacks %q, which %s released", file, strings.TrimSpace(line), r.version)
 		}
 	}
 }

@@ -1,12 +1,15 @@
 package released
 
 import (
+	"encoding/json"
 	"fmt"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 func TestDataDirectoriesOpenWhole(t *testing.T) {
@@ -76,6 +79,38 @@ func TestDataAndBackupOfRelease04OpenWhole(t *testing.T) {
 			c.hasTTL(id, orders+"/kv/key0", false)
 		}
 	}
+}
+
+// Each server starts with its original flags. Those of S4 differ from the voters that it recorded.
+func TestFoundersAndAgesOfRelease07OpenWhole(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, filepath.Join(v07.unpack(t), "ledger"), 4, 3)
+	c.flags = []string{"--machine", "ledger", "--retain-age", "876000h"}
+	var peers []string
+	for id := 1; id <= 4; id++ {
+		peers = append(peers, fmt.Sprintf("%d=%s", id, c.addresses[id-1]))
+		if id == 4 {
+			c.flags = append(c.flags, "--peers", strings.Join(peers, ","), "--joined=")
+		}
+		c.start(currentBinary, id)
+	}
+	for id := 1; id <= 4; id++ {
+		for i := range 20 {
+			path, want := fmt.Sprint("/v1/ledger/", i+4), fmt.Sprint("body ", i)
+			if got := c.do(id, "GET", path, ""); got != want {
+				t.Errorf("%s at S%d is %q, want %q", path, id, got, want)
+			}
+		}
+		var status wire.Metadata
+		err := json.Unmarshal([]byte(c.do(id, "GET", "/v1/status", "")), &status)
+		if err != nil || status.Record == nil || fmt.Sprint(status.Record.Voters) != "[S1 S2 S3]" {
+			t.Errorf("the record of S%d is %+v, want the voters S1 to S3: %v", id, status.Record, err)
+		}
+		if strings.Contains(c.servers[id-1].Output(), "could not read the ages") {
+			t.Errorf("S%d could not read the file ages", id)
+		}
+	}
+	c.do(4, "POST", "/v1/ledger", "appended by this version")
 }
 
 func TestBackupsAreRestored(t *testing.T) {
@@ -203,6 +238,9 @@ func TestLinksShowTheSameRun(t *testing.T) {
 		{"nodes=3&seed=6&store=file&machine=kv&scenario=first&clients=1&at=1600000&" +
 			"run=AQQAAA83oMIeOwEx0A88ATLAzyQE3AGA6jACABQAABgAFQAAAAAAAAAAAAAAAAMIAADAmgyAtRgDABYAFQAA" +
 			"AAAAAAAAAAAAAAUGAAAAAAACrAHgpxIDAAEBAfUD1AG4YecgqAKCmPdN", "2ea5f9b29e76b099"},
+		// Release 0.7 added reach 11. With these seeds, it changes the run.
+		{"nodes=5&seed=2&store=file&machine=kv&scenario=swarm&reach=11&at=12000000", "2ffc130365f3a335"},
+		{"nodes=5&seed=6&store=file&machine=kv&scenario=swarm&reach=11&at=12000000", "7afa605b81c000fd"},
 	} {
 		if out := run(t, "sim", "--link", page+l.link); !strings.Contains(out, "hash "+l.hash) {
 			t.Errorf("%s: the hash is not %s:\n%.200s", l.link, l.hash, out)
