@@ -72,6 +72,11 @@ type Config struct {
 	// anything that the voter has lost. See reelect.go.
 	Reelect bool
 
+	// AwaitRecovery delays a leadership transfer to a server that started with Image.Forgot until
+	// that server reports that it has recovered, because it ignores TimeoutNow before then. Turn it
+	// off only to replay simulations made without it.
+	AwaitRecovery bool
+
 	// Preferred are servers that shall lead if they can, the best one first; others hand over to
 	// them when they have caught up.
 	Preferred []NodeID

@@ -100,6 +100,8 @@
 //     round-trip and fsync times, back off after failed elections, and are delayed after a stall of
 //     the process. A server that grants a pre-vote postpones its own campaign, to avoid split
 //     votes. Leases depend only on configured timeouts.
+//   - Transfers after data loss (AwaitRecovery), transfer.go: a leader sends TimeoutNow to a
+//     server that started with an empty or older disk only once that server has recovered.
 //   - Preferred leaders (Preferred), preferred.go: a leader transfers leadership to a preferred
 //     server that has caught up, by an ordinary leadership transfer.
 //   - Slow leaders (StableLeader), slowleader.go: if a quorum of other voters has disks that are

@@ -101,9 +101,16 @@ func (n *Node) betterSuccessor(p, other *progress) bool {
 		return p.machine.next > other.machine.next
 	case p.match != other.match:
 		return p.match > other.match
+	case n.isRecovering(p) != n.isRecovering(other):
+		return n.isRecovering(other)
 	}
 	return n.outranks(p, other)
 }
+
+// isRecovering reports whether a member may still be in doubt after starting with an empty or older
+// disk, as in a new cluster. Having the whole log does not end the doubt: the member must also
+// learn that its regain entry is committed (forgot.go).
+func (n *Node) isRecovering(p *progress) bool { return n.cfg.AwaitRecovery && p.regain != 0 }
 
 // steerTransfer sends TimeoutNow when the target has everything, and gives up when it takes too
 // long: then writes are taken again.
@@ -113,7 +120,7 @@ func (n *Node) steerTransfer() {
 	switch {
 	case n.now >= t.deadline || p == nil:
 		n.abortTransfer(WhyTimeout)
-	case !t.sent && p.match == n.log.lastIndex():
+	case !t.sent && p.match == n.log.lastIndex() && !n.isRecovering(p):
 		t.sent = true
 		t.deadline = n.now + n.electionTimeout()
 		n.note(Note{Kind: NoteTransferSent, Peer: t.to, Index: p.match})

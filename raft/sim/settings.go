@@ -76,10 +76,11 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	knob(f, 65, &c.MachineStall)
 	knob(f, 66, &c.MaxBacklogBytes)
 	turn(f, 67, &c.AbandonRequests)
+	turn(f, 69, &r.AwaitRecovery)
 }
 
 // mostKnobs is above every number.
-const mostKnobs = 69
+const mostKnobs = 70
 
 func knob[T ~int | ~int64 | ~uint32 | ~uint64](f func(int, uint64) uint64, k int, v *T) {
 	*v = T(f(k, uint64(*v)))

@@ -29,7 +29,8 @@ import (
 //   - 10: settings may change during the run, and snapshots may be requested.
 //   - 11: leaders may track the state machines and retain the log for snapshots, machines may hang
 //     for seconds, their backlog may be limited in bytes, and clients may abandon requests.
-const NewestReach = 11
+//   - 12: a leadership transfer may wait until its target has recovered from data loss.
+const NewestReach = 12
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its
 // options, its load and its accidents are all drawn, so that each seed goes where the others do
@@ -86,6 +87,10 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 	if reach > 10 {
 		d := drawer{rng.New(seed).Split("progress", 0)}
 		d.machineProgress(&cfg)
+	}
+	if reach > 11 {
+		d := drawer{rng.New(seed).Split("transfer", 0)}
+		cfg.Raft.AwaitRecovery = !d.chance(4)
 	}
 	return cfg
 }
