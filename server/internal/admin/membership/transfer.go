@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
@@ -18,6 +19,10 @@ import (
 
 // ErrOnlyVoter is wrapped by the error of a transfer in a cluster that has one voter.
 var ErrOnlyVoter = errors.New("the only server with a vote")
+
+// lateElectionTimeout is how long Transfer waits for a new leader after a request whose outcome is
+// unknown. It equals the longest adaptive election timeout.
+const lateElectionTimeout = 5 * time.Second
 
 // Transfer moves leadership to the given server, or to one that the leader chooses if to is 0.
 // before is a current survey of the cluster. Transfer returns a survey that shows the new leader.
@@ -32,9 +37,25 @@ func Transfer(ctx context.Context, c Cluster, before *survey.Survey,
 			}
 			return nil
 		})
+	if e, ok := errors.AsType[exit.Error](err); ok && e.Status == exit.Undecided {
+		// The leader waits for only one election timeout. A target whose fsync takes longer than
+		// that usually still wins, so the cluster's status can settle the outcome.
+		ctx, cancel := context.WithTimeout(ctx, lateElectionTimeout)
+		defer cancel()
+		if s, _ := awaitLeader(ctx, c, before, to); s != nil && s.Leader != before.Leader {
+			return s, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
+	return awaitLeader(ctx, c, before, to)
+}
+
+// awaitLeader polls the cluster until the given server leads. If to is 0, it waits for any leader
+// of a term after before.Term.
+func awaitLeader(ctx context.Context, c Cluster, before *survey.Survey,
+	to raft.NodeID) (*survey.Survey, error) {
 	for {
 		s, err := survey.Take(ctx, c)
 		if endpoint.IsClusterError(err) {
