@@ -93,9 +93,10 @@ func All() []Mutant {
 }
 
 func seedOf(name string) uint64 {
+	prefix := name + " "
 	for line := range strings.Lines(seeds) {
-		if words := strings.Fields(line); len(words) == 2 && words[0] == name {
-			seed, _ := strconv.ParseUint(words[1], 10, 64) // a test holds them
+		if number, ok := strings.CutPrefix(line, prefix); ok {
+			seed, _ := strconv.ParseUint(strings.TrimSpace(number), 10, 64) // a test holds them
 			return seed
 		}
 	}

@@ -36,11 +36,16 @@ func TestTheLinksOfThePagesLead(t *testing.T) {
 	}
 }
 
+var (
+	headingLine = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	notInAnchor = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
+)
+
 // anchors returns the anchors that GitHub generates for the headings of a page.
 func anchors(text string) map[string]bool {
 	all := map[string]bool{}
-	for _, m := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(text, -1) {
-		name := regexp.MustCompile(`[^\p{L}\p{N} _-]`).ReplaceAllString(strings.ToLower(m[1]), "")
+	for _, m := range headingLine.FindAllStringSubmatch(text, -1) {
+		name := notInAnchor.ReplaceAllString(strings.ToLower(m[1]), "")
 		all[strings.ReplaceAll(name, " ", "-")] = true
 	}
 	return all
