@@ -1,4 +1,4 @@
-// Command bench prints what the built page weighs, against its budgets.
+// Command bench prints sizes of the built page that scripts/build-wasm does not report.
 package main
 
 import (
@@ -10,28 +10,12 @@ import (
 	"strings"
 )
 
-// budget is a line of the table: files whose names begin so, and what they may weigh together.
-type budget struct {
-	what  string
-	names []string
-	most  int64
-}
-
 func main() {
 	root := "static"
 	// These two share the budget of the first load, which scripts/build-wasm prints.
 	for _, name := range []string{"stage", "engine"} {
 		size := weigh(filepath.Join(root, "dist"), []string{name + "-"})
 		fmt.Printf("%-28s %9d\n", name+", brotli", size)
-	}
-	budgets := []budget{
-		{"kit, on demand, brotli", []string{"kit-"}, 1_200_000},
-		{"film, on demand, brotli", []string{"film-"}, 1_200_000},
-		{"etcd's engine, if chosen", []string{"etcd-"}, 2_000_000},
-	}
-	for _, b := range budgets {
-		size := weigh(filepath.Join(root, "dist"), b.names)
-		fmt.Printf("%-28s %9d of %9d\n", b.what, size, b.most)
 	}
 	// What the browser needs before it can show the poster: the page, its styles, the theme.
 	poster := weighFile(filepath.Join(root, "index.html")) +

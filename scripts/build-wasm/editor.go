@@ -44,7 +44,6 @@ func writeCodeMirror(o options, dist string) (p Program, notice string, err erro
 		return Program{}, notice, nil
 	}
 	p = Program{File: codeMirrorPrefix + hash(body) + ".js", Bytes: len(body)}
-	fmt.Printf("%-40s %9d bytes\n", p.File, p.Bytes)
 	return p, "", writeChanged(filepath.Join(dist, p.File), body)
 }
 

@@ -1,16 +1,12 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 )
 
 // labName is the program that tests a visitor's Raft in the page.
 const labName = "lab"
-
-// labBudget is the limit in bytes on what /?build downloads in addition to the first load.
-const labBudget = 2_500_000
 
 // editorResetSheet is part of the page's joined style sheet, but CodeMirror's shadow root imports
 // it as a file.
@@ -23,23 +19,12 @@ func isLabFile(name string) bool {
 		"dist/"+quickJSName+"-", "dist/"+codeMirrorPrefix, "dist/levels.json", editorResetSheet)
 }
 
-// countsForLab reports whether a file counts towards labBudget. That includes the verdict's card
-// and the source view, which /?build shares with the page of 'raftarium lab'.
+// countsForLab reports whether a file counts towards the lab's budget. That includes the verdict's
+// card and the source view, which /?build shares with the page of 'raftarium lab'.
 func countsForLab(name string) bool {
 	return isLabFile(name) || hasAnyPrefix(name, "features/lab/", "features/source/")
 }
 
 func hasAnyPrefix(name string, prefixes ...string) bool {
 	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(name, p) })
-}
-
-// checkLabBudget prints the compressed size of the files of /?build, and fails if it is too large.
-func checkLabBudget(size int) error {
-	fmt.Printf("%-40s %9d bytes with brotli, of a budget of %d\n", "the lab with its editor", size,
-		labBudget)
-	if size > labBudget {
-		return fmt.Errorf("the files of /?build exceed their budget by %d bytes: make them smaller",
-			size-labBudget)
-	}
-	return nil
 }

@@ -34,8 +34,24 @@ import (
 
 // programs are the page's, in the order of the manifest. The kit and the film encoder are
 // fetched on demand.
-var programs = [...]string{"stage", "engine", "kit", "film", etcdName, quickJSName, labName,
-	scriptName}
+var programs = [...]struct{ name, description string }{
+	{"stage", "the renderer"},
+	{"engine", "the simulator"},
+	{"kit", "recordings, exports and the analysis board"},
+	{"film", "the GIF and MP4 encoder"},
+	{etcdName, "the simulator with etcd's Raft library"},
+	{quickJSName, "the JavaScript interpreter"},
+	{labName, "the lab, which tests your own Raft"},
+	{scriptName, "the runner of scripts"},
+}
+
+// totalParts is the number of parts of a build: the code editor, the programs, and the content.
+const totalParts = 1 + len(programs) + 1
+
+// announce prints which part of the build starts. server/internal/web/pagebuild reads these lines.
+func announce(part int, description string) {
+	fmt.Printf("  part %d of %d: %s\n", part, totalParts, description)
+}
 
 // Program is one program in manifest.json.
 type Program struct {
@@ -90,6 +106,8 @@ type options struct {
 	site    string
 	address string
 	keep    string
+
+	checkFirstLoad bool
 }
 
 func main() {
@@ -97,6 +115,8 @@ func main() {
 	flag.StringVar(&o.root, "root", ".", "the repository's `folder`")
 	flag.StringVar(&o.only, "only", "", "build only this `program`; the other one stays as it is")
 	flag.BoolVar(&o.release, "release", false, "make brotli and gzip copies of all files")
+	flag.BoolVar(&o.checkFirstLoad, "check-first-load", false,
+		"fail if the first load exceeds its budget; -release checks all budgets")
 	flag.BoolVar(&o.lines, "lines", false,
 		"let the programs know their files and lines, for who looks for a fault")
 	flag.StringVar(&o.cache, "cache", "",
@@ -132,19 +152,22 @@ func run(o options) error {
 		return err
 	}
 	m := readManifest(dist)
+	announce(1, "the code editor")
 	var notice string
 	if m.CodeMirror, notice, err = writeCodeMirror(o, dist); err != nil {
 		return err
 	}
 	defer fmt.Print(notice) // last, so that it is not overlooked
 	for i, p := range m.all() {
-		if o.only != "" && o.only != programs[i] && (p.File != "" || p == &m.Etcd) {
+		if o.only != "" && o.only != programs[i].name && (p.File != "" || p == &m.Etcd) {
 			continue
 		}
-		if err := build(o, steps, programs[i], p); err != nil {
+		announce(2+i, programs[i].description)
+		if err := build(o, steps, programs[i].name, p); err != nil {
 			return err
 		}
 	}
+	announce(totalParts, "the lessons, the answers and the translations")
 	if err := copyExec(dist); err != nil {
 		return err
 	}
@@ -170,8 +193,10 @@ func run(o options) error {
 
 // ship makes what only those need who give the page to others.
 func ship(o options) error {
-	if !o.release && o.site == "" {
-		return nil
+	if o.checkFirstLoad {
+		if err := checkFirstLoad(o.root, o.cache); err != nil {
+			return err
+		}
 	}
 	if o.release {
 		if err := pack(o.root, o.cache); err != nil {
@@ -210,7 +235,7 @@ func build(o options, steps *stamps, name string, p *Program) error {
 	if *p == (Program{}) {
 		delete(steps.steps, name) // the manifest does not name the last build's file
 	}
-	err = steps.run(name, fmt.Sprint(hash(body), o.lines), nil, func() (err error) {
+	return steps.run(name, fmt.Sprint(hash(body), o.lines), nil, func() (err error) {
 		if name == quickJSName {
 			*p, err = buildQuickJS(steps.dist)
 		} else {
@@ -218,8 +243,6 @@ func build(o options, steps *stamps, name string, p *Program) error {
 		}
 		return err
 	})
-	fmt.Printf("%-40s %9d bytes\n", p.File, p.Bytes)
-	return err
 }
 
 // compile returns a program's WebAssembly, or nil if this checkout cannot build it.

@@ -2,13 +2,11 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"compress/gzip"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
@@ -22,9 +20,6 @@ const brotliLevel = 11
 
 // smallest is the size in bytes below which a copy would save nothing.
 const smallest = 256
-
-// firstLoadBudget is the target size in bytes of everything that the page loads at first.
-const firstLoadBudget = 3_200_000
 
 // packer makes one kind of compressed copy.
 type packer struct {
@@ -53,30 +48,32 @@ func pack(root, cache string) error {
 	if err := os.MkdirAll(packed, 0o755); err != nil {
 		return err
 	}
-	total, more, lab := 0, 0, 0
-	err := filepath.WalkDir(page, func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !wanted(name) {
-			return err
-		}
-		n, err := packFile(name, packed, cache)
-		relative, _ := filepath.Rel(page, name) // name is below page
-		switch {
-		case isEtcd(filepath.Base(name)): // it has a line and a budget of its own
-		case isScriptProgram(filepath.Base(name)) && err == nil:
-			err = checkScriptBudget(n)
-		case countsForLab(filepath.ToSlash(relative)):
-			lab += n
-		case onDemand(filepath.ToSlash(name)):
-			more += n
-		default:
-			total += n
-		}
+	sizes := map[budget]int{}
+	err := walkPage(root, func(name string, body []byte) error {
+		n, err := packFile(filepath.Join(page, name), body, packed, cache)
+		sizes[budgetOf(name)] += n
 		return err
 	})
-	fmt.Printf("%-40s %9d bytes with brotli, of a budget of %d\n", "what a visitor waits for",
-		total, firstLoadBudget)
-	fmt.Printf("%-40s %9d bytes with brotli\n", "everything else on demand", more)
-	return cmp.Or(err, checkLabBudget(lab))
+	if err != nil {
+		return err
+	}
+	return checkBudgets(sizes)
+}
+
+// walkPage calls visit for each compressible file of the page, with its path relative to static.
+func walkPage(root string, visit func(name string, body []byte) error) error {
+	page := os.DirFS(filepath.Join(root, "static"))
+	return fs.WalkDir(page, ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() || !wanted("static/"+name) ||
+			strings.HasPrefix(name, "testdata/") {
+			return err
+		}
+		body, err := fs.ReadFile(page, name)
+		if err != nil {
+			return err
+		}
+		return visit(name, body)
+	})
 }
 
 // cacheIn returns the directory of cached build outputs: compressed copies, and the go.mod of
@@ -96,17 +93,6 @@ func cacheIn(cache string) (string, error) {
 	return cache, nil
 }
 
-// onDemand says that a file is fetched only when somebody asks for what it holds.
-func onDemand(name string) bool {
-	base := path.Base(name)
-	return strings.HasPrefix(base, "kit-") || strings.HasPrefix(base, "film-") ||
-		base == scenariosName || base == printoutsName || base == museumName ||
-		base == startersName || base == scriptsName || base == askLinksName ||
-		strings.Contains(name, "/"+askDir+"/") ||
-		strings.Contains(name, "/features/") ||
-		strings.Contains(name, "/"+earlierDir+"/") || strings.Contains(name, "/"+textsDir+"/")
-}
-
 // wanted are the files that browsers ask for and that shrink.
 func wanted(name string) bool {
 	switch filepath.Ext(name) {
@@ -123,10 +109,9 @@ func wanted(name string) bool {
 }
 
 // packFile makes all copies of one file and says how long the first of them is.
-func packFile(name, packed, cache string) (int, error) {
-	body, err := os.ReadFile(name)
-	if err != nil || len(body) < smallest {
-		return len(body), err
+func packFile(name string, body []byte, packed, cache string) (int, error) {
+	if len(body) < smallest {
+		return len(body), nil
 	}
 	first := 0
 	for _, p := range packers {

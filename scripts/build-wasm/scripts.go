@@ -3,7 +3,6 @@ package main
 // This file builds what the editor of scripts needs.
 
 import (
-	"fmt"
 	"path/filepath"
 	"strings"
 
@@ -12,24 +11,13 @@ import (
 )
 
 const (
-	scriptName   = "script"       // the program that runs a visitor's script
-	scriptBudget = 1_500_000      // the limit on its size with brotli, in bytes
-	scriptsName  = "scripts.json" // the texts that the editor offers
+	scriptName  = "script"       // the program that runs a visitor's script
+	scriptsName = "scripts.json" // the texts that the editor offers
 )
 
 // isScriptProgram reports whether base is the file name of that program.
 func isScriptProgram(base string) bool {
 	return strings.HasPrefix(base, scriptName+"-") && strings.HasSuffix(base, ".wasm")
-}
-
-func checkScriptBudget(size int) error {
-	fmt.Printf("%-40s %9d bytes with brotli, of a budget of %d\n", "the runner of scripts", size,
-		scriptBudget)
-	if size > scriptBudget {
-		return fmt.Errorf("wasm/script exceeds its budget by %d bytes: make it smaller",
-			size-scriptBudget)
-	}
-	return nil
 }
 
 // writeScripts writes the examples, the syntax and the source of every lesson.

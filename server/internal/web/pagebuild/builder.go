@@ -45,16 +45,8 @@ func (b *builder) done() bool {
 	return err == nil
 }
 
-// nextStep is used for progress reports. scripts/build-wasm prints the name of each WebAssembly
-// file that it has finished. The keys are prefixes of those names, and each value describes the
-// program that is built next.
-var nextStep = map[string]string{
-	"stage-":   "the engine, which simulates",
-	"engine-":  "the kit, which reads recordings",
-	"kit-":     "the film encoder, which exports GIF and MP4 files",
-	"quickjs-": "the lab, which tests a Raft that is written in the page",
-	"lab-":     "the runner of scripts",
-}
+// partStart marks the lines in which scripts/build-wasm announces the next part of the build.
+const partStart = "  part "
 
 // noticeStart marks the notice that scripts/build-wasm prints last if npm is missing or fails.
 const noticeStart = "[!] "
@@ -82,7 +74,7 @@ func (b *builder) build(ctx context.Context, step func(string)) error {
 	if err := copyTree(source, work); err != nil {
 		return fmt.Errorf("copying the source: %w", err)
 	}
-	step("building the stage, which draws")
+	step("compiling the build tool")
 	if err := b.compile(ctx, work, step); err != nil {
 		return err
 	}
@@ -135,10 +127,8 @@ func (b *builder) compile(ctx context.Context, work string, step func(string)) e
 		if b.notice != nil || strings.HasPrefix(lines.Text(), noticeStart) {
 			b.notice = append(b.notice, lines.Text())
 		}
-		for prefix, next := range nextStep {
-			if strings.HasPrefix(lines.Text(), prefix) {
-				step("building " + next)
-			}
+		if strings.HasPrefix(lines.Text(), partStart) {
+			step("building " + strings.TrimSpace(lines.Text()))
 		}
 	}
 	if err := cmd.Wait(); err != nil {

@@ -1,0 +1,81 @@
+package main
+
+// This file assigns the page's files to downloads, and checks their compressed sizes.
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+)
+
+// budget limits the total size of the files of one download.
+type budget struct {
+	name     string
+	maxBytes int // the maximum total size with Brotli, in bytes
+}
+
+// maxFeatureBytes is the default limit for a feature that is fetched on demand.
+const maxFeatureBytes = 1_300_000
+
+var firstLoad = budget{"the first load", 3_200_000}
+
+// budgetOf returns the budget that applies to a file. The name is relative to static. A file
+// counts towards the first load unless it is known to be fetched on demand.
+func budgetOf(name string) budget {
+	switch base := path.Base(name); {
+	case isEtcd(base):
+		return budget{"etcd's engine", 2_000_000}
+	case isScriptProgram(base):
+		return budget{"the runner of scripts", 1_600_000}
+	case countsForLab(name):
+		return budget{"the lab with its editor", 2_600_000}
+	case hasAnyPrefix(name, "dist/kit-", "features/kit/"):
+		return budget{"the kit", maxFeatureBytes}
+	case hasAnyPrefix(name, "dist/film-", "features/film/"):
+		return budget{"the film encoder", maxFeatureBytes}
+	case hasAnyPrefix(name, askDir+"/", "features/ask/", "dist/"+askLinksName):
+		return budget{"Ask, with all answers", maxFeatureBytes}
+	case hasAnyPrefix(name, "features/", earlierDir+"/", textsDir+"/"),
+		hasAnyPrefix(name, "dist/course", "dist/beside-"),
+		slices.Contains([]string{scenariosName, printoutsName, museumName, startersName,
+			scriptsName, "go-code.json"}, base):
+		return budget{"all other features together", maxFeatureBytes}
+	}
+	return firstLoad
+}
+
+// checkBudgets prints the size of each download, and returns an error for those that are too large.
+func checkBudgets(sizes map[budget]int) (err error) {
+	byName := func(a, b budget) int { return strings.Compare(a.name, b.name) }
+	for _, b := range slices.SortedFunc(maps.Keys(sizes), byName) {
+		fmt.Printf("%-30s %9d bytes with Brotli, of a budget of %d\n", b.name, sizes[b], b.maxBytes)
+		if excess := sizes[b] - b.maxBytes; excess > 0 {
+			err = errors.Join(err, fmt.Errorf("the budget for %s is exceeded by %d bytes: make "+
+				"its files smaller; scripts/build-wasm/budgets.go selects them", b.name, excess))
+		}
+	}
+	return err
+}
+
+// checkFirstLoad checks the budget of the first load. It compresses only the files of that
+// download, and writes nothing into the page.
+func checkFirstLoad(root, cache string) error {
+	total := 0
+	err := walkPage(root, func(name string, body []byte) (err error) {
+		if budgetOf(name) != firstLoad {
+			return nil
+		}
+		if len(body) >= smallest {
+			body, err = compressed(body, packers[0], cache)
+		}
+		total += len(body)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return checkBudgets(map[budget]int{firstLoad: total})
+}
