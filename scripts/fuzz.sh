@@ -29,7 +29,7 @@ ended_normally() {
 dirs=("${@:2}")
 if [ ${#dirs[@]} -eq 0 ]; then
 	while read -r dir; do dirs+=("$dir"); done < <(grep -rl --include='*_test.go' '^func Fuzz' \
-		raft store server viz wasm static | xargs -n1 dirname | sort -u)
+		--exclude-dir={bin,dist,testdata} -- */ | xargs -n1 dirname | sort -u)
 fi
 for dir in "${dirs[@]}"; do
 	for target in $(go test -list '^Fuzz' "./$dir" | grep '^Fuzz'); do
