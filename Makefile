@@ -1,6 +1,11 @@
 # Raftarium. `make` alone explains itself.
 GO ?= go
 export CGO_ENABLED ?= 0
+# All builds use the same flags, including those that tests start, so that Go compiles each package
+# once. -trimpath lets other checkouts share the build cache. The other two omit the information for
+# debuggers, which stack traces and profiles do not need. Your own GOFLAGS take precedence.
+BUILD_FLAGS = -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS 2>/dev/null))
 # The suffix of programs: .exe on Windows, where Go refuses to start a file without one.
 EXE = $(shell $(GO) env GOEXE)
 
@@ -15,45 +20,49 @@ need-go:
 	@$(GO) list -m >/dev/null || { echo "Raftarium needs Go 1.26: install it from https://go.dev/dl" \
 		"and add its bin directory to PATH" >&2; exit 1; }
 
-build page dev-page site test check quick e2e: need-go
+run build page dev-page site test check quick e2e: need-go
 
-run: dev-page build ## build the page and the program, start the page and a real local cluster
+run: ## build the page and the program, start the page and a real local cluster
+	@echo "Step 1 of 3: compiling the build tool. The first build takes a few minutes."
+	@$(GO) list -export ./scripts/build-wasm >/dev/null
+	@echo "Step 2 of 3: building the web UI"
+	@$(MAKE) -s dev-page
+	@echo "Step 3 of 3: building the server"
+	@$(MAKE) -s build
 	./bin/raftarium$(EXE) run
 
 build: ## the program, at bin/raftarium
-	$(GO) build -trimpath -o bin/raftarium$(EXE) ./server/cmd/raftarium
+	$(GO) build -o bin/raftarium$(EXE) ./server/cmd/raftarium
 
 page: ## the page into static/dist, with .br and .gz beside each file
-	$(GO) run -trimpath ./scripts/build-wasm -release
+	$(GO) run ./scripts/build-wasm -release
 
 dev-page: ## the same page without them, for now
-	$(GO) run -trimpath ./scripts/build-wasm
+	$(GO) run ./scripts/build-wasm
 
 release: ## archives, packages and the site, for others, into dist/; needs npm
 	bash scripts/release.sh
 
 site: ## the page as files for any web host, no server needed, in the folder SITE (default _site); needs npm
-	$(GO) run -trimpath ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
+	$(GO) run ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
 
 pictures: dev-page build ## the README's film and pictures; needs Linux, Chromium, npm and the font Inter
-	$(GO) test -trimpath -count=1 -run TestReadme ./scripts/e2e -args -pictures
+	$(GO) test -count=1 -run TestReadme ./scripts/e2e -args -pictures
 
 test: ## the Go tests of all modules, with reduced sweeps unless FULL=1; needs only Go
-	@$(GO) run -trimpath ./scripts/internal/gotest $(if $(RACE),-race) $(if $(FORBID_SKIPS),-forbid-skips) \
+	@$(GO) run ./scripts/internal/gotest $(if $(RACE),-race) $(if $(FORBID_SKIPS),-forbid-skips) \
 		$(if $(FULL),test,short)
 
-check: ## everything that CI checks; as root on Debian it installs what is missing
-	bash scripts/check.sh prerequisites
-	$(MAKE) test
-	$(MAKE) test FULL=1 RACE=1 FORBID_SKIPS=$(if $(ALLOW_SKIPS),,1)
-	bash scripts/check.sh suites
-	bash scripts/check.sh rest
+check: ## all checks for a release, or some: PARTS="lint race"; installs missing programs if it can
+	@bash scripts/check.sh $(PARTS)
 
 quick: ## format, vet, structure tests and short unit tests
-	bash scripts/check.sh quick
+	@bash scripts/check.sh format
+	$(GO) vet ./...
+	@$(GO) run ./scripts/internal/gotest quick
 
 e2e: ## the page in real browsers: ARGS=-shots saves screenshots in _shots
-	@$(GO) run -trimpath ./scripts/internal/gotest e2e $(ARGS)
+	@$(GO) run ./scripts/internal/gotest e2e $(ARGS)
 
 bench: ## the figures of docs/benchmarks.md
 	bash scripts/bench.sh
@@ -63,7 +72,7 @@ bench-live: ## Raftarium and etcd, three processes each, compared: ARGS="-cases 
 	./bin/bench-live$(EXE) $(ARGS)
 
 bench-lab: build ## raftarium lab on planted bugs and correct programs: ARGS="-parts bugs -only vote"
-	$(GO) build -trimpath -o bin/bench-lab$(EXE) ./scripts/bench-lab
+	$(GO) build -o bin/bench-lab$(EXE) ./scripts/bench-lab
 	./bin/bench-lab$(EXE) $(ARGS)
 
 fuzz: ## every decoder for FOR seconds (default 60) each
@@ -73,7 +82,7 @@ soak: ## simulations with every fault, SEEDS of them (default 2000), at most hal
 	SEEDS=$(or $(SEEDS),2000) $(GO) test -count=1 -timeout 30m -run TestFaults -v ./raft/sim
 
 soak-live: build ## a real cluster under faults for FOR seconds (default 120): SERVERS=5 SEED=7
-	$(GO) build -trimpath -o bin/soak$(EXE) ./scripts/soak
+	$(GO) build -o bin/soak$(EXE) ./scripts/soak
 	./bin/soak$(EXE) -for $(or $(FOR),120)s -servers $(or $(SERVERS),3) $(if $(SEED),-seed $(SEED))
 
 crash: ## the file store: power lost at each call of 1000 steps, each write torn, each bit flipped

@@ -1,16 +1,29 @@
 #!/usr/bin/env bash
-# The parts of 'make check' and 'make quick' that are not Go tests; scripts/internal/gotest runs those.
+# Runs the named parts of 'make check' in the given order, or all of them, until one fails. Start it
+# through make, which sets the build flags. docs/testing.md describes the parts.
 # A check that is skipped because the machine lacks something is a failure, unless ALLOW_SKIPS=1.
 #
-# usage: check.sh prerequisites | suites | rest | precompile | analyze | quick
+# usage: make check [PARTS="PART..."]
 set -euo pipefail
 cd "$(dirname "$0")/.."
-export CGO_ENABLED=0
-GOFLAGS="$(go env GOFLAGS) -trimpath" # as in gotest, so that each package is compiled once
-export GOFLAGS
 PATH=$PWD/bin/tools/bin:$PATH:/usr/sbin # prerequisites.sh installs some programs there
+forbid_skips=1
+[ -z "${ALLOW_SKIPS:-}" ] || forbid_skips=
 
-step() { printf '\n== %s (after %d:%02d)\n' "$*" $((SECONDS / 60)) $((SECONDS % 60)); }
+ci_parts="format tidy vet lint tools test race released first-load browser"
+longer_parts="platforms sweeps upgrades packaging downloads browser-rest fuzz soak"
+
+# programs_for prints the programs that a part needs besides Go, as prerequisites.sh names them.
+programs_for() {
+	local for_tests="curl chromium chromium-headless-shell cjk-font python3 node npm git gcc ip"
+	case $1 in
+	lint) echo git node npm ruff mypy actionlint ;;
+	released | upgrades | downloads) echo git node npm ;;
+	tools | test | race | sweeps | browser) echo "$for_tests" ;;
+	packaging) echo "$for_tests" compose kubectl promtool systemd-analyze ;;
+	browser-rest) echo "$for_tests" nginx firefox geckodriver WebKitWebDriver Xvfb ;;
+	esac
+}
 
 # in_each_module runs a command in the directory of each Go module.
 in_each_module() {
@@ -19,11 +32,7 @@ in_each_module() {
 	done
 }
 
-# vet vets the current module, unless it contains only WebAssembly programs.
-vet() { [ -z "$(go list ./... 2>/dev/null)" ] || go vet "$@" ./...; }
-
 check_format() {
-	step "format"
 	unformatted=$(gofmt -l internal raft store server viz wasm static scripts)
 	if [ -n "$unformatted" ]; then
 		printf 'not formatted (gofmt -w them):\n%s\n' "$unformatted" >&2
@@ -31,86 +40,78 @@ check_format() {
 	fi
 }
 
-prerequisites() {
-	step "the programs that the checks need"
-	bash scripts/prerequisites.sh ${ALLOW_SKIPS:+--optional} curl chromium chromium-headless-shell \
-		python3 node git npm gcc nginx ip compose kubectl promtool systemd-analyze \
-		ruff mypy actionlint firefox geckodriver WebKitWebDriver Xvfb cjk-font
-	step "an etcd, for the tests that attach to one"
-	go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.etcd.io/etcd/server/v3
-}
+# vet vets the current module, unless it contains only WebAssembly programs.
+vet() { [ -z "$(go list ./... 2>/dev/null)" ] || go vet "$@" ./...; }
 
-fuzzed=(raft raft/trace server/wire store)
-
-# precompile fills the build cache for 'suites' and 'rest'. It checks nothing: they repeat all of it.
-# It starts no server, which could take the port of one that a test has stopped.
-precompile() {
-	local -x GOGC=400 # the compiler collects garbage less often
-	go test -vet=off -count=1 -skip 'TestAnInstalledProgramHasAPage/.' ./scripts/install || true
-	go test -vet=off -count=1 -run '^TestEveryReleaseBuilds$' ./scripts/released || true
-	for dir in "${fuzzed[@]}"; do go test -vet=off -run '^$' -fuzz '^$' "./$dir" || true; done
-}
-
-analyze() {
-	local -x GOGC=400 GOMEMLIMIT=3GiB # the compiler and the linters collect garbage less often
-	step "vet, for the server and for the page"
+vet_native_and_wasm() {
+	local -x GOGC=400 GOMEMLIMIT=3GiB # vet collects garbage less often
 	in_each_module vet
-	GOOS=js GOARCH=wasm go vet ./wasm/... ./viz/... # raft/... has tests that need what no page links
-	GOOS=js GOARCH=wasm go vet -C wasm/etcd .
-	# scripts/bench.sh runs the benchmarks of these packages in WebAssembly.
-	GOOS=js GOARCH=wasm go vet ./raft/sim ./raft/world ./raft/branch
-	GOOS=js GOARCH=wasm go vet -C server/engine/etcd .
+	local -x GOOS=js GOARCH=wasm
+	# Of the packages under raft, these have benchmarks that scripts/bench.sh runs in WebAssembly.
+	go vet ./wasm/... ./viz/... ./raft/sim ./raft/world ./raft/branch
+	go vet -C wasm/etcd .
+	go vet -C server/engine/etcd .
+}
 
-	step "vet for Windows and macOS"
+vet_other_platforms() {
+	local -x GOGC=400 GOMEMLIMIT=3GiB
 	# Vet compiles every imported package, but needs only its types, so optimization is turned off.
 	local types_only='-gcflags=all=-N -l -dwarf=false'
 	GOOS=windows GOARCH=amd64 in_each_module vet "$types_only"
 	GOOS=darwin GOARCH=arm64 in_each_module vet "$types_only"
-
-	step "linters, for files that are newer than release 0.1"
-	bash scripts/lint.sh
 }
 
-suites() {
-	check_format
-	step "earlier releases, installation, deployment files and the browser suite"
-	go run ./scripts/internal/gotest -forbid-skips="$([ -z "${ALLOW_SKIPS:-}" ] && echo true || echo false)" rest
+# build_etcd builds the etcd server that tests attach to, unless it is up to date.
+build_etcd() { go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.etcd.io/etcd/server/v3; }
+
+suite() { go run ./scripts/internal/gotest ${forbid_skips:+-forbid-skips} "$1"; }
+
+run_part() {
+	case $1 in
+	format) check_format ;;
+	tidy) in_each_module go mod tidy -diff ;;
+	vet) vet_native_and_wasm ;;
+	lint) GOGC=400 GOMEMLIMIT=3GiB bash scripts/lint.sh ;;
+	tools) build_etcd ;;
+	test)
+		build_etcd
+		make --no-print-directory test FORBID_SKIPS=$forbid_skips
+		;;
+	race | sweeps | browser | browser-rest)
+		build_etcd
+		suite "$1"
+		;;
+	released | upgrades | packaging) suite "$1" ;;
+	first-load) go run ./scripts/build-wasm -check-first-load ;;
+	downloads) go run ./scripts/build-wasm -release ;;
+	platforms) vet_other_platforms ;;
+	fuzz) bash scripts/fuzz.sh 1 raft raft/trace server/wire store ;;
+	soak) make --no-print-directory soak-live ;;
+	esac
 }
 
-rest() {
-	# The cluster under faults mostly waits, so the next steps run beside it. None of them listens on
-	# a port, which could be that of a server that is down at the moment.
-	step "start a real cluster under faults"
-	go build -o bin/soak ./scripts/soak
-	go build -o bin/soaked ./server/cmd/raftarium
-	bin/soak -program bin/soaked -for 2m >bin/soak.log 2>&1 &
-	soak=$!
-	trap 'kill $soak 2>/dev/null || true' EXIT
+elapsed() { printf '%d:%02d' $((SECONDS / 60)) $((SECONDS % 60)); }
 
-	step "go.mod and go.sum of every module"
-	in_each_module go mod tidy -diff
-
-	analyze
-
-	step "a second of fuzzing for each of the main decoders"
-	bash scripts/fuzz.sh 1 "${fuzzed[@]}"
-
-	step "the result of two minutes of a real cluster under faults"
-	wait $soak || { cat bin/soak.log; exit 1; }
+# step runs a command, and prints how long it took. If the command fails, the script exits.
+step() { # name, command...
+	printf '\n== %s\n' "$1"
+	SECONDS=0 current=$1
+	trap 'echo "== $current FAILED after $(elapsed)" >&2' EXIT
+	"${@:2}"
 	trap - EXIT
-	cat bin/soak.log
-	step "all checks have passed"
+	echo "== $1 passed in $(elapsed)"
 }
 
-quick() {
-	check_format
-	step "vet"
-	go vet ./...
-	step "structure tests and short unit tests"
-	go run ./scripts/internal/gotest quick
-}
-
-case ${1:-} in
-prerequisites | suites | rest | precompile | analyze | quick) "$1" ;;
-*) echo "usage: check.sh prerequisites | suites | rest | precompile | analyze | quick" >&2 && exit 2 ;;
-esac
+[ $# -gt 0 ] || set -- $ci_parts $longer_parts
+for part in "$@"; do
+	if [[ " $ci_parts $longer_parts " != *" $part "* ]]; then
+		printf "make check: unknown part '%s'. Name one or more of these, separated by spaces:\n" "$part"
+		printf '  %s\n' "$ci_parts" "$longer_parts"
+		exit 2
+	fi >&2
+done
+programs=$(for part in "$@"; do programs_for "$part"; done | tr ' ' '\n' | sort -u)
+if [ -n "$programs" ]; then
+	step prerequisites bash scripts/prerequisites.sh ${ALLOW_SKIPS:+--optional} $programs
+fi
+for part in "$@"; do step "$part" run_part "$part"; done

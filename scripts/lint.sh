@@ -104,7 +104,7 @@ lint_go() {
 	# The programs in testdata contain deliberate bugs, and import packages that only the lab
 	# provides.
 	files=$(added '*.go' | grep -v /testdata/)
-	GOBIN=$tools GOFLAGS=-trimpath go install "$staticcheck"
+	GOBIN=$tools go install "$staticcheck"
 	# The longest path comes first, so that a file is assigned to the innermost module.
 	for root in $(git ls-files '*/go.mod' | sed 's|go\.mod$||' | LC_ALL=C sort -r) ""; do
 		own=$(sed -n "s|^$root||p" <<<"$files")

@@ -1,4 +1,4 @@
-# Runs all checks on Linux with Go 1.26, and 'make test' with Go 1.27 and on macOS.
+# Runs .ci/run on Linux with Go 1.26, and 'make test' with Go 1.27 and on macOS.
 name: Check
 
 on:
@@ -16,7 +16,7 @@ concurrency:
 jobs:
   linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     # scripts/prerequisites.sh installs Debian's packages if it runs as root. Some tests create network
     # and mount namespaces, which an unprivileged container forbids.
     container:

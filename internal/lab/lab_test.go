@@ -11,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/mutant"
 )
@@ -65,8 +66,8 @@ func explained(t *testing.T, bug string, budget int) *Failure {
 func TestCorrectProgramsAreNotAccused(t *testing.T) {
 	for _, c := range reference.Correct() {
 		t.Run(c.Name, func(t *testing.T) {
-			if testing.Short() && !strings.HasSuffix(c.Name, "/plain") {
-				t.Skip("the plain variants are enough for a short test")
+			if !strings.HasSuffix(c.Name, "/plain") {
+				testenv.SkipIfShort(t, "the plain variants are enough for a short test")
 			}
 			l := labFor(t, c.Variant, c.Interface)
 			d, replicates := l.Dialect, c.Variant.Stage != reference.ElectionsOnly

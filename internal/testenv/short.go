@@ -43,12 +43,16 @@ func Sample[T any](cases []T, n int) []T {
 	return sample
 }
 
+// SlowPrefix starts the messages of SkipIfShort and SkipIfQuick, so that scripts/internal/gotest
+// can distinguish these skips from unintended ones.
+const SlowPrefix = "slow: "
+
 // SkipIfShort skips a slow test that cannot be made smaller, so that only 'make test FULL=1' and
 // 'make check' run it.
 func SkipIfShort(t testing.TB, reason string) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip(reason)
+		t.Skip(SlowPrefix + reason)
 	}
 }
 
@@ -56,6 +60,6 @@ func SkipIfShort(t testing.TB, reason string) {
 func SkipIfQuick(t testing.TB, reason string) {
 	t.Helper()
 	if os.Getenv(QuickVariable) != "" {
-		t.Skip(reason)
+		t.Skip(SlowPrefix + reason)
 	}
 }

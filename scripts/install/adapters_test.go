@@ -33,7 +33,8 @@ func TestAProgramThatImportsAnAdapterBuilds(t *testing.T) {
 	}
 	proxy := t.TempDir()
 	cache := filepath.Join(output(t, exec.Command("go", "env", "GOMODCACHE")), "cache", "download")
-	env := append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-modcacherw -trimpath", "GOWORK=off",
+	env := append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off",
+		"GOFLAGS=-modcacherw -trimpath "+os.Getenv("GOFLAGS"),
 		"GOMODCACHE="+t.TempDir(), "GOSUMDB=off", "GOPRIVATE=", "GONOPROXY=",
 		"GOPROXY=file://"+proxy+",file://"+cache+","+output(t, exec.Command("go", "env",
 			"GOPROXY")))

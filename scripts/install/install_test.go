@@ -38,7 +38,7 @@ func newUser(t *testing.T) *user {
 	proxy := output(t, exec.Command("go", "env", "GOPROXY"))
 	u.env = append(os.Environ(), "HOME="+u.home, "XDG_CACHE_HOME=", "CGO_ENABLED=0",
 		"GOPATH="+filepath.Join(u.home, "go"), "GOMODCACHE=", "GOCACHE="+build, "GOBIN=",
-		"GOFLAGS=-modcacherw -trimpath", "GOPRIVATE="+module,
+		"GOFLAGS=-modcacherw -trimpath "+os.Getenv("GOFLAGS"), "GOPRIVATE="+module,
 		"GOPROXY=file://"+filepath.Join(cache, "cache", "download")+","+proxy)
 	return u
 }

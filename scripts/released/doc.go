@@ -1,7 +1,8 @@
 // Package released tests compatibility with earlier releases: data that they stored opens without
 // loss, their links and recordings show the same run, and servers of neighbouring versions work in
 // one cluster. The tests run the raftarium binary as users do. Those that run a released binary
-// build it from the git history, and are skipped without it.
+// build it from the git history, and are skipped without it. With -short, only the latest release
+// is built; the samples and the API of every release are still tested.
 //
 // testdata/VERSION.tar.gz contains files that the binary of that release wrote. Data directories
 // are stored without the files named reserve, LOCK and addresses. Each archive contains one

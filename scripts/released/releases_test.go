@@ -35,9 +35,12 @@ var (
 )
 
 // program returns the path of the release's binary, which is built from the git history on first
-// use.
+// use. With -short it skips the test, unless the release is the latest.
 func (r *release) program(t *testing.T) string {
 	t.Helper()
+	if r != latest {
+		testenv.SkipIfShort(t, "builds an earlier release")
+	}
 	testenv.History(t, r.commit)
 	r.once.Do(func() {
 		r.path = filepath.Join(filepath.Dir(currentBinary), "raftarium-"+r.version)
@@ -56,8 +59,6 @@ func (r *release) program(t *testing.T) string {
 	return r.path
 }
 
-// scripts/check.sh also runs this test in the background, so that the earlier releases are already
-// in Go's build cache when the upgrade tests need them.
 func TestEveryReleaseBuilds(t *testing.T) {
 	for _, r := range releases {
 		r.program(t)

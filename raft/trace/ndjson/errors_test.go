@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/ndjson"
@@ -149,9 +150,7 @@ func (dots) Read(b []byte) (int, error) {
 
 // A line without end is refused, and not read for ever.
 func TestALineWithoutEndIsRefused(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it reads 64 MB")
-	}
+	testenv.SkipIfShort(t, "it reads 64 MB")
 	head := strings.NewReader(`{"format":"raftarium-trace","major":1}` + "\n")
 	r, err := ndjson.NewReader(io.MultiReader(head, dots{}))
 	if err != nil {

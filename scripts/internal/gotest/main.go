@@ -5,18 +5,20 @@
 //
 // Usage, from the root of the checkout:
 //
-//	gotest [-race] [-forbid-skips] short|test|quick|rest|e2e [flags for the test binaries]
+//	gotest [-race] [-forbid-skips] SUITE [flags for the test binaries]
 //
-// suites.go defines the suites.
+// suites.go defines the suites. The Makefile starts gotest, and sets the build flags.
 package main
 
 import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 )
 
@@ -38,8 +40,8 @@ func main() {
 // end.
 func runSuite(w io.Writer, args []string, race, forbidSkips bool) (passed bool, err error) {
 	if len(args) == 0 || suites[args[0]] == nil {
-		return false, fmt.Errorf("%q is not a test suite: name short, test, quick, rest or e2e",
-			args)
+		return false, fmt.Errorf("%q is not a test suite: name one of %s", args,
+			strings.Join(slices.Sorted(maps.Keys(suites)), ", "))
 	}
 	if err := setEnvironment(); err != nil {
 		return false, err
@@ -69,17 +71,12 @@ func setEnvironment() error {
 	if err != nil {
 		return err
 	}
-	out, err := goOutput(".", "env", "GOFLAGS", "GOROOT")
+	goroot, err := goOutput(".", "env", "GOROOT")
 	if err != nil {
 		return err
 	}
-	flags, goroot, _ := strings.Cut(strings.TrimSuffix(out, "\n"), "\n")
-	// With the same flags everywhere, also in the builds that tests start, each package is compiled
-	// once. -trimpath lets the cache serve other checkouts too, such as those of earlier releases.
-	// Many tests link the program, which is faster without debug information (-w). The
-	// user's own flags come later, and take precedence.
-	env := map[string]string{"GOFLAGS": "-ldflags=-w -trimpath " + flags, "CGO_ENABLED": "0",
-		"GOROOT": goroot, // programs that are built with -trimpath do not know it otherwise
+	env := map[string]string{"CGO_ENABLED": "0",
+		"GOROOT": strings.TrimSpace(goroot), // programs built with -trimpath do not know it
 		// By default each process sleeps for a second before it exits, and the tests start
 		// hundreds.
 		"GORACE": "atexit_sleep_ms=0 " + os.Getenv("GORACE"),

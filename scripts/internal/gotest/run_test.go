@@ -3,7 +3,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"go/build"
 	"io"
@@ -83,14 +82,16 @@ func TestResultsAreReported(t *testing.T) {
 	}
 }
 
-// TestCheckRunsEveryPackageOnce compares the suites of 'make check' with the directories that
-// contain tests.
+// TestCheckRunsEveryPackageOnce compares the suites that 'make check' runs without -short with the
+// directories that contain tests.
 func TestCheckRunsEveryPackageOnce(t *testing.T) {
 	testenv.SkipIfShort(t, "lists the packages of every module")
 	t.Chdir("../../..")
 	p := &plan{summary: newReport(io.Discard).summary}
-	if err := errors.Join(suites["test"](p), suites["rest"](p)); err != nil {
-		t.Fatal(err)
+	for _, name := range []string{"sweeps", "upgrades", "packaging", "race"} {
+		if err := suites[name](p); err != nil {
+			t.Fatal(err)
+		}
 	}
 	runs := map[string]int{}
 	for _, j := range p.jobs {
@@ -98,7 +99,9 @@ func TestCheckRunsEveryPackageOnce(t *testing.T) {
 			t.Errorf("'make check' may use cached results for %v", j.packages)
 		}
 		for _, name := range j.packages {
-			runs[strings.TrimPrefix(name, module+"/")]++
+			if !j.raced() || !alsoPlain.MatchString(name) {
+				runs[strings.TrimPrefix(name, module+"/")]++
+			}
 		}
 	}
 	if err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {

@@ -35,33 +35,20 @@ func TestShortHasThePackagesOfTheFullSuite(t *testing.T) {
 	}
 }
 
-func TestCIRunsTheReadmesCommandAndTheFullSuite(t *testing.T) {
-	for path, lines := range map[string][]string{
-		"README.md": {"make test  "}, // without arguments; a comment follows
-		".ci/run":   {"make test\n", "make test FULL=1 RACE=1"},
-		"Makefile":  {"\t$(MAKE) test\n", "\t$(MAKE) test FULL=1 RACE=1"}} {
-		text, err := os.ReadFile("../../../" + path)
-		for _, want := range lines {
-			if err != nil || !strings.Contains(string(text), "\n"+want) {
-				t.Errorf("no line of %s starts with %q; the error is %v", path, want, err)
-			}
-		}
-	}
-}
-
 func TestShortMustLeaveEachPackageATest(t *testing.T) {
 	for _, c := range []struct {
 		reason, other string // why one test is skipped, and the result of the package's other test
 		passed        bool
 		prints        string
 	}{
-		{"is slow", "pass", true, "and 1 slow tests were left out. 'make test FULL=1'"},
-		{"is slow", "skip", false, "-short skips every test of p."},
+		{testenv.SlowPrefix + "a sweep", "pass", true, "and 1 slow tests were left out. 'make test FULL=1'"},
+		{testenv.SlowPrefix + "a sweep", "skip", false, "-short skips every test of p."},
+		{"is flaky", "pass", true, "Skipped:\n  is flaky: 1 in p"},
 		{"needs a tool", "skip", true, "needs a tool: 2 in p"},
 	} {
 		var out strings.Builder
 		r := newReport(&out)
-		r.summary.short, r.summary.everyPackage = true, true
+		r.summary.fullCommand, r.summary.everyPackage = "make test FULL=1", true
 		for test, action := range map[string]string{"TestA": "skip", "TestB": c.other} {
 			const line = `{"Package":"p","Test":%q,"Action":%q,"Output":%q}`
 			r.add(fmt.Appendf(nil, line, test, "output", "    a_test.go:1: "+c.reason))

@@ -46,33 +46,46 @@ var (
 // parallelFlag keeps all processors busy while only one package is being tested.
 var parallelFlag = fmt.Sprint("-parallel=", packagesAtOnce)
 
-// shortBrowserTests are the browser tests of 'make test'.
-const shortBrowserTests = "^(TestAVisitorBreaksTheClusterInThePage|TestAttachByTheAddress)$"
-
 // lessGC makes the simulations, which allocate much and keep little, collect garbage less often.
 // The full suites leave it out for the packages that test servers, which then have their own
 // default.
 const lessGC = "GOGC=400"
 
-// suites add their jobs to a plan. Together, "test" and "rest" run every test. "short" has the
-// packages of "test", and runs them with -short.
+// suites add their jobs to a plan. "short" is 'make test', and "test" is 'make test FULL=1'.
+// "quick" and "e2e" are targets of the Makefile too, and the others are parts of 'make check'.
 var suites = map[string]func(*plan) error{
 	"test": (*plan).addAllModules,
 	"short": func(p *plan) error {
-		p.summary.short, p.summary.everyPackage = true, true
+		p.summary.fullCommand, p.summary.everyPackage = "make test FULL=1", true
 		// scripts/bench-live/etcd_omitted.go explains the tag. The reduced tests compute less but
 		// wait as long, so one more package runs at a time.
 		p.flags = []string{"-short", "-tags=omitetcd", fmt.Sprint("-p=", packagesAtOnce+1)}
 		p.env = []string{lessGC}
 		return p.addAllModules()
 	},
-	"rest": func(p *plan) error {
-		err := p.addMainModule(checkOnly.MatchString)
-		p.addBrowser("-skip=" + shortBrowserTests)
-		return err
+	"race": func(p *plan) error {
+		p.race = true
+		return p.addMainModule(isRaced)
+	},
+	"sweeps": func(p *plan) error {
+		p.env, p.overlap = []string{lessGC}, true
+		return errors.Join(p.addMainModule(func(name string) bool {
+			return !checkOnly.MatchString(name) && !isRaced(name)
+		}), p.addOtherModules())
+	},
+	"released": func(p *plan) error {
+		// With -short, the tests build and run only the latest release.
+		p.summary.fullCommand, p.flags = "make check PARTS=upgrades", []string{"-short"}
+		return p.addMainModule(isReleased)
+	},
+	"upgrades": func(p *plan) error { return p.addMainModule(isReleased) },
+	"packaging": func(p *plan) error {
+		return p.addMainModule(func(name string) bool {
+			return checkOnly.MatchString(name) && !isReleased(name)
+		})
 	},
 	"quick": func(p *plan) error {
-		p.summary.short = true
+		p.summary.fullCommand = "make test FULL=1"
 		p.flags, p.env = []string{"-short"}, []string{lessGC, testenv.QuickVariable + "=1"}
 		err := p.addMainModule(func(name string) bool {
 			return !checkOnly.MatchString(name) && !buildsPrograms.MatchString(name) &&
@@ -83,11 +96,21 @@ var suites = map[string]func(*plan) error{
 		}
 		return errors.Join(err, p.addMainModule(uncacheable.MatchString))
 	},
-	"e2e": func(p *plan) error {
-		p.addBrowser()
-		return nil
-	},
+	"e2e":          browserSuite(),
+	"browser":      browserSuite("-run=" + ciBrowserPattern),
+	"browser-rest": browserSuite("-skip=" + ciBrowserPattern + "|" + shortBrowserTests),
 }
+
+func browserSuite(flags ...string) func(*plan) error {
+	return func(p *plan) error {
+		p.addBrowser(flags...)
+		return nil
+	}
+}
+
+func isRaced(pkg string) bool { return concurrent.MatchString(pkg) && !notRaced.MatchString(pkg) }
+
+func isReleased(pkg string) bool { return pkg == module+"/scripts/released" }
 
 // plan collects the jobs of a suite.
 type plan struct {
@@ -133,7 +156,7 @@ func (p *plan) addMainModule(selected func(name string) bool) error {
 		case !selected(name) || name == module+"/scripts/e2e":
 		case p.race && name == module+"/server":
 			racedAlone = append(racedAlone, name)
-		case p.race && concurrent.MatchString(name) && !notRaced.MatchString(name):
+		case p.race && isRaced(name):
 			raced = append(raced, name)
 			if alsoPlain.MatchString(name) {
 				plain = append(plain, name)

@@ -41,7 +41,7 @@ type summary struct {
 	ran      map[string]bool     // "PACKAGE TEST" of the top-level tests that have passed
 	messages []string            // the last messages of each failed test
 
-	short        bool           // the suite runs with -short, which reduces or skips slow tests
+	fullCommand  string         // runs what -short leaves out; empty in a suite without -short
 	everyPackage bool           // -short must leave each package at least one test
 	passed       map[string]int // numbers of top-level tests, by package
 	slow         map[string]int // numbers of tests and subtests that -short skipped, by package
@@ -56,7 +56,7 @@ func (s *summary) skip(test, reason string) {
 	switch {
 	case slices.Contains(intendedSkips, reason):
 	case reason == testenv.WithoutRaceReason && s.ran[test]:
-	case s.short && !strings.HasPrefix(reason, "needs "):
+	case s.fullCommand != "" && strings.HasPrefix(reason, testenv.SlowPrefix):
 		pkg, _, _ := strings.Cut(test, " ")
 		s.slow[pkg]++
 	default:
@@ -101,9 +101,9 @@ func (s *summary) failPackage(pkg string) {
 func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed bool) {
 	fmt.Fprintf(w, "\nPassed: %d tests in %d packages, in %s.\n", total(s.passed), s.packages,
 		elapsed)
-	if s.short {
-		fmt.Fprintf(w, "Reduced: long sweeps ran fewer seeds or cases, and %d slow tests were "+
-			"left out. 'make test FULL=1' runs them all.\n", total(s.slow))
+	if s.fullCommand != "" {
+		fmt.Fprintf(w, "Reduced: any long sweeps ran fewer seeds or cases, and %d slow tests "+
+			"were left out. '%s' runs them all.\n", total(s.slow), s.fullCommand)
 	}
 	if len(s.skipped) > 0 {
 		fmt.Fprintln(w, "Skipped:")

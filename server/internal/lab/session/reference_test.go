@@ -6,15 +6,14 @@ import (
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/runner/target"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // Compiling a module takes seconds, so these tests cover one layout and one variant for each
 // interface. scripts/bench-lab builds the others.
 
 func TestWrittenCourseRuns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a Go program")
-	}
+	testenv.SkipIfShort(t, "builds a Go program")
 	dir, v := t.TempDir(), reference.Variant{Style: reference.Prefixed, PreVote: true, MatchIndex: true, Shift: -1}
 	if err := reference.WriteCourse(dir, v, 2021); err != nil {
 		t.Fatal(err)
@@ -25,9 +24,7 @@ func TestWrittenCourseRuns(t *testing.T) {
 }
 
 func TestWrittenMaelstromRuns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a Go program")
-	}
+	testenv.SkipIfShort(t, "builds a Go program")
 	dir, v := t.TempDir(), reference.Variant{Forward: true}
 	if err := reference.WriteMaelstrom(dir, v); err != nil {
 		t.Fatal(err)

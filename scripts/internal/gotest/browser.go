@@ -1,0 +1,40 @@
+//go:build unix
+
+package main
+
+// This file selects the browser tests of each tier of checks.
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// shortBrowserTests matches the browser tests of 'make test'.
+const shortBrowserTests = "^(TestAVisitorBreaksTheClusterInThePage|TestAttachByTheAddress)$"
+
+// ciBrowserTests maps each browser test that .ci/run adds to the mode of the page that it covers.
+// A test checks that every ModeName in static/page/mode.js is listed.
+var ciBrowserTests = map[string]string{
+	"TestTheFirstScreenOffersFaultsAndRepairs":               "welcome",
+	"TestANewcomerBreaksTheLiveClusterAndReplaysTheElection": "welcome",
+	"TestTheActionBar": "explore",
+	"TestKillTheLeaderDuringAReplayKillsThePresentLeader": "explore",
+	"TestAVisitorBreaksTheLiveCluster":                    "explore",
+	"TestThePageRunsWhatTheProgramRuns":                   "explore",
+	"TestWebGLPaintsWhatTheStillPictureShows":             "explore",
+	"TestModesLeaveNothingBehind":                         "presentation",
+	"TestAGoalIsReachedByTheVisitorsOwnRoute":             "course",
+	"TestALessonIsTakenInTheCalmLayout":                   "lesson",
+	"TestADareIsKeptByTheRulesAndWonWithoutOne":           "dare",
+	"TestAFrameShowsAPartOfARun":                          "embed",
+	"TestTheFirstLevelIsSolvedInTheEditor":                "levels",
+	"TestAVerdictIsShownAndItsRunBranches":                "lab",
+	"TestTheBoardAnswersAndPlaysItsRuns":                  "position",
+	"TestAnAnswerPlaysAndLeadsToExploreInASite":           "answer",
+	"TestARunFollowsItsScript":                            "script",
+	"TestALinkOpensItsScriptAsALesson":                    "lesson",
+}
+
+// ciBrowserPattern matches the tests in ciBrowserTests.
+var ciBrowserPattern = "^(" + strings.Join(slices.Sorted(maps.Keys(ciBrowserTests)), "|") + ")$"
