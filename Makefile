@@ -1,9 +1,9 @@
 # Raftarium. `make` alone explains itself.
 GO ?= go
 export CGO_ENABLED ?= 0
-# All builds use the same flags, including those that tests start, so that Go compiles each package
-# once. -trimpath lets other checkouts share the build cache. The other two omit the information for
-# debuggers, which stack traces and profiles do not need. Your own GOFLAGS take precedence.
+# All builds, including those started by tests, use the same flags, so that Go compiles each package
+# once. -trimpath lets other checkouts share the build cache. -dwarf=false and -w omit debug
+# information, which stack traces and profiles do not need. Your own GOFLAGS take precedence.
 BUILD_FLAGS = -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS 2>/dev/null))
 # The suffix of programs: .exe on Windows, where Go refuses to start a file without one.
@@ -22,7 +22,7 @@ need-go:
 
 run build page dev-page site test check quick e2e: need-go
 
-run: ## build the page and the program, start the page and a real local cluster
+run: ## build the web UI and the server, then start a local cluster and serve the UI
 	@echo "Step 1 of 3: compiling the build tool. The first build takes a few minutes."
 	@$(GO) list -export ./scripts/build-wasm >/dev/null
 	@echo "Step 2 of 3: building the web UI"

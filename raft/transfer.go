@@ -107,9 +107,9 @@ func (n *Node) betterSuccessor(p, other *progress) bool {
 	return n.outranks(p, other)
 }
 
-// isRecovering reports whether a member may still be in doubt after starting with an empty or older
-// disk, as in a new cluster. Having the whole log does not end the doubt: the member must also
-// learn that its regain entry is committed (forgot.go).
+// isRecovering reports whether a member may still be recovering after it started with an empty or
+// rolled-back store. That includes the members of a new cluster. Catching up is not enough: the
+// member must also learn that the no-op which the leader appended for it is committed (forgot.go).
 func (n *Node) isRecovering(p *progress) bool { return n.cfg.AwaitRecovery && p.regain != 0 }
 
 // steerTransfer sends TimeoutNow when the target has everything, and gives up when it takes too

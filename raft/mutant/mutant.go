@@ -96,7 +96,7 @@ func seedOf(name string) uint64 {
 	prefix := name + " "
 	for line := range strings.Lines(seeds) {
 		if number, ok := strings.CutPrefix(line, prefix); ok {
-			seed, _ := strconv.ParseUint(strings.TrimSpace(number), 10, 64) // a test holds them
+			seed, _ := strconv.ParseUint(strings.TrimSpace(number), 10, 64) // a test checks it
 			return seed
 		}
 	}

@@ -53,8 +53,8 @@ func checkBudgets(sizes map[budget]int) (err error) {
 	for _, b := range slices.SortedFunc(maps.Keys(sizes), byName) {
 		fmt.Printf("%-30s %9d bytes with Brotli, of a budget of %d\n", b.name, sizes[b], b.maxBytes)
 		if excess := sizes[b] - b.maxBytes; excess > 0 {
-			err = errors.Join(err, fmt.Errorf("the budget for %s is exceeded by %d bytes: make "+
-				"its files smaller; scripts/build-wasm/budgets.go selects them", b.name, excess))
+			err = errors.Join(err, fmt.Errorf("%s: %d bytes over the budget; shrink the files "+
+				"that scripts/build-wasm/budgets.go counts towards it", b.name, excess))
 		}
 	}
 	return err

@@ -19,8 +19,8 @@ func isLabFile(name string) bool {
 		"dist/"+quickJSName+"-", "dist/"+codeMirrorPrefix, "dist/levels.json", editorResetSheet)
 }
 
-// countsForLab reports whether a file counts towards the lab's budget. That includes the verdict's
-// card and the source view, which /?build shares with the page of 'raftarium lab'.
+// countsForLab reports whether a file counts towards the lab's budget. That includes the panels for
+// test results and source code, which both the levels and 'raftarium lab' use.
 func countsForLab(name string) bool {
 	return isLabFile(name) || hasAnyPrefix(name, "features/lab/", "features/source/")
 }

@@ -13,8 +13,8 @@ import (
 // shortBrowserTests matches the browser tests of 'make test'.
 const shortBrowserTests = "^(TestAVisitorBreaksTheClusterInThePage|TestAttachByTheAddress)$"
 
-// ciBrowserTests maps each browser test that .ci/run adds to the mode of the page that it covers.
-// A test checks that every ModeName in static/page/mode.js is listed.
+// ciBrowserTests maps the names of tests to the mode of the page that each covers. .ci/run runs
+// them in addition to shortBrowserTests. Every ModeName in static/page/mode.js must be listed.
 var ciBrowserTests = map[string]string{
 	"TestTheFirstScreenOffersFaultsAndRepairs":               "welcome",
 	"TestANewcomerBreaksTheLiveClusterAndReplaysTheElection": "welcome",

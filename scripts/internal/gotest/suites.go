@@ -51,8 +51,9 @@ var parallelFlag = fmt.Sprint("-parallel=", packagesAtOnce)
 // default.
 const lessGC = "GOGC=400"
 
-// suites add their jobs to a plan. "short" is 'make test', and "test" is 'make test FULL=1'.
-// "quick" and "e2e" are targets of the Makefile too, and the others are parts of 'make check'.
+// suites maps each suite's name to a function that adds its jobs to a plan. "short" is 'make test',
+// and "test" is 'make test FULL=1'. "quick" and "e2e" are targets of the Makefile too, and the
+// others are parts of 'make check'.
 var suites = map[string]func(*plan) error{
 	"test": (*plan).addAllModules,
 	"short": func(p *plan) error {

@@ -38,8 +38,8 @@ func Transfer(ctx context.Context, c Cluster, before *survey.Survey,
 			return nil
 		})
 	if e, ok := errors.AsType[exit.Error](err); ok && e.Status == exit.Undecided {
-		// The leader waits for only one election timeout. A target whose fsync takes longer than
-		// that usually still wins, so the cluster's status can settle the outcome.
+		// The leader gives up on a transfer after one election timeout. A target whose fsync takes
+		// longer usually still wins the election, so poll the cluster to see whether it has.
 		ctx, cancel := context.WithTimeout(ctx, lateElectionTimeout)
 		defer cancel()
 		if s, _ := awaitLeader(ctx, c, before, to); s != nil && s.Leader != before.Leader {
