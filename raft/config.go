@@ -77,6 +77,11 @@ type Config struct {
 	// off only to replay simulations made without it.
 	AwaitRecovery bool
 
+	// AwaitProposals delays a leadership transfer until the leader has answered its pending
+	// proposals, which would otherwise end with OutcomeUnknown. If some are still pending when the
+	// transfer would time out, the leader hands over anyway.
+	AwaitProposals bool
+
 	// Preferred are servers that shall lead if they can, the best one first; others hand over to
 	// them when they have caught up.
 	Preferred []NodeID

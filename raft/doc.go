@@ -102,6 +102,8 @@
 //     votes. Leases depend only on configured timeouts.
 //   - Transfers after data loss (AwaitRecovery), transfer.go: a leader sends TimeoutNow to a
 //     server that started with an empty or older disk only once that server has recovered.
+//   - Transfers under load (AwaitProposals), transfer.go: a leader waits for its pending proposals
+//     before it sends TimeoutNow.
 //   - Preferred leaders (Preferred), preferred.go: a leader transfers leadership to a preferred
 //     server that has caught up, by an ordinary leadership transfer.
 //   - Slow leaders (StableLeader), slowleader.go: if a quorum of other voters has disks that are

@@ -117,14 +117,22 @@ func (n *Node) isRecovering(p *progress) bool { return n.cfg.AwaitRecovery && p.
 func (n *Node) steerTransfer() {
 	t := &n.transfer
 	p := n.peer(t.to)
+	expired := n.now >= t.deadline
+	targetReady := p != nil && !t.sent && p.match == n.log.lastIndex() && !n.isRecovering(p)
+	handOver := !expired
+	if n.cfg.AwaitProposals {
+		// The target can save an entry before a quorum or this server has. If it campaigned then,
+		// this server would step down and answer that proposal with OutcomeUnknown.
+		handOver = len(n.waiting) == 0 || expired
+	}
 	switch {
-	case n.now >= t.deadline || p == nil:
-		n.abortTransfer(WhyTimeout)
-	case !t.sent && p.match == n.log.lastIndex() && !n.isRecovering(p):
+	case targetReady && handOver:
 		t.sent = true
 		t.deadline = n.now + n.electionTimeout()
 		n.note(Note{Kind: NoteTransferSent, Peer: t.to, Index: p.match})
 		n.send(t.to, &TimeoutNow{LastIndex: p.match}, 0)
+	case expired || p == nil:
+		n.abortTransfer(WhyTimeout)
 	}
 }
 

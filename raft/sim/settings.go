@@ -77,10 +77,11 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	knob(f, 66, &c.MaxBacklogBytes)
 	turn(f, 67, &c.AbandonRequests)
 	turn(f, 69, &r.AwaitRecovery)
+	turn(f, 70, &r.AwaitProposals)
 }
 
 // mostKnobs is above every number.
-const mostKnobs = 70
+const mostKnobs = 71
 
 func knob[T ~int | ~int64 | ~uint32 | ~uint64](f func(int, uint64) uint64, k int, v *T) {
 	*v = T(f(k, uint64(*v)))

@@ -30,7 +30,8 @@ import (
 //   - 11: leaders may track the state machines and retain the log for snapshots, machines may hang
 //     for seconds, their backlog may be limited in bytes, and clients may abandon requests.
 //   - 12: a leadership transfer may wait until its target has recovered from data loss.
-const NewestReach = 12
+//   - 13: a leadership transfer may wait for the leader's pending proposals.
+const NewestReach = 13
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its
 // options, its load and its accidents are all drawn, so that each seed goes where the others do
@@ -91,6 +92,7 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 	if reach > 11 {
 		d := drawer{rng.New(seed).Split("transfer", 0)}
 		cfg.Raft.AwaitRecovery = !d.chance(4)
+		cfg.Raft.AwaitProposals = reach > 12 && !d.chance(4)
 	}
 	return cfg
 }
