@@ -59,7 +59,13 @@ func TestAFollowerIsNotReadyUntilItHasCaughtUpAfterASnapshot(t *testing.T) {
 	c.start(3)
 	c.until("the trial restore is blocked", blocked)
 	for range 4 {
+		// A snapshot starts only when an entry is applied and no other snapshot is being saved.
+		// Without this wait, one slow save could outlast all remaining commands.
+		previous := c.servers[1].Status().Snapshot.Index
 		c.add(10)()
+		c.until("S1 has saved the next snapshot", func() bool {
+			return c.servers[1].Status().Snapshot.Index > previous
+		})
 	}
 	c.until("S1 has taken later snapshots", func() bool { return c.servers[1].Status().Snapshot.Index > 30 })
 	if base := c.servers[1].Status().Base.Index; base > 13 || c.isReady(3) {
