@@ -39,11 +39,11 @@ func TestGobEncoderWritesTheSameBytesAsGob(t *testing.T) {
 		rapid.Int().AsAny(), rapid.Uint64().AsAny(), rapid.SliceOf(command).AsAny(), log.AsAny(),
 		rapid.Map(log, func(log []entry) any { return &state{1, log} }),
 		rapid.SampledFrom([]any{"", []byte{}, time.Unix(1, 0), map[int]int{1: 2}, struct{ a int }{}}))
-	direct := 0
-	rapid.Check(t, func(t *rapid.T) {
+	stream := rapid.SliceOfN(value, 1, 6)
+	compare := func(t rapid.TB, values []any) (direct int) {
 		var want, have bytes.Buffer
 		theirs, ours := gob.NewEncoder(&want), NewGobEncoder(&have)
-		for _, v := range rapid.SliceOfN(value, 1, 6).Draw(t, "values") {
+		for _, v := range values {
 			a, b := theirs.Encode(v), ours.Encode(v)
 			if (a == nil) != (b == nil) || !bytes.Equal(want.Bytes(), have.Bytes()) {
 				t.Fatalf("%#v\nwant %x, %v\nhave %x, %v", v, want.Bytes(), a, have.Bytes(), b)
@@ -52,7 +52,15 @@ func TestGobEncoderWritesTheSameBytesAsGob(t *testing.T) {
 				direct++
 			}
 		}
-	})
+		return direct
+	}
+	rapid.Check(t, func(t *rapid.T) { compare(t, stream.Draw(t, "values")) })
+
+	// Count on fixed seeds, because random streams can by chance have few values for the fast path.
+	direct := 0
+	for seed := range 20 {
+		direct += compare(t, stream.Example(seed))
+	}
 	if direct < 20 {
 		t.Errorf("only %d values were encoded without gob", direct)
 	}
