@@ -56,6 +56,8 @@ func (r *report) add(line []byte) (progress bool) {
 	}
 	tests := r.running[name]
 	switch ev.Action {
+	case "run":
+		tests[ev.Test] = nil // so that a test that hangs without output is listed as unfinished
 	case "output":
 		if !strings.HasPrefix(ev.Output, "=== ") {
 			tests[ev.Test] = append(tests[ev.Test], ev.Output)

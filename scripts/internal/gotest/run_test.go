@@ -170,3 +170,13 @@ func TestOnlyStartsAndEndsAreProgress(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnfinishedTestIsNamedEvenWithoutOutput(t *testing.T) {
+	var out strings.Builder
+	r := newReport(&out)
+	r.add([]byte(`{"Action": "run", "Package": "sample", "Test": "TestSilent"}`))
+	r.add([]byte(`{"Action": "fail", "Package": "sample"}`))
+	if !strings.Contains(out.String(), "UNFINISHED: TestSilent") {
+		t.Errorf("the report is %q", out.String())
+	}
+}
