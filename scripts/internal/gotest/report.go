@@ -56,8 +56,14 @@ func (r *report) add(line []byte) (progress bool) {
 	}
 	tests := r.running[name]
 	switch ev.Action {
-	case "run":
-		tests[ev.Test] = nil // so that a test that hangs without output is listed as unfinished
+	case "run", "cont":
+		if len(tests[ev.Test]) == 0 {
+			tests[ev.Test] = nil // so that a test that hangs without output is listed as unfinished
+		}
+	case "pause":
+		if len(tests[ev.Test]) == 0 {
+			delete(tests, ev.Test) // a parallel test that is waiting to run has not hung
+		}
 	case "output":
 		if !strings.HasPrefix(ev.Output, "=== ") {
 			tests[ev.Test] = append(tests[ev.Test], ev.Output)

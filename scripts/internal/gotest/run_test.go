@@ -174,9 +174,14 @@ func TestOnlyStartsAndEndsAreProgress(t *testing.T) {
 func TestAnUnfinishedTestIsNamedEvenWithoutOutput(t *testing.T) {
 	var out strings.Builder
 	r := newReport(&out)
-	r.add([]byte(`{"Action": "run", "Package": "sample", "Test": "TestSilent"}`))
+	for name, actions := range map[string][]string{"TestSilent": {"run"},
+		"TestPaused": {"run", "pause"}, "TestResumed": {"run", "pause", "cont"}} {
+		for _, action := range actions {
+			r.add([]byte(`{"Action": "` + action + `", "Package": "sample", "Test": "` + name + `"}`))
+		}
+	}
 	r.add([]byte(`{"Action": "fail", "Package": "sample"}`))
-	if !strings.Contains(out.String(), "UNFINISHED: TestSilent") {
+	if !strings.HasPrefix(out.String(), "--- UNFINISHED: TestResumed\n--- UNFINISHED: TestSilent\n") {
 		t.Errorf("the report is %q", out.String())
 	}
 }
