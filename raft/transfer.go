@@ -112,8 +112,8 @@ func (n *Node) betterSuccessor(p, other *progress) bool {
 // member must also learn that the no-op which the leader appended for it is committed (forgot.go).
 func (n *Node) isRecovering(p *progress) bool { return n.cfg.AwaitRecovery && p.regain != 0 }
 
-// steerTransfer sends TimeoutNow when the target has everything, and gives up when it takes too
-// long: then writes are taken again.
+// steerTransfer sends TimeoutNow once the target has caught up, and aborts the transfer at its
+// deadline. With AwaitProposals, pending proposals delay TimeoutNow until the deadline at most.
 func (n *Node) steerTransfer() {
 	t := &n.transfer
 	p := n.peer(t.to)

@@ -59,8 +59,8 @@ func TestAFollowerIsNotReadyUntilItHasCaughtUpAfterASnapshot(t *testing.T) {
 	c.start(3)
 	c.until("the trial restore is blocked", blocked)
 	for range 4 {
-		// A snapshot starts only when an entry is applied and no other snapshot is being saved.
-		// Without this wait, one slow save could outlast all remaining commands.
+		// Wait for a snapshot after each batch. Entries that are applied while a snapshot is being
+		// saved do not trigger another one, so S1 might otherwise take only one for all batches.
 		previous := c.servers[1].Status().Snapshot.Index
 		c.add(10)()
 		c.until("S1 has saved the next snapshot", func() bool {

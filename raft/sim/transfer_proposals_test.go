@@ -22,9 +22,7 @@ func transferDuringWrite(t *testing.T, awaitProposals bool, fsync raft.Time, slo
 	for _, id := range slow {
 		p.slowDisk(id, fsync)
 	}
-	if err := p.Do(trace.Command{Kind: trace.CommandPropose, Node: 1, Key: "x", Value: "1"}); err != nil {
-		t.Fatal(err)
-	}
+	p.put("x")
 	p.run(20 * milli)
 	p.inflictAt(trace.CommandTransfer, 2)
 	for range 400 {

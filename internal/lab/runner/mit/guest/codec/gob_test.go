@@ -56,7 +56,8 @@ func TestGobEncoderWritesTheSameBytesAsGob(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) { compare(t, stream.Draw(t, "values")) })
 
-	// Count on fixed seeds, because random streams can by chance have few values for the fast path.
+	// Check that the encoder does not always fall back to gob. The seeds are fixed, because a
+	// random sample sometimes has too few values that it can encode directly.
 	direct := 0
 	for seed := range 20 {
 		direct += compare(t, stream.Example(seed))
