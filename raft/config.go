@@ -78,8 +78,8 @@ type Config struct {
 	AwaitRecovery bool
 
 	// AwaitProposals delays a leadership transfer until the leader has answered its pending
-	// proposals, which would otherwise end with OutcomeUnknown. If some are still pending when the
-	// transfer would time out, the leader hands over anyway.
+	// proposals, which could otherwise end with OutcomeUnknown. If some are still pending when the
+	// transfer would time out, the leader hands over anyway, provided that the target is ready.
 	AwaitProposals bool
 
 	// Preferred are servers that shall lead if they can, the best one first; others hand over to

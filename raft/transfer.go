@@ -112,8 +112,9 @@ func (n *Node) betterSuccessor(p, other *progress) bool {
 // member must also learn that the no-op which the leader appended for it is committed (forgot.go).
 func (n *Node) isRecovering(p *progress) bool { return n.cfg.AwaitRecovery && p.regain != 0 }
 
-// steerTransfer sends TimeoutNow once the target has caught up, and aborts the transfer at its
-// deadline. With AwaitProposals, pending proposals delay TimeoutNow until the deadline at most.
+// steerTransfer sends TimeoutNow once the target has caught up, and aborts a transfer that times
+// out. With AwaitProposals, it also waits for pending proposals. If only those hold up the transfer
+// at its deadline, it sends TimeoutNow instead of aborting. Sending TimeoutNow resets the deadline.
 func (n *Node) steerTransfer() {
 	t := &n.transfer
 	p := n.peer(t.to)

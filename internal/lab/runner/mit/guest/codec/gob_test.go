@@ -57,7 +57,7 @@ func TestGobEncoderWritesTheSameBytesAsGob(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) { compare(t, stream.Draw(t, "values")) })
 
 	// Check that the encoder does not always fall back to gob. The seeds are fixed, because a
-	// random sample sometimes has too few values that it can encode directly.
+	// random sample sometimes has too few values that our encoder handles without the fallback.
 	direct := 0
 	for seed := range 20 {
 		direct += compare(t, stream.Example(seed))
