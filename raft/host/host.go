@@ -209,6 +209,10 @@ func (h *Host) Status() raft.Status { return h.node.Status() }
 // Machine returns the state machine, to be read. With a MachineRunner, use Inspect instead.
 func (h *Host) Machine() machine.StateMachine { return h.machine }
 
+// Applied returns the index of the last entry that the state machine has applied. Status().Applied
+// can be lower, because the core learns of applied entries only in its next step.
+func (h *Host) Applied() raft.Index { return h.applied }
+
 // LeaderTerm returns the current term if the node is the leader and its machine has applied all
 // entries of earlier terms. Otherwise it returns 0.
 func (h *Host) LeaderTerm() raft.Term {

@@ -21,14 +21,14 @@ func (n *Node) SubmitStale(rs []Request, to Replier) bool {
 
 // readStale runs a query on the node loop. Only key-value machines, which run inline, support it.
 func (n *Node) readStale(query []byte) (reply Reply) {
-	st := n.host.Status()
-	reply.Answered = trace.Answered{Outcome: raft.OutcomeOK, Index: st.Applied, Term: st.Term}
+	applied, term := n.host.Applied(), n.host.Status().Term
+	reply.Answered = trace.Answered{Outcome: raft.OutcomeOK, Index: applied, Term: term}
 	err := catchMachinePanic(func() error {
 		reply.Result = n.host.Machine().Read(query)
 		return nil
 	})
 	if err != nil {
-		n.machineFailed(st.Applied, err)
+		n.machineFailed(applied, err)
 		return refusal(raft.WhyMachineFailed)
 	}
 	return reply
