@@ -79,7 +79,7 @@ type Config struct {
 
 	// AwaitProposals delays a leadership transfer until the leader has answered its pending
 	// proposals, which could otherwise end with OutcomeUnknown. If some are still pending when the
-	// transfer would time out, the leader hands over anyway, provided that the target is ready.
+	// transfer would time out, the leader hands over anyway if the target has caught up.
 	AwaitProposals bool
 
 	// Preferred are servers that shall lead if they can, the best one first; others hand over to

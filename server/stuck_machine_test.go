@@ -60,7 +60,7 @@ func TestAFollowerIsNotReadyUntilItHasCaughtUpAfterASnapshot(t *testing.T) {
 	c.until("the trial restore is blocked", blocked)
 	for range 4 {
 		// Wait for a snapshot after each batch. Entries that are applied while a snapshot is being
-		// saved do not trigger another one, so S1 might otherwise take only one for all batches.
+		// saved do not trigger another one, so S1 might otherwise take a single snapshot in total.
 		previous := c.servers[1].Status().Snapshot.Index
 		c.add(10)()
 		c.until("S1 has saved the next snapshot", func() bool {
