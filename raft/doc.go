@@ -82,8 +82,8 @@
 //     log cannot be behind the entries that were lost.
 //   - Caution (Caution), caution.go: a server whose stored membership may be obsolete waits before
 //     it campaigns, so that the current members can reach it first.
-//   - Joining, join.go: an empty server whose initial voters differ from those of an existing
-//     cluster neither votes nor campaigns until a leader has added it.
+//   - Joining, join.go: a server that knows of an existing cluster does not campaign until it has
+//     caught up with a leader.
 //
 // Availability. These change only when messages are sent or refused, and who campaigns when.
 //

@@ -81,7 +81,7 @@ func (n *Node) clearBallots() { n.ballots, n.learnersAsked = n.ballots[:0], fals
 func (n *Node) campaignAsked() {
 	switch {
 	case n.role == Leader || n.installing || n.stopping || !n.mayCampaign(), n.mustWait(),
-		n.abstaining:
+		n.heldBack() != WhyNone:
 	case n.now < n.promisedTo:
 		n.electionAt, n.requestedAt = n.promisedTo, n.promisedTo
 		n.note(Note{Kind: NoteDeadlineSet, Why: WhyPromised, Left: n.electionAt - n.now})
@@ -97,12 +97,12 @@ func (n *Node) campaign(why Reason) {
 	switch {
 	case n.installing:
 		n.setDeadline(0, WhyInstalling) // its log is not what a candidate may show
-	case n.abstaining:
-		n.setDeadline(0, WhyNotAdded)
 	case !n.mayCampaign():
 		n.setDeadline(0, WhyNotVoter)
 	case n.mustWait():
 		n.setDeadline(0, WhyForgot)
+	case n.heldBack() != WhyNone:
+		n.setDeadline(0, n.heldBack())
 	case n.cfg.PreVote || n.forgot:
 		n.becomePreCandidate(why)
 	default:
@@ -259,8 +259,8 @@ func (n *Node) refusal(m *Message, r *RequestVote, alive, behind Reason) Reason 
 	if alive != WhyNone {
 		return alive
 	}
-	if n.abstaining {
-		return WhyNotAdded
+	if n.joining == InputAbstain || n.joining == InputSuspend && r.LastIndex == 0 {
+		return n.heldBack()
 	}
 	if why := n.rules.MayGrant(n.role == Learner); why != WhyNone {
 		return why
@@ -315,7 +315,7 @@ func (n *Node) count(voter NodeID, granted, doubtful bool) {
 	}
 	sure, sureOld := n.tally(func(b *ballot) bool { return b.granted && !b.doubtful })
 	all, allOld := n.tally(func(b *ballot) bool { return b.granted })
-	if n.forgot { // some may have granted what it asked for before that
+	if n.forgot || n.founding() { // it needs all votes, even if some of them are not doubtful
 		sure.Yes, sureOld.Yes = 0, 0
 	}
 	votes := uint32(all.Yes)
@@ -389,7 +389,9 @@ func (n *Node) becomeLeader(votes uint32) {
 	n.quorumAt = n.now + n.electionTimeout()
 	n.preferAt, n.preferWait = n.now+n.longestElection(), 0
 	n.adaptation.electingUntil, n.availability.polling = 0, false
-	if n.rules.BeginsTerm() {
+	if n.founding() {
+		n.createConfig(*n.conf(), WhyNewTerm)
+	} else if n.rules.BeginsTerm() {
 		n.create(EntryNoop, nil, WhyNewTerm)
 	}
 	n.heartbeatAt = n.now // the first append is the announcement

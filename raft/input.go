@@ -43,6 +43,8 @@ const (
 	// InputLeave announces an InputStepDown. The node ignores leadership transfers to it, but still
 	// serves requests, and campaigns if there is no leader.
 	InputLeave
+	InputSuspend // see Suspend
+	InputFound   // see Found
 )
 
 // Input is one thing that happened to a node. Each kind uses the fields named at it, and no other.
@@ -57,7 +59,7 @@ type Input struct {
 	Index    Index        // InputApplied, InputQueued
 	Snapshot *SnapshotRef // InputSnapshotted, InputInstalled
 	Chunk    *Chunk       // InputChunk
-	Change   *Change      // InputChange, InputJoin
+	Change   *Change      // InputChange, InputJoin, InputSuspend, InputFound
 	Spare    uint64       // InputShort: how many bytes a snapshot from the leader may have
 	Took     Time         // InputServedReads
 }

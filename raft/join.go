@@ -2,45 +2,85 @@ package raft
 
 import "slices"
 
-// Joining with the wrong initial voters. Config.Members is the configuration in force until the log
-// has another one. A new server whose Members differ from those of the cluster would count votes
-// among the wrong servers, and could form a second cluster with other new servers.
+// Joining. Config.Members is the configuration in force until the log has another one. It may be
+// wrong or obsolete on a server that is new or has lost its data, and so may the configurations in
+// the first part of the log. Such a server would count votes among the wrong servers, and could
+// form a second cluster.
 //
-// The host finds this out when servers connect, and passes Abstain. When a leader has added the
-// server, the host passes Join with that leader's initial voters, before the leader's first
-// message. Both inputs are ignored unless the log is empty.
+// The host learns from its connections that the cluster exists, and remembers that across restarts.
+// It passes Suspend until the server has caught up with a leader, and then Join. Each of Suspend,
+// Join and Found ends the effect of the previous one. Their argument must be sorted. It replaces
+// Config.Members, unless it is empty or the log has entries.
 
-// Abstain returns the input that keeps a server from voting and campaigning until Join.
-func Abstain() Input { return Input{Kind: InputAbstain} }
+// Suspend returns the input that keeps a server from campaigning, and from voting for a candidate
+// with an empty log.
+func Suspend(voters []NodeID) Input {
+	return Input{Kind: InputSuspend, Change: &Change{Vote: voters}}
+}
 
-// Join returns the input that ends Abstain, and replaces Config.Members with voters, which must be
-// sorted. If voters is empty, Config.Members stays.
+// Join returns the input that ends Suspend, Found and Abstain. If the log is empty and voters is
+// not, voters replaces Config.Members, and must be sorted.
 func Join(voters []NodeID) Input { return Input{Kind: InputJoin, Change: &Change{Vote: voters}} }
+
+// Found is like Join, for voters that may differ from Config.Members on other servers. While its
+// log is empty, the server needs the votes of all of them. If it wins, its first entry is their
+// configuration, so that no server with data depends on Config.Members.
+func Found(voters []NodeID) Input { return Input{Kind: InputFound, Change: &Change{Vote: voters}} }
+
+// Abstain returns the input that keeps a server with an empty log from voting and campaigning until
+// Join. Prefer Suspend, because a cluster may need the server's vote to elect a leader.
+func Abstain() Input { return Input{Kind: InputAbstain} }
 
 func (n *Node) abstain() {
 	if n.log.lastIndex() == 0 {
-		n.abstaining = true
-		n.endCampaign()
+		n.joining = InputAbstain
+		n.endCampaign(WhyNotAdded)
 	}
 }
 
-func (n *Node) join(voters []NodeID) {
-	n.abstaining = false
-	if n.log.lastIndex() > 0 || len(voters) == 0 || slices.Equal(voters, n.cfg.Members) {
+// join handles Suspend, Join and Found.
+func (n *Node) join(kind InputKind, voters []NodeID) {
+	empty := n.log.lastIndex() == 0
+	if kind == InputSuspend {
+		n.endCampaign(WhyCatchUp)
+	} else if n.joining == InputSuspend && empty {
+		// The host has established that the logs of which this server has heard no longer exist.
+		n.caution.unlisted, n.heardLog, n.heardUnsaved = 0, Mark{}, nil
+	}
+	n.joining = kind
+	if !empty || len(voters) == 0 || slices.Equal(voters, n.cfg.Members) {
 		return
 	}
-	n.endCampaign()
+	why := WhyHeardLeader
+	if kind == InputFound {
+		why = WhyChanging
+	}
+	n.endCampaign(WhyChanging)
 	n.cfg.Members = slices.Clone(voters)
 	n.configs = []configAt{n.newConfigAt(0, Configuration{Voters: n.cfg.Members})}
-	n.configChanged(WhyHeardLeader)
+	n.configChanged(why)
 	if !n.conf().Member(n.cfg.ID) {
 		n.caution = caution{} // as in beginCaution
 	}
 }
 
+// heldBack returns the reason why the host does not allow this server to campaign, or WhyNone.
+func (n *Node) heldBack() Reason {
+	switch n.joining {
+	case InputAbstain:
+		return WhyNotAdded
+	case InputSuspend:
+		return WhyCatchUp
+	}
+	return WhyNone
+}
+
+// founding reports whether the rules of Found apply.
+func (n *Node) founding() bool { return n.joining == InputFound && n.log.lastIndex() == 0 }
+
 // endCampaign makes a candidate or pre-candidate a follower again.
-func (n *Node) endCampaign() {
+func (n *Node) endCampaign(why Reason) {
 	if n.role == Candidate || n.role == PreCandidate {
-		n.becomeFollower(n.term, 0, WhyNotAdded)
+		n.becomeFollower(n.term, 0, why)
 	}
 }

@@ -110,7 +110,7 @@ type Node struct {
 	leaving  bool // see InputLeave
 	stopped  bool
 
-	abstaining bool // see join.go
+	joining InputKind // the last of the inputs in join.go
 
 	// During a step.
 	now     Time
@@ -378,8 +378,8 @@ func (n *Node) take(in *Input) {
 		n.changeAsked(in.Change)
 	case InputAbstain:
 		n.abstain()
-	case InputJoin:
-		n.join(in.Change.Vote)
+	case InputJoin, InputSuspend, InputFound:
+		n.join(in.Kind, in.Change.Vote)
 	}
 }
 

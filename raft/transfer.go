@@ -217,6 +217,8 @@ func (n *Node) timeoutNow(m *Message, t *TimeoutNow) {
 		n.ignore(m, WhyStopping)
 	case n.doubtful:
 		n.ignore(m, WhyDoubtful)
+	case n.heldBack() != WhyNone:
+		n.ignore(m, n.heldBack())
 	case n.full:
 		n.ignore(m, WhyDiskFull)
 	case t.LastIndex != n.log.lastIndex():
