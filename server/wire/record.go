@@ -12,13 +12,16 @@ type Record struct {
 	Machine string `json:"machine"`
 	// Wraps is kv or ledger for a custom machine that can stand in for that built-in one.
 	Wraps string `json:"wraps,omitempty"`
-	// HasData is false until the server has a log entry, or a leader has contacted it.
+	// HasData is false until the server has a log entry or a snapshot.
 	HasData bool `json:"hasData"`
+	// Members are the servers that a server with data takes for the current members, sorted.
+	// Release 0.7 announces none.
+	Members []raft.NodeID `json:"members,omitempty"`
 }
 
 // Mismatch describes a difference between the Record of a server and that of a peer.
 type Mismatch struct {
-	Peer raft.NodeID `json:"peer"` // 0 if the server has restarted since it met the peer
+	Peer raft.NodeID `json:"peer"` // 0 if Text explains why the server does not campaign
 	// Refused is true if the two servers ignore each other's messages.
 	Refused bool `json:"refused"`
 	// Text names both sides, and says how to resolve the difference.

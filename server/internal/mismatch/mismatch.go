@@ -61,14 +61,11 @@ func Compare(self, peer Server) *wire.Mismatch {
 	case KindsDiffer(&a.Record, &b.Record):
 		m.Refused, m.Text = true, machinesText(&a, &b)
 	case voters && b.HasData:
-		m.Refused, m.Text = true, fmt.Sprintf("%v has data of a cluster that started with %s, and "+
-			"%v of one that started with %s, so they refuse each other. Their logs cannot be "+
-			"merged. Decide which data to keep, and %s", a.ID, humanize.List(a.Voters), b.ID,
-			humanize.List(b.Voters), RejoinAdvice("each of the other servers"))
+		m.Refused, m.Text = true, twoClustersText(&a, &b)
 	case voters && a.HasData:
 		m.Text = fmt.Sprintf("%v is empty and lists the initial voters %s, but the servers with "+
 			"data started with %s. %s", b.ID, humanize.List(b.Voters), humanize.List(a.Voters),
-			WaitingAdvice(b.ID))
+			waitingAdvice(b.ID, a.Members))
 	case voters:
 		m.Text = fmt.Sprintf("%v lists the initial voters %s, but %v lists %s. Both are empty, "+
 			"and may form two clusters. Give all servers the same --peers or Config.Members", a.ID,
@@ -82,6 +79,18 @@ func Compare(self, peer Server) *wire.Mismatch {
 	return m
 }
 
+// twoClustersText describes two servers with data and different initial voters. A list that release
+// 0.7 has guessed looks like any other, so only the operator can choose the remedy.
+func twoClustersText(a, b *Server) string {
+	return fmt.Sprintf("%v has data of a cluster that started with %s, and %v of one that started "+
+		"with %s, so they refuse each other. If both have worked as members of one cluster, "+
+		"release 0.7 has recorded a wrong list: stop the server with the wrong list, move its file "+
+		"founders aside, and start it with a later release, which keeps its data. If they were "+
+		"founded separately, their logs cannot be merged: decide which data to keep, and %s", a.ID,
+		humanize.List(a.Voters), b.ID, humanize.List(b.Voters),
+		RejoinAdvice("each of the other servers"))
+}
+
 func machinesText(a, b *Server) string {
 	text := fmt.Sprintf("%v runs %s, but %v runs %s, so they refuse each other. ", a.ID,
 		Machine(a.Machine), b.ID, Machine(b.Machine))
@@ -89,8 +98,8 @@ func machinesText(a, b *Server) string {
 	case a.HasData && !b.HasData:
 		return text + fmt.Sprintf("Restart %v with %s", b.ID, MachineSetting(a.Machine))
 	case a.HasData:
-		return text + "Empty the data directory of the one that is wrong, and restart it with " +
-			"the other one's machine"
+		return text + "Stop the one that is wrong, move its data directory aside, and start it " +
+			"with the other one's machine"
 	}
 	return text + "Restart the one that is wrong with the other one's machine"
 }
@@ -104,15 +113,21 @@ func MachineSetting(name string) string {
 	return "a program that passes that machine to RegisterStateMachine"
 }
 
-// WaitingAdvice says what to do about an empty server that waits to be added.
-func WaitingAdvice(id raft.NodeID) string {
-	return fmt.Sprintf("%v neither votes nor campaigns until it is added, with 'raftarium members "+
-		"add %d=HOST:PORT' or Client.AddMember. To form a separate cluster instead, give it "+
-		"another cluster UUID and an empty data directory", id, uint32(id))
+// waitingAdvice says what happens to an empty server whose initial voters differ from those of a
+// cluster. members are that cluster's current members, or nil if they are unknown.
+func waitingAdvice(id raft.NodeID, members []raft.NodeID) string {
+	if slices.Contains(members, id) {
+		return fmt.Sprintf("%v is a member, and will take the cluster's initial voters and its "+
+			"data from a leader", id)
+	}
+	return fmt.Sprintf("Unless it is a member already, %v neither votes nor campaigns until it is "+
+		"added, with 'raftarium members add %d=HOST:PORT' or Client.AddMember. To form a separate "+
+		"cluster instead, give it another cluster UUID and a new data directory", id, uint32(id))
 }
 
 // RejoinAdvice says how to add a server that has data of its own.
 func RejoinAdvice(who string) string {
-	return "stop " + who + ", empty its data directory, start it with the cluster's initial " +
-		"voters in --peers or Config.Members and itself in --joined or Config.Joined, and add it"
+	return "stop " + who + ", move its data directory aside, and start it with the cluster's " +
+		"initial voters in --peers or Config.Members. If it is not one of them, list it in " +
+		"--joined or Config.Joined. Then add it, unless it is a member"
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"syscall"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
@@ -43,12 +42,8 @@ func CheckFlags(dir string, peers []raft.NodeID, machine string) error {
 	if err != nil || f.Mismatched {
 		return err // the server is empty, and was told to correct its flags
 	}
-	voters := f.Voters
-	if len(voters) == 0 {
-		voters = f.Configured
-	}
-	switch {
-	case len(voters) > 0 && !slices.Equal(voters, peers) && !slices.Equal(f.Configured, peers):
+	switch voters := f.Contradicts(peers); {
+	case len(voters) > 0:
 		return exit.Usagef("the cluster of %s started with %s, but --peers names %s: list servers "+
 			"that were added later in --joined", dir, humanize.List(voters), humanize.List(peers))
 	case !f.HasMachine || f.Machine == machine:

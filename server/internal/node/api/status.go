@@ -130,12 +130,15 @@ func (s *Service) checkReady() *respond.Problem {
 	}
 	conf, err := st.Config.Unpack()
 	switch {
-	case err != nil || !conf.Member(s.Node.Raft.ID) || s.Node.Gate != nil && s.Node.Gate.Waiting():
+	case err != nil || !conf.Member(s.Node.Raft.ID):
 		return notReady(raft.WhyRemoved, "this server is not a member of the cluster: it was "+
 			"removed, or not added yet")
 	case st.Doubtful:
 		return notReady(raft.WhyDoubtful, "this server may lack entries that it acknowledged, and "+
 			"serves no clients until it has caught up")
+	case s.Node.View().Holders != nil:
+		return notReady(raft.WhyCatchUp, "this server has not been added to the cluster yet, or "+
+			"has not caught up with its leader")
 	case st.Leader == 0:
 		return notReady(raft.WhyNoLeader, "this server knows of no leader: an election is under "+
 			"way, or it cannot reach a majority of the servers")

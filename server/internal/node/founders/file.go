@@ -1,13 +1,3 @@
-// Package founders keeps a server from mixing its data with that of another cluster or another
-// state machine.
-//
-// The log holds only later changes of the membership, and says nothing about the machine. Each data
-// directory therefore records the cluster's initial voters and its machine in a file (file.go). A
-// server compares its settings with that file when it starts (start.go), and its record with those
-// of its peers when they connect (gate.go).
-//
-// Servers with different records stay connected, and drop each other's messages. Both can then name
-// both sides, and an empty server can still be added.
 package founders
 
 import (
@@ -29,10 +19,14 @@ import (
 //	S1                 one line for each initial voter; none if they are unknown
 //	configured:1,2,3   see File.Configured
 //	waiting:yes        see File.Waiting; also mismatched:yes
+//	holders:2,3        see File.Holders; also unconfirmed:yes
 //	custom:my+counter  the machine; a name without special characters has no prefix
 //
 // Release 0.6 and earlier write only the voters and the unescaped machine. They read every word
-// that starts with S and a digit as a voter, and the last other word as the machine.
+// that starts with S and a digit as a voter, and the last other word as the machine. They refuse
+// voters that differ from --peers, so such voters are written in lower case. Release 0.7 skips from
+// the first word that it does not know to the last word, so holders and unconfirmed are written only
+// if a machine follows them.
 const FileName = "founders"
 
 const (
@@ -40,6 +34,8 @@ const (
 
 	configuredPrefix = "configured:"
 	customPrefix     = "custom:"
+	holdersPrefix    = "holders:"
+	unconfirmedLine  = "unconfirmed:yes"
 	waitingLine      = "waiting:yes"
 	mismatchedLine   = "mismatched:yes"
 )
@@ -56,10 +52,35 @@ type File struct {
 	Machine    string
 	HasMachine bool
 
-	// Waiting and Mismatched apply only while the log is empty. Waiting means that a peer has data,
-	// and a different list of initial voters. Mismatched means that a peer has a different list or
+	// Unconfirmed means that Voters come from the settings of a server that had no data. If the
+	// directory has data now, it may have come from a cluster with other initial voters.
+	Unconfirmed bool
+	// Holders are the servers that may have data that this server lacks, sorted. The server's own ID
+	// stands for unknown servers.
+	Holders []raft.NodeID
+
+	// Mismatched means that this server is empty, and that a peer has different initial voters or
 	// a different kind of state machine, so this server's settings may need to be corrected.
+	// Waiting is how release 0.7 records that such a server has holders.
 	Waiting, Mismatched bool
+
+	blocksDowngrade bool // release 0.7 has written voters that release 0.6 would refuse
+}
+
+// initialVoters returns Voters, or Configured if those are unknown.
+func (f *File) initialVoters() []raft.NodeID {
+	if len(f.Voters) == 0 {
+		return f.Configured
+	}
+	return f.Voters
+}
+
+// Contradicts returns the recorded initial voters if they rule out a value of --peers, or else nil.
+func (f *File) Contradicts(peers []raft.NodeID) []raft.NodeID {
+	if f.Mismatched || slices.Equal(f.Voters, peers) || slices.Equal(f.Configured, peers) {
+		return nil
+	}
+	return f.initialVoters()
 }
 
 // New returns the file of a new cluster.
@@ -81,19 +102,21 @@ func Read(fsys store.FS, dir, machine string) (File, error) {
 	if err != nil {
 		return File{}, fmt.Errorf("reading the founders file %s: %w", path, err)
 	}
-	return parse(textfile.Spaces(string(text)), machine), nil
+	return Parse(textfile.Spaces(string(text)), machine), nil
 }
 
-func parse(text, machine string) (f File) {
+// Parse parses the text of the file. machine has the same meaning as for Read.
+func Parse(text, machine string) (f File) {
 	text = strings.TrimSpace(text)
 	// An earlier 'restore' wrote the name as it is, even if it looks like a voter.
 	if rest, ok := strings.CutSuffix(text, "\n"+strings.TrimSpace(machine)); ok && machine != "" {
-		if f = parse(rest, ""); !f.HasMachine {
+		if f = Parse(rest, ""); !f.HasMachine {
 			f.Machine, f.HasMachine = machine, true
 			return f
 		}
 		f = File{}
 	}
+	upperCase := strings.HasPrefix(text, "S")
 	for text != "" {
 		word := strings.Fields(text)[0]
 		if !f.parseWord(word) {
@@ -106,23 +129,24 @@ func parse(text, machine string) (f File) {
 		text = strings.TrimSpace(text[len(word):])
 	}
 	slices.Sort(f.Voters)
+	f.blocksDowngrade = upperCase && len(f.Configured) > 0 && !slices.Equal(f.Voters, f.Configured)
 	return f
 }
 
 // parseWord reads one of the words before the machine's name. It returns false for any other word.
 func (f *File) parseWord(word string) bool {
 	word = strings.ToLower(word)
-	switch list, isList := strings.CutPrefix(word, configuredPrefix); {
+	switch {
 	case word == waitingLine:
 		f.Waiting = true
 	case word == mismatchedLine:
 		f.Mismatched = true
-	case isList:
-		for number := range strings.SplitSeq(list, ",") {
-			if id, ok := parseID(number); ok {
-				f.Configured = append(f.Configured, id)
-			}
-		}
+	case word == unconfirmedLine:
+		f.Unconfirmed = true
+	case strings.HasPrefix(word, configuredPrefix):
+		f.Configured = parseIDs(word[len(configuredPrefix):])
+	case strings.HasPrefix(word, holdersPrefix):
+		f.Holders = parseIDs(word[len(holdersPrefix):])
 	default:
 		id, ok := parseID(word[1:])
 		if word[0] != 's' || !ok || slices.Contains(f.Voters, id) {
@@ -131,6 +155,23 @@ func (f *File) parseWord(word string) bool {
 		f.Voters = append(f.Voters, id)
 	}
 	return true
+}
+
+func parseIDs(list string) (ids []raft.NodeID) {
+	for number := range strings.SplitSeq(list, ",") {
+		if id, ok := parseID(number); ok {
+			ids = append(ids, id)
+		}
+	}
+	return union(ids)
+}
+
+func encodeIDs(ids []raft.NodeID) string {
+	var numbers []string
+	for _, id := range ids {
+		numbers = append(numbers, strconv.FormatUint(uint64(id), 10))
+	}
+	return strings.Join(numbers, ",")
 }
 
 func parseID(number string) (raft.NodeID, bool) {
@@ -154,7 +195,7 @@ func decodeMachine(text string) string {
 // parses as one name.
 func EncodeMachine(name string) string {
 	escaped := url.QueryEscape(name)
-	if name == "" || escaped != name || name[0] == 'S' || parse(name, "").Machine != name {
+	if name == "" || escaped != name || name[0] == 'S' || Parse(name, "").Machine != name {
 		return customPrefix + escaped
 	}
 	return name
@@ -162,21 +203,25 @@ func EncodeMachine(name string) string {
 
 // Encode returns the text of the file.
 func (f *File) Encode() []byte {
-	var lines, numbers []string
+	var lines []string
+	add := func(line string, applies bool) {
+		if applies {
+			lines = append(lines, line)
+		}
+	}
 	for _, id := range f.Voters {
-		lines = append(lines, id.String())
+		line := id.String()
+		if !slices.Equal(f.Voters, f.Configured) {
+			line = strings.ToLower(line)
+		}
+		lines = append(lines, line)
 	}
-	for _, id := range f.Configured {
-		numbers = append(numbers, strconv.FormatUint(uint64(id), 10))
-	}
-	lines = append(lines, configuredPrefix+strings.Join(numbers, ","))
-	if f.Waiting {
-		lines = append(lines, waitingLine)
-	}
-	if f.Mismatched {
-		lines = append(lines, mismatchedLine)
-	}
+	lines = append(lines, configuredPrefix+encodeIDs(f.Configured))
+	add(waitingLine, f.Waiting)
+	add(mismatchedLine, f.Mismatched)
 	if f.HasMachine {
+		add(holdersPrefix+encodeIDs(f.Holders), len(f.Holders) > 0)
+		add(unconfirmedLine, f.Unconfirmed)
 		lines = append(lines, EncodeMachine(f.Machine))
 	}
 	return []byte(strings.Join(lines, "\n") + "\n")

@@ -28,11 +28,11 @@ func parseAs06(text string) (voters []raft.NodeID, machine string) {
 
 func TestEveryMachineNameSurvivesThisAndTheEarlierParser(t *testing.T) {
 	for _, name := range append(names, "", " padded ") {
-		f := File{Voters: []raft.NodeID{1, 3}, Configured: []raft.NodeID{1, 3, 4}, Machine: name,
-			HasMachine: true, Waiting: true, Mismatched: true}
+		f := File{Voters: []raft.NodeID{1, 3}, Configured: []raft.NodeID{1, 3}, Machine: name,
+			HasMachine: true, Waiting: true, Mismatched: true, Unconfirmed: true, Holders: []raft.NodeID{3, 4}}
 		text := string(f.Encode())
 		for _, hint := range []string{"", name, "kv"} {
-			if got := parse(text, hint); !reflect.DeepEqual(got, f) {
+			if got := Parse(text, hint); !reflect.DeepEqual(got, f) {
 				t.Errorf("%q, read for the machine %q, is %+v", text, hint, got)
 			}
 		}
@@ -44,9 +44,18 @@ func TestEveryMachineNameSurvivesThisAndTheEarlierParser(t *testing.T) {
 	}
 }
 
+func TestAdoptedVotersAreHiddenFromRelease06(t *testing.T) {
+	f := File{Voters: one, Configured: three, Machine: "kv", HasMachine: true}
+	text := string(f.Encode())
+	if voters, machine := parseAs06(text); voters != nil || machine != "kv" ||
+		!reflect.DeepEqual(Parse(text, ""), f) {
+		t.Errorf("%q is read as %+v, and by 0.6 as %v and %q", text, Parse(text, ""), voters, machine)
+	}
+}
+
 func TestTheFileOfAnEarlierRestoreIsReadForEveryMachineName(t *testing.T) {
 	for _, name := range names {
-		got := parse("S1\nS2\nS3\n"+name+"\n", name)
+		got := Parse("S1\nS2\nS3\n"+name+"\n", name)
 		want := File{Voters: []raft.NodeID{1, 2, 3}, Machine: name, HasMachine: true}
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%q is read as %+v", name, got)
@@ -57,7 +66,7 @@ func TestTheFileOfAnEarlierRestoreIsReadForEveryMachineName(t *testing.T) {
 func TestAnEditedFileIsRead(t *testing.T) {
 	for _, text := range []string{"S2 S1 ledger", "s1\r\ns2\r\nLedger\r\n\r\n",
 		"S1\nS2\nconfigured:1,2\ncounter\nledger\n"} {
-		if f := parse(text, "ledger"); f.Machine != "ledger" ||
+		if f := Parse(text, "ledger"); f.Machine != "ledger" ||
 			!slices.Equal(f.Voters, []raft.NodeID{1, 2}) {
 			t.Errorf("%q is read as %+v", text, f)
 		}

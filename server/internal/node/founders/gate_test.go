@@ -2,19 +2,56 @@ package founders
 
 import (
 	"errors"
-	"log/slog"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
+// Package opsearch tests most rules. These tests cover what its moves cannot cause.
+
 var one, three = []raft.NodeID{1}, []raft.NodeID{1, 2, 3}
 
-func newTestGate(r wire.Record, save func(*File) error) *Gate {
-	return NewGate(&GateConfig{ID: 2, Record: r, File: New(r.Voters, r.Machine),
-		Log: slog.New(slog.DiscardHandler), Save: save, OnChange: func() {}})
+// openGate starts S2 with a record. The text of its file is that of the record if it is "".
+func openGate(t *testing.T, r wire.Record, text string, edits ...func(*Start, *raft.Status)) *Gate {
+	t.Helper()
+	s := Start{Image: &raft.Image{}, File: New(r.Voters, r.Machine),
+		Settings: Settings{Raft: raft.DefaultConfig(), Dir: "d2", Machine: r.Machine, Wraps: r.Wraps}}
+	if s.Raft.ID, s.Raft.Members = 2, r.Voters; r.Voters == nil {
+		s.Raft.Members = three
+	}
+	if text != "" {
+		s.File = Parse(text, "")
+	}
+	st := raft.Status{Config: (&raft.Configuration{Voters: s.Raft.Members}).Pack()}
+	if r.HasData {
+		st.Term, st.Last = 1, raft.Mark{Index: 1, Term: 1}
+		s.Image.Base = st.Last
+	}
+	for _, edit := range edits {
+		edit(&s, &st)
+	}
+	g, _, err := s.Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	g.Observe(raft.Second, &st)
+	save(g)
+	return g
+}
+
+// save completes the pending write, if any, and returns the text on the disk.
+func save(g *Gate) string {
+	if g.NextSave() != nil {
+		g.Saved(nil)
+	}
+	return string(g.disk.saved.Encode())
+}
+
+func appendFrom(id raft.NodeID) *raft.Message {
+	return &raft.Message{From: id, Term: 2, Body: &raft.AppendEntries{Last: 9}}
 }
 
 func TestAGateAdmitsMessagesByTheTwoRecords(t *testing.T) {
@@ -28,20 +65,20 @@ func TestAGateAdmitsMessagesByTheTwoRecords(t *testing.T) {
 		"an older peer":  {record{Voters: one, HasData: true}, nil, "vra"},
 		"unknown voters": {record{HasData: true}, &record{Voters: one, HasData: true}, "vra"},
 		"two clusters":   {record{Voters: three, HasData: true}, &record{Voters: one, HasData: true}, ""},
-		"an empty peer":  {record{Voters: one, HasData: true}, &record{Voters: three}, "r"},
-		"empty itself":   {record{Voters: three}, &record{Voters: one, HasData: true}, "wra"},
-		"another kind":   {record{Machine: "kv"}, &record{Machine: "ledger", HasData: true}, ""},
+		"an empty peer":  {record{Voters: one, HasData: true}, &record{Voters: three}, "vr"},
+		"empty itself":   {record{Voters: three}, &record{Voters: one, HasData: true}, "wvra"},
+		"another kind":   {record{Machine: "kv"}, &record{Machine: "ledger", HasData: true}, "w"},
 		"custom and kv":  {record{Machine: "kv"}, &record{Machine: "counter"}, ""},
 		"another name":   {record{Machine: "old"}, &record{Machine: "new"}, "vra"},
 		"a wrapper":      {record{Machine: "kv"}, &record{Machine: "metered", Wraps: "kv"}, "vra"},
 	} {
-		g, got := newTestGate(test.self, func(*File) error { return nil }), ""
-		if g.Meet(1, 1, test.peer); g.Waiting() {
+		g, got := openGate(t, test.self, ""), ""
+		if g.Meet(1, 1, test.peer); g.waiting() {
 			got = "w"
 		}
 		for i, body := range []raft.Body{&raft.RequestVote{LastIndex: 1}, &raft.AppendEntriesReply{},
 			&raft.AppendEntries{}} {
-			if g.Admit(&raft.Message{From: 1, Body: body}) {
+			if g.Admit(&raft.Message{From: 1, Body: body}) != Drop {
 				got += "vra"[i : i+1]
 			}
 		}
@@ -52,16 +89,73 @@ func TestAGateAdmitsMessagesByTheTwoRecords(t *testing.T) {
 }
 
 func TestAServerGetsNoDataBeforeItHasSavedTheAdoptedRecord(t *testing.T) {
-	var saved File
-	diskErr := errors.New("no space left on device")
-	g := newTestGate(wire.Record{Voters: three}, func(f *File) error { saved = *f; return diskErr })
-	g.Meet(1, 1, &wire.Record{Voters: one, HasData: true})
-	m := &raft.Message{From: 1, Body: &raft.AppendEntries{}}
-	if g.Admit(m) || !g.Waiting() {
-		t.Error("the append was admitted")
+	g := openGate(t, wire.Record{Voters: three, Machine: "kv"}, "")
+	g.Meet(1, 1, &wire.Record{Voters: one, Machine: "kv", HasData: true})
+	if g.Admit(appendFrom(1)) != Deferred || g.NextSave() == nil {
+		t.Fatal("the append does not wait for a write")
 	}
-	diskErr = nil
-	if !g.Admit(m) || g.Waiting() || !slices.Equal(saved.Voters, one) || saved.Waiting {
+	deferred := g.Saved(errors.New("no space left on device"))
+	if g.Admit(&deferred[0]) != Deferred || g.NextSave() != nil {
+		t.Fatal("after a failed write, the append was admitted, or the write was repeated at once")
+	}
+	g.Observe(g.now+retryDelay, &g.status)
+	saved := Parse(save(g), "")
+	if g.Admit(&deferred[0]) != Deliver || !slices.Equal(saved.Voters, one) ||
+		!slices.Equal(saved.Holders, one) {
 		t.Errorf("the append was not admitted, or the file is %+v", saved)
+	}
+}
+
+func TestAnOldCopyRemembersAMemberThatItDoesNotList(t *testing.T) {
+	self := wire.Record{Voters: []raft.NodeID{2}, HasData: true}
+	inDoubt := func(_ *Start, st *raft.Status) { st.Doubtful = true }
+	g := openGate(t, self, "", inDoubt)
+	g.Admit(&raft.Message{From: 4, Term: 1, Body: &raft.RequestVote{LastIndex: 1, LastTerm: 1}})
+	if g.waiting() {
+		t.Error("it waits for a removed server that has no more data")
+	}
+	g.Admit(&raft.Message{From: 3, Term: 1, Body: &raft.RequestVote{LastIndex: 9, LastTerm: 1}})
+	if g = openGate(t, self, save(g), inDoubt); g.order.kind != raft.InputSuspend {
+		t.Error("it may campaign after a restart")
+	}
+}
+
+func TestAWaitEndsOnlyWhenAllHoldersAreEmpty(t *testing.T) {
+	self := wire.Record{Voters: []raft.NodeID{2}}
+	g := openGate(t, self, "")
+	g.Meet(1, 1, &wire.Record{Voters: self.Voters, HasData: true, Members: three})
+	g.Meet(1, 2, &self)
+	texts := g.View().Mismatches(func(raft.NodeID) bool { return false })
+	if len(texts) != 1 || !strings.Contains(texts[0].Text, "because S3 may have data") ||
+		!strings.Contains(texts[0].Text, "move d2 aside") {
+		t.Errorf("after the loss of one holder, it reports %v", texts)
+	}
+	if g.Meet(3, 1, &self); g.order.kind != raft.InputJoin || strings.Contains(save(g), "holders") {
+		t.Errorf("it still waits, with the file %q", save(g))
+	}
+}
+
+func TestAnEmptyDirectoryOfRelease07KeepsWaiting(t *testing.T) {
+	for text, want := range map[string][]raft.NodeID{
+		"S1\nS2\nS3\nconfigured:1,2,3\nkv\n":                              nil,
+		"S1\nS2\nS3\nconfigured:1,2,3\nwaiting:yes\nmismatched:yes\nkv\n": {1, 3},
+		"S2\nconfigured:1,2,3\nkv\n":                                      {1, 3},
+		"S2\nconfigured:2\nwaiting:yes\nmismatched:yes\nkv\n":             {2},
+	} {
+		g := openGate(t, wire.Record{Voters: Parse(text, "").Configured, Machine: "kv"}, text)
+		if got := g.View().Holders; !slices.Equal(got, want) {
+			t.Errorf("with %q, it waits for %v, want %v", text, got, want)
+		}
+	}
+}
+
+func TestAnUnlistedLeaderIsAdmittedOnlyAfterTheOwnLeaderIsLost(t *testing.T) {
+	g := openGate(t, wire.Record{HasData: true}, "")
+	g.Observe(g.now+10*raft.Second, &g.status)
+	if g.Admit(appendFrom(1)) != Deliver || g.Admit(appendFrom(4)) != Drop {
+		t.Error("it does not prefer the leader that it lists")
+	}
+	if g.Observe(g.now+raft.Second, &g.status); g.Admit(appendFrom(4)) != Deliver {
+		t.Error("it ignores a leader that may have been added since")
 	}
 }

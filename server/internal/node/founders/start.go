@@ -1,152 +1,111 @@
 package founders
 
+// This file derives a Gate's first state from the directory and the settings.
+
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/mismatch"
-	"github.com/raftarium/raftarium/server/wire"
-	"github.com/raftarium/raftarium/store"
 )
 
-// Start is what a Raft group has when its server starts.
-type Start struct {
-	Dir      string
-	File     File        // as it was read from Dir
-	Settings wire.Record // the initial voters and the machine in the server's settings
+// Settings are those of one Raft group on one server.
+type Settings struct {
+	Raft           raft.Config // its Members are the configured initial voters
+	Dir            string      // "" for the memory store, which persists nothing
+	Machine, Wraps string      // as in wire.Record
 	// Wrapped is true unless the machine is a built-in one itself. A wrapper may have commands of
 	// its own, even if it has the name and the snapshots of a built-in machine.
 	Wrapped bool
-	Store   store.Store
-	Image   *raft.Image
+
+	Additional  bool // this is not the server's first group
+	FromCatalog bool // all servers have the group's settings from the first group's log
+}
+
+// Start is what a Raft group has when its server starts.
+type Start struct {
+	Settings
+	File  File // as it was read from Dir
+	Image *raft.Image
+	// Whole returns an entry of Image with its body. Only Open calls it.
+	Whole func(raft.Entry) (raft.Entry, error)
 }
 
 // HasData reports whether the group has a log entry or a snapshot.
 func (s *Start) HasData() bool { return s.Image.Base.Index > 0 || len(s.Image.Entries) > 0 }
 
-// Resolve compares the settings with the file and the data. It returns the file that applies from
-// now on, and warnings for the log. It returns an error if the machine could destroy the data.
-func (s *Start) Resolve() (f File, warnings []string, err error) {
-	f, settings := s.File, &s.Settings
-	switch {
-	case !s.HasData() && !slices.Equal(f.Configured, settings.Voters):
-		return New(settings.Voters, settings.Machine), nil, nil
-	case !s.HasData():
-		f.Machine, f.HasMachine = settings.Machine, true
-	case !f.HasMachine:
-		if f.HasMachine, err = s.fitsData(); err != nil {
-			return f, nil, err
-		}
-		f.Machine = settings.Machine
-	case mismatch.KindsDiffer(&wire.Record{Machine: f.Machine}, settings):
-		return f, nil, fmt.Errorf("%s has data of %s, but the server was given %s. Start it with "+
-			"%s. %s", s.Dir, mismatch.Machine(f.Machine), mismatch.Machine(settings.Machine),
-			mismatch.MachineSetting(f.Machine), ChangeAdvice(s.Dir, settings.Machine))
-	case f.Machine != settings.Machine:
-		warnings = append(warnings, fmt.Sprintf("%s has data of %s, but the server runs %s. %s",
-			s.Dir, mismatch.Machine(f.Machine), mismatch.Machine(settings.Machine),
-			ChangeAdvice(s.Dir, settings.Machine)))
+// Open returns the group's Gate, and warnings for the log. It returns an error if the machine could
+// destroy the data.
+func (s *Start) Open() (g *Gate, warnings []string, err error) {
+	f := s.File // 1
+	f.blocksDowngrade = false
+	if warnings, err = s.resolveMachine(&f); err != nil {
+		return nil, nil, err
 	}
 	if s.HasData() {
-		f.Waiting, f.Mismatched = false, false
+		s.resolveWithData(&f)
+	} else {
+		s.resolveEmpty(&f)
 	}
-	if len(f.Configured) == 0 {
-		f.Voters, f.Configured = s.olderVoters()
+	if voters := f.initialVoters(); !s.Additional && !slices.Equal(voters, s.Raft.Members) &&
+		(f.Voters != nil || s.Image.Snapshot.Index == 0 && !s.hasChange()) {
+		warnings = append(warnings, fmt.Sprintf("the cluster started with %s, but Config.Members "+
+			"or --peers lists %s. The server uses the recorded initial voters, and the later "+
+			"changes in its log. Editing that list adds and removes no member: list later servers "+
+			"in Config.Joined or --joined, and add them with 'raftarium members add' or "+
+			"Client.AddMember", humanize.List(voters), humanize.List(s.Raft.Members)))
 	}
-	return f, warnings, nil
+	return &Gate{id: s.Raft.ID, settings: s.Settings, file: f, disk: disk{saved: s.File}},
+		warnings, nil
 }
 
-// ChangeAdvice says how to record another state machine for a data directory.
-func ChangeAdvice(dir, machine string) string {
-	return fmt.Sprintf("If the change is intended, and the new state machine can read the "+
-		"existing data, make %q the last line of %s", EncodeMachine(machine),
-		filepath.Join(dir, FileName))
+func (s *Start) resolveEmpty(f *File) {
+	// Release 0.7 records that it has met a server with data, but not which one.
+	adopted := len(f.Configured) > 0 && !f.Unconfirmed && !slices.Equal(f.Voters, f.Configured)
+	if len(f.Holders) == 0 && (f.Waiting || adopted) {
+		if f.Holders = without(f.Configured, s.Raft.ID); len(f.Holders) == 0 {
+			f.Holders = []raft.NodeID{s.Raft.ID}
+		}
+	}
+	f.Mismatched = f.Mismatched && slices.Equal(f.Configured, s.Raft.Members)
+	f.Voters, f.Configured, f.Unconfirmed = s.Raft.Members, s.Raft.Members, true // 2
 }
 
-// VotersWarning returns the warning for settings that differ from the recorded initial voters, or
-// "" if they agree.
-func VotersWarning(recorded, settings []raft.NodeID) string {
-	if len(recorded) == 0 || slices.Equal(recorded, settings) {
-		return ""
+func (s *Start) resolveWithData(f *File) {
+	if len(f.Configured) == 0 { // release 0.6 and earlier never compared their lists
+		if f.Configured, f.Unconfirmed = f.Voters, true; len(f.Voters) == 0 {
+			f.Configured = s.Raft.Members
+		}
 	}
-	return fmt.Sprintf("the cluster started with %s, but Config.Members or --peers lists %s. The "+
-		"server uses the recorded initial voters, and the later changes in its log. Editing that "+
-		"list adds and removes no member: list later servers in Config.Joined or --joined, and "+
-		"add them with 'raftarium members add' or Client.AddMember", humanize.List(recorded),
-		humanize.List(settings))
+	if f.Unconfirmed { // 3
+		f.Voters = nil
+	}
+	if f.Voters == nil && len(f.Holders) == 0 && s.provesVoters(f.Configured) { // 4
+		f.Voters = f.Configured
+	}
 }
 
-// olderVoters returns File.Voters and File.Configured for a directory of an earlier release. After
-// a membership change, such a cluster worked even if its servers listed different initial voters,
-// so no server's list can be trusted.
-func (s *Start) olderVoters() (voters, configured []raft.NodeID) {
-	if configured = s.File.Voters; len(configured) == 0 {
-		configured = s.Settings.Voters
-	}
-	initial := raft.Configuration{Voters: configured}
-	inSnapshot := s.Image.Snapshot.Config
-	if inSnapshot != "" && inSnapshot != initial.Pack() ||
-		slices.ContainsFunc(s.Image.Entries, func(e raft.Entry) bool {
-			return e.Kind == raft.EntryConfig
-		}) {
-		return nil, configured
-	}
-	return configured, configured
-}
-
-// maxForeignCommands is how many malformed commands fitsData reads before it stops.
-const maxForeignCommands = 1000
-
-// fitsData decides whether a directory without a recorded machine may record the one in the
-// settings. If it returns false and no error, the server starts, and records no machine.
+// provesVoters reports whether the log shows that this server has been a member under the given
+// voters from the beginning. That requires the log from index 1, without a membership change. A
+// snapshot proves nothing, because it holds only the latest configuration.
 //
-// Snapshots need no check here, because the server does not start if its machine cannot restore
-// them. A ledger accepts any command, and nothing is known about those of a custom machine.
-func (s *Start) fitsData() (bool, error) {
-	if s.Settings.Machine != "kv" {
-		return true, nil
+// The server must also have caught up, or else the change that added it may still be missing. It
+// has if it has a vote and an entry in one term; see checkProgress. It also has if it is no longer
+// in doubt after a start without Config.New. That setting is unknown in general, but a file in the
+// format of release 0.6 comes from 'raftarium serve', which does not set it.
+func (s *Start) provesVoters(voters []raft.NodeID) bool {
+	im := s.Image
+	if im.Base.Index > 0 || s.hasChange() || im.Vote != 0 && !slices.Contains(voters, im.Vote) {
+		return false
 	}
-	bodies := store.Bodies{Store: s.Store}
-	valid, foreign, first := 0, 0, raft.Index(0)
-	for _, e := range s.Image.Entries {
-		if e.Kind != raft.EntryCommand || foreign >= maxForeignCommands {
-			continue
-		}
-		e, err := bodies.Whole(e)
-		switch {
-		case err != nil:
-			return false, fmt.Errorf("reading the log in %s: %w", s.Dir, err)
-		case isKVCommand(e.Data):
-			valid++
-		default:
-			if foreign++; first == 0 {
-				first = e.Index
-			}
-		}
-	}
-	// A program may have proposed some malformed commands to the key-value store.
-	if foreign <= valid || s.Wrapped || s.Image.Snapshot.Index > 0 {
-		return foreign == 0, nil
-	}
-	return false, fmt.Errorf("%s has commands that are not those of %s, for example entry %d. "+
-		"Start the server with the machine that wrote them: --machine ledger, or a program that "+
-		"calls RegisterStateMachine. %s", s.Dir, mismatch.Machine("kv"), first,
-		ChangeAdvice(s.Dir, "kv"))
+	fromServe := len(s.File.Configured) == 0 && len(s.File.Voters) > 0
+	return im.Vote != 0 && im.Entries[len(im.Entries)-1].Term == im.Term || fromServe && !im.Forgot
 }
 
-// isKVCommand reports whether the key-value machine can parse a command.
-func isKVCommand(command []byte) bool {
-	var err error
-	switch machine.OpOf(command) {
-	case machine.OpExpire:
-	case machine.OpBatch:
-		_, err = machine.DecodeBatch(command)
-	default:
-		_, err = machine.DecodeCommand(command)
-	}
-	return err == nil
+// hasChange reports whether the log has a membership change.
+func (s *Start) hasChange() bool {
+	return slices.ContainsFunc(s.Image.Entries, func(e raft.Entry) bool {
+		return e.Kind == raft.EntryConfig
+	})
 }

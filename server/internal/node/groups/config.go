@@ -51,7 +51,7 @@ func (c Config) forGroup(name string, f *catalog.Founding, boot uint32) Config {
 	}
 	n.Raft.Group, n.Raft.Members, n.Raft.Seed = RaftID(c.Cluster), f.Members, rand.Uint64()
 	n.Log = n.Log.With("group", name)
-	n.MachineType, n.Gate, n.FirstGate = loop.MachineType{}, nil, n.Gate
+	n.MachineType = loop.MachineType{}
 	return c
 }
 

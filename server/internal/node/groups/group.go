@@ -36,8 +36,6 @@ type group struct {
 
 	identity *store.File // holds the data directory of a custom store; otherwise nil
 
-	// onRecordChange is nil if the group has no record of its own; see records.go.
-	onRecordChange func(*group)
 	unknownMachine bool // its directory has data, but does not record the machine
 
 	changing atomic.Bool // a membership change proposed by syncMembers is in progress
@@ -77,11 +75,8 @@ func (g *group) open(ctx context.Context, loaded func(),
 			return err
 		}
 	}
-	saveRecord := func() {}
-	if g.onRecordChange != nil {
-		if saveRecord, err = g.checkRecord(st, &im); err != nil {
-			return err
-		}
+	if err = g.openGate(st, &im); err != nil {
+		return err
 	}
 	if im.Doubtful {
 		g.logDoubt(st, &im)
@@ -90,7 +85,6 @@ func (g *group) open(ctx context.Context, loaded func(),
 	if g.node, err = g.newNode(st, connect(st)); err != nil {
 		return g.explainRestoreError(err)
 	}
-	saveRecord()
 	return nil
 }
 

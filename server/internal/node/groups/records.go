@@ -1,8 +1,8 @@
 package groups
 
 import (
-	"bytes"
 	"fmt"
+	"reflect"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -13,59 +13,32 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// This file connects the groups to package founders. The first group always has a record and a
-// gate. So does a group that each server creates from its own settings. A group from the catalog
-// needs neither, because all servers get its initial configuration from the first group's log.
+// This file gives each group its founders.Gate, and connects the gates to the peers' hellos.
 
-// checkRecord compares the group's settings with its founders file and its data, and gives the
-// group its gate. It returns a function that saves the record. That function must be called only
-// after the state machine has restored the snapshot, which shows that it fits the data.
-func (g *group) checkRecord(st store.Store, im *raft.Image) (save func(), err error) {
+// openGate compares the group's settings with its founders file and its data.
+func (g *group) openGate(st store.Store, im *raft.Image) (err error) {
 	n := &g.cfg.Node
 	n.MachineType = loop.MachineTypeOf(g.machine)
 	_, isKV := g.machine.(*machine.KV)
-	start := founders.Start{Dir: n.Dir, Store: st, Image: im, Wrapped: !isKV,
-		Settings: wire.Record{Voters: n.Raft.Members, Machine: n.MachineType.BackupName,
-			Wraps: n.MachineType.Wraps}}
+	bodies := store.Bodies{Store: st}
+	start := founders.Start{Image: im, Whole: bodies.Whole, Settings: founders.Settings{
+		Raft: n.Raft, Dir: n.Dir, Machine: n.MachineType.BackupName, Wraps: n.MachineType.Wraps,
+		Wrapped: !isKV, Additional: n.First != nil,
+		FromCatalog: n.First != nil && n.First.MachineType.Name == "kv"}}
 	if n.Dir != "" {
-		if start.File, err = founders.Read(n.FS, n.Dir, start.Settings.Machine); err != nil {
-			return nil, err
+		if start.File, err = founders.Read(n.FS, n.Dir, start.Machine); err != nil {
+			return err
 		}
 	}
-	file, warnings, err := start.Resolve()
+	gate, warnings, err := start.Open()
 	if err != nil {
-		return nil, err
-	}
-	log := n.Log.With("node", n.Raft.ID.String())
-	if w := founders.VotersWarning(file.Voters, n.Raft.Members); w != "" && n.FirstGate == nil {
-		warnings = append(warnings, w)
+		return err
 	}
 	for _, warning := range warnings {
-		log.Warn(warning)
+		n.Log.Warn(warning, "node", n.Raft.ID.String())
 	}
-	if len(file.Voters) > 0 {
-		n.Raft.Members = file.Voters
-	}
-	record := start.Settings
-	record.Voters, record.HasData = file.Voters, start.HasData()
-	n.Gate = founders.NewGate(&founders.GateConfig{ID: n.Raft.ID, Record: record, File: file,
-		Log: log, Save: g.saveRecord, OnChange: func() { g.onRecordChange(g) }})
-	g.unknownMachine = start.HasData() && !start.File.HasMachine
-	return func() {
-		if bytes.Equal(file.Encode(), start.File.Encode()) {
-			return
-		}
-		if err := g.saveRecord(&file); err != nil { // a server must start on a full disk
-			log.Warn("the next start cannot check the initial voters and the state machine", "err",
-				err.Error())
-		}
-	}, nil
-}
-
-func (g *group) saveRecord(f *founders.File) error {
-	if n := &g.cfg.Node; n.Dir != "" {
-		return f.Write(n.FS, n.Dir)
-	}
+	n.Gate, n.Raft.Members = gate, gate.InitialVoters()
+	g.unknownMachine = start.HasData() && !start.File.HasMachine && !start.FromCatalog
 	return nil
 }
 
@@ -81,42 +54,39 @@ func (g *group) explainRestoreError(err error) error {
 
 // announce adds this server's records to its hello.
 func (s *Set) announce(h *peers.Hello) {
-	h.Record = s.first.node.Record()
+	h.Record, h.GroupRecords = s.first.node.Record(), map[string]*wire.Record{}
 	for _, g := range s.all()[1:] {
-		if record := g.node.Record(); record != nil {
-			if h.GroupRecords == nil {
-				h.GroupRecords = map[string]*wire.Record{}
-			}
-			h.GroupRecords[g.name] = record
-		}
+		h.GroupRecords[g.name] = g.node.Record()
 	}
 }
 
-// meet passes the founders records in a peer's handshake to each group's founders.Gate.
+// meet passes the records in a peer's hello to the groups. It skips an additional group whose record
+// is unchanged, because a peer repeats the records of all groups whenever one of them changes.
 func (s *Set) meet(h *peers.Hello) {
-	s.first.node.Gate.Meet(h.From, h.Boot, h.Record)
-	for _, g := range s.all()[1:] {
-		if g.node.Gate != nil {
-			g.node.Gate.Meet(h.From, h.Boot, h.GroupRecords[g.name])
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	last := s.hellos[h.From]
+	s.hellos[h.From] = h
+	s.first.node.Meet(h.From, h.Boot, h.Record)
+	for _, g := range s.additional {
+		if record := h.GroupRecords[g.name]; last == nil || last.Boot != h.Boot ||
+			!reflect.DeepEqual(record, last.GroupRecords[g.name]) {
+			g.node.Meet(h.From, h.Boot, record)
 		}
 	}
 }
 
-// recordChanged announces the new record of a group, and applies it.
-func (s *Set) recordChanged(changed *group) {
-	s.first.node.Peers.ResendHello()
-	changed.node.FollowGate()
-	if changed != s.first {
-		return
+// viewChanged announces a group's record if it has changed.
+func (s *Set) viewChanged(was, is *founders.View) {
+	if !reflect.DeepEqual(was.Record, is.Record) {
+		s.first.node.Peers.ResendHello()
 	}
-	record := s.first.node.Gate.Record()
+}
+
+// firstViewChanged is viewChanged for the first group, on which the other groups depend.
+func (s *Set) firstViewChanged(was, is *founders.View) {
+	s.viewChanged(was, is)
 	for _, g := range s.all()[1:] {
-		if g.node.Gate == nil {
-			continue
-		}
-		if record.HasData {
-			g.node.Gate.Inherit(record.Voters)
-		}
-		g.node.FollowGate()
+		g.node.FollowFirst()
 	}
 }

@@ -48,14 +48,16 @@ type Set struct {
 	refusedGroups sync.Once // logs that a custom store cannot hold the catalog's groups
 
 	mu         sync.RWMutex
-	additional []*group // sorted by name; guarded by mu
+	additional []*group                     // sorted by name; guarded by mu
+	hellos     map[raft.NodeID]*peers.Hello // the last one from each peer; guarded by mu
 }
 
 // New returns a Set whose first group is served by service, and adds the routes of /v1/groups to
 // service. It does no I/O.
 func New(cfg *Config, service *api.Service) *Set {
 	s := &Set{first: &group{name: wire.FirstGroup, cfg: *cfg, api: service},
-		log: cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
+		hellos: map[raft.NodeID]*peers.Hello{},
+		log:    cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
 	service.AwaitGroups = s.awaitMembersSynced
 	service.Mounted = []api.Mount{
 		{Pattern: "GET /v1/groups", Internal: true,
@@ -71,7 +73,7 @@ func New(cfg *Config, service *api.Service) *Set {
 // been read. If Open fails, it closes all stores.
 func (s *Set) Open(ctx context.Context, m machine.StateMachine, transport *peers.Peers,
 	loaded func()) (*loop.Node, error) {
-	s.first.machine, s.first.onRecordChange = m, s.recordChanged
+	s.first.machine, s.first.cfg.Node.OnViewChange = m, s.firstViewChanged
 	transport.Announce, transport.Meet = s.announce, s.meet
 	err := s.first.open(ctx, loaded, func(st store.Store) *peers.Peers {
 		transport.Book.Load()
@@ -118,9 +120,7 @@ func (s *Set) openAdditional(ctx context.Context) error {
 // openGroup recovers or creates an additional group. It neither starts the group nor adds it to s.
 func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (*group, error) {
 	g := &group{name: name, cfg: s.first.cfg.forGroup(name, f, s.first.boot), boot: s.first.boot}
-	if s.first.node.MachineType.Name != "kv" { // there is no catalog; see openAdditional
-		g.onRecordChange = s.recordChanged
-	}
+	g.cfg.Node.First, g.cfg.Node.OnViewChange = s.first.node, s.viewChanged
 	g.cfg.Node.Failure = nil
 	// All groups share a disk, so the failure of one group stops the whole server.
 	g.cfg.Node.Fatal = func(err error) {
@@ -196,11 +196,17 @@ func (s *Set) find(name string) *group {
 	return s.additional[i]
 }
 
+// insert adds a group, and tells it what the server already knows about its peers.
 func (s *Set) insert(g *group) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	i, _ := slices.BinarySearchFunc(s.additional, g.name, byName)
 	s.additional = slices.Insert(s.additional, i, g)
+	for _, h := range s.hellos {
+		g.node.Meet(h.From, h.Boot, h.GroupRecords[g.name])
+	}
+	g.node.FollowFirst()
+	s.first.node.Peers.ResendHello()
 }
 
 func byName(g *group, name string) int { return strings.Compare(g.name, name) }

@@ -4,73 +4,114 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// This file applies the decisions of the node's founders.Gate to its core.
+// This file passes inputs to the node's founders.Gate, and carries out its decisions. Only the node
+// loop uses the gate. Other goroutines read its published view.
 
-// admits reports whether the node may receive a message, judging by the records of the two servers.
-func (n *Node) admits(m *raft.Message) bool {
-	if n.FirstGate != nil && n.FirstGate.Refuses(m.From) {
-		return false
+// openGate gives the gate its first input, and saves its file. It must be called only after the
+// state machine has restored the snapshot, which shows that the machine fits the data.
+func (n *Node) openGate(st *raft.Status) {
+	n.Gate.Observe(n.Clock(), st)
+	if file := n.Gate.NextSave(); file != nil {
+		n.fileSaved(file.Write(n.FS, n.Dir)) // a server must start even on a full disk
 	}
-	if n.Gate == nil {
-		return true
-	}
-	if n.hasData {
-		return n.Gate.Admit(m)
-	}
-	// Earlier inputs of this iteration may win an election, and so create the first entry.
-	n.stepHost()
-	n.reportData(new(n.host.Status()))
-	admitted := n.Gate.Admit(m)
-	n.followGate(n.now)
-	return admitted
+	n.Gate.Steer(n.host)
+	n.gateView.Store(n.Gate.View())
 }
 
-// reportData tells the gate when the log is no longer empty.
-func (n *Node) reportData(st *raft.Status) {
-	if n.Gate != nil && !n.hasData && st.Last.Index > 0 {
-		n.hasData = true
-		n.Gate.SetHasData()
+// Meet passes a peer's record to the gate. record is nil if the peer has announced none.
+func (n *Node) Meet(id raft.NodeID, boot uint32, record *wire.Record) {
+	n.postToGate(func() { n.Gate.Meet(id, boot, record) })
+}
+
+// FollowFirst passes the current view of the server's first group to the gate.
+func (n *Node) FollowFirst() { n.postToGate(func() { n.Gate.FollowFirst(n.First.View()) }) }
+
+func (n *Node) postToGate(input func()) {
+	n.Post(func(raft.Time) {
+		n.prepareGate()
+		input()
+		n.followGate()
+	})
+}
+
+// admit asks the gate what to do with a message.
+func (n *Node) admit(m *raft.Message) founders.Verdict {
+	n.prepareGate()
+	verdict := n.Gate.Admit(m)
+	n.followGate()
+	return verdict
+}
+
+// prepareGate brings the gate of an empty node up to date. Earlier inputs of this iteration may win
+// an election, and so create the first entry.
+func (n *Node) prepareGate() {
+	if !n.Gate.View().Record.HasData {
+		n.stepHost()
+		n.Gate.Observe(n.now, new(n.currentStatus()))
 	}
 }
 
-// FollowGate passes a change of the gate, or of that of the first group, on to the core.
-func (n *Node) FollowGate() { n.Post(n.followGate) }
-
-func (n *Node) followGate(raft.Time) {
-	if n.Gate == nil {
+// followGate carries out what the gate has decided.
+func (n *Node) followGate() {
+	n.Gate.Steer(n.host)
+	if file := n.Gate.NextSave(); file != nil {
+		n.background.Go(func() {
+			err := file.Write(n.FS, n.Dir)
+			n.Post(func(raft.Time) { n.fileSaved(err) })
+		})
+	}
+	was, is := n.View(), n.Gate.View()
+	if was == is {
 		return
 	}
-	record := n.Gate.Record()
-	if n.Gate.Waiting() || !record.HasData && n.FirstGate != nil && n.FirstGate.Waiting() {
-		n.host.Abstain()
-	} else {
-		n.host.Join(record.Voters)
+	n.gateView.Store(is)
+	for _, m := range is.Differences {
+		switch {
+		case slices.Contains(was.Differences, m):
+		case m.Refused:
+			n.Log.Error(m.Text, "node", n.id.String(), "peer", m.Peer.String())
+		default:
+			n.Log.Warn(m.Text, "node", n.id.String(), "peer", m.Peer.String())
+		}
 	}
-	n.hasData = n.hasData || record.HasData
+	n.OnViewChange(was, is)
 }
 
-// Record returns the record of this node's group, or nil if it has none of its own.
-func (n *Node) Record() *wire.Record {
-	if n.Gate == nil {
-		return nil
+// fileSaved handles the result of writing the founders file.
+func (n *Node) fileSaved(err error) {
+	if err != nil && !n.gateFailing {
+		n.Log.Warn("could not record the cluster's initial voters and its state machine; the "+
+			"server keeps trying", "node", n.id.String(), "err", err.Error())
 	}
-	record := n.Gate.Record()
-	record.Voters = slices.Clone(record.Voters)
+	n.gateFailing = err != nil
+	for _, m := range n.Gate.Saved(err) {
+		n.deliver(&m)
+	}
+}
+
+// View returns the latest view of the node's gate.
+func (n *Node) View() *founders.View { return n.gateView.Load() }
+
+// Record returns a copy of the record of this node's group.
+func (n *Node) Record() *wire.Record {
+	record := n.View().Record
+	record.Voters, record.Members = slices.Clone(record.Voters), slices.Clone(record.Members)
 	return &record
 }
 
 // Mismatches returns the differences between this node's record and those of its peers. For an
-// additional group, it includes those of the first group.
+// additional group, those of the first group take precedence.
 func (n *Node) Mismatches() (all []wire.Mismatch) {
-	if n.FirstGate != nil {
-		all = n.FirstGate.Mismatches(n.Peers.Connected)
+	if n.First != nil {
+		all = n.First.Mismatches()
 	}
-	if n.Gate != nil && len(all) == 0 {
-		all = n.Gate.Mismatches(n.Peers.Connected)
+	if len(all) == 0 {
+		all = n.View().Mismatches(n.Peers.Connected)
 	}
 	return all
 }

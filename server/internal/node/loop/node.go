@@ -21,6 +21,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/events/stream"
+	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/internal/node/watch"
 	"github.com/raftarium/raftarium/store"
 )
@@ -33,6 +34,7 @@ type Node struct {
 
 	// Other goroutines may read these fields.
 	status     atomic.Pointer[raft.Status]
+	gateView   atomic.Pointer[founders.View]
 	leadership atomic.Pointer[leadership]
 	level      atomic.Uint32 // see Level
 	applyLag   applyLag
@@ -74,7 +76,7 @@ type Node struct {
 	lastWrite   raft.WriteID // the last write submitted to the store
 	durable     raft.WriteID
 	levels      levelState
-	hasData     bool          // see wire.Record.HasData
+	gateFailing bool          // the last write of the founders file has failed
 	space       diskState     // free disk space
 	settled     chan struct{} // set during HandOver; closed once the whole log is committed
 	steppedDown chan struct{} // set by StepDown; closed once the node is not the leader
@@ -180,14 +182,20 @@ func (n *Node) startRequest(r *Request) {
 	}
 }
 
-// deliver passes a peer's message to the host, unless fault injection has cut that link.
+// deliver passes a peer's message to the host, unless the link is cut or the gate objects.
 func (n *Node) deliver(m *raft.Message) {
-	switch {
-	case n.draining != nil || n.err != nil:
+	if n.draining != nil || n.err != nil {
 		return
-	case n.cutFrom[m.From] || !n.admits(m):
+	}
+	verdict := founders.Drop
+	if !n.cutFrom[m.From] {
+		verdict = n.admit(m)
+	}
+	if verdict == founders.Drop {
 		id := trace.EventID{Node: m.From, Boot: m.FromBoot, N: m.ID}
 		n.host.Tell(n.now, id, trace.Dropped{Msg: id, Why: trace.DropCut})
+	}
+	if verdict != founders.Deliver {
 		return
 	}
 	n.stats.messages++
@@ -232,6 +240,8 @@ func (n *Node) step() {
 	}
 	n.drops = n.drops[:0]
 	st := n.currentStatus()
+	n.Gate.Observe(n.now, &st)
+	n.followGate()
 	if st != *n.status.Load() {
 		n.publishStatus(n.status.Load(), &st)
 	}
@@ -243,7 +253,8 @@ func (n *Node) step() {
 	if n.steppedDown != nil && n.hasSteppedDown() {
 		closeOnce(n.steppedDown)
 	}
-	if n.draining != nil && (n.durable >= n.lastWrite && n.host.Job() == nil || n.err != nil) {
+	if n.draining != nil &&
+		(n.durable >= n.lastWrite && n.host.Job() == nil && !n.Gate.Saving() || n.err != nil) {
 		closeOnce(n.draining)
 	}
 	n.flush()
@@ -252,12 +263,11 @@ func (n *Node) step() {
 
 // publishStatus reacts to a change of the node's status, and makes it visible to other goroutines.
 func (n *Node) publishStatus(was, is *raft.Status) {
-	n.reportData(is)
 	n.setLeader(is.Leader)
 	n.reporter.logLeader(is.Leader, is.Term)
 	n.logSkipped(was, is)
 	n.Meter.Timeouts(was, is)
-	if was.Unlisted != is.Unlisted {
+	if was.Unlisted != is.Unlisted && is.Unlisted != 0 {
 		n.logUnlisted(is.Unlisted)
 	}
 	if was.Doubtful && !is.Doubtful {

@@ -32,9 +32,11 @@ type Config struct {
 	MachineType MachineType // set by New, unless it has a name
 	StoreKind   string      // the result of Store.Kind; set by New
 
-	// Gate decides which servers this group exchanges messages with; nil if the group has no record
-	// of its own. FirstGate is the gate of the server's first group; nil in that group.
-	Gate, FirstGate *founders.Gate
+	// Gate decides whether the node may campaign, and whose messages it accepts. The node loop calls
+	// OnViewChange after the gate's view has changed.
+	Gate         *founders.Gate
+	OnViewChange func(was, is *founders.View)
+	First        *Node // the node of the server's first group; nil in that group
 
 	SnapshotEvery uint64 // number of applied entries between snapshots
 	SnapshotBytes uint64 // bytes of the log between snapshots
@@ -111,6 +113,7 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 	n.initChanges()
 	status := h.Node().Status()
 	n.status.Store(&status)
+	n.openGate(&status)
 	c.Meter.Timeouts(&raft.Status{}, &status)
 	n.levels.bodies.Store = c.Store
 	n.publishLevel()
@@ -144,7 +147,6 @@ func (n *Node) Start(im *raft.Image) {
 	n.Peers.Configure(n.now, n.status.Load().Config)
 	n.tick()
 	n.reviewLevels()
-	n.followGate(n.now)
 	n.host.Start(n.now, im)
 	go n.run()
 	if n.worker != nil {

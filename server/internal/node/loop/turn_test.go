@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
@@ -30,8 +31,12 @@ func newStill(t *testing.T) *still {
 	st, sockets := store.NewMemory(), wsconn.NewSockets()
 	sockets.Close() // its links dial nobody
 	var im raft.Image
-	var err error
-	s.Node, err = New(&Config{Raft: timing, Store: st, Machine: machine.NewKV(), Log: log,
+	gate, _, err := (&founders.Start{Settings: founders.Settings{Raft: timing}, Image: &im}).Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Node, err = New(&Config{Gate: gate, OnViewChange: func(_, _ *founders.View) {},
+		Raft: timing, Store: st, Machine: machine.NewKV(), Log: log,
 		Meter: metrics.New(&metrics.Config{}), Clock: func() raft.Time { return s.read() },
 		Peers: &peers.Peers{Self: peers.Hello{From: 1}, Log: log, Sockets: sockets,
 			Book: address.New(1, log, nil, "", func() {}, nil, nil)}}, &im)

@@ -51,7 +51,7 @@ type Hello struct {
 	Address   string                 `json:"address,omitempty"`
 	Addresses map[raft.NodeID]string `json:"addresses,omitempty"`
 	// Record is the sender's record of its cluster. GroupRecords holds those of the additional
-	// groups that have their own, by name. Release 0.6 and earlier send neither.
+	// groups, by name. Release 0.6 and earlier send neither, and 0.7 omits groups from the catalog.
 	Record       *wire.Record            `json:"record,omitempty"`
 	GroupRecords map[string]*wire.Record `json:"groupRecords,omitempty"`
 }

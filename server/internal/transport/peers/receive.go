@@ -76,13 +76,19 @@ func (p *Peers) Greet(h Hello) error {
 	return nil
 }
 
-// checkRecords returns an error if a hello has a list of initial voters that no server can have.
+// checkRecords returns an error if a hello has a list of servers that no server can have.
 func checkRecords(h *Hello) error {
 	for _, r := range append(slices.Collect(maps.Values(h.GroupRecords)), h.Record) {
-		if r == nil || len(r.Voters) == 0 {
+		if r == nil {
 			continue
 		}
-		if _, err := (&raft.Configuration{Voters: r.Voters}).Pack().Unpack(); err != nil {
+		if slices.ContainsFunc(r.Members, func(id raft.NodeID) bool {
+			return id == 0 || id >= raft.FirstOutsider
+		}) || len(r.Members) > address.MaxServers {
+			return fmt.Errorf("%v sent an invalid list of members", h.From)
+		}
+		_, err := (&raft.Configuration{Voters: r.Voters}).Pack().Unpack()
+		if err != nil && len(r.Voters) > 0 {
 			return fmt.Errorf("%v sent invalid initial voters: %w", h.From, err)
 		}
 	}

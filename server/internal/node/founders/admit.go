@@ -1,0 +1,92 @@
+package founders
+
+// This file decides which messages the core receives.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/mismatch"
+)
+
+// Verdict says what to do with a message.
+type Verdict uint8
+
+// The verdicts.
+const (
+	Deliver Verdict = iota
+	Drop
+	Deferred // the Gate keeps the message, and Saved returns it
+)
+
+// Admit passes a peer's message, and decides whether the core may receive it.
+func (g *Gate) Admit(m *raft.Message) Verdict {
+	if g.view.Refuses(m.From) || g.first != nil && g.first.Refuses(m.From) || // 15, 16
+		g.isIntruder(m) { // 17
+		return Drop
+	}
+	g.compareLogs(m)
+	if !fromLeader(m) {
+		return Deliver
+	}
+	// A leader's first messages can overtake its announcement that it has data.
+	if r := g.recordOf(m.From); r != nil && mismatch.VotersDiffer(&g.view.Record, r) &&
+		(g.hasData() || !r.HasData) {
+		return Drop
+	}
+	if g.heardAt = g.now; g.hasData() {
+		return Deliver
+	}
+	g.adoptVotersOf(m.From) // 7
+	if !g.mayStore(m) {     // 8
+		return g.disk.postpone(m)
+	}
+	return Deliver
+}
+
+func fromLeader(m *raft.Message) bool {
+	kind := m.Body.Kind()
+	return kind == raft.KindAppendEntries || kind == raft.KindInstallSnapshot
+}
+
+// isIntruder reports whether a message could let a server of a second cluster depose a working
+// leader. If the initial voters cannot be compared, such a server looks like a member that was added
+// while this server was away. This server then loses its leader, and admits the other after a delay.
+func (g *Gate) isIntruder(m *raft.Message) bool {
+	st := &g.status
+	if m.From == st.Leader || g.config.Member(m.From) || !fromLeader(m) && m.Term <= st.Term ||
+		!g.hasData() || g.waiting() || st.Doubtful || !g.settings.Raft.CheckQuorum {
+		return false
+	}
+	if r := g.recordOf(m.From); r != nil && r.Voters != nil &&
+		slices.Equal(r.Voters, g.file.Voters) {
+		return false
+	}
+	delay := g.settings.Raft.Caution + 2*g.settings.Raft.ElectionMax
+	return st.Role == raft.Leader || g.now-g.heardAt < delay ||
+		st.Quiescent && g.first != nil && !slices.Contains(g.first.Record.Members, m.From)
+}
+
+func (g *Gate) adoptVotersOf(leader raft.NodeID) {
+	var voters []raft.NodeID
+	if r := g.recordOf(leader); r != nil {
+		voters = r.Voters
+	}
+	if g.file.Unconfirmed || !slices.Equal(g.file.Voters, voters) {
+		g.file.Voters, g.file.Unconfirmed = voters, false
+		g.decide()
+	}
+}
+
+// mayStore reports whether an empty server may store what a leader sends. After a crash, it must
+// find the right initial voters, and know that it may have only a part of the log. A log of one
+// entry cannot be partial, so the first start of a cluster does not wait for the disk.
+func (g *Gate) mayStore(m *raft.Message) bool {
+	a, isAppend := m.Body.(*raft.AppendEntries)
+	suffices := func(f *File) bool {
+		return slices.Equal(f.Voters, g.file.Voters) &&
+			(len(f.Holders) > 0 || isAppend && a.Last == 1 && g.config.Member(m.From))
+	}
+	d := &g.disk
+	return g.settings.Dir == "" || suffices(&d.saved) && (d.saving == nil || suffices(d.saving))
+}

@@ -1,0 +1,40 @@
+// Package founders decides whether a server may campaign, and whose messages it accepts. It keeps a
+// server from founding a second cluster, and from mixing its data with that of another cluster or
+// another state machine.
+//
+// The log holds only later changes of the membership, and says nothing about the machine. Each Raft
+// group's directory therefore records the initial voters and the machine in a File, and servers
+// announce that record when they connect. A Gate draws all conclusions from the directory, the
+// settings and the peers' records. It is a deterministic state machine without locks, logging or
+// I/O, which real servers and package opsearch both run.
+//
+// A Gate is in one of three states. An empty server may found a cluster. A waiting server knows of
+// holders, which are servers that may have data that it lacks. It does not campaign, and votes only
+// for candidates with data. An established server has data, and follows Raft's own rules.
+//
+//	    state        event                                   result
+//	 1  (start)      the file lists holders                  waiting
+//	 2  (start)      no data                                 empty; the settings give the voters
+//	 3  (start)      data, and unconfirmed initial voters    they are unknown,
+//	 4                                                       unless the log proves them
+//	 5  empty        a peer announces data                   waiting for the members that it lists
+//	 6  empty        a message shows a log that is ahead     waiting for the sender
+//	 7  no data      a leader's message arrives              adopts the leader's initial voters,
+//	 8                                                       and saves the file before any entry
+//	 9  empty        it wins an election                     established; the voters are confirmed
+//	10  established  as 6, in doubt, from an unlisted peer   waiting for the sender
+//	11  waiting      it has caught up with a leader          established
+//	12  waiting      it has a vote and an entry in one term  established
+//	13  waiting      a holder announces that it is empty     one holder fewer; the last ends the wait
+//	14  waiting      a holder campaigns with no better log   the same
+//	15  any          a peer has another kind of machine      refuses the peer
+//	16  with data    a peer has data and other voters        refuses the peer
+//	17  established  an unlisted server leads or campaigns   ignores it while there is a leader
+//	18  empty        the first group has no leader           an additional group does not campaign
+//	19  empty        the first group has lost a founder      it takes that group's current voters
+//
+// Silence never ends a wait, because a partition is silent too. If the holders are gone for good,
+// an operator ends it as View.Mismatches says. Unknown initial voters match any others, and so does
+// a peer of release 0.6, which announces no record. Servers that refuse each other stay connected,
+// so that both can name both sides.
+package founders

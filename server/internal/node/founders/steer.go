@@ -1,0 +1,69 @@
+package founders
+
+// This file decides whether the core may campaign, and among which voters.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// Core receives the orders of a Gate. host.Host implements it.
+type Core interface {
+	Suspend(voters []raft.NodeID)
+	Join(voters []raft.NodeID)
+	Found(voters []raft.NodeID)
+}
+
+// order is one call to a Core.
+type order struct {
+	kind   raft.InputKind
+	voters []raft.NodeID
+}
+
+// Steer passes the current order to the core, unless the core already has it.
+func (g *Gate) Steer(core Core) {
+	switch {
+	case g.steered:
+	case g.order.kind == raft.InputSuspend:
+		core.Suspend(g.order.voters)
+	case g.order.kind == raft.InputFound:
+		core.Found(g.order.voters)
+	default:
+		core.Join(g.order.voters)
+	}
+	g.steered = true
+}
+
+// InitialVoters returns the value of raft.Config.Members.
+func (g *Gate) InitialVoters() []raft.NodeID { return g.file.initialVoters() }
+
+// expectedVoters returns the initial voters that an empty server assumes. An additional group that
+// each server creates from its own settings has those of the first group, which may be unknown.
+func (g *Gate) expectedVoters() []raft.NodeID {
+	if g.first != nil && !g.settings.FromCatalog {
+		return g.first.Record.Voters
+	}
+	return g.settings.Raft.Members
+}
+
+func (g *Gate) nextOrder() order {
+	voters := g.InitialVoters()
+	switch {
+	case g.waiting():
+		return order{raft.InputSuspend, voters}
+	case g.hasData() || !g.settings.Additional:
+		return order{raft.InputJoin, voters}
+	case g.first == nil || g.first.currentVoters == nil: // 18
+		return order{raft.InputSuspend, voters}
+	case g.file.Voters == nil || !containsAll(g.first.currentVoters, voters): // 19
+		return order{raft.InputFound, g.first.currentVoters}
+	case !slices.Equal(voters, g.settings.Raft.Members):
+		return order{raft.InputFound, voters} // a restart must not fall back to the settings
+	}
+	return order{raft.InputJoin, voters}
+}
+
+func containsAll(list, ids []raft.NodeID) bool {
+	return !slices.ContainsFunc(ids, func(id raft.NodeID) bool { return !slices.Contains(list, id) })
+}

@@ -1,0 +1,109 @@
+package founders
+
+// This file describes a Gate's state to peers, to the server's other groups and to the operator.
+
+import (
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// View is an immutable summary of a Gate, which any goroutine may read.
+type View struct {
+	Record      wire.Record     // what the server announces
+	Differences []wire.Mismatch // from the records of peers, connected or not
+	Holders     []raft.NodeID   // empty unless the server is waiting
+
+	// currentVoters is nil unless the server is an established member, and has a leader.
+	currentVoters []raft.NodeID
+	waitText      string      // explains the wait; "" if the server would not campaign anyway
+	sender        raft.NodeID // the leader that is sending the log to the waiting server, or 0
+}
+
+// View returns the current view. The pointer changes only if the content does.
+func (g *Gate) View() *View { return g.view }
+
+func (g *Gate) updateView() {
+	s, members := &g.settings, g.config.Members()
+	v := &View{Holders: union(g.file.Holders),
+		Record: wire.Record{Voters: g.file.Voters, Machine: s.Machine, Wraps: s.Wraps,
+			HasData: g.hasData()}}
+	if g.waiting() {
+		members, v.waitText = union(members, v.Holders, []raft.NodeID{g.id}), g.describeWait()
+		if !g.goal.reached && slices.Contains(v.Holders, g.status.Leader) {
+			v.sender = g.status.Leader
+		}
+	} else if g.status.Leader != 0 && g.config.Member(g.id) && !g.config.Joint() {
+		v.currentVoters = g.config.Voters
+	}
+	if g.hasData() {
+		v.Record.Members = members
+	}
+	for _, p := range g.peers {
+		if p.record == nil {
+			continue
+		}
+		if m := mismatch.Compare(mismatch.Server{ID: g.id, Record: v.Record},
+			mismatch.Server{ID: p.id, Record: *p.record}); m != nil {
+			v.Differences = append(v.Differences, *m)
+		}
+	}
+	if !reflect.DeepEqual(v, g.view) {
+		g.view = v
+	}
+}
+
+// describeWait says why a waiting server does not campaign, and how the wait ends.
+func (g *Gate) describeWait() string {
+	id, dir := g.id, g.settings.Dir
+	if g.hasWrongVoters() {
+		return fmt.Sprintf("%v has the wrong initial voters: it lists %s, but its leader is %v. It "+
+			"does not campaign. Stop it, move its data directory aside, and start it with the "+
+			"cluster's initial voters in --peers or Config.Members", id,
+			humanize.List(g.file.Configured), g.goal.leader)
+	}
+	if !g.config.Voter(id) {
+		return ""
+	}
+	holders, remedy := humanize.List(g.file.Holders), "restart "+id.String()
+	if slices.Contains(g.file.Holders, id) {
+		holders = "other servers"
+	}
+	if dir != "" {
+		if g.hasData() {
+			dir = filepath.Join(dir, FileName)
+		}
+		remedy = fmt.Sprintf("stop %v, move %s aside, and start it again", id, dir)
+	}
+	return fmt.Sprintf("%v does not campaign until it has caught up with a leader, because %s may "+
+		"have data that it lacks. Start and connect the cluster's members, and add %v if it is "+
+		"not one of them. Only if that data is lost for good or not wanted: stop any server that "+
+		"still has it, and then %s", id, holders, id, remedy)
+}
+
+// Refuses reports whether all messages of a peer are refused.
+func (v *View) Refuses(id raft.NodeID) bool {
+	return slices.ContainsFunc(v.Differences, func(m wire.Mismatch) bool {
+		return m.Peer == id && m.Refused
+	})
+}
+
+// Mismatches returns the differences from the peers for which connected returns true. It also
+// explains a wait, unless a leader is already sending the log.
+func (v *View) Mismatches(connected func(raft.NodeID) bool) (all []wire.Mismatch) {
+	for _, m := range v.Differences {
+		if connected(m.Peer) {
+			all = append(all, m)
+		}
+	}
+	if v.waitText != "" && !connected(v.sender) {
+		all = append(all, wire.Mismatch{Text: v.waitText})
+	}
+	return all
+}
