@@ -1,0 +1,77 @@
+package opsearch
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/founders"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// currentGate drives the real founders.Gate, as the node loop of a server does.
+type currentGate struct {
+	*founders.Gate
+	r           *replica
+	view, first *founders.View // as last announced, and as last passed to FollowFirst
+}
+
+func openCurrent(r *replica, cfg *raft.Config, im *raft.Image) gate {
+	start := founders.Start{File: founders.Parse(r.dir.founders, "kv"), Image: im,
+		Whole: func(e raft.Entry) (raft.Entry, error) { return e, nil },
+		Settings: founders.Settings{Raft: *cfg, Dir: dirName, Machine: "kv",
+			Additional: r.group > 0, FromCatalog: r.group > 0 && r.Start.Catalog}}
+	if r.checksFlags() && start.File.Contradicts(cfg.Members) != nil {
+		r.refuseFlags()
+	}
+	r.guessed = r.guessed || r.dir.writer == Release07 && start.HasData() &&
+		start.File.Voters != nil && !slices.Equal(start.File.Voters, r.histories[r.group].founders)
+	g, _, err := start.Open()
+	if err != nil {
+		panic(err) // all servers have the same state machine
+	}
+	cfg.Members, r.dir.writer = g.InitialVoters(), Current
+	return &currentGate{Gate: g, r: r}
+}
+
+func (g *currentGate) record() *wire.Record { return &g.View().Record }
+
+func (g *currentGate) meet(id raft.NodeID, boot uint32, record *wire.Record) {
+	g.Meet(id, boot, record)
+}
+
+func (g *currentGate) admit(m *raft.Message) bool { return g.Admit(m) == founders.Deliver }
+
+func (g *currentGate) update() {
+	r := g.r
+	g.Observe(r.now, &r.status)
+	if first := r.server.replicas[0].gate.(*currentGate); first != g && first.view != g.first {
+		g.first = first.view
+		g.FollowFirst(g.first)
+	}
+	g.Steer(r.host)
+	if file := g.NextSave(); file != nil && g.view == nil { // a server waits for this at its start
+		g.saved(file)
+	} else if file != nil {
+		r.later(fileWriteDelay, func() {
+			r.writesLeft--
+			g.saved(file)
+		})
+	}
+	was := g.view
+	if g.view = g.View(); was == nil ||
+		was != g.view && !reflect.DeepEqual(was.Record, g.view.Record) {
+		r.server.announce()
+	}
+}
+
+func (g *currentGate) saved(file *founders.File) {
+	g.r.dir.founders = string(file.Encode())
+	for _, m := range g.Saved(nil) {
+		g.r.receive(&m)
+	}
+}
+
+func (g *currentGate) mismatches() []wire.Mismatch {
+	return g.View().Mismatches(func(id raft.NodeID) bool { return g.r.connected(id, g.r.server.id) })
+}

@@ -1,0 +1,185 @@
+package opsearch
+
+// This file ends a run: it starts and connects all members, and requires every group to commit.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+const (
+	recoveryTime = 20 * raft.Second
+	maxRemedies  = groups * maxServers
+)
+
+// allMembers returns the servers that must run: the members of the committed configurations, and of
+// the later ones in their logs. Without a cluster, it returns the servers in the first list.
+func (c *cluster) allMembers() (all []raft.NodeID) {
+	for group := range c.histories {
+		for _, config := range append(c.uncommittedConfigs(group), c.histories[group].config) {
+			all = union(all, config.Members())
+		}
+	}
+	if c.histories[0].last() > 0 {
+		return all
+	}
+	for _, s := range c.servers {
+		all = union(all, s.list)
+	}
+	return union(all, c.founders)
+}
+
+func (c *cluster) finish() {
+	c.logf("FINISH")
+	for _, s := range c.servers {
+		if s.isolated {
+			s.apply(Move{Verb: "reconnect"})
+		}
+	}
+	c.startMembers()
+	c.runUntil(moveTime, c.idle)
+	for _, s := range c.servers {
+		lacksFlag := c.added != nil && !c.Start.Catalog && s.replicas[1] == nil
+		if s.release() < c.Tested || lacksFlag {
+			if s.install(Current); s.running() {
+				c.runUntil(moveTime, c.idle)
+			}
+		}
+	}
+	for !c.commits() && !c.result.ended() {
+		if c.result.Remedies == maxRemedies || !c.applyRemedy() {
+			if c.lostHalf {
+				c.exclude(halfLost)
+			}
+			c.fail("no dead end", "the members do not all commit, and no advice helps")
+			return
+		}
+		c.result.Remedies++
+	}
+	c.checkAgreement()
+}
+
+func (c *cluster) startMembers() {
+	for _, id := range c.allMembers() {
+		if s := c.server(id); !s.running() {
+			if s.list == nil {
+				s.list = c.founders
+			}
+			s.start()
+		}
+	}
+}
+
+// commits reports whether all members of all groups recover and commit a new write.
+func (c *cluster) commits() bool {
+	c.startMembers()
+	if !c.runUntil(recoveryTime, c.recovered) {
+		return false
+	}
+	c.writeAll()
+	return c.runUntil(recoveryTime, c.recovered)
+}
+
+func (c *cluster) groupCount() int {
+	if c.added == nil || c.Start.Catalog && !c.histories[0].has(c.added.entry) {
+		return 1
+	}
+	return groups
+}
+
+// recovered reports whether all groups have the same members, which have all caught up.
+func (c *cluster) recovered() bool {
+	for group := range c.groupCount() {
+		leader := c.leader(group)
+		if leader == nil || leader.status.Config != c.leader(0).status.Config {
+			return false
+		}
+		for _, id := range leader.members {
+			if r := c.server(id).replicas[group]; r == nil || !r.follows(leader) ||
+				r.status.Config != leader.status.Config || r.refusesMember() {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (r *replica) refusesMember() bool {
+	return slices.ContainsFunc(r.gate.mismatches(), func(m wire.Mismatch) bool {
+		return m.Refused && r.config.Member(m.Peer)
+	})
+}
+
+// checkAgreement checks that all members have the committed log.
+func (c *cluster) checkAgreement() {
+	for r := range c.replicas {
+		if h := &c.histories[r.group]; h.config.Member(r.server.id) && !r.agreesUpTo(h.last()) {
+			c.fail("safe", "%v has another log than its leader in group %d", r.server.id, r.group)
+		}
+	}
+}
+
+// applyRemedy follows the advice in one message of a member, and reports whether there was any.
+func (c *cluster) applyRemedy() bool {
+	for _, refused := range []bool{true, false} {
+		for r := range c.replicas {
+			for _, m := range r.gate.mismatches() {
+				if m.Refused == refused && c.isMember(r.server.id) && r.followAdvice(m) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// followAdvice does what a message says, if the message's condition holds for this replica. Like an
+// operator, it knows how the cluster was founded, and which servers still have data.
+func (r *replica) followAdvice(m wire.Mismatch) bool {
+	s, h := r.server, &r.histories[r.group]
+	says := func(words string) bool { return strings.Contains(m.Text, words) }
+	ownHistory := m.Refused && !s.stray && !r.cluster.server(m.Peer).stray && h.last() > 0
+	if ownHistory && (!r.guessed || r.Tested == Release07) && r.status.Last.Index > 1 &&
+		r.cluster.server(m.Peer).dirs[r.group].lastIndex() > 1 {
+		r.fail("no false refusal", "%v and %v refuse each other", s.id, m.Peer)
+	}
+	wrongRecord := m.Refused && !slices.Equal(r.gate.record().Voters, r.founders)
+	switch {
+	case wrongRecord && ownHistory && r.guessed && !r.dir.movedFile && says("file founders aside"),
+		!m.Refused && says("founders aside") && r.hasNewestLog():
+		s.stop()
+		r.dir.founders, r.dir.movedFile = "", true
+	case wrongRecord && says("data directory aside"), says("has the wrong initial voters"):
+		s.wipe()
+		s.list = r.founders
+	case !m.Refused && says("move "+dirName+" aside") && r.hasNewestLog():
+		for _, other := range r.servers {
+			if !r.isMember(other.id) {
+				other.stop()
+			}
+		}
+		if s.stop(); r.group == 0 {
+			s.wipe()
+		}
+		*r.dir = directory{founding: r.dir.founding}
+	default:
+		return false
+	}
+	r.logf("REMEDY for %v in group %d: %s", s.id, r.group, m.Text)
+	s.start()
+	return true
+}
+
+// dirName is the name of every directory in the servers' messages.
+const dirName = "DIR"
+
+// hasNewestLog reports whether no member has more data than this replica.
+func (r *replica) hasNewestLog() bool {
+	return r.leader(r.group) == nil && !slices.ContainsFunc(r.allMembers(),
+		func(id raft.NodeID) bool {
+			return r.cluster.server(id).dirs[r.group].lastIndex() > r.dir.lastIndex()
+		})
+}

@@ -1,0 +1,233 @@
+package opsearch
+
+// This file tracks what each group has committed, and decides whether a second history is a failure
+// or lies outside the failure model.
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/mismatch"
+)
+
+// The entries of "Failures that are not tolerated" in docs/failure-model.md.
+const (
+	allCopiesLost  = "Every server that stored a write loses it"
+	noContact      = "lose their data, and no current member contacts"
+	halfLost       = "Half of the voters in an uncommitted configuration lose data"
+	secondCluster  = "Empty servers with a wrong list of initial voters found a second cluster"
+	wrongList      = "A member lists the wrong initial voters in a cluster that has run release 0.6"
+	earlierRelease = "A server runs release 0.7 or earlier while it is empty or catching up"
+)
+
+// history is what one group of the original cluster has committed.
+type history struct {
+	marks    []raft.Mark        // of each entry, from index 1
+	founders []raft.NodeID      // the voters of the first leader
+	config   raft.Configuration // as of the last entry
+	leader   raft.NodeID        // committed the last entry
+}
+
+func (h *history) last() raft.Index { return raft.Index(len(h.marks)) }
+
+func (h *history) has(m raft.Mark) bool { return m.Index <= h.last() && h.marks[m.Index-1] == m }
+
+func (c *cluster) fail(property, format string, args ...any) {
+	if !c.result.ended() {
+		c.result.Property, c.result.Failure = property, fmt.Sprintf(format, args...)
+	}
+}
+
+func (c *cluster) exclude(entry string) {
+	if !c.result.ended() {
+		c.result.Excluded = entry
+	}
+}
+
+func (c *cluster) isMember(id raft.NodeID) bool { return slices.Contains(c.allMembers(), id) }
+
+// agreesUpTo reports whether the replica has the committed entries up to an index.
+func (r *replica) agreesUpTo(index raft.Index) bool {
+	mark, held := r.host.Node().MarkAt(index)
+	return index == 0 || index < r.status.Base.Index || held && r.histories[r.group].has(mark)
+}
+
+// checkElection checks Leader Completeness. The new leader has already appended its first entry.
+func (r *replica) checkElection() {
+	r.logf("%v leads group %d in term %d with %v", r.server.id, r.group, r.status.Term, r.config)
+	if last := r.histories[r.group].last(); r.status.Last.Index <= last || !r.agreesUpTo(last) {
+		r.forked()
+	}
+}
+
+// checkCommit adds the entries that a leader has committed to the history.
+func (r *replica) checkCommit() {
+	h, commit := &r.histories[r.group], r.status.Commit
+	if h.last() > 0 && (!r.agreesUpTo(min(commit, h.last())) ||
+		h.marks[h.last()-1].Term == r.status.Term && h.leader != r.server.id) {
+		r.forked()
+	}
+	if r.server.stray || r.result.ended() || commit <= h.last() {
+		return
+	}
+	if h.last() == 0 {
+		if h.founders = r.config.Voters; r.group == 0 {
+			r.founders = h.founders
+		} else if r.server.release() == Release06 && !slices.Equal(h.founders, r.founders) &&
+			!r.Start.Catalog && !slices.Equal(h.founders, r.histories[0].config.Voters) {
+			r.exclude(wrongList)
+		}
+	}
+	for h.last() < commit {
+		mark, _ := r.host.Node().MarkAt(h.last() + 1)
+		h.marks = append(h.marks, mark)
+	}
+	h.config, _ = r.host.Node().ConfigAt(commit).Unpack()
+	h.leader = r.server.id
+}
+
+// checkInitialVoters checks that a replica whose log has no configuration uses that of the founders,
+// unless it knows that it must not campaign.
+func (r *replica) checkInitialVoters() {
+	h := &r.histories[r.group]
+	if r.status.Last.Index == 0 || h.last() == 0 || r.server.stray || !r.ran06 ||
+		r.status.Last.Index != h.last() || !r.agreesUpTo(h.last()) ||
+		slices.Equal(r.config.Voters, h.config.Voters) {
+		return
+	}
+	if g, ok := r.gate.(*currentGate); !ok || g.view.Holders == nil {
+		r.exclude(wrongList)
+	}
+}
+
+// forked handles a leader that lacks committed entries. The run continues only if that leader has
+// founded a second cluster without any member of the first.
+func (r *replica) forked() {
+	if r.server.stray {
+		return
+	}
+	entry := r.forkCause()
+	switch {
+	case entry == "":
+		r.fail("safe", "%v leads group %d without its committed entries", r.server.id, r.group)
+	case r.isMember(r.server.id) || r.server.dirs[0].lastIndex() > 0:
+		r.exclude(entry)
+	default:
+		r.logf("%v has founded a second cluster", r.server.id)
+		r.server.stray = true
+	}
+}
+
+// forkCause returns the entry of the failure model that allows this replica to lead without the
+// committed entries, or "" if there is none.
+func (r *replica) forkCause() string {
+	h := &r.histories[r.group]
+	contacted, older := false, false
+	for _, id := range r.members {
+		d := &r.cluster.server(id).dirs[r.group]
+		if d.image.Term == r.status.Term && d.image.Vote == r.server.id {
+			contacted = contacted || slices.ContainsFunc(d.contacts, h.config.Member)
+			older = older || d.ranOlder
+		}
+	}
+	switch {
+	case r.lostHalf && r.status.Last.Index > 1:
+		return halfLost
+	case older && (contacted || r.status.Last.Index > 1):
+		return earlierRelease
+	case contacted || r.status.Last.Index > 1:
+		return ""
+	case slices.Equal(r.config.Voters, h.founders):
+		return noContact
+	}
+	return secondCluster
+}
+
+// uncommittedConfigs returns the configurations that are in some log, but not in the history.
+func (c *cluster) uncommittedConfigs(group int) (all []raft.Configuration) {
+	h := &c.histories[group]
+	for _, s := range c.servers {
+		for _, e := range s.dirs[group].image.Entries {
+			if e.Kind == raft.EntryConfig && !s.stray &&
+				(e.Index > h.last() || h.marks[e.Index-1].Term != e.Term) {
+				config, _ := raft.Packed(e.Data).Unpack()
+				all = append(all, config)
+			}
+		}
+	}
+	return all
+}
+
+// checkLosses records whether half of the voters of an uncommitted configuration have lost data.
+func (c *cluster) checkLosses() {
+	for group := range c.histories {
+		for _, config := range c.uncommittedConfigs(group) {
+			lost := 0
+			for _, id := range config.Voters {
+				if d := &c.server(id).dirs[group]; d.wiped && (d.image.Term == 0 || d.image.Forgot) {
+					lost++
+				}
+			}
+			c.lostHalf = c.lostHalf || 2*lost >= len(config.Voters)
+		}
+	}
+}
+
+// noteContact records that a server with data has contacted the replica, once the replica has had
+// the time to persist that.
+func (r *replica) noteContact(id raft.NodeID) {
+	if d := r.dir; !slices.Contains(d.contacts, id) && !r.cluster.server(id).stray {
+		r.later(2*fileWriteDelay+networkDelay, func() { d.contacts = append(d.contacts, id) })
+	}
+}
+
+// checkSender checks an admitted message, which may come from the leader of the other cluster.
+func (r *replica) checkSender(m *raft.Message) {
+	sender := r.cluster.server(m.From)
+	if !fromLeader(m) || sender.stray == r.server.stray || sender.replicas[r.group] == nil {
+		return
+	}
+	ours, theirs := r.gate.record(), sender.replicas[r.group].gate.record()
+	leader := r.leader(r.group)
+	switch empty := r.status.Last.Index == 0; {
+	case empty && r.server.dirs[0].lastIndex() == 0 && !r.isMember(r.server.id):
+		r.server.stray = true
+	case empty || r.server.release() < Current:
+		r.exclude(secondCluster)
+	case theirs != nil && mismatch.VotersDiffer(ours, theirs):
+		r.fail("no false refusal", "%v accepts %v of another cluster", r.server.id, m.From)
+	case sender.stray && leader != nil && r.follows(leader) && !r.config.Member(m.From):
+		r.fail("honest", "%v has a leader, but accepts the non-member %v", r.server.id, m.From)
+	default:
+		r.exclude(secondCluster)
+	}
+}
+
+// checkSurvivors is called after a wipe. If no data is left at all, the operator is starting again,
+// and the run continues with an empty history.
+func (c *cluster) checkSurvivors() {
+	hasData := func(s *server) bool {
+		return s.dirs[0].lastIndex()+s.dirs[1].lastIndex() > 0 ||
+			s.running() && s.replicas[0].status.Last.Index > 0
+	}
+	if !slices.ContainsFunc(c.servers, hasData) && (c.added == nil || !c.Start.Catalog) {
+		c.histories = [groups]history{}
+		for _, s := range c.servers {
+			s.dirs[0].contacts, s.dirs[1].contacts = nil, nil
+		}
+	}
+	for group, h := range c.histories {
+		if h.last() > 0 && !slices.ContainsFunc(h.config.Voters, func(id raft.NodeID) bool {
+			return c.server(id).dirs[group].holds(h.marks[h.last()-1])
+		}) {
+			c.exclude(allCopiesLost)
+		}
+	}
+}
+
+func (d *directory) holds(m raft.Mark) bool {
+	base := d.image.Base.Index
+	return m.Index <= base ||
+		m.Index <= d.lastIndex() && d.image.Entries[m.Index-base-1].Term == m.Term
+}

@@ -1,0 +1,229 @@
+package opsearch
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// replica is one Raft group on a running server. It is the environment of its host.
+type replica struct {
+	*cluster
+	server *server
+	group  int
+	dir    *directory
+	host   *host.Host
+	gate   gate
+
+	status   raft.Status
+	config   raft.Configuration // status.Config, unpacked
+	members  []raft.NodeID      // of config
+	incoming []byte             // the received part of a snapshot
+}
+
+var _ host.Env = (*replica)(nil)
+
+// gate is the code with which one release decides who may vote.
+type gate interface {
+	record() *wire.Record
+	meet(id raft.NodeID, boot uint32, record *wire.Record)
+	admit(m *raft.Message) bool
+	// update is called before and after each step of the host.
+	update()
+	mismatches() []wire.Mismatch
+}
+
+// open starts a replica, and returns the initial voters that its core uses.
+func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
+	c, d := s.cluster, &s.dirs[group]
+	r := &replica{cluster: c, server: s, group: group, dir: d}
+	d.used, d.ranOlder = true, d.ranOlder || s.release() < c.Tested
+	im := d.image
+	im.Entries = slices.Clone(im.Entries)
+	if im.Term == 0 && !isNew {
+		im.AddDamage(raft.DamageEmpty)
+	}
+	cfg := host.ServerConfig(raft.DefaultConfig())
+	cfg.Group, cfg.ID, cfg.Boot = raft.GroupID(group+1), s.id, s.boot
+	cfg.Members, cfg.Seed = list, c.Seed<<1|uint64(group)
+	// Small batches let a restart leave a server with a part of the log.
+	cfg.MaxBatch, cfg.MaxInflight, cfg.KeepBytes = 1, 1, 0
+	cfg.Heartbeat, cfg.CatchUp = 50*raft.Millisecond, 2*raft.Second
+	switch s.release() {
+	case Release06:
+		r.gate = open06(r, &cfg)
+	case Release07:
+		r.gate = open07(r, &cfg)
+	case Current:
+		r.gate = openCurrent(r, &cfg, &im)
+	}
+	var err error
+	r.host, err = host.New(cfg, host.Options{}, im, d.snapshot, machine.NewKV(), r)
+	if err != nil {
+		panic(err)
+	}
+	s.replicas[group] = r
+	r.observe()
+	r.gate.update()
+	for id, h := range s.hellos {
+		if h != nil {
+			r.meet(raft.NodeID(id), h)
+		}
+	}
+	r.gate.update()
+	r.host.Start(c.now, &im)
+	return cfg.Members
+}
+
+// checksFlags reports whether 'raftarium serve' compares --peers with this replica's directory.
+func (r *replica) checksFlags() bool { return r.group == 0 && !r.server.embedded() }
+
+func (r *replica) refuseFlags() {
+	r.fail("reversible", "release %v refuses the unchanged flags of %v", r.server.release(),
+		r.server.id)
+}
+
+func (r *replica) step() {
+	r.gate.update()
+	r.host.Do(r.now)
+	r.observe()
+	r.gate.update()
+	r.checkInitialVoters()
+}
+
+func (r *replica) observe() {
+	role, commit, config := r.status.Role, r.status.Commit, r.status.Config
+	if r.status = r.host.Status(); r.status.Config != config {
+		r.config, _ = r.status.Config.Unpack() // the core has validated it
+		r.members = r.config.Members()
+	}
+	if r.status.Role == raft.Leader && role != raft.Leader {
+		r.checkElection()
+	}
+	if r.status.Role == raft.Leader && r.status.Commit > commit {
+		r.checkCommit()
+	}
+}
+
+// follows reports whether the replica has fully caught up with a leader, which may be itself.
+func (r *replica) follows(leader *replica) bool {
+	return (r == leader || r.connected(r.server.id, leader.server.id)) && !r.status.Doubtful &&
+		r.status.Leader == leader.server.id && r.status.Commit == leader.status.Last.Index
+}
+
+func (r *replica) reachesQuorum() bool {
+	reached := 0
+	for _, id := range r.config.Voters {
+		if id == r.server.id || r.connected(id, r.server.id) {
+			reached++
+		}
+	}
+	return 2*reached > len(r.config.Voters)
+}
+
+func (r *replica) meet(id raft.NodeID, h *hello) {
+	record := h.records[r.group]
+	if r.gate.meet(id, h.boot, record); record != nil && record.HasData {
+		r.noteContact(id)
+	}
+}
+
+func (r *replica) receive(m *raft.Message) {
+	if vote, ok := m.Body.(*raft.RequestVote); fromLeader(m) || ok && vote.LastIndex > 0 {
+		r.noteContact(m.From)
+	}
+	if r.gate.admit(m) {
+		r.checkSender(m)
+		r.gate.update()
+		r.host.Deliver(r.now, *m, 0)
+	}
+	r.step()
+}
+
+func fromLeader(m *raft.Message) bool {
+	return m.Body.Kind() == raft.KindAppendEntries || m.Body.Kind() == raft.KindInstallSnapshot
+}
+
+// write proposes a command.
+func (r *replica) write() {
+	command := machine.Command{Op: machine.OpPut, Key: "writer", Value: r.server.id.String()}
+	r.host.Request(r.now, trace.EventID{}, "put", "", "", command.Encode())
+	r.step()
+}
+
+// later calls f and steps the host after a delay, unless the server has stopped by then.
+func (r *replica) later(delay raft.Time, f func()) {
+	r.after(delay, func() {
+		if r.server.replicas[r.group] == r {
+			f()
+			r.step()
+		}
+	})
+}
+
+// Send implements host.Env.
+func (r *replica) Send(m raft.Message) raft.Time {
+	r.transmit(m.From, m.To, networkDelay, func() {
+		if to := r.cluster.server(m.To).replicas[r.group]; to != nil {
+			to.receive(&m)
+		}
+	})
+	return 0
+}
+
+// Save implements host.Env.
+func (r *replica) Save(w raft.Write) {
+	r.later(logWriteDelay, func() {
+		if w.Chunk != nil {
+			r.incoming = slices.Concat(r.incoming[:w.Chunk.Offset], w.Chunk.Data)
+		}
+		if w.Finish != nil {
+			r.dir.snapshot = r.incoming
+		}
+		r.dir.image.Save(&w)
+		r.host.Saved(r.now, w.ID)
+		r.writesLeft--
+	})
+}
+
+// SaveSnapshot implements host.Env.
+func (r *replica) SaveSnapshot(ref raft.SnapshotRef, data []byte) {
+	r.later(logWriteDelay, func() {
+		if ref.Index > r.dir.image.Snapshot.Index {
+			r.dir.image.Snapshot, r.dir.snapshot = ref, data
+		}
+		r.host.Snapshotted(r.now, ref)
+		r.writesLeft--
+	})
+}
+
+// Fetch implements host.Env. Every snapshot fits into one chunk.
+func (r *replica) Fetch(ref raft.ChunkRef) {
+	r.later(logWriteDelay, func() {
+		chunk := raft.Chunk{ChunkRef: ref, Gone: ref.Snapshot != r.dir.image.Snapshot}
+		if !chunk.Gone {
+			chunk.Data = r.dir.snapshot[ref.Offset:]
+		}
+		r.host.Fetched(r.now, chunk)
+	})
+}
+
+// Load implements host.Env.
+func (r *replica) Load(raft.SnapshotRef) ([]byte, error) { return r.dir.snapshot, nil }
+
+// Record implements host.Env.
+func (r *replica) Record(trace.Event) {}
+
+// Answer implements host.Env. The search treats every committed entry as acknowledged.
+func (r *replica) Answer(raft.Ref, trace.Answered, []byte) raft.Time { return 0 }
+
+// Broken implements host.Env.
+func (r *replica) Broken(b raft.Broken) {
+	if !r.server.stray {
+		r.fail("safe", "%v has stopped: %s", b.Node, b.What)
+	}
+}

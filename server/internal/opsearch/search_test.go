@@ -1,0 +1,100 @@
+package opsearch
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"maps"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+var (
+	depth     = flag.Int("depth", 1, "run every sequence of up to this many moves")
+	duration  = flag.Duration("duration", 0, "run random sequences for this long")
+	firstSeed = flag.Uint64("seed", 0, "the seed of the first random sequence")
+	maxFailed = flag.Int("failures", 3, "stop after this many failures")
+	replay    = flag.String("replay", "", "describe the run of a sequence, as a failure prints it")
+)
+
+func init() { debug.SetGCPercent(1000) } // a run allocates much, and retains little
+
+// tally counts the outcomes of runs, and reports failures.
+type tally struct {
+	t        *testing.T
+	outcomes map[string]int
+}
+
+func newTally(t *testing.T) *tally {
+	t.Parallel()
+	c := &tally{t, map[string]int{}}
+	t.Cleanup(func() {
+		for _, outcome := range slices.Sorted(maps.Keys(c.outcomes)) {
+			t.Logf("%7d %s", c.outcomes[outcome], outcome)
+		}
+	})
+	return c
+}
+
+func (c *tally) add(s Sequence, r Result) {
+	switch {
+	case r.Property != "":
+		s = s.Shorten()
+		c.t.Errorf("%s: %s\ngo test ./server/internal/opsearch -v -run Replay -replay '%v'",
+			r.Property, s.Run(nil).Failure, s)
+		if c.outcomes["failed"]++; c.outcomes["failed"] == *maxFailed {
+			c.t.FailNow()
+		}
+	case r.Excluded != "":
+		c.outcomes["excluded: "+r.Excluded]++
+	case r.Remedies > 0:
+		c.outcomes["passed after a remedy"]++
+	default:
+		c.outcomes["passed"]++
+	}
+}
+
+func parse(t *testing.T, text string) Sequence {
+	head, moves, _ := strings.Cut(text, ":")
+	s, name := Sequence{Tested: Current, Moves: ParseMoves(cmp.Or(strings.TrimSpace(moves), "none"))}, ""
+	_, err := fmt.Sscan(head, &name, &s.Seed)
+	i := slices.IndexFunc(Starts, func(s *Start) bool { return s.Name == name })
+	if err != nil || i < 0 {
+		t.Fatalf("%q does not begin with a start and a seed", text)
+	}
+	s.Start = Starts[i]
+	return s
+}
+
+func TestEveryShortSequenceKeepsTheProperties(t *testing.T) {
+	for _, start := range Starts {
+		t.Run(start.Name, func(t *testing.T) {
+			c := newTally(t)
+			for s, r := range (Sequence{Start: start, Tested: Current}).Extensions(*depth) {
+				c.add(s, r)
+			}
+		})
+	}
+}
+
+func TestRandomSequencesKeepTheProperties(t *testing.T) {
+	const sample = 300
+	c := newTally(t)
+	end := time.Now().Add(*duration)
+	for n := uint64(0); n < sample || time.Now().Before(end); n++ {
+		c.add(Random(*firstSeed+n, Current))
+	}
+}
+
+func TestReplay(t *testing.T) {
+	if *replay == "" {
+		t.Skip("needs -replay")
+	}
+	r := parse(t, *replay).Run(t.Output())
+	if t.Logf("%+v", r); r.Property != "" {
+		t.Fail()
+	}
+}

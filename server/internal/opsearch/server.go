@@ -1,0 +1,162 @@
+package opsearch
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// Release is the version of a server's program.
+type Release uint8
+
+// The releases, oldest first.
+const (
+	Release06 Release = iota
+	Release07
+	Current
+)
+
+// String returns the version number.
+func (r Release) String() string { return [...]string{"0.6", "0.7", "current"}[r] }
+
+// server is one machine, with its settings, its data directory and, while it runs, its replicas.
+type server struct {
+	cluster   *cluster
+	id        raft.NodeID
+	installed Release
+	list      []raft.NodeID // Config.Members; nil before the first start
+	isNew     bool          // Config.New
+	isolated  bool          // it reaches only other isolated servers
+	stray     bool          // its data is that of a second cluster
+	dirs      [groups]directory
+
+	boot      uint32
+	startedAt raft.Time
+	replicas  [groups]*replica
+	hellos    [maxServers + 1]*hello // the last one from each peer
+}
+
+// directory is the durable state of one replica.
+type directory struct {
+	image    raft.Image
+	snapshot []byte
+	founders string        // the text of the founders file
+	founding []raft.NodeID // the voters in groups/NAME.json
+
+	// These fields are known only to the search.
+	contacts  []raft.NodeID // the members with data that have contacted the server
+	used      bool          // a server has started on it
+	wiped     bool          // it has replaced an earlier directory
+	ranOlder  bool          // an earlier release than the tested one has used the directory
+	movedFile bool          // a remedy has moved the founders file aside
+	writer    Release       // the release that last wrote or checked the founders file
+}
+
+func (d *directory) lastIndex() raft.Index {
+	return d.image.Base.Index + raft.Index(len(d.image.Entries))
+}
+
+// hello is what a server announces on a connection.
+type hello struct {
+	boot    uint32
+	records [groups]*wire.Record
+}
+
+// addedGroup describes the second group. Its fields are set only if the group is in the catalog.
+type addedGroup struct {
+	catalog.Founding
+	entry raft.Mark // the entry of the first group that adds it to the catalog
+}
+
+func (s *server) running() bool    { return s.replicas[0] != nil }
+func (s *server) release() Release { return min(s.installed, s.cluster.Tested) }
+
+// embedded reports whether the server is a Go program. 'raftarium serve' checks its flags against
+// the directory, and cannot set Config.New.
+func (s *server) embedded() bool { return s.isNew || s.cluster.Start.Embedded }
+
+func (s *server) start() {
+	c := s.cluster
+	s.boot, s.startedAt = s.boot+1, c.now
+	c.logf("%v starts: release %v, list %v, New %v", s.id, s.release(), s.list, s.isNew)
+	voters := s.open(0, s.list, s.isNew)
+	if d := &s.dirs[1]; d.founding == nil && c.added != nil && !c.Start.Catalog {
+		d.founding = voters
+	}
+	if founding := s.dirs[1].founding; founding != nil {
+		s.open(1, founding, s.isNew)
+	}
+}
+
+// stop kills the server. Writes that are not durable are lost.
+func (s *server) stop() {
+	clear(s.replicas[:])
+	clear(s.hellos[:])
+	s.cluster.disconnect(s.id)
+}
+
+func (s *server) restart() {
+	s.stop()
+	s.start()
+}
+
+// wipe stops the server and gives it an empty directory.
+func (s *server) wipe() {
+	s.stop()
+	s.dirs, s.isNew, s.stray = [groups]directory{{wiped: true}, {wiped: true}}, false, false
+	s.cluster.checkSurvivors()
+}
+
+func (s *server) sendHello(to *server, delay raft.Time) {
+	h := &hello{boot: s.boot}
+	for group, r := range s.replicas {
+		if r != nil {
+			h.records[group] = r.gate.record()
+		}
+	}
+	s.cluster.transmit(s.id, to.id, delay, func() {
+		to.hellos[s.id] = h
+		for _, r := range to.replicas {
+			if r != nil {
+				r.meet(s.id, h)
+				r.step()
+			}
+		}
+	})
+}
+
+// announce sends the hello again. As on real connections, later messages can overtake it.
+func (s *server) announce() {
+	for _, to := range s.cluster.servers {
+		s.sendHello(to, 2*networkDelay)
+	}
+}
+
+// lacksGroup reports whether the server's catalog has a group that the server does not run yet.
+func (s *server) lacksGroup() bool {
+	c := s.cluster
+	return c.added != nil && c.Start.Catalog && s.running() && !s.stray && s.replicas[1] == nil &&
+		s.replicas[0].host.Applied() >= c.added.entry.Index && c.histories[0].has(c.added.entry)
+}
+
+// reconcileGroups does what groups.Set.Reconcile does on each server.
+func (c *cluster) reconcileGroups() {
+	for _, s := range c.servers {
+		if s.lacksGroup() {
+			s.dirs[1].founding = c.added.Members
+			s.open(1, c.added.Members, s.isNew || c.added.Boots[s.id] == s.boot)
+		}
+		first, r := s.replicas[0], s.replicas[1]
+		if r == nil || r.status.Role != raft.Leader || r.status.Changing || first.status.Joint ||
+			r.status.Config == first.status.Config {
+			continue
+		}
+		removed := slices.DeleteFunc(slices.Clone(r.members), first.config.Member)
+		r.host.Change(c.now, trace.EventID{},
+			raft.Change{Vote: first.config.Voters, Learn: first.config.Learners, Remove: removed})
+		r.step()
+	}
+}
