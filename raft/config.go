@@ -82,6 +82,12 @@ type Config struct {
 	// transfer would time out, the leader hands over anyway if the target has caught up.
 	AwaitProposals bool
 
+	// LimitCampaigns lets a learner or a removed server campaign only once each time that it
+	// rejects a candidate whose log is behind its own (doubt.go). Without it, such a server
+	// campaigns until it hears from a leader, which may never happen. Turn it off only to replay
+	// simulations made without it.
+	LimitCampaigns bool
+
 	// Preferred are servers that shall lead if they can, the best one first; others hand over to
 	// them when they have caught up.
 	Preferred []NodeID
@@ -148,7 +154,7 @@ type Config struct {
 func DefaultConfig() Config {
 	return Config{
 		ElectionMin: 150 * Millisecond, ElectionMax: 300 * Millisecond, Heartbeat: 30 * Millisecond,
-		PreVote: true, CheckQuorum: true, StrictRollback: true, Reelect: true,
+		PreVote: true, CheckQuorum: true, StrictRollback: true, Reelect: true, LimitCampaigns: true,
 		MaxDrift: 10_000, CatchUp: 30 * Second,
 		MaxBatch: 256, MaxBytes: 256 << 10, MaxInflight: 64, MaxWindow: 4 << 20,
 		MaxEntry: 2 << 20, MaxPending: 10_000, MaxReads: 10_000, MaxHeld: 10_000, MaxSnapshot: 3,

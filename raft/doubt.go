@@ -15,6 +15,22 @@ import "github.com/raftarium/raftarium/raft/quorum"
 // A learner campaigns if the voters cannot win without it: if all voters have lost entries that it
 // still has, it would otherwise reject them forever. It transfers leadership once it has committed
 // an entry of its term.
+//
+// A removed server does the same, because the voters may have lost the entry that removed it. No
+// leader contacts a removed server, so it cannot wait for one to end its campaigns. With
+// Config.LimitCampaigns, a rejected request therefore allows only one campaign. Voters that still
+// cannot elect a leader ask again, which allows the next one.
+
+// isNeededBy reports whether this server should campaign although it is not a voter, after it has
+// rejected a candidate for the given reason.
+func (n *Node) isNeededBy(candidate NodeID, why Reason) bool {
+	if n.role != Learner || why != WhyLogBehindTerm && why != WhyLogBehindIndex {
+		return false
+	}
+	// A candidate that has missed its own removal keeps asking even if the cluster is healthy.
+	removed := !n.conf().Member(candidate) && n.confIndex() <= n.commit
+	return !n.cfg.LimitCampaigns || !removed
+}
 
 // heardInDoubt remembers what a leader's log held at first contact: in the first append that was
 // sent to this incarnation. One that was on its way before tells less than what was acknowledged

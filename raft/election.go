@@ -98,6 +98,9 @@ func (n *Node) campaign(why Reason) {
 	case n.installing:
 		n.setDeadline(0, WhyInstalling) // its log is not what a candidate may show
 	case !n.mayCampaign():
+		if n.cfg.LimitCampaigns && n.role != n.restingRole() {
+			n.becomeFollower(n.term, 0, WhyNotVoter) // its campaign has failed
+		}
 		n.setDeadline(0, WhyNotVoter)
 	case n.mustWait():
 		n.setDeadline(0, WhyForgot)
@@ -144,6 +147,9 @@ func (n *Node) becomeCandidate(why Reason) {
 }
 
 func (n *Node) askForVotes(r *RequestVote, need WriteID) {
+	if n.cfg.LimitCampaigns {
+		n.needed = false
+	}
 	last := n.rules.LastForVotes(n.log.last(), n.cutLast, n.term)
 	r.LastIndex, r.LastTerm = last.Index, last.Term
 	for _, id := range n.conf().Members() {
@@ -212,8 +218,7 @@ func (n *Node) voteRequested(m *Message, r *RequestVote) {
 	note := Note{Kind: NoteVoteRefused, Why: why, Term: r.ForTerm, Peer: m.From, Pre: r.Pre,
 		Index: r.LastIndex, LogTerm: r.LastTerm}
 	if why != WhyNone {
-		n.needed = n.needed || n.role == Learner && (why == WhyLogBehindTerm ||
-			why == WhyLogBehindIndex)
+		n.needed = n.needed || n.isNeededBy(m.From, why)
 		n.note(note)
 		if n.rules.RefusalRestarts() {
 			n.setDeadline(m.From, why)

@@ -32,7 +32,8 @@ type Node struct {
 	// learnersAsked says that a vote is doubtful, so that learners are asked too.
 	learnersAsked bool
 	// needed says that this server, a learner, has refused a candidate whose log is behind its own:
-	// the voters may have lost what it holds, and then nobody else can win.
+	// the voters may have lost what it holds, and then nobody else can win. It is cleared when a
+	// leader is known and, with Config.LimitCampaigns, when this server starts a campaign.
 	needed  bool
 	peers   []progress
 	waiting []proposal // not yet committed, in order of their index

@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"hash/crc32"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -67,6 +68,9 @@ func Say(cfg sim.Config, bug string, at trace.Position, redo sim.Redo) (string, 
 	if bug != "" {
 		cfg.Raft.Rules, cfg.Flaw = nil, 0 // which its name says
 	}
+	if hasFixedMembers(&cfg, redo.Actions) {
+		cfg.Raft.LimitCampaigns = false // opening the link turns it on again
+	}
 	settings, err := cfg.AppendSettings(nil)
 	if err != nil {
 		return "", err
@@ -84,6 +88,16 @@ func Say(cfg sim.Config, bug string, at trace.Position, redo sim.Redo) (string, 
 			"done in this run that it must be shared as a recording", len(text), mostLink)
 	}
 	return text, nil
+}
+
+// hasFixedMembers reports whether a link's run has no membership change, so that
+// raft.Config.LimitCampaigns cannot have affected it. Such a run always opens with that setting,
+// which then applies to the visitor's own changes. Its link omits the setting, so that earlier
+// releases can still open it.
+func hasFixedMembers(cfg *sim.Config, actions []sim.Action) bool {
+	return cfg.Scenario != "swarm" && !slices.ContainsFunc(actions, func(a sim.Action) bool {
+		return a.Command.Kind == trace.CommandChange
+	})
 }
 
 // rungs gives the hashes of some copies, evenly spread.

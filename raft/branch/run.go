@@ -87,6 +87,9 @@ func configured(address string) (cfg sim.Config, l link, err error) {
 	if err := cfg.TakeSettings(l.settings); err != nil {
 		return cfg, l, err
 	}
+	if hasFixedMembers(&cfg, l.redo.Actions) {
+		cfg.Raft.LimitCampaigns = true
+	}
 	if err := l.applyInitialSettings(&cfg); err != nil {
 		return cfg, l, err
 	}

@@ -2,6 +2,7 @@ package export
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
@@ -83,6 +84,10 @@ func (r *Recording) again() (k scenario.Case, end tally, err error) {
 	k = scenario.Case{Config: c.Config(), Bug: valueIn(h.URI, "bug"), Actions: c.Actions(),
 		End: trace.Position{Events: end.events, At: end.at}}
 	k.Config.Nemesis, k.Config.Scenario = sim.Nemesis{}, ""
+	isChange := func(a sim.Action) bool { return a.Command.Kind == trace.CommandChange }
+	if !slices.ContainsFunc(k.Actions, isChange) {
+		k.Config.Raft.LimitCampaigns = false // it had no effect, so the script need not name it
+	}
 	return k, end, nil
 }
 

@@ -133,7 +133,8 @@ func DefaultConfig() Config {
 	r.Trailing = 8
 	r.MaxBatch = 64
 	r.MaxInflight = 8
-	r.StrictRollback, r.Reelect = false, false // links that do not name them were made without
+	// Links that do not name these settings were made without them.
+	r.StrictRollback, r.Reelect, r.LimitCampaigns = false, false, false
 	return Config{
 		Nodes: 5, Seed: 1, Store: "file", Machine: "kv", Scenario: "first",
 		Link:    trace.Link{Delay: 8 * raft.Millisecond, Jitter: 4 * raft.Millisecond},

@@ -58,6 +58,12 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	knob(f, 46, &r.Caution)
 	turn(f, 47, &r.StrictRollback)
 	turn(f, 48, &r.Reelect)
+	c.laterKnobs(f)
+}
+
+// laterKnobs continues knobs. Links list the settings in this order, so add new ones at the end.
+func (c *Config) laterKnobs(f func(k int, v uint64) uint64) {
+	r := &c.Raft
 	turn(f, 52, &r.Adaptive)
 	knob(f, 53, &r.QuiesceAfter)
 	knob(f, 54, &c.MaxSessions)
@@ -78,10 +84,11 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	turn(f, 67, &c.AbandonRequests)
 	turn(f, 69, &r.AwaitRecovery)
 	turn(f, 70, &r.AwaitProposals)
+	turn(f, 71, &r.LimitCampaigns)
 }
 
 // mostKnobs is above every number.
-const mostKnobs = 71
+const mostKnobs = 72
 
 func knob[T ~int | ~int64 | ~uint32 | ~uint64](f func(int, uint64) uint64, k int, v *T) {
 	*v = T(f(k, uint64(*v)))

@@ -31,7 +31,8 @@ import (
 //     for seconds, their backlog may be limited in bytes, and clients may abandon requests.
 //   - 12: a leadership transfer may wait until its target has recovered from data loss.
 //   - 13: a leadership transfer may wait for the leader's pending proposals.
-const NewestReach = 13
+//   - 14: learners and removed servers may stop campaigning when no member asks for their votes.
+const NewestReach = 14
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its
 // options, its load and its accidents are all drawn, so that each seed goes where the others do
@@ -93,6 +94,7 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 		d := drawer{rng.New(seed).Split("transfer", 0)}
 		cfg.Raft.AwaitRecovery = !d.chance(4)
 		cfg.Raft.AwaitProposals = reach > 12 && !d.chance(4)
+		cfg.Raft.LimitCampaigns = reach > 13 && !d.chance(4)
 	}
 	return cfg
 }
