@@ -41,7 +41,7 @@ type Config struct {
 	Listener net.Listener
 
 	Store  string // file (also when empty) or memory
-	Dir    string // the data directory, for the file store or CustomStore
+	Dir    string // the data directory; the memory store needs none, and refuses one with data
 	Memory uint64 // bytes that a store in memory may hold; 1 GiB when 0
 	// CustomStore, if not nil, holds the term, the vote, the log and the snapshots. It must be open
 	// and pass storetest.Run. Shutdown closes it, and so does a Start that fails. Store and Groups
@@ -167,11 +167,14 @@ func (c Config) complete() (Config, error) {
 	if c.Listener != nil {
 		c.Listen = c.Listener.Addr().String()
 	}
-	if c.Store == store.KindMemory {
-		c.Dir = ""
-	}
 	if c.FS == nil {
 		c.FS = store.OS()
+	}
+	if c.Store == store.KindMemory && c.Dir != "" {
+		if err := c.checkDirUnused(); err != nil {
+			return c, err
+		}
+		c.Dir = ""
 	}
 	if c.Log == nil {
 		c.Log = slog.Default()
@@ -200,6 +203,21 @@ func (c Config) complete() (Config, error) {
 		return c, err
 	}
 	return c, c.validate()
+}
+
+// checkDirUnused returns an error if Dir holds a server's data. The memory store would start a
+// second history beside it, which Raft could not tell from the first after a return to that data.
+func (c *Config) checkDirUnused() error {
+	// Only the identity files count, because store.Holds also matches any folder named "log". The
+	// memory store does not need the directory, so it may be missing or unreadable.
+	names, _ := c.FS.List(c.Dir)
+	if !slices.Contains(names, "meta.a") && !slices.Contains(names, "meta.b") {
+		return nil
+	}
+	return fmt.Errorf("%s holds a server's data, which the memory store would ignore: to use that "+
+		"data, remove the memory store from the settings (--store or Config.Store); to start "+
+		"without it, move the directory (--data or Config.Dir) aside, and do not use it in this "+
+		"cluster again", c.Dir)
 }
 
 func (c *Config) validate() error {

@@ -89,12 +89,12 @@ func keepCluster(dir string, fresh cluster) (cluster, error) {
 		return fresh, err
 	}
 	if held == nil || held.Store == "memory" && fresh.Store == "memory" {
-		if fresh.Store != "memory" {
+		if held == nil {
 			if err := checkNoStores(dir, fresh.ids()); err != nil {
 				return fresh, err
 			}
-			fresh.Making = true
 		}
+		fresh.Making = fresh.Store != "memory"
 		return fresh, fresh.write(dir)
 	}
 	if c := held; c.Nodes != fresh.Nodes || c.Machine != fresh.Machine || c.Store != fresh.Store {

@@ -51,6 +51,8 @@ func TestANodeWithoutItsDataIsNoVoter(t *testing.T) {
 		t.Fatal(err)
 	}
 	refused("without cluster.json", "cluster.json is missing, which names its cluster")
+	cfg.Store = "memory"
+	refused("with the memory store", "cluster.json is missing, which names its cluster")
 }
 
 // TestAnInterruptedFirstStartIsFinished cuts the making of a new cluster short.
