@@ -25,6 +25,10 @@ type Status struct {
 	Full     bool   // its disk is full: it takes nothing new from clients
 	Stopped  bool
 
+	// ConfigIndex is the index of the entry or snapshot from which Config was read, or 0 if it
+	// comes from Config.Members.
+	ConfigIndex Index
+
 	Quiescent bool // its heartbeats and timers are stopped; see Config.QuiesceAfter
 	// HeartbeatTimeout and ElectionTimeout are the timeouts in force, before randomization: how
 	// long it waits for its leader, and for an election. See Config.Adaptive.
@@ -39,7 +43,7 @@ func (n *Node) Status() Status {
 		Saved: n.log.saved(), Base: n.log.base, Snapshot: n.snapshot, Waiting: len(n.waiting),
 		Reads:  len(n.reads) + len(n.asks) + len(n.readies),
 		Config: n.packed(), Joint: n.conf().Joint(), Changing: n.change != nil,
-		Transfer: n.transfer.to,
+		Transfer: n.transfer.to, ConfigIndex: n.confIndex(),
 		Doubtful: n.doubtful, Unlisted: n.caution.unlisted, Full: n.full, Stopped: n.stopped,
 		Quiescent: n.quiescence.quiescent, HeartbeatTimeout: n.heartbeatTimeout(),
 		ElectionTimeout: n.electionTimeout()}

@@ -96,7 +96,8 @@ var addition = regexp.MustCompile(
 // its reason. The package is not supported, but it defines the JSON of the HTTP API and the frames
 // of the event stream, whose fields must be exported. Keys have the form "Type.Field".
 var wireAdditions = map[string]string{
-	"Record.Members": "an empty server must learn which servers may have the cluster's data",
+	"Record.Members":         "an empty server must learn which servers may have the cluster's data",
+	"NodeStatus.ConfigIndex": "'raftarium status' compares committed configurations",
 }
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because

@@ -97,6 +97,9 @@ type NodeStatus struct {
 	MachineError string `json:"machineError,omitempty"`
 	// MachineStuck describes a call to the state machine that has run for 2 s or more.
 	MachineStuck string `json:"machineStuck,omitempty"`
+	// ConfigIndex is the index of the entry or snapshot that holds the server's configuration, or 0
+	// for the initial voters. Release 0.7 and earlier, and 'raftarium run', do not report it.
+	ConfigIndex *raft.Index `json:"configIndex,omitempty"`
 }
 
 // TransferRequest is the JSON of POST /v1/admin/transfer: who shall lead, or 0 for whoever is best.

@@ -28,6 +28,8 @@ func statusCommand() *cobra.Command {
 			"A member has caught up when it has applied every write that preceded the command, "+
 				"and trails later ones by about a second at most. Without --group, that must "+
 				"hold in every group.",
+			"The exit status is also 1 if the cluster is split: servers refuse each other, or "+
+				"have two histories in some group.",
 			"One reachable member is enough, for example through a tunnel, because it forwards "+
 				"the requests to the others. If their reports do not show whether the cluster "+
 				"can commit or has caught up, the exit status is 4.",

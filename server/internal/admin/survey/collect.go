@@ -108,8 +108,8 @@ func (c *collector) connectedTo(id raft.NodeID) *report {
 // askMembers asks the members that have not sent their status yet, because a server reports details
 // only about itself. If every report is needed, it waits longer, and also asks the members through
 // a server that has responded.
-func (c *collector) askMembers(ctx context.Context, needed bool) {
-	members, grace := c.newest().Members, briefGrace
+func (c *collector) askMembers(ctx context.Context, members []wire.MemberStatus, needed bool) {
+	grace := briefGrace
 	if needed {
 		grace = gracePeriod
 	}

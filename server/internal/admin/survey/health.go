@@ -48,9 +48,12 @@ func (s *Survey) assess() {
 	}
 }
 
-// Inability says what a cluster cannot do if CanCommit and Unknown are both false. A leader whose
+// Inability describes a cluster's problem if CanCommit and Unknown are both false. A leader whose
 // state machine is stuck still commits entries, but does not respond to its clients.
 func (s *Survey) Inability() string {
+	if s.split {
+		return "is split"
+	}
 	if s.leaderStuck {
 		return "cannot complete writes"
 	}

@@ -52,8 +52,11 @@ type Survey struct {
 	Reporter raft.NodeID  `json:"-"`
 	Record   *wire.Record `json:"-"`
 
+	collector   *collector
+	statuses    []wire.Metadata // of all servers that responded, including non-members
 	refusals    []refusal
 	leaderStuck bool // the leader's state machine is the reason why CanCommit is false
+	split       bool // evidence of two histories is the reason
 }
 
 // Server is one member in a Survey. Nil pointer fields mean that the value is unknown.
@@ -135,7 +138,14 @@ func (c *collector) survey(ctx context.Context, d depth) *Survey {
 	details := d != leaderOnly
 	// The supervisor of 'raftarium run' (ID 0) reports on all its servers.
 	if first := c.newest(); first.ID != 0 && (details || !first.IsLeader()) {
-		c.askMembers(ctx, details)
+		c.askMembers(ctx, first.Members, details)
+	}
+	// A second leader is either deposed or has its own history. Its members show which.
+	isRival := func(r *report) bool {
+		return r.Err == nil && r.ID != 0 && r.Leader != nil && *r.Leader != c.newest().ID
+	}
+	if rival := c.find(isRival); details && rival != nil {
+		c.askMembers(ctx, rival.Members, false)
 	}
 	unheard := func(m wire.MemberStatus) bool { return !c.heard(m.ID) }
 	if d == allMetrics || details && slices.ContainsFunc(c.newest().Members, unheard) {
@@ -143,7 +153,8 @@ func (c *collector) survey(ctx context.Context, d depth) *Survey {
 	}
 	newest := c.newest()
 	s := &Survey{Cluster: newest.Cluster, Machine: newest.Machine, Store: newest.Store,
-		Term: newest.Term, Members: newest.Configuration, Local: newest.ID == 0, Pool: c.pool}
+		Term: newest.Term, Members: newest.Configuration, Local: newest.ID == 0, Pool: c.pool,
+		collector: c}
 	if newest.Leader != nil {
 		s.Leader = *newest.Leader
 	}
@@ -157,7 +168,11 @@ func (c *collector) survey(ctx context.Context, d depth) *Survey {
 		s.Servers = append(s.Servers, s.server(m, newest, c))
 	}
 	for i := range c.reports {
-		if r := &c.reports[i]; r.Err == nil && r.member == 0 {
+		r := &c.reports[i]
+		if r.Err == nil {
+			s.statuses = append(s.statuses, r.Metadata)
+		}
+		if r.Err == nil && r.member == 0 {
 			s.addresses = append(s.addresses, r.Address)
 		}
 	}

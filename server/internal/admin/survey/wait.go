@@ -19,6 +19,8 @@ import (
 // If wait is 0, it surveys once and requires only that the cluster can commit. It returns the last
 // survey, and an error that names the unmet condition. If the reports do not show whether the
 // condition is met, the error has the exit status exit.Undecided.
+//
+// With any wait, evidence of two histories in one of those groups is an error; see CheckHistories.
 func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, error) {
 	var progress Progress
 	others := otherGroups{cluster: c, groups: map[string]*otherGroup{}}
@@ -28,7 +30,8 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 			return s, err
 		}
 		if err == nil {
-			err = cmp.Or(s.RefusalOf(0), s.checkCommits())
+			err = cmp.Or(s.markSplit(s.collector.checkHistories(ctx, "", s.statuses)),
+				s.checkCommits())
 		}
 		if err != nil {
 			progress = Progress{} // its goals will be out of date when the cluster is back
@@ -39,7 +42,11 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 		if err == nil && wait > 0 && !c.NamesGroup() {
 			err = others.checkReady(ctx, s, end)
 		}
-		if err == nil || time.Now().After(end) || !timeutil.Sleep(ctx, 200*time.Millisecond) {
+		expired := time.Now().After(end)
+		if (err == nil || expired) && s != nil && !s.split && !c.NamesGroup() {
+			err = cmp.Or(s.markSplit(others.checkHistories(ctx, s)), err)
+		}
+		if err == nil || expired || !timeutil.Sleep(ctx, 200*time.Millisecond) {
 			return s, err
 		}
 		c.ForgetTimeouts()

@@ -42,7 +42,7 @@ func NodeStatusOf(st *raft.Status, store string) wire.NodeStatus {
 		VotedFor: orNull(st.Vote), CommitIndex: st.Commit, LastApplied: st.Applied,
 		LastIndex: st.Last.Index, SnapshotIndex: st.Snapshot.Index, FirstIndex: st.Base.Index + 1,
 		FirstPos: st.Base.Pos, Alive: !st.Stopped, Doubtful: st.Doubtful, DiskFull: st.Full,
-		Store: store}
+		Store: store, ConfigIndex: new(st.ConfigIndex)}
 }
 
 func orNull(id raft.NodeID) *raft.NodeID {

@@ -1,0 +1,115 @@
+package survey
+
+// This file decides whether the statuses of one Raft group show two histories.
+//
+// Different leaders or configurations alone prove nothing, because a server may be deposed, behind
+// or removed. Servers are therefore compared only with a confirmed leader: one whose term is also
+// the term of a quorum of its voters. In one history, no leader of a later term was elected before
+// those voters reported, and the confirmed leader has every entry that was committed until then.
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// CheckHistories returns an error, with the evidence and a remedy, if the statuses of one Raft
+// group show two histories: a refusal, two leaders in one term, or a server that contradicts a
+// confirmed leader. The result depends only on the arguments.
+//
+// No status in later may be older than any in earlier, because the status of a founder from before
+// its cluster grew equals that of a founder that leads alone with a new disk. If all statuses are
+// from one instant, pass them as both arguments.
+func CheckHistories(earlier, later []wire.Metadata) error {
+	leaders := map[raft.Term]raft.NodeID{}
+	for _, status := range slices.Concat(earlier, later) {
+		for _, m := range status.Mismatches {
+			if m.Refused {
+				return errors.New(m.Text)
+			}
+		}
+		for _, n := range status.Nodes {
+			if !leads(&n) {
+				continue
+			}
+			if other := leaders[n.Term]; other != 0 && other != n.ID {
+				return twoHistories("%v and %v both lead in term %d", other, n.ID, n.Term)
+			}
+			leaders[n.Term] = n.ID
+		}
+	}
+	for i := range later {
+		if !isConfirmedLeader(&later[i], later) {
+			continue
+		}
+		for j := range earlier {
+			if err := checkAgainstLeader(&later[i], &earlier[j]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func leads(n *wire.NodeStatus) bool { return n.Alive && n.Role == raft.Leader.String() }
+
+// ownStatus returns what a running server reports about itself, and otherwise the zero value.
+func ownStatus(m *wire.Metadata) *wire.NodeStatus {
+	if len(m.Nodes) != 1 || m.Nodes[0].ID != m.ID || !m.Nodes[0].Alive {
+		return &wire.NodeStatus{}
+	}
+	return &m.Nodes[0]
+}
+
+// isConfirmedLeader reports whether a server leads, and a quorum of its voters is in its term. A
+// doubtful voter does not count, because it may have forgotten a later term.
+func isConfirmedLeader(m *wire.Metadata, all []wire.Metadata) bool {
+	leader, inTerm := ownStatus(m), map[raft.NodeID]bool{}
+	for i := range all {
+		if n := ownStatus(&all[i]); n.Term == leader.Term && !n.Doubtful {
+			inTerm[n.ID] = true
+		}
+	}
+	return leads(leader) && HasQuorum(m.Configuration.Voters, m.Configuration.Outgoing, inTerm)
+}
+
+// checkAgainstLeader compares a confirmed leader's status with an earlier status of any server.
+func checkAgainstLeader(leader, other *wire.Metadata) error {
+	l, o := ownStatus(leader), ownStatus(other)
+	voters, otherVoters := leader.Configuration.Voters, other.Configuration.Voters
+	head := fmt.Sprintf("%v leads a quorum of the voters %s in term %d, but %v", l.ID,
+		humanize.List(voters), l.Term, o.ID)
+	// Until the first membership change, a follower takes the voters from its own settings.
+	follows := o.Term == l.Term && other.Leader != nil && *other.Leader == l.ID
+	switch common := min(l.CommitIndex, o.CommitIndex); {
+	case leads(o) && o.Term > l.Term:
+		return twoHistories("%s leads %s in term %d", head, humanize.List(otherVoters), o.Term)
+	case o.CommitIndex > l.LastIndex:
+		return twoHistories("%s, with the voters %s, has committed index %d, which %v lacks",
+			head, humanize.List(otherVoters), o.CommitIndex, l.ID)
+	case !follows && common >= max(1, configIndex(l), configIndex(o)) &&
+		!slices.Equal(voters, otherVoters):
+		return twoHistories("%s has committed the voters %s as of the same index, %d", head,
+			humanize.List(otherVoters), common)
+	}
+	return nil
+}
+
+// configIndex returns an index from which a server's configuration is known to be in force.
+func configIndex(n *wire.NodeStatus) raft.Index {
+	if n.ConfigIndex == nil {
+		return n.LastIndex
+	}
+	return *n.ConfigIndex
+}
+
+func twoHistories(format string, a ...any) error {
+	return fmt.Errorf("%s. The servers have two histories, which cannot be merged. Decide which "+
+		"one to keep, and leave its servers running. Stop the other servers, move their data "+
+		"directories aside, and start them without --new or Config.New. Add those that are not "+
+		"members with 'raftarium members add'", fmt.Sprintf(format, a...))
+}
