@@ -45,6 +45,10 @@ const (
 	InputLeave
 	InputSuspend // see Suspend
 	InputFound   // see Found
+	// InputMachineBusy reports that a machine which runs asynchronously has spent the time Took on
+	// reads or snapshots. A host that can observe a running call passes it instead of
+	// InputServedReads, and also while the call is still running.
+	InputMachineBusy
 )
 
 // Input is one thing that happened to a node. Each kind uses the fields named at it, and no other.
@@ -61,7 +65,7 @@ type Input struct {
 	Chunk    *Chunk       // InputChunk
 	Change   *Change      // InputChange, InputJoin, InputSuspend, InputFound
 	Spare    uint64       // InputShort: how many bytes a snapshot from the leader may have
-	Took     Time         // InputServedReads
+	Took     Time         // InputServedReads, InputMachineBusy
 }
 
 // Chunk is a piece of a snapshot on its way between the host's disk and a message.

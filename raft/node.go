@@ -353,6 +353,8 @@ func (n *Node) take(in *Input) {
 		}
 	case InputServedReads:
 		n.machineServedReads(in.Took)
+	case InputMachineBusy:
+		n.machineWasBusy(in.Took)
 	case InputStuckRead:
 		n.probeMachines()
 	case InputChunk:

@@ -174,7 +174,7 @@ func (n *Node) notifyLeader() {
 func (n *Node) wakes(in *Input) bool {
 	switch in.Kind {
 	case InputWake, InputSaved, InputApplied, InputSnapshotted, InputProgress, InputCompact,
-		InputQueued, InputServedReads, InputLowSpace:
+		InputQueued, InputServedReads, InputMachineBusy, InputLowSpace:
 		return false
 	case InputReceive:
 		switch in.Message.Body.(type) {

@@ -16,6 +16,10 @@ package raft
 // for a transfer, and is never avoided.
 //
 // A fixed timeout would move leadership in circles when one command is slow everywhere.
+//
+// Reads and snapshots also delay the leader's machine, but that load would only move to the
+// successor. The machine may therefore lag by the time that it has spent on them, as long as it
+// keeps making progress. The host stops reporting that time if such a call hangs.
 
 // After a voter has reached the leader's goal, the leader's machine gets as much time again as the
 // voter needed, within these limits.
@@ -34,6 +38,25 @@ type machineGoal struct {
 type ownMachine struct {
 	goal    machineGoal
 	aheadAt Time // when a voter was first seen to have reached the goal; 0 if none has
+
+	applied  Index // the applied index at the previous heartbeat
+	activeAt Time  // when the machine last applied an entry, or was busy with a read or a snapshot
+
+	// A machine can need several goals to work off the entries that accumulated while it was busy.
+	// These fields are therefore reset only when no voter is ahead of it.
+	busy            Time // the time spent on reads and snapshots
+	earlierPatience Time // the patience for the previous goal
+}
+
+// patience returns how much longer than a voter the machine may take to reach its goal.
+func (m *ownMachine) patience() Time {
+	voterTook := m.aheadAt - m.goal.setAt
+	return min(max(voterTook, m.earlierPatience, minMachinePatience), maxMachinePatience)
+}
+
+// deadline returns the time at which the machine counts as stuck or much too slow.
+func (m *ownMachine) deadline() Time {
+	return min(max(m.aheadAt, m.activeAt), m.aheadAt+m.busy) + m.patience()
 }
 
 // peerMachine is a leader's measurement of a member's state machine.
@@ -86,9 +109,16 @@ func (n *Node) voterHasApplied(index Index) bool {
 // leader's machine has been behind that of a voter for long enough.
 func (n *Node) assessMachine() {
 	m := &n.ownMachine
+	if n.applied != m.applied {
+		m.applied, m.activeAt = n.applied, n.now
+	}
 	switch {
 	case n.applied >= m.goal.index:
-		*m = ownMachine{goal: machineGoal{index: n.applying, setAt: n.now}}
+		next := ownMachine{goal: machineGoal{index: n.applying, setAt: n.now}, applied: n.applied}
+		if m.busy > 0 && n.voterHasApplied(n.applied+1) {
+			next.busy, next.earlierPatience = min(m.busy, maxMachinePatience), m.patience()
+		}
+		*m = next
 		return
 	case m.aheadAt == 0:
 		if n.voterHasApplied(m.goal.index) {
@@ -96,8 +126,7 @@ func (n *Node) assessMachine() {
 		}
 		return
 	}
-	patience := min(max(m.aheadAt-m.goal.setAt, minMachinePatience), maxMachinePatience)
-	if n.now < m.aheadAt+patience || n.stopping {
+	if n.now < m.deadline() || n.stopping {
 		return
 	}
 	if p := n.successorAhead(m.goal.index); p != nil {
@@ -122,8 +151,14 @@ func (n *Node) successorAhead(index Index) (best *progress) {
 	return best
 }
 
-// machineServedReads does not count the time that a leader's machine has spent on reads. Clients
-// read at the leader, so that load would only move to the successor.
+// machineWasBusy records time that this server's machine has spent on reads or snapshots.
+func (n *Node) machineWasBusy(took Time) {
+	n.ownMachine.busy += took
+	n.ownMachine.activeAt = n.now
+}
+
+// machineServedReads discounts the time of finished reads from the current goal. It replaces
+// machineWasBusy if the host cannot observe a running call, as in the simulator.
 func (n *Node) machineServedReads(took Time) {
 	m := &n.ownMachine
 	m.goal.setAt = min(m.goal.setAt+took, n.now)
@@ -132,8 +167,9 @@ func (n *Node) machineServedReads(took Time) {
 	}
 }
 
-// probeMachines is called when a read has occupied this server's machine for a long time. Machines
-// can be compared only if there is something to apply, so an idle leader appends a no-op.
+// probeMachines is called when a read or a snapshot has occupied this server's machine for a long
+// time. Machines can be compared only if there is something to apply, so an idle leader appends a
+// no-op.
 func (n *Node) probeMachines() {
 	if n.role == Leader && n.applied == n.log.lastIndex() && len(n.conf().Voters) > 1 &&
 		!n.transfer.active() && !n.noRoom {

@@ -52,6 +52,26 @@ func TestALeaderWhoseApplyHangsHandsOverAndSaysWhy(t *testing.T) {
 	}
 }
 
+func TestALeaderWithALongReadWarnsButStays(t *testing.T) {
+	c := newCounters(t, 3, false)
+	leader := c.servers[1]
+	blocked, release := c.hooks[1].block("Read", 1)
+	go leader.Read(t.Context(), nil)
+	c.until("Read is blocked", blocked)
+	proposed := inBackground(func() error {
+		_, _, err := leader.Propose(t.Context(), []byte("+"))
+		return err
+	})
+	c.awaitLog(1, `until it does" node=S1 method=Read`)
+	c.until("Read has run for longer than Apply may", func() bool {
+		return !strings.Contains(leader.Metadata().Nodes[0].MachineStuck, "for 2 s")
+	})
+	release()
+	if err := receive(t, "Propose", proposed); err != nil || c.hooks[1].logged("transferring") {
+		t.Errorf("S1 has handed over, or Propose has failed: %v", err)
+	}
+}
+
 func TestAFollowerIsNotReadyUntilItHasCaughtUpAfterASnapshot(t *testing.T) {
 	c := newCounters(t, 3, false)
 	c.compactWithout(3)

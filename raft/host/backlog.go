@@ -24,6 +24,9 @@ import (
 
 // MachineRunner is an Env that can run the state machine outside the Raft loop. A Job calls the
 // Env's LoadBody, Load, OpenSnapshot and OpenIncoming from the goroutine that runs it.
+//
+// If it also has the method Applying() bool, which reports whether the machine is in a call of
+// Apply, a read or a snapshot may run for 15 s before it causes a leadership transfer.
 type MachineRunner interface {
 	// RunsMachine reports whether the Env runs this host's machine. It is called once, by New. If
 	// it returns true, the host treats the machine as opaque: it manages no sessions or TTLs.
@@ -58,8 +61,9 @@ type backlog struct {
 	jobQueries int // how many of the first queries are part of the Job
 	jobBegan   raft.Time
 
-	readsDue    raft.Time // see watchReads; 0 unless the Job has reads
-	handingOver bool      // see observeHandover
+	readsDue    raft.Time // see watchReads; 0 unless the Job has reads or a busyWatch
+	busy        busyWatch
+	handingOver bool // see observeHandover
 }
 
 // query is a read or an inspection.
@@ -175,6 +179,7 @@ func (h *Host) dispatch() {
 	}
 	if len(j.calls) > 0 {
 		b.jobBegan = h.now
+		h.watchBusy()
 		h.runner.RunMachine()
 	}
 }

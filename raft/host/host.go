@@ -324,6 +324,7 @@ func (h *Host) Do(now raft.Time) {
 	defer h.catch()
 	h.now = now
 	h.expirer.clock.advance(now)
+	h.sampleBusy()
 	h.stepAll()
 	if !h.broken && h.compactTo != 0 {
 		h.advanceCompaction()

@@ -115,7 +115,7 @@ func (h *Host) JobDone(now raft.Time) {
 		h.finishCalls(j.calls[:j.done])
 	}
 	skipped := b.jobQueries
-	b.jobQueries, b.readsDue = 0, 0
+	b.jobQueries, b.readsDue, b.busy = 0, 0, busyWatch{}
 	if !h.broken {
 		h.dropAbandonedQueries(skipped)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -80,11 +81,101 @@ func TestALeaderStaysIfAllMachinesAreAboutEquallySlow(t *testing.T) {
 	}
 }
 
-func TestAnIdleLeaderWhoseMachineHangsInAReadHandsOver(t *testing.T) {
-	g := newTimedGroup(t, host.Options{}, nil)
-	g.servers[0].read = forever
-	g.read(g.servers[0])
-	g.run(8*second, nil)
+// longCalls start a call of the given duration on the machine of S1.
+var longCalls = map[string]func(*timedGroup, raft.Time){
+	"read": func(g *timedGroup, takes raft.Time) {
+		g.servers[0].read = takes
+		g.read(g.servers[0])
+	},
+	"backup": func(g *timedGroup, takes raft.Time) {
+		g.servers[0].snapshot = takes
+		g.servers[0].h.Inspect(func(m machine.StateMachine, _ raft.Mark) { m.Snapshot() })
+	},
+	"snapshot": func(g *timedGroup, takes raft.Time) {
+		g.servers[0].snapshot = takes
+		if err := g.servers[0].h.Compact(); err != nil {
+			g.t.Fatal(err)
+		}
+	},
+}
+
+// writeEvery makes one write per interval during span.
+func (g *timedGroup) writeEvery(interval, span raft.Time) {
+	for range span / interval {
+		g.writeOnce()
+		g.run(interval, nil)
+	}
+}
+
+func (g *timedGroup) setApply(takes raft.Time) {
+	for _, s := range g.servers {
+		s.apply = takes
+	}
+}
+
+func TestABusyMachineIsNotTakenForAStuckOne(t *testing.T) {
+	for name, test := range map[string]struct {
+		takes     raft.Time
+		meanwhile func(*timedGroup)
+		leader    raft.NodeID
+	}{
+		"hangs on an idle leader": {forever, func(g *timedGroup) {
+			g.run(15*second, nil)
+			g.wantLeader(1, 1)
+			g.run(3*second, nil)
+		}, 2},
+		"hangs under writes": {forever, func(g *timedGroup) {
+			g.writeEvery(second, 15*second)
+			g.wantLeader(1, 1)
+			g.writeEvery(second, 3*second)
+		}, 2},
+		"is followed by long reads without a pause": {4 * second, func(g *timedGroup) {
+			for range 10 {
+				longCalls["read"](g, 4*second)
+			}
+			g.writeEvery(second, 50*second)
+		}, 1},
+		"leaves a long backlog": {14 * second, func(g *timedGroup) {
+			g.setApply(70 * milli)
+			g.writeEvery(100*milli, 60*second)
+		}, 1},
+		"delays entries that are slow everywhere": {8 * second, func(g *timedGroup) {
+			g.setApply(3 * second)
+			g.writeEvery(second, 2*second)
+			g.run(15*second, nil)
+		}, 1},
+		"is followed by a hung Apply": {10 * second, func(g *timedGroup) {
+			g.servers[0].apply = forever
+			g.writeEvery(second, 10*second)
+			g.wantLeader(1, 1)
+			g.run(2500*milli, nil)
+		}, 2},
+		"does not excuse a slow Apply after catching up": {10 * second, func(g *timedGroup) {
+			g.writeEvery(second, 11*second)
+			g.wantLeader(1, 1)
+			g.servers[0].apply = 500 * milli
+			g.writeEvery(50*milli, 5*second)
+		}, 2},
+	} {
+		for kind, begin := range longCalls {
+			t.Run("a "+kind+" "+name, func(t *testing.T) {
+				g := newTimedGroup(t, host.Options{SnapshotEvery: 1 << 20}, nil)
+				begin(g, test.takes)
+				g.run(50*milli, nil)
+				test.meanwhile(g)
+				g.wantLeader(test.leader, raft.Term(test.leader))
+			})
+		}
+	}
+}
+
+func TestApplyAndSnapshotInOneJobHaveTheirOwnLimits(t *testing.T) {
+	g := newTimedGroup(t, host.Options{SnapshotEvery: 1}, nil)
+	g.servers[0].snapshot = 4 * second
+	g.writeEvery(5*second, 5*second)
+	g.wantLeader(1, 1)
+	g.servers[0].apply = forever
+	g.writeEvery(second, 3*second)
 	g.wantLeader(2, 2)
 }
 

@@ -31,8 +31,15 @@ func (m timedMachine) Apply(e raft.Entry) []byte {
 
 func (m timedMachine) Read(query []byte) []byte {
 	m.server.busy += m.server.read
+	m.server.afterApply = m.server.read
 	m.server.reads++
 	return m.StateMachine.Read(query)
+}
+
+func (m timedMachine) Snapshot() []byte {
+	m.server.busy += m.server.snapshot
+	m.server.afterApply = m.server.snapshot
+	return m.StateMachine.Snapshot()
 }
 
 func (m timedMachine) Restore(snapshot []byte) error {
@@ -47,13 +54,22 @@ func (m timedMachine) Clone() machine.StateMachine {
 // timedServer is a host whose machine runs outside the loop.
 type timedServer struct {
 	*outside
-	apply, read, restore raft.Time // how long each call takes
+	apply, read, snapshot, restore raft.Time // how long each call takes
 
-	running bool      // the calls of a Job have been made
-	busy    raft.Time // the time until they return
-	reads   int
-	down    bool
+	running    bool      // the calls of a Job have been made
+	busy       raft.Time // the time until they return
+	afterApply raft.Time // the last part of that time, which a read or a snapshot takes
+	reads      int
+	down       bool
 }
+
+// timedRunner is the Env of a timedServer.
+type timedRunner struct {
+	manualRunner
+	server *timedServer
+}
+
+func (r timedRunner) Applying() bool { return r.server.busy > r.server.afterApply }
 
 // timedGroup is three servers with a real server's settings, and a clock. S1 leads at first.
 type timedGroup struct {
@@ -69,7 +85,7 @@ func newTimedGroup(t *testing.T, opt host.Options, adjust func(*raft.Config)) *t
 			adjust(&cfg)
 		}
 		h, err := host.New(cfg, opt, raft.Image{}, nil, timedMachine{machine.NewKV(), s},
-			manualRunner{s.outside, map[raft.Index][]byte{}})
+			timedRunner{manualRunner{s.outside, map[raft.Index][]byte{}}, s})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -110,6 +126,7 @@ func (g *timedGroup) run(span raft.Time, each func()) {
 func (g *timedGroup) work(s *timedServer) {
 	for s.busy == 0 && s.h.Job() != nil {
 		if s.running = !s.running; s.running {
+			s.afterApply = 0
 			s.h.Job().Run(func() bool { return s.busy == 0 })
 		} else {
 			s.h.JobDone(g.now)

@@ -34,6 +34,12 @@ func (e env) RunsMachine() bool { return e.worker != nil }
 // RunMachine implements host.MachineRunner.
 func (e env) RunMachine() { e.worker.jobs <- e.host.Job() }
 
+// Applying implements the optional method of host.MachineRunner.
+func (e env) Applying() bool {
+	call := e.stuckWatch.calls.sample()
+	return call.number != 0 && call.method == "Apply"
+}
+
 // LoadBody implements host.MachineRunner.
 func (e env) LoadBody(entry raft.Entry) ([]byte, error) {
 	return readStore(e.Node, func() ([]byte, error) {
