@@ -28,6 +28,11 @@ const defaultShutdownTimeout = 30 * time.Second
 //     views that it has taken (see machine.CloneReleaser and machine.ReleasingViewer).
 //   - StepClose: The store is closed, but never during a call to it.
 //
+// Propose and Read keep waiting through a handover or an election. They fail once the server has
+// been connected to neither a leader nor a quorum for one second of the shutdown, or for half of
+// the time until the deadline if that is shorter. A command that was already sent then has an
+// unknown outcome, and any other is refused.
+//
 // Shutdown returns nil only when none of the program's code is still running or will be called
 // again. The exception is a handler or a leadership listener that calls Shutdown on its own
 // goroutine: that call does not wait for it, and a handler can still respond. Other callbacks, such
@@ -57,13 +62,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	if inCallback {
 		finished = stop.done
 	}
-	var err error
-	if !stop.await(ctx, finished, expired) {
-		err = unfinished(ctx, stop.pending())
-	} else if err = stop.err; first && len(stop.interrupted) > 0 {
-		err = errors.Join(unfinished(ctx, stop.interrupted), err)
-	}
-	if err != nil {
+	if err := stop.result(ctx, first, stop.await(ctx, finished, expired)); err != nil {
 		return fmt.Errorf("server: shutting down %v: %w", s.cfg.ID, err)
 	}
 	return nil
@@ -120,6 +119,19 @@ func (s *stopper) await(ctx context.Context, finished <-chan struct{}, expired b
 		}
 	}
 	return false
+}
+
+// result returns the error of a call of Shutdown. first states that this call began the shutdown.
+func (s *stopper) result(ctx context.Context, first, finished bool) error {
+	switch handlers := s.interrupted.Load(); {
+	case first && handlers != nil && finished:
+		return errors.Join(unfinished(ctx, *handlers), s.err)
+	case first && handlers != nil && s.stage.Load().own:
+		return unfinished(ctx, *handlers) // they have left no time for the server's own work
+	case finished:
+		return s.err
+	}
+	return unfinished(ctx, s.pending())
 }
 
 // pending describes what the shutdown is waiting for.

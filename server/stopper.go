@@ -15,6 +15,8 @@ const (
 	// stepTimeout limits each wait for clients and other servers during a shutdown. Only the
 	// context limits a wait for the program's code.
 	stepTimeout = 2 * time.Second
+	// quorumTimeout is how long Propose and Read keep waiting without a connected quorum.
+	quorumTimeout = time.Second
 	// handOverInterval is the time between attempts to hand over while handlers are running.
 	handOverInterval = time.Second
 	// shutdownPollInterval is how often a shutdown checks a condition that it is waiting for.
@@ -30,9 +32,8 @@ type stopper struct {
 	done chan struct{} // closed when only callbacks that have called Shutdown are left
 	idle chan struct{} // closed when those have returned too
 
-	// These fields may be read after done is closed.
-	err         error    // from closing the stores
-	interrupted []string // the handlers that were canceled because the context ended
+	err         error                    // from closing the stores; valid after done is closed
+	interrupted atomic.Pointer[[]string] // the handlers that were canceled when the context ended
 
 	interruptOnce sync.Once
 }
@@ -87,7 +88,9 @@ func (s *stopper) interrupt() {
 			return
 		}
 		s.callbacks.Refuse()
-		s.interrupted = s.callbacks.Unanswered()
+		if names := s.callbacks.Unanswered(); len(names) > 0 {
+			s.interrupted.Store(&names)
+		}
 		s.groups.Drain()
 		s.groups.Halt()
 		s.closeListener()
@@ -108,6 +111,9 @@ func (s *stopper) refuse() {
 
 // stepDown gives up the leadership, and waits for the running handlers.
 func (s *stopper) stepDown(ctx context.Context) {
+	watching, stopWatching := context.WithCancel(ctx)
+	watched := background(func() { s.api.WatchQuorum(watching, share(ctx, quorumTimeout)) })
+	defer func() { stopWatching(); <-watched }()
 	if !s.callbacks.Running(callbacks.Handlers) {
 		s.awaitRequests(ctx)
 		s.observe(StepStepDown)

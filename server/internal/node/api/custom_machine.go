@@ -52,7 +52,7 @@ func (s *Service) proposeAtLeader(ctx context.Context, command []byte) (place Pl
 	if size > machine.MaxKey+machine.MaxValue {
 		return place, nil, respond.TooLarge("the command", size, machine.MaxKey+machine.MaxValue)
 	}
-	err = s.withLeader(ctx, func(ctx context.Context) error {
+	err = s.withQuorum(ctx, func(ctx context.Context) error {
 		remote, err := s.doOrForward(ctx, r, body, func(ctx context.Context) (err error) {
 			place, out, err = s.proposeLocal(ctx, command)
 			return err
@@ -101,7 +101,7 @@ func olderLeader() *respond.Problem {
 // Read runs a linearizable query on the state machine. See server.Server.Read.
 func (s *Service) Read(ctx context.Context, query []byte) (place Place, out []byte, err error) {
 	query = bytes.Clone(query) // a canceled read may already be running
-	err = s.withLeader(ctx, func(ctx context.Context) error {
+	err = s.withQuorum(ctx, func(ctx context.Context) error {
 		place, out, err = s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: "read",
 			Command: query})
 		return err

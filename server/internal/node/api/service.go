@@ -62,6 +62,7 @@ type Service struct {
 	cut        atomic.Pointer[wire.Cut]  // links currently cut by fault injection
 	helloEnd   atomic.Pointer[time.Time] // see helloDeadline
 	leaderConn leaderConn
+	quorum     atomic.Pointer[quorumPeriod]
 	proposals  proposalTracker
 	cluster    string     // this group's UUID; see wire.HeaderCluster
 	hostsKV    bool       // the result of IsKV
@@ -78,6 +79,7 @@ type Mount struct {
 // Open attaches the service to its node. It must be called before the first request.
 func (s *Service) Open(n *loop.Node) {
 	s.Node, s.large, s.stopping = n, semaphore.NewWeighted(maxLargeBytes), make(chan struct{})
+	s.quorum.Store(newQuorumPeriod())
 	s.cut.Store(n.Cut.OrNil())
 	s.cluster, s.hostsKV = n.Peers.Self.Cluster.String(), IsKV(n.Machine)
 }

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -57,6 +58,25 @@ func (n *Node) watchLeader() {
 			n.logLeaderless(&st, elapsed)
 		}
 	}
+}
+
+// ReachesQuorum reports whether this server is connected to its leader or to a quorum of voters. ok
+// is false if the loop stops or ctx is done first.
+func (n *Node) ReachesQuorum(ctx context.Context) (reaches, ok bool) {
+	connected := func(id raft.NodeID) bool {
+		return id == n.id || n.Peers.Connected(id) && n.MemberStatus(id).Unreachable == "" &&
+			!n.Peers.Cut[id] && !n.cutFrom[id]
+	}
+	majority := func(ids []raft.NodeID) bool {
+		missing := slices.DeleteFunc(slices.Clone(ids), connected)
+		return len(ids)-len(missing) > len(ids)/2
+	}
+	return Inspect(ctx, n, func(core *raft.Node) bool {
+		st := core.Status()
+		conf, _ := st.Config.Unpack() // cannot fail: the core has validated the configuration
+		return st.Leader != n.id && connected(st.Leader) ||
+			majority(conf.Voters) && (!conf.Joint() || majority(conf.Outgoing))
+	})
 }
 
 // isMember reports whether the server is a member of its own latest configuration.
