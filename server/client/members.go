@@ -51,6 +51,9 @@ func (c *Client) Members(ctx context.Context) ([]Member, error) {
 // AddMember is refused if another server runs at the address, or if id is a member at another
 // address. If id is a member at this address, AddMember performs the remaining steps, if any.
 //
+// To correct a mistyped address, start the server and call AddMember again. A learner gets the new
+// address if it responds there, and not at its previous one.
+//
 // Catching up can take long, so a deadline of ctx applies instead of Options.Give. If the call adds
 // the learner but cannot promote it, the error is an *UnknownError that names the cause. Call
 // AddMember again to continue, or RemoveMember to undo it.

@@ -191,6 +191,25 @@ func TestChangesOfMembersCanBeRepeated(t *testing.T) {
 	wantMembers(t, c, "S1 S2")
 }
 
+func TestAMistypedAddressCanBeCorrected(t *testing.T) {
+	t.Parallel()
+	g, ctx := newGrowing(t, server.Config{}), t.Context()
+	c, typo := dial(t, client.Options{Token: adminToken}, g.addr[1]), g.addr[4]
+	succeeds(t, c.AddLearner(ctx, 2, typo))
+	wantRefusal(t, c.AddMember(ctx, 2, g.addr[2]), http.StatusConflict, "with the same ID")
+	succeeds(t, c.RemoveMember(ctx, 2))
+	succeeds(t, c.AddLearner(ctx, 2, g.addr[2]))
+	g.start(2)
+	wantRefusal(t, c.AddMember(ctx, 2, typo), http.StatusConflict, "a member already")
+	succeeds(t, c.AddMember(ctx, 2, g.addr[2]))
+
+	// S3 knows no working address of a member, so it cannot announce its own.
+	succeeds(t, c.AddLearner(ctx, 3, typo))
+	g.config.Members = map[raft.NodeID]string{1: typo}
+	g.add(c, 3)
+	wantMembers(t, c, "S1 S2 S3")
+}
+
 func TestUnsafeChangesOfMembersAreRefused(t *testing.T) {
 	t.Parallel()
 	g, ctx := newGrowing(t, server.Config{}), t.Context()

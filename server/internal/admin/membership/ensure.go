@@ -20,17 +20,16 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// EnsureLearner is like Add, but checks that an existing learner has the given address.
+// EnsureLearner is like Add, but checks that an existing learner has, or runs at, the address.
 func (m *Changer) EnsureLearner(ctx context.Context, id raft.NodeID, addr string) error {
 	s, err := m.surveyForAdding(ctx, id, addr)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case slices.Contains(s.Members.Learners, id):
-		return m.change(ctx, fmt.Sprintf("adding %v", id),
-			wire.ChangeRequest{Learn: []raft.NodeID{id}})
 	}
-	return m.Add(ctx, s, id, addr)
+	if err := m.Add(ctx, s, id, addr); err != nil || !slices.Contains(s.Members.Learners, id) {
+		return err
+	}
+	return m.change(ctx, fmt.Sprintf("adding %v", id), wire.ChangeRequest{Learn: []raft.NodeID{id}})
 }
 
 // EnsureVoter adds and promotes a server. It skips the steps that are already done.
@@ -75,7 +74,7 @@ func (m *Changer) EnsureRemoved(ctx context.Context, id raft.NodeID) error {
 }
 
 // surveyForAdding surveys the cluster. It returns an error if addr is not valid for that cluster,
-// or if id is a member at another address.
+// or if id is a member at another address, unless it is a learner that runs only at addr.
 func (m *Changer) surveyForAdding(ctx context.Context, id raft.NodeID,
 	addr string) (*survey.Survey, error) {
 	s, err := survey.Take(ctx, m.Cluster)
@@ -92,11 +91,33 @@ func (m *Changer) surveyForAdding(ctx context.Context, id raft.NodeID,
 	case !address.Dialable(addr):
 		return nil, fmt.Errorf("the other servers cannot connect to %v at %s; use the address "+
 			"under which they reach it", id, addr)
+	case m.correctsAddress(ctx, s, id, addr):
+		// The learner may only be down, so the new address needs evidence.
+		if !m.runsAt(ctx, s, id, addr) {
+			return nil, fmt.Errorf("%v is a learner at %s, and responds neither there nor at %s; "+
+				"to correct its address, start it and repeat this call, or remove it with "+
+				"RemoveMember and add it again with the same ID", id, r.Address, addr)
+		}
 	case r != nil && r.Address != "" && !sameAddress(ctx, r.Address, addr):
 		return nil, fmt.Errorf("%v is a member already, at %s and not at %s; a new server needs "+
 			"an ID that none had before", id, r.Address, addr)
 	}
 	return s, nil
+}
+
+// correctsAddress reports whether id is a learner that has another address than addr, and does not
+// respond at that address. A mistyped address leaves such a learner behind.
+func (m *Changer) correctsAddress(ctx context.Context, s *survey.Survey, id raft.NodeID,
+	addr string) bool {
+	r := member(s, id)
+	return addr != "" && r != nil && r.Address != "" && slices.Contains(s.Members.Learners, id) &&
+		!sameAddress(ctx, r.Address, addr) && !m.runsAt(ctx, s, id, r.Address)
+}
+
+// runsAt reports whether the server id of the surveyed cluster responds at addr.
+func (m *Changer) runsAt(ctx context.Context, s *survey.Survey, id raft.NodeID, addr string) bool {
+	v := m.probe(ctx, s, addr)
+	return v.Cluster == s.Cluster && v.ID == id
 }
 
 // sameAddress reports whether two addresses are equal, or resolve to the same port and IP address.

@@ -155,11 +155,15 @@ func checkNotVoters(s *survey.Survey, ids ...raft.NodeID) error {
 }
 
 // Add adds a server as a learner, unless it is one already. s is a current survey of the cluster.
-// address is empty for a cluster of 'raftarium run', which chooses the address itself.
+// address is empty for a cluster of 'raftarium run', which chooses the address itself. An
+// existing learner gets the new address if it does not respond at its current one.
 func (m *Changer) Add(ctx context.Context, s *survey.Survey, id raft.NodeID, address string) error {
 	m.members = s.Members
-	if err := checkNotVoters(s, id); err != nil || slices.Contains(s.Members.Learners, id) {
+	if err := checkNotVoters(s, id); err != nil {
 		return err
+	}
+	if slices.Contains(s.Members.Learners, id) && !m.correctsAddress(ctx, s, id, address) {
+		return nil
 	}
 	c := wire.ChangeRequest{Learn: []raft.NodeID{id}}
 	if address != "" {
