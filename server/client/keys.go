@@ -30,7 +30,7 @@ func (e *ConditionError) Error() string {
 
 // Unwrap returns a *RefusedError with status 412.
 func (e *ConditionError) Unwrap() error {
-	return &RefusedError{Status: http.StatusPreconditionFailed, Text: e.Error()}
+	return &RefusedError{Status: http.StatusPreconditionFailed, Text: asReason(e).Error()}
 }
 
 // Create sets a key only if it does not exist. If the key exists, Create returns a *ConditionError.

@@ -204,7 +204,7 @@ func (a *acquisition) abandon(ctx context.Context, cause error) error {
 	switch {
 	case a.deletePending(cleanup) != nil:
 		return &UnknownError{fmt.Errorf("the key %q may exist until its TTL of %v has passed: %w",
-			a.key, a.ttl, cause)}
+			a.key, a.ttl, asReason(cause))}
 	case wasUnknown: // the delete has settled the outcome
 		return &RefusedError{Text: "the lock was not acquired: " + cause.Error(), cause: cause}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -47,7 +48,17 @@ func (e *UnknownError) Error() string {
 	if errors.As(e.Err, new(incompleteError)) {
 		return "client: the change is incomplete: " + e.Err.Error()
 	}
-	return "client: the outcome is unknown: " + e.Err.Error()
+	return "client: " + unknownPrefix + e.Err.Error()
+}
+
+// unknownPrefix also begins most of the texts with which a server reports an unknown outcome.
+const unknownPrefix = "the outcome is unknown: "
+
+// asReason returns err without the prefix that states its outcome, for use in another error.
+func asReason(err error) error {
+	text := strings.TrimPrefix(err.Error(), "client: ")
+	text = strings.TrimPrefix(strings.TrimPrefix(text, "refused: "), unknownPrefix)
+	return explainedError{text, err}
 }
 
 // Unwrap returns the reason.
@@ -280,13 +291,14 @@ func (r *response) err(q *request, addr string) error {
 // outcomeOf converts the error response to q into ErrNotFound, a *RefusedError or an *UnknownError.
 func outcomeOf(e *endpoint.StatusError, q *request, addr string) error {
 	b, status := e.ErrorBody, e.Status
+	reason := strings.ReplaceAll(b.Error, unknownPrefix, "") // a handler may have wrapped the text
 	switch {
 	case e.Raw && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed):
 	case b.Why == wire.WhySessionExpired && q.write:
-		return &UnknownError{expiredError(b.Error)}
+		return &UnknownError{expiredError(reason)}
 	case b.Outcome == raft.OutcomeUnknown.String() || status == http.StatusGatewayTimeout,
 		status >= 500 && b.Outcome == "":
-		return &UnknownError{errors.New(b.Error)}
+		return &UnknownError{errors.New(reason)}
 	case e.UnknownGroup():
 	case q.encoded && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed):
 		b.Error = "the server has an older version, which does not know this request"

@@ -205,5 +205,5 @@ func (w *watcher) notConnected(last error) error {
 		return &RefusedError{Status: http.StatusNotImplemented, Text: "the servers that respond " +
 			"have an older version, which cannot watch keys; upgrade them"}
 	}
-	return &RefusedError{Text: "no server accepted the watch: " + last.Error()}
+	return &RefusedError{Text: "no server accepted the watch: " + asReason(last).Error()}
 }

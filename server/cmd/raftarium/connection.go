@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -159,8 +158,7 @@ func (a *connection) explainError(what string, err error) error {
 		return nil
 	case errors.As(err, &unknown):
 		return exit.Error{Status: exit.Undecided, Err: fmt.Errorf("%s: the outcome is unknown, "+
-			"it may have happened or may still happen: %s", what,
-			strings.TrimPrefix(unknown.Err.Error(), "the outcome is unknown: "))}
+			"it may have happened or may still happen: %v", what, unknown.Err)}
 	case errors.As(err, &foreign):
 		return fmt.Errorf("%s: %w", what, a.WrongCluster((*endpoint.ClusterError)(foreign)))
 	case !errors.As(err, &refused):

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 
 	"github.com/raftarium/raftarium/server/internal/admin/backup"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
@@ -109,8 +110,9 @@ func (c *Cluster) Groups(ctx context.Context, method string, body []byte, to any
 	case method != http.MethodPost:
 		return cmp.Or(failure, err)
 	case uncertain:
+		reason := strings.Replace(cmp.Or(failure, err).Error(), "the outcome is unknown: ", "", 1)
 		return exit.Error{Status: exit.Undecided, Err: fmt.Errorf("adding the group: the outcome "+
-			"is unknown, and it is safe to run the command again: %w", cmp.Or(failure, err))}
+			"is unknown, and it is safe to run the command again: %s", reason)}
 	}
 	return fmt.Errorf("adding the group: %w; 'raftarium status' shows the servers",
 		cmp.Or(failure, err))
