@@ -189,7 +189,6 @@ func (c Config) complete() (Config, error) {
 		c.Raft = c.withRaftDefaults()
 	}
 	c.Raft = host.ServerConfig(c.Raft)
-	c.Raft.LimitCampaigns = true
 	if c.LazyReplication && c.Raft.LazyInterval == 0 {
 		c.Raft.LazyInterval = min(5*raft.Millisecond, c.Raft.Heartbeat)
 	}

@@ -84,10 +84,10 @@ func Compare(self, peer Server) *wire.Mismatch {
 func twoClustersText(a, b *Server) string {
 	return fmt.Sprintf("%v has data of a cluster that started with %s, and %v of one that started "+
 		"with %s, so they refuse each other. If both have worked as members of one cluster, "+
-		"release 0.7 has recorded a wrong list: stop the server with the wrong list, move its file "+
-		"founders aside, and start it with a later release, which keeps its data. If they were "+
-		"founded separately, their logs cannot be merged: decide which data to keep, and %s", a.ID,
-		humanize.List(a.Voters), b.ID, humanize.List(b.Voters),
+		"release 0.7 has recorded a wrong list: stop the server with the wrong list, move its "+
+		"file founders aside, and start it with a later release, which keeps its data. If they "+
+		"were founded separately, their logs cannot be merged: decide which data to keep, and %s",
+		a.ID, humanize.List(a.Voters), b.ID, humanize.List(b.Voters),
 		RejoinAdvice("each of the other servers"))
 }
 

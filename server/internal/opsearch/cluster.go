@@ -41,9 +41,11 @@ type cluster struct {
 	founders  []raft.NodeID
 	histories [groups]history
 	added     *addedGroup // nil until a move adds the second group
-	ran06     bool        // a server has run release 0.6
-	lostHalf  bool        // half of the voters of an uncommitted configuration have lost data
-	guessed   bool        // release 0.7 has recorded initial voters that are not the founders
+
+	correctedList bool // a remedy has corrected a list with which earlier releases run unsafely
+	ran06         bool // a server has run release 0.6
+	lostHalf      bool // half of the voters of an uncommitted configuration have lost data
+	guessed       bool // release 0.7 has recorded initial voters that are not the founders
 }
 
 type task struct {

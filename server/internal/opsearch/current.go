@@ -73,5 +73,7 @@ func (g *currentGate) saved(file *founders.File) {
 }
 
 func (g *currentGate) mismatches() []wire.Mismatch {
-	return g.View().Mismatches(func(id raft.NodeID) bool { return g.r.connected(id, g.r.server.id) })
+	return g.View().Mismatches(func(id raft.NodeID) bool {
+		return g.r.connected(id, g.r.server.id)
+	})
 }

@@ -13,7 +13,7 @@
 //     their initial voters.
 //   - No dead end: every group commits, if necessary after a remedy that a message names.
 //   - No regression: a remedy is needed only if the earlier releases needed one too.
-//   - Honest: a second cluster does not disturb a healthy one.
+//   - Honest: 'raftarium status' reports a second cluster, which does not disturb a healthy one.
 //   - Reversible: every release starts on the directory with unchanged flags.
 //
 // A run that leaves the failure model ends with the name of the model's entry (history.go).

@@ -154,7 +154,7 @@ func (r *replica) followAdvice(m wire.Mismatch) bool {
 		r.dir.founders, r.dir.movedFile = "", true
 	case wrongRecord && says("data directory aside"), says("has the wrong initial voters"):
 		s.wipe()
-		s.list = r.founders
+		s.list, r.correctedList = r.founders, r.correctedList || !m.Refused
 	case !m.Refused && says("move "+dirName+" aside") && r.hasNewestLog():
 		for _, other := range r.servers {
 			if !r.isMember(other.id) {

@@ -87,8 +87,8 @@ func (r *replica) checkCommit() {
 	h.leader = r.server.id
 }
 
-// checkInitialVoters checks that a replica whose log has no configuration uses that of the founders,
-// unless it knows that it must not campaign.
+// checkInitialVoters checks that a replica whose log has no configuration uses that of the
+// founders, unless it knows that it must not campaign.
 func (r *replica) checkInitialVoters() {
 	h := &r.histories[r.group]
 	if r.status.Last.Index == 0 || h.last() == 0 || r.server.stray || !r.ran06 ||
@@ -165,7 +165,8 @@ func (c *cluster) checkLosses() {
 		for _, config := range c.uncommittedConfigs(group) {
 			lost := 0
 			for _, id := range config.Voters {
-				if d := &c.server(id).dirs[group]; d.wiped && (d.image.Term == 0 || d.image.Forgot) {
+				d := &c.server(id).dirs[group]
+				if d.wiped && (d.image.Term == 0 || d.image.Forgot) {
 					lost++
 				}
 			}

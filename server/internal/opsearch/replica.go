@@ -53,6 +53,7 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	// Small batches let a restart leave a server with a part of the log.
 	cfg.MaxBatch, cfg.MaxInflight, cfg.KeepBytes = 1, 1, 0
 	cfg.Heartbeat, cfg.CatchUp = 50*raft.Millisecond, 2*raft.Second
+	cfg.LimitCampaigns = s.release() == Current
 	switch s.release() {
 	case Release06:
 		r.gate = open06(r, &cfg)

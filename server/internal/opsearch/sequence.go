@@ -119,6 +119,7 @@ func (c *cluster) move(m Move, writes int) {
 	c.apply(m)
 	c.writesLeft = -1
 	c.checkLosses()
+	c.checkStatus()
 }
 
 // Run runs the sequence and checks the properties. It describes the run in log, which may be nil.
@@ -136,7 +137,7 @@ func (c *cluster) conclude() Result {
 				r.config, r.dir.founders, r.gate.mismatches())
 		}
 	}
-	if c.result.Remedies == 0 || c.Tested != Current || c.guessed {
+	if c.result.Remedies == 0 || c.Tested != Current || c.guessed || c.correctedList {
 		return c.result
 	}
 	for _, release := range []Release{Release06, Release07} {

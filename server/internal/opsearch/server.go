@@ -75,7 +75,7 @@ func (s *server) running() bool    { return s.replicas[0] != nil }
 func (s *server) release() Release { return min(s.installed, s.cluster.Tested) }
 
 // embedded reports whether the server is a Go program. 'raftarium serve' checks its flags against
-// the directory, and cannot set Config.New.
+// the directory, and has no public flag for Config.New.
 func (s *server) embedded() bool { return s.isNew || s.cluster.Start.Embedded }
 
 func (s *server) start() {

@@ -110,6 +110,6 @@ func configIndex(n *wire.NodeStatus) raft.Index {
 func twoHistories(format string, a ...any) error {
 	return fmt.Errorf("%s. The servers have two histories, which cannot be merged. Decide which "+
 		"one to keep, and leave its servers running. Stop the other servers, move their data "+
-		"directories aside, and start them without --new or Config.New. Add those that are not "+
+		"directories aside, and start them without Config.New. Add those that are not "+
 		"members with 'raftarium members add'", fmt.Sprintf(format, a...))
 }

@@ -22,7 +22,8 @@ const (
 // Admit passes a peer's message, and decides whether the core may receive it.
 func (g *Gate) Admit(m *raft.Message) Verdict {
 	if g.view.Refuses(m.From) || g.first != nil && g.first.Refuses(m.From) || // 15, 16
-		g.isIntruder(m) { // 17
+		g.isIntruder(m) || // 17
+		g.hidesVoters(m) { // 20
 		return Drop
 	}
 	g.compareLogs(m)
@@ -45,13 +46,17 @@ func (g *Gate) Admit(m *raft.Message) Verdict {
 }
 
 func fromLeader(m *raft.Message) bool {
-	kind := m.Body.Kind()
-	return kind == raft.KindAppendEntries || kind == raft.KindInstallSnapshot
+	switch m.Body.(type) {
+	case *raft.AppendEntries, *raft.InstallSnapshot:
+		return true
+	}
+	return false
 }
 
 // isIntruder reports whether a message could let a server of a second cluster depose a working
-// leader. If the initial voters cannot be compared, such a server looks like a member that was added
-// while this server was away. This server then loses its leader, and admits the other after a delay.
+// leader. If the initial voters cannot be compared, such a server looks like a member that was
+// added while this server was away. This server then loses its leader, and admits the other after a
+// delay.
 func (g *Gate) isIntruder(m *raft.Message) bool {
 	st := &g.status
 	if m.From == st.Leader || g.config.Member(m.From) || !fromLeader(m) && m.Term <= st.Term ||
@@ -65,6 +70,14 @@ func (g *Gate) isIntruder(m *raft.Message) bool {
 	delay := g.settings.Raft.Caution + 2*g.settings.Raft.ElectionMax
 	return st.Role == raft.Leader || g.now-g.heardAt < delay ||
 		st.Quiescent && g.first != nil && !slices.Contains(g.first.Record.Members, m.From)
+}
+
+// hidesVoters reports whether a server of release 0.6 asks for a vote to found a group that is not
+// in the catalog. It would use the voters in its own settings, which no other server could learn.
+func (g *Gate) hidesVoters(m *raft.Message) bool {
+	vote, ok := m.Body.(*raft.RequestVote)
+	return ok && vote.LastIndex == 0 && g.settings.Additional && !g.settings.FromCatalog &&
+		g.recordOf(m.From) == nil
 }
 
 func (g *Gate) adoptVotersOf(leader raft.NodeID) {

@@ -25,13 +25,14 @@
 //	10  established  as 6, in doubt, from an unlisted peer   waiting for the sender
 //	11  waiting      it has caught up with a leader          established
 //	12  waiting      it has a vote and an entry in one term  established
-//	13  waiting      a holder announces that it is empty     one holder fewer; the last ends the wait
+//	13  waiting      a holder announces that it is empty     drops it; the last one ends the wait
 //	14  waiting      a holder campaigns with no better log   the same
 //	15  any          a peer has another kind of machine      refuses the peer
 //	16  with data    a peer has data and other voters        refuses the peer
 //	17  established  an unlisted server leads or campaigns   ignores it while there is a leader
 //	18  empty        the first group has no leader           an additional group does not campaign
 //	19  empty        the first group has lost a founder      it takes that group's current voters
+//	20  empty        release 0.6 would found such a group    withholds its vote
 //
 // Silence never ends a wait, because a partition is silent too. If the holders are gone for good,
 // an operator ends it as View.Mismatches says. Unknown initial voters match any others, and so does

@@ -25,8 +25,8 @@ import (
 // Release 0.6 and earlier write only the voters and the unescaped machine. They read every word
 // that starts with S and a digit as a voter, and the last other word as the machine. They refuse
 // voters that differ from --peers, so such voters are written in lower case. Release 0.7 skips from
-// the first word that it does not know to the last word, so holders and unconfirmed are written only
-// if a machine follows them.
+// the first word that it does not know to the last word, so holders and unconfirmed are written
+// only if a machine follows them.
 const FileName = "founders"
 
 const (
@@ -55,8 +55,8 @@ type File struct {
 	// Unconfirmed means that Voters come from the settings of a server that had no data. If the
 	// directory has data now, it may have come from a cluster with other initial voters.
 	Unconfirmed bool
-	// Holders are the servers that may have data that this server lacks, sorted. The server's own ID
-	// stands for unknown servers.
+	// Holders are the servers that may have data that this server lacks, sorted. The server's own
+	// ID stands for unknown servers.
 	Holders []raft.NodeID
 
 	// Mismatched means that this server is empty, and that a peer has different initial voters or

@@ -106,6 +106,9 @@ func (g *Gate) decide() {
 	if g.first != nil { // 16
 		f.Holders = slices.DeleteFunc(slices.Clone(f.Holders), g.first.Refuses)
 	}
+	if !g.waiting() {
+		g.goal = goal{}
+	}
 	switch {
 	case g.hasData(): // 9
 		f.Unconfirmed, f.Mismatched = false, false

@@ -65,5 +65,7 @@ func (g *Gate) nextOrder() order {
 }
 
 func containsAll(list, ids []raft.NodeID) bool {
-	return !slices.ContainsFunc(ids, func(id raft.NodeID) bool { return !slices.Contains(list, id) })
+	return !slices.ContainsFunc(ids, func(id raft.NodeID) bool {
+		return !slices.Contains(list, id)
+	})
 }

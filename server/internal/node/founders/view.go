@@ -63,8 +63,8 @@ func (g *Gate) updateView() {
 func (g *Gate) describeWait() string {
 	id, dir := g.id, g.settings.Dir
 	if g.hasWrongVoters() {
-		return fmt.Sprintf("%v has the wrong initial voters: it lists %s, but its leader is %v. It "+
-			"does not campaign. Stop it, move its data directory aside, and start it with the "+
+		return fmt.Sprintf("%v has the wrong initial voters: it lists %s, but its leader is %v. "+
+			"It does not campaign. Stop it, move its data directory aside, and start it with the "+
 			"cluster's initial voters in --peers or Config.Members", id,
 			humanize.List(g.file.Configured), g.goal.leader)
 	}

@@ -82,7 +82,7 @@ func (g *Gate) checkProgress() (changed bool) {
 	changed, g.goal.reached = reached != g.goal.reached, reached
 	if reached && !g.hasWrongVoters() || // 11
 		st.Last.Term == st.Term && st.Saved == st.Last.Index && g.config.Member(st.Vote) { // 12
-		g.file.Holders, g.goal = nil, goal{}
+		g.file.Holders = nil
 		return true
 	}
 	return changed
@@ -102,5 +102,7 @@ func union(lists ...[]raft.NodeID) []raft.NodeID {
 
 // without returns a copy of list that lacks id.
 func without(list []raft.NodeID, id raft.NodeID) []raft.NodeID {
-	return slices.DeleteFunc(slices.Clone(list), func(other raft.NodeID) bool { return other == id })
+	return slices.DeleteFunc(slices.Clone(list), func(other raft.NodeID) bool {
+		return other == id
+	})
 }

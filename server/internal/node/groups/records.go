@@ -60,8 +60,9 @@ func (s *Set) announce(h *peers.Hello) {
 	}
 }
 
-// meet passes the records in a peer's hello to the groups. It skips an additional group whose record
-// is unchanged, because a peer repeats the records of all groups whenever one of them changes.
+// meet passes the records in a peer's hello to the groups. It skips an additional group whose
+// record is unchanged, because a peer repeats the records of all groups whenever one of them
+// changes.
 func (s *Set) meet(h *peers.Hello) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -32,8 +32,8 @@ type Config struct {
 	MachineType MachineType // set by New, unless it has a name
 	StoreKind   string      // the result of Store.Kind; set by New
 
-	// Gate decides whether the node may campaign, and whose messages it accepts. The node loop calls
-	// OnViewChange after the gate's view has changed.
+	// Gate decides whether the node may campaign, and whose messages it accepts. The node loop
+	// calls OnViewChange after the gate's view has changed.
 	Gate         *founders.Gate
 	OnViewChange func(was, is *founders.View)
 	First        *Node // the node of the server's first group; nil in that group
