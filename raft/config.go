@@ -82,7 +82,7 @@ type Config struct {
 	// transfer would time out, the leader hands over anyway if the target has caught up.
 	AwaitProposals bool
 
-	// LimitCampaigns lets a learner or a removed server campaign only once each time that it
+	// LimitCampaigns lets a removed server campaign only once each time that it
 	// rejects a candidate whose log is behind its own (doubt.go). Without it, such a server
 	// campaigns until it hears from a leader, which may never happen. Turn it off only to replay
 	// simulations made without it.

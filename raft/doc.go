@@ -72,8 +72,8 @@
 //     write, is doubtful until it has caught up. It serves no reads, and its vote counts only in an
 //     election in which all members, including learners, vote for the same candidate. A learner
 //     whose log is ahead of such a candidate's campaigns itself.
-//   - Limited campaigns (LimitCampaigns), doubt.go: such a learner, or a removed server, stops
-//     campaigning when the candidates stop asking for its vote.
+//   - Limited campaigns (LimitCampaigns), doubt.go: so does a removed server, but it stops when
+//     the candidates stop asking for its vote.
 //   - Forgot, forgot.go: a server that may also have lost its term and vote stays out of elections
 //     for two timeouts. It counts towards commits only after an entry that was created since its
 //     restart has been committed without it, or saved by all members.

@@ -147,7 +147,7 @@ func (n *Node) becomeCandidate(why Reason) {
 }
 
 func (n *Node) askForVotes(r *RequestVote, need WriteID) {
-	if n.cfg.LimitCampaigns {
+	if n.cfg.LimitCampaigns && !n.conf().Member(n.cfg.ID) {
 		n.needed = false
 	}
 	last := n.rules.LastForVotes(n.log.last(), n.cutLast, n.term)

@@ -57,7 +57,21 @@ func (n *Node) recordLogEnd(server NodeID, end Mark, saved bool) {
 	case !saved:
 		n.heardUnsaved = append(n.heardUnsaved, unsavedLog{server, end})
 	case n.rules.LogIsCurrent(n.heardLog, end) != WhyNone:
-		n.heardLog = end
+		n.heardLog, n.heardFrom = end, server
+	}
+}
+
+// PeerEmpty returns the input that reports that another server has an empty log. A server that has
+// lost data then stops waiting for the log that it had heard of from that server.
+func PeerEmpty(peer NodeID) Input { return Input{Kind: InputPeerEmpty, Peer: peer} }
+
+func (n *Node) peerEmpty(peer NodeID) {
+	n.recordLogEnd(peer, Mark{}, true)
+	if n.heardFrom == peer {
+		n.heardLog = Mark{}
+	}
+	if n.caution.unlisted == peer {
+		n.caution.unlisted = 0
 	}
 }
 

@@ -43,8 +43,9 @@ const (
 	// InputLeave announces an InputStepDown. The node ignores leadership transfers to it, but still
 	// serves requests, and campaigns if there is no leader.
 	InputLeave
-	InputSuspend // see Suspend
-	InputFound   // see Found
+	InputSuspend   // see Suspend
+	InputFound     // see Found
+	InputPeerEmpty // see PeerEmpty
 	// InputMachineBusy reports that a machine which runs asynchronously has spent the time Took on
 	// reads or snapshots. A host that can observe a running call passes it instead of
 	// InputServedReads, and also while the call is still running.
@@ -54,7 +55,7 @@ const (
 // Input is one thing that happened to a node. Each kind uses the fields named at it, and no other.
 type Input struct {
 	Kind     InputKind
-	Peer     NodeID       // InputTransfer, InputUnsent
+	Peer     NodeID       // InputTransfer, InputUnsent, InputPeerEmpty
 	Ref      Ref          // of the event that recorded it
 	Message  Message      // InputReceive
 	Data     []byte       // InputPropose; the core keeps it

@@ -40,15 +40,11 @@ func (n *Node) abstain() {
 
 // join handles Suspend, Join and Found.
 func (n *Node) join(kind InputKind, voters []NodeID) {
-	empty := n.log.lastIndex() == 0
 	if kind == InputSuspend {
 		n.endCampaign(WhyCatchUp)
-	} else if n.joining == InputSuspend && empty {
-		// The host has established that the logs of which this server has heard no longer exist.
-		n.caution.unlisted, n.heardLog, n.heardUnsaved = 0, Mark{}, nil
 	}
 	n.joining = kind
-	if !empty || len(voters) == 0 || slices.Equal(voters, n.cfg.Members) {
+	if n.log.lastIndex() > 0 || len(voters) == 0 || slices.Equal(voters, n.cfg.Members) {
 		return
 	}
 	why := WhyHeardLeader

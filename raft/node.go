@@ -33,7 +33,7 @@ type Node struct {
 	learnersAsked bool
 	// needed says that this server, a learner, has refused a candidate whose log is behind its own:
 	// the voters may have lost what it holds, and then nobody else can win. It is cleared when a
-	// leader is known and, with Config.LimitCampaigns, when this server starts a campaign.
+	// leader is known and, with Config.LimitCampaigns, when a removed server starts a campaign.
 	needed  bool
 	peers   []progress
 	waiting []proposal // not yet committed, in order of their index
@@ -62,6 +62,7 @@ type Node struct {
 	// The ends of the logs that it has heard of since: the most current one that was saved, and
 	// those that may not have been.
 	heardLog     Mark
+	heardFrom    NodeID // the server that has heardLog
 	heardUnsaved []unsavedLog
 	doubtTerm    Term
 	doubtFrom    NodeID
@@ -379,6 +380,8 @@ func (n *Node) take(in *Input) {
 		n.transferAsked(in.Peer, WhyAsked)
 	case InputChange:
 		n.changeAsked(in.Change)
+	case InputPeerEmpty:
+		n.peerEmpty(in.Peer)
 	case InputAbstain:
 		n.abstain()
 	case InputJoin, InputSuspend, InputFound:

@@ -6,13 +6,13 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-func TestANonVoterCampaignsOnceForEachRequestOfAMember(t *testing.T) {
+func TestARemovedServerCampaignsOnceForEachRequestOfAMember(t *testing.T) {
 	for name, c := range map[string]struct {
 		conf raft.Configuration
 		want int
 	}{
 		"removed":                   {raft.Configuration{Voters: []raft.NodeID{1, 2}}, 1},
-		"learner":                   {raft.Configuration{Voters: []raft.NodeID{1, 2}, Learners: []raft.NodeID{3}}, 1},
+		"learner":                   {raft.Configuration{Voters: []raft.NodeID{1, 2}, Learners: []raft.NodeID{3}}, 5},
 		"asked by a removed server": {raft.Configuration{Voters: []raft.NodeID{1}}, 0},
 	} {
 		for _, preVote := range []bool{false, true} {

@@ -39,6 +39,7 @@ import (
 //	snapshot S1 text            S1 saves a snapshot
 //	confuse S1                  S1's machine can read no snapshots; now it can again
 //	abstain S2, join S2 S1      S2 waits to be added; it takes S1 as the only initial voter
+//	suspend S2, found S2        S2 gets the input Suspend or Found, and keeps its voters
 //	hang S1                     S1's machine applies no more entries
 //	lose S1                     the bytes of S1's snapshots are gone
 //	damage S1                   S1 dies, and its disk loses the last saved entry

@@ -50,6 +50,8 @@ func verbs() map[string]func(*rig, *doing) {
 		},
 		"abstain": func(r *rig, d *doing) { r.step(d.id(0), raft.Abstain()) },
 		"join":    func(r *rig, d *doing) { r.step(d.id(0), raft.Join([]raft.NodeID{d.id(1)})) },
+		"suspend": func(r *rig, d *doing) { r.step(d.id(0), raft.Suspend(nil)) },
+		"found":   func(r *rig, d *doing) { r.step(d.id(0), raft.Found(nil)) },
 		"hang":    func(r *rig, d *doing) { r.m(d.id(0)).hung = true },
 		"damage":  func(r *rig, d *doing) { r.damage(d.id(0)) },
 		"tear": func(r *rig, d *doing) { // power is lost in the middle of a write

@@ -267,18 +267,6 @@ func (h *Host) Unquiesce() { h.queue = append(h.queue, raft.Unquiesce()) }
 // but does not hang. Do follows.
 func (h *Host) Progressed() { h.queue = append(h.queue, raft.Input{Kind: raft.InputProgress}) }
 
-// Abstain keeps an empty server from voting and campaigning; see raft.Abstain. Do follows.
-func (h *Host) Abstain() { h.queue = append(h.queue, raft.Abstain()) }
-
-// Suspend keeps the server from campaigning until Join; see raft.Suspend. Do follows.
-func (h *Host) Suspend(voters []raft.NodeID) { h.queue = append(h.queue, raft.Suspend(voters)) }
-
-// Found sets initial voters that the first entry will record; see raft.Found. Do follows.
-func (h *Host) Found(voters []raft.NodeID) { h.queue = append(h.queue, raft.Found(voters)) }
-
-// Join ends Abstain or Suspend, and sets the initial voters; see raft.Join. Do follows.
-func (h *Host) Join(voters []raft.NodeID) { h.queue = append(h.queue, raft.Join(voters)) }
-
 // LowSpace reports that the disk is nearly full; see raft.InputLowSpace. Do follows.
 func (h *Host) LowSpace() { h.queue = append(h.queue, raft.Input{Kind: raft.InputLowSpace}) }
 

@@ -171,7 +171,7 @@ func raftRecovery() []setting {
 			func(c *sim.Config) *bool { return &c.Raft.StrictRollback }),
 		onOff("reelect", "if on, a server with a torn write may vote for the former leader",
 			func(c *sim.Config) *bool { return &c.Raft.Reelect }),
-		onOff("limitCampaigns", "if on, a non-voter campaigns only while members ask for its vote",
+		onOff("limitCampaigns", "if on, a removed server campaigns only if asked for its vote",
 			func(c *sim.Config) *bool { return &c.Raft.LimitCampaigns }),
 	}
 }

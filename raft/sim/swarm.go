@@ -31,7 +31,7 @@ import (
 //     for seconds, their backlog may be limited in bytes, and clients may abandon requests.
 //   - 12: a leadership transfer may wait until its target has recovered from data loss.
 //   - 13: a leadership transfer may wait for the leader's pending proposals.
-//   - 14: learners and removed servers may stop campaigning when no member asks for their votes.
+//   - 14: removed servers may stop campaigning when no member asks for their votes.
 const NewestReach = 14
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its

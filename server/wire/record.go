@@ -21,7 +21,7 @@ type Record struct {
 
 // Mismatch describes a difference between the Record of a server and that of a peer.
 type Mismatch struct {
-	Peer raft.NodeID `json:"peer"` // 0 if Text explains why the server does not campaign
+	Peer raft.NodeID `json:"peer"` // 0 if Text explains why there is no leader
 	// Refused is true if the two servers ignore each other's messages.
 	Refused bool `json:"refused"`
 	// Text names both sides, and says how to resolve the difference.

@@ -19,6 +19,7 @@ const (
 	networkDelay   = raft.Millisecond
 	logWriteDelay  = 2 * raft.Millisecond
 	fileWriteDelay = 5 * raft.Millisecond
+	persistTime    = 2*fileWriteDelay + networkDelay // a write may have to wait for another
 	maxDialBackoff = 500 * raft.Millisecond
 	pollInterval   = 20 * raft.Millisecond
 	moveTime       = 2500 * raft.Millisecond // enough for an empty server to elect itself
@@ -42,10 +43,10 @@ type cluster struct {
 	histories [groups]history
 	added     *addedGroup // nil until a move adds the second group
 
-	correctedList bool // a remedy has corrected a list with which earlier releases run unsafely
-	ran06         bool // a server has run release 0.6
-	lostHalf      bool // half of the voters of an uncommitted configuration have lost data
-	guessed       bool // release 0.7 has recorded initial voters that are not the founders
+	deliberate bool // a remedy was needed where earlier releases take a risk instead
+	ran06      bool // a server has run release 0.6
+	lostHalf   bool // half of the voters of an uncommitted configuration have lost data
+	guessed    bool // release 0.7 has recorded initial voters that are not the founders
 }
 
 type task struct {
@@ -132,11 +133,12 @@ func (c *cluster) advance(end raft.Time) {
 	}
 }
 
-// dial connects each server to the members of its configurations. A server that has been running
-// for a while is in its backoff, so it reaches a restarted peer only after a delay.
+// dial connects each server to the members of its configurations, and to its holders. A server that
+// has been running for a while is in its backoff, so it reaches a restarted peer only after a
+// delay.
 func (c *cluster) dial() {
 	for r := range c.replicas {
-		for _, id := range r.members {
+		for _, id := range append(slices.Clip(r.members), r.holders()...) {
 			from, to := r.server, c.server(id)
 			if from == to || c.links[from.id][id] != nil || !to.running() ||
 				from.isolated != to.isolated {
@@ -200,8 +202,7 @@ func (c *cluster) idle() bool {
 		case leader == nil || first == nil || leader.status.Config != first.status.Config,
 			leader.status.Changing || !leader.reachesQuorum() || r.server.lacksGroup():
 			return false
-		case !leader.config.Member(id) && (!r.config.Member(id) || r.server.stray && r.status.Leader != 0 ||
-			r.status.Last.Index == 0 && r.status.Term > 0):
+		case !leader.config.Member(id) && r.hasGivenUp():
 		case !r.follows(leader):
 			return false
 		}

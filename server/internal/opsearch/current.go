@@ -77,3 +77,11 @@ func (g *currentGate) mismatches() []wire.Mismatch {
 		return g.r.connected(id, g.r.server.id)
 	})
 }
+
+// holders returns the servers for which the replica waits.
+func (r *replica) holders() []raft.NodeID {
+	if g, ok := r.gate.(*currentGate); ok {
+		return g.view.Holders
+	}
+	return nil
+}

@@ -4,15 +4,16 @@
 // A simulated server runs the real core, host and founders.Gate. Its disk and its connections are
 // modelled (replica.go, cluster.go), and so are the start-up rules of releases 0.6 and 0.7
 // (release06.go, release07.go). A run applies a Sequence of moves (moves.go), starts and connects
-// all members, and follows the advice in the servers' messages (finish.go). These properties must
-// hold:
+// all members (finish.go), and follows the advice in the servers' messages (remedy.go). These
+// properties must hold:
 //
 //   - Safe: no server leads without the committed entries, and all members end with the same log
 //     and the same configuration.
 //   - No false refusal: servers with one history refuse each other only if release 0.7 has guessed
 //     their initial voters.
 //   - No dead end: every group commits, if necessary after a remedy that a message names.
-//   - No regression: a remedy is needed only if the earlier releases needed one too.
+//   - No regression: a remedy is needed only if the earlier releases needed one too, or would
+//     take a risk instead.
 //   - Honest: 'raftarium status' reports a second cluster, which does not disturb a healthy one.
 //   - Reversible: every release starts on the directory with unchanged flags.
 //

@@ -4,7 +4,6 @@ package opsearch
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/wire"
@@ -90,11 +89,13 @@ func (c *cluster) groupCount() int {
 	return groups
 }
 
-// recovered reports whether all groups have the same members, which have all caught up.
+// recovered reports whether all groups have the same members, which have all caught up. A group
+// keeps its old members for as long as its leader is a server that has missed its own removal.
 func (c *cluster) recovered() bool {
 	for group := range c.groupCount() {
 		leader := c.leader(group)
-		if leader == nil || leader.status.Config != c.leader(0).status.Config {
+		if leader == nil || leader.status.Config != c.leader(0).status.Config &&
+			c.leader(0).config.Member(leader.server.id) {
 			return false
 		}
 		for _, id := range leader.members {
@@ -120,66 +121,4 @@ func (c *cluster) checkAgreement() {
 			c.fail("safe", "%v has another log than its leader in group %d", r.server.id, r.group)
 		}
 	}
-}
-
-// applyRemedy follows the advice in one message of a member, and reports whether there was any.
-func (c *cluster) applyRemedy() bool {
-	for _, refused := range []bool{true, false} {
-		for r := range c.replicas {
-			for _, m := range r.gate.mismatches() {
-				if m.Refused == refused && c.isMember(r.server.id) && r.followAdvice(m) {
-					return true
-				}
-			}
-		}
-	}
-	return false
-}
-
-// followAdvice does what a message says, if the message's condition holds for this replica. Like an
-// operator, it knows how the cluster was founded, and which servers still have data.
-func (r *replica) followAdvice(m wire.Mismatch) bool {
-	s, h := r.server, &r.histories[r.group]
-	says := func(words string) bool { return strings.Contains(m.Text, words) }
-	ownHistory := m.Refused && !s.stray && !r.cluster.server(m.Peer).stray && h.last() > 0
-	if ownHistory && (!r.guessed || r.Tested == Release07) && r.status.Last.Index > 1 &&
-		r.cluster.server(m.Peer).dirs[r.group].lastIndex() > 1 {
-		r.fail("no false refusal", "%v and %v refuse each other", s.id, m.Peer)
-	}
-	wrongRecord := m.Refused && !slices.Equal(r.gate.record().Voters, r.founders)
-	switch {
-	case wrongRecord && ownHistory && r.guessed && !r.dir.movedFile && says("file founders aside"),
-		!m.Refused && says("founders aside") && r.hasNewestLog():
-		s.stop()
-		r.dir.founders, r.dir.movedFile = "", true
-	case wrongRecord && says("data directory aside"), says("has the wrong initial voters"):
-		s.wipe()
-		s.list, r.correctedList = r.founders, r.correctedList || !m.Refused
-	case !m.Refused && says("move "+dirName+" aside") && r.hasNewestLog():
-		for _, other := range r.servers {
-			if !r.isMember(other.id) {
-				other.stop()
-			}
-		}
-		if s.stop(); r.group == 0 {
-			s.wipe()
-		}
-		*r.dir = directory{founding: r.dir.founding}
-	default:
-		return false
-	}
-	r.logf("REMEDY for %v in group %d: %s", s.id, r.group, m.Text)
-	s.start()
-	return true
-}
-
-// dirName is the name of every directory in the servers' messages.
-const dirName = "DIR"
-
-// hasNewestLog reports whether no member has more data than this replica.
-func (r *replica) hasNewestLog() bool {
-	return r.leader(r.group) == nil && !slices.ContainsFunc(r.allMembers(),
-		func(id raft.NodeID) bool {
-			return r.cluster.server(id).dirs[r.group].lastIndex() > r.dir.lastIndex()
-		})
 }

@@ -6,6 +6,7 @@ package opsearch
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/mismatch"
@@ -15,10 +16,10 @@ import (
 const (
 	allCopiesLost  = "Every server that stored a write loses it"
 	noContact      = "lose their data, and no current member contacts"
-	halfLost       = "Half of the voters in an uncommitted configuration lose data"
+	halfLost       = "Half of the voters in an uncommitted or obsolete configuration lose data"
 	secondCluster  = "Empty servers with a wrong list of initial voters found a second cluster"
 	wrongList      = "A member lists the wrong initial voters in a cluster that has run release 0.6"
-	earlierRelease = "A server runs release 0.7 or earlier while it is empty or catching up"
+	earlierRelease = "A server that lacks data runs release 0.7 or earlier"
 )
 
 // history is what one group of the original cluster has committed.
@@ -56,8 +57,16 @@ func (r *replica) agreesUpTo(index raft.Index) bool {
 // checkElection checks Leader Completeness. The new leader has already appended its first entry.
 func (r *replica) checkElection() {
 	r.logf("%v leads group %d in term %d with %v", r.server.id, r.group, r.status.Term, r.config)
-	if last := r.histories[r.group].last(); r.status.Last.Index <= last || !r.agreesUpTo(last) {
+	switch h := &r.histories[r.group]; {
+	case r.status.Last.Index <= h.last() || !r.agreesUpTo(h.last()):
 		r.forked()
+	case h.last() > 0 || r.server.stray:
+	case r.server.release() == Release06 && strings.Contains(r.dir.founders, "holders:"):
+		r.exclude(earlierRelease)
+	case r.group == 0 && h.founders != nil && !slices.Equal(h.founders, r.config.Voters):
+		r.exclude(secondCluster) // the first leader has not committed yet
+	default:
+		h.founders = r.config.Voters
 	}
 }
 
@@ -87,18 +96,14 @@ func (r *replica) checkCommit() {
 	h.leader = r.server.id
 }
 
-// checkInitialVoters checks that a replica whose log has no configuration uses that of the
-// founders, unless it knows that it must not campaign.
-func (r *replica) checkInitialVoters() {
-	h := &r.histories[r.group]
-	if r.status.Last.Index == 0 || h.last() == 0 || r.server.stray || !r.ran06 ||
-		r.status.Last.Index != h.last() || !r.agreesUpTo(h.last()) ||
-		slices.Equal(r.config.Voters, h.config.Voters) {
-		return
-	}
-	if g, ok := r.gate.(*currentGate); !ok || g.view.Holders == nil {
-		r.exclude(wrongList)
-	}
+// hasWrongList reports whether the replica has data, but still takes its voters from a
+// wrong list in its settings, which release 0.6 does not correct.
+func (r *replica) hasWrongList() bool {
+	h, st := &r.histories[r.group], &r.status
+	return r.ran06 && !r.server.stray && st.Last.Index > 0 && h.founders != nil &&
+		(st.Last.Index >= h.last() || r.holders() != nil) &&
+		st.ConfigIndex <= st.Snapshot.Index && !slices.Equal(r.config.Voters, h.founders) &&
+		!slices.Equal(r.config.Voters, h.config.Voters)
 }
 
 // forked handles a leader that lacks committed entries. The run continues only if that leader has
@@ -123,12 +128,15 @@ func (r *replica) forked() {
 // committed entries, or "" if there is none.
 func (r *replica) forkCause() string {
 	h := &r.histories[r.group]
-	contacted, older := false, false
+	contacted, knewBetter, older := false, false, false
 	for _, id := range r.members {
 		d := &r.cluster.server(id).dirs[r.group]
 		if d.image.Term == r.status.Term && d.image.Vote == r.server.id {
 			contacted = contacted || slices.ContainsFunc(d.contacts, h.config.Member)
-			older = older || d.ranOlder
+			knewBetter = knewBetter || d.shown.Index >= r.status.Last.Index &&
+				r.cluster.server(d.shownBy).dirs[r.group].holds(d.shown)
+			older = older || d.ranOlder || d.metOlder && !slices.ContainsFunc(d.contacts,
+				func(id raft.NodeID) bool { return !r.cluster.server(id).dirs[r.group].wiped })
 		}
 	}
 	switch {
@@ -136,6 +144,9 @@ func (r *replica) forkCause() string {
 		return halfLost
 	case older && (contacted || r.status.Last.Index > 1):
 		return earlierRelease
+	case r.status.Last.Index > 1 && !r.status.Doubtful && !knewBetter &&
+		r.hasLostHalf(r.group, r.config): // the leader has missed a later configuration
+		return halfLost
 	case contacted || r.status.Last.Index > 1:
 		return ""
 	case slices.Equal(r.config.Voters, h.founders):
@@ -163,23 +174,37 @@ func (c *cluster) uncommittedConfigs(group int) (all []raft.Configuration) {
 func (c *cluster) checkLosses() {
 	for group := range c.histories {
 		for _, config := range c.uncommittedConfigs(group) {
-			lost := 0
-			for _, id := range config.Voters {
-				d := &c.server(id).dirs[group]
-				if d.wiped && (d.image.Term == 0 || d.image.Forgot) {
-					lost++
-				}
-			}
-			c.lostHalf = c.lostHalf || 2*lost >= len(config.Voters)
+			c.lostHalf = c.lostHalf || c.hasLostHalf(group, config)
 		}
 	}
+}
+
+func (c *cluster) hasLostHalf(group int, config raft.Configuration) bool {
+	lost := 0
+	for _, id := range config.Voters {
+		if d := &c.server(id).dirs[group]; d.wiped && (d.image.Term == 0 || d.image.Forgot) {
+			lost++
+		}
+	}
+	return 2*lost >= len(config.Voters)
 }
 
 // noteContact records that a server with data has contacted the replica, once the replica has had
 // the time to persist that.
 func (r *replica) noteContact(id raft.NodeID) {
 	if d := r.dir; !slices.Contains(d.contacts, id) && !r.cluster.server(id).stray {
-		r.later(2*fileWriteDelay+networkDelay, func() { d.contacts = append(d.contacts, id) })
+		d.metOlder = d.metOlder || r.cluster.server(id).release() < r.Tested
+		r.later(persistTime, func() { d.contacts = append(d.contacts, id) })
+	}
+}
+
+// noteCandidate records the committed log that a candidate has shown to the replica.
+func (r *replica) noteCandidate(id raft.NodeID, vote *raft.RequestVote) {
+	d, h := r.dir, &r.histories[r.group]
+	i := vote.LastIndex
+	if i > d.shown.Index && i <= h.last() && h.marks[i-1].Term == vote.LastTerm {
+		end := h.marks[i-1]
+		r.later(persistTime, func() { d.shown, d.shownBy = end, id })
 	}
 }
 

@@ -93,7 +93,9 @@ func (r *replica) step() {
 	r.host.Do(r.now)
 	r.observe()
 	r.gate.update()
-	r.checkInitialVoters()
+	if r.hasWrongList() && r.holders() == nil {
+		r.exclude(wrongList)
+	}
 }
 
 func (r *replica) observe() {
@@ -116,6 +118,13 @@ func (r *replica) follows(leader *replica) bool {
 		r.status.Leader == leader.server.id && r.status.Commit == leader.status.Last.Index
 }
 
+// hasGivenUp reports whether more time would change nothing for a replica that is not a member. An
+// empty one has a term only after its campaign was rejected.
+func (r *replica) hasGivenUp() bool {
+	return !r.config.Member(r.server.id) || r.server.stray && r.status.Leader != 0 ||
+		r.status.Last.Index == 0 && r.status.Term > 0 && r.status.Vote == 0
+}
+
 func (r *replica) reachesQuorum() bool {
 	reached := 0
 	for _, id := range r.config.Voters {
@@ -134,7 +143,10 @@ func (r *replica) meet(id raft.NodeID, h *hello) {
 }
 
 func (r *replica) receive(m *raft.Message) {
-	if vote, ok := m.Body.(*raft.RequestVote); fromLeader(m) || ok && vote.LastIndex > 0 {
+	if vote, ok := m.Body.(*raft.RequestVote); ok && vote.LastIndex > 0 {
+		r.noteContact(m.From)
+		r.noteCandidate(m.From, vote)
+	} else if fromLeader(m) {
 		r.noteContact(m.From)
 	}
 	if r.gate.admit(m) {

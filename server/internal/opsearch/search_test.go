@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"os"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -86,6 +87,36 @@ func TestRandomSequencesKeepTheProperties(t *testing.T) {
 	end := time.Now().Add(*duration)
 	for n := uint64(0); n < sample || time.Now().Before(end); n++ {
 		c.add(Random(*firstSeed+n, Current))
+	}
+}
+
+func TestSequencesThatNeedOneRuleKeepTheProperties(t *testing.T) {
+	text, err := os.ReadFile("testdata/sequences.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(text)) {
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+			continue
+		}
+		if r := parse(t, line).Run(nil); r.Property != "" {
+			t.Errorf("%s: %+v", line, r)
+		}
+	}
+}
+
+func TestEveryExclusionIsAnEntryOfTheFailureModel(t *testing.T) {
+	text, err := os.ReadFile("../../../docs/failure-model.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(strings.Join(strings.Fields(string(text)), " "), "are not tolerated")
+	section, _, _ = strings.Cut(section, "## ")
+	for _, entry := range []string{allCopiesLost, noContact, halfLost, secondCluster, wrongList,
+		earlierRelease} {
+		if !strings.Contains(section, entry) {
+			t.Errorf("the failure model lacks the entry %q", entry)
+		}
 	}
 }
 

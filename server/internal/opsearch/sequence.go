@@ -137,7 +137,7 @@ func (c *cluster) conclude() Result {
 				r.config, r.dir.founders, r.gate.mismatches())
 		}
 	}
-	if c.result.Remedies == 0 || c.Tested != Current || c.guessed || c.correctedList {
+	if c.result.Remedies == 0 || c.Tested != Current || c.guessed || c.deliberate {
 		return c.result
 	}
 	for _, release := range []Release{Release06, Release07} {

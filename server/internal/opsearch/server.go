@@ -47,12 +47,14 @@ type directory struct {
 	founding []raft.NodeID // the voters in groups/NAME.json
 
 	// These fields are known only to the search.
-	contacts  []raft.NodeID // the members with data that have contacted the server
-	used      bool          // a server has started on it
-	wiped     bool          // it has replaced an earlier directory
-	ranOlder  bool          // an earlier release than the tested one has used the directory
-	movedFile bool          // a remedy has moved the founders file aside
-	writer    Release       // the release that last wrote or checked the founders file
+	contacts []raft.NodeID // the members with data that have contacted the server
+	metOlder bool          // one of them ran an earlier release, which announces no members
+	shown    raft.Mark     // the end of the longest log that a candidate has shown to the server
+	shownBy  raft.NodeID
+	used     bool    // a server has started on it
+	wiped    bool    // it has replaced an earlier directory
+	ranOlder bool    // an earlier release than the tested one has used the directory
+	writer   Release // the release that last wrote or checked the founders file
 }
 
 func (d *directory) lastIndex() raft.Index {

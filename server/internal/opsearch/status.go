@@ -16,7 +16,7 @@ func (c *cluster) checkStatus() {
 	var all []wire.Metadata
 	var working []*replica
 	for r := range c.replicas {
-		if r.group > 0 {
+		if r.group > 0 || r.hasWrongList() { // its configuration does conflict with the others
 			continue
 		}
 		all = append(all, wire.Metadata{ID: r.server.id, Leader: &r.status.Leader,

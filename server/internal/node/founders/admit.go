@@ -26,7 +26,9 @@ func (g *Gate) Admit(m *raft.Message) Verdict {
 		g.hidesVoters(m) { // 20
 		return Drop
 	}
-	g.compareLogs(m)
+	if g.compareLogs(m); g.knowsBetterLog(m) { // 22
+		return Drop
+	}
 	if !fromLeader(m) {
 		return Deliver
 	}

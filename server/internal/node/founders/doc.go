@@ -33,6 +33,8 @@
 //	18  empty        the first group has no leader           an additional group does not campaign
 //	19  empty        the first group has lost a founder      it takes that group's current voters
 //	20  empty        release 0.6 would found such a group    withholds its vote
+//	21  waiting      a holder's first group is not this one  an additional group drops it
+//	22  waiting      a candidate is behind a holder          ignores it, if it is in doubt itself
 //
 // Silence never ends a wait, because a partition is silent too. If the holders are gone for good,
 // an operator ends it as View.Mismatches says. Unknown initial voters match any others, and so does

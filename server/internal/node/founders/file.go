@@ -20,13 +20,14 @@ import (
 //	configured:1,2,3   see File.Configured
 //	waiting:yes        see File.Waiting; also mismatched:yes
 //	holders:2,3        see File.Holders; also unconfirmed:yes
+//	best:2,7,900       see File.Best: the server, the term and the index
 //	custom:my+counter  the machine; a name without special characters has no prefix
 //
 // Release 0.6 and earlier write only the voters and the unescaped machine. They read every word
 // that starts with S and a digit as a voter, and the last other word as the machine. They refuse
 // voters that differ from --peers, so such voters are written in lower case. Release 0.7 skips from
-// the first word that it does not know to the last word, so holders and unconfirmed are written
-// only if a machine follows them.
+// the first word that it does not know to the last word, so holders, best and unconfirmed are
+// written only if a machine follows them.
 const FileName = "founders"
 
 const (
@@ -34,6 +35,7 @@ const (
 
 	configuredPrefix = "configured:"
 	customPrefix     = "custom:"
+	bestPrefix       = "best:"
 	holdersPrefix    = "holders:"
 	unconfirmedLine  = "unconfirmed:yes"
 	waitingLine      = "waiting:yes"
@@ -58,6 +60,8 @@ type File struct {
 	// Holders are the servers that may have data that this server lacks, sorted. The server's own
 	// ID stands for unknown servers.
 	Holders []raft.NodeID
+	// Best is the most up-to-date log that a holder has shown in a message.
+	Best LogEnd
 
 	// Mismatched means that this server is empty, and that a peer has different initial voters or
 	// a different kind of state machine, so this server's settings may need to be corrected.
@@ -65,6 +69,17 @@ type File struct {
 	Waiting, Mismatched bool
 
 	blocksDowngrade bool // release 0.7 has written voters that release 0.6 would refuse
+}
+
+// LogEnd is the last entry of a server's log.
+type LogEnd struct {
+	Server raft.NodeID // 0 for none
+	Term   raft.Term
+	Index  raft.Index
+}
+
+func (e LogEnd) aheadOf(other LogEnd) bool {
+	return e.Term > other.Term || e.Term == other.Term && e.Index > other.Index
 }
 
 // initialVoters returns Voters, or Configured if those are unknown.
@@ -147,6 +162,10 @@ func (f *File) parseWord(word string) bool {
 		f.Configured = parseIDs(word[len(configuredPrefix):])
 	case strings.HasPrefix(word, holdersPrefix):
 		f.Holders = parseIDs(word[len(holdersPrefix):])
+	case strings.HasPrefix(word, bestPrefix):
+		_, err := fmt.Sscanf(word, bestPrefix+"%d,%d,%d", &f.Best.Server, &f.Best.Term,
+			&f.Best.Index)
+		return err == nil
 	default:
 		id, ok := parseID(word[1:])
 		if word[0] != 's' || !ok || slices.Contains(f.Voters, id) {
@@ -221,6 +240,8 @@ func (f *File) Encode() []byte {
 	add(mismatchedLine, f.Mismatched)
 	if f.HasMachine {
 		add(holdersPrefix+encodeIDs(f.Holders), len(f.Holders) > 0)
+		add(fmt.Sprintf(bestPrefix+"%d,%d,%d", f.Best.Server, f.Best.Term, f.Best.Index),
+			f.Best.Server != 0)
 		add(unconfirmedLine, f.Unconfirmed)
 		lines = append(lines, EncodeMachine(f.Machine))
 	}

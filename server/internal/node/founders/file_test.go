@@ -29,7 +29,8 @@ func parseAs06(text string) (voters []raft.NodeID, machine string) {
 func TestEveryMachineNameSurvivesThisAndTheEarlierParser(t *testing.T) {
 	for _, name := range append(names, "", " padded ") {
 		f := File{Voters: []raft.NodeID{1, 3}, Configured: []raft.NodeID{1, 3}, Machine: name,
-			HasMachine: true, Waiting: true, Mismatched: true, Unconfirmed: true, Holders: []raft.NodeID{3, 4}}
+			HasMachine: true, Waiting: true, Mismatched: true, Unconfirmed: true,
+			Best: LogEnd{3, 7, 900}, Holders: []raft.NodeID{3, 4}}
 		text := string(f.Encode())
 		for _, hint := range []string{"", name, "kv"} {
 			if got := Parse(text, hint); !reflect.DeepEqual(got, f) {

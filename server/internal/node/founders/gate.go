@@ -29,10 +29,12 @@ type Gate struct {
 	config  raft.Configuration // status.Config, unpacked
 	heardAt raft.Time          // when a leader's message was last admitted, or the server started
 	goal    goal
+	blocks  bool // while waiting, the server has withheld its vote from a candidate
 
 	view    *View
-	order   order // what the core should do
-	steered bool  // the core has received order
+	order   order         // what the core should do
+	steered bool          // the core has received order
+	emptied []raft.NodeID // peers with empty logs, of which the core does not know yet
 }
 
 // peer is what another server has last announced.
@@ -75,7 +77,7 @@ func (g *Gate) Meet(id raft.NodeID, boot uint32, record *wire.Record) {
 	case hasData && (!g.hasData() || g.waiting()): // 5
 		g.awaitMembersOf(id, record)
 	case !hasData && record != nil: // 13
-		g.dropHolder(id)
+		g.dropEmpty(id)
 	}
 	g.decide()
 }
@@ -103,11 +105,16 @@ func (g *Gate) FollowFirst(first *View) {
 // decide derives the file, the order for the core and the view from the rest of the state.
 func (g *Gate) decide() {
 	f := &g.file
-	if g.first != nil { // 16
-		f.Holders = slices.DeleteFunc(slices.Clone(f.Holders), g.first.Refuses)
+	for _, id := range f.Holders {
+		if g.first != nil && slices.Contains(g.first.foreign, id) { // 21
+			g.dropEmpty(id)
+		}
+	}
+	if !slices.Contains(f.Holders, f.Best.Server) {
+		f.Best = LogEnd{}
 	}
 	if !g.waiting() {
-		g.goal = goal{}
+		g.goal, g.blocks = goal{}, false
 	}
 	switch {
 	case g.hasData(): // 9

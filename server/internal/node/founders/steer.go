@@ -13,6 +13,7 @@ type Core interface {
 	Suspend(voters []raft.NodeID)
 	Join(voters []raft.NodeID)
 	Found(voters []raft.NodeID)
+	PeerEmpty(peer raft.NodeID)
 }
 
 // order is one call to a Core.
@@ -21,7 +22,7 @@ type order struct {
 	voters []raft.NodeID
 }
 
-// Steer passes the current order to the core, unless the core already has it.
+// Steer passes to the core what the Gate has decided since the last call.
 func (g *Gate) Steer(core Core) {
 	switch {
 	case g.steered:
@@ -32,7 +33,10 @@ func (g *Gate) Steer(core Core) {
 	default:
 		core.Join(g.order.voters)
 	}
-	g.steered = true
+	for _, id := range g.emptied {
+		core.PeerEmpty(id)
+	}
+	g.steered, g.emptied = true, nil
 }
 
 // InitialVoters returns the value of raft.Config.Members.
@@ -56,16 +60,10 @@ func (g *Gate) nextOrder() order {
 		return order{raft.InputJoin, voters}
 	case g.first == nil || g.first.currentVoters == nil: // 18
 		return order{raft.InputSuspend, voters}
-	case g.file.Voters == nil || !containsAll(g.first.currentVoters, voters): // 19
+	case g.file.Voters == nil || len(without(voters, g.first.currentVoters...)) > 0: // 19
 		return order{raft.InputFound, g.first.currentVoters}
 	case !slices.Equal(voters, g.settings.Raft.Members):
 		return order{raft.InputFound, voters} // a restart must not fall back to the settings
 	}
 	return order{raft.InputJoin, voters}
-}
-
-func containsAll(list, ids []raft.NodeID) bool {
-	return !slices.ContainsFunc(ids, func(id raft.NodeID) bool {
-		return !slices.Contains(list, id)
-	})
 }

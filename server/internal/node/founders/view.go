@@ -22,8 +22,10 @@ type View struct {
 
 	// currentVoters is nil unless the server is an established member, and has a leader.
 	currentVoters []raft.NodeID
-	waitText      string      // explains the wait; "" if the server would not campaign anyway
-	sender        raft.NodeID // the leader that is sending the log to the waiting server, or 0
+	foreign       []raft.NodeID // the peers that belong to a second cluster
+	waitText      string        // explains the wait; "" if the wait has no effect
+	removedText   string        // see describeRemoved
+	sender        raft.NodeID   // the leader that is sending the log to the waiting server, or 0
 }
 
 // View returns the current view. The pointer changes only if the content does.
@@ -45,6 +47,7 @@ func (g *Gate) updateView() {
 	if g.hasData() {
 		v.Record.Members = members
 	}
+	v.removedText = g.describeRemoved()
 	for _, p := range g.peers {
 		if p.record == nil {
 			continue
@@ -52,6 +55,11 @@ func (g *Gate) updateView() {
 		if m := mismatch.Compare(mismatch.Server{ID: g.id, Record: v.Record},
 			mismatch.Server{ID: p.id, Record: *p.record}); m != nil {
 			v.Differences = append(v.Differences, *m)
+		}
+		// A removed server does not list itself, or else it lists some of our members too.
+		if theirs := p.record.Members; v.Refuses(p.id) || v.currentVoters != nil &&
+			slices.Contains(theirs, p.id) && slices.Equal(theirs, without(theirs, members...)) {
+			v.foreign = append(v.foreign, p.id)
 		}
 	}
 	if !reflect.DeepEqual(v, g.view) {
@@ -68,7 +76,7 @@ func (g *Gate) describeWait() string {
 			"cluster's initial voters in --peers or Config.Members", id,
 			humanize.List(g.file.Configured), g.goal.leader)
 	}
-	if !g.config.Voter(id) {
+	if !g.config.Voter(id) && !g.blocks {
 		return ""
 	}
 	holders, remedy := humanize.List(g.file.Holders), "restart "+id.String()
@@ -85,6 +93,25 @@ func (g *Gate) describeWait() string {
 		"have data that it lacks. Start and connect the cluster's members, and add %v if it is "+
 		"not one of them. Only if that data is lost for good or not wanted: stop any server that "+
 		"still has it, and then %s", id, holders, id, remedy)
+}
+
+// describeRemoved returns advice for an additional group without a leader, if it still has members
+// that the first group has removed. The group may need their votes. Otherwise it returns "".
+func (g *Gate) describeRemoved() string {
+	if g.first == nil || g.first.currentVoters == nil || g.status.Leader != 0 {
+		return ""
+	}
+	needed := g.file.Holders
+	if g.hasData() && !g.waiting() {
+		needed = g.config.Members()
+	}
+	removed := without(needed, g.first.Record.Members...)
+	if len(removed) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("This group may still need %[1]s, which the first group has removed. If it "+
+		"gets no leader, start and add %[1]s again, with an empty data directory if necessary, "+
+		"and repeat the removal when all groups have a leader", humanize.List(removed))
 }
 
 // Refuses reports whether all messages of a peer are refused.
@@ -104,6 +131,9 @@ func (v *View) Mismatches(connected func(raft.NodeID) bool) (all []wire.Mismatch
 	}
 	if v.waitText != "" && !connected(v.sender) {
 		all = append(all, wire.Mismatch{Text: v.waitText})
+	}
+	if v.removedText != "" {
+		all = append(all, wire.Mismatch{Text: v.removedText})
 	}
 	return all
 }

@@ -37,35 +37,57 @@ func (g *Gate) addHolder(id raft.NodeID) {
 	g.file.Holders = without(union(g.file.Holders, []raft.NodeID{id}), g.id)
 }
 
-func (g *Gate) dropHolder(id raft.NodeID) { g.file.Holders = without(g.file.Holders, id) }
+// dropEmpty records that a peer has none of the group's entries.
+func (g *Gate) dropEmpty(id raft.NodeID) {
+	g.file.Holders, g.emptied = without(g.file.Holders, id), append(g.emptied, id)
+}
+
+// logEndOf returns the end of the sender's log, if the message shows it.
+func logEndOf(m *raft.Message) (end LogEnd, ok bool) {
+	switch body := m.Body.(type) {
+	case *raft.RequestVote:
+		return LogEnd{m.From, body.LastTerm, body.LastIndex}, true
+	case *raft.AppendEntries:
+		return LogEnd{m.From, m.Term, body.Last}, true
+	case *raft.InstallSnapshot:
+		return LogEnd{m.From, body.Snapshot.Term, body.Snapshot.Index}, true
+	}
+	return end, false
+}
 
 // compareLogs learns from a message whether its sender is a holder.
 func (g *Gate) compareLogs(m *raft.Message) {
-	var end raft.Mark // of the sender's log
-	switch body := m.Body.(type) {
-	case *raft.RequestVote:
-		end = raft.Mark{Index: body.LastIndex, Term: body.LastTerm}
-	case *raft.AppendEntries:
-		end = raft.Mark{Index: body.Last, Term: m.Term}
-	case *raft.InstallSnapshot:
-		end = raft.Mark{Index: body.Snapshot.Index, Term: m.Term}
-	default:
+	end, ok := logEndOf(m)
+	listed := g.config.Member(m.From)
+	if !ok || g.hasData() && !g.waiting() && (listed || !g.status.Doubtful) { // 10
 		return
 	}
-	last, listed := g.status.Last, g.config.Member(m.From)
-	ahead := end.Term > last.Term || end.Term == last.Term && end.Index > last.Index
-	switch holder := slices.Contains(g.file.Holders, m.From); {
-	case ahead && !holder && (!g.hasData() || g.waiting()), // 6
-		ahead && !holder && g.status.Doubtful && !listed: // 10
-		g.addHolder(m.From)
-		g.decide()
-	case !ahead && holder && !fromLeader(m) && (listed || end.Index == 0): // 14
-		g.dropHolder(m.From)
-		g.decide()
+	if fromLeader(m) && m.Term <= g.goal.term {
+		return // this is not the leader's first contact
 	}
-	if m.Body.Kind() == raft.KindAppendEntries && g.waiting() && m.Term > g.goal.term {
+	switch best := &g.file.Best; {
+	case end.aheadOf(LogEnd{Term: g.status.Last.Term, Index: g.status.Last.Index}): // 6
+		// A later report replaces an earlier one, which may have included unsaved entries.
+		if g.addHolder(m.From); end.aheadOf(*best) || best.Server == m.From {
+			*best = end
+		}
+	case end.Index == 0: // 14
+		g.dropEmpty(m.From)
+	case listed && !fromLeader(m): // 14
+		g.file.Holders = without(g.file.Holders, m.From)
+	}
+	if m.Body.Kind() == raft.KindAppendEntries {
 		g.goal = goal{leader: m.From, term: m.Term, index: end.Index}
 	}
+	g.blocks = g.blocks || end.Index == 0 || g.knowsBetterLog(m)
+	g.decide()
+}
+
+// knowsBetterLog reports whether a server that may have lost data must ignore a candidate, because
+// a holder has a more up-to-date log. That candidate's configuration may not include the holder.
+func (g *Gate) knowsBetterLog(m *raft.Message) bool {
+	end, ok := logEndOf(m)
+	return ok && g.status.Doubtful && !fromLeader(m) && g.file.Best.aheadOf(end)
 }
 
 // checkProgress ends the wait if the server has caught up, and reports whether anything changed.
@@ -100,9 +122,9 @@ func union(lists ...[]raft.NodeID) []raft.NodeID {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))
 }
 
-// without returns a copy of list that lacks id.
-func without(list []raft.NodeID, id raft.NodeID) []raft.NodeID {
-	return slices.DeleteFunc(slices.Clone(list), func(other raft.NodeID) bool {
-		return other == id
+// without returns a copy of list that lacks the given IDs.
+func without(list []raft.NodeID, ids ...raft.NodeID) []raft.NodeID {
+	return slices.DeleteFunc(slices.Clone(list), func(id raft.NodeID) bool {
+		return slices.Contains(ids, id)
 	})
 }

@@ -70,6 +70,7 @@ func (n *Node) followGate() {
 		return
 	}
 	n.gateView.Store(is)
+	n.configurePeers(n.status.Load().Config)
 	for _, m := range is.Differences {
 		switch {
 		case slices.Contains(was.Differences, m):
@@ -80,6 +81,17 @@ func (n *Node) followGate() {
 		}
 	}
 	n.OnViewChange(was, is)
+}
+
+// configurePeers connects the node to its members. A waiting node also connects to its holders,
+// because a holder that has lost its data may no longer know of this node.
+func (n *Node) configurePeers(config raft.Packed) {
+	if holders := n.View().Holders; holders != nil {
+		conf, _ := config.Unpack() // the core has validated it
+		conf.Learners = append(conf.Learners, holders...)
+		config = (&raft.Configuration{Voters: conf.Members()}).Pack()
+	}
+	n.Peers.Configure(n.now, config)
 }
 
 // fileSaved handles the result of writing the founders file.

@@ -117,7 +117,7 @@ func (n *Node) logLeaderless(st *raft.Status, elapsed time.Duration) {
 	}
 	log = log.With("reached", joinOrNone(reached, ", "), "unreachable", joinOrNone(missing, "; "))
 	switch mismatches := n.Mismatches(); {
-	case len(mismatches) > 0 && st.Last.Index == 0:
+	case len(mismatches) > 0 && (st.Last.Index == 0 || mismatches[0].Peer == 0):
 		log.Warn("there is no leader", "why", mismatches[0].Text)
 	case conf.Member(st.ID):
 		log.Warn("there is no leader", "needs", describeQuorum(st, &conf))

@@ -276,7 +276,7 @@ func (n *Node) publishStatus(was, is *raft.Status) {
 	if needsNoLeader(was) {
 		n.leaderContact.Store(int64(n.now))
 	}
-	n.Peers.Configure(n.now, is.Config)
+	n.configurePeers(is.Config)
 	n.status.Store(is)
 	n.onStatus.notify()
 }

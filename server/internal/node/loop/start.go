@@ -144,7 +144,7 @@ func (n *Node) Start(im *raft.Image) {
 	})
 	n.saves.Observe(n.reporter.saved)
 	n.applyInitialCut(&n.Cut)
-	n.Peers.Configure(n.now, n.status.Load().Config)
+	n.configurePeers(n.status.Load().Config)
 	n.tick()
 	n.reviewLevels()
 	n.host.Start(n.now, im)
