@@ -12,7 +12,7 @@ func TestARemovedServerCampaignsOnceForEachRequestOfAMember(t *testing.T) {
 		want int
 	}{
 		"removed":                   {raft.Configuration{Voters: []raft.NodeID{1, 2}}, 1},
-		"learner":                   {raft.Configuration{Voters: []raft.NodeID{1, 2}, Learners: []raft.NodeID{3}}, 5},
+		"learner":                   {raft.Configuration{Voters: []raft.NodeID{1, 2}, Learners: []raft.NodeID{3}}, 5}, // one per timeout
 		"asked by a removed server": {raft.Configuration{Voters: []raft.NodeID{1}}, 0},
 	} {
 		for _, preVote := range []bool{false, true} {

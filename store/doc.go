@@ -54,7 +54,7 @@
 //	log/INDEX-ID.seg         the first index in 20 digits, the segment's id in 16 hexadecimal ones
 //	snap/INDEX-TERM-CRC.snap a snapshot: 20 digits, 20 digits, 8 hexadecimal ones
 //	snap/*.tmp               what was not finished; of no use
-//	founders                 who voted when the cluster began, a line each; for the doctor alone
+//	founders                 the initial voters and the state machine; the server writes it
 //	addresses                where servers were reached, as JSON; may be removed
 //
 // An identity has 512 bytes. These 72 stay as they are in all formats; of two good ones that with

@@ -21,12 +21,12 @@ const (
 
 // Admit passes a peer's message, and decides whether the core may receive it.
 func (g *Gate) Admit(m *raft.Message) Verdict {
-	if g.view.Refuses(m.From) || g.first != nil && g.first.Refuses(m.From) || // 15, 16
-		g.isIntruder(m) || // 17
-		g.hidesVoters(m) { // 20
+	if g.view.Refuses(m.From) || g.first != nil && g.first.Refuses(m.From) || // rules 15 and 16
+		g.isIntruder(m) || // rule 17
+		g.hidesVoters(m) { // rule 21
 		return Drop
 	}
-	if g.compareLogs(m); g.knowsBetterLog(m) { // 22
+	if g.compareLogs(m); g.knowsBetterLog(m) { // rule 18
 		return Drop
 	}
 	if !fromLeader(m) {
@@ -40,8 +40,8 @@ func (g *Gate) Admit(m *raft.Message) Verdict {
 	if g.heardAt = g.now; g.hasData() {
 		return Deliver
 	}
-	g.adoptVotersOf(m.From) // 7
-	if !g.mayStore(m) {     // 8
+	g.adoptVotersOf(m.From) // rule 7
+	if !g.mayStore(m) {     // rule 8
 		return g.disk.postpone(m)
 	}
 	return Deliver

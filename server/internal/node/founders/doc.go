@@ -14,27 +14,30 @@
 //
 //	    state        event                                   result
 //	 1  (start)      the file lists holders                  waiting
-//	 2  (start)      no data                                 empty; the settings give the voters
-//	 3  (start)      data, and unconfirmed initial voters    they are unknown,
-//	 4                                                       unless the log proves them
+//	 2  (start)      no data                                 its configured voters are unconfirmed
+//	 3  (start)      data, and unconfirmed initial voters    the initial voters are unknown
+//	 4  (start)      the log proves the configured voters    they are the initial voters
 //	 5  empty        a peer announces data                   waiting for the members that it lists
 //	 6  empty        a message shows a log that is ahead     waiting for the sender
-//	 7  no data      a leader's message arrives              adopts the leader's initial voters,
-//	 8                                                       and saves the file before any entry
-//	 9  empty        it wins an election                     established; the voters are confirmed
-//	10  established  as 6, in doubt, from an unlisted peer   waiting for the sender
+//	 7  waiting      no data, and a leader sends a message   adopts the leader's initial voters
+//	 8  waiting      the same, but the file is not saved     defers the message
+//	 9  empty        it wins an election                     established, with confirmed voters
+//	10  established  in doubt; an unlisted sender is ahead   waiting for the sender
 //	11  waiting      it has caught up with a leader          established
 //	12  waiting      it has a vote and an entry in one term  established
 //	13  waiting      a holder announces that it is empty     drops it; the last one ends the wait
-//	14  waiting      a holder campaigns with no better log   the same
+//	14  waiting      a holder campaigns with no better log   drops it; the last one ends the wait
 //	15  any          a peer has another kind of machine      refuses the peer
-//	16  with data    a peer has data and other voters        refuses the peer
+//	16  any          both have data, and different voters    refuses the peer
 //	17  established  an unlisted server leads or campaigns   ignores it while there is a leader
-//	18  empty        the first group has no leader           an additional group does not campaign
-//	19  empty        the first group has lost a founder      it takes that group's current voters
-//	20  empty        release 0.6 would found such a group    withholds its vote
-//	21  waiting      a holder's first group is not this one  an additional group drops it
-//	22  waiting      a candidate is behind a holder          ignores it, if it is in doubt itself
+//	18  waiting      in doubt; a holder is ahead of a        ignores the candidate
+//	                 candidate
+//
+//	    in an additional group:
+//	19  empty        the first group has no leader           does not campaign
+//	20  empty        a founder was removed, or is unknown    takes the first group's current voters
+//	21  any          an empty server of 0.6 campaigns        ignores it, if there is no catalog
+//	22  waiting      a holder belongs to a second cluster    drops it
 //
 // Silence never ends a wait, because a partition is silent too. If the holders are gone for good,
 // an operator ends it as View.Mismatches says. Unknown initial voters match any others, and so does

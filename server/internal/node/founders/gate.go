@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Gate is the state machine of one Raft group on one server. The numbers in its comments refer to
+// Gate is the state machine of one Raft group on one server. The rules in its comments refer to
 // the table in the package comment.
 //
 // Its inputs are Observe, Meet, FollowFirst, Admit and Saved. After an input, the caller must call
@@ -74,9 +74,9 @@ func (g *Gate) Meet(id raft.NodeID, boot uint32, record *wire.Record) {
 	}
 	p.boot, p.record = boot, record
 	switch {
-	case hasData && (!g.hasData() || g.waiting()): // 5
+	case hasData && (!g.hasData() || g.waiting()): // rule 5
 		g.awaitMembersOf(id, record)
-	case !hasData && record != nil: // 13
+	case !hasData && record != nil: // rule 13
 		g.dropEmpty(id)
 	}
 	g.decide()
@@ -106,7 +106,7 @@ func (g *Gate) FollowFirst(first *View) {
 func (g *Gate) decide() {
 	f := &g.file
 	for _, id := range f.Holders {
-		if g.first != nil && slices.Contains(g.first.foreign, id) { // 21
+		if g.first != nil && slices.Contains(g.first.foreign, id) { // rule 22
 			g.dropEmpty(id)
 		}
 	}
@@ -117,7 +117,7 @@ func (g *Gate) decide() {
 		g.goal, g.blocks = goal{}, false
 	}
 	switch {
-	case g.hasData(): // 9
+	case g.hasData(): // rule 9
 		f.Unconfirmed, f.Mismatched = false, false
 	case !g.waiting():
 		f.Voters, f.Unconfirmed = g.expectedVoters(), true

@@ -38,7 +38,7 @@ func (s *Start) HasData() bool { return s.Image.Base.Index > 0 || len(s.Image.En
 // Open returns the group's Gate, and warnings for the log. It returns an error if the machine could
 // destroy the data.
 func (s *Start) Open() (g *Gate, warnings []string, err error) {
-	f := s.File // 1
+	f := s.File // rule 1
 	f.blocksDowngrade = false
 	if warnings, err = s.resolveMachine(&f); err != nil {
 		return nil, nil, err
@@ -69,7 +69,7 @@ func (s *Start) resolveEmpty(f *File) {
 		}
 	}
 	f.Mismatched = f.Mismatched && slices.Equal(f.Configured, s.Raft.Members)
-	f.Voters, f.Configured, f.Unconfirmed = s.Raft.Members, s.Raft.Members, true // 2
+	f.Voters, f.Configured, f.Unconfirmed = s.Raft.Members, s.Raft.Members, true // rule 2
 }
 
 func (s *Start) resolveWithData(f *File) {
@@ -78,10 +78,10 @@ func (s *Start) resolveWithData(f *File) {
 			f.Configured = s.Raft.Members
 		}
 	}
-	if f.Unconfirmed { // 3
+	if f.Unconfirmed { // rule 3
 		f.Voters = nil
 	}
-	if f.Voters == nil && len(f.Holders) == 0 && s.provesVoters(f.Configured) { // 4
+	if f.Voters == nil && len(f.Holders) == 0 && s.provesVoters(f.Configured) { // rule 4
 		f.Voters = f.Configured
 	}
 }

@@ -58,9 +58,9 @@ func (g *Gate) nextOrder() order {
 		return order{raft.InputSuspend, voters}
 	case g.hasData() || !g.settings.Additional:
 		return order{raft.InputJoin, voters}
-	case g.first == nil || g.first.currentVoters == nil: // 18
+	case g.first == nil || g.first.currentVoters == nil: // rule 19
 		return order{raft.InputSuspend, voters}
-	case g.file.Voters == nil || len(without(voters, g.first.currentVoters...)) > 0: // 19
+	case g.file.Voters == nil || len(without(voters, g.first.currentVoters...)) > 0: // rule 20
 		return order{raft.InputFound, g.first.currentVoters}
 	case !slices.Equal(voters, g.settings.Raft.Members):
 		return order{raft.InputFound, voters} // a restart must not fall back to the settings

@@ -59,21 +59,21 @@ func logEndOf(m *raft.Message) (end LogEnd, ok bool) {
 func (g *Gate) compareLogs(m *raft.Message) {
 	end, ok := logEndOf(m)
 	listed := g.config.Member(m.From)
-	if !ok || g.hasData() && !g.waiting() && (listed || !g.status.Doubtful) { // 10
+	if !ok || g.hasData() && !g.waiting() && (listed || !g.status.Doubtful) { // rule 10
 		return
 	}
 	if fromLeader(m) && m.Term <= g.goal.term {
 		return // this is not the leader's first contact
 	}
 	switch best := &g.file.Best; {
-	case end.aheadOf(LogEnd{Term: g.status.Last.Term, Index: g.status.Last.Index}): // 6
+	case end.aheadOf(LogEnd{Term: g.status.Last.Term, Index: g.status.Last.Index}): // rule 6
 		// A later report replaces an earlier one, which may have included unsaved entries.
 		if g.addHolder(m.From); end.aheadOf(*best) || best.Server == m.From {
 			*best = end
 		}
-	case end.Index == 0: // 14
+	case end.Index == 0: // rule 14
 		g.dropEmpty(m.From)
-	case listed && !fromLeader(m): // 14
+	case listed && !fromLeader(m): // rule 14
 		g.file.Holders = without(g.file.Holders, m.From)
 	}
 	if m.Body.Kind() == raft.KindAppendEntries {
@@ -102,8 +102,8 @@ func (g *Gate) checkProgress() (changed bool) {
 	}
 	reached := st.Last.Term == g.goal.term && st.Saved >= g.goal.index
 	changed, g.goal.reached = reached != g.goal.reached, reached
-	if reached && !g.hasWrongVoters() || // 11
-		st.Last.Term == st.Term && st.Saved == st.Last.Index && g.config.Member(st.Vote) { // 12
+	if reached && !g.hasWrongVoters() || // rule 11
+		st.Last.Term == st.Term && st.Saved == st.Last.Index && g.config.Member(st.Vote) { // rule 12
 		g.file.Holders = nil
 		return true
 	}
