@@ -21,6 +21,7 @@ type edited struct {
 	lists   map[raft.NodeID]int // how many servers each one has in Members
 	machine string              // Config.Machine
 	groups  []string
+	wiped   raft.NodeID // starts without Config.New
 }
 
 func newEdited(t *testing.T) *edited {
@@ -36,7 +37,7 @@ func newEdited(t *testing.T) *edited {
 			}
 			return later
 		})
-		cfg.New, cfg.SnapshotEvery, cfg.Timeout = true, 10, patience
+		cfg.New, cfg.SnapshotEvery, cfg.Timeout = cfg.ID != c.wiped, 10, patience
 		cfg.Machine, cfg.Groups = c.machine, c.groups
 		cfg.Log = slog.New(slog.NewTextHandler(c.hooks[cfg.ID], nil))
 	})
@@ -135,6 +136,45 @@ func TestServersThatWereAddedToMembersWaitUntilTheyAreAdded(t *testing.T) {
 	if a := c.must(2, http.MethodGet, "/v1/groups/orders/kv/k", ""); a.body != "v" {
 		t.Errorf("the additional group has %q", a.body)
 	}
+}
+
+func TestAWipedFounderRemembersItsClusterAcrossARestart(t *testing.T) {
+	c := newEdited(t)
+	c.start(1)
+	c.add(5)()
+	for _, id := range []raft.NodeID{2, 3} {
+		c.start(id)
+		c.awaitLog(1, id.String()+" is empty")
+	}
+	c.change(`{"vote":[2,3],"joint":true}`)
+	for _, id := range []raft.NodeID{1, 2, 3} {
+		c.shutdown(id)
+	}
+	c.wiped = 1
+	if err := os.RemoveAll(filepath.Dir(c.file(1))); err != nil {
+		t.Fatal(err)
+	}
+	c.start(2)
+	c.start(1)
+	c.until("S1 waits", func() bool { return len(c.servers[1].Metadata().Mismatches) > 0 })
+	c.shutdown(2)
+	c.restart(1)
+	c.awaitLog(1, "S1 does not campaign until it has caught up with a leader, because S2, S3 may")
+	c.start(2)
+	c.start(3)
+	c.expect(1, "5")
+}
+
+func TestAGroupThatIsAddedAfterTheFounderHasLeftGetsALeader(t *testing.T) {
+	c := newEdited(t)
+	c.lists[2] = 1
+	c.start(1)
+	c.start(2)
+	c.change(`{"vote":[2],"remove":[1],"addresses":{"2":"` + c.members[2] + `"}}`)
+	c.shutdown(1)
+	c.groups = []string{"orders"}
+	c.restart(2)
+	c.must(2, http.MethodPut, "/v1/groups/orders/kv/k", "v")
 }
 
 func TestTwoClustersWithOneUUIDRefuseEachOther(t *testing.T) {

@@ -40,6 +40,10 @@ func (c *cluster) finish() {
 	}
 	c.startMembers()
 	c.runUntil(moveTime, c.idle)
+	// Release 0.7 has dead ends of its own, but a mixture with 0.6 must not need the upgrade.
+	stuck := !slices.ContainsFunc(c.servers, func(s *server) bool {
+		return s.release() == Release07
+	}) && !c.runUntil(recoveryTime, func() bool { return c.leader(0) != nil })
 	for _, s := range c.servers {
 		lacksFlag := c.added != nil && !c.Start.Catalog && s.replicas[1] == nil
 		if s.release() < c.Tested || lacksFlag {
@@ -57,6 +61,9 @@ func (c *cluster) finish() {
 			return
 		}
 		c.result.Remedies++
+	}
+	if stuck && c.result.Remedies == 0 && !c.lostHalf {
+		c.fail("no dead end", "there was no leader until all servers were upgraded")
 	}
 	c.checkAgreement()
 }

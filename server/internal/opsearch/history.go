@@ -133,6 +133,9 @@ func (r *replica) forkCause() string {
 		d := &r.cluster.server(id).dirs[r.group]
 		if d.image.Term == r.status.Term && d.image.Vote == r.server.id {
 			contacted = contacted || slices.ContainsFunc(d.contacts, h.config.Member)
+			if first := &r.cluster.server(id).dirs[0]; first.lastIndex() == 0 {
+				contacted = contacted || slices.ContainsFunc(first.contacts, h.config.Member)
+			}
 			knewBetter = knewBetter || d.shown.Index >= r.status.Last.Index &&
 				r.cluster.server(d.shownBy).dirs[r.group].holds(d.shown)
 			older = older || d.ranOlder || d.metOlder && !slices.ContainsFunc(d.contacts,

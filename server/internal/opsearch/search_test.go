@@ -90,7 +90,26 @@ func TestRandomSequencesKeepTheProperties(t *testing.T) {
 	}
 }
 
-func TestSequencesThatNeedOneRuleKeepTheProperties(t *testing.T) {
+// The numbers are those of the rules in package founders.
+func TestEachOfTheseRulesAvoidsARemedyOrAnExclusion(t *testing.T) {
+	for rule, text := range map[int]string{
+		1:  "grown 0: stop S3, wipe S1, start S1 list=founders, power-cut S1",
+		2:  "replaced 0: wipe S1, stop S3, start S1 list=members, install-0.6 S1",
+		6:  "grown 0: stop S3, install-0.6 S2, wipe S1, start S1 list=founders, power-cut S1",
+		12: "one 0: start S2 list=founders new, install-0.6 S2, add S2, remove S1, stop S1",
+		13: "one 0: start S2 list=three, start S3 list=three, wipe S1, start S1 list=three",
+		17: "upgraded 0: stop S1, start S2 list=three new, start S3 list=three new",
+		19: "one 0: start S2 list=three new, start S3 list=three new, isolate S1, add-group",
+		21: "half-upgraded 8350: add S4, stop S3, add-group, start S5 list=founders, start S2, upgrade S3",
+		22: "two 154730: remove S1, wipe S1, snapshot S2, start S1 list=founders, add-group",
+	} {
+		if r := parse(t, text).Run(nil); r != (Result{}) {
+			t.Errorf("rule %d: %s: %+v", rule, text, r)
+		}
+	}
+}
+
+func TestRareSequencesKeepTheProperties(t *testing.T) {
 	text, err := os.ReadFile("testdata/sequences.txt")
 	if err != nil {
 		t.Fatal(err)

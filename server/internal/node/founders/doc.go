@@ -35,9 +35,12 @@
 //
 //	    in an additional group:
 //	19  empty        the first group has no leader           does not campaign
-//	20  empty        a founder was removed, or is unknown    takes the first group's current voters
+//	20  empty        a founder was removed, or is unknown    takes the cluster's current voters
 //	21  any          an empty server of 0.6 campaigns        ignores it, if there is no catalog
 //	22  waiting      a holder belongs to a second cluster    drops it
+//
+// The search fails without any one of these rules, except for 4, 8, 9, 10, 14 and 15. The tests of
+// this package cover those.
 //
 // Silence never ends a wait, because a partition is silent too. If the holders are gone for good,
 // an operator ends it as View.Mismatches says. Unknown initial voters match any others, and so does

@@ -159,3 +159,23 @@ func TestAnUnlistedLeaderIsAdmittedOnlyAfterTheOwnLeaderIsLost(t *testing.T) {
 		t.Error("it ignores a leader that may have been added since")
 	}
 }
+
+func TestAHolderOfRelease06ShowsByItsCampaignThatItHasLostItsData(t *testing.T) {
+	g := openGate(t, wire.Record{Voters: three}, "")
+	g.Admit(&raft.Message{From: 1, Term: 1, Body: &raft.RequestVote{LastIndex: 9, LastTerm: 1}})
+	waited := g.waiting()
+	if g.Admit(&raft.Message{From: 1, Body: &raft.RequestVote{Pre: true}}); !waited || g.waiting() {
+		t.Errorf("waiting before the second campaign: %v, and after it: %v", waited, g.waiting())
+	}
+}
+
+func TestAFounderStillKnowsItsVotersAfterASnapshotAndARestart(t *testing.T) {
+	g := openGate(t, wire.Record{Voters: three}, "")
+	elected := g.status
+	elected.Last = raft.Mark{Index: 1, Term: 1}
+	g.Observe(g.now, &elected)
+	g = openGate(t, wire.Record{Voters: three, HasData: true}, save(g))
+	if got := g.View().Record.Voters; !slices.Equal(got, three) {
+		t.Errorf("it announces %v", got)
+	}
+}

@@ -102,8 +102,8 @@ func (g *Gate) checkProgress() (changed bool) {
 	}
 	reached := st.Last.Term == g.goal.term && st.Saved >= g.goal.index
 	changed, g.goal.reached = reached != g.goal.reached, reached
-	if reached && !g.hasWrongVoters() || // rule 11
-		st.Last.Term == st.Term && st.Saved == st.Last.Index && g.config.Member(st.Vote) { // rule 12
+	voted := st.Last.Term == st.Term && st.Saved == st.Last.Index && g.config.Member(st.Vote)
+	if reached && !g.hasWrongVoters() || voted { // rules 11 and 12
 		g.file.Holders = nil
 		return true
 	}
