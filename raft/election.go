@@ -97,6 +97,11 @@ func (n *Node) campaign(why Reason) {
 	switch {
 	case n.installing:
 		n.setDeadline(0, WhyInstalling) // its log is not what a candidate may show
+	case n.heldBack() != WhyNone && n.mayCampaign():
+		if n.leader != 0 { // a campaign would also stop naming the unresponsive leader
+			n.becomeFollower(n.term, 0, WhyNoLeader)
+		}
+		n.setDeadline(0, n.heldBack())
 	case !n.mayCampaign():
 		if n.cfg.LimitCampaigns && n.role != n.restingRole() {
 			n.becomeFollower(n.term, 0, WhyNotVoter) // its campaign has failed
@@ -104,8 +109,6 @@ func (n *Node) campaign(why Reason) {
 		n.setDeadline(0, WhyNotVoter)
 	case n.mustWait():
 		n.setDeadline(0, WhyForgot)
-	case n.heldBack() != WhyNone:
-		n.setDeadline(0, n.heldBack())
 	case n.cfg.PreVote || n.forgot:
 		n.becomePreCandidate(why)
 	default:

@@ -22,17 +22,24 @@ func Suspend(voters []NodeID) Input {
 // not, voters replaces Config.Members, and must be sorted.
 func Join(voters []NodeID) Input { return Input{Kind: InputJoin, Change: &Change{Vote: voters}} }
 
-// Found is like Join, for voters that may differ from Config.Members on other servers. While its
-// log is empty, the server needs the votes of all of them. If it wins, its first entry is their
-// configuration, so that no server with data depends on Config.Members.
+// Found returns the input that lets a server bootstrap a group with the given voters, even if other
+// servers have a different Config.Members. While its log is empty, it needs every voter's vote. If
+// it wins, its first entry is their configuration, so that no server with data depends on
+// Config.Members.
 func Found(voters []NodeID) Input { return Input{Kind: InputFound, Change: &Change{Vote: voters}} }
 
 // Abstain returns the input that keeps a server with an empty log from voting and campaigning until
 // Join. Prefer Suspend, because a cluster may need the server's vote to elect a leader.
 func Abstain() Input { return Input{Kind: InputAbstain} }
 
-func (n *Node) abstain() {
-	if n.log.lastIndex() == 0 {
+// takeJoining dispatches the inputs that the host derives from its connections.
+func (n *Node) takeJoining(in *Input) {
+	switch {
+	case in.Kind == InputPeerEmpty:
+		n.peerEmpty(in.Peer)
+	case in.Kind != InputAbstain:
+		n.join(in.Kind, in.Change.Vote)
+	case n.log.lastIndex() == 0:
 		n.joining = InputAbstain
 		n.endCampaign(WhyNotAdded)
 	}

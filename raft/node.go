@@ -380,12 +380,8 @@ func (n *Node) take(in *Input) {
 		n.transferAsked(in.Peer, WhyAsked)
 	case InputChange:
 		n.changeAsked(in.Change)
-	case InputPeerEmpty:
-		n.peerEmpty(in.Peer)
-	case InputAbstain:
-		n.abstain()
-	case InputJoin, InputSuspend, InputFound:
-		n.join(in.Kind, in.Change.Vote)
+	case InputPeerEmpty, InputAbstain, InputJoin, InputSuspend, InputFound:
+		n.takeJoining(in)
 	}
 }
 

@@ -42,8 +42,8 @@ type ownMachine struct {
 	applied  Index // the applied index at the previous heartbeat
 	activeAt Time  // when the machine last applied an entry, or was busy with a read or a snapshot
 
-	// A machine can need several goals to work off the entries that accumulated while it was busy.
-	// These fields are therefore reset only when no voter is ahead of it.
+	// A machine may pass several goal indexes before it has applied the entries that accumulated
+	// while it was busy. These fields are therefore reset only when no voter is ahead of it.
 	busy            Time // the time spent on reads and snapshots
 	earlierPatience Time // the patience for the previous goal
 }

@@ -84,9 +84,11 @@ func Compare(self, peer Server) *wire.Mismatch {
 func twoClustersText(a, b *Server) string {
 	return fmt.Sprintf("%v has data of a cluster that started with %s, and %v of one that started "+
 		"with %s, so they refuse each other. If both have worked as members of one cluster, "+
-		"release 0.7 has recorded a wrong list: stop the server with the wrong list, move its "+
-		"file founders aside, and start it with a later release, which keeps its data. If they "+
-		"were founded separately, their logs cannot be merged: decide which data to keep, and %s",
+		"release 0.7 has recorded a wrong list. Stop the server whose list differs from the "+
+		"cluster's original --peers, move the file 'founders' out of its data directory (for an "+
+		"additional group, out of groups/NAME), and start it with a release after 0.7. It keeps "+
+		"its data. If they were founded separately, their logs cannot be merged: decide which "+
+		"data to keep, and %s",
 		a.ID, humanize.List(a.Voters), b.ID, humanize.List(b.Voters),
 		RejoinAdvice("each of the other servers"))
 }

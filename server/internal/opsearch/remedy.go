@@ -55,7 +55,7 @@ func (r *replica) endRefusal(peer raft.NodeID, says func(string) bool) bool {
 	switch {
 	case slices.Equal(r.gate.record().Voters, r.founders):
 		return false
-	case oneHistory && says("file founders aside"):
+	case oneHistory && says("move the file 'founders'"):
 		r.dir.founders = ""
 		s.restart()
 	case says("data directory aside"):

@@ -21,9 +21,9 @@ import (
 // group show two histories: a refusal, two leaders in one term, or a server that contradicts a
 // confirmed leader. The result depends only on the arguments.
 //
-// No status in later may be older than any in earlier, because the status of a founder from before
-// its cluster grew equals that of a founder that leads alone with a new disk. If all statuses are
-// from one instant, pass them as both arguments.
+// Collect the slice earlier before the slice later. Otherwise a stale status, from when the cluster
+// had one member, looks like that of a server that lost its disk and founded a second cluster. If
+// all statuses are from one instant, pass them as both arguments.
 func CheckHistories(earlier, later []wire.Metadata) error {
 	leaders := map[raft.Term]raft.NodeID{}
 	for _, status := range slices.Concat(earlier, later) {
@@ -93,7 +93,7 @@ func checkAgainstLeader(leader, other *wire.Metadata) error {
 			head, humanize.List(otherVoters), o.CommitIndex, l.ID)
 	case !follows && common >= max(1, configIndex(l), configIndex(o)) &&
 		!slices.Equal(voters, otherVoters):
-		return twoHistories("%s has committed the voters %s as of the same index, %d", head,
+		return twoHistories("%s has committed the voters %s as of index %d", head,
 			humanize.List(otherVoters), common)
 	}
 	return nil
@@ -110,6 +110,7 @@ func configIndex(n *wire.NodeStatus) raft.Index {
 func twoHistories(format string, a ...any) error {
 	return fmt.Errorf("%s. The servers have two histories, which cannot be merged. Decide which "+
 		"one to keep, and leave its servers running. Stop the other servers, move their data "+
-		"directories aside, and start them without Config.New. Add those that are not "+
-		"members with 'raftarium members add'", fmt.Sprintf(format, a...))
+		"directories aside, and start them with the kept cluster's initial voters in --peers or "+
+		"Config.Members, and without Config.New. Add those that are not members with 'raftarium "+
+		"members add'", fmt.Sprintf(format, a...))
 }

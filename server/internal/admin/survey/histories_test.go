@@ -56,7 +56,7 @@ func TestOnlyEvidenceOfTwoHistoriesFails(t *testing.T) {
 		"alone in an earlier term":  {all{statusOf(1, 1, 1, 50, 1), s2}, "S2 leads S1, S2, S3 in term 3"},
 		"alone in a later term":     {all{statusOf(1, 1, 4, 50, 1), s2, s3}, "S1 leads S1 in term 4"},
 		"alone with a shorter log":  {all{statusOf(1, 1, 4, 2, 1), s3}, "has committed index 20"},
-		"alone with a longer log":   {all{configuredAt(0, statusOf(1, 1, 4, 50, 1)), s3}, "the same index, 20"},
+		"alone with a longer log":   {all{configuredAt(0, statusOf(1, 1, 4, 50, 1)), s3}, "as of index 20"},
 		"warning":                   {all{s2, warning}, ""},
 		"one server asked twice":    {all{s2, s2, s3}, ""},
 		"lagging founder":           {all{configuredAt(0, statusOf(1, 0, 3, 2, 1)), s2, s3}, ""},

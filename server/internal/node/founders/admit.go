@@ -57,8 +57,8 @@ func fromLeader(m *raft.Message) bool {
 
 // isIntruder reports whether a message could let a server of a second cluster depose a working
 // leader. If the initial voters cannot be compared, such a server looks like a member that was
-// added while this server was away. This server then loses its leader, and admits the other after a
-// delay.
+// added while this server was down. If the sender really is the new leader, this server stops
+// hearing from the old one, and admits the sender after a delay.
 func (g *Gate) isIntruder(m *raft.Message) bool {
 	st := &g.status
 	if m.From == st.Leader || g.config.Member(m.From) || !fromLeader(m) && m.Term <= st.Term ||

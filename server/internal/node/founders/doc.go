@@ -10,7 +10,10 @@
 //
 // A Gate is in one of three states. An empty server may found a cluster. A waiting server knows of
 // holders, which are servers that may have data that it lacks. It does not campaign, and votes only
-// for candidates with data. An established server has data, and follows Raft's own rules.
+// for candidates with data. An established server has data, and follows Raft's own rules. Initial
+// voters are unconfirmed while they come only from an empty server's settings. A non-member is a
+// server outside this server's configuration. The catalog is the list of groups in the first
+// group's data.
 //
 //	    state        event                                   result
 //	 1  (start)      the file lists holders                  waiting
@@ -22,28 +25,28 @@
 //	 7  waiting      no data, and a leader sends a message   adopts the leader's initial voters
 //	 8  waiting      the same, but the file is not saved     defers the message
 //	 9  empty        it wins an election                     established, with confirmed voters
-//	10  established  in doubt; an unlisted sender is ahead   waiting for the sender
+//	10  established  in doubt, and a non-member is ahead     waiting for that non-member
 //	11  waiting      it has caught up with a leader          established
-//	12  waiting      it has a vote and an entry in one term  established
-//	13  waiting      a holder announces that it is empty     drops it; the last one ends the wait
-//	14  waiting      a holder campaigns with no better log   drops it; the last one ends the wait
+//	12  waiting      it voted in the term of its last entry  established
+//	13  waiting      a holder announces that it is empty     stops waiting for that holder
+//	14  waiting      a holder campaigns with no better log   stops waiting for that holder
 //	15  any          a peer has another kind of machine      refuses the peer
 //	16  any          both have data, and different voters    refuses the peer
-//	17  established  an unlisted server leads or campaigns   ignores it while there is a leader
+//	17  established  a non-member leads or campaigns         ignores it while there is a leader
 //	18  waiting      in doubt; a holder is ahead of a        ignores the candidate
 //	                 candidate
 //
 //	    in an additional group:
 //	19  empty        the first group has no leader           does not campaign
 //	20  empty        a founder was removed, or is unknown    takes the cluster's current voters
-//	21  any          an empty server of 0.6 campaigns        ignores it, if there is no catalog
-//	22  waiting      a holder belongs to a second cluster    drops it
+//	21  any          an empty server of 0.6 campaigns        votes only if a catalog has the group
+//	22  waiting      a holder belongs to a second cluster    stops waiting for that holder
 //
-// The search fails without any one of these rules, except for 4, 8, 9, 10, 14 and 15. The tests of
-// this package cover those.
+// The tests of opsearch fail if any one of these rules is removed, except for 4, 8, 9, 10, 14 and
+// 15. The tests of this package cover those.
 //
-// Silence never ends a wait, because a partition is silent too. If the holders are gone for good,
-// an operator ends it as View.Mismatches says. Unknown initial voters match any others, and so does
-// a peer of release 0.6, which announces no record. Servers that refuse each other stay connected,
-// so that both can name both sides.
+// A wait has no timeout, because an unreachable holder may still have the data. If the holders are
+// gone for good, an operator ends it as View.Mismatches says. Unknown initial voters match any
+// others, and so does a peer of release 0.6, which announces no record. Servers that refuse each
+// other stay connected, so that both can name both sides.
 package founders

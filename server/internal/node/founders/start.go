@@ -91,9 +91,10 @@ func (s *Start) resolveWithData(f *File) {
 // snapshot proves nothing, because it holds only the latest configuration.
 //
 // The server must also have caught up, or else the change that added it may still be missing. It
-// has if it has a vote and an entry in one term; see checkProgress. It also has if it is no longer
-// in doubt after a start without Config.New. That setting is unknown in general, but a file in the
-// format of release 0.6 comes from 'raftarium serve', which sets it only for 'raftarium run'.
+// has caught up if it voted in a term and stores an entry of that term (see checkProgress), or if
+// it is no longer in doubt after a start without Config.New. That setting is unknown in general,
+// but a file in the format of release 0.6 comes from 'raftarium serve', which sets it only for
+// 'raftarium run'.
 func (s *Start) provesVoters(voters []raft.NodeID) bool {
 	im := s.Image
 	if im.Base.Index > 0 || s.hasChange() || im.Vote != 0 && !slices.Contains(voters, im.Vote) {

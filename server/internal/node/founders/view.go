@@ -56,7 +56,8 @@ func (g *Gate) updateView() {
 			mismatch.Server{ID: p.id, Record: *p.record}); m != nil {
 			v.Differences = append(v.Differences, *m)
 		}
-		// A removed server does not list itself, or else it lists some of our members too.
+		// A removed server either omits itself from its members, or shares members with this
+		// server. Neither case counts as a second cluster.
 		if theirs := p.record.Members; v.Refuses(p.id) || v.currentVoters != nil &&
 			slices.Contains(theirs, p.id) && slices.Equal(theirs, without(theirs, members...)) {
 			v.foreign = append(v.foreign, p.id)
@@ -73,8 +74,8 @@ func (g *Gate) describeWait() string {
 	if g.hasWrongVoters() {
 		return fmt.Sprintf("%v has the wrong initial voters: it lists %s, but its leader is %v. "+
 			"It does not campaign. Stop it, move its data directory aside, and start it with the "+
-			"cluster's initial voters in --peers or Config.Members", id,
-			humanize.List(g.file.Configured), g.goal.leader)
+			"cluster's initial voters in --peers or Config.Members. Do that for one server at a "+
+			"time", id, humanize.List(g.file.Configured), g.goal.leader)
 	}
 	if !g.config.Voter(id) && !g.blocks {
 		return ""
