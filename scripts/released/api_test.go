@@ -96,6 +96,7 @@ var addition = regexp.MustCompile(
 // its reason. The package is not supported, but it defines the JSON of the HTTP API and the frames
 // of the event stream, whose fields must be exported. Keys have the form "Type.Field".
 var wireAdditions = map[string]string{
+	"Mismatch.Empty":         "the refusal of an empty server is no evidence of two histories",
 	"Record.Members":         "an empty server must learn which servers may have the cluster's data",
 	"NodeStatus.ConfigIndex": "'raftarium status' compares committed configurations",
 }

@@ -24,6 +24,8 @@ type Mismatch struct {
 	Peer raft.NodeID `json:"peer"` // 0 if Text explains why there is no leader
 	// Refused is true if the two servers ignore each other's messages.
 	Refused bool `json:"refused"`
+	// Empty is true if one of the two has no data. Release 0.7 does not report that.
+	Empty bool `json:"empty,omitempty"`
 	// Text names both sides, and says how to resolve the difference.
 	Text string `json:"text"`
 }

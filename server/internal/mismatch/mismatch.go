@@ -56,7 +56,7 @@ func Compare(self, peer Server) *wire.Mismatch {
 	if b.HasData && !a.HasData || a.HasData == b.HasData && b.ID < a.ID {
 		a, b = b, a
 	}
-	m := &wire.Mismatch{Peer: peer.ID}
+	m := &wire.Mismatch{Peer: peer.ID, Empty: !b.HasData}
 	switch voters := VotersDiffer(&a.Record, &b.Record); {
 	case KindsDiffer(&a.Record, &b.Record):
 		m.Refused, m.Text = true, machinesText(&a, &b)
@@ -83,12 +83,12 @@ func Compare(self, peer Server) *wire.Mismatch {
 // 0.7 has guessed looks like any other, so only the operator can choose the remedy.
 func twoClustersText(a, b *Server) string {
 	return fmt.Sprintf("%v has data of a cluster that started with %s, and %v of one that started "+
-		"with %s, so they refuse each other. If both have worked as members of one cluster, "+
-		"release 0.7 has recorded a wrong list. Stop the server whose list differs from the "+
-		"cluster's original --peers, move the file 'founders' out of its data directory (for an "+
-		"additional group, out of groups/NAME), and start it with a release after 0.7. It keeps "+
-		"its data. If they were founded separately, their logs cannot be merged: decide which "+
-		"data to keep, and %s",
+		"with %s, so they refuse each other. If only one cluster was ever founded with this "+
+		"UUID, and it has run release 0.6, then release 0.7 has recorded a wrong list. In that "+
+		"case, stop the server whose list differs from the cluster's original --peers, move the "+
+		"file 'founders' out of its data directory (for an additional group, out of "+
+		"groups/NAME), and start it with a release after 0.7. It keeps its data. In any other "+
+		"case, their logs cannot be merged: decide which data to keep, and %s",
 		a.ID, humanize.List(a.Voters), b.ID, humanize.List(b.Voters),
 		RejoinAdvice("each of the other servers"))
 }

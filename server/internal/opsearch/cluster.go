@@ -20,6 +20,7 @@ const (
 	logWriteDelay  = 2 * raft.Millisecond
 	fileWriteDelay = 5 * raft.Millisecond
 	persistTime    = 2*fileWriteDelay + networkDelay // a write may have to wait for another
+	announceDelay  = 200 * raft.Millisecond          // for the record of an additional group
 	maxDialBackoff = 500 * raft.Millisecond
 	pollInterval   = 20 * raft.Millisecond
 	moveTime       = 2500 * raft.Millisecond // enough for an empty server to elect itself

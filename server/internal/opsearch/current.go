@@ -59,9 +59,12 @@ func (g *currentGate) update() {
 		})
 	}
 	was := g.view
-	if g.view = g.View(); was == nil ||
-		was != g.view && !reflect.DeepEqual(was.Record, g.view.Record) {
+	switch g.view = g.View(); {
+	case was == g.view, was != nil && reflect.DeepEqual(was.Record, g.view.Record):
+	case r.group == 0, was != nil && !slices.Equal(was.Record.Voters, g.view.Record.Voters):
 		r.server.announce()
+	default:
+		r.later(announceDelay, r.server.announce)
 	}
 }
 

@@ -41,7 +41,7 @@ func (c *cluster) finish() {
 	c.startMembers()
 	c.runUntil(moveTime, c.idle)
 	// Release 0.7 has dead ends of its own, but a mixture with 0.6 must not need the upgrade.
-	stuck := !slices.ContainsFunc(c.servers, func(s *server) bool {
+	stuck := c.histories[0].last() > 0 && !slices.ContainsFunc(c.servers, func(s *server) bool {
 		return s.release() == Release07
 	}) && !c.runUntil(recoveryTime, func() bool { return c.leader(0) != nil })
 	for _, s := range c.servers {

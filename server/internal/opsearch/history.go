@@ -243,7 +243,7 @@ func (c *cluster) checkSurvivors() {
 	if !slices.ContainsFunc(c.servers, hasData) && (c.added == nil || !c.Start.Catalog) {
 		c.histories = [groups]history{}
 		for _, s := range c.servers {
-			s.dirs[0].contacts, s.dirs[1].contacts = nil, nil
+			s.dirs[0].contacts, s.dirs[1].contacts, s.stray = nil, nil, false
 		}
 	}
 	for group, h := range c.histories {

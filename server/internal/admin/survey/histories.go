@@ -18,8 +18,8 @@ import (
 )
 
 // CheckHistories returns an error, with the evidence and a remedy, if the statuses of one Raft
-// group show two histories: a refusal, two leaders in one term, or a server that contradicts a
-// confirmed leader. The result depends only on the arguments.
+// group show two histories: a refusal between servers with data, two leaders in one term, or a
+// server that contradicts a confirmed leader. The result depends only on the arguments.
 //
 // Collect the slice earlier before the slice later. Otherwise a stale status, from when the cluster
 // had one member, looks like that of a server that lost its disk and founded a second cluster. If
@@ -28,7 +28,7 @@ func CheckHistories(earlier, later []wire.Metadata) error {
 	leaders := map[raft.Term]raft.NodeID{}
 	for _, status := range slices.Concat(earlier, later) {
 		for _, m := range status.Mismatches {
-			if m.Refused {
+			if m.Refused && !m.Empty {
 				return errors.New(m.Text)
 			}
 		}

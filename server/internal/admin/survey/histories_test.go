@@ -40,7 +40,8 @@ func TestOnlyEvidenceOfTwoHistoriesFails(t *testing.T) {
 	s2, s3 := configuredAt(6, statusOf(2, 2, 3, 20, 1, 2, 3)), configuredAt(6, statusOf(3, 2, 3, 20, 1, 2, 3))
 	refusing, warning := s3, s3
 	refusing.Mismatches = []wire.Mismatch{{Peer: 4, Refused: true, Text: "they refuse each other"}}
-	warning.Mismatches = []wire.Mismatch{{Peer: 4, Text: "it waits"}}
+	warning.Mismatches = []wire.Mismatch{{Peer: 4, Text: "it waits"},
+		{Peer: 5, Refused: true, Empty: true, Text: "it runs another machine"}}
 	doubtful := statusOf(3, 1, 2, 9, 1, 2, 3)
 	doubtful.Nodes[0].Doubtful = true
 	changing := configuredAt(21, statusOf(1, 0, 3, 20, 1, 2))

@@ -31,7 +31,7 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 		}
 		if err == nil {
 			err = cmp.Or(s.markSplit(s.collector.checkHistories(ctx, "", s.statuses)),
-				s.checkCommits())
+				s.RefusalOf(0), s.checkCommits())
 		}
 		if err != nil {
 			progress = Progress{} // its goals will be out of date when the cluster is back

@@ -40,8 +40,10 @@ func (g *Gate) Admit(m *raft.Message) Verdict {
 	if g.heardAt = g.now; g.hasData() {
 		return Deliver
 	}
-	g.adoptVotersOf(m.From) // rule 7
-	if !g.mayStore(m) {     // rule 8
+	if !g.settings.FromCatalog {
+		g.adoptVotersOf(m.From) // rule 7
+	}
+	if !g.mayStore(m) { // rule 8
 		return g.disk.postpone(m)
 	}
 	return Deliver

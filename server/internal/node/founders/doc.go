@@ -38,7 +38,7 @@
 //
 //	    in an additional group:
 //	19  empty        the first group has no leader           does not campaign
-//	20  empty        a founder was removed, or is unknown    takes the cluster's current voters
+//	20  empty        its initial voters are obsolete         takes the cluster's current voters
 //	21  any          an empty server of 0.6 campaigns        votes only if a catalog has the group
 //	22  waiting      a holder belongs to a second cluster    stops waiting for that holder
 //

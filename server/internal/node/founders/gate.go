@@ -119,7 +119,7 @@ func (g *Gate) decide() {
 	switch {
 	case g.hasData(): // rule 9
 		f.Unconfirmed, f.Mismatched = false, false
-	case !g.waiting():
+	case !g.waiting() && !g.settings.FromCatalog:
 		f.Voters, f.Unconfirmed = g.expectedVoters(), true
 	}
 	if next := g.nextOrder(); next.kind != g.order.kind ||

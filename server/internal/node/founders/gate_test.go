@@ -179,3 +179,12 @@ func TestAFounderStillKnowsItsVotersAfterASnapshotAndARestart(t *testing.T) {
 		t.Errorf("it announces %v", got)
 	}
 }
+
+func TestARemovedServerWithDataPreventsAClusterWithOtherVoters(t *testing.T) {
+	two := []raft.NodeID{1, 2}
+	g := openGate(t, wire.Record{Voters: two}, "")
+	g.Meet(3, 1, &wire.Record{Voters: three, HasData: true, Members: two})
+	if g.Meet(1, 1, &wire.Record{Voters: two}); !slices.Equal(g.View().Holders, []raft.NodeID{3}) {
+		t.Errorf("it waits for %v, want S3", g.View().Holders)
+	}
+}

@@ -43,9 +43,14 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 	if warnings, err = s.resolveMachine(&f); err != nil {
 		return nil, nil, err
 	}
-	if s.HasData() {
+	saved := s.File
+	switch {
+	case s.FromCatalog: // the catalog has the record, so the file is needed only for a wait
+		f.Voters, f.Configured = s.Raft.Members, s.Raft.Members
+		saved = f
+	case s.HasData():
 		s.resolveWithData(&f)
-	} else {
+	default:
 		s.resolveEmpty(&f)
 	}
 	if voters := f.initialVoters(); !s.Additional && !slices.Equal(voters, s.Raft.Members) &&
@@ -56,8 +61,8 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 			"in Config.Joined or --joined, and add them with 'raftarium members add' or "+
 			"Client.AddMember", humanize.List(voters), humanize.List(s.Raft.Members)))
 	}
-	return &Gate{id: s.Raft.ID, settings: s.Settings, file: f, disk: disk{saved: s.File}},
-		warnings, nil
+	g = &Gate{id: s.Raft.ID, settings: s.Settings, file: f, disk: disk{saved: saved}}
+	return g, warnings, nil
 }
 
 func (s *Start) resolveEmpty(f *File) {

@@ -45,7 +45,7 @@ func (g *Gate) InitialVoters() []raft.NodeID { return g.file.initialVoters() }
 // expectedVoters returns the initial voters that an empty server assumes. An additional group that
 // each server creates from its own settings has those of the first group, which may be unknown.
 func (g *Gate) expectedVoters() []raft.NodeID {
-	if g.first != nil && !g.settings.FromCatalog {
+	if g.first != nil {
 		return g.first.Record.Voters
 	}
 	return g.settings.Raft.Members
@@ -60,10 +60,14 @@ func (g *Gate) nextOrder() order {
 		return order{raft.InputJoin, voters}
 	case g.first == nil || g.first.currentVoters == nil: // rule 19
 		return order{raft.InputSuspend, voters}
-	case g.file.Voters == nil || len(without(voters, g.first.currentVoters...)) > 0: // rule 20
-		return order{raft.InputFound, g.first.currentVoters}
-	case !slices.Equal(voters, g.settings.Raft.Members):
-		return order{raft.InputFound, voters} // a restart must not fall back to the settings
+	}
+	// If the initial voters are unknown, the servers' lists may differ. A list is then usable only
+	// if it is a majority of the current voters, so that it overlaps every other usable list.
+	switch current, unknown := g.first.currentVoters, g.file.Voters == nil; {
+	case len(without(voters, current...)) > 0 || unknown && 2*len(voters) <= len(current):
+		return order{raft.InputFound, current} // rule 20
+	case unknown || !slices.Equal(voters, g.settings.Raft.Members):
+		return order{raft.InputFound, voters} // no server may fall back to its settings
 	}
 	return order{raft.InputJoin, voters}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/mismatch"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -23,8 +24,10 @@ func (g *Gate) waiting() bool { return len(g.file.Holders) > 0 }
 // outlives the loss of that peer's disk.
 func (g *Gate) awaitMembersOf(peer raft.NodeID, record *wire.Record) {
 	members := record.Members
-	if len(members) == 0 { // release 0.7 announces none
-		members = []raft.NodeID{peer}
+	// Release 0.7 announces no members. A removed server omits itself, but its data still counts if
+	// this server would otherwise found a cluster with other voters.
+	if len(members) == 0 || mismatch.VotersDiffer(&g.view.Record, record) {
+		members = union(members, []raft.NodeID{peer})
 	}
 	for _, id := range members {
 		if r := g.recordOf(id); id != g.id && (r == nil || r.HasData) {

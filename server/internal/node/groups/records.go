@@ -3,6 +3,8 @@ package groups
 import (
 	"fmt"
 	"reflect"
+	"slices"
+	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -77,16 +79,34 @@ func (s *Set) meet(h *peers.Hello) {
 	}
 }
 
-// viewChanged announces a group's record if it has changed.
-func (s *Set) viewChanged(was, is *founders.View) {
-	if !reflect.DeepEqual(was.Record, is.Record) {
-		s.first.node.Peers.ResendHello()
+// announceDelay lets one hello carry the changed records of many additional groups.
+const announceDelay = 200 * time.Millisecond
+
+// announceSoon sends the hello again after announceDelay, unless that is already scheduled.
+func (s *Set) announceSoon() {
+	if !s.announcing.Swap(true) {
+		time.AfterFunc(announceDelay, func() {
+			s.announcing.Store(false)
+			s.first.node.Peers.ResendHello()
+		})
 	}
 }
 
-// firstViewChanged is viewChanged for the first group, on which the other groups depend.
+// viewChanged announces the record of an additional group if it has changed.
+func (s *Set) viewChanged(was, is *founders.View) {
+	switch {
+	case !slices.Equal(was.Record.Voters, is.Record.Voters): // a follower may adopt them
+		s.first.node.Peers.ResendHello()
+	case !reflect.DeepEqual(was.Record, is.Record):
+		s.announceSoon()
+	}
+}
+
+// firstViewChanged announces a changed record of the first group, and informs the other groups.
 func (s *Set) firstViewChanged(was, is *founders.View) {
-	s.viewChanged(was, is)
+	if !reflect.DeepEqual(was.Record, is.Record) {
+		s.first.node.Peers.ResendHello()
+	}
 	for _, g := range s.all()[1:] {
 		g.node.FollowFirst()
 	}

@@ -27,6 +27,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -45,7 +46,8 @@ type Set struct {
 	first *group
 	log   *slog.Logger
 
-	refusedGroups sync.Once // logs that a custom store cannot hold the catalog's groups
+	refusedGroups sync.Once   // logs that a custom store cannot hold the catalog's groups
+	announcing    atomic.Bool // see announceSoon
 
 	mu         sync.RWMutex
 	additional []*group                     // sorted by name; guarded by mu
@@ -206,7 +208,7 @@ func (s *Set) insert(g *group) {
 		g.node.Meet(h.From, h.Boot, h.GroupRecords[g.name])
 	}
 	g.node.FollowFirst()
-	s.first.node.Peers.ResendHello()
+	s.announceSoon()
 }
 
 func byName(g *group, name string) int { return strings.Compare(g.name, name) }
