@@ -84,7 +84,8 @@ type Config struct {
 
 	// LimitCampaigns lets a removed server campaign only once each time that it
 	// rejects a candidate whose log is behind its own (doubt.go). Without it, such a server
-	// campaigns until it hears from a leader, which may never happen. Turn it off only to replay
+	// campaigns until it hears from a leader, which may never happen. The setting also makes a
+	// candidate ask the learners if a doubtful voter rejects it. Turn it off only to replay
 	// simulations made without it.
 	LimitCampaigns bool
 

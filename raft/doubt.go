@@ -20,7 +20,7 @@ import "github.com/raftarium/raftarium/raft/quorum"
 // leader contacts a removed server, so it cannot wait for one to end its campaigns. With
 // Config.LimitCampaigns, a rejected request therefore allows only one campaign. Voters that still
 // cannot elect a leader ask again, which allows the next one. A learner is not limited, because
-// candidates ask it only after they have received a doubtful vote.
+// candidates ask it only after they have received a response from a doubtful voter.
 
 // isNeededBy reports whether this server should campaign although it is not a voter, after it has
 // rejected a candidate for the given reason.

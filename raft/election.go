@@ -315,6 +315,9 @@ func (n *Node) count(voter NodeID, granted, doubtful bool) {
 	}
 	b.granted, b.doubtful = granted, doubtful
 	if !granted {
+		if doubtful && n.cfg.LimitCampaigns && !n.learnersAsked {
+			n.askLearners() // the voter may be waiting for a learner with a better log to campaign
+		}
 		return
 	}
 	term := n.term

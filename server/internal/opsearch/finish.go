@@ -40,10 +40,8 @@ func (c *cluster) finish() {
 	}
 	c.startMembers()
 	c.runUntil(moveTime, c.idle)
-	// Release 0.7 has dead ends of its own, but a mixture with 0.6 must not need the upgrade.
-	stuck := c.histories[0].last() > 0 && !slices.ContainsFunc(c.servers, func(s *server) bool {
-		return s.release() == Release07
-	}) && !c.runUntil(recoveryTime, func() bool { return c.leader(0) != nil })
+	stuck := c.mustElectUnaided() &&
+		!c.runUntil(recoveryTime, func() bool { return c.leader(0) != nil })
 	for _, s := range c.servers {
 		lacksFlag := c.added != nil && !c.Start.Catalog && s.replicas[1] == nil
 		if s.release() < c.Tested || lacksFlag {
@@ -66,6 +64,16 @@ func (c *cluster) finish() {
 		c.fail("no dead end", "there was no leader until all servers were upgraded")
 	}
 	c.checkAgreement()
+}
+
+// mustElectUnaided reports whether the cluster must get a leader before it is upgraded. Release 0.7
+// has dead ends of its own, and a doubtful server of 0.6 can wait for a log that was lost since.
+func (c *cluster) mustElectUnaided() bool {
+	h := &c.histories[0]
+	return h.last() > 0 && !slices.ContainsFunc(c.servers, func(s *server) bool {
+		return s.release() == Release07 ||
+			s.release() == Release06 && s.dirs[0].image.Forgot && c.hasLostHalf(0, h.config)
+	})
 }
 
 func (c *cluster) startMembers() {

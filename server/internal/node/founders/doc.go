@@ -34,7 +34,7 @@
 //	16  any          both have data, and different voters    refuses the peer
 //	17  established  a non-member leads or campaigns         ignores it while there is a leader
 //	18  waiting      in doubt; a holder is ahead of a        ignores the candidate
-//	                 candidate
+//	                 candidate that does not list it
 //
 //	    in an additional group:
 //	19  empty        the first group has no leader           does not campaign

@@ -87,10 +87,15 @@ func (g *Gate) compareLogs(m *raft.Message) {
 }
 
 // knowsBetterLog reports whether a server that may have lost data must ignore a candidate, because
-// a holder has a more up-to-date log. That candidate's configuration may not include the holder.
+// a holder has a more up-to-date log. That is unnecessary if the candidate lists the holder,
+// because a doubtful vote counts only together with the votes of all members.
 func (g *Gate) knowsBetterLog(m *raft.Message) bool {
 	end, ok := logEndOf(m)
-	return ok && g.status.Doubtful && !fromLeader(m) && g.file.Best.aheadOf(end)
+	if !ok || !g.status.Doubtful || fromLeader(m) || !g.file.Best.aheadOf(end) {
+		return false
+	}
+	r := g.recordOf(m.From)
+	return r == nil || !slices.Contains(r.Members, g.file.Best.Server)
 }
 
 // checkProgress ends the wait if the server has caught up, and reports whether anything changed.
