@@ -128,11 +128,15 @@ func (r *replica) forked() {
 // committed entries, or "" if there is none.
 func (r *replica) forkCause() string {
 	h := &r.histories[r.group]
+	hasData := func(id raft.NodeID) bool {
+		return r.cluster.server(id).dirs[r.group].lastIndex() > 0
+	}
 	contacted, knewBetter, older := false, false, false
 	for _, id := range r.members {
 		d := &r.cluster.server(id).dirs[r.group]
 		if d.image.Term == r.status.Term && d.image.Vote == r.server.id {
-			contacted = contacted || slices.ContainsFunc(d.contacts, h.config.Member)
+			contacted = contacted || slices.ContainsFunc(d.contacts, h.config.Member) &&
+				slices.ContainsFunc(d.listed, hasData)
 			if first := &r.cluster.server(id).dirs[0]; first.lastIndex() == 0 {
 				contacted = contacted || slices.ContainsFunc(first.contacts, h.config.Member)
 			}
@@ -196,6 +200,9 @@ func (c *cluster) hasLostHalf(group int, config raft.Configuration) bool {
 // the time to persist that.
 func (r *replica) noteContact(id raft.NodeID) {
 	if d := r.dir; !slices.Contains(d.contacts, id) && !r.cluster.server(id).stray {
+		if peer := r.cluster.server(id).replicas[r.group]; peer != nil {
+			d.listed = union(d.listed, peer.members, []raft.NodeID{id})
+		}
 		d.metOlder = d.metOlder || r.cluster.server(id).release() < r.Tested
 		r.later(persistTime, func() { d.contacts = append(d.contacts, id) })
 	}

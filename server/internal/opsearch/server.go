@@ -48,6 +48,7 @@ type directory struct {
 
 	// These fields are known only to the search.
 	contacts []raft.NodeID // the members with data that have contacted the server
+	listed   []raft.NodeID // those members, and the members that they listed
 	metOlder bool          // one of them ran an earlier release, which announces no members
 	shown    raft.Mark     // the end of the longest log that a candidate has shown to the server
 	shownBy  raft.NodeID
