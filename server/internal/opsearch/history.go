@@ -137,7 +137,7 @@ func (r *replica) forkCause() string {
 		if d.image.Term == r.status.Term && d.image.Vote == r.server.id {
 			contacted = contacted || slices.ContainsFunc(d.contacts, h.config.Member) &&
 				slices.ContainsFunc(d.listed, hasData)
-			if first := &r.cluster.server(id).dirs[0]; first.lastIndex() == 0 {
+			if first := &r.cluster.server(id).dirs[0]; r.group > 0 && first.lastIndex() == 0 {
 				contacted = contacted || slices.ContainsFunc(first.contacts, h.config.Member)
 			}
 			knewBetter = knewBetter || d.shown.Index >= r.status.Last.Index &&
