@@ -3,6 +3,7 @@ package endpoint
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 )
 
@@ -102,6 +103,8 @@ func (p *Pool) superseded(addr string, idempotent bool, since time.Time) bool {
 		return idempotent // the server has been removed from the cluster
 	case idempotent:
 		return s.overdue(time.Now(), LeaderGrace) || s.answered.After(since) && s.term < p.term
+	case p.supervised && slices.Contains(p.seeds, addr):
+		return false // 'raftarium run' is never the leader, so it cannot have been deposed
 	}
 	return s.overdue(time.Now(), unresponsiveAfter)
 }
