@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"runtime/debug"
@@ -139,12 +140,18 @@ func TestEveryExclusionIsAnEntryOfTheFailureModel(t *testing.T) {
 	}
 }
 
+// TestReplay describes the run of the sequence that -replay names, or of an example.
 func TestReplay(t *testing.T) {
-	if *replay == "" {
-		t.Skip("needs -replay")
-	}
-	r := parse(t, *replay).Run(t.Output())
+	s := parse(t, cmp.Or(*replay, "grown 0: stop S3, wipe S1, start S1 list=founders"))
+	var first, second strings.Builder
+	r := s.Run(io.MultiWriter(t.Output(), &first))
 	if t.Logf("%+v", r); r.Property != "" {
 		t.Fail()
+	}
+	if !strings.Contains(first.String(), "MOVE start S1") {
+		t.Error("the description lacks the move that starts S1")
+	}
+	if s.Run(&second); second.String() != first.String() {
+		t.Errorf("a second run of the sequence differs:\n%s", &second)
 	}
 }
