@@ -80,8 +80,9 @@ func (n *Node) clearBallots() { n.ballots, n.learnersAsked = n.ballots[:0], fals
 // of this server it waits until that is over.
 func (n *Node) campaignAsked() {
 	switch {
-	case n.role == Leader || n.installing || n.stopping || !n.mayCampaign(), n.mustWait(),
-		n.heldBack() != WhyNone:
+	case n.role == Leader || n.installing || n.stopping || !n.mayCampaign(), n.mustWait():
+	case n.heldBack() != WhyNone:
+		n.deferCampaign()
 	case n.now < n.promisedTo:
 		n.electionAt, n.requestedAt = n.promisedTo, n.promisedTo
 		n.note(Note{Kind: NoteDeadlineSet, Why: WhyPromised, Left: n.electionAt - n.now})

@@ -39,6 +39,7 @@ func (n *Node) takeJoining(in *Input) {
 		n.peerEmpty(in.Peer)
 	case in.Kind != InputAbstain:
 		n.join(in.Kind, in.Change.Vote)
+		n.startDeferredCampaign()
 	case n.log.lastIndex() == 0:
 		n.joining = InputAbstain
 		n.endCampaign(WhyNotAdded)
@@ -76,6 +77,22 @@ func (n *Node) heldBack() Reason {
 		return WhyCatchUp
 	}
 	return WhyNone
+}
+
+// deferCampaign postpones a requested campaign if a leader is bringing this suspended server up to
+// date. Without a leader the request is dropped, because the suspension may never end.
+func (n *Node) deferCampaign() {
+	if n.joining == InputSuspend && n.leader != 0 {
+		n.deferredIn = n.term
+	}
+}
+
+// startDeferredCampaign repeats a postponed request, unless the term has changed since.
+func (n *Node) startDeferredCampaign() {
+	if n.deferredIn != 0 && n.deferredIn == n.term {
+		n.deferredIn = 0
+		n.campaignAsked()
+	}
 }
 
 // founding reports whether the rules of Found apply.

@@ -112,7 +112,8 @@ type Node struct {
 	leaving  bool // see InputLeave
 	stopped  bool
 
-	joining InputKind // the last of the inputs in join.go
+	joining    InputKind // the last of the inputs in join.go
+	deferredIn Term      // the term in which deferCampaign postponed a campaign, or 0
 
 	// During a step.
 	now     Time

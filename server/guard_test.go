@@ -58,6 +58,9 @@ func TestFaultsAreCheckedBeforeTheyAreLetIn(t *testing.T) {
 	if a := c.ask(1, "POST", "/v1/admin/cut", `{}`); a.status != 401 {
 		t.Errorf("a cut without the token: %d", a.status)
 	}
+	if a := c.ask(1, "POST", "/v1/admin/cut", `{}`, auth...); a.status != 200 {
+		t.Fatalf("healing the cuts: %d %s", a.status, a.body)
+	}
 	id := c.follower()
 	term := c.servers[id].Status().Term
 	if a := c.ask(id, "POST", "/v1/admin/campaign", "", auth...); a.status != 202 {
