@@ -50,6 +50,7 @@ func (s *Set) Reconcile(ctx context.Context) {
 
 // addConfigured adds the groups in Config.Groups to the catalog. It retries transient errors.
 func (s *Set) addConfigured(ctx context.Context) {
+	defer s.configured.Store(true)
 	for _, name := range s.first.cfg.Groups {
 		req := wire.GroupRequest{Name: name, Machine: s.first.cfg.Machine}
 		for name != wire.FirstGroup && ctx.Err() == nil {
@@ -102,7 +103,7 @@ func (s *Set) startMissing(ctx context.Context) bool {
 	}
 	complete := true
 	for name, f := range list {
-		if catalog.CheckName(name) != nil || s.find(name) != nil {
+		if !s.isMissing(name) {
 			continue
 		}
 		g, err := s.openGroup(ctx, name, f)
@@ -159,7 +160,7 @@ func (s *Set) awaitMembersSynced(ctx context.Context) {
 	defer cancel()
 	for ctx.Err() == nil {
 		first := s.first.node.Status()
-		if !slices.ContainsFunc(s.all()[1:], func(g *group) bool {
+		if s.allStarted(ctx) && !slices.ContainsFunc(s.all()[1:], func(g *group) bool {
 			st := g.node.Status()
 			return st.Config != first.Config || st.Commit < st.Last.Index
 		}) {
@@ -167,6 +168,30 @@ func (s *Set) awaitMembersSynced(ctx context.Context) {
 		}
 		timeutil.Sleep(ctx, pollInterval)
 	}
+}
+
+// allStarted reports whether this server has started every group of Config.Groups and of the
+// catalog that it can run.
+func (s *Set) allStarted(ctx context.Context) bool {
+	if !s.first.api.HoldsGroups() || s.first.cfg.checkCanAddGroups() != nil {
+		return true
+	}
+	if !s.configured.Load() {
+		return false
+	}
+	// An error is no reason to wait, because it may mean that the server is shutting down.
+	list, _ := s.first.api.KnownGroups(ctx)
+	for name := range list {
+		if s.isMissing(name) {
+			return false
+		}
+	}
+	return true
+}
+
+// isMissing reports whether this server has yet to start a group that the catalog names.
+func (s *Set) isMissing(name string) bool {
+	return catalog.CheckName(name) == nil && s.find(name) == nil
 }
 
 // diff returns the membership change that turns the first configuration into the second.

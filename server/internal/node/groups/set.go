@@ -48,6 +48,7 @@ type Set struct {
 
 	refusedGroups sync.Once   // logs that a custom store cannot hold the catalog's groups
 	announcing    atomic.Bool // see announceSoon
+	configured    atomic.Bool // addConfigured has returned
 
 	mu         sync.RWMutex
 	additional []*group                     // sorted by name; guarded by mu
