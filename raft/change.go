@@ -228,7 +228,7 @@ func (n *Node) leaveWhenRemoved() {
 		return
 	}
 	settled := n.confIndex() <= n.commit && n.log.term(n.commit) == n.term
-	if !n.rules.LeavesLead(settled) {
+	if !n.rules.LeavesLead(settled) || n.votersAreRecovering() {
 		return
 	}
 	if p := n.bestPeer(); p != nil {
