@@ -23,7 +23,27 @@ func (c *cluster) applyRemedy() bool {
 			}
 		}
 	}
-	return false
+	return c.restartWaiting()
+}
+
+// restartWaiting restarts the members whose messages advise that for a group without a leader, and
+// reports whether there were any.
+func (c *cluster) restartWaiting() bool {
+	var ids []raft.NodeID
+	for r := range c.replicas {
+		for _, m := range r.gate.mismatches() {
+			if strings.Contains(m.Text, "elect no leader, restart") && c.isMember(r.server.id) &&
+				c.leader(r.group) == nil {
+				r.logf("REMEDY for %v in group %d: %s", r.server.id, r.group, m.Text)
+				r.noteSilentHolders()
+				ids = append(ids, r.server.id)
+			}
+		}
+	}
+	for _, id := range union(ids) {
+		c.server(id).restart()
+	}
+	return len(ids) > 0
 }
 
 // followAdvice does what a message says, and returns false if it does not apply to this replica.
@@ -73,12 +93,17 @@ func (s *server) rejoin() {
 	s.start()
 }
 
-// endWait moves the replica's directory aside, or only its founders file.
-func (r *replica) endWait(onlyFile bool) {
-	// Earlier releases take the silence of a holder for the loss of its data.
+// noteSilentHolders marks the wait as deliberate if a holder is removed or unreachable. Earlier
+// releases take such silence for the loss of the holder's data.
+func (r *replica) noteSilentHolders() {
 	for _, id := range r.holders() {
 		r.deliberate = r.deliberate || !r.isMember(id) || !r.connected(id, r.server.id)
 	}
+}
+
+// endWait moves the replica's directory aside, or only its founders file.
+func (r *replica) endWait(onlyFile bool) {
+	r.noteSilentHolders()
 	for _, s := range r.servers {
 		if !r.isMember(s.id) {
 			s.stop()
