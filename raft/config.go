@@ -85,8 +85,8 @@ type Config struct {
 	// LimitCampaigns lets a removed server campaign only once each time that it
 	// rejects a candidate whose log is behind its own (doubt.go). Without it, such a server
 	// campaigns until it hears from a leader, which may never happen. The setting also makes a
-	// candidate ask the learners if a doubtful voter rejects it, and keeps a leader without a vote
-	// from stepping down until most voters have recovered from a loss of data. Turn it off only to
+	// candidate ask the learners if a doubtful voter rejects it, and keeps a non-voting leader
+	// from stepping down until a quorum has recovered from a loss of data. Turn it off only to
 	// replay simulations made without it.
 	LimitCampaigns bool
 

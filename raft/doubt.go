@@ -14,7 +14,7 @@ import "github.com/raftarium/raftarium/raft/quorum"
 //
 // A learner campaigns if the voters cannot win without it: if all voters have lost entries that it
 // still has, it would otherwise reject them forever. It transfers leadership once it has committed
-// an entry of its term and, with Config.LimitCampaigns, a majority of the voters has recovered.
+// an entry of its term. With Config.LimitCampaigns, it also waits until a quorum has recovered.
 //
 // A removed server does the same, because the voters may have lost the entry that removed it. No
 // leader contacts a removed server, so it cannot wait for one to end its campaigns. With
@@ -34,16 +34,17 @@ func (n *Node) isNeededBy(candidate NodeID, why Reason) bool {
 }
 
 // votersAreRecovering reports whether so many voters are recovering from a loss of data that the
-// others are no majority. A leader without a vote must not step down then. It may be the only
-// server with their regain entries (forgot.go), so it would be elected again, in an endless cycle.
+// others do not form a quorum. A non-voting leader must not step down then. It appends a no-op for
+// each recovering voter (forgot.go), and may not have replicated those yet. Its log would remain
+// the most up to date, so it would be elected and step down again indefinitely.
 func (n *Node) votersAreRecovering() bool {
-	recovering := 0
-	for _, id := range n.conf().Voters {
+	voters, recovering := n.conf().Voters, 0
+	for _, id := range voters {
 		if p := n.peer(id); p != nil && p.regain != 0 {
 			recovering++
 		}
 	}
-	return n.cfg.LimitCampaigns && 2*recovering >= len(n.conf().Voters)
+	return n.cfg.LimitCampaigns && len(voters)-recovering < quorum.Majority(len(voters))
 }
 
 // heardInDoubt remembers what a leader's log held at first contact: in the first append that was

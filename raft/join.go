@@ -79,7 +79,7 @@ func (n *Node) heldBack() Reason {
 	return WhyNone
 }
 
-// deferCampaign postpones a requested campaign if a leader is bringing this suspended server up to
+// deferCampaign defers a requested campaign if a leader is bringing this suspended server up to
 // date. Without a leader the request is dropped, because the suspension may never end.
 func (n *Node) deferCampaign() {
 	if n.joining == InputSuspend && n.leader != 0 {
@@ -87,7 +87,7 @@ func (n *Node) deferCampaign() {
 	}
 }
 
-// startDeferredCampaign repeats a postponed request, unless the term has changed since.
+// startDeferredCampaign retries a campaign that was deferred in the current term.
 func (n *Node) startDeferredCampaign() {
 	if n.deferredIn != 0 && n.deferredIn == n.term {
 		n.deferredIn = 0

@@ -113,7 +113,7 @@ type Node struct {
 	stopped  bool
 
 	joining    InputKind // the last of the inputs in join.go
-	deferredIn Term      // the term in which deferCampaign postponed a campaign, or 0
+	deferredIn Term      // the term in which a requested campaign was deferred, or 0
 
 	// During a step.
 	now     Time

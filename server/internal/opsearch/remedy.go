@@ -26,8 +26,8 @@ func (c *cluster) applyRemedy() bool {
 	return c.restartWaiting()
 }
 
-// restartWaiting restarts the members whose messages advise that for a group without a leader, and
-// reports whether there were any.
+// restartWaiting restarts each member that advises a restart because its group has no leader. It
+// reports whether it restarted any.
 func (c *cluster) restartWaiting() bool {
 	var ids []raft.NodeID
 	for r := range c.replicas {
@@ -35,7 +35,7 @@ func (c *cluster) restartWaiting() bool {
 			if strings.Contains(m.Text, "elect no leader, restart") && c.isMember(r.server.id) &&
 				c.leader(r.group) == nil {
 				r.logf("REMEDY for %v in group %d: %s", r.server.id, r.group, m.Text)
-				r.noteSilentHolders()
+				r.noteUnreachableHolders()
 				ids = append(ids, r.server.id)
 			}
 		}
@@ -93,9 +93,9 @@ func (s *server) rejoin() {
 	s.start()
 }
 
-// noteSilentHolders marks the wait as deliberate if a holder is removed or unreachable. Earlier
-// releases take such silence for the loss of the holder's data.
-func (r *replica) noteSilentHolders() {
+// noteUnreachableHolders marks the wait as deliberate if a holder is removed or unreachable.
+// The run is then not compared with earlier releases, which persist no wait for such a server.
+func (r *replica) noteUnreachableHolders() {
 	for _, id := range r.holders() {
 		r.deliberate = r.deliberate || !r.isMember(id) || !r.connected(id, r.server.id)
 	}
@@ -103,7 +103,7 @@ func (r *replica) noteSilentHolders() {
 
 // endWait moves the replica's directory aside, or only its founders file.
 func (r *replica) endWait(onlyFile bool) {
-	r.noteSilentHolders()
+	r.noteUnreachableHolders()
 	for _, s := range r.servers {
 		if !r.isMember(s.id) {
 			s.stop()

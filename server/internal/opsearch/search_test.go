@@ -140,7 +140,8 @@ func TestEveryExclusionIsAnEntryOfTheFailureModel(t *testing.T) {
 	}
 }
 
-// TestReplay describes the run of the sequence that -replay names, or of an example.
+// TestReplay prints the trace of the sequence in -replay, or of a default sequence, and checks that
+// the run is deterministic.
 func TestReplay(t *testing.T) {
 	s := parse(t, cmp.Or(*replay, "grown 0: stop S3, wipe S1, start S1 list=founders"))
 	var first, second strings.Builder

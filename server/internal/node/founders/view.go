@@ -84,11 +84,11 @@ func (g *Gate) describeWait() string {
 	if slices.Contains(g.file.Holders, id) {
 		holders = "other servers"
 	}
-	firstTry := ""
+	restartAdvice := ""
 	if dir != "" {
-		// The core may wait for the last entries of a leader that is gone. A restart forgets only
-		// those, because the file keeps the holders and the best log.
-		firstTry = fmt.Sprintf(" If they all run but elect no leader, restart %v.", id)
+		// The core rejects candidates that lack entries which a leader has announced, even if that
+		// leader is down. A restart clears this state, while the holders and File.Best persist.
+		restartAdvice = fmt.Sprintf(" If they all run but elect no leader, restart %v.", id)
 		if g.hasData() {
 			dir = filepath.Join(dir, FileName)
 		}
@@ -97,7 +97,7 @@ func (g *Gate) describeWait() string {
 	return fmt.Sprintf("%v does not campaign until it has caught up with a leader, because %s may "+
 		"have data that it lacks. Start and connect the cluster's members, and add %v if it is "+
 		"not one of them.%s Only if that data is lost for good or not wanted: stop any server "+
-		"that still has it, and then %s", id, holders, id, firstTry, remedy)
+		"that still has it, and then %s", id, holders, id, restartAdvice, remedy)
 }
 
 // describeRemoved returns advice for an additional group without a leader, if it still has members

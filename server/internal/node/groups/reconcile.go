@@ -179,7 +179,7 @@ func (s *Set) allStarted(ctx context.Context) bool {
 	if !s.configured.Load() {
 		return false
 	}
-	// An error is no reason to wait, because it may mean that the server is shutting down.
+	// Treat an unreadable catalog as empty, so that the caller does not delay a shutdown.
 	list, _ := s.first.api.KnownGroups(ctx)
 	for name := range list {
 		if s.isMissing(name) {
