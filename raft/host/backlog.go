@@ -61,9 +61,10 @@ type backlog struct {
 	jobQueries int // how many of the first queries are part of the Job
 	jobBegan   raft.Time
 
-	readsDue    raft.Time // see watchReads; 0 unless the Job has reads or a busyWatch
-	busy        busyWatch
-	handingOver bool // see observeHandover
+	readsDue raft.Time // see watchReads; 0 unless the Job has reads or a busyWatch
+	busy     busyWatch
+
+	handingOver, handoverFailed bool // see observeHandover
 }
 
 // query is a read or an inspection.

@@ -115,7 +115,7 @@ func (h *Host) JobDone(now raft.Time) {
 		h.finishCalls(j.calls[:j.done])
 	}
 	skipped := b.jobQueries
-	b.jobQueries, b.readsDue, b.busy = 0, 0, busyWatch{}
+	b.jobQueries, b.readsDue, b.busy, b.handoverFailed = 0, 0, busyWatch{}, false
 	if !h.broken {
 		h.dropAbandonedQueries(skipped)
 	}

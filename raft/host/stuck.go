@@ -90,15 +90,20 @@ func (h *Host) reportReads(last *call) {
 // observeHandover follows a leadership transfer that the machine has caused. When this server has
 // stepped down, the clients that wait for the machine get an unknown outcome, so that they can turn
 // to the new leader.
+//
+// The target of a transfer that has timed out can still win its election. With AwaitProposals, such
+// a transfer therefore counts until the machine finishes its Job. Runs without that setting must
+// stay as they are, because released links replay them.
 func (h *Host) observeHandover(n *raft.Note) {
 	switch b := &h.backlog; n.Kind {
 	case raft.NoteTransferBegun:
 		b.handingOver = n.Why == raft.WhySlowMachine
 	case raft.NoteTransferEnded:
+		b.handoverFailed = b.handoverFailed || b.handingOver && h.cfg.AwaitProposals
 		b.handingOver = false
 	case raft.NoteBecameFollower:
-		if b.handingOver {
-			b.handingOver = false
+		if b.handingOver || b.handoverFailed {
+			b.handingOver, b.handoverFailed = false, false
 			h.giveUpWrites(raft.WhySlowMachine)
 		}
 	}

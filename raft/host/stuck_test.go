@@ -32,6 +32,32 @@ func TestALeaderWhoseMachineHangsHandsOverToOneThatWorks(t *testing.T) {
 	}
 }
 
+func TestAHandoverThatSucceedsAfterItsTimeoutReleasesTheClients(t *testing.T) {
+	g := newTimedGroup(t, host.Options{}, nil)
+	hung := g.servers[0]
+	hung.apply = forever
+	var delayed []raft.Message
+	g.drop = func(m raft.Message) bool {
+		_, is := m.Body.(*raft.TimeoutNow)
+		if is {
+			delayed = append(delayed, m)
+		}
+		return is
+	}
+	waiting := g.write(hung, "a")
+	for end := g.now + 5*second; len(hung.notes(raft.NoteTransferEnded)) == 0 && g.now < end; {
+		g.run(5*milli, nil)
+	}
+	g.wantLeader(1, 1)
+	g.drop, hung.mail = nil, append(hung.mail, delayed...)
+	g.run(100*milli, nil)
+	g.wantLeader(delayed[0].To, 2)
+	if a, _ := hung.answerTo(waiting); a.Outcome != raft.OutcomeUnknown ||
+		a.Why != raft.WhySlowMachine {
+		t.Errorf("the client of the former leader got %+v", a)
+	}
+}
+
 func TestALeaderWhoseMachineIsMuchSlowerHandsOver(t *testing.T) {
 	g := newTimedGroup(t, host.Options{}, nil)
 	g.servers[0].apply = 500 * milli

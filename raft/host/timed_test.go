@@ -75,6 +75,7 @@ func (r timedRunner) Applying() bool { return r.server.busy > r.server.afterAppl
 type timedGroup struct {
 	group
 	servers []*timedServer
+	drop    func(raft.Message) bool // selects messages to lose; may be nil
 }
 
 func newTimedGroup(t *testing.T, opt host.Options, adjust func(*raft.Config)) *timedGroup {
@@ -114,7 +115,7 @@ func (g *timedGroup) run(span raft.Time, each func()) {
 			busy = false
 			for _, s := range g.servers {
 				s.mail = slices.DeleteFunc(s.mail, func(m raft.Message) bool {
-					return s.down || g.servers[m.To-1].down
+					return s.down || g.servers[m.To-1].down || g.drop != nil && g.drop(m)
 				})
 				busy = g.one(s.outside) || busy
 			}
