@@ -99,6 +99,11 @@ var wireAdditions = map[string]string{
 	"Mismatch.Empty":         "the refusal of an empty server is no evidence of two histories",
 	"Record.Members":         "an empty server must learn which servers may have the cluster's data",
 	"NodeStatus.ConfigIndex": "'raftarium status' compares committed configurations",
+	"Metadata.Cuts":          "'raftarium status' names every cut",
+	"Metadata.AllowFaults":   "'raftarium attach' checks all servers before it cuts a link",
+	"CutLink":                "the elements of Metadata.Cuts",
+	"Direction":              "a part of CutLink and ExpiringCutRequest",
+	"ExpiringCutRequest":     "the body of POST /v1/admin/expiring-cut",
 }
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because

@@ -49,6 +49,12 @@ type Metadata struct {
 	// records of its peers. Release 0.6 and earlier report neither.
 	Record     *Record    `json:"record,omitempty"`
 	Mismatches []Mismatch `json:"mismatches,omitempty"`
+	// Cuts lists the injected cuts at this server, both those in Cut and the expiring ones.
+	// 'raftarium run' lists the cuts of its page. Release 0.7 and earlier report only Cut.
+	Cuts []CutLink `json:"cuts,omitempty"`
+	// AllowFaults reports whether the server accepts injected faults. It is nil for 'raftarium
+	// run', and for release 0.7 and earlier, which have no expiring cuts.
+	AllowFaults *bool `json:"allowFaults,omitempty"`
 }
 
 // Configuration says who takes part, with the names of the core.

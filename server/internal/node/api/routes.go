@@ -34,6 +34,7 @@ func (s *Service) Routes() http.Handler {
 		Post: s.Node.Post, Header: s.header, Clock: s.Node.Clock, WriteTimeout: s.StreamTime,
 		Sockets: s.Node.Peers.Sockets, Connections: s.Meter.Connections, Annotate: s.Annotate}))
 	mux.Handle("POST /v1/admin/cut", g.Admin(s.requireFaults(plain(s.serveCut))))
+	mux.Handle("POST /v1/admin/expiring-cut", g.Admin(s.requireFaults(plain(s.serveExpiringCut))))
 	mux.Handle("POST /v1/admin/campaign", g.Admin(s.requireFaults(plain(s.serveCampaign))))
 	mux.Handle("POST /v1/admin/snapshot", g.Admin(s.requireFaults(plain(s.serveSnapshot))))
 	mux.Handle("POST /v1/admin/transfer", g.Admin(plain(s.serveTransfer)))

@@ -59,7 +59,7 @@ type Service struct {
 	renewals   atomic.Int64              // number of requests that beginRenewal has admitted
 	bodies     atomic.Int64              // bytes of memory used by request bodies
 	large      *semaphore.Weighted       // see maxLargeBytes
-	cut        atomic.Pointer[wire.Cut]  // links currently cut by fault injection
+	cut        atomic.Pointer[wire.Cut]  // the permanent cuts, as they were requested
 	helloEnd   atomic.Pointer[time.Time] // see helloDeadline
 	leaderConn leaderConn
 	quorum     atomic.Pointer[quorumPeriod]

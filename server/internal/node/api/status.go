@@ -21,6 +21,7 @@ func (s *Service) Metadata() wire.Metadata {
 	if cut := s.cut.Load(); cut != nil {
 		m.Cut = &wire.Cut{From: slices.Clone(cut.From), To: slices.Clone(cut.To)}
 	}
+	m.Cuts, m.AllowFaults = s.Node.Cuts(), new(s.AllowFaults)
 	conf, err := st.Config.Unpack()
 	if err == nil {
 		m.Configuration = wire.ConfigurationOf(&conf)

@@ -3,14 +3,10 @@ package loop
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // This file has the methods that other goroutines use to inspect and control a node. Client
@@ -97,51 +93,6 @@ func (n *Node) Compact(done <-chan struct{}) (bool, error) {
 		return false, nil
 	}
 	return true, err
-}
-
-// SetCut replaces the set of links on which messages are dropped, for fault injection. It returns
-// false if the loop stops or done is closed first.
-func (n *Node) SetCut(done <-chan struct{}, c *wire.Cut) bool {
-	return n.Do(done, func(now raft.Time) { n.setCut(now, c) })
-}
-
-// setCut replaces the set of links that fault injection has cut, and records a trace event for each
-// link direction that changed. A cut also applies to connections that are opened later.
-func (n *Node) setCut(now raft.Time, c *wire.Cut) {
-	change := func(cut map[raft.NodeID]bool, want []raft.NodeID, record func(id raft.NodeID)) {
-		for _, id := range sortedIDs(cut, want) {
-			if is := slices.Contains(want, id); is != cut[id] {
-				cut[id] = is
-				record(id)
-			}
-		}
-	}
-	change(n.Peers.Cut, c.To, func(id raft.NodeID) {
-		n.host.Tell(now, trace.EventID{}, trace.LinkSet{From: n.id, To: id,
-			Link: trace.Link{Cut: n.Peers.Cut[id]}})
-	})
-	change(n.cutFrom, c.From, func(id raft.NodeID) {
-		n.host.Tell(now, trace.EventID{}, trace.LinkSet{From: id, To: n.id,
-			Link: trace.Link{Cut: n.cutFrom[id]}})
-	})
-}
-
-// sortedIDs returns the sorted union of the keys of m and the elements of list.
-func sortedIDs(m map[raft.NodeID]bool, list []raft.NodeID) []raft.NodeID {
-	ids := slices.AppendSeq(slices.Clone(list), maps.Keys(m))
-	slices.Sort(ids)
-	return slices.Compact(ids)
-}
-
-// applyInitialCut applies the link cuts configured at startup. It records no events, because the
-// event stream has no subscribers yet.
-func (n *Node) applyInitialCut(c *wire.Cut) {
-	for _, id := range c.To {
-		n.Peers.Cut[id] = true
-	}
-	for _, id := range c.From {
-		n.cutFrom[id] = true
-	}
 }
 
 // leadership is the period during which this server considers one member to be the leader. It ends

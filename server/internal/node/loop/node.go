@@ -38,6 +38,7 @@ type Node struct {
 	leadership atomic.Pointer[leadership]
 	level      atomic.Uint32 // see Level
 	applyLag   applyLag
+	cuts       cutSets
 	onStatus   notifier
 	failed     chan struct{} // closed after a fatal error, which is stored in err
 	failReason raft.Reason
@@ -73,6 +74,7 @@ type Node struct {
 	toFlush     []Replier // repliers to flush at the end of this iteration
 	drops       []dropped
 	cutFrom     map[raft.NodeID]bool
+	cutTimer    *time.Timer  // fires when the next cut expires
 	lastWrite   raft.WriteID // the last write submitted to the store
 	durable     raft.WriteID
 	levels      levelState

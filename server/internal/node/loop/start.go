@@ -143,11 +143,12 @@ func (n *Node) Start(im *raft.Image) {
 		n.mail.put(letter{kind: letterSaved, write: id, err: err})
 	})
 	n.saves.Observe(n.reporter.saved)
-	n.applyInitialCut(&n.Cut)
+	n.applyInitialCut()
 	n.configurePeers(n.status.Load().Config)
 	n.tick()
 	n.reviewLevels()
 	n.host.Start(n.now, im)
+	n.recordInitialCut()
 	go n.run()
 	if n.worker != nil {
 		go n.runJobs()
