@@ -134,6 +134,7 @@ type Hub struct {
 	held      []heldFrame // frames that wait for the replays of other nodes; see latestart.go
 	state     trace.State
 	bodies    trace.Bodies
+	cuts      cutReports
 	checker   *check.Checker
 	enc       trace.Encoder
 	popped    []trace.Event
@@ -175,7 +176,7 @@ func newAt(cfg Config, epoch time.Time, most limits) *Hub {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	h := &Hub{cfg: cfg, epoch: epoch, most: most, work: make(chan func(), 256), ctx: ctx,
-		cancel: cancel, ingests: map[raft.NodeID]*ingest{}}
+		cancel: cancel, ingests: map[raft.NodeID]*ingest{}, cuts: cutReports{}}
 	h.signer.Secret, h.signer.NeedsSecret = cfg.Secret, cfg.NeedsSecret
 	h.signer.Secrets = cfg.Secrets
 	h.header = trace.Header{Major: trace.Major, Minor: trace.Minor, Kind: trace.Live,

@@ -15,7 +15,8 @@ import (
 
 // Mount makes s serve the events of its whole cluster at /v1/watch, which 'raftarium attach',
 // 'raftarium record' and the web UI read. Call it once on every server, before Start. Viewers need
-// the same permission as clients that read keys, and cannot send commands.
+// the same permission as clients that read keys, and cannot send commands. 'raftarium attach
+// --allow-control' uses the HTTP API for those.
 //
 // No events are collected until the first viewer connects. Server.Shutdown disconnects the viewers.
 func Mount(s *server.Server) error { return s.Mount("GET /v1/watch", &mounted{server: s}) }
@@ -164,5 +165,6 @@ func (w *mounted) ServerStopping() {
 
 // mayWatch returns the reason why viewers cannot send commands.
 func mayWatch(Visitor) string {
-	return "servers that were not started by 'raftarium run' can only be watched"
+	return "a page that is connected directly to a server can only watch; to act on the cluster, " +
+		"run 'raftarium attach' with --allow-control"
 }

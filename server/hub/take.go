@@ -68,9 +68,14 @@ func (h *Hub) take(ev *trace.Event) {
 			h.busyUntil = ev.At + raft.Second
 		}
 	case trace.LinkSet:
+		b.Link.Cut = h.cuts.update(ev.ID.Node, &b)
 		if h.state.Link(b.From, b.To) == b.Link {
-			return // the supervisor and the node both tell it
+			return // an earlier report has made this change, or another one keeps the link cut
 		}
+	case trace.Silent:
+		h.cuts.forget(b.Node)
+	case trace.Crashed:
+		h.cuts.forget(b.Node)
 	}
 	h.past.Observe(ev, happened, &h.state)
 	world.Apply(&h.state, &h.bodies, ev)
@@ -82,6 +87,11 @@ func (h *Hub) take(ev *trace.Event) {
 		h.ingests[b.Node].buried()
 	}
 	h.report(h.checker.Observe(ev))
+	if ev.Body.Kind() == trace.KindStarted {
+		for _, healed := range h.cutsLostAtStart(ev.ID.Node) {
+			h.take(&trace.Event{ID: trace.EventID{Node: trace.FirstHub}, At: ev.At, Body: healed})
+		}
+	}
 }
 
 // report logs violations and sends them to the viewers.
@@ -130,6 +140,7 @@ func (h *Hub) takeNode(k *trace.KeyFrame, ev *trace.Event) {
 		h.place.Reach(ev.ID)
 		h.history.base.Reach(ev.ID)
 	}
+	h.takeCuts(old.ID, k.State.Links, ev.ID.Boot > old.Boot)
 	n := *told
 	n.Paused, n.Silent, n.Stays = old.Paused && old.Boot == n.Boot, false, false
 	n.Facts = mergeFacts(old, told)

@@ -70,15 +70,15 @@ func (r *Recorder) Node(id raft.NodeID) *trace.NodeState { return r.state.Node(i
 // Receiving sets the message that is currently being delivered. Pass nil after the delivery.
 func (r *Recorder) Receiving(m *raft.Message) { r.received = m }
 
-// Record processes the node's next event. Message, request and link events are streamed but not
-// applied to r.state. That state is used to build key frames (a single node's full state), which do
-// not include messages, requests or links.
+// Record processes the node's next event. Message and request events are streamed but not applied
+// to r.state. That state is used to build key frames (a single node's full state), which include
+// the node's cuts, but no messages or requests.
 func (r *Recorder) Record(ev *trace.Event) {
 	election := r.isElection(ev)
 	r.closeGap(ev, election)
 	r.History.Observe(ev, ev.At, &r.state)
 	switch ev.Body.(type) {
-	case trace.Sent, trace.Delivered, trace.Dropped, trace.Requested, trace.Answered, trace.LinkSet:
+	case trace.Sent, trace.Delivered, trace.Dropped, trace.Requested, trace.Answered:
 	default:
 		world.Apply(&r.state, nil, ev)
 	}
