@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -99,6 +100,10 @@ func printSurvey(out io.Writer, s *survey.Survey) error {
 		fmt.Fprintln(table)
 	}
 	err := table.Flush()
+	if len(s.Cuts) > 0 {
+		fmt.Fprintf(out, "\nLinks cut by fault injection:\n  %s\n",
+			strings.Join(s.DescribeCuts(), "\n  "))
+	}
 	printSlowness(out, s)
 	printWarnings(out, s)
 	return err

@@ -32,8 +32,12 @@ func (s *Survey) assess() {
 		if leader == nil {
 			s.Why += ". Writes through this endpoint fail, because it has no leader"
 		}
+	case leader == nil && len(s.Cuts) > 0:
+		s.Why = "there is no leader"
 	case leader == nil:
 		s.Why = "there is no leader; an election may be under way"
+	case !s.hasQuorum(func(r *Server) bool { return s.works(r) && !s.isCutOff(r.ID) }):
+		s.Why = "the leader cannot reach a majority of the voters"
 	case leader.DiskFull:
 		s.Why = "the disk of the leader is full; delete keys, or make room"
 	case leader.MachineStuck != "":
@@ -42,6 +46,9 @@ func (s *Survey) assess() {
 			"; it hands over if the machine of another voter gets further"
 	default:
 		s.CanCommit = true
+	}
+	if !s.CanCommit && len(s.Cuts) > 0 {
+		s.Why += "; these links are cut: " + strings.Join(s.DescribeCuts(), ", ")
 	}
 	if !s.CanCommit && len(s.Slow) > 0 {
 		s.Why += "; " + strings.Join(s.Slow, ", ")

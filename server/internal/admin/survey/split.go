@@ -57,23 +57,28 @@ func (c *collector) poll(ctx context.Context, group string) []wire.Metadata {
 	return statuses
 }
 
-// checkHistories returns evidence of two histories in any group other than the first.
+// checkHistories returns evidence of two histories in any group other than the first. It also adds
+// the cuts in those groups to the survey, because they are in the same statuses.
 func (o *otherGroups) checkHistories(ctx context.Context, first *Survey) error {
 	for _, address := range first.addresses {
 		_ = o.discover(ctx, first.Pool, address) // a failed request is no evidence
 	}
 	errs, c := make([]error, len(o.groups)), first.collector
+	cuts := make([][]Cut, len(o.groups))
 	slots := make(chan struct{}, maxParallelGroups)
 	var wait sync.WaitGroup
 	for i, name := range slices.Sorted(maps.Keys(o.groups)) {
 		slots <- struct{}{}
 		wait.Go(func() {
-			if err := c.checkHistories(ctx, name, c.poll(ctx, name)); err != nil {
+			statuses := c.poll(ctx, name)
+			cuts[i] = cutsIn(name, statuses)
+			if err := c.checkHistories(ctx, name, statuses); err != nil {
 				errs[i] = fmt.Errorf("group %s: %w", name, err)
 			}
 			<-slots
 		})
 	}
 	wait.Wait()
+	first.Cuts = append(first.Cuts, slices.Concat(cuts...)...)
 	return cmp.Or(errs...)
 }

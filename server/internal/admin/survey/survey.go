@@ -36,6 +36,9 @@ type Survey struct {
 	RefusedWrites string `json:"refusedWrites,omitempty"`
 	// Mismatches has a text for each pair of servers with different initial voters or machines.
 	Mismatches []string `json:"mismatches,omitempty"`
+	// Cuts are the injected cuts that the servers report. Wait adds those of the other groups,
+	// unless a group was named.
+	Cuts []Cut `json:"cuts,omitempty"`
 	// Others are the surveys of further clusters, if the endpoints do not all belong to one.
 	Others []*Survey `json:"otherClusters,omitempty"`
 
@@ -176,6 +179,7 @@ func (c *collector) survey(ctx context.Context, d depth) *Survey {
 			s.addresses = append(s.addresses, r.Address)
 		}
 	}
+	s.Cuts = cutsIn("", s.statuses)
 	s.readLevels(newest)
 	s.readMismatches(c, newest)
 	s.tunnelled = details && !s.Local && !s.hasQuorum(s.works) && !c.inNetwork(ctx)
