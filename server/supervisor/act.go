@@ -3,26 +3,14 @@ package supervisor
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
-	"strconv"
-	"strings"
-	"time"
+	"slices"
 
 	"github.com/raftarium/raftarium/internal/childproc"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
-	"github.com/raftarium/raftarium/server/wire"
-)
-
-// The bounds of what is asked of nodes: how long it may take, and how many requests may wait.
-const (
-	askTime    = 10 * time.Second
-	mostWrites = 256
+	"github.com/raftarium/raftarium/server/internal/control"
 )
 
 // Act carries out a viewer's command. The error is a sentence for people that says why it was not
@@ -35,25 +23,14 @@ func (s *Supervisor) Act(ctx context.Context, cmd trace.Command) error {
 		return s.restart(cmd.Node)
 	case trace.CommandPause, trace.CommandResume:
 		return s.pause(cmd.Node, cmd.Kind == trace.CommandPause)
-	case trace.CommandCut, trace.CommandHeal:
-		ds := []direction{{cmd.From, cmd.To}}
-		if cmd.Both {
-			ds = append(ds, direction{cmd.To, cmd.From})
-		}
-		cut := cmd.Kind == trace.CommandCut
-		return s.setCuts(ctx, ds, func(direction) bool { return cut })
-	case trace.CommandHealAll:
-		return s.setCuts(ctx, s.directions(), func(direction) bool { return false })
-	case trace.CommandPartition:
-		return s.partition(ctx, cmd.Groups)
-	case trace.CommandPropose:
-		return s.propose(cmd)
+	case trace.CommandCut, trace.CommandHeal, trace.CommandHealAll, trace.CommandPartition:
+		return s.changeLinks(ctx, &cmd)
+	case trace.CommandPropose, trace.CommandRead:
+		return s.submit(cmd)
 	case trace.CommandCampaign:
 		return s.campaign(ctx, cmd.Node)
 	case trace.CommandSnapshot:
 		return s.snapshot(ctx, cmd.Node)
-	case trace.CommandRead:
-		return s.read(cmd)
 	case trace.CommandTransfer:
 		return s.soon("the transfer", func(ctx context.Context) error {
 			return s.transfer(ctx, cmd.Node)
@@ -64,24 +41,15 @@ func (s *Supervisor) Act(ctx context.Context, cmd trace.Command) error {
 		})
 	case trace.CommandWipe:
 		return s.wipe(ctx, cmd.Node, byPage)
-	case trace.CommandDisk, trace.CommandClock:
-		return errors.New("the disks and clocks of a live cluster cannot be changed")
-	case trace.CommandSet:
-		return errors.New("the settings of a live cluster cannot be changed while it runs")
-	case trace.CommandLink:
-		return errors.New("the links of a live cluster can only be cut and healed")
 	}
-	if cmd.Kind == trace.CommandMessage {
-		return errors.New("individual messages of a live cluster cannot be changed")
-	}
-	return fmt.Errorf("a live cluster does not know the command %v", cmd.Kind)
+	return control.Unsupported(cmd.Kind)
 }
 
 // known finds a node; the error names those that there are.
 func (s *Supervisor) known(id raft.NodeID) (*process, error) {
 	p := s.nodes[id]
 	if p == nil {
-		return nil, fmt.Errorf("there is no node %d; there are %s", id, s.roster.names())
+		return nil, control.Unknown(id, s.roster.ids())
 	}
 	return p, nil
 }
@@ -173,113 +141,74 @@ func (s *Supervisor) campaign(ctx context.Context, id raft.NodeID) error {
 	if err := s.checkActive(id); err != nil {
 		return err
 	}
-	return s.post(ctx, id, "/v1/admin/campaign", []byte("{}"))
+	return s.sender().Campaign(ctx, id)
 }
 
-// propose writes a key at a node. Whether it is committed is seen in the events; that it was handed
-// over is all that is said here.
-func (s *Supervisor) propose(cmd trace.Command) error {
-	if cmd.Key == "" {
-		return errors.New("a write needs a key")
+// snapshot asks a server to take a snapshot and compact its log. An id of 0 selects all servers
+// that are running and not paused.
+func (s *Supervisor) snapshot(ctx context.Context, id raft.NodeID) error {
+	if id == 0 {
+		inactive := func(id raft.NodeID) bool { return s.checkActive(id) != nil }
+		return s.sender().Snapshot(ctx, slices.DeleteFunc(s.roster.ids(), inactive)...)
 	}
-	method, path, body := http.MethodPut, "/v1/kv/"+pathOfKey(cmd.Key), cmd.Value
-	if s.cfg.Machine == "ledger" {
-		method, path, body = http.MethodPost, "/v1/ledger", cmd.Key+"="+cmd.Value
+	if err := s.checkActive(id); err != nil {
+		return err
 	}
-	return s.hand(cmd, method, path, body, nil)
+	return s.sender().Snapshot(ctx, id)
 }
 
-// hand sends a client's request to a node, or to the leader (0), and does not wait for the answer.
-// What the node answers goes to then, which may be nil.
-func (s *Supervisor) hand(cmd trace.Command, method, path, body string,
-	then func(reply, error)) error {
+// submit sends a write or a read to a server, or to the leader (0). It does not wait for the
+// response, which viewers receive as an event.
+func (s *Supervisor) submit(cmd trace.Command) error {
+	request, err := control.NewRequest(cmd, s.cfg.Machine)
+	if err != nil {
+		return err
+	}
 	id := cmd.Node
 	if id == 0 {
 		id, _ = s.entry()
 	}
 	if id == 0 {
-		return errors.New("no server is running")
+		return control.ErrNoServer
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, err := s.running(id)
-	switch {
-	case err != nil:
+	if _, err := s.running(id); err != nil {
 		return err
-	case s.stopping:
+	}
+	if s.stopping {
 		return errEnding
-	case s.writes >= mostWrites:
-		return fmt.Errorf("%d requests are already waiting for answers; try again later", s.writes)
+	}
+	if err := control.CheckWaiting(s.writes); err != nil {
+		return err
 	}
 	s.writes++
-	s.wait.Add(1)
-	go func() {
-		defer s.wait.Done()
-		done := s.hub.TellRequest(invocationOf(&cmd, id))
-		r, err := s.ask(s.ctx, method, id, path, []byte(body))
-		var p *respond.Problem
-		if method == http.MethodGet && errors.As(err, &p) && p.Status == http.StatusNotFound {
-			r, err = reply{index: p.Index}, nil // the key has no value
-		}
-		done(resultOf(&cmd, r, err))
-		s.cfg.Log.Debug("a viewer's request has ended", "node", id.String(), "err", err)
-		if then != nil {
-			then(r, err)
+	s.wait.Go(func() {
+		done := s.hub.TellRequest(request.Invocation(id))
+		result := s.sender().Execute(s.ctx, id, request)
+		done(result)
+		s.cfg.Log.Debug("a viewer's request has ended", "node", id.String(), "outcome",
+			result.Outcome.String())
+		if cmd.Kind == trace.CommandRead && result.Outcome == raft.OutcomeOK {
+			s.hub.TellRead(cmd.Key, result.Value, result.Index)
 		}
 		s.mu.Lock()
 		s.writes--
 		s.mu.Unlock()
-	}()
+	})
 	return nil
 }
 
-// pathOfKey writes a key so that no part of it is taken for a step in the path.
-func pathOfKey(key string) string {
-	return strings.ReplaceAll(url.PathEscape(key), ".", "%2E")
-}
+func (s *Supervisor) sender() control.Sender { return s.sendWithSecret }
 
-// post asks a node for something, as its supervisor.
-func (s *Supervisor) post(ctx context.Context, id raft.NodeID, path string, body []byte) error {
-	return s.request(ctx, http.MethodPost, id, path, body)
-}
-
-func (s *Supervisor) request(ctx context.Context, method string, id raft.NodeID, path string,
-	body []byte) error {
-	_, err := s.ask(ctx, method, id, path, body)
-	return err
-}
-
-// reply is what a node answers: the beginning of the text, and the place in the log that it is of.
-type reply struct {
-	text  string
-	index raft.Index
-}
-
-func (s *Supervisor) ask(ctx context.Context, method string, id raft.NodeID, path string,
-	body []byte) (r reply, err error) {
-	if _, bounded := ctx.Deadline(); !bounded {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, askTime)
-		defer cancel()
-	}
+// sendWithSecret sends a request to a node, with the cluster's secret as its token.
+func (s *Supervisor) sendWithSecret(ctx context.Context, id raft.NodeID, method, path string,
+	body []byte) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, method, "http://"+s.roster.addr(id)+path,
 		bytes.NewReader(body))
 	if err != nil {
-		return r, err
+		return nil, err
 	}
 	req.Header.Set("Authorization", "Bearer "+s.secret())
-	res, err := s.asker.Do(req)
-	if err != nil {
-		return r, fmt.Errorf("sending a request to %v: %w", id, err)
-	}
-	defer res.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(res.Body, 4096))
-	if res.StatusCode < 300 {
-		index, _ := strconv.ParseUint(res.Header.Get(wire.HeaderIndex), 10, 64) // 0 for none
-		return reply{string(text), raft.Index(index)}, nil
-	}
-	if p := respond.ReadProblem(res, text); p != nil {
-		return r, p
-	}
-	return r, fmt.Errorf("%v answered %s: %s", id, res.Status, strings.TrimSpace(string(text)))
+	return s.asker.Do(req)
 }

@@ -2,39 +2,28 @@ package supervisor
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
-	"net/http/httptrace"
-	"net/url"
 	"slices"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/control"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The bounds of what the leader is asked for: how long it may take, as newcomers have to catch up,
-// and how long a viewer's command waits for a refusal before it counts as taken.
-const (
-	changeTime = 45 * time.Second
-	takeTime   = 500 * time.Millisecond
-)
+// changeTime limits a request to the leader. It is long because new servers have to catch up.
+const changeTime = 45 * time.Second
 
 // askLeader asks the leader, as its supervisor, and waits for the answer. It gives up when that
 // node can answer no more.
 func (s *Supervisor) askLeader(ctx context.Context, path string, body any) error {
 	leader := leaderOf(s.hub.State())
 	if leader == nil {
-		return noLeaderProblem(s.noLeader().Error())
-	}
-	b, err := json.Marshal(body)
-	if err != nil {
-		return err
+		return control.NoLeader(s.noLeader().Error())
 	}
 	s.mu.Lock()
 	p, err := s.running(leader.ID)
@@ -44,46 +33,15 @@ func (s *Supervisor) askLeader(ctx context.Context, path string, body any) error
 	}
 	s.mu.Unlock()
 	if err != nil || works.Err() != nil {
-		return leaderFailed(leader.ID, false)
+		return control.LeaderDown(leader.ID)
 	}
 	ctx, cancel := context.WithTimeout(ctx, changeTime)
 	defer cancel()
 	defer context.AfterFunc(works, cancel)()
-	return s.postToLeader(ctx, leader.ID, path, b)
+	return s.sender().PostToLeader(ctx, leader.ID, path, body)
 }
 
-// postToLeader is like post, but its error says whether the request may have taken effect.
-func (s *Supervisor) postToLeader(ctx context.Context, leader raft.NodeID, path string,
-	body []byte) error {
-	sent := false
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		GotConn: func(httptrace.GotConnInfo) { sent = true }})
-	err := s.post(ctx, leader, path, body)
-	if errors.As(err, new(*url.Error)) { // there was no response
-		return leaderFailed(leader, sent)
-	}
-	return err
-}
-
-// leaderFailed returns the error for a request to which the leader has not responded. If it was
-// sent, the leader may have replicated the change before it failed.
-func leaderFailed(leader raft.NodeID, sent bool) error {
-	if !sent {
-		return noLeaderProblem(fmt.Sprintf("the leader %v is down or paused", leader))
-	}
-	return &respond.Problem{Status: http.StatusGatewayTimeout, Outcome: raft.OutcomeUnknown,
-		Text: fmt.Sprintf("the outcome is unknown: the request was sent to %v, which has not "+
-			"responded; it may still be applied", leader)}
-}
-
-// noLeaderProblem returns the error for a request that no leader has received. Clients may retry
-// it.
-func noLeaderProblem(text string) error {
-	return &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
-		Why: raft.WhyNotLeader, Text: text}
-}
-
-// soon calls ask and returns its error if it fails within takeTime. After that, ask goes on in the
+// soon calls ask and returns its error if it fails quickly. Otherwise ask goes on in the
 // background, and a failure is reported to viewers and on the terminal.
 func (s *Supervisor) soon(what string, ask func(context.Context) error) error {
 	s.mu.Lock()
@@ -91,28 +49,13 @@ func (s *Supervisor) soon(what string, ask func(context.Context) error) error {
 		s.mu.Unlock()
 		return errEnding
 	}
-	s.wait.Add(1)
-	s.mu.Unlock()
-	done, late := make(chan error, 1), make(chan struct{})
-	go func() {
-		defer s.wait.Done()
-		err := ask(s.ctx)
-		done <- err
-		select {
-		case <-late:
-			if err != nil && s.ctx.Err() == nil {
-				s.say("%s failed: %v", what, err)
-			}
-		default:
+	wait := control.Start(&s.wait, func() error { return ask(s.ctx) }, func(err error) {
+		if s.ctx.Err() == nil {
+			s.say("%s failed: %v", what, err)
 		}
-	}()
-	select {
-	case err := <-done:
-		return err
-	case <-time.After(takeTime):
-		close(late)
-		return nil
-	}
+	})
+	s.mu.Unlock()
+	return wait()
 }
 
 // transfer asks the leader to hand over to a node, or to whoever is best (0).
@@ -122,7 +65,7 @@ func (s *Supervisor) transfer(ctx context.Context, to raft.NodeID) error {
 			return err
 		}
 	}
-	return s.askLeader(ctx, "/v1/admin/transfer", wire.TransferRequest{Node: to})
+	return s.askLeader(ctx, control.TransferPath, wire.TransferRequest{Node: to})
 }
 
 // change asks the leader for another configuration. Nodes that it names and that there are not yet
@@ -217,20 +160,4 @@ func (f *front) answered(w http.ResponseWriter, err error) {
 func decode(r *http.Request, v any) error {
 	_, err := api.ReadJSON(r, "the request body", v)
 	return err
-}
-
-// read asks a node, or the leader (0), for a key. What it answers is seen in the events.
-func (s *Supervisor) read(cmd trace.Command) error {
-	switch {
-	case cmd.Key == "":
-		return errors.New("a read needs a key")
-	case s.cfg.Machine != "kv":
-		return fmt.Errorf("the %s machine has no keys to read", s.cfg.Machine)
-	}
-	return s.hand(cmd, http.MethodGet, "/v1/kv/"+pathOfKey(cmd.Key), "",
-		func(r reply, err error) {
-			if err == nil { // what else became of it the node tells
-				s.hub.TellRead(cmd.Key, r.text, r.index)
-			}
-		})
 }

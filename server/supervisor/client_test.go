@@ -57,7 +57,7 @@ func TestAChangeIsNotRefusedIfTheLeaderMayHaveReceivedIt(t *testing.T) {
 		1: killed.Listener.Addr().String(), 2: ports.MustReserve(t, 1)[0]}}
 	for id, want := range map[raft.NodeID]int{1: http.StatusGatewayTimeout,
 		2: http.StatusServiceUnavailable} {
-		err := s.postToLeader(t.Context(), id, "/v1/admin/change", nil)
+		err := s.sender().PostToLeader(t.Context(), id, "/v1/admin/change", nil)
 		if p, ok := errors.AsType[*respond.Problem](err); !ok || p.Status != want {
 			t.Errorf("%v: got %#v, want status %d", id, err, want)
 		}

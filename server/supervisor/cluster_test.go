@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -163,7 +164,7 @@ func (c *life) metrics(t *testing.T) {
 func (c *life) proposals(t *testing.T) {
 	for _, key := range []string{"seen", "a/b", "../admin/cut", ".."} {
 		c.v.must(trace.Command{Kind: trace.CommandPropose, Key: key, Value: "by " + key})
-		c.p.awaitValue(pathOfKey(key), "by "+key)
+		c.p.awaitValue(strings.ReplaceAll(url.PathEscape(key), ".", "%2E"), "by "+key)
 	}
 	follower := c.v.leader(0)%3 + 1
 	c.v.must(trace.Command{Kind: trace.CommandPropose, Node: follower, Key: "f", Value: "1"})

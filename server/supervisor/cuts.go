@@ -3,12 +3,13 @@ package supervisor
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/control"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // The bounds of telling a node which of its links are cut.
@@ -26,58 +27,25 @@ type cutter struct {
 	step    chan struct{} // closed at the next change of applied
 }
 
-// direction is one direction of a link.
-type direction struct{ from, to raft.NodeID }
-
-// directions gives every direction of every link.
-func (s *Supervisor) directions() (all []direction) {
-	for _, from := range s.roster.ids() {
-		for _, to := range s.roster.ids() {
-			if from != to {
-				all = append(all, direction{from, to})
-			}
-		}
+// changeLinks carries out a command that cuts or heals links. It informs the senders, and publishes
+// the change when they have applied it. A paused node applies it when it resumes, and one that is
+// down is started with it.
+func (s *Supervisor) changeLinks(ctx context.Context, cmd *trace.Command) error {
+	toCut, toHeal, err := control.Links(cmd, s.roster.ids())
+	if err != nil {
+		return err
 	}
-	return all
-}
-
-func (s *Supervisor) partition(ctx context.Context, groups [][]raft.NodeID) error {
-	group := map[raft.NodeID]int{}
-	for i, ids := range groups {
-		for _, id := range ids {
-			if _, err := s.known(id); err != nil {
-				return err
-			}
-			if group[id] != 0 {
-				return fmt.Errorf("%v stands in two groups", id)
-			}
-			group[id] = i + 1
-		}
-	}
-	return s.setCuts(ctx, s.directions(), func(d direction) bool {
-		return group[d.from] == 0 || group[d.from] != group[d.to]
-	})
-}
-
-// setCuts decides which directions are cut, lets the senders know, and tells it when they do. A
-// paused node learns it when it goes on; one that is down is started with it.
-func (s *Supervisor) setCuts(ctx context.Context, ds []direction, cut func(direction) bool) error {
-	ids := s.roster.ids()
-	for _, d := range ds {
-		if d.from == d.to || !slices.Contains(ids, d.from) || !slices.Contains(ids, d.to) {
-			return fmt.Errorf("there is no link from node %d to node %d", d.from, d.to)
-		}
-	}
+	cut := func(d wire.Direction) bool { return slices.Contains(toCut, d) }
 	ctx, cancel := context.WithTimeout(ctx, cutTime)
 	defer cancel()
 	s.mu.Lock()
-	var changed []direction
+	var changed []wire.Direction
 	senders := map[raft.NodeID]uint64{}
-	for _, d := range ds {
+	for _, d := range slices.Concat(toCut, toHeal) {
 		if s.cuts[d] != cut(d) {
 			s.cuts[d] = cut(d)
 			changed = append(changed, d)
-			senders[d.from] = 0
+			senders[d.From] = 0
 		}
 	}
 	for id := range senders {
@@ -88,7 +56,7 @@ func (s *Supervisor) setCuts(ctx context.Context, ds []direction, cut func(direc
 		s.awaitCuts(ctx, s.nodes[id], change)
 	}
 	for _, d := range changed {
-		s.hub.Tell(trace.LinkSet{From: d.from, To: d.to, Link: trace.Link{Cut: cut(d)}})
+		s.hub.Tell(trace.LinkSet{From: d.From, To: d.To, Link: trace.Link{Cut: cut(d)}})
 	}
 	return nil
 }
@@ -137,7 +105,7 @@ func (s *Supervisor) applyCuts(p *process) {
 		var err error
 		if up && s.ctx.Err() == nil {
 			body, _ := json.Marshal(map[string]any{"to": to, "from": []raft.NodeID{}})
-			err = s.post(s.ctx, p.id, "/v1/admin/cut", body)
+			err = s.sender().Post(s.ctx, p.id, "/v1/admin/cut", body)
 		}
 		if err == nil || s.ctx.Err() != nil {
 			if s.cutsApplied(p, change) {
@@ -156,7 +124,7 @@ func (s *Supervisor) applyCuts(p *process) {
 func (s *Supervisor) cutFrom(id raft.NodeID) []raft.NodeID {
 	to := []raft.NodeID{}
 	for _, other := range s.roster.ids() {
-		if s.cuts[direction{id, other}] {
+		if s.cuts[wire.Direction{From: id, To: other}] {
 			to = append(to, other)
 		}
 	}
@@ -173,4 +141,16 @@ func (s *Supervisor) cutsApplied(p *process, change uint64) bool {
 	c.step = make(chan struct{})
 	c.working = c.asked != change && s.ctx.Err() == nil
 	return !c.working
+}
+
+// activeCuts returns the directions that viewers have cut, sorted.
+func (s *Supervisor) activeCuts() (cuts []wire.CutLink) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, from := range s.roster.ids() {
+		for _, to := range s.cutFrom(from) {
+			cuts = append(cuts, wire.CutLink{Direction: wire.Direction{From: from, To: to}})
+		}
+	}
+	return cuts
 }

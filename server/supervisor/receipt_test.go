@@ -1,16 +1,12 @@
 package supervisor
 
 import (
-	"errors"
 	"fmt"
 	"math"
-	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
-	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // awaitReceipt waits until the viewer's newest receipt is as described, and returns all receipts.
@@ -31,16 +27,4 @@ func (v *page) awaitReceipt(want string) (all []receipts.Receipt) {
 		return fmt.Sprintf("%s %s=%s %v", r.Op, r.Key, r.Value, r.Status) == want
 	})
 	return all
-}
-
-func TestOnlyAServersRefusalCountsAsRefused(t *testing.T) {
-	for err, want := range map[error]raft.Outcome{
-		respond.Refused(raft.WhyNoLeader, 0):           raft.OutcomeRefused,
-		&respond.Problem{Outcome: raft.OutcomeUnknown}: raft.OutcomeUnknown,
-		errors.New("connection reset by peer"):         raft.OutcomeUnknown,
-	} {
-		if got := resultOf(&trace.Command{Kind: trace.CommandPropose}, reply{}, err); got.Outcome != want {
-			t.Errorf("%v: got %v, want %v", err, got.Outcome, want)
-		}
-	}
 }

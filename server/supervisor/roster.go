@@ -67,15 +67,6 @@ func (r *roster) ids() []raft.NodeID {
 	return r.held.ids()
 }
 
-// names lists them for people.
-func (r *roster) names() string {
-	ids := r.ids()
-	if first, last := ids[0], ids[len(ids)-1]; int(last-first) == len(ids)-1 {
-		return fmt.Sprintf("%v to %v", first, last)
-	}
-	return list(ids)
-}
-
 // addr gives where a node is reached; empty when there is none of that id.
 func (r *roster) addr(id raft.NodeID) string {
 	r.mu.Lock()

@@ -96,7 +96,7 @@ func (s *Supervisor) begetHeir(old raft.NodeID) (raft.NodeID, error) {
 	s.removeData(old)
 	p.heir, s.nodes[id] = id, &process{id: id, fresh: true}
 	for d := range s.cuts {
-		if d.from == old || d.to == old {
+		if d.From == old || d.To == old {
 			delete(s.cuts, d)
 		}
 	}

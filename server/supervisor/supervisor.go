@@ -28,6 +28,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/local/rundir"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -98,7 +99,7 @@ type Supervisor struct {
 
 	mu       sync.Mutex
 	nodes    map[raft.NodeID]*process
-	cuts     map[direction]bool
+	cuts     map[wire.Direction]bool
 	writes   int // of viewers, that wait
 	stopping bool
 	wait     sync.WaitGroup
@@ -144,7 +145,7 @@ func Start(cfg Config) (*Supervisor, error) {
 	}
 	s := &Supervisor{cfg: cfg, cluster: c, roster: who, starter: childproc.NewStarter(),
 		listener: l, unlock: unlock, asker: peers.NewForwarder(nil, nil),
-		nodes: map[raft.NodeID]*process{}, cuts: map[direction]bool{},
+		nodes: map[raft.NodeID]*process{}, cuts: map[wire.Direction]bool{},
 		news: make(news, mostNews), identity: identity}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if err := s.begin(); err != nil {
