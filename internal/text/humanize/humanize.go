@@ -34,16 +34,3 @@ func List[T fmt.Stringer](items []T) string {
 	}
 	return strings.Join(texts, ", ")
 }
-
-// Shell joins words into a command line for a POSIX shell, quoting those that need it.
-func Shell(words ...string) string {
-	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+=:,@%"
-	var quoted []string
-	for _, word := range words {
-		if word == "" || strings.Trim(word, safe) != "" {
-			word = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-		}
-		quoted = append(quoted, word)
-	}
-	return strings.Join(quoted, " ")
-}

@@ -15,7 +15,6 @@ func TestFormats(t *testing.T) {
 		{Bytes(120_400_000), "120 MB"},
 		{Bytes(uint64(1) << 63), "9223 PB"},
 		{List([]time.Month{}), ""},
-		{Shell("a/b", "", "a b", "it's"), `a/b '' 'a b' 'it'\''s'`},
 		{List([]time.Month{time.May, time.June}), "May, June"},
 	} {
 		if c[0] != c[1] {

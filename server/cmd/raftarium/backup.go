@@ -133,7 +133,7 @@ func (o *backupOptions) checkOverwrite(path string) error {
 			filepath.Join(path, "cluster.backup"))
 	case !info.Mode().IsRegular():
 		return exit.Usagef("%s is not an ordinary file; to write there, use 'raftarium backup - "+
-			"> %s'", path, path)
+			"> %s'", path, humanize.Shell(path))
 	case !o.force:
 		return fmt.Errorf("%s exists already: choose another name, or replace it with --force",
 			path)

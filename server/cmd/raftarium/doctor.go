@@ -236,7 +236,8 @@ func explainMajority(out io.Writer, v *datadir.Report) {
 		"left, and the others will never come back, begin a new cluster with the data of this "+
 		"directory. What only the others had is lost.", len(v.Config.Voters)/2+1,
 		len(v.Config.Voters))
-	fmt.Fprintf(out, "    raftarium restore --from-node %s --data NEWDIR\n", v.Directory)
+	fmt.Fprintf(out, "    raftarium restore --from-node %s --data NEWDIR\n",
+		humanize.Shell(v.Directory))
 }
 
 func explainDamage(out io.Writer, v *datadir.Report) {
@@ -267,7 +268,8 @@ func explainDamage(out io.Writer, v *datadir.Report) {
 	chapter(out, "What you can do", "Replace it with a new server, with an id that the cluster "+
 		"has never used. The damaged files are kept in a folder. Do not restore an older copy of "+
 		"the directory: it lacks what %s acknowledged later.", v.Name())
-	fmt.Fprintf(out, "    raftarium doctor %s --as-learner --id ID", datadir.Root(v.Directory))
+	fmt.Fprintf(out, "    raftarium doctor %s --as-learner --id ID",
+		humanize.Shell(datadir.Root(v.Directory)))
 	if v.Node == 0 {
 		fmt.Fprint(out, " --cluster UUID")
 	}
@@ -347,6 +349,7 @@ Next:
      If the cluster uses TLS, add --tls-ca; with client certificates, also --tls-cert
      and --tls-key.
   3. Then you can delete %s.
-`, v.Directory, id, cluster, aside, id, id, id, v.Directory, gone, id, old, id, aside)
+`, v.Directory, id, cluster, aside, id, id, id, humanize.Shell(v.Directory),
+		gone, id, old, id, aside)
 	return nil
 }

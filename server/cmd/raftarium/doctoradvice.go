@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/datadir"
 	"github.com/raftarium/raftarium/store"
 )
@@ -33,7 +34,7 @@ func explainCopy(out io.Writer, v *datadir.Report) {
 		"catches up by itself. If the whole directory was moved after %s had stopped, and no "+
 		"other copy of it will be used, then nothing is missing. Confirm that with:", v.Name(),
 		v.Name())
-	fmt.Fprintf(out, "    raftarium doctor %s --moved\n", v.Directory)
+	fmt.Fprintf(out, "    raftarium doctor %s --moved\n", humanize.Shell(v.Directory))
 	chapter(out, "Warning", "Do not use --moved after you have restored an older copy: "+
 		"acknowledged writes could be lost.")
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 
+	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/membership"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
@@ -49,8 +50,9 @@ func (p *membersProgress) startAdvice(s *survey.Survey, r *survey.Server) string
 	if p.cluster.UsesTLS() {
 		encrypted = " \\\n    --tls-ca ca.crt --tls-cert server.crt --tls-key server.key"
 	}
-	return fmt.Sprintf("If it does not run, start it on its machine, with the --peers and the "+
+	advice := fmt.Sprintf("If it does not run, start it on its machine, with the --peers and the "+
 		"secret of the others:\n  raftarium serve --id %d --peers ... --joined %d=%s \\\n    "+
 		"--cluster %s --machine %s --secret-file secret --token-file token --data d%d%s",
 		r.ID, r.ID, r.Address, s.Cluster, s.Machine, r.ID, encrypted)
+	return humanize.ShellLines(advice)
 }

@@ -137,7 +137,7 @@ func (r *restoreOptions) run(ctx context.Context, cmd *cobra.Command, args []str
 	if len(r.data) == 0 {
 		hint := ""
 		if len(dirs) > 0 {
-			hint = ", as in --data " + strings.Join(dirs, " ")
+			hint = ", as in --data " + humanize.Shell(dirs...)
 		}
 		return exit.Usagef("--data is missing: name an empty or new directory for each new "+
 			"server%s", hint)
@@ -203,7 +203,7 @@ func (r *restoreOptions) checkSource(files []string) error {
 		}
 		if info, err := os.Stat(file); file != backup.Stdin && err == nil && info.IsDir() {
 			return exit.Usagef("%s is a directory, not a backup; for the data of a server write "+
-				"--from-node %s", file, file)
+				"--from-node %s", file, humanize.Shell(file))
 		}
 	}
 	return nil

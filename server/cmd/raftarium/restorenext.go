@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -28,6 +29,14 @@ const (
 	certFlags = "--tls-cert tls/127.0.0.1.crt --tls-key tls/127.0.0.1.key"
 )
 
+// randomTextCommand returns a shell command that prints a new secret or token.
+func randomTextCommand() string {
+	if runtime.GOOS == "windows" {
+		return `powershell -NoProfile -Command "(New-Guid).Guid"`
+	}
+	return "head -c 32 /dev/urandom | base64"
+}
+
 // printNext prints how to start the new cluster.
 func (c *restored) printNext(out io.Writer) {
 	if c.plan.Parts[0].CustomMachine() {
@@ -43,11 +52,13 @@ func (c *restored) printNext(out io.Writer) {
 			kind += " --groups " + strings.Join(others, ",")
 		}
 	}
+	var text strings.Builder
 	if data := repair.RunDir(c.Directories); data != "" {
-		c.printRun(out, kind, data)
+		c.printRun(&text, kind, data)
 	} else {
-		c.printServe(out, kind)
+		c.printServe(&text, kind)
 	}
+	fmt.Fprint(out, humanize.ShellLines(text.String()))
 }
 
 // printRun prints the command for a local cluster. kind has the flags for its machine and groups.
@@ -70,12 +81,12 @@ func (c *restored) printRun(out io.Writer, kind, data string) {
 // printServe is like printRun, for servers that are started separately.
 func (c *restored) printServe(out io.Writer, kind string) {
 	cluster, dirs, tls := c.Cluster, c.Directories, ""
-	fmt.Fprint(out, `
+	fmt.Fprintf(out, `
 Next:
   1. Make a secret and a token for it. This replaces files of these names:
-       head -c 32 /dev/urandom | base64 > secret
-       head -c 32 /dev/urandom | base64 > token
-`)
+       %[1]s > secret
+       %[1]s > token
+`, randomTextCommand())
 	if c.usedTLS() {
 		fmt.Fprintf(out, "     The old cluster used TLS. Name its certificates in step 2, or "+
 			"make new ones\n     for the addresses of your machines. Clients need --tls-ca "+

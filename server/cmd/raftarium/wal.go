@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/datadir"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/store"
@@ -125,7 +126,7 @@ func walVerifyCommand() *cobra.Command {
 			}
 			if err = v.Err(); v.Verdict == datadir.Damaged {
 				return exit.Error{Status: exit.Violation, Err: fmt.Errorf("%w; run 'raftarium "+
-					"doctor %s' to see what you can do", err, v.Directory)}
+					"doctor %s' to see what you can do", err, humanize.Shell(v.Directory))}
 			}
 			return err
 		},

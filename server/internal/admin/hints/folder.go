@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/raftarium/raftarium/internal/text/humanize"
 )
 
 // maxListed is how many file names an error message lists.
@@ -42,5 +44,5 @@ func Folder(dir string, own func(name string) bool) error {
 		named += fmt.Sprintf(" and %d more", more)
 	}
 	return fmt.Errorf("--data %s: the directory holds other files (%s); use an empty or a new "+
-		"one, as --data %s", dir, named, filepath.Join(dir, "raftarium"))
+		"one, as --data %s", dir, named, humanize.Shell(filepath.Join(dir, "raftarium")))
 }

@@ -125,7 +125,7 @@ func (j *Job) lookupCause(err error) string {
 		line := strings.TrimSpace(name + " " + humanize.Shell(j.Command[1:]...))
 		shell := "sh -c " + humanize.Shell(line)
 		if !unixExec {
-			shell = `cmd /c "` + line + `"`
+			shell = "cmd /c " + humanize.Shell(j.Command...)
 		}
 		return "the program was not found; if this is a line for a shell, write -- " + shell
 	}

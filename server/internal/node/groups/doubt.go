@@ -48,7 +48,7 @@ func (g *group) logDoubt(st store.Store, im *raft.Image) {
 			"backup, so it may lack entries that %v acknowledged after that. Until it has caught "+
 			"up with a leader, its vote counts only if every member grants its own. If the "+
 			"directory was only moved, and no other copy of it is in use, stop %v and run: "+
-			"raftarium doctor %s --moved", id, id, id, g.cfg.Node.Dir))
+			"raftarium doctor %s --moved", id, id, id, humanize.Shell(g.cfg.Node.Dir)))
 		return
 	}
 	if !im.Forgot {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -161,7 +162,7 @@ func (s Settings) explain(err error) error {
 				"--cacert, --cert and --key"
 		}
 	}
-	if errors.Is(err, fs.ErrPermission) {
+	if errors.Is(err, fs.ErrPermission) && runtime.GOOS != "windows" {
 		advice = "; run the command with sudo"
 		if strings.HasPrefix(source, "ETCDCTL_") {
 			advice += " -E"
