@@ -50,7 +50,7 @@ func (in *valueInput) read(cmd *cobra.Command, args []string) ([]byte, error) {
 		return []byte(args[0]), nil
 	}
 	if console.IsTerminal(cmd.InOrStdin()) {
-		fmt.Fprintln(cmd.ErrOrStderr(), "Type the value. Ctrl-D ends it.")
+		fmt.Fprintln(cmd.ErrOrStderr(), "Type the value.", console.EndOfInput, "ends it.")
 	}
 	return readValue(cmd.InOrStdin(), "standard input")
 }

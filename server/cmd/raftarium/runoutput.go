@@ -44,7 +44,7 @@ func printClassroom(out io.Writer, s *supervisor.Supervisor) {
 	address := s.Scheme() + outside[0] + "/?follow=class"
 	fmt.Fprintf(out, "\n  Class: open %s/?teach=class here.\n  The class follows at %s\n\n",
 		s.URL(), address)
-	if !console.IsTerminal(out) {
+	if !console.EnableANSI(out) {
 		return
 	}
 	if code, err := qrcode.Text(address); err == nil {

@@ -8,23 +8,6 @@ import (
 	"os"
 )
 
-// IsTerminal reports whether a reader or writer is a terminal.
-func IsTerminal(stream any) bool {
-	if w, ok := stream.(*Writer); ok {
-		stream = w.out
-	}
-	f, isFile := stream.(*os.File)
-	if !isFile {
-		return false
-	}
-	info, err := f.Stat()
-	if err != nil || info.Mode()&os.ModeCharDevice == 0 {
-		return false
-	}
-	null, err := os.Stat(os.DevNull)
-	return err != nil || !os.SameFile(info, null)
-}
-
 // ANSI colour codes. Colour must only emphasize what the text already says.
 const (
 	Red   = "31"
@@ -35,7 +18,7 @@ const (
 // that supports it and NO_COLOR is not set.
 func PrintColoured(out io.Writer, colour, text string) {
 	text = Escape(text)
-	if IsTerminal(out) && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" {
+	if EnableANSI(out) && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" {
 		text = "\x1b[" + colour + "m" + text + "\x1b[0m"
 	}
 	fmt.Fprint(Raw(out), text)
@@ -55,9 +38,10 @@ func (p *Progress) Step(format string, a ...any) {
 	fmt.Fprintf(p.Out, format+"\n", a...)
 }
 
-// Update replaces the status line. It does nothing unless the output is a terminal.
+// Update replaces the status line. It does nothing unless the output is a terminal that interprets
+// ANSI escape sequences.
 func (p *Progress) Update(format string, a ...any) {
-	if !IsTerminal(p.Out) {
+	if !EnableANSI(p.Out) {
 		return
 	}
 	text := fmt.Sprintf(format, a...)

@@ -28,3 +28,14 @@ func TestTheNullDeviceIsNotATerminal(t *testing.T) {
 		t.Error("the null device counts as a terminal")
 	}
 }
+
+func TestAnotherCharacterDeviceIsNotATerminal(t *testing.T) {
+	zero, err := os.Open("/dev/zero")
+	if err != nil {
+		return // Windows has none
+	}
+	defer zero.Close() //nolint:errcheck // it was not used
+	if IsTerminal(zero) {
+		t.Error("/dev/zero counts as a terminal")
+	}
+}

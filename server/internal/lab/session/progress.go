@@ -28,7 +28,7 @@ type progress struct {
 }
 
 func newProgress(out io.Writer) *progress {
-	return &progress{line: console.Progress{Out: out}, terminal: console.IsTerminal(out)}
+	return &progress{line: console.Progress{Out: out}, terminal: console.EnableANSI(out)}
 }
 
 // start reports the status periodically, until the returned function is called.
