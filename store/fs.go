@@ -9,6 +9,7 @@ import (
 	"sort"
 
 	"github.com/raftarium/raftarium/internal/fileowner"
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // FS is what a file store needs of a file system. Names are paths. After a power loss only synced
@@ -89,8 +90,9 @@ func wrap(f *os.File, err error) (Handle, error) {
 	return osFile{f}, nil
 }
 
-func (osFS) Rename(from, to string) error { return os.Rename(from, to) }
+func (osFS) Rename(from, to string) error { return inuse.Rename(from, to) }
 
+// Remove does not wait for a file that is in use, because most callers postpone the removal.
 func (osFS) Remove(name string) error { return os.Remove(name) }
 
 func (osFS) List(dir string) ([]string, error) {

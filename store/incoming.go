@@ -115,10 +115,13 @@ func (s *snapshots) drop(i int) error {
 	}
 	in := s.coming[i]
 	s.coming = slices.Delete(s.coming, i, i+1)
-	if err := errors.Join(in.file.Close(), s.fs.Remove(in.path)); err != nil {
-		return fmt.Errorf("removing %s: %w", in.path, err)
+	err := in.file.Close()
+	if err != nil {
+		err = fmt.Errorf("closing %s: %w", in.path, err)
 	}
-	return nil
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return errors.Join(err, s.removeFile(in.path))
 }
 
 // finish checks an incoming snapshot and makes its file durable under its name. It counts only when

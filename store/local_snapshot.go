@@ -162,9 +162,5 @@ func (o *localSnapshot) close() error {
 
 // drop closes and removes the temporary file.
 func (o *localSnapshot) drop() error {
-	err := o.close()
-	if e := o.s.fs.Remove(o.path); e != nil && !gone(e) {
-		err = errors.Join(err, fmt.Errorf("removing %s: %w", o.path, e))
-	}
-	return err
+	return errors.Join(o.close(), removeNow(o.s.fs, o.path))
 }

@@ -3,7 +3,6 @@ package store
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 
 	"github.com/google/uuid"
@@ -42,8 +41,8 @@ func (f *File) open() error {
 		return err
 	}
 	for _, path := range append(rec.dead, aside...) {
-		if err := f.fs.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("store: removing %s: %w", path, err)
+		if err := removeNow(f.fs, path); err != nil {
+			return fmt.Errorf("store: %w", err)
 		}
 	}
 	f.show()

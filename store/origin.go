@@ -103,8 +103,8 @@ func writeOrigin(fsys FS, dir string, copied bool) error {
 		return nil
 	}
 	path, temp := filepath.Join(dir, originName), filepath.Join(dir, originName+asideEnd)
-	if err := fsys.Remove(temp); err != nil && !gone(err) {
-		return fmt.Errorf("removing %s: %w", temp, err)
+	if err := removeNow(fsys, temp); err != nil {
+		return err
 	}
 	f, err := fsys.Create(temp)
 	if err != nil {
@@ -118,7 +118,7 @@ func writeOrigin(fsys FS, dir string, copied bool) error {
 		return fmt.Errorf("writing %s: %w", temp, err)
 	}
 	if n.fsType == "" { // copies cannot be detected on this file system
-		return fsys.Remove(temp)
+		return removeNow(fsys, temp)
 	}
 	if err := fsys.Rename(temp, path); err != nil {
 		return fmt.Errorf("renaming %s: %w", path, err)

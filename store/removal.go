@@ -3,17 +3,28 @@ package store
 import (
 	"fmt"
 	"slices"
+
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // Windows refuses to remove a file while it is open, for example in a reader of this store or in a
 // virus scanner. That is not a disk failure, so the store stays usable. It retries the removal
 // after later writes, and recovery removes any remaining files at the next start.
 
+// removeNow removes a file whose removal cannot be postponed, and waits while the file is open. It
+// is not an error if the file does not exist.
+func removeNow(fsys FS, path string) error {
+	if err := inuse.Retry(func() error { return fsys.Remove(path) }); err != nil && !gone(err) {
+		return fmt.Errorf("removing %s: %w", path, err)
+	}
+	return nil
+}
+
 // removeFile removes an obsolete snapshot file, or postpones the removal if the file is open. The
 // caller must hold s.mu.
 func (s *snapshots) removeFile(path string) error {
 	switch err := s.fs.Remove(path); {
-	case inUse(err):
+	case inuse.Is(err):
 		s.postponed = append(s.postponed, path)
 	case err != nil && !gone(err):
 		return fmt.Errorf("removing snapshot %s: %w", path, err)

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store"
@@ -21,12 +22,13 @@ import (
 type busyFS struct {
 	*crashfs.FS
 	busy    bool
+	until   time.Time // removals are refused before this time too
 	gate    chan struct{}
 	opening atomic.Int64
 }
 
 func (b *busyFS) Remove(name string) error {
-	if b.busy {
+	if b.busy || time.Now().Before(b.until) {
 		return &fs.PathError{Op: "remove", Path: name, Err: syscall.EBUSY}
 	}
 	return b.FS.Remove(name)
@@ -69,6 +71,46 @@ func TestAFileThatIsOpenIsRemovedLater(t *testing.T) {
 	if why := storetest.Same(l.file, l.model); why != "" {
 		t.Error(why)
 	}
+}
+
+// receiveHalf writes the first chunk of a snapshot, which creates or replaces its temporary file.
+func (l *lab) receiveHalf() {
+	l.Helper()
+	ref := storetest.Ref(raft.Mark{Index: 9, Term: 1}, []byte("ab"))
+	chunk := &raft.Chunk{ChunkRef: raft.ChunkRef{Snapshot: ref, Size: 1}, Data: []byte("a")}
+	if err := l.file.Write([]raft.Write{{Chunk: chunk}}); err != nil {
+		l.Fatal(err)
+	}
+}
+
+func TestAnAbandonedSnapshotThatIsOpenIsRemovedLater(t *testing.T) {
+	l, disk := newBusyLab(t)
+	l.receiveHalf()
+	disk.busy = true
+	l.receiveHalf()
+	disk.busy = false
+	l.grow(1, 1)
+	if left := l.files(".tmp"); len(left) != 1 {
+		t.Errorf("the temporary files are %v, want only that of the second transfer", left)
+	}
+}
+
+func TestAStartWaitsForALeftoverFileThatIsOpen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, disk := newBusyLab(t)
+		l.receiveHalf()
+		disk.until = time.Now().Add(time.Second)
+		if err := l.file.Close(); err != nil {
+			t.Fatal(err)
+		}
+		f, err := store.OpenFile(home, self(), disk)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := f.Close(); err != nil || len(l.files(".tmp")) > 0 {
+			t.Errorf("Close returned %v, and these files are left: %v", err, l.files(".tmp"))
+		}
+	})
 }
 
 func TestManyReadersOpenFewFiles(t *testing.T) {

@@ -115,12 +115,7 @@ func (f *File) occupy(path string, size int64) (at int64, err error) {
 }
 
 // vacate removes a file that took room, if it is there.
-func (f *File) vacate(path string) error {
-	if err := f.fs.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("removing %s: %w", path, err)
-	}
-	return nil
-}
+func (f *File) vacate(path string) error { return removeNow(f.fs, path) }
 
 // roomy does what needs room on the disk. When there is none it gives back the reserve, and then
 // what a snapshot that is being saved has taken, and does it again each time: so it must be

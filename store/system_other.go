@@ -25,7 +25,3 @@ func syncDir(dir string) error {
 func isNoSpace(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
-
-// inUse reports whether err means that a file could not be removed because it is open. That can
-// happen on a mounted Windows share.
-func inUse(err error) bool { return errors.Is(err, syscall.EBUSY) }

@@ -16,10 +16,3 @@ func isNoSpace(err error) bool {
 		windows.ERROR_HANDLE_DISK_FULL) ||
 		errors.Is(err, windows.ERROR_DISK_QUOTA_EXCEEDED)
 }
-
-// inUse reports whether err means that a file could not be removed because it is open. Windows
-// returns "access denied" while another program's removal of the file is pending.
-func inUse(err error) bool {
-	return errors.Is(err, windows.ERROR_SHARING_VIOLATION) ||
-		errors.Is(err, windows.ERROR_ACCESS_DENIED)
-}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -297,7 +298,7 @@ func (f *File) dropSegments() error {
 	for len(f.segs) > 1 && f.segs[0].live <= keep {
 		path := f.segs[0].path
 		err := f.fs.Remove(path)
-		if inUse(err) {
+		if inuse.Is(err) {
 			break // the next write tries again; later segments stay, so that there is no gap
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {

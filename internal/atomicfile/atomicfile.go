@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // Replace writes and fsyncs a temporary file, and renames it to path. created, if not nil, is
@@ -22,10 +24,10 @@ func Replace(path string, b []byte, mode os.FileMode, created func(*os.File)) er
 	_, err = f.Write(b)
 	err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
 	if err == nil {
-		err = os.Rename(f.Name(), path)
+		err = inuse.Rename(f.Name(), path)
 	}
 	if err != nil {
-		_ = os.Remove(f.Name()) // report the first error
+		_ = inuse.Remove(f.Name()) // report the first error
 		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	return nil

@@ -2,7 +2,8 @@
 // usually runs as an unprivileged user, and cannot open a file that root has left there, for
 // example with 'sudo raftarium doctor'. So what root creates gets the owner of its directory.
 //
-// For all other users, the functions behave like those of package os.
+// For all other users, the functions behave like those of package os, except that OpenFile waits
+// for a file that is in use (see package inuse).
 package fileowner
 
 import (
@@ -10,6 +11,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // storeFile is a file that every store has. Its owner counts if the directory itself belongs to
@@ -20,11 +23,11 @@ const storeFile = "meta.a"
 // owner of an existing file, which could be a link to any file on the machine.
 func OpenFile(name string, flag int, perm os.FileMode) (*os.File, error) {
 	if flag&os.O_CREATE == 0 || os.Geteuid() != 0 {
-		return os.OpenFile(name, flag, perm)
+		return inuse.OpenFile(name, flag, perm)
 	}
 	f, err := os.OpenFile(name, flag|os.O_EXCL, perm)
 	if errors.Is(err, fs.ErrExist) {
-		return os.OpenFile(name, flag, perm)
+		return inuse.OpenFile(name, flag, perm)
 	}
 	if err == nil {
 		Inherit(f)

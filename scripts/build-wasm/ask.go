@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/learn/answers"
 	"github.com/raftarium/raftarium/internal/learn/answers/pages"
 	"github.com/raftarium/raftarium/internal/learn/course"
@@ -46,7 +47,7 @@ func writeAsk(static string) (records map[string][]byte, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("generating the pages of Ask: %w", err)
 	}
-	if err := os.RemoveAll(filepath.Join(static, askDir)); err != nil {
+	if err := inuse.RemoveAll(filepath.Join(static, askDir)); err != nil {
 		return nil, err
 	}
 	for name, body := range files {

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/learn/lesson"
 )
 
@@ -86,7 +87,7 @@ func checkOut(root, commit, to string) error {
 			return fmt.Errorf("%s: %w\n%s", args[0], err, out)
 		}
 	}
-	return os.Remove(archive)
+	return inuse.Remove(archive)
 }
 
 // buildKit builds only the kit, the WebAssembly program that can open any run, in the checkout at

@@ -14,6 +14,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // leanText says what the page leaves out of Ebitengine, and why.
@@ -135,7 +137,7 @@ func copyLean(from, to string) error {
 			return err
 		}
 	}
-	if err := os.Rename(aside, to); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := inuse.Rename(aside, to); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	return nil

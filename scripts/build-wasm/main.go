@@ -29,6 +29,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
@@ -295,7 +296,7 @@ func stripped(o options, name string, body []byte) []byte {
 // writeProgram writes a program into dist, with the hash of its content in its name.
 func writeProgram(dist, name string, body []byte) (Program, error) {
 	p := Program{File: name + "-" + hash(body) + ".wasm", Bytes: len(body)}
-	if err := os.WriteFile(filepath.Join(dist, p.File), body, 0o644); err != nil {
+	if err := inuse.WriteFile(filepath.Join(dist, p.File), body, 0o644); err != nil {
 		return Program{}, fmt.Errorf("writing %s: %w", name, err)
 	}
 	return p, nil
@@ -350,7 +351,7 @@ func writeChanged(name string, body []byte) error {
 	if old, err := os.ReadFile(name); err == nil && slices.Equal(old, body) {
 		return nil
 	}
-	if err := os.WriteFile(name, body, 0o644); err != nil {
+	if err := inuse.WriteFile(name, body, 0o644); err != nil {
 		return fmt.Errorf("writing %s: %w", name, err)
 	}
 	return nil
@@ -371,11 +372,11 @@ func sweep(dist string, m Manifest, release bool) error {
 		})
 		old = old || strings.HasPrefix(name, codeMirrorPrefix) && name != m.CodeMirror.File
 		if old || isProgram && name != e.Name() && !release {
-			errs = append(errs, os.Remove(filepath.Join(dist, e.Name())))
+			errs = append(errs, inuse.Remove(filepath.Join(dist, e.Name())))
 		}
 	}
 	if !release {
-		errs = append(errs, os.RemoveAll(filepath.Join(dist, filepath.Base(packedDir))))
+		errs = append(errs, inuse.RemoveAll(filepath.Join(dist, filepath.Base(packedDir))))
 	}
 	return errors.Join(errs...)
 }

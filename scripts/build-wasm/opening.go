@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/learn/answers"
 	"github.com/raftarium/raftarium/internal/learn/playback"
 	"github.com/raftarium/raftarium/raft"
@@ -66,7 +67,7 @@ func writeOpening(static string, steps *stamps) error {
 		if err != nil {
 			return fmt.Errorf("drawing the first screen: %w", err)
 		}
-		err = os.RemoveAll(dir)
+		err = inuse.RemoveAll(dir)
 		for name, svg := range pictures {
 			err = errors.Join(err, putFile(filepath.Join(dir, name), []byte(svg)))
 		}

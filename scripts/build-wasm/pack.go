@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/andybalholm/brotli"
+
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // brotliLevel is the strongest: slow to make, as quick as any to read.
@@ -42,7 +44,7 @@ var packers = [...]packer{
 func pack(root, cache string) error {
 	page := filepath.Join(root, "static")
 	packed := filepath.Join(page, filepath.FromSlash(packedDir))
-	if err := os.RemoveAll(packed); err != nil {
+	if err := inuse.RemoveAll(packed); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(packed, 0o755); err != nil {
@@ -183,5 +185,5 @@ func keep(name string, body []byte) error {
 	if err := half.Close(); err != nil {
 		return err
 	}
-	return os.Rename(half.Name(), name)
+	return inuse.Rename(half.Name(), name)
 }

@@ -15,6 +15,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // howTo tells who has built the site what to do with it.
@@ -97,14 +99,14 @@ func clear(to string) error {
 	if _, err := os.Stat(filepath.Join(to, workerName)); err != nil {
 		return fmt.Errorf("%s holds something that is no site: give an empty folder", to)
 	}
-	return os.RemoveAll(to)
+	return inuse.RemoveAll(to)
 }
 
 func putFile(name string, body []byte) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
-	return os.WriteFile(name, body, 0o644)
+	return inuse.WriteFile(name, body, 0o644)
 }
 
 // packBeside writes compressed copies for hosts that look for them beside a file.
@@ -114,7 +116,7 @@ func packBeside(name string, body []byte, cache string) error {
 		if err != nil {
 			return fmt.Errorf("compressing %s: %w", name, err)
 		}
-		if err := os.WriteFile(name+p.suffix, copied, 0o644); err != nil {
+		if err := inuse.WriteFile(name+p.suffix, copied, 0o644); err != nil {
 			return err
 		}
 	}

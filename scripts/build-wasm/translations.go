@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // Both directories are relative to static.
@@ -22,7 +24,7 @@ var recordField = regexp.MustCompile(`^\s+([\w-]+): `)
 
 // writeTranslations replaces the files in textsDir. It appends extra, by language, to page.txt.
 func writeTranslations(static string, extra map[string][]byte) error {
-	if err := os.RemoveAll(filepath.Join(static, textsDir)); err != nil {
+	if err := inuse.RemoveAll(filepath.Join(static, textsDir)); err != nil {
 		return err
 	}
 	source := os.DirFS(filepath.Join(static, catalogDir))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/export"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
@@ -112,7 +113,7 @@ func (o *exportOptions) run(out io.Writer, path string, atGiven bool) (err error
 		err = cmp.Or(o.write(f, r, atGiven), f.Close())
 		if err != nil {
 			return fmt.Errorf("exporting %s to %s: %w", path, o.out, errors.Join(err,
-				os.Remove(o.out)))
+				inuse.Remove(o.out)))
 		}
 	} else if err := o.write(out, r, atGiven); err != nil {
 		return fmt.Errorf("exporting %s: %w", path, err)

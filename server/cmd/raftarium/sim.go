@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
@@ -188,7 +188,7 @@ type simRun struct {
 // record begins a recording of the run that has an address, empty for that of its cluster. The
 // function that it gives completes the file.
 func (r *simRun) record(path, address string) (func() error, error) {
-	f, err := os.Create(path)
+	f, err := inuse.Create(path)
 	if err != nil {
 		return nil, fmt.Errorf("writing the recording: %w", err)
 	}

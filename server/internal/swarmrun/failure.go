@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -52,7 +53,7 @@ func (o *Options) failure(cfg sim.Config, r *swarm.Result) (*Failure, error) {
 	f.Scenario = filepath.Join(o.Dir, fmt.Sprintf("seed-%d.txt", r.Seed))
 	err = os.MkdirAll(o.Dir, 0o755)
 	if err == nil {
-		err = os.WriteFile(f.Scenario, []byte(small.Text(title, broken)), 0o644)
+		err = inuse.WriteFile(f.Scenario, []byte(small.Text(title, broken)), 0o644)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("writing the scenario of seed %d: %w", r.Seed, err)

@@ -22,6 +22,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/lab/step"
 )
 
@@ -153,5 +154,5 @@ func (p *program) release() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = true
-	return os.RemoveAll(p.temp)
+	return inuse.RemoveAll(p.temp)
 }

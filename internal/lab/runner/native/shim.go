@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/lab/step"
 )
 
@@ -80,7 +81,7 @@ func unpackShims(cache string) (string, error) {
 	if err := os.CopyFS(draft, shimFiles); err != nil {
 		return "", err
 	}
-	if err := os.Rename(draft, dir); err != nil {
+	if err := inuse.Rename(draft, dir); err != nil {
 		// if dir exists, another lab process has just unpacked the shims
 		if _, missing := os.Stat(dir); missing != nil {
 			return "", err

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -76,7 +77,7 @@ func (f *File) Commit() (size int64, err error) {
 		err = f.temp.Sync()
 	}
 	if err = errors.Join(err, f.temp.Close()); err == nil {
-		err = os.Rename(f.temp.Name(), f.path)
+		err = inuse.Rename(f.temp.Name(), f.path)
 	}
 	if err != nil {
 		f.Discard()
@@ -88,5 +89,5 @@ func (f *File) Commit() (size int64, err error) {
 // Discard removes the temporary file. An existing file with the final name is left as it is.
 func (f *File) Discard() {
 	_ = f.temp.Close() // the caller reports the error that led here
-	_ = os.Remove(f.temp.Name())
+	_ = inuse.Remove(f.temp.Name())
 }

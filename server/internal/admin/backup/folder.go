@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/store"
 )
@@ -93,7 +94,7 @@ func (f *folder) clear() error {
 	entries, err := os.ReadDir(f.dir)
 	for _, e := range entries {
 		if !f.names[e.Name()] {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(f.dir, e.Name())))
+			err = errors.Join(err, inuse.RemoveAll(filepath.Join(f.dir, e.Name())))
 		}
 	}
 	return err

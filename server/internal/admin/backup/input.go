@@ -8,6 +8,8 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // Stdin is the file name that stands for standard input.
@@ -80,7 +82,7 @@ func (in *Input) Close() {
 	}
 	if in.spool != nil {
 		_ = in.spool.Close()
-		_ = os.Remove(in.spool.Name())
+		_ = inuse.Remove(in.spool.Name())
 	}
 }
 

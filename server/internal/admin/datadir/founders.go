@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
@@ -100,7 +101,7 @@ func groupFounders(dir string) (f founders.File, err error) {
 
 // MoveGroups moves the additional Raft groups of a data directory, if any, into another directory.
 func MoveGroups(from, to string) error {
-	err := os.Rename(filepath.Join(from, catalog.Folder), filepath.Join(to, catalog.Folder))
+	err := inuse.Rename(filepath.Join(from, catalog.Folder), filepath.Join(to, catalog.Folder))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}

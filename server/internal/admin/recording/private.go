@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -14,7 +15,7 @@ import (
 // backup. That includes a simulation that started from the state of another cluster.
 func Create(path string, h trace.Header) (*os.File, error) {
 	if h.Kind == trace.Simulation && h.Origin != "moment" {
-		return os.Create(path)
+		return inuse.Create(path)
 	}
 	// OpenFile keeps the mode of an existing file. Devices and pipes are left as they are.
 	info, err := os.Stat(path)
@@ -24,5 +25,5 @@ func Create(path string, h trace.Header) (*os.File, error) {
 			return nil, fmt.Errorf("making the file private: %w; name a new file", err)
 		}
 	}
-	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
+	return inuse.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -121,7 +122,7 @@ func (r *Recorder) put(ev *trace.Event) error {
 		if err := r.close(); err != nil {
 			return err
 		}
-		if err := os.Rename(r.Path, RotatedPath(r.Path)); err != nil {
+		if err := inuse.Rename(r.Path, RotatedPath(r.Path)); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/text/humanize"
@@ -119,7 +120,7 @@ func (s *session) addFailure(r *report.Report, failure *lab.Failure) {
 	} else if s.Record != "" {
 		var recording bytes.Buffer
 		if err := cmp.Or(failure.Record(&recording),
-			os.WriteFile(s.Record, recording.Bytes(), 0o666)); err != nil {
+			inuse.WriteFile(s.Record, recording.Bytes(), 0o666)); err != nil {
 			s.progress.Step("raftarium: writing the recording: %v", err)
 		} else {
 			r.Recording = s.Record

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/leveltest"
@@ -235,7 +236,7 @@ func (s *session) report(r *report.Report, err error) error {
 	if s.JUnit != "" {
 		var document bytes.Buffer
 		_ = r.WriteJUnit(&document) // writing to a buffer cannot fail
-		err = cmp.Or(err, os.WriteFile(s.JUnit, document.Bytes(), 0o666))
+		err = cmp.Or(err, inuse.WriteFile(s.JUnit, document.Bytes(), 0o666))
 	}
 	return err
 }
@@ -307,7 +308,7 @@ func (s *session) writeDraft(draft []byte) string {
 		return path
 	}
 	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777),
-		os.WriteFile(path, draft, 0o666)); err != nil {
+		inuse.WriteFile(path, draft, 0o666)); err != nil {
 		s.progress.Step("raftarium: writing a draft of the mapping: %v", err)
 		return ""
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/attach"
 )
@@ -81,7 +82,7 @@ func (c *Cluster) launch(p *member) error {
 
 // start starts a member's process. The caller must hold c.mu.
 func (c *Cluster) start(p *member) error {
-	log, err := os.Create(c.dir.path(p.id.String() + ".log"))
+	log, err := inuse.Create(c.dir.path(p.id.String() + ".log"))
 	if err != nil {
 		return fmt.Errorf("making the log of %v: %w", p.id, err)
 	}
