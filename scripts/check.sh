@@ -11,7 +11,7 @@ forbid_skips=1
 [ -z "${ALLOW_SKIPS:-}" ] || forbid_skips=
 
 ci_parts="format tidy vet lint tools test race released first-load browser"
-longer_parts="platforms sweeps upgrades packaging downloads browser-rest fuzz soak"
+longer_parts="platforms wine sweeps upgrades packaging downloads browser-rest fuzz soak"
 
 # programs_for prints the programs that a part needs besides Go, as prerequisites.sh names them.
 programs_for() {
@@ -20,6 +20,7 @@ programs_for() {
 	lint) echo git node npm ruff mypy actionlint ;;
 	released | upgrades | downloads) echo git node npm ;;
 	tools | test | race | sweeps | browser) echo "$for_tests" ;;
+	wine) echo wine x86_64-w64-mingw32-ld script ;;
 	packaging) echo "$for_tests" compose kubectl promtool systemd-analyze ;;
 	browser-rest) echo "$for_tests" nginx firefox geckodriver WebKitWebDriver Xvfb ;;
 	esac
@@ -81,7 +82,7 @@ run_part() {
 		build_etcd
 		suite "$1"
 		;;
-	released | upgrades | packaging) suite "$1" ;;
+	released | upgrades | packaging | wine) suite "$1" ;;
 	first-load) go run ./scripts/build-wasm -check-first-load ;;
 	downloads) go run ./scripts/build-wasm -release ;;
 	platforms) vet_other_platforms ;;

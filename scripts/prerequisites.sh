@@ -45,7 +45,10 @@ packages() {
 		node) echo nodejs ;;
 		actionlint | geckodriver | mypy | ruff) ;; # from conda-forge only
 		promtool) echo prometheus ;;
+		script) echo bsdutils ;;
 		systemd-analyze) echo systemd ;;
+		wine) echo wine wine64 ;;
+		x86_64-w64-mingw32-ld) echo binutils-mingw-w64-x86-64 ;;
 		*) echo "$program" ;;
 		esac
 	done | xargs

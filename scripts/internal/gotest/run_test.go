@@ -88,7 +88,7 @@ func TestCheckRunsEveryPackageOnce(t *testing.T) {
 	testenv.SkipIfShort(t, "lists the packages of every module")
 	t.Chdir("../../..")
 	p := &plan{summary: newReport(io.Discard).summary}
-	for _, name := range []string{"sweeps", "upgrades", "packaging", "race"} {
+	for _, name := range []string{"sweeps", "upgrades", "packaging", "wine", "race"} {
 		if err := suites[name](p); err != nil {
 			t.Fatal(err)
 		}

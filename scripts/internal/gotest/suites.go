@@ -20,8 +20,8 @@ const module = "github.com/raftarium/raftarium"
 
 var (
 	// checkOnly matches the packages that 'make test' leaves to 'make check'. They test earlier
-	// releases, installation and deployment files.
-	checkOnly = regexp.MustCompile(`/scripts/(deploy|install|released?)$`)
+	// releases, installation, deployment files and the Windows build.
+	checkOnly = regexp.MustCompile(`/scripts/(deploy|install|released?|internal/wine)$`)
 	// buildsPrograms matches the packages that 'make quick' also leaves out.
 	buildsPrograms = regexp.MustCompile(
 		`/(scripts/(build-wasm|docs)|server/(cmd/raftarium|supervisor))$`)
@@ -82,9 +82,10 @@ var suites = map[string]func(*plan) error{
 	"upgrades": func(p *plan) error { return p.addMainModule(isReleased) },
 	"packaging": func(p *plan) error {
 		return p.addMainModule(func(name string) bool {
-			return checkOnly.MatchString(name) && !isReleased(name)
+			return checkOnly.MatchString(name) && !isReleased(name) && !isWine(name)
 		})
 	},
+	"wine": func(p *plan) error { return p.addMainModule(isWine) },
 	"quick": func(p *plan) error {
 		p.summary.fullCommand = "make test FULL=1"
 		p.flags, p.env = []string{"-short"}, []string{lessGC, testenv.QuickVariable + "=1"}
@@ -112,6 +113,8 @@ func browserSuite(flags ...string) func(*plan) error {
 func isRaced(pkg string) bool { return concurrent.MatchString(pkg) && !notRaced.MatchString(pkg) }
 
 func isReleased(pkg string) bool { return pkg == module+"/scripts/released" }
+
+func isWine(pkg string) bool { return pkg == module+"/scripts/internal/wine" }
 
 // plan collects the jobs of a suite.
 type plan struct {
