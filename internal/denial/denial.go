@@ -1,10 +1,12 @@
 // Package denial defines the reasons with which a hub ends the event stream of an unauthorized
-// viewer.
+// viewer, and recognizes those for refusing its commands.
 //
 // A browser can neither set headers on a websocket nor read the status of a failed handshake, so
 // the token and the denial both travel in frames. Viewers recognize a denial by the text of the End
 // frame. The texts are therefore part of the protocol and must not change.
 package denial
+
+import "strings"
 
 const (
 	// NoToken is sent to a viewer that presented no token.
@@ -16,3 +18,12 @@ const (
 // Is reports whether the text of an End frame is a denial. Reconnecting to the same server with the
 // same token would not help.
 func Is(why string) bool { return why == NoToken || why == BadToken }
+
+// NeedsControl reports whether the reason why a viewer may only watch (trace.Header.Why) says that
+// no token would help, because commands are possible only through 'raftarium attach
+// --allow-control'. It also recognizes the reasons that release 0.7 and earlier send.
+func NeedsControl(why string) bool {
+	return strings.Contains(why, "--allow-control") ||
+		strings.HasPrefix(why, "'raftarium attach' forwards no commands") ||
+		strings.HasPrefix(why, "servers ") && strings.HasSuffix(why, "' can only be watched")
+}

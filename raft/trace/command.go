@@ -71,7 +71,7 @@ var commandSpecs = [...]struct {
 	CommandCampaign:  {"campaign", CanCampaign},
 	CommandLink:      {"link", CanLink},
 	CommandRead:      {"read", CanPropose},
-	CommandTransfer:  {"transfer", CanCampaign | CanAdminister},
+	CommandTransfer:  {"transfer", CanCampaign | CanAdminister | Controlled},
 	CommandChange:    {"change", CanKill | CanAdminister},
 	CommandWipe:      {"wipe", CanKill},
 	CommandDisk:      {"disk", CanKill},

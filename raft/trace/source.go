@@ -58,6 +58,9 @@ const (
 	CanAdminister                  // change the leader and the members of another program's cluster
 	Tapped                         // all messages of servers that are looked at are told
 	SkipsNoop                      // new leaders append no entry of their own, by design
+	// Controlled marks servers that 'raftarium attach' controls but did not start. They accept
+	// leadership transfers, and Header.Why is the reason if they accept no faults.
+	Controlled
 )
 
 // Member is a server of the cluster.

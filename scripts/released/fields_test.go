@@ -17,7 +17,7 @@ var jsonTypes = map[string]any{
 	"transfer": wire.TransferRequest{}, "change": wire.ChangeRequest{}, "accepted": wire.Accepted{},
 	"cut": wire.Cut{}, "hello": server.PeerHello{}, "page": wire.KeyPage{},
 	"batch": wire.KeyWrites{}, "ledger": wire.LedgerEntries{}, "watch": wire.WatchLine{},
-	"groups": wire.Groups{}, "addGroup": wire.GroupRequest{},
+	"groups": wire.Groups{}, "addGroup": wire.GroupRequest{}, "expiringCut": wire.ExpiringCutRequest{},
 }
 
 // fields returns each field of the types in jsonTypes, with its JSON type.

@@ -29,9 +29,10 @@ var recipes = []recipe{
 			do: "validate it in refusal in raft/sim/command.go"},
 		{files: "raft/sim/*.go", within: []string{"carryOut", "carryOutAt"}, want: `NAME\b`,
 			do: "execute it in carryOut or carryOutAt in raft/sim/command.go"},
-		{files: "server/supervisor/act.go", within: []string{"Act"}, want: `NAME\b`,
+		{files: "server/supervisor/act.go server/internal/control/control.go",
+			within: []string{"Act", "Unsupported"}, want: `NAME\b`,
 			except: []string{"CommandStop"}, // only scenarios use it
-			do:     "execute or refuse it for live clusters in Act in server/supervisor/act.go"},
+			do:     "execute it for live clusters in Act in server/supervisor/act.go, or refuse it in control.Unsupported"},
 		formatRow("command", 19),
 	}},
 	{"the command", "raft/trace/command.go", `Command\w+: +\{"(\w+)"`, []step{

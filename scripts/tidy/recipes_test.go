@@ -25,7 +25,7 @@ type recipe struct {
 
 // step is a place that must mention each addition.
 type step struct {
-	files  string   // a glob pattern
+	files  string   // glob patterns, separated by spaces
 	within []string // if set, only these top-level functions or variables are searched
 	// want is a regular expression, in which NAME and NUMBER stand for those of the addition.
 	want   string
@@ -34,13 +34,17 @@ type step struct {
 	except []string // the names to which the step does not apply
 }
 
-// sourceOf returns the text of the files that match a glob pattern, without tests and without the
+// sourceOf returns the text of the files that match some glob patterns, without tests and without the
 // lines of Go that are only a comment.
-func sourceOf(t *testing.T, pattern string) string {
+func sourceOf(t *testing.T, patterns string) string {
 	t.Helper()
-	names, err := filepath.Glob("../../" + pattern)
-	if err != nil || len(names) == 0 {
-		t.Fatalf("no file matches %s: %v", pattern, err)
+	var names []string
+	for pattern := range strings.FieldsSeq(patterns) {
+		matches, err := filepath.Glob("../../" + pattern)
+		if err != nil || len(matches) == 0 {
+			t.Fatalf("no file matches %s: %v", pattern, err)
+		}
+		names = append(names, matches...)
 	}
 	var all strings.Builder
 	for _, name := range names {

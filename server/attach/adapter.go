@@ -281,3 +281,6 @@ func (p *programs) report(s *trace.State) {
 		}
 	}
 }
+
+// maxDetectBytes limits how much of a response is read to detect which kind of server sent it.
+const maxDetectBytes = 64 << 10

@@ -135,7 +135,7 @@ func checkMembers(mapped map[string]string, names, ids []string) error {
 func (a *addresses) allows(at string) bool {
 	host := hostOf(at)
 	return a.allHosts || slices.ContainsFunc(a.named, func(named string) bool {
-		return host == hostOf(named) || address.Loopback(host) && address.Loopback(hostOf(named))
+		return address.SameHost(host, hostOf(named))
 	})
 }
 

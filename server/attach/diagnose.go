@@ -1,73 +1,102 @@
 package attach
 
+// This file explains why the cluster at a typed address cannot be shown. A typed address never gets
+// credentials, so the remedy is often the command 'raftarium attach', which can send them.
+
 import (
 	"context"
-	"encoding/json"
+	"crypto/tls"
 	"errors"
-	"io"
 	"net"
-	"net/http"
 	"strings"
-	"time"
 
+	"github.com/raftarium/raftarium/internal/childproc"
+	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
-	"github.com/raftarium/raftarium/server/internal/foreign/probe"
+	"github.com/raftarium/raftarium/server/internal/web/relay/upstream"
 )
 
-// Limits for the requests that detect which kind of server is at an address.
-const (
-	detectTimeout  = 2 * time.Second
-	maxDetectBytes = 64 << 10 // the maximum number of response bytes to read
-)
+// diagnosis is the JSON response to POST /v1/attach.
+type diagnosis struct {
+	Standing
+	Command string `json:"command,omitempty"` // shows the cluster if the page cannot
+}
 
-// diagnose describes the server at an address. err is the result of the attempt to attach to that
-// server.
-func diagnose(ctx context.Context, at string, err error) Standing {
-	var unknown *net.DNSError
+// raftariumError reports that Raftarium servers were found, but cannot be shown.
+type raftariumError struct {
+	error
+	arguments []string // for 'raftarium attach', if credentials are the reason
+}
+
+// diagnose describes the result of attaching to the URL at. s is not used if err is set.
+func diagnose(at string, s *session, err error) diagnosis {
+	own, isRaftarium := errors.AsType[raftariumError](err)
 	switch {
+	case err == nil && s.own != nil:
+		return diagnosis{Standing: Standing{Kind: "raftarium"}}
+	case err == nil && s.cluster.etcd == nil:
+		return diagnosis{Standing: Standing{Kind: "program"}}
 	case err == nil:
-		return Standing{Kind: "etcd"}
-	case hints.Refused(err), errors.Is(err, context.DeadlineExceeded),
-		errors.As(err, &unknown):
-		return Standing{}
-	case isRaftarium(fetchPrefix(ctx, at+"/v1/status")):
-		return Standing{Kind: "raftarium"}
+		return diagnosis{Standing: Standing{Kind: "etcd"}}
+	case isRaftarium:
+		return diagnosis{Standing{"raftarium", own.Error() + "."}, attachCommand(own.arguments...)}
+	case isUnreachable(err):
+		return diagnosis{}
+	case strings.Contains(err.Error(), " --"):
+		why := err.Error() + ". The flags are those of 'raftarium attach'."
+		return diagnosis{Standing{Why: why}, attachCommand(at)}
 	}
-	why := err.Error() + "."
-	if strings.Contains(why, " --") {
-		why += " The flags are those of 'raftarium attach'."
-	}
-	return Standing{Why: why}
+	return diagnosis{Standing: Standing{Why: err.Error() + "."}}
 }
 
-// isRaftarium reports whether body is a Raftarium server's response to /v1/status: either the
-// status, or the error for a missing token.
-func isRaftarium(body []byte) bool {
-	var s struct {
-		Cluster string `json:"cluster"`
-		Outcome string `json:"outcome"`
-	}
-	return json.Unmarshal(body, &s) == nil && (s.Cluster != "" || s.Outcome != "")
+func isUnreachable(err error) bool {
+	return hints.Refused(err) || errors.Is(err, context.DeadlineExceeded) ||
+		errors.As(err, new(*net.DNSError))
 }
 
-// fetchPrefix returns up to maxDetectBytes of the response to a GET request, or nil on error.
-func fetchPrefix(ctx context.Context, url string) []byte {
-	ctx, cancel := context.WithTimeout(ctx, detectTimeout)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return nil
+// attachCommand returns a command line with a free port for its page, because the default port is
+// often that of the page that asks. It returns "" without arguments.
+func attachCommand(arguments ...string) string {
+	if len(arguments) == 0 {
+		return ""
 	}
-	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true},
-		CheckRedirect: probe.NoRedirect}
-	res, err := c.Do(r)
-	if err != nil {
-		return nil
+	listen := "127.0.0.1:0"
+	if free, err := childproc.FreeAddresses(1); err == nil {
+		listen = free[0]
 	}
-	defer res.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(res.Body, maxDetectBytes))
-	if err != nil {
-		return nil
+	return "raftarium attach " + humanize.Shell(arguments...) + " --listen " + listen
+}
+
+// openRaftarium connects to Raftarium servers at a URL, without credentials. It returns notFound if
+// there are none.
+func openRaftarium(ctx context.Context, at string, notFound error) (*upstream.Cluster, error) {
+	_, host, _ := strings.Cut(at, "://")
+	var flags []string
+	found := upstream.Detect(ctx, []string{at}, nil)
+	if !found.Found {
+		at = "https://" + host
+		found = upstream.Detect(ctx, []string{at}, nil)
 	}
-	return body
+	if !found.Found {
+		// The certificate is not verified here, because the response only chooses the advice.
+		found = upstream.Detect(ctx, []string{at}, &tls.Config{InsecureSkipVerify: true})
+		flags = []string{"--tls-ca", "ca.crt"}
+	}
+	if found.NeedsToken {
+		flags = append(flags, "--token-file", "token")
+	}
+	switch {
+	case !found.Found:
+		return nil, notFound
+	case len(flags) > 0:
+		return nil, raftariumError{errors.New("the Raftarium server at " + host + " needs a " +
+			"certificate or a token, which this page never uses for a typed address. Run this " +
+			"command in a folder with those files, such as the folder 'client' that 'raftarium " +
+			"init' creates"), append([]string{at}, flags...)}
+	}
+	cluster, err := upstream.Connect(ctx, upstream.Config{URLs: []string{at}, Typed: true})
+	if err != nil {
+		return nil, raftariumError{error: err}
+	}
+	return cluster, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/web/relay/upstream"
 )
 
 // Limits for clusters that are attached on demand, by entering their address in the UI.
@@ -33,8 +34,9 @@ type Asked struct {
 
 // session is a cluster that was attached on demand, with a count of its connected browser clients.
 type session struct {
-	ready   chan struct{} // closed when cluster or err has been set
+	ready   chan struct{} // closed when cluster, own or err has been set
 	cluster *Cluster
+	own     *upstream.Cluster // replaces cluster if the servers are Raftarium's
 	err     error
 	viewers int
 	idle    *time.Timer // closes the session some time after its last client disconnects
@@ -69,6 +71,18 @@ func (s *session) close() {
 	if s.cluster != nil {
 		s.cluster.Close()
 	}
+	if s.own != nil {
+		s.own.Close()
+	}
+}
+
+// open attaches to the cluster at the only URL of cfg, without any credentials.
+func (s *session) open(cfg *Config) {
+	defer close(s.ready)
+	ctx := context.Background()
+	if s.cluster, s.err = Open(ctx, *cfg); s.err != nil && !isUnreachable(s.err) {
+		s.own, s.err = openRaftarium(ctx, cfg.URLs[0], s.err)
+	}
 }
 
 // Standing is the JSON response that describes which kind of server was found at an address.
@@ -78,7 +92,8 @@ type Standing struct {
 }
 
 // ServeHTTP attaches to the cluster at the URL in the address query parameter. A POST returns a
-// Standing that describes the result. A GET opens a websocket that streams the cluster's events.
+// Standing that describes the result. A GET opens a websocket that streams the cluster's events;
+// for Raftarium, the query parameter group selects the Raft group.
 func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !a.may(r) {
 		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
@@ -107,13 +122,11 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	switch {
 	case r.Method == http.MethodPost:
-		s := diagnose(r.Context(), at, err)
-		if err == nil && sess.cluster.etcd == nil {
-			s.Kind = "program"
-		}
-		respond.WriteJSON(w, http.StatusOK, s)
+		respond.WriteJSON(w, http.StatusOK, diagnose(at, sess, err))
 	case err != nil:
 		respond.WriteProblem(w, &respond.Problem{Status: http.StatusBadGateway, Text: err.Error()})
+	case sess.own != nil:
+		sess.own.Serve(w, r, r.URL.Query().Get("group"))
 	default:
 		sess.cluster.ServeHTTP(w, r)
 	}
@@ -138,10 +151,7 @@ func (a *Asked) acquire(at string, cfg *Config) (*session, error) {
 	default:
 		s = &session{ready: make(chan struct{})}
 		a.sessions[at] = s
-		go func() {
-			defer close(s.ready)
-			s.cluster, s.err = Open(context.Background(), *cfg)
-		}()
+		go s.open(cfg)
 	}
 	s.viewers++
 	return s, nil

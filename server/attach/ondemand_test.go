@@ -23,6 +23,8 @@ func TestWhatStandsAtAnAddressIsKnown(t *testing.T) {
 			}
 			if strings.HasPrefix(body, `{"code"`) {
 				w.WriteHeader(http.StatusBadRequest)
+			} else if strings.Contains(body, "missing token") {
+				w.WriteHeader(http.StatusUnauthorized)
 			}
 			_, _ = w.Write([]byte(body))
 		}))
@@ -35,8 +37,10 @@ func TestWhatStandsAtAnAddressIsKnown(t *testing.T) {
 	defer a.Close()
 	for _, test := range []struct{ at, kind, why string }{
 		{m.servers[0].URL, "etcd", ""},
-		{answering("/v1/status", `{"cluster":"5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11"}`), "raftarium", ""},
-		{answering("/v1/status", `{"outcome":"refused","error":"missing token"}`), "raftarium", ""},
+		{answering("/v1/status", `{"cluster":"5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11"}`), "raftarium",
+			"hub.Mount"},
+		{answering("/v1/status", `{"outcome":"refused","error":"missing token"}`), "raftarium",
+			"--token-file token --listen 127.0.0.1:"},
 		{answering("/v1/catalog/datacenters", `["dc1"]`), "", "not as Consul does"},
 		{answering("/", "hello"), "", "not as an etcd does, nor as Consul"},
 		{answering("/v3/maintenance/status", `{"code":3, "message":"etcdserver: user name is empty"}`), "",
@@ -51,10 +55,10 @@ func TestWhatStandsAtAnAddressIsKnown(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var got Standing
+		var got diagnosis
 		err = json.NewDecoder(res.Body).Decode(&got)
 		res.Body.Close()
-		if err != nil || got.Kind != test.kind || !strings.Contains(got.Why, test.why) ||
+		if err != nil || got.Kind != test.kind || !strings.Contains(got.Why+got.Command, test.why) ||
 			test.why == "" && got.Why != "" {
 			t.Errorf("%s is %+v, %v; want %s, %s", test.at, got, err, test.kind, test.why)
 		}

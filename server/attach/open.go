@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
@@ -102,3 +103,6 @@ func closedPorts(ctx context.Context, fallbacks map[string]string) map[string]st
 	wait.Wait()
 	return closed
 }
+
+// detectTimeout limits the requests that detect which kind of server is at an address.
+const detectTimeout = 2 * time.Second

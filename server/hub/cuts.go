@@ -75,7 +75,8 @@ func (h *Hub) takeCuts(id raft.NodeID, links []trace.LinkState, restarted bool) 
 	}
 	scratch := trace.State{Links: slices.Clone(h.state.Links)} // Apply also counts the events
 	for _, set := range changes {
-		world.Apply(&scratch, nil, &trace.Event{ID: trace.EventID{Node: trace.Supervisor}, Body: set})
+		ev := trace.Event{ID: trace.EventID{Node: trace.FirstHub}, Body: set}
+		world.Apply(&scratch, nil, &ev)
 	}
 	h.state.Links = scratch.Links
 }

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
@@ -108,7 +108,7 @@ func (s *Supervisor) removeData(id raft.NodeID) {
 	if s.cfg.Store == "memory" {
 		return
 	}
-	if err := os.RemoveAll(s.cluster.path(id.String())); err != nil {
+	if err := inuse.RemoveAll(s.cluster.path(id.String())); err != nil {
 		s.cfg.Log.Warn("could not delete the data of a removed node", "node", id.String(), "err",
 			err)
 	}

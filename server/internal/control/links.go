@@ -16,7 +16,8 @@ func Links(cmd *trace.Command, servers []raft.NodeID) (cut, heal []wire.Directio
 	if cmd.Kind == trace.CommandCut || cmd.Kind == trace.CommandHeal {
 		if cmd.From == cmd.To || !slices.Contains(servers, cmd.From) ||
 			!slices.Contains(servers, cmd.To) {
-			return nil, nil, fmt.Errorf("there is no link from node %d to node %d", cmd.From, cmd.To)
+			return nil, nil, fmt.Errorf("there is no link from node %d to node %d", cmd.From,
+				cmd.To)
 		}
 		named := []wire.Direction{{From: cmd.From, To: cmd.To}}
 		if cmd.Both {

@@ -100,3 +100,6 @@ func Loopback(host string) bool {
 	a, err := netip.ParseAddr(name)
 	return name == "localhost" || err == nil && a.Unmap().IsLoopback()
 }
+
+// SameHost reports whether two addresses have the same host. All loopback names count as one host.
+func SameHost(a, b string) bool { return Host(a) == Host(b) || Loopback(a) && Loopback(b) }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -130,7 +131,7 @@ func (p *Pool) setMembers(st *wire.Metadata) {
 	p.listed = st.Term
 	known := slices.Clone(p.seeds)
 	for _, s := range st.Members[:min(len(st.Members), MaxMembers)] {
-		if s.Address != "" && !slices.Contains(known, s.Address) {
+		if s.Address != "" && !slices.Contains(known, s.Address) && p.mayContact(s.Address) {
 			known = append(known, s.Address)
 		}
 	}
@@ -145,6 +146,13 @@ func (p *Pool) setMembers(st *wire.Metadata) {
 	if p.conflict != nil {
 		p.updateConflict()
 	}
+}
+
+// mayContact applies Options.SeedHostsOnly to a member's address.
+func (p *Pool) mayContact(addr string) bool {
+	return !p.opt.SeedHostsOnly || slices.ContainsFunc(p.seeds, func(seed string) bool {
+		return address.SameHost(seed, addr)
+	})
 }
 
 // Failed records that a request to an address has failed. The server there is not used as the

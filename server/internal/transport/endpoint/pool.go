@@ -42,6 +42,8 @@ type Options struct {
 	AllGroups   bool
 	TLS         *tls.Config   // nil for plain HTTP
 	DialTimeout time.Duration // 0 for no limit other than the request's context
+	// SeedHostsOnly ignores members whose advertised host is not that of a seed.
+	SeedHostsOnly bool
 }
 
 // Pool holds what a client knows about the servers of one cluster. It is safe for concurrent use.

@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"strings"
+
+	"github.com/raftarium/raftarium/internal/inuse"
 )
 
 // builder builds the web UI from the module version that this binary was built from.
@@ -78,7 +80,7 @@ func (b *builder) build(ctx context.Context, step func(string)) error {
 	if err := b.compile(ctx, work, step); err != nil {
 		return err
 	}
-	err = os.Rename(filepath.Join(work, "static"), b.cacheDir)
+	err = inuse.Rename(filepath.Join(work, "static"), b.cacheDir)
 	if err != nil && !b.done() { // another process may have filled the cache first
 		return fmt.Errorf("keeping the page: %w", err)
 	}

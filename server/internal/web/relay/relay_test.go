@@ -18,9 +18,11 @@ import (
 	"github.com/coder/websocket"
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/attach"
 	"github.com/raftarium/raftarium/server/hub"
@@ -39,7 +41,8 @@ func must(t *testing.T, err error) {
 }
 
 // startServers starts a cluster, and calls prepare on each server before Start.
-func startServers(t *testing.T, n int, prepare func(*server.Server) error) (all []*server.Server) {
+func startServers(t *testing.T, n int, prepare func(*server.Server) error,
+	adjust ...func(*server.Config)) (all []*server.Server) {
 	cfg := server.Config{Members: map[raft.NodeID]string{}, Cluster: uuid.New(), Token: token,
 		Secret: "known to all members", Store: "memory", New: true, Log: quiet}
 	var listeners []net.Listener
@@ -50,6 +53,9 @@ func startServers(t *testing.T, n int, prepare func(*server.Server) error) (all 
 	}
 	for i, l := range listeners {
 		cfg.ID, cfg.Listener = raft.NodeID(i+1), l
+		for _, f := range adjust {
+			f(&cfg)
+		}
 		s, err := server.New(cfg)
 		must(t, err)
 		must(t, errors.Join(prepare(s), s.Start(t.Context())))
@@ -81,17 +87,24 @@ type browser struct {
 	raw    []byte // all frames
 	latest raft.Time
 	silent raft.NodeID // from the last Silent event
+
+	state    trace.State
+	receipts receipts.Log
+	answers  []string // for each command, the reason for refusing it, or ""
 }
 
-func watch(t *testing.T, r *Relay) *browser {
-	conn, _, err := websocket.Dial(t.Context(), "ws://"+r.Addr()+"/v1/watch?aside", nil)
+func watch(t *testing.T, r *Relay) *browser { return connect(t, r, "/v1/watch?aside", "", nil) }
+
+func connect(t *testing.T, r *Relay, path, key string, header http.Header) *browser {
+	conn, _, err := websocket.Dial(t.Context(), "ws://"+r.Addr()+path,
+		&websocket.DialOptions{HTTPHeader: header})
 	must(t, err)
 	t.Cleanup(func() { _ = conn.CloseNow() })
 	conn.SetReadLimit(wire.MaxDown)
 	b := &browser{t: t, conn: conn, Remote: wire.NewRemote(1, func(frame []byte) {
 		must(t, conn.Write(t.Context(), websocket.MessageBinary, frame))
 	})}
-	b.Hello("")
+	b.Hello(key)
 	b.Open("")
 	return b
 }
@@ -119,14 +132,21 @@ func (b *browser) until(text string, done func() bool) {
 			continue
 		}
 		must(b.t, b.Feed(frame))
-		events, _, _ := b.Next(0, make([]trace.Event, 0, maxBatch))
+		events, _, _ := b.Next(0, make([]trace.Event, 0, 1<<14))
 		for _, ev := range events {
 			if ev.At < b.latest {
 				b.t.Fatalf("the time went back from %v to %v", b.latest, ev.At)
 			}
 			b.latest = ev.At
-			if s, ok := ev.Body.(trace.Silent); ok {
-				b.silent = s.Node
+			world.Apply(&b.state, nil, &ev)
+			b.receipts.Observe(0, &ev, &b.state)
+			switch body := ev.Body.(type) {
+			case trace.Silent:
+				b.silent = body.Node
+			case trace.Accepted:
+				b.answers = append(b.answers, "")
+			case trace.Refused:
+				b.answers = append(b.answers, body.Why)
 			}
 		}
 	}
@@ -170,13 +190,13 @@ func TestCommandsAreNotForwarded(t *testing.T) {
 	})[0], token)
 	must(t, err)
 	b := watch(t, r)
-	b.await(readOnly)
+	b.await("forwards no commands")
 	if b.Header().Caps != 0 {
 		t.Errorf("the header offers %v", b.Header().Caps)
 	}
 	b.raw = nil
 	must(t, b.Do(trace.Command{ID: 1, Kind: trace.CommandKill, Node: 1}))
-	b.await(readOnly)
+	b.await("forwards no commands")
 }
 
 func TestAMissingMountIsNamed(t *testing.T) {

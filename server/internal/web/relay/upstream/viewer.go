@@ -1,4 +1,4 @@
-package relay
+package upstream
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"net/url"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/control"
+	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
@@ -30,9 +33,6 @@ const (
 	maxBatch     = 1024     // events in a frame
 )
 
-// readOnly is the reason that viewers are given for refusing their commands.
-const readOnly = "'raftarium attach' forwards no commands to this cluster"
-
 // viewer is the connection to one browser. Events are decoded and encoded again, because the
 // Watcher converts the times of each server to those of the first. The browser therefore sees one
 // continuous stream across failovers.
@@ -41,6 +41,10 @@ type viewer struct {
 	stream  uint64
 	credit  atomic.Int64  // bytes of events that may still be sent
 	granted chan struct{} // signalled when credit has grown
+
+	// controller carries out the viewer's commands. If it is nil, readOnly is the reason.
+	controller *controller
+	readOnly   string
 
 	// Only the Watcher's goroutine uses these.
 	header *trace.Header // the last one that was sent
@@ -51,19 +55,26 @@ type viewer struct {
 	sent    uint64     // the number of events sent
 	reached raft.Time  // all events up to this time have been sent
 	latest  raft.Time  // the time of the last event sent
+
+	epoch     raft.Time // the wall-clock time at which the stream's time is 0
+	reachedAt time.Time // when reached last advanced
+	requests  requests
 }
 
-// serveWatch serves the websocket /v1/watch of any Raft group.
-func (r *Relay) serveWatch(w http.ResponseWriter, req *http.Request) {
-	if !r.enter() {
+// Serve serves the websocket /v1/watch of a Raft group; "" is the first group.
+func (c *Cluster) Serve(w http.ResponseWriter, req *http.Request, group string) {
+	if !c.enter() {
 		http.Error(w, "the server is shutting down", http.StatusServiceUnavailable)
 		return
 	}
-	defer r.running.Done()
-	pool := r.pool
-	if group := req.PathValue("name"); group != "" && group != server.FirstGroup {
+	defer c.running.Done()
+	pool := c.pool
+	if group == server.FirstGroup {
+		group = ""
+	}
+	if group != "" {
 		var err error
-		if pool, err = r.groupPool(group); err != nil {
+		if pool, err = c.groupPool(group); err != nil {
 			respond.WriteProblem(w, respond.BadRequest(err.Error()))
 			return
 		}
@@ -80,56 +91,65 @@ func (r *Relay) serveWatch(w http.ResponseWriter, req *http.Request) {
 	v := &viewer{conn: conn, granted: make(chan struct{}, 1), lost: lostServers{},
 		batch: make([]trace.Event, 0, maxBatch)}
 
-	ctx, cancel := context.WithCancel(r.ctx)
+	ctx, cancel := context.WithCancel(c.ctx)
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
 	defer cancel()
-	from, err := v.greet(ctx)
+	hello, err := v.greet(ctx)
 	if err != nil {
 		v.end(ctx, err)
 		return
 	}
 	helpers.Go(func() { keepalive.Watch(ctx, conn) })
+	if v.readOnly = c.readOnlyReason(hello.Token); v.readOnly == "" {
+		v.controller = c.controller(ctx, group, pool)
+	}
 	helpers.Go(func() { v.read(ctx); cancel() })
+	from, _ := hello.Resumes()
+	c.relay(ctx, v, pool, req.URL.Query(), from)
+}
 
-	watcher := r.newWatcher(pool)
-	watcher.All = req.URL.Query().Has("all")
-	if req.URL.Query().Has("aside") {
+// relay sends the cluster's events to a viewer, until it leaves or no server delivers them.
+func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, query url.Values,
+	from wire.Place) {
+	watcher := c.newWatcher(pool)
+	watcher.All = query.Has("all")
+	if query.Has("aside") {
 		watcher.Aside = func(text []byte) error { return v.write(ctx, websocket.MessageText, text) }
 	}
 	watcher.Consume = func() error {
 		if v.header == nil && watcher.Stream.Ready() {
-			r.report(nil)
+			c.report(nil)
 		}
 		return v.forward(ctx, watcher.Stream)
 	}
-	err = watcher.Follow(ctx, from, func(id raft.NodeID) { v.lost[id] = watcher.Stream.Edge() })
+	err := watcher.Follow(ctx, from, func(id raft.NodeID) { v.lost[id] = watcher.Stream.Edge() })
 	if errors.As(err, new(remote.TokenError)) {
 		err = errors.New("the cluster no longer accepts the token; restart 'raftarium attach' " +
 			"with a valid --token-file")
 	}
 	if ctx.Err() == nil && !errors.As(err, new(remote.OutputError)) {
-		r.report(err)
+		c.report(err)
 		v.end(ctx, err)
 	}
 }
 
-// greet reads Hello and Open, and returns the position at which the viewer wants to resume.
-func (v *viewer) greet(ctx context.Context) (from wire.Place, err error) {
+// greet reads Hello and Open.
+func (v *viewer) greet(ctx context.Context) (wire.Hello, error) {
 	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
 	_, body, err := v.next(ctx)
 	hello, ok := body.(wire.Hello)
 	if err != nil || !ok || hello.Major != trace.Major {
-		return from, fmt.Errorf("the first frame must be Hello, with major version %d", trace.Major)
+		return hello, fmt.Errorf("the first frame must be Hello, with major version %d",
+			trace.Major)
 	}
 	v.stream, body, err = v.next(ctx)
 	if _, ok := body.(wire.Open); err != nil || !ok || v.stream == 0 {
-		return from, errors.New("the second frame must be Open")
+		return hello, errors.New("the second frame must be Open")
 	}
 	v.credit.Store(int64(min(hello.Credit, maxGrant)))
-	from, _ = hello.Resumes()
-	return from, nil
+	return hello, nil
 }
 
 // next returns the next frame. It skips unknown frame types, for forward compatibility.
@@ -158,7 +178,7 @@ func (v *viewer) read(ctx context.Context) {
 			default:
 			}
 		case wire.Do:
-			err = v.emit(ctx, trace.Refused{Command: b.Command.ID, Why: readOnly})
+			err = v.emit(ctx, v.act(ctx, b.Command))
 		case wire.Fork:
 			err = v.send(ctx, wire.Forked{New: b.New, Why: "a live cluster cannot be forked yet"})
 		case wire.Link:
@@ -167,6 +187,39 @@ func (v *viewer) read(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// act carries out a command, and returns the event that accepts or refuses it.
+func (v *viewer) act(ctx context.Context, cmd trace.Command) trace.Body {
+	if v.controller == nil {
+		return trace.Refused{Command: cmd.ID, Why: v.readOnly}
+	}
+	if err := v.controller.act(ctx, v, cmd); err != nil {
+		return trace.Refused{Command: cmd.ID, Why: err.Error()}
+	}
+	return trace.Accepted{Command: cmd.ID}
+}
+
+// beginRequest starts the receipt for a write or a read that is about to be sent. The caller must
+// call done once, with the result.
+func (v *viewer) beginRequest(invocation trace.Invoked) (done func(trace.Returned), err error) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if err := control.CheckWaiting(len(v.requests)); err != nil {
+		return nil, err
+	}
+	sent := time.Now()
+	r := &request{invocation: invocation, at: v.reached}
+	if !v.reachedAt.IsZero() {
+		r.at = streamTime(v.reached, sent.Sub(v.reachedAt), raft.Time(sent.UnixMicro())-v.epoch)
+	}
+	v.requests = append(v.requests, r)
+	return func(result trace.Returned) {
+		took := raft.Time(time.Since(sent).Microseconds())
+		v.mu.Lock()
+		defer v.mu.Unlock()
+		r.result, r.took = &result, took
+	}, nil
 }
 
 // emit sends an event of the relay's own.
@@ -199,8 +252,10 @@ func (v *viewer) forward(ctx context.Context, stream *wire.Remote) error {
 		var err error
 		v.mu.Lock()
 		if len(events) > 0 || reached > v.reached {
-			v.reached = max(v.reached, reached)
-			err = v.sendEvents(ctx, events)
+			merged := v.requests.merge(events, reached)
+			v.reached, v.reachedAt = max(v.reached, reached), time.Now()
+			v.epoch = raft.Time(v.header.Epoch)
+			err = v.sendEvents(ctx, merged)
 		}
 		v.mu.Unlock()
 		for _, id := range v.lost.silent(events, reached) {
@@ -212,13 +267,20 @@ func (v *viewer) forward(ctx context.Context, stream *wire.Remote) error {
 	}
 }
 
-// sendHeader sends the first header, and that of another server after a failover. It removes the
-// members' addresses, because the page would otherwise try to connect to them directly.
+// sendHeader sends the first header, and another one after a failover or when the viewer's
+// permissions have changed. It removes the members' addresses, because the page would otherwise try
+// to connect to them directly.
 func (v *viewer) sendHeader(ctx context.Context, h trace.Header) error {
-	if v.header != nil && v.header.Title == h.Title {
+	h.Caps, h.Why = 0, v.readOnly
+	if v.controller != nil {
+		p := v.controller.permissions.Load()
+		h.Caps, h.Why = p.caps, p.why
+	}
+	if was := v.header; was != nil && was.Title == h.Title && was.Caps == h.Caps &&
+		was.Why == h.Why {
 		return nil
 	}
-	h.Caps, h.Why, h.Members = 0, readOnly, slices.Clone(h.Members)
+	h.Members = slices.Clone(h.Members)
 	for i := range h.Members {
 		h.Members[i].Address = ""
 	}

@@ -1,0 +1,100 @@
+package upstream
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/survey"
+	"github.com/raftarium/raftarium/server/internal/control"
+	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// statusRound limits a round of status requests. A server that hangs delays it by the grace period.
+var statusRound = endpoint.Round{Timeout: 2 * time.Second, Grace: 500 * time.Millisecond,
+	Decisive: (*endpoint.View).HasStatus}
+
+// servers is the result of one round of status requests to a Raft group. It does not change.
+type servers struct {
+	pool       *endpoint.Pool
+	machine    string
+	members    []raft.NodeID // sorted; according to the server with the highest term
+	responding map[raft.NodeID]*endpoint.View
+}
+
+func askServers(ctx context.Context, pool *endpoint.Pool) *servers {
+	s := &servers{pool: pool, responding: map[raft.NodeID]*endpoint.View{}}
+	views := pool.ProbeAll(ctx, pool.Addresses(), statusRound)
+	newest := endpoint.Newest(views)
+	if newest == nil {
+		return s
+	}
+	s.machine = newest.Machine
+	for _, m := range newest.Members {
+		s.members = append(s.members, m.ID)
+	}
+	slices.Sort(s.members)
+	for i := range views {
+		if v := &views[i]; v.Err == nil && slices.Contains(s.members, v.ID) {
+			s.responding[v.ID] = v
+		}
+	}
+	return s
+}
+
+func (s *servers) respondingIDs() []raft.NodeID { return slices.Sorted(maps.Keys(s.responding)) }
+
+// checkResponds returns an error unless id is a member that has responded.
+func (s *servers) checkResponds(id raft.NodeID) error {
+	switch {
+	case !slices.Contains(s.members, id):
+		return control.Unknown(id, s.members)
+	case s.responding[id] == nil:
+		return fmt.Errorf("%v is not responding", id)
+	}
+	return nil
+}
+
+// leader returns the responding server that leads in the highest term, or 0.
+func (s *servers) leader() (leader raft.NodeID) {
+	for id, v := range s.responding {
+		if v.IsLeader() && (leader == 0 || v.Term > s.responding[leader].Term) {
+			leader = id
+		}
+	}
+	return leader
+}
+
+// entry returns the leader, or else any responding server. At least one must have responded.
+func (s *servers) entry() raft.NodeID {
+	if leader := s.leader(); leader != 0 {
+		return leader
+	}
+	return s.respondingIDs()[0]
+}
+
+// cuts returns the directions of either the expiring or the permanent cuts.
+func (s *servers) cuts(expiring bool) (directions []wire.Direction) {
+	for _, v := range s.responding {
+		for _, c := range survey.CutsOf(&v.Metadata) {
+			if expiring == (c.ExpiresInMillis > 0) && !slices.Contains(directions, c.Direction) {
+				directions = append(directions, c.Direction)
+			}
+		}
+	}
+	return directions
+}
+
+// sender returns a Sender for the responding servers.
+func (s *servers) sender() control.Sender {
+	return func(ctx context.Context, id raft.NodeID, method, path string,
+		body []byte) (*http.Response, error) {
+		return s.pool.Send(ctx, s.responding[id].Address,
+			&endpoint.Request{Method: method, Path: path, Body: body})
+	}
+}
