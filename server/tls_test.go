@@ -23,7 +23,7 @@ func newCertificates(t *testing.T) (server.TLSFiles, *tls.Config) {
 	dir := t.TempDir()
 	a, _, err := tlsconfig.OpenAuthority(dir)
 	if err == nil {
-		err = a.Issue("s", []string{"127.0.0.1"}, time.Hour)
+		_, err = a.Issue(dir, []string{"s"}, time.Hour)
 	}
 	files := server.TLSFiles{Cert: filepath.Join(dir, "s.crt"), Key: filepath.Join(dir, "s.key"),
 		CA: filepath.Join(dir, "ca.crt")}

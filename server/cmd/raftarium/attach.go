@@ -29,6 +29,8 @@ type attachOptions struct {
 	tokenFile string
 	logLevel  string
 	lines     messageQueue
+
+	allowControl bool
 }
 
 func attachCommand() *cobra.Command { return new(attachOptions).command() }
@@ -40,10 +42,14 @@ func (o *attachOptions) command() *cobra.Command {
 		Annotations: map[string]string{"--ca": "--tls-ca", "--ca-file": "--tls-ca",
 			"--cert-file": "--tls-cert", "--key-file": "--tls-key"},
 		Short: "Show a running Raftarium, etcd, Consul, Nomad, Vault or rqlite cluster",
-		Long: paragraphs("Show a running cluster in the web UI. For Raftarium, pass the host:port "+
-			"of any server, with the --token-file and TLS flags of the client commands. The page "+
-			"is then read-only, and visible only on this machine. A program that embeds the "+
-			"server must call hub.Mount.",
+		Long: paragraphs("Show a running cluster in the web UI. For Raftarium, pass the --config "+
+			"file that 'raftarium init' has written for clients, or the host:port of any server "+
+			"with the --token-file and TLS flags of the client commands. The page is visible only "+
+			"on this machine. A program that embeds the server must call hub.Mount.",
+			"The page is read-only unless you pass --allow-control and the full token. It can "+
+				"then write, read and transfer leadership, at an address with a random key. If "+
+				"the servers have --allow-faults, it can also cut links, force elections and take "+
+				"snapshots. Its cuts end with this command, at most 30 s later if it is killed.",
 			"For etcd, version 3.4 or later, pass the client URL of one member. "+
 				"Other members on the same host are discovered through "+
 				"it. Members on other hosts are polled only if you pass their URLs too, or use "+
@@ -58,7 +64,8 @@ func (o *attachOptions) command() *cobra.Command {
 				"once a second and never modified; see docs/attaching.md.",
 			"The URL may also point to your own program, if it uses go.etcd.io/raft or "+
 				"hashicorp/raft with a Raftarium adapter; see docs/your-own-raft.md."),
-		Example: `  raftarium attach 10.0.0.1:7001 --token-file token --tls-ca ca.crt
+		Example: `  raftarium attach --config demo/client/raftarium.yaml --allow-control
+  raftarium attach 10.0.0.1:7001 --token-file token --tls-ca ca.crt
   raftarium attach http://127.0.0.1:2379
   raftarium attach https://10.0.0.1:2379 https://10.0.0.2:2379 https://10.0.0.3:2379 \
     --tls-ca ca.crt --tls-cert client.crt --tls-key client.key
@@ -68,29 +75,56 @@ func (o *attachOptions) command() *cobra.Command {
   raftarium attach http://127.0.0.1:8500 --token-file token`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: cobra.NoFileCompletions,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			err := o.check()
-			p, planErr := o.plan(cmd, args, os.Getenv)
-			if err := errors.Join(err, planErr); err != nil {
-				return err
-			}
-			if target, ok := p.WithoutEtcdctl(); ok {
-				if target, ok = relay.Detect(cmd.Context(), target); ok {
-					return o.runRelay(cmd.OutOrStdout(), target)
-				}
-			}
-			if err := p.Choose(cmd.Context(), passwordPrompt(cmd)); err != nil {
-				return err
-			}
-			return o.run(cmd.OutOrStdout(), &p)
-		},
+		RunE:              o.attach,
 	}
 	o.flags(cmd)
 	o.addEtcdctlFlags(cmd)
 	cmd.Flags().StringVar(&o.tokenFile, "token-file", "", "`file` with the token for Raftarium, "+
 		"Consul, Nomad or Vault; the last three default to "+
 		"CONSUL_HTTP_TOKEN, NOMAD_TOKEN or VAULT_TOKEN")
+	cmd.Flags().BoolVar(&o.allowControl, "allow-control", false, "let the page act on a cluster "+
+		"of Raftarium servers; needs the full token, and counts only on the command line")
+	commandLineOnly(cmd, "allow-control")
 	return cmd
+}
+
+// attach finds out which kind of cluster the command line means, and shows it.
+func (o *attachOptions) attach(cmd *cobra.Command, args []string) error {
+	err := o.check()
+	p, planErr := o.plan(cmd, args, os.Getenv)
+	fromSettings := errors.Is(planErr, connect.ErrNoAddress)
+	if fromSettings {
+		if args, planErr = endpointsFromSettings(cmd, planErr); planErr == nil {
+			p, planErr = o.plan(cmd, args, os.Getenv)
+		}
+	}
+	if err := errors.Join(err, planErr); err != nil {
+		return err
+	}
+	target, mayBeOurs := p.WithoutEtcdctl()
+	if mayBeOurs {
+		switch detected, found := relay.Detect(cmd.Context(), target); {
+		case found:
+			return o.runRelay(cmd.OutOrStdout(), detected)
+		case fromSettings: // the relay reports why no server responds
+			return o.runRelay(cmd.OutOrStdout(), target)
+		case o.allowControl:
+			if err = o.runRelay(cmd.OutOrStdout(), target); err != nil {
+				err = fmt.Errorf("%w\n--allow-control works only with Raftarium's servers; for "+
+					"etcd, use --allow-admin", err)
+			}
+			return err
+		}
+	}
+	if o.allowControl {
+		return exit.Usagef("--allow-control is for Raftarium's servers, but --preset or " +
+			"ETCDCTL_* variables select etcd: remove them, name a Raftarium server, or use " +
+			"--allow-admin for etcd")
+	}
+	if err := p.Choose(cmd.Context(), passwordPrompt(cmd)); err != nil {
+		return err
+	}
+	return o.run(cmd.OutOrStdout(), &p)
 }
 
 // flags registers the flags that attach and tap share: how to connect to the cluster, and where to

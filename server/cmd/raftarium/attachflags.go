@@ -24,7 +24,8 @@ var etcdctlNames = map[string]string{"tls-ca": etcdctl.CACert, "tls-cert": etcdc
 	"tls-key": etcdctl.Key, "tls-server-name": etcdctl.ServerName}
 
 // addEtcdctlFlags adds etcdctl's flags, so that a command line of etcdctl can be reused. They are
-// not read from RAFTARIUM_* or --config, where "endpoints" means a Raftarium cluster.
+// not read from RAFTARIUM_* or --config, where "endpoints" means a Raftarium cluster; see
+// endpointsFromSettings.
 func (o *attachOptions) addEtcdctlFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringSlice(etcdctl.Endpoints, nil, "comma-separated `URLs`, instead of arguments")

@@ -6,17 +6,21 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	"github.com/raftarium/raftarium/server/attach"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
+	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/internal/web/relay"
+	"github.com/spf13/cobra"
 )
 
 // runRelay shows a cluster of Raftarium servers until the command is interrupted.
 func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error) {
-	cfg := relay.Config{Target: target, TokenFile: o.tokenFile, Access: o.access}
+	cfg := relay.Config{Target: target, TokenFile: o.tokenFile, Access: o.access,
+		AllowControl: o.allowControl}
 	if o.tokenFile != "" {
 		if cfg.Token, err = credential.Primary([]byte(target.Token("Raftarium"))); err != nil {
 			return exit.Usagef("--token-file: %s: %w", o.tokenFile, err)
@@ -32,11 +36,49 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 		return err
 	}
 	defer r.Close()
-	fmt.Fprintf(out, "Raftarium: http://%s\n  %s\n  read-only, and visible only on this "+
-		"machine's loopback address\n", r.Addr(), r.Title())
+	fmt.Fprintf(out, "Raftarium: %s\n  %s\n", r.URL(), r.Title())
+	if o.allowControl {
+		fmt.Fprintln(out, "  anyone on this machine who has the whole address can act on the "+
+			"cluster")
+	} else {
+		fmt.Fprintln(out, "  read-only, and visible only on this machine's loopback address; to "+
+			"act, add --allow-control")
+	}
 	if target.AllowAdmin || target.User != "" || len(target.Members) > 0 {
 		fmt.Fprintln(out, "  --allow-admin, --user and --member do not apply to Raftarium")
 	}
 	o.lines.show(ctx, stop, out)
 	return nil
+}
+
+// offeredKey is the annotation of --endpoints in which offerEndpoints stores a source and a value.
+const offeredKey = "raftarium-offered"
+
+// offerEndpoints records the endpoints in the settings file for attach, whose flag of that name is
+// etcdctl's and must not be set from there.
+func offerEndpoints(cmd *cobra.Command, source, value string) {
+	_ = cmd.Flags().SetAnnotation("endpoints", offeredKey, []string{source, value}) // may not exist
+}
+
+// endpointsFromSettings returns the endpoints that the client commands would use: those in
+// RAFTARIUM_ENDPOINTS, or else those in the settings file. Without either, it returns notFound.
+func endpointsFromSettings(cmd *cobra.Command, notFound error) (urls []string, err error) {
+	source, value := envName("endpoints"), os.Getenv(envName("endpoints"))
+	if offered := cmd.Flag("endpoints").Annotations[offeredKey]; value == "" && offered != nil {
+		source, value = offered[0], offered[1]
+	}
+	if strings.TrimSpace(value) == "" {
+		return nil, notFound
+	}
+	addresses, secure, err := endpoint.Parse(endpoint.Split(value))
+	if err != nil {
+		return nil, exit.Usagef("%s: %w", source, err)
+	}
+	for _, address := range addresses {
+		if secure {
+			address = "https://" + address
+		}
+		urls = append(urls, address)
+	}
+	return urls, nil
 }

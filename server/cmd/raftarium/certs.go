@@ -1,15 +1,16 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
@@ -44,9 +45,12 @@ func certsCommand() *cobra.Command {
 			return i.run(cmd.OutOrStdout(), args[0], args[1:])
 		},
 	}
-	cmd.Flags().IntVar(&i.days, "days", 365, "how many `days` the certificates are valid")
+	cmd.Flags().IntVar(&i.days, "days", defaultDays, "how many `days` the certificates are valid")
 	return cmd
 }
+
+// defaultDays is how long certificates are valid by default.
+const defaultDays = 365
 
 // maxDays limits --days, because TLS clients reject certificates that are valid for centuries.
 const maxDays = 36500
@@ -76,36 +80,21 @@ func (i *certsOptions) run(out io.Writer, dir string, machines []string) error {
 		fmt.Fprintf(out, "%s  its key: keep it secret, and off the servers\n",
 			filepath.Join(dir, "ca.key"))
 	}
+	first := ""
 	for _, hosts := range all {
-		name := certFileName(hosts)
-		valid := time.Duration(i.days) * 24 * time.Hour
-		if err := authority.Issue(name, withLoopback(hosts), valid); err != nil {
+		name, err := authority.Issue(dir, hosts, time.Duration(i.days)*24*time.Hour)
+		if err != nil {
 			return err
 		}
+		first = cmp.Or(first, filepath.Join(dir, name))
 		fmt.Fprintf(out, "%s and .key  for the server at %s\n", filepath.Join(dir, name+".crt"),
 			strings.Join(hosts, ", "))
 	}
-	first := filepath.Join(dir, certFileName(all[0]))
 	fmt.Fprintf(out, `
 Next:
-  raftarium serve ... --tls-ca %[1]s --tls-cert %[2]s.crt --tls-key %[2]s.key
+  raftarium serve ... --tls-ca %[1]s --tls-cert %[2]s --tls-key %[3]s
   raftarium status ... --tls-ca %[1]s
-`, filepath.Join(dir, "ca.crt"), first)
+`, humanize.Shell(filepath.Join(dir, "ca.crt")), humanize.Shell(first+".crt"),
+		humanize.Shell(first+".key"))
 	return nil
-}
-
-// certFileName returns the base name of a machine's certificate and key files. Colons in IPv6
-// addresses are replaced because Windows does not allow them in file names.
-func certFileName(hosts []string) string { return strings.ReplaceAll(hosts[0], ":", "_") }
-
-// withLoopback returns hosts plus the loopback names, so that the certificate also works for local
-// clients.
-func withLoopback(hosts []string) []string {
-	all := slices.Clone(hosts)
-	for _, local := range []string{"localhost", "127.0.0.1", "::1"} {
-		if !slices.Contains(hosts, local) {
-			all = append(all, local)
-		}
-	}
-	return all
 }

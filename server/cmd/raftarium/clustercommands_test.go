@@ -38,7 +38,7 @@ var clusterCommands = []string{
 }
 
 // otherCommands are the top-level commands that are not clients of a Raftarium cluster.
-var otherCommands = strings.Fields(`run serve attach tap certs restore lab sim scenario swarm check
+var otherCommands = strings.Fields(`run init serve attach tap certs restore lab sim scenario swarm check
 	export doctor wal version licenses help completion`)
 
 func TestEveryClusterCommandHasTheCommonFlags(t *testing.T) {

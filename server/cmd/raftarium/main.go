@@ -56,6 +56,7 @@ func command() *cobra.Command {
 		Use:   "raftarium",
 		Short: "An aquarium for Raft: watch a real implementation, break it, and see why",
 		Example: `  raftarium run            the web UI and a real cluster of three processes
+  raftarium init demo      the files of a cluster of your own, with TLS
   raftarium put colour blue
   raftarium status
   raftarium sim --nodes 5 --seed 7 --for 60s --json
@@ -74,8 +75,8 @@ func command() *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
-		{"Clusters", []*cobra.Command{runCommand(), serveCommand(), attachCommand(),
-			tapCommand(), certsCommand()}},
+		{"Clusters", []*cobra.Command{runCommand(), initCommand(), serveCommand(),
+			attachCommand(), tapCommand(), certsCommand()}},
 		{"Keys and values", []*cobra.Command{putCommand(), getCommand(), delCommand(),
 			listCommand(), casCommand(), renewCommand(), watchCommand(), lockCommand()}},
 		{"Ledger", []*cobra.Command{appendCommand(), readCommand()}},

@@ -6,6 +6,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -22,6 +24,32 @@ var (
 	pathFlagPlaceholders = []string{"file", "directory", "directories"}
 	pathArgPlaceholders  = []string{"FILE", "DIR", "PATH", "RECORDING"}
 )
+
+func isPathFlag(f *pflag.Flag) bool {
+	placeholder, _ := pflag.UnquoteUsage(f)
+	return slices.Contains(pathFlagPlaceholders, placeholder)
+}
+
+// resolvePaths puts dir in front of the relative paths in the value of a flag, if it takes paths.
+// dir is empty or ends with a separator. The result is not cleaned, because removing ".." would
+// change the meaning of a path that leads through a symbolic link.
+func resolvePaths(f *pflag.Flag, dir, value string) string {
+	if !isPathFlag(f) {
+		return value
+	}
+	paths := []string{value}
+	if _, isList := f.Value.(pflag.SliceValue); isList {
+		paths = strings.Split(value, ",")
+	}
+	for i, path := range paths {
+		// On Windows, a path that starts with a separator is neither absolute nor relative to dir.
+		if path != "" && path != "-" && path[0] != '~' && !filepath.IsAbs(path) &&
+			!os.IsPathSeparator(path[0]) {
+			paths[i] = dir + path
+		}
+	}
+	return strings.Join(paths, ",")
+}
 
 // expandPath expands ~ in a path. source names the flag or variable in messages.
 func expandPath(cmd *cobra.Command, source, path string) (string, error) {
@@ -51,8 +79,7 @@ func expandPaths(cmd *cobra.Command, source string, paths []string) error {
 func expandPathFlags(cmd *cobra.Command) error {
 	var errs []error
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		placeholder, _ := pflag.UnquoteUsage(f)
-		if !f.Changed || f.Name == "config" || !slices.Contains(pathFlagPlaceholders, placeholder) {
+		if !f.Changed || f.Name == "config" || !isPathFlag(f) {
 			return
 		}
 		errs = append(errs, rejectDashInFlag(cmd, f))

@@ -33,14 +33,14 @@ const (
 // before the ServeMux.
 var routeAccess = map[string]map[access][]string{
 	"serve": {
-		anyone: {"GET /healthz", "GET /readyz"},
+		anyone: {"/{$}, GET /", "GET /healthz", "GET /readyz"},
 		withReadToken: {keyReads, "GET /v1/watch", "GET /v1/kv", "GET /v1/status", "GET /v1/groups",
 			"GET /metrics", "GET /v1/ledger/from/{index}", "GET /v1/ledger/{index}",
 			"GET /v1/ledger/at/{pos}/{size}"},
 		withFullToken: {keyWrites, "GET /v1/pipe", "POST /v1/kv", "POST /v1/ledger",
 			"POST /v1/ledger/batch", "POST /v1/call/{name}", "GET /v1/backup", "POST /v1/groups",
 			"POST /v1/admin/cut", "POST /v1/admin/campaign", "POST /v1/admin/transfer",
-			"POST /v1/admin/snapshot",
+			"POST /v1/admin/snapshot", "POST /v1/admin/expiring-cut",
 			"POST /v1/admin/change", "GET /debug/pprof/",
 			"GET /debug/pprof/profile, GET /debug/pprof/profile?seconds=1",
 			"GET /debug/pprof/trace, GET /debug/pprof/trace?seconds=0.01"},

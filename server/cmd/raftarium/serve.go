@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/http"
 	"os"
 	"os/signal"
 	"syscall"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
@@ -68,15 +70,17 @@ func serveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "serve",
 		Short: "Run one server of a cluster on several machines",
-		Long: paragraphs("Run one server of a cluster on several machines. Give all servers the "+
-			"same --peers, --cluster and secret. A new cluster elects its first leader once all "+
+		Long: paragraphs("Run one server of a cluster on several machines. 'raftarium init' "+
+			"writes a --config file for each server. Without it, give all servers the same "+
+			"--peers, --cluster and secret. A new cluster elects its first leader once all "+
 			"servers in --peers are running; after that a quorum is enough.",
 			"To add a server later, list it in --joined, start it with an empty --data, and run "+
 				"'raftarium members add'. To watch the cluster, run 'raftarium attach' with "+
 				"the host:port of any server.",
 			"The secret, token and certificate files are reloaded when they change, and on "+
 				"SIGHUP."),
-		Example: `  raftarium serve --id 1 --peers 1=10.0.0.1:7001,2=10.0.0.2:7001,3=10.0.0.3:7001 \
+		Example: `  raftarium serve --config demo/s1/raftarium.yaml
+  raftarium serve --id 1 --peers 1=10.0.0.1:7001,2=10.0.0.2:7001,3=10.0.0.3:7001 \
     --cluster 5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11 --secret-file secret --token-file token \
     --data d1`,
 		Args: noArgs,
@@ -119,8 +123,8 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 		"CA certificate `file` for verifying the other servers; the system's CAs by default")
 	f.BoolVar(&o.requireCert, "tls-require-cert", false, "require clients to present a "+
 		"certificate signed by the CA in --tls-ca")
-	f.BoolVar(&o.allowFaults, "allow-faults", false, "allow holders of the token to cut links "+
-		"and force elections")
+	f.BoolVar(&o.allowFaults, "allow-faults", false, "allow holders of the token to cut links, "+
+		"force elections and take snapshots")
 	f.BoolVar(&o.withhold, "withhold-values", false, "hide values from the web UI and other "+
 		"event subscribers; keys stay visible")
 	allowFlags(cmd, &o.allowHosts, &o.allowOrigins)
@@ -150,6 +154,9 @@ func (o *serveOptions) run(out io.Writer) error {
 	s, err := server.New(cfg)
 	if err != nil {
 		return exit.Invalid(remote.TLSFlagError(err)) // it has only looked at the configuration
+	}
+	if !o.withParent {
+		o.logAttachCommand(&cfg)
 	}
 	if !s.Guard().Loopback() && s.TLS() == nil {
 		cfg.Log.Warn("connections are not encrypted: the token and all values cross the network " +
@@ -203,14 +210,20 @@ func withAdvice(err error, dir string) error {
 	var damage *store.DamageError
 	switch {
 	case errors.As(err, &damage):
-		return fmt.Errorf("%w; run 'raftarium doctor %s' to see what can be done", err, dir)
+		return fmt.Errorf("%w; run 'raftarium doctor %s' to see what can be done", err,
+			humanize.Shell(dir))
 	case errors.Is(err, store.ErrHeld):
 		return fmt.Errorf("%w: stop it, or name another directory with --data", err)
 	case errors.Is(err, syscall.EROFS):
 		return fmt.Errorf("%w; the server must be able to write there: check the system's log "+
 			"for disk errors, then mount the disk writable", err)
 	}
-	if what := hints.Listen(err, "stop it, or give this server another address"); what != "" {
+	what := hints.Listen(err, "stop it, or give this server another address in --peers, on all "+
+		"servers")
+	if hints.NotLocal(err) {
+		what += ": start this server on its own machine, or, behind NAT, add --listen :PORT"
+	}
+	if what != "" {
 		return fmt.Errorf("%w; %s", err, what)
 	}
 	return err
@@ -227,6 +240,9 @@ func registerAll(s *server.Server, cfg server.Config) error {
 		return err
 	}
 	if err := hub.Mount(s); err != nil {
+		return err
+	}
+	if err := s.Mount("/{$}", http.HandlerFunc(serveRoot)); err != nil {
 		return err
 	}
 	// A handler of our own shows that they work, and serves as a check of the way to a node.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -128,8 +129,9 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 		return fmt.Errorf("--config %s: it must have lines such as 'log-level: debug': %w",
 			path, err)
 	}
-	known := settableNames(cmd.Root())
-	var errs []error
+	dir, err := baseDirectory(path, file)
+	errs := []error{err}
+	known := append(settableNames(cmd.Root()), relativeTo)
 	for _, name := range slices.Sorted(maps.Keys(file)) {
 		switch {
 		case !slices.Contains(known, name):
@@ -139,10 +141,32 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 			}
 			errs = append(errs, fmt.Errorf("%s: there is no setting %q%s", path, name, hint))
 		case unset[name] != nil:
-			errs = append(errs, setFlag(cmd, name, path+": "+name, string(file[name])))
+			value := resolvePaths(unset[name], dir, string(file[name]))
+			errs = append(errs, setFlag(cmd, name, path+": "+name, value))
+		case name == "endpoints":
+			offerEndpoints(cmd, path+": "+name, string(file[name]))
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// relativeTo is the setting that says what the relative paths in a settings file refer to. It is
+// not a flag, because it concerns only the file that contains it.
+const relativeTo = "relative-to"
+
+// baseDirectory returns the directory that relative paths in a settings file refer to, or "" for
+// the current directory.
+func baseDirectory(path string, file map[string]setting) (string, error) {
+	value, given := file[relativeTo]
+	switch word := strings.ToLower(strings.TrimSpace(string(value))); {
+	case !given, word == "cwd":
+		return "", nil
+	case word == "file":
+		dir, _ := filepath.Split(path)
+		return dir, nil
+	}
+	return "", fmt.Errorf("%s: %s %q: must be file, for the folder of this file, or cwd, for the "+
+		"current directory", path, relativeTo, value)
 }
 
 // settableNames returns the names of the settable flags of a command and all its subcommands.

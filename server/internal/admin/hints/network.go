@@ -46,3 +46,8 @@ func Reset(err error) bool { return errors.Is(err, connectionReset) }
 func NoRoute(err error) bool {
 	return errors.Is(err, hostUnreachable) || errors.Is(err, networkUnreachable)
 }
+
+// NotLocal reports whether listening has failed because this machine does not have the address.
+func NotLocal(err error) bool {
+	return Listen(err, "") != "" && errors.Is(err, addressNotAvailable)
+}

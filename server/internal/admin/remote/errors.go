@@ -17,8 +17,8 @@ type TokenError struct{ error }
 // text in what names the failed action.
 func (c *Cluster) TokenRequired(what string) error {
 	if c.TokenFile != "" {
-		return TokenError{fmt.Errorf("%s: the token in %s is not that of the cluster", what,
-			c.TokenFile)}
+		return TokenError{fmt.Errorf("%s: the token in %s is not that of the cluster; use a "+
+			"copy of the file that the servers have as --token-file", what, c.TokenFile)}
 	}
 	return TokenError{fmt.Errorf("%s: this needs the token of the cluster: name its file with "+
 		"--token-file; 'raftarium run' keeps it in DATA/token, as data/token", what)}

@@ -13,6 +13,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftarium/raftarium/internal/atomicfile"
@@ -60,28 +62,36 @@ func OpenAuthority(dir string) (a *Authority, created bool, err error) {
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: "Raftarium authority"},
 		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign, IsCA: true,
 		BasicConstraintsValid: true}
-	return a, true, a.issue(template, "ca", caValidity)
+	return a, true, a.issue(template, filepath.Join(dir, "ca"), caValidity)
 }
 
-// Issue creates a key and a certificate for the given host names and IP addresses. It writes them
-// to NAME.key and NAME.crt, replacing any existing files.
-func (a *Authority) Issue(name string, hosts []string, valid time.Duration) error {
+// Issue creates a key and a certificate for a machine with the given host names and IP addresses,
+// and for clients on that machine. It writes them to NAME.key and NAME.crt in dir, replacing any
+// existing files, and returns NAME, which is derived from the first host.
+func (a *Authority) Issue(dir string, hosts []string, valid time.Duration) (string, error) {
+	name := strings.ReplaceAll(hosts[0], ":", "_") // Windows allows no colons in file names
+	all := slices.Clone(hosts)
+	for _, local := range []string{"localhost", "127.0.0.1", "::1"} {
+		if !slices.Contains(hosts, local) {
+			all = append(all, local)
+		}
+	}
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: hosts[0]},
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
-	for _, host := range hosts {
+	for _, host := range all {
 		if ip := net.ParseIP(host); ip != nil {
 			template.IPAddresses = append(template.IPAddresses, ip)
 		} else {
 			template.DNSNames = append(template.DNSNames, host)
 		}
 	}
-	return a.issue(template, name, valid)
+	return name, a.issue(template, filepath.Join(dir, name), valid)
 }
 
-// issue generates a key, signs a certificate for it, and writes both files. If the Authority has no
-// certificate yet, the new one is self-signed and becomes the CA certificate.
-func (a *Authority) issue(template *x509.Certificate, name string, valid time.Duration) error {
+// issue generates a key, signs a certificate for it, and writes them to base.key and base.crt. If
+// the Authority has no certificate yet, the new one is self-signed and becomes the CA certificate.
+func (a *Authority) issue(template *x509.Certificate, base string, valid time.Duration) error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return err
@@ -109,11 +119,11 @@ func (a *Authority) issue(template *x509.Certificate, name string, valid time.Du
 	}{{".key", "PRIVATE KEY", 0o600, private}, {".crt", "CERTIFICATE", 0o644, der}} {
 		text := pem.EncodeToMemory(&pem.Block{Type: f.kind, Bytes: f.bytes})
 		// Unlike store.WriteWhole, this never gives root's keys to the owner of the directory.
-		path := filepath.Join(a.dir, name+f.end)
+		path := base + f.end
 		if err := atomicfile.Replace(path, text, f.mode, nil); err != nil {
 			return err
 		}
-		if err := store.OS().SyncDir(a.dir); err != nil {
+		if err := store.OS().SyncDir(filepath.Dir(base)); err != nil {
 			return fmt.Errorf("making %s durable: %w", path, err)
 		}
 	}

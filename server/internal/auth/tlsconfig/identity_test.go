@@ -26,7 +26,7 @@ func issueFiles(t *testing.T) (dir string, files Files) {
 		t.Error("the authority was there before")
 	}
 	if err == nil {
-		err = a.Issue("one", []string{"127.0.0.1", "db.example"}, valid)
+		_, err = a.Issue(dir, []string{"one", "db.example"}, valid)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +97,7 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	}
 	a, _, err := OpenAuthority(dir)
 	if err == nil {
-		err = a.Issue("one", []string{"new.example", "127.0.0.1"}, valid)
+		_, err = a.Issue(a.dir, []string{"one", "new.example"}, valid)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -29,7 +29,7 @@ type Options struct {
 // ErrNoAddress reports that no address was given. Its text is meant to be printed after the name of
 // a command.
 var ErrNoAddress = errors.New("needs the client URL of an etcd, as http://127.0.0.1:2379, or " +
-	"--preset, or the host:port of a Raftarium server")
+	"--preset, or the host:port of a Raftarium server, or a --config file with endpoints")
 
 // Target is one set of resolved connection settings. Err is set if the settings are invalid.
 type Target struct {

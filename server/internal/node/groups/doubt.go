@@ -57,9 +57,13 @@ func (g *group) logDoubt(st store.Store, im *raft.Image) {
 			"every member grants its own", "node", id.String())
 		return
 	}
-	log.Warn("the node is in doubt: it may have lost its vote and entries that it "+
-		"acknowledged; until it has caught up with a leader, it does not count towards commits, "+
-		"and its vote counts only if every member grants its own", "node", id.String())
+	cause := "it may have lost its vote and entries that it acknowledged"
+	if isEmpty(im) {
+		cause = "it has no data, and cannot tell a first start from a restart"
+	}
+	log.Warn("the node is in doubt: "+cause+"; until it has caught up with a leader, it does not "+
+		"count towards commits, and its vote counts only if every member grants its own", "node",
+		id.String())
 }
 
 // logEmptyDir warns that the data directory is empty, and explains what the server will wait for.

@@ -1,0 +1,80 @@
+package clusterinit
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
+)
+
+// maxServers limits the size of a new cluster, as in 'raftarium run'.
+const maxServers = 9
+
+// ParseAddresses validates and normalizes the addresses of a new cluster's servers. An argument may
+// hold several, separated by commas or spaces. The error lists every invalid address.
+func ParseAddresses(args []string) (addresses []string, err error) {
+	var errs []error
+	for _, text := range strings.Fields(strings.ReplaceAll(strings.Join(args, " "), ",", " ")) {
+		addr, err := parseAddress(text)
+		isSame := func(other string) bool {
+			return address.SameHost(addr, other) && port(addr) == port(other) &&
+				(address.Host(addr) == address.Host(other) || isName(addr) || isName(other))
+		}
+		if err == nil && slices.ContainsFunc(addresses, isSame) {
+			err = errors.New("is given twice: each server needs a host or a port of its own")
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("the address %q %w", text, err))
+		} else if addresses = append(addresses, addr); len(addresses) > maxServers {
+			return nil, fmt.Errorf("there are more than %d addresses; a cluster usually has three "+
+				"or five servers", maxServers)
+		}
+	}
+	local := slices.IndexFunc(addresses, address.Loopback)
+	other := slices.IndexFunc(addresses, func(a string) bool { return !address.Loopback(a) })
+	switch {
+	case len(errs) > 0:
+		return nil, errors.Join(errs...)
+	case len(addresses) == 0:
+		return nil, errors.New("the addresses are empty: write HOST:PORT for each server, or " +
+			"leave them out for three servers on this machine")
+	case local >= 0 && other >= 0:
+		return nil, fmt.Errorf("the server at %s could not reach the loopback address %s: name "+
+			"an address that the other machines can reach", addresses[other], addresses[local])
+	}
+	return addresses, nil
+}
+
+// parseAddress parses one address. Its errors continue a sentence that begins with the address.
+func parseAddress(text string) (string, error) {
+	if _, rest, found := strings.Cut(text, "="); found {
+		return "", fmt.Errorf("has an ID, but servers are numbered in order: write %q", rest)
+	}
+	if err := address.Check(text); err != nil {
+		return "", err
+	}
+	if !address.Dialable(text) {
+		return "", errors.New("can only be listened on: name the host and the port at which the " +
+			"other servers reach this one, as 10.0.0.1:7001")
+	}
+	hosts, err := authz.HostNames([]string{address.Host(text)})
+	if err != nil || len(hosts) != 1 {
+		return "", errors.New("does not have a valid host: write a name of ASCII letters, " +
+			"digits, dots and hyphens, or an IP address")
+	}
+	number, _ := net.LookupPort("tcp", port(text)) // Check has validated it
+	return net.JoinHostPort(hosts[0], strconv.Itoa(number)), nil
+}
+
+func port(addr string) string {
+	_, port, _ := net.SplitHostPort(addr)
+	return port
+}
+
+// isName reports whether the host of an address is a name, as opposed to an IP address.
+func isName(addr string) bool { return net.ParseIP(address.Host(addr)) == nil }
