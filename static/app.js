@@ -1,6 +1,7 @@
 // Puts the page together: the stage, the source, the panels, the keys and the public API. It comes
 // when the poster is shown (start/begin.js), and what it wires acts for itself from then on.
 
+import { takeFragmentToken } from "./addresses/fragment-token.js";
 import { onPopState } from "./addresses/history.js";
 import { EXPLORE_URI } from "./addresses/opening.js";
 import { savedPlace, saveForReload } from "./addresses/reload.js";
@@ -88,6 +89,10 @@ const carrier = new Carrier(built, {
 	},
 	earlier: (rules, programs) => fetched("sharing/earlier", false).then(m => m.engine(rules, programs, toast)),
 });
+
+// Only the fragment differs if the address of `raftarium attach` is pasted into its open page.
+takeFragmentToken("key");
+addEventListener("hashchange", () => takeFragmentToken("key") && location.reload());
 
 api.attach(() => board.view, send, page.why);
 for (const panel of document.querySelectorAll(":defined")) if (panel instanceof Panel) board.add(panel);

@@ -18,10 +18,10 @@ var synonyms = []struct {
 }
 
 // fixedNames matches phrases that are exempt because they cannot change: the scenario file format
-// and its command, URL parameters, a setting's name, and a crash reason that is part of a run's
-// hash.
+// and its command, URL parameters, a setting's name, a crash reason that is part of a run's hash,
+// and the button that takes the place of "Kill the leader".
 var fixedNames = regexp.MustCompile(`(?i)scenario file|raftarium scenario|\b(scenario|nodes)=|` +
-	`check-quorum|^disk of another node$`)
+	`check-quorum|^disk of another node$|^Isolate the leader$`)
 
 func TestThePageUsesOneWordPerThing(t *testing.T) {
 	for _, r := range rows(t) {

@@ -26,7 +26,7 @@ func doubtText(n *raft.Note) string {
 		return say.Textf("had acknowledged entries up to %d to %v, but its log ends at %d: its "+
 			"data was probably restored from an older copy", n.Index, n.Peer, n.To)
 	case n.Kind == raft.NoteMemberForgot && n.Index == 0:
-		return say.Textf("learns that %v has started without its data: what %v acknowledges "+
+		return say.Textf("learns that %v has started without data: what %v acknowledges "+
 			"counts again when a new entry is committed", n.Peer, n.Peer)
 	case n.Kind == raft.NoteMemberForgot && n.Index <= n.To:
 		return say.Textf("learns that %v has started with no data or with old data: what %v "+
@@ -34,6 +34,8 @@ func doubtText(n *raft.Note) string {
 	case n.Kind == raft.NoteMemberForgot:
 		return say.Textf("learns that %v has lost entries: it had acknowledged them up to %d, and "+
 			"its log ends at %d", n.Peer, n.Index, n.To)
+	case n.Why == raft.WhyForgot && n.Index == 0:
+		return "has an empty log, and cannot tell a first start from a loss of data: " + inDoubt
 	case n.Why == raft.WhyForgot:
 		return say.Textf("may have lost its term, its vote and all entries after %d: "+inDoubt,
 			n.Index)

@@ -170,6 +170,7 @@ export const toQuery = uri => (uri.startsWith("rec:") ? "?" : isLabRun(uri) ? "?
 	: "?" + new URLSearchParams({ attach: uri.split("#")[0] }));
 
 const store = "raftarium.token";
+const unstored = new Map(); // tokens by place, if the browser blocks storage; they last until a reload
 
 /** What a token is for: a host, or a path of it, below which a proxy has a cluster. */
 export const placeOf = address => {
@@ -192,6 +193,7 @@ export const inGroup = (address, group) => liveUri(address.split("#")[0]
 
 /** tokenFor is the token that this tab knows for an address. */
 export function tokenFor(address) {
+	if (unstored.has(placeOf(address))) return unstored.get(placeOf(address));
 	try {
 		return JSON.parse(sessionStorage.getItem(store) ?? "{}")[placeOf(address)] ?? "";
 	} catch {
@@ -205,7 +207,7 @@ export function keepToken(address, token) {
 		const all = JSON.parse(sessionStorage.getItem(store) ?? "{}");
 		sessionStorage.setItem(store, JSON.stringify({ ...all, [placeOf(address)]: token }));
 	} catch {
-		// A browser that keeps nothing asks again.
+		unstored.set(placeOf(address), token);
 	}
 }
 

@@ -1,15 +1,10 @@
 // What may be done now, and if not, why not: for the menu, the tools and the keys alike.
 
-import { nearestSpeed, SPEEDS } from "../text/format.js";
+import { nearestSpeed, SPEEDS, unresponsive } from "../text/format.js";
 import { opaque } from "../text/opaque.js";
+import { lacking } from "./refusals.js";
 
-const WATCHED = "This cluster can only be watched.";
-
-/** lacking says why a source does not allow something; empty when it does. */
-export function lacking(view, cap) {
-	if (!view.source.kind) return "There is no cluster yet.";
-	return view.source.caps.includes(cap) ? "" : view.source.why || WATCHED;
-}
+export { lacking };
 
 /** isolated reports whether every link of a node is cut, both ways. */
 export const isolated = (view, id) => view.nodes.some(n => n.id === id && n.isolated);
@@ -17,10 +12,10 @@ export const isolated = (view, id) => view.nodes.some(n => n.id === id && n.isol
 /** anyCut reports whether some link is cut. */
 export const anyCut = view => view.links.some(l => l.cut || l.clog);
 
-const down = node => (node.alive ? "" : `${node.name} is down.`);
+const down = node => (unresponsive(node) ? `${node.name} is not responding.` : node.alive ? "" : `${node.name} is down.`);
 
 function rising(view, node) {
-	if (node.canRestart === false) {
+	if (node.canRestart === false && !view.source.unowned) {
 		return node.whyNot || `${node.name} cannot be restarted.`;
 	}
 	return lacking(view, "kill");
@@ -33,8 +28,9 @@ function standing(view, node) {
 	return node.role === "leader" ? "It is already the leader." : lacking(view, "campaign");
 }
 
-function cutting(view) {
-	return view.nodes.length < 2 ? "There is no other server to cut it off from." : lacking(view, "cut");
+/** cutting returns why no link can be cut, or "". */
+export function cutting(view) {
+	return lacking(view, "cut") || (view.nodes.length < 2 ? "There is no other server to cut it off from." : "");
 }
 
 /**
@@ -70,9 +66,6 @@ function administration(view, node) {
 /** clusterOf names a cluster of another program by its members. */
 export const clusterOf = view => view.nodes.filter(n => n.member !== false)
 	.map(n => opaque(n.facts?.find(f => f.name === "Name")?.value) ?? n.name).join(", ");
-
-// What changes a cluster of ours by other means is the only thing that can be done to others.
-const governing = (view, cap) => (view.source.caps.includes("administer") ? "" : lacking(view, cap));
 
 // The signs of events that make a server what it is.
 const LIFE = ["leader", "follower", "learner", "vote", "preVote", "kill", "down", "restart", "pause"];
@@ -176,7 +169,7 @@ function handing(view, node, votes) {
 		if (node.paused) return `${node.name} is paused.`;
 		if (leader.handsTo) return `${leader.name} is already handing over to S${leader.handsTo}.`;
 		if (leads && votersOf(view).length < 2) return "There is no server to hand over to.";
-		return governing(view, "campaign");
+		return lacking(view, "transfer");
 	};
 	return { type: "transfer", icon: "transfer", why: why(),
 		text: leads ? "Hand over" : `Hand over to ${node.name}`,
@@ -189,7 +182,7 @@ function changing(view) {
 	if (view.group.config.outgoing.length > 0) {
 		return "A membership change is in progress. Wait until the change is committed.";
 	}
-	return governing(view, "kill");
+	return lacking(view, "change");
 }
 
 function removing(view, node, votes) {

@@ -6,7 +6,7 @@ import { unmarked, unmarkedCopy } from "../text/opaque.js";
 
 const NODE = ["id", "name", "role", "term", "votedFor", "commitIndex", "lastApplied", "lastIndex",
 	"snapshotIndex", "alive", "paused", "store", "config", "doubtful",
-	"diskFull"];
+	"diskFull", "silent"];
 const MESSAGE = ["node", "boot", "n", "copy", "from", "to", "class", "text", "held", "x", "y"];
 const LINK = ["from", "to", "cut", "loss", "delayMicros"];
 const RECEIPT = ["op", "key", "value", "status", "index", "attempts"];

@@ -7,7 +7,7 @@ import { nearness } from "./local-network.js";
 /**
  * askLocalServer asks the page's own server to identify what is running at url.
  * @param {string} url the websocket URL that failed to open
- * @returns {Promise<{socket: string, why: string, running?: boolean}> | null} a websocket URL to use instead, or the
+ * @returns {Promise<{socket: string, why: string, probed?: boolean}> | null} a websocket URL to use instead, or the
  * reason why there is none; null if the page's server cannot help
  */
 export function askLocalServer(url) {

@@ -7,6 +7,7 @@ import { askLocalServer } from "./attach-fallback.js";
 import { fetched } from "../start/on-demand.js";
 import { LocalAccess } from "./local-network.js";
 import { barred, engineOf, isBuildRun, rulesOf } from "../addresses/uri.js";
+import { withCommand } from "../text/advice.js";
 
 const WATCH = "v1/watch"; // below the server's path
 
@@ -213,10 +214,11 @@ class Socket {
 		const reach = new LocalAccess(this.#url, () => opened || wait(PATIENCE));
 		// Browsers hide why a websocket failed, so mention the origin only if it can be the reason.
 		const allowed = this.#reconnects || Socket.#reached.has(this.#url) || host === globalThis.location?.host;
-		const none = (running = allowed ? false : undefined) => reach.why || `No connection to ${host}. `
-			+ (running === false ? "Is a cluster running there?"
-				: (running ? "" : "Is a cluster running there, and does it allow this page? ")
-				+ `To watch it, run 'raftarium attach ${host}', or start it with --allow-origin ${globalThis.location?.origin}.`);
+		const none = (absent = allowed) => reach.why || `No connection to ${host}. `
+			+ (absent ? "Is a cluster running there?"
+				: "Is a cluster running there, and does it allow this page? "
+				+ withCommand(`To watch it, start it with --allow-origin ${globalThis.location?.origin}, or attach to it from a terminal.`,
+					`raftarium attach ${host.startsWith("[") ? `"${host}"` : host} --listen 127.0.0.1:0`));
 		let opened = false;
 		const lost = text => { this.close(); to.lost(text); };
 		socket.binaryType = "arraybuffer";
@@ -244,7 +246,7 @@ class Socket {
 				asked.then(found => {
 					if (!socket.onclose) return; // it was closed meanwhile
 					if (found.socket) this.start(to, found.socket);
-					else lost(found.why || none(found.running));
+					else lost(found.why || none(found.probed));
 				});
 			} else if (host !== globalThis.location?.host || Socket.#reached.has(this.#url)) lost(none());
 			else refused(this.#url).then(why => lost(why || none()));

@@ -81,7 +81,7 @@ export class Acts {
 		if (source.uri !== this.#uri) return; // another cluster is shown by now
 		// The Settings tab shows its own changes.
 		const obvious = acts[0].type === "set" && document.activeElement?.closest("settings-tab");
-		const text = [!obvious && acknowledge(acts, nodes), this.#rows && ROWS, begun && BRANCH].filter(Boolean).join(" ");
+		const text = [!obvious && acknowledge(acts, nodes, source.unowned), this.#rows && ROWS, begun && BRANCH].filter(Boolean).join(" ");
 		if (text) this.#say(text);
 	}
 }

@@ -15,7 +15,7 @@ import { ask, askForToken, board, choose, find, help, links, menu, modes, page, 
 	stageBox, tellFilters, tellLayout, tellLook, toast } from "./page.js";
 import { withHistoryEntry } from "../addresses/history.js";
 import { isStartingRun } from "../addresses/opening.js";
-import { isolated, leaderOf } from "../commands/actions.js";
+import { isolated, lacking, leaderOf } from "../commands/actions.js";
 import { report, reported } from "./checkpoint.js";
 import { asks, ASKS_FIRST, strayed } from "../panels/help/tour-progress.js";
 import { editionOf, engineOf, leftAt, liveUri, LOOKS, mannered } from "../addresses/uri.js";
@@ -55,6 +55,9 @@ const HINTS = {
 	lasso: "Draw around servers to cut them off from the others, or press their numbers and then Enter.",
 };
 
+/** The capability that each tool needs. */
+const TOOL_NEEDS = { cut: "cut", lasso: "cut", write: "propose" };
+
 const own = {
 	refresh: () => board.refresh(),
 	say: ({ text }) => toast.say(text),
@@ -87,7 +90,7 @@ const own = {
 	stay: () => send("reopen", args({ type: "reopen", uri: page.uri })), // cancels the pending "open"
 	attach() {
 		carryOut({ type: "fullView" });
-		find("cluster-menu").askForAddress();
+		find("connect-form").ask();
 	},
 	backTo: ({ uri }) => withHistoryEntry(place, () => comeBackTo({ uri, playing: true, ...page.aside })),
 	newRun: async ({ change }) => (await fetched("settings/restart", false)).restart(change),
@@ -170,6 +173,8 @@ const own = {
 
 	// Tools and nodes
 	tool({ tool }) {
+		const refusal = TOOL_NEEDS[tool] && lacking(board.view, TOOL_NEEDS[tool]);
+		if (refusal) return toast.say(refusal);
 		page.tool = tool;
 		if (HINTS[tool]) toast.say(HINTS[tool]);
 		board.refresh();
@@ -211,7 +216,7 @@ const own = {
 	},
 	write({ node }) {
 		own.tool({ tool: "write" });
-		find("write-box").aim(node);
+		if (page.tool === "write") find("write-box").aim(node);
 	},
 
 	// Time
@@ -316,7 +321,7 @@ export const shared = async () => (await guide()).shared();
 
 const toggle = async (panel, ...more) => (await panel).toggle(...more);
 
-const eachLink = (node, type) => board.view.nodes.filter(n => n.id !== node)
+const eachLink = (node, type) => board.view.nodes.filter(n => n.id !== node && !(n.gone && board.view.source.unowned))
 	.forEach(n => ask({ type, from: node, to: n.id, both: true }));
 
 /** files is who has to do with recordings. */

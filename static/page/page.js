@@ -88,18 +88,22 @@ export function send(type, values) {
 	return answers.wait(ticket).finally(() => opening--);
 }
 
-/** ask sends an intent to the stage, says why it was refused, and reports whether it was accepted. */
+/**
+ * ask sends an intent to the stage, says why it was refused, and reports whether it was accepted. If the
+ * intent has a function `settled`, that receives the reason instead, or "" if there is none to show.
+ */
 export async function ask(detail) {
 	page.pupil?.asked(detail);
 	const values = args(detail);
 	// raftarium.do does not pass through here, and so never starts slow motion.
 	if (board.view.source.kind === "live" && isCommand(detail.type)) send("control", args({ type: "control" }));
 	const { accepted, why, interrupted, denied } = await send(detail.type, values);
-	const told = detail.type === "open" && why === board.view.source.error // by the banner
-		|| detail.type === "open" && values[3] !== requestedUri // the visitor has chosen another source
+	const superseded = detail.type === "open" && values[3] !== requestedUri // the visitor has chosen another source
 		|| interrupted; // by another key
+	const told = superseded || detail.type === "open" && why === board.view.source.error; // by the banner
+	detail.settled?.(accepted || superseded || denied ? "" : why ?? "");
 	if (detail.type === "open" && denied) askForToken({ uri: detail.uri, why });
-	else if (!accepted && why && !told) toast.say(why);
+	else if (!accepted && why && !told && !detail.settled) toast.say(why);
 	return accepted;
 }
 

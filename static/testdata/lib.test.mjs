@@ -560,7 +560,7 @@ test("--allow-origin is not suggested for a cluster that was connected and has s
 	FakeSocket.all.at(-1).onopen();
 	assert.equal(fail("ws://member:2", 1), "No connection to member:2. Is a cluster running there?");
 	assert.equal(fail("ws://run:1", 2), "No connection to run:1. Is a cluster running there?");
-	assert.match(fail("ws://other:3", 3), /'raftarium attach other:3', or start it with --allow-origin/);
+	assert.match(fail("ws://other:3", 3), /with --allow-origin .*`raftarium attach other:3 --listen 127.0.0.1:0`/);
 });
 
 test("a click in a live cluster's past waits for the present", async () => {
@@ -600,4 +600,13 @@ test("the screen reader's summary has no count that would become stale", async t
 	narrator(element)({ summary: "S1 leads, 3 messages in flight", steady: "S1 leads" });
 	t.mock.timers.tick(2000);
 	assert.equal(element.textContent, "S1 leads");
+});
+
+test("only an ordinary word is capitalized", async () => {
+	const { upper } = await import("./text/format.js");
+	for (const text of ["http://a:1 refuses", "'raftarium attach' is", "raftarium run writes", "n0 votes",
+		"seed=x is", "localhost:7001 is", "db.example is", "--allow-control is", "data/token is"]) {
+		assert.equal(upper(text), text);
+	}
+	assert.deepEqual(["no leader", "watching: no", "it's", "über das"].map(upper), ["No leader", "Watching: no", "It's", "Über das"]);
 });

@@ -54,9 +54,11 @@ export function speed(factor) {
 	return "×1/" + Math.round(1 / factor);
 }
 
-/** upper begins a text as a sentence does. */
-export const upper = text => (/^n\d/.test(text) ? text // a Maelstrom server's name, such as n0
-	: text.charAt(0).toUpperCase() + text.slice(1));
+/**
+ * upper begins a text as a sentence does. It changes only an ordinary word, and not an address, a path,
+ * a setting, a command or a name such as n0.
+ */
+export const upper = text => text.replace(/^(?!raftarium\b)\p{Ll}(?=[\p{L}'’-]*[,:;.!?]?(?: |$))/u, c => c.toUpperCase());
 
 /** UNTIL is what time can run to, by the names of the page's API. */
 export const UNTIL = { moment: "anything notable", leader: "a leader is elected",
@@ -84,8 +86,12 @@ const ROLES = { preCandidate: "pre-candidate" };
 /** role is a role's name in words. */
 export const role = name => ROLES[name] ?? name;
 
+/** unresponsive reports whether a server's events have stopped for no known reason. Its state is stale. */
+export const unresponsive = node => Boolean(node.silent && !node.notVisible && !node.paused);
+
 /** standing is what a node is now: its role, or what keeps it from one. */
 export function standing(node) {
+	if (unresponsive(node)) return "not responding";
 	if (!node.known) return node.notVisible ? "not visible from here" : "unknown";
 	if (!node.alive) return node.gone ? "removed" : "down";
 	const name = node.member === false ? "not a member" : role(node.role);

@@ -342,6 +342,7 @@ interface PanelView {
 		store: string;
 		tapped?: boolean;
 		title: string;
+		unowned?: boolean;
 		uri: string;
 		why: string;
 	};

@@ -55,7 +55,7 @@ var capNames = [...]struct {
 	{trace.CanKill, "kill"}, {trace.CanPause, "pause"}, {trace.CanCut, "cut"},
 	{trace.CanLink, "link"}, {trace.CanPropose, "propose"}, {trace.CanCampaign, "campaign"},
 	{trace.CanFork, "fork"}, {trace.CanShare, "share"}, {trace.CanMessage, "message"},
-	{trace.CanAdminister, "administer"},
+	{trace.CanAdminister, "administer"}, {trace.Controlled, "control"},
 }
 
 func (s *Source) write(w *writer) {
@@ -86,6 +86,9 @@ func (s *Source) write(w *writer) {
 	}
 	if s.Tapped {
 		w.boolAt("tapped", true)
+	}
+	if isUnowned(s.Kind, s.Caps, s.Why) {
+		w.boolAt("unowned", true)
 	}
 	w.textAt("why", s.Why)
 	w.boolAt("connected", s.Connected)

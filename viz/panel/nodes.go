@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"github.com/raftarium/raftarium/internal/denial"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
@@ -95,7 +96,7 @@ func name(h *trace.Header, id raft.NodeID) string {
 // restartable says whether restart would do something, and if not why.
 func restartable(h *trace.Header, n *assessment.Server) (bool, string) {
 	switch {
-	case h.Caps&trace.CanKill == 0 && h.Why != "":
+	case h.Caps&trace.CanKill == 0 && h.Why != "" && !isUnowned(h.Kind, h.Caps, h.Why):
 		return false, h.Why
 	case h.Caps&trace.CanKill == 0:
 		return false, "this cluster does not accept such commands"
@@ -113,4 +114,10 @@ func restartable(h *trace.Header, n *assessment.Server) (bool, string) {
 			"is wiped, a new server replaces it"
 	}
 	return true, ""
+}
+
+// isUnowned reports whether a source shows servers that the page can never kill or restart, because
+// no supervisor has started them.
+func isUnowned(kind trace.SourceKind, caps trace.Caps, why string) bool {
+	return caps&trace.Controlled != 0 || kind == trace.Live && denial.NeedsControl(why)
 }

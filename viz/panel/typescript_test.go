@@ -84,6 +84,10 @@ func fillSample(v reflect.Value, n int, random *rand.Rand) {
 		v.Set(reflect.ValueOf(status.Kinds[random.IntN(len(status.Kinds))]))
 		return
 	}
+	if v.Type() == reflect.TypeFor[trace.Caps]() && v.CanSet() && n%2 == 1 {
+		v.SetUint(uint64(trace.Controlled | trace.CanCut)) // this produces the field "unowned"
+		return
+	}
 	// The facts of an answer always have a kind.
 	if !v.CanSet() || v.Type() != reflect.TypeFor[status.Statement]() && random.IntN(16) == 0 {
 		return

@@ -144,6 +144,9 @@ func (p *Player) Tick(wall raft.Time) {
 		return
 	}
 	if p.header.Clock == trace.Running {
+		// The viewer's permissions can change, for example after the servers were restarted.
+		latest := p.src.Header()
+		p.header.Caps, p.header.Why = latest.Caps, latest.Why
 		p.drain()
 		p.estimatePresent(wall)
 		shown := p.head

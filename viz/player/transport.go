@@ -159,6 +159,7 @@ func (p *Player) forbids(k trace.CommandKind) string {
 		return "the run has ended: " + p.err.Error()
 	case p.back:
 		return p.lookingBack()
+	case p.header.Caps&trace.Controlled != 0: // the source has a precise reason for each command
 	case p.header.Caps&k.Needs() == 0 && p.header.Why != "":
 		return p.header.Why
 	case p.header.Caps&k.Needs() == 0:

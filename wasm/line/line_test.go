@@ -214,7 +214,9 @@ func TestClosedLinesAreSilent(t *testing.T) {
 
 func TestSentence(t *testing.T) {
 	for in, want := range map[string]string{"": "The source has ended.", "gone": "Gone.",
-		"Gone.": "Gone.", "été": "Été."} {
+		"Gone.": "Gone.", "été": "Été.", "watching: no": "Watching: no.",
+		"http://a:1 refuses": "http://a:1 refuses.", "localhost:1 is": "localhost:1 is.",
+		"raftarium attach ended.": "raftarium attach ended."} {
 		if got := sentence(in); got != want {
 			t.Errorf("%q became %q", in, got)
 		}

@@ -65,7 +65,10 @@ func (l *Line) goOn(why string) {
 		return
 	}
 	l.at = (l.at + 1) % len(l.stops)
-	l.retrying, l.lost = true, why+" Going on at "+l.place()+"."
+	l.retrying, l.lost = true, why+" Trying again."
+	if len(l.stops) > 1 {
+		l.lost = why + " Going on at " + l.place() + "."
+	}
 	l.out.Dial(l.stream, l.Where(), l.wait())
 }
 
@@ -105,11 +108,17 @@ func (l *Line) stranger(frame []byte) bool {
 	return err == nil && ok && h.Header.Cluster != l.remote.Header().Cluster
 }
 
-// sentence makes one of an error's words.
+// sentence turns the text of an error into a sentence. It capitalizes only an ordinary word, and
+// not an address, a path or a flag.
 func sentence(s string) string {
 	if s == "" {
 		return "The source has ended."
 	}
-	first, n := utf8.DecodeRuneInString(s)
-	return string(unicode.ToUpper(first)) + strings.TrimSuffix(s[n:], ".") + "."
+	word, _, _ := strings.Cut(s, " ")
+	word = strings.TrimRight(word, ",:;.")
+	if word != "raftarium" && strings.TrimFunc(word, unicode.IsLower) == "" {
+		first, n := utf8.DecodeRuneInString(s)
+		s = string(unicode.ToUpper(first)) + s[n:]
+	}
+	return strings.TrimSuffix(s, ".") + "."
 }

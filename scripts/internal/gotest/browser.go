@@ -21,6 +21,7 @@ var ciBrowserTests = map[string]string{
 	"TestTheActionBar": "explore",
 	"TestKillTheLeaderDuringAReplayKillsThePresentLeader": "explore",
 	"TestAVisitorBreaksTheLiveCluster":                    "explore",
+	"TestThePageIsolatesTheLeaderOfAnAttachedCluster":     "explore",
 	"TestThePageRunsWhatTheProgramRuns":                   "explore",
 	"TestWebGLPaintsWhatTheStillPictureShows":             "explore",
 	"TestModesLeaveNothingBehind":                         "presentation",

@@ -2,6 +2,7 @@
 // until somebody does something here.
 
 import { home, liveUri } from "../../addresses/uri.js";
+import { upper } from "../../text/format.js";
 import { ClassLine } from "./class-line.js";
 import { modes } from "../../page/page.js";
 import { showCaptions } from "../scenarios/guide.js";
@@ -47,8 +48,7 @@ export class Pupil {
 		this.#line = new ClassLine(name, {
 			opened: () => {},
 			heard: frame => this.#hear(frame),
-			lost: (why, seconds) => this.#say(`${why.charAt(0).toUpperCase()}${why.slice(1)}. `
-				+ `The next try is in ${seconds} s.`),
+			lost: (why, seconds) => this.#say(`${upper(why)}. The next try is in ${seconds} s.`),
 			refused: why => this.#say(why),
 		});
 		this.#timer = setInterval(() => this.#keep(), OFTEN);

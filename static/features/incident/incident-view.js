@@ -124,9 +124,9 @@ class IncidentView extends Panel {
 		members.forEach((/** @type {any} */ n, /** @type {number} */ i) => {
 			const [title, facts, link, list, times] = cards[i].children;
 			const of = (/** @type {string} */ name) => n.facts?.find((/** @type {any} */ f) => f.name === name)?.value;
-			setText(title, `${n.name}: ${n.notVisible ? n.caption : n.silent ? "silent" : standing(n)}`);
+			setText(title, `${n.name}: ${n.notVisible ? n.caption : standing(n)}`);
 			setAttr(cards[i], "data-down", n.notVisible ? n.reportedDown : !n.alive || n.silent);
-			setText(facts, [opaque(of("Address")), n.alive && of("Process") && `process ${of("Process")}`].filter(Boolean).join(" · "));
+			setText(facts, [opaque(of("Address")), n.alive && !n.silent && of("Process") && `process ${of("Process")}`].filter(Boolean).join(" · "));
 			link.hidden = !looked || !of("Address");
 			setAttr(link, "href", `http://${of("Address")}/metrics`);
 			this.#curves(list, curves(all, n.id), marks);

@@ -95,7 +95,8 @@ export function renderLines(list, lines) {
  * @param {Server} server @param {View} view
  */
 export function membership(server, { group }) {
-	const doubt = server.doubtful ? "It may have lost entries that it had acknowledged. " : "";
+	const doubt = !server.doubtful ? "" : server.lastIndex === 0 ? "It cannot tell a first start from a loss of data. "
+		: "It may have lost entries that it had acknowledged. ";
 	if (server.member === false) return doubt + "It is not a member, so its entries do not count.";
 	const members = server.groupText || (server.role === "leader" ? group.text : "");
 	const index = server.groupText ? 0 : group.index;

@@ -5,6 +5,7 @@
 const MOST = 5000; // texts that are remembered; beyond it all are forgotten
 const SOUGHT = 24; // parts of English that stand for a word that is looked for
 const ARGUMENTS = /\bhttps?:\/\/\S+|--member \S+|`[^`]*`/g; // of a command, and quoted code
+const FIRST_LETTER = /^(?!raftarium\b|\w+:\/\/)./u; // except that of a command or a URL
 const UNITS = /\b(?:ms|us|KB|MB|ppm)\b/g;
 // Chinese has no spaces beside its own signs, nor between two characters.
 const HAN_SPACE = /(?<=[，。；：！？、（）]) +| +(?=[，。；：！？、（）])|(?<=\p{sc=Han}) +(?=\p{sc=Han})/gu;
@@ -130,7 +131,7 @@ export class Phrases {
 			}
 		}
 		const low = english[0].toLowerCase() + english.slice(1);
-		if (low !== english) yield this.#joined([low], ([text]) => text[0].toUpperCase() + text.slice(1));
+		if (low !== english) yield this.#joined([low], ([text]) => text.replace(FIRST_LETTER, c => c.toUpperCase()));
 	}
 
 	#joined(parts, join) {

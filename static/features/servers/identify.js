@@ -1,6 +1,9 @@
 // Identifies what is running at an address whose websocket failed to open. Browsers hide the
-// reason, so the page's own local server probes the address. That server can also attach to etcd or
-// to a program with an adapter.
+// reason, so the page's own local server probes the address. That server can also attach to the
+// cluster there, unless it needs credentials.
+
+import { groupOf } from "../../addresses/uri.js";
+import { withCommand } from "../../text/advice.js";
 
 const TIMEOUT_MILLIS = 8000;
 
@@ -8,8 +11,8 @@ const TIMEOUT_MILLIS = 8000;
  * identifyServer returns either a websocket URL that shows the cluster at that address, or the
  * reason why there is none. Both are empty if the probe is unavailable.
  * @param {string} socket the websocket URL that failed to open
- * @returns {Promise<{socket: string, why: string, running?: boolean}>} running says whether a
- * Raftarium server responded to the probe
+ * @returns {Promise<{socket: string, why: string, probed?: boolean}>} probed without a reason means that
+ * nothing responds there
  */
 export async function identifyServer(socket) {
 	const unknown = { socket: "", why: "" };
@@ -22,6 +25,7 @@ export async function identifyServer(socket) {
 	const body = await response?.json().catch(() => null);
 	if (typeof body?.kind !== "string") return unknown;
 	url.protocol = url.protocol.replace("http", "ws");
-	return ["etcd", "program"].includes(body.kind) && !body.why ? { socket: url.href, why: "" }
-		: { socket: "", why: body.why ?? "", running: body.kind === "raftarium" };
+	url.searchParams.set("group", groupOf(socket));
+	return body.kind && !body.why ? { socket: url.href, why: "" }
+		: { socket: "", why: withCommand(body.why ?? "", body.command), probed: true };
 }

@@ -4,7 +4,7 @@ import { Card } from "../../panels/card.js";
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { define } from "../../panels/panel.js";
 import { actions, nextId, votersOf } from "../../commands/actions.js";
-import { termColour, termLap } from "../../text/format.js";
+import { termColour, termLap, unresponsive } from "../../text/format.js";
 
 class ServerTray extends Card {
 	#view = null;
@@ -101,6 +101,7 @@ function standing(n, view) {
 	const { voters, outgoing, learners } = view.group.config;
 	const index = `log up to ${n.lastIndex}`;
 	if (n.notVisible) return n.caption;
+	if (unresponsive(n)) return "not responding";
 	if (!n.alive) return voters.includes(n.id) ? "down, its vote is missing" : "down";
 	if (n.paused) return `paused · ${index}`;
 	if (outgoing.includes(n.id) && !voters.includes(n.id)) return `leaving · ${index}`;

@@ -1,7 +1,9 @@
-// Prompts for a token when a live cluster denies access, or grants only read access.
+// Prompts for a token when a live cluster denies access, or grants only read access that a token can
+// extend. Otherwise it explains what would allow commands.
 
 import { Card } from "../../panels/card.js";
 import { fill, html, icon, setAttr, setText } from "../../text/html.js";
+import { upper } from "../../text/format.js";
 import { define } from "../../panels/panel.js";
 import { keepToken, liveUri, tokenFor } from "../../addresses/uri.js";
 
@@ -35,8 +37,9 @@ class TokenCard extends Card {
 	toggle() {
 		if (this.open) return this.close();
 		this.#denied = false;
-		this.#show(this.#source.uri, "You are watching only", this.#source.why || "This cluster can only be watched.",
-			"It stays in this tab. raftarium run writes it to DIR/token.");
+		const { uri, why, unowned } = this.#source;
+		this.#show(uri, "You are watching only", why || "This cluster can only be watched.",
+			unowned ? "" : "It stays in this tab. raftarium run writes it to DIR/token.");
 	}
 
 	/** prompt asks for the token of a cluster that has denied access. */
@@ -45,15 +48,17 @@ class TokenCard extends Card {
 		this.#show(uri, "Enter a token", why, "It stays in this tab. The read-only token is enough.");
 	}
 
+	// Without a hint, no token would help, so the card only explains.
 	#show(uri, title, why, hint) {
 		this.#address = uri.split("#")[0];
 		setText(this.find("h2"), title);
-		setText(this.find(".why"), why);
+		setText(this.find(".why"), upper(why));
 		setText(this.find(".hint"), hint);
+		this.showOnly({ label: hint, ".hint": hint, "form > .button": hint });
 		if (this.open) return;
 		const field = this.find("[name=token]");
-		field.value = this.#denied ? "" : tokenFor(this.#address);
-		this.enter(field);
+		field.value = this.#denied || !hint ? "" : tokenFor(this.#address);
+		this.enter(hint ? field : this.find(".close"));
 	}
 
 	render({ source }) {

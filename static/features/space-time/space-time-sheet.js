@@ -98,7 +98,7 @@ export class Sheet {
 			setAttr(b, "data-status", told?.status);
 			setAttr(b, "data-id", row.id);
 			setAttr(b, "aria-pressed", String(!row.hidden));
-			setAttr(b, "data-leader", node?.role === "leader" && node.alive);
+			setAttr(b, "data-leader", node?.role === "leader" && node.alive && !node.silent);
 			setAttr(b, "title", row.hidden ? `Show ${name} again` : `Hide ${name} and its messages`);
 			b.style.setProperty("--y", row.y + "px");
 		});

@@ -16,8 +16,9 @@ const MESSAGE_ACTS = {
 /**
  * acknowledge returns a sentence about the commands of one gesture, or "" if they need none.
  * @param {Act[]} acts @param {{id: number, name: string}[]} nodes
+ * @param {boolean} [unowned] the cluster may have cuts that the page cannot heal
  */
-export function acknowledge(acts, nodes) {
+export function acknowledge(acts, nodes, unowned = false) {
 	const [{ type, node, act, one }] = acts;
 	const name = nodes.find(n => n.id === node)?.name ?? `S${node}`;
 	const links = new Set(acts.map(a => String([a.from, a.to].toSorted()))).size;
@@ -35,7 +36,7 @@ export function acknowledge(acts, nodes) {
 	case "change": return "You asked for a membership change.";
 	case "set": return "You changed a setting.";
 	case "partition": return "You split the network.";
-	case "healAll": return "You healed all links.";
+	case "healAll": return unowned ? "You healed the cuts that were made from the page." : "You healed all links.";
 	case "cut": return links > 1 ? `You cut ${links} links.` : "You cut a link.";
 	case "heal": return links > 1 ? `You healed ${links} links.` : "You healed a link.";
 	case "link": return links > 1 ? `You changed ${links} links.` : "You changed a link.";

@@ -10,9 +10,9 @@ import { votersOf } from "../../commands/actions.js";
  * @returns {number[][]}
  */
 export function halves(view, one) {
-	/** @type {{id: number, alive: boolean}[]} */
+	/** @type {{id: number, alive: boolean, silent: boolean}[]} */
 	const nodes = view.nodes;
-	const up = (/** @type {number} */ id) => Number(nodes.some(n => n.id === id && n.alive));
+	const up = (/** @type {number} */ id) => Number(nodes.some(n => n.id === id && n.alive && !n.silent));
 	// Neighbours on the ring come first, so that the cut is a single line.
 	const distance = (/** @type {number} */ id) => (id - one.id + 1e6) % 1e6;
 	/** @type {number[]} */

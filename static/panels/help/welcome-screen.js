@@ -5,6 +5,7 @@
 import { OPENING_MICROS } from "../../addresses/opening.js";
 import { mannered } from "../../addresses/uri.js";
 import { anyCut, leaderOf, votersOf } from "../../commands/actions.js";
+import { repair } from "../../commands/repair.js";
 import { snapshotRefusal } from "../../commands/snapshots.js";
 import { setAttr, setText, spoken } from "../../text/html.js";
 import { captionNodes } from "../caption.js";
@@ -21,19 +22,6 @@ const INTRODUCTION = "Raft keeps copies of data identical through crashes and ne
 const LIVE_INTRODUCTION = "Nothing here is simulated. Heartbeats show that the leader is alive. Without them, an election starts.";
 const SINGLE_SERVER_INTRODUCTION = "Nothing here is simulated: each server is a running program. Kill one, and its process really ends.";
 const MOVE_WAITS = "Your move comes as soon as there is one.";
-
-/**
- * repair returns the label and the intent that bring a dead server back, or undefined if none is
- * dead. A server that ran in memory has lost its data, so a new server replaces it.
- * @param {View} view
- */
-function repair(view) {
-	const down = view.nodes.find(n => !n.alive && !n.gone && n.down !== "wiped"
-		&& (n.canRestart !== false || n.store === "memory"));
-	if (!down) return undefined;
-	return down.store === "memory" ? { label: `Replace ${down.name}`, type: "wipe", node: down.id }
-		: { label: `Restart ${down.name}`, type: "restart", node: down.id };
-}
 
 /**
  * obstacle returns why the buttons cannot act on a live cluster, or an empty string. Only the local

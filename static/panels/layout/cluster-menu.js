@@ -6,6 +6,7 @@ import { engineOf, groupOf, home, inGroup, isLabRun, liveUri, placeOf } from "..
 import { fill, html, setAttr } from "../../text/html.js";
 import { closeMenu, connectMenu, menuItem } from "../menu.js";
 import { define, Panel } from "../panel.js";
+import "./connect-form.js";
 import "./simulation-settings.js";
 
 /** The address of the cluster that serves the page. A static site has none. */
@@ -30,11 +31,7 @@ class ClusterMenu extends Panel {
 				${menuItem("servers", "Add or remove servers", "G")}
 				${menuItem("files", "Save, open or export a recording", "O")}
 				<h3>Attach to another cluster</h3>
-				<form class="line live">
-					<input class="field" name="address" placeholder="localhost:7000" autocomplete="off"
-						spellcheck="false" autocapitalize="off" aria-label="Address of a server">
-					<button class="button">Connect</button>
-				</form>
+				<connect-form></connect-form>
 			</div>
 			<button type="button" class="quiet share" title="Share a link to what you see (S)">Share</button>
 			<button type="button" class="quiet attach" hidden>Other cluster…</button>`);
@@ -45,15 +42,12 @@ class ClusterMenu extends Panel {
 		}
 		this.listen("click", ".again", (/** @type {HTMLElement} */ b) => this.#open(b.dataset.uri ?? ""));
 		this.listen("change", "[name=group]", (/** @type {HTMLSelectElement} */ s) => this.#open(inGroup(this.#uri, s.value)));
-		this.addEventListener("submit", e => this.#connect(e));
 	}
 
 	/** @param {View} view @param {Page} page */
 	render({ source }, page) {
 		const uri = source.uri || page.uri, mode = modeOf(uri);
-		if (uri !== this.#uri && mode === "live") {
-			this.find("[name=address]").value = inGroup(uri, "first").split("#")[0].replace(/^ws:\/\//, "");
-		}
+		if (uri !== this.#uri && mode === "live") this.find("connect-form").showSource(uri);
 		this.#uri = uri;
 		if (mode === "sim") this.#lastSimulation = uri;
 		/** @type {any} */ (this.closest("page-header")).showMode(mode);
@@ -82,27 +76,12 @@ class ClusterMenu extends Panel {
 	 * @param {string} requested the URI of the source that is being opened, or ""
 	 */
 	switchSource(mode, shown, requested) {
-		const current = modeOf(shown), address = this.find("[name=address]").value || OWN_CLUSTER;
+		const current = modeOf(shown), address = this.find("connect-form").address || OWN_CLUSTER;
 		if (mode === current && requested && modeOf(requested) !== mode) this.intent("stay");
 		else if (mode === "sim") {
 			if (current !== "sim") this.intent("backTo", { uri: this.#lastSimulation });
 		} else if (current !== "live" && address) this.#open(liveUri(address));
-		else this.askForAddress();
-	}
-
-	/** askForAddress opens the menu with the focus in the address field. */
-	askForAddress() {
-		this.find(".drop-down").showPopover();
-		this.find("[name=address]").focus();
-		this.find("[name=address]").select();
-	}
-
-	/** @param {Event} e */
-	#connect(e) {
-		e.preventDefault();
-		const field = this.find("[name=address]"), uri = liveUri(field.value.trim() || field.placeholder);
-		setAttr(field, "aria-invalid", String(!URL.canParse(uri)));
-		if (URL.canParse(uri)) this.#open(uri);
+		else this.find("connect-form").ask();
 	}
 
 	/** @param {string} uri */

@@ -75,8 +75,7 @@ class AlertBanner extends Panel {
 			: page.uri.startsWith("rec:") ? "The rest of the recording cannot be read."
 			: never ? "No cluster is open." : sim ? "The run cannot continue." : "The cluster is no longer reachable.";
 		setText(this.find("b"), retrying ? "Reconnecting to the cluster." : gone);
-		const said = error.replace(/^sim: /, "");
-		setText(this.find("span"), " " + (/^\w+=/.test(said) ? said : upper(said))); // a key as it is
+		setText(this.find("span"), " " + upper(error.replace(/^sim: /, "")));
 		this.find("button").hidden = retrying || isBuildRun(page.uri);
 		setText(this.find("button"), this.#denial ? "Enter a token" : strayed ? "Continue anyway"
 			: sim ? (never ? "Open a plain cluster" : "Start it again") : "Reconnect");

@@ -3,7 +3,7 @@
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { simOf } from "../../addresses/uri.js";
-import { grouped, termColour, termLap } from "../../text/format.js";
+import { grouped, standing, termColour, termLap, unresponsive } from "../../text/format.js";
 import { hasMarks, opaque, unmarked } from "../../text/opaque.js";
 
 const COMMITTED = 1, APPLIED = 2, NOOP = 4, SAVED = 8;
@@ -117,10 +117,11 @@ class LogPanel extends Panel {
 		const node = view.nodes.find(n => n.id === row.id);
 		setText(element.querySelector("b"), node?.name ?? "S" + row.id);
 		setAttr(element, "data-leader", row.leader);
-		setAttr(element, "data-down", node ? !node.alive : false);
+		setAttr(element, "data-down", node ? !node.alive || unresponsive(node) : false);
 		setAttr(element, "data-stale", Boolean(node?.notVisible && !node.known));
 		setAttr(element, "data-selected", Boolean(node?.selected));
 		setAttr(element, "aria-label", !node ? null : node.notVisible && !node.known ? `${node.name}: ${node.caption}`
+			: unresponsive(node) ? `${node.name}: ${standing(node)}`
 			: node.untold ? `${node.name}: log up to entry ${node.lastIndex}`
 			: `${node.name}: log up to entry ${node.lastIndex}, committed up to entry ${node.commitIndex}`);
 		const cells = pool(element.querySelector(".cells"), columns, newCell);

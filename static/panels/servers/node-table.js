@@ -4,7 +4,7 @@
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { leaderOf } from "../../commands/actions.js";
-import { grouped, span, standing, termColour, termLap } from "../../text/format.js";
+import { grouped, span, standing, termColour, termLap, unresponsive } from "../../text/format.js";
 import { opaque } from "../../text/opaque.js";
 
 const NAME = 96;  // CSS pixels of a variable's name
@@ -22,7 +22,7 @@ const named = (nodes, id) => nodes.find(o => o.id === id)?.name ?? (id ? "S" + i
 export const VARIABLES = [
 	{ name: "Role", alwaysKnown: true, text: n => (n.notVisible && !n.known ? "not visible" : standing(n)),
 		title: n => n.notVisible ?? n.down },
-	{ name: "Follows", text: (n, nodes) => (n.role === "leader" ? "itself" : named(nodes, n.leader)),
+	{ name: "Follows", text: (n, nodes) => (unresponsive(n) ? "?" : n.role === "leader" ? "itself" : named(nodes, n.leader)),
 		hint: "The leader that it follows" },
 	{ name: "Term", text: n => number(n, "term"), of: n => n.term, term: n => n.term },
 	{ name: "Voted for", text: (n, nodes) => (n.notVisible ? "?" : named(nodes, n.votedFor)) },
@@ -175,7 +175,7 @@ class NodeTable extends Panel {
 
 	#node(cell, n, leader) {
 		setAttr(cell, "data-leader", n.id === leader?.id);
-		setAttr(cell, "data-down", !n.alive || !n.known || n.member === false);
+		setAttr(cell, "data-down", !n.alive || !n.known || unresponsive(n) || n.member === false);
 		setAttr(cell, "data-selected", Boolean(n.selected));
 	}
 

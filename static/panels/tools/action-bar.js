@@ -1,6 +1,7 @@
 // The buttons below the stage in Explore: write, kill, cut, heal, snapshot, more faults, undo and the layout.
 
-import { actions, anyCut, lacking, leaderOf } from "../../commands/actions.js";
+import { actions, anyCut, cutting, lacking, leaderOf } from "../../commands/actions.js";
+import { repair } from "../../commands/repair.js";
 import { snapshotRefusal } from "../../commands/snapshots.js";
 import { element, fill, html, pool, setAttr, setText } from "../../text/html.js";
 import { halves } from "../help/halves.js";
@@ -17,19 +18,28 @@ import { empty } from "../view.js";
  * @property {string} [note] the tooltip
  */
 
+/** leaderRefusal returns why there is no leader to act on, or "". @param {View} view */
+const leaderRefusal = view => (leaderOf(view) || showsLivePast(view) ? ""
+	: view.story.refusal || `${view.story.leadership} Press Play, and try again when there is one.`);
+
 /** @param {View} view @returns {Action} */
 function killAction(view) {
-	const down = view.nodes.find(n => !n.alive && !n.gone && n.canRestart !== false);
-	const leader = leaderOf(view), why = lacking(view, "kill"), note = "Or select a server, and press K to kill it or R to restart it";
-	const leaderless = view.story.refusal || `${view.story.leadership} Press Play, and try again when there is one.`;
-	return down ? { text: `Restart ${down.name}`, why, note, intent: { type: "restart", node: down.id } }
-		: { text: "Kill the leader", why: why || (leader || showsLivePast(view) ? "" : leaderless), note,
-			intent: { type: "kill", node: leader?.id } };
+	const down = repair(view), why = lacking(view, "kill"), note = "Or select a server, and press K to kill it or R to restart it";
+	return down ? { text: down.label, why, note, intent: { type: down.type, node: down.node } }
+		: { text: "Kill the leader", why: why || leaderRefusal(view), note, intent: { type: "kill", node: leaderOf(view)?.id } };
+}
+
+/** isolateAction replaces killAction for servers that the page cannot kill. @param {View} view @returns {Action} */
+function isolateAction(view) {
+	const alone = view.nodes.find(n => n.isolated && !n.gone), why = cutting(view);
+	const note = "Or select a server, and press I to cut it off or reconnect it";
+	return alone && anyCut(view) ? { text: `Reconnect ${alone.name}`, why, note, intent: { type: "rejoin", node: alone.id } }
+		: { text: "Isolate the leader", why: why || leaderRefusal(view), note, intent: { type: "isolate", node: leaderOf(view)?.id } };
 }
 
 /** @param {View} view @returns {Action} */
 function cutAction(view) {
-	const why = lacking(view, "cut") || (view.nodes.length < 2 ? "There is no other server to cut it off from." : "");
+	const why = cutting(view);
 	if (anyCut(view)) return { text: "Heal the network", why, note: "Heal all cuts (H)", intent: { type: "healAll" } };
 	return { text: "Cut the network", why, note: "Or draw a line between the servers (X)",
 		get intent() { return { type: "partition", groups: halves(view, leaderOf(view) ?? view.nodes[0]) }; } };
@@ -97,7 +107,7 @@ class ActionBar extends Panel {
 		setAttr(this.find("[data-step=write]"), "aria-expanded", String(writing));
 		this.#offer(this.find("[data-step=write]"), { text: "Write", why: lacking(view, "propose"),
 			note: "Write or read a value (W)", intent: writing ? { type: "tool", tool: "point" } : { type: "write", node: 0 } });
-		this.#offer(this.find("[data-step=kill]"), killAction(view));
+		this.#offer(this.find("[data-step=kill]"), view.source.unowned ? isolateAction(view) : killAction(view));
 		this.#offer(this.find("[data-step=cut]"), cutAction(view));
 		this.#offer(this.find("[data-step=snapshot]"), { text: "Snapshot", why: snapshotRefusal(view),
 			note: "Each server saves a copy of its data and discards the log entries that it covers",

@@ -38,6 +38,8 @@ func serverReport(in *Input) Report {
 		forget(persistent)
 	case !n.Alive:
 		r.Notices = append(r.Notices, "It is down, so its volatile state is lost.")
+	case n.Silent && !n.Paused:
+		r.Notices = append(r.Notices, "It is not responding, so these are its last known values.")
 	case n.Store == "memory":
 		r.Notices = append(r.Notices, "It has no disk, so a crash also loses its persistent state.")
 	case in.observed() && (n.SavedTerm != n.Term || n.SavedVote != n.Vote ||
