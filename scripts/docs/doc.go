@@ -2,7 +2,8 @@
 // reader would. Unlike other tests, the examples do not retry requests.
 //
 //   - All `sh` blocks of a page run in order in one shell, in an empty directory. 'raftarium run'
-//     and 'raftarium serve' keep running in the background until the end of the page. Addresses
+//     and 'raftarium serve' keep running in the background until the end of the page, and
+//     'raftarium attach' is stopped when it has printed its address. Addresses
 //     such as 127.0.0.1:8080 and 10.0.0.1:7001 are replaced with free loopback ports.
 //   - A `text` or `json` block after a `sh` block is the expected output of that block. Any number
 //     matches any other number, and ... matches any text. Commands without expected output must

@@ -9,6 +9,7 @@ raftarium() {
 	case ${1-} in
 	run) serve_for_the_page "$@" ;;
 	serve) serve_for_the_page "$@" ;;
+	attach) attach_for_the_page "$@" ;;
 	*)
 		settle
 		env raftarium "$@"
@@ -21,6 +22,11 @@ serve_for_the_page() {
 	local listen='' data=data log url id='' previous='' peers='' scheme=http arg
 	for arg in "$@"; do
 		case $previous in
+		--config) # a file from 'raftarium init', before any flag that overrides it
+			id=$(sed -n 's/^id: //p' "$arg")
+			peers=$(sed -n 's/^peers: "\(.*\)"/\1/p' "$arg")
+			data=$(dirname "$arg")/data scheme=https
+			;;
 		--listen) listen=$arg ;;
 		--data) data=$arg ;;
 		--id) id=$arg ;;
@@ -54,6 +60,19 @@ serve_for_the_page() {
 		fi
 		sleep 0.05
 	done
+}
+
+# attach_for_the_page runs attach until it has printed its three lines, and then stops it.
+attach_for_the_page() {
+	local log pid
+	settle
+	log=$(mktemp "$LOGS/XXXXXX")
+	env -u RAFTARIUM_ENDPOINTS raftarium "$@" >"$log" 2>&1 &
+	pid=$!
+	until [ "$(wc -l <"$log")" -ge 3 ] || ! kill -0 $pid 2>/dev/null; do sleep 0.05; done
+	kill $pid 2>/dev/null || true
+	wait $pid || { cat "$log"; return 1; }
+	head -3 "$log"
 }
 
 # settle waits until each running server is ready for clients or reports that it is not a member.
