@@ -77,17 +77,25 @@ func (b *browser) waitForText(selector, text string) {
 	b.waitFor(selector+" says "+text, `document.querySelector(%q)?.innerText.includes(%q)`, selector, text)
 }
 
+// pressKillButton presses the action bar's second button as soon as that is available.
+func (b *browser) pressKillButton() {
+	b.t.Helper()
+	const button = "action-bar [data-step=kill]"
+	b.waitFor("the button is available", `!document.querySelector(%q).ariaDisabled`, button)
+	b.click(button)
+}
+
 func TestThePageIsolatesTheLeaderOfAnAttachedCluster(t *testing.T) {
 	beside(t)
 	c := startOwnCluster(t, "--allow-faults")
 	attach, url := c.attach("--config", c.settings("client"), "--allow-control")
 	b := open(t, url, 1366, 625)
-	b.elected()
+	b.until("there is a leader", hasLeader)
 	if href := eval[string](b, `location.href`); strings.Contains(href, "key") {
 		t.Errorf("the key has stayed in the address: %s", href)
 	}
 	b.waitForText("action-bar [data-step=kill]", "Isolate the leader")
-	b.click("action-bar [data-step=kill]")
+	b.pressKillButton()
 	b.until("a server is cut off", func(s state) bool { return cutDirections(s) == 4 })
 	b.waitForText("source-note .cuts", "↔")
 	b.waitForText("action-bar [data-step=kill]", "Reconnect S")
@@ -114,7 +122,7 @@ func TestAReadOnlyPageNamesTheFlagAndAsksForNoToken(t *testing.T) {
 	c := startOwnCluster(t)
 	_, url := c.attach("--config", c.settings("client"))
 	b := open(t, url, 1366, 625)
-	b.elected()
+	b.until("there is a leader", hasLeader)
 	b.click("source-note .watching")
 	b.waitForText("token-card .why", "'raftarium attach' forwards no commands unless it is started with --allow-control")
 	if eval[bool](b, `document.querySelector("token-card [name=token]").checkVisibility()`) {
@@ -126,7 +134,7 @@ func TestAReadOnlyPageNamesTheFlagAndAsksForNoToken(t *testing.T) {
 
 	_, url = c.attach("--config", c.settings("client"), "--allow-control")
 	b = open(t, url, 1366, 625)
-	b.elected()
+	b.until("there is a leader", hasLeader)
 	b.waitFor("the cut button names the servers' flag",
 		`document.querySelector("action-bar [data-step=cut]").title.includes("--allow-faults")`)
 }
@@ -135,7 +143,7 @@ func TestOtherClusterKeepsACommandThatWorksOnTheScreen(t *testing.T) {
 	a := served(t)
 	c := startOwnCluster(t)
 	b := open(t, a.url+"/?attach="+a.host(), 1366, 625)
-	b.elected()
+	b.until("there is a leader", hasLeader)
 	b.click("cluster-menu > .attach")
 	eval[any](b, `document.querySelector("connect-form [name=address]").value = %q`, c.addresses[0])
 	b.click("connect-form form .button")
@@ -154,7 +162,7 @@ func TestOtherClusterShowsServersThatNeedNoCredentials(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = other.end() })
 	b := open(t, a.url+"/?attach="+a.host(), 1366, 625)
-	b.elected()
+	b.until("there is a leader", hasLeader)
 	b.click("cluster-menu > .attach")
 	eval[any](b, `document.querySelector("connect-form [name=address]").value = %q`, other.host())
 	b.click("connect-form form .button")
@@ -167,9 +175,9 @@ func TestOtherClusterShowsServersThatNeedNoCredentials(t *testing.T) {
 
 func TestExploreReplacesAKilledServerWithTheMemoryStore(t *testing.T) {
 	b := open(t, served(t).url+"/?nodes=3&store=memory", 1366, 625)
-	b.elected()
-	b.click("action-bar [data-step=kill]")
+	b.until("there is a leader", hasLeader)
+	b.pressKillButton()
 	b.waitForText("action-bar [data-step=kill]", "Replace S")
-	b.click("action-bar [data-step=kill]")
+	b.pressKillButton()
 	b.until("a new server has joined", func(s state) bool { return len(s.Nodes) == 4 })
 }
