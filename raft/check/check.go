@@ -41,6 +41,8 @@ type Checker struct {
 	// shortest is the shortest election time-out; 0 if the source does not say.
 	shortest raft.Time
 	looked   bool // servers are only looked at: their states are old
+	// ownServers is set for Raftarium's real servers, where no event announces a replaced disk.
+	ownServers bool
 	// snapshots selects how the sameState check compares two snapshots.
 	snapshots snapshotEvidence
 
@@ -58,7 +60,7 @@ const hashicorp = "github.com/hashicorp/raft"
 func New(h trace.Header) *Checker {
 	c := &Checker{told: map[culprit]bool{}, shortest: h.ElectionMin,
 		asksFirst: h.Engine == hashicorp, looked: h.Caps&trace.Looked != 0, cover: *NewCoverage(h),
-		snapshots: snapshotEvidenceOf(h)}
+		snapshots: snapshotEvidenceOf(h), ownServers: hasOwnServers(h)}
 	for i := range h.Members {
 		c.nodeOf(h.Members[i].ID)
 	}

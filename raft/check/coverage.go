@@ -67,6 +67,11 @@ func NewViewerCoverage(h trace.Header) *Coverage {
 
 func ownEngine(h trace.Header) bool { return h.Engine == "" || h.Engine == "raftarium" }
 
+// hasOwnServers reports whether the events come from Raftarium's real servers, live or recorded.
+func hasOwnServers(h trace.Header) bool {
+	return ownEngine(h) && (h.Epoch != 0 || h.Kind == trace.Live)
+}
+
 // Limits returns the limits that apply after the last observed event.
 func (c *Coverage) Limits() Limits { return c.limits }
 

@@ -13,6 +13,17 @@ type leaderMatch struct {
 	index  raft.Index
 }
 
+// inferEmptyDisk treats a real server that starts without any state as one whose disk was replaced.
+// That happens whenever a server with the memory store restarts, and after a data directory was
+// deleted.
+func (h *harm) inferEmptyDisk(s *trace.Started, event trace.EventID) {
+	if s.Term == 0 && s.Base.Index == 0 && len(s.Runs) == 0 {
+		h.damage, h.by = trace.DamageEmpty, event
+	} else if h.damage == trace.DamageEmpty {
+		h.damage = 0
+	}
+}
+
 // diskReplaced handles a server that restarts with an empty disk or an older copy of its disk. Such
 // a server cannot be blamed for losing its term and vote, so the checker discards them. With an
 // empty disk, the server must report the loss when it starts. With an older copy, it cannot detect

@@ -11,6 +11,9 @@ import (
 // started takes a new incarnation with all that it had saved, and holds that against what was saved
 // before.
 func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
+	if c.ownServers {
+		n.harm.inferEmptyDisk(s, c.at)
+	}
 	fresh := node{id: n.id, boot: boot, armed: true, restarted: n.boot != 0 || s.Restart,
 		votes: n.votes, campaigns: n.campaigns, echoes: n.echoes, wordFrom: n.wordFrom,
 		deaf: n.deaf, term: s.Term, log: nodeLog{base: s.Base, runs: slices.Clone(s.Runs)},

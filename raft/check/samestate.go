@@ -60,7 +60,7 @@ type snapshotEvidence struct{ crc, size bool }
 // feature level that it knows, and on where it has trimmed a ledger. A custom machine must produce
 // the same bytes on every server.
 func snapshotEvidenceOf(h trace.Header) snapshotEvidence {
-	if !ownEngine(h) || h.Epoch == 0 && h.Kind != trace.Live {
+	if !hasOwnServers(h) {
 		return snapshotEvidence{crc: true, size: true}
 	}
 	return snapshotEvidence{crc: isCustomMachine(h.Machine)}

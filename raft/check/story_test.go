@@ -40,8 +40,12 @@ func three() *story {
 
 // judge folds a story and gives what was said, as "check: text".
 func (s *story) judge() (said []string, c *check.Checker) {
-	c = check.New(trace.Header{Members: []trace.Member{{ID: 1}, {ID: 2}, {ID: 3}},
+	return s.judgeWith(trace.Header{Members: []trace.Member{{ID: 1}, {ID: 2}, {ID: 3}},
 		ElectionMin: 150 * raft.Millisecond})
+}
+
+func (s *story) judgeWith(h trace.Header) (said []string, c *check.Checker) {
+	c = check.New(h)
 	for i := range s.evs {
 		for _, v := range c.Observe(&s.evs[i]) {
 			said = append(said, v.Check+": "+v.Text)
