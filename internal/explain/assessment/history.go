@@ -189,11 +189,23 @@ func (h *History) After(k uint64, ev *trace.Event, s *trace.State) {
 		h.findLoss(k, ev.At, facts.Node(s, body.Node), false)
 	case trace.Started:
 		h.findLoss(k, ev.At, facts.Node(s, ev.ID.Node), true)
-	case trace.NewHistory: // terms and indexes start again
-		h.leader = Leadership{}
+	}
+	if ev.Body.Kind() == trace.KindNewHistory || termWasLost(s, h.leader.Term) {
+		h.leader = Leadership{} // terms and indexes start again
 		h.add(k, ev.At, Episode{Kind: Election})
 	}
 	h.observeService(k, ev, s)
+}
+
+// termWasLost reports whether every server is known to be in a term before the given one, which has
+// had a leader. That means that they have all lost their data, as the memory store does.
+func termWasLost(s *trace.State, term raft.Term) bool {
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; !n.Known || n.Term >= term {
+			return false
+		}
+	}
+	return len(s.Nodes) > 0
 }
 
 // observeService records the start and the end of outages, and new leaders.
