@@ -172,7 +172,7 @@ var reasonSpecs = [...]reasonSpec{
 	WhyWouldStall: {"wouldStall",
 		"too few of the future voters have been heard from recently", ours},
 	WhyDiskFull: {"diskFull", "the disk is full", ours},
-	WhyForgot:   {"forgot", "a member may have lost data that it had saved", ""},
+	WhyForgot:   {"forgot", "a member has started with no data or with old data", ""},
 
 	WhyVoteSaved: {"voteSaved", "its vote is saved and can now be sent", ours},
 	WhyYielded:   {"yielded", "it lets another server go first", ours},

@@ -78,8 +78,8 @@ func TestWhyNobodyLeads(t *testing.T) {
 			}
 			l.each(trace.CommandKill, 1, 2, 3)
 			l.each(trace.CommandRestart, l.rest...)
-		}, world.AskLeader, 0, "No server can become leader\nAfter a disk fault some votes are " +
-			"in doubt: they count only if all members vote for the same candidate.\nS1 is " +
+		}, world.AskLeader, 0, "No server can become leader\nSome votes are in doubt, because " +
+			"data may have been lost: they count only if all members vote for the same candidate.\nS1 is " +
 			"down."},
 		{"somebody leads", 3, func(*live) {}, world.AskLeader, 0,
 			"S1 leads term 1\nIt won with the votes of S1 and S3 (2 of 3). (5.2)\nIt commits a " +

@@ -35,7 +35,8 @@ func doubtText(n *raft.Note) string {
 		return say.Textf("learns that %v has lost entries: it had acknowledged them up to %d, and "+
 			"its log ends at %d", n.Peer, n.Index, n.To)
 	case n.Why == raft.WhyForgot && n.Index == 0:
-		return "has an empty log, and cannot tell a first start from a loss of data: " + inDoubt
+		return "has an empty log, and cannot know whether it is new or has lost its data: " +
+			inDoubt
 	case n.Why == raft.WhyForgot:
 		return say.Textf("may have lost its term, its vote and all entries after %d: "+inDoubt,
 			n.Index)

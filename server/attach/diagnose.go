@@ -13,6 +13,7 @@ import (
 	"github.com/raftarium/raftarium/internal/childproc"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/web/attachpage"
 	"github.com/raftarium/raftarium/server/internal/web/relay/upstream"
 )
 
@@ -54,8 +55,8 @@ func isUnreachable(err error) bool {
 		errors.As(err, new(*net.DNSError))
 }
 
-// attachCommand returns a command line with a free port for its page, because the default port is
-// often that of the page that asks. It returns "" without arguments.
+// attachCommand returns a 'raftarium attach' command that listens on a free port, because the
+// current page often occupies the default one. If there are no arguments, it returns "".
 func attachCommand(arguments ...string) string {
 	if len(arguments) == 0 {
 		return ""
@@ -73,6 +74,10 @@ func openRaftarium(ctx context.Context, at string, notFound error) (*upstream.Cl
 	_, host, _ := strings.Cut(at, "://")
 	var flags []string
 	found := upstream.Detect(ctx, []string{at}, nil)
+	if !found.Found && attachpage.IsAt(ctx, at) {
+		return nil, raftariumError{error: errors.New(host + " is the page of another 'raftarium " +
+			"attach', not a server. Open it in a new tab, or enter the address of a server")}
+	}
 	if !found.Found {
 		at = "https://" + host
 		found = upstream.Detect(ctx, []string{at}, nil)
@@ -90,9 +95,9 @@ func openRaftarium(ctx context.Context, at string, notFound error) (*upstream.Cl
 		return nil, notFound
 	case len(flags) > 0:
 		return nil, raftariumError{errors.New("the Raftarium server at " + host + " needs a " +
-			"certificate or a token, which this page never uses for a typed address. Run this " +
-			"command in a folder with those files, such as the folder 'client' that 'raftarium " +
-			"init' creates"), append([]string{at}, flags...)}
+			"certificate or a token, and this page sends no credentials to an address entered " +
+			"here. Run this command in a folder with the files that it names, such as the folder " +
+			"'client' that 'raftarium init' creates"), append([]string{at}, flags...)}
 	}
 	cluster, err := upstream.Connect(ctx, upstream.Config{URLs: []string{at}, Typed: true})
 	if err != nil {

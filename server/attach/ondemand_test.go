@@ -35,7 +35,12 @@ func TestWhatStandsAtAnAddressIsKnown(t *testing.T) {
 	s := httptest.NewServer(a)
 	defer s.Close()
 	defer a.Close()
+	otherPage := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		http.Redirect(w, r, "/?attach="+r.Host, http.StatusFound) // as attachpage.Files does
+	}))
+	defer otherPage.Close()
 	for _, test := range []struct{ at, kind, why string }{
+		{otherPage.URL, "raftarium", "is the page of another 'raftarium attach'"},
 		{m.servers[0].URL, "etcd", ""},
 		{answering("/v1/status", `{"cluster":"5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11"}`), "raftarium",
 			"hub.Mount"},

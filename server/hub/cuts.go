@@ -69,7 +69,7 @@ func (h *Hub) takeCuts(id raft.NodeID, links []trace.LinkState, restarted bool) 
 		changes = h.cutsLostAtStart(id)
 	}
 	for _, l := range links {
-		set := trace.LinkSet{From: l.From, To: l.To, Link: l.Link}
+		set := trace.LinkSet(l)
 		set.Link.Cut = h.cuts.update(id, &set)
 		changes = append(changes, set)
 	}

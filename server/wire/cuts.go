@@ -8,7 +8,7 @@ type Direction struct {
 	To   raft.NodeID `json:"to"`
 }
 
-// CutLink is a direction in which fault injection drops all Raft messages.
+// CutLink is one direction of a link, in which fault injection drops all Raft messages.
 type CutLink struct {
 	Direction
 	// ExpiresInMillis is the remaining lifetime of an expiring cut. It is 0 for any other cut.
@@ -20,6 +20,6 @@ type CutLink struct {
 type ExpiringCutRequest struct {
 	Cut  []Direction `json:"cut,omitempty"`
 	Heal []Direction `json:"heal,omitempty"`
-	// Renew restarts the lifetime of these cuts, unless they have expired or were healed.
+	// Renew resets the time to live of these cuts, unless they have expired or were healed.
 	Renew []Direction `json:"renew,omitempty"`
 }

@@ -23,7 +23,7 @@ export function lacking({ source }, cap) {
 		return "The links of a live cluster can only be cut and healed.";
 	}
 	if (source.unowned && cap === "propose" && !["kv", "ledger"].includes(source.machine)) {
-		return "This cluster runs a custom state machine, whose writes and reads the page does not know.";
+		return "The page cannot send writes or reads, because this cluster runs a custom state machine.";
 	}
 	return source.unowned && UNOWNED[cap] || upper(source.why) || "This cluster can only be watched.";
 }

@@ -214,8 +214,10 @@ class Socket {
 		const reach = new LocalAccess(this.#url, () => opened || wait(PATIENCE));
 		// Browsers hide why a websocket failed, so mention the origin only if it can be the reason.
 		const allowed = this.#reconnects || Socket.#reached.has(this.#url) || host === globalThis.location?.host;
+		const servedByAttach = host === globalThis.location?.host && new URLSearchParams(location.search).get("attach") === host;
+		const restarted = servedByAttach ? " If you have restarted raftarium attach, open the URL that it printed." : "";
 		const none = (absent = allowed) => reach.why || `No connection to ${host}. `
-			+ (absent ? "Is a cluster running there?"
+			+ (absent ? "Is a cluster running there?" + restarted
 				: "Is a cluster running there, and does it allow this page? "
 				+ withCommand(`To watch it, start it with --allow-origin ${globalThis.location?.origin}, or attach to it from a terminal.`,
 					`raftarium attach ${host.startsWith("[") ? `"${host}"` : host} --listen 127.0.0.1:0`));

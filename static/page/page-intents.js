@@ -62,7 +62,7 @@ const own = {
 	refresh: () => board.refresh(),
 	say: ({ text }) => toast.say(text),
 	hush: ({ text }) => toast.hush(text),
-	help: () => help.toggle(),
+	help: () => help.toggle(board.view?.source.unowned),
 
 	// Scenarios
 	// A lesson keeps the engine of the run before it, but not its settings.

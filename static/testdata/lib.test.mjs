@@ -86,7 +86,7 @@ test("the public state has the public names alone", () => {
 		"violations", "receipts", "hash", "message"]);
 	assert.deepEqual(Object.keys(state.nodes[0]), ["id", "name", "role", "term", "votedFor",
 		"commitIndex", "lastApplied", "lastIndex", "snapshotIndex", "alive", "paused", "store",
-		"config", "doubtful", "diskFull"]);
+		"config", "doubtful", "diskFull", "silent"]);
 	assert.deepEqual(state.links[0], { from: 1, to: 2, cut: true, loss: 0, delayMicros: 9 });
 });
 

@@ -253,8 +253,8 @@ var (
 			})}
 		}}
 	VotesInDoubt = &Kind{name: "win.votesInDoubt", about: OfServer,
-		long: "After a disk fault some votes are in doubt: they count only if all members vote " +
-			"for the same candidate.",
+		long: "Some votes are in doubt, because data may have been lost: they count only if all " +
+			"members vote for the same candidate.",
 		holds: func(c on) bool { return c.hindered(assessment.VotesInDoubt) }}
 )
 

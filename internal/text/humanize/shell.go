@@ -13,7 +13,7 @@ const onWindows = runtime.GOOS == "windows"
 const unquoted = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+=:"
 
 // Shell joins words into a command line for this system's shell, quoting those that need it. Use
-// it for every path or other argument of the user in a printed command.
+// it for every user-supplied argument, such as a path, in a printed command.
 func Shell(words ...string) string {
 	if onWindows {
 		return join(words, quoteWindows)
@@ -50,8 +50,8 @@ func quoteWindows(word string) string {
 	return `"` + word + word[len(strings.TrimRight(word, `\`)):] + `"`
 }
 
-// ShellLines adapts a text with commands that continue on the next line after " \". The shells of
-// Windows have no common syntax for that, so there each command is joined into one line.
+// ShellLines joins backslash-continued lines on Windows, where cmd.exe and PowerShell use different
+// continuation characters. On other systems it returns the text unchanged.
 func ShellLines(text string) string {
 	if onWindows {
 		return joinLines(text)

@@ -38,7 +38,7 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 	defer r.Close()
 	fmt.Fprintf(out, "Raftarium: %s\n  %s\n", r.URL(), r.Title())
 	if o.allowControl {
-		fmt.Fprintln(out, "  anyone on this machine who has the whole address can act on the "+
+		fmt.Fprintln(out, "  anyone on this machine who has the full URL can act on the "+
 			"cluster")
 	} else {
 		fmt.Fprintln(out, "  read-only, and visible only on this machine's loopback address; to "+

@@ -116,7 +116,7 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	retainFlags(cmd, &o.retainBytes, &o.retainAge)
 	f.StringVar(&o.secretFile, "secret-file", "", "`file` with the secret that all servers share")
 	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token that clients and "+
-		"administrators must send")
+		"administrators must send (on loopback, reads and writes need none)")
 	rotationFlags(cmd, &o.readToken, &o.grace)
 	tlsFlags(cmd, &o.files, "this server's certificate `file`; enables TLS, which all servers "+
 		"must then use; needs --tls-key; 'raftarium certs' creates the files",

@@ -30,7 +30,7 @@ Add --allow-control to write and read from the page. Cutting links also needs --
 servers.
 `
 
-// serveRoot answers a browser with rootText. For other clients, / remains an unknown path.
+// serveRoot responds to browsers with rootText. Other clients get 404.
 func serveRoot(w http.ResponseWriter, r *http.Request) {
 	w.Header().Add("Vary", "Accept")
 	if r.Method != http.MethodGet && r.Method != http.MethodHead ||
@@ -44,7 +44,7 @@ func serveRoot(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(w, rootText) // the browser may have left
 }
 
-// logAttachCommand logs a command that shows the cluster on this server's machine.
+// logAttachCommand logs the 'raftarium attach' command to run on this machine to view the cluster.
 func (o *serveOptions) logAttachCommand(cfg *server.Config) {
 	target := cmp.Or(cfg.Members[cfg.ID], cfg.Joined[cfg.ID])
 	if o.files.Cert != "" {

@@ -117,6 +117,10 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 	if err = errors.Join(err, rejectDash("--config", path)); err != nil {
 		return err
 	}
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return fmt.Errorf("--config %s is a directory: name a settings file, such as %s", path,
+			filepath.Join(path, "raftarium.yaml"))
+	}
 	text, err := server.ReadText(path, maxSettingsBytes)
 	if err != nil {
 		return fmt.Errorf("--config: %w", err)

@@ -34,9 +34,9 @@ func statusCommand() *cobra.Command {
 			"One reachable member is enough, for example through a tunnel, because it forwards "+
 				"the requests to the others. If their reports do not show whether the cluster "+
 				"can commit or has caught up, the exit status is 4.",
-			"LAG is the number of the leader's log entries that a server has not persisted yet. "+
-				"DISK is the free space on its data disk. To follow what happens, use 'raftarium "+
-				"events'."),
+			"LAG is the number of the leader's log entries that a server has not confirmed to it; "+
+				"that is all of them until a new leader has reached the server. DISK is the free "+
+				"space on its data disk. To follow what happens, use 'raftarium events'."),
 		Example: `  raftarium status
   raftarium status --endpoints 10.0.0.1:7001,10.0.0.2:7001 --token-file token
   raftarium status --wait 2m

@@ -70,7 +70,7 @@ func (send Sender) call(ctx context.Context, id raft.NodeID, method, path string
 		strings.TrimSpace(string(text)))
 }
 
-// Unsupported returns the refusal of a command that no live cluster accepts.
+// Unsupported returns the error for a command that works only in the simulation.
 func Unsupported(kind trace.CommandKind) error {
 	switch kind {
 	case trace.CommandDisk, trace.CommandClock:

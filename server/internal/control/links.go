@@ -46,7 +46,7 @@ func Links(cmd *trace.Command, servers []raft.NodeID) (cut, heal []wire.Directio
 	return cut, heal, nil
 }
 
-// groupNumbers maps each server to the number of its group in a partition, counted from 1.
+// groupNumbers maps each server to its side of a network partition, numbered from 1.
 func groupNumbers(groups [][]raft.NodeID, servers []raft.NodeID) (map[raft.NodeID]int, error) {
 	numbers := map[raft.NodeID]int{}
 	for i, ids := range groups {

@@ -30,8 +30,8 @@ func NewRequest(cmd trace.Command, machine string) (*Request, error) {
 	keyPath, reads := "/v1/kv/"+pathOfKey(cmd.Key), cmd.Kind == trace.CommandRead
 	switch {
 	case !AcceptsRequests(machine):
-		return nil, errors.New("this cluster runs a custom state machine, whose writes and reads " +
-			"the page does not know")
+		return nil, errors.New("the page cannot send writes or reads, because this " +
+			"cluster runs a custom state machine")
 	case cmd.Key == "" && reads:
 		return nil, errors.New("a read needs a key")
 	case cmd.Key == "":

@@ -95,7 +95,7 @@ export function renderLines(list, lines) {
  * @param {Server} server @param {View} view
  */
 export function membership(server, { group }) {
-	const doubt = !server.doubtful ? "" : server.lastIndex === 0 ? "It cannot tell a first start from a loss of data. "
+	const doubt = !server.doubtful ? "" : server.lastIndex === 0 ? "It cannot know whether it is new or has lost its data. "
 		: "It may have lost entries that it had acknowledged. ";
 	if (server.member === false) return doubt + "It is not a member, so its entries do not count.";
 	const members = server.groupText || (server.role === "leader" ? group.text : "");

@@ -1,6 +1,6 @@
 // Identifies what is running at an address whose websocket failed to open. Browsers hide the
-// reason, so the page's own local server probes the address. That server can also attach to the
-// cluster there, unless it needs credentials.
+// reason, so the local process that serves the page probes the address. That process can also
+// attach to the cluster, unless the cluster needs credentials.
 
 import { groupOf } from "../../addresses/uri.js";
 import { withCommand } from "../../text/advice.js";

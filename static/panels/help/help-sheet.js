@@ -13,7 +13,7 @@ const SIGNS = [
 	["snapshot", "Snapshot", "a block that replaces old entries; it is sent in numbered pieces"],
 	["transfer", "Hand-over", "a bolt: the leader asks a server to replace it"],
 	["eye", "Read", "an eye: a server asks the leader which entries it must apply before it answers a read"],
-	["doubt", "In doubt", "a disk fault may have lost what it acknowledged"],
+	["doubt", "In doubt", "it may have lost data that it had acknowledged"],
 	["cut", "Network", "a dashed line is a cut"],
 ];
 
@@ -39,6 +39,13 @@ const TRIES = [
 		+ "original run. Share copies a link to it."],
 ];
 
+// Replaces TRIES for real servers that the page controls but cannot kill.
+const TRIES_UNOWNED = [
+	["Isolate the leader.", "Press the button below the picture. The others miss its heartbeats, and one of them starts an election."],
+	TRIES[1], TRIES[3],
+];
+
+const tries = list => list.map(([what, why]) => html`<li><b>${what}</b> ${why}</li>`);
 const groups = [...new Set(KEYS.map(k => k.group))];
 const row = k => html`<dt><kbd>${k.name}</kbd></dt><dd>${k.text}</dd>`;
 
@@ -50,8 +57,7 @@ class HelpSheet extends Panel {
 					<button type="button" class="button only-icon close" aria-label="Close">
 						${icon("close")}</button></header>
 				<div class="body">
-					<section><h3>Try this first</h3><ol>${TRIES.map(([what, why]) => html`
-						<li><b>${what}</b> ${why}</li>`)}</ol>
+					<section><h3>Try this first</h3><ol class="tries"></ol>
 						<h3>The signs</h3>
 						<p><b>A term is a numbered period with one leader at most.</b> Each election begins a
 							new one.</p>
@@ -75,9 +81,10 @@ class HelpSheet extends Panel {
 		dialog.addEventListener("click", e => { if (e.target === dialog) dialog.close(); });
 	}
 
-	/** toggle opens or closes it. */
-	toggle() {
+	/** toggle opens or closes it. @param {boolean} [unowned] the page cannot kill the servers */
+	toggle(unowned) {
 		const dialog = this.find("dialog");
+		fill(this.find(".tries"), html`${tries(unowned ? TRIES_UNOWNED : TRIES)}`);
 		if (dialog.open) dialog.close();
 		else dialog.showModal();
 	}

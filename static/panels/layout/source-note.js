@@ -34,7 +34,7 @@ class SourceNote extends Panel {
 		const failover = live ? view.story.failover : "", command = terminalCommand(view);
 		const cuts = live ? cutLinks(view) : "", controls = caps.includes("control");
 		const shown = { ".failover": failover, code: command, ".cuts": cuts, ".expiry": cuts && controls,
-			".real": live && (looked || !failover && (caps.includes("kill") || controls)), ".rec": uri.startsWith("rec:"),
+			".real": live && (looked || !failover && (caps.includes("kill") || controls && !cuts)), ".rec": uri.startsWith("rec:"),
 			".rules": rules && page.rules && rules !== page.rules, ".watching": live && !looked && caps.length === 0 };
 		this.showOnly(shown);
 		setAttr(this, "hidden", !Object.values(shown).some(Boolean));

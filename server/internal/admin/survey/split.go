@@ -57,8 +57,8 @@ func (c *collector) poll(ctx context.Context, group string) []wire.Metadata {
 	return statuses
 }
 
-// checkHistories returns evidence of two histories in any group other than the first. It also adds
-// the cuts in those groups to the survey, because they are in the same statuses.
+// checkHistories returns an error if servers have divergent histories in any Raft group other than
+// the first. It also records those groups' cut links, which arrive in the same status responses.
 func (o *otherGroups) checkHistories(ctx context.Context, first *Survey) error {
 	for _, address := range first.addresses {
 		_ = o.discover(ctx, first.Pool, address) // a failed request is no evidence

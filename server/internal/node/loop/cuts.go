@@ -76,7 +76,8 @@ func (c *cutSets) active(self raft.NodeID, now time.Time) (cuts []wire.CutLink) 
 // Cuts returns the permanent and the expiring cuts of this node.
 func (n *Node) Cuts() []wire.CutLink { return n.cuts.active(n.id, time.Now()) }
 
-// SetCut replaces the permanent cuts. It returns false if the loop stops or done is closed first.
+// SetCut replaces the permanent cuts. It returns false if the event loop stops, or done is closed,
+// before the change is applied.
 func (n *Node) SetCut(done <-chan struct{}, c *wire.Cut) bool {
 	return n.Do(done, func(now raft.Time) {
 		n.cuts.mu.Lock()
@@ -86,8 +87,7 @@ func (n *Node) SetCut(done <-chan struct{}, c *wire.Cut) bool {
 	})
 }
 
-// UpdateExpiringCuts adds, removes and renews expiring cuts. It returns false if the loop stops or
-// done is closed first.
+// UpdateExpiringCuts adds, removes and renews expiring cuts. Its result is like that of SetCut.
 func (n *Node) UpdateExpiringCuts(done <-chan struct{}, r *wire.ExpiringCutRequest) bool {
 	return n.Do(done, func(now raft.Time) {
 		n.cuts.update(n.id, r, time.Now())

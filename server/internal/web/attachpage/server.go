@@ -77,3 +77,19 @@ func Files(w http.ResponseWriter, r *http.Request) {
 	}
 	static.Handler().ServeHTTP(w, r)
 }
+
+// IsAt reports whether a Server responds at a URL. It recognises the redirect of Files.
+func IsAt(ctx context.Context, url string) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return false
+	}
+	resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
+	if err != nil {
+		return false
+	}
+	defer resp.Body.Close()
+	return resp.Header.Get("Location") == "/?attach="+req.URL.Host
+}

@@ -223,7 +223,7 @@ func TestNoLinkIsCutUnlessAllServersLetCutsExpire(t *testing.T) {
 	})
 	_, b := control(t, servers[:2], "/v1/watch")
 	cut := trace.Command{Kind: trace.CommandCut, From: 1, To: 2}
-	b.wantRefusal(cut, "until S3 has confirmed")
+	b.wantRefusal(cut, "S3 has not confirmed")
 
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: servers[2].Addr().String()})
 	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {}
@@ -236,11 +236,29 @@ func TestNoLinkIsCutUnlessAllServersLetCutsExpire(t *testing.T) {
 		return err
 	}
 	old.Store(proxy)
-	b.until("the header names the old server", func() bool { return strings.Contains(b.Header().Why, "S3 is too old") })
-	b.wantRefusal(cut, "S3 is too old")
+	b.until("the header names the old server", func() bool { return strings.Contains(b.Header().Why, "S3 runs a version without") })
+	b.wantRefusal(cut, "S3 runs a version without")
 	if cutsAt(servers) != 0 {
 		t.Error("a link was cut")
 	}
+}
+
+// A restart clears a server's cuts. If they were not restored, a rolling restart would heal them.
+func TestACutIsRestoredOnAServerThatHasLostIt(t *testing.T) {
+	t.Parallel()
+	servers := startServers(t, 3, hub.Mount, withFaults)
+	_, b := control(t, servers, "/v1/watch")
+	b.act(trace.Command{Kind: trace.CommandCut, From: 1, To: 2})
+	want := len(servers[1].Metadata().Cuts)
+	if want == 0 {
+		t.Fatal("S2 has no cut")
+	}
+	status := apitest.New(t).Must("POST", fmt.Sprintf("http://%v/v1/admin/expiring-cut", servers[1].Addr()),
+		`{"heal":[{"from":1,"to":2},{"from":2,"to":1}]}`, "Authorization", "Bearer "+token)
+	if strings.Contains(status.Body, "expiresInMillis") {
+		t.Fatalf("S2 still has a cut: %s", status.Body)
+	}
+	b.until("S2 has the cut again", func() bool { return len(servers[1].Metadata().Cuts) == want })
 }
 
 func TestHealKeepsOtherCutsAndOtherGroups(t *testing.T) {
@@ -280,7 +298,7 @@ func TestCommandsNeedTheKeyAndTheOwnPage(t *testing.T) {
 	for _, presented := range []string{"", "wrong", key[1:], token, readToken} {
 		b := connect(t, r, "/v1/watch", presented, nil)
 		b.awaitLeader(0)
-		b.wantRefusal(write, "open the whole address")
+		b.wantRefusal(write, "open the full URL")
 		if h := b.Header(); h.Caps != 0 || !denial.NeedsControl(h.Why) || bytes.Contains(b.raw, []byte(key)) {
 			t.Errorf("with the key %q, the header is %+v, or the key was sent", presented, h)
 		}

@@ -24,7 +24,7 @@ type Config struct {
 	Token     string
 	TokenFile string // the source of Token, which is read again when the cluster rejects it
 	Access    attach.Access
-	// AllowControl lets the page at URL send commands. Token must be the full token.
+	// AllowControl lets the page at URL send commands. Token must not be the read-only token.
 	AllowControl bool
 }
 

@@ -24,7 +24,7 @@ func (c *Cluster) readOnlyReason(key string) string {
 		return "'raftarium attach' forwards no commands unless it is started with " +
 			"--allow-control; cuts, elections and snapshots also need --allow-faults on the servers"
 	case subtle.ConstantTimeCompare([]byte(key), []byte(c.key)) != 1:
-		return "to act on this cluster, open the whole address that 'raftarium attach' printed " +
+		return "to act on this cluster, open the full URL that 'raftarium attach' printed " +
 			"when it was started with --allow-control"
 	}
 	return ""

@@ -43,7 +43,7 @@ type Config struct {
 	// Typed is set for an address that was typed into the page. Members on other hosts are then not
 	// contacted.
 	Typed bool
-	// AllowControl lets viewers with the key send commands. Token must be the full token.
+	// AllowControl lets viewers with the key send commands. Token must not be the read-only token.
 	AllowControl bool
 	// Print receives status lines for the terminal. It may be nil.
 	Print func(line string)

@@ -38,8 +38,7 @@ type controller struct {
 	own          []wire.Direction // the expiring cuts that this controller has made and renews
 }
 
-// permissions are the commands that a viewer may send, and the reason why faults are not among
-// them.
+// permissions lists the commands that a viewer may send and, if links cannot be cut, the reason.
 type permissions struct {
 	caps trace.Caps
 	why  string

@@ -44,11 +44,11 @@ func (g *controller) checkCutsExpire(s *servers) error {
 	for _, id := range s.members {
 		switch allows, responded := g.allowsFaults[id]; {
 		case !responded:
-			return fmt.Errorf("no link is cut until %v has confirmed that its cuts expire; start "+
-				"it with --allow-faults, and check that this machine can reach it", id)
+			return fmt.Errorf("cannot cut links: %v has not confirmed that it supports expiring "+
+				"cuts; start it with --allow-faults, and check that this machine can reach it", id)
 		case allows == nil:
-			return fmt.Errorf("%v is too old for cuts that expire; upgrade it, and start it with "+
-				"--allow-faults", id)
+			return fmt.Errorf("%v runs a version without expiring cuts; upgrade it, and start it "+
+				"with --allow-faults", id)
 		}
 	}
 	return nil
@@ -71,7 +71,8 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 	} else if kept := intersect(heal, s.cuts(false)); len(kept) > 0 &&
 		len(intersect(heal, slices.Concat(active, g.own))) == 0 {
 		return fmt.Errorf("these cuts were not made from the page, so it does not heal them: %s; "+
-			"post {} to /v1/admin/cut on the servers that have them", survey.FormatLinks(kept))
+			"POST an empty JSON object to /v1/admin/cut on each server that has them",
+			survey.FormatLinks(kept))
 	}
 	g.own = without(g.own, heal)
 	if err := s.postCuts(ctx, wire.ExpiringCutRequest{Cut: cut, Heal: heal}); err != nil {
@@ -82,15 +83,20 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 		return err
 	}
 	g.own = append(without(g.own, cut), cut...)
+	g.printCuts()
+	return nil
+}
+
+// printCuts lists this controller's cuts in the terminal.
+func (g *controller) printCuts() {
 	line := "links cut from the page: " + cmp.Or(survey.FormatLinks(g.own), "none")
 	if g.group != "" {
 		line = "group " + g.group + ": " + line
 	}
 	g.cluster.print(line)
-	return nil
 }
 
-// checkAnyEndResponds returns an error if no server could apply any of the cuts.
+// checkAnyEndResponds returns an error if none of the servers on the given links responds.
 func (s *servers) checkAnyEndResponds(cuts []wire.Direction) error {
 	for _, d := range cuts {
 		if s.responding[d.From] != nil || s.responding[d.To] != nil {
@@ -100,17 +106,43 @@ func (s *servers) checkAnyEndResponds(cuts []wire.Direction) error {
 	return errors.New("neither end of this link is responding")
 }
 
-// renewCuts renews the cuts that this controller has made. It forgets those that have ended at both
-// ends, so that it does not renew a later cut by another process. The caller must hold g.mu.
+// renewCuts renews the cuts that this controller has made, and gives them again to a server that
+// has lost them in a restart. It forgets those that have ended at both ends, so that it does not
+// renew a later cut by another process. The caller must hold g.mu.
 func (g *controller) renewCuts(ctx context.Context, s *servers) {
-	active := s.cuts(true)
-	g.own = slices.DeleteFunc(g.own, func(d wire.Direction) bool {
-		return s.responding[d.From] != nil && s.responding[d.To] != nil &&
-			!slices.Contains(active, d)
-	})
-	if len(g.own) > 0 {
-		_ = s.postCuts(ctx, wire.ExpiringCutRequest{Renew: g.own}) // the next poll tries again
+	var request wire.ExpiringCutRequest
+	for _, d := range g.own {
+		switch responding, cutting := s.countEnds(d); {
+		case cutting == 0 && responding == 2:
+			continue
+		case cutting == 1 && responding == 2:
+			request.Cut = append(request.Cut, d)
+		}
+		request.Renew = append(request.Renew, d)
 	}
+	if len(request.Renew) < len(g.own) {
+		g.own = request.Renew
+		g.printCuts()
+	}
+	if len(g.own) > 0 {
+		_ = s.postCuts(ctx, request) // the next poll tries again
+	}
+}
+
+// countEnds returns how many of a link's two servers have responded, and how many of those have it
+// among their expiring cuts.
+func (s *servers) countEnds(d wire.Direction) (responding, cutting int) {
+	for _, id := range []raft.NodeID{d.From, d.To} {
+		if v := s.responding[id]; v != nil {
+			responding++
+			if slices.ContainsFunc(v.Cuts, func(c wire.CutLink) bool {
+				return c.Direction == d && c.ExpiresInMillis > 0
+			}) {
+				cutting++
+			}
+		}
+	}
+	return responding, cutting
 }
 
 // close heals the cuts that this controller has made. Those that it cannot heal expire.

@@ -1,9 +1,10 @@
 package upstream
 
-// The web UI makes a receipt from two events: Invoked, when a write or read is sent, and Returned,
-// when its response has arrived. This file merges them into the relayed stream. That stream has the
-// clocks of other machines, so times alone do not give the right order. The invocation is therefore
-// never placed after the server's report of the request, and a success not before its answer.
+// The web UI shows the result of a write or a read as a receipt, which it builds from two events:
+// Invoked, when the request is sent, and Returned, when its response has arrived. This file merges
+// them into the relayed stream. Relayed events are timestamped by other machines, so timestamps
+// alone cannot order them. Invoked is therefore placed before the server's Requested event, and a
+// successful Returned after the server's Answered event.
 
 import (
 	"slices"
