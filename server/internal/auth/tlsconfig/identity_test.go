@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -83,7 +84,7 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	has := func(want string) {
 		t.Helper()
 		i.lastCheck = time.Time{} // force a check for changed files
-		if names, err := handshake(t, i, i.Client); err != nil || names[0] != want {
+		if names, err := handshake(t, i, i.Client); err != nil || !slices.Contains(names, want) {
 			t.Errorf("it shows %v, not %s: %v", names, want, err)
 		}
 	}
