@@ -181,7 +181,7 @@ func TestAnyNodeShowsTheWholeCluster(t *testing.T) {
 		leader = v.whole(0)
 		h := v.remote.Header()
 		if h.Title != fmt.Sprintf("seen from S%d", node) || h.Caps != 0 ||
-			!strings.Contains(h.Why, "can only be watched") || h.Members[2].Address != s.addrs[2] {
+			!strings.Contains(h.Why, "can only watch") || h.Members[2].Address != s.addrs[2] {
 			t.Errorf("the header of S%d is %+v", node, h)
 		}
 	}
