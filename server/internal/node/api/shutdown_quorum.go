@@ -16,6 +16,10 @@ import (
 
 var errNoQuorum = errors.New("this server is shutting down, and is not connected to a quorum")
 
+// attemptGrace is how long an attempt that is in progress may continue after WatchQuorum has given
+// up. A follower is about to refuse it, and interrupting it would make its outcome unknown.
+const attemptGrace = 100 * time.Millisecond
+
 // quorumPeriod lasts until WatchQuorum gives up on the quorum, and cancels ctx.
 type quorumPeriod struct {
 	ctx    context.Context
@@ -50,11 +54,15 @@ func (s *Service) withQuorum(ctx context.Context, try func(context.Context) erro
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	period := s.quorum.Load().ctx
-	if period.Err() != nil {
-		cancel(errNoQuorum) // AfterFunc is asynchronous, and the request must not be submitted
-	}
-	defer context.AfterFunc(period, func() { cancel(errNoQuorum) })()
-	err := s.withLeader(ctx, try)
+	defer context.AfterFunc(period, func() {
+		time.AfterFunc(attemptGrace, func() { cancel(errNoQuorum) })
+	})()
+	err := s.withLeader(ctx, func(ctx context.Context) error {
+		if period.Err() != nil {
+			cancel(errNoQuorum) // no further attempt may be submitted
+		}
+		return try(ctx)
+	})
 	if err == nil || context.Cause(ctx) != errNoQuorum {
 		return err
 	}
