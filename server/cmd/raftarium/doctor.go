@@ -48,7 +48,9 @@ func doctorCommand() *cobra.Command {
   raftarium doctor d2 --moved`,
 		Args: oneArg("a data directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if !r.asLearner && (r.id != 0 || r.cluster != "") {
+			// A settings file or the environment may hold these two for other commands.
+			if !r.asLearner && (r.id != 0 && settingSource(cmd, "id") == "" ||
+				r.cluster != "" && settingSource(cmd, "cluster") == "") {
 				return exit.Invalid(errors.New("--id and --cluster need --as-learner"))
 			}
 			if r.asLearner && r.moved {

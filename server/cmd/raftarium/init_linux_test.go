@@ -120,6 +120,23 @@ func TestPathsAreRelativeToTheSettingsFileOnlyOnRequest(t *testing.T) {
 	}
 }
 
+func TestDoctorAcceptsTheSettingsOfAServer(t *testing.T) {
+	dir := t.TempDir()
+	mustCall(t, "init", dir)
+	settings := filepath.Join(dir, "s1", "raftarium.yaml")
+	out, _, err := call("doctor", t.TempDir(), "--config", settings)
+	if err != nil && strings.Contains(err.Error(), "need --as-learner") {
+		t.Errorf("the file's id and cluster were taken for doctor's flags: %v\n%s", err, out)
+	}
+	if _, _, err := call("doctor", filepath.Join(dir, "s1"), "--config", settings, "--id", "4"); err == nil ||
+		!strings.Contains(err.Error(), "need --as-learner") {
+		t.Errorf("--id on the command line: %v", err)
+	}
+	if _, _, err := call("serve", "--config", dir); err == nil || !strings.Contains(err.Error(), "raftarium.yaml") {
+		t.Errorf("--config with a directory: %v", err)
+	}
+}
+
 // startInitialized creates a cluster, moves each folder to a directory of its own, and starts the
 // servers. It returns them with their addresses and the settings file for clients.
 func startInitialized(t *testing.T, flags ...string) (servers []*limited, addresses []string, client string) {
