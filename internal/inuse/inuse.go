@@ -5,8 +5,8 @@
 // Virus scanners, indexers and backup programs open new files at any time, usually for less than a
 // second. On other systems this happens only on a mounted Windows share.
 //
-// Package robustio of the go command does the same, but cannot open a file, and gives up after two
-// seconds, which is too early for a server.
+// The go command's package robustio also retries, but it cannot open files, and its timeout of two
+// seconds is too short for a server.
 package inuse
 
 import (

@@ -44,13 +44,14 @@ func (c cutReports) isCut(from, to raft.NodeID) bool {
 		c[cutReport{trace.Supervisor, from, to}]
 }
 
-// forget drops the reports of a server. Its links are still shown as cut until another report
-// decides, because the server may only be unreachable.
+// forget drops the reports of a server. Its links are still shown as cut until the next report
+// about them, because the server may only be unreachable.
 func (c cutReports) forget(id raft.NodeID) {
 	maps.DeleteFunc(c, func(r cutReport, _ bool) bool { return r.by == id })
 }
 
-// cutsLostAtStart returns the changes of the links when a server starts, which ends its own cuts.
+// cutsLostAtStart returns the link changes that result from a server's restart, which clears its
+// cuts.
 func (h *Hub) cutsLostAtStart(id raft.NodeID) (healed []trace.LinkSet) {
 	h.cuts.forget(id)
 	for _, l := range h.state.Links {

@@ -4,7 +4,7 @@ import { upper } from "../text/format.js";
 
 const NOT_OWNED = "The page cannot kill, pause, restart or wipe these servers; do that from a shell.";
 
-/** What no flag enables on servers that `raftarium run` did not start. @type {Record<string, string>} */
+/** Refusals for commands that work only under `raftarium run`. @type {Record<string, string>} */
 const UNOWNED = { kill: NOT_OWNED, pause: NOT_OWNED,
 	change: "The page cannot change the members of this cluster; use 'raftarium members'." };
 

@@ -9,7 +9,7 @@ import (
 
 const onWindows = runtime.GOOS == "windows"
 
-// unquoted has the characters that need no quotes in any supported shell.
+// unquoted lists the characters that are safe without quotes in every supported shell.
 const unquoted = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+=:"
 
 // Shell joins words into a command line for this system's shell, quoting those that need it. Use

@@ -92,7 +92,7 @@ func (p *prefix) run(t *testing.T, words ...string) string {
 	return string(out)
 }
 
-// runInConsole is like run for a Windows program, and gives it a console.
+// runInConsole runs a Windows program in a pseudo-terminal, which Wine presents as a console.
 func (p *prefix) runInConsole(t *testing.T, words ...string) string {
 	t.Helper()
 	return p.run(t, "script", "-qec", "stty cols 200 rows 50; wine "+humanize.Shell(words...), os.DevNull)

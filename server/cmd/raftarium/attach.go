@@ -88,7 +88,7 @@ func (o *attachOptions) command() *cobra.Command {
 	return cmd
 }
 
-// attach finds out which kind of cluster the command line means, and shows it.
+// attach detects which kind of cluster the command line refers to, and serves the web UI for it.
 func (o *attachOptions) attach(cmd *cobra.Command, args []string) error {
 	err := o.check()
 	p, planErr := o.plan(cmd, args, os.Getenv)

@@ -54,8 +54,8 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 // offeredKey is the annotation of --endpoints in which offerEndpoints stores a source and a value.
 const offeredKey = "raftarium-offered"
 
-// offerEndpoints records the endpoints in the settings file for attach, whose flag of that name is
-// etcdctl's and must not be set from there.
+// offerEndpoints saves the settings file's endpoints as a fallback for attach. They cannot be
+// assigned to its --endpoints flag, which has etcdctl's meaning.
 func offerEndpoints(cmd *cobra.Command, source, value string) {
 	_ = cmd.Flags().SetAnnotation("endpoints", offeredKey, []string{source, value}) // may not exist
 }

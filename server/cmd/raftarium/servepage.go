@@ -1,6 +1,7 @@
 package main
 
-// A server does not serve the web UI. This file tells its users how to get the page.
+// 'raftarium serve' does not serve the web UI. This file contains the log line and the page at /
+// that direct users to 'raftarium attach' instead.
 
 import (
 	"cmp"

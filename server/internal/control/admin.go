@@ -21,7 +21,7 @@ import (
 // TransferPath is the route for a leadership transfer, whose body is a wire.TransferRequest.
 const TransferPath = "/v1/admin/transfer"
 
-// refusalWait is how long a slow command waits for a refusal before it counts as accepted.
+// refusalWait is how long Start waits for a slow command to fail before treating it as accepted.
 const refusalWait = 500 * time.Millisecond
 
 // Campaign makes a server start an election.

@@ -63,7 +63,8 @@ func groupNumbers(groups [][]raft.NodeID, servers []raft.NodeID) (map[raft.NodeI
 	return numbers, nil
 }
 
-// Unknown returns the error for a command that names none of the servers, whose IDs are sorted.
+// Unknown returns the error for a command that names a server outside the cluster. The error lists
+// servers, which must be sorted.
 func Unknown(id raft.NodeID, servers []raft.NodeID) error {
 	names := make([]string, len(servers))
 	for i, server := range servers {

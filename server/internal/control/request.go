@@ -46,10 +46,11 @@ func NewRequest(cmd trace.Command, machine string) (*Request, error) {
 	return &Request{cmd, http.MethodPut, keyPath, cmd.Value}, nil
 }
 
-// AcceptsRequests reports whether a state machine is a built-in one, to which a viewer can write.
+// AcceptsRequests reports whether viewers can write to and read from the named state machine. Only
+// the built-in machines support that.
 func AcceptsRequests(machine string) bool { return machine == "kv" || machine == "ledger" }
 
-// CheckWaiting returns an error if another request must be refused because so many are waiting.
+// CheckWaiting returns an error if the number of pending requests has reached maxWaiting.
 func CheckWaiting(waiting int) error {
 	if waiting >= maxWaiting {
 		return fmt.Errorf("%d requests are already waiting for answers; try again later", waiting)

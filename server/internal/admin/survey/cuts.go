@@ -16,8 +16,8 @@ type Cut struct {
 	Group string `json:"group,omitempty"` // empty for the surveyed group
 }
 
-// cutsIn returns the cuts that the statuses of one group report. Both ends may report a cut. It is
-// listed once, with the time at which it ends at both.
+// cutsIn returns the cuts that the statuses of one group report. A cut that both ends report is
+// listed once, with the later of the two expiry times.
 func cutsIn(group string, statuses []wire.Metadata) (cuts []Cut) {
 	var links []wire.CutLink
 	for i := range statuses {
@@ -35,7 +35,8 @@ func cutsIn(group string, statuses []wire.Metadata) (cuts []Cut) {
 	return cuts
 }
 
-// CutsOf returns the cuts in a server's status, also if it runs release 0.7 or earlier.
+// CutsOf returns the cuts in a server's status. For release 0.7 and earlier, which do not report
+// Metadata.Cuts, it converts Metadata.Cut.
 func CutsOf(status *wire.Metadata) (cuts []wire.CutLink) {
 	if status.Cuts != nil || status.Cut == nil {
 		return status.Cuts

@@ -78,7 +78,7 @@ func Files(w http.ResponseWriter, r *http.Request) {
 	static.Handler().ServeHTTP(w, r)
 }
 
-// IsAt reports whether a Server responds at a URL. It recognises the redirect of Files.
+// IsAt reports whether a Server responds at a URL. It recognizes the redirect that Files sends.
 func IsAt(ctx context.Context, url string) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()

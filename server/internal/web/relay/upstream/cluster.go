@@ -43,7 +43,8 @@ type Config struct {
 	// Typed is set for an address that was typed into the page. Members on other hosts are then not
 	// contacted.
 	Typed bool
-	// AllowControl lets viewers with the key send commands. Token must not be the read-only token.
+	// AllowControl accepts commands from viewers that present the access key (see Cluster.Key).
+	// Token must not be the read-only token.
 	AllowControl bool
 	// Print receives status lines for the terminal. It may be nil.
 	Print func(line string)

@@ -106,9 +106,9 @@ func (s *servers) checkAnyEndResponds(cuts []wire.Direction) error {
 	return errors.New("neither end of this link is responding")
 }
 
-// renewCuts renews the cuts that this controller has made, and gives them again to a server that
-// has lost them in a restart. It forgets those that have ended at both ends, so that it does not
-// renew a later cut by another process. The caller must hold g.mu.
+// renewCuts renews the cuts that this controller has made, and restores them on a server that has
+// restarted. It drops those that have ended at both ends, so that it does not renew a later cut by
+// another process. The caller must hold g.mu.
 func (g *controller) renewCuts(ctx context.Context, s *servers) {
 	var request wire.ExpiringCutRequest
 	for _, d := range g.own {

@@ -20,8 +20,8 @@ const (
 	streamDelay = 20 * raft.Millisecond
 	// sameClock is the largest difference at which this machine's clock counts as the hub's.
 	sameClock = 20 * raft.Millisecond
-	// answerWait is how long a success waits for the server's answer, which may have been sampled
-	// out.
+	// answerWait is how long a successful result is held back for the server's Answered event,
+	// which sampling may have dropped.
 	answerWait = 200 * raft.Millisecond
 )
 
@@ -44,8 +44,9 @@ type request struct {
 // requests holds the unfinished requests of one viewer, oldest first.
 type requests []*request
 
-// streamTime estimates the current time of a stream that reached a time a while ago. local is the
-// same moment by this machine's clock, which is more exact if the hub shares it.
+// streamTime estimates the current time of the stream, from the time that it last reported and the
+// time that has elapsed since. local is the same moment by this machine's clock, which is more
+// exact if the hub uses the same clock.
 func streamTime(reached raft.Time, ago time.Duration, local raft.Time) raft.Time {
 	estimate := reached + streamDelay + raft.Time(ago.Microseconds())
 	if local > estimate-sameClock && local < estimate+sameClock {
