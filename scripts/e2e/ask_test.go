@@ -100,15 +100,8 @@ func TestAnAnswerPlaysAndLeadsToExploreInASite(t *testing.T) {
 		t.Error("before Play, the page has loaded a file from outside ask/")
 	}
 	b.click(".play")
-	reached := func(step string) func() bool {
-		return func() bool {
-			// The frame has a clock of its own.
-			eval[any](b, `document.querySelector("iframe").contentWindow.testClock?.step(10)`)
-			return eval[string](b, shownStep) == step
-		}
-	}
-	b.eventually("the run starts at its first step", reached("1"))
-	b.eventually("the run reaches its last step", reached("3"))
+	b.waitFor("the run starts at its first step", shownStep+` === "1"`)
+	b.waitFor("the run reaches its last step", shownStep+` === "3"`)
 	b.click(`[name=step][value="2"]`)
 	b.waitFor("the still picture is back", `!document.querySelector("iframe")`)
 	eval[any](b, `document.querySelector(".play").focus()`)

@@ -170,11 +170,17 @@
 		e.signal.addEventListener("abort", () => pending.delete(navigation));
 	});
 
+	// A new iframe holds an empty document, which counts as complete, until the response for its src
+	// arrives. A lazy iframe is not waited for, because it may never come into view and load.
+	const awaitsDocument = iframe => iframe.src.startsWith("http") && iframe.loading !== "lazy"
+		&& iframe.contentDocument?.URL === "about:blank";
+
 	// Steps. Only the top window's clock is stepped, and it advances the clocks of its frames.
 
 	const clocks = () => Array.from(window.frames).flatMap(frame => frame.testClock?.clocks() ?? [])
 		.concat(window.testClock);
-	const busy = () => pending.size > 0 || document.readyState !== "complete";
+	const busy = () => pending.size > 0 || document.readyState !== "complete"
+		|| [...document.querySelectorAll("iframe")].some(awaitsDocument);
 	const anyBusy = () => clocks().some(clock => clock.busy());
 	const inRealTime = () => clocks().some(clock => clock.sockets.size > 0);
 	const sleep = millis => new Promise(done => realTimeout(done, millis));

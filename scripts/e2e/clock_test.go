@@ -3,8 +3,11 @@ package e2e
 import (
 	_ "embed"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 )
@@ -93,6 +96,26 @@ func TestTheSpeedOfTheMachineDoesNotChangeWhatThePageShows(t *testing.T) {
 	}
 	if s := fast.state(); s.Time-start < 500_000 || s.Nodes[1].Alive {
 		t.Errorf("after ten steps the run has advanced by %d us, and S2 is %+v", s.Time-start, s.Nodes[1])
+	}
+}
+
+// TestAStepWaitsForTheDocumentOfANewIframe serves an iframe's document slowly. The steps that follow
+// the iframe's creation must apply to that document, and not to the empty one that it replaces.
+func TestAStepWaitsForTheDocumentOfANewIframe(t *testing.T) {
+	beside(t)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, "<!doctype html>")
+		if r.URL.Path == "/slow" {
+			sleep(r.Context(), 500*time.Millisecond)
+			fmt.Fprint(w, "<script>var ticks = 0; setInterval(() => ticks++, 100)</script>")
+		}
+	}))
+	t.Cleanup(server.Close)
+	b := open(t, server.URL, 400, 300)
+	eval[any](b, `document.body.innerHTML = '<iframe src="/slow"></iframe>'`)
+	b.longStep(3)
+	if got := eval[string](b, `String(frames[0].ticks)`); got != "3" {
+		t.Errorf("after 300 ms the iframe has counted %s ticks, want 3", got)
 	}
 }
 
