@@ -72,7 +72,7 @@ missing() {
 # from_conda installs, from conda-forge, the given programs that Debian 12 lacks or has in too old a
 # version.
 from_conda() {
-	local program names=() verb=create
+	local program names=()
 	for program in "$@"; do
 		case $program in
 		actionlint | geckodriver) names+=("$program") ;;
@@ -85,8 +85,10 @@ from_conda() {
 	done
 	if [ ${#names[@]} = 0 ] || ! command -v micromamba >/dev/null; then return 0; fi
 	echo "installing ${names[*]} from conda-forge in $tools"
-	[ ! -d "$tools/conda-meta" ] || verb=install
-	micromamba $verb -q -y -p "$tools" -c conda-forge "${names[@]}" >/dev/null
+	# The directory may already hold other programs, such as etcd. micromamba accepts an existing
+	# directory only if it contains conda-meta.
+	mkdir -p "$tools/conda-meta"
+	micromamba install -q -y -p "$tools" -c conda-forge "${names[@]}" >/dev/null
 }
 
 # unpack_promtool extracts promtool from its Debian package without installing the package, because
