@@ -8,7 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// No event announces that a real server has lost its store. It may come back empty, if it says so.
+// No event announces that a real server has lost its data. The checker accepts a restart with an
+// empty store only if the server reports that it is in doubt.
 func TestARealServerMayRestartEmptyIfItIsInDoubt(t *testing.T) {
 	members := []raft.NodeID{1, 2, 3}
 	empty := trace.Started{Members: members}

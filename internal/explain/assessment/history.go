@@ -197,8 +197,8 @@ func (h *History) After(k uint64, ev *trace.Event, s *trace.State) {
 	h.observeService(k, ev, s)
 }
 
-// termWasLost reports whether every server is known to be in a term before the given one, which has
-// had a leader. That means that they have all lost their data, as the memory store does.
+// termWasLost reports whether every server is known to be in a lower term than that of an earlier
+// leader. This happens only if all servers have lost their data, for example with the memory store.
 func termWasLost(s *trace.State, term raft.Term) bool {
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; !n.Known || n.Term >= term {

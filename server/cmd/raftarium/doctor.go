@@ -48,7 +48,8 @@ func doctorCommand() *cobra.Command {
   raftarium doctor d2 --moved`,
 		Args: oneArg("a data directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			// A settings file or the environment may hold these two for other commands.
+			// Ignore an id or a cluster from a settings file or the environment, because those are
+			// shared with other commands, such as serve.
 			if !r.asLearner && (r.id != 0 && settingSource(cmd, "id") == "" ||
 				r.cluster != "" && settingSource(cmd, "cluster") == "") {
 				return exit.Invalid(errors.New("--id and --cluster need --as-learner"))

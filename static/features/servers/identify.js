@@ -11,8 +11,8 @@ const TIMEOUT_MILLIS = 8000;
  * identifyServer returns either a websocket URL that shows the cluster at that address, or the
  * reason why there is none. Both are empty if the probe is unavailable.
  * @param {string} socket the websocket URL that failed to open
- * @returns {Promise<{socket: string, why: string, probed?: boolean}>} probed without a reason means that
- * nothing responds there
+ * @returns {Promise<{socket: string, why: string, probed?: boolean}>} probed is set if the probe ran; if why
+ * is empty too, nothing responds at the address
  */
 export async function identifyServer(socket) {
 	const unknown = { socket: "", why: "" };

@@ -48,7 +48,7 @@ class TokenCard extends Card {
 		this.#show(uri, "Enter a token", why, "It stays in this tab. The read-only token is enough.");
 	}
 
-	// Without a hint, no token would help, so the card only explains.
+	// An empty hint means that no token would help. The card then hides the token field and shows only the reason.
 	#show(uri, title, why, hint) {
 		this.#address = uri.split("#")[0];
 		setText(this.find("h2"), title);

@@ -34,7 +34,7 @@ class ConnectForm extends Panel {
 		this.find("[name=address]").value = inGroup(uri, "first").split("#")[0].replace(/^ws:\/\//, "");
 	}
 
-	/** ask opens the menu with the focus in the field. */
+	/** ask opens the Cluster menu and focuses the address field. */
 	ask() {
 		/** @type {HTMLElement} */ (this.closest(".drop-down")).togglePopover(true);
 		this.find("[name=address]").focus();

@@ -23,7 +23,6 @@ import (
 
 // Authority is a certificate authority (CA), stored in the files ca.crt and ca.key.
 type Authority struct {
-	dir  string
 	cert *x509.Certificate
 	key  any
 }
@@ -46,7 +45,7 @@ func OpenAuthority(dir string) (a *Authority, created bool, err error) {
 		if err := checkDates("the authority", pair.Leaf); err != nil {
 			return nil, false, fmt.Errorf("%s: %w in another directory", files.Cert, err)
 		}
-		return &Authority{dir, pair.Leaf, pair.PrivateKey}, false, nil
+		return &Authority{pair.Leaf, pair.PrivateKey}, false, nil
 	}
 	unusable := err
 	_, missing := os.Stat(files.Key)
@@ -58,7 +57,7 @@ func OpenAuthority(dir string) (a *Authority, created bool, err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, false, err
 	}
-	a = &Authority{dir: dir}
+	a = &Authority{}
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: "Raftarium authority"},
 		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign, IsCA: true,
 		BasicConstraintsValid: true}

@@ -76,15 +76,15 @@ func (b *browser) wantRefusal(cmd trace.Command, text string) {
 	}
 }
 
-// awaitLeader waits until a server other than not leads, and no server is in doubt.
-func (b *browser) awaitLeader(not raft.NodeID) (leader raft.NodeID) {
+// awaitLeader waits until there is a leader other than excluded, and no server is in doubt.
+func (b *browser) awaitLeader(excluded raft.NodeID) (leader raft.NodeID) {
 	b.t.Helper()
 	b.until("a leader", func() bool {
 		leader = 0
 		for i := range b.state.Nodes {
 			if n := &b.state.Nodes[i]; n.Doubtful {
 				return false
-			} else if n.Role == raft.Leader && n.ID != not && n.Commit == n.Log.Last().Index && !n.Silent {
+			} else if n.Role == raft.Leader && n.ID != excluded && n.Commit == n.Log.Last().Index && !n.Silent {
 				leader = n.ID
 			}
 		}

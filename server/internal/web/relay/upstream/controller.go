@@ -19,7 +19,8 @@ import (
 const (
 	// pollInterval is how often a controller asks the servers for their status and renews its cuts.
 	pollInterval = 2 * time.Second
-	// commandTimeout limits a command, except for the wait for its result.
+	// commandTimeout limits the HTTP requests of a viewer's command, or of a poll. It does not
+	// apply to writes, reads and leadership transfers, which complete in the background.
 	commandTimeout = 5 * time.Second
 )
 
@@ -129,8 +130,8 @@ func (g *controller) act(ctx context.Context, v *viewer, cmd trace.Command) erro
 	return control.Unsupported(cmd.Kind)
 }
 
-// submit sends a write or a read to a server, or to the leader (0). It does not wait for the
-// response, which the viewer receives as an event.
+// submit sends a write or a read to the server cmd.Node, or to the leader if that is 0. It does not
+// wait for the response, which the viewer receives as an event.
 func (g *controller) submit(s *servers, v *viewer, cmd trace.Command) error {
 	request, err := control.NewRequest(cmd, s.machine)
 	if err != nil {
@@ -138,7 +139,7 @@ func (g *controller) submit(s *servers, v *viewer, cmd trace.Command) error {
 	}
 	id := cmd.Node
 	if id == 0 {
-		id = s.entry()
+		id = s.leaderOrAny()
 	}
 	if err := s.checkResponds(id); err != nil {
 		return err
@@ -150,7 +151,7 @@ func (g *controller) submit(s *servers, v *viewer, cmd trace.Command) error {
 	return err
 }
 
-// transfer asks the leader to hand over to a server, or to the most suitable one (0).
+// transfer asks the leader to transfer leadership to a server. If to is 0, the leader chooses one.
 func (g *controller) transfer(s *servers, v *viewer, to raft.NodeID) error {
 	if to != 0 {
 		if err := s.checkResponds(to); err != nil {

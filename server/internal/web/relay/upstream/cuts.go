@@ -68,11 +68,11 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 		if err := cmp.Or(g.checkCutsExpire(s), s.checkAnyEndResponds(cut)); err != nil {
 			return err
 		}
-	} else if kept := intersect(heal, s.cuts(false)); len(kept) > 0 &&
+	} else if permanent := intersect(heal, s.cuts(false)); len(permanent) > 0 &&
 		len(intersect(heal, slices.Concat(active, g.own))) == 0 {
 		return fmt.Errorf("these cuts were not made from the page, so it does not heal them: %s; "+
 			"POST an empty JSON object to /v1/admin/cut on each server that has them",
-			survey.FormatLinks(kept))
+			survey.FormatLinks(permanent))
 	}
 	g.own = without(g.own, heal)
 	if err := s.postCuts(ctx, wire.ExpiringCutRequest{Cut: cut, Heal: heal}); err != nil {
@@ -87,7 +87,7 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 	return nil
 }
 
-// printCuts lists this controller's cuts in the terminal.
+// printCuts prints the links that are cut from the page, in the terminal of 'raftarium attach'.
 func (g *controller) printCuts() {
 	line := "links cut from the page: " + cmp.Or(survey.FormatLinks(g.own), "none")
 	if g.group != "" {
@@ -164,15 +164,15 @@ func (s *servers) postCuts(ctx context.Context, r wire.ExpiringCutRequest) error
 	}
 	ids := s.respondingIDs()
 	errs := make([]error, len(ids))
-	var requests sync.WaitGroup
+	var posts sync.WaitGroup
 	for i, id := range ids {
 		if allows := s.responding[id].AllowFaults; allows != nil && *allows {
-			requests.Go(func() {
+			posts.Go(func() {
 				errs[i] = s.sender().Post(ctx, id, "/v1/admin/expiring-cut", body)
 			})
 		}
 	}
-	requests.Wait()
+	posts.Wait()
 	return cmp.Or(errs...)
 }
 

@@ -18,7 +18,8 @@ import (
 const (
 	// streamDelay is how far a hub keeps its stream behind its clock.
 	streamDelay = 20 * raft.Millisecond
-	// sameClock is the largest difference at which this machine's clock counts as the hub's.
+	// sameClock is how far the local clock may differ from the estimate of the hub's clock, and
+	// still be used to timestamp a request.
 	sameClock = 20 * raft.Millisecond
 	// answerWait is how long a successful result is held back for the server's Answered event,
 	// which sampling may have dropped.

@@ -15,11 +15,11 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// statusRound limits a round of status requests. A server that hangs delays it by the grace period.
+// statusRound holds the timeouts of a round of status requests.
 var statusRound = endpoint.Round{Timeout: 2 * time.Second, Grace: 500 * time.Millisecond,
 	Decisive: (*endpoint.View).HasStatus}
 
-// servers is the result of one round of status requests to a Raft group. It does not change.
+// servers is the immutable result of one round of status requests to the members of a Raft group.
 type servers struct {
 	pool       *endpoint.Pool
 	machine    string
@@ -70,8 +70,8 @@ func (s *servers) leader() (leader raft.NodeID) {
 	return leader
 }
 
-// entry returns the leader, or else any responding server. At least one must have responded.
-func (s *servers) entry() raft.NodeID {
+// leaderOrAny returns the leader, or else any responding server. At least one must have responded.
+func (s *servers) leaderOrAny() raft.NodeID {
 	if leader := s.leader(); leader != 0 {
 		return leader
 	}
