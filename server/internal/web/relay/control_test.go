@@ -197,12 +197,21 @@ func TestWithoutFaultsAViewerCanOnlyWriteReadAndTransfer(t *testing.T) {
 		t.Error("a link was cut")
 	}
 	b.request(write)
-	// A transfer is refused or times out if the machine stalls, so the viewer asks until it works.
-	next := b.awaitLeader(0)%3 + 1
+	// The target is the follower with the higher ID, because the leader tends to choose the other.
+	next := raft.NodeID(3)
+	if b.awaitLeader(0) == 3 {
+		next = 2
+	}
+	// Raft aborts a transfer after one election timeout, so on a busy host it may need repeating.
 	for tries := 0; servers[next-1].Status().Role != raft.Leader; tries++ {
 		if why := b.ask(trace.Command{Kind: trace.CommandTransfer, Node: next}); tries == 200 {
 			t.Fatalf("%v does not lead: %s", next, why)
 		}
+	}
+	term := servers[next-1].Status().Term
+	b.until("the new term", func() bool { return b.state.Nodes[next-1].Term >= term })
+	if slices.ContainsFunc(b.transferTargets, func(id raft.NodeID) bool { return id != next }) {
+		t.Errorf("leadership was transferred to %v, want only %v", b.transferTargets, next)
 	}
 }
 

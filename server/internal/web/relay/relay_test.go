@@ -91,6 +91,8 @@ type browser struct {
 	state    trace.State
 	receipts receipts.Log
 	answers  []string // for each command, the reason for refusing it, or ""
+
+	transferTargets []raft.NodeID // of the requested transfers that a leader has begun
 }
 
 func watch(t *testing.T, r *Relay) *browser { return connect(t, r, "/v1/watch?aside", "", nil) }
@@ -143,6 +145,10 @@ func (b *browser) until(text string, done func() bool) {
 			switch body := ev.Body.(type) {
 			case trace.Silent:
 				b.silent = body.Node
+			case trace.Decided:
+				if n := body.Note; n.Kind == raft.NoteTransferBegun && n.Why == raft.WhyAsked {
+					b.transferTargets = append(b.transferTargets, n.Peer)
+				}
 			case trace.Accepted:
 				b.answers = append(b.answers, "")
 			case trace.Refused:
