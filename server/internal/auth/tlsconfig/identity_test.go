@@ -98,7 +98,7 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	}
 	a, _, err := OpenAuthority(dir)
 	if err == nil {
-		_, err = a.Issue(a.dir, []string{"one", "new.example"}, valid)
+		_, err = a.Issue(dir, []string{"one", "new.example"}, valid)
 	}
 	if err != nil {
 		t.Fatal(err)
