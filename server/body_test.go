@@ -51,14 +51,17 @@ func TestSlowUploadsLeaveRoomForOthers(t *testing.T) {
 	if a := c.ask(1, "PUT", "/v1/kv/large", large); a.status != http.StatusOK {
 		t.Errorf("a large write beside slow ones: %d %s", a.status, a.body)
 	}
-	for i := range 10 { // these exhaust the memory budget for large bodies
+	c.until("the large write's memory is released", func() bool { return c.bodies() < server.MaxValue })
+	// Three buffers of 1 MiB leave no room for a fourth. The uploads start one after another, because
+	// concurrent ones can cause each other to be refused, which frees their memory again.
+	for i := 1; i <= 3; i++ {
 		c.upload(fmt.Sprint("half", i), server.MaxValue/2+1)
+		c.until("the upload has its buffer", func() bool { return c.bodies() >= float64(i*server.MaxValue) })
 	}
-	c.until("large bodies are refused", func() bool {
-		a := c.ask(1, "PUT", "/v1/kv/large", large)
-		return a.status == http.StatusServiceUnavailable &&
-			strings.Contains(a.problem(t).Error, "the bodies of other requests take")
-	})
+	if a := c.ask(1, "PUT", "/v1/kv/large", large); a.status != http.StatusServiceUnavailable ||
+		!strings.Contains(a.problem(t).Error, "the bodies of other requests take") {
+		t.Errorf("a large write beside three others: %d %s", a.status, a.body)
+	}
 	if a := c.ask(1, "PUT", "/v1/kv/small", "v"); a.status != http.StatusOK {
 		t.Errorf("a small write beside all of them: %d %s", a.status, a.body)
 	}
