@@ -91,6 +91,13 @@ func (a *Assessment) Changing() bool {
 	}) != nil
 }
 
+// MayGainMajority reports whether a leader without a majority may be about to start a membership
+// change. It uses a new configuration as soon as it appends it, so that can give it a majority.
+func (a *Assessment) MayGainMajority() bool {
+	return a.Service == NoMajority && a.Leader.ConfigIndex <= a.Leader.Commit &&
+		a.requested("change")
+}
+
 // requested reports whether a request for an operation is open, or may be sent again.
 func (a *Assessment) requested(op string) bool {
 	return slices.ContainsFunc(a.Others, func(r Request) bool { return r.Op == op })

@@ -168,7 +168,10 @@ func (a *Assessment) obstacleOf(s *Server) Obstacle {
 		return ObstacleUnknown
 	case !s.Counts(s.ID):
 		// A voter that is being removed can lead until it learns that the change is committed.
-		if s.Role == raft.Leader || s.ConfigIndex > s.Commit && s.Role != raft.Learner {
+		// Until then it also campaigns if a server that still counts it needs its log.
+		needed := s.Role != raft.Learner ||
+			a.Find(func(peer *Server) bool { return peer.Runs() && peer.Counts(s.ID) }) != nil
+		if s.Role == raft.Leader || s.ConfigIndex > s.Commit && needed {
 			return ObstacleUnknown
 		}
 		return NotAVoter

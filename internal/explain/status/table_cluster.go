@@ -58,7 +58,8 @@ var (
 		title: "{server} leads term {term} but cannot commit",
 		holds: func(c on) bool {
 			// The other servers can commit without a leader's own disk.
-			return c.led() && c.a.Service.Out() && c.a.Service != assessment.DiskFault
+			return c.led() && c.a.Service.Out() && c.a.Service != assessment.DiskFault &&
+				!c.a.MayGainMajority()
 		}}
 	WithoutMajority = &Kind{name: "leader.withoutMajority", args: leader,
 		title: "{server} leads term {term} without a majority",

@@ -10,6 +10,16 @@ import (
 // act performs one random action of a visitor. The simulator may refuse it.
 func (r *Run) act() {
 	id := r.server()
+	if len(r.planned) == 0 && r.seed%7 < 2 && r.random.IntN(3) == 0 {
+		r.planCompoundFault()
+	}
+	if len(r.planned) > 0 {
+		for _, c := range r.planned[0] {
+			r.do(c)
+		}
+		r.planned = r.planned[1:]
+		return
+	}
 	switch n := r.random.IntN(30); {
 	case n < 6:
 		r.writes++
@@ -89,6 +99,30 @@ func (r *Run) breakLinks(id raft.NodeID) {
 			groups[i%len(groups)] = append(groups[i%len(groups)], raft.NodeID(n+1))
 		}
 		r.do(trace.Command{Kind: trace.CommandPartition, Groups: groups})
+	}
+}
+
+// planCompoundFault plans a fault that single random actions rarely produce.
+func (r *Run) planCompoundFault() {
+	var ids []raft.NodeID
+	for _, n := range r.random.Perm(r.Cluster.Servers()) {
+		ids = append(ids, raft.NodeID(n+1))
+	}
+	split := func(groups ...[]raft.NodeID) trace.Command {
+		return trace.Command{Kind: trace.CommandPartition, Groups: groups}
+	}
+	minority, last := (len(ids)-1)/2, ids[len(ids)-1]
+	switch r.random.IntN(4) {
+	case 0: // a one-way cut takes the majority from the larger side
+		r.planned = [][]trace.Command{{split(ids[:minority], ids[minority:]),
+			{Kind: trace.CommandCut, From: last, To: ids[minority]}}}
+	case 1: // a three-way split, and then a crash that makes no difference
+		r.planned = [][]trace.Command{{split(ids[:minority], ids[minority:len(ids)-1])},
+			{{Kind: trace.CommandKill, Node: ids[0]}}}
+	default: // a server is removed while it is cut off, so it never learns of its removal
+		r.planned = [][]trace.Command{{split(ids[:1], ids[1:]),
+			{Kind: trace.CommandChange, Change: raft.Change{Remove: ids[:1]}}}, nil, nil,
+			{{Kind: trace.CommandHealAll}}, nil, nil}
 	}
 }
 

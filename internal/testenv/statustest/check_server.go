@@ -287,7 +287,7 @@ var electionChecks = checks{
 // still repair its log, only the logs of this moment count.
 func (c claim) cannotWin() bool {
 	repairable := c.some((*server).leads) ||
-		c.some(func(s *server) bool { return s != c.s && c.electable(s) }) ||
+		c.some(func(s *server) bool { return s != c.s && c.mayLead(s) }) ||
 		sent(&c.traffic, func(m *message, _ *raft.AppendEntries) bool { return m.copies > 0 })
 	if repairable {
 		return !c.electable(c.s) || c.some(func(s *server) bool { return s.Doubtful })

@@ -28,14 +28,17 @@ type Viewer interface {
 	Do(c trace.Command)
 }
 
-// Run is a simulation in which a visitor acts at random. The runs include one-way cuts, pauses,
-// membership changes, the memory store, changed settings and disabled rules.
+// Run is a simulation in which a visitor acts at random. The runs include one-way cuts, three-way
+// splits, pauses, membership changes, servers that never learn of their removal, the memory store,
+// changed settings and disabled rules.
 type Run struct {
 	*Oracle
 	viewer Viewer
 	seed   uint64
 	random *rand.Rand
 	writes int
+	// planned has the commands of the visitor's next actions, which replace random ones.
+	planned [][]trace.Command
 }
 
 // NewRun returns the run of a seed. Unless engine is nil, it selects another core; no rule is

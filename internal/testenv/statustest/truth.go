@@ -166,6 +166,13 @@ func (m *moment) electable(s *server) bool {
 		enough(m.count(s.config, func(v *server) bool { return m.answers(s)(v) && !v.ahead(s) }))
 }
 
+// mayLead is like electable, but includes a server that has appended its own removal. It still
+// campaigns if another server counts it and needs its log.
+func (m *moment) mayLead(s *server) bool {
+	return m.electable(s) || m.hasQuorum(s) && !s.counts(s) &&
+		m.some(func(peer *server) bool { return peer.running && peer.counts(s) && s.ahead(peer) })
+}
+
 // disk returns a field of the faults that were injected into a server's disk.
 func (s *server) disk(name string) reflect.Value {
 	return s.fields.FieldByName("disk").FieldByName("set").FieldByName(name)
