@@ -40,11 +40,13 @@ func Build(dst *Picture, s *trace.State, view View) {
 	b.findMismatches()
 	b.fitLogs()
 	b.applySpotlight()
+	b.drawNetwork()
+	servers := len(dst.Shapes)
 	b.drawCluster()
 	annotations := len(dst.Shapes)
 	b.drawAnnotations()
 	messages := len(dst.Shapes)
-	b.drawMessages()
+	lines := b.drawMessages()
 	dst.bringToFront(annotations, messages) // messages pass behind texts
 	b.drawPills()
 	b.drawVisitorMessages()
@@ -52,19 +54,26 @@ func Build(dst *Picture, s *trace.State, view View) {
 		s := &dst.Shapes[i]
 		s.Moving = s.Spot >= 0 && dst.Spots[s.Spot].HW > 0
 	}
+	if dst.lay.style == cards { // like the links, the lines of messages pass behind other cards
+		dst.sendBack(annotations, annotations+lines, servers)
+	}
 	b.drawLegend()
 	b.drawDrag()
 	b.drawTooltip()
 	dst.look(v.Lens.X, v.Lens.Y)
 }
 
-// drawCluster draws everything that has a fixed position.
-func (b *pen) drawCluster() {
+// drawNetwork draws what is behind the servers.
+func (b *pen) drawNetwork() {
 	b.drawSets()
 	b.drawLinks()
 	b.drawPartitions()
 	b.drawVisitor()
 	b.drawRoutes()
+}
+
+// drawCluster draws the servers, and everything else that has a fixed position.
+func (b *pen) drawCluster() {
 	b.drawServers()
 	b.drawTracks()
 	b.drawRule()
@@ -76,6 +85,7 @@ func (b *pen) drawCluster() {
 
 // drawAnnotations draws the texts that need a vacant area, in the order of their importance.
 func (b *pen) drawAnnotations() {
+	fixed := len(b.p.taken)
 	b.drawLostEntries()
 	b.drawAnnotation()
 	b.drawProgress()
@@ -87,6 +97,7 @@ func (b *pen) drawAnnotations() {
 	b.drawCount()
 	b.labelSets()
 	b.drawCauses()
+	b.settleOwners(b.p.taken[fixed:])
 	b.drawRuler()
 	b.labelCuts()
 	b.drawDegradedLinks()
@@ -98,4 +109,13 @@ func (b *pen) drawAnnotations() {
 // bringToFront moves the shapes in the range [from, to) to the end of the drawing order.
 func (p *Picture) bringToFront(from, to int) {
 	p.Shapes = slices.Delete(append(p.Shapes, p.Shapes[from:to]...), from, to)
+}
+
+// sendBack moves the shapes in the range [from, to) to an earlier index of the drawing order.
+func (p *Picture) sendBack(from, to, index int) {
+	end := len(p.Shapes)
+	p.Shapes = append(p.Shapes, p.Shapes[from:to]...)
+	copy(p.Shapes[index+to-from:to], p.Shapes[index:from])
+	copy(p.Shapes[index:], p.Shapes[end:])
+	p.Shapes = p.Shapes[:end]
 }

@@ -111,18 +111,22 @@ func (b *pen) causeOnTab(i int, c narration.Caption) bool {
 	if c.Tone == narration.Alarming {
 		fill, ink = b.t.Broken, b.t.Card
 	}
+	height := l.causeHeight
+	if l.style == lanes && i+1 < len(b.p.Places) && b.p.net.apart(i, i+1) {
+		height = b.p.lineAbove(i+1) - box.bottom() - 3*k
+	}
+	free := func(r rect) bool { return b.vacant(r) && !b.p.onPartition(r) }
 	for _, c := range [...]narration.Caption{c, {Text: c.Text, Tone: c.Tone},
 		{Text: c.Brief, Tone: c.Tone}} {
-		f := b.fitCause(c, 2*box.hw-20*k, l.causeHeight, theme.TextPanel)
-		tab := rectAt(box.left()+16*k, box.bottom()+0.01, f.width+12*k,
-			min(f.height+5*k, l.causeHeight))
+		f := b.fitCause(c, 2*box.hw-20*k, height, theme.TextPanel)
+		tab := rectAt(box.left()+16*k, box.bottom()+0.01, f.width+12*k, min(f.height+5*k, height))
 		if l.style == cards {
 			tab.x = box.x
 		}
-		for !b.vacant(tab) && tab.right() < box.right()-14*k {
+		for !free(tab) && tab.right() < box.right()-14*k {
 			tab.x += 8 * k
 		}
-		if f.Text != "" && b.vacant(tab) {
+		if f.Text != "" && free(tab) {
 			b.reserve(tab)
 			b.fillRect(rectAt(tab.left(), tab.top(), 2*tab.hw, 7*k), 0, fill)
 			b.fillRect(tab, 7*k, fill)
@@ -170,7 +174,7 @@ func (b *pen) captionCircle(pl *Place, c narration.Caption, lineEnd float32) flo
 		reach := r.grown(1.5*pl.R).toEdge(dx, dy)
 		r.x, r.y = pl.X+dx*reach, pl.Y+dy*reach
 	}
-	r, ok := b.nearestVacant(r, shift)
+	r, ok := b.placeLabel(r, shift, func(r rect) bool { return b.p.clearFor(r) })
 	if !ok || f.Text == "" {
 		return lineEnd
 	}

@@ -10,6 +10,8 @@ type course struct {
 	bow    Point
 
 	corners [5]Point // in the order of going; none while the first two are one
+
+	cut barrier // set by courseOf
 }
 
 // course returns the path of a message between two places.

@@ -18,6 +18,9 @@ const (
 	maxNamedCuts  = 3  // if more single links are cut, none has a label
 )
 
+// isCut reports whether one direction of a link is cut.
+func (w *network) isCut(from, to int) bool { return w.cuts > 0 && w.cut[from*w.n+to] }
+
 // singleCut reports whether a link is cut in some direction, but not as part of a partition.
 func (w *network) singleCut(i, j int) bool {
 	return (w.cut[i*w.n+j] || w.cut[j*w.n+i]) && !w.apart(i, j)
@@ -70,26 +73,46 @@ func (b *pen) drawCuts() {
 	if w.oneWay != 0 && len(p.rifts) > 0 {
 		b.drawOneWay(p.rifts[0])
 	}
-	for j := 0; j < w.n && w.lone > 0; j++ {
-		if pl := &p.Places[j]; w.lone > maxSingleCuts || p.lay.style == grid {
-			if w.lost[j] {
-				b.scissors(pl.badge.left(), pl.badge.top(), 7*b.k, b.t.Ink)
+	if w.lone > 0 {
+		b.drawSingleCuts()
+	}
+}
+
+// drawSingleCuts draws the cuts of single links. If there is no room for a cut, it marks the two
+// servers instead. Neighbours come first, because their links offer the fewest positions.
+func (b *pen) drawSingleCuts() {
+	p, w := b.p, &b.p.net
+	crowded := w.lone > maxSingleCuts || p.lay.style == grid ||
+		p.lay.narrowTracks() && w.lone >= w.n
+	if copy(w.marked, w.lost); !crowded {
+		clear(w.marked)
+	}
+	for distance := 1; distance < w.n && !crowded; distance++ {
+		for i, j := 0, distance; j < w.n; i, j = i+1, j+1 {
+			if w.singleCut(i, j) && !b.drawSingleCut(i, j) {
+				w.marked[i], w.marked[j] = true, true
 			}
-			continue
 		}
-		for i := range j {
-			if w.singleCut(i, j) {
-				b.drawSingleCut(i, j)
-			}
+	}
+	for i, marked := range w.marked {
+		if badge := p.Places[i].badge; marked {
+			b.mark(markCut, rect{x: badge.left(), y: badge.top()}.grown(7*b.k))
+			b.scissors(badge.left(), badge.top(), 7*b.k, b.t.Ink)
 		}
 	}
 }
 
-func (b *pen) drawHandle(t Target, x, y float32) {
-	r := rect{x, y, theme.HandleSize * b.k, theme.HandleSize * b.k}
+// handleRadius returns the radius of a cut's handle. It is smaller in a narrow gap between lanes.
+func (b *pen) handleRadius() float32 {
+	r := theme.HandleSize * b.k
 	if b.p.lay.style == lanes {
-		r = r.grown(-clamp(r.hw-b.p.lay.causeHeight/2, 0, 3*b.k))
+		r -= clamp(r-b.p.lay.causeHeight/2, 0, 3*b.k)
 	}
+	return r
+}
+
+func (b *pen) drawHandle(t Target, x, y float32) {
+	r := rect{x: x, y: y}.grown(b.handleRadius())
 	b.shows(t, x, y, r.hw)
 	b.reserve(r)
 	b.mark(markCut, r)
@@ -103,15 +126,19 @@ func (b *pen) drawHandle(t Target, x, y float32) {
 	b.done()
 }
 
-// drawSingleCut draws the cut of one link. If only one direction is cut, an arrow shows which.
-func (b *pen) drawSingleCut(i, j int) {
+// drawSingleCut draws the cut of one link. If only one direction is cut, an arrow shows which. It
+// returns false if there is no room.
+func (b *pen) drawSingleCut(i, j int) bool {
 	w, k := &b.p.net, b.k
 	t := Target{Kind: TargetCut, Node: b.p.Places[i].ID, To: b.p.Places[j].ID}
 	if !w.cut[i*w.n+j] {
 		i, j = j, i
 	}
 	path, oneWay := b.course(i, j), !w.cut[j*w.n+i]
-	at := b.placeCut(&path, w.scarAt(i, j), oneWay)
+	at, ok := b.placeCut(&path, w.scarAt(i, j), max(i-j, j-i), oneWay)
+	if !ok {
+		return false
+	}
 	b.p.traffic.cuts = append(b.p.traffic.cuts, cutPosition{i, j, at})
 	c := path.near(at)
 	x, y := c.at(c.length * at)
@@ -133,6 +160,7 @@ func (b *pen) drawSingleCut(i, j int) {
 		Point{0, reach(-c.dy, c.dx, 30*k)})
 	b.dashes(first, 4)
 	b.drawHandle(t, x, y)
+	return true
 }
 
 // cutArrowhead returns the area of the arrowhead before the handle of a one-way cut at x, y.
@@ -141,23 +169,27 @@ func (b *pen) cutArrowhead(c *course, x, y float32) rect {
 }
 
 // placeCut returns the fraction of a link at which its cut is drawn: the nearest to the preferred
-// one where it covers nothing, or else where it covers only the margin of something.
-func (b *pen) placeCut(path *course, preferred float32, oneWay bool) (at float32) {
+// one where it covers nothing, or else where it covers only the margin of something. A link between
+// lanes passes the given number of gaps, and its cut must be in one of them.
+func (b *pen) placeCut(path *course, preferred float32, gaps int, oneWay bool) (float32, bool) {
 	if len(b.p.Places) > maxRestingServers {
-		return preferred
+		return preferred, true
 	}
+	var at float32
 	for _, allowed := range [...]float32{0, 4 * b.k, 8 * b.k} {
 		if _, ok := b.vacantAlong(preferred, func(t float32) (rect, bool) {
-			c := path.near(t)
-			x, y := c.at(c.length * t)
-			at = t
+			if at = t; b.p.lay.style == lanes {
+				at = (float32(min(int(t*float32(gaps)), gaps-1)) + 0.5) / float32(gaps)
+			}
+			c := path.near(at)
+			x, y := c.at(c.length * at)
 			return rect{x: x, y: y}.grown(theme.HandleSize*b.k - allowed),
 				!oneWay || b.vacant(b.cutArrowhead(&c, x, y).grown(-allowed))
 		}); ok {
-			return at
+			return at, true
 		}
 	}
-	return preferred
+	return 0, false
 }
 
 // cutPosition is the fraction of the link between two places at which its cut is drawn.
@@ -187,12 +219,7 @@ func (b *pen) drawOneWay(pts []Point) {
 		x, y := mix(from.X, to.X, t), mix(from.Y, to.Y, t)
 		ny, nx, _ := direction(from.X, to.Y, to.X, from.Y)
 		// The nearest server shows on which side of the line the blocked senders are.
-		near := 0
-		for i := range p.Places {
-			if p.Places[i].box.distance(x, y) < p.Places[near].box.distance(x, y) {
-				near = i
-			}
-		}
+		near := p.nearestPlace(x, y)
 		blocked := (p.net.group[near] == 1) == (p.net.oneWay > 0)
 		if pl := &p.Places[near]; nx*(pl.X-x)+ny*(pl.Y-y) > 0 != blocked {
 			nx, ny = -nx, -ny
@@ -208,6 +235,16 @@ func (b *pen) drawOneWay(pts []Point) {
 	}
 }
 
+// nearestPlace returns the place of the server that is nearest to a point.
+func (p *Picture) nearestPlace(x, y float32) (nearest int) {
+	for i := range p.Places {
+		if p.Places[i].box.distance(x, y) < p.Places[nearest].box.distance(x, y) {
+			nearest = i
+		}
+	}
+	return nearest
+}
+
 // labelCuts names each cut beside its handle, where there is space.
 func (b *pen) labelCuts() {
 	for i := 0; i < len(b.p.Spots) && b.p.net.cuts > 0; i++ {
@@ -220,10 +257,13 @@ func (b *pen) labelCuts() {
 			continue
 		}
 		shift := (b.width(text, theme.TextSmall, false)/2+6)*b.k + s.R
+		allowed := func(r rect) bool { // the label of a partition may interrupt its line
+			return !b.p.onLane(r) && (s.Target.Kind == TargetScar || !b.p.onPartition(r))
+		}
 		if l := &b.p.lay; l.style == lanes && s.Target.Kind == TargetScar {
-			b.caption(l.trafficEnd-shift-16*b.k, s.Y, 6, b.t.Ink2, text)
-		} else if !b.caption(s.X+shift, s.Y, 6, b.t.Ink2, text) {
-			b.caption(s.X-shift, s.Y, 40, b.t.Ink2, text)
+			b.captionIf(l.trafficEnd-shift-16*b.k, s.Y, 6, b.t.Ink2, text, allowed)
+		} else if !b.captionIf(s.X+shift, s.Y, 6, b.t.Ink2, text, allowed) {
+			b.captionIf(s.X-shift, s.Y, 40, b.t.Ink2, text, allowed)
 		}
 	}
 }

@@ -37,7 +37,9 @@ func (p *Picture) avoidCards(pts []Point, pinned bool) {
 		return
 	}
 	links, crossed := p.avoidableLinks(pts)
-	if !crossed && !slices.ContainsFunc(pts, func(q Point) bool { return p.onAnyCard(q, 10*k) }) {
+	if !crossed && !slices.ContainsFunc(pts, func(q Point) bool {
+		return p.onAnyCard(q, 10*k) || p.onAnyCard(Point{q.X, q.Y - captionGap*k}, 6*k)
+	}) {
 		return
 	}
 	const offsets = 2*detourSteps + 1
@@ -96,7 +98,11 @@ func (p *Picture) obstruction(q Point, links []segment) (cost float32) {
 			q.Y) - r.overlap(rect{x: q.X, y: q.Y})
 	}
 	for i := range p.Places {
-		cost += within(outside(p.Places[i].box), 18)
+		box := p.Places[i].box
+		if cost += within(outside(box), 18); l.style == cards { // leave room for its caption
+			tab := rect{box.x, box.bottom(), box.hw - 4*l.k, (captionGap + 2) * l.k}
+			cost += within(outside(tab), 9) / 4
+		}
 	}
 	for _, link := range links {
 		cost += 4 * within(link.distance(q), 8)

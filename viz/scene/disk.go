@@ -142,10 +142,11 @@ func (b *pen) labelDisks() {
 		b.reserve(r)
 		b.bold(left, r.y, size, FromLeft, b.t.Ink2, text)
 	}
+	end := b.requestArea(&b.p.Places[0]).left()
 	if !narration.HasDisk(b.p.node(b.s, 0)) {
-		write(d.left, lane.right(), "No disk: everything is in memory", "In memory")
+		write(d.left, end, "No disk: everything is in memory", "In memory")
 		return
 	}
 	write(d.left+4*b.k, d.right, "On disk: survives a crash", "On disk")
-	write(d.memory, lane.right(), "In memory: lost in a crash", "In memory")
+	write(d.memory, end, "In memory: lost in a crash", "In memory")
 }

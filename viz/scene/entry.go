@@ -92,7 +92,8 @@ func (b *pen) indexText(i raft.Index) string { return b.say.Around("#", uint64(i
 func (b *pen) writeIndex(r rect, c cell, ink theme.Color) {
 	text, _ := b.fit(2*r.hw-2*b.k, theme.TextSmall, false, b.indexText(c.index))
 	if text == "" && b.p.lay.style == cards { // lanes have a ruler
-		text, _ = b.fit(2*r.hw, theme.TextSmall, false, b.say.Span(c.index, c.index))
+		outline := 3.2 * b.k * (1 - c.committed)
+		text, _ = b.fit(2*r.hw-outline, theme.TextSmall, false, b.say.Span(c.index, c.index))
 	}
 	switch k := b.k; {
 	case text != "" && 2*r.hh >= minTextCell*k:

@@ -71,6 +71,7 @@ type contents struct {
 	facts        bool // some server reports its process, port or name
 	legend       bool
 	visitor      bool
+	cuts         bool // some link is cut
 	annotation   annotationNeeds
 	// These widths depend on the language.
 	statusWidth float32 // of the longest status on the visitor's card
@@ -83,6 +84,7 @@ func (p *Picture) contentsOf(s *trace.State, v *View) contents {
 		legend: v.Hidden&HideLabels == 0, visitor: v.showsVisitor(),
 		statusWidth: p.textWidth(narration.LostText, theme.TextPanel, true),
 		ruleWidth:   p.ruleWidth(v), annotation: p.needsOf(&v.Annotation, s)}
+	c.cuts = slices.ContainsFunc(s.Links, func(l trace.LinkState) bool { return l.Link.Cut })
 	if c.subjects&narration.SubjectSerials != 0 {
 		c.statusWidth += 36 // the receipts have serial numbers, or mention a retry
 	}

@@ -9,6 +9,11 @@ const (
 	minLanePitch     = 16
 	legibleLanePitch = 30 // lanes that are closer together have no text in their entries
 	rulerHeight      = 17 // above the lanes, for the indexes
+
+	// The gap between two lanes has room for a caption, and for the line of a cut below it.
+	captionGap    = 18
+	captionCutGap = 26
+	twoLineLane   = 32 // a lower lane has no room for two lines of text
 )
 
 // inLanes arranges one lane per server. It returns false if they would be less than minPitch apart.
@@ -32,7 +37,11 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	if pitch < minPitch || w < 200 {
 		return false
 	}
-	height := float32(int(min(max(0.64*pitch, min(pitch-18, 44), min(pitch-3, 28)), 84, w/6.4)))
+	gap := float32(captionGap)
+	height := float32(int(min(max(0.64*pitch, min(pitch-gap, 44), min(pitch-3, 28)), 84, w/6.4)))
+	if l.shows.cuts && pitch >= twoLineLane+captionCutGap {
+		gap, height = captionCutGap, min(height, pitch-captionCutGap)
+	}
 	if annotation.analyzes { // no captions or messages need the space between the lanes
 		height = float32(int(min(pitch-clamp(pitch/7, 3, 12), max(w/7, 44))))
 	}
@@ -45,7 +54,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	disks := l.shows.subjects&narration.SubjectDisk != 0 && l.shows.logs && pitch >= minDiskPitch &&
 		w >= 320
 	if disks {
-		height = max(height, clamp(pitch-18, minDiskPitch-3, 62))
+		height = max(height, clamp(pitch-gap, minDiskPitch-3, 62))
 	}
 	header, traffic, aside := clamp(0.25*w, 120, 230), clamp(0.4*w-130, 24, 220), float32(0)
 	if annotation.any() {
@@ -87,14 +96,26 @@ func (l *layout) track(i, j int) float32 {
 // narrowTracks reports whether the links between lanes are too close together to be told apart.
 func (l *layout) narrowTracks() bool { return l.style == lanes && l.trafficEnd-l.traffic < 60*l.k }
 
+// lineAbove returns the height of a partition's line between lane i and the lane above it. If the
+// gap allows, the line leaves room for the caption of the upper lane.
+func (p *Picture) lineAbove(i int) float32 {
+	top := p.Places[i-1].box.bottom()
+	gap := p.Places[i].box.top() - top
+	for _, caption := range [...]float32{2*captionGap + 5, captionGap + 3} { // two lines, or one
+		if gap >= 1.2*caption*p.lay.k {
+			return top + max(0.6*gap, caption*p.lay.k)
+		}
+	}
+	return top + 0.6*gap
+}
+
 // divideLanes adds a partition's line between adjacent lanes that are cut off from each other.
 func (p *Picture) divideLanes() {
 	for i := 1; i < len(p.Places); i++ {
 		if !p.net.apart(i-1, i) {
 			continue
 		}
-		lane := p.Places[i].box
-		y := mix(p.Places[i-1].box.bottom(), lane.top(), 0.6)
+		lane, y := p.Places[i].box, p.lineAbove(i)
 		pts := []Point{{lane.left(), y}, {lane.right(), y}}
 		p.rifts = append(p.rifts, pts)
 		p.scars = append(p.scars, scar{pts: []Point{pts[0], {p.lineEnd(i), y}},

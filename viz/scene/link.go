@@ -1,5 +1,7 @@
 package scene
 
+import "github.com/raftarium/raftarium/raft/trace"
+
 // drawLinks draws the links of a ring or a grid. Those of the leader are stronger than the rest.
 func (b *pen) drawLinks() {
 	if len(b.p.Places) > maxDetailed && b.p.lay.round() || b.p.lay.style == grid {
@@ -73,14 +75,27 @@ func (p *Picture) linkEnds(i, j int) (from, to Point) {
 // maxDegradedLabels limits the number of degraded links whose fault is named.
 const maxDegradedLabels = 8
 
+// ownFault returns the fault of a link, apart from the loss and the delay that the settings give to
+// all links. The state lists only links that were once changed, so those must not stand out.
+func (b *pen) ownFault(l trace.Link) string {
+	all := &b.v.Assessment.Settings
+	if l.Loss <= all.Loss {
+		l.Loss = 0
+	}
+	if 2*l.Delay+l.Jitter <= all.RoundTrip {
+		l.Delay, l.Jitter = 0, 0
+	}
+	return l.Fault()
+}
+
 // drawDegradedLinks draws a wavy line along each link that is slow, lossy or otherwise degraded.
 func (b *pen) drawDegradedLinks() {
 	labels := 0
 	for i := 0; i < len(b.s.Links) && len(b.p.Places) <= maxDetailed; i++ {
 		l := &b.s.Links[i]
-		fault, from, to := l.Link.Fault(), b.p.lay.find(l.From), b.p.lay.find(l.To)
+		fault, from, to := b.ownFault(l.Link), b.p.lay.find(l.From), b.p.lay.find(l.To)
 		if fault == "" || l.Link.Cut || from < 0 || to < 0 || from == to ||
-			l.From > l.To && b.s.Link(l.To, l.From).Fault() == fault {
+			l.From > l.To && b.ownFault(b.s.Link(l.To, l.From)) == fault {
 			continue
 		}
 		c, first := b.course(from, to), b.begin()

@@ -182,11 +182,14 @@ func (b *pen) drawRuler() {
 			r := b.columnRect(0, c)
 			from, to := w.indexes(c)
 			text, size := b.fit(2*r.hw+8*b.k, theme.TextSmall, false, b.say.Span(from, to))
+			areaOf := func(text string) rect {
+				return rect{r.x, y, (b.width(text, size, false)/2 + padding) * b.k, 6 * b.k}
+			}
 			if long := b.say.Entries(from, to); !b.v.Annotation.terms &&
-				b.width(long, size, false)*b.k < 2*r.hw-8*b.k {
+				b.width(long, size, false)*b.k < 2*r.hw-8*b.k && b.vacant(areaOf(long)) {
 				text = long
 			}
-			area := rect{r.x, y, (b.width(text, size, false)/2 + padding) * b.k, 6 * b.k}
+			area := areaOf(text)
 			if wide == (2*r.hw > sliverWidth*b.k) && text != "" && b.vacant(area) {
 				b.reserve(area)
 				b.text(r.x, y, size, Centred, b.t.Ink2, text)

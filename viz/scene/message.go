@@ -11,8 +11,8 @@ import (
 
 // drawMessages draws the messages between servers. The most important
 // ones are drawn as words (message_pill.go), entries as cells (message_entry.go), and the rest as
-// icons.
-func (b *pen) drawMessages() {
+// icons. The first shapes that it adds are the lines of words and cells; it returns their number.
+func (b *pen) drawMessages() (lines int) {
 	all := &b.p.traffic
 	all.icons, all.searches = all.icons[:0], 0
 	b.toggle(&all.rest, !b.v.Playing)
@@ -29,12 +29,14 @@ func (b *pen) drawMessages() {
 		b.drawCellPath(&all.cells[i])
 	}
 	b.drawPillPaths()
+	lines = len(b.p.Shapes) - paths
 	b.drawIcons()
 	for i := len(all.cells) - 1; i >= 0; i-- {
 		b.drawCell(&all.cells[i])
 	}
 	b.p.bringToFront(queues, paths)
 	b.labelDropped()
+	return lines
 }
 
 // drawIcons draws the messages that are not pills, cells or parts of a queue.
@@ -49,13 +51,17 @@ func (b *pen) drawIcons() {
 			b.drawAfterimage(f, from, to, g.age)
 			continue
 		}
-		c := b.course(from, to)
+		c := b.courseOf(f, from, to)
+		if b.cramped(&c) {
+			continue
+		}
 		if g.fate == trace.Died {
 			b.drawDropped(f, &c, from, to, g)
 			continue
 		}
 		first := len(b.p.Shapes)
-		if b.drawFlight(f, &c, ease(g.t)); b.v.incidental(f) && !b.picked(targetOf(f)) {
+		b.drawFlight(f, &c, b.limitIcon(&c, ease(g.t)))
+		if b.v.incidental(f) && !b.picked(targetOf(f)) {
 			b.fade(first, 0.3)
 		}
 		if f.Held {

@@ -47,7 +47,9 @@ func (b *pen) worthShowing(p *pill, placed []pill) bool {
 	if p.rank == narration.RankPinned {
 		return true
 	}
-	if p.rank == narration.RankRoutine && b.reach(p) == 0 {
+	// The arrow of a message from before a cut would lead through that cut.
+	crossesCut := b.p.net.isCut(p.from, p.to) && p.cut != stoppedByCut
+	if crossesCut || p.rank == narration.RankRoutine && b.reach(p) == 0 {
 		return false
 	}
 	once := len(b.p.Places) > narration.FewServers || b.reach(p) == 0 || b.p.lay.style == lanes
@@ -65,7 +67,10 @@ func (b *pen) pillOf(f *trace.Flight, routine bool) (p pill, ok bool) {
 	if text, rank := b.say.PurposeText(f); text != "" {
 		p.text, p.rank = text, rank
 	}
-	return p, p.text != "" && p.from >= 0 && p.to >= 0 && p.from != p.to
+	if ok = p.text != "" && p.from >= 0 && p.to >= 0 && p.from != p.to; ok {
+		p.cut = b.cutEffectOn(f, p.from, p.to)
+	}
+	return p, ok
 }
 
 // propose offers a message to be drawn as words. A link keeps only its newest message, so that a

@@ -22,7 +22,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 		return
 	}
 	const travel = 0.35 // the part of the animation in which the message still moves
-	k, stop, age := b.k, b.dropPoint(f, c, from, to, g), g.age
+	k, stop, age := b.k, b.limitIcon(c, b.dropPoint(f, c, to, g)), g.age
 	t := stop
 	if b.say.Slow && !b.v.ReducedMotion && ease(g.t) < stop {
 		t, age = mix(ease(g.t), stop, ease(min(age/travel, 1))), (age-travel)/(1-travel)
@@ -34,7 +34,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 	_, last, cells := b.payload(f)
 	if cells = cells && b.p.lay.style == lanes; cells { // moving entries have no track
 		path := b.cellPath(f, from, to, last)
-		r := path.at(t).mix(rect{x: x, y: y}, b.restOf(f))
+		r := path.at(max(t, ease(g.t))).mix(rect{x: x, y: y}, b.restOf(f))
 		x, y = r.x, r.y
 	}
 	b.shows(targetOf(f), x, y, 10*k)
@@ -42,7 +42,8 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 	if age < 0 {
 		b.drawIcon(f, x, y, b.t.Ink)
 	} else {
-		if b.say.Slow && b.v.Playing && !b.v.ReducedMotion && age < 0.5 { // it drops off its link
+		// It drops off its link, unless it could fall through a cut.
+		if b.say.Slow && b.v.Playing && !b.v.ReducedMotion && age < 0.5 && c.cut.effect == notCut {
 			b.drawIcon(f, x, y+(12+60*age*age)*k, b.t.Ink3)
 			b.fade(first, 0.7-1.4*age)
 		}
@@ -60,16 +61,13 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 	b.done()
 }
 
-// dropPoint returns the fraction of its path at which a message is dropped.
-func (b *pen) dropPoint(f *trace.Flight, c *course, from, to int, g stage) float32 {
-	margin := 12 * b.k / c.length
+// dropPoint returns the fraction of its path at which a message is dropped, before limitIcon.
+func (b *pen) dropPoint(f *trace.Flight, c *course, to int, g stage) float32 {
 	switch {
 	case f.Why == trace.DropDown || f.Why != trace.DropCut && b.say.IsDown(b.p.node(b.s, to)):
-		return max(1-margin, 0.5)
-	case f.Why == trace.DropCut && b.p.net.apart(from, to):
-		return clamp(b.p.torn(c)-margin, 0.05, 0.95)
-	case f.Why == trace.DropCut:
-		return max(b.cutAt(from, to)-2*margin, 0.05)
+		return max(1-12*b.k/c.length, 0.5)
+	case f.Why == trace.DropCut && c.cut.effect == stoppedByCut:
+		return 1
 	}
 	return clamp(ease(g.t), 0.25, 0.92)
 }

@@ -15,15 +15,16 @@ type cellPath struct {
 	link     course  // what the cell follows between them
 	swing    float32 // how far it leaves the link to the right
 	end      float32 // the fraction of the link at which it stops; 1 if it lands in dst
+	gap      float32 // its distance from a cut that stops it
 	bounds   rect
 }
 
 // cellPath returns the path of entry i of a message. The path ends outside a server that cannot
-// receive the message.
+// receive the message, and before a cut that drops it.
 func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 	l, k, receiver := &b.p.lay, b.k, b.p.node(b.s, to)
-	p := cellPath{src: b.slot(from, i), dst: b.slot(to, i), link: b.course(from, to), end: 1,
-		bounds: l.bounds()}
+	p := cellPath{src: b.slot(from, i), dst: b.slot(to, i), link: b.courseOf(f, from, to),
+		end: 1, gap: barrierGap * k, bounds: l.bounds()}
 	if l.disk.shown() && narration.HasDisk(receiver) { // from memory to memory
 		p.src, p.dst = l.unsavedSlot(&b.p.Places[from]), l.unsavedSlot(&b.p.Places[to])
 	}
@@ -38,13 +39,14 @@ func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 		p.size.hw = 4 * k
 	}
 	margin := p.size.toEdge(p.link.dx, p.link.dy)
-	if l.style == lanes {
+	if cut := p.link.cut; l.style == lanes {
 		p.link, margin = course{x: p.src.x, y: p.src.y}, b.p.Places[to].box.hh+8*k
 		p.link.dx, p.link.dy, p.link.length = direction(p.src.x, p.src.y, p.dst.x, p.dst.y)
+		p.link.adopt(cut)
 		// Swing out, so that the entry is not mistaken for a part of the logs that it passes.
 		if p.swing = 0.5 * p.size.hw; l.disk.shown() && !narration.HasDisk(receiver) {
 			p.swing = clamp(l.disk.memory-p.dst.x-8*k, 0, 2*p.size.hw) // the values follow the log
-		} else if from-to > 1 || to-from > 1 {
+		} else if from-to > 1 || to-from > 1 || cut.effect == stoppedByCut {
 			p.swing = max(b.slot(to, b.p.last).right(), p.dst.right()) - p.dst.x + p.size.hw + 12*k
 		}
 	}
@@ -61,8 +63,11 @@ func (p *cellPath) at(t float32) rect {
 	if p.end < 1 {
 		t, landing = t*p.end, 0
 	}
+	r.x, r.y = p.link.at(p.link.length * p.link.limit(t, r.grown(p.gap)))
+	if p.link.cut.effect == stoppedByCut {
+		t, landing = min(t, 0.5), 0 // it does not swing back
+	}
 	out, _ := sincos(t * math.Pi)
-	r.x, r.y = p.link.at(p.link.length * t)
 	r.x += p.swing * out * (2 - out)
 	return r.mix(p.src, leaving*leaving).mix(p.dst, landing*landing).inside(p.bounds)
 }
@@ -93,7 +98,7 @@ func (b *pen) drawCellPath(c *flyingCell) {
 	if b.p.lay.style == cards && (c.t > 0.2 || rest == 1 && c.t > 0) {
 		x, y := link.at(link.nearest(c.area.x, c.area.y))
 		b.trail(link.x, link.y, x, y, 2*b.k, b.t.Ink2.Alpha(max(4*(1-c.t), rest)))
-	} else if b.p.lay.style == lanes && b.say.Slow {
+	} else if b.p.lay.style == lanes && b.say.Slow && link.cut.effect == notCut {
 		b.drawSwing(&c.path, c.from, c.to, c.alpha)
 	}
 }
@@ -108,10 +113,10 @@ func (b *pen) drawSwing(path *cellPath, from, to int, alpha float32) {
 			b.at(r.x, r.y)
 		}
 	}
-	// The arrow must not end in a log, or on the texts in the receiver's memory.
+	// The arrow must not end in a log, or on the texts of the receiver's disk and memory.
 	for last, l := len(b.p.Points)-1, &b.p.lay; last > int(first); last-- {
 		q := rect{x: b.p.Points[last].X, y: b.p.Points[last].Y}
-		if !b.amongEntries(q) && !(l.disk.shown() && l.memoryOf(&b.p.Places[to]).touches(q)) {
+		if !b.amongEntries(q) && !(l.disk.shown() && b.p.Places[to].box.touches(q)) {
 			break
 		}
 		b.p.Points = b.p.Points[:last]

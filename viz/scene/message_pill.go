@@ -10,6 +10,7 @@ import (
 // covers nothing.
 type pill struct {
 	from, to int // places
+	cut      cutEffect
 	text     string
 	class    trace.Class
 	rank     narration.Rank
@@ -54,9 +55,33 @@ func (b *pen) pillArea(text string, size float32) rect {
 	return rect{hw: (b.width(text, size, true)/2 + 3*size - 29) * b.k, hh: (2.5*size - 21) * b.k}
 }
 
+// pillCourse returns the path of a pill. It ends at a cut that stops the message.
+func (b *pen) pillCourse(p *pill) course {
+	c := b.courseWith(p.cut, p.from, p.to)
+	if p.cut == stoppedByCut && c.pieces() == 1 {
+		c.length = max(c.length*c.cut.part-barrierGap*b.k, 1)
+	}
+	return c
+}
+
+// pillFits reports whether a pill may be in a vacant area. It may lie on the lanes of its sender
+// and its receiver, and where messages travel. A pinned pill cannot be left out, so it may be
+// anywhere on its side of a cut.
+func (b *pen) pillFits(p *pill, c *course, r rect) bool {
+	switch {
+	case b.overshoots(c, r):
+		return false
+	case p.rank == narration.RankPinned:
+		return true
+	case b.p.lay.style == lanes && r.left() >= b.p.lay.traffic:
+		return !b.p.onPartition(r)
+	}
+	return b.p.clearFor(r, b.p.Places[p.from].ID, b.p.Places[p.to].ID)
+}
+
 // placePill finds an area on a pill's link or beside it, and reports whether there is one.
 func (b *pen) placePill(p *pill) bool {
-	c := b.course(p.from, p.to)
+	c := b.pillCourse(p)
 	tries := 10
 	if b.p.lay.style == cards { // a pill that is farther from its link needs room for its own arrow
 		tries = 6
@@ -71,19 +96,21 @@ func (b *pen) placePill(p *pill) bool {
 			return true
 		}
 	}
-	shift, ok := 110*b.k, false
-	if p.rank == narration.RankPinned {
-		shift = b.v.Height
+	if p.rank <= narration.RankRoutine {
+		return false
 	}
-	if p.rank > narration.RankRoutine {
-		p.area.x, p.area.y = c.at(c.length / 2)
-		// Prefer an area with room for the arrow around it.
-		if roomy, ok := b.nearestVacant(p.area.grown(13*b.k), 130*b.k); ok &&
-			b.p.lay.style == cards {
+	p.area.x, p.area.y = c.at(c.length / 2)
+	fits, ok := func(r rect) bool { return b.pillFits(p, &c, r) }, false
+	if b.p.lay.style == cards { // prefer an area with room for the arrow around it
+		if roomy, ok := b.nearestAllowed(p.area.grown(13*b.k), 130*b.k, fits); ok {
 			p.area = roomy.grown(-13 * b.k)
 			return true
 		}
-		p.area, ok = b.nearestVacant(p.area, shift)
+	}
+	if p.rank == narration.RankPinned {
+		p.area, ok = b.nearestAllowed(p.area, b.v.Height, fits)
+	} else {
+		p.area, ok = b.placeLabel(p.area, 110*b.k, fits)
 	}
 	return ok
 }
@@ -102,7 +129,7 @@ func (b *pen) placeAlong(p *pill, c *course, offset float32) bool {
 		// Both ends of the path stay visible, so that the sender and the arrowhead can be seen.
 		r := at(float32(step))
 		if run++; !b.vacant(r.grown(b.k)) || r.grown(5*b.k).touches(ends[0]) ||
-			r.grown(11*b.k).touches(ends[1]) {
+			r.grown(11*b.k).touches(ends[1]) || !b.pillFits(p, c, r) {
 			run = 0
 		}
 		if run > longest {
@@ -129,7 +156,7 @@ func (b *pen) hasPill(f *trace.Flight) bool {
 func (b *pen) drawPillPaths() {
 	for i := range b.p.pills {
 		p, k, first := &b.p.pills[i], b.k, len(b.p.Shapes)
-		c, r := b.course(p.from, p.to), p.area
+		c, r := b.pillCourse(p), p.area
 		x, y := c.at(c.length)
 		// The line passes through the point of the pill's axis that is nearest to the link.
 		via := Point{r.x, r.y}
@@ -147,7 +174,9 @@ func (b *pen) drawPillPaths() {
 			entry.X = clamp(from.x, r.left()+4*k, r.right()-4*k)
 			via.X = clamp(to.x, r.left()+4*k, r.right()-4*k)
 			c.x, c.y = from.edgeTowards(entry)
-			x, y = to.edgeTowards(via)
+			if p.cut != stoppedByCut {
+				x, y = to.edgeTowards(via)
+			}
 		}
 		dx, dy, distance := direction(via.X, via.Y, x, y)
 		tip := distance

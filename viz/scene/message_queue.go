@@ -4,11 +4,10 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/viz/internal/narration"
 )
 
 // Messages wait at the end of a clogged link, and in front of a paused server. The oldest ones
-// stand in a row on their link, followed by the number of the others.
+// stand in a row on their link, with the number of all if there are more.
 
 // maxQueueIcons is the number of messages that are drawn for one queue.
 const maxQueueIcons = 3
@@ -93,8 +92,8 @@ func (b *pen) drawQueue(q *queue) {
 		b.done()
 	}
 	if drawn < q.length && detailed && !b.v.Sampled {
-		b.caption(last.x, last.y, 36, b.t.Ink2, b.say.Number(narration.MoreOf,
-			uint64(q.length-drawn)))
+		text := b.say.Around("", uint64(q.length), " messages wait")
+		b.caption(last.x, last.y, 80, b.t.Ink2, text)
 	}
 }
 

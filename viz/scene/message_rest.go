@@ -60,7 +60,7 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 			r := c.path.at(t)
 			r.hh = min(r.hh, maxHeight/2)
 			whole := rect{r.x - stack, r.y - stack/2, r.hw + stack, r.hh + stack/2}
-			return whole, !b.amongEntries(r)
+			return whole, !b.amongEntries(r) && !b.p.onPartition(whole)
 		})
 		if ok {
 			b.reserve(r.grown(b.k))
@@ -88,7 +88,7 @@ func (b *pen) placeIcon(c *course, t float32, stopped bool) (rect, bool) {
 	at := func(u float32) (rect, bool) {
 		x, y := c.at(c.length * u)
 		return rect{x, y, (iconRadius + 1.5) * b.k, iconRadius * b.k},
-			!stopped || u <= t && (t-u)*c.length < 48*b.k
+			u == b.limitIcon(c, u) && (!stopped || u <= t && (t-u)*c.length < 48*b.k)
 	}
 	preferred, _ := at(t)
 	r, ok := preferred, b.vacant(preferred)

@@ -16,6 +16,7 @@ type network struct {
 	cuts   int    // directed
 	lone   int    // cut links, one way or both, that no scar of groups crosses
 	lost   []bool // of each node, whether it has such a one
+	marked []bool // of each node, whether it has such a one that is not drawn in this frame
 	group  []int  // of each node, from 0
 	groups int
 	oneWay int // 0, or -1: only from group 0 to 1 is cut; or 1: only from 1 to 0
@@ -47,7 +48,7 @@ func (p *Picture) wire(s *trace.State) bool {
 	}
 	w.key = append(w.key[:0], w.cut...)
 	w.split()
-	w.lone, w.lost = 0, resize(w.lost, n)
+	w.lone, w.lost, w.marked = 0, resize(w.lost, n), resize(w.marked, n)
 	for a := range n {
 		for b := range a {
 			if (w.cut[a*n+b] || w.cut[b*n+a]) && !w.apart(a, b) {

@@ -173,12 +173,15 @@ type Picture struct {
 	measure  func(text string, bold bool) float32 // View.Measure
 	scratch  []int
 
+	crossings []knownCrossing // where each link of a partition meets its line, by from*n + to
+
 	// These fields are valid for one frame.
 	view       View
 	taken      []rect           // the areas that texts must not cover
 	visitor    rect             // the part of the visitor's card that is drawn
 	requests   []clientRequests // by place
 	dropped    []dropped
+	owners     []ownerMark
 	tip        tooltip
 	mismatches []mismatch
 	pinned     []raft.Index // the entries that must not be folded
@@ -203,7 +206,7 @@ type Picture struct {
 func (p *Picture) Reset() {
 	p.Shapes, p.Points, p.Spots = p.Shapes[:0], p.Points[:0], p.Spots[:0]
 	p.taken, p.dropped, p.tip = p.taken[:0], p.dropped[:0], tooltip{}
-	p.entries = p.entries[:0]
+	p.entries, p.owners = p.entries[:0], p.owners[:0]
 }
 
 // Place tells where a node stands and the radius of its fill; false if it is not in the picture.

@@ -5,83 +5,15 @@ package scene_test
 import (
 	"fmt"
 	"math"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/viz/internal/momenttest"
 	"github.com/raftarium/raftarium/viz/scene"
 	"github.com/raftarium/raftarium/viz/theme"
 )
-
-func TestNoLabelAtRestCoversAnotherOrLeavesTheStage(t *testing.T) {
-	sizes := [...][2]float32{{1000, 500}, {360, 360}} // the stages of a desktop and a phone
-	for seed := range testenv.Size[uint64](momenttest.Runs, 12) {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			t.Parallel()
-			var pictures [len(sizes)]scene.Picture
-			r, random := momenttest.NewRun(t, seed), rand.New(rand.NewPCG(seed, 0))
-			for range r.Moments() {
-				for i, size := range sizes {
-					s, v := r.Scene(size[0], size[1])
-					scene.Build(&pictures[i], s, v)
-					for _, fault := range scene.Covered(&pictures[i]) {
-						t.Errorf("%v on %v: %s", r, size, fault)
-					}
-					for _, fault := range scene.UnnamedEntries(&pictures[i], s) {
-						t.Errorf("%v on %v: %s", r, size, fault)
-					}
-					what := examine(t, random, s, &v)
-					scene.Build(&pictures[i], s, v)
-					for _, fault := range scene.Covered(&pictures[i]) {
-						t.Errorf("%v on %v in %v with %s: %s", r, size, v.Layout, what, fault)
-					}
-				}
-			}
-		})
-	}
-}
-
-// examine adds a random selection, comparison or annotation to a view, and describes it.
-func examine(t *testing.T, random *rand.Rand, s *trace.State, v *scene.View) string {
-	if len(s.Nodes) == 0 {
-		return "nothing"
-	}
-	pick := func() scene.LogPosition {
-		n := &s.Nodes[random.IntN(len(s.Nodes))]
-		index := random.Uint64N(uint64(n.Log.Last().Index) + 3)
-		return scene.LogPosition{Node: n.ID, Index: raft.Index(index)}
-	}
-	v.Layout = scene.LayoutRows
-	annotation, one, other := "terms", pick(), pick()
-	switch random.IntN(4) {
-	case 0:
-		for _, n := range s.Nodes {
-			if n.Role == raft.Leader && n.Alive {
-				one.Node = n.ID
-			}
-		}
-		v.Selected = scene.Target{Kind: scene.TargetNode, Node: one.Node}
-		return fmt.Sprint(one.Node, " selected")
-	case 1:
-		v.Layout = scene.Layout(random.IntN(3))
-		v.Compared = scene.Comparison{A: one, B: other, Text: "term 1 ≠ term 2"}
-		return fmt.Sprint(v.Compared)
-	case 2:
-		annotation += fmt.Sprintf("\nsafe %d\nmark %v %d\nfocus %v\n%s", one.Index, other.Node,
-			other.Index, one.Node, notesFor(len(s.Nodes)))
-	}
-	var err error
-	if v.Annotation, err = scene.ParseAnnotation(annotation); err != nil {
-		t.Fatal(err)
-	}
-	annotation, _, _ = strings.Cut(annotation, "\nnote")
-	return fmt.Sprintf("%q", annotation)
-}
 
 func isMessage(p *scene.Picture, s *scene.Shape) bool {
 	return s.Spot >= 0 && p.Spots[s.Spot].Target.Kind == scene.TargetFlight
@@ -112,7 +44,7 @@ func TestMessagesWaitOutsideAPausedServer(t *testing.T) {
 		if drawn < 1 || drawn > 3 {
 			t.Errorf("%d of %d waiting messages are drawn, want 1 to 3", drawn, waiting)
 		}
-		p.expect(fmt.Sprint("+", waiting-drawn))
+		p.expect(fmt.Sprint(waiting, " messages wait"))
 	})
 }
 

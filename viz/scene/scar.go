@@ -22,6 +22,7 @@ func (p *Picture) carve() {
 	if w.groups < 2 || len(p.Places) < 2 {
 		return
 	}
+	p.crossings = resize(p.crossings, w.n*w.n)
 	if p.lay.style == lanes {
 		p.divideLanes()
 		return
@@ -268,27 +269,4 @@ func meets(a, b, c, d Point) (t float32, ok bool) {
 	t = ((c.X-a.X)*sy - (c.Y-a.Y)*sx) / det
 	u := ((c.X-a.X)*ry - (c.Y-a.Y)*rx) / det
 	return t, t >= 0 && t <= 1 && u >= 0 && u <= 1
-}
-
-// torn tells where on its way a message meets the scar.
-func (p *Picture) torn(c *course) float32 {
-	steps := c.pieces()
-	var a, b Point
-	a.X, a.Y = c.at(0)
-	for i := range steps {
-		b.X, b.Y = c.at(c.length * float32(i+1) / float32(steps))
-		first := float32(2)
-		for _, pts := range p.rifts {
-			for j := 1; j < len(pts); j++ {
-				if t, ok := meets(a, b, pts[j-1], pts[j]); ok {
-					first = min(first, t)
-				}
-			}
-		}
-		if first <= 1 {
-			return (float32(i) + first) / float32(steps)
-		}
-		a = b
-	}
-	return 0.5
 }

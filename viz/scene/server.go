@@ -191,7 +191,9 @@ func (b *pen) drawCircle(i int, n *trace.NodeState, target Target) {
 	case b.say.Leads(n):
 		b.ring(r.x, r.y, r.hw, width, b.t.Ink)
 	case count.Of > 0:
-		b.drawTally(count, rect{r.x, r.top() - 5*b.k, r.hw, 4 * b.k}, n.Role == raft.PreCandidate)
+		tally := rect{r.x, r.top() - 5*b.k, r.hw, 4 * b.k}
+		b.reserve(tally)
+		b.drawTally(count, tally, n.Role == raft.PreCandidate)
 	}
 	scale := clamp(r.hw/24, 0.4*b.k, b.k)
 	b.drawCrown(i, n, r.x, r.top()-8*scale, scale)

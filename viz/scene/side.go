@@ -45,8 +45,8 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 	half := (p.textWidth(a.Short+": "+a.Verdict, theme.TextPanel, true)/2 + 8) * l.k
 	if l.style == lanes {
 		lane := p.Places[counted[0]].box
-		if runLength(counted) > 1 {
-			lane.y += l.dy / 2
+		if runLength(counted) > 1 || l.causeHeight >= 2*causeLine*l.k { // in the gap below it
+			lane.y = lane.bottom() + min(l.causeHeight/2, 12*l.k)
 		}
 		return Point{l.traffic - half, lane.y}
 	}
@@ -99,28 +99,27 @@ func (p *Picture) onLines(r rect, nearest *Place, servers []int) (cost float32) 
 	return cost
 }
 
-// placeSide finds an area near r for the label of a side. Among lanes, it stays off the lanes of
-// the servers that it does not count, away from those of other sides, and off the partition's line.
-func (b *pen) placeSide(a *Side, r rect, maxShift float32) (rect, bool) {
-	p, reserved := b.p, len(b.p.taken)
+// placeSide finds an area near r for the label of side g, on that side of the partition. Among
+// lanes, the label is either in a gap or wholly in the lane of a server that it counts.
+func (b *pen) placeSide(g int, r rect, maxShift float32) (rect, bool) {
+	p := b.p
 	if p.lay.style != lanes {
-		return b.nearestVacant(r, maxShift)
+		return b.placeLabel(r, maxShift, func(r rect) bool {
+			return p.clearFor(r) &&
+				(p.lay.style == grid || p.net.group[p.nearestPlace(r.x, r.y)] == g)
+		})
 	}
-	for i := range p.Places {
-		lane, id := p.Places[i].box, p.Places[i].ID
-		if !slices.Contains(a.Nodes, id) {
-			lane.hh = p.lay.dy / 2
+	return b.placeLabel(r, min(maxShift, 120*b.k), func(r rect) bool {
+		i := len(p.Places) - 1
+		for i > 0 && r.y < p.lineAbove(i) {
+			i--
 		}
-		if !slices.Contains(a.named, id) {
-			b.reserve(lane)
+		pl := &p.Places[i]
+		if r.inside(pl.box.grown(-b.k)) == r {
+			return slices.Contains(p.Sides[g].named, pl.ID) && r.right() <= p.lay.traffic+b.k
 		}
-	}
-	for _, rift := range p.rifts {
-		b.reserve(rect{p.lay.cx, rift[0].Y, p.lay.w, b.k})
-	}
-	r, ok := b.nearestVacant(r, min(maxShift, 120*b.k))
-	p.taken = p.taken[:reserved]
-	return r, ok
+		return p.net.group[i] == g && r.y > p.Places[0].Y && p.clearFor(r)
+	})
 }
 
 // drawSides labels the sides of a partition, such as "2 of 5: cannot commit".
@@ -144,10 +143,11 @@ func (b *pen) drawSides() {
 			size, shift := float32(theme.TextPanel-min(try, 1)), [...]float32{8, 16, 200}[try]
 			r := rect{a.anchor.X, a.anchor.Y, (b.width(text, size, true)/2 + 5) * k,
 				(3*size - 28) * k}
-			if r, ok := b.placeSide(a, r, shift*k); ok {
+			if r, ok := b.placeSide(g, r, shift*k); ok {
 				a.X, a.Y, a.W, a.H = r.x, r.y, r.hw, r.hh
-				b.reserve(r)
-				b.fillRect(r, 5*k, b.t.Stage)
+				if b.reserve(r); !b.p.onLane(r) {
+					b.fillRect(r, 5*k, b.t.Stage)
+				}
 				b.bold(r.x, r.y, size, Centred, b.t.Ink2, text)
 				break
 			}

@@ -65,7 +65,8 @@ func (b *pen) obsolete(f *trace.Flight) bool {
 
 // drawAfterimage draws the fading trail of a message that arrived too quickly to be seen.
 func (b *pen) drawAfterimage(f *trace.Flight, from, to int, age float32) {
-	if f.Due > f.SentAt || b.v.SlowMotion != nil || b.flights > busyAt || b.v.stretches(f) {
+	if f.Due > f.SentAt || b.v.SlowMotion != nil || b.flights > busyAt || b.v.stretches(f) ||
+		b.cutEffectOn(f, from, to) != notCut {
 		return
 	}
 	c, first := b.course(from, to), len(b.p.Shapes)

@@ -21,42 +21,42 @@ func (b *pen) vacant(r rect) bool {
 // nearestVacant moves r by at most maxShift to a vacant position on the canvas. It returns false if
 // it finds none.
 func (b *pen) nearestVacant(r rect, maxShift float32) (rect, bool) {
-	bounds, step := b.p.lay.bounds(), 5*b.k
-	best, least := r, maxShift+1
-	if r.hw > bounds.hw {
-		return r, false
+	return b.nearestAllowed(r, maxShift, func(rect) bool { return true })
+}
+
+// nearestAllowed is like nearestVacant, but uses only positions that are allowed.
+func (b *pen) nearestAllowed(r rect, maxShift float32, allowed func(rect) bool) (rect, bool) {
+	s, step := search{from: r, best: r, least: maxShift + 1}, 5*b.k
+	// Try rows at growing distances above and below.
+	for row := 0; row < 160 && abs(alternate(row))*step < s.least; row++ {
+		b.searchRow(&s, step*alternate(row), allowed)
 	}
-	// Try rows at growing distances above and below, and in each row shifts to both sides.
-	for row := 0; row < 160 && abs(alternate(row))*step < least; row++ {
-		for col := range 60 {
-			dx, dy := 2*step*alternate(col), step*alternate(row)
-			if hypot(dx, dy) >= least {
-				break
-			}
-			if at := (rect{r.x + dx, r.y + dy, r.hw, r.hh}).inside(bounds); b.vacant(at) {
-				best, least = at, hypot(dx, dy)
-			}
+	return s.best, s.least <= maxShift
+}
+
+// search is the state of a search for the vacant area that is nearest to a preferred one.
+type search struct {
+	from, best rect
+	least      float32 // the distance of best; only nearer areas are tried
+}
+
+// searchRow tries the areas at the distance dy below the preferred one, with shifts to both sides.
+func (b *pen) searchRow(s *search, dy float32, allowed func(rect) bool) {
+	r, bounds := s.from, b.p.lay.bounds()
+	for col := 0; col < 60 && r.hw <= bounds.hw; col++ {
+		dx := 10 * b.k * alternate(col)
+		if hypot(dx, dy) >= s.least {
+			return
+		}
+		at := rect{r.x + dx, r.y + dy, r.hw, r.hh}.inside(bounds)
+		if b.vacant(at) && allowed(at) {
+			s.best, s.least = at, hypot(dx, dy)
 		}
 	}
-	return best, least <= maxShift
 }
 
 // alternate returns element i of the sequence 0, 1, -1, 2, -2, and so on.
 func alternate(i int) float32 { return float32((i + 1) / 2 * (i%2*2 - 1)) }
-
-// caption writes small text near a point, on a background that hides the links. It returns false
-// if there is no space within maxShift CSS pixels.
-func (b *pen) caption(x, y, maxShift float32, c theme.Color, text string) bool {
-	r, ok := b.nearestVacant(rect{x, y, (b.width(text, theme.TextSmall, false)/2 + 4) * b.k,
-		8 * b.k},
-		maxShift*b.k)
-	if ok {
-		b.reserve(r)
-		b.fillRect(r, 5*b.k, b.t.Stage.Alpha(float32(c.A)/255))
-		b.text(r.x, r.y, theme.TextSmall, Centred, c, text)
-	}
-	return ok
-}
 
 // tag is like caption, but writes bold text on a filled box. If that does not fit, it tries a
 // smaller one.

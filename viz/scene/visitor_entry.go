@@ -3,6 +3,8 @@ package scene
 // This file marks the visitor's writes in the logs, and keeps the newest one out of the folds.
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -56,8 +58,32 @@ func (b *pen) drawOwner(r rect, c cell) {
 		if b.p.lay.disk.shown() { // the term and the vote are written above the log
 			at.y = 2*r.y - at.y
 		}
+		first := len(b.p.Shapes)
 		b.mark(markYours, at)
 		b.disc(at.x, at.y, at.hw, b.t.Card)
 		b.person(at.x, at.y-0.5*b.k, 0.55*b.k)
+		if b.p.lay.style == lanes {
+			b.p.owners = append(b.p.owners, ownerMark{at.grown(-b.k), first, len(b.p.Shapes)})
+		}
+	}
+}
+
+// ownerMark is a figure that drawOwner has drawn on a lane, and the range of its shapes.
+type ownerMark struct {
+	area       rect
+	first, end int
+}
+
+// settleOwners hides the figures that reach out of their lane into one of the given labels, which
+// are more important. It keeps later labels off the other figures.
+func (b *pen) settleOwners(labels []rect) {
+	for _, m := range b.p.owners {
+		if !slices.ContainsFunc(labels, m.area.touches) {
+			b.reserve(m.area)
+			continue
+		}
+		for i := m.first; i < m.end; i++ {
+			b.p.Shapes[i].Color.A = 0
+		}
 	}
 }

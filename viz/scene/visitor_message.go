@@ -152,7 +152,8 @@ func (b *pen) drawVisitorMessages() {
 		path, area, ok := b.routeTo(&b.p.Places[at]), b.pillArea(text, theme.TextPanel), true
 		area.x, area.y = path.at(e.part)
 		if area = area.inside(b.p.lay.bounds()); !b.v.Playing {
-			if area, ok = b.nearestVacant(area, 70*b.k); !ok {
+			fits := func(area rect) bool { return b.p.clearFor(area, r.Last.Node) }
+			if area, ok = b.placeLabel(area, 70*b.k, fits); !ok {
 				continue
 			}
 			b.reserve(area)
