@@ -2,6 +2,7 @@ package viz
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -21,7 +22,7 @@ func (g *Game) names() servernames.Names {
 func (g *Game) buildPicture(p *scene.Picture, s *trace.State, v scene.View) {
 	if g.player != nil {
 		h := g.player.Header()
-		v.Progress = scene.ProgressReportsOf(&h)
+		v.Progress = facts.ProgressReportsOf(&h)
 	}
 	scene.Build(p, s, v)
 	if names := g.names(); names != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
@@ -52,7 +53,7 @@ func TestASelectedLeaderShowsOnlyReportedIndexes(t *testing.T) {
 	p := lagging(t, scene.LayoutRows)
 	labels := func(selected raft.NodeID, h trace.Header) (texts []string) {
 		p.view.Selected = scene.Target{Kind: scene.TargetNode, Node: selected}
-		p.view.Progress = scene.ProgressReportsOf(&h)
+		p.view.Progress = facts.ProgressReportsOf(&h)
 		for _, s := range p.draw().Shapes {
 			if strings.Contains(s.Text, "Index ") {
 				texts = append(texts, strings.TrimPrefix(s.Text, "S1’s "))

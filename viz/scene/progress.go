@@ -6,34 +6,12 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// ProgressReports says which values of trace.NodeState.Progress a source has reported. The state
-// always has values, because it assumes the paper's initial ones when a leader is elected.
-type ProgressReports uint8
-
-// The kinds of source.
-const (
-	ProgressUnreported ProgressReports = iota // the values are assumed, or inferred from messages
-	ProgressPolled                            // values with a matchIndex of 0 may be assumed
-	ProgressReported
-)
-
-// ProgressReportsOf returns what a source reports about its leaders' followers.
-func ProgressReportsOf(h *trace.Header) ProgressReports {
-	switch {
-	case h.Engine == "" || h.Engine == "raftarium":
-		return ProgressReported
-	case h.Engine == "etcd" && h.Caps&trace.Looked != 0:
-		return ProgressPolled
-	}
-	return ProgressUnreported
-}
-
 // drawProgress marks the selected leader's matchIndex and nextIndex in its followers' lanes.
 func (b *pen) drawProgress() {
 	v := b.v
 	place := b.p.lay.find(v.Selected.Node)
-	if v.Selected.Kind != TargetNode || place < 0 || v.Progress == ProgressUnreported ||
-		b.p.lay.style != lanes || !b.showsLogs() || b.hides(HideLabels|HideRoles) {
+	if v.Selected.Kind != TargetNode || place < 0 || b.p.lay.style != lanes ||
+		!b.showsLogs() || b.hides(HideLabels|HideRoles) {
 		return
 	}
 	leader := b.p.node(b.s, place)
@@ -41,10 +19,9 @@ func (b *pen) drawProgress() {
 		return
 	}
 	for i := range leader.Progress {
-		p := &leader.Progress[i]
-		if lane := b.p.lay.find(p.Peer); lane >= 0 && lane != place && p.Next > 0 &&
-			(p.Match > 0 || v.Progress == ProgressReported) {
-			b.drawIndexes(lane, leader.ID, p)
+		p, _ := v.Progress.Observed(leader.Progress[i])
+		if lane := b.p.lay.find(p.Peer); lane >= 0 && lane != place && p.Next > 0 {
+			b.drawIndexes(lane, leader.ID, &p)
 		}
 	}
 }

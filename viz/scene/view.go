@@ -66,7 +66,7 @@ type View struct {
 	Wall raft.Time
 
 	// Progress says whether the selected leader's nextIndex and matchIndex can be shown.
-	Progress ProgressReports
+	Progress facts.ProgressReports
 
 	// Assessment is that of the state and of Receipts. If it is nil, Build assesses those two
 	// alone, without the run's header and its recent events.

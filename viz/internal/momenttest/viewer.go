@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/panel"
@@ -60,5 +61,5 @@ func (v *Viewer) Scene(width, height float32) (*trace.State, scene.View) {
 	return in.State, scene.View{Width: width, Height: height, Scale: 1, Theme: theme.Light(),
 		Bodies: p.Bodies(), Past: &v.past, Now: p.At(), Speed: player.SimulationSpeed,
 		Receipts: in.Receipts, Assessment: v.assessor.Assess(in), ExpectsRequests: true,
-		Progress: scene.ProgressReportsOf(in.Header)}
+		Progress: facts.ProgressReportsOf(in.Header)}
 }
