@@ -44,7 +44,7 @@ const (
 	WhyTooLarge         Reason = 33 // over a size limit
 	WhyTooMany          Reason = 34 // too many are waiting
 	WhyStopping         Reason = 35 // the server is shutting down
-	WhyCannotBe         Reason = 36 // no correct server sends this
+	WhyCannotBe         Reason = 36 // it is malformed, or contradicts the receiver's state
 	WhyInstalling       Reason = 37 // a snapshot is being installed
 	WhyOwnTermFirst     Reason = 38 // the leader has not yet committed an entry of its own term
 	WhyWaitsForDisk     Reason = 39 // a write of its own is still under way
@@ -116,7 +116,7 @@ var reasonSpecs = [...]reasonSpec{
 	WhyLogBehindIndex: {"logBehindIndex", "the candidate's log is shorter", "5.4.1"},
 	WhyLeaderKnown:    {"leaderKnown", "another server leads this term", "5.2"},
 	WhyLogTooShort:    {"logTooShort", "its log ends earlier", "5.3"},
-	WhyLogConflict:    {"logConflict", "its entry there is from another term", "5.3"},
+	WhyLogConflict:    {"logConflict", "it does not have the leader's entry there", "5.3"},
 	WhyLogCompacted: {"logCompacted",
 		"the entries are no longer in the log, only in a snapshot", "7"},
 	WhyQuorumSaved:     {"quorumSaved", "a majority has saved it", "5.4.2"},
@@ -139,7 +139,7 @@ var reasonSpecs = [...]reasonSpec{
 	WhyTooLarge:   {"tooLarge", "it exceeds a size limit", ours},
 	WhyTooMany:    {"tooMany", "too many requests are waiting", ours},
 	WhyStopping:   {"stopping", "the server is shutting down", ""},
-	WhyCannotBe:   {"cannotBe", "no correct server sends this", ours},
+	WhyCannotBe:   {"cannotBe", "it is invalid or contradicts this server's state", ours},
 	WhyInstalling: {"installing", "a snapshot is being installed", "7"},
 	WhyOwnTermFirst: {"ownTermFirst",
 		"the leader has not yet committed an entry of its own term", "5.4.2"},

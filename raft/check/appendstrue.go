@@ -44,12 +44,13 @@ func (c *Checker) notItsOwn(n *node, to raft.NodeID, i raft.Index, t raft.Term) 
 		[]raft.NodeID{to}, n.ledBy)
 }
 
-// ignored takes a message that a server ignored: one that no correct server sends says that
-// somebody is none.
+// ignored checks a message that a server has ignored. If the message contradicts the receiver's
+// state, some server has broken a rule. The note does not show which: the sender may be correct.
 func (c *Checker) ignored(n *node, note *raft.Note) {
 	if note.Why != raft.WhyCannotBe {
 		return
 	}
-	c.violate(appendsTrue, n, say.Textf("%v got a message of term %d from %v that no correct "+
-		"server sends.", n.id, note.Term, note.Peer), []raft.NodeID{note.Peer})
+	c.violate(appendsTrue, n, say.Textf("%v cannot reconcile a message of term %d from %v with "+
+		"its own state. That never happens while all servers follow the rules.", n.id, note.Term,
+		note.Peer), []raft.NodeID{note.Peer})
 }

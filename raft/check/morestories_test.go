@@ -179,7 +179,8 @@ func leaderStories() []storyTest {
 			"appendsTrue: S1 told S2 of commit index 2, and its own is 1."},
 		{"what cannot be", led().tell(1, kind(raft.NoteMessageIgnored, raft.Note{
 			Why: raft.WhyCannotBe, Peer: 2, Term: 1})),
-			"appendsTrue: S1 got a message of term 1 from S2 that no correct server sends."},
+			"appendsTrue: S1 cannot reconcile a message of term 1 from S2 with its own state. " +
+				"That never happens while all servers follow the rules."},
 		{"counts what is saved", led().tell(1, progress(2, 1, 2)), ""},
 		{"counts what is not saved", led().tell(3, at(1)).tell(1, progress(3, 1, 2)),
 			"matchTrue: S1 counts index 1 of term 1 for S3, which has not saved that"},

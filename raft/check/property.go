@@ -142,8 +142,9 @@ var propertySpecs = [properties]Property{
 		Text: "Only the leader of a term creates entries of that term, and it adds them at the " +
 			"end of its log."},
 	appendsTrue: {Name: "appendsTrue", Section: "5.3",
-		Title: "Leaders send their own log",
-		Text:  "A leader sends only entries that are in its own log.",
+		Title: "Messages agree with the logs",
+		Text: "A leader sends only entries that are in its own log, and no message contradicts " +
+			"the state of its receiver.",
 		Needs: needsMessages},
 	acksTrue: {Name: "acksTrue", Section: "5.3",
 		Title: "Acknowledged entries are saved",

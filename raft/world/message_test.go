@@ -29,7 +29,7 @@ func TestMessages(t *testing.T) {
 		{&raft.AppendEntriesReply{Why: raft.WhyStaleTerm},
 			"no: the message is from an earlier term", "append reply"},
 		{&raft.AppendEntriesReply{Rejected: 9, Hint: 4, Why: raft.WhyLogConflict},
-			"no, not after entry 9: its entry there is from another term; " +
+			"no, not after entry 9: it does not have the leader's entry there; " +
 				"try after entry 4",
 			"append reply"},
 		{&raft.RequestVote{Pre: true, ForTerm: 4, LastIndex: 9, LastTerm: 3},

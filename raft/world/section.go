@@ -35,7 +35,7 @@ func sectionOf(n *raft.Note, me *trace.NodeState) string {
 			return "thesis 4.2.1"
 		}
 	case raft.NoteCreated:
-		if n.Why == raft.WhyProposed && len(n.Entries) > 0 &&
+		if (n.Why == raft.WhyProposed || n.Why == raft.WhyAsked) && len(n.Entries) > 0 &&
 			n.Entries[0].Kind == raft.EntryConfig {
 			return "6"
 		}

@@ -44,6 +44,8 @@ func committedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	switch {
 	case n.Why == raft.WhyLeaderCommitted && n.Peer != 0:
 		return say.Textf("learns from %v that %s", n.Peer, areCommitted(from, n.Index))
+	case n.Why == raft.WhyLeaderCommitted: // etcd's engine has restarted with a saved commit index
+		return sampledText(n)
 	case n.Why != raft.WhyQuorumSaved:
 		return say.Textf("knows that %s: %s", areCommitted(from, n.Index), n.Why)
 	case me == nil:
@@ -66,12 +68,15 @@ func areCommitted(from, to raft.Index) string {
 func countedText(n *raft.Note, s *trace.State, me *trace.NodeState, from raft.Index) string {
 	who := savedOn(me, n.Index)
 	where := ofAll(n.Count, s, me, "server", "servers")
+	text := "commits " + entries(from, n.Index)
 	if voters := electorateFor(s, me); voters.Joint() {
+		if !slices.ContainsFunc(me.Progress, func(p trace.Progress) bool { return p.Match > 0 }) {
+			return text // the engine does not report which followers it has counted
+		}
 		where = voters.share(who, "")
 	} else if len(who) == int(n.Count) && len(who) <= mostNames {
 		where = wordlist.Servers(who)
 	}
-	text := "commits " + entries(from, n.Index)
 	var own raft.Index // the first entry of that term
 	ofTerm := func(r trace.Run) bool { return r.Term == n.LogTerm }
 	if i := slices.IndexFunc(me.Log.Runs, ofTerm); i >= 0 {

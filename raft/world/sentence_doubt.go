@@ -14,6 +14,8 @@ func doubtText(n *raft.Note) string {
 			"election until it has heard from a leader", n.Peer)
 	case n.Kind == raft.NoteCautious:
 		return "waits before it starts an election: its data may not list all members"
+	case n.Kind == raft.NoteDoubtful && n.Why == raft.WhyStarted: // only etcd's engine
+		return say.Textf("may have lost entries after %d", n.Index)
 	case n.Kind == raft.NoteTrusted:
 		return trustedText(n)
 	case n.Kind == raft.NoteForgot && n.Index == 0:
@@ -51,6 +53,8 @@ const inDoubt = "until it has caught up, its vote counts only if all members vot
 
 func trustedText(n *raft.Note) string {
 	switch n.Why {
+	case raft.WhyStarted: // only etcd's engine
+		return "assumes that it has lost nothing that it had acknowledged"
 	case raft.WhyAllGranted:
 		return "is no longer in doubt: " + n.Why.String()
 	case raft.WhyQuorumSaved:

@@ -35,6 +35,18 @@ func groupText(n *raft.Note) string {
 	return "refuses a membership change: " + n.Why.String()
 }
 
+// configEntryText describes a leader's new entry that holds a configuration.
+func configEntryText(n *raft.Note) string {
+	text := "appends " + entries(n.From, n.To)
+	switch n.Why {
+	case raft.WhyChanging, raft.WhyCatchUp, raft.WhyJointLeft:
+		return text + ": " + n.Why.String()
+	case raft.WhyNewTerm:
+		return text + ", which records the current members"
+	}
+	return text + ", a membership change"
+}
+
 // learnerText describes a server that has no vote. The core also assigns the learner role to a
 // server that was removed or has not been added yet.
 func learnerText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
@@ -95,6 +107,9 @@ func readText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 			return say.Textf("allows a read as of entry %d: both majorities have confirmed that "+
 				"it still leads", n.Index)
 		}
+		if n.Count == 0 { // etcd's engine does not report the count
+			return say.Textf("allows a read as of entry %d: %s", n.Index, raft.WhyQuorumAnswered)
+		}
 		return say.Textf("allows a read as of entry %d: %s have confirmed that it still leads",
 			n.Index, ofAll(n.Count, s, me, "server", "servers"))
 	}
@@ -133,5 +148,5 @@ func transferText(n *raft.Note) string {
 	case n.Why == raft.WhyLeaderKnown:
 		return say.Textf("is no longer handing over leadership: %v leads now", n.Peer)
 	}
-	return say.Textf("stops handing over leadership to %v: %s", n.Peer, n.Why)
+	return withReason(say.Textf("stops handing over leadership to %v", n.Peer), n.Why)
 }

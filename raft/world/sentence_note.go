@@ -78,6 +78,9 @@ func roleText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState
 		if isJoint(me) {
 			return "has not heard from both majorities within a timeout"
 		}
+		if n.Count == 0 { // etcd's engine does not report the count
+			return "has not heard from a majority within a timeout"
+		}
 		return say.Textf("has heard from only %s within a timeout, counting itself",
 			ofAll(n.Count, s, me, "server", "servers"))
 	}
@@ -178,6 +181,13 @@ func followerText(n *raft.Note, me *trace.NodeState) string {
 		}
 		return say.Textf("follows %v, because %v won the election of term %d", n.Peer, n.Peer,
 			n.Term)
+	case n.Why == raft.WhyHigherTerm && was != "" && me.Role != raft.Leader &&
+		me.SavedTerm == n.Term:
+		// The term is not new. etcd's engine reports this reason for every message that ends a
+		// campaign, and etcd gives up as soon as it cannot win.
+		return was + "too many voters have refused"
+	case n.Why == raft.WhyElectionTimeout && was != "": // etcd's engine names any timer this way
+		return was + raft.WhyNoQuorum.String()
 	case n.Why == raft.WhyHigherTerm && was != "":
 		return say.Textf("%sit has seen a higher term, %d", was, n.Term)
 	case n.Why == raft.WhyHigherTerm:
@@ -208,6 +218,10 @@ func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 		if me != nil && me.Term == n.Term && me.Vote == n.Peer {
 			return say.Textf("votes for %v in term %d again: its first answer may have been lost",
 				n.Peer, n.Term)
+		}
+		if me != nil && me.Term == n.Term && me.Vote != 0 {
+			return say.Textf("votes for %v in term %d, although it has already voted for %v",
+				n.Peer, n.Term, me.Vote)
 		}
 		if me != nil && me.Boot <= 1 { // who has restarted may have forgotten one, as bugs have it
 			return say.Textf("votes for %v, its first vote in term %d", n.Peer, n.Term)
@@ -282,6 +296,9 @@ func ballotText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeSta
 
 // createdText tells of entries that a leader made, and what the client wanted.
 func createdText(n *raft.Note, s *trace.State, id raft.NodeID) string {
+	if len(n.Entries) > 0 && n.Entries[0].Kind == raft.EntryConfig {
+		return configEntryText(n)
+	}
 	if n.Why == raft.WhyNewTerm {
 		return say.Textf("appends %s, a no-op: a leader needs an entry from its own term before "+
 			"it can commit", entries(n.From, n.To))
@@ -368,7 +385,7 @@ func logText(n *raft.Note, me *trace.NodeState) string {
 			return say.Textf("%sits own log ends with entry %d", text, n.To)
 		case n.Why == raft.WhyLogConflict:
 			return say.Textf("rejects %v's message: their logs disagree at entry %d "+
-				"(term %d here, term %d there)", n.Peer, n.Index, n.Term, n.LogTerm)
+				"(term %d here, term %d there)", n.Peer, n.Index, refusedTerm(n, me), n.LogTerm)
 		}
 		return text + n.Why.String()
 	case raft.NoteProgress:
@@ -387,6 +404,17 @@ func logText(n *raft.Note, me *trace.NodeState) string {
 		return "refuses a request: " + n.Why.String()
 	}
 	return say.Textf("decides something that this version does not know (%d)", uint8(n.Code))
+}
+
+// refusedTerm returns the term of the entry at which a server's log disagrees with its leader's. It
+// prefers the log to the note, in which etcd's engine reports the server's current term.
+func refusedTerm(n *raft.Note, me *trace.NodeState) raft.Term {
+	if me != nil {
+		if term, held := me.Log.TermAt(n.Index); held {
+			return term
+		}
+	}
+	return n.Term
 }
 
 // truncatedText tells of removed entries. The note has the term of the first one alone. The others
@@ -408,7 +436,7 @@ func truncatedText(n *raft.Note, me *trace.NodeState) string {
 func progressText(n *raft.Note) string {
 	match := "does not know yet which entries " + n.Peer.String() + " has"
 	if n.Match > 0 {
-		match = say.Textf("knows that %v has saved entries up to %d", n.Peer, n.Match)
+		match = say.Textf("has heard that %v has saved entries up to %d", n.Peer, n.Match)
 	}
 	switch n.State {
 	case raft.Probe:

@@ -303,9 +303,9 @@ func TestDecisions(t *testing.T) {
 			"S1  does not know yet which entries S3 has, and tries entry 9 " +
 				"next (5.3)"}},
 		{nil, telling{1, progress(raft.Replicate, 8),
-			"S1  knows that S3 has saved entries up to 8, and sends entries starting at 9 (5.3)"}},
+			"S1  has heard that S3 has saved entries up to 8, and sends entries starting at 9 (5.3)"}},
 		{nil, telling{1, progress(raft.Snapshot, 8),
-			"S1  knows that S3 has saved entries up to 8, and sends it a " +
+			"S1  has heard that S3 has saved entries up to 8, and sends it a " +
 				"snapshot (5.3)"}},
 		{nil, telling{2, note(raft.Note{Kind: raft.NoteMessageIgnored, Why: raft.WhyStaleTerm,
 			Peer: 3, Term: 0}),

@@ -130,6 +130,8 @@ func (t *Narrator) appendReplyText(leader raft.NodeID, m *raft.AppendEntriesRepl
 		return t.Pair("Saved", " ", t.nameAt(leader, m.Match)), rankAnswer
 	case m.Why == raft.WhyLogTooShort:
 		return t.Around("No: I don’t have entry ", uint64(m.Rejected), ""), RankRefusal
+	case m.Why == raft.WhyLogConflict && t.Assessment.Source.Library:
+		return "No", RankRefusal // etcd does not say whether the entry is missing or differs
 	case m.Why == raft.WhyLogConflict:
 		return t.Around("No: my entry ", uint64(m.Rejected), " differs"), RankRefusal
 	case m.Why == raft.WhyUnquiesced:
