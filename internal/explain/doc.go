@@ -15,6 +15,7 @@
 //     and whether Raft's guarantees hold.
 //  4. Package status defines the condition and the text of each kind of statement.
 //
+// Package ruleoff removes from the sentence about an event a reason that a bug has made untrue.
 // Package internal/testenv/statustest checks the statements against the simulator.
 //
 // # Invariants

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -19,7 +21,8 @@ const shivizHead = `(?<host>\S+) (?<clock>\{.*\})\n(?<event>.*)` + "\n\n"
 // stands outside of both; an event is what was sent, taken and dropped, what clients asked and were
 // told, faults, and what the list of events has a sign for.
 func writeShiViz(w io.Writer, r *Recording) error {
-	s := shiviz{out: sink{w: w}, sent: map[trace.EventID]*stamp{}, names: servernames.Of(&r.header)}
+	s := shiviz{out: sink{w: w}, sent: map[trace.EventID]*stamp{}, names: servernames.Of(&r.header),
+		bug: assessment.DisabledRule(&r.header)}
 	s.out.text(shivizHead)
 	err := r.each(func(ev *trace.Event) error {
 		switch b, copied := ev.Body.(trace.Duplicated); {
@@ -55,6 +58,7 @@ func tells(ev *trace.Event, before *trace.State) bool {
 type shiviz struct {
 	out   sink
 	names servernames.Names
+	bug   string // with which the cluster ran; "" for none
 	hosts []string
 	now   [][]uint64 // the clock of each host
 	state trace.State
@@ -80,6 +84,7 @@ func (s *shiviz) write(ev *trace.Event) {
 	s.now[k][k]++
 	s.keep(ev, s.now[k])
 	text, _ := world.Sentence(ev, &s.state)
+	text = ruleoff.Trim(s.bug, ev, text)
 	if id := world.Subject(ev); id != 0 {
 		text = id.String() + " " + text
 	}

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/say"
@@ -32,7 +33,7 @@ func (s *Scenario) Run() (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := teller{p: p}
+	t := teller{p: p, bug: s.Bug}
 	p.hook = t.event
 	brokenAt := 0
 	for !p.Over() {
@@ -101,6 +102,7 @@ const mostLines = 16
 // teller writes down what comes out of each step.
 type teller struct {
 	p     *Player
+	bug   string // see Scenario.Bug
 	b     strings.Builder
 	links []trace.LinkSet // that were just set: several are told in one line
 	link  string          // the last of them, in a line of its own
@@ -169,7 +171,7 @@ func (t *teller) event(ev *trace.Event, s *trace.State) {
 				t.cuts()
 			}
 			t.links = append(t.links, b)
-			t.link = told(ev, s)
+			t.link = t.told(ev, s)
 			return
 		}
 	}
@@ -177,11 +179,11 @@ func (t *teller) event(ev *trace.Event, s *trace.State) {
 	if t.cuts(); icon == "" || ev.Body.Kind() == trace.KindStarted && ev.ID.Boot == 1 {
 		return
 	}
-	t.line(told(ev, s))
+	t.line(t.told(ev, s))
 }
 
-func told(ev *trace.Event, s *trace.State) string {
-	return strings.TrimLeft(world.LineIn(ev, s), " ")
+func (t *teller) told(ev *trace.Event, s *trace.State) string {
+	return ruleoff.Trim(t.bug, ev, strings.TrimLeft(world.LineIn(ev, s), " "))
 }
 
 // cuts writes the links that were just cut or healed.

@@ -8,7 +8,7 @@ import (
 
 // explainOrder lists the packages that explain a moment. None may depend on a later one.
 var explainOrder = []string{"internal/explain/facts", "internal/explain/receipts",
-	"internal/explain/assessment", "internal/explain/status", "raft/world"}
+	"internal/explain/assessment", "internal/explain/status", "internal/explain/ruleoff", "raft/world"}
 
 func TestExplanationsAreDerivedInOrder(t *testing.T) {
 	mustMatch(t, explainOrder...)

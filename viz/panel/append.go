@@ -183,6 +183,19 @@ func writeNodes(w *writer, ns []Node) {
 	w.close(']')
 }
 
+// writeSeen writes what the leader knows of a follower. The state is "" if only Match is known.
+func writeSeen(w *writer, p *trace.Progress) {
+	state := ""
+	if p.Next > 0 {
+		state = p.State.String()
+	}
+	w.object("seen")
+	w.textAt("state", state)
+	numberAt(w, "match", p.Match)
+	numberAt(w, "next", p.Next)
+	w.close('}')
+}
+
 func (n *Node) write(w *writer) {
 	w.open('{')
 	numberAt(w, "id", n.ID)
@@ -214,11 +227,7 @@ func (n *Node) write(w *writer) {
 		w.boolAt("reportedDown", n.ReportedDown)
 	}
 	if n.Followed {
-		w.object("seen")
-		w.textAt("state", n.Seen.State.String())
-		numberAt(w, "match", n.Seen.Match)
-		numberAt(w, "next", n.Seen.Next)
-		w.close('}')
+		writeSeen(w, &n.Seen)
 	}
 	w.boolAt("alive", n.Alive)
 	w.boolAt("paused", n.Paused)

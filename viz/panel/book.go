@@ -63,7 +63,7 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 		return
 	}
 	b.links = b.links[:0]
-	text, section := world.Sentence(ev, before)
+	text, section := b.sentence(ev, before)
 	try := attemptOf(ev, text)
 	if r := b.repeats(try); r != nil {
 		if len(r.again) < maxRepeats {

@@ -23,7 +23,7 @@ func node(in *Input, a *assessment.Assessment, s *trace.State, n *trace.NodeStat
 	v.Config, v.Member, v.Gone = n.Configuration(), server.Member(), gone(server)
 	v.Doubtful, v.Silent, v.Untold = n.Doubtful, n.Silent, n.CommitUntold()
 	v.LastTerm, v.Saved, v.Leader = n.Log.Last().Term, n.SavedLast.Index, server.Follows
-	v.Seen, v.Followed = seen(a, s, n.ID)
+	v.Seen, v.Followed = seen(&in.Header, a, s, n.ID)
 	if !equal(v.Config, a.Config) {
 		v.GroupText = configText(&v.Config)
 	}
@@ -62,15 +62,17 @@ func (v *Node) markNotVisible(a *assessment.Assessment, s *assessment.Server) {
 	}
 }
 
-// seen returns what the leader knows of a follower. ok is false without a current leader.
-func seen(a *assessment.Assessment, s *trace.State, id raft.NodeID) (p trace.Progress, ok bool) {
+// seen returns what the leader knows of a follower. ok is false without a current leader, and if
+// the source has not reported it. Next is 0 if only Match is known.
+func seen(h *trace.Header, a *assessment.Assessment, s *trace.State,
+	id raft.NodeID) (p trace.Progress, ok bool) {
 	if a.Leader == nil || !a.Leader.Current || a.Outdated(a.Leader) || a.Leader.ID == id {
 		return p, false
 	}
 	lead := facts.Node(s, a.Leader.ID)
 	for _, p := range lead.Progress {
 		if p.Peer == id {
-			return p, true
+			return facts.ProgressReportsOf(h).Observed(p)
 		}
 	}
 	return p, false

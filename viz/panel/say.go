@@ -1,6 +1,8 @@
 package panel
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -14,7 +16,7 @@ func Tell(b *Book, k uint64, ev *trace.Event) Told {
 	if r, ok := b.Row(k); ok {
 		return Told{r.Name, r.Text, r.Section}
 	}
-	text, section := world.Sentence(ev, nil)
+	text, section := b.sentence(ev, nil)
 	if b.yours != nil {
 		text = forVisitor(text, ev, b.yours)
 	}
@@ -22,4 +24,10 @@ func Tell(b *Book, k uint64, ev *trace.Event) Told {
 		section = world.MessageSection(&sent.Message)
 	}
 	return Told{name(&b.header, world.Subject(ev)), text, section}
+}
+
+// sentence is world.Sentence without the reasons that the run's bug makes untrue.
+func (b *Book) sentence(ev *trace.Event, before *trace.State) (text, section string) {
+	text, section = world.Sentence(ev, before)
+	return ruleoff.Trim(assessment.DisabledRule(&b.header), ev, text), section
 }

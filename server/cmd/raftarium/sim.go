@@ -14,6 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
@@ -156,7 +158,7 @@ func (o *simOptions) run(out io.Writer, spanGiven bool) (err error) {
 	w := bufio.NewWriter(out)
 	defer func() { err = cmp.Or(err, w.Flush()) }()
 	r := simRun{cluster: c, checker: check.New(c.Header()), state: &trace.State{},
-		bodies: &trace.Bodies{}}
+		bodies: &trace.Bodies{}, bug: assessment.DisabledRule(&trace.Header{URI: o.address})}
 	if o.events {
 		r.lines = w
 	}
@@ -181,6 +183,7 @@ type simRun struct {
 	state      *trace.State
 	bodies     *trace.Bodies
 	lines      io.Writer
+	bug        string // with which the cluster runs; "" for none
 	recording  *trace.Writer
 	violations []violationLine
 }
@@ -226,7 +229,7 @@ func (r *simRun) to(until raft.Time) error {
 // take folds one event, judges it, prints it and records it.
 func (r *simRun) take(ev *trace.Event) error {
 	if r.lines != nil && world.IconIn(ev, r.state) != "" {
-		fmt.Fprintln(r.lines, world.LineIn(ev, r.state))
+		fmt.Fprintln(r.lines, ruleoff.Trim(r.bug, ev, world.LineIn(ev, r.state)))
 	}
 	world.Apply(r.state, r.bodies, ev)
 	found := r.checker.Observe(ev)

@@ -17,6 +17,10 @@ const unreported = (n, key) => n.notVisible && !n[key];
 const number = (n, key) => (n.known && !unreported(n, key) ? grouped(n[key]) : "?");
 const told = (n, key) => (n.untold ? "?" : number(n, key));
 const named = (nodes, id) => nodes.find(o => o.id === id)?.name ?? (id ? "S" + id : "–");
+// A follower without a value is one of which the engine does not report it.
+const noProgress = n => (n.member && n.leader && n.role !== "leader" ? "?" : "–");
+// The lab and a poll see neither a server's disk nor, in most programs, that it has not voted.
+const inferred = source => source.engine === "lab" || source.looked;
 
 /** Each variable: its name, what a node has, and the number that is held against the leader's. */
 export const VARIABLES = [
@@ -25,7 +29,8 @@ export const VARIABLES = [
 	{ name: "Follows", text: (n, nodes) => (unresponsive(n) ? "?" : n.role === "leader" ? "itself" : named(nodes, n.leader)),
 		hint: "The leader that it follows" },
 	{ name: "Term", text: n => number(n, "term"), of: n => n.term, term: n => n.term },
-	{ name: "Voted for", text: (n, nodes) => (n.notVisible ? "?" : named(nodes, n.votedFor)) },
+	{ name: "Voted for", text: (n, nodes, source) => (n.notVisible || !n.votedFor && inferred(source) ? "?"
+		: named(nodes, n.votedFor)) },
 	{ name: "Committed", text: n => told(n, "commitIndex"), of: n => (n.untold ? NaN : n.commitIndex) },
 	{ name: "Applied", text: n => (n.notVisible ? "?" : told(n, "lastApplied")),
 		of: n => (n.untold || n.notVisible ? NaN : n.lastApplied) },
@@ -34,13 +39,13 @@ export const VARIABLES = [
 		of: n => (n.lastIndex > 0 && n.lastTerm === 0 ? NaN : n.lastTerm), // it may not be known
 		hint: "The term of the last entry" },
 	{ name: "Saved up to", text: n => number(n, "savedIndex"),
-		of: n => (unreported(n, "savedIndex") ? NaN : n.savedIndex) },
+		of: n => (unreported(n, "savedIndex") ? NaN : n.savedIndex), when: (_, source) => !inferred(source) },
 	{ name: "Snapshot", text: n => (n.snapshotIndex > 0 ? "≤ " + grouped(n.snapshotIndex) : "–") },
-	{ name: "Match index", text: n => (n.seen ? grouped(n.seen.match) : "–"),
+	{ name: "Match index", text: n => (n.seen ? grouped(n.seen.match) : noProgress(n)),
 		hint: "The last entry that the leader knows it has saved" },
-	{ name: "Next index", text: n => (n.seen ? grouped(n.seen.next) : "–"),
+	{ name: "Next index", text: n => (n.seen?.next ? grouped(n.seen.next) : noProgress(n)),
 		hint: "The next entry that the leader will send it" },
-	{ name: "Replication", text: n => (n.seen ? STATES[n.seen.state] ?? n.seen.state : "–"),
+	{ name: "Replication", text: n => (n.seen?.state ? STATES[n.seen.state] ?? n.seen.state : noProgress(n)),
 		hint: "How the leader is replicating to it" },
 	{ name: "Clock", text: n => (n.skewMicros ? (n.skewMicros > 0 ? "+" : "−")
 		+ span(Math.abs(n.skewMicros)) : n.drift ? n.drift + " ppm" : "correct"),
@@ -118,7 +123,7 @@ class NodeTable extends Panel {
 		const lines = pool(this.find(".not-visible"), reasons.length, () => element(html`<p></p>`));
 		reasons.forEach((n, i) => setText(lines[i], n.notVisible));
 		const facts = factsOf(nodes);
-		const variables = [...facts.splice(0, 1), ...VARIABLES.filter(v => !v.when || v.when(nodes)),
+		const variables = [...facts.splice(0, 1), ...VARIABLES.filter(v => !v.when || v.when(nodes, view.source)),
 			...facts]; // the first is what they are called elsewhere
 		const leader = view.group.outdated ? undefined : leaderOf(view);
 		const upright = this.#upright();
@@ -183,7 +188,7 @@ class NodeTable extends Panel {
 		this.#node(cell, node, leader);
 		const [value, by] = cell.children;
 		setText(value, node.known || variable.alwaysKnown || variable.fact && node.notVisible
-			? variable.text(node, nodes) : "?");
+			? variable.text(node, nodes, this.#view.source) : "?");
 		const term = variable.term?.(node) ?? 0;
 		setAttr(value, "data-t", term ? termColour(term) : null);
 		setAttr(value, "data-lap", term ? termLap(term) : null);

@@ -12,6 +12,13 @@ import (
 func (h *handling) appendEntries(a *raft.AppendEntries) {
 	n := h.receiver
 	h.senderTerm(h.message.Term, h.noted(raft.NoteMessageIgnored, raft.WhyStaleTerm))
+	h.omitUnder(&h.checks[len(h.checks)-1], "old-append-counts", "leader-takes-appends")
+	if !h.ownCore && isBareHeartbeat(a) {
+		h.act("Advance commitIndex",
+			compare("leaderCommit", a.Commit, ">", "commitIndex", n.Commit),
+			h.noted(raft.NoteCommitAdvanced))
+		return
+	}
 	h.extension(raft.NoteMessageIgnored)
 	h.previousEntry(a)
 	h.extension(raft.NoteAppendRefused)
@@ -28,7 +35,7 @@ func (h *handling) appendEntries(a *raft.AppendEntries) {
 		kept = noteOf(cut).From - 1
 	}
 	check := h.act("Remove conflicting entries", conflict, cut != nil)
-	if check.Result == Done && h.valuesKnown && h.ruleOff && conflict.text == "" {
+	if check.Result == Done && h.valuesKnown && h.bug != "" && conflict.text == "" {
 		check.Remark = "With the rule off, entries were removed without a conflict."
 	}
 
@@ -73,7 +80,9 @@ func (h *handling) previousEntry(a *raft.AppendEntries) {
 		h.mark(facts.Entry{Index: a.PrevIndex, Term: a.PrevTerm},
 			facts.Entry{Index: a.PrevIndex, Term: term}, label)
 	}
-	h.require(text, c, refused)
+	if check := h.require(text, c, refused); held {
+		h.omitUnder(check, "previous-term-not-compared")
+	}
 }
 
 // appendEntriesReply lists the checks of Node.appendAnswered.
@@ -109,6 +118,7 @@ func (h *handling) leaderChecks() {
 	}
 	check := h.require("Am I the leader of that term?", leads,
 		h.noted(ignored, raft.WhyStaleTerm, raft.WhyNotLeader))
+	h.omitUnder(check, "old-answer-counts")
 	if check.Result == Failed && h.valuesKnown && leads.holds {
 		*check = Check{Text: "Extension: was it sent after the follower’s last restart?",
 			Result: Failed, Deciding: true}
@@ -136,8 +146,11 @@ func (h *handling) advanceMatch(name string, confirmed raft.Index) {
 		}
 	}
 	progress := h.lastProgress()
-	check := h.act("Advance matchIndex", compare(name, confirmed, ">", "matchIndex", match),
-		progress != nil && progress.Match > match)
+	var higher condition
+	if h.ownCore { // other engines do not report their matchIndex
+		higher = compare(name, confirmed, ">", "matchIndex", match)
+	}
+	check := h.act("Advance matchIndex", higher, progress != nil && progress.Match > match)
 	commit := h.event(raft.NoteCommitAdvanced)
 	var advance condition
 	if commit != nil {

@@ -42,10 +42,10 @@ func termAt(i raft.Index) string { return "log[" + decimal(i) + "].term" }
 // checklist builds the checks of one decision in their order.
 type checklist struct {
 	checks       []Check
-	valuesKnown  bool // the source supplies the state
-	resultsKnown bool // the source supplies the notes
-	ruleOff      bool // the cluster runs with a bug
-	ended        bool // a check has failed, and the remaining ones were not reached
+	valuesKnown  bool   // the source supplies the state
+	resultsKnown bool   // the source supplies the notes
+	bug          string // with which the cluster runs; "" for none
+	ended        bool   // a check has failed, and the remaining ones were not reached
 }
 
 // add appends a check with its recorded result, and returns it until the next call.
@@ -61,7 +61,7 @@ func (l *checklist) add(text string, c condition, result Result) *Check {
 	case l.ended:
 		check = Check{Text: text, Result: NotReached}
 	case check.Values == "" || result == Skipped || positive == c.holds:
-	case l.ruleOff:
+	case l.bug != "":
 		check.Remark = "With the rule off, the decision does not follow from these values."
 	default:
 		check.Remark = "The recorded decision does not follow from these values alone."
@@ -102,6 +102,14 @@ func (l *checklist) skip(text string, c condition, why string) {
 	}
 }
 
+// omitUnder marks a passed check as skipped if the cluster runs with one of the bugs that remove
+// it. A check whose values contradict the decision keeps its remark.
+func (l *checklist) omitUnder(check *Check, bugs ...string) {
+	if check.Result == Passed && check.Remark == "" && slices.Contains(bugs, l.bug) {
+		check.Result, check.Remark = Skipped, "Skipped: this rule is switched off."
+	}
+}
+
 // finish marks the deciding check if none has ended the handling: the first action that was taken,
 // or else the last question that was answered.
 func (l *checklist) finish() {
@@ -126,6 +134,7 @@ func (l *checklist) finish() {
 type handling struct {
 	checklist
 	*delivery
+	ownCore  bool             // see Input.ownCore
 	state    *trace.State     // before the message was handled
 	receiver *trace.NodeState // in that state
 

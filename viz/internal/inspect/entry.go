@@ -169,13 +169,16 @@ func commitChecks(in *Input, s *trace.State, leader *trace.NodeState, index raft
 	recorded bool) []Check {
 	known := in.ownCore() && leader.Known
 	l := checklist{valuesKnown: known, resultsKnown: known || recorded && in.ownCore(),
-		ruleOff: in.Assessment.Guarantees.Rule != ""}
+		bug: in.Assessment.Guarantees.Rule}
 	tally := facts.KnownCopies(facts.ConfigFor(s, leader), leader, index)
 	copies := enough("count(matchIndex≥"+decimal(index)+")", tally)
 	term, _ := leader.Log.TermAt(index)
 	current := compare(termAt(index), term, "=", "currentTerm", leader.Term)
 	l.ask("Does the leader know that a majority has saved it?", copies, recorded || copies.holds)
-	check := l.ask("Is it from the leader’s current term?", current, recorded || current.holds)
+	const anyTerm = "commit-old-term-by-counting"
+	check := l.ask("Is it from the leader’s current term?", current,
+		recorded || current.holds || l.bug == anyTerm)
+	l.omitUnder(check, anyTerm)
 	if check.Result == Failed {
 		check.Remark = "It can be committed only together with an entry of the current term."
 	}

@@ -1,7 +1,9 @@
 package inspect
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
@@ -69,6 +71,19 @@ func describe(m *raft.Message) (name string, fields []Field) {
 	}
 	return "", []Field{term, number("kind", m.Body.Kind())}
 }
+
+// withoutDefaults removes the fields that another engine's message need not have. The heartbeats of
+// etcd name no previous entry, and their replies no match index.
+func withoutDefaults(m *raft.Message, fields []Field) []Field {
+	request, _ := m.Body.(*raft.AppendEntries)
+	return slices.DeleteFunc(fields, func(f Field) bool {
+		return f.Name == "match" && f.Value == "0" ||
+			request != nil && isBareHeartbeat(request) && strings.HasPrefix(f.Name, "prevLog")
+	})
+}
+
+// isBareHeartbeat reports whether a request has no entries, and names no previous entry.
+func isBareHeartbeat(a *raft.AppendEntries) bool { return a.Heartbeat() && a.PrevIndex == 0 }
 
 func withPreVote(pre bool, fields ...Field) []Field {
 	if pre {

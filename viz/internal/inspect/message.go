@@ -31,6 +31,9 @@ func messageReport(in *Input, d *delivery) Report {
 	d.search(in.Line)
 	m := &d.message
 	name, fields := describe(m)
+	if !in.ownCore() {
+		fields = withoutDefaults(m, fields)
+	}
 	r := Report{Kind: "message", Title: verbatim.Mark(name), At: d.sent.At,
 		Subtitle: say.Textf("from %v to %v", m.From, m.To),
 		Groups:   []Group{{Fields: fields}}, Code: codeOf(m, nil),
@@ -148,8 +151,8 @@ func unlinked(l Line) Line { return Line{Name: l.Name, Text: l.Text} }
 
 // handle derives the receiver's checks for a message that has arrived.
 func handle(in *Input, d *delivery) *handling {
-	h := &handling{delivery: d, figure: 2,
-		checklist: checklist{ruleOff: in.Assessment.Guarantees.Rule != ""}}
+	h := &handling{delivery: d, figure: 2, ownCore: in.ownCore(),
+		checklist: checklist{bug: in.Assessment.Guarantees.Rule}}
 	at := d.handledAt(in.Line)
 	h.state = in.stateBefore(at)
 	h.receiver = facts.Node(h.state, d.message.To)

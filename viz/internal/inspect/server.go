@@ -76,14 +76,16 @@ func logField(log *trace.Log) Field {
 }
 
 func progressFields(in *Input, leader *trace.NodeState) (fields []Field) {
+	reports := facts.ProgressReportsOf(in.Line.Header())
 	for _, p := range leader.Progress {
+		p, reported := reports.Observed(p)
 		next := number("nextIndex["+p.Peer.String()+"]", p.Next)
 		match := number("matchIndex["+p.Peer.String()+"]", p.Match)
-		if !in.ownCore() { // the state starts with the values that our core would have
+		if p.Next == 0 {
 			next.Value = ""
-			if p.Match == 0 {
-				match.Value = ""
-			}
+		}
+		if !reported {
+			match.Value = ""
 		}
 		fields = append(fields, next, match)
 	}

@@ -160,6 +160,29 @@ func TestOtherEnginesHaveOutcomesButNoResultsOrCode(t *testing.T) {
 	}
 }
 
+func TestAnotherEnginesMatchIndexIsNotCompared(t *testing.T) {
+	line := simulated(t, 3)
+	h := *line.Header()
+	h.Engine = "etcd"
+	other := rewritten(line, h, nil)
+	r := reportAt(other, other.Len(), lastArrival(t, line, "progress/ commitAdvanced").selection)
+	i := slices.IndexFunc(r.Checks, func(c inspect.Check) bool { return c.Text == "Advance matchIndex" })
+	if i < 0 || r.Checks[i].Values != "" {
+		t.Errorf("got %+v, want no values for matchIndex", r.Checks)
+	}
+}
+
+func TestACheckThatABugRemovesIsSkipped(t *testing.T) {
+	line := simulated(t, 3)
+	h := *line.Header()
+	h.URI = "sim:?bug=log-not-compared"
+	other := rewritten(line, h, nil)
+	r := reportAt(other, other.Len(), lastArrival(t, line, "voteGranted").selection)
+	if c := r.Checks[len(r.Checks)-1]; c.Result != inspect.Skipped || c.Deciding {
+		t.Errorf("got %+v, want the comparison of the logs to be skipped", c)
+	}
+}
+
 func TestAMessageHasNoOutcomeUntilItArrives(t *testing.T) {
 	line := simulated(t, 3)
 	a := lastArrival(t, line, "appendRefused/logTooShort")

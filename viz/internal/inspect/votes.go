@@ -26,8 +26,9 @@ func (h *handling) requestVote(r *raft.RequestVote) {
 	case later.holds && h.valuesKnown && !voted:
 		h.skip(voteFree, later, "Skipped: I have not entered that term.")
 	default:
-		h.require(voteFree, condition{"votedFor " + serverOrNull(n.Vote),
+		check := h.require(voteFree, condition{"votedFor " + serverOrNull(n.Vote),
 			n.Vote == 0 || n.Vote == h.message.From}, voted)
+		h.omitUnder(check, "votes-for-everyone", "votes-unconditionally")
 	}
 	h.extension(refused, raft.WhyLogBehindTerm, raft.WhyLogBehindIndex)
 
@@ -49,6 +50,7 @@ func (h *handling) requestVote(r *raft.RequestVote) {
 	}
 	check := h.require("Is the candidate’s log at least as up to date as mine?", upToDate,
 		h.noted(refused))
+	h.omitUnder(check, "log-not-compared", "votes-unconditionally")
 	if check.Result == Failed && upToDate.holds && n.Doubtful {
 		check.Remark = "Extension: I have lost data, so I also compare with other servers’ logs."
 	}
@@ -75,7 +77,8 @@ func (h *handling) requestVoteReply(r *raft.RequestVoteReply) {
 	if n.Role != role {
 		running = condition{"state " + n.Role.String(), false}
 	}
-	h.require("Is that election still running?", running, h.noted(raft.NoteMessageIgnored))
+	check := h.require("Is that election still running?", running, h.noted(raft.NoteMessageIgnored))
+	h.omitUnder(check, "any-vote-counts")
 	granted := flag("voteGranted", r.Granted)
 	h.require("Was the vote granted?", condition{granted.Name + " " + granted.Value, r.Granted},
 		h.noted(raft.NoteVoteDenied))

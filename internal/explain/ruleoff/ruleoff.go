@@ -1,0 +1,65 @@
+// Package ruleoff removes the reasons that a bug makes untrue from the sentences about events.
+//
+// A core with a bug of package raft/mutant records the same notes as a correct one, and package
+// raft/world explains each note with the rule that normally leads to it. The events cannot record
+// the difference, because links verify their hashes.
+package ruleoff
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// decision selects notes by kind and reason. WhyNone matches every reason.
+type decision struct {
+	kind raft.NoteKind
+	why  raft.Reason
+}
+
+// unexplained lists the decisions whose usual reason is not the real one under some bugs.
+var unexplained = []struct {
+	decisions []decision
+	bugs      []string
+}{
+	{[]decision{{kind: raft.NoteVoteGranted}}, []string{"log-not-compared", "votes-unconditionally",
+		"log-compared-by-length", "log-compared-by-term-alone", "log-told-by-term",
+		"log-told-as-it-was"}},
+	{[]decision{{raft.NoteVoteRefused, raft.WhyLogBehindTerm},
+		{raft.NoteVoteRefused, raft.WhyLogBehindIndex}},
+		[]string{"log-told-by-term", "log-told-as-it-was"}},
+	{[]decision{{raft.NoteBecamePreCand, raft.WhyElectionTimeout},
+		{raft.NoteBecameCandidate, raft.WhyElectionTimeout}}, []string{"time-out-by-success"}},
+	{[]decision{{raft.NoteBecameCandidate, raft.WhyPreVoteWon}}, []string{"any-vote-counts"}},
+	{[]decision{{raft.NoteBecameFollower, raft.WhyLeaderFound}, {kind: raft.NoteTruncated}},
+		[]string{"old-append-counts", "leader-takes-appends"}},
+	{[]decision{{kind: raft.NoteTruncated}},
+		[]string{"truncate-always", "truncate-by-hint", "truncate-to-start"}},
+	{[]decision{{raft.NoteCommitAdvanced, raft.WhyQuorumSaved}},
+		[]string{"own-entry-counts-unsaved", "one-voter-shortcut", "learner-counts"}},
+	{[]decision{{raft.NoteReadConfirmed, raft.WhyQuorumAnswered}},
+		[]string{"read-without-round", "read-proven-by-old-round", "learner-counts"}},
+	{[]decision{{kind: raft.NoteTransferBegun}}, []string{"proposals-during-transfer"}},
+	{[]decision{{raft.NoteCreated, raft.WhyJointLeft}}, []string{"joint-left-early"}},
+}
+
+// Trim returns text, the sentence about ev, without its reason if the given bug has switched off
+// the rule that the reason cites. bug is "" in a run with the correct rules.
+func Trim(bug string, ev *trace.Event, text string) string {
+	decided, ok := ev.Body.(trace.Decided)
+	if !ok || bug == "" {
+		return text
+	}
+	matches := func(d decision) bool {
+		return d.kind == decided.Note.Kind && (d.why == raft.WhyNone || d.why == decided.Note.Why)
+	}
+	for _, row := range unexplained {
+		if slices.Contains(row.bugs, bug) && slices.ContainsFunc(row.decisions, matches) {
+			text, _, _ = strings.Cut(text, ": ")
+			text, _, _ = strings.Cut(text, ", because ")
+		}
+	}
+	return text
+}
