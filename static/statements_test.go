@@ -27,6 +27,7 @@ var freeTexts = map[string][]string{
 	"guarantees.broken":       {"A promise of Raft is broken"},
 	"harm.blamed":             {"Committed too early"},
 	"wait.refused":            {raft.WhyNotLeader.String()},
+	"wait.configuration":      {"joint", "new"},
 	"request.asks":            {"You ask", "A client asks", "Client 2 asks"},
 	"reach.tooFew":            {"", ", counting itself"},
 	"sight.notVisible":        {"it does not answer"},
@@ -48,6 +49,10 @@ var (
 	aboutReads  = regexp.MustCompile(`^read\.`)
 	aboutWrites = regexp.MustCompile(`^(write|story|log|feedback|harm)\.`)
 )
+
+// aboutAnyRequest are the kinds that also name a membership change or a leadership transfer.
+var aboutAnyRequest = []*status.Kind{status.Waiting, status.Confirmed, status.Refused,
+	status.Unanswered}
 
 // headings are the kinds without a title whose sentence a surface also shows as one, without its
 // full stop.
@@ -81,6 +86,12 @@ func examples(t *testing.T, kind *status.Kind) (all []status.Statement) {
 		}
 		joint.Servers = assessment.ListOf([]raft.NodeID{3, 4, 5, 6, 7, 8})
 		all = append(all, many, one, joint)
+		if slices.Contains(aboutAnyRequest, kind) {
+			change, transfer := many, many
+			change.Op, change.Key, change.Value = "change", "", "+S4 ~S5 -S1"
+			transfer.Op, transfer.Key, transfer.Value = "transfer", "S2", ""
+			all = append(all, change, transfer)
+		}
 	}
 	return all
 }

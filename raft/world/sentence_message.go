@@ -1,6 +1,7 @@
 package world
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
@@ -312,6 +313,7 @@ func clientText(ev *trace.Event, s *trace.State) string {
 		return answeredText(&b, request(s, b.Request))
 	case trace.Returned:
 		r := findOrNil(s, b.Request)
+		b.Retry = b.Retry && (r == nil || receipts.MayRetry(r.Op, &b))
 		return returnedText(&b, request(s, b.Request), r != nil && r.Op == "get")
 	}
 	return ""
@@ -393,7 +395,7 @@ func returnedText(b *trace.Returned, what string, read bool) string {
 			b.Why)
 	}
 	if b.Retry {
-		text += "; it tries again"
+		text += "; it may try again" // no event reports that a client gives up
 	}
 	return text
 }

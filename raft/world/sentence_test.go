@@ -160,7 +160,7 @@ func TestSubjects(t *testing.T) {
 		{trace.Clients, trace.Returned{Request: ask, Client: 2, Outcome: raft.OutcomeUnknown,
 			Retry: true},
 			"4.991 s      Client 2 gets no answer in time: the outcome of " +
-				"x = 9 is unknown; it tries again"},
+				"x = 9 is unknown; it may try again"},
 		{3, trace.Delivered{Msg: msg},
 			"4.991 s  S3  receives from S1: heartbeat, no committed entry " +
 				"known"},

@@ -26,7 +26,7 @@ export function stateOf(view) {
 		nodes: view.nodes.map(n => ({ ...only(NODE, n), name: unmarked(n.name ?? null) })),
 		links: view.links.map(l => only(LINK, l)),
 		violations: view.violations.map(v => ({ ...v })),
-		receipts: view.receipts.map(r => only(RECEIPT, r)),
+		receipts: view.receipts.filter(r => r.op !== "change" && r.op !== "transfer").map(r => only(RECEIPT, r)),
 		hash: view.time.hash,
 		message: view.message ? unmarkedCopy(only(MESSAGE, view.message)) : null, // that is chosen
 	};

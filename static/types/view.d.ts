@@ -22,7 +22,7 @@ interface View extends Omit<PanelView, "incident" | "settings"> {
 /** Server is one server of a view. */
 type Server = View["nodes"][number];
 
-/** Receipt is the status of one of the visitor's writes or reads. */
+/** Receipt is the status of one of the visitor's requests. */
 type Receipt = View["receipts"][number];
 
 /** Page is the state that only the page has. The panels receive it beside the view. */

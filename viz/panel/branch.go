@@ -14,7 +14,8 @@ func (b *Book) Branch(k uint64, at raft.Time, s *trace.State) *Book {
 		lanes: b.lanes.branch(at, s)}
 	for i := range c.rows {
 		r := &c.rows[i]
-		r.again = slices.Clone(r.again[:r.timesUpTo(k)-1])
+		r.again = slices.Clone(among(r.again, k))
+		r.retries = slices.Clone(among(r.retries, k))
 	}
 	for _, v := range b.violations {
 		if v.k < k {

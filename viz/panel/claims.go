@@ -71,7 +71,8 @@ func (v *View) buildClaims(in *Input, a *assessment.Assessment) {
 	}
 	v.Requests = v.Requests[:0]
 	for i := range a.Requests {
-		v.Requests = append(v.Requests, Request{a.Requests[i], status.Outcome(a, &a.Requests[i])})
+		r := &a.Requests[i]
+		v.Requests = append(v.Requests, Request{*r, status.Outcome(a, r), status.Note(a, r)})
 	}
 }
 
@@ -169,10 +170,11 @@ func writeIncident(w *writer, v *status.Incident) {
 	w.close('}')
 }
 
-// Request is one of the visitor's writes and reads.
+// Request is one of the visitor's requests.
 type Request struct {
 	assessment.Request
 	Statement status.Statement // what became of it
+	Note      status.Statement // see status.Note
 }
 
 // outcomeNames maps the outcome of a request to its status in the page's API.
@@ -184,7 +186,8 @@ var outcomeNames = [...]string{assessment.OutcomeUnknown: "unknown", assessment.
 func writeRequests(w *writer, all []Request) {
 	writeObjects(w, "receipts", all, func(r Request) {
 		writeStrings(w, "op", r.Op, "key", clipText(r.Key), "value", clipText(r.Value), "status",
-			outcomeNames[r.Outcome], "text", r.Statement.Sentence())
+			outcomeNames[r.Outcome], "text",
+			strings.TrimSpace(r.Statement.Sentence()+" "+r.Note.Sentence()))
 		numberAt(w, "index", r.Entry.Index)
 		numberAt(w, "term", r.Entry.Term)
 		numberAt(w, "node", r.Server)

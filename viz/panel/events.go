@@ -57,9 +57,7 @@ func (e *Events) build(in *Input) {
 	rows := in.Book.rows[:in.Book.find(in.Ordinal)]
 	for i := len(rows) - 1; i >= 0 && len(e.Rows) < rowsShown; i-- {
 		if in.Hidden == 0 || classOf(rows[i].Icon)&in.Hidden == 0 {
-			r := rows[i]
-			r.Times = r.timesUpTo(in.Ordinal)
-			e.Rows = append(e.Rows, r)
+			e.Rows = append(e.Rows, rows[i].after(in.Ordinal))
 		}
 	}
 	slices.Reverse(e.Rows)

@@ -2,7 +2,6 @@ package panel
 
 import (
 	"slices"
-	"sort"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -62,9 +61,19 @@ func (b *Book) repeats(a attempt) *Row {
 	return nil
 }
 
-// timesUpTo returns how often the row's event occurred among the first k events.
-func (r *Row) timesUpTo(k uint64) int {
-	return 1 + sort.Search(len(r.again), func(i int) bool { return r.again[i] >= k })
+// among returns the ordinals that are among the first k.
+func among(ordinals []uint64, k uint64) []uint64 {
+	n, _ := slices.BinarySearch(ordinals, k)
+	return ordinals[:n]
+}
+
+// after returns the row as it is shown after the first k events.
+func (r Row) after(k uint64) Row {
+	r.Times = 1 + len(among(r.again, k))
+	if retries := len(among(r.retries, k)); retries > 0 {
+		r.Text, r.Times = r.Text+"; your request is sent again", retries
+	}
+	return r
 }
 
 // repeated returns the row into which the k-th event was collapsed. i is the index of the first row

@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"math"
 	"strconv"
 	"strings"
 
@@ -34,12 +35,11 @@ func (b *Book) Search(text string, hidden uint32, k uint64) (f Found) {
 	}
 	place := b.find(k)
 	for i := range b.rows {
-		r := b.rows[i]
+		r := b.rows[i].after(math.MaxUint64)
 		r.Name, r.Text = names.Relabel(r.Name), names.Relabel(r.Text)
 		if hidden&classOf(r.Icon) != 0 || !r.has(words) {
 			continue
 		}
-		r.Times = 1 + len(r.again)
 		f.Count++
 		switch {
 		case i < place:

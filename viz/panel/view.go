@@ -257,6 +257,10 @@ type Row struct {
 
 	attempt attempt
 	again   []uint64 // the ordinals at which it was repeated
+	// request is set if the row is about a failed attempt of one of the visitor's requests. retries
+	// has the ordinals at which that request was sent again.
+	request trace.EventID
+	retries []uint64
 }
 
 // Lanes is the timeline: a lane for each node.

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
-	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -27,9 +26,7 @@ func addressVisitor(text string, client uint32) string {
 	}
 	for _, verb := range secondPerson {
 		if rest, ok := strings.CutPrefix(text, subject+verb[0]); ok {
-			if start, retries := strings.CutSuffix(rest, "; it tries again"); retries {
-				rest = start + "; your request is sent again"
-			}
+			rest = strings.TrimSuffix(rest, "; it may try again") // see retries.go
 			for _, lead := range [...]string{"that ", "that the outcome of ", "answer: ",
 				"answer in time: the outcome of "} {
 				if end, ok := strings.CutPrefix(rest, lead+"its request "); ok {
@@ -58,8 +55,8 @@ func forVisitor(text string, ev *trace.Event, log *receipts.Log) string {
 	return text
 }
 
-// Attribute marks the row of the k-th event if it is about the visitor, and adds a row when a retry
-// is confirmed. Call it after Write, with the state and the receipts that the event led to.
+// Attribute marks the row of the k-th event if it is about the visitor, and keeps the rows of the
+// visitor's retries. Call it after Write, with the state and the receipts that the event led to.
 func (b *Book) Attribute(k uint64, ev *trace.Event, after *trace.State, log *receipts.Log) {
 	b.yours = log
 	if n := len(b.rows); n > 0 && b.rows[n-1].K == k {
@@ -68,15 +65,8 @@ func (b *Book) Attribute(k uint64, ev *trace.Event, after *trace.State, log *rec
 		if d, ok := ev.Body.(trace.Decided); ok && !log.Empty() && len(after.Broken) == 0 {
 			row.Text += ownership(&d.Note, after.Node(ev.ID.Node), log)
 		}
-	} else if done, ok := ev.Body.(trace.Returned); ok && done.Outcome == raft.OutcomeOK {
-		r := log.Find(func(r *receipts.Receipt) bool { return r.Last.Request == done.Request })
-		if r != nil && r.MayRepeat() && !r.IsRead() {
-			b.links = b.links[:0]
-			b.add(Row{K: k, At: ev.At, Icon: "commit", Term: r.Term, First: r.Index, Last: r.Index,
-				Text: "Your retry is confirmed: " + verbatim.Mark(clipText(r.Key)) + " = " +
-					verbatim.Mark(clipText(r.Value))})
-		}
 	}
+	b.followAttempts(k, ev, log)
 }
 
 // ownership returns a suffix for the description of a note, if the note is about appending,

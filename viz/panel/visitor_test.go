@@ -3,10 +3,15 @@
 package panel
 
 import (
+	"fmt"
+	"math"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
+	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/scenario"
@@ -15,10 +20,11 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-func TestEventsAttributeARetriedWriteToTheVisitor(t *testing.T) {
-	s, err := scenario.Parse("test", "title Test\nnodes 3\nelection 2s 3s\ncheckQuorum off\n"+
-		"preVote off\npatient 300ms\ncampaign S1\nrun 100ms\npartition S1 | S2 S3\n"+
-		"propose x=7 at S1\nrun 30ms\ncampaign S2\nrun 1s\nhealAll\nrun 300ms\n")
+// visit plays a script whose lines are separated by semicolons. It returns the rows of the event
+// list, the texts of the receipts, and the headline.
+func visit(t *testing.T, script string) (rows []string, said, headline string) {
+	t.Helper()
+	s, err := scenario.Parse("test", "title Test\n"+strings.ReplaceAll(script, "; ", "\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,10 +56,81 @@ func TestEventsAttributeARetriedWriteToTheVisitor(t *testing.T) {
 			k++
 		}
 	}
-	var rest string
 	for _, row := range book.rows {
-		rest += row.Text + "\n"
+		if row = row.after(math.MaxUint64); row.Times > 1 {
+			row.Text += fmt.Sprintf(" (%d times)", row.Times)
+		}
+		rows = append(rows, row.Text)
 	}
+	a := new(assessment.Assessor).Assess(assessment.Input{State: &state, Now: result.At,
+		Receipts: log.At(nil, math.MaxUint64, result.At)})
+	for i := range a.Requests {
+		outcome, note := status.Outcome(a, &a.Requests[i]), status.Note(a, &a.Requests[i])
+		said = strings.TrimSpace(said + " " + outcome.Sentence() + " " + note.Sentence())
+	}
+	answer := status.Headline(a, false)
+	return rows, said, answer.Text()
+}
+
+func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
+	const elected = "nodes 3; election 2s 3s; campaign S1; run 200ms; "
+	const adding = `Your request “S4 as voter” is waiting for an answer. `
+	const catchUp = "S1 waits for S4 to catch up with its log."
+	for _, c := range []struct {
+		name, script, receipt, headline string
+		rows                            []string // all that address the visitor or name a refusal
+	}{
+		{name: "a read that another server answers",
+			script:  elected + "partition S3 | S1 S2; run 4s; read x at S3; run 200ms",
+			receipt: "Your read of x found no value. The answer came from S1, not from S3.",
+			rows: []string{"You learn that S3 refused read x: it knows no leader; " +
+				"your request is sent again", "You get the answer from S1: read x"}},
+		{name: "a new voter that is cut off",
+			script:   elected + "change vote S4; cut S4 > S1; run 2s",
+			receipt:  adding + catchUp,
+			headline: catchUp + " The messages of S4 do not reach S1.",
+			rows: []string{"You get no answer in time: the outcome of your request “S4 as voter” " +
+				"is unknown; your request is sent again (26 times)"}},
+		{name: "a joint configuration without a majority",
+			script: elected + "kill S2; kill S3; change remove S3 joint; run 100ms",
+			receipt: "Your request “remove S3” is waiting for an answer. S1 waits until the joint " +
+				"configuration in entry 2 is committed."},
+		{name: "a change that is refused because of another one",
+			script:  elected + "change vote S4; kill S4; run 50ms; change remove S3; run 200ms",
+			receipt: adding + catchUp + " Your request “remove S3” is waiting for an answer.",
+			rows: []string{"You learn that S1 refused your request “remove S3”: a membership " +
+				"change is in progress; your request is sent again (3 times)"}},
+		{name: "a successor that is behind",
+			script: elected + "kill S2; propose x=1; run 50ms; transfer S2; run 50ms",
+			receipt: "Your write x = 1 is confirmed. Your request “S2 as leader” is waiting for " +
+				"an answer. S1 waits for S2 to catch up with its log.",
+			headline: "S1 waits for S2 to catch up with its log. S2 is down."},
+		{name: "a transfer that succeeds",
+			script:  elected + "transfer S2; run 200ms",
+			receipt: "Your request “S2 as leader” is confirmed.",
+			rows:    []string{"You get a confirmation from S1: your request “S2 as leader”"}},
+		{name: "a transfer that is not sent again",
+			script:  elected + "pause S1; transfer S2; run 1s",
+			receipt: "Your request “S2 as leader” has an unknown outcome.",
+			rows: []string{"You get no answer in time: the outcome of your request “S2 as leader” " +
+				"is unknown"}},
+	} {
+		rows, receipt, headline := visit(t, c.script)
+		rows = slices.DeleteFunc(rows, func(row string) bool {
+			return !strings.HasPrefix(row, "You ") && !strings.Contains(row, "refuses a")
+		})
+		if receipt != c.receipt || !slices.Equal(rows, c.rows) ||
+			c.headline != "" && headline != c.headline {
+			t.Errorf("%s:\nreceipts: %s\nheadline: %s\nrows: %q", c.name, receipt, headline, rows)
+		}
+	}
+}
+
+func TestEventsAttributeARetriedWriteToTheVisitor(t *testing.T) {
+	rows, _, _ := visit(t, "nodes 3; election 2s 3s; checkQuorum off; preVote off; "+
+		"patient 300ms; campaign S1; run 100ms; partition S1 | S2 S3; propose x=7 at S1; "+
+		"run 30ms; campaign S2; run 1s; healAll; run 300ms")
+	rest := strings.Join(rows, "\n")
 	for _, want := range []string{"x = 7 (your write)", "You get no answer in time",
 		"your request is sent again", "x = 7 (your retry)", "Your retry is confirmed: x = 7",
 		"(your confirmed retry is not affected)"} {

@@ -28,7 +28,7 @@ func TestARetriedWriteDoesNotLookLost(t *testing.T) {
 			"propose x=7 at S1\nrun 30ms\ncampaign S2\nrun 1s\n"+
 			strings.Repeat("propose y=1 at S2\nrun 50ms\n", 16)+"healAll\nrun until equal on all")
 		p.view.Layout, p.view.Receipts = layout, p.view.Receipts[:2] // y is another client's
-		wantTexts(t, p.draw(), map[string]int{"confirmed on retry": 1, "Your x = 7 is safe": 1,
+		wantTexts(t, p.draw(), map[string]int{"confirmed by S2": 1, "Your x = 7 is safe": 1,
 			"retry · term 2": 3, "It was never committed": 0, "serial A2": 0, "your write": 1})
 		for id := raft.NodeID(1); id <= 3; id++ {
 			if got := cellTexts(p.draw(), id); !slices.Contains(got, "x = 7") ||

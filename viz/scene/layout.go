@@ -85,8 +85,8 @@ func (p *Picture) contentsOf(s *trace.State, v *View) contents {
 		statusWidth: p.textWidth(narration.LostText, theme.TextPanel, true),
 		ruleWidth:   p.ruleWidth(v), annotation: p.needsOf(&v.Annotation, s)}
 	c.cuts = slices.ContainsFunc(s.Links, func(l trace.LinkState) bool { return l.Link.Cut })
-	if c.subjects&narration.SubjectSerials != 0 {
-		c.statusWidth += 36 // the receipts have serial numbers, or mention a retry
+	if c.subjects&narration.SubjectSerials != 0 || v.hasLongReceipt() {
+		c.statusWidth += 36 // the receipts have serial numbers, name servers, or mention a retry
 	}
 	return c
 }

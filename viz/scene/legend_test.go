@@ -88,8 +88,8 @@ func TestOnlyAMemberHasTheMarkOfALearner(t *testing.T) {
 	p.expect("Learner", "learner")
 }
 
-func TestTheVisitorsMembershipChangeIsNotCalledAnotherClients(t *testing.T) {
+func TestTheVisitorsMembershipChangeHasAReceipt(t *testing.T) {
 	p := pausedAfter(t, firstWrite+"kill S2\nkill S3\nchange remove S3\nrun 50ms")
 	p.view.Width = 1400
-	p.expect("a client’s request")
+	p.expect("remove S3", "not a client’s request")
 }

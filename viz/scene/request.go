@@ -7,8 +7,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// A request that has no receipt on the visitor's card is drawn as a diamond at its server. These
-// are the requests of other clients, and the visitor's membership changes and transfers.
+// A request that has no receipt on the visitor's card is drawn as a diamond at its server.
 
 // clientRequests summarizes the other clients' requests at one server.
 type clientRequests struct {

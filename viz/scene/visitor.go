@@ -9,11 +9,23 @@ import (
 )
 
 // This file draws the visitor's card: a figure labelled "You", and a receipt for each of the
-// visitor's writes and reads.
+// visitor's requests.
 
-// showsVisitor reports whether the picture has the visitor's card.
+// showsVisitor reports whether the picture has the visitor's card. A lesson, which hides the
+// captions, explains its own membership changes and transfers, and needs the room.
 func (v *View) showsVisitor() bool {
-	return v.Hidden&HideYou == 0 && (v.ExpectsRequests || len(v.Receipts) > 0 || v.Spotlight.You)
+	return v.Hidden&HideYou == 0 && (v.ExpectsRequests || v.Spotlight.You ||
+		slices.ContainsFunc(v.Receipts, func(r receipts.Receipt) bool {
+			return !r.IsAdmin() || v.Hidden&HideCaptions == 0
+		}))
+}
+
+// hasLongReceipt reports whether a receipt is about a change or a transfer, or is a read that names
+// the server which has answered it.
+func (v *View) hasLongReceipt() bool {
+	return slices.ContainsFunc(v.Receipts, func(r receipts.Receipt) bool {
+		return r.IsAdmin() || r.IsRead() && r.AnsweredBy != 0 && r.AnsweredBy != r.Asked
+	})
 }
 
 func (b *pen) drawVisitor() {

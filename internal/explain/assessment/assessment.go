@@ -26,8 +26,6 @@ type Input struct {
 	// Now is the playback position. It can be later than the state's last event.
 	Now      raft.Time
 	Receipts []receipts.Receipt
-	// ReceiptLog knows which clients act for the visitor. It may be nil.
-	ReceiptLog *receipts.Log
 	// History holds the episodes of the run, of whose events the first Ordinal have happened.
 	History *History
 	Ordinal uint64

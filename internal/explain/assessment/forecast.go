@@ -100,7 +100,10 @@ func (a *Assessment) MayGainMajority() bool {
 
 // requested reports whether a request for an operation is open, or may be sent again.
 func (a *Assessment) requested(op string) bool {
-	return slices.ContainsFunc(a.Others, func(r Request) bool { return r.Op == op })
+	return slices.ContainsFunc(a.Others, func(r Request) bool { return r.Op == op }) ||
+		a.Newest(func(r *Request) bool {
+			return r.Op == op && (r.Outcome == Waiting || r.taken)
+		}) != nil
 }
 
 // findGroup sets m.group to the running servers whose messages get through to a hub, directly or

@@ -44,12 +44,16 @@ const (
 	ForAnswer          // the server has confirmed it, and that answer is on its way
 	AfterRefusal       // the last attempt was refused
 	AfterNoAnswer      // the last attempt has ended with an unknown outcome
+	// A leader is working on a membership change or a leadership transfer.
+	ForCatchUp       // Request.Peer must catch up with the leader's log
+	ForElection      // Request.Peer was told to start an election
+	ForConfiguration // the configuration in Request.Entry is not committed
 )
 
 // Round is a leader's confirmation of its leadership for a read.
 type Round = receipts.Round
 
-// Request is the assessment of a write or a read.
+// Request is the assessment of a write, a read, a membership change or a leadership transfer.
 type Request struct {
 	Op, Key string
 	// Value is the value to write, or the result of a read. Missed is the value that a stale read
@@ -63,18 +67,19 @@ type Request struct {
 	// is known. That client may still retry, so the Outcome is Waiting.
 	Own      bool
 	Attempts int
-	// ByVisitor is set for the visitor's membership changes and leadership transfers. They have no
-	// receipts, so they are assessed like the requests of other clients, and Own is not set.
-	ByVisitor bool
 	// Succeeded is set if the client has received a confirmation or a value. A write can be applied
 	// twice before that.
 	Succeeded bool
 	// Committed is set if the write is waiting, although a server knows that it is committed.
 	Committed bool
 	MayRepeat bool // it was sent again after an attempt with an unknown outcome
+	// Asked is the server that the visitor sent the request to, if another one is known to have
+	// carried it out. Otherwise it is 0.
+	Asked raft.NodeID
 
 	// The following describe the last attempt.
 	Server  raft.NodeID
+	Peer    raft.NodeID // the server that a change or a transfer waits for
 	Why     raft.Reason // of a refusal
 	Referee raft.NodeID // the leader that a refusal has named, while the client turns to it
 	Entry   Entry       // of a write, once a leader has appended it
@@ -87,15 +92,17 @@ type Request struct {
 
 	id     trace.EventID
 	copies [2]Entry // its first and its last entry
+	taken  bool     // a leader has received a change or a transfer, and has not answered it
 }
 
 // IsRead reports whether the request is a read.
 func (r *Request) IsRead() bool { return r.Op == "get" }
 
 // IsWrite reports whether the request asks for an entry of its own in the log.
-func (r *Request) IsWrite() bool {
-	return r.Op != "get" && r.Op != "read" && r.Op != "transfer" && r.Op != "change"
-}
+func (r *Request) IsWrite() bool { return r.Op != "get" && r.Op != "read" && !r.IsAdmin() }
+
+// IsAdmin reports whether the request is a membership change or a leadership transfer.
+func (r *Request) IsAdmin() bool { return receipts.IsAdmin(r.Op) }
 
 // maxOthers limits Assessment.Others.
 const maxOthers = 8
@@ -114,10 +121,7 @@ func (a *Assessment) assessRequests(in *Input) {
 			}) {
 			continue
 		}
-		r := a.AttemptOf(q)
-		r.ByVisitor = (q.Op == "change" || q.Op == "transfer") && in.ReceiptLog != nil &&
-			in.ReceiptLog.Administers(q.ID, q.Client, q.At)
-		a.Others = append(a.Others, r)
+		a.Others = append(a.Others, a.AttemptOf(q))
 	}
 }
 
@@ -140,6 +144,12 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 		Round: last.Round, EndedAt: receipt.EndedAt(), id: last.Request}
 	if copies := receipt.Copies(); len(copies) > 0 {
 		r.copies = [2]Entry{copies[0].Entry, copies[len(copies)-1].Entry}
+	}
+	if by := receipt.AnsweredBy; by != 0 && by != receipt.Asked {
+		r.Server, r.Asked = by, receipt.Asked
+	}
+	if l := a.Server(receipt.Work.Leader); l != nil {
+		r.taken = l.Current && l.Role == raft.Leader && l.Term == receipt.Work.Term
 	}
 	r.Outcome = a.outcomeOf(&r, receipt)
 	r.Succeeded = receipt.Status == receipts.Confirmed || receipt.Status.Broken()
@@ -166,7 +176,9 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 	} else if known != nil {
 		r.Server = known.Node // a live follower forwards a request to its leader
 	}
-	r.Wait = a.waitOf(&r, outcome, last.Due, known)
+	if r.Wait = a.waitOf(&r, outcome, last.Due, known); r.IsAdmin() {
+		a.assessWork(&r, &receipt.Work)
+	}
 	if receipt.RedirectedTo != 0 && (r.Wait == ForArrival && receipt.RedirectedTo == last.Node ||
 		!receipt.Open()) {
 		r.Referee = receipt.RedirectedTo

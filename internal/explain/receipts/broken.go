@@ -101,7 +101,7 @@ func (l *Log) isStale(read *Receipt) bool {
 	}
 	for _, h := range l.requests {
 		w := h.latest()
-		if !w.IsRead() && w.Key == read.Key && w.Value == read.Value && w.Status != Refused &&
+		if w.IsWrite() && w.Key == read.Key && w.Value == read.Value && w.Status != Refused &&
 			(w.Status == Waiting || w.Status == Unknown || w.endedAt > newest.At) {
 			return false
 		}
@@ -115,7 +115,7 @@ func (l *Log) newestBefore(read *Receipt) *Receipt {
 	var newest *Receipt
 	for _, h := range l.requests {
 		w := h.latest()
-		if !w.IsRead() && w.Key == read.Key && (w.Status == Confirmed || w.Status == Lost) &&
+		if w.IsWrite() && w.Key == read.Key && (w.Status == Confirmed || w.Status == Lost) &&
 			w.endedAt <= read.At && (newest == nil || w.At >= newest.endedAt ||
 			newest.At < w.endedAt && w.Index > newest.Index) {
 			newest = w

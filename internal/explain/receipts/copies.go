@@ -24,7 +24,7 @@ func (r *Receipt) Copies() []Copy { return r.copies[:r.copyCount] }
 // recordCopy adds the entry at r.Index, if it is new.
 func (r *Receipt) recordCopy() {
 	known := func(c Copy) bool { return c.Entry == r.Entry() }
-	if r.IsRead() || r.Term == 0 || slices.ContainsFunc(r.Copies(), known) {
+	if !r.IsWrite() || r.Term == 0 || slices.ContainsFunc(r.Copies(), known) {
 		return
 	}
 	if r.copyCount == maxCopies {
@@ -54,8 +54,7 @@ func (l *Log) Find(matches func(*Receipt) bool) *Receipt {
 	return nil
 }
 
-// IsVisitor reports whether a request is the visitor's, given its ID and its client's number. That
-// includes leadership transfers and membership changes, which have no receipts.
+// IsVisitor reports whether a request is the visitor's, given its ID and its client's number.
 func (l *Log) IsVisitor(request trace.EventID, client uint32) bool {
 	return request.Node == trace.Supervisor || l.visitor&(1<<(client-1)) != 0
 }

@@ -5,7 +5,6 @@ import (
 	"sort"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/trace"
 )
 
 const (
@@ -18,8 +17,9 @@ const (
 	retryWithin = 100 * raft.Millisecond
 	// resultWithin is how long a request to a live cluster stays Waiting before it becomes Unknown.
 	// It is well above the supervisor's request timeout, so by then the event with the result must
-	// have been missed.
+	// have been missed. changeWithin is the same for a membership change.
 	resultWithin = 30 * raft.Second
+	changeWithin = 60 * raft.Second
 )
 
 // Log records the history of the visitor's receipts, so that they can be shown for any position in
@@ -31,35 +31,19 @@ type Log struct {
 
 	requests []history
 	// commanded is true if the previous event accepted a command, at the time commandAt.
-	commanded bool
-	commandAt raft.Time
+	// unclaimed is true until the first request after that command.
+	commanded, unclaimed bool
+	commandAt            raft.Time
 	// load is a bit set of the simulated clients that generate background load. There are at most
 	// 64 clients.
 	load uint64
 	// visitor is the same for the clients that have sent a request for the visitor.
 	visitor uint64
-	// administrators are the clients that have sent a membership change or a leadership transfer
-	// for the visitor.
-	administrators []administrator
 	// rounds is false if no read is waiting for a round of heartbeats.
 	rounds bool
 	// replies are the last ones that were sent while a read was waiting.
 	replies []reply
 	arrival arrival // the last one
-}
-
-type administrator struct {
-	client uint32
-	since  raft.Time // of its first such request
-}
-
-// Administers reports whether a membership change or a leadership transfer, which a client has sent
-// at the given time, is the visitor's.
-func (l *Log) Administers(request trace.EventID, client uint32, at raft.Time) bool {
-	return request.Node == trace.Supervisor ||
-		slices.ContainsFunc(l.administrators, func(a administrator) bool {
-			return a.client == client && a.since <= at
-		})
 }
 
 // history holds the successive states of one receipt. It is never empty.
@@ -80,25 +64,35 @@ func (h history) before(k uint64) history {
 // recent returns the requests that At can list in full.
 func (l *Log) recent() []history { return l.requests[max(len(l.requests)-maxListed, 0):] }
 
-// Empty reports whether the visitor has made no request in the whole run.
-func (l *Log) Empty() bool { return len(l.requests) == 0 }
+// Empty reports whether the visitor has made no write or read in the whole run.
+func (l *Log) Empty() bool {
+	return !slices.ContainsFunc(l.requests, func(h history) bool { return !h[0].IsAdmin() })
+}
 
 // At appends to dst the receipts as they were after the first k events, oldest first. Requests that
-// have timed out by the given time get their final status. At lists the most recent receipts, and
-// any older ones that are Lost or Stale.
+// have timed out by the given time get their final status. At lists the most recent writes and
+// reads, the changes and transfers among them, and any older receipts that are Lost or Stale.
 func (l *Log) At(dst []Receipt, k uint64, now raft.Time) []Receipt {
 	made := sort.Search(len(l.requests), func(i int) bool { return l.requests[i][0].ordinal >= k })
+	oldest := made
+	for listed := 0; oldest > 0 && listed < maxListed; oldest-- {
+		if !l.requests[oldest-1][0].IsAdmin() {
+			listed++
+		}
+	}
 	for i, h := range l.requests[:made] {
-		if i < made-maxListed && !h.latest().Status.Broken() {
+		old := i < oldest || i < made-maxListed && h[0].IsAdmin()
+		if old && !h.latest().Status.Broken() {
 			continue
 		}
 		r := *h.before(k).latest()
 		switch {
-		case i < made-maxListed && !r.Status.Broken():
+		case old && !r.Status.Broken():
 			continue
 		case r.Status != Waiting:
 		case r.ended && now > r.endedAt+retryWithin:
 			r.Status = r.failure()
+		case r.Op == "change" && now <= r.Last.SentAt+changeWithin:
 		case now > r.Last.SentAt+resultWithin && r.Last.Due == 0:
 			r.Status = Unknown
 		}
@@ -110,7 +104,7 @@ func (l *Log) At(dst []Receipt, k uint64, now raft.Time) []Receipt {
 // Branch returns an independent Log of the first k events.
 func (l *Log) Branch(k uint64) Log {
 	b := Log{PlannedUntil: l.PlannedUntil, load: l.load, visitor: l.visitor, rounds: true,
-		replies: slices.Clone(l.replies), administrators: slices.Clone(l.administrators)}
+		replies: slices.Clone(l.replies)}
 	for _, h := range l.requests {
 		if h = h.before(k); len(h) > 0 {
 			b.requests = append(b.requests, slices.Clip(h))

@@ -15,19 +15,31 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 	l.commanded = false
 	switch b := ev.Body.(type) {
 	case trace.Accepted:
-		l.commanded, l.commandAt = true, ev.At
+		l.commanded, l.unclaimed, l.commandAt = true, true, ev.At
 	case trace.Invoked:
 		l.invoked(k, ev, &b, commanded)
+	case trace.Requested:
+		if IsAdmin(b.Op) {
+			l.received(k, ev, &b, s)
+		}
 	case trace.Answered:
 		l.update(k, b.Request, func(r *Receipt) { r.answered(ev.At, &b) })
+		l.updateWork(k, ev.ID.Node, func(r *Receipt) {
+			if r.Work.request == b.Request {
+				r.Work = Work{}
+			}
+		})
 	case trace.Returned:
 		l.update(k, b.Request, func(r *Receipt) {
 			r.returned(ev.At, &b)
+			if r.Client == 0 {
+				r.AnsweredBy = r.liveAnswerer(s)
+			}
 			switch {
 			case r.Status != Confirmed:
 			case r.IsRead() && l.isStale(r):
 				r.Status, r.Missed = Stale, l.newestBefore(r).Value
-			case !r.IsRead() && r.Term == 0: // the supervisor does not report the term
+			case r.IsWrite() && r.Term == 0: // the supervisor does not report the term
 				r.Term = committedTerm(s, r.Index)
 			}
 		})
@@ -46,6 +58,8 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 			l.findEntries(k, s, ev.ID.Node)
 		case note.Kind == raft.NoteReadBegun || note.Kind == raft.NoteReadConfirmed:
 			l.readDecided(k, ev, note, s)
+		case note.Kind == raft.NoteTransferBegun || note.Kind == raft.NoteTransferSent:
+			l.updateWork(k, ev.ID.Node, func(r *Receipt) { r.transferDecided(note) })
 		}
 		l.findLosses(k, s)
 	case trace.Started, trace.Crashed, trace.Violation:
@@ -59,40 +73,39 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, commanded boo
 		return
 	}
 	bit := uint64(1) << (b.Client - 1)
-	if b.Op == "transfer" || b.Op == "change" {
-		// New servers start between the command and its request, so only the time connects the two.
-		if commanded || l.commandAt > 0 && l.commandAt == ev.At {
-			l.visitor |= bit &^ l.load
-			if !l.Administers(ev.ID, b.Client, ev.At) {
-				l.administrators = append(l.administrators, administrator{b.Client, ev.At})
-			}
-		}
-		return
-	}
-	if commanded {
-		l.visitor |= bit &^ l.load
-	}
 	attempt := Attempt{Request: ev.ID, Node: b.Node, SentAt: ev.At, Due: b.Due}
-	if ev.ID.Node == trace.Supervisor || commanded && l.load&bit == 0 {
-		if len(l.requests) == maxRequests {
+	i := len(l.requests) - 1
+	for i >= 0 && l.requests[i][0].Client != b.Client {
+		i--
+	}
+	var previous Receipt
+	if i >= 0 {
+		previous = *l.requests[i].latest()
+	}
+	retry := previous.Status == Waiting && previous.Op == b.Op && previous.Key == b.Key &&
+		previous.Value == b.Value && ev.At <= previous.endedAt+retryWithin
+	if IsAdmin(b.Op) && !commanded && !retry {
+		// New servers start between a command and its request, so only the time connects the two.
+		// Replacing a server takes two changes, and the second is sent when the first has ended.
+		commanded = l.unclaimed && l.commandAt == ev.At ||
+			previous.Op == "change" && previous.Status == Confirmed && previous.endedAt == ev.At
+	}
+	l.unclaimed = false
+	switch {
+	case ev.ID.Node == trace.Supervisor || commanded && l.load&bit == 0:
+		if l.visitor |= bit; len(l.requests) == maxRequests {
 			l.requests = slices.Delete(l.requests, 0, 1)
 		}
 		l.requests = append(l.requests, history{{k, Receipt{Op: b.Op, Key: b.Key, Value: b.Value,
-			Client: b.Client, At: ev.At, Attempts: 1, Last: attempt}}})
-		return
+			Client: b.Client, At: ev.At, First: ev.ID, Attempts: 1, Last: attempt,
+			Asked: b.Node}}})
+	case retry:
+		previous.Attempts, previous.Last, previous.ended = previous.Attempts+1, attempt, false
+		l.requests[i] = append(l.requests[i], version{k, previous})
+	case i < 0 && !IsAdmin(b.Op):
+		l.load |= bit
+		l.visitor &^= bit
 	}
-	for i, h := range slices.Backward(l.requests) {
-		if h.latest().Client != b.Client {
-			continue
-		}
-		if r := *h.latest(); r.Status == Waiting && r.Op == b.Op && r.Key == b.Key {
-			r.Attempts, r.Last, r.ended = r.Attempts+1, attempt, false
-			l.requests[i] = append(h, version{k, r})
-		}
-		return
-	}
-	l.load |= bit
-	l.visitor &^= bit
 }
 
 // update records a change to the receipt that is waiting for the response to a request, if any.
@@ -112,7 +125,7 @@ func (l *Log) update(k uint64, request trace.EventID, change func(*Receipt)) {
 func (l *Log) findEntries(k uint64, s *trace.State, leader raft.NodeID) {
 	for _, h := range l.requests {
 		last := h.latest()
-		if !last.Open() || last.IsRead() {
+		if !last.Open() || !last.IsWrite() {
 			continue
 		}
 		for i := range s.Requests {
@@ -138,8 +151,27 @@ func (r *Receipt) IsLast(q *trace.Request) bool {
 // Made reports whether q is any attempt of the receipt's request.
 func (r *Receipt) Made(q *trace.Request) bool {
 	return q.Client == r.Client && q.At >= r.At && q.Key == r.Key &&
-		(q.Op == "get") == r.IsRead() && (r.IsRead() || q.Value == r.Value) &&
-		(!r.ended || q.At <= r.endedAt)
+		(q.Op == "get") == r.IsRead() && IsAdmin(q.Op) == r.IsAdmin() &&
+		(r.IsRead() || q.Value == r.Value) && (!r.ended || q.At <= r.endedAt)
+}
+
+// liveAnswerer returns the live server that reports having carried out a request, which may have
+// been forwarded to it. It returns 0 unless exactly one server does.
+func (r *Receipt) liveAnswerer(s *trace.State) (server raft.NodeID) {
+	for i := range s.Requests {
+		q := &s.Requests[i]
+		// A forwarded write may be reported without its key, but its index identifies it.
+		same := r.Made(q) || r.IsWrite() && q.Op != "get" && q.Op != "read"
+		if r.Status != Confirmed || q.Outcome != raft.OutcomeOK || !same ||
+			!r.IsAdmin() && q.Index != r.Index {
+			continue
+		}
+		if server != 0 && server != q.Node {
+			return 0
+		}
+		server = q.Node
+	}
+	return server
 }
 
 // committedTerm returns the term of the committed entry at an index, or 0 if it is not known.
@@ -171,12 +203,14 @@ func (r *Receipt) returned(at raft.Time, b *trace.Returned) {
 	r.ended, r.endedAt, r.RedirectedTo = true, at, r.Last.Leader
 	if b.Outcome != raft.OutcomeOK {
 		r.uncertain = r.uncertain || b.Outcome != raft.OutcomeRefused
-		if !b.Retry {
+		if !MayRetry(r.Op, b) {
 			r.Status = r.failure()
 		}
 		return
 	}
-	r.Status, r.Index, r.Term = Confirmed, b.Index, b.Term
+	if r.Status, r.AnsweredBy = Confirmed, r.Last.Node; !r.IsAdmin() {
+		r.Index, r.Term = b.Index, b.Term
+	}
 	if r.IsRead() {
 		r.Value, r.Term = b.Value, 0
 	}

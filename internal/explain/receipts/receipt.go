@@ -1,5 +1,6 @@
-// Package receipts derives from a cluster's events what became of each write and read that the
-// visitor of the web UI made. The stage draws the receipts, and the page reads them out.
+// Package receipts derives from a cluster's events what became of each request that the visitor of
+// the web UI made: a write, a read, a membership change or a leadership transfer. The stage draws
+// the receipts, and the page reads them out.
 //
 // A request is the visitor's if a simulated client sends it in direct response to a command, or if
 // the supervisor of a live cluster sends it. Background load has no receipts. All attempts of a
@@ -18,7 +19,7 @@ type Status uint8
 // The statuses.
 const (
 	Waiting   Status = iota // there is no response yet, or the client is about to retry
-	Confirmed               // the write is committed, or the read has returned a value
+	Confirmed               // the request has taken effect, or the read has returned a value
 	Refused                 // the request certainly had no effect
 	Unknown                 // the client gave up, and the write may or may not take effect
 	Lost                    // the write was confirmed, and the cluster has lost it since
@@ -35,9 +36,10 @@ func (s Status) Broken() bool { return s == Lost || s == Stale }
 
 // Receipt is the state of one request at one moment.
 type Receipt struct {
-	Op  string // "get" for a read; a write is normally "put"
-	Key string
+	Op  string // "get", "change" or "transfer"; any other is a write, normally "put"
+	Key string // for a transfer, the name of the successor
 	// Value is the value to write, or the result of a read. It is empty if the key does not exist.
+	// A membership change has the text of host.ChangeText.
 	Value  string
 	Status Status
 	// Missed is the confirmed value that a stale read should have returned.
@@ -47,12 +49,17 @@ type Receipt struct {
 	Index raft.Index
 	Term  raft.Term
 
-	Client   uint32    // the number of the client that sends the request
-	At       raft.Time // when the first attempt was sent
+	Client   uint32        // the number of the client that sends the request
+	At       raft.Time     // when the first attempt was sent
+	First    trace.EventID // the Invoked event of the first attempt
 	Attempts int
 	// RedirectedTo is the leader that the last response named, or 0.
 	RedirectedTo raft.NodeID
 	Last         Attempt
+	// Asked is the server of the first attempt. AnsweredBy is the server that has carried out the
+	// request, or 0 if none has or that is not known.
+	Asked, AnsweredBy raft.NodeID
+	Work              Work
 
 	copies    [maxCopies]Copy
 	copyCount int
@@ -69,6 +76,8 @@ type Receipt struct {
 type Attempt struct {
 	Request trace.EventID
 	Node    raft.NodeID
+	// Received is the server's Requested event. It is recorded only for changes and transfers.
+	Received trace.EventID
 	// The request is sent at SentAt and arrives at Due. Due is 0 in a live cluster.
 	SentAt, Due raft.Time
 	// Outcome is 0 until the server responds. The response is sent at AnsweredAt and arrives at
@@ -85,6 +94,12 @@ func (r *Receipt) Entry() facts.Entry { return facts.Entry{Index: r.Index, Term:
 
 // IsRead reports whether the request is a read.
 func (r *Receipt) IsRead() bool { return r.Op == "get" }
+
+// IsAdmin reports whether the request is a membership change or a leadership transfer.
+func (r *Receipt) IsAdmin() bool { return IsAdmin(r.Op) }
+
+// IsWrite reports whether the request is a write.
+func (r *Receipt) IsWrite() bool { return !r.IsRead() && !r.IsAdmin() }
 
 // Open reports whether the client is waiting for the response to its last attempt.
 func (r *Receipt) Open() bool { return r.Status == Waiting && !r.ended }

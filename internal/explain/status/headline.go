@@ -32,7 +32,7 @@ const (
 // It predicts nothing while one of Raft's rules is off or broken.
 func Headline(a *assessment.Assessment, playing bool) Answer {
 	b := builder{a: a, steady: playing}
-	last := a.Newest(func(*assessment.Request) bool { return true })
+	last := a.Newest(func(r *assessment.Request) bool { return !r.IsAdmin() })
 	waiting := a.Newest(func(r *assessment.Request) bool {
 		return r.Outcome == assessment.Waiting && (!playing || a.Now-r.At >= patience)
 	})

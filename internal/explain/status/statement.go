@@ -171,7 +171,7 @@ func (s *Statement) Again(a *assessment.Assessment) Statement {
 	subject := Subject{Entry: s.Entry, Side: s.Servers.IDs()}
 	if s.Kind.about == OfRequest {
 		subject.Request = a.Newest(func(r *assessment.Request) bool {
-			return r.At == s.At && r.Client == s.Client && r.Key == s.Key
+			return r.At == s.At && r.Client == s.Client && r.Key == s.Key && r.Op == s.Op
 		})
 	} else if s.Kind.about != OfCluster {
 		subject.Server = a.Server(s.Server)

@@ -14,7 +14,7 @@ func Story(a *assessment.Assessment, examplesUntil raft.Time) (story Answer, exa
 	b := builder{a: a}
 	incident := a.Episodes.Of(assessment.Incident)
 	if r := a.Newest(func(r *assessment.Request) bool {
-		return !r.IsRead() && (incident == nil || r.At >= incident.At) &&
+		return r.IsWrite() && (incident == nil || r.At >= incident.At) &&
 			(r.At > examplesUntil || r.Outcome == assessment.Waiting)
 	}); r != nil {
 		if !b.first(Subject{Request: r}, Durable, InMemory, MayTakeEffect, ConfirmationOnItsWay,

@@ -5,6 +5,11 @@ package status
 // Kinds is the table. Its rows are declared in the files table_*.go. They are variables of their
 // own so that a program links only the kinds that it uses.
 var Kinds = []*Kind{
+	// table_admin.go
+	AwaitsCatchUp,
+	CatchUpBlocked,
+	AwaitsElection,
+	AwaitsConfiguration,
 	// table_cluster.go
 	NothingKnown,
 	NoneVisible,
@@ -139,6 +144,7 @@ var Kinds = []*Kind{
 	ConfirmedOnRetry,
 	Answered,
 	FoundNothing,
+	AnsweredElsewhere,
 	Refused,
 	Unanswered,
 	WriteOverwritten,

@@ -321,7 +321,8 @@ var (
 	LogRepaired = &Kind{name: "log.repaired", about: OfServer, predicts: true,
 		long: "Removed an unconfirmed entry", short: "Log repaired",
 		holds: func(c on) bool {
-			return c.overwrote() != nil && len(c.a.Requests) > 0 && c.removedTry() == nil
+			return c.overwrote() != nil && c.removedTry() == nil &&
+				c.a.Newest(func(r *assessment.Request) bool { return !r.IsAdmin() }) != nil
 		},
 		args: func(c on) Statement { return fromEpisode(c.overwrote()) }}
 	RetryIsSafe = &Kind{name: "log.retryIsSafe", about: OfServer, predicts: true, args: removedTry,

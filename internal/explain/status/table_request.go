@@ -25,16 +25,18 @@ var successorReasons = map[raft.Reason]string{
 	raft.WhyDiskFull:    "the disk of the chosen successor is full",
 }
 
-// refusal returns the reason for a refusal. The core's own wording says "it", which a reader takes
-// for the server that has refused.
-func refusal(r *assessment.Request) string {
-	switch text := successorReasons[r.Why]; {
-	case r.Op == "transfer" && text != "":
+// RefusalText returns why an operation was refused. The core's own wording says "it", which a
+// reader takes for the server that has refused.
+func RefusalText(op string, why raft.Reason) string {
+	switch text := successorReasons[why]; {
+	case op == "transfer" && text != "":
 		return text
-	case r.Op == "change" && r.Why == raft.WhyTooSlow:
+	case op == "change" && why == raft.WhyTooSlow:
 		return "a new voter did not catch up in time"
+	case op == "change" && why == raft.WhyCannotBe:
+		return "the change names no server, or one server twice"
 	}
-	return r.Why.String()
+	return why.String()
 }
 
 const (
@@ -54,13 +56,14 @@ var (
 		title: waitingTitle, long: waitingSentence, short: "waiting", detail: "retry {number}",
 		holds: func(c on) bool {
 			return c.is(assessment.Waiting) && c.r.Attempts > 1 &&
-				c.r.Wait != assessment.ForCommit && c.r.Wait != assessment.ForAnswer
+				c.r.Wait != assessment.ForCommit && c.r.Wait != assessment.ForAnswer &&
+				(!c.r.IsAdmin() || c.r.Wait != assessment.ForResponse)
 		},
 		args: func(c on) Statement { return Statement{Number: int64(c.r.Attempts - 1)} }}
 	RetryingBlind = &Kind{name: "request.retryingUnknown", about: OfRequest,
 		title: waitingTitle, long: waitingSentence, short: "waiting", detail: "unknown: retrying",
 		holds: func(c on) bool {
-			return c.is(assessment.Waiting) && c.r.MayRepeat && !c.r.IsRead()
+			return c.is(assessment.Waiting) && c.r.MayRepeat && c.r.IsWrite()
 		}}
 	Redirected = &Kind{name: "request.redirected", about: OfRequest,
 		title: waitingTitle, long: waitingSentence, short: "waiting", detail: "asking {peer}",
@@ -72,7 +75,7 @@ var (
 	ConfirmedOnRetry = &Kind{name: "write.confirmedOnRetry", about: OfRequest,
 		long: "{Yours} is confirmed.", short: "confirmed", detail: "confirmed on retry",
 		holds: func(c on) bool {
-			return c.is(assessment.Confirmed) && !c.r.IsRead() && c.r.MayRepeat
+			return c.is(assessment.Confirmed) && c.r.IsWrite() && c.r.MayRepeat
 		}}
 	Answered = &Kind{name: "read.answered", about: OfRequest,
 		long: "{Yours} returned the value {value}.", short: "answered", detail: "got {value}",
@@ -84,6 +87,10 @@ var (
 		holds: func(c on) bool {
 			return c.is(assessment.Confirmed) && c.r.IsRead() && c.r.Value == ""
 		}}
+	AnsweredElsewhere = &Kind{name: "request.answeredElsewhere", about: OfRequest,
+		long:  "The answer came from {server}, not from {peer}.",
+		holds: func(c on) bool { return c.r.Asked != 0 },
+		args:  func(c on) Statement { return Statement{Server: c.r.Server, Peer: c.r.Asked} }}
 	Refused = &Kind{name: "request.refused", about: OfRequest,
 		title: "{Request} was refused", long: "{Yours} was refused.", short: "refused",
 		holds: func(c on) bool { return c.is(assessment.Refused) }}
@@ -169,7 +176,9 @@ var (
 			return (c.waits(assessment.AfterRefusal) || c.is(assessment.Refused)) &&
 				c.r.Why != raft.WhyNone
 		},
-		args: func(c on) Statement { return Statement{Server: c.r.Server, Text: refusal(c.r)} }}
+		args: func(c on) Statement {
+			return Statement{Server: c.r.Server, Text: RefusalText(c.r.Op, c.r.Why)}
+		}}
 	AttemptUnanswered = &Kind{name: "wait.noAnswer", about: OfRequest, section: "8", fleeting: true,
 		title: "{Request} has no answer",
 		long:  "The last attempt went to {server}, and its outcome is unknown.",
@@ -180,7 +189,7 @@ var (
 		args: func(c on) Statement {
 			s := Statement{Server: c.r.Server, Text: "You ask"}
 			switch {
-			case c.r.Own || c.r.ByVisitor:
+			case c.r.Own:
 			case c.r.Client == 0: // the clients of real servers have no numbers
 				s.Text = "A client asks"
 			default:
@@ -275,7 +284,7 @@ var (
 
 func (c on) answered() bool { return c.r.Own && c.r.Succeeded }
 
-func (c on) unconfirmed() bool { return c.r.Own && !c.r.IsRead() && !c.answered() }
+func (c on) unconfirmed() bool { return c.r.Own && c.r.IsWrite() && !c.answered() }
 
 func (c on) copies() assessment.Tally {
 	return c.a.Count(c.s.Config, func(s *server) bool { return s.Holds(c.r.Entry) })
@@ -297,7 +306,7 @@ var (
 		holds: func(c on) bool { return c.is(assessment.Lost) }}
 	ServerConfirmed = &Kind{name: "feedback.confirmed", about: OfRequest,
 		long:  "{server} confirmed {request}.",
-		holds: func(c on) bool { return c.answered() && !c.r.IsRead() }}
+		holds: func(c on) bool { return c.answered() && c.r.IsWrite() }}
 	NobodyToConfirm = &Kind{name: "feedback.noLeader", about: OfRequest,
 		long:  "There is no leader to confirm {request}.",
 		holds: func(c on) bool { return c.unconfirmed() && c.a.Service == assessment.NoLeader }}

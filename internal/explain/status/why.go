@@ -52,7 +52,8 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 		questions = append(questions, AskLeader)
 	}
 	waits := func(r *assessment.Request) bool {
-		return r != nil && r.Outcome == assessment.Waiting && (!playing || a.Now-r.At >= patience)
+		return r != nil && !r.IsAdmin() && r.Outcome == assessment.Waiting &&
+			(!playing || a.Now-r.At >= patience)
 	}
 	// The visitor's own request matters more than those of the background clients.
 	if r := a.Newest(waits); r != nil && r.IsRead() {
@@ -74,7 +75,8 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 
 // waitKinds say what the last attempt of a request is waiting for.
 var waitKinds = []*Kind{OnItsWay, SentToStopped, Forgotten, Appended, AwaitsOwnTerm, AwaitsRound,
-	AwaitsLeader, Received, AnswerOnItsWay, AttemptRefused, AttemptUnanswered}
+	AwaitsLeader, Received, AnswerOnItsWay, AttemptRefused, AttemptUnanswered, AwaitsCatchUp,
+	AwaitsElection, AwaitsConfiguration}
 
 // request says what became of a request, and why.
 func (b *builder) request(r *assessment.Request) {
@@ -91,11 +93,14 @@ func (b *builder) request(r *assessment.Request) {
 		return
 	}
 	b.first(subject, waitKinds...)
-	if r.Wait == assessment.ForCommit {
+	commits := r.Wait == assessment.ForCommit || r.Wait == assessment.ForConfiguration
+	if commits {
 		b.first(Subject{Server: s, Entry: r.Entry}, EntryCopies)
 	}
 	switch {
 	case r.Outcome != assessment.Waiting || r.Wait == assessment.ForAnswer:
+	case r.Peer != 0:
+		b.awaitedPeer(r)
 	case s.Leads() && s.Majority == assessment.No:
 		b.Facts = b.Facts[:min(len(b.Facts), 1)] // its reach says more than its count of copies
 		b.all(of(s), ReachesTooFew, StillBelieves)
@@ -112,7 +117,7 @@ func (b *builder) request(r *assessment.Request) {
 		if len(attempt) > 0 && attempt[0].Kind != OnItsWay {
 			b.Facts = append(attempt[:1], b.Facts...)
 		}
-	case r.Wait == assessment.ForCommit:
+	case commits:
 		b.all(Subject{Server: s, Entry: r.Entry}, NotArrived, BeingSaved, Unacknowledged)
 	case s.Runs() && a.Leader.Runs() && !a.Linked(s, a.Leader):
 		b.all(of(a.Leader), CutOff, RepliesCut, MessagesCut)

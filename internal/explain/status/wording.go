@@ -11,8 +11,8 @@ package status
 //	{entries}           entries 2–4: the Number entries that end with Entry
 //	{one|many}          the first word if Number is 1, or Servers has one server
 //	{request}           x = 5, or: read x
-//	{Request}           x = 5, or: The read of x
-//	{Yours}             Your write x = 5, or: Your read of x
+//	{Request}           x = 5, The read of x, or: The membership change
+//	{Yours}             Your write x = 5, Your read of x, or: Your request “S6 as voter”
 //	{key} {value} {missed}   data of a request; the last is Text
 //	{count}             2 of 5, or: old 2 of 3, new 1 of 3
 //	{share}             2 of 5, or: 2 of 3 old and 1 of 3 new voters
@@ -159,6 +159,10 @@ func (s *Statement) requestArgument(name string, data Excerpter) string {
 		switch {
 		case read && name == "Request":
 			return "The read of " + data.Key(s.Key)
+		case s.Op == "change" && name == "Request":
+			return "The membership change"
+		case s.Op == "transfer" && name == "Request":
+			return "The leadership transfer"
 		case s.Op == "put":
 			return data.Key(s.Key) + " = " + data.Value(s.Value)
 		}
@@ -166,6 +170,8 @@ func (s *Statement) requestArgument(name string, data Excerpter) string {
 	case "Yours":
 		if read {
 			return "Your read of " + data.Key(s.Key)
+		} else if s.Op == "change" || s.Op == "transfer" {
+			return "Your request “" + Wish(s.Op, s.Key, s.Value) + "”"
 		}
 		return "Your write " + data.Key(s.Key) + " = " + data.Value(s.Value)
 	}

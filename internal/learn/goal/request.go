@@ -8,7 +8,10 @@ import (
 )
 
 // requests returns the receipts of the visitor's writes and reads so far.
-func (j *Judge) requests() []receipts.Receipt { return j.receipts.At(nil, j.next, j.state.At) }
+func (j *Judge) requests() []receipts.Receipt {
+	return slices.DeleteFunc(j.receipts.At(nil, j.next, j.state.At),
+		func(r receipts.Receipt) bool { return r.IsAdmin() })
+}
 
 // feedback returns the statement about the i-th of the visitor's requests.
 func (j *Judge) feedback(i int) status.Statement {

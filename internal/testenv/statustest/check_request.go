@@ -7,7 +7,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/trace"
 )
 
 // request returns the request that the statement is about. It is nil if there is no such request.
@@ -96,10 +95,12 @@ func copiesOf(key, value string, s *server, upTo raft.Index) (n int) {
 
 var (
 	isWaiting   = of(func(c claim, r request) bool { return c.waiting(r) })
-	isConfirmed = of(func(c claim, r request) bool { return r.succeeded() && c.kept(r) })
-	isLost      = of(func(c claim, r request) bool { return c.lost(r) })
-	isOutdated  = of(func(c claim, r request) bool { return c.returned(r) && c.missed(r, c.Text) })
-	isRepeated  = of(func(c claim, r request) bool {
+	isConfirmed = of(func(c claim, r request) bool {
+		return r.succeeded() && (r.administers() || c.kept(r))
+	})
+	isLost     = of(func(c claim, r request) bool { return c.lost(r) })
+	isOutdated = of(func(c claim, r request) bool { return c.returned(r) && c.missed(r, c.Text) })
+	isRepeated = of(func(c claim, r request) bool {
 		return c.rule == "no-serial-numbers" && len(r) > 1 &&
 			(copiesOf(r[0].Key, r[0].Value, c.s, c.s.Commit) > 1 || c.s.Saved < c.s.Commit)
 	})
@@ -131,6 +132,37 @@ func (c claim) replied(a *attempt) bool {
 
 func unconfirmed(r request) bool { return r.last().outcome() != raft.OutcomeOK }
 
+func (r request) administers() bool { return r[0].Op == "change" || r[0].Op == "transfer" }
+
+// heldBy reports whether a server has received an attempt of a change or a transfer since it last
+// started, and has not answered it.
+func (r request) heldBy(s *server) bool {
+	started := s.changed(func(before, after change) bool { return !before.alive && after.alive })
+	return r.administers() && s.alive && slices.ContainsFunc(r, func(a *attempt) bool {
+		return a.Node == s.ID && a.received && !a.answered && a.Due >= started
+	})
+}
+
+// catchesUp reports whether a leader's change or transfer cannot go on until a peer has caught up.
+func catchesUp(leader, peer *server, op string) bool {
+	if !leader.leads() {
+		return false
+	} else if op == "transfer" {
+		return leader.Transfer == peer.ID &&
+			!leader.core.FieldByName("transfer").FieldByName("sent").Bool()
+	}
+	change := leader.core.FieldByName("change")
+	if change.IsNil() {
+		return false
+	}
+	for _, newcomer := range change.Elem().FieldByName("newcomers").Seq2() {
+		if raft.NodeID(newcomer.FieldByName("id").Uint()) == peer.ID {
+			return !newcomer.FieldByName("done").Bool()
+		}
+	}
+	return false
+}
+
 var requestChecks = checks{
 	status.Waiting: isWaiting,
 	status.Retrying: of(func(c claim, r request) bool {
@@ -157,6 +189,9 @@ var requestChecks = checks{
 				return w[0].Op != "get" && w[0].Key == c.Key && w.succeeded() &&
 					w.last().endedAt <= c.At
 			})
+	}),
+	status.AnsweredElsewhere: of(func(c claim, r request) bool {
+		return r.succeeded() && r.last().Node == c.Server && r[0].Node == c.Peer && c.s != c.peer
 	}),
 	status.Refused:    of(func(c claim, r request) bool { return c.givenUp(r) && !r.uncertain() }),
 	status.Unanswered: isUnknown,
@@ -202,7 +237,22 @@ var requestChecks = checks{
 			c.s.Leader == c.Peer
 	}),
 	status.Received: ofAttempt(func(c claim, a *attempt) bool {
-		return a.received && a.outcome() == 0
+		return a.received && a.outcome() == 0 || c.request().heldBy(c.s)
+	}),
+	status.AwaitsCatchUp: of(func(c claim, r request) bool {
+		return c.waiting(r) && r.heldBy(c.s) && catchesUp(c.s, c.peer, c.Op)
+	}),
+	status.CatchUpBlocked: of(func(c claim, r request) bool {
+		return c.waiting(r) && !c.delivers(c.s, c.peer) &&
+			(catchesUp(c.s, c.peer, c.Op) || catchesUp(c.peer, c.s, c.Op))
+	}),
+	status.AwaitsElection: of(func(c claim, r request) bool {
+		return c.waiting(r) && r.heldBy(c.s) && c.s.Transfer == c.Peer &&
+			c.s.core.FieldByName("transfer").FieldByName("sent").Bool()
+	}),
+	status.AwaitsConfiguration: of(func(c claim, r request) bool {
+		return c.waiting(r) && c.Op == "change" && c.pending() &&
+			c.s.ConfigIndex == c.Entry.Index && c.s.config.Joint() == (c.Text == "joint")
 	}),
 	status.AnswerOnItsWay: isAnswered,
 	status.AttemptRefused: ofAttempt(func(c claim, a *attempt) bool {
@@ -210,6 +260,10 @@ var requestChecks = checks{
 			return false
 		}
 		switch why := a.answer.Why; {
+		case a.Op == "change" && why == raft.WhyChanging && c.request().heldBy(c.s):
+			return false // it would be refused because of itself
+		case a.Op == "change" && why == raft.WhyCannotBe:
+			return strings.Contains(c.Text, "names no server")
 		case a.Op == "transfer" && (why == raft.WhyNotVoter || why == raft.WhyUnreachable):
 			return c.Text == strings.Replace(why.String(), "it", "the chosen successor", 1)
 		case a.Op == "transfer" && why == raft.WhyInstalling:
@@ -226,11 +280,11 @@ var requestChecks = checks{
 			a.outcome() != raft.OutcomeRefused
 	}),
 	status.Asks: of(func(c claim, r request) bool {
-		yours, administers := c.Text == "You ask", c.Op == "change" || c.Op == "transfer"
-		commanded := c.lastAction(0, trace.CommandChange, trace.CommandTransfer) == c.At
+		// A replacement takes two changes, of which only the first follows a command.
+		replaces := c.Op == "change" && c.client(c.Client).FieldByName("patient").Bool()
+		yours := c.Text == "You ask"
 		return r.last().Node == c.Server && !r.succeeded() &&
-			(yours || !administers || !commanded) && (!yours || c.beginsRequest(r[0]) ||
-			administers && c.client(c.Client).FieldByName("person").Bool())
+			(yours == c.beginsRequest(r[0]) || yours && replaces)
 	}),
 
 	status.ChecksLeadership: ofAttempt(holdsRead),

@@ -147,5 +147,5 @@ func (r *Reader) Assess() *assessment.Assessment {
 	header := r.source.Header()
 	return new(assessment.Assessor).Assess(assessment.Input{State: &r.state, Header: &header,
 		Now: r.now, Receipts: r.receipts.At(nil, r.events, r.now), History: &r.history,
-		ReceiptLog: &r.receipts, Ordinal: math.MaxUint64})
+		Ordinal: math.MaxUint64})
 }

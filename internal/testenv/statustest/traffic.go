@@ -32,6 +32,7 @@ type attempt struct {
 	id       trace.EventID
 	at       raft.Time
 	received bool
+	answered bool            // the server has answered, perhaps after the client's timeout
 	answer   *trace.Answered // nil until the server has sent one that the client waits for
 	result   *trace.Returned // nil until the client has stopped waiting
 	endedAt  raft.Time
@@ -68,7 +69,7 @@ func (t *traffic) observe(ev *trace.Event) {
 	case trace.Requested:
 		attemptOf(b.Request).received = true
 	case trace.Answered:
-		if b.Due > 0 {
+		if attemptOf(b.Request).answered = true; b.Due > 0 {
 			attemptOf(b.Request).answer = &b
 		}
 	case trace.Returned:
@@ -98,7 +99,7 @@ func (a *attempt) outcome() raft.Outcome {
 	return 0
 }
 
-// request is a write or a read with all its attempts.
+// request is a write, a read, a membership change or a transfer, with all its attempts.
 type request []*attempt
 
 func (r request) last() *attempt { return r[len(r)-1] }
@@ -135,16 +136,18 @@ func (o *Oracle) beginsRequest(a *attempt) bool {
 	return o.client(a.Client).FieldByName("person").Bool() &&
 		slices.ContainsFunc(o.Cluster.Actions(), func(action sim.Action) bool {
 			c := &action.Command
-			return action.At == a.at && c.Key == a.Key &&
+			return action.At == a.at && (c.Key == a.Key &&
 				(c.Kind == trace.CommandRead && a.Op == "get" ||
-					c.Kind == trace.CommandPropose && c.Value == a.Value)
+					c.Kind == trace.CommandPropose && c.Value == a.Value) ||
+				c.Kind == trace.CommandTransfer && a.Op == "transfer" ||
+				(c.Kind == trace.CommandChange || c.Kind == trace.CommandWipe) && a.Op == "change")
 		})
 }
 
 // visitors returns the visitor's writes and reads.
 func (o *Oracle) visitors() (all []request) {
 	for _, a := range o.attempts {
-		if o.beginsRequest(a) {
+		if o.beginsRequest(a) && !(request{a}).administers() {
 			all = append(all, o.requestAt(a.Client, a.at))
 		}
 	}

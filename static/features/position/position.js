@@ -157,7 +157,7 @@ export class Position extends Mode {
 	#updatePicture({ nodes, receipts }) {
 		const { analysis, run } = /** @type {Shown} */ (this.#shown), { phase } = this;
 		const ordinary = phase === "moved"
-			&& (receipts.some(r => r.at >= (run?.position ?? 0)) || nodes.some(n => n.lastIndex > MAX_CELLS));
+			&& (receipts.some(r => r.op !== "change" && r.op !== "transfer" && r.at >= (run?.position ?? 0)) || nodes.some(n => n.lastIndex > MAX_CELLS));
 		const text = ordinary || this.layout !== "rows" ? ""
 			: phase === "answers" && analysis === this.analysis ? annotation(analysis, this.candidate) : "terms";
 		if (text !== this.#annotation) tell({ type: "annotate", annotation: this.#annotation = text });

@@ -2,6 +2,7 @@ package narration
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
@@ -34,6 +35,15 @@ func (t *Narrator) request(r *receipts.Receipt) *assessment.Request {
 func (t *Narrator) ReceiptStatus(r *receipts.Receipt) (detailed, brief string) {
 	s := status.Outcome(t.Assessment, t.request(r))
 	w := t.word(s)
+	switch note := status.Note(t.Assessment, t.request(r)); {
+	case note.Kind == status.AnsweredElsewhere && !t.IsHarmed(r):
+		if s.Kind == status.Answered || s.Kind == status.FoundNothing {
+			detailed = t.Pair(w.Detail, " from ", t.Name(note.Server))
+		}
+		return detailed, t.Pair(w.Short, " by ", t.Name(note.Server))
+	case note.Kind != nil && t.word(note).Short != "":
+		return t.word(note).Short, w.Short
+	}
 	// A lesson explains a retry itself, and a serial number already shows one.
 	if s.Kind == status.RetryingBlind && !t.Annotated ||
 		s.Kind == status.ConfirmedOnRetry && t.ReceiptText(r) != t.RequestText(r) {
@@ -65,7 +75,7 @@ func (t *Narrator) PickReceipts(n int) []int {
 	picked, all := t.picked[:0], t.Receipts
 	for pass := range 3 {
 		for i := len(all) - 1; i >= 0 && len(picked) < n; i-- {
-			retried := all[i].MayRepeat() && n > 1
+			retried := all[i].MayRepeat() && !all[i].IsAdmin() && n > 1
 			wanted := pass == 2 || pass == 1 && (t.IsHarmed(&all[i]) || retried) ||
 				t.Spotlight.HasReceipt(&all[i])
 			// The newest receipt is always shown, because the visitor has just asked for it.
@@ -79,10 +89,19 @@ func (t *Narrator) PickReceipts(n int) []int {
 	return picked
 }
 
-// RequestText returns a text such as "x = 5" or "read x".
+// RequestText returns a text such as "x = 5", "read x" or "S6 as voter".
 func (t *Narrator) RequestText(r *receipts.Receipt) string {
-	if r.IsRead() {
+	switch {
+	case r.IsRead():
 		return t.Pair("read", " ", t.key(r.Key))
+	case r.Op == "change" && strings.Count(r.Value, " ") == 1 && !strings.Contains(r.Value, "~"):
+		return r.Value // such as "+S4 -S1", because there is no room for words
+	case r.Op == "change" && strings.Contains(r.Value, " "):
+		return "change members"
+	case r.IsAdmin():
+		return cached(&t.pairs, pairKey{r.Op, r.Key, r.Value}, func() string {
+			return status.Wish(r.Op, r.Key, r.Value)
+		})
 	}
 	return t.assignment(r.Key, r.Value)
 }

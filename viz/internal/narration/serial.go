@@ -57,7 +57,7 @@ func (t *Narrator) Serial(c Entry) string {
 
 // ReceiptText is like RequestText, but adds the serial number of a write that is in a log.
 func (t *Narrator) ReceiptText(r *receipts.Receipt) string {
-	if r.IsRead() || len(t.nodes) == 0 {
+	if !r.IsWrite() || len(t.nodes) == 0 {
 		return t.RequestText(r)
 	}
 	holder := t.nodes[0]

@@ -183,7 +183,8 @@ func (s *Spotlight) HasEntry(id raft.NodeID, i raft.Index, t raft.Term) bool {
 func (s *Spotlight) HasReceipt(r *receipts.Receipt) bool {
 	return slices.ContainsFunc(s.Receipts, func(name string) bool {
 		key, value, isWrite := strings.Cut(name, "=")
-		return key == r.Key && isWrite != r.IsRead() && (!isWrite || value == r.Value)
+		return !r.IsAdmin() && key == r.Key && isWrite != r.IsRead() &&
+			(!isWrite || value == r.Value)
 	})
 }
 

@@ -62,7 +62,7 @@ func (t *Narrator) subjectsOf(keep Subject) Subject {
 		all |= SubjectMembers
 	}
 	for i := range t.Receipts {
-		if r := &t.Receipts[i]; !r.IsRead() && r.MayRepeat() {
+		if r := &t.Receipts[i]; r.IsWrite() && r.MayRepeat() {
 			all |= SubjectSerials
 		}
 	}
