@@ -10,8 +10,8 @@ import (
 // viewers before their playback gets to that time.
 const resultDelay = Lag / 2
 
-// TellRequest publishes that a write or a read is being sent to a server on behalf of a viewer, so
-// that the web UI can show a receipt for it. The caller must call done once, with the result.
+// TellRequest publishes that a request is being sent to a server on behalf of a viewer, so that the
+// web UI can show a receipt for it. The caller must call done once, with the result.
 //
 // The hub sets the result's Request. It also clears the result's Term, so that the property checks
 // ignore this duplicate and use only the servers' own reports, whose order is exact.

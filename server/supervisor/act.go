@@ -33,11 +33,11 @@ func (s *Supervisor) Act(ctx context.Context, cmd trace.Command) error {
 		return s.snapshot(ctx, cmd.Node)
 	case trace.CommandTransfer:
 		return s.soon("the transfer", func(ctx context.Context) error {
-			return s.transfer(ctx, cmd.Node)
+			return s.transfer(ctx, cmd.Node, byPage)
 		})
 	case trace.CommandChange:
 		return s.soon("the change of the configuration", func(ctx context.Context) error {
-			return s.change(ctx, cmd.Change)
+			return s.change(ctx, cmd.Change, byPage)
 		})
 	case trace.CommandWipe:
 		return s.wipe(ctx, cmd.Node, byPage)

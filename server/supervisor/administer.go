@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/control"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
@@ -19,8 +20,8 @@ import (
 const changeTime = 45 * time.Second
 
 // askLeader asks the leader, as its supervisor, and waits for the answer. It gives up when that
-// node can answer no more.
-func (s *Supervisor) askLeader(ctx context.Context, path string, body any) error {
+// node can answer no more. A request that is made byPage gets a receipt.
+func (s *Supervisor) askLeader(ctx context.Context, path string, body any, by string) error {
 	leader := leaderOf(s.hub.State())
 	if leader == nil {
 		return control.NoLeader(s.noLeader().Error())
@@ -38,7 +39,13 @@ func (s *Supervisor) askLeader(ctx context.Context, path string, body any) error
 	ctx, cancel := context.WithTimeout(ctx, changeTime)
 	defer cancel()
 	defer context.AfterFunc(works, cancel)()
-	return s.sender().PostToLeader(ctx, leader.ID, path, body)
+	done := func(trace.Returned) {}
+	if by == byPage {
+		done = s.hub.TellRequest(control.AdminInvocation(leader.ID, body))
+	}
+	err = s.sender().PostToLeader(ctx, leader.ID, path, body)
+	done(control.Result(err))
+	return err
 }
 
 // soon calls ask and returns its error if it fails quickly. Otherwise ask goes on in the
@@ -59,18 +66,18 @@ func (s *Supervisor) soon(what string, ask func(context.Context) error) error {
 }
 
 // transfer asks the leader to hand over to a node, or to whoever is best (0).
-func (s *Supervisor) transfer(ctx context.Context, to raft.NodeID) error {
+func (s *Supervisor) transfer(ctx context.Context, to raft.NodeID, by string) error {
 	if to != 0 {
 		if _, err := s.node(to); err != nil {
 			return err
 		}
 	}
-	return s.askLeader(ctx, control.TransferPath, wire.TransferRequest{Node: to})
+	return s.askLeader(ctx, control.TransferPath, wire.TransferRequest{Node: to}, by)
 }
 
 // change asks the leader for another configuration. Nodes that it names and that there are not yet
 // are started.
-func (s *Supervisor) change(ctx context.Context, c raft.Change) error {
+func (s *Supervisor) change(ctx context.Context, c raft.Change, by string) error {
 	for _, id := range slices.Concat(c.Vote, c.Learn) {
 		if p, err := s.node(id); err == nil {
 			if p.heir != 0 {
@@ -82,7 +89,7 @@ func (s *Supervisor) change(ctx context.Context, c raft.Change) error {
 			return err
 		}
 	}
-	return s.tryChange(ctx, c)
+	return s.tryChange(ctx, c, by)
 }
 
 // newcomer starts a node that there was not, with an empty store.
@@ -120,7 +127,7 @@ func (f *front) admin(w http.ResponseWriter, r *http.Request) {
 	case "transfer":
 		var t wire.TransferRequest
 		if err = decode(r, &t); err == nil {
-			err = f.super.transfer(ctx, t.Node)
+			err = f.super.transfer(ctx, t.Node, byAdmin)
 		}
 	case "change":
 		var c wire.ChangeRequest
@@ -129,7 +136,7 @@ func (f *front) admin(w http.ResponseWriter, r *http.Request) {
 		}
 		if err == nil {
 			err = f.super.change(ctx, raft.Change{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove,
-				Joint: c.Joint})
+				Joint: c.Joint}, byAdmin)
 		}
 	case "wipe":
 		var t wire.TransferRequest

@@ -67,7 +67,7 @@ func TestAChangeIsNotRefusedIfTheLeaderMayHaveReceivedIt(t *testing.T) {
 func TestAChangeWithoutALeaderMayBeRetried(t *testing.T) {
 	s := &Supervisor{hub: hub.New(hub.Config{})}
 	defer s.hub.Close()
-	err := s.tryChange(t.Context(), raft.Change{Remove: []raft.NodeID{2}})
+	err := s.tryChange(t.Context(), raft.Change{Remove: []raft.NodeID{2}}, byAdmin)
 	if p, ok := errors.AsType[*respond.Problem](err); !ok ||
 		p.Status != http.StatusServiceUnavailable || !p.Retry {
 		t.Errorf("got %#v, want status 503 and a retry", err)

@@ -139,7 +139,7 @@ func (s *Supervisor) settle(id raft.NodeID) {
 	told := ""
 	for s.ctx.Err() == nil && s.heirOf(id) == 0 {
 		gone := s.roster.goneFor(id)
-		err := s.tryChange(s.ctx, raft.Change{Vote: []raft.NodeID{id}, Remove: gone})
+		err := s.tryChange(s.ctx, raft.Change{Vote: []raft.NodeID{id}, Remove: gone}, "")
 		if err == nil {
 			s.settled(id, gone)
 			return
@@ -200,7 +200,7 @@ func list(ids []raft.NodeID) string {
 }
 
 // tryChange asks the leader for another configuration, and waits for what becomes of it.
-func (s *Supervisor) tryChange(ctx context.Context, c raft.Change) error {
+func (s *Supervisor) tryChange(ctx context.Context, c raft.Change, by string) error {
 	r := wire.ChangeRequest{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove, Joint: c.Joint,
 		Addresses: map[raft.NodeID]string{}}
 	for _, id := range slices.Concat(c.Vote, c.Learn) {
@@ -208,7 +208,7 @@ func (s *Supervisor) tryChange(ctx context.Context, c raft.Change) error {
 			r.Addresses[id] = addr
 		}
 	}
-	return s.askLeader(ctx, "/v1/admin/change", r)
+	return s.askLeader(ctx, "/v1/admin/change", r, by)
 }
 
 // noLeader returns an error that says why there is no leader.

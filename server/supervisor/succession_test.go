@@ -169,7 +169,11 @@ func TestThePageHandsOverAndChangesWhoTakesPart(t *testing.T) {
 	next := old%3 + 1
 	v.must(trace.Command{Kind: trace.CommandTransfer, Node: next})
 	v.until("the other leads", func() bool { return v.node(next).Role == raft.Leader })
-	v.must(trace.Command{Kind: trace.CommandPropose, Key: "x", Value: "1"})
+	v.awaitReceipt("transfer " + next.String() + "= confirmed")
+	v.must(trace.Command{Kind: trace.CommandPropose, Node: old, Key: "x", Value: "1"})
+	if r := v.awaitReceipt("put x=1 confirmed")[1]; r.Asked != old || r.AnsweredBy != next {
+		t.Errorf("a write that %v has forwarded to %v has the receipt %+v", old, next, r)
+	}
 	v.must(trace.Command{Kind: trace.CommandRead, Node: old, Key: "x"})
 	v.until("the read is answered by the node that was asked", func() bool {
 		return slices.ContainsFunc(v.events, func(ev trace.Event) bool {
@@ -184,6 +188,7 @@ func TestThePageHandsOverAndChangesWhoTakesPart(t *testing.T) {
 		c := n.Configuration()
 		return !c.Joint() && len(c.Voters) == 4 && v.node(old).Role == raft.Learner
 	})
+	v.awaitReceipt("change =+S4 +S5 ~" + old.String() + " confirmed")
 	for _, bad := range []struct {
 		cmd  trace.Command
 		says string

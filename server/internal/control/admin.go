@@ -15,7 +15,10 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // TransferPath is the route for a leadership transfer, whose body is a wire.TransferRequest.
@@ -43,6 +46,17 @@ func (send Sender) Snapshot(ctx context.Context, ids ...raft.NodeID) (first erro
 		first = cmp.Or(first, err)
 	}
 	return first
+}
+
+// AdminInvocation returns the event for sending a wire.TransferRequest or a wire.ChangeRequest to a
+// leader. It describes the request as that leader will.
+func AdminInvocation(leader raft.NodeID, body any) trace.Invoked {
+	if c, ok := body.(wire.ChangeRequest); ok {
+		change := raft.Change{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove}
+		return trace.Invoked{Node: leader, Op: "change", Value: host.ChangeText(&change)}
+	}
+	return trace.Invoked{Node: leader, Op: "transfer",
+		Key: body.(wire.TransferRequest).Node.String()}
 }
 
 // PostToLeader posts body as JSON. Its error says whether the request may have taken effect.

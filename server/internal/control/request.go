@@ -82,12 +82,22 @@ func (send Sender) Execute(ctx context.Context, to raft.NodeID, r *Request) trac
 		return trace.Returned{Outcome: raft.OutcomeOK, Index: got.index, Value: got.text}
 	case err == nil:
 		return trace.Returned{Outcome: raft.OutcomeOK, Index: got.index}
+	case responded && reads && p.Status == http.StatusNotFound && p.Code == "":
+		return trace.Returned{Outcome: raft.OutcomeOK, Index: p.Index} // the key has no value
+	}
+	return Result(err)
+}
+
+// Result returns the event for a request that has ended with an error, or with nil.
+func Result(err error) trace.Returned {
+	switch p, responded := errors.AsType[*respond.Problem](err); {
+	case err == nil:
+		return trace.Returned{Outcome: raft.OutcomeOK}
 	case !responded:
 		return trace.Returned{Outcome: raft.OutcomeUnknown}
-	case reads && p.Status == http.StatusNotFound && p.Code == "": // the key has no value
-		return trace.Returned{Outcome: raft.OutcomeOK, Index: p.Index}
 	case p.Outcome == raft.OutcomeUnknown:
 		return trace.Returned{Outcome: raft.OutcomeUnknown, Why: p.Why}
+	default:
+		return trace.Returned{Outcome: raft.OutcomeRefused, Why: p.Why}
 	}
-	return trace.Returned{Outcome: raft.OutcomeRefused, Why: p.Why}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/denial"
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -213,6 +214,10 @@ func TestWithoutFaultsAViewerCanOnlyWriteReadAndTransfer(t *testing.T) {
 	if slices.ContainsFunc(b.transferTargets, func(id raft.NodeID) bool { return id != next }) {
 		t.Errorf("leadership was transferred to %v, want only %v", b.transferTargets, next)
 	}
+	b.until("the transfer's receipt has a result", func() bool {
+		r := b.receipts.Find(func(*receipts.Receipt) bool { return true })
+		return r.Op == "transfer" && r.Key == next.String() && r.Status != receipts.Waiting
+	})
 }
 
 func TestNoLinkIsCutUnlessAllServersLetCutsExpire(t *testing.T) {

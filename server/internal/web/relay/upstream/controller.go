@@ -162,9 +162,15 @@ func (g *controller) transfer(s *servers, v *viewer, to raft.NodeID) error {
 	if leader == 0 {
 		return errors.New("no server that responds is the leader")
 	}
+	body := wire.TransferRequest{Node: to}
+	done, err := v.beginRequest(control.AdminInvocation(leader, body))
+	if err != nil {
+		return err
+	}
 	return control.Start(&g.cluster.running, func() error {
-		return s.sender().PostToLeader(ctx, leader, control.TransferPath,
-			wire.TransferRequest{Node: to})
+		err := s.sender().PostToLeader(ctx, leader, control.TransferPath, body)
+		done(control.Result(err))
+		return err
 	}, func(err error) {
 		if text := fmt.Sprintf("the transfer failed: %v", err); ctx.Err() == nil {
 			g.cluster.print(text)

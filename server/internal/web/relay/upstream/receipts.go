@@ -1,6 +1,6 @@
 package upstream
 
-// The web UI shows the result of a write or a read as a receipt, which it builds from two events:
+// The web UI shows the result of a request as a receipt, which it builds from two events:
 // Invoked, when the request is sent, and Returned, when its response has arrived. This file merges
 // them into the relayed stream. Relayed events are timestamped by other machines, so timestamps
 // alone cannot order them. Invoked is therefore placed before the server's Requested event, and a
@@ -30,7 +30,7 @@ const (
 // it reconnects.
 var receiptEvents atomic.Uint64
 
-// request is a viewer's write or read whose events have not all been sent.
+// request is a viewer's write, read or leadership transfer whose events have not all been sent.
 type request struct {
 	invocation trace.Invoked
 	at         raft.Time     // when it was sent, in the stream's time
@@ -87,6 +87,7 @@ func (r *request) isReportedBy(ev *trace.Event) bool {
 	got, ok := ev.Body.(trace.Requested)
 	want := &r.invocation
 	return ok && r.reported.None() && (got.Op == "get") == (want.Op == "get") &&
+		(got.Op == "transfer") == (want.Op == "transfer") && got.Op != "change" &&
 		(got.Key == "" || got.Key == want.Key && (got.Value == "" || got.Value == want.Value))
 }
 

@@ -200,8 +200,8 @@ func (v *viewer) act(ctx context.Context, cmd trace.Command) trace.Body {
 	return trace.Accepted{Command: cmd.ID}
 }
 
-// beginRequest starts the receipt for a write or a read that is about to be sent. The caller must
-// call done once, with the result.
+// beginRequest starts the receipt for a request that is about to be sent. The caller must call done
+// once, with the result.
 func (v *viewer) beginRequest(invocation trace.Invoked) (done func(trace.Returned), err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
