@@ -7,11 +7,12 @@ import { EXPLORE_URI } from "./addresses/opening.js";
 import { savedPlace, saveForReload } from "./addresses/reload.js";
 import { inspectedIn, linkedTour, liveUri, placeOf, settingIn, tourIn } from "./addresses/uri.js";
 import { watchClicks } from "./commands/clicked.js";
+import { watchEscape } from "./commands/escape.js";
 import { args } from "./commands/intents.js";
 import { Carrier } from "./connection/carrier.js";
 import { report, reported, settingsOf } from "./page/checkpoint.js";
 import { takeDrops } from "./page/file-drops.js";
-import { passKey, press, putAway, reopenFaults, tapped } from "./page/gestures.js";
+import { press, putAway, reopenFaults, tapped } from "./page/gestures.js";
 import { watchMessage } from "./page/inspecting.js";
 import { carryOut, comeBackTo, files, guide, noteLink, place } from "./page/page-intents.js";
 import { acts, answers, ask, board, find, modes, notice, page, send, stage, stageBox, tellLook, tellPicture, tellSize, toast }
@@ -99,8 +100,8 @@ for (const panel of document.querySelectorAll(":defined")) if (panel instanceof 
 board.add({ render: watchMessage });
 document.addEventListener("intent", e => carryOut(e.detail));
 watchClicks();
+watchEscape(() => page.mode.allowsShortcut({ type: "dismiss" }) && carryOut({ type: "dismiss" }));
 document.addEventListener("keydown", press);
-document.addEventListener("keyup", e => passKey(e, 0));
 document.addEventListener("pointerdown", putAway, true);
 stageBox.addEventListener("click", reopenFaults);
 takeDrops(file => carryOut({ type: "file", wish: "open", file }),

@@ -29,7 +29,7 @@ export const KEYS = [
 		view => otherPace(view.time)),
 	row("Server", ["1", "2", "3", "4", "5", "6", "7", "8", "9"], "1 to 9", "Select a server",
 		(view, key) => ({ type: "select", node: Number(key) })),
-	row("Server", ["escape"], "Esc", "Clear the selection, or close what is open", { type: "dismiss" }),
+	row("Server", [], "Esc", "Clear the selection, or close what is open", { type: "dismiss" }), // see escape.js
 	row("Server", ["enter"], "Enter", "Open the menu of the selected server or message",
 		(view, key, n) => (view.message || view.inspect && !n ? { type: "messageCard" }
 			: n ? { type: "menu", node: n.id }
@@ -103,7 +103,6 @@ export function ignored(e, key) {
 	if (e.isComposing || e.ctrlKey || e.metaKey || e.altKey) return true;
 	if (e.defaultPrevented) return !isFreedSpace(e);
 	const at = e.target instanceof Element ? e.target : document.body;
-	if (key === "escape") return false;
 	if (at.closest(TYPING) || at.localName === "select") return true;
 	if (key !== "enter" && onClickedControl(e) && !at.matches(ADJUSTABLE)) return false;
 	if (!key.includes("arrow")) return OWN.has(key) && at.closest(ACTIVE) !== null;

@@ -5,7 +5,6 @@ import { pixels } from "../stage/canvas.js";
 import { ignored, keyName, rowFor } from "../commands/keys.js";
 import { board, choose, chosen, find, focused, help, links, menu, modes, page, stage, stageBox, toast }
 	from "./page.js";
-import { mods } from "../stage/pointer.js";
 import { actions } from "../commands/actions.js";
 import { hasTabs } from "./inspecting.js";
 import { carryOut } from "./page-intents.js";
@@ -52,7 +51,7 @@ export function putAway(e) {
 	if (!links.contains(e.target)) links.close();
 }
 
-/** press does what the table of keys says; what it does not name is for the stage. */
+/** press does what the table of keys says. */
 export function press(e) {
 	const key = keyName(e);
 	if (focused() && lassoed(key)) return e.preventDefault(); // before its menu opens
@@ -67,7 +66,7 @@ export function press(e) {
 		return e.preventDefault();
 	}
 	const row = rowFor(key);
-	if (!row) return passKey(e, 1);
+	if (!row) return;
 	e.preventDefault();
 	const { view } = board;
 	const node = chosen();
@@ -110,9 +109,4 @@ function lassoed(key) {
 	if (outside.length === 0) toast.say("All servers are in the lasso. Leave out at least one.");
 	else carryOut({ type: "partition", groups: [inside, outside].map(list => list.map(n => n.id)) });
 	return true;
-}
-
-/** passKey hands a key on to the stage, if that has the focus. */
-export function passKey(e, down) {
-	if (document.activeElement === stageBox) stage.key(e.key, mods(e), down);
 }

@@ -1,6 +1,7 @@
 // Opens the Inspect tab when the visitor selects something, and returns to the previous tab when the
 // selection is dismissed. The tab's contents are loaded on first use.
 
+import { openLayer } from "../commands/escape.js";
 import { summon } from "../start/on-demand.js";
 import { ask, board, find, page, stageBox, toast } from "./page.js";
 
@@ -20,6 +21,7 @@ export const loadInspect = () => summon("inspect/inspect-panel", find("#panel-in
  */
 export async function showInspect({ focus = false, scroll = true } = {}) {
 	const tabs = find("tab-set");
+	openLayer("inspect", dismissSelection, isInspecting);
 	focus ||= Boolean(document.activeElement?.closest("[role=tabpanel]:not(#panel-inspect)")); // it will be hidden
 	if (hasTabs() && page.tab !== "Inspect") [previousTab, page.tab, scrollBefore] = [page.tab, "Inspect", scrollY];
 	board.refresh();
@@ -33,8 +35,18 @@ export async function showInspect({ focus = false, scroll = true } = {}) {
 	if (scroll && hasTabs()) tabs.reveal();
 }
 
+/** isInspecting reports whether a selection is shown, in its tab or over the stage. */
+const isInspecting = () => Boolean(board.view.inspect)
+	&& (hasTabs() ? page.tab === "Inspect" : Boolean(find("#theatre > inspect-panel:not([hidden])")));
+
+/** dismissSelection clears the selection, and closes what shows it. */
+export function dismissSelection() {
+	leaveInspect();
+	ask({ type: "escape" });
+}
+
 /** leaveInspect returns to the tab that a selection has replaced. */
-export function leaveInspect() {
+function leaveInspect() {
 	const hadFocus = document.activeElement?.closest("inspect-panel");
 	if (page.tab === "Inspect" && previousTab) {
 		page.tab = previousTab;

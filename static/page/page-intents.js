@@ -5,13 +5,13 @@ import { built } from "../start/ready.js";
 import { fetched, summon } from "../start/on-demand.js";
 import { nearestSpeed, SPEEDS } from "../text/format.js";
 import { args, known } from "../commands/intents.js";
-import { hasTabs, inspect, leaveInspect, loadInspect, showInspect } from "./inspecting.js";
+import { dismissSelection, hasTabs, inspect, loadInspect, showInspect } from "./inspecting.js";
 import * as layouts from "./layout.js";
 import { saveOpened } from "./opened.js";
 import { copyRunLink } from "./share-link.js";
-import { closeMenu } from "../panels/menu.js";
+import { openLayer } from "../commands/escape.js";
 import * as theme from "./theme.js";
-import { ask, askForToken, board, choose, find, help, links, menu, modes, page, pendingUri, send, stage,
+import { ask, askForToken, board, choose, find, focused, help, links, menu, modes, page, pendingUri, send, stage,
 	stageBox, tellFilters, tellLayout, tellLook, toast } from "./page.js";
 import { withHistoryEntry } from "../addresses/history.js";
 import { isStartingRun } from "../addresses/opening.js";
@@ -176,6 +176,7 @@ const own = {
 		const refusal = TOOL_NEEDS[tool] && lacking(board.view, TOOL_NEEDS[tool]);
 		if (refusal) return toast.say(refusal);
 		page.tool = tool;
+		openLayer("tool", () => own.tool({ tool: "point" }), () => page.tool !== "point");
 		if (HINTS[tool]) toast.say(HINTS[tool]);
 		board.refresh();
 		ask({ type: "tool", tool });
@@ -198,10 +199,7 @@ const own = {
 		return server?.lastIndex ? inspect(`e${server.lastIndex}@${server.lastTerm}`) : toast.say("The log is empty.");
 	},
 	loadInspect,
-	dismissSelection() {
-		leaveInspect();
-		ask({ type: "escape" });
-	},
+	dismissSelection,
 	menu({ node, keyboard = true, entry = "" }) {
 		if (keyboard && page.tool === "lasso") return; // the key has put it into the lasso
 		choose(node);
@@ -228,23 +226,13 @@ const own = {
 		ask({ type: "speed", factor: SPEEDS[Math.max(0, Math.min(SPEEDS.length - 1, place))] });
 	},
 
-	/** dismiss puts away what was opened last, one thing at a time. */
+	/** dismiss is what Escape does when nothing is open. */
 	dismiss() {
-		if (closeMenu()) return;
+		if (document.activeElement?.closest(".editable")) return; // Tab now leaves the editor
 		if (document.activeElement?.matches("input, textarea")) return stageBox.focus({ preventScroll: true });
-		if (menu.open) return menu.close();
-		if (links.open) return links.close();
-		if (board.view.message) {
-			leaveInspect();
-			return ask({ type: "card", open: false });
-		}
-		if (page.tool !== "point") return own.tool({ tool: "point" });
-		const diagram = find("space-time");
-		if (diagram?.open && board.view.events.chosen < 0) return diagram.toggle();
-		const inspecting = page.tab === "Inspect" && board.view.inspect;
-		if (!inspecting && find("why-card")?.open) return find("why-card").close();
-		own.dismissSelection();
-		if (!inspecting) find("transport-bar").showActions();
+		if (focused()) stageBox.focus({ preventScroll: true }); // which hides that server's tooltip
+		dismissSelection();
+		find("transport-bar").showActions();
 	},
 };
 

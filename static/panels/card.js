@@ -1,5 +1,6 @@
 // What all cards have in common that are opened and put away again.
 
+import { openLayer, returnFocus } from "../commands/escape.js";
 import { Panel } from "./panel.js";
 
 // In CSS pixels:
@@ -21,14 +22,19 @@ export class Card extends Panel {
 
 	get open() { return !this.hidden; }
 
-	/** enter shows the card; first gets the focus, if it is given. */
-	enter(first) {
-		this.#back = document.activeElement;
+	/**
+	 * enter shows the card, and focuses first unless that is null. By default it focuses the card's frame,
+	 * so that Space still plays and pauses. A card that a key opens must not focus a button.
+	 */
+	enter(first = this.find("[role=dialog], [role=menu]") ?? this) {
+		if (!this.contains(document.activeElement)) this.#back = document.activeElement;
+		openLayer(this, () => this.close());
 		for (const other of this.closest("page-header")?.children ?? []) { // they lie over one another
 			if (other !== this && other instanceof Card) other.close();
 		}
 		this.hidden = false;
 		this.intent("hush"); // a notice would lie over it
+		if (first?.tabIndex < 0) first.tabIndex = -1; // makes a frame focusable
 		first?.focus({ preventScroll: true });
 	}
 
@@ -37,8 +43,7 @@ export class Card extends Panel {
 		if (!this.open) return;
 		const had = this.contains(document.activeElement);
 		this.hidden = true;
-		const back = this.#back?.isConnected ? this.#back : document.querySelector("#stage");
-		if (had) back.focus({ preventScroll: true });
+		if (had) returnFocus(this.#back);
 	}
 
 	/** closeBeside has a press beside the card close it, but for one on what opens it. */
@@ -71,12 +76,12 @@ export class Card extends Panel {
 	}
 
 	#key(e) {
-		const items = [...this.querySelectorAll("[role=menuitem]")];
+		const items = [...this.querySelectorAll("[role=menuitem]:not([hidden])")];
 		const steps = items.length > 0 ? items
 			: [...this.querySelectorAll("a, button")].filter(b => b.offsetParent);
 		const at = steps.indexOf(document.activeElement);
-		const to = { ArrowDown: at + 1, ArrowUp: at - 1, ...(items.length > 0 && { Home: 0, End: -1 }) };
-		const leaves = e.key === "Escape" || e.key === "Tab" && items.length > 0;
+		const to = { ArrowDown: at + 1, ArrowUp: Math.max(at, 0) - 1, ...(items.length > 0 && { Home: 0, End: -1 }) };
+		const leaves = e.key === "Tab" && items.length > 0;
 		if (!leaves && e.target.localName === "select") return; // arrows choose in it
 		if (!leaves && !(e.key in to)) return;
 		e.preventDefault();

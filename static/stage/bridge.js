@@ -36,7 +36,6 @@ export class Stage {
 	/** hit returns what is at a position in device pixels: its kind (HIT), and up to two servers. */
 	hit(x, y, touch) { return this.#call("hit", x, y, touch) ?? []; }
 
-	key(code, mods, down) { this.#call("key", code, mods, down); }
 	record(address) { return this.#call("record", address) ?? "The picture is not running."; }
 	frames() { return this.#call("frames") ?? 0; }
 

@@ -1,12 +1,13 @@
 // The pointer over #stage, as the stage takes it. The page owns input: Ebitengine's own
 // would swallow keys and lose releases outside of its canvas.
 
+import { openLayer } from "../commands/escape.js";
 import { pixels } from "./canvas.js";
 
 const DOWN = 0, MOVE = 1, UP = 2, CANCEL = 3;
 
 /** mods packs the modifier keys: bit 0 shift, bit 1 ctrl, bit 2 alt. */
-export const mods = e =>
+const mods = e =>
 	(e.shiftKey ? 1 : 0) | (e.ctrlKey || e.metaKey ? 2 : 0) | (e.altKey ? 4 : 0);
 
 const SLACK = 8;        // CSS pixels that a tap may wander
@@ -33,6 +34,11 @@ export function listen(element, stage, tapped) {
 	const taps = tapWatch(place, tapped);
 	element.addEventListener("pointerdown", e => {
 		element.setPointerCapture(e.pointerId);
+		openLayer(element, () => { // Escape abandons a stroke
+			element.releasePointerCapture(e.pointerId);
+			taps.cancel();
+			send(CANCEL, e);
+		}, () => element.hasPointerCapture(e.pointerId));
 		taps.down(e);
 		send(DOWN, e);
 	});

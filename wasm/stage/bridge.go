@@ -46,7 +46,7 @@ func (b *bridge) announce() {
 	stage := js.Global().Get("Object").New()
 	for name, f := range map[string]func(args []js.Value) any{
 		"feed": b.feed, "connected": b.connected, "disconnected": b.disconnected,
-		"pointer": b.pointer, "key": b.key, "intent": b.intent, "command": b.command,
+		"pointer": b.pointer, "intent": b.intent, "command": b.command,
 		"resize": b.resize,
 		"look":   b.look, "frames": b.frames, "cost": b.cost, "hit": b.hit,
 		"record": b.record, "ask": b.ask,
@@ -91,14 +91,6 @@ func (b *bridge) pointer(args []js.Value) any {
 		Touch: args[2].Truthy(), X: float32(number(args, 3)), Y: float32(number(args, 4)),
 		Buttons: int(number(args, 5)), Mods: input.Mods(number(args, 6))}
 	b.game.Pointer(r)
-	return nil
-}
-
-// key is key(code, mods, down): a key that the page's own table did not use.
-func (b *bridge) key(args []js.Value) any {
-	if text(args, 0) == "Escape" && len(args) > 2 && args[2].Truthy() {
-		b.game.Intend(input.Intent{Type: input.Escape})
-	}
 	return nil
 }
 

@@ -4,7 +4,7 @@
 // CodeMirror adds a style element to a document, which the content security policy forbids. In a
 // shadow root it uses a constructed style sheet instead.
 
-import { acceptCompletion, closeBrackets, closeBracketsKeymap, closeCompletion } from "@codemirror/autocomplete";
+import { acceptCompletion, closeBrackets, closeBracketsKeymap, closeCompletion, completionStatus } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory, redo, undo } from "@codemirror/commands";
 import { javascriptLanguage } from "@codemirror/lang-javascript";
 import { bracketMatching, forceParsing, HighlightStyle, indentOnInput, syntaxHighlighting } from "@codemirror/language";
@@ -123,6 +123,8 @@ export class CodeMirrorBox {
 		this.#align = align;
 		this.#view.dispatch({ effects: EditorView.scrollIntoView(this.#startOf(line), { y: "center" }) });
 	}
+
+	hasCompletion() { return completionStatus(this.#view.state) !== null; }
 
 	closeCompletion() { closeCompletion(this.#view); }
 

@@ -1,6 +1,7 @@
 // The reference of the visitor's API. It covers the stage and not the editor, so that it can be read
 // while typing. Its descriptions are those that the editor's completion shows.
 
+import { openLayer } from "../../commands/escape.js";
 import { define, Panel } from "../../panels/panel.js";
 import { fill, html, icon } from "../../text/html.js";
 import { ENTRY, GLOBALS, HANDLERS, MEMBERS } from "../editor/api-names.js";
@@ -50,15 +51,13 @@ class ApiReference extends Panel {
 				<p><a href="${MANUAL}" target="_blank" rel="noopener noreferrer">More in the manual</a></p>
 			</div></section>`);
 		this.listen("click", "button", () => this.toggle());
-		this.addEventListener("keydown", e => {
-			e.stopPropagation();
-			if (e.key === "Escape") this.toggle();
-		});
+		this.addEventListener("keydown", e => e.stopPropagation());
 	}
 
 	/** toggle opens or closes the reference. @param {HTMLElement} [opener] gets the focus back */
 	toggle(opener) {
 		this.hidden = !this.hidden;
+		openLayer(this, () => this.toggle());
 		this.#opener = opener ?? this.#opener;
 		(this.hidden ? this.#opener : this.find("section > div"))?.focus();
 	}

@@ -4,6 +4,7 @@
 // It dispatches "change" after the visitor has edited the text, but not when a script sets it, "run"
 // for Ctrl+Enter or Cmd+Enter, and "navigate" before it moves the stage.
 
+import { openLayer } from "../../commands/escape.js";
 import { define } from "../../panels/panel.js";
 import { fill, html, icon, setAttr, setText, spoken } from "../../text/html.js";
 import { Attention } from "../editor/attention.js";
@@ -55,6 +56,8 @@ export class CodeEditor extends RunView {
 		super.build();
 		const listing = this.find(".listing");
 		this.#attention = new Attention(listing, () => this.dispatchEvent(new Event("run")));
+		// Any key can open the list of suggested names.
+		listing.addEventListener("keydown", () => openLayer(this, () => this.closeCompletion(), () => Boolean(this.#box?.hasCompletion())));
 		// The change events of the controls inside must not be taken for the editor's own.
 		this.addEventListener("change", e => e.target !== this && e.stopImmediatePropagation());
 		this.listen("click", "[data-history]", (/** @type {any} */ button) => this.stepHistory(button.dataset.history));

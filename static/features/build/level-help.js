@@ -1,5 +1,6 @@
 // The level's hints, one at a time, and after them its solution.
 
+import { openLayer } from "../../commands/escape.js";
 import { isStepKey } from "../../commands/keys.js";
 import { define, Panel } from "../../panels/panel.js";
 import { fill, html, icon, setAttr, setText } from "../../text/html.js";
@@ -35,16 +36,14 @@ export class LevelHelp extends Panel {
 			this.toggle();
 			this.intent("lab", { act: "edit", of: "useSolution" });
 		});
-		this.addEventListener("keydown", e => {
-			if (!isStepKey(e)) e.stopPropagation();
-			if (e.key === "Escape") this.toggle();
-		});
+		this.addEventListener("keydown", e => isStepKey(e) || e.stopPropagation());
 	}
 
 	/** toggle opens or closes the panel, and moves the focus accordingly. */
 	toggle() {
 		this.hidden = !this.hidden;
 		this.#shown = "";
+		openLayer(this, () => this.toggle());
 		if (!this.hidden) this.intent("lab", { act: "showPane", of: "code" });
 		(this.hidden ? document.querySelector("run-bar .hint") : this.find(".close")).focus();
 		this.intent("refresh");

@@ -1,6 +1,7 @@
 // The presentation mode: full screen, large type, and one key for each step. present-bar.js shows its
 // captions.
 
+import { openLayer } from "../../commands/escape.js";
 import { Mode } from "../../page/mode.js";
 import { board, find, modes, tellSize } from "../../page/page.js";
 import { summon } from "../../start/on-demand.js";
@@ -13,7 +14,7 @@ const NEXT = { type: "stepOn" }, BACK = { type: "stepBack" }, LEAVE = { type: "p
 const KEYS = {
 	" ": NEXT, enter: NEXT, arrowright: NEXT, arrowdown: NEXT, pagedown: NEXT,
 	arrowleft: BACK, arrowup: BACK, pageup: BACK,
-	escape: LEAVE, f: LEAVE,
+	f: LEAVE,
 	r: { type: "courseStep", act: "replay" },
 	...Object.fromEntries([..."abcde"].map((letter, index) => [letter, { type: "markAnswer", index }])),
 };
@@ -35,6 +36,7 @@ class Presentation extends Mode {
 	/** @param {AbortSignal} signal */
 	enter(signal) {
 		if (find("space-time")?.open) find("space-time").toggle();
+		openLayer("presentation", () => modes.enclose(null), () => modes.enclosing === this);
 		this.#bar.hidden = false;
 		/** @type {HTMLElement | null} */ (document.activeElement)?.blur();
 		addEventListener("resize", () => this.#fit(), { signal });

@@ -46,7 +46,6 @@ class BranchTree extends Card {
 		this.enter();
 		this.#told = "";
 		this.render(this.#view, this.#page);
-		this.find("[aria-pressed=true]").focus({ preventScroll: true });
 	}
 
 	render(view, page) {

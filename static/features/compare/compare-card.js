@@ -67,7 +67,7 @@ class CompareCard extends Card {
 			${branches.map((b, i) => others[i].link && offer(beside(query, own(others[i].link)
 				+ `&from=${parting(branches, i)}`),
 				b.what ? `Branch: ${b.what}` : "The original run", ""))}</section>`);
-		this.enter(this.find("a"));
+		this.enter();
 	}
 
 	// The swarm chooses its settings by the seed, whatever an address says.

@@ -96,6 +96,8 @@ export class PlainBox {
 	foldExcept() {}
 
 	/** A textarea suggests no names. */
+	hasCompletion() { return false; }
+
 	closeCompletion() {}
 
 	/** @param {number} line */

@@ -51,6 +51,7 @@ import { PlainBox } from "./plain-box.js";
  * @property {(level: number | null) => void} foldExcept folds all sections but one, or none for null
  * @property {(line: number) => void} moveCursor
  * @property {(line: number, align: "start" | "center") => void} scrollTo does not center a line that is well within view
+ * @property {() => boolean} hasCompletion reports whether the list of suggested names is open
  * @property {() => void} closeCompletion
  * @property {() => void} focus
  */

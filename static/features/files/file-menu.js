@@ -70,7 +70,7 @@ class FileMenu extends Card {
 	/** toggle opens the menu, or closes it. */
 	toggle() {
 		if (this.open) return this.close();
-		this.enter(this.find(".items button"));
+		this.enter();
 	}
 
 	#choose(button) {

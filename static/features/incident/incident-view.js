@@ -1,5 +1,6 @@
 // The incident view for operators: the current outage, recent events, and each server's metrics.
 
+import { openLayer } from "../../commands/escape.js";
 import { clock, section, standing, zone } from "../../text/format.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
 import { opaque } from "../../text/opaque.js";
@@ -37,11 +38,6 @@ class IncidentView extends Panel {
 			</div>`);
 		this.listen("click", ".close", () => this.toggle());
 		this.listen("click", ".zone", () => this.intent("zone"));
-		this.addEventListener("keydown", e => {
-			if (e.key !== "Escape") return;
-			e.stopPropagation();
-			this.toggle();
-		});
 		const list = this.#element(".past ol");
 		list.addEventListener("scroll", () => {
 			this.#autoScroll = list.scrollHeight - list.scrollTop - list.clientHeight < FOLLOW_PIXELS;
@@ -55,6 +51,7 @@ class IncidentView extends Panel {
 	toggle() {
 		this.hidden = !this.hidden;
 		if (this.hidden) return /** @type {HTMLElement} */ (document.querySelector("#stage")).focus();
+		openLayer(this, () => this.toggle());
 		this.#autoScroll = true;
 		if (this.#view) this.render(this.#view);
 		this.#element(".close").focus({ preventScroll: true });

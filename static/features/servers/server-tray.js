@@ -28,7 +28,7 @@ class ServerTray extends Card {
 
 	toggle() {
 		if (this.open) return this.close();
-		this.enter(this.find("[data-add]"));
+		this.enter();
 		if (this.#view) this.render(this.#view);
 	}
 

@@ -4,6 +4,7 @@
 // While the view is open, the root element has the attribute data-source, by which style sheets
 // place it.
 
+import { openLayer } from "../../commands/escape.js";
 import { define } from "../../panels/panel.js";
 import { time } from "../../text/format.js";
 import { fill, html, icon, setAttr } from "../../text/html.js";
@@ -51,6 +52,7 @@ export class SourceView extends RunView {
 	/** toggle opens or closes the view, and moves the focus accordingly. */
 	toggle() {
 		this.open = !this.open;
+		openLayer(this, () => this.toggle());
 		if (this.open) this.focusLines();
 		else /** @type {HTMLElement} */ (document.querySelector("#stage")).focus();
 	}

@@ -1,6 +1,7 @@
 // The space-time diagram: a lane for each node, time to the right, messages slanted. What is
 // clicked shows its causal cone: what it follows from, and what follows from it.
 
+import { openLayer } from "../../commands/escape.js";
 import { fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
 import { raf } from "../../stage/frames.js";
@@ -86,6 +87,7 @@ class SpaceTime extends Panel {
 	toggle() {
 		this.hidden = !this.hidden;
 		if (this.hidden) return document.querySelector("#stage").focus();
+		openLayer(this, () => this.toggle());
 		this.intent("clients");
 		this.#window.follows = true;
 		this.#weave.forget();

@@ -52,7 +52,6 @@ class WhyCard extends Card {
 			this.enter();
 		}
 		this.#ask(question ?? openQuestions(this.#view, this.#page)[0] ?? "leader");
-		this.find("[aria-pressed=true]").focus({ preventScroll: true });
 		this.scrollIntoView({ block: "nearest" });
 	}
 

@@ -1,5 +1,6 @@
 // What happened, newest first, up to the play-head; or, in the whole run, what is searched for.
 
+import { openLayer } from "../../commands/escape.js";
 import { element, fill, html, icon, setAttr, setIcon, setText, spoken } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { clock, grouped, section, time, zone } from "../../text/format.js";
@@ -41,7 +42,14 @@ class EventList extends Panel {
 	/** seek puts the cursor into the search. */
 	seek() {
 		this.find("form").hidden = false;
+		openLayer(this.find("form"), () => this.#closeSearch());
 		setTimeout(() => this.find("input").select(), 50); // the tab is shown with the next frame
+	}
+
+	#closeSearch() {
+		this.find("input").value = "";
+		this.find("form").hidden = true;
+		this.#search(true);
 	}
 
 	render(view, page) {
@@ -100,11 +108,7 @@ class EventList extends Panel {
 	}
 
 	#type(e) {
-		if (e.key === "Escape" && e.target.value) {
-			e.preventDefault();
-			e.target.value = "";
-			this.#search(true);
-		} else if (e.key === "ArrowDown" || e.key === "ArrowUp") {
+		if (e.key === "ArrowDown" || e.key === "ArrowUp") {
 			e.preventDefault();
 			const to = e.key === "ArrowDown" ? this.#list.firstElementChild : this.#list.lastElementChild;
 			to?.firstElementChild.focus();

@@ -52,7 +52,7 @@ const row = k => html`<dt><kbd>${k.name}</kbd></dt><dd>${k.text}</dd>`;
 class HelpSheet extends Panel {
 	build() {
 		fill(this, html`
-			<dialog aria-labelledby="help-title">
+			<dialog aria-labelledby="help-title" tabindex="-1">
 				<header><h2 id="help-title">How to read and play</h2>
 					<button type="button" class="button only-icon close" aria-label="Close">
 						${icon("close")}</button></header>
@@ -85,8 +85,9 @@ class HelpSheet extends Panel {
 	toggle(unowned) {
 		const dialog = this.find("dialog");
 		fill(this.find(".tries"), html`${tries(unowned ? TRIES_UNOWNED : TRIES)}`);
-		if (dialog.open) dialog.close();
-		else dialog.showModal();
+		if (dialog.open) return dialog.close();
+		dialog.showModal();
+		dialog.focus(); // and not its first button, which Space would press
 	}
 
 	get open() { return this.find("dialog").open; }

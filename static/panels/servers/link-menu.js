@@ -60,9 +60,8 @@ class LinkMenu extends Card {
 	show(a, b, view, keyboard = false) {
 		this.#ends = [a, b];
 		this.#way = "both";
-		this.enter();
+		this.enter(keyboard ? this.find("select") : null);
 		this.render(view);
-		if (keyboard) this.find("select").focus({ preventScroll: true });
 	}
 
 	render(view) {

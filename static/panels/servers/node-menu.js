@@ -38,9 +38,8 @@ class NodeMenu extends Card {
 		this.#uri = view.source.uri;
 		this.#all = false;
 		this.#sure = "";
-		this.enter();
+		this.enter(keyboard ? this.find("[role=menu]") : null);
 		this.render(view);
-		if (keyboard) this.find("[role=menuitem]:not([aria-disabled])")?.focus();
 	}
 
 	render(view) {

@@ -1,5 +1,6 @@
 // The form for a write or a read. It is open while the write tool is selected, and closes after a write.
 
+import { openLayer } from "../../commands/escape.js";
 import { element, fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { opaque } from "../../text/opaque.js";
 import { define, Panel } from "../panel.js";
@@ -30,11 +31,6 @@ class WriteBox extends Panel {
 				<output class="told"></output>
 			</form>`);
 		this.listen("click", ".close", () => this.#close());
-		this.addEventListener("keydown", e => {
-			if (e.key !== "Escape" || e.isComposing) return;
-			e.stopPropagation();
-			this.#close();
-		});
 		this.listen("click", ".read", () => this.#read());
 		this.listen("click", "[name=value]", field => {
 			if (field.value === this.#offered) field.select(); // what is typed replaces it
@@ -44,6 +40,7 @@ class WriteBox extends Panel {
 
 	/** aim sets to whom is written, once the box is there; 0 is the leader. */
 	aim(node) {
+		openLayer("tool", () => this.#close(), () => this.#aimed !== null || !this.hidden);
 		this.#aimed = node;
 		this.intent("refresh");
 	}
