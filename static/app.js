@@ -7,6 +7,7 @@ import { EXPLORE_URI } from "./addresses/opening.js";
 import { savedPlace, saveForReload } from "./addresses/reload.js";
 import { inspectedIn, linkedTour, liveUri, placeOf, settingIn, tourIn } from "./addresses/uri.js";
 import { watchClicks } from "./commands/clicked.js";
+import { guardRangeInputs } from "./panels/sliders.js";
 import { watchEscape } from "./commands/escape.js";
 import { args } from "./commands/intents.js";
 import { Carrier } from "./connection/carrier.js";
@@ -100,6 +101,7 @@ for (const panel of document.querySelectorAll(":defined")) if (panel instanceof 
 board.add({ render: watchMessage });
 document.addEventListener("intent", e => carryOut(e.detail));
 watchClicks();
+guardRangeInputs();
 watchEscape(() => page.mode.allowsShortcut({ type: "dismiss" }) && carryOut({ type: "dismiss" }));
 document.addEventListener("keydown", press);
 document.addEventListener("pointerdown", putAway, true);

@@ -1,6 +1,7 @@
 // Two runs side by side, each in a frame of its own: one clock for both, and where they differ. It
 // speaks to them by the page's public API, and rings the nodes that stand differently.
 
+import { guardRangeInputs } from "../../panels/sliders.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
 import { stepAt } from "../../panels/help/tour-progress.js";
 import { speed, time } from "../../text/format.js";
@@ -165,6 +166,7 @@ class Desk {
 		this.#find(".play").addEventListener("click", () => this.#toggle());
 		this.#find(".back").addEventListener("click", () => this.#go(0));
 		watchClicks();
+		guardRangeInputs();
 		document.addEventListener("keydown", e => this.#key(e));
 		await this.#pace(this.#speed);
 		await this.#go(this.#from || at);

@@ -1,5 +1,6 @@
 // The logs: a row for each node, a column for each index, so that a difference is a vertical break.
 
+import { onSlide } from "../sliders.js";
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { simOf } from "../../addresses/uri.js";
@@ -184,8 +185,7 @@ class LogPanel extends Panel {
 			const r = map.getBoundingClientRect();
 			go(this.#total * (e.clientX - r.left) / r.width - this.#room / 2);
 		};
-		map.addEventListener("pointerdown", e => { map.setPointerCapture(e.pointerId); seek(e); });
-		map.addEventListener("pointermove", e => { if (map.hasPointerCapture(e.pointerId)) seek(e); });
+		onSlide(map, seek);
 		map.addEventListener("keydown", e => {
 			const [from] = windowOf(this.#view.log, this.#room);
 			const to = { ArrowLeft: from - 1, ArrowRight: from + 1, PageUp: from - this.#room,

@@ -1,5 +1,6 @@
 // The timeline. It is one row that shows the leaders, and opens into a lane for each server.
 
+import { onSlide } from "../sliders.js";
 import { fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { span, time } from "../../text/format.js";
@@ -65,26 +66,24 @@ class TimeLine extends Panel {
 	#listenTrack(track) {
 		const at = e => scaleOf(this.#view.lanes, this.#size.width, this.#open)
 			.t(e.clientX - e.target.getBoundingClientRect().left);
-		track.addEventListener("pointerdown", e => {
-			if (!this.#view || e.button !== 0) return;
-			track.setPointerCapture(e.pointerId);
-			this.#resume = this.#view.time.playing;
-			if (this.#resume) this.intent("hold");
-			this.#drag(at(e));
-		});
-		track.addEventListener("pointermove", e => {
+		const slide = e => {
 			if (!this.#view) return;
-			if (this.#dragged !== null) this.#drag(at(e));
-			else this.#tip(e, at(e));
-		});
+			if (this.#dragged === null) {
+				this.#resume = this.#view.time.playing;
+				if (this.#resume) this.intent("hold");
+			}
+			this.#drag(at(e));
+		};
 		const drop = () => {
 			if (this.#dragged === null) return;
 			this.#dragged = null;
-			if (this.#resume) this.intent("play");
+			if (this.#resume) raf(() => this.intent("play")); // after the last seek
 			this.#draw();
 		};
-		track.addEventListener("pointerup", drop);
-		track.addEventListener("pointercancel", drop);
+		onSlide(track, slide, drop);
+		track.addEventListener("pointermove", e => {
+			if (this.#view && this.#dragged === null) this.#tip(e, at(e));
+		});
 		track.addEventListener("pointerleave", () => { this.find(".tip").hidden = true; });
 		track.addEventListener("keydown", e => this.#key(e));
 	}
