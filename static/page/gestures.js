@@ -107,6 +107,7 @@ function lassoed(key) {
 	if (key !== "enter" || inside.length === 0) return false;
 	lasso.clear();
 	if (outside.length === 0) toast.say("All servers are in the lasso. Leave out at least one.");
-	else carryOut({ type: "partition", groups: [inside, outside].map(list => list.map(n => n.id)) });
+	// A partition command would heal the earlier cuts.
+	for (const from of inside) for (const to of outside) carryOut({ type: "cut", from: from.id, to: to.id, both: true });
 	return true;
 }

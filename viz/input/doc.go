@@ -13,7 +13,7 @@
 //	stroke from empty stage      the knife: cuts every link that it crosses, both ways
 //	stroke with shift            cuts one way: what travels from the stroke's left side to its
 //	                             right, seen along the stroke as it was drawn
-//	stroke with the lasso        isolates the nodes inside from those outside
+//	stroke with the lasso        cuts the links from the nodes inside to those outside
 //	tap on a node, tool "write"  writes a value there
 //	press and hold on a node     selects it, as a right button would
 //	hover over a message, node   freezes the playing time, so that messages can be caught; a

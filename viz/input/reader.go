@@ -280,28 +280,18 @@ func (r *Reader) knife(p *scene.Picture, dst []Intent) []Intent {
 	return dst
 }
 
+// lasso cuts the links that leave the loop. A partition command would also heal all other links.
 func (r *Reader) lasso(p *scene.Picture, dst []Intent) []Intent {
 	r.inside = scene.Inside(p, r.path, r.inside[:0])
-	if len(r.inside) == 0 || len(r.inside) == len(p.Places) {
-		return dst
-	}
-	var outside []raft.NodeID
-	for i := range p.Places {
-		if id := p.Places[i].ID; !contains(r.inside, id) {
-			outside = append(outside, id)
+	for _, from := range r.inside {
+		for i := range p.Places {
+			if to := p.Places[i].ID; !slices.Contains(r.inside, to) {
+				dst = append(dst, Intent{Command: &trace.Command{Kind: trace.CommandCut,
+					From: from, To: to, Both: true}})
+			}
 		}
 	}
-	return append(dst, Intent{Command: &trace.Command{Kind: trace.CommandPartition,
-		Groups: [][]raft.NodeID{slices.Clone(r.inside), outside}}})
-}
-
-func contains(ids []raft.NodeID, id raft.NodeID) bool {
-	for _, x := range ids {
-		if x == id {
-			return true
-		}
-	}
-	return false
+	return dst
 }
 
 // choose picks the cursor.

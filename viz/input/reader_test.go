@@ -134,7 +134,7 @@ func TestDragFromNodeIsNoStroke(t *testing.T) {
 	}
 }
 
-func TestLassoIsolates(t *testing.T) {
+func TestLassoCutsOnlyTheLinksThatLeaveIt(t *testing.T) {
 	p := picture(5)
 	r := New()
 	r.Use(LassoTool)
@@ -142,9 +142,12 @@ func TestLassoIsolates(t *testing.T) {
 	loop := []scene.Point{{X: q.X - 90, Y: q.Y - 90}, {X: q.X + 90, Y: q.Y - 90},
 		{X: q.X + 90, Y: q.Y + 90}, {X: q.X - 90, Y: q.Y + 90}}
 	got := drag(r, p, 0, false, loop...)
-	want := [][]raft.NodeID{{2}, {1, 3, 4, 5}}
-	if len(got) != 1 || got[0].Command.Kind != trace.CommandPartition ||
-		!reflect.DeepEqual(got[0].Command.Groups, want) {
+	var want []Intent
+	for _, to := range []raft.NodeID{1, 3, 4, 5} {
+		want = append(want, Intent{Command: &trace.Command{Kind: trace.CommandCut, From: 2, To: to,
+			Both: true}})
+	}
+	if !reflect.DeepEqual(got, want) {
 		t.Errorf("a loop around S2 gave %s", show(got))
 	}
 	far := []scene.Point{{X: 1, Y: 1}, {X: 9, Y: 1}, {X: 9, Y: 9}}

@@ -10,6 +10,7 @@ import { isCommand } from "../../commands/commands.js";
 import { mannered, toQuery } from "../../addresses/uri.js";
 import { Mode } from "../../page/mode.js";
 import { ask, board, find, tell, toast } from "../../page/page.js";
+import { carryOut } from "../../page/page-intents.js";
 import { complete } from "../../panels/progress.js";
 import { fetchPart } from "../../start/parts.js";
 import { built } from "../../start/ready.js";
@@ -252,7 +253,7 @@ export class Course extends Mode {
 		} else if (this.phase === "paused" && action?.taps.includes(node) && ["menu", action.type].includes(type)) {
 			this.#toastOnError(this.next());
 		} else if (type === "menu") {
-			if (this.phase !== "loading") ask(experiment(board.view, node, action?.type));
+			if (this.phase !== "loading") carryOut(experiment(board.view, node, action?.type));
 		} else {
 			return false;
 		}

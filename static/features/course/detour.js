@@ -1,9 +1,7 @@
 // Interprets what the user does on the canvas in a step without a goal.
 
-import { isolated } from "../../commands/actions.js";
-
 /**
- * experiment returns the command for a tap on a server that the step did not ask for. It applies the
+ * experiment returns the intent for a tap on a server that the step did not ask for. It applies the
  * step's type of fault to that server, or undoes it.
  * @param {View} view
  * @param {number} node
@@ -15,7 +13,7 @@ export function experiment(view, node, type) {
 	if (!view.nodes[ids.indexOf(node)].alive) return { type: "restart", node };
 	if (type === "campaign") return { type, node };
 	if (type !== "partition") return { type: "kill", node };
-	return isolated(view, node) ? { type: "healAll" } : { type, groups: [[node], ids.filter(id => id !== node)] };
+	return { type: "isolate", node };
 }
 
 /**

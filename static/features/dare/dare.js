@@ -13,7 +13,7 @@ import { Mode } from "../../page/mode.js";
 import { addressTo, ask, board, modes, notice, page, send, tell, toast } from "../../page/page.js";
 import { shareLink } from "../../page/share-link.js";
 import { carryOut } from "../../page/page-intents.js";
-import { ALLOWED, FORBIDDEN, lost, moveAt, moveCount, MOVES, placeOf } from "./game.js";
+import { ALLOWED, FORBIDDEN, healsDrawnCut, lost, moveAt, moveCount, MOVES, placeOf } from "./game.js";
 import { levelOf, MAX_MOVES, uriOf } from "./levels.js";
 
 const SETTLE_MICROS = 3e6; // how long the cluster runs after the last move
@@ -23,6 +23,7 @@ const PREVIEW_PAGE = document.documentElement.dataset.site ? "show/dare.html" : 
 const LEAD_IN_MICROS = 0.2e6; // a replay starts this long before the first move
 
 const TAP_HINT = "To make a move, tap a server.";
+const DRAWN_CUT_HINT = "That would heal a cut that you drew. Draw this one too.";
 const DISK_HINT = "No rule can protect data that the disks have lost. Choose another move.";
 
 /** @typedef {import("./levels.js").Level} Level */
@@ -189,6 +190,7 @@ export class Dare extends Mode {
 	/** @param {any} command */
 	#act(command) {
 		if (!this.#canMove()) return true;
+		if (healsDrawnCut(command, board.view)) return this.#reject(DRAWN_CUT_HINT);
 		this.#pendingMoves++;
 		board.refresh();
 		ask(command).finally(() => this.#pendingMoves--);

@@ -36,6 +36,14 @@ function toggleIsolation(node, view) {
 }
 
 /**
+ * healsDrawnCut reports whether a command is a partition that would heal a link between two servers of
+ * which neither is isolated.
+ * @param {{groups?: number[][]}} command @param {View} view
+ */
+export const healsDrawnCut = ({ groups = [] }, view) => view.links.some(({ from, to, cut }) => cut
+	&& !isolated(view, from) && !isolated(view, to) && groups.some(group => group.includes(from) && group.includes(to)));
+
+/**
  * moveCount formats a count as "1 move" or "N moves".
  * @param {number} moves
  */
