@@ -142,6 +142,7 @@ func (g *Game) show(in input.Intent) (why string, known bool) {
 		g.logFrom = raft.Index(whole(in.A))
 	case input.Escape:
 		g.reader.Give()
+		g.reader.HideTooltip()
 		g.selected, g.chosen = 0, false
 		g.letGoOfMessage()
 	default:

@@ -12,6 +12,7 @@ const mods = e =>
 
 const SLACK = 8;        // CSS pixels that a tap may wander
 const LONG = 500;       // milliseconds after which a press asks for the menu
+const TOOLTIP = 4000;   // milliseconds for which a tap shows a tooltip
 
 /**
  * listen sends every pointer record of an element to the stage.
@@ -48,14 +49,25 @@ export function listen(element, stage, tapped) {
 	element.addEventListener("pointerleave", e => {
 		if (!element.hasPointerCapture(e.pointerId)) send(CANCEL, e);
 	});
-	// A tap leaves a tooltip on the stage, until something else is touched.
-	document.addEventListener("pointerdown", e => {
-		if (e.pointerType === "touch" && !element.contains(e.target)) stage.pointer(CANCEL, 0, false, 0, 0, 0, 0);
-	});
+	expireTooltips(element, () => stage.pointer(CANCEL, 0, false, 0, 0, 0, 0));
 	element.addEventListener("contextmenu", e => {
 		e.preventDefault();
 		const [x, y] = place(e);
 		if (e.pointerType !== "touch") tapped(x, y, "menu", e);
+	});
+}
+
+// A tap leaves a tooltip on the stage. No finger can move away from it, so it is hidden after a
+// while, or when something else is touched.
+function expireTooltips(element, hide) {
+	let timer = 0;
+	document.addEventListener("pointerdown", e => {
+		clearTimeout(timer);
+		if (!element.contains(e.target)) hide();
+	});
+	element.addEventListener("lostpointercapture", e => {
+		clearTimeout(timer);
+		if (e.pointerType === "touch") timer = setTimeout(hide, TOOLTIP);
 	});
 }
 

@@ -67,6 +67,9 @@ func (r *Reader) Forget() {
 	r.hover, r.on, r.at = scene.Target{}, scene.Target{}, scene.Point{}
 }
 
+// HideTooltip forgets the pointer's position until the pointer is used again.
+func (r *Reader) HideTooltip() { r.at = scene.Point{} }
+
 // Hover gives what the pointer is over.
 func (r *Reader) Hover() scene.Target { return r.hover }
 
@@ -110,7 +113,8 @@ func (r *Reader) OneWay() bool { return r.mods&Shift != 0 }
 // the intents that it completes.
 func (r *Reader) Read(now raft.Time, rec Record, p *scene.Picture, dst []Intent) []Intent {
 	r.last = now
-	if r.moved || rec.Kind == Cancel && !rec.Touch {
+	// A click hides the tooltip until the mouse moves again, because the mouse often stays there.
+	if r.moved || rec.Kind != Move && !rec.Touch {
 		r.at = scene.Point{}
 	} else if rec.Kind != Cancel { // a finger leaves the stage after every tap
 		r.at = scene.Point{X: rec.X, Y: rec.Y}

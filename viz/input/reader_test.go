@@ -302,3 +302,17 @@ func TestATapKeepsPointingAfterTheFingerLeaves(t *testing.T) {
 		}
 	}
 }
+
+func TestAClickHidesTheTooltipUntilTheMouseMoves(t *testing.T) {
+	r, p := New(), picture(3)
+	at := scene.Point{X: 30, Y: 40}
+	for i, step := range []struct {
+		kind Kind
+		want scene.Point
+	}{{Move, at}, {Down, scene.Point{}}, {Up, scene.Point{}}, {Move, at}} {
+		r.Read(0, Record{Kind: step.kind, X: at.X, Y: at.Y}, p, nil)
+		if got := r.Pointer(); got != step.want {
+			t.Errorf("after record %d, the pointer is at %v, want %v", i, got, step.want)
+		}
+	}
+}
