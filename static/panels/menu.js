@@ -22,11 +22,10 @@ export function setRefusal(button, reason, title) {
 	setAttr(button, "title", reason || title || null);
 }
 
-/** closeMenu closes the open menu, and reports whether there was one. */
+/** closeMenu closes the open menu. */
 export function closeMenu() {
 	const menu = /** @type {HTMLElement | null} */ (document.querySelector(".drop-down:popover-open"));
 	menu?.hidePopover();
-	return menu !== null;
 }
 
 /**
@@ -45,6 +44,7 @@ export function connectMenu(panel, onOpen) {
 		onOpen?.();
 		position(menu, opener.getBoundingClientRect());
 	});
+	addEventListener("resize", () => menu.matches(":popover-open") && position(menu, opener.getBoundingClientRect()));
 	menu.addEventListener("click", e => {
 		const item = /** @type {Element} */ (e.target).closest(".item");
 		if (item && !item.closest("[data-stay]")) menu.hidePopover();
