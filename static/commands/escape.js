@@ -9,7 +9,8 @@
 const layers = new Map();
 
 /** @param {Element | null} element */
-const isVisible = element => Boolean(element?.getClientRects().length);
+const isVisible = element => element !== null && element.getClientRects().length > 0
+	&& getComputedStyle(element).visibility === "visible";
 
 /**
  * openLayer puts a layer on top of the others. Call it before moving the focus into the layer. A

@@ -61,6 +61,7 @@ export class Card extends Panel {
 		const { x, y } = subject;
 		const box = "width" in subject ? subject
 			: { left: x - subject.r, top: y - subject.r, width: 2 * subject.r, height: 2 * subject.r };
+		this.style.removeProperty("--top");
 		const { offsetWidth: w, offsetHeight: h, parentElement: stage } = this;
 		const [right, low] = [stage.clientWidth - w - EDGE, stage.clientHeight - h - EDGE];
 		const within = (at, most) => Math.round(Math.max(EDGE, Math.min(at, most)));
@@ -73,6 +74,7 @@ export class Card extends Panel {
 			+ Math.hypot(place[0] + w / 2 - x, place[1] + h / 2 - y);
 		const [, [left, top]] = places.map(p => [cost(p), p]).sort(([a], [b]) => a - b)[0];
 		this.style.translate = `${left}px ${top}px`;
+		this.style.setProperty("--top", `${top}px`); // a card that grows then scrolls
 	}
 
 	#key(e) {

@@ -8,6 +8,8 @@ import { termColour, termLap, unresponsive } from "../../text/format.js";
 
 class ServerTray extends Card {
 	#view = null;
+	// A server keeps its row until the tray closes. Otherwise the next server's Remove would take its place.
+	#listed = new Set();
 
 	build() {
 		super.build();
@@ -16,11 +18,11 @@ class ServerTray extends Card {
 		fill(this, html`
 			<header><b id="server-tray-title">Members</b>
 				<button type="button" class="close" aria-label="Close">${icon("close")}</button></header>
-			<p class="quorum" role="status"></p>
-			<ul class="servers" aria-label="Servers"></ul>
 			<div class="new">
 				<button type="button" class="button" data-add="vote"></button>
 				<button type="button" class="button" data-add="learn"></button></div>
+			<ul class="servers" aria-label="Servers"></ul>
+			<p class="quorum" role="status"></p>
 			<p class="why"></p>`);
 		this.listen("click", "[data-add]", b => this.#add(b));
 		this.listen("click", "[data-do]", b => this.#change(b));
@@ -29,6 +31,7 @@ class ServerTray extends Card {
 	toggle() {
 		if (this.open) return this.close();
 		this.enter();
+		this.#listed.clear();
 		if (this.#view) this.render(this.#view);
 	}
 
@@ -36,7 +39,8 @@ class ServerTray extends Card {
 		this.#view = view;
 		if (!this.open) return;
 		setText(this.find(".quorum"), agreement(view));
-		const nodes = view.nodes.filter(n => !n.gone);
+		const nodes = view.nodes.filter(n => !n.gone || this.#listed.has(n.id));
+		for (const n of nodes) this.#listed.add(n.id);
 		const rows = pool(this.find(".servers"), nodes.length, () => element(html`
 			<li><b class="chip"></b><span class="what"></span>
 				<button type="button" class="button" data-do></button>
@@ -58,10 +62,11 @@ class ServerTray extends Card {
 		setAttr(chip, "data-t", termColour(n.term));
 		setAttr(chip, "data-lap", termLap(n.term));
 		setText(row.querySelector(".what"), standing(n, view));
-		const doings = changes(n, view);
+		const all = changes(n, view);
+		const doings = [all.find(d => d.type !== "remove"), all.find(d => d.type === "remove")];
 		[...row.querySelectorAll("[data-do]")].forEach((button, i) => {
 			const doing = doings[i];
-			button.hidden = !doing;
+			button.style.visibility = doing ? "" : "hidden"; // it keeps its space
 			if (!doing) return;
 			setText(button, doing.text);
 			setAttr(button, "aria-label", doing.label);
@@ -100,6 +105,7 @@ export function agreement(view) {
 function standing(n, view) {
 	const { voters, outgoing, learners } = view.group.config;
 	const index = `log up to ${n.lastIndex}`;
+	if (n.gone) return `not a member · ${index}`;
 	if (n.notVisible) return n.caption;
 	if (unresponsive(n)) return "not responding";
 	if (!n.alive) return voters.includes(n.id) ? "down, its vote is missing" : "down";

@@ -1,7 +1,9 @@
-// The menu of a server's actions. The Inspect tab shows its state.
+// The menu of a server's actions. The Inspect tab shows its state. An action has the same place for
+// every server and in every state, so texts that come and go are shown below the actions.
 
 import { Card } from "../card.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
+import { setRefusal } from "../menu.js";
 import { define } from "../panel.js";
 import { standing, termColour, termLap } from "../../text/format.js";
 import { actions } from "../../commands/actions.js";
@@ -26,7 +28,7 @@ class NodeMenu extends Card {
 				<button type="button" role="menuitem" class="more" tabindex="-1">${icon("more")}
 					<span class="text">More</span></button></div>
 			<p class="shared" id="node-menu-shared"></p>`);
-		this.listen("click", "[data-type]", item => this.#act(item));
+		this.listen("click", "[data-type]", (item, e) => this.#act(item, e.detail > 1));
 		this.listen("click", ".more", () => this.#open());
 	}
 
@@ -50,17 +52,18 @@ class NodeMenu extends Card {
 		this.#tell(node);
 		const all = actions(view, node);
 		if (this.#entry) {
-			all.unshift({ type: "entry", text: `Inspect entry ${parseInt(this.#entry.slice(1))}`, icon: "append", why: "",
-				intent: { type: "inspect", key: this.#entry } });
+			all.splice(all.findIndex(a => a.type === "inspect") + 1, 0, { type: "entry", icon: "append", why: "",
+				text: `Inspect entry ${parseInt(this.#entry.slice(1))}`, intent: { type: "inspect", key: this.#entry } });
 		}
 		const list = this.#list = all.filter(a => this.#all || !a.rare);
 		this.find(".more").hidden = list.length === all.length;
 		const items = pool(this.find(".doings"), list.length, () => element(html`
 			<button type="button" role="menuitem" tabindex="-1">${icon("kill")}
 				<span class="text"></span><kbd></kbd><small></small></button>`));
-		const shared = sharedReason(list);
-		list.forEach((action, i) => this.#item(items[i], action, shared));
-		setText(this.find(".shared"), shared);
+		list.forEach((action, i) => this.#item(items[i], action));
+		const remarks = [...new Set(list.map(remark))].filter(Boolean);
+		const lines = pool(this.find(".shared"), remarks.length, () => element(html`<span></span>`));
+		remarks.forEach((text, i) => setText(lines[i], text));
 		this.#stand(node, view);
 	}
 
@@ -82,23 +85,22 @@ class NodeMenu extends Card {
 		setText(this.find(".role"), node.down || standing(node));
 	}
 
-	// A reason that several share stands once, below them.
-	#item(item, action, shared) {
-		const below = shared !== "" && action.why === shared;
+	#item(item, action) {
 		setAttr(item, "data-type", action.type);
-		setAttr(item, "aria-disabled", action.why ? "true" : null);
+		setAttr(item, "data-wide", isWide(action));
+		setRefusal(item, action.why);
 		setIcon(item, action.icon);
 		setText(item.querySelector(".text"), action.text);
 		setText(item.querySelector("kbd"), action.key);
-		setText(item.querySelector("small"), below ? ""
-			: this.#sure === action.type ? action.sure : action.why || action.note || "");
-		setAttr(item, "aria-describedby", below ? "node-menu-shared" : null);
+		setText(item.querySelector("small"), this.#sure === action.type ? action.sure : isWide(action) && action.note || "");
+		setAttr(item, "aria-describedby", remark(action) ? "node-menu-shared" : null);
 	}
 
-	#act(item) {
-		if (item.getAttribute("aria-disabled")) return;
+	#act(item, isDoubleClick) {
 		const node = this.#node;
 		const action = this.#list.find(a => a.type === item.dataset.type);
+		if (action.why) return this.intent("say", { text: action.why });
+		if (isDoubleClick && !action.sure) return; // the first click has opened the menu, or More
 		if (action.sure && this.#sure !== action.type) {
 			this.#sure = action.type;
 			return this.render(this.#view);
@@ -108,9 +110,9 @@ class NodeMenu extends Card {
 		this.intent(type, rest);
 	}
 
-	// It stays where it is while its node and its own size do.
+	// It stays where it is until More is pressed or the stage is resized.
 	#stand(node, { nodes }) {
-		const key = [node.x, node.y, this.offsetHeight, this.parentElement.clientWidth].join();
+		const key = [this.#all, this.parentElement.clientWidth, this.parentElement.clientHeight].join();
 		if (key === this.#place) return;
 		this.#place = key;
 		setAttr(this, "data-left", node.x > this.parentElement.clientWidth / 2);
@@ -121,10 +123,10 @@ class NodeMenu extends Card {
 	}
 }
 
-/** sharedReason is why several actions may not be done now; empty when each has its own. */
-function sharedReason(list) {
-	const reasons = list.map(a => a.why).filter(Boolean);
-	return reasons.find((why, i) => reasons.indexOf(why) !== i) ?? "";
-}
+/** isWide reports whether an action has a row of its own, with its note. */
+const isWide = action => Boolean(action.rare || action.sure);
+
+/** remark returns what the menu says about an action below all of them, or "". */
+const remark = action => action.why || !isWide(action) && action.note || "";
 
 define("node-menu", NodeMenu);
