@@ -147,6 +147,18 @@ func TestCodeMirrorCompletesFoldsAndUndoes(t *testing.T) {
 	v.waitFor("names are offered", editorRoot+`.querySelector("[role=listbox]")`)
 	v.pressCtrlEnter()
 	v.is("running the tests closes the list", "!"+editorRoot+`.querySelector("[role=listbox]")`)
+
+	v.waitFor("the tests have ended",
+		`document.querySelector("result-card").textContent.includes("The code cannot run")`)
+	v.mouseOn("level-actions .opens")
+	v.mouseOn("level-actions .api")
+	v.mouseOn("run-bar .hint")
+	eval[any](v.browser, toBlankLine, 3)
+	v.typeText("this.ro")
+	v.waitFor("names are offered again", editorRoot+`.querySelector("[role=listbox]")`)
+	v.key("Escape", 27, "")
+	v.waitFor("Escape closes the list", "!"+editorRoot+`.querySelector("[role=listbox]")`)
+	v.escapeCloses("level-help", "api-reference")
 	v.quiet()
 }
 

@@ -29,6 +29,11 @@ func TestARunFollowsItsScript(t *testing.T) {
 	b.scriptSays("✓ Expectations that hold: 2 of 2.")
 	b.is("the stage shows the end of the run", twoLeaders)
 
+	b.mouseOn("script-editor .syntax")
+	b.waitFor("the syntax is shown", shown, "script-editor dialog")
+	b.run(chromedp.KeyEvent(kb.Escape))
+	b.waitFor("Escape closes it", "!"+shown, "script-editor dialog")
+
 	eval[any](b, scriptRoot+`.querySelector(".cm-content").focus()`)
 	b.run(chromedp.KeyEvent(strings.Repeat(kb.ArrowDown, 12))) // to the first caption
 	b.is("the cursor's line selects the moment", `raftarium.state().time > 100e3 && !(`+twoLeaders+`)`)

@@ -50,6 +50,9 @@ func TestStrokesOnTheStage(t *testing.T) {
 	d := r + 14
 	b.drag(0, x-d, y-d, x+d, y-d, x+d, y+d, x-d, y+d, x-d, y-d)
 	b.until("the lasso has cut it off", func(s state) bool { return cuts(s) == 4 })
+	x, y, _ = b.place(3)
+	b.drag(0, x-d, y-d, x+d, y-d, x+d, y+d, x-d, y+d, x-d, y-d)
+	b.until("a second lasso adds to the first", func(s state) bool { return cuts(s) == 6 })
 	b.quiet()
 }
 

@@ -24,6 +24,8 @@ var ciBrowserTests = map[string]string{
 	"TestThePageIsolatesTheLeaderOfAnAttachedCluster":     "explore",
 	"TestThePageRunsWhatTheProgramRuns":                   "explore",
 	"TestWebGLPaintsWhatTheStillPictureShows":             "explore",
+	"TestEscapeClosesTheTopmostLayer":                     "explore",
+	"TestScrollingMovesNoSlider":                          "explore",
 	"TestModesLeaveNothingBehind":                         "presentation",
 	"TestAGoalIsReachedByTheVisitorsOwnRoute":             "course",
 	"TestALessonIsTakenInTheCalmLayout":                   "lesson",
