@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/blame"
 	"github.com/raftarium/raftarium/internal/lab/engine"
+	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/raft"
@@ -49,6 +50,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 	if !l.isRealTime() && !o.external {
 		if !slow {
 			l.findEarlierLoss(ctx, &o)
+			l.findUnstoredEntry(ctx, &o)
 			shrink(ctx, &o)
 		}
 		c, err := l.replayRun(ctx, &o.Run, engine.Config{Print: func(p verdict.Print) {
@@ -100,20 +102,43 @@ func (l *Lab) replayRun(ctx context.Context, r *Run, cfg engine.Config) (*cluste
 // campaign just before the vote. If the voter's own vote request shows that entries are missing,
 // the loss of those entries replaces the finding in o.
 func (l *Lab) findEarlierLoss(ctx context.Context, o *Outcome) {
-	f, r := o.Finding, o.Run
-	if !f.Ambiguous {
+	if !o.Finding.Ambiguous {
 		return
 	}
-	r.Actions = slices.DeleteFunc(slices.Clone(r.Actions), func(a sim.Action) bool {
-		return a.At > f.At
-	})
-	r.Actions = append(r.Actions, sim.Action{Position: trace.Position{At: f.At},
-		Command: trace.Command{Kind: trace.CommandCampaign, Node: f.Server}})
-	if c, err := l.replayRun(ctx, &r, engine.Config{}); err == nil && c.finding() != nil &&
-		!c.finding().Ambiguous && c.finding().Server == f.Server {
-		r.End.At = c.Now() + 1
-		o.Run, o.Finding = r, c.finding()
+	if r, f := l.forceCampaign(ctx, o, o.Finding.At); f != nil && !f.Ambiguous {
+		o.Run, o.Finding = r, f
 	}
+}
+
+// findUnstoredEntry checks that a server that is said to have deleted or lost an acknowledged entry
+// ever had it. It forces the server to campaign right after the acknowledgement. If the entry is
+// already missing from its vote request, that replaces the finding in o.
+func (l *Lab) findUnstoredEntry(ctx context.Context, o *Outcome) {
+	at := o.Finding.AcknowledgedAt
+	if at == 0 {
+		return
+	}
+	o.spent += o.cost
+	if r, f := l.forceCampaign(ctx, o, at+1); f != nil && f.Rule == judge.ReportsLog {
+		o.Run, o.Finding = r, f
+	}
+}
+
+// forceCampaign replays o.Run up to a time, at which it forces the server of o.Finding to campaign.
+// It returns that run and its finding, which is nil unless it is about the same server.
+func (l *Lab) forceCampaign(ctx context.Context, o *Outcome, at raft.Time) (Run, *judge.Finding) {
+	r, id := o.Run, o.Finding.Server
+	r.Actions = slices.DeleteFunc(slices.Clone(r.Actions), func(a sim.Action) bool {
+		return a.At > at
+	})
+	r.Actions = append(r.Actions, sim.Action{Position: trace.Position{At: at},
+		Command: trace.Command{Kind: trace.CommandCampaign, Node: id}})
+	c, err := l.replayRun(ctx, &r, engine.Config{})
+	if err != nil || c.finding() == nil || c.finding().Server != id {
+		return r, nil
+	}
+	r.End.At = c.Now() + 1
+	return r, c.finding()
 }
 
 // shrink replaces o.Run with the smallest run that it can find that violates the same rule.

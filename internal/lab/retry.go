@@ -37,7 +37,8 @@ type retrier struct {
 }
 
 func (l *Lab) newRetrier(ctx context.Context, o *Outcome) *retrier {
-	return &retrier{Lab: l, ctx: ctx, want: o.Finding.Rule, left: l.shrinkBudget, next: o.cost}
+	return &retrier{Lab: l, ctx: ctx, want: o.Finding.Rule, left: l.shrinkBudget - o.spent,
+		next: o.cost}
 }
 
 // spend charges a replay to the budget.

@@ -26,6 +26,7 @@ type Outcome struct {
 	// Inconclusive is set if the run was ended without a finding because it exceeded its budget.
 	Inconclusive bool
 	cost         int // see cluster.cost
+	spent        int // the part of the shrinking budget that earlier replays have used
 	activity     Activity
 
 	warnings []string // the warnings of the MIT lab's harness

@@ -94,6 +94,9 @@ type Finding struct {
 	// Ambiguous is set if the finding could also be explained by an earlier loss of entries. The
 	// caller can find out by replaying the run and forcing the server to campaign just before At.
 	Ambiguous bool
+	// AcknowledgedAt is set if the finding assumes that the server stored the entries that it
+	// acknowledged at that time. The caller can check that by forcing it to campaign right after.
+	AcknowledgedAt raft.Time
 	// Lost lists the messages that had been lost by the time of the finding.
 	Lost []LostMessage
 	// Omissions lists the possible causes of a lack of progress, the likeliest first.

@@ -54,11 +54,20 @@ func (j *Judge) reportLoss(s *server, p requiredPrefix, last dialect.Mark, revea
 		f = j.violation(rule, s.id, title, append(
 			j.forgotten(s, had, p.at, textf("entry %d of term %d", p.last.Index, p.last.Term)),
 			reveals)...)
+	case p.by != nil:
+		reveals.Text += " Either it does not have that entry, or it describes its log wrongly."
+		j.violation(&reportsLog, s.id,
+			textf("%v acknowledged an entry, but reported a log without it", s.id),
+			j.claimStep(s, p), neutral(reveals))
+		return
 	default:
 		j.violation(&reportsLog, s.id,
 			textf("%v reported a log that is behind what it must have", s.id), had,
 			neutral(reveals))
 		return
+	}
+	if p.by != nil {
+		f.AcknowledgedAt = p.at
 	}
 	if last.Index < p.last.Index {
 		f.Loss = loss

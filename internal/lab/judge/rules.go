@@ -110,6 +110,9 @@ var (
 // AppliedInOrder is the rule that a server applies each entry once, and skips none.
 var AppliedInOrder = &inOrder
 
+// ReportsLog is the rule that a server's vote requests include the entries that it must have.
+var ReportsLog = &reportsLog
+
 // Linearizable is the rule that the history of client reads and writes is linearizable.
 var Linearizable = safety("linearizable", "8", "read-without-round",
 	"Each read returns the value of the latest write that was done before it.")
