@@ -175,6 +175,12 @@ func (b *pen) overshoots(c *course, r rect) bool {
 	if c.cut.beyond(r) > 0 || b.p.onPartition(r) {
 		return true
 	}
-	_, _, crosses := segment{Point{c.x, c.y}, Point{r.x, r.y}}.firstCrossing(b.p.rifts)
-	return crosses
+	// The line may curve, and has gaps where it is not drawn.
+	reach := r.toEdge(c.dx, c.dy)
+	for _, q := range [...]Point{{r.x, r.y}, {r.x + reach*c.dx, r.y + reach*c.dy}} {
+		if _, _, crosses := (segment{Point{c.x, c.y}, q}).firstCrossing(b.p.rifts); crosses {
+			return true
+		}
+	}
+	return false
 }

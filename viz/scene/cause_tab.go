@@ -94,13 +94,21 @@ func (b *pen) causeInLane(i int, c narration.Caption) bool {
 	left := pl.log.left() + b.p.servers[i].window.width() + 14*b.k
 	f := b.fitCause(c, right-left, 2*pl.box.hh-4*b.k, theme.TextBody)
 	area := rect{left + f.width/2, pl.Y, f.width / 2, f.height / 2}
-	tabShowsMore := f.Detail != c.Detail && b.p.lay.causeHeight >= 2*causeLine*b.k
+	tabShowsMore := f.Detail != c.Detail && b.tabHeight(i) >= 2*causeLine*b.k
 	if f.Text == "" || tabShowsMore || !b.vacant(area) {
 		return false
 	}
 	b.reserve(area.grown(2 * b.k))
 	b.writeCause(&f, left, pl.Y, FromLeft, ink)
 	return true
+}
+
+// tabHeight returns the space for a tab under a server. It ends above the line of a partition.
+func (b *pen) tabHeight(i int) float32 {
+	if p := b.p; p.lay.style == lanes && i+1 < len(p.Places) && p.net.apart(i, i+1) {
+		return p.lineAbove(i+1) - p.Places[i].box.bottom() - 3*b.k
+	}
+	return b.p.lay.causeHeight
 }
 
 // causeOnTab writes a cause on a tab that hangs from the lower edge of a card or a lane. It reports
@@ -111,10 +119,7 @@ func (b *pen) causeOnTab(i int, c narration.Caption) bool {
 	if c.Tone == narration.Alarming {
 		fill, ink = b.t.Broken, b.t.Card
 	}
-	height := l.causeHeight
-	if l.style == lanes && i+1 < len(b.p.Places) && b.p.net.apart(i, i+1) {
-		height = b.p.lineAbove(i+1) - box.bottom() - 3*k
-	}
+	height := b.tabHeight(i)
 	free := func(r rect) bool { return b.vacant(r) && !b.p.onPartition(r) }
 	for _, c := range [...]narration.Caption{c, {Text: c.Text, Tone: c.Tone},
 		{Text: c.Brief, Tone: c.Tone}} {

@@ -154,6 +154,7 @@ func (b *pen) drawSingleCut(i, j int) bool {
 		tail := max(reach(-c.dx, -c.dy, 36*k), 22*k)
 		b.arrow(x-c.dx*tail, y-c.dy*tail, x-c.dx*13*k, y-c.dy*13*k, b.t.Ink)
 		b.reserve(b.cutArrowhead(&c, x, y))
+		b.reserve(rect{x - c.dx*(tail-6*k), y - c.dy*(tail-6*k), 5 * k, 5 * k})
 	}
 	first := b.begin()
 	b.turned(x, y, c.dx, c.dy, Point{0, -reach(c.dy, -c.dx, 30*k)},
@@ -176,7 +177,7 @@ func (b *pen) placeCut(path *course, preferred float32, gaps int, oneWay bool) (
 		return preferred, true
 	}
 	var at float32
-	for _, allowed := range [...]float32{0, 4 * b.k, 8 * b.k} {
+	for _, allowed := range [...]float32{0, 4 * b.k, b.handleRadius() - 3*b.k} {
 		if _, ok := b.vacantAlong(preferred, func(t float32) (rect, bool) {
 			if at = t; b.p.lay.style == lanes {
 				at = (float32(min(int(t*float32(gaps)), gaps-1)) + 0.5) / float32(gaps)

@@ -13,12 +13,13 @@
 //	build.go        the steps of a frame; view.go is its input, and picture.go its output
 //	narrate.go      what the narrator is given
 //	layout*.go      where the servers are: cards on a ring, lanes, or circles in a large cluster
-//	pen.go          basic shapes; vacancy.go finds space for texts, and easing.go animates
+//	pen.go          basic shapes; vacancy.go and label.go find space, and easing.go animates
 //	server*.go      a server's card; also timer.go, tally.go, disk.go and brackets.go
 //	cause_tab.go    the caption under a server
 //	log*.go         the visible entries and their animations; also entry.go and snapshot.go
 //	message*.go     messages as icons, entries or words; message_rest.go keeps them off texts
 //	link.go, cut.go the network; scar.go computes the line of a partition, side.go its labels
+//	barrier.go      where a cut stops a message
 //	visitor*.go     the visitor's receipts and requests; request.go draws those of other clients
 //	comparison.go   two entries that a check has compared; progress.go has a leader's indexes
 //	annotation*.go  logs as lists of terms, and the results of an analysis

@@ -10,10 +10,14 @@ const (
 	legibleLanePitch = 30 // lanes that are closer together have no text in their entries
 	rulerHeight      = 17 // above the lanes, for the indexes
 
-	// The gap between two lanes has room for a caption, and for the line of a cut below it.
-	captionGap    = 18
-	captionCutGap = 26
-	twoLineLane   = 32 // a lower lane has no room for two lines of text
+	captionGap  = 18  // between two lanes, for a caption of one line
+	twoLineLane = 32  // a lower lane has no room for two lines of text
+	asideLane   = 600 // a narrower lane has no room after its log
+
+	// The line of a partition passes below a caption of one line or of two, and this far above the
+	// next lane.
+	lineBelowOne, lineBelowTwo = 21, 41
+	lineAboveLane              = 5
 )
 
 // inLanes arranges one lane per server. It returns false if they would be less than minPitch apart.
@@ -39,8 +43,9 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	}
 	gap := float32(captionGap)
 	height := float32(int(min(max(0.64*pitch, min(pitch-gap, 44), min(pitch-3, 28)), 84, w/6.4)))
-	if l.shows.cuts && pitch >= twoLineLane+captionCutGap {
-		gap, height = captionCutGap, min(height, pitch-captionCutGap)
+	if l.shows.cuts {
+		gap = max(gap, gapForCut(pitch, w))
+		height = min(height, max(pitch-gap, twoLineLane))
 	}
 	if annotation.analyzes { // no captions or messages need the space between the lanes
 		height = float32(int(min(pitch-clamp(pitch/7, 3, 12), max(w/7, 44))))
@@ -61,7 +66,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 		header, aside, traffic = annotation.divide(w, margin/2+2*max(radius, 12)+4, header, traffic)
 	} else if gutter > 0 { // configuration entries are wide
 		traffic = max(0.5*traffic, 14)
-	} else if w >= 600 && (l.shows.values && l.shows.logs || l.shows.facts) {
+	} else if w >= asideLane && (l.shows.values && l.shows.logs || l.shows.facts) {
 		aside, traffic = 0.18*w, 0.8*traffic
 	}
 	y += rulerHeight + float32(int((h-rulerHeight-3-n*pitch)/2+max(pitch-height-40, 0)/2))
@@ -79,6 +84,18 @@ func (p *Picture) inLanes(minPitch float32) bool {
 		p.divideDiskLanes()
 	}
 	return true
+}
+
+// gapForCut returns the gap that lanes of a width need if a partition's line may pass between them.
+// It has room for a caption above the line, as long as the lanes stay legible.
+func gapForCut(pitch, width float32) float32 {
+	if two := float32(lineBelowTwo + lineAboveLane); pitch >= minDiskPitch+two {
+		return two
+	}
+	if one := float32(lineBelowOne + lineAboveLane); pitch >= twoLineLane+one && width < asideLane {
+		return one
+	}
+	return 0
 }
 
 // track returns the x coordinate of the link between two lanes. The links of one server all have
@@ -101,9 +118,9 @@ func (l *layout) narrowTracks() bool { return l.style == lanes && l.trafficEnd-l
 func (p *Picture) lineAbove(i int) float32 {
 	top := p.Places[i-1].box.bottom()
 	gap := p.Places[i].box.top() - top
-	for _, caption := range [...]float32{2*captionGap + 5, captionGap + 3} { // two lines, or one
-		if gap >= 1.2*caption*p.lay.k {
-			return top + max(0.6*gap, caption*p.lay.k)
+	for _, below := range [...]float32{lineBelowTwo, lineBelowOne} {
+		if gap > (below+lineAboveLane-1)*p.lay.k {
+			return top + max(0.6*gap, below*p.lay.k)
 		}
 	}
 	return top + 0.6*gap

@@ -21,6 +21,7 @@ func (b *pen) drawMessages() (lines int) {
 	for i := range all.queues {
 		b.drawQueue(&all.queues[i])
 	}
+	b.labelQueues()
 	paths := len(b.p.Shapes)
 	b.placeCells()
 	b.placePills()

@@ -17,6 +17,8 @@ type queue struct {
 	from, to int // places
 	length   int
 	oldest   [maxQueueIcons]*trace.Flight
+	drawn    int   // the number of its messages that have an icon
+	end      Point // the position of the last of them
 }
 
 // waits reports whether a message has reached the end of its link and cannot be delivered yet.
@@ -91,9 +93,27 @@ func (b *pen) drawQueue(q *queue) {
 		}
 		b.done()
 	}
-	if drawn < q.length && detailed && !b.v.Sampled {
-		text := b.say.Around("", uint64(q.length), " messages wait")
-		b.caption(last.x, last.y, 80, b.t.Ink2, text)
+	q.drawn, q.end = drawn, Point{last.x, last.y}
+}
+
+// labelQueues writes how many messages wait, if not all of them are drawn. The queues in front of a
+// paused server share one label.
+func (b *pen) labelQueues() {
+	all := b.p.traffic.queues
+	for i := 0; i < len(all) && len(b.p.Places) <= maxRestingServers && !b.v.Sampled; i++ {
+		q, length, drawn := &all[i], 0, 0
+		shares := func(o queue) bool {
+			return o.to == q.to && (o.from == q.from || b.p.node(b.s, q.to).Paused)
+		}
+		for _, o := range all[i:] {
+			if shares(o) {
+				length, drawn = length+o.length, drawn+o.drawn
+			}
+		}
+		if drawn < length && !slices.ContainsFunc(all[:i], shares) {
+			text := b.say.Around("", uint64(length), " messages wait")
+			b.caption(q.end.X, q.end.Y, 80, b.t.Ink2, text)
+		}
 	}
 }
 

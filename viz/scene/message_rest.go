@@ -56,12 +56,18 @@ func (b *pen) vacantAlong(t float32, at func(t float32) (rect, bool)) (rect, boo
 func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 	stack := stackShift / 2 * b.k * float32(min(c.last-c.first, 2))
 	for _, maxHeight := range [...]float32{b.v.Height, (minTextCell + 0.1) * b.k} {
-		r, ok := b.vacantAlong(c.t, func(t float32) (rect, bool) {
+		at := func(t float32) (rect, bool) {
 			r := c.path.at(t)
 			r.hh = min(r.hh, maxHeight/2)
 			whole := rect{r.x - stack, r.y - stack/2, r.hw + stack, r.hh + stack/2}
 			return whole, !b.amongEntries(r) && !b.p.onPartition(whole)
-		})
+		}
+		r, ok := b.vacantAlong(c.t, at)
+		// The path to a cut is often too short for a cell, so it may also wait beside that path.
+		if link := &c.path.link; !ok && link.cut.effect == stoppedByCut && b.p.lay.style == cards {
+			r, _ = at(c.t)
+			r, ok = b.nearestAllowed(r, 60*b.k, func(r rect) bool { return !b.overshoots(link, r) })
+		}
 		if ok {
 			b.reserve(r.grown(b.k))
 			return rect{r.x + stack, r.y + stack/2, r.hw - stack, r.hh - stack/2}, true

@@ -63,7 +63,7 @@ func (b *pen) drawOwner(r rect, c cell) {
 		b.disc(at.x, at.y, at.hw, b.t.Card)
 		b.person(at.x, at.y-0.5*b.k, 0.55*b.k)
 		if b.p.lay.style == lanes {
-			b.p.owners = append(b.p.owners, ownerMark{at.grown(-b.k), first, len(b.p.Shapes)})
+			b.p.owners = append(b.p.owners, ownerMark{at.grown(-2 * b.k), first, len(b.p.Shapes)})
 		}
 	}
 }
