@@ -16,32 +16,29 @@ import (
 // freeTexts has examples of {text} for each kind whose wording contains it. Where the kind chooses
 // among many phrases, TestEveryPhraseInTheSourceHasARow covers the others.
 var freeTexts = map[string][]string{
-	"server.reported":         {"reported by the leader", "behind the leader"},
-	"server.downBecause":      {"stopped by an error", "killed with SIGKILL"},
-	"server.diskFault":        {"stuck disk", "full disk", "failing disk", "slow disk"},
-	"server.alarm":            {"2"},
-	"win.stopped":             {"down", "paused"},
-	"wait.server":             {"down", "paused"},
-	"leader.stopped":          {"down", "paused"},
-	"guarantees.ruleOff":      {"one vote per term"},
-	"guarantees.broken":       {"A promise of Raft is broken"},
-	"harm.blamed":             {"Committed too early"},
-	"wait.refused":            {raft.WhyNotLeader.String()},
-	"wait.configuration":      {"joint", "new"},
-	"request.asks":            {"You ask", "A client asks", "Client 2 asks"},
-	"reach.tooFew":            {"", ", counting itself"},
-	"sight.notVisible":        {"it does not answer"},
-	"sight.remedy":            {"add --member n2=URL to the command"},
-	"setting.timeoutHopeless": {"400"},
-	"setting.timeoutShort":    {"400"},
-	"setting.rangeNarrow":     {"4"},
-	"setting.votesLost":       {"2.5"},
-	"setting.loss":            {"2.5"},
-	"tolerance.more":          {"one more failure", "at least one more failure", "2 more failures"},
-	"tolerance.reported":      {"one more failure", "at least one more failure", "2 more failures"},
-	"service.outage":          {"s", "min"},
-	"outage.one":              {"", "at least "},
-	"outage.several":          {"", "at least "},
+	"server.reported":    {"reported by the leader", "behind the leader"},
+	"server.downBecause": {"stopped by an error", "killed with SIGKILL"},
+	"server.diskFault":   {"stuck disk", "full disk", "failing disk", "slow disk"},
+	"server.alarm":       {"2"},
+	"win.stopped":        {"down", "paused"},
+	"wait.server":        {"down", "paused"},
+	"leader.stopped":     {"down", "paused"},
+	"guarantees.ruleOff": {"one vote per term"},
+	"guarantees.broken":  {"A promise of Raft is broken"},
+	"harm.blamed":        {"Committed too early"},
+	"wait.refused":       {raft.WhyNotLeader.String()},
+	"wait.configuration": {"joint", "new"},
+	"request.asks":       {"You ask", "A client asks", "Client 2 asks"},
+	"reach.tooFew":       {"", ", counting itself"},
+	"sight.notVisible":   {"it does not answer"},
+	"sight.remedy":       {"add --member n2=URL to the command"},
+	"setting.votesLost":  {"2.5"},
+	"setting.loss":       {"2.5"},
+	"tolerance.more":     {"one more failure", "at least one more failure", "2 more failures"},
+	"tolerance.reported": {"one more failure", "at least one more failure", "2 more failures"},
+	"service.outage":     {"s", "min"},
+	"outage.one":         {"", "at least "},
+	"outage.several":     {"", "at least "},
 }
 
 // These match the names of the kinds that hold only for reads, or only for writes.
@@ -74,8 +71,13 @@ func examples(t *testing.T, kind *status.Kind) (all []status.Statement) {
 		many := status.Statement{Kind: kind, Server: 1, Peer: 2, Term: 3, OtherTerm: 4, Number: 3,
 			Servers: assessment.ListOf([]raft.NodeID{3, 4, 5}), Entry: assessment.Entry{Index: 7, Term: 3},
 			Count: assessment.Tally{New: assessment.Share{Yes: 2, Of: 5}}, Span: 168 * raft.Millisecond,
-			Text: text, Remark: "150", Op: "put", Key: "key", Value: "value"}
+			Text: text, Remark: "150", Op: "put", Key: "key", Value: "value",
+			Peers: assessment.ListOf([]raft.NodeID{1, 2}), Timeouts: status.Timeouts{
+				RoundTrip: 400 * raft.Millisecond, ElectionMin: 150 * raft.Millisecond,
+				ElectionMax: 300 * raft.Millisecond}}
 		one, joint := many, many
+		one.Peers = assessment.ListOf([]raft.NodeID{1})
+		joint.Peers = assessment.ListOf([]raft.NodeID{9, 10, 11, 12, 13, 14})
 		one.Number, one.Servers = 1, assessment.ListOf([]raft.NodeID{3})
 		one.Count.New, one.EntryName = assessment.Share{Yes: 1, Of: 1}, status.Command("put", "key", "5")
 		joint.Count.Old, joint.Op = assessment.Share{Yes: 1, Of: 3}, "get"

@@ -5,6 +5,7 @@ package scenario
 // has recorded such a decision.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -187,8 +188,8 @@ func (p *Player) obstacle(failed *condition, explained bool) string {
 		text = first(server, status.ReachesTooFew, status.NonePending)
 	case a.Leader.Leads() && !failed.leads:
 		if text = first(a.Leader, status.ReachesTooFew); text == "" {
-			text = first(a.Leader, status.CutOff, status.MessagesCut, status.RepliesCut,
-				status.VotersDown, status.VotersPaused, status.NonePending)
+			text = cmp.Or(fault(a, a.Leader, status.CutOff, status.MessagesCut, status.RepliesCut,
+				status.VotersDown, status.VotersPaused), first(a.Leader, status.NonePending))
 		}
 	}
 	if text != "" || a.Leader.Leads() ||
@@ -196,6 +197,14 @@ func (p *Player) obstacle(failed *condition, explained bool) string {
 		return text
 	}
 	return noLeader(a, failed.leads)
+}
+
+// fault returns status.FaultAround as a clause, or "".
+func fault(a *assessment.Assessment, s *assessment.Server, kinds ...*status.Kind) string {
+	if f := status.FaultAround(a, s, kinds...); f.Kind != nil {
+		return clause(f.Sentence())
+	}
+	return ""
 }
 
 // noLeader describes why a cluster has no leader. said is true if the message already states that
@@ -211,7 +220,9 @@ func noLeader(a *assessment.Assessment, said bool) string {
 	if len(clauses) == 0 && !said {
 		clauses = append(clauses, "no leader is running")
 	}
-	add(status.VotersDown, status.VotersGone, status.VotersPaused)
+	if text := fault(a, nil, status.VotersDown, status.VotersGone, status.VotersPaused); text != "" {
+		clauses = append(clauses, text)
+	}
 	if a.Forecast == assessment.Blocked && a.Partitioned() {
 		clauses = append(clauses, "links are cut")
 	}

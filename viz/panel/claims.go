@@ -108,6 +108,9 @@ func writeAnswer(w *writer, a *status.Answer) {
 	writeStrings(w, "kind", kindName(&a.Title), "title", a.Title.Title(), "setting", a.Setting())
 	writeObjects(w, "facts", a.Sentences(), func(s status.Sentence) {
 		writeStrings(w, "kind", kindName(s.Of), "text", s.Text, "section", s.Section)
+		if s.Of.Blamed {
+			w.boolAt("blamed", true)
+		}
 	})
 }
 

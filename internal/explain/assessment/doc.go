@@ -8,6 +8,8 @@
 //   - server.go: is a server running, paused, down, gone for good or unknown, and does it vote?
 //   - majority.go: which servers does it reach, and can it be elected?
 //   - service.go: who leads, can it commit, and if not, why?
+//   - fault.go, blame.go: which faults are there, and which are the reason for an outage?
+//   - side.go: what can each side of a partition do?
 //   - guarantees.go: do Raft's guarantees hold, and which servers show that they do not?
 //   - request.go: what became of each request, and what is it waiting for?
 //   - entry.go: where is a log entry, and is it committed?

@@ -31,7 +31,7 @@ const (
 	// the fault that stopped the previous leader. Each is 0 if it was not observed.
 	Election
 	// Disruption: Server stopped leading because of Term, which Peer had reached while it was cut
-	// off.
+	// off. If Removed is set, Peer began Term although it was no longer a member.
 	Disruption
 	// Incident is the last fault or repair; see IncidentKind. Peer led Term before it, and Last was
 	// the end of Server's log.
@@ -65,8 +65,8 @@ type Episode struct {
 	Last                raft.Index
 	Count               int
 	// OldTerm is the term of the message that caused a truncation, if that is older than Entry.
-	OldTerm                                                raft.Term
-	Pre, TimedOut, Unheard, Delayed, Saved, NeededSnapshot bool
+	OldTerm                                                         raft.Term
+	Pre, TimedOut, Unheard, Delayed, Saved, NeededSnapshot, Removed bool
 
 	ordinal uint64 // of the event
 }
@@ -121,11 +121,22 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 		return sameTerm && s.Leads() && s.Majority != No
 	case Disruption: // until the next incident, or until a second election has followed it
 		last := a.Episodes.Of(Incident)
-		return s.Runs() && s.Term <= e.Term+1 && (last == nil || last.ordinal < e.ordinal)
+		undisturbed := last == nil || last.ordinal < e.ordinal
+		if e.Removed { // or for as long as the removed server can depose the next leader too
+			return undisturbed && a.Leader == nil || a.disrupts(a.Server(e.Peer))
+		}
+		return s.Runs() && s.Term <= e.Term+1 && undisturbed
 	case Incident:
 		return a.incidentHolds(e, s)
 	}
 	return false
+}
+
+// disrupts reports whether a removed server may start another election, and a voter would hear it.
+func (a *Assessment) disrupts(s *Server) bool {
+	return s.RemovedButRuns() && a.Find(func(voter *Server) bool {
+		return voter.Runs() && voter.Suffrage == Voter && a.Delivers(s, voter)
+	}) != nil
 }
 
 func (a *Assessment) incidentHolds(e *Episode, s *Server) bool {

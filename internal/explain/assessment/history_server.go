@@ -138,7 +138,7 @@ func (h *History) decided(k uint64, ev *trace.Event, note *raft.Note, n *trace.N
 			return
 		}
 		e.Kind, e.Peer = StepDown, h.server(n.ID).received.from
-		h.findDisruption(k, ev.At, n, note.Term)
+		h.findDisruption(k, ev.At, n, note.Term, s)
 	case raft.NoteCommitAdvanced:
 		if n.Role != raft.Leader {
 			return
@@ -189,26 +189,35 @@ func (h *History) voted(k uint64, at raft.Time, id, candidate raft.NodeID, term 
 	}
 }
 
-// findDisruption records that a working leader steps down for a term that a server reached while
-// it was cut off. Without that explanation, healing the network would seem to break the cluster.
-func (h *History) findDisruption(k uint64, at raft.Time, leader *trace.NodeState, term raft.Term) {
-	if leader.ID != h.leader.Server || h.service != Available && h.service != Superseded {
+// findDisruption records that a leader steps down for a term that a removed server began, or that a
+// working leader steps down for a term that a server reached while it was cut off. Without that
+// explanation, healing the network would seem to break the cluster.
+func (h *History) findDisruption(k uint64, at raft.Time, leader *trace.NodeState, term raft.Term,
+	s *trace.State) {
+	if leader.ID != h.leader.Server {
 		return
 	}
-	var cause *Episode
+	working := h.service == Available || h.service == Superseded
+	config := facts.ConfigFor(s, leader)
+	found := Episode{Kind: Disruption, Server: leader.ID, Term: term}
 	for i := range h.servers {
 		for _, e := range slices.Backward(h.servers[i].episodes[Campaign]) {
 			if e.Term < term {
 				break
-			} else if e.Term == term && !e.Pre && !e.Unheard {
-				return // a server that hears the leader has also begun that term
-			} else if e.Term == term && e.Unheard {
-				cause = &e
+			}
+			switch {
+			case e.Term > term || e.Pre:
+			case !config.Member(e.Server):
+				found.Peer, found.Removed = e.Server, true
+			case !e.Unheard || !working:
+				return // a member has also begun that term, for another reason
+			case !found.Removed:
+				found.Peer = e.Server
 			}
 		}
 	}
-	if cause != nil {
-		h.add(k, at, Episode{Kind: Disruption, Server: leader.ID, Peer: cause.Server, Term: term})
+	if found.Peer != 0 {
+		h.add(k, at, found)
 	}
 }
 

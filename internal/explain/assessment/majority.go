@@ -189,6 +189,14 @@ func (a *Assessment) obstacleOf(s *Server) Obstacle {
 	return NoObstacle
 }
 
+// DisksAllowElection reports whether a server, and enough of the voters that would vote for it, can
+// save their votes.
+func (a *Assessment) DisksAllowElection(s *Server) bool {
+	return !s.Disk.Blocks() && a.Count(s.Config, func(voter *Server) bool {
+		return a.Reaches(s, voter) && !voter.Ahead(s) && !voter.Disk.Blocks()
+	}).Enough()
+}
+
 // Ahead reports whether a server's log is more up to date than a candidate's (section 5.4.1).
 func (s *Server) Ahead(candidate *Server) bool {
 	return facts.LogBehind(raft.Mark{Index: candidate.Last.Index, Term: candidate.Last.Term},
@@ -251,55 +259,4 @@ func (a *Assessment) assessMessages(state *trace.State) {
 			}
 		}
 	}
-}
-
-// Side describes a group of servers that a partition separates from the others.
-type Side struct {
-	// Config is the configuration by which the side counts. It is that of the server which decides
-	// Majority, or else of the side's leader or candidate, so that their counts agree with the
-	// side's. It differs from the cluster's if a membership change has not reached that server.
-	Config raft.Configuration
-	// Running counts the voters on the side that are running, or may be.
-	Running Tally
-	// Majority says whether one of its servers reaches a majority. A side can be a chain in which
-	// none does.
-	Majority Answer
-	// Leader is its leader if that can commit, and otherwise nil.
-	Leader *Server
-	// StrandedLeader is set if one of its servers leads without reaching a majority. With one-way
-	// cuts, another server of the side can still reach one.
-	StrandedLeader bool
-}
-
-// Side assesses the side that consists of the given servers, which are sorted.
-func (a *Assessment) Side(ids []raft.NodeID) Side {
-	side := Side{Config: a.Voters(), Majority: No}
-	for _, id := range ids {
-		s := a.Server(id)
-		if s == nil || !s.MayRun() {
-			continue
-		}
-		counts := (s.Leads() || s.Campaigns()) && len(s.Config.Voters) > 0
-		side.StrandedLeader = side.StrandedLeader || s.Leads() && s.Majority == No
-		switch {
-		case s.Leads() && a.serviceOf(s) == Available:
-			side.Config, side.Majority, side.Leader = s.Config, Yes, s
-		case s.Obstacle == NoObstacle && side.Leader == nil && (counts || side.Majority != Yes):
-			side.Config, side.Majority = s.Config, Yes
-		case side.Majority == Yes:
-		case s.Majority != No && (a.MayWin(s) || !s.OtherVoters || s.Leads()):
-			if counts {
-				side.Config = s.Config
-			} else if side.Majority == No {
-				side.Config = a.Voters()
-			}
-			side.Majority = Unknown
-		case counts && side.Majority == No:
-			side.Config = s.Config
-		}
-	}
-	side.Running = a.Count(side.Config, func(s *Server) bool {
-		return Has(ids, s.ID) && s.MayRun()
-	})
-	return side
 }

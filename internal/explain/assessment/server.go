@@ -99,6 +99,8 @@ type Server struct {
 	Reach, Votes, Refusals Tally
 	Majority               Answer
 	Obstacle               Obstacle
+	// MayTimeOut is set if one of its links is so slow that it can give up before a vote returns.
+	MayTimeOut bool
 
 	Harm     Harm
 	Episodes Episodes
@@ -268,6 +270,12 @@ func (s *Server) MayRun() bool {
 
 // Member reports whether a server is a voter or a learner, or may be one.
 func (s *Server) Member() bool { return s.Suffrage != Outsider }
+
+// RemovedButRuns reports whether a server, which may be nil, is no longer a member, but campaigns or
+// still counts itself as a voter.
+func (s *Server) RemovedButRuns() bool {
+	return s.Runs() && !s.Member() && !s.Leads() && (s.Campaigns() || s.Counts(s.ID))
+}
 
 // Leads reports whether a server, which may be nil, is running and believes that it is the leader.
 func (s *Server) Leads() bool { return s.Runs() && s.Role == raft.Leader }

@@ -56,6 +56,16 @@ func (a *Assessment) assessSettings(in *Input) {
 		a.Settings.Lossy, a.Settings.TimeoutTooShort, a.Settings.RangeTooNarrow = lossy, short,
 			narrow
 	}
+	for i := 0; i < len(a.Servers) && short; i++ {
+		a.Servers[i].MayTimeOut = len(a.Servers[i].Config.Voters) > 1
+	}
+	for i := range s.Links {
+		l := &s.Links[i]
+		from, to := a.Server(l.From), a.Server(l.To)
+		if fixed && from != nil && to != nil && set.ElectionMin <= l.Link.Delay+set.RoundTrip/2 {
+			from.MayTimeOut, to.MayTimeOut = true, true
+		}
+	}
 	for i := 0; i < len(s.Flights) && a.Service != Available; i++ {
 		switch f := &s.Flights[i]; f.Message.Body.(type) {
 		case *raft.TimeoutNow: // it starts an election, even if the timers do not

@@ -37,7 +37,8 @@ func (a *Assessment) Tolerance() Tolerance {
 }
 
 func (a *Assessment) findTolerance() Tolerance {
-	if len(a.Config.Voters) == 0 || a.Find(func(s *Server) bool {
+	// Voters whose liveness is not known do not matter if they could not complete a majority.
+	if len(a.Config.Voters) == 0 || !a.Stalled() && a.Find(func(s *Server) bool {
 		return s.Suffrage == SuffrageUnknown || s.Suffrage == Voter && (s.MissesPolls &&
 			s.MayRun() ||
 			s.Liveness == LivenessUnknown && s.Report != ReportedActive &&
@@ -54,7 +55,9 @@ func (a *Assessment) findTolerance() Tolerance {
 		}
 	}
 	for _, s := range voters {
-		reach := a.Count(a.Config, func(peer *Server) bool { return a.Reaches(s, peer) })
+		reach := a.Count(a.Config, func(peer *Server) bool {
+			return peer.MayRun() && a.Linked(s, peer)
+		})
 		if reach.Spare() > t.Connected.Spare() {
 			t.Connected = reach
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/raft"
 )
 
 // Answer is a title and the statements that explain it, the most important first. The zero Answer
@@ -12,6 +13,8 @@ import (
 type Answer struct {
 	Title Statement
 	Facts []Statement
+
+	blamedFor raft.NodeID // the leader that the Blamed facts are about, or 0
 }
 
 // Sentence is one sentence of an answer.

@@ -44,8 +44,21 @@ func Headline(a *assessment.Assessment, playing bool) Answer {
 	default:
 		b.cluster()
 	}
-	b.Facts = b.Facts[:min(len(b.Facts), maxHeadlineFacts)]
+	b.shorten()
 	return b.Answer
+}
+
+// shorten limits the facts to those of a headline. Some of the blamed faults would not be a reason,
+// so it keeps either all of them or none.
+func (b *builder) shorten() {
+	blamed := func(s Statement) bool { return s.Blamed }
+	end := min(len(b.Facts), maxHeadlineFacts)
+	if end < len(b.Facts) && blamed(b.Facts[end-1]) && blamed(b.Facts[end]) {
+		if end++; end < len(b.Facts) && blamed(b.Facts[end]) { // there is room for only one more
+			b.Facts, end = slices.DeleteFunc(b.Facts, blamed), maxHeadlineFacts
+		}
+	}
+	b.Facts = b.Facts[:min(len(b.Facts), end)]
 }
 
 // electionTime is how long an election usually needs at most, from the fault that makes it
@@ -58,14 +71,14 @@ const electionTime = raft.Second
 func Trigger(a *assessment.Assessment) Answer {
 	b, e := builder{a: a}, a.Episodes.Of(assessment.Incident)
 	if e == nil || a.Now-e.At >= electionTime || !a.Service.Out() ||
-		a.Forecast == assessment.Blocked {
+		a.Forecast == assessment.Blocked || a.Stalled() {
 		return b.Answer
 	}
 	b.title(cluster, WentDown, Restarted, Healed)
-	if e.Incident == assessment.PauseOrResume {
-		b.title(cluster, VotersPaused)
-	} else if e.Incident == assessment.NetworkChange {
-		b.title(of(a.Server(e.Peer)), CutOff)
+	if b.Title.Kind == nil && e.Incident == assessment.PauseOrResume {
+		b.Title = FaultAround(a, nil, VotersPaused)
+	} else if b.Title.Kind == nil && e.Incident == assessment.NetworkChange {
+		b.Title = FaultAround(a, a.Server(e.Peer), CutOff)
 	}
 	return b.Answer
 }
@@ -89,13 +102,27 @@ func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 	if a.Title.Kind == nil || !same(&a.Title) {
 		return kept
 	}
-	kept.Title = a.Title
+	kept.Title, kept.blamedFor = a.Title, a.blamedFor
+	blameHolds := a.blameHolds(now)
 	for i := range a.Facts {
-		if same(&a.Facts[i]) {
+		if a.Facts[i].Blamed && blameHolds || !a.Facts[i].Blamed && same(&a.Facts[i]) {
 			kept.Facts = append(kept.Facts, a.Facts[i])
 		}
 	}
 	return kept
+}
+
+// blameHolds reports whether the faults that an answer blames are still the reason.
+func (a *Answer) blameHolds(now *assessment.Assessment) bool {
+	first := slices.IndexFunc(a.Facts, func(s Statement) bool { return s.Blamed })
+	if first < 0 {
+		return false
+	}
+	b := builder{a: now, Answer: Answer{Title: a.Title, Facts: slices.Clone(a.Facts[:first])}}
+	b.blame(now.Server(a.blamedFor))
+	end := len(b.Facts)
+	return first < end && end <= len(a.Facts) && (end == len(a.Facts) || !a.Facts[end].Blamed) &&
+		slices.Equal(b.Facts[first:], a.Facts[first:end])
 }
 
 // cluster describes the leader, or says why there is none.
@@ -106,9 +133,11 @@ func (b *builder) cluster() {
 		return
 	}
 	b.clusterTitle()
-	if e := a.Episodes.Of(assessment.Disruption); e != nil && (a.Now-e.At < disruptionShown ||
-		a.Source.RealTime && a.Now-e.At < disruptionShownLive) {
-		b.first(cluster, Disrupted)
+	if e := a.Episodes.Of(assessment.Disruption); e != nil && !a.Stalled() {
+		if !b.first(cluster, DisruptedByRemoved) && (a.Now-e.At < disruptionShown ||
+			a.Source.RealTime && a.Now-e.At < disruptionShownLive) {
+			b.first(cluster, Disrupted)
+		}
 	}
 	b.each(2, Alarm)
 	if a.Guarantees.Broken() {
@@ -116,13 +145,14 @@ func (b *builder) cluster() {
 	}
 	switch {
 	case a.Source.Partial:
-		b.all(cluster, AccordingTo, ReportNoLeader, ReportedInactive, ReportedBehind, VotersDown,
-			VotersPaused)
+		b.all(cluster, AccordingTo, ReportNoLeader, ReportedInactive, ReportedBehind)
+		b.absent(nil)
 	case l.Leads() && a.Former.Server == 0:
 		b.leader(l)
 	default:
 		b.election()
 	}
+	b.first(cluster, DisruptedByRemoved) // in a stalled cluster, it comes after the faults
 	b.visibility()
 	b.first(cluster, Inferred)
 }
@@ -134,10 +164,11 @@ func (b *builder) clusterTitle() {
 	if a.Leader == nil {
 		campaigning := a.Select((*server).Campaigns)
 		b.explained(cluster, NoMessageArrives, ManualElections, NoElectionFinishes)
-		if b.title(cluster, NobodyCan); a.Service.Out() && campaigning.Len > 0 {
+		b.title(cluster, NobodyCan)
+		if campaigning.Len > 0 && a.Service.Out() && !a.Stalled() {
 			b.explained(cluster, TimeoutTooShort, VotesGetLost)
 		}
-		if campaigning.Len > 1 {
+		if campaigning.Len > 1 && !a.Stalled() {
 			b.explained(cluster, RangeTooNarrow)
 		}
 	}
@@ -150,22 +181,43 @@ func (b *builder) clusterTitle() {
 
 // absent adds statements that name the voters which are down, paused or unreachable from a server.
 // It reports whether there are any.
-func (b *builder) absent(s *assessment.Server) bool {
-	return b.all(of(s), VotersGone, VotersDown, VotersPaused, CutOff, RepliesCut, MessagesCut)
+func (b *builder) absent(s *assessment.Server) (found bool) {
+	for _, fault := range describe(b.a, s, b.a.FaultsAround(s)) {
+		found = b.add(fault) || found
+	}
+	return found
+}
+
+// blame adds the faults that stall the cluster, or else those that keep a leader from a majority.
+// The leader may be nil.
+func (b *builder) blame(leader *assessment.Server) {
+	if b.all(cluster, NoMessageArrives) {
+		return
+	}
+	if leader != nil {
+		b.blamedFor = leader.ID
+	}
+	for _, fault := range describe(b.a, nil, b.a.Blame(leader)) {
+		fault.Blamed = true
+		b.add(fault)
+	}
+}
+
+// stranded says why a leader has no majority.
+func (b *builder) stranded(l *assessment.Server) {
+	b.all(of(l), NoMessageArrives, ReachesTooFew, Rejected)
+	b.blame(l)
+	if b.a.Stalled() && !TooFewRunning.Holds(b.a, cluster) && !b.has(NoMessageArrives) {
+		b.first(cluster, NoneReaches) // so no other server can replace it
+	}
 }
 
 // leader describes a running leader: what keeps it from committing, or else what is unusual.
 func (b *builder) leader(l *assessment.Server) {
 	a := b.a
 	if a.Service != assessment.Available {
-		b.all(of(l), NoMessageArrives, ReachesTooFew, Rejected)
-		for i := range a.Servers {
-			if s := &a.Servers[i]; a.Service == assessment.DiskFault && s.Disk.Blocks() {
-				b.first(of(s), DiskFault)
-			}
-		}
-		if !b.has(NoMessageArrives) {
-			b.absent(l)
+		if b.stranded(l); l.Disk.Blocks() && l.Majority != assessment.No {
+			b.first(of(l), DiskFault)
 		}
 		b.candidates()
 		b.first(cluster, ManualElections)
@@ -189,36 +241,20 @@ func (b *builder) leader(l *assessment.Server) {
 
 // election says why nobody leads the newest term, and how the election stands.
 func (b *builder) election() {
-	if b.a.Forecast == assessment.Blocked || TooFewRunning.Holds(b.a, cluster) {
+	if b.a.Forecast == assessment.Blocked || b.a.Stalled() {
 		if !b.first(cluster, TooFewRunning, NoneReaches) {
-			b.obstacles(2)
+			b.each(2, LogIsBehind, VotesInDoubt)
 		}
-		b.absent(nil)
-		if b.has(NoneReaches) && !b.has(NoMessageArrives) {
-			b.all(of(bestConnected(b.a)), CutOff, RepliesCut, MessagesCut)
-		}
+		b.blame(nil)
 		b.each(1, StillBelieves)
 		return
 	}
-	if b.each(1, StillBelieves); b.Title.Kind == OnlyLeaders { // an outdated leader is paused
-		b.first(cluster, VotersPaused)
-	}
+	b.each(1, StillBelieves)
 	b.first(cluster, ChangeUnfinished)
 	b.candidates()
 	if !b.first(cluster, ManualElections, NoneReaches) && !b.has(HasVotes) {
 		b.first(cluster, NeedsVotes)
 	}
-}
-
-// bestConnected returns the running voter that reaches the most voters, or nil.
-func bestConnected(a *assessment.Assessment) (best *assessment.Server) {
-	for i := range a.Servers {
-		if s := &a.Servers[i]; s.Runs() && s.Suffrage == assessment.Voter &&
-			(best == nil || s.Reach.Spare() > best.Reach.Spare()) {
-			best = s
-		}
-	}
-	return best
 }
 
 // candidates describes the campaigns that can succeed, those of the highest term first.

@@ -49,6 +49,7 @@ const (
 	OfRequest // Request
 	OfSide    // Side
 	OfVoters  // Server, and as Side one list of voters of its configuration
+	OfFault   // Fault, and as Server the one that it was found for, or nil
 )
 
 // Subject is what a statement is about. The zero Subject is the whole cluster.
@@ -57,6 +58,7 @@ type Subject struct {
 	Entry   assessment.Entry
 	Request *assessment.Request
 	Side    []raft.NodeID // the servers on one side of a partition, sorted
+	Fault   *assessment.Fault
 }
 
 // on is the argument of a condition.
@@ -66,6 +68,7 @@ type on struct {
 	r    *assessment.Request
 	e    assessment.Entry
 	side []raft.NodeID
+	f    *assessment.Fault
 }
 
 // Statement is a claim about one moment. The zero Statement claims nothing. Statements can be
@@ -73,7 +76,7 @@ type on struct {
 type Statement struct {
 	Kind            *Kind
 	Server, Peer    raft.NodeID
-	Servers         assessment.List
+	Servers, Peers  assessment.List
 	Term, OtherTerm raft.Term
 	Entry           assessment.Entry
 	Count           assessment.Tally
@@ -81,6 +84,7 @@ type Statement struct {
 	// At is when the episode happened, or the request was made. Span is a duration.
 	At, Span     raft.Time
 	Text, Remark string
+	Timeouts     Timeouts
 
 	Op, Key, Value string // of a request
 	Client         uint32
@@ -88,8 +92,15 @@ type Statement struct {
 	// EntryName replaces "entry 3" in the wording, for a surface that knows the entry's command.
 	EntryName string
 
+	// Blamed is set if the statement is one of several that are a sufficient reason only together.
+	// A surface shows either all of them or none.
+	Blamed bool
+
 	nonVoters bool // the cluster has servers that Count leaves out
 }
+
+// Timeouts holds the round trip and the range of the election timeout.
+type Timeouts struct{ RoundTrip, ElectionMin, ElectionMax raft.Time }
 
 // Holds reports whether the kind is true of a subject.
 func (k *Kind) Holds(a *assessment.Assessment, subject Subject) bool {
@@ -101,6 +112,7 @@ func (k *Kind) Holds(a *assessment.Assessment, subject Subject) bool {
 func (k *Kind) holdsOn(c *on) bool {
 	switch {
 	case k.predicts && !c.a.Guarantees.Hold(), k.about == OfRequest && c.r == nil,
+		k.about == OfFault && c.f == nil,
 		c.s == nil && (k.about == OfServer || k.about == OfEntry || k.about == OfVoters):
 		return false
 	}
@@ -110,6 +122,7 @@ func (k *Kind) holdsOn(c *on) bool {
 // set fills in c in place, because the stage evaluates many conditions in every frame.
 func (c *on) set(a *assessment.Assessment, subject *Subject) {
 	c.a, c.s, c.r, c.e, c.side = a, subject.Server, subject.Request, subject.Entry, subject.Side
+	c.f = subject.Fault
 	if c.r != nil && c.s == nil {
 		c.s = a.Server(c.r.Server)
 	}
@@ -139,6 +152,8 @@ func (k *Kind) statement(c *on) (s Statement) {
 		s.setRequest(c.r)
 	case OfSide, OfVoters:
 		s.Servers = assessment.ListOf(c.side)
+	case OfFault:
+		s.Servers, s.Peers = c.f.Servers, c.f.Peers
 	}
 	s.nonVoters = s.Count.New.Of > 0 && a.Find(func(server *assessment.Server) bool {
 		return server.Suffrage == assessment.Learner || !server.Member() && !server.IsDown()
@@ -168,6 +183,9 @@ func First(a *assessment.Assessment, subject Subject, kinds ...*Kind) Statement 
 // Again returns the statement of the same kind about the same subject at another moment, or the
 // zero Statement if that is no longer true.
 func (s *Statement) Again(a *assessment.Assessment) Statement {
+	if s.Kind.about == OfFault {
+		return s.faultAgain(a)
+	}
 	subject := Subject{Entry: s.Entry, Side: s.Servers.IDs()}
 	if s.Kind.about == OfRequest {
 		subject.Request = a.Newest(func(r *assessment.Request) bool {

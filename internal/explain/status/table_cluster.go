@@ -83,7 +83,7 @@ var (
 	StillBelieves = &Kind{name: "leader.outdated", about: OfServer, section: "5.1",
 		long:  "{server} still believes that it leads term {term}.",
 		short: "{server} still believes that it leads term {term}",
-		holds: func(c on) bool { return c.s.Leads() && c.a.Outdated(c.s) }}
+		holds: func(c on) bool { return c.a.Outdated(c.s) }}
 	Rejected = &Kind{name: "leader.superseded", about: OfServer, section: "5.1",
 		long: "{peer} is already in term {otherTerm}.",
 		holds: func(c on) bool {
@@ -104,8 +104,13 @@ var (
 	Disrupted = &Kind{name: "leader.disrupted", section: "5.1, thesis 9.6", setting: "preVote",
 		long:   "{server} stepped down because it saw a higher term, {term}.",
 		detail: "{peer} had raised its term while it was cut off. Pre-vote prevents this.",
-		holds:  func(c on) bool { return c.a.Episodes.Of(assessment.Disruption) != nil },
-		args:   func(c on) Statement { return fromEpisode(c.a.Episodes.Of(assessment.Disruption)) }}
+		holds:  func(c on) bool { e := c.disruption(); return e != nil && !e.Removed },
+		args:   func(c on) Statement { return fromEpisode(c.disruption()) }}
+	DisruptedByRemoved = &Kind{name: "leader.disruptedByRemoved", section: "6, thesis 4.2.3",
+		long: "{peer} was removed, but started an election anyway: its term {term} deposed the " +
+			"leader {server}.",
+		holds: func(c on) bool { e := c.disruption(); return e != nil && e.Removed },
+		args:  func(c on) Statement { return fromEpisode(c.disruption()) }}
 	OnlyLeaders = &Kind{name: "leader.needed", section: "5.3",
 		title: "Nothing can be committed now", long: "Only a leader commits entries.",
 		holds: func(c on) bool { return c.a.Service.Out() && c.a.Find((*server).Leads) == nil }}
@@ -117,6 +122,8 @@ var (
 		holds: func(c on) bool { return c.s.Current && c.s.Alarm != "" },
 		args:  func(c on) Statement { return Statement{Remark: c.s.AlarmName, Text: c.s.Alarm} }}
 )
+
+func (c on) disruption() *assessment.Episode { return c.a.Episodes.Of(assessment.Disruption) }
 
 func (c on) available() bool {
 	return c.s == c.a.Leader && c.s.Runs() && c.a.Service == assessment.Available &&
@@ -144,41 +151,12 @@ func (c on) having(liveness assessment.Liveness) assessment.List {
 	return c.voters(func(s *server) bool { return s.Liveness == liveness })
 }
 
-// separated returns the running voters whose links to the subject are blocked in the given
-// directions.
-func (c on) separated(there, back bool) assessment.List {
-	return c.voters(func(s *server) bool {
-		return s.Runs() && c.a.Delivers(c.s, s) != there && c.a.Delivers(s, c.s) != back
-	})
-}
-
 func (c on) running() assessment.Tally { return c.a.Count(c.a.Voters(), (*server).MayRun) }
 
 func running(c on) Statement { return Statement{Count: c.running()} }
 
-// Which voters take part. The first three count the voters of the subject's server, if it has one.
+// Which voters take part.
 var (
-	VotersDown = &Kind{name: "reach.down", long: "{servers} {is|are} down.",
-		holds: func(c on) bool { return c.having(assessment.Down).Len > 0 },
-		args:  func(c on) Statement { return Statement{Servers: c.having(assessment.Down)} }}
-	VotersGone = &Kind{name: "reach.gone", long: "{servers} {is|are} down and cannot restart.",
-		holds: func(c on) bool { return c.having(assessment.Gone).Len > 0 },
-		args:  func(c on) Statement { return Statement{Servers: c.having(assessment.Gone)} }}
-	VotersPaused = &Kind{name: "reach.paused", long: "{servers} {is|are} paused.",
-		holds: func(c on) bool { return c.having(assessment.Paused).Len > 0 },
-		args:  func(c on) Statement { return Statement{Servers: c.having(assessment.Paused)} }}
-	CutOff = &Kind{name: "reach.cutOff", about: OfServer,
-		long:  "{servers} {is|are} cut off from {server}.",
-		holds: func(c on) bool { return c.s.Runs() && c.separated(true, true).Len > 0 },
-		args:  func(c on) Statement { return Statement{Servers: c.separated(true, true)} }}
-	RepliesCut = &Kind{name: "reach.repliesCut", about: OfServer,
-		long:  "The messages of {server} reach {servers}, but the replies do not get back.",
-		holds: func(c on) bool { return c.s.Runs() && c.separated(false, true).Len > 0 },
-		args:  func(c on) Statement { return Statement{Servers: c.separated(false, true)} }}
-	MessagesCut = &Kind{name: "reach.messagesCut", about: OfServer,
-		long:  "The messages of {server} do not reach {servers}.",
-		holds: func(c on) bool { return c.s.Runs() && c.separated(true, false).Len > 0 },
-		args:  func(c on) Statement { return Statement{Servers: c.separated(true, false)} }}
 	ReachesTooFew = &Kind{name: "reach.tooFew", about: OfServer, section: "5.3",
 		long: "{server} is in contact with {shareOf}{text}, and {needed}.",
 		holds: func(c on) bool {

@@ -184,7 +184,9 @@ var (
 		holds: func(c on) bool { return c.s.Leads() && 0 < c.e.Index && c.e.Index <= c.s.Commit }}
 	NonePending = &Kind{name: "entry.nonePending", about: OfServer, section: "5.3",
 		title: "No entry is waiting to be committed", long: knowsCommitted, args: commitIndex,
-		holds: func(c on) bool { return c.s.Leads() && c.s.Commit == c.s.Last.Index }}
+		holds: func(c on) bool {
+			return c.s.Leads() && c.s.Commit == c.s.Last.Index && !c.a.Outdated(c.s)
+		}}
 	EntryAbsent = &Kind{name: "entry.absent", about: OfEntry, section: "5.3",
 		title: "The leader has no entry {index}",
 		long:  "The log of {server}, the leader of term {term}, ends at {number}.",

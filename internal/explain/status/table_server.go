@@ -25,7 +25,7 @@ func fromEpisode(e *assessment.Episode) Statement {
 }
 
 // What a server is. Exactly one of these is true, except that a server that cannot start is also
-// down.
+// down, and a removed one is also a candidate or not a member.
 var (
 	Follower = &Kind{name: "server.follower", about: OfServer, long: "Follower",
 		holds: func(c on) bool { return c.acts(raft.Follower) }}
@@ -43,6 +43,9 @@ var (
 		holds: func(c on) bool {
 			return c.s.Runs() && !c.s.Member() && !c.s.Leads() && !c.s.Campaigns()
 		}}
+	Removed = &Kind{name: "server.removed", about: OfServer, long: "Removed",
+		detail: "still campaigns",
+		holds:  func(c on) bool { return c.s.RemovedButRuns() }}
 	Paused = &Kind{name: "server.paused", about: OfServer, long: "Paused",
 		holds: func(c on) bool { return c.s.Liveness == assessment.Paused }}
 	CannotStart = &Kind{name: "server.cannotStart", about: OfServer,
@@ -97,6 +100,11 @@ var (
 		holds: func(c on) bool { return c.s.Leads() && c.s.Lease > 0 && c.s.Lease <= c.a.Now }}
 	LeadsAlone = &Kind{name: "server.noMajority", about: OfServer, short: "no majority",
 		holds: func(c on) bool { return c.s.Leads() && c.s.Majority == assessment.No }}
+	BelievesItLeads = &Kind{name: "server.believesItLeads", about: OfServer,
+		short: "believes that it leads",
+		holds: func(c on) bool {
+			return c.a.Outdated(c.s) || c.s.Liveness == assessment.Paused && c.a.Crowned(c.s)
+		}}
 	DiskFault = &Kind{name: "server.diskFault", about: OfServer,
 		long: "{server} has a {text}.", short: "{text}",
 		holds: func(c on) bool { return c.s.Current && c.s.Disk.Fault != "" },

@@ -8,13 +8,11 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-func millis(t raft.Time) string { return say.Textf("%d", int64(t/raft.Millisecond)) }
-
 // hopeful reports whether there is no working leader, although some server could be elected.
 func (c on) hopeful() bool {
 	return c.a.Service.Out() && c.a.Find(func(s *server) bool {
 		return s.Obstacle == assessment.NoObstacle
-	}) != nil
+	}) != nil && !c.a.Stalled()
 }
 
 func loss(c on) Statement {
@@ -26,8 +24,7 @@ func loss(c on) Statement {
 
 func timeouts(c on) Statement {
 	set := &c.a.Settings
-	return Statement{Text: millis(set.RoundTrip), Remark: millis(set.ElectionMin),
-		Number: int64(set.ElectionMax / raft.Millisecond)}
+	return Statement{Timeouts: Timeouts{set.RoundTrip, set.ElectionMin, set.ElectionMax}}
 }
 
 // isolated reports whether a server campaigns because the messages of a working leader do not
@@ -56,8 +53,8 @@ var (
 		}}
 	NoElectionFinishes = &Kind{name: "setting.timeoutHopeless", section: "5.6", args: timeouts,
 		title: "No election can finish", setting: "electionTimeout", detail: timeoutAdvice,
-		long: "A vote needs about {text} ms to come back, but every candidate gives up within " +
-			"{number} ms.", predicts: true,
+		long: "A vote needs about {roundTrip} ms to come back, but every candidate gives up " +
+			"within {electionMax} ms.", predicts: true,
 		holds: func(c on) bool {
 			set := &c.a.Settings
 			return set.TimeoutTooShort && set.RoundTrip*4/5 > set.ElectionMax && c.hopeful() &&
@@ -68,17 +65,14 @@ var (
 	TimeoutTooShort = &Kind{name: "setting.timeoutShort", section: "5.6", args: timeouts,
 		title: "Elections can time out too early", setting: "electionTimeout",
 		detail: timeoutAdvice,
-		long: "A vote needs about {text} ms to come back, but a candidate may give up after " +
-			"{remark} ms.",
+		long: "A vote needs about {roundTrip} ms to come back, but a candidate may give up after " +
+			"{electionMin} ms.",
 		holds: func(c on) bool { return c.a.Settings.TimeoutTooShort }}
 	RangeTooNarrow = &Kind{name: "setting.rangeNarrow", section: "5.2", setting: "electionTimeout",
 		title:  "Servers time out together",
-		long:   "The timeouts differ by at most {text} ms, so the next vote can split.",
+		long:   "The timeouts differ by at most {electionRange} ms, so the next vote can split.",
 		detail: "A wider random range lets one server ask first.",
-		holds:  func(c on) bool { return c.a.Settings.RangeTooNarrow },
-		args: func(c on) Statement {
-			return Statement{Text: millis(c.a.Settings.ElectionMax - c.a.Settings.ElectionMin)}
-		}}
+		holds:  func(c on) bool { return c.a.Settings.RangeTooNarrow }, args: timeouts}
 	VotesGetLost = &Kind{name: "setting.votesLost", section: "5.2", setting: "loss", args: loss,
 		title: "Votes are getting lost", long: "Message loss is set to {text} %.",
 		detail: "A candidate that misses too many votes needs another election.",

@@ -208,7 +208,7 @@ var (
 		long: "{server} is cut off, but still acts as leader.",
 		holds: func(c on) bool {
 			return c.s.Leads() && c.s.Majority == assessment.No &&
-				c.separated(true, true).Len > 0 &&
+				FaultAround(c.a, c.s, CutOff).Kind != nil &&
 				c.a.Find(func(s *server) bool { return s != c.s && c.a.Linked(c.s, s) }) == nil
 		}}
 	InOldTerm = &Kind{name: "hint.oldTerm", about: OfServer,

@@ -125,7 +125,7 @@ func TestEveryKindIsChosenByASurface(t *testing.T) {
 
 func TestEveryKindHasItsOwnNameAndKnownPlaceholders(t *testing.T) {
 	full := Statement{Servers: assessment.ListOf([]raft.NodeID{1}), Text: "text", Remark: "remark",
-		Op: "put", Key: "key", Value: "value"}
+		Peers: assessment.ListOf([]raft.NodeID{2}), Op: "put", Key: "key", Value: "value"}
 	placeholder, named := regexp.MustCompile(`\{[^|}]*\}`), map[string]bool{}
 	for _, k := range Kinds {
 		if k.name == "" || named[k.name] {

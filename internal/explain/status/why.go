@@ -24,8 +24,7 @@ func Why(a *assessment.Assessment, question string, about uint64) Answer {
 		b.cluster()
 	case question == AskLeader:
 		b.cluster()
-		if a.Leader == nil && a.Forecast != assessment.Blocked {
-			b.absent(nil)
+		if a.Leader == nil && a.Forecast != assessment.Blocked && !a.Stalled() {
 			b.obstacles(maxNames)
 		}
 		b.first(cluster, WorksAgain, TooFewLeft, WillElect)
@@ -55,7 +54,6 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 		return r != nil && !r.IsAdmin() && r.Outcome == assessment.Waiting &&
 			(!playing || a.Now-r.At >= patience)
 	}
-	// The visitor's own request matters more than those of the background clients.
 	if r := a.Newest(waits); r != nil && r.IsRead() {
 		return append(questions, AskRead)
 	} else if r != nil && r.Committed {
@@ -63,12 +61,10 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 	} else if r != nil {
 		return append(questions, AskCommit)
 	}
-	if l := a.Leader; waits(a.Unfulfilled(false)) ||
-		!playing && l.Leads() && !l.CommitUnknown && l.Commit < l.Last.Index {
+	// The requests of other clients are not on the stage, except as entries of the leader's log.
+	if l := a.Leader; l.Leads() && !l.CommitUnknown && l.Commit < l.Last.Index &&
+		(!playing || waits(a.Unfulfilled(false))) {
 		questions = append(questions, AskCommit)
-	}
-	if r := a.Unfulfilled(true); waits(r) && r.EndedAt == 0 {
-		questions = append(questions, AskRead)
 	}
 	return questions
 }
@@ -103,24 +99,36 @@ func (b *builder) request(r *assessment.Request) {
 		b.awaitedPeer(r)
 	case s.Leads() && s.Majority == assessment.No:
 		b.Facts = b.Facts[:min(len(b.Facts), 1)] // its reach says more than its count of copies
-		b.all(of(s), ReachesTooFew, StillBelieves)
-		b.absent(s)
-	case a.Service != assessment.Available:
+		b.stranded(s)
+		b.first(of(s), StillBelieves)
+	case a.Stalled():
 		// The cause comes before the attempt, which changes with every retry.
+		attempt := b.Facts
+		b.Facts = nil
+		b.first(cluster, NoMessageArrives, TooFewRunning, NoneReaches, NobodyCan)
+		b.blame(nil)
+		b.Facts = append(b.Facts, attempt...)
+	case a.Service != assessment.Available:
 		cause := builder{a: a, steady: b.steady}
 		cause.cluster()
 		attempt := b.Facts
 		if b.Facts = nil; cause.Title.Kind.long == "" && cause.Title.Kind != Leads {
 			b.add(cause.Title)
 		}
-		b.Facts = append(b.Facts, cause.Facts[:min(len(cause.Facts), 1)]...)
+		end := min(len(cause.Facts), 1) // the first fact, or all up to the last blamed one
+		for i := range cause.Facts {
+			if cause.Facts[i].Blamed {
+				end = i + 1
+			}
+		}
+		b.Facts, b.blamedFor = append(b.Facts, cause.Facts[:end]...), cause.blamedFor
 		if len(attempt) > 0 && attempt[0].Kind != OnItsWay {
 			b.Facts = append(attempt[:1], b.Facts...)
 		}
 	case commits:
 		b.all(Subject{Server: s, Entry: r.Entry}, NotArrived, BeingSaved, Unacknowledged)
 	case s.Runs() && a.Leader.Runs() && !a.Linked(s, a.Leader):
-		b.all(of(a.Leader), CutOff, RepliesCut, MessagesCut)
+		b.add(describe(a, a.Leader, []assessment.Fault{a.FaultBetween(a.Leader, s)})[0])
 	case s != a.Leader && !b.has(AwaitsLeader) || r.Wait == assessment.ForArrival:
 		b.first(cluster, Leads)
 	}
@@ -134,10 +142,8 @@ func (b *builder) commit(i raft.Index) {
 		b.request(r)
 		return
 	}
-	if !l.Leads() {
-		l = a.Find((*server).Leads)
-	}
-	if l == nil || l.CommitUnknown {
+	// The log of a deposed leader does not show what is waiting, or what is committed.
+	if !l.Leads() || a.Outdated(l) || l.CommitUnknown {
 		if b.explained(cluster, OnlyLeaders) {
 			b.first(cluster, LeaderStopped, NobodyCan, NoLeader)
 		}
@@ -161,8 +167,9 @@ func (b *builder) commit(i raft.Index) {
 		entry.Entry = l.At(own)
 	}
 	b.all(entry, EntryCopies, NotArrived, BeingSaved, Unacknowledged)
-	b.absent(l)
-	b.first(of(l), StillBelieves)
+	if a.Service != assessment.Available {
+		b.blame(l)
+	}
 }
 
 // win says whether a server would win an election that began now.
@@ -172,12 +179,24 @@ func (b *builder) win(s *assessment.Server) {
 	case s.Leads():
 		b.title(subject, StillBelieves, IsLeader)
 		b.first(subject, ReachesTooFew)
-	case !b.a.Guarantees.Hold() && b.title(subject, Stopped, ReachesTooFew):
-	case b.explained(subject, CanWin):
+	case b.explained(subject, CanWin, CanWinLater):
+		if !b.first(subject, HearLeader) && b.Title.Kind == CanWinLater {
+			b.first(cluster, Leads)
+		}
 		b.first(subject, AwaitsTimeout)
-	default:
-		b.title(subject, CannotWin, WinUnknown)
+		b.first(cluster, Lossy)
+	case s.Obstacle == assessment.NoObstacle && b.explained(cluster, NoElectionFinishes,
+		TimeoutTooShort):
+	case b.title(subject, CannotWin, WinUnknown):
 		b.first(subject, Stopped, HasNoVote, ReachesTooFew, LogIsBehind, VotesInDoubt)
+		if s.Obstacle == assessment.NoObstacle && !b.a.DisksAllowElection(s) {
+			b.each(maxNames, DiskFault)
+		}
 		b.visibility()
+	default:
+		// Nothing is predicted, for example because a rule is off, but the majority is missing.
+		if !b.title(subject, Stopped, ReachesTooFew) {
+			b.cluster()
+		}
 	}
 }

@@ -3,10 +3,11 @@ package status
 // A wording is a template. Its placeholders stand for the arguments of a Statement:
 //
 //	{server} {peer}     S1
-//	{servers}           S1 and S2, or a count if they are many
+//	{servers} {peers}   S1 and S2, or a count if they are many
 //	{list}              S1 S2
 //	{term} {otherTerm} {index} {number} {text} {remark}
 //	{span}              168 ms
+//	{roundTrip} {electionMin} {electionMax} {electionRange}   Timeouts, in milliseconds
 //	{entry}             entry 3, or the EntryName
 //	{entries}           entries 2–4: the Number entries that end with Entry
 //	{one|many}          the first word if Number is 1, or Servers has one server
@@ -88,7 +89,7 @@ func (s *Statement) expand(template string, data Excerpter) string {
 		name, rest, _ = strings.Cut(rest, "}")
 		literal, rest, found = strings.Cut(rest, "{")
 		text += cmp.Or(s.argument(name), s.requestArgument(name, data),
-			s.countArgument(name)) + literal
+			s.countArgument(name), s.Timeouts.argument(name)) + literal
 	}
 	return text
 }
@@ -100,10 +101,9 @@ func (s *Statement) argument(name string) string {
 	case "peer":
 		return s.Peer.String()
 	case "servers":
-		if s.Servers.Len > maxNames {
-			return say.Textf("%d servers", s.Servers.Len)
-		}
-		return wordlist.Servers(s.Servers.IDs())
+		return names(&s.Servers)
+	case "peers":
+		return names(&s.Peers)
 	case "list":
 		var names []string
 		for _, id := range s.Servers.IDs() {
@@ -141,6 +141,31 @@ func (s *Statement) argument(name string) string {
 		return many
 	}
 	return ""
+}
+
+// names returns the names of some servers, or their number if they are many.
+func names(list *assessment.List) string {
+	if list.Len > maxNames {
+		return say.Textf("%d servers", list.Len)
+	}
+	return wordlist.Servers(list.IDs())
+}
+
+func (t *Timeouts) argument(name string) string {
+	var span raft.Time
+	switch name {
+	case "roundTrip":
+		span = t.RoundTrip
+	case "electionMin":
+		span = t.ElectionMin
+	case "electionMax":
+		span = t.ElectionMax
+	case "electionRange":
+		span = t.ElectionMax - t.ElectionMin
+	default:
+		return ""
+	}
+	return say.Textf("%d", int64(span/raft.Millisecond))
 }
 
 func (s *Statement) requestArgument(name string, data Excerpter) string {

@@ -45,12 +45,31 @@ func (m *moment) ledLater(term raft.Term) bool {
 	})
 }
 
-// separated returns a predicate for the running servers whose links to the statement's server are
-// blocked in the given directions.
-func (c claim) separated(there, back bool) func(*server) bool {
-	return func(s *server) bool {
-		return s.running && c.delivers(c.s, s) != there && c.delivers(s, c.s) != back
-	}
+// separated reports whether all links from the statement's peers to its servers are blocked in the
+// given directions, and only in those.
+func (c claim) separated(there, back bool) bool {
+	return c.Peers.Len > 0 && !slices.ContainsFunc(c.Peers.IDs(), func(id raft.NodeID) bool {
+		peer := c.server(id)
+		return !c.lists(func(s *server) bool {
+			return c.delivers(peer, s) != there && c.delivers(s, peer) != back
+		})
+	})
+}
+
+// deposed reports whether the statement's server stopped leading for a term that its peer began.
+func (c claim) deposed() bool {
+	return c.happened(c.s.changed(func(before, after change) bool {
+		return before.Role == raft.Leader && after.Term == c.Term && before.Term < c.Term
+	})) && c.peer.was(func(past change) bool {
+		return past.Role == raft.Candidate && past.Term == c.Term
+	})
+}
+
+// statesTimeouts reports whether the statement has the timeouts of the settings.
+func (c claim) statesTimeouts() bool {
+	set := c.settings()
+	return c.Timeouts == status.Timeouts{RoundTrip: set.RoundTrip, ElectionMin: set.ElectionMin,
+		ElectionMax: set.ElectionMax}
 }
 
 func (s *server) canRun() bool { return !s.gone }
@@ -80,7 +99,9 @@ var clusterChecks = checks{
 		return c.lawful() && c.leaderless() && c.untouched().neverElects(anyone) &&
 			!c.some(c.winnable)
 	},
-	status.StillBelieves: func(c claim) bool { return c.leading() && c.ledLater(c.Term) },
+	status.StillBelieves: func(c claim) bool {
+		return c.s.alive && c.s.Role == raft.Leader && c.inTerm() && c.ledLater(c.Term)
+	},
 	status.Rejected: func(c claim) bool {
 		return c.peer.Term == c.OtherTerm && c.OtherTerm > c.s.Term
 	},
@@ -91,10 +112,12 @@ var clusterChecks = checks{
 		return c.available(c.s) && len(c.s.config.Voters) == 1
 	},
 	status.Disrupted: func(c claim) bool {
-		return !c.settings().PreVote && c.happened(c.s.changed(func(before, after change) bool {
-			return before.Role == raft.Leader && after.Term == c.Term && before.Term < c.Term
-		})) && c.peer.was(func(past change) bool {
-			return past.Role == raft.Candidate && past.Term == c.Term
+		return !c.settings().PreVote && c.deposed()
+	},
+	status.DisruptedByRemoved: func(c claim) bool {
+		return c.deposed() && c.s.was(func(past change) bool {
+			config, _ := past.Config.Unpack() // the core has accepted it
+			return past.at <= c.At && past.Config != "" && !config.Member(c.Peer)
 		})
 	},
 	status.OnlyLeaders: func(c claim) bool { return !c.some((*server).leads) },
@@ -115,9 +138,9 @@ var clusterChecks = checks{
 		})
 	},
 	status.VotersPaused: func(c claim) bool { return c.lists((*server).paused) },
-	status.CutOff:       func(c claim) bool { return c.listsVoters(c.separated(true, true)) },
-	status.RepliesCut:   func(c claim) bool { return c.listsVoters(c.separated(false, true)) },
-	status.MessagesCut:  func(c claim) bool { return c.listsVoters(c.separated(true, false)) },
+	status.CutOff:       func(c claim) bool { return c.separated(true, true) },
+	status.RepliesCut:   func(c claim) bool { return c.separated(false, true) },
+	status.MessagesCut:  func(c claim) bool { return c.separated(true, false) },
 	status.ReachesTooFew: func(c claim) bool {
 		return c.counted(c.answers(c.s)) && !c.majority() && (c.Text != "") == c.s.counts(c.s)
 	},
@@ -147,8 +170,6 @@ var clusterChecks = checks{
 func (m *moment) winnable(s *server) bool {
 	return m.electable(s) && !m.some(func(v *server) bool { return v.Doubtful })
 }
-
-func millis(t raft.Time) string { return strconv.Itoa(int(t / raft.Millisecond)) }
 
 func (c claim) lossy() bool {
 	percent, err := strconv.ParseFloat(c.Text, 64)
@@ -197,17 +218,15 @@ var serviceChecks = checks{
 			!f.within(never, func() bool { return len(f.campaignAt) > 0 }))
 	},
 	status.NoElectionFinishes: func(c claim) bool {
-		return c.Text == millis(c.settings().RoundTrip) && c.untouched().neverElects(anyone)
+		return c.statesTimeouts() && c.untouched().neverElects(anyone)
 	},
 	status.TimeoutTooShort: func(c claim) bool {
 		set := c.settings()
-		return set.ElectionMin <= set.RoundTrip && c.Text == millis(set.RoundTrip) &&
-			c.Remark == millis(set.ElectionMin)
+		return set.ElectionMin <= set.RoundTrip && c.statesTimeouts()
 	},
 	status.RangeTooNarrow: func(c claim) bool {
 		set := c.settings()
-		return set.ElectionMax-set.ElectionMin <= set.RoundTrip &&
-			c.Text == millis(set.ElectionMax-set.ElectionMin)
+		return set.ElectionMax-set.ElectionMin <= set.RoundTrip && c.statesTimeouts()
 	},
 	status.VotesGetLost: func(c claim) bool {
 		return c.lossy() && slices.ContainsFunc(c.messages, func(m *message) bool {

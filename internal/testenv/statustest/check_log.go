@@ -111,7 +111,7 @@ var logChecks = checks{
 		return c.knowsCommitted() && c.Entry.Index <= c.s.Commit
 	},
 	status.NonePending: func(c claim) bool {
-		return c.knowsCommitted() && c.s.Commit == c.s.Last.Index
+		return c.knowsCommitted() && c.s.Commit == c.s.Last.Index && !c.ledLater(c.Term)
 	},
 	status.EntryAbsent: func(c claim) bool {
 		return c.leading() && c.s.Last.Index == raft.Index(c.Number) &&

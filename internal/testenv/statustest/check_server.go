@@ -64,9 +64,12 @@ var serverChecks = checks{
 	status.PreCandidate: func(c claim) bool { return c.s.is(raft.PreCandidate) },
 	status.Learner:      func(c claim) bool { return c.s.is(raft.Learner) && !c.s.counts(c.s) },
 	status.Outsider:     func(c claim) bool { return c.s.running && !c.memberFor(c.s, everyone) },
-	status.Paused:       func(c claim) bool { return c.s.paused() },
-	status.CannotStart:  claim.cannotStart,
-	status.Down:         func(c claim) bool { return !c.s.alive },
+	status.Removed: func(c claim) bool {
+		return c.s.running && !c.memberFor(c.s, everyone) && (c.s.campaigns() || c.s.counts(c.s))
+	},
+	status.Paused:      func(c claim) bool { return c.s.paused() },
+	status.CannotStart: claim.cannotStart,
+	status.Down:        func(c claim) bool { return !c.s.alive },
 	status.Unreported: func(c claim) bool {
 		return !c.s.alive && !c.s.was(func(past change) bool { return past.alive })
 	},
@@ -85,6 +88,9 @@ var serverChecks = checks{
 	},
 	status.LeaseExpired: func(c claim) bool { had, _ := c.lease(); return c.s.leads() && had },
 	status.LeadsAlone:   func(c claim) bool { return c.s.leads() && !c.hasQuorum(c.s) },
+	status.BelievesItLeads: func(c claim) bool {
+		return c.s.alive && c.s.Role == raft.Leader && (c.s.paused() || c.ledLater(c.s.Term))
+	},
 	status.DiskFault: func(c claim) bool {
 		field := strings.ToUpper(c.Text[:1]) + strings.TrimSuffix(c.Text[1:], " disk")
 		return c.s.alive && !c.s.disk(field).IsZero()
@@ -259,13 +265,20 @@ var electionChecks = checks{
 			!c.heartbeatAt(func(at raft.Time) bool { return at > c.now-c.settings().ElectionMin/3 })
 	},
 
-	status.CanWin:    func(c claim) bool { return c.lawful() && c.electable(c.s) },
+	status.CanWin: func(c claim) bool {
+		return c.canWin() && (!c.settings().PreVote || !c.some(c.hearsLeader))
+	},
+	status.CanWinLater: func(c claim) bool { return c.canWin() && c.some(c.hearsLeader) },
+	status.HearLeader: func(c claim) bool {
+		return c.lists(func(s *server) bool { return c.hearsLeader(s) && s.Leader == c.Peer })
+	},
 	status.CannotWin: func(c claim) bool { return c.lawful() && c.cannotWin() },
 	status.WinUnknown: func(c claim) bool {
-		if c.rule != "" {
-			return !c.s.running || !c.s.counts(c.s) || c.hasQuorum(c.s)
+		if len(c.s.past) <= 1 {
+			return true // it has not started
 		}
-		return !c.lawful() || !c.electable(c.s)
+		return c.hasQuorum(c.s) && (!c.lawful() || !c.winnable(c.s) ||
+			c.some((*server).diskBlocks) || c.lastAction(0, trace.CommandSet, trace.CommandLink) >= 0)
 	},
 	status.AwaitsTimeout: func(c claim) bool {
 		return c.s.is(raft.Follower) && c.s.Leader == c.Peer && c.peer.leads() &&
@@ -281,6 +294,21 @@ var electionChecks = checks{
 			return s.Doubtful
 		})
 	},
+}
+
+// hearsLeader reports whether a voter that the statement's server can ask is another leader, or
+// follows one whose messages reach it.
+func (c claim) hearsLeader(voter *server) bool {
+	l := c.server(voter.Leader)
+	return voter != c.s && c.s.counts(voter) && c.answers(c.s)(voter) && l != c.s && l.leads() &&
+		l.Term == voter.Term && c.delivers(l, voter)
+}
+
+func (c claim) canWin() bool {
+	set := c.settings()
+	return c.lawful() && c.electable(c.s) &&
+		(set.RoundTrip < set.ElectionMax || set.ManualElections || len(c.s.config.Voters) == 1) &&
+		(c.s.leads() || c.winsUnopposed())
 }
 
 // cannotWin reports whether a server would lose an election that it began now. If a leader may

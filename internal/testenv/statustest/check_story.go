@@ -129,7 +129,9 @@ var storyChecks = checks{
 	},
 	status.IsLeader: claim.leading,
 	status.LeadsCutOff: func(c claim) bool {
-		return c.s.leads() && !c.hasQuorum(c.s) && c.some(c.separated(true, true))
+		return c.s.leads() && !c.hasQuorum(c.s) && c.some(func(s *server) bool {
+			return s.running && !c.delivers(c.s, s) && !c.delivers(s, c.s)
+		})
 	},
 	status.InOldTerm:    func(c claim) bool { return c.s.Term < c.OtherTerm },
 	status.WaitsForDisk: func(c claim) bool { return c.s.voteUnsaved() },

@@ -6,11 +6,15 @@
 // running a copy of the cluster forward. Faults does the same for a recording of real servers, from
 // the faults that were injected.
 //
+// True statements can still be the wrong reason, so the oracle also judges whole answers. It repairs
+// every fault that an answer does not name in a copy of the cluster, which must then stay stuck.
+//
 // A kind without a check is an error; see Unchecked.
 //
 //   - oracle.go, truth.go, traffic.go: what is true
 //   - future.go: what will happen
 //   - check.go, check_*.go: the checks, in the order of the table
+//   - reason.go, named_faults.go: whether an answer gives the reason
 //   - faults.go: the checks for recordings
 //   - run.go, actions.go: random runs
 //   - sample.go: all statements of a moment

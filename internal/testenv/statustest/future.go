@@ -35,16 +35,37 @@ type future struct {
 // after returns the future that follows some commands. Equal names stand for equal commands.
 func (m *moment) after(name string, commands ...trace.Command) *future {
 	if m.futures[name] == nil {
-		c := m.Cluster.Clone()
-		c.Redo(sim.Redo{}) // a script's later actions do not happen
-		c.Wait(m.now)
-		for _, command := range commands {
-			_ = c.Do(command) // some are refused, such as the restart of a running server
-		}
-		m.futures[name] = &future{cluster: c, start: m.now, now: m.now,
-			probes: map[trace.EventID]bool{}, campaignAt: map[raft.NodeID]raft.Time{}}
+		m.futures[name] = m.copy(commands...)
 	}
 	return m.futures[name]
+}
+
+// copy is like after, but returns a future that no other check shares.
+func (m *moment) copy(commands ...trace.Command) *future {
+	c := m.Cluster.Clone()
+	c.Redo(sim.Redo{}) // a script's later actions do not happen
+	f := &future{cluster: c, start: m.now, now: m.now,
+		probes: map[trace.EventID]bool{}, campaignAt: map[raft.NodeID]raft.Time{}}
+	f.do(commands...)
+	return f
+}
+
+// do issues commands at the time that the future has reached.
+func (f *future) do(commands ...trace.Command) {
+	f.cluster.Wait(f.now)
+	for _, command := range commands {
+		_ = f.cluster.Do(command) // some are refused, such as the restart of a running server
+	}
+}
+
+// run advances the future by a span of time.
+func (f *future) run(span raft.Time) {
+	for goal := f.now + span; f.now < goal; {
+		f.events, f.now, _ = f.cluster.Next(goal, f.events[:0]) // it fails only when it replays
+		for i := range f.events {
+			f.observe(&f.events[i])
+		}
+	}
 }
 
 // untouched returns the future without faults and repairs.
@@ -77,12 +98,7 @@ func (f *future) within(limit raft.Time, holds func() bool) bool {
 					Value: strconv.Itoa(len(f.probes))})
 			}
 		}
-		for goal := f.now + probeInterval; f.now < goal; {
-			f.events, f.now, _ = f.cluster.Next(goal, f.events[:0]) // it fails only when it replays
-			for i := range f.events {
-				f.observe(&f.events[i])
-			}
-		}
+		f.run(probeInterval)
 	}
 	return holds()
 }

@@ -41,6 +41,9 @@ func subjectsOf(a *assessment.Assessment) map[status.Scope][]status.Subject {
 		for _, e := range entriesOf(a, s) {
 			add(status.OfEntry, status.Subject{Server: s, Entry: e})
 		}
+		for _, f := range append(a.FaultsAround(s), a.Blame(s)...) {
+			add(status.OfFault, status.Subject{Server: s, Fault: &f})
+		}
 		if s.Config.Joint() {
 			add(status.OfVoters, status.Subject{Server: s, Side: s.Config.Voters})
 			add(status.OfVoters, status.Subject{Server: s, Side: s.Config.Outgoing})
@@ -84,13 +87,37 @@ func entriesOf(a *assessment.Assessment, s *assessment.Server) (entries []assess
 	return entries
 }
 
-// CheckRun checks all statements at each moment of a random run. engine is as for NewRun. It
-// reports only the first false statement of each kind.
+// CheckReasons returns an error for each answer of a moment that does not give the reason.
+func CheckReasons(o *Oracle, a *assessment.Assessment) (errs []error) {
+	check := func(question string, about raft.NodeID, answer status.Answer) {
+		if err := o.CheckReason(question, about, &answer); err != nil {
+			errs = append(errs, err)
+		}
+	}
+	check(Headline, 0, status.Headline(a, false))
+	check(Headline, 0, status.Headline(a, true))
+	for _, question := range []string{status.AskLeader, status.AskCommit, status.AskRead} {
+		check(question, 0, status.Why(a, question, 0))
+	}
+	for i := range a.Servers {
+		id := a.Servers[i].ID
+		check(status.AskWin, id, status.Why(a, status.AskWin, uint64(id)))
+	}
+	return errs
+}
+
+// CheckRun checks all statements and answers at each moment of a random run. engine is as for
+// NewRun. It reports only the first false statement of each kind, and the first wrong reason.
 func CheckRun(t testing.TB, seed uint64, engine func(*sim.Config)) {
 	run := NewRun(t, seed, engine)
 	reader, failed := NewReader(t, run), map[*status.Kind]bool{}
 	for range run.Moments(reader) {
-		for _, s := range Statements(reader.Assess(), status.Kinds) {
+		a := reader.Assess()
+		if errs := CheckReasons(run.Oracle, a); len(errs) > 0 && !failed[nil] {
+			failed[nil] = true
+			t.Errorf("%v: %v", run, errs[0])
+		}
+		for _, s := range Statements(a, status.Kinds) {
 			if err := run.Check(s); err != nil && !failed[s.Kind] {
 				failed[s.Kind] = true
 				t.Errorf("%v: %v", run, err)

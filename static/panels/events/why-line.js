@@ -11,7 +11,7 @@ export const ASKS = { leader: "Why no leader?", commit: "Why not committed?",
 	read: "Why is the read waiting?", words: "What is a term?" };
 
 class WhyLine extends Panel {
-	/** @type {{title: string, facts: {text: string, section?: string}[], setting?: string}[]} by preference */
+	/** @type {{title: string, facts: {text: string, section?: string, blamed?: boolean}[], setting?: string}[]} by preference */
 	#choices = [];
 	#shown = "";
 	#fittedHeight = 0;
@@ -60,6 +60,8 @@ class WhyLine extends Panel {
 			for (const small of [false, true]) {
 				setAttr(this, "data-small", small);
 				for (let n = facts.length; n >= Math.min(1, facts.length); n--) {
+					// Blamed faults are a reason only together, so they are never shown in part.
+					if (facts[n - 1]?.blamed && facts[n]?.blamed) continue;
 					this.#show(title, facts.slice(0, n));
 					if (!overflows()) return;
 				}

@@ -36,6 +36,8 @@ func (t *Narrator) Status(n *trace.NodeState) string {
 		return text
 	}
 	switch {
+	case s.RemovedButRuns() && s.Campaigns() && !t.hides(HideRoles):
+		return t.word(t.first(n, status.Removed)).Detail
 	case s.Role == raft.Learner:
 		return t.word(t.first(n, status.Learner)).Detail
 	case s.Role == raft.Follower:
@@ -83,6 +85,7 @@ func (t *Narrator) Condition(n *trace.NodeState) string {
 				leadership = t.Join(leadership, t.short(n, status.HasLease))
 			}
 		}
+		leadership = cmp.Or(leadership, t.short(n, status.BelievesItLeads))
 	}
 	text := t.Join(leadership, t.short(n, status.DiskFault, status.WrongClock))
 	return t.Join(text, t.short(n, status.Joining, status.Leaving))

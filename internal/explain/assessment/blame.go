@@ -1,0 +1,143 @@
+package assessment
+
+// This file finds the faults that are the reason for an outage. They must suffice: the outage would
+// continue if all other faults were repaired. And each must be needed: without it, the others would
+// not suffice.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/raft"
+)
+
+// maxPruned is the size of the largest cluster in which Blame tests each server by itself. In a
+// larger one, it may list a stopped server that makes no difference.
+const maxPruned = 15
+
+// Stalled reports whether the faults leave no server the majority that it needs to be elected or to
+// commit.
+func (a *Assessment) Stalled() bool {
+	if a.Service == Available || a.Source.Partial || len(a.Config.Voters) == 0 ||
+		a.Guarantees.Rule == "no-majority" {
+		return false
+	}
+	all := a.allFaults(nil)
+	return all.stop(nil)
+}
+
+// Blame returns the faults that stall the cluster. If it is not stalled, Blame returns those that
+// keep a leader, which may be nil, from a majority. It returns none if faults are not the reason.
+func (a *Assessment) Blame(leader *Server) []Fault {
+	if a.Stalled() {
+		return a.allFaults(nil).prune(nil)
+	}
+	if leader.Leads() && !a.Source.Partial {
+		if all := a.allFaults(leader); all.stop(leader) {
+			return all.prune(leader)
+		}
+	} else if a.Forecast == Blocked {
+		// Some server reaches a majority, but votes that are in doubt count only if every member
+		// votes.
+		all := a.allFaults(nil)
+		for _, s := range a.filter(func(s *Server) bool { return !s.Member() || !s.MayRun() }) {
+			all.servers[s.position] = s.Member()
+			all.healAround(s)
+		}
+		return all.faults(all.linkGroups())
+	}
+	return nil
+}
+
+// allFaults returns the faults that can affect a leader or, for nil, an election.
+func (a *Assessment) allFaults(leader *Server) *faultSet {
+	f := &faultSet{a, a.Leader, make([]bool, len(a.Servers)), slices.Clone(a.blocked)}
+	for i := range a.Servers {
+		// A full disk takes no entries, but may have space reserved for a vote.
+		s := &a.Servers[i]
+		f.servers[i] = !s.MayRun() || s.Current && (s.Disk.Stuck() || leader != nil && s.Disk.Blocks())
+		f.heal(s, s)
+	}
+	if leader == nil {
+		return f
+	}
+	f.center = leader
+	for i := range f.links {
+		from, to := i/len(a.Servers), i%len(a.Servers)
+		f.links[i] = f.links[i] && (from == leader.position || to == leader.position)
+	}
+	return f
+}
+
+// stop reports whether the faults of the set, and no others, keep a leader from a majority. For
+// nil, it reports whether they do that to every server that leads or can campaign.
+func (f *faultSet) stop(leader *Server) bool {
+	if leader != nil {
+		return !f.leaveMajority(leader)
+	}
+	return f.a.Find(func(s *Server) bool {
+		contends := s.Counts(s.ID) || s.Role == raft.Leader || s.ConfigIndex > s.Commit &&
+			s.Obstacle != NotAVoter
+		return contends && (s.MayRun() || !f.servers[s.position]) && f.leaveMajority(s)
+	}) == nil
+}
+
+// leaveMajority reports whether a server would have a majority under the faults of the set.
+//
+// It normally ignores the logs, so that a reader can check a reason by counting servers. It compares
+// them for a server whose log is known to be the obstacle, and for a removed one: that still counts
+// the old voters, but has missed the entry that removed it.
+func (f *faultSet) leaveMajority(s *Server) bool {
+	a := f.a
+	comparesLogs := a.Guarantees.Hold() && !a.Crowned(s) && (s.Obstacle == LogBehind || !s.Member())
+	return facts.Count(s.Config, func(id raft.NodeID) bool {
+		voter := a.Server(id)
+		return voter == nil || !f.servers[voter.position] && f.between(s, voter) == 0 &&
+			!(comparesLogs && voter.Current && voter.Ahead(s))
+	}).Enough()
+}
+
+// prune removes the faults that are not needed to stop a leader, or for nil every server, and
+// returns the rest. If either a cut or a stopped server would do, it keeps the cut, unless stopped
+// servers suffice by themselves.
+func (f *faultSet) prune(leader *Server) []Fault {
+	a := f.a
+	try := func(repair func(*faultSet)) bool {
+		rest := f.clone()
+		repair(&rest)
+		stops := rest.stop(leader)
+		if stops {
+			*f = rest
+		}
+		return stops
+	}
+	for _, s := range a.filter(func(s *Server) bool {
+		return leader != nil && s != leader && !leader.Counts(s.ID) ||
+			leader == nil && s.Suffrage != Voter
+	}) {
+		try(func(rest *faultSet) { rest.servers[s.position] = false; rest.healAround(s) })
+	}
+	// If too many voters of a single list are stopped, no choice among them would be right.
+	if try(func(rest *faultSet) { rest.links = nil }) && !a.Config.Joint() && !a.VotersDisputed {
+		return f.faults(nil)
+	}
+	for _, s := range a.filter(func(s *Server) bool { return s.Liveness == Gone }) {
+		try(func(rest *faultSet) { rest.healAround(s) }) // healing would not bring it back
+	}
+	try(func(rest *faultSet) { clear(rest.servers) })
+	for i := range a.Servers {
+		if f.servers[i] && len(a.Servers) <= maxPruned {
+			try(func(rest *faultSet) { rest.servers[i] = false })
+		}
+	}
+	for _, s := range a.filter(func(s *Server) bool { return f.servers[s.position] && !s.MayRun() }) {
+		f.healAround(s)
+	}
+	groups := f.linkGroups()
+	for i := len(groups) - 1; i >= 0; i-- {
+		if try(func(rest *faultSet) { rest.healGroup(&groups[i]) }) {
+			groups = slices.Delete(groups, i, i+1)
+		}
+	}
+	return f.faults(groups)
+}
