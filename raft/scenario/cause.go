@@ -220,8 +220,9 @@ func noLeader(a *assessment.Assessment, said bool) string {
 	if len(clauses) == 0 && !said {
 		clauses = append(clauses, "no leader is running")
 	}
-	if text := fault(a, nil, status.VotersDown, status.VotersGone, status.VotersPaused); text != "" {
-		clauses = append(clauses, text)
+	stopped := fault(a, nil, status.VotersDown, status.VotersGone, status.VotersPaused)
+	if stopped != "" {
+		clauses = append(clauses, stopped)
 	}
 	if a.Forecast == assessment.Blocked && a.Partitioned() {
 		clauses = append(clauses, "links are cut")

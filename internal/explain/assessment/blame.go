@@ -55,7 +55,8 @@ func (a *Assessment) allFaults(leader *Server) *faultSet {
 	for i := range a.Servers {
 		// A full disk takes no entries, but may have space reserved for a vote.
 		s := &a.Servers[i]
-		f.servers[i] = !s.MayRun() || s.Current && (s.Disk.Stuck() || leader != nil && s.Disk.Blocks())
+		blocked := s.Disk.Stuck() || leader != nil && s.Disk.Blocks()
+		f.servers[i] = !s.MayRun() || s.Current && blocked
 		f.heal(s, s)
 	}
 	if leader == nil {
@@ -84,9 +85,9 @@ func (f *faultSet) stop(leader *Server) bool {
 
 // leaveMajority reports whether a server would have a majority under the faults of the set.
 //
-// It normally ignores the logs, so that a reader can check a reason by counting servers. It compares
-// them for a server whose log is known to be the obstacle, and for a removed one: that still counts
-// the old voters, but has missed the entry that removed it.
+// It normally ignores the logs, so that a reader can check a reason by counting servers. It
+// compares them for a server whose log is known to be the obstacle. It also does for a removed
+// server, which may still count the old voters because it lacks the entry that removed it.
 func (f *faultSet) leaveMajority(s *Server) bool {
 	a := f.a
 	comparesLogs := a.Guarantees.Hold() && !a.Crowned(s) && (s.Obstacle == LogBehind || !s.Member())
@@ -130,8 +131,10 @@ func (f *faultSet) prune(leader *Server) []Fault {
 			try(func(rest *faultSet) { rest.servers[i] = false })
 		}
 	}
-	for _, s := range a.filter(func(s *Server) bool { return f.servers[s.position] && !s.MayRun() }) {
-		f.healAround(s)
+	for i := range a.Servers {
+		if s := &a.Servers[i]; f.servers[i] && !s.MayRun() {
+			f.healAround(s) // the links of a stopped server make no difference
+		}
 	}
 	groups := f.linkGroups()
 	for i := len(groups) - 1; i >= 0; i-- {

@@ -3,7 +3,11 @@ package assessment
 // This file describes the faults of a cluster in few statements. blame.go decides which of them are
 // the reason for an outage.
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
 
 // FaultKind says what is wrong with the servers of a Fault.
 type FaultKind uint8
@@ -175,10 +179,10 @@ func (f *faultSet) widestGroup() (g linkGroup) {
 func (f *faultSet) faults(groups []linkGroup) []Fault {
 	a := f.a
 	faults := a.stoppedServers(func(s *Server) bool { return f.servers[s.position] })
-	for _, s := range a.filter(func(s *Server) bool { return f.servers[s.position] && s.MayRun() }) {
-		disk := Fault{Kind: DiskBlocked}
-		disk.Servers.Add(s.ID)
-		faults = append(faults, disk)
+	for i := range a.Servers {
+		if s := &a.Servers[i]; f.servers[i] && s.MayRun() {
+			faults = append(faults, Fault{Kind: DiskBlocked, Servers: ListOf([]raft.NodeID{s.ID})})
+		}
 	}
 	for _, g := range groups {
 		faults = append(faults, Fault{g.kind,

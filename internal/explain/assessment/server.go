@@ -271,8 +271,8 @@ func (s *Server) MayRun() bool {
 // Member reports whether a server is a voter or a learner, or may be one.
 func (s *Server) Member() bool { return s.Suffrage != Outsider }
 
-// RemovedButRuns reports whether a server, which may be nil, is no longer a member, but campaigns or
-// still counts itself as a voter.
+// RemovedButRuns reports whether a server, which may be nil, is no longer a member, but campaigns
+// or still counts itself as a voter.
 func (s *Server) RemovedButRuns() bool {
 	return s.Runs() && !s.Member() && !s.Leads() && (s.Campaigns() || s.Counts(s.ID))
 }

@@ -64,8 +64,9 @@ var (
 		holds: func(c on) bool { return c.electable() && !c.resisted() }}
 	CanWinLater = &Kind{name: "win.later", about: OfServer, section: "5.4.1, thesis 9.6",
 		title: "{server} can win once no voter hears a leader", long: hasMajority, predicts: true,
-		detail: "With pre-vote or leases, a voter that hears from a leader refuses other candidates.",
-		holds:  func(c on) bool { return c.electable() && c.resisted() }}
+		detail: "With pre-vote or leases, a voter that hears from a leader refuses other " +
+			"candidates.",
+		holds: func(c on) bool { return c.electable() && c.resisted() }}
 	HearLeader = &Kind{name: "win.hearLeader", about: OfServer, section: "5.2", args: listeners,
 		long:  "{servers} still {hears|hear} from the leader {peer}.",
 		holds: func(c on) bool { return c.heardLeader() != nil && listeners(c).Servers.Len > 0 }}
@@ -81,8 +82,8 @@ var (
 			return !c.a.Guarantees.Hold() || !c.electable() && c.a.MayWin(c.s)
 		}}
 	AwaitsTimeout = &Kind{name: "win.awaitsTimeout", about: OfServer, section: "5.2",
-		long: "It starts one only if it does not hear from the leader {peer} before its timeout " +
-			"expires.",
+		long: "It starts an election only if it does not hear from the leader {peer} before its " +
+			"timeout expires.",
 		holds: func(c on) bool {
 			return c.acts(raft.Follower) && c.a.Leader.Leads() && c.s.Follows == c.a.Leader.ID &&
 				!c.a.Settings.ManualElections

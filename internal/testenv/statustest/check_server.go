@@ -278,7 +278,8 @@ var electionChecks = checks{
 			return true // it has not started
 		}
 		return c.hasQuorum(c.s) && (!c.lawful() || !c.winnable(c.s) ||
-			c.some((*server).diskBlocks) || c.lastAction(0, trace.CommandSet, trace.CommandLink) >= 0)
+			c.some((*server).diskBlocks) ||
+			c.lastAction(0, trace.CommandSet, trace.CommandLink) >= 0)
 	},
 	status.AwaitsTimeout: func(c claim) bool {
 		return c.s.is(raft.Follower) && c.s.Leader == c.Peer && c.peer.leads() &&

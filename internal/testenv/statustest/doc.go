@@ -6,8 +6,8 @@
 // running a copy of the cluster forward. Faults does the same for a recording of real servers, from
 // the faults that were injected.
 //
-// True statements can still be the wrong reason, so the oracle also judges whole answers. It repairs
-// every fault that an answer does not name in a copy of the cluster, which must then stay stuck.
+// True statements can still be the wrong reason, so the oracle also judges whole answers. In a copy
+// of the cluster, it repairs every fault that an answer does not name. The copy must stay stuck.
 //
 // A kind without a check is an error; see Unchecked.
 //

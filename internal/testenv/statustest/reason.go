@@ -186,7 +186,7 @@ func (r reason) checkRemoved() error {
 	if !slices.ContainsFunc(r.statements, func(s status.Statement) bool {
 		return s.Peer == culprit.ID && s.Kind == status.DisruptedByRemoved
 	}) {
-		return fmt.Errorf("the removed server %v has deposed the leader, and is not named", culprit.ID)
+		return fmt.Errorf("the removed %v has deposed the leader, and is not named", culprit.ID)
 	}
 	return nil
 }
