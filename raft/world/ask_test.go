@@ -59,8 +59,8 @@ func TestWhyNobodyLeads(t *testing.T) {
 			l.parts([]raft.NodeID{l.leader, l.rest[0]}, l.rest[1:3], l.rest[3:])
 			l.run(3000)
 		}, world.AskLeader, 0, "No server can become leader\nNo server gets replies from a " +
-			"majority. (5.2)\nS3, S4 and S5 are cut off from S1.\nWrites work again when 3 " +
-			"of 5 servers are running and can reach each other. (5.2)"},
+			"majority. (5.2)\nS5 is cut off from S1, S2, S3 and S4.\nS3 and S4 are cut off from " +
+			"S1 and S2.\nWrites work again when 3 of 5 servers are running and can reach each other. (5.2)"},
 		{"the first to stand lacks an entry", 3, func(l *live) {
 			l.parts([]raft.NodeID{l.leader, l.rest[0]}, l.rest[1:])
 			l.write(l.leader)
@@ -112,7 +112,8 @@ func TestWhyAWriteIsNotCommitted(t *testing.T) {
 		}, world.AskCommit, 0,
 			"x = 9 is waiting\nIt is entry 2 in the log of S1, the leader of term 1.\nS1 is in " +
 				"contact with 2 of 5 servers, counting itself, and 3 are needed. (5.3)\nS3 is " +
-				"down.\nS4 and S5 are cut off from S1."},
+				"down.\nS4 and S5 are cut off from S1 and S2.\nNo server gets replies from a " +
+				"majority. (5.2)"},
 		{"it was taken by one who leads no more", 5, func(l *live) {
 			l.parts([]raft.NodeID{l.leader, l.rest[0]}, l.rest[1:])
 			l.write(l.leader)
@@ -126,8 +127,8 @@ func TestWhyAWriteIsNotCommitted(t *testing.T) {
 			})
 		}, world.AskCommit, 0,
 			"x = 9 is waiting\nIt is entry 2 in the log of S1, the leader of term 1.\nS1 is in " +
-				"contact with 2 of 5 servers, counting itself, and 3 are needed. (5.3)\nS1 still " +
-				"believes that it leads term 1. (5.1)\nS3, S4 and S5 are cut off from S1."},
+				"contact with 2 of 5 servers, counting itself, and 3 are needed. (5.3)\nS3, S4 " +
+				"and S5 are cut off from S1.\nS1 still believes that it leads term 1. (5.1)"},
 		{"all disks are stuck", 3, func(l *live) {
 			for id := range raft.NodeID(3) {
 				l.do(trace.Command{Kind: trace.CommandDisk, Node: id + 1,
@@ -136,15 +137,16 @@ func TestWhyAWriteIsNotCommitted(t *testing.T) {
 			l.write(l.leader)
 			l.run(50)
 		}, world.AskCommit, 0,
-			"x = 9 is waiting\nIt is entry 2 in the log of S1, the leader of term 1.\nS1 has a " +
-				"stuck disk."},
+			"x = 9 is waiting\nS1 has a stuck disk.\nS2 has a stuck disk.\nS3 has a stuck disk.\nIt " +
+				"is entry 2 in the log of S1, the leader of term 1.\nAs far as S1 knows, entry 2 is " +
+				"saved on 0 of 3 servers, and 2 are needed. (5.3)"},
 		{"nobody leads", 3, func(l *live) {
 			l.each(trace.CommandKill, l.leader, l.rest[0])
 			l.write(l.rest[1])
 			l.run(50)
-		}, world.AskCommit, 0, "S3 refused x = 9\nS3 refused the last attempt: this server is " +
-			"not the leader. (8)\nNo server can become leader.\n1 of 3 servers can vote, and " +
-			"2 are needed. (5.2)"},
+		}, world.AskCommit, 0, "S3 refused x = 9\n1 of 3 servers can vote, and 2 are needed. " +
+			"(5.2)\nS1 and S2 are down.\nS3 refused the last attempt: this server is not the " +
+			"leader. (8)"},
 		{"the leader hands over", 3, func(l *live) {
 			l.parts([]raft.NodeID{l.leader, l.rest[1]}, l.rest[:1])
 			l.write(l.leader)
@@ -188,7 +190,7 @@ func TestWhyAnEntryIsNotCommitted(t *testing.T) {
 			"S1 does not know whether entry 2 is committed\nEntry 2 is from term 1. S1 can " +
 				"commit it only together with an entry from term 2. (5.4.2)\nAs far as S1 knows, " +
 				"entry 3 is saved on 1 of 3 servers, and 2 are needed. (5.3)\nEntry 3 has not " +
-				"reached S2.\nS3 is down."},
+				"reached S2."},
 		{"a learner does not count", 3, func(l *live) {
 			l.change(raft.Change{Learn: nodes(4)})
 			l.run(500)
@@ -250,8 +252,8 @@ func TestWhyAReadWaits(t *testing.T) {
 			l.each(trace.CommandKill, l.leader, l.rest[0])
 			l.read(l.rest[1])
 			l.run(300)
-		}, world.AskRead, 0, "The read of x is waiting\nNo server can become leader.\n1 of 3 " +
-			"servers can vote, and 2 are needed. (5.2)"},
+		}, world.AskRead, 0, "The read of x is waiting\n1 of 3 servers can vote, and 2 are " +
+			"needed. (5.2)\nS1 and S2 are down.\nIt is on its way to S3."},
 	} {
 		a.check(t)
 	}
@@ -261,9 +263,11 @@ func TestWhyAServerCannotWin(t *testing.T) {
 	for _, a := range []asked{
 		{"it leads", 3, func(*live) {}, world.AskWin, 1, "S1 is the leader of term 1"},
 		{"it can", 3, func(*live) {}, world.AskWin, 2,
-			"S2 can win an election\nIt reaches a majority whose logs are not newer than its " +
-				"own. (5.4.1)\nIt starts one only if it does not hear from the leader S1 before " +
-				"its timeout expires. (5.2)"},
+			"S2 can win once no voter hears a leader\nIt reaches a majority whose logs are not " +
+				"newer than its own. (5.4.1, thesis 9.6)\nWith pre-vote or leases, a voter that " +
+				"hears from a leader refuses other candidates. (5.4.1, thesis 9.6)\nS3 still hears " +
+				"from the leader S1. (5.2)\nIt starts an election only if it does not hear from " +
+				"the leader S1 before its timeout expires. (5.2)"},
 		{"there is no such server", 3, func(*live) {}, world.AskWin, 9, ""},
 		{"it is down", 3, func(l *live) { l.each(trace.CommandKill, 2) }, world.AskWin, 2,
 			"S2 cannot win an election\nS2 is down."},

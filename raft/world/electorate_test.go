@@ -76,7 +76,7 @@ func TestWhyWhileJoint(t *testing.T) {
 			st.note(1, raft.Note{Kind: raft.NoteBecameFollower, Why: raft.WhyNoQuorum, Term: 1})
 			st.cutOff(5, 1, 2)
 		}, "No server can become leader: No server gets replies from a majority. S1 and S2 are " +
-			"cut off from S3. (5.2)"},
+			"cut off from S3, S4 and S5. (5.2)"},
 		{"the votes of the new ones alone do not do", 5, func(st *story) {
 			crash(st, 1)
 			st.asks(4, raft.NoteBecameCandidate, 2, 3, 4, 5)
@@ -167,8 +167,8 @@ func TestWhyGoesByTheNewestConfiguration(t *testing.T) {
 	st.leads(2, 2, nodes(2, 3), 3)
 	st.goes(raft.Configuration{Voters: nodes(2, 3)}, 3, 2, 2, 3)
 	st.tell(trace.Supervisor, 1, trace.Crashed{Node: 2})
-	const want = "No server can become leader: 1 of 2 servers can vote, and 2 are needed. S2 " +
-		"is down. (5.2)"
+	const want = "No server can become leader: 1 of 2 servers can vote, and 2 are needed. S1 " +
+		"and S2 are down. (5.2)" // S1 would elect itself under its own configuration
 	title, text, section := world.Why(&st.s, &st.b)
 	if diff := cmp.Diff(want, title+": "+text+" ("+section+")"); diff != "" {
 		t.Error(diff)

@@ -332,8 +332,8 @@ func TestWhy(t *testing.T) {
 			st.note(1, raft.Note{Kind: raft.NoteBecameFollower, Why: raft.WhyNoQuorum, Term: 1})
 			isolate(st, 1)
 			isolate(st, 2)
-		}, "No server can become leader: No server gets replies from a majority. S2 is cut off " +
-			"from S1. The messages of S1 do not reach S3. (5.2)"},
+		}, "No server can become leader: No server gets replies from a majority. The messages " +
+			"of S3 reach S1 and S2, but the replies do not get back. S2 is cut off from S1. (5.2)"},
 		{"a broken promise", func(st *story) {
 			st.tell(trace.Checker, 1, trace.Violation{Text: "S1 and S2 both lead term 1.",
 				Section: "5.2"})

@@ -137,7 +137,7 @@ func TestWhyOfLeaders(t *testing.T) {
 			st.tell(6, 1, trace.Missed{Count: 1})
 			st.cutOff(7, 7)
 		}, "S1 leads term 1 but cannot commit: S2 and S3 are down. S4 is paused. S7 is cut off " +
-			"from S1. ()"},
+			"from S1, S5 and S6. ()"},
 		{"as many are away as can be", 7, func(st *story) {
 			st.leads(1, 1, nodes(1, 2, 3, 4), 2, 3, 4, 5, 6, 7)
 			st.tell(trace.Supervisor, 1, trace.Crashed{Node: 2})
@@ -198,13 +198,12 @@ func TestWhyOfElections(t *testing.T) {
 			st.tell(trace.Supervisor, 1, trace.Crashed{Node: 1})
 			st.cutOff(5, 2, 4)
 		}, "No server can become leader: No server gets replies from a majority. S1 is down. " +
-			"S3 and S5 are cut off from S2. (5.2)"},
+			"S3 and S5 are cut off from S2 and S4. (5.2)"},
 		{"all are apart, and many", 7, func(st *story) {
 			for id := range raft.NodeID(7) {
 				st.cutOff(7, id+1)
 			}
-		}, "No server can become leader: No server gets replies from a majority. 6 servers are " +
-			"cut off from S1. (5.2)"},
+		}, "No server can become leader: No server gets replies from a majority. (5.2)"},
 		{"pre-votes", 3, func(st *story) { st.asks(2, preVote, 1, 2) },
 			"There is no leader: S2 asks whether it would win term 1. A server needs 2 of 3 " +
 				"votes to become leader. (thesis 9.6, 5.2)"},

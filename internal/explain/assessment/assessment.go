@@ -91,6 +91,7 @@ type Assessment struct {
 	everyone  []raft.NodeID
 	lost      Entry      // see Input
 	tolerance *Tolerance // nil until it is needed
+	stalled   Answer     // Unknown until it is needed
 }
 
 // Assessor makes assessments. It reuses its memory, so that it does not allocate in the steady

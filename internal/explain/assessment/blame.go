@@ -22,8 +22,12 @@ func (a *Assessment) Stalled() bool {
 		a.Guarantees.Rule == "no-majority" {
 		return false
 	}
-	all := a.allFaults(nil)
-	return all.stop(nil)
+	if a.stalled == Unknown {
+		if a.stalled = No; a.allFaults(nil).stop(nil) {
+			a.stalled = Yes
+		}
+	}
+	return a.stalled == Yes
 }
 
 // Blame returns the faults that stall the cluster. If it is not stalled, Blame returns those that

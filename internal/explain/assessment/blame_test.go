@@ -40,7 +40,7 @@ func TestBlameNamesTheFaultsThatSufficeAndAreNeeded(t *testing.T) {
 		{"a crash on each side", "partition S1 S2 | S3 S4 S5\nkill S1\nkill S3\nrun 1s", true,
 			"[S3] down; [S4 S5] cut off from [S1 S2]"},
 		{"a three-way split and a crash", "partition S1 S2 | S3 S4 | S5\nkill S1\nrun 1s", true,
-			"[S1 S2 S3 S4] cut off from [S5]; [S3 S4] cut off from [S1 S2]"},
+			"[S5] cut off from [S1 S2 S3 S4]; [S3 S4] cut off from [S1 S2]"},
 		{"one-way cuts", "kill S1\nkill S2\ncut S3 -> S4\ncut S3 -> S5\ncut S4 -> S5\nrun 1s", true,
 			"[S1 S2] down; [S4 S5] do not hear [S3]"},
 		{"a learner is down", "change learn S6\nrun 200ms\nkill S6\nkill S1\nkill S2\nkill S3\nrun 1s",

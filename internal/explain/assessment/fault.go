@@ -157,7 +157,7 @@ func (f *faultSet) widestGroup() (g linkGroup) {
 			g = linkGroup{kind: kind, servers: servers}
 		}
 	}
-	for _, kind := range [...]FaultKind{LinksCut, MessagesCut, RepliesCut} {
+	for _, kind := range [...]FaultKind{LinksCut, RepliesCut, MessagesCut} {
 		if f.center != nil {
 			consider(f.center, kind)
 		}
@@ -172,6 +172,12 @@ func (f *faultSet) widestGroup() (g linkGroup) {
 			return f.between(peer, s) != g.kind
 		})
 	})
+	// A cut in both directions can be told from either end. It is the center, or else the larger
+	// group, that the others are cut off from.
+	if g.kind == LinksCut && !slices.Contains(g.peers, f.center) &&
+		(slices.Contains(g.servers, f.center) || len(g.servers) > len(g.peers)) {
+		g.servers, g.peers = g.peers, g.servers
+	}
 	return g
 }
 
