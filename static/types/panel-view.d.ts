@@ -407,6 +407,7 @@ interface PanelView {
 			title: string;
 		};
 		facts: Array<{
+			blamed?: boolean;
 			kind: string;
 			section: string;
 			text: string;

@@ -105,8 +105,10 @@ func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 	kept.Title, kept.blamedFor = a.Title, a.blamedFor
 	blameHolds := a.blameHolds(now)
 	for i := range a.Facts {
-		if a.Facts[i].Blamed && blameHolds || !a.Facts[i].Blamed && same(&a.Facts[i]) {
-			kept.Facts = append(kept.Facts, a.Facts[i])
+		// The facts before the blamed ones say what those are the reason for.
+		s := &a.Facts[i]
+		if s.Blamed && blameHolds && len(kept.Facts) == i || !s.Blamed && same(s) {
+			kept.Facts = append(kept.Facts, *s)
 		}
 	}
 	return kept

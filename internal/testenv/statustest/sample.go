@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"math"
+	"slices"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
@@ -107,15 +108,24 @@ func CheckReasons(o *Oracle, a *assessment.Assessment) (errs []error) {
 }
 
 // CheckRun checks all statements and answers at each moment of a random run. engine is as for
-// NewRun. It reports only the first false statement of each kind, and the first wrong reason.
+// NewRun. It reports only the first false statement of each kind, and the first moment with a
+// wrong reason.
 func CheckRun(t testing.TB, seed uint64, engine func(*sim.Config)) {
 	run := NewRun(t, seed, engine)
 	reader, failed := NewReader(t, run), map[*status.Kind]bool{}
+	var previous status.Answer
 	for range run.Moments(reader) {
 		a := reader.Assess()
-		if errs := CheckReasons(run.Oracle, a); len(errs) > 0 && !failed[nil] {
+		errs := CheckReasons(run.Oracle, a)
+		// During playback, the page keeps what is still true of the previous headline.
+		kept := previous.Again(a)
+		if slices.ContainsFunc(kept.Facts, func(s status.Statement) bool { return s.Blamed }) {
+			errs = append(errs, run.CheckReason(Headline, 0, &kept))
+		}
+		previous = status.Headline(a, true)
+		if err := errors.Join(errs...); err != nil && !failed[nil] {
 			failed[nil] = true
-			t.Errorf("%v: %v", run, errs[0])
+			t.Errorf("%v: %v", run, err)
 		}
 		for _, s := range Statements(a, status.Kinds) {
 			if err := run.Check(s); err != nil && !failed[s.Kind] {
