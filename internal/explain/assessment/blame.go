@@ -81,10 +81,19 @@ func (f *faultSet) stop(leader *Server) bool {
 		return !f.leaveMajority(leader)
 	}
 	return f.a.Find(func(s *Server) bool {
-		contends := s.Counts(s.ID) || s.Role == raft.Leader || s.ConfigIndex > s.Commit &&
-			s.Obstacle != NotAVoter
-		return contends && (s.MayRun() || !f.servers[s.position]) && f.leaveMajority(s)
+		return f.a.contends(s) && (s.MayRun() || !f.servers[s.position]) && f.leaveMajority(s)
 	}) == nil
+}
+
+// contends reports whether a server could lead if it had a majority.
+func (a *Assessment) contends(s *Server) bool {
+	switch {
+	case s.Counts(s.ID) || s.Role == raft.Leader:
+		return true
+	case s.Suffrage == Learner && s.Majority == No && a.Changing():
+		return true // healing its links could let the change make it a voter
+	}
+	return s.ConfigIndex > s.Commit && s.Obstacle != NotAVoter // its removal is not committed
 }
 
 // leaveMajority reports whether a server would have a majority under the faults of the set.

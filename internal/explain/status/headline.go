@@ -226,6 +226,7 @@ func (b *builder) leader(l *assessment.Server) {
 		return
 	}
 	b.each(2, StillBelieves)
+	b.first(of(l), Rejected)
 	b.first(cluster, ChangeUnfinished)
 	if b.absent(l) && !b.each(1, PreVoteOff, PreVoteOn) && !a.Guarantees.Broken() {
 		b.first(of(l), EnoughRemain)
@@ -236,7 +237,7 @@ func (b *builder) leader(l *assessment.Server) {
 		b.all(of(l), WonWith, CommitsWith, CommitsAlone)
 	}
 	b.each(1, WillBeReplaced)
-	if next := l.At(l.Commit + 1); next.Term < l.Term {
+	if next := l.At(l.Commit + 1); next.Term < l.Term && !a.Committed(l, next.Index) {
 		b.first(Subject{Server: l, Entry: next}, NeedsOwnTerm)
 	}
 }

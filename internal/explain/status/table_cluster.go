@@ -87,7 +87,7 @@ var (
 	Rejected = &Kind{name: "leader.superseded", about: OfServer, section: "5.1",
 		long: "{peer} is already in term {otherTerm}.",
 		holds: func(c on) bool {
-			return c.s == c.a.Leader && c.a.Service == assessment.Superseded && c.later() != nil
+			return c.s == c.a.Leader && c.s.Runs() && c.later() != nil
 		},
 		args: func(c on) Statement {
 			return Statement{Peer: c.later().ID, OtherTerm: c.later().Term}
@@ -176,7 +176,7 @@ var (
 		holds: func(c on) bool {
 			// A voter that only the leader cannot reach still counts as connected (see Survives).
 			r := c.s.Reach
-			return c.available() && r.New.Yes+r.Old.Yes < r.New.Of+r.Old.Of &&
+			return c.available() && r.New.Yes+r.Old.Yes < r.New.Of+r.Old.Of && c.later() == nil &&
 				c.having(assessment.LivenessUnknown).Len == 0 &&
 				c.a.Find(func(s *server) bool {
 					return s.Runs() && c.s.Counts(s.ID) && !s.OtherVoters &&

@@ -158,7 +158,7 @@ var (
 			"and apply it that far.", predicts: true, fleeting: true,
 		holds: func(c on) bool {
 			return c.waits(assessment.ForResponse) && c.r.IsRead() && c.s.Follows != 0 &&
-				c.s.Follows != c.s.ID
+				c.s.Follows != c.s.ID && !c.a.Server(c.s.Follows).IsDown()
 		},
 		args: func(c on) Statement { return Statement{Peer: c.s.Follows} }}
 	Received = &Kind{name: "wait.response", about: OfRequest, fleeting: true,
