@@ -64,6 +64,8 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 			o.Finding, o.Messages, o.Run.Actions = f, c.session.Messages, c.Actions()
 			o.pauses, executed.Messages = c.session.Pauses, c.session.Judge
 		}
+	} else {
+		o.Finding = o.Finding.WithObservedTitle()
 	}
 	f := o.Finding
 	if !o.external || f.Rule.Kind == verdict.Crash {

@@ -56,9 +56,7 @@ func (j *Judge) reportLoss(s *server, p requiredPrefix, last dialect.Mark, revea
 			reveals)...)
 	case p.by != nil:
 		reveals.Text += " Either it does not have that entry, or it describes its log wrongly."
-		j.violation(&reportsLog, s.id,
-			textf("%v acknowledged an entry, but reported a log without it", s.id),
-			j.claimStep(s, p), neutral(reveals))
+		j.violation(&reportsLog, s.id, missingEntryTitle(s.id), j.claimStep(s, p), neutral(reveals))
 		return
 	default:
 		j.violation(&reportsLog, s.id,
@@ -72,6 +70,19 @@ func (j *Judge) reportLoss(s *server, p requiredPrefix, last dialect.Mark, revea
 	if last.Index < p.last.Index {
 		f.Loss = loss
 	}
+}
+
+func missingEntryTitle(id raft.NodeID) string {
+	return textf("%v acknowledged an entry, but reported a log without it", id)
+}
+
+// WithObservedTitle returns a copy of f whose title does not assume that the server stored what it
+// acknowledged. It is for runs that cannot be replayed to check that.
+func (f Finding) WithObservedTitle() *Finding {
+	if f.AcknowledgedAt != 0 {
+		f.Title = missingEntryTitle(f.Server)
+	}
+	return &f
 }
 
 // truncatingRequest looks for the request that truncated a server's log from p.last to last, and

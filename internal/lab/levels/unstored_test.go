@@ -19,7 +19,10 @@ func TestAnEntryThatWasNeverStoredIsNotCalledDeleted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := "acknowledged an entry, but reported a log without it"; !strings.HasSuffix(f.Verdict.Title, want) {
-		t.Errorf("the title is %q, want it to end with %q", f.Verdict.Title, want)
+	const want = "acknowledged an entry, but reported a log without it"
+	for _, title := range []string{f.Verdict.Title, o.Finding.WithObservedTitle().Title} {
+		if !strings.HasSuffix(title, want) {
+			t.Errorf("the title is %q, want it to end with %q", title, want)
+		}
 	}
 }
