@@ -189,6 +189,8 @@ func checkCode(t *testing.T, r *inspect.Report, m *raft.Message) {
 	}
 }
 
+const switchedOff = "Skipped: this rule is switched off."
+
 // checkArrival verifies the report about a delivered message against the recorded notes.
 func checkArrival(t *testing.T, line *world.Timeline, a *arrival, seen map[string]int) {
 	t.Helper()
@@ -214,8 +216,15 @@ func checkArrival(t *testing.T, line *world.Timeline, a *arrival, seen map[strin
 	for !decisions[i].story.MatchString(a.story()) {
 		i++
 	}
-	if len(deciding) != 1 || !regexp.MustCompile(decisions[i].want).MatchString(deciding[0]) {
-		t.Errorf("%s, %s: got the deciding checks %q, want %q", r.Key, a.story(), deciding, decisions[i].want)
+	want := regexp.MustCompile(decisions[i].want)
+	// If a bug has removed the check that normally decides, an earlier one that has passed decides.
+	if assessment.DisabledRule(line.Header()) != "" && slices.ContainsFunc(r.Checks, func(c inspect.Check) bool {
+		return c.Remark == switchedOff && !c.Deciding && want.MatchString("passed "+c.Text)
+	}) {
+		want = regexp.MustCompile("^passed ")
+	}
+	if len(deciding) != 1 || !want.MatchString(deciding[0]) {
+		t.Errorf("%s, %s: got the deciding checks %q, want %q", r.Key, a.story(), deciding, want)
 	}
 	checkValues(t, r, a.message.From, seen)
 }
@@ -264,7 +273,7 @@ func TestTheDecidingCheckAgreesWithTheNotesAndWithItsValues(t *testing.T) {
 		"done Remove conflicting entries", "done Lower nextIndex and try again",
 		"passed Do I have a majority?", "failed Is my term still current?",
 		"passed Is it from the leader’s current term?",
-		"failed Does the leader know that a majority has saved it?",
+		"failed Does the leader know that a majority has saved it?", switchedOff,
 		"With the rule off, the decision does not follow from these values."} {
 		if seen[want] == 0 && seen["runs"] == runs {
 			t.Errorf("no run had the check %q", want)

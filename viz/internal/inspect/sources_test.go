@@ -160,12 +160,14 @@ func TestOtherEnginesHaveOutcomesButNoResultsOrCode(t *testing.T) {
 	}
 }
 
+// reportUnder returns the report about a delivery with a story, as if the run had another header.
+func reportUnder(t *testing.T, h trace.Header, story string) *inspect.Report {
+	line := rewritten(simulated(t, 3), h, nil)
+	return reportAt(line, line.Len(), lastArrival(t, line, story).selection)
+}
+
 func TestAnotherEnginesMatchIndexIsNotCompared(t *testing.T) {
-	line := simulated(t, 3)
-	h := *line.Header()
-	h.Engine = "etcd"
-	other := rewritten(line, h, nil)
-	r := reportAt(other, other.Len(), lastArrival(t, line, "progress/ commitAdvanced").selection)
+	r := reportUnder(t, trace.Header{Engine: "etcd"}, "progress/ commitAdvanced")
 	i := slices.IndexFunc(r.Checks, func(c inspect.Check) bool { return c.Text == "Advance matchIndex" })
 	if i < 0 || r.Checks[i].Values != "" {
 		t.Errorf("got %+v, want no values for matchIndex", r.Checks)
@@ -173,11 +175,7 @@ func TestAnotherEnginesMatchIndexIsNotCompared(t *testing.T) {
 }
 
 func TestACheckThatABugRemovesIsSkipped(t *testing.T) {
-	line := simulated(t, 3)
-	h := *line.Header()
-	h.URI = "sim:?bug=log-not-compared"
-	other := rewritten(line, h, nil)
-	r := reportAt(other, other.Len(), lastArrival(t, line, "voteGranted").selection)
+	r := reportUnder(t, trace.Header{Engine: "raftarium", URI: "sim:?bug=log-not-compared"}, "voteGranted")
 	if c := r.Checks[len(r.Checks)-1]; c.Result != inspect.Skipped || c.Deciding {
 		t.Errorf("got %+v, want the comparison of the logs to be skipped", c)
 	}
