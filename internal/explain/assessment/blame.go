@@ -90,7 +90,7 @@ func (a *Assessment) contends(s *Server) bool {
 	switch {
 	case s.Counts(s.ID) || s.Role == raft.Leader:
 		return true
-	case s.Suffrage == Learner && s.Majority == No && a.Changing():
+	case s.Suffrage == Learner && s.Majority != Yes && a.Leader != nil && a.Changing():
 		return true // healing its links could let the change make it a voter
 	}
 	return s.ConfigIndex > s.Commit && s.Obstacle != NotAVoter // its removal is not committed

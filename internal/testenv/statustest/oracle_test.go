@@ -32,6 +32,7 @@ func TestStatementsAreTrueInRareRuns(t *testing.T) {
 		303,        // a handover with manual elections
 		452,        // a write is applied twice before it is confirmed
 		1370, 1985, // logs conflict among compacted entries
+		1116, 1249, // a learner is about to become a voter in a partition
 	} {
 		CheckRun(t, seed, nil)
 	}

@@ -169,7 +169,7 @@ func (m *moment) electable(s *server) bool {
 // mayLead is like electable, but includes a server that has appended its own removal. It still
 // campaigns if another server counts it and needs its log.
 func (m *moment) mayLead(s *server) bool {
-	return m.electable(s) || m.hasQuorum(s) && !s.counts(s) &&
+	return m.electable(s) || m.hasQuorum(s) && !s.counts(s) && s.ConfigIndex > s.Commit &&
 		m.some(func(peer *server) bool { return peer.running && peer.counts(s) && s.ahead(peer) })
 }
 
