@@ -45,6 +45,7 @@ export class SourceView extends RunView {
 	get open() { return "source" in root.dataset; }
 
 	set open(open) {
+		if (open) openLayer(this, () => this.toggle());
 		root.toggleAttribute("data-source", open);
 		this.intent("refresh");
 	}
@@ -52,7 +53,6 @@ export class SourceView extends RunView {
 	/** toggle opens or closes the view, and moves the focus accordingly. */
 	toggle() {
 		this.open = !this.open;
-		openLayer(this, () => this.toggle());
 		if (this.open) this.focusLines();
 		else /** @type {HTMLElement} */ (document.querySelector("#stage")).focus();
 	}
