@@ -42,7 +42,7 @@ function topmost() {
 /** watchEscape must be called once. @param {() => void} otherwise is called if no layer is open */
 export function watchEscape(otherwise) {
 	// Some panels stop the propagation of keys, so listen in the capture phase.
-	addEventListener("keydown", e => {
+	window.addEventListener("keydown", e => {
 		if (e.key !== "Escape" || e.isComposing) return;
 		e.preventDefault(); // or the browser would close a second layer
 		if (e.repeat) return;

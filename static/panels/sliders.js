@@ -19,29 +19,29 @@ function movedSideways(down, now) {
  */
 export function guardRangeInputs() {
 	/** @type {{down: PointerEvent, input: HTMLInputElement, kept: string, wanted: string} | null} */ let touch = null;
-	addEventListener("pointerdown", down => {
+	window.addEventListener("pointerdown", down => {
 		const input = /** @type {HTMLInputElement} */ (down.target), { type, value } = input;
 		touch = down.pointerType === "touch" && type === "range" ? { down, input, kept: value, wanted: value } : null;
 	}, true);
 	for (const kind of CHANGES) {
-		addEventListener(kind, e => {
+		window.addEventListener(kind, e => {
 			if (e.target !== touch?.input || !e.isTrusted) return;
 			e.stopPropagation();
 			if (kind === "input") touch.wanted = touch.input.value;
 			touch.input.value = touch.kept;
 		}, true);
 	}
-	addEventListener("pointermove", e => {
-		if (touch?.down.pointerId === e.pointerId && movedSideways(touch.down, e)) touch = null;
+	window.addEventListener("pointermove", e => {
+		if (touch && touch.down.pointerId === e.pointerId && movedSideways(touch.down, e)) touch = null;
 	}, true);
-	addEventListener("pointerup", e => {
+	window.addEventListener("pointerup", e => {
 		if (!touch || !isTap(touch.down, e) || touch.wanted === touch.kept) return;
 		touch.input.value = touch.kept = touch.wanted;
 		for (const kind of CHANGES) touch.input.dispatchEvent(new Event(kind, { bubbles: true }));
 	}, true);
 	// The browser reports its last change after the listeners of these events have run.
 	for (const kind of ["touchend", "touchcancel"]) {
-		addEventListener(kind, () => {
+		window.addEventListener(kind, () => {
 			const ended = touch;
 			setTimeout(() => { if (touch === ended) touch = null; });
 		}, true);
