@@ -5,8 +5,10 @@ package playback
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -86,9 +88,14 @@ func Verify(p *player.Player, since raft.Time, claims []string) error {
 }
 
 // StillView completes v with what the stage knows at the player's position, for still.Paper.
+// It leaves out the receipts of membership changes and transfers, because the picture's caption
+// explains those and the servers need the room.
 func StillView(p *player.Player, v still.View) still.View {
-	v.Header, v.Bodies, v.Receipts = p.Header(), p.Bodies(), p.Receipts(nil)
-	v.Assessment = new(assessment.Assessor).Assess(p.Input(nil))
+	in := p.Input(nil)
+	in.Receipts = slices.DeleteFunc(in.Receipts,
+		func(r receipts.Receipt) bool { return r.IsAdmin() })
+	v.Header, v.Bodies, v.Receipts = p.Header(), p.Bodies(), in.Receipts
+	v.Assessment = new(assessment.Assessor).Assess(in)
 	v.Past = &scene.Past{}
 	v.Past.Follow(p.Line(), p.Ordinal())
 	return v
