@@ -88,7 +88,7 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 		{name: "a new voter that is cut off",
 			script:   elected + "change vote S4; cut S4 > S1; run 2s",
 			receipt:  adding + catchUp,
-			headline: catchUp + " The messages of S4 do not reach S1.",
+			headline: catchUp + " The messages of S1 reach S4, but the replies do not get back.",
 			rows: []string{"You get no answer in time: the outcome of your request “S4 as voter” " +
 				"is unknown; your request is sent again (26 times)"}},
 		{name: "a joint configuration without a majority",

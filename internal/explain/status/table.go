@@ -7,7 +7,6 @@ package status
 var Kinds = []*Kind{
 	// table_admin.go
 	AwaitsCatchUp,
-	CatchUpBlocked,
 	AwaitsElection,
 	AwaitsConfiguration,
 	// table_cluster.go

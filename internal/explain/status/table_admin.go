@@ -33,27 +33,11 @@ func Wish(op, key, value string) string {
 
 func awaited(c on) Statement { return Statement{Peer: c.r.Peer} }
 
-// blockedLink returns the direction in which messages between a leader and the server that must
-// catch up with it are lost. It returns the zero Statement if there is none.
-func blockedLink(c on) Statement {
-	switch peer := c.a.Server(c.r.Peer); {
-	case !c.waits(assessment.ForCatchUp) || peer == nil:
-	case !c.a.Delivers(c.s, peer):
-		return Statement{Server: c.s.ID, Peer: peer.ID}
-	case !c.a.Delivers(peer, c.s):
-		return Statement{Server: peer.ID, Peer: c.s.ID}
-	}
-	return Statement{}
-}
-
 // What a change or a transfer is waiting for. The visitor's card shows the short wording.
 var (
 	AwaitsCatchUp = &Kind{name: "wait.catchUp", about: OfRequest, args: awaited,
 		long: "{server} waits for {peer} to catch up with its log.", short: "needs the log",
 		holds: func(c on) bool { return c.waits(assessment.ForCatchUp) }}
-	CatchUpBlocked = &Kind{name: "wait.catchUpBlocked", about: OfRequest, args: blockedLink,
-		long:  "The messages of {server} do not reach {peer}.",
-		holds: func(c on) bool { return blockedLink(c).Server != 0 }}
 	AwaitsElection = &Kind{name: "wait.election", about: OfRequest, section: "thesis 3.10",
 		long:  "{server} has told {peer} to start an election, and waits for the result.",
 		short: "needs votes", args: awaited,
@@ -72,9 +56,12 @@ var (
 
 // awaitedPeer names the fault of the server that a change or a transfer is waiting for, if any.
 func (b *builder) awaitedPeer(r *assessment.Request) {
-	peer := b.a.Server(r.Peer)
-	if !b.first(of(peer), Stopped) && !b.first(Subject{Request: r}, CatchUpBlocked) &&
-		peer != nil && peer.Disk.Blocks() {
+	leader, peer := b.a.Server(r.Server), b.a.Server(r.Peer)
+	switch {
+	case peer == nil, b.first(of(peer), Stopped):
+	case r.Wait == assessment.ForCatchUp && !b.a.Linked(leader, peer):
+		b.add(describe(b.a, leader, []assessment.Fault{b.a.FaultBetween(leader, peer)})[0])
+	case peer.Disk.Blocks():
 		b.first(of(peer), DiskFault)
 	}
 }

@@ -242,10 +242,6 @@ var requestChecks = checks{
 	status.AwaitsCatchUp: of(func(c claim, r request) bool {
 		return c.waiting(r) && r.heldBy(c.s) && catchesUp(c.s, c.peer, c.Op)
 	}),
-	status.CatchUpBlocked: of(func(c claim, r request) bool {
-		return c.waiting(r) && !c.delivers(c.s, c.peer) &&
-			(catchesUp(c.s, c.peer, c.Op) || catchesUp(c.peer, c.s, c.Op))
-	}),
 	status.AwaitsElection: of(func(c claim, r request) bool {
 		return c.waiting(r) && r.heldBy(c.s) && c.s.Transfer == c.Peer &&
 			c.s.core.FieldByName("transfer").FieldByName("sent").Bool()
