@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
@@ -140,6 +141,7 @@ func (c *Cluster) administer(ctx context.Context, cmd trace.Command) error {
 	if err != nil {
 		return err
 	}
+	var send func() error
 	what, at := "", s.urls[s.leader]
 	switch g := &cmd.Change; {
 	case cmd.Kind == trace.CommandTransfer:
@@ -148,24 +150,28 @@ func (c *Cluster) administer(ctx context.Context, cmd trace.Command) error {
 			to = s.transferTarget()
 		}
 		what = "make " + s.name(to) + " the leader"
-		err = c.moveLeader(ctx, at, to)
+		send = func() error { return c.moveLeader(ctx, at, to) }
 	case cmd.Kind != trace.CommandChange || len(g.Vote)+len(g.Learn)+len(g.Remove) != 1:
 		return errors.New("an etcd cluster takes only changes of its leader and of one member")
 	case len(g.Remove) == 1:
 		id := s.nodes[g.Remove[0]]
 		what = "remove " + s.name(id)
-		err = c.etcd.Remove(ctx, at, id)
+		send = func() error { return c.etcd.Remove(ctx, at, id) }
 	case len(g.Vote) == 1:
 		id := s.nodes[g.Vote[0]]
 		what = "give " + s.name(id) + " a vote"
-		err = c.etcd.Promote(ctx, at, id)
+		send = func() error { return c.etcd.Promote(ctx, at, id) }
 	case cmd.Value == "":
 		return errors.New("a new member needs the URL at which the others reach it")
 	default:
 		what = "add a member at " + cmd.Value
-		err = c.etcd.AddLearner(ctx, at, cmd.Value)
+		send = func() error { return c.etcd.AddLearner(ctx, at, cmd.Value) }
 	}
-	switch {
+	request := trace.Invoked{Op: "transfer", Key: cmd.Node.String()}
+	if cmd.Kind == trace.CommandChange {
+		request = trace.Invoked{Op: "change", Value: host.ChangeText(&cmd.Change)}
+	}
+	switch err = c.withReceipt(s, at, request, send); {
 	case err == nil:
 		c.printf("the page asked to %s: done", what)
 	case etcd.OutcomeUnknown(err):

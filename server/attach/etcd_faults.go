@@ -116,17 +116,23 @@ func (c *Cluster) request(ctx context.Context, cmd *trace.Command) error {
 	return nil
 }
 
-// put writes a key through the member with the given URL. It publishes the request and its result,
-// from which the web UI builds a receipt.
+// put writes a key through the member with the given URL.
 func (c *Cluster) put(ctx context.Context, s *clusterInfo, at string, cmd *trace.Command) error {
-	request := trace.Invoked{Op: "put", Key: cmd.Key, Value: cmd.Value}
+	return c.withReceipt(s, at, trace.Invoked{Op: "put", Key: cmd.Key, Value: cmd.Value},
+		func() error { return c.etcd.Put(ctx, at, cmd.Key, cmd.Value) })
+}
+
+// withReceipt calls send, which sends a request to the member with the given URL. It publishes the
+// request and its result, from which the web UI builds a receipt.
+func (c *Cluster) withReceipt(s *clusterInfo, at string, request trace.Invoked,
+	send func() error) error {
 	for node, id := range s.nodes {
 		if s.urls[id] == at {
 			request.Node = node
 		}
 	}
 	done := c.hub.TellRequest(request)
-	err := c.etcd.Put(ctx, at, cmd.Key, cmd.Value)
+	err := send()
 	switch {
 	case err == nil:
 		done(trace.Returned{Outcome: raft.OutcomeOK})
