@@ -21,11 +21,15 @@ func TestReceiptsFollowThePlaybackPosition(t *testing.T) {
 	b.act(fmt.Sprintf(`{type: "propose", key: "a", value: "1", node: %d}`, leader%3+1))
 	b.hearsReceipts("Dein Schreibzugriff a = 1 wartet auf Antwort.")
 	seek(2_000_000) // the background clients write all the while
-	b.hearsReceipts("Dein Schreibzugriff a = 1 ist bestätigt.")
+	b.hearsReceipts(fmt.Sprintf("Dein Schreibzugriff a = 1 ist bestätigt. "+
+		"Die Antwort kam von S%d, nicht von S%d.", leader, leader%3+1))
 	got := eval[string](b, `raftarium.state().receipts.map(r => [r.op, r.key, r.value, r.status, r.attempts]).join()`)
 	if want := "put,a,1,confirmed,2"; got != want {
 		t.Errorf("the API lists %s, want %s", got, want)
 	}
+	b.act(`{type: "transfer"}`)
+	b.waitFor("the transfer has a receipt", `document.querySelectorAll("#receipts p").length === 2`)
+	b.is("the API lists only writes and reads", `raftarium.state().receipts.length === 1`)
 	seek(12_000)
 	b.hearsReceipts("Dein Schreibzugriff a = 1 wartet auf Antwort.")
 	b.shot("receipts-redirect")
