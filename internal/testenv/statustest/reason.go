@@ -63,6 +63,8 @@ func (r reason) checkFaults() error {
 	switch {
 	case r.says(status.NoMessageArrives):
 		return nil // its own check is that no link delivers anything
+	case r.says(status.AwaitsCatchUp, status.AwaitsElection):
+		return r.checkAwaited(named)
 	case r.question == status.AskLeader && r.stalled():
 		return r.checkBlame(named, nil)
 	case !slices.ContainsFunc(named, func(f fault) bool { return !f.mentioned }):
@@ -83,6 +85,21 @@ func (r reason) checkFaults() error {
 	return errors.New("it names faults, although they leave a majority")
 }
 
+// checkAwaited checks the faults that are named for a change or a transfer which waits for one
+// server. One fault of that server, or of its link to the leader, is enough to keep it waiting.
+func (r reason) checkAwaited(named faults) error {
+	wait := r.statements[slices.IndexFunc(r.statements, func(s status.Statement) bool {
+		return s.Kind == status.AwaitsCatchUp || s.Kind == status.AwaitsElection
+	})]
+	for i, f := range named {
+		if i > 0 || !slices.Equal(f.servers, []raft.NodeID{wait.Peer}) ||
+			len(f.peers) > 0 && !slices.Equal(f.peers, []raft.NodeID{wait.Server}) {
+			return fmt.Errorf("the fault of %v is not needed", f.servers)
+		}
+	}
+	return nil
+}
+
 // workingLeader reports whether a server leads, and gets replies from a majority.
 func (m *moment) workingLeader(s *server) bool { return s.leads() && m.hasQuorum(s) }
 
@@ -92,7 +109,7 @@ func (r reason) blamedLeader() *server {
 		switch l := r.server(s.Server); s.Kind {
 		case status.ReachesTooFew, status.CannotCommit, status.WithoutMajority, status.Leads,
 			status.EntryPending, status.EntryUndecided, status.CommittedElsewhere, status.Appended,
-			status.AwaitsRound, status.AwaitsOwnTerm, status.Received:
+			status.AwaitsRound, status.AwaitsOwnTerm, status.AwaitsConfiguration, status.Received:
 			if l.leads() && !r.keepsMajority(l, r.allFaults()) {
 				return l
 			}
