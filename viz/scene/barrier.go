@@ -176,8 +176,8 @@ func (b *pen) overshoots(c *course, r rect) bool {
 		return true
 	}
 	// The line may curve, and has gaps where it is not drawn.
-	reach := r.toEdge(c.dx, c.dy)
-	for _, q := range [...]Point{{r.x, r.y}, {r.x + reach*c.dx, r.y + reach*c.dy}} {
+	for _, q := range [...]Point{{r.left(), r.top()}, {r.right(), r.top()}, {r.left(), r.bottom()},
+		{r.right(), r.bottom()}} {
 		if _, _, crosses := (segment{Point{c.x, c.y}, q}).firstCrossing(b.p.rifts); crosses {
 			return true
 		}

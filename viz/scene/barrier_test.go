@@ -59,8 +59,8 @@ func TestAWriteMovesContinuouslyUpToACut(t *testing.T) {
 
 func TestAMessageThatEscapesACutIsDrawnBeyondIt(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
-		// The write is sent after 8 ms, and takes another 8 ms.
-		p := script(t, 5, "campaign S1\nrun 100ms\npropose x=5 at S1\nrun 13ms\npartition S4\nrun 9ms\n", layout)
+		// The write has covered 5 of its 8 ms when S4 is cut off.
+		p := script(t, 5, "campaign S1\nrun 100ms\npropose x=5 at S1\nrun 13ms\npartition S4 | S1 S2 S3 S5\nrun 9ms\n", layout)
 		id := writeToS4(p).Msg
 		p.until("S4 is cut off", func() bool { return p.state.Link(5, 4).Cut })
 		beyond := scene.BeyondCuts(p.draw(), &p.state)

@@ -31,10 +31,10 @@ func pointsOf(p *Picture, t Target, c *course) (points []Point) {
 		reach := max(r.toEdge(c.dx, c.dy)-2*p.lay.k, 0)
 		points = append(points, Point{r.x, r.y}, Point{r.x + reach*c.dx, r.y + reach*c.dy})
 	}
-	isPill := false
+	pillY := float32(-1)
 	for _, m := range p.pills {
 		if m.target == t {
-			isPill = true
+			pillY = m.area.y
 			addFront(m.area)
 		}
 	}
@@ -42,7 +42,7 @@ func pointsOf(p *Picture, t Target, c *course) (points []Point) {
 	for _, s := range p.Shapes {
 		switch own := s.Spot >= 0 && p.Spots[s.Spot].Target == t; {
 		case s.Color.A == 0:
-		case isPill && s.Kind == Line && s.Spot < 0 && s.X2 == endX && s.Y2 == endY && !s.Fade:
+		case s.Kind == Line && s.Y == pillY && s.Spot < 0 && s.X2 == endX && s.Y2 == endY && !s.Fade:
 			points = append(points, Point{endX, endY})
 		case own && s.Kind == Box:
 			addFront(rect{s.X, s.Y, s.X2, s.Y2})

@@ -213,8 +213,8 @@ func (b *pen) cutAt(from, to int) float32 {
 
 // drawOneWay draws arrows that end at the line of a partition that blocks only one direction.
 func (b *pen) drawOneWay(pts []Point) {
-	p, k := b.p, b.k
-	for _, part := range [...]float32{0.38, 0.62} {
+	p, k, drawn := b.p, b.k, 0
+	for _, part := range [...]float32{0.38, 0.62, 0.5, 0.26, 0.74, 0.14, 0.86, 0.05, 0.95} {
 		at := part * float32(len(pts)-1)
 		from, to, t := pts[int(at)], pts[int(at)+1], at-float32(int(at))
 		x, y := mix(from.X, to.X, t), mix(from.Y, to.Y, t)
@@ -227,10 +227,12 @@ func (b *pen) drawOneWay(pts []Point) {
 		}
 		if l := &p.lay; l.style == lanes { // one arrow, clear of the logs
 			x = l.traffic + min((l.trafficEnd-l.traffic)/2, 7*k)
+		} else if !b.vacant(rect{x + nx*14*k, y + ny*14*k, 9 * k, 9 * k}) {
+			continue
 		}
 		b.arrow(x+nx*26*k, y+ny*26*k, x+nx*3*k, y+ny*3*k, b.t.Ink)
 		b.reserve(rect{x + nx*10*k, y + ny*10*k, 8 * k, 8 * k})
-		if p.lay.style == lanes {
+		if drawn++; drawn == 2 || p.lay.style == lanes {
 			return
 		}
 	}

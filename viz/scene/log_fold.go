@@ -43,7 +43,11 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	terms := b.termsOf(&n.Log, from, to)
 	_, solid := b.termColors(terms.bands[0])
 	// The bands of several terms already look like a stack.
-	for i := float32(0); i < 2 && terms.n == 1 && r.hw > 8*k && (wide || !partly); i++ {
+	narrowest := 8 * k
+	if b.p.lay.style == cards { // no ruler names the entries, so the last index must still fit
+		narrowest = (b.width(w.Span(to, to), theme.TextSmall, false)/2 + 3.5) * k
+	}
+	for i := float32(0); i < 2 && terms.n == 1 && r.hw > narrowest && (wide || !partly); i++ {
 		b.box(r.left()+k, r.y, 0.8*k, r.hh*(0.6+0.2*i), 0.8*k, 0, solid)
 		r.x, r.hw = r.x+1.5*k, r.hw-1.5*k
 	}

@@ -38,6 +38,9 @@ func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 	} else if p.src.hw < barWidth/2*k {
 		p.size.hw = 4 * k
 	}
+	if first, last, _ := b.payload(f); first < last {
+		p.gap += 2 * stackShift * k
+	}
 	margin := p.size.toEdge(p.link.dx, p.link.dy)
 	if cut := p.link.cut; l.style == lanes {
 		p.link, margin = course{x: p.src.x, y: p.src.y}, b.p.Places[to].box.hh+8*k
@@ -113,10 +116,10 @@ func (b *pen) drawSwing(path *cellPath, from, to int, alpha float32) {
 			b.at(r.x, r.y)
 		}
 	}
-	// The arrow must not end in a log, or on the texts of the receiver's disk and memory.
+	// The arrow must not end in a log, or on the texts of a disk or a memory.
 	for last, l := len(b.p.Points)-1, &b.p.lay; last > int(first); last-- {
 		q := rect{x: b.p.Points[last].X, y: b.p.Points[last].Y}
-		if !b.amongEntries(q) && !(l.disk.shown() && b.p.Places[to].box.touches(q)) {
+		if !b.amongEntries(q) && !(l.disk.shown() && b.p.onLane(q.grown(4*b.k))) {
 			break
 		}
 		b.p.Points = b.p.Points[:last]
