@@ -141,7 +141,10 @@ var (
 		holds: func(c on) bool { return (c.s.Leads() || c.s.Campaigns()) && c.s.Config.Joint() }}
 	CountsBoth = &Kind{name: "voters.countsBoth", about: OfServer,
 		long: "{count}", detail: "Needs both majorities", short: "Two majorities",
-		holds: func(c on) bool { return c.canvasses() && c.s.Config.Joint() },
+		holds: func(c on) bool {
+			return c.canvasses() && c.s.Config.Joint() &&
+				RuleName(c.a.Guarantees.Rule) != RuleName("union-commits")
+		},
 		args: func(c on) Statement {
 			return Statement{Entry: assessment.Entry{Index: agreedIndex(c.s)},
 				Count: c.a.Count(c.s.Config, func(v *server) bool { return Agrees(c.s, v.ID) })}

@@ -1,6 +1,8 @@
 package status
 
 import (
+	"strings"
+
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -97,8 +99,12 @@ var (
 		long:  "{server} has no vote.",
 		holds: func(c on) bool { return c.hindered(assessment.NotAVoter) }}
 	LogIsBehind = &Kind{name: "win.logBehind", about: OfServer, section: "5.4.1",
-		long:  "{servers} {has a newer log|have newer logs} than {server}.",
-		holds: func(c on) bool { return c.hindered(assessment.LogBehind) },
+		long: "{servers} {has a newer log|have newer logs} than {server}.",
+		holds: func(c on) bool {
+			// The bugs with this prefix change how voters compare logs.
+			return c.hindered(assessment.LogBehind) &&
+				!strings.HasPrefix(c.a.Guarantees.Rule, "log-")
+		},
 		args: func(c on) Statement {
 			return Statement{Servers: c.a.Select(func(voter *server) bool {
 				return c.s.Counts(voter.ID) && c.a.Reaches(c.s, voter) && voter.Ahead(c.s)
