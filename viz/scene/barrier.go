@@ -49,18 +49,12 @@ func (b *pen) cutEffectOn(f *trace.Flight, from, to int) cutEffect {
 	return pastCut
 }
 
-// courseOf returns the path of a message between two places, with the cut that is on it.
-func (b *pen) courseOf(f *trace.Flight, from, to int) course {
-	return b.courseWith(b.cutEffectOn(f, from, to), from, to)
-}
-
-// courseWith returns the path between two places for a message on which a cut has an effect.
-func (b *pen) courseWith(effect cutEffect, from, to int) (c course) {
-	if c = b.course(from, to); effect != notCut {
-		c.cut = b.barrierOn(&c, from, to)
+// addCut records on the course between two places where a cut has an effect on a message.
+func (b *pen) addCut(c *course, effect cutEffect, from, to int) {
+	if effect != notCut {
+		c.cut = b.barrierOn(c, from, to)
 		c.cut.effect = effect
 	}
-	return c
 }
 
 // barrierOn returns where the course between two places meets the cut of their link.

@@ -11,7 +11,7 @@ type course struct {
 
 	corners [5]Point // in the order of going; none while the first two are one
 
-	cut barrier // set by courseOf
+	cut barrier // set by addCut
 }
 
 // course returns the path of a message between two places.

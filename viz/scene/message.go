@@ -52,8 +52,8 @@ func (b *pen) drawIcons() {
 			b.drawAfterimage(f, from, to, g.age)
 			continue
 		}
-		c := b.courseOf(f, from, to)
-		if b.cramped(&c) {
+		c := b.course(from, to)
+		if b.addCut(&c, b.cutEffectOn(f, from, to), from, to); b.cramped(&c) {
 			continue
 		}
 		if g.fate == trace.Died {

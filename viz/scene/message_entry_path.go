@@ -23,8 +23,9 @@ type cellPath struct {
 // receive the message, and before a cut that drops it.
 func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 	l, k, receiver := &b.p.lay, b.k, b.p.node(b.s, to)
-	p := cellPath{src: b.slot(from, i), dst: b.slot(to, i), link: b.courseOf(f, from, to),
-		end: 1, gap: barrierGap * k, bounds: l.bounds()}
+	p := cellPath{src: b.slot(from, i), dst: b.slot(to, i), link: b.course(from, to), end: 1,
+		gap: barrierGap * k, bounds: l.bounds()}
+	b.addCut(&p.link, b.cutEffectOn(f, from, to), from, to)
 	if l.disk.shown() && narration.HasDisk(receiver) { // from memory to memory
 		p.src, p.dst = l.unsavedSlot(&b.p.Places[from]), l.unsavedSlot(&b.p.Places[to])
 	}

@@ -57,7 +57,8 @@ func (b *pen) pillArea(text string, size float32) rect {
 
 // pillCourse returns the path of a pill. It ends at a cut that stops the message.
 func (b *pen) pillCourse(p *pill) course {
-	c := b.courseWith(p.cut, p.from, p.to)
+	c := b.course(p.from, p.to)
+	b.addCut(&c, p.cut, p.from, p.to)
 	if p.cut == stoppedByCut && c.pieces() == 1 {
 		c.length = max(c.length*c.cut.part-barrierGap*b.k, 1)
 	}
