@@ -27,7 +27,7 @@ func TestReceiptsFollowThePlaybackPosition(t *testing.T) {
 	if want := "put,a,1,confirmed,2"; got != want {
 		t.Errorf("the API lists %s, want %s", got, want)
 	}
-	b.act(`{type: "transfer"}`)
+	b.act(`{type: "transfer", node: 0}`)
 	b.waitFor("the transfer has a receipt", `document.querySelectorAll("#receipts p").length === 2`)
 	b.is("the API lists only writes and reads", `raftarium.state().receipts.length === 1`)
 	seek(12_000)
