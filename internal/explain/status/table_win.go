@@ -1,8 +1,6 @@
 package status
 
 import (
-	"strings"
-
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -101,9 +99,11 @@ var (
 	LogIsBehind = &Kind{name: "win.logBehind", about: OfServer, section: "5.4.1",
 		long: "{servers} {has a newer log|have newer logs} than {server}.",
 		holds: func(c on) bool {
-			// The bugs with this prefix change how voters compare logs.
-			return c.hindered(assessment.LogBehind) &&
-				!strings.HasPrefix(c.a.Guarantees.Rule, "log-")
+			switch c.a.Guarantees.Rule {
+			case "log-not-compared", "log-compared-by-length", "log-compared-by-term-alone":
+				return false // voters do not compare logs as Raft does
+			}
+			return c.hindered(assessment.LogBehind)
 		},
 		args: func(c on) Statement {
 			return Statement{Servers: c.a.Select(func(voter *server) bool {
