@@ -35,6 +35,7 @@ var freeTexts = map[string][]string{
 	"setting.votesLost":  {"2.5"},
 	"setting.loss":       {"2.5"},
 	"tolerance.more":     {"one more failure", "at least one more failure", "2 more failures"},
+	"tolerance.cuts":     {"no more failures", "one more failure", "at least one more failure", "2 more failures"},
 	"tolerance.reported": {"one more failure", "at least one more failure", "2 more failures"},
 	"service.outage":     {"s", "min"},
 	"outage.one":         {"", "at least "},

@@ -53,6 +53,21 @@ func (a *Assessment) Blame(leader *Server) []Fault {
 	return nil
 }
 
+// CutsAlsoStall reports whether cuts would still stall the cluster if every server were running,
+// except those that are gone for good.
+func (a *Assessment) CutsAlsoStall() bool {
+	if !a.Stalled() || !a.Partitioned() {
+		return false
+	}
+	f := a.allFaults(nil)
+	for i := range a.Servers {
+		f.servers[i] = a.Servers[i].Liveness == Gone
+	}
+	stalled := f.stop(nil)
+	f.links = nil
+	return stalled && !f.stop(nil)
+}
+
 // allFaults returns the faults that can affect a leader or, for nil, an election.
 func (a *Assessment) allFaults(leader *Server) *faultSet {
 	f := &faultSet{a, a.Leader, make([]bool, len(a.Servers)), slices.Clone(a.blocked)}

@@ -137,6 +137,8 @@ func (a *Assessment) assessElections() {
 		case !s.Runs():
 			if s.Liveness != LivenessUnknown {
 				s.Obstacle = NotRunning
+			} else if !s.Member() {
+				s.Obstacle = NotAVoter
 			}
 		case previous != nil &&
 			a.alike(s, previous): // this saves most of the work in large clusters

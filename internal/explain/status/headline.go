@@ -122,9 +122,10 @@ func (a *Answer) blameHolds(now *assessment.Assessment) bool {
 	}
 	b := builder{a: now, Answer: Answer{Title: a.Title, Facts: slices.Clone(a.Facts[:first])}}
 	b.blame(now.Server(a.blamedFor))
-	end := len(b.Facts)
-	return first < end && end <= len(a.Facts) && (end == len(a.Facts) || !a.Facts[end].Blamed) &&
-		slices.Equal(b.Facts[first:], a.Facts[first:end])
+	blamed := func(facts []Statement) []Statement {
+		return slices.DeleteFunc(slices.Clone(facts), func(s Statement) bool { return !s.Blamed })
+	}
+	return slices.Equal(blamed(b.Facts), blamed(a.Facts))
 }
 
 // cluster describes the leader, or says why there is none.
@@ -203,6 +204,7 @@ func (b *builder) blame(leader *assessment.Server) {
 		fault.Blamed = true
 		b.add(fault)
 	}
+	b.first(cluster, CutsToo)
 }
 
 // stranded says why a leader has no majority.
@@ -233,6 +235,9 @@ func (b *builder) leader(l *assessment.Server) {
 	}
 	b.first(cluster, TimeoutTooShort, RangeTooNarrow, Lossy)
 	b.each(1, NeedsSnapshot)
+	if !b.has(DisruptedByRemoved) {
+		b.each(1, MissedRemoval)
+	}
 	if len(b.Facts) == 0 && b.Title.Kind == Leads { // these begin with "It"
 		b.all(of(l), WonWith, CommitsWith, CommitsAlone)
 	}

@@ -66,6 +66,7 @@ var Kinds = []*Kind{
 	CutOff,
 	RepliesCut,
 	MessagesCut,
+	CutsToo,
 	// table_harm.go
 	SavesFirst,
 	VotedEarly,
@@ -204,6 +205,7 @@ var Kinds = []*Kind{
 	VotedFor,
 	Lags,
 	OtherVoters,
+	MissedRemoval,
 	UnawareVoter,
 	SideCommits,
 	SideHasMajority,
@@ -224,6 +226,7 @@ var Kinds = []*Kind{
 	WorksAgain,
 	TooFewLeft,
 	Survives,
+	SurvivesFewer,
 	SurvivesReportedly,
 	SurvivesNone,
 	MustNotFail,
@@ -283,6 +286,7 @@ var Kinds = []*Kind{
 	// table_win.go
 	CanWin,
 	CanWinLater,
+	MeetsCondition,
 	HearLeader,
 	CannotWin,
 	WinUnknown,

@@ -141,6 +141,9 @@ var (
 		args: func(c on) Statement {
 			return Statement{Servers: assessment.ListOf(c.s.Config.Voters)}
 		}}
+	MissedRemoval = &Kind{name: "server.missedRemoval", about: OfServer, section: "6",
+		long:  "{server} was removed but does not know it, so it still counts the old voters.",
+		holds: func(c on) bool { return c.s.RemovedButRuns() && c.s.Counts(c.s.ID) }}
 	UnawareVoter = &Kind{name: "server.unawareVoter", about: OfServer,
 		long: "Does not know that it is a voter", detail: "So it refuses to vote",
 		short: "Refuses to vote",

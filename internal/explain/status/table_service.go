@@ -143,6 +143,8 @@ func tolerance(c on) Statement {
 		s.Text = "at least one more failure"
 	} else if t.More == 1 {
 		s.Text = "one more failure"
+	} else if t.More == 0 {
+		s.Text = "no more failures"
 	}
 	return s
 }
@@ -152,8 +154,17 @@ var (
 	Survives = &Kind{name: "tolerance.more", args: tolerance, predicts: true,
 		long: "The cluster can survive {text}: {shareOf} are connected, and {needed}.",
 		holds: func(c on) bool {
-			return !c.a.Source.Partial &&
-				c.tolerates(func(t assessment.Tolerance) bool { return t.More > 0 })
+			return !c.a.Source.Partial && c.tolerates(func(t assessment.Tolerance) bool {
+				return t.More > 0 && t.More == t.Connected.Spare()
+			})
+		}}
+	// With cuts, the best connected voter can reach more voters than those that would remain.
+	SurvivesFewer = &Kind{name: "tolerance.cuts", args: tolerance, predicts: true,
+		long: "Some links are cut, so the cluster can survive {text}.",
+		holds: func(c on) bool {
+			return !c.a.Source.Partial && c.tolerates(func(t assessment.Tolerance) bool {
+				return t.More >= 0 && t.More < t.Connected.Spare() && len(t.Critical) != 1
+			})
 		}}
 	// The leader of an idle etcd does not notice that a follower hangs.
 	SurvivesReportedly = &Kind{name: "tolerance.reported", args: tolerance, predicts: true,

@@ -67,6 +67,10 @@ var (
 		detail: "With pre-vote or leases, a voter that hears from a leader refuses other " +
 			"candidates.",
 		holds: func(c on) bool { return c.electable() && c.resisted() }}
+	// MeetsCondition stands in for the two kinds above when nothing may be predicted.
+	MeetsCondition = &Kind{name: "win.meetsCondition", about: OfServer, section: "5.4.1",
+		title: "{server} reaches a majority whose logs are not newer",
+		holds: func(c on) bool { return c.electable() && !c.a.Guarantees.Hold() }}
 	HearLeader = &Kind{name: "win.hearLeader", about: OfServer, section: "5.2", args: listeners,
 		long:  "{servers} still {hears|hear} from the leader {peer}.",
 		holds: func(c on) bool { return c.heardLeader() != nil && listeners(c).Servers.Len > 0 }}
@@ -79,7 +83,7 @@ var (
 			if c.hindered(assessment.NotRunning) || c.s.Majority == assessment.No || c.a.Stalled() {
 				return false
 			}
-			return !c.a.Guarantees.Hold() || !c.electable() && c.a.MayWin(c.s)
+			return !c.electable() && (!c.a.Guarantees.Hold() || c.a.MayWin(c.s))
 		}}
 	AwaitsTimeout = &Kind{name: "win.awaitsTimeout", about: OfServer, section: "5.2",
 		long: "It starts an election only if it does not hear from the leader {peer} before its " +

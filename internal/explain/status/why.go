@@ -185,9 +185,12 @@ func (b *builder) win(s *assessment.Server) {
 		}
 		b.first(subject, AwaitsTimeout)
 		b.first(cluster, Lossy)
+	case b.title(subject, MeetsCondition):
+		b.first(subject, HearLeader)
 	case s.Obstacle == assessment.NoObstacle && b.explained(cluster, NoElectionFinishes,
 		TimeoutTooShort):
 	case b.title(subject, CannotWin, WinUnknown):
+		b.first(subject, MissedRemoval, OtherVoters)
 		b.first(subject, Stopped, HasNoVote, ReachesTooFew, LogIsBehind, VotesInDoubt)
 		if s.Obstacle == assessment.NoObstacle && !b.a.DisksAllowElection(s) {
 			b.each(maxNames, DiskFault)

@@ -158,6 +158,12 @@ var clusterChecks = checks{
 			return s.counts(s) && c.hasQuorum(s)
 		})
 	},
+	status.CutsToo: func(c claim) bool {
+		kept := slices.DeleteFunc(c.allFaults(), func(f fault) bool {
+			return f.peers == nil && !c.server(f.servers[0]).gone
+		})
+		return !kept.onlyServers() && (c.votersDiffer() || c.stalledBy(kept))
+	},
 	status.NeedsVotes: func(c claim) bool {
 		return c.lawful() && c.countedByAny((*server).runs)
 	},
@@ -251,7 +257,10 @@ var serviceChecks = checks{
 		return c.blocked() && c.countedByAny((*server).canRun) && !c.majority()
 	},
 
-	status.Survives:     func(c claim) bool { return c.lawful() && c.Number > 0 && c.tolerates() },
+	status.Survives: func(c claim) bool { return c.lawful() && c.Number > 0 && c.tolerates() },
+	status.SurvivesFewer: func(c claim) bool {
+		return c.lawful() && c.tolerates() && !c.allFaults().onlyServers()
+	},
 	status.SurvivesNone: func(c claim) bool { return c.lawful() && c.Number == 0 && c.tolerates() },
 	status.MustNotFail: func(c claim) bool {
 		id := c.Servers.IDs()[0]

@@ -110,6 +110,9 @@ var serverChecks = checks{
 			(c.Number == 0 || !nextKnown || c.s.mayLack(last+1, next)))
 	},
 	status.OtherVoters: func(c claim) bool { return c.listsVoters(everyone) },
+	status.MissedRemoval: func(c claim) bool {
+		return c.s.running && c.s.counts(c.s) && !c.memberFor(c.s, everyone)
+	},
 	status.UnawareVoter: func(c claim) bool {
 		return !c.s.counts(c.s) && c.some(func(s *server) bool {
 			return s.counts(c.s) && c.refused(s, raft.WhyNotVoter)(c.s)
@@ -268,7 +271,8 @@ var electionChecks = checks{
 	status.CanWin: func(c claim) bool {
 		return c.canWin() && (!c.settings().PreVote || !c.some(c.hearsLeader))
 	},
-	status.CanWinLater: func(c claim) bool { return c.canWin() && c.some(c.hearsLeader) },
+	status.CanWinLater:    func(c claim) bool { return c.canWin() && c.some(c.hearsLeader) },
+	status.MeetsCondition: func(c claim) bool { return !c.lawful() && c.electable(c.s) },
 	status.HearLeader: func(c claim) bool {
 		return c.lists(func(s *server) bool { return c.hearsLeader(s) && s.Leader == c.Peer })
 	},
