@@ -39,6 +39,7 @@ func (b *Book) followAttempts(k uint64, ev *trace.Event, log *receipts.Log) {
 			return
 		}
 		b.retract(k)
+		body = r.Result(body)
 		row := Row{K: k, At: ev.At, Icon: "client", Text: resultText(r, &body)}
 		switch {
 		case row.Text == "", r.Status == receipts.Waiting && b.failureRow(r) != nil:
@@ -48,7 +49,6 @@ func (b *Book) followAttempts(k uint64, ev *trace.Event, log *receipts.Log) {
 		case body.Outcome == raft.OutcomeOK && r.IsWrite():
 			row.Icon, row.Term, row.First, row.Last = "commit", r.Term, r.Index, r.Index
 		}
-		b.links = b.links[:0]
 		b.add(row)
 	}
 }

@@ -65,6 +65,9 @@ func (b *Book) Attribute(k uint64, ev *trace.Event, after *trace.State, log *rec
 		if d, ok := ev.Body.(trace.Decided); ok && !log.Empty() && len(after.Broken) == 0 {
 			row.Text += ownership(&d.Note, after.Node(ev.ID.Node), log)
 		}
+		if row.Icon == "leader" && log.ConfirmedBy(k) != nil {
+			row.Text += " (your transfer)"
+		}
 	}
 	b.followAttempts(k, ev, log)
 }

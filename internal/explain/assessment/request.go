@@ -171,7 +171,7 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 			known = &s.Requests[i]
 		}
 	}
-	if known != nil && receipt.Open() && known.Outcome == raft.OutcomeOK {
+	if known != nil && outcome == 0 && known.Outcome == raft.OutcomeOK {
 		outcome = known.Outcome
 	} else if known != nil {
 		r.Server = known.Node // a live follower forwards a request to its leader

@@ -23,7 +23,10 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 			l.received(k, ev, &b, s)
 		}
 	case trace.Answered:
-		l.update(k, b.Request, func(r *Receipt) { r.answered(ev.At, &b) })
+		l.update(k, b.Request, func(r *Receipt) {
+			r.answered(ev.At, &b)
+			r.checkTransfer(&b, s)
+		})
 		l.updateWork(k, ev.ID.Node, func(r *Receipt) {
 			if r.Work.request == b.Request {
 				r.Work = Work{}
@@ -31,6 +34,7 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 		})
 	case trace.Returned:
 		l.update(k, b.Request, func(r *Receipt) {
+			b = r.Result(b)
 			r.returned(ev.At, &b)
 			if r.Client == 0 {
 				r.AnsweredBy = r.liveAnswerer(s)
@@ -48,6 +52,10 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 		if l.rounds {
 			l.sent(ev, &b.Message)
 		}
+		if _, ok := b.Message.Body.(*raft.TimeoutNow); ok { // etcd's engine has no note for it
+			note := raft.Note{Kind: raft.NoteTransferSent, Peer: b.Message.To}
+			l.updateWork(k, ev.ID.Node, func(r *Receipt) { r.transferDecided(&note) })
+		}
 	case trace.Delivered:
 		if l.arrival = (arrival{b.Msg.Node, ev.ID.Node, ev.At}); l.rounds {
 			l.delivered(k, ev, b.Msg)
@@ -60,6 +68,8 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 			l.readDecided(k, ev, note, s)
 		case note.Kind == raft.NoteTransferBegun || note.Kind == raft.NoteTransferSent:
 			l.updateWork(k, ev.ID.Node, func(r *Receipt) { r.transferDecided(note) })
+		case note.Kind == raft.NoteBecameLeader:
+			l.elected(k, ev.ID.Node, note.Term)
 		}
 		l.findLosses(k, s)
 	case trace.Started, trace.Crashed, trace.Violation:

@@ -61,6 +61,8 @@ type Receipt struct {
 	Asked, AnsweredBy raft.NodeID
 	Work              Work
 
+	handover handover
+
 	copies    [maxCopies]Copy
 	copyCount int
 

@@ -96,7 +96,8 @@ func copiesOf(key, value string, s *server, upTo raft.Index) (n int) {
 var (
 	isWaiting   = of(func(c claim, r request) bool { return c.waiting(r) })
 	isConfirmed = of(func(c claim, r request) bool {
-		return r.succeeded() && (r.administers() || c.kept(r))
+		return r.succeeded() && (c.Op == "transfer" || c.Op == "change" && r.last().tookEffect() ||
+			!r.administers() && c.kept(r))
 	})
 	isLost     = of(func(c claim, r request) bool { return c.lost(r) })
 	isOutdated = of(func(c claim, r request) bool { return c.returned(r) && c.missed(r, c.Text) })

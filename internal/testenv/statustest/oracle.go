@@ -101,6 +101,7 @@ func (s stepper) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.T
 
 func (o *Oracle) observe(ev *trace.Event) {
 	o.traffic.observe(ev)
+	o.observeWork(ev)
 	if !o.Cluster.Given() {
 		return // the servers are already in the state after the last event of this step
 	}

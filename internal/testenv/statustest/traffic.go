@@ -36,17 +36,19 @@ type attempt struct {
 	answer   *trace.Answered // nil until the server has sent one that the client waits for
 	result   *trace.Returned // nil until the client has stopped waiting
 	endedAt  raft.Time
+	work
+}
+
+func (t *traffic) attemptOf(id trace.EventID) *attempt {
+	for _, a := range slices.Backward(t.attempts) {
+		if a.id == id {
+			return a
+		}
+	}
+	return &attempt{}
 }
 
 func (t *traffic) observe(ev *trace.Event) {
-	attemptOf := func(id trace.EventID) *attempt {
-		for _, a := range slices.Backward(t.attempts) {
-			if a.id == id {
-				return a
-			}
-		}
-		return &attempt{}
-	}
 	messageOf := func(id trace.EventID) *message { return cmp.Or(t.byID[id], &message{}) }
 	switch b := ev.Body.(type) {
 	case trace.Sent:
@@ -67,13 +69,13 @@ func (t *traffic) observe(ev *trace.Event) {
 	case trace.Invoked:
 		t.attempts = append(t.attempts, &attempt{Invoked: b, id: ev.ID, at: ev.At})
 	case trace.Requested:
-		attemptOf(b.Request).received = true
+		t.attemptOf(b.Request).received = true
 	case trace.Answered:
-		if attemptOf(b.Request).answered = true; b.Due > 0 {
-			attemptOf(b.Request).answer = &b
+		if t.attemptOf(b.Request).answered = true; b.Due > 0 {
+			t.attemptOf(b.Request).answer = &b
 		}
 	case trace.Returned:
-		a := attemptOf(b.Request)
+		a := t.attemptOf(b.Request)
 		a.result, a.endedAt = &b, ev.At
 	}
 }

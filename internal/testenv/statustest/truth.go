@@ -52,6 +52,7 @@ func (o *Oracle) present() *moment {
 		}
 		m.servers = append(m.servers, s)
 	}
+	m.settleTransfers()
 	o.moment = m
 	return m
 }
