@@ -133,7 +133,7 @@ func sinceText(ev *trace.Event, n *raft.Note, me *trace.NodeState) string {
 			status.Span(ev.At-me.DeadlineFrom))
 	case waits:
 		return say.Textf("its election timeout of %s has expired",
-			status.Span(ev.At-me.DeadlineFrom))
+			status.Span(me.Deadline-me.DeadlineFrom)) // a paused server notices it later
 	}
 	return n.Why.String()
 }
@@ -175,6 +175,8 @@ func followerText(n *raft.Note, me *trace.NodeState) string {
 		}
 	}
 	switch {
+	case me != nil && me.Role == raft.Learner: // etcd's engine reports this as finding a leader
+		return "becomes a voter"
 	case n.Why == raft.WhyLeaderFound && n.Peer != 0:
 		if was != "" {
 			return say.Textf("%sit follows %v, the leader of term %d", was, n.Peer, n.Term)
@@ -194,8 +196,6 @@ func followerText(n *raft.Note, me *trace.NodeState) string {
 		return say.Textf("is a follower in term %d and knows no leader yet", n.Term)
 	case was != "":
 		return was + n.Why.String()
-	case me != nil && me.Role == raft.Learner:
-		return "becomes a voter"
 	}
 	return "steps down: " + n.Why.String()
 }

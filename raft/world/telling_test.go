@@ -350,7 +350,9 @@ func TestRoleSentences(t *testing.T) {
 	}
 	waits := func(st *story) {
 		st.note(2, raft.Note{Kind: raft.NoteTermAdvanced, Term: 2})
-		st.at(4791*raft.Millisecond, 2, 1, note(raft.Note{Kind: raft.NoteDeadlineSet, Left: 9}))
+		// The server notices the timeout 213 ms late, as after a pause.
+		st.at(4578*raft.Millisecond, 2, 1, note(raft.Note{Kind: raft.NoteDeadlineSet,
+			Left: 200 * raft.Millisecond}))
 	}
 	for _, c := range []struct {
 		tell func(*story)
@@ -359,6 +361,9 @@ func TestRoleSentences(t *testing.T) {
 		{waits, telling{2, note(role(raft.NoteBecamePreCand, raft.WhyElectionTimeout, 3)),
 			"S2  asks whether the others would vote for it (pre-vote): its " +
 				"election timeout of 200 ms has expired (thesis 9.6)"}},
+		{func(st *story) { st.note(2, raft.Note{Kind: raft.NoteBecameLearner, Term: 1, Peer: 1}) },
+			telling{2, note(raft.Note{Kind: raft.NoteBecameFollower, Why: raft.WhyLeaderFound,
+				Term: 1, Peer: 1}), "S2  becomes a voter (thesis 4.2.1)"}},
 		{asks, telling{2, note(role(raft.NoteBecamePreCand, raft.WhyElectionTimeout, 2)),
 			"S2  asks again for pre-votes for term 2: it got 2 of 3 " +
 				"(thesis 9.6)"}},
