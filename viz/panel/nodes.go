@@ -62,11 +62,12 @@ func (v *Node) markNotVisible(a *assessment.Assessment, s *assessment.Server) {
 	}
 }
 
-// seen returns what the leader knows of a follower. ok is false without a current leader, and if
-// the source has not reported it. Next is 0 if only Match is known.
+// seen returns what the leader knows of a follower. ok is false without a current leader, for a
+// removed server, and if the source has not reported it. Next is 0 if only Match is known.
 func seen(h *trace.Header, a *assessment.Assessment, s *trace.State,
 	id raft.NodeID) (p trace.Progress, ok bool) {
-	if a.Leader == nil || !a.Leader.Current || a.Outdated(a.Leader) || a.Leader.ID == id {
+	if a.Leader == nil || !a.Leader.Current || a.Outdated(a.Leader) || a.Leader.ID == id ||
+		!a.Server(id).Member() {
 		return p, false
 	}
 	lead := facts.Node(s, a.Leader.ID)

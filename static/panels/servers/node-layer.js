@@ -4,7 +4,7 @@ import { element, html, pool, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { standing, unresponsive } from "../../text/format.js";
 
-const stands = n => (/andidate/.test(n.role) && n.alive ? n.caption : standing(n));
+const stands = n => (/andidate/.test(n.role) && n.alive && !n.paused && n.caption) || standing(n);
 
 const sentence = n => !n.known || unresponsive(n) ? `${n.name}: ${standing(n)}` :
 	`${n.name}: ${stands(n)}, term ${n.term}, ${n.untold ? "" : `committed up to entry ${n.commitIndex}, `}`

@@ -19,6 +19,18 @@ const told = (n, key) => (n.untold ? "?" : number(n, key));
 const named = (nodes, id) => nodes.find(o => o.id === id)?.name ?? (id ? "S" + id : "–");
 // A follower without a value is one of which the engine does not report it.
 const noProgress = n => (n.member && n.leader && n.role !== "leader" ? "?" : "–");
+/**
+ * Says how the leader replicates to a server. The leader keeps its last state for one that does not reply.
+ * @param {any} n the server
+ * @param {any} view
+ * @returns {string}
+ */
+function replication(n, view) {
+	if (!n.seen?.state) return noProgress(n);
+	const ends = [n.id, view.group.leader];
+	const cut = view.links.some(l => (l.cut || l.clog) && ends.includes(l.from) && ends.includes(l.to));
+	return !n.alive || n.paused || cut ? "unreachable" : STATES[n.seen.state] ?? n.seen.state;
+}
 // The lab and a poll see neither a server's disk nor, in most programs, that it has not voted.
 const inferred = source => source.engine === "lab" || source.looked;
 
@@ -26,7 +38,8 @@ const inferred = source => source.engine === "lab" || source.looked;
 export const VARIABLES = [
 	{ name: "Role", alwaysKnown: true, text: n => (n.notVisible && !n.known ? "not visible" : standing(n)),
 		title: n => n.notVisible ?? n.down },
-	{ name: "Follows", text: (n, nodes) => (unresponsive(n) ? "?" : n.role === "leader" ? "itself" : named(nodes, n.leader)),
+	{ name: "Follows", text: (n, nodes) => (unresponsive(n) ? "?" : n.role === "leader" ? "itself"
+		: named(nodes, n.member === false ? 0 : n.leader)),
 		hint: "The leader that it follows" },
 	{ name: "Term", text: n => number(n, "term"), of: n => n.term, term: n => n.term },
 	{ name: "Voted for", text: (n, nodes, source) => (n.notVisible || !n.votedFor && inferred(source) ? "?"
@@ -45,7 +58,7 @@ export const VARIABLES = [
 		hint: "The last entry that the leader knows it has saved" },
 	{ name: "Next index", text: n => (n.seen?.next ? grouped(n.seen.next) : noProgress(n)),
 		hint: "The next entry that the leader will send it" },
-	{ name: "Replication", text: n => (n.seen?.state ? STATES[n.seen.state] ?? n.seen.state : noProgress(n)),
+	{ name: "Replication", text: (n, nodes, source, view) => replication(n, view),
 		hint: "How the leader is replicating to it" },
 	{ name: "Clock", text: n => (n.skewMicros ? (n.skewMicros > 0 ? "+" : "−")
 		+ span(Math.abs(n.skewMicros)) : n.drift ? n.drift + " ppm" : "correct"),
@@ -188,7 +201,7 @@ class NodeTable extends Panel {
 		this.#node(cell, node, leader);
 		const [value, by] = cell.children;
 		setText(value, node.known || variable.alwaysKnown || variable.fact && node.notVisible
-			? variable.text(node, nodes, this.#view.source) : "?");
+			? variable.text(node, nodes, this.#view.source, this.#view) : "?");
 		const term = variable.term?.(node) ?? 0;
 		setAttr(value, "data-t", term ? termColour(term) : null);
 		setAttr(value, "data-lap", term ? termLap(term) : null);
