@@ -19,8 +19,7 @@ const (
 type Book struct {
 	header     trace.Header
 	rows       []Row
-	links      []trace.LinkSet // of the last row, while it may yet grow
-	linksAt    raft.Time
+	rewiring   rewiring
 	lanes      lanes
 	violations []violation
 	histories  []uint64 // the ordinals at which a new history began
@@ -47,6 +46,10 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	case trace.LinkSet:
 		b.link(k, ev, body, before)
 		return
+	case trace.Accepted:
+		if b.header.Clock != trace.Running { // live servers may report before a command is accepted
+			b.rewiring.nextCommand()
+		}
 	case trace.Violation:
 		if len(b.violations) < flagLimit {
 			b.violations = append(b.violations,
@@ -62,7 +65,6 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	if icon == "" {
 		return
 	}
-	b.links = b.links[:0]
 	text, section := b.sentence(ev, before)
 	try := attemptOf(ev, text)
 	if r := b.repeats(try); r != nil {
@@ -101,33 +103,6 @@ func (b *Book) add(r Row) {
 		b.rows = append(b.rows[:0], b.rows[rowLimit/4:]...)
 	}
 	b.rows = append(b.rows, r)
-}
-
-// link writes one row for all the links that are cut, or healed, at one moment.
-func (b *Book) link(k uint64, ev *trace.Event, set trace.LinkSet, before *trace.State) {
-	if set.Link == before.Link(set.From, set.To) {
-		return // as it was
-	}
-	heals := !set.Link.Cut && before.Link(set.From, set.To).Cut
-	if len(b.links) == 0 || b.linksAt != ev.At || b.links[0].Link.Cut != set.Link.Cut ||
-		!set.Link.Cut && !heals {
-		b.links = b.links[:0]
-		icon := "heal"
-		if set.Link.Fault() != "" {
-			icon = "cut"
-		}
-		b.add(Row{K: k, At: ev.At, Icon: icon})
-	}
-	b.linksAt = ev.At
-	r := &b.rows[len(b.rows)-1]
-	if b.links = append(b.links, set); len(b.links) > 1 {
-		r.Text = world.CutText(b.links)
-		return
-	}
-	r.Text, r.Section = world.Sentence(ev, before)
-	if !set.Link.Cut && !heals {
-		b.links = b.links[:0] // a delay or a loss is told by itself
-	}
 }
 
 // find gives the index of the first row whose ordinal is not below k.

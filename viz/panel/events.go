@@ -88,7 +88,6 @@ func (e *Events) fold() {
 		}
 		also[at] = append(also[at], r.Node)
 		rows[at].Current = rows[at].Current || r.Current
-		rows[at].Times = max(rows[at].Times, r.Times)
 	}
 	e.Rows = rows
 	for at := range rows {
@@ -111,7 +110,8 @@ func same(rows []Row, r *Row) int {
 		if r.At-o.At > foldNear || o.Node == r.Node && o.Icon == r.Icon {
 			return -1
 		}
-		if o.Text == r.Text && o.Icon == r.Icon && o.Section == r.Section && o.Node != r.Node {
+		if o.Text == r.Text && o.Icon == r.Icon && o.Section == r.Section && o.Node != r.Node &&
+			max(o.Times, r.Times) <= 1 { // a count belongs to one server
 			return i
 		}
 	}

@@ -46,3 +46,12 @@ func TestFoldingKeepsTheOrderOfOneServer(t *testing.T) {
 		t.Errorf("the event of S3 is folded into row %d, want 0", got)
 	}
 }
+
+func TestARepeatedRowIsNotFolded(t *testing.T) {
+	for _, times := range [][2]int{{1, 6}, {6, 1}} {
+		rows := []Row{{Node: 4, Icon: "preVote", Text: "asks again", Times: times[0]}}
+		if same(rows, &Row{Node: 3, Icon: "preVote", Text: "asks again", Times: times[1]}) >= 0 {
+			t.Errorf("rows with the counts %v are folded", times)
+		}
+	}
+}

@@ -251,7 +251,7 @@ func TestLinksAreToldTogether(t *testing.T) {
 		got = append(got, fmt.Sprintf("%d %s %s", r.At/ms, r.Icon, r.Text))
 	}
 	want := []string{"100 cut S1 and S2 are cut off from S3, S4 and S5",
-		"200 heal S1 and S2 are reconnected to S3, S4 and S5"}
+		"200 heal The network is healed: no link is cut"}
 	if len(got) != 3 || got[0] != want[0] || got[1] != want[1] ||
 		!strings.Contains(got[2], "2 %") {
 		t.Errorf("%q", got)
