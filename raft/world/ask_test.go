@@ -263,7 +263,7 @@ func TestWhyAServerCannotWin(t *testing.T) {
 	for _, a := range []asked{
 		{"it leads", 3, func(*live) {}, world.AskWin, 1, "S1 is the leader of term 1"},
 		{"it can", 3, func(*live) {}, world.AskWin, 2,
-			"S2 can win once no voter hears a leader\nIt reaches a majority whose logs are not " +
+			"S2 can win if no voter hears from a leader\nIt reaches a majority whose logs are not " +
 				"newer than its own. (5.4.1, thesis 9.6)\nWith pre-vote or leases, a voter that " +
 				"hears from a leader refuses other candidates. (5.4.1, thesis 9.6)\nS3 still hears " +
 				"from the leader S1. (5.2)\nIt starts an election only if it does not hear from " +

@@ -54,7 +54,7 @@ const inDoubt = "until it has caught up, its vote counts only if all members vot
 func trustedText(n *raft.Note) string {
 	switch n.Why {
 	case raft.WhyStarted: // only etcd's engine
-		return "assumes that it has lost nothing that it had acknowledged"
+		return "assumes that its log still has every entry that it acknowledged"
 	case raft.WhyAllGranted:
 		return "is no longer in doubt: " + n.Why.String()
 	case raft.WhyQuorumSaved:

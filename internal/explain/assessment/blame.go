@@ -68,7 +68,8 @@ func (a *Assessment) CutsAlsoStall() bool {
 	return stalled && !f.stop(nil)
 }
 
-// allFaults returns the faults that can affect a leader or, for nil, an election.
+// allFaults returns the faults that can affect leader. If leader is nil, it returns those that can
+// affect an election.
 func (a *Assessment) allFaults(leader *Server) *faultSet {
 	f := &faultSet{a, a.Leader, make([]bool, len(a.Servers)), slices.Clone(a.blocked)}
 	for i := range a.Servers {
@@ -89,8 +90,8 @@ func (a *Assessment) allFaults(leader *Server) *faultSet {
 	return f
 }
 
-// stop reports whether the faults of the set, and no others, keep a leader from a majority. For
-// nil, it reports whether they do that to every server that leads or can campaign.
+// stop reports whether the faults of the set alone keep leader from a majority. If leader is nil,
+// it reports whether they do that to every server that leads or can campaign.
 func (f *faultSet) stop(leader *Server) bool {
 	if leader != nil {
 		return !f.leaveMajority(leader)
@@ -126,9 +127,9 @@ func (f *faultSet) leaveMajority(s *Server) bool {
 	}).Enough()
 }
 
-// prune removes the faults that are not needed to stop a leader, or for nil every server, and
-// returns the rest. If either a cut or a stopped server would do, it keeps the cut, unless stopped
-// servers suffice by themselves.
+// prune removes the faults without which stop(leader) is still true, and returns the rest. If
+// either a cut or a stopped server would do, it keeps the cut, unless stopped servers suffice by
+// themselves.
 func (f *faultSet) prune(leader *Server) []Fault {
 	a := f.a
 	try := func(repair func(*faultSet)) bool {
@@ -146,7 +147,8 @@ func (f *faultSet) prune(leader *Server) []Fault {
 	}) {
 		try(func(rest *faultSet) { rest.servers[s.position] = false; rest.healAround(s) })
 	}
-	// If too many voters of a single list are stopped, no choice among them would be right.
+	// If the stopped voters alone prevent a majority, blame all of them, because any subset would
+	// be arbitrary. That does not hold if there are several lists of voters.
 	if try(func(rest *faultSet) { rest.links = nil }) && !a.Config.Joint() && !a.VotersDisputed {
 		return f.faults(nil)
 	}

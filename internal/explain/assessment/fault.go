@@ -41,7 +41,7 @@ type faultSet struct {
 }
 
 // FaultsAround returns the voters of a server that are stopped, and those that run but are not
-// linked to it. For nil, it returns the stopped voters of the cluster.
+// linked to it. If s is nil, it returns the stopped voters of the cluster.
 func (a *Assessment) FaultsAround(s *Server) []Fault {
 	votes := func(v *Server) bool {
 		return s != nil && s.Counts(v.ID) || s == nil && v.Suffrage == Voter
@@ -172,8 +172,8 @@ func (f *faultSet) widestGroup() (g linkGroup) {
 			return f.between(peer, s) != g.kind
 		})
 	})
-	// A cut in both directions can be told from either end. It is the center, or else the larger
-	// group, that the others are cut off from.
+	// A two-way cut can be described from either side. Describe the others as cut off from the
+	// center or, if it is on neither side, from the larger group.
 	if g.kind == LinksCut && !slices.Contains(g.peers, f.center) &&
 		(slices.Contains(g.servers, f.center) || len(g.servers) > len(g.peers)) {
 		g.servers, g.peers = g.peers, g.servers

@@ -4,9 +4,9 @@ import "github.com/raftarium/raftarium/raft"
 
 // Side describes a group of servers that a partition separates from the others.
 type Side struct {
-	// Config is the configuration by which the side counts. It is that of the server which decides
-	// Majority, or else of the side's leader or candidate, so that their counts agree with the
-	// side's. It differs from the cluster's if a membership change has not reached that server.
+	// Config is the configuration that defines the side's quorum. It comes from the server that
+	// determines Majority, or else from the side's leader or candidate, so that both show the same
+	// number of voters. It differs from the cluster's if that server has missed a change.
 	Config raft.Configuration
 	// Running counts the voters on the side that are running, or may be.
 	Running Tally

@@ -2,7 +2,7 @@
 //
 // A core with a bug of package raft/mutant records the same notes as a correct one, and package
 // raft/world explains each note with the rule that normally leads to it. The events cannot record
-// the difference, because links verify their hashes.
+// the difference, because that would change the event hashes that share links verify.
 package ruleoff
 
 import (

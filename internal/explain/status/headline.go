@@ -48,8 +48,8 @@ func Headline(a *assessment.Assessment, playing bool) Answer {
 	return b.Answer
 }
 
-// shorten limits the facts to those of a headline. Some of the blamed faults would not be a reason,
-// so it keeps either all of them or none.
+// shorten limits the facts to those of a headline. A subset of the blamed faults would not explain
+// the outage, so it keeps all of them or none.
 func (b *builder) shorten() {
 	blamed := func(s Statement) bool { return s.Blamed }
 	end := min(len(b.Facts), maxHeadlineFacts)

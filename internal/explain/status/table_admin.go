@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// wishes words the parts of a membership change, by their prefix in host.ChangeText.
-var wishes = map[string]string{"+": "{server} as voter", "~": "{server} as learner",
+// changeLabels maps each prefix in host.ChangeText to the text for that part of a change.
+var changeLabels = map[string]string{"+": "{server} as voter", "~": "{server} as learner",
 	"-": "remove {server}"}
 
 // Wish returns what a membership change or a leadership transfer asks for, such as "S6 as voter".
@@ -26,7 +26,7 @@ func Wish(op, key, value string) string {
 		return "change members"
 	}
 	for i, part := range parts {
-		parts[i] = strings.Replace(wishes[part[:1]], "{server}", truncate(part[1:], maxData), 1)
+		parts[i] = strings.Replace(changeLabels[part[:1]], "{server}", truncate(part[1:], maxData), 1)
 	}
 	return strings.Join(parts, ", ")
 }
@@ -36,15 +36,15 @@ func awaited(c on) Statement { return Statement{Peer: c.r.Peer} }
 // What a change or a transfer is waiting for. The visitor's card shows the short wording.
 var (
 	AwaitsCatchUp = &Kind{name: "wait.catchUp", about: OfRequest, args: awaited,
-		long: "{server} waits for {peer} to catch up with its log.", short: "needs the log",
+		long: "{server} waits for {peer} to catch up with its log.", short: "catching up",
 		holds: func(c on) bool { return c.waits(assessment.ForCatchUp) }}
 	AwaitsElection = &Kind{name: "wait.election", about: OfRequest, section: "thesis 3.10",
 		long:  "{server} has told {peer} to start an election, and waits for the result.",
-		short: "needs votes", args: awaited,
+		short: "campaigning", args: awaited,
 		holds: func(c on) bool { return c.waits(assessment.ForElection) }}
 	AwaitsConfiguration = &Kind{name: "wait.configuration", about: OfRequest, section: "6",
 		long:  "{server} waits until the {text} configuration in entry {index} is committed.",
-		short: "needs commit",
+		short: "uncommitted",
 		holds: func(c on) bool { return c.waits(assessment.ForConfiguration) },
 		args: func(c on) Statement {
 			if c.s.Config.Joint() {

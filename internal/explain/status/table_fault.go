@@ -48,8 +48,8 @@ func describe(a *assessment.Assessment, s *server, faults []assessment.Fault) (a
 	return all
 }
 
-// FaultAround returns the statement of the first kind that is true of the voters of a server, or
-// for nil of the cluster. It returns the zero Statement if there is none.
+// FaultAround returns the statement of the first kind that is true of the voters of s, or of
+// the cluster's voters if s is nil. It returns the zero Statement if there is none.
 func FaultAround(a *assessment.Assessment, s *assessment.Server, kinds ...*Kind) Statement {
 	all := describe(a, s, a.FaultsAround(s))
 	for _, k := range kinds {

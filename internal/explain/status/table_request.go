@@ -34,7 +34,7 @@ func RefusalText(op string, why raft.Reason) string {
 	case op == "change" && why == raft.WhyTooSlow:
 		return "a new voter did not catch up in time"
 	case op == "change" && why == raft.WhyCannotBe:
-		return "the change names no server, or one server twice"
+		return "the change is empty, or lists a server twice"
 	}
 	return why.String()
 }

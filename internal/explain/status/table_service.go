@@ -160,7 +160,7 @@ var (
 		}}
 	// With cuts, the best connected voter can reach more voters than those that would remain.
 	SurvivesFewer = &Kind{name: "tolerance.cuts", args: tolerance, predicts: true,
-		long: "Some links are cut, so the cluster can survive {text}.",
+		long: "With these links cut, the cluster can survive {text}.",
 		holds: func(c on) bool {
 			return !c.a.Source.Partial && c.tolerates(func(t assessment.Tolerance) bool {
 				return t.More >= 0 && t.More < t.Connected.Spare() && len(t.Critical) != 1

@@ -63,13 +63,13 @@ var (
 		title: "{server} can win an election", long: hasMajority,
 		holds: func(c on) bool { return c.electable() && !c.resisted() }}
 	CanWinLater = &Kind{name: "win.later", about: OfServer, section: "5.4.1, thesis 9.6",
-		title: "{server} can win once no voter hears a leader", long: hasMajority, predicts: true,
+		title: "{server} can win if no voter hears from a leader", long: hasMajority, predicts: true,
 		detail: "With pre-vote or leases, a voter that hears from a leader refuses other " +
 			"candidates.",
 		holds: func(c on) bool { return c.electable() && c.resisted() }}
 	// MeetsCondition stands in for the two kinds above when nothing may be predicted.
 	MeetsCondition = &Kind{name: "win.meetsCondition", about: OfServer, section: "5.4.1",
-		title: "{server} reaches a majority whose logs are not newer",
+		title: "{server} reaches a majority whose logs are not newer than its own",
 		holds: func(c on) bool { return c.electable() && !c.a.Guarantees.Hold() }}
 	HearLeader = &Kind{name: "win.hearLeader", about: OfServer, section: "5.2", args: listeners,
 		long:  "{servers} still {hears|hear} from the leader {peer}.",

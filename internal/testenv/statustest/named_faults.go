@@ -15,9 +15,9 @@ import (
 type fault struct {
 	servers, peers []raft.NodeID // peers is nil unless it is a fault of links
 	disk           bool
-	// there is set if the links from the peers to the servers are blocked, and back if the opposite
-	// ones are.
-	there, back bool
+	// inbound is set if the links from the peers to the servers are blocked, and outbound if the
+	// reverse links are.
+	inbound, outbound bool
 	// mentioned is set if the answer names the fault for another purpose than to blame it.
 	mentioned bool
 }
@@ -36,7 +36,7 @@ func faultsIn(statements []status.Statement) (named faults) {
 			named = append(named, fault{servers: []raft.NodeID{s.Server}, disk: true})
 		case status.CutOff, status.MessagesCut, status.RepliesCut:
 			named = append(named, fault{servers: servers, peers: s.Peers.IDs(),
-				there: s.Kind != status.RepliesCut, back: s.Kind != status.MessagesCut})
+				inbound: s.Kind != status.RepliesCut, outbound: s.Kind != status.MessagesCut})
 		}
 	}
 	// A sentence about the leader or a request may already have said that a server is stopped.
@@ -58,7 +58,7 @@ func (m *moment) allFaults() (all faults) {
 		}
 		for _, peer := range m.servers[1:] {
 			if !m.delivers(peer, s) {
-				all = append(all, fault{servers: id, peers: []raft.NodeID{peer.ID}, there: true})
+				all = append(all, fault{servers: id, peers: []raft.NodeID{peer.ID}, inbound: true})
 			}
 		}
 	}
@@ -81,8 +81,8 @@ func (all faults) blocksDisk(id raft.NodeID) bool {
 
 func (all faults) cuts(from, to raft.NodeID) bool {
 	return slices.ContainsFunc(all, func(f fault) bool {
-		return f.there && slices.Contains(f.peers, from) && slices.Contains(f.servers, to) ||
-			f.back && slices.Contains(f.peers, to) && slices.Contains(f.servers, from)
+		return f.inbound && slices.Contains(f.peers, from) && slices.Contains(f.servers, to) ||
+			f.outbound && slices.Contains(f.peers, to) && slices.Contains(f.servers, from)
 	})
 }
 

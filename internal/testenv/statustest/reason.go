@@ -183,7 +183,7 @@ func (m *moment) votersDiffer() bool {
 	return m.some(func(s *server) bool { return s.Config != m.servers[1].Config })
 }
 
-// checkSettings checks that no setting is blamed for a missing leader that no setting could elect.
+// checkSettings checks that an answer blames a setting only if some server has a majority.
 func (r reason) checkSettings() error {
 	if r.stalled() && r.says(status.TimeoutTooShort, status.RangeTooNarrow, status.VotesGetLost,
 		status.NoElectionFinishes, status.ManualElections) {

@@ -23,7 +23,7 @@ const PREVIEW_PAGE = document.documentElement.dataset.site ? "show/dare.html" : 
 const LEAD_IN_MICROS = 0.2e6; // a replay starts this long before the first move
 
 const TAP_HINT = "To make a move, tap a server.";
-const DRAWN_CUT_HINT = "That would heal a cut that you drew. Draw this one too.";
+const DRAWN_CUT_HINT = "That would heal a cut that you drew. To keep it, draw the new cut too.";
 const DISK_HINT = "No rule can protect data that the disks have lost. Choose another move.";
 
 /** @typedef {import("./levels.js").Level} Level */
