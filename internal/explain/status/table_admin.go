@@ -26,7 +26,8 @@ func Wish(op, key, value string) string {
 		return "change members"
 	}
 	for i, part := range parts {
-		parts[i] = strings.Replace(changeLabels[part[:1]], "{server}", truncate(part[1:], maxData), 1)
+		label, id := changeLabels[part[:1]], truncate(part[1:], maxData)
+		parts[i] = strings.Replace(label, "{server}", id, 1)
 	}
 	return strings.Join(parts, ", ")
 }

@@ -63,7 +63,8 @@ var (
 		title: "{server} can win an election", long: hasMajority,
 		holds: func(c on) bool { return c.electable() && !c.resisted() }}
 	CanWinLater = &Kind{name: "win.later", about: OfServer, section: "5.4.1, thesis 9.6",
-		title: "{server} can win if no voter hears from a leader", long: hasMajority, predicts: true,
+		title: "{server} can win if no voter hears from a leader", predicts: true,
+		long: hasMajority,
 		detail: "With pre-vote or leases, a voter that hears from a leader refuses other " +
 			"candidates.",
 		holds: func(c on) bool { return c.electable() && c.resisted() }}
