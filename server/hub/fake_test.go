@@ -211,7 +211,9 @@ func start(t *testing.T, cfg Config, nodes ...*fakeNode) *fixture {
 }
 
 // patient are limits that only what hangs comes to, and no machine under load.
-func patient() limits { return limits{hello: patience, ping: patience, close: patience} }
+func patient() limits {
+	return limits{hello: patience, ping: patience, stall: patience, close: patience}
+}
 
 func startAt(t *testing.T, epoch time.Time, most limits, cfg Config, nodes ...*fakeNode) *fixture {
 	f := &fixture{t: t, log: &logged{}}

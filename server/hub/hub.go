@@ -42,12 +42,14 @@ const (
 type limits struct {
 	hello time.Duration // a viewer, to say what it wants
 	ping  time.Duration // a node that tells nothing, to answer a ping
+	stall time.Duration // the same, before it is shown as silent
 	close time.Duration // viewers, to hear that the hub ends
 }
 
 // usual are the limits where nothing is said of them.
 func usual() limits {
-	return limits{hello: 5 * time.Second, ping: 2 * time.Second, close: time.Second}
+	return limits{hello: 5 * time.Second, ping: 2 * time.Second,
+		stall: 900 * time.Millisecond, close: time.Second}
 }
 
 // Lag is how far viewers should stay behind the newest event. By then the outcome of nearly every

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -49,6 +51,10 @@ type ingest struct {
 	told  []chan struct{} // closed when the crash stands in the order
 
 	contacted bool // a frame has arrived, or an attempt to connect has failed
+
+	progress      atomic.Uint64 // counts the pongs and the parts of frames that have arrived
+	stalled       atomic.Bool   // see detectStalls
+	stallReported bool          // belongs to the hub's loop
 }
 
 func (in *ingest) run() {
@@ -76,20 +82,20 @@ func (in *ingest) run() {
 func (in *ingest) listen(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	began := time.Now()
 	conn, err := in.dial(ctx)
 	if err != nil {
 		return err
 	}
 	defer conn.CloseNow()
-	watched := make(chan struct{})
-	go func() {
-		defer close(watched)
-		in.watch(ctx, conn)
-	}()
-	defer func() { cancel(); <-watched }()
+	stallTimeout := in.hub.most.stall + time.Since(began) // longer on a slow link
+	var watchers sync.WaitGroup
+	watchers.Go(func() { in.watch(ctx, conn) })
+	watchers.Go(func() { in.detectStalls(ctx, conn, stallTimeout) })
+	defer func() { cancel(); watchers.Wait() }()
 	var dec wire.StreamDecoder
 	for {
-		kind, frame, err := conn.Read(ctx)
+		kind, frame, err := wsconn.ReadCounting(ctx, conn, &in.progress)
 		if err != nil {
 			return err
 		}
@@ -139,7 +145,8 @@ func (in *ingest) dial(ctx context.Context) (*websocket.Conn, error) {
 	url := tlsconfig.Config(in.hub.cfg.TLS).URL(in.member.Address,
 		wire.GroupPath(in.hub.cfg.Group, "/v1/stream"))
 	conn, res, err := websocket.Dial(ctx, url, &websocket.DialOptions{HTTPClient: client,
-		HTTPHeader: http.Header{wire.HeaderPast: {"1"}}})
+		HTTPHeader:     http.Header{wire.HeaderPast: {"1"}},
+		OnPongReceived: func(context.Context, []byte) { in.progress.Add(1) }})
 	if err != nil && res != nil && res.StatusCode != http.StatusSwitchingProtocols {
 		err = fmt.Errorf("%v at %s refuses its event stream: %s", in.member.ID, in.member.Address,
 			res.Status)
@@ -188,6 +195,7 @@ func (in *ingest) readHeader(ctx context.Context, conn *websocket.Conn) error {
 		in.tellRefused(err)
 		return err
 	}
+	in.stalled.Store(false)
 	in.hub.do(func() { in.up = true })
 	return nil
 }
@@ -337,6 +345,10 @@ func (in *ingest) down() {
 		in.up, in.lost, in.clock = false, in.hub.now(), clock{}
 		in.hub.merger.EndStream(in.stream())
 	}
+	if in.stallReported {
+		in.stallReported = false
+		in.hub.cuts.forget(in.member.ID)
+	}
 	in.bury()
 }
 
@@ -373,6 +385,9 @@ func (in *ingest) look(now raft.Time) {
 		in.bury()
 	}
 	n := in.hub.state.Node(in.member.ID)
+	if in.up && n != nil {
+		in.reportStall(n)
+	}
 	if in.up || n == nil || n.Silent || n.Paused || now-in.lost < silence {
 		return
 	}

@@ -1,6 +1,8 @@
 package hub
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
@@ -53,7 +55,13 @@ func (s *sieve) passes(ev *trace.Event, place *wire.Place, owed bool) bool {
 // knows already would take that back.
 func (s *sieve) passesKey(ev *trace.Event, place *wire.Place, owed bool) bool {
 	needed := s.live || s.gap || owed && !(s.own && s.has.HasAll(ev.ID))
-	if !needed || !covers(place, &s.has) {
+	has := s.has
+	if s.live { // a new hub may never hear from the server that the viewer has lost
+		has.Seen = slices.DeleteFunc(slices.Clone(has.Seen), func(id trace.EventID) bool {
+			return place.Of(id.Node).None()
+		})
+	}
+	if !needed || !covers(place, &has) {
 		return false
 	}
 	s.gap, s.anew = false, true

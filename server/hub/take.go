@@ -73,7 +73,9 @@ func (h *Hub) take(ev *trace.Event) {
 			return // an earlier report has made this change, or another one keeps the link cut
 		}
 	case trace.Silent:
-		h.cuts.forget(b.Node)
+		if in := h.ingests[b.Node]; in == nil || !in.up { // an open stream does not repeat its cuts
+			h.cuts.forget(b.Node)
+		}
 	case trace.Crashed:
 		h.cuts.forget(b.Node)
 	}

@@ -75,6 +75,9 @@ func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft
 				return 0, err
 			}
 			if w.connected {
+				if errors.Is(err, errFrozen) && w.Hung != nil {
+					w.Hung(view.ID)
+				}
 				return view.ID, nil
 			}
 			rejected = cmp.Or(rejected, w.explainWatch(ctx, p, view.Address, err))

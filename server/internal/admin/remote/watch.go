@@ -14,8 +14,10 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -28,12 +30,16 @@ type Watcher struct {
 	Consume func() error // called after each frame to drain Stream
 	// Aside, if set, requests and receives the JSON frames with the event history and metrics.
 	Aside func(text []byte) error
+	// Hung, if set, is called by Follow when the server that it reads from hangs. It also makes the
+	// Watcher fail over sooner, which suits a live view but may cost a recording some events.
+	Hung func(raft.NodeID)
 
 	Stream *wire.Remote
 	conn   *websocket.Conn
 	// connected reports whether the current connection has delivered the stream's header.
 	connected bool
 	frames    atomic.Uint64 // counts the frames received
+	progress  atomic.Uint64 // counts the parts of frames received
 }
 
 const (
@@ -42,6 +48,10 @@ const (
 	redialPause = 500 * time.Millisecond
 	// idleTimeout is how long a server may send nothing before its liveness is checked.
 	idleTimeout = time.Second
+	// These replace idleTimeout and the timeout of the check if Watcher.Hung is set. A hub sends a
+	// frame every 100 ms, even if the cluster is idle.
+	liveIdleTimeout  = 200 * time.Millisecond
+	liveCheckTimeout = 600 * time.Millisecond
 )
 
 // OutputError wraps an error from Watcher.Consume that stops the Watcher, because reconnecting
@@ -135,6 +145,7 @@ func (w *Watcher) stream(ctx context.Context, p *endpoint.Pool, address string) 
 	if !w.Stream.Ready() {
 		limit = w.Timeout
 	}
+	begun := time.Now()
 	dialing, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	conn, resp, err := websocket.Dial(dialing, p.URL(address, w.path()),
@@ -161,7 +172,8 @@ func (w *Watcher) stream(ctx context.Context, p *endpoint.Pool, address string) 
 	var monitor sync.WaitGroup
 	defer monitor.Wait()
 	defer leave(nil)
-	monitor.Go(func() { leave(w.monitor(ctx, p, address)) })
+	handshake := time.Since(begun)
+	monitor.Go(func() { leave(w.monitor(ctx, p, address, handshake)) })
 	err = w.receive(ctx, address)
 	return token, cmp.Or(context.Cause(ctx), err)
 }
@@ -170,7 +182,7 @@ func (w *Watcher) stream(ctx context.Context, p *endpoint.Pool, address string) 
 func (w *Watcher) receive(ctx context.Context, address string) error {
 	first := !w.Stream.Ready()
 	for {
-		kind, frame, err := w.conn.Read(ctx)
+		kind, frame, err := wsconn.ReadCounting(ctx, w.conn, &w.progress)
 		if err == nil && isDenial(frame) {
 			return errDenied
 		}
@@ -208,16 +220,22 @@ func (w *Watcher) path() string {
 
 // monitor returns errFrozen when the server neither sends frames nor responds to a request. A
 // suspended or hung server keeps its connections open, so a read from the stream would just block
-// forever.
-func (w *Watcher) monitor(ctx context.Context, p *endpoint.Pool, address string) error {
-	for seen := w.frames.Load(); timeutil.Sleep(ctx, idleTimeout); seen = w.frames.Load() {
-		if w.frames.Load() != seen {
+// forever. handshake is how long it took to connect, and so measures how slow the link is.
+func (w *Watcher) monitor(ctx context.Context, p *endpoint.Pool, address string,
+	handshake time.Duration) error {
+	idle, check := idleTimeout, w.Round(0)
+	if check.Timeout = dialTimeout; w.Hung != nil {
+		idle, check.Timeout = liveIdleTimeout, min(liveCheckTimeout+3*handshake, dialTimeout)
+	}
+	for seen := w.progress.Load(); timeutil.Sleep(ctx, idle); seen = w.progress.Load() {
+		if w.progress.Load() != seen {
 			continue
 		}
-		limited, cancel := context.WithTimeout(ctx, dialTimeout)
-		err := p.Probe(limited, address).Err
-		cancel()
-		if errors.Is(err, context.DeadlineExceeded) && w.frames.Load() == seen {
+		// The pool remembers a timeout in a round, so the failover does not wait for this server.
+		err := p.ProbeAll(ctx, []string{address}, check)[0].Err
+		// If this process was suspended, frames may be waiting to be read.
+		if errors.Is(err, context.DeadlineExceeded) && timeutil.Sleep(ctx, liveIdleTimeout/2) &&
+			w.progress.Load() == seen {
 			return errFrozen
 		}
 	}

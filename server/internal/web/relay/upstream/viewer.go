@@ -59,6 +59,7 @@ type viewer struct {
 	epoch     raft.Time // the wall-clock time at which the stream's time is 0
 	reachedAt time.Time // when reached last advanced
 	requests  requests
+	picture   picture
 }
 
 // Serve serves the websocket /v1/watch of a Raft group; "" is the first group.
@@ -123,6 +124,7 @@ func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, que
 		}
 		return v.forward(ctx, watcher.Stream)
 	}
+	watcher.Hung = func(id raft.NodeID) { v.markStale(ctx, id) }
 	err := watcher.Follow(ctx, from, func(id raft.NodeID) { v.lost[id] = watcher.Stream.Edge() })
 	if errors.As(err, new(remote.TokenError)) {
 		err = errors.New("the cluster no longer accepts the token; restart 'raftarium attach' " +
@@ -290,12 +292,15 @@ func (v *viewer) sendHeader(ctx context.Context, h trace.Header) error {
 
 // sendEvents sends events in one frame. The caller must hold v.mu.
 func (v *viewer) sendEvents(ctx context.Context, events []trace.Event) error {
-	body := wire.Events{First: v.sent, Reached: v.reached, N: uint64(len(events))}
+	body := wire.Events{First: v.sent, Reached: v.reached}
 	var encoder trace.Encoder
 	for i := range events {
 		v.latest = max(v.latest, events[i].At)
 		events[i].At = v.latest
-		body.Bytes = encoder.Append(body.Bytes, &events[i])
+		v.picture.relay(&events[i], func(ev *trace.Event) {
+			body.Bytes = encoder.Append(body.Bytes, ev)
+			body.N++
+		})
 	}
 	v.sent += body.N
 	frame := wire.Append(nil, v.stream, body)
