@@ -24,9 +24,8 @@ func Build(dst *Picture, s *trace.State, view View) {
 	dst.observe(s, v)
 	moved := dst.arrange(s, v)
 	dst.findHub()
-	if dst.wire(s) || moved {
+	if moved {
 		dst.carve()
-		moved = true
 	}
 	dst.takeSides(moved)
 	v.sharpen()

@@ -60,7 +60,7 @@ func (b *pen) drawBundles() {
 // something.
 func (b *pen) drawLone() {
 	w := &b.p.net
-	if w.lone > maxSingleCuts {
+	if len(w.single) > maxSingleCuts {
 		return
 	}
 	for i := range b.p.Places {

@@ -105,8 +105,8 @@ func (b *pen) causeInLane(i int, c narration.Caption) bool {
 
 // tabHeight returns the space for a tab under a server. It ends above the line of a partition.
 func (b *pen) tabHeight(i int) float32 {
-	if p := b.p; p.lay.style == lanes && i+1 < len(p.Places) && p.net.apart(i, i+1) {
-		return p.lineAbove(i+1) - p.Places[i].box.bottom() - 3*b.k
+	if p := b.p; p.lay.style == lanes && p.dividedAbove(p.lay.row[i]+1) {
+		return p.lineAbove(p.lay.row[i]+1) - p.Places[i].box.bottom() - 3*b.k
 	}
 	return b.p.lay.causeHeight
 }

@@ -3,8 +3,6 @@ package scene
 import (
 	"fmt"
 	"slices"
-
-	"github.com/raftarium/raftarium/viz/internal/narration"
 )
 
 // Covered lists the faults of a paused picture: texts that leave the stage, overlap another text
@@ -111,7 +109,7 @@ func Intrusions(p *Picture) (faults []string) {
 		if slices.ContainsFunc(marks, area.touches) {
 			report(s.Text, "covers the mark of a write")
 		}
-		if s.Text != narration.PartitionText && coversPartition(p, area) {
+		if s.Text != p.partitionText() && coversPartition(p, area) {
 			report(s.Text, "covers the line of the partition")
 		}
 	}

@@ -15,7 +15,7 @@ const (
 	cutOne  = 0.6
 
 	maxSingleCuts = 36 // if there are more, the affected servers are marked instead
-	maxNamedCuts  = 3  // if more single links are cut, none has a label
+	maxNamedCuts  = 4  // if more single links are cut, none has a label
 )
 
 // isCut reports whether one direction of a link is cut.
@@ -27,7 +27,14 @@ func (w *network) singleCut(i, j int) bool {
 }
 
 // severed reports whether a partition blocks both directions of a link.
-func (w *network) severed(i, j int) bool { return w.apart(i, j) && w.oneWay == 0 }
+func (w *network) severed(i, j int) bool {
+	return w.apart(i, j) && w.isCut(i, j) && w.isCut(j, i)
+}
+
+// leaking reports whether one direction of a link is an exception to a partition, and works.
+func (w *network) leaking(from, to int) bool {
+	return w.apart(from, to) && w.oneWay == 0 && !w.isCut(from, to)
+}
 
 // scarAt returns the position of a single link's cut, as a fraction of the path from the sender.
 func (w *network) scarAt(from, to int) float32 {
@@ -73,7 +80,7 @@ func (b *pen) drawCuts() {
 	if w.oneWay != 0 && len(p.rifts) > 0 {
 		b.drawOneWay(p.rifts[0])
 	}
-	if w.lone > 0 {
+	if len(w.single) > 0 {
 		b.drawSingleCuts()
 	}
 }
@@ -82,8 +89,8 @@ func (b *pen) drawCuts() {
 // servers instead. Neighbours come first, because their links offer the fewest positions.
 func (b *pen) drawSingleCuts() {
 	p, w := b.p, &b.p.net
-	crowded := w.lone > maxSingleCuts || p.lay.style == grid ||
-		p.lay.narrowTracks() && w.lone >= w.n
+	crowded := len(w.single) > maxSingleCuts || p.lay.style == grid ||
+		p.lay.narrowTracks() && len(w.single) >= w.n
 	if copy(w.marked, w.lost); !crowded {
 		clear(w.marked)
 	}
@@ -135,7 +142,11 @@ func (b *pen) drawSingleCut(i, j int) bool {
 		i, j = j, i
 	}
 	path, oneWay := b.course(i, j), !w.cut[j*w.n+i]
-	at, ok := b.placeCut(&path, w.scarAt(i, j), max(i-j, j-i), oneWay)
+	preferred, gaps := w.scarAt(i, j), 0
+	if b.p.lay.style == lanes { // next to one of its own servers
+		preferred, gaps = 0, b.p.lay.gapsBetween(i, j)
+	}
+	at, ok := b.placeCut(&path, preferred, gaps, oneWay)
 	if !ok {
 		return false
 	}
@@ -154,12 +165,15 @@ func (b *pen) drawSingleCut(i, j int) bool {
 		tail := max(reach(-c.dx, -c.dy, 36*k), 22*k)
 		b.arrow(x-c.dx*tail, y-c.dy*tail, x-c.dx*13*k, y-c.dy*13*k, b.t.Ink)
 		b.reserve(b.cutArrowhead(&c, x, y))
+		b.mark(markBlocked, b.cutArrowhead(&c, x, y))
 		b.reserve(rect{x - c.dx*(tail-6*k), y - c.dy*(tail-6*k), 5 * k, 5 * k})
 	}
-	first := b.begin()
-	b.turned(x, y, c.dx, c.dy, Point{0, -reach(c.dy, -c.dx, 30*k)},
-		Point{0, reach(-c.dy, c.dx, 30*k)})
-	b.dashes(first, 4)
+	if b.p.lay.style != lanes { // among lanes, the dashes would cross the tracks of other links
+		first := b.begin()
+		b.turned(x, y, c.dx, c.dy, Point{0, -reach(c.dy, -c.dx, 30*k)},
+			Point{0, reach(-c.dy, c.dx, 30*k)})
+		b.dashes(first, 4)
+	}
 	b.drawHandle(t, x, y)
 	return true
 }
@@ -174,7 +188,7 @@ func (b *pen) cutArrowhead(c *course, x, y float32) rect {
 // lanes passes the given number of gaps, and its cut must be in one of them.
 func (b *pen) placeCut(path *course, preferred float32, gaps int, oneWay bool) (float32, bool) {
 	if len(b.p.Places) > maxRestingServers {
-		return preferred, true
+		return max(preferred, 0.5/float32(max(gaps, 2))), true
 	}
 	var at float32
 	for _, allowed := range [...]float32{0, 4 * b.k, b.handleRadius() - 3*b.k} {
@@ -226,12 +240,14 @@ func (b *pen) drawOneWay(pts []Point) {
 			nx, ny = -nx, -ny
 		}
 		if l := &p.lay; l.style == lanes { // one arrow, clear of the logs
-			x = l.traffic + min((l.trafficEnd-l.traffic)/2, 7*k)
+			x = l.cutsEnd + min((l.trafficEnd-l.cutsEnd)/2, 7*k)
 		} else if !b.vacant(rect{x + nx*14*k, y + ny*14*k, 9 * k, 9 * k}) {
 			continue
 		}
 		b.arrow(x+nx*26*k, y+ny*26*k, x+nx*3*k, y+ny*3*k, b.t.Ink)
-		b.reserve(rect{x + nx*10*k, y + ny*10*k, 8 * k, 8 * k})
+		head := rect{x + nx*10*k, y + ny*10*k, 8 * k, 8 * k}
+		b.reserve(head)
+		b.mark(markBlocked, head)
 		if drawn++; drawn == 2 || p.lay.style == lanes {
 			return
 		}
@@ -251,22 +267,41 @@ func (p *Picture) nearestPlace(x, y float32) (nearest int) {
 // labelCuts names each cut beside its handle, where there is space.
 func (b *pen) labelCuts() {
 	for i := 0; i < len(b.p.Spots) && b.p.net.cuts > 0; i++ {
-		s, text := b.p.Spots[i], narration.PartitionText
-		if s.Target.Kind == TargetCut && b.p.net.lone <= maxNamedCuts {
-			// A link between distant lanes passes other servers, so its label names its ends.
-			text = b.say.CutText(s.Target.Node, s.Target.To,
-				b.p.lay.style == lanes && s.Target.To > s.Target.Node+1)
-		} else if s.Target.Kind != TargetScar {
-			continue
+		if s := b.p.Spots[i]; s.Target.Kind == TargetScar {
+			b.labelCut(s, b.p.partitionText())
+		} else if s.Target.Kind == TargetCut && len(b.p.net.single) <= maxNamedCuts {
+			b.labelCut(s, b.say.CutText(s.Target.Node, s.Target.To))
 		}
-		shift := (b.width(text, theme.TextSmall, false)/2+6)*b.k + s.R
-		allowed := func(r rect) bool { // the label of a partition may interrupt its line
-			return !b.p.onLane(r) && (s.Target.Kind == TargetScar || !b.p.onPartition(r))
+	}
+}
+
+// partitionText returns the label of a partition's line. It mentions the messages that pass.
+func (p *Picture) partitionText() string {
+	switch w := &p.net; {
+	case w.oneWay != 0:
+		return "one-way cut"
+	case len(w.leaks) == 1:
+		return p.say.LeakText(p.Places[w.leaks[0][0]].ID, p.Places[w.leaks[0][1]].ID)
+	case len(w.leaks) > 1:
+		return "cut, except along the arrows"
+	}
+	return narration.PartitionText
+}
+
+func (b *pen) labelCut(handle Spot, text string) {
+	l, partition := &b.p.lay, handle.Target.Kind == TargetScar
+	half := (b.width(text, theme.TextSmall, false)/2 + 6) * b.k
+	allowed := func(r rect) bool { // the label of a partition may interrupt its line
+		return !b.p.onLane(r) && (partition || !b.p.onPartition(r))
+	}
+	switch {
+	case l.style != lanes:
+		if !b.captionIf(handle.X+handle.R+half, handle.Y, 6, b.t.Ink2, text, allowed) {
+			b.captionIf(handle.X-handle.R-half, handle.Y, 40, b.t.Ink2, text, allowed)
 		}
-		if l := &b.p.lay; l.style == lanes && s.Target.Kind == TargetScar {
-			b.captionIf(l.trafficEnd-shift-16*b.k, s.Y, 6, b.t.Ink2, text, allowed)
-		} else if !b.captionIf(s.X+shift, s.Y, 6, b.t.Ink2, text, allowed) {
-			b.captionIf(s.X-shift, s.Y, 40, b.t.Ink2, text, allowed)
-		}
+	case partition && len(b.p.net.leaks) == 0 && b.p.net.oneWay == 0:
+		b.captionIf(l.trafficEnd-handle.R-half-16*b.k, handle.Y, 6, b.t.Ink2, text, allowed)
+	default: // to the left of the tracks, so that it hides none of them
+		b.captionIf(l.traffic-half, handle.Y, 16, b.t.Ink2, text, allowed)
 	}
 }

@@ -74,15 +74,15 @@ func (p *Picture) inGap(line []Point, i int) bool {
 	return false
 }
 
-// lineEnd returns where the line between lane i and the lane above it ends. If a link works across
+// lineEnd returns where the line between row i and the row above it ends. If a link works across
 // it, the line leaves out the area in which messages travel.
 func (p *Picture) lineEnd(i int) float32 {
 	for above := range i {
 		for below := i; below < len(p.Places); below++ {
-			if !p.net.apart(above, below) {
+			if !p.net.apart(p.lay.order[above], p.lay.order[below]) {
 				return p.lay.traffic - gapMargin*p.lay.k
 			}
 		}
 	}
-	return p.Places[i].box.right()
+	return p.lane(i).box.right()
 }

@@ -54,6 +54,9 @@ func (b *pen) drawEntry(r rect, c cell) {
 		kind = noMark
 	case text == narration.EmptyText && 2*r.hw < barWidth*b.k:
 		kind = markEmpty
+		if before, _ := c.holder.Log.TermAt(c.index - 1); before == c.term {
+			kind = markInternal
+		}
 	case c.skipped:
 		kind = markSkipped
 	case c.committed > 0:
@@ -162,7 +165,7 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	switch {
 	case r.hh < 13*k:
 	case label.Kind != "":
-		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, label.Kind, "members")
+		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, label.Kind, label.Brief)
 		if detail == text {
 			detail = ""
 		}

@@ -21,7 +21,10 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 	case markCommitted:
 		b.fillEntry(box, cell{term: 1, saved: 1, committed: 1})
 		b.tick(x, y, 0.6*r, 1.5*k, b.t.OnSolid)
-	case markEmpty:
+	case markBlocked:
+		b.arrow(x-r, y, x+r, y, ink)
+		b.line(x+r, y-r, x+r, y+r, 1.5*k, ink)
+	case markEmpty, markInternal:
 		b.fillEntry(rect{x, y, 2.2 * k, r}, cell{term: 1, saved: 1, committed: 1})
 	case markTerm:
 		b.disc(x-0.5*r, y, 0.7*r, b.t.Solid[0])
@@ -47,6 +50,15 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 		b.ring(x+0.6*r, y, 0.52*r, 1.2*k, ink)
 	case markCut:
 		b.scissors(x, y, r, ink)
+	default:
+		b.drawMessageMark(m, x, y, r, ink)
+	}
+}
+
+// drawMessageMark is drawMark for the marks of messages.
+func (b *pen) drawMessageMark(m mark, x, y, r float32, ink theme.Color) {
+	k := b.k
+	switch m {
 	case markHeartbeat:
 		b.heart(x, y, r, ink)
 	case markVote, markPreVote:

@@ -72,6 +72,7 @@ type contents struct {
 	legend       bool
 	visitor      bool
 	cuts         bool // some link is cut
+	sides        bool // the sides of a partition are labelled
 	annotation   annotationNeeds
 	// These widths depend on the language.
 	statusWidth float32 // of the longest status on the visitor's card
@@ -82,6 +83,7 @@ func (p *Picture) contentsOf(s *trace.State, v *View) contents {
 	c := contents{layout: v.Layout, subjects: p.say.Subjects, facts: p.say.Live,
 		logs: v.Hidden&HideLogs == 0, values: v.Hidden&HideValues == 0 && v.Bodies != nil,
 		legend: v.Hidden&HideLabels == 0, visitor: v.showsVisitor(),
+		sides:       v.Hidden&HideSides == 0,
 		statusWidth: p.textWidth(narration.LostText, theme.TextPanel, true),
 		ruleWidth:   p.ruleWidth(v), annotation: p.needsOf(&v.Annotation, s)}
 	c.cuts = slices.ContainsFunc(s.Links, func(l trace.LinkState) bool { return l.Link.Cut })
@@ -114,10 +116,14 @@ type layout struct {
 	cols   int     // the columns of a grid
 	dx, dy float32 // the distance between the columns of a grid, and between rows or lanes
 	// A lane has an area for values and facts that starts at aside, and ends with the area in which
-	// messages travel, from traffic to trafficEnd.
-	aside, traffic, trafficEnd float32
-	disk                       diskColumns
-	gutter                     float32 // the space for brackets to the left of the lanes
+	// messages travel, from traffic to trafficEnd. In that area, the tracks of single cut links are
+	// to the left of cutsEnd, and the other tracks to its right.
+	aside, traffic, cutsEnd, trafficEnd float32
+
+	order  []int // the places of the lanes, from the top; the first is always place 0
+	row    []int // by place: its index in order
+	disk   diskColumns
+	gutter float32 // the space for brackets to the left of the lanes
 }
 
 // round reports whether the servers are drawn as circles.
@@ -162,17 +168,17 @@ func (p *Picture) findHub() {
 	}
 }
 
-// arrange recomputes the places if their inputs have changed. It reports whether any place differs
-// from the last frame.
+// arrange recomputes the places if their inputs have changed. It reports whether any place or
+// any cut differs from the last frame.
 func (p *Picture) arrange(s *trace.State, v *View) bool {
 	l, shows := &p.lay, p.contentsOf(s, v)
 	if l.w == v.Width && l.h == v.Height && l.scale == v.Scale && l.given == v.Inset &&
-		l.shows == shows && p.sameServers(s) {
+		l.shows == shows && p.sameServers(s) && !p.wire(s) {
 		return p.move(v)
 	}
 	p.leave(v, shows)
 	*l = layout{w: v.Width, h: v.Height, scale: v.Scale, k: v.Scale, given: v.Inset, inset: v.Inset,
-		shows: shows, ids: l.ids[:0], at: l.at[:0], outer: l.outer[:0]}
+		shows: shows, ids: l.ids[:0], at: l.at[:0], outer: l.outer[:0], order: l.order, row: l.row}
 	p.Places = p.Places[:0]
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; p.say.Shown(n) {
@@ -181,6 +187,7 @@ func (p *Picture) arrange(s *trace.State, v *View) bool {
 			p.Places = append(p.Places, Place{ID: n.ID})
 		}
 	}
+	p.wire(s)
 	l.chooseZoom()
 	l.reserveLegend()
 	if p.placeServers(); !p.useCorners() {

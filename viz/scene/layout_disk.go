@@ -16,16 +16,17 @@ type diskColumns struct {
 
 func (d *diskColumns) shown() bool { return d.end > 0 }
 
-// divideDiskLanes divides lanes that have been placed into a header, a disk and a memory.
-func (p *Picture) divideDiskLanes() {
+// divideDiskLanes divides lanes that have been placed into a header, a disk and a memory. The
+// tracks of single cut links need the width cuts.
+func (p *Picture) divideDiskLanes(cuts float32) {
 	l, lane := &p.lay, p.Places[0].box
 	k, w := l.k, 2*lane.hw/l.k
 	d := diskColumns{left: lane.left() + clamp(min(0.31*w, 80+0.11*w), 104, 190)*k,
 		stacked: w < wideLane,
-		end:     lane.right() - clamp(0.12*w-30, 9, 120)*k}
+		end:     lane.right() - (clamp(0.12*w-30, 9, 120)+cuts)*k}
 	d.memory = d.end - clamp(0.25*w, 88, 230)*k
 	d.right = d.memory - clamp(w/55, 5, 16)*k
-	l.disk, l.aside, l.traffic = d, d.end, d.end
+	l.disk, l.aside, l.traffic, l.cutsEnd = d, d.end, d.end, d.end+cuts*k
 	for i := range p.Places {
 		pl := &p.Places[i]
 		r := l.diskOf(pl).grown(-clamp(0.3*lane.hh-5*k, 3*k, 9*k))

@@ -1,6 +1,10 @@
 package scene
 
-import "github.com/raftarium/raftarium/viz/internal/narration"
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/viz/internal/narration"
+)
 
 // From left to right, a lane has the server's name and role, its log, its values and facts, and an
 // area that is left empty for messages. There each link is a vertical track between two lanes.
@@ -10,9 +14,10 @@ const (
 	legibleLanePitch = 30 // lanes that are closer together have no text in their entries
 	rulerHeight      = 17 // above the lanes, for the indexes
 
-	captionGap  = 18  // between two lanes, for a caption of one line
-	twoLineLane = 32  // a lower lane has no room for two lines of text
-	asideLane   = 600 // a narrower lane has no room after its log
+	captionGap    = 18  // between two lanes, for a caption of one line
+	twoLineLane   = 32  // a lower lane has no room for two lines of text
+	cutTrackWidth = 24  // for the track and the handle of a single cut link
+	asideLane     = 600 // a narrower lane has no room after its log
 
 	// The line of a partition passes below a caption of one line or of two, and this far above the
 	// next lane.
@@ -69,9 +74,12 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	} else if w >= asideLane && (l.shows.values && l.shows.logs || l.shows.facts) {
 		aside, traffic = 0.18*w, 0.8*traffic
 	}
+	cuts := p.cutTracksWidth(w)
+	traffic += cuts
+	p.orderLanes()
 	y += rulerHeight + float32(int((h-rulerHeight-3-n*pitch)/2+max(pitch-height-40, 0)/2))
 	for i := range p.Places {
-		pl, top := &p.Places[i], y+pitch*float32(i)
+		pl, top := &p.Places[i], y+pitch*float32(l.row[i])
 		pl.box = rectAt(x, top, w, height).scaled(l.k)
 		pl.badge = rect{x + margin/2 + max(radius, 12), top + height/2, radius, radius}.scaled(l.k)
 		pl.log = rectAt(x+header, top+pad, w-header-aside-traffic, height-2*pad).scaled(l.k)
@@ -79,11 +87,48 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	}
 	l.style, l.dy, l.causeHeight = lanes, pitch*l.k, (pitch-height-1)*l.k
 	l.aside, l.traffic, l.trafficEnd = (x+w-traffic-aside)*l.k, (x+w-traffic)*l.k, (x+w)*l.k
-	l.cx, l.cy = (x+w/2)*l.k, (y+n*pitch/2)*l.k
+	l.cutsEnd, l.cx, l.cy = l.traffic+cuts*l.k, (x+w/2)*l.k, (y+n*pitch/2)*l.k
 	if l.gutter = gutter * l.k; disks {
-		p.divideDiskLanes()
+		p.divideDiskLanes(cuts)
 	}
 	return true
+}
+
+// orderLanes puts the lanes of each side of a partition together, so that one line separates two
+// sides and no message passes through another side. Lessons and figures that do not show the sides
+// keep the servers in the order of their IDs.
+func (p *Picture) orderLanes() {
+	l, w := &p.lay, &p.net
+	l.order, l.row = resize(l.order, len(p.Places)), resize(l.row, len(p.Places))
+	for i := range l.order {
+		l.order[i] = i
+	}
+	if w.groups > 1 && l.shows.sides && !l.shows.annotation.any() {
+		slices.SortStableFunc(l.order, func(i, j int) int { return w.group[i] - w.group[j] })
+	}
+	for row, i := range l.order {
+		l.row[i] = row
+	}
+}
+
+// lane returns the place in a row, counted from the top.
+func (p *Picture) lane(row int) *Place { return &p.Places[p.lay.order[row]] }
+
+// dividedAbove reports whether a partition's line passes between a row and the row above it.
+func (p *Picture) dividedAbove(row int) bool {
+	return row < len(p.Places) && p.net.apart(p.lay.order[row-1], p.lay.order[row])
+}
+
+// gapsBetween returns the number of gaps that the link between two lanes passes.
+func (l *layout) gapsBetween(i, j int) int { return max(l.row[i]-l.row[j], l.row[j]-l.row[i]) }
+
+// cutTracksWidth returns the space for the tracks of single cut links, in lanes of a width.
+func (p *Picture) cutTracksWidth(width float32) float32 {
+	n := len(p.net.single)
+	if n == 0 || n > maxSingleCuts || p.lay.shows.annotation.any() {
+		return 0
+	}
+	return min(cutTrackWidth*float32(n), max(width/8, cutTrackWidth))
 }
 
 // gapForCut returns the gap that lanes of a width need if a partition's line may pass between them.
@@ -99,11 +144,16 @@ func gapForCut(pitch, width float32) float32 {
 }
 
 // track returns the x coordinate of the link between two lanes. The links of one server all have
-// different tracks.
-func (l *layout) track(i, j int) float32 {
-	n := len(l.ids)
-	x := mix(l.traffic, l.trafficEnd, mix(0.04, 0.62, (float32((i+j+n-1)%n)+0.5)/float32(n)))
-	x = max(x, l.traffic+6*l.k)   // an arrowhead must not reach into the lanes
+// different tracks, and so do all single cut links.
+func (p *Picture) track(i, j int) float32 {
+	l, n := &p.lay, len(p.Places)
+	if l.cutsEnd > l.traffic && p.net.singleCut(i, j) {
+		nth := slices.Index(p.net.single, [2]int{min(i, j), max(i, j)})
+		return mix(l.traffic+cutTrackWidth/2*l.k, l.cutsEnd-cutTrackWidth/2*l.k,
+			float32(nth)/float32(max(len(p.net.single)-1, 1)))
+	}
+	x := mix(l.cutsEnd, l.trafficEnd, mix(0.04, 0.62, (float32((i+j+n-1)%n)+0.5)/float32(n)))
+	x = max(x, l.cutsEnd+6*l.k)   // an arrowhead must not reach into the lanes
 	if l.shows.annotation.any() { // the lanes can end too close to the edge for a message
 		x = min(x, l.w-14*l.k)
 	}
@@ -111,13 +161,13 @@ func (l *layout) track(i, j int) float32 {
 }
 
 // narrowTracks reports whether the links between lanes are too close together to be told apart.
-func (l *layout) narrowTracks() bool { return l.style == lanes && l.trafficEnd-l.traffic < 60*l.k }
+func (l *layout) narrowTracks() bool { return l.style == lanes && l.trafficEnd-l.cutsEnd < 60*l.k }
 
-// lineAbove returns the height of a partition's line between lane i and the lane above it. If the
+// lineAbove returns the height of a partition's line between a row and the row above it. If the
 // gap allows, the line leaves room for the caption of the upper lane.
-func (p *Picture) lineAbove(i int) float32 {
-	top := p.Places[i-1].box.bottom()
-	gap := p.Places[i].box.top() - top
+func (p *Picture) lineAbove(row int) float32 {
+	top := p.lane(row - 1).box.bottom()
+	gap := p.lane(row).box.top() - top
 	for _, below := range [...]float32{lineBelowTwo, lineBelowOne} {
 		if gap > (below+lineAboveLane-1)*p.lay.k {
 			return top + max(0.6*gap, below*p.lay.k)
@@ -129,10 +179,10 @@ func (p *Picture) lineAbove(i int) float32 {
 // divideLanes adds a partition's line between adjacent lanes that are cut off from each other.
 func (p *Picture) divideLanes() {
 	for i := 1; i < len(p.Places); i++ {
-		if !p.net.apart(i-1, i) {
+		if !p.dividedAbove(i) {
 			continue
 		}
-		lane, y := p.Places[i].box, p.lineAbove(i)
+		lane, y := p.lane(i).box, p.lineAbove(i)
 		pts := []Point{{lane.left(), y}, {lane.right(), y}}
 		p.rifts = append(p.rifts, pts)
 		p.scars = append(p.scars, scar{pts: []Point{pts[0], {p.lineEnd(i), y}},
@@ -155,7 +205,7 @@ func (p *Picture) crossingLanes(i, j int, stroke []Point) (pair Pair, at Point, 
 	a, b := p.Places[i], p.Places[j]
 	switch {
 	case lo+p.at.X >= p.lay.traffic:
-		a.X = p.lay.track(i, j) - p.at.X
+		a.X = p.track(i, j) - p.at.X
 	case hi-lo < 30*p.lay.k:
 		return pair, at, false
 	default:

@@ -20,9 +20,11 @@ const (
 	markInMemory
 	markStored
 	markSkipped
+	markBlocked
 	markLearner
 	markTally
 	markEmpty
+	markInternal // an empty entry that is not the first of its term
 	markTerm
 	markTimer
 	markHeartbeat
@@ -55,8 +57,10 @@ var markNames = [markCount]struct{ name, meaning string }{
 	markInMemory:  {"not saved yet", "In memory or in flight"},
 	markStored:    {"in the memory store", "Not known here to be committed"},
 	markSkipped:   {"skipped retry", "Its serial number was already applied"},
+	markBlocked:   {"direction that is cut", ""},
 	markLearner:   {"learner", "It gets the log, but has no vote"},
 	markEmpty:     {"a new leader’s empty entry", "Each leader starts its term with one"},
+	markInternal:  {"entry without a write", ""},
 	markTerm:      {"one colour per term", "Each election starts a new term"},
 	markTimer:     {"election timer", "When it runs out, an election starts"},
 	markHeartbeat: {"heartbeat", "It refills the receiver’s timer"},
@@ -76,7 +80,7 @@ var markNames = [markCount]struct{ name, meaning string }{
 	markOther:     {"other message", ""},
 	markCrown:     {"leader", "It takes all writes of its term"},
 	markTally:     {"votes or saved copies", "A majority fills the strong outlines"},
-	markCut:       {"network cut", "No message gets across"},
+	markCut:       {"network cut", ""},
 }
 
 // markSet has one bit for each mark.
@@ -161,6 +165,9 @@ func (b *pen) drawLegend() {
 		l.listed, l.named = l.listed[:0], 0
 	}
 	l.events, l.width, l.left = b.s.Events, area.hw, l.left-min(b.elapsed, raft.Second)
+	if b.marks.has(markInternal) { // they look the same, and this name is true of both
+		b.marks &^= 1 << markEmpty
+	}
 	for m := markLost; m < markCrown; m++ {
 		if (b.marks &^ l.named).has(m) {
 			b.listMark(m, 2*area.hw+16*b.k)

@@ -93,3 +93,17 @@ func TestTheVisitorsMembershipChangeHasAReceipt(t *testing.T) {
 	p.view.Width = 1400
 	p.expect("remove S3", "not a client’s request")
 }
+
+func TestOnlyTheFirstEmptyEntryOfATermIsCalledANewLeaders(t *testing.T) {
+	p := script(t, 3, "campaign S1\nrun 100ms\npropose x=1 at S1\nrun 100ms\npropose y=1 at S1\nrun 100ms\n",
+		scene.LayoutRows).finish()
+	p.view.Playing = false
+	p.expect(emptyEntry)
+	p.view.Bodies = &trace.Bodies{}
+	for index := range raft.Index(3) {
+		p.view.Bodies.Put(raft.Entry{Index: index + 1, Term: 1, Kind: raft.EntryNoop})
+	}
+	if p.expect("entry without a write"); p.says(emptyEntry) {
+		t.Errorf("three empty entries of one term are called %q", emptyEntry)
+	}
+}

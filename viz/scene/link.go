@@ -22,11 +22,17 @@ func (b *pen) drawEachLink() {
 	p := b.p
 	for j := range p.Places {
 		for i := range j {
-			if !p.lay.outer[i] && !p.lay.outer[j] && !p.net.severed(i, j) {
+			if !p.lay.outer[i] && !p.lay.outer[j] && !p.net.severed(i, j) || p.net.notable(i, j) {
 				b.drawLink(i, j)
 			}
 		}
 	}
+}
+
+// notable reports whether a link is always drawn, because it is a single cut link or works across a
+// partition.
+func (w *network) notable(i, j int) bool {
+	return w.singleCut(i, j) || w.leaking(i, j) || w.leaking(j, i)
 }
 
 func (b *pen) drawLink(i, j int) {
@@ -34,7 +40,7 @@ func (b *pen) drawLink(i, j int) {
 	busy := speaks(p.node(b.s, i)) || speaks(p.node(b.s, j))
 	// Tracks cross the lanes, so they are drawn only where they help.
 	idle := !busy || b.say.Harmed || len(b.v.Spotlight.Said) > 0 || p.lay.narrowTracks()
-	if p.lay.style == lanes && idle && !p.net.singleCut(i, j) && len(b.v.Drag) == 0 ||
+	if p.lay.style == lanes && idle && !p.net.notable(i, j) && len(b.v.Drag) == 0 ||
 		b.keepRight(i, j) > 0 {
 		return
 	}
@@ -45,6 +51,8 @@ func (b *pen) drawLink(i, j int) {
 	c, width := b.t.Link, max(1.3*k, 1)
 	if b.picked(t) {
 		c, width = b.t.Accent.Alpha(0.55), 3*k
+	} else if p.net.notable(i, j) && (p.lay.style == lanes || p.net.apart(i, j)) {
+		c, width = b.t.Ink3, 1.6*k
 	} else if p.scattered() && !p.net.apart(i, j) && p.lay.style != lanes {
 		c, width = b.t.Ink3, 2*k // it may cross the line of the partition
 	} else if !busy && p.lay.hub >= 0 && !b.hides(HideRoles) {
@@ -54,6 +62,13 @@ func (b *pen) drawLink(i, j int) {
 		b.disc(from.X, from.Y, 2.5*k, c)
 		b.disc(to.X, to.Y, 2.5*k, c)
 	}
+	if p.net.leaking(j, i) {
+		from, to = to, from
+	}
+	if p.net.leaking(i, j) || p.net.leaking(j, i) {
+		dx, dy, _ := direction(from.X, from.Y, to.X, to.Y)
+		b.arrow(to.X-12*k*dx, to.Y-12*k*dy, to.X+3*k*dx, to.Y+3*k*dy, c)
+	}
 	b.done()
 }
 
@@ -61,7 +76,7 @@ func (b *pen) drawLink(i, j int) {
 func (p *Picture) linkEnds(i, j int) (from, to Point) {
 	a, z := &p.Places[i], &p.Places[j]
 	if p.lay.style == lanes {
-		x := p.lay.track(i, j)
+		x := p.track(i, j)
 		return Point{x, a.Y}, Point{x, z.Y}
 	}
 	dx, dy, _ := direction(a.X, a.Y, z.X, z.Y)

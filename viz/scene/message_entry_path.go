@@ -50,7 +50,7 @@ func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 		// Swing out, so that the entry is not mistaken for a part of the logs that it passes.
 		if p.swing = 0.5 * p.size.hw; l.disk.shown() && !narration.HasDisk(receiver) {
 			p.swing = clamp(l.disk.memory-p.dst.x-8*k, 0, 2*p.size.hw) // the values follow the log
-		} else if from-to > 1 || to-from > 1 || cut.effect == stoppedByCut {
+		} else if l.gapsBetween(from, to) > 1 || cut.effect == stoppedByCut {
 			p.swing = max(b.slot(to, b.p.last).right(), p.dst.right()) - p.dst.x + p.size.hw + 12*k
 		}
 	}

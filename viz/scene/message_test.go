@@ -200,7 +200,7 @@ func TestACutLinkIsNamedOnce(t *testing.T) {
 	p.view.Playing = false
 	p.until("the link is cut", func() bool { return p.state.Link(1, 3).Cut })
 	for p.step() && p.state.Node(1).Alive {
-		if n := strings.Count(scene.Dump(p.draw()), "link cut"); n != 1 {
+		if n := strings.Count(scene.Dump(p.draw()), "S1–S3 cut"); n != 1 {
 			t.Fatalf("at %v, the cut is named %d times", p.view.Now, n)
 		}
 		dropped = dropped || p.says("dropped message")

@@ -90,7 +90,8 @@ func (c *pictureCheck) checkStage(stage int) {
 		build(p, "playing")
 		v.Playing = false
 		report := build(p, "paused")
-		report(slices.Concat(scene.Covered(p), scene.Intrusions(p), scene.UnnamedEntries(p, s)))
+		report(slices.Concat(scene.Covered(p), scene.Intrusions(p), scene.UnnamedEntries(p, s),
+			scene.MisleadingCuts(p)))
 	}
 	if p := &c.pictures[stage][scene.LayoutAuto]; stage == 0 || stage == 3 {
 		what := examine(c.t, c.random, s, &v)

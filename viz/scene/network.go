@@ -12,12 +12,13 @@ import (
 // decide who reaches whom, because a link can also be clogged or lossy; see package facts.
 type network struct {
 	n      int
-	cut    []bool // from*n + to
-	cuts   int    // directed
-	lone   int    // cut links, one way or both, that no scar of groups crosses
-	lost   []bool // of each node, whether it has such a one
-	marked []bool // of each node, whether it has such a one that is not drawn in this frame
-	group  []int  // of each node, from 0
+	cut    []bool   // from*n + to
+	cuts   int      // directed
+	single [][2]int // the links within a side that are cut, one way or both
+	leaks  [][2]int // the directed links that work across a partition, unless it is one-way
+	lost   []bool   // of each node, whether it has a single cut link
+	marked []bool   // of each node, whether it has one that is not drawn in this frame
+	group  []int    // of each node, from 0
 	groups int
 	oneWay int // 0, or -1: only from group 0 to 1 is cut; or 1: only from 1 to 0
 	sides  facts.Sides
@@ -48,12 +49,15 @@ func (p *Picture) wire(s *trace.State) bool {
 	}
 	w.key = append(w.key[:0], w.cut...)
 	w.split()
-	w.lone, w.lost, w.marked = 0, resize(w.lost, n), resize(w.marked, n)
+	w.single, w.leaks = w.single[:0], w.leaks[:0]
+	w.lost, w.marked = resize(w.lost, n), resize(w.marked, n)
 	for a := range n {
-		for b := range a {
-			if (w.cut[a*n+b] || w.cut[b*n+a]) && !w.apart(a, b) {
-				w.lone++
+		for b := range n {
+			if a < b && w.singleCut(a, b) {
+				w.single = append(w.single, [2]int{a, b})
 				w.lost[a], w.lost[b] = true, true
+			} else if w.leaking(a, b) {
+				w.leaks = append(w.leaks, [2]int{a, b})
 			}
 		}
 	}
@@ -69,21 +73,36 @@ func resize[T any](s []T, n int) []T {
 	return s
 }
 
-// split finds the groups: first those that nothing passes between, else two that are cut in one
-// direction throughout.
+// split finds the sides of a partition. Nothing passes between them, or there are two that are cut
+// in one direction throughout. A small cluster also has sides between which no link works in both
+// directions, if at least half of those links work in neither.
 func (w *network) split() {
+	bothWays := func(a, b int) bool { return w.cut[a*w.n+b] && w.cut[b*w.n+a] }
 	w.oneWay = 0
-	w.flood(func(a, b int) bool { return w.cut[a*w.n+b] && w.cut[b*w.n+a] })
-	if w.groups > 1 {
-		return
-	}
+	w.flood(bothWays)
+	before, _ := w.linksAcross()
 	w.flood(func(a, b int) bool { return w.cut[a*w.n+b] || w.cut[b*w.n+a] })
 	if w.groups == 2 {
 		w.oneWay = w.direction()
 	}
-	if w.oneWay == 0 {
-		w.group, w.groups = resize(w.group, w.n), min(w.n, 1)
+	severed, others := w.linksAcross()
+	if w.oneWay == 0 && (others > severed-before || w.n > maxDetailed) {
+		w.flood(bothWays)
 	}
+}
+
+// linksAcross counts the links between the sides that are cut in both directions, and the others.
+func (w *network) linksAcross() (severed, others int) {
+	for a := range w.n {
+		for b := range a {
+			if w.severed(a, b) {
+				severed++
+			} else if w.apart(a, b) {
+				others++
+			}
+		}
+	}
+	return severed, others
 }
 
 // flood groups the servers that are connected by links that are not broken.

@@ -168,11 +168,29 @@ func TestTheLegendDoesNotReshuffleDuringPlayback(t *testing.T) {
 
 func TestAOneWayCutIsNamedInItsDirection(t *testing.T) {
 	for want, link := range map[string]trace.LinkState{
-		"S1 to S3 cut": {From: 1, To: 3}, "S3 to S1 cut": {From: 3, To: 1},
+		"S1 → S3 cut": {From: 1, To: 3}, "S3 → S1 cut": {From: 3, To: 1},
 	} {
 		p := script(t, 5, "campaign S1\nrun 100ms\n", scene.LayoutRows).finish()
 		link.Link.Cut = true
 		p.state.Links = []trace.LinkState{link}
 		p.expect(want)
+	}
+}
+
+func TestAPartitionNamesTheMessagesThatPass(t *testing.T) {
+	for want, cuts := range map[string][][2]raft.NodeID{
+		"network cut":         {{1, 3}, {2, 3}, {3, 1}, {3, 2}},
+		"cut, except S1 → S3": {{2, 3}, {3, 1}, {3, 2}},
+		"one-way cut":         {{3, 1}, {3, 2}},
+	} {
+		for _, layout := range []scene.Layout{scene.LayoutRing, scene.LayoutRows} {
+			p := script(t, 3, "campaign S1\nrun 100ms\n", layout).finish()
+			p.state.Links = nil
+			for _, c := range cuts {
+				p.state.Links = append(p.state.Links,
+					trace.LinkState{From: c[0], To: c[1], Link: trace.Link{Cut: true}})
+			}
+			p.expect(want)
+		}
 	}
 }

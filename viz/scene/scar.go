@@ -216,8 +216,11 @@ func (p *Picture) joinEarlier(pts []Point) []Point {
 // lines alone then do not show which servers belong together.
 func (p *Picture) scattered() bool {
 	w, runs := &p.net, 0
+	if p.lay.style == lanes {
+		return len(p.rifts) >= max(w.groups, 1)
+	}
 	for i := 0; i < w.n && w.groups > 1; i++ {
-		if w.group[i] != w.group[(i+1)%w.n] || i == w.n-1 && p.lay.style == lanes {
+		if w.group[i] != w.group[(i+1)%w.n] {
 			runs++
 		}
 	}

@@ -2,6 +2,7 @@ package scene
 
 import (
 	"math"
+	"slices"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/viz/internal/narration"
@@ -23,7 +24,7 @@ func (b *pen) drawSets() {
 		for places := b.p.members(set); len(places) > 0; {
 			n := len(places)
 			if b.p.lay.style == lanes {
-				n = runLength(places)
+				n = b.p.runLength(places)
 			} else if b.p.lay.style == grid {
 				n = 1
 			}
@@ -33,8 +34,8 @@ func (b *pen) drawSets() {
 	}
 }
 
-// members returns the indexes in p.Places of the servers in set, in order. The result is valid
-// until the next call.
+// members returns the indexes in p.Places of the servers in set, in the order in which they are
+// drawn. The result is valid until the next call.
 func (p *Picture) members(set []raft.NodeID) []int {
 	p.scratch = p.scratch[:0]
 	for _, id := range set {
@@ -42,12 +43,15 @@ func (p *Picture) members(set []raft.NodeID) []int {
 			p.scratch = append(p.scratch, i)
 		}
 	}
+	if l := &p.lay; l.style == lanes {
+		slices.SortFunc(p.scratch, func(i, j int) int { return l.row[i] - l.row[j] })
+	}
 	return p.scratch
 }
 
-// runLength returns the number of consecutive integers at the start of a list.
-func runLength(places []int) (n int) {
-	for n < len(places) && places[n] == places[0]+n {
+// runLength returns the number of adjacent lanes at the start of a list.
+func (p *Picture) runLength(places []int) (n int) {
+	for n < len(places) && p.lay.row[places[n]] == p.lay.row[places[0]]+n {
 		n++
 	}
 	return n

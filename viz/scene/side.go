@@ -10,6 +10,10 @@ import (
 // maxSideLabels is the largest number of sides of a partition that get a label.
 const maxSideLabels = 6
 
+// cutClearance is the least distance between the label of a side and the handle of a single cut, in
+// CSS pixels. A label that is nearer would seem to be about that cut.
+const cutClearance = 56
+
 // takeSides labels the sides of a partition. It chooses the preferred position of a label again if
 // the label has changed, or if the servers or the partition's line have moved.
 func (p *Picture) takeSides(moved bool) {
@@ -45,7 +49,7 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 	half := (p.textWidth(a.Short+": "+a.Verdict, theme.TextPanel, true)/2 + 8) * l.k
 	if l.style == lanes {
 		lane := p.Places[counted[0]].box
-		if runLength(counted) > 1 || l.causeHeight >= 2*causeLine*l.k { // in the gap below it
+		if p.runLength(counted) > 1 || l.causeHeight >= 2*causeLine*l.k { // in the gap below it
 			lane.y = lane.bottom() + min(l.causeHeight/2, 12*l.k)
 		}
 		return Point{l.traffic - half, lane.y}
@@ -94,6 +98,10 @@ func (p *Picture) onLines(r rect, nearest *Place, servers []int) (cost float32) 
 		for _, other := range servers[:n] {
 			from, to := p.linkEnds(servers[n], other)
 			cost += 2 * max(r.hw-far(r.x, r.y, from.X, from.Y, to.X, to.Y), 0)
+			if p.net.singleCut(servers[n], other) {
+				middle := r.distance((from.X+to.X)/2, (from.Y+to.Y)/2)
+				cost += 40 * max(1.5*cutClearance*p.lay.k-middle, 0)
+			}
 		}
 	}
 	return cost
@@ -105,7 +113,7 @@ func (b *pen) placeSide(g int, r rect, maxShift float32) (rect, bool) {
 	p := b.p
 	if p.lay.style != lanes {
 		return b.placeLabel(r, maxShift, func(r rect) bool {
-			return p.clearFor(r) &&
+			return p.clearFor(r) && !p.besideCut(r) &&
 				(p.lay.style == grid || p.net.group[p.nearestPlace(r.x, r.y)] == g)
 		})
 	}
@@ -114,11 +122,23 @@ func (b *pen) placeSide(g int, r rect, maxShift float32) (rect, bool) {
 		for i > 0 && r.y < p.lineAbove(i) {
 			i--
 		}
-		pl := &p.Places[i]
+		pl := p.lane(i)
 		if r.inside(pl.box.grown(-b.k)) == r {
 			return slices.Contains(p.Sides[g].named, pl.ID) && r.right() <= p.lay.traffic+b.k
 		}
-		return p.net.group[i] == g && r.y > p.Places[0].Y && p.clearFor(r)
+		return p.net.group[p.lay.order[i]] == g && r.y > p.Places[0].Y && p.clearFor(r) &&
+			!p.besideCut(r)
+	})
+}
+
+// besideCut reports whether a label in the area r would be near the handle of a single cut, or in
+// the same gap between two lanes.
+func (p *Picture) besideCut(r rect) bool {
+	return slices.ContainsFunc(p.Spots, func(s Spot) bool {
+		if p.lay.style == lanes {
+			return s.Target.Kind == TargetCut && abs(s.Y-r.y) < p.lay.causeHeight/2
+		}
+		return s.Target.Kind == TargetCut && r.distance(s.X, s.Y) < cutClearance*p.lay.k
 	})
 }
 
@@ -141,6 +161,9 @@ func (b *pen) drawSides() {
 		long = b.say.Pair(long, separator, a.Verdict)
 		for try, text := range [...]string{long, long, a.Text} {
 			size, shift := float32(theme.TextPanel-min(try, 1)), [...]float32{8, 16, 200}[try]
+			if try > 0 && len(b.p.net.single) > 0 { // a cut may be at the preferred position
+				shift = 200
+			}
 			r := rect{a.anchor.X, a.anchor.Y, (b.width(text, size, true)/2 + 5) * k,
 				(3*size - 28) * k}
 			if r, ok := b.placeSide(g, r, shift*k); ok {

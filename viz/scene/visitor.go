@@ -52,7 +52,7 @@ func (b *pen) drawVisitor() {
 	b.outlineRect(area, theme.RadiusLarge*k, width, edge)
 	b.person(area.left()+19*k, y, k)
 	b.bold(area.left()+34*k, y, theme.TextBody, FromLeft, b.t.Ink, "You")
-	if omitted := len(b.v.Receipts) - len(shown); omitted > 0 && c.rows > 0 {
+	if omitted := len(b.v.Receipts) - len(shown); omitted > 0 {
 		b.text(area.right()-10*k, y, theme.TextSmall, ToRight, b.t.Ink3, b.say.Omitted(omitted))
 	}
 	for row, i := range shown {
@@ -62,7 +62,8 @@ func (b *pen) drawVisitor() {
 		if c.rows > 0 {
 			b.line(at.left()+10*k, at.top(), at.right()-10*k, at.top(), k, b.t.Hairline)
 		} else {
-			at = rectAt(x, area.top(), min(b.receiptWidth(r), area.right()-x), 2*area.hh)
+			at = rectAt(x, area.top(), min(b.receiptWidth(r), area.right()-b.omittedWidth(shown)-x),
+				2*area.hh)
 			b.line(x, at.top()+6*k, x, at.bottom()-6*k, k, b.t.Hairline)
 			x = at.right()
 		}
@@ -73,7 +74,8 @@ func (b *pen) drawVisitor() {
 // receiptsInBar returns the receipts that fit side by side into a width, and the width they use.
 func (b *pen) receiptsInBar(available float32) (shown []int, width float32) {
 	for n := maxReceipts; n > 0; n-- {
-		shown, width = b.say.PickReceipts(n), 0
+		shown = b.say.PickReceipts(n)
+		width = b.omittedWidth(shown)
 		for _, i := range shown {
 			r := &b.v.Receipts[i]
 			width += b.receiptWidth(r)
@@ -83,6 +85,14 @@ func (b *pen) receiptsInBar(available float32) (shown []int, width float32) {
 		}
 	}
 	return shown, min(width, available)
+}
+
+// omittedWidth returns the width of the number of receipts that are not shown, such as "+1".
+func (b *pen) omittedWidth(shown []int) float32 {
+	if omitted := len(b.v.Receipts) - len(shown); omitted > 0 {
+		return (b.width(b.say.Omitted(omitted), theme.TextSmall, false) + 8) * b.k
+	}
+	return 0
 }
 
 func (b *pen) receiptWidth(r *receipts.Receipt) float32 {

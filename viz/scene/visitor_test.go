@@ -164,3 +164,21 @@ func TestTheRingKeepsItsSizeAsTheLogsGrow(t *testing.T) {
 		}
 	}
 }
+
+func TestTheCardCountsTheReceiptsThatItOmits(t *testing.T) {
+	for _, size := range youCanvases {
+		var p Picture
+		v := youView(size, writes(8)...)
+		v.Layout = LayoutRows
+		Build(&p, example.Calm(3), v)
+		omitted := 0
+		for i := range v.Receipts {
+			if shapeOf(&p, fmt.Sprint("k = ", i)) == nil {
+				omitted++
+			}
+		}
+		if want := fmt.Sprint("+", omitted); shapeOf(&p, want) == nil {
+			t.Errorf("on %v, the card lacks %q", size, want)
+		}
+	}
+}

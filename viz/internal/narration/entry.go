@@ -33,6 +33,7 @@ type EntryLabel struct {
 	Wraps  bool // text is a description of several words, which may take two lines
 	// Only a configuration has these: a description, and its servers in each form.
 	Kind    string
+	Brief   string // a shorter form of Kind
 	Members [listForms]string
 }
 

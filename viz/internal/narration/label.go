@@ -30,15 +30,20 @@ func EmptyLogText(n *trace.NodeState) string {
 	return "no entries yet"
 }
 
-// CutText returns the label of a single cut link, with or without the names of its ends.
-func (t *Narrator) CutText(from, to raft.NodeID, withNames bool) string {
-	if !withNames {
-		return "link cut"
+// CutText returns the label of a single cut link: "S1–S2 cut", or "S1 → S2 cut" for one direction.
+func (t *Narrator) CutText(from, to raft.NodeID) string {
+	separator := "–"
+	if t.State.Link(from, to).Cut != t.State.Link(to, from).Cut {
+		if separator = " → "; t.State.Link(to, from).Cut {
+			from, to = to, from
+		}
 	}
-	if facts.Delivers(t.State, from, to) { // only the opposite direction is cut
-		from, to = to, from
-	}
-	return t.Pair(t.Pair(t.Name(from), " to ", t.Name(to)), " ", "cut")
+	return t.Pair(t.Pair(t.Name(from), separator, t.Name(to)), " ", "cut")
+}
+
+// LeakText returns the label of a partition across which one direction of one link works.
+func (t *Narrator) LeakText(from, to raft.NodeID) string {
+	return t.Pair("cut, except", " ", t.Pair(t.Name(from), " → ", t.Name(to)))
 }
 
 // DropText says why a message to a server was dropped. It returns "" for a cut, which has its own

@@ -43,7 +43,7 @@ func (w *Words) configLabel(e *raft.Entry) EntryLabel {
 	if err != nil || len(conf.Voters) == 0 { // another implementation's format
 		return EntryLabel{text: "members"}
 	}
-	l := EntryLabel{Kind: "members"}
+	l := EntryLabel{Kind: "members", Brief: "members"}
 	for form := range listForms {
 		text, space := w.ServerList(conf.Voters, form), " "
 		if form == AsCompact {
@@ -53,8 +53,8 @@ func (w *Words) configLabel(e *raft.Entry) EntryLabel {
 			l.Kind = "old and new members"
 			text = w.ServerList(conf.Outgoing, form) + space + "→" + space + text
 		} else if len(conf.Learners) > 0 {
-			l.Kind, text = "voters + learners", text+space+"+"+space+w.ServerList(conf.Learners,
-				form)
+			l.Kind, l.Brief = "voters + learners", "+ learners"
+			text += space + "+" + space + w.ServerList(conf.Learners, form)
 		}
 		l.Members[form] = text
 	}
