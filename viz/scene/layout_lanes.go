@@ -160,6 +160,9 @@ func (p *Picture) track(i, j int) float32 {
 	return x
 }
 
+// onCutTracks reports whether the middle of an area is among the tracks of single cut links.
+func (l *layout) onCutTracks(r rect) bool { return l.traffic <= r.x && r.x < l.cutsEnd }
+
 // narrowTracks reports whether the links between lanes are too close together to be told apart.
 func (l *layout) narrowTracks() bool { return l.style == lanes && l.trafficEnd-l.cutsEnd < 60*l.k }
 

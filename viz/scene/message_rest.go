@@ -102,7 +102,7 @@ func (b *pen) placeIcon(c *course, t float32, stopped bool) (rect, bool) {
 		if r, ok = b.vacantAlong(t, at); !ok && b.p.lay.style == lanes {
 			r = preferred
 			r.x -= 2 * r.hw
-			ok = b.vacant(r)
+			ok = b.vacant(r) && !b.p.lay.onCutTracks(r)
 		}
 	}
 	if ok {
