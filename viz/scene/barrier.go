@@ -121,7 +121,7 @@ func (c *course) across(t float32) barrier {
 	return barrier{part: t, at: Point{x, y}, nx: near.dx, ny: near.dy, slope: 1}
 }
 
-// adopt puts the barrier of another course between the same two places on a straight course.
+// adopt projects the barrier of another course onto this straight one. Both have the same ends.
 func (c *course) adopt(w barrier) {
 	w.slope = max(c.dx*w.nx+c.dy*w.ny, 0.01)
 	w.part = w.beyond(rect{x: c.x, y: c.y}) / -w.slope / c.length

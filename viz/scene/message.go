@@ -11,7 +11,7 @@ import (
 
 // drawMessages draws the messages between servers. The most important
 // ones are drawn as words (message_pill.go), entries as cells (message_entry.go), and the rest as
-// icons. The first shapes that it adds are the lines of words and cells; it returns their number.
+// icons. It first adds the lines along which words and cells move, and returns how many there are.
 func (b *pen) drawMessages() (lines int) {
 	all := &b.p.traffic
 	all.icons, all.searches = all.icons[:0], 0

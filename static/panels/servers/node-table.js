@@ -17,7 +17,7 @@ const unreported = (n, key) => n.notVisible && !n[key];
 const number = (n, key) => (n.known && !unreported(n, key) ? grouped(n[key]) : "?");
 const told = (n, key) => (n.untold ? "?" : number(n, key));
 const named = (nodes, id) => nodes.find(o => o.id === id)?.name ?? (id ? "S" + id : "–");
-// A follower without a value is one of which the engine does not report it.
+// A follower has no value if the engine does not report the leader's progress for it.
 const noProgress = n => (n.member && n.leader && n.role !== "leader" ? "?" : "–");
 /**
  * Says how the leader replicates to a server. The leader keeps its last state for one that does not reply.
@@ -31,7 +31,7 @@ function replication(n, view) {
 	const cut = view.links.some(l => (l.cut || l.clog) && ends.includes(l.from) && ends.includes(l.to));
 	return !n.alive || n.paused || cut ? "unreachable" : STATES[n.seen.state] ?? n.seen.state;
 }
-// The lab and a poll see neither a server's disk nor, in most programs, that it has not voted.
+// The lab and polled clusters do not report disks. A missing vote there usually means "unknown".
 const inferred = source => source.engine === "lab" || source.looked;
 
 /** Each variable: its name, what a node has, and the number that is held against the leader's. */
