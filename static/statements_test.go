@@ -55,7 +55,8 @@ var aboutAnyRequest = []*status.Kind{status.Waiting, status.Confirmed, status.Re
 // headings are the kinds without a title whose sentence a surface also shows as one, without its
 // full stop.
 var headings = []*status.Kind{status.IsLeader, status.StillBelieves, status.Stopped, status.WentDown,
-	status.Restarted, status.Healed, status.VotersPaused, status.CutOff}
+	status.Restarted, status.Healed, status.VotersPaused, status.CutOff, status.HasNoVote,
+	status.ReachesTooFew, status.LogIsBehind}
 
 // examples returns statements of a kind with every form of each argument: singular and plural, a
 // joint configuration, a read and a write, and an entry with and without a name.

@@ -144,7 +144,8 @@ func (v *Bears) write(w *writer) {
 	w.object("bears")
 	numberAt(w, "more", int64(v.More))
 	w.boolAt("least", v.Least)
-	w.boolAt("unknown", v.Statement.Kind == status.ToleranceUnknown)
+	kind := v.Statement.Kind
+	w.boolAt("unknown", kind == status.ToleranceUnknown || kind == status.Connected)
 	w.textAt("text", v.Statement.Sentence())
 	w.close('}')
 }

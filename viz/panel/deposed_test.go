@@ -37,7 +37,7 @@ func whysOf(t *testing.T, script string) (texts []string) {
 }
 
 func TestWhyExplainsALeaderDeposedAfterAHeal(t *testing.T) {
-	deposed := regexp.MustCompile(`^S1 stepped down because it saw a higher term, \d+\. ` +
+	deposed := regexp.MustCompile(`^S1 stepped down earlier, because it saw a higher term, \d+\. ` +
 		`S[45] had raised its term while it was cut off\. Pre-vote prevents this\.`)
 	const minority = "partition S1 S2 S3 | S4 S5\nrun 1s\nhealAll\n"
 	for _, c := range []struct {

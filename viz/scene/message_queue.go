@@ -111,7 +111,8 @@ func (b *pen) labelQueues() {
 			}
 		}
 		if drawn < length && !slices.ContainsFunc(all[:i], shares) {
-			text := b.say.Around("", uint64(length), " messages wait")
+			text := b.say.Pair(b.say.Around("", uint64(length), " messages"), " wait for ",
+				b.say.Name(b.p.node(b.s, q.to).ID))
 			b.caption(q.end.X, q.end.Y, 80, b.t.Ink2, text)
 		}
 	}

@@ -44,7 +44,7 @@ func TestMessagesWaitOutsideAPausedServer(t *testing.T) {
 		if drawn < 1 || drawn > 3 {
 			t.Errorf("%d of %d waiting messages are drawn, want 1 to 3", drawn, waiting)
 		}
-		p.expect(fmt.Sprint(waiting, " messages wait"))
+		p.expect(fmt.Sprint(waiting, " messages wait for S2"))
 	})
 }
 

@@ -50,6 +50,9 @@ type Source struct {
 	// visible or the voters are not known. Conclusions then rest on the members' reports.
 	Partial      bool
 	Disconnected bool // see Input
+	// TracksVisitor is set if the run was followed event by event, so that a request without a
+	// receipt is known to come from another client.
+	TracksVisitor bool
 }
 
 // SeesLinks reports whether the observer learns of all faults of the network.
@@ -149,7 +152,8 @@ func (m *Assessor) assessService(in *Input) *Assessment {
 }
 
 func sourceOf(in *Input) Source {
-	source := Source{Sampled: in.Sampled, Disconnected: in.Disconnected}
+	source := Source{Sampled: in.Sampled, Disconnected: in.Disconnected,
+		TracksVisitor: in.History != nil}
 	if h := in.Header; h != nil {
 		source.RealTime = h.Clock == trace.Running || h.Epoch != 0
 		source.Polled, source.SkipsNoop = h.Caps&trace.Looked != 0, h.Caps&trace.SkipsNoop != 0

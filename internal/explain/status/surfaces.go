@@ -68,7 +68,7 @@ func Safety(a *assessment.Assessment) Statement {
 // Tolerance says how many more failures the cluster can survive.
 func Tolerance(a *assessment.Assessment) Statement {
 	return First(a, cluster, TooFewConnected, ToleranceUnknown, Survives, SurvivesFewer,
-		SurvivesReportedly, MustNotFail, SurvivesNone)
+		SurvivesReportedly, MustNotFail, SurvivesNone, Connected)
 }
 
 // Summary returns the parts of a sentence for screen readers, which uses their short wordings.

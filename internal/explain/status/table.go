@@ -231,6 +231,7 @@ var Kinds = []*Kind{
 	SurvivesNone,
 	MustNotFail,
 	TooFewConnected,
+	Connected,
 	ToleranceUnknown,
 	Available,
 	Starting,

@@ -102,7 +102,7 @@ var (
 				!c.s.Config.Joint()
 		}}
 	Disrupted = &Kind{name: "leader.disrupted", section: "5.1, thesis 9.6", setting: "preVote",
-		long:   "{server} stepped down because it saw a higher term, {term}.",
+		long:   "{server} stepped down earlier, because it saw a higher term, {term}.",
 		detail: "{peer} had raised its term while it was cut off. Pre-vote prevents this.",
 		holds:  func(c on) bool { e := c.disruption(); return e != nil && !e.Removed },
 		args:   func(c on) Statement { return fromEpisode(c.disruption()) }}

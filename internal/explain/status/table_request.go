@@ -157,8 +157,8 @@ var (
 		long: "First, {server} must learn from the leader {peer} how far the log is committed, " +
 			"and apply it that far.", predicts: true, fleeting: true,
 		holds: func(c on) bool {
-			return c.waits(assessment.ForResponse) && c.r.IsRead() && c.s.Follows != 0 &&
-				c.s.Follows != c.s.ID && !c.a.Server(c.s.Follows).IsDown()
+			return c.waits(assessment.ForResponse) && c.r.IsRead() && c.a.Leader != nil &&
+				c.s != c.a.Leader && c.s.Follows == c.a.Leader.ID
 		},
 		args: func(c on) Statement { return Statement{Peer: c.s.Follows} }}
 	Received = &Kind{name: "wait.response", about: OfRequest, fleeting: true,

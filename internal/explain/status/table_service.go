@@ -190,11 +190,16 @@ var (
 		holds: func(c on) bool {
 			return c.tolerates(func(t assessment.Tolerance) bool { return t.More < 0 })
 		}}
-	ToleranceUnknown = &Kind{name: "tolerance.unknown",
-		long: "It is not known how many failures the cluster can survive.",
+	// Connected only counts, for when a disabled rule or the settings allow no prediction.
+	Connected = &Kind{name: "tolerance.connected", args: tolerance,
+		long: "{shareOf} are connected, and {needed}.",
 		holds: func(c on) bool {
-			return !c.a.Guarantees.Hold() || c.a.Tolerance().Unknown || c.hamperedBySettings()
+			t := c.a.Tolerance()
+			return !t.Unknown && t.More >= 0 && (!c.a.Guarantees.Hold() || c.hamperedBySettings())
 		}}
+	ToleranceUnknown = &Kind{name: "tolerance.unknown",
+		long:  "It is not known how many failures the cluster can survive.",
+		holds: func(c on) bool { return c.a.Tolerance().Unknown }}
 )
 
 // started reports whether the cluster is known to have had a leader. A crash resets a commit index.

@@ -49,10 +49,12 @@ func listeners(c on) Statement {
 }
 
 // resisted reports whether voters refuse the server because they have a leader. They do that with
-// pre-vote (thesis 9.6), and while the leader holds a lease.
+// pre-vote (thesis 9.6), and while the leader holds a lease. With CheckQuorum, etcd's followers
+// always grant their leader a lease.
 func (c on) resisted() bool {
 	l := c.heardLeader()
-	return l != nil && (c.a.Settings.PreVote || !c.a.Settings.Known || l.Lease > c.a.Now)
+	return l != nil && (c.a.Settings.PreVote || !c.a.Settings.Known || c.a.Source.Library ||
+		l.Lease > c.a.Now)
 }
 
 const hasMajority = "It reaches a majority whose logs are not newer than its own."
@@ -77,11 +79,14 @@ var (
 		holds: func(c on) bool { return c.heardLeader() != nil && listeners(c).Servers.Len > 0 }}
 	CannotWin = &Kind{name: "win.cannot", about: OfServer, predicts: true,
 		title: "{server} cannot win an election",
-		holds: func(c on) bool { return !c.a.MayWin(c.s) && !c.s.Leads() }}
+		holds: func(c on) bool {
+			return !c.s.Leads() && (!c.a.MayWin(c.s) || !c.s.Runs() && c.a.Stalled())
+		}}
 	WinUnknown = &Kind{name: "win.unknown", about: OfServer,
 		title: "Whether {server} would win is not known here",
 		holds: func(c on) bool {
-			if c.hindered(assessment.NotRunning) || c.s.Majority == assessment.No || c.a.Stalled() {
+			if Stopped.holds(c) || HasNoVote.holds(c) || LogIsBehind.holds(c) && !c.a.MayWin(c.s) ||
+				c.s.Majority == assessment.No || c.a.Stalled() {
 				return false
 			}
 			return !c.electable() && (!c.a.Guarantees.Hold() || c.a.MayWin(c.s))

@@ -32,7 +32,7 @@ func Why(a *assessment.Assessment, question string, about uint64) Answer {
 		b.commit(raft.Index(about))
 	case question == AskRead:
 		if r := a.Unfulfilled(true); r != nil {
-			b.request(r)
+			b.requestOfAnyone(r)
 		}
 		b.title(cluster, NoReadWaits)
 	case question == AskWin:
@@ -73,6 +73,15 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 var waitKinds = []*Kind{OnItsWay, SentToStopped, Forgotten, Appended, AwaitsOwnTerm, AwaitsRound,
 	AwaitsLeader, Received, AnswerOnItsWay, AttemptRefused, AttemptUnanswered, AwaitsCatchUp,
 	AwaitsElection, AwaitsConfiguration}
+
+// requestOfAnyone is like request, but first says whose request it is, unless it is the visitor's.
+func (b *builder) requestOfAnyone(r *assessment.Request) {
+	b.request(r)
+	asker := Asks.About(b.a, Subject{Request: r})
+	if asker.Kind != nil && !r.Own && b.a.Source.TracksVisitor {
+		b.Facts = append([]Statement{asker}, b.Facts...)
+	}
+}
 
 // request says what became of a request, and why.
 func (b *builder) request(r *assessment.Request) {
@@ -139,7 +148,7 @@ func (b *builder) commit(i raft.Index) {
 	a, l := b.a, b.a.Leader
 	if r := a.Unfulfilled(false); i == 0 && r != nil &&
 		(r.Own || r.EndedAt == 0 || !l.Leads() || l.HandsTo != 0) {
-		b.request(r)
+		b.requestOfAnyone(r)
 		return
 	}
 	// The log of a deposed leader does not show what is waiting, or what is committed.
@@ -197,9 +206,10 @@ func (b *builder) win(s *assessment.Server) {
 		}
 		b.visibility()
 	default:
-		// Nothing is predicted, for example because a rule is off, but the majority is missing.
-		if !b.title(subject, Stopped, ReachesTooFew) {
+		// Nothing is predicted, for example because a rule is off, but there is an obstacle.
+		if !b.title(subject, Stopped, HasNoVote, ReachesTooFew, LogIsBehind) {
 			b.cluster()
 		}
+		b.first(subject, MissedRemoval, OtherVoters)
 	}
 }

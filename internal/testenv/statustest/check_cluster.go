@@ -272,10 +272,9 @@ var serviceChecks = checks{
 		return c.Number < 0 && !c.majority() && c.tolerates()
 	},
 	status.ToleranceUnknown: func(c claim) bool {
-		return !c.lawful() || !c.calm() && !c.anyAvailable() || c.some(func(s *server) bool {
-			return s.Config != c.servers[1].Config || len(s.past) <= 1
-		})
+		return c.votersDiffer() || c.some(func(s *server) bool { return len(s.past) <= 1 })
 	},
+	status.Connected: func(c claim) bool { return c.majority() && c.tolerates() },
 
 	status.Available:  func(c claim) bool { return c.anyAvailable() },
 	status.Starting:   func(c claim) bool { return !c.ledLater(0) },

@@ -29,7 +29,7 @@ function replication(n, view) {
 	if (!n.seen?.state) return noProgress(n);
 	const ends = [n.id, view.group.leader];
 	const cut = view.links.some(l => (l.cut || l.clog) && ends.includes(l.from) && ends.includes(l.to));
-	return !n.alive || n.paused || cut ? "unreachable" : STATES[n.seen.state] ?? n.seen.state;
+	return !n.alive || n.paused || n.silent || cut ? "unreachable" : STATES[n.seen.state] ?? n.seen.state;
 }
 // The lab and polled clusters do not report disks. A missing vote there usually means "unknown".
 const inferred = source => source.engine === "lab" || source.looked;

@@ -43,6 +43,10 @@ func (t *Narrator) Electorates() (all [2]Electorate, count int) {
 	if rival == nil {
 		return all, 1
 	}
+	if newest.Campaigns() && t.Assessment.Leader.Leads() {
+		// Without a name, the count would seem to be the leader's.
+		all[0].Name = t.Pair("Voters for", " ", t.Name(newest.ID))
+	}
 	other := rival.Config
 	if other.Joint() || slices.Equal(other.Voters, conf.Voters) {
 		return all, 1
