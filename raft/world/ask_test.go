@@ -218,7 +218,7 @@ func TestWhyAnEntryIsNotCommitted(t *testing.T) {
 
 func TestWhyAReadWaits(t *testing.T) {
 	for _, a := range []asked{
-		{"none does", 3, func(*live) {}, world.AskRead, 0, "No read is waiting"},
+		{"none does", 3, func(*live) {}, world.AskRead, 0, "No read is waiting at a server"},
 		{"the leader asks whether it still leads", 3, func(l *live) { l.read(l.leader); l.run(11) },
 			world.AskRead, 0, "The read of x is waiting\nFirst, 2 of 3 servers must confirm " +
 				"that S1 still leads. (thesis 6.4)"},

@@ -66,3 +66,13 @@ func TestDecisionsCiteTheSectionOfTheirSubject(t *testing.T) {
 		wantPart(t, describeNote(s, c.note), c.want)
 	}
 }
+
+func TestALateVoteRequestIsNotCalledAnOutdatedLog(t *testing.T) {
+	st := of(3)
+	st.leads(2, 1, nodes(2, 3), 1, 3)
+	st.note(1, raft.Note{Kind: raft.NoteAppended, LogTerm: 1, From: 1, To: 1})
+	refusal := raft.Note{Kind: raft.NoteVoteRefused, Why: raft.WhyLogBehindTerm, Term: 1, Peer: 2}
+	wantPart(t, describeNote(&st.s, refusal), "in term 1: the request is late")
+	refusal.Peer = 3
+	wantPart(t, describeNote(&st.s, refusal), "in term 1: the log of S3 is empty")
+}

@@ -123,7 +123,7 @@ var (
 		short:  "outdated",
 		detail: "got nothing, not {missed}",
 		holds:  func(c on) bool { return c.is(assessment.Stale) && c.r.Value == "" }}
-	NoReadWaits = &Kind{name: "read.none", title: "No read is waiting",
+	NoReadWaits = &Kind{name: "read.none", title: "No read is waiting at a server",
 		holds: func(c on) bool {
 			r := c.a.Unfulfilled(true)
 			return r == nil || r.Outcome != assessment.Waiting

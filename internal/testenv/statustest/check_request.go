@@ -235,7 +235,7 @@ var requestChecks = checks{
 	}),
 	status.AwaitsLeader: ofAttempt(func(c claim, a *attempt) bool {
 		return c.lawful() && a.Op == "get" && a.received && a.outcome() == 0 && !c.s.leads() &&
-			c.s.Leader == c.Peer
+			c.s.Leader == c.Peer && c.newest(c.peer)
 	}),
 	status.Received: ofAttempt(func(c claim, a *attempt) bool {
 		return a.received && a.outcome() == 0 || c.request().heldBy(c.s)
