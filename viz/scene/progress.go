@@ -78,8 +78,9 @@ func (b *pen) labelIndex(x, y, side float32, texts ...string) bool {
 	for _, text := range texts {
 		half := (b.width(text, theme.TextSmall, false)/2 + 2) * b.k
 		r := rect{x + side*(half+5.5*b.k), y, half, 6 * b.k}
-		// Stay clear of the messages on the right, and of a cut's handle on the left.
-		if r.right() < b.p.lay.traffic && r.left() > b.p.Places[0].X && b.vacant(r) {
+		// Stay clear of a cut's handle on the left, and of the messages on the right, whose icons
+		// can be wider than their tracks.
+		if r.right() < b.p.lay.traffic-4*b.k && r.left() > b.p.Places[0].X && b.vacant(r) {
 			b.reserve(r)
 			b.fillRect(r, 3*b.k, b.t.Stage)
 			b.text(r.x, r.y, theme.TextSmall, Centred, b.t.Ink, text)
