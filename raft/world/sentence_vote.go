@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// grantedText tells of a vote that is given. What the candidate's log holds is known from the state
+// grantedText describes a granted vote. What the candidate's log holds is known from the state
 // as long as it stands: a candidate's log does not change.
 func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	if !n.Pre {
@@ -45,7 +45,7 @@ func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	return text
 }
 
-// refusedText tells of a vote that is refused, with the numbers that decided.
+// refusedText describes a refused vote, with the values that caused the refusal.
 func refusedText(ev *trace.Event, n *raft.Note, me *trace.NodeState) string {
 	text := say.Textf("does not vote for %v in term %d: ", n.Peer, n.Term)
 	if n.Pre {
@@ -78,7 +78,7 @@ func refusedText(ev *trace.Event, n *raft.Note, me *trace.NodeState) string {
 	return text + n.Why.String()
 }
 
-// ballotText tells what a candidate hears.
+// ballotText describes a reply that a candidate has received to its vote request.
 func ballotText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	what := "vote"
 	if n.Pre {

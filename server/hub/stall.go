@@ -43,7 +43,7 @@ func (in *ingest) detectStalls(ctx context.Context, conn *websocket.Conn, timeou
 	}
 }
 
-// reportStall tells the viewers that a connected node has stalled, or that it responds again.
+// reportStall notifies the viewers that a connected node has stalled, or that it responds again.
 func (in *ingest) reportStall(n *trace.NodeState) {
 	switch h, stalled := in.hub, in.stalled.Load(); {
 	case stalled && !n.Silent && n.Alive && !n.Paused:

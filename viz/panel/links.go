@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// liveRewiring is the time within which live servers report their parts of one action.
+	// liveRewiring is the window in which link changes on a live cluster count as one action.
 	liveRewiring = 250 * raft.Millisecond
 	maxListed    = 9 // the links, sides or servers of one side that a row names
 )

@@ -37,7 +37,7 @@ func (a *Assessment) Tolerance() Tolerance {
 }
 
 func (a *Assessment) findTolerance() Tolerance {
-	// Voters whose liveness is not known do not matter if they could not complete a majority.
+	// In a stalled cluster, no majority exists even if all voters of unknown liveness are running.
 	if len(a.Config.Voters) == 0 || !a.Stalled() && a.Find(func(s *Server) bool {
 		return s.Suffrage == SuffrageUnknown || s.Suffrage == Voter && (s.MissesPolls &&
 			s.MayRun() ||

@@ -14,7 +14,7 @@
 //   - oracle.go, truth.go, traffic.go: what is true
 //   - future.go: what will happen
 //   - check.go, check_*.go: the checks, in the order of the table
-//   - reason.go, named_faults.go: whether an answer gives the reason
+//   - reason.go, named_faults.go: whether an answer states the cause
 //   - faults.go: the checks for recordings
 //   - run.go, actions.go: random runs
 //   - sample.go: all statements of a moment

@@ -1,6 +1,6 @@
 package statustest
 
-// This file checks that an answer gives the reason, and not only true statements.
+// This file checks that an answer states the cause, and not only true statements.
 
 import (
 	"errors"
