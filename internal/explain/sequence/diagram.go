@@ -1,0 +1,202 @@
+package sequence
+
+// This file defines the diagram, which renderers read.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// The lifelines that are not servers.
+const (
+	You     = trace.Supervisor // the visitor's requests
+	Clients = trace.Clients    // the requests of all other clients
+)
+
+// Diagram is a range of events, arranged in rows.
+//
+// Rows are in order, and not to scale. In one row, a lifeline has either the tails of arrows, or
+// the heads of arrows followed by a note, or only a note.
+type Diagram struct {
+	Lifelines []Lifeline // from left to right
+	Rows      []Row
+	Arrows    []Arrow // in the order in which they were sent
+	Bars      []Bar
+
+	// Events is the range that the rows cover, and Start is the time of its first event.
+	Events Range
+	Start  raft.Time
+	// HiddenServers is the number of servers that Options.MaxServers has left out.
+	HiddenServers int
+	// Notices are sentences about what the diagram cannot show, such as the messages of a polled
+	// cluster. Every renderer must show them.
+	Notices []string
+}
+
+// Range is the events whose ordinals are at least From and less than To.
+type Range struct{ From, To uint64 }
+
+// Contains reports whether the range includes the event with the given ordinal.
+func (r Range) Contains(ordinal uint64) bool { return r.From <= ordinal && ordinal < r.To }
+
+// Lifeline is a server, You or Clients.
+type Lifeline struct {
+	ID   raft.NodeID
+	Name string
+	// Spans are a server's states, in order. The first has Row -1, and is its state before the
+	// first row. You and Clients have none.
+	Spans []Span
+}
+
+// Span is the state of a server from a row until its next span.
+type Span struct {
+	Row int
+	Status
+}
+
+// Status is what a lifeline shows of a server. Role and Term are zero unless it is Up or Paused.
+type Status struct {
+	Health Health
+	Role   raft.Role
+	Term   raft.Term
+}
+
+// Health says whether a server runs.
+type Health uint8
+
+// The values of Health.
+const (
+	Unknown Health = iota // the source has not reported the server's state, or has lost contact
+	Up
+	Paused
+	Down
+)
+
+// RowKind says what a row contains.
+type RowKind uint8
+
+// The kinds of row.
+const (
+	// EventRow has the ends of arrows, notes, or both. All arrows that start in it share its Label.
+	EventRow RowKind = iota
+	// GapRow stands for a long Wait, a Fold, or both.
+	GapRow
+	// BannerRow concerns all lifelines, such as a cut, a heal or a sampled stretch.
+	BannerRow
+	// ViolationRow reports that a property of Raft does not hold.
+	ViolationRow
+)
+
+// Row is one row of a diagram.
+type Row struct {
+	Kind RowKind
+	// Ordinal is that of the event for which the row was added. With Kind, it identifies the row
+	// while the run goes on.
+	Ordinal uint64
+	// At never decreases from row to row. If it is greater than in the previous row, it is the time
+	// of the event with Ordinal.
+	At    raft.Time
+	Label Label
+	Notes []Note // at most one for each lifeline
+
+	Wait raft.Time // in a GapRow, the time in which no drawn event happened; 0 if it was short
+	Fold Fold      // in a GapRow
+}
+
+// Label is the text of a row. Each field is a phrase that can be translated by itself. Keys and
+// values are marked with package verbatim, and may contain any printable character.
+type Label struct {
+	Name   string // emphasized, such as "AppendEntries"; a reply has none
+	Detail string // such as "entries 2–4, prevLogIndex 1" or "vote granted"
+	Short  string // replaces Detail on a narrow screen; it is empty only if Name is enough
+}
+
+// Fold counts the messages that a GapRow stands for. They were sent after the previous GapRow.
+type Fold struct {
+	Heartbeats int // heartbeats and their replies
+	Repeated   int // other messages that repeat an earlier one on their link and change nothing
+	Background int // other clients' calls and responses, and the messages that replicate them
+	Hidden     int // messages from or to hidden servers
+	Lost       int // how many of all these were lost
+	// Opens is the range to add to Options.Unfold when the row is clicked. It is empty if there is
+	// nothing to unfold. A large fold opens in several steps, starting with its newest messages.
+	Opens Range
+}
+
+// Messages returns the number of messages in the fold.
+func (f Fold) Messages() int { return f.Heartbeats + f.Repeated + f.Background + f.Hidden }
+
+// Note says what changed at a lifeline.
+type Note struct {
+	Lifeline raft.NodeID
+	Phrases  []Phrase // in the order of their events
+}
+
+// Phrase describes one event, or several that set a variable to the same value for several peers.
+type Phrase struct {
+	Text     string // such as "commitIndex 3 → 4"
+	Short    string // replaces Text on a narrow screen
+	Strong   bool   // a change of role, or a fault
+	Inferred bool   // it was deduced from messages, and not observed
+	Ordinals []uint64
+}
+
+// ArrowKind says what an arrow stands for.
+type ArrowKind uint8
+
+// The kinds of arrow.
+const (
+	Request  ArrowKind = iota // an RPC
+	Reply                     // the reply to an RPC
+	Call                      // a client's request
+	Response                  // the response to a client
+)
+
+// Arrow is one message. Each copy of a duplicated message has its own arrow.
+type Arrow struct {
+	Kind     ArrowKind
+	From, To raft.NodeID
+	Label    Label // that of the row Tail.Row
+	// Tail is where the message was sent, and Head is where it arrived or was lost. If one of them
+	// was not seen, both are in the same row.
+	Tail, Head End
+	// Lost is the reason why the message was lost, such as "lost: cut". It is empty if the message
+	// arrived, or if its head was not seen.
+	Lost string
+}
+
+// End is one end of an arrow.
+type End struct {
+	Row     int
+	Ordinal uint64 // of its event, if Seen
+	// Seen is false if the event is outside the diagram, or was never reported.
+	Seen bool
+}
+
+// Ordinal returns the event to inspect for an arrow: its tail if that was seen, or else its head.
+func (a *Arrow) Ordinal() uint64 {
+	if a.Tail.Seen {
+		return a.Tail.Ordinal
+	}
+	return a.Head.Ordinal
+}
+
+// Bar is a client's request, from its call to its response.
+type Bar struct {
+	Lifeline raft.NodeID
+	// From is -1 if the call is before the first row. To is the number of rows if the request is
+	// still open after the last row.
+	From, To int
+	Lane     int // bars of one lifeline that overlap have different lanes, from 0
+}
+
+// Lifeline returns the lifeline with the given ID, or nil if the diagram has none.
+func (d *Diagram) Lifeline(id raft.NodeID) *Lifeline {
+	i := slices.IndexFunc(d.Lifelines, func(l Lifeline) bool { return l.ID == id })
+	if i < 0 {
+		return nil
+	}
+	return &d.Lifelines[i]
+}
