@@ -117,8 +117,10 @@ type Label struct {
 type Fold struct {
 	Heartbeats int // heartbeats and their replies
 	Repeated   int // other messages that repeat an earlier one on their link and change nothing
+	Chunks     int // the chunks of a snapshot between its first and its last, and their replies
 	Background int // other clients' calls and responses, and the messages that replicate them
 	Hidden     int // messages from or to hidden servers
+	Other      int // messages that changed nothing, and of which too little is known to say more
 	Lost       int // how many of all these were lost
 	// Opens is the range to add to Options.Unfold when the row is clicked. It is empty if there is
 	// nothing to unfold. A large fold opens in several steps, starting with its newest messages.
@@ -126,7 +128,9 @@ type Fold struct {
 }
 
 // Messages returns the number of messages in the fold.
-func (f Fold) Messages() int { return f.Heartbeats + f.Repeated + f.Background + f.Hidden }
+func (f Fold) Messages() int {
+	return f.Heartbeats + f.Repeated + f.Chunks + f.Background + f.Hidden + f.Other
+}
 
 // Note says what changed at a lifeline.
 type Note struct {

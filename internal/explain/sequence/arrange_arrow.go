@@ -1,0 +1,212 @@
+package sequence
+
+// This file places arrows.
+//
+// A message gets its row as late as possible: when it arrives, or when its sender does something
+// else. If it gets its row on arrival, the arrow is horizontal. If it got one earlier, the arrow is
+// still horizontal unless the receiver has meanwhile been given something below that row. In that
+// case two messages have really crossed, and the arrow slopes.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// maxMergeDistance is how many rows a reply may move up to join an equal one.
+const maxMergeDistance = 4
+
+// departure is a message, or a broadcast, that has been sent and has no row yet. A lifeline has at
+// most one.
+type departure struct {
+	first    *step
+	label    Label
+	messages []*message
+}
+
+// departureOf returns the departure that waits on a lifeline, or nil.
+func (a *arranger) departureOf(id raft.NodeID) *departure {
+	for _, p := range a.waiting {
+		if a.column(p.first.message.from) == a.column(id) {
+			return p
+		}
+	}
+	return nil
+}
+
+func (a *arranger) send(s *step) {
+	m := s.message
+	if m.original != nil {
+		return // a copy is placed with its original
+	}
+	label := a.label(m, a.Until)
+	sameReceiver := func(other *message) bool { return other.to == m.to }
+	p := a.departureOf(m.from)
+	if p != nil && m.kind == Request && p.first.message.kind == Request && p.label == label &&
+		s.at-p.first.at <= maxReactionTime && !slices.ContainsFunc(p.messages, sameReceiver) {
+		p.messages = append(p.messages, m)
+		return
+	}
+	a.placeDeparture(p, false)
+	p = &departure{s, label, []*message{m}}
+	a.waiting = append(a.waiting, p)
+	if m.kind == Call && m.head >= a.Until { // there is no arrival to wait for
+		a.placeDeparture(p, false)
+	}
+}
+
+func (a *arranger) placeAllDepartures() {
+	for len(a.waiting) > 0 {
+		a.placeDeparture(a.waiting[0], false)
+	}
+}
+
+// placeDeparture gives a row to p, which may be nil. willSlope is true if the receiver is about to
+// get a row below that one.
+func (a *arranger) placeDeparture(p *departure, willSlope bool) {
+	if p == nil {
+		return
+	}
+	a.waiting = slices.DeleteFunc(a.waiting, func(other *departure) bool { return other == p })
+	first := p.first.message
+	if first.kind == Request {
+		// What the receivers have already sent goes first. If it crosses this request, as a late
+		// reply does, then that message slopes and the broadcast stays in one row.
+		for _, m := range p.messages {
+			if earlier := a.departureOf(m.to); earlier != nil {
+				a.placeDeparture(earlier, earlier.first.message.to == first.from)
+			}
+		}
+	}
+	sender := a.column(first.from)
+	row := a.rowOfEqualReply(first, p.label, willSlope)
+	if row < 0 {
+		row = a.addRow(EventRow, p.first.ordinal, p.first.at, p.label)
+	}
+	sender.row, sender.at, sender.isTail = row, p.first.at, true
+	for _, m := range p.messages {
+		a.addArrow(m, p.label, End{row, m.tail, true})
+	}
+	if first.kind == Call {
+		a.beginBar(first.request, row)
+	}
+}
+
+// addArrow adds an arrow whose head has not been seen yet.
+func (a *arranger) addArrow(m *message, label Label, tail End) {
+	a.arrows[m] = len(a.d.Arrows)
+	a.d.Arrows = append(a.d.Arrows, Arrow{Kind: m.kind, From: m.from, To: m.to, Label: label,
+		Tail: tail, Head: End{Row: tail.Row}})
+}
+
+// rowOfEqualReply returns a row of replies that m can start in, or -1.
+func (a *arranger) rowOfEqualReply(m *message, label Label, willSlope bool) int {
+	if m.kind != Reply {
+		return -1
+	}
+	above := max(a.barrier, a.column(m.from).row, len(a.d.Rows)-1-maxMergeDistance)
+	for i := len(a.d.Arrows) - 1; i >= 0 && a.d.Arrows[i].Tail.Row > above-maxMergeDistance; i-- {
+		other := &a.d.Arrows[i]
+		row := other.Tail.Row
+		if row <= above || other.Kind != Reply || other.To != m.to || other.Label != label {
+			continue
+		}
+		if other.From != m.from && (willSlope || a.takesReplies(m.to, row)) {
+			return row
+		}
+		break
+	}
+	return -1
+}
+
+// takesReplies reports whether another reply can arrive at a server in a row of equal replies.
+func (a *arranger) takesReplies(id raft.NodeID, row int) bool {
+	c := a.column(id)
+	return row > a.barrier && (c.row < row || c.row == row && !c.isTail && !a.completed[row])
+}
+
+// end places the head of an arrow.
+func (a *arranger) end(s *step) {
+	m := s.message
+	if m.lost == 0 {
+		a.placeDeparture(a.departureOf(m.to), false)
+	}
+	arrow := a.arrowOf(s)
+	receiver, row := a.column(m.to), arrow.Tail.Row
+	isLate := arrow.Tail.Seen && s.at-m.sentAt >= a.longWait() || row <= a.barrier
+	switch {
+	case m.lost != 0:
+		// A cross is not on the lifeline, but it must not be above the fault that explains it.
+		if arrow.Lost = lostText(m.lost); row <= max(a.barrier, receiver.fault) {
+			row = a.sharedRow(s, receiver)
+		}
+		arrow.Head = End{row, s.ordinal, true}
+		return
+	case !isLate && (receiver.row < row || m.kind == Reply && m.original == nil &&
+		a.takesReplies(m.to, row)):
+	case m.kind == Reply && a.endsEqualReply(arrow, receiver.row) &&
+		s.at-receiver.at <= maxReactionTime:
+		row = receiver.row
+	default:
+		row = a.sharedRow(s, receiver)
+	}
+	arrow.Head = End{row, s.ordinal, true}
+	receiver.row, receiver.at, receiver.isTail = row, s.at, false
+	if m.kind == Response {
+		a.endBar(m.request, row)
+	}
+}
+
+// arrowOf returns the arrow of the message that ends in s, and places its tail if necessary.
+func (a *arranger) arrowOf(s *step) *Arrow {
+	m, sent := s.message, s.message
+	if m.original != nil {
+		sent = m.original
+	}
+	if p := a.departureOf(m.from); p != nil && slices.Contains(p.messages, sent) {
+		a.placeDeparture(p, false)
+	}
+	i, isPlaced := a.arrows[sent]
+	switch {
+	case isPlaced && m != sent && a.d.Arrows[i].Tail.Seen:
+		a.addArrow(m, a.d.Arrows[i].Label, a.d.Arrows[i].Tail)
+	case !isPlaced || m != sent: // it was sent before the diagram starts, or unobserved
+		label := a.label(m, a.Until)
+		row := a.rowOfEqualReply(m, label, false)
+		if row < 0 || m.lost != 0 || m.original != nil {
+			row = a.addRow(EventRow, s.ordinal, s.at, label)
+		}
+		a.addArrow(m, label, End{Row: row})
+	}
+	return &a.d.Arrows[a.arrows[m]]
+}
+
+// placeCopies adds the arrows of the copies of messages that have not ended.
+func (a *arranger) placeCopies(steps []step) {
+	for i := range steps {
+		m := steps[i].message
+		if steps[i].kind != stepSend || m.original == nil || m.head < a.Until || !a.hasArrow(m) {
+			continue
+		}
+		if k, ok := a.arrows[m.original]; ok && a.d.Arrows[k].Tail.Seen {
+			a.addArrow(m, a.d.Arrows[k].Label, a.d.Arrows[k].Tail)
+		}
+	}
+}
+
+// endsEqualReply reports whether a sloping reply can end in a row in which an equal one ends.
+func (a *arranger) endsEqualReply(arrow *Arrow, row int) bool {
+	if row <= arrow.Tail.Row || !a.takesReplies(arrow.To, row) {
+		return false
+	}
+	isEqual := false
+	for i := len(a.d.Arrows) - 1; i >= 0 && i >= len(a.d.Arrows)-4*len(a.d.Lifelines); i-- {
+		other := &a.d.Arrows[i]
+		if other.Head.Seen && other.Head.Row == row && other.To == arrow.To && other.Lost == "" {
+			if isEqual = other.Label == arrow.Label && other.From != arrow.From; !isEqual {
+				break
+			}
+		}
+	}
+	return isEqual
+}

@@ -1,0 +1,157 @@
+package sequence
+
+// This file adds the rows that span all lifelines: waits, folds and banners.
+
+import (
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+)
+
+const (
+	// minLongWait is the shortest time without a drawn event that gets a row; see longWait.
+	minLongWait = 75 * raft.Millisecond
+	// maxLinkSpread is the longest time between changes of links that count as one action. On a
+	// live cluster, each server reports its own links.
+	maxLinkSpread = 50 * raft.Millisecond
+	// maxOpened is the number of messages that one click on a fold unfolds.
+	maxOpened = 48
+)
+
+// gap collects what has been folded since the previous GapRow.
+type gap struct {
+	since raft.Time // the time of the newest drawn step
+	fold  Fold
+	// ordinals has the first event of each folded message that a click can unfold.
+	ordinals []uint64
+	first    uint64 // the ordinal of the first folded message
+	last     uint64 // the ordinal of the newest folded step
+}
+
+// longWait returns the shortest time without a drawn event that the margin names.
+func (a *arranger) longWait() raft.Time { return max(a.header.ElectionMin/2, minLongWait) }
+
+// fold counts a step that is not drawn. A message is counted at its first step in the diagram.
+func (a *arranger) fold(s *step) {
+	g, m := &a.gap, s.message
+	g.last = s.ordinal
+	if s.details != nil {
+		a.setStatus(s, len(a.d.Rows))
+		return
+	}
+	if s.kind == stepEnd && m.tail != never && m.tail >= a.d.Events.From {
+		return
+	}
+	if s.kind == stepSend && m.tail < a.d.Events.From {
+		return // a copy of an earlier message; it is counted where it ends
+	}
+	if g.fold.Messages() == 0 {
+		g.first = s.ordinal
+	}
+	if m.lost != 0 && m.head < a.Until {
+		g.fold.Lost++
+	}
+	if a.isHidden(m) {
+		g.fold.Hidden++
+		return
+	}
+	counts := [...]*int{categoryOther: &g.fold.Other, categoryHeartbeat: &g.fold.Heartbeats,
+		categoryRepeated: &g.fold.Repeated, categoryChunk: &g.fold.Chunks,
+		categoryBackground: &g.fold.Background}
+	*counts[m.category]++
+	g.ordinals = append(g.ordinals, min(m.tail, m.head))
+}
+
+// closeGap adds a GapRow before a drawn step if one is due. That is the case after a long wait, and
+// before a fault or a timeout, so that no message seems to have been sent after it that was not.
+func (a *arranger) closeGap(s *step) {
+	isFence := s.details != nil && (s.kind != stepNote || s.origin != reaction)
+	if s.at-a.gap.since >= a.longWait() || isFence {
+		if a.isFault(s) || s.at-a.gap.since >= a.longWait() {
+			a.placeAllDepartures()
+		}
+		a.addGapRow(s)
+	}
+	a.gap.since = s.at
+}
+
+// isFault reports whether a step may change what happens to the messages in flight.
+func (a *arranger) isFault(s *step) bool {
+	return s.details != nil && (s.kind != stepNote || s.origin == fault)
+}
+
+// addGapRow adds a row for the wait and the folded messages before a step, if there are any.
+func (a *arranger) addGapRow(next *step) {
+	g := &a.gap
+	wait := next.at - g.since
+	if wait < a.longWait() {
+		wait = 0
+	}
+	if g.fold.Messages() == 0 {
+		if wait == 0 {
+			return
+		}
+		g.first = next.ordinal
+	}
+	if n := len(g.ordinals); n > 0 {
+		g.fold.Opens = Range{g.ordinals[max(n-maxOpened, 0)], g.last + 1}
+	}
+	label := Label{Detail: strings.Join(g.fold.Phrases(), ", ")}
+	if n := g.fold.Messages(); n > 0 {
+		label.Short = counted(n, "1 message", "messages")
+	}
+	i := a.addRow(GapRow, g.first, a.d.Start, label)
+	if a.d.Rows[i].Wait, a.d.Rows[i].Fold = wait, g.fold; wait > 0 {
+		a.barrier = i
+	}
+	a.gap = gap{since: g.since, ordinals: g.ordinals[:0]}
+}
+
+func (a *arranger) addBannerRow(kind RowKind, s *step, text string) {
+	a.barrier = a.addRow(kind, s.ordinal, s.at, detail(text, ""))
+}
+
+// repeatsBanner reports whether a banner says again that events are left out, with nothing drawn
+// since it was last said.
+func (a *arranger) repeatsBanner(s *step) bool {
+	last := len(a.d.Rows) - 1
+	return (s.text == sampledBanner || s.text == missedBanner) && len(a.waiting) == 0 &&
+		last >= 0 && a.d.Rows[last].Label.Detail == s.text
+}
+
+// addLinkBanners adds the rows for the changes of links that have been collected.
+func (a *arranger) addLinkBanners() {
+	for effect := range linkEffects {
+		var first *step
+		var links []trace.LinkSet
+		for _, s := range a.links {
+			if s.link.effect != effect {
+				continue
+			}
+			if links = append(links, s.link.LinkSet); first == nil {
+				first = s
+			}
+		}
+		switch {
+		case len(links) == 1:
+			a.addBannerRow(BannerRow, first, first.text)
+		case len(links) > 1 && effect == linkAltered:
+			a.addBannerRow(BannerRow, first, a.alteredLinksText(links))
+		case len(links) > 1:
+			a.addBannerRow(BannerRow, first, a.names.Relabel(world.CutText(links)))
+		}
+	}
+	a.links = nil
+}
+
+// alteredLinksText describes several links whose delay, loss or other faults have changed.
+func (a *arranger) alteredLinksText(links []trace.LinkSet) string {
+	first := links[0]
+	if len(links) != 2 || links[1] != (trace.LinkSet{From: first.To, To: first.From, Link: first.Link}) {
+		return counted(len(links), "", "links change")
+	}
+	text, _ := world.Sentence(&trace.Event{Body: first}, nil)
+	return a.names.Relabel(text) + " (both directions)"
+}

@@ -1,0 +1,141 @@
+package sequence
+
+// This file words the parts of a diagram that all renderers share.
+
+import (
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/world"
+)
+
+// InferredMark precedes an inferred phrase.
+const InferredMark = "≈"
+
+// Moment formats a time for the margin, such as "1.166 s".
+func Moment(t raft.Time) string { return world.Moment(t) }
+
+// Duration formats a wait, such as "187 ms".
+func Duration(t raft.Time) string { return status.Span(t) }
+
+// String returns the name and the detail.
+func (l Label) String() string { return strings.TrimSpace(l.Name + " " + l.Detail) }
+
+// String returns a text such as "Leader, term 2" or "Down".
+func (s Status) String() string {
+	switch {
+	case s.Health == Unknown:
+		return "Unknown"
+	case s.Health == Down:
+		return "Down"
+	case s.Health == Paused:
+		return say.Textf("Paused, term %d", s.Term)
+	}
+	return say.Textf("%s, term %d", s.RoleName(), s.Term)
+}
+
+// RoleName returns the server's role if it is up, and otherwise its health.
+func (s Status) RoleName() string {
+	switch {
+	case s.Health == Paused:
+		return "Paused"
+	case s.Health != Up:
+		return s.String()
+	case s.Role == raft.Leader:
+		return "Leader"
+	case s.Role == raft.Candidate:
+		return "Candidate"
+	case s.Role == raft.PreCandidate:
+		return "Pre-candidate"
+	case s.Role == raft.Learner:
+		return "Learner"
+	}
+	return "Follower"
+}
+
+// Phrases lists what a fold contains, such as "12 heartbeats and replies" and "2 lost".
+func (f Fold) Phrases() (phrases []string) {
+	for _, part := range []struct {
+		count     int
+		one, many string
+	}{
+		{f.Background, "1 message for other clients", "messages for other clients"},
+		{f.Chunks, "1 snapshot chunk or reply", "snapshot chunks and replies"},
+		{f.Repeated, "1 repeated message", "repeated messages"},
+		{f.Heartbeats, "1 heartbeat or reply", "heartbeats and replies"},
+		{f.Hidden, "1 message of a hidden server", "messages of hidden servers"},
+		{f.Other, "1 other message", "other messages"},
+		{f.Lost, "1 lost", "lost"},
+	} {
+		if part.count > 0 {
+			phrases = append(phrases, counted(part.count, part.one, part.many))
+		}
+	}
+	return phrases
+}
+
+// counted returns one if n is 1, and otherwise n followed by many.
+func counted(n int, one, many string) string {
+	if n == 1 {
+		return one
+	}
+	return say.Textf("%d %s", n, many)
+}
+
+// Describe returns the content of a row for a screen reader. Each phrase can be translated by
+// itself.
+func (d *Diagram) Describe(row int) (phrases []string) {
+	r := &d.Rows[row]
+	if r.Kind == GapRow {
+		if r.Wait > 0 {
+			phrases = append(phrases, say.Textf("a wait of %s", Duration(r.Wait)))
+		}
+		return append(phrases, r.Fold.Phrases()...)
+	}
+	for _, text := range []string{Moment(r.At), r.Label.Name, r.Label.Detail} {
+		if text != "" {
+			phrases = append(phrases, text)
+		}
+	}
+	for i := range d.Arrows {
+		phrases = append(phrases, d.describeArrow(&d.Arrows[i], row)...)
+	}
+	for _, n := range r.Notes {
+		phrases = append(phrases, say.Textf("at %s", d.Lifeline(n.Lifeline).Name))
+		for _, p := range n.Phrases {
+			if phrases = append(phrases, p.Text); p.Inferred {
+				phrases = append(phrases, "inferred")
+			}
+		}
+	}
+	return phrases
+}
+
+func (d *Diagram) describeArrow(a *Arrow, row int) (phrases []string) {
+	if a.Tail.Row != row && a.Head.Row != row {
+		return nil
+	}
+	if label := a.Label; label != d.Rows[row].Label {
+		if label.Name == "" {
+			label.Name = label.Detail
+		}
+		phrases = append(phrases, label.Name)
+	}
+	phrases = append(phrases,
+		say.Textf("from %s to %s", d.Lifeline(a.From).Name, d.Lifeline(a.To).Name))
+	switch {
+	case a.Head.Row != row:
+		return append(phrases, "in flight")
+	case a.Lost != "":
+		return append(phrases, a.Lost)
+	case !a.Head.Seen:
+		return append(phrases, "arrival not seen")
+	case !a.Tail.Seen:
+		return append(phrases, "sending not seen")
+	case a.Tail.Row != row:
+		return append(phrases, "arrives")
+	}
+	return phrases
+}

@@ -1,0 +1,23 @@
+// Package sequence turns a range of events into the rows of a sequence diagram. Package
+// internal/sequencesvg draws the rows, and package internal/explain/mermaid writes them as text.
+//
+// It works in two phases:
+//
+//  1. A Recorder turns each event into at most a few steps, such as the departure of a message or
+//     a note, and decides whether a step is drawn or folded. See recorder.go, and the record_*.go
+//     files for messages, clients' requests and notes.
+//  2. Recorder.Diagram arranges the drawn steps in rows, and counts the folded ones. See
+//     arrange.go, and arrange_arrow.go for the choice between horizontal and sloping arrows.
+//
+// # Folding
+//
+// A message is folded if it is a heartbeat, if it repeats the previous one of its kind on its link,
+// or if it only serves the requests of background clients. It is drawn after all if it causes a
+// drawn note or reply, or if it is the first to be lost to a cut or a crash.
+//
+// # Only what was observed
+//
+// Labels and notes repeat the fields of events, and the values that the state had before them.
+// They name no rule as a reason, because a run may have a rule switched off. What a source only
+// invents to fill the state, such as the lab's Saved events, is left out.
+package sequence

@@ -1,0 +1,244 @@
+package sequence
+
+// This file words the labels of arrows, with the field names of Figures 2 and 13.
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/text/servernames"
+	"github.com/raftarium/raftarium/internal/text/verbatim"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// label returns the label of a message in a diagram that ends before the ordinal until.
+func (r *Recorder) label(m *message, until uint64) Label {
+	switch q := m.request; {
+	case m.kind == Call:
+		return callLabel(q, r.names)
+	case m.kind == Response && m.head < until:
+		return resultLabel(q)
+	case m.kind == Response:
+		return outcomeLabel(q, m.answer.Outcome, m.answer.Why, m.answer.Index)
+	case m.payload == nil:
+		return Label{Detail: "unreported message", Short: "message"}
+	case m.kind == Reply:
+		return r.replyLabel(m)
+	}
+	return r.requestLabel(m)
+}
+
+func (r *Recorder) requestLabel(m *message) Label {
+	term := m.payload.Term
+	switch b := m.payload.Body.(type) {
+	case *raft.RequestVote:
+		name := "RequestVote"
+		if b.Pre {
+			name = "PreVote"
+		}
+		return Label{name, say.Textf("term %d, lastLogIndex %d, lastLogTerm %d", b.ForTerm,
+			b.LastIndex, b.LastTerm), say.Textf("term %d", b.ForTerm)}
+	case *raft.AppendEntries:
+		return appendLabel(term, b, m.confirmsRead)
+	case *raft.InstallSnapshot:
+		l := Label{"InstallSnapshot", say.Textf("term %d, lastIncludedIndex %d", term,
+			b.Snapshot.Index), say.Textf("up to %d", b.Snapshot.Index)}
+		if !b.Done {
+			l.Detail = say.Textf("%s, offset %d", l.Detail, b.Offset)
+		} else if b.Offset > 0 {
+			l.Detail = say.Textf("%s, last chunk", l.Detail)
+		}
+		return l
+	case *raft.TimeoutNow:
+		return Label{Name: "TimeoutNow", Detail: say.Textf("term %d", term)}
+	case *raft.ReadIndex:
+		return Label{Name: "ReadIndex"}
+	case *raft.Foreign:
+		return Label{Name: quote(b.Name), Detail: quote(b.Text)}
+	}
+	return Label{Detail: "message of an unknown kind", Short: "message"}
+}
+
+func appendLabel(term raft.Term, b *raft.AppendEntries, confirmsRead bool) Label {
+	l := Label{"Heartbeat", say.Textf("term %d, leaderCommit %d", term, b.Commit),
+		say.Textf("commit %d", b.Commit)}
+	if !b.Heartbeat() {
+		indexes := indexRange(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index)
+		entries := say.Textf("entries %s", indexes)
+		if len(b.Entries) == 1 {
+			entries = say.Textf("entry %s", indexes)
+		}
+		l = Label{"AppendEntries", say.Textf("term %d, %s, prevLogIndex %d, prevLogTerm %d", term,
+			entries, b.PrevIndex, b.PrevTerm), indexes}
+	}
+	if confirmsRead {
+		l.Detail = say.Textf("%s, round %d", l.Detail, b.Round)
+	}
+	return l
+}
+
+func (r *Recorder) replyLabel(m *message) Label {
+	switch b := m.payload.Body.(type) {
+	case *raft.RequestVoteReply:
+		return voteLabel(m.payload.Term, b)
+	case *raft.AppendEntriesReply:
+		return r.appendReplyLabel(m, b)
+	case *raft.InstallSnapshotReply:
+		switch {
+		case !r.isOurCore(): // in Figure 13, the reply has only a term
+			return detail(say.Textf("reply, term %d", m.payload.Term), "reply")
+		case b.Installed:
+			return detail(say.Textf("has snapshot up to %d", b.Snapshot.Index), "installed")
+		}
+		return detail(say.Textf("next offset %d", b.Next), "")
+	case *raft.ReadIndexReply:
+		if b.Granted {
+			return detail(say.Textf("readIndex %d", b.Index), "")
+		}
+		return withReason("refused", b.Why)
+	}
+	return r.requestLabel(m)
+}
+
+func voteLabel(term raft.Term, b *raft.RequestVoteReply) Label {
+	granted, refused := "vote granted", "vote refused"
+	if b.Pre {
+		granted, refused = "pre-vote granted", "pre-vote refused"
+	}
+	switch {
+	case b.Granted:
+		return detail(granted, "granted")
+	case b.Why == raft.WhyNone || b.Why == raft.WhyStaleTerm:
+		return detail(say.Textf("%s, term %d", refused, term), "refused")
+	}
+	return detail(withReason(refused, b.Why).Detail, "refused")
+}
+
+func (r *Recorder) appendReplyLabel(m *message, b *raft.AppendEntriesReply) Label {
+	switch {
+	case b.Success && m.confirmsRead:
+		return detail(say.Textf("success, round %d", b.Round), "success")
+	case b.Success && b.Match > 0 && !r.isLab():
+		return detail(say.Textf("success up to %d", b.Match), "success")
+	case b.Success:
+		return detail("success", "")
+	case b.Why == raft.WhyNone || b.Why == raft.WhyStaleTerm || r.isLab():
+		return detail(say.Textf("rejected, term %d", m.payload.Term), "rejected")
+	case b.Why == raft.WhyLogTooShort || b.Why == raft.WhyLogConflict:
+		return detail(say.Textf("rejected prevLogIndex %d, hint %d", b.Rejected, b.Hint),
+			"rejected")
+	}
+	return withReason("rejected", b.Why)
+}
+
+// detail returns a label without a name. short may be empty if the text is short enough.
+func detail(text, short string) Label {
+	if short == "" {
+		short = text
+	}
+	return Label{Detail: text, Short: short}
+}
+
+// withReason returns a label that says what happened and, on a wide screen, why.
+func withReason(outcome string, why raft.Reason) Label {
+	reason := why.String()
+	switch why {
+	case raft.WhyNone:
+		return detail(outcome, "")
+	case raft.WhyAlreadyVoted:
+		reason = "already voted"
+	case raft.WhyLogBehindTerm:
+		reason = "lastLogTerm is too low"
+	case raft.WhyLogBehindIndex:
+		reason = "lastLogIndex is too low"
+	case raft.WhyNotLeader:
+		reason = "not the leader"
+	}
+	return detail(say.Textf("%s: %s", outcome, reason), outcome)
+}
+
+func callLabel(q *request, names servernames.Names) Label {
+	name, arguments := quote(q.op), quote(strings.TrimSpace(q.key+" "+q.value))
+	switch q.op {
+	case "put":
+		name, arguments = "write", quote(q.key)+" = "+quote(q.value)
+	case "get", "read":
+		name, arguments = "read", quote(q.key)
+	case "delete", "append", "propose":
+		name = q.op
+	case "transfer":
+		if name, arguments = "transfer leadership", ""; q.key != raft.NodeID(0).String() {
+			arguments = say.Textf("to %s", names.Relabel(printable(q.key)))
+		}
+	case "change":
+		name, arguments = "change members", names.Relabel(printable(q.value))
+	}
+	return Label{name, arguments, arguments}
+}
+
+// outcomeLabel returns the label of a response without the value that it may carry.
+func outcomeLabel(q *request, outcome raft.Outcome, why raft.Reason, index raft.Index) Label {
+	switch {
+	case outcome == raft.OutcomeOK && index > 0 && !q.isRead():
+		return detail(say.Textf("ok, entry %d", index), "ok")
+	case outcome == raft.OutcomeOK:
+		return detail("ok", "")
+	case outcome == raft.OutcomeRefused:
+		return withReason("refused", why)
+	}
+	return withReason("outcome unknown", why)
+}
+
+// resultLabel returns the label of a response that the client has received.
+func resultLabel(q *request) Label {
+	switch b := q.result; {
+	case b.Outcome != raft.OutcomeOK || !q.isRead():
+		return outcomeLabel(q, b.Outcome, b.Why, b.Index)
+	case b.Value == "":
+		return detail("no value", "")
+	default:
+		return detail(say.Textf("value %s", quote(b.Value)), "")
+	}
+}
+
+// lostText returns the reason that is written beside the cross of a lost message.
+func lostText(why trace.DropWhy) string {
+	switch why {
+	case trace.DropCut:
+		return "lost: cut"
+	case trace.DropDown:
+		return "lost: down"
+	case trace.DropPerson:
+		return "lost: dropped by hand"
+	case trace.DropFull:
+		return "lost: queue full"
+	case trace.DropClosed:
+		return "lost: no connection"
+	}
+	return "lost: packet loss"
+}
+
+// maxQuoted is the number of characters that a label shows of a key or a value.
+const maxQuoted = 32
+
+// quote returns a user's text for a label, marked so that the page does not translate it.
+func quote(text string) string { return verbatim.Mark(printable(text)) }
+
+// printable shortens a text, and replaces its unprintable characters with Go's escapes, such as \n.
+func printable(text string) string {
+	var b strings.Builder
+	length := 0
+	for _, c := range text {
+		if length++; length > maxQuoted {
+			return b.String() + "…"
+		}
+		if strconv.IsGraphic(c) {
+			b.WriteRune(c)
+		} else {
+			b.WriteString(strings.Trim(strconv.QuoteRune(c), "'"))
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,91 @@
+package sequence
+
+// This file records the events that get a row across all lifelines.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+)
+
+// The banners for events that a source has left out.
+const (
+	sampledBanner = "Sampled: not every message and change is reported here"
+	missedBanner  = "Some events are missing here"
+)
+
+// linkEffect sorts the changes of links. Those that happen together get one row for each effect.
+type linkEffect uint8
+
+const (
+	linkHealed linkEffect = iota
+	linkCut
+	linkAltered // its delay, loss or another fault has changed
+	linkEffects
+)
+
+type linkChange struct {
+	trace.LinkSet
+	effect linkEffect
+}
+
+func (r *Recorder) addBanner(kind stepKind, ev *trace.Event, text string) *details {
+	d := &details{note: note{text: text}, drawnFrom: r.events.To}
+	r.add(kind, ev, nil, d)
+	return d
+}
+
+// sentence returns the sentence that Events shows for an event.
+func (r *Recorder) sentence(ev *trace.Event) string {
+	text, _ := world.Sentence(ev, r.state)
+	return r.names.Relabel(text)
+}
+
+func (r *Recorder) linkSet(ev *trace.Event, b *trace.LinkSet) {
+	before, effect := facts.Link(r.state, b.From, b.To), linkAltered
+	switch {
+	case before.Cut && !b.Link.Cut:
+		effect = linkHealed
+	case !before.Cut && b.Link.Cut:
+		effect = linkCut
+	case ev.At == 0, before == b.Link, b.Link.Cut, before.Fault() == "" && b.Link.Fault() == "":
+		return
+	}
+	r.addBanner(stepLink, ev, r.sentence(ev)).link = linkChange{*b, effect}
+}
+
+// conditionsChanged records a change of the settings, a disk or a clock, or a gap in the events.
+func (r *Recorder) conditionsChanged(ev *trace.Event) {
+	switch b := ev.Body.(type) {
+	case trace.Flow:
+		r.addBanner(stepBanner, ev, sampledBanner)
+	case trace.Missed:
+		if b.Why == trace.WhySampled {
+			r.addBanner(stepBanner, ev, sampledBanner)
+		} else {
+			r.addBanner(stepBanner, ev, missedBanner)
+		}
+	case trace.DiskSet:
+		if n := facts.Node(r.state, b.Node); n == nil || n.Disk != b.Disk {
+			r.addBanner(stepBanner, ev, r.sentence(ev))
+		}
+	default:
+		r.addBanner(stepBanner, ev, r.sentence(ev))
+	}
+}
+
+// violated records a violation, and draws the steps that it names as evidence.
+func (r *Recorder) violated(ev *trace.Event, v *trace.Violation) {
+	for i := range r.steps {
+		s := &r.steps[i]
+		if s.kind == stepStatus || !slices.Contains(v.Evidence, s.id) {
+			continue
+		}
+		if r.draw(s.message); s.details != nil {
+			s.drawnFrom = min(s.drawnFrom, r.events.To)
+		}
+	}
+	r.addBanner(stepViolation, ev, r.sentence(ev))
+}

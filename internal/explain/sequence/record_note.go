@@ -1,0 +1,167 @@
+package sequence
+
+// This file records the notes on lifelines, and decides which of them are folded.
+
+import (
+	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// origin says what has led to a note, which decides where it may be placed.
+type origin uint8
+
+const (
+	// reaction is a note that follows from the previous step on its lifeline, and may share its row.
+	reaction origin = iota
+	// spontaneous is a note that a timer or a poll has caused. Beside an arrow, it would look like
+	// the effect of that arrow.
+	spontaneous
+	// fault is a spontaneous note about a server that starts, stops or pauses.
+	fault
+)
+
+// note is the content of a step that is no message. The zero note shows nothing.
+type note struct {
+	text, short string
+	strong      bool
+	inferred    bool
+	origin      origin
+	// routine is true if the note is drawn only together with the message that caused it.
+	routine bool
+	// decisive is true if the note reports that a majority is complete.
+	decisive bool
+	// persistent is true if it reports a change that the server has to write to its disk.
+	persistent bool
+}
+
+// addNote records a note on a lifeline, and draws the message that caused it.
+func (r *Recorder) addNote(ev *trace.Event, lifeline raft.NodeID, n note) *details {
+	cause := r.arrivals[ev.Cause]
+	if cause != nil && cause.to != lifeline {
+		cause = nil
+	}
+	d := &details{note: n, lifeline: lifeline, drawnFrom: never}
+	if !n.routine {
+		d.drawnFrom = r.events.To
+		r.draw(cause)
+		r.unfolded++
+	}
+	r.add(stepNote, ev, cause, d)
+	return d
+}
+
+func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
+	id := ev.ID.Node
+	before := facts.Node(r.state, id)
+	if before == nil || !isServer(id) {
+		return
+	}
+	s, cause := r.server(id), r.arrivals[ev.Cause]
+	switch {
+	case n.Kind == raft.NoteCreated:
+		r.trackEntries(id, n)
+	case n.Kind == raft.NoteReadBegun && !r.isBackgroundRead():
+		s.readRound = n.Round
+	case n.Kind == raft.NoteBecameFollower && n.Peer != 0:
+		r.draw(cause) // the first message of a new leader, even if it is a heartbeat
+	}
+	d := decision{Recorder: r, Note: n, before: before, cause: cause, how: ev.How,
+		isCurrent: ev.How == trace.Exact && before.Known && !s.sampled}
+	content := d.describe()
+	if content.text == "" {
+		return
+	}
+	content.inferred = ev.How == trace.Inferred
+	if content.origin == reaction && cause == nil && content.strong && n.Kind != raft.NoteBecameLeader {
+		content.origin = spontaneous
+	}
+	if content.persistent && (!content.routine || cause != nil && cause.isDrawn()) {
+		s.unsynced, s.unsyncedIndex = true, max(s.unsyncedIndex, n.To)
+	}
+	r.addNote(ev, id, content)
+}
+
+// reportsFsync reports whether a server's Saved events mark the end of an fsync. That holds for our
+// own file store and for the simulator's disks, except in the lab, which invents these events.
+func (r *Recorder) reportsFsync(n *trace.NodeState) bool {
+	simulated := r.header.Caps&trace.KnowsFlights != 0
+	return !r.isLab() && (r.isOurCore() || simulated) && n.Store != "memory" &&
+		r.header.Store != "memory"
+}
+
+func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
+	n := facts.Node(r.state, ev.ID.Node)
+	if n == nil || ev.How != trace.Exact || !r.reportsFsync(n) {
+		return
+	}
+	s, last := r.server(n.ID), n.Log.Last()
+	content := note{text: "fsync", routine: !s.unsynced}
+	// The server may have changed more while the disk was busy.
+	switch {
+	case !n.Known || s.sampled:
+	case b.Term != n.Term || b.Vote != n.Vote:
+		content.text, content.short = "fsync of an earlier write", "earlier fsync"
+	case b.Last.Index != last.Index || b.Last.Term != last.Term:
+		content.text = say.Textf("fsync up to entry %d", b.Last.Index)
+		content.short = say.Textf("fsync ≤ %d", b.Last.Index)
+	}
+	if b.Term == n.Term && b.Vote == n.Vote && b.Last.Index >= min(s.unsyncedIndex, last.Index) {
+		s.unsynced, s.unsyncedIndex = false, 0
+	}
+	r.addNote(ev, n.ID, content)
+}
+
+// lifecycleChanged records that a server has started, stopped, paused or become unreachable.
+func (r *Recorder) lifecycleChanged(ev *trace.Event) {
+	id := subjectOf(ev)
+	if !isServer(id) {
+		return
+	}
+	n := note{strong: true, origin: fault}
+	switch b := ev.Body.(type) {
+	case trace.Started:
+		n.text, n.short = r.startText(&b)
+		n.strong = b.Restart
+	case trace.Crashed:
+		n.text = crashText(&b)
+	case trace.Stopped:
+		n.text = "shuts down"
+	case trace.Paused:
+		n.text = "paused"
+	case trace.Resumed:
+		n.text = "resumed"
+	case trace.Silent:
+		n.text, n.short = "no longer observed", "unobserved"
+	case trace.SaveFailed:
+		n.text = "disk write failed"
+	}
+	r.addNote(ev, id, n)
+}
+
+func (r *Recorder) startText(b *trace.Started) (text, short string) {
+	switch {
+	case !b.Restart:
+		return "starts", ""
+	case r.isLab() || r.isPolled(): // what the program has restored is not known
+		return "restarts", ""
+	}
+	log := trace.Log{Base: b.Base, Runs: b.Runs}
+	vote := "null"
+	if b.Vote != 0 {
+		vote = r.name(b.Vote)
+	}
+	return say.Textf("restarts with currentTerm %d, votedFor %s, last entry %d", b.Term, vote,
+		log.Last().Index), "restarts"
+}
+
+func crashText(b *trace.Crashed) string {
+	switch b.Why {
+	case "killed", "removed", "power lost", "disk error", "damaged log":
+		return b.Why
+	case "wiped":
+		return "loses its data"
+	}
+	return "crashes"
+}

@@ -1,0 +1,202 @@
+package sequence
+
+// This file records clients' requests.
+//
+// A simulation reports all four events of a request under one ID: Invoked and Returned at the
+// client, Requested and Answered at the server. On a live cluster, only the visitor's requests have
+// the client's events, and a server reports its own under another ID. A follower may also forward
+// a request over a connection that is not observed.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/receipts"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// request is one attempt of a client's request.
+type request struct {
+	id             trace.EventID
+	client         raft.NodeID // You or Clients
+	op, key, value string
+	// observed is true if the client's own events are reported, so that the request has a bar.
+	observed bool
+	folded   bool // it belongs to a background client
+
+	call, response *message
+	answered       bool // a server has reported a result, which may not have gone to the client
+	// result is what the client received in the event with the ordinal returnedAt, or nil.
+	result     *trace.Returned
+	returnedAt uint64
+}
+
+func (q *request) isRead() bool { return q.op == "get" || q.op == "read" }
+
+// newRequest registers a request and creates its call. Background clients' requests are folded,
+// except in the lab, where a run is minimized to the requests that matter.
+func (r *Recorder) newRequest(id trace.EventID, b *trace.Invoked, observed bool) *request {
+	q := &request{id: id, client: Clients, op: b.Op, key: b.Key, value: b.Value, observed: observed}
+	if observed && r.receipts.IsVisitor(id, b.Client) {
+		q.client = You
+	}
+	q.folded = q.client == Clients && !r.isLab() && !receipts.IsAdmin(b.Op)
+	q.call = r.newClientMessage(Call, q, q.client, b.Node)
+	r.requests[id] = q
+	r.hasLoad = r.hasLoad || q.folded
+	if q.client == You && q.isRead() {
+		r.visitorReads++
+	}
+	if id.Node == trace.Supervisor {
+		r.liveCalls = append(r.liveCalls, q)
+	}
+	return q
+}
+
+func (r *Recorder) newClientMessage(kind ArrowKind, q *request, from, to raft.NodeID) *message {
+	m := newMessage(kind, from, to)
+	if m.request, m.category = q, categoryBackground; !q.folded {
+		r.draw(m)
+	}
+	return m
+}
+
+// adoptRequests remembers the requests whose clients were waiting before the first event.
+func (r *Recorder) adoptRequests() {
+	for _, s := range r.state.Requests {
+		if s.Outcome != 0 && s.Back < r.state.At {
+			continue
+		}
+		b := trace.Invoked{Client: s.Client, Node: s.Node, Op: s.Op, Key: s.Key, Value: s.Value}
+		r.newRequest(s.ID, &b, !isServer(s.ID.Node))
+	}
+}
+
+func (r *Recorder) invoked(ev *trace.Event, b *trace.Invoked) {
+	q := r.newRequest(ev.ID, b, true)
+	if isServer(b.Node) && !r.isPolled() {
+		r.addTail(ev, q.call)
+		return
+	}
+	// No arrow can be drawn, because the server is not known or its side is not observed.
+	q.call = nil
+	text := callLabel(q, r.names).String()
+	r.addNote(ev, q.client, note{text: text, origin: spontaneous}).begins = q
+}
+
+func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
+	q := r.requests[b.Request]
+	if q == nil && b.Request.None() {
+		q = r.liveCall(b)
+	}
+	if q == nil {
+		id := b.Request
+		if id.None() {
+			id = ev.ID
+		}
+		call := trace.Invoked{Node: ev.ID.Node, Op: b.Op, Key: b.Key, Value: b.Value}
+		q = r.newRequest(id, &call, false)
+	}
+	if b.Request.None() {
+		r.requests[ev.ID] = q
+	}
+	if q.call != nil && q.call.head == never && q.call.to == ev.ID.Node {
+		r.addHead(ev, q.call)
+		return
+	}
+	r.addNote(ev, ev.ID.Node, note{text: "receives a client's request", origin: spontaneous})
+}
+
+// liveCall returns the visitor's open request that a live server has received, or nil.
+func (r *Recorder) liveCall(b *trace.Requested) *request {
+	var found *request
+	for _, q := range r.liveCalls {
+		same := q.isRead() == (b.Op == "get" || b.Op == "read") &&
+			receipts.IsAdmin(q.op) == receipts.IsAdmin(b.Op) &&
+			(receipts.IsAdmin(q.op) || q.key == b.Key && (q.isRead() || q.value == b.Value))
+		if same && q.call != nil && q.call.head == never {
+			return q
+		}
+		if same && found == nil && q.response == nil {
+			found = q // it has been forwarded
+		}
+	}
+	return found
+}
+
+func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
+	q := r.requests[b.Request]
+	if q == nil {
+		return // the request is not known, so neither is its client
+	}
+	q.answered = true
+	// A live follower forwards a request that it has refused, and relays the leader's response.
+	relayed := q.id.Node == trace.Supervisor &&
+		(q.call == nil || q.call.to != ev.ID.Node || b.Why == raft.WhyNotLeader)
+	if relayed || q.response != nil {
+		text := say.Textf("result: %s", outcomeLabel(q, b.Outcome, b.Why, b.Index).Detail)
+		r.addNote(ev, ev.ID.Node, note{text: text, routine: q.folded})
+		return
+	}
+	q.response = r.newClientMessage(Response, q, ev.ID.Node, q.client)
+	q.response.answer = b
+	r.addTail(ev, q.response)
+}
+
+func (r *Recorder) returned(ev *trace.Event, b *trace.Returned) {
+	q := r.requests[b.Request]
+	// The hub also reports the value of a read under the server's ID. That is no client's event.
+	if q == nil || !q.observed || q.id != b.Request || q.result != nil {
+		return
+	}
+	q.result, q.returnedAt = b, r.events.To
+	r.liveCalls = slices.DeleteFunc(r.liveCalls, func(open *request) bool { return open == q })
+	if q.client == You && q.isRead() {
+		r.visitorReads--
+	}
+	timedOut := b.Outcome == raft.OutcomeUnknown && b.Why == raft.WhyNone
+	switch response := q.response; {
+	case response != nil && response.answer.Outcome == b.Outcome && response.answer.Due <= ev.At &&
+		(!timedOut || response.answer.Why == b.Why):
+		r.addHead(ev, response)
+	case response == nil && q.call != nil && !timedOut &&
+		(q.answered || b.Outcome == raft.OutcomeOK || q.id.Node != trace.Supervisor):
+		q.response = r.newClientMessage(Response, q, q.call.to, q.client)
+		r.addHead(ev, q.response)
+	default: // nothing shows that a server has responded
+		label := outcomeLabel(q, b.Outcome, b.Why, b.Index)
+		n := note{text: label.Detail, short: label.Short, origin: spontaneous, routine: q.folded}
+		r.addNote(ev, q.client, n).ends = q
+		r.steps[len(r.steps)-1].message = q.call
+	}
+}
+
+// isBackground reports whether all entries in a range were created for background clients.
+func (r *Recorder) isBackground(from, to raft.Index) bool {
+	i, _ := slices.BinarySearch(r.notable, from)
+	return r.hasLoad && (i == len(r.notable) || r.notable[i] > to)
+}
+
+// isBackgroundRead reports whether only background clients can be waiting for a read.
+func (r *Recorder) isBackgroundRead() bool { return r.hasLoad && r.visitorReads == 0 }
+
+// trackEntries records whether a leader has created entries for anybody but background clients.
+func (r *Recorder) trackEntries(leader raft.NodeID, n *raft.Note) {
+	waitsForEntry := func(s trace.Request) bool {
+		q := r.requests[s.ID]
+		return q != nil && !q.folded && !q.isRead() && s.Node == leader && s.Taken &&
+			s.Index == 0 && s.Outcome == 0
+	}
+	// While a server's events are sampled, its report of the visitor's request may be missing.
+	missing := r.server(leader).sampled && len(r.liveCalls) > 0
+	if n.Why == raft.WhyProposed && !missing &&
+		!slices.ContainsFunc(r.state.Requests, waitsForEntry) {
+		return
+	}
+	for _, index := range []raft.Index{n.From, n.To} {
+		if i, found := slices.BinarySearch(r.notable, index); !found {
+			r.notable = slices.Insert(r.notable, i, index)
+		}
+	}
+}

@@ -1,0 +1,54 @@
+package sequence
+
+// Slice returns the diagram of the rows whose indexes are at least from and less than to. An arrow
+// with one end outside these rows keeps its other end, and is drawn open.
+func (d *Diagram) Slice(from, to int) *Diagram {
+	to = min(max(to, 0), len(d.Rows))
+	from = min(max(from, 0), to)
+	part := *d
+	part.Rows = append([]Row(nil), d.Rows[from:to]...)
+	part.Lifelines, part.Arrows, part.Bars = nil, nil, nil
+	if from < to && from > 0 {
+		part.Start, part.Events.From = d.Rows[from].At, d.Rows[from].Ordinal
+	}
+	if to < len(d.Rows) {
+		part.Events.To = max(d.Rows[to].Ordinal, part.Events.From)
+	}
+	for _, l := range d.Lifelines {
+		l.Spans = sliceSpans(l.Spans, from, to)
+		part.Lifelines = append(part.Lifelines, l)
+	}
+	for _, arrow := range d.Arrows {
+		hasTail := arrow.Tail.Row >= from && arrow.Tail.Row < to
+		hasHead := arrow.Head.Row >= from && arrow.Head.Row < to
+		switch {
+		case !hasTail && !hasHead:
+			continue
+		case !hasTail:
+			arrow.Tail = End{Row: arrow.Head.Row}
+		case !hasHead:
+			arrow.Head, arrow.Lost = End{Row: arrow.Tail.Row}, ""
+		}
+		arrow.Tail.Row -= from
+		arrow.Head.Row -= from
+		part.Arrows = append(part.Arrows, arrow)
+	}
+	for _, bar := range d.Bars {
+		if bar.From < to && bar.To >= from {
+			bar.From, bar.To = max(bar.From-from, -1), min(bar.To, to)-from
+			part.Bars = append(part.Bars, bar)
+		}
+	}
+	return &part
+}
+
+func sliceSpans(spans []Span, from, to int) (part []Span) {
+	for _, span := range spans {
+		if span.Row < from {
+			part = []Span{{-1, span.Status}}
+		} else if span.Row < to {
+			part = append(part, Span{span.Row - from, span.Status})
+		}
+	}
+	return part
+}

@@ -1,0 +1,103 @@
+package sequencesvg
+
+// This file places the margin and the lifelines.
+
+import (
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// Widths, in CSS pixels.
+const (
+	minWidth    = 280
+	narrowWidth = 600 // a narrower picture has short labels
+	padding     = 6
+
+	// A pitch is the distance between the lifelines of two servers.
+	minNarrowPitch = 48
+	minWidePitch   = 72
+	defaultPitch   = 190
+	maxPitch       = 340
+
+	// The width that a client's lifeline takes.
+	narrowClient = 40
+	wideClient   = 84
+)
+
+// grid is the horizontal layout.
+type grid struct {
+	narrow      bool
+	fontSize    int
+	margin      int // the width of the column of times
+	pitch       int
+	clientWidth int
+	x           map[raft.NodeID]int // of each lifeline
+}
+
+// MaxServers returns the number of servers that fit into a picture of the given width.
+func MaxServers(width int) int {
+	if width < narrowWidth {
+		return max((width-60-narrowClient)/minNarrowPitch, 3)
+	}
+	return (width - 80 - wideClient) / minWidePitch
+}
+
+func isClient(id raft.NodeID) bool { return id == sequence.You || id == sequence.Clients }
+
+func (g *drawing) placeLifelines() {
+	clients := 0
+	for _, l := range g.d.Lifelines {
+		if isClient(l.ID) {
+			clients++
+		}
+	}
+	servers := max(len(g.d.Lifelines)-clients, 1)
+	if g.Width == 0 {
+		g.Width = max(2*wideClient+clients*wideClient+servers*defaultPitch, narrowWidth)
+	}
+	g.Width = max(g.Width, minWidth)
+	g.narrow, g.fontSize, g.clientWidth = false, theme.TextPanel, wideClient
+	if g.Width < narrowWidth {
+		g.narrow, g.fontSize, g.clientWidth = true, theme.TextSmall, narrowClient
+	}
+	g.margin = g.marginWidth()
+	free := g.Width - g.margin - clients*g.clientWidth
+	if g.pitch = free / servers; !g.narrow {
+		g.pitch = min(free*4/(4*servers+1), maxPitch) // leaves room for the last server's notes
+	}
+	g.x = map[raft.NodeID]int{}
+	left := g.margin
+	for _, l := range g.d.Lifelines {
+		width := g.pitch
+		if isClient(l.ID) {
+			width = g.clientWidth
+		}
+		if l.ID == sequence.Clients {
+			left = g.margin + free + (clients-1)*g.clientWidth
+		}
+		g.x[l.ID] = left + width/2
+		left += width
+	}
+}
+
+// marginWidth returns a width that fits every time and wait. It is the same for most diagrams, so
+// that the lifelines stay in place while a run plays.
+func (g *drawing) marginWidth() int {
+	width := max(g.textWidth(sequence.Moment(0), false), g.textWidth("000 ms", false)+waitIndent)
+	for i := range g.d.Rows {
+		if r := &g.d.Rows[i]; r.Wait > 0 {
+			width = max(width, g.textWidth(sequence.Duration(r.Wait), false)+waitIndent)
+		} else if i == len(g.d.Rows)-1 || g.d.Rows[i+1].Wait > 0 {
+			width = max(width, g.textWidth(sequence.Moment(r.At), false))
+		}
+	}
+	return g.marginLeft() + width + 2
+}
+
+func (g *drawing) marginLeft() int {
+	if g.narrow {
+		return 2
+	}
+	return 2 * padding
+}

@@ -1,0 +1,120 @@
+package sequencesvg
+
+// This file paints the cards at the top of the lifelines.
+
+import (
+	"strconv"
+
+	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+const (
+	maxCardWidth = 184
+	// minWideCard is the width from which a card has the name, the role and the term in one line.
+	minWideCard = 150
+	cardPadding = 4
+	cellHeight  = 18
+	maxCells    = 5
+)
+
+func (g *drawing) drawHeads() (svg string, height int) {
+	width, lines := min(g.pitch-2, maxCardWidth), 3
+	if !g.narrow {
+		width = min(g.pitch-padding, maxCardWidth)
+	}
+	if width >= minWideCard {
+		lines = 1
+	} else if g.Compact {
+		lines = 2
+	}
+	cardHeight := 2*cardPadding + lines*lineHeight
+	showsLogs := g.Now != nil && !g.Compact && lines == 1
+	if showsLogs {
+		cardHeight += cellHeight + cardPadding
+	}
+	height = cardPadding + cardHeight
+	w := g.beginSVG(height)
+	for i := range g.d.Lifelines {
+		l := &g.d.Lifelines[i]
+		x, cardWidth := g.x[l.ID], width
+		if isClient(l.ID) {
+			cardWidth = g.clientWidth - 2
+		}
+		w.rect(x-cardWidth/2, cardPadding, cardWidth, cardHeight-1, theme.RadiusSmall).
+			set("fill", g.theme.Card.CSS()).set("stroke", g.theme.Hairline.CSS()).end()
+		for _, line := range position(g.headLines(l, cardWidth, lines), x, 2*cardPadding,
+			anchorMiddle) {
+			g.drawText(w, &line, -1)
+		}
+		if n := facts.Node(g.Now, l.ID); showsLogs && n != nil && n.Known {
+			g.drawLog(w, n, x, width-2*cardPadding)
+		}
+		w.line()
+	}
+	return w.close("svg").String(), height
+}
+
+// headLines returns the text of a card in at most the given number of lines.
+func (g *drawing) headLines(l *sequence.Lifeline, width, maxLines int) []textLine {
+	name := run{text: l.Name, bold: true, color: g.theme.Ink}
+	if len(l.Spans) == 0 {
+		name.text, name.bold = g.Translate(l.Name), !g.narrow
+		return []textLine{g.clip(name, width)}
+	}
+	status := l.Spans[0].Status
+	if g.Now != nil {
+		status = l.Spans[len(l.Spans)-1].Status
+	}
+	plain := func(text string) run { return run{text: g.Translate(text), color: g.theme.Ink} }
+	if maxLines == 1 {
+		for _, text := range []string{status.String(), status.RoleName()} {
+			if lines := g.wrap([]run{name, plain(text)}, width); len(lines) == 1 {
+				return lines
+			}
+		}
+	}
+	lines := []textLine{g.clip(name, width), g.clip(plain(status.RoleName()), width)}
+	if status.Health == sequence.Up || status.Health == sequence.Paused {
+		lines = append(lines, g.clip(plain(say.Textf("term %d", status.Term)), width))
+	}
+	return lines[:min(len(lines), maxLines)]
+}
+
+// clip returns a run as one line, and ends it with an ellipsis if it is too wide.
+func (g *drawing) clip(r run, width int) textLine {
+	if g.textWidth(r.text, r.bold) > width {
+		r.text, _ = g.fit(r.text, r.bold, width-g.textWidth("…", r.bold))
+		r.text += "…"
+	}
+	return textLine{runs: []run{r}, width: g.textWidth(r.text, r.bold)}
+}
+
+// drawLog draws the last entries of a log as on the stage: outlined until they are saved, then
+// pale, and solid once they are committed.
+func (g *drawing) drawLog(w *writer, n *trace.NodeState, middle, width int) {
+	last := n.Log.Last().Index
+	cellWidth := max(g.textWidth(strconv.FormatUint(uint64(last), 10), false)+padding, cellHeight+2)
+	cells := int(min(last-n.Log.Base.Index, maxCells, raft.Index(width/(cellWidth+2))))
+	x, top := middle-cells*(cellWidth+2)/2+1, 3*cardPadding+lineHeight-2
+	for index := last - raft.Index(cells) + 1; cells > 0 && index <= last; index++ {
+		term, _ := n.Log.TermAt(index)
+		fill, solid := g.theme.Fills(term)
+		stroke, ink := fill, g.theme.OnTerm
+		if index <= n.Commit {
+			fill, stroke, ink = solid, solid, g.theme.OnSolid
+		} else if index > facts.SavedUpTo(n) {
+			fill, stroke, ink = g.theme.Card, solid, g.theme.Ink
+		}
+		w.rect(x, top, cellWidth, cellHeight, 3).set("fill", fill.CSS()).
+			set("stroke", stroke.CSS()).end()
+		text := run{text: strconv.FormatUint(uint64(index), 10), color: ink}
+		g.drawText(w, &textLine{runs: []run{text}, x: x + cellWidth/2, top: top + 2,
+			anchor: anchorMiddle}, -1)
+		x += cellWidth + 2
+	}
+}

@@ -1,0 +1,181 @@
+package sequencesvg
+
+// This file divides the width of a row among its notes.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+)
+
+const (
+	noteInset = 10 // between a lifeline and its note
+	// minNoteWidth is the width below which a note that has to be wrapped is centred under its
+	// lifeline instead of standing beside it.
+	minNoteWidth = 84
+	// maxNoteLines is the number of lines beyond which a note uses its short phrases.
+	maxNoteLines = 3
+)
+
+// block is all text that belongs to one lifeline in one row.
+type block struct {
+	x           int
+	long, short []run
+}
+
+// blocks returns the notes of a row and the remarks about its arrows, from left to right.
+func (g *drawing) blocks(row int) (blocks []block) {
+	for _, lifeline := range g.d.Lifelines {
+		b := block{x: g.x[lifeline.ID]}
+		for _, a := range g.arrowsAt[row] {
+			if a.To != lifeline.ID || a.Head.Row != row {
+				continue
+			}
+			remark := run{color: g.theme.Ink2, events: []uint64{a.Ordinal()}}
+			// The row that has the label of this arrow is outside the diagram.
+			if !a.Tail.Seen && a.Label != g.d.Rows[row].Label {
+				name := a.Label.Name
+				if name == "" {
+					name = a.Label.Short
+				}
+				b.add(remark, g.Translate(name), g.Translate(name))
+			}
+			if a.Lost != "" {
+				b.add(remark, g.Translate(a.Lost), g.Translate(a.Lost))
+			}
+		}
+		for _, n := range g.d.Rows[row].Notes {
+			if n.Lifeline == lifeline.ID {
+				g.addPhrases(&b, n.Phrases)
+			}
+		}
+		if len(b.long) > 0 {
+			blocks = append(blocks, b)
+		}
+	}
+	return blocks
+}
+
+func (g *drawing) addPhrases(b *block, phrases []sequence.Phrase) {
+	for _, p := range phrases {
+		style, mark := run{color: g.theme.Ink2, bold: p.Strong, events: p.Ordinals}, ""
+		if p.Inferred {
+			style.italic, mark = true, sequence.InferredMark+"\u00a0"
+		}
+		b.add(style, mark+g.Translate(p.Text), mark+g.Translate(p.Short))
+	}
+}
+
+// add appends a phrase in its two forms, unless it only repeats the previous one.
+func (b *block) add(style run, long, short string) {
+	if n := len(b.long); n > 0 {
+		if b.long[n-1].text == long {
+			b.long[n-1].events = append(slices.Clip(b.long[n-1].events), style.events...)
+			b.short[n-1].events = b.long[n-1].events
+			return
+		}
+		b.long[n-1].text += ";"
+		b.short[n-1].text += ";"
+	}
+	style.text = long
+	b.long = append(b.long, style)
+	style.text = short
+	b.short = append(b.short, style)
+}
+
+// wrapBlock returns the lines of a block in the given width, and whether they are its short form.
+func (g *drawing) wrapBlock(b *block, width int) (lines []textLine, isShort bool) {
+	if !g.narrow && width >= minNoteWidth {
+		if lines := g.wrap(b.long, width); len(lines) <= maxNoteLines {
+			return lines, false
+		}
+	}
+	return g.wrap(b.short, width), true
+}
+
+// layOutNotes places each block of a row beside its lifeline, between its two neighbours.
+func (g *drawing) layOutNotes(row int) (lines []textLine) {
+	blocks, y := g.blocks(row), g.rows[row].y
+	left := g.margin + padding
+	for i := range blocks {
+		b, right := &blocks[i], g.Width-padding
+		if i+1 < len(blocks) {
+			right = blocks[i+1].x - noteInset
+		}
+		x, a, wrapped := g.chooseSide(row, b, left, right)
+		if wrapped == nil {
+			return g.centreNotes(row, blocks)
+		}
+		top, start := y-lineHeight/2, x-widest(wrapped)*int(a)/2
+		if end := start + widest(wrapped); g.crossesArrow(row, start, end) ||
+			g.crossesLabel(row, start, end) {
+			top = y + rowPadding
+		}
+		lines = append(lines, position(wrapped, x, top, a)...)
+		left = max(start+widest(wrapped), b.x) + noteInset
+	}
+	return lines
+}
+
+// chooseSide wraps a block on the side of its lifeline on which it needs fewer lines. If that is a
+// tie, it prefers a side without arrows, and then the right. It returns no lines if both sides are
+// too narrow.
+func (g *drawing) chooseSide(row int, b *block, left, right int) (x int, a anchor, best []textLine) {
+	bestCost := 0
+	for _, side := range []struct {
+		x, width int
+		anchor   anchor
+	}{
+		{b.x + noteInset, right - b.x - noteInset, anchorStart},
+		{b.x - noteInset, b.x - noteInset - left, anchorEnd},
+	} {
+		if side.width < min(minNoteWidth, g.runsWidth(b.short)) {
+			continue
+		}
+		lines, isShort := g.wrapBlock(b, side.width)
+		cost := 2 * len(lines)
+		if isShort {
+			cost += 2 * maxNoteLines
+		}
+		if g.crossesArrow(row, side.x, side.x) {
+			cost++
+		}
+		if best == nil || cost < bestCost {
+			x, a, best, bestCost = side.x, side.anchor, lines, cost
+		}
+	}
+	return x, a, best
+}
+
+// centreNotes places the blocks under their lifelines. Each extends halfway to its neighbours.
+func (g *drawing) centreNotes(row int, blocks []block) (lines []textLine) {
+	for i := range blocks {
+		b, left, right := &blocks[i], g.margin, g.Width-1
+		if i > 0 {
+			left = (blocks[i-1].x+b.x)/2 + 1
+		}
+		if i+1 < len(blocks) {
+			right = (b.x+blocks[i+1].x)/2 - 1
+		}
+		wrapped, _ := g.wrapBlock(b, right-left)
+		half := (widest(wrapped) + 1) / 2
+		x := min(max(b.x, left+half), right-half)
+		lines = append(lines, position(wrapped, x, g.rows[row].y+padding-1, anchorMiddle)...)
+	}
+	return lines
+}
+
+// crossesArrow reports whether a horizontal arrow of a row lies anywhere between left and right.
+func (g *drawing) crossesArrow(row, left, right int) bool {
+	return slices.ContainsFunc(g.arrowsAt[row], func(a *sequence.Arrow) bool {
+		from, to := g.x[a.From], g.x[a.To]
+		return a.Tail.Row == a.Head.Row && min(from, to) < right && left < max(from, to)
+	})
+}
+
+// crossesLabel reports whether a row's label lies anywhere between left and right.
+func (g *drawing) crossesLabel(row, left, right int) bool {
+	return slices.ContainsFunc(g.rows[row].label, func(l textLine) bool {
+		return l.left() < right+padding && left < l.left()+l.width+padding
+	})
+}
