@@ -249,10 +249,16 @@ var everyContext = []struct {
 }
 
 func TestShutdownWaitsForEveryCallbackUntilItsContextEnds(t *testing.T) {
-	// The cases mostly sleep, so more of them run at once than t.Parallel would allow.
+	// Single servers mostly sleep, so more cases run at once than t.Parallel would allow. A cluster
+	// keeps sending heartbeats. Under the race detector, dozens of clusters take all of a busy
+	// machine's time, so that a late member's handshakes time out and it never gets a snapshot.
 	var wg sync.WaitGroup
-	slots := make(chan struct{}, 64)
+	serverSlots, clusterSlots := make(chan struct{}, 64), make(chan struct{}, 8)
 	for _, row := range everyCallback {
+		slots := serverSlots
+		if row.during == "an install" {
+			slots = clusterSlots
+		}
 		for _, mode := range everyContext {
 			slots <- struct{}{}
 			wg.Go(func() {
