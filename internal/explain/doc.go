@@ -16,6 +16,7 @@
 //  4. Package status defines the condition and the text of each kind of statement.
 //
 // Package ruleoff removes from the sentence about an event a reason that a bug has made untrue.
+// Package sequence arranges events as a sequence diagram, and package mermaid writes one as text.
 // Package internal/testenv/statustest checks the statements against the simulator.
 //
 // # Invariants

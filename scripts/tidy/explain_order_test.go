@@ -8,7 +8,8 @@ import (
 
 // explainOrder lists the packages that explain a moment. None may depend on a later one.
 var explainOrder = []string{"internal/explain/facts", "internal/explain/receipts",
-	"internal/explain/assessment", "internal/explain/status", "internal/explain/ruleoff", "raft/world"}
+	"internal/explain/assessment", "internal/explain/status", "internal/explain/ruleoff", "raft/world",
+	"internal/explain/sequence", "internal/explain/mermaid"}
 
 func TestExplanationsAreDerivedInOrder(t *testing.T) {
 	mustMatch(t, explainOrder...)
