@@ -84,7 +84,7 @@ func (g *drawing) barX(bar sequence.Bar) int {
 		lanes = max(lanes, other.Lane)
 	}
 	offset := min(bar.Lane*(barWidth+1), bar.Lane*(g.clientWidth-barWidth)/2/lanes)
-	if bar.Lifeline == sequence.You {
+	if bar.Lifeline == g.d.Lifelines[0].ID {
 		return g.x[bar.Lifeline] - offset
 	}
 	return g.x[bar.Lifeline] + offset

@@ -68,12 +68,12 @@ func (g *drawing) placeLifelines() {
 	}
 	g.x = map[raft.NodeID]int{}
 	left := g.margin
-	for _, l := range g.d.Lifelines {
+	for i, l := range g.d.Lifelines {
 		width := g.pitch
 		if isClient(l.ID) {
 			width = g.clientWidth
 		}
-		if l.ID == sequence.Clients {
+		if i > 0 && isClient(l.ID) {
 			left = g.margin + free + (clients-1)*g.clientWidth
 		}
 		g.x[l.ID] = left + width/2

@@ -42,9 +42,12 @@ func (g *drawing) drawHeads() (svg string, height int) {
 	for i := range g.d.Lifelines {
 		l := &g.d.Lifelines[i]
 		x, cardWidth := g.x[l.ID], width
-		if isClient(l.ID) {
+		if w.open("g"); isClient(l.ID) {
 			cardWidth = g.clientWidth - 2
+		} else {
+			w.number("data-server", int(l.ID))
 		}
+		w.begin()
 		w.rect(x-cardWidth/2, cardPadding, cardWidth, cardHeight-1, theme.RadiusSmall).
 			set("fill", g.theme.Card.CSS()).set("stroke", g.theme.Hairline.CSS()).end()
 		for _, line := range position(g.headLines(l, cardWidth, lines), x, 2*cardPadding,
@@ -54,7 +57,7 @@ func (g *drawing) drawHeads() (svg string, height int) {
 		if n := facts.Node(g.Now, l.ID); showsLogs && n != nil && n.Known {
 			g.drawLog(w, n, x, width-2*cardPadding)
 		}
-		w.line()
+		w.close("g").line()
 	}
 	return w.close("svg").String(), height
 }
@@ -69,6 +72,8 @@ func (g *drawing) headLines(l *sequence.Lifeline, width, maxLines int) []textLin
 	status := l.Spans[0].Status
 	if g.Now != nil {
 		status = l.Spans[len(l.Spans)-1].Status
+	} else if status.Health == sequence.Unknown { // usually because the run has not started
+		return []textLine{g.clip(name, width)}
 	}
 	plain := func(text string) run { return run{text: g.Translate(text), color: g.theme.Ink} }
 	if maxLines == 1 {

@@ -4,6 +4,7 @@ package sequencesvg
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 )
@@ -15,6 +16,8 @@ const (
 	minNoteWidth = 84
 	// maxNoteLines is the number of lines beyond which a note uses its short phrases.
 	maxNoteLines = 3
+	// maxUnnamedSlope is the number of rows beyond which an arrow is named again at its head.
+	maxUnnamedSlope = 4
 )
 
 // block is all text that belongs to one lifeline in one row.
@@ -32,13 +35,10 @@ func (g *drawing) blocks(row int) (blocks []block) {
 				continue
 			}
 			remark := run{color: g.theme.Ink2, events: []uint64{a.Ordinal()}}
-			// The row that has the label of this arrow is outside the diagram.
-			if !a.Tail.Seen && a.Label != g.d.Rows[row].Label {
-				name := a.Label.Name
-				if name == "" {
-					name = a.Label.Short
-				}
-				b.add(remark, g.Translate(name), g.Translate(name))
+			// The label of the arrow is far above, or outside the diagram.
+			if row-a.Tail.Row > maxUnnamedSlope || !a.Tail.Seen && a.Label != g.d.Rows[row].Label {
+				name := g.shortLabel(a.Label)
+				b.add(run{color: g.theme.Ink, events: remark.events}, name, name)
 			}
 			if a.Lost != "" {
 				b.add(remark, g.Translate(a.Lost), g.Translate(a.Lost))
@@ -56,13 +56,27 @@ func (g *drawing) blocks(row int) (blocks []block) {
 	return blocks
 }
 
-func (g *drawing) addPhrases(b *block, phrases []sequence.Phrase) {
-	for _, p := range phrases {
-		style, mark := run{color: g.theme.Ink2, bold: p.Strong, events: p.Ordinals}, ""
-		if p.Inferred {
-			style.italic, mark = true, sequence.InferredMark+"\u00a0"
+func (g *drawing) shortLabel(l sequence.Label) string {
+	var parts []string
+	for _, text := range []string{l.Name, l.Short} {
+		if text != "" {
+			parts = append(parts, g.Translate(text))
 		}
-		b.add(style, mark+g.Translate(p.Text), mark+g.Translate(p.Short))
+	}
+	return strings.Join(parts, " ")
+}
+
+// addPhrases adds the phrases of a note. Inferred ones are in italics, after a mark.
+func (g *drawing) addPhrases(b *block, phrases []sequence.Phrase) {
+	const noBreak = "\u00a0"
+	for i, p := range phrases {
+		mark := ""
+		if p.Inferred && (i == 0 || !phrases[i-1].Inferred) {
+			mark = sequence.InferredMark + noBreak
+		}
+		long := strings.ReplaceAll(g.Translate(p.Text), " → ", noBreak+"→"+noBreak)
+		style := run{color: g.theme.Ink2, bold: p.Strong, italic: p.Inferred, events: p.Ordinals}
+		b.add(style, mark+long, mark+g.Translate(p.Short))
 	}
 }
 
@@ -102,6 +116,9 @@ func (g *drawing) layOutNotes(row int) (lines []textLine) {
 		if i+1 < len(blocks) {
 			right = blocks[i+1].x - noteInset
 		}
+		if len(blocks) > 1 { // beyond the next lifeline, it would seem to be that one's note
+			left = max(left, b.x-g.pitch+noteInset)
+		}
 		x, a, wrapped := g.chooseSide(row, b, left, right)
 		if wrapped == nil {
 			return g.centreNotes(row, blocks)
@@ -120,7 +137,8 @@ func (g *drawing) layOutNotes(row int) (lines []textLine) {
 // chooseSide wraps a block on the side of its lifeline on which it needs fewer lines. If that is a
 // tie, it prefers a side without arrows, and then the right. It returns no lines if both sides are
 // too narrow.
-func (g *drawing) chooseSide(row int, b *block, left, right int) (x int, a anchor, best []textLine) {
+func (g *drawing) chooseSide(row int, b *block, left, right int) (x int, a anchor,
+	best []textLine) {
 	bestCost := 0
 	for _, side := range []struct {
 		x, width int

@@ -9,7 +9,7 @@
 // its own line. Arrows, labels, phrases and banners have the class "item", the index of their row
 // in data-row, and the ordinals of their events in data-events, starting with the one to inspect.
 // They are painted in currentColor. A fold that can be opened has the class "fold", and the range
-// to unfold in data-opens.
+// to unfold in data-opens. In Picture.Head, the card of a server has its ID in data-server.
 package sequencesvg
 
 import (
@@ -19,6 +19,10 @@ import (
 	"github.com/raftarium/raftarium/viz/scene"
 	"github.com/raftarium/raftarium/viz/theme"
 )
+
+// widestFont scales estimated widths, because the reader of an exported picture may have a font as
+// wide as DejaVu Sans.
+const widestFont = 1.05
 
 // View says how a diagram is drawn.
 type View struct {
@@ -74,7 +78,9 @@ func Draw(d *sequence.Diagram, v View) *Picture {
 		v.Translate = verbatim.Strip
 	}
 	if v.Measure == nil {
-		v.Measure = func(text string, bold bool) float32 { return scene.EstimateWidth(text, 1, bold) }
+		v.Measure = func(text string, bold bool) float32 {
+			return scene.EstimateWidth(text, widestFont, bold)
+		}
 	}
 	g := &drawing{View: v, d: d, theme: theme.Light()}
 	if v.Dark {
@@ -143,6 +149,7 @@ func (g *drawing) drawFooter(notices []string) (svg string, height int) {
 func (g *drawing) beginSVG(height int) *writer {
 	w := &writer{}
 	w.open("svg").set("xmlns", namespace).size(g.Width, height).
+		set("viewBox", numbers(0, 0, g.Width, height)).
 		set("font-family", "system-ui, sans-serif").number("font-size", g.fontSize).begin().line()
 	w.open("rect").set("class", "background").set("width", "100%").set("height", "100%").
 		set("fill", g.theme.Stage.CSS()).end().line()

@@ -124,7 +124,8 @@ func (g *drawing) layOutEvents(i int) {
 			continue
 		}
 		events = append(events, a.Ordinal())
-		if longest == nil || g.length(a) > g.length(longest) {
+		if longest == nil || g.length(a) > g.length(longest) ||
+			g.length(a) == g.length(longest) && g.x[a.To] > g.x[a.From] {
 			longest = a
 		}
 	}

@@ -87,10 +87,7 @@ func (r *Recorder) Diagram(o Options) *Diagram {
 
 // selectSteps returns the steps of the diagram, and those before its start.
 func (a *arranger) selectSteps() (earlier, steps []step) {
-	initial := 0 // the statuses before the first event
-	for initial < len(a.steps) && a.steps[initial].kind == stepStatus && a.steps[initial].id.None() {
-		initial++
-	}
+	initial := a.initialSteps
 	end, _ := slices.BinarySearchFunc(a.steps[initial:], a.Until, func(s step, until uint64) int {
 		return int(bit(s.ordinal >= until))*2 - 1
 	})
@@ -279,7 +276,8 @@ func (a *arranger) notices() (notices []string) {
 		notices = append(notices, "This cluster is polled, so its messages are not visible. "+
 			"Each note is a change between two polls.")
 	case a.header.Caps&trace.Looked != 0:
-		notices = append(notices, "The servers are polled, so a note may appear later than its cause.")
+		notices = append(notices,
+			"The servers are polled, so a note may appear later than its cause.")
 	case a.isLab():
 		notices = append(notices, "The program's disk writes are not visible.")
 	}

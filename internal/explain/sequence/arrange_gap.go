@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -65,21 +66,21 @@ func (a *arranger) fold(s *step) {
 }
 
 // closeGap adds a GapRow before a drawn step if one is due. That is the case after a long wait, and
-// before a fault or a timeout, so that no message seems to have been sent after it that was not.
+// before anything that starts a new episode, so that earlier messages do not seem to be part of it.
 func (a *arranger) closeGap(s *step) {
-	isFence := s.details != nil && (s.kind != stepNote || s.origin != reaction)
-	if s.at-a.gap.since >= a.longWait() || isFence {
-		if a.isFault(s) || s.at-a.gap.since >= a.longWait() {
-			a.placeAllDepartures()
-		}
+	// A message that was sent before a fault or a long wait has to start above it.
+	interrupts := s.details != nil && (s.kind != stepNote || s.origin == fault) ||
+		s.at-a.gap.since >= a.longWait()
+	if interrupts {
+		a.placeAllDepartures()
+	}
+	isFirst := len(a.d.Rows) == 0 && len(a.waiting) == 0
+	isTimeout := s.kind == stepNote && s.origin == spontaneous && (s.strong || s.persistent)
+	isCall := s.kind == stepSend && s.message.kind == Call && !s.message.request.folded
+	if interrupts || isFirst || isTimeout || isCall {
 		a.addGapRow(s)
 	}
 	a.gap.since = s.at
-}
-
-// isFault reports whether a step may change what happens to the messages in flight.
-func (a *arranger) isFault(s *step) bool {
-	return s.details != nil && (s.kind != stepNote || s.origin == fault)
 }
 
 // addGapRow adds a row for the wait and the folded messages before a step, if there are any.
@@ -149,9 +150,10 @@ func (a *arranger) addLinkBanners() {
 // alteredLinksText describes several links whose delay, loss or other faults have changed.
 func (a *arranger) alteredLinksText(links []trace.LinkSet) string {
 	first := links[0]
-	if len(links) != 2 || links[1] != (trace.LinkSet{From: first.To, To: first.From, Link: first.Link}) {
-		return counted(len(links), "", "links change")
+	reverse := trace.LinkSet{From: first.To, To: first.From, Link: first.Link}
+	if len(links) != 2 || links[1] != reverse {
+		return say.Textf("%d links change", len(links))
 	}
 	text, _ := world.Sentence(&trace.Event{Body: first}, nil)
-	return a.names.Relabel(text) + " (both directions)"
+	return say.Textf("%s (both directions)", a.names.Relabel(text))
 }

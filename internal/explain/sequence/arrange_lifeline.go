@@ -63,7 +63,7 @@ func importance(s *step) int {
 }
 
 // chooseLifelines hides the servers with the lowest scores if there are too many, and returns the
-// other lifelines from left to right: You, the servers, and Clients.
+// other lifelines from left to right. Clients is on the left unless You is there.
 func (a *arranger) chooseLifelines(ids []raft.NodeID, scores map[raft.NodeID]int) []raft.NodeID {
 	servers := slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool {
 		return !isServer(id)
@@ -79,11 +79,13 @@ func (a *arranger) chooseLifelines(ids []raft.NodeID, scores map[raft.NodeID]int
 		servers = servers[:a.MaxServers]
 	}
 	slices.Sort(servers)
-	if slices.Contains(ids, You) {
-		servers = slices.Insert(servers, 0, You)
-	}
-	if slices.Contains(ids, Clients) {
-		servers = append(servers, Clients)
+	switch hasYou, hasClients := slices.Contains(ids, You), slices.Contains(ids, Clients); {
+	case hasYou && hasClients:
+		return slices.Concat([]raft.NodeID{You}, servers, []raft.NodeID{Clients})
+	case hasYou:
+		return slices.Insert(servers, 0, You)
+	case hasClients:
+		return slices.Insert(servers, 0, Clients)
 	}
 	return servers
 }

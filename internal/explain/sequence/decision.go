@@ -53,7 +53,11 @@ func (d *decision) describeRole() note {
 		n.routine = d.before.Role == raft.PreCandidate
 		return n
 	case raft.NoteBecameCandidate:
-		n := d.campaign(say.Textf("candidate, term %d", d.Term), "candidate")
+		role := say.Textf("candidate, term %d", d.Term)
+		if d.how != trace.Exact && d.before.Term == d.Term { // the previous note has the term
+			role = "candidate"
+		}
+		n := d.campaign(role, "candidate")
 		n.persistent = true
 		return n
 	case raft.NoteBecameLeader:
@@ -86,7 +90,7 @@ func (d *decision) describeVote() note {
 
 func (d *decision) describeFollower() note {
 	switch {
-	case d.before.Role == raft.Leader:
+	case d.before.Role == raft.Leader && d.isCurrent:
 		return note{text: "steps down: follower", short: "follower", strong: true}
 	case d.before.Role != raft.Follower:
 		return note{text: "follower", strong: true}
@@ -161,6 +165,8 @@ func (d *decision) describeAppend() note {
 		routine: d.isBackground(d.From, d.To)}
 	if d.how == trace.Exact && len(d.Entries) == 1 && d.Entries[0].Kind == raft.EntryNoop {
 		n.text = say.Textf("appends no-op %s", indexes)
+	} else if d.isPolled() {
+		n.text = say.Textf("log ends at %d", d.To)
 	}
 	return n
 }
@@ -196,7 +202,7 @@ func (d *decision) describeProgress() note {
 		return note{text: d.change("matchIndex["+peer+"]", old.Match, d.Match),
 			short:   say.Textf("match[%s] %d", peer, d.Match),
 			routine: d.Match > old.Match && d.isBackground(old.Match+1, d.Match)}
-	case d.Next != 0 && d.cause != nil && isRejection(d.cause):
+	case d.Next != 0 && d.State != raft.Snapshot && d.cause != nil && isRejection(d.cause):
 		return note{text: say.Textf("nextIndex[%s] = %d", peer, d.Next),
 			short: say.Textf("next[%s] %d", peer, d.Next), routine: true}
 	}

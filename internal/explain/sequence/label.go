@@ -19,9 +19,9 @@ func (r *Recorder) label(m *message, until uint64) Label {
 	case m.kind == Call:
 		return callLabel(q, r.names)
 	case m.kind == Response && m.head < until:
-		return resultLabel(q)
+		return r.resultLabel(q)
 	case m.kind == Response:
-		return outcomeLabel(q, m.answer.Outcome, m.answer.Why, m.answer.Index)
+		return r.outcomeLabel(q, m.answer.Outcome, m.answer.Why, m.answer.Index)
 	case m.payload == nil:
 		return Label{Detail: "unreported message", Short: "message"}
 	case m.kind == Reply:
@@ -168,6 +168,8 @@ func callLabel(q *request, names servernames.Names) Label {
 		name, arguments = "read", quote(q.key)
 	case "delete", "append", "propose":
 		name = q.op
+	case "":
+		name = "request"
 	case "transfer":
 		if name, arguments = "transfer leadership", ""; q.key != raft.NodeID(0).String() {
 			arguments = say.Textf("to %s", names.Relabel(printable(q.key)))
@@ -179,9 +181,10 @@ func callLabel(q *request, names servernames.Names) Label {
 }
 
 // outcomeLabel returns the label of a response without the value that it may carry.
-func outcomeLabel(q *request, outcome raft.Outcome, why raft.Reason, index raft.Index) Label {
+func (r *Recorder) outcomeLabel(q *request, outcome raft.Outcome, why raft.Reason,
+	index raft.Index) Label {
 	switch {
-	case outcome == raft.OutcomeOK && index > 0 && !q.isRead():
+	case outcome == raft.OutcomeOK && index > 0 && !q.isRead() && !r.isLab():
 		return detail(say.Textf("ok, entry %d", index), "ok")
 	case outcome == raft.OutcomeOK:
 		return detail("ok", "")
@@ -192,10 +195,10 @@ func outcomeLabel(q *request, outcome raft.Outcome, why raft.Reason, index raft.
 }
 
 // resultLabel returns the label of a response that the client has received.
-func resultLabel(q *request) Label {
+func (r *Recorder) resultLabel(q *request) Label {
 	switch b := q.result; {
 	case b.Outcome != raft.OutcomeOK || !q.isRead():
-		return outcomeLabel(q, b.Outcome, b.Why, b.Index)
+		return r.outcomeLabel(q, b.Outcome, b.Why, b.Index)
 	case b.Value == "":
 		return detail("no value", "")
 	default:

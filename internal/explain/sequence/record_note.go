@@ -13,7 +13,7 @@ import (
 type origin uint8
 
 const (
-	// reaction is a note that follows from the previous step on its lifeline, and may share its row.
+	// reaction is a note that follows from its lifeline's previous step, and may share its row.
 	reaction origin = iota
 	// spontaneous is a note that a timer or a poll has caused. Beside an arrow, it would look like
 	// the effect of that arrow.
@@ -74,7 +74,8 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 		return
 	}
 	content.inferred = ev.How == trace.Inferred
-	if content.origin == reaction && cause == nil && content.strong && n.Kind != raft.NoteBecameLeader {
+	changesRole := content.strong && n.Kind != raft.NoteBecameLeader
+	if cause == nil && (changesRole || n.Kind == raft.NoteTermAdvanced) {
 		content.origin = spontaneous
 	}
 	if content.persistent && (!content.routine || cause != nil && cause.isDrawn()) {
@@ -133,7 +134,7 @@ func (r *Recorder) lifecycleChanged(ev *trace.Event) {
 	case trace.Resumed:
 		n.text = "resumed"
 	case trace.Silent:
-		n.text, n.short = "no longer observed", "unobserved"
+		n.text, n.short = "not responding", "silent"
 	case trace.SaveFailed:
 		n.text = "disk write failed"
 	}

@@ -38,10 +38,11 @@ func (q *request) isRead() bool { return q.op == "get" || q.op == "read" }
 // except in the lab, where a run is minimized to the requests that matter.
 func (r *Recorder) newRequest(id trace.EventID, b *trace.Invoked, observed bool) *request {
 	q := &request{id: id, client: Clients, op: b.Op, key: b.Key, value: b.Value, observed: observed}
-	if observed && r.receipts.IsVisitor(id, b.Client) {
+	commanded := observed && r.receipts.IsVisitor(id, b.Client)
+	if commanded && (r.preparedUntil == 0 || r.state.At > r.preparedUntil) {
 		q.client = You
 	}
-	q.folded = q.client == Clients && !r.isLab() && !receipts.IsAdmin(b.Op)
+	q.folded = !commanded && !r.isScripted(b.Client) && !r.isLab() && !receipts.IsAdmin(b.Op)
 	q.call = r.newClientMessage(Call, q, q.client, b.Node)
 	r.requests[id] = q
 	r.hasLoad = r.hasLoad || q.folded
@@ -52,6 +53,14 @@ func (r *Recorder) newRequest(id trace.EventID, b *trace.Invoked, observed bool)
 		r.liveCalls = append(r.liveCalls, q)
 	}
 	return q
+}
+
+// isScripted reports whether a simulated client makes the requests of a lesson's script. No event
+// announces those, but their clients have higher numbers than all background clients.
+func (r *Recorder) isScripted(client uint32) bool {
+	settings := r.header.SettingsAt(r.state)
+	return settings != (trace.Settings{}) && (settings.Clients == 0 ||
+		settings.Clients == r.header.Settings.Clients && client > settings.Clients)
 }
 
 func (r *Recorder) newClientMessage(kind ArrowKind, q *request, from, to raft.NodeID) *message {
@@ -81,8 +90,8 @@ func (r *Recorder) invoked(ev *trace.Event, b *trace.Invoked) {
 	}
 	// No arrow can be drawn, because the server is not known or its side is not observed.
 	q.call = nil
-	text := callLabel(q, r.names).String()
-	r.addNote(ev, q.client, note{text: text, origin: spontaneous}).begins = q
+	n := note{text: callLabel(q, r.names).String(), origin: spontaneous, routine: q.folded}
+	r.addNote(ev, q.client, n).begins = q
 }
 
 func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
@@ -105,7 +114,9 @@ func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 		r.addHead(ev, q.call)
 		return
 	}
-	r.addNote(ev, ev.ID.Node, note{text: "receives a client's request", origin: spontaneous})
+	text := say.Textf("receives %s", callLabel(q, r.names).String())
+	r.addNote(ev, ev.ID.Node, note{text: text, short: "request", origin: spontaneous,
+		routine: q.folded})
 }
 
 // liveCall returns the visitor's open request that a live server has received, or nil.
@@ -135,8 +146,8 @@ func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 	relayed := q.id.Node == trace.Supervisor &&
 		(q.call == nil || q.call.to != ev.ID.Node || b.Why == raft.WhyNotLeader)
 	if relayed || q.response != nil {
-		text := say.Textf("result: %s", outcomeLabel(q, b.Outcome, b.Why, b.Index).Detail)
-		r.addNote(ev, ev.ID.Node, note{text: text, routine: q.folded})
+		label := r.outcomeLabel(q, b.Outcome, b.Why, b.Index)
+		r.addNote(ev, ev.ID.Node, note{text: label.Detail, short: label.Short, routine: q.folded})
 		return
 	}
 	q.response = r.newClientMessage(Response, q, ev.ID.Node, q.client)
@@ -165,7 +176,7 @@ func (r *Recorder) returned(ev *trace.Event, b *trace.Returned) {
 		q.response = r.newClientMessage(Response, q, q.call.to, q.client)
 		r.addHead(ev, q.response)
 	default: // nothing shows that a server has responded
-		label := outcomeLabel(q, b.Outcome, b.Why, b.Index)
+		label := r.outcomeLabel(q, b.Outcome, b.Why, b.Index)
 		n := note{text: label.Detail, short: label.Short, origin: spontaneous, routine: q.folded}
 		r.addNote(ev, q.client, n).ends = q
 		r.steps[len(r.steps)-1].message = q.call

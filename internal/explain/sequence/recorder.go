@@ -19,10 +19,13 @@ type Recorder struct {
 
 	receipts       *receipts.Log
 	sharesReceipts bool // the caller keeps receipts up to date
+	preparedUntil  raft.Time
 
-	events   Range
-	steps    []step
-	unfolded int
+	events Range
+	steps  []step
+	// initialSteps is the number of steps that hold the statuses before the first event.
+	initialSteps int
+	unfolded     int
 
 	servers  map[raft.NodeID]*server
 	links    map[[2]raft.NodeID]*link
@@ -104,6 +107,10 @@ func NewRecorder(h *trace.Header, start *trace.State, first uint64) *Recorder {
 // the middle of a run cannot tell by itself. l must see each event before the recorder does.
 func (r *Recorder) UseReceipts(l *receipts.Log) { r.receipts, r.sharesReceipts = l, true }
 
+// SetPreparedUntil gives the time of the last request that was made to set up the run. The requests
+// until then are drawn, but do not belong to You.
+func (r *Recorder) SetPreparedUntil(t raft.Time) { r.preparedUntil = t }
+
 // Events returns the range that has been recorded.
 func (r *Recorder) Events() Range { return r.events }
 
@@ -147,6 +154,7 @@ func (r *Recorder) adoptState(at raft.Time) {
 		r.steps = append(r.steps, step{kind: stepStatus, ordinal: r.events.From, at: at,
 			details: &details{lifeline: n.ID, status: s.status, drawnFrom: never}})
 	}
+	r.initialSteps = len(r.steps)
 	r.adoptRequests()
 	r.adoptFlights()
 }
