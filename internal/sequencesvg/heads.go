@@ -44,6 +44,9 @@ func (g *drawing) drawHeads() (svg string, height int) {
 		x, cardWidth := g.x[l.ID], width
 		if w.open("g"); isClient(l.ID) {
 			cardWidth = g.clientWidth - 2
+			if extra := g.textWidth(g.Translate(l.Name), true) - cardWidth; extra > 0 && i == 0 {
+				x, cardWidth = x-extra/2, cardWidth+extra // the margin is empty here
+			}
 		} else {
 			w.number("data-server", int(l.ID))
 		}

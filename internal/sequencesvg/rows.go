@@ -161,10 +161,12 @@ func (g *drawing) wrapLabel(label sequence.Label, events []uint64) []textLine {
 }
 
 // labelStart returns the place of a label of the given width. It starts beside the sender and runs
-// towards the receiver, but stays inside the picture.
+// towards the receiver, but stays inside the picture. If possible it stays clear of the first
+// lifeline, where it would hide a client's bar.
 func (g *drawing) labelStart(from, to raft.NodeID, width int) (x int, a anchor) {
 	if g.x[to] >= g.x[from] {
 		return max(min(g.x[from]+labelInset, g.Width-padding-width), g.margin+padding), anchorStart
 	}
-	return min(max(g.x[from]-labelInset, g.margin+padding+width), g.Width-padding), anchorEnd
+	left := g.x[g.d.Lifelines[0].ID] + labelInset
+	return min(max(g.x[from]-labelInset, left+width), g.Width-padding), anchorEnd
 }

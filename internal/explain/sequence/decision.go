@@ -45,8 +45,8 @@ func (d *decision) describeRole() note {
 	case raft.NoteBecameFollower:
 		return d.describeFollower()
 	case raft.NoteBecameLearner:
-		if d.before.Role != raft.Learner {
-			return note{text: "learner", strong: true}
+		if d.before.Role != raft.Learner { // the role of a learner, and also of a removed server
+			return note{text: "non-voter", strong: true}
 		}
 	case raft.NoteBecamePreCand:
 		n := d.campaign("pre-candidate", "pre-candidate")
@@ -161,8 +161,8 @@ func (d *decision) describeLog() note {
 
 func (d *decision) describeAppend() note {
 	indexes := indexRange(d.From, d.To)
-	n := note{text: say.Textf("appends %s", indexes), short: "+" + indexes, persistent: true,
-		routine: d.isBackground(d.From, d.To)}
+	n := note{text: say.Textf("appends %s", indexes), short: say.Textf("adds %s", indexes),
+		persistent: true, routine: d.isBackground(d.From, d.To)}
 	if d.how == trace.Exact && len(d.Entries) == 1 && d.Entries[0].Kind == raft.EntryNoop {
 		n.text = say.Textf("appends no-op %s", indexes)
 	} else if d.isPolled() {

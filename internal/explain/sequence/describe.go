@@ -49,8 +49,8 @@ func (s Status) RoleName() string {
 		return "Candidate"
 	case s.Role == raft.PreCandidate:
 		return "Pre-candidate"
-	case s.Role == raft.Learner:
-		return "Learner"
+	case s.Role == raft.Learner: // a removed server has this role too
+		return "Non-voter"
 	}
 	return "Follower"
 }

@@ -155,6 +155,8 @@ func withReason(outcome string, why raft.Reason) Label {
 		reason = "lastLogIndex is too low"
 	case raft.WhyNotLeader:
 		reason = "not the leader"
+	case raft.WhyLostLeadership:
+		reason = "lost leadership"
 	}
 	return detail(say.Textf("%s: %s", outcome, reason), outcome)
 }
@@ -218,7 +220,7 @@ func lostText(why trace.DropWhy) string {
 	case trace.DropFull:
 		return "lost: queue full"
 	case trace.DropClosed:
-		return "lost: no connection"
+		return "lost: no link"
 	}
 	return "lost: packet loss"
 }
