@@ -51,6 +51,8 @@ type arranger struct {
 	barRequests []*request
 	gap         gap
 	links       []*step // changes of links that have no row yet
+	// isSampling is true inside a sampled stretch, and hasSampled after the start of the first.
+	isSampling, hasSampled bool
 }
 
 // column is the newest content of a lifeline.
@@ -67,16 +69,19 @@ func (r *Recorder) Diagram(o Options) *Diagram {
 		o.Until = r.events.To
 	}
 	o.Until = max(o.Until, r.events.From)
-	a := &arranger{Recorder: r, Options: o, d: &Diagram{Events: Range{r.events.From, o.Until}},
+	a := &arranger{Recorder: r, Options: o,
+		d:       &Diagram{Events: Range{r.events.From, o.Until}, Start: r.startedAt},
 		columns: map[raft.NodeID]*column{}, barrier: -1, completed: map[int]bool{},
 		arrows: map[*message]int{}, bars: map[*request]int{}}
 	earlier, steps := a.selectSteps()
 	a.addLifelines(earlier, steps)
-	if len(steps) > 0 {
-		a.d.Start, a.gap.since = steps[0].at, steps[0].at
-	}
+	a.gap.since = a.d.Start
 	for i := range steps {
-		a.place(&steps[i])
+		if s := &steps[i]; s.kind == stepSampled {
+			a.placeSampled(s, steps[i+1:])
+		} else {
+			a.place(s)
+		}
 	}
 	if len(steps) > 0 {
 		a.finish(steps)
@@ -102,7 +107,7 @@ func (a *arranger) selectSteps() (earlier, steps []step) {
 		stride := a.MaxEvents/3 + 1
 		if excess := len(drawn) - a.MaxEvents; excess > 0 {
 			start = drawn[min((excess+stride-1)/stride*stride, len(drawn)-1)]
-			a.d.Events.From = a.steps[start].ordinal
+			a.d.Events.From, a.d.Start = a.steps[start].ordinal, a.steps[start].at
 			for start > initial && a.steps[start-1].ordinal == a.d.Events.From {
 				start--
 			}
@@ -120,7 +125,7 @@ func (a *arranger) isDrawn(s *step) bool {
 	switch {
 	case s.details == nil:
 		return a.hasArrow(s.message)
-	case s.kind == stepStatus || a.hidden[s.lifeline]:
+	case s.kind == stepStatus || s.kind == stepSampled || a.hidden[s.lifeline]:
 		return false
 	case s.drawnFrom < a.Until:
 		return true
@@ -130,8 +135,21 @@ func (a *arranger) isDrawn(s *step) bool {
 	return a.isUnfolded(s.ordinal)
 }
 
+// hasArrow reports whether a message is drawn. A client's call and its response go together.
 func (a *arranger) hasArrow(m *message) bool {
-	return (m.drawnFrom < a.Until || a.isUnfolded(min(m.tail, m.head))) && !a.isHidden(m)
+	if q := m.request; q != nil {
+		return (a.isWanted(q.call) || a.isWanted(q.response)) && !a.isHidden(m)
+	}
+	return a.isWanted(m) && !a.isHidden(m)
+}
+
+// isWanted reports whether a message, which may be nil, matters or has been unfolded.
+func (a *arranger) isWanted(m *message) bool {
+	if m == nil {
+		return false
+	}
+	first := min(m.tail, m.head)
+	return m.drawnFrom < a.Until || first < a.Until && a.isUnfolded(first)
 }
 
 func (a *arranger) isHidden(m *message) bool { return a.hidden[m.from] || a.hidden[m.to] }
@@ -280,6 +298,9 @@ func (a *arranger) notices() (notices []string) {
 			"The servers are polled, so a note may appear later than its cause.")
 	case a.isLab():
 		notices = append(notices, "The program's disk writes are not visible.")
+	}
+	if a.hasSampled {
+		notices = append(notices, "While events are sampled, messages and notes are missing.")
 	}
 	isInferred := func(r Row) bool {
 		return slices.ContainsFunc(r.Notes, func(n Note) bool {

@@ -3,6 +3,7 @@ package sequence
 // This file adds the rows that span all lifelines: waits, folds and banners.
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
@@ -17,6 +18,8 @@ const (
 	// maxLinkSpread is the longest time between changes of links that count as one action. On a
 	// live cluster, each server reports its own links.
 	maxLinkSpread = 50 * raft.Millisecond
+	// maxSamplingPause is the longest time without sampling that belongs to a sampled stretch.
+	maxSamplingPause = 2 * raft.Second
 	// maxOpened is the number of messages that one click on a fold unfolds.
 	maxOpened = 48
 )
@@ -114,12 +117,33 @@ func (a *arranger) addBannerRow(kind RowKind, s *step, text string) {
 	a.barrier = a.addRow(kind, s.ordinal, s.at, detail(text, ""))
 }
 
-// repeatsBanner reports whether a banner says again that events are left out, with nothing drawn
+// placeSampled adds a banner if a sampled stretch starts or ends at s. A busy server catches up and
+// falls behind again all the time, so a stretch ends only if no later step continues it soon.
+func (a *arranger) placeSampled(s *step, later []step) {
+	banner := func(text string) {
+		marker := *s
+		marker.kind, marker.details = stepBanner, &details{note: note{text: text}}
+		a.place(&marker)
+	}
+	if !a.isSampling {
+		a.isSampling, a.hasSampled = true, true
+		banner("Events are sampled from here on")
+	}
+	next := slices.IndexFunc(later, func(other step) bool {
+		return other.kind == stepSampled || other.at-s.at > maxSamplingPause
+	})
+	if s.catchesUp && next >= 0 && later[next].at-s.at > maxSamplingPause {
+		a.isSampling = false
+		banner("All events are reported again")
+	}
+}
+
+// repeatsBanner reports whether a banner says again that events are missing, with nothing drawn
 // since it was last said.
 func (a *arranger) repeatsBanner(s *step) bool {
 	last := len(a.d.Rows) - 1
-	return (s.text == sampledBanner || s.text == missedBanner) && len(a.waiting) == 0 &&
-		last >= 0 && a.d.Rows[last].Label.Detail == s.text
+	return s.text == missedBanner && len(a.waiting) == 0 && last >= 0 &&
+		a.d.Rows[last].Label.Detail == s.text
 }
 
 // addLinkBanners adds the rows for the changes of links that have been collected.

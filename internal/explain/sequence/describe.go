@@ -90,7 +90,7 @@ func (d *Diagram) Describe(row int) (phrases []string) {
 	r := &d.Rows[row]
 	if r.Kind == GapRow {
 		if r.Wait > 0 {
-			phrases = append(phrases, say.Textf("a wait of %s", Duration(r.Wait)))
+			phrases = append(phrases, say.Textf("%s later", Duration(r.Wait)))
 		}
 		return append(phrases, r.Fold.Phrases()...)
 	}

@@ -10,11 +10,7 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// The banners for events that a source has left out.
-const (
-	sampledBanner = "Sampled: not every message and change is reported here"
-	missedBanner  = "Some events are missing here"
-)
+const missedBanner = "Some events are missing here"
 
 // linkEffect sorts the changes of links. Those that happen together get one row for each effect.
 type linkEffect uint8
@@ -60,10 +56,10 @@ func (r *Recorder) linkSet(ev *trace.Event, b *trace.LinkSet) {
 func (r *Recorder) conditionsChanged(ev *trace.Event) {
 	switch b := ev.Body.(type) {
 	case trace.Flow:
-		r.addBanner(stepBanner, ev, sampledBanner)
+		r.add(stepSampled, ev, nil, &details{drawnFrom: never, catchesUp: true})
 	case trace.Missed:
 		if b.Why == trace.WhySampled {
-			r.addBanner(stepBanner, ev, sampledBanner)
+			r.add(stepSampled, ev, nil, &details{drawnFrom: never, catchesUp: b.Count > 0})
 		} else {
 			r.addBanner(stepBanner, ev, missedBanner)
 		}

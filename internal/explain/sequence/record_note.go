@@ -87,8 +87,7 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 // reportsFsync reports whether a server's Saved events mark the end of an fsync. That holds for our
 // own file store and for the simulator's disks, except in the lab, which invents these events.
 func (r *Recorder) reportsFsync(n *trace.NodeState) bool {
-	simulated := r.header.Caps&trace.KnowsFlights != 0
-	return !r.isLab() && (r.isOurCore() || simulated) && n.Store != "memory" &&
+	return !r.isLab() && (r.isOurCore() || r.isSimulated()) && n.Store != "memory" &&
 		r.header.Store != "memory"
 }
 
@@ -102,7 +101,8 @@ func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
 	// The server may have changed more while the disk was busy.
 	switch {
 	case !n.Known || s.sampled:
-	case b.Term != n.Term || b.Vote != n.Vote:
+	case b.Term != n.Term || b.Vote != n.Vote,
+		b.Last.Index != last.Index && b.Last.Index == n.SavedLast.Index:
 		content.text, content.short = "fsync of an earlier write", "earlier fsync"
 	case b.Last.Index != last.Index || b.Last.Term != last.Term:
 		content.text = say.Textf("fsync up to entry %d", b.Last.Index)

@@ -34,21 +34,19 @@ type request struct {
 
 func (q *request) isRead() bool { return q.op == "get" || q.op == "read" }
 
-// newRequest registers a request and creates its call. Background clients' requests are folded,
-// except in the lab, where a run is minimized to the requests that matter.
+// newRequest registers a request and creates its call. Only background clients' requests are
+// folded. The lab has none, because it minimizes a run to the requests that matter.
 func (r *Recorder) newRequest(id trace.EventID, b *trace.Invoked, observed bool) *request {
 	q := &request{id: id, client: Clients, op: b.Op, key: b.Key, value: b.Value, observed: observed}
 	commanded := observed && r.receipts.IsVisitor(id, b.Client)
 	if commanded && (r.preparedUntil == 0 || r.state.At > r.preparedUntil) {
 		q.client = You
 	}
-	q.folded = !commanded && !r.isScripted(b.Client) && !r.isLab() && !receipts.IsAdmin(b.Op)
+	q.folded = !commanded && !r.isScripted(b.Client) && !r.isLab() && !receipts.IsAdmin(b.Op) &&
+		!r.isOccasional()
 	q.call = r.newClientMessage(Call, q, q.client, b.Node)
 	r.requests[id] = q
 	r.hasLoad = r.hasLoad || q.folded
-	if q.client == You && q.isRead() {
-		r.visitorReads++
-	}
 	if id.Node == trace.Supervisor {
 		r.liveCalls = append(r.liveCalls, q)
 	}
@@ -61,6 +59,18 @@ func (r *Recorder) isScripted(client uint32) bool {
 	settings := r.header.SettingsAt(r.state)
 	return settings != (trace.Settings{}) && (settings.Clients == 0 ||
 		settings.Clients == r.header.Settings.Clients && client > settings.Clients)
+}
+
+// isOccasional counts a request of another client of a live cluster, and reports whether it is one
+// of the first after a pause. Such a request is probably typed by a person, who wants to see it. A
+// single one may be reported three times: by two followers that refuse it, and by the leader.
+func (r *Recorder) isOccasional() bool {
+	const minPause, maxBurst = raft.Second, 3
+	if r.state.At-r.burstAt >= minPause {
+		r.burst = 0
+	}
+	r.burst, r.burstAt = r.burst+1, r.state.At
+	return !r.isSimulated() && r.burst <= maxBurst
 }
 
 func (r *Recorder) newClientMessage(kind ArrowKind, q *request, from, to raft.NodeID) *message {
@@ -163,9 +173,6 @@ func (r *Recorder) returned(ev *trace.Event, b *trace.Returned) {
 	}
 	q.result, q.returnedAt = b, r.events.To
 	r.liveCalls = slices.DeleteFunc(r.liveCalls, func(open *request) bool { return open == q })
-	if q.client == You && q.isRead() {
-		r.visitorReads--
-	}
 	timedOut := b.Outcome == raft.OutcomeUnknown && b.Why == raft.WhyNone
 	switch response := q.response; {
 	case response != nil && response.answer.Outcome == b.Outcome && response.answer.Due <= ev.At &&
@@ -190,7 +197,12 @@ func (r *Recorder) isBackground(from, to raft.Index) bool {
 }
 
 // isBackgroundRead reports whether only background clients can be waiting for a read.
-func (r *Recorder) isBackgroundRead() bool { return r.hasLoad && r.visitorReads == 0 }
+func (r *Recorder) isBackgroundRead() bool {
+	return r.hasLoad && !slices.ContainsFunc(r.state.Requests, func(s trace.Request) bool {
+		q := r.requests[s.ID]
+		return s.Outcome == 0 && s.Taken && q != nil && !q.folded && q.isRead()
+	})
+}
 
 // trackEntries records whether a leader has created entries for anybody but background clients.
 func (r *Recorder) trackEntries(leader raft.NodeID, n *raft.Note) {

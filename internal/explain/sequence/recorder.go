@@ -21,8 +21,9 @@ type Recorder struct {
 	sharesReceipts bool // the caller keeps receipts up to date
 	preparedUntil  raft.Time
 
-	events Range
-	steps  []step
+	events    Range
+	startedAt raft.Time // the time of the first event
+	steps     []step
 	// initialSteps is the number of steps that hold the statuses before the first event.
 	initialSteps int
 	unfolded     int
@@ -33,10 +34,13 @@ type Recorder struct {
 	arrivals map[trace.EventID]*message // by the event that reported the arrival
 	requests map[trace.EventID]*request
 
-	liveCalls    []*request   // the visitor's open requests to a live cluster
-	visitorReads int          // the number of the visitor's open reads
-	hasLoad      bool         // background clients have been seen
-	notable      []raft.Index // the entries that were not created for background clients
+	liveCalls []*request // the visitor's open requests to a live cluster
+	// burst counts the requests of a live cluster's other clients since their last pause, and
+	// burstAt is the time of the newest one.
+	burst   int
+	burstAt raft.Time
+	hasLoad bool         // background clients have been seen
+	notable []raft.Index // the entries that were not created for background clients
 }
 
 // server is what the recorder remembers about a server, beside its state.
@@ -61,6 +65,7 @@ const (
 	stepStatus          // changes a server's status without a note
 	stepLink
 	stepBanner
+	stepSampled // the source has left out events, or is about to
 	stepViolation
 )
 
@@ -86,6 +91,7 @@ type details struct {
 	// drawnFrom is the ordinal of the event from which on the step is drawn, or never.
 	drawnFrom uint64
 	link      linkChange
+	catchesUp bool // of a stepSampled: the source reports everything again, at least for now
 	// begins and ends are the requests whose bars begin or end at this note, or nil.
 	begins, ends *request
 }
@@ -154,7 +160,7 @@ func (r *Recorder) adoptState(at raft.Time) {
 		r.steps = append(r.steps, step{kind: stepStatus, ordinal: r.events.From, at: at,
 			details: &details{lifeline: n.ID, status: s.status, drawnFrom: never}})
 	}
-	r.initialSteps = len(r.steps)
+	r.initialSteps, r.startedAt = len(r.steps), at
 	r.adoptRequests()
 	r.adoptFlights()
 }
@@ -296,6 +302,9 @@ func isServer(id raft.NodeID) bool { return id != 0 && id < raft.FirstOutsider }
 func (r *Recorder) isOurCore() bool {
 	return facts.ProgressReportsOf(&r.header) == facts.ProgressReported
 }
+
+// isSimulated reports whether the run is a simulation, or the recording of one.
+func (r *Recorder) isSimulated() bool { return r.header.Caps&trace.KnowsFlights != 0 }
 
 func (r *Recorder) isLab() bool { return r.header.Engine == trace.LabEngine }
 
