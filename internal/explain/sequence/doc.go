@@ -13,7 +13,8 @@
 //
 // A message is folded if it is a heartbeat, if it repeats the previous one of its kind on its link,
 // or if it only serves the requests of background clients. It is drawn after all if it causes a
-// drawn note or reply, or if it is the first to be lost to a cut or a crash.
+// drawn note or reply, if it is the first to be lost to a cut or a crash, or if a violation names
+// it as evidence.
 //
 // # Only what was observed
 //
