@@ -15,7 +15,8 @@ import (
 const lineBreak = "<br />"
 
 // escape returns text as it must be written after the colon of a statement. It breaks lines at
-// spaces, so that they have at most width characters. Mermaid's own wrapping would split entities.
+// spaces, so that they have about width characters. Mermaid's own wrapping would split entities.
+// A number stays on the line of the word before it, as in "prevLogIndex 3".
 func escape(text string, width int) string {
 	var out []byte
 	column := 0
@@ -25,7 +26,7 @@ func escape(text string, width int) string {
 		case i == 0:
 		case word == "":
 			out = append(out, "#160;"...) // a browser would merge ordinary spaces
-		case column+1+length > width:
+		case column+1+length > width && (word[0] < '0' || word[0] > '9'):
 			out, column = append(out, lineBreak...), -1
 		default:
 			out = append(out, ' ')

@@ -70,9 +70,9 @@ type writer struct {
 
 // statement is an arrow or a note, before its text is escaped.
 type statement struct {
-	start    string // the part before the colon, such as "S1->>S2"
-	text     string
-	width    int      // the number of characters after which a line of the text is broken
+	start    string   // the part before the colon, such as "S1->>S2"
+	phrases  []string // each starts on a new line
+	width    int      // the number of characters after which a line is broken
 	ordinals []uint64 // the events that it shows
 }
 
@@ -81,7 +81,7 @@ type statement struct {
 const (
 	labelWidth    = 44
 	noteWidth     = 32
-	lifelineWidth = 22
+	lifelineWidth = 24
 )
 
 // header writes the lifelines, the notices, and the servers' states before the first row.
@@ -95,22 +95,20 @@ func (w *writer) header() {
 		} else {
 			w.line("participant " + id + " as " + escape(l.Name, noteWidth))
 		}
-		if len(l.Spans) > 0 {
+		if len(l.Spans) > 0 && l.Spans[0].Health != sequence.Unknown {
 			states = append(states, l.Name+": "+l.Spans[0].String())
 		}
 	}
 	for _, notice := range w.d.Notices {
 		w.write(w.banner(notice))
 	}
-	if slices.Max(append(w.barNumbers, 0)) > 0 {
-		w.write(w.banner("A client's bars show how many of its requests are open. " +
-			"Requests that overlap are numbered."))
+	legend := []string{"In order, not to scale.", "A server has a bar while it leads."}
+	if slices.ContainsFunc(w.barNumbers, func(number int) bool { return number > 0 }) {
+		legend = append(legend, "A client has one bar for each open request.",
+			"Requests that overlap are numbered.")
 	}
-	w.write(w.banner("From " + w.shownTime + ", in order and not to scale. " +
-		"A server's bar means that it leads."))
-	if len(states) > 0 {
-		w.write(w.banner(strings.Join(states, " · ")))
-	}
+	w.write(w.banner(legend...))
+	w.write(w.banner(append([]string{"At " + w.shownTime}, states...)...))
 	w.setBars(-1)
 }
 
@@ -119,11 +117,11 @@ func (w *writer) row(row int) {
 	r := &w.d.Rows[row]
 	var statements []statement
 	if r.Kind != sequence.EventRow {
-		statements = append(statements, w.banner(bannerText(r)))
+		statements = append(statements, w.banner(bannerPhrases(r)...))
 	}
 	statements = append(statements, w.messages(row)...)
 	for i := range w.d.Lifelines {
-		if note := w.changes(&w.d.Lifelines[i], row); note.text != "" {
+		if note := w.changes(&w.d.Lifelines[i], row); len(note.phrases) > 0 {
 			statements = append(statements, note)
 		}
 	}
@@ -133,7 +131,7 @@ func (w *writer) row(row int) {
 			return r.Kind != sequence.EventRow || slices.Contains(s.ordinals, r.Ordinal)
 		})
 		if i >= 0 {
-			statements[i].text, w.shownTime = "["+at+"] "+statements[i].text, at
+			statements[i].phrases[0], w.shownTime = "["+at+"] "+statements[i].phrases[0], at
 		}
 	}
 	for _, s := range statements {
@@ -142,22 +140,24 @@ func (w *writer) row(row int) {
 	w.setBars(row)
 }
 
-// bannerText returns the text of a row that concerns all lifelines.
-func bannerText(r *sequence.Row) string {
-	if r.Kind != sequence.GapRow {
-		return r.Label.String()
+// bannerPhrases returns the text of a row that concerns all lifelines.
+func bannerPhrases(r *sequence.Row) (phrases []string) {
+	switch r.Kind {
+	case sequence.ViolationRow:
+		return []string{"Violation:", r.Label.String()}
+	case sequence.BannerRow:
+		return []string{r.Label.String()}
 	}
-	var parts []string
 	if r.Wait > 0 {
-		parts = append(parts, "a wait of "+sequence.Duration(r.Wait))
+		phrases = append(phrases, "a wait of "+sequence.Duration(r.Wait))
 	}
 	if r.Fold.Messages() > 0 {
-		parts = append(parts, "not drawn: "+strings.Join(r.Fold.Phrases(), ", "))
+		phrases = append(phrases, "not drawn: "+strings.Join(r.Fold.Phrases(), ", "))
 	}
-	return strings.Join(parts, " · ")
+	return phrases
 }
 
-// changes returns the note of a lifeline in a row. Its text is empty if nothing changed.
+// changes returns the note of a lifeline in a row. It has no phrases if nothing changed.
 func (w *writer) changes(l *sequence.Lifeline, row int) statement {
 	var texts []string
 	var ordinals []uint64
@@ -178,17 +178,17 @@ func (w *writer) changes(l *sequence.Lifeline, row int) statement {
 		}
 	}
 	texts = append(texts, w.requestsWithoutArrows(l.ID, row)...)
-	return w.note(l.ID, strings.Join(texts, " · "), ordinals)
+	return w.note(l.ID, ordinals, texts...)
 }
 
-func (w *writer) note(id raft.NodeID, text string, ordinals []uint64) statement {
-	return statement{"Note over " + w.participant(id), text, noteWidth, ordinals}
+func (w *writer) note(id raft.NodeID, ordinals []uint64, phrases ...string) statement {
+	return statement{"Note over " + w.participant(id), phrases, noteWidth, ordinals}
 }
 
 // banner returns a note across all lifelines.
-func (w *writer) banner(text string) statement {
+func (w *writer) banner(phrases ...string) statement {
 	all := w.d.Lifelines
-	s := w.note(all[0].ID, text, nil)
+	s := w.note(all[0].ID, nil, phrases...)
 	if len(all) > 1 {
 		s.start += "," + w.participant(all[len(all)-1].ID)
 		s.width = lifelineWidth * (len(all) - 1)
@@ -211,6 +211,12 @@ func (w *writer) participant(id raft.NodeID) string {
 
 func (w *writer) name(id raft.NodeID) string { return w.d.Lifeline(id).Name }
 
-func (w *writer) write(s statement) { w.line(s.start + ": " + escape(s.text, s.width)) }
+func (w *writer) write(s statement) {
+	lines := make([]string, len(s.phrases))
+	for i, phrase := range s.phrases {
+		lines[i] = escape(phrase, s.width)
+	}
+	w.line(s.start + ": " + strings.Join(lines, lineBreak))
+}
 
 func (w *writer) line(text string) { w.out.WriteString("    " + text + "\n") }

@@ -63,8 +63,8 @@ func TestTheHeaderHasNamesNoticesAndStates(t *testing.T) {
     participant P2 as S1
     participant S3
     Note over You,S3: The servers are polled.
-    Note over You,S3: From 1.500 s, in order and not to scale. A server's bar means that it leads.
-    Note over You,S3: S0: Leader, term 1 · S1: Down · S3: Follower, term 1
+    Note over You,S3: In order, not to scale. A server has a bar while it leads.
+    Note over You,S3: At 1.500 s S0: Leader, term 1 S1: Down S3: Follower, term 1
     activate P1
     deactivate P1
 `
@@ -83,9 +83,9 @@ func TestACrossingMessageAppearsWhereItArrives(t *testing.T) {
 		"Note over S1: sends m1 to S2 and S3: A",
 		"Note over S1: sends m2 to S2: A",
 		"S1->>S3: A",
-		"S1->>S3: A (m1, sent above)",
-		"S1->>S2: A (m2, sent above)",
-		"S1->>S2: A (m1, sent above)")
+		"S1->>S3: A (sent above as m1)",
+		"S1->>S2: A (sent above as m2)",
+		"S1->>S2: A (sent above as m1)")
 }
 
 func TestBroadcastsFollowTheirTailsAndRepliesTheirHeads(t *testing.T) {
@@ -102,9 +102,10 @@ func TestOnlyALostMessageHasACrossAndOnlyASeenArrivalHasAnArrow(t *testing.T) {
 	lost.Lost = "lost: cut"
 	expectRows(t, diagramOf(2, lost,
 		arrow(sequence.Request, 1, 3, "A", seen(0, 3), sequence.End{Row: 0}),
-		arrow(sequence.Reply, 3, 1, "ok", sequence.End{Row: 1}, seen(1, 4))),
+		arrow(sequence.Request, 1, 3, "A", seen(0, 4), sequence.End{Row: 0}),
+		arrow(sequence.Reply, 3, 1, "ok", sequence.End{Row: 1}, seen(1, 5))),
 		"S1-xS2: A (lost: cut)",
-		"Note over S1: sends to S3: A (outcome not shown)",
+		"Note over S1: sends to S3 ×2: A (outcome not shown)",
 		"S3-->>S1: ok (sending not shown)")
 }
 
@@ -120,12 +121,12 @@ func TestNotesGapsAndBannersAppearWithTheirTimes(t *testing.T) {
 		{Kind: sequence.ViolationRow, At: 2 * raft.Second, Label: sequence.Label{Detail: "Two leaders."}},
 	}
 	expectRows(t, d,
-		"Note over You,S3: a wait of 187 ms · not drawn: 6 heartbeats and replies, 2 lost",
+		"Note over You,S3: a wait of 187 ms not drawn: 6 heartbeats and replies, 2 lost",
 		"S2-->>S1: ok",
-		"Note over S1: [1.000 s] leader · ≈ appends 4",
+		"Note over S1: [1.000 s] leader ≈ appends 4",
 		"activate S1",
 		"Note over You,S3: A cut.",
-		"Note over You,S3: [2.000 s] Two leaders.",
+		"Note over You,S3: [2.000 s] Violation: Two leaders.",
 		"Note over S1: Unknown",
 		"deactivate S1")
 }
@@ -144,7 +145,7 @@ func TestRequestsThatOverlapAreNumbered(t *testing.T) {
 		"You->>S1: write (request 1)", "activate You",
 		"You->>S2: read (request 2)", "activate You",
 		"S1-->>You: ok (request 1)", "deactivate You",
-		"Note over You: timeout · request 2 ends", "deactivate You",
+		"Note over You: timeout request 2 ends", "deactivate You",
 		"You->>S1: read", "activate You", "deactivate You")
 }
 
@@ -167,14 +168,16 @@ func TestEscape(t *testing.T) {
 	verbatim.SetEnabled(true)
 	defer verbatim.SetEnabled(false)
 	for text, want := range map[string]string{
-		`x = "9", 3 → 4`:                  `x = "9", 3 → 4`,
-		"a;b #35; <b>":                    "a#59;b #35;35#59; #60;b#62;",
-		"%% `$$`":                         "#37;#37; #96;#36;#36;#96;",
-		"wrap: a:b c: d":                  "wrap#58; a#58;b c: d",
-		"a\nb\u202e":                      "a#92;nb#92;u202e",
-		"a  b":                            "a#160; b",
-		"write " + verbatim.Mark("key"):   "write key",
-		"one two three four five six ten": "one two three four<br />five six ten",
+		`x = "9", 3 → 4`:                    `x = "9", 3 → 4`,
+		"a;b #35; <b>":                      "a#59;b #35;35#59; #60;b#62;",
+		"%% `$$`":                           "#37;#37; #96;#36;#36;#96;",
+		"wrap: a:b c: d":                    "wrap#58; a#58;b c: d",
+		"a\nb\u202e":                        "a#92;nb#92;u202e",
+		"a  b":                              "a#160; b",
+		"write " + verbatim.Mark("key"):     "write key",
+		"lastLogIndex 100, term 2 and more": "lastLogIndex 100,<br />term 2 and more",
+		"entry 1, lastLogTerm 2":            "entry 1, lastLogTerm 2",
+		"one two three four five six ten":   "one two three four<br />five six ten",
 	} {
 		if got := escape(text, 20); got != want {
 			t.Errorf("escape(%q) = %q, want %q", text, got, want)

@@ -5,6 +5,7 @@ package mermaid
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
@@ -93,53 +94,75 @@ func shareOrder(a, b raft.NodeID) bool {
 // shareNote reports whether one note can describe the tail first and the step next.
 func shareNote(first, next step) bool {
 	return !next.head && next.From == first.From && next.Head.Seen == first.Head.Seen &&
-		next.request == first.request
+		next.Label == first.Label && next.request == first.request
 }
 
 // arrow returns the statement for a message that arrives or is lost.
 func (w *writer) arrow(s step) statement {
-	line, tip, text := "-", ">>", s.text()
+	line, tip, remarks := "-", ">>", s.remarks()
 	if s.Kind == sequence.Reply || s.Kind == sequence.Response {
 		line = "--"
 	}
 	switch {
 	case !s.Tail.Seen:
-		text += " (sending not shown)"
+		remarks = append(remarks, "sending not shown")
 	case crosses(s.Arrow):
-		text += " (" + w.messageName(s) + ", sent above)"
+		remarks = append(remarks, "sent above as "+w.messageName(s))
 	}
 	if s.Lost != "" {
-		tip, text = "x", text+" ("+s.Lost+")"
+		tip, remarks = "x", append(remarks, s.Lost)
 	}
 	ordinals := []uint64{s.Head.Ordinal}
 	if s.tail {
 		ordinals = append(ordinals, s.Tail.Ordinal)
 	}
 	start := w.participant(s.From) + line + tip + w.participant(s.To)
-	return statement{start, text, labelWidth, ordinals}
+	return statement{start, s.phrases(remarks), labelWidth, ordinals}
 }
 
 // sendNote returns the note for messages of one sender whose heads are not in this row.
 func (w *writer) sendNote(steps []step) statement {
 	var receivers []string
 	var ordinals []uint64
-	for _, s := range steps {
-		receivers, ordinals = append(receivers, w.name(s.To)), append(ordinals, s.Tail.Ordinal)
+	repeats := 0
+	for i, s := range steps {
+		ordinals = append(ordinals, s.Tail.Ordinal)
+		if repeats++; i+1 < len(steps) && steps[i+1].To == s.To {
+			continue
+		}
+		name := w.name(s.To)
+		if repeats > 1 {
+			name += " ×" + strconv.Itoa(repeats)
+		}
+		receivers, repeats = append(receivers, name), 0
 	}
-	s, to := steps[0], wordlist.Join(receivers)
-	if !s.Head.Seen {
-		return w.note(s.From, "sends to "+to+": "+s.text()+" (outcome not shown)", ordinals)
+	s := steps[0]
+	verb, remarks := "sends", s.remarks()
+	if s.Head.Seen {
+		verb += " " + w.messageName(s)
+	} else {
+		remarks = append(remarks, "outcome not shown")
 	}
-	return w.note(s.From, "sends "+w.messageName(s)+" to "+to+": "+s.text(), ordinals)
+	heading := verb + " to " + wordlist.Join(receivers) + ":"
+	return w.note(s.From, ordinals, append([]string{heading}, s.phrases(remarks)...)...)
 }
 
 func (w *writer) messageName(s step) string {
 	return "m" + strconv.Itoa(w.messageNumbers[s.Tail.Row])
 }
 
-func (s step) text() string {
-	if s.request > 0 {
-		return s.Label.String() + " (" + requestName(s.request) + ")"
+// remarks returns the remarks that both ends of a message have.
+func (s step) remarks() []string {
+	if s.request == 0 {
+		return nil
 	}
-	return s.Label.String()
+	return []string{requestName(s.request)}
+}
+
+// phrases returns a message's label, followed by the remarks in parentheses.
+func (s step) phrases(remarks []string) []string {
+	if len(remarks) == 0 {
+		return []string{s.Label.String()}
+	}
+	return []string{s.Label.String(), "(" + strings.Join(remarks, ", ") + ")"}
 }
