@@ -12,9 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/explain/mermaid"
 	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/export"
+	"github.com/raftarium/raftarium/server/cmd/raftarium/internal/diagram"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/recording"
 	"github.com/raftarium/raftarium/server/internal/console"
@@ -23,10 +25,12 @@ import (
 
 // exportOptions is what the command line says of an export.
 type exportOptions struct {
-	as   string
-	out  string
-	at   time.Duration
-	dark bool
+	as       string
+	out      string
+	at       time.Duration
+	from, to time.Duration
+	dark     bool
+	given    func(flag string) bool
 }
 
 // The size of a picture, in CSS pixels, and how many pixels each of them has.
@@ -42,7 +46,7 @@ func exportNames() []string {
 	for _, f := range export.Formats() {
 		names = append(names, f.Name)
 	}
-	return append(names, "svg")
+	return append(names, "svg", "sequence", "mermaid")
 }
 
 func exportCommand() *cobra.Command {
@@ -51,19 +55,26 @@ func exportCommand() *cobra.Command {
 	for _, f := range export.Formats() {
 		fmt.Fprintf(&b, "  %-10s %s\n", f.Name, f.Text)
 	}
-	fmt.Fprintf(&b, "  %-10s %s", "svg", "A picture of the cluster at one moment.")
+	fmt.Fprintf(&b, "  %-10s %s\n", "svg", "A picture of the cluster at one moment.")
+	fmt.Fprintf(&b, "  %-10s %s\n", "sequence", "A sequence diagram of the messages, as SVG.")
+	fmt.Fprintf(&b, "  %-10s %s", "mermaid", "The same as Mermaid text, which GitHub renders.")
 	cmd := &cobra.Command{
 		Use:   "export RECORDING",
 		Short: "Convert a recording for other programs, or into a picture",
 		Long: "Convert a recording, in the binary form or as ndjson, into one of these:\n\n" +
-			b.String() + "\n\n" + paragraphs("The exit status is 4 if the recording is truncated "+
-			"or damaged; the readable part is still written."),
+			b.String() + "\n\n" + paragraphs(fmt.Sprintf("A sequence diagram has at most %d rows, "+
+			"and as Mermaid at most %d characters. For a larger one, the command writes nothing, "+
+			"and suggests a range for --from and --to.", mermaid.MaxRows, mermaid.MaxBytes),
+			"The exit status is 4 if the recording is truncated or damaged; the readable part is "+
+				"still written."),
 		Example: `  raftarium export --as ndjson run.raftrace | jq .kind
   raftarium export --as perfetto -o run.json run.raftrace
-  raftarium export --as svg --at 1.5s --dark -o run.svg run.raftrace`,
+  raftarium export --as svg --at 1.5s --dark -o run.svg run.raftrace
+  raftarium export --as mermaid --from 1s --to 1.5s run.raftrace`,
 		Args: oneArg("a recording"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return o.run(cmd.OutOrStdout(), args[0], cmd.Flags().Changed("at"))
+			o.given = cmd.Flags().Changed
+			return o.run(cmd.OutOrStdout(), args[0])
 		},
 	}
 	f := cmd.Flags()
@@ -72,7 +83,11 @@ func exportCommand() *cobra.Command {
 	f.StringVarP(&o.out, "out", "o", "", "output `file`; standard output by default")
 	f.DurationVar(&o.at, "at", 0, "time in the run that an svg shows, e.g. 1.5s; the end by "+
 		"default")
-	f.BoolVar(&o.dark, "dark", false, "draw an svg for a dark background")
+	f.DurationVar(&o.from, "from", 0, "time in the run at which a sequence diagram starts, e.g. "+
+		"1s; the start by default")
+	f.DurationVar(&o.to, "to", 0, "time in the run at which a sequence diagram ends, e.g. 1.5s; "+
+		"the end by default")
+	f.BoolVar(&o.dark, "dark", false, "draw an svg or a sequence for a dark background")
 	return cmd
 }
 
@@ -83,13 +98,34 @@ func same(a, b string) bool {
 	return errX == nil && errY == nil && os.SameFile(x, y)
 }
 
-// run writes the file; atGiven says that --at was given.
-func (o *exportOptions) run(out io.Writer, path string, atGiven bool) (err error) {
+func (o *exportOptions) isDiagram() bool { return o.as == "sequence" || o.as == "mermaid" }
+
+// checkFlags returns an error for a flag that does not fit the format, or for an invalid time.
+func (o *exportOptions) checkFlags() error {
 	switch {
-	case o.as != "svg" && (atGiven || o.dark):
-		return exit.Usagef("--at and --dark need --as svg, but this is --as %s", o.as)
+	case o.given("at") && o.isDiagram():
+		return exit.Usagef("--at needs --as svg; with --as %s, use --from and --to", o.as)
+	case o.given("at") && o.as != "svg":
+		return exit.Usagef("--at needs --as svg, but this is --as %s", o.as)
+	case o.dark && o.as != "svg" && o.as != "sequence":
+		return exit.Usagef("--dark needs --as svg or --as sequence, but this is --as %s", o.as)
+	case (o.given("from") || o.given("to")) && !o.isDiagram():
+		return exit.Usagef("--from and --to need --as sequence or --as mermaid, but this is "+
+			"--as %s", o.as)
 	case o.at < 0:
 		return exit.Usagef("--at %v: must not be negative", o.at)
+	case o.from < 0:
+		return exit.Usagef("--from %v: must not be negative", o.from)
+	case o.given("to") && o.to <= o.from:
+		return exit.Usagef("--to %v: must be later than --from, which is %v", o.to, o.from)
+	}
+	return nil
+}
+
+// run writes the file.
+func (o *exportOptions) run(out io.Writer, path string) (err error) {
+	if err := o.checkFlags(); err != nil {
+		return err
 	}
 	if o.out == "-" {
 		o.out = ""
@@ -105,17 +141,22 @@ func (o *exportOptions) run(out io.Writer, path string, atGiven bool) (err error
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
+	// A diagram is drawn first, so that a refusal leaves an existing file as it is.
+	drawn, err := o.drawDiagram(r)
+	if err != nil {
+		return fmt.Errorf("exporting %s: %w", path, err)
+	}
 	if o.out != "" {
 		f, err := recording.Create(o.out, r.Header())
 		if err != nil {
 			return fmt.Errorf("exporting %s: %w", path, err)
 		}
-		err = cmp.Or(o.write(f, r, atGiven), f.Close())
+		err = cmp.Or(o.write(f, r, drawn), f.Close())
 		if err != nil {
 			return fmt.Errorf("exporting %s to %s: %w", path, o.out, errors.Join(err,
 				inuse.Remove(o.out)))
 		}
-	} else if err := o.write(out, r, atGiven); err != nil {
+	} else if err := o.write(out, r, drawn); err != nil {
 		return fmt.Errorf("exporting %s: %w", path, err)
 	}
 	if r.Lost() != "" {
@@ -124,16 +165,34 @@ func (o *exportOptions) run(out io.Writer, path string, atGiven bool) (err error
 	return nil
 }
 
-func (o *exportOptions) write(out io.Writer, r *export.Recording, atGiven bool) error {
+// drawDiagram returns the text of a sequence diagram, or "" for any other format.
+func (o *exportOptions) drawDiagram(r *export.Recording) (string, error) {
+	if !o.isDiagram() {
+		return "", nil
+	}
+	options := diagram.Options{From: raft.Time(o.from.Microseconds()), To: diagram.End,
+		Mermaid: o.as == "mermaid", Dark: o.dark}
+	if o.given("to") {
+		options.To = raft.Time(o.to.Microseconds())
+	}
+	return diagram.Export(r, options)
+}
+
+// write writes the recording, or the sequence diagram that was drawn of it.
+func (o *exportOptions) write(out io.Writer, r *export.Recording, drawn string) error {
 	if o.as == "trace" { // the only binary format
 		out = console.Data(out)
 	} else {
 		out = console.NewWriter(out)
 	}
+	if o.isDiagram() {
+		_, err := io.WriteString(out, drawn)
+		return err
+	}
 	w := bufio.NewWriter(out)
 	if o.as == "svg" {
 		at := raft.Time(o.at.Microseconds())
-		if !atGiven {
+		if !o.given("at") {
 			at = still.End
 		}
 		svg, err := still.SVG(r.Events().Next, at, 0,

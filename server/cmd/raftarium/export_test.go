@@ -81,7 +81,7 @@ func TestExportTellsWhatIsWrong(t *testing.T) {
 	}{
 		{[]string{}, exit.Usage, "the path of a recording"},
 		{[]string{"--as", "gif", path}, exit.Usage, `must be trace, ndjson`},
-		{[]string{"--as", "ndjson", "--dark", path}, exit.Usage, "need --as svg"},
+		{[]string{"--as", "ndjson", "--dark", path}, exit.Usage, "--dark needs --as svg"},
 		{[]string{"-o", path, path}, exit.Usage, "this is the recording itself"},
 		{[]string{filepath.Join(dir, "none")}, 0, "no such file"},
 		{[]string{dir}, 0, "directory"},
