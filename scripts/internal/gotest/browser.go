@@ -37,6 +37,11 @@ var ciBrowserTests = map[string]string{
 	"TestAnAnswerPlaysAndLeadsToExploreInASite":           "answer",
 	"TestARunFollowsItsScript":                            "script",
 	"TestALinkOpensItsScriptAsALesson":                    "lesson",
+
+	// These test 'raftarium export', and cover no mode.
+	"TestMermaidAcceptsTheExportOfEveryLesson":     "",
+	"TestMermaidShowsUsersTextAsText":              "",
+	"TestExportedDiagramsShowAwkwardKeysAndValues": "",
 }
 
 // ciBrowserPattern matches the tests in ciBrowserTests.
