@@ -87,7 +87,7 @@ func (g *drawing) headLines(l *sequence.Lifeline, width, maxLines int) []textLin
 		}
 	}
 	lines := []textLine{g.clip(name, width), g.clip(plain(status.RoleName()), width)}
-	if status.Health == sequence.Up || status.Health == sequence.Paused {
+	if status.Term > 0 {
 		lines = append(lines, g.clip(plain(say.Textf("term %d", status.Term)), width))
 	}
 	return lines[:min(len(lines), maxLines)]

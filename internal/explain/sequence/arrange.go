@@ -162,7 +162,7 @@ func (a *arranger) place(s *step) {
 		a.fold(s)
 		return
 	}
-	if len(a.links) > 0 && (s.kind != stepLink || s.at-a.links[0].at > maxLinkSpread) {
+	if len(a.links) > 0 && !a.continuesLinkAction(s) {
 		a.addLinkBanners()
 	}
 	if s.kind == stepBanner && a.repeatsBanner(s) {
@@ -281,10 +281,13 @@ func (p *Phrase) merge(next *Phrase) bool {
 
 func mergePeers(first, second string) (merged string, ok bool) {
 	head, value, found := strings.Cut(first, "]")
-	variable, _, _ := strings.Cut(head, "[")
+	variable, peers, _ := strings.Cut(head, "[")
 	peer, hasVariable := strings.CutPrefix(second, variable+"[")
 	peer, hasValue := strings.CutSuffix(peer, "]"+value)
-	return head + ", " + peer + "]" + value, found && hasVariable && hasValue
+	if !slices.Contains(strings.Split(peers, ", "), peer) {
+		head += ", " + peer
+	}
+	return head + "]" + value, found && hasVariable && hasValue
 }
 
 // notices returns the sentences about what the diagram cannot show.

@@ -79,7 +79,7 @@ func (a *arranger) placeDeparture(p *departure, willSlope bool) {
 		}
 	}
 	sender := a.column(first.from)
-	row := a.rowOfEqualReply(first, p.label, willSlope)
+	row := max(a.rowOfEqualReply(first, p.label, willSlope), a.rowOfBroadcast(p))
 	if row < 0 {
 		row = a.addRow(EventRow, p.first.ordinal, p.first.at, p.label)
 	}
@@ -99,14 +99,52 @@ func (a *arranger) addArrow(m *message, label Label, tail End) {
 		Tail: tail, Head: End{Row: tail.Row}})
 }
 
+// rowOfBroadcast returns the row of a broadcast that p continues, or -1. On a fast network, the
+// first message of a broadcast can arrive before the last one is sent.
+func (a *arranger) rowOfBroadcast(p *departure) int {
+	sender := a.column(p.first.message.from)
+	if !sender.isTail || p.first.at-sender.at > maxReactionTime {
+		return -1
+	}
+	for _, m := range p.messages {
+		if !a.continuesBroadcast(m, p.label, sender.row, true) {
+			return -1
+		}
+	}
+	return sender.row
+}
+
+// continuesBroadcast reports whether m can be drawn horizontally in a row, as part of a broadcast
+// whose tails are all seen or all unseen.
+func (a *arranger) continuesBroadcast(m *message, label Label, row int, seen bool) bool {
+	if m.kind != Request || row <= max(a.barrier, a.column(m.to).row) ||
+		a.d.Rows[row].Label != label {
+		return false
+	}
+	found := false
+	for _, other := range a.recentArrows() {
+		if other.Tail.Row != row {
+			continue
+		}
+		if found = true; other.From != m.from || other.To == m.to || other.Tail.Seen != seen {
+			return false
+		}
+	}
+	return found
+}
+
+// recentArrows returns enough of the newest arrows to cover the last few rows.
+func (a *arranger) recentArrows() []Arrow {
+	return a.d.Arrows[max(len(a.d.Arrows)-2*maxMergeDistance*len(a.d.Lifelines), 0):]
+}
+
 // rowOfEqualReply returns a row of replies that m can start in, or -1.
 func (a *arranger) rowOfEqualReply(m *message, label Label, willSlope bool) int {
 	if m.kind != Reply {
 		return -1
 	}
 	above := max(a.barrier, a.column(m.from).row, len(a.d.Rows)-1-maxMergeDistance)
-	for i := len(a.d.Arrows) - 1; i >= 0 && a.d.Arrows[i].Tail.Row > above-maxMergeDistance; i-- {
-		other := &a.d.Arrows[i]
+	for _, other := range slices.Backward(a.recentArrows()) {
 		row := other.Tail.Row
 		if row <= above || other.Kind != Reply || other.To != m.to || other.Label != label {
 			continue
@@ -173,7 +211,10 @@ func (a *arranger) arrowOf(s *step) *Arrow {
 	case !isPlaced || m != sent: // it was sent before the diagram starts, or unobserved
 		label := a.label(m, a.Until)
 		row := a.rowOfEqualReply(m, label, false)
-		if row < 0 || m.lost != 0 || m.original != nil {
+		if last := len(a.d.Rows) - 1; a.continuesBroadcast(m, label, last, false) {
+			row = last
+		}
+		if row < 0 || m.original != nil {
 			row = a.addRow(EventRow, s.ordinal, s.at, label)
 		}
 		a.addArrow(m, label, End{Row: row})
@@ -200,8 +241,7 @@ func (a *arranger) endsEqualReply(arrow *Arrow, row int) bool {
 		return false
 	}
 	isEqual := false
-	for i := len(a.d.Arrows) - 1; i >= 0 && i >= len(a.d.Arrows)-4*len(a.d.Lifelines); i-- {
-		other := &a.d.Arrows[i]
+	for _, other := range a.recentArrows() {
 		if other.Head.Seen && other.Head.Row == row && other.To == arrow.To && other.Lost == "" {
 			if isEqual = other.Label == arrow.Label && other.From != arrow.From; !isEqual {
 				break

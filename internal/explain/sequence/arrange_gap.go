@@ -146,6 +146,18 @@ func (a *arranger) repeatsBanner(s *step) bool {
 		a.d.Rows[last].Label.Detail == s.text
 }
 
+// continuesLinkAction reports whether a step belongs to the same action as the changes of links
+// that have been collected.
+func (a *arranger) continuesLinkAction(s *step) bool {
+	spread := s.at - a.links[0].at
+	if s.kind != stepLink || spread > maxLinkSpread || spread > 0 && a.isSimulated() {
+		return false
+	}
+	return !slices.ContainsFunc(a.links, func(other *step) bool {
+		return other.link.From == s.link.From && other.link.To == s.link.To
+	})
+}
+
 // addLinkBanners adds the rows for the changes of links that have been collected.
 func (a *arranger) addLinkBanners() {
 	for effect := range linkEffects {

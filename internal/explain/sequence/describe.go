@@ -30,6 +30,8 @@ func (s Status) String() string {
 		return "Unknown"
 	case s.Health == Down:
 		return "Down"
+	case s.Term == 0: // there has been no election, or a polled server has not reported its term
+		return s.RoleName()
 	case s.Health == Paused:
 		return say.Textf("Paused, term %d", s.Term)
 	}

@@ -56,7 +56,7 @@ func (r *Recorder) requestLabel(m *message) Label {
 	case *raft.ReadIndex:
 		return Label{Name: "ReadIndex"}
 	case *raft.Foreign:
-		return Label{Name: quote(b.Name), Detail: quote(b.Text)}
+		return Label{Name: quote(b.Name), Detail: verbatim.Mark(trace.PlainText(b.Text))}
 	}
 	return Label{Detail: "message of an unknown kind", Short: "message"}
 }

@@ -51,6 +51,32 @@ type message struct {
 
 func (m *message) isDrawn() bool { return m.drawnFrom != never }
 
+// canAnswer reports whether m is the kind of reply that a request gets.
+func (m *message) canAnswer(request *message) bool {
+	if request.kind != Request || request.from != m.to {
+		return false
+	}
+	if request.payload == nil {
+		return true
+	}
+	switch m.payload.Body.(type) {
+	case *raft.RequestVoteReply:
+		return is[*raft.RequestVote](request.payload)
+	case *raft.ReadIndexReply:
+		return is[*raft.ReadIndex](request.payload)
+	case *raft.InstallSnapshotReply:
+		return is[*raft.InstallSnapshot](request.payload)
+	case *raft.AppendEntriesReply: // etcd also answers a snapshot with this reply
+		return is[*raft.AppendEntries](request.payload) || is[*raft.InstallSnapshot](request.payload)
+	}
+	return true
+}
+
+func is[B raft.Body](m *raft.Message) bool {
+	_, ok := m.Body.(B)
+	return ok
+}
+
 // link is what the recorder remembers about the messages in one direction between two servers.
 type link struct {
 	previous    [trace.ClassOther + 1]signature // of the newest message of each class
@@ -166,8 +192,11 @@ func (r *Recorder) sent(ev *trace.Event, payload *raft.Message) {
 	m := newRPC(payload)
 	r.messages[messageID{sent: ev.ID}] = m
 	if m.kind == Reply {
-		if m.answers = r.arrivals[ev.Cause]; m.answers == nil || m.answers.kind != Request {
-			m.answers = r.link(m.to, m.from).lastRequest
+		// Other engines may not report the request as the cause of its reply.
+		for _, request := range []*message{r.link(m.to, m.from).lastRequest, r.arrivals[ev.Cause]} {
+			if request != nil && m.canAnswer(request) {
+				m.answers = request
+			}
 		}
 	}
 	r.classify(m)
@@ -297,7 +326,9 @@ func (r *Recorder) ended(ev *trace.Event, id messageID, lost trace.DropWhy) {
 	if lost == 0 && m.kind == Request {
 		l.lastRequest = m
 	}
-	if lost != trace.DropLoss { // random loss says nothing about the next message
+	// Random loss says nothing about the next message. Nor is it news that a routine reply does not
+	// reach a server whose crash has just been drawn.
+	if lost != trace.DropLoss && (m.kind != Reply || lost == 0 || lost == trace.DropCut) {
 		if lost != l.lost && (lost != 0 || m.category == categoryRepeated) {
 			r.draw(m)
 		}

@@ -81,10 +81,19 @@ func (r *Recorder) newClientMessage(kind ArrowKind, q *request, from, to raft.No
 	return m
 }
 
-// adoptRequests remembers the requests whose clients were waiting before the first event.
+// adoptRequests remembers the requests that were made before the first event.
 func (r *Recorder) adoptRequests() {
+	for _, open := range r.receipts.At(nil, r.events.From, r.state.At) {
+		if id := open.Last.Request; id.Node == trace.Supervisor && open.Open() {
+			b := trace.Invoked{Node: open.Last.Node, Op: open.Op, Key: open.Key, Value: open.Value}
+			if q := r.newRequest(id, &b, true); !isServer(b.Node) || r.isPolled() {
+				q.call = nil
+			}
+		}
+	}
 	for _, s := range r.state.Requests {
-		if s.Outcome != 0 && s.Back < r.state.At {
+		if q := r.liveCall(&trace.Requested{Op: s.Op, Key: s.Key, Value: s.Value}); q != nil {
+			r.requests[s.ID] = q
 			continue
 		}
 		b := trace.Invoked{Client: s.Client, Node: s.Node, Op: s.Op, Key: s.Key, Value: s.Value}
@@ -148,8 +157,12 @@ func (r *Recorder) liveCall(b *trace.Requested) *request {
 
 func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 	q := r.requests[b.Request]
-	if q == nil {
-		return // the request is not known, so neither is its client
+	if q == nil { // the request is not known, so neither is its client
+		q = &request{client: Clients, folded: true}
+		q.response = r.newClientMessage(Response, q, ev.ID.Node, q.client)
+		q.response.answer, q.response.category = b, categoryOther
+		r.addTail(ev, q.response)
+		return
 	}
 	q.answered = true
 	// A live follower forwards a request that it has refused, and relays the leader's response.
@@ -193,7 +206,8 @@ func (r *Recorder) returned(ev *trace.Event, b *trace.Returned) {
 // isBackground reports whether all entries in a range were created for background clients.
 func (r *Recorder) isBackground(from, to raft.Index) bool {
 	i, _ := slices.BinarySearch(r.notable, from)
-	return r.hasLoad && (i == len(r.notable) || r.notable[i] > to)
+	isKnown := r.firstCreated != 0 && from >= r.firstCreated
+	return r.hasLoad && isKnown && (i == len(r.notable) || r.notable[i] > to)
 }
 
 // isBackgroundRead reports whether only background clients can be waiting for a read.
@@ -206,6 +220,9 @@ func (r *Recorder) isBackgroundRead() bool {
 
 // trackEntries records whether a leader has created entries for anybody but background clients.
 func (r *Recorder) trackEntries(leader raft.NodeID, n *raft.Note) {
+	if r.firstCreated == 0 || n.From < r.firstCreated {
+		r.firstCreated = n.From
+	}
 	waitsForEntry := func(s trace.Request) bool {
 		q := r.requests[s.ID]
 		return q != nil && !q.folded && !q.isRead() && s.Node == leader && s.Taken &&

@@ -37,10 +37,11 @@ type Recorder struct {
 	liveCalls []*request // the visitor's open requests to a live cluster
 	// burst counts the requests of a live cluster's other clients since their last pause, and
 	// burstAt is the time of the newest one.
-	burst   int
-	burstAt raft.Time
-	hasLoad bool         // background clients have been seen
-	notable []raft.Index // the entries that were not created for background clients
+	burst        int
+	burstAt      raft.Time
+	hasLoad      bool         // background clients have been seen
+	notable      []raft.Index // the entries that were not created for background clients
+	firstCreated raft.Index   // the lowest entry whose creation was recorded, or 0
 }
 
 // server is what the recorder remembers about a server, beside its state.
@@ -225,6 +226,10 @@ func (r *Recorder) recordStatuses(ev *trace.Event, firstStep int) {
 func (r *Recorder) recordStatus(ev *trace.Event, n *trace.NodeState, firstStep int) {
 	s, status := r.server(n.ID), statusOf(n)
 	previous, previousKnown := s.status, s.lastKnown
+	if r.header.Caps&trace.Looked != 0 && status.Health == Up && n.Term == 0 &&
+		s.lastKnown.Term > 0 && ev.Body.Kind() == trace.KindKeyFrame {
+		status = Status{} // the key frame is from before this server was polled
+	}
 	if s.status = status; status.Health != Unknown {
 		s.lastKnown = status
 	}
