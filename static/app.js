@@ -25,7 +25,7 @@ import { Panel } from "./panels/panel.js";
 import { adopt, clearCanvas, contextLost, drawable } from "./stage/canvas.js";
 import { recoverContext, texturesLost } from "./stage/context-loss.js";
 import { install, wake } from "./stage/frames.js";
-import { label, measure } from "./stage/labels.js";
+import { label, measure, textWidth } from "./stage/labels.js";
 import { listen } from "./stage/pointer.js";
 import { copyForPrinting } from "./stage/printing.js";
 import { checkReadback } from "./stage/readback.js";
@@ -33,7 +33,7 @@ import { watchZoom } from "./stage/zoom.js";
 import { fetched, summon } from "./start/on-demand.js";
 import { start } from "./start/programs.js";
 import { api, built, compiled } from "./start/ready.js";
-import { setAttr, setText } from "./text/html.js";
+import { setAttr, setText, spoken } from "./text/html.js";
 
 import "./panels/events/check-list.js";
 import "./panels/events/event-list.js";
@@ -202,6 +202,8 @@ function offer() {
 		texturesLost,
 		label,
 		measure,
+		textWidth,
+		translate: text => spoken.text(text),
 		cursor: name => { stageBox.style.cursor = name; },
 		died,
 		settings: () => settingsOf(page.uri), // for the page that compares two runs

@@ -12,12 +12,6 @@ import (
 
 // The questions of Ask.
 const (
-	// AskDiagram asks for the space-time diagram from a moment, A, to another, B; C is the ordinal
-	// before which all is known already.
-	AskDiagram = "diagram"
-	// AskCone asks for the cone of the event of ordinal A, among those from B up to C; with any
-	// text what a server did before counts as a cause of what it does next.
-	AskCone = "cone"
 	// AskSearch asks for what is told of the run in which the text occurs.
 	AskSearch = "search"
 	// AskWhy asks one of the questions of status.Why, which is the text, about A.
@@ -49,6 +43,13 @@ const askEvent = "event"
 // askEntry requests the key of the log entry that is drawn at A, B, in device pixels.
 const askEntry = "entry"
 
+// askSequence requests the sequence diagram for a panel of A by B CSS pixels. C and the text are
+// Until and Unfolded of sequencepanel.Request. There is no answer if the picture has not changed.
+const askSequence = "sequence"
+
+// askSequenceRows exports the rows from A up to B of that picture. The text names the format.
+const askSequenceRows = "sequenceRows"
+
 // Ask answers at once, as JSON, a question about the run that is watched, which changes nothing.
 // Nil is no answer: nothing is watched, or there is no such question.
 func (g *Game) Ask(what string, a, b, c float64, text string) []byte {
@@ -56,14 +57,10 @@ func (g *Game) Ask(what string, a, b, c float64, text string) []byte {
 		return nil
 	}
 	switch what {
-	case AskDiagram:
-		d := panel.Diagram{Line: g.player.Line(), Book: g.book(), From: raft.Time(whole(a)),
-			To: raft.Time(whole(b)), After: uint64(whole(c))}
-		return d.Append(nil)
-	case AskCone:
-		cone := g.player.Line().Cone(uint64(whole(a)), uint64(whole(b)), uint64(whole(c)),
-			text != "")
-		return panel.AppendCone(nil, &cone)
+	case askSequence:
+		return g.drawSequence(int(whole(a)), int(whole(b)), uint64(whole(c)), text)
+	case askSequenceRows:
+		return g.sequence.panel.Export(text, int(whole(a)), int(whole(b)))
 	case AskSearch:
 		f := g.book().Search(text, uint32(g.view.Hidden), g.player.Ordinal())
 		return f.Append(nil)
@@ -94,7 +91,8 @@ func (g *Game) Ask(what string, a, b, c float64, text string) []byte {
 	return nil
 }
 
-// identify answers askEvent with an array: the ID's three parts, the time, and the server or 0.
+// identify answers askEvent with an array: the ID's three parts, the time, the server or 0, and
+// the subject and the text of the event's sentence.
 func (g *Game) identify(k uint64) []byte {
 	ev, ok := g.player.Event(k)
 	if !ok {
@@ -109,8 +107,9 @@ func (g *Game) identify(k uint64) []byte {
 		uint64(server)} {
 		b = append(strconv.AppendUint(b, n, 10), ',')
 	}
-	b[len(b)-1] = ']'
-	return b
+	told := panel.Tell(g.book(), k, &ev)
+	b = panel.AppendText(panel.AppendText(b[:len(b)-1], told.Name), told.Text)
+	return append(b, ']')
 }
 
 // momentBodies is how many bytes of bodies AskMoment gives.

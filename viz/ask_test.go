@@ -22,7 +22,7 @@ func asked[T any](p *page, what string, a, b, c float64, text string) (v T) {
 
 func TestQuestionsAreAnswered(t *testing.T) {
 	p := newPage(t)
-	if got := p.game.Ask(AskDiagram, 0, 1e6, 0, ""); got != nil {
+	if got := p.game.Ask(AskSearch, 0, 0, 0, "leader"); got != nil {
 		t.Errorf("before there is a source: %s", got)
 	}
 	p.must(input.Intent{Type: input.Open, Text: "sim:?seed=7"})
@@ -31,14 +31,6 @@ func TestQuestionsAreAnswered(t *testing.T) {
 	p.must(input.Intent{Type: input.Hold})
 	p.frames(3)
 
-	d := asked[struct {
-		Rows  [][]float64
-		Next  float64
-		Marks [][]any
-	}](p, AskDiagram, 0, 1e9, 0, "")
-	if len(d.Rows) == 0 || len(d.Marks) == 0 {
-		t.Fatalf("the diagram has %d rows and %d marks", len(d.Rows), len(d.Marks))
-	}
 	f := asked[struct {
 		Count int
 		Rows  []struct {
@@ -48,13 +40,6 @@ func TestQuestionsAreAnswered(t *testing.T) {
 	}](p, AskSearch, 0, 0, 0, "becomes leader")
 	if f.Count == 0 || f.Rows[0].Icon != "leader" {
 		t.Fatalf("searching for who leads finds %+v", f)
-	}
-	type cone struct{ Past, Future []float64 }
-	why := asked[cone](p, AskCone, f.Rows[0].K, 0, d.Next, "")
-	all := asked[cone](p, AskCone, f.Rows[0].K, 0, d.Next, "order")
-	if len(why.Past) < 3 || len(all.Past) <= len(why.Past) {
-		t.Errorf("%d events made it lead, and %d can have had to do with it", len(why.Past),
-			len(all.Past))
 	}
 	if got := p.game.Ask("nonsense", 0, 0, 0, ""); got != nil {
 		t.Errorf("to nonsense it says %s", got)

@@ -47,7 +47,8 @@ func (g *Game) publish() {
 	panel.Build(&b.view, &b.in)
 	b.next = b.view.Append(b.next[:0])
 	b.next = append(b.next[:len(b.next)-1], `,"layout":"`...) // in place of the closing brace
-	b.next = append(append(b.next, g.picture.Layout().String()...), `"}`...)
+	b.next = append(append(b.next, g.picture.Layout().String()...), `","sequence":`...)
+	b.next = append(strconv.AppendBool(b.next, g.sequence.chosen), '}')
 	if b.once && bytes.Equal(b.next, b.last) {
 		return
 	}
@@ -57,7 +58,7 @@ func (g *Game) publish() {
 	b.out = strconv.AppendUint(b.out, b.serial, 10)
 	b.out = append(append(b.out, ','), b.next[1:]...)
 	if len(b.out) > viewLimit {
-		b.shorten()
+		b.shorten(g.sequence.chosen)
 	}
 	b.last, b.next = b.next, b.last
 	b.in.Answers = b.in.Answers[:0]
@@ -65,7 +66,7 @@ func (g *Game) publish() {
 }
 
 // shorten leaves out what can grow, so that the answers and the nodes still reach the page.
-func (b *panelState) shorten() {
+func (b *panelState) shorten(sequence bool) {
 	b.view.Lanes, b.view.Log, b.view.Links = panel.Lanes{}, panel.Logs{}, nil
 	b.view.Notice = "the view is too large for the page: logs, links and timeline are left out"
 	b.out = append(b.out[:0], `{"serial":`...)
@@ -73,6 +74,8 @@ func (b *panelState) shorten() {
 	n := len(b.out)
 	b.out = b.view.Append(b.out)
 	b.out[n] = ','
+	b.out = append(b.out[:len(b.out)-1], `,"sequence":`...)
+	b.out = append(strconv.AppendBool(b.out, sequence), '}')
 }
 
 // fill gathers what the view is made of.

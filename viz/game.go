@@ -43,6 +43,10 @@ type Outside struct {
 	Publish func(view []byte)   // takes a view as JSON, and copies it; may be nil
 	Died    func(report string) // is told of a panic, before it goes on; may be nil
 	Tickets uint64              // tickets begin behind this number
+
+	// Translate and TextWidth serve the sequence diagram, and may be nil. See sequencesvg.View.
+	Translate func(english string) string
+	TextWidth func(text string, bold bool) float32
 }
 
 // Game is the stage, an ebiten.Game. Its methods are to be called from one goroutine at a time, as
@@ -97,6 +101,8 @@ type Game struct {
 	cursor  string
 	board   panelState
 	film    *film // that is being drawn; nil for none
+
+	sequence sequenceState
 
 	slowMotion  bool // see input.SlowMotion
 	fromControl bool // see input.Control
@@ -171,6 +177,7 @@ func (g *Game) Look(dark, reducedMotion, contrast bool) {
 		g.view.Theme = theme.Dark()
 	}
 	g.view.ReducedMotion = reducedMotion
+	g.sequence.panel.SetLook(dark, g.out.Translate, g.out.TextWidth)
 }
 
 // book tells what has happened in what is watched; nil before anything has.
@@ -209,6 +216,10 @@ func (g *Game) Draw(dst *ebiten.Image) { g.Paint(dst) }
 // Paint draws a frame on an image or directly on the screen.
 func (g *Game) Paint(dst ebiten.FinalScreen) {
 	defer g.guard("draw")
+	if g.sequence.covers {
+		g.skipFrame()
+		return
+	}
 	if g.painter == nil {
 		p, err := screen.NewPainter()
 		if err != nil {
@@ -230,6 +241,22 @@ func (g *Game) Paint(dst ebiten.FinalScreen) {
 		g.out.More(1)
 	}
 	g.frames++
+	g.endFrame(begin)
+}
+
+// skipFrame replaces Paint while the stage is covered. The panels still need the picture's places
+// and the report about the selection, but only as often as a view is published.
+func (g *Game) skipFrame() {
+	begin := g.out.Now()
+	if !g.early() {
+		g.compose()
+	}
+	g.endFrame(begin)
+}
+
+// endFrame publishes a view if one is due, and requests the next frame if anything moves. The time
+// since begin counts as a part of the frame's cost.
+func (g *Game) endFrame(begin raft.Time) {
 	switch {
 	case g.out.Later == nil:
 		g.publish()

@@ -113,11 +113,9 @@ func (g *Game) show(in input.Intent) (why string, known bool) {
 	case input.Filter:
 		g.view.Hidden = scene.ParseHidden(in.Text)
 	case input.Layout:
-		layout, err := scene.ParseLayout(in.Text)
-		if err != nil {
-			return err.Error(), true
-		}
-		g.view.Layout = layout
+		return g.setLayout(in.Text), true
+	case input.Cover:
+		g.cover(in.A != 0)
 	case input.Spotlight:
 		spotlight, err := scene.ParseSpotlight(in.Text)
 		if err != nil {

@@ -83,11 +83,11 @@ func TestALieToAClientIsShown(t *testing.T) {
 		t.Errorf("the page says %q", said)
 	}
 	b.shot("clients-lie")
-	b.chooseInMenu("tab-set .diagram")
-	b.eventually("the lane of the clients says so", func() bool {
-		return eval[bool](b, `document.querySelector("space-time .names [data-status=broken]")
+	b.click("action-bar [value=sequence]")
+	b.eventually("the sequence diagram says so", func() bool {
+		return eval[bool](b, `document.querySelector("sequence-view .clients[data-status=broken]")
 			?.textContent.includes("broken") ?? false`)
 	})
-	b.shot("clients-lane")
+	b.shot("clients-sequence")
 	b.quiet()
 }

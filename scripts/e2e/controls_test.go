@@ -48,7 +48,7 @@ func TestSpaceDoesNotRepeatAClick(t *testing.T) {
 	b.elected()
 	b.waitFor("the run plays", isPlaying)
 	eval[any](b, `window.clicks = 0, addEventListener("click", () => clicks++, true)`)
-	controls := []string{"action-bar [data-step=kill]", "action-bar [data-step=cut]", "action-bar .layout",
+	controls := []string{"action-bar [data-step=kill]", "action-bar [data-step=cut]", "action-bar [value=rows]",
 		"event-list li button", "tab-set [data-name=Settings]", "settings-tab [name=roundTrip]",
 		"time-line .opens", "why-line .ask", "cluster-menu .more"}
 	for i, control := range controls {

@@ -39,12 +39,11 @@ func TestEscapeClosesTheTopmostLayer(t *testing.T) {
 	}
 	const lasso, search = "action-bar .point", "event-list form"
 	open("l", lasso)
-	open("d", "space-time")
 	open("y", "why-card")
 	open("g", "server-tray")
 	open("o", "file-menu")
 	open("?", "help-sheet dialog")
-	b.escapeCloses("help-sheet dialog", "file-menu", "server-tray", "why-card", "space-time", lasso)
+	b.escapeCloses("help-sheet dialog", "file-menu", "server-tray", "why-card", lasso)
 
 	open("/", search)
 	b.waitFor("the search has the focus", `document.activeElement.matches("event-list input")`)
@@ -75,7 +74,7 @@ func TestSpacePressesNothingInAPanelThatAKeyHasOpened(t *testing.T) {
 	b.toasts("Undone")
 	eval[any](b, `window.clicks = 0, addEventListener("click", () => clicks++, true)`)
 	for _, c := range [][2]string{{"g", "server-tray"}, {"o", "file-menu"}, {"c", "compare-card"},
-		{"q", "branch-tree"}, {"y", "why-card"}, {"d", "space-time"}, {"2\r", "node-menu"}} {
+		{"q", "branch-tree"}, {"y", "why-card"}, {"2\r", "node-menu"}} {
 		b.run(chromedp.KeyEvent(c[0]))
 		b.waitFor(c[1]+" has the focus", `Boolean(document.activeElement.closest(%q))`, c[1])
 		b.spaceToggles(c[1])

@@ -37,10 +37,10 @@ func TestAllThatAVisitorSeesIsTranslated(t *testing.T) {
 	b.act(fmt.Sprintf(`{type: "kill", node: %d}`, id))
 	for _, selector := range []string{`[data-name="Nodes"]`, `[data-name="Checks"]`, ".servers",
 		".faults", `[data-name="Logs"]`,
-		`[data-tool="write"]`, "page-header .files", "page-header .end .share", "tab-set .diagram"} {
+		`[data-tool="write"]`, "page-header .files", "page-header .end .share", "action-bar [value=sequence]"} {
 		open(selector)
 	}
-	for _, panel := range []string{"server-tray", "file-menu", "share-card", "space-time"} {
+	for _, panel := range []string{"server-tray", "file-menu", "share-card", "sequence-view"} {
 		b.eventually(panel+" is there", func() bool {
 			return eval[bool](b, `document.querySelector(%q) !== null`, panel)
 		})

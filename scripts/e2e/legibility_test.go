@@ -29,7 +29,6 @@ var exploreDialogs = []dialog{
 	{Key: "g", Shows: "server-tray"},
 	{Key: "c", Shows: "compare-card"},
 	{Key: "q", Shows: "branch-tree"},
-	{Key: "d", Shows: "space-time"},
 	{Click: "action-bar .message", Shows: "inspect-panel [data-act]"},
 	{Key: "?", Shows: "help-sheet dialog"},
 	{Click: "more-menu .table", Shows: "node-table"},
@@ -37,6 +36,7 @@ var exploreDialogs = []dialog{
 	{Click: "node-layer [data-node]", Shows: "node-menu"},
 	{Key: "y", Shows: "why-card"},
 	{Key: "w", Shows: "write-box"},
+	{Key: "d", Shows: "sequence-view footer"},
 }
 
 // TestAllTextIsLegible opens every part of the page with its menus and dialogs. Text must have a

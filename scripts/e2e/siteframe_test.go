@@ -91,7 +91,7 @@ func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 	h.start(dir)
 	b := open(t, h.url("?nodes=3&seed=5&layout=ring"), 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
-	b.click("action-bar .layout")
+	b.click("action-bar [value=rows]")
 	b.is("the choice of a layout replaces the address's", `location.search.endsWith("&layout=rows") &&
 		document.querySelector("#stage").dataset.layout === "rows"`)
 	eval[any](b, `localStorage.clear()`) // the frame must get it from its address

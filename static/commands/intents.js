@@ -28,7 +28,7 @@ function speed(d) {
 
 const none = () => [];
 const STEPS = ["event", "message", "change"];
-const LAYOUTS = ["ring", "rows", "auto"];
+const LAYOUTS = ["ring", "rows", "sequence", "auto"];
 const TOOLS = ["point", "cut", "lasso", "write"];
 
 /** @type {Table} intents that the public API accepts */
@@ -64,6 +64,7 @@ const internal = {
 	replay: none,
 	slowMotion: d => [flag("slowMotion", "on", d.on, true) ? 1 : 0],
 	control: none,
+	cover: d => [flag("cover", "on", d.on, true) ? 1 : 0],
 	select: d => [node("select", d.node, 0)],
 	selectEvent: d => [number("selectEvent", "event", d.event, 0)],
 	inspect: d => [0, 0, 0, text("inspect", "key", d.key)],

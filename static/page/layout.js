@@ -1,5 +1,8 @@
 // Selects the layout of the servers: ring or rows. The URL's layout= or the user's stored choice
 // (start/before-paint.js) takes precedence over a lesson's suggestion. The default is auto.
+//
+// The layout "sequence" covers the stage, which keeps one of the others. That choice is not stored,
+// because the first screen and the lessons are about the stage. The URL keeps it for a reload.
 
 const KEY = "raftarium.layout";
 
@@ -7,14 +10,25 @@ const { dataset } = document.documentElement;
 
 let suggested = "auto";
 
-/** wanted returns the layout in effect: "ring", "rows" or "auto". */
-export const wanted = () => dataset.layout ?? suggested;
+/** The value of layout= in the URL, or null. */
+const inAddress = () => new URLSearchParams(location.search).get("layout");
+
+/** @type {boolean | null} whether the visitor has chosen the sequence diagram; null follows the suggestion */
+let sequence = inAddress() ? inAddress() === "sequence" : null;
+
+/** wanted returns the layout of the stage: "ring", "rows" or "auto". */
+export const wanted = () => dataset.layout ?? (suggested === "sequence" ? "auto" : suggested);
+
+/** wantsSequence reports whether the sequence diagram covers the stage. */
+export const wantsSequence = () => sequence ?? suggested === "sequence";
 
 /** suggest sets the layout for visitors who have not chosen one. @param {string} layout */
 export function suggest(layout) { suggested = layout; }
 
 /** choose stores the visitor's choice; auto removes it. @param {string} layout */
 export function choose(layout) {
+	chooseSequence(layout === "sequence");
+	if (layout === "sequence") return;
 	if (layout === "auto") delete dataset.layout;
 	else dataset.layout = layout;
 	try {
@@ -23,8 +37,22 @@ export function choose(layout) {
 		// Storage is blocked, so the choice lasts for this visit only.
 	}
 	// Update layout= in the URL, which would otherwise override this choice after a reload.
-	const query = location.search.replace(/([?&]layout=)[^&]*/, "$1" + layout);
-	if (query !== location.search) history.replaceState(history.state, "", query);
+	if (inAddress()) setInAddress(layout);
+}
+
+/** chooseSequence opens or closes the sequence diagram. @param {boolean} on */
+export function chooseSequence(on) {
+	sequence = on || (suggested === "sequence" ? false : null);
+	if (on) setInAddress("sequence");
+	else if (inAddress() === "sequence") setInAddress("");
+}
+
+/** setInAddress sets layout= in the URL; "" removes it. @param {string} layout */
+function setInAddress(layout) {
+	const parameters = location.search.slice(1).split("&").filter(p => p && !p.startsWith("layout="));
+	if (layout) parameters.push("layout=" + layout);
+	const query = parameters.length > 0 ? "?" + parameters.join("&") : "";
+	if (query !== location.search) history.replaceState(history.state, "", location.pathname + query + location.hash);
 }
 
 /**

@@ -49,6 +49,17 @@ function chooseLayout(layout) {
 	tellLayout();
 }
 
+function showSequence(on) {
+	layouts.chooseSequence(on);
+	tellLayout();
+}
+
+/** beginOnStage enters a mode that is played on the stage. */
+function beginOnStage(feature, argument) {
+	if (board.view.sequence) showSequence(false);
+	return withHistoryEntry(place, async () => (await fetched(feature, false)).begin(argument));
+}
+
 /** What to do with a tool that is taken in the hand. */
 const HINTS = {
 	cut: "Draw a line across links to cut them. Hold Shift to cut one direction only.",
@@ -71,8 +82,8 @@ const own = {
 		await withHistoryEntry(place, () => take(name, 0, "", search));
 		board.refresh();
 	},
-	dare: ({ level = "" }) => withHistoryEntry(place, async () => (await fetched("dare/dare", false)).begin(level)),
-	position: ({ text }) => withHistoryEntry(place, async () => (await fetched("position/position", false)).begin(text)),
+	dare: ({ level = "" }) => beginOnStage("dare/dare", level),
+	position: ({ text }) => beginOnStage("position/position", text),
 	museum: () => location.assign(mannered("?museum", location.search)), // a page of its own
 	course: () => location.assign(mannered("?course", location.search, LOOKS)),
 	labIntro: () => toggle(summon("lab/lab-intro", document.body, board)),
@@ -116,7 +127,6 @@ const own = {
 		: toggle(summon("why/why-card", find("#side"), board), question)),
 	servers: () => (board.view.source.lab ? toast.say("The lab cannot change the members of a cluster.")
 		: toggle(summon("servers/server-tray", find("#theatre"), board))),
-	spaceTime: () => toggle(summon("space-time/space-time", document.body, board)),
 	source: () => toggle(summon("source/source-view", document.body, board)),
 	incident: () => toggle(summon("incident/incident-view", document.body, board)),
 	zone: async () => (await fetched("incident/event-history", false)).toggleUTC(board),
@@ -148,6 +158,10 @@ const own = {
 		page.theme = theme.next(page.theme);
 		theme.choose(page.theme);
 		tellLook();
+	},
+	toggleSequence() {
+		showSequence(!board.view.sequence);
+		if (!board.view.sequence) stageBox.focus({ preventScroll: true }); // the diagram takes the focus from it
 	},
 	suggestLayout({ layout }) {
 		layouts.suggest(layout);

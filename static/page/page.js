@@ -143,7 +143,10 @@ export function tellSize() {
 export const tell = intent => send(intent.type, args(intent));
 
 /** tellLayout sends the stage the mode's layout, or else the one that was chosen or suggested. */
-export const tellLayout = () => tell({ type: "layout", layout: page.mode.layout ?? layouts.wanted() });
+export function tellLayout() {
+	tell({ type: "layout", layout: page.mode.layout ?? layouts.wanted() });
+	if (layouts.wantsSequence()) tell({ type: "layout", layout: "sequence" });
+}
 
 /** tellFilters sends the stage the parts of the picture that the mode or the visitor has hidden. */
 export const tellFilters = () => tell({ type: "filter", hidden: page.mode.hidden ?? classesOf(page.hidden) });
@@ -187,6 +190,8 @@ function urgent(view) {
 	if (denied && !wasDenied) askForToken({ uri: view.source.uri, why: view.source.error });
 	wasDenied = denied;
 	if (view.source.kind === "live") replayPanels ??= loadReplayPanels();
+	if (view.sequence && !hadSequence) loadSequence();
+	hadSequence = view.sequence;
 	narrate(view);
 	readReceipts(view.receipts);
 	acts.take(view);
@@ -198,6 +203,10 @@ function urgent(view) {
 const loadReplayPanels = () => Promise.all([summon("replay/replay-bar", find("#theatre"), board),
 	summon("replay/replay-steps", find("welcome-screen .words"), board)]).catch(error => toast.say(error.message));
 
+const loadSequence = () => summon("sequence/sequence-view", find("#theatre"), board)
+	.catch(error => toast.say(error.message));
+
+let hadSequence = false; // in the previous view
 let replayPanels = null; // a promise, once a live cluster has been shown
 let wasDenied = false; // in the previous view
 const branch = { on: -1, of: 0 }; // the index of the branch that is shown, and how many there are

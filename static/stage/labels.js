@@ -26,10 +26,17 @@ function fontOf(size, bold) {
  * @param {string} text
  * @param {boolean} bold
  */
-export function measure(text, bold) {
+export const measure = (text, bold) => textWidth(wordsOf(text), bold);
+
+/**
+ * textWidth returns the width of an already translated text at font size 1.
+ * @param {string} text
+ * @param {boolean} bold
+ */
+export function textWidth(text, bold) {
 	const size = 13; // some system fonts are wider at small sizes
 	pen.font = fontOf(size, bold);
-	return pen.measureText(wordsOf(text)).width / size;
+	return pen.measureText(text).width / size;
 }
 
 /**

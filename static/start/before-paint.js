@@ -25,7 +25,8 @@
 	};
 	new MutationObserver(replaceDarkReader).observe(document.documentElement, { attributeFilter: ["data-darkreader-scheme"] });
 	replaceDarkReader();
-	const layout = query.get("layout") ?? kept("layout");
+	// The sequence diagram covers the stage, which keeps its own layout (page/layout.js).
+	const layout = query.get("layout")?.replace(/^sequence$/, "") || kept("layout");
 	if (layout === "ring" || layout === "rows") dataset.layout = layout;
 	const tongue = query.get("lang") ?? kept("language") ?? navigator.language;
 	document.documentElement.lang = document.currentScript.dataset

@@ -12,6 +12,7 @@ type Filled<T, K extends keyof T> = T & Required<Pick<T, K>>;
 interface View extends Omit<PanelView, "incident" | "settings"> {
 	serial: number;
 	layout: string;
+	sequence: boolean;
 	source: Filled<PanelView["source"], "epoch" | "looked" | "sampled" | "tapped"> & { lab: boolean };
 	checks: Filled<PanelView["checks"], "note">;
 	log: Omit<PanelView["log"], "rows"> & { rows: Filled<PanelView["log"]["rows"][number], "cuts">[] };

@@ -34,7 +34,7 @@ const (
 	UseTool   = "tool"        // Text is point, cut, lasso or write
 	Filter    = "filter"      // Text is what scene.ParseHidden accepts
 	Captions  = "captions"    // Text lists the times at which a lesson's captions change
-	Layout    = "layout"      // Text is ring, rows or auto
+	Layout    = "layout"      // Text is ring, rows, sequence or auto
 	Spotlight = "spotlight"   // Text is what scene.ParseSpotlight accepts
 	Annotate  = "annotate"    // Text is what scene.ParseAnnotation accepts
 	Focus     = "focus"       // A is the node that has the keyboard's focus
@@ -51,6 +51,7 @@ const (
 	SlowMotion = "slowMotion" // A says whether the effects of the page's controls are replayed
 	Inspect    = "inspect"    // Text is the key of a server, an entry or an event, as in an address
 	Control    = "control"    // the next command comes from one of the page's controls
+	Cover      = "cover"      // A says whether the sequence diagram covers the stage
 )
 
 // Tool is what a stroke or a tap does.

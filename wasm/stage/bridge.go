@@ -22,6 +22,8 @@ type bridge struct {
 
 	sendUp, openUp, closeUp, view, wake, label, measure, setCursor, hasDied js.Value
 
+	translateText, measureText js.Value // for the sequence diagram
+
 	out    js.Value // for frames up, as long as the longest so far
 	buffer js.Value // for views, the page's
 	in     []byte   // a frame down
@@ -37,8 +39,9 @@ func newBridge() *bridge {
 	page := js.Global().Get("raftariumPage")
 	return &bridge{sendUp: page.Get("send"), openUp: page.Get("open"), closeUp: page.Get("close"),
 		view: page.Get("view"), wake: page.Get("wake"), label: page.Get("label"),
-		measure:   page.Get("measure"),
-		setCursor: page.Get("cursor"), hasDied: page.Get("died"), buffer: page.Get("buffer")}
+		measure: page.Get("measure"), translateText: page.Get("translate"),
+		measureText: page.Get("textWidth"),
+		setCursor:   page.Get("cursor"), hasDied: page.Get("died"), buffer: page.Get("buffer")}
 }
 
 // announce gives the page its functions.

@@ -29,3 +29,13 @@ func (b *bridge) Label(text string, size int, bold bool) (w, h int, alpha []byte
 func (b *bridge) Measure(text string, bold bool) float32 {
 	return float32(b.measure.Invoke(text, bold).Float())
 }
+
+// translate returns a text in the page's language, without verbatim marks.
+func (b *bridge) translate(english string) string {
+	return b.translateText.Invoke(english).String()
+}
+
+// textWidth returns the width of an already translated text at font size 1.
+func (b *bridge) textWidth(text string, bold bool) float32 {
+	return float32(b.measureText.Invoke(text, bold).Float())
+}

@@ -28,6 +28,9 @@ func main() {
 		Publish: b.publish,
 		Died:    b.died,
 		Tickets: uint64(begin.UnixMicro()) % (1 << 42) << 9, // below 2^51, for the page's numbers
+
+		Translate: b.translate,
+		TextWidth: b.textWidth,
 	})
 	b.announce()
 	ebiten.SetTPS(ebiten.SyncWithFPS)

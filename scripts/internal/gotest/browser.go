@@ -25,6 +25,7 @@ var ciBrowserTests = map[string]string{
 	"TestThePageRunsWhatTheProgramRuns":                   "explore",
 	"TestWebGLPaintsWhatTheStillPictureShows":             "explore",
 	"TestEscapeClosesTheTopmostLayer":                     "explore",
+	"TestTheSequenceDiagramIsReadAndShared":               "explore",
 	"TestScrollingMovesNoSlider":                          "explore",
 	"TestModesLeaveNothingBehind":                         "presentation",
 	"TestAGoalIsReachedByTheVisitorsOwnRoute":             "course",

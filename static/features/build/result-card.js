@@ -23,6 +23,7 @@ class ResultCard extends VerdictCard {
 			<button type="button" class="button only-icon" data-act="back" title="Step back" aria-label="Step back">${icon("back")}</button>
 			<button type="button" class="button only-icon" data-act="forward" title="Step forward" aria-label="Step forward">${icon("on")}</button>
 			<button type="button" class="button" data-act="play"></button>
+			<button type="button" class="button sequence" title="Sequence diagram (D)">Sequence</button>
 			<button type="button" class="button again">Try again</button>`);
 		this.find(".words").tabIndex = 0; // on a small screen it scrolls, and may contain no control
 		this.find(".words").after(element(html`<p class="blame" role="status"></p>`));
@@ -76,6 +77,7 @@ class ResultCard extends VerdictCard {
 			button.hidden = !visible;
 			setAttr(button, "aria-disabled", !staged && act !== "download" && "true");
 		}
+		this.find(".sequence").hidden = !story || !staged;
 		this.find(".again").hidden = !watching || result.state !== "stopped";
 		const playing = story ? story.phase === "playing" : staged && view.time.playing;
 		setText(this.find("[data-act=play]"), playing ? "Pause" : "Play it");

@@ -16,7 +16,7 @@ const LEAST = 1 / 1000, MOST = 10; // the range of the speed
 
 /** What only looks at the run: who does that still follows. */
 const LOOKS = ["select", "selectEvent", "inspect", "tool", "filter", "focus", "log", "escape", "card", "share",
-	"layout", "spotlight", "captions", "slowMotion"];
+	"layout", "cover", "spotlight", "captions", "slowMotion"];
 
 /** Pupil keeps this page at what a presenter shows. */
 export class Pupil {

@@ -3,7 +3,7 @@
 
 import { openLayer } from "../../commands/escape.js";
 import { Mode } from "../../page/mode.js";
-import { board, find, modes, tellSize } from "../../page/page.js";
+import { board, modes, tellSize } from "../../page/page.js";
 import { summon } from "../../start/on-demand.js";
 
 const root = document.documentElement;
@@ -35,7 +35,6 @@ class Presentation extends Mode {
 
 	/** @param {AbortSignal} signal */
 	enter(signal) {
-		if (find("space-time")?.open) find("space-time").toggle();
 		openLayer("presentation", () => modes.enclose(null), () => modes.enclosing === this);
 		this.#bar.hidden = false;
 		/** @type {HTMLElement | null} */ (document.activeElement)?.blur();

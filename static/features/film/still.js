@@ -18,6 +18,7 @@ export async function still(as) {
 	const { time } = board.view;
 	const drawing = stage.ask("picture", 0, 0, 0);
 	if (!drawing && as === "svg") throw new Error("This picture is too complex for SVG. Save it as PNG.");
+	if (!drawing && board.view.sequence) throw new Error("Switch to Ring or Rows to save a picture of this cluster.");
 	const bitmap = drawing ? null : await copyCanvas();
 	const svg = drawing ?? `<svg width="${bitmap?.width}" height="${bitmap?.height}"></svg>`;
 	const [width, height] = ["width", "height"].map(side =>

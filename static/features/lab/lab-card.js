@@ -25,6 +25,7 @@ class LabCard extends VerdictCard {
 	build() {
 		this.buildCard(html`<button type="button" class="button filled" data-act="play"></button>
 			<button type="button" class="button" data-act="back">Step back</button>
+			<button type="button" class="button sequence" title="Sequence diagram (D)">Sequence</button>
 			<button type="button" class="button source">Source</button>
 			<button type="button" class="button" data-act="again"
 				title="Build the program and test it again">Run again</button>`);
@@ -40,7 +41,7 @@ class LabCard extends VerdictCard {
 		setAttr(this, "data-staged", Boolean(show.verdict && show.run));
 		setText(this.find(".note"), NOTES[link.state] || staged && view.source.error || "");
 		setText(this.find("[data-act=play]"), story?.phase === "playing" ? "Pause" : "Play it");
-		for (const button of this.querySelectorAll("[data-act=play], [data-act=back], .source")) {
+		for (const button of this.querySelectorAll("[data-act=play], [data-act=back], .sequence, .source")) {
 			setAttr(button, "hidden", !story || !show.run);
 			setAttr(button, "aria-disabled", !staged && "true");
 		}

@@ -17,7 +17,7 @@ import { StoryPlayer } from "./story-player.js";
  */
 
 /** Keyboard shortcuts allowed while a verdict is shown, in addition to commands to the cluster. */
-const SHORTCUTS = ["select", "menu", "walk", "messageCard", "dismiss", "theme"];
+const SHORTCUTS = ["select", "menu", "walk", "messageCard", "dismiss", "theme", "toggleSequence"];
 
 /** @param {string} act */
 const key = act => ({ type: "lab", act });

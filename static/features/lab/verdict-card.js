@@ -89,6 +89,7 @@ export class VerdictCard extends Panel {
 			this.intent("lab", { act: b.dataset.act, of: Number(b.dataset.of) }));
 		this.listen("click", "[data-line]", (/** @type {HTMLElement} */ { dataset: { step, line } }) =>
 			this.intent("lab", { act: "showLine", of: { step: Number(step), line: Number(line) } }));
+		this.listen("click", ".sequence", () => this.intent("toggleSequence"));
 		// From the text, only the Left and Right keys reach the page's shortcuts. Other keys scroll it.
 		this.addEventListener("keydown", e => {
 			if (!isStepKey(e) && !this.find(".buttons :focus")) e.stopPropagation();
@@ -116,6 +117,7 @@ export class VerdictCard extends Panel {
 		if (labSource?.program !== this.#program) this.#showCode(story?.steps ?? [], labSource);
 		this.querySelectorAll(".story .step").forEach((step, i) =>
 			setAttr(step, "aria-current", i === story?.index && "step"));
+		setAttr(this.find(".sequence"), "aria-pressed", String(view.sequence));
 		this.find("story-diagram")?.render(view, page);
 		if (story && story.index !== (this.#index ?? story.index)) this.#revealStep(story.steps[story.index]?.text);
 		this.#index = story?.index;

@@ -120,7 +120,7 @@ export class Position extends Mode {
 
 	/** @param {import("../../page/mode.js").Intent} intent */
 	takes({ type, layout, node, key, byHeader }) {
-		if (type === "layout") this.layout = layout;
+		if (type === "layout" && layout !== "sequence") this.layout = layout;
 		if (type === "fullView" && byHeader) {
 			this.close();
 			return true;

@@ -12,7 +12,7 @@ import { Lesson, loadCard } from "./lesson.js";
 import { hallOf } from "./lesson-notes.js";
 
 /** Keyboard shortcuts that work in this layout, in addition to commands to the cluster. */
-const SHORTCUTS = ["select", "menu", "dismiss", "isolate", "tourNext", "theme"];
+const SHORTCUTS = ["select", "menu", "dismiss", "isolate", "tourNext", "theme", "toggleSequence"];
 
 /** @param {string} act */
 const stepKey = act => ({ type: "courseStep", act });

@@ -106,8 +106,10 @@ export async function shared() {
 	const { accepted, why, link } = await send("share", args({ type: "share" }));
 	if (!accepted) return { why };
 	const { tour, closedTour, shareParameters } = page.mode;
-	const query = sharedQuery(link, tour ?? closedTour, board.view) + shareParameters + inspectedQuery();
-	return { query, address: !inspectedQuery() && shownAt(tour) || query };
+	const { sequence } = board.view;
+	const query = sharedQuery(link, tour ?? closedTour, board.view) + (sequence ? "&layout=sequence" : shareParameters)
+		+ inspectedQuery();
+	return { query, address: !inspectedQuery() && !sequence && shownAt(tour) || query };
 }
 
 // A site has a small page for each scenario and bug, of which chat programs show a picture. It leads to

@@ -8,11 +8,14 @@ import { escaped, fill, html, icon, setAttr, setText } from "../../text/html.js"
 import { define } from "../../panels/panel.js";
 import { time } from "../../text/format.js";
 import { unmarked } from "../../text/opaque.js";
+import { saveFile } from "../files/save-file.js";
 import { printAddress } from "../scenarios/lesson-notes.js";
 
 /** frameFor is the HTML that shows a page of ours in another one. */
 export const frameFor = (url, title) => `<iframe src="${escaped(url)}" title="${escaped(title)}" `
 	+ `width="100%" height="480" frameborder="0" loading="lazy" allow="fullscreen"></iframe>`;
+
+const shownDiagram = () => document.querySelector("sequence-view:not([hidden])");
 
 class ShareCard extends Card {
 	#shared = null;
@@ -36,11 +39,16 @@ class ShareCard extends Card {
 				<button type="button" class="button large">Present full screen <kbd>F</kbd></button>
 				<a class="button paper" target="_blank" rel="noopener">Print the lesson</a>
 			</div>
+			<div class="diagram" hidden><h3>The visible rows of the sequence diagram</h3>
+				<div class="ways"><button type="button" class="button mermaid">Copy as Mermaid</button>
+					<button type="button" class="button svg">Save as SVG</button></div></div>
 			<div class="follow"><h3>Let a class follow your page</h3><p></p>
 				<div class="ways"><button type="button" class="button teach">Begin</button></div></div>
 			</section>`);
 		this.listen("click", ".copy", () => this.#copy(this.#url(), "The link is copied"));
 		this.listen("click", ".frame", () => this.#frame());
+		this.listen("click", ".mermaid", () => this.#exportRows("mermaid"));
+		this.listen("click", ".svg", () => this.#exportRows("svg"));
 		this.listen("click", ".film", () => { this.close(); this.intent("filmCard"); });
 		this.listen("click", ".large", () => { this.close(); this.intent("present"); });
 		this.listen("click", ".teach", () => {
@@ -76,8 +84,14 @@ class ShareCard extends Card {
 		if (this.open) return this.close();
 		this.#shared = shared;
 		const { query, address = query, why } = await shared();
-		if (why) return this.intent("say", { text: why });
+		const hasDiagram = Boolean(shownDiagram()); // it can be shared also if the run has no link
+		if (why && !hasDiagram) return this.intent("say", { text: why });
+		this.showOnly({ ".diagram": hasDiagram, ".line": !why, ".frame": !why, ".follow": !why });
 		this.#uri = this.#page.uri;
+		if (why) {
+			setText(this.find(".told"), why);
+			return this.enter(this.find(".mermaid"));
+		}
 		this.#query = query;
 		this.#address = address;
 		this.find(".link").value = this.#url();
@@ -89,12 +103,30 @@ class ShareCard extends Card {
 
 	#frame() {
 		const own = this.#page.mode.tour?.title;
-		const code = frameFor(this.#url(withLayout("") + "&embed"), own ? `Raftarium: ${unmarked(own)}` : "Raftarium");
+		const layout = this.#query.includes("&layout=sequence") ? "" : withLayout("");
+		const code = frameFor(this.#url(layout + "&embed"), own ? `Raftarium: ${unmarked(own)}` : "Raftarium");
 		const { site } = document.documentElement.dataset;
 		this.#copy(code, site === undefined
 			? "Copied, but this server does not allow other sites to show its page in a frame. "
 				+ "Run “make site”, publish the folder that it writes, and copy the code from that site"
 			: "Copied. Paste it into the HTML of your page");
+	}
+
+	/** @param {"mermaid" | "svg"} format */
+	#exportRows(format) {
+		const text = shownDiagram()?.exportVisibleRows(format);
+		if (!text) return setText(this.find(".told"), "Nothing was exported, because the diagram shows no rows or too many.");
+		if (format === "mermaid") return this.#copyMermaid(text);
+		saveFile(new Blob([text], { type: "image/svg+xml" }), "raftarium-sequence.svg");
+		setText(this.find(".told"), "The rows are saved as an SVG file.");
+	}
+
+	// The link's field cannot hold several lines, so a file is the fallback.
+	async #copyMermaid(text) {
+		const done = await copyToClipboard(text);
+		if (!done) saveFile(new Blob([text], { type: "text/plain" }), "raftarium-sequence.mmd");
+		setText(this.find(".told"), done ? "Copied. On GitHub, paste it into a code block of the language mermaid."
+			: "The browser did not allow copying, so the text is saved as a file.");
 	}
 
 	async #copy(text, said) {

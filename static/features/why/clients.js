@@ -18,7 +18,7 @@ export function follow(page, board, stage, programs) {
 }
 
 /** Where a verdict can stand. */
-const PLACES = "check-list .clients, space-time .names [data-status], dare-card .referee";
+const PLACES = "check-list .clients, sequence-view footer, dare-card .referee";
 const seen = () => !document.hidden
 	&& [...document.querySelectorAll(PLACES)].some(place => place.offsetParent);
 

@@ -9,7 +9,6 @@ const ITEMS = [
 	{ name: "table", text: "Table of servers", intent: "showTab", detail: { name: "Nodes" } },
 	{ name: "checks", text: "Checks", intent: "showTab", detail: { name: "Checks" } },
 	{ name: "search", text: "Search the events", key: "/", intent: "find" },
-	{ name: "diagram", text: "Space-time diagram", key: "D", intent: "spaceTime" },
 	{ name: "compare", text: "Compare", key: "C", intent: "compare" },
 	{ name: "branches", text: "Branches", key: "Q", intent: "tree" },
 	{ name: "incident", text: "Incident", intent: "incident" },

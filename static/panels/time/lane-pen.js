@@ -1,10 +1,11 @@
 // How a node's time is drawn wherever time goes to the right: bands coloured by term, framed by what
-// the node was. The timeline and the space-time diagram share it.
+// the node was.
 
 import { termColour, termLap } from "../../text/format.js";
 
 /** What a node was in a span of a lane, beside follower (viz/panel/lanes.go). */
-export const LEADER = 1, CANDIDATE = 2, DOWN = 3, PAUSED = 4, UNKNOWN = 5;
+export const LEADER = 1;
+const CANDIDATE = 2, DOWN = 3, PAUSED = 4, UNKNOWN = 5;
 
 const TICK = 104; // CSS pixels between ticks, at least
 const ROUND = [1, 2, 5];

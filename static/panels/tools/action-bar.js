@@ -63,14 +63,16 @@ class ActionBar extends Panel {
 				${menuItem("cut", "", "X")}${menuItem("lasso", "", "L")}${menuItem("message", "", "M")}</div>
 			<button type="button" class="button filled point" hidden><span></span></button>
 			<button type="button" class="button undo"><span></span></button>
-			<button type="button" class="segments layout" title="Switch between the ring and the rows (Shift L)"
-				><span>Ring</span> <span>Rows</span></button>`);
+			<div class="segments layout" role="group" aria-label="Layout">
+				<button type="button" value="ring" title="Switch between the ring and the rows (Shift L)">Ring</button>
+				<button type="button" value="rows" title="Switch between the ring and the rows (Shift L)">Rows</button>
+				<button type="button" value="sequence" title="Sequence diagram (D)">Sequence</button></div>`);
 		connectMenu(this, () => {
 			const selected = this.#clicked ?? this.#view.nodes.find(n => n.selected);
 			this.#aimMenu(selected);
 			if (!selected) this.#clicks.run(this.find(".faults"), () => this.#aimMenu(leaderOf(this.#view) ?? this.#view.nodes[0]));
 		});
-		this.listen("click", ".layout", () => this.intent("layout", { layout: this.#view.layout === "rows" ? "ring" : "rows" }));
+		this.listen("click", ".layout button", (/** @type {HTMLButtonElement} */ b) => this.intent("layout", { layout: b.value }));
 		this.listen("click", "button", (/** @type {Element} */ button) => {
 			const picksTarget = button.matches("[data-step=kill], [data-step=cut]") && !this.#actions.get(button)?.why;
 			if (picksTarget) this.#clicks.run(button, () => this.#press(button));
@@ -116,10 +118,8 @@ class ActionBar extends Panel {
 		this.#offer(this.find(".point"), { text: "Stop drawing", why: "", note: "V", intent: { type: "tool", tool: "point" } });
 		const drawing = page.tool === "cut" || page.tool === "lasso";
 		this.showOnly({ ".undo": view.source.caps.includes("fork"), ".point": drawing, ".faults": !drawing });
-		const [ring, rows] = this.find(".layout").children;
-		setAttr(ring, "data-on", view.layout !== "rows");
-		setAttr(rows, "data-on", view.layout === "rows");
-		setAttr(this.find(".layout"), "aria-pressed", String(view.layout === "rows"));
+		const layout = view.sequence ? "sequence" : view.layout;
+		for (const button of this.find(".layout").children) setAttr(button, "aria-pressed", String(button.value === layout));
 		if (this.find(":popover-open")) this.#renderMenu(view);
 		this.#clicks.update(view);
 	}

@@ -1,0 +1,266 @@
+// The Sequence layout: a sequence diagram of the run, in a scrolling panel over the stage. The stage's
+// program draws it (viz/internal/sequencepanel). This panel asks for pictures, scrolls and selects.
+
+import { verdict } from "../../panels/events/check-list.js";
+import { define, Panel } from "../../panels/panel.js";
+import { empty } from "../../panels/view.js";
+import { showInspect } from "../../page/inspecting.js";
+import { board, page, stage, stageBox, tell } from "../../page/page.js";
+import { element, fill, html, pool, setAttr, setText } from "../../text/html.js";
+import { RowCursor } from "./row-cursor.js";
+import { eventsOf, Sheet } from "./sheet.js";
+
+/** @typedef {import("./sheet.js").Picture} Picture */
+
+// During playback, the pause after a picture is at least this long, and this many times its cost.
+const MIN_PAUSE_MILLIS = 100;
+const PAUSE_FACTOR = 8;
+
+const MAX_OPEN_FOLDS = 100; // their ordinals must fit into the text of a question
+
+class SequenceView extends Panel {
+	#view = empty;
+	#sheet = /** @type {Sheet} */ (/** @type {unknown} */ (null)); // set by build
+	#cursor = /** @type {RowCursor} */ (/** @type {unknown} */ (null));
+	#until = 0; // the ordinal at which the rows end while the visitor reads; 0 follows the playback position
+	/** @type {number[]} the ends of the later pages, with the next one last */ #laterPages = [];
+	/** @type {string[]} the ranges of the opened folds */ #unfolded = [];
+	#notBefore = 0; // the earliest time for the next picture during playback
+	#timer = 0;
+	#judging = false; // the clients' history is being checked
+
+	build() {
+		this.hidden = true;
+		fill(this, html`<div class="scroller">
+				<div class="heads" aria-hidden="true" translate="no"></div>
+				<button type="button" class="earlier" hidden>Show earlier rows</button>
+				<div class="sheet"><ol tabindex="0" role="listbox" aria-describedby="sequence-keys"
+					aria-label="Sequence diagram"></ol></div>
+				<button type="button" class="later" hidden>Show later rows</button></div>
+			<footer><span class="now">now</span>
+				<button type="button" class="to-now" hidden>Back to now</button>
+				<button type="button" class="refold" hidden>Fold again</button>
+				<button type="button" class="clients" hidden><i aria-hidden="true"></i> <span></span></button>
+				<span class="scale">In order, not to scale</span>
+				<button type="button" class="close" hidden>Close</button>
+				<ul class="notices" translate="no"></ul></footer>
+			<p id="sequence-keys" hidden>Up and Down move between rows, Left and Right within a row. Enter selects, and Shift Enter jumps there.</p>
+			<p class="unseen" aria-live="polite"></p>`);
+		this.#sheet = new Sheet(this.find(".scroller"));
+		this.#cursor = new RowCursor(this.#sheet, item => this.#announce(item));
+		this.#listenToRows();
+		this.listen("click", ".earlier", () => this.#showEarlier());
+		this.listen("click", ".later", () => this.#showLater());
+		this.listen("click", ".to-now", () => this.#backToNow());
+		this.listen("click", ".refold", () => this.#setUnfolded([]));
+		this.listen("click", ".clients", () => this.intent("showTab", { name: "Checks" }));
+		this.listen("click", ".close", () => this.intent("toggleSequence"));
+		this.listen("click", "[data-server]", (/** @type {SVGElement} */ head) =>
+			this.intent("menu", { node: Number(head.dataset.server), keyboard: false }));
+		this.find(".scroller").addEventListener("scroll", () => this.#scrolled());
+		new ResizeObserver(() => this.hidden || this.#draw()).observe(this.find(".scroller"));
+		// Other panels return the focus to the stage, which is covered.
+		stageBox.addEventListener("focus", () => this.hidden || this.#takeFocus());
+	}
+
+	#listenToRows() {
+		this.listen("click", ".sheet", (/** @type {Element} */ _, /** @type {MouseEvent} */ e) => {
+			if (e.detail > 1) return;
+			const item = /** @type {SVGElement | null} */ (/** @type {Element} */ (e.target).closest(".item, .fold"));
+			this.#cursor.point(item);
+			if (item) this.#activate(item);
+			else if (this.#view.inspect) this.intent("dismissSelection");
+		});
+		this.listen("dblclick", ".item", (/** @type {SVGElement} */ item) => this.#jumpTo(item));
+		this.#sheet.list.addEventListener("keydown", e => {
+			if (e.ctrlKey || e.metaKey || e.altKey) return;
+			const { item } = this.#cursor;
+			if (e.key === "Enter" && item) {
+				e.preventDefault();
+				if (e.shiftKey) this.#jumpTo(item);
+				else this.#activate(item);
+			} else if (!e.shiftKey && this.#cursor.move(e.key)) {
+				e.preventDefault();
+				this.#scrolled(); // before the next picture, which would scroll to the end again
+			}
+		});
+	}
+
+	/** @param {View} view */
+	render(view) {
+		const before = this.#view.time;
+		this.#view = view;
+		const needsStage = page.tool === "cut" || page.tool === "lasso" || document.querySelector("film-card:not([hidden])");
+		this.#cover(view.sequence && !needsStage);
+		if (this.hidden) return;
+		if (this.#until === 0 && this.#sheet.hasMoved) this.#scrolled(); // the scroll event may come later
+		if (!before.playing && !view.time.playing && before.at !== view.time.at) this.#follow(); // a step or a seek
+		const wait = view.time.playing || view.time.seeking ? this.#notBefore - performance.now() : 0;
+		clearTimeout(this.#timer);
+		if (wait > 0) this.#timer = setTimeout(() => board.refresh(), wait);
+		else this.#draw();
+		this.#renderVerdict(view);
+	}
+
+	/** cover shows or hides the panel. The stage is not painted while it is covered. @param {boolean} covers */
+	#cover(covers) {
+		if (covers !== this.hidden) return;
+		const hadFocus = this.contains(document.activeElement) || document.activeElement === stageBox;
+		this.hidden = !covers;
+		stageBox.tabIndex = covers ? -1 : 0;
+		setAttr(stageBox, "aria-hidden", covers && "true");
+		setAttr(this.parentElement, "data-covered", covers);
+		tell({ type: "cover", on: covers });
+		clearTimeout(this.#timer);
+		this.#notBefore = 0;
+		if (hadFocus && covers) this.#takeFocus();
+		else if (hadFocus) stageBox.focus({ preventScroll: true });
+	}
+
+	#takeFocus() {
+		this.#cursor.point(null); // Enter is then about the selected server or message
+		this.#sheet.list.focus({ preventScroll: true });
+	}
+
+	/** draw shows the newest picture. The rows stay in place, unless the panel follows the playback position. */
+	#draw() {
+		const start = performance.now();
+		const [width, height] = this.#sheet.size(page.zoom);
+		if (width === 0) return;
+		/** @type {Picture | null} */
+		const changed = stage.ask("sequence", width, height, this.#until, this.#unfolded.join(" "));
+		const picture = changed ?? this.#sheet.picture, isOtherRun = picture.run !== this.#sheet.picture.run;
+		if (isOtherRun) {
+			this.#unfolded = [];
+			this.#cursor.point(null);
+		}
+		// The rows end elsewhere if the playback position has moved back before them.
+		if (isOtherRun || this.#until > 0 && picture.events[1] !== this.#until) this.#follow();
+		this.#renderControls(picture);
+		if (changed) {
+			this.#sheet.show(picture, page.zoom);
+			this.#cursor.restore();
+		}
+		if (this.#until === 0) this.#sheet.scrollToEnd();
+		const end = performance.now();
+		if (changed) this.#notBefore = end + Math.max(MIN_PAUSE_MILLIS, PAUSE_FACTOR * (end - start));
+	}
+
+	/** @param {Picture} picture */
+	#renderControls({ hasEarlier, notices }) {
+		this.showOnly({ ".earlier": hasEarlier, ".later": this.#laterPages.length > 0, ".now": this.#until === 0,
+			".to-now": this.#until > 0, ".refold": this.#unfolded.length > 0, ".notices": notices.length > 0,
+			".close": page.mode.hasOwnActions || "bare" in document.documentElement.dataset });
+		setAttr(this, "data-reading", this.#until > 0);
+		const items = pool(this.find(".notices"), notices.length, () => element(html`<li></li>`));
+		notices.forEach((text, i) => { if (items[i].textContent !== text) items[i].textContent = text; });
+	}
+
+	/** renderVerdict shows whether the clients' history is linearizable (features/why/clients.js). @param {View} view */
+	#renderVerdict(view) {
+		const { lab, looked, epoch } = view.source;
+		if (!this.#judging && !lab && !looked && !epoch && view.nodes.length > 0) {
+			this.#judging = true;
+			this.intent("clients");
+		}
+		const { status, sign, said, text } = verdict(view, page), button = this.find(".clients");
+		button.hidden = status === "notObservable";
+		setAttr(button, "data-status", status);
+		setAttr(button, "title", text);
+		setText(button.firstElementChild, sign);
+		setText(button.lastElementChild, `Linearizability: ${said}`);
+	}
+
+	// Scrolling -----------------------------------------------------------------------------------
+
+	#follow() {
+		this.#until = 0;
+		this.#laterPages = [];
+		this.#sheet.scrollToEnd();
+	}
+
+	/** scrolled stops the rows from growing while the visitor has scrolled up. */
+	#scrolled() {
+		if (this.hidden || this.#laterPages.length > 0) return;
+		const until = this.#sheet.isAtEnd ? 0 : this.#sheet.picture.events[1];
+		if (until === this.#until) return;
+		this.#until = until;
+		board.refresh();
+	}
+
+	#backToNow() {
+		this.#follow();
+		this.#draw();
+		this.#takeFocus();
+	}
+
+	#showEarlier() {
+		const [from, until] = this.#sheet.picture.events;
+		this.#laterPages.push(until);
+		this.#until = from;
+		this.#draw();
+		this.#sheet.scrollToEnd();
+		this.#takeFocus();
+	}
+
+	#showLater() {
+		const shownUntil = this.#until;
+		this.#until = this.#laterPages.pop() ?? 0;
+		this.#draw();
+		// That page may now start later than it did. The rows in between must not be skipped.
+		while (this.#until > 0 && this.#sheet.picture.events[0] > shownUntil) this.#showEarlier();
+		this.#sheet.scrollToTop();
+		this.#scrolled();
+		this.#takeFocus();
+	}
+
+	/** @param {string[]} ranges */
+	#setUnfolded(ranges) {
+		this.#unfolded = ranges.slice(-MAX_OPEN_FOLDS);
+		this.#until = this.#sheet.picture.events[1];
+		this.#draw();
+		this.#scrolled();
+		this.#sheet.list.focus({ preventScroll: true });
+	}
+
+	// Items ---------------------------------------------------------------------------------------
+
+	/** activate opens a fold, or selects an arrow or a note. @param {SVGElement} item */
+	#activate(item) {
+		if (item.dataset.opens) return this.#setUnfolded([...this.#unfolded, item.dataset.opens]);
+		const [event] = eventsOf(item);
+		if (event === undefined) return;
+		if (this.#view.time.playing) this.intent("hold");
+		if (event !== this.#view.events.chosen) this.intent("selectEvent", { event, keepTab: true });
+		showInspect({ scroll: false });
+	}
+
+	/** jumpTo moves the playback position to an item's event. @param {SVGElement} item */
+	#jumpTo(item) {
+		const [event] = eventsOf(item), time = event !== undefined && stage.ask("event", event)?.[3];
+		if (typeof time !== "number") return;
+		this.#follow();
+		this.intent("hold");
+		this.intent("seek", { time });
+		this.intent("selectEvent", { event, keepTab: true }); // a seek clears the selection
+	}
+
+	/** announce tells a screen reader which of a row's items the keys have reached. @param {SVGElement} item */
+	#announce(item) {
+		const [event] = eventsOf(item);
+		const [name = "", text = ""] = event !== undefined && stage.ask("event", event)?.slice(5) || [];
+		setText(this.find("[aria-live]"), `${name} ${text}`.trim());
+	}
+
+	/**
+	 * exportVisibleRows returns the rows that are in view as a document.
+	 * @param {"mermaid" | "svg"} format
+	 * @returns {string | null} null if there are no rows, or too many for Mermaid
+	 */
+	exportVisibleRows(format) {
+		const [from, to] = this.#sheet.visibleRows();
+		return stage.ask("sequenceRows", from, to, 0, format);
+	}
+}
+
+define("sequence-view", SequenceView);

@@ -1,0 +1,154 @@
+// The scrolling part of the sequence diagram: the heads, the drawing, and a list with one entry for each
+// row. The list lies under the drawing. Screen readers read it, and it shows the band of the current row.
+
+import { pool, setAttr } from "../../text/html.js";
+
+/**
+ * Picture is written by viz/internal/sequencepanel. Its texts are already translated.
+ * @typedef {object} Picture
+ * @property {number} run changes when another run or branch is shown
+ * @property {[number, number]} events the ordinal of the first event, and the one after the last
+ * @property {boolean} hasEarlier whether the history has events before these
+ * @property {string} head an svg element
+ * @property {string} body an svg element with each child on a line of its own
+ * @property {string[]} notices
+ * @property {{ordinal: number, top: number, height: number, text: string}[]} rows
+ * @property {number} [selected] the ordinal of the selected event
+ * @property {number[]} [causes]
+ * @property {number[]} [effects]
+ */
+
+const END_PIXELS = 4; // so near the end counts as the end, because scroll positions are rounded
+
+/** @param {string} text an svg element, in which the stage's program has escaped all text */
+const parse = text => new DOMParser().parseFromString(text, "image/svg+xml").documentElement;
+
+/** eventsOf returns the ordinals of an item's events, with the one to inspect first. @param {SVGElement} item */
+export const eventsOf = item => item.dataset.events?.split(" ").map(Number) ?? [];
+
+/** Sheet shows pictures, and changes only the elements that differ from the previous one. */
+export class Sheet {
+	/** @type {Picture} */
+	picture = { run: 0, events: [0, 0], hasEarlier: false, head: "", body: "", notices: [], rows: [] };
+	#scroller;
+	#heads;
+	#drawing = document.createElementNS("http://www.w3.org/2000/svg", "svg");
+	/** @type {Map<string, Element>} the children of the drawing, by their markup */ #children = new Map();
+	#zoom = 1;
+	#endTop = 0; // the scroll position after the last call of scrollToEnd
+
+	/** @param {HTMLElement} scroller */
+	constructor(scroller) {
+		this.#scroller = scroller;
+		this.#heads = /** @type {HTMLElement} */ (scroller.querySelector(".heads"));
+		this.list = /** @type {HTMLElement} */ (scroller.querySelector("ol"));
+		this.list.after(this.#drawing);
+	}
+
+	/** size returns the width and the height that a picture has at a magnification. @param {number} zoom */
+	size(zoom) {
+		return [this.#scroller.clientWidth, this.#scroller.clientHeight].map(side => Math.floor(side / zoom));
+	}
+
+	/** show replaces the picture, and keeps the first visible row in place. @param {Picture} picture @param {number} zoom */
+	show(picture, zoom) {
+		const previous = this.picture, anchor = previous.rows[this.visibleRows()[0]];
+		const anchorY = anchor && this.#screenY(anchor.top);
+		[this.picture, this.#zoom] = [picture, zoom];
+		if (picture.head !== previous.head) this.#heads.replaceChildren(parse(picture.head));
+		if (picture.body !== previous.body) this.#patchDrawing(picture.body);
+		this.#renderList();
+		this.#highlight();
+		this.#scroller.style.scrollPaddingTop = `${this.#heads.offsetHeight}px`;
+		const same = anchor && picture.rows.find(row => row.ordinal >= anchor.ordinal);
+		if (same) this.#scroller.scrollTop += this.#screenY(same.top) - anchorY;
+	}
+
+	/** @param {string} body */
+	#patchDrawing(body) {
+		const [open, ...rest] = body.trim().split("\n"), lines = [...new Set(rest.slice(0, -1))];
+		const added = lines.filter(line => !this.#children.has(line));
+		const parsed = parse(`${open}${added.join("")}</svg>`), elements = [...parsed.children];
+		for (const { name, value } of parsed.attributes) if (name !== "xmlns") setAttr(this.#drawing, name, value);
+		setAttr(this.#drawing, "aria-hidden", "true");
+		setAttr(this.#drawing, "data-translated", true);
+		const kept = new Set(lines);
+		for (const [line, child] of this.#children) if (!kept.has(line) && this.#children.delete(line)) child.remove();
+		added.forEach((line, i) => this.#children.set(line, elements[i]));
+		let next = this.#drawing.firstElementChild;
+		for (const line of lines) {
+			const child = /** @type {Element} */ (this.#children.get(line));
+			if (child === next) next = child.nextElementSibling;
+			else this.#drawing.insertBefore(child, next);
+		}
+	}
+
+	#renderList() {
+		const { rows } = this.picture;
+		const entries = pool(this.list, rows.length, (/** @type {number} */ i) =>
+			Object.assign(document.createElement("li"), { id: `sequence-row-${i}`, translate: false }));
+		rows.forEach(({ top, height, text }, i) => {
+			const entry = /** @type {HTMLElement} */ (entries[i]);
+			setAttr(entry, "role", "option");
+			if (entry.ariaLabel !== text) entry.setAttribute("aria-label", text);
+			entry.style.top = `${top * this.#zoom}px`;
+			entry.style.height = `${height * this.#zoom}px`;
+		});
+	}
+
+	/** highlight marks the selected item and its row, and the item's causes and effects. */
+	#highlight() {
+		const { selected = -1, causes, effects } = this.picture;
+		const [isCause, isEffect] = [causes, effects].map(list => Set.prototype.has.bind(new Set(list)));
+		const items = this.items(".item");
+		const selectedRow = Number(items.find(item => eventsOf(item).includes(selected))?.dataset.row ?? -1);
+		for (const item of items) {
+			const events = eventsOf(item);
+			const mark = events.includes(selected) ? "selected" : events.some(isCause) ? "cause" : events.some(isEffect) && "effect";
+			setAttr(item, "data-mark", mark);
+		}
+		const { top = 0, height = 0 } = this.picture.rows[selectedRow] ?? {};
+		for (const text of this.items("text")) {
+			const y = Number(text.getAttribute("y"));
+			setAttr(text, "data-band", y > top && y < top + height);
+		}
+		setAttr(this.#drawing, "data-selection", selectedRow >= 0);
+		[...this.list.children].forEach((entry, i) => setAttr(entry, "aria-selected", String(i === selectedRow)));
+	}
+
+	/** items returns the elements of the drawing that match. @param {string} selector @returns {SVGElement[]} */
+	items(selector) { return [.../** @type {NodeListOf<SVGElement>} */ (this.#drawing.querySelectorAll(selector))]; }
+
+	/** screenY converts a height in the drawing to one in the window. @param {number} y */
+	#screenY(y) { return this.list.getBoundingClientRect().top + y * this.#zoom; }
+
+	/** visibleRows returns the first row whose middle is in view, and the row after the last such one. */
+	visibleRows() {
+		const origin = this.#screenY(0), { rows } = this.picture;
+		return [this.#heads, this.#scroller].map(box => box.getBoundingClientRect().bottom)
+			.map(edge => rows.filter(({ top, height }) => origin + (top + height / 2) * this.#zoom < edge).length);
+	}
+
+	get isAtEnd() {
+		const { scrollHeight, scrollTop, clientHeight } = this.#scroller;
+		return scrollHeight - scrollTop - clientHeight <= END_PIXELS;
+	}
+
+	/** scrollToEnd does nothing near the end, where it would cancel a scroll that the visitor has just begun. */
+	scrollToEnd() {
+		if (!this.isAtEnd) this.#scroller.scrollTop = this.#scroller.scrollHeight;
+		this.#endTop = this.#scroller.scrollTop;
+	}
+
+	/** hasMoved reports whether the sheet has been scrolled since the last call of scrollToEnd. */
+	get hasMoved() { return this.#scroller.scrollTop !== this.#endTop; }
+
+	scrollToTop() { this.#scroller.scrollTop = 0; }
+
+	/** reveal scrolls a row into view. @param {number} row */
+	reveal(row) {
+		if (row === 0) this.scrollToTop();
+		else if (row === this.picture.rows.length - 1) this.scrollToEnd();
+		this.list.children[row].scrollIntoView({ block: "nearest" });
+	}
+}

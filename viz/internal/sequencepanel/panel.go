@@ -1,0 +1,156 @@
+// Package sequencepanel supplies the page's Sequence layout with pictures of the run that is
+// watched. Package sequence arranges the rows and sequencesvg draws them. This package chooses the
+// events, and encodes the result for static/features/sequence.
+package sequencepanel
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/mermaid"
+	"github.com/raftarium/raftarium/internal/explain/receipts"
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/viz/panel"
+)
+
+const (
+	// pageEvents is about the number of unfolded events in a picture. Opened folds add to it, up to
+	// maxPageEvents.
+	pageEvents    = 600
+	maxPageEvents = 3000
+
+	maxAnswerBytes = 1 << 20 // the size of the page's buffer
+	compactHeight  = 340     // a lower panel, in CSS pixels, has low heads
+)
+
+// Request describes the picture that the page needs.
+type Request struct {
+	Line     *world.Timeline
+	Receipts *receipts.Log
+	// PreparedUntil is the time of the last request that was made to set up the run.
+	PreparedUntil raft.Time
+	Position      uint64 // the playback position, as the number of events before it
+	// Until ends the picture before the playback position, while the visitor reads earlier rows.
+	// It is ignored if it is 0 or not in the past.
+	Until         uint64
+	Width, Height int    // of the panel, in CSS pixels
+	Unfolded      string // the opened folds, as pairs of ordinals that are separated by spaces
+	Selected      uint64 // the ordinal of the selected event, if HasSelection
+	HasSelection  bool
+}
+
+// Panel draws the pictures of one page. The zero Panel has recorded nothing.
+type Panel struct {
+	run     uint64 // counts the timelines that were shown, so that the page notices another one
+	window  window
+	view    sequencesvg.View
+	stale   bool    // the view has changed since the last picture
+	last    Request // of the last picture
+	diagram *sequence.Diagram
+	end     *world.Cursor // at the end of the diagram
+}
+
+// SetLook sets the theme and the language. See sequencesvg.View for the functions, which may be
+// nil. Their results are cached until the next call.
+func (p *Panel) SetLook(dark bool, translate func(string) string,
+	measure func(text string, bold bool) float32) {
+	p.view, p.stale = sequencesvg.View{Dark: dark}, true
+	if translate != nil {
+		p.view.Translate = cached(translate)
+	}
+	if measure != nil {
+		regular := cached(func(text string) float32 { return measure(text, false) })
+		heavy := cached(func(text string) float32 { return measure(text, true) })
+		p.view.Measure = func(text string, bold bool) float32 {
+			if bold {
+				return heavy(text)
+			}
+			return regular(text)
+		}
+	}
+}
+
+// Release frees the recorded events and the timeline.
+func (p *Panel) Release() { *p = Panel{run: p.run, view: p.view} }
+
+// Draw returns a picture as JSON, or nil if it would be the same as the last one.
+func (p *Panel) Draw(r Request) []byte {
+	if r.Line != p.last.Line || r.PreparedUntil != p.last.PreparedUntil {
+		p.Release()
+		p.run++
+		p.end = r.Line.Cursor()
+		r.Until, r.Unfolded = 0, "" // they refer to the previous timeline
+	}
+	if r.Until <= r.Line.First() || r.Until > r.Position {
+		r.Until = r.Position
+	}
+	r.Position = 0 // only Until affects the picture
+	if r == p.last && !p.stale {
+		return nil
+	}
+	p.last, p.stale = r, false
+	p.window.recordUntil(&r)
+	p.end.SeekOrdinal(r.Until)
+
+	view := p.view
+	view.Width, view.Compact, view.Now = r.Width, r.Height < compactHeight, p.end.State()
+	options := optionsFor(&r)
+	for {
+		p.diagram = p.window.recorder.Diagram(options)
+		answer := p.encode(sequencesvg.Draw(p.diagram, view))
+		if options.MaxEvents /= 2; len(answer) <= maxAnswerBytes || options.MaxEvents == 0 {
+			return answer
+		}
+	}
+}
+
+func optionsFor(r *Request) sequence.Options {
+	o := sequence.Options{Until: r.Until, MaxServers: sequencesvg.MaxServers(r.Width)}
+	events := uint64(pageEvents)
+	for pair := range slices.Chunk(parseOrdinals(r.Unfolded), 2) {
+		if len(pair) == 2 && pair[0] < min(pair[1], r.Until) {
+			o.Unfold = append(o.Unfold, sequence.Range{From: pair[0], To: pair[1]})
+			events += min(pair[1]-pair[0], maxPageEvents)
+		}
+	}
+	o.MaxEvents = int(min(events, maxPageEvents))
+	return o
+}
+
+// Export returns the rows from..to-1 of the last picture as a JSON string. The format is "mermaid"
+// or "svg". It returns nil if the picture has no such rows, or if they are too many for Mermaid.
+func (p *Panel) Export(format string, from, to int) []byte {
+	if p.diagram == nil || from < 0 || from >= to || to > len(p.diagram.Rows) {
+		return nil
+	}
+	rows := p.diagram.Slice(from, to)
+	if format == "svg" {
+		return panel.AppendText(nil, sequencesvg.Draw(rows, p.view).Document())
+	}
+	text, err := mermaid.Write(rows)
+	if err != nil {
+		return nil
+	}
+	return panel.AppendText(nil, text)
+}
+
+// maxCached bounds a cache of texts, which grows because texts contain indexes and times.
+const maxCached = 8192
+
+// cached returns f with a cache. Each call of the page's functions crosses to JavaScript.
+func cached[T any](f func(string) T) func(string) T {
+	results := map[string]T{}
+	return func(text string) T {
+		result, ok := results[text]
+		if !ok {
+			if len(results) >= maxCached {
+				clear(results)
+			}
+			result = f(text)
+			results[text] = result
+		}
+		return result
+	}
+}

@@ -1,0 +1,72 @@
+package viz
+
+// This file connects the page's Sequence layout to the run that is watched. The page shows the
+// diagram in a panel over the stage, and asks for its pictures.
+
+import (
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/internal/sequencepanel"
+	"github.com/raftarium/raftarium/viz/scene"
+)
+
+// sequenceLayout is the name of the layout in addresses, scripts and the page's API.
+const sequenceLayout = "sequence"
+
+// sequenceState is the state of the Sequence layout.
+type sequenceState struct {
+	chosen bool // it is the layout; the stage keeps its own for films and for drawing a cut
+	covers bool // its panel is over the stage, which is then not painted
+	panel  sequencepanel.Panel
+
+	// The last selected message that was looked up, because a search of the timeline is slow.
+	message        trace.EventID
+	messageOrdinal uint64
+	messageFound   bool
+}
+
+// setLayout carries out input.Layout, and returns why it could not.
+func (g *Game) setLayout(name string) string {
+	if name == sequenceLayout {
+		g.sequence.chosen = true
+		return ""
+	}
+	layout, err := scene.ParseLayout(name)
+	if err != nil {
+		return err.Error()
+	}
+	g.view.Layout, g.sequence.chosen = layout, false
+	return ""
+}
+
+// cover carries out input.Cover.
+func (g *Game) cover(covers bool) {
+	if g.sequence.covers = covers; !covers {
+		g.sequence.panel.Release()
+	}
+}
+
+// drawSequence answers askSequence.
+func (g *Game) drawSequence(width, height int, until uint64, unfolded string) []byte {
+	p := g.player
+	r := sequencepanel.Request{Line: p.Line(), Receipts: p.ReceiptLog(), Position: p.Ordinal(),
+		Until: until, Width: width, Height: height, Unfolded: unfolded}
+	r.PreparedUntil = max(g.exhibited.examplesUntil(), r.Receipts.PlannedUntil)
+	r.Selected, r.HasSelection = g.selectedEvent()
+	return g.sequence.panel.Draw(r)
+}
+
+// selectedEvent returns the ordinal of the selected event, or of the selected message's Sent event.
+func (g *Game) selectedEvent() (uint64, bool) {
+	if g.chosen {
+		return g.event, true
+	}
+	if g.sent.Kind != scene.TargetFlight {
+		return 0, false
+	}
+	s := &g.sequence
+	if s.message != g.sent.Event {
+		s.message = g.sent.Event
+		s.messageOrdinal, s.messageFound = g.player.Find(s.message)
+	}
+	return s.messageOrdinal, s.messageFound
+}
