@@ -7,7 +7,7 @@ import "slices"
 
 // layout parses the argument of the setting "layout".
 func (p *parser) layout(l *line) error {
-	layouts := []string{"ring", "rows"}
+	layouts := []string{"ring", "rows", "sequence"}
 	word := l.next()
 	if !slices.Contains(layouts, word) {
 		return l.choice("layout", word, layouts)

@@ -40,7 +40,7 @@ var descriptiveRows = [...]row{
 	{"lesson TEXT", "a summary in one sentence"},
 	{"section 5.2", "the section of the Raft paper or thesis that the run illustrates"},
 	{"bug NAME", "breaks one rule of Raft; the names are listed under Bugs"},
-	{"layout rows", "how the page arranges the servers: ring or rows"},
+	{"layout rows", "how the page shows the servers: ring, rows or sequence"},
 	{"show disk", "details that the page adds: disk, serials or members"},
 }
 

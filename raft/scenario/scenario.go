@@ -48,7 +48,7 @@ type Scenario struct {
 	Lesson  string // what it teaches, in a sentence
 	Section string // of the paper ("5.2") or thesis ("thesis 9.6"); may be empty
 	Bug     string // the name of the mutant that it shows; empty for Raft as it should be
-	Layout  string // in which the page opens it: "ring" or "rows"; empty for the page's choice
+	Layout  string // "ring", "rows" or "sequence"; empty for the page's choice
 	Config  sim.Config
 	Steps   []Step
 
