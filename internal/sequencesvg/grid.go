@@ -81,15 +81,17 @@ func (g *drawing) placeLifelines() {
 	}
 }
 
-// marginWidth returns a width that fits every time and wait. It is the same for most diagrams, so
-// that the lifelines stay in place while a run plays.
+// marginWidth returns a width that fits every time and wait. It has a minimum that is enough for
+// most diagrams, so that the lifelines stay in place while a run plays.
 func (g *drawing) marginWidth() int {
-	width := max(g.textWidth(sequence.Moment(0), false), g.textWidth("000 ms", false)+waitIndent)
+	measure := func(text string) int { return g.textWidth(g.Translate(text), false) }
+	width := max(measure(sequence.Moment(0)),
+		measure(sequence.Duration(999*raft.Millisecond))+waitIndent)
 	for i := range g.d.Rows {
 		if r := &g.d.Rows[i]; r.Wait > 0 {
-			width = max(width, g.textWidth(sequence.Duration(r.Wait), false)+waitIndent)
-		} else if i == len(g.d.Rows)-1 || g.d.Rows[i+1].Wait > 0 {
-			width = max(width, g.textWidth(sequence.Moment(r.At), false))
+			width = max(width, measure(sequence.Duration(r.Wait))+waitIndent)
+		} else {
+			width = max(width, measure(sequence.Moment(r.At)))
 		}
 	}
 	return g.marginLeft() + width + 2

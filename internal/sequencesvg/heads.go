@@ -86,7 +86,11 @@ func (g *drawing) headLines(l *sequence.Lifeline, width, maxLines int) []textLin
 			}
 		}
 	}
-	lines := []textLine{g.clip(name, width), g.clip(plain(status.RoleName()), width)}
+	lines, role := []textLine{g.clip(name, width)}, plain(status.RoleName())
+	isFollower := status.Health == sequence.Up && status.Role == raft.Follower
+	if !isFollower || g.textWidth(role.text, false) <= width { // a clipped "Follower" is left out
+		lines = append(lines, g.clip(role, width))
+	}
 	if status.Term > 0 {
 		lines = append(lines, g.clip(plain(say.Textf("term %d", status.Term)), width))
 	}

@@ -71,7 +71,7 @@ func (g *drawing) layOutMargin(row *sequence.Row, l *rowLayout, shownTime string
 	default:
 		shownTime = text
 	}
-	lines := g.wrap([]run{{text: text, color: g.theme.Ink3}}, g.margin-x)
+	lines := g.wrap([]run{{text: g.Translate(text), color: g.theme.Ink3}}, g.margin-x)
 	l.margin = position(lines, x, l.y-lineHeight/2, anchorStart)
 	return shownTime
 }

@@ -14,8 +14,8 @@ import (
 // InferredMark precedes an inferred phrase.
 const InferredMark = "≈"
 
-// Moment formats a time for the margin, such as "1.166 s".
-func Moment(t raft.Time) string { return world.Moment(t) }
+// Moment formats a time for the margin, such as "1.166 s". It rounds, as the page's panels do.
+func Moment(t raft.Time) string { return world.Moment(t + raft.Millisecond/2) }
 
 // Duration formats a wait, such as "187 ms".
 func Duration(t raft.Time) string { return status.Span(t) }

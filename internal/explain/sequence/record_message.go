@@ -67,7 +67,8 @@ func (m *message) canAnswer(request *message) bool {
 	case *raft.InstallSnapshotReply:
 		return is[*raft.InstallSnapshot](request.payload)
 	case *raft.AppendEntriesReply: // etcd also answers a snapshot with this reply
-		return is[*raft.AppendEntries](request.payload) || is[*raft.InstallSnapshot](request.payload)
+		return is[*raft.AppendEntries](request.payload) ||
+			is[*raft.InstallSnapshot](request.payload)
 	}
 	return true
 }
