@@ -18,13 +18,15 @@ import (
 var phraseSources = []string{"raft/world", "raft/check", "raft/check/told", "raft/sim/set.go",
 	"raft/sim/command.go", "internal/learn/coach", "internal/denial", "internal/explain/*", "internal/learn/goal",
 	"internal/learn/board", "internal/learn/board/*",
-	"internal/text/wordlist", "viz", "viz/input", "viz/internal/*", "viz/panel",
+	"internal/sequencesvg", "internal/text/wordlist", "viz", "viz/input", "viz/internal/*", "viz/panel",
 	"viz/player", "viz/scene", "wasm/line"}
 
 // notOnThePage lists files, and the starts of single texts, that need no translation.
 var notOnThePage = []string{
 	// For the terminal and for tests.
 	"raft/world/describe.go", "raft/check/liveness.go", "viz/internal/momenttest/",
+	// Mermaid text is always in English.
+	"internal/explain/mermaid/",
 	// The values of check.Status and Property.Needs.
 	"not observable", "what is saved", "what is sent", "the configurations",
 	"requests and answers", "what befalls disks", "checksums of snapshots",
