@@ -52,12 +52,12 @@ func TestExportDrawsARangeOfARecording(t *testing.T) {
 	}
 }
 
-func TestExportOpensTheFoldsOfAShortRangeWithoutArrows(t *testing.T) {
+func TestExportOpensTheFoldsOfAShortRangeThatHasNothingElse(t *testing.T) {
 	path := recordingOf(t, sim.DefaultConfig(), 4*raft.Second)
-	for to, wantArrows := range map[string]bool{"1.1s": true, "4s": false} {
+	for to, wantOpen := range map[string]bool{"1.1s": true, "4s": false} {
 		got, err := exported("--as", "mermaid", "--from", "1s", "--to", to, path)
-		if err != nil || strings.Contains(got, "->>") != wantArrows ||
-			strings.Contains(got, "not drawn") == wantArrows {
+		if err != nil || strings.Contains(got, "success") != wantOpen ||
+			strings.Contains(got, "not drawn") == wantOpen {
 			t.Errorf("up to %s: %v, and the text:\n%s", to, err, got)
 		}
 	}

@@ -143,14 +143,16 @@ func (e *exporter) render(d *sequence.Diagram) (string, error) {
 	return sequencesvg.Draw(d, sequencesvg.View{Dark: e.Dark}).Document(), nil
 }
 
-// renderUnfolded renders a diagram whose messages are all folded with its folds open, because the
-// reader of a file cannot open them. It returns false if d has arrows, or too many folded messages.
+// renderUnfolded renders a diagram with its folds open if they hold every message that was sent in
+// its range, because the reader of a file cannot open them. It returns false if d has another
+// message, or would be too large.
 func (e *exporter) renderUnfolded(d *sequence.Diagram) (string, bool) {
 	folded := 0
 	for i := range d.Rows {
 		folded += d.Rows[i].Fold.Messages()
 	}
-	if len(d.Arrows) > 0 || folded > mermaid.MaxRows {
+	hasTail := func(a sequence.Arrow) bool { return a.Tail.Seen }
+	if slices.ContainsFunc(d.Arrows, hasTail) || folded > mermaid.MaxRows {
 		return "", false
 	}
 	text, err := e.render(e.recorder.Diagram(sequence.Options{Unfold: []sequence.Range{d.Events}}))
