@@ -46,6 +46,9 @@ func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
 		return eval[string](b, `document.querySelector("source-note .real").textContent`) ==
 			"etcd 3.7.4, sampled 4 times a second"
 	})
+	b.press("d")
+	b.waitFor("the sequence diagram says why it has no arrows",
+		`document.querySelector("sequence-view .notices")?.textContent.includes("polled")`)
 }
 
 // TestAnEtcdBehindOnePortRaisesNoAlarm attaches to an etcd follower whose two peers are unreachable

@@ -27,6 +27,14 @@ func TestAVisitorBreaksTheLiveCluster(t *testing.T) {
 	b.act(`{type: "propose", key: "a", value: "1"}`)
 	b.hearsReceipts("Your write a = 1 is confirmed.") // x = 7 was written by another client
 	b.shot("live")
+	b.click("action-bar [value=sequence]")
+	b.waitFor("the sequence diagram has the write", `%s.includes("write a = 1")`, sequenceText)
+	b.mouseOn("page-header .share")
+	b.waitFor("its rows can be shared, although the run has no link", shown+" && !"+shown,
+		"share-card .mermaid", "share-card .link")
+	b.shot("live-sequence")
+	b.click("share-card .close")
+	b.click("action-bar [value=ring]")
 	b.readsAMessage()
 
 	b.act(fmt.Sprintf(`{type: "kill", node: %d}`, old))

@@ -78,12 +78,16 @@ func TestTheSequenceDiagramIsReadAndShared(t *testing.T) {
 		!strings.Contains(svg, "AppendEntries") {
 		t.Errorf("the saved picture is %q", svg)
 	}
+	b.mouseOn("share-card .film")
+	b.waitFor("a film is made on the stage", "!"+shown, "sequence-view")
 	b.run(chromedp.KeyEvent(kb.Escape))
+	b.waitFor("the diagram returns after the film", `%s.includes("RequestVote")`, sequenceText)
 
 	b.clickInSequence(".item", "RequestVote", 2)
 	b.until("a double click jumps to the election", func(s state) bool { return s.Time < 1_000_000 })
 	b.waitFor("the later rows are gone", `!%s.includes("<i>#1")`, sequenceText)
 
+	frames = eval[int](b, `raftariumStage.frames()`)
 	b.run(chromedp.KeyEvent("x"))
 	b.waitFor("a cut is drawn on the stage", stageInView+` && raftariumStage.frames() > %d`, frames)
 	b.run(chromedp.KeyEvent(kb.Escape))

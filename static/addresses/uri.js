@@ -90,6 +90,7 @@ export const LOOKS = ["theme", "lang", "layout"];
 /** mannered adds to a query what the page's own says of these, so that it stays in the address. */
 export function mannered(query, search, keys = MANNERS) {
 	const asked = new URLSearchParams(search);
+	if (keys === LOOKS && asked.get("layout") === "sequence") asked.delete("layout"); // other pages start on the stage
 	return query + keys.filter(k => asked.has(k))
 		.map(k => `&${k}${asked.get(k) ? "=" + encodeURIComponent(asked.get(k)) : ""}`).join("");
 }

@@ -94,7 +94,13 @@ class FilmCard extends Card {
 		const part = this.find("select");
 		if (part.value === "last" && captions().length > 1) part.value = "lesson";
 		this.enter(this.find(".make"));
+		this.intent("refresh"); // the sequence diagram gives way to the stage, which the film shows
 		videos().then(can => { this.find(".gif-only").hidden = can; });
+	}
+
+	close() {
+		if (this.open) this.intent("refresh");
+		super.close();
 	}
 
 	#choose() {

@@ -56,7 +56,7 @@ class SequenceView extends Panel {
 		this.listen("click", ".clients", () => this.intent("showTab", { name: "Checks" }));
 		this.listen("click", ".close", () => this.intent("toggleSequence"));
 		this.listen("click", "[data-server]", (/** @type {SVGElement} */ head) =>
-			this.intent("menu", { node: Number(head.dataset.server), keyboard: false }));
+			this.intent(page.tool === "write" ? "write" : "menu", { node: Number(head.dataset.server), keyboard: false }));
 		this.find(".scroller").addEventListener("scroll", () => this.#scrolled());
 		new ResizeObserver(() => this.hidden || this.#draw()).observe(this.find(".scroller"));
 		// Other panels return the focus to the stage, which is covered.

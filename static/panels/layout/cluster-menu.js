@@ -45,7 +45,7 @@ class ClusterMenu extends Panel {
 	}
 
 	/** @param {View} view @param {Page} page */
-	render({ source }, page) {
+	render({ source, sequence }, page) {
 		const uri = source.uri || page.uri, mode = modeOf(uri);
 		if (uri !== this.#uri && mode === "live") this.find("connect-form").showSource(uri);
 		this.#uri = uri;
@@ -54,7 +54,7 @@ class ClusterMenu extends Panel {
 		const run = page.recordings[uri]?.run;
 		setAttr(this.find(".again"), "data-uri", run);
 		this.showOnly({ ".again": run, ".running": engineOf(uri), ".attach": mode === "live",
-			".share": mode === "sim", ".servers": !source.lab });
+			".share": mode === "sim" || sequence, ".servers": !source.lab });
 		this.#showGroups(page.groups);
 	}
 
