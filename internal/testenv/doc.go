@@ -9,10 +9,11 @@
 //
 // The other packages can be read independently:
 //
-//	ports       reserves loopback ports for servers that start later or restart
-//	apitest     sends HTTP requests to a cluster, and tolerates only a change of leader
-//	statustest  checks the statements of internal/explain against the simulator
-//	labtexts    translates the lab's texts as the page does
+//	ports         reserves loopback ports for servers that start later or restart
+//	apitest       sends HTTP requests to a cluster, and tolerates only a change of leader
+//	statustest    checks the statements of internal/explain against the simulator
+//	sequencetest  checks sequence diagrams against their events
+//	labtexts      translates the lab's texts as the page does
 //
 // docs/testing.md describes the test suites.
 package testenv

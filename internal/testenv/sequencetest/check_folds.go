@@ -1,0 +1,90 @@
+package sequencetest
+
+// This file checks what a diagram leaves out.
+
+import (
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// checkCounts checks that the folds count exactly those messages that have no arrow.
+func (c *checker) checkCounts() {
+	var counted sequence.Fold
+	for _, row := range c.d.Rows {
+		counted.Heartbeats += row.Fold.Heartbeats
+		counted.Repeated += row.Fold.Repeated
+		counted.Chunks += row.Fold.Chunks
+		counted.Other += row.Fold.Other
+		counted.Background += row.Fold.Background
+		counted.Hidden += row.Fold.Hidden
+		counted.Lost += row.Fold.Lost
+	}
+	var folded, lost, hidden, heartbeats int
+	for _, m := range c.messages {
+		if c.drawn[m] != nil || c.endsOf(m) == (ends{none, none}) {
+			continue
+		}
+		folded++
+		if m.dropped != 0 && c.inRange(m.head) {
+			lost++
+		}
+		if c.isHidden(m) {
+			hidden++
+		} else if m.request != nil && m.request.client == sequence.You {
+			c.errorf("%v is the visitor's, and is not drawn", m)
+		}
+		if m.rpc != nil && (trace.ClassOf(m.rpc) == trace.ClassHeartbeat ||
+			trace.ClassOf(m.rpc) == trace.ClassAppendReply) {
+			heartbeats++
+		}
+	}
+	if counted.Messages() != folded || counted.Lost != lost || counted.Hidden > hidden ||
+		counted.Heartbeats > heartbeats {
+		c.errorf("the folds count %+v, but %d messages have no arrow; %d of them are lost, %d are "+
+			"hidden, and at most %d are heartbeats and replies", counted, folded, lost, hidden,
+			heartbeats)
+	}
+}
+
+func (c *checker) isHidden(m *message) bool {
+	return c.d.HiddenServers > 0 &&
+		(isServer(m.from) && !c.shows(m.from) || isServer(m.to) && !c.shows(m.to))
+}
+
+// checkFoldedEffects checks that every important change has a phrase, and that no folded message
+// caused one.
+func (c *checker) checkFoldedEffects() {
+	for k := c.from; k < c.to; k++ {
+		if !c.shows(c.effects[k].server) || !c.isImportant(k) {
+			continue
+		}
+		if _, drawn := c.rowOf[k]; !drawn {
+			c.errorf("event %d changes %v, and has no phrase: %+v", k, c.effects[k].server,
+				c.Events[k].Body)
+		}
+		m := c.endedBy[c.cause(k)]
+		if m != nil && c.drawn[m] == nil && c.inRange(m.tail) && !c.isHidden(m) &&
+			m.request == nil {
+			c.errorf("%v is folded, but caused event %d: %+v", m, k, c.Events[k].Body)
+		}
+	}
+}
+
+// isImportant reports whether an event is a fault, or changes one of Figure 2's variables other
+// than for the entries of background clients.
+func (r *Run) isImportant(k int) bool {
+	s, note := &r.effects[k], noteOf(&r.Events[k])
+	if note == nil {
+		kind := r.Events[k].Body.Kind()
+		return kind == trace.KindCrashed || kind == trace.KindPaused || kind == trace.KindResumed
+	}
+	switch note.Kind {
+	case raft.NoteTruncated, raft.NoteSnapshotInstalled:
+		return true
+	case raft.NoteCreated, raft.NoteAppended, raft.NoteCommitAdvanced:
+		return s.foreground
+	}
+	return s.before.role != s.after.role || s.before.term != s.after.term ||
+		s.before.vote != s.after.vote
+}

@@ -1,0 +1,136 @@
+package sequencetest
+
+// This file checks that a diagram keeps the order and the times of its events.
+
+import (
+	"math"
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/raft"
+)
+
+// checkRows checks what each kind of row may contain.
+func (c *checker) checkRows() {
+	type identity struct {
+		kind    sequence.RowKind
+		ordinal uint64
+	}
+	used, seen := make([]bool, len(c.d.Rows)), map[identity]bool{}
+	for _, m := range c.marks {
+		if used[m.row] = true; c.d.Rows[m.row].Kind != sequence.EventRow {
+			c.errorf("%v is not in an event row", m)
+		}
+	}
+	for i, row := range c.d.Rows {
+		id := identity{row.Kind, row.Ordinal}
+		switch {
+		case seen[id]:
+			c.errorf("row %d has the same kind and ordinal as an earlier row: %v", i, id)
+		case row.Kind == sequence.EventRow && !used[i]:
+			c.errorf("row %d is empty", i)
+		case row.Kind == sequence.GapRow && row.Wait == 0 && row.Fold.Messages() == 0:
+			c.errorf("the gap in row %d has neither a wait nor messages", i)
+		}
+		seen[id] = true
+		for j, note := range row.Notes {
+			if slices.ContainsFunc(row.Notes[:j], func(other sequence.Note) bool {
+				return other.Lifeline == note.Lifeline
+			}) {
+				c.errorf("row %d has two notes at %v", i, note.Lifeline)
+			}
+			if !slices.IsSortedFunc(note.Phrases, func(a, b sequence.Phrase) int {
+				return int(a.Ordinals[0]) - int(b.Ordinals[0])
+			}) {
+				c.errorf("the phrases in row %d are out of order: %+v", i, note.Phrases)
+			}
+		}
+	}
+}
+
+// checkLifelineOrder checks that each lifeline has its events in their true order. A row shows
+// heads before its note, so a head may follow a phrase's event only if it repeats a reply.
+func (c *checker) checkLifelineOrder() {
+	type step struct {
+		last    mark
+		first   *sequence.Arrow // of the arrows in the row of last
+		decided bool            // a majority was completed in that row
+	}
+	steps := map[raft.NodeID]step{}
+	for _, m := range c.marks {
+		if m.role == crossMark {
+			continue
+		}
+		s, ok := steps[m.lifeline]
+		switch {
+		case !ok || m.row > s.last.row:
+			s.first = m.arrow
+		case m.row < s.last.row:
+			c.errorf("%v is above %v", m, s.last)
+		case (m.role == tailMark) != (s.last.role == tailMark):
+			c.errorf("%v shares its row with %v", m, s.last)
+		case m.role == headMark && (s.first == nil || s.first.Label != m.arrow.Label):
+			c.errorf("%v shares its row with %v, and is not an equal message", m, s.last)
+		}
+		if m.row > s.last.row {
+			s.decided = false
+		} else if s.decided && m.role == headMark {
+			c.errorf("%v shares its row with the replies that completed a majority", m)
+		}
+		s.last, s.decided = m, s.decided || c.completesMajority(m.ordinal)
+		steps[m.lifeline] = s
+	}
+}
+
+// completesMajority reports whether an event is a decision that needed a majority's replies.
+func (r *Run) completesMajority(k int) bool {
+	n := noteOf(&r.Events[k])
+	return n != nil && (n.Kind == raft.NoteBecameLeader || n.Why == raft.WhyQuorumSaved ||
+		n.Why == raft.WhyPreVoteWon || n.Why == raft.WhyQuorumAnswered)
+}
+
+// checkClientOrder checks the order of all clients' calls and responses among each other.
+func (c *checker) checkClientOrder() {
+	var last *mark
+	for i, m := range c.marks {
+		if isServer(m.lifeline) {
+			continue
+		}
+		if last != nil && (m.row < last.row ||
+			m.row == last.row && (m.role == tailMark) != (last.role == tailMark)) {
+			c.errorf("%v is not below %v", m, *last)
+		}
+		last = &c.marks[i]
+	}
+}
+
+// checkTimes checks the rows' times, and that no drawn event happened during a wait.
+func (c *checker) checkTimes() {
+	rows, at := c.d.Rows, c.d.Start
+	if c.from < c.to && at < c.Events[c.from].At {
+		c.errorf("the diagram starts at %d µs, before its first event at %d", at,
+			c.Events[c.from].At)
+	}
+	for i, row := range rows {
+		k := int(row.Ordinal)
+		if row.At < at || row.At > at && (!c.inRange(k) || row.At != c.Events[k].At) {
+			c.errorf("row %d, for event %d, is at %d µs, after a row at %d", i, k, row.At, at)
+		}
+		at = row.At
+		if row.Wait == 0 {
+			continue
+		}
+		above, below := c.d.Start, raft.Time(math.MaxInt64)
+		for _, m := range c.marks {
+			if m.row < i {
+				above = max(above, c.Events[m.ordinal].At)
+			} else {
+				below = min(below, c.Events[m.ordinal].At)
+			}
+		}
+		if limit := min(below, c.Events[c.to-1].At) - above; row.Wait > limit {
+			c.errorf("row %d names a wait of %d µs, but the events around it are %d µs apart", i,
+				row.Wait, limit)
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package sequencetest
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/raft/sim"
+)
+
+func TestTheChecksRejectFalsifiedDiagrams(t *testing.T) {
+	cfg := sim.DefaultConfig()
+	cfg.Clients = 0
+	v := simulate(t, cfg)
+	PlayEpisodes(v, func() {})
+	recorder := v.Recorder(0, len(v.Events))
+	if err := v.Check(recorder.Diagram(sequence.Options{})); err != nil {
+		t.Fatal(err)
+	}
+
+	type diagram = *sequence.Diagram
+	row := func(d diagram, text string) int {
+		for i := range d.Rows {
+			if strings.Contains(strings.Join(d.Describe(i), "; "), text) {
+				return i
+			}
+		}
+		t.Fatalf("no row says %q:\n%s", text, describe(d))
+		return 0
+	}
+	phrase := func(d diagram, text string) *sequence.Phrase {
+		for _, note := range d.Rows[row(d, text)].Notes {
+			for i := range note.Phrases {
+				if strings.Contains(note.Phrases[i].Text, text) {
+					return &note.Phrases[i]
+				}
+			}
+		}
+		t.Fatalf("no phrase says %q", text)
+		return nil
+	}
+	for want, falsify := range map[string]func(d diagram){
+		"is drawn twice":     func(d diagram) { d.Arrows = append(d.Arrows, d.Arrows[0]) },
+		"have no arrow":      func(d diagram) { d.Rows[row(d, "heartbeats")].Fold.Heartbeats++ },
+		"is drawn as":        func(d diagram) { d.Arrows[0].To = d.Arrows[1].To },
+		"is drawn with Lost": func(d diagram) { d.Arrows[0].Lost = "lost: cut" },
+		"is above":           func(d diagram) { d.Arrows[0].Head.Row = row(d, "deletes") },
+		"has no phrase":      func(d diagram) { d.Rows[row(d, "deletes")].Notes = nil },
+		"after a row at":     func(d diagram) { d.Rows[row(d, "deletes")].At = 0 },
+		"names a wait":       func(d diagram) { d.Rows[row(d, "heartbeats")].Wait = d.Rows[9].At * 9 },
+		"is shown as":        func(d diagram) { d.Lifelines[1].Spans[2].Term += 7 },
+		"lacks the bar":      func(d diagram) { d.Bars[0].To++ },
+		"with How":           func(d diagram) { phrase(d, "votedFor").Inferred = true },
+		"follows from none":  func(d diagram) { phrase(d, "commitIndex 1").Text = "commitIndex 0 → 2" },
+		"none of the banners": func(d diagram) {
+			d.Rows[row(d, "is cut off")].Label = d.Rows[row(d, "is reconnected")].Label
+		},
+	} {
+		d := recorder.Diagram(sequence.Options{})
+		for i := range d.Rows { // notes may share memory with the recorder
+			d.Rows[i].Notes = slices.Clone(d.Rows[i].Notes)
+			for j := range d.Rows[i].Notes {
+				d.Rows[i].Notes[j].Phrases = slices.Clone(d.Rows[i].Notes[j].Phrases)
+			}
+		}
+		falsify(d)
+		if err := v.Check(d); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want an error with %q, got: %v", want, err)
+		}
+	}
+}
+
+func TestThePictureCheckRejectsMisplacedLabels(t *testing.T) {
+	first := sequencesvg.Box{X: 10, Y: 10, Width: 50, Height: 14}
+	for second, wantError := range map[sequencesvg.Box]bool{
+		{X: 60, Y: 10, Width: 40, Height: 14}: false,
+		{X: 10, Y: 24, Width: 50, Height: 14}: false,
+		{X: 59, Y: 23, Width: 10, Height: 14}: true,
+		{X: 60, Y: 10, Width: 41, Height: 14}: true,
+		{X: 10, Y: 37, Width: 50, Height: 14}: true,
+	} {
+		p := &sequencesvg.Picture{Width: 100, BodyHeight: 50, Labels: []sequencesvg.Box{second, first}}
+		if err := checkBoxes(p); (err != nil) != wantError {
+			t.Errorf("with %+v and %+v, the error is %v", first, second, err)
+		}
+	}
+}

@@ -1,0 +1,156 @@
+package sequencetest
+
+// This file checks the labels of arrows and the phrases of notes. It lists the statements that are
+// true of an event, and removes them from the text. What remains must claim nothing.
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/internal/text/verbatim"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// claim matches what needs a true statement: numbers, servers' names, roles and outcomes.
+var claim = regexp.MustCompile(`\d|\b(granted|refused|rejected|success|ok|unknown|leader|` +
+	`candidate|follower|learner|fsync|timeout|lease|killed|paused|resumed|restarts|null|no-op|` +
+	`too low|already voted|stale|steps down)\b`)
+
+var (
+	value    = regexp.MustCompile(`\pL*\d+(–\d+)?`)
+	oldValue = regexp.MustCompile(`\d+ (→|of \d+)`) // or the size of a majority
+)
+
+// truths are the statements that are true of an event.
+type truths []string
+
+func (t *truths) add(format string, args ...any) { *t = append(*t, fmt.Sprintf(format, args...)) }
+
+func (t *truths) addIf(condition bool, format string, args ...any) {
+	if condition {
+		t.add(format, args...)
+	}
+}
+
+// unsupported returns the first claim in a text that is not part of a true statement, or "".
+func (t truths) unsupported(text string) string {
+	slices.SortStableFunc(t, func(a, b string) int { return len(b) - len(a) })
+	text = verbatim.Strip(text)
+	for _, truth := range t {
+		if truth != "" {
+			text = removeWords(text, truth)
+		}
+	}
+	return claim.FindString(text)
+}
+
+// unsupportedIn checks a text and its short form, which may repeat the text's new values in other
+// words.
+func (t truths) unsupportedIn(text, short string) string {
+	values := value.FindAllString(oldValue.ReplaceAllString(text, ""), -1)
+	return cmp.Or(t.unsupported(text), append(t, values...).unsupported(short))
+}
+
+// removeWords removes words from a text, except where they are part of a longer word or number.
+func removeWords(text, words string) string {
+	continues := func(i int) bool {
+		return i >= 0 && i < len(text) && strings.IndexByte(wordBytes, text[i]) >= 0
+	}
+	for from := 0; ; {
+		i := strings.Index(text[from:], words)
+		if i < 0 {
+			return text
+		}
+		if from += i; continues(from-1) || continues(from+len(words)) {
+			from++
+		} else {
+			text = text[:from] + "|" + text[from+len(words):]
+		}
+	}
+}
+
+const wordBytes = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-"
+
+// name returns the name that a server must have in a diagram.
+func (r *Run) name(id raft.NodeID) string {
+	for _, m := range r.Header.Members {
+		if m.ID == id && m.Name != "" {
+			return m.Name
+		}
+	}
+	return id.String()
+}
+
+func (r *Run) names(ids []raft.NodeID) string {
+	var names []string
+	for _, id := range ids {
+		names = append(names, r.name(id))
+	}
+	return strings.Join(names, ", ")
+}
+
+func indexRange(from, to raft.Index) string {
+	if from == to {
+		return fmt.Sprint(from)
+	}
+	return fmt.Sprintf("%d–%d", from, to)
+}
+
+// lossReasons has a word that the reason for a lost message must contain.
+var lossReasons = map[trace.DropWhy]string{trace.DropLoss: "loss", trace.DropCut: "cut",
+	trace.DropDown: "down", trace.DropPerson: "drop", trace.DropFull: "full",
+	trace.DropClosed: "no "}
+
+// checkLabels checks the names of the lifelines, and each arrow's label against its own message.
+func (c *checker) checkLabels() {
+	for _, l := range c.d.Lifelines {
+		if isServer(l.ID) && l.Name != c.name(l.ID) {
+			c.errorf("the lifeline of %s is named %q", c.name(l.ID), l.Name)
+		}
+	}
+	for _, m := range c.messages {
+		a := c.drawn[m]
+		if a == nil {
+			continue
+		}
+		if a.Label != c.d.Rows[a.Tail.Row].Label || a.Label.String() == "" {
+			c.errorf("%v has the label %q in a row with the label %q", m, a.Label,
+				c.d.Rows[a.Tail.Row].Label)
+		}
+		if a.Lost != "" && !strings.Contains(a.Lost, lossReasons[m.dropped]) {
+			c.errorf("%v was dropped as %q, and is drawn as %q", m, m.dropped, a.Lost)
+		}
+		name, t := c.labelTruths(m)
+		if name != a.Label.Name && (m.rpc != nil || m.request != nil) {
+			c.errorf("%v is named %q, want %q", m, a.Label.Name, name)
+		}
+		if word := t.unsupportedIn(a.Label.Detail, a.Label.Short); word != "" {
+			c.errorf("%v has the label %#v, in which %q follows from none of %q", m, a.Label, word,
+				t)
+		}
+	}
+}
+
+// checkPhrases checks each phrase against every one of its events.
+func (c *checker) checkPhrases() {
+	c.eachPhrase(func(row int, lifeline raft.NodeID, p *sequence.Phrase) {
+		var peers []raft.NodeID
+		for _, k := range p.Ordinals {
+			if note := noteOf(&c.Events[k]); note != nil && !slices.Contains(peers, note.Peer) {
+				peers = append(peers, note.Peer)
+			}
+		}
+		for _, k := range p.Ordinals {
+			t := c.phraseTruths(int(k), lifeline, peers)
+			if word := t.unsupportedIn(p.Text, p.Short); word != "" {
+				c.errorf("row %d has the phrase %+v, in which %q follows from none of %q", row, *p,
+					word, t)
+			}
+		}
+	})
+}
