@@ -4,7 +4,6 @@ package sequencesvg
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 )
@@ -16,86 +15,7 @@ const (
 	minNoteWidth = 84
 	// maxNoteLines is the number of lines beyond which a note uses its short phrases.
 	maxNoteLines = 3
-	// maxUnnamedSlope is the number of rows beyond which an arrow is named again at its head.
-	maxUnnamedSlope = 4
 )
-
-// block is all text that belongs to one lifeline in one row.
-type block struct {
-	x           int
-	long, short []run
-}
-
-// blocks returns the notes of a row and the remarks about its arrows, from left to right.
-func (g *drawing) blocks(row int) (blocks []block) {
-	for _, lifeline := range g.d.Lifelines {
-		b := block{x: g.x[lifeline.ID]}
-		for _, a := range g.arrowsAt[row] {
-			if a.To != lifeline.ID || a.Head.Row != row {
-				continue
-			}
-			remark := run{color: g.theme.Ink2, events: []uint64{a.Ordinal()}}
-			// The label of the arrow is far above, or outside the diagram.
-			if row-a.Tail.Row > maxUnnamedSlope || !a.Tail.Seen && a.Label != g.d.Rows[row].Label {
-				name := g.shortLabel(a.Label)
-				b.add(run{color: g.theme.Ink, events: remark.events}, name, name)
-			}
-			if a.Lost != "" {
-				b.add(remark, g.Translate(a.Lost), g.Translate(a.Lost))
-			}
-		}
-		for _, n := range g.d.Rows[row].Notes {
-			if n.Lifeline == lifeline.ID {
-				g.addPhrases(&b, n.Phrases)
-			}
-		}
-		if len(b.long) > 0 {
-			blocks = append(blocks, b)
-		}
-	}
-	return blocks
-}
-
-func (g *drawing) shortLabel(l sequence.Label) string {
-	var parts []string
-	for _, text := range []string{l.Name, l.Short} {
-		if text != "" {
-			parts = append(parts, g.Translate(text))
-		}
-	}
-	return strings.Join(parts, " ")
-}
-
-// addPhrases adds the phrases of a note. Inferred ones are in italics, after a mark.
-func (g *drawing) addPhrases(b *block, phrases []sequence.Phrase) {
-	const noBreak = "\u00a0"
-	for i, p := range phrases {
-		mark := ""
-		if p.Inferred && (i == 0 || !phrases[i-1].Inferred) {
-			mark = sequence.InferredMark + noBreak
-		}
-		long := strings.ReplaceAll(g.Translate(p.Text), " → ", noBreak+"→"+noBreak)
-		style := run{color: g.theme.Ink2, bold: p.Strong, italic: p.Inferred, events: p.Ordinals}
-		b.add(style, mark+long, mark+g.Translate(p.Short))
-	}
-}
-
-// add appends a phrase in its two forms, unless it only repeats the previous one.
-func (b *block) add(style run, long, short string) {
-	if n := len(b.long); n > 0 {
-		if b.long[n-1].text == long {
-			b.long[n-1].events = append(slices.Clip(b.long[n-1].events), style.events...)
-			b.short[n-1].events = b.long[n-1].events
-			return
-		}
-		b.long[n-1].text += ";"
-		b.short[n-1].text += ";"
-	}
-	style.text = long
-	b.long = append(b.long, style)
-	style.text = short
-	b.short = append(b.short, style)
-}
 
 // wrapBlock returns the lines of a block in the given width, and whether they are its short form.
 func (g *drawing) wrapBlock(b *block, width int) (lines []textLine, isShort bool) {
@@ -183,11 +103,15 @@ func (g *drawing) centreNotes(row int, blocks []block) (lines []textLine) {
 	return lines
 }
 
-// crossesArrow reports whether a horizontal arrow of a row lies anywhere between left and right.
+// crossesArrow reports whether a horizontal arrow of a row, or the head of a sloping one, lies
+// anywhere between left and right.
 func (g *drawing) crossesArrow(row, left, right int) bool {
 	return slices.ContainsFunc(g.arrowsAt[row], func(a *sequence.Arrow) bool {
 		from, to := g.x[a.From], g.x[a.To]
-		return a.Tail.Row == a.Head.Row && min(from, to) < right && left < max(from, to)
+		if a.Tail.Row != row {
+			from = to + min(max(from-to, -2*crossInset), 2*crossInset)
+		}
+		return a.Head.Row == row && min(from, to) < right && left < max(from, to)
 	})
 }
 

@@ -21,6 +21,7 @@ func TestReadmePictures(t *testing.T) {
 		t.Run("scenes", func(t *testing.T) { // returns when the parallel scenes have finished
 			t.Run("film", filmLostWrite)
 			t.Run("explore", pictureExplore)
+			t.Run("sequence", pictureSequence)
 			t.Run("board", pictureBoard)
 			t.Run("ask", pictureAsk)
 			t.Run("build", pictureBuild)
@@ -101,6 +102,25 @@ func pictureExplore(t *testing.T) {
 		t.Fatalf("want two leaders, of which only the new one commits, but have %+v", s.Nodes)
 	}
 	v.savePicture("explore.png", v.capture())
+}
+
+// pictureSequence shows the sequence diagram of an election, after which the new leader repairs a log.
+func pictureSequence(t *testing.T) {
+	v := openForPicture(t, served(t).url+"/?nodes=3&seed=7&clients=0&preVote=off&layout=sequence", 1180, 720)
+	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
+	v.standAt(600_000)
+	v.act(`{type: "cut", from: 1, to: 3, both: true}`)
+	v.act(`{type: "propose", key: "x", value: "1"}`)
+	v.standAt(680_000)
+	v.act(`{type: "kill", node: 1}`)
+	v.standAt(1_100_000)
+	v.longStep(200) // until the notice about the kill has gone
+	v.pass(600)
+	for _, text := range []string{"RequestVote", "votes: leader", "rejected", "nextIndex"} {
+		v.waitFor("the diagram shows "+text,
+			`document.querySelector("sequence-view").textContent.includes("`+text+`")`)
+	}
+	v.savePicture("sequence.png", v.capture())
 }
 
 // pictureBoard shows the analysis of Figure 8 (c), with the votes for the server that can erase entry 2.

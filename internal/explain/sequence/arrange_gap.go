@@ -78,7 +78,8 @@ func (a *arranger) closeGap(s *step) {
 		a.placeAllDepartures()
 	}
 	isFirst := len(a.d.Rows) == 0 && len(a.waiting) == 0
-	isTimeout := s.kind == stepNote && s.origin == spontaneous && (s.strong || s.persistent)
+	isTimeout := s.kind == stepNote && s.origin == spontaneous && (s.strong || s.persistent) &&
+		a.header.Caps&trace.Looked == 0
 	isCall := s.kind == stepSend && s.message.kind == Call && !s.message.request.folded
 	if interrupts || isFirst || isTimeout || isCall {
 		a.addGapRow(s)

@@ -226,9 +226,8 @@ func (r *Recorder) recordStatuses(ev *trace.Event, firstStep int) {
 func (r *Recorder) recordStatus(ev *trace.Event, n *trace.NodeState, firstStep int) {
 	s, status := r.server(n.ID), statusOf(n)
 	previous, previousKnown := s.status, s.lastKnown
-	if r.header.Caps&trace.Looked != 0 && status.Health == Up && n.Term == 0 &&
-		s.lastKnown.Term > 0 && ev.Body.Kind() == trace.KindKeyFrame {
-		status = Status{} // the key frame is from before this server was polled
+	if r.header.Caps&trace.Tapped != 0 && status.Health == Up && n.Term == 0 {
+		status = Status{} // its messages are seen, but it has not been polled yet
 	}
 	if s.status = status; status.Health != Unknown {
 		s.lastKnown = status
