@@ -179,3 +179,19 @@ func (s *screencast) encode() []byte {
 	}
 	return append(file, gifstream.Trailer)
 }
+
+// withPalette reduces a screenshot to 256 colours. A picture with much text is then a third as large.
+func (b *browser) withPalette(screenshot []byte) []byte {
+	b.t.Helper()
+	full := (&screencast{browser: b}).decode(screencastFrame{png: screenshot})
+	var sampler gifstream.Sampler
+	sampler.Add(full.Pix)
+	backgrounds := color.Palette{full.At(4, 4), full.At(4, full.Rect.Dy()/2)}
+	reduced := image.NewPaletted(full.Rect, sampler.Palette(backgrounds))
+	draw.Draw(reduced, full.Rect, full, image.Point{}, draw.Src)
+	var file bytes.Buffer
+	if err := png.Encode(&file, reduced); err != nil {
+		b.t.Fatal(err)
+	}
+	return file.Bytes()
+}

@@ -106,7 +106,7 @@ func pictureExplore(t *testing.T) {
 
 // pictureSequence shows the sequence diagram of an election, after which the new leader repairs a log.
 func pictureSequence(t *testing.T) {
-	v := openForPicture(t, served(t).url+"/?nodes=3&seed=7&clients=0&preVote=off&layout=sequence", 1180, 720)
+	v := openForPicture(t, served(t).url+"/?nodes=3&seed=7&clients=0&preVote=off&layout=sequence", 1180, 728)
 	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
 	v.standAt(600_000)
 	v.act(`{type: "cut", from: 1, to: 3, both: true}`)
@@ -120,7 +120,7 @@ func pictureSequence(t *testing.T) {
 		v.waitFor("the diagram shows "+text,
 			`document.querySelector("sequence-view").textContent.includes("`+text+`")`)
 	}
-	v.savePicture("sequence.png", v.capture())
+	v.savePicture("sequence.png", v.withPalette(v.capture()))
 }
 
 // pictureBoard shows the analysis of Figure 8 (c), with the votes for the server that can erase entry 2.
