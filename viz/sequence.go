@@ -57,13 +57,11 @@ func (g *Game) drawSequence(width, height int, until uint64, unfolded string) []
 
 // selectedEvent returns the ordinal of the selected event, or of the selected message's Sent event.
 func (g *Game) selectedEvent() (uint64, bool) {
-	if g.chosen {
-		return g.event, true
-	}
-	if g.sent.Kind != scene.TargetFlight {
-		return 0, false
-	}
 	s := &g.sequence
+	if g.chosen || g.sent.Kind != scene.TargetFlight {
+		s.message = trace.EventID{} // another run may have a message with the same ID
+		return g.event, g.chosen
+	}
 	if s.message != g.sent.Event {
 		s.message = g.sent.Event
 		s.messageOrdinal, s.messageFound = g.player.Find(s.message)

@@ -94,7 +94,9 @@ class SequenceView extends Panel {
 		this.#cover(view.sequence && !needsStage);
 		if (this.hidden) return;
 		if (this.#until === 0 && this.#sheet.hasMoved) this.#scrolled(); // the scroll event may come later
-		if (!before.playing && !view.time.playing && before.at !== view.time.at) this.#follow(); // a step or a seek
+		// A step or a seek ends the reading. At its newest moment, a run also moves a little after it was paused.
+		const isPaused = !before.playing && !view.time.playing;
+		if (isPaused && before.at !== view.time.at && !(before.live && view.time.live)) this.#follow();
 		const wait = view.time.playing || view.time.seeking ? this.#notBefore - performance.now() : 0;
 		clearTimeout(this.#timer);
 		if (wait > 0) this.#timer = setTimeout(() => board.refresh(), wait);
