@@ -16,6 +16,7 @@ const (
 	headInset  = 5  // between the tip and the middle of the lifeline
 	crossInset = 15 // between the cross of a lost message and its receiver
 	crossSize  = 4
+	maxOpenGap = 28 // between an end that was not seen and its lifeline
 	clickWidth = 12 // of the invisible line that takes clicks
 )
 
@@ -65,7 +66,7 @@ func (g *drawing) segmentOf(a *sequence.Arrow) segment {
 	if s.x2 < s.x1 {
 		direction = -1
 	}
-	gap := min(g.pitch, g.length(a)) * 2 / 5
+	gap := min(min(g.pitch, g.length(a))*2/5, maxOpenGap)
 	if !a.Tail.Seen {
 		s.x1 += direction * gap
 	}

@@ -7,10 +7,11 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/viz/theme"
 )
 
 // maxUnnamedSlope is the number of rows beyond which an arrow is named again at its head.
-const maxUnnamedSlope = 4
+const maxUnnamedSlope = 1
 
 // block is all text that belongs to one lifeline in one row.
 type block struct {
@@ -68,12 +69,21 @@ func (g *drawing) joinEqual(blocks []block) (joined []block) {
 			count++
 		}
 		if count > 1 {
-			names := run{text: b.name + ":", color: g.theme.Ink2}
-			b.long, b.short = slices.Insert(b.long, 0, names), slices.Insert(b.short, 0, names)
+			b = *b.named(g.theme.Ink2)
 		}
 		joined, blocks = append(joined, b), blocks[count:]
 	}
 	return joined
+}
+
+// named returns the block with its name before its text. The copy has no name, so that it is
+// never added twice.
+func (b *block) named(color theme.Color) *block {
+	if b.name == "" {
+		return b
+	}
+	name := []run{{text: b.name + ":", color: color}}
+	return &block{x: b.x, long: slices.Concat(name, b.long), short: slices.Concat(name, b.short)}
 }
 
 // addEvents makes the phrase with the index i stand for further events.
@@ -82,7 +92,11 @@ func (b *block) addEvents(i int, events []uint64) {
 	b.short[i].events = b.long[i].events
 }
 
+// shortLabel returns enough of a label to recognize its arrow.
 func (g *drawing) shortLabel(l sequence.Label) string {
+	if l.Name == "" && !g.narrow {
+		l.Short = l.Detail
+	}
 	var parts []string
 	for _, text := range []string{l.Name, l.Short} {
 		if text != "" {

@@ -71,6 +71,10 @@ func (g *drawing) chooseSide(row int, b *block, left, right int) (x int, a ancho
 			continue
 		}
 		lines, isShort := g.wrapBlock(b, side.width)
+		if side.anchor == anchorEnd && widest(lines) > g.pitch-noteInset {
+			// It starts beyond another lifeline, and would seem to be that one's note.
+			lines, isShort = g.wrapBlock(b.named(g.theme.Ink2), side.width)
+		}
 		cost := 2 * len(lines)
 		if isShort {
 			cost += 2 * maxNoteLines

@@ -123,21 +123,21 @@ func (p *Picture) Document() string {
 // drawFooter draws the notices, and the sentences that explain the picture to a reader who does not
 // have the web UI around it.
 func (g *drawing) drawFooter(notices []string) (svg string, height int) {
-	sentences := []string{g.Translate("In order, not to scale")}
+	sentences := []string{g.Translate("Each lifeline is in order, not to scale."),
+		g.Translate("A row's time is that of its first event.")}
 	for i := range g.d.Arrows {
 		if a := &g.d.Arrows[i]; !a.Tail.Seen || !a.Head.Seen {
-			sentences = append(sentences, g.Translate("One end of a dashed arrow was not seen."))
+			const legend = "One end of a dashed arrow is outside the diagram, or was not observed."
+			sentences = append(sentences, g.Translate(legend))
 			break
 		}
 	}
-	var lines []textLine
-	height = padding
+	var runs []run
 	for _, sentence := range append(sentences, notices...) {
-		wrapped := g.wrap([]run{{text: sentence, color: g.theme.Ink2}}, g.Width-2*padding)
-		lines = append(lines, position(wrapped, padding, height, anchorStart)...)
-		height += len(wrapped) * lineHeight
+		runs = append(runs, run{text: sentence, color: g.theme.Ink2})
 	}
-	height += padding
+	lines := position(g.wrap(runs, g.Width-2*padding), padding, padding, anchorStart)
+	height = len(lines)*lineHeight + 2*padding
 	w := g.beginSVG(height)
 	for i := range lines {
 		g.drawText(w, &lines[i], -1)

@@ -3,6 +3,9 @@ package sequencesvg
 // This file lays out the rows from top to bottom, with their labels and times.
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -118,19 +121,23 @@ func (g *drawing) layOutEvents(i int) {
 	row, l := &g.d.Rows[i], &g.rows[i]
 	l.y = l.top + rowPadding + lineHeight/2
 	var events []uint64
+	var senders []string
 	var longest *sequence.Arrow // the label starts at its tail
 	for _, a := range g.arrowsAt[i] {
 		if a.Tail.Row != i || a.Label != row.Label {
 			continue
 		}
 		events = append(events, a.Ordinal())
+		if name := g.d.Lifeline(a.From).Name; !slices.Contains(senders, name) {
+			senders = append(senders, name)
+		}
 		if longest == nil || g.length(a) > g.length(longest) ||
 			g.length(a) == g.length(longest) && g.x[a.To] > g.x[a.From] {
 			longest = a
 		}
 	}
 	if longest != nil {
-		lines := g.wrapLabel(row.Label, events)
+		lines := g.wrapLabel(row.Label, senders, events)
 		x, a := g.labelStart(longest.From, longest.To, widest(lines))
 		l.label = position(lines, x, l.top+rowPadding-1, a)
 		l.y = l.top + rowPadding + len(lines)*lineHeight + 2
@@ -143,14 +150,18 @@ func (g *drawing) length(a *sequence.Arrow) int { return abs(g.x[a.To] - g.x[a.F
 func abs(n int) int { return max(n, -n) }
 
 // wrapLabel returns the lines of an arrow's label. It uses the short form on a narrow screen, and
-// if the long one needs a second line.
-func (g *drawing) wrapLabel(label sequence.Label, events []uint64) []textLine {
+// if the long one needs a second line. It names the senders of merged replies, whose arrows overlap.
+func (g *drawing) wrapLabel(label sequence.Label, senders []string, events []uint64) []textLine {
 	wrap := func(detail string) []textLine {
 		runs := []run{{text: label.Name, bold: true}, {text: detail}}
 		for i := range runs {
 			if runs[i].color, runs[i].events = g.theme.Ink, events; runs[i].text != "" {
 				runs[i].text = g.Translate(runs[i].text)
 			}
+		}
+		if len(senders) > 1 {
+			runs = append(runs, run{text: "(" + strings.Join(senders, ", ") + ")",
+				color: g.theme.Ink2})
 		}
 		return g.wrap(runs, g.textArea())
 	}

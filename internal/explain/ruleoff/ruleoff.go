@@ -48,18 +48,22 @@ var unexplained = []struct {
 // Trim returns text, the sentence about ev, without its reason if the given bug has switched off
 // the rule that the reason cites. bug is "" in a run with the correct rules.
 func Trim(bug string, ev *trace.Event, text string) string {
-	decided, ok := ev.Body.(trace.Decided)
-	if !ok || bug == "" {
-		return text
+	if decided, ok := ev.Body.(trace.Decided); ok && Affects(bug, &decided.Note) {
+		text, _, _ = strings.Cut(text, ": ")
+		text, _, _ = strings.Cut(text, ", because ")
 	}
+	return text
+}
+
+// Affects reports whether the given bug can make the reason or the count in a note untrue.
+func Affects(bug string, n *raft.Note) bool {
 	matches := func(d decision) bool {
-		return d.kind == decided.Note.Kind && (d.why == raft.WhyNone || d.why == decided.Note.Why)
+		return d.kind == n.Kind && (d.why == raft.WhyNone || d.why == n.Why)
 	}
 	for _, row := range unexplained {
 		if slices.Contains(row.bugs, bug) && slices.ContainsFunc(row.decisions, matches) {
-			text, _, _ = strings.Cut(text, ": ")
-			text, _, _ = strings.Cut(text, ", because ")
+			return true
 		}
 	}
-	return text
+	return false
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -116,7 +117,7 @@ func (d *decision) campaign(role, short string) note {
 	case d.Why == raft.WhyElectionTimeout:
 		n.text = say.Textf("election timeout: %s", role)
 	case d.Why == raft.WhyAsked:
-		n.text = say.Textf("on request: %s", role)
+		n.text = say.Textf("forced election: %s", role)
 	case d.Why == raft.WhyPreVoteWon && share != "":
 		n.text = say.Textf("%s pre-votes: %s", share, role)
 	}
@@ -124,10 +125,11 @@ func (d *decision) campaign(role, short string) note {
 }
 
 // share returns a count of voters as "3 of 5". It returns "" if the count or the voters are not
-// known, or if a joint configuration needs two counts.
+// known, if a joint configuration needs two counts, or if the run's bug may falsify the count.
 func (d *decision) share(count int) string {
 	config := facts.ConfigFor(d.state, d.before)
-	if !d.isCurrent || count == 0 || count > len(config.Voters) || config.Joint() {
+	if !d.isCurrent || count == 0 || count > len(config.Voters) || config.Joint() ||
+		ruleoff.Affects(d.bug, d.Note) {
 		return ""
 	}
 	return say.Textf("%d of %d", count, len(config.Voters))
@@ -153,7 +155,7 @@ func (d *decision) describeLog() note {
 		return n
 	case raft.NoteMessageIgnored:
 		if d.Why == raft.WhyStaleTerm && d.how == trace.Exact {
-			return note{text: "ignored: stale term", short: "ignored", routine: true}
+			return note{text: "stale term", routine: true}
 		}
 	}
 	return note{}
@@ -247,7 +249,7 @@ func (d *decision) describeSnapshot() note {
 func (d *decision) describeService() note {
 	switch d.Kind {
 	case raft.NoteReadBegun:
-		return note{text: say.Textf("readIndex %d, waits for round %d", d.Index, d.Round),
+		return note{text: say.Textf("readIndex %d, round %d", d.Index, d.Round),
 			short: say.Textf("readIndex %d", d.Index), routine: d.isBackgroundRead()}
 	case raft.NoteReadConfirmed:
 		n := note{text: say.Textf("may read at index %d", d.Index), decisive: true,

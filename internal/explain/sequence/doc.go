@@ -14,7 +14,7 @@
 // A message is folded if it is a heartbeat, if it repeats the previous one of its kind on its link,
 // or if it only serves the requests of background clients. It is drawn after all if it causes a
 // drawn note or reply, if it is the first to be lost to a cut or a crash, or if a violation names
-// it as evidence.
+// it as evidence. A broadcast is drawn or folded as a whole.
 //
 // # Only what was observed
 //

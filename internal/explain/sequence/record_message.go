@@ -39,9 +39,10 @@ type message struct {
 	// diagram that ends before that event folds the message.
 	drawnFrom uint64
 
-	payload  *raft.Message // nil for a client's message, and if the sending was not reported
-	answers  *message      // the request of a reply, or nil
-	original *message      // the message that the network has duplicated, or nil
+	payload   *raft.Message // nil for a client's message, and if the sending was not reported
+	answers   *message      // the request of a reply, or nil
+	original  *message      // the message that the network has duplicated, or nil
+	broadcast *broadcast    // of a request whose sending was recorded
 	// confirmsRead is true for a heartbeat that the visitor's read waits for, and for its reply.
 	confirmsRead bool
 
@@ -50,6 +51,9 @@ type message struct {
 }
 
 func (m *message) isDrawn() bool { return m.drawnFrom != never }
+
+// broadcast is the requests that a server has sent at one moment.
+type broadcast struct{ messages []*message }
 
 // canAnswer reports whether m is the kind of reply that a request gets.
 func (m *message) canAnswer(request *message) bool {
@@ -160,6 +164,32 @@ func (r *Recorder) draw(m *message) {
 	m.drawnFrom = r.events.To
 	r.draw(m.answers)
 	r.draw(m.original)
+	if m.broadcast == nil {
+		return
+	}
+	// A broadcast with some of its arrows missing would look as if they had not been sent.
+	for _, other := range m.broadcast.messages {
+		if !other.isDrawn() && r.requestLabel(other) == r.requestLabel(m) {
+			r.draw(other)
+		}
+	}
+}
+
+// joinBroadcast adds a request to those that its sender has sent at the same moment, and draws it
+// if an equal one is drawn.
+func (r *Recorder) joinBroadcast(m *message, at raft.Time) {
+	s := r.server(m.from)
+	if s.broadcast == nil || s.broadcast.messages[0].sentAt != at {
+		s.broadcast = &broadcast{}
+	}
+	m.broadcast = s.broadcast
+	m.broadcast.messages = append(m.broadcast.messages, m)
+	for _, other := range m.broadcast.messages {
+		if other.isDrawn() != m.isDrawn() && r.requestLabel(other) == r.requestLabel(m) {
+			r.draw(other)
+			r.draw(m)
+		}
+	}
 }
 
 // addTail records that a message was sent.
@@ -201,9 +231,13 @@ func (r *Recorder) sent(ev *trace.Event, payload *raft.Message) {
 		}
 	}
 	r.classify(m)
-	if ev.How != trace.Inferred { // otherwise only the receiver has seen the message
-		r.addTail(ev, m)
+	if ev.How == trace.Inferred { // only the receiver has seen the message
+		return
 	}
+	if m.kind == Request {
+		r.joinBroadcast(m, ev.At)
+	}
+	r.addTail(ev, m)
 }
 
 // classify sets the category of a new message, and draws the message unless it is routine.

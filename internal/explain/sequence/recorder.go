@@ -3,6 +3,7 @@ package sequence
 // This file turns events into steps.
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/text/servernames"
@@ -15,6 +16,7 @@ import (
 type Recorder struct {
 	header trace.Header
 	names  servernames.Names
+	bug    string       // the rule that is switched off, or ""
 	state  *trace.State // after the newest event
 
 	receipts       *receipts.Log
@@ -54,7 +56,8 @@ type server struct {
 	// change. unsyncedIndex is the end of its log after the change.
 	unsynced      bool
 	unsyncedIndex raft.Index
-	readRound     uint64 // the round of heartbeats that the visitor's newest read waits for
+	broadcast     *broadcast // the newest one that it has sent, or nil
+	readRound     uint64     // the round of heartbeats that the visitor's newest read waits for
 }
 
 type stepKind uint8
@@ -104,7 +107,7 @@ func NewRecorder(h *trace.Header, start *trace.State, first uint64) *Recorder {
 		start = world.NewTimeline(*h).Edge()
 	}
 	return &Recorder{header: *h, names: servernames.Of(h), state: start.Clone(),
-		receipts: &receipts.Log{}, events: Range{first, first},
+		bug: assessment.DisabledRule(h), receipts: &receipts.Log{}, events: Range{first, first},
 		servers: map[raft.NodeID]*server{}, links: map[[2]raft.NodeID]*link{},
 		messages: map[messageID]*message{}, arrivals: map[trace.EventID]*message{},
 		requests: map[trace.EventID]*request{}}
