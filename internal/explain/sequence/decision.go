@@ -256,7 +256,7 @@ func (d *decision) describeService() note {
 			short: say.Textf("reads at %d", d.Index), routine: d.isBackgroundRead()}
 		if share := d.share(int(d.Count)); d.Why == raft.WhyLease {
 			n.text = say.Textf("lease: %s", n.text)
-		} else if share != "" {
+		} else if share != "" && d.cause != nil && d.cause.kind == Reply {
 			n.text = say.Textf("%s: %s", share, n.text)
 		}
 		return n

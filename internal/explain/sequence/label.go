@@ -124,6 +124,8 @@ func (r *Recorder) appendReplyLabel(m *message, b *raft.AppendEntriesReply) Labe
 		return detail(say.Textf("success up to %d", b.Match), "success")
 	case b.Success:
 		return detail("success", "")
+	case b.Why == raft.WhyNone && m.hasTermOfRequest():
+		return detail("rejected", "")
 	case b.Why == raft.WhyNone || b.Why == raft.WhyStaleTerm || r.isLab():
 		return detail(say.Textf("rejected, term %d", m.payload.Term), "rejected")
 	case b.Why == raft.WhyLogTooShort || b.Why == raft.WhyLogConflict:
@@ -131,6 +133,12 @@ func (r *Recorder) appendReplyLabel(m *message, b *raft.AppendEntriesReply) Labe
 			"rejected")
 	}
 	return withReason("rejected", b.Why)
+}
+
+// hasTermOfRequest reports whether a reply has the same term as its request. If so, the term does
+// not explain a rejection.
+func (m *message) hasTermOfRequest() bool {
+	return m.answers != nil && m.answers.payload != nil && m.answers.payload.Term == m.payload.Term
 }
 
 // detail returns a label without a name. short may be empty if the text is short enough.

@@ -3,6 +3,8 @@ package sequence
 // This file records the messages between servers, and decides which of them are folded.
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -52,7 +54,8 @@ type message struct {
 
 func (m *message) isDrawn() bool { return m.drawnFrom != never }
 
-// broadcast is the requests that a server has sent at one moment.
+// broadcast is the requests that a server has sent at one moment, at most one of each class to each
+// peer.
 type broadcast struct{ messages []*message }
 
 // canAnswer reports whether m is the kind of reply that a request gets.
@@ -179,7 +182,11 @@ func (r *Recorder) draw(m *message) {
 // if an equal one is drawn.
 func (r *Recorder) joinBroadcast(m *message, at raft.Time) {
 	s := r.server(m.from)
-	if s.broadcast == nil || s.broadcast.messages[0].sentAt != at {
+	repeats := func(other *message) bool {
+		return other.to == m.to && trace.ClassOf(other.payload) == trace.ClassOf(m.payload)
+	}
+	if s.broadcast == nil || s.broadcast.messages[0].sentAt != at ||
+		slices.ContainsFunc(s.broadcast.messages, repeats) {
 		s.broadcast = &broadcast{}
 	}
 	m.broadcast = s.broadcast

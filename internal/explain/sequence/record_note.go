@@ -64,8 +64,9 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 		r.trackEntries(id, n)
 	case n.Kind == raft.NoteReadBegun && !r.isBackgroundRead():
 		s.readRound = n.Round
-	case n.Kind == raft.NoteBecameFollower && n.Peer != 0:
-		r.draw(cause) // the first message of a new leader, even if it is a heartbeat
+	case n.Kind == raft.NoteBecameFollower && n.Peer != 0 &&
+		r.link(n.Peer, id).previous[trace.ClassAppend].term != n.Term:
+		r.draw(cause) // a new leader that has no entries to send announces itself with a heartbeat
 	}
 	d := decision{Recorder: r, Note: n, before: before, cause: cause, how: ev.How,
 		isCurrent: ev.How == trace.Exact && before.Known && !s.sampled}

@@ -1,0 +1,91 @@
+package sequence_test
+
+// These tests check what particular runs show. Package internal/testenv/sequencetest checks that
+// the diagrams of random runs are true.
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/scenario"
+)
+
+// rowsOf plays a script, and returns the description of each row without its time.
+func rowsOf(t *testing.T, script string) (rows []string) {
+	t.Helper()
+	s, err := scenario.Parse("test", script)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := s.Play()
+	if err != nil {
+		t.Fatal(err)
+	}
+	header := p.Header()
+	recorder := sequence.NewRecorder(&header, nil, 0)
+	for until := raft.Time(0); !p.Over(); until += 10 * raft.Millisecond {
+		events, _, err := p.Next(until, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i := range events {
+			recorder.Observe(&events[i])
+		}
+	}
+	d := recorder.Diagram(sequence.Options{})
+	for i, row := range d.Rows {
+		phrases := d.Describe(i)
+		if row.Kind != sequence.GapRow {
+			phrases = phrases[1:]
+		}
+		rows = append(rows, strings.Join(phrases, "; "))
+	}
+	return rows
+}
+
+// expectRows checks that rows with the given beginnings appear in this order.
+func expectRows(t *testing.T, rows []string, want ...string) {
+	t.Helper()
+	rest := rows
+	for _, prefix := range want {
+		i := slices.IndexFunc(rest, func(row string) bool { return strings.HasPrefix(row, prefix) })
+		if i < 0 {
+			t.Fatalf("no further row starts with %q:\n%s", prefix, strings.Join(rows, "\n"))
+		}
+		rest = rest[i+1:]
+	}
+}
+
+const electS1 = "nodes 3\nset elections manual\ncampaign S1\nrun 200ms\n"
+
+func TestARejectedHeartbeatIsDrawnWithTheRepair(t *testing.T) {
+	rows := rowsOf(t, electS1+"kill S3\npropose x=1\nrun 200ms\nrestart S3\nrun 200ms\n")
+	expectRows(t, rows,
+		"write; x = 1; from Clients to S1; at S1; appends 2",
+		"ok, entry 2; from S1 to Clients",
+		"at S3; restarts with currentTerm 1, votedFor S1, last entry 1",
+		"Heartbeat; term 1, leaderCommit 2; from S1 to S2; from S1 to S3; at S3; has no entry 2",
+		"rejected prevLogIndex 2, hint 1; from S3 to S1",
+		"AppendEntries; term 1, entry 2, prevLogIndex 1, prevLogTerm 1; from S1 to S3",
+		"success up to 2; from S3 to S1")
+}
+
+func TestABroadcastIsDrawnAsAWhole(t *testing.T) {
+	rows := rowsOf(t, electS1+"cut S1 S3\nrun 300ms\n")
+	expectRows(t, rows, "Heartbeat; term 1, leaderCommit 1; from S1 to S2; from S1 to S3; lost: cut")
+}
+
+func TestAReadShowsItsMajorityUnlessABugInventsIt(t *testing.T) {
+	const read = electS1 + "read x\nrun 100ms\n"
+	expectRows(t, rowsOf(t, read), "read; x; from Clients to S1; at S1; readIndex 1, round 1",
+		"Heartbeat; term 1, leaderCommit 1, round 1", "success, round 1", "no value")
+	for bug, want := range map[string]string{"": "; 2 of 3: may read at index 1",
+		"bug read-without-round\n": "; may read at index 1"} {
+		if text := strings.Join(rowsOf(t, bug+read), "\n"); !strings.Contains(text, want) {
+			t.Errorf("with %q, no note ends in %q:\n%s", bug, want, text)
+		}
+	}
+}
