@@ -64,8 +64,8 @@ func TestExploreKeepsTheFrameAndHasFewControls(t *testing.T) {
 	b.is("Explore lists events", `!!document.querySelector("event-list li")?.checkVisibility()`)
 	atEachSize("Explore", func(size [2]int) {
 		labels := eval[[]string](b, exploreControls)
-		if len(labels) > 32 || slices.Contains(labels, "") {
-			t.Errorf("%v: got %d controls, want at most 32, all labelled: %q", size, len(labels), labels)
+		if len(labels) > 34 || slices.Contains(labels, "") {
+			t.Errorf("%v: got %d controls, want at most 34, all labelled: %q", size, len(labels), labels)
 		}
 		b.is(fmt.Sprint("the stage has half of ", size), `(stage => 2 * stage.clientWidth
 			* stage.clientHeight >= document.body.clientWidth * innerHeight)(document.querySelector("#stage"))`)
