@@ -35,7 +35,12 @@ func (g *drawing) blocks(row int) (blocks []block) {
 				b.add(run{color: g.theme.Ink, events: remark.events}, name, name)
 			}
 			if a.Lost != "" {
-				b.add(remark, g.Translate(a.Lost), g.Translate(a.Lost))
+				long := g.Translate(a.Lost)
+				short := long
+				if g.textWidth(long, false) > 2*g.pitch { // its words would have to be split
+					short = g.Translate("lost")
+				}
+				b.add(remark, long, short)
 			}
 		}
 		for _, n := range g.d.Rows[row].Notes {

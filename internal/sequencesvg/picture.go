@@ -34,15 +34,15 @@ type View struct {
 	// Measure returns the width of a translated text at a font size of 1. If it is nil, widths are
 	// estimated.
 	Measure func(text string, bold bool) float32
-	// Now is the state after the last row. If it is set, the heads of the lifelines show that state
-	// with the end of each log. Otherwise they show the state before the first row.
+	// Now is the state after the last row. If it is set, the cards above the lifelines show that
+	// state with the end of each log. Otherwise they show the state before the first row.
 	Now *trace.State
-	// Compact keeps the heads low, for a short window.
+	// Compact reduces the height of the cards above the lifelines, for a short window.
 	Compact bool
 }
 
-// Picture is a drawn diagram. Its heads are separate, so that they can stay in view while the rows
-// scroll.
+// Picture is a drawn diagram. Head has the cards above the lifelines. It is separate from Body, so
+// that it can stay in view while the rows scroll.
 type Picture struct {
 	Width, HeadHeight, BodyHeight int
 	Head, Body                    string // svg elements

@@ -150,7 +150,8 @@ func (g *drawing) length(a *sequence.Arrow) int { return abs(g.x[a.To] - g.x[a.F
 func abs(n int) int { return max(n, -n) }
 
 // wrapLabel returns the lines of an arrow's label. It uses the short form on a narrow screen, and
-// if the long one needs a second line. It names the senders of merged replies, whose arrows overlap.
+// if the long one needs a second line. It names the senders of merged replies, because their arrows
+// overlap.
 func (g *drawing) wrapLabel(label sequence.Label, senders []string, events []uint64) []textLine {
 	wrap := func(detail string) []textLine {
 		runs := []run{{text: label.Name, bold: true}, {text: detail}}

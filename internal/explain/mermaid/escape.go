@@ -10,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 )
 
-// lineBreak needs its space. In a line that contains "style" or "classDef", Mermaid removes the
-// last semicolon if there is no space between a colon and a later '#'.
+// lineBreak must contain a space. In a line that contains "style" or "classDef", Mermaid removes
+// the final ';' of an entity, unless there is a space between a ':' and the entity's '#'.
 const lineBreak = "<br />"
 
 // escape returns text as it must be written after the colon of a statement. It breaks lines at

@@ -17,11 +17,12 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// MaxRows is the largest number of rows that is exported, as Mermaid or as SVG.
+// MaxRows is the largest number of rows that Write and 'raftarium export' accept.
 const MaxRows = 200
 
 // MaxBytes is the size of the longest text that Write returns. Mermaid does not render more
-// characters than this, unless a site raises its setting maxTextSize.
+// characters than this, unless a site raises its setting maxTextSize. A text never has more
+// characters than bytes.
 const MaxBytes = 50_000
 
 // The errors of Write.
@@ -102,7 +103,8 @@ func (w *writer) header() {
 	for _, notice := range w.d.Notices {
 		w.write(w.banner(notice))
 	}
-	legend := []string{"In order, not to scale.", "A server has a bar while it leads."}
+	legend := []string{"Each lifeline is in order, not to scale.",
+		"A server has a bar while it leads."}
 	if slices.ContainsFunc(w.barNumbers, func(number int) bool { return number > 0 }) {
 		legend = append(legend, "A client has one bar for each open request.",
 			"Requests that overlap are numbered.")

@@ -63,7 +63,7 @@ func TestTheHeaderHasNamesNoticesAndStates(t *testing.T) {
     participant P2 as S1
     participant S3
     Note over You,S3: The servers are polled.
-    Note over You,S3: In order, not to scale. A server has a bar while it leads.
+    Note over You,S3: Each lifeline is in order, not to scale. A server has a bar while it leads.
     Note over You,S3: At 1.500 s S0: Leader, term 1 S1: Down S3: Follower, term 1
     activate P1
     deactivate P1
@@ -121,7 +121,7 @@ func TestNotesGapsAndBannersAppearWithTheirTimes(t *testing.T) {
 		{Kind: sequence.ViolationRow, At: 2 * raft.Second, Label: sequence.Label{Detail: "Two leaders."}},
 	}
 	expectRows(t, d,
-		"Note over You,S3: a wait of 187 ms not drawn: 6 heartbeats and replies, 2 lost",
+		"Note over You,S3: a wait of 187 ms not drawn: 6 heartbeats and replies, 2 of them lost",
 		"S2-->>S1: ok",
 		"Note over S1: [1.000 s] leader ≈ appends 4",
 		"activate S1",

@@ -41,7 +41,7 @@ type arranger struct {
 	hidden  map[raft.NodeID]bool
 	// barrier is the newest row that concerns all lifelines. No later step is placed above it.
 	barrier int
-	// completed holds the rows of replies in which a majority has become complete.
+	// completed holds the rows that have a decisive note, and so take no further replies.
 	completed map[int]bool
 
 	arrows  map[*message]int // indexes into d.Arrows

@@ -51,7 +51,8 @@ func (a *arranger) addLifelines(earlier, steps []step) {
 	}
 }
 
-// keyPoints is the score for a step that makes a server worth more than any that only follows.
+// keyPoints is the score for leading, changing role, failing or serving a client, so that passive
+// followers are hidden first.
 const keyPoints = 1000
 
 // importance returns what a drawn step adds to the score of its lifelines.

@@ -70,7 +70,7 @@ func (d *decision) describeRole() note {
 		}
 		return n
 	case raft.NoteQuorumLost:
-		return note{text: "no majority heard", short: "no majority", origin: spontaneous}
+		return note{text: "no contact with a majority", short: "no majority", origin: spontaneous}
 	case raft.NoteStopped:
 		return note{text: "stops", strong: true}
 	}
@@ -85,7 +85,7 @@ func (d *decision) describeVote() note {
 		return note{text: "votedFor null", persistent: true}
 	}
 	return note{text: say.Textf("votedFor %s", d.name(d.Peer)), persistent: true,
-		short:   say.Textf("votes %s", d.name(d.Peer)),
+		short:   say.Textf("votes for %s", d.name(d.Peer)),
 		routine: d.before.Vote == d.Peer && d.before.Term == d.Term}
 }
 
@@ -280,7 +280,7 @@ func (d *decision) describeConfiguration() note {
 	if err != nil || config.Pack() == old.Pack() {
 		return note{}
 	}
-	n := note{text: say.Textf("voters %s", d.list(config.Voters)), short: "new members"}
+	n := note{text: say.Textf("voters %s", d.list(config.Voters)), short: "new config"}
 	if config.Joint() {
 		n.text = say.Textf("joint voters %s and %s", d.list(config.Outgoing), d.list(config.Voters))
 	}

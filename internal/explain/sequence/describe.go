@@ -57,7 +57,7 @@ func (s Status) RoleName() string {
 	return "Follower"
 }
 
-// Phrases lists what a fold contains, such as "12 heartbeats and replies" and "2 lost".
+// Phrases lists what a fold contains, such as "12 heartbeats and replies" and "2 of them lost".
 func (f Fold) Phrases() (phrases []string) {
 	for _, part := range []struct {
 		count     int
@@ -69,11 +69,13 @@ func (f Fold) Phrases() (phrases []string) {
 		{f.Heartbeats, "1 heartbeat or reply", "heartbeats and replies"},
 		{f.Hidden, "1 message of a hidden server", "messages of hidden servers"},
 		{f.Other, "1 other message", "other messages"},
-		{f.Lost, "1 lost", "lost"},
 	} {
 		if part.count > 0 {
 			phrases = append(phrases, counted(part.count, part.one, part.many))
 		}
+	}
+	if f.Lost > 0 {
+		phrases = append(phrases, say.Textf("%d of them lost", f.Lost))
 	}
 	return phrases
 }

@@ -13,12 +13,14 @@
 //
 // A message is folded if it is a heartbeat, if it repeats the previous one of its kind on its link,
 // or if it only serves the requests of background clients. It is drawn after all if it causes a
-// drawn note or reply, if it is the first to be lost to a cut or a crash, or if a violation names
-// it as evidence. A broadcast is drawn or folded as a whole.
+// drawn note or reply, if it is the first to be lost to a cut or a crash, if the visitor drops it,
+// or if a violation names it as evidence. Requests that are sent together with the same label are
+// drawn or folded together.
 //
 // # Only what was observed
 //
 // Labels and notes repeat the fields of events, and the values that the state had before them.
-// They name no rule as a reason, because a run may have a rule switched off. What a source only
-// invents to fill the state, such as the lab's Saved events, is left out.
+// They give a reason only if the event reports one. None is derived from Raft's rules, because a
+// run may have a rule switched off. What a source only invents to fill the state, such as the lab's
+// Saved events, is left out.
 package sequence

@@ -228,7 +228,7 @@ func lostText(why trace.DropWhy) string {
 	case trace.DropFull:
 		return "lost: queue full"
 	case trace.DropClosed:
-		return "lost: no link"
+		return "lost: no connection"
 	}
 	return "lost: packet loss"
 }

@@ -159,7 +159,8 @@ func newRPC(payload *raft.Message) *message {
 	return m
 }
 
-// draw unfolds a message from the current event on, with the messages that it needs to make sense.
+// draw marks a message as drawn from the current event on. That includes the request of a reply,
+// the original of a copy, and the equal messages of a broadcast.
 func (r *Recorder) draw(m *message) {
 	if m == nil || m.isDrawn() {
 		return
@@ -202,9 +203,7 @@ func (r *Recorder) joinBroadcast(m *message, at raft.Time) {
 // addTail records that a message was sent.
 func (r *Recorder) addTail(ev *trace.Event, m *message) {
 	m.tail, m.sentAt = r.events.To, ev.At
-	if r.add(stepSend, ev, m, nil); m.isDrawn() {
-		r.unfolded++
-	}
+	r.add(stepSend, ev, m, nil)
 }
 
 // addHead records that a message arrived or was lost.
@@ -368,9 +367,14 @@ func (r *Recorder) ended(ev *trace.Event, id messageID, lost trace.DropWhy) {
 	if lost == 0 && m.kind == Request {
 		l.lastRequest = m
 	}
-	// Random loss says nothing about the next message. Nor is it news that a routine reply does not
-	// reach a server whose crash has just been drawn.
-	if lost != trace.DropLoss && (m.kind != Reply || lost == 0 || lost == trace.DropCut) {
+	// Draw every message that the visitor drops, the first that is lost for a new reason, and the
+	// first retry that arrives afterwards. Random loss is ignored. A reply counts only if it is
+	// lost to a cut, because the crash of its receiver already has a note.
+	switch {
+	case lost == trace.DropPerson:
+		r.draw(m)
+	case lost == trace.DropLoss, m.kind == Reply && lost != 0 && lost != trace.DropCut:
+	default:
 		if lost != l.lost && (lost != 0 || m.category == categoryRepeated) {
 			r.draw(m)
 		}

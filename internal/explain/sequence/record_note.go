@@ -30,7 +30,8 @@ type note struct {
 	origin      origin
 	// routine is true if the note is drawn only together with the message that caused it.
 	routine bool
-	// decisive is true if the note reports that a majority is complete.
+	// decisive is true if the note reports a quorum or the start of an election. Later replies are
+	// not merged into its row.
 	decisive bool
 	// persistent is true if it reports a change that the server has to write to its disk.
 	persistent bool
@@ -46,7 +47,6 @@ func (r *Recorder) addNote(ev *trace.Event, lifeline raft.NodeID, n note) *detai
 	if !n.routine {
 		d.drawnFrom = r.events.To
 		r.draw(cause)
-		r.unfolded++
 	}
 	r.add(stepNote, ev, cause, d)
 	return d

@@ -28,7 +28,6 @@ type Recorder struct {
 	steps     []step
 	// initialSteps is the number of steps that hold the statuses before the first event.
 	initialSteps int
-	unfolded     int
 
 	servers  map[raft.NodeID]*server
 	links    map[[2]raft.NodeID]*link
@@ -117,15 +116,12 @@ func NewRecorder(h *trace.Header, start *trace.State, first uint64) *Recorder {
 // the middle of a run cannot tell by itself. l must see each event before the recorder does.
 func (r *Recorder) UseReceipts(l *receipts.Log) { r.receipts, r.sharesReceipts = l, true }
 
-// SetPreparedUntil gives the time of the last request that was made to set up the run. The requests
-// until then are drawn, but do not belong to You.
+// SetPreparedUntil sets the time at which the scripted setup of the run ends. Requests up to that
+// time are drawn on the lifeline Clients, and not on You.
 func (r *Recorder) SetPreparedUntil(t raft.Time) { r.preparedUntil = t }
 
 // Events returns the range that has been recorded.
 func (r *Recorder) Events() Range { return r.events }
-
-// Unfolded returns a lower bound of the number of events that a diagram of all servers will draw.
-func (r *Recorder) Unfolded() int { return r.unfolded }
 
 // Skip moves the start of the recording past the next event. It must not be called after Observe.
 func (r *Recorder) Skip(ev *trace.Event) {

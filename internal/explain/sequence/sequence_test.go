@@ -89,3 +89,9 @@ func TestAReadShowsItsMajorityUnlessABugInventsIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAHeartbeatReplyThatIsDroppedByHandIsDrawn(t *testing.T) {
+	rows := rowsOf(t, electS1+"expect leader S1\nrun until event sent appendReply from S2\n"+
+		"drop appendReply from S2\nrun 50ms\n")
+	expectRows(t, rows, "Heartbeat", "success up to 1; from S2 to S1; lost: dropped by hand")
+}

@@ -1,7 +1,7 @@
 package sequence
 
 // Slice returns the diagram of the rows whose indexes are at least from and less than to. An arrow
-// with one end outside these rows keeps its other end, and is drawn open.
+// with one end outside these rows keeps only its other end.
 func (d *Diagram) Slice(from, to int) *Diagram {
 	to = min(max(to, 0), len(d.Rows))
 	from = min(max(from, 0), to)

@@ -57,7 +57,8 @@ func exportCommand() *cobra.Command {
 	}
 	fmt.Fprintf(&b, "  %-10s %s\n", "svg", "A picture of the cluster at one moment.")
 	fmt.Fprintf(&b, "  %-10s %s\n", "sequence", "A sequence diagram of the messages, as SVG.")
-	fmt.Fprintf(&b, "  %-10s %s", "mermaid", "The same as Mermaid text, which GitHub renders.")
+	fmt.Fprintf(&b, "  %-10s %s", "mermaid",
+		"A sequence diagram as Mermaid text, which GitHub renders.")
 	cmd := &cobra.Command{
 		Use:   "export RECORDING",
 		Short: "Convert a recording for other programs, or into a picture",

@@ -23,8 +23,8 @@ import (
 // End is later than every event.
 const End raft.Time = math.MaxInt64
 
-// rowMargin is how far the first events of a range must exceed the limit before the others are no
-// longer read. Later events can merge a few rows.
+// rowMargin is the number of rows beyond the limit at which reading stops. The margin is needed
+// because later events can merge a few rows.
 const rowMargin = 20
 
 // Options selects the events and the format.
@@ -144,8 +144,8 @@ func (e *exporter) render(d *sequence.Diagram) (string, error) {
 }
 
 // renderUnfolded renders a diagram with its folds open if they hold every message that was sent in
-// its range, because the reader of a file cannot open them. It returns false if d has another
-// message, or would be too large.
+// its range, because the reader of a file cannot open them. It returns false if d already draws a
+// message that was sent in the range, or if the result would be too large.
 func (e *exporter) renderUnfolded(d *sequence.Diagram) (string, bool) {
 	folded := 0
 	for i := range d.Rows {
@@ -159,8 +159,8 @@ func (e *exporter) renderUnfolded(d *sequence.Diagram) (string, bool) {
 	return text, err == nil
 }
 
-// suggestRange returns the error for a diagram that is too large. It tries ever fewer of its first
-// rows, until it has rendered a range.
+// suggestRange returns the error for a diagram that is too large. It shortens the range until the
+// diagram fits, and suggests that range.
 func (e *exporter) suggestRange(d *sequence.Diagram, reason error) error {
 	for row := min(len(d.Rows)-1, mermaid.MaxRows); row > 0; row = row * 9 / 10 {
 		to := d.Rows[row].At - 1
@@ -177,5 +177,6 @@ func (e *exporter) suggestRange(d *sequence.Diagram, reason error) error {
 				duration(e.From), duration(to))
 		}
 	}
-	return fmt.Errorf("%w at %s alone; choose a later --from", reason, duration(d.Rows[0].At))
+	return fmt.Errorf("%w, even for the events at %s alone; choose a later --from", reason,
+		duration(d.Rows[0].At))
 }
