@@ -13,7 +13,7 @@ const ITEMS = [
 
 const EXPORTS = [
 	{ as: "film", name: "Film", note: "The last ten seconds, or another part, for chats and slides." },
-	{ as: "png", name: "Picture, PNG", note: "What you see now, with its caption." },
+	{ as: "png", name: "Picture, PNG", note: "The cluster at this moment, with its caption." },
 	{ as: "svg", name: "Picture, SVG", note: "The same moment as a drawing, for papers and slides." },
 	{ as: "scenario", name: "Scenario file", again: true,
 		note: "All actions with their times, as a script for “raftarium scenario”." },
