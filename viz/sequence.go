@@ -14,7 +14,9 @@ const sequenceLayout = "sequence"
 
 // sequenceState is the state of the Sequence layout.
 type sequenceState struct {
-	chosen bool // it is the layout; the stage keeps its own for films and for drawing a cut
+	// chosen is true if Sequence is the selected layout. Game.view.Layout then keeps the previous
+	// one, for films and for drawing a cut.
+	chosen bool
 	covers bool // its panel is over the stage, which is then not painted
 	panel  sequencepanel.Panel
 

@@ -16,7 +16,7 @@ import { eventsOf, Sheet } from "./sheet.js";
 const MIN_PAUSE_MILLIS = 100;
 const PAUSE_FACTOR = 8;
 
-const MAX_OPEN_FOLDS = 100; // their ordinals must fit into the text of a question
+const MAX_OPEN_FOLDS = 100; // their ordinals must fit into the string argument of stage.ask
 
 class SequenceView extends Panel {
 	#view = empty;
@@ -94,7 +94,8 @@ class SequenceView extends Panel {
 		this.#cover(view.sequence && !needsStage);
 		if (this.hidden) return;
 		if (this.#until === 0 && this.#sheet.hasMoved) this.#scrolled(); // the scroll event may come later
-		// A step or a seek ends the reading. At its newest moment, a run also moves a little after it was paused.
+		// After a step or a seek, follow the playback position again. Ignore movement at the newest moment
+		// of a run, where time still advances a little after a pause.
 		const isPaused = !before.playing && !view.time.playing;
 		if (isPaused && before.at !== view.time.at && !(before.live && view.time.live)) this.#follow();
 		const wait = view.time.playing || view.time.seeking ? this.#notBefore - performance.now() : 0;
@@ -120,7 +121,7 @@ class SequenceView extends Panel {
 	}
 
 	#takeFocus() {
-		this.#cursor.point(null); // Enter is then about the selected server or message
+		this.#cursor.point(null); // Enter then acts on the selected server or message
 		this.#sheet.list.focus({ preventScroll: true });
 	}
 
@@ -136,7 +137,7 @@ class SequenceView extends Panel {
 			this.#unfolded = [];
 			this.#cursor.point(null);
 		}
-		// The rows end elsewhere if the playback position has moved back before them.
+		// If playback has moved before #until, the picture ends earlier than requested, so follow playback again.
 		if (isOtherRun || this.#until > 0 && picture.events[1] !== this.#until) this.#follow();
 		this.#renderControls(picture);
 		if (changed) {

@@ -115,7 +115,7 @@ class ShareCard extends Card {
 	/** @param {"mermaid" | "svg"} format */
 	#exportRows(format) {
 		const text = shownDiagram()?.exportVisibleRows(format);
-		if (!text) return setText(this.find(".told"), "Nothing was exported, because the diagram shows no rows or too many.");
+		if (!text) return setText(this.find(".told"), "Nothing was exported. The diagram must show at least one row, and no more than Mermaid can render.");
 		if (format === "mermaid") return this.#copyMermaid(text);
 		saveFile(new Blob([text], { type: "image/svg+xml" }), "raftarium-sequence.svg");
 		setText(this.find(".told"), "The rows are saved as an SVG file.");

@@ -16,13 +16,13 @@ import (
 )
 
 const (
-	// pageEvents is about the number of unfolded events in a picture. Opened folds add to it, up to
+	// pageEvents is about the number of drawn events in a picture. Opened folds add to it, up to
 	// maxPageEvents.
 	pageEvents    = 600
 	maxPageEvents = 3000
 
 	maxAnswerBytes = 1 << 20 // the size of the page's buffer
-	compactHeight  = 340     // a lower panel, in CSS pixels, has low heads
+	compactHeight  = 340     // in CSS pixels; a shorter panel gets sequencesvg.View.Compact
 )
 
 // Request describes the picture that the page needs.
