@@ -92,7 +92,7 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, commanded boo
 	if i >= 0 {
 		previous = *l.requests[i].latest()
 	}
-	retry := previous.Status == Waiting && previous.Op == b.Op && previous.Key == b.Key &&
+	retry := i >= 0 && previous.Status == Waiting && previous.Op == b.Op && previous.Key == b.Key &&
 		previous.Value == b.Value && ev.At <= previous.endedAt+retryWithin
 	if IsAdmin(b.Op) && !commanded && !retry {
 		// New servers start between a command and its request, so only the time connects the two.

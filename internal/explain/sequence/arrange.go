@@ -125,7 +125,8 @@ func (a *arranger) isDrawn(s *step) bool {
 	switch {
 	case s.details == nil:
 		return a.hasArrow(s.message)
-	case s.kind == stepStatus || s.kind == stepSampled || a.hidden[s.lifeline]:
+	case s.kind == stepStatus || s.kind == stepSampled,
+		s.kind == stepNote && a.lacksLifeline(s.lifeline):
 		return false
 	case s.drawnFrom < a.Until:
 		return true
@@ -152,7 +153,15 @@ func (a *arranger) isWanted(m *message) bool {
 	return m.drawnFrom < a.Until || first < a.Until && a.isUnfolded(first)
 }
 
-func (a *arranger) isHidden(m *message) bool { return a.hidden[m.from] || a.hidden[m.to] }
+func (a *arranger) isHidden(m *message) bool {
+	return a.lacksLifeline(m.from) || a.lacksLifeline(m.to)
+}
+
+// lacksLifeline reports whether an ID belongs to a hidden server or, in a malformed recording, to
+// neither a server nor a client.
+func (a *arranger) lacksLifeline(id raft.NodeID) bool {
+	return a.hidden[id] || !isServer(id) && id != You && id != Clients
+}
 
 func (a *arranger) place(s *step) {
 	if s.kind == stepEnd && s.message.head != s.ordinal {
