@@ -52,7 +52,6 @@ func (g *Game) drawSequence(width, height int, until uint64, unfolded string) []
 	p := g.player
 	r := sequencepanel.Request{Line: p.Line(), Receipts: p.ReceiptLog(), Position: p.Ordinal(),
 		Until: until, Width: width, Height: height, Unfolded: unfolded}
-	r.PreparedUntil = max(g.exhibited.examplesUntil(), r.Receipts.PlannedUntil)
 	r.Selected, r.HasSelection = g.selectedEvent()
 	return g.sequence.panel.Draw(r)
 }

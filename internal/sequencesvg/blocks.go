@@ -32,6 +32,9 @@ func (g *drawing) blocks(row int) (blocks []block) {
 			// The label of the arrow is far above, or outside the diagram.
 			if row-a.Tail.Row > maxUnnamedSlope || !a.Tail.Seen && a.Label != g.d.Rows[row].Label {
 				name := g.shortLabel(a.Label)
+				if a.Lost == "" { // otherwise it would read as something that the receiver does
+					name = g.Translate("receives") + " " + name
+				}
 				b.add(run{color: g.theme.Ink, events: remark.events}, name, name)
 			}
 			if a.Lost != "" {

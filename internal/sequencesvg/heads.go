@@ -17,6 +17,8 @@ const (
 	maxCardWidth = 184
 	// minWideCard is the width from which a card has the name, the role and the term in one line.
 	minWideCard = 150
+	// minLogCard is the width from which it has them in two lines, and room for a log.
+	minLogCard  = 116
 	cardPadding = 4
 	cellHeight  = 18
 	maxCells    = 5
@@ -29,11 +31,11 @@ func (g *drawing) drawHeads() (svg string, height int) {
 	}
 	if width >= minWideCard {
 		lines = 1
-	} else if g.Compact {
+	} else if g.Compact || width >= minLogCard {
 		lines = 2
 	}
 	cardHeight := 2*cardPadding + lines*lineHeight
-	showsLogs := g.Now != nil && !g.Compact && lines == 1
+	showsLogs := g.Now != nil && !g.Compact && width >= minLogCard
 	if showsLogs {
 		cardHeight += cellHeight + cardPadding
 	}
@@ -58,7 +60,7 @@ func (g *drawing) drawHeads() (svg string, height int) {
 			g.drawText(w, &line, -1)
 		}
 		if n := facts.Node(g.Now, l.ID); showsLogs && n != nil && n.Known {
-			g.drawLog(w, n, x, width-2*cardPadding)
+			g.drawLog(w, n, x, height-cardPadding-cellHeight-2, width-2*cardPadding)
 		}
 		w.close("g").line()
 	}
@@ -91,6 +93,9 @@ func (g *drawing) headLines(l *sequence.Lifeline, width, maxLines int) []textLin
 	if !isFollower || g.textWidth(role.text, false) <= width { // a clipped "Follower" is left out
 		lines = append(lines, g.clip(role, width))
 	}
+	if both := g.wrap([]run{name, role}, width); maxLines == 2 && len(both) == 1 {
+		lines = both // which leaves a line for the term
+	}
 	if status.Term > 0 {
 		lines = append(lines, g.clip(plain(say.Textf("term %d", status.Term)), width))
 	}
@@ -108,11 +113,11 @@ func (g *drawing) clip(r run, width int) textLine {
 
 // drawLog draws the last entries of a log as on the stage: outlined until they are saved, then
 // pale, and solid once they are committed.
-func (g *drawing) drawLog(w *writer, n *trace.NodeState, middle, width int) {
+func (g *drawing) drawLog(w *writer, n *trace.NodeState, middle, top, width int) {
 	last := n.Log.Last().Index
 	cellWidth := max(g.textWidth(strconv.FormatUint(uint64(last), 10), false)+padding, cellHeight+2)
 	cells := int(min(last-n.Log.Base.Index, maxCells, raft.Index(width/(cellWidth+2))))
-	x, top := middle-cells*(cellWidth+2)/2+1, 3*cardPadding+lineHeight-2
+	x := middle - cells*(cellWidth+2)/2 + 1
 	for index := last - raft.Index(cells) + 1; cells > 0 && index <= last; index++ {
 		term, _ := n.Log.TermAt(index)
 		fill, solid := g.theme.Fills(term)

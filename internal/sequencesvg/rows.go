@@ -120,14 +120,18 @@ func (g *drawing) layOutBanner(row *sequence.Row, l *rowLayout) {
 func (g *drawing) layOutEvents(i int) {
 	row, l := &g.d.Rows[i], &g.rows[i]
 	l.y = l.top + rowPadding + lineHeight/2
-	var events []uint64
+	var events, lost []uint64
 	var senders []string
 	var longest *sequence.Arrow // the label starts at its tail
 	for _, a := range g.arrowsAt[i] {
 		if a.Tail.Row != i || a.Label != row.Label {
 			continue
 		}
-		events = append(events, a.Ordinal())
+		if a.Lost != "" { // a click on the label selects a message that has arrived, if any has
+			lost = append(lost, a.Ordinal())
+		} else {
+			events = append(events, a.Ordinal())
+		}
 		if name := g.d.Lifeline(a.From).Name; !slices.Contains(senders, name) {
 			senders = append(senders, name)
 		}
@@ -137,7 +141,7 @@ func (g *drawing) layOutEvents(i int) {
 		}
 	}
 	if longest != nil {
-		lines := g.wrapLabel(row.Label, senders, events)
+		lines := g.wrapLabel(row.Label, senders, append(events, lost...))
 		x, a := g.labelStart(longest.From, longest.To, widest(lines))
 		l.label = position(lines, x, l.top+rowPadding-1, a)
 		l.y = l.top + rowPadding + len(lines)*lineHeight + 2

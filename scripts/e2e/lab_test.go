@@ -146,8 +146,11 @@ func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 
 	v.click("lab-card .sequence")
 	v.waitFor("the failing run is a sequence diagram", `%s.includes("RequestVote")`, sequenceText)
+	v.waitFor("it reaches the failure", `raftarium.state().time >= verdict.story.at(-1).atMicros`)
 	v.click("lab-card .sequence")
 	v.waitFor("the stage is back", "!"+shown, "sequence-view")
+	v.use("lab-card .story button")
+	v.waitFor("the stage is at the first step again", `raftarium.state().time === verdict.story[0].atMicros`)
 
 	// A story's line may run later than its step, at a time that the stage has not reached yet.
 	v.waitFor("the source view is idle", `!document.querySelector("source-view").follower.pending`)

@@ -136,12 +136,13 @@ func TestTheSequenceDiagramStandsStillWhileItIsRead(t *testing.T) {
 	if !eval[bool](b, shown, "sequence-view .earlier") {
 		t.Fatal("the panel does not offer the earlier rows")
 	}
-	eval[any](b, `document.querySelector("sequence-view .scroller").scrollTop -= 200`)
-	b.waitFor("it offers the way back", shown, "sequence-view .to-now")
-	reading := eval[string](b, firstVisibleRow)
 	b.act(`{type: "speed", factor: 10}`)
 	b.act(`{type: "play"}`)
-	b.until("the run goes on", func(s state) bool { return s.Time > 70_000_000 })
+	b.until("the run plays", func(s state) bool { return s.Time > 61_000_000 })
+	eval[any](b, `document.querySelector("sequence-view .scroller").scrollTop -= 200`)
+	b.waitFor("it offers the way back", shown, "sequence-view .to-now")
+	reading, since := eval[string](b, firstVisibleRow), b.state().Time
+	b.until("the run goes on", func(s state) bool { return s.Time > since+10_000_000 })
 	if now := eval[string](b, firstVisibleRow); now != reading {
 		t.Errorf("the first visible row was %q, and is now %q", reading, now)
 	}
@@ -163,5 +164,19 @@ func TestTheSequenceDiagramStandsStillWhileItIsRead(t *testing.T) {
 	b.waitFor("the branch does not have it", `(text => text && !text.includes("undone"))(%s)`, sequenceText)
 	b.act(`{type: "layout", layout: "rows"}`)
 	b.waitFor("the API returns to the stage", stageInView)
+	b.quiet()
+}
+
+func TestAnOpenedFoldIsInViewAndACommandReturnsToNow(t *testing.T) {
+	b := visit(t, served(t), "?nodes=5&seed=3&clients=0&layout=sequence")
+	b.standAt(1_500_000)
+	b.waitFor("the newest row is a fold", sequenceRows+`.at(-1)?.ariaLabel.includes("heartbeats") && `+sequenceAtEnd)
+	rows := eval[int](b, sequenceRows+`.length`)
+	eval[any](b, `[...document.querySelectorAll("sequence-view .fold")].at(-1)
+		.dispatchEvent(new MouseEvent("click", {bubbles: true}))`)
+	b.waitFor("its first rows are in view", `%s[%d]?.getBoundingClientRect().bottom <
+		document.querySelector("sequence-view footer").getBoundingClientRect().top`, sequenceRows, rows+3)
+	b.mouseOn("action-bar [data-step=kill]")
+	b.waitFor("the kill is drawn", `%s.includes("killed") && `+sequenceAtEnd, sequenceText)
 	b.quiet()
 }

@@ -57,10 +57,11 @@ type arranger struct {
 
 // column is the newest content of a lifeline.
 type column struct {
-	row    int       // -1 if there is none
-	at     raft.Time // of the newest step
-	isTail bool      // the newest step is the sending of a message
-	fault  int       // the row of the newest note about a fault, or -1
+	row     int       // -1 if there is none
+	at      raft.Time // of the newest step
+	isTail  bool      // the newest step is the sending of a message
+	arrival int       // the row of the newest arrival, or -1
+	fault   int       // the row of the newest note about a fault, or -1
 }
 
 // Diagram arranges the recorded events. It takes time linear in their number.
@@ -117,7 +118,8 @@ func (a *arranger) selectSteps() (earlier, steps []step) {
 }
 
 func (a *arranger) isUnfolded(ordinal uint64) bool {
-	return slices.ContainsFunc(a.Unfold, func(r Range) bool { return r.Contains(ordinal) })
+	return ordinal < a.Until &&
+		slices.ContainsFunc(a.Unfold, func(r Range) bool { return r.Contains(ordinal) })
 }
 
 // isDrawn reports whether a step appears in a row, and not only in the count of a fold.
@@ -126,7 +128,7 @@ func (a *arranger) isDrawn(s *step) bool {
 	case s.details == nil:
 		return a.hasArrow(s.message)
 	case s.kind == stepStatus || s.kind == stepSampled,
-		s.kind == stepNote && a.lacksLifeline(s.lifeline):
+		s.kind == stepNote && (a.lacksLifeline(s.lifeline) || a.hidden[s.peer]):
 		return false
 	case s.drawnFrom < a.Until:
 		return true
@@ -136,21 +138,19 @@ func (a *arranger) isDrawn(s *step) bool {
 	return a.isUnfolded(s.ordinal)
 }
 
-// hasArrow reports whether a message is drawn. A client's call and its response go together.
+// hasArrow reports whether a message is drawn.
 func (a *arranger) hasArrow(m *message) bool {
-	if q := m.request; q != nil {
-		return (a.isWanted(q.call) || a.isWanted(q.response)) && !a.isHidden(m)
-	}
-	return a.isWanted(m) && !a.isHidden(m)
+	return (a.matters(m) || a.isUnfolded(m.tail) || a.isUnfolded(m.head)) && !a.isHidden(m)
 }
 
-// isWanted reports whether a message, which may be nil, matters or has been unfolded.
-func (a *arranger) isWanted(m *message) bool {
-	if m == nil {
-		return false
+// matters reports whether a message is drawn without being unfolded. A client's call and its
+// response go together.
+func (a *arranger) matters(m *message) bool {
+	if q := m.request; q != nil {
+		return q.call != nil && q.call.drawnFrom < a.Until ||
+			q.response != nil && q.response.drawnFrom < a.Until
 	}
-	first := min(m.tail, m.head)
-	return m.drawnFrom < a.Until || first < a.Until && a.isUnfolded(first)
+	return m.drawnFrom < a.Until
 }
 
 func (a *arranger) isHidden(m *message) bool {
@@ -213,7 +213,7 @@ func (a *arranger) column(id raft.NodeID) *column {
 		id = Clients
 	}
 	if a.columns[id] == nil {
-		a.columns[id] = &column{row: -1, fault: -1}
+		a.columns[id] = &column{row: -1, arrival: -1, fault: -1}
 	}
 	return a.columns[id]
 }
@@ -245,6 +245,11 @@ func (a *arranger) addPhrase(s *step) {
 	if follows && s.origin != reaction { // it may only continue a note that has no arrow
 		row := &a.d.Rows[c.row]
 		follows = s.origin != fault && c.fault != c.row && row.At == s.at && row.Label == (Label{})
+	}
+	// A live server handles several arrivals in one step. The note must not appear at the head of a
+	// later message than the one that caused it.
+	if i, ok := a.arrows[s.message]; ok && !s.isFsync && c.arrival == c.row {
+		follows = follows && a.d.Arrows[i].Head.Row == c.row
 	}
 	// Each call and each result of a client has its own row, so that their order is visible.
 	if !follows || !isServer(s.lifeline) {

@@ -190,6 +190,7 @@ func (a *arranger) end(s *step) {
 	}
 	arrow.Head = End{row, s.ordinal, true}
 	receiver.row, receiver.at, receiver.isTail = row, s.at, false
+	receiver.arrival = row
 	if m.kind == Response {
 		a.endBar(m.request, row)
 	}

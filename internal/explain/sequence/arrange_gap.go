@@ -81,7 +81,8 @@ func (a *arranger) closeGap(s *step) {
 	isTimeout := s.kind == stepNote && s.origin == spontaneous && (s.strong || s.persistent) &&
 		a.header.Caps&trace.Looked == 0
 	isCall := s.kind == stepSend && s.message.kind == Call && !s.message.request.folded
-	if interrupts || isFirst || isTimeout || isCall {
+	isOpened := a.isUnfolded(s.ordinal) && len(a.gap.ordinals) > 0
+	if interrupts || isFirst || isTimeout || isCall || isOpened {
 		a.addGapRow(s)
 	}
 	a.gap.since = s.at

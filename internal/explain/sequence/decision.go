@@ -202,11 +202,11 @@ func (d *decision) describeProgress() note {
 	switch {
 	case d.Match != old.Match:
 		return note{text: d.change("matchIndex["+peer+"]", old.Match, d.Match),
-			short:   say.Textf("match[%s] %d", peer, d.Match),
+			short: say.Textf("match[%s] %d", peer, d.Match), peer: d.Peer,
 			routine: d.Match > old.Match && d.isBackground(old.Match+1, d.Match)}
 	case d.Next != 0 && d.State != raft.Snapshot && d.cause != nil && isRejection(d.cause):
 		return note{text: say.Textf("nextIndex[%s] = %d", peer, d.Next),
-			short: say.Textf("next[%s] %d", peer, d.Next), routine: true}
+			short: say.Textf("next[%s] %d", peer, d.Next), peer: d.Peer, routine: true}
 	}
 	return note{}
 }

@@ -28,11 +28,13 @@ type note struct {
 	strong      bool
 	inferred    bool
 	origin      origin
+	peer        raft.NodeID // the follower whose progress it reports, or 0
 	// routine is true if the note is drawn only together with the message that caused it.
 	routine bool
 	// decisive is true if the note reports a quorum or the start of an election. Later replies are
 	// not merged into its row.
 	decisive bool
+	isFsync  bool
 	// persistent is true if it reports a change that the server has to write to its disk.
 	persistent bool
 }
@@ -98,7 +100,7 @@ func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
 		return
 	}
 	s, last := r.server(n.ID), n.Log.Last()
-	content := note{text: "fsync", routine: !s.unsynced}
+	content := note{text: "fsync", isFsync: true, routine: !s.unsynced}
 	// The server may have changed more while the disk was busy.
 	switch {
 	case !n.Known || s.sampled:

@@ -39,7 +39,7 @@ func (q *request) isRead() bool { return q.op == "get" || q.op == "read" }
 func (r *Recorder) newRequest(id trace.EventID, b *trace.Invoked, observed bool) *request {
 	q := &request{id: id, client: Clients, op: b.Op, key: b.Key, value: b.Value, observed: observed}
 	commanded := observed && r.receipts.IsVisitor(id, b.Client)
-	if commanded && (r.preparedUntil == 0 || r.state.At > r.preparedUntil) {
+	if commanded {
 		q.client = You
 	}
 	q.folded = !commanded && !r.isScripted(b.Client) && !r.isLab() && !receipts.IsAdmin(b.Op) &&

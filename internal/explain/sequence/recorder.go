@@ -21,7 +21,6 @@ type Recorder struct {
 
 	receipts       *receipts.Log
 	sharesReceipts bool // the caller keeps receipts up to date
-	preparedUntil  raft.Time
 
 	events    Range
 	startedAt raft.Time // the time of the first event
@@ -115,10 +114,6 @@ func NewRecorder(h *trace.Header, start *trace.State, first uint64) *Recorder {
 // UseReceipts makes the recorder ask l which clients are the visitor's. A recorder that starts in
 // the middle of a run cannot tell by itself. l must see each event before the recorder does.
 func (r *Recorder) UseReceipts(l *receipts.Log) { r.receipts, r.sharesReceipts = l, true }
-
-// SetPreparedUntil sets the time at which the scripted setup of the run ends. Requests up to that
-// time are drawn on the lifeline Clients, and not on You.
-func (r *Recorder) SetPreparedUntil(t raft.Time) { r.preparedUntil = t }
 
 // Events returns the range that has been recorded.
 func (r *Recorder) Events() Range { return r.events }

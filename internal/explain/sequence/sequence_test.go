@@ -11,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/raft/trace"
 )
 
 // rowsOf plays a script, and returns the description of each row without its time.
@@ -94,4 +95,28 @@ func TestAHeartbeatReplyThatIsDroppedByHandIsDrawn(t *testing.T) {
 	rows := rowsOf(t, electS1+"expect leader S1\nrun until event sent appendReply from S2\n"+
 		"drop appendReply from S2\nrun 50ms\n")
 	expectRows(t, rows, "Heartbeat", "success up to 1; from S2 to S1; lost: dropped by hand")
+}
+
+// A live server takes several messages from its queue, and then records its decisions.
+func TestANoteIsNotAtTheHeadOfALaterMessage(t *testing.T) {
+	id := func(node raft.NodeID, n uint64) trace.EventID { return trace.EventID{Node: node, N: n} }
+	sent := func(from raft.NodeID, body raft.Body) trace.Event {
+		return trace.Event{ID: id(from, 1),
+			Body: trace.Sent{Message: raft.Message{From: from, To: 2, Term: 1, Body: body}}}
+	}
+	recorder := sequence.NewRecorder(&trace.Header{}, nil, 0)
+	for _, ev := range []trace.Event{
+		sent(1, &raft.AppendEntries{Entries: []raft.Entry{{Index: 1, Term: 1}}}),
+		sent(3, &raft.RequestVote{ForTerm: 1}),
+		{ID: id(2, 1), Body: trace.Delivered{Msg: id(1, 1)}},
+		{ID: id(2, 2), Body: trace.Delivered{Msg: id(3, 1)}},
+		{ID: id(2, 3), Cause: id(2, 1), Body: trace.Decided{
+			Note: raft.Note{Kind: raft.NoteAppended, From: 1, To: 1, LogTerm: 1}}},
+	} {
+		recorder.Observe(&ev)
+	}
+	d := recorder.Diagram(sequence.Options{})
+	if len(d.Rows) != 3 || len(d.Rows[1].Notes) != 0 || len(d.Rows[2].Notes) != 1 {
+		t.Errorf("want two arrows and then a note in its own row, but have %+v", d.Rows)
+	}
 }

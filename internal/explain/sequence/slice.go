@@ -1,5 +1,7 @@
 package sequence
 
+import "slices"
+
 // Slice returns the diagram of the rows whose indexes are at least from and less than to. An arrow
 // with one end outside these rows keeps only its other end.
 func (d *Diagram) Slice(from, to int) *Diagram {
@@ -39,7 +41,19 @@ func (d *Diagram) Slice(from, to int) *Diagram {
 			part.Bars = append(part.Bars, bar)
 		}
 	}
+	part.Lifelines = slices.DeleteFunc(part.Lifelines, part.isIdleClient)
 	return &part
+}
+
+// isIdleClient reports whether a lifeline is that of a client with nothing on it.
+func (d *Diagram) isIdleClient(l Lifeline) bool {
+	hasArrow := func(a Arrow) bool { return a.From == l.ID || a.To == l.ID }
+	hasBar := func(b Bar) bool { return b.Lifeline == l.ID }
+	hasNote := func(r Row) bool {
+		return slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Lifeline == l.ID })
+	}
+	return !isServer(l.ID) && !slices.ContainsFunc(d.Arrows, hasArrow) &&
+		!slices.ContainsFunc(d.Bars, hasBar) && !slices.ContainsFunc(d.Rows, hasNote)
 }
 
 func sliceSpans(spans []Span, from, to int) (part []Span) {

@@ -145,6 +145,10 @@ export class RunPresenter extends Mode {
 
 	/** @param {import("../../page/mode.js").Intent} intent */
 	takesAlways({ type, act, of }) {
+		// The diagram ends at the playback position, which therefore has to be after the failure.
+		if (type === "toggleSequence" && page.mode === this && this.staged && !board.view.sequence) {
+			this.story?.goToEnd();
+		}
 		if (type !== "lab") return false;
 		Promise.resolve(this[/** @type {"goTo"} */ (act)](of)).catch(error => toast.say(error.message));
 		return true;

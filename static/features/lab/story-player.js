@@ -47,6 +47,12 @@ export class StoryPlayer {
 		return ask({ type: "seek", time: this.steps[this.index]?.atMicros ?? this.#start });
 	}
 
+	/** goToEnd seeks to the end of the failing run, which is at or after the last step, and pauses. */
+	goToEnd() {
+		this.goTo(this.steps.length - 1);
+		return ask({ type: "seek", time: this.verdict.endMicros });
+	}
+
 	/** toggle pauses, continues after a pause, or plays the story from its start. */
 	async toggle() {
 		if (this.phase === "playing") {

@@ -16,6 +16,7 @@ import { eventsOf, Sheet } from "./sheet.js";
 const MIN_PAUSE_MILLIS = 100;
 const PAUSE_FACTOR = 8;
 
+const MIN_OPENED_ROWS = 4; // of an opened fold that must be in view
 const MAX_OPEN_FOLDS = 100; // their ordinals must fit into the string argument of stage.ask
 
 class SequenceView extends Panel {
@@ -27,6 +28,7 @@ class SequenceView extends Panel {
 	/** @type {string[]} the ranges of the opened folds */ #unfolded = [];
 	#notBefore = 0; // the earliest time for the next picture during playback
 	#timer = 0;
+	#acts = 0; // the number of the visitor's commands (page.acts) at the last render
 	#judging = false; // the clients' history is being checked
 
 	build() {
@@ -68,7 +70,7 @@ class SequenceView extends Panel {
 			if (e.detail > 1) return;
 			const item = /** @type {SVGElement | null} */ (/** @type {Element} */ (e.target).closest(".item, .fold"));
 			this.#cursor.point(item);
-			if (item) this.#activate(item);
+			if (item) this.#activate(item, /** @type {PointerEvent} */ (e).pointerType === "touch");
 			else if (this.#view.inspect) this.intent("dismissSelection");
 		});
 		this.listen("dblclick", ".item", (/** @type {SVGElement} */ item) => this.#jumpTo(item));
@@ -98,6 +100,9 @@ class SequenceView extends Panel {
 		// of a run, where time still advances a little after a pause.
 		const isPaused = !before.playing && !view.time.playing;
 		if (isPaused && before.at !== view.time.at && !(before.live && view.time.live)) this.#follow();
+		// Whoever presses Play or gives a command wants to see what happens next.
+		if (view.time.playing && !before.playing || page.acts !== this.#acts) this.#follow();
+		this.#acts = page.acts;
 		const wait = view.time.playing || view.time.seeking ? this.#notBefore - performance.now() : 0;
 		clearTimeout(this.#timer);
 		if (wait > 0) this.#timer = setTimeout(() => board.refresh(), wait);
@@ -228,14 +233,26 @@ class SequenceView extends Panel {
 
 	// Items ---------------------------------------------------------------------------------------
 
-	/** activate opens a fold, or selects an arrow or a note. @param {SVGElement} item */
-	#activate(item) {
-		if (item.dataset.opens) return this.#setUnfolded([...this.#unfolded, item.dataset.opens]);
+	/** open unfolds a fold, and scrolls it to the top if the new rows are out of view. @param {string} range */
+	#open(range) {
+		this.#setUnfolded([...this.#unfolded, range]);
+		const first = this.#sheet.picture.rows.findIndex(row => row.ordinal >= Number(range.split(" ")[0]));
+		const [, firstHidden] = this.#sheet.visibleRows();
+		if (first + MIN_OPENED_ROWS > firstHidden) this.#sheet.scrollToRow(first - 1);
+	}
+
+	/**
+	 * activate opens a fold, or selects an arrow or a note.
+	 * @param {SVGElement} item
+	 * @param {boolean} [isTouch] a phone then scrolls to Inspect, which is below the diagram
+	 */
+	#activate(item, isTouch = false) {
+		if (item.dataset.opens) return this.#open(item.dataset.opens);
 		const [event] = eventsOf(item);
 		if (event === undefined) return;
 		if (this.#view.time.playing) this.intent("hold");
 		if (event !== this.#view.events.chosen) this.intent("selectEvent", { event, keepTab: true });
-		showInspect({ scroll: false });
+		showInspect({ scroll: isTouch });
 	}
 
 	/** jumpTo moves the playback position to an item's event. @param {SVGElement} item */

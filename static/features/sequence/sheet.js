@@ -145,6 +145,12 @@ export class Sheet {
 
 	scrollToTop() { this.#scroller.scrollTop = 0; }
 
+	/** scrollToRow puts a row just below the heads, or as high as possible. @param {number} row */
+	scrollToRow(row) {
+		const top = this.picture.rows[row]?.top;
+		if (top !== undefined) this.#scroller.scrollTop += this.#screenY(top) - this.#heads.getBoundingClientRect().bottom;
+	}
+
 	/** reveal scrolls a row into view. @param {number} row */
 	reveal(row) {
 		if (row === 0) this.scrollToTop();

@@ -10,7 +10,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/sequencesvg"
-	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/panel"
 )
@@ -29,9 +28,7 @@ const (
 type Request struct {
 	Line     *world.Timeline
 	Receipts *receipts.Log
-	// PreparedUntil is the time of the last request that was made to set up the run.
-	PreparedUntil raft.Time
-	Position      uint64 // the playback position, as the number of events before it
+	Position uint64 // the playback position, as the number of events before it
 	// Until ends the picture before the playback position, while the visitor reads earlier rows.
 	// It is ignored if it is 0 or not in the past.
 	Until         uint64
@@ -77,7 +74,7 @@ func (p *Panel) Release() { *p = Panel{run: p.run, view: p.view} }
 
 // Draw returns a picture as JSON, or nil if it would be the same as the last one.
 func (p *Panel) Draw(r Request) []byte {
-	if r.Line != p.last.Line || r.PreparedUntil != p.last.PreparedUntil {
+	if r.Line != p.last.Line {
 		p.Release()
 		p.run++
 		p.end = r.Line.Cursor()
@@ -115,7 +112,9 @@ func optionsFor(r *Request) sequence.Options {
 			events += min(pair[1]-pair[0], maxPageEvents)
 		}
 	}
-	o.MaxEvents = int(min(events, maxPageEvents))
+	// The events of hidden servers count towards MaxEvents too.
+	scale := max(len(r.Line.Edge().Nodes)/o.MaxServers, 1)
+	o.MaxEvents = int(min(events, maxPageEvents)) * scale
 	return o
 }
 

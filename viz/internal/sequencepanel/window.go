@@ -32,7 +32,6 @@ func (w *window) recordUntil(r *Request) {
 		w.first = w.cursor.Ordinal()
 		w.recorder = sequence.NewRecorder(line.Header(), w.cursor.State(), w.first)
 		w.recorder.UseReceipts(r.Receipts)
-		w.recorder.SetPreparedUntil(r.PreparedUntil)
 	}
 	for w.cursor.Ordinal() < until {
 		ev, ok := w.cursor.Step()
