@@ -1,6 +1,6 @@
 package e2e
 
-// This file gives exported sequence diagrams to Mermaid itself.
+// This file checks that Mermaid parses and renders the exported sequence diagrams.
 
 import (
 	"bytes"

@@ -61,8 +61,8 @@ func (a *arranger) placeAllDepartures() {
 	}
 }
 
-// placeDeparture gives a row to p, which may be nil. willSlope is true if the receiver is about to
-// get a row below that one.
+// placeDeparture assigns a row to the tails of p, and does nothing if p is nil. willSlope is true
+// if the heads will have to be in a later row.
 func (a *arranger) placeDeparture(p *departure, willSlope bool) {
 	if p == nil {
 		return

@@ -91,7 +91,7 @@ func (a *arranger) chooseLifelines(ids []raft.NodeID, scores map[raft.NodeID]int
 	return servers
 }
 
-// setStatus gives a server the status that a step has left, from a row on.
+// setStatus starts a span at the given row if the step has changed its server's status.
 func (a *arranger) setStatus(s *step, row int) {
 	l := a.d.Lifeline(s.lifeline)
 	if l == nil || !isServer(s.lifeline) {
@@ -134,8 +134,8 @@ func (q *request) calledBefore(ordinal uint64) bool {
 	return q.call != nil && (q.call.tail == never || q.call.tail < ordinal)
 }
 
-// finishBars extends the open bars to the bottom, and gives overlapping bars different lanes. It
-// removes a bar whose request has ended in a step that is not drawn, because its end has no row.
+// finishBars extends the open bars to the bottom, and assigns different lanes to overlapping bars.
+// It removes a bar whose request has ended in a step that is not drawn, because its end has no row.
 func (a *arranger) finishBars() {
 	var bars []Bar
 	for i, bar := range a.d.Bars {

@@ -20,7 +20,7 @@
 // # Only what was observed
 //
 // Labels and notes repeat the fields of events, and the values that the state had before them.
-// They give a reason only if the event reports one. None is derived from Raft's rules, because a
+// They name a reason only if the event reports one. None is derived from Raft's rules, because a
 // run may have a rule switched off. What a source only invents to fill the state, such as the lab's
 // Saved events, is left out.
 package sequence

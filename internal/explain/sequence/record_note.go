@@ -35,7 +35,8 @@ type note struct {
 	// not merged into its row.
 	decisive bool
 	isFsync  bool
-	// persistent is true if it reports a change that the server has to write to its disk.
+	// persistent is true if the note reports a change to the server's term, vote, log or snapshot.
+	// The fsync that follows such a note is drawn too.
 	persistent bool
 }
 

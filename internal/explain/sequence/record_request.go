@@ -32,7 +32,9 @@ type request struct {
 	returnedAt uint64
 }
 
-func (q *request) isRead() bool { return q.op == "get" || q.op == "read" }
+func (q *request) isRead() bool { return isReadOp(q.op) }
+
+func isReadOp(op string) bool { return op == "get" || op == "read" }
 
 // newRequest registers a request and creates its call. Only background clients' requests are
 // folded. The lab has none, because it minimizes a run to the requests that matter.
@@ -142,7 +144,7 @@ func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 func (r *Recorder) liveCall(b *trace.Requested) *request {
 	var found *request
 	for _, q := range r.liveCalls {
-		same := q.isRead() == (b.Op == "get" || b.Op == "read") &&
+		same := q.isRead() == isReadOp(b.Op) &&
 			receipts.IsAdmin(q.op) == receipts.IsAdmin(b.Op) &&
 			(receipts.IsAdmin(q.op) || q.key == b.Key && (q.isRead() || q.value == b.Value))
 		if same && q.call != nil && q.call.head == never {
@@ -210,7 +212,8 @@ func (r *Recorder) isBackground(from, to raft.Index) bool {
 	return r.hasLoad && isKnown && (i == len(r.notable) || r.notable[i] > to)
 }
 
-// isBackgroundRead reports whether only background clients can be waiting for a read.
+// isBackgroundRead reports whether the current steps of a read can be folded. That is the case if
+// the run has background clients, and no server is working on a read that is drawn.
 func (r *Recorder) isBackgroundRead() bool {
 	return r.hasLoad && !slices.ContainsFunc(r.state.Requests, func(s trace.Request) bool {
 		q := r.requests[s.ID]

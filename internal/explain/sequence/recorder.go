@@ -112,7 +112,7 @@ func NewRecorder(h *trace.Header, start *trace.State, first uint64) *Recorder {
 }
 
 // UseReceipts makes the recorder ask l which clients are the visitor's. A recorder that starts in
-// the middle of a run cannot tell by itself. l must see each event before the recorder does.
+// the middle of a run cannot derive that. l must observe each event before the recorder does.
 func (r *Recorder) UseReceipts(l *receipts.Log) { r.receipts, r.sharesReceipts = l, true }
 
 // Events returns the range that has been recorded.
@@ -146,7 +146,8 @@ func (r *Recorder) apply(ev *trace.Event) {
 	}
 }
 
-// adoptState records what the state says about the time before the first event.
+// adoptState initializes the recorder from the state before its first event: the servers' statuses,
+// the clients' requests, and the messages in flight.
 func (r *Recorder) adoptState(at raft.Time) {
 	for i := range r.state.Nodes {
 		n := &r.state.Nodes[i]

@@ -100,7 +100,7 @@ class SequenceView extends Panel {
 		// of a run, where time still advances a little after a pause.
 		const isPaused = !before.playing && !view.time.playing;
 		if (isPaused && before.at !== view.time.at && !(before.live && view.time.live)) this.#follow();
-		// Whoever presses Play or gives a command wants to see what happens next.
+		// Follow it also when playback starts or the visitor issues a command, so that the effect is in view.
 		if (view.time.playing && !before.playing || page.acts !== this.#acts) this.#follow();
 		this.#acts = page.acts;
 		const wait = view.time.playing || view.time.seeking ? this.#notBefore - performance.now() : 0;

@@ -1,6 +1,6 @@
 package sequencepanel
 
-// This file keeps a recorder filled with the events before the end of the diagram.
+// This file maintains a sliding window of recorded events that ends where the diagram ends.
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/sequence"
