@@ -108,6 +108,17 @@ func TestAWipedNodeIsSucceeded(t *testing.T) {
 	p := run(t, dir, "--nodes", "3")
 	v := p.own()
 	p.put("x", "kept")
+	// The write needs only two servers. If the third still has an empty disk when S1 is wiped, it
+	// cannot vote after the restart, and the cluster rightly elects no leader.
+	v.until("all servers have saved the write", func() bool {
+		saved := 0
+		for _, n := range v.state.Nodes {
+			if n.SavedLast.Index >= 2 {
+				saved++
+			}
+		}
+		return saved == 3
+	})
 	token, err := os.ReadFile(filepath.Join(dir, "token"))
 	if err != nil {
 		t.Fatal(err)
