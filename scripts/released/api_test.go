@@ -95,16 +95,7 @@ var addition = regexp.MustCompile(
 // wireAdditions lists the fields that server/wire has gained since the latest release, each with
 // its reason. The package is not supported, but it defines the JSON of the HTTP API and the frames
 // of the event stream, whose fields must be exported. Keys have the form "Type.Field".
-var wireAdditions = map[string]string{
-	"Mismatch.Empty":         "the refusal of an empty server is no evidence of two histories",
-	"Record.Members":         "an empty server must learn which servers may have the cluster's data",
-	"NodeStatus.ConfigIndex": "'raftarium status' compares committed configurations",
-	"Metadata.Cuts":          "'raftarium status' names every cut",
-	"Metadata.AllowFaults":   "'raftarium attach' checks all servers before it cuts a link",
-	"CutLink":                "the elements of Metadata.Cuts",
-	"Direction":              "a part of CutLink and ExpiringCutRequest",
-	"ExpiringCutRequest":     "the body of POST /v1/admin/expiring-cut",
-}
+var wireAdditions = map[string]string{}
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because
 // every exported name has to keep working.

@@ -35,6 +35,10 @@
 //     are a ledger with 20 entries and the file ages. S4 listed itself in --peers, and adopted the
 //     cluster's record in founders when it was added. Samples of script links are in
 //     internal/learn/script/testdata.
+//   - 0.8: its run is a simulation with reach 14. holders/1 to holders/3 are a cluster with one key
+//     in the first group and one in "orders". S3 lost its data and then met only S1, so its file
+//     founders has the lines holders, best and unconfirmed. settings/s1 and settings/client have
+//     the settings files of 'raftarium init', with relative-to, but no secrets or certificates.
 //
 // # Adding a release
 //

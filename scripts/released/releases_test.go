@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -30,7 +31,8 @@ var (
 	v05      = &release{version: "0.5", commit: "62d2b68b6dfd4450b708a9b0385c41edbd688fb4"}
 	v06      = &release{version: "0.6", commit: "95870bdd7c9940968218c4a783f8e9f6f8fcb437"}
 	v07      = &release{version: "0.7", commit: "810c9e6e44765af23149f07ef4b8d3e15a2a983e"}
-	releases = []*release{v01, v02, v03, v04, v05, v06, v07}
+	v08      = &release{version: "0.8", commit: "21dd667e68ebd5143f3e03aa8fb9a3bfdd7cb38e"}
+	releases = []*release{v01, v02, v03, v04, v05, v06, v07, v08}
 	latest   = releases[len(releases)-1]
 )
 
@@ -87,8 +89,10 @@ func TestSamplesOfSavedWorkAreUnchanged(t *testing.T) {
 
 // A browser test opens each link in this file.
 func TestReleasedScriptLinksAreStillListed(t *testing.T) {
-	testenv.History(t, v07.commit)
-	v07.checkLinesAreKept(t, "../../internal/learn/script/testdata/links.txt")
+	for _, r := range releases[slices.Index(releases, v07):] {
+		testenv.History(t, r.commit)
+		r.checkLinesAreKept(t, "../../internal/learn/script/testdata/links.txt")
+	}
 }
 
 func (r *release) checkListedNames(t *testing.T) {

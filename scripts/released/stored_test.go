@@ -3,6 +3,7 @@ package released
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -111,6 +112,48 @@ func TestFoundersAndAgesOfRelease07OpenWhole(t *testing.T) {
 		}
 	}
 	c.do(4, "POST", "/v1/ledger", "appended by this version")
+}
+
+func TestHoldersOfRelease08AreRemembered(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, filepath.Join(v08.unpack(t), "holders"), 3, 3)
+	c.start(currentBinary, 3)
+	c.do(3, "GET", "/v1/status", "") // waits for the start
+	file := readFile(t, filepath.Join(c.servers[2].Data, "founders"))
+	if !strings.Contains(file, "holders:1,2\nbest:1,1,7\n") {
+		t.Errorf("S3 no longer records which servers have its data:\n%s", file)
+	}
+	c.start(currentBinary, 1)
+	c.start(currentBinary, 2)
+	c.awaitGroup(3, "orders")
+	for path, want := range map[string]string{"/v1/kv/colour": "blue", orders + "/kv/order": "1"} {
+		if got := c.do(3, "GET", path, ""); got != want {
+			t.Errorf("%s at S3 is %q, want %q", path, got, want)
+		}
+	}
+}
+
+// Certificates expire, so the test puts the released settings beside new ones.
+func TestSettingsOfRelease08FindTheirFiles(t *testing.T) {
+	t.Parallel()
+	dir, samples := t.TempDir(), filepath.Join(v08.unpack(t), "settings")
+	c := newCluster(t, t.TempDir(), 1, 1)
+	run(t, "init", dir, "127.0.0.1:7001")
+	install := func(folder string) string {
+		path := filepath.Join(dir, folder, "raftarium.yaml")
+		text := readFile(t, filepath.Join(samples, folder, "raftarium.yaml"))
+		text = strings.ReplaceAll(text, "127.0.0.1:7001", c.addresses[0])
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	serve := []string{currentBinary, "serve", "--config", install("s1")}
+	if err := c.servers[0].Start(serve); err != nil {
+		t.Fatal(err)
+	}
+	run(t, "status", "--wait", waitTimeout.String(), "--config", install("client"))
+	readFile(t, filepath.Join(dir, "s1", "data", "founders"))
 }
 
 func TestBackupsAreRestored(t *testing.T) {
@@ -241,6 +284,12 @@ func TestLinksShowTheSameRun(t *testing.T) {
 		// Release 0.7 added reach 11. With these seeds, it changes the run.
 		{"nodes=5&seed=2&store=file&machine=kv&scenario=swarm&reach=11&at=12000000", "2ffc130365f3a335"},
 		{"nodes=5&seed=6&store=file&machine=kv&scenario=swarm&reach=11&at=12000000", "7afa605b81c000fd"},
+		// Release 0.8 added the reaches 12 to 14. Reach 13 changes seed 8, and reach 14 seed 2.
+		{"nodes=5&seed=8&store=file&machine=kv&scenario=swarm&reach=12&at=12000000", "f2abdb1226a68406"},
+		{"nodes=5&seed=8&store=file&machine=kv&scenario=swarm&reach=13&at=12000000", "b821d538009a804e"},
+		{"nodes=5&seed=8&store=file&machine=kv&scenario=swarm&reach=14&at=12000000", "b821d538009a804e"},
+		{"nodes=5&seed=2&store=file&machine=kv&scenario=swarm&reach=13&at=12000000", "2ffc130365f3a335"},
+		{"nodes=5&seed=2&store=file&machine=kv&scenario=swarm&reach=14&at=12000000", "d5462f2f74f1686f"},
 	} {
 		if out := run(t, "sim", "--link", page+l.link); !strings.Contains(out, "hash "+l.hash) {
 			t.Errorf("%s: the hash is not %s:\n%.200s", l.link, l.hash, out)

@@ -35,6 +35,9 @@ func TestServersAreUpgradedOneByOne(t *testing.T) {
 	t.Run("0.7 with TTLs in a second group", func(t *testing.T) {
 		upgrade(t, v07, "orders", 24*time.Hour)
 	})
+	t.Run("0.8 with TTLs in a second group", func(t *testing.T) {
+		upgrade(t, v08, "orders", 24*time.Hour)
+	})
 }
 
 // upgrade upgrades a cluster from a release and downgrades it again. The client writes to the named
