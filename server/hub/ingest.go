@@ -168,7 +168,8 @@ func (in *ingest) dial(ctx context.Context) (*websocket.Conn, error) {
 
 // transport returns a transport for requests to the nodes, which proves the secret to them.
 func (h *Hub) transport() http.RoundTripper {
-	t := &http.Transport{DisableKeepAlives: true, DialContext: h.cfg.Dial}
+	t := &http.Transport{DisableKeepAlives: true, DialContext: h.cfg.Dial,
+		TLSHandshakeTimeout: dialTime}
 	tlsconfig.Config(h.cfg.TLS).Apply(t)
 	return h.signer.Over(t)
 }

@@ -1,11 +1,17 @@
 package tlsconfig
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"net"
 	"net/http"
+	"time"
 )
+
+// defaultHandshakeTimeout limits the handshakes of a transport without a TLSHandshakeTimeout. A
+// request's deadline is not enough, because net/http continues a dial after its request has ended.
+const defaultHandshakeTimeout = 5 * time.Second
 
 // Config returns the TLS configuration for the next outgoing connection. A nil Config means plain
 // HTTP.
@@ -20,6 +26,7 @@ func (c Config) URL(addr, path string) string {
 }
 
 // Apply configures t to use TLS. If t needs a custom DialContext, set it before calling Apply.
+// A handshake that times out fails with context.DeadlineExceeded.
 func (c Config) Apply(t *http.Transport) {
 	if c == nil {
 		return
@@ -38,7 +45,11 @@ func (c Config) Apply(t *http.Transport) {
 			return nil, err
 		}
 		config := c().Clone()
-		config.ServerName = host
+		config.ServerName = cmp.Or(config.ServerName, host)
+		// net/http does not apply TLSHandshakeTimeout to DialTLSContext.
+		ctx, cancel := context.WithTimeout(ctx,
+			cmp.Or(t.TLSHandshakeTimeout, defaultHandshakeTimeout))
+		defer cancel()
 		conn := tls.Client(plain, config)
 		if err := conn.HandshakeContext(ctx); err != nil {
 			_ = plain.Close() // report the handshake error instead

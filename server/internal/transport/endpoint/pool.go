@@ -41,7 +41,7 @@ type Options struct {
 	// UUID.
 	AllGroups   bool
 	TLS         *tls.Config   // nil for plain HTTP
-	DialTimeout time.Duration // 0 for no limit other than the request's context
+	DialTimeout time.Duration // for TCP and for TLS; if 0, only TLS has a default limit
 	// SeedHostsOnly ignores members whose advertised host is not that of a seed.
 	SeedHostsOnly bool
 }
@@ -74,12 +74,13 @@ func New(seeds []string, opt Options) *Pool {
 			DialContext:         (&net.Dialer{Timeout: opt.DialTimeout}).DialContext,
 			MaxIdleConnsPerHost: 256,
 			IdleConnTimeout:     time.Minute,
-			TLSClientConfig:     opt.TLS,
+			TLSHandshakeTimeout: opt.DialTimeout,
 		}},
 		CheckRedirect: func(*http.Request, []*http.Request) error {
 			return http.ErrUseLastResponse
 		},
 	}
+	p.configureTLS()
 	p.changed = make(chan struct{})
 	p.known, p.servers = slices.Clone(seeds), map[string]*server{}
 	for _, addr := range seeds {

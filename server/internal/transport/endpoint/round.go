@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -53,7 +54,8 @@ func (p *Pool) ProbeAll(ctx context.Context, addresses []string, r Round) []View
 			defer giveUp()
 			v := &views[i]
 			*v = p.Probe(ctx, addr)
-			timedOut := !v.HasStatus() && ctx.Err() != nil
+			timedOut := !v.HasStatus() &&
+				(ctx.Err() != nil || errors.Is(v.Err, context.DeadlineExceeded))
 			if timedOut {
 				v.Err = context.DeadlineExceeded
 			} else if r.Decisive != nil && r.Decisive(v) {

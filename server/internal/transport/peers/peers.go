@@ -147,6 +147,7 @@ func newClient(t *http.Transport, config tlsconfig.Config, signer *hmacauth.Sign
 	if t.DialContext == nil {
 		t.DialContext = dialer.DialContext
 	}
+	t.TLSHandshakeTimeout = dialTimeout
 	config.Apply(t)
 	c := &http.Client{Transport: t, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse

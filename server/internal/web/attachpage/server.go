@@ -86,7 +86,8 @@ func IsAt(ctx context.Context, url string) bool {
 	if err != nil {
 		return false
 	}
-	resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
+	transport := &http.Transport{DisableKeepAlives: true, TLSHandshakeTimeout: time.Second}
+	resp, err := transport.RoundTrip(req)
 	if err != nil {
 		return false
 	}
