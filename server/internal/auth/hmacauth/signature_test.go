@@ -251,3 +251,36 @@ func TestOnlyAnOlderServerGetsTheSecret(t *testing.T) {
 		}
 	}
 }
+
+// The server restarts after each of its first responses, which invalidates the challenge in them.
+func TestOnlyADifferentSecretEndsInStatus401(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		secrets  []string
+		restarts int64
+		want     int // 0 for an error
+	}{
+		{[]string{secret}, 1, http.StatusOK},
+		{[]string{secret}, 2, http.StatusOK},
+		{[]string{secret, "retired"}, 1, http.StatusOK},
+		{[]string{secret}, 100, 0},
+		{[]string{"wrong"}, 2, http.StatusUnauthorized},
+	} {
+		n := newNode()
+		url, client := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			n.ServeHTTP(w, r)
+			if n.refused.Load() <= c.restarts {
+				n.restart()
+			}
+		}), &hmacauth.Signer{Secrets: func() []string { return c.secrets }})
+		got := 0
+		resp, err := client.Post(url, "text/plain", strings.NewReader("a command"))
+		if err == nil {
+			got = resp.StatusCode
+			_ = resp.Body.Close()
+		}
+		if got != c.want {
+			t.Errorf("%+v: status %d, %v", c, got, err)
+		}
+	}
+}

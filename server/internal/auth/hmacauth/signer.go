@@ -3,6 +3,7 @@ package hmacauth
 import (
 	"cmp"
 	"crypto/rand"
+	"errors"
 	"io"
 	"maps"
 	"net/http"
@@ -73,7 +74,15 @@ func refused(resp *http.Response, err error) bool {
 	return err == nil && resp.StatusCode == http.StatusUnauthorized
 }
 
-// send sends a request signed with one secret, and retries once if the server issues a challenge.
+// maxAttempts limits how often a request is sent with one secret.
+const maxAttempts = 5
+
+var errChallengeChanges = errors.New("the server's challenge changed at every attempt to " +
+	"authenticate; check whether it keeps restarting, or shares its address with other servers")
+
+// send sends a request signed with one secret. A rejection shows that the secret is wrong only if
+// the server still offers the challenge that was signed. Otherwise the server has restarted or the
+// challenge has expired, and send signs the new challenge.
 func (t *transport) send(r *http.Request, secret string) (*http.Response, error) {
 	s, addr := t.signer, r.URL.Host
 	c := s.sign(r, secret)
@@ -84,25 +93,30 @@ func (t *transport) send(r *http.Request, secret string) (*http.Response, error)
 		// dials, still try HMAC first, and so detect when the server has been upgraded.
 		return t.Transport.RoundTrip(withAuthorization(r, "Bearer "+secret))
 	}
-	resp, err := t.Transport.RoundTrip(withAuthorization(r, c.header()))
-	if !refused(resp, err) {
-		return resp, err
+	for attempt := 1; ; attempt++ {
+		resp, err := t.Transport.RoundTrip(withAuthorization(r, c.header()))
+		if !refused(resp, err) {
+			return resp, err
+		}
+		offered := ChallengeIn(resp.Header)
+		s.updateChallenge(addr, c.challenge, offered)
+		legacy := offered == "" && s.needsSecret(addr)
+		// The first attempt proves nothing, because a delayed request can miss the replay window.
+		wrongSecret := attempt > 1 && offered == c.challenge
+		if offered == "" && !legacy || wrongSecret {
+			return resp, nil
+		}
+		r = rewind(r, resp)
+		switch {
+		case r == nil:
+			return resp, nil
+		case legacy:
+			return t.Transport.RoundTrip(withAuthorization(r, "Bearer "+secret))
+		case attempt == maxAttempts:
+			return nil, errChallengeChanges
+		}
+		c = s.sign(r, secret)
 	}
-	offered := ChallengeIn(resp.Header)
-	s.updateChallenge(addr, c.challenge, offered)
-	legacy := offered == "" && s.needsSecret(addr)
-	if offered == "" && !legacy {
-		return resp, nil
-	}
-	again := rewind(r, resp)
-	switch {
-	case again == nil:
-		return resp, nil
-	case legacy:
-		return t.Transport.RoundTrip(withAuthorization(again, "Bearer "+secret))
-	}
-	c = s.sign(r, secret)
-	return t.Transport.RoundTrip(withAuthorization(again, c.header()))
 }
 
 // rewind returns a copy of a rejected request that can be resent, and discards the response. If the
