@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
@@ -94,6 +95,18 @@ func ReadJSON(r *http.Request, what string, v any) ([]byte, error) {
 
 // Transfer implements server.ClientProtocol.
 func (s *Service) Transfer(ctx context.Context, to raft.NodeID) (Place, error) {
+	// The core accepts a transfer to the leader at once, even if that leader has been replaced
+	// without knowing it. Wait until a read barrier confirms the leadership, or until it ends.
+	for to == s.Node.Raft.ID && s.Node.Status().Role == raft.Leader {
+		r, err := s.request(ctx, &loop.Request{Kind: raft.InputRead, Op: "read", Barrier: true})
+		if err != nil {
+			return Place{}, err
+		}
+		if r.Outcome == raft.OutcomeOK {
+			break
+		}
+		timeutil.Sleep(ctx, pollInterval)
+	}
 	return s.administer(ctx, &loop.Request{Kind: raft.InputTransfer, Peer: to},
 		"leadership was not transferred to "+targetName(to))
 }
