@@ -135,7 +135,7 @@ func (p *pipeConn) doSingle(ctx context.Context, r *loop.Request) *multiplex.Res
 	}
 	reply := loop.Reply{Result: out}
 	reply.Outcome, reply.Index, reply.Term = raft.OutcomeOK, place.Index, place.Term
-	return replyResponse(r, &reply)
+	return p.replyResponse(r, &reply)
 }
 
 // asHTTP converts a write into the equivalent HTTP request and body. It uses the oldest route that

@@ -155,7 +155,7 @@ func (p *pipeConn) responseFor(f *completion) *multiplex.Response {
 		if p.retryRejected(r, &f.reply) {
 			return nil
 		}
-		a = replyResponse(r, &f.reply)
+		a = p.replyResponse(r, &f.reply)
 	}
 	// a forwarded request is measured by the server that first received it
 	if p.header.Get(wire.HeaderForwarded) == "" {
@@ -167,7 +167,10 @@ func (p *pipeConn) responseFor(f *completion) *multiplex.Response {
 
 // replyResponse converts the node loop's reply into a response. For a command or a query, the body
 // is the state machine's encoded result.
-func replyResponse(r *loop.Request, reply *loop.Reply) *multiplex.Response {
+func (p *pipeConn) replyResponse(r *loop.Request, reply *loop.Reply) *multiplex.Response {
+	if r.Kind == raft.InputRead && reply.Outcome != raft.OutcomeOK {
+		return errorResponse(r, p.problemOfRead(reply))
+	}
 	if err := problemOf(reply); err != nil {
 		return errorResponse(r, err)
 	}

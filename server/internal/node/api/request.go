@@ -139,6 +139,17 @@ func problemOf(r *loop.Reply) error {
 			"request may still be applied"}
 }
 
+// problemOfRead is like problemOf for the reply to a linearizable or stale read. A panic in Read
+// leaves the node running, and would recur, so clients must not retry.
+func (s *Service) problemOfRead(r *loop.Reply) error {
+	if r.Why == raft.WhyMachineFailed && s.Node.Err() == nil {
+		return &respond.Problem{Status: http.StatusInternalServerError,
+			Outcome: raft.OutcomeRefused, Why: r.Why,
+			Text: "the state machine panicked in Read; the server's log has the stack"}
+	}
+	return s.readError(problemOf(r))
+}
+
 // pollInterval is how often a waiting request checks for a leader or for a member's version.
 const pollInterval = 5 * time.Millisecond
 
@@ -159,14 +170,9 @@ func (s *Service) read(ctx context.Context, a *loop.Request) (Place, []byte, err
 			return Place{}, nil, s.readError(err)
 		}
 		s.Meter.Read(r.Outcome)
-		if r.Why == raft.WhyMachineFailed && s.Node.Err() == nil {
-			return Place{}, nil, &respond.Problem{Status: http.StatusInternalServerError,
-				Outcome: raft.OutcomeRefused, Why: r.Why,
-				Text: "the state machine panicked in Read; the server's log has the stack"}
-		}
-		err = problemOf(&r)
+		err = s.problemOfRead(&r)
 		if err == nil || !shouldRetryRead(r.Why, hadLeader) {
-			return placeOf(&r), r.Result, s.readError(err)
+			return placeOf(&r), r.Result, err
 		}
 		if deadline.IsZero() {
 			deadline = time.Now().Add(s.Timeout)
@@ -175,7 +181,7 @@ func (s *Service) read(ctx context.Context, a *loop.Request) (Place, []byte, err
 		found := s.awaitLeader(wait)
 		cancel()
 		if !found {
-			return Place{}, nil, s.readError(err)
+			return Place{}, nil, err
 		}
 	}
 }
@@ -210,8 +216,7 @@ func (s *Service) awaitLeader(ctx context.Context) bool {
 // readError converts an "outcome unknown" error into a retryable one, because a read has no side
 // effects. It returns other errors unchanged.
 func (s *Service) readError(err error) error {
-	var p *respond.Problem
-	if errors.As(err, &p) && p.Outcome == raft.OutcomeUnknown {
+	if p, ok := errors.AsType[*respond.Problem](err); ok && p.Outcome == raft.OutcomeUnknown {
 		return &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 			Leader: p.Leader,
 			Why:    raft.WhyTimeout, Text: "the read was not answered in time; it can be repeated"}

@@ -26,7 +26,7 @@ func (s *Service) Stale(ctx context.Context, query []byte) (Place, []byte, error
 	}
 	select {
 	case r := <-replied:
-		return placeOf(&r), r.Result, nil
+		return placeOf(&r), r.Result, s.problemOfRead(&r)
 	case <-ctx.Done():
 		return Place{}, nil, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 			Text: "the server was too busy to answer in time", Why: raft.WhyTooMany}
