@@ -140,9 +140,23 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 }
 
 func (o *serveOptions) run(out io.Writer) error {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
+	defer stop()
+	context.AfterFunc(ctx, stop) // a second Ctrl-C ends the process at once
 	hangup, stopHangups := notifyHangup()
 	defer stopHangups()
-	cfg, err := o.config()
+	var cfg server.Config
+	var err error
+	configured := make(chan struct{})
+	go func() { // a secret may come from a pipe or a terminal, whose read cannot be canceled
+		cfg, err = o.config()
+		close(configured)
+	}()
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-configured:
+	}
 	if err != nil {
 		return err
 	}
@@ -165,13 +179,13 @@ func (o *serveOptions) run(out io.Writer) error {
 	if err := registerAll(s, cfg); err != nil {
 		return err
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
-	defer stop()
 	if o.withParent {
 		ctx = untilEOF(ctx, os.Stdin)
 	}
 	setGCPercent()
-	if err := s.Start(ctx); err != nil {
+	if err := s.Start(ctx); errors.Is(err, context.Canceled) {
+		return nil // the user interrupted the startup
+	} else if err != nil {
 		return withAdvice(err, o.data)
 	}
 	if !o.withParent {
@@ -179,7 +193,7 @@ func (o *serveOptions) run(out io.Writer) error {
 			(tlsconfig.Config)(s.TLS()).URL(s.Addr().String(), ""))
 	}
 	failed := o.wait(ctx, s, cfg.Log.With("node", cfg.ID.String()), hangup)
-	stop() // a second Ctrl-C ends the process at once
+	stop()
 	ending, cancel := context.WithTimeout(context.Background(), shutdownTime)
 	defer cancel()
 	return cmp.Or(failed, s.Shutdown(ending))
