@@ -33,13 +33,18 @@ func (g *group) mayHaveLostData(im *raft.Image) bool {
 	return isEmpty(im) && !g.cfg.New
 }
 
-// logDoubt warns that the node may have lost data, and explains how that restricts its vote.
+// logDoubt logs that the node may have lost data, and explains how that restricts its vote. It is a
+// warning unless the cluster may be new. The node loop then warns if the cluster proves to be old.
 func (g *group) logDoubt(st store.Store, im *raft.Image) {
 	log, id := g.cfg.Node.Log, g.cfg.Node.Raft.ID
+	report := log.Warn
+	if isEmpty(im) && slices.Contains(g.cfg.Node.Raft.Members, id) {
+		report = log.Info
+	}
 	if g.cfg.Store == store.KindFile && isEmpty(im) {
 		// An additional group is usually empty because it was just created, so it logs nothing.
 		if g.name == wire.FirstGroup {
-			g.logEmptyDir()
+			report(g.describeEmptyDir(), "dir", g.cfg.Node.Dir)
 		}
 		return
 	}
@@ -61,13 +66,13 @@ func (g *group) logDoubt(st store.Store, im *raft.Image) {
 	if isEmpty(im) {
 		cause = "it has no data, and cannot tell a first start from a restart"
 	}
-	log.Warn("the node is in doubt: "+cause+"; until it has caught up with a leader, it does not "+
+	report("the node is in doubt: "+cause+"; until it has caught up with a leader, it does not "+
 		"count towards commits, and its vote counts only if every member grants its own", "node",
 		id.String())
 }
 
-// logEmptyDir warns that the data directory is empty, and explains what the server will wait for.
-func (g *group) logEmptyDir() {
+// describeEmptyDir explains that the data directory is empty, and what the server will wait for.
+func (g *group) describeEmptyDir() string {
 	id, founders := g.cfg.Node.Raft.ID, g.cfg.Node.Raft.Members
 	lost := fmt.Sprintf("If %v has run before, its data is missing: is the volume mounted?", id)
 	var next string
@@ -86,8 +91,7 @@ func (g *group) logEmptyDir() {
 	if g.cfg.CustomStore != nil {
 		what = "custom store"
 	}
-	g.cfg.Node.Log.Warn(fmt.Sprintf("%v has an empty %s. %s. %s", id, what, next, lost),
-		"dir", g.cfg.Node.Dir)
+	return fmt.Sprintf("%v has an empty %s. %s. %s", id, what, next, lost)
 }
 
 // awaitNextSecond sleeps until the clock reaches the next full second, and returns that Unix time.

@@ -88,6 +88,8 @@ type Node struct {
 	halted         bool          // the node has failed, and the host is no longer stepped
 	machineAtFault bool          // the state machine caused the failure that was just reported
 
+	firstStart firstStart
+
 	progress     progressCounter // the store, if it reports progress; else nil
 	progressSeen uint64
 }
@@ -272,9 +274,7 @@ func (n *Node) publishStatus(was, is *raft.Status) {
 	if was.Unlisted != is.Unlisted && is.Unlisted != 0 {
 		n.logUnlisted(is.Unlisted)
 	}
-	if was.Doubtful && !is.Doubtful {
-		n.logTrusted(is)
-	}
+	n.logRecovery(was, is)
 	if needsNoLeader(was) {
 		n.leaderContact.Store(int64(n.now))
 	}

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
@@ -15,8 +16,41 @@ func (n *Node) logUnlisted(member raft.NodeID) {
 		"with a leader", n.id, member, n.id, n.id))
 }
 
+// firstStart tracks whether an initial member that started empty and in doubt is founding its
+// group. The first election needs the votes of all such members, so a log that begins before this
+// node's first vote shows that the group is older than this start.
+type firstStart struct {
+	possible bool
+	votedIn  raft.Term // the first term in which the node voted since it started, or 0
+}
+
+// logRecovery warns when an empty node finds that its group is not new, and logs the end of doubt.
+func (n *Node) logRecovery(was, is *raft.Status) {
+	first := &n.firstStart
+	if is.Vote != 0 {
+		first.votedIn = cmp.Or(first.votedIn, is.Term)
+	}
+	if first.possible && was.Last.Index == 0 && is.Last.Index > 0 {
+		oldest, _ := n.host.Node().MarkAt(max(is.Base.Index, 1))
+		if first.votedIn == 0 || oldest.Term < first.votedIn {
+			first.possible = false
+			n.Log.Warn(fmt.Sprintf("%v started without data, and is copying the existing data "+
+				"from its leader. If %v had data on a disk, check that the volume is mounted",
+				n.id, n.id))
+		}
+	}
+	if was.Doubtful && !is.Doubtful {
+		n.logTrusted(is)
+		first.possible = false
+	}
+}
+
 // logTrusted logs that the node has recovered from possible data loss.
 func (n *Node) logTrusted(is *raft.Status) {
+	if n.firstStart.possible {
+		n.Log.Info(fmt.Sprintf("%v voted in the first election, and is no longer in doubt", n.id))
+		return
+	}
 	how := fmt.Sprintf("has caught up with its leader, %v", is.Leader)
 	if is.Leader == n.id {
 		how = "was elected with the votes of all members"

@@ -2,6 +2,7 @@ package loop
 
 import (
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -143,6 +144,7 @@ func (n *Node) Start(im *raft.Image) {
 		n.mail.put(letter{kind: letterSaved, write: id, err: err})
 	})
 	n.saves.Observe(n.reporter.saved)
+	n.firstStart.possible = im.Doubtful && im.Term == 0 && slices.Contains(n.Raft.Members, n.id)
 	n.applyInitialCut()
 	n.configurePeers(n.status.Load().Config)
 	n.tick()
