@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"math/rand/v2"
 	"net"
 	"slices"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/groups"
 	"github.com/raftarium/raftarium/server/internal/node/sysclock"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
@@ -197,7 +197,7 @@ func (c Config) complete() (Config, error) {
 	}
 	c.Raft.ID, c.Raft.Group = c.ID, GroupOf(c.Cluster)
 	c.Raft.Members = slices.Sorted(maps.Keys(c.Members))
-	c.Raft.Seed = rand.Uint64()
+	c.Raft.Seed = testhook.Seed(c.ID, c.Raft.Group)
 	if err := c.normalizeHosts(); err != nil {
 		return c, err
 	}

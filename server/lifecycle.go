@@ -132,11 +132,12 @@ func errorLog(l *slog.Logger) *log.Logger {
 // newPeers returns the transport to the other servers. groups.Set.Open completes it.
 func (s *Server) newPeers() *peers.Peers {
 	signer := &hmacauth.Signer{Secrets: s.Secrets, NeedsSecret: s.book.NeedsSecret}
+	dial := peers.Dialer(s.cfg.ID)
 	return &peers.Peers{Self: peers.Hello{Version: peers.Version, Cluster: s.cfg.Cluster,
 		Group: uint64(s.cfg.Raft.Group), From: s.cfg.ID, Level: peers.Level, Address: s.cfg.own()},
 		Signer: signer, Book: s.book, Log: s.cfg.Log, Meter: s.api.Meter, Sockets: s.sockets,
-		Forward: peers.NewLimitedForwarder(s.TLS(), signer, &s.connections.forwards),
-		TLS:     s.TLS(), Cut: map[raft.NodeID]bool{}}
+		Forward: peers.NewLimitedForwarder(s.TLS(), signer, s.connections.forwards.Wrap(dial)),
+		TLS:     s.TLS(), Dial: dial, Cut: map[raft.NodeID]bool{}}
 }
 
 // serve answers requests until the port is closed.

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/chanlock"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -58,7 +59,7 @@ type File struct {
 
 	progress atomic.Uint64 // see Progress
 
-	mu    sync.Mutex // all below
+	mu    chanlock.Mutex // all below
 	meta  meta
 	state hardState
 	log   tail

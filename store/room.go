@@ -6,8 +6,9 @@ import (
 	"io/fs"
 	"math/rand/v2"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
+
+	"github.com/raftarium/raftarium/internal/chanlock"
 )
 
 // ErrFull is returned if there is no room on the disk.
@@ -25,10 +26,10 @@ const (
 // been promised, and term and vote, still find the room that the reserve has taken for them, and
 // the node takes nothing new until there is a reserve again.
 type room struct {
-	making sync.Mutex   // while the reserve is made or given back
-	held   bool         // the reserve is there, as a whole
-	full   atomic.Bool  // something found no room, and no reserve was made since
-	left   atomic.Int64 // see Left
+	making chanlock.Mutex // while the reserve is made or given back
+	held   bool           // the reserve is there, as a whole
+	full   atomic.Bool    // something found no room, and no reserve was made since
+	left   atomic.Int64   // see Left
 }
 
 // Full reports whether a write needed the reserve because the disk was full, or there is no room

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/raftarium/raftarium/internal/chanlock"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -35,12 +36,12 @@ type snapshots struct {
 	// postponed are the paths of snapshots that no longer count, but were open; see removal.go.
 	postponed []string
 
-	saving sync.Mutex  // one own snapshot at a time
-	yields atomic.Bool // the log needs the room that an own snapshot is about to take
-	thrift atomic.Bool // only the newest one is kept, see File.Thrift
-	scarce func() bool // there is hardly more room than the log needs
-	coming []*incoming // oldest first; the writer's alone
-	files  int         // how many incoming ones there were, to name the next
+	saving chanlock.Mutex // one own snapshot at a time
+	yields atomic.Bool    // the log needs the room that an own snapshot is about to take
+	thrift atomic.Bool    // only the newest one is kept, see File.Thrift
+	scarce func() bool    // there is hardly more room than the log needs
+	coming []*incoming    // oldest first; the writer's alone
+	files  int            // how many incoming ones there were, to name the next
 }
 
 // path gives the file of a snapshot. The CRC is in its name so that two that should be equal, and

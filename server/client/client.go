@@ -58,6 +58,7 @@ type Client struct {
 	pool     *endpoint.Pool
 	sessions sessions
 	pipes    pipes
+	timers   sync.Pool       // stopped timers, which must not move between synctest bubbles
 	life     context.Context // ends at Close, with the cause ErrClosed
 	stop     context.CancelCauseFunc
 	over     sync.WaitGroup

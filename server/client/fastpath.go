@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"sync"
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
@@ -59,8 +58,11 @@ func (c *Client) tryFastPath(ctx context.Context, q *request) *call {
 	if err != nil {
 		return nil
 	}
-	t := timers.Get().(*time.Timer)
-	defer timers.Put(t)
+	t, ok := c.timers.Get().(*time.Timer)
+	if !ok {
+		t = time.NewTimer(timeout)
+	}
+	defer c.timers.Put(t)
 	t.Reset(timeout)
 	defer t.Stop()
 	select {
@@ -70,13 +72,6 @@ func (c *Client) tryFastPath(ctx context.Context, q *request) *call {
 	}
 	return p
 }
-
-// timers is a pool of stopped timers.
-var timers = sync.Pool{New: func() any {
-	t := time.NewTimer(time.Hour)
-	t.Stop()
-	return t
-}}
 
 // finished reports whether the call has received a response that needs no retry. It is false for a
 // nil call.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
-	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/chanlock"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
@@ -25,7 +25,7 @@ const (
 // leaderConn caches the multiplexed connection on which this server forwards writes to the current
 // leader.
 type leaderConn struct {
-	mu     sync.Mutex
+	mu     chanlock.Mutex // held during a dial, whose result all callers need
 	leader raft.NodeID
 	conn   *multiplex.Conn
 	failed time.Time // time of the last failed dial

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"encoding/binary"
-	"math/rand/v2"
 	"slices"
 
 	"github.com/google/uuid"
@@ -11,6 +10,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/server/internal/node/diskspace"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -49,7 +49,8 @@ func (c Config) forGroup(name string, f *catalog.Founding, boot uint32) Config {
 	if c.Store == store.KindFile {
 		n.Dir = catalog.Dir(n.Dir, name)
 	}
-	n.Raft.Group, n.Raft.Members, n.Raft.Seed = RaftID(c.Cluster), f.Members, rand.Uint64()
+	n.Raft.Group, n.Raft.Members = RaftID(c.Cluster), f.Members
+	n.Raft.Seed = testhook.Seed(n.Raft.ID, n.Raft.Group)
 	n.Log = n.Log.With("group", name)
 	n.MachineType = loop.MachineType{}
 	return c

@@ -18,6 +18,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/metafile"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
@@ -168,4 +169,5 @@ func (g *group) start() {
 	g.api.Open(g.node)
 	g.node.Start(g.image)
 	g.image = nil
+	testhook.GroupStarted(g.name, g.node.Status)
 }

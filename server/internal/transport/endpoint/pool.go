@@ -22,6 +22,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -71,7 +72,7 @@ func New(seeds []string, opt Options) *Pool {
 	p.token.file, p.token.current = opt.TokenFile, opt.Token
 	p.HTTP = &http.Client{
 		Transport: tokenTransport{token: &p.token, Transport: &http.Transport{
-			DialContext:         (&net.Dialer{Timeout: opt.DialTimeout}).DialContext,
+			DialContext:         testhook.Dialer(0, &net.Dialer{Timeout: opt.DialTimeout}),
 			MaxIdleConnsPerHost: 256,
 			IdleConnTimeout:     time.Minute,
 			TLSHandshakeTimeout: opt.DialTimeout,

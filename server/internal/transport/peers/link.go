@@ -160,7 +160,7 @@ func (l *link) dial(ctx context.Context, lane string) (*websocket.Conn, *wsconn.
 	}
 	// Always open a new TCP connection, because an idle pooled connection may be dead.
 	t := &http.Transport{DisableKeepAlives: true, TLSHandshakeTimeout: dialTimeout,
-		ResponseHeaderTimeout: dialTimeout}
+		ResponseHeaderTimeout: dialTimeout, DialContext: l.peers.Dial}
 	client, keepalive := newClient(t, l.peers.TLS, l.peers.Signer), wsconn.ForSender()
 	conn, resp, err := wsconn.Dial(ctx, client, url, nil, keepalive)
 	return conn, keepalive, resp, err

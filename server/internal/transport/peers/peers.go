@@ -26,6 +26,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
@@ -67,7 +68,8 @@ type Peers struct {
 	Sockets *wsconn.Sockets
 	Forward *http.Client // see NewForwarder
 	TLS     tlsconfig.Config
-	Store   store.Store // source of entry payloads that are not in memory
+	Dial    connlimit.DialFunc // see Dialer
+	Store   store.Store        // source of entry payloads that are not in memory
 
 	// Deliver passes an incoming message to the node loop. It blocks while the loop's queue is
 	// full, and returns false if the loop has stopped.
@@ -141,6 +143,9 @@ func Status(book *address.Book, self, id raft.NodeID) wire.MemberStatus {
 
 var dialer = &net.Dialer{Timeout: dialTimeout, Control: limitUnsent}
 
+// Dialer returns the function with which the server id opens connections to its peers.
+func Dialer(id raft.NodeID) connlimit.DialFunc { return testhook.Dialer(id, dialer) }
+
 // newClient returns an HTTP client for requests to peers. If signer is not nil, requests are
 // authenticated with the cluster secret, so the client follows no redirects and uses no proxy.
 func newClient(t *http.Transport, config tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
@@ -164,13 +169,10 @@ func NewForwarder(tlsConfig tlsconfig.Config, signer *hmacauth.Signer) *http.Cli
 	return NewLimitedForwarder(tlsConfig, signer, nil)
 }
 
-// NewLimitedForwarder is NewForwarder with a limit on its connections, unless limit is nil.
+// NewLimitedForwarder is NewForwarder with a dial function that limits its connections.
 func NewLimitedForwarder(tlsConfig tlsconfig.Config, signer *hmacauth.Signer,
-	limit *connlimit.Dialer) *http.Client {
-	t := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute}
-	if limit != nil {
-		t.DialContext = limit.Wrap(dialer.DialContext)
-	}
+	dial connlimit.DialFunc) *http.Client {
+	t := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute, DialContext: dial}
 	return newClient(t, tlsConfig, signer)
 }
 

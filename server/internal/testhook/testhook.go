@@ -1,0 +1,24 @@
+// Package testhook holds the functions that package serversearch replaces in order to run servers
+// and clients on an in-memory network. They are called only when a server, a group or a client is
+// created. No other package may assign to them.
+package testhook
+
+import (
+	"context"
+	"math/rand/v2"
+	"net"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// DialFunc opens a connection, like net.Dialer.DialContext.
+type DialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
+var (
+	// Dialer returns the function with which a server opens connections. id is 0 for a client.
+	Dialer = func(id raft.NodeID, d *net.Dialer) DialFunc { return d.DialContext }
+	// Seed returns the seed of a server's election timeouts in one group.
+	Seed = func(raft.NodeID, raft.GroupID) uint64 { return rand.Uint64() }
+	// GroupStarted receives the status function of each group that a server has started.
+	GroupStarted = func(name string, status func() raft.Status) {}
+)
