@@ -11,7 +11,7 @@ forbid_skips=1
 [ -z "${ALLOW_SKIPS:-}" ] || forbid_skips=
 
 ci_parts="format tidy vet lint tools test race released first-load browser"
-longer_parts="platforms wine sweeps upgrades packaging downloads browser-rest fuzz soak"
+longer_parts="platforms wine sweeps upgrades packaging downloads browser-rest fuzz search soak"
 
 # programs_for prints the programs that a part needs besides Go, as prerequisites.sh names them.
 programs_for() {
@@ -67,6 +67,12 @@ build_etcd() { go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.et
 
 suite() { go run ./scripts/internal/gotest ${forbid_skips:+-forbid-skips} "$1"; }
 
+# search_new_seeds runs whole servers in virtual time, from a seed that depends on the clock.
+search_new_seeds() {
+	go test ./server/cmd/raftarium -v -timeout 0 -run '^TestSearch$' \
+		-search.seed "$(date +%s)000" -search.duration 5m
+}
+
 run_part() {
 	case $1 in
 	format) check_format ;;
@@ -87,6 +93,7 @@ run_part() {
 	downloads) go run ./scripts/build-wasm -release ;;
 	platforms) vet_other_platforms ;;
 	fuzz) bash scripts/fuzz.sh 1 raft raft/trace server/wire store ;;
+	search) search_new_seeds ;;
 	soak) make --no-print-directory soak-live ;;
 	esac
 }

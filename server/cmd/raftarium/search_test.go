@@ -1,0 +1,70 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/server/internal/serversearch"
+)
+
+var (
+	searchSeed      = flag.Uint64("search.seed", 1, "the first seed of TestSearch")
+	searchSeeds     = flag.Int("search.seeds", 0, "how many seeds to run; by default a sample")
+	searchDuration  = flag.Duration("search.duration", 0, "run seeds for this long instead")
+	searchReplays   = flag.Int("search.replays", 5, "how often to replay a failed seed")
+	searchKeepGoing = flag.Bool("search.keep-going", false, "list the violations of all seeds")
+)
+
+// onlySearch is the value of -run with which TestSearch has the process to itself.
+const onlySearch = "^TestSearch$"
+
+// TestSearch runs package serversearch with the real commands.
+func TestSearch(t *testing.T) {
+	seeds := 12
+	if os.Getenv(testenv.RacedVariable) != "" {
+		seeds = 3
+	}
+	if flag.Lookup("test.run").Value.String() != onlySearch {
+		searchInChildProcess(t)
+		return
+	}
+	serversearch.Search(t, serversearch.Options{
+		Command: func(args ...string) (string, int) {
+			out, status, err := call(args...)
+			if err != nil && !errors.As(err, new(reported)) {
+				out += "raftarium: " + err.Error()
+			}
+			return out, status
+		},
+		FirstSeed: *searchSeed, Seeds: cmp.Or(*searchSeeds, seeds), Duration: *searchDuration,
+		Replays: *searchReplays, KeepGoing: *searchKeepGoing,
+		ReplayCommand: "go test ./server/cmd/raftarium -v -run '" + onlySearch +
+			"' -search.seeds 1 -search.seed",
+	})
+}
+
+// searchInChildProcess keeps the search from replacing the network of the other tests.
+func searchInChildProcess(t *testing.T) {
+	t.Parallel()
+	program, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	args := []string{"-test.v", "-test.run=" + onlySearch}
+	flag.Visit(func(f *flag.Flag) {
+		if strings.HasPrefix(f.Name, "search.") {
+			args = append(args, "-"+f.Name+"="+f.Value.String())
+		}
+	})
+	cmd := exec.CommandContext(t.Context(), program, args...)
+	cmd.Stdout, cmd.Stderr = t.Output(), t.Output()
+	if err := cmd.Run(); err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,53 @@
+package serversearch
+
+import (
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/raftarium/raftarium/store"
+	"github.com/raftarium/raftarium/store/crashfs"
+)
+
+// disk is a crashfs on which fsyncs of the log and of snapshots take time, so that a power loss can
+// interrupt them, and the core can measure them.
+type disk struct {
+	*crashfs.FS
+	fsync time.Duration
+}
+
+// Open implements store.FS.
+func (d disk) Open(name string) (store.Handle, error) { return d.wrap(name, d.FS.Open) }
+
+// Create implements store.FS.
+func (d disk) Create(name string) (store.Handle, error) { return d.wrap(name, d.FS.Create) }
+
+func (d disk) wrap(name string, open func(string) (store.Handle, error)) (store.Handle, error) {
+	h, err := open(name)
+	switch folder := filepath.Base(filepath.Dir(name)); {
+	case err != nil:
+		return nil, err
+	case filepath.Base(name) == "reserve":
+		return reserveFile{h}, nil
+	case folder == "log" || strings.HasPrefix(folder, "snap"):
+		return slowFile{h, d.fsync}, nil
+	}
+	return h, nil
+}
+
+type slowFile struct {
+	store.Handle
+	fsync time.Duration
+}
+
+// Sync implements store.Handle.
+func (f slowFile) Sync() error {
+	time.Sleep(f.fsync)
+	return f.Handle.Sync()
+}
+
+// reserveFile appears to be filled already, which saves writing megabytes at each start.
+type reserveFile struct{ store.Handle }
+
+// Size implements store.Handle.
+func (reserveFile) Size() (int64, error) { return 1 << 30, nil }

@@ -1,0 +1,31 @@
+// Package serversearch tests whole servers under random faults and an operator's actions, in
+// virtual time. It runs the code that users run: server.New, the HTTP API, the Go client and the
+// command line. Only the network (memnet), the disks (crashfs) and the clock (testing/synctest)
+// are replaced. TestSearch in server/cmd/raftarium starts it, because the commands are there.
+//
+// A seed chooses the cluster (plan.go), the clients' requests (workload.go) and the operator's
+// moves (moves.go). The operator believes the product: once a removal reports success, the removed
+// server's disk is erased. Each run checks five properties:
+//
+//   - Safe (history.go, lock.go). Every group's history is linearizable, no acknowledged write is
+//     lost, no refused one is applied, watches miss nothing, and a lock has one holder at a time.
+//   - Success is true (change.go). When a membership change reports success, every group has
+//     committed it. A change that waits for a group names that group, and can be repeated.
+//   - No stale decision (monitor.go). A group never returns to older members, and is never founded
+//     a second time.
+//   - Honest (audit.go, journal.go, endings.go). After 10 s without a new fault, 'status' says "can
+//     commit" exactly if writes succeed in all groups, and names a group in which they fail. It
+//     fails for a split cluster, and exits with 4 if it cannot see enough. No message names a cause
+//     that the run does not contain.
+//   - Recovers (recovery.go). With all members running and connected, every group commits within
+//     20 s, or a message names a remedy, which the operator carries out.
+//
+// The operator wipes a disk only if the failure model allows it. If a run leaves the model anyway,
+// it is counted as excluded, and later violations are ignored (failuremodel.go).
+//
+// A seed does not determine the order of goroutines, select statements or map iteration, so a
+// failure may not repeat. The search replays a failed seed, and reports how often it failed again.
+//
+// Virtual time stops while a goroutine waits for a sync.Mutex. A mutex that is held across network
+// I/O or an fsync of the store must therefore be a chanlock.Mutex.
+package serversearch

@@ -1,0 +1,189 @@
+package serversearch
+
+// This file starts, stops and wipes servers.
+
+import (
+	"context"
+	"log/slog"
+	"net"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/raftarium/raftarium/internal/testenv/memnet"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/store"
+	"github.com/raftarium/raftarium/store/crashfs"
+)
+
+// node is the machine of one server.
+type node struct {
+	id     raft.NodeID
+	disk   *crashfs.FS
+	groups []string // the value of --groups at the next start
+
+	inService atomic.Bool // it was set up, and its removal has not reported success
+	boots     atomic.Uint64
+	process   atomic.Pointer[process] // nil while the server is down
+}
+
+func (n *node) isRunning() bool { return n.process.Load() != nil }
+
+// process is one run of a server. It is the server's listener and the destination of its log.
+type process struct {
+	net.Listener // nil until the server opens its port
+	cluster      *cluster
+	node         *node
+	host         *memnet.Host
+	server       *server.Server
+}
+
+// Addr implements net.Listener.
+func (p *process) Addr() net.Addr { return memnet.Addr(address(p.node.id)) }
+
+// Close implements net.Listener.
+func (p *process) Close() error {
+	if p.Listener == nil {
+		return nil
+	}
+	return p.Listener.Close()
+}
+
+// Write receives one line of the server's log.
+func (p *process) Write(line []byte) (int, error) {
+	if p.node.process.Load() != p {
+		return len(line), nil // the server was killed
+	}
+	c, id := p.cluster, p.node.id
+	_, text, _ := strings.Cut(string(line), " level=")
+	c.logf("%v %s", id, text)
+	c.checkCauses(text)
+	if strings.Contains(text, "this server was removed") && !c.monitor.isLeaving(id) {
+		c.failf(honest, "%v was never removed, but logs: %s", id, text)
+	}
+	return len(line), nil
+}
+
+func (c *cluster) config(p *process) server.Config {
+	n := p.node
+	cfg := server.Config{ID: n.id, Members: map[raft.NodeID]string{}, Cluster: uuid.UUID{1},
+		Secret: "known to all members", Token: token, Listener: p, MaxOpenFiles: 1000,
+		Dir:     "/serversearch",
+		FS:      disk{n.disk, time.Duration(c.plan.fsyncMicros) * time.Microsecond},
+		Machine: c.plan.builtInMachine(), Groups: n.groups, SnapshotEvery: c.plan.snapshotEvery,
+		AllowFaults: true, Log: slog.New(slog.NewTextHandler(p, nil))}
+	cfg.Observe = func(step server.Step) {
+		if step == server.StepListen {
+			p.Listener = p.host.Listen(address(n.id))
+		}
+	}
+	for id := range raft.NodeID(c.plan.founders) {
+		cfg.Members[id+1] = address(id + 1)
+	}
+	if cfg.Members[n.id] == "" {
+		cfg.Joined = map[raft.NodeID]string{n.id: address(n.id)}
+	} else {
+		cfg.New = c.plan.markNew && n.boots.Load() == 1
+	}
+	if c.plan.memory {
+		cfg.Store, cfg.Forgetful = store.KindMemory, !cfg.New
+	}
+	if c.plan.tls {
+		cfg.TLS = c.sandbox.serverTLS
+	}
+	if c.plan.slowTimers {
+		cfg.Raft = raft.DefaultConfig()
+		cfg.Raft.Heartbeat *= 3
+		cfg.Raft.ElectionMin *= 3
+		cfg.Raft.ElectionMax *= 3
+	}
+	return cfg
+}
+
+// start starts a server, unless it is running.
+func (c *cluster) start(n *node) {
+	if n.isRunning() {
+		return
+	}
+	time.Sleep(10 * time.Millisecond) // a process does not start in the instant of a kill
+	c.actionf("start %v with the groups %v", n.id, n.groups)
+	p := &process{cluster: c, node: n, host: c.network.Boot(hostName(n.id))}
+	n.boots.Add(1)
+	n.process.Store(p)
+	var err error
+	p.server, err = server.New(c.config(p))
+	if err == nil && c.plan.machine == customMachine {
+		err = registerList(p.server)
+	}
+	if err == nil {
+		err = p.server.Start(context.Background())
+	}
+	if err != nil {
+		c.failf(recovers, "%v does not start: %v", n.id, err)
+		n.process.Store(nil)
+		p.host.Kill()
+	}
+}
+
+func (c *cluster) startAll() {
+	var starts sync.WaitGroup
+	for _, n := range c.inService() {
+		starts.Go(func() { c.start(n) })
+	}
+	starts.Wait()
+}
+
+// kill ends a server at once, as SIGKILL or a power loss does.
+func (c *cluster) kill(n *node, powerLoss bool) {
+	if n.isRunning() {
+		c.actionf("kill %v (power loss: %v)", n.id, powerLoss)
+		c.halt(n, powerLoss)
+	}
+}
+
+// halt detaches a running server from its network and its disk. Goroutines cannot be killed, so it
+// then shuts the server down, which no longer affects anything.
+func (c *cluster) halt(n *node, powerLoss bool) {
+	p := n.process.Swap(nil)
+	if err := p.server.Err(); err != nil && !c.mayStop {
+		c.failf(safe, "%v stopped by itself: %v", n.id, err)
+	}
+	if powerLoss {
+		p.host.PowerOff()
+		n.disk = n.disk.Restart(crashfs.KeepSome)
+	} else {
+		p.host.Kill()
+		n.disk = n.disk.Restart(crashfs.KeepAll)
+	}
+	c.monitor.detach(n.id)
+	if c.plan.memory {
+		c.monitor.loseData(n.id)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	c.background.Go(func() { _ = p.server.Shutdown(ctx) }) // fails, because the disk is gone
+}
+
+// restart shuts a server down as SIGTERM does, and starts it again.
+func (c *cluster) restart(n *node) {
+	if p := n.process.Load(); p != nil {
+		c.actionf("shut down %v", n.id)
+		if err := p.server.Shutdown(context.Background()); err != nil {
+			c.failf(recovers, "%v does not shut down: %v", n.id, err)
+		}
+		c.halt(n, false)
+	}
+	c.start(n)
+}
+
+// wipe kills a server and erases its disk.
+func (c *cluster) wipe(n *node) {
+	c.kill(n, false)
+	c.actionf("erase the disk of %v", n.id)
+	n.disk = crashfs.New(c.seed)
+	c.monitor.loseData(n.id)
+}
