@@ -117,7 +117,11 @@ func each(v any, path string, f func(path, is string)) {
 	switch v := v.(type) {
 	case map[string]any:
 		for name, below := range v {
-			each(below, path+"."+name, f)
+			step := "." + name
+			if strings.Trim(name, "0123456789") == "" {
+				step = "{}" // a number is the key of a map, not the name of a field
+			}
+			each(below, path+step, f)
 		}
 	case []any:
 		for _, below := range v {

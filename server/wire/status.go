@@ -55,6 +55,9 @@ type Metadata struct {
 	// AllowFaults reports whether the server accepts injected faults. It is nil for 'raftarium
 	// run', and for release 0.7 and earlier, which have no expiring cuts.
 	AllowFaults *bool `json:"allowFaults,omitempty"`
+	// Digests has the hexadecimal raft.Digest of the log up to its last index, and up to each index
+	// that the request names in the parameter digest. Release 0.8 and earlier report none.
+	Digests map[raft.Index]string `json:"digests,omitempty"`
 }
 
 // Configuration says who takes part, with the names of the core.
@@ -106,6 +109,9 @@ type NodeStatus struct {
 	// ConfigIndex is the index of the entry or snapshot that holds the server's configuration, or 0
 	// for the initial voters. Release 0.7 and earlier, and 'raftarium run', do not report it.
 	ConfigIndex *raft.Index `json:"configIndex,omitempty"`
+	// LastTerm is the term of the entry at LastIndex. Release 0.8 and earlier, and 'raftarium run',
+	// do not report it.
+	LastTerm raft.Term `json:"lastTerm,omitempty"`
 }
 
 // TransferRequest is the JSON of POST /v1/admin/transfer: who shall lead, or 0 for whoever is best.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -24,11 +25,12 @@ func statusCommand() *cobra.Command {
 		SuggestFor: []string{"endpoint", "health"},
 		Short:      "Show the servers of a cluster, which one leads, and whether it can commit",
 		Long: paragraphs("Show the servers of a cluster, which one leads, and whether it can "+
-			"commit writes. If it cannot, the exit status is 1. With --wait it is also 1 if a "+
-			"member is still down or has not caught up when the wait ends.",
+			"commit writes in every group, or in the one that --group names. If it cannot, the "+
+			"exit status is 1. With --wait it is also 1 if a member is still down or has not "+
+			"caught up when the wait ends.",
 			"A member has caught up when it has applied every write that preceded the command, "+
 				"and trails later ones by about a second at most. Without --group, that must "+
-				"hold in every group.",
+				"hold in every group, and all groups must have the same members.",
 			"The exit status is also 1 if the cluster is split: servers refuse each other, or "+
 				"have two histories in some group.",
 			"One reachable member is enough, for example through a tunnel, because it forwards "+
@@ -162,7 +164,7 @@ func printWarnings(out io.Writer, s *survey.Survey) {
 				"stack.\n", r.ID, r.MachineError)
 		}
 	}
-	for _, text := range s.Mismatches {
+	for _, text := range slices.Concat(s.Mismatches, s.DescribeGroups()) {
 		fmt.Fprintf(out, "\n%s.\n", text)
 	}
 	if s.RefusedWrites != "" {

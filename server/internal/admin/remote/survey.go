@@ -30,11 +30,6 @@ func (c *Cluster) Probe(ctx context.Context, grace time.Duration) (*endpoint.Poo
 // NamesGroup implements survey.GroupedCluster.
 func (c *Cluster) NamesGroup() bool { return c.Group != "" }
 
-// OtherGroup implements survey.GroupedCluster.
-func (c *Cluster) OtherGroup(name string, addresses []string) survey.Cluster {
-	return c.ForGroup(name, addresses)
-}
-
 // ForgetTimeouts implements survey.GroupedCluster.
 func (c *Cluster) ForgetTimeouts() {
 	if p, err := c.Pool(); err == nil {

@@ -34,10 +34,6 @@ func (*mockConnection) DiagnosisContext() (context.Context, context.CancelFunc) 
 
 func (c *mockConnection) NamesGroup() bool { return c.Group != "" }
 
-func (*mockConnection) OtherGroup(name string, addresses []string) Cluster {
-	return &mockConnection{pool: endpoint.New(addresses, endpoint.Options{Group: name})}
-}
-
 func (c *mockConnection) ForgetTimeouts() { c.pool.ForgetTimeouts() }
 
 func (*mockConnection) Reason(err error) error { return err }

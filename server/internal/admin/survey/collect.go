@@ -27,6 +27,8 @@ const (
 type report struct {
 	endpoint.View // Address is where the request was sent
 	metrics       string
+	groups        []string // the additional Raft groups that the server is known to run
+	listed        bool     // groups is complete
 	// member is the member that was asked through the server at Address. It is 0 if that server was
 	// asked about itself.
 	member raft.NodeID
@@ -34,10 +36,13 @@ type report struct {
 
 // collector gathers the reports of one cluster.
 type collector struct {
-	remote  Cluster
-	pool    *endpoint.Pool
-	cluster string // the UUID
-	reports []report
+	remote    Cluster
+	pool      *endpoint.Pool
+	cluster   string // the UUID; empty if group is set
+	group     string // the Raft group, if it is not the pool's group
+	reports   []report
+	asked     map[raft.NodeID]bool // the members that need not be asked through another one again
+	tunnelled func() bool          // reports whether no member responds at its own address
 }
 
 // foreignError reports that a server of a different cluster responds at a member's address. Its
@@ -60,16 +65,14 @@ func (c *collector) direct(v endpoint.View) report {
 	return report{View: v}
 }
 
-// newest returns the most authoritative report. At least one report must be successful.
-func (c *collector) newest() *report {
-	views := make([]endpoint.View, len(c.reports))
+// statuses returns the statuses in the successful reports.
+func (c *collector) statuses() (all []wire.Metadata) {
 	for i := range c.reports {
-		views[i] = c.reports[i].View
+		if c.reports[i].Err == nil {
+			all = append(all, c.reports[i].Metadata)
+		}
 	}
-	best := endpoint.Newest(views)
-	return c.find(func(r *report) bool {
-		return r.Err == nil && r.Address == best.Address && r.ID == best.ID && r.Term == best.Term
-	})
+	return all
 }
 
 // find returns the first report that matches, or nil.
@@ -97,12 +100,29 @@ func (r *report) linkTo(id raft.NodeID) (unreachable string, listed bool) {
 	return r.Members[i].Unreachable, true
 }
 
-// connectedTo returns a report whose server is connected to a member, or nil.
-func (c *collector) connectedTo(id raft.NodeID) *report {
-	return c.find(func(r *report) bool {
-		unreachable, listed := r.linkTo(id)
-		return listed && unreachable == ""
-	})
+// reaches reports whether the report's server is connected to a member.
+func (r *report) reaches(id raft.NodeID) bool {
+	unreachable, listed := r.linkTo(id)
+	return listed && unreachable == ""
+}
+
+// complete asks the members that the endpoints report. Without details, it stops at a leader.
+func (c *collector) complete(ctx context.Context, details bool) {
+	// An endpoint may have an old configuration, so repeat until the reports reveal nothing new.
+	for known := 0; known < len(c.reports); {
+		known = len(c.reports)
+		newest := c.newest()
+		if newest.ID == 0 || newest.IsLeader() && !details {
+			return // the supervisor of 'raftarium run' reports on all its servers
+		}
+		c.askMembers(ctx, newest.Members, details)
+	}
+	if details {
+		// A server with other members is out of date or has its own history. They show which.
+		for _, status := range c.statuses() {
+			c.askMembers(ctx, status.Members, false)
+		}
+	}
 }
 
 // askMembers asks the members that have not sent their status yet, because a server reports details
@@ -120,14 +140,16 @@ func (c *collector) askMembers(ctx context.Context, members []wire.MemberStatus,
 			continue
 		}
 		var ways []func(context.Context) report
-		if !c.probed(m.Address) {
+		if c.group == "" && !c.probed(m.Address) {
 			ways = append(ways, func(ctx context.Context) report {
 				return c.probe(ctx, m.Address, grace)
 			})
 		}
-		if via := c.connectedTo(m.ID); needed && via != nil {
+		via := c.find(func(r *report) bool { return r.member == 0 && r.reaches(m.ID) })
+		if needed && via != nil && !c.asked[m.ID] {
+			c.asked[m.ID] = true
 			ways = append(ways, func(ctx context.Context) report {
-				return c.relayed(ctx, via.Address, m.ID)
+				return c.ask(ctx, via.Address, m.ID, "")
 			})
 		}
 		wait.Go(func() { more[i] = race(ctx, m.ID, ways) })
@@ -179,19 +201,26 @@ type unreachableError string
 // Error implements error.
 func (e unreachableError) Error() string { return string(e) }
 
-// relayed asks for a member's status through the server at another address.
-func (c *collector) relayed(ctx context.Context, via string, id raft.NodeID) report {
+// ask requests a member's status from the server at via, which forwards the request unless it is
+// that member or id is 0. query has further URL parameters, each followed by "&".
+func (c *collector) ask(ctx context.Context, via string, id raft.NodeID, query string) report {
+	if id != 0 {
+		query += fmt.Sprintf("member=%d", id)
+	}
 	r := report{View: endpoint.View{Address: via}, member: id}
 	ctx, cancel := context.WithTimeout(ctx, c.remote.Round(gracePeriod).Grace)
 	defer cancel()
-	body, err := c.get(ctx, via, fmt.Sprintf("/v1/status?member=%d", id))
+	body, err := c.get(ctx, via, wire.GroupPath(c.group, "/v1/status?"+query))
 	rejected, _ := errors.AsType[*endpoint.StatusError](err)
 	switch {
 	case rejected != nil && rejected.Why == raft.WhyUnreachable.Name():
 		r.Err = unreachableError(rejected.Error())
 	case errors.Is(err, context.DeadlineExceeded):
 		r.Err = context.DeadlineExceeded
-	case err != nil, json.Unmarshal(body, &r.Metadata) != nil, r.ID != id, r.Cluster != c.cluster:
+	case err != nil:
+		r.Err = err
+	case json.Unmarshal(body, &r.Metadata) != nil, id != 0 && r.ID != id,
+		c.group == "" && r.Cluster != c.cluster:
 		r.Err = errNoRelay
 	}
 	return r
@@ -209,6 +238,7 @@ func (c *collector) fetchMetrics(ctx context.Context) {
 				// Metrics are optional: without them, the values that they hold are unknown.
 				metrics, _ := c.get(ctx, r.Address, fmt.Sprintf("/metrics?member=%d", r.ID))
 				r.metrics = groupMetrics(string(metrics), c.pool.Options().Group)
+				r.groups = groupsIn(string(metrics))
 			})
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -50,11 +49,14 @@ func CutsOf(status *wire.Metadata) (cuts []wire.CutLink) {
 	return cuts
 }
 
-// isCutOff reports whether the link between a server and the leader is cut in either direction.
-func (s *Survey) isCutOff(id raft.NodeID) bool {
-	return slices.ContainsFunc(s.Cuts, func(c Cut) bool {
-		return c.From == id && c.To == s.Leader || c.From == s.Leader && c.To == id
-	})
+// linked reports whether two members can exchange messages, as far as the reports show: neither has
+// lost the connection, and no direction is cut. It returns true if a is nil.
+func (s *Survey) linked(a, b *Server) bool {
+	isCut := func(c Cut) bool {
+		return c.From == a.ID && c.To == b.ID || c.From == b.ID && c.To == a.ID
+	}
+	return a == nil || !slices.Contains(a.disconnected, b.ID) &&
+		!slices.Contains(b.disconnected, a.ID) && !slices.ContainsFunc(s.Cuts, isCut)
 }
 
 // DescribeCuts returns a line for the permanent cuts of each group, and one for its expiring cuts.

@@ -9,35 +9,43 @@ import (
 
 // assess sets s.CanCommit, s.Unknown and s.Why. A cluster can commit if it has a leader whose disk
 // is not full and whose state machine is not stuck, and a quorum of voters that are working in the
-// leader's term.
+// leader's term, are connected to it, and have its committed entries.
 func (s *Survey) assess() {
-	var missing []string
-	for i := range s.Servers {
-		if r := &s.Servers[i]; !s.works(r) && (r.Member == "voter" || r.Member == "leaving") {
-			missing = append(missing, r.ID.String())
-		}
-	}
-	switch leader := s.leader(); {
+	s.CanCommit, s.Unknown, s.Why = false, false, ""
+	leader := s.leader()
+	present := func(r *Server) bool { return s.mayWork(r) && s.linked(leader, r) }
+	follows := func(r *Server) bool { return s.works(r) && s.linked(leader, r) }
+	current := func(r *Server) bool { return follows(r) && !r.behind }
+	absent := s.names(func(r *Server) bool { return !present(r) })
+	switch {
 	case !s.hasQuorum(s.mayWork):
-		s.Why = "a majority of the voters is needed, and these do not take part: " +
-			strings.Join(missing, ", ")
-		if s.hasQuorum(func(r *Server) bool { return r.Role == "" && !r.stopped }) {
-			s.Why += "; check from another machine that they are not just cut off from this one"
-		}
-		s.Why += "; if they are gone for good, run 'raftarium doctor DIR' where a server is left"
+		s.Why = s.explainNoQuorum()
 	case !s.hasQuorum(s.works):
 		s.Unknown = true
 		s.Why = "no report shows whether these voters are down or only out of reach: " +
-			strings.Join(missing, ", ") + "; check through another member"
+			s.missingVoters() + "; check through another member"
 		if leader == nil {
 			s.Why += ". Writes through this endpoint fail, because it has no leader"
 		}
-	case leader == nil && len(s.Cuts) > 0:
-		s.Why = "there is no leader"
-	case leader == nil:
-		s.Why = "there is no leader; an election may be under way"
-	case !s.hasQuorum(func(r *Server) bool { return s.works(r) && !s.isCutOff(r.ID) }):
+	case leader != nil && !s.hasQuorum(follows):
 		s.Why = "the leader cannot reach a majority of the voters"
+	case absent != "" && !s.hasQuorum(func(r *Server) bool { return present(r) && !r.doubtful }):
+		s.Why = s.names(func(r *Server) bool { return r.doubtful }) + " may be new or have lost " +
+			"data, so all members are needed, and these do not take part: " + absent
+	case s.Leader == 0:
+		s.Why = "there is no leader" + s.explainNoLeader()
+	case leader == nil:
+		s.Unknown, s.Why = true, "the leader "+s.Leader.String()+" is not among the members"
+	case leader.Role == "" &&
+		(leader.Problem != "" || !slices.Contains(s.Members.Voters, s.Reporter)):
+		s.Unknown = true
+		s.Why = s.Leader.String() + " has not confirmed that it still leads; add an address that " +
+			"leads to it to --endpoints"
+	case leader.paused:
+		s.Why = "the leader is paused"
+	case !s.hasQuorum(current):
+		s.Why = "a majority of the voters is needed, and these have not caught up with the " +
+			"leader: " + s.names(func(r *Server) bool { return r.behind && r.Member != "learner" })
 	case leader.DiskFull:
 		s.Why = "the disk of the leader is full; delete keys, or make room"
 	case leader.MachineStuck != "":
@@ -55,11 +63,62 @@ func (s *Survey) assess() {
 	}
 }
 
+// explainNoQuorum says which voters are missing from a quorum, and what to do.
+func (s *Survey) explainNoQuorum() string {
+	why := "a majority of the voters is needed, and these do not take part: " + s.missingVoters()
+	if full := s.names(func(r *Server) bool { return r.DiskFull }); full != "" {
+		why += "; the disk is full on " + full + ", so delete keys, or make room"
+	}
+	if s.hasQuorum(func(r *Server) bool { return r.Role != "" || r.excluded || s.mayWork(r) }) {
+		return why // enough of them are running
+	}
+	if s.hasQuorum(func(r *Server) bool { return r.Role == "" && !r.stopped }) {
+		why += "; check from another machine that they are not just cut off from this one"
+	}
+	return why + "; if they are gone for good, run 'raftarium doctor DIR' where a server is left"
+}
+
+// explainNoLeader returns the rest of the sentence "there is no leader" for a quorum that is
+// running. It mentions an election only if no report shows an obstacle to one.
+func (s *Survey) explainNoLeader() string {
+	canWin := func(from Server) bool {
+		return from.Member != "learner" && s.works(&from) &&
+			s.hasQuorum(func(r *Server) bool { return s.works(r) && s.linked(&from, r) })
+	}
+	switch doubtful := s.names(func(r *Server) bool { return r.doubtful }); {
+	case len(s.Mismatches) > 0: // they have the servers' own explanations
+		return ""
+	case !slices.ContainsFunc(s.Servers, canWin):
+		return ", and no voter is connected to a majority of the voters"
+	case doubtful != "":
+		return ", and " + doubtful + " may be new or have lost data"
+	}
+	return "; an election may be under way"
+}
+
+// names lists the members that match, as in "S1, S3".
+func (s *Survey) names(matches func(*Server) bool) string {
+	var names []string
+	for i := range s.Servers {
+		if r := &s.Servers[i]; r.Member != "none" && matches(r) {
+			names = append(names, r.ID.String())
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func (s *Survey) missingVoters() string {
+	return s.names(func(r *Server) bool { return r.Member != "learner" && !s.works(r) })
+}
+
 // Inability describes a cluster's problem if CanCommit and Unknown are both false. A leader whose
 // state machine is stuck still commits entries, but does not respond to its clients.
 func (s *Survey) Inability() string {
 	if s.split {
 		return "is split"
+	}
+	if s.partial {
+		return "cannot commit in some groups"
 	}
 	if s.leaderStuck {
 		return "cannot complete writes"
@@ -100,8 +159,8 @@ func (s *Survey) works(r *Server) bool {
 // mayWork reports whether a member works, or could work for all that is known. Through a tunnel, a
 // member that is cut off from the others looks the same as one whose peers have all lost power.
 func (s *Survey) mayWork(r *Server) bool {
-	return s.works(r) ||
-		r.Role == "" && (r.NotVisible != "" || s.LeaderHidden() || s.tunnelled && !r.stopped)
+	return s.works(r) || r.Role == "" && !r.excluded &&
+		(r.NotVisible != "" || s.LeaderHidden() || s.tunnelled && !r.stopped)
 }
 
 // hasQuorum reports whether the members for which counts is true form a quorum.

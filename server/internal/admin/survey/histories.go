@@ -10,6 +10,7 @@ package survey
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
@@ -18,8 +19,9 @@ import (
 )
 
 // CheckHistories returns an error, with the evidence and a remedy, if the statuses of one Raft
-// group show two histories: a refusal between servers with data, two leaders in one term, or a
-// server that contradicts a confirmed leader. The result depends only on the arguments.
+// group show two histories: a refusal between servers with data, two leaders in one term, logs that
+// differ where they must be equal, or a server that contradicts a confirmed leader. The result
+// depends only on the arguments.
 //
 // Collect the slice earlier before the slice later. Otherwise a stale status, from when the cluster
 // had one member, looks like that of a server that lost its disk and founded a second cluster. If
@@ -43,6 +45,11 @@ func CheckHistories(earlier, later []wire.Metadata) error {
 		}
 	}
 	for i := range later {
+		for j := i + 1; j < len(later); j++ {
+			if err := compareLogs(&later[i], &later[j]); err != nil {
+				return err
+			}
+		}
 		if !isConfirmedLeader(&later[i], later) {
 			continue
 		}
@@ -50,6 +57,22 @@ func CheckHistories(earlier, later []wire.Metadata) error {
 			if err := checkAgainstLeader(&later[i], &earlier[j]); err != nil {
 				return err
 			}
+		}
+	}
+	return nil
+}
+
+// compareLogs compares the digests in two statuses. Logs must be equal as far as both are
+// committed. If they end in the same term, both are prefixes of the log of that term's leader.
+func compareLogs(first, second *wire.Metadata) error {
+	a, b := ownStatus(first), ownStatus(second)
+	for _, index := range slices.Sorted(maps.Keys(first.Digests)) {
+		mustMatch := index <= min(a.CommitIndex, b.CommitIndex) ||
+			a.LastTerm == b.LastTerm && a.LastTerm != 0
+		other := second.Digests[index]
+		if mustMatch && other != "" && other != first.Digests[index] {
+			return twoHistories("the logs of %v and %v differ at or before index %d",
+				a.ID, b.ID, index)
 		}
 	}
 	return nil
@@ -85,6 +108,7 @@ func checkAgainstLeader(leader, other *wire.Metadata) error {
 		humanize.List(voters), l.Term, o.ID)
 	// Until the first membership change, a follower takes the voters from its own settings.
 	follows := o.Term == l.Term && other.Leader != nil && *other.Leader == l.ID
+	isNew := func(id raft.NodeID) bool { return !slices.Contains(voters, id) }
 	switch common := min(l.CommitIndex, o.CommitIndex); {
 	case leads(o) && o.Term > l.Term:
 		return twoHistories("%s leads %s in term %d", head, humanize.List(otherVoters), o.Term)
@@ -95,6 +119,15 @@ func checkAgainstLeader(leader, other *wire.Metadata) error {
 		!slices.Equal(voters, otherVoters):
 		return twoHistories("%s has committed the voters %s as of index %d", head,
 			humanize.List(otherVoters), common)
+	case o.LastIndex > l.LastIndex && max(o.LastTerm, 1) == l.Term && o.Term == l.Term:
+		// Release 0.8 does not report LastTerm, but in term 1 it can only be 1.
+		return twoHistories("%s has index %d from that term, which %v lacks", head, o.LastIndex,
+			l.ID)
+	case !follows && configIndex(l) == 0 && o.ConfigIndex != nil && *o.ConfigIndex > 0 &&
+		slices.ContainsFunc(otherVoters, isNew):
+		// A server becomes a voter only after its addition as a learner has been committed.
+		return twoHistories("%s has the voters %s, whose addition %v lacks", head,
+			humanize.List(otherVoters), l.ID)
 	}
 	return nil
 }

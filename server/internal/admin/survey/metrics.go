@@ -30,6 +30,16 @@ func groupMetrics(metrics, group string) string {
 	return own.String() + others.String()
 }
 
+// groupsIn returns the names of the additional Raft groups in a /metrics response.
+func groupsIn(metrics string) (names []string) {
+	for _, rest := range strings.Split(metrics, `group="`)[1:] {
+		name, _, _ := strings.Cut(rest, `"`)
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // sample is like sampleValue for integer metrics. It returns nil if the metric is missing.
 func sample(metrics, name, label string) *uint64 {
 	n, ok := sampleValue(metrics, name, label)

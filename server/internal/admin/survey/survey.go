@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
@@ -34,11 +35,16 @@ type Survey struct {
 	// RefusedWrites is a sentence about the kinds of write that are refused because of a member's
 	// version, although the cluster can commit.
 	RefusedWrites string `json:"refusedWrites,omitempty"`
-	// Mismatches has a text for each pair of servers with different initial voters or machines.
+	// Mismatches has a text for each difference in initial voters, machines, groups or members, and
+	// the servers' own explanations of why they wait.
 	Mismatches []string `json:"mismatches,omitempty"`
 	// Cuts are the injected cuts that the servers report. Wait adds those of the other groups,
 	// unless a group was named.
 	Cuts []Cut `json:"cuts,omitempty"`
+	// Groups are the surveys of the other Raft groups that cannot commit, or have Mismatches. Only
+	// Wait sets them, and then CanCommit, Unknown and Why cover those groups too.
+	Groups []*Survey `json:"groups,omitempty"`
+	Group  string    `json:"group,omitempty"` // the group's name; empty for the first group
 	// Others are the surveys of further clusters, if the endpoints do not all belong to one.
 	Others []*Survey `json:"otherClusters,omitempty"`
 
@@ -47,7 +53,6 @@ type Survey struct {
 	Local   bool               `json:"-"` // the cluster was started by 'raftarium run'
 	// no member responds at its own address; set only if a quorum is missing
 	tunnelled bool
-	addresses []string       // the addresses that responded
 	Pool      *endpoint.Pool `json:"-"` // the pool through which the servers were asked
 
 	// Reporter is the server whose report is the newest. Record is its record, or nil if it is too
@@ -59,6 +64,7 @@ type Survey struct {
 	statuses    []wire.Metadata // of all servers that responded, including non-members
 	refusals    []refusal
 	leaderStuck bool // the leader's state machine is the reason why CanCommit is false
+	partial     bool // another Raft group is the reason
 	split       bool // evidence of two histories is the reason
 }
 
@@ -90,77 +96,60 @@ type Server struct {
 
 	lastIndex raft.Index // the end of its log
 
-	excluded  bool // it is refused or too old for the group, and does not count towards a quorum
-	paused    bool
-	slowDisk  bool // it reports slow fsyncs
-	stopped   bool // Problem shows that the server is not running
-	Connected bool `json:"-"` // the leader is connected to this server
+	excluded bool // it is refused or too old for the group, and does not count towards a quorum
+	paused   bool
+	doubtful bool
+	behind   bool // it lacks entries that the leader had committed before it was asked
+	// disconnected lists the members with which it has lost contact.
+	disconnected []raft.NodeID
+	slowDisk     bool // it reports slow fsyncs
+	stopped      bool // Problem shows that the server is not running
+	Connected    bool `json:"-"` // the leader is connected to this server
 }
 
 // Take returns the leader and the members of a cluster. Unless the leader is one of the endpoints,
 // it also polls the other members that they report. If the endpoints belong to several clusters,
 // Take surveys each of them and also returns an error for which endpoint.IsClusterError is true.
 func Take(ctx context.Context, c Cluster) (*Survey, error) {
-	return take(ctx, c, leaderOnly)
+	return take(ctx, c, false)
 }
 
 // Inspect is like Take, but also collects the status and the metrics of every member. It asks a
 // member that cannot be reached from here through one that can.
 func Inspect(ctx context.Context, c Cluster) (*Survey, error) {
-	return take(ctx, c, allMetrics)
+	return take(ctx, c, true)
 }
 
-// depth says how much a survey collects.
-type depth uint8
-
-const (
-	leaderOnly  depth = iota // the leader's status
-	allStatuses              // every member's status, and the metrics only if one is missing
-	allMetrics               // every member's status and metrics
-)
-
-func take(ctx context.Context, c Cluster, d depth) (*Survey, error) {
+func take(ctx context.Context, c Cluster, details bool) (*Survey, error) {
 	p, views, err := c.Probe(ctx, gracePeriod)
 	if endpoint.Newest(views) == nil {
 		return nil, err
 	}
 	var all []*Survey
 	for _, cluster := range endpoint.ClustersOf(views) {
-		from := &collector{remote: c, pool: p, cluster: cluster}
+		from := &collector{remote: c, pool: p, cluster: cluster, asked: map[raft.NodeID]bool{}}
 		for _, v := range views {
 			from.reports = append(from.reports, from.direct(v))
 		}
-		all = append(all, from.survey(ctx, d))
+		from.complete(ctx, details)
+		if details {
+			from.fetchMetrics(ctx)
+		}
+		from.tunnelled = sync.OnceValue(func() bool {
+			return details && from.newest().ID != 0 && !from.inNetwork(ctx)
+		})
+		all = append(all, from.survey())
 	}
 	all[0].Others = all[1:]
 	return all[0], err
 }
 
-// survey completes the reports from the endpoints, and combines them.
-func (c *collector) survey(ctx context.Context, d depth) *Survey {
-	details := d != leaderOnly
-	// The supervisor of 'raftarium run' (ID 0) reports on all its servers.
-	if first := c.newest(); first.ID != 0 && (details || !first.IsLeader()) {
-		c.askMembers(ctx, first.Members, details)
-	}
-	// A second leader is either deposed or has its own history. Its members show which.
-	isRival := func(r *report) bool {
-		return r.Err == nil && r.ID != 0 && r.Leader != nil && *r.Leader != c.newest().ID
-	}
-	if rival := c.find(isRival); details && rival != nil {
-		c.askMembers(ctx, rival.Members, false)
-	}
-	unheard := func(m wire.MemberStatus) bool { return !c.heard(m.ID) }
-	if d == allMetrics || details && slices.ContainsFunc(c.newest().Members, unheard) {
-		c.fetchMetrics(ctx)
-	}
+// survey combines the reports. At least one must be successful.
+func (c *collector) survey() *Survey {
 	newest := c.newest()
 	s := &Survey{Cluster: newest.Cluster, Machine: newest.Machine, Store: newest.Store,
 		Term: newest.Term, Members: newest.Configuration, Local: newest.ID == 0, Pool: c.pool,
-		collector: c}
-	if newest.Leader != nil {
-		s.Leader = *newest.Leader
-	}
+		Group: newest.Group, Leader: c.leaderOf(newest), collector: c, statuses: c.statuses()}
 	members := slices.Concat(s.Members.Voters, s.Members.Outgoing, s.Members.Learners)
 	for _, m := range newest.Members {
 		if slices.Contains(members, m.ID) {
@@ -170,19 +159,10 @@ func (c *collector) survey(ctx context.Context, d depth) *Survey {
 	for _, m := range newest.Members {
 		s.Servers = append(s.Servers, s.server(m, newest, c))
 	}
-	for i := range c.reports {
-		r := &c.reports[i]
-		if r.Err == nil {
-			s.statuses = append(s.statuses, r.Metadata)
-		}
-		if r.Err == nil && r.member == 0 {
-			s.addresses = append(s.addresses, r.Address)
-		}
-	}
 	s.Cuts = cutsIn("", s.statuses)
 	s.readLevels(newest)
 	s.readMismatches(c, newest)
-	s.tunnelled = details && !s.Local && !s.hasQuorum(s.works) && !c.inNetwork(ctx)
+	s.tunnelled = !s.hasQuorum(s.works) && c.tunnelled()
 	s.assess()
 	return s
 }
@@ -208,6 +188,7 @@ func (s *Survey) server(m wire.MemberStatus, newest *report, c *collector) Serve
 		for j := range v.Nodes {
 			if v.Err == nil && v.Nodes[j].ID == m.ID {
 				r.setStatus(&v.Nodes[j])
+				r.disconnected = c.disconnected(v, s.Leader)
 				s.readCertificates(&r, v.metrics)
 				r.DiskFreeBytes = sample(v.metrics, "raftarium_disk_free_bytes", label)
 				r.DiskSizeBytes = sample(v.metrics, "raftarium_disk_size_bytes", label)
@@ -247,5 +228,5 @@ func (r *Server) setStatus(n *wire.NodeStatus) {
 		r.Problem = "it is waiting for its state machine: " + n.MachineStuck
 	}
 	r.Role, r.Term, r.CommitIndex, r.AppliedIndex = n.Role, n.Term, n.CommitIndex, n.LastApplied
-	r.DiskFull, r.paused, r.lastIndex = n.DiskFull, n.Paused, n.LastIndex
+	r.DiskFull, r.paused, r.doubtful, r.lastIndex = n.DiskFull, n.Paused, n.Doubtful, n.LastIndex
 }

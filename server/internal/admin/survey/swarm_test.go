@@ -1,6 +1,7 @@
 package survey_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -28,7 +29,8 @@ func TestRandomFaultsAreNoEvidenceOfTwoHistories(t *testing.T) {
 				if st, up := c.Status(id); up {
 					conf, _ := st.Config.Unpack()
 					later = append(later, wire.Metadata{ID: id, Configuration: wire.ConfigurationOf(&conf),
-						Nodes: []wire.NodeStatus{api.NodeStatusOf(&st, "file")}})
+						Digests: map[raft.Index]string{st.Last.Index: fmt.Sprint(st.Last.Digest)},
+						Nodes:   []wire.NodeStatus{api.NodeStatusOf(&st, "file")}})
 				}
 			}
 			if err := survey.CheckHistories(append(earlier, later...), later); err != nil {

@@ -1,10 +1,14 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 )
 
@@ -18,8 +22,14 @@ func (c *collector) describeUnseen(r *Server, newest *report) {
 		return v.Err != nil && v.member == 0 && v.Address == r.Address
 	})
 	relayed := c.find(func(v *report) bool { return v.member == r.ID })
-	witness := newest
-	if connected := c.connectedTo(r.ID); connected != nil && !newest.IsLeader() {
+	r.Problem = cmp.Or(direct.describeMissing(r.ID, newest.Group),
+		relayed.describeMissing(r.ID, newest.Group))
+	if r.Problem != "" {
+		r.excluded = true
+		return
+	}
+	witness, connected := newest, c.find(func(v *report) bool { return v.reaches(r.ID) })
+	if connected != nil && !newest.IsLeader() {
 		witness = connected
 	}
 	r.Problem, _ = witness.linkTo(r.ID)
@@ -38,6 +48,27 @@ func (c *collector) describeUnseen(r *Server, newest *report) {
 	default:
 		r.NotVisible = fmt.Sprintf("not visible from here, but %v is connected to it", witness.ID)
 	}
+}
+
+// notStarted is part of a server's response for a group in the catalog that it does not run yet.
+// That response has no error code.
+const notStarted = "has not started on this server"
+
+// describeMissing returns a sentence if the report shows that the member id does not run an
+// additional group, and otherwise "". r may be nil.
+func (r *report) describeMissing(id raft.NodeID, group string) string {
+	var e *endpoint.StatusError
+	if r == nil || group == "" || !errors.As(r.Err, &e) {
+		return ""
+	}
+	text := fmt.Sprintf("%v does not run the group %s", id, group)
+	switch {
+	case e.UnknownGroup(): // there is no catalog from which it could learn of the group
+		return text + "; restart it with that name in --groups (Config.Groups)"
+	case strings.Contains(e.Error(), notStarted), strings.Contains(e.Error(), "custom store"):
+		return text
+	}
+	return ""
 }
 
 // isStopped reports whether a member's reason for not reaching another member shows that the other

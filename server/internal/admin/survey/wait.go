@@ -14,24 +14,25 @@ import (
 )
 
 // Wait repeats the survey until every member is running and caught up, or until wait has elapsed.
-// Unless c names a Raft group, the members must have caught up in all groups.
+// Unless c names a Raft group, that must hold in all groups, and they must have the same members.
 //
-// If wait is 0, it surveys once and requires only that the cluster can commit. It returns the last
+// If wait is 0, it surveys once and requires only that the groups can commit. It returns the last
 // survey, and an error that names the unmet condition. If the reports do not show whether the
 // condition is met, the error has the exit status exit.Undecided.
 //
 // With any wait, evidence of two histories in one of those groups is an error; see CheckHistories.
 func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, error) {
 	var progress Progress
-	others := otherGroups{cluster: c, groups: map[string]*otherGroup{}}
+	others := otherGroups{cluster: c, progress: map[string]*Progress{},
+		caughtUp: map[string]bool{}}
 	for end := time.Now().Add(wait); ; {
 		s, err := Inspect(ctx, c)
 		if errors.As(err, new(exit.Error)) || endpoint.IsClusterError(err) {
 			return s, err
 		}
 		if err == nil {
-			err = cmp.Or(s.markSplit(s.collector.checkHistories(ctx, "", s.statuses)),
-				s.RefusalOf(0), s.checkCommits())
+			s.verify(ctx)
+			err = s.checkHealthy()
 		}
 		if err != nil {
 			progress = Progress{} // its goals will be out of date when the cluster is back
@@ -39,12 +40,16 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 		if err == nil && wait > 0 {
 			err = s.checkReady(progress.Goal(s, time.Now()))
 		}
-		if err == nil && wait > 0 && !c.NamesGroup() {
-			err = others.checkReady(ctx, s, end)
-		}
-		expired := time.Now().After(end)
+		expired := !time.Now().Before(end)
 		if (err == nil || expired) && s != nil && !s.split && !c.NamesGroup() {
-			err = cmp.Or(s.markSplit(others.checkHistories(ctx, s)), err)
+			groups := others.survey(ctx, s)
+			if exit.Interrupted(ctx) {
+				return nil, exit.ErrInterrupted
+			}
+			err = cmp.Or(s.checkHealthy(), err)
+			if err == nil && wait > 0 {
+				err = others.checkReady(s, groups)
+			}
 		}
 		if err == nil || expired || !timeutil.Sleep(ctx, 200*time.Millisecond) {
 			return s, err
@@ -56,6 +61,14 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 // undecidedf formats an error with the exit status exit.Undecided.
 func undecidedf(format string, a ...any) error {
 	return exit.Error{Status: exit.Undecided, Err: fmt.Errorf(format, a...)}
+}
+
+// checkHealthy is like checkCommits, but also fails if servers refuse each other.
+func (s *Survey) checkHealthy() error {
+	if s.split {
+		return errors.New(s.Why)
+	}
+	return cmp.Or(s.RefusalOf(0), s.checkCommits())
 }
 
 // checkCommits returns an error unless the cluster is known to be able to commit.

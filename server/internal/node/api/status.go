@@ -1,12 +1,17 @@
 package api
 
 import (
+	"context"
+	"maps"
 	"net/http"
 	"slices"
+	"strconv"
+	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -21,6 +26,7 @@ func (s *Service) Metadata() wire.Metadata {
 	if cut := s.cut.Load(); cut != nil {
 		m.Cut = &wire.Cut{From: slices.Clone(cut.From), To: slices.Clone(cut.To)}
 	}
+	m.Digests = map[raft.Index]string{st.Last.Index: formatDigest(st.Last)}
 	m.Cuts, m.AllowFaults = s.Node.Cuts(), new(s.AllowFaults)
 	conf, err := st.Config.Unpack()
 	if err == nil {
@@ -43,7 +49,7 @@ func NodeStatusOf(st *raft.Status, store string) wire.NodeStatus {
 		VotedFor: orNull(st.Vote), CommitIndex: st.Commit, LastApplied: st.Applied,
 		LastIndex: st.Last.Index, SnapshotIndex: st.Snapshot.Index, FirstIndex: st.Base.Index + 1,
 		FirstPos: st.Base.Pos, Alive: !st.Stopped, Doubtful: st.Doubtful, DiskFull: st.Full,
-		Store: store, ConfigIndex: new(st.ConfigIndex)}
+		Store: store, ConfigIndex: new(st.ConfigIndex), LastTerm: st.Last.Term}
 }
 
 func orNull(id raft.NodeID) *raft.NodeID {
@@ -54,9 +60,39 @@ func orNull(id raft.NodeID) *raft.NodeID {
 }
 
 // serveStatus handles GET /v1/status.
-func (s *Service) serveStatus(w http.ResponseWriter, _ *http.Request) {
-	respond.WriteJSON(w, http.StatusOK, s.Metadata())
+func (s *Service) serveStatus(w http.ResponseWriter, r *http.Request) {
+	m := s.Metadata()
+	if indexes := r.URL.Query()["digest"]; indexes != nil {
+		ctx, cancel := context.WithTimeout(r.Context(), digestTimeout)
+		defer cancel()
+		digests, _ := loop.Inspect(ctx, s.Node, func(core *raft.Node) map[raft.Index]string {
+			return digestsAt(core, &m.Nodes[0], indexes)
+		})
+		maps.Copy(m.Digests, digests)
+	}
+	respond.WriteJSON(w, http.StatusOK, m)
 }
+
+// digestTimeout limits how long a status request waits for the node loop to look up digests.
+const digestTimeout = 500 * time.Millisecond
+
+// digestsAt returns the digests of the log that status describes, at those indexes that it holds.
+func digestsAt(core *raft.Node, status *wire.NodeStatus, indexes []string) map[raft.Index]string {
+	if last, _ := core.MarkAt(status.LastIndex); last.Term != status.LastTerm {
+		return nil // the log has been truncated since
+	}
+	digests := map[raft.Index]string{}
+	for _, text := range indexes {
+		index, err := strconv.ParseUint(text, 10, 64)
+		mark, held := core.MarkAt(raft.Index(index))
+		if err == nil && held && mark.Index <= status.LastIndex {
+			digests[mark.Index] = formatDigest(mark)
+		}
+	}
+	return digests
+}
+
+func formatDigest(m raft.Mark) string { return strconv.FormatUint(uint64(m.Digest), 16) }
 
 // header returns the trace header that describes this node at the start of its event stream.
 func (s *Service) header() trace.Header {
@@ -141,8 +177,8 @@ func (s *Service) checkReady() *respond.Problem {
 		return notReady(raft.WhyCatchUp, "this server has not been added to the cluster yet, or "+
 			"has not caught up with its leader")
 	case st.Leader == 0:
-		return notReady(raft.WhyNoLeader, "this server knows of no leader: an election is under "+
-			"way, or it cannot reach a majority of the servers")
+		return notReady(raft.WhyNoLeader, "this server knows of no leader, for example because it "+
+			"cannot reach a majority of the servers; see 'raftarium status'")
 	}
 	switch behind, stuck := s.Node.Behind(), s.Node.MachineStuck(); {
 	case stuck != "":
