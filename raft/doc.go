@@ -71,7 +71,7 @@
 //   - Doubt, doubt.go: a server that may have lost acknowledged entries, for example in a torn
 //     write, is doubtful until it has caught up. It serves no reads, and its vote counts only in an
 //     election in which all members, including learners, vote for the same candidate. A learner
-//     whose log is ahead of such a candidate's campaigns itself.
+//     whose log is ahead of such a candidate's campaigns itself, and so does one after StandIn.
 //   - Limited campaigns (LimitCampaigns), doubt.go: so does a removed server, but it stops when
 //     the candidates stop asking for its vote.
 //   - Forgot, forgot.go: a server that may also have lost its term and vote stays out of elections

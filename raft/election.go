@@ -86,7 +86,7 @@ func (n *Node) campaignAsked() {
 	case n.now < n.promisedTo:
 		n.electionAt, n.requestedAt = n.promisedTo, n.promisedTo
 		n.note(Note{Kind: NoteDeadlineSet, Why: WhyPromised, Left: n.electionAt - n.now})
-	case n.forgot:
+	case n.forgot || n.joining == InputStandIn:
 		n.campaign(WhyAsked)
 	default:
 		n.becomeCandidate(WhyAsked)
@@ -110,6 +110,8 @@ func (n *Node) campaign(why Reason) {
 		n.setDeadline(0, WhyNotVoter)
 	case n.mustWait():
 		n.setDeadline(0, WhyForgot)
+	case n.joining == InputStandIn:
+		n.becomePreCandidate(WhyForgot)
 	case n.cfg.PreVote || n.forgot:
 		n.becomePreCandidate(why)
 	default:

@@ -50,6 +50,7 @@ const (
 	// reads or snapshots. A host that can observe a running call passes it instead of
 	// InputServedReads, and also while the call is still running.
 	InputMachineBusy
+	InputStandIn // see StandIn
 )
 
 // Input is one thing that happened to a node. Each kind uses the fields named at it, and no other.

@@ -28,6 +28,11 @@ func Join(voters []NodeID) Input { return Input{Kind: InputJoin, Change: &Change
 // Config.Members.
 func Found(voters []NodeID) Input { return Input{Kind: InputFound, Change: &Change{Vote: voters}} }
 
+// StandIn returns the input that lets a learner campaign, until Join or Suspend. The host passes it
+// if all voters have lost data and are suspended, because no candidate then asks the learner for
+// its vote, which is how it otherwise finds out that it is needed (doubt.go).
+func StandIn() Input { return Input{Kind: InputStandIn, Change: &Change{}} }
+
 // Abstain returns the input that keeps a server with an empty log from voting and campaigning until
 // Join. Prefer Suspend, because a cluster may need the server's vote to elect a leader.
 func Abstain() Input { return Input{Kind: InputAbstain} }
@@ -46,7 +51,7 @@ func (n *Node) takeJoining(in *Input) {
 	}
 }
 
-// join handles Suspend, Join and Found.
+// join handles Suspend, Join, Found and StandIn.
 func (n *Node) join(kind InputKind, voters []NodeID) {
 	if kind == InputSuspend {
 		n.endCampaign(WhyCatchUp)

@@ -381,7 +381,7 @@ func (n *Node) take(in *Input) {
 		n.transferAsked(in.Peer, WhyAsked)
 	case InputChange:
 		n.changeAsked(in.Change)
-	case InputPeerEmpty, InputAbstain, InputJoin, InputSuspend, InputFound:
+	case InputPeerEmpty, InputAbstain, InputJoin, InputSuspend, InputFound, InputStandIn:
 		n.takeJoining(in)
 	}
 }

@@ -258,6 +258,8 @@ func (c *Checker) decided(n *node, note *raft.Note) {
 		c.settleElections()
 	case raft.NoteBecameFollower, raft.NoteBecameLearner, raft.NoteBecamePreCand,
 		raft.NoteBecameCandidate, raft.NoteBecameLeader, raft.NoteVoteGranted:
+		// A learner that campaigns after raft.StandIn gives this reason.
+		n.needed = n.needed || note.Kind == raft.NoteBecamePreCand && note.Why == raft.WhyForgot
 		c.decidedElection(n, note)
 		c.settleElections()
 	case raft.NoteVoteRefused:

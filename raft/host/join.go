@@ -14,6 +14,9 @@ func (h *Host) Suspend(voters []raft.NodeID) { h.queue = append(h.queue, raft.Su
 // Found sets initial voters that the first entry will record; see raft.Found.
 func (h *Host) Found(voters []raft.NodeID) { h.queue = append(h.queue, raft.Found(voters)) }
 
+// StandIn lets a learner campaign; see raft.StandIn.
+func (h *Host) StandIn() { h.queue = append(h.queue, raft.StandIn()) }
+
 // Join ends Abstain or Suspend, and sets the initial voters; see raft.Join.
 func (h *Host) Join(voters []raft.NodeID) { h.queue = append(h.queue, raft.Join(voters)) }
 
