@@ -85,7 +85,8 @@ type ClientProtocol interface {
 	// Transfer transfers leadership to the given server, and waits until that server is the leader.
 	// If the ID is 0, the leader chooses the most suitable follower.
 	Transfer(ctx context.Context, to raft.NodeID) (Place, error)
-	// Change proposes a membership change and waits until it is committed.
+	// Change proposes a membership change and waits until every Raft group has committed it. If
+	// that takes longer than Raft.CatchUp, the outcome is unknown, and the call may be repeated.
 	Change(ctx context.Context, change raft.Change) (Place, error)
 }
 

@@ -84,6 +84,9 @@ func isTemporary(err error) bool {
 // outcome converts the last error of a call into the error for its caller. A *RefusedError is
 // returned only if the whole call has changed nothing.
 func (a *adminCall) outcome(err error) error {
+	if errors.As(err, new(*membership.IncompleteError)) {
+		return &UnknownError{incompleteError{explainedError{text: err.Error()}}}
+	}
 	if unknown, ok := errors.AsType[*UnknownError](err); ok {
 		return unknown
 	}
@@ -131,7 +134,7 @@ func (e explainedError) Error() string { return e.text }
 func (e explainedError) Unwrap() error { return e.cause }
 
 // incompleteError is the reason in an *UnknownError if the first steps of a call took effect, and a
-// later one certainly did not.
+// later one has not.
 type incompleteError struct{ explainedError }
 
 // notFoundError is ErrNotFound with a more specific text.

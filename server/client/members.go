@@ -87,6 +87,9 @@ func (c *Client) PromoteMember(ctx context.Context, id raft.NodeID) error {
 // again. A leader that is removed hands over leadership. The call is refused unless a quorum of the
 // remaining voters is running. It returns an error that wraps ErrNotFound if the server is not a
 // member, as after an earlier call.
+//
+// Like the other changes, RemoveMember returns nil only when every Raft group has committed the new
+// members. After an *UnknownError, keep the server and its data, and repeat the call.
 func (c *Client) RemoveMember(ctx context.Context, id raft.NodeID) error {
 	return c.changeMembers(ctx, c.opt.Give, id,
 		func(ctx context.Context, m *membership.Changer) error {

@@ -298,7 +298,7 @@ func outcomeOf(e *endpoint.StatusError, q *request, addr string) error {
 		return &UnknownError{expiredError(reason)}
 	case b.Outcome == raft.OutcomeUnknown.String() || status == http.StatusGatewayTimeout,
 		status >= 500 && b.Outcome == "":
-		return &UnknownError{errors.New(reason)}
+		return &UnknownError{explainedError{reason, e}}
 	case e.UnknownGroup():
 	case q.encoded && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed):
 		b.Error = "the server has an older version, which does not know this request"

@@ -27,6 +27,9 @@ func GroupPath(group, path string) string {
 type GroupRequest struct {
 	Name    string `json:"name"`
 	Machine string `json:"machine,omitempty"` // the state machine; defaults to the first group's
+	// New confirms that no server has data of the group. It ends the wait of servers that cannot
+	// tell whether the group is new, and has no effect on a group with data.
+	New bool `json:"new,omitempty"`
 }
 
 // Groups is the response to GET /v1/groups.

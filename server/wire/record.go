@@ -17,6 +17,17 @@ type Record struct {
 	// Members are the servers that a server with data takes for the current members, sorted.
 	// Release 0.7 announces none.
 	Members []raft.NodeID `json:"members,omitempty"`
+
+	// Release 0.8 and earlier announce none of the following fields.
+
+	// Holders are the servers for whose data this server waits, sorted.
+	Holders []raft.NodeID `json:"holders,omitempty"`
+	// Groups are the additional groups that are known to have had data, sorted. AllGroups is true
+	// if no other group has had any. Only the record of the first group has these two fields.
+	Groups    []string `json:"groups,omitempty"`
+	AllGroups bool     `json:"allGroups,omitempty"`
+	// New is true if an operator has confirmed that this empty group is new; see GroupRequest.
+	New bool `json:"new,omitempty"`
 }
 
 // Mismatch describes a difference between the Record of a server and that of a peer.

@@ -75,7 +75,7 @@ func printGroups(out io.Writer, all []wire.GroupStatus) error {
 
 func groupsAddCommand() *cobra.Command {
 	var a connection
-	machine := ""
+	machine, isNew := "", false
 	cmd := &cobra.Command{
 		Use:   "add NAME",
 		Short: "Add a group to all servers",
@@ -86,7 +86,7 @@ func groupsAddCommand() *cobra.Command {
 			if err := server.CheckGroup(args[0]); err != nil {
 				return exit.Invalid(err)
 			}
-			body, err := json.Marshal(wire.GroupRequest{Name: args[0], Machine: machine})
+			body, err := json.Marshal(wire.GroupRequest{Name: args[0], Machine: machine, New: isNew})
 			if err != nil {
 				return err
 			}
@@ -103,14 +103,14 @@ func groupsAddCommand() *cobra.Command {
 			}
 			if added.Leader == nil {
 				return fmt.Errorf("the group %s was added, but it has no leader yet; 'raftarium "+
-					"groups list' shows when it has", args[0])
+					"status' shows why", args[0])
 			}
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), added)
 			}
 			how := "was added"
 			if slices.ContainsFunc(before.Groups, func(g wire.GroupStatus) bool {
-				return g.Name == args[0]
+				return g.Name == args[0] && (g.CommitIndex > 0 || !isNew)
 			}) {
 				how = "exists already"
 			}
@@ -123,5 +123,7 @@ func groupsAddCommand() *cobra.Command {
 	_ = cmd.Flags().MarkHidden("group") // --group has no effect on this command
 	choiceFlag(cmd, &machine, "machine", "", machines, "the group's state machine; by default "+
 		"the same as the first group's")
+	cmd.Flags().BoolVar(&isNew, "new", false, "confirm that no server, including removed ones, has "+
+		"data of the group; use it only if 'raftarium status' asks for it")
 	return cmd
 }

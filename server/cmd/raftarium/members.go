@@ -105,12 +105,16 @@ func membersPromoteCommand() *cobra.Command {
 		ValidArgsFunction: m.completeMembers,
 		Args:              namedArgs("ID"),
 		RunE: m.runE(func(ctx context.Context, args []string) error {
-			id, s, err := m.member(ctx, args[0])
+			id, err := parseMember(args[0])
+			if err != nil {
+				return err
+			}
+			s, err := m.changer.Lookup(ctx, id)
 			if err != nil {
 				return err
 			}
 			if slices.Contains(s.Members.Voters, id) {
-				return fmt.Errorf("%v has a vote already", id)
+				return m.changer.ConfirmVoter(ctx, id, fmt.Errorf("%v has a vote already", id))
 			}
 			return m.changer.Promote(ctx, id, nil)
 		}),
@@ -131,7 +135,7 @@ func membersReplaceCommand() *cobra.Command {
 		ValidArgsFunction: m.completeMembers,
 		Args:              namedArgs("OLD", "ID=HOST:PORT"),
 		RunE: m.runE(func(ctx context.Context, args []string) error {
-			old, _, err := m.member(ctx, args[0])
+			old, err := parseMember(args[0])
 			if err != nil {
 				return err
 			}
@@ -154,11 +158,11 @@ func membersRemoveCommand() *cobra.Command {
 		ValidArgsFunction: m.completeMembers,
 		Args:              namedArgs("ID"),
 		RunE: m.runE(func(ctx context.Context, args []string) error {
-			id, _, err := m.member(ctx, args[0])
+			id, err := parseMember(args[0])
 			if err != nil {
 				return err
 			}
-			return m.changer.Remove(ctx, id)
+			return m.changer.EnsureRemoved(ctx, id)
 		}),
 	}
 	m.flags(cmd)
@@ -186,7 +190,8 @@ func (m *membersOptions) runE(do memberChange) func(*cobra.Command, []string) er
 // run performs a membership change by calling the given function, with --timeout as the deadline if
 // it is set. It then prints the resulting members.
 func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange) error {
-	progress := &membersProgress{console.Progress{Out: cmd.ErrOrStderr()}, m.Cluster}
+	progress := &membersProgress{Progress: console.Progress{Out: cmd.ErrOrStderr()},
+		cluster: m.Cluster}
 	m.changer.Cluster, m.changer.Progress = m.Cluster, progress
 	ctx := cmd.Context()
 	if m.Timeout > 0 {
@@ -196,6 +201,10 @@ func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange)
 	}
 	err := do(ctx, args)
 	progress.Clear()
+	if errors.As(err, new(*membership.IncompleteError)) {
+		return exit.Error{Status: exit.Undecided, Err: fmt.Errorf("the change is not complete: "+
+			"%w. Keep all servers and their data, and repeat this command", err)}
+	}
 	if late, ok := errors.AsType[*membership.CatchUpError](err); ok {
 		return fmt.Errorf("%w; 'raftarium members promote %d' goes on, 'raftarium members remove "+
 			"%[2]d' takes it back", err, late.ID)
@@ -220,15 +229,12 @@ func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange)
 	return nil
 }
 
-// member parses an ID and checks that it belongs to a member of the cluster.
-func (m *membersOptions) member(ctx context.Context, text string) (raft.NodeID, *survey.Survey,
-	error) {
+func parseMember(text string) (raft.NodeID, error) {
 	id, err := parseID(text)
 	if err != nil {
-		return 0, nil, exit.Usagef("the server %q %w", text, err)
+		return 0, exit.Usagef("the server %q %w", text, err)
 	}
-	s, err := m.changer.Lookup(ctx, id)
-	return id, s, err
+	return id, nil
 }
 
 // join adds the server that text describes. Unless learner is set, it then promotes that server
@@ -243,10 +249,13 @@ func (m *membersOptions) join(ctx context.Context, text string, learner bool,
 	if err != nil {
 		return err
 	}
-	if err := m.changer.Add(ctx, s, id, address); err != nil || learner {
+	if !learner {
+		return m.changer.Join(ctx, s, id, address, old)
+	}
+	if err := m.changer.Add(ctx, s, id, address); err != nil {
 		return err
 	}
-	return m.changer.Promote(ctx, id, old)
+	return m.changer.AwaitLearner(ctx, id)
 }
 
 // parseNewMember parses ID=HOST:PORT. For a local cluster it accepts only an ID, because 'raftarium

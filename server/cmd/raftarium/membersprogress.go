@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
@@ -15,6 +16,9 @@ import (
 type membersProgress struct {
 	console.Progress
 	cluster *remote.Cluster
+
+	obstacle  string // the last one that was printed
+	printedAt time.Time
 }
 
 var _ membership.Progress = (*membersProgress)(nil)
@@ -37,6 +41,17 @@ func (p *membersProgress) Waiting(id raft.NodeID, why membership.Obstacle) {
 		why.Text += "\n" + p.startAdvice(why.Survey, why.Unreachable)
 	}
 	p.Step("Waiting for %v: %s", id, why.Text)
+}
+
+// obstacleInterval limits how often an obstacle is printed, whose text changes during a long copy.
+const obstacleInterval = 5 * time.Second
+
+// WaitingForGroup implements membership.Progress.
+func (p *membersProgress) WaitingForGroup(obstacle string) {
+	if obstacle != p.obstacle && time.Since(p.printedAt) >= obstacleInterval {
+		p.obstacle, p.printedAt = obstacle, time.Now()
+		p.Step("Waiting: %s.", obstacle)
+	}
 }
 
 // startAdvice explains how to start a new server that cannot be reached.

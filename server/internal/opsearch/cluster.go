@@ -15,6 +15,7 @@ import (
 const (
 	maxServers = 5
 	groups     = 2 // the first group, and one that a move adds
+	groupName  = "orders"
 
 	networkDelay   = raft.Millisecond
 	logWriteDelay  = 2 * raft.Millisecond
@@ -42,9 +43,11 @@ type cluster struct {
 
 	founders  []raft.NodeID
 	histories [groups]history
-	added     *addedGroup // nil until a move adds the second group
+	added     *addedGroup    // nil until a move adds the second group
+	pending   *pendingChange // the last membership change, until it has succeeded
 
 	deliberate bool // a remedy was needed where earlier releases take a risk instead
+	ranEarlier bool // a server has run any earlier release
 	ran06      bool // a server has run release 0.6
 	lostHalf   bool // half of the voters of an uncommitted configuration have lost data
 	guessed    bool // release 0.7 has recorded initial voters that are not the founders

@@ -9,17 +9,19 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// currentGate drives the real founders.Gate, as the node loop of a server does.
+// currentGate drives the real founders.Gate, as the node loop of a server does. It also runs
+// release 0.8, with the differences in release08.go.
 type currentGate struct {
 	*founders.Gate
 	r           *replica
 	view, first *founders.View // as last announced, and as last passed to FollowFirst
+	configured  []raft.NodeID  // the initial voters in the settings
 }
 
 func openCurrent(r *replica, cfg *raft.Config, im *raft.Image) gate {
 	start := founders.Start{File: founders.Parse(r.dir.founders, "kv"), Image: im,
 		Whole: func(e raft.Entry) (raft.Entry, error) { return e, nil },
-		Settings: founders.Settings{Raft: *cfg, Dir: dirName, Machine: "kv",
+		Settings: founders.Settings{Raft: *cfg, Dir: dirName, Machine: "kv", Name: groupName,
 			Additional: r.group > 0, FromCatalog: r.group > 0 && r.Start.Catalog}}
 	if r.checksFlags() && start.File.Contradicts(cfg.Members) != nil {
 		r.refuseFlags()
@@ -30,11 +32,17 @@ func openCurrent(r *replica, cfg *raft.Config, im *raft.Image) gate {
 	if err != nil {
 		panic(err) // all servers have the same state machine
 	}
-	cfg.Members, r.dir.writer = g.InitialVoters(), Current
-	return &currentGate{Gate: g, r: r}
+	configured := cfg.Members
+	cfg.Members, r.dir.writer = g.InitialVoters(), r.server.release()
+	return &currentGate{Gate: g, r: r, configured: configured}
 }
 
-func (g *currentGate) record() *wire.Record { return &g.View().Record }
+func (g *currentGate) record() *wire.Record {
+	if g.r.server.release() == Release08 {
+		return record08(&g.View().Record)
+	}
+	return &g.View().Record
+}
 
 func (g *currentGate) meet(id raft.NodeID, boot uint32, record *wire.Record) {
 	g.Meet(id, boot, record)
@@ -49,7 +57,15 @@ func (g *currentGate) update() {
 		g.first = first.view
 		g.FollowFirst(g.first)
 	}
-	g.Steer(r.host)
+	if r.server.release() == Release08 {
+		g.steer08()
+	} else {
+		g.Steer(r.host)
+	}
+	if r.group > 0 && g.View().Founded && (g.view == nil || !g.view.Founded) {
+		first := r.server.replicas[0]
+		first.later(0, func() { first.gate.(*currentGate).RecordGroup(groupName) })
+	}
 	if file := g.NextSave(); file != nil && g.view == nil { // a server waits for this at its start
 		g.saved(file)
 	} else if file != nil {
@@ -69,7 +85,11 @@ func (g *currentGate) update() {
 }
 
 func (g *currentGate) saved(file *founders.File) {
-	g.r.dir.founders = string(file.Encode())
+	if d := g.r.dir; g.r.server.release() == Release08 {
+		d.founders = rewrite08(d.founders, *file)
+	} else {
+		d.founders = string(file.Encode())
+	}
 	for _, m := range g.Saved(nil) {
 		g.r.receive(&m)
 	}

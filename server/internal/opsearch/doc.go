@@ -1,14 +1,17 @@
 // Package opsearch searches the sequences of an operator's actions for one that breaks a cluster.
 // It is used only by its tests; docs/testing.md has the commands.
 //
-// A simulated server runs the real core, host and founders.Gate. Its disk and its connections are
-// modelled (replica.go, cluster.go), and so are the start-up rules of releases 0.6 and 0.7
-// (release06.go, release07.go). A run applies a Sequence of moves (moves.go), starts and connects
+// A simulated server runs the real core, host, founders.Gate and groupsync (members.go). Its disk
+// and its connections are modelled (replica.go, cluster.go), and so are the rules of releases 0.6
+// to 0.8 (release*.go). A run applies a Sequence of moves (moves.go), starts and connects
 // all members (finish.go), and follows the advice in the servers' messages (remedy.go). These
 // properties must hold:
 //
 //   - Safe: no server leads without the committed entries, and all members end with the same log
 //     and the same configuration.
+//   - No stale decision: the second group follows only committed configurations of the first group,
+//     and never an older one than it has followed before.
+//   - Success is true: a membership change succeeds only when every group has committed it.
 //   - No false refusal: servers with one history refuse each other only if release 0.7 has guessed
 //     their initial voters.
 //   - No dead end: every group commits, if necessary after a remedy that a message names.

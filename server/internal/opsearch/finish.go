@@ -34,6 +34,7 @@ func (c *cluster) allMembers() (all []raft.NodeID) {
 func (c *cluster) finish() {
 	c.logf("FINISH")
 	for _, s := range c.servers {
+		s.lagging, s.omitsGroup = false, false
 		if s.isolated {
 			s.apply(Move{Verb: "reconnect"})
 		}
@@ -64,15 +65,18 @@ func (c *cluster) finish() {
 		c.fail("no dead end", "there was no leader until all servers were upgraded")
 	}
 	c.checkAgreement()
+	c.checkChangeSucceeds()
 }
 
 // mustElectUnaided reports whether the cluster must get a leader before it is upgraded. Release 0.7
 // has dead ends of its own, and a doubtful server of 0.6 can wait for a log that was lost since.
+// In 0.8, a learner does not campaign unless a voter asks it.
 func (c *cluster) mustElectUnaided() bool {
 	h := &c.histories[0]
 	return h.last() > 0 && !slices.ContainsFunc(c.servers, func(s *server) bool {
 		return s.release() == Release07 ||
-			s.release() == Release06 && s.dirs[0].image.Forgot && c.hasLostHalf(0, h.config)
+			c.hasLostHalf(0, h.config) && (s.release() == Release06 && s.dirs[0].image.Forgot ||
+				s.release() < Current && len(h.config.Learners) > 0)
 	})
 }
 
@@ -104,13 +108,13 @@ func (c *cluster) groupCount() int {
 	return groups
 }
 
-// recovered reports whether all groups have the same members, which have all caught up. A group
-// keeps its old members for as long as its leader is a server that has missed its own removal.
+// recovered reports whether all groups have the same members, which have all caught up. In earlier
+// releases, a group keeps its old members while its leader has missed its own removal.
 func (c *cluster) recovered() bool {
 	for group := range c.groupCount() {
 		leader := c.leader(group)
 		if leader == nil || leader.status.Config != c.leader(0).status.Config &&
-			c.leader(0).config.Member(leader.server.id) {
+			(c.Tested == Current || c.leader(0).config.Member(leader.server.id)) {
 			return false
 		}
 		for _, id := range leader.members {

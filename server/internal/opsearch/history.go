@@ -20,6 +20,7 @@ const (
 	secondCluster  = "Empty servers with a wrong list of initial voters found a second cluster"
 	wrongList      = "A member lists the wrong initial voters in a cluster that has run release 0.6"
 	earlierRelease = "A server that lacks data runs release 0.7 or earlier"
+	olderGroups    = "A member of a cluster with several groups runs release 0.8 or earlier"
 )
 
 // history is what one group of the original cluster has committed.
@@ -28,6 +29,8 @@ type history struct {
 	founders []raft.NodeID      // the voters of the first leader
 	config   raft.Configuration // as of the last entry
 	leader   raft.NodeID        // committed the last entry
+	configs  []raft.Packed      // the committed configurations, oldest first
+	followed int                // the latest of those that the second group has followed
 }
 
 func (h *history) last() raft.Index { return raft.Index(len(h.marks)) }
@@ -94,6 +97,9 @@ func (r *replica) checkCommit() {
 	}
 	h.config, _ = r.host.Node().ConfigAt(commit).Unpack()
 	h.leader = r.server.id
+	if n := len(h.configs); n == 0 || h.configs[n-1] != h.config.Pack() {
+		h.configs = append(h.configs, h.config.Pack())
+	}
 }
 
 // hasWrongList reports whether the replica has data, but still takes its voters from a
@@ -146,7 +152,12 @@ func (r *replica) forkCause() string {
 				func(id raft.NodeID) bool { return !r.cluster.server(id).dirs[r.group].wiped })
 		}
 	}
-	switch {
+	switch refounded := r.group > 0 && r.status.Last.Index == 1 && !r.server.stray &&
+		r.server.replicas[0].status.Commit > 0; {
+	case refounded && r.server.release() < r.Tested:
+		return olderGroups
+	case refounded && !slices.Equal(r.config.Voters, h.founders) && r.Tested >= Release08:
+		return ""
 	case r.lostHalf && r.status.Last.Index > 1:
 		return halfLost
 	case older && (contacted || r.status.Last.Index > 1):
@@ -203,7 +214,7 @@ func (r *replica) noteContact(id raft.NodeID) {
 		if peer := r.cluster.server(id).replicas[r.group]; peer != nil {
 			d.listed = union(d.listed, peer.members, []raft.NodeID{id})
 		}
-		d.metOlder = d.metOlder || r.cluster.server(id).release() < r.Tested
+		d.metOlder = d.metOlder || r.cluster.server(id).predatesHolders()
 		r.later(persistTime, func() { d.contacts = append(d.contacts, id) })
 	}
 }
@@ -229,7 +240,7 @@ func (r *replica) checkSender(m *raft.Message) {
 	switch empty := r.status.Last.Index == 0; {
 	case empty && r.server.dirs[0].lastIndex() == 0 && !r.isMember(r.server.id):
 		r.server.stray = true
-	case empty || r.server.release() < Current:
+	case empty || r.server.release() < Release08:
 		r.exclude(secondCluster)
 	case theirs != nil && mismatch.VotersDiffer(ours, theirs):
 		r.fail("no false refusal", "%v accepts %v of another cluster", r.server.id, m.From)
@@ -254,7 +265,7 @@ func (c *cluster) checkSurvivors() {
 		}
 	}
 	for group, h := range c.histories {
-		if h.last() > 0 && !slices.ContainsFunc(h.config.Voters, func(id raft.NodeID) bool {
+		if h.last() > 0 && !slices.ContainsFunc(h.config.Members(), func(id raft.NodeID) bool {
 			return c.server(id).dirs[group].holds(h.marks[h.last()-1])
 		}) {
 			c.exclude(allCopiesLost)

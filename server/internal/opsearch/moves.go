@@ -113,6 +113,12 @@ func (s *server) machineMoves() (all []Move) {
 	offer("wipe", s.dirs[0].used)
 	offer("snapshot", r != nil && r.status.Commit > r.status.Base.Index)
 	offer("upgrade", s.installed != Current)
+	offer("omit-group", !s.cluster.Start.Catalog && !s.omitsGroup && !s.dirs[0].used)
+	offer("list-group", s.omitsGroup && r != nil)
+	offer("lead-group", s.replicas[1] != nil && s.replicas[1].status.Role == raft.Follower &&
+		s.cluster.leader(1) != nil)
+	offer("lag", s.list != nil && s.cluster.added != nil)
+	offer("install-0.8", s.installed != Release08)
 	offer("install-0.7", s.installed != Release07)
 	offer("install-0.6", s.installed != Release06)
 	return all
@@ -125,6 +131,9 @@ func (s *server) membershipMoves() (all []Move) {
 	}
 	if leader.config.Member(s.id) && len(leader.members) > 1 {
 		all = append(all, Move{Verb: "remove", Server: s.id})
+	}
+	if !leader.config.Member(s.id) && s.running() && !s.stray {
+		all = append(all, Move{Verb: "add-learner", Server: s.id})
 	}
 	if !leader.config.Voter(s.id) && !s.stray { // 'members add' refuses a stray server
 		all = append(all, Move{Verb: "add", Server: s.id})
@@ -164,6 +173,8 @@ func (c *cluster) apply(m Move) {
 		c.addGroup()
 	case "add":
 		c.change(raft.Change{Vote: []raft.NodeID{m.Server}})
+	case "add-learner":
+		c.change(raft.Change{Learn: []raft.NodeID{m.Server}})
 	case "remove":
 		c.change(raft.Change{Remove: []raft.NodeID{m.Server}})
 	case "replace":
@@ -172,6 +183,9 @@ func (c *cluster) apply(m Move) {
 		c.server(m.Server).apply(m)
 	}
 	c.runUntil(moveTime, c.idle)
+	if c.pending != nil && !c.pending.submitted {
+		c.pending = nil // the operator gives up
+	}
 }
 
 func (s *server) apply(m Move) {
@@ -201,6 +215,19 @@ func (s *server) apply(m Move) {
 		}
 	case "upgrade":
 		s.install(Current)
+	case "omit-group":
+		s.omitsGroup = true
+	case "list-group":
+		s.omitsGroup = false
+		s.restart()
+	case "lead-group":
+		leader := s.cluster.leader(1)
+		leader.host.Transfer(leader.now, trace.EventID{}, s.id)
+		leader.step()
+	case "lag":
+		s.lagging = !s.lagging
+	case "install-0.8":
+		s.install(Release08)
 	case "install-0.7":
 		s.install(Release07)
 	case "install-0.6":
@@ -221,12 +248,6 @@ func (c *cluster) writeAll() {
 			r.write()
 		}
 	}
-}
-
-func (c *cluster) change(change raft.Change) {
-	leader := c.leader(0)
-	leader.host.Change(c.now, trace.EventID{}, change)
-	leader.step()
 }
 
 // addGroup adds the second group to the catalog. Without a catalog, it adds the group to the

@@ -35,7 +35,7 @@ func open06(r *replica, cfg *raft.Config) gate {
 		}
 	}
 	if machine != "kv" || voters != nil && !slices.Equal(voters, cfg.Members) {
-		if r.dir.writer < r.Tested {
+		if r.dir.writer < min(r.Tested, Release08) {
 			r.exclude(earlierRelease)
 		}
 		r.refuseFlags()

@@ -15,21 +15,24 @@ func TestTheSearchFindsTheBugsOfRelease07(t *testing.T) {
 			"the members do not all commit, and no advice helps"},
 		"a downgrade is refused": {"two 0:", "release 0.6 refuses the unchanged flags of S2"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			from := parse(t, test.from)
-			from.Tested = Release07
-			for s, r := range from.Extensions(1) {
-				if r.Failure != test.failure {
-					continue
-				}
-				t.Log(s.Shorten())
-				s.Tested = Current
-				if r := s.Run(nil); r != (Result{}) {
-					t.Errorf("with the current release, %v ends with %+v", s, r)
-				}
-				return
-			}
-			t.Errorf("no sequence fails with %q", test.failure)
-		})
+		t.Run(name, func(t *testing.T) { findBug(t, Release07, test.from, test.failure) })
 	}
+}
+
+// findBug checks that one more move makes a release fail, but not the current one.
+func findBug(t *testing.T, release Release, sequence, failure string) {
+	from := parse(t, sequence)
+	from.Tested = release
+	for s, r := range from.Extensions(1) {
+		if r.Failure != failure {
+			continue
+		}
+		t.Log(s.Shorten())
+		s.Tested = Current
+		if r := s.Run(nil); r != (Result{}) {
+			t.Errorf("with the current release, %v ends with %+v", s, r)
+		}
+		return
+	}
+	t.Errorf("no sequence fails with %q", failure)
 }

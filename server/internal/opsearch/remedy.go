@@ -57,6 +57,8 @@ func (r *replica) followAdvice(m wire.Mismatch) bool {
 	case says("start and add"):
 		r.deliberate = true // earlier releases avoid this only by chance
 		return r.addRemoved(says)
+	case says("--new"):
+		return r.confirmNew()
 	case says("move "+dirName) && r.hasNewestLog():
 		r.endWait(says("founders aside"))
 	default:
@@ -118,6 +120,19 @@ func (r *replica) endWait(onlyFile bool) {
 		*r.dir = directory{founding: r.dir.founding}
 	}
 	r.server.restart()
+}
+
+// confirmNew confirms that the second group is new, if that is true. The remedy must be needed only
+// after an earlier release has run.
+func (r *replica) confirmNew() bool {
+	g := r.gate.(*currentGate)
+	if r.histories[1].last() > 0 || g.View().Record.New {
+		return false
+	}
+	r.deliberate = r.deliberate || r.ranEarlier
+	g.ConfirmNew()
+	r.step()
+	return true
 }
 
 // addRemoved adds a server that the message names to the first group again.

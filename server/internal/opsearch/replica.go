@@ -7,6 +7,7 @@ import (
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -23,6 +24,7 @@ type replica struct {
 	config   raft.Configuration // status.Config, unpacked
 	members  []raft.NodeID      // of config
 	incoming []byte             // the received part of a snapshot
+	syncing  bool               // see syncMembers
 }
 
 var _ host.Env = (*replica)(nil)
@@ -41,7 +43,7 @@ type gate interface {
 func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	c, d := s.cluster, &s.dirs[group]
 	r := &replica{cluster: c, server: s, group: group, dir: d}
-	d.used, d.ranOlder = true, d.ranOlder || s.release() < c.Tested
+	d.used, d.ranOlder = true, d.ranOlder || s.predatesHolders()
 	im := d.image
 	im.Entries = slices.Clone(im.Entries)
 	if im.Term == 0 && !isNew {
@@ -53,13 +55,13 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	// Small batches let a restart leave a server with a part of the log.
 	cfg.MaxBatch, cfg.MaxInflight, cfg.KeepBytes = 1, 1, 0
 	cfg.Heartbeat, cfg.CatchUp = 50*raft.Millisecond, 2*raft.Second
-	cfg.LimitCampaigns = s.release() == Current
+	cfg.LimitCampaigns = s.release() >= Release08
 	switch s.release() {
 	case Release06:
 		r.gate = open06(r, &cfg)
 	case Release07:
 		r.gate = open07(r, &cfg)
-	case Current:
+	case Release08, Current:
 		r.gate = openCurrent(r, &cfg, &im)
 	}
 	var err error
@@ -137,6 +139,9 @@ func (r *replica) reachesQuorum() bool {
 
 func (r *replica) meet(id raft.NodeID, h *hello) {
 	record := h.records[r.group]
+	if r.group == 0 {
+		record = founders.WithGroups(record, map[string]*wire.Record{groupName: h.records[1]})
+	}
 	if r.gate.meet(id, h.boot, record); record != nil && record.HasData {
 		r.noteContact(id)
 	}
@@ -181,7 +186,8 @@ func (r *replica) later(delay raft.Time, f func()) {
 // Send implements host.Env.
 func (r *replica) Send(m raft.Message) raft.Time {
 	r.transmit(m.From, m.To, networkDelay, func() {
-		if to := r.cluster.server(m.To).replicas[r.group]; to != nil {
+		if to := r.cluster.server(m.To).replicas[r.group]; to != nil &&
+			(r.group > 0 || !to.server.lagging) {
 			to.receive(&m)
 		}
 	})

@@ -57,7 +57,8 @@ func Random(seed uint64, tested Release) (Sequence, Result) {
 	// Each sequence has its own mix of verbs, so that some concentrate on a few.
 	verbs := []string{"start", "start", "start", "add", "reconnect", "upgrade"}
 	for _, verb := range []string{"stop", "isolate", "wipe", "wipe", "write", "snapshot", "add",
-		"remove", "replace", "add-group", "install-0.7", "install-0.6", "restart", "power-cut"} {
+		"remove", "replace", "add-group", "install-0.7", "install-0.6", "restart", "power-cut",
+		"install-0.8", "add-learner", "omit-group", "list-group", "lead-group", "lag"} {
 		if random.IntN(2) == 0 {
 			verbs = append(verbs, verb)
 		}

@@ -103,6 +103,10 @@ func TestEachOfTheseRulesAvoidsARemedyOrAnExclusion(t *testing.T) {
 		19: "one 0: start S2 list=three new, start S3 list=three new, isolate S1, add-group",
 		21: "half-upgraded 8350: add S4, stop S3, add-group, start S5 list=founders, start S2, upgrade S3",
 		22: "two 154730: remove S1, wipe S1, snapshot S2, start S1 list=founders, add-group",
+		23: "one 0: add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1, list-group S2",
+		24: "one 0: start S2 list=founders, replace S1 S2, wipe S1, start S3 list=founders, replace S2 S3, wipe S2, add-group",
+		25: "moved 0: upgrade S2, list-group S2",
+		26: "one 0: add-group, start S2 list=founders, add-learner S2, wipe S1, start S1 list=founders",
 	} {
 		if r := parse(t, text).Run(nil); r != (Result{}) {
 			t.Errorf("rule %d: %s: %+v", rule, text, r)
@@ -133,7 +137,7 @@ func TestEveryExclusionIsAnEntryOfTheFailureModel(t *testing.T) {
 	_, section, _ := strings.Cut(strings.Join(strings.Fields(string(text)), " "), "are not tolerated")
 	section, _, _ = strings.Cut(section, "## ")
 	for _, entry := range []string{allCopiesLost, noContact, halfLost, secondCluster, wrongList,
-		earlierRelease} {
+		earlierRelease, olderGroups} {
 		if !strings.Contains(section, entry) {
 			t.Errorf("the failure model lacks the entry %q", entry)
 		}

@@ -41,6 +41,12 @@ var Starts = []*Start{
 		Setup: ParseMoves(startThree + ", upgrade S1, remove S2, stop S2, start S4 list=members")},
 	{Name: "upgraded", Founders: 1, Release: Release06, Embedded: true,
 		Setup: ParseMoves(startOne + ", snapshot S1, upgrade S1, upgrade S2, upgrade S3")},
+	{Name: "grouped", Founders: 1, Release: Current,
+		Setup: ParseMoves(startOne + ", add-group" + grow)},
+	{Name: "moved", Founders: 1, Release: Release07, Setup: ParseMoves(startOne +
+		", add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1")},
+	{Name: "previous", Founders: 1, Release: Release08, Catalog: true,
+		Setup: ParseMoves(startOne + ", add-group, write, start S2 list=founders")},
 }
 
 // ParseMoves reads moves that are separated by commas. It panics on an unknown argument.
@@ -140,7 +146,7 @@ func (c *cluster) conclude() Result {
 	if c.result.Remedies == 0 || c.Tested != Current || c.guessed || c.deliberate {
 		return c.result
 	}
-	for _, release := range []Release{Release06, Release07} {
+	for _, release := range []Release{Release06, Release07, Release08} {
 		earlier := *c.Sequence
 		if earlier.Tested = release; earlier.Run(nil) == (Result{}) {
 			c.fail("no regression", "a remedy is needed, but release %v needs none", release)

@@ -1,10 +1,7 @@
 package opsearch
 
 import (
-	"slices"
-
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -16,22 +13,25 @@ type Release uint8
 const (
 	Release06 Release = iota
 	Release07
+	Release08
 	Current
 )
 
 // String returns the version number.
-func (r Release) String() string { return [...]string{"0.6", "0.7", "current"}[r] }
+func (r Release) String() string { return [...]string{"0.6", "0.7", "0.8", "current"}[r] }
 
 // server is one machine, with its settings, its data directory and, while it runs, its replicas.
 type server struct {
-	cluster   *cluster
-	id        raft.NodeID
-	installed Release
-	list      []raft.NodeID // Config.Members; nil before the first start
-	isNew     bool          // Config.New
-	isolated  bool          // it reaches only other isolated servers
-	stray     bool          // its data is that of a second cluster
-	dirs      [groups]directory
+	cluster    *cluster
+	id         raft.NodeID
+	installed  Release
+	list       []raft.NodeID // Config.Members; nil before the first start
+	isNew      bool          // Config.New
+	isolated   bool          // it reaches only other isolated servers
+	lagging    bool          // it receives no message of the first group, as during a long copy
+	stray      bool          // its data is that of a second cluster
+	omitsGroup bool          // its settings lack the second group, which matters only without a catalog
+	dirs       [groups]directory
 
 	boot      uint32
 	startedAt raft.Time
@@ -77,6 +77,10 @@ type addedGroup struct {
 func (s *server) running() bool    { return s.replicas[0] != nil }
 func (s *server) release() Release { return min(s.installed, s.cluster.Tested) }
 
+// predatesHolders reports whether the server runs a release that is older than both 0.8 and the
+// tested one.
+func (s *server) predatesHolders() bool { return s.release() < min(s.cluster.Tested, Release08) }
+
 // embedded reports whether the server is a Go program. 'raftarium serve' checks its flags against
 // the directory, and has no public flag for Config.New.
 func (s *server) embedded() bool { return s.isNew || s.cluster.Start.Embedded }
@@ -85,8 +89,10 @@ func (s *server) start() {
 	c := s.cluster
 	s.boot, s.startedAt = s.boot+1, c.now
 	c.logf("%v starts: release %v, list %v, New %v", s.id, s.release(), s.list, s.isNew)
+	c.ranEarlier = c.ranEarlier || s.release() < Current
 	voters := s.open(0, s.list, s.isNew)
-	if d := &s.dirs[1]; d.founding == nil && c.added != nil && !c.Start.Catalog {
+	if d := &s.dirs[1]; d.founding == nil && c.added != nil && !c.Start.Catalog &&
+		!s.omitsGroup {
 		d.founding = voters
 	}
 	if founding := s.dirs[1].founding; founding != nil {
@@ -152,14 +158,13 @@ func (c *cluster) reconcileGroups() {
 			s.dirs[1].founding = c.added.Members
 			s.open(1, c.added.Members, s.isNew || c.added.Boots[s.id] == s.boot)
 		}
-		first, r := s.replicas[0], s.replicas[1]
-		if r == nil || r.status.Role != raft.Leader || r.status.Changing || first.status.Joint ||
-			r.status.Config == first.status.Config {
-			continue
+		switch r := s.replicas[1]; {
+		case r == nil:
+		case s.release() == Current:
+			r.syncMembers()
+		default:
+			r.copyOwnView()
 		}
-		removed := slices.DeleteFunc(slices.Clone(r.members), first.config.Member)
-		r.host.Change(c.now, trace.EventID{},
-			raft.Change{Vote: first.config.Voters, Learn: first.config.Learners, Remove: removed})
-		r.step()
 	}
+	c.continueChange()
 }

@@ -19,9 +19,7 @@ func (c *cluster) checkStatus() {
 		if r.group > 0 || r.hasWrongList() { // its configuration does conflict with the others
 			continue
 		}
-		all = append(all, wire.Metadata{ID: r.server.id, Leader: &r.status.Leader,
-			Configuration: wire.ConfigurationOf(&r.config),
-			Nodes:         []wire.NodeStatus{api.NodeStatusOf(&r.status, "file")}})
+		all = append(all, *r.metadata())
 		if r.leadsAllVoters() {
 			working = append(working, r)
 		}
@@ -34,6 +32,13 @@ func (c *cluster) checkStatus() {
 		c.fail("honest", "%v and %v both commit, but the status is fine", working[0].server.id,
 			working[1].server.id)
 	}
+}
+
+// metadata returns the replica's response to a request for its status.
+func (r *replica) metadata() *wire.Metadata {
+	return &wire.Metadata{ID: r.server.id, Term: r.status.Term, Leader: &r.status.Leader,
+		Configuration: wire.ConfigurationOf(&r.config),
+		Nodes:         []wire.NodeStatus{api.NodeStatusOf(&r.status, "file")}}
 }
 
 func (r *replica) leadsAllVoters() bool {

@@ -17,7 +17,6 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // EnsureLearner is like Add, but checks that an existing learner has, or runs at, the address.
@@ -26,10 +25,10 @@ func (m *Changer) EnsureLearner(ctx context.Context, id raft.NodeID, addr string
 	if err != nil {
 		return err
 	}
-	if err := m.Add(ctx, s, id, addr); err != nil || !slices.Contains(s.Members.Learners, id) {
+	if err := m.Add(ctx, s, id, addr); err != nil {
 		return err
 	}
-	return m.change(ctx, fmt.Sprintf("adding %v", id), wire.ChangeRequest{Learn: []raft.NodeID{id}})
+	return m.AwaitLearner(ctx, id)
 }
 
 // EnsureVoter adds and promotes a server. It skips the steps that are already done.
@@ -47,6 +46,28 @@ func (m *Changer) EnsureVoter(ctx context.Context, id raft.NodeID, addr string) 
 	return m.Promote(ctx, id, nil)
 }
 
+// Join adds a server, promotes it, and removes the servers in old. s is a current survey. If the
+// server is a voter at that address already, Join resumes an earlier attempt.
+func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, addr string,
+	old []raft.NodeID) error {
+	m.members = s.Members
+	absent, r := checkMembers(s, old...), member(s, id)
+	voter := r != nil && slices.Contains(s.Members.Voters, id) &&
+		(addr == "" || sameAddress(ctx, r.Address, addr))
+	switch {
+	case voter && len(old) == 0:
+		return m.ConfirmVoter(ctx, id, checkNotVoters(s, id))
+	case voter && absent != nil:
+		return m.vote(ctx, id, old)
+	case absent != nil:
+		return absent
+	}
+	if err := m.Add(ctx, s, id, addr); err != nil {
+		return err
+	}
+	return m.Promote(ctx, id, old)
+}
+
 // EnsurePromoted is like Promote, but looks the server up, and also accepts a voter.
 func (m *Changer) EnsurePromoted(ctx context.Context, id raft.NodeID) error {
 	s, err := m.Lookup(ctx, id)
@@ -60,14 +81,14 @@ func (m *Changer) EnsurePromoted(ctx context.Context, id raft.NodeID) error {
 }
 
 // EnsureRemoved is like Remove, but looks the server up. It returns a *NotMemberError if the server
-// was not a member when this Changer first looked, and the leader confirms that it is not one now.
+// was not a member when this Changer first looked, and no group has it as a member now.
 func (m *Changer) EnsureRemoved(ctx context.Context, id raft.NodeID) error {
 	_, absent := m.Lookup(ctx, id)
 	if absent != nil && !errors.As(absent, new(*NotMemberError)) {
 		return absent
 	}
 	m.found = m.found || absent == nil
-	if err := m.Remove(ctx, id); err != nil || m.found {
+	if err := m.Remove(ctx, id); err != nil || m.found || m.obstacle != "" {
 		return err
 	}
 	return absent

@@ -1,12 +1,14 @@
 // Package membership changes the members and the leader of a running cluster safely. A new server
 // joins as a learner and becomes a voter only after it has caught up, so that it never delays
-// commits. A request that may have been executed is never retried here.
+// commits. A request that may have been executed is repeated only if a server has responded that
+// the change waits for a group (groups.go).
 //
 // The commands and the Go client share this package, so it imports neither the server nor the
 // client. Each of them implements Cluster, and adds its own advice to the errors.
 package membership
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +33,8 @@ type Changer struct {
 	changed  wire.ChangeRequest // the most recently submitted change
 	members  wire.Configuration // the most recently reported members
 	found    bool               // EnsureRemoved has seen its server among the members
+	added    bool               // every group has the learner that Add has added
+	obstacle string             // the last reason why a change had to wait for a group
 }
 
 // Progress receives the steps of a change.
@@ -42,6 +46,8 @@ type Progress interface {
 	// CatchingUp reports how many entries a learner lacks. It is called with 0 before the
 	// promotion.
 	CatchingUp(id raft.NodeID, missing uint64)
+	// WaitingForGroup reports, about once a second, which group the change waits for, and why.
+	WaitingForGroup(obstacle string)
 }
 
 // Silent is a Progress that reports nothing.
@@ -55,6 +61,9 @@ func (Silent) Waiting(raft.NodeID, Obstacle) {}
 
 // CatchingUp implements Progress.
 func (Silent) CatchingUp(raft.NodeID, uint64) {}
+
+// WaitingForGroup implements Progress.
+func (Silent) WaitingForGroup(string) {}
 
 // resultTimeout is how long to wait for a committed change to show up in the servers' status.
 const resultTimeout = 2 * time.Second
@@ -114,26 +123,34 @@ func (m *Changer) Lookup(ctx context.Context, id raft.NodeID) (*survey.Survey, e
 		return nil, err
 	}
 	m.members = s.Members
+	return s, checkMembers(s, id)
+}
+
+func checkMembers(s *survey.Survey, ids ...raft.NodeID) error {
 	all := slices.Concat(s.Members.Voters, s.Members.Learners)
-	if !slices.Contains(all, id) {
-		return nil, &NotMemberError{id, all}
+	for _, id := range ids {
+		if !slices.Contains(all, id) {
+			return &NotMemberError{id, all}
+		}
 	}
-	return s, nil
+	return nil
 }
 
 // changeTimeout limits one configuration change request. It must exceed the server's own limit of
 // 35 s.
 const changeTimeout = time.Minute
 
-// change submits one configuration change. The text in what prefixes any error.
-func (m *Changer) change(ctx context.Context, what string, c wire.ChangeRequest) error {
+// change submits one configuration change, provided that the given servers are members. The text in
+// what prefixes any error.
+func (m *Changer) change(ctx context.Context, what string, c wire.ChangeRequest,
+	members []raft.NodeID) error {
 	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
 	m.changed = c
 	// The server would demote a voter that is named as a learner. Another administrator may promote
 	// it while this request is retried, so every attempt checks.
-	err := submit(ctx, m.Cluster, what, "/v1/admin/change", c, func(s *survey.Survey) error {
-		return checkNotVoters(s, c.Learn...)
+	err := submit(ctx, m.Cluster, what, "/v1/admin/change?brief", c, func(s *survey.Survey) error {
+		return cmp.Or(checkNotVoters(s, c.Learn...), checkMembers(s, members...))
 	})
 	r, refused := errors.AsType[*endpoint.StatusError](err)
 	if refused && r.Why == raft.WhyWouldStall.Name() && !exit.Interrupted(ctx) {
@@ -156,7 +173,8 @@ func checkNotVoters(s *survey.Survey, ids ...raft.NodeID) error {
 
 // Add adds a server as a learner, unless it is one already. s is a current survey of the cluster.
 // address is empty for a cluster of 'raftarium run', which chooses the address itself. An
-// existing learner gets the new address if it does not respond at its current one.
+// existing learner gets the new address if it does not respond at its current one. Add does not
+// wait for the other groups, so Promote or AwaitLearner must follow.
 func (m *Changer) Add(ctx context.Context, s *survey.Survey, id raft.NodeID, address string) error {
 	m.members = s.Members
 	if err := checkNotVoters(s, id); err != nil {
@@ -172,16 +190,27 @@ func (m *Changer) Add(ctx context.Context, s *survey.Survey, id raft.NodeID, add
 		}
 		c.Addresses = map[raft.NodeID]string{id: address}
 	}
-	if err := m.change(ctx, fmt.Sprintf("adding %v", id), c); err != nil {
+	err := m.change(ctx, fmt.Sprintf("adding %v", id), c, nil)
+	if err != nil && obstacleOf(err) == "" {
 		return err
 	}
+	m.added = err == nil
 	m.Progress.Added(id)
 	return nil
 }
 
+// AwaitLearner waits until every group has a server as a learner.
+func (m *Changer) AwaitLearner(ctx context.Context, id raft.NodeID) error {
+	if m.added {
+		return nil
+	}
+	return m.complete(ctx, fmt.Sprintf("adding %v", id),
+		wire.ChangeRequest{Learn: []raft.NodeID{id}})
+}
+
 // Remove removes a voter or a learner.
 func (m *Changer) Remove(ctx context.Context, id raft.NodeID) error {
-	return m.change(ctx, fmt.Sprintf("removing %v", id),
+	return m.complete(ctx, fmt.Sprintf("removing %v", id),
 		wire.ChangeRequest{Remove: []raft.NodeID{id}})
 }
 
@@ -197,7 +226,7 @@ func (m *Changer) Promote(ctx context.Context, id raft.NodeID, old []raft.NodeID
 }
 
 func (m *Changer) vote(ctx context.Context, id raft.NodeID, old []raft.NodeID) error {
-	return m.change(ctx, fmt.Sprintf("giving %v a vote", id), wire.ChangeRequest{
+	return m.complete(ctx, fmt.Sprintf("giving %v a vote", id), wire.ChangeRequest{
 		Vote: []raft.NodeID{id}, Remove: old, Joint: len(old) > 0})
 }
 

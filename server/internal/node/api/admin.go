@@ -5,17 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
-	"slices"
-	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
-	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -33,42 +29,6 @@ func (s *Service) serveTransfer(w http.ResponseWriter, r *http.Request) {
 		if err == nil {
 			respond.WriteJSON(w, http.StatusOK, wire.Accepted{Accepted: true, Term: place.Term,
 				Leader: s.Node.Status().Leader})
-		}
-		return err
-	})
-}
-
-// serveChange handles POST /v1/admin/change. It responds once the membership change is committed.
-// The addresses in the request take effect immediately.
-func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
-	var c wire.ChangeRequest
-	body, err := ReadJSON(r, "the change", &c)
-	for id, addr := range c.Addresses {
-		if bad := address.CheckServer(id, addr); bad != nil && err == nil {
-			err = respond.BadRequest("the change is malformed: " + bad.Error())
-		}
-	}
-	if err != nil {
-		s.Meter.WriteError(w, err)
-		return
-	}
-	if s.Group != "" {
-		s.Meter.WriteError(w, &respond.Problem{Status: http.StatusConflict,
-			Text: "all groups have the members of the first one; change those"})
-		return
-	}
-	s.Book.Learn(c.Addresses, address.FromAdmin)
-	// A new member may take longer to catch up than the server's read timeout allows.
-	_ = http.NewResponseController(w).SetReadDeadline(time.Time{})
-	s.serveOrForward(w, r, body, func(ctx context.Context) error {
-		place, err := s.Change(ctx, raft.Change{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove,
-			Joint: c.Joint})
-		if err == nil && s.AwaitGroups != nil {
-			s.AwaitGroups(ctx)
-		}
-		if err == nil {
-			respond.WriteJSON(w, http.StatusOK, wire.Accepted{Accepted: true, Index: place.Index,
-				Term: place.Term, Leader: s.Node.Status().Leader})
 		}
 		return err
 	})
@@ -116,24 +76,6 @@ func targetName(to raft.NodeID) string {
 		return "anybody"
 	}
 	return to.String()
-}
-
-// Change implements server.ClientProtocol.
-func (s *Service) Change(ctx context.Context, change raft.Change) (Place, error) {
-	if s.Node.Status().Role == raft.Leader {
-		for _, id := range slices.Concat(change.Vote, change.Learn) {
-			if s.Book.Address(id) == "" {
-				return Place{}, &respond.Problem{Status: http.StatusConflict,
-					Why: raft.WhyUnreachable, Text: fmt.Sprintf("the configuration was not "+
-						"changed: the address of %v is not known; name it in addresses", id)}
-			}
-		}
-		if err := s.checkNewVoters(change.Vote); err != nil {
-			return Place{}, err
-		}
-	}
-	return s.administer(ctx, &loop.Request{Kind: raft.InputChange, Change: change},
-		"the configuration was not changed")
 }
 
 // administer submits a leadership transfer or a membership change, and waits for the result. If the

@@ -144,7 +144,7 @@ func isAdmin(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/v1/a
 // catch up.
 func (s *Service) timeout(r *http.Request) time.Duration {
 	if isAdmin(r) {
-		return s.Timeout + time.Duration(s.Node.Raft.CatchUp)*time.Microsecond
+		return s.Timeout + s.catchUpTime()
 	}
 	return s.Timeout
 }

@@ -133,7 +133,7 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 		return &respond.Problem{Status: http.StatusConflict, Text: fmt.Sprintf("the cluster has "+
 			"%d groups already, which is the most", len(known)+1)}
 	}
-	conf, err := st.Config.Unpack()
+	conf, err := s.Node.Status().Config.Unpack()
 	if err != nil {
 		return err
 	}
@@ -181,9 +181,10 @@ func (s *Service) checkGroupSupport(members []raft.NodeID) error {
 }
 
 // ServeAddGroup returns the handler for POST /v1/groups. The callback check validates the request
-// and fills in defaults. The callback added waits until the new group is usable on this server, and
-// returns the response body.
-func (s *Service) ServeAddGroup(check func(*wire.GroupRequest) error,
+// and fills in defaults. The callback confirm handles GroupRequest.New, and reports whether this
+// server already runs the group. The callback added waits until the group is usable on this server,
+// and returns the response body.
+func (s *Service) ServeAddGroup(check func(*wire.GroupRequest) error, confirm func(string) bool,
 	added func(context.Context, string) any) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var g wire.GroupRequest
@@ -200,7 +201,10 @@ func (s *Service) ServeAddGroup(check func(*wire.GroupRequest) error,
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), s.timeout(r))
 		defer cancel()
-		if err := s.addGroup(ctx, r, body, g); err != nil {
+		if !g.New || !confirm(g.Name) {
+			err = s.addGroup(ctx, r, body, g)
+		}
+		if err != nil {
 			s.Meter.WriteError(w, err)
 			return
 		}

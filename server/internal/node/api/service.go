@@ -42,10 +42,10 @@ type Service struct {
 	Build       string // the program's version
 
 	// Handlers serve /v1/call/NAME.
-	Handlers    map[string]func(ctx context.Context, body []byte) ([]byte, error)
-	Mounted     []Mount
-	Callbacks   *callbacks.Set        // the running handlers; shared by all groups
-	AwaitGroups func(context.Context) // waits until all groups have the new members; may be nil
+	Handlers  map[string]func(ctx context.Context, body []byte) ([]byte, error)
+	Mounted   []Mount
+	Callbacks *callbacks.Set // the running handlers; shared by all groups
+	Groups    Groups         // nil in an additional group
 	// Annotate is describe.Describer.Annotate for a custom machine. It must be nil if values are
 	// withheld.
 	Annotate func([]wire.StreamItem)

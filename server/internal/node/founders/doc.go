@@ -38,9 +38,20 @@
 //
 //	    in an additional group:
 //	19  empty        the first group has no leader           does not campaign
-//	20  empty        its initial voters are obsolete         takes the cluster's current voters
+//	20  empty        its initial voters are obsolete, and    takes the cluster's current voters
+//	                 it is not in the catalog
 //	21  any          an empty server of 0.6 campaigns        votes only if a catalog has the group
 //	22  waiting      a holder belongs to a second cluster    stops waiting for that holder
+//
+//	    the inventory of groups (inventory.go):
+//	23  established  a peer lists a group that has had data  lists it too
+//	24  established  a founder is still a voter, or a        its inventory is complete
+//	                 peer's inventory is complete
+//	25  empty        the inventory does not show that this   does not campaign, unless an operator
+//	                 additional group is new                 confirms that it is
+//
+//	    on a learner:
+//	26  established  all voters are empty or waiting         campaigns in their place
 //
 // The tests of opsearch fail if any one of these rules is removed, except for 4, 8, 9, 10, 14 and
 // 15. The tests of this package cover those.

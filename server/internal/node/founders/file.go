@@ -21,13 +21,14 @@ import (
 //	waiting:yes        see File.Waiting; also mismatched:yes
 //	holders:2,3        see File.Holders; also unconfirmed:yes
 //	best:2,7,900       see File.Best: the server, the term and the index
+//	groups:a,b         see File.Groups; also all-groups:yes
 //	custom:my+counter  the machine; a name without special characters has no prefix
 //
 // Release 0.6 and earlier write only the voters and the unescaped machine. They read every word
 // that starts with S and a digit as a voter, and the last other word as the machine. They refuse
-// voters that differ from --peers, so such voters are written in lower case. Release 0.7 skips from
-// the first word that it does not know to the last word, so holders, best and unconfirmed are
-// written only if a machine follows them.
+// voters that differ from --peers, so such voters are written in lower case. Later releases skip
+// from the first word that they do not know to the last word, so the words that were added after
+// 0.7 are in the order of their release, and are written only if a machine follows them.
 const FileName = "founders"
 
 const (
@@ -37,6 +38,8 @@ const (
 	customPrefix     = "custom:"
 	bestPrefix       = "best:"
 	holdersPrefix    = "holders:"
+	groupsPrefix     = "groups:"
+	allGroupsLine    = "all-groups:yes"
 	unconfirmedLine  = "unconfirmed:yes"
 	waitingLine      = "waiting:yes"
 	mismatchedLine   = "mismatched:yes"
@@ -62,6 +65,10 @@ type File struct {
 	Holders []raft.NodeID
 	// Best is the most up-to-date log that a holder has shown in a message.
 	Best LogEnd
+
+	// Groups and AllGroups are the inventory of the additional groups, as in wire.Record.
+	Groups    []string
+	AllGroups bool
 
 	// Mismatched means that this server is empty, and that a peer has different initial voters or
 	// a different kind of state machine, so this server's settings may need to be corrected.
@@ -158,6 +165,10 @@ func (f *File) parseWord(word string) bool {
 		f.Mismatched = true
 	case word == unconfirmedLine:
 		f.Unconfirmed = true
+	case word == allGroupsLine:
+		f.AllGroups = true
+	case strings.HasPrefix(word, groupsPrefix):
+		f.Groups = union(strings.Split(word[len(groupsPrefix):], ","))
 	case strings.HasPrefix(word, configuredPrefix):
 		f.Configured = parseIDs(word[len(configuredPrefix):])
 	case strings.HasPrefix(word, holdersPrefix):
@@ -243,6 +254,8 @@ func (f *File) Encode() []byte {
 		add(fmt.Sprintf(bestPrefix+"%d,%d,%d", f.Best.Server, f.Best.Term, f.Best.Index),
 			f.Best.Server != 0)
 		add(unconfirmedLine, f.Unconfirmed)
+		add(groupsPrefix+strings.Join(f.Groups, ","), len(f.Groups) > 0)
+		add(allGroupsLine, f.AllGroups)
 		lines = append(lines, EncodeMachine(f.Machine))
 	}
 	return []byte(strings.Join(lines, "\n") + "\n")

@@ -11,11 +11,11 @@ import (
 // Gate is the state machine of one Raft group on one server. The rules in its comments refer to
 // the table in the package comment.
 //
-// Its inputs are Observe, Meet, FollowFirst, Admit and Saved. After an input, the caller must call
-// Steer before it steps the core, start the write that NextSave returns, and announce the record in
-// View if it has changed. While the log is empty, the caller must also step the core and call
-// Observe before each other input, because queued inputs may create the first entry. A Gate is not
-// safe for concurrent use.
+// Its inputs are Observe, Meet, FollowFirst, RecordGroup, ConfirmNew, Admit and Saved. After an
+// input, the caller must call Steer before it steps the core, start the write that NextSave
+// returns, and announce the record in View if it has changed. While the log is empty, the caller
+// must also step the core and call Observe before each other input, because queued inputs may
+// create the first entry. A Gate is not safe for concurrent use.
 type Gate struct {
 	id       raft.NodeID
 	settings Settings
@@ -30,6 +30,8 @@ type Gate struct {
 	heardAt raft.Time          // when a leader's message was last admitted, or the server started
 	goal    goal
 	blocks  bool // while waiting, the server has withheld its vote from a candidate
+
+	confirmed bool // see ConfirmNew
 
 	view    *View
 	order   order         // what the core should do
@@ -46,13 +48,16 @@ type peer struct {
 
 func (g *Gate) hasData() bool { return g.status.Last.Index > 0 }
 
+// isFounded reports whether a log has more than the uncommitted first entry of a first leader.
+func isFounded(st *raft.Status) bool { return st.Commit > 0 || st.Last.Index > 1 }
+
 // Observe passes the time and the core's status. It must be the first input, and follow each step.
 func (g *Gate) Observe(now raft.Time, st *raft.Status) {
 	if g.now = now; g.view == nil {
 		g.heardAt = now
 	}
 	changed := st.Config != g.status.Config || st.Leader != g.status.Leader ||
-		g.hasData() != (st.Last.Index > 0)
+		g.hasData() != (st.Last.Index > 0) || isFounded(st) != isFounded(&g.status)
 	if st.Config != g.status.Config {
 		g.config, _ = st.Config.Unpack() // the core has validated it
 	}
@@ -121,6 +126,10 @@ func (g *Gate) decide() {
 		f.Unconfirmed, f.Mismatched = false, false
 	case !g.waiting() && !g.settings.FromCatalog:
 		f.Voters, f.Unconfirmed = g.expectedVoters(), true
+	}
+	g.confirmed = g.confirmed && !g.hasData() && !g.waiting()
+	if g.hasData() && !g.settings.Additional {
+		g.mergeInventories()
 	}
 	if next := g.nextOrder(); next.kind != g.order.kind ||
 		!slices.Equal(next.voters, g.order.voters) {

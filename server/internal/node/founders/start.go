@@ -19,8 +19,9 @@ type Settings struct {
 	// its own, even if it has the name and the snapshots of a built-in machine.
 	Wrapped bool
 
-	Additional  bool // this is not the server's first group
-	FromCatalog bool // all servers have the group's settings from the first group's log
+	Name        string // of the group
+	Additional  bool   // this is not the server's first group
+	FromCatalog bool   // all servers have the group's settings from the first group's log
 }
 
 // Start is what a Raft group has when its server starts.

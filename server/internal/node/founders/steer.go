@@ -13,6 +13,7 @@ type Core interface {
 	Suspend(voters []raft.NodeID)
 	Join(voters []raft.NodeID)
 	Found(voters []raft.NodeID)
+	StandIn()
 	PeerEmpty(peer raft.NodeID)
 }
 
@@ -30,6 +31,8 @@ func (g *Gate) Steer(core Core) {
 		core.Suspend(g.order.voters)
 	case g.order.kind == raft.InputFound:
 		core.Found(g.order.voters)
+	case g.order.kind == raft.InputStandIn:
+		core.StandIn()
 	default:
 		core.Join(g.order.voters)
 	}
@@ -56,10 +59,18 @@ func (g *Gate) nextOrder() order {
 	switch {
 	case g.waiting():
 		return order{raft.InputSuspend, voters}
+	case g.mustStandIn(): // rule 26
+		return order{raft.InputStandIn, nil}
 	case g.hasData() || !g.settings.Additional:
 		return order{raft.InputJoin, voters}
 	case g.first == nil || g.first.currentVoters == nil: // rule 19
 		return order{raft.InputSuspend, voters}
+	case !g.isProvenNew() && !g.isConfirmedNew(): // rule 25
+		return order{raft.InputSuspend, voters}
+	case g.settings.FromCatalog:
+		return order{raft.InputJoin, voters}
+	case !g.isProvenNew(): // any voter may still have data, so all of them must vote
+		return order{raft.InputFound, g.first.currentVoters}
 	}
 	// If the initial voters are unknown, the servers' lists may differ. A list is then usable only
 	// if it is a majority of the current voters, so that it overlaps every other usable list.
@@ -70,4 +81,18 @@ func (g *Gate) nextOrder() order {
 		return order{raft.InputFound, voters} // no server may fall back to its settings
 	}
 	return order{raft.InputJoin, voters}
+}
+
+// mustStandIn reports whether this server is a learner with data, and no voter will campaign,
+// because each is empty or waiting. If a voter waits for a server that this learner does not list,
+// the learner's configuration is obsolete, and its log may be too.
+func (g *Gate) mustStandIn() bool {
+	if !g.hasData() || !g.config.Member(g.id) || g.config.Voter(g.id) {
+		return false
+	}
+	return !slices.ContainsFunc(g.config.Voters, func(id raft.NodeID) bool {
+		r := g.recordOf(id)
+		return r == nil || r.HasData && len(r.Holders) == 0 ||
+			len(without(r.Holders, g.config.Members()...)) > 0
+	})
 }

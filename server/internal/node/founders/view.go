@@ -19,12 +19,12 @@ type View struct {
 	Record      wire.Record     // what the server announces
 	Differences []wire.Mismatch // from the records of peers, connected or not
 	Holders     []raft.NodeID   // empty unless the server is waiting
+	Founded     bool            // this server has entries that may have been committed
 
-	// currentVoters is nil unless the server is an established member, and has a leader.
-	currentVoters []raft.NodeID
+	currentVoters []raft.NodeID // see Gate.currentVoters
 	foreign       []raft.NodeID // the peers that belong to a second cluster
 	waitText      string        // explains the wait; "" if the wait has no effect
-	removedText   string        // see describeRemoved
+	groupText     string        // see describeGroup
 	sender        raft.NodeID   // the leader that is sending the log to the waiting server, or 0
 }
 
@@ -32,22 +32,18 @@ type View struct {
 func (g *Gate) View() *View { return g.view }
 
 func (g *Gate) updateView() {
-	s, members := &g.settings, g.config.Members()
-	v := &View{Holders: union(g.file.Holders),
-		Record: wire.Record{Voters: g.file.Voters, Machine: s.Machine, Wraps: s.Wraps,
-			HasData: g.hasData()}}
+	members := g.config.Members()
+	v := &View{Record: g.record(), Holders: union(g.file.Holders), Founded: isFounded(&g.status),
+		currentVoters: g.currentVoters(), groupText: g.describeGroup()}
 	if g.waiting() {
 		members, v.waitText = union(members, v.Holders, []raft.NodeID{g.id}), g.describeWait()
 		if !g.goal.reached && slices.Contains(v.Holders, g.status.Leader) {
 			v.sender = g.status.Leader
 		}
-	} else if g.status.Leader != 0 && g.config.Member(g.id) && !g.config.Joint() {
-		v.currentVoters = g.config.Voters
 	}
 	if g.hasData() {
 		v.Record.Members = members
 	}
-	v.removedText = g.describeRemoved()
 	for _, p := range g.peers {
 		if p.record == nil {
 			continue
@@ -56,16 +52,38 @@ func (g *Gate) updateView() {
 			mismatch.Server{ID: p.id, Record: *p.record}); m != nil {
 			v.Differences = append(v.Differences, *m)
 		}
-		// A removed server either omits itself from its members, or shares members with this
-		// server. Neither case counts as a second cluster.
-		if theirs := p.record.Members; v.Refuses(p.id) || v.currentVoters != nil &&
-			slices.Contains(theirs, p.id) && slices.Equal(theirs, without(theirs, members...)) {
+		if g.isForeign(&p) {
 			v.foreign = append(v.foreign, p.id)
 		}
 	}
 	if !reflect.DeepEqual(v, g.view) {
 		g.view = v
 	}
+}
+
+// record returns what the server announces, except for its members.
+func (g *Gate) record() wire.Record {
+	s, f := &g.settings, &g.file
+	return wire.Record{Voters: f.Voters, Machine: s.Machine, Wraps: s.Wraps, HasData: g.hasData(),
+		Holders: union(f.Holders), Groups: f.Groups, AllGroups: f.AllGroups, New: g.confirmed}
+}
+
+// currentVoters returns nil unless the server is an established member, and has a leader.
+func (g *Gate) currentVoters() []raft.NodeID {
+	if g.waiting() || g.status.Leader == 0 || !g.config.Member(g.id) || g.config.Joint() {
+		return nil
+	}
+	return g.config.Voters
+}
+
+// isForeign reports whether a peer with a record belongs to a second cluster. A removed server does
+// not: it either omits itself from its members, or shares members with this server.
+func (g *Gate) isForeign(p *peer) bool {
+	m := mismatch.Compare(mismatch.Server{ID: g.id, Record: g.record()},
+		mismatch.Server{ID: p.id, Record: *p.record})
+	theirs := p.record.Members
+	return m != nil && m.Refused || g.currentVoters() != nil && slices.Contains(theirs, p.id) &&
+		!slices.ContainsFunc(theirs, g.config.Member)
 }
 
 // describeWait says why a waiting server does not campaign, and how the wait ends.
@@ -100,23 +118,26 @@ func (g *Gate) describeWait() string {
 		"that still has it, and then %s", id, holders, id, restartAdvice, remedy)
 }
 
-// describeRemoved returns advice for an additional group without a leader, if it still has members
-// that the first group has removed. The group may need their votes. Otherwise it returns "".
-func (g *Gate) describeRemoved() string {
+// describeGroup returns advice for an additional group without a leader, if it may need a server
+// that the first group has removed, or an operator's confirmation. Otherwise it returns "".
+func (g *Gate) describeGroup() string {
 	if g.first == nil || g.first.currentVoters == nil || g.status.Leader != 0 {
 		return ""
 	}
 	needed := g.file.Holders
-	if g.hasData() && !g.waiting() {
+	if !g.waiting() && (g.hasData() || g.settings.FromCatalog) {
 		needed = g.config.Members()
 	}
-	removed := without(needed, g.first.Record.Members...)
-	if len(removed) == 0 {
-		return ""
+	if removed := without(needed, g.first.Record.Members...); len(removed) > 0 {
+		return fmt.Sprintf("This group may still need %[1]s, which the first group has removed. "+
+			"Start %[1]s with the old data directory. If that is lost, or the group still gets "+
+			"no leader, start and add %[1]s again, with an empty directory if necessary, and "+
+			"repeat the removal when all groups have a leader", humanize.List(removed))
 	}
-	return fmt.Sprintf("This group may still need %[1]s, which the first group has removed. If it "+
-		"gets no leader, start and add %[1]s again, with an empty data directory if necessary, "+
-		"and repeat the removal when all groups have a leader", humanize.List(removed))
+	if !g.waiting() && g.order.kind == raft.InputSuspend {
+		return g.describeUnproven()
+	}
+	return ""
 }
 
 // Refuses reports whether all messages of a peer are refused.
@@ -137,8 +158,8 @@ func (v *View) Mismatches(connected func(raft.NodeID) bool) (all []wire.Mismatch
 	if v.waitText != "" && !connected(v.sender) {
 		all = append(all, wire.Mismatch{Text: v.waitText})
 	}
-	if v.removedText != "" {
-		all = append(all, wire.Mismatch{Text: v.removedText})
+	if v.groupText != "" {
+		all = append(all, wire.Mismatch{Text: v.groupText})
 	}
 	return all
 }

@@ -3,6 +3,7 @@ package founders
 // This file starts and ends the waiting state.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
@@ -125,8 +126,8 @@ func (g *Gate) hasWrongVoters() bool {
 		slices.Equal(g.config.Members(), g.file.Configured)
 }
 
-// union returns the sorted IDs that are in any of the lists.
-func union(lists ...[]raft.NodeID) []raft.NodeID {
+// union returns the sorted values that are in any of the lists.
+func union[T cmp.Ordered](lists ...[]T) []T {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))
 }
 

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -38,8 +37,6 @@ type group struct {
 	identity *store.File // holds the data directory of a custom store; otherwise nil
 
 	unknownMachine bool // its directory has data, but does not record the machine
-
-	changing atomic.Bool // a membership change proposed by syncMembers is in progress
 
 	handlerOnce sync.Once
 	handler     http.Handler // see routes

@@ -9,6 +9,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/groupsync"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
@@ -61,6 +62,10 @@ func (s *Set) serveUnknown(w http.ResponseWriter, r *http.Request) {
 // it has not yet applied the catalog entry that creates the group.
 func (s *Set) confirmAbsent(ctx context.Context, name string) error {
 	first := s.first.api
+	if !first.HoldsGroups() && slices.Contains(s.first.node.Record().Groups, name) {
+		return &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+			Text: groupsync.NotRunning(s.first.node.Raft.ID, name).Error()}
+	}
 	if !first.HoldsGroups() || catalog.CheckName(name) != nil {
 		return nil
 	}
@@ -123,6 +128,16 @@ func (s *Set) checkRequest(req *wire.GroupRequest) error {
 			" is always there"}
 	}
 	return nil
+}
+
+// confirmNew passes on an operator's confirmation that a group may start empty. It returns false if
+// this server does not run the group.
+func (s *Set) confirmNew(name string) bool {
+	g := s.find(name)
+	if g != nil {
+		g.node.ConfirmNew()
+	}
+	return g != nil
 }
 
 // awaitLeader waits until a newly added group runs on this server and has a leader, or until ctx is

@@ -2,13 +2,11 @@ package groups
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
-	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
@@ -19,8 +17,6 @@ const (
 	catalogInterval = 100 * time.Millisecond
 	// membersInterval is how often each group's membership is compared with the first group's.
 	membersInterval = 500 * time.Millisecond
-	// changeTimeout is how long syncMembers waits for a membership change before it may retry.
-	changeTimeout = 30 * time.Second
 	// pollInterval is how often a waiting HTTP request polls the status of a group.
 	pollInterval = 10 * time.Millisecond
 )
@@ -41,7 +37,7 @@ func (s *Set) Reconcile(ctx context.Context) {
 	for {
 		select {
 		case <-tick.C:
-			s.syncMembers(ctx, &wg)
+			s.syncMembers(ctx)
 		case <-ctx.Done():
 			return
 		}
@@ -120,96 +116,7 @@ func (s *Set) startMissing(ctx context.Context) bool {
 	return complete
 }
 
-// syncMembers proposes a membership change in each additional group that this server leads and
-// whose membership differs from the first group's. Goroutines in wg wait for the results.
-func (s *Set) syncMembers(ctx context.Context, wg *sync.WaitGroup) {
-	first := s.first.node.Status()
-	want, err := first.Config.Unpack()
-	if err != nil || want.Joint() {
-		return
-	}
-	for _, g := range s.all()[1:] {
-		st := g.node.Status()
-		if st.Role != raft.Leader || st.Config == first.Config || g.changing.Swap(true) {
-			continue
-		}
-		has, err := st.Config.Unpack()
-		if err != nil || has.Joint() {
-			g.changing.Store(false)
-			continue
-		}
-		replied := g.node.Submit(&loop.Request{Kind: raft.InputChange, Change: diff(&has, &want)})
-		wg.Go(func() {
-			defer g.changing.Store(false)
-			ctx, cancel := context.WithTimeout(ctx, changeTimeout)
-			defer cancel()
-			select {
-			case <-replied: // if the change was rejected, the next syncMembers proposes it again
-			case <-ctx.Done():
-			}
-		})
-	}
-}
-
-// awaitMembersSynced waits until every group has committed the first group's membership, or until
-// the request timeout expires. The response to a membership change waits for this, because the
-// operator may stop a removed server as soon as the response arrives, and no group may depend on
-// that server by then.
-func (s *Set) awaitMembersSynced(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, s.first.api.Timeout)
-	defer cancel()
-	for ctx.Err() == nil {
-		first := s.first.node.Status()
-		if s.allStarted(ctx) && !slices.ContainsFunc(s.all()[1:], func(g *group) bool {
-			st := g.node.Status()
-			return st.Config != first.Config || st.Commit < st.Last.Index
-		}) {
-			return
-		}
-		timeutil.Sleep(ctx, pollInterval)
-	}
-}
-
-// allStarted reports whether this server has started every group of Config.Groups and of the
-// catalog that it can run.
-func (s *Set) allStarted(ctx context.Context) bool {
-	if !s.first.api.HoldsGroups() || s.first.cfg.checkCanAddGroups() != nil {
-		return true
-	}
-	if !s.configured.Load() {
-		return false
-	}
-	// Treat an unreadable catalog as empty, so that the caller does not delay a shutdown.
-	list, _ := s.first.api.KnownGroups(ctx)
-	for name := range list {
-		if s.isMissing(name) {
-			return false
-		}
-	}
-	return true
-}
-
 // isMissing reports whether this server has yet to start a group that the catalog names.
 func (s *Set) isMissing(name string) bool {
 	return catalog.CheckName(name) == nil && s.find(name) == nil
-}
-
-// diff returns the membership change that turns the first configuration into the second.
-func diff(has, want *raft.Configuration) (c raft.Change) {
-	for _, id := range want.Voters {
-		if !slices.Contains(has.Voters, id) {
-			c.Vote = append(c.Vote, id)
-		}
-	}
-	for _, id := range want.Learners {
-		if !slices.Contains(has.Learners, id) {
-			c.Learn = append(c.Learn, id)
-		}
-	}
-	for _, id := range has.Members() {
-		if !want.Member(id) {
-			c.Remove = append(c.Remove, id)
-		}
-	}
-	return c
 }

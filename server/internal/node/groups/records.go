@@ -25,7 +25,7 @@ func (g *group) openGate(st store.Store, im *raft.Image) (err error) {
 	bodies := store.Bodies{Store: st}
 	start := founders.Start{Image: im, Whole: bodies.Whole, Settings: founders.Settings{
 		Raft: n.Raft, Dir: n.Dir, Machine: n.MachineType.BackupName, Wraps: n.MachineType.Wraps,
-		Wrapped: !isKV, Additional: n.First != nil,
+		Wrapped: !isKV, Name: g.name, Additional: n.First != nil,
 		FromCatalog: n.First != nil && n.First.MachineType.Name == "kv"}}
 	if n.Dir != "" {
 		if start.File, err = founders.Read(n.FS, n.Dir, start.Machine); err != nil {
@@ -70,7 +70,7 @@ func (s *Set) meet(h *peers.Hello) {
 	defer s.mu.Unlock()
 	last := s.hellos[h.From]
 	s.hellos[h.From] = h
-	s.first.node.Meet(h.From, h.Boot, h.Record)
+	s.first.node.Meet(h.From, h.Boot, founders.WithGroups(h.Record, h.GroupRecords))
 	for _, g := range s.additional {
 		if record := h.GroupRecords[g.name]; last == nil || last.Boot != h.Boot ||
 			!reflect.DeepEqual(record, last.GroupRecords[g.name]) {
@@ -92,8 +92,12 @@ func (s *Set) announceSoon() {
 	}
 }
 
-// viewChanged announces the record of an additional group if it has changed.
-func (s *Set) viewChanged(was, is *founders.View) {
+// viewChanged announces the record of an additional group if it has changed, and adds the group to
+// the inventory once it is founded.
+func (s *Set) viewChanged(name string, was, is *founders.View) {
+	if is.Founded && !was.Founded {
+		s.first.node.RecordGroup(name)
+	}
 	switch {
 	case !slices.Equal(was.Record.Voters, is.Record.Voters): // a follower may adopt them
 		s.first.node.Peers.ResendHello()

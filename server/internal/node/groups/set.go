@@ -7,7 +7,7 @@
 //
 // The first group is the source of truth for the others. Its key-value store holds the catalog of
 // groups (see package catalog), and its membership is the membership that every group should have.
-// Set.Reconcile applies both.
+// Set.Reconcile applies both, and package groupsync decides about the members.
 //
 // The server calls the methods of a Set in this order: Open, Start, Reconcile, and then, after
 // Reconcile has returned, Drain, HandOver, StepDown, Stop, AwaitStreams, Flush and Close. It may
@@ -33,6 +33,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
@@ -61,12 +62,13 @@ func New(cfg *Config, service *api.Service) *Set {
 	s := &Set{first: &group{name: wire.FirstGroup, cfg: *cfg, api: service},
 		hellos: map[raft.NodeID]*peers.Hello{},
 		log:    cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
-	service.AwaitGroups = s.awaitMembersSynced
+	service.Groups = s
 	service.Mounted = []api.Mount{
 		{Pattern: "GET /v1/groups", Internal: true,
 			Handler: service.Guard.Client(http.HandlerFunc(s.serveList))},
 		{Pattern: "POST /v1/groups", Internal: true,
-			Handler: service.Guard.Admin(service.ServeAddGroup(s.checkRequest, s.awaitLeader))}}
+			Handler: service.Guard.Admin(service.ServeAddGroup(s.checkRequest, s.confirmNew,
+				s.awaitLeader))}}
 	return s
 }
 
@@ -123,7 +125,8 @@ func (s *Set) openAdditional(ctx context.Context) error {
 // openGroup recovers or creates an additional group. It neither starts the group nor adds it to s.
 func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (*group, error) {
 	g := &group{name: name, cfg: s.first.cfg.forGroup(name, f, s.first.boot), boot: s.first.boot}
-	g.cfg.Node.First, g.cfg.Node.OnViewChange = s.first.node, s.viewChanged
+	g.cfg.Node.First = s.first.node
+	g.cfg.Node.OnViewChange = func(was, is *founders.View) { s.viewChanged(name, was, is) }
 	g.cfg.Node.Failure = nil
 	// All groups share a disk, so the failure of one group stops the whole server.
 	g.cfg.Node.Fatal = func(err error) {
@@ -207,6 +210,9 @@ func (s *Set) insert(g *group) {
 	s.additional = slices.Insert(s.additional, i, g)
 	for _, h := range s.hellos {
 		g.node.Meet(h.From, h.Boot, h.GroupRecords[g.name])
+	}
+	if g.node.View().Founded {
+		s.first.node.RecordGroup(g.name)
 	}
 	g.node.FollowFirst()
 	s.announceSoon()

@@ -31,6 +31,12 @@ func (n *Node) Meet(id raft.NodeID, boot uint32, record *wire.Record) {
 // FollowFirst passes the current view of the server's first group to the gate.
 func (n *Node) FollowFirst() { n.postToGate(func() { n.Gate.FollowFirst(n.First.View()) }) }
 
+// RecordGroup adds an additional group to the inventory in the first group's gate.
+func (n *Node) RecordGroup(name string) { n.postToGate(func() { n.Gate.RecordGroup(name) }) }
+
+// ConfirmNew passes to the gate that an operator has confirmed that the group is new.
+func (n *Node) ConfirmNew() { n.postToGate(n.Gate.ConfirmNew) }
+
 func (n *Node) postToGate(input func()) {
 	n.Post(func(raft.Time) {
 		n.prepareGate()
@@ -113,6 +119,7 @@ func (n *Node) View() *founders.View { return n.gateView.Load() }
 func (n *Node) Record() *wire.Record {
 	record := n.View().Record
 	record.Voters, record.Members = slices.Clone(record.Voters), slices.Clone(record.Members)
+	record.Holders, record.Groups = slices.Clone(record.Holders), slices.Clone(record.Groups)
 	return &record
 }
 

@@ -63,6 +63,17 @@ func (n *Node) Submit(r *Request) <-chan Reply {
 	return reply
 }
 
+// ProposeChange calls decide on the node loop, and proposes the membership change that it returns,
+// unless that is nil. It does not wait for the result.
+func (n *Node) ProposeChange(decide func(*raft.Status) *raft.Change) {
+	n.Post(func(now raft.Time) {
+		if change := decide(n.status.Load()); change != nil {
+			n.startRequest(&Request{Kind: raft.InputChange, Change: *change, Arrived: now,
+				to: make(replyChan, 1)})
+		}
+	})
+}
+
 // Abandon reports that the caller of Submit no longer waits for the reply, which may then never be
 // sent. The request is dropped unless it is already in the log. It must not be submitted again.
 func (n *Node) Abandon(r *Request) {

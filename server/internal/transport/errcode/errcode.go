@@ -15,6 +15,7 @@ const (
 	NoTTL            = "noTTL"            // the key to renew has no TTL
 	HandlerFailed    = "handlerFailed"    // a handler failed, and may have had an effect
 	HostNotAllowed   = "hostNotAllowed"   // the server does not know the name in the Host header
+	GroupsPending    = "groupsPending"    // a membership change is not complete in every group
 )
 
 // Values of wire.MemberStatus.Unreachable which show that the member is not running. They are also
