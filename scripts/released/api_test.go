@@ -98,6 +98,11 @@ var addition = regexp.MustCompile(
 var wireAdditions = map[string]string{
 	"Metadata.Digests":    "'raftarium status' compares the servers' logs",
 	"NodeStatus.LastTerm": "'raftarium status' must know which logs have to be equal",
+	"Record.Waiting":      "a learner must learn that all voters wait for its data",
+	"Record.Groups":       "a server must know the groups that it does not run",
+	"Record.AllGroups":    "only a complete inventory shows that a group is new",
+	"Record.New":          "an operator's confirmation must reach all voters",
+	"GroupRequest.New":    "the confirmation of 'raftarium groups add --new'",
 }
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because
