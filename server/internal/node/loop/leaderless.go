@@ -18,17 +18,21 @@ const (
 	maxLeaderlessDelay = 5 * time.Minute
 )
 
-// watchLeader logs a warning while this server has no leader. On each tick, it also persists the
-// address book and the event history.
+// watchLeader logs a warning while this server has no leader. It also persists the address book and
+// the event history.
 func (n *Node) watchLeader() {
 	tick := time.NewTicker(leaderPollInterval)
 	defer tick.Stop()
 	defer n.saveHistory()
+	defer n.Peers.Book.Save()
 	since, next, warned := time.Now(), leaderlessDelay, false
 	last := *n.status.Load()
 	for {
 		select {
 		case <-tick.C:
+		case <-n.Peers.Book.Unsaved():
+			n.Peers.Book.Save()
+			continue
 		case <-n.quit:
 			return
 		case <-n.failed:
@@ -121,9 +125,11 @@ func (n *Node) logLeaderless(st *raft.Status, elapsed time.Duration) {
 		log.Warn("there is no leader", "why", mismatches[0].Text)
 	case conf.Member(st.ID):
 		log.Warn("there is no leader", "needs", describeQuorum(st, &conf))
+	case n.View().Holders != nil && st.Last.Index > 0:
+		log.Warn("this server has not caught up, and has received no entries recently")
 	case st.Last.Index == 0:
-		log.Warn(fmt.Sprintf("this server is new and waits to be added to the cluster: use "+
-			"'raftarium members add %d=HOST:PORT'", uint32(st.ID)))
+		log.Warn(fmt.Sprintf("this server has no data; unless it is a member already, it waits to "+
+			"be added to the cluster: use 'raftarium members add %d=HOST:PORT'", uint32(st.ID)))
 	default:
 		log.Warn("this server was removed from the cluster and no longer takes part in it")
 	}

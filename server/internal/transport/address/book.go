@@ -104,6 +104,7 @@ type Book struct {
 	levels     map[raft.NodeID]uint32 // announced feature levels; see Level
 	legacyAuth map[raft.NodeID]bool   // peers that do not support HMAC authentication
 	dirty      bool                   // there may be changes that are not on disk yet
+	unsaved    chan struct{}          // see Unsaved
 
 	saving sync.Mutex // serializes writes of the file; acquired before mu
 	file   bookFile
@@ -119,7 +120,7 @@ func New(self raft.NodeID, log *slog.Logger, fs store.FS, dir string, onChange f
 	settings ...map[raft.NodeID]string) *Book {
 	b := &Book{self: self, log: log, onChange: onChange, contacts: map[raft.NodeID]*contact{},
 		levels: map[raft.NodeID]uint32{}, legacyAuth: map[raft.NodeID]bool{},
-		file: bookFile{fs: fs, dir: dir}}
+		file: bookFile{fs: fs, dir: dir}, unsaved: make(chan struct{}, 1)}
 	for _, known := range settings {
 		for id, addr := range known {
 			if addr != "" {
@@ -165,6 +166,10 @@ func (b *Book) MarkReached(id raft.NodeID, addr string) {
 		return
 	}
 	c.reached, c.failingSince, c.lastErr, b.dirty = true, time.Time{}, nil, true
+	select {
+	case b.unsaved <- struct{}{}:
+	default:
+	}
 	before, why := cmp.Or(c.logged, c.candidates[fromFlags]), sourceNames[c.source]
 	c.logged = addr
 	b.mu.Unlock()

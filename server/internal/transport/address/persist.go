@@ -78,6 +78,11 @@ func (b *Book) Load() {
 	}
 }
 
+// Unsaved returns a channel that is signalled when a peer was reached at an address that may not be
+// on the disk. The receiver should call Save at once: after a crash, a server that knows only the
+// addresses of removed servers could not find its cluster.
+func (b *Book) Unsaved() <-chan struct{} { return b.unsaved }
+
 // Save writes the Book to disk if it has changed. It blocks on disk I/O, so the goroutines that
 // send messages must not call it. The Raft groups of a server share one Book and may save it
 // concurrently.
