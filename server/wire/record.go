@@ -20,8 +20,8 @@ type Record struct {
 
 	// Release 0.8 and earlier announce none of the following fields.
 
-	// Holders are the servers for whose data this server waits, sorted.
-	Holders []raft.NodeID `json:"holders,omitempty"`
+	// Waiting is true if the server does not campaign, because others may have data that it lacks.
+	Waiting bool `json:"waiting,omitempty"`
 	// Groups are the additional groups that are known to have had data, sorted. AllGroups is true
 	// if no other group has had any. Only the record of the first group has these two fields.
 	Groups    []string `json:"groups,omitempty"`

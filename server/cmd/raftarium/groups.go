@@ -86,7 +86,8 @@ func groupsAddCommand() *cobra.Command {
 			if err := server.CheckGroup(args[0]); err != nil {
 				return exit.Invalid(err)
 			}
-			body, err := json.Marshal(wire.GroupRequest{Name: args[0], Machine: machine, New: isNew})
+			body, err := json.Marshal(wire.GroupRequest{Name: args[0], Machine: machine,
+				New: isNew})
 			if err != nil {
 				return err
 			}
@@ -123,7 +124,7 @@ func groupsAddCommand() *cobra.Command {
 	_ = cmd.Flags().MarkHidden("group") // --group has no effect on this command
 	choiceFlag(cmd, &machine, "machine", "", machines, "the group's state machine; by default "+
 		"the same as the first group's")
-	cmd.Flags().BoolVar(&isNew, "new", false, "confirm that no server, including removed ones, has "+
-		"data of the group; use it only if 'raftarium status' asks for it")
+	cmd.Flags().BoolVar(&isNew, "new", false, "confirm that no server, including removed ones, "+
+		"has data of the group; use it only if 'raftarium status' asks for it")
 	return cmd
 }

@@ -1,8 +1,8 @@
 package opsearch
 
-// This file models how release 0.8 differs from the current founders.Gate and groupsync. It keeps no
-// inventory of groups, founds any empty group whose initial voters are obsolete, and never lets a
-// learner stand in.
+// This file models how release 0.8 differs from the current founders.Gate and groupsync. It keeps
+// no inventory of groups, founds any empty group whose initial voters are obsolete, and never lets
+// a learner stand in.
 
 import (
 	"bytes"
@@ -15,7 +15,8 @@ import (
 )
 
 func record08(r *wire.Record) *wire.Record {
-	return &wire.Record{Voters: r.Voters, Machine: r.Machine, HasData: r.HasData, Members: r.Members}
+	return &wire.Record{Voters: r.Voters, Machine: r.Machine, HasData: r.HasData,
+		Members: r.Members}
 }
 
 // rewrite08 returns the text of the founders file after release 0.8 has saved it. That release

@@ -101,7 +101,7 @@ func (r *replica) step() {
 }
 
 func (r *replica) observe() {
-	role, commit, config := r.status.Role, r.status.Commit, r.status.Config
+	role, term, commit, config := r.status.Role, r.status.Term, r.status.Commit, r.status.Config
 	if r.status = r.host.Status(); r.status.Config != config {
 		r.config, _ = r.status.Config.Unpack() // the core has validated it
 		r.members = r.config.Members()
@@ -109,7 +109,9 @@ func (r *replica) observe() {
 	if r.status.Role == raft.Leader && role != raft.Leader {
 		r.checkElection()
 	}
-	if r.status.Role == raft.Leader && r.status.Commit > commit {
+	// A leader commits its own removal and steps down in one step.
+	led := r.status.Role == raft.Leader || role == raft.Leader && r.status.Term == term
+	if led && r.status.Commit > commit {
 		r.checkCommit()
 	}
 }

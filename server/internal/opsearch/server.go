@@ -30,7 +30,7 @@ type server struct {
 	isolated   bool          // it reaches only other isolated servers
 	lagging    bool          // it receives no message of the first group, as during a long copy
 	stray      bool          // its data is that of a second cluster
-	omitsGroup bool          // its settings lack the second group, which matters only without a catalog
+	omitsGroup bool          // its settings lack the second group; unused with a catalog
 	dirs       [groups]directory
 
 	boot      uint32

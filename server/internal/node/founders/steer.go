@@ -84,15 +84,14 @@ func (g *Gate) nextOrder() order {
 }
 
 // mustStandIn reports whether this server is a learner with data, and no voter will campaign,
-// because each is empty or waiting. If a voter waits for a server that this learner does not list,
-// the learner's configuration is obsolete, and its log may be too.
+// because each is empty or waiting. If the learner's configuration is obsolete, rule 18 keeps the
+// voters that know of a better log from electing it.
 func (g *Gate) mustStandIn() bool {
 	if !g.hasData() || !g.config.Member(g.id) || g.config.Voter(g.id) {
 		return false
 	}
 	return !slices.ContainsFunc(g.config.Voters, func(id raft.NodeID) bool {
 		r := g.recordOf(id)
-		return r == nil || r.HasData && len(r.Holders) == 0 ||
-			len(without(r.Holders, g.config.Members()...)) > 0
+		return r == nil || r.HasData && !r.Waiting
 	})
 }

@@ -56,11 +56,12 @@ func Current(poll Poll, own *wire.Configuration, others []raft.NodeID) *wire.Con
 	return current
 }
 
-// unasked returns the peers, and the voters in any report, that have no report of their own.
+// unasked returns the peers and the reported voters that have no report of their own. It ignores
+// the voters of an empty server, which come only from its settings.
 func unasked(reports []Report, peers []raft.NodeID) []raft.NodeID {
 	ids := slices.Clone(peers)
 	for _, r := range reports {
-		if r.Status != nil {
+		if r.Status != nil && r.Status.Nodes[0].LastIndex > 0 {
 			ids = append(ids, r.Status.Configuration.Voters...)
 		}
 	}

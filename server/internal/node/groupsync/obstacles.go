@@ -81,7 +81,8 @@ func CheckCommitted(poll Poll, group string, want *wire.Configuration, peers []r
 func (r *Report) checkCopy(group string, leader *wire.Metadata) error {
 	switch {
 	case r.Lacks && r.Catalog:
-		return fmt.Errorf("%v has not started the group %s; if that lasts, see its log", r.ID, group)
+		return fmt.Errorf("%v has not started the group %s; if that lasts, see its log", r.ID,
+			group)
 	case r.Lacks:
 		return NotRunning(r.ID, group)
 	case leader == nil:

@@ -119,7 +119,7 @@ func (n *Node) View() *founders.View { return n.gateView.Load() }
 func (n *Node) Record() *wire.Record {
 	record := n.View().Record
 	record.Voters, record.Members = slices.Clone(record.Voters), slices.Clone(record.Members)
-	record.Holders, record.Groups = slices.Clone(record.Holders), slices.Clone(record.Groups)
+	record.Groups = slices.Clone(record.Groups)
 	return &record
 }
 
