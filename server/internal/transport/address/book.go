@@ -148,7 +148,10 @@ func (b *Book) Learn(addresses map[raft.NodeID]string, source Source) {
 		}
 		old := c.address()
 		c.record(source, addr)
-		changed = changed || old != c.address()
+		if old != c.address() {
+			changed = true
+			b.requestSave()
+		}
 	}
 	b.mu.Unlock()
 	if changed {
@@ -165,11 +168,8 @@ func (b *Book) MarkReached(id raft.NodeID, addr string) {
 		b.mu.Unlock()
 		return
 	}
-	c.reached, c.failingSince, c.lastErr, b.dirty = true, time.Time{}, nil, true
-	select {
-	case b.unsaved <- struct{}{}:
-	default:
-	}
+	c.reached, c.failingSince, c.lastErr = true, time.Time{}, nil
+	b.requestSave()
 	before, why := cmp.Or(c.logged, c.candidates[fromFlags]), sourceNames[c.source]
 	c.logged = addr
 	b.mu.Unlock()

@@ -22,10 +22,10 @@ const fileName = "addresses"
 // maxFileSize is the maximum size of the addresses file, in bytes.
 const maxFileSize = MaxServers * (2*maxLength + 100)
 
-// savedPeer is one entry of the addresses file. Address is the peer's last working address, and is
-// empty if only its feature level (Level) is known. The Peers field holds the address that --peers
-// or --joined specified at the time of saving. The Proof field is false if the peer does not
-// support HMAC authentication.
+// savedPeer is one entry of the addresses file. Address is the peer's last working address or, if
+// there is no other, an untried one. It is empty if only the feature level (Level) is known. The
+// Peers field holds the address that --peers or --joined specified at the time of saving. The Proof
+// field is false if the peer does not support HMAC authentication.
 type savedPeer struct {
 	Address string `json:"address"`
 	Peers   string `json:"peers,omitempty"`
@@ -78,10 +78,19 @@ func (b *Book) Load() {
 	}
 }
 
-// Unsaved returns a channel that is signalled when a peer was reached at an address that may not be
-// on the disk. The receiver should call Save at once: after a crash, a server that knows only the
+// Unsaved returns a channel that is signalled when the Book has an address that may not be on the
+// disk. The receiver should call Save at once: after a crash, a server that knows only the
 // addresses of removed servers could not find its cluster.
 func (b *Book) Unsaved() <-chan struct{} { return b.unsaved }
+
+// requestSave signals Unsaved. The caller must hold b.mu.
+func (b *Book) requestSave() {
+	b.dirty = true
+	select {
+	case b.unsaved <- struct{}{}:
+	default:
+	}
+}
 
 // Save writes the Book to disk if it has changed. It blocks on disk I/O, so the goroutines that
 // send messages must not call it. The Raft groups of a server share one Book and may save it
@@ -98,7 +107,7 @@ func (b *Book) Save() {
 	all := map[raft.NodeID]savedPeer{}
 	for id, c := range b.contacts {
 		n := savedPeer{Address: c.candidates[fromFile], Peers: c.candidates[fromFlags]}
-		if c.reached {
+		if c.reached || n.Address == "" && n.Peers == "" {
 			n.Address = c.address()
 		}
 		if n.Address != "" && id != b.self {
