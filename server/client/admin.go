@@ -11,12 +11,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/membership"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // adminCall is the state of one call that lists or changes the members, or transfers leadership.
@@ -28,10 +26,6 @@ type adminCall struct {
 }
 
 var _ membership.Cluster = (*adminCall)(nil)
-
-// errNoLeader stands for the response of a server that knows no leader.
-var errNoLeader = &endpoint.StatusError{Status: http.StatusServiceUnavailable,
-	ErrorBody: wire.ErrorBody{Error: "there is no leader", Why: raft.WhyNotLeader.Name()}}
 
 // administer calls step until it succeeds, fails for good, or timeout expires. A timeout of 0 means
 // no limit. step must check the cluster's state anew, because it is also repeated after a request
@@ -197,7 +191,8 @@ func (a *adminCall) DiagnosisContext() (context.Context, context.CancelFunc) {
 func (a *adminCall) Submit(ctx context.Context, s *survey.Survey, what, path string,
 	body []byte) error {
 	if s.Leader == 0 {
-		return errNoLeader // 'raftarium run' would respond with a refusal that is not retried
+		// 'raftarium run' would respond with a refusal that is not retried.
+		return membership.ErrNoLeader
 	}
 	c := a.client
 	addr := c.pool.Order(c.pool.AdminAddresses())[0]

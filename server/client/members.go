@@ -107,7 +107,7 @@ func (c *Client) TransferLeadership(ctx context.Context, to raft.NodeID) (raft.N
 		case err != nil:
 			return err
 		case s.Leader == 0:
-			return errNoLeader
+			return membership.ErrNoLeader
 		case first == 0:
 			first = s.Leader
 		}

@@ -206,6 +206,9 @@ func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange)
 			"%w. Keep all servers and their data, and repeat this command", err)}
 	}
 	if late, ok := errors.AsType[*membership.CatchUpError](err); ok {
+		if late.Last != "" {
+			err = fmt.Errorf("%w (%s)", err, late.Last)
+		}
 		return fmt.Errorf("%w; 'raftarium members promote %d' goes on, 'raftarium members remove "+
 			"%[2]d' takes it back", err, late.ID)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Obstacle is the reason why a learner is not catching up.
@@ -42,6 +43,9 @@ func (e *CatchUpError) Unwrap() error { return e.Err }
 // quietPeriod is how long catchUp waits before it starts to report why it is waiting.
 const quietPeriod = time.Second
 
+// longCatchUp is the time after which the missing entries are reported as an obstacle.
+const longCatchUp = 5 * time.Second
+
 // catchUp polls until a learner has caught up with the leader, and reports progress meanwhile.
 func (m *Changer) catchUp(ctx context.Context, id raft.NodeID) error {
 	reported, last, begun := "", "", time.Now()
@@ -63,7 +67,10 @@ func (m *Changer) catchUp(ctx context.Context, id raft.NodeID) error {
 		case err != nil:
 			return &CatchUpError{ID: id, Err: err}
 		case missing > 0:
-			last = fmt.Sprintf("it lacks %d entries", missing)
+			last = fmt.Sprintf("it lacks %d entries of the group %s", missing, wire.FirstGroup)
+			if time.Since(begun) > longCatchUp {
+				m.Progress.WaitingForGroup(fmt.Sprintf("%v has not caught up: %s", id, last))
+			}
 			m.Progress.CatchingUp(id, missing)
 		case why.Text == "":
 			return nil

@@ -53,7 +53,7 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 	m.members = s.Members
 	absent, r := checkMembers(s, old...), member(s, id)
 	voter := r != nil && slices.Contains(s.Members.Voters, id) &&
-		(addr == "" || sameAddress(ctx, r.Address, addr))
+		(addr == "" || r.Address == "" || sameAddress(ctx, r.Address, addr))
 	switch {
 	case voter && len(old) == 0:
 		return m.ConfirmVoter(ctx, id, checkNotVoters(s, id))
@@ -83,11 +83,11 @@ func (m *Changer) EnsurePromoted(ctx context.Context, id raft.NodeID) error {
 // EnsureRemoved is like Remove, but looks the server up. It returns a *NotMemberError if the server
 // was not a member when this Changer first looked, and no group has it as a member now.
 func (m *Changer) EnsureRemoved(ctx context.Context, id raft.NodeID) error {
-	_, absent := m.Lookup(ctx, id)
-	if absent != nil && !errors.As(absent, new(*NotMemberError)) {
+	s, absent := m.Lookup(ctx, id)
+	if s == nil {
 		return absent
 	}
-	m.found = m.found || absent == nil
+	m.found = m.found || !errors.As(absent, new(*NotMemberError))
 	if err := m.Remove(ctx, id); err != nil || m.found || m.obstacle != "" {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"reflect"
 	"slices"
 	"strings"
@@ -32,7 +33,7 @@ type Changer struct {
 	Progress Progress
 	changed  wire.ChangeRequest // the most recently submitted change
 	members  wire.Configuration // the most recently reported members
-	found    bool               // EnsureRemoved has seen its server among the members
+	found    bool               // EnsureRemoved has seen that its server may be a member
 	added    bool               // every group has the learner that Add has added
 	obstacle string             // the last reason why a change had to wait for a group
 }
@@ -46,7 +47,7 @@ type Progress interface {
 	// CatchingUp reports how many entries a learner lacks. It is called with 0 before the
 	// promotion.
 	CatchingUp(id raft.NodeID, missing uint64)
-	// WaitingForGroup reports, about once a second, which group the change waits for, and why.
+	// WaitingForGroup repeatedly reports which group the change waits for, and why.
 	WaitingForGroup(obstacle string)
 }
 
@@ -117,6 +118,7 @@ func (e *NotMemberError) Error() string {
 }
 
 // Lookup surveys the cluster. It returns a *NotMemberError if id is neither a voter nor a learner.
+// The survey is nil only if it could not be taken.
 func (m *Changer) Lookup(ctx context.Context, id raft.NodeID) (*survey.Survey, error) {
 	s, err := survey.Take(ctx, m.Cluster)
 	if err != nil {
@@ -126,10 +128,20 @@ func (m *Changer) Lookup(ctx context.Context, id raft.NodeID) (*survey.Survey, e
 	return s, checkMembers(s, id)
 }
 
+// ErrNoLeader stands for the response of a server that knows no leader.
+var ErrNoLeader = &endpoint.StatusError{Status: http.StatusServiceUnavailable,
+	ErrorBody: wire.ErrorBody{Error: "there is no leader", Why: raft.WhyNotLeader.Name()}}
+
+// checkMembers returns an error unless the survey lists all the servers. Without a leader, its list
+// may be arbitrarily old.
 func checkMembers(s *survey.Survey, ids ...raft.NodeID) error {
 	all := slices.Concat(s.Members.Voters, s.Members.Learners)
 	for _, id := range ids {
-		if !slices.Contains(all, id) {
+		switch {
+		case slices.Contains(all, id):
+		case s.Leader == 0:
+			return fmt.Errorf("it is unknown whether %v is a member, because %w", id, ErrNoLeader)
+		default:
 			return &NotMemberError{id, all}
 		}
 	}

@@ -14,11 +14,14 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// discover returns the other groups that a member or a former member runs. A request for the list
-// cannot be forwarded, so the groups of a member behind a tunnel come from its metrics. discover
-// returns an error if all requests fail.
+// discover returns the other groups that a member or a former member runs, or that are in the
+// inventory. A request for the list cannot be forwarded, so the groups of a member behind a tunnel
+// come from its metrics. discover returns an error if all requests fail.
 func (s *Survey) discover(ctx context.Context) (names []string, err error) {
 	c := s.collector
+	if s.Record != nil {
+		names = slices.Clone(s.Record.Groups)
+	}
 	for i := range c.reports {
 		r := &c.reports[i]
 		if r.Err == nil && r.member == 0 {

@@ -93,11 +93,16 @@ func (s *Survey) surveyGroup(ctx context.Context, name string) *Survey {
 		g.verify(ctx)
 	}
 	g.Group = name
+	lacking := 0
 	for _, id := range s.ids {
 		r := c.find(func(r *report) bool { return r.member == id })
 		if text := r.describeMissing(id, name); text != "" {
 			g.Mismatches = append(g.Mismatches, text)
+			lacking++
 		}
+	}
+	if c.newest() == nil && lacking == len(s.ids) {
+		g.Unknown, g.Why = false, "no member runs it"
 	}
 	if err := s.compareMembers(g); err != nil {
 		g.Mismatches = append(g.Mismatches, "In this group, "+err.Error())

@@ -18,6 +18,11 @@ func (s *Survey) assess() {
 	current := func(r *Server) bool { return follows(r) && !r.behind }
 	absent := s.names(func(r *Server) bool { return !present(r) })
 	switch {
+	case s.Group == "" && s.Reporter != 0 && !s.hasQuorum(s.mayWork) &&
+		!slices.ContainsFunc(s.ids, s.collector.heard):
+		s.Unknown = true
+		s.Why = s.Reporter.String() + " does not list itself as a member, and none of the " +
+			"members that it lists has responded; add a current member to --endpoints"
 	case !s.hasQuorum(s.mayWork):
 		s.Why = s.explainNoQuorum()
 	case !s.hasQuorum(s.works):

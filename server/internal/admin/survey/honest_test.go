@@ -94,6 +94,8 @@ func TestTheVerdictFollowsTheBestEvidence(t *testing.T) {
 	reconnecting := of3(1, 1)
 	reconnecting.Members = []wire.MemberStatus{{Unreachable: errcode.PeerRefused}}
 	healthy := statuses{of3(1, 1), of3(2, 1), of3(3, 1)}
+	remembering := statusOf(2, 2, 2, 20, 2)
+	remembering.Record = &wire.Record{Groups: []string{"orders"}}
 	const lacks = "S2 does not run the group orders; restart it with that name in --groups"
 	for name, c := range map[string]struct {
 		first, orders statuses
@@ -116,6 +118,8 @@ func TestTheVerdictFollowsTheBestEvidence(t *testing.T) {
 		"founded again in the same term":         {statuses{statusOf(1, 1, 1, 3, 1), restarted(statusOf(2, 0, 1, 8, 1))}, nil, false, 1, 1, "two histories"},
 		"founded again and restarted":            {statuses{configuredAt(0, statusOf(1, 1, 5, 50, 1)), configuredAt(7, restarted(of3(2, 0)))}, nil, false, 1, 1, "two histories"},
 		"a follower has committed other entries": {statuses{digest("a", of3(1, 1)), of3(2, 1), digest("b", statusOf(3, 1, 2, 3, 3))}, nil, false, 1, 1, "two histories"},
+		"only the inventory has a group":         {statuses{remembering}, nil, false, 1, 1, lacks},
+		"only a non-member responds":             {statuses{statusOf(3, 0, 0, 0, 1)}, nil, false, 4, 4, "add a current member"},
 		"a group waits":                          {healthy, statuses{of3(1, 0), waiting, of3(3, 0)}, false, 1, 1, "S2 waits"},
 		"one member lacks a group":               {healthy, statuses{of3(1, 1), of3(3, 1)}, false, 0, 1, lacks},
 		"only a follower runs a group":           {healthy, statuses{of3(3, 0)}, false, 1, 1, lacks},
