@@ -35,8 +35,8 @@ const (
 	// passes both only with Config.TrackMachines.
 	InputServedReads
 	InputStuckRead
-	// InputLowSpace reports that the disk is nearly full. A leader then compacts the entries that
-	// it has retained for members (Config.CatchUpBytes).
+	// InputLowSpace reports that the disk is nearly full. The node then compacts the log up to its
+	// snapshot, including the entries that it retains for members (Config.Trailing, CatchUpBytes).
 	InputLowSpace
 	InputAbstain // see Abstain
 	InputJoin    // see Join

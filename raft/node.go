@@ -350,8 +350,9 @@ func (n *Node) take(in *Input) {
 			n.compactLog(0)
 		}
 	case InputLowSpace:
-		if n.stopRetaining(WhyDiskFull) {
-			n.cutBehindSnapshot()
+		if !n.installing {
+			n.stopRetaining(WhyDiskFull)
+			n.compactLog(0)
 		}
 	case InputServedReads:
 		n.machineServedReads(in.Took)

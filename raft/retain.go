@@ -101,16 +101,13 @@ func (n *Node) retainedBytes(p *progress) uint64 {
 		retainedEntryCost*uint64(n.snapshot.Index-after)
 }
 
-// stopRetaining stops retaining entries for all members, and reports whether there were any. The
-// caller must compact the log.
-func (n *Node) stopRetaining(why Reason) (ended bool) {
+// stopRetaining stops retaining entries for all members. The caller must compact the log.
+func (n *Node) stopRetaining(why Reason) {
 	for i := range n.peers {
 		if p := &n.peers[i]; p.retained.after != 0 {
 			n.endRetaining(p, why)
-			ended = true
 		}
 	}
-	return ended
 }
 
 func (n *Node) endRetaining(p *progress, why Reason) {

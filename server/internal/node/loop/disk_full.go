@@ -2,10 +2,9 @@ package loop
 
 import (
 	"sync/atomic"
-	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
+	"github.com/raftarium/raftarium/raft/machine"
 )
 
 // Deleting keys frees no disk space until a smaller snapshot is durable and the log before it has
@@ -29,58 +28,60 @@ const (
 // store rejects a snapshot that would fill the disk. Small disks use a lower value.
 const minFree = 5 << 20
 
-// spaceSaver is a store with a mode that minimizes its disk usage; see store.File.Thrift.
-type spaceSaver interface {
-	reserver
-	Left() int64
-	Thrift(on bool) error
-}
-
-var _ spaceSaver = (*store.File)(nil)
-
-// diskState tracks the free space on a node's disk. If measure is nil, no samples are taken.
+// diskState tracks the free space on a node's disk.
 type diskState struct {
-	measure func() (size, free uint64, err error)
-	sample  atomic.Pointer[spaceSample]
+	shared    *sharedDisk
+	canDelete bool // the machine has commands that free space
+	knowsSize bool // a snapshot contains exactly the data that dataSize counts
+
+	sample   atomic.Pointer[spaceSample]
+	resample chan struct{} // asks maintainReserve for a sample before its next tick
+	counted  uint64        // this node's part of shared.snapshotBytes; owned by maintainReserve
+	dataSize atomic.Uint64 // the size of a key-value machine's data
+	written  atomic.Uint64 // how many bytes of the snapshot in progress the store has received
 
 	// Only the node loop accesses these fields.
-	level        spaceLevel
-	nextSnapshot raft.Time // earliest time for the next space-reclaiming snapshot
+	level       spaceLevel
+	cooldownEnd raft.Time // see startCooldown
+}
+
+// sharedDisk is the state that a server's groups share, because they use the same disk.
+type sharedDisk struct {
+	snapshotBytes atomic.Uint64 // the total size of the groups' next snapshots
+	onLow         notifier      // notified when a group finds that free space has become low
 }
 
 // spaceSample is one measurement of the disk's free space.
 type spaceSample struct {
 	size, free uint64
+	written    uint64    // diskState.written at the time of the sample
 	full       bool      // the disk has filled up; free is what remains of the emergency reserve
-	low        bool      // free space barely covers the next snapshot
+	low        bool      // the node must reclaim space; see disk_reclaim.go
 	last       raft.Mark // end of the log at the time of the sample
 }
 
-// sampleSpace measures the free disk space and reports whether it is low. While it is low, the
-// store is put into its space-saving mode.
-func (n *Node) sampleSpace(r reserver) (low bool) {
-	t, ok := r.(spaceSaver)
-	if !ok || n.space.measure == nil {
-		return false
+func (s *diskState) init(c *Config) {
+	s.shared, s.resample = &sharedDisk{}, make(chan struct{}, 1)
+	if c.First != nil {
+		s.shared = c.First.space.shared
 	}
-	st := n.status.Load()
-	sample := spaceSample{full: r.Full(), last: st.Last}
-	size, free, err := n.space.measure()
-	if err != nil {
-		n.space.sample.Store(nil)
-		return false
+	_, s.canDelete = c.Machine.(machine.Freer)
+	_, s.knowsSize = c.Machine.(*machine.KV)
+}
+
+// nextSnapshotSize estimates the size of the next snapshot. If the machine does not report its
+// size, all of the log since the last snapshot counts as new data.
+func (s *diskState) nextSnapshotSize(st *raft.Status) uint64 {
+	if s.knowsSize {
+		return s.dataSize.Load()
 	}
-	if sample.size, sample.free = size, free; sample.full {
-		// a quota may allow less than the file system reports
-		sample.free = min(free, uint64(t.Left()))
-	}
-	sample.low = sample.full || sample.free < spaceForSnapshot(st, size)
-	if err := t.Thrift(sample.low); err != nil {
-		n.Log.Warn("could not release space that the store had reserved", "node", n.id.String(),
-			"why", err.Error())
-	}
-	n.space.sample.Store(&sample)
-	return sample.low
+	return st.Snapshot.Size + st.Last.Pos - st.Snapshot.Pos
+}
+
+// spaceForSnapshot returns the free disk space needed to reach the next log compaction. It covers
+// the next snapshot, and the growth of the log until then.
+func (s *diskState) spaceForSnapshot(st *raft.Status, diskSize uint64) uint64 {
+	return s.nextSnapshotSize(st) + min(LogBytes, diskSize/16)
 }
 
 // classify returns the current space level. For spaceDeletesOnly, spare is the maximum size of a
@@ -88,7 +89,7 @@ func (n *Node) sampleSpace(r reserver) (low bool) {
 // started to use its emergency reserve.
 func (s *diskState) classify(st *raft.Status, full bool) (level spaceLevel, spare uint64) {
 	sample := s.sample.Load()
-	if sample == nil || full && !sample.full {
+	if sample == nil || !s.canDelete || full && !sample.full {
 		if full {
 			return spaceExhausted, 0
 		}
@@ -103,11 +104,11 @@ func (s *diskState) classify(st *raft.Status, full bool) (level spaceLevel, spar
 		return spaceDeletesOnly, free - keep
 	}
 	margin := min(minFree, sample.size/64)
-	need := maxSnapshotSize(st) + margin
+	fits := free+sample.written >= s.nextSnapshotSize(st)+margin
 	if s.level != spaceOK {
-		need = spaceForSnapshot(st, sample.size)
+		fits = free >= s.spaceForSnapshot(st, sample.size)
 	}
-	if free >= need {
+	if fits {
 		return spaceOK, 0
 	}
 	return spaceDeletesOnly, free - min(free, margin)
@@ -123,37 +124,11 @@ func logGrowth(from, to raft.Mark) uint64 {
 }
 
 // growthSince estimates the disk space that the node has used since its log ended at last, in
-// bytes. If a snapshot has replaced the entries after last, it counts the snapshot instead of them.
-// Their number says nothing about the space, and can be huge after 'restore --bump-index'.
+// bytes. Entries that a snapshot has replaced do not count. Their number says nothing about the
+// space, and can be huge after 'restore --bump-index'.
 func growthSince(last raft.Mark, st *raft.Status) uint64 {
 	if st.Base.Index > last.Index {
-		return st.Snapshot.Size + logGrowth(st.Base, st.Last)
+		last = st.Base
 	}
 	return logGrowth(last, st.Last)
-}
-
-// reclaimSpace takes an early snapshot when disk space is low. The log can then be compacted, which
-// frees the space of deleted keys.
-func (n *Node) reclaimSpace(now raft.Time) {
-	n.updateSpaceLevel(now)
-	st, sample := n.status.Load(), n.space.sample.Load()
-	if sample == nil || !sample.low {
-		return
-	}
-	// Update the core's limit on the size of incoming snapshots. If st.Full is still false,
-	// updateSpaceLevel has only just passed that limit to the core.
-	if n.space.level == spaceDeletesOnly && st.Full {
-		_, spare := n.space.classify(st, sample.full)
-		n.host.Short(now, spare)
-	}
-	long := st.Last.Pos-st.Snapshot.Pos >= st.Snapshot.Size/4
-	if now >= n.space.nextSnapshot && (n.space.level != spaceOK || long) {
-		n.host.SnapshotNow()
-	}
-}
-
-// startCooldown delays the next space-reclaiming snapshot by four times the duration of the last
-// one, so that snapshots do not run back to back.
-func (s *diskState) startCooldown(now raft.Time, took time.Duration) {
-	s.nextSnapshot = now + 4*raft.Time(took/time.Microsecond)
 }

@@ -22,20 +22,24 @@ const (
 	reserveInterval = time.Second
 )
 
+// resampleBytes is the growth of the log after which free space is sampled again. Fast clients can
+// fill a small disk within one reserveInterval.
+const resampleBytes = 1 << 20
+
 // snapshotBackoff is the delay before retrying a snapshot that failed for lack of disk space.
 const snapshotBackoff = 5 * time.Second
 
 // maintainReserve periodically restores the disk reserve and samples free space, until the node
-// stops.
+// stops. In a quiescent group it runs only while space is low, because other groups need the space.
 func (n *Node) maintainReserve(r reserver) {
 	tick := time.NewTicker(reserveInterval)
 	defer tick.Stop()
-	for n.awaitAwake() {
+	for {
+		becameLow := n.space.shared.onLow.next()
 		if err := n.reserve(r); err != nil && !errors.Is(err, store.ErrFull) {
 			n.Log.Warn("could not reserve space for when the disk is full", "node", n.id.String(),
 				"why", err.Error())
 		}
-		n.releaseLogIfSpaceIsLow()
 		low := n.sampleSpace(r)
 		if was := n.status.Load().Full; was || low || r.Full() {
 			n.Post(n.reclaimSpace)
@@ -46,6 +50,11 @@ func (n *Node) maintainReserve(r reserver) {
 		case <-n.failed:
 			return
 		case <-tick.C:
+		case <-n.space.resample:
+		case <-becameLow:
+		}
+		if !low && !n.awaitAwake(becameLow) {
+			return
 		}
 	}
 }
@@ -65,28 +74,41 @@ func (n *Node) updateSpaceLevel(now raft.Time) {
 	if !ok {
 		return
 	}
-	if level, spare := n.space.classify(n.status.Load(), r.Full()); level != n.space.level {
+	st, sample := n.status.Load(), n.space.sample.Load()
+	if sample != nil && logGrowth(sample.last, st.Last) >= resampleBytes {
+		select {
+		case n.space.resample <- struct{}{}:
+		default:
+		}
+	}
+	if level, spare := n.space.classify(st, r.Full()); level != n.space.level {
 		n.space.level = level
-		n.reportSpaceLevel(now, spare)
+		n.reportSpaceLevel(now, spare, r.Full())
 	}
 }
 
 // reportSpaceLevel passes the current space level to the core, and logs it.
-func (n *Node) reportSpaceLevel(now raft.Time, spare uint64) {
+func (n *Node) reportSpaceLevel(now raft.Time, spare uint64, usesReserve bool) {
 	if n.space.level == spaceOK {
 		n.host.Room(now, true)
 		n.Log.Warn("there is room on the disk again", "node", n.id.String())
 		return
 	}
 	args := append([]any{"node", n.id.String()}, n.reporter.diskUsage()...)
+	problem := "the disk is full"
+	if n.StoreKind == store.KindMemory {
+		problem = "the memory store is full"
+	} else if !usesReserve {
+		problem += " except for the space that the next snapshot needs"
+	}
 	if n.space.level == spaceDeletesOnly {
 		n.host.Short(now, spare)
-		n.Log.Error("the disk is full: the node takes only deletes and renewals until there is "+
-			"room", args...)
+		n.Log.Error(problem+": the node takes only deletes and renewals until there is room",
+			args...)
 		return
 	}
 	n.host.Room(now, false)
-	n.Log.Error("the disk is full: the node takes nothing new until there is room", args...)
+	n.Log.Error(problem+": the node takes nothing new until there is room", args...)
 }
 
 // snapshotFailed handles an error from saving a snapshot. A full disk causes a retry after
@@ -116,10 +138,11 @@ func (n *Node) watchSpace() {
 	}
 	tick := time.NewTicker(spaceWarnInterval)
 	defer tick.Stop()
-	for scarce := false; n.awaitAwake(); {
+	for scarce := false; n.awaitAwake(nil); {
+		reclaimable := n.space.reclaimableBytes(n.status.Load())
 		size, free, err := n.Space()
-		st := n.status.Load()
-		if is := err == nil && free < spaceForSnapshot(st, size); is != scarce {
+		need := n.space.spaceForSnapshot(n.status.Load(), size)
+		if is := err == nil && free+reclaimable < need; is != scarce {
 			scarce = is
 			n.reporter.logLowSpace(scarce)
 		}
@@ -136,18 +159,6 @@ func (n *Node) watchSpace() {
 // LogBytes is the minimum size that an on-disk log must reach before its size triggers a snapshot.
 // Without a size trigger, large values could fill the disk before the entry count triggers one.
 const LogBytes = 16 << 20
-
-// spaceForSnapshot returns the free disk space needed to reach the next log compaction. It covers
-// the next snapshot, and the growth of the log until then.
-func spaceForSnapshot(st *raft.Status, diskSize uint64) uint64 {
-	return maxSnapshotSize(st) + min(LogBytes, diskSize/16)
-}
-
-// maxSnapshotSize returns an upper bound on the size of the next snapshot: the size of the last one
-// plus the log written since.
-func maxSnapshotSize(st *raft.Status) uint64 {
-	return st.Snapshot.Size + st.Last.Pos - st.Snapshot.Pos
-}
 
 // logLowSpace logs that the next snapshot may not fit on the disk, or that it fits again.
 func (r *reporter) logLowSpace(scarce bool) {

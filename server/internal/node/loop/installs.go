@@ -2,11 +2,10 @@ package loop
 
 import "github.com/raftarium/raftarium/raft"
 
-// This file warns when a server installs one snapshot after another without catching up, and tells
-// the core when the disk is too full to retain entries for such a server (raft/retain.go).
+// This file warns when a server installs one snapshot after another without catching up.
 
-const installAdvice = "raise Raft.CatchUpBytes, free disk space on the leader, or speed up the " +
-	"state machine's Restore"
+const installAdvice = "write more slowly until it has caught up, and check the speed of its " +
+	"network, disk and state machine, and the free disk space on the leader"
 
 // maxOffers is how many snapshots a leader may offer to a member without a warning, if the member
 // has installed none of them. A transfer starts again when its snapshot is deleted.
@@ -48,17 +47,5 @@ func (n *Node) logInstall(note *raft.Note) {
 		r.repeatedInstalls.warn(r.log, "this server has installed another snapshot before it had "+
 			"caught up; if this continues, "+installAdvice, "index", uint64(note.Index),
 			"snapshots", n.applyLag.installs)
-	}
-}
-
-// releaseLogIfSpaceIsLow makes the core compact the entries that it retains for other members, if
-// there are any and the next snapshot may not fit on the disk.
-func (n *Node) releaseLogIfSpaceIsLow() {
-	st := n.status.Load()
-	if st.Role != raft.Leader || st.Base.Index+raft.Index(n.Raft.Trailing) >= st.Snapshot.Index {
-		return
-	}
-	if size, free, err := n.Space(); err == nil && free < spaceForSnapshot(st, size) {
-		n.Post(func(raft.Time) { n.host.LowSpace() })
 	}
 }

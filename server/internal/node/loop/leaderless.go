@@ -38,7 +38,7 @@ func (n *Node) watchLeader() {
 		case <-n.failed:
 			return
 		}
-		if !n.awaitAwake() {
+		if !n.awaitAwake(nil) {
 			return
 		}
 		n.Peers.Book.Save()

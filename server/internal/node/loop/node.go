@@ -238,6 +238,7 @@ func (n *Node) step() {
 	n.publishLevel()
 	if n.changes != nil {
 		n.changes.Publish(n.kv)
+		n.space.dataSize.Store(n.kv.Size())
 	}
 	for _, d := range n.drops {
 		n.host.Tell(n.now, d.msg, trace.Dropped{Msg: d.msg, Why: d.why})

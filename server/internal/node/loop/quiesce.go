@@ -33,9 +33,10 @@ func (n *Node) mustStayAwake() bool {
 	return n.Recorder.HasViewers()
 }
 
-// awaitAwake blocks while the group is quiescent. Periodic background tasks call it to save CPU,
-// because a server may have hundreds of idle groups. It returns false if the node stops first.
-func (n *Node) awaitAwake() bool {
+// awaitAwake blocks while the group is quiescent, or until interrupt is closed, which may be nil.
+// Periodic background tasks call it to save CPU, because a server may have hundreds of idle groups.
+// It returns false if the node stops first.
+func (n *Node) awaitAwake(interrupt <-chan struct{}) bool {
 	for n.Quiescent() {
 		changed := n.StatusChanged()
 		if !n.Quiescent() {
@@ -43,6 +44,8 @@ func (n *Node) awaitAwake() bool {
 		}
 		select {
 		case <-changed:
+		case <-interrupt:
+			return true
 		case <-n.quit:
 			return false
 		case <-n.failed:

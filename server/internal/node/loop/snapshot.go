@@ -20,6 +20,7 @@ func (e env) SaveSnapshot(ref raft.SnapshotRef, data []byte) {
 	making := e.stats.snapshot + e.jobSnapshot
 	e.writeSnapshot(func() (raft.SnapshotRef, snapshotTimes, error) {
 		began := time.Now()
+		e.space.written.Store(ref.Size)
 		err := e.Store.SaveSnapshot(ref, data)
 		return ref, snapshotTimes{making, time.Since(began)}, err
 	})
@@ -44,6 +45,7 @@ func (e env) bufferSnapshot(at raft.Mark, config raft.Packed, serialize func() (
 		}
 		ref := host.SnapshotRef(at, config, data)
 		made := time.Now()
+		e.space.written.Store(ref.Size)
 		err = e.Store.SaveSnapshot(ref, data)
 		return ref, snapshotTimes{made.Sub(began), time.Since(made)}, err
 	})
@@ -61,7 +63,7 @@ func (e env) StreamSnapshot(at raft.Mark, config raft.Packed, write func(to io.W
 		return
 	}
 	e.writeSnapshot(func() (raft.SnapshotRef, snapshotTimes, error) {
-		w := throttledWriter{quit: e.quit}
+		w := throttledWriter{quit: e.quit, space: &e.space}
 		ref, err := st.WriteSnapshot(at, config, func(to io.Writer) error {
 			w.to, w.since = to, time.Now()
 			err := write(&w)
@@ -105,6 +107,7 @@ func (e env) Load(ref raft.SnapshotRef) ([]byte, error) {
 func (e env) writeSnapshot(write func() (raft.SnapshotRef, snapshotTimes, error)) {
 	queued := e.disk.submit(func() {
 		ref, took, err := write()
+		e.space.written.Store(0)
 		e.Post(func(now raft.Time) {
 			if errors.Is(err, errQuit) {
 				return
@@ -146,6 +149,7 @@ const throttleQuantum = time.Millisecond
 type throttledWriter struct {
 	to              io.Writer
 	quit            <-chan struct{}
+	space           *diskState
 	since           time.Time     // end of the last write or sleep
 	making, writing time.Duration // total time in the state machine, and in writes
 	busy            time.Duration // time worked since the last sleep
@@ -160,9 +164,13 @@ func (t *throttledWriter) Write(b []byte) (int, error) {
 	}
 	made := time.Now()
 	n, err := t.to.Write(b)
+	t.space.written.Add(uint64(n))
 	end := time.Now()
 	t.making, t.writing = t.making+made.Sub(t.since), t.writing+end.Sub(made)
-	if t.busy += end.Sub(t.since); t.busy >= throttleQuantum {
+	if !t.space.isLow() { // otherwise the log could fill the disk before the snapshot is complete
+		t.busy += end.Sub(t.since)
+	}
+	if t.busy >= throttleQuantum {
 		select {
 		case <-t.quit:
 		case <-time.After(t.busy):

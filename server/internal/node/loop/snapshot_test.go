@@ -20,7 +20,7 @@ func TestSnapshotWritesAreThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		quit := make(chan struct{})
 		began := time.Now()
-		w := throttledWriter{to: slowDisk(time.Millisecond), quit: quit, since: began}
+		w := throttledWriter{to: slowDisk(time.Millisecond), quit: quit, space: &diskState{}, since: began}
 		for range 10 {
 			if n, err := w.Write(make([]byte, 9)); n != 9 || err != nil {
 				t.Fatal(n, err)

@@ -86,9 +86,9 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 		opt.LongestLog = c.SnapshotBytes / 4 // the store must fit two snapshots plus the log
 		cfg.CatchUpBytes = min(cfg.CatchUpBytes, opt.LongestLog)
 	}
-	if _, ok := c.Machine.(machine.Freer); ok {
+	n.space.init(c)
+	if n.space.canDelete {
 		cfg.Frees = n.frees
-		n.space.measure = c.Space
 	}
 	if n.isLedger() {
 		// A ledger's data lives only in the log, so disable periodic snapshots and let only
