@@ -111,13 +111,16 @@ func TestServersThatWereAddedToMembersWaitUntilTheyAreAdded(t *testing.T) {
 		c.awaitLog(1, id.String()+" "+waits)
 	}
 
+	ofFounder := c.servers[1].Groups()
 	c.shutdown(1)
 	c.restart(2)
 	c.restart(3)
 	c.awaitLog(2, "there is no leader")
 	for id, s := range c.servers {
-		for _, g := range s.Groups() {
-			if g.Term != 0 || len(s.Metadata().Mismatches) == 0 || c.isReady(id) {
+		for i, g := range s.Groups() {
+			// A server may have learned S1's term from a rejected pre-vote, but must not start one.
+			campaigned := g.Term > ofFounder[i].Term || g.Leader != nil || g.CommitIndex > 0
+			if campaigned || len(s.Metadata().Mismatches) == 0 || c.isReady(id) {
 				t.Fatalf("%v does not wait: %+v", id, g)
 			}
 		}

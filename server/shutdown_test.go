@@ -205,32 +205,61 @@ func TestNoProposalOfAHandlerIsLostInTheHandover(t *testing.T) {
 func TestAServerThatWaitsForAHandlerDoesNotLeadAgain(t *testing.T) {
 	t.Parallel()
 	entered, resume := make(chan bool), make(chan bool)
-	c := newCountersWith(t, 3, func(cfg *server.Config) { cfg.AllowFaults = true },
-		func(s *server.Server) error {
-			return handleAndMount(s, func(context.Context) ([]byte, error) {
-				entered <- true
-				<-resume
-				return nil, nil
-			})
+	// A stall can start an election at any time. S1 may win one, so it must not campaign while the
+	// transfer is tested. The others must be able to, because S1 may lack their last entry.
+	var firstAbstains, othersCampaign atomic.Bool
+	var termsLed atomic.Int64
+	c := newCountersWith(t, 3, func(cfg *server.Config) {
+		rules := *raft.Standard()
+		rules.Stands = func(bool) bool { return othersCampaign.Load() }
+		if cfg.ID == 1 {
+			rules.Stands = func(bool) bool { return !firstAbstains.Load() }
+			rules.BeginsTerm = func() bool {
+				termsLed.Add(1)
+				return true
+			}
+		}
+		cfg.AllowFaults, cfg.Raft.Rules = true, &rules
+	}, func(s *server.Server) error {
+		return handleAndMount(s, func(context.Context) ([]byte, error) {
+			entered <- true
+			<-resume
+			return nil, nil
 		})
+	})
 	defer close(resume)
 	s := c.servers[1]
 	c.postInBackground(1, "/work")
 	<-entered
+	firstAbstains.Store(true)
+	othersCampaign.Store(true)
 	shutdownInBackground(within(t, patience), s)
 	follows := func() bool { return s.Status().Leader > 1 }
 	c.until("another server leads", follows)
 
-	token, term := []string{"Authorization", "Bearer a token"}, s.Status().Term
-	a := c.ask(c.leader(), "POST", "/v1/admin/transfer", `{"node":1}`, token...)
-	if a.status != http.StatusGatewayTimeout || s.Status().Term != term {
-		t.Errorf("a transfer to it got %d %s, and the term is %d", a.status, a.body, s.Status().Term)
-	}
-
-	c.ask(1, "POST", "/v1/admin/campaign", "", token...)
-	c.until("it has won an election, and handed over again", func() bool {
-		return s.Status().Term >= term+2 && follows()
+	// The leader refuses the transfer without asking S1 until S1 has saved the whole log.
+	token, before := []string{"Authorization", "Bearer a token"}, termsLed.Load()
+	c.until("it has ignored a transfer", func() bool {
+		leader, term := c.leader(), s.Status().Term
+		a := c.ask(leader, "POST", "/v1/admin/transfer", `{"node":1}`, token...)
+		if a.status == http.StatusOK || termsLed.Load() != before {
+			t.Fatalf("it has accepted a transfer, which got %d %s", a.status, a.body)
+		}
+		return a.status == http.StatusGatewayTimeout && s.Status().Term == term
 	})
+
+	firstAbstains.Store(false)
+	c.until("it has won an election", func() bool {
+		c.leader()
+		if termsLed.Load() > before {
+			return true
+		}
+		term := s.Status().Term
+		c.ask(1, "POST", "/v1/admin/campaign", "", token...)
+		c.until("it has campaigned", func() bool { return s.Status().Term > term })
+		return false
+	})
+	c.until("it has handed over again", follows)
 }
 
 func TestShutdownDoesNotWaitForItsCallers(t *testing.T) {
