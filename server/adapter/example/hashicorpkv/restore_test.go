@@ -54,9 +54,15 @@ func TestARestoredBackupBreaksNoCheck(t *testing.T) {
 			}
 			notes = notes[1:]
 		}
-		if len(notes) != 1 || notes[0].Kind != ours.NoteSnapshotInstalled || notes[0].Peer != id ||
-			notes[0].Index != ours.Index(meta.Index+1) {
-			t.Errorf("%v must install the snapshot of %v once: %+v", n.ID, id, notes)
+		// The library sends the snapshot again if a follower's disk is slower than the RPC's timeout.
+		if len(notes) == 0 || n.ID != id && len(notes) > v.Offers[n.ID] {
+			t.Errorf("%v was sent %d snapshots, and reports %+v", n.ID, v.Offers[n.ID], notes)
+		}
+		for _, note := range notes {
+			if note.Kind != ours.NoteSnapshotInstalled || note.Peer != id ||
+				note.Index != ours.Index(meta.Index+1) {
+				t.Errorf("%v must install the snapshot of %v: %+v", n.ID, id, note)
+			}
 		}
 	}
 	follower := int(id) % 3

@@ -38,6 +38,7 @@ type Viewer struct {
 	Seen    map[trace.Class]int // the number of delivered messages, by class
 	// Snapshots holds the records of the snapshots that each node has taken or installed.
 	Snapshots map[raft.NodeID][]raft.Note
+	Offers    map[raft.NodeID]int // how many times each node was sent a snapshot
 
 	t      *testing.T
 	conn   *websocket.Conn
@@ -59,7 +60,7 @@ func Look(t *testing.T, urls ...string) *Viewer {
 		front.Close()
 	})
 	v := &Viewer{t: t, Seen: map[trace.Class]int{}, sent: map[trace.EventID]trace.Class{},
-		Snapshots: map[raft.NodeID][]raft.Note{}}
+		Snapshots: map[raft.NodeID][]raft.Note{}, Offers: map[raft.NodeID]int{}}
 	v.conn, _, err = websocket.Dial(t.Context(), "ws"+strings.TrimPrefix(front.URL, "http"), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -119,8 +120,10 @@ func (v *Viewer) drain() {
 					v.t.Logf("inferred at %d: %+v %+v", ev.At, b.Message, b.Message.Body)
 				}
 			case trace.Decided:
-				if k := b.Note.Kind; k == raft.NoteSnapshotTaken ||
-					k == raft.NoteSnapshotInstalled {
+				switch b.Note.Kind {
+				case raft.NoteSnapshotOffered:
+					v.Offers[b.Note.Peer]++
+				case raft.NoteSnapshotTaken, raft.NoteSnapshotInstalled:
 					v.Snapshots[ev.ID.Node] = append(v.Snapshots[ev.ID.Node], b.Note)
 				}
 			case trace.Delivered:
