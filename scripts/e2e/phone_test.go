@@ -17,6 +17,8 @@ const inSight = `(() => {
 func TestAPhoneTellsScenarios(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?scenario=election&lang=de")
+	// Until the first frames are drawn, Explore is a plain link, and tapping it loads another page.
+	b.waitFor("the page is shown", `"ready" in document.documentElement.dataset`)
 	b.size(360, 740, 1)
 	b.is("the way on is in sight", fmt.Sprintf(inSight, "course-card .next"))
 	b.click("course-card .next")
