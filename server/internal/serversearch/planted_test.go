@@ -1,0 +1,122 @@
+package serversearch
+
+import (
+	"bufio"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var planted = flag.Bool("planted", false, "build and search a program with each planted bug")
+
+const (
+	repository      = "../../.."
+	maxPlantedSeeds = 200
+)
+
+// plantedBug is a text replacement in one file of the product. It is applied with the go command's
+// flag -overlay, so the file does not change.
+type plantedBug struct {
+	name, file     string
+	correct, wrong string
+	violation      string // a regular expression for the report that counts as finding it
+}
+
+var plantedBugs = []plantedBug{
+	{
+		// A forwarded write that got no response is reported as refused.
+		name: "forwarding", file: "server/internal/node/api/forward.go",
+		correct:   "if !sent || authz.IsRead(r) {",
+		wrong:     "if true {",
+		violation: `"safe".*was asked, but did not answer`,
+	}, {
+		// The client forgets that an earlier attempt may have been applied.
+		name: "retry", file: "server/client/request.go",
+		correct:   "if doubt != nil {\n\t\treturn doubt",
+		wrong:     "if false {\n\t\treturn doubt",
+		violation: `"safe".*(a refused write was applied|not linearizable)`,
+	}, {
+		// A watch skips an index when it reconnects.
+		name: "watch", file: "server/client/watch.go",
+		correct:   "last, pause, rejected = addr,",
+		wrong:     "w.opt.From++\nlast, pause, rejected = addr,",
+		violation: `"safe".*the watch missed`,
+	}, {
+		// A group's leader copies its own view of the first group, however old that is.
+		name: "members", file: "server/internal/node/groups/members.go",
+		correct:   "if want == nil {\n\t\treturn\n",
+		wrong:     "if want = s.ownConfig(); len(want.Outgoing) > 0 {\n\t\treturn\n",
+		violation: `"no stale decision".*undoes a change`,
+	}, {
+		// Without --wait, 'status' looks only at the first group.
+		name: "status", file: "server/internal/admin/survey/wait.go",
+		correct:   "!s.split && !c.NamesGroup() {",
+		wrong:     "!s.split && !c.NamesGroup() && wait > 0 {",
+		violation: `"honest": writes fail in .* exits with 0`,
+	},
+}
+
+// Without -planted, this test checks only that each bug still fits the product's source.
+func TestPlantedBugsAreFound(t *testing.T) {
+	for _, bug := range plantedBugs {
+		t.Run(bug.name, func(t *testing.T) {
+			overlay := bug.writeOverlay(t)
+			if !*planted {
+				return
+			}
+			program := filepath.Join(t.TempDir(), "search.exe")
+			build := exec.Command("go", "test", "-C", repository, "-c", "-vet=off", "-overlay", overlay,
+				"-o", program, "./server/cmd/raftarium")
+			if out, err := build.CombinedOutput(); err != nil {
+				t.Fatalf("%v\n%s", err, out)
+			}
+			bug.search(t, program)
+		})
+	}
+}
+
+func (b *plantedBug) writeOverlay(t *testing.T) string {
+	source, err := os.ReadFile(filepath.Join(repository, b.file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := strings.Count(string(source), b.correct); n != 1 {
+		t.Fatalf("%s contains %q %d times; adapt the planted bug", b.file, b.correct, n)
+	}
+	dir := t.TempDir()
+	changed, overlay := filepath.Join(dir, "planted.go"), filepath.Join(dir, "overlay.json")
+	err = errors.Join(
+		os.WriteFile(changed, []byte(strings.Replace(string(source), b.correct, b.wrong, 1)), 0o600),
+		os.WriteFile(overlay, fmt.Appendf(nil, `{"Replace": {%q: %q}}`, b.file, changed), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return overlay
+}
+
+// search runs the seeds from 1 on, until one reports the bug's violation.
+func (b *plantedBug) search(t *testing.T, program string) {
+	cmd := exec.Command(program, "-test.v", "-test.run=^TestSearch$", "-search.keep-going",
+		fmt.Sprint("-search.seeds=", maxPlantedSeeds))
+	cmd.Env, cmd.Stderr = append(os.Environ(), "TMPDIR="+t.TempDir()), t.Output()
+	out, err := cmd.StdoutPipe()
+	if err = errors.Join(err, cmd.Start()); err != nil {
+		t.Fatal(err)
+	}
+	defer cmd.Wait()
+	defer cmd.Process.Kill()
+	report := regexp.MustCompile(`seed (\d+) violates ` + b.violation)
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		if match := report.FindStringSubmatch(lines.Text()); match != nil {
+			t.Logf("found after %s seeds: %.300s", match[1], match[0])
+			return
+		}
+	}
+	t.Errorf("not found within %d seeds", maxPlantedSeeds)
+}
