@@ -22,9 +22,18 @@ func (c *cluster) audit() {
 	if c.clientIsCut {
 		c.heal()
 	}
+	if oneIn(c.random, 3) {
+		c.stallGroup(c.groups[len(c.groups)-1].group)
+	}
 	c.network.Limit(0)
 	time.Sleep(stableTime)
 	c.checkStatus()
+}
+
+// stallGroup drops one group's messages to half of its voters.
+func (c *cluster) stallGroup(name string) {
+	voters := c.monitor.group(name).members.Voters
+	c.holdBack(name, voters[len(voters)/2:]...)
 }
 
 // checkStatus runs 'status' in a stable cluster, checks its claims, and returns its output. The

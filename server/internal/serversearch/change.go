@@ -59,25 +59,25 @@ func (c *cluster) chooseChange() *change {
 	}
 	members := c.monitor.group(wire.FirstGroup).members
 	h := &change{route: pick(c.random, routes...)}
-	old := c.target().id
+	old, forgetGroups := c.target().id, oneIn(c.random, 4)
 	switch kind := c.random.IntN(6); {
 	case kind < 2 && len(members.Learners) > 0:
 		h.join, h.promote = members.Learners[0], true
 	case kind < 3 && len(c.inService()) < maxMembers:
-		h.join, h.asLearner = c.startNewServer(), oneIn(c.random, 2)
+		h.join, h.asLearner = c.startNewServer(forgetGroups), oneIn(c.random, 2)
 	case kind < 5 && len(members.Voters) > 1:
 		h.leave = old
 	default:
-		h.join, h.leave = c.startNewServer(), old
+		h.join, h.leave = c.startNewServer(forgetGroups), old
 	}
 	c.monitor.expectRemoval(h.leave)
 	return h
 }
 
-// startNewServer sometimes forgets --groups, unless the restart that corrects it would lose data.
-func (c *cluster) startNewServer() raft.NodeID {
+// startNewServer ignores forgetGroups with the memory store, where a restart would lose data.
+func (c *cluster) startNewServer(forgetGroups bool) raft.NodeID {
 	n := c.newNode()
-	if !c.plan.hasCatalog() && (c.plan.memory || !oneIn(c.random, 4)) {
+	if !c.plan.hasCatalog() && (c.plan.memory || !forgetGroups) {
 		n.groups = c.additionalGroups()
 	}
 	c.start(n)

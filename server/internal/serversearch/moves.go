@@ -3,11 +3,13 @@ package serversearch
 // This file chooses the operator's moves, and implements those that do not change the members.
 
 import (
-	"fmt"
+	"encoding/json"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"time"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -23,14 +25,8 @@ func (c *cluster) makeMoves() {
 		c.injectFault, c.injectFault, c.injectFault, c.injectFault, c.repair, c.repair,
 		c.restartOne, c.replaceDisk, c.replaceDisk, c.transfer, c.cutOneGroup, c.addGroup, c.audit,
 		c.powerCycleAll}
-	// Clusters that grew from one server have obsolete configurations with a single voter.
-	if c.plan.founders == 1 && oneIn(c.random, 2) {
-		for range 2 {
-			c.pending = &change{join: c.startNewServer(), route: (*cluster).changeByCommand}
-			if !c.completeChange() {
-				return
-			}
-		}
+	if c.plan.founders == 1 {
+		c.outgrowFounder()
 	}
 	for i := 0; i < c.plan.moves && !c.excluded(); i++ {
 		// Each move has its own stream, so that a different outcome does not change later moves.
@@ -44,6 +40,23 @@ func (c *cluster) makeMoves() {
 		}
 		time.Sleep(upTo(c.random, 6*time.Duration(c.plan.maxDelayMicros)*time.Microsecond))
 		pick(c.random, moves...)()
+	}
+}
+
+// outgrowFounder often starts a run by moving or growing a cluster of one server. Its groups then
+// depend on a single disk, or have an obsolete configuration with a single voter.
+func (c *cluster) outgrowFounder() {
+	switch {
+	case !c.plan.hasCatalog() && len(c.groups) > 1 && oneIn(c.random, 2):
+		c.monitor.expectRemoval(1)
+		c.pending = &change{join: c.startNewServer(!oneIn(c.random, 4)), leave: 1,
+			route: pick(c.random, routes...)}
+		c.attemptChange(false)
+	case oneIn(c.random, 2):
+		for i := 0; i < 2 && c.pending == nil; i++ {
+			c.pending = &change{join: c.startNewServer(false), route: pick(c.random, routes...)}
+			c.completeChange()
+		}
 	}
 }
 
@@ -95,20 +108,23 @@ func (c *cluster) isolate(n *node) {
 	c.hasCuts = true
 }
 
-func (c *cluster) cutOneGroup() { c.holdBack(c.target(), c.anyGroup()) }
+func (c *cluster) cutOneGroup() { c.holdBack(c.anyGroup(), c.target().id) }
 
-// holdBack drops one group's messages to a server. The server then lags in that group only, as it
+// holdBack drops one group's messages to some servers. They then lag in that group only, as they
 // would during a long copy.
-func (c *cluster) holdBack(n *node, group string) {
-	c.actionf("drop the messages of the group %s to %v", group, n.id)
-	c.postCut(group, fmt.Sprintf(`{"to":[%d]}`, n.id)) // n itself refuses this
+func (c *cluster) holdBack(group string, ids ...raft.NodeID) {
+	c.actionf("drop the messages of the group %s to %v", group, ids)
+	c.postCut(group, ids)
 	c.hasCuts, c.groupCuts = true, append(c.groupCuts, group)
 }
 
-func (c *cluster) postCut(group, body string) {
+func (c *cluster) postCut(group string, to []raft.NodeID) {
 	for _, id := range c.monitor.group(group).runners() {
-		c.direct.CloseIdleConnections() // they may lead to a process that has lost power
-		c.send(c.direct, request{id, group, http.MethodPost, "/v1/admin/cut", body, time.Second})
+		others := slices.DeleteFunc(slices.Clone(to), func(x raft.NodeID) bool { return x == id })
+		body, _ := json.Marshal(wire.Cut{To: others}) // cannot fail for this type
+		c.direct.CloseIdleConnections()               // they may lead to a process that has lost power
+		c.send(c.direct, request{id, group, http.MethodPost, "/v1/admin/cut", string(body),
+			time.Second})
 	}
 }
 
@@ -119,7 +135,7 @@ func (c *cluster) heal() {
 	c.actionf("heal all cuts")
 	c.network.Heal()
 	for _, group := range c.groupCuts {
-		c.postCut(group, "{}")
+		c.postCut(group, nil)
 	}
 	c.hasCuts, c.clientIsCut, c.groupCuts = false, false, nil
 }
@@ -169,7 +185,7 @@ func (c *cluster) replaceDisk() {
 	c.count("wipes", 1)
 	c.wipe(n)
 	if oneIn(c.random, 2) {
-		c.holdBack(n, pick(c.random, wire.FirstGroup, c.anyGroup()))
+		c.holdBack(pick(c.random, wire.FirstGroup, c.anyGroup()), n.id)
 	}
 	c.start(n)
 	lead := !oneIn(c.random, 3)

@@ -34,7 +34,7 @@ var plantedBugs = []plantedBug{
 		name: "forwarding", file: "server/internal/node/api/forward.go",
 		correct:   "if !sent || authz.IsRead(r) {",
 		wrong:     "if true {",
-		violation: `"safe".*was asked, but did not answer`,
+		violation: `"safe".*(a refused write was applied|not linearizable)`,
 	}, {
 		// The client forgets that an earlier attempt may have been applied.
 		name: "retry", file: "server/client/request.go",

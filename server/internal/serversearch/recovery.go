@@ -114,6 +114,7 @@ func (c *cluster) confirmNewGroup(message string) (confirmed bool) {
 	for _, match := range newGroupAdvice.FindAllStringSubmatch(message, -1) {
 		if name := match[2]; slices.Contains(groupNames, name) && !c.monitor.group(name).exists() {
 			c.command("%s", match[1])
+			c.count("groups confirmed as new", 1)
 			confirmed = true
 		}
 	}

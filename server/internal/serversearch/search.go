@@ -71,7 +71,7 @@ func summarize(totals map[string]int) string {
 	var parts []string
 	for _, name := range []string{"seeds", "failed seeds", "excluded runs", "virtual seconds",
 		"operations", "locks", "successful changes", "failed changes", "wipes", "status checks",
-		"splits", "remedies"} {
+		"splits", "remedies", "groups confirmed as new"} {
 		parts = append(parts, fmt.Sprintf("%d %s", totals[name], name))
 	}
 	return strings.Join(parts, ", ")
