@@ -87,7 +87,7 @@ func (c *cluster) startNewServer(forgetGroups bool) raft.NodeID {
 // attemptChange makes one attempt at the pending change, and returns what the operator saw. If
 // interrupt is set, a fault may occur during the attempt.
 func (c *cluster) attemptChange(interrupt bool) (output string) {
-	h, random := c.pending, split(c.random)
+	h, random, start := c.pending, split(c.random), time.Now()
 	var fault <-chan time.Time
 	if interrupt {
 		fault = time.After(upTo(c.random, 50*time.Millisecond, time.Second))
@@ -110,7 +110,7 @@ func (c *cluster) attemptChange(interrupt bool) (output string) {
 		return output
 	}
 	c.count("failed changes", 1)
-	if !interrupt && c.undisturbed() {
+	if !interrupt && c.undisturbed() && time.Since(start) >= namingTime {
 		c.checkObstacleIsNamed(h, output)
 	}
 	return output
