@@ -54,7 +54,7 @@ func (s *Service) HoldsGroups() bool { return s.Node.MachineType.Name == "kv" }
 // KnownGroups returns the list of groups from this server's state machine. The result may be stale.
 func (s *Service) KnownGroups(ctx context.Context) (map[string]*catalog.Founding, error) {
 	query := machine.List{Prefix: s.groupKey("")}.Encode()
-	_, b, err := s.Stale(ctx, query)
+	_, b, err := s.readLocal(ctx, query)
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,12 @@ func (s *Service) Stale(ctx context.Context, query []byte) (Place, []byte, error
 		return Place{}, nil, err
 	}
 	defer s.endRequests(1)
+	return s.readLocal(ctx, query)
+}
+
+// readLocal implements Stale. The server's own reads call it directly, so that they neither use up
+// the clients' limit of requests nor fail because of it.
+func (s *Service) readLocal(ctx context.Context, query []byte) (Place, []byte, error) {
 	replied := s.Node.ReadStale(query)
 	if replied == nil {
 		return Place{}, nil, respond.Stopping()

@@ -59,8 +59,8 @@ func (s *Set) serveUnknown(w http.ResponseWriter, r *http.Request) {
 
 // confirmAbsent returns nil if the cluster has no group of that name, and otherwise an error that
 // clients retry. Clients treat 404 as final, so a lagging server must not return 404 merely because
-// it has not yet applied the catalog entry that creates the group. Without a catalog, only a restart
-// can start a group, so the error for a group that other servers run is final too.
+// it has not yet applied the catalog entry that creates the group. Without a catalog, only a
+// restart can start a group, so the error for a group that other servers run is final too.
 func (s *Set) confirmAbsent(ctx context.Context, name string) error {
 	first := s.first.api
 	if !first.HoldsGroups() && slices.Contains(s.first.node.Record().Groups, name) {

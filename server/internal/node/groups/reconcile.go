@@ -88,7 +88,7 @@ func (s *Set) watchCatalog(ctx context.Context) {
 func (s *Set) startMissing(ctx context.Context) bool {
 	list, err := s.first.api.KnownGroups(ctx)
 	if err != nil {
-		return false // the node is overloaded or shutting down
+		return false // the node is shutting down
 	}
 	if err := s.first.cfg.checkCanAddGroups(); err != nil && len(list) > 0 {
 		// A member with a built-in store has added them.
