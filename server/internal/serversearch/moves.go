@@ -110,8 +110,8 @@ func (c *cluster) isolate(n *node) {
 
 func (c *cluster) cutOneGroup() { c.holdBack(c.anyGroup(), c.target().id) }
 
-// holdBack drops one group's messages to some servers. They then lag in that group only, as they
-// would during a long copy.
+// holdBack drops one group's messages to some servers. They then lag in that group only,
+// as they would during a long copy.
 func (c *cluster) holdBack(group string, ids ...raft.NodeID) {
 	c.actionf("drop the messages of the group %s to %v", group, ids)
 	c.postCut(group, ids)
