@@ -41,7 +41,7 @@ func call(args ...string) (out string, status int, err error) {
 	var b bytes.Buffer
 	root.SetOut(&b)
 	root.SetErr(&b)
-	root.SetArgs(args)
+	root.SetArgs(append([]string{}, args...)) // cobra replaces nil with os.Args
 	err = root.Execute()
 	return b.String(), exit.Status(err), err
 }

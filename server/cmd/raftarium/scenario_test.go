@@ -14,7 +14,7 @@ func scenarioOutput(t *testing.T, args ...string) (string, error) {
 	cmd := scenarioCommand()
 	cmd.SetOut(&out)
 	cmd.SetErr(&out)
-	cmd.SetArgs(args)
+	cmd.SetArgs(append([]string{}, args...)) // cobra replaces nil with os.Args
 	err := cmd.Execute()
 	return out.String(), err
 }
