@@ -2,7 +2,7 @@ package opsearch
 
 // This file models how release 0.8 differs from the current founders.Gate and groupsync. It keeps
 // no inventory of groups, founds any empty group whose initial voters are obsolete, and never lets
-// a learner stand in.
+// a learner campaign on its own when all voters are empty or waiting.
 
 import (
 	"bytes"

@@ -74,7 +74,8 @@ func (c *cluster) chooseChange() *change {
 	return h
 }
 
-// startNewServer ignores forgetGroups with the memory store, where a restart would lose data.
+// startNewServer starts an empty server and returns its ID. forgetGroups simulates an operator who
+// omits --groups. It is ignored with the memory store, where the restart to fix that loses data.
 func (c *cluster) startNewServer(forgetGroups bool) raft.NodeID {
 	n := c.newNode()
 	if !c.plan.hasCatalog() && (c.plan.memory || !forgetGroups) {
@@ -146,7 +147,8 @@ func (c *cluster) believeSuccess(h *change) {
 	}
 }
 
-// checkObstacleIsNamed checks the output of a failed change that only additional groups hold up.
+// checkObstacleIsNamed checks that the output of a failed change names an additional group, if only
+// such groups block the change.
 func (c *cluster) checkObstacleIsNamed(h *change, output string) {
 	first, late := c.monitor.group(wire.FirstGroup), c.groupsWithout(h)
 	leader, _ := first.leader()

@@ -21,7 +21,7 @@ import (
 // of the change may be in effect, and it is safe to repeat.
 type IncompleteError struct {
 	Obstacle string // the last one that a server has reported; it names the group
-	Err      error  // why the wait ended; nil if its context did
+	Err      error  // why the wait ended; nil if the context was cancelled or timed out
 }
 
 // Error implements error.
@@ -65,7 +65,8 @@ func (m *Changer) complete(ctx context.Context, what string, c wire.ChangeReques
 }
 
 // ConfirmVoter waits until a voter of the first group is a voter in every group, because an earlier
-// attempt may have ended before that. It returns the error redundant if it did not have to wait.
+// attempt may have ended before that. If there was nothing to wait for, it returns the error that
+// the caller passed as redundant.
 func (m *Changer) ConfirmVoter(ctx context.Context, id raft.NodeID, redundant error) error {
 	if err := m.vote(ctx, id, nil); err != nil || m.obstacle != "" {
 		return err

@@ -41,7 +41,7 @@ type collector struct {
 	cluster   string // the UUID; empty if group is set
 	group     string // the Raft group, if it is not the pool's group
 	reports   []report
-	asked     map[raft.NodeID]bool // the members that need not be asked through another one again
+	asked     map[raft.NodeID]bool // members that need no further forwarded status request
 	tunnelled func() bool          // reports whether no member responds at its own address
 }
 
@@ -106,7 +106,8 @@ func (r *report) reaches(id raft.NodeID) bool {
 	return listed && unreachable == ""
 }
 
-// complete asks the members that the endpoints report. Without details, it stops at a leader.
+// complete polls the members that the endpoints list. If details is false, it stops once the leader
+// has responded.
 func (c *collector) complete(ctx context.Context, details bool) {
 	// An endpoint may have an old configuration, so repeat until the reports reveal nothing new.
 	for known := 0; known < len(c.reports); {
@@ -118,7 +119,8 @@ func (c *collector) complete(ctx context.Context, details bool) {
 		c.askMembers(ctx, newest.Members, details)
 	}
 	if details {
-		// A server with other members is out of date or has its own history. They show which.
+		// A server that lists different members is either stale or has a divergent history. Poll
+		// those members to find out which.
 		for _, status := range c.statuses() {
 			c.askMembers(ctx, status.Members, false)
 		}

@@ -62,8 +62,9 @@ func (c *collector) listGroups(ctx context.Context, r *report) error {
 }
 
 // routesTo returns the reports of the first group that show how to ask for another group's status.
-// A server that does not list the group gets the error with which it would respond, because that
-// response would wait for a read in the first group. Such a server cannot forward requests either.
+// For a server that does not list the group, routesTo synthesizes the error response, because a
+// real request would block on a read in the first group. Routes through such a server are omitted,
+// because it cannot forward requests for the group.
 func (s *Survey) routesTo(group string) (routes []report) {
 	missing := &endpoint.StatusError{ErrorBody: wire.ErrorBody{Error: notStarted}}
 	if s.Machine != "kv" {

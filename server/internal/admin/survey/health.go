@@ -44,8 +44,8 @@ func (s *Survey) assess() {
 	case leader.Role == "" &&
 		(leader.Problem != "" || !slices.Contains(s.Members.Voters, s.Reporter)):
 		s.Unknown = true
-		s.Why = s.Leader.String() + " has not confirmed that it still leads; add an address that " +
-			"leads to it to --endpoints"
+		s.Why = s.Leader.String() + " has not confirmed that it still leads; add a reachable " +
+			"address of that server to --endpoints"
 	case leader.paused:
 		s.Why = "the leader is paused"
 	case !s.hasQuorum(current):

@@ -53,7 +53,8 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 	}
 	if s.Group != "" {
 		s.Meter.WriteError(w, &respond.Problem{Status: http.StatusConflict,
-			Text: "all groups have the members of the first one; change those"})
+			Text: "all groups have the members of the first one; repeat the request without " +
+				"naming a group"})
 		return
 	}
 	s.Book.Learn(c.Addresses, address.FromAdmin)

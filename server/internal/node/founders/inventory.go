@@ -81,7 +81,8 @@ func (g *Gate) isConfirmedNew() bool {
 	})
 }
 
-// describeUnproven explains rule 25 to the operator.
+// describeUnproven returns a message that explains why a group that may have data elsewhere does
+// not start empty (rule 25), and what the operator can do.
 func (g *Gate) describeUnproven() string {
 	cause, where := "the group has had data", "the server that has it"
 	if !slices.Contains(g.first.Record.Groups, g.settings.Name) {

@@ -61,7 +61,8 @@ func (s *Set) CheckCommitted(ctx context.Context, change *raft.Change, appended 
 	poll := s.first.api.Poller(ctx, s.localStatus)
 	want := groupsync.Current(poll, s.ownConfig(), nil)
 	if want == nil || !groupsync.Includes(want, change) {
-		return errors.New("no quorum of the group " + wire.FirstGroup + " confirms the change")
+		return errors.New("no quorum of the group " + wire.FirstGroup + " confirms the change; " +
+			"check its voters with 'raftarium status'")
 	}
 	connected := slices.Collect(maps.Keys(s.first.node.Peers.Boots())) // includes this server
 	return s.checkEach(ctx, func(name string) error {

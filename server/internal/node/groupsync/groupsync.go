@@ -29,9 +29,10 @@ type Report struct {
 type Poll func(group string, ids []raft.NodeID) []Report
 
 // Current returns the current configuration of the first group, or nil if the servers do not
-// confirm any. own is this server's configuration. If that is outdated, Current follows the
-// responses to later voters. It also asks others, the members of the groups that this server leads.
-// It asks no further servers, because one that was removed and wiped may be a cluster of its own.
+// confirm any. own is this server's configuration. If that is outdated, Current also polls its
+// learners, any voters that the responses name, and the servers in others, which are the members of
+// the groups that this server leads. It polls no other server, because one that was removed and
+// wiped may have formed a separate cluster.
 func Current(poll Poll, own *wire.Configuration, others []raft.NodeID) *wire.Configuration {
 	reports := poll(wire.FirstGroup, own.Voters)
 	if confirm(reports, own) {
@@ -43,7 +44,7 @@ func Current(poll Poll, own *wire.Configuration, others []raft.NodeID) *wire.Con
 	}
 	var current *wire.Configuration
 	for _, r := range reports {
-		// Initial voters cannot be later than own.
+		// Skip a bootstrap configuration (index 0), which cannot be newer than own.
 		if r.Status == nil || configIndex(&r.Status.Nodes[0]) == 0 ||
 			!confirm(reports, &r.Status.Configuration) {
 			continue

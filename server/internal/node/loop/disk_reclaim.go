@@ -21,7 +21,8 @@ type spaceSaver interface {
 
 var _ spaceSaver = (*store.File)(nil)
 
-// minReclaimBytes is the least space for which a node that accepts writes takes an early snapshot.
+// minReclaimBytes is the minimum estimated saving that justifies an early snapshot while the node
+// still accepts writes.
 const minReclaimBytes = 1 << 20
 
 // sampleSpace measures the free disk space and reports whether it is low. While it is low, the
@@ -62,7 +63,8 @@ func (n *Node) measureSpace(saver spaceSaver) *spaceSample {
 	}
 	sample.size, sample.free = size, free
 
-	// All groups may save a snapshot at once. The rest is for the growth of their logs meanwhile.
+	// Space is low unless all groups can save a snapshot at once, with headroom (half of the total,
+	// plus LogBytes) for their logs to grow meanwhile.
 	own := s.nextSnapshotSize(st)
 	all := s.shared.snapshotBytes.Add(own - s.counted)
 	s.counted = own

@@ -126,7 +126,8 @@ func (n *Node) logLeaderless(st *raft.Status, elapsed time.Duration) {
 	case conf.Member(st.ID):
 		log.Warn("there is no leader", "needs", describeQuorum(st, &conf))
 	case n.View().Holders != nil && st.Last.Index > 0:
-		log.Warn("this server has not caught up, and has received no entries recently")
+		log.Warn("this server has not caught up, and has received no entries recently; " +
+			"check with 'raftarium status' that there is a leader and that it reaches this server")
 	case st.Last.Index == 0:
 		log.Warn(fmt.Sprintf("this server has no data; unless it is a member already, it waits to "+
 			"be added to the cluster: use 'raftarium members add %d=HOST:PORT'", uint32(st.ID)))
