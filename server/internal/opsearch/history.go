@@ -51,6 +51,14 @@ func (c *cluster) exclude(entry string) {
 
 func (c *cluster) isMember(id raft.NodeID) bool { return slices.Contains(c.allMembers(), id) }
 
+// wasMember reports whether the first group has ever committed a configuration with a server.
+func (c *cluster) wasMember(id raft.NodeID) bool {
+	return slices.ContainsFunc(c.histories[0].configs, func(p raft.Packed) bool {
+		config, _ := p.Unpack()
+		return config.Member(id)
+	})
+}
+
 // agreesUpTo reports whether the replica has the committed entries up to an index.
 func (r *replica) agreesUpTo(index raft.Index) bool {
 	mark, held := r.host.Node().MarkAt(index)
@@ -153,7 +161,7 @@ func (r *replica) forkCause() string {
 		}
 	}
 	switch refounded := r.group > 0 && r.status.Last.Index == 1 && !r.server.stray &&
-		r.server.replicas[0].status.Commit > 0; {
+		r.server.replicas[0].status.Commit > 0 && slices.ContainsFunc(h.founders, r.wasMember); {
 	case refounded && r.server.release() < r.Tested:
 		return olderGroups
 	case refounded && !slices.Equal(r.config.Voters, h.founders) && r.Tested >= Release08:

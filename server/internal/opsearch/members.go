@@ -104,7 +104,9 @@ func (c *cluster) continueChange() {
 		return
 	}
 	s := leader.server
-	checksGroup := s.release() == Current && s.knowsGroup()
+	checksGroup := s.release() == Current && s.knowsGroup() &&
+		!groupsync.IsUnused(s.poll, groupName, leader.gate.record(), leader.config.Voters,
+			s.peers())
 	if !p.submitted {
 		if checksGroup && groupsync.CheckReady(s.poll, groupName, s.ownConfig(), &p.Change) != nil {
 			return

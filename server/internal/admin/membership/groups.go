@@ -49,8 +49,10 @@ func obstacleOf(err error) string {
 func (m *Changer) complete(ctx context.Context, what string, c wire.ChangeRequest) error {
 	err := m.change(ctx, what, c, nil)
 	for obstacleOf(err) != "" {
+		if m.obstacle != "" { // a healthy cluster may also need one repetition
+			m.Progress.WaitingForGroup(obstacleOf(err))
+		}
 		m.obstacle = obstacleOf(err)
-		m.Progress.WaitingForGroup(m.obstacle)
 		timeutil.Sleep(ctx, 200*time.Millisecond)
 		// A repetition must not add a server that another administrator has removed meanwhile.
 		err = m.change(ctx, what, c, slices.Concat(c.Vote, c.Learn))

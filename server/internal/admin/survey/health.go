@@ -77,6 +77,9 @@ func (s *Survey) explainNoQuorum() string {
 	if s.hasQuorum(func(r *Server) bool { return r.Role != "" || r.excluded || s.mayWork(r) }) {
 		return why // enough of them are running
 	}
+	if s.Group != "" && len(s.Mismatches) > 0 {
+		return why + "; 'raftarium status' shows the servers' advice for this group"
+	}
 	if s.hasQuorum(func(r *Server) bool { return r.Role == "" && !r.stopped }) {
 		why += "; check from another machine that they are not just cut off from this one"
 	}

@@ -95,7 +95,7 @@ func (g *Gate) describeWait() string {
 			"cluster's initial voters in --peers or Config.Members. Do that for one server at a "+
 			"time", id, humanize.List(g.file.Configured), g.goal.leader)
 	}
-	if !g.config.Voter(id) && !g.blocks {
+	if !g.config.Voter(id) && !g.blocks && !g.mustStandIn() {
 		return ""
 	}
 	holders, remedy := humanize.List(g.file.Holders), "restart "+id.String()

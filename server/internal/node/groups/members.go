@@ -64,15 +64,16 @@ func (s *Set) CheckCommitted(ctx context.Context, change *raft.Change, appended 
 		return errors.New("no quorum of the group " + wire.FirstGroup + " confirms the change; " +
 			"check its voters with 'raftarium status'")
 	}
-	connected := slices.Collect(maps.Keys(s.first.node.Peers.Boots())) // includes this server
 	return s.checkEach(ctx, func(name string) error {
-		return groupsync.CheckCommitted(poll, name, want, connected)
+		return groupsync.CheckCommitted(poll, name, want, s.connected())
 	})
 }
 
 // checkEach checks all additional groups, and returns the first error in the order of their names.
 func (s *Set) checkEach(ctx context.Context, check func(name string) error) error {
 	names, err := s.clusterGroups(ctx)
+	poll := s.first.api.Poller(ctx, s.localStatus)
+	record, voters := s.first.node.Record(), s.ownConfig().Voters
 	for batch := range slices.Chunk(names, maxParallelChecks) {
 		if err != nil {
 			break
@@ -80,7 +81,11 @@ func (s *Set) checkEach(ctx context.Context, check func(name string) error) erro
 		var wg sync.WaitGroup
 		errs := make([]error, len(batch))
 		for i, name := range batch {
-			wg.Go(func() { errs[i] = check(name) })
+			wg.Go(func() {
+				if !groupsync.IsUnused(poll, name, record, voters, s.connected()) {
+					errs[i] = check(name)
+				}
+			})
 		}
 		wg.Wait()
 		err = cmp.Or(errs...)
@@ -129,4 +134,9 @@ func (s *Set) localStatus(name string) *wire.Metadata {
 		return new(g.api.Metadata())
 	}
 	return nil
+}
+
+// connected returns this server and those that are connected to it.
+func (s *Set) connected() []raft.NodeID {
+	return slices.Collect(maps.Keys(s.first.node.Peers.Boots()))
 }

@@ -62,7 +62,7 @@ func Current(poll Poll, own *wire.Configuration, others []raft.NodeID) *wire.Con
 func unasked(reports []Report, peers []raft.NodeID) []raft.NodeID {
 	ids := slices.Clone(peers)
 	for _, r := range reports {
-		if r.Status != nil && r.Status.Nodes[0].LastIndex > 0 {
+		if hasData(r) {
 			ids = append(ids, r.Status.Configuration.Voters...)
 		}
 	}

@@ -96,7 +96,7 @@ func TestAReplacementNamesItsObstacle(t *testing.T) {
 		{"a", views{1: leader, 2: {lacks: true}}, "S2 does not run the group a", "S2 does not run the group a"},
 		{"listed", views{1: leader, 2: {lacks: true}}, "S2 has not started", "S2 has not started"},
 		{"a", views{1: leader, 2: empty}, "in the group a: it has 0 of 10", "in the group a: it has 0 of 10"},
-		{"a", views{1: leader, 2: learner}, "<nil>", "its leader S1 lists the members S1, S2"},
+		{"a", views{1: leader, 2: learner}, "<nil>", "which S1 leads, has not committed"},
 		{"a", views{1: leader}, "<nil>", "S2 does not respond"},
 		{"a", views{1: empty, 2: empty}, "<nil>", "the group a has no leader"},
 		{"listed", views{1: empty, 2: empty}, "may still need S1", "has no leader"},
@@ -106,6 +106,26 @@ func TestAReplacementNamesItsObstacle(t *testing.T) {
 		committed := CheckCommitted(test.poll, test.group, done.config(), ids{1})
 		if !strings.Contains(fmt.Sprint(ready), test.ready) || !strings.Contains(fmt.Sprint(committed), test.committed) {
 			t.Errorf("%+v:\nready: %v\ncommitted: %v", test, ready, committed)
+		}
+	}
+}
+
+func TestOnlyAGroupThatNeverHadDataIsUnused(t *testing.T) {
+	empty, lacks, complete := view{empty: true}, view{lacks: true}, wire.Record{AllGroups: true}
+	for name, test := range map[string]struct {
+		group string
+		views
+		first wire.Record
+	}{
+		"unused":                    {"a", views{1: empty, 2: lacks}, complete},
+		"about to start":            {"a", views{1: empty, 2: empty, 3: lacks}, complete},
+		"in the catalog":            {"listed", views{1: empty, 2: lacks}, complete},
+		"a removed server has data": {"a", views{1: empty, 2: lacks, 3: {}}, complete},
+		"in the inventory":          {"a", views{1: empty, 2: lacks}, wire.Record{AllGroups: true, Groups: []string{"a"}}},
+		"an incomplete inventory":   {"a", views{1: empty, 2: lacks}, wire.Record{}},
+	} {
+		if got := IsUnused(test.poll, test.group, &test.first, ids{1, 2}, ids{1, 2, 3}); got != (name == "unused") {
+			t.Errorf("%s: IsUnused returns %v", name, got)
 		}
 	}
 }

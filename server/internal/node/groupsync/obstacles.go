@@ -20,6 +20,22 @@ func Includes(config *wire.Configuration, change *raft.Change) bool {
 		len(common(change.Remove, members)) == 0
 }
 
+// IsUnused reports whether a group has never had data, and is missing from a voter's settings, as
+// after a mistyped --groups on one server. A change does not wait for such a group. first is this
+// server's record of the first group, and peers are the connected servers, including this one.
+func IsUnused(poll Poll, group string, first *wire.Record, voters, peers []raft.NodeID) bool {
+	if !first.AllGroups || slices.Contains(first.Groups, group) {
+		return false
+	}
+	reports := poll(group, peers)
+	return !slices.ContainsFunc(reports, hasData) &&
+		slices.ContainsFunc(reports, func(r Report) bool {
+			return r.Lacks && !r.Catalog && slices.Contains(voters, r.ID)
+		})
+}
+
+func hasData(r Report) bool { return r.Status != nil && r.Status.Nodes[0].LastIndex > 0 }
+
 // CheckReady returns an error if the first group, which has the given configuration, should not
 // make a change yet. A learner is promoted only when it has the group's data, and a group in the
 // catalog must be founded before it loses a voter, because no other servers may found it. Otherwise
@@ -30,16 +46,15 @@ func CheckReady(poll Poll, group string, config *wire.Configuration, change *raf
 		return nil
 	}
 	reports := poll(group, membersOf(config))
-	leader, founded := leaderOf(reports), false
+	leader := leaderOf(reports)
 	for _, r := range reports {
-		founded = founded || r.Status != nil && r.Status.Nodes[0].LastIndex > 0
 		if slices.Contains(promoted, r.ID) && (r.Lacks || r.Status != nil) {
 			if err := r.checkCopy(group, leader); err != nil {
 				return err
 			}
 		}
 	}
-	if len(removed) > 0 && !founded && reports[0].Catalog {
+	if len(removed) > 0 && !slices.ContainsFunc(reports, hasData) && reports[0].Catalog {
 		return fmt.Errorf("no server that responds has data of the group %s, so it may still need "+
 			"%s; start all members, with an empty data directory if the old one is lost, and see "+
 			"'raftarium status'", group, humanize.List(removed))
@@ -71,9 +86,8 @@ func CheckCommitted(poll Poll, group string, want *wire.Configuration, peers []r
 	if leader == nil {
 		return cmp.Or(running, advice, down, fmt.Errorf("the group %s has no leader", group))
 	}
-	return cmp.Or(running, down, fmt.Errorf("the group %s has not committed the change; its "+
-		"leader %v lists the members %s", group, leader.ID,
-		humanize.List(membersOf(&leader.Configuration))))
+	return cmp.Or(running, down, fmt.Errorf("the group %s, which %v leads, has not committed the "+
+		"change yet", group, leader.ID))
 }
 
 // checkCopy returns an error if a server that has responded lacks the group, or has not caught up
