@@ -101,6 +101,7 @@ var wireAdditions = map[string]string{
 	"Record.Waiting":      "a learner must learn that all voters wait for its data",
 	"Record.Groups":       "a server must know the groups that it does not run",
 	"Record.AllGroups":    "only a complete inventory shows that a group is new",
+	"Record.Latecomer":    "a founder that has lost its disk does not show that a group is new",
 	"Record.New":          "an operator's confirmation must reach all voters",
 	"GroupRequest.New":    "the confirmation of 'raftarium groups add --new'",
 }

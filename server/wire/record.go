@@ -26,6 +26,9 @@ type Record struct {
 	// if no other group has had any. Only the record of the first group has these two fields.
 	Groups    []string `json:"groups,omitempty"`
 	AllGroups bool     `json:"allGroups,omitempty"`
+	// Latecomer is true if the server started empty in an existing cluster, so that it may have
+	// missed or lost a group. It is false once AllGroups is true.
+	Latecomer bool `json:"latecomer,omitempty"`
 	// New is true if an operator has confirmed that this empty group is new; see GroupRequest.
 	New bool `json:"new,omitempty"`
 }

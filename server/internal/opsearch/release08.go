@@ -23,8 +23,10 @@ func record08(r *wire.Record) *wire.Record {
 // drops the inventory, but writes the file only if something else has changed.
 func rewrite08(text string, file founders.File) string {
 	old := founders.Parse(text, "kv")
-	hadInventory := old.AllGroups || old.Groups != nil
-	old.Groups, old.AllGroups, file.Groups, file.AllGroups = nil, false, nil, false
+	hadInventory := old.AllGroups || old.Latecomer || old.Groups != nil
+	for _, f := range []*founders.File{&old, &file} {
+		f.Groups, f.AllGroups, f.Latecomer = nil, false, false
+	}
 	if hadInventory && bytes.Equal(old.Encode(), file.Encode()) {
 		return text
 	}

@@ -122,7 +122,8 @@ func (c *cluster) postCut(group string, to []raft.NodeID) {
 	for _, id := range c.monitor.group(group).runners() {
 		others := slices.DeleteFunc(slices.Clone(to), func(x raft.NodeID) bool { return x == id })
 		body, _ := json.Marshal(wire.Cut{To: others}) // cannot fail for this type
-		c.direct.CloseIdleConnections()               // they may lead to a process that has lost power
+		// An idle connection may lead to a process that has lost power.
+		c.direct.CloseIdleConnections()
 		c.send(c.direct, request{id, group, http.MethodPost, "/v1/admin/cut", string(body),
 			time.Second})
 	}

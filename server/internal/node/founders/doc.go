@@ -45,8 +45,8 @@
 //
 //	    the inventory of groups (inventory.go):
 //	23  established  a peer lists a group that has had data  lists it too
-//	24  established  a founder is still a voter, or a        its inventory is complete
-//	                 peer's inventory is complete
+//	24  established  a founder with its first disk is still  its inventory is complete
+//	                 a voter, or a peer's is complete
 //	25  empty        the inventory does not show that this   does not campaign, unless an operator
 //	                 additional group is new                 confirms that it is
 //

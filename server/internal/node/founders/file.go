@@ -21,7 +21,7 @@ import (
 //	waiting:yes        see File.Waiting; also mismatched:yes
 //	holders:2,3        see File.Holders; also unconfirmed:yes
 //	best:2,7,900       see File.Best: the server, the term and the index
-//	groups:a,b         see File.Groups; also all-groups:yes
+//	groups:a,b         see File.Groups; also all-groups:yes and latecomer:yes
 //	custom:my+counter  the machine; a name without special characters has no prefix
 //
 // Release 0.6 and earlier write only the voters and the unescaped machine. They read every word
@@ -40,6 +40,7 @@ const (
 	holdersPrefix    = "holders:"
 	groupsPrefix     = "groups:"
 	allGroupsLine    = "all-groups:yes"
+	latecomerLine    = "latecomer:yes"
 	unconfirmedLine  = "unconfirmed:yes"
 	waitingLine      = "waiting:yes"
 	mismatchedLine   = "mismatched:yes"
@@ -66,9 +67,9 @@ type File struct {
 	// Best is the most up-to-date log that a holder has shown in a message.
 	Best LogEnd
 
-	// Groups and AllGroups are the inventory of the additional groups, as in wire.Record.
-	Groups    []string
-	AllGroups bool
+	// Groups, AllGroups and Latecomer describe the inventory of groups, as in wire.Record.
+	Groups               []string
+	AllGroups, Latecomer bool
 
 	// Mismatched means that this server is empty, and that a peer has different initial voters or
 	// a different kind of state machine, so this server's settings may need to be corrected.
@@ -165,6 +166,8 @@ func (f *File) parseWord(word string) bool {
 		f.Mismatched = true
 	case word == unconfirmedLine:
 		f.Unconfirmed = true
+	case word == latecomerLine:
+		f.Latecomer = true
 	case word == allGroupsLine:
 		f.AllGroups = true
 	case strings.HasPrefix(word, groupsPrefix):
@@ -256,6 +259,7 @@ func (f *File) Encode() []byte {
 		add(unconfirmedLine, f.Unconfirmed)
 		add(groupsPrefix+strings.Join(f.Groups, ","), len(f.Groups) > 0)
 		add(allGroupsLine, f.AllGroups)
+		add(latecomerLine, f.Latecomer)
 		lines = append(lines, EncodeMachine(f.Machine))
 	}
 	return []byte(strings.Join(lines, "\n") + "\n")

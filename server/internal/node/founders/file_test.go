@@ -31,7 +31,7 @@ func TestEveryMachineNameSurvivesThisAndTheEarlierParser(t *testing.T) {
 		f := File{Voters: []raft.NodeID{1, 3}, Configured: []raft.NodeID{1, 3}, Machine: name,
 			HasMachine: true, Waiting: true, Mismatched: true, Unconfirmed: true,
 			Best: LogEnd{3, 7, 900}, Holders: []raft.NodeID{3, 4},
-			Groups: []string{"kv", "s2"}, AllGroups: true}
+			Groups: []string{"kv", "s2"}, AllGroups: true, Latecomer: true}
 		text := string(f.Encode())
 		for _, hint := range []string{"", name, "kv"} {
 			if got := Parse(text, hint); !reflect.DeepEqual(got, f) {

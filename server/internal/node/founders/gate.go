@@ -128,8 +128,8 @@ func (g *Gate) decide() {
 		f.Voters, f.Unconfirmed = g.expectedVoters(), true
 	}
 	g.confirmed = g.confirmed && !g.hasData() && !g.waiting()
-	if g.hasData() && !g.settings.Additional {
-		g.mergeInventories()
+	if !g.settings.Additional {
+		g.updateInventory()
 	}
 	if next := g.nextOrder(); next.kind != g.order.kind ||
 		!slices.Equal(next.voters, g.order.voters) {

@@ -8,7 +8,7 @@ package founders
 //
 // Earlier releases kept none, so an inventory may lack a group whose servers have all been removed.
 // It is complete if it was started while a founder was still a voter, because every group includes
-// the founders that are voters when it starts.
+// the founders that are voters when it starts. A founder that has lost its disk does not count.
 
 import (
 	"fmt"
@@ -47,31 +47,39 @@ func (g *Gate) ConfirmNew() {
 	g.decide()
 }
 
-// mergeInventories implements rules 23 and 24.
-func (g *Gate) mergeInventories() {
+// updateInventory implements rules 23 and 24.
+func (g *Gate) updateInventory() {
 	f, current := &g.file, g.currentVoters()
+	if !g.hasData() {
+		f.Latecomer = g.waiting()
+		return
+	}
 	founders := f.Voters
 	if founders == nil && len(without(f.Configured, current...)) == 0 {
 		founders = f.Configured
 	}
 	surviving := without(founders, without(founders, current...)...)
-	f.AllGroups = f.AllGroups || slices.Contains(surviving, g.id)
+	f.AllGroups = f.AllGroups || slices.Contains(surviving, g.id) && !f.Latecomer
 	for _, p := range g.peers {
 		if p.record == nil || !p.record.HasData || g.isForeign(&p) ||
 			current == nil && !g.config.Member(p.id) {
 			continue
 		}
 		f.Groups = union(f.Groups, p.record.Groups)
-		f.AllGroups = f.AllGroups || p.record.AllGroups || slices.Contains(surviving, p.id)
+		f.AllGroups = f.AllGroups || p.record.AllGroups ||
+			slices.Contains(surviving, p.id) && !p.record.Latecomer
 	}
+	f.Latecomer = f.Latecomer && !f.AllGroups
 }
 
 // isProvenNew reports whether the first group's inventory shows that this group never had data. A
 // group in the catalog needs no complete inventory, because only its recorded voters can found it.
+// That is no protection if this voter may have lost the group's data with its disk.
 func (g *Gate) isProvenNew() bool {
 	inventory := &g.first.Record
+	mayHaveLostIt := inventory.Latecomer && g.status.Doubtful
 	return !slices.Contains(inventory.Groups, g.settings.Name) &&
-		(inventory.AllGroups || g.settings.FromCatalog)
+		(inventory.AllGroups || g.settings.FromCatalog && !mayHaveLostIt)
 }
 
 // isConfirmedNew reports whether an operator has confirmed to any member that this group is new.
@@ -86,7 +94,7 @@ func (g *Gate) isConfirmedNew() bool {
 func (g *Gate) describeUnproven() string {
 	cause, where := "the group has had data", "the server that has it"
 	if !slices.Contains(g.first.Record.Groups, g.settings.Name) {
-		cause = "a server that was removed under an earlier release may have data of it"
+		cause = "an earlier release may have left data of it on a removed server"
 		where = "that server"
 		if removed := without(g.InitialVoters(), g.first.Record.Members...); len(removed) > 0 {
 			where += " (possibly " + humanize.List(removed) + ")"

@@ -65,7 +65,8 @@ func (g *Gate) updateView() {
 func (g *Gate) record() wire.Record {
 	s, f := &g.settings, &g.file
 	return wire.Record{Voters: f.Voters, Machine: s.Machine, Wraps: s.Wraps, HasData: g.hasData(),
-		Waiting: g.waiting(), Groups: f.Groups, AllGroups: f.AllGroups, New: g.confirmed}
+		Waiting: g.waiting(), Groups: f.Groups, AllGroups: f.AllGroups, Latecomer: f.Latecomer,
+		New: g.confirmed}
 }
 
 // currentVoters returns nil unless the server is an established member, and has a leader.
