@@ -131,9 +131,10 @@ func (g *Gate) describeGroup() string {
 	}
 	if removed := without(needed, g.first.Record.Members...); len(removed) > 0 {
 		return fmt.Sprintf("This group may still need %[1]s, which the first group has removed. "+
-			"Start %[1]s with the old data directory. If that is lost, or the group still gets "+
-			"no leader, start and add %[1]s again, with an empty directory if necessary, and "+
-			"repeat the removal when all groups have a leader", humanize.List(removed))
+			"Start all members, and %[1]s with the old data directory. If that is lost, or the "+
+			"group still gets no leader, start and add %[1]s again, with an empty directory if "+
+			"necessary, and repeat the removal when all groups have a leader",
+			humanize.List(removed))
 	}
 	if !g.waiting() && g.order.kind == raft.InputSuspend {
 		return g.describeUnproven()
