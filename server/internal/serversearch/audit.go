@@ -47,8 +47,9 @@ func (c *cluster) checkStatus() string {
 	before := c.leadership()
 	output, status := c.command("status")
 	stalled := slices.DeleteFunc(c.stalledGroups(), func(name string) bool {
-		// 'status' cannot know of a group that no running server has.
-		return name != wire.FirstGroup && len(c.monitor.group(name).runners()) == 0
+		// 'status' cannot know of a group that has never had data, and that no server runs.
+		g := c.monitor.group(name)
+		return name != wire.FirstGroup && !g.exists() && len(g.runners()) == 0
 	})
 	if c.leadership() != before {
 		return output // the cluster is not stable, as can happen with a one-way cut
