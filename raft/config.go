@@ -90,6 +90,12 @@ type Config struct {
 	// replay simulations made without it.
 	LimitCampaigns bool
 
+	// SkipStaleRejections makes a leader disregard the rejection of a request that it sent in an
+	// earlier term. Such a response has neither a hint nor the flag Forgot. Without this setting,
+	// the leader concludes that the follower's log is empty, and that a follower which has lost
+	// data has recovered.
+	SkipStaleRejections bool
+
 	// Preferred are servers that shall lead if they can, the best one first; others hand over to
 	// them when they have caught up.
 	Preferred []NodeID

@@ -104,6 +104,8 @@
 //     votes. Leases depend only on configured timeouts.
 //   - Transfers after data loss (AwaitRecovery), transfer.go: a leader sends TimeoutNow to a
 //     server that started with an empty or older disk only once that server has recovered.
+//   - Stale rejections (SkipStaleRejections), replication.go: a re-elected leader learns nothing
+//     about a follower from the rejection of a request of its earlier term.
 //   - Transfers under load (AwaitProposals), transfer.go: a leader waits for its pending proposals
 //     before it sends TimeoutNow.
 //   - Preferred leaders (Preferred), preferred.go: a leader transfers leadership to a preferred

@@ -248,6 +248,9 @@ func (n *Node) appendAnswered(m *Message, r *AppendEntriesReply) {
 	if r.Why == WhyUnquiesced {
 		return // it is a notification, and says nothing about the log
 	}
+	if r.Why == WhyStaleTerm && n.cfg.SkipStaleRejections {
+		return // it answers a request of an earlier term, and reports only the current term
+	}
 	if r.Match > n.log.lastIndex() || r.Rejected > n.log.lastIndex() {
 		n.ignore(m, WhyCannotBe)
 		return

@@ -22,7 +22,7 @@ func ServerConfig(cfg raft.Config) raft.Config {
 	cfg.MaxApply = cmp.Or(cfg.MaxApply, 1<<12)
 	cfg.CatchUpBytes = cmp.Or(cfg.CatchUpBytes, 256<<20)
 	cfg.PromptBeats, cfg.Adaptive, cfg.StableLeader, cfg.TrackMachines = true, true, true, true
-	cfg.StrictRollback, cfg.Reelect = true, true
+	cfg.StrictRollback, cfg.Reelect, cfg.SkipStaleRejections = true, true, true
 	cfg.AwaitRecovery, cfg.AwaitProposals, cfg.LimitCampaigns = true, true, true
 	cfg.Caution = max(cfg.Caution, MinCaution)
 	return cfg

@@ -173,6 +173,9 @@ func raftRecovery() []setting {
 			func(c *sim.Config) *bool { return &c.Raft.Reelect }),
 		onOff("limitCampaigns", "if on, a removed server campaigns only if asked for its vote",
 			func(c *sim.Config) *bool { return &c.Raft.LimitCampaigns }),
+		onOff("skipStaleRejections",
+			"if on, a leader disregards the rejection of a request from its earlier term",
+			func(c *sim.Config) *bool { return &c.Raft.SkipStaleRejections }),
 	}
 }
 

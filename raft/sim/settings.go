@@ -85,10 +85,11 @@ func (c *Config) laterKnobs(f func(k int, v uint64) uint64) {
 	turn(f, 69, &r.AwaitRecovery)
 	turn(f, 70, &r.AwaitProposals)
 	turn(f, 71, &r.LimitCampaigns)
+	turn(f, 72, &r.SkipStaleRejections)
 }
 
 // mostKnobs is above every number.
-const mostKnobs = 72
+const mostKnobs = 73
 
 func knob[T ~int | ~int64 | ~uint32 | ~uint64](f func(int, uint64) uint64, k int, v *T) {
 	*v = T(f(k, uint64(*v)))

@@ -32,7 +32,8 @@ import (
 //   - 12: a leadership transfer may wait until its target has recovered from data loss.
 //   - 13: a leadership transfer may wait for the leader's pending proposals.
 //   - 14: removed servers may stop campaigning when no member asks for their votes.
-const NewestReach = 14
+//   - 15: leaders may disregard the rejections of requests from their earlier terms.
+const NewestReach = 15
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its
 // options, its load and its accidents are all drawn, so that each seed goes where the others do
@@ -95,6 +96,7 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 		cfg.Raft.AwaitRecovery = !d.chance(4)
 		cfg.Raft.AwaitProposals = reach > 12 && !d.chance(4)
 		cfg.Raft.LimitCampaigns = reach > 13 && !d.chance(4)
+		cfg.Raft.SkipStaleRejections = reach > 14 && !d.chance(4)
 	}
 	return cfg
 }

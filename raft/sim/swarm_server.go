@@ -44,6 +44,7 @@ func (d *drawer) production(cfg *Config) {
 	r.AwaitRecovery = false                    // it is chosen from reach 12 on
 	r.AwaitProposals = false                   // it is chosen from reach 13 on
 	r.LimitCampaigns = false                   // it is chosen from reach 14 on
+	r.SkipStaleRejections = false              // it is chosen from reach 15 on
 	r.CatchUp = was.CatchUp                    // the default of 30 s is longer than a run
 	r.LazyInterval = raft.Time(d.one(0, 0, 5)) * raft.Millisecond
 	cfg.Raft, cfg.Batch = r, true

@@ -56,6 +56,7 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	cfg.MaxBatch, cfg.MaxInflight, cfg.KeepBytes = 1, 1, 0
 	cfg.Heartbeat, cfg.CatchUp = 50*raft.Millisecond, 2*raft.Second
 	cfg.LimitCampaigns = s.release() >= Release08
+	cfg.SkipStaleRejections = s.release() == Current
 	switch s.release() {
 	case Release06:
 		r.gate = open06(r, &cfg)

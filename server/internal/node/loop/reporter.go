@@ -139,7 +139,7 @@ func (r *reporter) logMemberLostEntries(n *raft.Note) {
 		return
 	}
 	r.log.Warn("a member has lost entries that it had acknowledged, probably because its data "+
-		"directory was restored from an older copy; it does not count towards majorities until "+
+		"was erased or restored from an older copy; it does not count towards majorities until "+
 		"it has caught up", "member",
 		n.Peer.String(), "acknowledged", uint64(n.Index), "logEnds", uint64(n.To))
 }
