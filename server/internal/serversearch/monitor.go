@@ -18,9 +18,10 @@ const sampleInterval = 25 * time.Millisecond
 type monitor struct {
 	journal *journal
 
-	mu      sync.Mutex
-	groups  map[string]*groupState
-	leaving [maxID + 1]bool // the operator has asked to remove the server
+	mu        sync.Mutex
+	groups    map[string]*groupState
+	leaving   [maxID + 1]bool // the operator has asked to remove the server
+	returning [maxID + 1]bool // the operator has taken that back, as a remedy
 	// beyondModel is set by an ending that leaves the failure model on purpose.
 	beyondModel bool
 }
@@ -137,8 +138,8 @@ func (m *monitor) checkMark(g *groupState, st *raft.Status) {
 	g.marks[st.Commit] = st.Last
 }
 
-// commitMembers records a newly committed configuration. The operator never demotes a voter or uses
-// an ID again, so a step in that direction can only come from an outdated view.
+// commitMembers records a newly committed configuration. A removal, demotion or return of a server
+// that the operator has not asked for can only come from an outdated view.
 func (m *monitor) commitMembers(g *groupState, r *replica) {
 	before, after := g.members, r.config
 	g.members, g.membersIndex = after, r.status.ConfigIndex
@@ -150,7 +151,8 @@ func (m *monitor) commitMembers(g *groupState, r *replica) {
 	for id := range raft.NodeID(maxID + 1) {
 		removed := before.Member(id) && !after.Member(id)
 		demoted := before.Voter(id) && !after.Voter(id)
-		if (removed || demoted) && !m.leaving[id] || g.departed[id] && after.Member(id) {
+		returned := g.departed[id] && after.Member(id)
+		if (removed || demoted) && !m.leaving[id] || returned && !m.returning[id] {
 			m.journal.failf(noStaleDecision, "the group %s went from %+v to %+v, which undoes a "+
 				"change of %v", g.name, before, after, id)
 		}

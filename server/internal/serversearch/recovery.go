@@ -20,6 +20,7 @@ var (
 	missingGroupAdvice = regexp.MustCompile(`do(es)? not run the group`)
 	newGroupAdvice     = regexp.MustCompile(`raftarium (groups add (\S+) --new)`)
 	restartAdvice      = regexp.MustCompile(`elect no leader, restart S(\d+)`)
+	addAgainAdvice     = regexp.MustCompile(`start and add S(\d+) again`)
 )
 
 // recover repairs all faults, and reports whether every group then commits.
@@ -35,7 +36,7 @@ func (c *cluster) recover() bool {
 		if len(c.monitor.group(stalled[0]).runners()) == 0 && c.correctGroups() {
 			continue // no server knows of the group, but its users miss it
 		}
-		if remedies == maxRemedies || !c.applyRemedy(output) {
+		if remedies == maxRemedies || !c.applyRemedy(output) && !c.addAgain(output) {
 			c.failf(recovers, "the groups %v do not commit after %v and %d remedies: %s", stalled,
 				recoveryTime, remedies, output)
 			return false
@@ -88,7 +89,7 @@ func (c *cluster) awaitHealthy() bool {
 }
 
 // applyRemedy carries out a remedy that a message names, and reports whether there was one. The
-// operator follows no advice that erases data, or that needs a removed server.
+// operator follows no advice that erases data, or that needs an erased server.
 func (c *cluster) applyRemedy(message string) bool {
 	applied := missingGroupAdvice.MatchString(message) && c.correctGroups() ||
 		c.confirmNewGroup(message) || c.restartAsAdvised(message)
@@ -96,6 +97,21 @@ func (c *cluster) applyRemedy(message string) bool {
 		c.count("remedies", 1)
 	}
 	return applied
+}
+
+// addAgain takes back a removal that has not succeeded, if a message advises that. The removal
+// stays pending, so the operator repeats it later.
+func (c *cluster) addAgain(message string) bool {
+	match := addAgainAdvice.FindStringSubmatch(message)
+	if match == nil || c.pending == nil || c.nodes[parseIndex(match[1])].id != c.pending.leave {
+		return false
+	}
+	id := c.pending.leave
+	c.pending.join = 0 // the first group has already added the replacement, if there is one
+	c.monitor.update(func() { c.monitor.returning[id] = true })
+	c.command("members add %d=%s --learner --timeout %v", id, address(id), changeTimeout)
+	c.count("remedies", 1)
+	return true
 }
 
 // correctGroups restarts the servers whose --groups is incomplete. It reports whether there

@@ -86,7 +86,7 @@ func TestAPollFromAnEarlierTermIsDiscarded(t *testing.T) {
 func TestAReplacementNamesItsObstacle(t *testing.T) {
 	learner := view{voters: ids{1}, learners: ids{2}, index: 5, commit: 10}
 	leader, done := learner, view{voters: ids{2}, index: 9, commit: 9}
-	leader.leads = true
+	leader.leads, done.leads = true, true
 	empty := view{voters: ids{1}, empty: true}
 	for _, test := range []struct {
 		group string
@@ -100,6 +100,8 @@ func TestAReplacementNamesItsObstacle(t *testing.T) {
 		{"a", views{1: leader}, "<nil>", "S2 does not respond"},
 		{"a", views{1: empty, 2: empty}, "<nil>", "the group a has no leader"},
 		{"listed", views{1: empty, 2: empty}, "may still need S1", "has no leader"},
+		{"a", views{1: learner, 2: learner}, "may still need S1", "has no leader"},
+		{"a", views{2: {voters: ids{3}}, 3: leader}, "<nil>", "which S3 leads"},
 		{"a", views{2: done}, "<nil>", "<nil>"},
 	} {
 		ready := CheckReady(test.poll, test.group, learner.config(), &raft.Change{Vote: ids{2}, Remove: ids{1}})

@@ -37,9 +37,9 @@ func IsUnused(poll Poll, group string, first *wire.Record, voters, peers []raft.
 func hasData(r Report) bool { return r.Status != nil && r.Status.Nodes[0].LastIndex > 0 }
 
 // CheckReady returns an error if the first group, which has the given configuration, should not
-// make a change yet. A learner is promoted only when it has the group's data, and a group in the
-// catalog must be founded before it loses a voter, because no other servers may found it. Otherwise
-// a group without a leader is no obstacle, since it may need the change to get one.
+// make a change yet. A learner is promoted only when it has the group's data. A voter is removed
+// only while the group has a leader, because the group may otherwise need its vote. The exception
+// is an empty group outside the catalog, which the remaining voters can found.
 func CheckReady(poll Poll, group string, config *wire.Configuration, change *raft.Change) error {
 	promoted, removed := common(change.Vote, config.Learners), common(change.Remove, config.Voters)
 	if len(promoted)+len(removed) == 0 {
@@ -54,12 +54,16 @@ func CheckReady(poll Poll, group string, config *wire.Configuration, change *raf
 			}
 		}
 	}
-	if len(removed) > 0 && !slices.ContainsFunc(reports, hasData) && reports[0].Catalog {
-		return fmt.Errorf("no server that responds has data of the group %s, so it may still need "+
-			"%s; start all members, with an empty data directory if the old one is lost, and see "+
-			"'raftarium status'", group, humanize.List(removed))
+	if len(removed) == 0 || leader != nil ||
+		!reports[0].Catalog && !slices.ContainsFunc(reports, hasData) {
+		return nil
 	}
-	return nil
+	if leaderOf(poll(group, unasked(reports, nil))) != nil { // a removed server leads
+		return nil
+	}
+	return fmt.Errorf("the group %s has no leader, so it may still need %s; start all members, "+
+		"with an empty data directory if the old one is lost, and see 'raftarium status'", group,
+		humanize.List(removed))
 }
 
 // CheckCommitted returns nil if want is the current configuration of a group, and otherwise an
