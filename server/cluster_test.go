@@ -154,6 +154,13 @@ func (c *cluster) shutdown(id raft.NodeID) {
 }
 
 func (c *cluster) stop() {
+	if c.t.Failed() {
+		for id, s := range c.servers {
+			if s != nil {
+				c.t.Logf("%v ends with the error %v and the status %+v", id, s.Err(), s.Status())
+			}
+		}
+	}
 	for id := range c.members {
 		if c.servers[id] != nil {
 			c.shutdown(id)
