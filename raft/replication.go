@@ -249,7 +249,7 @@ func (n *Node) appendAnswered(m *Message, r *AppendEntriesReply) {
 		return // it is a notification, and says nothing about the log
 	}
 	if r.Why == WhyStaleTerm && n.cfg.SkipStaleRejections {
-		return // it answers a request of an earlier term, and reports only the current term
+		return // it rejects a request of an earlier term, and reports only the current term
 	}
 	if r.Match > n.log.lastIndex() || r.Rejected > n.log.lastIndex() {
 		n.ignore(m, WhyCannotBe)

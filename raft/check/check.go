@@ -258,7 +258,7 @@ func (c *Checker) decided(n *node, note *raft.Note) {
 		c.settleElections()
 	case raft.NoteBecameFollower, raft.NoteBecameLearner, raft.NoteBecamePreCand,
 		raft.NoteBecameCandidate, raft.NoteBecameLeader, raft.NoteVoteGranted:
-		// A learner that campaigns after raft.StandIn gives this reason.
+		// A learner that campaigns after raft.StandIn reports this reason.
 		n.needed = n.needed || note.Kind == raft.NoteBecamePreCand && note.Why == raft.WhyForgot
 		c.decidedElection(n, note)
 		c.settleElections()

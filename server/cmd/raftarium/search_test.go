@@ -21,7 +21,7 @@ var (
 	searchKeepGoing = flag.Bool("search.keep-going", false, "list the violations of all seeds")
 )
 
-// onlySearch is the value of -run with which TestSearch has the process to itself.
+// onlySearch is the -run pattern that selects only TestSearch, which needs its own process.
 const onlySearch = "^TestSearch$"
 
 // TestSearch runs package serversearch with the real commands.

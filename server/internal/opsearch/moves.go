@@ -184,7 +184,7 @@ func (c *cluster) apply(m Move) {
 	}
 	c.runUntil(moveTime, c.idle)
 	if c.pending != nil && !c.pending.submitted {
-		c.pending = nil // the operator gives up
+		c.pending = nil // the operator cancels the change
 	}
 }
 

@@ -55,7 +55,7 @@ func (c *cluster) withTunnels(dial testhook.DialFunc) testhook.DialFunc {
 
 func dialFrom(host *memnet.Host, timeout time.Duration) testhook.DialFunc {
 	return func(ctx context.Context, network, to string) (net.Conn, error) {
-		// Without a timeout, Linux gives up after about two minutes.
+		// A dial without a timeout fails after two minutes, about as a TCP connect does on Linux.
 		ctx, cancel := context.WithTimeout(ctx, cmp.Or(timeout, 2*time.Minute))
 		defer cancel()
 		return host.DialContext(ctx, network, to)

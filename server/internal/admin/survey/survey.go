@@ -100,7 +100,7 @@ type Server struct {
 	paused   bool
 	doubtful bool
 	behind   bool // it lacks entries that the leader had committed before it was asked
-	// disconnected lists the members with which it has lost contact.
+	// disconnected lists the members with which this server has lost contact.
 	disconnected []raft.NodeID
 	slowDisk     bool // it reports slow fsyncs
 	stopped      bool // Problem shows that the server is not running

@@ -33,7 +33,7 @@ const (
 	// briefWait is how long a request with the parameter brief waits for the groups. Its client
 	// reports the obstacle, and repeats the request.
 	briefWait = 700 * time.Millisecond
-	// groupsInterval is the pause between two checks of the groups.
+	// groupsInterval is how often a pending membership change polls the groups.
 	groupsInterval = 100 * time.Millisecond
 )
 

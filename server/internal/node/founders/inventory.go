@@ -41,13 +41,14 @@ func (g *Gate) RecordGroup(name string) {
 }
 
 // ConfirmNew passes an operator's confirmation that an additional group has no data on any server.
-// It applies until this server restarts, or learns of such data.
+// The confirmation is not persisted, and is discarded if any server turns out to have data.
 func (g *Gate) ConfirmNew() {
 	g.confirmed = true
 	g.decide()
 }
 
-// updateInventory implements rules 23 and 24.
+// updateInventory merges the peers' inventories into this server's, and decides whether the result
+// is complete (rules 23 and 24).
 func (g *Gate) updateInventory() {
 	f, current := &g.file, g.currentVoters()
 	if !g.hasData() {

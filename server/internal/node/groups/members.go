@@ -69,7 +69,8 @@ func (s *Set) CheckCommitted(ctx context.Context, change *raft.Change, appended 
 	})
 }
 
-// checkEach checks all additional groups, and returns the first error in the order of their names.
+// checkEach checks the additional groups, except for unused ones (groupsync.IsUnused). It returns
+// the first error in the order of their names.
 func (s *Set) checkEach(ctx context.Context, check func(name string) error) error {
 	names, err := s.clusterGroups(ctx)
 	poll := s.first.api.Poller(ctx, s.localStatus)

@@ -105,7 +105,7 @@ func MayNeedChange(group, first *raft.Status) bool {
 		(group.Config != first.Config || first.Leader == 0)
 }
 
-// NextChange returns the change that gives a group the configuration want, or nil if none should be
+// NextChange returns the change from a group's configuration to want, or nil if none should be
 // proposed. was and is are the group's status before and after the call to Current that returned
 // want. If the term has changed in between, another leader may have followed a later configuration.
 func NextChange(was, is *raft.Status, want *wire.Configuration) *raft.Change {
