@@ -73,12 +73,12 @@ func (s *Set) CheckCommitted(ctx context.Context, change *raft.Change, appended 
 // the first error in the order of their names.
 func (s *Set) checkEach(ctx context.Context, check func(name string) error) error {
 	names, err := s.clusterGroups(ctx)
+	if err != nil {
+		return err
+	}
 	poll := s.first.api.Poller(ctx, s.localStatus)
 	record, voters := s.first.node.Record(), s.ownConfig().Voters
 	for batch := range slices.Chunk(names, maxParallelChecks) {
-		if err != nil {
-			break
-		}
 		var wg sync.WaitGroup
 		errs := make([]error, len(batch))
 		for i, name := range batch {
@@ -89,9 +89,11 @@ func (s *Set) checkEach(ctx context.Context, check func(name string) error) erro
 			})
 		}
 		wg.Wait()
-		err = cmp.Or(errs...)
+		if err := cmp.Or(errs...); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // clusterGroups returns the sorted names of the cluster's additional groups, including those that
