@@ -101,7 +101,8 @@ func (s *Server) start(ctx context.Context) error {
 	return nil
 }
 
-// startDescriber lets the registered machine describe its commands. It must still be empty.
+// startDescriber lets the registered machine describe its commands. It may clone the machine, so it
+// must run before the snapshot is restored.
 func (s *Server) startDescriber() {
 	if s.machine == nil || s.cfg.Withhold {
 		return

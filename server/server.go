@@ -43,7 +43,7 @@ type Handler func(ctx context.Context, body []byte) ([]byte, error)
 
 // Server is one node of a cluster. Create it with New, add a state machine and handlers if needed,
 // then call Start and, at the end, Shutdown. Its methods may be called at any time and from any
-// goroutine. Propose and Read are refused before Start and after Shutdown.
+// goroutine. Propose, Read and Barrier are refused before Start and after Shutdown.
 type Server struct {
 	cfg    Config
 	groups *groups.Set
@@ -137,8 +137,8 @@ func New(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// RegisterStateMachine sets the server's state machine, which must be empty. It replaces the one
-// that Config.Machine names.
+// RegisterStateMachine sets the server's state machine, which must be empty unless it is a
+// machine.Resumer. It replaces the one that Config.Machine names.
 func (s *Server) RegisterStateMachine(m machine.StateMachine) error {
 	return s.register("the state machine "+m.Name(), func() error {
 		if s.machine != nil {
@@ -254,6 +254,20 @@ func (s *Server) Read(ctx context.Context, query []byte) (place Place, out []byt
 		return place, nil, s.notServing()
 	}
 	return s.api.Read(api.FromProgram(ctx), query)
+}
+
+// Barrier returns once this server's state machine has applied every entry that was committed
+// before the call, whether this server leads or not. A read of the machine's database that starts
+// afterwards is linearizable. Barrier writes nothing to the log, and does not call the machine. The
+// result has an index that the machine has reached. It waits for a leader and fails as Read does.
+//
+// The machine keeps running while the program reads. Each batch, restore and reset must therefore
+// become visible atomically, and a read of several values needs one transaction.
+func (s *Server) Barrier(ctx context.Context) (Place, error) {
+	if !s.serving.Load() {
+		return Place{}, s.notServing()
+	}
+	return s.api.Barrier(api.FromProgram(ctx))
 }
 
 // notServing returns the error for a request to a server whose Start has not succeeded.

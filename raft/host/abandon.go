@@ -23,6 +23,7 @@ func (h *Host) Abandon(now raft.Time, ref raft.Ref) {
 		}
 	case r.kind != raft.InputRead:
 		return
+	case h.removeBarrier(ref):
 	case !h.removeQuery(ref): // it is waiting in the core, or is part of the running Job
 		r.abandoned = true
 		h.requests[ref] = r

@@ -29,7 +29,7 @@ func (h *Host) apply() (results []result) {
 	var checksums []trace.Fact
 	for i := range es {
 		h.applying = es[i].Index
-		results[i].data = h.machine.Apply(es[i])
+		results[i].data = h.applyInline(es[i])
 		if h.kv != nil {
 			results[i].first = h.kv.FirstApplied()
 			h.recordTerm(&es[i])

@@ -16,7 +16,8 @@ import (
 //  2. The trial restore of an incoming snapshot (trial.go).
 //  3. A snapshot that was requested.
 //  4. Entries, reads and inspections, in the order in which an inline machine would get them. A
-//     read follows all entries up to its read index, so it remains linearizable.
+//     read follows all entries up to its read index, so it remains linearizable. For a machine
+//     that applies batches, see apply_batch.go.
 //
 // The backlog is bounded. It holds no entries, because they are still in the core's log, and their
 // bodies may be on disk only. Proposals and reads are refused while MaxPending or MaxReads of them,
@@ -26,7 +27,8 @@ import (
 // Env's LoadBody, Load, OpenSnapshot and OpenIncoming from the goroutine that runs it.
 //
 // If it also has the method Applying() bool, which reports whether the machine is in a call of
-// Apply, a read or a snapshot may run for 15 s before it causes a leadership transfer.
+// Apply or ApplyBatch, a read or a snapshot may run for 15 s before it causes a leadership
+// transfer.
 type MachineRunner interface {
 	// RunsMachine reports whether the Env runs this host's machine. It is called once, by New. If
 	// it returns true, the host treats the machine as opaque: it manages no sessions or TTLs.
@@ -50,6 +52,7 @@ type backlog struct {
 	committed raft.Index    // the last entry that the core has released for applying
 	writes    []raft.Answer // committed proposals that need the machine's result, in log order
 	queries   []query       // in order of arrival
+	barriers  []raft.Answer // confirmed barriers that wait for their read index, in order of arrival
 
 	writeBytes, queryBytes uint64 // the total size of the commands in writes, and of the queries
 
@@ -77,6 +80,7 @@ type query struct {
 func (b *backlog) clone() backlog {
 	c := *b
 	c.writes, c.queries = slices.Clone(b.writes), slices.Clone(b.queries)
+	c.barriers = slices.Clone(b.barriers)
 	// A prepared restore is bound to the original machine, so the copy loads the snapshot instead.
 	c.job.calls, c.job.prepared = slices.Clone(b.job.calls), nil
 	return c
@@ -92,7 +96,8 @@ func (h *Host) backlogFull(kind raft.InputKind) bool {
 	case kind == raft.InputPropose:
 		return len(b.writes) >= h.cfg.MaxPending || limit > 0 && b.writeBytes >= limit
 	case kind == raft.InputRead:
-		return len(b.queries) >= h.cfg.MaxReads || limit > 0 && b.queryBytes >= limit
+		return len(b.queries)+len(b.barriers) >= h.cfg.MaxReads ||
+			limit > 0 && b.queryBytes >= limit
 	}
 	return false
 }
@@ -106,6 +111,8 @@ func (h *Host) deferAnswer(a *raft.Answer, r *request) bool {
 	case r.kind == raft.InputPropose:
 		b.writes = append(b.writes, *a)
 		b.writeBytes += r.size
+	case r.barrier:
+		b.barriers = append(b.barriers, *a)
 	case r.kind == raft.InputRead:
 		b.queries = append(b.queries, query{after: b.committed, answer: *a})
 		b.queryBytes += r.size
@@ -172,9 +179,12 @@ func (h *Host) dispatch() {
 	case b.trial != nil:
 		j.calls = append(j.calls, call{kind: callTrial})
 		j.incoming, j.chunk = h.arriving.clone(), b.trial.Message.Body.(*raft.InstallSnapshot)
+	case h.skipping(): // the state is ahead of the applied index, so nothing may observe it
 	case b.snapshot:
 		j.calls, b.snapshot = append(j.calls, call{kind: callSnapshot}), false
 		j.replaces = h.applied == st.Snapshot.Index
+	case h.appliesBatches:
+		h.planBatch()
 	default:
 		h.planCalls()
 	}
@@ -188,20 +198,12 @@ func (h *Host) dispatch() {
 // planCalls fills the Job with the next entries and queries. If a snapshot becomes due, the Job
 // ends with it.
 func (h *Host) planCalls() {
-	b, j, core := &h.backlog, &h.backlog.job, h.Node()
+	j, core := &h.backlog.job, h.Node()
 	last, snapshot := h.lastEntryOfJob()
 	for index, bytes := h.applied, 0; len(j.calls) < maxCalls && bytes < maxJobBytes; {
 		switch {
-		case b.jobQueries < len(b.queries) && b.queries[b.jobQueries].after <= index:
-			q := &b.queries[b.jobQueries]
-			at, _ := core.MarkAt(index)
-			r := h.requests[q.answer.Ref]
-			j.calls = append(j.calls, call{kind: callQuery, at: at, inspect: q.inspect,
-				data: r.query, barrier: r.barrier})
-			b.jobQueries++
-			if h.cfg.TrackMachines && q.inspect == nil && !r.barrier {
-				b.readsDue = h.now + maxReadTime
-			}
+		case h.queryIsReady(index):
+			h.planQuery(index)
 		case index < last:
 			index++
 			e, _ := core.Entry(index)
@@ -214,6 +216,28 @@ func (h *Host) planCalls() {
 		default:
 			return
 		}
+	}
+}
+
+// queryIsReady reports whether the first query that is not in the Job may run after the given entry.
+func (h *Host) queryIsReady(index raft.Index) bool {
+	b := &h.backlog
+	return b.jobQueries < len(b.queries) && b.queries[b.jobQueries].after <= index
+}
+
+// planQuery adds the next query to the Job, to run after the given entry.
+func (h *Host) planQuery(index raft.Index) {
+	b := &h.backlog
+	q := &b.queries[b.jobQueries]
+	at, _ := h.node.MarkAt(index)
+	b.job.calls = append(b.job.calls, call{kind: callQuery, at: at, inspect: q.inspect,
+		data: h.requests[q.answer.Ref].query})
+	b.jobQueries++
+	if h.cfg.TrackMachines && q.inspect == nil {
+		b.readsDue = h.now + maxReadTime
+	}
+	if h.appliesBatches {
+		q.answer.Index = index // the client learns which state it has read
 	}
 }
 

@@ -59,8 +59,12 @@ func (h *Host) reportFailure(index raft.Index, err error) {
 
 func (h *Host) applyFailed(index raft.Index, err error) {
 	h.reportFailure(index, err)
+	where := say.Textf("at entry %d", index)
+	if size := h.backlog.job.batchSize; size > 1 {
+		where = say.Textf("in the batch of entries %d to %d", index, index+raft.Index(size-1))
+	}
 	h.breakDown(raft.Broken{Node: h.cfg.ID,
-		What: say.Textf("its state machine failed at entry %d: %v", index, err)})
+		What: say.Textf("its state machine failed %s: %v", where, err)})
 }
 
 // protect calls f, and converts a panic into an error.

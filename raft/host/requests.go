@@ -38,16 +38,6 @@ func (h *Host) Read(now raft.Time, from trace.EventID, op, key string, query []b
 	return h.addRequest(now, from, op, key, "", in, query)
 }
 
-// Barrier queues a linearizable read without a query. After it has succeeded, Inspect sees every
-// write that was acknowledged before it. The caller must call Do afterwards.
-func (h *Host) Barrier(now raft.Time, from trace.EventID, op string) raft.Ref {
-	ref := h.Read(now, from, op, "", nil)
-	r := h.requests[ref]
-	r.barrier = true
-	h.requests[ref] = r
-	return ref
-}
-
 // Transfer queues a leadership transfer to the given server, or to the most suitable one if to is
 // 0. The caller must call Do afterwards.
 func (h *Host) Transfer(now raft.Time, from trace.EventID, to raft.NodeID) raft.Ref {

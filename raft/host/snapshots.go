@@ -160,7 +160,7 @@ func (h *Host) restored(ref raft.SnapshotRef, err error) bool {
 				ref.Index, err)})
 		return false
 	}
-	h.applied = ref.Index
+	h.applied, h.resumed = ref.Index, raft.Mark{}
 	h.expirer.rescan()
 	h.estimatePeak()
 	h.recordChecksum(nil)

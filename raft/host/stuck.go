@@ -21,7 +21,7 @@ const (
 // applyObserver is a MachineRunner that can observe a running Job. Without it, the host cannot tell
 // a long read or snapshot from an Apply that hangs, and discounts only finished reads.
 type applyObserver interface {
-	// Applying reports whether the machine is in a call of Apply.
+	// Applying reports whether the machine is in a call of Apply or ApplyBatch.
 	Applying() bool
 }
 

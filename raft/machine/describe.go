@@ -8,5 +8,8 @@ type Describer interface {
 	//
 	// The text must depend on the command alone. A server calls Describe on a Clone of the empty
 	// machine, one call at a time, and also for commands that are invalid or never committed.
+	//
+	// A Resumer is not cloned for this, because it may be large at the start. Its Describe runs
+	// concurrently with its other methods, and must not access its state.
 	Describe(command []byte) string
 }

@@ -21,15 +21,15 @@ const timeout = 200 * time.Millisecond
 
 // Describer describes the commands of one state machine. It is safe for concurrent use.
 type Describer struct {
-	clone    machine.StateMachine // of the empty machine; nil if that has no Describe method
-	machine  machine.Describer    // the clone; nil if it has no Describe method
+	clone    machine.StateMachine // of the empty machine; nil if no clone is needed
+	machine  machine.Describer    // the clone or a machine.Resumer; nil without Describe
 	busy     chan struct{}        // holds a value while a goroutine calls the machine
 	log      *slog.Logger
 	panicked sync.Once
 }
 
-// New returns the Describer for an empty state machine. It returns nil if the web UI decodes the
-// machine's commands itself.
+// New returns the Describer for an empty state machine or a machine.Resumer. It returns nil if the
+// web UI decodes the machine's commands itself.
 func New(m machine.StateMachine, log *slog.Logger) (d *Describer) {
 	_, describes := m.(machine.Describer)
 	if !describes && (m.Name() == "kv" || m.Name() == "ledger") {
@@ -37,6 +37,10 @@ func New(m machine.StateMachine, log *slog.Logger) (d *Describer) {
 	}
 	d = &Describer{busy: make(chan struct{}, 1), log: log.With("machine", m.Name())}
 	if !describes {
+		return d
+	}
+	if _, keeps := m.(machine.Resumer); keeps {
+		d.machine = m.(machine.Describer) // a clone would copy its whole database
 		return d
 	}
 	defer d.logPanic("Clone")

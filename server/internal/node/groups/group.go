@@ -141,7 +141,7 @@ func (g *group) openFileStore(ctx context.Context) (*store.File, error) {
 func (g *group) newNode(st store.Store, transport *peers.Peers) (*loop.Node, error) {
 	c := g.cfg.Node
 	c.Store, c.Machine, c.Peers, c.Meter = st, g.machine, transport, g.api.Meter
-	c.SnapshotBytes, c.Space = loop.LogBytes, g.cfg.space
+	c.Cluster, c.SnapshotBytes, c.Space = g.cfg.Cluster.String(), loop.LogBytes, g.cfg.space
 	if c.Dir != "" {
 		c.History = &historyfile.File{Ring: &history.Ring{}, FS: c.FS, Dir: c.Dir}
 	}

@@ -19,7 +19,7 @@ const stuckAfter = 2 * raft.Second
 type machineCall struct {
 	number uint64 // counts the calls from 1; 0 means that the machine is idle
 	method string
-	index  raft.Index // the entry of Apply; for other methods, the last applied entry
+	index  raft.Index // the first entry that the call applies, or else the last applied entry
 	since  raft.Time  // when the node loop first saw the call
 }
 
@@ -31,7 +31,7 @@ type callTracker struct {
 }
 
 // begin records the start of a call, and returns t for a deferred call of end. index is 0 except
-// for Apply.
+// for Apply and ApplyBatch.
 func (t *callTracker) begin(method string, index raft.Index) *callTracker {
 	if t != nil {
 		t.mu.Lock()

@@ -33,7 +33,7 @@ type MachineType struct {
 	Wraps string
 }
 
-// MachineTypeOf classifies an empty state machine. It calls Snapshot once if the machine has a
+// MachineTypeOf classifies a state machine. It calls Snapshot once if an empty machine has a
 // built-in name or wraps a built-in machine. That also recognizes wrappers with a built-in name
 // that hold their machine indirectly.
 func MachineTypeOf(m machine.StateMachine) MachineType {
@@ -64,6 +64,9 @@ func (c *Config) runsInline() bool {
 
 // hasBuiltInSnapshot reports whether the named built-in machine can load m's snapshot.
 func hasBuiltInSnapshot(m machine.StateMachine, name string) (ok bool) {
+	if _, keeps := m.(machine.Resumer); keeps {
+		return false // its state may be large, and has not been checked yet
+	}
 	defer func() { _ = recover() }() // a failure is reported when the server takes a real snapshot
 	builtIn, err := machine.New(name)
 	if err != nil {
