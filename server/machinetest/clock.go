@@ -17,6 +17,7 @@ const (
 func (r *run) checkClock(t *testing.T) {
 	for _, offset := range []time.Duration{0, century} {
 		withFakeClock(t, func() {
+			defer r.closeFrom(len(r.opened)) // their channels work only inside the bubble
 			time.Sleep(offset + time.Duration(r.rand.Int64N(int64(century/100))))
 			p := r.newReplica("a replica")
 			p.note("replayed the log with pauses, on a fake clock that began on %s",
@@ -44,8 +45,8 @@ func (p *replica) pause(d time.Duration, deadline int64) {
 	}
 }
 
-// withFakeClock runs f in a synctest bubble. A state machine has no Close method, so the goroutines
-// that it leaves behind are not an error.
+// withFakeClock runs f in a synctest bubble. A state machine need not have a Close method, so the
+// goroutines that it leaves behind are not an error.
 func withFakeClock(t *testing.T, f func()) {
 	var finished atomic.Bool
 	defer func() {

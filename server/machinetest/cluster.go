@@ -16,6 +16,7 @@ const maxSimulatedTime = 3600 * raft.Second
 // simulate runs a cluster until it has committed enough entries or the run fails. An error is a
 // fault of the simulation, not of the machine.
 func (r *run) simulate() error {
+	defer r.closeFrom(len(r.opened))
 	cfg := sim.DefaultConfig()
 	cfg.Seed, cfg.Nodes = r.seed, 3
 	cfg.Clients, cfg.Think, cfg.Patient = 4, 20*raft.Millisecond, 200*raft.Millisecond

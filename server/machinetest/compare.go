@@ -11,12 +11,15 @@ import (
 // step applies the next entry of the log, and compares the result with the reference's. No client
 // receives the result of an entry that is not a command, so that may differ.
 func (p *replica) step(cause problem) {
-	want := p.run.log[p.index+1]
-	got := p.apply(want.entry)
+	p.compareResult(p.apply(p.run.log[p.index+1].entry), cause)
+}
+
+func (p *replica) compareResult(got []byte, cause problem) {
+	want, method := p.run.log[p.index], p.applyMethod()
 	if p.run.failure == nil && want.entry.Kind == raft.EntryCommand &&
 		!bytes.Equal(got, want.result) {
-		p.fail(cmp.Or(cause, problem{"Apply returned different results", p.hint}),
-			difference("Apply", p.name, got, "the reference", want.result))
+		p.fail(cmp.Or(cause, problem{method + " returned different results", p.hint}),
+			difference(method, p.name, got, "the reference", want.result))
 		p.run.failure.differs = true
 	}
 }
@@ -59,7 +62,7 @@ func (p *replica) compareRead(query, want []byte, cause problem) {
 
 func (p *replica) compareSnapshot(want *state, cause problem) {
 	r := p.run
-	if r.snapshotFailure != nil {
+	if r.snapshotFailure != nil || p.usesApply {
 		return
 	}
 	got := p.snapshot()

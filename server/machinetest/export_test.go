@@ -7,8 +7,8 @@ import (
 
 // Summary exposes a summary to the tests.
 type Summary struct {
-	Restarts, Installs int
-	Note               string
+	Restarts, Installs, Crashes int
+	Note                        string
 }
 
 // Check is like Run, but returns the failure.
@@ -17,5 +17,5 @@ func Check(t *testing.T, cfg Config, timeout time.Duration) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	return Summary{s.restarts, s.installs, s.note}, nil
+	return Summary{s.restarts, s.installs, s.crashes, s.note}, nil
 }

@@ -27,6 +27,11 @@ import (
 type Config struct {
 	// New returns an empty state machine. It is called many times.
 	New func() machine.StateMachine
+	// Open is used instead of New, and is required for a machine.Resumer. It returns the machine
+	// that is stored in dir, or an empty one if dir is empty. The machine must keep all its files
+	// in dir, and must work in a copy of it. Several machines are open at once. Run closes each
+	// one that is an io.Closer, and removes the directories.
+	Open func(dir string) (machine.StateMachine, error)
 	// Command returns a random command. Use few keys, so that commands affect each other, and
 	// include deletions and invalid commands. Not every generated command is committed.
 	Command func(r *rand.Rand) []byte
@@ -58,8 +63,12 @@ func Run(t *testing.T, cfg Config) {
 	if err != nil {
 		t.Fatalf("machinetest: %v", err)
 	}
+	crashes := ""
+	if total.resumes {
+		crashes = fmt.Sprintf("; examined %d crashes inside calls", total.crashes)
+	}
 	t.Logf("machinetest: no difference in %d runs with %d entries, %d restarts and %d snapshot "+
-		"installs", total.runs, total.entries, total.restarts, total.installs)
+		"installs%s", total.runs, total.entries, total.restarts, total.installs, crashes)
 	if total.note != "" {
 		t.Logf("machinetest: note: %s", total.note)
 	}
@@ -69,13 +78,18 @@ func Run(t *testing.T, cfg Config) {
 type summary struct {
 	runs, entries, restarts, installs int
 
+	resumes bool // the machine is a machine.Resumer
+	crashes int  // crash images that were opened
+
 	note string // about behaviour that is legal, but often a mistake
 }
 
 // check is like Run, but returns the failure.
 func check(t *testing.T, cfg Config, timeout time.Duration) (*summary, error) {
 	switch {
-	case cfg.New == nil || cfg.Command == nil:
+	case cfg.Open != nil && cfg.Command == nil:
+		return nil, errors.New("both Config.Open and Config.Command must be set")
+	case cfg.Open == nil && (cfg.New == nil || cfg.Command == nil):
 		return nil, errors.New("both Config.New and Config.Command must be set")
 	case cfg.Runs < 0:
 		return nil, fmt.Errorf("invalid Config.Runs %d: it must not be negative", cfg.Runs)
@@ -84,7 +98,7 @@ func check(t *testing.T, cfg Config, timeout time.Duration) (*summary, error) {
 	for total.runs < cmp.Or(cfg.Runs, defaultRuns) {
 		seed := cmp.Or(cfg.Seed, 1) + uint64(total.runs)
 		r := newRun(cfg, seed, total)
-		if err := r.watchdog.run(timeout, func() error { return r.execute(t) }); err != nil {
+		if err := r.supervise(t, timeout); err != nil {
 			return nil, fmt.Errorf("seed %d: %w\nTo repeat this run, set Seed: %d in the Config",
 				seed, err, seed)
 		}

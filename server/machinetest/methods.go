@@ -22,7 +22,9 @@ func (r *run) checkMethods() {
 		for at := r.nextState(1); at != 0 && r.clean(); at = r.nextState(p.index + 1) {
 			p.advance(at, unexplained)
 			if to := r.nextState(at + 1 + raft.Index(r.rand.IntN(12))); to != 0 && r.clean() {
+				opened := len(r.opened)
 				check(p, to)
+				r.closeFrom(opened)
 				p.advance(to, unexplained)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"testing/fstest"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -20,11 +21,21 @@ type replica struct {
 	matched raft.Index // where its state was last seen to equal the reference's
 	history []string   // what happened to it, other than applying entries
 	hint    string     // what to check if it differs, given its history
+
+	dir    string    // for Config.Open
+	closer io.Closer // nil unless the machine must still be closed
+	// usesApply is set if the replica gets Apply although the reference gets ApplyBatch. It then
+	// has no position, which snapshots may contain, so their bytes are not compared.
+	usesApply bool
 }
 
 func (r *run) newReplica(name string) *replica {
 	p := &replica{run: r, name: name, hint: hintDeterminism}
 	p.note("started empty")
+	if r.cfg.Open != nil {
+		p.openCopy(fstest.MapFS{})
+		return p
+	}
 	p.call("Config.New", func() { p.machine = r.cfg.New() })
 	if p.machine == nil {
 		p.fail(problem{title: "Config.New returned nil"}, "")
@@ -38,25 +49,51 @@ func (p *replica) note(format string, args ...any) {
 
 // call runs the user's code, unless the run has already failed.
 func (p *replica) call(method string, f func()) {
-	r := p.run
-	if r.failure != nil {
-		return
+	if p.run.failure == nil {
+		p.callAlways(method, f)
 	}
+}
+
+// try is like call, and fails the run if f returns an error.
+func (p *replica) try(method string, f func() error) {
+	p.call(method, func() {
+		if err := f(); err != nil {
+			p.fail(problem{title: method + " failed: " + err.Error()}, "")
+		}
+	})
+}
+
+// callAlways runs the user's code under the watchdog, and turns a panic into a failure.
+func (p *replica) callAlways(method string, f func()) {
+	r := p.run
 	r.watchdog.current.Store(&activity{method, p.name, p.index, p.history})
 	defer func() {
 		r.watchdog.current.Store(nil)
 		if value := recover(); value != nil {
 			p.fail(problem{title: fmt.Sprintf("%s panicked: %v", method, value)}, panicStack())
-			if method == "Apply" && p == r.reference &&
+			if method == p.applyMethod() && p == r.reference &&
 				r.log[p.index].entry.Kind != raft.EntryCommand {
-				r.failure.hint = hintKind
+				r.failure.hint = fmt.Sprintf(hintKind, method)
+			} else if method == "Apply" && p.usesApply {
+				r.failure.hint = applyDiffers.hint
 			}
 		}
 	}()
 	f()
 }
 
+// applyMethod returns the name of the method that receives the replica's entries.
+func (p *replica) applyMethod() string {
+	if implements[machine.BatchApplier](p) && !p.usesApply {
+		return "ApplyBatch"
+	}
+	return "Apply"
+}
+
 func (p *replica) apply(e raft.Entry) (result []byte) {
+	if p.applyMethod() == "ApplyBatch" {
+		return p.applyBatch(e)[0]
+	}
 	p.index, e.Data = e.Index, bytes.Clone(e.Data)
 	p.call("Apply", func() { result = bytes.Clone(p.machine.Apply(e)) })
 	return result
@@ -80,6 +117,7 @@ func (p *replica) clone() *replica {
 	if c.machine == nil {
 		p.fail(problem{"Clone returned nil", hintClone}, "")
 	}
+	c.usesApply = implements[machine.BatchApplier](p) && !implements[machine.BatchApplier](&c)
 	return &c
 }
 
@@ -112,10 +150,16 @@ func implements[T any](p *replica) bool {
 	return ok
 }
 
+// loaders is the number of ways to restore a snapshot.
+const loaders = 3
+
 // loader chooses one of the machine's methods for restoring a snapshot.
 func (p *replica) loader() (method string, load func(data []byte) error) {
+	return p.loaderFor(p.run.rand.IntN(loaders))
+}
+
+func (p *replica) loaderFor(choice int) (method string, load func(data []byte) error) {
 	restore := func(data []byte) error { return p.machine.Restore(bytes.Clone(data)) }
-	choice := p.run.rand.IntN(3)
 	if m, ok := p.machine.(machine.Streamer); ok && choice == 0 {
 		return "RestoreFrom", func(data []byte) error { return m.RestoreFrom(&shortReader{data}) }
 	}

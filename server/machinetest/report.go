@@ -28,8 +28,15 @@ const (
 	hintBackground = "%s must capture the state before it returns, because its function runs " +
 		"after further entries. The bytes must equal those of Snapshot."
 	hintFailedRestore = "Decode into new variables, and assign them only if there is no error."
-	hintKind          = "Apply also receives Raft's own entries; check e.Kind == raft.EntryCommand."
+	hintKind          = "%s also receives Raft's own entries; check e.Kind == raft.EntryCommand."
 	hintLock          = "Check for an endless loop, and for a lock that was copied or not released."
+
+	hintRestoredPosition = "In the transaction that replaces the data, delete the position or " +
+		"set the one from the snapshot."
+	hintRefusal = "A machine may refuse only if it has data and reason.MayLoseData() is true."
+
+	noteCloseLosesWrites = "the machine lost its latest batches when it was reopened. That is " +
+		"allowed, but hides a position that is not saved; to check that too, flush in Close."
 )
 
 var (
@@ -48,6 +55,33 @@ var (
 		"Free only what belongs to the clone, the view or the prepared restore alone."}
 	usesClock = problem{"the machine behaves differently at a different time",
 		"Do not use the clock or timers in the machine. Put the time into the command."}
+
+	wrongResultCount = problem{"ApplyBatch returned the wrong number of results",
+		"Return one result for each entry, including Raft's own."}
+	dependsOnBatch = problem{"the result depends on the batch",
+		"The reference received batches of one. A command must see the effects of the earlier " +
+			"ones in its batch, an invalid command must not affect the others, and results must " +
+			"not share a buffer."}
+	applyDiffers = problem{"Apply and ApplyBatch behave differently",
+		"Both must have the same effect. A server calls only ApplyBatch, so a wrapper that " +
+			"overrides Apply must override ApplyBatch too."}
+	openMissing = problem{"the machine is a machine.Resumer, but Config.Open is not set",
+		"Set Config.Open instead of Config.New, so that the test can reopen the machine."}
+	partialResumer = problem{"the machine implements only part of machine.Resumer",
+		"Check the signatures and receivers of ApplyBatch, Position and Reset."}
+	unknownPosition = problem{"the stored position was never passed to ApplyBatch",
+		"Store the position unchanged, and write it atomically."}
+	reopenDiffers = problem{"after reopening, the state does not match the stored position",
+		"Store the position and every part of the state, and load them in Config.Open."}
+	ownEntriesSkipped = problem{"the position is not saved for Raft's own entries",
+		"ApplyBatch must save its position even if the batch has no command."}
+	cloneWritesPosition = problem{"a clone changed the stored position of its original",
+		"A clone must not write to the files of its original."}
+	resetIncomplete = problem{"Reset did not empty the machine",
+		"Reset must delete the data and the position, both in memory and on disk."}
+	separateTransaction = problem{"the position is saved in a separate transaction from the data",
+		"After a crash, the data did not match the position. Change the position and all data " +
+			"in one atomic transaction. Crashes depend on timing, so a repeated run may differ."}
 )
 
 // failure is a problem and the circumstances in which it appeared.

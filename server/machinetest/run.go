@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/raftarium/raftarium/raft"
 )
@@ -26,6 +27,12 @@ type run struct {
 
 	reference *replica
 	log       []record // by index; log[0] has the empty state and no entry
+
+	dir    string     // contains the directories for Config.Open
+	opened []*replica // those that have a directory, oldest first
+	// closeLosesWrites is set if the machine loses its latest transactions even when it is closed.
+	// Any position is then accepted after reopening, provided that it describes the data.
+	closeLosesWrites bool
 
 	// failure ends the run: after it is set, calls to the machine are skipped.
 	failure *failure
@@ -55,23 +62,44 @@ func newRun(cfg Config, seed uint64, total *summary) *run {
 	if seed%4 == 0 {
 		r.length, r.stride = 2000, 40
 	}
+	if cfg.Open != nil { // each entry may cost an fsync on each replica
+		r.length, r.stride = max(r.length/8, 60), min(r.stride, 5)
+	}
 	return r
 }
 
+// supervise executes the run under its watchdog.
+func (r *run) supervise(t *testing.T, timeout time.Duration) error {
+	if r.cfg.Open != nil {
+		r.dir = t.TempDir()
+	}
+	err := r.watchdog.run(timeout, func() error { return r.execute(t) })
+	// After a failure, Close may wait forever for a lock or a view. Report the cause.
+	if hung := r.watchdog.current.Load(); hung != nil && hung.method == "Close" && r.failure != nil {
+		return r.report()
+	}
+	return err
+}
+
 func (r *run) execute(t *testing.T) error {
+	defer r.closeFrom(0)
 	r.reference = r.newReplica("the reference")
+	r.reference.checkInterface()
 	r.queries = r.newQueries()
 	r.log = []record{{state: r.observe()}}
 	if err := r.simulate(); err != nil {
 		return err
 	}
+	r.checkPositions()
+	r.checkBatches()
 	r.checkMethods()
 	if r.failure = cmp.Or(r.failure, r.snapshotFailure); r.failure != nil {
 		r.diagnose()
 	} else if !r.cfg.RealClock {
 		r.checkClock(t)
 	}
-	if r.failure != nil {
+	r.checkCrashes()
+	if r.failure = cmp.Or(r.failure, r.snapshotFailure); r.failure != nil {
 		return r.report()
 	}
 	r.total.entries += int(r.last())
