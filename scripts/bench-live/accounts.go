@@ -11,8 +11,8 @@ import (
 // accountCount is the number of balances in the state machine.
 const accountCount = 1024
 
-// accounts is the state machine that both libraries replicate: a table of 64-bit balances, which is
-// also its snapshot. A command adds one to the balance that its first two bytes select.
+// accounts is the state machine in memory: a table of 64-bit balances, which is also its snapshot.
+// A command adds one to the balance that its first two bytes select.
 type accounts [8 * accountCount]byte
 
 // deposit applies a command and returns the new balance.

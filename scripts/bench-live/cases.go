@@ -27,6 +27,17 @@ const (
 	million   kind = "million"
 )
 
+// These kinds embed a state machine on bbolt. The first two are followed by the number of callers.
+const (
+	databaseWrites  kind = "db-writes"
+	databaseReads   kind = "db-reads"
+	databaseRestart kind = "db-restart"
+)
+
+func (k kind) usesDatabase() bool {
+	return k == databaseWrites || k == databaseReads || k == databaseRestart
+}
+
 // maxClients limits the clients of a case, to stay below the servers' open-file limit.
 const maxClients = 1000
 
@@ -47,6 +58,7 @@ var groups = map[string]string{
 type condition struct {
 	roundTrip time.Duration // between any two servers
 	sync      time.Duration // added to every fsync and fdatasync
+	disk      time.Duration // replaces every fsync of the log; see owndisk.go
 }
 
 // loopback is the condition with no injected latency.
@@ -59,6 +71,8 @@ func (c condition) String() string {
 		return "@rtt" + c.roundTrip.String()
 	case c.sync > 0:
 		return "@sync" + c.sync.String()
+	case c.disk > 0:
+		return "@disk" + c.disk.String()
 	}
 	return ""
 }
@@ -108,13 +122,13 @@ func parseCase(name string) (c benchCase, err error) {
 	switch c.kind = kind(what); c.kind {
 	case failover, elections:
 		return c, nil
-	case size, rest, million, expiry:
+	case size, rest, million, expiry, databaseRestart:
 		if slow {
 			return c, fmt.Errorf("-cases: %q: %s is measured only without delay", name, what)
 		}
 		return c, nil
 	}
-	for _, k := range []kind{writes, reads, watched, fanout} {
+	for _, k := range []kind{writes, reads, watched, fanout, databaseWrites, databaseReads} {
 		if number, ok := strings.CutPrefix(what, string(k)); ok {
 			n, err := strconv.Atoi(number)
 			if err == nil && n >= 1 && n <= maxClients {
@@ -124,17 +138,18 @@ func parseCase(name string) (c benchCase, err error) {
 	}
 	return c, fmt.Errorf("-cases: %q is no case: choose writesN, readsN, watchN or fanoutN with "+
 		"N from 1 to %d, watchers, failover, slow-failover, elections, stability, size, rest, "+
-		"million or expiry", name, maxClients)
+		"million, expiry, db-writesN, db-readsN or db-restart", name, maxClients)
 }
 
 // parseCondition parses a condition such as "rtt80ms" or "sync200ms".
 func parseCondition(text string) (c condition, err error) {
-	for prefix, field := range map[string]*time.Duration{"rtt": &c.roundTrip, "sync": &c.sync} {
+	fields := map[string]*time.Duration{"rtt": &c.roundTrip, "sync": &c.sync, "disk": &c.disk}
+	for prefix, field := range fields {
 		if value, ok := strings.CutPrefix(text, prefix); ok {
 			if *field, err = time.ParseDuration(value); err == nil && *field > 0 {
 				return c, nil
 			}
 		}
 	}
-	return c, fmt.Errorf("%q is no condition: write it like rtt80ms or sync200ms", text)
+	return c, fmt.Errorf("%q is no condition: write it like rtt80ms, sync200ms or disk1ms", text)
 }

@@ -39,7 +39,7 @@ func TestCases(t *testing.T) {
 	}
 	for _, arg := range []string{"-rounds=0", "-seconds=0", "-seconds=-1", "-keys=0", "more",
 		"-for=0", "-cases=failover@", "-cases=failover@rtt0s", "-cases=failover@sync200",
-		"-cases=size@rtt2ms"} {
+		"-cases=size@rtt2ms", "-cases=db-writes1", "-cases=db-restart", "-cases=writes1@disk1ms"} {
 		if _, err := parse([]string{arg}); err == nil {
 			t.Errorf("%s is accepted", arg)
 		}
@@ -47,7 +47,7 @@ func TestCases(t *testing.T) {
 }
 
 func TestAWriteThatBypassesTheDelayIsAnError(t *testing.T) {
-	for _, in := range []condition{{roundTrip: time.Second}, {sync: time.Second}} {
+	for _, in := range []condition{{roundTrip: time.Second}, {sync: time.Second}, {disk: time.Second}} {
 		if in.checkDelay(time.Second) != nil || in.checkDelay(time.Second-1) == nil {
 			t.Errorf("%v: writes must take at least a second", in)
 		}

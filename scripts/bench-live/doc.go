@@ -17,12 +17,8 @@
 // With -against PATH, another raftarium binary takes the place of etcd. Both clusters are driven
 // through this checkout's client.
 //
-// With -against hashicorp, this program embeds one state machine (accounts.go) in Raftarium and in
-// hashicorp/raft, and starts itself three times for each. The only cases are writesN, with N
-// callers in the leader's process. Each passes 256-byte commands for a table of 1,024 balances to
-// Server.Propose or Raft.Apply, and waits for the result. After each round, every replica's count
-// of applied commands is checked against the acknowledged calls. hashicorp/raft stores its log in
-// raft-boltdb. With -against raft-wal, it uses raft-wal instead, and everything else is the same.
+// With -against raft-wal or -against hashicorp, the peer is the library hashicorp/raft, with its
+// log in raft-wal or raft-boltdb. See "Embedded libraries" below.
 //
 // # Cases
 //
@@ -75,4 +71,36 @@
 // requests over its endpoints instead of finding the leader. For reads and writes it gets only the
 // leader's address, which is faster here, unless -etcd-everywhere is set. For failover it always
 // has all endpoints.
+//
+// # Embedded libraries
+//
+// This program embeds the same state machine in Raftarium and in hashicorp/raft, and starts itself
+// three times for each. Both apply batches. The N callers of a case run in the leader's process,
+// and each has one call in flight. By default, -against raft-wal runs all of the following with 1
+// and 64 writers and 64 readers, and -against hashicorp runs writes1 and writes64.
+//
+//   - writesN: Server.Propose or Raft.Apply with 256-byte commands, for a table of 1,024 balances
+//     in memory.
+//   - writesN@disk1ms: the same, but each fsync of a log file is replaced by a sleep of 1 ms in a
+//     system call, as if each server had its own disk. It needs -against raft-wal.
+//   - db-writesN: 256-byte commands that overwrite one of 10,000 keys at random, in the
+//     machine of internal/example/boltkv. Each batch is one bbolt transaction with fsync.
+//   - db-readsN: Server.Barrier or Raft.VerifyLeader, then a sleep of 1 ms that stands for a slow
+//     query, then a read of one key from the database. Nothing is written meanwhile.
+//   - db-restart: the time from starting three killed processes until all have started and a write
+//     has succeeded. Each has 200 MB of pairs in its database and in a snapshot, and 150 commands
+//     after the snapshot, plus one for each earlier restart. The page cache is warm.
+//
+// In db-restart, hashicorp/raft keeps its database (NoSnapshotRestoreOnStart), and uses Raftarium's
+// election timeout of 150 to 300 ms. Because that timeout is random, there are three restarts per
+// round. The other figures are means over the servers: the time until Server.Start or NewRaft
+// returns, and the CPU time and bytes read until the write. The bytes exclude bbolt's memory map.
+// Otherwise both libraries keep their default timeouts, batch limits and snapshot intervals.
+//
+// After each round, the counts of writes in every replica's state are checked against the
+// acknowledged calls. Each read is compared with the written value, and so is a sample of the
+// 200 MB after each restart.
+//
+// The CPU time of the leader includes its callers. For each case but db-restart, -profile writes
+// CASE-SYSTEM.pprof for the leader, and CASE-SYSTEM-follower.pprof.
 package main

@@ -4,43 +4,69 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/rpc"
 	"os"
 	"path/filepath"
-
-	"github.com/google/uuid"
-
-	"github.com/raftarium/raftarium/internal/testenv/ports"
-	"github.com/raftarium/raftarium/scripts/internal/harness"
+	"sync"
 )
 
-// embeddedCluster is a cluster of processes that embed one library; see runReplica.
-type embeddedCluster struct {
-	name              string
-	processes         []*harness.Process
-	replicas          []*rpc.Client
-	succeeded, failed uint64 // the calls of all rounds so far
+// embeddedSetup is what cases must have in common to run on the same clusters.
+type embeddedSetup struct {
+	database, restart bool
+	in                condition
 }
 
-// measureEmbedded runs the cases on Raftarium and hashicorp/raft, alternating between the two.
+// measureEmbedded runs the cases on Raftarium and hashicorp/raft, one setup after the other.
 func (b *bench) measureEmbedded(ctx context.Context) error {
-	pair := []*embeddedCluster{{name: ourName}, {name: b.opt.against}}
-	for _, c := range pair {
-		defer c.destroy()
-		if err := c.start(ctx, b.dir); err != nil {
-			return fmt.Errorf("starting %s: %w", c.name, err)
+	var setups []embeddedSetup
+	cases := map[embeddedSetup][]benchCase{}
+	for _, bc := range b.opt.cases {
+		setup := embeddedSetup{bc.kind.usesDatabase(), bc.kind == databaseRestart, bc.in}
+		if cases[setup] == nil {
+			setups = append(setups, setup)
+		}
+		cases[setup] = append(cases[setup], bc)
+	}
+	for _, setup := range setups {
+		if err := b.alternateEmbedded(ctx, setup, cases[setup]); err != nil {
+			return err
 		}
 	}
-	for round := range b.opt.rounds {
+	return nil
+}
+
+// alternateEmbedded runs cases on a new cluster of each library, alternating between the two.
+func (b *bench) alternateEmbedded(ctx context.Context, setup embeddedSetup,
+	cases []benchCase) error {
+	// The data stays until the run ends, because deleting it could slow down the next fsyncs.
+	dir, err := os.MkdirTemp(b.dir, "embedded")
+	if err != nil {
+		return err
+	}
+	pair := []*embeddedCluster{{name: ourName}, {name: b.opt.against}}
+	for _, c := range pair {
+		defer c.kill()
+		if err := c.create(ctx, dir, setup); err != nil {
+			return fmt.Errorf("preparing %s for %v: %w", c.name, cases[0], err)
+		}
+	}
+	rounds := b.opt.rounds
+	if setup.restart {
+		rounds *= restartsPerRound
+	}
+	for round := range rounds {
 		if err := b.measureBaseline(loopback); err != nil {
 			return err
 		}
-		for _, bc := range b.opt.cases {
+		for _, bc := range cases {
 			for _, c := range []*embeddedCluster{pair[round%2], pair[1-round%2]} {
-				if err := b.loadEmbedded(ctx, bc, c); err != nil {
+				if setup.restart {
+					err = b.restart(ctx, c)
+				} else {
+					err = b.loadEmbedded(ctx, bc, round, c)
+				}
+				if err != nil {
 					return fmt.Errorf("%v on %s: %w", bc, c.name, err)
 				}
 			}
@@ -50,127 +76,64 @@ func (b *bench) measureEmbedded(ctx context.Context) error {
 }
 
 // loadEmbedded runs one round in the leader's process, and records the results.
-func (b *bench) loadEmbedded(ctx context.Context, bc benchCase, c *embeddedCluster) error {
+func (b *bench) loadEmbedded(ctx context.Context, bc benchCase, round int,
+	c *embeddedCluster) error {
 	leader, err := c.awaitLeader(ctx)
 	if err != nil {
 		return err
 	}
+	// These arrays start with the leader.
+	var profiles [clusterSize]string
+	var cores [clusterSize]float64
+	var errs [clusterSize]error
+	if b.opt.profile != "" && round == b.opt.rounds-1 {
+		prefix := filepath.Join(b.opt.profile, fmt.Sprintf("%v-%s", bc, c.name))
+		profiles[0], profiles[1] = prefix+".pprof", prefix+"-follower.pprof"
+	}
+	var observers sync.WaitGroup
+	for i, profile := range profiles {
+		observers.Go(func() {
+			errs[i] = call(ctx, c.replicas[(leader+i)%clusterSize], "Observe",
+				ObserveRequest{b.opt.length, profile}, &cores[i])
+		})
+	}
 	var r LoadResult
-	if err := call(ctx, leader, "Load", LoadRequest{bc.clients, b.opt.length}, &r); err != nil {
+	err = call(ctx, c.replicas[leader], "Load", LoadRequest{bc.kind, bc.clients, b.opt.length}, &r)
+	observers.Wait()
+	if err := errors.Join(err, errors.Join(errs[:]...)); err != nil {
+		return errors.Join(err, c.exitError())
+	}
+	if err := bc.in.checkDelay(r.Fastest); err != nil {
 		return err
 	}
-	if r.Failed > 0 {
-		b.results.Notes = append(b.results.Notes, fmt.Sprintf("%v: %d commands of %s failed, the "+
-			"first one with: %s", bc, r.Failed, c.name, r.FirstError))
+	b.recordEmbedded(bc, c.name, &r, cores)
+	if bc.kind != databaseReads {
+		c.succeeded, c.failed = c.succeeded+r.Succeeded, c.failed+r.Failed
 	}
-	b.results.add(bc.String(), "commands/s", c.name, r.PerSecond)
-	b.results.add(bc.String(), "p50, ms", c.name, millis(r.P50))
-	b.results.add(bc.String(), "p99, ms", c.name, millis(r.P99))
-	progress(bc.String(), c.name, r.PerSecond, "commands/s")
-	c.succeeded, c.failed = c.succeeded+r.Succeeded, c.failed+r.Failed
 	return c.awaitApplied(ctx)
 }
 
-// start starts the replicas with their data in dir, and connects to them.
-func (c *embeddedCluster) start(ctx context.Context, dir string) error {
-	program, err := os.Executable()
-	if err != nil {
-		return err
+// recordEmbedded adds one round to the results. cores is the CPU use of each replica, starting with
+// the leader.
+func (b *bench) recordEmbedded(bc benchCase, system string, r *LoadResult,
+	cores [clusterSize]float64) {
+	calls := "commands"
+	if bc.kind == databaseReads {
+		calls = "reads"
 	}
-	free, err := ports.Reserve(2 * clusterSize)
-	if err != nil {
-		return err
+	if r.Failed > 0 {
+		b.results.Notes = append(b.results.Notes, fmt.Sprintf("%v: %d %s of %s failed, the "+
+			"first one with: %s", bc, r.Failed, calls, system, r.FirstError))
 	}
-	cfg := replicaConfig{System: c.name, Peers: free[:clusterSize], Cluster: uuid.New(),
-		Secret: uuid.NewString()}
-	for i, control := range free[clusterSize:] {
-		cfg.Index, cfg.Control, cfg.Dir = i, control, filepath.Join(dir, fmt.Sprint(c.name, i+1))
-		settings, err := json.Marshal(cfg)
-		if err != nil {
-			return err
-		}
-		p := &harness.Process{Log: cfg.Dir + ".log",
-			Env: append(os.Environ(), replicaVariable+"="+string(settings))}
-		if err := p.Start([]string{program}); err != nil {
-			return err
-		}
-		c.processes = append(c.processes, p)
-		var client *rpc.Client
-		if err := c.await(ctx, func(context.Context) (err error) {
-			client, err = rpc.Dial("tcp", control)
-			return err
-		}); err != nil {
-			return err
-		}
-		c.replicas = append(c.replicas, client)
+	var allCores float64
+	for _, used := range cores {
+		allCores += used
 	}
-	return nil
-}
-
-// awaitLeader waits until a replica is the leader, and returns it.
-func (c *embeddedCluster) awaitLeader(ctx context.Context) (leader *rpc.Client, err error) {
-	err = c.await(ctx, func(ctx context.Context) error {
-		for _, leader = range c.replicas {
-			var leads bool
-			if err := call(ctx, leader, "IsLeader", struct{}{}, &leads); err != nil || leads {
-				return err
-			}
-		}
-		return errors.New("there is no leader")
-	})
-	return leader, err
-}
-
-// awaitApplied waits until every replica has applied the acknowledged commands. That verifies the
-// count, and keeps a lagging follower from using the CPU in the other system's round.
-func (c *embeddedCluster) awaitApplied(ctx context.Context) error {
-	return c.await(ctx, func(ctx context.Context) error {
-		for i, r := range c.replicas {
-			var total uint64
-			if err := call(ctx, r, "Total", struct{}{}, &total); err != nil {
-				return err
-			}
-			if total < c.succeeded || total > c.succeeded+c.failed {
-				return fmt.Errorf("replica %d has applied %d commands, but %d succeeded and %d "+
-					"failed", i+1, total, c.succeeded, c.failed)
-			}
-		}
-		return nil
-	})
-}
-
-// await polls until check succeeds, a process exits, or startTimeout has elapsed.
-func (c *embeddedCluster) await(ctx context.Context, check func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
-	defer cancel()
-	for {
-		err := check(ctx)
-		for _, p := range c.processes {
-			if err := p.ExitError(); err != nil {
-				return err
-			}
-		}
-		if err == nil || harness.Sleep(ctx, pollInterval) != nil {
-			return err
-		}
-	}
-}
-
-func (c *embeddedCluster) destroy() {
-	for _, p := range c.processes {
-		p.Kill()
-	}
-	for _, r := range c.replicas {
-		_ = r.Close() // the other end has been killed
-	}
-}
-
-// call calls a method of replicaService. After an error, the caller must not read result.
-func call(ctx context.Context, r *rpc.Client, method string, request, result any) error {
-	select {
-	case done := <-r.Go("Replica."+method, request, result, nil).Done:
-		return done.Error
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	add := func(figure string, value float64) { b.results.add(bc.String(), figure, system, value) }
+	add(calls+"/s", r.PerSecond)
+	add("p50, ms", millis(r.P50))
+	add("p99, ms", millis(r.P99))
+	add("CPU of the servers, µs an operation", 1e6*allCores/r.PerSecond)
+	add("CPU of the leader, µs an operation", 1e6*cores[0]/r.PerSecond)
+	progress(bc.String(), system, r.PerSecond, calls+"/s")
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	wal "github.com/hashicorp/raft-wal"
+	walfs "github.com/hashicorp/raft-wal/fs"
+	"github.com/hashicorp/raft-wal/segment"
 	"go.etcd.io/bbolt"
 )
 
@@ -23,25 +25,29 @@ type hashicorpStore interface {
 // logStores holds the log stores of hashicorp/raft, by the value of -against that selects them.
 var logStores = map[string]struct {
 	title, module string
-	open          func(dir string) (hashicorpStore, error)
+	open          func(cfg *replicaConfig) (hashicorpStore, error)
 }{
 	hashicorpName: {"raft-boltdb", "github.com/hashicorp/raft-boltdb/v2", openBoltDB},
 	raftWALName:   {"raft-wal", "github.com/hashicorp/raft-wal", openWAL},
 }
 
-// openBoltDB opens raft-boltdb in dir. It does not write bbolt's free list, which raises throughput
+// openBoltDB opens raft-boltdb. It does not write bbolt's free list, which raises throughput
 // at no cost in durability.
-func openBoltDB(dir string) (hashicorpStore, error) {
-	return raftboltdb.New(raftboltdb.Options{Path: filepath.Join(dir, "raft.db"),
+func openBoltDB(cfg *replicaConfig) (hashicorpStore, error) {
+	return raftboltdb.New(raftboltdb.Options{Path: filepath.Join(cfg.Dir, "raft.db"),
 		BoltOptions: &bbolt.Options{NoFreelistSync: true, FreelistType: bbolt.FreelistMapType}})
 }
 
-// openWAL opens raft-wal in a subdirectory of dir. It uses the default segments of 64 MiB, and
+// openWAL opens raft-wal in a subdirectory. It uses the default segments of 64 MiB, and
 // omits the metrics collector and the optional log verifier that Consul adds, which only cost time.
-func openWAL(dir string) (hashicorpStore, error) {
-	dir = filepath.Join(dir, "wal")
+func openWAL(cfg *replicaConfig) (hashicorpStore, error) {
+	dir := filepath.Join(cfg.Dir, "wal")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
+	}
+	if cfg.Disk > 0 {
+		files := segment.NewFiler(dir, walDisk{walfs.New(), cfg.Disk})
+		return wal.Open(dir, wal.WithSegmentFiler(files))
 	}
 	return wal.Open(dir)
 }

@@ -65,18 +65,20 @@ func parse(args []string) (*options, error) {
 		"watchN and fanoutN with N writers and 100 watchers, failover and elections, each "+
 		"optionally with a suffix like @rtt80ms or @sync200ms; size, rest, million, expiry; "+
 		"watchers for four cases with watchers; slow-failover and stability for failover and "+
-		"elections in all conditions")
+		"elections in all conditions; with -against raft-wal, writesN, writesN@disk1ms, "+
+		"db-writesN, db-readsN and db-restart")
 	f.StringVar(&o.against, "against", etcdName, "the `system` to compare with: etcd, hashicorp "+
 		"(hashicorp/raft with its log in raft-boltdb), raft-wal (hashicorp/raft with its log in "+
 		"raft-wal), or the path of a raftarium binary")
 	f.IntVar(&o.rounds, "rounds", 15, "how often to measure each load and failover; failover with "+
-		"a delay at most 9 times, rest at most 3 times")
+		"a delay at most 9 times, rest at most 3 times, db-restart 3 times as often")
 	f.DurationVar(&o.stableFor, "for", 10*time.Minute, "how long to count elections")
 	seconds := f.Float64("seconds", 1, "how long to measure each system's load in a round")
 	f.IntVar(&o.keys, "keys", 10_000, "how many keys are written and read")
 	f.BoolVar(&o.json, "json", false, "print JSON, with the figures of each round")
 	f.StringVar(&o.profile, "profile", "",
-		"`directory` for CPU profiles of both leaders, taken in the last round of each case")
+		"`directory` for CPU profiles of both leaders, taken in the last round of each case; "+
+			"with -against hashicorp or raft-wal, also of one follower each")
 	f.StringVar(&o.dir, "dir", "", "where to put the temporary `directory` of the servers' data; "+
 		"without it, bin in the checkout")
 	f.IntVar(&o.etcd.connections, "etcd-connections", 1, "how many clients of etcd to use, each "+
@@ -95,7 +97,7 @@ func parse(args []string) (*options, error) {
 			"above 0")
 	}
 	if isEmbedded(o.against) && *cases == defaultCases {
-		*cases = embeddedCases
+		*cases = embeddedCases[o.against]
 	}
 	var err error
 	if o.cases, err = parseCases(*cases); err != nil {

@@ -16,8 +16,12 @@ type etcdOptions struct {
 	everywhere  bool // round-robin over all servers, as etcd's client does by default
 }
 
-// embeddedCases is the default of -cases with -against hashicorp or raft-wal.
-const embeddedCases = "writes1,writes64"
+// embeddedCases holds the default of -cases with -against hashicorp or raft-wal.
+var embeddedCases = map[string]string{
+	hashicorpName: "writes1,writes64",
+	raftWALName: "db-writes1,db-writes64,db-reads64,db-restart,writes1,writes64," +
+		"writes1@disk1ms,writes64@disk1ms",
+}
 
 // isEmbedded reports whether a value of -against selects hashicorp/raft, with any log store.
 func isEmbedded(against string) bool {
@@ -33,17 +37,32 @@ func (o *options) peerName() string {
 	return baselineName
 }
 
+// checkCase returns an error if the case cannot be measured on the system that -against selects.
+func (o *options) checkCase(bc benchCase) error {
+	switch {
+	case bc.in.disk > 0:
+		if o.against != raftWALName || bc.kind != writes {
+			return fmt.Errorf("-cases: %v: @disk needs a case writesN and -against raft-wal", bc)
+		}
+	case !isEmbedded(o.against):
+		if bc.kind.usesDatabase() {
+			return fmt.Errorf("-cases: %v needs -against raft-wal or -against hashicorp", bc)
+		}
+	case bc.in != loopback || bc.kind != writes && !bc.kind.usesDatabase():
+		return fmt.Errorf("-cases: %v: -against %s supports only the cases writesN, db-writesN, "+
+			"db-readsN and db-restart, without @rtt or @sync", bc, o.against)
+	}
+	return nil
+}
+
 // checkPeer validates -against, and makes its path absolute.
 func (o *options) checkPeer() (err error) {
-	switch {
-	case isEmbedded(o.against):
-		for _, bc := range o.cases {
-			if bc.kind != writes || bc.in != loopback || o.profile != "" {
-				return fmt.Errorf("-against %s supports only the cases writesN, without a suffix "+
-					"and without -profile", o.against)
-			}
+	for _, bc := range o.cases {
+		if err := o.checkCase(bc); err != nil {
+			return err
 		}
-	case o.peerName() == baselineName:
+	}
+	if o.peerName() == baselineName {
 		if _, err := buildinfo.ReadFile(o.against); err != nil {
 			return fmt.Errorf("-against: choose etcd, hashicorp, raft-wal or the path of a "+
 				"raftarium binary: %w", err)

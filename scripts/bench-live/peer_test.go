@@ -13,16 +13,17 @@ import (
 )
 
 func TestAgainstSelectsTheLogStoreThatTheHeadingNames(t *testing.T) {
-	for _, c := range []struct{ against, heading, files string }{
-		{"hashicorp", "raft-boltdb", "raft.db"},
-		{"raft-wal", "raft-wal", "wal/*.wal"},
+	for _, c := range []struct{ against, heading, files, cases string }{
+		{"hashicorp", "raft-boltdb", "raft.db", "[writes1 writes64]"},
+		{"raft-wal", "raft-wal", "wal/*.wal", "[db-writes1 db-writes64 db-reads64 db-restart " +
+			"writes1 writes64 writes1@disk1ms writes64@disk1ms]"},
 	} {
 		t.Run(c.against, func(t *testing.T) {
 			opt, err := parse([]string{"-against", c.against})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := fmt.Sprint(opt.cases); got != "[writes1 writes64]" {
+			if got := fmt.Sprint(opt.cases); got != c.cases {
 				t.Errorf("the default cases are %s", got)
 			}
 			heading := regexp.MustCompile(`^hashicorp/raft( v\S+)?, ` + c.heading + `( v\S+)?$`)
@@ -35,7 +36,7 @@ func TestAgainstSelectsTheLogStoreThatTheHeadingNames(t *testing.T) {
 			}
 
 			dir := t.TempDir()
-			store, err := logStores[opt.against].open(dir)
+			store, err := logStores[opt.against].open(&replicaConfig{Dir: dir})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -49,13 +49,26 @@ func cpuTime(p *harness.Process) (time.Duration, error) {
 	return parseStat(string(text))
 }
 
-// ownCPUTime returns the CPU time that the benchmark process has used.
+// ownCPUTime returns the CPU time that this process has used.
 func ownCPUTime() (time.Duration, error) {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		return 0, err
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano()), nil
+}
+
+// ownBytesRead returns the bytes that this process has read with system calls, including those from
+// sockets and the page cache. Access to a mapped file does not count.
+func ownBytesRead() (count uint64, err error) {
+	text, err := os.ReadFile("/proc/self/io")
+	if err != nil {
+		return 0, err
+	}
+	if _, err := fmt.Sscanf(string(text), "rchar: %d", &count); err != nil {
+		return 0, fmt.Errorf("parsing /proc/self/io: %w", err)
+	}
+	return count, nil
 }
 
 // diskUse returns the disk space allocated to the files under dir, in bytes. It includes

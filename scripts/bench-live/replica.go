@@ -8,11 +8,13 @@ import (
 	"fmt"
 	"net"
 	"net/rpc"
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/google/uuid"
 
-	"github.com/raftarium/raftarium/scripts/internal/harness"
+	"github.com/raftarium/raftarium/internal/example/boltkv"
 )
 
 // replicaVariable is the environment variable that makes this program run as a replica. Its value
@@ -28,14 +30,23 @@ type replicaConfig struct {
 	Dir     string
 	Cluster uuid.UUID
 	Secret  string
+
+	Database  bool          // replicate boltkv instead of accounts
+	Disk      time.Duration // if not 0, the sleep that replaces an fsync of the log
+	Restarted bool          // Dir has the data of an earlier process
 }
 
-// replica is a Raft library that replicates accounts.
+// replica is a Raft library that replicates accounts or boltkv.
 type replica interface {
 	isLeader() bool
 	// propose returns the result of a command after it is committed and applied.
 	propose(ctx context.Context, command []byte) ([]byte, error)
-	// total returns the number of commands that this replica has applied.
+	// barrier makes a subsequent read of the database linearizable. The replica must be the leader,
+	// and a proposal must have succeeded in its term.
+	barrier(ctx context.Context) error
+	// awaitSnapshot returns once the replica has saved its first snapshot.
+	awaitSnapshot(ctx context.Context) error
+	// total returns the number of commands that this replica has applied to accounts.
 	total(ctx context.Context) (uint64, error)
 }
 
@@ -45,15 +56,11 @@ func runReplica(settings string) error {
 	if err := json.Unmarshal([]byte(settings), &cfg); err != nil {
 		return fmt.Errorf("reading %s: %w", replicaVariable, err)
 	}
-	start := startHashicorpReplica
-	if cfg.System == ourName {
-		start = startOurReplica
-	}
-	r, err := start(&cfg)
+	service, err := startReplica(&cfg)
 	if err != nil {
 		return err
 	}
-	if err := rpc.RegisterName("Replica", replicaService{r}); err != nil {
+	if err := rpc.RegisterName("Replica", service); err != nil {
 		return err
 	}
 	l, err := net.Listen("tcp", cfg.Control)
@@ -69,58 +76,26 @@ func runReplica(settings string) error {
 	return nil
 }
 
-// replicaService is the RPC interface through which the benchmark controls a replica.
-type replicaService struct{ replica }
-
-// IsLeader reports whether the replica is the leader.
-func (s replicaService) IsLeader(_ struct{}, leader *bool) error {
-	*leader = s.isLeader()
-	return nil
-}
-
-// Total returns the number of commands that the replica has applied.
-func (s replicaService) Total(_ struct{}, total *uint64) (err error) {
-	*total, err = s.total(context.Background())
-	return err
-}
-
-// LoadRequest describes one round.
-type LoadRequest struct {
-	Callers int
-	Length  time.Duration
-}
-
-// LoadResult is the result of one round.
-type LoadResult struct {
-	PerSecond         float64
-	P50, P99          time.Duration
-	Succeeded, Failed uint64 // all calls, including those of the warm-up
-	FirstError        string
-}
-
-// Load runs one round, with callers inside this process.
-func (s replicaService) Load(req LoadRequest, result *LoadResult) error {
-	l := startLoad(context.Background(), req.Callers, func(ctx context.Context) error {
-		balance, err := s.propose(ctx, value())
-		if err == nil && len(balance) != 8 {
-			return fmt.Errorf("the result %q is not a balance", balance)
+// startReplica opens the database, if there is one, and starts the library.
+func startReplica(cfg *replicaConfig) (s replicaService, err error) {
+	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
+		return s, err
+	}
+	var db *boltkv.Machine
+	if cfg.Database {
+		db, err = boltkv.Open(filepath.Join(cfg.Dir, "state.db"))
+		if err != nil {
+			return s, err
 		}
-		return err
-	})
-	time.Sleep(warmUp)
-	from := time.Now()
-	time.Sleep(req.Length)
-	to := time.Now()
-	times, failed := l.finish(from, to)
-	if len(times) == 0 {
-		return fmt.Errorf("no command was completed in %v; errors: %v", req.Length,
-			failed[:min(1, len(failed))])
 	}
-	*result = LoadResult{PerSecond: float64(len(times)) / to.Sub(from).Seconds(),
-		P50: harness.Percentile(times, 0.5), P99: harness.Percentile(times, 0.99),
-		Succeeded: uint64(len(l.samples)), Failed: uint64(len(failed))}
-	if len(failed) > 0 {
-		result.FirstError = failed[0].Error()
+	start := startHashicorpReplica
+	if cfg.System == ourName {
+		start = startOurReplica
 	}
-	return nil
+	s.replica, err = start(cfg, db)
+	s.started = time.Now()
+	if cfg.Database {
+		s.database = &database{machine: db, replica: s.replica}
+	}
+	return s, err
 }

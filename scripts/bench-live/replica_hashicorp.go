@@ -8,13 +8,17 @@ import (
 	"io"
 	"os"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/raftarium/raftarium/internal/example/boltkv"
+	core "github.com/raftarium/raftarium/raft"
 )
 
-// hashicorpReplica embeds hashicorp/raft with one of logStores, and is its raft.FSM. It departs
-// from the defaults only for throughput, at no cost in durability: it batches proposals, and caches
-// recent entries as Consul does.
+// hashicorpReplica embeds hashicorp/raft with one of logStores, and is the raft.BatchingFSM for
+// accounts. It departs from the defaults only for speed, at no cost in durability: it batches
+// proposals, caches recent entries as Consul does, and keeps its database at a restart.
 type hashicorpReplica struct {
 	node *raft.Raft
 
@@ -22,13 +26,14 @@ type hashicorpReplica struct {
 	state accounts
 }
 
-func startHashicorpReplica(cfg *replicaConfig) (replica, error) {
+// startHashicorpReplica replicates db, or accounts if db is nil.
+func startHashicorpReplica(cfg *replicaConfig, db *boltkv.Machine) (replica, error) {
 	const retainedSnapshots, cachedEntries, pooledConnections = 2, 512, 3
 	snapshots, err := raft.NewFileSnapshotStore(cfg.Dir, retainedSnapshots, os.Stderr)
 	if err != nil {
 		return nil, err
 	}
-	store, err := logStores[cfg.System].open(cfg.Dir)
+	store, err := logStores[cfg.System].open(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -43,17 +48,32 @@ func startHashicorpReplica(cfg *replicaConfig) (replica, error) {
 	}
 	settings := raft.DefaultConfig()
 	settings.LocalID, settings.LogLevel, settings.BatchApplyCh = raft.ServerID(own), "error", true
-	var members raft.Configuration
-	for _, address := range cfg.Peers {
-		members.Servers = append(members.Servers,
-			raft.Server{ID: raft.ServerID(address), Address: raft.ServerAddress(address)})
-	}
-	err = raft.BootstrapCluster(settings, log, store, snapshots, transport, members)
-	if err != nil {
-		return nil, err
+	if cfg.Restarted {
+		// Both libraries then choose their timeouts between this value and twice this value.
+		timeout := time.Duration(core.DefaultConfig().ElectionMin) * time.Microsecond
+		settings.HeartbeatTimeout, settings.ElectionTimeout = timeout, timeout
+		settings.LeaderLeaseTimeout = timeout
+	} else {
+		var members raft.Configuration
+		for _, address := range cfg.Peers {
+			members.Servers = append(members.Servers,
+				raft.Server{ID: raft.ServerID(address), Address: raft.ServerAddress(address)})
+		}
+		err = raft.BootstrapCluster(settings, log, store, snapshots, transport, members)
+		if err != nil {
+			return nil, err
+		}
 	}
 	r := &hashicorpReplica{}
-	r.node, err = raft.NewRaft(settings, r, log, store, snapshots, transport)
+	var fsm raft.BatchingFSM = r
+	if db != nil {
+		kept := &hashicorpDatabase{db: db}
+		if err := kept.loadIndex(); err != nil {
+			return nil, err
+		}
+		fsm, settings.NoSnapshotRestoreOnStart = kept, true
+	}
+	r.node, err = raft.NewRaft(settings, fsm, log, store, snapshots, transport)
 	return r, err
 }
 
@@ -68,6 +88,10 @@ func (r *hashicorpReplica) propose(_ context.Context, command []byte) ([]byte, e
 	return result, nil
 }
 
+func (r *hashicorpReplica) barrier(context.Context) error { return r.node.VerifyLeader().Error() }
+
+func (r *hashicorpReplica) awaitSnapshot(context.Context) error { return r.node.Snapshot().Error() }
+
 func (r *hashicorpReplica) total(context.Context) (uint64, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -75,17 +99,31 @@ func (r *hashicorpReplica) total(context.Context) (uint64, error) {
 }
 
 // Apply implements raft.FSM.
-func (r *hashicorpReplica) Apply(entry *raft.Log) any {
+func (r *hashicorpReplica) Apply(entry *raft.Log) any { return r.ApplyBatch([]*raft.Log{entry})[0] }
+
+// ApplyBatch implements raft.BatchingFSM.
+func (r *hashicorpReplica) ApplyBatch(entries []*raft.Log) []any {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.state.deposit(entry.Data)
+	results := make([]any, len(entries))
+	for i, entry := range entries {
+		if entry.Type == raft.LogCommand {
+			results[i] = r.state.deposit(entry.Data)
+		}
+	}
+	return results
 }
 
 // Snapshot implements raft.FSM.
 func (r *hashicorpReplica) Snapshot() (raft.FSMSnapshot, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return hashicorpSnapshot(r.state.snapshot()), nil
+	snapshot := r.state.snapshot()
+	write := func(to io.Writer) error {
+		_, err := to.Write(snapshot)
+		return err
+	}
+	return hashicorpSnapshot{write: write}, nil
 }
 
 // Restore implements raft.FSM.
@@ -99,16 +137,23 @@ func (r *hashicorpReplica) Restore(from io.ReadCloser) error {
 	return r.state.restore(snapshot)
 }
 
-// hashicorpSnapshot is a snapshot of accounts.
-type hashicorpSnapshot []byte
+// hashicorpSnapshot is a snapshot of either state machine.
+type hashicorpSnapshot struct {
+	write   func(io.Writer) error
+	release func() // may be nil
+}
 
 // Persist implements raft.FSMSnapshot.
 func (s hashicorpSnapshot) Persist(sink raft.SnapshotSink) error {
-	if _, err := sink.Write(s); err != nil {
+	if err := s.write(sink); err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
 	return sink.Close()
 }
 
 // Release implements raft.FSMSnapshot.
-func (hashicorpSnapshot) Release() {}
+func (s hashicorpSnapshot) Release() {
+	if s.release != nil {
+		s.release()
+	}
+}

@@ -5,26 +5,41 @@ package main
 import (
 	"context"
 	"encoding/binary"
+	"fmt"
+	"path/filepath"
 
+	"github.com/raftarium/raftarium/internal/example/boltkv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	library "github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/store"
 )
 
 // ourReplica embeds a Raftarium server with the file store and the default settings.
 type ourReplica struct{ server *library.Server }
 
-func startOurReplica(cfg *replicaConfig) (replica, error) {
+// startOurReplica replicates db, or accounts if db is nil.
+func startOurReplica(cfg *replicaConfig, db *boltkv.Machine) (replica, error) {
 	members := map[raft.NodeID]string{}
 	for i, address := range cfg.Peers {
 		members[raft.NodeID(i+1)] = address
 	}
-	s, err := library.New(library.Config{ID: raft.NodeID(cfg.Index + 1), Members: members,
-		Cluster: cfg.Cluster, Secret: cfg.Secret, Dir: cfg.Dir, New: true})
+	settings := library.Config{ID: raft.NodeID(cfg.Index + 1), Members: members,
+		Cluster: cfg.Cluster, Secret: cfg.Secret, Dir: filepath.Join(cfg.Dir, "raft"),
+		New: !cfg.Restarted}
+	if cfg.Disk > 0 {
+		settings.FS = ourDisk{store.OS(), cfg.Disk}
+	}
+	s, err := library.New(settings)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.RegisterStateMachine(&ourMachine{}); err != nil {
+	var m machine.StateMachine = &ourMachine{}
+	if db != nil {
+		m = db
+	}
+	if err := s.RegisterStateMachine(m); err != nil {
 		return nil, err
 	}
 	return ourReplica{s}, s.Start(context.Background())
@@ -35,6 +50,21 @@ func (r ourReplica) isLeader() bool { return r.server.Status().Role == raft.Lead
 func (r ourReplica) propose(ctx context.Context, command []byte) ([]byte, error) {
 	_, result, err := r.server.Propose(ctx, command)
 	return result, err
+}
+
+func (r ourReplica) barrier(ctx context.Context) error {
+	_, err := r.server.Barrier(ctx)
+	return err
+}
+
+// awaitSnapshot only waits: writing all databaseKeys has made a snapshot due.
+func (r ourReplica) awaitSnapshot(ctx context.Context) error {
+	for r.server.Status().Snapshot.Index == 0 {
+		if err := harness.Sleep(ctx, pollInterval); err != nil {
+			return fmt.Errorf("waiting for a snapshot: %w", err)
+		}
+	}
+	return nil
 }
 
 func (r ourReplica) total(ctx context.Context) (uint64, error) {
@@ -48,6 +78,8 @@ func (r ourReplica) total(ctx context.Context) (uint64, error) {
 // ourMachine adapts accounts to machine.StateMachine.
 type ourMachine struct{ state accounts }
 
+var _ machine.BatchApplier = (*ourMachine)(nil)
+
 // Name implements machine.StateMachine.
 func (m *ourMachine) Name() string { return "accounts" }
 
@@ -57,6 +89,15 @@ func (m *ourMachine) Apply(e raft.Entry) []byte {
 		return nil
 	}
 	return m.state.deposit(e.Data)
+}
+
+// ApplyBatch implements machine.BatchApplier.
+func (m *ourMachine) ApplyBatch(entries []raft.Entry, _ machine.Position) [][]byte {
+	results := make([][]byte, len(entries))
+	for i, e := range entries {
+		results[i] = m.Apply(e)
+	}
+	return results
 }
 
 // Read implements machine.StateMachine. Every query returns the total.

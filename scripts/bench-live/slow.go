@@ -74,7 +74,7 @@ const anyServer raft.NodeID = clusterSize + 1
 // needs a round trip and an fsync, so a faster write must have bypassed the relays or the slow
 // disk.
 func (c condition) checkDelay(fastest time.Duration) error {
-	if least := c.roundTrip + c.sync; fastest < least {
+	if least := c.roundTrip + c.sync + c.disk; fastest < least {
 		return fmt.Errorf("a write took only %v, so the delay of %v is not in effect",
 			fastest, least)
 	}
