@@ -18,8 +18,10 @@ type crashImage struct {
 	during *activity
 }
 
-// maxImageFileBytes limits the memory for images, since some databases preallocate huge files.
-const maxImageFileBytes = 32 << 20
+const (
+	maxImageTime      = 3 * time.Second // for one call of takeImages
+	maxImageFileBytes = 32 << 20        // some databases preallocate huge files
+)
 
 // maxProcsMutex keeps parallel tests from changing GOMAXPROCS at the same time.
 var maxProcsMutex sync.Mutex
@@ -35,8 +37,8 @@ func (r *run) takeImages(dir string, count int, period time.Duration) (images []
 	defer maxProcsMutex.Unlock()
 	procs := runtime.GOMAXPROCS(0)
 	defer runtime.GOMAXPROCS(procs)
-	deadline := r.watchdog.ticks.Load() + 3*maxExtraTicks
-	for len(images) < count && r.watchdog.ticks.Load() < deadline {
+	deadline := time.Now().Add(maxImageTime)
+	for len(images) < count && time.Now().Before(deadline) {
 		runtime.GOMAXPROCS(max(procs, 2))
 		time.Sleep(rand.N(min(period, tick) + time.Millisecond))
 		runtime.GOMAXPROCS(1)

@@ -9,6 +9,33 @@
 // Run finds replicas that disagree. It cannot find a result that is equally wrong on all of them, a
 // bug that the generated commands do not reach, a data race, or a dependency on something that is
 // constant within a process, such as the host name or the time zone.
+//
+// # Machines in a database
+//
+// For a machine.BatchApplier, the reference receives batches of one entry. Run compares it with
+// random divisions of the log into batches of up to 256 entries, and with Apply.
+//
+// A machine.Resumer needs [Config.Open]. Run closes and reopens it after commands, Raft's own
+// entries, each kind of restore, Reset and the use of a clone, and checks the stored position and
+// the data. If the machine loses its latest batches even when it is closed, Run logs a note, and
+// checks only that the data matches the position.
+//
+// To simulate a crash, Run copies the machine's directory at a random moment inside a batch, a
+// restore or a reset. It keeps a copy only if two consecutive reads are identical. It later opens
+// each copy, and continues from its position. Each run examines up to 96 crashes, and the summary
+// in the test's log has the total. These checks have limits:
+//
+//   - A copy is what a killed process leaves behind. Run does not simulate a power loss, so it
+//     cannot find a missing fsync. Turning fsync off makes the test faster on a slow disk.
+//   - Crashes depend on timing, so a seed does not repeat them. Run can miss a wrong state that
+//     exists only for a small part of a call, after rare commands, in batches of more than six
+//     entries, or in a buffer that is seldom written to the files.
+//   - Run cannot copy a directory with a link, an unreadable file or a file of more than 32 MiB.
+//   - To pause the machine, Run repeatedly sets GOMAXPROCS to 1, which slows down parallel tests.
+//     It restores the value afterwards.
+//
+// Run applies entries while results of View and Stream are pending, so these must not block writes.
+// With bbolt, set InitialMmapSize, because a read transaction keeps the memory map from growing.
 package machinetest
 
 import (
