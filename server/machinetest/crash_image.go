@@ -1,27 +1,21 @@
 package machinetest
 
 import (
-	"errors"
-	"io/fs"
 	"math/rand/v2"
-	"os"
 	"reflect"
 	"runtime"
 	"sync"
-	"testing/fstest"
 	"time"
 )
 
 // crashImage is what a machine's directory would contain if the process were killed during a call.
 type crashImage struct {
-	files  fstest.MapFS
+	files  []file
 	during *activity
 }
 
-const (
-	maxImageTime      = 3 * time.Second // for one call of takeImages
-	maxImageFileBytes = 32 << 20        // some databases preallocate huge files
-)
+// maxImageTime limits one call of takeImages.
+const maxImageTime = 2 * time.Second
 
 // maxProcsMutex keeps parallel tests from changing GOMAXPROCS at the same time.
 var maxProcsMutex sync.Mutex
@@ -38,12 +32,15 @@ func (r *run) takeImages(dir string, count int, period time.Duration) (images []
 	procs := runtime.GOMAXPROCS(0)
 	defer runtime.GOMAXPROCS(procs)
 	deadline := time.Now().Add(maxImageTime)
+	var previous []file
 	for len(images) < count && time.Now().Before(deadline) {
 		runtime.GOMAXPROCS(max(procs, 2))
 		time.Sleep(rand.N(min(period, tick) + time.Millisecond))
 		runtime.GOMAXPROCS(1)
-		if image, ok := r.takeImage(dir); ok {
-			images = append(images, image)
+		image, ok := r.takeImage(dir)
+		// A machine that buffers its writes leaves the same files for many calls.
+		if ok && !reflect.DeepEqual(image.files, previous) {
+			images, previous = append(images, image), image.files
 		}
 	}
 	return images
@@ -56,35 +53,11 @@ func (r *run) takeImage(dir string) (image crashImage, ok bool) {
 	if during == nil || during.method == "Read" || during.method == "Snapshot" {
 		return image, false
 	}
-	first, err := readFiles(os.DirFS(dir))
+	first, err := readFiles(dir)
 	if err != nil {
 		return image, false // for example, the machine has renamed a file
 	}
-	second, err := readFiles(os.DirFS(dir))
+	second, err := readFiles(dir)
 	ok = err == nil && r.watchdog.current.Load() == during && reflect.DeepEqual(first, second)
 	return crashImage{first, during}, ok
-}
-
-func readFiles(dir fs.FS) (fstest.MapFS, error) {
-	files := fstest.MapFS{}
-	err := fs.WalkDir(dir, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		info, err := entry.Info()
-		if err != nil {
-			return err
-		}
-		file := &fstest.MapFile{Mode: info.Mode(), ModTime: info.ModTime()}
-		files[name] = file
-		switch {
-		case info.IsDir():
-		case info.Mode().IsRegular() && info.Size() <= maxImageFileBytes:
-			file.Data, err = fs.ReadFile(dir, name)
-		default:
-			err = errors.ErrUnsupported
-		}
-		return err
-	})
-	return files, err
 }

@@ -2,14 +2,13 @@ package machinetest
 
 import (
 	"io"
-	"io/fs"
 	"os"
 
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
 // openCopy opens the machine in a new directory that contains the given files.
-func (p *replica) openCopy(files fs.FS) {
+func (p *replica) openCopy(files []file) {
 	r := p.run
 	p.try("creating the machine's directory", func() (err error) {
 		p.dir, err = os.MkdirTemp(r.dir, "")
@@ -17,7 +16,12 @@ func (p *replica) openCopy(files fs.FS) {
 			return err
 		}
 		r.opened = append(r.opened, p)
-		return os.CopyFS(p.dir, files)
+		for _, f := range files {
+			if err := f.writeTo(p.dir); err != nil {
+				return err
+			}
+		}
+		return nil
 	})
 	p.open()
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"testing/fstest"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -33,7 +32,7 @@ func (r *run) newReplica(name string) *replica {
 	p := &replica{run: r, name: name, hint: hintDeterminism}
 	p.note("started empty")
 	if r.cfg.Open != nil {
-		p.openCopy(fstest.MapFS{})
+		p.openCopy(nil)
 		return p
 	}
 	p.call("Config.New", func() { p.machine = r.cfg.New() })
