@@ -41,7 +41,10 @@ func (f *File) OpenIncoming(ref raft.SnapshotRef, size uint64) (io.ReadCloser, e
 	if err != nil {
 		return nil, fmt.Errorf("store: opening %s: %w", path, err)
 	}
-	return snapshotReader{io.NewSectionReader(file, snapshotHead, int64(size)), file}, nil
+	return struct {
+		io.Reader
+		io.Closer
+	}{io.NewSectionReader(file, snapshotHead, int64(size)), file}, nil
 }
 
 // incoming is a snapshot that comes in pieces.

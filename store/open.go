@@ -28,6 +28,9 @@ func (f *File) open() error {
 		return err
 	}
 	f.snaps.list = refs
+	if len(refs) > 0 {
+		f.snaps.verified.Store(new(refs[len(refs)-1]))
+	}
 	f.state, f.log, f.seq = rec.state, rec.log, rec.seq
 	f.segs, f.end, f.filled, f.chain = rec.segs, rec.end, rec.size, rec.chain
 	if !f.report.Formatted {

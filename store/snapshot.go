@@ -36,6 +36,8 @@ type snapshots struct {
 	// postponed are the paths of snapshots that no longer count, but were open; see removal.go.
 	postponed []string
 
+	verified atomic.Pointer[raft.SnapshotRef] // see openReader
+
 	saving chanlock.Mutex // one own snapshot at a time
 	yields atomic.Bool    // the log needs the room that an own snapshot is about to take
 	thrift atomic.Bool    // only the newest one is kept, see File.Thrift
@@ -202,6 +204,11 @@ func checkBody(f Handle, path string, ref raft.SnapshotRef, more int) error {
 	if err != nil {
 		return fmt.Errorf("reading %s: %w", path, err)
 	}
+	return checkSum(path, ref, sum)
+}
+
+// checkSum returns a DamageError unless sum is the checksum of a snapshot's data.
+func checkSum(path string, ref raft.SnapshotRef, sum uint32) error {
 	if sum != ref.CRC {
 		return &DamageError{File: path, Offset: snapshotHead,
 			Found: fmt.Sprintf("the snapshot has checksum %08x, but %08x was expected", sum,

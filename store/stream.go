@@ -99,32 +99,22 @@ func (f *File) Snapshot(ref raft.SnapshotRef) ([]byte, error) {
 	return b, nil
 }
 
-// OpenSnapshot implements Streamer.
+// OpenSnapshot implements Streamer. The first call for the newest snapshot relies on the check that
+// OpenFile has made. The reader reports any later damage when it reaches the end.
 func (f *File) OpenSnapshot(ref raft.SnapshotRef) (io.ReadCloser, error) {
 	if err := f.usable(); err != nil {
 		return nil, err
 	}
-	file, err := f.snaps.open(ref)
-	if err == nil {
-		if err = checkBody(file, f.snaps.path(ref), ref, len(ref.Config)); err != nil {
-			err = errors.Join(err, file.Close())
-		}
-	}
+	r, err := f.snaps.openReader(ref)
 	if err != nil {
 		return nil, fmt.Errorf("store: snapshot %d: %w", ref.Index, err)
 	}
-	return snapshotReader{io.NewSectionReader(file, snapshotHead, int64(ref.Size)), file}, nil
+	return r, nil
 }
 
 // sourceError returns the error for a snapshot that the state machine failed to write.
 func sourceError(at raft.Mark, err error) error {
 	return fmt.Errorf("%w: the machine did not complete snapshot %d: %w", ErrMisuse, at.Index, err)
-}
-
-// snapshotReader reads the body of a snapshot file, and closes the file.
-type snapshotReader struct {
-	io.Reader
-	io.Closer
 }
 
 // WriteSnapshot implements Streamer. The store holds the snapshot in memory.
