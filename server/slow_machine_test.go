@@ -133,6 +133,16 @@ type counters struct {
 }
 
 func newCounters(t *testing.T, n int, streams bool, adjust ...func(*server.Config)) *counters {
+	c := prepareCounters(t, n, streams, adjust...)
+	for id := range c.hooks {
+		c.start(id)
+	}
+	c.leader()
+	return c
+}
+
+// prepareCounters is like newCounters, but starts no server.
+func prepareCounters(t *testing.T, n int, streams bool, adjust ...func(*server.Config)) *counters {
 	t.Parallel()
 	c := &counters{hooks: map[raft.NodeID]*hooks{}, streams: streams}
 	c.cluster = newCluster(t, 0, func(cfg *server.Config) {
@@ -148,10 +158,6 @@ func newCounters(t *testing.T, n int, streams bool, adjust ...func(*server.Confi
 		c.listenFor(id)
 		c.hooks[id] = &hooks{t: t, changes: make(chan server.Leadership, 16)}
 	}
-	for id := range c.hooks {
-		c.start(id)
-	}
-	c.leader()
 	return c
 }
 

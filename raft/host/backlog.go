@@ -52,7 +52,7 @@ type backlog struct {
 	committed raft.Index    // the last entry that the core has released for applying
 	writes    []raft.Answer // committed proposals that need the machine's result, in log order
 	queries   []query       // in order of arrival
-	barriers  []raft.Answer // confirmed barriers that wait for their read index, in order of arrival
+	barriers  []raft.Answer // confirmed barriers that wait for their read index, oldest first
 
 	writeBytes, queryBytes uint64 // the total size of the commands in writes, and of the queries
 
@@ -219,7 +219,8 @@ func (h *Host) planCalls() {
 	}
 }
 
-// queryIsReady reports whether the first query that is not in the Job may run after the given entry.
+// queryIsReady reports whether the first query that is not in the Job may run after the given
+// entry.
 func (h *Host) queryIsReady(index raft.Index) bool {
 	b := &h.backlog
 	return b.jobQueries < len(b.queries) && b.queries[b.jobQueries].after <= index

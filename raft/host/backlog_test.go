@@ -41,10 +41,14 @@ func (g *group) addStalled(cfg raft.Config) *outside {
 
 func (g *group) runJobs(h *host.Host) {
 	for h.Job() != nil {
-		h.Job().Run(func() bool { return false })
-		h.JobDone(0)
-		g.settle()
+		g.runOneJob(h)
 	}
+}
+
+func (g *group) runOneJob(h *host.Host) {
+	h.Job().Run(func() bool { return false })
+	h.JobDone(0)
+	g.settle()
 }
 
 func TestANewLeaderRefusesAReadThatItsPredecessorConfirmed(t *testing.T) {

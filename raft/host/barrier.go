@@ -8,8 +8,8 @@ import (
 )
 
 // Barrier queues a linearizable read without a query. When it succeeds, the machine has applied
-// every entry that was committed before the call. A barrier is not part of a Job, so it does not
-// wait for calls that come after those entries. The caller must call Do afterwards.
+// every entry that was committed before the call. A barrier is not part of a Job, so it waits only
+// for the Jobs that apply those entries. The caller must call Do afterwards.
 func (h *Host) Barrier(now raft.Time, from trace.EventID, op string) raft.Ref {
 	ref := h.Read(now, from, op, "", nil)
 	r := h.requests[ref]

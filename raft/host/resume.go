@@ -56,8 +56,9 @@ func (h *Host) skipApplied() {
 	if !h.skipping() || h.broken || h.applied < h.node.Status().Snapshot.Index {
 		return // in the last case, the leader's snapshot is about to replace the state
 	}
-	// The machine has applied only committed entries, so a leader can replace them only if servers
-	// have lost data or were given each other's databases. The state is then of no use.
+	// The machine has applied only committed entries. A leader can still replace them, for example
+	// if the cluster has lost data. Skipping the new entries would leave the machine with a wrong
+	// state.
 	at, _ := h.node.MarkAt(h.resumed.Index)
 	if at != h.resumed {
 		h.breakDown(raft.Broken{Node: h.cfg.ID, What: say.Textf("its state machine had applied "+

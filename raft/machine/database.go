@@ -12,9 +12,9 @@ type BatchApplier interface {
 	// result for each. last is the position of the last entry; only a Resumer needs it.
 	//
 	// A batch has 1 to 256 entries, with at most 4 MiB of data unless it has only one. The server
-	// never waits for a batch to fill. Each server divides the log differently, so the state and the
-	// results must not depend on the division: a command must see the effects of the earlier ones
-	// in its batch, and an invalid command must not affect the others.
+	// never waits for a batch to fill. Each server divides the log differently, so the state and
+	// the results must not depend on the division: a command must see the effects of the earlier
+	// ones in its batch, and an invalid command must not affect the others.
 	//
 	// If the database fails, ApplyBatch must panic. A panic or a wrong number of results stops the
 	// server.

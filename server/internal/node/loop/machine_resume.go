@@ -53,8 +53,8 @@ func checkNoKeptState(m machine.StateMachine) error {
 	}, interface {
 		Reset(machine.ResetReason) error
 	}:
-		return fmt.Errorf("the state machine %T has or wraps a method of machine.Resumer, but does "+
-			"not implement that interface; check its methods ApplyBatch, Position and Reset", m)
+		return fmt.Errorf("the state machine %T has or wraps a method of machine.Resumer, but "+
+			"does not implement that interface; check its ApplyBatch, Position and Reset", m)
 	}
 	return nil
 }
