@@ -28,7 +28,7 @@ programs_for() {
 
 # in_each_module runs a command in the directory of each Go module.
 in_each_module() {
-	find go.mod scripts server wasm -name go.mod -not -path '*/testdata/*' | while read -r file; do
+	find go.mod internal scripts server wasm -name go.mod -not -path '*/testdata/*' | while read -r file; do
 		(cd "$(dirname "$file")" && "$@") || { echo "'$*' failed in $(dirname "$file")" >&2; exit 1; }
 	done
 }
