@@ -56,8 +56,8 @@ func pages(t *testing.T) []string {
 }
 
 // slowPages are the pages whose commands do not run with -short.
-var slowPages = []string{"build.md", "data.md", "deploying.md", "embedding.md", "groups.md",
-	"http-api.md", "members.md", "upgrading.md", "watch.md"}
+var slowPages = []string{"build.md", "data.md", "database.md", "deploying.md", "embedding.md",
+	"groups.md", "http-api.md", "members.md", "upgrading.md", "watch.md"}
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {
 	testenv.Program(t, "bash")
@@ -84,7 +84,7 @@ func runPage(t *testing.T, path string, all []block) {
 	shown := outputs(all)
 	script := strings.Builder{}
 	script.WriteString(prelude)
-	if slices.ContainsFunc(all, block.isFile) {
+	if slices.ContainsFunc(all, block.usesClone) {
 		script.WriteString(modulePrelude)
 	}
 	for i, b := range all {

@@ -9,7 +9,7 @@ import (
 )
 
 // TestTheGoOfThePagesWorks compiles each Go block that is a complete program. Every other Go block
-// must be an excerpt of an example_test.go file, so that it runs with the tests of its package.
+// must be an excerpt of an example, so that it runs with the tests of its package.
 func TestTheGoOfThePagesWorks(t *testing.T) {
 	examples := examples(t)
 	for _, path := range pages(t) {
@@ -27,19 +27,21 @@ func TestTheGoOfThePagesWorks(t *testing.T) {
 					t.Errorf("%s: %v\n%s", place(path, b), err, out)
 				}
 			case !strings.Contains(examples, normalizeSpace(b.text)):
-				t.Errorf("%s: neither a whole file nor a part of an example_test.go:\n%s",
+				t.Errorf("%s: neither a whole file nor a part of an example:\n%s",
 					place(path, b), b.text)
 			}
 		}
 	}
 }
 
-// examples returns the contents of all example_test.go files, with white space normalized.
+// examples returns the contents of all example_test.go files and of the Go files in
+// internal/example, with white space normalized.
 func examples(t *testing.T) string {
 	t.Helper()
 	var all strings.Builder
-	for _, depth := range []string{"*", "*/*", "*/*/*"} {
-		files, err := filepath.Glob(filepath.Join(checkout, depth, "example*_test.go"))
+	for _, pattern := range []string{"*/example*_test.go", "*/*/example*_test.go",
+		"*/*/*/example*_test.go", "internal/example/*.go", "internal/example/*/*.go"} {
+		files, err := filepath.Glob(filepath.Join(checkout, pattern))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,25 +1,10 @@
-# This script runs after prelude.sh on a page that builds a Go module of its own.
+# This script runs after prelude.sh on a page that builds Go programs from a clone.
 
-# go runs the real go command, but takes Raftarium from the checkout. The workspace lets the build
-# reuse the checkout's compiled packages, which -trimpath would otherwise key by module version.
-go() {
-	local module=github.com/raftarium/raftarium
-	case $1 in
-	install) env go -C "$CHECKOUT" list "${2%@*}" >/dev/null ;; # it is already on the PATH
-	get)
-		[ "${2%@*}" = $module ]
-		env go mod edit -require $module@v0.0.0 -replace "$module=$CHECKOUT"
-		cp "$CHECKOUT/go.sum" .
-		env go work init . "$CHECKOUT"
-		;;
-	mod) # tidy would download the modules that only the tests of dependencies import
-		# The cache may hold modules that go.sum lacks. They were verified when they were downloaded,
-		# and the checksum database cannot be reached without the proxy.
-		if [ "$2" = tidy ]; then GOPROXY=off GOSUMDB=off env go "$@" -e; else env go "$@"; fi
-		;;
-	*) env go "$@" ;;
-	esac
-}
+# The page's go commands run as they are written. The dependencies are downloaded first, and the
+# proxy is then turned off, so that a command fails if it needs Raftarium to be published.
+unset -f go
+go list -C "$CHECKOUT/internal/example" -deps >/dev/null
+export GOPROXY=off
 
 # raftarium leaves 'attach' running in the background, and returns when it has printed its URL.
 raftarium() {

@@ -10,6 +10,9 @@ import (
 //go:embed module.sh
 var modulePrelude string
 
+// usesClone reports whether the block has commands that use the reader's clone.
+func (b block) usesClone() bool { return b.is("sh") && strings.Contains(b.text, "$clone") }
+
 // isFile reports whether the reader saves the block as a file. Its info string is then "go NAME".
 func (b block) isFile() bool {
 	return strings.HasPrefix(b.info, "go ") && strings.HasSuffix(b.info, ".go")
