@@ -3,6 +3,7 @@
 # The page's go commands run as they are written. The dependencies are downloaded first, and the
 # proxy is then turned off, so that a command fails if it needs Raftarium to be published.
 unset -f go
+go -C "$CHECKOUT" mod graph >/dev/null
 go list -C "$CHECKOUT/internal/example" -deps >/dev/null
 export GOPROXY=off
 
