@@ -20,9 +20,6 @@ func (r *run) checkCrashes() {
 		p.restore(at, r.log[at].state.snapshot)
 	})
 	r.crashDuring(16, func(p *replica) { p.reset(machine.ResetOutdated) })
-	if r.total.crashes == 0 {
-		r.total.note = noteNoCrashes
-	}
 }
 
 // crashDuring alternates between a batch and an operation while it takes up to count crash images.

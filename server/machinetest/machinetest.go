@@ -26,10 +26,12 @@
 // in the test's log has the total. These checks have limits:
 //
 //   - A copy is what a killed process leaves behind. Run does not simulate a power loss, so it
-//     cannot find a missing fsync. Turning fsync off makes the test faster on a slow disk.
+//     cannot find a missing fsync. On a slow disk, set TMPDIR to a file system in memory.
 //   - Crashes depend on timing, so a seed does not repeat them. Run can miss a wrong state that
-//     exists only for a small part of a call, after rare commands, in batches of more than six
-//     entries, or in a buffer that is seldom written to the files.
+//     exists only for a small part of a call, after rare commands, or in batches of more than
+//     six entries.
+//   - If the database buffers transactions in memory, as Pebble does with NoSync, Run often misses
+//     a separate transaction. Configure the database to write each one in this test.
 //   - Run cannot copy a directory with a link, an unreadable file or a file of more than 32 MiB.
 //   - To pause the machine, Run repeatedly sets GOMAXPROCS to 1, which slows down parallel tests.
 //     It restores the value afterwards.
@@ -79,6 +81,7 @@ type Config struct {
 const (
 	defaultRuns     = 16
 	defaultDuration = 5 * time.Second
+	minCrashes      = 48 // Run logs a note if it has examined fewer
 )
 
 // Run tests a state machine, and stops the test at the first failure. The message names the seed,
@@ -96,6 +99,9 @@ func Run(t *testing.T, cfg Config) {
 	}
 	t.Logf("machinetest: no difference in %d runs with %d entries, %d restarts and %d snapshot "+
 		"installs%s", total.runs, total.entries, total.restarts, total.installs, crashes)
+	if total.resumes && total.crashes < minCrashes {
+		t.Logf("machinetest: note: %s", noteFewCrashes)
+	}
 	if total.note != "" {
 		t.Logf("machinetest: note: %s", total.note)
 	}

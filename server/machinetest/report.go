@@ -35,8 +35,8 @@ const (
 		"set the one from the snapshot."
 	hintRefusal = "A machine may refuse only if it has data and reason.MayLoseData() is true."
 
-	noteNoCrashes = "a run examined no crash, because the machine's directory could not be " +
-		"copied. It must hold only readable regular files of at most 32 MiB, and directories."
+	noteFewCrashes = "so few crashes can miss a separate transaction. Raise Config.Runs, and " +
+		"check that each transaction reaches the files, and that they are small and readable."
 	noteCloseLosesWrites = "the machine lost its latest batches when it was reopened. That is " +
 		"allowed, but hides a position that is not saved; to check that too, flush in Close."
 )

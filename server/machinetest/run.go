@@ -75,7 +75,8 @@ func (r *run) supervise(t *testing.T, timeout time.Duration) error {
 	}
 	err := r.watchdog.run(timeout, func() error { return r.execute(t) })
 	// After a failure, Close may wait forever for a lock or a view. Report the cause.
-	if hung := r.watchdog.current.Load(); hung != nil && hung.method == "Close" && r.failure != nil {
+	hung := r.watchdog.current.Load()
+	if hung != nil && hung.method == "Close" && r.failure != nil {
 		return r.report()
 	}
 	return err
