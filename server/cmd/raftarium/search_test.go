@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/serversearch"
 )
 
@@ -24,9 +25,12 @@ var (
 // onlySearch is the -run pattern that selects only TestSearch, which needs its own process.
 const onlySearch = "^TestSearch$"
 
+// sampleSeeds is how many seeds run by default.
+const sampleSeeds = 12
+
 // TestSearch runs package serversearch with the real commands.
 func TestSearch(t *testing.T) {
-	seeds := 12
+	seeds := sampleSeeds
 	if os.Getenv(testenv.RacedVariable) != "" {
 		seeds = 3
 	}
@@ -34,7 +38,7 @@ func TestSearch(t *testing.T) {
 		searchInChildProcess(t)
 		return
 	}
-	serversearch.Search(t, serversearch.Options{
+	counts := serversearch.Search(t, serversearch.Options{
 		Command: func(args ...string) (string, int) {
 			out, status, err := call(args...)
 			if err != nil && !errors.As(err, new(reported)) {
@@ -47,6 +51,16 @@ func TestSearch(t *testing.T) {
 		ReplayCommand: "go test ./server/cmd/raftarium -v -run '" + onlySearch +
 			"' -search.seeds 1 -search.seed",
 	})
+	if *searchSeed != 1 || counts["seeds"] < sampleSeeds {
+		return
+	}
+	for _, name := range []string{"barrier reads", "snapshots", "resumes",
+		"resets because " + string(machine.ResetEmptyLog),
+		"resets because " + string(machine.ResetNoPosition)} {
+		if counts[name] == 0 {
+			t.Errorf("the sample has no %s", name)
+		}
+	}
 }
 
 // searchInChildProcess keeps the search from replacing the network of the other tests.

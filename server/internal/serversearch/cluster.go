@@ -53,14 +53,15 @@ type cluster struct {
 func newCluster(s *sandbox, seed uint64) *cluster {
 	c := &cluster{journal: newJournal(), sandbox: s, seed: seed,
 		random: rand.New(rand.NewPCG(seed, 0))}
-	c.plan = newPlan(c.random)
+	c.plan = newPlan(seed, c.random)
 	c.monitor = newMonitor(c.journal)
 	c.network = memnet.New(seed, 100*time.Microsecond,
 		time.Duration(c.plan.maxDelayMicros)*time.Microsecond)
 	c.clientHost, c.directHost = c.network.Boot(clientHostName), c.network.Boot("direct")
 	c.http, c.direct = c.newHTTP(c.clientHost), c.newHTTP(c.directHost)
 	for id := range c.nodes {
-		c.nodes[id] = &node{id: raft.NodeID(id), disk: crashfs.New(seed + uint64(id))}
+		c.nodes[id] = &node{id: raft.NodeID(id), disk: crashfs.New(seed + uint64(id)),
+			database: &version{}}
 	}
 	return c
 }

@@ -18,9 +18,9 @@ type listMachine struct{ items []string }
 
 var _ machine.StateMachine = (*listMachine)(nil)
 
-// registerList registers the machine, and the handlers "append" and "read".
-func registerList(s *server.Server) error {
-	return errors.Join(s.RegisterStateMachine(&listMachine{}),
+// registerList registers a list, and the handlers "append" and "read".
+func registerList(s *server.Server, m machine.StateMachine) error {
+	return errors.Join(s.RegisterStateMachine(m),
 		s.Handle("append", func(ctx context.Context, body []byte) ([]byte, error) {
 			_, result, err := s.Propose(ctx, body)
 			return result, err

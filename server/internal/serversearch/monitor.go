@@ -5,11 +5,13 @@ package serversearch
 import (
 	"context"
 	"fmt"
+	"hash/crc32"
 	"sync"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 const sampleInterval = 25 * time.Millisecond
@@ -31,6 +33,8 @@ type groupState struct {
 	name     string
 	replicas [maxID + 1]replica
 	marks    map[raft.Index]raft.Mark // the committed log prefixes that were sampled
+	// captures maps the CRC of each snapshot of a keptMachine to the index of the state in it.
+	captures map[uint32]raft.Index
 
 	// members is the latest committed configuration. It has no voters until the group commits.
 	members      raft.Configuration
@@ -50,7 +54,8 @@ type replica struct {
 func newMonitor(j *journal) *monitor {
 	m := &monitor{journal: j, groups: map[string]*groupState{}}
 	for _, name := range groupNames {
-		m.groups[name] = &groupState{name: name, marks: map[raft.Index]raft.Mark{}}
+		m.groups[name] = &groupState{name: name, marks: map[raft.Index]raft.Mark{},
+			captures: map[uint32]raft.Index{}}
 	}
 	return m
 }
@@ -95,11 +100,11 @@ func (m *monitor) isLeaving(id raft.NodeID) (leaving bool) {
 	return leaving
 }
 
-// group returns a copy of a group's current state, without its marks.
+// group returns a copy of a group's current state, without its maps.
 func (m *monitor) group(name string) *groupState {
 	var g groupState
 	m.update(func() { g = *m.groups[name] })
-	g.marks = nil
+	g.marks, g.captures = nil, nil
 	return &g
 }
 
@@ -107,6 +112,9 @@ func (m *monitor) sample(g *groupState, r *replica) {
 	st := r.read()
 	if st == r.status {
 		return
+	}
+	if len(g.captures) > 0 && st.Snapshot != r.status.Snapshot {
+		m.checkSnapshot(g, &st)
 	}
 	r.status = st
 	r.config, _ = st.Config.Unpack() // the core has validated it
@@ -125,6 +133,20 @@ func (m *monitor) sample(g *groupState, r *replica) {
 	if st.ConfigIndex > g.membersIndex && st.ConfigIndex <= st.Commit ||
 		!g.exists() && st.Role == raft.Leader {
 		m.commitMembers(g, r)
+	}
+}
+
+func (m *monitor) recordCapture(index raft.Index, snapshot []byte) {
+	crc := crc32.Checksum(snapshot, crc32.MakeTable(crc32.Castagnoli))
+	m.update(func() { m.groups[wire.FirstGroup].captures[crc] = index })
+}
+
+// checkSnapshot checks that a stored snapshot has the state of its index.
+func (m *monitor) checkSnapshot(g *groupState, st *raft.Status) {
+	m.journal.count("snapshots", 1)
+	if index := g.captures[st.Snapshot.CRC]; index != st.Snapshot.Index {
+		m.journal.failf(safe, "the snapshot of %v at index %d has the state of index %d", st.ID,
+			st.Snapshot.Index, index)
 	}
 }
 

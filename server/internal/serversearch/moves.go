@@ -25,6 +25,9 @@ func (c *cluster) makeMoves() {
 		c.injectFault, c.injectFault, c.injectFault, c.injectFault, c.repair, c.repair,
 		c.restartOne, c.replaceDisk, c.replaceDisk, c.transfer, c.cutOneGroup, c.addGroup, c.audit,
 		c.powerCycleAll}
+	if c.plan.kept && !c.plan.memory {
+		moves = append(moves, slices.Repeat([]func(){c.crashAndReopen}, 9)...)
+	}
 	if c.plan.founders == 1 {
 		c.outgrowFounder()
 	}

@@ -20,11 +20,16 @@ import (
 	"github.com/raftarium/raftarium/store/crashfs"
 )
 
+const dataDir = "/serversearch"
+
+var clusterID = uuid.UUID{1}
+
 // node is the machine of one server.
 type node struct {
-	id     raft.NodeID
-	disk   *crashfs.FS
-	groups []string // the value of --groups at the next start
+	id       raft.NodeID
+	disk     *crashfs.FS
+	groups   []string // the value of --groups at the next start
+	database *version // what a keptMachine opens at the next start
 
 	inService atomic.Bool // it was set up, and its removal has not reported success
 	boots     atomic.Uint64
@@ -40,6 +45,8 @@ type process struct {
 	node         *node
 	host         *memnet.Host
 	server       *server.Server
+	kept         *keptMachine // nil unless the plan has one
+	started      atomic.Bool  // once it is set, clients may use server and kept
 }
 
 // Addr implements net.Listener.
@@ -70,9 +77,9 @@ func (p *process) Write(line []byte) (int, error) {
 
 func (c *cluster) config(p *process) server.Config {
 	n := p.node
-	cfg := server.Config{ID: n.id, Members: map[raft.NodeID]string{}, Cluster: uuid.UUID{1},
+	cfg := server.Config{ID: n.id, Members: map[raft.NodeID]string{}, Cluster: clusterID,
 		Secret: "known to all members", Token: token, Listener: p, MaxOpenFiles: 1000,
-		Dir:     "/serversearch",
+		Dir:     dataDir,
 		FS:      disk{n.disk, time.Duration(c.plan.fsyncMicros) * time.Microsecond},
 		Machine: c.plan.builtInMachine(), Groups: n.groups, SnapshotEvery: c.plan.snapshotEvery,
 		AllowFaults: true, Log: slog.New(slog.NewTextHandler(p, nil))}
@@ -114,19 +121,28 @@ func (c *cluster) start(n *node) {
 	p := &process{cluster: c, node: n, host: c.network.Boot(hostName(n.id))}
 	n.boots.Add(1)
 	n.process.Store(p)
-	var err error
-	p.server, err = server.New(c.config(p))
-	if err == nil && c.plan.machine == customMachine {
-		err = registerList(p.server)
-	}
-	if err == nil {
-		err = p.server.Start(context.Background())
-	}
-	if err != nil {
+	if err := c.startServer(p); err != nil {
 		c.failf(recovers, "%v does not start: %v", n.id, err)
 		n.process.Store(nil)
 		p.host.Kill()
+		return
 	}
+	p.started.Store(true)
+}
+
+func (c *cluster) startServer(p *process) (err error) {
+	p.server, err = server.New(c.config(p))
+	switch {
+	case err != nil:
+		return err
+	case c.plan.kept:
+		return c.startKept(p)
+	case c.plan.machine == customMachine:
+		if err := registerList(p.server, &listMachine{}); err != nil {
+			return err
+		}
+	}
+	return p.server.Start(context.Background())
 }
 
 func (c *cluster) startAll() {
@@ -151,6 +167,12 @@ func (c *cluster) halt(n *node, powerLoss bool) {
 	p := n.process.Swap(nil)
 	if err := p.server.Err(); err != nil && !c.mayStop {
 		c.failf(safe, "%v stopped by itself: %v", n.id, err)
+	}
+	if c.plan.kept {
+		n.database = p.kept.current.Load()
+		if powerLoss {
+			c.rollBack(n, c.random.IntN(4))
+		}
 	}
 	if powerLoss {
 		p.host.PowerOff()
@@ -180,10 +202,13 @@ func (c *cluster) restart(n *node) {
 	c.start(n)
 }
 
-// wipe kills a server and erases its disk.
+// wipe kills a server and erases its disk. A database may be on another disk, and survive.
 func (c *cluster) wipe(n *node) {
 	c.kill(n, false)
 	c.actionf("erase the disk of %v", n.id)
 	n.disk = crashfs.New(c.seed)
+	if c.plan.kept && oneIn(c.random, 2) {
+		c.deleteDatabase(n)
+	}
 	c.monitor.loseData(n.id)
 }

@@ -1,6 +1,6 @@
 package serversearch
 
-// This file sends one read or write, through the Go client or as a plain HTTP request.
+// This file sends one read or write, through the Go client, as a plain HTTP request, or in process.
 
 import (
 	"context"
@@ -135,6 +135,32 @@ func (w *workload) viaHTTP(o *operation, via *http.Client, to raft.NodeID, timeo
 		o.outcome, o.problem = refused, r.body
 	}
 	w.record("HTTP at "+to.String(), o)
+}
+
+// viaBarrier reads the database of a kept machine directly, as an embedding program does.
+func (w *workload) viaBarrier(n *node, timeout time.Duration) {
+	p := n.process.Load()
+	if p == nil || !p.started.Load() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	o := w.begin(false)
+	place, err := p.server.Barrier(ctx)
+	switch v := p.kept.current.Load(); {
+	case n.process.Load() != p:
+		return // the reader was killed with the server
+	case err != nil:
+		o.outcome, o.problem = refused, err.Error()
+	default:
+		if v.index < place.Index {
+			w.cluster.failf(safe, "a barrier of %v returns index %d, but its database is at %d",
+				n.id, place.Index, v.index)
+		}
+		w.complete(o, string(v.list.Read(fmt.Appendf(nil, "%d", o.index))), place.Index)
+		w.cluster.count("barrier reads", 1)
+	}
+	w.record("barrier at "+n.id.String(), o)
 }
 
 // complete stores a successful response in o.

@@ -31,9 +31,12 @@ type plan struct {
 	snapshotEvery               uint64
 	maxDelayMicros, fsyncMicros int
 	moves                       int
+
+	kept                bool // the custom machine is a keptMachine
+	positionInSnapshots bool // otherwise its Restore deletes the position
 }
 
-func newPlan(r *rand.Rand) plan {
+func newPlan(seed uint64, r *rand.Rand) plan {
 	p := plan{
 		founders:       pick(r, 1, 1, 1, 1, 2, 3, 3, 3, 3, 4, 5),
 		machine:        pick(r, kvMachine, kvMachine, ledgerMachine, customMachine),
@@ -49,6 +52,11 @@ func newPlan(r *rand.Rand) plan {
 	}
 	if oneIn(r, 5) {
 		p.largeGroup = groupNames[r.IntN(p.groups)]
+	}
+	// The share is fixed, so that a small sample also has both kinds of kept machine.
+	if seed%4 == 1 {
+		p.machine, p.kept, p.positionInSnapshots = customMachine, true, seed%8 == 1
+		p.snapshotEvery = pick[uint64](r, 5, 20, 100)
 	}
 	return p
 }

@@ -59,6 +59,24 @@ var plantedBugs = []plantedBug{
 		correct:   "!s.split && !c.NamesGroup() {",
 		wrong:     "!s.split && !c.NamesGroup() && wait > 0 {",
 		violation: `"honest": writes fail in .* exits with 0`,
+	}, {
+		// A barrier does not wait until the machine has applied its read index.
+		name: "barrier", file: "raft/host/barrier.go",
+		correct:   " && b.barriers[done].Index <= h.applied",
+		wrong:     "",
+		violation: `"safe".*a read missed a committed entry`,
+	}, {
+		// A machine resumes from a position that is older than the snapshot.
+		name: "outdated", file: "raft/host/resume.go",
+		correct:   "case at.Index < im.Snapshot.Index:",
+		wrong:     "case false:",
+		violation: `"safe".*applies entry \d+ after entry`,
+	}, {
+		// A resumed server skips one entry too many.
+		name: "skipping", file: "raft/host/resume.go",
+		correct:   "min(h.backlog.committed, h.resumed.Index)",
+		wrong:     "min(h.backlog.committed, h.resumed.Index+1)",
+		violation: `"safe".*applies entry \d+ after entry`,
 	},
 }
 

@@ -4,6 +4,8 @@ package serversearch
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,8 +29,8 @@ type Options struct {
 }
 
 // Search runs seeds until one fails. It replaces the network of the whole process for good, so no
-// other test may run in that process.
-func Search(t *testing.T, opt Options) {
+// other test may run in that process. It returns the counters of its summary, by name.
+func Search(t *testing.T, opt Options) map[string]int {
 	s := newSandbox(t, opt.Command)
 	totals, start := map[string]int{}, time.Now()
 	for i := 0; time.Since(start) < opt.Duration || opt.Duration == 0 && i < opt.Seeds; i++ {
@@ -55,6 +57,7 @@ func Search(t *testing.T, opt Options) {
 		}
 	}
 	t.Logf("In %v: %s", time.Since(start).Round(time.Second), summarize(totals))
+	return totals
 }
 
 // replay runs a seed several times, and returns the number of failures.
@@ -71,8 +74,14 @@ func summarize(totals map[string]int) string {
 	var parts []string
 	for _, name := range []string{"seeds", "failed seeds", "excluded runs", "virtual seconds",
 		"operations", "locks", "successful changes", "failed changes", "wipes", "status checks",
-		"splits", "remedies", "groups confirmed as new"} {
+		"splits", "remedies", "groups confirmed as new", "barrier reads", "snapshots", "backups",
+		"resumes"} {
 		parts = append(parts, fmt.Sprintf("%d %s", totals[name], name))
+	}
+	for _, name := range slices.Sorted(maps.Keys(totals)) {
+		if strings.HasPrefix(name, resetsPrefix) {
+			parts = append(parts, fmt.Sprintf("%d %s", totals[name], name))
+		}
 	}
 	return strings.Join(parts, ", ")
 }

@@ -176,6 +176,10 @@ func (w *workload) sendRandom(r *rand.Rand) {
 	if !w.hasLeader() {
 		timeout = min(timeout, time.Second)
 	}
+	if w.machine == customMachine && c.plan.kept {
+		// A server is most likely to lag just after a write was acknowledged.
+		defer w.viaBarrier(pick(r, c.inService()...), timeout)
+	}
 	if oneIn(r, 2) {
 		w.viaHTTP(o, c.http, pick(r, c.inService()...).id, timeout)
 		return
