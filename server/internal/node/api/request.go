@@ -89,12 +89,13 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 	case r := <-replied:
 		return r, nil
 	case <-ctx.Done():
-		s.Node.Abandon(a)
-		return loop.Reply{}, &respond.Problem{Status: http.StatusGatewayTimeout,
-			Outcome: raft.OutcomeUnknown, Leader: s.Node.Status().Leader,
-			Text: "the outcome is unknown: no answer came in time, and the request may still be " +
-				"applied"}
+	case <-interruption(ctx).Done():
 	}
+	s.Node.Abandon(a)
+	return loop.Reply{}, &respond.Problem{Status: http.StatusGatewayTimeout,
+		Outcome: raft.OutcomeUnknown, Leader: s.Node.Status().Leader,
+		Text: "the outcome is unknown: no answer came in time, and the request may still be " +
+			"applied"}
 }
 
 // notSubmitted returns the error for a request whose context had ended before it was submitted.
@@ -199,13 +200,13 @@ func shouldRetryRead(why raft.Reason, hadLeader bool) bool {
 	return true
 }
 
-// awaitLeader waits until this server knows a leader. It returns false if ctx is done or the node
-// stops first.
+// awaitLeader waits until this server knows a leader. It returns false if ctx is done or
+// interrupted, or the node stops first.
 func (s *Service) awaitLeader(ctx context.Context) bool {
 	for {
 		timeutil.Sleep(ctx, pollInterval)
 		switch {
-		case ctx.Err() != nil || s.Node.Err() != nil || s.refuses(ctx):
+		case ctx.Err() != nil, interruption(ctx).Err() != nil, s.Node.Err() != nil, s.refuses(ctx):
 			return false
 		case s.Node.Status().Leader != 0:
 			return true

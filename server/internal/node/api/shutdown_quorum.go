@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -11,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// A shutdown waits for the running handlers, which may wait in Propose or Read. This file ends
-// those requests if they cannot succeed, because too few servers are connected.
+// A shutdown waits for the running handlers, which may wait in Propose, Read or Barrier. This file
+// ends those requests if they cannot succeed, because too few servers are connected.
 
 var errNoQuorum = errors.New("this server is shutting down, and is not connected to a quorum")
 
@@ -20,18 +21,48 @@ var errNoQuorum = errors.New("this server is shutting down, and is not connected
 // up. A follower is about to refuse it, and interrupting it would make its outcome unknown.
 const attemptGrace = 100 * time.Millisecond
 
-// quorumPeriod lasts until WatchQuorum gives up on the quorum, and cancels ctx.
+// quorumPeriod lasts until WatchQuorum gives up on the quorum.
 type quorumPeriod struct {
-	ctx    context.Context
-	cancel context.CancelFunc
+	ended       atomic.Bool     // no further attempt may be submitted
+	interrupted context.Context // canceled attemptGrace later
+	interrupt   context.CancelFunc
 }
 
 func newQuorumPeriod() *quorumPeriod {
-	ctx, cancel := context.WithCancel(context.Background())
-	return &quorumPeriod{ctx, cancel}
+	p := &quorumPeriod{}
+	p.interrupted, p.interrupt = context.WithCancel(context.Background())
+	return p
 }
 
-// WatchQuorum makes Propose and Read fail once the server has had no connected quorum for the given
+func (p *quorumPeriod) end() {
+	if !p.ended.Swap(true) {
+		time.AfterFunc(attemptGrace, p.interrupt)
+	}
+}
+
+type periodKey struct{}
+
+// interruption returns a context that is canceled when the request of ctx must stop waiting for a
+// quorum. Whatever waits inside withQuorum must watch it, or call withInterruption. withQuorum does
+// not merge the two contexts itself, because that is a large part of the cost of a local request.
+func interruption(ctx context.Context) context.Context {
+	if period, ok := ctx.Value(periodKey{}).(*quorumPeriod); ok {
+		return period.interrupted
+	}
+	return context.Background()
+}
+
+// withInterruption returns a context that ends with ctx or with its interruption.
+func withInterruption(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(interruption(ctx), cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
+}
+
+// WatchQuorum makes those requests fail once the server has had no connected quorum for the given
 // time, and lets them work again if the quorum returns. It runs until ctx ends or the node stops.
 func (s *Service) WatchQuorum(ctx context.Context, limit time.Duration) {
 	for seen := time.Now(); timeutil.Sleep(ctx, pollInterval); {
@@ -39,11 +70,12 @@ func (s *Service) WatchQuorum(ctx context.Context, limit time.Duration) {
 		case !ok:
 			return
 		case reaches:
-			if seen = time.Now(); s.quorum.Load().ctx.Err() != nil {
+			seen = time.Now()
+			if s.quorum.Load().ended.Load() {
 				s.quorum.Store(newQuorumPeriod())
 			}
 		case time.Since(seen) >= limit:
-			s.quorum.Load().cancel()
+			s.quorum.Load().end()
 		}
 	}
 }
@@ -51,19 +83,17 @@ func (s *Service) WatchQuorum(ctx context.Context, limit time.Duration) {
 // withQuorum is like withLeader, but also ends when WatchQuorum gives up. A command that has been
 // submitted or forwarded by then has an unknown outcome.
 func (s *Service) withQuorum(ctx context.Context, try func(context.Context) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	period := s.quorum.Load().ctx
-	defer context.AfterFunc(period, func() {
-		time.AfterFunc(attemptGrace, func() { cancel(errNoQuorum) })
-	})()
+	period := s.quorum.Load()
+	ctx = context.WithValue(ctx, periodKey{}, period)
+	gaveUp := false
 	err := s.withLeader(ctx, func(ctx context.Context) error {
-		if period.Err() != nil {
-			cancel(errNoQuorum) // no further attempt may be submitted
+		if period.ended.Load() {
+			gaveUp = true
+			return notSubmitted()
 		}
 		return try(ctx)
 	})
-	if err == nil || context.Cause(ctx) != errNoQuorum {
+	if err == nil || !gaveUp && period.interrupted.Err() == nil {
 		return err
 	}
 	if respond.ProblemOf(err).Outcome == raft.OutcomeUnknown {
