@@ -64,7 +64,7 @@ func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
 // the client how long to wait.
 func (s *Service) currentState(ctx context.Context) (loop.Copy, error) {
 	err := s.withLeader(ctx, func(ctx context.Context) error {
-		_, _, err := s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: "read", Barrier: true})
+		_, _, err := s.read(ctx, barrierRequest)
 		return err
 	})
 	if err != nil {

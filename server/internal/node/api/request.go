@@ -67,6 +67,9 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 	return placeOf(&r), r.Result, problemOf(&r)
 }
 
+// barrierRequest makes request wait for loop.Node.Barrier. It is never submitted or modified.
+var barrierRequest = &loop.Request{Kind: raft.InputRead, Barrier: true}
+
 // request submits a request to the node loop and waits for the reply. Any error is a
 // *respond.Problem.
 func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, error) {
@@ -81,21 +84,40 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 	default:
 		return loop.Reply{}, err
 	}
+	if a.Barrier {
+		shared := s.Node.Barrier()
+		if _, ok := await(ctx, shared.Done); ok {
+			return shared.Reply, nil
+		}
+		return loop.Reply{}, s.noReply()
+	}
 	replied := s.Node.Submit(a)
 	if replied == nil {
 		return loop.Reply{}, respond.Stopping()
 	}
-	select {
-	case r := <-replied:
+	if r, ok := await(ctx, replied); ok {
 		return r, nil
+	}
+	s.Node.Abandon(a)
+	return loop.Reply{}, s.noReply()
+}
+
+// await receives from c. It returns false if ctx is done or interrupted first.
+func await[T any](ctx context.Context, c <-chan T) (value T, ok bool) {
+	select {
+	case value = <-c:
+		return value, true
 	case <-ctx.Done():
 	case <-interruption(ctx).Done():
 	}
-	s.Node.Abandon(a)
-	return loop.Reply{}, &respond.Problem{Status: http.StatusGatewayTimeout,
-		Outcome: raft.OutcomeUnknown, Leader: s.Node.Status().Leader,
-		Text: "the outcome is unknown: no answer came in time, and the request may still be " +
-			"applied"}
+	return value, false
+}
+
+// noReply returns the error for a submitted request whose caller has stopped waiting.
+func (s *Service) noReply() error {
+	return &respond.Problem{Status: http.StatusGatewayTimeout, Outcome: raft.OutcomeUnknown,
+		Leader: s.Node.Status().Leader, Text: "the outcome is unknown: no answer came in time, " +
+			"and the request may still be applied"}
 }
 
 // notSubmitted returns the error for a request whose context had ended before it was submitted.

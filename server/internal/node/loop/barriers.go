@@ -1,7 +1,6 @@
 package loop
 
 import (
-	"slices"
 	"sync"
 	"time"
 
@@ -12,72 +11,68 @@ import (
 // a slow network or state machine twice.
 const slowBarrier = 5 * time.Millisecond
 
-// barrierQueue lets concurrent barriers share one request to the host. A barrier never joins a
-// request that has been submitted, because its read index may be older than the call. While a
-// request is in progress, new barriers are therefore held back, and share the next one.
+// barrierQueue lets concurrent callers share one barrier. A caller never joins a barrier that has
+// been submitted, because its read index may be older than the call. While one is in progress, the
+// next one is therefore held back, and collects the new callers.
 type barrierQueue struct {
 	mu         sync.Mutex
-	held       []*Request
-	inProgress int  // the number of shared requests without a reply
-	slow       bool // the last one took longer than slowBarrier
+	next       *SharedBarrier // not submitted yet; nil if it has no caller
+	inProgress int            // the number of submitted barriers without a reply
+	slow       bool           // the last one took longer than slowBarrier
 }
 
-// sharedBarrier is the Replier of a request that stands for several barriers.
-type sharedBarrier struct {
-	node     *Node
-	barriers []*Request
+// SharedBarrier is a barrier (see host.Host.Barrier) for which several callers may wait. It
+// continues if they stop waiting.
+type SharedBarrier struct {
+	Done  chan struct{} // closed when Reply is set
+	Reply Reply
+
+	node *Node
 }
 
-// submitBarrier submits a barrier whose Replier is a replyChan, or holds it back.
-func (n *Node) submitBarrier(r *Request) {
+// Barrier returns a barrier that is submitted during or after this call.
+func (n *Node) Barrier() *SharedBarrier {
 	q := &n.barriers
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.held = append(q.held, r)
-	if q.inProgress == 0 || q.slow {
-		n.submitHeldBarriers()
+	if q.next == nil {
+		q.next = &SharedBarrier{Done: make(chan struct{}), node: n}
 	}
+	b := q.next
+	if q.inProgress == 0 || q.slow {
+		q.submitNext()
+	}
+	return b
 }
 
-// submitHeldBarriers must be called with the queue's mutex held.
-func (n *Node) submitHeldBarriers() {
-	q := &n.barriers
-	if len(q.held) == 0 {
-		return
-	}
-	shared := &sharedBarrier{node: n, barriers: q.held}
-	request := Request{Kind: raft.InputRead, Op: q.held[0].Op, Barrier: true}
-	q.held = nil
-	if n.SubmitAll([]Request{request}, shared) {
+// submitNext must be called with q.mu held.
+func (q *barrierQueue) submitNext() {
+	b := q.next
+	q.next = nil
+	if b.node.SubmitAll([]Request{{Kind: raft.InputRead, Op: "read", Barrier: true}}, b) {
 		q.inProgress++
 	} else {
-		shared.replyToAll(refusal(raft.WhyStopping))
+		b.finish(refusal(raft.WhyStopping))
 	}
-}
-
-// remove drops a barrier if it is still held back.
-func (q *barrierQueue) remove(r *Request) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.held = slices.DeleteFunc(q.held, func(held *Request) bool { return held == r })
 }
 
 // OnReply implements Replier.
-func (s *sharedBarrier) OnReply(r *Request, reply Reply) {
-	q := &s.node.barriers
+func (b *SharedBarrier) OnReply(r *Request, reply Reply) {
+	b.finish(reply)
+	q := &b.node.barriers
 	q.mu.Lock()
+	defer q.mu.Unlock()
 	q.inProgress--
-	q.slow = s.node.Age(r) > slowBarrier
-	s.node.submitHeldBarriers()
-	q.mu.Unlock()
-	s.replyToAll(reply)
+	q.slow = b.node.Age(r) > slowBarrier
+	if q.next != nil {
+		q.submitNext()
+	}
 }
 
 // Flush implements Replier.
-func (s *sharedBarrier) Flush() {}
+func (b *SharedBarrier) Flush() {}
 
-func (s *sharedBarrier) replyToAll(reply Reply) {
-	for _, r := range s.barriers {
-		r.to.OnReply(r, reply)
-	}
+func (b *SharedBarrier) finish(reply Reply) {
+	b.Reply = reply
+	close(b.Done)
 }

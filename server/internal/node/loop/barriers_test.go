@@ -10,8 +10,7 @@ import (
 func TestBarriersShareOnlyARequestThatStartsAfterTheirCalls(t *testing.T) {
 	var now raft.Time
 	n := &Node{Config: &Config{Clock: func() raft.Time { return now }}, mail: newMailbox()}
-	barrier := func() <-chan Reply { return n.Submit(&Request{Kind: raft.InputRead, Barrier: true}) }
-	answer := func(requests int, index raft.Index, callers ...<-chan Reply) {
+	answer := func(requests int, index raft.Index, callers ...*SharedBarrier) {
 		t.Helper()
 		letters := n.mail.take(nil)
 		if len(letters) != requests {
@@ -20,26 +19,23 @@ func TestBarriersShareOnlyARequestThatStartsAfterTheirCalls(t *testing.T) {
 		for _, l := range letters {
 			n.sendReply(&l.requests[0], Reply{Answered: trace.Answered{Index: index}})
 		}
-		for i, replies := range callers {
-			if len(replies) == 0 || (<-replies).Index != index {
+		for i, b := range callers {
+			if b.Reply.Index != index {
 				t.Fatalf("caller %d did not get the index %d", i, index)
 			}
 		}
 	}
 
-	first, second, third := barrier(), barrier(), barrier()
+	first, second, third := n.Barrier(), n.Barrier(), n.Barrier()
 	answer(1, 10, first)
-	abandoned := &Request{Kind: raft.InputRead, Barrier: true}
-	n.Submit(abandoned)
-	n.Abandon(abandoned)
 	now += 80 * raft.Millisecond
 	answer(1, 11, second, third)
-	answer(2, 12, barrier(), barrier()) // after a slow round, none is held back
+	answer(2, 12, n.Barrier(), n.Barrier()) // after a slow round, none is held back
 
-	submitted, held := barrier(), barrier()
+	submitted, held := n.Barrier(), n.Barrier()
 	n.sendReply(&n.mail.close()[0].requests[0], refusal(raft.WhyStopping))
-	for i, replies := range []<-chan Reply{submitted, held, barrier()} {
-		if len(replies) == 0 || (<-replies).Why != raft.WhyStopping {
+	for i, b := range []*SharedBarrier{submitted, held, n.Barrier()} {
+		if b.Reply.Why != raft.WhyStopping {
 			t.Errorf("barrier %d was not refused when the loop stopped", i)
 		}
 	}

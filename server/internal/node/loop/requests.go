@@ -52,15 +52,11 @@ type Replier interface {
 	Flush()
 }
 
-// Submit queues a request, and returns a channel that receives its reply. If the loop has stopped,
-// the channel is nil or has a refusal.
+// Submit queues a request, and returns a channel that receives its reply. It returns nil if the
+// loop has stopped.
 func (n *Node) Submit(r *Request) <-chan Reply {
 	reply := make(replyChan, 1)
 	r.to, r.Arrived = reply, n.Clock()
-	if r.Barrier {
-		n.submitBarrier(r)
-		return reply
-	}
 	if !n.mail.put(letter{kind: letterRequest, request: r}) {
 		return nil
 	}
@@ -81,10 +77,6 @@ func (n *Node) ProposeChange(decide func(*raft.Status) *raft.Change) {
 // Abandon reports that the caller of Submit no longer waits for the reply, which may then never be
 // sent. The request is dropped unless it is already in the log. It must not be submitted again.
 func (n *Node) Abandon(r *Request) {
-	if r.Barrier {
-		n.barriers.remove(r) // a submitted request continues, because other barriers may share it
-		return
-	}
 	n.Post(func(now raft.Time) {
 		r.abandoned = true // it may be a deferred read that is still in the mailbox
 		if n.waiting[r.ref] == r && !n.halted {
