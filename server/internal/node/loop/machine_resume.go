@@ -34,7 +34,9 @@ func (c *Config) resumeMachine(im *raft.Image) (raft.Mark, error) {
 		log.Info("resetting the state machine", "reason", string(reason))
 	default:
 		log.Warn("resetting the state machine", "reason", string(reason), "position",
-			fmt.Sprintf("%.128s", position), "cluster", c.Cluster, "dir", c.Dir)
+			fmt.Sprintf("%.128s", position), "cluster", c.Cluster, "dir", c.Dir,
+			"snapshot", uint64(im.Snapshot.Index),
+			"last", uint64(im.Base.Index)+uint64(len(im.Entries)))
 	}
 	if err := resetMachine(m, reason); err != nil {
 		return raft.Mark{}, fmt.Errorf("the state machine must be reset because %s, but %w; check "+
