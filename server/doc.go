@@ -21,8 +21,9 @@
 //   - [Server.Propose] commits a command, and returns the machine's result.
 //   - [Server.Read] passes a query to the machine. Such reads are linearizable, and run one at a
 //     time between the commands.
-//   - [Server.Barrier] waits until the machine has every committed entry. The program can then read
-//     its own database, concurrently with other reads and with commands.
+//   - [Server.Barrier] waits until the machine has applied every entry that was committed before
+//     the call. The program can then read its own database, concurrently with other reads and with
+//     commands.
 //
 // Their error is a *[Problem]. If its Outcome is [raft.OutcomeUnknown], the command may have been
 // applied, or may be applied later. The server does not deduplicate your commands, so retry such a

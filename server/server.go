@@ -259,7 +259,8 @@ func (s *Server) Read(ctx context.Context, query []byte) (place Place, out []byt
 // Barrier returns once this server's state machine has applied every entry that was committed
 // before the call, whether this server leads or not. A read of the machine's database that starts
 // afterwards is linearizable. Barrier writes nothing to the log, and does not call the machine. The
-// result has an index that the machine has reached. It waits for a leader and fails as Read does.
+// result has an index that the machine has applied. Like Read, Barrier waits for a leader, and it
+// returns the same errors.
 //
 // The machine keeps running while the program reads. Each batch, restore and reset must therefore
 // become visible atomically, and a read of several values needs one transaction.

@@ -9,7 +9,8 @@ import (
 )
 
 // openReader verifies a snapshot and opens its data. Recovery has just read and verified the
-// snapshot from which a server starts, so the first call for that one does not read it again.
+// snapshot from which a server starts, so the first call skips the verification if it opens that
+// snapshot.
 func (s *snapshots) openReader(ref raft.SnapshotRef) (*snapshotReader, error) {
 	file, err := s.open(ref)
 	if err != nil {

@@ -99,8 +99,9 @@ func (f *File) Snapshot(ref raft.SnapshotRef) ([]byte, error) {
 	return b, nil
 }
 
-// OpenSnapshot implements Streamer. The first call for the newest snapshot relies on the check that
-// OpenFile has made. The reader reports any later damage when it reaches the end.
+// OpenSnapshot implements Streamer. The first call after OpenFile skips the checksum pass if
+// OpenFile has verified that snapshot as the newest. The reader reports any later damage when it
+// reaches the end.
 func (f *File) OpenSnapshot(ref raft.SnapshotRef) (io.ReadCloser, error) {
 	if err := f.usable(); err != nil {
 		return nil, err

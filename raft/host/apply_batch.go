@@ -7,7 +7,7 @@ import (
 )
 
 // For a machine.BatchApplier, a Job has either queries or one batch, which a snapshot may follow. A
-// query never divides a batch: it runs afterwards, and sees a later state than it requires.
+// query never divides a batch: it runs afterwards, and may see a later state than it requires.
 // Frequent reads would otherwise reduce the batches to single entries.
 
 // planBatch fills the Job with the queries that can run, or else with the next batch.

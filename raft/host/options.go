@@ -4,11 +4,11 @@ import "github.com/raftarium/raftarium/raft"
 
 // Options holds the host's settings. Those of the core are in raft.Config.
 type Options struct {
-	Store         string // file or memory, for people
-	Restart       bool   // it has run before
+	Store         string // "file" or "memory"; only for display
+	Restart       bool   // the server has run before
 	SnapshotEvery uint64 // take a snapshot after that many applied entries; 0 for never
-	// SnapshotBytes is after how many bytes of their bodies one is taken too, if these are more
-	// than the last one had; 0 for however many.
+	// SnapshotBytes also triggers a snapshot, once the bodies of the entries since the last
+	// snapshot reach this size and exceed that snapshot's size; 0 for no limit.
 	SnapshotBytes uint64
 	// LongestLog is how many bytes of the log since the last snapshot make the next one due,
 	// however large the machine is; 0 for no limit.

@@ -7,10 +7,10 @@ import (
 )
 
 // A machine.Resumer may start with a state that is ahead of the snapshot (Options.Resume). The core
-// does not learn of that, so the state is never evidence of a commit and never ends a doubt. The
-// core releases the entries after the snapshot as usual, and the host records them as applied
-// without calling the machine. Until it has skipped them all, the state is ahead of the applied
-// index, so reads, barriers, inspections and snapshots wait.
+// does not learn of that, so the state is never evidence of a commit and a server that is in doubt
+// stays in doubt. The core releases the entries after the snapshot as usual, and the host records
+// them as applied without calling the machine. Until it has skipped them all, the state is ahead of
+// the applied index, so reads, barriers, inspections and snapshots wait.
 
 // CheckPosition decides whether a server that starts from im can trust a state that was stored with
 // the position p. It returns either the value for Options.Resume, or the reason with which the

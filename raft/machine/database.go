@@ -75,7 +75,8 @@ const (
 	// ResetLogMismatch means that the database and the log come from different histories of a
 	// cluster with this UUID.
 	ResetLogMismatch ResetReason = "the stored position does not match the server's log"
-	// ResetOutdated means that the database is an older copy, or has lost its latest transactions.
+	// ResetOutdated means that the database is older than the server's snapshot, because it is an
+	// old copy or has lost its latest transactions.
 	ResetOutdated ResetReason = "the stored position is older than the server's snapshot"
 )
 

@@ -18,7 +18,8 @@ import (
 
 // hashicorpReplica embeds hashicorp/raft with one of logStores, and is the raft.BatchingFSM for
 // accounts. It departs from the defaults only for speed, at no cost in durability: it batches
-// proposals, caches recent entries as Consul does, and keeps its database at a restart.
+// proposals, caches recent entries as Consul does, and keeps its database at a restart. After a
+// restart, it also uses Raftarium's shorter election timeout.
 type hashicorpReplica struct {
 	node *raft.Raft
 

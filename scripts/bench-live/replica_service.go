@@ -150,7 +150,8 @@ type RestartResult struct {
 	BytesRead uint64
 }
 
-// Restarted returns what the process has used so far, and checks a sample of the bulk data.
+// Restarted returns when the library started, and the CPU time and bytes read so far, and checks a
+// sample of the bulk data.
 func (s replicaService) Restarted(_ struct{}, result *RestartResult) error {
 	cpu, errCPU := ownCPUTime()
 	read, errRead := ownBytesRead()

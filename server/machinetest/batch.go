@@ -23,8 +23,8 @@ func positionOf(e raft.Entry) machine.Position {
 	return host.PositionOf(clusterUUID, raft.Mark{Index: e.Index, Term: e.Term})
 }
 
-// checkBatches compares random divisions of the log, and Apply, with the reference's batches of
-// one.
+// checkBatches applies the log in batches of random sizes, and then through Apply. It compares both
+// with the reference, which receives one entry per batch.
 func (r *run) checkBatches() {
 	if !r.clean() || !implements[machine.BatchApplier](r.reference) {
 		return

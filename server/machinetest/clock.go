@@ -17,7 +17,7 @@ const (
 func (r *run) checkClock(t *testing.T) {
 	for _, offset := range []time.Duration{0, century} {
 		withFakeClock(t, func() {
-			defer r.closeFrom(len(r.opened)) // their channels work only inside the bubble
+			defer r.closeFrom(len(r.opened)) // a machine's channels work only in this bubble
 			time.Sleep(offset + time.Duration(r.rand.Int64N(int64(century/100))))
 			p := r.newReplica("a replica")
 			p.note("replayed the log with pauses, on a fake clock that began on %s",

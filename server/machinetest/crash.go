@@ -35,7 +35,8 @@ func (r *run) crashDuring(count int, operation func(*replica)) {
 			p.reset(machine.ResetOutdated)
 		}
 		if r.clean() {
-			// With small batches, a separate transaction takes about half of the time.
+			// Use small batches. If the machine saves its position in a separate transaction, about
+			// half of the crashes then fall between the two commits.
 			p.stepBatch(1+r.rand.IntN(6), dependsOnBatch)
 			operation(p)
 		}

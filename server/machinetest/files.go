@@ -10,7 +10,7 @@ import (
 	"syscall"
 )
 
-// maxFileBytes limits the memory for crash images.
+// maxFileBytes limits the size of each file in a crash image, which is held in memory.
 const maxFileBytes = 32 << 20
 
 // file is a copy of a file or a directory.

@@ -31,7 +31,8 @@
 //     exists only for a small part of a call, after rare commands, or in batches of more than
 //     six entries.
 //   - If the database buffers transactions in memory, as Pebble does with NoSync, Run often misses
-//     a separate transaction. Configure the database to write each one in this test.
+//     a position that is saved in a separate transaction. For this test, configure the database to
+//     write each transaction to its files.
 //   - Run cannot copy a directory with a link, an unreadable file or a file of more than 32 MiB.
 //   - To pause the machine, Run repeatedly sets GOMAXPROCS to 1, which slows down parallel tests.
 //     It restores the value afterwards.

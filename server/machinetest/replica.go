@@ -23,8 +23,8 @@ type replica struct {
 
 	dir    string    // for Config.Open
 	closer io.Closer // nil unless the machine must still be closed
-	// usesApply is set if the replica gets Apply although the reference gets ApplyBatch. It then
-	// has no position, which snapshots may contain, so their bytes are not compared.
+	// usesApply is set if the replica gets Apply although the reference gets ApplyBatch. The
+	// replica then has no position. Snapshots may contain the position, so they are not compared.
 	usesApply bool
 }
 

@@ -35,8 +35,9 @@ const (
 		"set the one from the snapshot."
 	hintRefusal = "A machine may refuse only if it has data and reason.MayLoseData() is true."
 
-	noteFewCrashes = "so few crashes can miss a separate transaction. Raise Config.Runs, and " +
-		"check that each transaction reaches the files, and that they are small and readable."
+	noteFewCrashes = "with so few crashes, the test can miss a position that is saved in a " +
+		"separate transaction. Raise Config.Runs. Check that each transaction is written to " +
+		"the files, and that the files are small and readable."
 	noteCloseLosesWrites = "the machine lost its latest batches when it was reopened. That is " +
 		"allowed, but hides a position that is not saved; to check that too, flush in Close."
 )

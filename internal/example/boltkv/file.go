@@ -66,8 +66,8 @@ func (m *Machine) ReleaseClone() {
 
 func (m *Machine) tempPath() string { return filepath.Join(m.tempDir, rand.Text()) }
 
-// replace makes next the machine's database. The rename is atomic for a crash, and the lock makes
-// the switch atomic for readers. After an error, nothing has changed.
+// replace makes next the machine's database. The rename is atomic even in a crash, and the lock
+// makes the switch atomic for readers. After an error, nothing has changed.
 //
 // The rename is not synced. If a power failure undoes it, the old database is back with its own
 // position, and the server treats it like any older copy.
@@ -107,8 +107,8 @@ func openFile(path string) (*bbolt.DB, error) {
 	return db, nil
 }
 
-// createBuckets initializes a new file. It rejects another program's file, which Reset would take
-// for empty and replace.
+// createBuckets initializes a new file. It rejects another program's file, which Reset would treat
+// as empty and replace.
 func createBuckets(db *bbolt.DB) error {
 	tx, err := db.Begin(true)
 	if err != nil {

@@ -14,7 +14,8 @@ import (
 )
 
 // Reset implements machine.Resumer. The database may be the last copy of its data, for example
-// after a mistyped directory or UUID, so Reset moves it aside unless it is merely outdated.
+// after a mistyped directory or UUID, so Reset moves it aside unless it is empty or the reason is
+// ResetOutdated.
 func (m *Machine) Reset(reason machine.ResetReason) error {
 	if reason != machine.ResetOutdated {
 		if err := m.moveAside(reason); err != nil {

@@ -10,7 +10,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// chunkSize limits the transactions of a restore, because bbolt holds a transaction in memory.
+// chunkSize limits the size of each transaction of a restore, because bbolt holds a transaction in
+// memory.
 const chunkSize = 1 << 20
 
 // Restore implements machine.StateMachine.

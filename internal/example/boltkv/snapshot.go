@@ -30,8 +30,8 @@ func (m *Machine) StreamWithRelease() (write func(io.Writer) error, release func
 	return func(to io.Writer) error { return writeSnapshot(tx, to) }, func() { _ = tx.Rollback() }
 }
 
-// Stream implements machine.Streamer, which RestoreFrom needs. A server calls StreamWithRelease
-// instead.
+// Stream implements machine.Streamer, because a server uses RestoreFrom only through that
+// interface. To write a snapshot, a server calls StreamWithRelease instead.
 func (m *Machine) Stream() func(io.Writer) error { return nil }
 
 // Snapshot implements machine.StateMachine.

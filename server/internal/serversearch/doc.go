@@ -9,8 +9,8 @@
 //
 //   - Safe (history.go, lock.go). Every group's history is linearizable, no acknowledged write is
 //     lost, no refused one is applied, watches miss nothing, and a lock has one holder at a time.
-//     A machine that keeps its state gets each entry once, resumes exactly if that state is valid,
-//     and its snapshots and backups match their index (kept_machine.go, resume.go).
+//     A machine that keeps its state gets each entry once, and resumes if and only if that state is
+//     valid. Its snapshots and backups match their index (kept_machine.go, resume.go).
 //   - Success is true (change.go). When a membership change reports success, every group has
 //     committed it. A change that waits for a group names that group, and can be repeated.
 //   - No stale decision (monitor.go). A group never returns to older members, and is never founded

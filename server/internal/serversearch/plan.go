@@ -53,7 +53,8 @@ func newPlan(seed uint64, r *rand.Rand) plan {
 	if oneIn(r, 5) {
 		p.largeGroup = groupNames[r.IntN(p.groups)]
 	}
-	// The share is fixed, so that a small sample also has both kinds of kept machine.
+	// Every fourth seed has a keptMachine, so that even a short search covers snapshots with and
+	// without a position.
 	if seed%4 == 1 {
 		p.machine, p.kept, p.positionInSnapshots = customMachine, true, seed%8 == 1
 		p.snapshotEvery = pick[uint64](r, 5, 20, 100)

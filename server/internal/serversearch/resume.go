@@ -45,7 +45,8 @@ func (c *cluster) rollBack(n *node, transactions int) {
 	c.actionf("roll the database of %v back to index %d", n.id, n.database.index)
 }
 
-// startKept starts a server with a kept machine, which must resume exactly if its state is valid.
+// startKept starts a server with a keptMachine, which must resume if and only if its state is
+// valid.
 func (c *cluster) startKept(p *process) error {
 	n := p.node
 	random := rand.New(rand.NewPCG(c.seed, uint64(n.id)<<32|n.boots.Load()))

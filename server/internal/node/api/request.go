@@ -67,7 +67,8 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 	return placeOf(&r), r.Result, problemOf(&r)
 }
 
-// barrierRequest makes request wait for loop.Node.Barrier. It is never submitted or modified.
+// barrierRequest makes Service.request wait for loop.Node.Barrier. It is never submitted or
+// modified.
 var barrierRequest = &loop.Request{Kind: raft.InputRead, Barrier: true}
 
 // request submits a request to the node loop and waits for the reply. Any error is a

@@ -43,8 +43,9 @@ func (p *quorumPeriod) end() {
 type periodKey struct{}
 
 // interruption returns a context that is canceled when the request of ctx must stop waiting for a
-// quorum. Whatever waits inside withQuorum must watch it, or call withInterruption. withQuorum does
-// not merge the two contexts itself, because that is a large part of the cost of a local request.
+// quorum. Code that blocks inside withQuorum must also wait on that context, or call
+// withInterruption. withQuorum does not merge the two contexts itself, because that is a large part
+// of the cost of a local request.
 func interruption(ctx context.Context) context.Context {
 	if period, ok := ctx.Value(periodKey{}).(*quorumPeriod); ok {
 		return period.interrupted
@@ -62,8 +63,9 @@ func withInterruption(ctx context.Context) (context.Context, context.CancelFunc)
 	}
 }
 
-// WatchQuorum makes those requests fail once the server has had no connected quorum for the given
-// time, and lets them work again if the quorum returns. It runs until ctx ends or the node stops.
+// WatchQuorum makes Propose, Read and Barrier fail once the server has had no connected quorum for
+// the given time, and lets them work again if the quorum returns. It runs until ctx ends or the
+// node stops.
 func (s *Service) WatchQuorum(ctx context.Context, limit time.Duration) {
 	for seen := time.Now(); timeutil.Sleep(ctx, pollInterval); {
 		switch reaches, ok := s.Node.ReachesQuorum(ctx); {

@@ -7,13 +7,14 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// slowBarrier is the duration above which barriers are not held back. Each would otherwise wait for
-// a slow network or state machine twice.
+// slowBarrier is a latency threshold. If the last barrier took longer, new ones are submitted at
+// once. A caller would otherwise wait for two slow barriers: the one in progress, and its own.
 const slowBarrier = 5 * time.Millisecond
 
 // barrierQueue lets concurrent callers share one barrier. A caller never joins a barrier that has
 // been submitted, because its read index may be older than the call. While one is in progress, the
-// next one is therefore held back, and collects the new callers.
+// next one is therefore held back, and collects the new callers, unless barriers are slow (see
+// slowBarrier).
 type barrierQueue struct {
 	mu         sync.Mutex
 	next       *SharedBarrier // not submitted yet; nil if it has no caller

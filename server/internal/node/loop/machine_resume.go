@@ -47,7 +47,7 @@ func (c *Config) resumeMachine(im *raft.Image) (raft.Mark, error) {
 }
 
 // checkNoKeptState returns an error if m was evidently meant to be a machine.Resumer. The server
-// would take it for empty, and apply its entries a second time.
+// would assume that it is empty, and apply its entries a second time.
 func checkNoKeptState(m machine.StateMachine) error {
 	switch innermost(m).(type) {
 	case interface {
