@@ -31,9 +31,10 @@ func TestKilledServersLoseAndRepeatNothing(t *testing.T) {
 		resumes := 0
 		for _, id := range victims {
 			c.get(id, "any")
-			// A kill between saving the leader's snapshot and restoring it leaves an outdated
-			// database. That cannot happen to the leader.
-			if !strings.Contains(c.log(id), string(machine.ResetOutdated)) {
+			// A kill between saving the leader's snapshot and the next batch leaves an outdated
+			// database, or one without a position. That cannot happen to the leader.
+			if !strings.Contains(c.log(id), string(machine.ResetOutdated)) &&
+				!strings.Contains(c.log(id), string(machine.ResetNoPosition)) {
 				c.wantLog(id, resumed)
 				resumes++
 			}

@@ -34,9 +34,9 @@ type Position string
 //
 //   - ApplyBatch saves its position in the same transaction as its changes, even if the batch has
 //     no command. The transaction must be atomic, but need not be durable when ApplyBatch returns.
-//   - Restore, RestoreFrom and a prepared restore replace the data and the position atomically. If
-//     the machine writes its position into its snapshots, they set that position. Otherwise they
-//     delete the position, and a start before the next batch rebuilds the state.
+//   - Restore, RestoreFrom and a prepared restore atomically replace the data and delete the
+//     position. A start before the next batch then rebuilds the state. If the machine writes its
+//     position into its snapshots, they may set that position instead.
 //
 // The server still takes snapshots and keeps its log, so it can rebuild an older or missing
 // database. A machine that wraps KV or Ledger cannot be a Resumer.

@@ -42,7 +42,7 @@ func TestAnOpenStreamBlocksNothingAndKeepsItsState(t *testing.T) {
 		apply(m, "2", Increment(key), Put([]byte{i}, make([]byte, maxValueSize)))
 	}
 	must(t, m.Restore(m.Snapshot()))
-	wantState(t, m, "2", "5")
+	wantState(t, m, "", "5")
 	must(t, m.Reset(machine.ResetOutdated))
 	var got bytes.Buffer
 	must(t, write(&got))
@@ -93,9 +93,14 @@ func TestResetKeepsEveryDatabaseThatMayBeTheLastCopy(t *testing.T) {
 	must(t, m.Reset(machine.ResetEmptyLog))
 	apply(m, "1", Increment(key))
 	must(t, m.Reset(machine.ResetOutdated))
+	// A server that is restored from a backup may start many times before its first batch.
+	apply(m, "in the old cluster", Increment(key))
+	must(t, m.Restore(m.Snapshot()))
+	wantState(t, m, "", "1")
+	must(t, m.Reset(machine.ResetNoPosition))
 	wantFiles(t, m.path+".saved-*", 0)
 
-	reasons := []machine.ResetReason{machine.ResetEmptyLog, machine.ResetNoPosition, "a new reason"}
+	reasons := []machine.ResetReason{machine.ResetEmptyLog, machine.ResetOtherCluster, "a new reason"}
 	for _, reason := range reasons {
 		apply(m, "1", Put(key, []byte(reason)))
 		must(t, m.Reset(reason))

@@ -14,10 +14,10 @@ import (
 )
 
 // Reset implements machine.Resumer. The database may be the last copy of its data, for example
-// after a mistyped directory or UUID, so Reset moves it aside unless it is empty or the reason is
-// ResetOutdated.
+// after a mistyped directory or UUID, so Reset moves it aside unless it is empty or the server can
+// rebuild it.
 func (m *Machine) Reset(reason machine.ResetReason) error {
-	if reason != machine.ResetOutdated {
+	if reason.MayLoseData() {
 		if err := m.moveAside(reason); err != nil {
 			return fmt.Errorf("moving %s aside: %w", m.path, err)
 		}

@@ -52,7 +52,7 @@ func (m *Machine) PrepareWithRelease(snapshot io.Reader) (restore, release func(
 	return restore, release, nil
 }
 
-// build returns a temporary database with the data and the position of a snapshot.
+// build returns a temporary database with the data of a snapshot, and without a position.
 func (m *Machine) build(snapshot io.Reader) (*bbolt.DB, error) {
 	db, err := openFile(m.tempPath())
 	if err != nil {
@@ -73,7 +73,7 @@ func (m *Machine) build(snapshot io.Reader) (*bbolt.DB, error) {
 }
 
 func load(db *bbolt.DB, r *bufio.Reader) error {
-	format, position, err := readPair(r)
+	format, _, err := readPair(r)
 	if err != nil {
 		return err
 	}
@@ -92,9 +92,7 @@ func load(db *bbolt.DB, r *bufio.Reader) error {
 	if _, err := r.ReadByte(); err != io.EOF {
 		return errors.Join(errors.New("it does not end after its end marker"), err)
 	}
-	return db.Update(func(tx *bbolt.Tx) error {
-		return tx.Bucket(metaBucket).Put(positionKey, position)
-	})
+	return nil
 }
 
 // loadChunk copies about chunkSize bytes, and reports whether it has reached the end marker.

@@ -13,9 +13,11 @@ import (
 // A snapshot is not a copy of the file, because equal states must have equal bytes. It is a
 // sequence of pairs, in which each key and each value follows its length as a uvarint:
 //
-//	snapshotFormat, position
+//	snapshotFormat, ""
 //	key, value                 for each key, in order
 //	"", ""                     marks the end, so that truncation is detected
+//
+// It omits the position, which would be wrong in a cluster that is restored from a backup.
 const snapshotFormat = "boltkv 1"
 
 const bufferSize = 64 << 10
@@ -52,8 +54,7 @@ func writeSnapshot(tx *bbolt.Tx, to io.Writer) error {
 		}
 		return writeField(w, value)
 	}
-	position := tx.Bucket(metaBucket).Get(positionKey)
-	if err := writePair([]byte(snapshotFormat), position); err != nil {
+	if err := writePair([]byte(snapshotFormat), nil); err != nil {
 		return err
 	}
 	if err := tx.Bucket(dataBucket).ForEach(writePair); err != nil {
