@@ -51,7 +51,7 @@ func TestShutdownEndsTheRequestsOfAHandlerWhileThereIsNoQuorum(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			entered, resume, errs := make(chan bool), make(chan bool), make(chan error, 3)
+			entered, resume, errs := make(chan bool), make(chan bool), make(chan error, 4)
 			c := newCountersWith(t, 3, func(cfg *server.Config) { cfg.AllowFaults = true },
 				func(s *server.Server) error {
 					return handleAndMount(s, func(ctx context.Context) ([]byte, error) {
@@ -61,6 +61,8 @@ func TestShutdownEndsTheRequestsOfAHandlerWhileThereIsNoQuorum(t *testing.T) {
 						_, _, err = s.Propose(context.Background(), []byte("+"))
 						errs <- err
 						_, _, err = s.Read(ctx, nil)
+						errs <- err
+						_, err = s.Barrier(ctx)
 						errs <- err
 						<-resume
 						return nil, nil
@@ -82,7 +84,7 @@ func TestShutdownEndsTheRequestsOfAHandlerWhileThereIsNoQuorum(t *testing.T) {
 				return test.id != 1 || s.Status().Last.Index > before
 			})
 			result := shutdownInBackground(within(t, patience), s)
-			for _, want := range []raft.Outcome{test.want, raft.OutcomeRefused, raft.OutcomeRefused} {
+			for _, want := range []raft.Outcome{test.want, raft.OutcomeRefused, raft.OutcomeRefused, raft.OutcomeRefused} {
 				err := receive(t, "the handler's request", errs)
 				if p, ok := err.(*server.Problem); !ok || p.Outcome != want ||
 					p.Why != raft.WhyStopping || errors.Is(err, context.Canceled) {

@@ -11,6 +11,10 @@ import (
 // once. A caller would otherwise wait for two slow barriers: the one in progress, and its own.
 const slowBarrier = 5 * time.Millisecond
 
+// maxBarriers limits the barriers in progress, so that those whose callers have left cannot fill
+// the backlog of a stuck machine.
+const maxBarriers = 256
+
 // barrierQueue lets concurrent callers share one barrier. A caller never joins a barrier that has
 // been submitted, because its read index may be older than the call. While one is in progress, the
 // next one is therefore held back, and collects the new callers, unless barriers are slow (see
@@ -40,7 +44,7 @@ func (n *Node) Barrier() *SharedBarrier {
 		q.next = &SharedBarrier{Done: make(chan struct{}), node: n}
 	}
 	b := q.next
-	if q.inProgress == 0 || q.slow {
+	if q.inProgress == 0 || q.slow && q.inProgress < maxBarriers {
 		q.submitNext()
 	}
 	return b

@@ -30,7 +30,12 @@ func TestBarriersShareOnlyARequestThatStartsAfterTheirCalls(t *testing.T) {
 	answer(1, 10, first)
 	now += 80 * raft.Millisecond
 	answer(1, 11, second, third)
-	answer(2, 12, n.Barrier(), n.Barrier()) // after a slow round, none is held back
+	var callers []*SharedBarrier
+	for range 1000 {
+		callers = append(callers, n.Barrier())
+	}
+	answer(256, 12, callers[:256]...) // after a slow round, only the limit holds barriers back
+	answer(1, 13, callers[256:]...)
 
 	submitted, held := n.Barrier(), n.Barrier()
 	n.sendReply(&n.mail.close()[0].requests[0], refusal(raft.WhyStopping))
