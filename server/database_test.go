@@ -184,6 +184,12 @@ func TestStartNamesTheMistakeOfAKeptMachine(t *testing.T) {
 	}
 }
 
+func TestAServerWarnsAboutAWrapperThatHidesKeptState(t *testing.T) {
+	c := prepareCounters(t, 1, false)
+	c.mustStartWith(1, struct{ machine.StateMachine }{&keptCounter{hookedCounter: &hookedCounter{hooks: c.hooks[1]}}})
+	c.awaitLog(1, "wraps a machine.Resumer, but is not one itself")
+}
+
 func TestAFailedBatchStopsTheServer(t *testing.T) {
 	for status, fault := range map[string]func() error{"ApplyBatch panicked: a bug": machineBug,
 		"ApplyBatch failed: the number of results is 0, but must be 1": lockedDatabase} {

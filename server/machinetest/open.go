@@ -79,3 +79,24 @@ func (p *replica) checkInterface() {
 		p.fail(partialResumer, "")
 	}
 }
+
+// checkStartsEmpty reopens a machine that is not a machine.Resumer. A server passes it the whole
+// log again, so it must not have kept its state.
+func (r *run) checkStartsEmpty() {
+	if r.cfg.Open == nil || !r.clean() || implements[machine.Resumer](r.reference) {
+		return
+	}
+	defer r.closeFrom(len(r.opened))
+	p := r.newReplica("a replica")
+	p.advance(r.last(), unexplained)
+	p.note("was opened again after entry %d", p.index)
+	p.close()
+	// A wrapper that hides Position may also hide Close, so the files may still be locked.
+	files, err := readFiles(p.dir)
+	if err != nil {
+		return // see the limits in the package comment
+	}
+	p.openCopy(files)
+	p.index, p.matched = 0, 0
+	p.compare(keptWithoutPosition)
+}

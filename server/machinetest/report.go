@@ -72,6 +72,9 @@ var (
 		"Set Config.Open instead of Config.New, so that the test can reopen the machine."}
 	partialResumer = problem{"the machine implements only part of machine.Resumer",
 		"Check the signatures and receivers of ApplyBatch, Position and Reset."}
+	keptWithoutPosition = problem{"the machine keeps its state, but is not a machine.Resumer",
+		"A server would apply its entries twice. A wrapper must forward ApplyBatch, Position and " +
+			"Reset. Any other machine must start empty."}
 	unknownPosition = problem{"the stored position was never passed to ApplyBatch",
 		"Store the position unchanged, and write it atomically."}
 	reopenDiffers = problem{"after reopening, the state does not match the stored position",

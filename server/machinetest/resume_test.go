@@ -102,6 +102,11 @@ func TestKeptSetupErrorsAreExplained(t *testing.T) {
 	wantFailure(t, cfg, `Config.Open failed: locked`)
 	cfg.Open = func(string) (sm, error) { return nil, nil }
 	wantFailure(t, cfg, `Config.Open returned nil`)
+	cfg.Open = func(dir string) (sm, error) {
+		k, err := openKept(dir, "")
+		return struct{ sm }{k}, err
+	}
+	wantFailure(t, cfg, `keeps its state, but is not a machine.Resumer`)
 	cfg.Open, cfg.New = nil, func() sm { return &kept{} }
 	wantFailure(t, cfg, `Config.Open is not set`)
 	cfg.New = func() sm { return onlyPosition{&queue{}} }

@@ -91,6 +91,7 @@ func (r *run) execute(t *testing.T) error {
 	if err := r.simulate(); err != nil {
 		return err
 	}
+	r.checkStartsEmpty()
 	r.checkPositions()
 	r.checkBatches()
 	r.checkMethods()

@@ -14,7 +14,7 @@ import (
 func (c *Config) resumeMachine(im *raft.Image) (raft.Mark, error) {
 	m, ok := c.Machine.(machine.Resumer)
 	if !ok {
-		return raft.Mark{}, checkNoKeptState(c.Machine)
+		return raft.Mark{}, c.checkNoKeptState()
 	}
 	if c.runsInline() {
 		return raft.Mark{}, errors.New("the state machine wraps machine.KV or machine.Ledger, so " +
@@ -46,9 +46,10 @@ func (c *Config) resumeMachine(im *raft.Image) (raft.Mark, error) {
 	return raft.Mark{}, nil
 }
 
-// checkNoKeptState returns an error if m was evidently meant to be a machine.Resumer. The server
-// would assume that it is empty, and apply its entries a second time.
-func checkNoKeptState(m machine.StateMachine) error {
+// checkNoKeptState returns an error if the machine was evidently meant to be a machine.Resumer. The
+// server would assume that it is empty, and apply its entries a second time.
+func (c *Config) checkNoKeptState() error {
+	m := c.Machine
 	switch innermost(m).(type) {
 	case interface {
 		Position() (machine.Position, error)
@@ -57,6 +58,11 @@ func checkNoKeptState(m machine.StateMachine) error {
 	}:
 		return fmt.Errorf("the state machine %T has or wraps a method of machine.Resumer, but "+
 			"does not implement that interface; check its ApplyBatch, Position and Reset", m)
+	}
+	if wraps[machine.Resumer](m) { // not an error, because the program may have emptied it
+		c.Log.Warn("the state machine wraps a machine.Resumer, but is not one itself; unless it "+
+			"starts empty, it applies entries twice: forward ApplyBatch, Position and Reset",
+			"node", c.Raft.ID.String())
 	}
 	return nil
 }

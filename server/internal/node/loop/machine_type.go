@@ -90,7 +90,8 @@ func innermost(m machine.StateMachine) machine.StateMachine {
 	return m
 }
 
-// wraps reports whether m is a *T, unwraps to one, or has one in a field.
+// wraps reports whether m is a *T, unwraps to one, or has one in a field. If T is an interface, it
+// looks for an implementation.
 func wraps[T any](m machine.StateMachine) bool {
 	return holdsType(reflect.ValueOf(innermost(m)), reflect.TypeFor[T](), maxWrappers)
 }
@@ -101,7 +102,7 @@ func holdsType(v reflect.Value, want reflect.Type, depth int) bool {
 	if !v.IsValid() || depth == 0 {
 		return false
 	}
-	if v.Type() == want {
+	if v.Type().AssignableTo(want) {
 		return true
 	}
 	switch v.Kind() {
