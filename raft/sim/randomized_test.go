@@ -30,6 +30,8 @@ var notDrawn = map[string]string{
 	"host.Options.LongestLog":   "it concerns machines of more than 1 MiB, which no simulation has",
 	"host.Options.FirstAnswers": "it is on with MaxSessions, KeyTTL and WatchHistory",
 	"host.Options.Restart":      "the cluster sets it: all servers start, and most are restarted",
+	"host.Options.Cluster":      "it only appears in positions, which no built-in machine receives",
+	"host.Options.Resume":       "no built-in machine keeps its state; package serversearch has one that does",
 
 	"sim.Config.Scenario":   "it is the swarm's own",
 	"sim.Config.Readers":    "clients read and write by turns; package mutant has some that only read",
