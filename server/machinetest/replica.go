@@ -149,12 +149,13 @@ func implements[T any](p *replica) bool {
 	return ok
 }
 
-// loaders is the number of ways to restore a snapshot.
-const loaders = 3
+// restoreMethods is the number of methods that restore a snapshot: RestoreFrom, Prepare and
+// Restore.
+const restoreMethods = 3
 
 // loader chooses one of the machine's methods for restoring a snapshot.
 func (p *replica) loader() (method string, load func(data []byte) error) {
-	return p.loaderFor(p.run.rand.IntN(loaders))
+	return p.loaderFor(p.run.rand.IntN(restoreMethods))
 }
 
 func (p *replica) loaderFor(choice int) (method string, load func(data []byte) error) {

@@ -54,7 +54,7 @@ func checkOwnEntries(p *replica) {
 // checkRestoredPosition restores a later and an earlier snapshot with each method.
 func checkRestoredPosition(p *replica) {
 	r := p.run
-	for choice := range loaders {
+	for choice := range restoreMethods {
 		for _, at := range []raft.Index{r.nextState(r.last() / 2), r.nextState(1)} {
 			p.advance(min(p.index+2, r.last()), reopenDiffers)
 			method, load := p.loaderFor(choice)

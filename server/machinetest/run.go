@@ -95,13 +95,15 @@ func (r *run) execute(t *testing.T) error {
 	r.checkPositions()
 	r.checkBatches()
 	r.checkMethods()
-	if r.failure = cmp.Or(r.failure, r.snapshotFailure); r.failure != nil {
+	r.failure = cmp.Or(r.failure, r.snapshotFailure)
+	if r.failure != nil {
 		r.diagnose()
 	} else if !r.cfg.RealClock {
 		r.checkClock(t)
 	}
 	r.checkCrashes()
-	if r.failure = cmp.Or(r.failure, r.snapshotFailure); r.failure != nil {
+	r.failure = cmp.Or(r.failure, r.snapshotFailure)
+	if r.failure != nil {
 		return r.report()
 	}
 	r.total.entries += int(r.last())
