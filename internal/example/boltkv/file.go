@@ -84,6 +84,15 @@ func (m *Machine) replace(next *bbolt.DB) error {
 	return nil
 }
 
+// replaceOrDiscard is like replace, but closes and deletes next after an error.
+func (m *Machine) replaceOrDiscard(next *bbolt.DB) error {
+	err := m.replace(next)
+	if err != nil {
+		discard(next)
+	}
+	return err
+}
+
 // discard closes and deletes a temporary database.
 func discard(db *bbolt.DB) {
 	_ = os.Remove(db.Path()) // otherwise the next Open deletes it

@@ -26,11 +26,7 @@ func (m *Machine) Reset(reason machine.ResetReason) error {
 	if err != nil {
 		return err
 	}
-	if err := m.replace(empty); err != nil {
-		discard(empty)
-		return err
-	}
-	return nil
+	return m.replaceOrDiscard(empty)
 }
 
 // moveAside renames the database, unless it has no keys. If the process crashes afterwards, the

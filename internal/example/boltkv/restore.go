@@ -24,11 +24,7 @@ func (m *Machine) RestoreFrom(snapshot io.Reader) error {
 	if err != nil {
 		return err
 	}
-	if err := m.replace(next); err != nil {
-		discard(next)
-		return err
-	}
-	return nil
+	return m.replaceOrDiscard(next)
 }
 
 // PrepareWithRelease implements machine.ReleasingPreparer. It is RestoreFrom in two steps.
