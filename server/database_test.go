@@ -146,6 +146,18 @@ func TestKeptStateDoesNotEndADoubt(t *testing.T) {
 	for id := range machines {
 		c.shutdown(id)
 	}
+	// A copied directory puts the server in doubt, although its log matches the position.
+	original := os.DirFS(c.config(3).Dir)
+	c.dir = t.TempDir()
+	if err := os.CopyFS(c.config(3).Dir, original); err != nil {
+		t.Fatal(err)
+	}
+	c.mustStartWith(3, machines[3])
+	if st := c.servers[3].Status(); !st.Doubtful || st.Commit != 0 || len(machines[3].resets) != 1 {
+		t.Errorf("with a copied directory: status %+v after the resets %q", st, machines[3].resets)
+	}
+	c.shutdown(3)
+
 	if err := os.RemoveAll(c.config(3).Dir); err != nil {
 		t.Fatal(err)
 	}
