@@ -22,7 +22,8 @@ type keptCounter struct {
 	resets   []machine.ResetReason
 }
 
-// Name returns a built-in name, for which a server would examine the snapshot of an empty machine.
+// Name returns "kv". A server calls Snapshot at startup to classify a machine with that name, and
+// the tests check that it does not do so for a Resumer.
 func (m *keptCounter) Name() string           { return "kv" }
 func (m *keptCounter) Describe([]byte) string { return "" }
 
@@ -224,7 +225,7 @@ func TestAFailedBatchStopsTheServer(t *testing.T) {
 
 func TestALeaderWhoseBatchHangsHandsOver(t *testing.T) {
 	c, _ := newKeptCounters(t, 3)
-	c.add(8)() // a snapshot follows the next batch, so the host asks which of the two is running
+	c.add(8)() // the next job also has a snapshot, which is allowed more time than a batch
 	c.hooks[1].block("ApplyBatch", 1)
 	_, _, err := c.servers[1].Propose(t.Context(), []byte("+"))
 	if p, ok := errors.AsType[*server.Problem](err); !ok || p.Why != raft.WhySlowMachine {

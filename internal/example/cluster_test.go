@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(programVariable) == "" {
 		os.Exit(m.Run())
 	}
-	go func() { // the input ends if the test's process dies
+	go func() { // stdin is closed if the test process dies
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		os.Exit(1)
 	}()

@@ -22,7 +22,7 @@ func TestKilledServersLoseAndRepeatNothing(t *testing.T) {
 	for _, victims := range [][]int{{1}, {2}, {3}, {1, 2, 3}, {1, 2}, {2, 3}, {1, 3}, {1, 2, 3}} {
 		w.waitForWrites(snapshotEvery)
 		for id := 1; id <= 3; id++ {
-			c.get(id, "any") // so that every server has a position
+			c.get(id, "any") // wait until the server has caught up
 		}
 		c.kill(victims...)
 		for _, id := range victims {

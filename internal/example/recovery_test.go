@@ -17,7 +17,7 @@ func TestMistypedFlagsKeepTheLastCopy(t *testing.T) {
 	c.increment("n", 3)
 	c.kill(1)
 
-	// The data directory records its UUID, so this start fails before it reaches the machine.
+	// The data directory records its UUID, so Start rejects another one before it calls Reset.
 	for range 2 {
 		c.start(1, "-cluster", uuid.NewString())
 		if c.running[1].Wait() == nil {

@@ -23,7 +23,8 @@ const (
 	// queryTime is how long a reader waits before it reads, like a query that waits for a disk.
 	queryTime = time.Millisecond
 
-	// The bulk data of db-restart is 200 MB, in keys that no caller writes.
+	// The case db-restart preloads 200 MB of key-value pairs, called the bulk data. Their keys are
+	// outside the range that the workload writes.
 	firstBulkKey  = 1 << 32
 	bulkPairs     = 200_000
 	bulkValueSize = 992
@@ -97,7 +98,8 @@ func (d *database) writeProbe(ctx context.Context) (read func(context.Context) e
 func (d *database) expect(key, want []byte) error {
 	got, err := d.machine.Get(key)
 	if err == nil && !bytes.Equal(got, want) {
-		return fmt.Errorf("%w: key %x does not have the value that was written", errWrongResult, key)
+		return fmt.Errorf("%w: key %x does not have the value that was written", errWrongResult,
+			key)
 	}
 	return err
 }

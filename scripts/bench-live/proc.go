@@ -59,7 +59,7 @@ func ownCPUTime() (time.Duration, error) {
 }
 
 // ownBytesRead returns the bytes that this process has read with system calls, including those from
-// sockets and the page cache. Access to a mapped file does not count.
+// sockets and the page cache. Reads from memory-mapped files are not counted.
 func ownBytesRead() (count uint64, err error) {
 	text, err := os.ReadFile("/proc/self/io")
 	if err != nil {

@@ -36,7 +36,7 @@ type replicaConfig struct {
 	Restarted bool          // Dir has the data of an earlier process
 }
 
-// replica is a Raft library that replicates accounts or boltkv.
+// replica is one embedded server of either Raft library.
 type replica interface {
 	isLeader() bool
 	// propose returns the result of a command after it is committed and applied.

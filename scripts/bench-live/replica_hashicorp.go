@@ -27,7 +27,8 @@ type hashicorpReplica struct {
 	state accounts
 }
 
-// startHashicorpReplica replicates db, or accounts if db is nil.
+// startHashicorpReplica starts a hashicorp/raft server. Its state machine is db or, if db is nil,
+// an in-memory table of accounts.
 func startHashicorpReplica(cfg *replicaConfig, db *boltkv.Machine) (replica, error) {
 	const retainedSnapshots, cachedEntries, pooledConnections = 2, 512, 3
 	snapshots, err := raft.NewFileSnapshotStore(cfg.Dir, retainedSnapshots, os.Stderr)

@@ -19,7 +19,8 @@ import (
 // ourReplica embeds a Raftarium server with the file store and the default settings.
 type ourReplica struct{ server *library.Server }
 
-// startOurReplica replicates db, or accounts if db is nil.
+// startOurReplica starts a Raftarium server. Its state machine is db or, if db is nil, an in-memory
+// table of accounts.
 func startOurReplica(cfg *replicaConfig, db *boltkv.Machine) (replica, error) {
 	members := map[raft.NodeID]string{}
 	for i, address := range cfg.Peers {
@@ -57,7 +58,8 @@ func (r ourReplica) barrier(ctx context.Context) error {
 	return err
 }
 
-// awaitSnapshot only waits: writing all databaseKeys has made a snapshot due.
+// awaitSnapshot waits for the first snapshot. It does not request one, because loading the keys has
+// already appended Config.SnapshotEvery entries.
 func (r ourReplica) awaitSnapshot(ctx context.Context) error {
 	for r.server.Status().Snapshot.Index == 0 {
 		if err := harness.Sleep(ctx, pollInterval); err != nil {

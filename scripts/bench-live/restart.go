@@ -14,8 +14,8 @@ const (
 	tailCommands = 150
 )
 
-// prepareRestart leaves each replica killed, with the bulk data in its database and in a snapshot,
-// and with tailCommands in the log after that snapshot.
+// prepareRestart loads the bulk data into each replica, waits for a snapshot, appends tailCommands
+// further commands, and then kills the replicas.
 func (c *embeddedCluster) prepareRestart(ctx context.Context) error {
 	defer c.kill()
 	// After one write, every machine has a position, and no entry is waiting to be applied.

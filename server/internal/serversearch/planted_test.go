@@ -60,19 +60,19 @@ var plantedBugs = []plantedBug{
 		wrong:     "!s.split && !c.NamesGroup() && wait > 0 {",
 		violation: `"honest": writes fail in .* exits with 0`,
 	}, {
-		// A barrier does not wait until the machine has applied its read index.
+		// With this bug, a barrier returns before the machine has applied its read index.
 		name: "barrier", file: "raft/host/barrier.go",
 		correct:   " && b.barriers[done].Index <= h.applied",
 		wrong:     "",
 		violation: `"safe".*a read missed a committed entry`,
 	}, {
-		// A machine resumes from a position that is older than the snapshot.
+		// With this bug, a machine resumes from a position that is older than the snapshot.
 		name: "outdated", file: "raft/host/resume.go",
 		correct:   "case at.Index < im.Snapshot.Index:",
 		wrong:     "case false:",
 		violation: `"safe".*applies entry \d+ after entry`,
 	}, {
-		// A resumed server skips one entry too many.
+		// With this bug, a server also skips the first entry after its stored position.
 		name: "skipping", file: "raft/host/resume.go",
 		correct:   "min(h.backlog.committed, h.resumed.Index)",
 		wrong:     "min(h.backlog.committed, h.resumed.Index+1)",

@@ -13,15 +13,16 @@ import (
 )
 
 // A shutdown waits for the running handlers, which may wait in Propose, Read or Barrier. This file
-// ends those requests if they cannot succeed, because too few servers are connected.
+// cancels those requests if this server is not connected to a quorum.
 
 var errNoQuorum = errors.New("this server is shutting down, and is not connected to a quorum")
 
-// attemptGrace is how long an attempt that is in progress may continue after WatchQuorum has given
-// up. A follower is about to refuse it, and interrupting it would make its outcome unknown.
+// attemptGrace is how long an attempt that is in progress may continue after WatchQuorum has timed
+// out. A follower is about to refuse it, and interrupting it would make its outcome unknown.
 const attemptGrace = 100 * time.Millisecond
 
-// quorumPeriod lasts until WatchQuorum gives up on the quorum.
+// quorumPeriod is a period in which Propose, Read and Barrier may wait for a quorum. It ends when
+// WatchQuorum times out, and a new one starts if a quorum reconnects.
 type quorumPeriod struct {
 	ended       atomic.Bool     // no further attempt may be submitted
 	interrupted context.Context // canceled attemptGrace later
@@ -82,20 +83,20 @@ func (s *Service) WatchQuorum(ctx context.Context, limit time.Duration) {
 	}
 }
 
-// withQuorum is like withLeader, but also ends when WatchQuorum gives up. A command that has been
+// withQuorum is like withLeader, but also ends when WatchQuorum times out. A command that has been
 // submitted or forwarded by then has an unknown outcome.
 func (s *Service) withQuorum(ctx context.Context, try func(context.Context) error) error {
 	period := s.quorum.Load()
 	ctx = context.WithValue(ctx, periodKey{}, period)
-	gaveUp := false
+	timedOut := false
 	err := s.withLeader(ctx, func(ctx context.Context) error {
 		if period.ended.Load() {
-			gaveUp = true
+			timedOut = true
 			return notSubmitted()
 		}
 		return try(ctx)
 	})
-	if err == nil || !gaveUp && period.interrupted.Err() == nil {
+	if err == nil || !timedOut && period.interrupted.Err() == nil {
 		return err
 	}
 	if respond.ProblemOf(err).Outcome == raft.OutcomeUnknown {

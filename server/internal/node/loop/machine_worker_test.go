@@ -2,7 +2,7 @@ package loop
 
 import "testing"
 
-// A call that does not count as applying may hang for 15 s longer before the leader hands over.
+// If Applying were false during ApplyBatch, a leader with a hung batch could hand over 15 s late.
 func TestABatchCountsAsApplying(t *testing.T) {
 	for method, want := range map[string]bool{"Apply": true, "ApplyBatch": true, "Snapshot": false} {
 		e := env{&Node{}}
