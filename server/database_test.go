@@ -13,6 +13,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/store"
 )
 
 // keptCounter is a hookedCounter that applies batches, and outlives its server as a database does.
@@ -147,15 +148,19 @@ func TestKeptStateDoesNotEndADoubt(t *testing.T) {
 	for id := range machines {
 		c.shutdown(id)
 	}
-	// A copied directory puts the server in doubt, although its log matches the position.
-	original := os.DirFS(c.config(3).Dir)
-	c.dir = t.TempDir()
-	if err := os.CopyFS(c.config(3).Dir, original); err != nil {
+	// Put S3 in doubt, but keep its log, so that its machine can resume.
+	f, err := store.OpenFile(c.config(3).Dir, store.Identity{Cluster: c.uuid, Node: 3}, store.OS())
+	if err != nil {
+		t.Fatal(err)
+	}
+	im, err := f.Load()
+	doubt := raft.Write{HardState: true, Term: im.Term, Vote: im.Vote, Doubtful: true, Forgot: true}
+	if err := errors.Join(err, f.Write([]raft.Write{doubt}), f.Close()); err != nil {
 		t.Fatal(err)
 	}
 	c.mustStartWith(3, machines[3])
 	if st := c.servers[3].Status(); !st.Doubtful || st.Commit != 0 || len(machines[3].resets) != 1 {
-		t.Errorf("with a copied directory: status %+v after the resets %q", st, machines[3].resets)
+		t.Errorf("with an intact log: status %+v after the resets %q", st, machines[3].resets)
 	}
 	c.shutdown(3)
 
