@@ -1,6 +1,6 @@
 package sequencesvg
 
-// This file paints the rows: first the lifelines and bars, then the arrows, and the texts on top.
+// This file paints the rows: first the lifelines and bars, then the arrows, and last the boxes and texts.
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/sequence"
@@ -10,70 +10,66 @@ import (
 // The widths of lifelines and of the clients' bars.
 const (
 	plainWidth    = 1
-	followerWidth = 5
-	leaderWidth   = 9
+	followerWidth = 4
+	leaderWidth   = 8
 	barWidth      = 7
-	dotRadius     = 4
 )
 
-func (g *drawing) drawBody(height int) (svg string, labels []Box) {
-	w := g.beginSVG(height)
+func (g *drawing) drawBody(w *writer) (height int) {
 	for i := range g.d.Lifelines {
-		g.drawLifeline(w, &g.d.Lifelines[i], height)
+		g.drawLifeline(w, &g.d.Lifelines[i])
 	}
 	for _, bar := range g.d.Bars {
-		top, bottom := g.rowY(bar.From, height)-2, g.rowY(bar.To, height)+2
+		top, bottom := g.rowY(bar.From), g.rowY(bar.To)
+		if bar.From >= 0 && len(g.rows[bar.From].ending) > 0 {
+			top = g.rows[bar.From].track
+		}
 		w.rect(g.barX(bar)-barWidth/2, top, barWidth, bottom-top, 2).
-			set("fill", g.theme.Card.CSS()).set("stroke", g.theme.Ink.CSS()).end().line()
+			set("fill", g.theme.Card.CSS()).set("stroke", g.theme.Ink3.CSS()).end().line()
 	}
-	if g.d.IsExcerpt() {
-		g.clearBehindTexts(w)
+	for i := range g.rows {
+		g.drawBand(w, i)
 	}
 	g.drawArrows(w)
 	for i := range g.rows {
 		g.drawRow(w, i)
-		for _, lines := range [][]textLine{g.rows[i].margin, g.rows[i].label, g.rows[i].notes} {
-			for k := range lines {
-				labels = append(labels, lines[k].box())
-			}
-		}
 	}
 	g.drawMeasurements(w)
 	g.drawSections(w)
-	return w.close("svg").String(), labels
+	return g.height
 }
 
-// rowY returns the y coordinate of a row's arrows. For a row above or below the diagram, it is
-// just outside the picture.
-func (g *drawing) rowY(row, height int) int {
+// rowY returns the y coordinate of a row's events. For a row above or below the diagram, it is the
+// edge of the picture.
+func (g *drawing) rowY(row int) int {
 	switch {
 	case row < 0:
-		return -padding
+		return 0
 	case row >= len(g.rows):
-		return height + padding
+		return g.height
 	}
 	return g.rows[row].y
 }
 
-func (g *drawing) drawLifeline(w *writer, l *sequence.Lifeline, height int) {
-	x := g.x[l.ID]
+func (g *drawing) drawLifeline(w *writer, l *sequence.Lifeline) {
+	x := g.columns[l.ID].x
 	if len(l.Spans) == 0 {
-		w.path(x, 0, x, height).set("stroke", g.theme.Link.CSS()).end().line()
+		w.path(x, 0, x, g.height).set("stroke", g.theme.Link.CSS()).end().line()
 	}
 	for i, span := range l.Spans {
-		bottom := height
+		bottom := g.height
 		if i+1 < len(l.Spans) {
-			bottom = g.rowY(l.Spans[i+1].Row, height)
+			bottom = g.rowY(l.Spans[i+1].Row)
 		}
 		color, solid := g.theme.Fills(span.Term)
 		width := followerWidth
 		switch {
 		case span.Health == sequence.Down || span.Health == sequence.Unknown:
-			color, width = g.theme.Ink3.Alpha(0.5), plainWidth
+			color, width = g.theme.Link, plainWidth
 		case span.Role == raft.Leader:
 			color, width = solid, leaderWidth
 		}
-		w.path(x, g.rowY(span.Row, height), x, bottom).set("stroke", color.CSS()).
+		w.path(x, g.rowY(span.Row), x, bottom).set("stroke", color.CSS()).
 			number("stroke-width", width)
 		if span.Health == sequence.Paused || span.Health == sequence.Unknown {
 			w.set("stroke-dasharray", "4 3")
@@ -88,70 +84,49 @@ func (g *drawing) barX(bar sequence.Bar) int {
 	for _, other := range g.d.Bars {
 		lanes = max(lanes, other.Lane)
 	}
-	offset := min(bar.Lane*(barWidth+1), bar.Lane*(g.clientWidth-barWidth)/2/lanes)
+	offset := min(bar.Lane*(barWidth+1), bar.Lane*(g.boxWidth(bar.Lifeline)-barWidth)/2/lanes)
 	if bar.Lifeline == g.d.Lifelines[0].ID {
-		return g.x[bar.Lifeline] - offset
+		return g.columns[bar.Lifeline].x - offset
 	}
-	return g.x[bar.Lifeline] + offset
+	return g.columns[bar.Lifeline].x + offset
 }
 
-func (g *drawing) drawRow(w *writer, i int) {
-	row, l := &g.d.Rows[i], &g.rows[i]
-	if row.Kind == sequence.EpisodeRow {
-		g.drawEpisode(w, l)
+func (g *drawing) drawRow(w *writer, row int) {
+	l := &g.rows[row]
+	g.drawTexts(w, l.margin, row)
+	g.drawTexts(w, l.remarks, row)
+	if opens := g.d.Rows[row].Fold.Opens; opens.From < opens.To && !w.isStatic {
+		g.drawFold(w, row)
+	} else {
+		g.drawTexts(w, l.label, row)
 	}
-	if row.Wait > 0 && !g.d.IsExcerpt() {
-		x := g.marginLeft() + 2
-		w.path(x, l.y-5, x, l.y+7).set("stroke", g.theme.Ink3.CSS()).number("stroke-width", 2).
-			set("stroke-dasharray", "2 3").end().line()
+	for i := range l.boxes {
+		g.drawBox(w, &l.boxes[i], row)
 	}
-	if row.Kind == sequence.BannerRow || row.Kind == sequence.ViolationRow {
-		g.drawRule(w, l)
-	}
-	for _, n := range row.Notes {
-		w.circle(g.x[n.Lifeline], l.y, dotRadius).set("color", g.theme.Ink.CSS()).
-			set("stroke", "currentColor").set("fill", g.theme.Card.CSS()).
-			item(i, n.Phrases[0].Ordinals).end().line()
-	}
-	texts := [][]textLine{l.margin, l.notes, l.label}
-	if opens := row.Fold.Opens; opens.From < opens.To {
-		g.drawFold(w, i)
-		texts = texts[:2]
-	}
-	for _, lines := range texts {
-		for k := range lines {
-			g.drawText(w, &lines[k], i)
-			w.line()
+}
+
+// clearBehind hides the lifelines and bars that would run through lines of text.
+func (g *drawing) clearBehind(w *writer, lines []textLine) {
+	for _, line := range lines {
+		text := interval{line.left() - 2, line.left() + line.width + 2}
+		for _, lifeline := range g.d.Lifelines {
+			c, reach := g.columns[lifeline.ID], leaderWidth/2+1
+			if isClient(lifeline.ID) { // its bars lie side by side
+				reach = c.width / 2
+			}
+			covered := interval{c.x - reach, c.x + reach}
+			if covered.intersect(text).width() <= 0 {
+				continue
+			}
+			if isClient(lifeline.ID) {
+				covered = covered.intersect(text)
+			}
+			g.drawBackdrop(w, rectangle{covered, line.top, line.top + lineHeight})
 		}
 	}
 }
 
-// drawRule draws the dashed line on both sides of a banner.
-func (g *drawing) drawRule(w *writer, l *rowLayout) {
-	if len(l.label) == 0 {
-		return
-	}
-	text := &l.label[0]
-	for _, ends := range [][2]int{{g.margin + padding, text.left() - padding},
-		{text.left() + text.width + padding, g.Width - padding}} {
-		if ends[0] < ends[1] {
-			w.path(ends[0], l.y, ends[1], l.y).set("stroke", text.runs[0].color.Alpha(0.6).CSS()).
-				set("stroke-dasharray", "5 4").end().line()
-		}
-	}
-}
-
-// drawFold draws the count of a fold that can be opened, after a triangle.
-func (g *drawing) drawFold(w *writer, i int) {
-	l, opens := &g.rows[i], g.d.Rows[i].Fold.Opens
-	x := l.label[0].x - foldIndent
-	w.open("g").set("class", "fold").number("data-row", i).
-		set("data-opens", numbers(opens.From, opens.To)).begin()
-	w.rect(x, l.top, foldIndent+widest(l.label), l.height, 0).set("fill", "none").
-		set("pointer-events", "all").end()
-	w.path(x+1, l.y-3, x+7, l.y+1, x+1, l.y+5).set("fill", g.theme.Ink2.CSS()).end()
-	for k := range l.label {
-		g.drawText(w, &l.label[k], i)
-	}
-	w.close("g").line()
+func (g *drawing) drawBackdrop(w *writer, r rectangle) {
+	w.rect(r.left, r.top, r.width(), r.bottom-r.top, 0).set("class", "backdrop").
+		set("fill", g.theme.Card.CSS()).end().line()
 }

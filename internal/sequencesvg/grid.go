@@ -1,8 +1,12 @@
 package sequencesvg
 
-// This file places the margin and the lifelines.
+// This file divides the width into a margin and one column for each lifeline. Boxes stay inside
+// their columns, which leaves a gutter between two columns for the lines that pass around boxes.
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/viz/theme"
@@ -10,76 +14,131 @@ import (
 
 // Widths, in CSS pixels.
 const (
-	minWidth      = 280
-	narrowWidth   = 600 // a narrower picture has short labels
-	narrowExcerpt = 480 // the same limit for an excerpt, which has no column of times
-	padding       = 6
+	minWidth    = 280
+	narrowWidth = 600 // a narrower picture has smaller text and gutters
+	padding     = 6
 
-	// A pitch is the distance between the lifelines of two servers.
-	minNarrowPitch = 48
-	minWidePitch   = 72
-	defaultPitch   = 190
-	maxPitch       = 340
+	minColumn     = 52  // of a client, or of a server that has no box in an excerpt
+	minBoxColumn  = 86  // of any other server
+	clientColumn  = 110 // of a client, if there is enough space
+	defaultColumn = 190
+	maxColumn     = 340
+	maxWord       = 124 // a longer word in a box is split, and does not widen the column
 
-	// The width that a client's lifeline takes.
-	narrowClient = 40
-	wideClient   = 84
+	laneSpacing = 6 // between two lines in a gutter
 )
 
 // grid is the horizontal layout.
 type grid struct {
-	narrow      bool
-	fontSize    int
-	margin      int // the width of the column of times
-	pitch       int
-	clientWidth int
-	x           map[raft.NodeID]int // of each lifeline
+	narrow   bool
+	fontSize int
+	visible  int // the width that was asked for; a wider picture scrolls
+	margin   int // the width of the column of times
+	gutter   int
+	lanes    []int // the offsets of lines from the middle of a gutter, in order of preference
+	columns  map[raft.NodeID]*column
 }
 
-// MaxServers returns the number of servers that fit into a picture of the given width.
-func MaxServers(width int) int {
-	if width < narrowWidth {
-		return max((width-60-narrowClient)/minNarrowPitch, 3)
-	}
-	return (width - 80 - wideClient) / minWidePitch
+// column is the horizontal range of a lifeline, from the middle of one gutter to the next.
+type column struct {
+	x, width int // x is its middle
+	// A column grows to its preferred width before any other grows beyond its own.
+	preferred, limit int
 }
 
 func isClient(id raft.NodeID) bool { return id == sequence.You || id == sequence.Clients }
 
+// boxWidth returns the width of the widest box that fits on a lifeline.
+func (g *grid) boxWidth(id raft.NodeID) int { return g.columns[id].width - g.gutter }
+
 func (g *drawing) placeLifelines() {
-	clients := 0
+	isAutomatic := g.Width == 0
+	g.fontSize, g.gutter = theme.TextPanel, 4*laneSpacing
+	g.lanes = []int{0, -laneSpacing, laneSpacing}
+	if !isAutomatic && g.Width < narrowWidth {
+		g.narrow, g.fontSize, g.gutter = true, theme.TextSmall, 2*laneSpacing+2
+		g.lanes = []int{-laneSpacing / 2, laneSpacing / 2}
+	}
+	g.margin, g.columns = g.marginWidth(), map[raft.NodeID]*column{}
+	var columns []*column
+	used, automatic := g.margin, g.margin
 	for _, l := range g.d.Lifelines {
-		if isClient(l.ID) {
-			clients++
-		}
+		c := g.newColumn(l.ID)
+		g.columns[l.ID], columns = c, append(columns, c)
+		used += c.width
+		automatic += max(c.width, min(c.limit, defaultColumn))
 	}
-	servers := max(len(g.d.Lifelines)-clients, 1)
-	if g.Width == 0 {
-		g.Width = max(2*wideClient+clients*wideClient+servers*defaultPitch, narrowWidth)
+	if isAutomatic {
+		g.Width = max(automatic, narrowWidth)
 	}
-	g.Width = max(g.Width, minWidth)
-	g.narrow, g.fontSize, g.clientWidth = false, theme.TextPanel, wideClient
-	if g.Width < narrowWidth && (!g.d.IsExcerpt() || g.Width < narrowExcerpt) {
-		g.narrow, g.fontSize, g.clientWidth = true, theme.TextSmall, narrowClient
-	}
-	g.margin = g.marginWidth()
-	free := g.Width - g.margin - clients*g.clientWidth
-	if g.pitch = free / servers; !g.narrow {
-		g.pitch = min(free*4/(4*servers+1), maxPitch) // leaves room for the last server's notes
-	}
-	g.x = map[raft.NodeID]int{}
+	g.visible = max(g.Width, minWidth)
+	g.Width = max(g.visible, used)
+	spare := widen(columns, g.Width-used, func(c *column) int { return min(c.preferred, c.limit) })
+	widen(columns, spare, func(c *column) int { return c.limit })
 	left := g.margin
-	for i, l := range g.d.Lifelines {
-		width := g.pitch
-		if isClient(l.ID) {
-			width = g.clientWidth
-		}
-		if i > 0 && isClient(l.ID) {
-			left = g.margin + free + (clients-1)*g.clientWidth
-		}
-		g.x[l.ID] = left + width/2
-		left += width
+	for _, c := range columns {
+		c.x = left + c.width/2
+		left += c.width
 	}
+}
+
+// newColumn returns the narrowest column in which the boxes of a lifeline are legible. Only the
+// columns of an excerpt depend on their texts beyond that, because a run that plays must keep its
+// lifelines in place.
+func (g *drawing) newColumn(id raft.NodeID) *column {
+	c := &column{width: minBoxColumn, preferred: defaultColumn / 4 * 3, limit: maxColumn}
+	if isClient(id) {
+		c = &column{width: minColumn, limit: clientColumn}
+	} else if g.d.IsExcerpt() {
+		c.width, c.preferred = minColumn, minBoxColumn
+	}
+	frame := g.gutter + 2*g.boxPadding()
+	for i := range g.d.Rows {
+		note := g.d.Rows[i].Note(id)
+		if note == nil {
+			continue
+		}
+		c.width = max(c.width, minBox+g.gutter)
+		for k := range note.Phrases {
+			runs := g.phraseRuns(&note.Phrases[k], 0)
+			c.width = max(c.width, min(g.longestWord(runs), maxWord)+frame)
+			if g.d.IsExcerpt() {
+				c.preferred = max(c.preferred, g.runsWidth(runs)+frame)
+			}
+		}
+	}
+	for i := range g.d.Arrows {
+		if a := &g.d.Arrows[i]; a.To == id && a.Fate != "" {
+			c.width = max(c.width, g.longestWord(g.quiet(a.Fate))+g.gutter)
+		}
+	}
+	c.width += c.width % 2 // so that two neighbours agree on the middle of their gutter
+	return c
+}
+
+// longestWord returns the width of the widest word or chip in runs.
+func (g *drawing) longestWord(runs []run) (width int) {
+	for _, r := range runs {
+		words := strings.FieldsFunc(r.text, func(c rune) bool { return c == ' ' || isIdeograph(c) })
+		for _, r.text = range words {
+			width = max(width, g.runWidth(&r))
+		}
+	}
+	return width
+}
+
+// widen distributes spare pixels to the narrowest columns, up to a limit for each. It returns the
+// number of pixels that are left.
+func widen(columns []*column, spare int, limit func(*column) int) int {
+	columns = slices.Clone(columns)
+	for ; spare >= 2; spare -= 2 {
+		columns = slices.DeleteFunc(columns, func(c *column) bool { return c.width >= limit(c) })
+		if len(columns) == 0 {
+			break
+		}
+		slices.MinFunc(columns, func(a, b *column) int { return a.width - b.width }).width += 2
+	}
+	return spare
 }
 
 // marginWidth returns a width that fits every time and wait. It has a minimum that is enough for

@@ -3,8 +3,6 @@ package sequencesvg
 // This file paints the cards at the top of the lifelines.
 
 import (
-	"strconv"
-
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
@@ -20,89 +18,115 @@ const (
 	// minLogCard is the width from which it has them in two lines, and room for a log.
 	minLogCard  = 116
 	cardPadding = 4
-	cellHeight  = 18
-	maxCells    = 5
+	maxLogChips = 5
 )
 
-func (g *drawing) drawHeads() (svg string, height int) {
-	width, lines := min(g.pitch-2, maxCardWidth), 3
-	if !g.narrow {
-		width = min(g.pitch-padding, maxCardWidth)
+func (g *drawing) cardWidth(id raft.NodeID) int {
+	return min(g.columns[id].width-cardPadding, maxCardWidth)
+}
+
+func (g *drawing) drawHeads(w *writer) (height int) {
+	narrowest, lineCount := maxCardWidth, 3
+	for _, l := range g.d.Lifelines {
+		if !isClient(l.ID) {
+			narrowest = min(narrowest, g.cardWidth(l.ID))
+		}
 	}
-	if width >= minWideCard {
-		lines = 1
-	} else if g.Compact || width >= minLogCard {
-		lines = 2
+	if narrowest >= minWideCard || g.Now == nil {
+		lineCount = 1
+	} else if g.Compact || narrowest >= minLogCard {
+		lineCount = 2
 	}
-	cardHeight := 2*cardPadding + lines*lineHeight
-	showsLogs := g.Now != nil && !g.Compact && width >= minLogCard
-	if showsLogs {
-		cardHeight += cellHeight + cardPadding
-	}
-	height = cardPadding + cardHeight
-	w := g.beginSVG(height)
-	for i := range g.d.Lifelines {
-		l := &g.d.Lifelines[i]
-		x, cardWidth := g.x[l.ID], width
-		if w.open("g"); isClient(l.ID) {
-			cardWidth = g.clientWidth - 2
-			if extra := g.textWidth(g.Translate(l.Name), true) - cardWidth; extra > 0 && i == 0 {
-				x, cardWidth = x-extra/2, cardWidth+extra // the margin is empty here
-			}
+	texts := make([][]textLine, len(g.d.Lifelines))
+	for i := range texts {
+		if l := &g.d.Lifelines[i]; g.Now != nil {
+			texts[i] = g.presentLines(l, lineCount)
 		} else {
+			texts[i] = g.historyLines(l)
+			lineCount = max(lineCount, len(texts[i]))
+		}
+	}
+	logTop := 2*cardPadding + lineCount*lineHeight
+	showsLogs := g.Now != nil && !g.Compact && narrowest >= minLogCard
+	height = logTop + cardPadding
+	if showsLogs {
+		height += chipHeight + cardPadding
+	}
+	for i, l := range g.d.Lifelines {
+		x, width := g.columns[l.ID].x, g.cardWidth(l.ID)
+		w.open("g")
+		if !isClient(l.ID) {
 			w.number("data-server", int(l.ID))
 		}
-		w.begin()
-		w.rect(x-cardWidth/2, cardPadding, cardWidth, cardHeight-1, theme.RadiusSmall).
-			set("fill", g.theme.Card.CSS()).set("stroke", g.theme.Hairline.CSS()).end()
-		for _, line := range position(g.headLines(l, cardWidth, lines), x, 2*cardPadding,
-			anchorMiddle) {
-			g.drawText(w, &line, -1)
-		}
+		w.begin().rect(x-width/2, cardPadding, width, height-cardPadding-1, theme.RadiusSmall).
+			set("fill", g.theme.Stage.CSS()).set("stroke", g.theme.Hairline.CSS()).end()
+		g.drawTexts(w, position(texts[i], x, 2*cardPadding, anchorMiddle), 0)
 		if n := facts.Node(g.Now, l.ID); showsLogs && n != nil && n.Known {
-			g.drawLog(w, n, x, height-cardPadding-cellHeight-2, width-2*cardPadding)
+			g.drawTexts(w, position(g.logLine(n, width-2*cardPadding), x, logTop, anchorMiddle), 0)
 		}
 		w.close("g").line()
 	}
-	return w.close("svg").String(), height
+	return height
 }
 
-// headLines returns the text of a card in at most the given number of lines.
-func (g *drawing) headLines(l *sequence.Lifeline, width, maxLines int) []textLine {
-	name := run{text: l.Name, bold: true, color: g.theme.Ink}
-	if len(l.Spans) == 0 {
-		name.text, name.bold = g.Translate(l.Name), !g.narrow
-		if g.d.IsExcerpt() && maxLines > 1 { // "Client B" takes two lines on a phone
-			return g.wrap([]run{name}, width)
-		}
+func (g *drawing) nameOf(l *sequence.Lifeline) run {
+	if isClient(l.ID) {
+		return run{text: g.Translate(l.Name), bold: !g.narrow, color: g.theme.Ink}
+	}
+	return run{text: l.Name, bold: true, color: g.theme.Ink}
+}
+
+func (g *drawing) plain(text string) run { return run{text: g.Translate(text), color: g.theme.Ink} }
+
+// presentLines returns the name of a lifeline and its status after the last row, in at most the
+// given number of lines.
+func (g *drawing) presentLines(l *sequence.Lifeline, maxLines int) []textLine {
+	name, width := g.nameOf(l), g.cardWidth(l.ID)
+	if isClient(l.ID) {
 		return []textLine{g.clip(name, width)}
 	}
-	status := l.Spans[0].Status
-	if g.Now != nil {
-		status = l.Spans[len(l.Spans)-1].Status
-	} else if status.Health == sequence.Unknown { // usually because the run has not started
-		return []textLine{g.clip(name, width)}
-	}
-	plain := func(text string) run { return run{text: g.Translate(text), color: g.theme.Ink} }
+	status := l.Spans[len(l.Spans)-1].Status
 	if maxLines == 1 {
 		for _, text := range []string{status.String(), status.RoleName()} {
-			if lines := g.wrap([]run{name, plain(text)}, width); len(lines) == 1 {
+			if lines := g.wrap([]run{name, g.plain(text)}, width); len(lines) == 1 {
 				return lines
 			}
 		}
 	}
-	lines, role := []textLine{g.clip(name, width)}, plain(status.RoleName())
-	isFollower := status.Health == sequence.Up && status.Role == raft.Follower
-	if !isFollower || g.textWidth(role.text, false) <= width { // a clipped "Follower" is left out
-		lines = append(lines, g.clip(role, width))
-	}
+	role := g.plain(status.RoleName())
+	lines := []textLine{g.clip(name, width), g.clip(role, width)}
 	if both := g.wrap([]run{name, role}, width); maxLines == 2 && len(both) == 1 {
 		lines = both // which leaves a line for the term
 	}
 	if status.Term > 0 {
-		lines = append(lines, g.clip(plain(say.Textf("term %d", status.Term)), width))
+		lines = append(lines, g.clip(g.plain(say.Textf("term %d", status.Term)), width))
 	}
 	return lines[:min(len(lines), maxLines)]
+}
+
+// historyLines returns the name of a lifeline, with its role and term. A value that differs between
+// the top and the bottom of the diagram has both, as in "Candidate → Leader".
+func (g *drawing) historyLines(l *sequence.Lifeline) []textLine {
+	runs, width := []run{g.nameOf(l)}, g.cardWidth(l.ID)-2
+	first, last := l.StatusAt(-1), l.StatusAt(len(g.d.Rows))
+	if first.Health == sequence.Unknown { // a client, or the run has not started
+		return g.wrap(runs, width)
+	}
+	roles := []run{g.plain(first.RoleName())}
+	if first.RoleName() != last.RoleName() {
+		roles = append(roles, g.plain(last.RoleName()))
+		roles[1].text = "→ " + roles[1].text
+	}
+	if g.longestWord(roles) <= width {
+		runs = append(runs, roles...)
+	}
+	var term []run
+	if first.Term > 0 && last.Term > 0 && first.Term != last.Term {
+		term = g.quiet(say.Textf("term %d → %d", first.Term, last.Term))
+	} else if first.Term > 0 {
+		term = g.quiet(say.Textf("term %d", first.Term))
+	}
+	return append(g.wrap(runs, width), g.wrap(term, width)...)
 }
 
 // clip returns a run as one line, and ends it with an ellipsis if it is too wide.
@@ -114,27 +138,22 @@ func (g *drawing) clip(r run, width int) textLine {
 	return textLine{runs: []run{r}, width: g.textWidth(r.text, r.bold)}
 }
 
-// drawLog draws the last entries of a log as on the stage: outlined until they are saved, then
-// pale, and solid once they are committed.
-func (g *drawing) drawLog(w *writer, n *trace.NodeState, middle, top, width int) {
-	last := n.Log.Last().Index
-	cellWidth := max(g.textWidth(strconv.FormatUint(uint64(last), 10), false)+padding, cellHeight+2)
-	cells := int(min(last-n.Log.Base.Index, maxCells, raft.Index(width/(cellWidth+2))))
-	x := middle - cells*(cellWidth+2)/2 + 1
-	for index := last - raft.Index(cells) + 1; cells > 0 && index <= last; index++ {
-		term, _ := n.Log.TermAt(index)
-		fill, solid := g.theme.Fills(term)
-		stroke, ink := fill, g.theme.OnTerm
-		if index <= n.Commit {
-			fill, stroke, ink = solid, solid, g.theme.OnSolid
-		} else if index > facts.SavedUpTo(n) {
-			fill, stroke, ink = g.theme.Card, solid, g.theme.Ink
-		}
-		w.rect(x, top, cellWidth, cellHeight, 3).set("fill", fill.CSS()).
-			set("stroke", stroke.CSS()).end()
-		text := run{text: strconv.FormatUint(uint64(index), 10), color: ink}
-		g.drawText(w, &textLine{runs: []run{text}, x: x + cellWidth/2, top: top + 2,
-			anchor: anchorMiddle}, -1)
-		x += cellWidth + 2
+// logLine returns as much of the end of a log as fits. One chip stands for the entries that a
+// snapshot has replaced.
+func (g *drawing) logLine(n *trace.NodeState, width int) []textLine {
+	base, last := n.Log.Base, n.Log.Last().Index
+	first := max(base.Index, last-min(last, maxLogChips)) + 1
+	var runs []run
+	if base.Index > 0 && first == base.Index+1 {
+		snapshot := chip(sequence.Entry{Term: base.Term, State: sequence.Committed}, nil)
+		snapshot.text = say.Textf("≤ %d", base.Index)
+		runs = append(runs, snapshot)
 	}
+	for _, e := range sequence.EntriesOf(n, first, last) {
+		runs = append(runs, chip(e, nil))
+	}
+	for g.runsWidth(runs) > width {
+		runs = runs[1:]
+	}
+	return g.wrap(runs, width)
 }

@@ -1,14 +1,17 @@
 // Package sequencesvg draws a sequence diagram (package internal/explain/sequence) as SVG, for the
 // web UI and for exports.
 //
-// Texts cannot overlap, because each has its own rectangle. A row's label has the lines above its
-// arrows to itself, and the row's notes divide the width among them (notes.go). A row is as high as
-// its texts need.
+// The layout has three steps. Each lifeline gets a column (grid.go). Each arrow gets a route that
+// avoids all boxes (route.go). Then the rows get their heights, and each text is placed where no
+// route runs (rows.go, label.go). So no line touches a text.
+//
+// The SVG must also work in LibreOffice and CairoSVG. It therefore has no paint-order, markers,
+// nested svg elements or translucent colours, and only left-aligned texts have tspans.
 //
 // The web UI relies on the following structure of Picture.Body. Each child of the svg element is on
-// its own line. Arrows, labels, phrases and banners have the class "item", the index of their row
+// its own line. Arrows, labels, boxes, phrases and banners have the class "item", the index of their row
 // in data-row, and the ordinals of their events in data-events, starting with the one to inspect.
-// They are painted in currentColor. A fold that can be opened has the class "fold", and the range
+// They are painted in currentColor. A box has its lifeline in data-box, and a rectangle that hides what is behind a text has the class "backdrop". A fold that can be opened has the class "fold", and the range
 // to unfold in data-opens. In Picture.Head, the card of a server has its ID in data-server.
 //
 // An excerpt has none of these. The highlight of each of its sections is hidden by the attribute
@@ -29,7 +32,9 @@ const widestFont = 1.05
 
 // View says how a diagram is drawn.
 type View struct {
-	Width int // in CSS pixels; 0 picks a width for the number of lifelines
+	// Width is in CSS pixels, and 0 picks a width for the number of lifelines. The picture is wider
+	// if its lifelines do not fit.
+	Width int
 	Dark  bool
 	// Translate returns a phrase in the reader's language, without the marks of package verbatim.
 	// If it is nil, the texts stay in English.
@@ -38,7 +43,7 @@ type View struct {
 	// estimated.
 	Measure func(text string, bold bool) float32
 	// Now is the state after the last row. If it is set, the cards above the lifelines show that
-	// state with the end of each log. Otherwise they show the state before the first row.
+	// state with the end of each log. Otherwise they show the first and the last status.
 	Now *trace.State
 	// Compact reduces the height of the cards above the lifelines, for a short window.
 	Compact bool
@@ -51,17 +56,9 @@ type Picture struct {
 	Head, Body                    string // svg elements
 
 	Rows    []struct{ Top, Height int } // in Body, for each row of the diagram
-	Labels  []Box                       // the texts in Body
 	Notices []string                    // translated
 
-	footer       string // the notices and the legend, as an svg element
-	footerHeight int
-}
-
-// Box is the rectangle that a line of text takes up.
-type Box struct {
-	X, Y, Width, Height int
-	Text                string
+	drawing *drawing
 }
 
 // drawing holds the state of one call of Draw.
@@ -70,9 +67,8 @@ type drawing struct {
 	d     *sequence.Diagram
 	theme theme.Theme
 	grid
-	rows []rowLayout
-	// arrowsAt has, for each row, the arrows that start or end in it.
-	arrowsAt [][]*sequence.Arrow
+	rows   []rowLayout
+	height int // of all rows
 }
 
 // Draw draws a diagram.
@@ -90,73 +86,27 @@ func Draw(d *sequence.Diagram, v View) *Picture {
 		g.theme = theme.Dark()
 	}
 	g.placeLifelines()
-	p := &Picture{Width: g.Width, BodyHeight: g.layOutRows()}
-	p.Head, p.HeadHeight = g.drawHeads()
-	p.Body, p.Labels = g.drawBody(p.BodyHeight)
+	g.height = g.layOutRows()
+	head, body := &writer{}, &writer{isStatic: d.IsExcerpt()}
+	p := &Picture{Width: g.Width, HeadHeight: g.drawHeads(head), BodyHeight: g.drawBody(body),
+		drawing: g}
+	p.Head, p.Body = g.element(head, p.HeadHeight), g.element(body, p.BodyHeight)
 	for _, r := range g.rows {
-		p.Rows = append(p.Rows, struct{ Top, Height int }{r.top, r.height})
+		p.Rows = append(p.Rows, struct{ Top, Height int }{r.top, r.bottom - r.top})
 	}
 	for _, notice := range d.Notices {
 		p.Notices = append(p.Notices, v.Translate(notice))
 	}
-	p.footer, p.footerHeight = g.drawFooter(p.Notices)
 	return p
 }
 
-// Document returns the heads, the rows and the notices as one SVG file.
-func (p *Picture) Document() string {
+// element returns an svg element of the picture's width, with a background and the given content.
+func (g *drawing) element(content *writer, height int) string {
 	var w writer
-	height := p.HeadHeight + p.BodyHeight + p.footerHeight
-	w.open("svg").set("xmlns", namespace).size(p.Width, height).
-		set("viewBox", numbers(0, 0, p.Width, height)).begin().line()
-	top := 0
-	for _, part := range []struct {
-		svg    string
-		height int
-	}{{p.Head, p.HeadHeight}, {p.Body, p.BodyHeight}, {p.footer, p.footerHeight}} {
-		w.open("g").set("transform", "translate("+numbers(0, top)+")").begin()
-		w.WriteString(part.svg)
-		w.close("g").line()
-		top += part.height
-	}
-	w.close("svg").line()
-	return w.String()
-}
-
-// drawFooter draws the notices, and the sentences that explain the picture to a reader who does not
-// have the web UI around it.
-func (g *drawing) drawFooter(notices []string) (svg string, height int) {
-	sentences := []string{g.Translate("Each lifeline is in order, not to scale.")}
-	if !g.d.IsExcerpt() {
-		sentences = append(sentences, g.Translate("A row's time is that of its first event."))
-	}
-	for i := range g.d.Arrows {
-		if a := &g.d.Arrows[i]; !a.Tail.Seen || !a.Head.Seen {
-			const legend = "One end of a dashed arrow is outside the diagram, or was not observed."
-			sentences = append(sentences, g.Translate(legend))
-			break
-		}
-	}
-	var runs []run
-	for _, sentence := range append(sentences, notices...) {
-		runs = append(runs, run{text: sentence, color: g.theme.Ink2})
-	}
-	lines := position(g.wrap(runs, g.Width-2*padding), padding, padding, anchorStart)
-	height = len(lines)*lineHeight + 2*padding
-	w := g.beginSVG(height)
-	for i := range lines {
-		g.drawText(w, &lines[i], -1)
-	}
-	return w.close("svg").String(), height
-}
-
-// beginSVG starts an svg element of the picture's width, and paints its background.
-func (g *drawing) beginSVG(height int) *writer {
-	w := &writer{isStatic: g.d.IsExcerpt()}
 	w.open("svg").set("xmlns", namespace).size(g.Width, height).
 		set("viewBox", numbers(0, 0, g.Width, height)).
 		set("font-family", "system-ui, sans-serif").number("font-size", g.fontSize).begin().line()
-	w.open("rect").set("class", "background").set("width", "100%").set("height", "100%").
-		set("fill", g.theme.Stage.CSS()).end().line()
-	return w
+	w.open("rect").set("class", "background").size(g.Width, height).
+		set("fill", g.theme.Card.CSS()).end().line()
+	return w.raw(content.String()).close("svg").String()
 }

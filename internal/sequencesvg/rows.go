@@ -1,70 +1,74 @@
 package sequencesvg
 
-// This file lays out the rows from top to bottom, with their labels and times.
+// This file lays out the rows from top to bottom.
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
 )
 
 const (
-	rowPadding = 3  // above and below the texts of a row
-	waitIndent = 8  // leaves room for the dots before a wait
-	foldIndent = 12 // leaves room for the triangle before a fold
-	labelInset = 12 // between a lifeline and the label of its arrow
+	rowPadding    = 3  // above and below the content of a row
+	waitIndent    = 8  // leaves space for the dots before a wait
+	foldIndent    = 12 // leaves space for the triangle before a fold
+	trackDistance = 8  // from the top of a row to its track
+	dropLength    = 13 // from a track down to the boxes of its row
+	// bareDistance keeps a line that leaves the bare lifeline away from the box above it.
+	bareDistance = 22
+	hookHeight   = 9 // from a track to a point on a bare lifeline, where several lines share the track
 )
 
-// rowLayout is the place of a row and of its texts.
+// rowLayout is the place of a row and of its parts. From top to bottom, these are the texts of its
+// stubs, its label, its track, and its boxes.
 type rowLayout struct {
-	top, height int
-	y           int // of its horizontal arrows, and of the dots of its notes
-	margin      []textLine
-	label       []textLine
-	notes       []textLine
+	top, bottom int
+	track       int // the y coordinate of its horizontal line
+	boxTop      int
+	y           int // where its events are on the lifelines
+
+	// passing has the routes whose vertical parts enter the row from above.
+	starting, passing, ending []*route
+
+	boxes   []box
+	margin  []textLine
+	label   []textLine
+	remarks []textLine // the texts of stubs, of crosses and of measurements
+}
+
+// joinsReplies reports whether the row's track has more than one sender.
+func (l *rowLayout) joinsReplies() bool {
+	return slices.ContainsFunc(l.ending, func(r *route) bool { return r.From != l.ending[0].From })
+}
+
+// isStraight reports whether the row's track runs into one bare lifeline, and so needs no drop.
+func (g *drawing) isStraight(row int) bool {
+	ending := g.rows[row].ending
+	return len(g.d.Rows[row].Notes) == 0 && !slices.ContainsFunc(ending, func(r *route) bool {
+		return r.To != ending[0].To || r.Fate != ""
+	})
 }
 
 // layOutRows places all rows, and returns their total height.
 func (g *drawing) layOutRows() (height int) {
-	g.arrowsAt = make([][]*sequence.Arrow, len(g.d.Rows))
-	for i := range g.d.Arrows {
-		a := &g.d.Arrows[i]
-		g.arrowsAt[a.Tail.Row] = append(g.arrowsAt[a.Tail.Row], a)
-		if a.Head.Row != a.Tail.Row {
-			g.arrowsAt[a.Head.Row] = append(g.arrowsAt[a.Head.Row], a)
-		}
-	}
 	g.rows = make([]rowLayout, len(g.d.Rows))
+	g.routeArrows()
 	height, shownTime := rowPadding, ""
 	for i := range g.d.Rows {
 		row, l := &g.d.Rows[i], &g.rows[i]
-		l.top = g.layOutMeasurements(i, height)
-		switch row.Kind {
-		case sequence.EventRow:
-			g.layOutEvents(i)
-		case sequence.GapRow:
-			g.layOutFold(i)
-		default:
-			g.layOutBanner(row, l)
+		l.top = height
+		if top := g.layOutMeasurements(i); row.Kind == sequence.EventRow {
+			g.layOutEvents(i, top)
+		} else {
+			g.layOutBanner(i, top)
 		}
 		if !g.d.IsExcerpt() {
 			shownTime = g.layOutMargin(row, l, shownTime)
 		}
-		bottom := l.y + padding
-		for _, lines := range [][]textLine{l.margin, l.label, l.notes} {
-			for _, line := range lines {
-				bottom = max(bottom, line.top+lineHeight)
-			}
-		}
-		if g.d.IsExcerpt() {
-			bottom += g.excerptSpacing()
-		}
-		l.height = bottom + 1 - l.top
-		height = l.top + l.height
+		height = l.bottom
 	}
-	return height + padding
+	return height + rowPadding
 }
 
 // layOutMargin adds a row's wait, or its time unless that is already shown above it. It returns the
@@ -84,119 +88,93 @@ func (g *drawing) layOutMargin(row *sequence.Row, l *rowLayout, shownTime string
 	return shownTime
 }
 
-// textArea returns the width that the texts right of the margin can take.
-func (g *drawing) textArea() int { return g.Width - g.margin - 2*padding }
-
-func (g *drawing) layOutFold(i int) {
-	row, l := &g.d.Rows[i], &g.rows[i]
-	l.y = l.top + rowPadding + lineHeight/2
-	var runs []run
-	phrases := row.Fold.Phrases()
-	if g.d.IsExcerpt() { // an excerpt has no time column, so the row shows the elapsed time
-		phrases = []string{g.waitText(i)}
+func (g *drawing) layOutEvents(row, top int) {
+	l := &g.rows[row]
+	l.boxTop = top + rowPadding
+	l.y = l.boxTop + oneLineBox/2
+	switch {
+	case len(l.ending) > 0:
+		g.layOutTrack(row, top)
+	case len(g.d.Rows[row].Notes) == 0:
+		l.y = top + lineHeight/2
 	}
-	for i, phrase := range phrases {
-		if phrase = g.Translate(phrase); i < len(phrases)-1 {
-			phrase += ","
-		}
-		runs = append(runs, run{text: phrase, color: g.theme.Ink2})
+	l.bottom = l.y + lineHeight/2
+	for i := range g.d.Rows[row].Notes {
+		b := g.layOutBox(&g.d.Rows[row].Notes[i], l.boxTop)
+		l.boxes, l.bottom = append(l.boxes, b), max(l.bottom, b.bottom+rowPadding)
 	}
-	width := g.textArea() - foldIndent
-	if g.narrow && g.runsWidth(runs) > width {
-		runs = []run{{text: g.Translate(row.Label.Short), color: g.theme.Ink2}}
-	}
-	lines := g.wrap(runs, width)
-	x := g.margin + padding + foldIndent
-	for _, lifeline := range g.d.Lifelines {
-		if !isClient(lifeline.ID) {
-			x = max(x, min(g.x[lifeline.ID]+labelInset+foldIndent, g.Width-padding-widest(lines)))
-			break
+	for i, r := range l.ending {
+		if r.Fate != "" && (i == 0 || r.To != l.ending[0].To) { // joined replies share one text
+			l.bottom = max(l.bottom, g.addRemark(r, r.To, r.Fate, l.boxTop+3)+rowPadding)
 		}
 	}
-	l.label = position(lines, x, l.top+rowPadding, anchorStart)
 }
 
-func (g *drawing) layOutBanner(row *sequence.Row, l *rowLayout) {
-	r := run{text: g.Translate(row.Label.Detail), color: g.theme.Ink, events: []uint64{row.Ordinal}}
-	if row.Kind == sequence.ViolationRow {
-		r.color, r.bold = g.theme.Broken, true
+// layOutTrack places the stubs, the label and the track of a row.
+func (g *drawing) layOutTrack(row, top int) {
+	l := &g.rows[row]
+	minTrack, ceiling := top+trackDistance, top
+	var obstacles []rectangle
+	if row > 0 && top == l.top && g.d.Rows[row-1].Kind == sequence.EventRow && !g.startsSection(row) {
+		ceiling, obstacles = min(top, g.rows[row-1].boxTop+padding), g.obstacles(row-1)
 	}
-	l.y = l.top + 2*rowPadding + lineHeight/2
-	width := g.textArea()
-	if row.Kind == sequence.EpisodeRow {
-		width -= 2 * padding
+	if g.isStraight(row) || l.joinsReplies() && len(l.passing) < len(l.ending) {
+		minTrack = top + hookHeight + rowPadding
 	}
-	lines := g.wrap([]run{r}, width)
-	l.label = position(lines, (g.margin+g.Width)/2, l.top+2*rowPadding, anchorMiddle)
+	if row > 0 && len(g.d.Rows[row-1].Notes) == 0 {
+		ceiling += rowPadding // the label must be nearer to its own track than to the previous one
+	}
+	var stubs []raft.NodeID
+	for _, r := range l.ending {
+		if r.Tail.Row == row && row > 0 && g.rows[row-1].boxOf(r.From) != nil {
+			minTrack = max(minTrack, g.rows[row-1].boxOf(r.From).bottom+bareDistance)
+		}
+		if r.kind == stub && !slices.Contains(stubs, r.From) {
+			stubs = append(stubs, r.From)
+			ceiling = max(ceiling, g.addRemark(r, r.From, r.Departure(), top+rowPadding))
+		}
+	}
+	l.track = g.layOutLabel(row, minTrack, ceiling, obstacles)
+	l.boxTop = l.track + dropLength
+	switch {
+	case g.isStraight(row):
+		l.y = l.track
+	case len(g.d.Rows[row].Notes) == 0:
+		l.y = l.boxTop
+	default:
+		l.y = l.boxTop + oneLineBox/2
+	}
 }
 
-func (g *drawing) layOutEvents(i int) {
-	row, l := &g.d.Rows[i], &g.rows[i]
-	l.y = l.top + rowPadding + lineHeight/2
-	var events, lost []uint64
-	var senders []string
-	var longest *sequence.Arrow // the label starts at its tail
-	for _, a := range g.arrowsAt[i] {
-		if a.Tail.Row != i || a.Label != row.Label {
-			continue
-		}
-		if a.Lost != "" { // a click on the label selects a message that has arrived, if any has
-			lost = append(lost, a.Ordinal())
-		} else {
-			events = append(events, a.Ordinal())
-		}
-		if name := g.d.Lifeline(a.From).Name; !slices.Contains(senders, name) {
-			senders = append(senders, name)
-		}
-		if longest == nil || g.length(a) > g.length(longest) ||
-			g.length(a) == g.length(longest) && g.x[a.To] > g.x[a.From] {
-			longest = a
-		}
-	}
-	if longest != nil {
-		lines := g.wrapLabel(row, senders, append(events, lost...))
-		x, a := g.labelStart(longest.From, longest.To, widest(lines))
-		l.label = position(lines, x, l.top+rowPadding-1, a)
-		l.y = l.top + rowPadding + len(lines)*lineHeight + 2 + g.clearance()
-	}
-	l.notes = g.layOutNotes(i)
+// addRemark adds a text about an arrow in the column of a lifeline, and returns the text's bottom.
+func (g *drawing) addRemark(r *route, id raft.NodeID, text string, top int) int {
+	l, runs := &g.rows[r.Head.Row], g.quiet(text)
+	runs[0].events = []uint64{r.Ordinal()}
+	lines := position(g.wrap(runs, g.boxWidth(id)), g.columns[id].x, top, anchorMiddle)
+	l.remarks = append(l.remarks, lines...)
+	return top + heightOf(lines)
 }
 
-func (g *drawing) length(a *sequence.Arrow) int { return abs(g.x[a.To] - g.x[a.From]) }
-
-func abs(n int) int { return max(n, -n) }
-
-// wrapLabel returns the lines of an arrow's label. It uses the short form on a narrow screen, and
-// if the long one needs a second line. It names the senders of merged replies, because their arrows
-// overlap.
-func (g *drawing) wrapLabel(row *sequence.Row, senders []string, events []uint64) []textLine {
-	label := row.Label
-	wrap := func(detail string) []textLine {
-		runs := []run{{text: label.Name, bold: true}, {text: detail, bold: row.Outcome != 0}}
-		for i := range runs {
-			if runs[i].color, runs[i].events = g.inkOf(row), events; runs[i].text != "" {
-				runs[i].text = g.Translate(runs[i].text)
-			}
+// obstacles returns what the label of the next row must avoid in a row.
+func (g *drawing) obstacles(row int) (obstacles []rectangle) {
+	l := &g.rows[row]
+	add := func(i interval, bottom int) {
+		obstacles = append(obstacles, rectangle{interval: i, bottom: bottom})
+	}
+	for _, b := range l.boxes {
+		add(b.interval, b.bottom)
+	}
+	for _, line := range l.remarks {
+		add(interval{line.left(), line.left() + line.width}, line.top+lineHeight)
+	}
+	for _, r := range l.ending {
+		add(between(g.columns[r.To].x, g.columns[r.To].x-r.direction*hookWidth), l.y+headWidth)
+	}
+	for _, r := range l.starting {
+		if r.kind != stub && r.Head.Row > row {
+			start := g.startOf(r)
+			add(between(start.x, r.x), start.y)
 		}
-		if len(senders) > 1 {
-			runs = append(runs, run{text: "(" + strings.Join(senders, ", ") + ")",
-				color: g.theme.Ink2})
-		}
-		return g.wrap(runs, g.textArea())
 	}
-	if lines := wrap(label.Detail); len(lines) == 1 && !g.narrow {
-		return lines
-	}
-	return wrap(label.Short)
-}
-
-// labelStart returns the place of a label of the given width. It starts beside the sender and runs
-// towards the receiver, but stays inside the picture. If possible it stays clear of the first
-// lifeline, where it would hide a client's bar.
-func (g *drawing) labelStart(from, to raft.NodeID, width int) (x int, a anchor) {
-	if g.x[to] >= g.x[from] {
-		return max(min(g.x[from]+labelInset, g.Width-padding-width), g.margin+padding), anchorStart
-	}
-	left := g.x[g.d.Lifelines[0].ID] + labelInset
-	return min(max(g.x[from]-labelInset, left+width), g.Width-padding), anchorEnd
+	return obstacles
 }

@@ -60,7 +60,7 @@ func (w *writer) path(coordinates ...int) *writer {
 
 // item marks the current tag as something that the web UI can select.
 func (w *writer) item(row int, events []uint64) *writer {
-	if w.isStatic {
+	if w.isStatic || events == nil {
 		return w
 	}
 	return w.set("class", "item").number("data-row", row).set("data-events", numbers(events...))

@@ -40,7 +40,7 @@ func (w *writer) numberRequests() {
 // touches reports whether an arrow leaves or reaches a lifeline in a row.
 func touches(a *sequence.Arrow, id raft.NodeID, row int) bool {
 	return a.From == id && a.Tail.Seen && a.Tail.Row == row ||
-		a.To == id && a.Head.Seen && a.Head.Row == row && a.Lost == ""
+		a.To == id && a.Head.Seen && a.Head.Row == row && a.Fate == ""
 }
 
 // requestsWithoutArrows describes the numbered bars that start or end in a row without an arrow,

@@ -79,7 +79,7 @@ func (w *writer) steps(row int) (ordered []step) {
 
 // follows reports whether s happened after other on a lifeline that they share.
 func (s step) follows(other step) bool {
-	arrive := s.head && other.head && s.Lost == "" && other.Lost == ""
+	arrive := s.head && other.head && s.Fate == "" && other.Fate == ""
 	return s.tail && other.tail && shareOrder(s.From, other.From) &&
 		s.Tail.Ordinal > other.Tail.Ordinal ||
 		arrive && shareOrder(s.To, other.To) && s.Head.Ordinal > other.Head.Ordinal
@@ -109,8 +109,8 @@ func (w *writer) arrow(s step) statement {
 	case crosses(s.Arrow):
 		remarks = append(remarks, "sent above as "+w.messageName(s))
 	}
-	if s.Lost != "" {
-		tip, remarks = "x", append(remarks, s.Lost)
+	if s.Fate != "" {
+		tip, remarks = "x", append(remarks, s.Fate)
 	}
 	ordinals := []uint64{s.Head.Ordinal}
 	if s.tail {

@@ -2,13 +2,12 @@ package sequence
 
 // This file arranges steps in rows.
 //
-// The steps are visited in the order of their events. Each goes into a new row at the bottom, or
-// into an earlier row if its lifeline has nothing below that row. Every lifeline therefore keeps
-// the order of its events. You and Clients count as one lifeline for this purpose.
+// The steps are visited in the order of their events. A drawn step is added to a cell
+// (arrange_cell.go), and any other is counted (arrange_gap.go). Before each wait, fault and banner,
+// and at the end, the cells that have been collected get their rows (arrange_row.go).
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -22,49 +21,41 @@ type Options struct {
 	// MaxEvents, if it is not 0, leaves out the oldest events, so that at most this many are drawn.
 	// The start of the diagram moves in steps of a third of that number.
 	MaxEvents int
-	// MaxServers, if it is not 0, hides the servers that take part the least.
-	MaxServers int
+	// Summary leaves out the bookkeeping, and the messages that change nothing else; see summary.go.
+	// It also uses plain words instead of the variables of Figure 2.
+	Summary bool
 	// Unfold lists ranges in which nothing is folded; see Fold.Opens.
 	Unfold []Range
 
 	isExcerpt bool
 }
 
-// maxReactionTime is the longest time between two steps of a lifeline that share a row.
-const maxReactionTime = 10 * raft.Millisecond
-
 // arranger holds the state of one call of Recorder.Diagram.
 type arranger struct {
 	*Recorder
 	Options
-	d *Diagram
+	d        *Diagram
+	summary  *summary // nil unless Options.Summary is set
+	position int      // the index of the current step
 
-	columns map[raft.NodeID]*column
-	hidden  map[raft.NodeID]bool
-	// barrier is the newest row that concerns all lifelines. No later step is placed above it.
-	barrier int
-	// completed holds the rows that have a decisive note, and so take no further replies.
-	completed map[int]bool
+	lastCells map[raft.NodeID]*cell // see newest
+	pending   []*cell               // the cells that have no row yet
+	lines     map[lineKey]*line     // the lines of those cells
+	// sources and targets have the cells that the drawn messages leave, and in which they arrive.
+	sources, targets map[*message]*cell
+	noteCells        map[*details]*cell // the cell of each drawn note and banner
 
-	rows    map[*details]int // the row of each note and banner, in an excerpt
-	arrows  map[*message]int // indexes into d.Arrows
-	waiting []*departure     // in the order of sending
-	bars    map[*request]int // indexes into d.Bars
+	statuses   map[raft.NodeID]Status // after the current step
+	changes    []statusChange         // those that have no span yet
+	lastBanner int                    // the row of the newest banner, or -1
+
+	bars map[*request]int // indexes into d.Bars
 	// barRequests has the request of each bar in d.Bars.
 	barRequests []*request
 	gap         gap
 	links       []*step // changes of links that have no row yet
 	// isSampling is true inside a sampled stretch, and hasSampled after the start of the first.
 	isSampling, hasSampled bool
-}
-
-// column is the newest content of a lifeline.
-type column struct {
-	row     int       // -1 if there is none
-	at      raft.Time // of the newest step
-	isTail  bool      // the newest step is the sending of a message
-	arrival int       // the row of the newest arrival, or -1
-	fault   int       // the row of the newest note about a fault, or -1
 }
 
 // Diagram arranges the recorded events. It takes time linear in their number.
@@ -76,13 +67,16 @@ func (r *Recorder) arrange(o Options) *arranger {
 	}
 	o.Until = max(o.Until, r.events.From)
 	a := &arranger{Recorder: r, Options: o,
-		d:       &Diagram{Events: Range{r.events.From, o.Until}, Start: r.startedAt},
-		columns: map[raft.NodeID]*column{}, barrier: -1, completed: map[int]bool{},
-		arrows: map[*message]int{}, bars: map[*request]int{}, rows: map[*details]int{}}
+		d:         &Diagram{Events: Range{r.events.From, o.Until}, Start: r.startedAt, IsSummary: o.Summary},
+		lastCells: map[raft.NodeID]*cell{}, lines: map[lineKey]*line{},
+		sources: map[*message]*cell{}, targets: map[*message]*cell{},
+		noteCells: map[*details]*cell{}, statuses: map[raft.NodeID]Status{}, lastBanner: -1,
+		bars: map[*request]int{}}
 	earlier, steps := a.selectSteps()
 	a.addLifelines(earlier, steps)
-	a.gap.since = a.d.Start
+	a.gap.since, a.d.End = a.d.Start, a.d.Start
 	for i := range steps {
+		a.position = i + 1
 		if s := &steps[i]; s.kind == stepSampled {
 			a.placeSampled(s, steps[i+1:])
 		} else {
@@ -90,7 +84,7 @@ func (r *Recorder) arrange(o Options) *arranger {
 		}
 	}
 	if len(steps) > 0 {
-		a.finish(steps)
+		a.finish(&steps[len(steps)-1])
 	}
 	a.d.Notices = a.notices()
 	return a
@@ -103,6 +97,9 @@ func (a *arranger) selectSteps() (earlier, steps []step) {
 		return int(bit(s.ordinal >= until))*2 - 1
 	})
 	start, end := initial, initial+end
+	if a.Summary {
+		a.summary = a.summarize(a.steps[start:end])
+	}
 	if a.MaxEvents > 0 {
 		var drawn []int
 		for i := start; i < end; i++ {
@@ -133,8 +130,10 @@ func (a *arranger) isDrawn(s *step) bool {
 	case s.details == nil:
 		return a.hasArrow(s.message)
 	case s.kind == stepStatus || s.kind == stepSampled,
-		s.kind == stepNote && (a.lacksLifeline(s.lifeline) || a.hidden[s.peer]):
+		s.kind == stepNote && !isLifeline(s.lifeline):
 		return false
+	case s.kind == stepNote && a.Summary:
+		return a.showsNote(s)
 	case s.drawnFrom < a.Until:
 		return true
 	case s.message != nil:
@@ -145,10 +144,12 @@ func (a *arranger) isDrawn(s *step) bool {
 
 // hasArrow reports whether a message is drawn.
 func (a *arranger) hasArrow(m *message) bool {
-	return (a.matters(m) || a.isUnfolded(m.tail) || a.isUnfolded(m.head)) && !a.isHidden(m)
+	isSelected := a.matters(m) && (!a.Summary || a.summary.messages[m])
+	return (isSelected || a.isUnfolded(m.tail) || a.isUnfolded(m.head)) && isLifeline(m.from) &&
+		isLifeline(m.to)
 }
 
-// matters reports whether a message is drawn without being unfolded. A client's call and its
+// matters reports whether the details draw a message that is not unfolded. A client's call and its
 // response go together.
 func (a *arranger) matters(m *message) bool {
 	if q := m.request; q != nil {
@@ -158,15 +159,9 @@ func (a *arranger) matters(m *message) bool {
 	return m.drawnFrom < a.Until
 }
 
-func (a *arranger) isHidden(m *message) bool {
-	return a.lacksLifeline(m.from) || a.lacksLifeline(m.to)
-}
-
-// lacksLifeline reports whether an ID belongs to a hidden server or, in a malformed recording, to
-// neither a server nor a client.
-func (a *arranger) lacksLifeline(id raft.NodeID) bool {
-	return a.hidden[id] || !isServer(id) && id != You && id != Clients
-}
+// isLifeline reports whether an ID belongs to a server or a client. In a malformed recording, it
+// may belong to neither.
+func isLifeline(id raft.NodeID) bool { return isServer(id) || id == You || id == Clients }
 
 func (a *arranger) place(s *step) {
 	if s.kind == stepEnd && s.message.head != s.ordinal {
@@ -174,6 +169,7 @@ func (a *arranger) place(s *step) {
 	}
 	if !a.isDrawn(s) {
 		a.fold(s)
+		a.trackState(s)
 		return
 	}
 	if len(a.links) > 0 && !a.continuesLinkAction(s) {
@@ -191,7 +187,11 @@ func (a *arranger) place(s *step) {
 	case stepEnd:
 		a.end(s)
 	case stepNote:
-		a.addPhrase(s)
+		a.addNote(s)
+		a.trackState(s)
+		if s.origin == fault {
+			a.flush()
+		}
 	case stepLink:
 		a.links = append(a.links, s)
 	case stepBanner:
@@ -205,25 +205,16 @@ func (a *arranger) place(s *step) {
 }
 
 // finish adds what is left after the last step.
-func (a *arranger) finish(steps []step) {
+func (a *arranger) finish(last *step) {
 	a.addLinkBanners()
-	a.placeAllDepartures()
-	a.placeCopies(steps)
-	a.addGapRow(&steps[len(steps)-1])
+	a.flush()
+	a.addGapRow(last)
+	a.d.End = last.at
+	limitEmphasis(a.d.Rows)
 	slices.SortStableFunc(a.d.Arrows, func(x, y Arrow) int {
 		return int(int64(x.Ordinal() - y.Ordinal()))
 	})
 	a.finishBars()
-}
-
-func (a *arranger) column(id raft.NodeID) *column {
-	if id == You {
-		id = Clients
-	}
-	if a.columns[id] == nil {
-		a.columns[id] = &column{row: -1, arrival: -1, fault: -1}
-	}
-	return a.columns[id]
 }
 
 // addRow appends a row for the event with the given ordinal and time, and returns its index.
@@ -233,90 +224,6 @@ func (a *arranger) addRow(kind RowKind, ordinal uint64, at raft.Time, label Labe
 	}
 	a.d.Rows = append(a.d.Rows, Row{Kind: kind, Ordinal: ordinal, At: at, Label: label})
 	return len(a.d.Rows) - 1
-}
-
-// sharedRow returns a row for a note or for the head of a sloping arrow on a lifeline. That is the
-// last row if no arrow starts in it and the lifeline is free there, and otherwise a new one.
-func (a *arranger) sharedRow(s *step, c *column) int {
-	last := len(a.d.Rows) - 1
-	if last > c.row && a.d.Rows[last].Kind == EventRow && a.d.Rows[last].Label == (Label{}) &&
-		s.at-a.d.Rows[last].At <= maxReactionTime {
-		return last
-	}
-	return a.addRow(EventRow, s.ordinal, s.at, Label{})
-}
-
-func (a *arranger) addPhrase(s *step) {
-	a.placeDeparture(a.departureOf(s.lifeline), false)
-	c := a.column(s.lifeline)
-	follows := c.row > a.barrier && !c.isTail && s.at-c.at <= maxReactionTime
-	if follows && s.origin != reaction { // it may only continue a note that has no arrow
-		row := &a.d.Rows[c.row]
-		follows = s.origin != fault && c.fault != c.row && row.At == s.at && row.Label == (Label{})
-	}
-	// A live server handles several arrivals in one step. The note must not appear at the head of a
-	// later message than the one that caused it.
-	if i, ok := a.arrows[s.message]; ok && !s.isFsync && c.arrival == c.row {
-		follows = follows && a.d.Arrows[i].Head.Row == c.row
-	}
-	// Each call and each result of a client has its own row, so that their order is visible.
-	if !follows || !isServer(s.lifeline) {
-		c.row = a.sharedRow(s, c)
-	}
-	c.at, c.isTail = s.at, false
-	if s.origin == fault {
-		c.fault = c.row
-	}
-	a.completed[c.row] = a.completed[c.row] || s.decisive
-	a.d.Rows[c.row].addPhrase(s)
-	a.rememberRow(s, c.row)
-	a.setStatus(s, c.row)
-	a.beginBar(s.begins, c.row)
-	a.endBar(s.ends, c.row)
-}
-
-func (a *arranger) rememberRow(s *step, row int) {
-	if a.isExcerpt {
-		a.rows[s.details] = row
-	}
-}
-
-func (r *Row) addPhrase(s *step) {
-	i := slices.IndexFunc(r.Notes, func(n Note) bool { return n.Lifeline == s.lifeline })
-	if i < 0 {
-		i, r.Notes = len(r.Notes), append(r.Notes, Note{Lifeline: s.lifeline})
-	}
-	p := Phrase{s.text, s.short, s.strong, s.inferred, []uint64{s.ordinal}}
-	if p.Short == "" {
-		p.Short = p.Text
-	}
-	phrases := r.Notes[i].Phrases
-	if n := len(phrases); n == 0 || !phrases[n-1].merge(&p) {
-		r.Notes[i].Phrases = append(phrases, p)
-	}
-}
-
-// merge adds next to p if both set a variable to the same value for different peers, so that
-// "matchIndex[S3] 3 → 4" and "matchIndex[S4] 3 → 4" become "matchIndex[S3, S4] 3 → 4".
-func (p *Phrase) merge(next *Phrase) bool {
-	text, sameText := mergePeers(p.Text, next.Text)
-	short, sameShort := mergePeers(p.Short, next.Short)
-	if !sameText || !sameShort || p.Inferred != next.Inferred {
-		return false
-	}
-	p.Text, p.Short, p.Ordinals = text, short, append(p.Ordinals, next.Ordinals...)
-	return true
-}
-
-func mergePeers(first, second string) (merged string, ok bool) {
-	head, value, found := strings.Cut(first, "]")
-	variable, peers, _ := strings.Cut(head, "[")
-	peer, hasVariable := strings.CutPrefix(second, variable+"[")
-	peer, hasValue := strings.CutSuffix(peer, "]"+value)
-	if !slices.Contains(strings.Split(peers, ", "), peer) {
-		head += ", " + peer
-	}
-	return head + "]" + value, found && hasVariable && hasValue
 }
 
 // notices returns the sentences about what the diagram cannot show.
@@ -341,10 +248,6 @@ func (a *arranger) notices() (notices []string) {
 	}
 	if slices.ContainsFunc(a.d.Rows, isInferred) {
 		notices = append(notices, "Notes marked with ≈ are inferred from messages.")
-	}
-	if a.d.HiddenServers > 0 {
-		notices = append(notices, counted(a.d.HiddenServers, "1 server is hidden.",
-			"servers are hidden."))
 	}
 	return notices
 }

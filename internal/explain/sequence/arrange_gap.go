@@ -4,7 +4,6 @@ package sequence
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
@@ -47,11 +46,6 @@ func (a *arranger) fold(s *step) {
 	g, m := &a.gap, s.message
 	g.last = s.ordinal
 	if s.details != nil {
-		row := len(a.d.Rows)
-		if s.inCurrentRow {
-			row = max(a.column(s.lifeline).row, a.barrier)
-		}
-		a.setStatus(s, row)
 		return
 	}
 	if s.kind == stepEnd && m.tail != never && m.tail >= a.d.Events.From {
@@ -66,14 +60,16 @@ func (a *arranger) fold(s *step) {
 	if m.lost != 0 && m.head < a.Until {
 		g.fold.Lost++
 	}
-	if a.isHidden(m) {
-		g.fold.Hidden++
-		return
+	category := m.category
+	if a.Summary {
+		category = summaryCategory(m)
+		g.fold.countRefusal(m)
 	}
 	counts := [...]*int{categoryOther: &g.fold.Other, categoryHeartbeat: &g.fold.Heartbeats,
 		categoryRepeated: &g.fold.Repeated, categoryChunk: &g.fold.Chunks,
-		categoryBackground: &g.fold.Background}
-	*counts[m.category]++
+		categoryBackground: &g.fold.Background, categoryPreVote: &g.fold.PreVotes,
+		categoryReply: &g.fold.Replies}
+	*counts[category]++
 	g.ordinals = append(g.ordinals, min(m.tail, m.head))
 }
 
@@ -84,14 +80,15 @@ func (a *arranger) closeGap(s *step) {
 	interrupts := s.details != nil && (s.kind != stepNote || s.origin == fault) ||
 		s.at-a.gap.since >= a.longWait()
 	if interrupts {
-		a.placeAllDepartures()
+		a.flush()
 	}
-	isFirst := len(a.d.Rows) == 0 && len(a.waiting) == 0
-	isTimeout := s.kind == stepNote && s.origin == spontaneous && (s.strong || s.persistent) &&
-		a.header.Caps&trace.Looked == 0
+	isFirst := len(a.d.Rows) == 0 && len(a.pending) == 0
+	isTimeout := s.kind == stepNote && s.origin == spontaneous &&
+		(s.tone == Strong || s.persistent) && a.header.Caps&trace.Looked == 0
 	isCall := s.kind == stepSend && s.message.kind == Call && !s.message.request.folded
 	isOpened := a.isUnfolded(s.ordinal) && len(a.gap.ordinals) > 0
-	if interrupts || isFirst || isTimeout || isCall || isOpened {
+	startsEpisode := (isTimeout || isCall) && s.at-a.gap.since > maxLineSpread
+	if interrupts || isFirst || startsEpisode || isOpened {
 		a.addGapRow(s)
 	}
 	a.gap.since = max(a.gap.since, s.at)
@@ -113,20 +110,15 @@ func (a *arranger) addGapRow(next *step) {
 	if n := len(g.ordinals); n > 0 {
 		g.fold.Opens = Range{g.ordinals[max(n-maxOpened, 0)], g.last + 1}
 	}
-	label := Label{Detail: strings.Join(g.fold.Phrases(), ", ")}
-	if n := g.fold.Messages(); n > 0 {
-		label.Short = counted(n, "1 message", "messages")
-	}
-	i := a.addRow(GapRow, g.first, a.d.Start, label)
-	if a.d.Rows[i].Wait, a.d.Rows[i].Fold = wait, g.fold; wait > 0 {
-		a.barrier = i
-	}
+	a.flush()
+	i := a.addRow(GapRow, g.first, a.d.Start, Label{})
+	a.d.Rows[i].Wait, a.d.Rows[i].Fold = wait, g.fold
 	a.gap = gap{since: g.since, ordinals: g.ordinals[:0]}
 }
 
 func (a *arranger) addBannerRow(kind RowKind, s *step, text string) {
-	a.barrier = a.addRow(kind, s.ordinal, s.at, detail(text, ""))
-	a.rememberRow(s, a.barrier)
+	a.lastBanner = a.addRow(kind, s.ordinal, s.at, Label{Detail: text})
+	a.noteCells[s.details] = &cell{row: a.lastBanner, placement: placed}
 }
 
 // placeSampled adds a banner if a sampled stretch starts or ends at s. A busy server catches up and
@@ -154,7 +146,7 @@ func (a *arranger) placeSampled(s *step, later []step) {
 // since it was last said.
 func (a *arranger) repeatsBanner(s *step) bool {
 	last := len(a.d.Rows) - 1
-	return s.text == missedBanner && len(a.waiting) == 0 && last >= 0 &&
+	return s.text == missedBanner && len(a.pending) == 0 && last >= 0 &&
 		a.d.Rows[last].Label.Detail == s.text
 }
 

@@ -11,74 +11,40 @@ import (
 
 // addLifelines adds the lifelines for steps, with the statuses that the earlier steps have left.
 func (a *arranger) addLifelines(earlier, steps []step) {
-	statuses, scores := map[raft.NodeID]Status{}, map[raft.NodeID]int{}
 	var ids []raft.NodeID
-	score := func(id raft.NodeID, points int) {
-		if _, ok := scores[id]; !ok && (isServer(id) || points > 0) {
+	add := func(id raft.NodeID, s *step) {
+		if !slices.Contains(ids, id) && (isServer(id) || isLifeline(id) && a.isDrawn(s)) {
 			ids = append(ids, id)
-		} else if !ok {
-			return
 		}
-		scores[id] += points
 	}
 	for i := range earlier {
 		if s := &earlier[i]; s.details != nil && isServer(s.lifeline) {
-			statuses[s.lifeline] = s.status
-			score(s.lifeline, 0)
+			a.statuses[s.lifeline] = s.status
+			add(s.lifeline, s)
 		}
 	}
 	for i := range steps {
-		s, points := &steps[i], 0
-		if a.isDrawn(s) {
-			points = importance(s)
-		}
-		if s.details == nil {
-			score(s.message.from, points)
-			score(s.message.to, points)
-		} else if s.lifeline != 0 {
-			score(s.lifeline, points)
+		if s := &steps[i]; s.details == nil {
+			add(s.message.from, s)
+			add(s.message.to, s)
+		} else {
+			add(s.lifeline, s)
 		}
 	}
-	for _, id := range ids {
-		scores[id] += int(bit(statuses[id].Role == raft.Leader)) * keyPoints
-	}
-	for _, id := range a.chooseLifelines(ids, scores) {
+	for _, id := range orderLifelines(ids) {
 		l := Lifeline{ID: id, Name: a.name(id)}
 		if isServer(id) {
-			l.Spans = []Span{{-1, statuses[id]}}
+			l.Spans = []Span{{-1, a.statuses[id]}}
 		}
 		a.d.Lifelines = append(a.d.Lifelines, l)
 	}
 }
 
-// keyPoints is the score for leading, changing role, failing or serving a client, so that passive
-// followers are hidden first.
-const keyPoints = 1000
-
-// importance returns what a drawn step adds to the score of its lifelines.
-func importance(s *step) int {
-	if s.details != nil && s.strong || s.details == nil && s.message.request != nil {
-		return keyPoints
-	}
-	return 1
-}
-
-// chooseLifelines hides the servers with the lowest scores if there are too many, and returns the
-// other lifelines from left to right. Clients is on the left unless You is there.
-func (a *arranger) chooseLifelines(ids []raft.NodeID, scores map[raft.NodeID]int) []raft.NodeID {
+// orderLifelines returns lifelines from left to right. Clients is on the left unless You is there.
+func orderLifelines(ids []raft.NodeID) []raft.NodeID {
 	servers := slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool {
 		return !isServer(id)
 	})
-	if a.MaxServers > 0 && len(servers) > a.MaxServers {
-		slices.SortFunc(servers, func(x, y raft.NodeID) int {
-			return cmp.Or(cmp.Compare(scores[y], scores[x]), cmp.Compare(x, y))
-		})
-		a.hidden, a.d.HiddenServers = map[raft.NodeID]bool{}, len(servers)-a.MaxServers
-		for _, id := range servers[a.MaxServers:] {
-			a.hidden[id] = true
-		}
-		servers = servers[:a.MaxServers]
-	}
 	slices.Sort(servers)
 	switch hasYou, hasClients := slices.Contains(ids, You), slices.Contains(ids, Clients); {
 	case hasYou && hasClients:
@@ -91,24 +57,51 @@ func (a *arranger) chooseLifelines(ids []raft.NodeID, scores map[raft.NodeID]int
 	return servers
 }
 
-// setStatus starts a span at the given row if the step has changed its server's status.
-func (a *arranger) setStatus(s *step, row int) {
-	l := a.d.Lifeline(s.lifeline)
-	if l == nil || !isServer(s.lifeline) {
+// statusChange is a step that has changed the status of its server.
+type statusChange struct {
+	*step
+	position int
+	cell     *cell // the cell of the step if it is drawn, and otherwise the lifeline's cell before it
+}
+
+// trackState records what a step, drawn or not, has changed about its server's entries and status.
+func (a *arranger) trackState(s *step) {
+	if s.details == nil || !isServer(s.lifeline) {
 		return
 	}
-	last := &l.Spans[len(l.Spans)-1]
-	switch {
-	case last.Status == s.status:
-		// An excerpt may have left out the note about the change, and deferred it to the next row.
-		if n := len(l.Spans); a.isExcerpt && s.kind == stepNote && n > 1 && l.Spans[n-2].Row < row {
-			last.Row = min(last.Row, row)
-		}
-	case last.Row >= row:
-		last.Status = s.status
-	default:
-		l.Spans = append(l.Spans, Span{row, s.status})
+	a.raiseEntries(s)
+	if s.status != a.statuses[s.lifeline] {
+		a.statuses[s.lifeline] = s.status
+		c := cmp.Or(a.noteCells[s.details], a.newest(s.lifeline))
+		a.changes = append(a.changes, statusChange{s, a.position, c})
 	}
+}
+
+// addSpans starts a span for each change of status. All cells must have their rows.
+func (a *arranger) addSpans() {
+	for _, change := range a.changes {
+		l, row := a.d.Lifeline(change.lifeline), a.rowOfChange(change)
+		if last := &l.Spans[len(l.Spans)-1]; last.Row >= row {
+			last.Status = change.status
+		} else {
+			l.Spans = append(l.Spans, Span{row, change.status})
+		}
+	}
+	a.changes = a.changes[:0]
+}
+
+// rowOfChange returns the first row in which a lifeline shows a new status.
+func (a *arranger) rowOfChange(change statusChange) int {
+	c := change.cell
+	row := max(c.row, a.lastBanner)
+	if change.inCurrentRow || c.position >= change.position {
+		return row
+	}
+	row++
+	for row < len(a.d.Rows) && a.d.Rows[row].At < change.at && (c.next == nil || row < c.next.row) {
+		row++
+	}
+	return row
 }
 
 // stillOpen is the end of a bar whose response has not been placed.

@@ -1,6 +1,7 @@
 package sequence
 
-// This file words the notes for the decisions of a server, in the variables of Figure 2.
+// This file words the notes for the decisions of a server: in the variables of Figure 2, and in
+// plain words for a summary. See also decision_role.go.
 
 import (
 	"slices"
@@ -36,94 +37,6 @@ func (d *decision) describe() note {
 	return note{}
 }
 
-func (d *decision) describeRole() note {
-	switch d.Kind {
-	case raft.NoteTermAdvanced:
-		return note{text: say.Textf("currentTerm %d", d.Term), short: say.Textf("term %d", d.Term),
-			persistent: true}
-	case raft.NoteVoteGranted:
-		return d.describeVote()
-	case raft.NoteBecameFollower:
-		return d.describeFollower()
-	case raft.NoteBecameLearner:
-		if d.before.Role != raft.Learner { // the role of a learner, and also of a removed server
-			return note{text: "non-voter", strong: true}
-		}
-	case raft.NoteBecamePreCand:
-		n := d.campaign("pre-candidate", "pre-candidate")
-		n.routine = d.before.Role == raft.PreCandidate
-		return n
-	case raft.NoteBecameCandidate:
-		role := say.Textf("candidate, term %d", d.Term)
-		if d.how != trace.Exact && d.before.Term == d.Term { // the previous note has the term
-			role = "candidate"
-		}
-		n := d.campaign(role, "candidate")
-		n.persistent = true
-		return n
-	case raft.NoteBecameLeader:
-		n := note{text: "leader", short: "leader", strong: true, decisive: true}
-		if share := d.share(int(d.Count)); share != "" {
-			n.text = say.Textf("%s votes: leader", share)
-		} else if d.Term != 0 && !d.isCurrent {
-			n.text = say.Textf("leader, term %d", d.Term)
-		}
-		return n
-	case raft.NoteQuorumLost:
-		return note{text: "no contact with a majority", short: "no majority", origin: spontaneous}
-	case raft.NoteStopped:
-		return note{text: "stops", strong: true}
-	}
-	return note{}
-}
-
-func (d *decision) describeVote() note {
-	switch {
-	case d.Pre:
-		return note{}
-	case d.Peer == 0:
-		return note{text: "votedFor null", persistent: true}
-	}
-	return note{text: say.Textf("votedFor %s", d.name(d.Peer)), persistent: true,
-		short:   say.Textf("votes for %s", d.name(d.Peer)),
-		routine: d.before.Vote == d.Peer && d.before.Term == d.Term}
-}
-
-func (d *decision) describeFollower() note {
-	switch {
-	case d.before.Role == raft.Leader && d.isCurrent:
-		return note{text: "steps down: follower", short: "follower", strong: true}
-	case d.before.Role != raft.Follower:
-		return note{text: "follower", strong: true}
-	case d.before.Term != d.Term:
-		return note{text: say.Textf("currentTerm %d", d.Term), short: say.Textf("term %d", d.Term)}
-	case d.isPolled() && d.Peer != 0:
-		return note{text: say.Textf("follows %s", d.name(d.Peer))}
-	case d.isPolled():
-		return note{text: "knows no leader"}
-	}
-	return note{}
-}
-
-// campaign returns the note for the start of an election or a pre-vote, with what triggered it.
-func (d *decision) campaign(role, short string) note {
-	n := note{text: role, short: short, strong: true, decisive: true}
-	granted := 0
-	for _, ballot := range d.before.Tally {
-		granted += int(bit(ballot.Granted))
-	}
-	switch share := d.share(granted); {
-	case d.how != trace.Exact:
-	case d.Why == raft.WhyElectionTimeout:
-		n.text = say.Textf("election timeout: %s", role)
-	case d.Why == raft.WhyAsked:
-		n.text = say.Textf("forced election: %s", role)
-	case d.Why == raft.WhyPreVoteWon && share != "":
-		n.text = say.Textf("%s pre-votes: %s", share, role)
-	}
-	return n
-}
-
 // share returns a count of voters as "3 of 5". It returns "" if the count or the voters are not
 // known, if a joint configuration needs two counts, or if the run's bug may falsify the count.
 func (d *decision) share(count int) string {
@@ -140,19 +53,13 @@ func (d *decision) describeLog() note {
 	case raft.NoteCreated, raft.NoteAppended:
 		return d.describeAppend()
 	case raft.NoteTruncated:
-		return note{text: say.Textf("deletes %s", indexRange(d.From, d.To)), persistent: true}
+		return d.describeTruncation()
 	case raft.NoteAppendRefused:
 		return d.describeMismatch()
 	case raft.NoteProgress:
 		return d.describeProgress()
 	case raft.NoteCommitAdvanced:
-		n := note{text: d.change("commitIndex", d.before.Commit, d.Index),
-			short: say.Textf("commit %d", d.Index), decisive: true,
-			routine: d.isBackground(d.before.Commit+1, d.Index)}
-		if share := d.share(int(d.Count)); share != "" && d.Why == raft.WhyQuorumSaved {
-			n.text = say.Textf("%s: %s", share, n.text)
-		}
-		return n
+		return d.describeCommit()
 	case raft.NoteMessageIgnored:
 		if d.Why == raft.WhyStaleTerm && d.how == trace.Exact {
 			return note{text: "stale term", routine: true}
@@ -163,12 +70,68 @@ func (d *decision) describeLog() note {
 
 func (d *decision) describeAppend() note {
 	indexes := indexRange(d.From, d.To)
-	n := note{text: say.Textf("appends %s", indexes), short: say.Textf("adds %s", indexes),
-		persistent: true, routine: d.isBackground(d.From, d.To)}
+	n := note{text: say.Textf("appends %s", indexes), persistent: true,
+		routine: d.isBackground(d.From, d.To)}
+	term := d.LogTerm
+	if d.Kind == raft.NoteCreated {
+		term = d.Term
+	}
+	if d.isPolled() {
+		n.text = say.Textf("log ends at %d", d.To)
+	} else if term != 0 {
+		n.entries = listEntries(d.From, d.To, Entry{Term: term})
+	}
 	if d.how == trace.Exact && len(d.Entries) == 1 && d.Entries[0].Kind == raft.EntryNoop {
 		n.text = say.Textf("appends no-op %s", indexes)
-	} else if d.isPolled() {
-		n.text = say.Textf("log ends at %d", d.To)
+	}
+	return n
+}
+
+// describeTruncation describes deleted entries, with the log from the last entry that remains.
+func (d *decision) describeTruncation() note {
+	n := note{text: say.Textf("deletes %s", indexRange(d.From, d.To)), persistent: true,
+		tone: Strong, emphasis: EntriesReplaced}
+	if !d.before.Known || d.isPolled() || d.server(d.before.ID).sampled {
+		return n
+	}
+	n.log = EntriesOf(d.before, max(d.From-1, d.before.Log.Base.Index+1), d.To)
+	for i := range n.log {
+		e := &n.log[i]
+		e.Deleted = e.Index >= d.From
+		if e.State == Saved && !d.reportsFsync(d.before) {
+			e.State = Appended
+		}
+	}
+	return n
+}
+
+// describeCommit describes a new commit index. A summary shows only the leader's.
+func (d *decision) describeCommit() note {
+	n := note{text: d.change("commitIndex", d.before.Commit, d.Index), upTo: d.Index,
+		minor:   d.before.Role != raft.Leader,
+		routine: d.isBackground(d.before.Commit+1, d.Index)}
+	if n.minor {
+		return n
+	}
+	n.summary = say.Textf("commits up to %d", d.Index)
+	if d.isCurrent {
+		n.entries = EntriesOf(d.before, d.before.Commit+1, d.Index)
+	}
+	for i := range n.entries {
+		n.entries[i].State = Committed
+	}
+	if len(n.entries) > 0 {
+		n.summary = say.Textf("commits %s", rangeOf(n.entries))
+	}
+	if !n.routine {
+		n.quorum = d.quorum()
+	}
+	switch share := d.share(int(d.Count)); {
+	case share == "" || d.Why != raft.WhyQuorumSaved:
+	case d.reportsFsync(d.before):
+		n.reason = say.Textf("saved on %s", share)
+	default:
+		n.reason = say.Textf("copies on %s", share)
 	}
 	return n
 }
@@ -181,8 +144,7 @@ func (d *decision) describeMismatch() note {
 	case d.Why == raft.WhyLogTooShort && !held:
 		return note{text: say.Textf("has no entry %d", d.Index), routine: true}
 	case d.Why == raft.WhyLogConflict && held:
-		return note{text: say.Textf("its entry %d has term %d", d.Index, term), routine: true,
-			short: say.Textf("conflict at %d", d.Index)}
+		return note{text: say.Textf("its entry %d has term %d", d.Index, term), routine: true}
 	}
 	return note{}
 }
@@ -198,17 +160,30 @@ func (d *decision) describeProgress() note {
 	if i := slices.IndexFunc(d.before.Progress, ofPeer); i >= 0 {
 		old = d.before.Progress[i]
 	}
-	peer := d.name(d.Peer)
+	peer, n := d.name(d.Peer), note{isProgress: true, minor: true}
 	switch {
 	case d.Match != old.Match:
-		return note{text: d.change("matchIndex["+peer+"]", old.Match, d.Match),
-			short: say.Textf("match[%s] %d", peer, d.Match), peer: d.Peer,
-			routine: d.Match > old.Match && d.isBackground(old.Match+1, d.Match)}
+		n.text = d.change("matchIndex["+peer+"]", old.Match, d.Match)
+		n.routine = d.Match > old.Match && d.isBackground(old.Match+1, d.Match)
+		if d.Match < old.Match && d.isCurrent {
+			n.reason = d.resetReason()
+		}
 	case d.Next != 0 && d.State != raft.Snapshot && d.cause != nil && isRejection(d.cause):
-		return note{text: say.Textf("nextIndex[%s] = %d", peer, d.Next),
-			short: say.Textf("next[%s] %d", peer, d.Next), peer: d.Peer, routine: true}
+		n.text, n.routine = say.Textf("nextIndex[%s] = %d", peer, d.Next), true
 	}
-	return note{}
+	return n
+}
+
+// resetReason says why a leader has lowered a matchIndex, which Figure 2 never does. Our core does
+// so when a follower has restarted or reports lost data, and then probes that follower's log again.
+func (d *decision) resetReason() string {
+	if !d.isOurCore() || d.cause == nil || d.cause.payload == nil {
+		return "progress is reset"
+	}
+	if reply, ok := d.cause.payload.Body.(*raft.AppendEntriesReply); ok && reply.Forgot {
+		return say.Textf("%s has lost data", d.name(d.Peer))
+	}
+	return say.Textf("%s has restarted", d.name(d.Peer))
 }
 
 func isRejection(m *message) bool {
@@ -230,17 +205,16 @@ func (d *decision) change(variable string, from, to raft.Index) string {
 func (d *decision) describeSnapshot() note {
 	switch d.Kind {
 	case raft.NoteSnapshotTaken:
-		return note{text: say.Textf("snapshot up to %d", d.Index), origin: spontaneous,
-			short: say.Textf("snapshot %d", d.Index)}
+		return note{text: say.Textf("snapshot up to %d", d.Index), origin: spontaneous}
 	case raft.NoteCompacted:
-		return note{text: say.Textf("compacts log up to %d", d.Index), short: "compacts"}
+		return note{text: say.Textf("compacts log up to %d", d.Index), summary: "compacts its log"}
 	case raft.NoteSnapshotOffered:
 		if d.how == trace.Exact {
 			return note{text: say.Textf("%s needs the snapshot", d.name(d.Peer)), routine: true}
 		}
 	case raft.NoteSnapshotInstalled:
 		return note{text: say.Textf("installs snapshot up to %d", d.Index), persistent: true,
-			short: say.Textf("installs %d", d.Index)}
+			tone: Strong, emphasis: SnapshotInstalled}
 	}
 	return note{}
 }
@@ -250,18 +224,17 @@ func (d *decision) describeService() note {
 	switch d.Kind {
 	case raft.NoteReadBegun:
 		return note{text: say.Textf("readIndex %d, round %d", d.Index, d.Round),
-			short: say.Textf("readIndex %d", d.Index), routine: d.isBackgroundRead()}
+			summary: say.Textf("readIndex %d", d.Index), routine: d.isBackgroundRead()}
 	case raft.NoteReadConfirmed:
-		n := note{text: say.Textf("may read at index %d", d.Index), decisive: true,
-			short: say.Textf("reads at %d", d.Index), routine: d.isBackgroundRead()}
-		if share := d.share(int(d.Count)); d.Why == raft.WhyLease {
-			n.text = say.Textf("lease: %s", n.text)
-		} else if share != "" && d.cause != nil && d.cause.kind == Reply {
-			n.text = say.Textf("%s: %s", share, n.text)
+		n := note{text: say.Textf("may read at index %d", d.Index), routine: d.isBackgroundRead()}
+		if d.Why == raft.WhyLease {
+			n.reason = "holds the lease"
+		} else if share := d.share(int(d.Count)); share != "" && d.cause != nil && d.cause.kind == Reply {
+			n.reason, n.quorum = say.Textf("confirmed by %s", share), d.quorum()
 		}
 		return n
 	case raft.NoteTransferBegun:
-		return note{text: say.Textf("starts transfer to %s", d.name(d.Peer)), short: "transfer"}
+		return note{text: say.Textf("starts transfer to %s", d.name(d.Peer))}
 	case raft.NoteTransferEnded:
 		return note{text: "transfer ends"}
 	case raft.NoteConfigured:
@@ -269,7 +242,7 @@ func (d *decision) describeService() note {
 	case raft.NoteQuiesced:
 		return note{text: "quiescent"}
 	case raft.NoteForgot:
-		return note{text: say.Textf("has lost acknowledged entry %d", d.Index), short: "lost data"}
+		return note{text: say.Textf("has lost acknowledged entry %d", d.Index)}
 	}
 	return note{}
 }
@@ -280,7 +253,7 @@ func (d *decision) describeConfiguration() note {
 	if err != nil || config.Pack() == old.Pack() {
 		return note{}
 	}
-	n := note{text: say.Textf("voters %s", d.list(config.Voters)), short: "new config"}
+	n := note{text: say.Textf("voters %s", d.list(config.Voters))}
 	if config.Joint() {
 		n.text = say.Textf("joint voters %s and %s", d.list(config.Outgoing), d.list(config.Voters))
 	}
@@ -297,12 +270,4 @@ func (d *decision) list(ids []raft.NodeID) string {
 		names[i] = d.name(id)
 	}
 	return "{" + strings.Join(names, ", ") + "}"
-}
-
-// indexRange returns "4" or "2–4".
-func indexRange(from, to raft.Index) string {
-	if from >= to {
-		return say.Textf("%d", to)
-	}
-	return say.Textf("%d–%d", from, to)
 }

@@ -3,6 +3,7 @@ package sequence
 // This file words the parts of a diagram that all renderers share.
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
@@ -51,23 +52,36 @@ func (s Status) RoleName() string {
 		return "Candidate"
 	case s.Role == raft.PreCandidate:
 		return "Pre-candidate"
-	case s.Role == raft.Learner: // a removed server has this role too
-		return "Non-voter"
+	case s.Outsider:
+		return "Not a member"
+	case s.Role == raft.Learner:
+		return "Learner"
 	}
 	return "Follower"
 }
 
 // Phrases lists what a fold contains, such as "12 heartbeats and replies" and "2 of them lost".
 func (f Fold) Phrases() (phrases []string) {
+	for _, r := range f.Refusals {
+		if r.Count == 1 {
+			phrases = append(phrases, say.Textf("request refused once more (%s)", r.Reason))
+		} else {
+			phrases = append(phrases, say.Textf("request refused %d times (%s)", r.Count, r.Reason))
+		}
+	}
+	if f.Heartbeats > 0 {
+		f.Heartbeats, f.Replies = f.Heartbeats+f.Replies, 0
+	}
 	for _, part := range []struct {
 		count     int
 		one, many string
 	}{
 		{f.Background, "1 message for other clients", "messages for other clients"},
 		{f.Chunks, "1 snapshot chunk or reply", "snapshot chunks and replies"},
+		{f.PreVotes, "1 pre-vote or reply", "pre-votes and replies"},
 		{f.Repeated, "1 repeated message", "repeated messages"},
 		{f.Heartbeats, "1 heartbeat or reply", "heartbeats and replies"},
-		{f.Hidden, "1 message of a hidden server", "messages of hidden servers"},
+		{f.Replies, "1 reply", "replies"},
 		{f.Other, "1 other message", "other messages"},
 	} {
 		if part.count > 0 {
@@ -104,7 +118,11 @@ func (d *Diagram) Describe(row int) (phrases []string) {
 		}
 	}
 	for i := range d.Arrows {
-		phrases = append(phrases, d.describeArrow(&d.Arrows[i], row)...)
+		if a := &d.Arrows[i]; a.Head.Row == row {
+			phrases = append(phrases, d.describeArrow(a)...)
+		} else if a.Tail.Row == row && r.Note(a.From) == nil {
+			phrases = append(phrases, cmp.Or(a.Label.Name, a.Label.Detail), d.route(a), inFlight)
+		}
 	}
 	for _, n := range r.Notes {
 		phrases = append(phrases, say.Textf("at %s", d.Lifeline(n.Lifeline).Name))
@@ -117,29 +135,36 @@ func (d *Diagram) Describe(row int) (phrases []string) {
 	return phrases
 }
 
-func (d *Diagram) describeArrow(a *Arrow, row int) (phrases []string) {
-	if a.Tail.Row != row && a.Head.Row != row {
-		return nil
+func (d *Diagram) route(a *Arrow) string {
+	return say.Textf("from %s to %s", d.Lifeline(a.From).Name, d.Lifeline(a.To).Name)
+}
+
+func (d *Diagram) describeArrow(a *Arrow) []string {
+	phrases := []string{d.route(a)}
+	if !a.Tail.Seen || d.IsDelayed(a) {
+		phrases = append(phrases, a.Departure())
 	}
-	if label := a.Label; label != d.Rows[row].Label {
-		if label.Name == "" {
-			label.Name = label.Detail
-		}
-		phrases = append(phrases, label.Name)
-	}
-	phrases = append(phrases,
-		say.Textf("from %s to %s", d.Lifeline(a.From).Name, d.Lifeline(a.To).Name))
-	switch {
-	case a.Head.Row != row:
-		return append(phrases, "in flight")
-	case a.Lost != "":
-		return append(phrases, a.Lost)
-	case !a.Head.Seen:
-		return append(phrases, "arrival not seen")
-	case !a.Tail.Seen:
-		return append(phrases, "sending not seen")
-	case a.Tail.Row != row:
-		return append(phrases, "arrives")
+	if a.Fate != "" {
+		phrases = append(phrases, a.Fate)
 	}
 	return phrases
+}
+
+// IsDelayed reports whether a box of the sender, or a row that concerns all lifelines, lies between
+// the ends of an arrow.
+func (d *Diagram) IsDelayed(a *Arrow) bool {
+	for row := a.Tail.Row + 1; row < a.Head.Row; row++ {
+		if r := &d.Rows[row]; r.Kind != EventRow || r.Note(a.From) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// Departure says when the message was sent.
+func (a *Arrow) Departure() string {
+	if a.SentAt == UnknownTime {
+		return "sending not seen"
+	}
+	return say.Textf("sent at %s", Moment(a.SentAt))
 }

@@ -17,19 +17,19 @@ const (
 
 // Diagram is a range of events, arranged in rows.
 //
-// Rows are in order, and not to scale. In one row, a lifeline has either the tails of arrows, or
-// the heads of arrows followed by a note, or only a note.
+// Rows are in order, and not to scale. A row has at most one line, which is a single message, a
+// broadcast, or equal replies to one server. Below that line it has the boxes that the messages
+// have caused. A row without a line has the boxes that no drawn message has caused.
 type Diagram struct {
 	Lifelines []Lifeline // from left to right
 	Rows      []Row
 	Arrows    []Arrow // in the order in which they were sent
 	Bars      []Bar
 
-	// Events is the range that the rows cover, and Start is the time of its first event.
-	Events Range
-	Start  raft.Time
-	// HiddenServers is the number of servers that Options.MaxServers has left out.
-	HiddenServers int
+	// Events is the range that the rows cover, and Start and End are the times at its ends.
+	Events     Range
+	Start, End raft.Time
+	IsSummary  bool // see Options.Summary
 	// Notices are sentences about what the diagram cannot show, such as the messages of a polled
 	// cluster. Every renderer must show them.
 	Notices []string
@@ -52,13 +52,13 @@ type Measurement struct {
 	Duration raft.Time
 }
 
-// Outcome says what a successful response means for its client. Only excerpts set it.
+// Outcome says what a successful response means for its client.
 type Outcome uint8
 
 // The values of Outcome, other than zero.
 const (
 	Confirmed Outcome = iota + 1 // the server has confirmed a write
-	Stale                        // a read has missed a confirmed write
+	Stale                        // a read has missed a confirmed write; only excerpts set it
 )
 
 // Range is the events whose ordinals are at least From and less than To.
@@ -87,6 +87,9 @@ type Status struct {
 	Health Health
 	Role   raft.Role
 	Term   raft.Term
+	// Outsider distinguishes a server that has been removed, or has not been added yet, from a
+	// learner. Both have the role raft.Learner.
+	Outsider bool
 }
 
 // Health says whether a server runs.
@@ -105,7 +108,7 @@ type RowKind uint8
 
 // The kinds of row.
 const (
-	// EventRow has the ends of arrows, notes, or both. All arrows that start in it share its Label.
+	// EventRow has the ends of arrows, notes, or both. All arrows that end in it share its Label.
 	EventRow RowKind = iota
 	// GapRow stands for a long Wait, a Fold, or both.
 	GapRow
@@ -125,10 +128,9 @@ type Row struct {
 	Ordinal uint64
 	// At never decreases from row to row. If it is greater than in the previous row, it is the time
 	// of the event with Ordinal.
-	At      raft.Time
-	Label   Label
-	Notes   []Note  // at most one for each lifeline
-	Outcome Outcome // of the response that starts in this row
+	At    raft.Time
+	Label Label
+	Notes []Note // at most one for each lifeline
 
 	Wait raft.Time // in a GapRow, the time in which no drawn event happened; 0 if it was short
 	Fold Fold      // in a GapRow
@@ -137,9 +139,9 @@ type Row struct {
 // Label is the text of a row. Each field is a phrase that can be translated by itself. Keys and
 // values are marked with package verbatim, and may contain any printable character.
 type Label struct {
-	Name   string // emphasized, such as "AppendEntries"; a reply has none
-	Detail string // such as "entries 2–4, prevLogIndex 1" or "vote granted"
-	Short  string // replaces Detail on a narrow screen; it is empty only if Name is enough
+	Name    string  // emphasized, such as "AppendEntries"; a reply has none
+	Detail  string  // such as "entries 2–4, prevLogIndex 1" or "vote granted"
+	Outcome Outcome // of a response
 }
 
 // Fold counts the messages that a GapRow stands for. They were sent after the previous GapRow.
@@ -148,33 +150,69 @@ type Fold struct {
 	Repeated   int // other messages that repeat an earlier one on their link and change nothing
 	Chunks     int // the chunks of a snapshot between its first and its last, and their replies
 	Background int // other clients' calls and responses, and the messages that replicate them
-	Hidden     int // messages from or to hidden servers
+	PreVotes   int // in a summary, the pre-votes that start no election, and their replies
+	Replies    int // in a summary, the other replies that change nothing that is shown
 	Other      int // messages that changed nothing, and of which too little is known to say more
 	Lost       int // how many of all these were lost
+	// Refusals has, in a summary, the refused retries of clients among the repeated messages.
+	Refusals []Refusal
 	// Opens is the range to add to Options.Unfold when the row is clicked. It is empty if there is
 	// nothing to unfold. A large fold opens in several steps, starting with its newest messages.
 	Opens Range
 }
 
-// Messages returns the number of messages in the fold.
-func (f Fold) Messages() int {
-	return f.Heartbeats + f.Repeated + f.Chunks + f.Background + f.Hidden + f.Other
+// Refusal counts the retries that were refused for one reason.
+type Refusal struct {
+	Reason string
+	Count  int
 }
 
-// Note says what changed at a lifeline.
+// Messages returns the number of messages in the fold.
+func (f Fold) Messages() int {
+	return f.Heartbeats + f.Repeated + f.Chunks + f.Background + f.PreVotes + f.Replies + f.Other
+}
+
+// Note says what a server has done, and is drawn as a box on its lifeline.
 type Note struct {
 	Lifeline raft.NodeID
 	Phrases  []Phrase // in the order of their events
+	Emphasis Emphasis // 0 unless the box is the point of its episode
 }
 
-// Phrase describes one event, or several that set a variable to the same value for several peers.
+// Emphasis is the reason why a box is highlighted. A higher value is more important.
+type Emphasis uint8
+
+// The values of Emphasis, other than zero.
+const (
+	NewLeader Emphasis = iota + 1
+	SnapshotInstalled
+	EntriesReplaced
+	violated // a violation has its own row, and outranks all boxes
+)
+
+// Phrase is one fact in a box. An event may have several phrases, and a phrase may combine several
+// events of one kind.
 type Phrase struct {
 	Text     string // such as "commitIndex 3 → 4"
-	Short    string // replaces Text on a narrow screen
-	Strong   bool   // a change of role, or a fault
-	Inferred bool   // it was deduced from messages, and not observed
+	Tone     Tone
+	Inferred bool // it was deduced from messages, and not observed
 	Ordinals []uint64
+	// Entries are drawn as chips in place of their indexes in Text; see Indexes.
+	Entries []Entry
+	// Log is the end of the server's log, and is drawn below Text. A phrase that deletes entries has
+	// the log before that change, and one that appends entries in their place has the log after it.
+	Log []Entry
 }
+
+// Tone says how prominent a phrase is.
+type Tone uint8
+
+// The values of Tone.
+const (
+	Plain  Tone = iota
+	Quiet       // a reason, or a refusal that changes nothing
+	Strong      // a change of role, a fault, or the reason for an Emphasis
+)
 
 // ArrowKind says what an arrow stands for.
 type ArrowKind uint8
@@ -191,14 +229,26 @@ const (
 type Arrow struct {
 	Kind     ArrowKind
 	From, To raft.NodeID
-	Label    Label // that of the row Tail.Row
-	// Tail is where the message was sent, and Head is where it arrived or was lost. If one of them
-	// was not seen, both are in the same row.
-	Tail, Head End
-	// Lost is the reason why the message was lost, such as "lost: cut". It is empty if the message
-	// arrived, or if its head was not seen.
-	Lost string
+	Label    Label // that of the row Head.Row
+	// Tail is where the message was sent. It leaves the sender's box in that row, or the bare
+	// lifeline if there is none. A tail that was not seen is in the row of the head.
+	Tail End
+	// Head is where the message arrived or was lost, or where its line stops if neither was seen.
+	Head   End
+	SentAt raft.Time // UnknownTime if the sending was not recorded
+	// Fate is empty if the message arrived. Otherwise it is a text such as "lost: cut" or, if the
+	// head was not seen, "in flight".
+	Fate string
 }
+
+// UnknownTime is the time of an event that was not recorded.
+const UnknownTime raft.Time = -1
+
+// IsLost reports whether the message was seen to be lost.
+func (a *Arrow) IsLost() bool { return a.Head.Seen && a.Fate != "" }
+
+// IsReply reports whether the message is a reply to a server or a response to a client.
+func (a *Arrow) IsReply() bool { return a.Kind == Reply || a.Kind == Response }
 
 // End is one end of an arrow.
 type End struct {
@@ -232,4 +282,23 @@ func (d *Diagram) Lifeline(id raft.NodeID) *Lifeline {
 		return nil
 	}
 	return &d.Lifelines[i]
+}
+
+// Note returns the box of a lifeline in the row, or nil if it has none.
+func (r *Row) Note(id raft.NodeID) *Note {
+	i := slices.IndexFunc(r.Notes, func(n Note) bool { return n.Lifeline == id })
+	if i < 0 {
+		return nil
+	}
+	return &r.Notes[i]
+}
+
+// StatusAt returns the status of a server after a row.
+func (l *Lifeline) StatusAt(row int) (status Status) {
+	for _, span := range l.Spans {
+		if span.Row <= row {
+			status = span.Status
+		}
+	}
+	return status
 }

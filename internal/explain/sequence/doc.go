@@ -7,7 +7,7 @@
 //     a note, and decides whether a step is drawn or folded. See recorder.go, and the record_*.go
 //     files for messages, clients' requests and notes.
 //  2. Recorder.Diagram arranges the drawn steps in rows, and counts the folded ones. See
-//     arrange.go, and arrange_arrow.go for the choice between horizontal and sloping arrows.
+//     arrange.go.
 //
 // # Folding
 //
@@ -16,6 +16,12 @@
 // drawn note or reply, if it is the first to be lost to a cut or a crash, if the visitor drops it,
 // or if a violation names it as evidence. Requests that are sent together with the same label are
 // drawn or folded together.
+//
+// # Summaries
+//
+// A summary folds more than that. It keeps the changes of terms, roles, votes and logs, and the
+// leader's commits, with the messages that caused them and the replies that they counted. It also
+// keeps the first attempt of each request, and all evidence of a violation. See summary.go.
 //
 // # Excerpts
 //

@@ -86,7 +86,6 @@ func Excerpt(h *trace.Header, events []trace.Event, cues []Cue) (*Diagram, error
 		a.d.Notices = append(a.d.Notices,
 			counted(omitted, "1 message is not drawn.", "messages are not drawn."))
 	}
-	x.markResponses(a)
 	return a.d, cmp.Or(x.addSections(a), x.addMeasurements(a))
 }
 
@@ -127,12 +126,16 @@ func (x *excerpt) record(cues []Cue) (err error) {
 // rowOf returns the row in which a step of an excerpt is drawn, and false if it has none.
 func (a *arranger) rowOf(s *step) (int, bool) {
 	if s.details != nil {
-		row, ok := a.rows[s.details]
-		return row, ok
+		if c := a.noteCells[s.details]; c != nil {
+			return c.row, true
+		}
+		return 0, false
 	}
 	for _, arrow := range a.d.Arrows {
 		for _, end := range []End{arrow.Tail, arrow.Head} {
-			if end.Seen && end.Ordinal == s.ordinal {
+			if end.Seen && end.Ordinal == s.ordinal && !arrow.Head.Seen {
+				return arrow.Head.Row, true
+			} else if end.Seen && end.Ordinal == s.ordinal {
 				return end.Row, true
 			}
 		}

@@ -76,20 +76,13 @@ func selects(list []string, name string, servers ...raft.NodeID) bool {
 // assignClients moves the requests of client B to the second client lifeline, and reports whether
 // there are any. A retry stays on the lifeline of its first attempt.
 func (x *excerpt) assignClients() (found bool) {
-	retrying := map[uint32]raft.NodeID{} // by the number of the simulated client
 	for ordinal := range x.events.To {
-		ev := &x.run[ordinal]
-		if b, ok := ev.Body.(trace.Returned); ok && b.Retry && x.requests[b.Request] != nil {
-			retrying[b.Client] = x.requests[b.Request].client
-		}
-		b, ok := ev.Body.(trace.Invoked)
-		q := x.requests[ev.ID]
-		if !ok || q == nil || q.call == nil || q.client != You {
+		q := x.requests[x.run[ordinal].ID]
+		if q == nil || q.call == nil || q.client != You {
 			continue
 		}
-		first, isRetry := retrying[b.Client]
-		delete(retrying, b.Client)
-		if first == Clients || !isRetry && x.filterAt(ordinal).client == "B" {
+		isRetry := q.previous != nil
+		if isRetry && q.previous.client == Clients || !isRetry && x.filterAt(ordinal).client == "B" {
 			found, q.client, q.call.from = true, Clients, Clients
 			if q.response != nil {
 				q.response.to = Clients
@@ -186,7 +179,10 @@ func (x *excerpt) keep(s *step) bool {
 		}
 	}
 	// Scripts force an election only to pick the candidate, so the note omits "forced election".
-	s.text, s.short, s.drawnFrom = strings.TrimPrefix(s.text, "forced election: "), "", 0
+	if s.prelude == forcedElection {
+		s.prelude = ""
+	}
+	s.drawnFrom = 0
 	return true
 }
 

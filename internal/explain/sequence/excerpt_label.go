@@ -13,8 +13,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// labelWith returns the label of a message with the chosen fields. It is the same at every width,
-// because a caption may refer to any of them.
+// labelWith returns the label of a message with the chosen fields.
 func (x *excerpt) labelWith(m *message, fields []string) Label {
 	l := x.label(m, x.events.To)
 	var body raft.Body
@@ -47,15 +46,16 @@ func (x *excerpt) labelWith(m *message, fields []string) Label {
 		parts = []string{l.Detail}
 		hasRound := m.confirmsRead && slices.Contains(fields, "round")
 		if b.Success && !hasRound && !slices.Contains(fields, "match") {
-			parts = []string{l.Short}
+			parts = []string{"success"}
 		}
 	default:
-		if parts = []string{l.Detail}; x.isStale(m) {
-			parts = append(parts, "stale")
+		parts = []string{l.Detail}
+		if x.isStale(m) {
+			parts, l.Outcome = append(parts, "stale"), Stale
 		}
 	}
-	text := strings.Join(parts, ", ")
-	return Label{l.Name, text, text}
+	l.Detail = strings.Join(parts, ", ")
+	return l
 }
 
 // isStale reports whether a message is the response to a read that has missed a confirmed write.
@@ -64,21 +64,6 @@ func (x *excerpt) isStale(m *message) bool {
 		func(r receipts.Receipt) bool {
 			return r.Status == receipts.Stale && r.Last.Request == m.request.id
 		})
-}
-
-// markResponses sets the outcome of each row that confirms a write or returns a stale value.
-func (x *excerpt) markResponses(a *arranger) {
-	for i := range x.steps {
-		s := &x.steps[i]
-		if s.kind != stepSend || s.message.kind != Response {
-			continue
-		}
-		if row, ok := a.rowOf(s); ok && x.isStale(s.message) {
-			a.d.Rows[row].Outcome = Stale
-		} else if ok && s.message.answer.Outcome == raft.OutcomeOK && !s.message.request.isRead() {
-			a.d.Rows[row].Outcome = Confirmed
-		}
-	}
 }
 
 // notesOf returns the notes that a CueNote or a CueState adds in the current state.
@@ -97,9 +82,9 @@ func (x *excerpt) notesOf(c *Cue) (steps []step, err error) {
 				return nil, err
 			}
 		}
-		content := note{text: text, strong: true, decisive: true, origin: spontaneous}
+		content := note{text: text, tone: Strong, origin: spontaneous}
 		steps = append(steps, step{kind: stepNote, ordinal: max(c.Ordinal, 1) - 1, at: c.At,
-			details: &details{note: content, lifeline: n.ID, status: statusOf(n)}})
+			details: &details{note: content, lifeline: n.ID, status: x.statusOf(n)}})
 	}
 	return steps, nil
 }

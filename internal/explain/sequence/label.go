@@ -13,7 +13,74 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// label returns the label of a message in a diagram that ends before the ordinal until.
+// labelOf returns the label of a message in the diagram that is being arranged.
+func (a *arranger) labelOf(m *message) Label {
+	l := a.label(m, a.Until)
+	if m.kind == Response && !m.request.isRead() && m.succeeds() {
+		l.Outcome = Confirmed
+	}
+	if m.answers != nil && m.answers.hasRefusalNote && !a.isExcerpt {
+		l.Detail, _, _ = strings.Cut(l.Detail, ":") // the voter's box has the reason
+	}
+	if a.Summary {
+		l.Detail = a.summaryDetail(m, l)
+	}
+	return l
+}
+
+// succeeds reports whether a response to a client reports success.
+func (m *message) succeeds() bool {
+	if m.answer != nil {
+		return m.answer.Outcome == raft.OutcomeOK
+	}
+	return m.request.result.Outcome == raft.OutcomeOK
+}
+
+// summaryDetail returns the part of a message's full label that a summary shows after its name.
+func (a *arranger) summaryDetail(m *message, full Label) string {
+	if full.Outcome == Confirmed {
+		return "confirmed"
+	} else if m.payload == nil {
+		return full.Detail
+	}
+	switch b := m.payload.Body.(type) {
+	case *raft.RequestVote:
+		return say.Textf("term %d", b.ForTerm)
+	case *raft.AppendEntries:
+		text := say.Textf("term %d", m.payload.Term)
+		if !b.Heartbeat() {
+			text = indexRange(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index)
+		}
+		if m.rejectedAt < a.Until {
+			return say.Textf("%s, prevLogIndex %d, prevLogTerm %d", text, b.PrevIndex, b.PrevTerm)
+		}
+		return text
+	case *raft.AppendEntriesReply:
+		if b.Success {
+			return "success"
+		} else if b.Why == raft.WhyLogTooShort || b.Why == raft.WhyLogConflict {
+			return "rejected"
+		}
+	case *raft.InstallSnapshot:
+		return withChunk(say.Textf("up to %d", b.Snapshot.Index), b)
+	}
+	return full.Detail
+}
+
+// withChunk adds to a text which part of its snapshot a message has, unless it has all of it.
+func withChunk(text string, b *raft.InstallSnapshot) string {
+	switch {
+	case !b.Done && b.Offset == 0:
+		return say.Textf("%s, first chunk", text)
+	case !b.Done:
+		return say.Textf("%s, offset %d", text, b.Offset)
+	case b.Offset > 0:
+		return say.Textf("%s, last chunk", text)
+	}
+	return text
+}
+
+// label returns the full label of a message in a diagram that ends before the ordinal until.
 func (r *Recorder) label(m *message, until uint64) Label {
 	switch q := m.request; {
 	case m.label != nil:
@@ -25,7 +92,7 @@ func (r *Recorder) label(m *message, until uint64) Label {
 	case m.kind == Response:
 		return r.outcomeLabel(q, m.answer.Outcome, m.answer.Why, m.answer.Index)
 	case m.payload == nil:
-		return Label{Detail: "unreported message", Short: "message"}
+		return Label{Detail: "unreported message"}
 	case m.kind == Reply:
 		return r.replyLabel(m)
 	}
@@ -40,19 +107,13 @@ func (r *Recorder) requestLabel(m *message) Label {
 		if b.Pre {
 			name = "PreVote"
 		}
-		return Label{name, say.Textf("term %d, lastLogIndex %d, lastLogTerm %d", b.ForTerm,
-			b.LastIndex, b.LastTerm), say.Textf("term %d", b.ForTerm)}
+		return Label{Name: name, Detail: say.Textf("term %d, lastLogIndex %d, lastLogTerm %d",
+			b.ForTerm, b.LastIndex, b.LastTerm)}
 	case *raft.AppendEntries:
 		return appendLabel(term, b, m.confirmsRead)
 	case *raft.InstallSnapshot:
-		l := Label{"InstallSnapshot", say.Textf("term %d, lastIncludedIndex %d", term,
-			b.Snapshot.Index), say.Textf("up to %d", b.Snapshot.Index)}
-		if !b.Done {
-			l.Detail = say.Textf("%s, offset %d", l.Detail, b.Offset)
-		} else if b.Offset > 0 {
-			l.Detail = say.Textf("%s, last chunk", l.Detail)
-		}
-		return l
+		text := say.Textf("term %d, lastIncludedIndex %d", term, b.Snapshot.Index)
+		return Label{Name: "InstallSnapshot", Detail: withChunk(text, b)}
 	case *raft.TimeoutNow:
 		return Label{Name: "TimeoutNow", Detail: say.Textf("term %d", term)}
 	case *raft.ReadIndex:
@@ -60,16 +121,15 @@ func (r *Recorder) requestLabel(m *message) Label {
 	case *raft.Foreign:
 		return Label{Name: quote(b.Name), Detail: verbatim.Mark(trace.PlainText(b.Text))}
 	}
-	return Label{Detail: "message of an unknown kind", Short: "message"}
+	return Label{Detail: "message of an unknown kind"}
 }
 
 func appendLabel(term raft.Term, b *raft.AppendEntries, confirmsRead bool) Label {
-	l := Label{"Heartbeat", say.Textf("term %d, leaderCommit %d", term, b.Commit),
-		say.Textf("commit %d", b.Commit)}
+	l := Label{Name: "Heartbeat", Detail: say.Textf("term %d, leaderCommit %d", term, b.Commit)}
 	if !b.Heartbeat() {
-		indexes := indexRange(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index)
-		l = Label{"AppendEntries", say.Textf("term %d, %s, prevLogIndex %d, prevLogTerm %d", term,
-			entriesText(b), b.PrevIndex, b.PrevTerm), indexes}
+		l.Name = "AppendEntries"
+		l.Detail = say.Textf("term %d, %s, prevLogIndex %d, prevLogTerm %d", term, entriesText(b),
+			b.PrevIndex, b.PrevTerm)
 	}
 	if confirmsRead {
 		l.Detail = say.Textf("%s, round %d", l.Detail, b.Round)
@@ -95,14 +155,14 @@ func (r *Recorder) replyLabel(m *message) Label {
 	case *raft.InstallSnapshotReply:
 		switch {
 		case !r.isOurCore(): // in Figure 13, the reply has only a term
-			return detail(say.Textf("reply, term %d", m.payload.Term), "reply")
+			return detail(say.Textf("reply, term %d", m.payload.Term))
 		case b.Installed:
-			return detail(say.Textf("has snapshot up to %d", b.Snapshot.Index), "installed")
+			return detail(say.Textf("has snapshot up to %d", b.Snapshot.Index))
 		}
-		return detail(say.Textf("next offset %d", b.Next), "")
+		return detail(say.Textf("next offset %d", b.Next))
 	case *raft.ReadIndexReply:
 		if b.Granted {
-			return detail(say.Textf("readIndex %d", b.Index), "")
+			return detail(say.Textf("readIndex %d", b.Index))
 		}
 		return withReason("refused", b.Why)
 	}
@@ -116,28 +176,27 @@ func voteLabel(term raft.Term, b *raft.RequestVoteReply) Label {
 	}
 	switch {
 	case b.Granted:
-		return detail(granted, "granted")
+		return detail(granted)
 	case b.Why == raft.WhyNone || b.Why == raft.WhyStaleTerm:
-		return detail(say.Textf("%s, term %d", refused, term), "refused")
+		return detail(say.Textf("%s, term %d", refused, term))
 	}
-	return detail(withReason(refused, b.Why).Detail, "refused")
+	return withReason(refused, b.Why)
 }
 
 func (r *Recorder) appendReplyLabel(m *message, b *raft.AppendEntriesReply) Label {
 	switch {
 	case b.Success && m.confirmsRead:
-		return detail(say.Textf("success, round %d", b.Round), "success")
+		return detail(say.Textf("success, round %d", b.Round))
 	case b.Success && b.Match > 0 && !r.isLab():
-		return detail(say.Textf("success up to %d", b.Match), "success")
+		return detail(say.Textf("success up to %d", b.Match))
 	case b.Success:
-		return detail("success", "")
+		return detail("success")
 	case b.Why == raft.WhyNone && m.hasTermOfRequest():
-		return detail("rejected", "")
+		return detail("rejected")
 	case b.Why == raft.WhyNone || b.Why == raft.WhyStaleTerm || r.isLab():
-		return detail(say.Textf("rejected, term %d", m.payload.Term), "rejected")
+		return detail(say.Textf("rejected, term %d", m.payload.Term))
 	case b.Why == raft.WhyLogTooShort || b.Why == raft.WhyLogConflict:
-		return detail(say.Textf("rejected prevLogIndex %d, hint %d", b.Rejected, b.Hint),
-			"rejected")
+		return detail(say.Textf("rejected prevLogIndex %d, hint %d", b.Rejected, b.Hint))
 	}
 	return withReason("rejected", b.Why)
 }
@@ -148,32 +207,33 @@ func (m *message) hasTermOfRequest() bool {
 	return m.answers != nil && m.answers.payload != nil && m.answers.payload.Term == m.payload.Term
 }
 
-// detail returns a label without a name. short may be empty if the text is short enough.
-func detail(text, short string) Label {
-	if short == "" {
-		short = text
+// detail returns a label without a name.
+func detail(text string) Label { return Label{Detail: text} }
+
+// withReason returns a label that says what happened, and why if that is known.
+func withReason(outcome string, why raft.Reason) Label {
+	if why == raft.WhyNone {
+		return detail(outcome)
 	}
-	return Label{Detail: text, Short: short}
+	return detail(say.Textf("%s: %s", outcome, reasonText(why)))
 }
 
-// withReason returns a label that says what happened and, on a wide screen, why.
-func withReason(outcome string, why raft.Reason) Label {
-	reason := why.String()
+func reasonText(why raft.Reason) string {
 	switch why {
-	case raft.WhyNone:
-		return detail(outcome, "")
 	case raft.WhyAlreadyVoted:
-		reason = "already voted"
+		return "already voted"
+	case raft.WhyLeaderAlive, raft.WhyLeaderKnown: // the voter itself may be that leader
+		return "knows a leader"
 	case raft.WhyLogBehindTerm:
-		reason = "lastLogTerm is too low"
+		return "lastLogTerm is too low"
 	case raft.WhyLogBehindIndex:
-		reason = "lastLogIndex is too low"
+		return "lastLogIndex is too low"
 	case raft.WhyNotLeader:
-		reason = "not the leader"
+		return "not the leader"
 	case raft.WhyLostLeadership:
-		reason = "lost leadership"
+		return "lost leadership"
 	}
-	return detail(say.Textf("%s: %s", outcome, reason), outcome)
+	return why.String()
 }
 
 func callLabel(q *request, names servernames.Names) Label {
@@ -194,7 +254,7 @@ func callLabel(q *request, names servernames.Names) Label {
 	case "change":
 		name, arguments = "change members", names.Relabel(printable(q.value))
 	}
-	return Label{name, arguments, arguments}
+	return Label{Name: name, Detail: arguments}
 }
 
 // outcomeLabel returns the label of a response without the value that it may carry.
@@ -202,9 +262,9 @@ func (r *Recorder) outcomeLabel(q *request, outcome raft.Outcome, why raft.Reaso
 	index raft.Index) Label {
 	switch {
 	case outcome == raft.OutcomeOK && index > 0 && !q.isRead() && !r.isLab():
-		return detail(say.Textf("ok, entry %d", index), "ok")
+		return detail(say.Textf("ok, entry %d", index))
 	case outcome == raft.OutcomeOK:
-		return detail("ok", "")
+		return detail("ok")
 	case outcome == raft.OutcomeRefused:
 		return withReason("refused", why)
 	}
@@ -217,14 +277,29 @@ func (r *Recorder) resultLabel(q *request) Label {
 	case b.Outcome != raft.OutcomeOK || !q.isRead():
 		return r.outcomeLabel(q, b.Outcome, b.Why, b.Index)
 	case b.Value == "":
-		return detail("no value", "")
+		return detail("no value")
 	default:
-		return detail(say.Textf("value %s", quote(b.Value)), "")
+		return detail(say.Textf("value %s", quote(b.Value)))
 	}
 }
 
-// LostDown is the value of Arrow.Lost for a message whose receiver was down.
-const LostDown = "lost: down"
+// fateOf returns the text for Arrow.Fate.
+func (a *arranger) fateOf(m *message) string {
+	switch {
+	case m.head >= a.Until && a.isSimulated() && m.request == nil:
+		return inFlight
+	case m.head >= a.Until:
+		return "arrival not seen"
+	case m.lost == 0:
+		return ""
+	case a.isExcerpt && m.lost == trace.DropPerson: // a script drops a message to simulate its loss
+		return "lost"
+	}
+	return lostText(m.lost)
+}
+
+// inFlight is the fate of a message that is known to end after the diagram.
+const inFlight = "in flight"
 
 // lostText returns the reason that is written beside the cross of a lost message.
 func lostText(why trace.DropWhy) string {
@@ -232,7 +307,7 @@ func lostText(why trace.DropWhy) string {
 	case trace.DropCut:
 		return "lost: cut"
 	case trace.DropDown:
-		return LostDown
+		return "lost: down"
 	case trace.DropPerson:
 		return "lost: dropped by hand"
 	case trace.DropFull:

@@ -79,7 +79,9 @@ func (r *Recorder) violated(ev *trace.Event, v *trace.Violation) {
 		if s.kind == stepStatus || !slices.Contains(v.Evidence, s.id) {
 			continue
 		}
-		if r.draw(s.message); s.details != nil {
+		s.evidenceFrom = min(s.evidenceFrom, r.events.To)
+		r.draw(s.message)
+		if s.details != nil {
 			s.drawnFrom = min(s.drawnFrom, r.events.To)
 		}
 	}

@@ -24,6 +24,8 @@ const (
 	categoryRepeated
 	categoryChunk
 	categoryBackground
+	categoryPreVote // only in a summary
+	categoryReply   // only in a summary
 )
 
 // message is a message between servers, or a client's call or response.
@@ -49,11 +51,28 @@ type message struct {
 	confirmsRead bool
 	label        *Label // replaces the usual label in an excerpt
 
+	// trigger is the sender's note that has led to the message, and cause is the message that has.
+	// Either may be nil.
+	trigger *details
+	cause   *message
+	// hasRefusalNote is true for a RequestVote if a note at its receiver says why it was refused.
+	hasRefusalNote bool
+	// rejectedAt is the ordinal of the event that showed that the log of the receiver does not match
+	// this AppendEntries, or never.
+	rejectedAt     uint64
+	isNewRejection bool // it rejects an AppendEntries, and differs from the previous reply
+
 	request *request        // of a call or response
 	answer  *trace.Answered // of a response whose sending was reported
 }
 
 func (m *message) isDrawn() bool { return m.drawnFrom != never }
+
+func (m *message) hasSameLink(other *message) bool {
+	return m.from == other.from && m.to == other.to
+}
+
+func (m *message) asksForVote() bool { return m.payload != nil && is[*raft.RequestVote](m.payload) }
 
 // broadcast is the requests that a server has sent at one moment, at most one of each class to each
 // peer.
@@ -88,11 +107,14 @@ func is[B raft.Body](m *raft.Message) bool {
 
 // link is what the recorder remembers about the messages in one direction between two servers.
 type link struct {
-	previous    [trace.ClassOther + 1]signature // of the newest message of each class
-	lost        trace.DropWhy                   // the fate of the newest message that has ended
-	lastRequest *message                        // the newest request that has arrived
-	readRound   uint64                          // the newest round that was drawn for a read
-	repairing   bool                            // the receiver has rejected the newest append
+	previous      [trace.ClassOther + 1]signature // of the newest message of each class
+	lost          trace.DropWhy                   // the fate of the newest message that has ended
+	lastRequest   *message                        // the newest request that has arrived
+	readRound     uint64                          // the newest round that was drawn for a read
+	repairing     bool                            // the receiver has rejected the newest append
+	acknowledged  acknowledgement
+	campaign      *details // the sender's newest campaign for which it has asked the receiver
+	snapshotOffer *details // the sender's decision to send a snapshot, until the first chunk leaves
 }
 
 // signature holds the fields by which two messages of one class are compared. It is never zero.
@@ -146,7 +168,8 @@ func (r *Recorder) link(from, to raft.NodeID) *link {
 }
 
 func newMessage(kind ArrowKind, from, to raft.NodeID) *message {
-	return &message{kind: kind, from: from, to: to, tail: never, head: never, drawnFrom: never}
+	return &message{kind: kind, from: from, to: to, tail: never, head: never, drawnFrom: never,
+		rejectedAt: never}
 }
 
 // newRPC returns the message for a payload, which must have a body.
@@ -204,6 +227,7 @@ func (r *Recorder) joinBroadcast(m *message, at raft.Time) {
 // addTail records that a message was sent.
 func (r *Recorder) addTail(ev *trace.Event, m *message) {
 	m.tail, m.sentAt = r.events.To, ev.At
+	r.findTrigger(ev, m)
 	r.add(stepSend, ev, m, nil)
 }
 
@@ -310,6 +334,10 @@ func (r *Recorder) classifyReply(m *message, repeats bool) (routine bool) {
 	appended, isAppendReply := m.payload.Body.(*raft.AppendEntriesReply)
 	if isAppendReply {
 		r.trackRepair(request, appended)
+		m.isNewRejection = !appended.Success && !repeats
+		if !appended.Success && m.hasTermOfRequest() {
+			request.rejectedAt = min(request.rejectedAt, r.events.To)
+		}
 	}
 	switch {
 	case m.confirmsRead:
@@ -338,6 +366,7 @@ func (r *Recorder) duplicated(ev *trace.Event, b *trace.Duplicated) {
 		return
 	}
 	m := newRPC(original.payload)
+	m.answers = original.answers
 	m.original, m.category, m.confirmsRead = original, original.category, original.confirmsRead
 	r.messages[messageID{b.Msg, b.Copy}] = m
 	if original.isDrawn() {
@@ -367,6 +396,8 @@ func (r *Recorder) ended(ev *trace.Event, id messageID, lost trace.DropWhy) {
 	l := r.link(m.from, m.to)
 	if lost == 0 && m.kind == Request {
 		l.lastRequest = m
+	} else if lost == 0 {
+		r.trackReply(m)
 	}
 	// Draw every message that the visitor drops, the first that is lost for a new reason, and the
 	// first retry that arrives afterwards. Random loss is ignored. A reply counts only if it is

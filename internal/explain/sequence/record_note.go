@@ -24,17 +24,29 @@ const (
 
 // note is the content of a step that is no message. The zero note shows nothing.
 type note struct {
-	text, short string
-	strong      bool
-	inferred    bool
-	origin      origin
-	peer        raft.NodeID // the follower whose progress it reports, or 0
+	text    string
+	summary string // replaces text in a summary, unless it is empty
+	// prelude and reason are optional lines above and below the text, such as "times out" and
+	// "3 of 5 votes".
+	prelude, reason string
+	tone            Tone
+	emphasis        Emphasis
+	entries, log    []Entry // see Phrase
+
+	decision raft.NoteKind // 0 if the event is not a decision
+	inferred bool
+	origin   origin
+	quorum   []*message // the replies that the decision has counted
 	// routine is true if the note is drawn only together with the message that caused it.
 	routine bool
-	// decisive is true if the note reports a quorum or the start of an election. Later replies are
-	// not merged into its row.
-	decisive bool
-	isFsync  bool
+	minor   bool // a summary leaves it out
+	// impliesTerm is true if a summary needs no separate line for the term that the server has just
+	// entered, because this note or the label of its cause has it.
+	impliesTerm bool
+	isProgress  bool // it reports a follower's matchIndex or nextIndex
+	isFsync     bool
+	took        raft.Time  // from the oldest drawn change that an fsync covers until its end
+	upTo        raft.Index // the last entry that an fsync or a commit covers
 	// persistent is true if the note reports a change to the server's term, vote, log or snapshot.
 	// The fsync that follows such a note is drawn too.
 	persistent bool
@@ -50,6 +62,9 @@ func (r *Recorder) addNote(ev *trace.Event, lifeline raft.NodeID, n note) *detai
 	if !n.routine {
 		d.drawnFrom = r.events.To
 		r.draw(cause)
+		for _, reply := range n.quorum {
+			r.draw(reply)
+		}
 	}
 	r.add(stepNote, ev, cause, d)
 	return d
@@ -77,15 +92,21 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 	if content.text == "" {
 		return
 	}
-	content.inferred = ev.How == trace.Inferred
-	changesRole := content.strong && n.Kind != raft.NoteBecameLeader
+	content.decision, content.inferred = n.Kind, ev.How == trace.Inferred
+	changesRole := content.tone == Strong && content.emphasis == 0
 	if cause == nil && (changesRole || n.Kind == raft.NoteTermAdvanced) {
 		content.origin = spontaneous
 	}
 	if content.persistent && (!content.routine || cause != nil && cause.isDrawn()) {
+		if !s.unsynced {
+			s.unsyncedAt = ev.At
+		}
 		s.unsynced, s.unsyncedIndex = true, max(s.unsyncedIndex, n.To)
 	}
-	r.addNote(ev, id, content)
+	if n.Kind == raft.NoteVoteRefused && cause != nil {
+		cause.hasRefusalNote = true
+	}
+	r.trackTrigger(r.addNote(ev, id, content), n.Peer)
 }
 
 // reportsFsync reports whether a server's Saved events mark the end of an fsync. That holds for our
@@ -101,16 +122,22 @@ func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
 		return
 	}
 	s, last := r.server(n.ID), n.Log.Last()
-	content := note{text: "fsync", isFsync: true, routine: !s.unsynced}
+	content := note{text: "fsync", isFsync: true, routine: !s.unsynced, minor: true}
+	if s.unsynced {
+		content.took = ev.At - s.unsyncedAt
+		content.summary = "disk write ends"
+	}
+	if term, held := n.Log.TermAt(b.Last.Index); held && term == b.Last.Term {
+		content.upTo = b.Last.Index
+	}
 	// The server may have changed more while the disk was busy.
 	switch {
 	case !n.Known || s.sampled:
 	case b.Term != n.Term || b.Vote != n.Vote,
 		b.Last.Index != last.Index && b.Last.Index == n.SavedLast.Index:
-		content.text, content.short = "fsync of an earlier write", "earlier fsync"
+		content.text = "fsync of an earlier write"
 	case b.Last.Index != last.Index || b.Last.Term != last.Term:
 		content.text = say.Textf("fsync up to entry %d", b.Last.Index)
-		content.short = say.Textf("fsync ≤ %d", b.Last.Index)
 	}
 	if b.Term == n.Term && b.Vote == n.Vote && b.Last.Index >= min(s.unsyncedIndex, last.Index) {
 		s.unsynced, s.unsyncedIndex = false, 0
@@ -124,11 +151,15 @@ func (r *Recorder) lifecycleChanged(ev *trace.Event) {
 	if !isServer(id) {
 		return
 	}
-	n := note{strong: true, origin: fault}
+	n := note{tone: Strong, origin: fault}
 	switch b := ev.Body.(type) {
 	case trace.Started:
-		n.text, n.short = r.startText(&b)
-		n.strong = b.Restart
+		r.server(id).unsynced, r.server(id).unsyncedIndex = false, 0
+		if b.Restart {
+			n.text, n.summary = r.restoredText(&b), "restarts"
+		} else {
+			n.text, n.tone, n.minor = "starts", Plain, ev.At == 0
+		}
 	case trace.Crashed:
 		n.text = crashText(&b)
 	case trace.Stopped:
@@ -138,19 +169,17 @@ func (r *Recorder) lifecycleChanged(ev *trace.Event) {
 	case trace.Resumed:
 		n.text = "resumed"
 	case trace.Silent:
-		n.text, n.short = "not responding", "silent"
+		n.text = "not responding"
 	case trace.SaveFailed:
 		n.text = "disk write failed"
 	}
 	r.addNote(ev, id, n)
 }
 
-func (r *Recorder) startText(b *trace.Started) (text, short string) {
-	switch {
-	case !b.Restart:
-		return "starts", ""
-	case r.isLab() || r.isPolled(): // what the program has restored is not known
-		return "restarts", ""
+// restoredText describes the persistent state with which a server restarts, if that is known.
+func (r *Recorder) restoredText(b *trace.Started) string {
+	if r.isLab() || r.isPolled() {
+		return "restarts"
 	}
 	log := trace.Log{Base: b.Base, Runs: b.Runs}
 	vote := "null"
@@ -158,7 +187,7 @@ func (r *Recorder) startText(b *trace.Started) (text, short string) {
 		vote = r.name(b.Vote)
 	}
 	return say.Textf("restarts with currentTerm %d, votedFor %s, last entry %d", b.Term, vote,
-		log.Last().Index), "restarts"
+		log.Last().Index)
 }
 
 func crashText(b *trace.Crashed) string {

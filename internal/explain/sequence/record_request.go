@@ -23,7 +23,8 @@ type request struct {
 	op, key, value string
 	// observed is true if the client's own events are reported, so that the request has a bar.
 	observed bool
-	folded   bool // it belongs to a background client
+	folded   bool     // it belongs to a background client
+	previous *request // the attempt that it repeats, or nil
 
 	call, response *message
 	answered       bool // a server has reported a result, which may not have gone to the client
@@ -105,6 +106,8 @@ func (r *Recorder) adoptRequests() {
 
 func (r *Recorder) invoked(ev *trace.Event, b *trace.Invoked) {
 	q := r.newRequest(ev.ID, b, true)
+	q.previous = r.retrying[b.Client]
+	delete(r.retrying, b.Client)
 	if isServer(b.Node) && !r.isPolled() {
 		r.addTail(ev, q.call)
 		return
@@ -136,7 +139,7 @@ func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 		return
 	}
 	text := say.Textf("receives %s", callLabel(q, r.names).String())
-	r.addNote(ev, ev.ID.Node, note{text: text, short: "request", origin: spontaneous,
+	r.addNote(ev, ev.ID.Node, note{text: text, origin: spontaneous,
 		routine: q.folded})
 }
 
@@ -172,7 +175,7 @@ func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 		(q.call == nil || q.call.to != ev.ID.Node || b.Why == raft.WhyNotLeader)
 	if relayed || q.response != nil {
 		label := r.outcomeLabel(q, b.Outcome, b.Why, b.Index)
-		r.addNote(ev, ev.ID.Node, note{text: label.Detail, short: label.Short, routine: q.folded})
+		r.addNote(ev, ev.ID.Node, note{text: label.Detail, routine: q.folded})
 		return
 	}
 	q.response = r.newClientMessage(Response, q, ev.ID.Node, q.client)
@@ -187,6 +190,9 @@ func (r *Recorder) returned(ev *trace.Event, b *trace.Returned) {
 		return
 	}
 	q.result, q.returnedAt = b, r.events.To
+	if b.Retry {
+		r.retrying[b.Client] = q
+	}
 	r.liveCalls = slices.DeleteFunc(r.liveCalls, func(open *request) bool { return open == q })
 	timedOut := b.Outcome == raft.OutcomeUnknown && b.Why == raft.WhyNone
 	switch response := q.response; {
@@ -199,7 +205,7 @@ func (r *Recorder) returned(ev *trace.Event, b *trace.Returned) {
 		r.addHead(ev, q.response)
 	default: // nothing shows that a server has responded
 		label := r.outcomeLabel(q, b.Outcome, b.Why, b.Index)
-		n := note{text: label.Detail, short: label.Short, origin: spontaneous, routine: q.folded}
+		n := note{text: label.Detail, origin: spontaneous, routine: q.folded}
 		r.addNote(ev, q.client, n).ends = q
 		r.steps[len(r.steps)-1].message = q.call
 	}

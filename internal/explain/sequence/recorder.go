@@ -33,6 +33,7 @@ type Recorder struct {
 	messages map[messageID]*message
 	arrivals map[trace.EventID]*message // by the event that reported the arrival
 	requests map[trace.EventID]*request
+	retrying map[uint32]*request // by client, the failed attempt that it is about to repeat
 
 	liveCalls []*request // the visitor's open requests to a live cluster
 	// burst counts the requests of a live cluster's other clients since their last pause, and
@@ -51,11 +52,16 @@ type server struct {
 	// sampled is true while some of its events are left out, so that its state may be outdated.
 	sampled bool
 	// unsynced is true from a drawn change of its persistent state until an fsync covers that
-	// change. unsyncedIndex is the end of its log after the change.
+	// change. unsyncedIndex is the end of its log after the change, and unsyncedAt is the time of
+	// the oldest such change.
 	unsynced      bool
 	unsyncedIndex raft.Index
+	unsyncedAt    raft.Time
 	broadcast     *broadcast // the newest one that it has sent, or nil
 	readRound     uint64     // the round of heartbeats that the visitor's newest read waits for
+	replies       []*message // those that have arrived and may count towards a quorum
+	// campaign, commit and confirmedRead are its newest notes of these kinds, or nil.
+	campaign, commit, confirmedRead *details
 }
 
 type stepKind uint8
@@ -81,6 +87,8 @@ type step struct {
 	ordinal uint64
 	at      raft.Time
 	id      trace.EventID
+	// evidenceFrom is the ordinal of the first violation that names the step, or never.
+	evidenceFrom uint64
 	// message is the one that is sent or ends. In a note it is the one that caused it, or nil.
 	message  *message
 	*details // nil for stepSend and stepEnd
@@ -112,7 +120,7 @@ func NewRecorder(h *trace.Header, start *trace.State, first uint64) *Recorder {
 		bug: assessment.DisabledRule(h), receipts: &receipts.Log{}, events: Range{first, first},
 		servers: map[raft.NodeID]*server{}, links: map[[2]raft.NodeID]*link{},
 		messages: map[messageID]*message{}, arrivals: map[trace.EventID]*message{},
-		requests: map[trace.EventID]*request{}}
+		requests: map[trace.EventID]*request{}, retrying: map[uint32]*request{}}
 }
 
 // UseReceipts makes the recorder ask l which clients are the visitor's. A recorder that starts in
@@ -156,7 +164,7 @@ func (r *Recorder) adoptState(at raft.Time) {
 	for i := range r.state.Nodes {
 		n := &r.state.Nodes[i]
 		s := r.server(n.ID)
-		s.status, s.lastKnown = statusOf(n), statusOf(n)
+		s.status, s.lastKnown = r.statusOf(n), r.statusOf(n)
 		r.steps = append(r.steps, step{kind: stepStatus, ordinal: r.events.From, at: at,
 			details: &details{lifeline: n.ID, status: s.status, drawnFrom: never}})
 	}
@@ -210,20 +218,25 @@ func (r *Recorder) recordAfter(ev *trace.Event) {
 // recordStatuses records the changes of role, term and health that an event has made. The steps
 // from firstStep on belong to that event.
 func (r *Recorder) recordStatuses(ev *trace.Event, firstStep int) {
+	subject := facts.Node(r.state, subjectOf(ev))
+	if subject != nil {
+		r.recordStatus(ev, subject, firstStep)
+	}
+	concernsAll := false
 	switch ev.Body.(type) {
 	case trace.KeyFrame, trace.Missed, trace.NewHistory, trace.Other:
-		for i := range r.state.Nodes {
-			r.recordStatus(ev, &r.state.Nodes[i], firstStep)
-		}
-	default:
-		if n := facts.Node(r.state, subjectOf(ev)); n != nil {
+		concernsAll = true
+	}
+	for i := range r.state.Nodes {
+		// Another server's configuration may decide whether a learner is a member.
+		if n := &r.state.Nodes[i]; n != subject && (concernsAll || n.Role == raft.Learner) {
 			r.recordStatus(ev, n, firstStep)
 		}
 	}
 }
 
 func (r *Recorder) recordStatus(ev *trace.Event, n *trace.NodeState, firstStep int) {
-	s, status := r.server(n.ID), statusOf(n)
+	s, status := r.server(n.ID), r.statusOf(n)
 	previous, previousKnown := s.status, s.lastKnown
 	if r.header.Caps&trace.Tapped != 0 && status.Health == Up && n.Term == 0 {
 		status = Status{} // its messages are seen, but it has not been polled yet
@@ -254,7 +267,7 @@ func subjectOf(ev *trace.Event) raft.NodeID {
 	return ev.ID.Node
 }
 
-func statusOf(n *trace.NodeState) Status {
+func (r *Recorder) statusOf(n *trace.NodeState) Status {
 	switch {
 	case n.Silent || facts.NotVisible(n):
 		return Status{}
@@ -263,9 +276,19 @@ func statusOf(n *trace.NodeState) Status {
 	case !n.Known:
 		return Status{}
 	case n.Paused:
-		return Status{Paused, n.Role, n.Term}
+		return Status{Health: Paused, Role: n.Role, Term: n.Term}
 	}
-	return Status{Up, n.Role, n.Term}
+	return Status{Up, n.Role, n.Term, n.Role == raft.Learner && r.isOutsider(n.ID)}
+}
+
+// isOutsider reports whether the cluster's newest configuration lacks a server.
+func (r *Recorder) isOutsider(id raft.NodeID) bool {
+	newest := facts.NewestConfigured(r.state)
+	if newest == nil {
+		return false
+	}
+	config := newest.Configuration()
+	return !config.Member(id)
 }
 
 // trackSampling notes the servers whose event stream is sampled. A busy server announces that with
@@ -277,7 +300,7 @@ func (r *Recorder) trackSampling(ev *trace.Event) {
 }
 
 func (r *Recorder) add(kind stepKind, ev *trace.Event, m *message, d *details) {
-	r.steps = append(r.steps, step{kind, r.events.To, ev.At, ev.ID, m, d})
+	r.steps = append(r.steps, step{kind, r.events.To, ev.At, ev.ID, never, m, d})
 }
 
 func (r *Recorder) server(id raft.NodeID) *server {

@@ -3,7 +3,8 @@ package sequence
 import "slices"
 
 // Slice returns the diagram of the rows whose indexes are at least from and less than to. An arrow
-// with one end outside these rows keeps only its other end.
+// with one end outside these rows keeps only its other end. Lines that start in these rows and end
+// after them get additional rows at the bottom.
 func (d *Diagram) Slice(from, to int) *Diagram {
 	to = min(max(to, 0), len(d.Rows))
 	from = min(max(from, 0), to)
@@ -15,7 +16,9 @@ func (d *Diagram) Slice(from, to int) *Diagram {
 	}
 	if to < len(d.Rows) {
 		part.Events.To = max(d.Rows[to].Ordinal, part.Events.From)
+		part.End = d.Rows[max(to-1, 0)].At + d.Rows[max(to-1, 0)].Wait
 	}
+	addedRows := map[int]int{} // by the row of d that each one replaces
 	for _, l := range d.Lifelines {
 		l.Spans = sliceSpans(l.Spans, from, to)
 		part.Lifelines = append(part.Lifelines, l)
@@ -29,7 +32,12 @@ func (d *Diagram) Slice(from, to int) *Diagram {
 		case !hasTail:
 			arrow.Tail = End{Row: arrow.Head.Row}
 		case !hasHead:
-			arrow.Head, arrow.Lost = End{Row: arrow.Tail.Row}, ""
+			if _, ok := addedRows[arrow.Head.Row]; !ok {
+				addedRows[arrow.Head.Row] = from + len(part.Rows)
+				part.Rows = append(part.Rows,
+					Row{Ordinal: arrow.Tail.Ordinal, At: d.Rows[to-1].At, Label: arrow.Label})
+			}
+			arrow.Head, arrow.Fate = End{Row: addedRows[arrow.Head.Row]}, "outcome not shown"
 		}
 		arrow.Tail.Row -= from
 		arrow.Head.Row -= from
@@ -37,7 +45,10 @@ func (d *Diagram) Slice(from, to int) *Diagram {
 	}
 	for _, bar := range d.Bars {
 		if bar.From < to && bar.To >= from {
-			bar.From, bar.To = max(bar.From-from, -1), min(bar.To, to)-from
+			if bar.To >= to {
+				bar.To = from + len(part.Rows)
+			}
+			bar.From, bar.To = max(bar.From-from, -1), bar.To-from
 			part.Bars = append(part.Bars, bar)
 		}
 	}
@@ -49,9 +60,7 @@ func (d *Diagram) Slice(from, to int) *Diagram {
 func (d *Diagram) isIdleClient(l Lifeline) bool {
 	hasArrow := func(a Arrow) bool { return a.From == l.ID || a.To == l.ID }
 	hasBar := func(b Bar) bool { return b.Lifeline == l.ID }
-	hasNote := func(r Row) bool {
-		return slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Lifeline == l.ID })
-	}
+	hasNote := func(r Row) bool { return r.Note(l.ID) != nil }
 	return !isServer(l.ID) && !slices.ContainsFunc(d.Arrows, hasArrow) &&
 		!slices.ContainsFunc(d.Bars, hasBar) && !slices.ContainsFunc(d.Rows, hasNote)
 }

@@ -104,7 +104,7 @@ func (p *Panel) Draw(r Request) []byte {
 }
 
 func optionsFor(r *Request) sequence.Options {
-	o := sequence.Options{Until: r.Until, MaxServers: sequencesvg.MaxServers(r.Width)}
+	o := sequence.Options{Until: r.Until, Summary: true}
 	events := uint64(pageEvents)
 	for pair := range slices.Chunk(parseOrdinals(r.Unfolded), 2) {
 		if len(pair) == 2 && pair[0] < min(pair[1], r.Until) {
@@ -112,8 +112,7 @@ func optionsFor(r *Request) sequence.Options {
 			events += min(pair[1]-pair[0], maxPageEvents)
 		}
 	}
-	// The events of hidden servers count towards MaxEvents too.
-	scale := max(len(r.Line.Edge().Nodes)/o.MaxServers, 1)
+	scale := max(len(r.Line.Edge().Nodes)/10, 1) // a row of a large cluster has more events
 	o.MaxEvents = int(min(events, maxPageEvents)) * scale
 	return o
 }

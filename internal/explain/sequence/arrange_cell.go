@@ -1,0 +1,240 @@
+package sequence
+
+// This file collects the drawn steps in cells, and the messages in lines.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+const (
+	// maxReactionTime is the longest time between two consecutive steps that share a box.
+	maxReactionTime = 10 * raft.Millisecond
+	// maxLineSpread is the longest time between arrivals that share a line. A message that arrives
+	// later gets its own row, so that it is seen to be late.
+	maxLineSpread = 20 * raft.Millisecond
+)
+
+// cell is what one lifeline has in one row. That is a box, the end of a line, or both. A cell with
+// neither is the point at which a message leaves the bare lifeline.
+type cell struct {
+	lifeline raft.NodeID
+	// previous and next are its neighbours on the lifeline. A cell in which messages end without
+	// arriving is not on the lifeline, and has none.
+	previous, next *cell
+
+	line     *line      // the line that ends in it, or nil
+	incoming []*message // the messages of that line that end in it
+	outgoing []*message
+	box
+
+	// event is the step whose time the cell has: its last arrival, or else its first step.
+	event *step
+	// updatedAt is the time of its newest step, and position is the index of that step.
+	updatedAt raft.Time
+	position  int
+
+	row       int
+	placement placement
+}
+
+func (c *cell) isPoint() bool { return c.line == nil && len(c.notes) == 0 }
+
+func (c *cell) isOnLifeline() bool { return c.previous != nil }
+
+// isOpen reports whether later steps may still be added to the cell.
+func (c *cell) isOpen() bool { return c.placement != placed && len(c.outgoing) == 0 }
+
+// line is the messages that should be drawn together: a broadcast, or equal replies to one server.
+type line struct {
+	label        Label
+	cells        []*cell
+	firstArrival *step // nil if no message has arrived
+}
+
+// lineKey identifies the line that a message may join.
+type lineKey struct {
+	label Label
+	// A request has a sender, and a source if its sending is in the diagram.
+	sender raft.NodeID
+	source *cell
+	// A reply has a receiver, and the text for the way in which it has ended.
+	receiver raft.NodeID
+	fate     string
+}
+
+// newest returns the last cell of a lifeline. You and Clients count as one lifeline, which keeps
+// all calls and responses in order.
+func (a *arranger) newest(id raft.NodeID) *cell {
+	if id == You {
+		id = Clients
+	}
+	if a.lastCells[id] == nil {
+		a.lastCells[id] = &cell{row: -1, placement: placed}
+	}
+	for a.lastCells[id].next != nil {
+		a.lastCells[id] = a.lastCells[id].next
+	}
+	return a.lastCells[id]
+}
+
+// newCell returns a cell that is not linked into its lifeline.
+func (a *arranger) newCell(id raft.NodeID, s *step) *cell {
+	c := &cell{lifeline: id, event: s, updatedAt: s.at, position: a.position}
+	a.pending = append(a.pending, c)
+	return c
+}
+
+// appendCell adds a cell at the end of a lifeline.
+func (a *arranger) appendCell(id raft.NodeID, s *step) *cell {
+	c := a.newCell(id, s)
+	c.previous = a.newest(id)
+	c.previous.next = c
+	return c
+}
+
+// send attaches a message to the cell that it leaves.
+func (a *arranger) send(s *step) {
+	m := s.message
+	source := a.sources[m.original]
+	if m.original == nil {
+		source = a.sourceOf(s)
+	}
+	if source == nil { // a copy of a message that was sent before the diagram
+		return
+	}
+	a.sources[m], source.outgoing = source, append(source.outgoing, m)
+	if m.head >= a.Until {
+		a.joinLine(a.newCell(m.to, s), m)
+	}
+}
+
+// sourceOf returns the box that has sent a message, or else a point on the bare lifeline.
+func (a *arranger) sourceOf(s *step) *cell {
+	m, newest := s.message, a.newest(s.message.from)
+	candidates := []*cell{a.noteCells[m.trigger], a.targets[m.cause]}
+	if isSameMoment(newest.updatedAt, s.at) && m.kind != Call {
+		switch {
+		case newest.isFsyncOnly():
+			if m.kind == Reply || m.asksForVote() { // only these wait for the disk
+				candidates = []*cell{newest}
+			}
+		case m.cause == nil || a.isExcerpt && newest.line == nil:
+			candidates = append(candidates, newest)
+		}
+	}
+	for _, c := range candidates {
+		// A box that already has a row is above a wait or a fault, which preceded the sending.
+		if c != nil && len(c.notes) > 0 && c.placement != placed {
+			return c
+		}
+	}
+	if m.kind == Request && newest.isPoint() && newest.placement != placed &&
+		s.at-newest.updatedAt <= maxReactionTime && a.labelOf(newest.outgoing[0]) == a.labelOf(m) &&
+		!slices.ContainsFunc(newest.outgoing, m.hasSameLink) {
+		return newest
+	}
+	return a.appendCell(m.from, s)
+}
+
+// end attaches a message to the cell in which it arrives or is lost.
+func (a *arranger) end(s *step) {
+	m, c := s.message, a.newest(s.message.to)
+	switch {
+	case m.lost != 0:
+		// The time of a loss affects no server, so the cross stays close to the sending.
+		if source := a.sources[m]; source != nil && source.placement != placed {
+			s = &step{ordinal: m.tail, at: m.sentAt}
+		}
+		a.joinLine(a.newCell(m.to, s), m)
+		return
+	case m.kind == Reply && a.takesReply(c, s):
+		c.incoming = append(c.incoming, m)
+		c.event, c.updatedAt, c.position = s, s.at, a.position
+	default:
+		c = a.appendCell(m.to, s)
+		a.joinLine(c, m)
+	}
+	a.targets[m] = c
+}
+
+// takesReply reports whether a reply can join the equal ones that have arrived in a cell. It cannot
+// once the server has decided something without it.
+func (a *arranger) takesReply(c *cell, s *step) bool {
+	isDecision := func(note *step) bool { return !note.isProgress }
+	return c.isOpen() && c.line != nil && c.line.label == a.labelOf(s.message) &&
+		c.incoming[0].kind == Reply && !slices.ContainsFunc(c.incoming, s.message.hasSameLink) &&
+		!slices.ContainsFunc(c.notes, isDecision) &&
+		(a.Summary || s.at-c.updatedAt <= maxLineSpread)
+}
+
+// joinLine makes a message end in a new cell, and adds that cell to the message's line.
+func (a *arranger) joinLine(c *cell, m *message) {
+	key := lineKey{label: a.labelOf(m), sender: m.from, source: a.sources[m]}
+	if m.kind == Reply {
+		key = lineKey{label: key.label, receiver: m.to, fate: a.fateOf(m)}
+	}
+	l := a.lines[key]
+	if l == nil || !l.accepts(c, m) {
+		l = &line{label: key.label}
+		a.lines[key] = l
+	}
+	if c.isOnLifeline() && l.firstArrival == nil {
+		l.firstArrival = c.event
+	}
+	c.line, c.incoming, l.cells = l, []*message{m}, append(l.cells, c)
+}
+
+// accepts reports whether the line can also end in the cell c, with the message m.
+func (l *line) accepts(c *cell, m *message) bool {
+	hasSameLink := func(other *cell) bool { return m.hasSameLink(other.incoming[0]) }
+	switch {
+	case m.request != nil || slices.ContainsFunc(l.cells, hasSameLink):
+		return false
+	case !c.isOnLifeline() || l.firstArrival == nil:
+		return true
+	}
+	return m.kind == Request && c.event.at-l.firstArrival.at <= maxLineSpread
+}
+
+// addNote adds a note to the box that it continues, or to a new one.
+func (a *arranger) addNote(s *step) {
+	c := a.boxFor(s)
+	if c == nil {
+		c = a.appendCell(s.lifeline, s)
+	}
+	c.add(s, a.Summary)
+	c.updatedAt, c.position, a.noteCells[s.details] = s.at, a.position, c
+}
+
+// boxFor returns the cell that a note continues, or nil. A note shares a cell with an arrow only
+// if that message has caused it.
+func (a *arranger) boxFor(s *step) *cell {
+	c := a.newest(s.lifeline)
+	if cause := a.targets[s.message]; cause != nil && s.origin == reaction {
+		// A live server receives several messages before it reports what each of them has caused.
+		for c != cause && c.line != nil && len(c.notes) == 0 && c.isOpen() {
+			c = c.previous
+		}
+		if c == cause && c.isOpen() && (a.Summary || s.at-c.updatedAt <= maxReactionTime) {
+			return c
+		}
+		c = a.newest(s.lifeline)
+	}
+	isCounted := func(m *message) bool { return slices.Contains(s.quorum, m) }
+	var continues bool
+	switch {
+	case !c.isOpen() || !isServer(s.lifeline) || s.at-c.updatedAt > maxReactionTime:
+	case s.isFsync:
+		continues = c.hasPersistentChange()
+	case slices.ContainsFunc(c.incoming, isCounted):
+		continues = true
+	case s.origin == reaction && s.message == nil, c.line == nil:
+		continues = isSameMoment(s.at, c.updatedAt)
+	}
+	if !continues {
+		return nil
+	}
+	return c
+}

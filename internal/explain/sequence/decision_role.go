@@ -1,0 +1,141 @@
+package sequence
+
+// This file words the notes about terms, votes and roles.
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+func (d *decision) describeRole() note {
+	switch d.Kind {
+	case raft.NoteTermAdvanced:
+		n := d.newTerm()
+		n.persistent = true
+		return n
+	case raft.NoteVoteGranted:
+		return d.describeVote()
+	case raft.NoteVoteRefused:
+		if reason := d.refusalReason(); reason != "" {
+			return note{text: say.Textf("no: %s", reason), tone: Quiet, routine: true}
+		}
+	case raft.NoteBecameFollower:
+		return d.describeFollower()
+	case raft.NoteBecameLearner:
+		switch {
+		case d.before.Role == raft.Learner:
+		case d.isOutsider(d.before.ID):
+			return note{text: "not a member", tone: Strong}
+		default:
+			return note{text: "learner", tone: Strong}
+		}
+	case raft.NoteBecamePreCand:
+		n := d.campaign("pre-candidate")
+		n.routine = d.before.Role == raft.PreCandidate
+		return n
+	case raft.NoteBecameCandidate:
+		n := d.campaign(say.Textf("candidate, term %d", d.Term))
+		n.persistent, n.impliesTerm = true, true
+		return n
+	case raft.NoteBecameLeader:
+		n := note{text: "leader", tone: Strong, emphasis: NewLeader, quorum: d.quorum()}
+		if d.Term != 0 {
+			n.text, n.impliesTerm = say.Textf("leader of term %d", d.Term), true
+		}
+		if share := d.share(int(d.Count)); share != "" {
+			n.reason = say.Textf("%s votes", share)
+		}
+		return n
+	case raft.NoteQuorumLost:
+		return note{text: "no contact with a majority", origin: spontaneous}
+	case raft.NoteStopped:
+		return note{text: "stops", tone: Strong}
+	}
+	return note{}
+}
+
+func (d *decision) newTerm() note {
+	return note{text: say.Textf("currentTerm %d", d.Term),
+		summary: say.Textf("enters term %d", d.Term)}
+}
+
+func (d *decision) describeVote() note {
+	switch {
+	case d.Pre:
+		return note{text: say.Textf("would vote for %s", d.name(d.Peer)), routine: true}
+	case d.Peer == 0:
+		return note{text: "votedFor null", persistent: true}
+	}
+	return note{text: say.Textf("votedFor %s", d.name(d.Peer)), persistent: true,
+		summary: say.Textf("votes for %s", d.name(d.Peer)), impliesTerm: d.cause != nil,
+		routine: d.before.Vote == d.Peer && d.before.Term == d.Term}
+}
+
+// refusalReason says why the server has refused a vote or a pre-vote, or "" if that is not known.
+func (d *decision) refusalReason() string {
+	voter := d.before
+	knowsLeader := d.Why == raft.WhyLeaderAlive || d.Why == raft.WhyLeaderKnown
+	switch {
+	case d.Why == raft.WhyLogBehindTerm || d.Why == raft.WhyLogBehindIndex:
+		return say.Textf("log of %s is behind", d.name(d.Peer))
+	case !d.isCurrent:
+	case d.Why == raft.WhyAlreadyVoted && voter.Vote == voter.ID:
+		return "voted for itself"
+	case d.Why == raft.WhyAlreadyVoted && voter.Vote != 0:
+		return say.Textf("voted for %s", d.name(voter.Vote))
+	case d.Why == raft.WhyStaleTerm:
+		return say.Textf("already in term %d", voter.Term)
+	case knowsLeader && voter.Role == raft.Leader:
+		return "is the leader"
+	case knowsLeader && voter.Leader != 0:
+		return say.Textf("follows %s", d.name(voter.Leader))
+	}
+	return reasonText(d.Why)
+}
+
+func (d *decision) describeFollower() note {
+	switch {
+	case d.before.Role != raft.Follower:
+		n := note{text: "follower", tone: Strong}
+		if d.Term != 0 {
+			n.summary, n.impliesTerm = say.Textf("follower, term %d", d.Term), true
+		}
+		if d.before.Role == raft.Leader && d.isCurrent {
+			n.prelude = "steps down"
+		}
+		return n
+	case d.before.Term != d.Term:
+		return d.newTerm()
+	case d.isPolled() && d.Peer != 0:
+		return note{text: say.Textf("follows %s", d.name(d.Peer))}
+	case d.isPolled():
+		return note{text: "knows no leader"}
+	}
+	return note{}
+}
+
+// forcedElection is the prelude of an election that a command has started.
+const forcedElection = "forced election"
+
+// campaign returns the note for the start of an election or a pre-vote, with what triggered it.
+func (d *decision) campaign(role string) note {
+	n := note{text: role, tone: Strong}
+	switch {
+	case d.how != trace.Exact:
+	case d.Why == raft.WhyElectionTimeout:
+		n.prelude = "times out"
+	case d.Why == raft.WhyAsked:
+		n.prelude = forcedElection
+	case d.Why == raft.WhyPreVoteWon:
+		granted := 0
+		for _, ballot := range d.before.Tally {
+			granted += int(bit(ballot.Granted))
+		}
+		if share := d.share(granted); share != "" {
+			n.reason = say.Textf("%s pre-votes", share)
+		}
+		n.quorum = d.quorum()
+	}
+	return n
+}

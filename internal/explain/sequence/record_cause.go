@@ -1,0 +1,122 @@
+package sequence
+
+// This file links decisions and messages where the events name no cause, or only one of several:
+// the replies that make up a quorum, and the decision that sends a message.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// acknowledgement is the highest index and read round that a follower has acknowledged in a term.
+type acknowledgement struct {
+	term  raft.Term
+	match raft.Index
+	round uint64
+}
+
+// trackReply remembers a reply that has arrived, if it may count towards a quorum.
+func (r *Recorder) trackReply(m *message) {
+	s, l := r.server(m.to), r.link(m.from, m.to)
+	switch b := m.payload.Body.(type) {
+	case *raft.RequestVoteReply:
+		if b.Granted {
+			s.replies = append(s.replies, m)
+		}
+	case *raft.AppendEntriesReply:
+		if l.acknowledged.term < m.payload.Term {
+			l.acknowledged = acknowledgement{term: m.payload.Term}
+		}
+		if old := l.acknowledged; b.Success && old.term == m.payload.Term &&
+			(b.Match > old.match || b.Round > old.round) {
+			l.acknowledged.match = max(old.match, b.Match)
+			l.acknowledged.round = max(old.round, b.Round)
+			s.replies = append(s.replies, m)
+		}
+	}
+	// A quorum is among the newest replies, so this bound only limits the cost of the search.
+	const maxRepliesPerServer = 16
+	s.replies = s.replies[max(len(s.replies)-maxRepliesPerServer*len(r.state.Nodes), 0):]
+}
+
+// quorum returns the first reply of each voter that supports the decision.
+func (d *decision) quorum() (replies []*message) {
+	config := facts.ConfigFor(d.state, d.before)
+	for _, m := range d.server(d.before.ID).replies {
+		if d.cause != nil && m.head > d.cause.head {
+			break // a live server has received it, but has not handled it yet
+		}
+		if d.isSupportedBy(m.payload) && config.Voter(m.from) &&
+			!slices.ContainsFunc(replies, m.hasSameLink) {
+			replies = append(replies, m)
+		}
+	}
+	return replies
+}
+
+func (d *decision) isSupportedBy(reply *raft.Message) bool {
+	switch b := reply.Body.(type) {
+	case *raft.RequestVoteReply:
+		return d.Kind == raft.NoteBecameLeader && !b.Pre && reply.Term == d.Term ||
+			d.Kind == raft.NoteBecameCandidate && b.Pre && b.ForTerm == d.Term
+	case *raft.AppendEntriesReply:
+		return reply.Term == d.before.Term &&
+			(d.Kind == raft.NoteCommitAdvanced && b.Match >= d.Index ||
+				d.Kind == raft.NoteReadConfirmed && d.Round > 0 && b.Round >= d.Round)
+	}
+	return false
+}
+
+// trackTrigger remembers a note that may send messages later.
+func (r *Recorder) trackTrigger(d *details, peer raft.NodeID) {
+	switch s := r.server(d.lifeline); d.decision {
+	case raft.NoteSnapshotOffered:
+		r.link(d.lifeline, peer).snapshotOffer = d
+	case raft.NoteBecamePreCand, raft.NoteBecameCandidate:
+		s.campaign, s.replies = d, nil
+	case raft.NoteCommitAdvanced:
+		s.commit = d
+	case raft.NoteReadConfirmed:
+		s.confirmedRead = d
+	}
+}
+
+// findTrigger sets the note or the message that has made a server send m in the event ev.
+func (r *Recorder) findTrigger(ev *trace.Event, m *message) {
+	s := r.server(m.from)
+	if cause := r.arrivals[ev.Cause]; cause != nil && cause.to == m.from {
+		m.cause = cause
+	}
+	switch {
+	case m.kind == Response:
+		// The event names the client's call as its cause, however long the request has waited.
+		m.cause = nil
+		if m.answer.Outcome != raft.OutcomeOK {
+			break
+		}
+		if m.request.isRead() && s.confirmedRead != nil && !r.isSimulated() {
+			m.trigger = s.confirmedRead
+		} else if !m.request.isRead() && s.commit != nil && s.commit.hasEntry(m.answer.Index) {
+			m.trigger = s.commit
+		}
+	case m.payload == nil:
+	case is[*raft.ReadIndexReply](m.payload):
+		m.cause = nil // it is sent when the read is confirmed, and not when the request arrives
+	case m.asksForVote():
+		if l := r.link(m.from, m.to); l.campaign != s.campaign { // a timer sends the retries
+			m.trigger, l.campaign = s.campaign, s.campaign
+		}
+	case is[*raft.InstallSnapshot](m.payload):
+		l := r.link(m.from, m.to)
+		m.trigger, l.snapshotOffer = l.snapshotOffer, nil
+	case m.cause == nil:
+		m.cause = m.answers
+	}
+}
+
+func (n *note) hasEntry(index raft.Index) bool {
+	return len(n.entries) > 0 && n.entries[0].Index <= index && index <= n.upTo
+}

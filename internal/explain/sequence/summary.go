@@ -1,0 +1,195 @@
+package sequence
+
+// This file selects the steps of a summary from those that the details draw.
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// summary is the selection. It starts from the changes that matter, and adds their causes.
+type summary struct {
+	messages map[*message]bool
+	notes    map[*details]bool
+	// offered has the last entry that a leader has sent on each link, in a message or a snapshot.
+	offered map[offer]raft.Index
+	// created has the first entry that the recording has seen the leader of each term create.
+	created map[raft.Term]raft.Index
+}
+
+type offer struct {
+	from, to raft.NodeID
+	term     raft.Term
+	class    trace.Class
+}
+
+// summarize returns the summary of the steps.
+func (a *arranger) summarize(steps []step) *summary {
+	u := &summary{map[*message]bool{}, map[*details]bool{}, map[offer]raft.Index{},
+		map[raft.Term]raft.Index{}}
+	for i := range steps {
+		s := &steps[i]
+		u.trackCreation(s)
+		switch {
+		case s.evidenceFrom < a.Until:
+			u.addStep(s)
+		case s.kind == stepNote:
+			if a.isEssentialNote(s) {
+				u.addStep(s)
+			}
+		case s.details == nil && a.matters(s.message) && a.isEssentialMessage(u, s.message):
+			u.addMessage(s.message)
+		}
+	}
+	return u
+}
+
+func (u *summary) trackCreation(s *step) {
+	if s.kind == stepNote && s.decision == raft.NoteCreated && len(s.entries) > 0 {
+		first := s.entries[0]
+		u.created[first.Term] = cmp.Or(u.created[first.Term], first.Index)
+	}
+}
+
+func (u *summary) addStep(s *step) {
+	u.addMessage(s.message)
+	if s.details != nil {
+		u.notes[s.details] = true
+		for _, reply := range s.quorum {
+			u.addMessage(reply)
+		}
+	}
+}
+
+// addMessage adds a message, which may be nil, and what a reader needs to understand it.
+func (u *summary) addMessage(m *message) {
+	if m == nil || u.messages[m] {
+		return
+	}
+	u.messages[m] = true
+	u.addMessage(m.answers)
+	u.addMessage(m.original)
+	if m.request != nil {
+		u.addMessage(m.request.call)
+		u.addMessage(m.request.response)
+	}
+	if m.asksForVote() && m.broadcast != nil {
+		u.notes[m.trigger] = true
+		for _, other := range m.broadcast.messages {
+			u.addMessage(other)
+		}
+	}
+}
+
+func (a *arranger) isEssentialNote(s *step) bool {
+	if s.drawnFrom >= a.Until || s.ends != nil && a.isFutileRetry(s.ends) {
+		return false
+	}
+	// A slow disk explains why nothing else has happened.
+	return !s.minor || s.isFsync && s.took >= a.longWait()
+}
+
+// isEssentialMessage reports whether a summary draws a message even if it causes no change.
+func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
+	isLost := m.lost != 0 && m.head < a.Until
+	switch {
+	case m.request != nil:
+		return !a.isFutileRetry(m.request)
+	case isLost && m.lost == trace.DropPerson:
+		return true
+	case m.payload == nil || m.original != nil:
+		return false
+	}
+	// The loss of a reply explains why an election or a commit has not followed.
+	isAwaited := u.messages[m.answers]
+	switch b := m.payload.Body.(type) {
+	case *raft.RequestVote:
+		return !b.Pre && m.category != categoryRepeated
+	case *raft.RequestVoteReply:
+		return isAwaited && (b.Granted && isLost || !b.Granted && !m.answers.hasRefusalNote)
+	case *raft.AppendEntries:
+		if b.Heartbeat() {
+			return m.confirmsRead
+		}
+		// Older entries may have been sent before the recording started.
+		first, created := b.Entries[0].Index, u.created[m.payload.Term]
+		isNew := u.offers(m, first, b.Entries[len(b.Entries)-1].Index)
+		return m.confirmsRead || isNew && (!isLost || created != 0 && first >= created)
+	case *raft.AppendEntriesReply:
+		return isAwaited && isLost || !b.Success && m.isNewRejection
+	case *raft.InstallSnapshot:
+		return u.offers(m, b.Snapshot.Index, b.Snapshot.Index)
+	case *raft.InstallSnapshotReply:
+		return false
+	}
+	return m.category == categoryOther
+}
+
+// offers records that m carries the entries first..last, and reports whether all of them are new on
+// its link.
+func (u *summary) offers(m *message, first, last raft.Index) bool {
+	key := offer{m.from, m.to, m.payload.Term, trace.ClassOf(m.payload)}
+	isNew := first > u.offered[key]
+	u.offered[key] = max(last, u.offered[key])
+	return isNew
+}
+
+// isFutileRetry reports whether an attempt has failed in the same way as an earlier attempt of its
+// request, and the client tries again.
+func (a *arranger) isFutileRetry(q *request) bool {
+	if q.result == nil || q.returnedAt >= a.Until || !q.result.Retry {
+		return false
+	}
+	for earlier := q.previous; earlier != nil; earlier = earlier.previous {
+		if earlier.result.Outcome == q.result.Outcome && earlier.result.Why == q.result.Why {
+			return true
+		}
+	}
+	return false
+}
+
+// showsNote reports whether a summary draws a note.
+func (a *arranger) showsNote(s *step) bool {
+	switch m := s.message; {
+	case a.summary.notes[s.details]:
+		return true
+	case m == nil:
+		return !s.minor && a.isUnfolded(s.ordinal)
+	case s.minor: // a message from an opened fold is drawn with its whole effect
+		return a.hasArrow(m) && !a.summary.messages[m]
+	}
+	return a.hasArrow(s.message)
+}
+
+// summaryCategory returns the count of a summary's fold to which a message is added.
+func summaryCategory(m *message) category {
+	switch {
+	case m.request != nil && !m.request.folded:
+		return categoryRepeated
+	case m.payload == nil:
+	case trace.ClassOf(m.payload) == trace.ClassPreVote,
+		trace.ClassOf(m.payload) == trace.ClassPreVoteReply:
+		return categoryPreVote
+	case m.category == categoryOther && m.kind == Reply:
+		return categoryReply
+	case m.category == categoryOther: // it offers no new entries
+		return categoryRepeated
+	}
+	return m.category
+}
+
+// countRefusal adds a folded response to the fold's refusals if it refuses a client's retry.
+func (f *Fold) countRefusal(m *message) {
+	if m.answer == nil || m.request.folded || m.answer.Outcome != raft.OutcomeRefused {
+		return
+	}
+	reason := reasonText(m.answer.Why)
+	i := slices.IndexFunc(f.Refusals, func(r Refusal) bool { return r.Reason == reason })
+	if i < 0 {
+		i, f.Refusals = len(f.Refusals), append(f.Refusals, Refusal{Reason: reason})
+	}
+	f.Refusals[i].Count++
+}

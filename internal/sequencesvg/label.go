@@ -1,0 +1,160 @@
+package sequencesvg
+
+// This file places the label of a row just above its track, where it touches no line and no box.
+
+import (
+	"math"
+
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// The places for a label are compared by the height that they need, plus these penalties in pixels.
+const (
+	wrapPenalty     = 6   // for each line
+	coverPenalty    = 40  // the label covers a lifeline
+	overhangPenalty = 56  // it also extends beyond the ends of its track
+	splitPenalty    = 500 // one of its words is split
+	distanceDivisor = 40  // the penalty is 1 for this distance from the preferred end of the track
+)
+
+const (
+	labelGap      = 2 // between a label and its track
+	lifelineInset = 8 // between a label and the middle of a lifeline
+)
+
+// labelPlace is a horizontal range in which a label may stand.
+type labelPlace struct {
+	interval
+	penalty int
+}
+
+// layOutLabel places the label of a row, and returns the y coordinate of the row's track, which is
+// at least minTrack. The label may reach up to ceiling, beside the obstacles of the previous row.
+func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle) (track int) {
+	l := &g.rows[row]
+	runs := g.labelRuns(row)
+	// A label stands near the end that all of its arrows share.
+	near := g.columns[l.ending[0].From].x
+	if l.ending[0].IsReply() {
+		near = g.columns[l.ending[0].To].x
+	}
+	lowest, word := math.MaxInt, g.longestWord(runs)
+	track = minTrack
+	for _, place := range g.labelPlaces(row) {
+		if place.width() < word {
+			place.penalty += splitPenalty
+		}
+		if place.width() < 2*g.fontSize || minTrack+place.penalty >= lowest {
+			continue
+		}
+		lines := g.wrap(runs, place.width())
+		width, height := widest(lines), heightOf(lines)+labelGap
+		for _, left := range g.labelStarts(row, place, width) {
+			y := max(minTrack, ceiling+height)
+			for _, o := range obstacles {
+				if o.intersect(interval{left, left + width}).width() > -2*clearance {
+					y = max(y, o.bottom+2+height)
+				}
+			}
+			cost := y + place.penalty + len(lines)*wrapPenalty + abs(left+width/2-near)/distanceDivisor
+			if cost < lowest {
+				lowest, track = cost, y
+				l.label = position(lines, left, y-height, anchorStart)
+			}
+		}
+	}
+	return track
+}
+
+// labelPlaces returns the ranges above a row's track that are free of lines. There is always one,
+// because no line runs down the column of a receiver.
+func (g *drawing) labelPlaces(row int) (places []labelPlace) {
+	l := &g.rows[row]
+	var starts, lifelines []int
+	for _, r := range l.ending {
+		if r.kind == stub || l.joinsReplies() {
+			starts = append(starts, r.x)
+		}
+		if r.Tail.Row == row && l.joinsReplies() { // its start is above the track
+			starts = append(starts, g.columns[r.From].x)
+		}
+	}
+	for _, lifeline := range g.d.Lifelines {
+		lifelines = append(lifelines, g.columns[lifeline.ID].x)
+	}
+	track := g.trackOf(row)
+	for _, free := range g.freeIntervals(row, starts...) {
+		above := free.intersect(track)
+		if above.width() < outerPort {
+			continue
+		}
+		for _, gap := range above.split(lifelines, lifelineInset) {
+			places = append(places, labelPlace{gap, 0})
+		}
+		places = append(places, labelPlace{above, coverPenalty}, labelPlace{free, overhangPenalty})
+	}
+	return places
+}
+
+// labelStarts returns the left edges that a label of the given width may have in a place.
+func (g *drawing) labelStarts(row int, place labelPlace, width int) []int {
+	if place.penalty%splitPenalty == overhangPenalty {
+		above := place.intersect(g.trackOf(row))
+		return []int{place.clamp(above.left+(above.width()-width)/2, width)}
+	}
+	inset := min(padding, (place.width()-width)/2)
+	return []int{place.left + inset, place.right - inset - width}
+}
+
+// clamp returns the position nearest to left at which something of the given width is inside i.
+func (i interval) clamp(left, width int) int { return max(min(left, i.right-width), i.left) }
+
+// trackOf returns the range of a row's track, up to the lifelines of its receivers.
+func (g *drawing) trackOf(row int) interval {
+	track := interval{math.MaxInt, 0}
+	for _, r := range g.rows[row].ending {
+		start := r.x
+		if r.Tail.Row == row {
+			start = g.columns[r.From].x
+		}
+		own := between(start, g.columns[r.To].x)
+		track = interval{min(track.left, own.left), max(track.right, own.right)}
+	}
+	return track
+}
+
+func (g *drawing) labelRuns(row int) (runs []run) {
+	var arrived, others []uint64 // a click selects a message that has arrived, if any has
+	for _, r := range g.rows[row].ending {
+		if r.Fate == "" {
+			arrived = append(arrived, r.Ordinal())
+		} else {
+			others = append(others, r.Ordinal())
+		}
+	}
+	label := g.d.Rows[row].Label
+	for _, r := range []run{{text: label.Name, bold: true}, {text: label.Detail, bold: label.Outcome != 0}} {
+		if r.text != "" {
+			r.text, r.color = g.Translate(r.text), g.inkOf(g.rows[row].ending[0].Arrow)
+			r.events = append(arrived, others...)
+			runs = append(runs, r)
+		}
+	}
+	return runs
+}
+
+// inkOf returns the colour of an arrow and of its label.
+func (g *drawing) inkOf(a *sequence.Arrow) theme.Color {
+	switch {
+	case a.Label.Outcome == sequence.Confirmed:
+		return g.theme.Committed
+	case a.Label.Outcome == sequence.Stale:
+		return g.theme.Broken
+	case a.IsReply():
+		return g.theme.Ink2
+	}
+	return g.theme.Ink
+}
+
+func abs(n int) int { return max(n, -n) }
