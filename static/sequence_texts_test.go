@@ -27,7 +27,7 @@ func (texts diagramTexts) add(text string) string {
 	return verbatim.Strip(text)
 }
 
-// addRun plays a run, and adds what the page shows and reads aloud of it, on a phone and on a desk.
+// addRun plays a run, and adds what the page shows, exports and reads aloud of it, at both levels.
 func (texts diagramTexts) addRun(t *testing.T, source trace.Source, isOver func(raft.Time) bool) {
 	t.Helper()
 	header := source.Header()
@@ -41,9 +41,10 @@ func (texts diagramTexts) addRun(t *testing.T, source trace.Source, isOver func(
 			recorder.Observe(&events[i])
 		}
 	}
-	for _, width := range []int{360, 1000} {
-		d := recorder.Diagram(sequence.Options{MaxEvents: 1000, MaxServers: sequencesvg.MaxServers(width)})
-		sequencesvg.Draw(d, sequencesvg.View{Width: width, Translate: texts.add})
+	for _, isSummary := range []bool{true, false} {
+		d := recorder.Diagram(sequence.Options{MaxEvents: 1000, Summary: isSummary})
+		sequencesvg.Draw(d, sequencesvg.View{Width: 360, Translate: texts.add}).Document()
+		sequencesvg.Draw(d, sequencesvg.View{Width: 1550, Translate: texts.add, Now: &trace.State{}})
 		for row := range d.Rows {
 			for _, phrase := range d.Describe(row) {
 				texts.add(phrase)

@@ -42,7 +42,7 @@ func FuzzDraw(f *testing.F) {
 			}
 		}
 		for _, o := range []sequence.Options{{}, {Unfold: []sequence.Range{recorder.Events()}},
-			{MaxEvents: 9, MaxServers: 2, Until: uint64(choice)}} {
+			{Summary: true}, {MaxEvents: 9, Summary: choice&4 != 0, Until: uint64(choice)}} {
 			d := recorder.Diagram(o)
 			render(t, d)
 			render(t, d.Slice(1, len(d.Rows)-1))

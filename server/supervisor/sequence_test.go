@@ -3,7 +3,6 @@ package supervisor
 import (
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/sequencetest"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -26,11 +25,7 @@ func TestSequenceDiagramsOfLiveEpisodesAreTrue(t *testing.T) {
 	v := run(t, t.TempDir(), "--nodes", "5").own()
 	episodes := sequencetest.PlayEpisodes(episodeCluster{v}, func() {})
 	r := sequencetest.NewRun(v.remote.Header(), v.events...)
-	whole := r.Recorder(0, len(r.Events)).Diagram(sequence.Options{})
-	if err := r.Check(whole); err != nil {
-		t.Error(err)
-	}
-	if err := sequencetest.CheckPicture(whole, 1000); err != nil {
+	if err := r.CheckLevels(); err != nil {
 		t.Error(err)
 	}
 	for _, e := range episodes {

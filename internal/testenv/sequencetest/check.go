@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -71,6 +72,19 @@ func (r *Run) Check(d *sequence.Diagram) error {
 	return errors.Join(c.errors...)
 }
 
+// CheckLevels checks the summary and the details of the whole run, and their pictures on a laptop.
+func (r *Run) CheckLevels() error {
+	recorder := r.Recorder(0, len(r.Events))
+	for _, o := range []sequence.Options{{}, {Summary: true}} {
+		d := recorder.Diagram(o)
+		err := errors.Join(r.Check(d), CheckPicture(d, sequencesvg.View{Width: laptopWidth}))
+		if err != nil {
+			return fmt.Errorf("with Summary %t: %w", o.Summary, err)
+		}
+	}
+	return nil
+}
+
 func (c *checker) errorf(format string, args ...any) {
 	if len(c.errors) < maxErrors {
 		c.errors = append(c.errors, fmt.Errorf(format, args...))
@@ -132,17 +146,20 @@ func (c *checker) checkArrow(a *sequence.Arrow, m *message) {
 		c.errorf("%v, of kind %d, is drawn as %+v", m, m.kind, *a)
 	case !c.shows(a.From) || !c.shows(a.To):
 		c.errorf("the arrow %+v lacks a lifeline", *a)
-	case (a.Lost != "") != (a.Head.Seen && m.dropped != 0):
-		c.errorf("%v, with the drop reason %q, is drawn with Lost %q", m, m.dropped, a.Lost)
+	case (a.Fate == "") != (a.Head.Seen && m.dropped == 0):
+		c.errorf("%v, with the drop reason %q, is drawn with Fate %q", m, m.dropped, a.Fate)
 	case a.Tail.Row < 0 || a.Tail.Row > a.Head.Row || a.Head.Row >= len(c.d.Rows):
 		c.errorf("the arrow %+v points upwards, or out of the %d rows", *a, len(c.d.Rows))
-	case a.Tail.Seen != a.Head.Seen && a.Tail.Row != a.Head.Row:
-		c.errorf("the arrow %+v slopes, although one end was not seen", *a)
+	case !a.Tail.Seen && a.Tail.Row != a.Head.Row:
+		c.errorf("the arrow %+v starts in an earlier row, although its tail was not seen", *a)
+	case (a.Tail.Seen || a.SentAt != sequence.UnknownTime) &&
+		(m.tail == none || a.SentAt != c.Events[m.tail].At):
+		c.errorf("%v was not sent at %d µs", m, a.SentAt)
 	}
 	if a.Tail.Seen {
 		c.addMark(mark{m.tail, a.Tail.Row, a.From, tailMark, a})
 	}
-	if a.Lost != "" {
+	if a.IsLost() {
 		c.addMark(mark{m.head, a.Head.Row, a.To, crossMark, a})
 	} else if a.Head.Seen {
 		c.addMark(mark{m.head, a.Head.Row, a.To, headMark, a})

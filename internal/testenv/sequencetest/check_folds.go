@@ -17,10 +17,11 @@ func (c *checker) checkCounts() {
 		counted.Chunks += row.Fold.Chunks
 		counted.Other += row.Fold.Other
 		counted.Background += row.Fold.Background
-		counted.Hidden += row.Fold.Hidden
+		counted.PreVotes += row.Fold.PreVotes
+		counted.Replies += row.Fold.Replies
 		counted.Lost += row.Fold.Lost
 	}
-	var folded, lost, hidden, heartbeats int
+	var folded, lost, heartbeats int
 	for _, m := range c.messages {
 		if c.drawn[m] != nil || c.endsOf(m) == (ends{none, none}) {
 			continue
@@ -29,9 +30,7 @@ func (c *checker) checkCounts() {
 		if m.dropped != 0 && c.inRange(m.head) {
 			lost++
 		}
-		if c.isHidden(m) {
-			hidden++
-		} else if m.request != nil && m.request.client == sequence.You {
+		if m.request != nil && m.request.client == sequence.You {
 			c.errorf("%v is the visitor's, and is not drawn", m)
 		}
 		if m.rpc != nil && (trace.ClassOf(m.rpc) == trace.ClassHeartbeat ||
@@ -39,17 +38,12 @@ func (c *checker) checkCounts() {
 			heartbeats++
 		}
 	}
-	if counted.Messages() != folded || counted.Lost != lost || counted.Hidden > hidden ||
+	if counted.Messages() != folded || counted.Lost != lost ||
 		counted.Heartbeats > heartbeats {
-		c.errorf("the folds count %+v, but %d messages have no arrow; %d of them are lost, %d are "+
-			"hidden, and at most %d are heartbeats and replies", counted, folded, lost, hidden,
+		c.errorf("the folds count %+v, but %d messages have no arrow; %d of them are lost, "+
+			"and at most %d are heartbeats and replies", counted, folded, lost,
 			heartbeats)
 	}
-}
-
-func (c *checker) isHidden(m *message) bool {
-	return c.d.HiddenServers > 0 &&
-		(isServer(m.from) && !c.shows(m.from) || isServer(m.to) && !c.shows(m.to))
 }
 
 // checkFoldedEffects checks that every important change has a phrase, and that no folded message
@@ -64,8 +58,7 @@ func (c *checker) checkFoldedEffects() {
 				c.Events[k].Body)
 		}
 		m := c.endedBy[c.cause(k)]
-		if m != nil && c.drawn[m] == nil && c.inRange(m.tail) && !c.isHidden(m) &&
-			m.request == nil {
+		if m != nil && c.drawn[m] == nil && c.inRange(m.tail) && m.request == nil {
 			c.errorf("%v is folded, but caused event %d: %+v", m, k, c.Events[k].Body)
 		}
 	}

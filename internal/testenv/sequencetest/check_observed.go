@@ -15,9 +15,8 @@ func (c *checker) checkObserved() {
 	lab := c.Header.Engine == trace.LabEngine
 	var inferred bool
 	c.eachPhrase(func(row int, _ raft.NodeID, p *sequence.Phrase) {
-		text := p.Text + " " + p.Short
 		inferred = inferred || p.Inferred
-		if strings.Contains(text, "fsync") && (lab || c.isPolled() || c.Header.Store == "memory") {
+		if strings.Contains(p.Text, "fsync") && (lab || c.isPolled() || c.Header.Store == "memory") {
 			c.errorf("row %d says %q, but no fsync was observed", row, p.Text)
 		}
 		for _, k := range p.Ordinals {

@@ -4,7 +4,6 @@ package sequencetest
 // true of an event, and removes them from the text. What remains must claim nothing.
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -20,11 +19,6 @@ import (
 var claim = regexp.MustCompile(`\d|\b(granted|refused|rejected|success|ok|unknown|leader|` +
 	`candidate|follower|learner|fsync|timeout|lease|killed|paused|resumed|restarts|null|no-op|` +
 	`too low|already voted|stale|steps down)\b`)
-
-var (
-	value    = regexp.MustCompile(`\pL*\d+(–\d+)?`)
-	oldValue = regexp.MustCompile(`\d+ (→|of \d+)`) // or the size of a majority
-)
 
 // truths are the statements that are true of an event.
 type truths []string
@@ -47,13 +41,6 @@ func (t truths) unsupported(text string) string {
 		}
 	}
 	return claim.FindString(text)
-}
-
-// unsupportedIn checks a text and its short form, which may repeat the text's new values in other
-// words.
-func (t truths) unsupportedIn(text, short string) string {
-	values := value.FindAllString(oldValue.ReplaceAllString(text, ""), -1)
-	return cmp.Or(t.unsupported(text), append(t, values...).unsupported(short))
 }
 
 // removeWords removes words from a text, except where they are part of a longer word or number.
@@ -118,18 +105,18 @@ func (c *checker) checkLabels() {
 		if a == nil {
 			continue
 		}
-		if a.Label != c.d.Rows[a.Tail.Row].Label || a.Label.String() == "" {
+		if a.Label != c.d.Rows[a.Head.Row].Label || a.Label.String() == "" {
 			c.errorf("%v has the label %q in a row with the label %q", m, a.Label,
-				c.d.Rows[a.Tail.Row].Label)
+				c.d.Rows[a.Head.Row].Label)
 		}
-		if a.Lost != "" && !strings.Contains(a.Lost, lossReasons[m.dropped]) {
-			c.errorf("%v was dropped as %q, and is drawn as %q", m, m.dropped, a.Lost)
+		if a.IsLost() && !strings.Contains(a.Fate, lossReasons[m.dropped]) {
+			c.errorf("%v was dropped as %q, and is drawn as %q", m, m.dropped, a.Fate)
 		}
 		name, t := c.labelTruths(m)
 		if name != a.Label.Name && (m.rpc != nil || m.request != nil) {
 			c.errorf("%v is named %q, want %q", m, a.Label.Name, name)
 		}
-		if word := t.unsupportedIn(a.Label.Detail, a.Label.Short); word != "" {
+		if word := t.unsupported(a.Label.Detail); word != "" {
 			c.errorf("%v has the label %#v, in which %q follows from none of %q", m, a.Label, word,
 				t)
 		}
@@ -147,7 +134,7 @@ func (c *checker) checkPhrases() {
 		}
 		for _, k := range p.Ordinals {
 			t := c.phraseTruths(int(k), lifeline, peers)
-			if word := t.unsupportedIn(p.Text, p.Short); word != "" {
+			if word := t.unsupported(p.Text); word != "" {
 				c.errorf("row %d has the phrase %+v, in which %q follows from none of %q", row, *p,
 					word, t)
 			}

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/sequencetest"
 	"github.com/raftarium/raftarium/internal/testenv/statustest"
@@ -23,7 +22,7 @@ func TestSequenceDiagramsAreTrue(t *testing.T) {
 			v := sequencetest.NewVisitor(t, run)
 			for range run.Moments(v) {
 			}
-			if err := v.Check(v.Recorder(0, len(v.Events)).Diagram(sequence.Options{})); err != nil {
+			if err := v.CheckLevels(); err != nil {
 				t.Errorf("seed %d: %v", seed, err)
 			}
 		})
