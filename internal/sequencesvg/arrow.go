@@ -67,7 +67,7 @@ func (g *drawing) startOf(r *route) point {
 	b, bare := l.boxOf(r.From), g.endX(r.From, r.Tail.Row)
 	switch {
 	case r.kind == stub:
-		return point{r.x, g.rows[r.Head.Row].track - dropLength}
+		return point{r.x, r.stubTop}
 	case b != nil && r.kind == direct:
 		return point{r.x, b.bottom}
 	case b != nil: // a line to a farther lane leaves higher up, so that it crosses no other
@@ -124,7 +124,7 @@ func (g *drawing) drawArrow(w *writer, a *sequence.Arrow, points []point, isBare
 		events = append(events, a.Head.Ordinal)
 	}
 	w.open("g").item(a.Head.Row, events).set("color", g.inkOf(a).CSS()).
-		set("stroke", "currentColor").set("stroke-width", "1.4").set("fill", "none").begin()
+		set("stroke", "currentColor").set("stroke-width", "1.5").set("fill", "none").begin()
 	w.open("path").set("d", path)
 	if a.IsReply() {
 		w.set("stroke-dasharray", "5 3")

@@ -14,6 +14,7 @@ import (
 const (
 	minBox       = 2*outerPort + 14
 	boxInset     = 3 // above and below the lines of a box
+	phraseGap    = 4
 	oneLineBox   = lineHeight + 2*boxInset
 	maxLineChips = 4 // beside a verb; a log may have more
 )
@@ -42,21 +43,26 @@ func (g *drawing) layOutBox(n *sequence.Note, top int) box {
 	x, limit := g.columns[n.Lifeline].x, g.boxWidth(n.Lifeline)-2*g.boxPadding()
 	var lines []textLine
 	var logs []int // the indexes of the lines that show a log
-	logWidth := 0
+	logWidth, y, previousWraps := 0, top+boxInset, false
 	for i := range n.Phrases {
 		p := &n.Phrases[i]
-		lines = append(lines, g.wrap(g.phraseRuns(p, limit), limit)...)
-		for _, line := range g.wrap(g.chips(p.Log, len(p.Log), limit, p.Ordinals), limit) {
-			logs, logWidth = append(logs, len(lines)), max(logWidth, line.width)
-			lines = append(lines, line)
+		own := g.wrap(g.phraseRuns(p, limit), limit)
+		if i > 0 && (previousWraps || len(own) > 1) { // shows where one fact ends
+			y += phraseGap
 		}
+		previousWraps = len(own) > 1
+		for _, line := range g.wrap(g.chips(p.Log, len(p.Log), limit, p.Ordinals), limit) {
+			logs, logWidth = append(logs, len(lines)+len(own)), max(logWidth, line.width)
+			own = append(own, line)
+		}
+		lines = append(lines, position(own, x, y, anchorMiddle)...)
+		y += heightOf(own)
 	}
-	position(lines, x, top+boxInset, anchorMiddle)
 	for _, i := range logs { // equal indexes stand below each other
 		lines[i].x, lines[i].anchor = x-logWidth/2, anchorStart
 	}
 	width := min(max(widest(lines)+3*g.boxPadding(), minBox), g.boxWidth(n.Lifeline))
-	frame := rectangle{interval{x - width/2, x + width/2}, top, top + heightOf(lines) + 2*boxInset}
+	frame := rectangle{interval{x - width/2, x + width/2}, top, y + boxInset}
 	return box{n, frame, lines}
 }
 

@@ -19,9 +19,11 @@ const (
 	padding     = 6
 
 	minColumn     = 52  // of a client, or of a server that has no box in an excerpt
-	minBoxColumn  = 86  // of any other server
+	minBoxColumn  = 88  // of any other server
 	clientColumn  = 110 // of a client, if there is enough space
+	narrowColumn  = 140 // narrower columns also get smaller text and gutters
 	defaultColumn = 190
+	maxPreferred  = 160 // see newColumn
 	maxColumn     = 340
 	maxWord       = 124 // a longer word in a box is split, and does not widen the column
 
@@ -55,7 +57,7 @@ func (g *drawing) placeLifelines() {
 	isAutomatic := g.Width == 0
 	g.fontSize, g.gutter = theme.TextPanel, 4*laneSpacing
 	g.lanes = []int{0, -laneSpacing, laneSpacing}
-	if !isAutomatic && g.Width < narrowWidth {
+	if !isAutomatic && g.Width < max(narrowWidth, len(g.d.Lifelines)*narrowColumn) {
 		g.narrow, g.fontSize, g.gutter = true, theme.TextSmall, 2*laneSpacing+2
 		g.lanes = []int{-laneSpacing / 2, laneSpacing / 2}
 	}
@@ -82,15 +84,15 @@ func (g *drawing) placeLifelines() {
 	}
 }
 
-// newColumn returns the narrowest column in which the boxes of a lifeline are legible. Only the
-// columns of an excerpt depend on their texts beyond that, because a run that plays must keep its
-// lifelines in place.
+// newColumn returns the narrowest column in which the boxes of a lifeline are legible. It prefers
+// a width at which no phrase wraps. Except in an excerpt, maxPreferred limits that width, so that
+// the columns of a wide picture are equal and stay in place while a run plays.
 func (g *drawing) newColumn(id raft.NodeID) *column {
-	c := &column{width: minBoxColumn, preferred: defaultColumn / 4 * 3, limit: maxColumn}
+	c := &column{width: minBoxColumn, preferred: minBoxColumn, limit: maxColumn}
 	if isClient(id) {
 		c = &column{width: minColumn, limit: clientColumn}
 	} else if g.d.IsExcerpt() {
-		c.width, c.preferred = minColumn, minBoxColumn
+		c.width = minColumn
 	}
 	frame := g.gutter + 2*g.boxPadding()
 	for i := range g.d.Rows {
@@ -102,10 +104,11 @@ func (g *drawing) newColumn(id raft.NodeID) *column {
 		for k := range note.Phrases {
 			runs := g.phraseRuns(&note.Phrases[k], 0)
 			c.width = max(c.width, min(g.longestWord(runs), maxWord)+frame)
-			if g.d.IsExcerpt() {
-				c.preferred = max(c.preferred, g.runsWidth(runs)+frame)
-			}
+			c.preferred = max(c.preferred, g.runsWidth(runs)+frame)
 		}
+	}
+	if !g.d.IsExcerpt() {
+		c.preferred = min(c.preferred, maxPreferred)
 	}
 	for i := range g.d.Arrows {
 		if a := &g.d.Arrows[i]; a.To == id && a.Fate != "" {

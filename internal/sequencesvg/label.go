@@ -11,14 +11,16 @@ import (
 
 // The places for a label are compared by the height that they need, plus these penalties in pixels.
 const (
-	wrapPenalty     = 6   // for each line
-	coverPenalty    = 40  // the label covers a lifeline
+	wrapPenalty     = 10  // for each line
+	coverPenalty    = 32  // the label covers a lifeline
 	overhangPenalty = 56  // it also extends beyond the ends of its track
 	splitPenalty    = 500 // one of its words is split
 	distanceDivisor = 40  // the penalty is 1 for this distance from the preferred end of the track
 )
 
 const (
+	maxShortLabel = 150 // a label up to this width rather covers a lifeline than wraps
+	maxOverhang   = 70
 	labelGap      = 2 // between a label and its track
 	lifelineInset = 8 // between a label and the middle of a lifeline
 )
@@ -40,7 +42,10 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 		near = g.columns[l.ending[0].To].x
 	}
 	lowest, word := math.MaxInt, g.longestWord(runs)
-	track = minTrack
+	track, linePenalty := minTrack, wrapPenalty
+	if g.runsWidth(runs) <= maxShortLabel {
+		linePenalty = coverPenalty
+	}
 	for _, place := range g.labelPlaces(row) {
 		if place.width() < word {
 			place.penalty += splitPenalty
@@ -57,7 +62,7 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 					y = max(y, o.bottom+2+height)
 				}
 			}
-			cost := y + place.penalty + len(lines)*wrapPenalty + abs(left+width/2-near)/distanceDivisor
+			cost := y + place.penalty + len(lines)*linePenalty + abs(left+width/2-near)/distanceDivisor
 			if cost < lowest {
 				lowest, track = cost, y
 				l.label = position(lines, left, y-height, anchorStart)
@@ -92,7 +97,8 @@ func (g *drawing) labelPlaces(row int) (places []labelPlace) {
 		for _, gap := range above.split(lifelines, lifelineInset) {
 			places = append(places, labelPlace{gap, 0})
 		}
-		places = append(places, labelPlace{above, coverPenalty}, labelPlace{free, overhangPenalty})
+		wider := free.intersect(interval{track.left - maxOverhang, track.right + maxOverhang})
+		places = append(places, labelPlace{above, coverPenalty}, labelPlace{wider, overhangPenalty})
 	}
 	return places
 }
@@ -134,7 +140,7 @@ func (g *drawing) labelRuns(row int) (runs []run) {
 		}
 	}
 	label := g.d.Rows[row].Label
-	for _, r := range []run{{text: label.Name, bold: true}, {text: label.Detail, bold: label.Outcome != 0}} {
+	for _, r := range []run{{text: label.Name, bold: !g.rows[row].ending[0].IsReply()}, {text: label.Detail, bold: label.Outcome != 0}} {
 		if r.text != "" {
 			r.text, r.color = g.Translate(r.text), g.inkOf(g.rows[row].ending[0].Arrow)
 			r.events = append(arrived, others...)

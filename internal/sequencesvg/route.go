@@ -37,6 +37,7 @@ type route struct {
 	kind      routeKind
 	direction int // 1 if it runs to the right, and otherwise -1
 	x         int // of its vertical part
+	stubTop   int // of a stub: the y coordinate at which it starts
 	lane      int // of a bypass: the offset of x from the middle of the gutter
 }
 
@@ -138,7 +139,7 @@ func (g *drawing) overlap(r, other *route) bool {
 		return r.x == other.x
 	}
 	if r.From == other.From {
-		return r.x == other.x && r.Label != other.Label
+		return r.x == other.x && (r.Label != other.Label || r.IsReply())
 	}
 	own, others := between(g.columns[r.From].x, r.x), between(g.columns[other.From].x, other.x)
 	return own.intersect(others).width() >= 0

@@ -124,15 +124,18 @@ func (g *drawing) layOutTrack(row, top int) {
 	if row > 0 && len(g.d.Rows[row-1].Notes) == 0 {
 		ceiling += rowPadding // the label must be nearer to its own track than to the previous one
 	}
-	var stubs []raft.NodeID
+	stubs := map[raft.NodeID]int{} // the bottom of the text for each sender
 	for _, r := range l.ending {
 		if r.Tail.Row == row && row > 0 && g.rows[row-1].boxOf(r.From) != nil {
 			minTrack = max(minTrack, g.rows[row-1].boxOf(r.From).bottom+bareDistance)
 		}
-		if r.kind == stub && !slices.Contains(stubs, r.From) {
-			stubs = append(stubs, r.From)
-			ceiling = max(ceiling, g.addRemark(r, r.From, r.Departure(), top+rowPadding))
+		if r.kind != stub {
+			continue
 		}
+		if stubs[r.From] == 0 {
+			stubs[r.From] = g.addRemark(r, r.From, r.Departure(), top+rowPadding)
+		}
+		r.stubTop, ceiling = stubs[r.From]+markSize+1, max(ceiling, stubs[r.From])
 	}
 	l.track = g.layOutLabel(row, minTrack, ceiling, obstacles)
 	l.boxTop = l.track + dropLength

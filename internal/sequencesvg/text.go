@@ -121,7 +121,8 @@ func breakRank(before, after string) int {
 	switch {
 	case next != ' ' && (!isIdeograph(previous) || strings.ContainsRune("，：。）", next)):
 		return 0
-	case strings.ContainsAny(word, "0123456789") || previous >= '0' && previous <= '9':
+	case strings.ContainsAny(word, "0123456789") || previous >= '0' && previous <= '9',
+		word == "to" && strings.HasSuffix(before, " up"):
 		return 1
 	case strings.ContainsRune(",:，：", previous) && len(before) > len("no:"):
 		return 3

@@ -21,8 +21,8 @@ type Options struct {
 	// MaxEvents, if it is not 0, leaves out the oldest events, so that at most this many are drawn.
 	// The start of the diagram moves in steps of a third of that number.
 	MaxEvents int
-	// Summary leaves out the bookkeeping, and the messages that change nothing else; see summary.go.
-	// It also uses plain words instead of the variables of Figure 2.
+	// Summary leaves out the bookkeeping, and the messages that change nothing else; see
+	// summary.go. It also uses plain words instead of the variables of Figure 2.
 	Summary bool
 	// Unfold lists ranges in which nothing is folded; see Fold.Opens.
 	Unfold []Range

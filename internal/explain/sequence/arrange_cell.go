@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
 )
 
 const (
@@ -144,11 +145,15 @@ func (a *arranger) end(s *step) {
 	switch {
 	case m.lost != 0:
 		// The time of a loss affects no server, so the cross stays close to the sending.
-		if source := a.sources[m]; source != nil && source.placement != placed {
-			s = &step{ordinal: m.tail, at: m.sentAt}
-		}
-		a.joinLine(a.newCell(m.to, s), m)
+		a.joinLine(a.newCell(m.to, a.sendingOr(s)), m)
 		return
+	case m.kind == Response && a.Summary:
+		if c.event == nil || c.event.ordinal < m.tail { // no client has done anything since
+			s = a.sendingOr(s)
+		}
+		c = a.appendCell(m.to, s)
+		a.joinLine(c, m)
+		c.line.label.Name = a.requestName(m.request, c)
 	case m.kind == Reply && a.takesReply(c, s):
 		c.incoming = append(c.incoming, m)
 		c.event, c.updatedAt, c.position = s, s.at, a.position
@@ -157,6 +162,28 @@ func (a *arranger) end(s *step) {
 		a.joinLine(c, m)
 	}
 	a.targets[m] = c
+}
+
+// sendingOr returns a step with the time at which the message that ends in s was sent. It returns s
+// if the sending is above a wait or a fault, or outside the diagram.
+func (a *arranger) sendingOr(s *step) *step {
+	if source := a.sources[s.message]; source == nil || source.placement == placed {
+		return s
+	}
+	return &step{ordinal: s.message.tail, at: s.message.sentAt}
+}
+
+// requestName names the request that ends in the cell c. It returns "" if that is obvious, because
+// the previous cell has its call.
+func (a *arranger) requestName(q *request, c *cell) string {
+	switch name := callLabel(q, a.names).String(); {
+	case q.call == nil || c.previous == a.sources[q.call]:
+		return ""
+	case q.isRead(): // a value follows
+		return say.Textf("%s:", name)
+	default:
+		return name
+	}
 }
 
 // takesReply reports whether a reply can join the equal ones that have arrived in a cell. It cannot
@@ -195,7 +222,11 @@ func (l *line) accepts(c *cell, m *message) bool {
 	case !c.isOnLifeline() || l.firstArrival == nil:
 		return true
 	}
-	return m.kind == Request && c.event.at-l.firstArrival.at <= maxLineSpread
+	spread := maxLineSpread
+	if m.tail != never { // a slow network has more jitter
+		spread = max(spread, (l.firstArrival.at-m.sentAt)/2)
+	}
+	return m.kind == Request && c.event.at-l.firstArrival.at <= spread
 }
 
 // addNote adds a note to the box that it continues, or to a new one.
@@ -203,6 +234,9 @@ func (a *arranger) addNote(s *step) {
 	c := a.boxFor(s)
 	if c == nil {
 		c = a.appendCell(s.lifeline, s)
+	}
+	if s.ends != nil && a.Summary && a.requestName(s.ends, c) != "" {
+		c.phrases = append(c.phrases, s.phrase(a.requestName(s.ends, c), Plain))
 	}
 	c.add(s, a.Summary)
 	c.updatedAt, c.position, a.noteCells[s.details] = s.at, a.position, c

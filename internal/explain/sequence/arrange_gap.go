@@ -54,8 +54,17 @@ func (a *arranger) fold(s *step) {
 	if s.kind == stepSend && m.tail < a.d.Events.From {
 		return // a copy of an earlier message; it is counted where it ends
 	}
+	isRefused := a.isRefusedRetry(m.request)
+	if isRefused && m.kind == Response {
+		return // it was counted with its call
+	}
 	if g.fold.Messages() == 0 {
 		g.first = s.ordinal
+	}
+	g.ordinals = append(g.ordinals, min(m.tail, m.head))
+	if isRefused {
+		g.fold.addRefusal(reasonText(m.request.result.Why))
+		return
 	}
 	if m.lost != 0 && m.head < a.Until {
 		g.fold.Lost++
@@ -63,14 +72,12 @@ func (a *arranger) fold(s *step) {
 	category := m.category
 	if a.Summary {
 		category = summaryCategory(m)
-		g.fold.countRefusal(m)
 	}
 	counts := [...]*int{categoryOther: &g.fold.Other, categoryHeartbeat: &g.fold.Heartbeats,
 		categoryRepeated: &g.fold.Repeated, categoryChunk: &g.fold.Chunks,
 		categoryBackground: &g.fold.Background, categoryPreVote: &g.fold.PreVotes,
 		categoryReply: &g.fold.Replies}
 	*counts[category]++
-	g.ordinals = append(g.ordinals, min(m.tail, m.head))
 }
 
 // closeGap adds a GapRow before a drawn step if one is due. That is the case after a long wait, and
@@ -88,6 +95,9 @@ func (a *arranger) closeGap(s *step) {
 	isCall := s.kind == stepSend && s.message.kind == Call && !s.message.request.folded
 	isOpened := a.isUnfolded(s.ordinal) && len(a.gap.ordinals) > 0
 	startsEpisode := (isTimeout || isCall) && s.at-a.gap.since > maxLineSpread
+	if a.Summary { // it has fewer such rows, but refused retries must precede the one that is drawn
+		startsEpisode = isCall && s.message.request.previous != nil && len(a.gap.fold.Refusals) > 0
+	}
 	if interrupts || isFirst || startsEpisode || isOpened {
 		a.addGapRow(s)
 	}

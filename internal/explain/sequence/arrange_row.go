@@ -41,6 +41,14 @@ func (a *arranger) flush() {
 
 // placeCell assigns a row to a cell, and to as many other cells of its line as possible.
 func (a *arranger) placeCell(c *cell) {
+	if c.placement == unplaced && c.isPoint() {
+		// If its message can arrive first, that line needs no detour around the sender's next cell.
+		target := a.targets[c.outgoing[0]]
+		if target != nil && target.event.at-c.event.at <= maxLineSpread &&
+			!a.isBlocked(target, map[*cell]bool{}) {
+			a.placeCell(target)
+		}
+	}
 	if c.placement != unplaced {
 		return
 	}

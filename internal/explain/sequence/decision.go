@@ -1,11 +1,10 @@
 package sequence
 
 // This file words the notes for the decisions of a server: in the variables of Figure 2, and in
-// plain words for a summary. See also decision_role.go.
+// plain words for a summary. The decision_*.go files cover roles and membership.
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
@@ -62,7 +61,7 @@ func (d *decision) describeLog() note {
 		return d.describeCommit()
 	case raft.NoteMessageIgnored:
 		if d.Why == raft.WhyStaleTerm && d.how == trace.Exact {
-			return note{text: "stale term", routine: true}
+			return note{text: "stale term", summary: "ignores it: old term", routine: true}
 		}
 	}
 	return note{}
@@ -245,29 +244,4 @@ func (d *decision) describeService() note {
 		return note{text: say.Textf("has lost acknowledged entry %d", d.Index)}
 	}
 	return note{}
-}
-
-func (d *decision) describeConfiguration() note {
-	config, err := d.Config.Unpack()
-	old := d.before.Configuration()
-	if err != nil || config.Pack() == old.Pack() {
-		return note{}
-	}
-	n := note{text: say.Textf("voters %s", d.list(config.Voters))}
-	if config.Joint() {
-		n.text = say.Textf("joint voters %s and %s", d.list(config.Outgoing), d.list(config.Voters))
-	}
-	if len(config.Learners) > 0 {
-		n.text = say.Textf("%s, learners %s", n.text, d.list(config.Learners))
-	}
-	return n
-}
-
-// list returns a set of servers, such as "{S1, S2}".
-func (d *decision) list(ids []raft.NodeID) string {
-	names := make([]string, len(ids))
-	for i, id := range ids {
-		names[i] = d.name(id)
-	}
-	return "{" + strings.Join(names, ", ") + "}"
 }

@@ -26,7 +26,7 @@ func (d *decision) describeRole() note {
 		switch {
 		case d.before.Role == raft.Learner:
 		case d.isOutsider(d.before.ID):
-			return note{text: "not a member", tone: Strong}
+			return note{text: "not a member", tone: Strong, minor: d.Why == raft.WhyStarted}
 		default:
 			return note{text: "learner", tone: Strong}
 		}

@@ -63,6 +63,7 @@ func (s Status) RoleName() string {
 // Phrases lists what a fold contains, such as "12 heartbeats and replies" and "2 of them lost".
 func (f Fold) Phrases() (phrases []string) {
 	for _, r := range f.Refusals {
+		f.Repeated -= 2 * r.Count
 		if r.Count == 1 {
 			phrases = append(phrases, say.Textf("request refused once more (%s)", r.Reason))
 		} else {
@@ -88,7 +89,9 @@ func (f Fold) Phrases() (phrases []string) {
 			phrases = append(phrases, counted(part.count, part.one, part.many))
 		}
 	}
-	if f.Lost > 0 {
+	if f.Lost > 0 && len(phrases) > 1 {
+		phrases = append(phrases, say.Textf("%d lost in all", f.Lost))
+	} else if f.Lost > 0 {
 		phrases = append(phrases, say.Textf("%d of them lost", f.Lost))
 	}
 	return phrases

@@ -139,7 +139,7 @@ type Row struct {
 // Label is the text of a row. Each field is a phrase that can be translated by itself. Keys and
 // values are marked with package verbatim, and may contain any printable character.
 type Label struct {
-	Name    string  // emphasized, such as "AppendEntries"; a reply has none
+	Name    string  // emphasized, such as "AppendEntries"; a reply to a server has none
 	Detail  string  // such as "entries 2–4, prevLogIndex 1" or "vote granted"
 	Outcome Outcome // of a response
 }

@@ -252,9 +252,23 @@ func callLabel(q *request, names servernames.Names) Label {
 			arguments = say.Textf("to %s", names.Relabel(printable(q.key)))
 		}
 	case "change":
-		name, arguments = "change members", names.Relabel(printable(q.value))
+		name, arguments = "change members", changeText(names.Relabel(printable(q.value)))
 	}
 	return Label{Name: name, Detail: arguments}
+}
+
+// changeText puts a membership change of one server, such as "+S4", into words.
+func changeText(change string) string {
+	switch {
+	case change == "" || strings.ContainsAny(change, " ,"):
+	case change[0] == '+':
+		return say.Textf("(add voter %s)", change[1:])
+	case change[0] == '~':
+		return say.Textf("(%s as learner)", change[1:])
+	case change[0] == '-':
+		return say.Textf("(remove %s)", change[1:])
+	}
+	return change
 }
 
 // outcomeLabel returns the label of a response without the value that it may carry.

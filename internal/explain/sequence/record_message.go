@@ -59,8 +59,8 @@ type message struct {
 	hasRefusalNote bool
 	// rejectedAt is the ordinal of the event that showed that the log of the receiver does not match
 	// this AppendEntries, or never.
-	rejectedAt     uint64
-	isNewRejection bool // it rejects an AppendEntries, and differs from the previous reply
+	rejectedAt    uint64
+	isNewMismatch bool // it reports such a mismatch, and differs from the previous reply
 
 	request *request        // of a call or response
 	answer  *trace.Answered // of a response whose sending was reported
@@ -334,8 +334,8 @@ func (r *Recorder) classifyReply(m *message, repeats bool) (routine bool) {
 	appended, isAppendReply := m.payload.Body.(*raft.AppendEntriesReply)
 	if isAppendReply {
 		r.trackRepair(request, appended)
-		m.isNewRejection = !appended.Success && !repeats
 		if !appended.Success && m.hasTermOfRequest() {
+			m.isNewMismatch = !repeats
 			request.rejectedAt = min(request.rejectedAt, r.events.To)
 		}
 	}

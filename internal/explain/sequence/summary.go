@@ -119,7 +119,7 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 		isNew := u.offers(m, first, b.Entries[len(b.Entries)-1].Index)
 		return m.confirmsRead || isNew && (!isLost || created != 0 && first >= created)
 	case *raft.AppendEntriesReply:
-		return isAwaited && isLost || !b.Success && m.isNewRejection
+		return isAwaited && isLost || m.isNewMismatch
 	case *raft.InstallSnapshot:
 		return u.offers(m, b.Snapshot.Index, b.Snapshot.Index)
 	case *raft.InstallSnapshotReply:
@@ -181,12 +181,16 @@ func summaryCategory(m *message) category {
 	return m.category
 }
 
-// countRefusal adds a folded response to the fold's refusals if it refuses a client's retry.
-func (f *Fold) countRefusal(m *message) {
-	if m.answer == nil || m.request.folded || m.answer.Outcome != raft.OutcomeRefused {
-		return
-	}
-	reason := reasonText(m.answer.Why)
+// isRefusedRetry reports whether a summary counts both messages of a request as one refusal.
+func (a *arranger) isRefusedRetry(q *request) bool {
+	return a.Summary && q != nil && !q.folded && a.isFutileRetry(q) &&
+		q.result.Outcome == raft.OutcomeRefused && q.call != nil && q.response != nil &&
+		!q.calledBefore(a.d.Events.From) && !a.hasArrow(q.call) && !a.hasArrow(q.response)
+}
+
+// addRefusal counts a call and the response that has refused it.
+func (f *Fold) addRefusal(reason string) {
+	f.Repeated += 2
 	i := slices.IndexFunc(f.Refusals, func(r Refusal) bool { return r.Reason == reason })
 	if i < 0 {
 		i, f.Refusals = len(f.Refusals), append(f.Refusals, Refusal{Reason: reason})
