@@ -37,9 +37,13 @@ func (g *drawing) drawArrows(w *writer) {
 	for row := len(g.rows) - 1; row >= 0; row-- {
 		l := &g.rows[row]
 		for _, other := range l.passing {
-			isCrossed := func(r *route) bool { return (other.x-r.x)*(g.columns[r.To].x-other.x) > 0 }
+			isCrossed := func(r *route) bool {
+				track := between(r.x, g.columns[r.To].x)
+				return track.left < other.x && other.x < track.right
+			}
 			if other.Head.Row > row && slices.ContainsFunc(l.ending, isCrossed) {
-				g.drawBackdrop(w, rectangle{interval{other.x - 2, other.x + 2}, l.track - 3, l.track + 3})
+				line := interval{other.x - 2, other.x + 2}
+				g.drawBackdrop(w, rectangle{line, l.track - 3, l.track + 3})
 			}
 		}
 		routes := slices.Clone(l.ending)
@@ -117,7 +121,8 @@ func roundedPath(points []point) string {
 	return path + "L" + numbers(points[0].x, points[0].y)
 }
 
-// drawArrow draws an arrow through at least two points. isBare is true if it leaves a bare lifeline.
+// drawArrow draws an arrow through at least two points. isBare is true if it leaves a bare
+// lifeline.
 func (g *drawing) drawArrow(w *writer, a *sequence.Arrow, points []point, isBare bool) {
 	events, path := []uint64{a.Ordinal()}, roundedPath(points)
 	if a.Tail.Seen && a.Head.Seen {

@@ -17,7 +17,8 @@ func (g *drawing) layOutBanner(row, top int) {
 	if r.Kind == sequence.GapRow {
 		runs = g.gapRuns(row)
 	} else {
-		runs = []run{{text: g.Translate(r.Label.Detail), color: g.theme.Ink, events: []uint64{r.Ordinal}}}
+		runs = []run{{text: g.Translate(r.Label.Detail), color: g.theme.Ink,
+			events: []uint64{r.Ordinal}}}
 	}
 	if r.Kind == sequence.ViolationRow {
 		runs[0].color, runs[0].bold = g.theme.Broken, true

@@ -1,6 +1,7 @@
 package sequencesvg
 
-// This file paints the rows: first the lifelines and bars, then the arrows, and last the boxes and texts.
+// This file paints the rows: first the lifelines and bars, then the arrows, and last the boxes and
+// texts.
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/sequence"

@@ -57,7 +57,9 @@ func (g *drawing) drawChip(w *writer, r run, x int, l *textLine, row int) {
 	w.rect(x, top, width, chipHeight, 3).set("fill", fill.CSS()).set("stroke", solid.CSS()).end()
 	if r.entry.Deleted { // the stroke is interrupted, so that the index stays legible
 		const length = 6
-		for _, from := range []point{{x - 1, top + chipHeight + 1}, {x + width + 1 - length, top - 1 + length}} {
+		lowerLeft := point{x - 1, top + chipHeight + 1}
+		upperRight := point{x + width + 1 - length, top - 1 + length}
+		for _, from := range []point{lowerLeft, upperRight} {
 			w.path(from.x, from.y, from.x+length, from.y-length).set("stroke", r.color.CSS()).
 				number("stroke-width", 2).end()
 		}

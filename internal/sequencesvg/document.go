@@ -32,7 +32,8 @@ func (g *drawing) drawTitle(w *writer) (height int) {
 	title := run{bold: true, color: g.theme.Ink, text: g.Translate(g.title())}
 	large := *g
 	large.fontSize = theme.TextBody
-	lines := position(large.wrap([]run{title}, g.Width-4*padding), 2*padding, 2*padding, anchorStart)
+	lines := large.wrap([]run{title}, g.Width-4*padding)
+	position(lines, 2*padding, 2*padding, anchorStart)
 	w.open("g").number("font-size", large.fontSize).begin()
 	w.open("title").begin().text(title.text).close("title")
 	large.drawTexts(w, lines, 0)
@@ -51,14 +52,16 @@ func (g *drawing) title() string {
 			case sequence.SnapshotInstalled:
 				subjects = append(subjects, say.Textf("Raft: %s installs a snapshot", name))
 			case sequence.EntriesReplaced:
-				subjects = append(subjects, say.Textf("Raft: %s deletes entries from its log", name))
+				subjects = append(subjects,
+					say.Textf("Raft: %s deletes entries from its log", name))
 			}
 		}
 	}
 	if len(subjects) != 1 {
 		subjects = []string{"Raft messages"}
 	}
-	return say.Textf("%s (%s to %s)", subjects[0], sequence.Moment(g.d.Start), sequence.Moment(g.d.End))
+	return say.Textf("%s (%s to %s)", subjects[0], sequence.Moment(g.d.Start),
+		sequence.Moment(g.d.End))
 }
 
 // keyItem explains one mark. Its sample is an arrow, or else a chip among its runs.

@@ -62,7 +62,8 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 					y = max(y, o.bottom+2+height)
 				}
 			}
-			cost := y + place.penalty + len(lines)*linePenalty + abs(left+width/2-near)/distanceDivisor
+			cost := y + place.penalty + len(lines)*linePenalty +
+				abs(left+width/2-near)/distanceDivisor
 			if cost < lowest {
 				lowest, track = cost, y
 				l.label = position(lines, left, y-height, anchorStart)
@@ -139,10 +140,12 @@ func (g *drawing) labelRuns(row int) (runs []run) {
 			others = append(others, r.Ordinal())
 		}
 	}
-	label := g.d.Rows[row].Label
-	for _, r := range []run{{text: label.Name, bold: !g.rows[row].ending[0].IsReply()}, {text: label.Detail, bold: label.Outcome != 0}} {
+	label, arrow := g.d.Rows[row].Label, g.rows[row].ending[0].Arrow
+	name := run{text: label.Name, bold: !arrow.IsReply()}
+	detail := run{text: label.Detail, bold: label.Outcome != 0}
+	for _, r := range []run{name, detail} {
 		if r.text != "" {
-			r.text, r.color = g.Translate(r.text), g.inkOf(g.rows[row].ending[0].Arrow)
+			r.text, r.color = g.Translate(r.text), g.inkOf(arrow)
 			r.events = append(arrived, others...)
 			runs = append(runs, r)
 		}

@@ -9,10 +9,12 @@
 // nested svg elements or translucent colours, and only left-aligned texts have tspans.
 //
 // The web UI relies on the following structure of Picture.Body. Each child of the svg element is on
-// its own line. Arrows, labels, boxes, phrases and banners have the class "item", the index of their row
-// in data-row, and the ordinals of their events in data-events, starting with the one to inspect.
-// They are painted in currentColor. A box has its lifeline in data-box, and a rectangle that hides what is behind a text has the class "backdrop". A fold that can be opened has the class "fold", and the range
-// to unfold in data-opens. In Picture.Head, the card of a server has its ID in data-server.
+// its own line. Arrows, labels, boxes, phrases and banners have the class "item", the index of
+// their row in data-row, and the ordinals of their events in data-events, starting with the one to
+// inspect. They are painted in currentColor. A box has its lifeline in data-box, and a rectangle
+// that hides what is behind a text has the class "backdrop". A fold that can be opened has the
+// class "fold", and the range to unfold in data-opens. In Picture.Head, the card of a server has
+// its ID in data-server.
 //
 // An excerpt has none of these. The highlight of each of its sections is hidden by the attribute
 // display, and has the section's number, from 1, in data-section.

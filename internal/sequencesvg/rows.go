@@ -17,7 +17,7 @@ const (
 	dropLength    = 13 // from a track down to the boxes of its row
 	// bareDistance keeps a line that leaves the bare lifeline away from the box above it.
 	bareDistance = 22
-	hookHeight   = 9 // from a track to a point on a bare lifeline, where several lines share the track
+	hookHeight   = 9 // from the track of joined replies up to their starts on bare lifelines
 )
 
 // rowLayout is the place of a row and of its parts. From top to bottom, these are the texts of its
@@ -115,7 +115,8 @@ func (g *drawing) layOutTrack(row, top int) {
 	l := &g.rows[row]
 	minTrack, ceiling := top+trackDistance, top
 	var obstacles []rectangle
-	if row > 0 && top == l.top && g.d.Rows[row-1].Kind == sequence.EventRow && !g.startsSection(row) {
+	followsEvents := row > 0 && g.d.Rows[row-1].Kind == sequence.EventRow
+	if followsEvents && top == l.top && !g.startsSection(row) {
 		ceiling, obstacles = min(top, g.rows[row-1].boxTop+padding), g.obstacles(row-1)
 	}
 	if g.isStraight(row) || l.joinsReplies() && len(l.passing) < len(l.ending) {

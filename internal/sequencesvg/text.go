@@ -112,8 +112,8 @@ func (g *drawing) wrap(runs []run, width int) (lines []textLine) {
 // isIdeograph reports whether a character belongs to a script without spaces between its words.
 func isIdeograph(c rune) bool { return c >= 0x2e80 }
 
-// breakRank rates a line break between two parts of a text. It is 0 inside a word, and highest after
-// a comma or a colon. It is low where it would separate a number or a server from its word.
+// breakRank rates a line break between two parts of a text. It is 0 inside a word, and highest
+// after a comma or a colon. It is low where it would separate a number or a server from its word.
 func breakRank(before, after string) int {
 	previous, _ := utf8.DecodeLastRuneInString(before)
 	next, _ := utf8.DecodeRuneInString(after)

@@ -66,8 +66,8 @@ func (r *Recorder) arrange(o Options) *arranger {
 		o.Until = r.events.To
 	}
 	o.Until = max(o.Until, r.events.From)
-	a := &arranger{Recorder: r, Options: o,
-		d:         &Diagram{Events: Range{r.events.From, o.Until}, Start: r.startedAt, IsSummary: o.Summary},
+	d := &Diagram{Events: Range{r.events.From, o.Until}, Start: r.startedAt, IsSummary: o.Summary}
+	a := &arranger{Recorder: r, Options: o, d: d,
 		lastCells: map[raft.NodeID]*cell{}, lines: map[lineKey]*line{},
 		sources: map[*message]*cell{}, targets: map[*message]*cell{},
 		noteCells: map[*details]*cell{}, statuses: map[raft.NodeID]Status{}, lastBanner: -1,

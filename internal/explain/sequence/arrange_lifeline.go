@@ -61,7 +61,7 @@ func orderLifelines(ids []raft.NodeID) []raft.NodeID {
 type statusChange struct {
 	*step
 	position int
-	cell     *cell // the cell of the step if it is drawn, and otherwise the lifeline's cell before it
+	cell     *cell // that of the step if it is drawn, or else the lifeline's previous cell
 }
 
 // trackState records what a step, drawn or not, has changed about its server's entries and status.

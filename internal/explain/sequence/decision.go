@@ -226,9 +226,10 @@ func (d *decision) describeService() note {
 			summary: say.Textf("readIndex %d", d.Index), routine: d.isBackgroundRead()}
 	case raft.NoteReadConfirmed:
 		n := note{text: say.Textf("may read at index %d", d.Index), routine: d.isBackgroundRead()}
+		share := d.share(int(d.Count))
 		if d.Why == raft.WhyLease {
 			n.reason = "holds the lease"
-		} else if share := d.share(int(d.Count)); share != "" && d.cause != nil && d.cause.kind == Reply {
+		} else if share != "" && d.cause != nil && d.cause.kind == Reply {
 			n.reason, n.quorum = say.Textf("confirmed by %s", share), d.quorum()
 		}
 		return n

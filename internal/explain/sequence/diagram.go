@@ -199,8 +199,9 @@ type Phrase struct {
 	Ordinals []uint64
 	// Entries are drawn as chips in place of their indexes in Text; see Indexes.
 	Entries []Entry
-	// Log is the end of the server's log, and is drawn below Text. A phrase that deletes entries has
-	// the log before that change, and one that appends entries in their place has the log after it.
+	// Log is the end of the server's log, and is drawn below Text. A phrase that deletes entries
+	// has the log before that change, and one that appends entries in their place has the log after
+	// it.
 	Log []Entry
 }
 

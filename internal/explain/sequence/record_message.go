@@ -57,8 +57,8 @@ type message struct {
 	cause   *message
 	// hasRefusalNote is true for a RequestVote if a note at its receiver says why it was refused.
 	hasRefusalNote bool
-	// rejectedAt is the ordinal of the event that showed that the log of the receiver does not match
-	// this AppendEntries, or never.
+	// rejectedAt is the ordinal of the event that showed that the log of the receiver does not
+	// match this AppendEntries, or never.
 	rejectedAt    uint64
 	isNewMismatch bool // it reports such a mismatch, and differs from the previous reply
 
