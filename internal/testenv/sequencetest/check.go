@@ -21,19 +21,21 @@ type checker struct {
 	*Run
 	d        *sequence.Diagram
 	from, to int // d.Events
+	unfolded []sequence.Range
 
 	drawn  map[*message]*sequence.Arrow
 	marks  []mark // in the order of their events
+	cells  map[place]cell
 	rowOf  map[int]int
 	errors []error
 }
 
 // mark is the place of an event in a diagram.
 type mark struct {
-	ordinal, row int
-	lifeline     raft.NodeID
-	role         markRole
-	arrow        *sequence.Arrow // nil for a phrase
+	ordinal int
+	place
+	role  markRole
+	arrow *sequence.Arrow // nil for a phrase
 }
 
 type markRole string
@@ -49,10 +51,11 @@ func (m mark) String() string {
 	return fmt.Sprintf("the %s of event %d at %v in row %d", m.role, m.ordinal, m.lifeline, m.row)
 }
 
-// Check returns an error unless a diagram is true to the events in its range.
-func (r *Run) Check(d *sequence.Diagram) error {
-	c := &checker{Run: r, d: d, from: int(d.Events.From), to: int(d.Events.To),
-		drawn: map[*message]*sequence.Arrow{}, rowOf: map[int]int{}}
+// Check returns an error unless a diagram is true to the events in its range. unfolded has the
+// ranges of its Options.Unfold.
+func (r *Run) Check(d *sequence.Diagram, unfolded ...sequence.Range) error {
+	c := &checker{Run: r, d: d, from: int(d.Events.From), to: int(d.Events.To), unfolded: unfolded,
+		drawn: map[*message]*sequence.Arrow{}, cells: map[place]cell{}, rowOf: map[int]int{}}
 	if c.from > c.to || c.to > len(r.Events) {
 		return fmt.Errorf("the diagram covers %v, but the run has %d events", d.Events,
 			len(r.Events))
@@ -64,9 +67,16 @@ func (r *Run) Check(d *sequence.Diagram) error {
 		return errors.Join(c.errors...)
 	}
 	slices.SortStableFunc(c.marks, func(a, b mark) int { return a.ordinal - b.ordinal })
+	for _, m := range c.marks {
+		if c.cells[m.place] == nil {
+			c.cells[m.place] = cell{}
+		}
+		c.cells[m.place][m.role] = append(c.cells[m.place][m.role], m.ordinal)
+	}
 	for _, check := range []func(){c.checkCounts, c.checkFoldedEffects, c.checkRows,
 		c.checkLifelineOrder, c.checkClientOrder, c.checkBanners, c.checkTimes, c.checkSpans,
-		c.checkBars, c.checkLabels, c.checkPhrases, c.checkObserved} {
+		c.checkBars, c.checkLabels, c.checkPhrases, c.checkObserved, c.checkCauses, c.checkEntries,
+		c.checkEvidence, c.checkBookkeeping, c.checkMajorities, c.checkRefusals} {
 		check()
 	}
 	return errors.Join(c.errors...)
@@ -157,12 +167,12 @@ func (c *checker) checkArrow(a *sequence.Arrow, m *message) {
 		c.errorf("%v was not sent at %d µs", m, a.SentAt)
 	}
 	if a.Tail.Seen {
-		c.addMark(mark{m.tail, a.Tail.Row, a.From, tailMark, a})
+		c.addMark(mark{m.tail, place{a.Tail.Row, a.From}, tailMark, a})
 	}
 	if a.IsLost() {
-		c.addMark(mark{m.head, a.Head.Row, a.To, crossMark, a})
+		c.addMark(mark{m.head, place{a.Head.Row, a.To}, crossMark, a})
 	} else if a.Head.Seen {
-		c.addMark(mark{m.head, a.Head.Row, a.To, headMark, a})
+		c.addMark(mark{m.head, place{a.Head.Row, a.To}, headMark, a})
 	}
 }
 
@@ -193,7 +203,7 @@ func (c *checker) matchPhrases() {
 				c.errorf("the phrase %+v is at %v, but event %d is not", *p, lifeline, k)
 				continue
 			}
-			c.addMark(mark{k, row, lifeline, phraseMark, nil})
+			c.addMark(mark{k, place{row, lifeline}, phraseMark, nil})
 		}
 	})
 }

@@ -21,7 +21,7 @@ func (c *checker) checkCounts() {
 		counted.Replies += row.Fold.Replies
 		counted.Lost += row.Fold.Lost
 	}
-	var folded, lost, heartbeats int
+	var folded, lost, heartbeats, preVotes, replies int
 	for _, m := range c.messages {
 		if c.drawn[m] != nil || c.endsOf(m) == (ends{none, none}) {
 			continue
@@ -30,19 +30,27 @@ func (c *checker) checkCounts() {
 		if m.dropped != 0 && c.inRange(m.head) {
 			lost++
 		}
-		if m.request != nil && m.request.client == sequence.You {
+		if m.request != nil && m.request.client == sequence.You &&
+			!(c.d.IsSummary && m.request.isRetry && m.request.retries) {
 			c.errorf("%v is the visitor's, and is not drawn", m)
 		}
 		if m.rpc != nil && (trace.ClassOf(m.rpc) == trace.ClassHeartbeat ||
 			trace.ClassOf(m.rpc) == trace.ClassAppendReply) {
 			heartbeats++
 		}
+		if m.rpc != nil && (trace.ClassOf(m.rpc) == trace.ClassPreVote ||
+			trace.ClassOf(m.rpc) == trace.ClassPreVoteReply) {
+			preVotes++
+		}
+		if m.kind == sequence.Reply {
+			replies++
+		}
 	}
 	if counted.Messages() != folded || counted.Lost != lost ||
-		counted.Heartbeats > heartbeats {
+		counted.Heartbeats > heartbeats || counted.PreVotes > preVotes || counted.Replies > replies {
 		c.errorf("the folds count %+v, but %d messages have no arrow; %d of them are lost, "+
-			"and at most %d are heartbeats and replies", counted, folded, lost,
-			heartbeats)
+			"and at most %d are heartbeats, %d pre-votes and %d replies", counted, folded, lost,
+			heartbeats, preVotes, replies)
 	}
 }
 
@@ -50,7 +58,7 @@ func (c *checker) checkCounts() {
 // caused one.
 func (c *checker) checkFoldedEffects() {
 	for k := c.from; k < c.to; k++ {
-		if !c.shows(c.effects[k].server) || !c.isImportant(k) {
+		if !c.isImportant(k) || c.d.IsSummary && c.isImplied(k) {
 			continue
 		}
 		if _, drawn := c.rowOf[k]; !drawn {
@@ -62,6 +70,22 @@ func (c *checker) checkFoldedEffects() {
 			c.errorf("%v is folded, but caused event %d: %+v", m, k, c.Events[k].Body)
 		}
 	}
+}
+
+// isImplied reports whether a summary may leave out an important event: a follower's commit, or a
+// new term that the server's next decision names, or votes in.
+func (c *checker) isImplied(k int) bool {
+	n, s := noteOf(&c.Events[k]), &c.effects[k]
+	if n == nil {
+		return false
+	}
+	for next := k + 1; n.Kind == raft.NoteTermAdvanced && next < c.to; next++ {
+		if _, drawn := c.rowOf[next]; drawn && c.effects[next].server == s.server {
+			decision := noteOf(&c.Events[next])
+			return decision != nil && decision.Term == n.Term && c.isSameStep(k, next)
+		}
+	}
+	return n.Kind == raft.NoteCommitAdvanced && s.before.role != raft.Leader
 }
 
 // isImportant reports whether an event is a fault, or changes one of Figure 2's variables other

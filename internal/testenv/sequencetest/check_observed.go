@@ -16,7 +16,7 @@ func (c *checker) checkObserved() {
 	var inferred bool
 	c.eachPhrase(func(row int, _ raft.NodeID, p *sequence.Phrase) {
 		inferred = inferred || p.Inferred
-		if strings.Contains(p.Text, "fsync") && (lab || c.isPolled() || c.Header.Store == "memory") {
+		if strings.Contains(p.Text, "fsync") && !c.hasFsync() {
 			c.errorf("row %d says %q, but no fsync was observed", row, p.Text)
 		}
 		for _, k := range p.Ordinals {

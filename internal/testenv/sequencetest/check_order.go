@@ -22,6 +22,9 @@ func (c *checker) checkRows() {
 			c.errorf("%v is not in an event row", m)
 		}
 	}
+	for _, a := range c.d.Arrows {
+		used[a.Head.Row] = true
+	}
 	for i, row := range c.d.Rows {
 		id := identity{row.Kind, row.Ordinal}
 		switch {
@@ -48,38 +51,46 @@ func (c *checker) checkRows() {
 	}
 }
 
-// checkLifelineOrder checks that each lifeline has its events in their true order. A row shows
-// heads before its note, so a head may follow a phrase's event only if it repeats a reply.
+// checkLifelineOrder checks that each lifeline has its events in their true order, with two
+// exceptions. A message leaves the box that led to it, even if it has waited for an fsync while
+// later boxes happened; checkCauses checks that box. And a server may receive a batch of messages
+// before it reports their effects, each of which stands at its own arrow.
 func (c *checker) checkLifelineOrder() {
-	type step struct {
-		last    mark
-		first   *sequence.Arrow // of the arrows in the row of last
-		decided bool            // a majority was completed in that row
-	}
-	steps := map[raft.NodeID]step{}
+	lowest := map[raft.NodeID]map[markRole]mark{}
 	for _, m := range c.marks {
 		if m.role == crossMark {
 			continue
 		}
-		s, ok := steps[m.lifeline]
-		switch {
-		case !ok || m.row > s.last.row:
-			s.first = m.arrow
-		case m.row < s.last.row:
-			c.errorf("%v is above %v", m, s.last)
-		case (m.role == tailMark) != (s.last.role == tailMark):
-			c.errorf("%v shares its row with %v", m, s.last)
-		case m.role == headMark && (s.first == nil || s.first.Label != m.arrow.Label):
-			c.errorf("%v shares its row with %v, and is not an equal message", m, s.last)
+		if lowest[m.lifeline] == nil {
+			lowest[m.lifeline] = map[markRole]mark{}
 		}
-		if m.row > s.last.row {
-			s.decided = false
-		} else if s.decided && m.role == headMark {
-			c.errorf("%v shares its row with the replies that completed a majority", m)
+		for _, earlier := range lowest[m.lifeline] {
+			if !c.mayFollow(m, earlier) {
+				c.errorf("%v is not below %v", m, earlier)
+			}
 		}
-		s.last, s.decided = m, s.decided || c.completesMajority(m.ordinal)
-		steps[m.lifeline] = s
+		if m.row >= lowest[m.lifeline][m.role].row {
+			lowest[m.lifeline][m.role] = m
+		}
 	}
+}
+
+// mayFollow reports whether the row of a mark agrees with that of an earlier one on its lifeline.
+func (c *checker) mayFollow(m, earlier mark) bool {
+	at := c.cells[m.place]
+	switch {
+	case m.row > earlier.row, m.role == tailMark && len(at[phraseMark]) > 0:
+		return true
+	case m.row < earlier.row:
+		return m.role == phraseMark && earlier.role == headMark &&
+			slices.Contains(at[headMark], c.cause(m.ordinal)) &&
+			c.isSameStep(earlier.ordinal, m.ordinal)
+	case m.role == headMark && earlier.role == phraseMark:
+		// Equal replies share a row until the server decides something without the later ones.
+		n := noteOf(&c.Events[earlier.ordinal])
+		return at[headMark][0] < earlier.ordinal && n != nil && n.Kind == raft.NoteProgress
+	}
+	return (m.role == tailMark) == (earlier.role == tailMark)
 }
 
 // completesMajority reports whether an event is a decision that needed a majority's replies.

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
@@ -45,8 +44,8 @@ func TestTheChecksRejectFalsifiedDiagrams(t *testing.T) {
 		"is drawn twice":     func(d diagram) { d.Arrows = append(d.Arrows, d.Arrows[0]) },
 		"have no arrow":      func(d diagram) { d.Rows[row(d, "heartbeats")].Fold.Heartbeats++ },
 		"is drawn as":        func(d diagram) { d.Arrows[0].To = d.Arrows[1].To },
-		"is drawn with Lost": func(d diagram) { d.Arrows[0].Lost = "lost: cut" },
-		"is above":           func(d diagram) { d.Arrows[0].Head.Row = row(d, "deletes") },
+		"is drawn with Fate": func(d diagram) { d.Arrows[0].Fate = "lost: cut" },
+		"is not below":       func(d diagram) { d.Arrows[0].Head.Row = row(d, "deletes") },
 		"has no phrase":      func(d diagram) { d.Rows[row(d, "deletes")].Notes = nil },
 		"after a row at":     func(d diagram) { d.Rows[row(d, "deletes")].At = 0 },
 		"names a wait":       func(d diagram) { d.Rows[row(d, "heartbeats")].Wait = d.Rows[9].At * 9 },
@@ -68,22 +67,6 @@ func TestTheChecksRejectFalsifiedDiagrams(t *testing.T) {
 		falsify(d)
 		if err := v.Check(d); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got: %v", want, err)
-		}
-	}
-}
-
-func TestThePictureCheckRejectsMisplacedLabels(t *testing.T) {
-	first := sequencesvg.Box{X: 10, Y: 10, Width: 50, Height: 14}
-	for second, wantError := range map[sequencesvg.Box]bool{
-		{X: 60, Y: 10, Width: 40, Height: 14}: false,
-		{X: 10, Y: 24, Width: 50, Height: 14}: false,
-		{X: 59, Y: 23, Width: 10, Height: 14}: true,
-		{X: 60, Y: 10, Width: 41, Height: 14}: true,
-		{X: 10, Y: 37, Width: 50, Height: 14}: true,
-	} {
-		p := &sequencesvg.Picture{Width: 100, BodyHeight: 50, Labels: []sequencesvg.Box{second, first}}
-		if err := checkBoxes(p); (err != nil) != wantError {
-			t.Errorf("with %+v and %+v, the error is %v", first, second, err)
 		}
 	}
 }

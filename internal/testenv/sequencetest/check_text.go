@@ -18,9 +18,11 @@ import (
 // claim matches what needs a true statement: numbers, servers' names, roles and outcomes.
 var claim = regexp.MustCompile(`\d|\b(granted|refused|rejected|success|ok|unknown|leader|` +
 	`candidate|follower|learner|fsync|timeout|lease|killed|paused|resumed|restarts|null|no-op|` +
-	`too low|already voted|stale|steps down)\b`)
+	`too low|already voted|stale|steps down|times out|forced|member|itself|confirmed|saves|` +
+	`saved|disk|reset|compacts|chunk)\b`)
 
-// truths are the statements that are true of an event.
+// truths are the statements that are true of an event. In a statement, ^ and $ stand for the start
+// and the end of the text.
 type truths []string
 
 func (t *truths) add(format string, args ...any) { *t = append(*t, fmt.Sprintf(format, args...)) }
@@ -34,7 +36,7 @@ func (t *truths) addIf(condition bool, format string, args ...any) {
 // unsupported returns the first claim in a text that is not part of a true statement, or "".
 func (t truths) unsupported(text string) string {
 	slices.SortStableFunc(t, func(a, b string) int { return len(b) - len(a) })
-	text = verbatim.Strip(text)
+	text = "^" + verbatim.Strip(text) + "$"
 	for _, truth := range t {
 		if truth != "" {
 			text = removeWords(text, truth)
@@ -112,6 +114,9 @@ func (c *checker) checkLabels() {
 		if a.IsLost() && !strings.Contains(a.Fate, lossReasons[m.dropped]) {
 			c.errorf("%v was dropped as %q, and is drawn as %q", m, m.dropped, a.Fate)
 		}
+		if a.Fate == "in flight" && (c.isLive() || a.Head.Seen) {
+			c.errorf("%v is not known to be in flight", m)
+		}
 		name, t := c.labelTruths(m)
 		if name != a.Label.Name && (m.rpc != nil || m.request != nil) {
 			c.errorf("%v is named %q, want %q", m, a.Label.Name, name)
@@ -134,6 +139,7 @@ func (c *checker) checkPhrases() {
 		}
 		for _, k := range p.Ordinals {
 			t := c.phraseTruths(int(k), lifeline, peers)
+			c.addAppended(&t, p, place{row, lifeline})
 			if word := t.unsupported(p.Text); word != "" {
 				c.errorf("row %d has the phrase %+v, in which %q follows from none of %q", row, *p,
 					word, t)

@@ -21,6 +21,8 @@ import (
 
 var runs = flag.Uint64("runs", 0, "the number of random runs; by default 1000, or 12 with -short")
 
+var allPairs = flag.Bool("all", false, "draw each run in every language at every width")
+
 // widths are those of a phone held upright and sideways, a laptop and a large screen.
 var widths = []int{360, 844, 1000, 1550}
 
@@ -29,10 +31,11 @@ func TestDiagramsOfRandomRunsAreTrue(t *testing.T) {
 	if count == 0 {
 		count = testenv.Size[uint64](1000, 12)
 	}
+	languages := pageLanguages(t)
 	for seed := range count {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
-			checkViews(t, randomRun(t, seed), seed)
+			checkViews(t, randomRun(t, seed), seed, languages)
 			if t.Failed() {
 				t.Logf("seed %d; repeat it with: go test ./internal/testenv/sequencetest "+
 					"-run 'RandomRuns/^%[1]d$' -runs %d", seed, seed+1)
@@ -52,88 +55,78 @@ func TestDiagramsOfLargeClustersAreTrue(t *testing.T) {
 		v.Do(trace.Command{Kind: trace.CommandPartition,
 			Groups: [][]raft.NodeID{{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13}, {14, 15}}})
 		v.Seek(800 * raft.Millisecond)
-		if checkViews(t, v.Run, seed); t.Failed() {
+		if checkViews(t, v.Run, seed, englishOnly); t.Failed() {
 			t.Fatalf("with the seed %d", cfg.Seed)
 		}
 	}
 }
 
-// checkViews checks the whole diagram of a run, its pictures, and the diagrams of random parts.
-func checkViews(t *testing.T, r *Run, seed uint64) {
+// checkViews checks the summary and the details of a run: the whole diagram, its pictures, and the
+// diagrams of random parts.
+func checkViews(t *testing.T, r *Run, seed uint64, languages []language) {
 	t.Helper()
 	v := views{Run: r, t: t, whole: r.Recorder(0, len(r.Events)),
-		random: rand.New(rand.NewPCG(seed, 1))}
-	d := v.checked("the whole run", v.whole, sequence.Options{})
-	if want := (sequence.Range{To: uint64(len(r.Events))}); d.Events != want {
-		t.Errorf("the diagram covers %v, want %v", d.Events, want)
+		random: rand.New(rand.NewPCG(seed, 1)), languages: languages}
+	for _, v.isSummary = range []bool{false, true} {
+		d := v.checked("the whole run", v.whole, sequence.Options{})
+		if want := (sequence.Range{To: uint64(len(r.Events))}); d.Events != want {
+			t.Errorf("the diagram covers %v, want %v", d.Events, want)
+		}
+		v.checkPictures(d)
+		v.checkUntil()
+		v.checkLateStart()
+		v.checkMaxEvents(d)
+		v.checkUnfold(d)
+		v.checkSlice(d)
 	}
-	if t.Failed() {
-		return
-	}
-	v.checkPictures(d)
-	v.checkUntil()
-	v.checkLateStart()
-	v.checkMaxEvents(d)
-	v.checkUnfold(d)
-	v.checkSlice(d)
 }
 
 // views derives diagrams from one run, with random options.
 type views struct {
 	*Run
-	t      *testing.T
-	whole  *sequence.Recorder
-	random *rand.Rand
+	t         *testing.T
+	whole     *sequence.Recorder
+	random    *rand.Rand
+	languages []language
+	isSummary bool
 }
 
 func (v *views) checked(what string, r *sequence.Recorder, o sequence.Options) *sequence.Diagram {
 	v.t.Helper()
+	o.Summary = v.isSummary
 	d := r.Diagram(o)
-	if err := v.Check(d); err != nil {
+	if err := v.Check(d, o.Unfold...); err != nil {
 		v.t.Errorf("%s, with %+v:\n%v", what, o, err)
 	}
 	return d
 }
 
-func (v *views) checkPictures(whole *sequence.Diagram) {
-	for _, width := range widths {
-		d, limit := whole, sequencesvg.MaxServers(width)
-		if all := countServers(whole); all > limit {
-			d = v.checked("fewer servers", v.whole, sequence.Options{MaxServers: limit})
-			if shown := countServers(d); shown > limit || shown+d.HiddenServers != all {
-				v.t.Errorf("with MaxServers %d, %d of %d servers are shown and %d are hidden",
-					limit, shown, all, d.HiddenServers)
+// checkPictures draws a diagram at each width. The languages take turns, unless -all is set.
+func (v *views) checkPictures(d *sequence.Diagram) {
+	turn := v.random.IntN(len(v.languages))
+	for i, width := range widths {
+		for k, l := range v.languages {
+			if !*allPairs && k != (turn+i)%len(v.languages) {
+				continue
+			}
+			view := sequencesvg.View{Width: width, Translate: l.translate, Now: &v.state}
+			if err := CheckPicture(d, view); err != nil {
+				v.t.Errorf("in %s, with Summary %t, %v", l.code, d.IsSummary, err)
 			}
 		}
-		if err := CheckPicture(d, width); err != nil {
-			v.t.Error(err)
-		}
 	}
 }
 
-// roomyWidth returns a width at which all servers of a diagram fit.
-func roomyWidth(d *sequence.Diagram) int {
-	width := widths[0]
-	for sequencesvg.MaxServers(width) < countServers(d) {
-		width += widths[0]
-	}
-	return width
-}
-
-func countServers(d *sequence.Diagram) (n int) {
-	for _, l := range d.Lifelines {
-		if isServer(l.ID) {
-			n++
-		}
-	}
-	return n
+func (v *views) randomView() sequencesvg.View {
+	return sequencesvg.View{Width: widths[v.random.IntN(len(widths))],
+		Translate: v.languages[v.random.IntN(len(v.languages))].translate}
 }
 
 // checkUntil checks that later events do not change the diagram of a playback position.
 func (v *views) checkUntil() {
 	until := 1 + v.random.IntN(len(v.Events))
 	got := v.checked("a playback position", v.whole, sequence.Options{Until: uint64(until)})
-	want := v.Recorder(0, until).Diagram(sequence.Options{})
+	want := v.Recorder(0, until).Diagram(sequence.Options{Summary: v.isSummary})
 	if diff := difference(got, want); diff != "" {
 		v.t.Errorf("Until %d differs from a recorder that stopped there: %s", until, diff)
 	}
@@ -207,34 +200,37 @@ func (v *views) checkUnfold(whole *sequence.Diagram) {
 			v.t.Errorf("row %d is still folded: %+v", i, row.Fold)
 		}
 	}
-	if err := CheckPicture(d, roomyWidth(d)); err != nil {
+	if err := CheckPicture(d, v.randomView()); err != nil {
 		v.t.Errorf("without folds: %v", err)
 	}
 }
 
 // checkSlice checks that a slice has the rows, states and ends of arrows of the whole diagram.
 func (v *views) checkSlice(whole *sequence.Diagram) {
+	if len(whole.Rows) == 0 {
+		return
+	}
 	from := v.random.IntN(len(whole.Rows))
 	to := min(from+1+v.random.IntN(25), len(whole.Rows))
 	d := whole.Slice(from, to)
-	if len(d.Rows) != to-from {
+	if len(d.Rows) < to-from {
 		v.t.Fatalf("the slice from %d to %d has %d rows", from, to, len(d.Rows))
 	}
-	for i := range d.Rows {
+	for i := range to - from {
 		if got, want := contents(d, i), contents(whole, from+i); !slices.Equal(got, want) {
 			v.t.Errorf("row %d of the slice from %d to %d has\n%q, want\n%q", i, from, to, got, want)
 			break
 		}
 	}
 	for _, a := range d.Arrows {
-		if a.Lost != "" && !a.Head.Seen || a.Tail.Row < 0 || a.Head.Row >= len(d.Rows) {
+		if a.Fate == "" && !a.Head.Seen || a.Tail.Row < 0 || a.Head.Row >= len(d.Rows) {
 			v.t.Errorf("the slice from %d to %d has the arrow %+v", from, to, a)
 		}
 	}
-	if err := CheckPicture(d, roomyWidth(d)); err != nil {
+	if err := CheckPicture(d, v.randomView()); err != nil {
 		v.t.Errorf("the slice from %d to %d: %v", from, to, err)
 	}
-	if _, _, err := parse(sequencesvg.Draw(d, sequencesvg.View{}).Document()); err != nil {
+	if err := CheckDocument(d, sequencesvg.View{Translate: v.randomView().Translate}); err != nil {
 		v.t.Errorf("the document of the slice from %d to %d: %v", from, to, err)
 	}
 }
@@ -248,7 +244,7 @@ func contents(d *sequence.Diagram, row int) []string {
 			all = append(all, fmt.Sprint("tail ", a.From, a.To, a.Label, a.Tail.Ordinal))
 		}
 		if a.Head.Seen && a.Head.Row == row {
-			all = append(all, fmt.Sprint("head ", a.From, a.To, a.Label, a.Head.Ordinal, a.Lost))
+			all = append(all, fmt.Sprint("head ", a.From, a.To, a.Label, a.Head.Ordinal, a.Fate))
 		}
 	}
 	for _, b := range d.Bars {

@@ -28,13 +28,13 @@ type Cluster interface {
 type Episode struct {
 	Name     string
 	From, To int
-	// Shows is a text that the episode's diagram has if no other election disturbs it.
+	// Shows is a text that the episode's summary has if no other election disturbs it.
 	Shows string
 }
 
-// Measure returns an episode's diagram, and the height of its rows on a laptop.
+// Measure returns an episode's summary, and the height of its rows on a laptop.
 func (r *Run) Measure(e Episode) (d *sequence.Diagram, height int) {
-	d = r.Recorder(e.From, e.To).Diagram(sequence.Options{})
+	d = r.Recorder(e.From, e.To).Diagram(sequence.Options{Summary: true})
 	return d, sequencesvg.Draw(d, sequencesvg.View{Width: laptopWidth}).BodyHeight
 }
 
@@ -54,8 +54,8 @@ func (r *Run) IsContested(e Episode) bool {
 func PlayEpisodes(c Cluster, idle func()) []Episode {
 	p := &player{Cluster: c, idle: idle}
 	p.settle()
-	p.episode("write", "commitIndex", func() { p.request(trace.CommandPropose, p.leader) })
-	p.episode("write at a follower", "commitIndex", func() {
+	p.episode("write", "commits", func() { p.request(trace.CommandPropose, p.leader) })
+	p.episode("write at a follower", "commits", func() {
 		p.request(trace.CommandPropose, p.follower())
 	})
 	p.episode("read", "readIndex", func() { p.request(trace.CommandRead, p.leader) })
@@ -75,7 +75,7 @@ func PlayEpisodes(c Cluster, idle func()) []Episode {
 	p.settle()
 	p.request(trace.CommandPropose, p.leader)
 	p.settle()
-	p.episode("log repair", "deletes", func() {
+	p.episode("log repair", "replaces", func() {
 		p.Do(trace.Command{Kind: trace.CommandHealAll})
 		p.absent = 0
 	})

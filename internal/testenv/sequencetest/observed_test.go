@@ -51,7 +51,7 @@ func TestALabRunShowsNoInventedEvents(t *testing.T) {
 			if err := source.Close(); err != nil {
 				t.Fatal(err)
 			}
-			checkViews(t, v.Run, seed)
+			checkViews(t, v.Run, seed, englishOnly)
 			checkInventions(t, v.Run, seed == 0)
 			if t.Failed() {
 				t.Fatalf("with the interface %v and the seed %d", i, seed+1)
@@ -102,7 +102,7 @@ func TestAFailingLabRunShowsItsViolation(t *testing.T) {
 				t.Fatal(err)
 			}
 			r := readRecording(t, recording.Bytes())
-			checkViews(t, r, 0)
+			checkViews(t, r, 0, englishOnly)
 			text := describe(r.Recorder(0, len(r.Events)).Diagram(sequence.Options{}))
 			if !strings.Contains(text, failure.Verdict.Title) {
 				t.Errorf("the diagram does not say %q:\n%s", failure.Verdict.Title, text)
@@ -118,7 +118,7 @@ func TestDiagramsOfRecordingsAreTrue(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := readRecordingFile(t, filepath.Join("../statustest/testdata", name+".raftrace"))
 			for seed := range testenv.Size[uint64](10, 1) {
-				checkViews(t, r, seed)
+				checkViews(t, r, seed, englishOnly)
 			}
 		})
 	}
@@ -178,13 +178,13 @@ func TestASampledStretchSaysSoAndLosesNoMessageOfUnknownFate(t *testing.T) {
 		}
 		var open, lost int
 		for _, a := range d.Arrows {
-			if a.Lost != "" {
+			if a.IsLost() {
 				lost++
 			}
 			if !a.Head.Seen {
 				open++
 			}
-			if a.Lost != "" && !a.Head.Seen {
+			if strings.HasPrefix(a.Fate, "lost") && !a.Head.Seen {
 				t.Errorf("seed %d: the end of %+v was not seen", seed+1, a)
 			}
 		}

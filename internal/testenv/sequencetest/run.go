@@ -5,6 +5,7 @@ package sequencetest
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -23,6 +24,7 @@ type Run struct {
 	effects  []effect // one for each event
 	ordinals map[trace.EventID]int
 	statuses map[raft.NodeID][]statusChange
+	logs     map[raft.NodeID][]trace.Log // each log that a server has had
 	traffic
 }
 
@@ -43,7 +45,9 @@ type variables struct {
 	known           bool
 	term            raft.Term
 	role            raft.Role
-	vote            raft.NodeID
+	vote, leader    raft.NodeID
+	log             trace.Log
+	saved           raft.Mark // the end of the log on its disk
 	commit, applied raft.Index
 	last            raft.Index
 	match, next     raft.Index // for the peer that the event names
@@ -59,7 +63,8 @@ type statusChange struct {
 // NewRun returns a Run of the given events, which must start at the run's beginning.
 func NewRun(h trace.Header, events ...trace.Event) *Run {
 	r := &Run{Header: h, ordinals: map[trace.EventID]int{},
-		statuses: map[raft.NodeID][]statusChange{}, traffic: newTraffic()}
+		statuses: map[raft.NodeID][]statusChange{}, logs: map[raft.NodeID][]trace.Log{},
+		traffic: newTraffic()}
 	for i := range events {
 		r.add(&events[i])
 	}
@@ -87,12 +92,12 @@ func (r *Run) add(ev *trace.Event) {
 	if note := noteOf(ev); note != nil {
 		peer = note.Peer
 	}
-	s.before = variablesOf(r.state.Node(s.server), peer)
+	s.before = r.variablesOf(r.state.Node(s.server), peer)
 	if b, ok := ev.Body.(trace.LinkSet); ok {
 		s.cutsOrHeals = b.Link.Cut != r.state.Link(b.From, b.To).Cut
 	}
 	world.Apply(&r.state, nil, ev)
-	s.after = variablesOf(r.state.Node(s.server), peer)
+	s.after = r.variablesOf(r.state.Node(s.server), peer)
 	r.follow(k)
 	if note := noteOf(ev); note != nil && isServer(s.server) {
 		s.foreground = r.concernsForeground(note, &s)
@@ -101,7 +106,7 @@ func (r *Run) add(ev *trace.Event) {
 	r.effects = append(r.effects, s)
 	for i := range r.state.Nodes {
 		n := &r.state.Nodes[i]
-		if status := statusOf(n); status != r.statusAfter(n.ID, k) {
+		if status := r.statusOf(n); status != r.statusAfter(n.ID, k) {
 			r.statuses[n.ID] = append(r.statuses[n.ID], statusChange{k, status})
 		}
 	}
@@ -144,7 +149,7 @@ func (r *Run) cause(k int) int {
 	return none
 }
 
-func statusOf(n *trace.NodeState) sequence.Status {
+func (r *Run) statusOf(n *trace.NodeState) sequence.Status {
 	switch {
 	case !n.Alive && n.Down != "":
 		return sequence.Status{Health: sequence.Down}
@@ -155,15 +160,33 @@ func statusOf(n *trace.NodeState) sequence.Status {
 	case n.Paused:
 		return sequence.Status{Health: sequence.Paused, Role: n.Role, Term: n.Term}
 	}
-	return sequence.Status{Health: sequence.Up, Role: n.Role, Term: n.Term}
+	status := sequence.Status{Health: sequence.Up, Role: n.Role, Term: n.Term}
+	if n.Role == raft.Learner {
+		config := facts.ConfigFor(&r.state, nil)
+		status.Outsider = !config.Member(n.ID)
+	}
+	return status
 }
 
-func variablesOf(n *trace.NodeState, peer raft.NodeID) variables {
+// logOf returns a copy of a server's log, and adds it to r.logs if it has changed.
+func (r *Run) logOf(n *trace.NodeState) trace.Log {
+	logs := r.logs[n.ID]
+	if last := len(logs) - 1; last >= 0 && logs[last].Base == n.Log.Base &&
+		slices.Equal(logs[last].Runs, n.Log.Runs) {
+		return logs[last]
+	}
+	log := trace.Log{Base: n.Log.Base, Runs: slices.Clone(n.Log.Runs)}
+	r.logs[n.ID] = append(logs, log)
+	return log
+}
+
+func (r *Run) variablesOf(n *trace.NodeState, peer raft.NodeID) variables {
 	if n == nil {
 		return variables{}
 	}
 	v := variables{known: n.Known, term: n.Term, role: n.Role, vote: n.Vote, commit: n.Commit,
-		applied: n.Applied, last: n.Log.Last().Index, config: n.Configuration()}
+		applied: n.Applied, last: n.Log.Last().Index, config: n.Configuration(), leader: n.Leader,
+		log: r.logOf(n), saved: n.SavedLast}
 	for _, p := range n.Progress {
 		if p.Peer == peer {
 			v.match, v.next = p.Match, p.Next

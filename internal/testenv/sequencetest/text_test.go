@@ -29,12 +29,12 @@ func TestKeysAndValuesStayTextAndStayInThePicture(t *testing.T) {
 		t.Fatalf("want %d requests, got:\n%s", 2*len(texts), describe(d))
 	}
 	for _, width := range widths {
-		if err := CheckPicture(d, width); err != nil {
+		if err := CheckPicture(d, sequencesvg.View{Width: width}); err != nil {
 			t.Error(err)
 		}
 	}
 	document := sequencesvg.Draw(d, sequencesvg.View{}).Document()
-	if _, _, err := parse(document); err != nil || strings.Contains(document, "<b ") ||
+	if err := CheckDocument(d, sequencesvg.View{}); err != nil || strings.Contains(document, "<b ") ||
 		!strings.Contains(document, "&lt;b") {
 		t.Errorf("the document does not have the markup as text (%v):\n%s", err, document)
 	}

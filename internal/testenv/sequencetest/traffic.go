@@ -59,7 +59,8 @@ type request struct {
 	op, key, value string
 	call, response *message
 	returned       int // the ordinal at which the client stopped waiting, or none
-	retries        bool
+	// isRetry is set if it repeats an attempt, and retries if another one repeats it.
+	isRetry, retries bool
 }
 
 func newTraffic() traffic {
@@ -142,6 +143,7 @@ func (r *Run) invoked(k int, b *trace.Invoked) {
 	q := r.addRequest(k, request{client: client, op: b.Op, key: b.Key, value: b.Value})
 	q.call = r.addMessage(message{kind: sequence.Call, from: client, to: b.Node, tail: k,
 		head: none, request: q})
+	q.isRetry = previous != nil && previous.retries
 	r.lastRequest[b.Client] = q
 }
 

@@ -16,9 +16,15 @@ var operationNames = map[string]string{"put": "write", "get": "read", "change": 
 // shortReasons has the reasons for which a diagram has its own words.
 var shortReasons = map[raft.Reason]string{raft.WhyAlreadyVoted: "already voted",
 	raft.WhyLogBehindIndex: "lastLogIndex is too low", raft.WhyNotLeader: "not the leader",
-	raft.WhyLogBehindTerm: "lastLogTerm is too low", raft.WhyStaleTerm: "stale term"}
+	raft.WhyLogBehindTerm: "lastLogTerm is too low", raft.WhyLostLeadership: "lost leadership",
+	raft.WhyLeaderAlive: "knows a leader", raft.WhyLeaderKnown: "knows a leader"}
 
-func (t *truths) addReason(why raft.Reason) { *t = append(*t, why.String(), shortReasons[why]) }
+func reasonOf(why raft.Reason) string { return cmp.Or(shortReasons[why], why.String()) }
+
+func (t *truths) addReason(why raft.Reason) {
+	*t = append(*t, reasonOf(why))
+	t.addIf(why == raft.WhyStaleTerm, "stale term")
+}
 
 // addArguments adds the key and the value of a request. A long value may be cut short.
 func (t *truths) addArguments(key, value string) {
@@ -38,6 +44,7 @@ func (t *truths) addShortened(prefix, value string) {
 
 func (t *truths) addOutcome(outcome raft.Outcome, why raft.Reason, index raft.Index) {
 	t.addIf(outcome == raft.OutcomeOK, "ok")
+	t.addIf(outcome == raft.OutcomeOK, "confirmed")
 	t.addIf(outcome == raft.OutcomeOK, "entry %d", index)
 	t.addIf(outcome == raft.OutcomeRefused, "refused")
 	t.addIf(outcome == raft.OutcomeUnknown, "unknown")
@@ -82,7 +89,7 @@ func requestTruths(m *raft.Message) (name string, t truths) {
 	case *raft.AppendEntries:
 		if name = "Heartbeat"; len(b.Entries) > 0 {
 			entries := indexRange(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index)
-			name, t = "AppendEntries", truths{"entry " + entries, "entries " + entries}
+			name, t = "AppendEntries", truths{"^" + entries, "entry " + entries, "entries " + entries}
 		}
 		t.add("prevLogIndex %d", b.PrevIndex)
 		t.add("prevLogTerm %d", b.PrevTerm)
@@ -91,6 +98,9 @@ func requestTruths(m *raft.Message) (name string, t truths) {
 	case *raft.InstallSnapshot:
 		name = "InstallSnapshot"
 		t.add("lastIncludedIndex %d", b.Snapshot.Index)
+		t.add("up to %d", b.Snapshot.Index)
+		t.addIf(b.Offset == 0, "first chunk")
+		t.addIf(b.Done, "last chunk")
 		t.add("offset %d", b.Offset)
 	case *raft.TimeoutNow:
 		name = "TimeoutNow"

@@ -3,6 +3,8 @@ package sequencetest
 // This file lists the statements that are true of an event at a lifeline.
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -15,15 +17,25 @@ func (c *checker) phraseTruths(k int, lifeline raft.NodeID, peers []raft.NodeID)
 	switch b := c.Events[k].Body.(type) {
 	case trace.Decided:
 		t.addReason(b.Note.Why)
+		if b.Note.Kind == raft.NoteBecameLearner {
+			isOutsider := c.statusAfter(lifeline, k).Outsider
+			t.addIf(isOutsider, "not a member")
+			t.addIf(!isOutsider, "learner")
+		}
+		c.addCommit(&t, k)
+		c.addResetReason(&t, k)
 		c.addElection(&t, &b.Note, s)
 		c.addReplication(&t, &b.Note, s, peers)
 		c.addExtension(&t, &b.Note, s)
 	case trace.Saved:
-		t.addIf(b.Last.Index == s.after.last && b.Term == s.after.term, "fsync")
+		isCurrent := b.Last.Index == s.after.last && b.Term == s.after.term && b.Vote == s.after.vote &&
+			b.Last.Term == s.after.log.Last().Term
+		t.addIf(isCurrent || !s.after.known, "fsync$")
+		t.addIf(!isCurrent, "fsync of an earlier write")
 		t.addIf(b.Last.Index > 0, "fsync up to entry %d", b.Last.Index)
-		t = append(t, "fsync of an earlier write", "earlier fsync", "fsync ≤")
+		t.addIf(c.hasFsync(), "disk write ends")
 	case trace.SaveFailed:
-		t.add("fsync fails")
+		t.add("disk write failed")
 	case trace.Started:
 		t.addIf(b.Restart, "restarts")
 		t.add("currentTerm %d", b.Term)
@@ -31,7 +43,7 @@ func (c *checker) phraseTruths(k int, lifeline raft.NodeID, peers []raft.NodeID)
 		t.addIf(b.Vote != 0, "votedFor %s", c.name(b.Vote))
 		t.add("last entry %d", s.after.last)
 	case trace.Crashed:
-		t.addIf(b.Why == "killed", "killed")
+		t.add("%s", b.Why)
 	case trace.Paused:
 		t.add("paused")
 	case trace.Resumed:
@@ -54,10 +66,12 @@ func (c *checker) phraseTruths(k int, lifeline raft.NodeID, peers []raft.NodeID)
 
 func (c *checker) addElection(t *truths, n *raft.Note, s *effect) {
 	voters := len(s.before.config.Voters)
-	t.addIf(n.Why == raft.WhyElectionTimeout, "election timeout")
+	t.addIf(n.Why == raft.WhyElectionTimeout, "times out")
+	t.addIf(n.Why == raft.WhyAsked, "forced election")
 	switch n.Kind {
 	case raft.NoteTermAdvanced:
 		t.add("currentTerm %d", n.Term)
+		t.add("enters term %d", n.Term)
 	case raft.NoteBecamePreCand:
 		t.add("pre-candidate")
 	case raft.NoteBecameCandidate:
@@ -70,12 +84,90 @@ func (c *checker) addElection(t *truths, n *raft.Note, s *effect) {
 		t.add("%d of %d votes", n.Count, voters)
 	case raft.NoteBecameFollower, raft.NoteBecameLearner:
 		t.addIf(n.Kind == raft.NoteBecameFollower, "follower")
-		t.addIf(n.Kind == raft.NoteBecameLearner, "learner")
+		t.add("term %d", s.after.term)
 		t.addIf(s.before.role == raft.Leader, "steps down")
 		t.addIf(n.Peer == 0, "knows no leader")
 		t.addIf(n.Peer != 0, "follows %s", c.name(n.Peer))
 	case raft.NoteVoteGranted:
 		t.addIf(!n.Pre, "votedFor %s", c.name(n.Peer))
+		t.addIf(!n.Pre, "votes for %s", c.name(n.Peer))
+		t.addIf(n.Pre, "would vote for %s", c.name(n.Peer))
+		t.addIf(s.after.vote == 0, "votedFor null")
+	case raft.NoteVoteRefused:
+		c.addRefusal(t, n, s)
+	}
+}
+
+func (c *checker) addRefusal(t *truths, n *raft.Note, s *effect) {
+	switch n.Why {
+	case raft.WhyLogBehindTerm, raft.WhyLogBehindIndex:
+		t.add("no: log of %s is behind", c.name(n.Peer))
+	case raft.WhyAlreadyVoted:
+		t.addIf(s.before.vote == s.server, "no: voted for itself")
+		t.add("no: voted for %s", c.name(s.before.vote))
+	case raft.WhyStaleTerm:
+		t.add("no: already in term %d", s.before.term)
+	case raft.WhyLeaderAlive, raft.WhyLeaderKnown:
+		t.addIf(s.before.role == raft.Leader, "no: is the leader")
+		t.addIf(s.before.role != raft.Leader, "no: follows %s", c.name(s.before.leader))
+	}
+}
+
+// addAppended covers a phrase about new entries, whose events may each report a part of them.
+func (c *checker) addAppended(t *truths, p *sequence.Phrase, at place) {
+	first, last := int(p.Ordinals[0]), int(p.Ordinals[len(p.Ordinals)-1])
+	appends := func(k int) bool {
+		n := noteOf(&c.Events[k])
+		return k >= first && n != nil && (n.Kind == raft.NoteCreated || n.Kind == raft.NoteAppended)
+	}
+	n := noteOf(&c.Events[first])
+	if n != nil && n.Kind == raft.NoteTruncated {
+		t.addIf(slices.ContainsFunc(c.cells[at][phraseMark], appends), "replaces %s",
+			indexRange(n.From, n.To))
+	}
+	if !appends(first) || !appends(last) {
+		return
+	}
+	to := noteOf(&c.Events[last]).To
+	t.add("appends %s", indexRange(n.From, to))
+	term, _ := c.effects[last].after.log.TermAt(to)
+	t.addIf(c.wasSaved(at.lifeline, entryID{to, term}, last, c.endOfBox(at)-1), "saves %s",
+		indexRange(n.From, to))
+}
+
+func (c *checker) addCommit(t *truths, k int) {
+	n, s := noteOf(&c.Events[k]), &c.effects[k]
+	if n.Kind != raft.NoteCommitAdvanced {
+		return
+	}
+	t.addIf(s.before.known, "commitIndex %d → %d", s.before.commit, n.Index)
+	t.addIf(s.before.known, "commits %s", indexRange(s.before.commit+1, n.Index))
+	t.add("commitIndex = %d", n.Index)
+	t.add("commits up to %d", n.Index)
+	if n.Why == raft.WhyQuorumSaved {
+		voters := len(s.before.config.Voters)
+		t.add("copies on %d of %d", n.Count, voters)
+		t.addIf(c.countSaved(k, entryID{n.Index, s.termAtIndex}) >= int(n.Count),
+			"saved on %d of %d", n.Count, voters)
+	}
+}
+
+// addResetReason covers the reasons for which a leader lowers a matchIndex.
+func (c *checker) addResetReason(t *truths, k int) {
+	n := noteOf(&c.Events[k])
+	if n.Kind != raft.NoteProgress || n.Match >= c.effects[k].before.match {
+		return
+	}
+	t.add("progress is reset")
+	for i := range k {
+		s := &c.effects[i]
+		if s.server != n.Peer {
+			continue
+		}
+		note := noteOf(&c.Events[i])
+		t.addIf(note != nil && note.Kind == raft.NoteForgot, "%s has lost data", c.name(n.Peer))
+		t.addIf(c.Events[i].Body.Kind() == trace.KindStarted && c.Events[i].ID.Boot > 1,
+			"%s has restarted", c.name(n.Peer))
 	}
 }
 
@@ -83,9 +175,7 @@ func (c *checker) addReplication(t *truths, n *raft.Note, s *effect, peers []raf
 	entries := indexRange(n.From, n.To)
 	switch n.Kind {
 	case raft.NoteCreated, raft.NoteAppended:
-		t.add("appends %s", entries)
 		t.add("log ends at %d", s.after.last)
-		t.add("adds %s", entries)
 		noop := len(n.Entries) > 0 && n.Entries[0].Kind == raft.EntryNoop
 		t.addIf(noop, "appends no-op %s", entries)
 	case raft.NoteForgot:
@@ -95,10 +185,6 @@ func (c *checker) addReplication(t *truths, n *raft.Note, s *effect, peers []raf
 	case raft.NoteAppendRefused:
 		t.addIf(n.Index > s.before.last, "has no entry %d", n.Index)
 		t.addIf(n.Why == raft.WhyLogConflict, "its entry %d has term %d", n.Index, s.termAtIndex)
-	case raft.NoteCommitAdvanced:
-		t.addIf(s.before.known, "commitIndex %d → %d", s.before.commit, n.Index)
-		t.add("commitIndex = %d", n.Index)
-		t.add("%d of %d", n.Count, len(s.before.config.Voters))
 	case raft.NoteProgress:
 		names := c.names(peers)
 		t.addIf(s.before.known, "matchIndex[%s] %d → %d", names, s.before.match, n.Match)
@@ -118,12 +204,13 @@ func (c *checker) addExtension(t *truths, n *raft.Note, s *effect) {
 		t.add("snapshot up to %d", n.Index)
 	case raft.NoteCompacted:
 		t.add("compacts log up to %d", n.Index)
+		t.add("compacts its log")
 	case raft.NoteReadBegun:
 		t.add("readIndex %d", n.Index)
 		t.add("round %d", n.Round)
 	case raft.NoteReadConfirmed:
 		t.add("may read at index %d", n.Index)
-		t.add("%d of %d", n.Count, len(s.before.config.Voters))
+		t.add("confirmed by %d of %d", n.Count, len(s.before.config.Voters))
 		t.addIf(n.Why == raft.WhyLease, "lease")
 	case raft.NoteConfigured:
 		config := s.after.config
