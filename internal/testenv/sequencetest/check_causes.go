@@ -55,16 +55,25 @@ func (c *checker) followsFromArrival(k int, at cell) bool {
 	})
 }
 
-// isSameStep reports whether a server has reported two events without waiting between them.
+// isSameStep reports whether two events belong to one step of a server. A busy server starts a step
+// some time after its inputs have arrived, and a live server's clock advances during a step.
 func (r *Run) isSameStep(first, second int) bool {
-	return r.Events[second].At-r.Events[first].At <= r.stepTime()
+	const maxStepTime = 10 * raft.Millisecond
+	return r.Events[second].At-r.Events[first].At <= maxStepTime &&
+		(r.isLive() || !r.actsBetween(first, second))
 }
 
-func (r *Run) stepTime() raft.Time {
-	if r.isLive() {
-		return 10 * raft.Millisecond
+// actsBetween reports whether the server of event first decides or sends anything from that event
+// on, and at an earlier time than event second.
+func (r *Run) actsBetween(first, second int) bool {
+	for k := first; r.Events[k].At < r.Events[second].At; k++ {
+		kind := r.Events[k].Body.Kind()
+		if r.effects[k].server == r.effects[first].server &&
+			(kind == trace.KindDecided || kind == trace.KindSent) {
+			return true
+		}
 	}
-	return 0
+	return false
 }
 
 func (r *Run) isTimeout(k int) bool {
@@ -170,7 +179,8 @@ func (r *Run) ledToResponse(k int, m *message) bool {
 		return true
 	case answer.Outcome != raft.OutcomeOK || m.request.op == "transfer":
 		return r.isSameStep(k, m.tail) && (s.before.role != s.after.role ||
-			s.before.term != s.after.term || n.Kind == raft.NoteTruncated)
+			s.before.term != s.after.term || n.Kind == raft.NoteTruncated ||
+			n.Kind == raft.NoteVoteGranted && !n.Pre) // in a summary, a vote implies its term
 	case n.Kind == raft.NoteCommitAdvanced:
 		return answer.Index == 0 || s.before.commit < answer.Index && answer.Index <= n.Index
 	}

@@ -31,7 +31,7 @@ func (c *checker) checkCounts() {
 			lost++
 		}
 		if m.request != nil && m.request.client == sequence.You &&
-			!(c.d.IsSummary && m.request.isRetry && m.request.retries) {
+			!c.mayFold(m.request) {
 			c.errorf("%v is the visitor's, and is not drawn", m)
 		}
 		if m.rpc != nil && (trace.ClassOf(m.rpc) == trace.ClassHeartbeat ||
@@ -54,6 +54,10 @@ func (c *checker) checkCounts() {
 	}
 }
 
+// mayFold reports whether a visitor's attempt may be folded. A summary needs only the first and the
+// last attempt of a request.
+func (c *checker) mayFold(q *request) bool { return c.d.IsSummary && q.isRetry && q.retries }
+
 // checkFoldedEffects checks that every important change has a phrase, and that no folded message
 // caused one.
 func (c *checker) checkFoldedEffects() {
@@ -72,8 +76,8 @@ func (c *checker) checkFoldedEffects() {
 	}
 }
 
-// isImplied reports whether a summary may leave out an important event: a follower's commit, or a
-// new term that the server's next decision names, or votes in.
+// isImplied reports whether a summary may leave out an important event: a follower's commit, a new
+// server's first role, or a term that the server's next decision names, or votes in.
 func (c *checker) isImplied(k int) bool {
 	n, s := noteOf(&c.Events[k]), &c.effects[k]
 	if n == nil {
@@ -85,7 +89,8 @@ func (c *checker) isImplied(k int) bool {
 			return decision != nil && decision.Term == n.Term && c.isSameStep(k, next)
 		}
 	}
-	return n.Kind == raft.NoteCommitAdvanced && s.before.role != raft.Leader
+	return n.Kind == raft.NoteBecameLearner && n.Why == raft.WhyStarted ||
+		n.Kind == raft.NoteCommitAdvanced && s.before.role != raft.Leader
 }
 
 // isImportant reports whether an event is a fault, or changes one of Figure 2's variables other

@@ -103,7 +103,7 @@ func (c *checker) barOf(q *request) (bar sequence.Bar, required bool) {
 	from, called := c.rowOf[q.call.tail]
 	to, returned := c.rowOf[q.returned]
 	if c.inRange(q.call.tail) != called || c.inRange(q.returned) != returned {
-		if q.client == sequence.You && c.shows(q.call.to) {
+		if q.client == sequence.You && (called || returned || !c.mayFold(q)) {
 			c.errorf("an end of the visitor's request of event %d is missing", q.call.tail)
 		}
 		return sequence.Bar{}, false

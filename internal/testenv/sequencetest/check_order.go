@@ -84,7 +84,8 @@ func (c *checker) mayFollow(m, earlier mark) bool {
 	case m.row < earlier.row:
 		return m.role == phraseMark && earlier.role == headMark &&
 			slices.Contains(at[headMark], c.cause(m.ordinal)) &&
-			c.isSameStep(earlier.ordinal, m.ordinal)
+			noteOf(&c.Events[m.ordinal]) != nil &&
+			(c.isLive() || !c.actsBetween(earlier.ordinal, m.ordinal))
 	case m.role == headMark && earlier.role == phraseMark:
 		// Equal replies share a row until the server decides something without the later ones.
 		n := noteOf(&c.Events[earlier.ordinal])

@@ -113,7 +113,7 @@ func (c *checker) checkRefusals() {
 		}
 		if b := c.Events[m.tail].Body.(trace.Answered); b.Outcome == raft.OutcomeRefused {
 			all[reasonOf(b.Why)]++
-			if m.to == sequence.You && c.inRange(m.tail) {
+			if m.to == sequence.You && c.inRange(m.request.call.tail) && c.inRange(m.head) {
 				visitors[reasonOf(b.Why)]++
 			}
 		}

@@ -19,7 +19,7 @@ import (
 var claim = regexp.MustCompile(`\d|\b(granted|refused|rejected|success|ok|unknown|leader|` +
 	`candidate|follower|learner|fsync|timeout|lease|killed|paused|resumed|restarts|null|no-op|` +
 	`too low|already voted|stale|steps down|times out|forced|member|itself|confirmed|saves|` +
-	`saved|disk|reset|compacts|chunk)\b`)
+	`saved|disk|reset|compacts|chunk|joint)\b`)
 
 // truths are the statements that are true of an event. In a statement, ^ and $ stand for the start
 // and the end of the text.
@@ -118,7 +118,8 @@ func (c *checker) checkLabels() {
 			c.errorf("%v is not known to be in flight", m)
 		}
 		name, t := c.labelTruths(m)
-		if name != a.Label.Name && (m.rpc != nil || m.request != nil) {
+		namesRequest := m.kind == sequence.Response && m.request.isNamedBy(a.Label.Name)
+		if name != a.Label.Name && !namesRequest && (m.rpc != nil || m.request != nil) {
 			c.errorf("%v is named %q, want %q", m, a.Label.Name, name)
 		}
 		if word := t.unsupported(a.Label.Detail); word != "" {

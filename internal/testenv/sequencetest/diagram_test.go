@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -21,7 +22,7 @@ import (
 
 var runs = flag.Uint64("runs", 0, "the number of random runs; by default 1000, or 12 with -short")
 
-var allPairs = flag.Bool("all", false, "draw each run in every language at every width")
+var allViews = flag.Bool("all", false, "draw each run at both levels in every language at every width")
 
 // widths are those of a phone held upright and sideways, a laptop and a large screen.
 var widths = []int{360, 844, 1000, 1550}
@@ -39,6 +40,21 @@ func TestDiagramsOfRandomRunsAreTrue(t *testing.T) {
 			if t.Failed() {
 				t.Logf("seed %d; repeat it with: go test ./internal/testenv/sequencetest "+
 					"-run 'RandomRuns/^%[1]d$' -runs %d", seed, seed+1)
+			}
+		})
+	}
+}
+
+func TestDiagramsOfBugsHaveTheirEvidence(t *testing.T) {
+	exhibits, err := museum.All()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range testenv.Sample(exhibits, 12) {
+		t.Run(e.Bug.Name, func(t *testing.T) {
+			t.Parallel()
+			if err := play(t, e.Run).CheckLevels(); err != nil {
+				t.Error(err)
 			}
 		})
 	}
@@ -67,6 +83,7 @@ func checkViews(t *testing.T, r *Run, seed uint64, languages []language) {
 	t.Helper()
 	v := views{Run: r, t: t, whole: r.Recorder(0, len(r.Events)),
 		random: rand.New(rand.NewPCG(seed, 1)), languages: languages}
+	v.turn = v.random.IntN(2 * len(languages))
 	for _, v.isSummary = range []bool{false, true} {
 		d := v.checked("the whole run", v.whole, sequence.Options{})
 		if want := (sequence.Range{To: uint64(len(r.Events))}); d.Events != want {
@@ -89,6 +106,7 @@ type views struct {
 	random    *rand.Rand
 	languages []language
 	isSummary bool
+	turn      int // decides which level and language each width has
 }
 
 func (v *views) checked(what string, r *sequence.Recorder, o sequence.Options) *sequence.Diagram {
@@ -101,12 +119,11 @@ func (v *views) checked(what string, r *sequence.Recorder, o sequence.Options) *
 	return d
 }
 
-// checkPictures draws a diagram at each width. The languages take turns, unless -all is set.
+// checkPictures draws a diagram at each width. Levels and languages take turns, unless -all is set.
 func (v *views) checkPictures(d *sequence.Diagram) {
-	turn := v.random.IntN(len(v.languages))
 	for i, width := range widths {
 		for k, l := range v.languages {
-			if !*allPairs && k != (turn+i)%len(v.languages) {
+			if !v.hasTurn(i) || !*allViews && k != (v.turn+i)%len(v.languages) {
 				continue
 			}
 			view := sequencesvg.View{Width: width, Translate: l.translate, Now: &v.state}
@@ -116,6 +133,9 @@ func (v *views) checkPictures(d *sequence.Diagram) {
 		}
 	}
 }
+
+// hasTurn reports whether the i-th of several expensive checks is made at the current level.
+func (v *views) hasTurn(i int) bool { return *allViews || v.isSummary == ((v.turn+i)%2 == 0) }
 
 func (v *views) randomView() sequencesvg.View {
 	return sequencesvg.View{Width: widths[v.random.IntN(len(widths))],
@@ -192,6 +212,9 @@ func (v *views) checkUnfold(whole *sequence.Diagram) {
 		if fold.Messages() > fold.Other && len(d.Arrows) <= len(whole.Arrows) {
 			v.t.Errorf("opening %+v adds no arrow", fold)
 		}
+	}
+	if !v.hasTurn(0) {
+		return
 	}
 	d := v.checked("no folds", v.whole, sequence.Options{Until: uint64(min(len(v.Events), 1000)),
 		Unfold: []sequence.Range{whole.Events}})

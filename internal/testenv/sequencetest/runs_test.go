@@ -10,6 +10,7 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv/statustest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
+	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -40,6 +41,20 @@ func simulate(t *testing.T, cfg sim.Config) *Visitor {
 		t.Fatal(err)
 	}
 	return NewVisitor(t, check.Watch(cluster))
+}
+
+// play runs a scenario to its end.
+func play(t *testing.T, s *scenario.Scenario) *Run {
+	t.Helper()
+	p, err := s.Play()
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := NewVisitor(t, p)
+	for !p.Over() {
+		v.Seek(v.now + 10*raft.Millisecond)
+	}
+	return v.Run
 }
 
 func readRecordingFile(t *testing.T, file string) *Run {

@@ -4,6 +4,7 @@ package sequencetest
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
@@ -29,6 +30,7 @@ func (t *truths) addReason(why raft.Reason) {
 // addArguments adds the key and the value of a request. A long value may be cut short.
 func (t *truths) addArguments(key, value string) {
 	*t = append(*t, key)
+	t.addChange(value)
 	if key != "" {
 		key += " = "
 	}
@@ -49,6 +51,13 @@ func (t *truths) addOutcome(outcome raft.Outcome, why raft.Reason, index raft.In
 	t.addIf(outcome == raft.OutcomeRefused, "refused")
 	t.addIf(outcome == raft.OutcomeUnknown, "unknown")
 	t.addReason(why)
+}
+
+// isNamedBy reports whether a text has the operation of a request, and no false argument.
+func (q *request) isNamedBy(text string) bool {
+	var t truths
+	t.addArguments(q.key, q.value)
+	return strings.HasPrefix(text, cmp.Or(operationNames[q.op], q.op)) && t.unsupported(text) == ""
 }
 
 // labelTruths returns the name of a message, and what its label may say.

@@ -55,6 +55,7 @@ func (c *checker) phraseTruths(k int, lifeline raft.NodeID, peers []raft.NodeID)
 	case trace.Answered:
 		t.addOutcome(b.Outcome, b.Why, b.Index)
 	case trace.Returned:
+		t.addArguments(c.requestByID[b.Request].key, c.requestByID[b.Request].value)
 		t.addOutcome(b.Outcome, b.Why, b.Index)
 	case trace.KeyFrame:
 		if status := c.statusAfter(lifeline, k); status.Health != sequence.Unknown {
@@ -213,10 +214,7 @@ func (c *checker) addExtension(t *truths, n *raft.Note, s *effect) {
 		t.add("confirmed by %d of %d", n.Count, len(s.before.config.Voters))
 		t.addIf(n.Why == raft.WhyLease, "lease")
 	case raft.NoteConfigured:
-		config := s.after.config
-		t.addIf(!config.Joint(), "voters {%s}", c.names(config.Voters))
-		t.add("joint voters {%s} and {%s}", c.names(config.Outgoing), c.names(config.Voters))
-		t.add("learners {%s}", c.names(config.Learners))
+		c.addConfiguration(t, s.before.config, s.after.config)
 	case raft.NoteTransferBegun:
 		t.add("transfer to %s", c.name(n.Peer))
 	}
