@@ -53,6 +53,18 @@ func TestTheChecksRejectFalsifiedDiagrams(t *testing.T) {
 		"lacks the bar":      func(d diagram) { d.Bars[0].To++ },
 		"with How":           func(d diagram) { phrase(d, "votedFor").Inferred = true },
 		"follows from none":  func(d diagram) { phrase(d, "commitIndex 1").Text = "commitIndex 0 → 2" },
+		`in which "fsync"`:   func(d diagram) { phrase(d, "fsync").Text = "fsync of an earlier write" },
+		`in which "saves"`:   func(d diagram) { phrase(d, "appends 2").Text = "saves 2" },
+		"but the log is":     func(d diagram) { phrase(d, "appends 2").Entries[0].Term++ },
+		"was not observed":   func(d diagram) { phrase(d, "appends 2").Entries[0].State = sequence.Saved },
+		"lacks the log":      func(d diagram) { phrase(d, "deletes").Log = nil },
+		"was not sent at":    func(d diagram) { d.Arrows[0].SentAt++ },
+		"of a summary says":  func(d diagram) { d.IsSummary = true },
+		"shows the support":  func(d diagram) { phrase(d, "3 of 5 votes").Text = "4 of 5 votes" },
+		"did not lead to it": func(d diagram) { d.Arrows[0].Tail.Row = row(d, "starts") },
+		"count the refusals": func(d diagram) {
+			d.Rows[row(d, "heartbeats")].Fold.Refusals = []sequence.Refusal{{Reason: "not the leader", Count: 1}}
+		},
 		"none of the banners": func(d diagram) {
 			d.Rows[row(d, "is cut off")].Label = d.Rows[row(d, "is reconnected")].Label
 		},

@@ -6,16 +6,20 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
+	"github.com/raftarium/raftarium/internal/explain/mermaid"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
 const (
-	maxRows   = 20
-	maxHeight = 530 // what a window of 1366 by 768 pixels leaves for the rows
+	maxMermaid = 2000 // GitLab hides a longer diagram behind a warning
+	maxRows    = 20
+	maxHeight  = 530 // what a window of 1366 by 768 pixels leaves for the rows
 )
 
 func TestSimulatedEpisodesFitALaptop(t *testing.T) {
@@ -37,10 +41,8 @@ func TestSimulatedEpisodesFitALaptop(t *testing.T) {
 			}
 			rows[e.Name], heights[e.Name] = append(rows[e.Name], len(d.Rows)),
 				append(heights[e.Name], height)
-			if text := describe(d); len(d.Rows) > maxRows || height > maxHeight ||
-				!strings.Contains(text, e.Shows) {
-				t.Errorf("seed %d, %s: want %q in at most %d rows and %d pixels, got %d pixels:\n%s",
-					cfg.Seed, e.Name, e.Shows, maxRows, maxHeight, height, text)
+			if checkFits(t, v.Run, e); t.Failed() {
+				t.Fatalf("with the seed %d", cfg.Seed)
 			}
 		}
 	}
@@ -51,6 +53,36 @@ func TestSimulatedEpisodesFitALaptop(t *testing.T) {
 	}
 	if len(rows["election"]) == 0 {
 		t.Error("every election was contested")
+	}
+}
+
+// contestedElection returns the start of a run in which two servers campaign in the same term.
+func contestedElection(t *testing.T) (*Run, Episode) {
+	r := playScript(t, "nodes 5\nseed 3\nclients 0\npreVote off\nrun 400ms\n")
+	return r, Episode{"two candidates", 0, len(r.Events), "no: voted for itself"}
+}
+
+func TestAnElectionWithTwoCandidatesFitsALaptop(t *testing.T) {
+	r, e := contestedElection(t)
+	if err := r.CheckLevels(); err != nil {
+		t.Error(err)
+	}
+	checkFits(t, r, e)
+}
+
+// checkFits checks the size of an episode's summary, as a picture and in Mermaid.
+func checkFits(t *testing.T, r *Run, e Episode) {
+	t.Helper()
+	d, _ := r.Measure(e)
+	p := sequencesvg.Draw(d, sequencesvg.View{Width: laptopWidth})
+	if text := describe(d); len(d.Rows) > maxRows || p.BodyHeight > maxHeight || p.Width > laptopWidth ||
+		!strings.Contains(text, e.Shows) {
+		t.Errorf("%s: want %q in at most %d rows and %dx%d pixels, got %dx%d:\n%s",
+			e.Name, e.Shows, maxRows, laptopWidth, maxHeight, p.Width, p.BodyHeight, text)
+	}
+	text, err := mermaid.Write(d)
+	if length := utf8.RuneCountInString(text); err != nil || length >= maxMermaid {
+		t.Errorf("%s: its Mermaid has %d characters (%v)", e.Name, length, err)
 	}
 }
 

@@ -43,6 +43,15 @@ func simulate(t *testing.T, cfg sim.Config) *Visitor {
 	return NewVisitor(t, check.Watch(cluster))
 }
 
+func playScript(t *testing.T, script string) *Run {
+	t.Helper()
+	s, err := scenario.Parse("test", script)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return play(t, s)
+}
+
 // play runs a scenario to its end.
 func play(t *testing.T, s *scenario.Scenario) *Run {
 	t.Helper()

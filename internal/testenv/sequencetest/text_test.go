@@ -36,6 +36,6 @@ func TestKeysAndValuesStayTextAndStayInThePicture(t *testing.T) {
 	document := sequencesvg.Draw(d, sequencesvg.View{}).Document()
 	if err := CheckDocument(d, sequencesvg.View{}); err != nil || strings.Contains(document, "<b ") ||
 		!strings.Contains(document, "&lt;b") {
-		t.Errorf("the document does not have the markup as text (%v):\n%s", err, document)
+		t.Errorf("the document does not have the markup as text (%v)", err)
 	}
 }
