@@ -15,19 +15,20 @@ const (
 	coverPenalty    = 32  // the label covers a lifeline
 	overhangPenalty = 56  // it also extends beyond the ends of its track
 	splitPenalty    = 500 // one of its words is split
-	distanceDivisor = 40  // the penalty is 1 for this distance from the preferred end of the track
+	distanceDivisor = 12  // the penalty is 1 for this distance from the preferred end of the track
 )
 
 const (
 	maxShortLabel = 150 // a label up to this width rather covers a lifeline than wraps
 	maxOverhang   = 70
-	labelGap      = 2 // between a label and its track
+	labelGap      = 4 // between a label and its track
 	lifelineInset = 8 // between a label and the middle of a lifeline
 )
 
 // labelPlace is a horizontal range in which a label may stand.
 type labelPlace struct {
 	interval
+	track   interval // the part of the range that is above the track
 	penalty int
 }
 
@@ -55,7 +56,7 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 		}
 		lines := g.wrap(runs, place.width())
 		width, height := widest(lines), heightOf(lines)+labelGap
-		for _, left := range g.labelStarts(row, place, width) {
+		for _, left := range place.starts(width) {
 			y := max(minTrack, ceiling+height)
 			for _, o := range obstacles {
 				if o.intersect(interval{left, left + width}).width() > -2*clearance {
@@ -89,46 +90,51 @@ func (g *drawing) labelPlaces(row int) (places []labelPlace) {
 	for _, lifeline := range g.d.Lifelines {
 		lifelines = append(lifelines, g.columns[lifeline.ID].x)
 	}
-	track := g.trackOf(row)
-	for _, free := range g.freeIntervals(row, starts...) {
-		above := free.intersect(track)
-		if above.width() < outerPort {
-			continue
+	for _, track := range g.tracksOf(row) {
+		for _, free := range g.freeIntervals(row, starts...) {
+			above := free.intersect(track)
+			if above.width() < outerPort {
+				continue
+			}
+			for _, gap := range above.split(lifelines, lifelineInset) {
+				places = append(places, labelPlace{gap, gap, 0})
+			}
+			wider := free.intersect(interval{track.left - maxOverhang, track.right + maxOverhang})
+			places = append(places, labelPlace{above, above, coverPenalty},
+				labelPlace{wider, above, overhangPenalty})
 		}
-		for _, gap := range above.split(lifelines, lifelineInset) {
-			places = append(places, labelPlace{gap, 0})
-		}
-		wider := free.intersect(interval{track.left - maxOverhang, track.right + maxOverhang})
-		places = append(places, labelPlace{above, coverPenalty}, labelPlace{wider, overhangPenalty})
 	}
 	return places
 }
 
-// labelStarts returns the left edges that a label of the given width may have in a place.
-func (g *drawing) labelStarts(row int, place labelPlace, width int) []int {
-	if place.penalty%splitPenalty == overhangPenalty {
-		above := place.intersect(g.trackOf(row))
-		return []int{place.clamp(above.left+(above.width()-width)/2, width)}
+// starts returns the left edges that a label of the given width may have in the place.
+func (p labelPlace) starts(width int) []int {
+	spare := p.track.width() - width
+	if spare < 0 {
+		return []int{p.clamp(p.track.left+spare/2, width)}
 	}
-	inset := min(padding, (place.width()-width)/2)
-	return []int{place.left + inset, place.right - inset - width}
+	inset := min(padding, spare/2)
+	return []int{p.track.left + inset, p.track.right - inset - width}
 }
 
 // clamp returns the position nearest to left at which something of the given width is inside i.
 func (i interval) clamp(left, width int) int { return max(min(left, i.right-width), i.left) }
 
-// trackOf returns the range of a row's track, up to the lifelines of its receivers.
-func (g *drawing) trackOf(row int) interval {
-	track := interval{math.MaxInt, 0}
+// tracksOf returns the ranges of the parts of a row's track that run to the left and to the right,
+// up to the lifelines of their receivers. Either may be empty.
+func (g *drawing) tracksOf(row int) (tracks [2]interval) {
 	for _, r := range g.rows[row].ending {
 		start := r.x
 		if r.Tail.Row == row {
 			start = g.columns[r.From].x
 		}
-		own := between(start, g.columns[r.To].x)
-		track = interval{min(track.left, own.left), max(track.right, own.right)}
+		// The arrows of one direction share an end, so the longest covers all others.
+		own, longest := between(start, g.columns[r.To].x), &tracks[max(r.direction, 0)]
+		if own.width() > longest.width() {
+			*longest = own
+		}
 	}
-	return track
+	return tracks
 }
 
 func (g *drawing) labelRuns(row int) (runs []run) {

@@ -42,12 +42,17 @@ func (l *rowLayout) joinsReplies() bool {
 	return slices.ContainsFunc(l.ending, func(r *route) bool { return r.From != l.ending[0].From })
 }
 
-// isStraight reports whether the row's track runs into one bare lifeline, and so needs no drop.
+// isStraight reports whether the row's track needs no drops, because it runs into one bare lifeline
+// in each direction.
 func (g *drawing) isStraight(row int) bool {
-	ending := g.rows[row].ending
-	return len(g.d.Rows[row].Notes) == 0 && !slices.ContainsFunc(ending, func(r *route) bool {
-		return r.To != ending[0].To || r.Fate != ""
-	})
+	receivers := map[int]raft.NodeID{}
+	for _, r := range g.rows[row].ending {
+		if other, ok := receivers[r.direction]; r.Fate != "" || ok && other != r.To {
+			return false
+		}
+		receivers[r.direction] = r.To
+	}
+	return len(g.d.Rows[row].Notes) == 0
 }
 
 // layOutRows places all rows, and returns their total height.
@@ -119,7 +124,8 @@ func (g *drawing) layOutTrack(row, top int) {
 	if followsEvents && top == l.top && !g.startsSection(row) {
 		ceiling, obstacles = min(top, g.rows[row-1].boxTop+padding), g.obstacles(row-1)
 	}
-	if g.isStraight(row) || l.joinsReplies() && len(l.passing) < len(l.ending) {
+	startsHere := func(r *route) bool { return r.Tail.Row == row }
+	if g.isStraight(row) || l.joinsReplies() && slices.ContainsFunc(l.ending, startsHere) {
 		minTrack = top + hookHeight + rowPadding
 	}
 	if row > 0 && len(g.d.Rows[row-1].Notes) == 0 {

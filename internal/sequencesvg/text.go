@@ -11,7 +11,10 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-const lineHeight = 16
+const (
+	lineHeight = 16
+	digits     = "0123456789"
+)
 
 // run is a piece of translated text in one style.
 type run struct {
@@ -121,13 +124,14 @@ func breakRank(before, after string) int {
 	switch {
 	case next != ' ' && (!isIdeograph(previous) || strings.ContainsRune("，：。）", next)):
 		return 0
-	case strings.ContainsAny(word, "0123456789") || previous >= '0' && previous <= '9',
-		word == "to" && strings.HasSuffix(before, " up"):
+	case strings.ContainsRune(",;:，；：", previous) && len(before) > len("no:"):
+		return 4
+	case strings.ContainsAny(word, digits), word == "to" && strings.HasSuffix(before, " up"):
 		return 1
-	case strings.ContainsRune(",:，：", previous) && len(before) > len("no:"):
-		return 3
+	case strings.ContainsRune(digits, previous):
+		return 2
 	}
-	return 2
+	return 3
 }
 
 // fit splits a text at the best break before which it fits into the width. If the first word is too
@@ -136,7 +140,7 @@ func (g *drawing) fit(text string, bold bool, width int) (first, rest string) {
 	if g.textWidth(text, bold) <= width {
 		return text, ""
 	}
-	const finalBonus = 3 // a break after which the rest fits is better than any other
+	const finalBonus = 4 // a break after which the rest fits is better than any other
 	best, bestRank := 0, 0
 	for i := range text {
 		rank := breakRank(text[:i], text[i:])

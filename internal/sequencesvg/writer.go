@@ -37,7 +37,9 @@ func (w *writer) set(name, value string) *writer {
 	return w.raw(" " + name + `="`).text(value).raw(`"`)
 }
 
-func (w *writer) number(name string, value int) *writer { return w.set(name, strconv.Itoa(value)) }
+func (w *writer) number(name string, value int) *writer {
+	return w.raw(" ").raw(name).raw(`="`).raw(strconv.Itoa(value)).raw(`"`)
+}
 
 func (w *writer) size(width, height int) *writer {
 	return w.number("width", width).number("height", height)

@@ -41,7 +41,7 @@ type arranger struct {
 	lastCells map[raft.NodeID]*cell // see newest
 	pending   []*cell               // the cells that have no row yet
 	lines     map[lineKey]*line     // the lines of those cells
-	// sources and targets have the cells that the drawn messages leave, and in which they arrive.
+	// sources and targets have the cells that the drawn messages leave, and in which they end.
 	sources, targets map[*message]*cell
 	noteCells        map[*details]*cell // the cell of each drawn note and banner
 
@@ -246,7 +246,7 @@ func (a *arranger) notices() (notices []string) {
 			return slices.ContainsFunc(n.Phrases, func(p Phrase) bool { return p.Inferred })
 		})
 	}
-	if slices.ContainsFunc(a.d.Rows, isInferred) {
+	if a.isLab() || slices.ContainsFunc(a.d.Rows, isInferred) {
 		notices = append(notices, "Notes marked with ≈ are inferred from messages.")
 	}
 	return notices

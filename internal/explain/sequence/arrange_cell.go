@@ -146,7 +146,6 @@ func (a *arranger) end(s *step) {
 	case m.lost != 0:
 		// The time of a loss affects no server, so the cross stays close to the sending.
 		a.joinLine(a.newCell(m.to, a.sendingOr(s)), m)
-		return
 	case m.kind == Response && a.Summary:
 		if c.event == nil || c.event.ordinal < m.tail { // no client has done anything since
 			s = a.sendingOr(s)
@@ -157,11 +156,11 @@ func (a *arranger) end(s *step) {
 	case m.kind == Reply && a.takesReply(c, s):
 		c.incoming = append(c.incoming, m)
 		c.event, c.updatedAt, c.position = s, s.at, a.position
+		a.targets[m] = c
 	default:
 		c = a.appendCell(m.to, s)
 		a.joinLine(c, m)
 	}
-	a.targets[m] = c
 }
 
 // sendingOr returns a step with the time at which the message that ends in s was sent. It returns s
@@ -170,7 +169,7 @@ func (a *arranger) sendingOr(s *step) *step {
 	if source := a.sources[s.message]; source == nil || source.placement == placed {
 		return s
 	}
-	return &step{ordinal: s.message.tail, at: s.message.sentAt}
+	return &step{ordinal: s.ordinal, at: s.message.sentAt}
 }
 
 // requestName names the request that ends in the cell c. It returns "" if that is obvious, because
@@ -211,6 +210,7 @@ func (a *arranger) joinLine(c *cell, m *message) {
 		l.firstArrival = c.event
 	}
 	c.line, c.incoming, l.cells = l, []*message{m}, append(l.cells, c)
+	a.targets[m] = c
 }
 
 // accepts reports whether the line can also end in the cell c, with the message m.
@@ -246,7 +246,7 @@ func (a *arranger) addNote(s *step) {
 // if that message has caused it.
 func (a *arranger) boxFor(s *step) *cell {
 	c := a.newest(s.lifeline)
-	if cause := a.targets[s.message]; cause != nil && s.origin == reaction {
+	if cause := a.targets[s.message]; cause != nil && s.origin == reaction && !s.isFsync {
 		// A live server receives several messages before it reports what each of them has caused.
 		for c != cause && c.line != nil && len(c.notes) == 0 && c.isOpen() {
 			c = c.previous
@@ -261,7 +261,7 @@ func (a *arranger) boxFor(s *step) *cell {
 	switch {
 	case !c.isOpen() || !isServer(s.lifeline) || s.at-c.updatedAt > maxReactionTime:
 	case s.isFsync:
-		continues = c.hasPersistentChange()
+		continues = c.isCoveredBy(s)
 	case slices.ContainsFunc(c.incoming, isCounted):
 		continues = true
 	case s.origin == reaction && s.message == nil, c.line == nil:

@@ -21,8 +21,12 @@ type box struct {
 
 func (b *box) isFsyncOnly() bool { return len(b.notes) == 1 && b.notes[0].isFsync }
 
-func (b *box) hasPersistentChange() bool {
-	return slices.ContainsFunc(b.notes, func(s *step) bool { return s.persistent })
+// isCoveredBy reports whether an fsync has made a change of the box durable.
+func (b *box) isCoveredBy(fsync *step) bool {
+	return slices.ContainsFunc(b.notes, func(s *step) bool {
+		savesEntry := len(s.entries) > 0 && s.entries[0].Index <= fsync.upTo
+		return s.persistent && (fsync.text == completeFsync || savesEntry)
+	})
 }
 
 // add appends the lines of a note.

@@ -62,6 +62,8 @@ func (d *decision) describeLog() note {
 	case raft.NoteMessageIgnored:
 		if d.Why == raft.WhyStaleTerm && d.how == trace.Exact {
 			return note{text: "stale term", summary: "ignores it: old term", routine: true}
+		} else if d.Why == raft.WhyCannotBe {
+			return note{text: "ignores it: contradicts its state", routine: true}
 		}
 	}
 	return note{}
@@ -127,12 +129,26 @@ func (d *decision) describeCommit() note {
 	}
 	switch share := d.share(int(d.Count)); {
 	case share == "" || d.Why != raft.WhyQuorumSaved:
+	case (d.bug != "" || d.isLab()) && d.copies() < int(d.Count): // the leader is mistaken
 	case d.reportsFsync(d.before):
 		n.reason = say.Textf("saved on %s", share)
 	default:
 		n.reason = say.Textf("copies on %s", share)
 	}
 	return n
+}
+
+// copies counts the servers that have really saved the entry that a leader commits.
+func (d *decision) copies() (count int) {
+	term, _ := d.before.Log.TermAt(d.Index)
+	for i := range d.state.Nodes {
+		n := &d.state.Nodes[i]
+		own, held := n.Log.TermAt(d.Index)
+		if held && own == term && facts.SavedUpTo(n) >= d.Index {
+			count++
+		}
+	}
+	return count
 }
 
 // describeMismatch describes why a follower's log did not match at prevLogIndex.

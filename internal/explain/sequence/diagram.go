@@ -127,7 +127,7 @@ type Row struct {
 	// while the run goes on.
 	Ordinal uint64
 	// At never decreases from row to row. If it is greater than in the previous row, it is the time
-	// of the event with Ordinal.
+	// of the event with Ordinal or, for a lost message and a response, that of the sending.
 	At    raft.Time
 	Label Label
 	Notes []Note // at most one for each lifeline

@@ -116,13 +116,16 @@ func (r *Recorder) reportsFsync(n *trace.NodeState) bool {
 		r.header.Store != "memory"
 }
 
+// completeFsync is the text of an fsync that leaves no change unsaved.
+const completeFsync = "fsync"
+
 func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
 	n := facts.Node(r.state, ev.ID.Node)
 	if n == nil || ev.How != trace.Exact || !r.reportsFsync(n) {
 		return
 	}
 	s, last := r.server(n.ID), n.Log.Last()
-	content := note{text: "fsync", isFsync: true, routine: !s.unsynced, minor: true}
+	content := note{text: completeFsync, isFsync: true, routine: !s.unsynced, minor: true}
 	if s.unsynced {
 		content.took = ev.At - s.unsyncedAt
 		content.summary = "disk write ends"
