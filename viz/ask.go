@@ -47,6 +47,9 @@ const askEntry = "entry"
 // Until and Unfolded of sequencepanel.Request. There is no answer if the picture has not changed.
 const askSequence = "sequence"
 
+// askSequenceDetails is like askSequence, but requests the details instead of the summary.
+const askSequenceDetails = "sequenceDetails"
+
 // askSequenceRows exports the rows from A up to B of that picture. The text names the format.
 const askSequenceRows = "sequenceRows"
 
@@ -57,8 +60,9 @@ func (g *Game) Ask(what string, a, b, c float64, text string) []byte {
 		return nil
 	}
 	switch what {
-	case askSequence:
-		return g.drawSequence(int(whole(a)), int(whole(b)), uint64(whole(c)), text)
+	case askSequence, askSequenceDetails:
+		return g.drawSequence(int(whole(a)), int(whole(b)), uint64(whole(c)), text,
+			what == askSequenceDetails)
 	case askSequenceRows:
 		return g.sequence.panel.Export(text, int(whole(a)), int(whole(b)))
 	case AskSearch:

@@ -47,11 +47,11 @@ func (g *Game) cover(covers bool) {
 	}
 }
 
-// drawSequence answers askSequence.
-func (g *Game) drawSequence(width, height int, until uint64, unfolded string) []byte {
+// drawSequence answers askSequence and askSequenceDetails.
+func (g *Game) drawSequence(width, height int, until uint64, unfolded string, details bool) []byte {
 	p := g.player
 	r := sequencepanel.Request{Line: p.Line(), Receipts: p.ReceiptLog(), Position: p.Ordinal(),
-		Until: until, Width: width, Height: height, Unfolded: unfolded}
+		Until: until, Width: width, Height: height, Unfolded: unfolded, Details: details}
 	r.Selected, r.HasSelection = g.selectedEvent()
 	return g.sequence.panel.Draw(r)
 }

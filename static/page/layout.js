@@ -16,11 +16,19 @@ const inAddress = () => new URLSearchParams(location.search).get("layout");
 /** @type {boolean | null} whether the visitor has chosen the sequence diagram; null follows the suggestion */
 let sequence = inAddress() ? inAddress() === "sequence" : null;
 
+let details = new URLSearchParams(location.search).has("details");
+
 /** wanted returns the layout of the stage: "ring", "rows" or "auto". */
 export const wanted = () => dataset.layout ?? (suggested === "sequence" ? "auto" : suggested);
 
 /** wantsSequence reports whether the sequence diagram covers the stage. */
 export const wantsSequence = () => sequence ?? suggested === "sequence";
+
+/** wantsDetails reports whether the sequence diagram shows the details instead of the summary. */
+export const wantsDetails = () => details;
+
+/** sequenceParameters returns the part of a link that opens the sequence diagram as it is shown. */
+export const sequenceParameters = () => "&layout=sequence" + (details ? "&details" : "");
 
 /** suggest sets the layout for visitors who have not chosen one. @param {string} layout */
 export function suggest(layout) { suggested = layout; }
@@ -47,10 +55,17 @@ export function chooseSequence(on) {
 	else if (inAddress() === "sequence") setInAddress("");
 }
 
-/** setInAddress sets layout= in the URL; "" removes it. @param {string} layout */
+/** chooseDetails selects the details or the summary. @param {boolean} on */
+export function chooseDetails(on) {
+	details = on;
+	setInAddress(inAddress() ?? "");
+}
+
+/** setInAddress sets layout= in the URL, and details if it applies. @param {string} layout "" for none */
 function setInAddress(layout) {
-	const parameters = location.search.slice(1).split("&").filter(p => p && !p.startsWith("layout="));
+	const parameters = location.search.slice(1).split("&").filter(p => p && !/^(layout|details)(=|$)/.test(p));
 	if (layout) parameters.push("layout=" + layout);
+	if (details && wantsSequence()) parameters.push("details");
 	const query = parameters.length > 0 ? "?" + parameters.join("&") : "";
 	if (query !== location.search) history.replaceState(history.state, "", location.pathname + query + location.hash);
 }

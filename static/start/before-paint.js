@@ -54,7 +54,7 @@
 	// came from, until the visitor has chosen Explore. ?welcome always shows it.
 	// With ?live it shows the cluster that serves the page; a static site has none.
 	const first = (query.has("live") || query.has("welcome") || kept("view") !== "full" && !kept("tried"))
-		&& [...query.keys()].every(key => /^(live|welcome|theme|lang|layout|ref|utm_\w+|\w+clid)$/.test(key));
+		&& [...query.keys()].every(key => /^(live|welcome|theme|lang|layout|details|ref|utm_\w+|\w+clid)$/.test(key));
 	if (first && query.has("live") && !("site" in dataset)) dataset.live = "";
 	const bare = ["embed", "present", "print", "compare", "course", "lab", "build", "lessons"].find(name => query.has(name))
 		?? (query.get("museum") === "" ? "museum" // with a name it shows a bug

@@ -8,6 +8,7 @@ import { ask, board, modes, notice, page, send, toast } from "../../page/page.js
 import { reloadForOtherScripts } from "../../addresses/reload.js";
 import { editionOf, engineOf, scenarioQuery, SCRIPT, sharedQuery, variedUri } from "../../addresses/uri.js";
 import { inspectedQuery } from "../../page/inspecting.js";
+import { sequenceParameters } from "../../page/layout.js";
 import { carryOut } from "../../page/page-intents.js";
 import { behindFreezeFrame, untilView } from "../course/freeze-frame.js";
 import { Lesson, loadCard } from "./lesson.js";
@@ -107,7 +108,7 @@ export async function shared() {
 	if (!accepted) return { why };
 	const { tour, closedTour, shareParameters } = page.mode;
 	const { sequence } = board.view;
-	const query = sharedQuery(link, tour ?? closedTour, board.view) + (sequence ? "&layout=sequence" : shareParameters)
+	const query = sharedQuery(link, tour ?? closedTour, board.view) + (sequence ? sequenceParameters() : shareParameters)
 		+ inspectedQuery();
 	return { query, address: !inspectedQuery() && !sequence && shownAt(tour) || query };
 }

@@ -1,4 +1,4 @@
-// The keyboard's position in the sequence diagram: a row, and one of the arrows and notes in it.
+// The keyboard's position in the sequence diagram: a row, and one of the arrows and phrases in it.
 
 import { setAttr } from "../../text/html.js";
 import { eventsOf } from "./sheet.js";
@@ -21,10 +21,10 @@ export class RowCursor {
 		this.#announce = announce;
 	}
 
-	/** item is the arrow, note or fold at the cursor. @returns {SVGElement | undefined} */
+	/** item is the arrow, phrase or fold at the cursor. @returns {SVGElement | undefined} */
 	get item() { return this.#byKeys ? this.#itemsOfRow()[this.#index] : undefined; }
 
-	// Several elements can stand for one event, such as an arrow and its label. The last one is a text.
+	// Several elements can stand for one event, such as an arrow and its label. The last one is a text or a chip.
 	#itemsOfRow() {
 		const elements = this.#sheet.items(`:is(.item, .fold)[data-row="${this.#row}"]`);
 		return [...new Map(elements.map(item => [eventsOf(item)[0], item])).values()];
@@ -51,6 +51,7 @@ export class RowCursor {
 			this.#sheet.reveal(this.#row);
 		} else return false;
 		this.#render();
+		this.#sheet.sideways.reveal(this.item);
 		return true;
 	}
 

@@ -5,6 +5,7 @@ import { verdict } from "../../panels/events/check-list.js";
 import { define, Panel } from "../../panels/panel.js";
 import { empty } from "../../panels/view.js";
 import { showInspect } from "../../page/inspecting.js";
+import { chooseDetails, wantsDetails } from "../../page/layout.js";
 import { board, page, stage, stageBox, tell } from "../../page/page.js";
 import { element, fill, html, pool, setAttr, setText } from "../../text/html.js";
 import { RowCursor } from "./row-cursor.js";
@@ -33,24 +34,30 @@ class SequenceView extends Panel {
 
 	build() {
 		this.hidden = true;
-		fill(this, html`<div class="scroller">
+		fill(this, html`<div class="edges"><div class="scroller">
 				<div class="heads" aria-hidden="true" translate="no"></div>
 				<button type="button" class="earlier" hidden>Show earlier rows</button>
 				<div class="sheet"><ol tabindex="0" role="listbox" aria-describedby="sequence-keys"
 					aria-label="Sequence diagram"></ol></div>
-				<button type="button" class="later" hidden>Show later rows</button></div>
-			<footer><span class="now">now</span>
+				<button type="button" class="later" hidden>Show later rows</button></div></div>
+			<footer><div class="controls">
+				<span class="now">now</span>
 				<button type="button" class="to-now" hidden>Back to now</button>
 				<button type="button" class="refold" hidden>Fold again</button>
 				<button type="button" class="clients" hidden><i aria-hidden="true"></i> <span></span></button>
+				<span class="ring" title="not observed, or outside the diagram">
+					<span class="long">not observed, or outside the diagram</span><span class="short">end not shown</span></span>
 				<span class="scale">In order, not to scale</span>
-				<button type="button" class="close" hidden>Close</button>
+				<label class="details"><input type="checkbox"> Details</label>
+				<button type="button" class="close" hidden>Close</button></div>
 				<ul class="notices" translate="no"></ul></footer>
 			<p id="sequence-keys" hidden>Up and Down move between rows, Left and Right within a row. Enter selects, and Shift Enter jumps there.</p>
 			<p class="unseen" aria-live="polite"></p>`);
 		this.#sheet = new Sheet(this.find(".scroller"));
 		this.#cursor = new RowCursor(this.#sheet, item => this.#announce(item));
 		this.#listenToRows();
+		this.find(".details input").toggleAttribute("checked", wantsDetails());
+		this.listen("change", ".details input", (/** @type {HTMLInputElement} */ box) => this.#setDetails(box.checked));
 		this.listen("click", ".earlier", () => this.#showEarlier());
 		this.listen("click", ".later", () => this.#showLater());
 		this.listen("click", ".to-now", () => this.#backToNow());
@@ -95,7 +102,7 @@ class SequenceView extends Panel {
 		const needsStage = page.tool === "cut" || page.tool === "lasso" || document.querySelector("film-card:not([hidden])");
 		this.#cover(view.sequence && !needsStage);
 		if (this.hidden) return;
-		if (this.#until === 0 && this.#sheet.hasMoved) this.#scrolled(); // the scroll event may come later
+		if (this.#until === 0) this.#scrolled(); // the scroll event may come later
 		// After a step or a seek, follow the playback position again. Ignore movement at the newest moment
 		// of a run, where time still advances a little after a pause.
 		const isPaused = !before.playing && !view.time.playing;
@@ -135,12 +142,14 @@ class SequenceView extends Panel {
 		const start = performance.now();
 		const [width, height] = this.#sheet.size(page.zoom);
 		if (width === 0) return;
+		const question = wantsDetails() ? "sequenceDetails" : "sequence";
 		/** @type {Picture | null} */
-		const changed = stage.ask("sequence", width, height, this.#until, this.#unfolded.join(" "));
+		const changed = stage.ask(question, width, height, this.#until, this.#unfolded.join(" "));
 		const picture = changed ?? this.#sheet.picture, isOtherRun = picture.run !== this.#sheet.picture.run;
 		if (isOtherRun) {
 			this.#unfolded = [];
 			this.#cursor.point(null);
+			this.#sheet.sideways.resume();
 		}
 		// If playback has moved before #until, the picture ends earlier than requested, so follow playback again.
 		if (isOtherRun || this.#until > 0 && picture.events[1] !== this.#until) this.#follow();
@@ -149,7 +158,10 @@ class SequenceView extends Panel {
 			this.#sheet.show(picture, page.zoom);
 			this.#cursor.restore();
 		}
-		if (this.#until === 0) this.#sheet.scrollToEnd();
+		if (this.#until === 0) {
+			this.#sheet.scrollToEnd();
+			this.#sheet.sideways.follow(() => this.#sheet.newestItem());
+		}
 		const end = performance.now();
 		if (changed) this.#notBefore = end + Math.max(MIN_PAUSE_MILLIS, PAUSE_FACTOR * (end - start));
 	}
@@ -190,6 +202,7 @@ class SequenceView extends Panel {
 	/** scrolled stops the rows from growing while the visitor has scrolled up. */
 	#scrolled() {
 		if (this.hidden || this.#laterPages.length > 0) return;
+		if (this.#until === 0 && !this.#sheet.hasMoved) return; // it has only moved sideways
 		const until = this.#sheet.isAtEnd ? 0 : this.#sheet.picture.events[1];
 		if (until === this.#until) return;
 		this.#until = until;
@@ -197,16 +210,21 @@ class SequenceView extends Panel {
 	}
 
 	#backToNow() {
+		this.#sheet.sideways.resume();
 		this.#follow();
 		this.#draw();
 		this.#takeFocus();
 	}
 
-	#showEarlier() {
+	#drawEarlierPage() {
 		const [from, until] = this.#sheet.picture.events;
 		this.#laterPages.push(until);
 		this.#until = from;
 		this.#draw();
+	}
+
+	#showEarlier() {
+		this.#drawEarlierPage();
 		this.#sheet.scrollToEnd();
 		this.#takeFocus();
 	}
@@ -216,7 +234,7 @@ class SequenceView extends Panel {
 		this.#until = this.#laterPages.pop() ?? 0;
 		this.#draw();
 		// That page may now start later than it did. The rows in between must not be skipped.
-		while (this.#until > 0 && this.#sheet.picture.events[0] > shownUntil) this.#showEarlier();
+		while (this.#until > 0 && this.#sheet.picture.events[0] > shownUntil) this.#drawEarlierPage();
 		this.#sheet.scrollToTop();
 		this.#scrolled();
 		this.#takeFocus();
@@ -231,6 +249,19 @@ class SequenceView extends Panel {
 		this.#sheet.list.focus({ preventScroll: true });
 	}
 
+	/** setDetails switches between the summary and the details, and keeps the reader's place. @param {boolean} on */
+	#setDetails(on) {
+		const sheet = this.#sheet, place = sheet.place();
+		if (sheet.showsSelection && !this.#view.time.playing) this.#until = sheet.picture.events[1];
+		chooseDetails(on);
+		this.#draw();
+		if (this.#until === 0 || !place) return;
+		// A page of details may start later than a page of the summary.
+		while (this.#until > 0 && sheet.picture.hasEarlier && sheet.picture.events[0] > place.ordinal) this.#drawEarlierPage();
+		sheet.returnTo(place);
+		this.#scrolled();
+	}
+
 	// Items ---------------------------------------------------------------------------------------
 
 	/** open unfolds a fold, and scrolls it to the top if the new rows are out of view. @param {string} range */
@@ -242,7 +273,7 @@ class SequenceView extends Panel {
 	}
 
 	/**
-	 * activate opens a fold, or selects an arrow or a note.
+	 * activate opens a fold, or selects an arrow or a box.
 	 * @param {SVGElement} item
 	 * @param {boolean} [isTouch] a phone then scrolls to Inspect, which is below the diagram
 	 */

@@ -1,7 +1,8 @@
 // The scrolling part of the sequence diagram: the heads, the drawing, and a list with one entry for each
-// row. The list lies under the drawing. Screen readers read it, and it shows the band of the current row.
+// row. The list lies over the drawing. Screen readers read it, and it shows the band of the current row.
 
 import { pool, setAttr } from "../../text/html.js";
+import { Sideways } from "./sideways.js";
 
 /**
  * Picture is written by viz/internal/sequencepanel. Its texts are already translated.
@@ -9,14 +10,17 @@ import { pool, setAttr } from "../../text/html.js";
  * @property {number} run changes when another run or branch is shown
  * @property {[number, number]} events the ordinal of the first event, and the one after the last
  * @property {boolean} hasEarlier whether the history has events before these
+ * @property {number} width may exceed that of the panel
  * @property {string} head an svg element
  * @property {string} body an svg element with each child on a line of its own
  * @property {string[]} notices
- * @property {{ordinal: number, top: number, height: number, text: string}[]} rows
+ * @property {{ordinal: number, top: number, height: number, text: string, isViolation?: true}[]} rows
  * @property {number} [selected] the ordinal of the selected event
  * @property {number[]} [causes]
  * @property {number[]} [effects]
  */
+
+/** @typedef {{ordinal: number, text: string, y: number}} Place a row, and its position in the window */
 
 const END_PIXELS = 4; // so near the end counts as the end, because scroll positions are rounded
 
@@ -29,12 +33,13 @@ export const eventsOf = item => item.dataset.events?.split(" ").map(Number) ?? [
 /** Sheet shows pictures, and changes only the elements that differ from the previous one. */
 export class Sheet {
 	/** @type {Picture} */
-	picture = { run: 0, events: [0, 0], hasEarlier: false, head: "", body: "", notices: [], rows: [] };
+	picture = { run: 0, events: [0, 0], hasEarlier: false, width: 0, head: "", body: "", notices: [], rows: [] };
 	#scroller;
 	#heads;
 	#drawing = document.createElementNS("http://www.w3.org/2000/svg", "svg");
 	/** @type {Map<string, Element>} the children of the drawing, by their markup */ #children = new Map();
 	#zoom = 1;
+	#selectedRow = -1;
 	#endTop = 0; // the scroll position after the last call of scrollToEnd
 
 	/** @param {HTMLElement} scroller */
@@ -43,6 +48,7 @@ export class Sheet {
 		this.#heads = /** @type {HTMLElement} */ (scroller.querySelector(".heads"));
 		this.list = /** @type {HTMLElement} */ (scroller.querySelector("ol"));
 		this.list.after(this.#drawing);
+		this.sideways = new Sideways(scroller);
 	}
 
 	/** size returns the width and the height that a picture has at a magnification. @param {number} zoom */
@@ -50,18 +56,46 @@ export class Sheet {
 		return [this.#scroller.clientWidth, this.#scroller.clientHeight].map(side => Math.floor(side / zoom));
 	}
 
-	/** show replaces the picture, and keeps the first visible row in place. @param {Picture} picture @param {number} zoom */
+	/** show replaces the picture, and keeps the reader's place. @param {Picture} picture @param {number} zoom */
 	show(picture, zoom) {
-		const previous = this.picture, anchor = previous.rows[this.visibleRows()[0]];
-		const anchorY = anchor && this.#screenY(anchor.top);
+		const previous = this.picture, place = this.place();
 		[this.picture, this.#zoom] = [picture, zoom];
+		for (const part of [this.#heads, this.list.parentElement]) part?.style.setProperty("width", `${picture.width * zoom}px`);
 		if (picture.head !== previous.head) this.#heads.replaceChildren(parse(picture.head));
 		if (picture.body !== previous.body) this.#patchDrawing(picture.body);
 		this.#renderList();
 		this.#highlight();
 		this.#scroller.style.scrollPaddingTop = `${this.#heads.offsetHeight}px`;
-		const same = anchor && picture.rows.find(row => row.ordinal >= anchor.ordinal);
-		if (same) this.#scroller.scrollTop += this.#screenY(same.top) - anchorY;
+		if (place) this.returnTo(place);
+		this.sideways.update();
+	}
+
+	/** showsSelection reports whether the selected row is in view. */
+	get showsSelection() {
+		const [from, to] = this.visibleRows();
+		return from <= this.#selectedRow && this.#selectedRow < to;
+	}
+
+	/** place returns the selected row if it is in view, or else the first visible one. @returns {Place | undefined} */
+	place() {
+		const row = this.picture.rows[this.showsSelection ? this.#selectedRow : this.visibleRows()[0]];
+		return row && { ordinal: row.ordinal, text: row.text, y: this.#screenY(row.top) };
+	}
+
+	/** returnTo scrolls a row back to its place. If it is no longer drawn, the next row takes that place. @param {Place} place */
+	returnTo({ ordinal, text, y }) {
+		const { rows } = this.picture, same = rows.filter(row => row.ordinal === ordinal); // a fold and the row after it
+		const found = same.find(row => row.text === text) ?? same.at(-1) ?? rows.find(row => row.ordinal > ordinal);
+		if (found) this.#scroller.scrollTop += this.#screenY(found.top) - y;
+	}
+
+	/** newestItem returns the text of a violation in the visible rows, or else the newest box. */
+	newestItem() {
+		const [from] = this.visibleRows();
+		const violation = this.picture.rows.findIndex((row, i) => i >= from && row.isViolation);
+		if (violation >= 0) return this.items(`.item[data-row="${violation}"]`)[0];
+		const boxes = this.items("[data-box]"), lastRow = boxes.at(-1)?.dataset.row;
+		return boxes.filter(box => box.dataset.row === lastRow).sort((a, b) => eventsOf(b)[0] - eventsOf(a)[0])[0];
 	}
 
 	/** @param {string} body */
@@ -101,19 +135,14 @@ export class Sheet {
 		const { selected = -1, causes, effects } = this.picture;
 		const [isCause, isEffect] = [causes, effects].map(list => Set.prototype.has.bind(new Set(list)));
 		const items = this.items(".item");
-		const selectedRow = Number(items.find(item => eventsOf(item).includes(selected))?.dataset.row ?? -1);
+		this.#selectedRow = Number(items.find(item => eventsOf(item).includes(selected))?.dataset.row ?? -1);
 		for (const item of items) {
 			const events = eventsOf(item);
 			const mark = events.includes(selected) ? "selected" : events.some(isCause) ? "cause" : events.some(isEffect) && "effect";
 			setAttr(item, "data-mark", mark);
 		}
-		const { top = 0, height = 0 } = this.picture.rows[selectedRow] ?? {};
-		for (const text of this.items("text")) {
-			const y = Number(text.getAttribute("y"));
-			setAttr(text, "data-band", y > top && y < top + height);
-		}
-		setAttr(this.#drawing, "data-selection", selectedRow >= 0);
-		[...this.list.children].forEach((entry, i) => setAttr(entry, "aria-selected", String(i === selectedRow)));
+		setAttr(this.#drawing, "data-selection", this.#selectedRow >= 0);
+		[...this.list.children].forEach((entry, i) => setAttr(entry, "aria-selected", String(i === this.#selectedRow)));
 	}
 
 	/** items returns the elements of the drawing that match. @param {string} selector @returns {SVGElement[]} */

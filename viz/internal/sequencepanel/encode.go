@@ -1,12 +1,13 @@
 package sequencepanel
 
-// This file writes the JSON that static/features/sequence/sequence-view.js describes as Picture.
+// This file writes the JSON that static/features/sequence/sheet.js describes as Picture.
 // Package encoding/json would make the page's download larger.
 
 import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/viz/panel"
@@ -18,6 +19,7 @@ func (p *Panel) encode(picture *sequencesvg.Picture) []byte {
 	b = appendNumbers(append(b, `{"events":`...), d.Events.From, r.Until)
 	b = strconv.AppendUint(append(b, `,"run":`...), p.run, 10)
 	b = strconv.AppendBool(append(b, `,"hasEarlier":`...), d.Events.From > r.Line.First())
+	b = strconv.AppendInt(append(b, `,"width":`...), int64(picture.Width), 10)
 	b = panel.AppendText(append(b, `,"head":`...), picture.Head)
 	b = panel.AppendText(append(b, `,"body":`...), picture.Body)
 	b = append(b, `,"notices":[`...)
@@ -32,6 +34,9 @@ func (p *Panel) encode(picture *sequencesvg.Picture) []byte {
 		b = strconv.AppendUint(append(b, `{"ordinal":`...), d.Rows[i].Ordinal, 10)
 		b = strconv.AppendInt(append(b, `,"top":`...), int64(row.Top), 10)
 		b = strconv.AppendInt(append(b, `,"height":`...), int64(row.Height), 10)
+		if d.Rows[i].Kind == sequence.ViolationRow {
+			b = append(b, `,"isViolation":true`...)
+		}
 		b = append(panel.AppendText(append(b, `,"text":`...), p.describe(i)), '}')
 	}
 	b = append(b, ']')

@@ -36,6 +36,7 @@ type Request struct {
 	Unfolded      string // the opened folds, as pairs of ordinals that are separated by spaces
 	Selected      uint64 // the ordinal of the selected event, if HasSelection
 	HasSelection  bool
+	Details       bool // the opposite of sequence.Options.Summary
 }
 
 // Panel draws the pictures of one page. The zero Panel has recorded nothing.
@@ -104,7 +105,7 @@ func (p *Panel) Draw(r Request) []byte {
 }
 
 func optionsFor(r *Request) sequence.Options {
-	o := sequence.Options{Until: r.Until, Summary: true}
+	o := sequence.Options{Until: r.Until, Summary: !r.Details}
 	events := uint64(pageEvents)
 	for pair := range slices.Chunk(parseOrdinals(r.Unfolded), 2) {
 		if len(pair) == 2 && pair[0] < min(pair[1], r.Until) {
@@ -125,7 +126,9 @@ func (p *Panel) Export(format string, from, to int) []byte {
 	}
 	rows := p.diagram.Slice(from, to)
 	if format == "svg" {
-		return panel.AppendText(nil, sequencesvg.Draw(rows, p.view).Document())
+		// The file is shown by other programs, so the page's theme, font and width do not apply.
+		view := sequencesvg.View{Translate: p.view.Translate}
+		return panel.AppendText(nil, sequencesvg.Draw(rows, view).Document())
 	}
 	text, err := mermaid.Write(rows)
 	if err != nil {

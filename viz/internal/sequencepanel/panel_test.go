@@ -156,6 +156,33 @@ func TestTheSelectionHasCausesAndEffects(t *testing.T) {
 	}
 }
 
+func TestPicturesAndExportsHaveTheChosenLevel(t *testing.T) {
+	r := simulate(t, "nodes=3&seed=3&clients=0", 500)
+	var p Panel
+	for _, r.Details = range []bool{false, true, false} {
+		got := draw(t, &p, r)
+		for name, text := range map[string]string{"picture": got.Body,
+			"SVG":     string(p.Export("svg", 0, len(got.Rows))),
+			"Mermaid": string(p.Export("mermaid", 0, len(got.Rows)))} {
+			if strings.Contains(text, "matchIndex") != r.Details {
+				t.Errorf("with Details %t, the %s is:\n%s", r.Details, name, text)
+			}
+		}
+	}
+}
+
+func TestAnSVGFileIgnoresThePagesThemeFontAndWidth(t *testing.T) {
+	r := simulate(t, "nodes=5&seed=3&clients=0", 500)
+	var desk, phone Panel
+	want := desk.Export("svg", 0, len(draw(t, &desk, r).Rows))
+	r.Width, r.Height = 360, 300
+	phone.SetLook(true, nil, func(text string, _ bool) float32 { return float32(len(text)) / 3 })
+	got := phone.Export("svg", 0, len(draw(t, &phone, r).Rows))
+	if len(got) == 0 || !slices.Equal(got, want) {
+		t.Errorf("a dark phone exports %.400s\nwant %.400s", got, want)
+	}
+}
+
 func TestExportHasOnlyTheGivenRows(t *testing.T) {
 	var p Panel
 	if got := p.Export("svg", 0, 1); got != nil {
