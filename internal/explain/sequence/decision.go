@@ -129,16 +129,15 @@ func (d *decision) describeCommit() note {
 	}
 	switch share := d.share(int(d.Count)); {
 	case share == "" || d.Why != raft.WhyQuorumSaved:
-	case (d.bug != "" || d.isLab()) && d.copies() < int(d.Count): // the leader is mistaken
-	case d.reportsFsync(d.before):
+	case d.reportsFsync(d.before) && d.copies() >= int(d.Count):
 		n.reason = say.Textf("saved on %s", share)
 	default:
-		n.reason = say.Textf("copies on %s", share)
+		n.reason = say.Textf("acknowledged by %s", share)
 	}
 	return n
 }
 
-// copies counts the servers that have really saved the entry that a leader commits.
+// copies counts the servers that were seen to save the entry that a leader commits.
 func (d *decision) copies() (count int) {
 	term, _ := d.before.Log.TermAt(d.Index)
 	for i := range d.state.Nodes {
