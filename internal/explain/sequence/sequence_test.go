@@ -14,8 +14,13 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// rowsOf plays a script, and returns the description of each row without its time.
-func rowsOf(t *testing.T, script string) (rows []string) {
+// rowsOf plays a script, and returns the description of each row of its details, without the time.
+func rowsOf(t *testing.T, script string) []string {
+	t.Helper()
+	return rowsWith(t, script, sequence.Options{})
+}
+
+func rowsWith(t *testing.T, script string, o sequence.Options) (rows []string) {
 	t.Helper()
 	s, err := scenario.Parse("test", script)
 	if err != nil {
@@ -36,7 +41,7 @@ func rowsOf(t *testing.T, script string) (rows []string) {
 			recorder.Observe(&events[i])
 		}
 	}
-	d := recorder.Diagram(sequence.Options{})
+	d := recorder.Diagram(o)
 	for i, row := range d.Rows {
 		phrases := d.Describe(i)
 		if row.Kind != sequence.GapRow {
@@ -83,8 +88,8 @@ func TestAReadShowsItsMajorityUnlessABugInventsIt(t *testing.T) {
 	const read = electS1 + "read x\nrun 100ms\n"
 	expectRows(t, rowsOf(t, read), "read; x; from Clients to S1; at S1; readIndex 1, round 1",
 		"Heartbeat; term 1, leaderCommit 1, round 1", "success, round 1", "no value")
-	for bug, want := range map[string]string{"": "; 2 of 3: may read at index 1",
-		"bug read-without-round\n": "; may read at index 1"} {
+	for bug, want := range map[string]string{"": "; may read at index 1; confirmed by 2 of 3\n",
+		"bug read-without-round\n": "; may read at index 1\n"} {
 		if text := strings.Join(rowsOf(t, bug+read), "\n"); !strings.Contains(text, want) {
 			t.Errorf("with %q, no note ends in %q:\n%s", bug, want, text)
 		}
@@ -95,6 +100,33 @@ func TestAHeartbeatReplyThatIsDroppedByHandIsDrawn(t *testing.T) {
 	rows := rowsOf(t, electS1+"expect leader S1\nrun until event sent appendReply from S2\n"+
 		"drop appendReply from S2\nrun 50ms\n")
 	expectRows(t, rows, "Heartbeat", "success up to 1; from S2 to S1; lost: dropped by hand")
+}
+
+func TestALeaderRefusesAPreVoteBecauseItLeads(t *testing.T) {
+	rows := rowsOf(t, "nodes 3\ncampaign S1\nrun 200ms\ncut S1 > S3\nrun 400ms\n")
+	expectRows(t, rows, "PreVote; term 2, lastLogIndex 1, lastLogTerm 1; from S3 to S1; from S3 to S2; "+
+		"at S1; no: is the leader; at S2; no: follows S1")
+}
+
+func TestAnFsyncIsNotAtALateVote(t *testing.T) {
+	rows := rowsOf(t, "nodes 5\nseed 7\nrun 1500ms\n")
+	expectRows(t, rows, "vote granted; from S5 to S1", "at S1; fsync", "vote granted; from S2 to S1")
+}
+
+func TestAFallingMatchIndexHasItsReason(t *testing.T) {
+	rows := rowsOf(t, electS1+"kill S3\nrun 100ms\nrestart S3\nrun 200ms\n")
+	expectRows(t, rows, "success up to 1; from S3 to S1; at S1; matchIndex[S3] 1 → 0; S3 has restarted")
+}
+
+func TestASummaryCountsRefusedRetries(t *testing.T) {
+	const script = "nodes 3\nset elections manual\npropose x=1\nrun 500ms\ncampaign S1\nrun 300ms\n"
+	expectRows(t, rowsWith(t, script, sequence.Options{Summary: true}),
+		"write; x = 1; from Clients to S1",
+		"refused: not the leader; from S1 to Clients",
+		"484 ms later; request refused 9 times (not the leader)",
+		"request refused once more (not the leader)",
+		"write; x = 1; from Clients to S1; at S1; appends 2",
+		"confirmed; from S1 to Clients")
 }
 
 // A live server takes several messages from its queue, and then records its decisions.
@@ -116,7 +148,7 @@ func TestANoteIsNotAtTheHeadOfALaterMessage(t *testing.T) {
 		recorder.Observe(&ev)
 	}
 	d := recorder.Diagram(sequence.Options{})
-	if len(d.Rows) != 3 || len(d.Rows[1].Notes) != 0 || len(d.Rows[2].Notes) != 1 {
-		t.Errorf("want two arrows and then a note in its own row, but have %+v", d.Rows)
+	if len(d.Rows) != 2 || len(d.Rows[0].Notes) != 1 || len(d.Rows[1].Notes) != 0 {
+		t.Errorf("want the note at the first of two arrows, but have %+v", d.Rows)
 	}
 }

@@ -116,6 +116,16 @@ func (c *checker) checkClientOrder() {
 	}
 }
 
+// hasTimeOf reports whether a time is that of event k, or of the sending if k ends a message in a
+// way that affects no server.
+func (c *checker) hasTimeOf(k int, at raft.Time) bool {
+	if m := c.endedBy[k]; m != nil && (m.dropped != 0 || m.kind == sequence.Response) &&
+		c.inRange(m.tail) && c.Events[m.tail].At == at {
+		return true
+	}
+	return c.inRange(k) && c.Events[k].At == at
+}
+
 // checkTimes checks the rows' times, and that no drawn event happened during a wait.
 func (c *checker) checkTimes() {
 	rows, at := c.d.Rows, c.d.Start
@@ -125,7 +135,7 @@ func (c *checker) checkTimes() {
 	}
 	for i, row := range rows {
 		k := int(row.Ordinal)
-		if row.At < at || row.At > at && (!c.inRange(k) || row.At != c.Events[k].At) {
+		if row.At < at || row.At > at && !c.hasTimeOf(k, row.At) {
 			c.errorf("row %d, for event %d, is at %d µs, after a row at %d", i, k, row.At, at)
 		}
 		at = row.At
