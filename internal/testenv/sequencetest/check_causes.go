@@ -43,6 +43,12 @@ func (c *checker) followsFromArrival(k int, at cell) bool {
 	if saved, ok := c.Events[k].Body.(trace.Saved); ok {
 		return slices.ContainsFunc(earlier, func(change int) bool { return c.writes(&saved, change) })
 	}
+	if answer, ok := c.Events[k].Body.(trace.Answered); ok { // a follower relays this response
+		response := &message{kind: sequence.Response, tail: k, request: c.requestByID[answer.Request]}
+		if slices.ContainsFunc(earlier, func(note int) bool { return c.ledTo(note, response) }) {
+			return true
+		}
+	}
 	cause := c.cause(k)
 	hasSameCause := func(other int) bool { return cause != none && c.cause(other) == cause }
 	if slices.Contains(earlier, cause) || slices.ContainsFunc(earlier, hasSameCause) {
@@ -162,6 +168,8 @@ func ledToAppend(n *raft.Note, b *raft.AppendEntries, to raft.NodeID) bool {
 	switch n.Kind {
 	case raft.NoteCreated:
 		return b.PrevIndex+raft.Index(len(b.Entries)) >= n.From
+	case raft.NoteConfigured:
+		return b.PrevIndex+raft.Index(len(b.Entries)) >= n.Index
 	case raft.NoteCommitAdvanced:
 		return b.Commit >= n.Index
 	case raft.NoteReadBegun:

@@ -101,20 +101,12 @@ func (r *Run) includes(server raft.NodeID, last raft.Mark, e entryID) bool {
 	})
 }
 
-// countCopies returns how many voters had received an entry before event k, and how many of them
-// had saved it.
-func (r *Run) countCopies(k int, e entryID) (copies, saved uint32) {
+// countSaved returns the number of voters that had saved an entry by the time of event k.
+func (r *Run) countSaved(k int, e entryID) (count uint32) {
 	for _, voter := range r.effects[k].before.config.Voters {
-		for i := range k {
-			if s := &r.effects[i]; s.server != voter || !hasEntry(&s.after.log, e) {
-				continue
-			}
-			copies++
-			if r.wasSaved(voter, e, i, k) {
-				saved++
-			}
-			break
+		if r.wasSaved(voter, e, 0, k) {
+			count++
 		}
 	}
-	return copies, saved
+	return count
 }

@@ -2,12 +2,13 @@
 // tests import it.
 //
 // A Run pairs the events into messages and requests by itself, and shares no code with package
-// sequence. Run.Check then compares any diagram of those events with them, and CheckPicture
-// examines its drawing.
+// sequence. Run.Check then compares any diagram of those events with them, and CheckPicture and
+// CheckDocument examine its drawing.
 //
 //   - run.go, traffic.go: what happened
 //   - check.go, check_*.go: the checks
 //   - truths_*.go: what a label or a phrase may say about an event
+//   - svg.go, figure.go: the shapes of a picture, read from its SVG
 //   - episodes.go: the basic episodes of Raft, which must fit a laptop's screen
 //   - visitor.go: reads a simulation or a recording
 //

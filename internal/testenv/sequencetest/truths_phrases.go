@@ -146,11 +146,9 @@ func (c *checker) addCommit(t *truths, k int) {
 	t.add("commitIndex = %d", n.Index)
 	t.add("commits up to %d", n.Index)
 	if n.Why == raft.WhyQuorumSaved {
-		copies, saved := c.countCopies(k, entryID{n.Index, s.termAtIndex})
+		saved := c.countSaved(k, entryID{n.Index, s.termAtIndex})
 		voters := len(s.before.config.Voters)
 		t.add("acknowledged by %d of %d", n.Count, voters)
-		// The log of a live follower may not be observed.
-		t.addIf(copies >= n.Count || c.isLive(), "copies on %d of %d", n.Count, voters)
 		t.addIf(saved >= n.Count, "saved on %d of %d", n.Count, voters)
 	}
 }
