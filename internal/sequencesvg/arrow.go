@@ -75,8 +75,7 @@ func (g *drawing) startOf(r *route) point {
 	case b != nil && r.kind == direct:
 		return point{r.x, b.bottom}
 	case b != nil: // a line to a farther lane leaves higher up, so that it crosses no other
-		return point{g.columns[r.From].x + r.direction*b.width()/2,
-			b.bottom - oneLineBox/2 - r.direction*r.lane}
+		return point{g.columns[r.From].x + r.side*b.width()/2, b.bottom - oneLineBox/2 - r.lane}
 	case l.joinsReplies():
 		return point{bare, l.track - hookHeight}
 	case len(l.ending) > 0:

@@ -93,7 +93,7 @@ func (g *drawing) labelPlaces(row int) (places []labelPlace) {
 	for _, track := range g.tracksOf(row) {
 		for _, free := range g.freeIntervals(row, starts...) {
 			above := free.intersect(track)
-			if above.width() < outerPort {
+			if above.width() < innerPort {
 				continue
 			}
 			for _, gap := range above.split(lifelines, lifelineInset) {

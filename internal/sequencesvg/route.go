@@ -38,7 +38,8 @@ type route struct {
 	direction int // 1 if it runs to the right, and otherwise -1
 	x         int // of its vertical part
 	stubTop   int // of a stub: the y coordinate at which it starts
-	lane      int // of a bypass: the offset of x from the middle of the gutter
+	lane      int // of a bypass: how far x is beyond the middle of the gutter
+	side      int // of a bypass: 1 if it is to the right of the sender, and otherwise -1
 }
 
 // interval is a horizontal range.
@@ -94,15 +95,28 @@ func (g *drawing) chooseRoute(r *route) {
 				return
 			}
 		}
+		r.side = g.bypassSide(r)
 		for _, lane := range g.lanes {
-			r.kind, r.lane = bypass, r.direction*lane
-			r.x = sender.x + r.direction*sender.width/2 + r.lane
+			r.kind, r.lane = bypass, lane
+			r.x = sender.x + r.side*(sender.width/2+lane)
 			if g.isClear(r) {
 				return
 			}
 		}
 	}
 	r.kind, r.x = stub, sender.x+r.direction*outerPort
+}
+
+// bypassSide returns the side that faces the receiver, unless the track would then be too short for
+// a label, as it is beside a client's narrow column.
+func (g *drawing) bypassSide(r *route) int {
+	sender := g.columns[r.From]
+	track := abs(g.columns[r.To].x-sender.x) - sender.width/2
+	opposite := sender.x - r.direction*(sender.width/2+g.gutter)
+	if isClient(r.To) && track <= clientColumn/2 && g.margin < opposite && opposite < g.Width {
+		return -r.direction
+	}
+	return r.direction
 }
 
 // leavesJoinedReplies reports whether a message is the late copy of a reply, and would branch off a

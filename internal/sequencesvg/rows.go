@@ -178,12 +178,12 @@ func (g *drawing) obstacles(row int) (obstacles []rectangle) {
 		add(interval{line.left(), line.left() + line.width}, line.top+lineHeight)
 	}
 	for _, r := range l.ending {
-		add(between(g.columns[r.To].x, g.columns[r.To].x-r.direction*hookWidth), l.y+headWidth)
+		add(between(g.endX(r.To, row), g.columns[r.To].x-r.direction*hookWidth), l.y+headWidth)
 	}
 	for _, r := range l.starting {
-		if r.kind != stub && r.Head.Row > row {
+		if r.kind != stub {
 			start := g.startOf(r)
-			add(between(start.x, r.x), start.y)
+			add(between(start.x, r.x), start.y+markSize)
 		}
 	}
 	return obstacles

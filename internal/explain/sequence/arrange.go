@@ -145,8 +145,15 @@ func (a *arranger) isDrawn(s *step) bool {
 // hasArrow reports whether a message is drawn.
 func (a *arranger) hasArrow(m *message) bool {
 	isSelected := a.matters(m) && (!a.Summary || a.summary.messages[m])
-	return (isSelected || a.isUnfolded(m.tail) || a.isUnfolded(m.head)) && isLifeline(m.from) &&
-		isLifeline(m.to)
+	isOpened := a.hasUnfoldedEnd(m)
+	if q := m.request; q != nil {
+		isOpened = a.hasUnfoldedEnd(q.call) || a.hasUnfoldedEnd(q.response)
+	}
+	return (isSelected || isOpened) && isLifeline(m.from) && isLifeline(m.to)
+}
+
+func (a *arranger) hasUnfoldedEnd(m *message) bool {
+	return m != nil && (a.isUnfolded(m.tail) || a.isUnfolded(m.head))
 }
 
 // matters reports whether the details draw a message that is not unfolded. A client's call and its

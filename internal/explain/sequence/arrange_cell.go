@@ -121,7 +121,8 @@ func (a *arranger) sourceOf(s *step) *cell {
 			if m.kind == Reply || m.asksForVote() { // only these wait for the disk
 				candidates = []*cell{newest}
 			}
-		case m.cause == nil || a.isExcerpt && newest.line == nil:
+		case m.cause == nil && slices.ContainsFunc(newest.notes, m.followsFrom),
+			a.isExcerpt && newest.line == nil:
 			candidates = append(candidates, newest)
 		}
 	}

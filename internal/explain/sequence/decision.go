@@ -137,13 +137,14 @@ func (d *decision) describeCommit() note {
 	return n
 }
 
-// copies counts the servers that were seen to save the entry that a leader commits.
+// copies counts the voters that were seen to save the entry that a leader commits.
 func (d *decision) copies() (count int) {
 	term, _ := d.before.Log.TermAt(d.Index)
+	config := facts.ConfigFor(d.state, d.before)
 	for i := range d.state.Nodes {
 		n := &d.state.Nodes[i]
 		own, held := n.Log.TermAt(d.Index)
-		if held && own == term && facts.SavedUpTo(n) >= d.Index {
+		if held && own == term && facts.SavedUpTo(n) >= d.Index && config.Voter(n.ID) {
 			count++
 		}
 	}

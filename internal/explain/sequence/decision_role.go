@@ -43,7 +43,8 @@ func (d *decision) describeRole() note {
 		if d.Term != 0 {
 			n.text, n.impliesTerm = say.Textf("leader of term %d", d.Term), true
 		}
-		if share := d.share(int(d.Count)); share != "" {
+		isMiscounted := d.bug != "" && len(n.quorum)+1 < int(d.Count)
+		if share := d.share(int(d.Count)); share != "" && !isMiscounted {
 			n.reason = say.Textf("%s votes", share)
 		}
 		return n

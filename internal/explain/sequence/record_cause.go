@@ -71,10 +71,10 @@ func (d *decision) isSupportedBy(reply *raft.Message) bool {
 }
 
 // trackTrigger remembers a note that may send messages later.
-func (r *Recorder) trackTrigger(d *details, peer raft.NodeID) {
+func (r *Recorder) trackTrigger(d *details) {
 	switch s := r.server(d.lifeline); d.decision {
 	case raft.NoteSnapshotOffered:
-		r.link(d.lifeline, peer).snapshotOffer = d
+		r.link(d.lifeline, d.peer).snapshotOffer = d
 	case raft.NoteBecamePreCand, raft.NoteBecameCandidate:
 		s.campaign, s.replies = d, nil
 	case raft.NoteCommitAdvanced:
@@ -119,4 +119,34 @@ func (r *Recorder) findTrigger(ev *trace.Event, m *message) {
 
 func (n *note) hasEntry(index raft.Index) bool {
 	return len(n.entries) > 0 && n.entries[0].Index <= index && index <= n.upTo
+}
+
+// followsFrom reports whether a note explains a message that its server has sent at the same moment
+// without naming a cause. A busy server does unrelated things in one step.
+func (m *message) followsFrom(s *step) bool {
+	if m.payload == nil || s.decision == 0 { // a response to a client, or the note of an author
+		return !s.isProgress && !s.isFsync
+	}
+	switch b := m.payload.Body.(type) {
+	case *raft.RequestVote, *raft.InstallSnapshot: // these have triggers
+		return false
+	case *raft.AppendEntries:
+		switch s.decision {
+		case raft.NoteCreated:
+			last := b.PrevIndex + raft.Index(len(b.Entries))
+			return len(s.entries) > 0 && last >= s.entries[0].Index
+		case raft.NoteProgress, raft.NoteTransferBegun:
+			return s.peer == m.to && !b.Heartbeat()
+		case raft.NoteCommitAdvanced:
+			return b.Heartbeat() && b.Commit >= s.upTo
+		case raft.NoteBecameLeader, raft.NoteQuiesced, raft.NoteReadBegun:
+			return true
+		}
+		return false
+	case *raft.ReadIndexReply:
+		return s.decision == raft.NoteReadConfirmed
+	case *raft.TimeoutNow:
+		return s.peer == m.to || s.decision == raft.NoteBecameLearner
+	}
+	return false
 }

@@ -34,6 +34,7 @@ type note struct {
 	entries, log    []Entry // see Phrase
 
 	decision raft.NoteKind // 0 if the event is not a decision
+	peer     raft.NodeID   // the other server that the decision concerns, or 0
 	inferred bool
 	origin   origin
 	quorum   []*message // the replies that the decision has counted
@@ -92,7 +93,7 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 	if content.text == "" {
 		return
 	}
-	content.decision, content.inferred = n.Kind, ev.How == trace.Inferred
+	content.decision, content.peer, content.inferred = n.Kind, n.Peer, ev.How == trace.Inferred
 	changesRole := content.tone == Strong && content.emphasis == 0
 	if cause == nil && (changesRole || n.Kind == raft.NoteTermAdvanced) {
 		content.origin = spontaneous
@@ -106,7 +107,7 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 	if n.Kind == raft.NoteVoteRefused && cause != nil {
 		cause.hasRefusalNote = true
 	}
-	r.trackTrigger(r.addNote(ev, id, content), n.Peer)
+	r.trackTrigger(r.addNote(ev, id, content))
 }
 
 // reportsFsync reports whether a server's Saved events mark the end of an fsync. That holds for our
