@@ -44,7 +44,7 @@ func TestTheAddressAndLinksKeepTheSequenceDetails(t *testing.T) {
 func TestTheSequenceDetailsKeepTheReadersPlace(t *testing.T) {
 	b := visit(t, served(t), "?nodes=5&seed=3&clients=0&layout=sequence")
 	b.standAt(1_000_000)
-	for i, key := range strings.Fields("first a b c d e f g h i j k l m n o p last") {
+	for i, key := range strings.Fields("first a b c d e f g h i j last") {
 		b.act(`{type: "propose", value: "1", key: "` + key + `"}`)
 		b.standAt(1_100_000 + int64(i)*100_000)
 	}

@@ -216,10 +216,10 @@ class SequenceView extends Panel {
 		this.#takeFocus();
 	}
 
-	#drawEarlierPage() {
-		const [from, until] = this.#sheet.picture.events;
-		this.#laterPages.push(until);
-		this.#until = from;
+	/** @param {number} until where the page ends; by default, at the start of the current one */
+	#drawEarlierPage(until = this.#sheet.picture.events[0]) {
+		this.#laterPages.push(this.#sheet.picture.events[1]);
+		this.#until = until;
 		this.#draw();
 	}
 
@@ -251,13 +251,18 @@ class SequenceView extends Panel {
 
 	/** setDetails switches between the summary and the details, and keeps the reader's place. @param {boolean} on */
 	#setDetails(on) {
-		const sheet = this.#sheet, place = sheet.place();
-		if (sheet.showsSelection && !this.#view.time.playing) this.#until = sheet.picture.events[1];
+		const sheet = this.#sheet, place = sheet.place(), { rows, events } = sheet.picture;
+		const belowView = rows[sheet.visibleRows()[1] + 1]?.ordinal ?? events[1];
+		if (sheet.showsSelection && !this.#view.time.playing) this.#until = events[1];
+		// The two levels have different pages, so search for the place from the last page.
+		this.#until = this.#laterPages[0] ?? this.#until;
+		this.#laterPages = [];
 		chooseDetails(on);
 		this.#draw();
 		if (this.#until === 0 || !place) return;
-		// A page of details may start later than a page of the summary.
-		while (this.#until > 0 && sheet.picture.hasEarlier && sheet.picture.events[0] > place.ordinal) this.#drawEarlierPage();
+		const startsTooLate = () => this.#until > 0 && sheet.picture.hasEarlier && sheet.picture.events[0] > place.ordinal;
+		if (startsTooLate()) this.#drawEarlierPage(on ? belowView : events[1]);
+		while (startsTooLate()) this.#drawEarlierPage();
 		sheet.returnTo(place);
 		this.#scrolled();
 	}

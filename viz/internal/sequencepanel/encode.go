@@ -4,6 +4,7 @@ package sequencepanel
 // Package encoding/json would make the page's download larger.
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -43,10 +44,27 @@ func (p *Panel) encode(picture *sequencesvg.Picture) []byte {
 	if r.HasSelection {
 		cone := r.Line.Cone(r.Selected, d.Events.From, r.Until, false)
 		b = strconv.AppendUint(append(b, `,"selected":`...), r.Selected, 10)
-		b = appendNumbers(append(b, `,"causes":`...), cone.Past...)
+		b = appendNumbers(append(b, `,"causes":`...), p.withSendingBoxes(cone.Past)...)
 		b = appendNumbers(append(b, `,"effects":`...), cone.Future...)
 	}
 	return append(b, '}')
+}
+
+// withSendingBoxes adds to the causes of the selection the boxes that their messages leave. The
+// cone lacks them, because a note and a message are both effects of the same timer or arrival.
+func (p *Panel) withSendingBoxes(causes []uint64) []uint64 {
+	for _, a := range p.diagram.Arrows {
+		sent, box := a.Tail.Ordinal, p.diagram.Rows[a.Tail.Row].Note(a.From)
+		if !a.Tail.Seen || box == nil || sent != p.last.Selected && !slices.Contains(causes, sent) {
+			continue
+		}
+		for _, phrase := range box.Phrases {
+			if len(phrase.Ordinals) > 0 && phrase.Ordinals[0] < sent {
+				causes = append(causes, phrase.Ordinals[0])
+			}
+		}
+	}
+	return causes
 }
 
 // describe returns what a screen reader says for a row.

@@ -17,7 +17,7 @@ import (
 const (
 	// pageEvents is about the number of drawn events in a picture. Opened folds add to it, up to
 	// maxPageEvents.
-	pageEvents    = 600
+	pageEvents    = 400
 	maxPageEvents = 3000
 
 	maxAnswerBytes = 1 << 20 // the size of the page's buffer

@@ -156,6 +156,18 @@ func TestTheSelectionHasCausesAndEffects(t *testing.T) {
 	}
 }
 
+func TestTheBoxThatSentTheSelectedMessageIsACause(t *testing.T) {
+	r := simulate(t, "nodes=3&seed=3&clients=0", 500)
+	var p Panel
+	draw(t, &p, r)
+	request := p.diagram.Arrows[0]
+	timeout := p.diagram.Rows[request.Tail.Row].Note(request.From).Phrases[0]
+	r.Selected, r.HasSelection = request.Ordinal(), true
+	if got := draw(t, &p, r).Causes; !slices.Contains(got, timeout.Ordinals[0]) {
+		t.Errorf("the causes %v of %v lack %+v", got, request.Label, timeout)
+	}
+}
+
 func TestPicturesAndExportsHaveTheChosenLevel(t *testing.T) {
 	r := simulate(t, "nodes=3&seed=3&clients=0", 500)
 	var p Panel
