@@ -20,12 +20,12 @@ func (c *checker) checkCauses() {
 		if m.role == phraseMark && len(at[headMark]) > 0 && !c.followsFromArrival(m.ordinal, at) {
 			c.errorf("%v stands at an arrow that did not cause it: %q", m, c.d.Describe(m.row))
 		}
-		if m.role == crossMark && len(at[phraseMark]) > 0 {
-			c.errorf("%v stands at a box", m)
-		}
 	}
 	for _, m := range c.messages {
 		a := c.drawn[m]
+		if a != nil && a.Fate != "" && c.d.Rows[a.Head.Row].Note(a.To) != nil {
+			c.errorf("%v has not arrived, but ends in a box", m)
+		}
 		if a == nil || !a.Tail.Seen {
 			continue
 		}
@@ -134,7 +134,7 @@ func (r *Run) ledTo(k int, m *message) bool {
 	case cause != none && (cause == k || cause == r.cause(k)):
 		return true
 	case r.Events[k].Body.Kind() == trace.KindSaved: // the message has waited for the disk
-		return cause < k && r.isSameStep(k, m.tail)
+		return (cause < k || r.Events[cause].Body.Kind() == trace.KindSaved) && r.isSameStep(k, m.tail)
 	case n == nil: // a server that resumes sends what is overdue
 		return r.Events[k].Body.Kind() == trace.KindResumed && r.isSameStep(k, m.tail)
 	case m.kind == sequence.Response:
@@ -155,9 +155,24 @@ func (r *Run) ledTo(k int, m *message) bool {
 	case *raft.TimeoutNow:
 		return n.Peer == m.to || n.Kind == raft.NoteCommitAdvanced || r.stepsDown(k)
 	}
-	// Other engines do not name the request as the cause of its reply.
+	// Another engine may name a disk write, or nothing, as the cause of a reply.
 	request := r.endedBy[r.cause(k)]
-	return cause == none && request != nil && request.from == m.to
+	return r.endedBy[cause] == nil && request != nil && request.rpc != nil && request.from == m.to &&
+		answers(m.rpc, request.rpc)
+}
+
+// answers reports whether the fields of a reply fit a request.
+func answers(reply, request *raft.Message) bool {
+	switch b := request.Body.(type) {
+	case *raft.RequestVote:
+		vote, ok := reply.Body.(*raft.RequestVoteReply)
+		return ok && vote.Pre == b.Pre
+	case *raft.AppendEntries:
+		result, ok := reply.Body.(*raft.AppendEntriesReply)
+		return ok && (result.Success && result.Match == b.PrevIndex+raft.Index(len(b.Entries)) ||
+			!result.Success && result.Rejected == b.PrevIndex)
+	}
+	return trace.ClassOf(request) == trace.ClassSnapshot
 }
 
 func (r *Run) stepsDown(k int) bool {

@@ -32,7 +32,11 @@ func (c *checker) evidence() (ordinals []int) {
 
 func (c *checker) checkEvidence() {
 	for _, k := range c.evidence() {
-		if _, drawn := c.rowOf[k]; !drawn {
+		// A timer has no box, so the message that has reset it stands for it.
+		if n := noteOf(&c.Events[k]); n != nil && n.Kind == raft.NoteDeadlineSet {
+			k = c.cause(k)
+		}
+		if _, drawn := c.rowOf[k]; !drawn && c.inRange(k) {
 			c.errorf("event %d is evidence, and is not drawn: %T %+[2]v", k, c.Events[k].Body)
 		}
 	}
@@ -48,13 +52,17 @@ func (c *checker) checkBookkeeping() {
 		k := int(ordinal)
 		m := c.endedBy[c.cause(k)]
 		return slices.Contains(evidence, k) || c.isUnfolded(k) ||
-			m != nil && (c.isUnfolded(m.tail) || c.isUnfolded(m.head))
+			c.isOpened(m) || m != nil && m.request != nil && c.isOpened(m.request.response)
 	}
 	c.eachPhrase(func(row int, _ raft.NodeID, p *sequence.Phrase) {
 		if bookkeeping.MatchString(p.Text) && !slices.ContainsFunc(p.Ordinals, isWanted) {
 			c.errorf("row %d of a summary says %q", row, p.Text)
 		}
 	})
+}
+
+func (c *checker) isOpened(m *message) bool {
+	return m != nil && (c.isUnfolded(m.tail) || c.isUnfolded(m.head))
 }
 
 func (c *checker) isUnfolded(k int) bool {
