@@ -23,7 +23,7 @@ func (h *Hub) forgetFlights() {
 // replayedFlight reports whether a message was sent before the hub started, and no node's replay
 // had its arrival. A receiver that is down, has restarted or has run for long cannot replay it.
 func (h *Hub) replayedFlight(f trace.Flight) bool {
-	return f.Fate == trace.Flying && f.SentAt == 0 && h.given > 0 && h.streams()
+	return f.Fate == trace.Flying && f.SentAt <= h.startedAt && h.given > h.startedAt && h.streams()
 }
 
 // orphanedFlight reports whether the delivery report of a message has timed out. The timeout is

@@ -121,7 +121,7 @@ type Hub struct {
 	signer hmacauth.Signer
 	most   limits
 	header trace.Header
-	epoch  time.Time
+	boot   uint32 // of the hub's own events: its start in seconds since 1970
 	work   chan func()
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -131,7 +131,11 @@ type Hub struct {
 	closed  bool
 	viewing sync.WaitGroup
 
+	epochFixed chan struct{} // closed by fixEpoch
+
 	// The rest belongs to the loop.
+	epoch     time.Time // time 0
+	startedAt raft.Time // when the hub started; earlier events are replayed
 	merger    trace.Merger
 	held      []heldFrame // frames that wait for the replays of other nodes; see latestart.go
 	state     trace.State
@@ -169,7 +173,8 @@ type Hub struct {
 	whole   atomic.Bool                 // one of them wants every event
 }
 
-// New starts a hub for a cluster. Its time 0 is now.
+// New starts a hub for a cluster. Its time 0 is now or, if servers replay earlier events, shortly
+// before the first of those.
 func New(cfg Config) *Hub { return newAt(cfg, time.Now(), usual()) }
 
 func newAt(cfg Config, epoch time.Time, most limits) *Hub {
@@ -178,7 +183,8 @@ func newAt(cfg Config, epoch time.Time, most limits) *Hub {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	h := &Hub{cfg: cfg, epoch: epoch, most: most, work: make(chan func(), 256), ctx: ctx,
-		cancel: cancel, ingests: map[raft.NodeID]*ingest{}, cuts: cutReports{}}
+		cancel: cancel, ingests: map[raft.NodeID]*ingest{}, cuts: cutReports{},
+		boot: uint32(epoch.Unix()), epochFixed: make(chan struct{})}
 	h.signer.Secret, h.signer.NeedsSecret = cfg.Secret, cfg.NeedsSecret
 	h.signer.Secrets = cfg.Secrets
 	h.header = trace.Header{Major: trace.Major, Minor: trace.Minor, Kind: trace.Live,
@@ -237,8 +243,10 @@ func (h *Hub) enter() bool {
 	return true
 }
 
-// now gives the time since the hub's start.
-func (h *Hub) now() raft.Time { return raft.Time(time.Since(h.epoch).Microseconds()) }
+// now returns the hub's current time. Only the loop may call it and timeOf.
+func (h *Hub) now() raft.Time { return h.timeOf(time.Now()) }
+
+func (h *Hub) timeOf(t time.Time) raft.Time { return raft.Time(t.Sub(h.epoch).Microseconds()) }
 
 // do lets the loop run f; false when the hub has ended.
 func (h *Hub) do(f func()) bool {
@@ -299,7 +307,8 @@ func (h *Hub) advance() {
 			in.look(now)
 		}
 	}
-	h.mergeReplays(now)
+	h.mergeReplays()
+	now = h.now() // the epoch may have moved
 	if h.watched.Load() {
 		h.pop(now, slack) // a slow-motion replay shows the times of events, so they must be exact
 	} else {

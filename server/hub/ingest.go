@@ -126,8 +126,8 @@ func (in *ingest) handOver(ctx context.Context, dec *wire.StreamDecoder, frame [
 			translate(&items[i])
 		}
 	}
-	came := in.hub.now()
-	if !in.hub.do(func() { in.take(clock, came, items) }) {
+	came := time.Now()
+	if !in.hub.do(func() { in.take(clock, in.hub.timeOf(came), items) }) {
 		return ctx.Err()
 	}
 	return nil

@@ -12,8 +12,8 @@ import (
 // merged stream never decrease, so a replayed event that is merged late would appear to be new.
 // This file prevents that in two ways:
 //
-//   - A new hub waits for the replays of all nodes, and merges them before any new event. They get
-//     time 0, which viewers show as "earlier".
+//   - A new hub waits for the replays of all nodes, and merges them before any new event. It moves
+//     its time 0 before the oldest of them, so that they keep their times; see epoch.go.
 //   - A replay that arrives after that is replaced by the key frame that ends it. Its important
 //     events still reach viewers with their real times, through the event history.
 const (
@@ -24,13 +24,17 @@ const (
 	// maxReplayDelay is how far an event from the hub's lifetime may be moved forward. It covers
 	// the time that the hub needs to reconnect to a restarted node.
 	maxReplayDelay = 2 * raft.Second
+	// maxReplayAge is the age of the oldest replay that is merged. The node's clock may have been
+	// set since an older one was recorded.
+	maxReplayAge = 24 * 60 * 60 * raft.Second
 )
 
 // heldFrame is a node's frame that waits for the replays of the other nodes.
 type heldFrame struct {
-	from  *ingest
-	came  raft.Time
-	items []wire.StreamItem
+	from   *ingest
+	came   raft.Time // since the hub's start
+	oldest raft.Time // the time of its first replayed event until the epoch is fixed, or 0
+	items  []wire.StreamItem
 }
 
 // connecting reports whether a new hub is still waiting for its first events. Time must not advance
@@ -41,7 +45,7 @@ func (h *Hub) connecting(now raft.Time) bool {
 			return false
 		}
 	}
-	return len(h.held) > 0 || len(h.ingests) > 0 && now < connectGrace
+	return len(h.held) > 0 || len(h.ingests) > 0 && now-h.startedAt < connectGrace
 }
 
 // timeFor returns the timestamp for an event that does not come from a node's stream. This is
@@ -64,25 +68,37 @@ func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
 	unseen := slices.IndexFunc(items, func(it wire.StreamItem) bool {
 		return it.Event.ID.Boot != in.boot || it.Event.ID.N > in.heard
 	})
-	hold := len(h.held) > 0
+	hold, oldest := len(h.held) > 0, raft.Time(0)
 	if first && unseen >= 0 {
-		oldest := items[unseen].Event.At - sent + came
-		late := h.given > 0 && oldest < max(0, h.given-maxReplayDelay)
-		if in.boot == 0 && (oldest < 0 || late) {
+		oldest = items[unseen].Event.At - sent + came
+		isReplay, late := oldest < h.startedAt, h.isTooLate(oldest)
+		if in.boot == 0 && (isReplay || late) {
 			// The hub may have missed the events of other nodes that caused these. For example, the
 			// checker would see a new server receive entries that no leader has created.
 			h.checker.Observe(&trace.Event{At: h.given, Body: trace.Missed{Count: 1}})
 		}
 		if late {
-			items = fromKeyFrame(items)
+			items, oldest = fromKeyFrame(items), 0
 		}
-		hold = hold || oldest < 0 && !late && h.connecting(came)
+		hold = hold || isReplay && !late && h.connecting(came)
 	}
 	if hold {
-		h.held = append(h.held, heldFrame{in, came, items})
+		h.held = append(h.held, heldFrame{in, came - h.startedAt, oldest, items})
 		return
 	}
+	h.fixEpoch()
 	in.push(items)
+}
+
+// isTooLate reports whether a replay that starts at the given time can no longer be merged.
+func (h *Hub) isTooLate(oldest raft.Time) bool {
+	switch {
+	case h.given > 0:
+		return oldest < max(h.startedAt, h.given-maxReplayDelay)
+	case h.isEpochFixed():
+		return oldest < 0
+	}
+	return oldest < -maxReplayAge
 }
 
 // fromKeyFrame returns the first key frame and the items after it, or all items if there is none.
@@ -93,14 +109,19 @@ func fromKeyFrame(items []wire.StreamItem) []wire.StreamItem {
 }
 
 // mergeReplays merges the held frames once every node has sent a frame or has failed to connect.
-func (h *Hub) mergeReplays(now raft.Time) {
-	if len(h.held) == 0 || h.cfg.AwaitViewer && len(h.viewers) == 0 && now < connectGrace {
+func (h *Hub) mergeReplays() {
+	if len(h.held) == 0 {
 		return
 	}
+	uptime := h.now() - h.startedAt
 	for _, in := range h.ingests {
-		if !in.contacted && now < h.held[0].came+replayWait {
+		if !in.contacted && uptime < h.held[0].came+replayWait {
 			return
 		}
+	}
+	h.fixEpoch()
+	if h.cfg.AwaitViewer && len(h.viewers) == 0 && uptime < connectGrace {
+		return
 	}
 	for _, f := range h.held {
 		f.from.push(f.items)

@@ -35,22 +35,28 @@ func TestAHubThatComesLateSeesNoViolation(t *testing.T) {
 	}
 }
 
-func TestReplayedEventsPrecedeThePresent(t *testing.T) {
+func TestReplayedEventsKeepTheirTimes(t *testing.T) {
 	one, two, down := newFakeNode(t, 1), newFakeNode(t, 2), newFakeNode(t, 3)
 	down.away.Store(true)
 	f := start(t, Config{AwaitViewer: true}, one, two, down)
 	streams := []*fakeStream{one.next(), two.next()}
+	v := f.dial() // the first viewer connects before the replays arrive
+	v.remote.Hello("")
+	v.remote.Open("")
+	began := time.Now()
 	for _, s := range streams {
-		s.sendAged(time.Hour, event(1, trace.Started{}),
+		s.sendAged(time.Duration(s.node.id)*time.Hour, event(1, trace.Started{}),
 			delivered(3, s.node.id, uint64(s.node.id), 2), event(3, trace.Saved{}), s.keyFrame(1, 3))
 		<-f.hub.Tell(trace.Measured{Node: s.node.id})
 		time.Sleep(2 * tick) // lets a hub that does not wait merge this replay alone
 	}
-	v := f.watch()
+	v.until("the header", v.remote.Ready)
 	for _, s := range streams {
 		i := v.await("the replay", numbered(s.node.id, 3))
-		if at := v.events[i].At; at != 0 {
-			t.Errorf("an event of %v from an hour ago has the time %v", s.node.id, at)
+		at := time.UnixMicro(v.remote.Header().Epoch + int64(v.events[i].At))
+		got, want := began.Sub(at).Round(time.Minute), time.Duration(s.node.id)*time.Hour
+		if got != want {
+			t.Errorf("an event of %v from %v ago is shown as %v old", s.node.id, want, got)
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package hub
 
 import (
+	"time"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -17,18 +19,18 @@ const resultDelay = Lag / 2
 // ignore this duplicate and use only the servers' own reports, whose order is exact.
 func (h *Hub) TellRequest(request trace.Invoked) (done func(trace.Returned)) {
 	var id trace.EventID // only the hub's goroutine uses it
-	sentAt := h.now()
+	sentAt := time.Now()
 	h.do(func() {
 		h.pop(h.now(), 0) // earlier events go first
 		id = h.nextID(trace.Supervisor)
-		h.take(&trace.Event{ID: id, At: sentAt, Body: request})
+		h.take(&trace.Event{ID: id, At: h.timeOf(sentAt), Body: request})
 	})
 	return func(result trace.Returned) {
-		returnedAt := h.now()
+		returnedAt := time.Now()
 		h.do(func() {
 			result.Request, result.Term = id, 0
 			h.results = append(h.results, trace.Event{ID: trace.EventID{Node: trace.Supervisor},
-				Cause: id, At: returnedAt, Body: result})
+				Cause: id, At: h.timeOf(returnedAt), Body: result})
 		})
 	}
 }

@@ -16,6 +16,7 @@ func (h *Hub) join(v *viewer) {
 		v.end("too many viewers are connected")
 		return
 	}
+	h.fixEpoch()
 	head := h.header
 	head.Why, head.CheckLimits = v.why, uint32(h.checker.Limits())
 	if v.why == "" && h.cfg.Act != nil {

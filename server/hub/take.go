@@ -44,7 +44,7 @@ func (h *Hub) nextID(who raft.NodeID) trace.EventID {
 		k = 2
 	}
 	h.told[k]++
-	return trace.EventID{Node: who, Boot: uint32(h.epoch.Unix()), N: h.told[k]}
+	return trace.EventID{Node: who, Boot: h.boot, N: h.told[k]}
 }
 
 // take folds an event, judges it and puts it into the frame.

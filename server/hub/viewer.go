@@ -113,6 +113,7 @@ func (h *Hub) serve(v *viewer) {
 		defer cancel()
 		v.write(ctx)
 	}()
+	h.awaitEpoch()
 	if h.do(func() { h.join(v) }) {
 		if err := v.read(ctx); err != nil {
 			v.refuse(err)

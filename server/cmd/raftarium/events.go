@@ -70,7 +70,7 @@ func (e *eventPrinter) printAll() error {
 
 // eventLine is an event in the output of --json.
 type eventLine struct {
-	// omitted for events that were replayed from a server's history
+	// omitted if the event's time is not known
 	Time    time.Time   `json:"time,omitzero"`
 	Server  raft.NodeID `json:"server,omitempty"`
 	Kind    string      `json:"kind"`
@@ -87,7 +87,7 @@ func (e *eventPrinter) print(ev *trace.Event) error {
 		return nil
 	}
 	at := "earlier"
-	if ev.At > 0 { // events replayed from a server's history have no timestamp
+	if ev.At > 0 { // up to release 0.8, a hub gives replayed events the time 0
 		line.Time = time.UnixMicro(e.Stream.Header().Epoch + int64(ev.At/raft.Microsecond))
 		at = line.Time.Format("15:04:05.000")
 	}
