@@ -28,7 +28,7 @@ type Work struct {
 func (l *Log) received(k uint64, ev *trace.Event, b *trace.Requested, s *trace.State) {
 	r := l.Find(func(r *Receipt) bool {
 		return r.Open() && r.Op == b.Op && (r.Last.Request == b.Request ||
-			r.Client == 0 && r.Key == b.Key && r.Value == b.Value && r.Work.Leader == 0)
+			r.Client == 0 && Matches(r.invocation(), *b) && r.Work.Leader == 0)
 	})
 	n := s.Node(ev.ID.Node)
 	if r == nil || n == nil {

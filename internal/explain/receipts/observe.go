@@ -144,25 +144,14 @@ func (l *Log) findEntries(k uint64, s *trace.State, leader raft.NodeID) {
 			if last.IsLast(q) && q.Node == leader && n != nil && q.Index != 0 && q.Outcome == 0 &&
 				q.ID != last.appendedFor && (q.Index != last.Index || n.Term != last.Term) {
 				l.update(k, last.Last.Request, func(r *Receipt) {
-					r.Index, r.Term, r.appendedFor = q.Index, n.Term, q.ID
+					// A later write of another client can match a live request as well.
+					if r.Client != 0 || r.Term != n.Term {
+						r.Index, r.Term, r.appendedFor = q.Index, n.Term, q.ID
+					}
 				})
 			}
 		}
 	}
-}
-
-// IsLast reports whether q is the receipt's last attempt. In a live cluster it compares the key and
-// value, because the server reports the request under its own ID, and may have received the request
-// from a follower that forwarded it.
-func (r *Receipt) IsLast(q *trace.Request) bool {
-	return q.ID == r.Last.Request || r.Client == 0 && r.Made(q)
-}
-
-// Made reports whether q is any attempt of the receipt's request.
-func (r *Receipt) Made(q *trace.Request) bool {
-	return q.Client == r.Client && q.At >= r.At && q.Key == r.Key &&
-		(q.Op == "get") == r.IsRead() && IsAdmin(q.Op) == r.IsAdmin() &&
-		(r.IsRead() || q.Value == r.Value) && (!r.ended || q.At <= r.endedAt)
 }
 
 // liveAnswerer returns the live server that reports having carried out a request, which may have
@@ -171,7 +160,7 @@ func (r *Receipt) liveAnswerer(s *trace.State) (server raft.NodeID) {
 	for i := range s.Requests {
 		q := &s.Requests[i]
 		// A forwarded write may be reported without its key, but its index identifies it.
-		same := r.Made(q) || r.IsWrite() && q.Op != "get" && q.Op != "read"
+		same := r.IsAttempt(q) || r.IsWrite() && q.Op != "get" && q.Op != "read"
 		if r.Status != Confirmed || q.Outcome != raft.OutcomeOK || !same ||
 			!r.IsAdmin() && q.Index != r.Index {
 			continue

@@ -27,7 +27,8 @@ type request struct {
 	previous *request // the attempt that it repeats, or nil
 
 	call, response *message
-	answered       bool // a server has reported a result, which may not have gone to the client
+	receiver       raft.NodeID // the last server that has received it, unless that has refused it
+	answered       bool        // a server has reported a result, which may not have gone to the client
 	// result is what the client received in the event with the ordinal returnedAt, or nil.
 	result     *trace.Returned
 	returnedAt uint64
@@ -95,7 +96,8 @@ func (r *Recorder) adoptRequests() {
 		}
 	}
 	for _, s := range r.state.Requests {
-		if q := r.liveCall(&trace.Requested{Op: s.Op, Key: s.Key, Value: s.Value}); q != nil {
+		report := trace.Requested{Op: s.Op, Key: s.Key, Value: s.Value}
+		if q := r.liveCall(s.Node, &report); q != nil {
 			r.requests[s.ID] = q
 			continue
 		}
@@ -121,7 +123,7 @@ func (r *Recorder) invoked(ev *trace.Event, b *trace.Invoked) {
 func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 	q := r.requests[b.Request]
 	if q == nil && b.Request.None() {
-		q = r.liveCall(b)
+		q = r.liveCall(ev.ID.Node, b)
 	}
 	if q == nil {
 		id := b.Request
@@ -134,6 +136,7 @@ func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 	if b.Request.None() {
 		r.requests[ev.ID] = q
 	}
+	q.receiver = ev.ID.Node
 	if q.call != nil && q.call.head == never && q.call.to == ev.ID.Node {
 		r.addHead(ev, q.call)
 		return
@@ -144,12 +147,11 @@ func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 }
 
 // liveCall returns the visitor's open request that a live server has received, or nil.
-func (r *Recorder) liveCall(b *trace.Requested) *request {
+func (r *Recorder) liveCall(server raft.NodeID, b *trace.Requested) *request {
 	var found *request
 	for _, q := range r.liveCalls {
-		same := q.isRead() == isReadOp(b.Op) &&
-			receipts.IsAdmin(q.op) == receipts.IsAdmin(b.Op) &&
-			(receipts.IsAdmin(q.op) || q.key == b.Key && (q.isRead() || q.value == b.Value))
+		same := q.receiver != server &&
+			receipts.Matches(trace.Invoked{Op: q.op, Key: q.key, Value: q.value}, *b)
 		if same && q.call != nil && q.call.head == never {
 			return q
 		}
@@ -170,6 +172,9 @@ func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 		return
 	}
 	q.answered = true
+	if b.Outcome == raft.OutcomeRefused && q.receiver == ev.ID.Node {
+		q.receiver = 0
+	}
 	// A live follower forwards a request that it has refused, and relays the leader's response.
 	relayed := q.id.Node == trace.Supervisor &&
 		(q.call == nil || q.call.to != ev.ID.Node || b.Why == raft.WhyNotLeader)
@@ -243,7 +248,9 @@ func (r *Recorder) trackEntries(leader raft.NodeID, n *raft.Note) {
 		!slices.ContainsFunc(r.state.Requests, waitsForEntry) {
 		return
 	}
-	for _, index := range []raft.Index{n.From, n.To} {
+	const maxBatch = 1 << 16 // a malformed recording may have any range
+	for offset := range min(n.To-n.From, maxBatch) + 1 {
+		index := n.From + offset
 		if i, found := slices.BinarySearch(r.notable, index); !found {
 			r.notable = slices.Insert(r.notable, i, index)
 		}

@@ -42,6 +42,7 @@ func refusal(why raft.Reason) Reply {
 }
 
 // MaxTracedValue is how many bytes of a request's value are included in trace events.
+// Viewers of all versions rely on this number to recognize their requests; see receipts.Matches.
 const MaxTracedValue = 128
 
 // Replier receives the replies to requests. Its methods run on the node loop and must not block.

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -65,8 +66,9 @@ func (rs *requests) merge(events []trace.Event, reached raft.Time) []trace.Event
 	var merged []trace.Event
 	for i := range events {
 		ev := &events[i]
+		report, isReport := ev.Body.(trace.Requested)
 		for _, r := range *rs {
-			if r.isReportedBy(ev) {
+			if isReport && r.reported.None() && receipts.Matches(r.invocation, report) {
 				r.reported = ev.ID
 				break
 			}
@@ -79,16 +81,6 @@ func (rs *requests) merge(events []trace.Event, reached raft.Time) []trace.Event
 		}
 	}
 	return rs.appendDue(merged, reached)
-}
-
-// isReportedBy reports whether ev is a server's first report of the request. Servers omit the key
-// of a ledger's write, and may withhold values.
-func (r *request) isReportedBy(ev *trace.Event) bool {
-	got, ok := ev.Body.(trace.Requested)
-	want := &r.invocation
-	return ok && r.reported.None() && (got.Op == "get") == (want.Op == "get") &&
-		(got.Op == "transfer") == (want.Op == "transfer") && got.Op != "change" &&
-		(got.Key == "" || got.Key == want.Key && (got.Value == "" || got.Value == want.Value))
 }
 
 // appendDue appends the events that belong before the time now, and removes finished requests.
