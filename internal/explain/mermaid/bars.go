@@ -15,7 +15,7 @@ import (
 
 // numberRequests numbers the bars that overlap another on their lifeline, and their arrows.
 func (w *writer) numberRequests() {
-	w.barNumbers, w.arrowRequests = make([]int, len(w.d.Bars)), make([]int, len(w.d.Arrows))
+	w.barNumbers, w.arrowRequests = make([]int, len(w.d.Bars)), map[*sequence.Arrow]int{}
 	count := 0
 	for i, bar := range w.d.Bars {
 		if !slices.ContainsFunc(w.d.Bars, func(b sequence.Bar) bool {
@@ -26,37 +26,31 @@ func (w *writer) numberRequests() {
 		}
 		count++
 		w.barNumbers[i] = count
-		for _, row := range [...]int{bar.From, bar.To} {
-			for k := range w.d.Arrows {
-				if w.arrowRequests[k] == 0 && touches(&w.d.Arrows[k], bar.Lifeline, row) {
-					w.arrowRequests[k] = count
-					break
-				}
+		for k := range w.d.Arrows {
+			if a := &w.d.Arrows[k]; bounds(a, bar) {
+				w.arrowRequests[a] = count
 			}
 		}
 	}
 }
 
-// touches reports whether an arrow leaves or reaches a lifeline in a row.
-func touches(a *sequence.Arrow, id raft.NodeID, row int) bool {
-	return a.From == id && a.Tail.Seen && a.Tail.Row == row ||
-		a.To == id && a.Head.Seen && a.Head.Row == row && a.Fate == ""
+// bounds reports whether an arrow is the call that starts a bar, or the response that ends it.
+func bounds(a *sequence.Arrow, bar sequence.Bar) bool {
+	return a.From == bar.Lifeline && a.Tail.Seen && a.Tail.Row == bar.From ||
+		a.To == bar.Lifeline && a.Head.Row == bar.To && a.Fate == ""
 }
 
 // requestsWithoutArrows describes the numbered bars that start or end in a row without an arrow,
-// as when a client gives up.
+// as when a client gives up, or its call arrives in a later row.
 func (w *writer) requestsWithoutArrows(id raft.NodeID, row int) (texts []string) {
 	for i, bar := range w.d.Bars {
 		number := w.barNumbers[i]
 		if number == 0 || bar.Lifeline != id || bar.From != row && bar.To != row {
 			continue
 		}
-		hasArrow := false
-		for k, request := range w.arrowRequests {
-			hasArrow = hasArrow || request == number && touches(&w.d.Arrows[k], id, row)
-		}
+		isOwn := func(a *sequence.Arrow) bool { return w.arrowRequests[a] == number }
 		switch {
-		case hasArrow:
+		case slices.ContainsFunc(w.arrows[row], isOwn):
 		case bar.To == row:
 			texts = append(texts, requestName(number)+" ends")
 		default:
@@ -72,13 +66,8 @@ func requestName(number int) string { return "request " + strconv.Itoa(number) }
 func (w *writer) setBars(row int) {
 	for i, l := range w.d.Lifelines {
 		depth := 0
-		for _, span := range l.Spans {
-			if span.Row <= row {
-				depth = 0
-				if span.Role == raft.Leader {
-					depth = 1
-				}
-			}
+		if l.StatusAt(row).Role == raft.Leader {
+			depth = 1
 		}
 		for _, bar := range w.d.Bars {
 			if bar.Lifeline == l.ID && bar.From <= row && row < bar.To {

@@ -1,8 +1,8 @@
 // Package mermaid writes a sequence diagram in the language of Mermaid, which GitHub renders.
 //
-// Mermaid has only horizontal arrows, and one statement in each row. A message that crosses others
-// therefore appears where it arrives, with a note where it was sent. A message whose arrival is not
-// in the diagram has only the note. A bar on a server's lifeline means that the server leads.
+// Mermaid has only horizontal arrows, and one statement in each row. A message appears where it
+// arrives, and says when it was sent if its sender has done something else since then. A message
+// whose arrival is not in the diagram is a note. A bar on a server's lifeline means that it leads.
 //
 // The package is linked into the web UI's WebAssembly binary, so it must not import fmt or regexp.
 package mermaid
@@ -17,9 +17,6 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// MaxRows is the largest number of rows that Write and 'raftarium export' accept.
-const MaxRows = 200
-
 // MaxBytes is the size of the longest text that Write returns. Mermaid does not render more
 // characters than this, unless a site raises its setting maxTextSize. A text never has more
 // characters than bytes.
@@ -27,46 +24,57 @@ const MaxBytes = 50_000
 
 // The errors of Write.
 var (
-	ErrEmpty       = errors.New("the diagram has no rows")
-	ErrTooManyRows = errors.New("the diagram has more than " + strconv.Itoa(MaxRows) + " rows")
-	ErrTooLong     = errors.New("the diagram has more text than the " + strconv.Itoa(MaxBytes) +
+	ErrEmpty   = errors.New("the diagram has no rows")
+	ErrTooLong = errors.New("the diagram has more text than the " + strconv.Itoa(MaxBytes) +
 		" characters that Mermaid renders")
 )
 
 // Write returns a diagram as Mermaid text, in English and without a Markdown fence.
 func Write(d *sequence.Diagram) (string, error) {
-	switch {
-	case len(d.Rows) == 0 || len(d.Lifelines) == 0:
+	if len(d.Rows) == 0 || len(d.Lifelines) == 0 {
 		return "", ErrEmpty
-	case len(d.Rows) > MaxRows:
-		return "", ErrTooManyRows
 	}
-	w := writer{d: d, depths: make([]int, len(d.Lifelines)), shownTime: sequence.Moment(d.Start)}
-	w.numberMessages()
+	text := textOf(d, false)
+	if len(text) > MaxBytes {
+		text = textOf(d, true)
+	}
+	if len(text) > MaxBytes {
+		return "", ErrTooLong
+	}
+	return text, nil
+}
+
+// textOf returns the text of a diagram. It stops once that is longer than MaxBytes.
+func textOf(d *sequence.Diagram, isCompact bool) string {
+	w := writer{d: d, arrows: arrowsByRow(d), depths: make([]int, len(d.Lifelines)),
+		shownTime: sequence.Moment(d.Start), latest: map[raft.NodeID]uint64{}, isCompact: isCompact}
 	w.numberRequests()
 	w.header()
-	for row := range d.Rows {
+	for row := 0; row < len(d.Rows) && w.out.Len() <= MaxBytes; row++ {
 		w.row(row)
 	}
 	for i := range d.Lifelines {
 		w.setDepth(i, 0) // Mermaid does not draw a bar that never ends
 	}
-	if w.out.Len() > MaxBytes {
-		return "", ErrTooLong
-	}
-	return w.out.String(), nil
+	return w.out.String()
 }
 
-// writer holds the state of one call of Write.
+// writer holds the state of one call of textOf.
 type writer struct {
 	d         *sequence.Diagram
+	arrows    [][]*sequence.Arrow // by the row of their heads
 	out       strings.Builder
 	depths    []int  // by lifeline, the number of bars that are open
 	shownTime string // the latest time that has been written
+	// latest has, by lifeline, the ordinal of the newest end of an arrow that has been written.
+	latest map[raft.NodeID]uint64
 
-	messageNumbers []int // by row, for the crossing messages that are sent in it, or 0
-	barNumbers     []int // by bar, or 0 if it overlaps no other
-	arrowRequests  []int // by arrow, the number of the bar that it starts or ends, or 0
+	// A compact text does not repeat the text of the previous statement, and does not wrap phrases.
+	isCompact bool
+	previous  string
+
+	barNumbers    []int                   // by bar, or 0 if it overlaps no other
+	arrowRequests map[*sequence.Arrow]int // the number of the bar that an arrow starts or ends
 }
 
 // statement is an arrow or a note, before its text is escaped.
@@ -88,7 +96,6 @@ const (
 // header writes the lifelines, the notices, and the servers' states before the first row.
 func (w *writer) header() {
 	w.out.WriteString("sequenceDiagram\n")
-	var states []string
 	for _, l := range w.d.Lifelines {
 		id := w.participant(l.ID)
 		if id == l.Name {
@@ -96,22 +103,35 @@ func (w *writer) header() {
 		} else {
 			w.line("participant " + id + " as " + escape(l.Name, noteWidth))
 		}
-		if len(l.Spans) > 0 && l.Spans[0].Health != sequence.Unknown {
-			states = append(states, l.Name+": "+l.Spans[0].String())
-		}
 	}
 	for _, notice := range w.d.Notices {
 		w.write(w.banner(notice))
 	}
-	legend := []string{"Each lifeline is in order, not to scale.",
-		"A server has a bar while it leads."}
+	legend := []string{"Not to scale. A server has a bar while it leads."}
 	if slices.ContainsFunc(w.barNumbers, func(number int) bool { return number > 0 }) {
 		legend = append(legend, "A client has one bar for each open request.",
 			"Requests that overlap are numbered.")
 	}
 	w.write(w.banner(legend...))
-	w.write(w.banner(append([]string{"At " + w.shownTime}, states...)...))
+	w.write(w.banner(append([]string{"At " + w.shownTime}, w.initialStates()...)...))
 	w.setBars(-1)
+}
+
+// initialStates returns a phrase such as "S1, S3: Follower, term 1" for each known state.
+func (w *writer) initialStates() (states []string) {
+	names := map[string][]string{}
+	for _, l := range w.d.Lifelines {
+		status := l.StatusAt(-1)
+		state := status.String()
+		if status.Health != sequence.Unknown && names[state] == nil {
+			states = append(states, state)
+		}
+		names[state] = append(names[state], l.Name)
+	}
+	for i, state := range states {
+		states[i] = strings.Join(names[state], ", ") + ": " + state
+	}
+	return states
 }
 
 // row writes the statements of one row.
@@ -128,7 +148,7 @@ func (w *writer) row(row int) {
 		}
 	}
 	// A row's time is that of one of its events, so it belongs to that event's statement.
-	if at := sequence.Moment(r.At); at != w.shownTime && r.Kind != sequence.GapRow {
+	if at := sequence.Moment(r.At); at != w.shownTime && w.hasOwnTime(row) {
 		i := slices.IndexFunc(statements, func(s statement) bool {
 			return r.Kind != sequence.EventRow || slices.Contains(s.ordinals, r.Ordinal)
 		})
@@ -145,6 +165,14 @@ func (w *writer) row(row int) {
 		w.write(s)
 	}
 	w.setBars(row)
+}
+
+// hasOwnTime reports whether a row's time is that of its event. Times never decrease, so a row that
+// has the time of the events above it may have happened earlier.
+func (w *writer) hasOwnTime(row int) bool {
+	rows := w.d.Rows
+	return rows[row].Kind != sequence.GapRow &&
+		(row == 0 || rows[row-1].Kind == sequence.GapRow || rows[row].At > rows[row-1].At)
 }
 
 // bannerPhrases returns the text of a row that concerns all lifelines.
@@ -168,10 +196,7 @@ func bannerPhrases(r *sequence.Row) (phrases []string) {
 func (w *writer) changes(l *sequence.Lifeline, row int) statement {
 	var texts []string
 	var ordinals []uint64
-	for _, note := range w.d.Rows[row].Notes {
-		if note.Lifeline != l.ID {
-			continue
-		}
+	if note := w.d.Rows[row].Note(l.ID); note != nil {
 		for _, p := range note.Phrases {
 			if p.Inferred {
 				p.Text = sequence.InferredMark + " " + p.Text
@@ -219,11 +244,21 @@ func (w *writer) participant(id raft.NodeID) string {
 func (w *writer) name(id raft.NodeID) string { return w.d.Lifeline(id).Name }
 
 func (w *writer) write(s statement) {
+	if w.isCompact && !strings.Contains(s.start, ",") { // a banner does not grow with its text
+		s.width = MaxBytes
+	}
 	lines := make([]string, len(s.phrases))
 	for i, phrase := range s.phrases {
 		lines[i] = escape(phrase, s.width)
 	}
-	w.line(s.start + ": " + strings.Join(lines, lineBreak))
+	const ditto = "the same"
+	text := strings.Join(lines, lineBreak)
+	if w.isCompact && text == w.previous && len(text) > len(ditto) {
+		w.line(s.start + ": " + ditto)
+		return
+	}
+	w.line(s.start + ": " + text)
+	w.previous = text
 }
 
-func (w *writer) line(text string) { w.out.WriteString("    " + text + "\n") }
+func (w *writer) line(text string) { w.out.WriteString(text + "\n") }

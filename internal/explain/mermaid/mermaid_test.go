@@ -34,7 +34,7 @@ func seen(row int, ordinal uint64) sequence.End {
 func arrow(kind sequence.ArrowKind, from, to raft.NodeID, label string,
 	tail, head sequence.End) sequence.Arrow {
 	return sequence.Arrow{Kind: kind, From: from, To: to, Label: sequence.Label{Name: label},
-		Tail: tail, Head: head}
+		Tail: tail, Head: head, SentAt: raft.Time(tail.Ordinal) * raft.Millisecond}
 }
 
 // expectRows compares the statements after the diagram's opening note, without their line breaks.
@@ -45,7 +45,7 @@ func expectRows(t *testing.T, d *sequence.Diagram, want ...string) {
 		t.Fatal(err)
 	}
 	_, rows, _ := strings.Cut(strings.ReplaceAll(text, lineBreak, " "), "S3: Follower, term 1")
-	got := strings.Split(strings.TrimSuffix(rows, "\n"), "\n    ")[1:]
+	got := strings.Split(strings.TrimSuffix(rows, "\n"), "\n")[1:]
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the statements differ (-want +got):\n%s", diff)
 	}
@@ -58,15 +58,15 @@ func TestTheHeaderHasNamesNoticesAndStates(t *testing.T) {
 	d.Lifelines[1].Spans[0].Status = up(raft.Leader)
 	d.Lifelines[2].Spans[0].Status = sequence.Status{Health: sequence.Down}
 	const want = `sequenceDiagram
-    participant You
-    participant P1 as S0
-    participant P2 as S1
-    participant S3
-    Note over You,S3: The servers are polled.
-    Note over You,S3: Each lifeline is in order, not to scale. A server has a bar while it leads.
-    Note over You,S3: At 1.500 s S0: Leader, term 1 S1: Down S3: Follower, term 1
-    activate P1
-    deactivate P1
+participant You
+participant P1 as S0
+participant P2 as S1
+participant S3
+Note over You,S3: The servers are polled.
+Note over You,S3: Not to scale. A server has a bar while it leads.
+Note over You,S3: At 1.500 s S0: Leader, term 1 S1: Down S3: Follower, term 1
+activate P1
+deactivate P1
 `
 	got, err := Write(d)
 	if diff := cmp.Diff(want, strings.ReplaceAll(got, lineBreak, " ")); err != nil || diff != "" {
@@ -74,18 +74,17 @@ func TestTheHeaderHasNamesNoticesAndStates(t *testing.T) {
 	}
 }
 
-func TestACrossingMessageAppearsWhereItArrives(t *testing.T) {
-	expectRows(t, diagramOf(3,
-		arrow(sequence.Request, 1, 2, "A", seen(0, 1), seen(2, 7)),
-		arrow(sequence.Request, 1, 3, "A", seen(0, 2), seen(2, 8)),
-		arrow(sequence.Request, 1, 2, "A", seen(1, 3), seen(2, 6)),
-		arrow(sequence.Request, 1, 3, "A", seen(1, 4), seen(1, 5))),
-		"Note over S1: sends m1 to S2 and S3: A",
-		"Note over S1: sends m2 to S2: A",
-		"S1->>S3: A",
-		"S1->>S3: A (sent above as m1)",
-		"S1->>S2: A (sent above as m2)",
-		"S1->>S2: A (sent above as m1)")
+func TestALateMessageSaysWhenItWasSent(t *testing.T) {
+	d := diagramOf(6,
+		arrow(sequence.Request, 1, 2, "overtaken", seen(0, 1), seen(2, 4)),
+		arrow(sequence.Request, 1, 2, "A", seen(1, 2), seen(1, 3)),
+		arrow(sequence.Reply, 2, 1, "late", seen(3, 5), seen(5, 7)))
+	d.Rows[4].Notes = []sequence.Note{{Lifeline: 2, Phrases: []sequence.Phrase{{Text: "timeout"}}}}
+	expectRows(t, d,
+		"S1->>S2: A",
+		"S1->>S2: overtaken (sent at 0.001 s)",
+		"Note over S2: timeout",
+		"S2-->>S1: late (sent at 0.005 s)")
 }
 
 func TestBroadcastsFollowTheirTailsAndRepliesTheirHeads(t *testing.T) {
@@ -98,15 +97,25 @@ func TestBroadcastsFollowTheirTailsAndRepliesTheirHeads(t *testing.T) {
 }
 
 func TestOnlyALostMessageHasACrossAndOnlyASeenArrivalHasAnArrow(t *testing.T) {
-	lost := arrow(sequence.Request, 1, 2, "A", seen(0, 1), seen(0, 2))
-	lost.Lost = "lost: cut"
-	expectRows(t, diagramOf(2, lost,
-		arrow(sequence.Request, 1, 3, "A", seen(0, 3), sequence.End{Row: 0}),
-		arrow(sequence.Request, 1, 3, "A", seen(0, 4), sequence.End{Row: 0}),
-		arrow(sequence.Reply, 3, 1, "ok", sequence.End{Row: 1}, seen(1, 5))),
+	d := diagramOf(3,
+		arrow(sequence.Request, 1, 2, "A", seen(0, 1), seen(0, 2)),
+		arrow(sequence.Request, 1, 2, "B", seen(1, 3), sequence.End{Row: 1}),
+		arrow(sequence.Request, 1, 3, "B", seen(1, 4), sequence.End{Row: 1}),
+		arrow(sequence.Reply, 3, 1, "ok", sequence.End{Row: 2}, seen(2, 5)))
+	d.Arrows[0].Fate, d.Arrows[1].Fate, d.Arrows[2].Fate = "lost: cut", "in flight", "in flight"
+	d.Arrows[3].SentAt = sequence.UnknownTime
+	expectRows(t, d,
 		"S1-xS2: A (lost: cut)",
-		"Note over S1: sends to S3 ×2: A (outcome not shown)",
-		"S3-->>S1: ok (sending not shown)")
+		"Note over S1: to S2, S3: B (in flight)",
+		"S3-->>S1: ok (sending not seen)")
+}
+
+func TestATextThatWouldBeTooLongDoesNotRepeatLabels(t *testing.T) {
+	label := strings.Repeat("A", MaxBytes/2)
+	expectRows(t, diagramOf(1,
+		arrow(sequence.Request, 1, 2, label, seen(0, 1), seen(0, 3)),
+		arrow(sequence.Request, 1, 3, label, seen(0, 2), seen(0, 4))),
+		"S1->>S2: "+label, "S1->>S3: the same")
 }
 
 func TestNotesGapsAndBannersAppearWithTheirTimes(t *testing.T) {
@@ -155,8 +164,7 @@ func TestWriteRefusesWhatMermaidCannotRender(t *testing.T) {
 	for _, c := range []struct {
 		d    *sequence.Diagram
 		want error
-	}{{diagramOf(0), ErrEmpty}, {diagramOf(MaxRows), nil}, {diagramOf(MaxRows + 1), ErrTooManyRows},
-		{long, ErrTooLong}} {
+	}{{diagramOf(0), ErrEmpty}, {diagramOf(1000), nil}, {long, ErrTooLong}} {
 		if text, err := Write(c.d); !errors.Is(err, c.want) || (text == "") != (err != nil) {
 			t.Errorf("%d rows: Write returned %d bytes and %v, want %v", len(c.d.Rows), len(text), err, c.want)
 		}

@@ -1,6 +1,8 @@
 package mermaid
 
 import (
+	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
@@ -27,43 +29,44 @@ func randomDiagram(t *testing.T, seed uint64) *sequence.Diagram {
 			recorder.Observe(&events[i])
 		}
 	}
-	return recorder.Diagram(sequence.Options{})
+	return recorder.Diagram(sequence.Options{Summary: seed%2 == 0})
 }
 
+// An arrow claims to arrive where it stands, and to be sent there unless it names a time.
 func TestStatementsKeepTheOrderOfEachLifelineInRandomRuns(t *testing.T) {
-	for seed := uint64(1); seed <= 20; seed++ {
+	for seed := uint64(1); seed <= 40; seed++ {
 		d := randomDiagram(t, seed)
-		w := writer{d: d}
-		w.numberRequests()
-		latest, ends := map[raft.NodeID]uint64{}, 0
-		visit := func(row int, id raft.NodeID, ordinal uint64) {
-			if ordinal < latest[id] {
-				t.Errorf("seed %d, row %d: event %d follows event %d at %v", seed, row, ordinal, latest[id], id)
-			}
-			latest[id] = ordinal
-			ends++
+		for i := range d.Arrows {
+			d.Arrows[i].Label = sequence.Label{Name: "arrow=" + strconv.Itoa(i)}
 		}
-		for row := range d.Rows {
-			for _, s := range w.steps(row) {
-				if s.tail {
-					visit(row, s.From, s.Tail.Ordinal)
+		text, err := Write(d)
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		latest, got := map[raft.NodeID]uint64{}, 0
+		for line := range strings.Lines(strings.ReplaceAll(text, lineBreak, " ")) {
+			_, label, isArrow := strings.Cut(line, "arrow=")
+			if !isArrow {
+				continue
+			}
+			visit := func(id raft.NodeID, ordinal uint64) {
+				if ordinal < latest[id] {
+					t.Errorf("seed %d: event %d follows event %d at %v: %s", seed, ordinal, latest[id], id, line)
 				}
-				if s.head && s.Lost == "" {
-					visit(row, s.To, s.Head.Ordinal)
-				}
+				latest[id] = ordinal
 			}
+			i, _ := strconv.Atoi(strings.Fields(label)[0])
+			a := &d.Arrows[i]
+			if !strings.Contains(line, a.Departure()) {
+				visit(a.From, a.Tail.Ordinal)
+			}
+			if strings.Contains(line, ">>") {
+				visit(a.To, a.Head.Ordinal)
+			}
+			got++
 		}
-		want := 0
-		for _, a := range d.Arrows {
-			if a.Tail.Seen {
-				want++
-			}
-			if a.Head.Seen && a.Lost == "" {
-				want++
-			}
-		}
-		if ends != want || ends == 0 {
-			t.Errorf("seed %d: the statements have %d ends of arrows, want %d", seed, ends, want)
+		if got != len(d.Arrows) || got == 0 {
+			t.Errorf("seed %d: the text has %d messages, want %d", seed, got, len(d.Arrows))
 		}
 	}
 }

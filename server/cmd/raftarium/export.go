@@ -30,6 +30,7 @@ type exportOptions struct {
 	at       time.Duration
 	from, to time.Duration
 	dark     bool
+	summary  bool
 	given    func(flag string) bool
 }
 
@@ -63,19 +64,20 @@ func exportCommand() *cobra.Command {
 		Use:   "export RECORDING",
 		Short: "Convert a recording for other programs, or into a picture",
 		Long: "Convert a recording, in the binary form or as ndjson, into one of these:\n\n" +
-			b.String() + "\n\n" + paragraphs(fmt.Sprintf("A sequence diagram has at most %d rows, "+
-			"and as Mermaid at most %d characters. For a larger one, the command writes nothing, "+
-			"and suggests a range for --from and --to.", mermaid.MaxRows, mermaid.MaxBytes),
+			b.String() + "\n\n" + paragraphs(fmt.Sprintf("A sequence diagram has at most %d rows "+
+			"for each lifeline, and as Mermaid at most %d characters. For a larger one, the "+
+			"command writes nothing, and suggests a range for --from and --to.",
+			diagram.MaxRowsPerLifeline, mermaid.MaxBytes),
 			"The exit status is 4 if the recording is truncated or damaged; the readable part is "+
 				"still written."),
 		Example: `  raftarium export --as ndjson run.raftrace | jq .kind
   raftarium export --as perfetto -o run.json run.raftrace
   raftarium export --as svg --at 1.5s --dark -o run.svg run.raftrace
-  raftarium export --as mermaid --from 1s --to 1.5s run.raftrace`,
+  raftarium export --as mermaid --summary --from 1s --to 1.5s run.raftrace`,
 		Args: oneArg("a recording"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.given = cmd.Flags().Changed
-			return o.run(cmd.OutOrStdout(), args[0])
+			return o.run(cmd.OutOrStdout(), cmd.ErrOrStderr(), args[0])
 		},
 	}
 	f := cmd.Flags()
@@ -89,6 +91,8 @@ func exportCommand() *cobra.Command {
 	f.DurationVar(&o.to, "to", 0, "time in the run at which a sequence diagram ends, e.g. 1.5s; "+
 		"the end by default")
 	f.BoolVar(&o.dark, "dark", false, "draw an svg or a sequence for a dark background")
+	f.BoolVar(&o.summary, "summary", false, "leave fsyncs, retries and other details out of a "+
+		"sequence diagram")
 	return cmd
 }
 
@@ -113,6 +117,9 @@ func (o *exportOptions) checkFlags() error {
 	case (o.given("from") || o.given("to")) && !o.isDiagram():
 		return exit.Usagef("--from and --to need --as sequence or --as mermaid, but this is "+
 			"--as %s", o.as)
+	case o.summary && !o.isDiagram():
+		return exit.Usagef("--summary needs --as sequence or --as mermaid, but this is --as %s",
+			o.as)
 	case o.at < 0:
 		return exit.Usagef("--at %v: must not be negative", o.at)
 	case o.from < 0:
@@ -124,7 +131,7 @@ func (o *exportOptions) checkFlags() error {
 }
 
 // run writes the file.
-func (o *exportOptions) run(out io.Writer, path string) (err error) {
+func (o *exportOptions) run(out, warnings io.Writer, path string) (err error) {
 	if err := o.checkFlags(); err != nil {
 		return err
 	}
@@ -157,6 +164,7 @@ func (o *exportOptions) run(out io.Writer, path string) (err error) {
 			return fmt.Errorf("exporting %s to %s: %w", path, o.out, errors.Join(err,
 				inuse.Remove(o.out)))
 		}
+		o.warnOfExtension(warnings)
 	} else if err := o.write(out, r, drawn); err != nil {
 		return fmt.Errorf("exporting %s: %w", path, err)
 	}
@@ -172,7 +180,7 @@ func (o *exportOptions) drawDiagram(r *export.Recording) (string, error) {
 		return "", nil
 	}
 	options := diagram.Options{From: raft.Time(o.from.Microseconds()), To: diagram.End,
-		Mermaid: o.as == "mermaid", Dark: o.dark}
+		Mermaid: o.as == "mermaid", Dark: o.dark, Summary: o.summary}
 	if o.given("to") {
 		options.To = raft.Time(o.to.Microseconds())
 	}

@@ -65,9 +65,9 @@ func TestExportOpensTheFoldsOfAShortRangeThatHasNothingElse(t *testing.T) {
 
 func TestExportRefusesALargeDiagramAndSuggestsARangeThatWorks(t *testing.T) {
 	cfg := sim.DefaultConfig()
-	cfg.Nemesis = sim.AllFaults(300*raft.Millisecond, 20*raft.Second)
-	path := recordingOf(t, cfg, 20*raft.Second)
-	suggestion := regexp.MustCompile(`more than 200 rows; .* such as (--from (\S+) --to \S+)$`)
+	cfg.Nemesis = sim.AllFaults(300*raft.Millisecond, 60*raft.Second)
+	path := recordingOf(t, cfg, 60*raft.Second)
+	suggestion := regexp.MustCompile(`has more (?:than \d+ rows|text than .*); .* such as (--from (\S+) --to \S+)$`)
 	for as, prefix := range diagramFormats {
 		for _, from := range []string{"0s", "3s"} {
 			write(t, path+".out", []byte("earlier"))
@@ -90,6 +90,63 @@ func TestExportRefusesALargeDiagramAndSuggestsARangeThatWorks(t *testing.T) {
 	}
 }
 
+// Each range is the longest that release 0.8 exports from its start.
+func TestExportAcceptsTheRangesOfEarlierReleases(t *testing.T) {
+	for query, ranges := range map[string][]string{
+		"nodes=25&delay=140&jitter=1&preVote=off&clients=0": {"mermaid --to 367ms", "sequence --to 406ms",
+			"mermaid --from 3s --to 3106ms", "sequence --from 3s --to 3125ms"},
+		"nodes=13&duplicate=400000&loss=300000&reorder=200000": {"mermaid --to 523ms", "sequence --to 523ms"},
+		"nodes=7&loss=400000&clients=3":                        {"mermaid --to 1865ms", "sequence --to 1865ms"},
+	} {
+		cfg, err := sim.ParseURI("sim:?" + query)
+		if err != nil {
+			t.Fatal(err)
+		}
+		path := recordingOf(t, cfg, 3200*raft.Millisecond)
+		for _, flags := range ranges {
+			if _, err := exported(append(strings.Fields("--as "+flags), path)...); err != nil {
+				t.Errorf("%s, --as %s: %v", query, flags, err)
+			}
+		}
+	}
+}
+
+func TestExportWritesTheDetailsUnlessASummaryIsRequested(t *testing.T) {
+	path := recordingOf(t, sim.DefaultConfig(), raft.Second)
+	for as := range diagramFormats {
+		for flags, want := range map[string]bool{"": true, "--summary": false} {
+			got, err := exported(append(strings.Fields(flags), "--as", as, path)...)
+			if err != nil || strings.Contains(got, "matchIndex") != want {
+				t.Errorf("--as %s %s: %v, and the text:\n%s", as, flags, err, got)
+			}
+		}
+	}
+}
+
+func TestExportWarnsOfAnExtensionOfAnotherFormat(t *testing.T) {
+	path := recordingOf(t, sim.DefaultConfig(), 100*raft.Millisecond)
+	lines, _ := exported(path)
+	t.Chdir(t.TempDir())
+	for flags, want := range map[string]string{
+		"a.SVG": "--as svg or --as sequence", "a.png": "convert the SVG", "a.mmd": "--as mermaid",
+		"a.raftrace": "--as trace", "a.txt": "--as scenario", "a_test.go": "--as gotest",
+		"a.shiviz.log": "--as shiviz", "a.perfetto.json": "--as perfetto",
+		"a.NDJSON": "", "a.jsonl": "", "a": "", "b.svg --as ndjson": "",
+	} {
+		var warning strings.Builder
+		cmd, args := command(), strings.Fields(flags)
+		cmd.SetErr(&warning)
+		cmd.SetArgs(append([]string{"export", path, "-o"}, args...))
+		err := cmd.Execute()
+		if file, _ := os.ReadFile(args[0]); err != nil || string(file) != lines {
+			t.Errorf("-o %s: %v, and the file starts with %.20q", flags, err, file)
+		}
+		if got := warning.String(); !strings.Contains(got, want) || (got == "") != (want == "") {
+			t.Errorf("-o %s: the warning is %q, want %q", flags, got, want)
+		}
+	}
+}
+
 func TestExportExplainsABadRange(t *testing.T) {
 	path := recordingOf(t, sim.DefaultConfig(), 2*raft.Second)
 	for _, c := range []struct {
@@ -103,6 +160,7 @@ func TestExportExplainsABadRange(t *testing.T) {
 		{"--as mermaid --at 1s", exit.Usage, "use --from and --to"},
 		{"--as mermaid --dark", exit.Usage, "--dark needs --as svg or --as sequence"},
 		{"--as svg --from 1s", exit.Usage, "need --as sequence or --as mermaid"},
+		{"--as svg --summary", exit.Usage, "--summary needs --as sequence or --as mermaid"},
 		{"--to 1s", exit.Usage, "but this is --as ndjson"},
 		{"--as sequence --from 1m", 0, "--from 1m0s is after the last event, which is at "},
 		{"--as sequence --from 10us --to 20us", 0, "no events from 10us to 20us; the nearest are at 0s and "},

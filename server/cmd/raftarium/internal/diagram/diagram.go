@@ -23,6 +23,13 @@ import (
 // End is later than every event.
 const End raft.Time = math.MaxInt64
 
+// MaxRowsPerLifeline limits the size of a diagram. The limit grows with the cluster, because each
+// message of a broadcast, each fsync and each reply may need a row of its own.
+const MaxRowsPerLifeline = 300
+
+// maxUnfolded is the largest number of folded messages that an export draws individually.
+const maxUnfolded = 200
+
 // rowMargin is the number of rows beyond the limit at which reading stops. The margin is needed
 // because later events can merge a few rows.
 const rowMargin = 20
@@ -32,6 +39,7 @@ type Options struct {
 	From, To raft.Time // both inclusive
 	Mermaid  bool      // write Mermaid instead of SVG
 	Dark     bool      // draw the SVG for a dark background
+	Summary  bool      // see sequence.Options.Summary
 }
 
 // duration returns a time as the command line accepts it. Duration.String would use "µs", which is
@@ -44,26 +52,28 @@ func duration(t raft.Time) string {
 }
 
 // Export returns the text of the diagram's file. It returns an error if the range has no events.
-// If the diagram exceeds mermaid.MaxRows or mermaid.MaxBytes, the error suggests a shorter range.
+// If the diagram is too large, the error suggests a shorter range.
 func Export(r *export.Recording, o Options) (string, error) {
 	header := r.Header()
 	e := exporter{Options: o, recorder: sequence.NewRecorder(&header, nil, 0)}
 	if err := e.read(r); err != nil {
 		return "", err
 	}
-	d := e.recorder.Diagram(sequence.Options{})
-	if text, ok := e.renderUnfolded(d); ok {
-		return text, nil
+	d := e.diagram(sequence.Options{})
+	if unfolded := e.unfold(d); unfolded != nil {
+		d = unfolded
 	}
-	text, err := e.render(d)
+	err := e.checkSize(d)
 	switch {
 	case errors.Is(err, mermaid.ErrEmpty):
 		return "", fmt.Errorf("the events from %s to %s change nothing that a diagram shows; "+
 			"choose a longer range", duration(e.times[0]), duration(e.times[len(e.times)-1]))
 	case err != nil:
 		return "", e.suggestRange(d, err)
+	case e.Mermaid:
+		return mermaid.Write(d)
 	}
-	return text, nil
+	return sequencesvg.Draw(d, sequencesvg.View{Dark: e.Dark}).Document(), nil
 }
 
 // exporter holds the state of one call of Export.
@@ -104,7 +114,7 @@ func (e *exporter) read(r *export.Recording) error {
 			return err
 		}
 		if len(e.times) >= nextCheck {
-			if len(e.recorder.Diagram(sequence.Options{}).Rows) > mermaid.MaxRows+rowMargin {
+			if d := e.diagram(sequence.Options{}); len(d.Rows) > maxRows(d)+rowMargin {
 				return nil
 			}
 			nextCheck *= 2 // keeps the total work linear
@@ -131,38 +141,52 @@ func (e *exporter) checkRange(previous, next raft.Time) error {
 		duration(e.From), duration(e.To), duration(previous), duration(next))
 }
 
-func (e *exporter) render(d *sequence.Diagram) (string, error) {
-	switch {
-	case e.Mermaid:
-		return mermaid.Write(d)
-	case len(d.Rows) == 0:
-		return "", mermaid.ErrEmpty
-	case len(d.Rows) > mermaid.MaxRows:
-		return "", mermaid.ErrTooManyRows
-	}
-	return sequencesvg.Draw(d, sequencesvg.View{Dark: e.Dark}).Document(), nil
+func (e *exporter) diagram(o sequence.Options) *sequence.Diagram {
+	o.Summary = e.Summary
+	return e.recorder.Diagram(o)
 }
 
-// renderUnfolded renders a diagram with its folds open if they hold every message that was sent in
-// its range, because the reader of a file cannot open them. It returns false if d already draws a
-// message that was sent in the range, or if the result would be too large.
-func (e *exporter) renderUnfolded(d *sequence.Diagram) (string, bool) {
+func maxRows(d *sequence.Diagram) int { return MaxRowsPerLifeline * max(len(d.Lifelines), 1) }
+
+// checkSize returns an error if a diagram is empty, or too large for the format.
+func (e *exporter) checkSize(d *sequence.Diagram) error {
+	if e.Mermaid {
+		if _, err := mermaid.Write(d); err != nil {
+			return err
+		}
+	}
+	switch {
+	case len(d.Rows) == 0:
+		return mermaid.ErrEmpty
+	case len(d.Rows) > maxRows(d):
+		return fmt.Errorf("the diagram has more than %d rows", maxRows(d))
+	}
+	return nil
+}
+
+// unfold returns a diagram with its folds open if they hold every message that was sent in its
+// range, because the reader of a file cannot open them. It returns nil for a summary, if d already
+// draws a message that was sent in the range, or if the result would be too large.
+func (e *exporter) unfold(d *sequence.Diagram) *sequence.Diagram {
 	folded := 0
 	for i := range d.Rows {
 		folded += d.Rows[i].Fold.Messages()
 	}
 	hasTail := func(a sequence.Arrow) bool { return a.Tail.Seen }
-	if slices.ContainsFunc(d.Arrows, hasTail) || folded > mermaid.MaxRows {
-		return "", false
+	if e.Summary || slices.ContainsFunc(d.Arrows, hasTail) || folded > maxUnfolded {
+		return nil
 	}
-	text, err := e.render(e.recorder.Diagram(sequence.Options{Unfold: []sequence.Range{d.Events}}))
-	return text, err == nil
+	unfolded := e.diagram(sequence.Options{Unfold: []sequence.Range{d.Events}})
+	if e.checkSize(unfolded) != nil {
+		return nil
+	}
+	return unfolded
 }
 
 // suggestRange returns the error for a diagram that is too large. It shortens the range until the
 // diagram fits, and suggests that range.
 func (e *exporter) suggestRange(d *sequence.Diagram, reason error) error {
-	for row := min(len(d.Rows)-1, mermaid.MaxRows); row > 0; row = row * 9 / 10 {
+	for row := min(len(d.Rows)-1, maxRows(d)); row > 0; row = row * 9 / 10 {
 		to := d.Rows[row].At - 1
 		if rounded := to - to%raft.Millisecond; rounded > d.Rows[row/2].At {
 			to = rounded
@@ -172,7 +196,7 @@ func (e *exporter) suggestRange(d *sequence.Diagram, reason error) error {
 			break
 		}
 		until := e.recorder.Events().From + uint64(count)
-		if _, err := e.render(e.recorder.Diagram(sequence.Options{Until: until})); err == nil {
+		if e.checkSize(e.diagram(sequence.Options{Until: until})) == nil {
 			return fmt.Errorf("%w; choose a shorter range, such as --from %s --to %s", reason,
 				duration(e.From), duration(to))
 		}
