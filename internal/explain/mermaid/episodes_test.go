@@ -33,7 +33,7 @@ func TestSummariesOfEpisodesAreShort(t *testing.T) {
 			t.Errorf("%s: %v, and the text:\n%s", name, err, text)
 		}
 	}
-	for _, query := range []string{"seed=3&preVote=off", "seed=1", "seed=3", "seed=7"} {
+	for _, query := range []string{"seed=3&preVote=0", "seed=1", "seed=3", "seed=7"} {
 		v := visit(t, query)
 		v.Seek(400 * raft.Millisecond)
 		check(query+", first election", v.Recorder(0, len(v.Events)))

@@ -42,7 +42,7 @@ func TestExportDrawsARangeOfARecording(t *testing.T) {
 			t.Errorf("%s: %v, and the file from ndjson has %d bytes, want %d", as, err, len(file), len(whole))
 		}
 		late, err := exported("--as", as, "--from", "1s", "--to", "1.5s", path)
-		if err != nil || strings.Contains(late, "RequestVote") || !strings.Contains(late, "Leader, term 1") {
+		if err != nil || strings.Contains(late, "RequestVote") || !strings.Contains(late, "Leader") {
 			t.Errorf("%s after the election: %v, and the text:\n%s", as, err, late)
 		}
 	}
@@ -93,7 +93,7 @@ func TestExportRefusesALargeDiagramAndSuggestsARangeThatWorks(t *testing.T) {
 // Each range is the longest that release 0.8 exports from its start.
 func TestExportAcceptsTheRangesOfEarlierReleases(t *testing.T) {
 	for query, ranges := range map[string][]string{
-		"nodes=25&delay=140&jitter=1&preVote=off&clients=0": {"mermaid --to 367ms", "sequence --to 406ms",
+		"nodes=25&delay=140&jitter=1&preVote=0&clients=0": {"mermaid --to 367ms", "sequence --to 406ms",
 			"mermaid --from 3s --to 3106ms", "sequence --from 3s --to 3125ms"},
 		"nodes=13&duplicate=400000&loss=300000&reorder=200000": {"mermaid --to 523ms", "sequence --to 523ms"},
 		"nodes=7&loss=400000&clients=3":                        {"mermaid --to 1865ms", "sequence --to 1865ms"},

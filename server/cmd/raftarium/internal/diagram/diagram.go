@@ -83,7 +83,7 @@ type exporter struct {
 	times    []raft.Time // of the recorded events
 }
 
-// read records the events in the range. It stops early once they have too many rows.
+// read records the events in the range. It stops early once their diagram is too large.
 func (e *exporter) read(r *export.Recording) error {
 	source := r.Source() // unlike r.Events, it adds the violations that nobody has recorded
 	defer source.Close()
@@ -114,7 +114,8 @@ func (e *exporter) read(r *export.Recording) error {
 			return err
 		}
 		if len(e.times) >= nextCheck {
-			if d := e.diagram(sequence.Options{}); len(d.Rows) > maxRows(d)+rowMargin {
+			d := e.diagram(sequence.Options{})
+			if len(d.Rows) > maxRows(d)+rowMargin || errors.Is(e.checkSize(d), mermaid.ErrTooLong) {
 				return nil
 			}
 			nextCheck *= 2 // keeps the total work linear
