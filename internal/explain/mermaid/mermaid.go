@@ -142,11 +142,7 @@ func (w *writer) row(row int) {
 		statements = append(statements, w.banner(bannerPhrases(r)...))
 	}
 	statements = append(statements, w.messages(row)...)
-	for i := range w.d.Lifelines {
-		if note := w.changes(&w.d.Lifelines[i], row); len(note.phrases) > 0 {
-			statements = append(statements, note)
-		}
-	}
+	statements = append(statements, w.notes(row)...)
 	// A row's time is that of one of its events, so it belongs to that event's statement.
 	if at := sequence.Moment(r.At); at != w.shownTime && w.hasOwnTime(row) {
 		i := slices.IndexFunc(statements, func(s statement) bool {
@@ -192,6 +188,19 @@ func bannerPhrases(r *sequence.Row) (phrases []string) {
 	return phrases
 }
 
+// notes returns the notes of a row, in the order of their events.
+func (w *writer) notes(row int) (notes []statement) {
+	for i := range w.d.Lifelines {
+		if note := w.changes(&w.d.Lifelines[i], row); len(note.phrases) > 0 {
+			notes = append(notes, note)
+		}
+	}
+	slices.SortStableFunc(notes, func(a, b statement) int {
+		return slices.Compare(a.ordinals, b.ordinals)
+	})
+	return notes
+}
+
 // changes returns the note of a lifeline in a row. It has no phrases if nothing changed.
 func (w *writer) changes(l *sequence.Lifeline, row int) statement {
 	var texts []string
@@ -205,7 +214,9 @@ func (w *writer) changes(l *sequence.Lifeline, row int) statement {
 		}
 	}
 	for _, span := range l.Spans {
-		if span.Row == row && len(texts) == 0 { // the SVG shows this by the lifeline's colour
+		// The SVG shows a status by the lifeline's colour. That of a new server needs no note.
+		isNew := span.Status == sequence.Status{Health: sequence.Up, Role: raft.Follower}
+		if span.Row == row && len(texts) == 0 && !isNew {
 			texts = append(texts, span.String())
 		}
 	}

@@ -93,15 +93,16 @@ func TestExportRefusesALargeDiagramAndSuggestsARangeThatWorks(t *testing.T) {
 // Each range is the longest that release 0.8 exports from its start.
 func TestExportAcceptsTheRangesOfEarlierReleases(t *testing.T) {
 	for query, ranges := range map[string][]string{
-		"nodes=25&delay=140&jitter=1&preVote=0&clients=0": {"mermaid --to 367ms", "sequence --to 406ms",
+		"nodes=25&delay=140&jitter=1&clients=0": {"mermaid --to 367ms", "sequence --to 406ms",
 			"mermaid --from 3s --to 3106ms", "sequence --from 3s --to 3125ms"},
 		"nodes=13&duplicate=400000&loss=300000&reorder=200000": {"mermaid --to 523ms", "sequence --to 523ms"},
 		"nodes=7&loss=400000&clients=3":                        {"mermaid --to 1865ms", "sequence --to 1865ms"},
 	} {
-		cfg, err := sim.ParseURI("sim:?" + query)
+		cfg, err := sim.ParseURI("sim:?seed=7&" + query)
 		if err != nil {
 			t.Fatal(err)
 		}
+		cfg.Raft.PreVote = cfg.Nodes < 25 // the large cluster has many candidates at once
 		path := recordingOf(t, cfg, 3200*raft.Millisecond)
 		for _, flags := range ranges {
 			if _, err := exported(append(strings.Fields("--as "+flags), path)...); err != nil {
