@@ -61,6 +61,26 @@ func TestReplayedEventsKeepTheirTimes(t *testing.T) {
 	}
 }
 
+// A leader has more events than its followers, so it is the first that can no longer replay them.
+func TestAReplayDoesNotAppearNewIfItsSenderHasNone(t *testing.T) {
+	one, two := newFakeNode(t, 1), newFakeNode(t, 2)
+	f := start(t, Config{AwaitViewer: true}, one, two)
+	follower, leader := one.next(), two.next()
+	follower.sendAged(time.Hour, event(1, trace.Started{}), delivered(2, 1, 7, 2),
+		event(3, trace.Saved{}), follower.keyFrame(1, 3), event(4, trace.Saved{}))
+	f.until("the replay is held", func() bool {
+		held := make(chan int)
+		f.hub.do(func() { held <- len(f.hub.held) })
+		return <-held > 0
+	})
+	leader.send(leader.keyFrame(1, 5000))
+	v := f.watch()
+	newest := v.await("the new event", numbered(1, 4))
+	if i := v.place(numbered(1, 3)); i >= 0 && v.events[newest].At-v.events[i].At < 3500*raft.Second {
+		t.Errorf("events an hour apart are at %v and %v", v.events[i].At, v.events[newest].At)
+	}
+}
+
 func TestALateReplayIsReplacedByItsKeyFrame(t *testing.T) {
 	// The replay is from before the hub's start, or from a time when the node was unreachable.
 	for _, age := range []time.Duration{time.Hour, 30 * time.Second} {

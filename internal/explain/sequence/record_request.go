@@ -27,7 +27,7 @@ type request struct {
 	previous *request // the attempt that it repeats, or nil
 
 	call, response *message
-	receiver       raft.NodeID // the last server that has received it, unless that has refused it
+	receiver       raft.NodeID // the last server that has received it and not refused it
 	answered       bool        // a server has reported a result, which may not have gone to the client
 	// result is what the client received in the event with the ordinal returnedAt, or nil.
 	result     *trace.Returned

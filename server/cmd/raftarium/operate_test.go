@@ -211,8 +211,8 @@ func TestEventsAreExplained(t *testing.T) {
 	if err := <-ended; err != nil {
 		t.Errorf("it ends with %v", err)
 	}
-	if !strings.HasPrefix(said.String(), "earlier ") {
-		t.Errorf("what was before is not marked:\n%.300s", said.String())
+	if text := said.String(); !strings.Contains(text, "starts without") || strings.HasPrefix(text, "earlier ") {
+		t.Errorf("the replayed events are missing, or have no time:\n%.300s", said.String())
 	}
 }
 
