@@ -125,7 +125,7 @@ func (i interval) clamp(left, width int) int { return max(min(left, i.right-widt
 func (g *drawing) tracksOf(row int) (tracks [2]interval) {
 	for _, r := range g.rows[row].ending {
 		start := r.x
-		if r.Tail.Row == row {
+		if r.Tail.Row == row && r.kind != stub {
 			start = g.columns[r.From].x
 		}
 		// The arrows of one direction share an end, so the longest covers all others.

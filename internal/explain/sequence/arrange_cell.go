@@ -114,7 +114,13 @@ func (a *arranger) send(s *step) {
 // sourceOf returns the box that has sent a message, or else a point on the bare lifeline.
 func (a *arranger) sourceOf(s *step) *cell {
 	m, newest := s.message, a.newest(s.message.from)
-	candidates := []*cell{a.noteCells[m.trigger], a.targets[m.cause]}
+	candidates := []*cell{a.noteCells[m.trigger]}
+	// The box of joined replies may say nothing about the one that has caused the message.
+	hasSameCause := func(note *step) bool { return note.message == m.cause }
+	if c := a.targets[m.cause]; c != nil &&
+		(len(c.incoming) == 1 || slices.ContainsFunc(c.notes, hasSameCause)) {
+		candidates = append(candidates, c)
+	}
 	if isSameMoment(newest.updatedAt, s.at) && m.kind != Call {
 		switch {
 		case newest.isFsyncOnly():
@@ -265,7 +271,7 @@ func (a *arranger) boxFor(s *step) *cell {
 		continues = c.isCoveredBy(s)
 	case slices.ContainsFunc(c.incoming, isCounted):
 		continues = true
-	case s.origin == reaction && s.message == nil, c.line == nil:
+	case s.origin == reaction && s.message == nil && (!s.hasCause || c.hasFsync()), c.line == nil:
 		continues = isSameMoment(s.at, c.updatedAt)
 	}
 	if !continues {

@@ -103,6 +103,11 @@ func (a *arranger) isBlocked(c *cell, visited map[*cell]bool) bool {
 	if c.placement != unplaced || visited[c] {
 		return c.placement == placing
 	}
+	if c.isPoint() { // it is about to share the row in which its message ends
+		if target := a.targets[c.outgoing[0]]; target != nil && target.placement == placing {
+			return true
+		}
+	}
 	visited[c] = true
 	return slices.ContainsFunc(a.predecessors(c), func(above *cell) bool {
 		return a.isBlocked(above, visited)

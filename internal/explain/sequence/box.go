@@ -19,6 +19,10 @@ type box struct {
 	appended []int
 }
 
+func (b *box) hasFsync() bool {
+	return slices.ContainsFunc(b.notes, func(s *step) bool { return s.isFsync })
+}
+
 func (b *box) isFsyncOnly() bool { return len(b.notes) == 1 && b.notes[0].isFsync }
 
 // isCoveredBy reports whether an fsync has made a change of the box durable.

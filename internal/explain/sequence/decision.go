@@ -109,7 +109,7 @@ func (d *decision) describeTruncation() note {
 // describeCommit describes a new commit index. A summary shows only the leader's.
 func (d *decision) describeCommit() note {
 	n := note{text: d.change("commitIndex", d.before.Commit, d.Index), upTo: d.Index,
-		minor:   d.before.Role != raft.Leader,
+		from: d.before.Commit + 1, minor: d.before.Role != raft.Leader,
 		routine: d.isBackground(d.before.Commit+1, d.Index)}
 	if n.minor {
 		return n
@@ -131,7 +131,7 @@ func (d *decision) describeCommit() note {
 	case share == "" || d.Why != raft.WhyQuorumSaved:
 	case d.reportsFsync(d.before) && d.copies() >= int(d.Count):
 		n.reason = say.Textf("saved on %s", share)
-	default:
+	case !d.isOurCore() || d.acknowledgements() >= int(d.Count):
 		n.reason = say.Textf("acknowledged by %s", share)
 	}
 	return n
@@ -147,6 +147,21 @@ func (d *decision) copies() (count int) {
 		if held && own == term && facts.SavedUpTo(n) >= d.Index && config.Voter(n.ID) {
 			count++
 		}
+	}
+	return count
+}
+
+// acknowledgements counts the voters that a leader knows to have the entry that it commits. A
+// leader with a bug may report a higher count.
+func (d *decision) acknowledgements() (count int) {
+	for _, id := range facts.ConfigFor(d.state, d.before).Voters {
+		hasEntry := slices.ContainsFunc(d.before.Progress, func(p trace.Progress) bool {
+			return p.Peer == id && p.Match >= d.Index
+		})
+		if id == d.before.ID {
+			hasEntry = facts.SavedUpTo(d.before) >= d.Index
+		}
+		count += int(bit(hasEntry))
 	}
 	return count
 }
@@ -238,7 +253,7 @@ func (d *decision) describeSnapshot() note {
 func (d *decision) describeService() note {
 	switch d.Kind {
 	case raft.NoteReadBegun:
-		return note{text: say.Textf("readIndex %d, round %d", d.Index, d.Round),
+		return note{text: say.Textf("readIndex %d, round %d", d.Index, d.Round), round: d.Round,
 			summary: say.Textf("readIndex %d", d.Index), routine: d.isBackgroundRead()}
 	case raft.NoteReadConfirmed:
 		n := note{text: say.Textf("may read at index %d", d.Index), routine: d.isBackgroundRead()}

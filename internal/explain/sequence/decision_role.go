@@ -43,7 +43,8 @@ func (d *decision) describeRole() note {
 		if d.Term != 0 {
 			n.text, n.impliesTerm = say.Textf("leader of term %d", d.Term), true
 		}
-		isMiscounted := d.bug != "" && len(n.quorum)+1 < int(d.Count)
+		// A server with a bug may count replies that are no votes.
+		isMiscounted := d.server(d.before.ID).campaign != nil && len(n.quorum)+1 < int(d.Count)
 		if share := d.share(int(d.Count)); share != "" && !isMiscounted {
 			n.reason = say.Textf("%s votes", share)
 		}

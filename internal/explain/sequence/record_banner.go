@@ -76,7 +76,11 @@ func (r *Recorder) conditionsChanged(ev *trace.Event) {
 func (r *Recorder) violated(ev *trace.Event, v *trace.Violation) {
 	for i := range r.steps {
 		s := &r.steps[i]
-		if s.kind == stepStatus || !slices.Contains(v.Evidence, s.id) {
+		// A decision that has no box is shown by the arrival that caused it.
+		shows := func(id trace.EventID) bool {
+			return id == s.id || s.kind == stepEnd && r.causes[id] == s.message
+		}
+		if s.kind == stepStatus || !slices.ContainsFunc(v.Evidence, shows) {
 			continue
 		}
 		s.evidenceFrom = min(s.evidenceFrom, r.events.To)

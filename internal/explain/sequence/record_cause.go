@@ -70,6 +70,13 @@ func (d *decision) isSupportedBy(reply *raft.Message) bool {
 	return false
 }
 
+// trackEffect remembers the message that has caused a save, or a decision that has no note.
+func (r *Recorder) trackEffect(ev *trace.Event) {
+	if cause := r.arrivals[ev.Cause]; cause != nil {
+		r.causes[ev.ID] = cause
+	}
+}
+
 // trackTrigger remembers a note that may send messages later.
 func (r *Recorder) trackTrigger(d *details) {
 	switch s := r.server(d.lifeline); d.decision {
@@ -106,7 +113,9 @@ func (r *Recorder) findTrigger(ev *trace.Event, m *message) {
 	case is[*raft.ReadIndexReply](m.payload):
 		m.cause = nil // it is sent when the read is confirmed, and not when the request arrives
 	case m.asksForVote():
-		if l := r.link(m.from, m.to); l.campaign != s.campaign { // a timer sends the retries
+		l, isPreVote := r.link(m.from, m.to), trace.ClassOf(m.payload) == trace.ClassPreVote
+		// A timer sends the retries.
+		if l.campaign != s.campaign && isPreVote == (s.campaign.decision == raft.NoteBecamePreCand) {
 			m.trigger, l.campaign = s.campaign, s.campaign
 		}
 	case is[*raft.InstallSnapshot](m.payload):
@@ -118,14 +127,16 @@ func (r *Recorder) findTrigger(ev *trace.Event, m *message) {
 }
 
 func (n *note) hasEntry(index raft.Index) bool {
-	return len(n.entries) > 0 && n.entries[0].Index <= index && index <= n.upTo
+	return n.from <= index && index <= n.upTo
 }
 
 // followsFrom reports whether a note explains a message that its server has sent at the same moment
 // without naming a cause. A busy server does unrelated things in one step.
 func (m *message) followsFrom(s *step) bool {
-	if m.payload == nil || s.decision == 0 { // a response to a client, or the note of an author
-		return !s.isProgress && !s.isFsync
+	if s.decision == 0 { // such as the note of an author
+		return !s.isFsync
+	} else if m.payload == nil {
+		return m.answer != nil && s.explainsResponse(m)
 	}
 	switch b := m.payload.Body.(type) {
 	case *raft.RequestVote, *raft.InstallSnapshot: // these have triggers
@@ -139,8 +150,10 @@ func (m *message) followsFrom(s *step) bool {
 			return s.peer == m.to && !b.Heartbeat()
 		case raft.NoteCommitAdvanced:
 			return b.Heartbeat() && b.Commit >= s.upTo
-		case raft.NoteBecameLeader, raft.NoteQuiesced, raft.NoteReadBegun:
+		case raft.NoteBecameLeader, raft.NoteQuiesced:
 			return true
+		case raft.NoteReadBegun:
+			return b.Round >= s.round
 		}
 		return false
 	case *raft.ReadIndexReply:
@@ -149,4 +162,19 @@ func (m *message) followsFrom(s *step) bool {
 		return s.peer == m.to || s.decision == raft.NoteBecameLearner
 	}
 	return false
+}
+
+// explainsResponse reports whether a decision can end a client's request in the way that m reports.
+func (n *note) explainsResponse(m *message) bool {
+	isOK, isTransfer := m.answer.Outcome == raft.OutcomeOK, m.request.op == "transfer"
+	switch n.decision {
+	case raft.NoteCommitAdvanced:
+		return isOK && !isTransfer && (m.answer.Index == 0 || n.hasEntry(m.answer.Index))
+	case raft.NoteReadConfirmed:
+		return isOK && m.request.isRead()
+	case raft.NoteTransferEnded:
+		return isTransfer
+	}
+	return (!isOK || isTransfer) && (n.impliesTerm || n.decision == raft.NoteTermAdvanced ||
+		n.decision == raft.NoteBecameLearner || n.decision == raft.NoteBecamePreCand)
 }

@@ -254,8 +254,9 @@ func (r *Recorder) sent(ev *trace.Event, payload *raft.Message) {
 	m := newRPC(payload)
 	r.messages[messageID{sent: ev.ID}] = m
 	if m.kind == Reply {
-		// Other engines may not report the request as the cause of its reply.
-		for _, request := range []*message{r.link(m.to, m.from).lastRequest, r.arrivals[ev.Cause]} {
+		// Other engines may report a disk write, or nothing, as the cause of a reply.
+		for _, request := range []*message{r.link(m.to, m.from).lastRequest, r.causes[ev.Cause],
+			r.arrivals[ev.Cause]} {
 			if request != nil && m.canAnswer(request) {
 				m.answers = request
 			}

@@ -35,6 +35,8 @@ type note struct {
 
 	decision raft.NoteKind // 0 if the event is not a decision
 	peer     raft.NodeID   // the other server that the decision concerns, or 0
+	round    uint64        // of the heartbeats that a read waits for
+	hasCause bool          // the decision names a cause, which need not be a message
 	inferred bool
 	origin   origin
 	quorum   []*message // the replies that the decision has counted
@@ -47,6 +49,7 @@ type note struct {
 	isProgress  bool // it reports a follower's matchIndex or nextIndex
 	isFsync     bool
 	took        raft.Time  // from the oldest drawn change that an fsync covers until its end
+	from        raft.Index // the first entry that a commit covers
 	upTo        raft.Index // the last entry that an fsync or a commit covers
 	// persistent is true if the note reports a change to the server's term, vote, log or snapshot.
 	// The fsync that follows such a note is drawn too.
@@ -59,6 +62,7 @@ func (r *Recorder) addNote(ev *trace.Event, lifeline raft.NodeID, n note) *detai
 	if cause != nil && cause.to != lifeline {
 		cause = nil
 	}
+	n.hasCause = n.decision != 0 && !ev.Cause.None()
 	d := &details{note: n, lifeline: lifeline, drawnFrom: never}
 	if !n.routine {
 		d.drawnFrom = r.events.To
@@ -91,6 +95,7 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 		isCurrent: ev.How == trace.Exact && before.Known && !s.sampled}
 	content := d.describe()
 	if content.text == "" {
+		r.trackEffect(ev)
 		return
 	}
 	content.decision, content.peer, content.inferred = n.Kind, n.Peer, ev.How == trace.Inferred
@@ -121,6 +126,7 @@ func (r *Recorder) reportsFsync(n *trace.NodeState) bool {
 const completeFsync = "fsync"
 
 func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
+	r.trackEffect(ev)
 	n := facts.Node(r.state, ev.ID.Node)
 	if n == nil || ev.How != trace.Exact || !r.reportsFsync(n) {
 		return

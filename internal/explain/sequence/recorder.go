@@ -32,6 +32,7 @@ type Recorder struct {
 	links    map[[2]raft.NodeID]*link
 	messages map[messageID]*message
 	arrivals map[trace.EventID]*message // by the event that reported the arrival
+	causes   map[trace.EventID]*message // see trackEffect
 	requests map[trace.EventID]*request
 	retrying map[uint32]*request // by client, the failed attempt that it is about to repeat
 
@@ -120,6 +121,7 @@ func NewRecorder(h *trace.Header, start *trace.State, first uint64) *Recorder {
 		bug: assessment.DisabledRule(h), receipts: &receipts.Log{}, events: Range{first, first},
 		servers: map[raft.NodeID]*server{}, links: map[[2]raft.NodeID]*link{},
 		messages: map[messageID]*message{}, arrivals: map[trace.EventID]*message{},
+		causes:   map[trace.EventID]*message{},
 		requests: map[trace.EventID]*request{}, retrying: map[uint32]*request{}}
 }
 

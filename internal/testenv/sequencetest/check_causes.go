@@ -41,10 +41,13 @@ func (c *checker) checkCauses() {
 func (c *checker) followsFromArrival(k int, at cell) bool {
 	earlier := at[phraseMark][:slices.Index(at[phraseMark], k)]
 	if saved, ok := c.Events[k].Body.(trace.Saved); ok {
-		return slices.ContainsFunc(earlier, func(change int) bool { return c.writes(&saved, change) })
+		return slices.ContainsFunc(earlier, func(change int) bool {
+			return c.writes(&saved, change)
+		})
 	}
 	if answer, ok := c.Events[k].Body.(trace.Answered); ok { // a follower relays this response
-		response := &message{kind: sequence.Response, tail: k, request: c.requestByID[answer.Request]}
+		response := &message{kind: sequence.Response, tail: k,
+			request: c.requestByID[answer.Request]}
 		if slices.ContainsFunc(earlier, func(note int) bool { return c.ledTo(note, response) }) {
 			return true
 		}
@@ -134,7 +137,8 @@ func (r *Run) ledTo(k int, m *message) bool {
 	case cause != none && (cause == k || cause == r.cause(k)):
 		return true
 	case r.Events[k].Body.Kind() == trace.KindSaved: // the message has waited for the disk
-		return (cause < k || r.Events[cause].Body.Kind() == trace.KindSaved) && r.isSameStep(k, m.tail)
+		return (cause < k || r.Events[cause].Body.Kind() == trace.KindSaved) &&
+			r.isSameStep(k, m.tail)
 	case n == nil: // a server that resumes sends what is overdue
 		return r.Events[k].Body.Kind() == trace.KindResumed && r.isSameStep(k, m.tail)
 	case m.kind == sequence.Response:
@@ -156,9 +160,12 @@ func (r *Run) ledTo(k int, m *message) bool {
 		return n.Peer == m.to || n.Kind == raft.NoteCommitAdvanced || r.stepsDown(k)
 	}
 	// Another engine may name a disk write, or nothing, as the cause of a reply.
+	if cause != none && r.cause(cause) != none && r.cause(cause) == r.cause(k) {
+		return true
+	}
 	request := r.endedBy[r.cause(k)]
-	return r.endedBy[cause] == nil && request != nil && request.rpc != nil && request.from == m.to &&
-		answers(m.rpc, request.rpc)
+	return r.endedBy[cause] == nil && request != nil && request.rpc != nil &&
+		request.from == m.to && answers(m.rpc, request.rpc)
 }
 
 // answers reports whether the fields of a reply fit a request.

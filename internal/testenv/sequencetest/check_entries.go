@@ -39,7 +39,8 @@ func (c *checker) checkEntries() {
 				c.errorf("%q in row %d has the chip %+v, but the log is %v", p.Text, row, e, *log)
 			case e.State == sequence.Saved && !c.wasSaved(lifeline, id, first, until),
 				e.State == sequence.Committed && !c.wasCommitted(last, e.Index):
-				c.errorf("%q in row %d has the chip %+v, whose state was not observed", p.Text, row, e)
+				c.errorf("%q in row %d has the chip %+v, whose state was not observed",
+					p.Text, row, e)
 			}
 		}
 	})

@@ -67,7 +67,8 @@ func checkTextAgainst(text, other *shape) error {
 	switch {
 	case other.kind < lifelineShape || other.layer > text.layer:
 		return fmt.Errorf("%v touches %v", other, text)
-	case (other.kind == boxShape || other.kind == frameShape) && !other.grown(1).contains(text.bounds):
+	case (other.kind == boxShape || other.kind == frameShape) &&
+		!other.grown(1).contains(text.bounds):
 		return fmt.Errorf("%v leaves %v", text, other)
 	}
 	text.behind = append(text.behind, other)

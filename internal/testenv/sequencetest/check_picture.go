@@ -64,8 +64,8 @@ func checkDrawn(d *sequence.Diagram, drawn *sequencesvg.Picture, v sequencesvg.V
 			len(d.Lifelines), len(drawn.Rows), len(d.Rows))
 	}
 	// Each check relies on the previous ones.
-	for _, check := range []func() error{p.locateShapes, p.matchLines, p.checkOverlaps, p.checkNotes,
-		p.checkLines, readFigure(drawn.Head).checkOverlaps} {
+	for _, check := range []func() error{p.locateShapes, p.matchLines, p.checkOverlaps,
+		p.checkNotes, p.checkLines, readFigure(drawn.Head).checkOverlaps} {
 		if err := check(); err != nil {
 			return err
 		}
@@ -125,7 +125,8 @@ func (p *picture) checkNotes() error {
 				if n := len(phrase.Entries); n > 0 { // chips replace the indexes
 					want = strconv.FormatUint(uint64(phrase.Entries[n-1].Index), 10)
 				}
-				if !strings.Contains(text, withoutSpaces(want)) || !p.canSelect(phrase.Ordinals[0]) {
+				if !strings.Contains(text, withoutSpaces(want)) ||
+					!p.canSelect(phrase.Ordinals[0]) {
 					return fmt.Errorf("the phrase %+v is missing from %v, %q", phrase, box, text)
 				}
 			}
@@ -176,7 +177,8 @@ func CheckDocument(d *sequence.Diagram, v sequencesvg.View) error {
 		return fmt.Errorf("the document's background is %q", f.background)
 	}
 	texts := f.texts()
-	if !d.IsExcerpt() && (!strings.Contains(texts[0], "Raft") || !strings.Contains(document, "<title>")) {
+	hasTitle := strings.Contains(texts[0], "Raft") && strings.Contains(document, "<title>")
+	if !hasTitle && !d.IsExcerpt() {
 		return fmt.Errorf("the document has no title, and starts with %q", texts[0])
 	}
 	if v.Translate == nil {
@@ -197,7 +199,8 @@ func CheckDocument(d *sequence.Diagram, v sequencesvg.View) error {
 // keyOf returns texts that the key of a diagram must have.
 func keyOf(d *sequence.Diagram) []string {
 	key := append([]string{"Each lifeline is in order, not to scale."}, d.Notices...)
-	if slices.ContainsFunc(d.Arrows, func(a sequence.Arrow) bool { return !a.Tail.Seen || !a.Head.Seen }) {
+	hasRing := func(a sequence.Arrow) bool { return !a.Tail.Seen || !a.Head.Seen }
+	if slices.ContainsFunc(d.Arrows, hasRing) {
 		key = append(key, "not observed, or outside the diagram")
 	}
 	return key

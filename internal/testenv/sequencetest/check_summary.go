@@ -66,7 +66,9 @@ func (c *checker) isOpened(m *message) bool {
 }
 
 func (c *checker) isUnfolded(k int) bool {
-	return slices.ContainsFunc(c.unfolded, func(r sequence.Range) bool { return r.Contains(uint64(k)) })
+	return slices.ContainsFunc(c.unfolded, func(r sequence.Range) bool {
+		return r.Contains(uint64(k))
+	})
 }
 
 // checkMajorities checks that a count such as "3 of 5" is that of the drawn replies and the
@@ -134,7 +136,8 @@ func (c *checker) checkRefusals() {
 	for _, reasons := range []map[string]int{counted, visitors} {
 		for reason := range reasons {
 			if n := counted[reason]; n < visitors[reason] || n > all[reason] {
-				c.errorf("the folds count the refusals %v, but the visitor's are %v", counted, visitors)
+				c.errorf("the folds count the refusals %v, but the visitor's are %v",
+					counted, visitors)
 			}
 		}
 	}

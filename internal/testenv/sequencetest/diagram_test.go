@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"testing"
@@ -32,6 +33,9 @@ func TestDiagramsOfRandomRunsAreTrue(t *testing.T) {
 	if count == 0 {
 		count = testenv.Size[uint64](1000, 12)
 	}
+	// The runs allocate much and keep little, so the default would collect garbage all the time.
+	previous := debug.SetGCPercent(400)
+	t.Cleanup(func() { debug.SetGCPercent(previous) })
 	languages := pageLanguages(t)
 	for seed := range count {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {

@@ -61,8 +61,8 @@ type shape struct {
 }
 
 func (s *shape) String() string {
-	names := [...]string{fmt.Sprintf("text %q", s.text), "line", "end of a line", "rule", "lifeline",
-		"box", "frame", "backdrop"}
+	names := [...]string{fmt.Sprintf("text %q", s.text), "line", "end of a line", "rule",
+		"lifeline", "box", "frame", "backdrop"}
 	return fmt.Sprintf("the %s at %.0f", names[s.kind], s.bounds)
 }
 

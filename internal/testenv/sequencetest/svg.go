@@ -106,10 +106,12 @@ var anchors = map[string]float64{"middle": 0.5, "end": 1}
 func (f *figure) readText(e *element, content string) {
 	if e.name == "text" {
 		x, y := e.number("x"), e.number("y")+e.offset
-		e.text = f.add(textShape, bounds{x, y - fontAscent*e.fontSize, x, y + fontDescent*e.fontSize})
+		e.text = f.add(textShape,
+			bounds{x, y - fontAscent*e.fontSize, x, y + fontDescent*e.fontSize})
 		e.anchor = anchors[e.get("text-anchor")]
 	}
-	width := e.fontSize * float64(scene.EstimateWidth(content, fontWidth, e.get("font-weight") != ""))
+	isBold := e.get("font-weight") != ""
+	width := e.fontSize * float64(scene.EstimateWidth(content, fontWidth, isBold))
 	e.text.text += content
 	e.text.left -= width * e.anchor
 	e.text.right += width * (1 - e.anchor)

@@ -98,7 +98,8 @@ func requestTruths(m *raft.Message) (name string, t truths) {
 	case *raft.AppendEntries:
 		if name = "Heartbeat"; len(b.Entries) > 0 {
 			entries := indexRange(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index)
-			name, t = "AppendEntries", truths{"^" + entries, "entry " + entries, "entries " + entries}
+			name = "AppendEntries"
+			t = truths{"^" + entries, "entry " + entries, "entries " + entries}
 		}
 		t.add("prevLogIndex %d", b.PrevIndex)
 		t.add("prevLogTerm %d", b.PrevTerm)

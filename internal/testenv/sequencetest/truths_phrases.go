@@ -28,8 +28,8 @@ func (c *checker) phraseTruths(k int, lifeline raft.NodeID, peers []raft.NodeID)
 		c.addReplication(&t, &b.Note, s, peers)
 		c.addExtension(&t, &b.Note, s)
 	case trace.Saved:
-		isCurrent := b.Last.Index == s.after.last && b.Term == s.after.term && b.Vote == s.after.vote &&
-			b.Last.Term == s.after.log.Last().Term
+		isCurrent := b.Last.Index == s.after.last && b.Term == s.after.term &&
+			b.Vote == s.after.vote && b.Last.Term == s.after.log.Last().Term
 		t.addIf(isCurrent || !s.after.known, "fsync$")
 		t.addIf(!isCurrent, "fsync of an earlier write")
 		t.addIf(b.Last.Index > 0, "fsync up to entry %d", b.Last.Index)
