@@ -28,7 +28,7 @@ type request struct {
 
 	call, response *message
 	receiver       raft.NodeID // the last server that has received it and not refused it
-	answered       bool        // a server has reported a result, which may not have gone to the client
+	answered       bool        // a server has reported a result, perhaps not to the client
 	// result is what the client received in the event with the ordinal returnedAt, or nil.
 	result     *trace.Returned
 	returnedAt uint64
