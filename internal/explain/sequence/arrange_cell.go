@@ -111,6 +111,14 @@ func (a *arranger) send(s *step) {
 	}
 }
 
+// isSameStep reports whether two events of a server, at the given times, may belong to one step.
+func (a *arranger) isSameStep(first, second raft.Time) bool {
+	if a.isSimulated() && !a.isExcerpt {
+		return first == second
+	}
+	return isSameMoment(first, second)
+}
+
 // sourceOf returns the box that has sent a message, or else a point on the bare lifeline.
 func (a *arranger) sourceOf(s *step) *cell {
 	m, newest := s.message, a.newest(s.message.from)
@@ -121,7 +129,7 @@ func (a *arranger) sourceOf(s *step) *cell {
 		(len(c.incoming) == 1 || slices.ContainsFunc(c.notes, hasSameCause)) {
 		candidates = append(candidates, c)
 	}
-	if isSameMoment(newest.updatedAt, s.at) && m.kind != Call {
+	if a.isSameStep(newest.updatedAt, s.at) && m.kind != Call {
 		switch {
 		case newest.isFsyncOnly():
 			if m.kind == Reply || m.asksForVote() { // only these wait for the disk
@@ -271,11 +279,25 @@ func (a *arranger) boxFor(s *step) *cell {
 		continues = c.isCoveredBy(s)
 	case slices.ContainsFunc(c.incoming, isCounted):
 		continues = true
+	case s.decision == raft.NoteReadBegun && c.line != nil && !c.canStartRead():
 	case s.origin == reaction && s.message == nil && (!s.hasCause || c.hasFsync()), c.line == nil:
-		continues = isSameMoment(s.at, c.updatedAt)
+		continues = a.isSameStep(s.at, c.updatedAt)
 	}
 	if !continues {
 		return nil
 	}
 	return c
+}
+
+// canStartRead reports whether a read arrives in the cell, or its box ends what a read may wait
+// for: the leader's first commit, or the previous round. The cell must have a line.
+func (c *cell) canStartRead() bool {
+	m := c.incoming[0]
+	if m.request != nil {
+		return m.request.isRead()
+	}
+	return m.payload != nil && is[*raft.ReadIndex](m.payload) ||
+		slices.ContainsFunc(c.notes, func(s *step) bool {
+			return s.decision == raft.NoteCommitAdvanced || s.decision == raft.NoteReadConfirmed
+		})
 }

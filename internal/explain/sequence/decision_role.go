@@ -3,6 +3,7 @@ package sequence
 // This file words the notes about terms, votes and roles.
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -130,9 +131,9 @@ func (d *decision) campaign(role string) note {
 	case d.Why == raft.WhyAsked:
 		n.prelude = forcedElection
 	case d.Why == raft.WhyPreVoteWon:
-		granted := 0
+		granted, config := 0, facts.ConfigFor(d.state, d.before)
 		for _, ballot := range d.before.Tally {
-			granted += int(bit(ballot.Granted))
+			granted += int(bit(ballot.Granted && config.Voter(ballot.Peer)))
 		}
 		if share := d.share(granted); share != "" {
 			n.reason = say.Textf("%s pre-votes", share)

@@ -121,7 +121,8 @@ func (r *Recorder) findTrigger(ev *trace.Event, m *message) {
 	case is[*raft.InstallSnapshot](m.payload):
 		l := r.link(m.from, m.to)
 		m.trigger, l.snapshotOffer = l.snapshotOffer, nil
-	case m.cause == nil:
+	case m.cause == nil && (!r.isOurCore() || r.causes[ev.Cause] != nil):
+		// Our core names the request of a reply, unless that reply is unsolicited.
 		m.cause = m.answers
 	}
 }

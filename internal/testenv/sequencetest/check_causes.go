@@ -58,10 +58,25 @@ func (c *checker) followsFromArrival(k int, at cell) bool {
 		return true
 	}
 	return slices.ContainsFunc(at[headMark], func(head int) bool {
-		// A server names no cause for what it decides at the end of a step.
 		return head == cause || c.counts(k, c.endedBy[head]) ||
-			cause == none && c.isSameStep(head, k) && !c.isTimeout(k)
+			cause == none && c.mayEndStep(k, c.endedBy[head], earlier)
 	})
+}
+
+// mayEndStep reports whether event k, which names no cause, can be what a server decides at the end
+// of the step in which it has handled a message. earlier has the events above k in its box.
+func (r *Run) mayEndStep(k int, m *message, earlier []int) bool {
+	n, previous := noteOf(&r.Events[k]), m.head
+	if len(earlier) > 0 {
+		previous = earlier[len(earlier)-1]
+	}
+	if n == nil || !r.isSameStep(previous, k) {
+		return false
+	}
+	if n.Kind == raft.NoteReadBegun {
+		return m.asksForRead() || slices.ContainsFunc(earlier, r.completesMajority)
+	}
+	return n.Why != raft.WhyElectionTimeout && n.Kind != raft.NoteQuorumLost
 }
 
 // isSameStep reports whether two events belong to one step of a server. A busy server starts a step
@@ -83,11 +98,6 @@ func (r *Run) actsBetween(first, second int) bool {
 		}
 	}
 	return false
-}
-
-func (r *Run) isTimeout(k int) bool {
-	n := noteOf(&r.Events[k])
-	return n == nil || n.Why == raft.WhyElectionTimeout || n.Kind == raft.NoteQuorumLost
 }
 
 // writes reports whether a save includes the change that event k has made.
@@ -214,5 +224,5 @@ func (r *Run) ledToResponse(k int, m *message) bool {
 	case n.Kind == raft.NoteCommitAdvanced:
 		return answer.Index == 0 || s.before.commit < answer.Index && answer.Index <= n.Index
 	}
-	return n.Kind == raft.NoteReadConfirmed && (m.request.op == "get" || m.request.op == "read")
+	return n.Kind == raft.NoteReadConfirmed && m.request.isRead()
 }

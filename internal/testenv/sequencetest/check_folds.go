@@ -26,6 +26,9 @@ func (c *checker) checkCounts() {
 		if c.drawn[m] != nil || c.endsOf(m) == (ends{none, none}) {
 			continue
 		}
+		if _, hasBox := c.rowOf[m.head]; hasBox && c.looksLikeTimeout(m) {
+			continue
+		}
 		folded++
 		if m.dropped != 0 && c.inRange(m.head) {
 			lost++
@@ -52,6 +55,14 @@ func (c *checker) checkCounts() {
 			"and at most %d are heartbeats, %d pre-votes and %d replies",
 			counted, folded, lost, heartbeats, preVotes, replies)
 	}
+}
+
+// looksLikeTimeout reports whether a response was sent before the diagram, and says no more than a
+// timeout would. Nothing in the diagram's range then shows that there was a message.
+func (c *checker) looksLikeTimeout(m *message) bool {
+	result, ok := c.Events[m.head].Body.(trace.Returned)
+	return ok && m.tail < c.from && result.Outcome == raft.OutcomeUnknown &&
+		result.Why == raft.WhyNone
 }
 
 // mayFold reports whether a visitor's attempt may be folded. A summary needs only the first and the

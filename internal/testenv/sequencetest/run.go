@@ -193,7 +193,7 @@ func (r *Run) variablesOf(n *trace.NodeState, peer raft.NodeID) variables {
 		}
 	}
 	for _, b := range n.Tally {
-		if b.Granted {
+		if b.Granted && v.config.Voter(b.Peer) {
 			v.votes++
 		}
 	}

@@ -53,6 +53,14 @@ func (m *message) String() string {
 	return fmt.Sprintf("the message %v → %v (events %d and %d)", m.from, m.to, m.tail, m.head)
 }
 
+func (m *message) asksForRead() bool {
+	if m.rpc == nil {
+		return m.request != nil && m.request.isRead()
+	}
+	_, ok := m.rpc.Body.(*raft.ReadIndex)
+	return ok
+}
+
 // request is one attempt of a client.
 type request struct {
 	client         raft.NodeID // sequence.You or sequence.Clients
@@ -62,6 +70,8 @@ type request struct {
 	// isRetry is set if it repeats an attempt, and retries if another one repeats it.
 	isRetry, retries bool
 }
+
+func (q *request) isRead() bool { return q.op == "get" || q.op == "read" }
 
 func newTraffic() traffic {
 	return traffic{copies: map[copyID]*message{}, requestByID: map[trace.EventID]*request{},
