@@ -147,6 +147,8 @@ func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 	v.click("lab-card .sequence")
 	v.waitFor("the failing run is a sequence diagram", `%s.includes("RequestVote")`, sequenceText)
 	v.waitFor("it reaches the failure", `raftarium.state().time >= verdict.story.at(-1).atMicros`)
+	v.click("sequence-view .details input")
+	v.waitFor("it has details", `%s.includes("lastLogIndex") && location.search.includes("&details")`, sequenceText)
 	v.click("lab-card .sequence")
 	v.waitFor("the stage is back", "!"+shown, "sequence-view")
 	v.use("lab-card .story button")

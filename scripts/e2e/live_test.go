@@ -29,6 +29,8 @@ func TestAVisitorBreaksTheLiveCluster(t *testing.T) {
 	b.shot("live")
 	b.click("action-bar [value=sequence]")
 	b.waitFor("the sequence diagram has the write", `%s.includes("write a = 1")`, sequenceText)
+	b.click("sequence-view .details input")
+	b.waitFor("it has details", `%s.includes("matchIndex") && location.search.includes("&details")`, sequenceText)
 	b.mouseOn("page-header .share")
 	b.waitFor("its rows can be shared, although the run has no link", shown+" && !"+shown,
 		"share-card .mermaid", "share-card .link")

@@ -73,6 +73,13 @@ func TestAWideSequenceDiagramScrollsSideways(t *testing.T) {
 	b.waitFor("only the left edge is marked", shown, "sequence-view [data-more-left]:not([data-more-right])")
 	b.is("the footer has one line", `document.querySelector("sequence-view footer").offsetHeight < 36`)
 
+	b.size(844, 390, 1)
+	b.waitFor("turning the phone keeps the newest box in view", `%s.clientWidth > 400 && %s && %s(%s)`,
+		sequenceScroller, sequenceAtEnd, withinSequence, lastSequenceBox)
+	b.size(360, 740, 1)
+	b.waitFor("so does turning it back", `%s.clientWidth < 400 && %s && %s(%s)`,
+		sequenceScroller, sequenceAtEnd, withinSequence, lastSequenceBox)
+
 	y := eval[float64](b, sequenceScroller+`.getBoundingClientRect().bottom - 60`)
 	b.finger(20, y, 120, y, 220, y, 340, y)
 	b.waitFor("a swipe scrolls", `!%s(%s) && `+shown, withinSequence, lastSequenceBox, "sequence-view [data-more-right]")

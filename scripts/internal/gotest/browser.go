@@ -26,6 +26,7 @@ var ciBrowserTests = map[string]string{
 	"TestWebGLPaintsWhatTheStillPictureShows":             "explore",
 	"TestEscapeClosesTheTopmostLayer":                     "explore",
 	"TestTheSequenceDiagramIsReadAndShared":               "explore",
+	"TestTheAddressAndLinksKeepTheSequenceDetails":        "explore",
 	"TestScrollingMovesNoSlider":                          "explore",
 	"TestModesLeaveNothingBehind":                         "presentation",
 	"TestAGoalIsReachedByTheVisitorsOwnRoute":             "course",

@@ -45,7 +45,7 @@ class SequenceView extends Panel {
 				<button type="button" class="to-now" hidden>Back to now</button>
 				<button type="button" class="refold" hidden>Fold again</button>
 				<button type="button" class="clients" hidden><i aria-hidden="true"></i> <span></span></button>
-				<span class="ring" title="not observed, or outside the diagram">
+				<span class="ring" title="not observed, or outside the diagram"><i></i>
 					<span class="long">not observed, or outside the diagram</span><span class="short">end not shown</span></span>
 				<span class="scale">In order, not to scale</span>
 				<label class="details"><input type="checkbox"> Details</label>
@@ -251,7 +251,7 @@ class SequenceView extends Panel {
 
 	/** setDetails switches between the summary and the details, and keeps the reader's place. @param {boolean} on */
 	#setDetails(on) {
-		const sheet = this.#sheet, place = sheet.place(), { rows, events } = sheet.picture;
+		const sheet = this.#sheet, place = sheet.place({ skipGaps: true }), { rows, events } = sheet.picture;
 		const belowView = rows[sheet.visibleRows()[1] + 1]?.ordinal ?? events[1];
 		if (sheet.showsSelection && !this.#view.time.playing) this.#until = events[1];
 		// The two levels have different pages, so search for the place from the last page.

@@ -14,13 +14,13 @@ import { Sideways } from "./sideways.js";
  * @property {string} head an svg element
  * @property {string} body an svg element with each child on a line of its own
  * @property {string[]} notices
- * @property {{ordinal: number, top: number, height: number, text: string, isViolation?: true}[]} rows
+ * @property {{ordinal: number, top: number, height: number, text: string, isGap?: true, isViolation?: true}[]} rows
  * @property {number} [selected] the ordinal of the selected event
  * @property {number[]} [causes]
  * @property {number[]} [effects]
  */
 
-/** @typedef {{ordinal: number, text: string, y: number}} Place a row, and its position in the window */
+/** @typedef {{ordinal: number, isGap?: true, y: number}} Place a row, and its position in the window */
 
 const END_PIXELS = 4; // so near the end counts as the end, because scroll positions are rounded
 
@@ -76,16 +76,21 @@ export class Sheet {
 		return from <= this.#selectedRow && this.#selectedRow < to;
 	}
 
-	/** place returns the selected row if it is in view, or else the first visible one. @returns {Place | undefined} */
-	place() {
-		const row = this.picture.rows[this.showsSelection ? this.#selectedRow : this.visibleRows()[0]];
-		return row && { ordinal: row.ordinal, text: row.text, y: this.#screenY(row.top) };
+	/**
+	 * place returns the selected row if it is in view, or else the first visible one.
+	 * @param {{skipGaps?: boolean}} [options] the summary and the details have different gaps
+	 * @returns {Place | undefined}
+	 */
+	place({ skipGaps = false } = {}) {
+		const from = this.showsSelection ? this.#selectedRow : this.visibleRows()[0];
+		const row = this.picture.rows.slice(from).find(({ isGap }) => !(skipGaps && isGap));
+		return row && { ordinal: row.ordinal, isGap: row.isGap, y: this.#screenY(row.top) };
 	}
 
 	/** returnTo scrolls a row back to its place. If it is no longer drawn, the next row takes that place. @param {Place} place */
-	returnTo({ ordinal, text, y }) {
-		const { rows } = this.picture, same = rows.filter(row => row.ordinal === ordinal); // a fold and the row after it
-		const found = same.find(row => row.text === text) ?? same.at(-1) ?? rows.find(row => row.ordinal > ordinal);
+	returnTo({ ordinal, isGap, y }) {
+		const { rows } = this.picture;
+		const found = rows.find(row => row.ordinal === ordinal && row.isGap === isGap) ?? rows.find(row => row.ordinal >= ordinal);
 		if (found) this.#scroller.scrollTop += this.#screenY(found.top) - y;
 	}
 

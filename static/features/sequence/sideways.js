@@ -39,12 +39,16 @@ export class Sideways {
 		this.resume();
 	}
 
-	/** reveal scrolls just far enough to show an item, or the start of a wide one. @param {Element} [item] */
+	/**
+	 * reveal scrolls a hidden item into view, or the start of a wide one. It stays as far left as it
+	 * can, because the times and the texts of grey rows are there.
+	 * @param {Element} [item]
+	 */
 	reveal(item) {
 		if (!item) return;
 		const { left, right } = item.getBoundingClientRect(), edge = this.#scroller.getBoundingClientRect().left;
 		const overhang = right + MARGIN_PIXELS - edge - this.#scroller.clientWidth;
-		const distance = Math.round(Math.min(Math.max(overhang, 0), left - MARGIN_PIXELS - edge));
-		if (distance !== 0) this.#scroller.scrollLeft += distance;
+		const spaceBefore = left - MARGIN_PIXELS - edge;
+		if (overhang > 1 || spaceBefore < -1) this.#scroller.scrollLeft += Math.round(Math.min(overhang, spaceBefore));
 	}
 }

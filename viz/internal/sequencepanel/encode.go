@@ -35,7 +35,10 @@ func (p *Panel) encode(picture *sequencesvg.Picture) []byte {
 		b = strconv.AppendUint(append(b, `{"ordinal":`...), d.Rows[i].Ordinal, 10)
 		b = strconv.AppendInt(append(b, `,"top":`...), int64(row.Top), 10)
 		b = strconv.AppendInt(append(b, `,"height":`...), int64(row.Height), 10)
-		if d.Rows[i].Kind == sequence.ViolationRow {
+		switch d.Rows[i].Kind {
+		case sequence.GapRow:
+			b = append(b, `,"isGap":true`...)
+		case sequence.ViolationRow:
 			b = append(b, `,"isViolation":true`...)
 		}
 		b = append(panel.AppendText(append(b, `,"text":`...), p.describe(i)), '}')
