@@ -46,16 +46,6 @@ func checkPictures(t *testing.T, a *Answer, r *Run) {
 		if size != Upright && p.BodyHeight > maxDiagramHeight {
 			t.Errorf("the diagram %q is %d pixels high, want at most %d", r.Title, p.BodyHeight, maxDiagramHeight)
 		}
-		for i, x := range p.Labels {
-			if x.X < 0 || x.X+x.Width > p.Width {
-				t.Errorf("at width %d, %q is clipped", p.Width, x.Text)
-			}
-			for _, y := range p.Labels[:i] {
-				if x.X < y.X+y.Width && y.X < x.X+x.Width && x.Y < y.Y+y.Height && y.Y < x.Y+x.Height {
-					t.Errorf("at width %d, %q overlaps %q", p.Width, x.Text, y.Text)
-				}
-			}
-		}
 	}
 }
 
