@@ -40,6 +40,9 @@ func (g *drawing) laneOf(i int) (lane int) {
 func (g *drawing) layOutMeasurements(row int) int {
 	l := &g.rows[row]
 	top := l.top
+	if g.startsSection(row) { // keeps the row's texts away from the frame of the highlight
+		top += rowPadding
+	}
 	for _, m := range g.d.Measurements {
 		if m.Last != row {
 			continue
@@ -57,6 +60,9 @@ func (g *drawing) drawMeasurements(w *writer) {
 	for i, m := range g.d.Measurements {
 		x, right := numberWidth+2+g.laneOf(i)*bracketLane, g.margin+1
 		top, bottom := g.rows[m.First].y, g.rows[m.Last].y
+		if first := &g.rows[m.First]; len(first.ending) > 0 && len(first.boxes) == 0 {
+			top = first.track
+		}
 		if m.First == m.Last {
 			top, bottom = g.rows[m.First].top, bottom+padding
 		}
@@ -84,7 +90,9 @@ func (g *drawing) drawSections(w *writer) {
 }
 
 func (g *drawing) startsSection(row int) bool {
-	return slices.ContainsFunc(g.d.Sections, func(s sequence.RowRange) bool { return s.First == row })
+	return slices.ContainsFunc(g.d.Sections, func(s sequence.RowRange) bool {
+		return s.First == row
+	})
 }
 
 // waitText returns the text of a wait. Inside a measurement it has no duration, which would compete

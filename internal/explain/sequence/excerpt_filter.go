@@ -3,6 +3,7 @@ package sequence
 // This file decides which of the recorded messages and notes an excerpt draws.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -66,10 +67,17 @@ func (x *excerpt) filterAt(ordinal uint64) filter {
 	return f
 }
 
-// selects reports whether a list has a name, either alone or as "name:S2" for one of the servers.
+// selects reports whether a list has a name. An item such as "name:S2" or "name:S2:S3" counts only
+// if all the servers that it lists are among the given ones.
 func selects(list []string, name string, servers ...raft.NodeID) bool {
-	return slices.Contains(list, name) || slices.ContainsFunc(servers, func(id raft.NodeID) bool {
-		return slices.Contains(list, name+":"+id.String())
+	isMissing := func(server string) bool {
+		return !slices.ContainsFunc(servers, func(id raft.NodeID) bool {
+			return id.String() == server
+		})
+	}
+	return slices.ContainsFunc(list, func(item string) bool {
+		parts := strings.Split(item, ":")
+		return parts[0] == name && !slices.ContainsFunc(parts[1:], isMissing)
 	})
 }
 
@@ -82,7 +90,8 @@ func (x *excerpt) assignClients() (found bool) {
 			continue
 		}
 		isRetry := q.previous != nil
-		if isRetry && q.previous.client == Clients || !isRetry && x.filterAt(ordinal).client == "B" {
+		if isRetry && q.previous.client == Clients ||
+			!isRetry && x.filterAt(ordinal).client == "B" {
 			found, q.client, q.call.from = true, Clients, Clients
 			if q.response != nil {
 				q.response.to = Clients
@@ -132,7 +141,7 @@ func (x *excerpt) selectMessages() (omitted int) {
 
 // selectSteps replaces the recorded steps with those that are drawn, and adds those of the cues.
 func (x *excerpt) selectSteps() {
-	recorded := x.steps[x.initialSteps:]
+	recorded, sectionStart := x.steps[x.initialSteps:], x.initialSteps
 	x.steps = slices.Clone(x.steps[:x.initialSteps])
 	for i := range x.cues {
 		cue := &x.cues[i]
@@ -143,7 +152,14 @@ func (x *excerpt) selectSteps() {
 		}
 		cue.position = len(x.steps)
 		for _, s := range cue.added {
-			x.insert(s, cue.Kind)
+			if s.kind == stepNote {
+				x.insertNote(s, sectionStart)
+			} else {
+				x.steps = append(x.steps, s)
+			}
+		}
+		if cue.Kind == CueSection {
+			sectionStart = cue.position
 		}
 	}
 }
@@ -162,6 +178,9 @@ func (x *excerpt) keep(s *step) bool {
 		return !f.folded
 	}
 	hasArrow := s.message != nil && s.message.isDrawn()
+	if !hasArrow { // an election whose votes are left out is only the setting of the answer
+		s.emphasis = 0
+	}
 	topic := topicOf(&x.run[s.ordinal])
 	isSelected := topic == "" && !s.routine ||
 		selects(f.notes, topic, s.lifeline) && (!s.routine || hasArrow || topic == "role")
@@ -182,28 +201,11 @@ func (x *excerpt) keep(s *step) bool {
 	if s.prelude == forcedElection {
 		s.prelude = ""
 	}
+	if s.origin == fault { // an author who needs the restored state adds it with CueState
+		s.text = cmp.Or(s.summary, s.text)
+	}
 	s.drawnFrom = 0
 	return true
-}
-
-// insert adds the step of a cue. A note goes after the messages that its server received at the
-// same time, and before the server's replies. A CueState note also precedes the server's requests.
-func (x *excerpt) insert(s step, kind CueKind) {
-	at := len(x.steps)
-	for i := at - 1; s.kind == stepNote && i >= 0 && isSameMoment(x.steps[i].at, s.at); i-- {
-		other := &x.steps[i]
-		if other.kind == stepSend && other.message.from == s.lifeline {
-			if other.message.kind == Request && kind != CueState {
-				break
-			}
-			at = i
-		} else if other.kind == stepNote && other.lifeline == s.lifeline ||
-			other.kind == stepEnd && other.message.to == s.lifeline && other.message.lost == 0 {
-			s.origin = reaction
-			break
-		}
-	}
-	x.steps = slices.Insert(x.steps, at, s)
 }
 
 // topicOf returns the name by which CueNotes selects the note of an event. It returns "" for a note
