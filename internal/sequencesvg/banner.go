@@ -58,9 +58,13 @@ func (g *drawing) placeAcross(row int, runs []run, at point, inset int) []textLi
 // drawBand paints the part of a row that lies between the lifelines and the arrows.
 func (g *drawing) drawBand(w *writer, row int) {
 	l := &g.rows[row]
-	left, width, height := g.margin+2, g.Width-g.margin-4, l.bottom-l.boxTop-2
+	left, width, height := g.margin+2, g.Width-g.margin-2-padding, l.bottom-l.boxTop-2
 	switch g.d.Rows[row].Kind {
 	case sequence.GapRow:
+		if g.d.IsExcerpt() { // a band would look like an episode, and hide who leads meanwhile
+			g.clearBehind(w, l.label)
+			break
+		}
 		w.rect(0, l.boxTop, g.Width, height, 0).set("fill", g.theme.Stage.CSS()).end().line()
 	case sequence.EpisodeRow:
 		w.rect(left, l.boxTop, width, height, theme.RadiusSmall).set("fill", g.theme.Stage.CSS()).

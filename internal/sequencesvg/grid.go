@@ -18,8 +18,8 @@ const (
 	narrowWidth = 600 // a narrower picture has smaller text and gutters
 	padding     = 6
 
-	minColumn     = 52  // of a client, or of a server that has no box in an excerpt
-	minBoxColumn  = 88  // of any other server
+	minColumn     = 52  // of a client
+	minBoxColumn  = 88  // of a server
 	clientColumn  = 110 // of a client, if there is enough space
 	narrowColumn  = 140 // narrower columns also get smaller text and gutters
 	defaultColumn = 190
@@ -61,6 +61,9 @@ func (g *drawing) placeLifelines() {
 		g.narrow, g.fontSize, g.gutter = true, theme.TextSmall, 2*laneSpacing+2
 		g.lanes = []int{-laneSpacing / 2, laneSpacing / 2}
 	}
+	if g.d.IsExcerpt() {
+		g.useExcerptGutters()
+	}
 	g.margin, g.columns = g.marginWidth(), map[raft.NodeID]*column{}
 	var columns []*column
 	used, automatic := g.margin, g.margin
@@ -85,14 +88,15 @@ func (g *drawing) placeLifelines() {
 }
 
 // newColumn returns the narrowest column in which the boxes of a lifeline are legible. It prefers
-// a width at which no phrase wraps. Except in an excerpt, maxPreferred limits that width, so that
-// the columns of a wide picture are equal and stay in place while a run plays.
+// a width at which no phrase wraps. That width has a limit, so that the columns of a wide picture
+// are equal and stay in place while a run plays.
 func (g *drawing) newColumn(id raft.NodeID) *column {
 	c := &column{width: minBoxColumn, preferred: minBoxColumn, limit: maxColumn}
-	if isClient(id) {
+	preferredLimit := maxPreferred
+	if g.d.IsExcerpt() {
+		c, preferredLimit = g.excerptColumn(id), max(maxPreferred, g.Width/3)
+	} else if isClient(id) {
 		c = &column{width: minColumn, limit: clientColumn}
-	} else if g.d.IsExcerpt() {
-		c.width = minColumn
 	}
 	frame := g.gutter + 2*g.boxPadding()
 	for i := range g.d.Rows {
@@ -107,9 +111,7 @@ func (g *drawing) newColumn(id raft.NodeID) *column {
 			c.preferred = max(c.preferred, g.runsWidth(runs)+frame)
 		}
 	}
-	if !g.d.IsExcerpt() {
-		c.preferred = min(c.preferred, maxPreferred)
-	}
+	c.preferred = min(c.preferred, preferredLimit)
 	for i := range g.d.Arrows {
 		if a := &g.d.Arrows[i]; a.To == id && a.Fate != "" {
 			c.width = max(c.width, g.longestWord(g.quiet(a.Fate))+g.gutter)
