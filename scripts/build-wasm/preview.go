@@ -64,7 +64,9 @@ func (p *previewer) paint(s previewPage) ([]byte, error) {
 	p.write(left, "Raftarium", previewHeight-previewMargin-20, 24, 1, true, p.theme.Ink3)
 
 	pane := column(img, previewLeft, paneWidth).Rect
-	draw.Draw(img, pane, image.NewUniform(rgba(p.theme.Stage)), image.Point{}, draw.Src)
+	if s.run == nil || !s.run.OpensOnDiagram { // a diagram has the background of the texts
+		draw.Draw(img, pane, image.NewUniform(rgba(p.theme.Stage)), image.Point{}, draw.Src)
+	}
 	if s.run != nil {
 		notes := column(img, previewLeft+paneMargin, paneWidth-2*paneMargin)
 		y = p.write(notes, s.run.Title, paneMargin, 26, 0, true, p.theme.Ink)

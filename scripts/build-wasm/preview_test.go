@@ -57,3 +57,22 @@ func TestAnExhibitsPreviewKeepsItsLayoutHiddenPartsAndHighlight(t *testing.T) {
 		}
 	}
 }
+
+func TestAPreviewPaintsPlainTextsAndRoundedLines(t *testing.T) {
+	p, err := newPreviewer()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, element := range []string{
+		`<text x="50" y="60" font-size="30" text-anchor="middle" fill="#000000">I</text>`,
+		`<path d="M10 10L45 10Q50 10 50 15L50 90" stroke="#000000" stroke-width="4"/>`,
+	} {
+		img, err := p.paintSVG("<svg>"+element+"</svg>", 100, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if img.RGBAAt(scaled(50), scaled(50)).R > 200 {
+			t.Errorf("%s has not painted the point 50, 50", element)
+		}
+	}
+}
