@@ -57,3 +57,16 @@ func TestEveryAnswerOpensWithItsCaptionInViewOnAPhone(t *testing.T) {
 		}
 	}
 }
+
+func TestAWideDiagramOfAnAnswerScrollsInsteadOfShrinking(t *testing.T) {
+	b := open(t, "about:blank", 360, 740)
+	b.run(chromedp.Navigate(served(t).url + "/ask/de/cluster-size/"))
+	if !eval[bool](b, `(() => {
+		const diagram = document.querySelector("#run-3 .diagram");
+		const svg = [...diagram.querySelectorAll("svg")].find(s => s.getClientRects().length > 0);
+		diagram.scrollLeft = 1000;
+		return diagram.scrollLeft > 0 && svg.getBoundingClientRect().width === svg.viewBox.baseVal.width;
+	})()`) {
+		t.Error("the diagram of five servers does not scroll at its own size")
+	}
+}

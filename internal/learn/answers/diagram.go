@@ -134,11 +134,12 @@ func placeAfter(s scenario.Scenario, line int, events []trace.Event) (uint64, ra
 	return uint64(len(events)), result.At, nil
 }
 
-// DrawDiagram draws the run's diagram at the width of size. translate may be nil.
+// DrawDiagram draws the run's diagram at the width of size, or wider if its lifelines do not fit.
+// translate may be nil.
 func (r *Run) DrawDiagram(size Size, dark bool,
 	translate func(string) string) *sequencesvg.Picture {
 	return sequencesvg.Draw(r.Diagram, sequencesvg.View{Width: int(size.Width), Dark: dark,
-		Translate: translate, Compact: size != Upright && len(r.Diagram.Lifelines) <= 5})
+		Translate: translate})
 }
 
 // texts returns the texts that the run's author has written.

@@ -61,7 +61,7 @@ func TestADiagramShowsWhatItsLinesChoose(t *testing.T) {
 		"S1 is elected",
 		"write | x = 5 | from Client A to S1",
 		"AppendEntries | entry 2, leaderCommit 1 | from S1 to S2",
-		"success | from S2 to S1 | at S1 | 2 of 3: commitIndex 1 → 2 | matchIndex[S2] = 2",
+		"success | from S2 to S1 | at S1 | commitIndex 1 → 2 | saved on 2 of 3 | matchIndex[S2] = 2",
 		"ok, entry 2 | from S1 to Client A",
 		"read | x | from Client B to S1",
 		"value 5 | from S1 to Client B",
@@ -180,5 +180,64 @@ expect no leader
 	d := c.Answers[0].Runs[0].Diagram
 	if spans := d.Lifeline(1).Spans; len(spans) != 2 || spans[1].Row != len(d.Rows)-1 {
 		t.Errorf("S1 has the spans %+v, want it to stop leading in the last of %d rows", spans, len(d.Rows))
+	}
+}
+
+// boxWith returns the first box of an answer's first run that has the text, and the box's row.
+func boxWith(t *testing.T, answer, text string) (*sequence.Diagram, sequence.Note, int) {
+	t.Helper()
+	d := Loaded(t).Answer(answer).Runs[0].Diagram
+	for i, row := range d.Rows {
+		for _, n := range row.Notes {
+			if slices.ContainsFunc(n.Phrases, func(p sequence.Phrase) bool { return p.Text == text }) {
+				return d, n, i
+			}
+		}
+	}
+	t.Fatalf("%s has no box with %q", answer, text)
+	return nil, sequence.Note{}, 0
+}
+
+func TestMessagesEnterAndLeaveTheBoxOfAnAuthorsNote(t *testing.T) {
+	for _, c := range []struct {
+		answer, text   string
+		enters, leaves bool
+	}{
+		{"append-entries", "entry 1 has term 1: match", true, false},
+		{"append-entries", "saves the term and entry 2", false, true}, // in the next step
+		{"raft-variants", "extension: pre-vote", false, true},
+		{"install-snapshot", "snapshot replaces its log", true, true},
+	} {
+		d, box, row := boxWith(t, c.answer, c.text)
+		var enters, leaves bool
+		for _, a := range d.Arrows {
+			enters = enters || a.To == box.Lifeline && a.Head.Row == row
+			leaves = leaves || a.From == box.Lifeline && a.Tail.Row == row
+		}
+		if enters != c.enters || leaves != c.leaves {
+			t.Errorf("%+v: got enters %v and leaves %v", c, enters, leaves)
+		}
+	}
+}
+
+func TestABoxIsHighlightedOnlyIfItsCauseIsDrawn(t *testing.T) {
+	for _, c := range []struct {
+		answer, text string
+		want         sequence.Emphasis
+	}{
+		{"append-entries", "leader of term 2", 0},
+		{"leader-election", "leader of term 1", sequence.NewLeader},
+		{"persistent-state", "second leader of term 1", sequence.NewLeader},
+		{"slow-follower", "restarts", 0},
+	} {
+		if _, box, _ := boxWith(t, c.answer, c.text); box.Emphasis != c.want {
+			t.Errorf("%+v: got the emphasis %d", c, box.Emphasis)
+		}
+	}
+}
+
+func TestAClassCanBeLimitedToTwoServers(t *testing.T) {
+	if arrows := Loaded(t).Answer("random-timeouts").Runs[0].Diagram.Arrows; len(arrows) != 2 {
+		t.Errorf("got the arrows %+v, want only the two requests between S2 and S3", arrows)
 	}
 }

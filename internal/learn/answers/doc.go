@@ -64,8 +64,17 @@
 //	measure TEXT          labels the time until "endMeasure TEXT"; both must be at drawn events
 //
 // The lines note and endFold must follow an "expect" or "run until" line that checks their text.
-// A class or a topic can be limited to one server, as in "heartbeat:S3". Their names and defaults
-// are in internal/explain/sequence/excerpt_filter.go.
+// A class or a topic can be limited to one server, as in "heartbeat:S3", and a class to the
+// messages between two, as in "vote:S2:S3". Their names and defaults are in
+// internal/explain/sequence/excerpt_filter.go.
+//
+// A note is drawn in a box on its server's lifeline. If a drawn message has arrived there in the
+// same step and within 10 ms, its arrow ends in that box. The messages that the server has sent at
+// the time of the note leave the box. A box is highlighted if a drawn message has elected a leader,
+// replaced entries or installed a snapshot, even if your note stands in for the server's own.
+//
+// On a phone, a box has about 12 characters a line, and a longer word widens its column. The tests
+// require an English diagram to fit. A translation that is too wide scrolls sideways.
 //
 // # Terms and translations
 //

@@ -10,6 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/learn/translation"
+	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/internal/testenv/sequencetest"
 	"github.com/raftarium/raftarium/viz/still"
 )
 
@@ -25,7 +28,7 @@ var (
 const maxDiagramHeight = 620
 
 // checkPictures checks that the picture of each step shows the variables that its caption names,
-// and that no texts of a diagram overlap.
+// and that an English diagram needs no scrolling.
 func checkPictures(t *testing.T, a *Answer, r *Run) {
 	for _, size := range []Size{a.WideSize(), Upright} {
 		p := r.DrawDiagram(size, false, nil)
@@ -45,6 +48,35 @@ func checkPictures(t *testing.T, a *Answer, r *Run) {
 		}
 		if size != Upright && p.BodyHeight > maxDiagramHeight {
 			t.Errorf("the diagram %q is %d pixels high, want at most %d", r.Title, p.BodyHeight, maxDiagramHeight)
+		}
+		if p.Width > int(size.Width) {
+			t.Errorf("the diagram %q is %d pixels wide, want %v; use shorter words in its boxes", r.Title, p.Width, size.Width)
+		}
+	}
+}
+
+func TestDiagramsKeepTheDrawingRulesInEveryLanguage(t *testing.T) {
+	all, err := ReadTranslations(os.DirFS("../../../"+TranslationsDir), "*.txt", "ask/*.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	languages := map[string]func(string) string{"en": nil}
+	for code, records := range all {
+		languages[code] = translation.New(records).Translate
+	}
+	for _, a := range Loaded(t).Answers {
+		for _, r := range a.Runs {
+			if !r.OpensOnDiagram {
+				continue
+			}
+			for code, translate := range languages {
+				for _, size := range []Size{a.WideSize(), Upright} {
+					view := sequencesvg.View{Width: int(size.Width), Translate: translate}
+					if err := sequencetest.CheckPicture(r.Diagram, view); err != nil {
+						t.Errorf("%s %q in %s at width %v: %v", a.Name, r.Title, code, size.Width, err)
+					}
+				}
+			}
 		}
 	}
 }
@@ -71,6 +103,7 @@ func writeShots(t *testing.T, a *Answer) {
 	if *shots == "" {
 		return
 	}
+	const maxKeyHeight = 130
 	var logs, diagram sheet
 	for _, r := range a.Runs {
 		for i := range r.Steps {
@@ -81,7 +114,7 @@ func writeShots(t *testing.T, a *Answer) {
 		if r.OpensOnDiagram {
 			diagram.addRow(a, r.Title+" "+r.Steps[r.Cover].Text, func(size Size) (string, int) {
 				p, cover := r.DrawDiagram(size, false, nil), fmt.Sprintf(`data-section="%d" display="none"`, r.Cover+1)
-				return strings.Replace(p.Document(), cover, "", 1), p.HeadHeight + p.BodyHeight + 75
+				return strings.Replace(p.Document(), cover, "", 1), p.HeadHeight + p.BodyHeight + maxKeyHeight
 			})
 		}
 	}

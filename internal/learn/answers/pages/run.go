@@ -35,9 +35,14 @@ type step struct {
 
 // picture is one of four variants, of which the style sheet shows one.
 type picture struct {
-	Class string
-	SVG   template.HTML
+	Class   string
+	SVG     template.HTML
+	Scrolls bool // it is too wide for its place, and keeps its size
 }
+
+// maxShrink is the largest factor by which a diagram is scaled down to fit. Scrolling by so little
+// would reveal nothing.
+const maxShrink = 1.03
 
 // tour is the run in the form of a lesson, for static/features/ask/player.js.
 type tour struct {
@@ -63,18 +68,20 @@ func runDataOf(a *answers.Answer, index int, translate func(string) string) runD
 	if r.OpensOnDiagram {
 		// A step of a diagram covers the time before its caption, so Play starts earlier.
 		data.Tour.Steps = []tourStep{{r.Diagram.Start, r.Steps[0].Light, playback.MessageClasses}}
-		data.Diagram = picturesOf(a, func(size answers.Size, dark bool) string {
-			return r.DrawDiagram(size, dark, translate).Document()
+		data.Diagram = picturesOf(a, func(size answers.Size, dark bool) picture {
+			p := r.DrawDiagram(size, dark, translate)
+			return picture{SVG: template.HTML(p.Document()),
+				Scrolls: float32(p.Width) > size.Width*maxShrink}
 		})
 	}
 	for i := range r.Steps {
 		moment := &r.Steps[i]
 		query := timeParameter.ReplaceAllString(strings.TrimPrefix(r.URI, "sim:"),
 			"&at="+strconv.FormatInt(int64(moment.At), 10))
-		pictures := picturesOf(a, func(size answers.Size, dark bool) string {
+		pictures := picturesOf(a, func(size answers.Size, dark bool) picture {
 			state, view := moment.Picture(size, dark)
 			view.Translate = translate
-			return still.Paper(state, view)
+			return picture{SVG: template.HTML(still.Paper(state, view))}
 		})
 		data.Steps = append(data.Steps, step{Number: i + 1, Text: moment.Text,
 			IsCover: i == r.Cover, Explore: template.URL(mainPage + query), Pictures: pictures})
@@ -85,11 +92,16 @@ func runDataOf(a *answers.Answer, index int, translate func(string) string) runD
 }
 
 // picturesOf returns the variants of a picture. draw must escape the texts in its SVG.
-func picturesOf(a *answers.Answer, draw func(size answers.Size, dark bool) string) []picture {
+func picturesOf(a *answers.Answer, draw func(size answers.Size, dark bool) picture) []picture {
+	variant := func(class string, size answers.Size, dark bool) picture {
+		p := draw(size, dark)
+		p.Class = class
+		return p
+	}
 	return []picture{
-		{"wide light", template.HTML(draw(a.WideSize(), false))},
-		{"wide dark", template.HTML(draw(a.WideSize(), true))},
-		{"upright light", template.HTML(draw(answers.Upright, false))},
-		{"upright dark", template.HTML(draw(answers.Upright, true))},
+		variant("wide light", a.WideSize(), false),
+		variant("wide dark", a.WideSize(), true),
+		variant("upright light", answers.Upright, false),
+		variant("upright dark", answers.Upright, true),
 	}
 }
