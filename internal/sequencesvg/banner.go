@@ -62,6 +62,7 @@ func (g *drawing) drawBand(w *writer, row int) {
 	switch g.d.Rows[row].Kind {
 	case sequence.GapRow:
 		if g.d.IsExcerpt() { // a band would look like an episode, and hide who leads meanwhile
+			g.drawRule(w, l)
 			g.clearBehind(w, l.label)
 			break
 		}

@@ -4,6 +4,9 @@ package sequencesvg
 // but their boxes have sentences, and they should fit a phone without scrolling.
 
 import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/viz/theme"
 )
@@ -14,9 +17,6 @@ const (
 	roleColumn    = 62  // fits "Follower" on a card
 	minNormalText = 460 // a narrower excerpt has smaller text
 )
-
-// maxServersWithRoles is the largest cluster for whose roles a phone has space beside the boxes.
-const maxServersWithRoles = 4
 
 // useExcerptGutters leaves a single lane in each gutter, and keeps the normal font where it fits.
 func (g *drawing) useExcerptGutters() {
@@ -29,13 +29,18 @@ func (g *drawing) useExcerptGutters() {
 // excerptColumn returns the column of a lifeline before its boxes are considered. It prefers three
 // quarters of an equal share, which leaves the rest to the lifelines with boxes.
 func (g *drawing) excerptColumn(id raft.NodeID) *column {
-	name := g.longestWord([]run{g.nameOf(g.d.Lifeline(id))}) + padding
-	share := g.Width / len(g.d.Lifelines) * 3 / 4
+	l, share := g.d.Lifeline(id), g.Width/len(g.d.Lifelines)*3/4
 	if isClient(id) {
+		name := g.longestWord([]run{g.nameOf(l)}) + padding
 		return &column{width: max(bareColumn, name), preferred: share, limit: clientColumn}
 	}
-	if g.d.Lifeline(maxServersWithRoles+1) == nil {
-		share = max(share, roleColumn)
+	c := &column{width: bareColumn, preferred: max(share, roleColumn), limit: maxColumn}
+	hasEnd := func(a sequence.Arrow) bool { return a.From == id || a.To == id }
+	if g.narrow && !slices.ContainsFunc(g.d.Arrows, hasEnd) {
+		c.preferred = roleColumn
 	}
-	return &column{width: bareColumn, preferred: share, limit: maxColumn}
+	if l.StatusAt(-1).Role == raft.Learner { // only its card distinguishes it from a follower
+		c.needed = roleColumn
+	}
+	return c
 }

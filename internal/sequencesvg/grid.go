@@ -44,8 +44,10 @@ type grid struct {
 // column is the horizontal range of a lifeline, from the middle of one gutter to the next.
 type column struct {
 	x, width int // x is its middle
-	// A column grows to its preferred width before any other grows beyond its own.
-	preferred, limit int
+	// All columns grow to their needed widths, then to their preferred ones, and then to their
+	// limits. Only those of an excerpt have a needed width, at which a phrase has about three
+	// lines.
+	needed, preferred, limit int
 }
 
 func isClient(id raft.NodeID) bool { return id == sequence.You || id == sequence.Clients }
@@ -78,7 +80,8 @@ func (g *drawing) placeLifelines() {
 	}
 	g.visible = max(g.Width, minWidth)
 	g.Width = max(g.visible, used)
-	spare := widen(columns, g.Width-used, func(c *column) int { return min(c.preferred, c.limit) })
+	spare := widen(columns, g.Width-used, func(c *column) int { return c.needed })
+	spare = widen(columns, spare, func(c *column) int { return min(c.preferred, c.limit) })
 	widen(columns, spare, func(c *column) int { return c.limit })
 	left := g.margin
 	for _, c := range columns {
@@ -94,7 +97,7 @@ func (g *drawing) newColumn(id raft.NodeID) *column {
 	c := &column{width: minBoxColumn, preferred: minBoxColumn, limit: maxColumn}
 	preferredLimit := maxPreferred
 	if g.d.IsExcerpt() {
-		c, preferredLimit = g.excerptColumn(id), max(maxPreferred, g.Width/3)
+		c, preferredLimit = g.excerptColumn(id), max(maxPreferred, g.Width*3/8)
 	} else if isClient(id) {
 		c = &column{width: minColumn, limit: clientColumn}
 	}
@@ -109,6 +112,9 @@ func (g *drawing) newColumn(id raft.NodeID) *column {
 			runs := g.phraseRuns(&note.Phrases[k], 0)
 			c.width = max(c.width, min(g.longestWord(runs), maxWord)+frame)
 			c.preferred = max(c.preferred, g.runsWidth(runs)+frame)
+			if g.d.IsExcerpt() {
+				c.needed = max(c.needed, g.runsWidth(runs)*2/5+frame)
+			}
 		}
 	}
 	c.preferred = min(c.preferred, preferredLimit)

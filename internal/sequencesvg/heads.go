@@ -3,6 +3,8 @@ package sequencesvg
 // This file paints the cards at the top of the lifelines.
 
 import (
+	"strings"
+
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
@@ -123,6 +125,9 @@ func (g *drawing) historyLines(l *sequence.Lifeline) []textLine {
 	var term []run
 	if first.Term > 0 && last.Term > 0 && first.Term != last.Term {
 		term = g.quiet(say.Textf("term %d → %d", first.Term, last.Term))
+		if g.runsWidth(term) > width {
+			term[0].text = strings.Replace(term[0].text, " → ", "→", 1)
+		}
 	} else if first.Term > 0 {
 		term = g.quiet(say.Textf("term %d", first.Term))
 	}

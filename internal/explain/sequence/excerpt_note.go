@@ -30,12 +30,21 @@ func (x *excerpt) insertNote(s step, sectionStart int) {
 			at, other.message.trigger = i, s.details
 			continue
 		}
-		if other.kind != stepSend {
+		if other.kind == stepNote ||
+			other.kind == stepEnd && (isSimultaneous || !x.hasNoteAfterSending(other.message)) {
 			s.origin, s.message = reaction, other.message
 		}
 		break
 	}
 	x.steps = slices.Insert(x.steps, at, s)
+}
+
+// hasNoteAfterSending reports whether the sender of m has a later note. The arrival of m may be
+// drawn above that note, so a newer note in its box would be out of order.
+func (x *excerpt) hasNoteAfterSending(m *message) bool {
+	return slices.ContainsFunc(x.steps, func(s step) bool {
+		return s.kind == stepNote && s.lifeline == m.from && s.at > m.sentAt+sameMoment
+	})
 }
 
 // isOn reports whether a step happens on a lifeline. The loss of a message happens on none.

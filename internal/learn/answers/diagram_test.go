@@ -241,3 +241,32 @@ func TestAClassCanBeLimitedToTwoServers(t *testing.T) {
 		t.Errorf("got the arrows %+v, want only the two requests between S2 and S3", arrows)
 	}
 }
+
+// An author's notes tell a story across lifelines, as in "saved: 1 of 3" and "saved: 2 of 3".
+func TestTheNotesOfAnAuthorKeepTheirOrder(t *testing.T) {
+	for _, a := range Loaded(t).Answers {
+		for _, r := range a.Runs {
+			rows := r.Diagram.Rows
+			for _, c := range r.cues {
+				if c.Kind != sequence.CueNote {
+					continue
+				}
+				i := slices.IndexFunc(rows, func(row sequence.Row) bool {
+					n := row.Note(c.Server)
+					return n != nil && slices.ContainsFunc(n.Phrases, func(p sequence.Phrase) bool { return p.Text == c.Text })
+				})
+				if i < 0 {
+					t.Errorf("%s: the note %q is above an earlier one", a.Name, c.Text)
+					break
+				}
+				rows = rows[i:]
+			}
+		}
+	}
+}
+
+func TestALearnerKeepsItsRoleOnAPhone(t *testing.T) {
+	if head := Loaded(t).Answer("learners").Runs[0].DrawDiagram(Upright, false, nil).Head; !strings.Contains(head, "Learner") {
+		t.Errorf("no card says Learner:\n%s", head)
+	}
+}

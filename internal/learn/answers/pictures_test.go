@@ -103,7 +103,7 @@ func writeShots(t *testing.T, a *Answer) {
 	if *shots == "" {
 		return
 	}
-	const maxKeyHeight = 130
+	const maxKeyHeight = 160
 	var logs, diagram sheet
 	for _, r := range a.Runs {
 		for i := range r.Steps {
