@@ -13,9 +13,10 @@ import (
 
 // Widths, in CSS pixels.
 const (
-	bareColumn    = 38  // the minimum for a lifeline without boxes
-	roleColumn    = 62  // fits "Follower" on a card
-	minNormalText = 460 // a narrower excerpt has smaller text
+	bareColumn     = 38  // the minimum for a lifeline without boxes
+	roleColumn     = 62  // fits "Follower" on a card
+	nameRoleColumn = 94  // fits "S1 Follower" in the normal font
+	minNormalText  = 460 // a narrower excerpt has smaller text
 )
 
 // useExcerptGutters leaves a single lane in each gutter, and keeps the normal font where it fits.
@@ -36,7 +37,9 @@ func (g *drawing) excerptColumn(id raft.NodeID) *column {
 	}
 	c := &column{width: bareColumn, preferred: max(share, roleColumn), limit: maxColumn}
 	hasEnd := func(a sequence.Arrow) bool { return a.From == id || a.To == id }
-	if g.narrow && !slices.ContainsFunc(g.d.Arrows, hasEnd) {
+	if g.fontSize == theme.TextPanel {
+		c.preferred = max(share, nameRoleColumn)
+	} else if !slices.ContainsFunc(g.d.Arrows, hasEnd) {
 		c.preferred = roleColumn
 	}
 	if l.StatusAt(-1).Role == raft.Learner { // only its card distinguishes it from a follower

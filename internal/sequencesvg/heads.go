@@ -131,6 +131,9 @@ func (g *drawing) historyLines(l *sequence.Lifeline) []textLine {
 	} else if first.Term > 0 {
 		term = g.quiet(say.Textf("term %d", first.Term))
 	}
+	if g.longestWord(term) > width {
+		term = nil
+	}
 	return append(g.wrap(runs, width), g.wrap(term, width)...)
 }
 

@@ -270,3 +270,11 @@ func TestALearnerKeepsItsRoleOnAPhone(t *testing.T) {
 		t.Errorf("no card says Learner:\n%s", head)
 	}
 }
+
+func TestANarrowCardDoesNotSplitAWord(t *testing.T) {
+	german := strings.NewReplacer("term", "Term").Replace
+	head := Loaded(t).Answer("cluster-size").Runs[2].DrawDiagram(Size{Width: 280}, false, german).Head
+	if strings.Count(head, ">Te") != strings.Count(head, ">Term") {
+		t.Errorf("a card splits the word Term:\n%s", head)
+	}
+}

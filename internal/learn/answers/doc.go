@@ -69,9 +69,10 @@
 // internal/explain/sequence/excerpt_filter.go.
 //
 // A note is drawn in a box on its server's lifeline. If a drawn message has arrived there in the
-// same step and within 10 ms, its arrow ends in that box. The messages that the server has sent at
-// the time of the note leave the box. A box is highlighted if a drawn message has elected a leader,
-// replaced entries or installed a snapshot, even if your note stands in for the server's own.
+// same step and within 10 ms, its arrow ends in that box, unless that would reorder the notes. The
+// messages that the server has sent at the time of the note leave the box. A box is highlighted if
+// a drawn message has elected a leader, replaced entries or installed a snapshot, even if your note
+// stands in for the server's own.
 //
 // On a phone, a box has about 12 characters a line, and a longer word widens its column. The tests
 // require an English diagram to fit. A translation that is too wide scrolls sideways.
