@@ -152,11 +152,15 @@ func addFigure(pic *scene.Picture, name string, a attributes) {
 	if s.Color = a.color("fill"); s.Color.A > 0 {
 		pic.Shapes = append(pic.Shapes, s)
 	}
+	s.Color, s.W = a.color("stroke"), pixels(cmp.Or(a["stroke-width"], "1"))
 	if name == "path" {
 		dash, gap, _ := strings.Cut(a["stroke-dasharray"], " ")
 		s.Kind, s.Dash, s.Gap = scene.Path, pixels(dash), pixels(gap)
 	}
-	if s.Color, s.W = a.color("stroke"), pixels(cmp.Or(a["stroke-width"], "1")); s.Color.A > 0 {
+	if s.Dash > 0 { // the rasterizer omits dashes that are shorter than the line is wide
+		s.Dash = max(s.Dash, s.W+1)
+	}
+	if s.Color.A > 0 {
 		pic.Shapes = append(pic.Shapes, s)
 	}
 }
@@ -181,9 +185,10 @@ func (p *previewer) addText(pic *scene.Picture, text svgElement, a attributes) {
 	}
 	for _, span := range spans {
 		style := a.with(span)
-		s := scene.Shape{Kind: scene.Text, Align: scene.FromLeft, Text: strings.TrimSpace(span.Text),
+		s := scene.Shape{Kind: scene.Text, Align: scene.FromLeft,
 			X: pixels(a["x"]) + width, Y: pixels(a["y"]) - 0.36*size, Size: int32(size),
-			Bold: style["font-weight"] != "", Color: style.color("fill")}
+			Bold: style["font-weight"] != "", Color: style.color("fill"),
+			Text: strings.TrimSpace(span.Text)}
 		pic.Shapes = append(pic.Shapes, s)
 		width += size * p.labels.Measure(s.Text+" ", s.Bold)
 	}

@@ -66,6 +66,7 @@ func TestAPreviewPaintsPlainTextsAndRoundedLines(t *testing.T) {
 	for _, element := range []string{
 		`<text x="50" y="60" font-size="30" text-anchor="middle" fill="#000000">I</text>`,
 		`<path d="M10 10L45 10Q50 10 50 15L50 90" stroke="#000000" stroke-width="4"/>`,
+		`<path d="M50 48 50 90" stroke="#000000" stroke-width="8" stroke-dasharray="4 3"/>`,
 	} {
 		img, err := p.paintSVG("<svg>"+element+"</svg>", 100, 0)
 		if err != nil {
