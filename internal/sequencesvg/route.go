@@ -128,7 +128,14 @@ func (g *drawing) leavesJoinedReplies(r *route) bool {
 
 // isClear reports whether the vertical part of a route avoids all boxes and earlier routes.
 func (g *drawing) isClear(r *route) bool {
+	// In a narrow column, a cross or a ring reaches into the gutter.
+	touchesMark := func(other *route) bool {
+		return other.Fate != "" && abs(g.columns[other.To].x-r.x) <= outerPort+markSize
+	}
 	for row := r.Tail.Row + 1; row <= r.Head.Row; row++ {
+		if slices.ContainsFunc(g.rows[row].ending, touchesMark) {
+			return false
+		}
 		if r.kind == direct && row < r.Head.Row && g.isOccupied(row, r.From) {
 			return false
 		}

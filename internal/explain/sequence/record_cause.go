@@ -115,7 +115,8 @@ func (r *Recorder) findTrigger(ev *trace.Event, m *message) {
 	case m.asksForVote():
 		l, isPreVote := r.link(m.from, m.to), trace.ClassOf(m.payload) == trace.ClassPreVote
 		// A timer sends the retries.
-		if l.campaign != s.campaign && isPreVote == (s.campaign.decision == raft.NoteBecamePreCand) {
+		if l.campaign != s.campaign &&
+isPreVote == (s.campaign.decision == raft.NoteBecamePreCand) {
 			m.trigger, l.campaign = s.campaign, s.campaign
 		}
 	case is[*raft.InstallSnapshot](m.payload):

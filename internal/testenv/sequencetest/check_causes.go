@@ -68,7 +68,7 @@ func (c *checker) followsFromArrival(k int, at cell) bool {
 func (r *Run) mayEndStep(k int, m *message, earlier []int) bool {
 	n, previous := noteOf(&r.Events[k]), m.head
 	if len(earlier) > 0 {
-		previous = earlier[len(earlier)-1]
+		previous = max(previous, earlier[len(earlier)-1])
 	}
 	if n == nil || !r.isSameStep(previous, k) {
 		return false

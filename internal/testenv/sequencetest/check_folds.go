@@ -50,7 +50,8 @@ func (c *checker) checkCounts() {
 		}
 	}
 	if counted.Messages() != folded || counted.Lost != lost ||
-		counted.Heartbeats > heartbeats || counted.PreVotes > preVotes || counted.Replies > replies {
+		counted.Heartbeats > heartbeats || counted.PreVotes > preVotes ||
+		counted.Replies > replies {
 		c.errorf("the folds count %+v, but %d messages have no arrow; %d of them are lost, "+
 			"and at most %d are heartbeats, %d pre-votes and %d replies",
 			counted, folded, lost, heartbeats, preVotes, replies)
