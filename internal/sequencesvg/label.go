@@ -15,7 +15,7 @@ const (
 	coverPenalty    = 32  // the label covers a lifeline
 	overhangPenalty = 56  // it also extends beyond the ends of its track
 	splitPenalty    = 500 // one of its words is split
-	distanceDivisor = 12  // the penalty is 1 for this distance from the preferred end of the track
+	distanceDivisor = 4   // the penalty is 1 for this distance from the preferred end of the track
 )
 
 const (

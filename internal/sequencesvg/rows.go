@@ -73,7 +73,7 @@ func (g *drawing) layOutRows() (height int) {
 		}
 		height = l.bottom
 	}
-	return height + rowPadding
+	return height + 2*padding // enough to show the last status of each lifeline
 }
 
 // layOutMargin adds a row's wait, or its time unless that is already shown above it. It returns the

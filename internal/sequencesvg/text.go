@@ -124,6 +124,10 @@ func breakRank(before, after string) int {
 	switch {
 	case next != ' ' && (!isIdeograph(previous) || strings.ContainsRune("，：。）", next)):
 		return 0
+	case previous == ',' && strings.ContainsAny(word, digits): // inside a list
+		return 1
+	case strings.HasPrefix(word, "{"):
+		return 3
 	case strings.ContainsRune(",;:，；：", previous) && len(before) > len("no:"):
 		return 4
 	case strings.ContainsAny(word, digits), word == "to" && strings.HasSuffix(before, " up"):
@@ -150,7 +154,7 @@ func (g *drawing) fit(text string, bold bool, width int) (first, rest string) {
 		if g.textWidth(text[:i], bold) > width {
 			break
 		}
-		if g.textWidth(strings.TrimPrefix(text[i:], " "), bold) <= width {
+		if rank > 1 && g.textWidth(strings.TrimPrefix(text[i:], " "), bold) <= width {
 			rank += finalBonus
 		}
 		if rank >= bestRank {

@@ -161,7 +161,7 @@ func (a *arranger) end(s *step) {
 	case m.lost != 0:
 		// The time of a loss affects no server, so the cross stays close to the sending.
 		a.joinLine(a.newCell(m.to, a.sendingOr(s)), m)
-	case m.kind == Response && a.Summary:
+	case m.kind == Response && (a.Summary || a.isExcerpt):
 		if c.event == nil || c.event.ordinal < m.tail { // no client has done anything since
 			s = a.sendingOr(s)
 		}
