@@ -41,7 +41,7 @@ func (g *drawing) drawTitle(w *writer) (height int) {
 	return heightOf(lines) + 3*padding
 }
 
-// title names the range of time, and the highlighted event if the diagram has exactly one.
+// title names the range of time, with a violation or the diagram's only highlighted event.
 func (g *drawing) title() string {
 	var subjects []string
 	for row := range g.d.Rows {
@@ -57,7 +57,10 @@ func (g *drawing) title() string {
 			}
 		}
 	}
-	if len(subjects) != 1 {
+	isViolation := func(r sequence.Row) bool { return r.Kind == sequence.ViolationRow }
+	if slices.ContainsFunc(g.d.Rows, isViolation) {
+		subjects = []string{"Raft: a guarantee is violated"}
+	} else if len(subjects) != 1 {
 		subjects = []string{"Raft messages"}
 	}
 	return say.Textf("%s (%s to %s)", subjects[0], sequence.Moment(g.d.Start),
@@ -119,7 +122,7 @@ func (g *drawing) drawKey(w *writer) (height int) {
 	for _, item := range g.keyItems() {
 		indent := 0
 		if item.arrow != nil {
-			indent = sampleWidth + lifelineInset
+			indent = sampleWidth + markSize + padding
 		}
 		lines := g.wrap(item.runs, g.visible-2*inset-indent)
 		if x+indent+widest(lines) > g.visible-inset {

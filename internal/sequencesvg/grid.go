@@ -120,7 +120,7 @@ func (g *drawing) newColumn(id raft.NodeID) *column {
 	c.preferred = min(c.preferred, preferredLimit)
 	for i := range g.d.Arrows {
 		if a := &g.d.Arrows[i]; a.To == id && a.Fate != "" {
-			c.width = max(c.width, g.longestWord(g.quiet(a.Fate))+g.gutter)
+			c.width = max(c.width, minBox+g.gutter, g.longestWord(g.quiet(a.Fate))+g.gutter)
 		}
 	}
 	c.width += c.width % 2 // so that two neighbours agree on the middle of their gutter

@@ -116,7 +116,7 @@ func (r *Recorder) findTrigger(ev *trace.Event, m *message) {
 		l, isPreVote := r.link(m.from, m.to), trace.ClassOf(m.payload) == trace.ClassPreVote
 		// A timer sends the retries.
 		if l.campaign != s.campaign &&
-isPreVote == (s.campaign.decision == raft.NoteBecamePreCand) {
+			isPreVote == (s.campaign.decision == raft.NoteBecamePreCand) {
 			m.trigger, l.campaign = s.campaign, s.campaign
 		}
 	case is[*raft.InstallSnapshot](m.payload):
