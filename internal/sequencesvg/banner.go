@@ -105,7 +105,11 @@ func (g *drawing) drawFold(w *writer, row int) {
 	l, opens := &g.rows[row], g.d.Rows[row].Fold.Opens
 	x, width := l.label[0].left()-foldIndent, widest(l.label)
 	w.open("g").set("class", "fold").number("data-row", row).
-		set("data-opens", numbers(opens.From, opens.To)).begin()
+		set("data-opens", numbers(opens.From, opens.To))
+	if len(l.passing) == 0 { // the page may move it sideways, because it can meet no line
+		w.set("data-movable", "")
+	}
+	w.begin()
 	w.rect(l.label[0].x-width/2-foldIndent, l.top, width+foldIndent, l.bottom-l.top, 0).
 		set("fill", "none").set("pointer-events", "all").end()
 	w.path(x+1, l.y-4, x+7, l.y, x+1, l.y+4).set("fill", g.theme.Ink2.CSS()).end()

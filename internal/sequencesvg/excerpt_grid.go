@@ -4,8 +4,6 @@ package sequencesvg
 // but their boxes have sentences, and they should fit a phone without scrolling.
 
 import (
-	"slices"
-
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/viz/theme"
@@ -14,7 +12,6 @@ import (
 // Widths, in CSS pixels.
 const (
 	bareColumn     = 38  // the minimum for a lifeline without boxes
-	roleColumn     = 62  // fits "Follower" on a card
 	nameRoleColumn = 94  // fits "S1 Follower" in the normal font
 	minNormalText  = 460 // a narrower excerpt has smaller text
 )
@@ -28,22 +25,24 @@ func (g *drawing) useExcerptGutters() {
 }
 
 // excerptColumn returns the column of a lifeline before its boxes are considered. It prefers three
-// quarters of an equal share, which leaves the rest to the lifelines with boxes.
+// quarters of an equal share, which leaves the rest to the lifelines with boxes. On a phone, a
+// server without boxes gets only what the others leave.
 func (g *drawing) excerptColumn(id raft.NodeID) *column {
 	l, share := g.d.Lifeline(id), g.Width/len(g.d.Lifelines)*3/4
 	if isClient(id) {
 		name := g.longestWord([]run{g.nameOf(l)}) + padding
 		return &column{width: max(bareColumn, name), preferred: share, limit: clientColumn}
 	}
-	c := &column{width: bareColumn, preferred: max(share, roleColumn), limit: maxColumn}
-	hasEnd := func(a sequence.Arrow) bool { return a.From == id || a.To == id }
+	c := &column{width: bareColumn, limit: maxColumn}
 	if g.fontSize == theme.TextPanel {
 		c.preferred = max(share, nameRoleColumn)
-	} else if !slices.ContainsFunc(g.d.Arrows, hasEnd) {
-		c.preferred = roleColumn
 	}
-	if l.StatusAt(-1).Role == raft.Learner { // only its card distinguishes it from a follower
-		c.needed = roleColumn
+	// Only the card of a running follower may be too narrow for its status.
+	if first := l.StatusAt(-1); first.Health != sequence.Up || first.Role != raft.Follower {
+		c.needed = g.longestWord([]run{g.plain(first.RoleName())}) + cardPadding + 2
+	}
+	if l.StatusAt(-1).Role == raft.Leader { // most labels start beside it
+		c.preferred = max(c.preferred, share)
 	}
 	return c
 }

@@ -45,7 +45,7 @@ type grid struct {
 type column struct {
 	x, width int // x is its middle
 	// All columns grow to their needed widths, then to their preferred ones, and then to their
-	// limits. Only those of an excerpt have a needed width, at which a phrase has about three
+	// limits. Only those of an excerpt have a needed width, at which a phrase has about two
 	// lines.
 	needed, preferred, limit int
 }
@@ -112,8 +112,8 @@ func (g *drawing) newColumn(id raft.NodeID) *column {
 			runs := g.phraseRuns(&note.Phrases[k], 0)
 			c.width = max(c.width, min(g.longestWord(runs), maxWord)+frame)
 			c.preferred = max(c.preferred, g.runsWidth(runs)+frame)
-			if g.d.IsExcerpt() {
-				c.needed = max(c.needed, g.runsWidth(runs)*2/5+frame)
+			if g.d.IsExcerpt() && !isClient(id) {
+				c.needed = max(c.needed, g.runsWidth(runs)/2+frame)
 			}
 		}
 	}

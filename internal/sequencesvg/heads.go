@@ -3,7 +3,7 @@ package sequencesvg
 // This file paints the cards at the top of the lifelines.
 
 import (
-	"strings"
+	"cmp"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
@@ -106,32 +106,35 @@ func (g *drawing) presentLines(l *sequence.Lifeline, maxLines int) []textLine {
 	return lines[:min(len(lines), maxLines)]
 }
 
-// historyLines returns the name of a lifeline, with its role and term. A value that differs between
-// the top and the bottom of the diagram has both, as in "Candidate → Leader".
+// historyLines returns the name of a lifeline, with a role and a term that are true of the whole
+// diagram. It leaves out what does not fit.
 func (g *drawing) historyLines(l *sequence.Lifeline) []textLine {
 	runs, width := []run{g.nameOf(l)}, g.cardWidth(l.ID)-2
-	first, last := l.StatusAt(-1), l.StatusAt(len(g.d.Rows))
+	first := l.StatusAt(-1)
 	if first.Health == sequence.Unknown { // a client, or the run has not started
 		return g.wrap(runs, width)
 	}
-	roles := []run{g.plain(first.RoleName())}
-	if first.RoleName() != last.RoleName() {
-		roles = append(roles, g.plain(last.RoleName()))
-		roles[1].text = "→ " + roles[1].text
+	role, lastTerm := []run{g.plain(first.RoleName())}, first.Term
+	changesRole := false
+	for _, span := range l.Spans {
+		changesRole = changesRole || span.RoleName() != first.RoleName()
+		lastTerm = cmp.Or(span.Term, lastTerm)
 	}
-	if g.longestWord(roles) <= width {
-		runs = append(runs, roles...)
+	switch {
+	case !changesRole:
+	case first.Health != sequence.Up || first.Role == raft.Leader || first.Role == raft.Learner:
+		role = append(role, g.plain("at first"))
+	default: // its boxes say what it becomes
+		role = nil
 	}
-	var term []run
-	if first.Term > 0 && last.Term > 0 && first.Term != last.Term {
-		term = g.quiet(say.Textf("term %d → %d", first.Term, last.Term))
-		if g.runsWidth(term) > width {
-			term[0].text = strings.Replace(term[0].text, " → ", "→", 1)
-		}
-	} else if first.Term > 0 {
-		term = g.quiet(say.Textf("term %d", first.Term))
+	if g.longestWord(role) <= width {
+		runs = append(runs, role...)
 	}
-	if g.longestWord(term) > width {
+	term := g.quiet(say.Textf("term %d", first.Term))
+	if lastTerm != first.Term {
+		term = g.quiet(say.Textf("term %d → %d", first.Term, lastTerm))
+	}
+	if first.Term == 0 || g.runsWidth(term) > width {
 		term = nil
 	}
 	return append(g.wrap(runs, width), g.wrap(term, width)...)

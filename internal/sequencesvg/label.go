@@ -4,8 +4,12 @@ package sequencesvg
 
 import (
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -37,17 +41,22 @@ type labelPlace struct {
 func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle) (track int) {
 	l := &g.rows[row]
 	runs := g.labelRuns(row)
-	// A label stands near the end that all of its arrows share.
+	// A label stands near its sender or, if there are several, near their receiver.
 	near := g.columns[l.ending[0].From].x
-	if l.ending[0].IsReply() {
+	if l.joinsReplies() {
 		near = g.columns[l.ending[0].To].x
 	}
-	lowest, word := math.MaxInt, g.longestWord(runs)
+	lowest, word, fullWidth := math.MaxInt, g.longestWord(runs), g.runsWidth(runs)
 	track, linePenalty := minTrack, wrapPenalty
-	if g.runsWidth(runs) <= maxShortLabel {
+	if fullWidth <= maxShortLabel {
 		linePenalty = coverPenalty
 	}
-	for _, place := range g.labelPlaces(row) {
+	places := g.labelPlaces(row)
+	isWideGap := func(p labelPlace) bool { return p.penalty == 0 && p.width() >= fullWidth }
+	if slices.ContainsFunc(places, isWideGap) {
+		places = slices.DeleteFunc(places, func(p labelPlace) bool { return !isWideGap(p) })
+	}
+	for _, place := range places {
 		if place.width() < word {
 			place.penalty += splitPenalty
 		}
@@ -64,7 +73,8 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 				}
 			}
 			cost := y + place.penalty + len(lines)*linePenalty +
-				abs(left+width/2-near)/distanceDivisor
+				abs(left+width/2-near)/distanceDivisor +
+				g.coverCost(row, interval{left, left + width})
 			if cost < lowest {
 				lowest, track = cost, y
 				l.label = position(lines, left, y-height, anchorStart)
@@ -72,6 +82,18 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 		}
 	}
 	return track
+}
+
+// coverCost returns the penalty for hiding a part of a leader's lifeline or of a client's bars.
+func (g *drawing) coverCost(row int, label interval) (cost int) {
+	for _, l := range g.d.Lifelines {
+		x := g.columns[l.ID].x
+		if label.left < x+lifelineInset && x-lifelineInset < label.right &&
+			(isClient(l.ID) || l.StatusAt(row-1).Role == raft.Leader) {
+			cost += coverPenalty
+		}
+	}
+	return cost
 }
 
 // labelPlaces returns the ranges above a row's track that are free of lines. There is always one,
@@ -109,12 +131,8 @@ func (g *drawing) labelPlaces(row int) (places []labelPlace) {
 
 // starts returns the left edges that a label of the given width may have in the place.
 func (p labelPlace) starts(width int) []int {
-	spare := p.track.width() - width
-	if spare < 0 {
-		return []int{p.clamp(p.track.left+spare/2, width)}
-	}
-	inset := min(padding, spare/2)
-	return []int{p.track.left + inset, p.track.right - inset - width}
+	return []int{p.clamp(p.track.left+lifelineInset, width),
+		p.clamp(p.track.right-lifelineInset-width, width)}
 }
 
 // clamp returns the position nearest to left at which something of the given width is inside i.
@@ -156,7 +174,24 @@ func (g *drawing) labelRuns(row int) (runs []run) {
 			runs = append(runs, r)
 		}
 	}
-	return runs
+	return append(runs, g.senderRuns(row)...)
+}
+
+// senderRuns names the senders of a row's messages if they are so far above that they may be out of
+// view.
+func (g *drawing) senderRuns(row int) []run {
+	const maxUnnamedRows = 2
+	var names []string
+	isFar := false
+	for _, r := range g.rows[row].ending {
+		names = append(names, g.d.Lifeline(r.From).Name)
+		isFar = isFar || r.kind == bypass && row-r.Tail.Row > maxUnnamedRows && !isClient(r.From)
+	}
+	if !isFar || g.d.IsExcerpt() {
+		return nil
+	}
+	slices.Sort(names)
+	return g.quiet(say.Textf("(from %s)", strings.Join(slices.Compact(names), ", ")))
 }
 
 // inkOf returns the colour of an arrow and of its label.
@@ -166,7 +201,7 @@ func (g *drawing) inkOf(a *sequence.Arrow) theme.Color {
 		return g.theme.Committed
 	case a.Label.Outcome == sequence.Stale:
 		return g.theme.Broken
-	case a.IsReply():
+	case a.Kind == sequence.Reply:
 		return g.theme.Ink2
 	}
 	return g.theme.Ink

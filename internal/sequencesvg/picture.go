@@ -45,7 +45,7 @@ type View struct {
 	// estimated.
 	Measure func(text string, bold bool) float32
 	// Now is the state after the last row. If it is set, the cards above the lifelines show that
-	// state with the end of each log. Otherwise they show the first and the last status.
+	// state with the end of each log. Otherwise they show what is true of all rows.
 	Now *trace.State
 	// Compact reduces the height of the cards above the lifelines, for a short window.
 	Compact bool

@@ -75,6 +75,9 @@ func (r *Recorder) arrange(o Options) *arranger {
 	earlier, steps := a.selectSteps()
 	a.addLifelines(earlier, steps)
 	a.gap.since, a.d.End = a.d.Start, a.d.Start
+	if len(steps) > 0 {
+		a.d.End = steps[len(steps)-1].at
+	}
 	for i := range steps {
 		a.position = i + 1
 		if s := &steps[i]; s.kind == stepSampled {
@@ -216,7 +219,6 @@ func (a *arranger) finish(last *step) {
 	a.addLinkBanners()
 	a.flush()
 	a.addGapRow(last)
-	a.d.End = last.at
 	limitEmphasis(a.d.Rows)
 	slices.SortStableFunc(a.d.Arrows, func(x, y Arrow) int {
 		return int(int64(x.Ordinal() - y.Ordinal()))

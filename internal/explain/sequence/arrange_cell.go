@@ -187,17 +187,17 @@ func (a *arranger) sendingOr(s *step) *step {
 	return &step{ordinal: s.ordinal, at: s.message.sentAt}
 }
 
-// requestName names the request that ends in the cell c. It returns "" if that is obvious, because
-// the previous cell has its call.
+// requestName returns the name that a summary adds to the end of a request, which is in the cell c.
+// It returns "" if q is nil, or if the previous cell has its call.
 func (a *arranger) requestName(q *request, c *cell) string {
-	switch name := callLabel(q, a.names).String(); {
-	case q.call == nil || c.previous == a.sources[q.call]:
+	if !a.Summary || q == nil || q.call == nil || c.previous == a.sources[q.call] {
 		return ""
-	case q.isRead(): // a value follows
-		return say.Textf("%s:", name)
-	default:
-		return name
 	}
+	name := callLabel(q, a.names).String()
+	if q.isRead() { // a value follows
+		return say.Textf("%s:", name)
+	}
+	return name
 }
 
 // takesReply reports whether a reply can join the equal ones that have arrived in a cell. It cannot
@@ -250,8 +250,8 @@ func (a *arranger) addNote(s *step) {
 	if c == nil {
 		c = a.appendCell(s.lifeline, s)
 	}
-	if s.ends != nil && a.Summary && a.requestName(s.ends, c) != "" {
-		c.phrases = append(c.phrases, s.phrase(a.requestName(s.ends, c), Plain))
+	if name := a.requestName(s.ends, c); name != "" {
+		c.phrases = append(c.phrases, s.phrase(name, Plain))
 	}
 	c.add(s, a.Summary)
 	c.updatedAt, c.position, a.noteCells[s.details] = s.at, a.position, c

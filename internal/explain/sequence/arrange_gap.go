@@ -29,8 +29,9 @@ type gap struct {
 	fold  Fold
 	// ordinals has the first event of each folded message that a click can unfold.
 	ordinals []uint64
-	first    uint64 // the ordinal of the first folded message
-	last     uint64 // the ordinal of the newest folded step
+	first    uint64    // the ordinal of the first folded message
+	firstAt  raft.Time // its time
+	last     uint64    // the ordinal of the newest folded step
 }
 
 // longWait returns the shortest time without a drawn event that the margin names.
@@ -59,7 +60,7 @@ func (a *arranger) fold(s *step) {
 		return // it was counted with its call
 	}
 	if g.fold.Messages() == 0 {
-		g.first = s.ordinal
+		g.first, g.firstAt = s.ordinal, s.at
 	}
 	g.ordinals = append(g.ordinals, min(m.tail, m.head))
 	if isRefused {
@@ -116,6 +117,8 @@ func (a *arranger) addGapRow(next *step) {
 			return
 		}
 		g.first = next.ordinal
+	} else if g.firstAt < g.since {
+		g.fold.Since = g.firstAt
 	}
 	if n := len(g.ordinals); n > 0 {
 		g.fold.Opens = Range{g.ordinals[max(n-maxOpened, 0)], g.last + 1}

@@ -5,6 +5,7 @@ package sequence
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
@@ -84,8 +85,25 @@ func (d *decision) describeAppend() note {
 	}
 	if d.how == trace.Exact && len(d.Entries) == 1 && d.Entries[0].Kind == raft.EntryNoop {
 		n.text = say.Textf("appends no-op %s", indexes)
+	} else if d.Kind == raft.NoteCreated && d.isCurrent {
+		n.reason = d.unreachableText()
 	}
 	return n
+}
+
+// unreachableText names the followers that are cut off, and to which the leader has stopped sending
+// new entries. No cross shows that they are missing from its broadcast.
+func (d *decision) unreachableText() string {
+	var names []string
+	for _, p := range d.before.Progress {
+		if p.State != raft.Replicate && facts.Link(d.state, d.before.ID, p.Peer).Cut {
+			names = append(names, d.name(p.Peer))
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return say.Textf("cannot reach %s", strings.Join(names, ", "))
 }
 
 // describeTruncation describes deleted entries, with the log from the last entry that remains.

@@ -94,6 +94,9 @@ func (f Fold) Phrases() (phrases []string) {
 	} else if f.Lost > 0 {
 		phrases = append(phrases, say.Textf("%d of them lost", f.Lost))
 	}
+	if f.Since > 0 {
+		phrases[0] = say.Textf("since %s: %s", Moment(f.Since), phrases[0])
+	}
 	return phrases
 }
 

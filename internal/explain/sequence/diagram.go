@@ -156,6 +156,9 @@ type Fold struct {
 	Lost       int // how many of all these were lost
 	// Refusals has, in a summary, the refused retries of clients among the repeated messages.
 	Refusals []Refusal
+	// Since is the time of the first message if that is before a drawn event above the row, and
+	// otherwise 0. The row then says so, or its messages would seem to be part of its wait.
+	Since raft.Time
 	// Opens is the range to add to Options.Unfold when the row is clicked. It is empty if there is
 	// nothing to unfold. A large fold opens in several steps, starting with its newest messages.
 	Opens Range

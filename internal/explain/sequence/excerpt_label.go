@@ -83,6 +83,9 @@ func (x *excerpt) notesOf(c *Cue) (steps []step, err error) {
 			}
 		}
 		content := note{text: text, tone: Strong, origin: spontaneous}
+		if c.Kind == CueState { // like the variables in other boxes
+			content.tone = Plain
+		}
 		steps = append(steps, step{kind: stepNote, ordinal: max(c.Ordinal, 1) - 1, at: c.At,
 			details: &details{note: content, lifeline: n.ID, status: x.statusOf(n)}})
 	}

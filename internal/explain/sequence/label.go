@@ -222,7 +222,9 @@ func reasonText(why raft.Reason) string {
 	switch why {
 	case raft.WhyAlreadyVoted:
 		return "already voted"
-	case raft.WhyLeaderAlive, raft.WhyLeaderKnown: // the voter itself may be that leader
+	case raft.WhyLeaderAlive: // the voter itself may be that leader
+		return "the leader was active recently"
+	case raft.WhyLeaderKnown:
 		return "knows a leader"
 	case raft.WhyLogBehindTerm:
 		return "lastLogTerm is too low"
@@ -300,16 +302,27 @@ func (r *Recorder) resultLabel(q *request) Label {
 // fateOf returns the text for Arrow.Fate.
 func (a *arranger) fateOf(m *message) string {
 	switch {
-	case m.head >= a.Until && a.isSimulated() && m.request == nil:
-		return inFlight
 	case m.head >= a.Until:
-		return "arrival not seen"
+		return a.openFate(m)
 	case m.lost == 0:
 		return ""
 	case a.isExcerpt && m.lost == trace.DropPerson: // a script drops a message to simulate its loss
 		return "lost"
 	}
 	return lostText(m.lost)
+}
+
+// openFate describes a message that has not ended. Only a simulation knows where it is.
+func (a *arranger) openFate(m *message) string {
+	switch {
+	case !a.isSimulated():
+		return "arrival not seen"
+	case a.statuses[m.to].Health == Paused:
+		return "not received: paused"
+	case m.kind == Call && m.request.due < a.d.End, m.kind == Response && m.answer.Due < a.d.End:
+		return "not received" // the simulator does not report the loss of a client's message
+	}
+	return inFlight
 }
 
 // inFlight is the fate of a message that is known to end after the diagram.

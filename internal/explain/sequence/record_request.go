@@ -23,8 +23,9 @@ type request struct {
 	op, key, value string
 	// observed is true if the client's own events are reported, so that the request has a bar.
 	observed bool
-	folded   bool     // it belongs to a background client
-	previous *request // the attempt that it repeats, or nil
+	folded   bool      // it belongs to a background client
+	previous *request  // the attempt that it repeats, or nil
+	due      raft.Time // when the simulator will deliver its call, or 0
 
 	call, response *message
 	receiver       raft.NodeID // the last server that has received it and not refused it
@@ -108,7 +109,7 @@ func (r *Recorder) adoptRequests() {
 
 func (r *Recorder) invoked(ev *trace.Event, b *trace.Invoked) {
 	q := r.newRequest(ev.ID, b, true)
-	q.previous = r.retrying[b.Client]
+	q.previous, q.due = r.retrying[b.Client], b.Due
 	delete(r.retrying, b.Client)
 	if isServer(b.Node) && !r.isPolled() {
 		r.addTail(ev, q.call)
@@ -142,8 +143,17 @@ func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 		return
 	}
 	text := say.Textf("receives %s", callLabel(q, r.names).String())
-	r.addNote(ev, ev.ID.Node, note{text: text, origin: spontaneous,
-		routine: q.folded})
+	n := note{text: text, origin: spontaneous, routine: q.folded}
+	if q.isForwardedTo(ev.ID.Node) {
+		n.reason = say.Textf("forwarded by %s", r.name(q.call.to))
+	}
+	r.addNote(ev, ev.ID.Node, n)
+}
+
+// isForwardedTo reports whether the visitor has sent a live request to another server than the one
+// that handles it.
+func (q *request) isForwardedTo(server raft.NodeID) bool {
+	return q.id.Node == trace.Supervisor && q.call != nil && q.call.to != server
 }
 
 // liveCall returns the visitor's open request that a live server has received, or nil.
@@ -180,7 +190,13 @@ func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 		(q.call == nil || q.call.to != ev.ID.Node || b.Why == raft.WhyNotLeader)
 	if relayed || q.response != nil {
 		label := r.outcomeLabel(q, b.Outcome, b.Why, b.Index)
-		r.addNote(ev, ev.ID.Node, note{text: label.Detail, routine: q.folded})
+		n := note{text: label.Detail, routine: q.folded}
+		if b.Why == raft.WhyNotLeader { // the client does not receive this refusal
+			n.text = reasonText(b.Why)
+		} else if b.Outcome == raft.OutcomeOK && q.isForwardedTo(ev.ID.Node) {
+			n.summary = say.Textf("responds via %s", r.name(q.call.to))
+		}
+		r.addNote(ev, ev.ID.Node, n)
 		return
 	}
 	q.response = r.newClientMessage(Response, q, ev.ID.Node, q.client)

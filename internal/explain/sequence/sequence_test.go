@@ -124,7 +124,7 @@ func TestASummaryCountsRefusedRetries(t *testing.T) {
 		"write; x = 1; from Clients to S1",
 		"refused: not the leader; from S1 to Clients",
 		"484 ms later; request refused 9 times (not the leader)",
-		"request refused once more (not the leader)",
+		"since 0.505 s: request refused once more (not the leader)",
 		"write; x = 1; from Clients to S1; at S1; appends 2",
 		"confirmed; from S1 to Clients")
 }

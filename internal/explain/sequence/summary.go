@@ -18,6 +18,8 @@ type summary struct {
 	offered map[offer]raft.Index
 	// created has the first entry that the recording has seen the leader of each term create.
 	created map[raft.Term]raft.Index
+	// cutVotes has the links that have lost their newest RequestVote to a cut that still exists.
+	cutVotes map[[2]raft.NodeID]bool
 }
 
 type offer struct {
@@ -29,13 +31,15 @@ type offer struct {
 // summarize returns the summary of the steps.
 func (a *arranger) summarize(steps []step) *summary {
 	u := &summary{map[*message]bool{}, map[*details]bool{}, map[offer]raft.Index{},
-		map[raft.Term]raft.Index{}}
+		map[raft.Term]raft.Index{}, map[[2]raft.NodeID]bool{}}
 	for i := range steps {
 		s := &steps[i]
 		u.trackCreation(s)
 		switch {
 		case s.evidenceFrom < a.Until:
 			u.addStep(s)
+		case s.kind == stepLink:
+			delete(u.cutVotes, [2]raft.NodeID{s.link.From, s.link.To})
 		case s.kind == stepNote:
 			if a.isEssentialNote(s) {
 				u.addStep(s)
@@ -107,7 +111,11 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 	isAwaited := u.messages[m.answers]
 	switch b := m.payload.Body.(type) {
 	case *raft.RequestVote:
-		return !b.Pre && m.category != categoryRepeated
+		// A candidate that is cut off repeats itself with each new term.
+		key := [2]raft.NodeID{m.from, m.to}
+		wasCut := u.cutVotes[key]
+		u.cutVotes[key] = !b.Pre && isLost && m.lost == trace.DropCut
+		return !b.Pre && m.category != categoryRepeated && !(wasCut && u.cutVotes[key])
 	case *raft.RequestVoteReply:
 		return isAwaited && (b.Granted && isLost || !b.Granted && !m.answers.hasRefusalNote)
 	case *raft.AppendEntries:
@@ -117,6 +125,7 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 		// Older entries may have been sent before the recording started.
 		first, created := b.Entries[0].Index, u.created[m.payload.Term]
 		isNew := u.offers(m, first, b.Entries[len(b.Entries)-1].Index)
+		isNew = isNew && m.category != categoryBackground
 		return m.confirmsRead || isNew && (!isLost || created != 0 && first >= created)
 	case *raft.AppendEntriesReply:
 		return isAwaited && isLost || m.isNewMismatch

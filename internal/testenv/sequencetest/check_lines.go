@@ -123,6 +123,14 @@ func (p *picture) says(row int, area bounds, phrase string) bool {
 func (p *picture) hasLabel(l *line) bool {
 	label := l.arrow.Label
 	want := withoutSpaces(p.translate(label.Name) + p.translate(label.Detail))
+	var senders []string
+	for _, a := range p.d.Arrows {
+		if a.Head.Row == l.arrow.Head.Row {
+			senders = append(senders, p.d.Lifeline(a.From).Name)
+		}
+	}
+	slices.Sort(senders)
+	from := withoutSpaces(p.translate("(from " + strings.Join(slices.Compact(senders), ", ") + ")"))
 	for i, corner := range l.points[1:] {
 		if corner.y != l.points[i].y {
 			continue
@@ -130,7 +138,8 @@ func (p *picture) hasLabel(l *line) bool {
 		above := boundsOf(l.points[i], point{corner.x, corner.y - maxLabelDistance})
 		for _, last := range p.rowTexts[l.arrow.Head.Row] {
 			if last.bottom > above.top && last.bottom < above.bottom &&
-				p.paragraph(last, want).overlaps(above) {
+				(p.paragraph(last, want).overlaps(above) ||
+					p.paragraph(last, want+from).overlaps(above)) {
 				return true
 			}
 		}

@@ -46,10 +46,13 @@ func TestHeadsDistinguishALearnerFromARemovedServer(t *testing.T) {
 		"S1 Leader | term 1 | S2 Learner | term 1 | S3 Not a member | term 1")
 }
 
-func TestTheHeadOfANewLeaderHasBothRoles(t *testing.T) {
+func TestAHeadClaimsNoRoleThatChanges(t *testing.T) {
 	r := playScript(t, "nodes 2\n"+electS1)
 	expectHeads(t, summaryFrom(t, r, 15*raft.Millisecond), nil,
-		"S1 Candidate → Leader | term 1 | S2 Follower | term 1")
+		"S1 | term 1 | S2 Follower | term 1")
+	r = playScript(t, "nodes 2\n"+electS1+"kill S1\nrun 10ms\nrestart S1\ncampaign S1\nrun 200ms\n")
+	expectHeads(t, summaryFrom(t, r, 150*raft.Millisecond), nil,
+		"S1 Leader at first | term 1 → 2 | S2 Follower | term 1 → 2")
 }
 
 func TestAPhoneShowsEveryVoter(t *testing.T) {
@@ -100,4 +103,43 @@ func TestARepairShowsTheLogBeforeAndAfter(t *testing.T) {
 		!slices.Equal(p[0].Log, before) || !slices.Equal(p[1].Log, after) {
 		t.Errorf("the box is %+v", phrases)
 	}
+}
+
+// expectCount checks how often the description of a diagram has a text.
+func expectCount(t *testing.T, d *sequence.Diagram, text string, want int) {
+	t.Helper()
+	if got := strings.Count(describe(d), text); got != want {
+		t.Errorf("%q appears %d times, want %d:\n%s", text, got, want, describe(d))
+	}
+}
+
+func TestAFoldSaysWhenItCountsMessagesFromBeforeItsWait(t *testing.T) {
+	r, _ := contestedElection(t)
+	expectCount(t, summaryFrom(t, r, 0), "since 0.164 s: 40 heartbeats and replies", 1)
+	expectCount(t, summaryFrom(t, r, 250*raft.Millisecond), "since", 0)
+}
+
+func TestASummaryOmitsBackgroundEntriesThatCarryTheCommitIndex(t *testing.T) {
+	r := playScript(t, "nodes 3\nclients 8\n"+electS1+"run 300ms\n")
+	expectCount(t, summaryFrom(t, r, 0), "AppendEntries", 1)
+}
+
+func TestASummaryDrawsTheFirstElectionOfAnIsolatedCandidate(t *testing.T) {
+	d := summaryFrom(t, playScript(t, "nodes 3\npreVote off\nset elections manual\npartition S1 | S2 S3\n"+
+		strings.Repeat("campaign S1\nrun 200ms\n", 3)), 0)
+	expectCount(t, d, "candidate, term", 3)
+	expectCount(t, d, "RequestVote", 1)
+}
+
+func TestAMessageToAPausedServerIsNotCalledInFlight(t *testing.T) {
+	r := playScript(t, "nodes 3\n"+electS1+"pause S3\npropose x=1\nrun 100ms\n")
+	expectCount(t, summaryFrom(t, r, 0), "from S1 to S3; not received: paused", 1)
+	call := slices.IndexFunc(r.Events, func(ev trace.Event) bool { return ev.Body.Kind() == trace.KindInvoked })
+	d := r.Recorder(0, call+1).Diagram(sequence.Options{Summary: true})
+	expectCount(t, d, "from Clients to S1; in flight", 1)
+}
+
+func TestALeaderNamesTheFollowerThatItsBroadcastLacks(t *testing.T) {
+	d := summaryFrom(t, playScript(t, "nodes 3\ncut S1 S3\n"+electS1+"propose x=1\nrun 100ms\n"), 0)
+	expectCount(t, d, "appends 2; cannot reach S3", 1)
 }

@@ -22,6 +22,11 @@ var englishOnly = []language{{code: "en"}}
 
 // pageLanguages returns the page's languages. Their functions can be called concurrently.
 func pageLanguages(t *testing.T) []language {
+	hasNode := false
+	t.Run("translations", func(t *testing.T) { hasNode = testenv.Node(t) != "" })
+	if !hasNode { // only the subtest is skipped
+		return englishOnly
+	}
 	return []language{{code: "en"}, startTranslator(t, "de"), startTranslator(t, "zh")}
 }
 

@@ -38,6 +38,8 @@ type effect struct {
 	cutsOrHeals bool
 	// termAtIndex is the term of the server's entry at the index that a decision names.
 	termAtIndex raft.Term
+	// cutOff has the servers to which the link of a leader that creates entries is cut.
+	cutOff []raft.NodeID
 }
 
 // variables is the part of a server's state that a note can mention.
@@ -102,6 +104,12 @@ func (r *Run) add(ev *trace.Event) {
 	if note := noteOf(ev); note != nil && isServer(s.server) {
 		s.foreground = r.concernsForeground(note, &s)
 		s.termAtIndex, _ = r.state.Node(s.server).Log.TermAt(note.Index)
+		for i := range r.state.Nodes {
+			id := r.state.Nodes[i].ID
+			if note.Kind == raft.NoteCreated && r.state.Link(s.server, id).Cut {
+				s.cutOff = append(s.cutOff, id)
+			}
+		}
 	}
 	r.effects = append(r.effects, s)
 	for i := range r.state.Nodes {

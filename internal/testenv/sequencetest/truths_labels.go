@@ -18,7 +18,7 @@ var operationNames = map[string]string{"put": "write", "get": "read", "change": 
 var shortReasons = map[raft.Reason]string{raft.WhyAlreadyVoted: "already voted",
 	raft.WhyLogBehindIndex: "lastLogIndex is too low", raft.WhyNotLeader: "not the leader",
 	raft.WhyLogBehindTerm: "lastLogTerm is too low", raft.WhyLostLeadership: "lost leadership",
-	raft.WhyLeaderAlive: "knows a leader", raft.WhyLeaderKnown: "knows a leader"}
+	raft.WhyLeaderAlive: "the leader was active recently", raft.WhyLeaderKnown: "knows a leader"}
 
 func reasonOf(why raft.Reason) string { return cmp.Or(shortReasons[why], why.String()) }
 

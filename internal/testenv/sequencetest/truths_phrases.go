@@ -22,6 +22,9 @@ func (c *checker) phraseTruths(k int, lifeline raft.NodeID, peers []raft.NodeID)
 			t.addIf(isOutsider, "not a member")
 			t.addIf(!isOutsider, "learner")
 		}
+		for _, id := range s.cutOff { // for "cannot reach S1, S2"
+			t.add("%s", c.name(id))
+		}
 		c.addCommit(&t, k)
 		c.addResetReason(&t, k)
 		c.addElection(&t, &b.Note, s)
@@ -52,7 +55,13 @@ func (c *checker) phraseTruths(k int, lifeline raft.NodeID, peers []raft.NodeID)
 		t.add("applies %s", indexRange(b.From, b.To))
 	case trace.Requested:
 		t.addArguments(b.Key, b.Value)
+		if q := c.requestByID[c.Events[k].ID]; q != nil && q.call.to != lifeline {
+			t.add("forwarded by %s", c.name(q.call.to))
+		}
 	case trace.Answered:
+		if q := c.requestByID[b.Request]; q != nil && q.call.to != lifeline {
+			t.add("responds via %s", c.name(q.call.to))
+		}
 		t.addOutcome(b.Outcome, b.Why, b.Index)
 	case trace.Returned:
 		t.addArguments(c.requestByID[b.Request].key, c.requestByID[b.Request].value)

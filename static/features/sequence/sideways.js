@@ -24,6 +24,7 @@ export class Sideways {
 		// The browser also moves the position, when the picture becomes narrower.
 		this.#isManual ||= Math.abs(scrollLeft - Math.min(this.#left, maxLeft)) > 1;
 		this.#left = scrollLeft;
+		this.#scroller.style.setProperty("--scrolled", `${100 * scrollLeft / this.#scroller.scrollWidth}%`);
 		setAttr(parentElement, "data-more-left", scrollLeft > 1);
 		setAttr(parentElement, "data-more-right", scrollLeft < maxLeft - 1);
 	}
@@ -41,7 +42,7 @@ export class Sideways {
 
 	/**
 	 * reveal scrolls a hidden item into view, or the start of a wide one. It stays as far left as it
-	 * can, because the times and the texts of grey rows are there.
+	 * can, because the times are there.
 	 * @param {Element} [item]
 	 */
 	reveal(item) {
