@@ -55,7 +55,7 @@ func (g *drawing) placeAcross(row int, runs []run, at point, inset int) []textLi
 	return position(lines, free.clamp(at.x-width/2, width)+width/2, at.y, anchorMiddle)
 }
 
-// drawBand paints the part of a row that lies between the lifelines and the arrows.
+// drawBand paints a row's background, in front of the lifelines and behind the arrows.
 func (g *drawing) drawBand(w *writer, row int) {
 	l := &g.rows[row]
 	left, width, height := g.margin+2, g.Width-g.margin-2-padding, l.bottom-l.boxTop-2

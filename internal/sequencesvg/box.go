@@ -19,7 +19,7 @@ const (
 	maxLineChips = 4 // beside a verb; a log may have more
 )
 
-// box is the place of a note.
+// box is the layout of a note.
 type box struct {
 	*sequence.Note
 	rectangle
@@ -58,7 +58,7 @@ func (g *drawing) layOutBox(n *sequence.Note, top int) box {
 		lines = append(lines, position(own, x, y, anchorMiddle)...)
 		y += heightOf(own)
 	}
-	for _, i := range logs { // equal indexes stand below each other
+	for _, i := range logs { // align equal indexes vertically
 		lines[i].x, lines[i].anchor = x-logWidth/2, anchorStart
 	}
 	width := min(max(widest(lines)+3*g.boxPadding(), minBox), g.boxWidth(n.Lifeline))

@@ -1,6 +1,6 @@
 package sequencesvg
 
-// This file draws a diagram as a file of its own, with a title and a key.
+// This file draws a diagram as a standalone SVG file, with a title and a key (a legend).
 
 import (
 	"slices"

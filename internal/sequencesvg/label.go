@@ -19,11 +19,11 @@ const (
 	coverPenalty    = 32  // the label covers a lifeline
 	overhangPenalty = 56  // it also extends beyond the ends of its track
 	splitPenalty    = 500 // one of its words is split
-	distanceDivisor = 4   // the penalty is 1 for this distance from the preferred end of the track
+	distanceDivisor = 4   // each 4 pixels from the preferred end of the track cost 1
 )
 
 const (
-	maxShortLabel = 150 // a label up to this width rather covers a lifeline than wraps
+	maxShortLabel = 150 // up to this width, covering a lifeline is preferred to wrapping
 	maxOverhang   = 70
 	labelGap      = 4 // between a label and its track
 	lifelineInset = 8 // between a label and the middle of a lifeline

@@ -5,6 +5,10 @@ package sequencesvg
 // An arrow goes down from its source to the track of the row in which it ends, along that track,
 // and down into its receiver. The first part runs beside the sender's lifeline if nothing is in the
 // way, and otherwise in a lane of the gutter. If no lane is free, a stub replaces it.
+//
+// A track is the horizontal line of a row. A gutter is the space between two columns of boxes, and
+// a lane is a position for a vertical line in it. A stub is a short line that starts just above the
+// track, and is not connected to the sender's box.
 
 import (
 	"slices"
@@ -30,7 +34,7 @@ const (
 	stub                    // starts just above its track, below a text that says when it was sent
 )
 
-// route is the way of one arrow.
+// route is the path of one arrow.
 type route struct {
 	*sequence.Arrow
 	kind      routeKind

@@ -64,7 +64,7 @@ func (p *previewer) paint(s previewPage) ([]byte, error) {
 	p.write(left, "Raftarium", previewHeight-previewMargin-20, 24, 1, true, p.theme.Ink3)
 
 	pane := column(img, previewLeft, paneWidth).Rect
-	if s.run == nil || !s.run.OpensOnDiagram { // a diagram has the background of the texts
+	if s.run == nil || !s.run.OpensOnDiagram { // a diagram shares the background of the text
 		draw.Draw(img, pane, image.NewUniform(rgba(p.theme.Stage)), image.Point{}, draw.Src)
 	}
 	if s.run != nil {

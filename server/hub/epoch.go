@@ -9,7 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// fixEpoch moves the epoch before the replays that have arrived. Later calls do nothing.
+// fixEpoch moves the epoch before the oldest replayed event that has arrived, and makes it final.
+// Later calls do nothing.
 func (h *Hub) fixEpoch() {
 	if h.isEpochFixed() {
 		return
@@ -42,7 +43,8 @@ func (h *Hub) isEpochFixed() bool {
 	}
 }
 
-// awaitEpoch delays the viewer for which the hub was started until the replays have arrived.
+// awaitEpoch waits until the epoch is final, for at most replayWait. It returns at once unless
+// Config.AwaitViewer is set.
 func (h *Hub) awaitEpoch() {
 	if !h.cfg.AwaitViewer {
 		return

@@ -121,7 +121,7 @@ type Hub struct {
 	signer hmacauth.Signer
 	most   limits
 	header trace.Header
-	boot   uint32 // of the hub's own events: its start in seconds since 1970
+	boot   uint32 // EventID.Boot of the hub's own events: its start time, in Unix seconds
 	work   chan func()
 	ctx    context.Context
 	cancel context.CancelFunc

@@ -33,7 +33,7 @@ const (
 type heldFrame struct {
 	from   *ingest
 	came   raft.Time // since the hub's start
-	oldest raft.Time // the time of its first replayed event until the epoch is fixed, or 0
+	oldest raft.Time // the time of its first new event, or 0; negative if before the epoch
 	items  []wire.StreamItem
 }
 
@@ -80,6 +80,9 @@ func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
 		if late {
 			items, oldest = fromKeyFrame(items), 0
 		}
+		if in.boot == 0 && items[0].Event.Body.Kind() == trace.KindKeyFrame {
+			h.dropReplays()
+		}
 		hold = hold || isReplay && !late && h.connecting(came)
 	}
 	if hold {
@@ -88,6 +91,20 @@ func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
 	}
 	h.fixEpoch()
 	in.push(items)
+}
+
+// dropReplays replaces the held replays by their key frames, because a node has none. Viewers would
+// otherwise see a period without that node, in which the cluster may seem to have had no leader.
+func (h *Hub) dropReplays() {
+	if h.isEpochFixed() {
+		return
+	}
+	for i := range h.held {
+		if f := &h.held[i]; f.oldest < 0 {
+			f.items, f.oldest = fromKeyFrame(f.items), 0
+		}
+	}
+	h.fixEpoch()
 }
 
 // isTooLate reports whether a replay that starts at the given time can no longer be merged.

@@ -62,7 +62,7 @@ func TestReplayedEventsKeepTheirTimes(t *testing.T) {
 }
 
 // A leader has more events than its followers, so it is the first that can no longer replay them.
-func TestAReplayDoesNotAppearNewIfItsSenderHasNone(t *testing.T) {
+func TestReplaysAreDroppedIfAServerHasNone(t *testing.T) {
 	one, two := newFakeNode(t, 1), newFakeNode(t, 2)
 	f := start(t, Config{AwaitViewer: true}, one, two)
 	follower, leader := one.next(), two.next()
@@ -75,9 +75,9 @@ func TestAReplayDoesNotAppearNewIfItsSenderHasNone(t *testing.T) {
 	})
 	leader.send(leader.keyFrame(1, 5000))
 	v := f.watch()
-	newest := v.await("the new event", numbered(1, 4))
-	if i := v.place(numbered(1, 3)); i >= 0 && v.events[newest].At-v.events[i].At < 3500*raft.Second {
-		t.Errorf("events an hour apart are at %v and %v", v.events[i].At, v.events[newest].At)
+	v.await("the new event", numbered(1, 4))
+	if v.place(numbered(1, 1)) >= 0 || v.remote.Header().Epoch < time.Now().Add(-time.Minute).UnixMicro() {
+		t.Error("the stream starts with an hour in which only the follower is known")
 	}
 }
 

@@ -75,7 +75,7 @@ func (p *Player) observeEpisodes(k uint64, ev *trace.Event) {
 // complete offers an episode that has just ended for replay. It ignores the zero Episode.
 func (p *Player) complete(e Episode, at raft.Time) {
 	t := &p.episodes
-	// Events from before the hub started all have the time 0.
+	// A hub of release 0.8 or older reports all events from before its start at time 0.
 	if e.End = at; e.Kind == "" || e.End == 0 {
 		return
 	}

@@ -214,7 +214,7 @@ func (w *writer) changes(l *sequence.Lifeline, row int) statement {
 		}
 	}
 	for _, span := range l.Spans {
-		// The SVG shows a status by the lifeline's colour. That of a new server needs no note.
+		// The SVG shows a status as a colour. A new server's first status needs no note.
 		isNew := span.Status == sequence.Status{Health: sequence.Up, Role: raft.Follower}
 		if span.Row == row && len(texts) == 0 && !isNew {
 			texts = append(texts, span.String())

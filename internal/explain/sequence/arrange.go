@@ -21,8 +21,8 @@ type Options struct {
 	// MaxEvents, if it is not 0, leaves out the oldest events, so that at most this many are drawn.
 	// The start of the diagram moves in steps of a third of that number.
 	MaxEvents int
-	// Summary leaves out the bookkeeping, and the messages that change nothing else; see
-	// summary.go. It also uses plain words instead of the variables of Figure 2.
+	// Summary leaves out fsyncs, nextIndex, matchIndex and the messages that change nothing else;
+	// see summary.go. It also uses plain words instead of the variables of Figure 2.
 	Summary bool
 	// Unfold lists ranges in which nothing is folded; see Fold.Opens.
 	Unfold []Range
@@ -159,8 +159,8 @@ func (a *arranger) hasUnfoldedEnd(m *message) bool {
 	return m != nil && (a.isUnfolded(m.tail) || a.isUnfolded(m.head))
 }
 
-// matters reports whether the details draw a message that is not unfolded. A client's call and its
-// response go together.
+// matters reports whether the detailed diagram draws a message while all folds are closed. A
+// client's call and its response are drawn or folded together.
 func (a *arranger) matters(m *message) bool {
 	if q := m.request; q != nil {
 		return q.call != nil && q.call.drawnFrom < a.Until ||

@@ -18,7 +18,7 @@ const (
 )
 
 // cell is what one lifeline has in one row. That is a box, the end of a line, or both. A cell with
-// neither is the point at which a message leaves the bare lifeline.
+// neither is the point at which a message leaves the bare lifeline, which is a part without a box.
 type cell struct {
 	lifeline raft.NodeID
 	// previous and next are its neighbours on the lifeline. A cell in which messages end without

@@ -26,7 +26,8 @@ func (a *arranger) flush() {
 		return cmp.Compare(x.event.at, y.event.at)
 	})
 	for _, c := range a.pending {
-		// A point or a cross waits for the arrivals of its line, so that it can share their row.
+		// Place points and undelivered messages last, so that they can share the row in which the
+		// messages of their line arrive.
 		if !c.isPoint() && (c.isOnLifeline() || c.line.firstArrival == nil) {
 			a.placeCell(c)
 		}

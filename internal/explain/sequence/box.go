@@ -44,7 +44,7 @@ func (b *box) add(s *step, isSummary bool) {
 		b.phrases = b.phrases[:len(b.phrases)-1]
 	}
 	for i := range b.phrases {
-		if s.emphasis != 0 && b.phrases[i].Tone == Strong { // only the point of the box is bold
+		if s.emphasis != 0 && b.phrases[i].Tone == Strong { // only the main phrase is bold
 			b.phrases[i].Tone = Plain
 		}
 	}

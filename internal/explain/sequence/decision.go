@@ -1,6 +1,6 @@
 package sequence
 
-// This file words the notes for the decisions of a server: in the variables of Figure 2, and in
+// This file builds the notes for the decisions of a server: in the variables of Figure 2, and in
 // plain words for a summary. The decision_*.go files cover roles and membership.
 
 import (
@@ -64,7 +64,7 @@ func (d *decision) describeLog() note {
 		if d.Why == raft.WhyStaleTerm && d.how == trace.Exact {
 			return note{text: "stale term", summary: "ignores it: old term", routine: true}
 		} else if d.Why == raft.WhyCannotBe {
-			return note{text: "ignores it: contradicts its state", routine: true}
+			return note{text: "ignores an inconsistent message", routine: true}
 		}
 	}
 	return note{}

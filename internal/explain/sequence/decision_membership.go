@@ -1,6 +1,6 @@
 package sequence
 
-// This file words the notes about membership changes.
+// This file builds the texts of the notes about membership changes.
 
 import (
 	"slices"

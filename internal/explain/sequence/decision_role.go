@@ -1,6 +1,6 @@
 package sequence
 
-// This file words the notes about terms, votes and roles.
+// This file builds the texts of the notes about terms, votes and roles.
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/facts"

@@ -179,7 +179,7 @@ func (f Fold) Messages() int {
 type Note struct {
 	Lifeline raft.NodeID
 	Phrases  []Phrase // in the order of their events
-	Emphasis Emphasis // 0 unless the box is the point of its episode
+	Emphasis Emphasis // 0 unless the box is highlighted; see limitEmphasis
 }
 
 // Emphasis is the reason why a box is highlighted. A higher value is more important.

@@ -1,6 +1,6 @@
 package sequence
 
-// This file describes the log entries that a diagram draws as chips.
+// This file describes the log entries that a diagram draws as chips: small numbered rectangles.
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
@@ -15,7 +15,7 @@ type Entry struct {
 	Index   raft.Index
 	Term    raft.Term
 	State   EntryState
-	Deleted bool // the box in which it stands removes it from the log
+	Deleted bool // the event that its box describes deletes it from the log
 }
 
 // EntryState says how safe an entry is known to be.
@@ -28,7 +28,7 @@ const (
 	Committed
 )
 
-// maxListedEntries is the length from which a list of entries skips to its last one.
+// maxListedEntries is how many entries of a long range are listed before its last entry.
 const maxListedEntries = 6
 
 // listEntries returns the entries from..to, each with the term and state of like.

@@ -3,6 +3,8 @@ package sequence
 // This file records the notes on lifelines, and decides which of them are folded.
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
@@ -168,7 +170,9 @@ func (r *Recorder) lifecycleChanged(ev *trace.Event) {
 		if b.Restart {
 			n.text, n.summary = r.restoredText(&b), "restarts"
 		} else {
-			n.text, n.tone, n.minor = "starts", Plain, ev.At == 0
+			// A summary shows only the servers that start after the first election has begun.
+			hasTerm := func(other trace.NodeState) bool { return other.Term > 0 }
+			n.text, n.tone, n.minor = "starts", Plain, !slices.ContainsFunc(r.state.Nodes, hasTerm)
 		}
 	case trace.Crashed:
 		n.text = crashText(&b)

@@ -1,6 +1,6 @@
 package sequence
 
-// This file selects the steps of a summary from those that the details draw.
+// This file selects the steps of a summary from those of the detailed diagram.
 
 import (
 	"cmp"
@@ -10,7 +10,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// summary is the selection. It starts from the changes that matter, and adds their causes.
+// summary is the set of messages and notes that a summary draws: the important changes of state,
+// and their causes.
 type summary struct {
 	messages map[*message]bool
 	notes    map[*details]bool
@@ -173,7 +174,7 @@ func (a *arranger) showsNote(s *step) bool {
 	return a.hasArrow(s.message)
 }
 
-// summaryCategory returns the count of a summary's fold to which a message is added.
+// summaryCategory returns the category under which a summary counts a folded message.
 func summaryCategory(m *message) category {
 	switch {
 	case m.request != nil && !m.request.folded:

@@ -49,8 +49,9 @@ func (p *picture) matchLines() error {
 		from, _ := p.placeOf(l.points[0])
 		to, _ := p.placeOf(l.tip())
 		r := route{from.lifeline, to}
-		if l.arrow = arrows[r]; l.arrow == nil {
-			return fmt.Errorf("the line %v, from %v to %v, is no arrow", l.points, from, to)
+		l.arrow = arrows[r]
+		if l.arrow == nil {
+			return fmt.Errorf("the line %v, from %v to %v, matches no arrow", l.points, from, to)
 		}
 		delete(arrows, r)
 	}

@@ -1,6 +1,6 @@
 package sequencetest
 
-// This file checks what a summary must leave out, and what no diagram may.
+// This file checks what a summary must leave out, and what every diagram must show.
 
 import (
 	"regexp"

@@ -114,7 +114,7 @@ func (c sighting) all(matches func(raft.NodeID) bool) bool {
 	})
 }
 
-// leads also accepts any leader at time 0, when a server replays its recent past.
+// leads also accepts any leader at time 0, the time of replayed events up to release 0.8.
 func (c sighting) leads() bool { return c.Server == c.leader && c.Term == c.term || c.now == 0 }
 
 func (c sighting) leaderless() bool { return c.leader == 0 || c.changing }

@@ -24,7 +24,7 @@ func eventsCommand() *cobra.Command {
 		Long: paragraphs("Stream the events of a running cluster until Ctrl-C: elections, "+
 			"membership changes, server failures and writes. Each line shows the time, the "+
 			"server, what it did and why, and the section of the Raft paper.",
-			"The output may start with events from the servers' history, marked 'earlier'.",
+			"The output may start with events from the servers' history, at their own times.",
 			"If the connection is lost, the command reconnects to the next address in "+
 				"--endpoints. To follow the values of keys, use 'raftarium watch'."),
 		Example: `  raftarium events

@@ -254,7 +254,7 @@ class SequenceView extends Panel {
 		const sheet = this.#sheet, place = sheet.place({ skipGaps: true }), { rows, events } = sheet.picture;
 		const belowView = rows[sheet.visibleRows()[1] + 1]?.ordinal ?? events[1];
 		if (sheet.showsSelection && !this.#view.time.playing) this.#until = events[1];
-		// The two levels have different pages, so search for the place from the last page.
+		// The summary and the details have different page breaks, so search for the place from the last page.
 		this.#until = this.#laterPages[0] ?? this.#until;
 		this.#laterPages = [];
 		chooseDetails(on);

@@ -40,8 +40,8 @@ type picture struct {
 	Scrolls bool // it is too wide for its place, and keeps its size
 }
 
-// maxShrink is the largest factor by which a diagram is scaled down to fit. Scrolling by so little
-// would reveal nothing.
+// maxShrink is the largest factor by which a diagram is scaled down to fit. A wider diagram
+// keeps its size and scrolls.
 const maxShrink = 1.03
 
 // tour is the run in the form of a lesson, for static/features/ask/player.js.
