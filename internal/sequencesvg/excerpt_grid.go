@@ -4,6 +4,8 @@ package sequencesvg
 // but their boxes have sentences, and they should fit a phone without scrolling.
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/viz/theme"
@@ -40,6 +42,10 @@ func (g *drawing) excerptColumn(id raft.NodeID) *column {
 	// Only the card of a running follower may be too narrow for its status.
 	if first := l.StatusAt(-1); first.Health != sequence.Up || first.Role != raft.Follower {
 		c.needed = g.longestWord([]run{g.plain(first.RoleName())}) + cardPadding + 2
+	}
+	isRequest := func(a sequence.Arrow) bool { return a.To == id && a.Kind == sequence.Request }
+	if id == g.d.Lifelines[len(g.d.Lifelines)-1].ID && slices.ContainsFunc(g.d.Arrows, isRequest) {
+		c.needed = max(c.needed, minColumn+padding) // a label cannot extend beyond the picture
 	}
 	if l.StatusAt(-1).Role == raft.Leader { // most labels start beside it
 		c.preferred = max(c.preferred, share)

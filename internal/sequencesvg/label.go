@@ -53,7 +53,8 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 	}
 	places := g.labelPlaces(row)
 	isWideGap := func(p labelPlace) bool { return p.penalty == 0 && p.width() >= fullWidth }
-	if slices.ContainsFunc(places, isWideGap) {
+	// The few arrows of an excerpt are long, and a distant gap would suggest another sender.
+	if slices.ContainsFunc(places, isWideGap) && !g.d.IsExcerpt() {
 		places = slices.DeleteFunc(places, func(p labelPlace) bool { return !isWideGap(p) })
 	}
 	for _, place := range places {

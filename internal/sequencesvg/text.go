@@ -127,15 +127,15 @@ func breakRank(before, after string) int {
 	case previous == ',' && strings.ContainsAny(word, digits): // inside a list
 		return 1
 	case strings.HasPrefix(word, "{"):
-		return 3
-	case strings.ContainsRune(",;:，；：", previous) && len(before) > len("no:"):
 		return 4
+	case strings.ContainsRune(",;:，；：", previous) && len(before) > len("no:"):
+		return 6
 	case strings.ContainsAny(word, digits), word == "to" && strings.HasSuffix(before, " up"):
 		return 1
 	case strings.ContainsRune(digits, previous):
 		return 2
 	}
-	return 3
+	return 4
 }
 
 // fit splits a text at the best break before which it fits into the width. If the first word is too
@@ -144,7 +144,7 @@ func (g *drawing) fit(text string, bold bool, width int) (first, rest string) {
 	if g.textWidth(text, bold) <= width {
 		return text, ""
 	}
-	const finalBonus = 4 // a break after which the rest fits is better than any other
+	const finalBonus = 3 // for a break after which the rest fits on one line
 	best, bestRank := 0, 0
 	for i := range text {
 		rank := breakRank(text[:i], text[i:])

@@ -106,7 +106,7 @@ func pictureExplore(t *testing.T) {
 
 // pictureSequence shows the sequence diagram of an election, after which the new leader repairs a log.
 func pictureSequence(t *testing.T) {
-	v := openForPicture(t, served(t).url+"/?nodes=3&seed=7&clients=0&preVote=off&layout=sequence", 1180, 728)
+	v := openForPicture(t, served(t).url+"/?nodes=3&seed=7&clients=0&preVote=off&layout=sequence", 1180, 860)
 	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
 	v.standAt(600_000)
 	v.act(`{type: "cut", from: 1, to: 3, both: true}`)
@@ -116,7 +116,7 @@ func pictureSequence(t *testing.T) {
 	v.standAt(1_100_000)
 	v.longStep(200) // until the notice about the kill has gone
 	v.pass(600)
-	for _, text := range []string{"RequestVote", "votes: leader", "rejected", "nextIndex"} {
+	for _, text := range []string{"RequestVote", "leader of term", "rejected", "prevLogIndex"} {
 		v.waitFor("the diagram shows "+text,
 			`document.querySelector("sequence-view").textContent.includes("`+text+`")`)
 	}

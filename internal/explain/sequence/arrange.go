@@ -48,6 +48,7 @@ type arranger struct {
 	statuses   map[raft.NodeID]Status // after the current step
 	changes    []statusChange         // those that have no span yet
 	lastBanner int                    // the row of the newest banner, or -1
+	lastRowAt  raft.Time              // the time of the last row's own event, which may be before its At
 
 	bars map[*request]int // indexes into d.Bars
 	// barRequests has the request of each bar in d.Bars.
@@ -228,6 +229,7 @@ func (a *arranger) finish(last *step) {
 
 // addRow appends a row for the event with the given ordinal and time, and returns its index.
 func (a *arranger) addRow(kind RowKind, ordinal uint64, at raft.Time, label Label) int {
+	a.lastRowAt = at
 	if n := len(a.d.Rows); n > 0 {
 		at = max(at, a.d.Rows[n-1].At)
 	}

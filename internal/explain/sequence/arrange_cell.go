@@ -142,7 +142,11 @@ func (a *arranger) sourceOf(s *step) *cell {
 	}
 	for _, c := range candidates {
 		// A box that already has a row is above a wait or a fault, which preceded the sending.
-		if c != nil && len(c.notes) > 0 && c.placement != placed {
+		if c == nil || len(c.notes) == 0 || c.placement == placed {
+			continue
+		}
+		// If an excerpt omits a slow fsync, the reply must not seem to have left before it.
+		if !a.isExcerpt || s.at-c.updatedAt <= maxLineSpread {
 			return c
 		}
 	}

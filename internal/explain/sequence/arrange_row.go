@@ -44,8 +44,10 @@ func (a *arranger) flush() {
 func (a *arranger) placeCell(c *cell) {
 	if c.placement == unplaced && c.isPoint() {
 		// If its message can arrive first, that line needs no detour around the sender's next cell.
+		// A box is not moved up for that, because the margin would then misstate the later times.
 		target := a.targets[c.outgoing[0]]
 		if target != nil && target.event.at-c.event.at <= maxLineSpread &&
+			(len(target.notes) == 0 || a.isExcerpt) &&
 			!a.isBlocked(target, map[*cell]bool{}) {
 			a.placeCell(target)
 		}
@@ -120,7 +122,7 @@ func (a *arranger) isBlocked(c *cell, visited map[*cell]bool) bool {
 func (a *arranger) rowWithoutLine(c *cell) int {
 	if last := len(a.d.Rows) - 1; last > c.previous.row {
 		r := &a.d.Rows[last]
-		if r.Kind == EventRow && r.Label == (Label{}) && c.event.at-r.At <= maxReactionTime {
+		if r.Kind == EventRow && r.Label == (Label{}) && c.event.at-a.lastRowAt <= maxReactionTime {
 			return last
 		}
 	}
@@ -150,7 +152,8 @@ func (a *arranger) fillRow(row int, c *cell) {
 // addArrow adds the arrow of a message that ends in a row.
 func (a *arranger) addArrow(m *message, row int) {
 	arrow := Arrow{Kind: m.kind, From: m.from, To: m.to, Label: a.d.Rows[row].Label,
-		Tail: End{Row: row}, Head: End{Row: row}, SentAt: UnknownTime, Fate: a.fateOf(m)}
+		Tail: End{Row: row}, Head: End{Row: row}, SentAt: UnknownTime, Fate: a.fateOf(m),
+		IsForwarded: m.isForwarded}
 	if m.tail != never {
 		arrow.SentAt = m.sentAt
 	}

@@ -61,6 +61,8 @@ func (b *box) add(s *step, isSummary bool) {
 	switch last := len(b.phrases) - 1; {
 	case s.decision == raft.NoteAppended && len(p.Entries) > 0:
 		b.addAppended(p, previous, isSummary)
+	case s.decision == raft.NoteCompacted && last >= 0 && b.phrases[last].Text == p.Text:
+		b.phrases[last].Ordinals = append(b.phrases[last].Ordinals, s.ordinal)
 	case !s.isProgress || !previous.isProgress || !b.phrases[last].mergePeers(&p):
 		b.phrases = append(b.phrases, p)
 	}

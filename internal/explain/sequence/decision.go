@@ -145,28 +145,13 @@ func (d *decision) describeCommit() note {
 	if !n.routine {
 		n.quorum = d.quorum()
 	}
-	switch share := d.share(int(d.Count)); {
-	case share == "" || d.Why != raft.WhyQuorumSaved:
-	case d.reportsFsync(d.before) && d.copies() >= int(d.Count):
-		n.reason = say.Textf("saved on %s", share)
-	case !d.isOurCore() || d.acknowledgements() >= int(d.Count):
-		n.reason = say.Textf("acknowledged by %s", share)
+	voters := len(facts.ConfigFor(d.state, d.before).Voters)
+	isMajority := d.Why == raft.WhyQuorumSaved && int(d.Count) >= facts.Majority(voters) &&
+		(!d.isOurCore() || d.acknowledgements() >= int(d.Count))
+	if share := d.share(int(d.Count)); share != "" && isMajority {
+		n.reason = say.Textf("majority: %s", share)
 	}
 	return n
-}
-
-// copies counts the voters that were seen to save the entry that a leader commits.
-func (d *decision) copies() (count int) {
-	term, _ := d.before.Log.TermAt(d.Index)
-	config := facts.ConfigFor(d.state, d.before)
-	for i := range d.state.Nodes {
-		n := &d.state.Nodes[i]
-		own, held := n.Log.TermAt(d.Index)
-		if held && own == term && facts.SavedUpTo(n) >= d.Index && config.Voter(n.ID) {
-			count++
-		}
-	}
-	return count
 }
 
 // acknowledgements counts the voters that a leader knows to have the entry that it commits. A

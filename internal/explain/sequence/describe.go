@@ -89,6 +89,10 @@ func (f Fold) Phrases() (phrases []string) {
 			phrases = append(phrases, counted(part.count, part.one, part.many))
 		}
 	}
+	const maxKinds = 2 // a longer list would draw more attention than the arrows
+	if len(phrases)-len(f.Refusals) > maxKinds {
+		phrases = append(phrases[:len(f.Refusals)], say.Textf("%d routine messages", f.Messages()))
+	}
 	if f.Lost > 0 && len(phrases) > 1 {
 		phrases = append(phrases, say.Textf("%d lost in all", f.Lost))
 	} else if f.Lost > 0 {
@@ -167,9 +171,12 @@ func (d *Diagram) IsDelayed(a *Arrow) bool {
 	return false
 }
 
-// Departure says when the message was sent.
+// Departure says when the message was sent, or else what is known about its sending.
 func (a *Arrow) Departure() string {
-	if a.SentAt == UnknownTime {
+	switch {
+	case a.IsForwarded:
+		return "forwards it"
+	case a.SentAt == UnknownTime:
 		return "sending not seen"
 	}
 	return say.Textf("sent at %s", Moment(a.SentAt))

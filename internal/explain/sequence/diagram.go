@@ -243,6 +243,9 @@ type Arrow struct {
 	// Fate is empty if the message arrived. Otherwise it is a text such as "lost: cut" or, if the
 	// head was not seen, "in flight".
 	Fate string
+	// IsForwarded is true for a call or a response that a live follower has passed on. The follower
+	// reports no event for that, so the tail is not seen.
+	IsForwarded bool
 }
 
 // UnknownTime is the time of an event that was not recorded.

@@ -19,7 +19,7 @@ const (
 	noteTopics = "none role term vote log fsync commit progress snapshot read config transfer " +
 		"violation"
 	labelFields = "none term entries prevLogIndex prevLogTerm leaderCommit lastLogIndex " +
-		"lastLogTerm round match"
+		"lastLogTerm round match delay"
 )
 
 // filter is the effect of all cues up to a place in the run.

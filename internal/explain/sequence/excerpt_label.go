@@ -54,6 +54,9 @@ func (x *excerpt) labelWith(m *message, fields []string) Label {
 			parts, l.Outcome = append(parts, "stale"), Stale
 		}
 	}
+	if slices.Contains(fields, "delay") && m.kind == Request && m.tail != never && m.head != never {
+		parts = append(parts, say.Textf("sent %s ago", Duration(x.run[m.head].At-m.sentAt)))
+	}
 	l.Detail = strings.Join(parts, ", ")
 	return l
 }

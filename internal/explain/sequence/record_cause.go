@@ -180,3 +180,11 @@ func (n *note) explainsResponse(m *message) bool {
 	return (!isOK || isTransfer) && (n.impliesTerm || n.decision == raft.NoteTermAdvanced ||
 		n.decision == raft.NoteBecameLearner || n.decision == raft.NoteBecamePreCand)
 }
+
+// rejection returns the rejection that has made a leader send m, or nil.
+func (m *message) rejection() *message {
+	if m.cause == nil || !isRejection(m.cause) {
+		return nil
+	}
+	return m.cause
+}

@@ -62,8 +62,9 @@ type message struct {
 	rejectedAt    uint64
 	isNewMismatch bool // it reports such a mismatch, and differs from the previous reply
 
-	request *request        // of a call or response
-	answer  *trace.Answered // of a response whose sending was reported
+	request     *request        // of a call or response
+	answer      *trace.Answered // of a response whose sending was reported
+	isForwarded bool            // see Arrow.IsForwarded
 }
 
 func (m *message) isDrawn() bool { return m.drawnFrom != never }
@@ -192,6 +193,7 @@ func (r *Recorder) draw(m *message) {
 	m.drawnFrom = r.events.To
 	r.draw(m.answers)
 	r.draw(m.original)
+	r.draw(m.rejection())
 	if m.broadcast == nil {
 		return
 	}
@@ -228,6 +230,9 @@ func (r *Recorder) joinBroadcast(m *message, at raft.Time) {
 func (r *Recorder) addTail(ev *trace.Event, m *message) {
 	m.tail, m.sentAt = r.events.To, ev.At
 	r.findTrigger(ev, m)
+	if m.isDrawn() {
+		r.draw(m.rejection())
+	}
 	r.add(stepSend, ev, m, nil)
 }
 

@@ -28,6 +28,7 @@ type request struct {
 	due      raft.Time // when the simulator will deliver its call, or 0
 
 	call, response *message
+	leaderResponse *message    // to the live follower that has forwarded the call, or nil
 	receiver       raft.NodeID // the last server that has received it and not refused it
 	answered       bool        // a server has reported a result, perhaps not to the client
 	// result is what the client received in the event with the ordinal returnedAt, or nil.
@@ -142,12 +143,14 @@ func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 		r.addHead(ev, q.call)
 		return
 	}
-	text := say.Textf("receives %s", callLabel(q, r.names).String())
-	n := note{text: text, origin: spontaneous, routine: q.folded}
 	if q.isForwardedTo(ev.ID.Node) {
-		n.reason = say.Textf("forwarded by %s", r.name(q.call.to))
+		forwarded := r.newClientMessage(Call, q, q.call.to, ev.ID.Node)
+		forwarded.isForwarded = true
+		r.addHead(ev, forwarded)
+		return
 	}
-	r.addNote(ev, ev.ID.Node, n)
+	text := say.Textf("receives %s", callLabel(q, r.names).String())
+	r.addNote(ev, ev.ID.Node, note{text: text, origin: spontaneous, routine: q.folded})
 }
 
 // isForwardedTo reports whether the visitor has sent a live request to another server than the one
@@ -186,15 +189,18 @@ func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 		q.receiver = 0
 	}
 	// A live follower forwards a request that it has refused, and relays the leader's response.
-	relayed := q.id.Node == trace.Supervisor &&
-		(q.call == nil || q.call.to != ev.ID.Node || b.Why == raft.WhyNotLeader)
+	if q.isForwardedTo(ev.ID.Node) && b.Why != raft.WhyNotLeader {
+		q.leaderResponse = r.newClientMessage(Response, q, ev.ID.Node, q.call.to)
+		q.leaderResponse.answer = b
+		r.addTail(ev, q.leaderResponse)
+		return
+	}
+	relayed := q.id.Node == trace.Supervisor && (q.call == nil || b.Why == raft.WhyNotLeader)
 	if relayed || q.response != nil {
 		label := r.outcomeLabel(q, b.Outcome, b.Why, b.Index)
 		n := note{text: label.Detail, routine: q.folded}
 		if b.Why == raft.WhyNotLeader { // the client does not receive this refusal
 			n.text = reasonText(b.Why)
-		} else if b.Outcome == raft.OutcomeOK && q.isForwardedTo(ev.ID.Node) {
-			n.summary = say.Textf("responds via %s", r.name(q.call.to))
 		}
 		r.addNote(ev, ev.ID.Node, n)
 		return
@@ -223,6 +229,8 @@ func (r *Recorder) returned(ev *trace.Event, b *trace.Returned) {
 	case response == nil && q.call != nil && !timedOut &&
 		(q.answered || b.Outcome == raft.OutcomeOK || q.id.Node != trace.Supervisor):
 		q.response = r.newClientMessage(Response, q, q.call.to, q.client)
+		q.response.isForwarded = q.leaderResponse != nil &&
+			q.leaderResponse.answer.Outcome == b.Outcome
 		r.addHead(ev, q.response)
 	default: // nothing shows that a server has responded
 		label := r.outcomeLabel(q, b.Outcome, b.Why, b.Index)

@@ -75,3 +75,18 @@ func sliceSpans(spans []Span, from, to int) (part []Span) {
 	}
 	return part
 }
+
+// EpisodeStart returns the first row of the exchange of messages that a row belongs to. It returns
+// the row itself if that exchange starts much earlier.
+func (d *Diagram) EpisodeStart(row int) int {
+	const maxRows = 12
+	if d.Rows[row].Kind != EventRow {
+		return row
+	}
+	for start := row; start >= row-maxRows; start-- {
+		if start == 0 || d.Rows[start-1].Kind == GapRow {
+			return start
+		}
+	}
+	return row
+}

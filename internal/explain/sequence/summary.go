@@ -77,6 +77,7 @@ func (u *summary) addMessage(m *message) {
 	u.messages[m] = true
 	u.addMessage(m.answers)
 	u.addMessage(m.original)
+	u.addMessage(m.rejection())
 	if m.request != nil {
 		u.addMessage(m.request.call)
 		u.addMessage(m.request.response)
@@ -103,7 +104,7 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 	switch {
 	case m.request != nil:
 		return !a.isFutileRetry(m.request)
-	case isLost && m.lost == trace.DropPerson:
+	case isLost && m.lost == trace.DropPerson, u.messages[m.rejection()]:
 		return true
 	case m.payload == nil || m.original != nil:
 		return false

@@ -61,7 +61,7 @@ func TestADiagramShowsWhatItsLinesChoose(t *testing.T) {
 		"S1 is elected",
 		"write | x = 5 | from Client A to S1",
 		"AppendEntries | entry 2, leaderCommit 1 | from S1 to S2",
-		"success | from S2 to S1 | at S1 | commitIndex 1 → 2 | saved on 2 of 3 | matchIndex[S2] = 2",
+		"success | from S2 to S1 | at S1 | commitIndex 1 → 2 | majority: 2 of 3 | matchIndex[S2] = 2",
 		"ok, entry 2 | from S1 to Client A",
 		"read | x | from Client B to S1",
 		"value 5 | from S1 to Client B",

@@ -56,7 +56,8 @@
 //	diagram               the diagram starts here
 //	arrows CLASS...       the messages to draw, among those that arrive from here on
 //	notes TOPIC...        the notes to draw; crashes, restarts and cuts are always drawn
-//	fields NAME...        the fields that the labels of votes and appends show
+//	fields NAME...        the fields that the labels of votes and appends show; "delay" adds
+//	                      how long a request was in flight
 //	client B              later requests are drawn on the lifeline Client B, until "client A"
 //	state S1 VARIABLE...  a note with current values, such as lastApplied or nextIndex[S3]
 //	note S1 TEXT          a note in your own words

@@ -101,13 +101,3 @@ func (r *Run) includes(server raft.NodeID, last raft.Mark, e entryID) bool {
 		return hasEntry(&log, e) && hasEntry(&log, entryID{last.Index, last.Term})
 	})
 }
-
-// countSaved returns the number of voters that had saved an entry by the time of event k.
-func (r *Run) countSaved(k int, e entryID) (count uint32) {
-	for _, voter := range r.effects[k].before.config.Voters {
-		if r.wasSaved(voter, e, 0, k) {
-			count++
-		}
-	}
-	return count
-}

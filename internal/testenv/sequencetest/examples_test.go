@@ -61,7 +61,7 @@ func TestAPhoneShowsEveryVoter(t *testing.T) {
 	f := readFigure(p.Body)
 	text := strings.Join(f.texts(), " ")
 	if len(f.lifelines) != 7 || p.Width <= 360 || strings.Count(text, "saves 1") != 6 ||
-		!strings.Contains(text, "saved on 4 of 7") {
+		!strings.Contains(text, "majority: 4 of 7") {
 		t.Errorf("the picture has %d lifelines in %d pixels, and says: %s", len(f.lifelines), p.Width, text)
 	}
 }
@@ -142,4 +142,14 @@ func TestAMessageToAPausedServerIsNotCalledInFlight(t *testing.T) {
 func TestALeaderNamesTheFollowerThatItsBroadcastLacks(t *testing.T) {
 	d := summaryFrom(t, playScript(t, "nodes 3\ncut S1 S3\n"+electS1+"propose x=1\nrun 100ms\n"), 0)
 	expectCount(t, d, "appends 2; cannot reach S3", 1)
+}
+
+func TestAnExchangeStartsAfterTheWaitBeforeIt(t *testing.T) {
+	r, _ := contestedElection(t)
+	d := summaryFrom(t, r, 0)
+	for row, want := range []int{0, 1, 1, 1, 1, 1, 1, 7} {
+		if got := d.EpisodeStart(row); got != want {
+			t.Errorf("the exchange of row %d starts in row %d, want %d", row, got, want)
+		}
+	}
 }

@@ -171,6 +171,10 @@ func (r *Run) requested(k int, b *trace.Requested) {
 	}
 	if q != nil && (q.call.head != none || q.call.to != ev.ID.Node) {
 		r.requestByID[ev.ID] = q // a server has forwarded it, which no event reports
+		if isServer(q.call.to) && q.call.to != ev.ID.Node {
+			r.endedBy[k] = r.addMessage(message{kind: sequence.Call, from: q.call.to,
+				to: ev.ID.Node, tail: none, head: k, request: q})
+		}
 		return
 	}
 	if q == nil {
@@ -189,6 +193,10 @@ func (r *Run) answered(k int, b *trace.Answered) {
 	}
 	if r.isLive() && q.client == sequence.You &&
 		(b.Why == raft.WhyNotLeader || server != q.call.to) {
+		if isServer(q.call.to) && b.Why != raft.WhyNotLeader {
+			r.addMessage(message{kind: sequence.Response, from: server, to: q.call.to, tail: k,
+				head: none, request: q})
+		}
 		return // the request is forwarded, so this is not what the visitor receives
 	}
 	q.response = r.addMessage(message{kind: sequence.Response, from: server, to: q.client, tail: k,

@@ -55,13 +55,7 @@ func (c *checker) phraseTruths(k int, lifeline raft.NodeID, peers []raft.NodeID)
 		t.add("applies %s", indexRange(b.From, b.To))
 	case trace.Requested:
 		t.addArguments(b.Key, b.Value)
-		if q := c.requestByID[c.Events[k].ID]; q != nil && q.call.to != lifeline {
-			t.add("forwarded by %s", c.name(q.call.to))
-		}
 	case trace.Answered:
-		if q := c.requestByID[b.Request]; q != nil && q.call.to != lifeline {
-			t.add("responds via %s", c.name(q.call.to))
-		}
 		t.addOutcome(b.Outcome, b.Why, b.Index)
 	case trace.Returned:
 		t.addArguments(c.requestByID[b.Request].key, c.requestByID[b.Request].value)
@@ -155,10 +149,8 @@ func (c *checker) addCommit(t *truths, k int) {
 	t.add("commitIndex = %d", n.Index)
 	t.add("commits up to %d", n.Index)
 	if n.Why == raft.WhyQuorumSaved {
-		saved := c.countSaved(k, entryID{n.Index, s.termAtIndex})
 		voters := len(s.before.config.Voters)
-		t.add("acknowledged by %d of %d", n.Count, voters)
-		t.addIf(saved >= n.Count, "saved on %d of %d", n.Count, voters)
+		t.addIf(2*int(n.Count) > voters, "majority: %d of %d", n.Count, voters)
 	}
 }
 

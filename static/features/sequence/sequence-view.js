@@ -16,6 +16,7 @@ import { eventsOf, Sheet } from "./sheet.js";
 // During playback, the pause after a picture is at least this long, and this many times its cost.
 const MIN_PAUSE_MILLIS = 100;
 const PAUSE_FACTOR = 8;
+const MAX_PAUSE_MILLIS = 1000; // on a busy computer, "now" would otherwise be seconds behind the other panels
 
 const MIN_OPENED_ROWS = 4; // of an opened fold that must be in view
 const MAX_OPEN_FOLDS = 100; // their ordinals must fit into the string argument of stage.ask
@@ -163,7 +164,7 @@ class SequenceView extends Panel {
 			this.#sheet.sideways.follow(() => this.#sheet.newestItem());
 		}
 		const end = performance.now();
-		if (changed) this.#notBefore = end + Math.max(MIN_PAUSE_MILLIS, PAUSE_FACTOR * (end - start));
+		if (changed) this.#notBefore = end + Math.min(MAX_PAUSE_MILLIS, Math.max(MIN_PAUSE_MILLIS, PAUSE_FACTOR * (end - start)));
 	}
 
 	/** @param {Picture} picture */

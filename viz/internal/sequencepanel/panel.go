@@ -120,11 +120,12 @@ func optionsFor(r *Request) sequence.Options {
 
 // Export returns the rows from..to-1 of the last picture as a JSON string. The format is "mermaid"
 // or "svg". It returns nil if the picture has no such rows, or if they are too many for Mermaid.
+// If the rows start in the middle of an exchange of messages, it adds the beginning.
 func (p *Panel) Export(format string, from, to int) []byte {
 	if p.diagram == nil || from < 0 || from >= to || to > len(p.diagram.Rows) {
 		return nil
 	}
-	rows := p.diagram.Slice(from, to)
+	rows := p.diagram.Slice(p.diagram.EpisodeStart(from), to)
 	if format == "svg" {
 		// The file is shown by other programs, so the page's theme, font and width do not apply.
 		view := sequencesvg.View{Translate: p.view.Translate}
