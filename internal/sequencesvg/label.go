@@ -172,6 +172,12 @@ func (g *drawing) labelRuns(row int) (runs []run) {
 		if r.text != "" {
 			r.text, r.color = g.Translate(r.text), g.inkOf(arrow)
 			r.events = append(arrived, others...)
+			first, rest, found := strings.Cut(r.text, ", ")
+			if found && arrow.Kind == sequence.Request {
+				r.text = first + "," // the first field may stay on the line of the name
+				runs = append(runs, r)
+				r.text = rest
+			}
 			runs = append(runs, r)
 		}
 	}

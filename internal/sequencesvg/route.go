@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/raft"
 )
 
 const (
@@ -92,7 +93,11 @@ func (g *drawing) routeArrows() {
 func (g *drawing) chooseRoute(r *route) {
 	sender := g.columns[r.From]
 	if r.Tail.Seen && r.Head.Row-r.Tail.Row <= maxPassedRows && !g.leavesJoinedReplies(r) {
-		for _, port := range g.portsOf(r) {
+		ports := []int{outerPort, innerPort}
+		if isClient(r.To) { // the track may be short, and its label needs the space
+			slices.Reverse(ports)
+		}
+		for _, port := range ports {
 			r.kind, r.x = direct, sender.x+r.direction*port
 			if g.isClear(r) {
 				return
@@ -108,19 +113,6 @@ func (g *drawing) chooseRoute(r *route) {
 		}
 	}
 	r.kind, r.x = stub, sender.x+r.direction*outerPort
-}
-
-// portsOf returns the distances from the sender's lifeline at which a route may run straight down,
-// in order of preference. A negative one is on the side that faces away from the receiver.
-func (g *drawing) portsOf(r *route) []int {
-	isOutermost := r.From == g.d.Lifelines[0].ID || r.From == g.d.Lifelines[len(g.d.Lifelines)-1].ID
-	switch {
-	case isClient(r.To): // the track may be short
-		return []int{innerPort, outerPort}
-	case isOutermost && !isClient(r.From):
-		return []int{outerPort, innerPort, -outerPort}
-	}
-	return []int{outerPort, innerPort}
 }
 
 // bypassSide returns the side that faces the receiver, unless the track would then be too short for
@@ -152,7 +144,7 @@ func (g *drawing) isClear(r *route) bool {
 		if slices.ContainsFunc(g.rows[row].ending, touchesMark) {
 			return false
 		}
-		if r.kind == direct && row < r.Head.Row && g.isOccupied(row, r) {
+		if r.kind == direct && row < r.Head.Row && g.isOccupied(row, r.From) {
 			return false
 		}
 		for _, other := range g.rows[row].passing {
@@ -182,15 +174,13 @@ func (g *drawing) overlap(r, other *route) bool {
 	return own.intersect(others).width() >= 0
 }
 
-// isOccupied reports whether a row has something in the way of a route beside its sender's
-// lifeline. That is a box or a text, or on the inner side also the end of an arrow.
-func (g *drawing) isOccupied(row int, r *route) bool {
-	l, id := &g.rows[row], r.From
-	isInner := (r.x-g.columns[id].x)*r.direction > 0
+// isOccupied reports whether a lifeline has a box, the end of an arrow or a stub in a row.
+func (g *drawing) isOccupied(row int, id raft.NodeID) bool {
+	l := &g.rows[row]
 	return g.d.Rows[row].Note(id) != nil ||
-		isInner && slices.ContainsFunc(l.starting, func(o *route) bool { return o.From == id }) ||
-		slices.ContainsFunc(l.ending, func(o *route) bool {
-			return o.To == id && (isInner || o.Fate != "") || o.From == id && o.kind != direct
+		slices.ContainsFunc(l.starting, func(r *route) bool { return r.From == id }) ||
+		slices.ContainsFunc(l.ending, func(r *route) bool {
+			return r.To == id || r.From == id && r.kind != direct
 		})
 }
 

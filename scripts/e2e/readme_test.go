@@ -106,7 +106,7 @@ func pictureExplore(t *testing.T) {
 
 // pictureSequence shows the sequence diagram of an election, after which the new leader repairs a log.
 func pictureSequence(t *testing.T) {
-	v := openForPicture(t, served(t).url+"/?nodes=3&seed=7&clients=0&preVote=off&layout=sequence", 1180, 860)
+	v := openForPicture(t, served(t).url+"/?nodes=3&seed=7&clients=0&preVote=off&layout=sequence", 1180, 832)
 	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
 	v.standAt(600_000)
 	v.act(`{type: "cut", from: 1, to: 3, both: true}`)
@@ -135,7 +135,7 @@ func pictureBoard(t *testing.T) {
 
 // pictureAsk shows an answer at its decisive step.
 func pictureAsk(t *testing.T) {
-	v := openForPicture(t, served(t).url+"/ask/stale-reads/", 1200, 900)
+	v := openForPicture(t, served(t).url+"/ask/stale-reads/", 1200, 930)
 	v.waitFor("the answer is shown", `document.querySelector(".diagram").textContent.includes("stale")`)
 	v.savePicture("ask.png", v.capture())
 }

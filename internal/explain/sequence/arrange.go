@@ -48,7 +48,7 @@ type arranger struct {
 	statuses   map[raft.NodeID]Status // after the current step
 	changes    []statusChange         // those that have no span yet
 	lastBanner int                    // the row of the newest banner, or -1
-	lastRowAt  raft.Time              // the time of the last row's own event, which may be before its At
+	lastRowAt  raft.Time              // of the last row's own event, which may precede its At
 
 	bars map[*request]int // indexes into d.Bars
 	// barRequests has the request of each bar in d.Bars.

@@ -62,7 +62,7 @@ func (d *decision) describeLog() note {
 		return d.describeCommit()
 	case raft.NoteMessageIgnored:
 		if d.Why == raft.WhyStaleTerm && d.how == trace.Exact {
-			return note{text: "stale term", summary: "ignores it: old term", routine: true}
+			return note{text: "stale term", summary: "message has an old term", routine: true}
 		} else if d.Why == raft.WhyCannotBe {
 			return note{text: "ignores an inconsistent message", routine: true}
 		}

@@ -136,7 +136,7 @@ func (d *decision) campaign(role string) note {
 			granted += int(bit(ballot.Granted && config.Voter(ballot.Peer)))
 		}
 		if share := d.share(granted); share != "" {
-			n.reason = say.Textf("%s pre-votes", share)
+			n.prelude = say.Textf("%s pre-votes", share)
 		}
 		n.quorum = d.quorum()
 	}

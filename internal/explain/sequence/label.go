@@ -3,6 +3,7 @@ package sequence
 // This file builds the texts of the labels of arrows, with the field names of Figures 2 and 13.
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -51,7 +52,7 @@ func (a *arranger) summaryDetail(m *message, full Label) string {
 		if !b.Heartbeat() {
 			text = indexRange(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index)
 		}
-		if m.rejectedAt < a.Until {
+		if a.failsCheck(m) {
 			return say.Textf("%s, prevLogIndex %d, prevLogTerm %d", text, b.PrevIndex, b.PrevTerm)
 		}
 		return text
@@ -65,6 +66,15 @@ func (a *arranger) summaryDetail(m *message, full Label) string {
 		return withChunk(say.Textf("up to %d", b.Snapshot.Index), b)
 	}
 	return full.Detail
+}
+
+// failsCheck reports whether the consistency check has failed for an AppendEntries, or for an equal
+// one in its broadcast. They get the same label, so that they stay one line.
+func (a *arranger) failsCheck(m *message) bool {
+	fails := func(other *message) bool {
+		return other.rejectedAt < a.Until && a.requestLabel(other) == a.requestLabel(m)
+	}
+	return fails(m) || m.broadcast != nil && slices.ContainsFunc(m.broadcast.messages, fails)
 }
 
 // withChunk adds to a text which part of its snapshot a message has, unless it has all of it.
@@ -314,7 +324,10 @@ func (a *arranger) fateOf(m *message) string {
 
 // openFate describes a message that has not ended. Only a simulation knows where it is.
 func (a *arranger) openFate(m *message) string {
-	switch {
+	switch q := m.request; {
+	case q != nil && m == q.leaderResponse && q.response != nil && q.response.isForwarded &&
+		q.returnedAt < a.Until:
+		return "receives it" // this is not observed, but the client has received the result
 	case !a.isSimulated():
 		return "arrival not seen"
 	case a.statuses[m.to].Health == Paused:

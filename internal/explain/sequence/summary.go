@@ -21,6 +21,7 @@ type summary struct {
 	created map[raft.Term]raft.Index
 	// cutVotes has the links that have lost their newest RequestVote to a cut that still exists.
 	cutVotes map[[2]raft.NodeID]bool
+	saves    map[raft.NodeID]saveState
 }
 
 type offer struct {
@@ -32,7 +33,7 @@ type offer struct {
 // summarize returns the summary of the steps.
 func (a *arranger) summarize(steps []step) *summary {
 	u := &summary{map[*message]bool{}, map[*details]bool{}, map[offer]raft.Index{},
-		map[raft.Term]raft.Index{}, map[[2]raft.NodeID]bool{}}
+		map[raft.Term]raft.Index{}, map[[2]raft.NodeID]bool{}, map[raft.NodeID]saveState{}}
 	for i := range steps {
 		s := &steps[i]
 		u.trackCreation(s)
@@ -42,14 +43,38 @@ func (a *arranger) summarize(steps []step) *summary {
 		case s.kind == stepLink:
 			delete(u.cutVotes, [2]raft.NodeID{s.link.From, s.link.To})
 		case s.kind == stepNote:
-			if a.isEssentialNote(s) {
+			if a.isEssentialNote(s) ||
+				s.isFsync && !s.routine && u.saves[s.lifeline] == overtaken {
 				u.addStep(s)
 			}
 		case s.details == nil && a.matters(s.message) && a.isEssentialMessage(u, s.message):
 			u.addMessage(s.message)
 		}
+		u.trackSave(s)
 	}
 	return u
+}
+
+// saveState says whether a follower has appended entries that it has not saved yet.
+type saveState uint8
+
+const (
+	unsaved saveState = iota + 1
+	// overtaken means that it has also responded to a client since then. The box with the entries
+	// cannot say "saves", because the save comes after that response. The fsync gets its own box.
+	overtaken
+)
+
+func (u *summary) trackSave(s *step) {
+	switch {
+	case s.kind == stepNote && s.isFsync:
+		delete(u.saves, s.lifeline)
+	case s.kind == stepNote && s.decision == raft.NoteAppended && u.notes[s.details]:
+		u.saves[s.lifeline] = max(u.saves[s.lifeline], unsaved)
+	case s.kind == stepSend && s.message.kind == Response && u.messages[s.message] &&
+		u.saves[s.message.from] == unsaved:
+		u.saves[s.message.from] = overtaken
+	}
 }
 
 func (u *summary) trackCreation(s *step) {

@@ -153,3 +153,14 @@ func TestAnExchangeStartsAfterTheWaitBeforeIt(t *testing.T) {
 		}
 	}
 }
+
+// The old leader confirms the transfer before it has saved the new leader's entry.
+func TestAResponseToAClientDoesNotHideASave(t *testing.T) {
+	r := playScript(t, "nodes 2\n"+electS1+"transfer S2\nrun 200ms\n")
+	expectCount(t, summaryFrom(t, r, 0), "at S1; disk write ends", 1)
+}
+
+func TestABroadcastStaysOneLineIfOneFollowerRejectsIt(t *testing.T) {
+	r := playScript(t, "nodes 3\ncut S1 S3\n"+electS1+"campaign S2\nrun 200ms\n")
+	expectCount(t, summaryFrom(t, r, 0), "2, prevLogIndex 1, prevLogTerm 1; from S2 to S1; from S2 to S3", 1)
+}
