@@ -21,7 +21,10 @@ type summary struct {
 	created map[raft.Term]raft.Index
 	// cutVotes has the links that have lost their newest RequestVote to a cut that still exists.
 	cutVotes map[[2]raft.NodeID]bool
-	saves    map[raft.NodeID]saveState
+	// These are ordinals: of each follower's oldest unsaved append, of each server's newest
+	// response to a client, and of the newest fault or banner.
+	appended, responded map[raft.NodeID]uint64
+	interrupted         uint64
 }
 
 type offer struct {
@@ -32,8 +35,10 @@ type offer struct {
 
 // summarize returns the summary of the steps.
 func (a *arranger) summarize(steps []step) *summary {
-	u := &summary{map[*message]bool{}, map[*details]bool{}, map[offer]raft.Index{},
-		map[raft.Term]raft.Index{}, map[[2]raft.NodeID]bool{}, map[raft.NodeID]saveState{}}
+	u := &summary{messages: map[*message]bool{}, notes: map[*details]bool{},
+		offered: map[offer]raft.Index{}, created: map[raft.Term]raft.Index{},
+		cutVotes: map[[2]raft.NodeID]bool{}, appended: map[raft.NodeID]uint64{},
+		responded: map[raft.NodeID]uint64{}}
 	for i := range steps {
 		s := &steps[i]
 		u.trackCreation(s)
@@ -43,8 +48,7 @@ func (a *arranger) summarize(steps []step) *summary {
 		case s.kind == stepLink:
 			delete(u.cutVotes, [2]raft.NodeID{s.link.From, s.link.To})
 		case s.kind == stepNote:
-			if a.isEssentialNote(s) ||
-				s.isFsync && !s.routine && u.saves[s.lifeline] == overtaken {
+			if a.isEssentialNote(s) || u.isLateSave(s) {
 				u.addStep(s)
 			}
 		case s.details == nil && a.matters(s.message) && a.isEssentialMessage(u, s.message):
@@ -55,26 +59,27 @@ func (a *arranger) summarize(steps []step) *summary {
 	return u
 }
 
-// saveState says whether a follower has appended entries that it has not saved yet.
-type saveState uint8
-
-const (
-	unsaved saveState = iota + 1
-	// overtaken means that it has also responded to a client since then. The box with the entries
-	// cannot say "saves", because the save comes after that response. The fsync gets its own box.
-	overtaken
-)
-
+// trackSave records what happens between a follower's append and its fsync.
 func (u *summary) trackSave(s *step) {
 	switch {
-	case s.kind == stepNote && s.isFsync:
-		delete(u.saves, s.lifeline)
-	case s.kind == stepNote && s.decision == raft.NoteAppended && u.notes[s.details]:
-		u.saves[s.lifeline] = max(u.saves[s.lifeline], unsaved)
-	case s.kind == stepSend && s.message.kind == Response && u.messages[s.message] &&
-		u.saves[s.message.from] == unsaved:
-		u.saves[s.message.from] = overtaken
+	case s.kind == stepSend && s.message.kind == Response && u.messages[s.message]:
+		u.responded[s.message.from] = s.ordinal
+	case s.details == nil || s.kind == stepStatus || s.kind == stepSampled:
+	case s.kind != stepNote || s.origin == fault:
+		u.interrupted = s.ordinal
+	case s.isFsync:
+		delete(u.appended, s.lifeline)
+	case s.decision == raft.NoteAppended && u.notes[s.details]:
+		u.appended[s.lifeline] = cmp.Or(u.appended[s.lifeline], s.ordinal)
 	}
+}
+
+// isLateSave reports whether a step is an fsync that needs its own box. The box with the entries
+// cannot say "saves" if a fault, a banner or the server's response to a client came in between.
+func (u *summary) isLateSave(s *step) bool {
+	appended, isUnsaved := u.appended[s.lifeline]
+	return s.isFsync && !s.routine && isUnsaved &&
+		max(u.interrupted, u.responded[s.lifeline]) > appended
 }
 
 func (u *summary) trackCreation(s *step) {

@@ -164,3 +164,8 @@ func TestABroadcastStaysOneLineIfOneFollowerRejectsIt(t *testing.T) {
 	r := playScript(t, "nodes 3\ncut S1 S3\n"+electS1+"campaign S2\nrun 200ms\n")
 	expectCount(t, summaryFrom(t, r, 0), "2, prevLogIndex 1, prevLogTerm 1; from S2 to S1; from S2 to S3", 1)
 }
+
+func TestAFaultDoesNotHideASave(t *testing.T) {
+	r := playScript(t, "nodes 3\n"+electS1+"propose x=1\nrun until last = 2 on S2\nkill S3\nrun 100ms\n")
+	expectCount(t, summaryFrom(t, r, 0), "at S2; disk write ends", 1)
+}
