@@ -16,7 +16,9 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // dialFake starts a server that handles websockets with serve, and returns a connection to it.
 func dialFake(t *testing.T, serve func(*websocket.Conn)) *Conn {
 	t.Helper()
+	served := make(chan struct{})
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		defer close(served)
 		conn, err := websocket.Accept(w, r, nil)
 		if err != nil {
 			t.Error(err)
@@ -31,7 +33,10 @@ func dialFake(t *testing.T, serve func(*websocket.Conn)) *Conn {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { c.Close(errors.New("the test is over")) })
+	t.Cleanup(func() {
+		c.Close(errors.New("the test is over"))
+		<-served // s.Close does not wait for the handler of a hijacked connection
+	})
 	return c
 }
 
