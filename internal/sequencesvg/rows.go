@@ -131,19 +131,12 @@ func (g *drawing) layOutTrack(row, top int) {
 	if row > 0 && len(g.d.Rows[row-1].Notes) == 0 {
 		ceiling += rowPadding // the label must be nearer to its own track than to the previous one
 	}
-	stubs := map[raft.NodeID]int{} // the bottom of the text for each sender
 	for _, r := range l.ending {
 		if r.Tail.Row == row && row > 0 && g.rows[row-1].boxOf(r.From) != nil {
 			minTrack = max(minTrack, g.rows[row-1].boxOf(r.From).bottom+bareDistance)
 		}
-		if r.kind != stub {
-			continue
-		}
-		if stubs[r.From] == 0 {
-			stubs[r.From] = g.addRemark(r, r.From, r.Departure(), top+rowPadding)
-		}
-		r.stubTop, ceiling = stubs[r.From]+markSize+1, max(ceiling, stubs[r.From])
 	}
+	ceiling = max(ceiling, g.layOutStubs(row, top))
 	l.track = g.layOutLabel(row, minTrack, ceiling, obstacles)
 	l.boxTop = l.track + dropLength
 	switch {
@@ -154,6 +147,25 @@ func (g *drawing) layOutTrack(row, top int) {
 	default:
 		l.y = l.boxTop + oneLineBox/2
 	}
+}
+
+// layOutStubs places the texts above a row's stubs, and returns their bottom, or 0 if there are
+// none. A sender gets one text for each time at which it has sent a message of the row.
+func (g *drawing) layOutStubs(row, top int) (bottom int) {
+	ending, bottoms := g.rows[row].ending, map[raft.NodeID]int{}
+	for i, r := range ending {
+		hasSameText := func(other *route) bool {
+			return other.kind == stub && other.From == r.From && other.Departure() == r.Departure()
+		}
+		if r.kind == stub && !slices.ContainsFunc(ending[:i], hasSameText) {
+			y := max(bottoms[r.From], top+rowPadding)
+			bottoms[r.From] = g.addRemark(r, r.From, r.Departure(), y)
+		}
+	}
+	for _, r := range ending {
+		r.stubTop, bottom = bottoms[r.From]+markSize+1, max(bottom, bottoms[r.From])
+	}
+	return bottom
 }
 
 // addRemark adds a text about an arrow in the column of a lifeline, and returns the text's bottom.
