@@ -145,28 +145,14 @@ func (d *decision) describeCommit() note {
 	if !n.routine {
 		n.quorum = d.quorum()
 	}
-	voters := len(facts.ConfigFor(d.state, d.before).Voters)
-	isMajority := d.Why == raft.WhyQuorumSaved && int(d.Count) >= facts.Majority(voters) &&
-		(!d.isOurCore() || d.acknowledgements() >= int(d.Count))
-	if share := d.share(int(d.Count)); share != "" && isMajority {
+	// A leader with a bug may report a higher count than it has acknowledgements.
+	config, count := facts.ConfigFor(d.state, d.before), int(d.Count)
+	isMajority := d.Why == raft.WhyQuorumSaved && count >= facts.Majority(len(config.Voters)) &&
+		(!d.isOurCore() || facts.KnownCopies(config, d.before, d.Index).New.Yes >= count)
+	if share := d.share(count); share != "" && isMajority {
 		n.reason = say.Textf("majority: %s", share)
 	}
 	return n
-}
-
-// acknowledgements counts the voters that a leader knows to have the entry that it commits. A
-// leader with a bug may report a higher count.
-func (d *decision) acknowledgements() (count int) {
-	for _, id := range facts.ConfigFor(d.state, d.before).Voters {
-		hasEntry := slices.ContainsFunc(d.before.Progress, func(p trace.Progress) bool {
-			return p.Peer == id && p.Match >= d.Index
-		})
-		if id == d.before.ID {
-			hasEntry = facts.SavedUpTo(d.before) >= d.Index
-		}
-		count += int(bit(hasEntry))
-	}
-	return count
 }
 
 // describeMismatch describes why a follower's log did not match at prevLogIndex.
