@@ -41,7 +41,7 @@ func bounds(a *sequence.Arrow, bar sequence.Bar) bool {
 }
 
 // requestsWithoutArrows describes the numbered bars that start or end in a row without an arrow,
-// as when a client gives up, or its call arrives in a later row.
+// as when a request times out, or its call arrives in a later row.
 func (w *writer) requestsWithoutArrows(id raft.NodeID, row int) (texts []string) {
 	for i, bar := range w.d.Bars {
 		number := w.barNumbers[i]

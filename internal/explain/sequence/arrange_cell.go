@@ -13,7 +13,7 @@ const (
 	// maxReactionTime is the longest time between two consecutive steps that share a box.
 	maxReactionTime = 10 * raft.Millisecond
 	// maxLineSpread is the longest time between arrivals that share a line. A message that arrives
-	// later gets its own row, so that it is seen to be late.
+	// later gets its own row, which makes the delay visible.
 	maxLineSpread = 20 * raft.Millisecond
 )
 

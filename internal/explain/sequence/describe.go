@@ -171,7 +171,7 @@ func (d *Diagram) IsDelayed(a *Arrow) bool {
 	return false
 }
 
-// Departure says when the message was sent, or else what is known about its sending.
+// Departure returns the text for the start of an arrow, such as "sent at 0.208 s".
 func (a *Arrow) Departure() string {
 	switch {
 	case a.IsForwarded:

@@ -157,7 +157,7 @@ type Fold struct {
 	// Refusals has, in a summary, the refused retries of clients among the repeated messages.
 	Refusals []Refusal
 	// Since is the time of the first message if that is before a drawn event above the row, and
-	// otherwise 0. The row then says so, or its messages would seem to be part of its wait.
+	// otherwise 0. The row prints it, because its count then covers more time than its Wait.
 	Since raft.Time
 	// Opens is the range to add to Options.Unfold when the row is clicked. It is empty if there is
 	// nothing to unfold. A large fold opens in several steps, starting with its newest messages.

@@ -68,7 +68,7 @@ func (x *excerpt) filterAt(ordinal uint64) filter {
 }
 
 // selects reports whether a list has a name. An item such as "name:S2" or "name:S2:S3" counts only
-// if all the servers that it lists are among the given ones.
+// if every server after its colons is in servers.
 func selects(list []string, name string, servers ...raft.NodeID) bool {
 	isMissing := func(server string) bool {
 		return !slices.ContainsFunc(servers, func(id raft.NodeID) bool {

@@ -143,7 +143,7 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 	isAwaited := u.messages[m.answers]
 	switch b := m.payload.Body.(type) {
 	case *raft.RequestVote:
-		// A candidate that is cut off repeats itself with each new term.
+		// An isolated candidate loses its RequestVotes in every term. Draw only the first ones.
 		key := [2]raft.NodeID{m.from, m.to}
 		wasCut := u.cutVotes[key]
 		u.cutVotes[key] = !b.Pre && isLost && m.lost == trace.DropCut

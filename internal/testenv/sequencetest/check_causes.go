@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// cell has the ordinals of the events at one place, by their roles and in order.
+// cell lists the events of one lifeline in one row, grouped by kind of mark and sorted by ordinal.
 type cell map[markRole][]int
 
 func (c *checker) checkCauses() {

@@ -75,7 +75,7 @@ func (c *checker) checkLifelineOrder() {
 	}
 }
 
-// mayFollow reports whether the row of a mark agrees with that of an earlier one on its lifeline.
+// mayFollow reports whether two events of one lifeline are drawn in a valid order.
 func (c *checker) mayFollow(m, earlier mark) bool {
 	at := c.cells[m.place]
 	switch {

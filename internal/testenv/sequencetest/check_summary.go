@@ -42,7 +42,8 @@ func (c *checker) checkEvidence() {
 	}
 }
 
-// checkBookkeeping checks that a summary has bookkeeping only as evidence, or in an opened fold.
+// checkBookkeeping checks that a summary mentions fsync, nextIndex and matchIndex only as evidence
+// of a violation, or in an opened fold.
 func (c *checker) checkBookkeeping() {
 	if !c.d.IsSummary {
 		return

@@ -19,7 +19,7 @@ const (
 	fontDescent = 0.22
 )
 
-// element is a tag, with the attributes that it inherits.
+// element is a parsed SVG element. Its attributes include those of its ancestors.
 type element struct {
 	name, attributes string
 	offset, fontSize float64 // offset is the vertical translation
