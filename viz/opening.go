@@ -91,8 +91,10 @@ func (x *exhibit) observe() {
 		x.did(k, ev, before)
 	}, func(k uint64, ev *trace.Event, after *trace.State) {
 		x.book.Observe(ev, after)
-		if log := x.player.ReceiptLog(); x.examplesUntil() == 0 || log.Find(x.byVisitor) != nil {
-			x.book.Attribute(k, ev, after, log)
+		log := x.player.ReceiptLog()
+		x.book.Attribute(k, ev, after, log)
+		if r := log.OpenExample(k + 1); r != nil && r.First == ev.ID {
+			x.acts = nil // Undo is for the visitor's actions, and none precedes an example write
 		}
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"strconv"
 
-	"github.com/raftarium/raftarium/internal/learn/opening"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -63,17 +62,4 @@ func scriptIn(uri string) (s script) {
 func (x *exhibit) expectsRequests() bool {
 	return x.script.requests || !x.player.ReceiptLog().Empty() ||
 		x.from != nil && x.from.expectsRequests()
-}
-
-// examplesUntil returns the time of the last example write, if the run begins like the page's
-// starting run, and otherwise 0. The page made those writes, and not the visitor.
-func (x *exhibit) examplesUntil() raft.Time {
-	switch {
-	case x.from != nil:
-		return min(x.from.examplesUntil(), max(x.at-1, 0))
-	case len(x.script.times) >= 2 && x.script.times[0] == opening.FirstWriteMicros &&
-		x.script.times[1] == opening.SecondWriteMicros:
-		return opening.SecondWriteMicros
-	}
-	return 0
 }

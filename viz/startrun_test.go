@@ -30,7 +30,7 @@ func TestAnActionContinuesTheStartingRun(t *testing.T) {
 
 func TestTheStartingWritesAreNotTheVisitors(t *testing.T) {
 	a := newAquarium(t, opening.Explore)
-	a.stand(opening.ExploreMicros)
+	a.stand(500 * raft.Millisecond)
 	a.must(propose("z", "1"))
 	a.stand(raft.Second)
 	b := newAquarium(t, a.must(input.Intent{Type: input.Share})["link"].(string))
@@ -59,6 +59,7 @@ func TestTheStoryFollowsThePlaybackPosition(t *testing.T) {
 	}
 	for millis, want := range map[raft.Time]string{
 		384:  "The leader copies y = 7 to the others, and answers when 3",
+		408:  "y = 7 is committed, but the confirmation has not arrived",
 		1010: "S1 is down. The others notice the silence",
 		1900: "S1 is down. The others have elected",
 		2900: "Now restart S1",

@@ -1,11 +1,7 @@
 package viz
 
 import (
-	"slices"
-
 	"github.com/raftarium/raftarium/internal/explain/assessment"
-	"github.com/raftarium/raftarium/internal/explain/receipts"
-	"github.com/raftarium/raftarium/internal/learn/opening"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/input"
@@ -114,12 +110,6 @@ func (g *Game) assess() {
 		in = p.Input(in.Receipts)
 		in.Sampled, in.Lost = v.Sampled, lostIn(g.book(), &in, p.Bodies())
 		in.Disconnected = in.Header.Kind == trace.Live && g.failed != "" && p.Clock().Live
-		// The first screen opens by showing how an example write is confirmed.
-		if g.exhibited.examplesUntil() > 0 && p.At() >= opening.ExploreMicros {
-			in.Receipts = slices.DeleteFunc(in.Receipts, func(r receipts.Receipt) bool {
-				return !g.exhibited.byVisitor(&r) && !r.Status.Broken()
-			})
-		}
 	}
 	v.Receipts, v.Assessment = in.Receipts, g.assessor.Assess(in)
 }
@@ -131,8 +121,6 @@ func lostIn(book *panel.Book, in *assessment.Input, bodies *trace.Bodies) assess
 	}
 	return assessment.Entry(book.Lost(in.Ordinal, in.State, bodies))
 }
-
-func (x *exhibit) byVisitor(r *receipts.Receipt) bool { return r.At > x.examplesUntil() }
 
 var tools = map[input.Tool]scene.Tool{input.PointTool: scene.ToolPoint,
 	input.CutTool: scene.ToolKnife, input.LassoTool: scene.ToolLasso,

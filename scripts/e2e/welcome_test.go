@@ -55,6 +55,8 @@ func TestTheFirstScreenOffersFaultsAndRepairs(t *testing.T) {
 	v := newVisitor(t, a.url+"/?utm_source=chat", "touch", 360, 740)
 	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
 	v.waitForSentence("The leader copies y = 7 to the others")
+	v.is("the visitor has no receipts", `raftarium.state().receipts.length === 0 &&
+		document.querySelector("#receipts").textContent === ""`)
 	v.is("every server already holds x = 5", `raftarium.state().nodes.every(n => n.commitIndex === 2)`)
 	v.act(`{type: "speed", factor: 0.25}`)
 	v.waitForSentence("Try to break it.")

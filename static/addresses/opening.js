@@ -7,6 +7,9 @@ export const OPENING_URI =
 /** OPENING_MICROS is the time at which that run opens. */
 export const OPENING_MICROS = Number(/&at=(\d+)/.exec(OPENING_URI)?.[1]);
 
+/** OPENING_TERMS has the term of the write that is being copied, for its colour in a sentence. */
+export const OPENING_TERMS = { "y = 7": 1 };
+
 /** EXPLORE_URI is the same run after both writes are committed on all servers. Explore starts with it. */
 export const EXPLORE_URI =
 	"sim:?nodes=5&seed=7&store=file&machine=kv&scenario=first&clients=0&at=500000&run=AQSrAqDCHgIXAAJfkKEPCgAJAQAAAAF4ATVwyNAHCgAJAQAAAAF5ATcBqwIJ22BU7Gv2GNErPYU";

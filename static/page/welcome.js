@@ -64,13 +64,13 @@ export const start = () => modes.start(new Welcome());
 function playOpening() {
 	let started = false;
 	const off = api.on("view", () => {
-		const { time, source, receipts } = board.view;
+		const { time, source, story } = board.view;
 		if (!started) {
 			if (source.uri && source.uri !== OPENING_URI) return off(); // a reload has restored a later moment
 			started = time.at >= OPENING_MICROS;
 			if (started && time.auto) ask({ type: "speed", factor: OPENING_SPEED });
 			if (started) ask({ type: "play" });
-		} else if (page.acts > 0 || page.mode.name !== "welcome" || receipts.at(-1)?.status !== "waiting") {
+		} else if (page.acts > 0 || page.mode.name !== "welcome" || !story.example) {
 			if (Math.abs(time.speed / OPENING_SPEED - 1) < 0.01) ask({ type: "speed", auto: true });
 			if (!time.auto) off(); // otherwise the stage has not applied the slow speed yet
 		}

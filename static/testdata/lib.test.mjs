@@ -471,10 +471,13 @@ test("a linearizability verdict calls only the visitor you", async () => {
 	const verdict = (reader, asker, writer, whose) => `${reader} read "x" = "1", and no order of the requests explains `
 		+ `that: before ${asker} asked, ${writer} had been told that ${whose} put of "x" = "2" is done.`;
 	const text = verdict("Client 3", "it", "client 4", "its");
-	assert.equal(addressVisitor(text, []), text);
-	assert.equal(addressVisitor(text, [{ client: 3 }]), verdict("You", "you", "client 4", "its"));
-	assert.equal(addressVisitor(text, [{ client: 4 }]), verdict("Client 3", "it", "you", "your"));
-	assert.equal(addressVisitor('Client 3 asks for "x".', [{ client: 3 }]), 'You ask for "x".');
+	const evidence = [{ at: 10 }, { at: 30 }];
+	assert.equal(addressVisitor(verdict("Client 1", "it", "client 1", "its"), [{ client: 1, at: 20 }], evidence),
+		verdict("You", "you", "client 1", "its"));
+	assert.equal(addressVisitor(text, [], evidence), text);
+	assert.equal(addressVisitor(text, [{ client: 3, at: 20 }], evidence), verdict("You", "you", "client 4", "its"));
+	assert.equal(addressVisitor(text, [{ client: 4, at: 5 }], evidence), verdict("Client 3", "it", "you", "your"));
+	assert.equal(addressVisitor('Client 3 asks for "x".', [{ client: 3, at: 20 }], [{ at: 20 }]), 'You ask for "x".');
 });
 
 test("what may not be done says why", () => {

@@ -46,8 +46,6 @@ type Input struct {
 	Assessment *assessment.Assessment
 	// Outages are those of the whole run.
 	Outages []assessment.Period
-	// ExamplesUntil is the time of the last write that the page made as an example, or 0.
-	ExamplesUntil raft.Time
 }
 
 // Place is where a node stands in the picture, in device pixels.

@@ -62,7 +62,7 @@ func (v *View) buildClaims(in *Input, a *assessment.Assessment) {
 	v.Story = Story{Failover: status.TookOver.About(a, status.Subject{}),
 		Leadership: status.Leadership(a), Refusal: status.Refusal(a),
 		OffersSnapshot: status.OffersSnapshot(a)}
-	v.Story.Answer, v.Story.Example = status.Story(a, in.ExamplesUntil)
+	v.Story.Answer, v.Story.Example = status.Story(a)
 	if in.Clock.Election.Replaying {
 		v.Story.Election = status.ElectionStory(a, in.Clock.Election.Winner)
 	}

@@ -127,7 +127,8 @@ func (p *Player) History() *assessment.History { return &p.history }
 // appended to dst.
 func (p *Player) Input(dst []receipts.Receipt) assessment.Input {
 	return assessment.Input{State: p.State(), Header: &p.header, Now: p.head,
-		Receipts: p.Receipts(dst), History: &p.history, Ordinal: p.Ordinal()}
+		Receipts: p.Receipts(dst), History: &p.history, Ordinal: p.Ordinal(),
+		Example: p.yours.OpenExample(p.Ordinal())}
 }
 
 // Receipts appends the visitor's receipts at the playback position to dst.

@@ -52,8 +52,8 @@ func (b *pen) drawVisitor() {
 	b.outlineRect(area, theme.RadiusLarge*k, width, edge)
 	b.person(area.left()+19*k, y, k)
 	b.bold(area.left()+34*k, y, theme.TextBody, FromLeft, b.t.Ink, "You")
-	if omitted := len(b.v.Receipts) - len(shown); omitted > 0 {
-		b.text(area.right()-10*k, y, theme.TextSmall, ToRight, b.t.Ink3, b.say.Omitted(omitted))
+	if omitted := b.say.Omitted(shown); omitted != "" {
+		b.text(area.right()-10*k, y, theme.TextSmall, ToRight, b.t.Ink3, omitted)
 	}
 	for row, i := range shown {
 		r := &b.v.Receipts[i]
@@ -89,8 +89,8 @@ func (b *pen) receiptsInBar(available float32) (shown []int, width float32) {
 
 // omittedWidth returns the width of the number of receipts that are not shown, such as "+1".
 func (b *pen) omittedWidth(shown []int) float32 {
-	if omitted := len(b.v.Receipts) - len(shown); omitted > 0 {
-		return (b.width(b.say.Omitted(omitted), theme.TextSmall, false) + 8) * b.k
+	if omitted := b.say.Omitted(shown); omitted != "" {
+		return (b.width(omitted, theme.TextSmall, false) + 8) * b.k
 	}
 	return 0
 }

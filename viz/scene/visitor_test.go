@@ -182,3 +182,32 @@ func TestTheCardCountsTheReceiptsThatItOmits(t *testing.T) {
 		}
 	}
 }
+
+func TestTheCardShowsOrCountsEveryWaitingRequest(t *testing.T) {
+	for _, size := range youCanvases {
+		for _, waiting := range []int{1, 2, 5, 20} {
+			all := writes(waiting + 6)
+			for i := range waiting {
+				all[i].Status = receipts.Waiting
+			}
+			all[waiting].Status = receipts.Lost
+			var p Picture
+			Build(&p, example.Calm(5), youView(size, all...))
+			missing, finished := waiting, 0
+			for i := range all {
+				switch {
+				case shapeOf(&p, "k = "+all[i].Value) == nil:
+				case i < waiting:
+					missing--
+				default:
+					finished++
+				}
+			}
+			counted := shapeOf(&p, fmt.Sprintf("+%d waiting", missing)) != nil
+			if missing == waiting || missing > 0 && (finished > 0 || !counted) {
+				t.Errorf("%v: %d of %d waiting requests are missing (counted: %v), %d finished are shown",
+					size, missing, waiting, counted, finished)
+			}
+		}
+	}
+}

@@ -26,6 +26,7 @@ type Input struct {
 	// Now is the playback position. It can be later than the state's last event.
 	Now      raft.Time
 	Receipts []receipts.Receipt
+	Example  *receipts.Receipt // see receipts.Log.OpenExample
 	// History holds the episodes of the run, of whose events the first Ordinal have happened.
 	History *History
 	Ordinal uint64
@@ -86,6 +87,8 @@ type Assessment struct {
 	// Requests are the visitor's, oldest first. Others has the last attempts of other clients that
 	// have not succeeded, newest first.
 	Requests, Others []Request
+	// Example is the first screen's example write while it waits for a response, or nil.
+	Example *Request
 
 	Episodes Episodes // of the whole cluster
 	Outages  Outages

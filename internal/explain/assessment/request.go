@@ -111,6 +111,10 @@ func (a *Assessment) assessRequests(in *Input) {
 	for i := range in.Receipts {
 		a.Requests = append(a.Requests, a.requestOf(&in.Receipts[i], in.State))
 	}
+	if in.Example != nil {
+		a.Example = new(a.requestOf(in.Example, in.State))
+		a.Example.Own = false
+	}
 	all := in.State.Requests
 	for i := len(all) - 1; i >= 0 && len(a.Others) < maxOthers; i-- {
 		q := &all[i]

@@ -44,9 +44,9 @@ func (r *Receipt) CopyIn(run trace.Run) (Copy, bool) {
 	return Copy{}, false
 }
 
-// Find returns the current state of the newest recent receipt that matches, or nil.
+// Find returns the current state of the visitor's newest receipt that matches, or nil.
 func (l *Log) Find(matches func(*Receipt) bool) *Receipt {
-	for _, h := range slices.Backward(l.recent()) {
+	for _, h := range slices.Backward(l.own()) {
 		if r := h.latest(); matches(r) {
 			return r
 		}
@@ -56,5 +56,6 @@ func (l *Log) Find(matches func(*Receipt) bool) *Receipt {
 
 // IsVisitor reports whether a request is the visitor's, given its ID and its client's number.
 func (l *Log) IsVisitor(request trace.EventID, client uint32) bool {
-	return request.Node == trace.Supervisor || l.visitor&(1<<(client-1)) != 0
+	return request.Node == trace.Supervisor ||
+		l.visitor&(1<<(client-1)) != 0 && !l.isExample(request)
 }

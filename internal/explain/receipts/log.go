@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	maxRequests = 512 // a Log forgets older requests
+	maxRequests = 512 // a Log forgets older requests, unless they are waiting
 	maxListed   = 32  // the number of recent receipts that At returns
 
 	// retryWithin is how long a receipt stays Waiting after a failed attempt. If no retry follows
@@ -34,6 +34,8 @@ type Log struct {
 	// unclaimed is true until the first request after that command.
 	commanded, unclaimed bool
 	commandAt            raft.Time
+	// replayed is true if the last command had no ID, as when a link replays it.
+	replayed bool
 	// load is a bit set of the simulated clients that generate background load. There are at most
 	// 64 clients.
 	load uint64
@@ -61,17 +63,36 @@ func (h history) before(k uint64) history {
 	return h[:sort.Search(len(h), func(i int) bool { return h[i].ordinal >= k })]
 }
 
-// recent returns the requests that At can list in full.
-func (l *Log) recent() []history { return l.requests[max(len(l.requests)-maxListed, 0):] }
+// own returns the visitor's requests.
+func (l *Log) own() []history { return l.requests[len(l.examples()):] }
+
+// recent returns the newest requests. They include every request that waits for a response.
+func (l *Log) recent() []history {
+	first := 0
+	for first < len(l.requests)-maxListed && !l.requests[first].latest().Open() {
+		first++
+	}
+	return l.requests[first:]
+}
+
+// evict forgets the visitor's oldest finished request if the Log is full.
+func (l *Log) evict(now raft.Time) {
+	i := slices.IndexFunc(l.requests, func(h history) bool {
+		return !h[0].example && h.latest().statusAt(now) != Waiting
+	})
+	if i >= 0 && len(l.requests) >= maxRequests {
+		l.requests = slices.Delete(l.requests, i, i+1)
+	}
+}
 
 // Empty reports whether the visitor has made no write or read in the whole run.
 func (l *Log) Empty() bool {
-	return !slices.ContainsFunc(l.requests, func(h history) bool { return !h[0].IsAdmin() })
+	return !slices.ContainsFunc(l.own(), func(h history) bool { return !h[0].IsAdmin() })
 }
 
 // At appends to dst the receipts as they were after the first k events, oldest first. Requests that
 // have timed out by the given time get their final status. At lists the most recent writes and
-// reads, the changes and transfers among them, and any older receipts that are Lost or Stale.
+// reads, the changes and transfers among them, and older receipts that are Waiting, Lost or Stale.
 func (l *Log) At(dst []Receipt, k uint64, now raft.Time) []Receipt {
 	made := sort.Search(len(l.requests), func(i int) bool { return l.requests[i][0].ordinal >= k })
 	oldest := made
@@ -82,23 +103,29 @@ func (l *Log) At(dst []Receipt, k uint64, now raft.Time) []Receipt {
 	}
 	for i, h := range l.requests[:made] {
 		old := i < oldest || i < made-maxListed && h[0].IsAdmin()
-		if old && !h.latest().Status.Broken() {
+		r := h.before(k).latest()
+		status := r.statusAt(now)
+		broken := status.Broken() && h.latest().Status.Broken()
+		if r.example || old && status != Waiting && !broken {
 			continue
 		}
-		r := *h.before(k).latest()
-		switch {
-		case old && !r.Status.Broken():
-			continue
-		case r.Status != Waiting:
-		case r.ended && now > r.endedAt+retryWithin:
-			r.Status = r.failure()
-		case r.Op == "change" && now <= r.Last.SentAt+changeWithin:
-		case now > r.Last.SentAt+resultWithin && r.Last.Due == 0:
-			r.Status = Unknown
-		}
-		dst = append(dst, r)
+		dst = append(dst, *r)
+		dst[len(dst)-1].Status = status
 	}
 	return dst
+}
+
+// statusAt returns the receipt's status, or its final status if it has timed out by the given time.
+func (r *Receipt) statusAt(now raft.Time) Status {
+	switch {
+	case r.Status != Waiting:
+	case r.ended && now > r.endedAt+retryWithin:
+		return r.failure()
+	case r.Op == "change" && now <= r.Last.SentAt+changeWithin:
+	case now > r.Last.SentAt+resultWithin && r.Last.Due == 0:
+		return Unknown
+	}
+	return r.Status
 }
 
 // Branch returns an independent Log of the first k events.

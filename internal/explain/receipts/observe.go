@@ -16,8 +16,9 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 	switch b := ev.Body.(type) {
 	case trace.Accepted:
 		l.commanded, l.unclaimed, l.commandAt = true, true, ev.At
+		l.replayed = b.Command == 0
 	case trace.Invoked:
-		l.invoked(k, ev, &b, commanded)
+		l.invoked(k, ev, &b, s, commanded)
 	case trace.Requested:
 		if IsAdmin(b.Op) {
 			l.received(k, ev, &b, s)
@@ -78,7 +79,7 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 }
 
 // invoked starts a receipt, or another attempt of an existing one.
-func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, commanded bool) {
+func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.State, commanded bool) {
 	if l.PlannedUntil > 0 && ev.At <= l.PlannedUntil {
 		return
 	}
@@ -103,12 +104,11 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, commanded boo
 	l.unclaimed = false
 	switch {
 	case ev.ID.Node == trace.Supervisor || commanded && l.load&bit == 0:
-		if l.visitor |= bit; len(l.requests) == maxRequests {
-			l.requests = slices.Delete(l.requests, 0, 1)
-		}
+		l.visitor |= bit
+		l.evict(ev.At)
 		l.requests = append(l.requests, history{{k, Receipt{Op: b.Op, Key: b.Key, Value: b.Value,
 			Client: b.Client, At: ev.At, First: ev.ID, Attempts: 1, Last: attempt,
-			Asked: b.Node}}})
+			Asked: b.Node, example: l.startsExample(s)}}})
 	case retry:
 		previous.Attempts, previous.Last, previous.ended = previous.Attempts+1, attempt, false
 		l.requests[i] = append(l.requests[i], version{k, previous})

@@ -3,8 +3,8 @@
 // the receipts, and the page reads them out.
 //
 // A request is the visitor's if a simulated client sends it in direct response to a command, or if
-// the supervisor of a live cluster sends it. Background load has no receipts. All attempts of a
-// request share one receipt.
+// the supervisor of a live cluster sends it. Background load and the example writes of the first
+// screen have no receipts. All attempts of a request share one receipt.
 package receipts
 
 import (
@@ -61,6 +61,7 @@ type Receipt struct {
 	Asked, AnsweredBy raft.NodeID
 	Work              Work
 
+	example  bool // it is not the visitor's; see example.go
 	handover handover
 
 	copies    [maxCopies]Copy

@@ -8,20 +8,22 @@ import (
 )
 
 // Story describes the result so far of the last fault, repair or write. It has no title, and no
-// facts if nothing has happened. The writes up to examplesUntil are the page's own, and count only
-// while they wait; example reports whether the story is about one of those.
-func Story(a *assessment.Assessment, examplesUntil raft.Time) (story Answer, example bool) {
+// facts if nothing has happened. example reports whether the story is about a.Example.
+func Story(a *assessment.Assessment) (story Answer, example bool) {
 	b := builder{a: a}
 	incident := a.Episodes.Of(assessment.Incident)
 	if r := a.Newest(func(r *assessment.Request) bool {
-		return r.IsWrite() && (incident == nil || r.At >= incident.At) &&
-			(r.At > examplesUntil || r.Outcome == assessment.Waiting)
+		return r.IsWrite() && (incident == nil || r.At >= incident.At)
 	}); r != nil {
 		if !b.first(Subject{Request: r}, Durable, InMemory, MayTakeEffect, ConfirmationOnItsWay,
 			CannotConfirm, BeingCopied, TowardsLeader) {
 			b.add(Outcome(a, r))
 		}
-		return b.Answer, r.At <= examplesUntil
+		return b.Answer, false
+	}
+	if a.Example != nil && incident == nil &&
+		b.first(Subject{Request: a.Example}, ConfirmationOnItsWay, BeingCopied, TowardsLeader) {
+		return b.Answer, true
 	}
 	switch {
 	case a.Forecast == assessment.Blocked:

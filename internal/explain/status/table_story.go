@@ -54,7 +54,7 @@ func (c on) split() bool {
 	return c.incident(assessment.NetworkChange) != nil && minority.Len > 0
 }
 
-func (c on) write() bool { return c.r.Own && c.r.IsWrite() }
+func (c on) write() bool { return (c.r.Own || c.r == c.a.Example) && c.r.IsWrite() }
 
 func (c on) inMemory() bool {
 	return c.a.Find(func(s *server) bool { return s.Disk.Volatile }) != nil

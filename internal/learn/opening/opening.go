@@ -12,12 +12,5 @@ const (
 const Explore = "sim:?nodes=5&seed=7&store=file&machine=kv&scenario=first&clients=0" +
 	"&at=500000&run=" + exploreRun
 
-// The times of the run's two example writes, and the time at which Explore starts, in microseconds.
-const (
-	FirstWriteMicros  = 250_000
-	SecondWriteMicros = 375_000
-	ExploreMicros     = 500_000
-)
-
 // Is reports whether the value of a link's run parameter is that of the starting run.
 func Is(run string) bool { return run == welcomeRun || run == exploreRun }

@@ -27,11 +27,11 @@ export function verdict({ source, checks, receipts }, { judged }) {
 	const now = judged?.uri === source.uri ? judged : { evidence: [],
 		text: "Is there one order of all requests that explains what every client was told?" };
 	const { operations, at } = now;
-	const evidence = now.evidence.map(e => ({ ...e, text: addressVisitor(e.text, receipts) }));
+	const evidence = now.evidence.map(e => ({ ...e, text: addressVisitor(e.text, receipts, [e]) }));
 	const found = operations === 0 ? "" : now.verdict ?? "";
 	const text = operations === 0 ? "No client has received an answer yet."
 		: found === "open" ? `Some requests before ${time(at)} could not be checked. ${now.text}`
-		: found !== "holds" ? addressVisitor(now.text, receipts)
+		: found !== "holds" ? addressVisitor(now.text, receipts, evidence)
 		: operations === 1 ? "One request was answered, and the answer can be explained."
 		: `Up to ${time(at)}, one order of the ${operations} requests explains every answer that the clients received.`;
 	const status = found === "open" ? "partial" : found || "notObservable";

@@ -2,7 +2,7 @@
 // result, and a link to the course. Its markup is in index.html, so that it is painted before the
 // WebAssembly loads. With ?live in the address, the cluster is the one that serves the page.
 
-import { OPENING_MICROS } from "../../addresses/opening.js";
+import { OPENING_MICROS, OPENING_TERMS } from "../../addresses/opening.js";
 import { mannered } from "../../addresses/uri.js";
 import { anyCut, leaderOf, votersOf } from "../../commands/actions.js";
 import { repair } from "../../commands/repair.js";
@@ -96,7 +96,7 @@ class WelcomeScreen extends Panel {
 		const { refusal, example, text } = view.story;
 		this.#refused &&= refusal !== "";
 		if (this.#refused) this.#say(refusal);
-		else if (text) this.#say(example ? `Raft keeps data safe when servers crash. ${text}` : text);
+		else if (text) this.#say(example ? `Raft keeps data safe when servers crash. Another client writes. ${text}` : text);
 		else if (LIVE) this.#say(view.nodes.length > 1 ? LIVE_INTRODUCTION : SINGLE_SERVER_INTRODUCTION);
 		else this.#say(INTRODUCTION);
 	}
@@ -154,7 +154,7 @@ class WelcomeScreen extends Panel {
 		this.#text = text;
 		const terms = Object.fromEntries(receipts.map(r => [`${r.key} = ${r.value}`, r.term || -1]));
 		setAttr(this.find(".story"), "data-translated", true); // as a whole, not node by node
-		this.find(".story").replaceChildren(...captionNodes(text, terms, true));
+		this.find(".story").replaceChildren(...captionNodes(text, { ...OPENING_TERMS, ...terms }, true));
 	}
 }
 

@@ -60,26 +60,43 @@ func (t *Narrator) lastIsRead() bool {
 	return len(t.Receipts) > 0 && t.Receipts[len(t.Receipts)-1].IsRead()
 }
 
-// Omitted returns the label for n receipts that do not fit. Above 9 it shows no number, because
-// Moment.Receipts may hold only the most recent receipts.
-func (t *Narrator) Omitted(n int) string {
-	if n > 9 {
+// Omitted returns the label for the receipts whose indexes are not in shown, or "" if there are
+// none. If some are waiting, it counts only those. Otherwise it shows no number above 9, because
+// Moment.Receipts may hold only the most recent of the finished requests.
+func (t *Narrator) Omitted(shown []int) string {
+	omitted, waiting := len(t.Receipts)-len(shown), 0
+	for i := range t.Receipts {
+		if t.Receipts[i].Status == receipts.Waiting && !slices.Contains(shown, i) {
+			waiting++
+		}
+	}
+	switch {
+	case omitted == 0:
+		return ""
+	case waiting > 0:
+		return t.Around("+", uint64(waiting), " waiting")
+	case omitted > 9:
 		return "…"
 	}
-	return t.Number(MoreOf, uint64(n))
+	return t.Number(MoreOf, uint64(omitted))
 }
 
 // PickReceipts returns the indexes of at most n receipts, in order. It prefers those that the
-// spotlight selects, then lost, stale and retried requests, and then the newest.
+// spotlight selects, then waiting requests, then lost, stale and retried ones, and then the newest.
 func (t *Narrator) PickReceipts(n int) []int {
 	picked, all := t.picked[:0], t.Receipts
-	for pass := range 3 {
+	preferences := [...]func(i int) bool{
+		func(i int) bool { return t.Spotlight.HasReceipt(&all[i]) },
+		func(i int) bool { return all[i].Status == receipts.Waiting },
+		func(i int) bool { return i == len(all)-1 && n > 1 }, // the visitor has just asked for it
+		func(i int) bool {
+			return t.IsHarmed(&all[i]) || all[i].MayRepeat() && !all[i].IsAdmin() && n > 1
+		},
+		func(int) bool { return true },
+	}
+	for _, wanted := range preferences {
 		for i := len(all) - 1; i >= 0 && len(picked) < n; i-- {
-			retried := all[i].MayRepeat() && !all[i].IsAdmin() && n > 1
-			wanted := pass == 2 || pass == 1 && (t.IsHarmed(&all[i]) || retried) ||
-				t.Spotlight.HasReceipt(&all[i])
-			// The newest receipt is always shown, because the visitor has just asked for it.
-			if (wanted || i == len(all)-1 && n > 1) && !slices.Contains(picked, i) {
+			if wanted(i) && !slices.Contains(picked, i) {
 				picked = append(picked, i)
 			}
 		}
