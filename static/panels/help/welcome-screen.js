@@ -96,7 +96,7 @@ class WelcomeScreen extends Panel {
 		const { refusal, example, text } = view.story;
 		this.#refused &&= refusal !== "";
 		if (this.#refused) this.#say(refusal);
-		else if (text) this.#say(example ? `Raft keeps data safe when servers crash. Another client writes. ${text}` : text);
+		else if (text) this.#say(example ? `Raft keeps data safe. Another client writes. ${text}` : text);
 		else if (LIVE) this.#say(view.nodes.length > 1 ? LIVE_INTRODUCTION : SINGLE_SERVER_INTRODUCTION);
 		else this.#say(INTRODUCTION);
 	}
