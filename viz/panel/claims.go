@@ -72,7 +72,7 @@ func (v *View) buildClaims(in *Input, a *assessment.Assessment) {
 	v.Requests = v.Requests[:0]
 	for i := range a.Requests {
 		r := &a.Requests[i]
-		v.Requests = append(v.Requests, Request{*r, status.Outcome(a, r), status.Note(a, r)})
+		v.Requests = append(v.Requests, requestOf(a, r))
 	}
 }
 
@@ -177,8 +177,19 @@ func writeIncident(w *writer, v *status.Incident) {
 // Request is one of the visitor's requests.
 type Request struct {
 	assessment.Request
-	Statement status.Statement // what became of it
-	Note      status.Statement // see status.Note
+	Statement     status.Statement // what became of it
+	Note, Refused status.Statement // see status.Notes
+}
+
+func requestOf(a *assessment.Assessment, r *assessment.Request) Request {
+	note, refusal := status.Notes(a, r)
+	return Request{*r, status.Outcome(a, r), note, refusal}
+}
+
+// text returns the receipt in full sentences.
+func (r *Request) text() string {
+	text := strings.TrimSpace(r.Statement.Sentence() + " " + r.Note.Sentence())
+	return strings.TrimSpace(text + " " + r.Refused.Sentence())
 }
 
 // outcomeNames maps the outcome of a request to its status in the page's API.
@@ -190,8 +201,7 @@ var outcomeNames = [...]string{assessment.OutcomeUnknown: "unknown", assessment.
 func writeRequests(w *writer, all []Request) {
 	writeObjects(w, "receipts", all, func(r Request) {
 		writeStrings(w, "op", r.Op, "key", clipText(r.Key), "value", clipText(r.Value), "status",
-			outcomeNames[r.Outcome], "text",
-			strings.TrimSpace(r.Statement.Sentence()+" "+r.Note.Sentence()))
+			outcomeNames[r.Outcome], "text", r.text())
 		numberAt(w, "index", r.Entry.Index)
 		numberAt(w, "term", r.Entry.Term)
 		numberAt(w, "node", r.Server)

@@ -1,8 +1,9 @@
 package panel
 
-// This file lists the attempts of the visitor's requests. A request has one row for its first
-// failure and all its retries, and one for how it ended. The former says that the request is sent
-// again only after that has happened, because no event reports that a client gives up.
+// This file lists the attempts of the visitor's requests. A request has a row for its first
+// failure, one for each new reason for a refusal, and one for how it ended. A row says that the
+// request is sent again only after that has happened, because no event reports that a client gives
+// up.
 
 import (
 	"slices"
@@ -42,10 +43,10 @@ func (b *Book) followAttempts(k uint64, ev *trace.Event, log *receipts.Log) {
 		body = r.Result(body)
 		row := Row{K: k, At: ev.At, Icon: "client", Text: resultText(r, &body)}
 		switch {
-		case row.Text == "", r.Status == receipts.Waiting && b.failureRow(r) != nil:
+		case row.Text == "", r.Status == receipts.Waiting && b.listsFailure(r):
 			return
 		case r.Status == receipts.Waiting:
-			row.request = r.First
+			row.request, row.refusal = r.First, r.Refusal
 		case body.Outcome == raft.OutcomeOK && r.IsWrite():
 			row.Icon, row.Term, row.First, row.Last = "commit", r.Term, r.Index, r.Index
 		}
@@ -60,7 +61,14 @@ func (b *Book) retract(k uint64) {
 	}
 }
 
-// failureRow returns the row of a request's first failure, or nil. r may be nil.
+// listsFailure reports whether the failure of the last attempt adds nothing to a request's rows.
+func (b *Book) listsFailure(r *receipts.Receipt) bool {
+	row := b.failureRow(r)
+	latest := receipts.Refusal{By: r.Last.Node, Why: r.Last.Why}
+	return row != nil && (r.Refusal != latest || row.refusal == latest)
+}
+
+// failureRow returns the newest row about a failure of a request, or nil. r may be nil.
 func (b *Book) failureRow(r *receipts.Receipt) *Row {
 	if r == nil || r.Attempts == 1 {
 		return nil

@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/raft"
@@ -258,8 +259,9 @@ type Row struct {
 	attempt attempt
 	again   []uint64 // the ordinals at which it was repeated
 	// request is set if the row is about a failed attempt of one of the visitor's requests. retries
-	// has the ordinals at which that request was sent again.
+	// has the ordinals at which that request was sent again, and refusal its latest one at the time.
 	request trace.EventID
+	refusal receipts.Refusal
 	retries []uint64
 }
 

@@ -65,17 +65,19 @@ func visit(t *testing.T, script string) (rows []string, said, headline string) {
 	a := new(assessment.Assessor).Assess(assessment.Input{State: &state, Now: result.At,
 		Receipts: log.At(nil, math.MaxUint64, result.At)})
 	for i := range a.Requests {
-		outcome, note := status.Outcome(a, &a.Requests[i]), status.Note(a, &a.Requests[i])
-		said = strings.TrimSpace(said + " " + outcome.Sentence() + " " + note.Sentence())
+		r := requestOf(a, &a.Requests[i])
+		said = strings.TrimSpace(said + " " + r.text())
 	}
 	answer := status.Headline(a, false)
-	return rows, said, answer.Text()
+	return rows, said, answer.Title.Title() + ": " + answer.Text()
 }
 
 func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 	const elected = "nodes 3; election 2s 3s; campaign S1; run 200ms; "
 	const adding = `Your request “S4 as voter” is waiting for an answer. `
 	const catchUp = "S1 waits for S4 to catch up with its log."
+	const unaware = "It went to S1, which does not know that S2 has won."
+	const stalls = "x"
 	for _, c := range []struct {
 		name, script, receipt, headline string
 		rows                            []string // all that address the visitor or name a refusal
@@ -88,23 +90,41 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 		{name: "a new voter that is cut off",
 			script:   elected + "change vote S4; cut S4 > S1; run 2s",
 			receipt:  adding + catchUp,
-			headline: catchUp + " The messages of S1 reach S4, but the replies do not get back.",
+			headline: "The membership change is waiting: " + catchUp + " The messages of S1 reach S4, but the replies do not get back.",
 			rows: []string{"You get no answer in time: the outcome of your request “S4 as voter” " +
 				"is unknown; your request is sent again (26 times)"}},
 		{name: "a joint configuration without a majority",
 			script: elected + "kill S2; kill S3; change remove S3 joint; run 100ms",
+			receipt: "Your request “remove S3” is waiting for an answer. S1 is in contact with 1 " +
+				"of 3 old and 1 of 2 new voters, counting itself, and majorities of both are needed."},
+		{name: "a joint configuration that is being replicated",
+			script: elected + "change remove S3 joint; run 20ms",
 			receipt: "Your request “remove S3” is waiting for an answer. S1 waits until the joint " +
 				"configuration in entry 2 is committed."},
+		{name: "a transfer that the old leader does not see succeed",
+			script:  elected + "transfer S2; cut S2 > S1; run 150ms",
+			receipt: "Your request “S2 as leader” is waiting for an answer. " + unaware,
+			headline: "S2 leads term 2: Your request “S2 as leader” is waiting for an answer. " +
+				unaware + " The messages of S1 reach S2, but the replies do not get back."},
+		{name: "a refusal after a timeout",
+			script: elected + "change remove S3; kill S1; run 20ms; campaign S2; run 1500ms",
+			receipt: "Your request “remove S3” is waiting for an answer. " + stalls,
+			headline: "x"},
 		{name: "a change that is refused because of another one",
 			script:  elected + "change vote S4; kill S4; run 50ms; change remove S3; run 200ms",
-			receipt: adding + catchUp + " Your request “remove S3” is waiting for an answer.",
+			receipt: adding + catchUp + " Your request “remove S3” is waiting for an answer. " +
+				"S1 refused an attempt: a membership change is in progress.",
 			rows: []string{"You learn that S1 refused your request “remove S3”: a membership " +
 				"change is in progress; your request is sent again (3 times)"}},
 		{name: "a successor that is behind",
 			script: elected + "kill S2; propose x=1; run 50ms; transfer S2; run 50ms",
 			receipt: "Your write x = 1 is confirmed. Your request “S2 as leader” is waiting for " +
 				"an answer. S1 waits for S2 to catch up with its log.",
-			headline: "S1 waits for S2 to catch up with its log. S2 is down."},
+			headline: "The leadership transfer is waiting: S1 waits for S2 to catch up with its log. S2 is down."},
+		{name: "a successor that has the log, but cannot reply",
+			script: elected + "cut S2 > S1; propose x=1; run 80ms; transfer S2; run 50ms",
+			receipt: "Your write x = 1 is confirmed. Your request “S2 as leader” is waiting for " +
+				"an answer. S1 waits for S2 to confirm that it has its log."},
 		{name: "a transfer that succeeds",
 			script:  elected + "transfer S2; run 200ms",
 			receipt: "Your request “S2 as leader” is confirmed.",

@@ -122,9 +122,9 @@ func (m *Assessor) Assess(in Input) *Assessment {
 	}
 	a.assessMessages(in.State)
 	a.assessElections()
+	a.assessFormer(&in)
 	a.assessRequests(&in)
 	a.assessEpisodes(&in)
-	a.assessFormer(&in)
 	a.assessHarm(in.State.Broken)
 	a.assessSettings(&in)
 	a.Forecast = m.forecast(in.State)

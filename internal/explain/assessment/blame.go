@@ -129,7 +129,7 @@ func (f *faultSet) leaveMajority(s *Server) bool {
 
 // prune removes the faults without which stop(leader) is still true, and returns the rest. If
 // either a cut or a stopped server would do, it keeps the cut, unless stopped servers suffice by
-// themselves.
+// themselves. A server that is down is never described as cut off.
 func (f *faultSet) prune(leader *Server) []Fault {
 	a := f.a
 	try := func(repair func(*faultSet)) bool {
@@ -152,7 +152,7 @@ func (f *faultSet) prune(leader *Server) []Fault {
 	if try(func(rest *faultSet) { rest.links = nil }) && !a.Config.Joint() && !a.VotersDisputed {
 		return f.faults(nil)
 	}
-	for _, s := range a.filter(func(s *Server) bool { return s.Liveness == Gone }) {
+	for _, s := range a.filter((*Server).IsDown) {
 		try(func(rest *faultSet) { rest.healAround(s) }) // healing would not bring it back
 	}
 	try(func(rest *faultSet) { clear(rest.servers) })

@@ -44,9 +44,10 @@ const (
 	ForAnswer          // the server has confirmed it, and that answer is on its way
 	AfterRefusal       // the last attempt was refused
 	AfterNoAnswer      // the last attempt has ended with an unknown outcome
-	// A leader is working on a membership change or a leadership transfer.
-	ForCatchUp       // Request.Peer must catch up with the leader's log
-	ForElection      // Request.Peer was told to start an election
+	// Request.Worker is working on a membership change or a leadership transfer.
+	ForCatchUp       // Request.Peer must receive the leader's log, and acknowledge it
+	ForElection      // Request.Peer was told to start an election, and nobody has won it
+	ForNewLeader     // Request.Peer has won an election, and the worker has not learned that
 	ForConfiguration // the configuration in Request.Entry is not committed
 )
 
@@ -76,11 +77,14 @@ type Request struct {
 	// Asked is the server that the visitor sent the request to, if another one is known to have
 	// carried it out. Otherwise it is 0.
 	Asked raft.NodeID
+	// Refusal is the latest one, unless a server is now working on the request.
+	Refusal receipts.Refusal
+	// Worker is the server that is carrying out a change or a transfer, and Peer the one that it
+	// waits for. The last attempt may have gone to another server. Each is 0 if it is not known.
+	Worker, Peer raft.NodeID
 
 	// The following describe the last attempt.
 	Server  raft.NodeID
-	Peer    raft.NodeID // the server that a change or a transfer waits for
-	Why     raft.Reason // of a refusal
 	Referee raft.NodeID // the leader that a refusal has named, while the client turns to it
 	Entry   Entry       // of a write, once a leader has appended it
 	Round   Round
@@ -133,11 +137,14 @@ func (a *Assessment) assessRequests(in *Input) {
 // AttemptOf assesses one attempt of any client.
 func (a *Assessment) AttemptOf(q *trace.Request) Request {
 	r := Request{Op: q.Op, Key: q.Key, Value: q.Value, Client: q.Client, At: q.At, Attempts: 1,
-		Outcome: Waiting, Server: q.Node, Why: q.Why, EndedAt: q.EndAt, id: q.ID}
+		Outcome: Waiting, Server: q.Node, EndedAt: q.EndAt, id: q.ID}
 	if s := a.Server(q.Node); s.Leads() && q.Index > 0 && s.At(q.Index).Term == s.Term {
 		r.Entry = s.At(q.Index)
 	}
 	r.Wait = a.waitOf(&r, q.Outcome, q.Due, q)
+	if r.Wait == AfterRefusal {
+		r.Refusal = receipts.Refusal{By: q.Node, Why: q.Why}
+	}
 	return r
 }
 
@@ -145,7 +152,7 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 	last := &receipt.Last
 	r := Request{Op: receipt.Op, Key: receipt.Key, Value: receipt.Value, Missed: receipt.Missed,
 		Client: receipt.Client, At: receipt.At, Own: true, Attempts: receipt.Attempts,
-		MayRepeat: receipt.MayRepeat(), Server: last.Node, Why: last.Why, Entry: receipt.Entry(),
+		MayRepeat: receipt.MayRepeat(), Server: last.Node, Entry: receipt.Entry(),
 		Round: last.Round, EndedAt: receipt.EndedAt(), id: last.Request}
 	if copies := receipt.Copies(); len(copies) > 0 {
 		r.copies = [2]Entry{copies[0].Entry, copies[len(copies)-1].Entry}
@@ -158,6 +165,9 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 	}
 	r.Outcome = a.outcomeOf(&r, receipt)
 	r.Succeeded = receipt.Status == receipts.Confirmed || receipt.Status.Broken()
+	if r.Outcome == Refused {
+		r.Refusal = receipts.Refusal{By: last.Node, Why: last.Why}
+	}
 	if receipt.Status != receipts.Waiting {
 		return r
 	}
@@ -183,6 +193,14 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 	}
 	if r.Wait = a.waitOf(&r, outcome, last.Due, known); r.IsAdmin() {
 		a.assessWork(&r, &receipt.Work)
+	}
+	switch r.Wait {
+	case ForArrival, ForServer, ForTimeout, AfterRefusal, AfterNoAnswer:
+		r.Refusal = receipt.Refusal
+	case ForConfiguration:
+		if !r.taken { // the configuration may be that of another change
+			r.Refusal = receipt.Refusal
+		}
 	}
 	if receipt.RedirectedTo != 0 && (r.Wait == ForArrival && receipt.RedirectedTo == last.Node ||
 		!receipt.Open()) {

@@ -13,26 +13,33 @@ import (
 // known. The last attempt says less, because the leader refuses retries while it works.
 func (a *Assessment) assessWork(r *Request, work *receipts.Work) {
 	s := a.Server(r.Server)
-	if !s.Runs() || r.Wait == ForAnswer {
+	if r.taken && a.LastElected().Term == work.Term {
+		s = a.Server(work.Leader) // after a timeout, the client tries the other servers too
+	}
+	if !s.Runs() || r.Wait == ForAnswer || r.Wait == ForTimeout {
 		return
 	}
 	working := work.Leader == s.ID && (work.Term == s.Term && s.Leads() || work.Told)
-	if working {
+	if working && s.ID == r.Server {
 		r.Wait = ForResponse
 	}
-	switch {
+	awaited := work.Successor
+	if r.Op == "change" {
+		awaited = laggingVoter(s, r.Value)
+	}
+	switch last := a.LastElected(); {
+	case working && last.Term > work.Term:
+		if s.Follows != last.Server {
+			r.Wait, r.Worker, r.Peer = ForNewLeader, s.ID, last.Server
+		}
 	case a.Source.Library || a.Source.Sampled: // the leader's steps are not all reported
 	case working && work.Told:
-		r.Wait, r.Peer = ForElection, work.Successor
-	case working && work.Successor != 0 && s.Match(work.Successor) < s.Last.Index:
-		r.Wait, r.Peer = ForCatchUp, work.Successor
-	case r.Op != "change":
-	case (working || r.MayRepeat) && s.Leads() && s.ConfigIndex > s.Commit:
-		r.Wait, r.Entry = ForConfiguration, s.At(s.ConfigIndex)
-	case working:
-		if r.Peer = laggingVoter(s, r.Value); r.Peer != 0 {
-			r.Wait = ForCatchUp
-		}
+		r.Wait, r.Worker, r.Peer = ForElection, s.ID, awaited
+	case r.Op == "change" && (working || r.MayRepeat) && s.Leads() && !a.Outdated(s) &&
+		s.ConfigIndex > s.Commit:
+		r.Wait, r.Worker, r.Entry = ForConfiguration, s.ID, s.At(s.ConfigIndex)
+	case working && awaited != 0 && s.Match(awaited) < s.Last.Index:
+		r.Wait, r.Worker, r.Peer = ForCatchUp, s.ID, awaited
 	}
 }
 

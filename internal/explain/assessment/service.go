@@ -172,6 +172,14 @@ func (a *Assessment) assessFormer(in *Input) {
 	}
 }
 
+// LastElected returns the newest term that is known to have had a leader, and that leader.
+func (a *Assessment) LastElected() Leadership {
+	if a.Former.Server == 0 && a.Leader != nil {
+		return Leadership{a.Leader.ID, a.Leader.Term}
+	}
+	return a.Former
+}
+
 // Outdated reports whether a server believes that it leads, although a later term has had a leader.
 func (a *Assessment) Outdated(s *Server) bool {
 	return s.Current && s.Role == raft.Leader && (s.Term < a.Leader.Term || s.Term < a.Former.Term)

@@ -27,6 +27,7 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 		l.update(k, b.Request, func(r *Receipt) {
 			r.answered(ev.At, &b)
 			r.checkTransfer(&b, s)
+			r.recordRefusal(s)
 		})
 		l.updateWork(k, ev.ID.Node, func(r *Receipt) {
 			if r.Work.request == b.Request {
@@ -202,6 +203,9 @@ func (r *Receipt) returned(at raft.Time, b *trace.Returned) {
 	r.ended, r.endedAt, r.RedirectedTo = true, at, r.Last.Leader
 	if b.Outcome != raft.OutcomeOK {
 		r.uncertain = r.uncertain || b.Outcome != raft.OutcomeRefused
+		if b.Outcome != raft.OutcomeRefused && r.Last.Node == r.Refusal.By {
+			r.Refusal = Refusal{} // that server no longer refuses the request
+		}
 		if !MayRetry(r.Op, b) {
 			r.Status = r.failure()
 		}

@@ -22,8 +22,9 @@ const (
 
 // Headline returns the main text of a moment. Its subject is the first of these that exists:
 //
-//  1. the visitor's newest waiting request
-//  2. the leader, if there is none or it cannot commit
+//  1. the leader, if there is none, it cannot commit, or it has replaced another one while a
+//     request was waiting; that request is described after it
+//  2. the visitor's newest waiting request
 //  3. the visitor's last request, if it has come to harm
 //  4. the leader
 //
@@ -33,10 +34,11 @@ const (
 func Headline(a *assessment.Assessment, playing bool) Answer {
 	b := builder{a: a, steady: playing}
 	last := a.Newest(func(r *assessment.Request) bool { return !r.IsAdmin() })
-	waiting := a.Newest(func(r *assessment.Request) bool {
-		return r.Outcome == assessment.Waiting && (!playing || a.Now-r.At >= patience)
-	})
+	waiting := headlineRequest(a, playing)
 	switch {
+	case waiting != nil && clusterComesFirst(a, waiting.At):
+		b.clusterThenRequest(waiting)
+		return b.Answer
 	case waiting != nil:
 		b.request(waiting)
 	case last != nil && last.Outcome.Harmed() && !a.Service.Out():
@@ -93,13 +95,14 @@ func Subtitle(a *assessment.Assessment, playing bool) Answer {
 }
 
 // Again returns what is still true of an answer at another moment. It returns the zero Answer if
-// the title is not.
+// the title is not, or if it is about a request and the cluster now comes first.
 func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 	same := func(s *Statement) bool {
 		again := s.Again(now)
 		return again.Kind != nil && again.Wording(nil) == s.Wording(nil)
 	}
-	if a.Title.Kind == nil || !same(&a.Title) {
+	if a.Title.Kind == nil || !same(&a.Title) ||
+		a.Title.Kind == Waiting && clusterComesFirst(now, a.Title.At) {
 		return kept
 	}
 	kept.Title, kept.blamedFor = a.Title, a.blamedFor
@@ -204,7 +207,9 @@ func (b *builder) blame(leader *assessment.Server) {
 		fault.Blamed = true
 		b.add(fault)
 	}
-	b.first(cluster, CutsToo)
+	if b.has(TooFewRunning) || b.has(VotersDown) || b.has(VotersPaused) {
+		b.first(cluster, CutsToo)
+	}
 }
 
 // stranded says why a leader has no majority.

@@ -17,25 +17,8 @@ func Role(a *assessment.Assessment, s *assessment.Server) Statement {
 // Outcome says what became of a request of the visitor.
 func Outcome(a *assessment.Assessment, r *assessment.Request) Statement {
 	return First(a, Subject{Request: r}, ConfirmedOnRetry, Confirmed, Answered, FoundNothing,
-		RetryingBlind, Redirected, Retrying, Waiting, Refused, Unanswered, WriteOverwritten,
+		RetryingBlind, Redirected, Waiting, Refused, Unanswered, WriteOverwritten,
 		Endangered, Lost, AppliedTwice, Outdated, MissedWrite)
-}
-
-// Note returns what a receipt adds to the Outcome of a request: which other server has answered it,
-// and for a membership change or a leadership transfer, what it waits for or why it was refused. It
-// may return the zero Statement.
-func Note(a *assessment.Assessment, r *assessment.Request) Statement {
-	b, subject := builder{a: a}, Subject{Request: r}
-	switch {
-	case b.title(subject, AnsweredElsewhere) || !r.IsAdmin():
-	case r.Outcome == assessment.Refused:
-		b.title(subject, AttemptRefused)
-	case r.Outcome == assessment.Waiting && r.Wait != assessment.ForAnswer:
-		b.title(subject, AwaitsCatchUp, AwaitsElection, AwaitsConfiguration)
-		b.title(cluster, NoLeader)
-		b.title(subject, SentToStopped)
-	}
-	return b.Title
 }
 
 // Wait says what the last attempt of a request is waiting for.

@@ -8,6 +8,7 @@ var Kinds = []*Kind{
 	// table_admin.go
 	AwaitsCatchUp,
 	AwaitsElection,
+	AwaitsNewLeader,
 	AwaitsConfiguration,
 	// table_cluster.go
 	NothingKnown,
@@ -131,7 +132,6 @@ var Kinds = []*Kind{
 	SkipsRetry,
 	// table_request.go
 	Waiting,
-	Retrying,
 	RetryingBlind,
 	Redirected,
 	Confirmed,

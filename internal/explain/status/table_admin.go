@@ -32,36 +32,52 @@ func Wish(op, key, value string) string {
 	return strings.Join(parts, ", ")
 }
 
-func awaited(c on) Statement { return Statement{Peer: c.r.Peer} }
+func awaited(c on) Statement {
+	return Statement{Server: c.r.Worker, Term: c.a.Server(c.r.Worker).Term, Peer: c.r.Peer}
+}
 
 // What a change or a transfer is waiting for. The visitor's card shows the short wording.
 var (
-	AwaitsCatchUp = &Kind{name: "wait.catchUp", about: OfRequest, args: awaited,
-		long: "{server} waits for {peer} to catch up with its log.", short: "catching up",
-		holds: func(c on) bool { return c.waits(assessment.ForCatchUp) }}
+	AwaitsCatchUp = &Kind{name: "wait.catchUp", about: OfRequest,
+		long: "{server} waits for {peer} to {text} its log.", short: "waits for {peer}",
+		holds: func(c on) bool { return c.waits(assessment.ForCatchUp) },
+		args: func(c on) Statement {
+			s, peer := awaited(c), c.a.Server(c.r.Peer)
+			s.Text = "catch up with"
+			if peer != nil && peer.Holds(c.a.Server(c.r.Worker).Last) {
+				s.Text = "confirm that it has"
+			}
+			return s
+		}}
 	AwaitsElection = &Kind{name: "wait.election", about: OfRequest, section: "thesis 3.10",
 		long:  "{server} has told {peer} to start an election, and waits for the result.",
-		short: "campaigning", args: awaited,
+		short: "waits for {peer}", args: awaited,
 		holds: func(c on) bool { return c.waits(assessment.ForElection) }}
+	AwaitsNewLeader = &Kind{name: "wait.newLeader", about: OfRequest, section: "5.1",
+		long:  "It went to {server}, which does not know that {peer} has won.",
+		short: "{peer} has won", args: awaited,
+		holds: func(c on) bool { return c.waits(assessment.ForNewLeader) }}
 	AwaitsConfiguration = &Kind{name: "wait.configuration", about: OfRequest, section: "6",
 		long:  "{server} waits until the {text} configuration in entry {index} is committed.",
 		short: "uncommitted",
 		holds: func(c on) bool { return c.waits(assessment.ForConfiguration) },
 		args: func(c on) Statement {
-			if c.s.Config.Joint() {
-				return Statement{Text: "joint"}
+			s := awaited(c)
+			s.Text = "new"
+			if c.a.Server(c.r.Worker).Config.Joint() {
+				s.Text = "joint"
 			}
-			return Statement{Text: "new"}
+			return s
 		}}
 )
 
 // awaitedPeer names the fault of the server that a change or a transfer is waiting for, if any.
 func (b *builder) awaitedPeer(r *assessment.Request) {
-	leader, peer := b.a.Server(r.Server), b.a.Server(r.Peer)
+	worker, peer := b.a.Server(r.Worker), b.a.Server(r.Peer)
 	switch {
 	case peer == nil, b.first(of(peer), Stopped):
-	case r.Wait == assessment.ForCatchUp && !b.a.Linked(leader, peer):
-		b.add(describe(b.a, leader, []assessment.Fault{b.a.FaultBetween(leader, peer)})[0])
+	case !b.a.Linked(worker, peer):
+		b.add(describe(b.a, worker, []assessment.Fault{b.a.FaultBetween(worker, peer)})[0])
 	case peer.Disk.Blocks():
 		b.first(of(peer), DiskFault)
 	}

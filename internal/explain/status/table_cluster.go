@@ -9,10 +9,7 @@ func leader(c on) Statement { return Statement{Server: c.a.Leader.ID, Term: c.a.
 
 // stopped returns the last leader if it is down or paused. Its Server is 0 otherwise.
 func (c on) stopped() assessment.Leadership {
-	last := c.a.Former
-	if last.Server == 0 && c.a.Leader != nil {
-		last = assessment.Leadership{Server: c.a.Leader.ID, Term: c.a.Leader.Term}
-	}
+	last := c.a.LastElected()
 	if s := c.a.Server(last.Server); s == nil || s.Obstacle != assessment.NotRunning ||
 		!c.stoppedAsLeader(s, last.Term) {
 		return assessment.Leadership{}
@@ -158,7 +155,7 @@ func running(c on) Statement { return Statement{Count: c.running()} }
 // Which voters take part.
 var (
 	ReachesTooFew = &Kind{name: "reach.tooFew", about: OfServer, section: "5.3",
-		long: "{server} is in contact with {shareOf}{text}, and {needed}.",
+		long: "{server} is in contact with {shareOf}{text}, and {needed}.", short: "no majority",
 		holds: func(c on) bool {
 			return c.s.Runs() && c.s.Majority == assessment.No && !c.a.Source.Partial &&
 				c.voters(func(s *server) bool {

@@ -28,11 +28,13 @@ var (
 		holds: func(c on) bool { return c.fault(assessment.MessagesCut) }}
 )
 
-// CutsToo follows a reason that names only stopped servers, which would suggest that starting them
-// is the remedy.
+// CutsToo follows a reason that names stopped servers, which would suggest that starting them is
+// the remedy.
 var CutsToo = &Kind{name: "reach.cutsToo",
-	long:  "Bringing servers back is not enough, because links are cut too.",
-	holds: func(c on) bool { return TooFewRunning.holds(c) && c.a.CutsAlsoStall() }}
+	long: "Bringing servers back is not enough, because links are cut too.",
+	holds: func(c on) bool {
+		return c.a.Find(func(s *server) bool { return !s.MayRun() }) != nil && c.a.CutsAlsoStall()
+	}}
 
 // describe returns a statement for each of the faults that were found for a server, which may be
 // nil.

@@ -52,14 +52,6 @@ var (
 		holds: func(c on) bool {
 			return c.r.Outcome == assessment.Waiting && (c.r.Own || c.r.EndedAt == 0)
 		}}
-	Retrying = &Kind{name: "request.retrying", about: OfRequest,
-		title: waitingTitle, long: waitingSentence, short: "waiting", detail: "retry {number}",
-		holds: func(c on) bool {
-			return c.is(assessment.Waiting) && c.r.Attempts > 1 &&
-				c.r.Wait != assessment.ForCommit && c.r.Wait != assessment.ForAnswer &&
-				(!c.r.IsAdmin() || c.r.Wait != assessment.ForResponse)
-		},
-		args: func(c on) Statement { return Statement{Number: int64(c.r.Attempts - 1)} }}
 	RetryingBlind = &Kind{name: "request.retryingUnknown", about: OfRequest,
 		title: waitingTitle, long: waitingSentence, short: "waiting", detail: "unknown: retrying",
 		holds: func(c on) bool {
@@ -83,7 +75,7 @@ var (
 			return c.is(assessment.Confirmed) && c.r.IsRead() && c.r.Value != ""
 		}}
 	FoundNothing = &Kind{name: "read.foundNothing", about: OfRequest,
-		long: "{Yours} found no value.", short: "answered", detail: "got nothing",
+		long: "{Yours} found no value.", short: "answered", detail: "not set",
 		holds: func(c on) bool {
 			return c.is(assessment.Confirmed) && c.r.IsRead() && c.r.Value == ""
 		}}
@@ -121,7 +113,7 @@ var (
 	MissedWrite = &Kind{name: "read.missedWrite", about: OfRequest, args: missed,
 		title: "{Request} is outdated", long: "{Yours} missed a confirmed write.",
 		short:  "outdated",
-		detail: "got nothing, not {missed}",
+		detail: "not set, missed {missed}",
 		holds:  func(c on) bool { return c.is(assessment.Stale) && c.r.Value == "" }}
 	NoReadWaits = &Kind{name: "read.none", title: "No read is waiting at a server",
 		holds: func(c on) bool {
@@ -136,7 +128,7 @@ var (
 		long:  "It is on its way to {server}.",
 		holds: func(c on) bool { return c.waits(assessment.ForArrival) }}
 	SentToStopped = &Kind{name: "wait.server", about: OfRequest,
-		long:  "It was sent to {server}, which is {text}.",
+		long: "It was sent to {server}, which is {text}.", short: "{server} is {text}",
 		holds: func(c on) bool { return c.waits(assessment.ForServer) },
 		args:  func(c on) Statement { return Statement{Text: stoppedText(c.s)} }}
 	Forgotten = &Kind{name: "wait.forgotten", about: OfRequest, section: "8", fleeting: true,
@@ -170,14 +162,17 @@ var (
 	AnswerOnItsWay = &Kind{name: "wait.answer", about: OfRequest, fleeting: true,
 		long:  "{server} has answered, and the answer is on its way.",
 		holds: func(c on) bool { return c.waits(assessment.ForAnswer) }}
-	AttemptRefused = &Kind{name: "wait.refused", about: OfRequest, section: "8", fleeting: true,
-		title: "{server} refused {request}", long: "{server} refused the last attempt: {text}.",
-		holds: func(c on) bool {
-			return (c.waits(assessment.AfterRefusal) || c.is(assessment.Refused)) &&
-				c.r.Why != raft.WhyNone
-		},
+	// While the client retries, AttemptRefused has a wording that stays true of every attempt.
+	AttemptRefused = &Kind{name: "wait.refused", about: OfRequest, section: "8",
+		title: "{server} refused {request}",
+		long:  "{server} refused {the last|an} attempt: {text}.",
+		holds: func(c on) bool { return c.r.Refusal.Why != raft.WhyNone },
 		args: func(c on) Statement {
-			return Statement{Server: c.r.Server, Text: RefusalText(c.r.Op, c.r.Why)}
+			s := Statement{Server: c.r.Refusal.By, Text: RefusalText(c.r.Op, c.r.Refusal.Why)}
+			if c.r.Attempts == 1 || c.is(assessment.Refused) {
+				s.Number = 1
+			}
+			return s
 		}}
 	AttemptUnanswered = &Kind{name: "wait.noAnswer", about: OfRequest, section: "8", fleeting: true,
 		title: "{Request} has no answer",

@@ -3,6 +3,8 @@ package status
 // This file answers the questions of "Ask why".
 
 import (
+	"cmp"
+
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -54,7 +56,9 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 		return r != nil && !r.IsAdmin() && r.Outcome == assessment.Waiting &&
 			(!playing || a.Now-r.At >= patience)
 	}
-	if r := a.Newest(waits); r != nil && r.IsRead() {
+	if r := headlineRequest(a, playing); r != nil && r.IsAdmin() {
+		return questions // the button below the headline must not be about another request
+	} else if r != nil && r.IsRead() {
 		return append(questions, AskRead)
 	} else if r != nil && r.Committed {
 		return questions // only its confirmation is missing
@@ -71,8 +75,8 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 
 // waitKinds say what the last attempt of a request is waiting for.
 var waitKinds = []*Kind{OnItsWay, SentToStopped, Forgotten, Appended, AwaitsOwnTerm, AwaitsRound,
-	AwaitsLeader, Received, AnswerOnItsWay, AttemptRefused, AttemptUnanswered, AwaitsCatchUp,
-	AwaitsElection, AwaitsConfiguration}
+	AwaitsLeader, Received, AnswerOnItsWay, AttemptUnanswered, AwaitsCatchUp, AwaitsElection,
+	AwaitsNewLeader, AwaitsConfiguration, AttemptRefused}
 
 // requestOfAnyone is like request, but first says whose request it is, unless it is the visitor's.
 func (b *builder) requestOfAnyone(r *assessment.Request) {
@@ -85,7 +89,7 @@ func (b *builder) requestOfAnyone(r *assessment.Request) {
 
 // request says what became of a request, and why.
 func (b *builder) request(r *assessment.Request) {
-	a, subject, s := b.a, Subject{Request: r}, b.a.Server(r.Server)
+	a, subject, s := b.a, Subject{Request: r}, b.a.Server(cmp.Or(r.Worker, r.Server))
 	if r.Outcome.Harmed() || r.Outcome == assessment.Overwritten {
 		b.explained(subject, Lost, Endangered, AppliedTwice, Outdated, MissedWrite,
 			WriteOverwritten)
@@ -97,7 +101,11 @@ func (b *builder) request(r *assessment.Request) {
 		b.first(subject, waitKinds...)
 		return
 	}
-	b.first(subject, waitKinds...)
+	// A leader's refusal explains more than the retry that is on its way to the same leader.
+	refused := a.Server(r.Refusal.By).Leads() && !r.Refusal.Redirects()
+	if !refused || !b.first(subject, AttemptRefused) {
+		b.first(subject, waitKinds...)
+	}
 	commits := r.Wait == assessment.ForCommit || r.Wait == assessment.ForConfiguration
 	if commits {
 		b.first(Subject{Server: s, Entry: r.Entry}, EntryCopies)
@@ -124,15 +132,13 @@ func (b *builder) request(r *assessment.Request) {
 		if b.Facts = nil; cause.Title.Kind.long == "" && cause.Title.Kind != Leads {
 			b.add(cause.Title)
 		}
-		end := min(len(cause.Facts), 1) // the first fact, or all up to the last blamed one
-		for i := range cause.Facts {
-			if cause.Facts[i].Blamed {
-				end = i + 1
-			}
-		}
-		b.Facts, b.blamedFor = append(b.Facts, cause.Facts[:end]...), cause.blamedFor
+		b.Facts, b.blamedFor = append(b.Facts, cause.essentialFacts()...), cause.blamedFor
 		if len(attempt) > 0 && attempt[0].Kind != OnItsWay {
 			b.Facts = append(attempt[:1], b.Facts...)
+		}
+	case refused:
+		if r.Refusal.Why == raft.WhyWouldStall {
+			b.absent(a.Server(r.Refusal.By))
 		}
 	case commits:
 		b.all(Subject{Server: s, Entry: r.Entry}, NotArrived, BeingSaved, Unacknowledged)

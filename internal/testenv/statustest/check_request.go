@@ -2,7 +2,6 @@ package statustest
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
@@ -166,9 +165,6 @@ func catchesUp(leader, peer *server, op string) bool {
 
 var requestChecks = checks{
 	status.Waiting: isWaiting,
-	status.Retrying: of(func(c claim, r request) bool {
-		return c.waiting(r) && len(r)-1 == int(c.Number)
-	}),
 	status.RetryingBlind: of(func(c claim, r request) bool {
 		return c.waiting(r) && len(r) > 1 && r.uncertain()
 	}),
@@ -240,38 +236,34 @@ var requestChecks = checks{
 	status.Received: ofAttempt(func(c claim, a *attempt) bool {
 		return a.received && a.outcome() == 0 || c.request().heldBy(c.s)
 	}),
+	// What a request is said to wait for must not have happened yet.
 	status.AwaitsCatchUp: of(func(c claim, r request) bool {
-		return c.waiting(r) && r.heldBy(c.s) && catchesUp(c.s, c.peer, c.Op)
+		last := c.s.Last
+		pending := c.peer.mayLack(last.Index, last.Term)
+		if c.Text != "catch up with" {
+			pending = c.peer.mayHave(last.Index, last.Term) && !c.confirmedBy(c.peer, last.Index)
+		}
+		return c.waiting(r) && r.heldBy(c.s) && catchesUp(c.s, c.peer, c.Op) && pending
 	}),
 	status.AwaitsElection: of(func(c claim, r request) bool {
+		transfer := c.s.core.FieldByName("transfer")
 		return c.waiting(r) && r.heldBy(c.s) && c.s.Transfer == c.Peer &&
-			c.s.core.FieldByName("transfer").FieldByName("sent").Bool()
+			transfer.FieldByName("sent").Bool() &&
+			!c.ledLater(raft.Term(transfer.FieldByName("term").Uint()))
+	}),
+	status.AwaitsNewLeader: of(func(c claim, r request) bool {
+		return c.waiting(r) && r.heldBy(c.s) && c.peer.was(func(won change) bool {
+			return won.Role == raft.Leader && !c.ledLater(won.Term) &&
+				!c.s.was(func(own change) bool { return own.Term == won.Term && own.Leader != 0 })
+		})
 	}),
 	status.AwaitsConfiguration: of(func(c claim, r request) bool {
 		return c.waiting(r) && c.Op == "change" && c.pending() &&
-			c.s.ConfigIndex == c.Entry.Index && c.s.config.Joint() == (c.Text == "joint")
+			c.s.ConfigIndex == c.Entry.Index && c.s.config.Joint() == (c.Text == "joint") &&
+			!(c.lawful() && c.Entry.Term == c.Term && c.everCommitted(c.Entry.Index, c.Entry.Term))
 	}),
 	status.AnswerOnItsWay: isAnswered,
-	status.AttemptRefused: ofAttempt(func(c claim, a *attempt) bool {
-		if a.answer == nil || a.answer.Outcome != raft.OutcomeRefused {
-			return false
-		}
-		switch why := a.answer.Why; {
-		case a.Op == "change" && why == raft.WhyChanging && c.request().heldBy(c.s):
-			return false // it would be refused because of itself
-		case a.Op == "change" && why == raft.WhyCannotBe:
-			return strings.Contains(c.Text, "names no server")
-		case a.Op == "transfer" && (why == raft.WhyNotVoter || why == raft.WhyUnreachable):
-			return c.Text == strings.Replace(why.String(), "it", "the chosen successor", 1)
-		case a.Op == "transfer" && why == raft.WhyInstalling:
-			return strings.Contains(c.Text, "successor is installing")
-		case a.Op == "transfer" && why == raft.WhyDiskFull:
-			return strings.Contains(c.Text, "successor is full")
-		case a.Op == "change" && why == raft.WhyTooSlow:
-			return c.Text == strings.Replace(why.String(), "it", "a new voter", 1)
-		}
-		return a.answer.Why.String() == c.Text
-	}),
+	status.AttemptRefused: of(isLatestRefusal),
 	status.AttemptUnanswered: ofAttempt(func(c claim, a *attempt) bool {
 		return a.outcome() != 0 && a.outcome() != raft.OutcomeOK &&
 			a.outcome() != raft.OutcomeRefused

@@ -15,6 +15,7 @@
 //   - future.go: what will happen
 //   - check.go, check_*.go: the checks, in the order of the table
 //   - reason.go, named_faults.go: whether an answer states the cause
+//   - obstacle.go: refusals, and the order of the headline
 //   - faults.go: the checks for recordings
 //   - run.go, actions.go: random runs
 //   - sample.go: all statements of a moment

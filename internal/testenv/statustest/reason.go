@@ -23,7 +23,8 @@ func (o *Oracle) CheckReason(question string, about raft.NodeID, answer *status.
 	if question == status.AskWin {
 		err = r.checkWin(r.server(about))
 	} else {
-		err = errors.Join(r.checkFaults(), r.checkSettings(), r.checkRemoved())
+		err = errors.Join(r.checkFaults(), r.checkSettings(), r.checkRemoved(), r.checkOrder(),
+			r.checkCutOff())
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w: %q, %q", question, err, answer.Title.Title(), answer.Text())
@@ -57,14 +58,21 @@ func (m *moment) stalledBy(kept faults) bool {
 	})
 }
 
+// awaitsPeer are the kinds that name the server which a change or a transfer waits for.
+var awaitsPeer = []*status.Kind{status.AwaitsCatchUp, status.AwaitsElection, status.AwaitsNewLeader}
+
+func isBlamed(s status.Statement) bool { return s.Blamed }
+
 // checkFaults checks that the faults which an answer blames suffice, and that all are needed.
 func (r reason) checkFaults() error {
 	named, leader := faultsIn(r.statements), r.blamedLeader()
 	switch {
 	case r.says(status.NoMessageArrives):
 		return nil // its own check is that no link delivers anything
-	case r.says(status.AwaitsCatchUp, status.AwaitsElection):
+	case r.says(awaitsPeer...) && !slices.ContainsFunc(r.statements, isBlamed):
 		return r.checkAwaited(named)
+	case len(r.statements) > 1 && r.statements[1].Text == raft.WhyWouldStall.String():
+		return nil // it lists the voters that the leader misses, each of which has its own check
 	case r.question == status.AskLeader && r.stalled():
 		return r.checkBlame(named, nil)
 	case !slices.ContainsFunc(named, func(f fault) bool { return !f.mentioned }):
@@ -89,9 +97,9 @@ func (r reason) checkFaults() error {
 // server. One fault of that server, or of its link to the leader, is enough to keep it waiting.
 func (r reason) checkAwaited(named faults) error {
 	wait := r.statements[slices.IndexFunc(r.statements, func(s status.Statement) bool {
-		return s.Kind == status.AwaitsCatchUp || s.Kind == status.AwaitsElection
+		return slices.Contains(awaitsPeer, s.Kind)
 	})]
-	for i, f := range named {
+	for i, f := range slices.DeleteFunc(named, func(f fault) bool { return f.mentioned }) {
 		if i > 0 || !slices.Equal(f.servers, []raft.NodeID{wait.Peer}) ||
 			len(f.peers) > 0 && !slices.Equal(f.peers, []raft.NodeID{wait.Server}) {
 			return fmt.Errorf("the fault of %v is not needed", f.servers)

@@ -119,7 +119,7 @@ func CheckRun(t testing.TB, seed uint64, engine func(*sim.Config)) {
 		errs := CheckReasons(run.Oracle, a)
 		// During playback, the page keeps what is still true of the previous headline.
 		kept := previous.Again(a)
-		if slices.ContainsFunc(kept.Facts, func(s status.Statement) bool { return s.Blamed }) {
+		if slices.ContainsFunc(kept.Facts, isBlamed) {
 			errs = append(errs, run.CheckReason(Headline, 0, &kept))
 		}
 		previous = status.Headline(a, true)

@@ -11,7 +11,7 @@ export const ASKS = { leader: "Why no leader?", commit: "Why not committed?",
 	read: "Why is the read waiting?", words: "What is a term?" };
 
 class WhyLine extends Panel {
-	/** @type {{title: string, facts: {text: string, section?: string, blamed?: boolean}[], setting?: string}[]} by preference */
+	/** @type {{title: string, facts: {text: string, kind?: string, section?: string, blamed?: boolean}[], setting?: string}[]} by preference */
 	#choices = [];
 	#shown = "";
 	#fittedHeight = 0;
@@ -51,15 +51,19 @@ class WhyLine extends Panel {
 
 	/**
 	 * fit shows the first choice that fits into the box with its first sentence, if necessary in
-	 * smaller type. If none does, it shows the last title alone.
+	 * smaller type. It also uses smaller type to keep the reason for an outage and the obstacle of a
+	 * request. If no choice fits, it shows the last title alone.
 	 */
 	#fit() {
 		this.#fittedHeight = this.offsetHeight;
 		const box = this.find("p"), overflows = () => box.scrollHeight > box.clientHeight + 1;
 		for (const { title, facts } of this.#choices) {
-			for (const small of [false, true]) {
+			const first = Math.min(1, facts.length);
+			const reason = Math.max(first, facts.findLastIndex(fact => fact.blamed) + 1);
+			const obstacle = Math.max(reason, facts.findIndex(fact => fact.kind?.startsWith("wait.")) + 1);
+			for (const [least, small] of [...new Set([obstacle, reason, first])].flatMap(n => [[n, false], [n, true]])) {
 				setAttr(this, "data-small", small);
-				for (let n = facts.length; n >= Math.min(1, facts.length); n--) {
+				for (let n = facts.length; n >= least; n--) {
 					// Blamed faults are a reason only together, so they are never shown in part.
 					if (facts[n - 1]?.blamed && facts[n]?.blamed) continue;
 					this.#show(title, facts.slice(0, n));

@@ -35,14 +35,19 @@ func (t *Narrator) request(r *receipts.Receipt) *assessment.Request {
 func (t *Narrator) ReceiptStatus(r *receipts.Receipt) (detailed, brief string) {
 	s := status.Outcome(t.Assessment, t.request(r))
 	w := t.word(s)
-	switch note := status.Note(t.Assessment, t.request(r)); {
+	switch note, refusal := status.Notes(t.Assessment, t.request(r)); {
 	case note.Kind == status.AnsweredElsewhere && !t.IsHarmed(r):
-		if s.Kind == status.Answered || s.Kind == status.FoundNothing {
+		if s.Kind == status.Answered {
 			detailed = t.Pair(w.Detail, " from ", t.Name(note.Server))
+		} else if s.Kind == status.FoundNothing {
+			detailed = t.Pair(w.Detail, " on ", t.Name(note.Server))
 		}
 		return detailed, t.Pair(w.Short, " by ", t.Name(note.Server))
-	case note.Kind != nil && t.word(note).Short != "":
+	case r.Status != receipts.Waiting, !t.Annotated && !r.IsAdmin(): // a lesson explains the wait
+	case t.word(note).Short != "":
 		return t.word(note).Short, w.Short
+	case refusal.Kind != nil && !r.Refusal.Redirects():
+		return reason(r.Refusal.Why), w.Short
 	}
 	// A lesson explains a retry itself, and a serial number already shows one.
 	if s.Kind == status.RetryingBlind && !t.Annotated ||

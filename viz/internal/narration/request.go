@@ -53,7 +53,7 @@ var shortReasons = [...]string{
 	raft.WhyRemoved: "removed", raft.WhyDoubtful: "in doubt", raft.WhyPromised: "lease promised",
 	raft.WhyNoLeader: "no leader", raft.WhyTimeout: "timed out", raft.WhyNotVoter: "not a voter",
 	raft.WhyUnreachable: "unreachable", raft.WhyUnreadable: "unreadable",
-	raft.WhyWouldStall: "would stall", raft.WhyDiskFull: "disk full",
+	raft.WhyWouldStall: "too few voters", raft.WhyDiskFull: "disk full",
 }
 
 // reason returns the reason for a refusal in a word or two.
