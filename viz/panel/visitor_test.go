@@ -77,7 +77,9 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 	const adding = `Your request “S4 as voter” is waiting for an answer. `
 	const catchUp = "S1 waits for S4 to catch up with its log."
 	const unaware = "It went to S1, which does not know that S2 has won."
-	const stalls = "x"
+	const stalls = "too few of the future voters have been heard from recently"
+	const refused = "You learn that S2 refused your request “remove S3”: "
+	const again = "; your request is sent again"
 	for _, c := range []struct {
 		name, script, receipt, headline string
 		rows                            []string // all that address the visitor or name a refusal
@@ -107,11 +109,17 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 			headline: "S2 leads term 2: Your request “S2 as leader” is waiting for an answer. " +
 				unaware + " The messages of S1 reach S2, but the replies do not get back."},
 		{name: "a refusal after a timeout",
-			script: elected + "change remove S3; kill S1; run 20ms; campaign S2; run 1500ms",
-			receipt: "Your request “remove S3” is waiting for an answer. " + stalls,
-			headline: "x"},
+			script:  elected + "change remove S3; kill S1; run 6s",
+			receipt: "Your request “remove S3” is waiting for an answer. S2 refused an attempt: " + stalls + ".",
+			headline: "S2 leads term 2: Your request “remove S3” is waiting for an answer. S2 refused " +
+				"an attempt: " + stalls + ". S1 is down.",
+			rows: []string{
+				"You get no answer in time: the outcome of your request “remove S3” is unknown" + again,
+				refused + "this server is not the leader" + again + " (6 times)",
+				refused + "the leader has not yet committed an entry of its own term" + again,
+				refused + stalls + again + " (59 times)"}},
 		{name: "a change that is refused because of another one",
-			script:  elected + "change vote S4; kill S4; run 50ms; change remove S3; run 200ms",
+			script: elected + "change vote S4; kill S4; run 50ms; change remove S3; run 200ms",
 			receipt: adding + catchUp + " Your request “remove S3” is waiting for an answer. " +
 				"S1 refused an attempt: a membership change is in progress.",
 			rows: []string{"You learn that S1 refused your request “remove S3”: a membership " +

@@ -72,7 +72,7 @@ func (b *builder) clusterThenRequest(r *assessment.Request) {
 		b.first(subject, waitKinds...)
 	}
 	if a.Service == assessment.Available && obstacle.Kind != ReachesTooFew {
-		b.awaitedPeer(r)
+		b.adminFaults(r)
 	}
 }
 

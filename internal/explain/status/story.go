@@ -3,6 +3,8 @@ package status
 // This file chooses the statements of the first screen.
 
 import (
+	"cmp"
+
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -13,12 +15,11 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 	b := builder{a: a}
 	incident := a.Episodes.Of(assessment.Incident)
 	if r := a.Newest(func(r *assessment.Request) bool {
-		return r.IsWrite() && (incident == nil || r.At >= incident.At)
+		// The picture shows the result of a change or a transfer, unless it has failed.
+		failed := r.Outcome == assessment.Refused || r.Outcome == assessment.OutcomeUnknown
+		return (r.IsWrite() || r.IsAdmin() && failed) && (incident == nil || r.At >= incident.At)
 	}); r != nil {
-		if !b.first(Subject{Request: r}, Durable, InMemory, MayTakeEffect, ConfirmationOnItsWay,
-			CannotConfirm, BeingCopied, TowardsLeader) {
-			b.add(Outcome(a, r))
-		}
+		b.requestStory(r)
 		return b.Answer, false
 	}
 	if a.Example != nil && incident == nil &&
@@ -42,10 +43,47 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 	default:
 		b.first(cluster, WentDown, Restarted, Joined, Healed)
 		if !b.first(cluster, OthersElect, OthersCarryOn) {
-			b.first(cluster, CannotCommit, Leads, NoLeader, LeaderStopped, NoLeaderKnown)
+			b.first(cluster, leaderKinds...)
 		}
 	}
 	return b.Answer, false
+}
+
+// requestStory describes what became of a request. If the cluster has changed since the request
+// ended, it describes the leader instead.
+func (b *builder) requestStory(r *assessment.Request) {
+	if changedSince(b.a, r) {
+		b.first(cluster, leaderKinds...)
+		return
+	}
+	if b.first(Subject{Request: r}, Durable, InMemory, MayTakeEffect, ConfirmationOnItsWay,
+		CannotConfirm, BeingCopied, TowardsLeader) {
+		return
+	}
+	b.add(Outcome(b.a, r))
+	obstacle, refusal := Notes(b.a, r)
+	if r.Outcome != assessment.Waiting {
+		b.add(refusal)
+	}
+	if !b.first(cluster, TooFewRunning, NoneReaches, NoLeader) && r.Outcome == assessment.Waiting {
+		b.add(cmp.Or(obstacle, refusal))
+	}
+}
+
+// leaderKinds say which server leads, or that none does.
+var leaderKinds = []*Kind{CannotCommit, Leads, NoLeader, LeaderStopped, NoLeaderKnown}
+
+// changedSince reports whether the leader or the members have changed since a request ended without
+// harm.
+func changedSince(a *assessment.Assessment, r *assessment.Request) bool {
+	switch {
+	case r.Outcome == assessment.Waiting || r.Outcome.Harmed():
+		return false
+	case r.Outcome == assessment.Confirmed && (a.Service.Out() || a.ConfigIndex > r.Entry.Index):
+		return true
+	}
+	admin := a.Newest((*assessment.Request).IsAdmin)
+	return a.Leader != nil && a.Leader.Since > r.EndedAt || admin != nil && admin.At > r.EndedAt
 }
 
 // Refusal says why an action that needs a leader is impossible. It has no facts if there is a

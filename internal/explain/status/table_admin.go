@@ -71,10 +71,12 @@ var (
 		}}
 )
 
-// awaitedPeer names the fault of the server that a change or a transfer is waiting for, if any.
-func (b *builder) awaitedPeer(r *assessment.Request) {
+// adminFaults names the faults of the servers that a change or a transfer needs, if there are any.
+func (b *builder) adminFaults(r *assessment.Request) {
 	worker, peer := b.a.Server(r.Worker), b.a.Server(r.Peer)
 	switch {
+	case r.Refusal.Why == raft.WhyWouldStall && b.has(AttemptRefused):
+		b.absent(b.a.Leader)
 	case peer == nil, b.first(of(peer), Stopped):
 	case !b.a.Linked(worker, peer):
 		b.add(describe(b.a, worker, []assessment.Fault{b.a.FaultBetween(worker, peer)})[0])

@@ -112,8 +112,6 @@ func (b *builder) request(r *assessment.Request) {
 	}
 	switch {
 	case r.Outcome != assessment.Waiting || r.Wait == assessment.ForAnswer:
-	case r.Peer != 0:
-		b.awaitedPeer(r)
 	case s.Leads() && s.Majority == assessment.No:
 		b.Facts = b.Facts[:min(len(b.Facts), 1)] // its reach says more than its count of copies
 		b.stranded(s)
@@ -136,10 +134,8 @@ func (b *builder) request(r *assessment.Request) {
 		if len(attempt) > 0 && attempt[0].Kind != OnItsWay {
 			b.Facts = append(attempt[:1], b.Facts...)
 		}
-	case refused:
-		if r.Refusal.Why == raft.WhyWouldStall {
-			b.absent(a.Server(r.Refusal.By))
-		}
+	case refused || r.Peer != 0:
+		b.adminFaults(r)
 	case commits:
 		b.all(Subject{Server: s, Entry: r.Entry}, NotArrived, BeingSaved, Unacknowledged)
 	case s.Runs() && a.Leader.Runs() && !a.Linked(s, a.Leader):

@@ -61,6 +61,8 @@ func (m *moment) stalledBy(kept faults) bool {
 // awaitsPeer are the kinds that name the server which a change or a transfer waits for.
 var awaitsPeer = []*status.Kind{status.AwaitsCatchUp, status.AwaitsElection, status.AwaitsNewLeader}
 
+func missesVoters(s status.Statement) bool { return s.Text == raft.WhyWouldStall.String() }
+
 func isBlamed(s status.Statement) bool { return s.Blamed }
 
 // checkFaults checks that the faults which an answer blames suffice, and that all are needed.
@@ -71,7 +73,8 @@ func (r reason) checkFaults() error {
 		return nil // its own check is that no link delivers anything
 	case r.says(awaitsPeer...) && !slices.ContainsFunc(r.statements, isBlamed):
 		return r.checkAwaited(named)
-	case len(r.statements) > 1 && r.statements[1].Text == raft.WhyWouldStall.String():
+	case slices.ContainsFunc(r.statements, missesVoters) &&
+		!slices.ContainsFunc(r.statements, isBlamed):
 		return nil // it lists the voters that the leader misses, each of which has its own check
 	case r.question == status.AskLeader && r.stalled():
 		return r.checkBlame(named, nil)

@@ -121,6 +121,9 @@ func CheckRun(t testing.TB, seed uint64, engine func(*sim.Config)) {
 		kept := previous.Again(a)
 		if slices.ContainsFunc(kept.Facts, isBlamed) {
 			errs = append(errs, run.CheckReason(Headline, 0, &kept))
+		} else {
+			title := reason{run.present(), Headline, []status.Statement{kept.Title}}
+			errs = append(errs, title.checkOrder())
 		}
 		previous = status.Headline(a, true)
 		if err := errors.Join(errs...); err != nil && !failed[nil] {
