@@ -24,7 +24,7 @@ func (b *browser) pasteIntoSearch(text string) {
 	})(document.querySelector("[name=q]"))`, quoted)
 }
 
-func TestOnlyAStrongMatchGetsTheCard(t *testing.T) {
+func TestOnlyAShortQueryGetsTheCard(t *testing.T) {
 	b := open(t, served(t).url+"/ask/?q=prevote", 1366, 625)
 	b.waitForLoaded("the index has loaded", `!!document.querySelector("#results article")`)
 	for text, want := range map[string]string{
@@ -32,16 +32,25 @@ func TestOnlyAStrongMatchGetsTheCard(t *testing.T) {
 		longPost:                      "figure-8",
 		"磁盘写满之后节点退出\n我们的 raft 集群有3个节点，其中一个空间不足。应该怎么处理？":                                                         "full-disk",
 		"Warum sind die Timeouts in Raft zufällig?\r\nHallo, wir haben 3 Knoten. Reicht nicht ein fester Wert?": "random-timeouts",
-		"How do I undo a commit in git?\nThe log has 3 entries. Will uncommitted changes be lost?":              "closest",
-		"Disk full on my laptop\nThere is no space left on the device. Can I delete old logs?":                  "closest",
+		"How do I undo a commit in git?\nThe log has 3 entries. Will uncommitted changes be lost?":              "Nothing here fits",
+		"Disk full on my laptop\nThere is no space left on the device. Can I delete old logs?":                  "Nothing here fits",
 		"how do I cook rice":            "Nothing here fits",
 		strings.Repeat("vote ", 20_001): "The text has more than",
 	} {
 		b.pasteIntoSearch(text)
-		got := eval[string](b, `document.querySelector("#results article a")?.pathname ??
+		got := eval[string](b, `document.querySelector("#results a:not([href*='logs='])")?.pathname ??
 			document.querySelector(".closest, #status:not(.unseen)")?.textContent ?? ""`)
 		if !strings.Contains(got, want) {
 			t.Errorf("%.40q shows %q, want %q", text, got, want)
+		}
+		layout := eval[string](b, `["article", ".closest", "li [translate=no]"]
+			.map(part => document.querySelectorAll("#results " + part).length).join()`)
+		wantLayout := "1,0,"
+		if strings.Contains(text, "\n") {
+			wantLayout = "0,0,3"
+		}
+		if strings.HasPrefix(got, "/") && !strings.HasPrefix(layout, wantLayout) {
+			t.Errorf("%.40q has %s cards, caveats and rows, want %s", text, layout, wantLayout)
 		}
 	}
 	b.quiet()

@@ -55,19 +55,16 @@ const row = ({ kind, title, summary, link }) => html`<li><small>${LABELS[kind]}<
 /** @param {Result[]} results */
 const list = results => (results.length > 0 ? html`<ol>${results.map(row)}</ol>` : "");
 
-/**
- * @param {Result[]} results @param {string} status
- * @param {boolean} isStrong whether the best match is clear enough to be shown as a preview card
- */
-async function show(results, status, isStrong = false) {
-	const board = results.filter(({ kind }) => kind === "board"), matches = results.slice(board.length);
-	const box = find("#results"), best = isStrong && matches[0]?.kind === "answer" ? matches[0] : null;
-	const caveat = !isStrong && matches.length > 0 ? html`<h2 class="closest">${CLOSEST}</h2>` : "";
-	setText(find("#status"), status);
+/** @param {import("./search.js").Findings} findings @param {string} [emptyStatus] is shown if there are no results */
+async function show({ results: all, isStrong, closest }, emptyStatus = NOTHING) {
+	const results = closest ?? all;
+	const box = find("#results"), best = isStrong && results[0].kind === "answer" ? results[0] : null;
+	const caveat = !isStrong && !closest && results.length > 0 ? html`<h2 class="closest">${CLOSEST}</h2>` : "";
+	setText(find("#status"), results.length > 0 ? `Results: ${results.length}` : emptyStatus);
 	find("#status").classList.toggle("unseen", results.length > 0);
 	box.hidden = results.length === 0;
 	find("#browse").hidden = !box.hidden;
-	fill(box, html`${list(board)}${best ? card(best) : caveat}${list(matches.slice(best ? 1 : 0))}`);
+	fill(box, html`${best ? card(best) : caveat}${list(results.slice(best ? 1 : 0))}`);
 	if (!best) return;
 	const cover = box.querySelector(".cover"), pictures = await coverOf(best.link);
 	cover.hidden = pictures.length === 0;
@@ -78,14 +75,13 @@ async function update() {
 	const text = input.value;
 	input.rows = 1;
 	while (input.rows < MAX_ROWS && input.scrollHeight > input.clientHeight) input.rows++;
-	if (!text.trim()) return show([], "");
-	if (text.length > MAX_QUERY_LENGTH) return show([], TOO_LONG);
+	if (!text.trim()) return show({ results: [] }, "");
+	if (text.length > MAX_QUERY_LENGTH) return show({ results: [] }, TOO_LONG);
 	try {
-		const { results, isStrong } = (await loadIndex()).find(text, language);
-		if (text !== input.value) return;
-		show(results, results.length > 0 ? `Results: ${results.length}` : NOTHING, isStrong);
+		const findings = (await loadIndex()).find(text, language);
+		if (text === input.value) show(findings);
 	} catch (error) {
-		show([], /** @type {Error} */ (error).message);
+		show({ results: [] }, /** @type {Error} */ (error).message);
 	}
 }
 

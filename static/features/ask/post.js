@@ -18,14 +18,40 @@ const SENTENCE_END = /(?<=[.?!])\s|(?<=[。？！])/;
 const QUESTION = /[?？]|请问|为什么|是否|\b(?:my question|wonder|why|warum)/i;
 /** Names such as S1, single letters, and numbers, except in "Figure 8", "5.4.2" and "2 nodes". */
 const EXAMPLE_DETAILS = /\b[a-z]\d*\b|(?<!(?:fig(?:ure|\.)?|abbildung|图) ?|\d\.?)\d+(?!\.?\d|[ -]?(?:nodes?|servers?|knoten|个))/gi;
+const NUMBER = String.raw`(?:\d{1,9}|two|three|four|five|six|seven|zwei|drei|vier|fünf)`;
+/** One or more numbers, as in "3, 4 or 5" and "2 out of 3". */
+const NUMBERS = new RegExp(String.raw`(?<![\w+]|\d\.)${NUMBER}(?:(?:[ ,/、或和]|还是|and|or|to|vs\.?|out|of|und|oder|von){1,5}${NUMBER}){0,9}(?![\w+%]|\.\d)|[三四五]个|(?<=\b(?:[a-z]|term|index|entry|node|server))\d+\b`, "gi");
+/** A number after one of these words identifies something. */
+const LABEL = /(?:\b(?:terms?|entry|entries|eintrag|node|server|follower|step|[a-z])|index|任期|索引|条目|日志)(?: is|[为是])?[ :=#]*$/i;
+const FIGURE = /(?:fig(?:ure|\.)?|abbildung|图) ?$/i;
+const SIZE = /\b(?:cluster (?:of|from|size)|size (?:of|is)|(?:grow|scal|shrink)\w* (?:from|to)|factor|why(?: not)?|than|instead of) $/i;
+const SERVERS = /^[ -]?(?:(?:raft|etcd|voting|more) )?(?:node|server|member|replica|voter|machine|peer|instance|leader|follower|candidate|fail|(?:are )?(?:down|dead)|knoten|台|个? ?(?:节点|服务器|副本|成员|领导|leader))/i;
+/** The answer about the cluster's size has these numbers among its keywords. */
+const LIKE_A_SIZE = /[3-79三四五]|100|three|four|five|six|seven|drei|vier|fünf/i;
 /** A post that starts with a greeting or a statement has no title. */
 const NO_TITLE = /^.{200}|[,，]$|\b(?:I|we|ich|wir)\b.*[.:]$/i;
 
+/**
+ * withoutStrayNumbers removes the numbers that could be mistaken for a number of servers, such as those of
+ * terms and entries. It keeps those of figures and sections.
+ * @param {string} text
+ */
+export function withoutStrayNumbers(text) {
+	return text.replace(NUMBERS, (numbers, start) => {
+		const before = text.slice(Math.max(0, start - 20), start), after = text.slice(start + numbers.length);
+		if (FIGURE.test(before) || !before && !/\p{L}/u.test(after)) return numbers;
+		const isLabel = LABEL.test(before) && !/\ba $/i.test(before) && !/^[01]$/.test(numbers);
+		const countsServers = SERVERS.test(after) || SIZE.test(before) && !/^ \p{L}+s\b/u.test(after);
+		return !isLabel && (countsServers || !LIKE_A_SIZE.test(numbers) && numbers !== "2") ? numbers : " ";
+	});
+}
+
+/** isPost reports whether a text is more than a short query. @param {string} text */
+export const isPost = text => text.length > MAX_QUESTION_LENGTH || text.includes("\n") || hasLogs(text);
+
 /** passagesOf returns the passages of a text. A short question has only one. @param {string} text @returns {Passage[]} */
 export function passagesOf(text) {
-	if (text.length <= MAX_QUESTION_LENGTH && !text.includes("\n") && !hasLogs(text)) {
-		return [{ text: text.replace(NOISE, " "), weight: WEIGHTS.title }];
-	}
+	if (!isPost(text)) return [{ text: withoutStrayNumbers(text.replace(NOISE, " ")), weight: WEIGHTS.title }];
 	/** @type {Map<string, number>} the weight of each passage; a repeated one counts once */
 	const weights = new Map();
 	let inCode = false;
@@ -42,8 +68,12 @@ export function passagesOf(text) {
 			if (!weights.has(sentence)) weights.set(sentence, isTitle ? WEIGHTS.title : inBody);
 		}
 	}
-	return [...weights].map(([passage, weight]) => ({ text: passage.replace(EXAMPLE_DETAILS, " "), weight }));
+	return [...weights].map(([passage, weight]) => ({ text: withoutStrayNumbers(passage).replace(EXAMPLE_DETAILS, " "), weight }));
 }
+
+/** mentionsCluster reports whether a text may be about several servers. @param {string} text */
+export const mentionsCluster = text =>
+	/[ck]onsens|leader|follower|[ck]andidat|learner|node|knoten|server|peer|member|cluster|repli[ck]|majorit|mehrheit|wahl|\b(?:terms?\b|elect|vot)|heartbeat|snapshot|lineari|state machine|partition|client|\p{sc=Han}/iu.test(text);
 
 /**
  * usesRaftJargon reports whether a text is about consensus. Words such as "commit", "election" and "node"

@@ -2,7 +2,7 @@
 // required. internal/learn/answers/pages/index.go describes the entries.
 
 import { boardLink, hasLogs, isOnlyLogs } from "./pasted-logs.js";
-import { passagesOf, usesRaftJargon } from "./post.js";
+import { isPost, mentionsCluster, passagesOf, usesRaftJargon, withoutStrayNumbers } from "./post.js";
 import { isHan, isOneTypo, isStopWord, pairsOf, stem, Synonyms, wordsOf } from "./words.js";
 
 /**
@@ -10,8 +10,8 @@ import { isHan, isOneTypo, isStopWord, pairsOf, stem, Synonyms, wordsOf } from "
  *   names?: string, keywords?: string, details?: string}} Entry
  * @typedef {{kind: string, link: string, title: string, summary: string, rest: string}} Result
  * @typedef {Map<string, number>} Tokens the weight of each token of a text
- * @typedef {{results: Result[], isStrong: boolean}} Findings isStrong means that the first result, apart
- *   from the board, clearly has the query's subject
+ * @typedef {{results: Result[], isStrong?: boolean, closest?: Result[]}} Findings isStrong means that the first
+ *   result clearly has the subject of a short query; closest is set for a post, and has its board and best answers
  * @typedef {{id: number, score: number, inQuery: number, isNamed: boolean}} Match inQuery is the share of the title that
  *   the query has; isNamed means that the query is exactly the entry's question or one of its names
  */
@@ -21,11 +21,11 @@ import { isHan, isOneTypo, isStopWord, pairsOf, stem, Synonyms, wordsOf } from "
  * @property {string[]} words
  * @property {Tokens} tokens
  * @property {(token: string) => number} emphasis how much a token counts; 1 for each token of a short question
- * @property {boolean} isPost whether the text has several passages
+ * @property {boolean} isPost whether the text is more than a short query
  */
 
 export const MAX_QUERY_LENGTH = 100_000;
-const MAX_RESULTS = 10;
+const MAX_RESULTS = 10, POST_ANSWERS = 3;
 
 const FIELD_WEIGHTS = { title: 3, names: 2.5, keywords: 1.5, summary: 1, rest: 0.7, details: 0.3 };
 /** @type {Record<string, number>} */
@@ -51,11 +51,6 @@ const MIN_RELATIVE_SCORE = 0.3;
 const STRONG_COVERAGE = 0.8, MIN_LEAD = 1.04;
 /** Otherwise, a strong match needs STRONG_LEAD times the next answer's score, and at least STRONG_SCORE (several rare words). */
 const STRONG_LEAD = 1.35, STRONG_SCORE = 6.5;
-/**
- * A post needs a larger lead, because it also mentions subjects that it does not ask about.
- * COVERED_POST_LEAD is enough if the match has POST_COVERAGE of the post.
- */
-const POST_LEAD = 1.75, COVERED_POST_LEAD = 1.5, POST_COVERAGE = 0.35;
 /**
  * With STRONG_LEAD, a lower score is enough if the match covers FAIR_COVERAGE of a short question, or a
  * query about Raft covers FAIR_TITLE_SHARE of the match's title.
@@ -118,26 +113,32 @@ export class Search {
 	 * @param {string} typed @param {string} language of the results @returns {Findings}
 	 */
 	find(typed, language) {
-		if (typed.length > MAX_QUERY_LENGTH) return { results: [], isStrong: false };
+		if (typed.length > MAX_QUERY_LENGTH) return { results: [] };
 		const text = typed.replace(/\r\n?/g, "\n");
 		const board = hasLogs(text) ? [{ ...BOARD, link: boardLink(text) }] : [];
-		if (isOnlyLogs(text)) return { results: board, isStrong: true };
+		if (isOnlyLogs(text)) return { results: board, closest: board };
 
-		const query = this.#queryOf(text.trim()), ranked = this.#rank(query);
+		const query = this.#queryOf(text.trim()), all = this.#rank(query);
+		const ranked = all.slice(0, MAX_RESULTS).filter(({ score }) => score >= MIN_RELATIVE_SCORE * all[0].score);
 		const isAboutRaft = board.length > 0 || usesRaftJargon(text);
-		if (ranked.length === 0 || !isAboutRaft && this.#isOffTopic(query, ranked)) return { results: board, isStrong: false };
+		if (ranked.length === 0 || !isAboutRaft && this.#isOffTopic(query, ranked)) return { results: board, closest: board };
 
 		const column = Math.max(0, this.#languages.indexOf(language));
-		const results = ranked.map(({ id }) => this.#entries[id]).map(({ kind, link, title, summary, rest }) =>
-			({ kind, link, title: title[column], summary: summary[column], rest: rest?.[column] ?? "" }));
-		return { results: [...board, ...results].slice(0, MAX_RESULTS), isStrong: this.#isStrong(query, ranked, isAboutRaft) };
+		const resultOf = (/** @type {Match} */ { id }) => {
+			const { kind, link, title, summary, rest } = this.#entries[id];
+			return { kind, link, title: title[column], summary: summary[column], rest: rest?.[column] ?? "" };
+		};
+		const results = [...board, ...ranked.map(resultOf)].slice(0, MAX_RESULTS);
+		if (!query.isPost) return { results, isStrong: this.#isStrong(query, ranked, isAboutRaft) };
+		const answers = all.map(resultOf).filter(({ kind }) => kind === "answer");
+		return { results, closest: [...board, ...answers.slice(0, POST_ANSWERS)] };
 	}
 
 	/** @param {string} text @returns {Query} */
 	#queryOf(text) {
 		const passages = passagesOf(text).map(passage => ({ words: wordsOf(passage.text), weight: passage.weight }));
-		const isPost = passages.length !== 1;
-		if (!isPost) passages[0].words = this.#corrected(passages[0].words);
+		const post = isPost(text);
+		if (passages.length === 1) passages[0].words = this.#corrected(passages[0].words);
 		/** @type {Tokens} */
 		const tokens = new Map();
 		const mentions = new Map();
@@ -149,14 +150,14 @@ export class Search {
 		}
 		const emphasis = (/** @type {string} */ token) => {
 			const sum = mentions.get(token) ?? 0; // repetition at most doubles the weight of a word of the title
-			return 2 * sum / (sum + 1) * (isPost && SYSTEMS.has(token) ? SYSTEM_EMPHASIS : 1);
+			return 2 * sum / (sum + 1) * (post && SYSTEMS.has(token) ? SYSTEM_EMPHASIS : 1);
 		};
 		const specific = new Map([...tokens].filter(([token]) => !token.split(" ").some(part => BACKGROUND.has(part))));
-		return { words: passages.flatMap(({ words }) => words), tokens: specific.size > 0 ? specific : tokens, emphasis, isPost };
+		return { words: passages.flatMap(({ words }) => words), tokens: specific.size > 0 ? specific : tokens, emphasis, isPost: post };
 	}
 
 	/**
-	 * isStrong reports whether the best match clearly has the query's subject.
+	 * isStrong reports whether the best match clearly has the subject of a short query.
 	 * @param {Query} query @param {Match[]} ranked @param {boolean} isAboutRaft
 	 */
 	#isStrong(query, [best, ...others], isAboutRaft) {
@@ -164,7 +165,6 @@ export class Search {
 		const lead = rival ? best.score / rival.score : Infinity;
 		const share = this.#shareOf(query, best.id);
 		const hasSubject = isAboutRaft && (best.score >= STRONG_SCORE || best.inQuery >= FAIR_TITLE_SHARE);
-		if (query.isPost) return hasSubject && lead >= (share >= POST_COVERAGE ? COVERED_POST_LEAD : POST_LEAD);
 		if (lead < STRONG_LEAD) {
 			// Every answer that has the only word of a query covers all of that query.
 			const isSpecific = query.tokens.size > 1 || best.isNamed || best.inQuery >= STRONG_COVERAGE;
@@ -208,6 +208,7 @@ export class Search {
 	#isOffTopic(query, ranked) {
 		const hasTerm = [...query.tokens.keys()].some(token => this.#terms.has(token));
 		if (hasTerm && !query.isPost) return false;
+		if (query.isPost && !mentionsCluster(query.words.join(" "))) return this.#shareOf(query, ranked[0].id) < STRONG_COVERAGE;
 		const words = query.words.filter(word => !isStopWord(word));
 		if (words.filter(word => this.#isUnknown(word)).length > MAX_UNKNOWN * words.length) return true;
 		return !hasTerm && !ranked.some(({ id }) => this.#shareOf(query, id) >= MIN_COVERAGE);
@@ -256,9 +257,9 @@ export class Search {
 		return this.#coverage(tokens, token => (this.#postings.get(token)?.has(id) ? 1 : 0), emphasis);
 	}
 
-	/** rank returns the best entries. @param {Query} query @returns {Match[]} */
-	#rank({ words, tokens, emphasis, isPost }) {
-		const { saturation, lengthPenalty } = isPost ? BM25.post : BM25.question;
+	/** rank returns the matching entries, best first. @param {Query} query @returns {Match[]} */
+	#rank({ words, tokens, emphasis, isPost: post }) {
+		const { saturation, lengthPenalty } = post ? BM25.post : BM25.question;
 		const phrase = words.join("");
 		const presence = (/** @type {string} */ token) => (tokens.has(token) ? Math.min(1, emphasis(token)) : 0);
 		/** @type {Map<number, number>} */
@@ -269,15 +270,14 @@ export class Search {
 				scores.set(id, (scores.get(id) ?? 0) + weight * emphasis(token) * this.#rarity(token) * frequency / (frequency + damping));
 			}
 		}
-		const ranked = [...scores].map(([id, score]) => {
+		return [...scores].map(([id, score]) => {
 			const entry = this.#entries[id];
 			const titles = this.#titles[id] ??= entry.title.map(title => this.#tokensOf(wordsOf(title)));
 			const inQuery = Math.max(...titles.map(title => this.#coverage(title, presence)));
 			const names = this.#names[id] ??= [...entry.kind === "answer" ? entry.title : [], ...(entry.names ?? "").split(/[,、]/)]
-				.map(name => wordsOf(name).join(""));
+				.map(name => wordsOf(withoutStrayNumbers(name)).join(""));
 			const isNamed = names.includes(phrase), bonus = TITLE_BONUS * inQuery + (isNamed ? NAME_BONUS : 0);
 			return { id, inQuery, isNamed, score: score * KIND_WEIGHTS[entry.kind] * (1 + bonus) };
-		}).sort((a, b) => b.score - a.score || a.id - b.id).slice(0, MAX_RESULTS);
-		return ranked.filter(({ score }) => score >= MIN_RELATIVE_SCORE * ranked[0].score);
+		}).sort((a, b) => b.score - a.score || a.id - b.id);
 	}
 }
