@@ -19,8 +19,9 @@ type object = map[string]any
 
 // askPosition answers {position: text} with a board.Analysis. It answers {position: text, run:
 // "history"} and {position: text, run: "erase", index, term} with a replay.Run. With {link: true},
-// the text keeps the meaning that it had in released links. The response is {analysed: result}, or
-// {analysed: {error, line}}; line is set only if the text is invalid.
+// the text keeps the meaning that it had in released links, and {call: true} marks the argument of
+// position(). The response is {analysed: result}, or {analysed: {error, line}}; line is set only if
+// the text is invalid.
 func askPosition(request js.Value) {
 	js.Global().Call("postMessage", object{"analysed": answerPosition(request)})
 }
@@ -29,6 +30,8 @@ func answerPosition(request js.Value) object {
 	read := notation.Read
 	if request.Get("link").Truthy() {
 		read = notation.ReadLink
+	} else if request.Get("call").Truthy() {
+		read = notation.ReadCall
 	}
 	r, invalid := read(request.Get("position").String())
 	if invalid != nil {

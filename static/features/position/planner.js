@@ -75,7 +75,9 @@ export const serve = uri => runner.serve(uri);
 /** summarize implements raftarium.position. @param {string} text */
 export async function summarize(text) {
 	try {
-		const analysis = await analyse(text, true), { verdict, reason, canWin, safe } = analysis;
+		/** @type {Analysis} */
+		const analysis = await analyser.ask({ position: text, call: true });
+		const { verdict, reason, canWin, safe } = analysis;
 		const run = verdict === "possible" ? await plan(analysis) : null;
 		return { verdict, reason: unmarked(reason), canWin, safe, link: run && linkAt(run, run.position),
 			servers: analysis.servers.map(({ name }) => unmarked(name)), notes: analysis.notes };

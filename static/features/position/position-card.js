@@ -32,6 +32,7 @@ class PositionCard extends Panel {
 					aria-labelledby="position-title" aria-describedby="position-help position-error"></textarea>
 				<p class="note" id="position-help">Paste logs, or type one per line as terms. You can add “leader”, “down”, “term 5”, or ? for an unknown log.</p>
 				<p class="error" id="position-error" role="status"></p>
+				<pre class="excerpt" translate="no" hidden></pre>
 			</div>
 			<div class="legend note"><p class="servers"><span>Your servers are shown as:</span> <b translate="no"></b></p>
 				<p class="entries"><span>Your entries are drawn as:</span> <b translate="no"></b></p>
@@ -112,7 +113,10 @@ class PositionCard extends Panel {
 		if (box.value !== text) box.value = text;
 		setAttr(box, "rows", Math.min(MAX_ROWS, Math.max(MIN_ROWS, text.split("\n", MAX_ROWS).length)));
 		setAttr(box, "aria-invalid", String(error !== ""));
-		setText(this.find(".error"), error);
+		const [cause, ...lines] = error.split("\n"), excerpt = this.find(".excerpt");
+		setText(this.find(".error"), cause);
+		if (excerpt.textContent !== lines.join("\n")) excerpt.textContent = lines.join("\n");
+		this.showOnly({ ".excerpt": lines.length > 0 });
 	}
 
 	/** @param {Analysis | null} analysis */

@@ -34,7 +34,8 @@ func (s *sheet) numbering() (prefix string, numbers []int) {
 	return prefix, numbers
 }
 
-// impliedSize returns the number of servers that the names imply: S1 and S4 are two of four.
+// impliedSize returns the number of servers that the names imply: S1 and S4 are two of four, and
+// so are A and D.
 func (s *sheet) impliedSize() int {
 	if _, numbers := s.numbering(); numbers != nil {
 		if size := slices.Max(numbers) + 1 - min(1,
@@ -42,7 +43,15 @@ func (s *sheet) impliedSize() int {
 			return max(size, len(s.rows))
 		}
 	}
-	return len(s.rows)
+	size := len(s.rows)
+	for _, row := range s.rows {
+		letter := shortName(row.name)
+		if !in(`A B C D E`, letter) {
+			return len(s.rows)
+		}
+		size = max(size, int(letter[0]-'A')+1)
+	}
+	return size
 }
 
 // fill adds servers with unknown logs, and sorts numbered servers.

@@ -184,6 +184,9 @@ func readLine(ws words, number int, tuple string) line {
 			l.addName(ws[i:end].String(), in(`- ~ .`, ws.at(i-1)))
 			l.leader, i = l.leader || end == i+1 && text == "l", end
 			continue
+		} else if end > 0 && !in(`: = [`, ws.at(end)) && !isNumber(ws.at(end)) {
+			l.other, i = slices.Concat(l.other, ws[i:end]), end // as in "(b) Term 2: S1 crashed"
+			continue
 		}
 		if first && isNumber(text) && in(`. )`, ws.at(i+1)) && !ws.gluedAt(i+2) {
 			i += 2 // the number of an item in a list
@@ -215,6 +218,11 @@ func (l *line) readLabel(ws words, i int) int {
 	}
 	switch end := ws.closing(i); {
 	case text == "(" && end > 0 && (l.isNamed() || len(l.other) > 0):
+		if name := nameEnd(ws, i+1, false); name > 0 && name <= end && l.names == nil &&
+			l.role != "" && in(`) ,`, ws.at(name)) {
+			l.addName(ws[i+1:name].String(), false) // as in "Leader (S1)"
+			i = name - 1
+		}
 		l.readRemark(ws[i+1 : end])
 		return end + 1
 	case text == "[" && end > 0 && l.colon:

@@ -7,6 +7,27 @@ import (
 	"strings"
 )
 
+// hasMoments reports whether a line shows a log before and after a change, as in "1 1 -> 1 1 2", or
+// heads a table that does. Arrows between all entries are only separators.
+func (l *line) hasMoments() bool {
+	if !l.isLog {
+		return l.words.has("|") && l.words.has("before") && l.words.has("after")
+	}
+	if l.words.at(0) == "t" && l.words.at(2) == ":" && isNumber(l.words.at(3)) &&
+		!l.words.gluedAt(3) {
+		return true // as in "t1: 1 1 2"
+	}
+	arrows, log := 0, l.words[len(l.label):len(l.words)-len(l.rest)]
+	for i := range log {
+		if isArrow(log, i) && (isNumber(log.at(i-1)) || log.at(i-1) == "]") && !log.gluedAt(i) {
+			arrows++
+		}
+	}
+	return l.other.has(`before after`) || l.names == nil && l.label.has(`before`) ||
+		arrows == 1 && (len(l.entries) > 2 ||
+			len(l.entries) == 2 && len(l.entries[0].numbers) != len(l.entries[1].numbers))
+}
+
 // cutLaterMoments splits the lines after the last log of the first moment. The next moment starts
 // with a block that repeats a name or, if logs have no names, that follows a word such as "after".
 func cutLaterMoments(lines []line) (first, later []line) {
@@ -26,7 +47,8 @@ func cutLaterMoments(lines []line) (first, later []line) {
 			block = k // prose or a blank line starts a block
 		}
 		start, earlier := positions[block], names[:block]
-		if len(earlier) < 2 || in(followerWords, names[k]) {
+		if len(earlier) < 2 ||
+			in(followerWords, names[k]) && !lines[start-1].words.has(laterWords) {
 			continue
 		}
 		// Without a caption, only the first name starts a moment. Another may be mistyped.

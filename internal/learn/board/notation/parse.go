@@ -14,7 +14,8 @@
 // Read also accepts whole posts. It splits them into lines (layout.go, sentences.go), reads each
 // line (line.go, entries.go), separates logs from prose (post.go, prose.go, moments.go), collects
 // the logs in the visitor's numbers (sheet.go, pairs.go), chooses between readings (read.go,
-// assume.go), and fits the result into a position (fit.go).
+// assume.go), checks them against the prose (size.go, cluster.go), and fits the result into a
+// position (fit.go).
 package notation
 
 import (
@@ -32,13 +33,15 @@ const maxTextBytes = 8000
 // Error explains why a text is not a position.
 type Error struct {
 	Line  int    // counted from 1
-	Cause string // one or two sentences
+	Cause string // one or more sentences
+
+	excerpt string // the lines that were read as logs, each after a newline
 }
 
-// Error returns the line and the cause.
-func (e *Error) Error() string { return say.Textf("Line %d: %s", e.Line, e.Cause) }
+// Error returns the line and the cause. Any further lines quote the text.
+func (e *Error) Error() string { return say.Textf("Line %d: %s", e.Line, e.Cause) + e.excerpt }
 
-func errorAt(line int, cause string) *Error { return &Error{line, cause} }
+func errorAt(line int, cause string) *Error { return &Error{Line: line, Cause: cause} }
 
 func notATerm(line int, token string) *Error {
 	return errorAt(line, say.Textf("Expected a term, but found “%s”.", quote(token)))

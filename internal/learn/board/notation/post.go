@@ -42,6 +42,7 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 		}
 	}
 	p := &post{}
+	lines = p.skipValueRows(lines)
 	named := p.markLogs(lines)
 	lines, p.later = cutLaterMoments(lines)
 	headerLine := p.chooseBareHeader(lines, named, bareHeader)
@@ -50,6 +51,9 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 	for i, l := range lines {
 		if l.hasCases() {
 			return nil, errorAt(l.number, "This line has several cases. Paste one case only.")
+		}
+		if l.hasMoments() {
+			return nil, errorAt(l.number, oneMoment)
 		}
 		if indexes := l.indexes(i == headerLine || named && len(p.logs) == 0 &&
 			title == nil); indexes != nil && !headsLogs(lines[i:], indexes) {
@@ -64,18 +68,20 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 			title.label, title.unread = l.label, title.unread || l.unread
 			l = *title
 		} else if title != nil {
+			title.unread = title.unread || !l.isNamed() && (l.words.has(absentWords) ||
+				l.entries != nil || l.term != none && l.colon)
 			p.addEmpty(*title, header)
 		}
 		title = nil
 		switch {
-		case l.isLog && l.other.has(`before after`):
-			return nil, errorAt(l.number, oneMoment)
 		case l.isLog:
 			p.logs, p.headers = append(p.logs, l), append(p.headers, header)
 		case l.entries == nil && len(l.other) == 0 && l.isNamed() && !p.isAboutEarlierLog(&l):
 			title = &l
 		case l.entries == nil && len(l.other) == 0 && (l.isNamed() || l.term != none):
 			p.statements = append(p.statements, l)
+		case l.isCaption():
+			p.prose = append(p.prose, l)
 		default:
 			if err := p.checkProse(&l, !named && mayBeBareLog(lines, i)); err != nil {
 				return nil, err
@@ -210,8 +216,9 @@ func (l *line) looksLikeLog() bool {
 		return false
 	}
 	if !l.isNamed() && len(l.entries) == 1 && (in(`+ # §`, l.words.at(0)) && l.words.gluedAt(1) ||
+		l.words.at(len(l.words)-1) == ":" ||
 		isNumber(l.words.at(0)) && l.words.gluedAt(1) && len(l.words.at(1)) > 3) {
-		return false // as in "#12" or "3个节点"
+		return false // as in "#12", "T2:" or "3个节点"
 	}
 	if len(l.other) == 0 {
 		return len(l.entries) > 1 || !l.words.has(`lastterm lastlogterm`)
@@ -235,6 +242,10 @@ func (l *line) indexes(aboveNamed bool) (numbers words) {
 		if n, ok := l.words.number(i); ok {
 			if first, _ := numbers.number(0); numbers != nil && n != first+len(numbers) {
 				return nil
+			}
+			if !titled && numbers != nil && (l.words.has(`servers nodes`) && l.words.has(",") ||
+				isWord(l.words.at(i-1)) && !in(`entry log e i`, l.words.at(i-1))) {
+				return nil // a sentence, or a list of servers
 			}
 			numbers = append(numbers, l.words[i])
 		}
@@ -266,9 +277,14 @@ func (p *post) isAboutEarlierLog(l *line) bool {
 	})
 }
 
-// addEmpty adds a name without a log. With a role it is a statement, and otherwise an empty log.
+// addEmpty adds a name without a log. With a role or a remark it is a statement, which leaves the
+// log unknown. Otherwise the log is empty.
 func (p *post) addEmpty(l line, header words) {
-	if l.leader || l.down || l.term != none || !l.colon && len(l.names) != 1 {
+	if l.names == nil && l.words.has(`logs`) ||
+		p.logs == nil && len(l.words) == 3 && l.words.at(0) == "(" {
+		p.prose = append(p.prose, l) // a heading, such as "Follower logs:" or "(a)"
+	} else if l.leader || l.down || l.unread || l.rest.skipEllipsis(0) > 0 || l.term != none ||
+		!l.colon && len(l.names) != 1 {
 		p.statements = append(p.statements, l)
 	} else {
 		p.logs, p.headers = append(p.logs, l), append(p.headers, header)
@@ -314,48 +330,6 @@ func (p *post) checkProse(l *line, mayBeBare bool) *Error {
 		return notATerm(l.number, rest[:entryEnd(rest, 0)].String())
 	}
 	return nil
-}
-
-// clusterSize returns the largest number of servers that the prose mentions, or 0. For a number
-// beyond the limit, excessLine is the number of that line.
-func (p *post) clusterSize() (size, excessLine int) {
-	numerals := strings.Fields(`three four five six seven eight nine ` +
-		`drei vier fünf sechs sieben acht neun 三 四 五 六 七 八 九`)
-	for _, l := range slices.Concat(p.prose, p.later) {
-		for i, w := range l.words {
-			n, _ := l.words.number(i)
-			if w.glued && i > 0 && len(l.words.at(i-1)) == 1 && isWord(l.words.at(i-1)) {
-				continue // a name such as S5
-			}
-			next := i + 1
-			for in(`- raft`, l.words.at(next)) {
-				next++
-			}
-			noun := l.words.at(next)
-			for k, numeral := range numerals {
-				if _, after, ok := strings.Cut(w.text, numeral); ok && k >= 14 {
-					n, noun = k%7+3, after
-				} else if w.text == numeral {
-					n = k%7 + 3
-				}
-			}
-			noun = strings.TrimLeft(noun, "个台")
-			counts := in(clusterWords, noun) && !in(termWords+" "+indexWords, l.words.at(i-1)) &&
-				!isNumber(l.words.at(next+1)) || strings.HasPrefix(noun, "节点") ||
-				strings.HasPrefix(noun, "服务器") || l.words.at(i-2)+l.words.at(i-1) == "clusterof"
-			if in(`of /`, l.words.at(i-1)) &&
-				(isNumber(l.words.at(i-2)) || l.words.at(i-2) == "out") &&
-				l.words.has(`majority quorum votes acks 多数`) && !in(logWords+" entries", noun) {
-				counts = counts || n <= board.MaxServers // as in "a majority, 3 of 5"
-			}
-			if counts && n > board.MaxServers {
-				excessLine = l.number
-			} else if counts {
-				size = max(size, n)
-			}
-		}
-	}
-	return size, excessLine
 }
 
 func tooManyServers(line int) *Error {

@@ -41,6 +41,33 @@ func (l *line) isOtherList() bool {
 			func(w word) bool { return strings.Contains(w.text, "entr") || in(`条目`, w.text) })
 }
 
+// isTermRow reports whether a line has the form of "terms: 1 1 2".
+func (l *line) isTermRow() bool {
+	return !l.isNamed() && l.other == nil && l.term == none && l.label.has(termWords)
+}
+
+// skipValueRows moves rows such as "values: 7 8 9" to the prose, if servers have rows of terms.
+func (p *post) skipValueRows(lines []line) (rest []line) {
+	hasTerms := slices.ContainsFunc(lines, func(l line) bool { return l.isTermRow() })
+	for _, l := range lines {
+		if hasTerms && !l.isNamed() && !l.isTermRow() && !l.words.has(indexWords) &&
+			l.label.has(logWords+` entries value values data cmd command commands`) {
+			p.prose = append(p.prose, l)
+		} else {
+			rest = append(rest, l)
+		}
+	}
+	return rest
+}
+
+// isCaption reports whether a line is a label and a sentence, as in "(b): the leader has 2 votes".
+func (l *line) isCaption() bool {
+	text := l.words[slices.IndexFunc(l.words, func(w word) bool { return w.text == ":" })+1:]
+	long := slices.DeleteFunc(slices.Clone(text), func(w word) bool { return len(w.text) < 3 })
+	return l.colon && len(l.entries) <= 1 && len(long) >= 2 &&
+		!text.has(`[ | = lastlogterm lastterm`)
+}
+
 // hasCases reports whether a line has alternative logs, or the titles of several.
 func (l *line) hasCases() bool {
 	titles := 0
@@ -65,7 +92,8 @@ func (l *line) hasCases() bool {
 // another log, and something like a log after it.
 func (p *post) checkUnreadLogs() *Error {
 	for _, l := range p.prose {
-		if !l.colon || p.isAboutEarlierLog(&l) || l.isOtherList() ||
+		if !l.colon || l.isCaption() && p.logs != nil || p.isAboutEarlierLog(&l) ||
+			l.isOtherList() ||
 			l.isVariable() && !(l.isNamed() && l.label.has(logWords) && len(l.entries) > 1) {
 			continue
 		}

@@ -4,7 +4,6 @@ package notation
 // a directive, which overrides that choice, so each other reading is just another text.
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,6 +32,7 @@ type Reading struct {
 	Notes        []string // sentences that say what was assumed
 	Alternatives []Alternative
 
+	post          post // empty if only the strict notation could read the text
 	statesSize    bool // the text says how many servers there are
 	mayHaveHeader bool // the first row is read as a log, but may be indexes
 }
@@ -79,16 +79,25 @@ func Read(text string) (*Reading, *Error) {
 		return nil, err
 	}
 	lines, directives, sizeLine := splitLines(text), map[string]string{}, 1
-	firstTerm := ""
+	var terms []int
+	hasTermRows := slices.ContainsFunc(lines, func(text string) bool {
+		l := readLine(splitWords(text), 0, "")
+		return l.isTermRow()
+	})
 	for i, line := range lines {
 		if key, value, ok := cutDirective(line); ok && key == "term" && i > 0 &&
-			in(indexWords, splitWords(lines[i-1]).at(0)) {
-			lines[i] = value // a row of terms below a row of indexes
+			(in(indexWords, splitWords(lines[i-1]).at(0)) ||
+				hasTermRows && strings.Contains(line, ": ")) {
+			lines[i] = value // a row of terms with one entry
+		} else if ok && key == "term" && strings.HasSuffix(strings.TrimRight(line, "* "), ":") {
+			continue // a heading is read with the post, which ignores a term that the logs exceed
 		} else if ok {
 			if directives[key], lines[i] = value, ""; key == "servers" {
 				sizeLine = i + 1
 			}
-			firstTerm = cmp.Or(firstTerm, directives["term"])
+			if term, err := strconv.Atoi(value); err == nil && key == "term" {
+				terms = append(terms, term)
+			}
 		}
 	}
 	r, read := &Reading{Source: text}, directives["read"]
@@ -96,22 +105,21 @@ func Read(text string) (*Reading, *Error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.moments {
-		directives["term"] = firstTerm
-	}
-	if term, err := strconv.Atoi(directives["term"]); err == nil {
-		s.term = term
+	if terms != nil && s.moments {
+		s.term = terms[0]
+	} else if terms != nil {
+		s.term = slices.Max(terms) // each server may have its own
 	}
 	if r.Notes = append(r.Notes, s.notes...); read != readLiterally {
 		r.chooseNumbers(s, read)
 		if err := r.chooseSize(s, directives["servers"], sizeLine); err != nil {
-			return nil, err
+			return nil, err.withLines(text, r.post.logs)
 		}
 	}
 	if r.Position, err = s.position(); err != nil {
-		return nil, err
+		return nil, err.withLines(text, r.post.logs)
 	}
-	if directives["term"] == "" {
+	if terms == nil {
 		r.chooseTerm(s)
 	}
 	if r.mayHaveHeader && directives["header"] == "" && board.FirstTerm(*r.Position) == 0 {
@@ -123,8 +131,21 @@ func Read(text string) (*Reading, *Error) {
 	return r, nil
 }
 
-// ReadLink reads the text of a link or of a call to the page's API. What Parse accepts keeps that
-// meaning: the source gets the directives with which Read agrees.
+// ReadCall reads the argument of the page's position(). It agrees with ReadLink, unless that would
+// take a heading or a second row for a server.
+func ReadCall(text string) (*Reading, *Error) {
+	r, err := Read(text)
+	strict, strictErr := Parse(text)
+	if strictErr != nil || err != nil && (err.excerpt != "" || err.Cause == oneMoment) ||
+		err == nil && len(r.post.prose)+len(r.post.later) > 0 &&
+			len(strict.Logs) > len(r.Logs)-len(r.Unknown) {
+		return r, err
+	}
+	return ReadLink(text)
+}
+
+// ReadLink reads the text of a link. What Parse accepts keeps that meaning: the source gets the
+// directives with which Read agrees.
 func ReadLink(text string) (*Reading, *Error) {
 	p, names, err := ParseWithNames(text)
 	if err != nil {
@@ -159,6 +180,7 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 	p, err := readPost(lines, lineNumbers(r.Source), header)
 	if err == nil {
 		loose, err = p.sheet(read)
+		r.post = *p
 	}
 	if err == nil && read != readLiterally && p.bareHeader == "yes" {
 		r.Notes = append(r.Notes, "The first row is read as indexes.")
@@ -189,6 +211,7 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		return strict, nil
 	}
 	loose.fill(0)
+	strict.counts = loose.counts
 	hasHeading := slices.ContainsFunc(strict.rows, func(row sheetRow) bool {
 		l := readLine(splitWords(row.name), 0, "")
 		return (len(l.other) > 0 || row.name != "" && row.terms == nil) && len(p.prose) > 0
@@ -317,11 +340,21 @@ func (s *sheet) readAsLengths(isList bool) {
 
 // chooseSize fills the cluster with unknown logs, up to the size that the text states or implies.
 func (r *Reading) chooseSize(s *sheet, stated string, line int) *Error {
+	if err := r.post.checkNames(); err != nil {
+		return err
+	}
 	given := len(s.rows)
-	assumed := max(s.impliedSize(), s.size, minAssumedServers)
 	size, err := strconv.Atoi(stated)
-	r.statesSize = err == nil || s.size == assumed
+	if err != nil {
+		for _, l := range slices.Concat(r.post.prose, r.post.later) {
+			s.addMentioned(l)
+		}
+	}
+	assumed, inProse, conflict := s.clusterSize()
+	r.statesSize = err == nil || inProse
 	switch {
+	case err != nil && conflict != nil:
+		return conflict
 	case err != nil:
 		size = assumed
 	case size > board.MaxServers:

@@ -196,7 +196,7 @@ func TestWhatIsNotReadIsListed(t *testing.T) {
 		"S1: 1\nS2: 1" + strings.Repeat("\nretry in 5 s", 40): "These lines are not read as logs: 3–42.",
 		"S1: 1\nS2: 1\nIndex 3:":                              "These lines are not read as logs: 3.",
 		"Why? S1: 1\nS2: 1":                                   "Remarks on these lines are not read: 1.",
-		"We have 9 nodes.\n1\n1\n1":                           "The number of servers on line 1 is ignored, because it is above 7.",
+		"Would 9 nodes help?\n1\n1\n1":                        "The number of servers on line 1 is ignored, because it is above 7.",
 		"S1: 1\nS2: 1 1...":                                   "The logs on these lines are taken to end at the ellipsis: 2.",
 		"S1: 1 1\nS2: 1\nWho wins in term 7?":                 "Line 3 mentions term 7, but the answers assume term 1.",
 	} {

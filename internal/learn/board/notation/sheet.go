@@ -18,7 +18,7 @@ type sheet struct {
 	term       int // the current term, or none
 	// statesTerm is false if the text has only a follower's term, which may lag the cluster's.
 	statesTerm bool
-	size       int // the number of servers that the text mentions, or 0
+	counts     []serverCount
 	// pairs is the directive for the order of the two numbers of an entry, if entries have two.
 	pairs    string
 	lengths  bool // the text says that its numbers are lengths
@@ -48,12 +48,14 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		return nil, errorAt(number, "Type one log on each line, as a list of terms.")
 	}
 	s = &sheet{firstIndex: none, term: none, terms: p.saysTerms(), mention: p.mentionedTerm()}
-	var excessLine int
-	if s.size, excessLine = p.clusterSize(); excessLine > 0 && len(p.logs) < minAssumedServers {
-		return nil, tooManyServers(excessLine)
-	} else if excessLine > 0 {
-		s.notes = append(s.notes, say.Textf("The number of servers on line %d is ignored, because "+
-			"it is above %d.", excessLine, board.MaxServers))
+	s.counts = p.serverCounts()
+	for _, c := range s.counts {
+		if c.n > board.MaxServers && len(p.logs) < minAssumedServers {
+			return nil, tooManyServers(c.line)
+		} else if c.n > board.MaxServers {
+			s.notes = append(s.notes, say.Textf("The number of servers on line %d is ignored, "+
+				"because it is above %d.", c.line, board.MaxServers))
+		}
 	}
 	s.pairs, s.moments = p.resolvePairs(read), p.later != nil
 	if p.dropSentinels() {
@@ -297,12 +299,18 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 	return unused
 }
 
+// shortName returns the "C" of "Node C" or "(C)".
+func shortName(name string) string {
+	return strings.Trim(name[strings.LastIndexAny(name, " -_")+1:], "()")
+}
+
 // find returns the row of a server. It adds a row with an unknown log if there is none.
 func (s *sheet) find(name string, line int) *sheetRow {
 	_, number := cutNumber(name)
 	for i := range s.rows {
 		_, own := cutNumber(s.rows[i].name)
-		if strings.EqualFold(s.rows[i].name, name) || own == number && own != none ||
+		if strings.EqualFold(shortName(s.rows[i].name), shortName(name)) ||
+			own == number && own != none ||
 			s.rows[i].name == "" && number == i+1 {
 			return &s.rows[i]
 		}

@@ -166,6 +166,11 @@ const (
 		`batch commit appl prevlog next match vote receiv args 请求 消息 发送 追加 提交 心跳`
 	settingWords = `port ports version peers voters members replicas quorum timeout timeouts ` +
 		`interval ms tick ticks latency retries seed seeds pid pids cpus 端口 版本 超时`
+	absentWords = `unknown unreachable unavailable available omitted shown know ` +
+		`dump dumps access unbekannt`
+	// otherLetterWords precede a capital letter that is not a server.
+	otherLetterWords = `entry entries command commands value key write writes set client plan ` +
+		`case scenario option part lab appendix`
 	laterWords  = `after afterwards later danach später 之后 然后`
 	logWords    = `log logs 日志`
 	checkMarks  = `✓ ✗ ✔ ✅ ❌`
