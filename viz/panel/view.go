@@ -259,7 +259,7 @@ type Row struct {
 	attempt attempt
 	again   []uint64 // the ordinals at which it was repeated
 	// request is set if the row is about a failed attempt of one of the visitor's requests. retries
-	// has the ordinals at which that request was sent again, and refusal its latest one at the time.
+	// has the ordinals at which that request was sent again, and refusal is its Receipt.Refusal.
 	request trace.EventID
 	refusal receipts.Refusal
 	retries []uint64
