@@ -71,6 +71,7 @@ func TestAnswers(t *testing.T) {
 				checkPlaybackTimes(t, r)
 				checkPictures(t, a, r)
 			}
+			checkComparison(t, a)
 			writeShots(t, a)
 		})
 	}

@@ -45,7 +45,8 @@
 //
 // To show why a rule is needed, write two runs, which start with "--- Without RULE" and
 // "--- With RULE". They must have the same commands in the same order. Their settings, waits and
-// captions may differ. A third run may show another case.
+// captions may differ. A third run may show another case. The pictures of a run with a title have
+// no notice about a disabled rule, so the title must say what differs from Raft.
 //
 // # Its sequence diagram
 //

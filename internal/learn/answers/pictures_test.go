@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -52,6 +53,27 @@ func checkPictures(t *testing.T, a *Answer, r *Run) {
 		if p.Width > int(size.Width) {
 			t.Errorf("the diagram %q is %d pixels wide, want %v; use shorter words in its boxes", r.Title, p.Width, size.Width)
 		}
+	}
+}
+
+// checkComparison checks that two runs that are side by side open with their servers at the same
+// heights, and that only their titles name the rule.
+func checkComparison(t *testing.T, a *Answer) {
+	if len(a.Runs) < 2 {
+		return
+	}
+	var rows [2][]float32
+	for i, r := range a.Runs[:2] {
+		state, view := r.Steps[r.Cover].Picture(Half, false)
+		for _, place := range still.Picture(state, view).Places {
+			rows[i] = append(rows[i], place.Y)
+		}
+		if strings.Contains(still.Paper(state, view), "Rule off") {
+			t.Errorf("the picture of %q names the rule that the run does not follow", r.Title)
+		}
+	}
+	if len(rows[0]) == len(rows[1]) && !slices.Equal(rows[0], rows[1]) {
+		t.Errorf("the servers are at the heights %v and %v; show and hide the same in both runs", rows[0], rows[1])
 	}
 }
 

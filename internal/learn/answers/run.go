@@ -110,6 +110,10 @@ func (a *Answer) compileRuns(lines []string) error {
 // compile runs the lines of one run.
 func compile(a *Answer, title string, lines []string) (*Run, error) {
 	r := &Run{Title: title, Hidden: []string{"sides"}, Cover: -1}
+	if title != "" {
+		// The title says which rule is off. A notice would move the rows of only one compared run.
+		r.Hidden = append(r.Hidden, "rule")
+	}
 	if err := r.buildScript(strings.TrimSpace(a.Question+" "+title), lines); err != nil {
 		return nil, err
 	}

@@ -49,6 +49,9 @@ const HideLabels Hidden = 1 << 16
 // HideYou hides the visitor's card with its receipts. It is one of HideParts.
 const HideYou Hidden = 1 << 18
 
+// hideRule hides the notice about a disabled rule, for a picture whose title replaces it.
+const hideRule Hidden = 1 << 19
+
 // HidePrints hides the output of a user's program in 'raftarium lab'. It affects only the event
 // list.
 const HidePrints Hidden = 1 << 20
@@ -58,12 +61,12 @@ var hiddenNames = map[string]Hidden{
 	"votes": HideVotes, "logs": HideLogs, "values": HideValues, "commit": HideCommit,
 
 	"captions": HideCaptions, "sides": HideSides, "violations": HideViolations,
-	"print": HidePrints, "you": HideYou, "labels": HideLabels,
+	"print": HidePrints, "you": HideYou, "labels": HideLabels, "rule": hideRule,
 }
 
 // ParseHidden parses a comma-separated list of message classes (see trace.Class) and of the names
-// client, you, print, terms, roles, timers, votes, logs, values, commit, captions, labels, sides
-// and violations. It ignores unknown names.
+// client, you, print, terms, roles, timers, votes, logs, values, commit, captions, labels, sides,
+// rule and violations. It ignores unknown names.
 func ParseHidden(commaSeparated string) (h Hidden) {
 	for name := range strings.SplitSeq(commaSeparated, ",") {
 		name = strings.TrimSpace(name)

@@ -71,6 +71,9 @@ func (t *Narrator) subjectsOf(keep Subject) Subject {
 
 // RuleText returns the notice about the rule that is off or on again, or "" if there is none.
 func (t *Narrator) RuleText() string {
+	if t.Hidden&hideRule != 0 {
+		return ""
+	}
 	if s := status.RuleOff.About(t.Assessment, status.Subject{}); s.Kind != nil {
 		return t.word(s).Short
 	}
