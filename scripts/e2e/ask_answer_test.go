@@ -27,7 +27,7 @@ func TestTheButtonsOfAComparisonActOnTheSelectedRun(t *testing.T) {
 		t.Errorf("Try it yourself opens %q, want the run with the rule", got)
 	}
 	for format, copied := range map[string]string{
-		"link":    `window.copied?.endsWith("/ask/stale-reads/")`,
+		"link":    `/\/ask\/stale-reads\/\?step=\d&run=2&step2=1&view=sequence$/.test(window.copied)`,
 		"mermaid": `window.copied?.startsWith("sequenceDiagram") && copied.includes("With ReadIndex")`,
 		"picture": `window.picture?.width > 1000 && picture.height > 600`,
 	} {
@@ -41,6 +41,69 @@ func TestTheButtonsOfAComparisonActOnTheSelectedRun(t *testing.T) {
 	b.waitFor("the second run plays", `!!document.querySelector("#run-2 iframe[data-started]")`)
 	b.click(`#run-1 h2 span`)
 	b.waitForLoaded("selecting the first run stops the player", `!document.querySelector("iframe")`)
+}
+
+func TestALinkToAnAnswerKeepsItsSelection(t *testing.T) {
+	ask, b := served(t).url+"/ask/", open(t, "about:blank", 1366, 625)
+	for link, want := range map[string]string{
+		"figure-8/":                       "run-1 2 2 2",
+		"figure-8/?run=9&step=%22&view=x": "run-1 2 2 2",
+		"figure-8/?run=3&step3=1&lang=de": "2 2 run-3 1",
+		"two-leaders/?step=1&view=logs":   "1 logs",
+	} {
+		b.follow(ask+link, ask)
+		b.waitForLoaded(link+" selects "+want+", and shows that run",
+			`[...document.querySelectorAll(".runs :checked")].map(e => e.value).join(" ") === "`+want+`" &&
+			document.querySelector(".run:has([name=run]:checked) .stage, .runs:not(.compared) .stage").getBoundingClientRect().top < innerHeight`)
+	}
+}
+
+func TestPlayAdvancesTheDiagramOfAnAnswer(t *testing.T) {
+	link, b := served(t).url+"/ask/two-leaders/", open(t, "about:blank", 1366, 625)
+	b.follow(link, link)
+	b.click(".play")
+	for _, step := range []string{"1", "2", "3"} {
+		if eval[bool](b, `!!document.querySelector("iframe")`) {
+			t.Fatal("the logs cover the diagram")
+		}
+		b.waitForLoaded("the diagram is at step "+step, shownStep+` === "`+step+`"`)
+	}
+	b.waitForLoaded("the whole diagram is back", `document.querySelector(".play").textContent === "Play" &&
+		getComputedStyle(document.querySelector(".diagram")).clipPath === "none"`)
+}
+
+func TestTheCaptionOfAnAnswerFollowsItsLogs(t *testing.T) {
+	ask, b := served(t).url+"/ask/", open(t, "about:blank", 1366, 625)
+	for _, name := range []string{"figure-8", "two-leaders"} { // without and with a diagram
+		b.follow(ask+name+"/?view=logs", ask)
+		b.click(".play")
+		b.waitFor("the run plays", `!!document.querySelector("iframe[data-started]")`)
+		eval[any](b, `window.player = frames[0], window.steps = JSON.parse(document.querySelector(".tour").text).steps.slice(-3), 0`)
+		b.waitFor("the second caption is shown before its time",
+			shownStep+` === "2" && player.raftarium.state().time < steps[1].at`)
+		eval[any](b, `player.document.querySelector("embed-bar .back").click()`)
+		b.waitFor("the first caption is shown at its time",
+			shownStep+` === "1" && player.raftarium.state().time === steps[0].at`)
+		eval[any](b, `player.document.querySelector("embed-bar .play").click()`)
+		b.waitFor("playback continues", shownStep+` === "3"`)
+		eval[any](b, `player.document.querySelector("embed-bar .on").click()`)
+		b.waitFor("the run has ended", `!!player.document.querySelector("[aria-label=Replay]")`)
+		eval[any](b, `player.document.querySelector("embed-bar .play").click()`)
+		b.waitFor("the run plays again", shownStep+` === "2"`)
+	}
+}
+
+func TestTheButtonsOfAnAnswerCoverNoRun(t *testing.T) {
+	ask, b := served(t).url+"/ask/", open(t, "about:blank", 1366, 625)
+	for _, name := range []string{"figure-8", "cluster-size", "two-leaders"} {
+		b.follow(ask+name+"/", ask)
+		if !eval[bool](b, `[...document.querySelectorAll(".run")].every(run => {
+			const r = run.getBoundingClientRect(), buttons = document.querySelector(".buttons").getBoundingClientRect();
+			return buttons.bottom <= innerHeight && (buttons.bottom <= r.top || buttons.top >= r.bottom);
+		})`) {
+			t.Errorf("%s: the buttons cover a run, or are outside the window", name)
+		}
+	}
 }
 
 func TestEveryAnswerOpensWithItsCaptionInViewOnAPhone(t *testing.T) {

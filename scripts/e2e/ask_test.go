@@ -43,6 +43,8 @@ func TestTheSearchRanksWhatPeopleType(t *testing.T) {
 		"刷盘": "ask/without-fsync/", "snapshto loop": "ask/snapshot-loop/",
 		"Warum sind die Timeouts zufällig?":        "ask/random-timeouts/",
 		"my nodes keep electing new leaders, why?": "ask/frequent-elections/",
+		"when does a follower grant a vote":        "ask/granting-a-vote/", "投票规则": "ask/granting-a-vote/",
+		"email sent twice after failover": "ask/side-effects/", "Seiteneffekte": "ask/side-effects/",
 		"round trip":                                       "?explore&setting=roundTrip",
 		"a slow follower holds nobody up":                  "?scenario=slow-follower&calm",
 		"one server votes twice":                           "?museum=second-vote&calm",
@@ -102,6 +104,7 @@ func TestAnAnswerPlaysAndLeadsToExploreInASite(t *testing.T) {
 	if eval[bool](b, `performance.getEntriesByType("resource").some(r => !r.name.includes("/ask/assets/"))`) {
 		t.Error("before Play, the page has loaded a file from outside ask/")
 	}
+	b.click(`[value="logs"] + span`)
 	b.click(".play")
 	b.waitFor("the run starts at its first step", shownStep+` === "1"`)
 	b.waitFor("the run reaches its last step", shownStep+` === "3"`)
@@ -165,6 +168,7 @@ func TestEachTranslationOfAskHasItsOwnAddress(t *testing.T) {
 	b.follow(ask+"two-leaders/", ask+"zh/two-leaders/")
 	b.follow(ask+"two-leaders/?lang=en", ask+"two-leaders/")
 	b.follow(ask+"de/two-leaders/", ask+"de/two-leaders/")
+	b.click(`[value="logs"] + span`)
 	b.click(".play")
 	b.waitFor("the run plays in German",
 		`document.querySelector("iframe[data-started]")?.contentDocument.documentElement.lang === "de"`)

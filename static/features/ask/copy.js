@@ -5,6 +5,7 @@ import { copyToClipboard } from "../../text/clipboard.js";
 import { saveFile } from "../files/save-file.js";
 import { find } from "./page.js";
 import { pictureOf } from "./picture.js";
+import { saveSelection, withSelection } from "./selection.js";
 
 /** address returns the answer's address, without the reader's theme. */
 const address = () => location.origin + location.pathname.replace(/index\.html$/, "");
@@ -21,7 +22,8 @@ function saveInstead(blob, extension) {
  */
 const FORMATS = {
 	async link() {
-		return await copyToClipboard(address()) ? "The link is copied." : "Copy the link from the address bar.";
+		saveSelection(); // Play may have changed the step
+		return await copyToClipboard(withSelection(address())) ? "The link is copied." : "Copy the link from the address bar.";
 	},
 	async picture(run) {
 		const png = pictureOf(run);

@@ -50,6 +50,8 @@ type tour struct {
 	Layout string     `json:"layout,omitempty"`
 	Hidden []string   `json:"hidden"`
 	Steps  []tourStep `json:"steps"`
+	// HasLeadIn is set if the first step is the start of the diagram, and has no caption.
+	HasLeadIn bool `json:"hasLeadIn"`
 }
 
 type tourStep struct {
@@ -64,7 +66,7 @@ func runDataOf(a *answers.Answer, index int, translate func(string) string) runD
 	r := a.Runs[index]
 	data := runData{Number: index + 1, Title: r.Title, Mermaid: r.Mermaid,
 		Edit: template.URL(mainPage + "?script=edit" + script.Fragment(r.Script)),
-		Tour: tour{URI: r.URI, Layout: r.Layout, Hidden: r.Hidden}}
+		Tour: tour{URI: r.URI, Layout: r.Layout, Hidden: r.Hidden, HasLeadIn: r.OpensOnDiagram}}
 	if r.OpensOnDiagram {
 		// A step of a diagram covers the time before its caption, so Play starts earlier.
 		data.Tour.Steps = []tourStep{{r.Diagram.Start, r.Steps[0].Light, playback.MessageClasses}}
