@@ -119,6 +119,9 @@ func (h *Hub) recordScrape(readings map[raft.NodeID]*timeseries.Reading) {
 	lag := map[raft.NodeID]float64{}
 	if leader := currentLeader(&h.state); leader != nil && readings[leader.ID] != nil {
 		lag = readings[leader.ID].Lag()
+		if len(lag) > 0 {
+			lag[leader.ID] = 0
+		}
 	}
 	var round []metricSample
 	for _, m := range h.cfg.Members {

@@ -248,6 +248,12 @@ test("what servers measured is curves on one scale", () => {
 	assert.equal(curves(measured, 2)[0].now, "–"); // it is long ago
 });
 
+test("a lag is unknown as soon as the leader stops reporting it", () => {
+	const measured = [{ at: 0, node: 2, values: { lag: 7 } }, { at: 5e6, node: 2, values: {} }];
+	assert.equal(curves(measured.slice(0, 1), 2)[0].now, "7");
+	assert.equal(curves(measured, 2)[0].now, "unknown");
+});
+
 test("text is escaped wherever it stands", () => {
 	const evil = `"><img src=x onerror='1'>&`;
 	assert.equal(String(html`<b title="${evil}">${[evil, html`<i></i>`]}${null}${0}</b>`),

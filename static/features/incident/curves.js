@@ -71,6 +71,9 @@ export function curves(measured, node) {
 		const top = Math.max(...measured.map(m => m.values[curve.name] ?? 0)) || 1;
 		const points = own.map(m => [x(m.at), m.values[curve.name] / top]);
 		const last = own[own.length - 1], old = last.at < measured[measured.length - 1].at - STALE_MICROS;
+		if (curve.name === "lag" && last !== measured.findLast(m => m.node === node)) {
+			return [{ ...curve, points, now: "unknown" }]; // no leader has reached it since
+		}
 		return [{ ...curve, points, now: old ? "–" : curve.say(last.values[curve.name]) }];
 	});
 }

@@ -104,10 +104,10 @@ func assessLearner(s *survey.Survey, id raft.NodeID, progress *survey.Progress) 
 	switch running := r.Connected || r.Role != ""; {
 	case running && r.TooOld:
 		return 0, Obstacle{}, errors.New(r.Problem)
-	case running && r.Lag != nil && missing == 0:
+	case running && r.Unconfirmed != nil && missing == 0:
 		return 0, Obstacle{}, nil
-	case running && r.Lag != nil:
-		return max(missing, *r.Lag), Obstacle{}, nil
+	case running && r.Unconfirmed != nil:
+		return max(missing, *r.Unconfirmed), Obstacle{}, nil
 	case s.LeaderHidden() && r.Problem == "":
 		// The lag is unknown here, but the leader also waits before it promotes.
 		return 0, Obstacle{}, nil

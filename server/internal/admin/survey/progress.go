@@ -58,8 +58,8 @@ func (s *Survey) Missing(r *Server, goal raft.Index) uint64 {
 	if r.Role != "" && r.AppliedIndex < goal {
 		missing = goal - r.AppliedIndex
 	}
-	if r.Lag != nil {
-		lag, afterGoal := raft.Index(*r.Lag), max(s.leaderLastIndex(), goal)-goal
+	if r.Unconfirmed != nil {
+		lag, afterGoal := raft.Index(*r.Unconfirmed), max(s.leaderLastIndex(), goal)-goal
 		missing = max(missing, lag-min(lag, afterGoal))
 	}
 	return uint64(missing)

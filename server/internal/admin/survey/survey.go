@@ -77,7 +77,8 @@ type Server struct {
 	Term          raft.Term   `json:"term"`
 	CommitIndex   raft.Index  `json:"commitIndex"`
 	AppliedIndex  raft.Index  `json:"appliedIndex"`
-	Lag           *uint64     `json:"lag"` // how many entries it is behind the leader
+	Lag           *uint64     `json:"lag"` // how many entries it is behind the leader; nil if unknown
+	Unconfirmed   *uint64     `json:"-"`   // how many it has not confirmed to the current leader
 	DiskFreeBytes *uint64     `json:"diskFreeBytes"`
 	DiskSizeBytes *uint64     `json:"diskSizeBytes"`
 	DiskFull      bool        `json:"diskFull"`
@@ -202,10 +203,17 @@ func (s *Survey) server(m wire.MemberStatus, newest *report, c *collector) Serve
 		c.describeUnseen(&r, newest)
 	}
 	if s.Leader == m.ID {
-		r.Lag = new(uint64)
+		r.Unconfirmed = new(uint64)
 	} else if newest.IsLeader() {
-		r.Lag = sample(newest.metrics, "raftarium_follower_lag_entries",
+		r.Unconfirmed = sample(newest.metrics, "raftarium_follower_lag_entries",
 			fmt.Sprintf(`peer="%v"`, m.ID))
+	}
+	// A new leader counts its whole log as unconfirmed until it has reached the server.
+	r.Lag = r.Unconfirmed
+	for _, n := range newest.Nodes {
+		if n.ID == s.Leader && n.LastIndex > 0 && r.Lag != nil && *r.Lag >= uint64(n.LastIndex) {
+			r.Lag = nil
+		}
 	}
 	return r
 }

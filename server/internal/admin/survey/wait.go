@@ -93,11 +93,11 @@ func (s *Survey) checkReady(goal raft.Index) error {
 			return fmt.Errorf("%v is not ready: %s", r.ID, r.Problem)
 		case r.Role != "" && r.Term != s.Term, s.Missing(r, goal) > 0:
 			late = fmt.Errorf("%v has not caught up with the leader", r.ID)
-		case r.Lag == nil && s.LeaderHidden():
+		case r.Unconfirmed == nil && s.LeaderHidden():
 			unknown = undecidedf("it is unknown whether all members have caught up, because the "+
 				"leader %v is not visible from here; add an address that leads to it to "+
 				"--endpoints", s.Leader)
-		case r.Lag == nil && r.Role == "":
+		case r.Unconfirmed == nil && r.Role == "":
 			unknown = undecidedf("it is unknown whether %v has caught up, because the leader's "+
 				"/metrics did not report its lag", r.ID)
 		}

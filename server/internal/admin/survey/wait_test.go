@@ -89,3 +89,13 @@ func TestTheGoalFollowsABusyLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLagIsUnknownUntilTheLeaderHasReachedAServer(t *testing.T) {
+	applied := [2]raft.Index{60, 60}
+	for unconfirmed, known := range map[int]bool{59: true, 60: false, 61: false} {
+		s, err := Wait(t.Context(), mockGroups(t, applied, applied, unconfirmed), 1)
+		if got := s.Servers[1].Lag != nil; got != known || exit.Status(err) != exit.Failed {
+			t.Errorf("%d of 60 entries unconfirmed: lag known = %v, error = %v", unconfirmed, got, err)
+		}
+	}
+}

@@ -55,6 +55,7 @@ var sources = []source{
 
 const (
 	lagMetric  = "raftarium_follower_lag_entries"
+	lastMetric = "raftarium_last_index"
 	usedMetric = "etcd_mvcc_db_total_size_in_bytes"
 )
 
@@ -73,8 +74,9 @@ func Read(text io.Reader, at time.Time) (*Reading, error) {
 	}
 	r := &Reading{at: at, families: map[string]*dto.MetricFamily{}}
 	for name, f := range all {
-		if name == lagMetric || name == usedMetric || slices.ContainsFunc(sources,
-			func(s source) bool { return slices.Contains(s.metrics[:], name) }) {
+		if name == lagMetric || name == lastMetric || name == usedMetric ||
+			slices.ContainsFunc(sources,
+				func(s source) bool { return slices.Contains(s.metrics[:], name) }) {
 			r.families[name] = f
 		}
 	}
@@ -108,10 +110,13 @@ func (r *Reading) Since(last *Reading) Values {
 }
 
 // Lag returns how many entries each follower is behind. It is empty unless the server is the
-// leader.
+// leader. It omits the followers that have confirmed nothing to this leader: their lag is unknown.
 func (r *Reading) Lag() map[raft.NodeID]float64 {
 	lag := map[raft.NodeID]float64{}
 	for _, m := range r.families[lagMetric].GetMetric() {
+		if last := sum(r.families[lastMetric]); last > 0 && value(m) >= last {
+			continue
+		}
 		for _, l := range m.GetLabel() {
 			id, err := strconv.ParseUint(strings.TrimPrefix(l.GetValue(), "S"), 10, 32)
 			if l.GetName() == "peer" && err == nil {

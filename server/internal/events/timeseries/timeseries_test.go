@@ -77,3 +77,18 @@ raftarium_slow_round_trip_seconds{peer="S3"} 0.2
 		t.Errorf("the values are %v", v)
 	}
 }
+
+func TestAFollowerThatTheLeaderHasNotReachedHasNoLag(t *testing.T) {
+	r, err := Read(strings.NewReader(`# TYPE raftarium_last_index gauge
+raftarium_last_index 60
+# TYPE raftarium_follower_lag_entries gauge
+raftarium_follower_lag_entries{peer="S2"} 59
+raftarium_follower_lag_entries{peer="S3"} 60
+`), time.Time{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if lag := r.Lag(); len(lag) != 1 || lag[2] != 59 {
+		t.Errorf("got %v, want only S2 with 59", lag)
+	}
+}
