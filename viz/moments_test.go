@@ -134,10 +134,14 @@ func readOtherTexts(t *testing.T) otherTexts {
 	return lines
 }
 
+const stopped = `(S\d+ )+(is|are) (down|paused|inactive)`
+
 var (
 	serverList = regexp.MustCompile(`S#([ ,–+]+S#)*`)
 	assignment = regexp.MustCompile(`\b[xyz] = #…?`)
 	serial     = regexp.MustCompile(`^serial [A-Z]#`)
+	// sideNote matches what the label of a side adds to its count, or has in place of a count of 0.
+	sideNote   = regexp.MustCompile(` with( S\d+)+| \(` + stopped + `\)|^(` + stopped + `|no voters)(: |$)`)
 	twoLetters = regexp.MustCompile(`\pL\pL`)
 )
 
@@ -176,6 +180,9 @@ func (listed otherTexts) unexplained(s *surface) (found []string) {
 		for _, part := range parts {
 			for i := 0; i < len(wordings) && s.name != "stage"; i++ { // a paragraph has several
 				part = strings.Trim(strings.ReplaceAll(part, wordings[i], ""), " ,.")
+			}
+			if s.name == "stage" && !slices.Contains(wordings, strings.TrimSuffix(part, ".")) {
+				part = sideNote.ReplaceAllString(part, "")
 			}
 			form := serverList.ReplaceAllString(withoutNumbers(part), "S#")
 			form = serial.ReplaceAllString(assignment.ReplaceAllString(form, "x = #"), "serial A#")

@@ -91,6 +91,10 @@ func (b *pen) drawAnnotations() {
 	b.findRequests()
 	b.drawCuts()
 	b.drawComparison()
+	bridged := len(b.p.net.bridges) > 0
+	if bridged { // the line would mislead without its label
+		b.labelCuts()
+	}
 	b.drawSides()
 	b.drawTaps()
 	b.drawCount()
@@ -98,7 +102,9 @@ func (b *pen) drawAnnotations() {
 	b.drawCauses()
 	b.settleOwners(b.p.taken[fixed:])
 	b.drawRuler()
-	b.labelCuts()
+	if !bridged {
+		b.labelCuts()
+	}
 	b.drawDegradedLinks()
 	b.drawRequests()
 	b.captionCircles()

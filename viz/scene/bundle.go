@@ -97,7 +97,7 @@ func (b *pen) drawBowed(i, j int) {
 func (p *Picture) street(hub, to *Place) (way [5]Point) {
 	l := &p.lay
 	side, level := l.dx/2, l.dy/2
-	if hub.X+l.dx > p.Places[l.cols-1].X+1 {
+	if hub.X+l.dx > p.onRing(l.cols-1).X+1 {
 		side = -side
 	}
 	if to.Y > hub.Y+1 {
@@ -148,11 +148,11 @@ func (b *pen) drawStreets(hub int) {
 func (p *Picture) borders() {
 	l, w := &p.lay, &p.net
 	for i := range p.Places {
-		a := &p.Places[i]
-		if j := i + 1; j < w.n && j%l.cols != 0 && w.apart(i, j) {
+		a := p.onRing(i)
+		if j := i + 1; j < w.n && j%l.cols != 0 && p.sideAt(i) != p.sideAt(j) {
 			p.border(Point{a.X + l.dx/2, a.Y - l.dy/2}, Point{a.X + l.dx/2, a.Y + l.dy/2})
 		}
-		if j := i + l.cols; j < w.n && w.apart(i, j) {
+		if j := i + l.cols; j < w.n && p.sideAt(i) != p.sideAt(j) {
 			p.border(Point{a.X - l.dx/2, a.Y + l.dy/2}, Point{a.X + l.dx/2, a.Y + l.dy/2})
 		}
 	}

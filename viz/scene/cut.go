@@ -278,6 +278,10 @@ func (b *pen) labelCuts() {
 // partitionText returns the label of a partition's line. It mentions the messages that pass.
 func (p *Picture) partitionText() string {
 	switch w := &p.net; {
+	case len(w.bridges) > 0 && len(w.leaks) == 0:
+		return p.say.BridgeText(w.bridges, w.oneWay != 0)
+	case len(w.bridges) > 0:
+		return "cut, except along the lines"
 	case w.oneWay != 0:
 		return "one-way cut"
 	case len(w.leaks) == 1:
@@ -294,14 +298,20 @@ func (b *pen) labelCut(handle Spot, text string) {
 	allowed := func(r rect) bool { // the label of a partition may interrupt its line
 		return !b.p.onLane(r) && (partition || !b.p.onPartition(r))
 	}
+	shift := float32(16)
+	if partition && text != narration.PartitionText { // the line misleads without its exceptions
+		shift = 160
+	}
 	switch {
 	case l.style != lanes:
 		if !b.captionIf(handle.X+handle.R+half, handle.Y, 6, b.t.Ink2, text, allowed) {
-			b.captionIf(handle.X-handle.R-half, handle.Y, 40, b.t.Ink2, text, allowed)
+			b.captionIf(handle.X-handle.R-half, handle.Y, max(shift, 40), b.t.Ink2, text, allowed)
 		}
-	case partition && len(b.p.net.leaks) == 0 && b.p.net.oneWay == 0:
+	case text == narration.PartitionText:
 		b.captionIf(l.trafficEnd-handle.R-half-16*b.k, handle.Y, 6, b.t.Ink2, text, allowed)
+	case partition: // beside the handle, which leaves room for the label of a side
+		b.captionIf(handle.X+handle.R+half, handle.Y, shift, b.t.Ink2, text, allowed)
 	default: // to the left of the tracks, so that it hides none of them
-		b.captionIf(l.traffic-half, handle.Y, 16, b.t.Ink2, text, allowed)
+		b.captionIf(l.traffic-half, handle.Y, shift, b.t.Ink2, text, allowed)
 	}
 }

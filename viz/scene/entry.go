@@ -135,7 +135,7 @@ func (b *pen) fillEntry(r rect, c cell) {
 
 // neededWidth returns the width of a column in which no text of an entry is truncated.
 func (b *pen) neededWidth(c cell) float32 {
-	if b.say.Label(c.entry()).Kind != "" {
+	if b.say.Label(c.entry()).Forms != nil {
 		return 0 // see cellWeight
 	}
 	width := b.width(b.say.EntryText(c.entry()), theme.TextSmall, true)
@@ -155,20 +155,10 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	k, w := b.k, b.say
 	width, term, detail := 2*r.hw-clamp(0.9*r.hw-17*k, 4*k, 12*k), b.say.EntryTerm(c.entry()), ""
 	label, serial := b.say.Label(c.entry()), b.say.Serial(c.entry())
-	if label.Kind != "" {
-		text, _ = b.fit(width-12*k, theme.TextSmall, true, label.Members[:]...)
-		if text == "" {
-			text, _ = b.fit(width, theme.TextSmall, true, label.Members[narration.AsCompact],
-				"members", "…")
-		}
-	}
 	switch {
+	case label.Forms != nil:
+		text, detail = b.fitForm(label.Forms, width, r.hh >= 13*k)
 	case r.hh < 13*k:
-	case label.Kind != "":
-		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, label.Kind, label.Brief)
-		if detail == text {
-			detail = ""
-		}
 	case label.Wraps && b.width(text, theme.TextSmall, true)*k > width:
 		text, detail, _ = strings.Cut(w.Unmarked(text), " ")
 		text = w.Data(text)
@@ -215,6 +205,17 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	} else if c.committed > 0.6 && tick > 0 {
 		b.tick(r.x+half+0.5*k, y, 5.5*k, 1.8*k, ink)
 	}
+}
+
+// fitForm returns the lines of the first form that fits into a width, or "" if none does.
+func (b *pen) fitForm(forms [][2]string, width float32, twoLines bool) (first, second string) {
+	for _, f := range forms {
+		needs := max(b.width(f[0], theme.TextSmall, true), b.width(f[1], theme.TextSmall, false))
+		if needs*b.k <= width && (twoLines || f[1] == "") {
+			return f[0], f[1]
+		}
+	}
+	return "", ""
 }
 
 // shrink fits bold text into a width, and returns the text and font size to use. It first reduces

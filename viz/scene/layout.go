@@ -120,7 +120,7 @@ type layout struct {
 	// to the left of cutsEnd, and the other tracks to its right.
 	aside, traffic, cutsEnd, trafficEnd float32
 
-	order  []int // the places of the lanes, from the top; the first is always place 0
+	order  []int // the places from the top, downwards or clockwise; the first is always place 0
 	row    []int // by place: its index in order
 	disk   diskColumns
 	gutter float32 // the space for brackets to the left of the lanes
@@ -187,9 +187,10 @@ func (p *Picture) arrange(s *trace.State, v *View) bool {
 			p.Places = append(p.Places, Place{ID: n.ID})
 		}
 	}
+	p.net.key = p.net.key[:0] // the sides also depend on the members
 	p.wire(s)
 	l.chooseZoom()
-	l.reserveLegend()
+	l.reserveLegend(p.net.groups > 1)
 	if p.placeServers(); !p.useCorners() {
 		l.reserveTopBar()
 		p.placeServers()
@@ -222,6 +223,24 @@ func (l *layout) room() (x, y, w, h float32) {
 func (l *layout) bounds() rect {
 	in := &l.given
 	return rectAt(in.Left, in.Top, l.w-in.Left-in.Right, l.h-in.Top-in.Bottom).grown(-3 * l.k)
+}
+
+// orderServers puts the servers of each side of a partition together, so that one line separates
+// two sides and no message passes through another side. Lessons and figures that do not show the
+// sides keep the servers in the order of their IDs, and so do large rings.
+func (p *Picture) orderServers(ring bool) {
+	l, w := &p.lay, &p.net
+	l.order, l.row = resize(l.order, len(p.Places)), resize(l.row, len(p.Places))
+	for i := range l.order {
+		l.order[i] = i
+	}
+	if w.groups > 1 && l.shows.sides && !l.shows.annotation.any() &&
+		(!ring || w.n <= maxDetailed && p.scattered()) {
+		slices.SortStableFunc(l.order, func(i, j int) int { return w.group[i] - w.group[j] })
+	}
+	for row, i := range l.order {
+		l.row[i] = row
+	}
 }
 
 // placeServers uses the requested layout, or else the most detailed one that fits.

@@ -43,6 +43,7 @@ func (c cardSize) height(shows *contents) float32 {
 // asCards arranges the largest cards that fit on a ring. It returns false if they would be narrower
 // than minWidth.
 func (p *Picture) asCards(minWidth float32) bool {
+	p.orderServers(true)
 	for _, size := range cardSizes {
 		if len(p.Places) > maxDetailed || size.width < minWidth {
 			break
@@ -92,7 +93,7 @@ func (p *Picture) placeCards(size cardSize, squareness float32) bool {
 	pad, radius := size.padding(), 0.36*size.header
 	for i := range p.Places {
 		pl := &p.Places[i]
-		px, py := ringPoint(i, n, squareness)
+		px, py := ringPoint(l.row[i], n, squareness)
 		left := float32(int(l.cx/l.k + px*rx - size.width/2))
 		top := float32(int(l.cy/l.k + py*ry - height/2))
 		pl.box = rectAt(left, top, size.width, height).scaled(l.k)

@@ -27,7 +27,7 @@ func (p *Picture) asCircles() bool {
 		}
 		l.style, l.cx, l.cy = circles, (x+w/2)*l.k, (y+h/2)*l.k
 		for i := range p.Places {
-			p.Places[i].setCircle(l.cx+points[i].X*l.k, l.cy+points[i].Y*l.k, r*l.k)
+			p.onRing(i).setCircle(l.cx+points[i].X*l.k, l.cy+points[i].Y*l.k, r*l.k)
 		}
 		return true
 	}
@@ -63,7 +63,7 @@ func (p *Picture) inGrid() {
 	dx, dy := (w-24)/float32(l.cols), (h-24)/float32(rows)
 	r := clamp(0.33*min(dx, dy), 7, 34)
 	for i := range p.Places {
-		p.Places[i].setCircle((x+12+dx*(float32(i%l.cols)+0.5))*l.k,
+		p.onRing(i).setCircle((x+12+dx*(float32(i%l.cols)+0.5))*l.k,
 			(y+12+dy*(float32(i/l.cols)+0.5))*l.k, r*l.k)
 	}
 	l.style, l.dx, l.dy, l.cx, l.cy = grid, dx*l.k, dy*l.k, l.w/2, l.h/2

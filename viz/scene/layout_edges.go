@@ -12,6 +12,7 @@ const (
 	maxReceipts   = 5
 	ruleHeight    = 28
 	legendHeight  = 22
+	legendGap     = 6 // above the legend
 )
 
 // visitorCard is the area that is reserved for the visitor's card. It does not depend on the number
@@ -23,11 +24,15 @@ type visitorCard struct {
 
 func (c *visitorCard) shown() bool { return c.area.hw > 0 }
 
-func (l *layout) reserveLegend() {
-	if x, y, w, h := l.room(); l.shows.legend && h >= 230+28*float32(min(len(l.ids), 5)) {
+func (l *layout) reserveLegend(partitioned bool) {
+	rows := min(len(l.ids), 5)
+	if partitioned { // the labels of the sides matter more
+		rows = min(len(l.ids), 6)
+	}
+	if x, y, w, h := l.room(); l.shows.legend && h >= 230+28*float32(rows) {
 		l.legend = rectAt(x+edgeMargin+4, y+h-legendHeight-2, w-2*edgeMargin-8,
 			legendHeight).scaled(l.k)
-		l.inset.Bottom += legendHeight * l.k
+		l.inset.Bottom += (legendHeight + legendGap) * l.k
 	}
 }
 

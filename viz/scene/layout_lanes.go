@@ -42,16 +42,14 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	if annotation.analyzes {
 		maxPitch = 84
 	}
+	p.orderServers(false)
+	strip := p.sideStrip(h - rulerHeight - 3)
+	h -= strip * float32(p.net.groups)
 	pitch := float32(int(min((h-rulerHeight-3)/n, maxPitch)))
 	if pitch < minPitch || w < 200 {
 		return false
 	}
-	gap := float32(captionGap)
-	height := float32(int(min(max(0.64*pitch, min(pitch-gap, 44), min(pitch-3, 28)), 84, w/6.4)))
-	if l.shows.cuts {
-		gap = max(gap, gapForCut(pitch, w))
-		height = min(height, max(pitch-gap, twoLineLane))
-	}
+	height, gap := laneHeight(pitch, w, l.shows.cuts)
 	if annotation.analyzes { // no captions or messages need the space between the lanes
 		height = float32(int(min(pitch-clamp(pitch/7, 3, 12), max(w/7, 44))))
 	}
@@ -60,6 +58,9 @@ func (p *Picture) inLanes(minPitch float32) bool {
 		margin = 5
 	}
 	pad := clamp(0.2*height-4, 2, 14)
+	if height <= twoLineLane && !annotation.any() { // a second line would touch an entry's outline
+		pad = max(pad, (height-24)/2)
+	}
 	x, w = x+margin+gutter, w-2*margin-gutter
 	disks := l.shows.subjects&narration.SubjectDisk != 0 && l.shows.logs && pitch >= minDiskPitch &&
 		w >= 320
@@ -76,10 +77,12 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	}
 	cuts := p.cutTracksWidth(w)
 	traffic += cuts
-	p.orderLanes()
 	y += rulerHeight + float32(int((h-rulerHeight-3-n*pitch)/2+max(pitch-height-40, 0)/2))
 	for i := range p.Places {
 		pl, top := &p.Places[i], y+pitch*float32(l.row[i])
+		if strip > 0 {
+			top += strip * float32(p.net.group[i])
+		}
 		pl.box = rectAt(x, top, w, height).scaled(l.k)
 		pl.badge = rect{x + margin/2 + max(radius, 12), top + height/2, radius, radius}.scaled(l.k)
 		pl.log = rectAt(x+header, top+pad, w-header-aside-traffic, height-2*pad).scaled(l.k)
@@ -94,21 +97,32 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	return true
 }
 
-// orderLanes puts the lanes of each side of a partition together, so that one line separates two
-// sides and no message passes through another side. Lessons and figures that do not show the sides
-// keep the servers in the order of their IDs.
-func (p *Picture) orderLanes() {
-	l, w := &p.lay, &p.net
-	l.order, l.row = resize(l.order, len(p.Places)), resize(l.row, len(p.Places))
-	for i := range l.order {
-		l.order[i] = i
+// laneHeight returns the height of lanes of a width, and the gap that they should have.
+func laneHeight(pitch, width float32, cuts bool) (height, gap float32) {
+	gap = captionGap
+	least := float32(28)
+	if pitch < least+causeLine { // no caption fits between the lanes anyway
+		least = twoLineLane
 	}
-	if w.groups > 1 && l.shows.sides && !l.shows.annotation.any() {
-		slices.SortStableFunc(l.order, func(i, j int) int { return w.group[i] - w.group[j] })
+	height = float32(int(min(max(0.64*pitch, min(pitch-gap, 44), min(pitch-3, least)), 84,
+		width/6.4)))
+	if cuts {
+		gap = max(gap, gapForCut(pitch, width))
+		height = min(height, max(pitch-gap, twoLineLane))
 	}
-	for row, i := range l.order {
-		l.row[i] = row
+	return height, gap
+}
+
+// sideStrip returns the extra space for a label below each side of a partition, if the lanes share
+// the given height. It is 0 if the gaps are high enough, or if the lanes would become illegible.
+func (p *Picture) sideStrip(height float32) float32 {
+	n, sides, shows := float32(len(p.Places)), float32(p.net.groups), &p.lay.shows
+	const strip = lineBelowOne + 2
+	if sides < 2 || !shows.sides || shows.annotation.any() || height/n >= twoLineLane+captionGap ||
+		(height-sides*strip)/n < legibleLanePitch+1 {
+		return 0
 	}
+	return strip
 }
 
 // lane returns the place in a row, counted from the top.
@@ -116,7 +130,7 @@ func (p *Picture) lane(row int) *Place { return &p.Places[p.lay.order[row]] }
 
 // dividedAbove reports whether a partition's line passes between a row and the row above it.
 func (p *Picture) dividedAbove(row int) bool {
-	return row < len(p.Places) && p.net.apart(p.lay.order[row-1], p.lay.order[row])
+	return row < len(p.Places) && p.net.divided(p.lay.order[row-1], p.lay.order[row])
 }
 
 // gapsBetween returns the number of gaps that the link between two lanes passes.

@@ -22,7 +22,8 @@ func (b *pen) drawEachLink() {
 	p := b.p
 	for j := range p.Places {
 		for i := range j {
-			if !p.lay.outer[i] && !p.lay.outer[j] && !p.net.severed(i, j) || p.net.notable(i, j) {
+			inUse := !p.lay.outer[i] && !p.lay.outer[j] || p.net.bridge[i] || p.net.bridge[j]
+			if inUse && !p.net.severed(i, j) || p.net.notable(i, j) {
 				b.drawLink(i, j)
 			}
 		}
@@ -32,7 +33,8 @@ func (b *pen) drawEachLink() {
 // notable reports whether a link is always drawn, because it is a single cut link or works across a
 // partition.
 func (w *network) notable(i, j int) bool {
-	return w.singleCut(i, j) || w.leaking(i, j) || w.leaking(j, i)
+	return w.singleCut(i, j) || w.leaking(i, j) || w.leaking(j, i) ||
+		w.divided(i, j) && !w.apart(i, j)
 }
 
 func (b *pen) drawLink(i, j int) {
@@ -51,7 +53,7 @@ func (b *pen) drawLink(i, j int) {
 	c, width := b.t.Link, max(1.3*k, 1)
 	if b.picked(t) {
 		c, width = b.t.Accent.Alpha(0.55), 3*k
-	} else if p.net.notable(i, j) && (p.lay.style == lanes || p.net.apart(i, j)) {
+	} else if p.net.notable(i, j) && (p.lay.style == lanes || p.net.divided(i, j)) {
 		c, width = b.t.Ink3, 1.6*k
 	} else if p.scattered() && !p.net.apart(i, j) && p.lay.style != lanes {
 		c, width = b.t.Ink3, 2*k // it may cross the line of the partition

@@ -8,7 +8,8 @@ import (
 // MisleadingCuts lists the cuts that seem to separate other servers than they do: a side in several
 // pieces, a handle that is off its own link or on another, and a handle beside the label of a side.
 func MisleadingCuts(p *Picture) (faults []string) {
-	if p.lay.style == lanes && len(p.rifts) != max(p.net.groups-1, 0) {
+	twoOnRing := p.net.groups == 2 && len(p.Places) <= maxDetailed
+	if (p.lay.style == lanes || twoOnRing) && len(p.rifts) != max(p.net.groups-1, 0) {
 		faults = append(faults, fmt.Sprintf("%d lines divide %d sides", len(p.rifts), p.net.groups))
 	}
 	for _, handle := range p.Spots {

@@ -26,9 +26,10 @@ var (
 	firstSeed = flag.Uint64("first-seed", 0, "seed of the first random run")
 )
 
-// pageStages are the sizes of the stage in windows of 360×740, 390×760, 844×390, 1366×625 and
-// 1920×1080.
-var pageStages = [...][2]float32{{360, 370}, {390, 380}, {554, 308}, {1000, 479}, {1405, 934}}
+// pageStages are the sizes of the stage in windows of 360×740, 390×760, 844×390, 1366×625,
+// 1920×1080, 1280×720 and 1366×768.
+var pageStages = [...][2]float32{{360, 370}, {390, 380}, {554, 308}, {1000, 479}, {1405, 934},
+	{936, 574}, {1000, 622}}
 
 // Repeat one seed with -run TestPicturesOfRandomRuns -first-seed SEED -moments 50.
 func TestPicturesOfRandomRunsAreTrueAndLegible(t *testing.T) {
@@ -92,6 +93,9 @@ func (c *pictureCheck) checkStage(stage int) {
 		report := build(p, "paused")
 		report(slices.Concat(scene.Covered(p), scene.Intrusions(p), scene.UnnamedEntries(p, s),
 			scene.MisleadingCuts(p)))
+		if (v.Layout == scene.LayoutRows) == (size[0] < 600) { // the layout that the page chooses
+			report(scene.Crowded(p))
+		}
 	}
 	if p := &c.pictures[stage][scene.LayoutAuto]; stage == 0 || stage == 3 {
 		what := examine(c.t, c.random, s, &v)

@@ -23,6 +23,10 @@ type network struct {
 	oneWay int // 0, or -1: only from group 0 to 1 is cut; or 1: only from 1 to 0
 	sides  facts.Sides
 	key    []bool // what the sides were placed for
+
+	bridge  []bool        // of each node, whether it is a bridge; see bridge.go
+	bridges []raft.NodeID // the IDs of those nodes
+	host    int           // the node in whose group the bridges are drawn
 }
 
 // wire reads the links; it reports whether any changed since the last time.
@@ -44,11 +48,11 @@ func (p *Picture) wire(s *trace.State) bool {
 			w.cuts++
 		}
 	}
-	if slices.Equal(w.key, w.cut) {
+	if n > 0 && slices.Equal(w.key, w.cut) {
 		return false
 	}
 	w.key = append(w.key[:0], w.cut...)
-	w.split()
+	p.findSides()
 	w.single, w.leaks = w.single[:0], w.leaks[:0]
 	w.lost, w.marked = resize(w.lost, n), resize(w.marked, n)
 	for a := range n {
@@ -107,7 +111,12 @@ func (w *network) linksAcross() (severed, others int) {
 
 // flood groups the servers that are connected by links that are not broken.
 func (w *network) flood(broken func(a, b int) bool) {
-	w.sides.SplitBy(w.n, func(a, b int) bool { return !broken(a, b) })
+	w.sides.SplitBy(w.n, func(a, b int) bool {
+		if w.bridge[a] || w.bridge[b] {
+			return a == w.host || b == w.host
+		}
+		return !broken(a, b)
+	})
 	w.group, w.groups = w.sides.Of, w.sides.Count
 }
 
@@ -116,7 +125,7 @@ func (w *network) direction() int {
 	var forth, back bool
 	for a := range w.n {
 		for b := range w.n {
-			if w.group[a] != 0 || w.group[b] != 1 {
+			if w.group[a] != 0 || !w.apart(a, b) {
 				continue
 			}
 			there, here := w.cut[a*w.n+b], w.cut[b*w.n+a]
@@ -135,8 +144,11 @@ func (w *network) direction() int {
 	return 0
 }
 
-// apart reports whether a scar runs between two nodes.
-func (w *network) apart(a, b int) bool { return w.groups > 1 && w.group[a] != w.group[b] }
+// divided reports whether the line of a partition runs between two nodes.
+func (w *network) divided(a, b int) bool { return w.groups > 1 && w.group[a] != w.group[b] }
+
+// apart reports whether a partition applies to the link between two nodes.
+func (w *network) apart(a, b int) bool { return w.divided(a, b) && !w.bridge[a] && !w.bridge[b] }
 
 // Healed appends the directed links that the handle of a cut or a scar heals.
 func (p *Picture) Healed(t Target, dst []Pair) []Pair {

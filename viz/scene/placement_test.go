@@ -108,15 +108,15 @@ func TestAnErasedEntryStaysClearOfItsCaption(t *testing.T) {
 	}
 }
 
-func TestAThreeWaySplitHasGapsOnlyAtWorkingLinksAndNamesItsSides(t *testing.T) {
-	for sides, want := range map[string]int{"S2 S4 | S1 S3 | S5": 5, "S2 S5 | S1 | S3 S4": 2} {
+func TestAThreeWaySplitHasOneRegionForEachSide(t *testing.T) {
+	for sides, want := range map[string]int{"S2 S4 | S1 S3 | S5": 3, "S2 S5 | S1 | S3 S4": 3} {
 		p := script(t, 5, "campaign S1\nrun 100ms\npartition "+sides+"\nrun 9ms\n", scene.LayoutRing)
 		lines := find(p.finish().draw(),
 			func(s *scene.Shape) bool { return s.Kind == scene.Path && s.Dash > 0 })
 		if len(lines) != want {
 			t.Errorf("%s has %d lines, want %d", sides, len(lines), want)
 		}
-		p.expect(sides[:5] + " · 2 of 5: cannot commit")
+		p.expect("2 of 5: cannot commit")
 	}
 }
 

@@ -129,9 +129,13 @@ func TestABadgeStandsByTheServersThatItCounts(t *testing.T) {
 			var p scene.Picture
 			scene.Build(&p, s, v)
 			a := p.Sides[0]
+			distance := func(pl scene.Place) float32 { // squared, to the edge of the card
+				r := pl.Bounds()
+				dx, dy := max(r[0]-a.X, a.X-r[0]-r[2], 0), max(r[1]-a.Y, a.Y-r[1]-r[3], 0)
+				return dx*dx + dy*dy
+			}
 			nearest := slices.MinFunc(p.Places, func(m, n scene.Place) int {
-				return int((m.X-a.X)*(m.X-a.X) + (m.Y-a.Y)*(m.Y-a.Y) -
-					(n.X-a.X)*(n.X-a.X) - (n.Y-a.Y)*(n.Y-a.Y))
+				return int(distance(m) - distance(n))
 			})
 			if nearest.ID != 4 {
 				t.Errorf("%v on %v: %q stands by %v", layout, size, a.Text, nearest.ID)

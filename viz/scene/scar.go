@@ -32,9 +32,9 @@ func (p *Picture) carve() {
 		return
 	}
 	p.findWorkingLinks()
-	var edges []int // i stands for the gap between the nodes i and i+1
+	var edges []int // i stands for the gap between the positions i and i+1
 	for i := range p.Places {
-		if w.group[i] != w.group[(i+1)%w.n] {
+		if p.sideAt(i) != p.sideAt(i+1) {
 			edges = append(edges, i)
 		}
 	}
@@ -48,6 +48,12 @@ func (p *Picture) carve() {
 	}
 }
 
+// onRing returns the place at a position, counted clockwise from the top. Positions wrap around.
+func (p *Picture) onRing(i int) *Place { return p.lane(i % len(p.Places)) }
+
+// sideAt returns the side of the server at a position; see onRing.
+func (p *Picture) sideAt(i int) int { return p.net.group[p.lay.order[i%p.net.n]] }
+
 // around gives the bends of a curve that parts the nodes behind the gap a up to the gap b from all
 // others: half way between the outermost of them and their neighbours.
 func (p *Picture) around(a, b int) []Point {
@@ -55,8 +61,8 @@ func (p *Picture) around(a, b int) []Point {
 	if n == 2 {
 		return []Point{p.beyond(a), p.between(a), p.beyond(b)}
 	}
-	in1, in2 := &p.Places[(a+1)%n], &p.Places[b]
-	out1, out2 := &p.Places[a], &p.Places[(b+1)%n]
+	in1, in2 := p.onRing(a+1), p.onRing(b)
+	out1, out2 := p.onRing(a), p.onRing(b+1)
 	f := float32(0.5)
 	if run := (b - a + n) % n; n > maxDetailed && min(run, n-run)*3 <= n {
 		return p.hug(a, b, run)
@@ -89,7 +95,7 @@ func (p *Picture) hug(a, b, run int) []Point {
 	out := []Point{p.beyond(a), p.between(a)}
 
 	for _, i := range [...]int{first, (first + last) / 2, last} {
-		pl, before, after := &p.Places[i%n], &p.Places[(i+n-1)%n], &p.Places[(i+1)%n]
+		pl, before, after := p.onRing(i), p.onRing(i+n-1), p.onRing(i+1)
 		inward := Point{pl.X - (after.Y - before.Y), pl.Y + (after.X - before.X)}
 		out = append(out, inward.from(pl, pl.R+8*p.lay.k))
 	}
@@ -108,13 +114,13 @@ func (p *Picture) clear(bend *Point, pl *Place) {
 }
 
 func (p *Picture) between(i int) Point {
-	a, b := &p.Places[i], &p.Places[(i+1)%len(p.Places)]
+	a, b := p.onRing(i), p.onRing(i+1)
 	return Point{(a.X + b.X) / 2, (a.Y + b.Y) / 2}
 }
 
 // beyond is the end of a scar, outside of the ring.
 func (p *Picture) beyond(i int) Point {
-	a, b, mid := &p.Places[i], &p.Places[(i+1)%len(p.Places)], p.between(i)
+	a, b, mid := p.onRing(i), p.onRing(i+1), p.between(i)
 	dx, dy, _ := direction(a.X, a.Y, b.X, b.Y)
 	if p.lay.style == cards { // leave the ring diagonally between two wide cards
 		dx, dy, _ = direction(0, 0, dx*a.box.hh, dy*a.box.hw)
@@ -151,12 +157,12 @@ func (p *Picture) islands(edges []int) {
 		weight[g]++
 	}
 	for _, e := range edges {
-		weight[w.group[e]] += w.n
+		weight[p.sideAt(e)] += w.n
 	}
 	middle := slices.Index(weight, slices.Max(weight))
 	held := true
 	for i, e := range edges {
-		if w.group[(e+1)%w.n] != middle {
+		if p.sideAt(e+1) != middle {
 			p.curve(p.around(e, edges[(i+1)%len(edges)]), held)
 			held = false
 		}
@@ -216,11 +222,8 @@ func (p *Picture) joinEarlier(pts []Point) []Point {
 // lines alone then do not show which servers belong together.
 func (p *Picture) scattered() bool {
 	w, runs := &p.net, 0
-	if p.lay.style == lanes {
-		return len(p.rifts) >= max(w.groups, 1)
-	}
 	for i := 0; i < w.n && w.groups > 1; i++ {
-		if w.group[i] != w.group[(i+1)%w.n] {
+		if p.sideAt(i) != p.sideAt(i+1) {
 			runs++
 		}
 	}

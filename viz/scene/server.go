@@ -155,7 +155,9 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	}
 	count := b.say.TallyOf(n)
 	if b.p.lay.gutter == 0 { // otherwise the brackets count
-		b.drawTally(count, rectAt(left, y-6*k, right-left, 12*k), n.Role == raft.PreCandidate)
+		gap := clamp(right-left-25*k, 0, 5*k) // after the role
+		b.drawTally(count, rectAt(left+gap, y-6*k, right-left-gap, 12*k),
+			n.Role == raft.PreCandidate)
 	}
 	fitted, _ := b.fit(right-left, theme.TextSmall, false, lag, briefLag)
 	if fitted != "" && count.Of == 0 {

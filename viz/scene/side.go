@@ -24,13 +24,16 @@ func (p *Picture) takeSides(moved bool) {
 	if moved || len(p.Sides) != p.net.groups {
 		p.Sides = resize(p.Sides, p.net.groups)
 		for i, g := range p.net.group {
-			p.Sides[g].Nodes = append(p.Sides[g].Nodes, p.Places[i].ID)
+			if !p.net.bridge[i] {
+				p.Sides[g].Nodes = append(p.Sides[g].Nodes, p.Places[i].ID)
+			}
 		}
 	}
 	for g := range p.Sides {
 		a := &p.Sides[g]
-		label, named := p.say.SideOf(a.Nodes, p.named[:0])
-		if p.named = named; label.Text == a.Text && label.Verdict == a.Verdict {
+		label, named := p.say.SideOf(a.Nodes, p.net.bridges, p.named[:0])
+		p.named = named
+		if label.Text == a.Text && label.Short == a.Short && label.Verdict == a.Verdict {
 			continue
 		}
 		now, old := label.Running.New, label.Running.Old
@@ -113,11 +116,11 @@ func (b *pen) placeSide(g int, r rect, maxShift float32) (rect, bool) {
 	p := b.p
 	if p.lay.style != lanes {
 		return b.placeLabel(r, maxShift, func(r rect) bool {
-			return p.clearFor(r) && !p.besideCut(r) &&
-				(p.lay.style == grid || p.net.group[p.nearestPlace(r.x, r.y)] == g)
+			return p.clearFor(r) && !p.besideCut(r) && (p.lay.style == grid ||
+				slices.Contains(p.Sides[g].named, p.Places[p.nearestPlace(r.x, r.y)].ID))
 		})
 	}
-	return b.placeLabel(r, min(maxShift, 120*b.k), func(r rect) bool {
+	return b.placeLabel(r, maxShift, func(r rect) bool {
 		i := len(p.Places) - 1
 		for i > 0 && r.y < p.lineAbove(i) {
 			i--
@@ -159,8 +162,8 @@ func (b *pen) drawSides() {
 			long = a.Text
 		}
 		long = b.say.Pair(long, separator, a.Verdict)
-		for try, text := range [...]string{long, long, a.Text} {
-			size, shift := float32(theme.TextPanel-min(try, 1)), [...]float32{8, 16, 200}[try]
+		for try, text := range [...]string{long, long, long, a.Text} {
+			size, shift := float32(theme.TextPanel-min(try, 1)), [...]float32{8, 16, 160, 200}[try]
 			if try > 0 && len(b.p.net.single) > 0 { // a cut may be at the preferred position
 				shift = 200
 			}

@@ -15,7 +15,7 @@ func (b *pen) vacant(r rect) bool {
 			return false
 		}
 	}
-	return !r.touches(b.p.lay.legend) || b.p.lay.legend.hw == 0
+	return !r.touches(b.p.lay.legend.grown(legendGap*b.k)) || b.p.lay.legend.hw == 0
 }
 
 // nearestVacant moves r by at most maxShift to a vacant position on the canvas. It returns false if

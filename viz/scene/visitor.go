@@ -116,10 +116,14 @@ func (b *pen) drawReceipt(r *receipts.Receipt, at rect) {
 		// The write itself matters more, and its entry says "retry".
 		_, status = b.say.ReceiptStatus(r)
 	}
+	statusSize := float32(theme.TextPanel)
+	if (needs+6)*k > 2*at.hw {
+		statusSize = theme.TextSmall
+	}
 	text, size := b.shrink(b.say.ReceiptText(r), 14,
-		2*at.hw-(28+b.width(status, theme.TextPanel, true))*k)
+		2*at.hw-(28+b.width(status, statusSize, true))*k)
 	b.bold(at.left()+11*k, at.y, size, FromLeft, ink, text)
-	b.bold(at.right()-11*k, at.y, theme.TextPanel, ToRight, statusInk, status)
+	b.bold(at.right()-11*k, at.y, statusSize, ToRight, statusInk, status)
 	if sp := &b.v.Spotlight; len(sp.Receipts) > 0 && !sp.HasReceipt(r) && !b.say.IsHarmed(r) {
 		b.dim(first, 1, b.t.Card)
 	}

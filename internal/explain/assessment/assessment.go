@@ -54,6 +54,9 @@ type Source struct {
 	// TracksVisitor is set if the run was followed event by event, so that a request without a
 	// receipt is known to come from another client.
 	TracksVisitor bool
+	// Founders is the number of servers with which a simulation started. For real servers, it also
+	// counts those that were added before the observer connected.
+	Founders int
 }
 
 // SeesLinks reports whether the observer learns of all faults of the network.
@@ -161,6 +164,7 @@ func sourceOf(in *Input) Source {
 		source.RealTime = h.Clock == trace.Running || h.Epoch != 0
 		source.Polled, source.SkipsNoop = h.Caps&trace.Looked != 0, h.Caps&trace.SkipsNoop != 0
 		source.Library = !source.RealTime && h.Engine == "etcd"
+		source.Founders = len(h.Members)
 	}
 	return source
 }

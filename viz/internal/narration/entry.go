@@ -31,10 +31,9 @@ type EntryLabel struct {
 	text   string // such as "x = 5"; empty if the entry's body is not known
 	serial string
 	Wraps  bool // text is a description of several words, which may take two lines
-	// Only a configuration has these: a description, and its servers in each form.
-	Kind    string
-	Brief   string // a shorter form of Kind
-	Members [listForms]string
+	// Forms has the labels of a configuration, from the longest to the shortest. Each has two
+	// lines, of which the second may be empty. It is nil for other entries.
+	Forms [][2]string
 }
 
 // unknownLabel is the label of all entries whose bodies are not known. It is never written.

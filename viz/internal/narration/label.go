@@ -46,6 +46,14 @@ func (t *Narrator) LeakText(from, to raft.NodeID) string {
 	return t.Pair("cut, except", " ", t.Pair(t.Name(from), " → ", t.Name(to)))
 }
 
+// BridgeText returns the label of a partition that does not apply to some servers.
+func (t *Narrator) BridgeText(ids []raft.NodeID, oneWay bool) string {
+	if oneWay {
+		return t.Pair("one-way cut, except for", " ", t.ServerList(ids, AsRanges))
+	}
+	return t.Pair("cut, except for", " ", t.ServerList(ids, AsRanges))
+}
+
 // DropText says why a message to a server was dropped. It returns "" for a cut, which has its own
 // label. The word "lost" is reserved for lost writes.
 func (t *Narrator) DropText(to *trace.NodeState, why trace.DropWhy) string {

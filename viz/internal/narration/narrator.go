@@ -85,6 +85,7 @@ type Narrator struct {
 
 	nodes    []*trace.NodeState // by place
 	everyone []raft.NodeID      // by place
+	counted  []raft.NodeID      // reused by SideOf
 	picked   []int
 	met      need
 	wordings map[status.Statement]status.Wording
