@@ -401,6 +401,9 @@ func TestComposedSentencesAboutVotersAreTranslated(t *testing.T) {
 		"The messages of S1 reach S2, but the replies do not get back. S4 is down. S5 and S6 are " +
 			"paused. S7 is cut off from S1.",
 		"term 7, S1 leads, 4 of 5 up",
+		"3 of 6 with S6 (S2 is paused): cannot commit", "S2 S4 are down: no majority",
+		"3 of 5 (S1 is down): can commit", "no voters: cannot commit", "cut, except for S6 S7",
+		"old 2 of 3, new 3 of 5 with S5: a majority", "voters S1–S3 · learner S4", "old S1 S3",
 		"term 7, nobody leads, 4 of 5 up, two majorities are needed, 1 learner",
 	}
 	for _, code := range languages(t) {

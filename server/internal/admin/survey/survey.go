@@ -77,7 +77,7 @@ type Server struct {
 	Term          raft.Term   `json:"term"`
 	CommitIndex   raft.Index  `json:"commitIndex"`
 	AppliedIndex  raft.Index  `json:"appliedIndex"`
-	Lag           *uint64     `json:"lag"` // how many entries it is behind the leader; nil if unknown
+	Lag           *uint64     `json:"lag"` // entries behind the leader; nil if unknown
 	Unconfirmed   *uint64     `json:"-"`   // how many it has not confirmed to the current leader
 	DiskFreeBytes *uint64     `json:"diskFreeBytes"`
 	DiskSizeBytes *uint64     `json:"diskSizeBytes"`
