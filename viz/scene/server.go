@@ -107,6 +107,7 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	pl, view, k := &b.p.Places[i], &b.p.servers[i], b.k
 	b.drawBadge(i, n)
 	left, right := pl.badge.x+max(1.4*pl.badge.hw, 16*k), pl.log.right()
+	left = max(left, pl.badge.x+(b.width(b.say.Name(n.ID), theme.TextSmall, true)/2+5)*k)
 	if b.p.lay.style == lanes {
 		right = pl.log.left() - clamp(pl.badge.hw-11*k, 2*k, 10*k)
 		if d := &b.p.lay.disk; d.shown() {

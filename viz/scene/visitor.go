@@ -37,7 +37,11 @@ func (b *pen) drawVisitor() {
 	area := rectAt(c.area.left(), c.area.top(), 2*c.area.hw,
 		(visitorHeader+receiptPitch*float32(len(shown)))*k)
 	x, y := area.left()+(46+b.width("You", theme.TextBody, true))*k, area.top()+visitorHeader/2*k
+	title := "You"
 	if c.rows == 0 {
+		if b.minBarWidth() > c.area.right()-x { // the figure alone leaves more room
+			title, x = "", area.left()+32*k
+		}
 		var width float32
 		shown, width = b.receiptsInBar(c.area.right() - x)
 		area, y = rectAt(c.area.left(), c.area.top(), x+width-c.area.left(), 2*c.area.hh), c.area.y
@@ -51,7 +55,7 @@ func (b *pen) drawVisitor() {
 	b.fillRect(area, theme.RadiusLarge*k, b.t.Card)
 	b.outlineRect(area, theme.RadiusLarge*k, width, edge)
 	b.person(area.left()+19*k, y, k)
-	b.bold(area.left()+34*k, y, theme.TextBody, FromLeft, b.t.Ink, "You")
+	b.bold(area.left()+34*k, y, theme.TextBody, FromLeft, b.t.Ink, title)
 	if omitted := b.say.Omitted(shown); omitted != "" {
 		b.text(area.right()-10*k, y, theme.TextSmall, ToRight, b.t.Ink3, omitted)
 	}
@@ -69,6 +73,18 @@ func (b *pen) drawVisitor() {
 		}
 		b.drawReceipt(r, at)
 	}
+}
+
+// minBarWidth returns the width in which one receipt can be shown without truncation.
+func (b *pen) minBarWidth() float32 {
+	shown := b.say.PickReceipts(1)
+	width := b.omittedWidth(shown)
+	for _, i := range shown {
+		r := &b.v.Receipts[i]
+		width += (b.width(b.say.ReceiptText(r), theme.TextSmall, true) +
+			b.width(b.statusText(r), theme.TextSmall, true) + 28) * b.k
+	}
+	return width
 }
 
 // receiptsInBar returns the receipts that fit side by side into a width, and the width they use.
