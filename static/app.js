@@ -13,7 +13,8 @@ import { args } from "./commands/intents.js";
 import { Carrier } from "./connection/carrier.js";
 import { report, reported, settingsOf } from "./page/checkpoint.js";
 import { takeDrops } from "./page/file-drops.js";
-import { press, putAway, reopenFaults, tapped } from "./page/gestures.js";
+import { renderHint } from "./page/click-hint.js";
+import { hover, press, putAway, reopenFaults, tapped } from "./page/gestures.js";
 import { watchMessage } from "./page/inspecting.js";
 import { carryOut, comeBackTo, files, guide, noteLink, place } from "./page/page-intents.js";
 import { acts, answers, ask, board, find, modes, notice, page, send, stage, stageBox, tellLook, tellPicture, tellSize, toast }
@@ -54,6 +55,7 @@ import "./panels/servers/log-panel.js";
 import "./panels/servers/node-layer.js";
 import "./panels/servers/node-menu.js";
 import "./panels/servers/node-table.js";
+import "./panels/servers/restart-buttons.js";
 import "./panels/servers/side-badges.js";
 import "./panels/time/branch-list.js";
 import "./panels/time/time-line.js";
@@ -99,6 +101,8 @@ addEventListener("hashchange", () => takeFragmentToken("key") && location.reload
 api.attach(() => board.view, send, page.why);
 for (const panel of document.querySelectorAll(":defined")) if (panel instanceof Panel) board.add(panel);
 board.add({ render: watchMessage });
+board.add({ render: renderHint });
+for (const type of ["focusin", "focusout"]) find("#theatre").addEventListener(type, () => board.refresh());
 document.addEventListener("intent", e => carryOut(e.detail));
 watchClicks();
 guardRangeInputs();
@@ -134,6 +138,7 @@ async function begin() {
 	tellPicture();
 	watchZoom(stageBox, ask);
 	listen(stageBox, stage, tapped);
+	for (const type of ["pointermove", "pointerleave"]) find("#theatre").addEventListener(type, hover);
 	setText(find("#load-text"), isSim ? "Starting the cluster" : "Connecting");
 	if (!isSim) reveal(); // for another choice, while nobody answers
 	onPopState(place, comeBackTo);

@@ -16,6 +16,8 @@ const (
 
 // panelState makes the panels' view, and hands it out when it has changed, not too often.
 type panelState struct {
+	restartButtons bool // the page shows a button on each server that is down
+
 	view   panel.View
 	in     panel.Input
 	places []panel.Place
@@ -48,7 +50,7 @@ func (g *Game) publish() {
 	b.next = b.view.Append(b.next[:0])
 	b.next = append(b.next[:len(b.next)-1], `,"layout":"`...) // in place of the closing brace
 	b.next = append(append(b.next, g.picture.Layout().String()...), `","sequence":`...)
-	b.next = append(strconv.AppendBool(b.next, g.sequence.chosen), '}')
+	b.next = append(g.appendButtons(strconv.AppendBool(b.next, g.sequence.chosen)), '}')
 	if b.once && bytes.Equal(b.next, b.last) {
 		return
 	}
@@ -63,6 +65,23 @@ func (g *Game) publish() {
 	b.last, b.next = b.next, b.last
 	b.in.Answers = b.in.Answers[:0]
 	g.out.Publish(b.out)
+}
+
+// appendButtons appends the areas that the picture leaves free for Restart buttons, each as the
+// server's ID, left, top, width and height in CSS pixels.
+func (g *Game) appendButtons(dst []byte) []byte {
+	dst = append(dst, `,"buttons":[`...)
+	for _, s := range g.picture.Spots {
+		if s.Target.Kind != scene.Nothing {
+			continue
+		}
+		dst = strconv.AppendUint(append(dst, '['), uint64(s.Target.Node), 10)
+		for _, length := range [...]float32{s.X - s.HW, s.Y - s.HH, 2 * s.HW, 2 * s.HH} {
+			dst = strconv.AppendInt(append(dst, ','), int64(length/g.view.Scale+0.5), 10)
+		}
+		dst = append(dst, "],"...)
+	}
+	return append(bytes.TrimSuffix(dst, []byte(",")), ']')
 }
 
 // shorten leaves out what can grow, so that the answers and the nodes still reach the page.

@@ -112,6 +112,8 @@ func (g *Game) show(in input.Intent) (why string, known bool) {
 		g.reader.Use(t)
 	case input.Filter:
 		g.view.Hidden = scene.ParseHidden(in.Text)
+	case "restartButtons":
+		g.board.restartButtons = in.A != 0
 	case input.Layout:
 		return g.setLayout(in.Text), true
 	case input.Cover:

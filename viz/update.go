@@ -6,6 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/input"
 	"github.com/raftarium/raftarium/viz/panel"
+	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
@@ -98,7 +99,11 @@ func (g *Game) compose() {
 	}
 	v.Pointer = g.reader.Pointer()
 	g.approach()
-	g.buildPicture(&g.picture, g.state(), *v)
+	shown := *v
+	if g.board.restartButtons { // films and thumbnails use g.view too, but have no buttons
+		shown.Hidden |= narration.RestartButtons
+	}
+	g.buildPicture(&g.picture, g.state(), shown)
 }
 
 // assess updates the assessment and the receipts of the playback position. The stage, the panels

@@ -62,7 +62,7 @@ func TestSpaceDoesNotRepeatAClick(t *testing.T) {
 	b.run(chromedp.KeyEvent("\x1b"))
 	b.spaceToggles("a menu has closed")
 
-	b.mouseOn("action-bar [data-step=kill]") // it restarts the server
+	b.mouseOn("action-bar [data-step=kill]")
 	b.run(chromedp.KeyEvent("\t"))
 	b.run(chromedp.KeyEvent(" "))
 	b.until("Space presses Heal, which Tab has reached", func(s state) bool { return cuts(s) == 0 })

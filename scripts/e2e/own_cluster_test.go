@@ -98,7 +98,7 @@ func TestThePageIsolatesTheLeaderOfAnAttachedCluster(t *testing.T) {
 	b.pressKillButton()
 	b.until("a server is cut off", func(s state) bool { return cutDirections(s) == 4 })
 	b.waitForText("source-note .cuts", "↔")
-	b.waitForText("action-bar [data-step=kill]", "Reconnect S")
+	b.waitForText("action-bar [data-step=cut]", "Heal the network")
 	b.shot("attached-partition")
 	b.eventually("a write is confirmed", func() bool {
 		status := eval[string](b, `raftarium.state().receipts.at(-1)?.status ?? ""`)
@@ -177,7 +177,7 @@ func TestExploreReplacesAKilledServerWithTheMemoryStore(t *testing.T) {
 	b := open(t, served(t).url+"/?nodes=3&store=memory", 1366, 625)
 	b.until("there is a leader", hasLeader)
 	b.pressKillButton()
-	b.waitForText("action-bar [data-step=kill]", "Replace S")
-	b.pressKillButton()
+	b.waitForText(restartButton, "Replace")
+	b.click(restartButton)
 	b.until("a new server has joined", func(s state) bool { return len(s.Nodes) == 4 })
 }

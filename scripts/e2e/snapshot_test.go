@@ -4,7 +4,7 @@ import "testing"
 
 const (
 	snapshotButton  = "welcome-screen [data-step=snapshot]"
-	snapshotOffered = `document.querySelector("` + snapshotButton + `").checkVisibility()`
+	snapshotOffered = `document.querySelector("` + snapshotButton + `").hasAttribute("data-suggested")`
 )
 
 func TestThreeButtonsCauseASnapshotInstall(t *testing.T) {
@@ -21,7 +21,7 @@ func TestThreeButtonsCauseASnapshotInstall(t *testing.T) {
 	v.use(snapshotButton)
 	v.waitForSentence("Now restart")
 	v.waitFor("the leader has compacted its log", "!"+snapshotOffered)
-	v.use(killButton)
+	v.use(restartButton)
 	v.waitForSentence("has installed the leader's snapshot")
 
 	v.use("page-header [data-part=explore]")

@@ -27,8 +27,8 @@ func TestTheActionBar(t *testing.T) {
 		.includes("S`+fmt.Sprint(leader)+` leads")`)
 	b.is("the panels show who leads", `document.querySelector("node-layer").textContent
 		.includes("leader")`) // a busy page draws them later
-	b.is("the server can be restarted", fmt.Sprintf(`document.querySelector("action-bar [data-step=kill]")
-		.textContent === "Restart S%d"`, leader))
+	b.is("the server can be restarted", fmt.Sprintf(`document.querySelector("restart-buttons button")
+		?.ariaLabel === "Restart S%d"`, leader))
 	press("cut")
 	b.until("the network is cut", func(s state) bool { return cuts(s) > 0 })
 	b.is("it can be healed", `document.querySelector("action-bar [data-step=cut]")

@@ -147,8 +147,8 @@ func TestTheLiveScreenReplacesAServerThatRanInMemory(t *testing.T) {
 	v.waitForSentence("Nothing here is simulated")
 	v.turnOffSlowMotion()
 	v.use(killButton)
-	v.waitFor("the button offers a replacement", `/^Replace S/.test(document.querySelector(%q).innerText)`, killButton)
-	v.use(killButton)
+	v.waitFor("the button offers a replacement", `/^Replace S/.test(document.querySelector(%q)?.ariaLabel)`, restartButton)
+	v.use(restartButton)
 	v.waitForSentence("S4 is a new server.")
 	v.waitForSentence("leads term")
 	if got := v.textOf(killButton); got != "Kill the leader" {

@@ -13,14 +13,14 @@ func (v visitor) waitForSentence(sentence string) {
 	v.t.Helper()
 	v.waitFor("the first screen says "+sentence,
 		`document.querySelector("welcome-screen .story").innerText.includes(%q)`, sentence)
-	v.fits(sentence, 5)
+	v.fits(sentence, 6)
 	const shown = `[...document.querySelectorAll(%q)].filter(e => e.checkVisibility({ visibilityProperty: true }))`
-	if n := eval[int](v.browser, shown+".length", ":is(a[href], button, select, input):not(#theatre *, .skip)"); n > 12 {
+	if n := eval[int](v.browser, shown+".length", ":is(a[href], button, select, input):not(#theatre *, .skip)"); n > 13 {
 		v.t.Errorf("the first screen has %d controls", n)
 	}
 	text := eval[string](v.browser, shown+`.filter((e, _, all) => !all.includes(e.parentElement))
 		.map(e => e.innerText).join(" ")`, ":is(page-header, welcome-screen) :is(h1, h2, p, button, a, b)")
-	if words := len(strings.Fields(text)); words > 55 {
+	if words := len(strings.Fields(text)); words > 58 {
 		v.t.Errorf("the first screen has %d words: %s", words, text)
 	}
 }
@@ -38,7 +38,7 @@ func (v visitor) fitsEverywhere(name string) {
 			v.size(size[0], size[1], 1)
 			v.waitFor("the window has its size", `innerWidth === %d`, size[0])
 			// The servers move to their new places some frames later.
-			problems := eval[[]string](v.browser, `%s(5).filter(p => !p.startsWith("server"))`, layoutProblems)
+			problems := eval[[]string](v.browser, `%s(6).filter(p => !p.startsWith("server"))`, layoutProblems)
 			if len(problems) > 0 {
 				v.t.Errorf("%s in %s at %v: %q", name, lang, size, problems)
 			}
@@ -69,11 +69,11 @@ func TestTheFirstScreenOffersFaultsAndRepairs(t *testing.T) {
 	v.waitFor("the screen knows the leader", `document.querySelector("node-layer").textContent.includes("leader")`)
 	v.use(kill)
 	v.waitForSentence(fmt.Sprintf("S%d is down. The others have elected", leader))
-	v.waitFor("the buttons have made room for the snapshot", snapshotOffered)
-	if got, want := v.textOf(kill), fmt.Sprintf("Restart S%d", leader); got != want {
+	v.waitFor("a snapshot is suggested", snapshotOffered)
+	if got, want := v.textOf(kill), "Kill the leader"; got != want {
 		t.Errorf("the button says %q, want %q", got, want)
 	}
-	v.use(kill)
+	v.use(restartButton)
 	v.waitForSentence(fmt.Sprintf("S%d is back", leader))
 	v.use("welcome-screen [data-step=write]")
 	v.waitForSentence("a = 1 is committed")

@@ -65,6 +65,7 @@ const internal = {
 	slowMotion: d => [flag("slowMotion", "on", d.on, true) ? 1 : 0],
 	control: none,
 	cover: d => [flag("cover", "on", d.on, true) ? 1 : 0],
+	restartButtons: d => [flag("restartButtons", "on", d.on, true) ? 1 : 0],
 	select: d => [node("select", d.node, 0)],
 	selectEvent: d => [number("selectEvent", "event", d.event, 0)],
 	inspect: d => [0, 0, 0, text("inspect", "key", d.key)],

@@ -1,14 +1,12 @@
-// Chooses what the kill button offers after a fault.
+// Chooses how a server that is down is brought back.
 
 /**
- * repair returns the label and the intent that bring a dead server back, or undefined if none is
- * dead. A server that ran in memory has lost its data, so a new server replaces it.
- * @param {View} view
+ * repair returns the label and the intent that bring a server back, or undefined if it runs or the
+ * source does not allow that. A server that ran in memory has lost its data, so a new server replaces it.
+ * @param {View} view @param {Server} server
  */
-export function repair(view) {
-	const down = view.nodes.find(n => !n.alive && !n.gone && n.down !== "wiped"
-		&& (n.canRestart !== false || n.store === "memory" && view.source.caps.includes("kill")));
-	if (!down) return undefined;
-	return down.store === "memory" && down.down !== "stopped" ? { label: `Replace ${down.name}`, type: "wipe", node: down.id }
-		: { label: `Restart ${down.name}`, type: "restart", node: down.id };
+export function repair(view, { id, alive, gone, down, store, canRestart }) {
+	if (alive || gone || down === "wiped" || !view.source.caps.includes("kill")) return undefined;
+	if (store === "memory" && down !== "stopped") return { label: "Replace", type: "wipe", node: id };
+	return canRestart === false ? undefined : { label: "Restart", type: "restart", node: id };
 }

@@ -6,9 +6,13 @@ import { ignored, keyName, rowFor } from "../commands/keys.js";
 import { board, choose, chosen, find, focused, help, links, menu, modes, page, stage, stageBox, toast }
 	from "./page.js";
 import { actions } from "../commands/actions.js";
+import { pointed, renderHint } from "./click-hint.js";
 import { hasTabs } from "./inspecting.js";
 import { carryOut } from "./page-intents.js";
 
+const DOUBLE_CLICK_MILLIS = 500;
+
+let restartedAt = -Infinity; // when a Restart button was last pressed
 let faultsWereOpen = false; // when the pointer went down
 let faultsTarget = 0;       // the server that was tapped then
 
@@ -22,24 +26,43 @@ export function reopenFaults() {
 export function tapped(x, y, kind, e) {
 	const [k, touch] = [pixels.scale, e.pointerType === "touch"];
 	const [over, from, to] = stage.hit(x * k, y * k, touch);
+	const warned = pointed.tapped;
+	pointed.tapped = 0;
+	board.refresh();
 	if (page.tool === "point" && over === HIT.link) return links.show(from, to, board.view);
 	if (faultsWereOpen && page.tool === "point" && kind === "tap" && over === HIT.node) {
 		faultsTarget = from;
 		return choose(from);
 	}
-	const inspects = page.tool === "point" && kind === "tap" && hasTabs() && !page.mode.hasOwnActions;
-	const entry = inspects && over === HIT.node && stage.ask("entry", x * k, y * k, 0, "");
+	const entry = kind === "tap" && over === HIT.node && entryAt(x * k, y * k);
 	// On a phone, entries cover most of a server, so its menu opens and offers the entry.
 	if (entry && !touch) return carryOut({ type: "inspect", key: entry });
 	// With the pointing tool, the stage itself handles a tap on a message or a cut that covers a card.
 	const node = board.view.nodes.find(n => (over === HIT.node ? n.id === from
 		: page.tool !== "point" && contains(n, x, y)));
-	if (!node) return;
+	if (!node || e.timeStamp - restartedAt < DOUBLE_CLICK_MILLIS) return;
+	if (page.mode.clickAction(node, board.view) === "kill" && !page.mode.invitesClick(node)) {
+		// A finger cannot hover, so its first tap only shows the hint.
+		if (touch && warned !== node.id) pointed.tapped = node.id;
+		if (pointed.tapped || kind !== "tap") return choose(0); // the stage has selected it
+	}
 	if (page.tool === "write" && node.alive) find("write-box").aim(node.id);
 	else if (page.tool === "write" || page.tool === "point" || kind !== "tap") { // or restart it first
 		carryOut({ type: "menu", node: node.id, keyboard: false, entry: entry || "" });
 	}
 }
+
+/** hover notes which server the mouse is on, in the picture or in the sequence diagram. */
+export function hover(e) {
+	if (e.pointerType === "touch") return;
+	const [x, y] = [e.offsetX * pixels.scale, e.offsetY * pixels.scale];
+	const [over, node] = e.target === stageBox ? stage.hit(x, y, false) : [];
+	pointed.node = over === HIT.node ? node : Number(e.target.closest("sequence-view [data-server]")?.dataset.server ?? 0);
+	pointed.entry = over === HIT.node && Boolean(entryAt(x, y));
+	renderHint();
+}
+
+const entryAt = (x, y) => page.tool === "point" && hasTabs() && !page.mode.hasOwnActions && stage.ask("entry", x, y, 0, "");
 
 const contains = (n, x, y) => x > n.left && x < n.left + n.width && y > n.top && y < n.top + n.height;
 
@@ -47,6 +70,8 @@ const contains = (n, x, y) => x > n.left && x < n.left + n.width && y > n.top &&
 export function putAway(e) {
 	faultsWereOpen = Boolean(find("action-bar :popover-open"));
 	faultsTarget = 0;
+	if (e.target.closest?.("restart-buttons")) restartedAt = e.timeStamp;
+	if (e.target !== stageBox) pointed.tapped = 0;
 	if (!menu.contains(e.target)) menu.close();
 	if (!links.contains(e.target)) links.close();
 }
@@ -54,6 +79,7 @@ export function putAway(e) {
 /** press does what the table of keys says. */
 export function press(e) {
 	const key = keyName(e);
+	Object.assign(pointed, { node: 0, entry: false, tapped: 0 }); // the hint follows the focus now
 	if (focused() && lassoed(key)) return e.preventDefault(); // before its menu opens
 	if (ignored(e, key) || (help.open && key !== "?")) return;
 	const bound = modes.intentFor(key) ?? page.pupil?.keys[key];

@@ -87,6 +87,15 @@ export class Mode {
 	/** render is called before the panels are rendered. @type {(view: View) => void} */
 	render() {}
 
+	/**
+	 * clickAction names what a click on a server does (see click-hint.js), or returns "" for nothing.
+	 * @type {(server: Server, view: View) => string}
+	 */
+	clickAction() { return "menu"; }
+
+	/** invitesClick reports whether the mode's text says what a click does. @type {(server: Server) => boolean} */
+	invitesClick() { return this.hasOwnActions; }
+
 	/** takes returns true if the mode has handled an intent. @type {(intent: Intent) => boolean} */
 	takes() { return false; }
 

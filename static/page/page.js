@@ -8,6 +8,7 @@ import { pixels } from "../stage/canvas.js";
 import { fetched, summon } from "../start/on-demand.js";
 import { Acts } from "./acts.js";
 import { isCommand } from "../commands/commands.js";
+import { repair } from "../commands/repair.js";
 import { args } from "../commands/intents.js";
 import { classesOf } from "../commands/filters.js";
 import * as layouts from "./layout.js";
@@ -63,6 +64,8 @@ export const page = { tool: "point", theme: theme.chosen(), ...loadOpened(),
 export const answers = new Answers();
 export const board = new Board(page, urgent);
 board.add({ render: view => page.mode.render(view) });
+let restartButtons = false; // the stage leaves space for them
+board.add({ render: renderFreePlay });
 export const acts = new Acts(text => page.mode.calm || opening > 0 || toast.say(text));
 built.then(({ rules, etcd }) => { Object.assign(page, { rules, etcd }); }, () => {});
 const narrate = narrator(find("#summary"));
@@ -160,6 +163,16 @@ export function tellPicture(previous) {
 	if (!previous || previous.hidden !== mode.hidden) tellFilters();
 }
 
+/** renderFreePlay updates what the picture has only on the first screen and in Explore. */
+function renderFreePlay(view) {
+	const { bare } = document.documentElement.dataset, { playing, frozen, seeking } = view.time;
+	const free = view.nodes.length > 0 && (bare ? bare === "welcome" : !page.mode.hasOwnActions);
+	find("#paused").toggleAttribute("hidden", !free || seeking || playing && !frozen);
+	const on = free && view.nodes.some(n => repair(view, n));
+	if (on !== restartButtons) tell({ type: "restartButtons", on });
+	restartButtons = on;
+}
+
 function modeChanged(previous) {
 	menu.close();
 	links.close();
@@ -179,7 +192,7 @@ export function tellLook() {
 
 /** urgent is called for each view, also for those that are never shown. */
 function urgent(view) {
-	for (const n of view.nodes) for (const k of ["x", "y", "r"]) n[k] *= page.zoom;
+	for (const n of view.nodes) for (const k of ["x", "y", "r", "left", "top", "width", "height"]) n[k] *= page.zoom;
 	if (view.message) for (const k of ["x", "y"]) view.message[k] *= page.zoom;
 	answers.take(view.answers);
 	page.mode.observe(view);

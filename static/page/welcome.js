@@ -4,9 +4,10 @@
 import { OPENING_MICROS, OPENING_URI } from "../addresses/opening.js";
 import { fromPage, toQuery } from "../addresses/uri.js";
 import { isCommand } from "../commands/commands.js";
+import { repair } from "../commands/repair.js";
 import { api } from "../start/ready.js";
 import { Mode } from "./mode.js";
-import { addressTo, ask, board, modes, page, stageBox } from "./page.js";
+import { addressTo, ask, board, modes, page, stageBox, tell } from "./page.js";
 
 const OPENING_SPEED = 1 / 350; // the write is then confirmed after about ten seconds
 
@@ -15,12 +16,28 @@ const OPENING_SPEED = 1 / 350; // the write is then confirmed after about ten se
  */
 const STAGE_SHORTCUTS = ["select", "menu", "dismiss", "isolate", "toggle", "theme"];
 
+/** Shortcuts for the timeline, which the welcome screen does not have. They only resume playback. */
+const TIME_SHORTCUTS = ["step", "runUntil", "toStart", "slower", "faster", "speed", "now"];
+
 class Welcome extends Mode {
 	hidden = ["values", "client"];
 	spotlight = "you"; // shows the visitor's card at once, so that the first write does not shift the layout
 	#firstUri = "";
 
 	constructor() { super("welcome", "welcome"); }
+
+	/** @param {AbortSignal} signal */
+	enter(signal) {
+		stageBox.addEventListener("pointerdown", resume, { signal });
+		for (const panel of document.querySelectorAll("welcome-screen .buttons, node-layer, restart-buttons")) {
+			panel.addEventListener("click", resume, { signal });
+		}
+	}
+
+	/** @param {Server} server @param {View} view */
+	clickAction(server, view) {
+		return server.alive && view.source.caps.includes("kill") ? "kill" : repair(view, server)?.type ?? "";
+	}
 
 	open() {
 		if (page.uri === OPENING_URI) playOpening();
@@ -37,8 +54,8 @@ class Welcome extends Mode {
 	/** @param {import("./mode.js").Intent} intent */
 	takes({ type, node }) {
 		if (type === "menu") {
-			const alive = board.view.nodes.some(n => n.id === node && n.alive);
-			ask({ type: alive ? "kill" : "restart", node });
+			const server = board.view.nodes.find(n => n.id === node), action = server && this.clickAction(server, board.view);
+			if (action) ask({ type: action, node });
 			return true;
 		}
 		if (type !== "fullView") return false;
@@ -48,9 +65,11 @@ class Welcome extends Mode {
 		return true;
 	}
 
-	/** allowsShortcut allows every shortcut, and opens the full view for those that need it.
+	/** allowsShortcut resumes playback, and opens the full view for the shortcuts that need it.
 	 * @param {{type: string}} intent */
 	allowsShortcut({ type }) {
+		if (type !== "toggle") resume();
+		if (TIME_SHORTCUTS.includes(type)) return false;
 		if (!isCommand(type) && !STAGE_SHORTCUTS.includes(type)) explore();
 		return true;
 	}
@@ -75,6 +94,12 @@ function playOpening() {
 			if (!time.auto) off(); // otherwise the stage has not applied the slow speed yet
 		}
 	});
+}
+
+function resume() {
+	const { time, message } = board.view;
+	if (message) tell({ type: "card", open: false }); // a selected message stops the time
+	if (!time.playing && !time.seeking) tell({ type: "play" });
 }
 
 function explore() {

@@ -23,6 +23,7 @@ export function complete(v) {
 		...v,
 		serial: v.serial ?? 0,
 		layout: v.layout ?? "ring",
+		buttons: list(v.buttons),
 		sequence: v.sequence ?? false,
 		source: { kind: "", title: "", uri: "", engine: "", seed: "", store: "", machine: "", epoch: 0, why: "",
 			looked: false, tapped: false, sampled: false, connected: false, retrying: false, error: "", ...v.source,

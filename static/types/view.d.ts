@@ -13,6 +13,7 @@ interface View extends Omit<PanelView, "incident" | "settings"> {
 	serial: number;
 	layout: string;
 	sequence: boolean;
+	buttons: [node: number, left: number, top: number, width: number, height: number][];
 	source: Filled<PanelView["source"], "epoch" | "looked" | "sampled" | "tapped"> & { lab: boolean };
 	checks: Filled<PanelView["checks"], "note">;
 	log: Omit<PanelView["log"], "rows"> & { rows: Filled<PanelView["log"]["rows"][number], "cuts">[] };

@@ -21,6 +21,9 @@ func hit(p *Picture, x, y, slack float32) Target {
 	bestAway, bestR, linkAway, wordsAway := float32(1e9), float32(1e9), float32(1e9), float32(1e9)
 	for i := range p.Spots {
 		s := &p.Spots[i]
+		if s.Target.Kind == Nothing { // see reserveButton
+			continue
+		}
 		away := max(s.distance(x, y), 0)
 		// A card is large enough without slack, and a stroke must be able to start between two.
 		if away > slack*p.Scale || away > 0 && s.Target.Kind == TargetNode && s.HW > 0 {

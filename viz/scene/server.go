@@ -115,6 +115,9 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 		}
 		b.reserve(rectAt(pl.badge.left(), pl.badge.top(), right-pl.badge.left(), 2*pl.badge.hh))
 	}
+	if b.hasButton(n) {
+		right = b.placeButton(pl, n, left, right)
+	}
 	term, detail := b.say.TermText(n), b.say.Status(n)
 	lag, briefLag := b.lagText(i, n)
 	// There is no space after the role.
@@ -202,6 +205,9 @@ func (b *pen) drawCircle(i int, n *trace.NodeState, target Target) {
 	b.drawCrown(i, n, r.x, r.top()-8*scale, scale)
 	if view.crown > 0 {
 		b.reserve(rect{r.x, r.top() - 8*scale, 11 * scale, 8 * scale})
+	}
+	if b.hasButton(n) {
+		b.reserveButton(n, rect{r.right(), r.top(), 10 * b.k, 10 * b.k})
 	}
 	if n.Paused {
 		b.pauseSign(r.x+0.8*r.hw, r.y-0.8*r.hw)

@@ -239,6 +239,17 @@ export class Course extends Mode {
 		location.assign(mannered(`${toQuery(link)}&return=${this.step.id}`, location.search));
 	}
 
+	/** @param {Server} server @param {View} view */
+	clickAction(server, view) {
+		if (this.phase === "loading" || this.play && this.phase !== "paused") return "";
+		const type = this.play ? this.play.moves[this.play.selected]?.name : this.step.action?.type;
+		if (!this.invitesClick(server)) return experiment(view, server.id, type).type;
+		return type === "kill" && !server.alive ? "restart" : type ?? "";
+	}
+
+	/** @param {Server} server */
+	invitesClick({ id }) { return Boolean(this.play || this.phase === "paused" && this.step.action?.taps.includes(id)); }
+
 	/**
 	 * takes handles an intent that is specific to the course. It returns false if the page should
 	 * handle the intent as usual.

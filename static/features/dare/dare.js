@@ -170,6 +170,9 @@ export class Dare extends Mode {
 		ask({ type: "spotlight", spotlight: place.index ? `e${place.index}` : "" });
 	}
 
+	/** @param {Server} server @param {View} view */
+	clickAction(server, view) { return this.playing ? moveAt(this.move, server, view).type : "menu"; }
+
 	/**
 	 * takes handles intents during the game, turning a tap on a server into a move. It returns
 	 * false if the page should handle the intent as usual.

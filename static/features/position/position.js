@@ -118,6 +118,8 @@ export class Position extends Mode {
 		return `?${addressOf(analysis)}${this.phase === "story" ? "&watch=" + watch : ""}`;
 	}
 
+	clickAction() { return this.phase === "answers" ? "inspect" : "menu"; }
+
 	/** @param {import("../../page/mode.js").Intent} intent */
 	takes({ type, layout, node, key, byHeader }) {
 		if (type === "layout" && layout !== "sequence") this.layout = layout;

@@ -68,6 +68,9 @@ class CalmLesson extends Lesson {
 	/** close returns to the list of lessons or exhibits. */
 	close() { location.assign(mannered(hallOf(this.tour ?? {}).query, location.search, LOOKS)); }
 
+	/** @param {Server} server */
+	clickAction(server) { return server.alive ? "kill" : "restart"; }
+
 	/** @param {import("../../page/mode.js").Intent} intent */
 	takes(intent) {
 		const { type, node } = intent;

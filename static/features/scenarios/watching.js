@@ -23,6 +23,8 @@ export class Watching extends Mode {
 		await untilView(view => !view.time.seeking || Boolean(view.source.error));
 	}
 
+	clickAction() { return ""; }
+
 	/** @param {import("../../page/mode.js").Intent} intent */
 	takes({ type }) {
 		if (type === "menu" || isCommand(type)) return true; // a fault would make the captions false

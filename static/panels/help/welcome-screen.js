@@ -5,12 +5,12 @@
 import { OPENING_MICROS, OPENING_TERMS } from "../../addresses/opening.js";
 import { mannered } from "../../addresses/uri.js";
 import { anyCut, leaderOf, votersOf } from "../../commands/actions.js";
-import { repair } from "../../commands/repair.js";
 import { snapshotRefusal } from "../../commands/snapshots.js";
 import { setAttr, setText, spoken } from "../../text/html.js";
 import { captionNodes } from "../caption.js";
+import { setRefusal } from "../menu.js";
 import { define, Panel } from "../panel.js";
-import { PresentClick } from "../present-click.js";
+import { PresentClick, showsLivePast } from "../present-click.js";
 import { rememberedStep } from "../progress.js";
 import { halves } from "./halves.js";
 import { terminalCommand } from "./live-facts.js";
@@ -53,7 +53,7 @@ class WelcomeScreen extends Panel {
 			this.#say("Connecting");
 		}
 		this.listen("click", "[data-step]", (/** @type {HTMLElement} */ b) =>
-			b.ariaDisabled === "true" || this.#clicks.run(b, () => this.#press(b.dataset.step ?? "")));
+			(b.ariaDisabled ? this.intent("say", { text: b.title }) : this.#clicks.run(b, () => this.#press(b.dataset.step ?? ""))));
 		this.listen("click", ".attach", () => this.intent("attach"));
 	}
 
@@ -77,16 +77,12 @@ class WelcomeScreen extends Panel {
 		const why = obstacle(view), replaying = Boolean(view.time.replay?.playing);
 		const [title, sentence] = replaying ? replayStory(view) : [why ? "Live cluster" : "These are real processes", why];
 		setText(this.find("h2"), title);
-		for (const b of this.querySelectorAll("[data-step]")) {
-			const alone = b.matches("[data-step=cut]") && votersOf(view).length < 2 && !anyCut(view);
-			setAttr(b, "aria-disabled", why || alone ? "true" : null);
-		}
 		const command = replaying || view.story.refusal ? "" : terminalCommand(view);
 		const code = this.find(".terminal code");
 		this.find(".terminal").hidden = !command;
 		if (code.textContent !== command) code.textContent = command;
 		if (!why && !replaying) return true;
-		if (replaying) this.#labelButtons(view);
+		this.#labelButtons(view);
 		this.#say(sentence);
 		return false;
 	}
@@ -103,31 +99,21 @@ class WelcomeScreen extends Panel {
 
 	/** @param {View} view */
 	#labelButtons(view) {
-		this.#label("kill", repair(view)?.label ?? false, "Kill the leader");
-		this.#label("cut", anyCut(view) && "Heal the network", "Cut the network");
-		this.#offerSnapshot(view.story.offersSnapshot && !snapshotRefusal(view));
+		const cut = this.find("[data-step=cut]");
+		setText(cut, anyCut(view) ? "Heal the network" : "Cut the network");
+		setAttr(cut, "data-suggested", anyCut(view));
+		setAttr(this.find("[data-step=snapshot]"), "data-suggested", view.story.offersSnapshot);
+		const refusals = { write: "", snapshot: snapshotRefusal(view),
+			kill: leaderOf(view) || showsLivePast(view) ? "" : view.story.refusal || view.story.leadership,
+			cut: votersOf(view).length > 1 || anyCut(view) ? "" : "There is no other server to cut it off from." };
+		for (const [step, why] of Object.entries(refusals)) setRefusal(this.find(`[data-step=${step}]`), LIVE && obstacle(view) || why);
 		this.#clicks.update(view);
-	}
-
-	/** @param {string} step @param {string | false} undo @param {string} fault */
-	#label(step, undo, fault) {
-		const button = this.find(`[data-step=${step}]`);
-		setText(button, undo || fault);
-		setAttr(button, "data-repair", Boolean(undo));
-	}
-
-	/** @param {boolean} offered */
-	#offerSnapshot(offered) {
-		const button = this.find("[data-step=snapshot]");
-		if (!offered && button === document.activeElement) this.find("[data-step=kill]").focus();
-		setAttr(button, "hidden", !offered);
 	}
 
 	/** @param {string} step */
 	#press(step) {
-		const view = this.#view, leader = view && leaderOf(view), down = view && repair(view);
+		const view = this.#view, leader = view && leaderOf(view);
 		this.#pending = "";
-		if (step === "kill" && down) return this.intent(down.type, { node: down.node });
 		if (step === "cut" && view && anyCut(view)) return this.intent("healAll");
 		if (step === "snapshot") return this.intent("snapshot", { node: 0 });
 		if (!leader) return this.#waitForLeader(step);

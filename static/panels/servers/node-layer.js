@@ -36,7 +36,7 @@ class NodeLayer extends Panel {
 	}
 
 	#add() {
-		const item = element(html`<li><button type="button" aria-haspopup="menu"></button></li>`);
+		const item = element(html`<li><button type="button" aria-describedby="click-hint"></button></li>`);
 		this.#list.append(item);
 		return item;
 	}

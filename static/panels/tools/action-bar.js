@@ -1,7 +1,6 @@
 // The buttons below the stage in Explore: write, kill, cut, heal, snapshot, more faults, undo and the layout.
 
 import { actions, anyCut, cutting, lacking, leaderOf } from "../../commands/actions.js";
-import { repair } from "../../commands/repair.js";
 import { snapshotRefusal } from "../../commands/snapshots.js";
 import { element, fill, html, pool, setAttr, setText } from "../../text/html.js";
 import { halves } from "../help/halves.js";
@@ -20,21 +19,19 @@ import { empty } from "../view.js";
 
 /** leaderRefusal returns why there is no leader to act on, or "". @param {View} view */
 const leaderRefusal = view => (leaderOf(view) || showsLivePast(view) ? ""
-	: view.story.refusal || `${view.story.leadership} Press Play, and try again when there is one.`);
+	: view.story.refusal || view.story.leadership + (view.time.playing ? "" : " Press Play, and try again when there is one."));
 
 /** @param {View} view @returns {Action} */
 function killAction(view) {
-	const down = repair(view), why = lacking(view, "kill"), note = "Or select a server, and press K to kill it or R to restart it";
-	return down ? { text: down.label, why, note, intent: { type: down.type, node: down.node } }
-		: { text: "Kill the leader", why: why || leaderRefusal(view), note, intent: { type: "kill", node: leaderOf(view)?.id } };
+	const why = lacking(view, "kill"), note = "Or select a server, and press K to kill it or R to restart it";
+	return { text: "Kill the leader", why: why || leaderRefusal(view), note, intent: { type: "kill", node: leaderOf(view)?.id } };
 }
 
 /** isolateAction replaces killAction for servers that the page cannot kill. @param {View} view @returns {Action} */
 function isolateAction(view) {
-	const alone = view.nodes.find(n => n.isolated && !n.gone), why = cutting(view);
+	const leader = leaderOf(view), why = cutting(view) || (leader?.isolated ? `${leader.name} is already cut off.` : "");
 	const note = "Or select a server, and press I to cut it off or reconnect it";
-	return alone && anyCut(view) ? { text: `Reconnect ${alone.name}`, why, note, intent: { type: "rejoin", node: alone.id } }
-		: { text: "Isolate the leader", why: why || leaderRefusal(view), note, intent: { type: "isolate", node: leaderOf(view)?.id } };
+	return { text: "Isolate the leader", why: why || leaderRefusal(view), note, intent: { type: "isolate", node: leader?.id } };
 }
 
 /** @param {View} view @returns {Action} */
