@@ -5,8 +5,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/input"
-	"github.com/raftarium/raftarium/viz/panel"
 	"github.com/raftarium/raftarium/viz/internal/narration"
+	"github.com/raftarium/raftarium/viz/panel"
 	"github.com/raftarium/raftarium/viz/scene"
 )
 

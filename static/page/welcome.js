@@ -97,9 +97,8 @@ function playOpening() {
 }
 
 function resume() {
-	const { time, message } = board.view;
-	if (message) tell({ type: "card", open: false }); // a selected message stops the time
-	if (!time.playing && !time.seeking) tell({ type: "play" });
+	if (board.view.message) tell({ type: "card", open: false }); // a selected message stops the time
+	tell({ type: "play" }); // always, because the view may not show the latest pause yet
 }
 
 function explore() {

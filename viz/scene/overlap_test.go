@@ -11,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
@@ -80,6 +81,9 @@ func checkNoOverlaps(t *testing.T, s *scenario.Scenario) (frames int) {
 			v.Now, v.Bodies = at, &bodies
 			if at/(40*raft.Millisecond)%2 == 1 {
 				v.Layout = scene.LayoutRows
+			}
+			if at/(80*raft.Millisecond)%2 == 1 {
+				v.Hidden |= narration.RestartButtons
 			}
 			pic := &pictures[k][v.Layout]
 			scene.Build(pic, &st, v)
