@@ -19,7 +19,7 @@ class RestartButtons extends Panel {
 			const server = view.nodes.find(n => n.id === id), action = server && repair(view, server);
 			if (!action) continue;
 			const button = this.find(`[value="${id}"]`)
-				?? this.appendChild(element(html`<button type="button" value="${id}">${icon("restart")}<span></span></button>`));
+				?? this.appendChild(/** @type {Element} */ (element(html`<button type="button" value="${id}">${icon("restart")}<span></span></button>`)));
 			unused.delete(button);
 			setAttr(button, "name", action.type);
 			setAttr(button, "aria-label", `${action.label} ${server.name}`);
