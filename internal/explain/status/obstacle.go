@@ -76,11 +76,11 @@ func (b *builder) clusterThenRequest(r *assessment.Request) {
 	}
 }
 
-// essentialFacts returns the first fact, or all facts up to the last blamed one.
+// essentialFacts returns the first fact, or all facts up to the last one that names a cause.
 func (a *Answer) essentialFacts() []Statement {
 	end := min(len(a.Facts), 1)
 	for i := range a.Facts {
-		if a.Facts[i].Blamed {
+		if a.Facts[i].Blamed || a.Facts[i].Kind == DisruptedByRemoved {
 			end = i + 1
 		}
 	}

@@ -30,6 +30,7 @@ func TestStatementsAreTrueInRareRuns(t *testing.T) {
 	t.Parallel()
 	for _, seed := range []uint64{
 		303,        // a handover with manual elections
+		329,        // a removed server deposes the leader while a request waits
 		452,        // a write is applied twice before it is confirmed
 		1370, 1985, // logs conflict among compacted entries
 		1116, 1249, // a learner is about to become a voter in a partition

@@ -62,7 +62,7 @@ func TestATransferIsConfirmedOnlyIfTheSuccessorTakesOver(t *testing.T) {
 				}
 			}
 			if r := reader.Assess().Requests[0]; r.Outcome != c.want {
-				t.Errorf("the outcome is %v (%v), want %v", r.Outcome, r.Why, c.want)
+				t.Errorf("the outcome is %v (%v), want %v", r.Outcome, r.Refusal.Why, c.want)
 			}
 		})
 	}
