@@ -3,7 +3,6 @@
 import { html, setAttr } from "../text/html.js";
 
 const MARGIN = 8; // CSS pixels between a menu and its button, or the edge of the window
-const MIN_HEIGHT = 160; // a menu covers Play rather than get lower than this
 const ITEMS = "button, a.item";
 
 /**
@@ -46,7 +45,7 @@ export function connectMenu(panel, onOpen) {
 	});
 	addEventListener("resize", () => menu.matches(":popover-open") && position(menu, opener.getBoundingClientRect()));
 	menu.addEventListener("click", e => {
-		const item = /** @type {Element} */ (e.target).closest(".item");
+		const item = /** @type {Element} */ (e.target).closest(".item, .close");
 		if (item && !item.closest("[data-stay]")) menu.hidePopover();
 	});
 	for (const part of [opener, menu]) part.addEventListener("keydown", e => moveFocus(menu, e));
@@ -55,14 +54,12 @@ export function connectMenu(panel, onOpen) {
 
 /**
  * position opens a menu next to its button, unless menu.css places it. On a phone, it stays below the
- * stage, and opens below Play if that is beneath the button.
+ * stage.
  * @param {HTMLElement} menu @param {DOMRect} button
  */
 function position(menu, { left, top, bottom }) {
 	const stage = document.querySelector("#theatre");
 	const pinned = stage && getComputedStyle(stage).position === "sticky" ? stage.getBoundingClientRect().bottom : 0;
-	const play = pinned && top >= pinned && document.querySelector("transport-bar")?.getBoundingClientRect().bottom || 0;
-	if (play > bottom && innerHeight - play >= MIN_HEIGHT) bottom = play - MARGIN / 2;
 	const above = top >= pinned ? top - pinned : top, below = innerHeight - bottom;
 	const x = `clamp(${MARGIN}px, ${left}px, 100% - ${getComputedStyle(menu).width} - ${MARGIN}px)`;
 	menu.style.setProperty("--place", below > above ? `${bottom + MARGIN}px auto auto ${x}` : `auto auto ${innerHeight - top + MARGIN}px ${x}`);

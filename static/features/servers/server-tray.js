@@ -42,7 +42,7 @@ class ServerTray extends Card {
 		const nodes = view.nodes.filter(n => !n.gone || this.#listed.has(n.id));
 		for (const n of nodes) this.#listed.add(n.id);
 		const rows = pool(this.find(".servers"), nodes.length, () => element(html`
-			<li><b class="chip"></b><span class="what"></span>
+			<li><b class="chip"></b><span class="what"><span></span> <span></span></span>
 				<button type="button" class="button" data-do></button>
 				<button type="button" class="button" data-do></button></li>`));
 		nodes.forEach((n, i) => this.#row(rows[i], n, view));
@@ -61,7 +61,8 @@ class ServerTray extends Card {
 		setText(chip, n.name);
 		setAttr(chip, "data-t", termColour(n.term));
 		setAttr(chip, "data-lap", termLap(n.term));
-		setText(row.querySelector(".what"), standing(n, view));
+		const lines = standing(n, view);
+		row.querySelectorAll(".what > span").forEach((line, i) => setText(line, lines[i] ?? ""));
 		const all = changes(n, view);
 		const doings = [all.find(d => d.type !== "remove"), all.find(d => d.type === "remove")];
 		[...row.querySelectorAll("[data-do]")].forEach((button, i) => {
@@ -105,16 +106,16 @@ export function agreement(view) {
 function standing(n, view) {
 	const { voters, outgoing, learners } = view.group.config;
 	const index = `log up to ${n.lastIndex}`;
-	if (n.gone) return `not a member · ${index}`;
-	if (n.notVisible) return n.caption;
-	if (unresponsive(n)) return "not responding";
-	if (!n.alive) return voters.includes(n.id) ? "down, its vote is missing" : "down";
-	if (n.paused) return `paused · ${index}`;
-	if (outgoing.includes(n.id) && !voters.includes(n.id)) return `leaving · ${index}`;
-	if (outgoing.length > 0 && !outgoing.includes(n.id) && voters.includes(n.id)) return `joining · ${index}`;
-	if (learners.includes(n.id)) return `learner · ${index}`;
-	if (voters.length > 0 && !voters.includes(n.id)) return `not a member · ${index}`;
-	return n.role === "leader" ? `leader · ${index}` : `voter · ${index}`;
+	if (n.gone) return ["not a member", index];
+	if (n.notVisible) return [n.caption];
+	if (unresponsive(n)) return ["not responding"];
+	if (!n.alive) return [voters.includes(n.id) ? "down, its vote is missing" : "down"];
+	if (n.paused) return ["paused", index];
+	if (outgoing.includes(n.id) && !voters.includes(n.id)) return ["leaving", index];
+	if (outgoing.length > 0 && !outgoing.includes(n.id) && voters.includes(n.id)) return ["joining", index];
+	if (learners.includes(n.id)) return ["learner", index];
+	if (voters.length > 0 && !voters.includes(n.id)) return ["not a member", index];
+	return n.role === "leader" ? ["leader", index] : ["voter", index];
 }
 
 /** changes lists what the members' change can do about a server. */

@@ -34,15 +34,15 @@ class ShareCard extends Card {
 			<div class="line"><input class="field link" readonly aria-label="A link to this run">
 				<button type="button" class="button filled copy">Copy the link</button></div>
 			<p class="hint told" role="status"></p>
+			<div class="diagram" hidden><h3>The visible rows of the sequence diagram</h3>
+				<div class="ways"><button type="button" class="button mermaid">Copy as Mermaid</button>
+					<button type="button" class="button svg">Save as SVG</button></div></div>
 			<div class="ways">
 				<button type="button" class="button frame">Copy embed code</button>
 				<button type="button" class="button film">Make a film</button>
 				<button type="button" class="button large">Present full screen <kbd>F</kbd></button>
 				<a class="button paper" target="_blank" rel="noopener">Print the lesson</a>
 			</div>
-			<div class="diagram" hidden><h3>The visible rows of the sequence diagram</h3>
-				<div class="ways"><button type="button" class="button mermaid">Copy as Mermaid</button>
-					<button type="button" class="button svg">Save as SVG</button></div></div>
 			<div class="follow"><h3>Let a class follow your page</h3><p></p>
 				<div class="ways"><button type="button" class="button teach">Begin</button></div></div>
 			</section>`);

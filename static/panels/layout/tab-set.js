@@ -3,6 +3,9 @@
 import { element, html, setAttr } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 
+// The More menu opens these. The row has no room for their tabs, so it marks More instead.
+const UNDER_MORE = ["Nodes", "Checks"];
+
 class TabSet extends Panel {
 	#tabs = new Map();
 	#shown = "";
@@ -34,12 +37,13 @@ class TabSet extends Panel {
 		if (shown === "Settings" && shown !== this.#shown) queueMicrotask(() => this.intent("loadSettings"));
 		if (shown === "Inspect" && shown !== this.#shown) queueMicrotask(() => this.intent("loadInspect"));
 		this.#shown = shown;
+		const underMore = UNDER_MORE.includes(shown);
+		setAttr(this.find("more-menu > button"), "aria-current", underMore ? "true" : null);
 		for (const [name, { tab, panel }] of this.#tabs) {
 			const on = name === shown;
 			setAttr(tab, "aria-selected", String(on));
-			setAttr(tab, "tabindex", on ? 0 : -1);
-			// The More menu opens Servers and Checks.
-			setAttr(tab, "hidden", ["Nodes", "Checks"].includes(name) && !on || name === "Settings" && !hasSettings);
+			setAttr(tab, "tabindex", on || underMore && name === "Events" ? 0 : -1);
+			setAttr(tab, "hidden", UNDER_MORE.includes(name) || name === "Settings" && !hasSettings);
 			setAttr(panel, "hidden", !on);
 		}
 	}

@@ -8,7 +8,8 @@ import { grouped, span, standing, termColour, termLap, unresponsive } from "../.
 import { opaque } from "../../text/opaque.js";
 
 const NAME = 96;  // CSS pixels of a variable's name
-const WIDE = 64;   // and of a node's column, at least
+const WIDE = 82;   // and of any other column, at least
+const SERVER = 64; // and of a server's name
 const STATES = { probe: "probing", replicate: "streaming", snapshot: "snapshot" };
 
 const SENTENCES = ["Not visible from here", "To see it"]; // facts that are shown above the table
@@ -157,6 +158,16 @@ class NodeTable extends Panel {
 				this.#cell(row.children[j + 1], node, variable, leader, nodes);
 			});
 		});
+		if (!upright) this.#wrapColumns([head, ...rows], nodes);
+	}
+
+	// Columns that do not fit continue below, where the style sheet repeats the servers' names.
+	#wrapColumns(rows, nodes) {
+		const columns = Math.max(1, Math.floor((this.#width - SERVER) / WIDE));
+		rows.forEach((row, i) => [...row.children].slice(1).forEach((cell, j) => {
+			cell.style.gridArea = `${Math.floor(j / columns) * rows.length + i + 1} / ${j % columns + 2}`;
+			setAttr(cell, "data-server", i > 0 && j > 0 && j % columns === 0 ? nodes[i - 1].name : null);
+		}));
 	}
 
 	// Turned, every cell is another one.

@@ -37,6 +37,7 @@ class TransportBar extends Panel {
 			<button type="button" class="button to-actions">Show actions</button>`);
 		connectMenu(this);
 		addEventListener("scroll", () => this.#pin(), { passive: true });
+		addEventListener("toggle", () => this.#pin(), { capture: true });
 		new ResizeObserver(() => this.#pin()).observe(document.body);
 		const stage = document.querySelector("#theatre");
 		if (stage) new MutationObserver(() => this.#pin()).observe(stage, { subtree: true, attributeFilter: ["hidden"] });
@@ -58,12 +59,12 @@ class TransportBar extends Panel {
 	}
 
 	/**
-	 * On a phone, the panels scroll under the stage, and a server's menu opens over them. The bar
+	 * On a phone, the panels scroll under the stage, and a server's menu or More faults opens over them. The bar
 	 * stays in view below the stage when its row gets there, or while such a menu is open.
 	 */
 	#pin() {
 		const stage = document.querySelector("#theatre"), row = this.parentElement;
-		const menu = stage?.querySelector(":is(node-menu, link-menu, server-tray):not([hidden])");
+		const menu = document.querySelector(":is(node-menu, link-menu, server-tray):not([hidden]), action-bar :popover-open");
 		const sticky = stage && row && (menu || scrollY > 0) && getComputedStyle(stage).position === "sticky";
 		setAttr(this, "data-pinned", !sticky ? null : menu && getComputedStyle(menu).position === "fixed" ? "menu"
 			: row.getBoundingClientRect().top < stage.getBoundingClientRect().bottom);

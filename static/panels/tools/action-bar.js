@@ -1,8 +1,8 @@
-// The buttons below the stage in Explore: write, kill, cut, heal, snapshot, more faults, undo and the layout.
+// The buttons below the stage in Explore: write, kill, cut, heal, snapshot, undo, the layout and more faults.
 
 import { actions, anyCut, cutting, lacking, leaderOf } from "../../commands/actions.js";
 import { snapshotRefusal } from "../../commands/snapshots.js";
-import { element, fill, html, pool, setAttr, setText } from "../../text/html.js";
+import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { halves } from "../help/halves.js";
 import { connectMenu, menuItem, setRefusal } from "../menu.js";
 import { define, Panel } from "../panel.js";
@@ -54,16 +54,18 @@ class ActionBar extends Panel {
 			<button type="button" class="button" data-step="kill"><span></span></button>
 			<button type="button" class="button" data-step="cut"><span></span></button>
 			<button type="button" class="button" data-step="snapshot"><span></span></button>
-			<button type="button" class="button opens faults">More faults</button>
-			<div class="drop-down" data-beside-stage>
-				<h3></h3><div class="server"></div><h3>Network</h3>
-				${menuItem("cut", "", "X")}${menuItem("lasso", "", "L")}${menuItem("message", "", "M")}</div>
-			<button type="button" class="button filled point" hidden><span></span></button>
 			<button type="button" class="button undo"><span></span></button>
 			<div class="segments layout" role="group" aria-label="Layout">
 				<button type="button" value="ring" title="Switch between the ring and the rows (Shift L)">Ring</button>
 				<button type="button" value="rows" title="Switch between the ring and the rows (Shift L)">Rows</button>
-				<button type="button" value="sequence" title="Sequence diagram (D)">Sequence</button></div>`);
+				<button type="button" value="sequence" title="Sequence diagram (D)">Sequence</button></div>
+			<button type="button" class="button opens faults">More faults</button>
+			<div class="drop-down">
+				<h3></h3><div class="server"></div><h3>Cluster</h3>
+				<div class="cluster">${menuItem("cut", "", "X")}${menuItem("lasso", "", "L")}
+					${menuItem("message", "", "M")}${menuItem("add", "")}</div>
+				<button type="button" class="close" aria-label="Close">${icon("close")}</button></div>
+			<button type="button" class="button filled point" hidden><span></span></button>`);
 		connectMenu(this, () => {
 			const selected = this.#clicked ?? this.#view.nodes.find(n => n.selected);
 			this.#aimMenu(selected);
@@ -129,8 +131,12 @@ class ActionBar extends Panel {
 		this.#offer(this.find(".message"), { text: "Drop or delay a message", why, intent: { type: "nextMessage" } });
 		const node = view.nodes.find(n => n.id === this.#target);
 		setText(this.find("h3"), node ? `For ${node.name} (or click another server)` : "");
+		const all = node ? actions(view, node) : [];
+		const add = all.find((/** @type {any} */ a) => ["add", "addMember"].includes(a.type));
+		this.showOnly({ ".add": add });
+		if (add) this.#offer(this.find(".add"), add);
 		// Actions that need a confirmation are only in the server's own menu.
-		const offered = node ? actions(view, node).filter((/** @type {any} */ a) => !a.sure && !["write", "because"].includes(a.type)) : [];
+		const offered = all.filter((/** @type {any} */ a) => a !== add && !a.sure && !["write", "because"].includes(a.type));
 		offered.sort((/** @type {any} */ a, /** @type {any} */ b) => Number(b.key === "I") - Number(a.key === "I")); // Cut off first
 		const items = pool(this.find(".server"), offered.length, () => element(menuItem("", "")));
 		offered.forEach((/** @type {any} */ action, /** @type {number} */ i) => {
