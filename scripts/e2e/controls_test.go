@@ -111,7 +111,7 @@ func TestTheStageStaysInViewOnAPhone(t *testing.T) {
 	b.strike("Escape")
 	for _, step := range [][2]string{
 		{"action-bar .faults", "action-bar .server .item"},
-		{"action-bar .faults", "why-line .ask"},
+		{"action-bar .close", "why-line .ask"},
 		{"transport-bar .pace", "transport-bar .auto"},
 		{"transport-bar .pace", "why-line .ask"},
 		{"why-line .ask", "why-card .segments button"},

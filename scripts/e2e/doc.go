@@ -22,6 +22,10 @@
 // its list. It skips the code editor, SVG pictures, and the contrast of disabled controls. The
 // tests install the packages of package.json when they first need them.
 //
+// TestEveryMenuPanelDialogAndToastFits opens menus and dialogs in the same way, at six window sizes
+// in English and German, and checks where they are; see layout.js. It fails if a module of the page
+// defines a menu, a card or a dialog that it has not seen open.
+//
 // BenchmarkFPS waits for two seconds and counts frames for six, with each of Chromium's two
 // compositors. On SwiftShader, composing the page takes about two thirds of a frame's time.
 // To compare two builds after 'make dev-page build':

@@ -1,15 +1,15 @@
 package e2e
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 )
 
-// showGoCode opens the dialog for a decision, as the Inspect tab does.
-func (b *browser) showGoCode(decision string) {
-	b.t.Helper()
-	eval[any](b, `Promise.all([import("./start/on-demand.js"), import("./page/page.js")])
+// goCodeScript returns a script that opens the dialog for a decision, as the Inspect tab does.
+func goCodeScript(decision string) string {
+	return fmt.Sprintf(`Promise.all([import("./start/on-demand.js"), import("./page/page.js")])
 		.then(([{summon}, {board}]) => summon("go-code/go-code", document.body, board))
 		.then(viewer => viewer.show(%s))`, decision)
 }
@@ -20,7 +20,7 @@ func TestGoCodeShowsTheDecidingLineAndReturnsTheFocus(t *testing.T) {
 	b.size(360, 740, 1)
 	b.speak("de")
 	eval[any](b, `(window.focusedBefore = document.querySelector("page-header [name=language]")).focus()`)
-	b.showGoCode(`{note: "appendRefused", reason: "logConflict"}`)
+	eval[any](b, "%s", goCodeScript(`{note: "appendRefused", reason: "logConflict"}`))
 	b.waitFor("the dialog marks the comparison, untranslated", `[...document.querySelectorAll(
 		"go-code mark code")].some(e => e.textContent.trim() === "return WhyLogConflict")`)
 	b.waitFor("the first marked line is in view", `(mark => {

@@ -146,16 +146,20 @@
 
 	/**
 	 * audit checks the page, then each menu that it can find, and then the given dialogs.
-	 * @param {{click?: string, key?: string, shows: string}[]} dialogs
+	 * @param {{click?: string, key?: string, open?: () => unknown, shows: string}[]} dialogs
 	 * @param {boolean} withContrast
+	 * @param {() => string[]} [moreProblems] a further check
+	 * @param {string} [within] selects the elements in which to look for menus
 	 */
-	async function audit(dialogs, withContrast) {
+	async function audit(dialogs, withContrast, moreProblems = () => [], within = "body") {
 		const problems = [], opened = [];
-		const check = async () => problems.push(...layoutProblems(), ...withContrast ? await contrastProblems() : []);
+		const check = async () => problems.push(...layoutProblems(), ...moreProblems(), ...withContrast ? await contrastProblems() : []);
 		await check();
-		for (const opener of openers()) {
+		for (const opener of openers().filter(e => e.closest(within))) {
 			closeMenus();
+			if (!visible(opener)) continue; // an earlier click has hidden it
 			const tab = opener.closest("[role=tablist]")?.querySelector("[aria-selected=true]");
+			opener.scrollIntoView({ block: "nearest" });
 			opener.click();
 			await testClock.step(2);
 			await check();
@@ -164,13 +168,15 @@
 			if (opener.matches("summary, [aria-expanded=true]")) opener.click();
 			tab?.click();
 		}
-		for (const { click, key, shows } of dialogs ?? []) {
+		for (const { click, key, open, shows } of dialogs ?? []) {
 			const press = key => document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
 			document.querySelector("#stage").focus();
 			if (key) press(key);
+			else if (open) await open();
 			else document.querySelector(click)?.click();
 			let steps = 0;
-			do await testClock.step(2); while (shown(shows).length === 0 && ++steps < 20);
+			if (!open) await testClock.step(2);
+			while (shown(shows).length === 0 && ++steps < 20) await testClock.step(2);
 			if (steps === 20) problems.push(`${shows} does not open`);
 			await check();
 			closeMenus();
@@ -179,5 +185,5 @@
 		return { problems: [...new Set(problems)], opened };
 	}
 
-	window.legibility = { audit };
+	window.legibility = { audit, clip, clipsOf, describe, overlap, shown };
 })();

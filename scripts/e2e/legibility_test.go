@@ -15,11 +15,12 @@ import (
 //go:embed legibility.js
 var legibilityScript string
 
-// dialog is opened by a key or a click that the audit cannot discover from ARIA attributes.
+// dialog is opened by a key, a click or a script. The audit cannot discover it from ARIA attributes.
 type dialog struct {
-	Click string `json:"click"`
-	Key   string `json:"key"`
-	Shows string `json:"shows"`
+	Click  string `json:"click"`
+	Key    string `json:"key"`
+	Script string `json:"-"`
+	Shows  string `json:"shows"`
 }
 
 var exploreDialogs = []dialog{
@@ -101,12 +102,7 @@ func (b *browser) checkLegibility(dialogs []dialog) {
 	b.loadAudit()
 	found := map[string][]string{} // the sizes and languages of each problem
 	for _, language := range []string{"en", "de", "zh"} {
-		eval[any](b, `(select => {
-					select.value = %q;
-					select.dispatchEvent(new Event("change", { bubbles: true }));
-				})(document.querySelector("[name=language]"))`, language)
-		b.waitFor("the language is "+language, `document.documentElement.lang.startsWith(%q)`,
-			language)
+		b.selectLanguage(language)
 		for _, size := range [][2]int{{1920, 1080}, {1366, 625}, {844, 390}, {360, 740}} {
 			b.size(size[0], size[1], 1)
 			b.longStep(2)
@@ -120,6 +116,15 @@ func (b *browser) checkLegibility(dialogs []dialog) {
 	for _, problem := range slices.Sorted(maps.Keys(found)) {
 		b.t.Errorf("%s %v", problem, found[problem])
 	}
+}
+
+// selectLanguage switches the language, also on a page that hides the header.
+func (b *browser) selectLanguage(language string) {
+	eval[any](b, `(select => {
+		select.value = %q;
+		select.dispatchEvent(new Event("change", { bubbles: true }));
+	})(document.querySelector("[name=language]"))`, language)
+	b.waitFor("the language is "+language, `document.documentElement.lang.startsWith(%q)`, language)
 }
 
 func TestTheLegibilityAuditFindsPlantedProblems(t *testing.T) {

@@ -43,7 +43,6 @@ func TestNarrowPagesDoNotOverlap(t *testing.T) {
 
 	b.act(`{type: "kill", node: 2}`)
 	b.toasts("You killed S2.")
-	eval[any](b, `document.querySelector("quick-toast").say("A message that stays.", 1e9)`)
 	for _, size := range [][2]int{{844, 390}, {360, 740}, {1240, 625}, {1366, 625}} {
 		b.size(size[0], size[1], 1)
 		b.waitFor(fmt.Sprintf("in %v the header and the actions can be pressed", size),
@@ -63,13 +62,12 @@ func TestNarrowPagesDoNotOverlap(t *testing.T) {
 }
 
 // uncovered is a script: whether the buttons of the header and the actions are on the screen, with
-// nothing over them, and the toast is above the stage and clear of those buttons.
+// nothing over them.
 const uncovered = `[...document.querySelectorAll("page-header button, action-bar [data-step]")]
 	.filter(e => e.checkVisibility({ visibilityProperty: true })).every(e => {
 		const r = e.getBoundingClientRect();
 		return e.contains(document.elementFromPoint(r.x + r.width / 2, r.bottom - 3));
-	}) && (([toast, stage, menu]) => toast.bottom <= stage.top && (toast.right <= menu.left || toast.bottom <= menu.top))(
-		["quick-toast", "#stage", "cluster-menu"].map(name => document.querySelector(name).getBoundingClientRect()))`
+	})`
 
 const overlaps = `(() => {
 	const bad = [];

@@ -27,6 +27,7 @@ var ciBrowserTests = map[string]string{
 	"TestEscapeClosesTheTopmostLayer":                     "explore",
 	"TestTheSequenceDiagramIsReadAndShared":               "explore",
 	"TestTheAddressAndLinksKeepTheSequenceDetails":        "explore",
+	"TestEveryMenuPanelDialogAndToastFits":                "explore",
 	"TestScrollingMovesNoSlider":                          "explore",
 	"TestModesLeaveNothingBehind":                         "presentation",
 	"TestAGoalIsReachedByTheVisitorsOwnRoute":             "course",
