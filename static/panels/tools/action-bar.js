@@ -131,12 +131,12 @@ class ActionBar extends Panel {
 		this.#offer(this.find(".message"), { text: "Drop or delay a message", why, intent: { type: "nextMessage" } });
 		const node = view.nodes.find(n => n.id === this.#target);
 		setText(this.find("h3"), node ? `For ${node.name} (or click another server)` : "");
-		const all = node ? actions(view, node) : [];
-		const add = all.find((/** @type {any} */ a) => ["add", "addMember"].includes(a.type));
+		/** @type {any[]} */ const all = node ? actions(view, node) : [];
+		const add = all.find(a => ["add", "addMember"].includes(a.type));
 		this.showOnly({ ".add": add });
 		if (add) this.#offer(this.find(".add"), add);
 		// Actions that need a confirmation are only in the server's own menu.
-		const offered = all.filter((/** @type {any} */ a) => a !== add && !a.sure && !["write", "because"].includes(a.type));
+		const offered = all.filter(a => a !== add && !a.sure && !["write", "because"].includes(a.type));
 		offered.sort((/** @type {any} */ a, /** @type {any} */ b) => Number(b.key === "I") - Number(a.key === "I")); // Cut off first
 		const items = pool(this.find(".server"), offered.length, () => element(menuItem("", "")));
 		offered.forEach((/** @type {any} */ action, /** @type {number} */ i) => {
