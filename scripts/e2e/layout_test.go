@@ -54,7 +54,8 @@ func TestEveryMenuPanelDialogAndToastFits(t *testing.T) {
 			{Click: "more-menu .table", Shows: "node-table"},
 			{Click: "more-menu .incident", Shows: "incident-view"},
 		}},
-		{"class", "?nodes=3&seed=7&clients=0", "#stage[data-drawn]", "class-bar", func(b *browser) { b.teach() }, nil},
+		{"class", "?nodes=3&seed=7&clients=0", "#stage[data-drawn]", "class-bar", func(b *browser) { b.teach() },
+			[]dialog{{Click: "class-bar .code", Shows: ".class-code"}}}, // the button is hidden on loopback
 		{"script", "?nodes=3&seed=7&clients=0", "#stage[data-drawn]", "script-editor", func(b *browser) {
 			b.navigateBy(`document.querySelector("more-menu .script").click()`)
 			b.eventually("the editor is open", func() bool {
