@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { usesRaftJargon, withoutStrayNumbers } from "./features/ask/post.js";
+import { isPost, usesRaftJargon, withoutStrayNumbers } from "./features/ask/post.js";
 import { Search } from "./features/ask/search.js";
 
 const entries = [
@@ -20,6 +20,8 @@ test("one word that several answers have is a strong match only if it names one 
 test("a post has three closest answers, and no strong match", () => {
 	assert.ok(!isStrong("Snapshots in Raft\nWhen should I take one?"));
 	assert.ok(!isStrong("what are snapshots in Raft ".repeat(8)));
+	for (const text of ["What are snapshots? We run Raft.", "We run Raft. What are snapshots", "快照是什么？我不懂"]) assert.ok(isPost(text), text);
+	for (const text of ["Raft vs. Paxos", "Fig. 8", "5.4.2", "a side effect, e.g. an email??"]) assert.ok(!isPost(text), text);
 	const kinds = text => search.find(text, "en").closest.map(({ kind }) => kind).join();
 	const post = "Snapshots in Raft\nMy learner has a long log.";
 	assert.equal(kinds(post), "answer,answer,answer");

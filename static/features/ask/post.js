@@ -15,6 +15,7 @@ const OUTPUT = /\d:\d\d:\d\d|\b(?:INFO|WARN|DEBUG|ERROR)\b|\w\.\w{1,4}:\d|[{}]$|
 /** The headings, checkboxes and version lines of an issue template. */
 const TEMPLATE = /^#+ |^\*\*[^*]+\*\*:?$|^- \[[ x]\]|^.{0,30}\bversion\b.{0,30}:/i;
 const SENTENCE_END = /(?<=[.?!])\s|(?<=[。？！])/;
+const SECOND_SENTENCE = /\n|(?:[?!] |[。？！]|(?<!\b(?:vs|figs?|abb|sec|etc|bzw|[a-z]))\. ) *[\p{L}\d]/iu;
 const QUESTION = /[?？]|请问|为什么|是否|\b(?:my question|wonder|why|warum)/i;
 /** Names such as S1, single letters, and numbers, except in "Figure 8", "5.4.2" and "2 nodes". */
 const EXAMPLE_DETAILS = /\b[a-z]\d*\b|(?<!(?:fig(?:ure|\.)?|abbildung|图) ?|\d\.?)\d+(?!\.?\d|[ -]?(?:nodes?|servers?|knoten|个))/gi;
@@ -46,8 +47,8 @@ export function withoutStrayNumbers(text) {
 	});
 }
 
-/** isPost reports whether a text is more than a short query. @param {string} text */
-export const isPost = text => text.length > MAX_QUESTION_LENGTH || text.includes("\n") || hasLogs(text);
+/** isPost reports whether a text is more than one short sentence. @param {string} text */
+export const isPost = text => text.length > MAX_QUESTION_LENGTH || SECOND_SENTENCE.test(text) || hasLogs(text);
 
 /** passagesOf returns the passages of a text. A short question has only one. @param {string} text @returns {Passage[]} */
 export function passagesOf(text) {

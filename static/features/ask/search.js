@@ -129,7 +129,8 @@ export class Search {
 			return { kind, link, title: title[column], summary: summary[column], rest: rest?.[column] ?? "" };
 		};
 		const results = [...board, ...ranked.map(resultOf)].slice(0, MAX_RESULTS);
-		if (!query.isPost) return { results, isStrong: this.#isStrong(query, ranked, isAboutRaft) };
+		const isOwnQuestion = ranked[0].isNamed && board.length === 0; // some have two sentences
+		if (!query.isPost || isOwnQuestion) return { results, isStrong: this.#isStrong(query, ranked, isAboutRaft) };
 		const answers = all.map(resultOf).filter(({ kind }) => kind === "answer");
 		return { results, closest: [...board, ...answers.slice(0, POST_ANSWERS)] };
 	}
