@@ -96,12 +96,14 @@ func (s *sheet) nameAt(ws words, i int, inList bool) (name string, end int) {
 	return "", 0
 }
 
+const unclearSize = "The size of the cluster is unclear. Add a line such as “servers 5”."
+
 // clusterSize returns the size that the logs, their names and the prose imply, and whether the
 // prose has that number. It returns an error if they disagree.
 func (s *sheet) clusterSize() (size int, stated bool, err *Error) {
 	implied, largest, smallest := s.impliedSize(), 0, minAssumedServers
 	for _, c := range s.counts {
-		if c.n <= board.MaxServers && !c.absent {
+		if c.n <= board.MaxServers {
 			largest = max(largest, c.n)
 		}
 	}
@@ -112,11 +114,8 @@ func (s *sheet) clusterSize() (size int, stated bool, err *Error) {
 		case c.whole && implied > largest:
 			err = errorAt(c.line, say.Textf("The text states %d servers, but its rows and names "+
 				"make %d. Keep one row for each server, or correct the number.", c.n, implied))
-		case c.whole && c.n >= implied && c.n < largest,
-			c.absent && largest < implied && implied+c.n <= board.MaxServers &&
-				!slices.ContainsFunc(s.rows, func(r sheetRow) bool { return r.unknown || r.down }):
-			err = errorAt(c.line, "The size of the cluster is unclear. "+
-				"Add a line such as “servers 5”.")
+		case c.whole && c.n >= implied && c.n < largest:
+			err = errorAt(c.line, unclearSize)
 		case c.whole:
 			smallest = min(smallest, c.n)
 		}

@@ -14,8 +14,8 @@
 // Read also accepts whole posts. It splits them into lines (layout.go, sentences.go), reads each
 // line (line.go, entries.go), separates logs from prose (post.go, prose.go, moments.go), collects
 // the logs in the visitor's numbers (sheet.go, pairs.go), chooses between readings (read.go,
-// assume.go), checks them against the prose (size.go, cluster.go), and fits the result into a
-// position (fit.go).
+// assume.go), checks them against the prose (size.go, cluster.go, unread.go), and fits the result
+// into a position (fit.go).
 package notation
 
 import (
@@ -43,8 +43,10 @@ func (e *Error) Error() string { return say.Textf("Line %d: %s", e.Line, e.Cause
 
 func errorAt(line int, cause string) *Error { return &Error{Line: line, Cause: cause} }
 
+const listTerms = "Write each log as a list of terms, as in “S1: 1 1 2”."
+
 func notATerm(line int, token string) *Error {
-	return errorAt(line, say.Textf("Expected a term, but found “%s”.", quote(token)))
+	return errorAt(line, say.Textf("Expected a term, but found “%s”.", quote(token))+" "+listTerms)
 }
 
 func missingLog(line int) *Error {

@@ -115,6 +115,9 @@ func Read(text string) (*Reading, *Error) {
 		if err := r.chooseSize(s, directives["servers"], sizeLine); err != nil {
 			return nil, err.withLines(text, r.post.logs)
 		}
+		if err := r.post.checkUnread(s, directives); err != nil {
+			return nil, err.withLines(text, r.post.logs)
+		}
 	}
 	if r.Position, err = s.position(); err != nil {
 		return nil, err.withLines(text, r.post.logs)

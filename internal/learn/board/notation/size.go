@@ -13,15 +13,11 @@ import (
 type serverCount struct {
 	n, line int
 	whole   bool // it is the cluster's size: "I have 3 nodes", but not "3 nodes have the entry"
-	absent  bool // it may add to the logs, as in "the other two are unreachable"
 }
 
 // serverCounts returns the numbers of servers that the prose mentions.
 func (p *post) serverCounts() (counts []serverCount) {
 	for _, l := range slices.Concat(p.prose, p.later) {
-		if !l.isNamed() && l.words.at(1) == ":" && len(l.words) <= 4 && l.rest.has(absentWords) {
-			counts = append(counts, serverCount{n: 1, line: l.number, absent: true})
-		}
 		for i := range l.words {
 			if c := countAt(l.words, i); c.n > 1 {
 				c.line = l.number
@@ -63,9 +59,6 @@ func countAt(ws words, i int) serverCount {
 	noun = strings.TrimLeft(noun, "个台")
 	lead, previous := ws[max(0, i-3):i], ws.at(i-1)
 	switch {
-	case (in(`other remaining`, previous) || in(`other others more`, noun)) &&
-		ws.has(absentWords) && !ws.has(`why how`):
-		return serverCount{n: n, absent: true}
 	case strings.HasPrefix(noun, "节点"), strings.HasPrefix(noun, "服务器"),
 		strings.HasPrefix(noun, "机器"):
 		phrase := previous + ws.at(i) + noun

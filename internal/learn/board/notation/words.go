@@ -171,12 +171,19 @@ const (
 	// otherLetterWords precede a capital letter that is not a server.
 	otherLetterWords = `entry entries command commands value key write writes set client plan ` +
 		`case scenario option part lab appendix`
-	laterWords  = `after afterwards later danach später 之后 然后`
-	logWords    = `log logs 日志`
-	checkMarks  = `✓ ✗ ✔ ✅ ❌`
-	emptyWords  = `empty leer none nil null 空`
-	fillerWords = `log logs entries has is are the a s for good of in at with now new current ` +
-		`and as state role have ist hat haben der und 和 日志 新 当前 是 为 的`
+	nonVoterWords   = `learner learners witness observer observers arbiter nonvoter joint 学习者`
+	offsetWords     = `snapshot snapshots snapshotted compacted compaction offset tail tails 快照`
+	correctionWords = `edit update correction actually sorry oops typo meant korrektur 更正`
+	valueWords      = `values commands payloads keys ids integers werte`
+	furtherWords    = `other others another remaining rest more everyone fourth fifth anderen`
+	groupWords      = `follower followers replica else 2 two three four zwei beiden`
+	digitWords      = `1 2 3 4 5 6 7 8 9`
+	laterWords      = `after afterwards later danach später 之后 然后`
+	logWords        = `log logs 日志`
+	checkMarks      = `✓ ✗ ✔ ✅ ❌`
+	emptyWords      = `empty leer none nil null 空`
+	fillerWords     = `log logs entries has is are the a s for good of in at with now new ` +
+		`current and as state role have ist hat haben der und 和 日志 新 当前 是 为 的`
 	questionWords = `who which what why how can could is are does do will would ` +
 		`wer welcher warum wie kann können ist sind`
 	connectives  = `and the und der 和 ? ! / , -` // may follow a log in a sentence
