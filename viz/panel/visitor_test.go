@@ -79,6 +79,7 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 	const unaware = "It went to S1, which does not know that S2 has won."
 	const stalls = "too few of the future voters have been heard from recently"
 	const refused = "You learn that S2 refused your request “remove S3”: "
+	const noVote = "S1 refused the last attempt: the chosen successor has no vote."
 	const again = "; your request is sent again"
 	for _, c := range []struct {
 		name, script, receipt, headline string
@@ -133,6 +134,16 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 			script: elected + "cut S2 > S1; propose x=1; run 80ms; transfer S2; run 50ms",
 			receipt: "Your write x = 1 is confirmed. Your request “S2 as leader” is waiting for " +
 				"an answer. S1 waits for S2 to confirm that it has its log."},
+		{name: "a transfer that is refused",
+			script:   elected + "change learn S4; run 200ms; transfer S4; run 200ms",
+			receipt:  "Your request “S4 as learner” is confirmed. Your request “S4 as leader” was refused. " + noVote,
+			headline: "The leadership transfer was refused: " + noVote,
+			rows: []string{"You get a confirmation from S1: your request “S4 as learner”",
+				"You learn that S1 refused your request “S4 as leader”: the chosen successor has no vote"}},
+		{name: "a crash that makes no difference to a partition",
+			script: "nodes 4; partition S1 S2 | S3 S4; kill S1; run 1s",
+			headline: "No server can become leader: No server gets replies from a majority. S1 is down. S2 is " +
+				"cut off from S3 and S4. Bringing servers back is not enough, because links are cut too."},
 		{name: "a transfer that succeeds",
 			script:  elected + "transfer S2; run 200ms",
 			receipt: "Your request “S2 as leader” is confirmed.",

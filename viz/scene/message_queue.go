@@ -22,8 +22,9 @@ type queue struct {
 }
 
 // waits reports whether a message has reached the end of its link and cannot be delivered yet.
+// A message of a live cluster has no due time, and waits as soon as it is sent.
 func (b *pen) waits(f *trace.Flight) bool {
-	return f.Fate == trace.Flying && f.Due > f.SentAt && b.v.Now > f.Due && !f.Held && b.blocked(f)
+	return f.Fate == trace.Flying && b.v.Now > max(f.Due, f.SentAt) && !f.Held && b.blocked(f)
 }
 
 // blocked reports whether a message's link is clogged or its receiver is paused.
@@ -110,7 +111,8 @@ func (b *pen) labelQueues() {
 				length, drawn = length+o.length, drawn+o.drawn
 			}
 		}
-		if drawn < length && !slices.ContainsFunc(all[:i], shares) {
+		counted := q.oldest[0].Due > q.oldest[0].SentAt // old live messages are not kept
+		if counted && drawn < length && !slices.ContainsFunc(all[:i], shares) {
 			text := b.say.Pair(b.say.Around("", uint64(length), " messages"), " wait for ",
 				b.say.Name(b.p.node(b.s, q.to).ID))
 			b.caption(q.end.X, q.end.Y, 80, b.t.Ink2, text)

@@ -79,3 +79,16 @@ func TestALiveMessageIsNotDrawnInFlightAfterItsEffect(t *testing.T) {
 		t.Error("an old heartbeat is still on its way to a server that has timed out")
 	}
 }
+
+func TestLiveMessagesQueueInFrontOfAPausedServer(t *testing.T) {
+	s := beats(0)
+	s.Nodes[1].Paused = true
+	for i := range 8 {
+		s.Flights = append(s.Flights, trace.Flight{SentAt: raft.Time(i) * 30 * ms, Fate: trace.Flying,
+			Msg:     trace.EventID{Node: 1, Boot: 1, N: uint64(i + 1)},
+			Message: raft.Message{From: 1, To: 2, Body: &raft.RequestVote{}}})
+	}
+	if got := len(seen(s, 400*ms, 1)); got != maxQueueIcons {
+		t.Errorf("%d messages are drawn, want a queue of %d", got, maxQueueIcons)
+	}
+}

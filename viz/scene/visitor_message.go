@@ -29,7 +29,7 @@ const routeSteps = 20
 
 // routeTo returns the route from the visitor's card to the edge of a server. It passes to the left
 // of lanes, and on a ring it bends around the other servers.
-func (b *pen) routeTo(pl *Place) (best route) {
+func (b *pen) routeTo(pl *Place) route {
 	l, card := &b.p.lay, b.p.visitor
 	if l.gutter > narrowGutter*l.k { // pass between the brackets and the lanes
 		x := pl.box.left()
@@ -41,10 +41,21 @@ func (b *pen) routeTo(pl *Place) (best route) {
 		return route{Point{card.left(), card.y}, Point{2*edge - card.left(), pl.Y},
 			Point{pl.box.left(), pl.Y}}
 	}
-	from, fewest := Point{card.right(), card.top() + 18*b.k}, math.MaxInt
-	if pl.X < from.X+pl.box.hw {
-		from = Point{card.x, card.bottom()}
+	side := Point{card.right(), card.top() + 18*b.k}
+	best, hidden := b.routeFrom(side, pl)
+	if pl.X < side.X+pl.box.hw {
+		if below, n := b.routeFrom(Point{card.x, card.bottom()}, pl); n <= hidden {
+			return below
+		}
 	}
+	return best
+}
+
+// routeFrom returns the route across a ring that other servers hide least, and the number of its
+// hidden segments.
+func (b *pen) routeFrom(from Point, pl *Place) (best route, fewest int) {
+	l := &b.p.lay
+	fewest = math.MaxInt
 	for _, via := range [...]Point{{(from.X + pl.X) / 2, (from.Y + pl.Y) / 2},
 		{mix(from.X, l.cx, 0.5), l.cy}, {l.cx, l.cy}, {l.cx, mix(from.Y, l.cy, 0.6)}} {
 		x, y := pl.box.edgeTowards(via)
@@ -61,7 +72,7 @@ func (b *pen) routeTo(pl *Place) (best route) {
 			best, fewest = r, hidden
 		}
 	}
-	return best
+	return best, fewest
 }
 
 // attempt is the part of an exchange between the visitor and a server that is visible now.

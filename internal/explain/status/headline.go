@@ -14,10 +14,10 @@ const (
 	patience = 100 * raft.Millisecond
 )
 
-// How long a disruption is explained at most, in a simulation and in real time.
+// How long a disruption or a refusal is explained at most, in a simulation and in real time.
 const (
-	disruptionShown     = 2 * raft.Second
-	disruptionShownLive = 8 * raft.Second
+	recent     = 2 * raft.Second
+	recentLive = 8 * raft.Second
 )
 
 // Headline returns the main text of a moment. Its subject is the first of these that exists:
@@ -25,7 +25,7 @@ const (
 //  1. the leader, if there is none, it cannot commit, or it has replaced another one while a
 //     request was waiting; that request is described after it
 //  2. the visitor's newest waiting request
-//  3. the visitor's last request, if it has come to harm
+//  3. the visitor's last request, if it has come to harm or has just been refused
 //  4. the leader
 //
 // During playback it leaves out what would change before it can be read.
@@ -43,11 +43,29 @@ func Headline(a *assessment.Assessment, playing bool) Answer {
 		b.request(waiting)
 	case last != nil && last.Outcome.Harmed() && !a.Service.Out():
 		b.request(last)
+	case justRefused(a):
+		b.request(&a.Requests[len(a.Requests)-1])
 	default:
 		b.cluster()
 	}
 	b.shorten()
 	return b.Answer
+}
+
+// justRefused reports whether the visitor's last request was refused a short while ago, in a cluster
+// that works and has not changed since.
+func justRefused(a *assessment.Assessment) bool {
+	if len(a.Requests) == 0 {
+		return false
+	}
+	r, incident := &a.Requests[len(a.Requests)-1], a.Episodes.Of(assessment.Incident)
+	return r.Outcome == assessment.Refused && isRecent(a, r.EndedAt) &&
+		!clusterComesFirst(a, r.At) && (incident == nil || incident.At <= r.EndedAt)
+}
+
+// isRecent reports whether something that happened at a time is still worth a headline.
+func isRecent(a *assessment.Assessment, at raft.Time) bool {
+	return a.Now-at < recent || a.Source.RealTime && a.Now-at < recentLive
 }
 
 // shorten limits the facts to those of a headline. A subset of the blamed faults would not explain
@@ -59,6 +77,9 @@ func (b *builder) shorten() {
 		if end++; end < len(b.Facts) && blamed(b.Facts[end]) { // there is room for only one more
 			b.Facts, end = slices.DeleteFunc(b.Facts, blamed), maxHeadlineFacts
 		}
+	}
+	if end < len(b.Facts) && b.Facts[end].Kind == CutsToo {
+		end++ // without it, the blamed faults would suggest the wrong remedy
 	}
 	b.Facts = b.Facts[:min(len(b.Facts), end)]
 }
@@ -102,7 +123,7 @@ func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 		return again.Kind != nil && again.Wording(nil) == s.Wording(nil)
 	}
 	if a.Title.Kind == nil || !same(&a.Title) ||
-		a.Title.Kind == Waiting && clusterComesFirst(now, a.Title.At) {
+		(a.Title.Kind == Waiting || a.Title.Kind == Refused) && clusterComesFirst(now, a.Title.At) {
 		return kept
 	}
 	kept.Title, kept.blamedFor = a.Title, a.blamedFor
@@ -140,8 +161,7 @@ func (b *builder) cluster() {
 	}
 	b.clusterTitle()
 	if e := a.Episodes.Of(assessment.Disruption); e != nil && !a.Stalled() {
-		if !b.first(cluster, DisruptedByRemoved) && (a.Now-e.At < disruptionShown ||
-			a.Source.RealTime && a.Now-e.At < disruptionShownLive) {
+		if !b.first(cluster, DisruptedByRemoved) && isRecent(a, e.At) {
 			b.first(cluster, Disrupted)
 		}
 	}

@@ -80,7 +80,7 @@ func (b *builder) clusterThenRequest(r *assessment.Request) {
 func (a *Answer) essentialFacts() []Statement {
 	end := min(len(a.Facts), 1)
 	for i := range a.Facts {
-		if a.Facts[i].Blamed || a.Facts[i].Kind == DisruptedByRemoved {
+		if f := &a.Facts[i]; f.Blamed || f.Kind == CutsToo || f.Kind == DisruptedByRemoved {
 			end = i + 1
 		}
 	}

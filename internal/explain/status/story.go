@@ -9,15 +9,18 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Story describes the result so far of the last fault, repair or write. It has no title, and no
+// Story describes the result so far of the last fault, repair or request. It has no title, and no
 // facts if nothing has happened. example reports whether the story is about a.Example.
 func Story(a *assessment.Assessment) (story Answer, example bool) {
 	b := builder{a: a}
 	incident := a.Episodes.Of(assessment.Incident)
 	if r := a.Newest(func(r *assessment.Request) bool {
-		// The picture shows the result of a change or a transfer, unless it has failed.
+		// The changes that add or replace a server are part of that incident, unless they fail.
 		failed := r.Outcome == assessment.Refused || r.Outcome == assessment.OutcomeUnknown
-		return (r.IsWrite() || r.IsAdmin() && failed) && (incident == nil || r.At >= incident.At)
+		if r.Op == "change" && !failed && incident != nil && incident.Incident == assessment.Join {
+			return false
+		}
+		return !r.IsRead() && (incident == nil || r.At >= incident.At)
 	}); r != nil {
 		b.requestStory(r)
 		return b.Answer, false
@@ -52,6 +55,11 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 // requestStory describes what became of a request. If the cluster has changed since the request
 // ended, it describes the leader instead.
 func (b *builder) requestStory(r *assessment.Request) {
+	if r.IsAdmin() && r.Outcome == assessment.Confirmed {
+		b.first(cluster, leaderKinds...)
+		b.add(Outcome(b.a, r))
+		return
+	}
 	if changedSince(b.a, r) {
 		b.first(cluster, leaderKinds...)
 		return
@@ -82,8 +90,7 @@ func changedSince(a *assessment.Assessment, r *assessment.Request) bool {
 	case r.Outcome == assessment.Confirmed && (a.Service.Out() || a.ConfigIndex > r.Entry.Index):
 		return true
 	}
-	admin := a.Newest((*assessment.Request).IsAdmin)
-	return a.Leader != nil && a.Leader.Since > r.EndedAt || admin != nil && admin.At > r.EndedAt
+	return a.Leader != nil && a.Leader.Since > r.EndedAt
 }
 
 // Refusal says why an action that needs a leader is impossible. It has no facts if there is a

@@ -231,7 +231,7 @@ var (
 		},
 		args: func(c on) Statement { return Statement{Servers: c.lagging(c.saving)} }}
 	Unacknowledged = &Kind{name: "entry.unacknowledged", about: OfEntry, fleeting: true,
-		long:  "Entry {index} is saved on {servers}, but {server} does not know that.",
+		long:  "Entry {index} is saved on {others}, but {server} does not know that.",
 		holds: func(c on) bool { return c.pending() && c.observed() && c.lagging(c.saved).Len > 0 },
 		args:  func(c on) Statement { return Statement{Servers: c.lagging(c.saved)} }}
 	LacksEntry = &Kind{name: "entry.lacking", about: OfEntry, long: "{server} lacks {entry}.",

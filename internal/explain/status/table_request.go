@@ -235,7 +235,7 @@ var (
 				!roundCount(c).Count.Enough() && !roundCount(c).Count.Joint()
 		}}
 	StillLeads = &Kind{name: "round.confirmed", about: OfRequest, args: roundCount,
-		long: "A majority says that it still leads", detail: "So the read is answered",
+		long: "A majority says that it still leads", detail: "So the read can be answered",
 		short: "Still the leader",
 		holds: func(c on) bool {
 			return c.confirmed() && roundCount(c).Count.Enough() &&

@@ -4,6 +4,7 @@ package status
 //
 //	{server} {peer}     S1
 //	{servers} {peers}   S1 and S2, or a count if they are many
+//	{others}            as {servers}, but a count reads "6 other servers"
 //	{list}              S1 S2
 //	{term} {otherTerm} {index} {number} {text} {remark}
 //	{span}              168 ms
@@ -102,6 +103,8 @@ func (s *Statement) argument(name string) string {
 		return s.Peer.String()
 	case "servers":
 		return names(&s.Servers)
+	case "others":
+		return strings.Replace(names(&s.Servers), "servers", "other servers", 1)
 	case "peers":
 		return names(&s.Peers)
 	case "list":

@@ -59,7 +59,7 @@ class WhyLine extends Panel {
 		const box = this.find("p"), overflows = () => box.scrollHeight > box.clientHeight + 1;
 		for (const { title, facts } of this.#choices) {
 			const first = Math.min(1, facts.length);
-			const reason = Math.max(first, facts.findLastIndex(fact => fact.blamed) + 1);
+			const reason = Math.max(first, facts.findLastIndex(fact => fact.blamed || fact.kind === "reach.cutsToo") + 1);
 			const obstacle = Math.max(reason, facts.findIndex(fact => fact.kind?.startsWith("wait.")) + 1);
 			for (const [least, small] of [...new Set([obstacle, reason, first])].flatMap(n => [[n, false], [n, true]])) {
 				setAttr(this, "data-small", small);
