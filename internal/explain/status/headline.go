@@ -52,8 +52,8 @@ func Headline(a *assessment.Assessment, playing bool) Answer {
 	return b.Answer
 }
 
-// justRefused reports whether the visitor's last request was refused a short while ago, in a cluster
-// that works and has not changed since.
+// justRefused reports whether the visitor's last request was refused a short while ago, in a
+// cluster that works and has not changed since.
 func justRefused(a *assessment.Assessment) bool {
 	if len(a.Requests) == 0 {
 		return false
