@@ -84,11 +84,11 @@ func TestLiveMessagesQueueInFrontOfAPausedServer(t *testing.T) {
 	s := beats(0)
 	s.Nodes[1].Paused = true
 	for i := range 8 {
-		s.Flights = append(s.Flights, trace.Flight{SentAt: raft.Time(i) * 30 * ms, Fate: trace.Flying,
+		s.Flights = append(s.Flights, trace.Flight{SentAt: raft.Time(i) * 130 * ms, Fate: trace.Flying,
 			Msg:     trace.EventID{Node: 1, Boot: 1, N: uint64(i + 1)},
 			Message: raft.Message{From: 1, To: 2, Body: &raft.RequestVote{}}})
 	}
-	if got := len(seen(s, 400*ms, 1)); got != maxQueueIcons {
+	if got := len(seen(s, 950*ms, 1)); got != maxQueueIcons {
 		t.Errorf("%d messages are drawn, want a queue of %d", got, maxQueueIcons)
 	}
 }
