@@ -1,9 +1,10 @@
 // Preserves the current run, including the user's commands and the lesson step, across a page
-// reload. The state is stored in sessionStorage, so that the URL stays short.
+// reload, Back and Forward. Each history entry has its state in sessionStorage, so that the URL stays short.
 
 /** @typedef {import("./history.js").Place} Place */
 
-const KEY = "raftarium.watched";
+const KEY = "raftarium.watched"; // earlier versions use it for all history entries, and may be updated in place
+const entryKey = () => `${KEY}.${history.state?.entry}`;
 
 let saveOnExit = true; // false during reloadFromAddress
 
@@ -17,8 +18,8 @@ export function saveForReload(place) {
 	});
 	addEventListener("pagehide", () => {
 		try {
-			if (saveOnExit) sessionStorage.setItem(KEY, JSON.stringify({ href: location.href, place: place() }));
-			else sessionStorage.removeItem(KEY);
+			if (saveOnExit) sessionStorage.setItem(entryKey(), JSON.stringify({ href: location.href, place: place() }));
+			else sessionStorage.removeItem(entryKey());
 		} catch { /* Storage is blocked, so a reload starts from the URL. */ }
 	});
 }
@@ -38,7 +39,7 @@ export function savedPlace() {
 	const [arrival] = performance.getEntriesByType("navigation");
 	if (/** @type {PerformanceNavigationTiming} */ (arrival)?.type === "navigate") return null;
 	try {
-		const { href, place } = JSON.parse(sessionStorage.getItem(KEY) ?? "{}");
+		const { href, place } = JSON.parse(sessionStorage.getItem(entryKey()) ?? sessionStorage.getItem(KEY) ?? "{}");
 		return href === location.href ? place : null;
 	} catch {
 		return null;

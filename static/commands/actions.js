@@ -159,11 +159,13 @@ function memberships(view, node) {
 	];
 }
 
+export const NEEDS_LEADER = "This action needs a leader.";
+
 function handing(view, node, votes) {
 	const leader = leaderOf(view);
 	const leads = leader?.id === node.id;
 	const why = () => {
-		if (!leader) return view.story.leadership;
+		if (!leader) return NEEDS_LEADER;
 		if (down(node)) return down(node);
 		if (!votes) return `${node.name} has no vote.`;
 		if (node.paused) return `${node.name} is paused.`;

@@ -30,6 +30,7 @@ export function renderHint() {
 	const anchor = text && find(board.view.sequence ? `sequence-view [data-server="${id}"]` : `node-layer [data-node="${id}"]`);
 	hint.toggleAttribute("hidden", !anchor);
 	if (!anchor) return;
+	hint.style.pointerEvents = pointed.tapped ? "auto" : "";
 	setText(hint.firstElementChild, pointed.tapped ? "Tap again:" : pointed.node ? "Click:" : "Press Enter:");
 	setText(hint.lastElementChild, text);
 	const { left, top, bottom } = anchor.getBoundingClientRect();

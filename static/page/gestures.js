@@ -15,6 +15,14 @@ const DOUBLE_CLICK_MILLIS = 500;
 let restartedAt = -Infinity; // when a Restart button was last pressed
 let faultsWereOpen = false; // when the pointer went down
 let faultsTarget = 0;       // the server that was tapped then
+let hintTarget = 0;         // the server whose hint was pressed then
+
+/** confirmHint treats a tap on "Tap again" as the second tap on its server. */
+export function confirmHint() {
+	if (!hintTarget) return;
+	pointed.tapped = 0;
+	carryOut({ type: "menu", node: hintTarget });
+}
 
 /** reopenFaults aims More faults at a tapped server. The browser closes that menu just before the click. */
 export function reopenFaults() {
@@ -71,7 +79,9 @@ export function putAway(e) {
 	faultsWereOpen = Boolean(find("action-bar :popover-open"));
 	faultsTarget = 0;
 	if (e.target.closest?.("restart-buttons")) restartedAt = e.timeStamp;
-	if (e.target !== stageBox) pointed.tapped = 0;
+	hintTarget = e.target.closest?.("#click-hint") ? pointed.tapped : 0;
+	if (e.target !== stageBox) pointed.tapped = hintTarget;
+	if (e.target.closest?.("[data-pinned=menu]")) return; // closing the menu would move these buttons
 	if (!menu.contains(e.target)) menu.close();
 	if (!links.contains(e.target)) links.close();
 }

@@ -30,7 +30,6 @@ export async function showInspect({ focus = false, scroll = true } = {}) {
 	if (!hasTabs() && panel.parentElement?.id !== "theatre") find("#theatre").append(panel);
 	panel.dataset.opened = board.view.inspect?.key ?? "";
 	for (const shown of [tabs, panel]) shown.render(board.view, page); // a hidden element cannot take the focus
-	find("why-line").settle();
 	if (focus) panel.focus({ preventScroll: true });
 	if (scroll && hasTabs()) tabs.reveal();
 }

@@ -35,7 +35,7 @@ export function guardRangeInputs() {
 		if (touch && touch.down.pointerId === e.pointerId && movedSideways(touch.down, e)) touch = null;
 	}, true);
 	window.addEventListener("pointerup", e => {
-		if (!touch || !isTap(touch.down, e) || touch.wanted === touch.kept) return;
+		if (!touch || e.defaultPrevented || !isTap(touch.down, e) || touch.wanted === touch.kept) return;
 		touch.input.value = touch.kept = touch.wanted;
 		for (const kind of CHANGES) touch.input.dispatchEvent(new Event(kind, { bubbles: true }));
 	}, true);

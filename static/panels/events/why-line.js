@@ -14,7 +14,6 @@ class WhyLine extends Panel {
 	/** @type {{title: string, facts: {text: string, kind?: string, section?: string, blamed?: boolean}[], setting?: string}[]} by preference */
 	#choices = [];
 	#shown = "";
-	#fittedHeight = 0;
 
 	build() {
 		fill(this, html`<button type="button" class="button ask" title="Ask why (Y)"></button>
@@ -44,18 +43,12 @@ class WhyLine extends Panel {
 		this.#fit();
 	}
 
-	/** The Inspect tab, which is rendered later, may have changed the height of the box. */
-	settle() {
-		if (this.offsetHeight !== this.#fittedHeight) this.#fit();
-	}
-
 	/**
 	 * fit shows the first choice that fits into the box with its first sentence, if necessary in
 	 * smaller type. It also uses smaller type to keep the reason for an outage and the obstacle of a
 	 * request. If no choice fits, it shows the last title alone.
 	 */
 	#fit() {
-		this.#fittedHeight = this.offsetHeight;
 		const box = this.find("p"), overflows = () => box.scrollHeight > box.clientHeight + 1;
 		for (const { title, facts } of this.#choices) {
 			const first = Math.min(1, facts.length);

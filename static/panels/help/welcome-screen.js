@@ -4,7 +4,7 @@
 
 import { OPENING_MICROS, OPENING_TERMS } from "../../addresses/opening.js";
 import { mannered } from "../../addresses/uri.js";
-import { anyCut, leaderOf, votersOf } from "../../commands/actions.js";
+import { anyCut, leaderOf, NEEDS_LEADER, votersOf } from "../../commands/actions.js";
 import { snapshotRefusal } from "../../commands/snapshots.js";
 import { setAttr, setText, spoken } from "../../text/html.js";
 import { captionNodes } from "../caption.js";
@@ -21,6 +21,7 @@ const LIVE = "live" in document.documentElement.dataset; // set by start/before-
 const INTRODUCTION = "Raft keeps copies of data identical through crashes and network splits. Kubernetes relies on it. Try to break it.";
 const LIVE_INTRODUCTION = "Nothing here is simulated. Heartbeats show that the leader is alive. Without them, an election starts.";
 const SINGLE_SERVER_INTRODUCTION = "Nothing here is simulated: each server is a running program. Kill one, and its process really ends.";
+const ABOUT_SNAPSHOTS = "A snapshot is a copy of the data that replaces old log entries.";
 const MOVE_WAITS = "Your move comes as soon as there is one.";
 
 /**
@@ -40,6 +41,7 @@ class WelcomeScreen extends Panel {
 	#text = ""; // the sentence that is shown, translated
 	#refused = false; // a button that needs a leader was pressed during this outage
 	#pending = ""; // the button that was pressed while there was no leader
+	/** @type {string | undefined} */ #storyAtSnapshot; // until the story changes, the screen explains snapshots
 	#writes = 0;
 	#clicks = new PresentClick(() => this.intent("now"));
 
@@ -91,7 +93,9 @@ class WelcomeScreen extends Panel {
 	#narrate(view) {
 		const { refusal, example, text } = view.story;
 		this.#refused &&= refusal !== "";
+		if (text && !example && text !== this.#storyAtSnapshot) this.#storyAtSnapshot = undefined;
 		if (this.#refused) this.#say(refusal);
+		else if (this.#storyAtSnapshot !== undefined && !text.includes(ABOUT_SNAPSHOTS)) this.#say(ABOUT_SNAPSHOTS);
 		else if (text) this.#say(example ? `Raft keeps data safe. Another client writes. ${text}` : text);
 		else if (LIVE) this.#say(view.nodes.length > 1 ? LIVE_INTRODUCTION : SINGLE_SERVER_INTRODUCTION);
 		else this.#say(INTRODUCTION);
@@ -104,7 +108,7 @@ class WelcomeScreen extends Panel {
 		setAttr(cut, "data-suggested", anyCut(view));
 		setAttr(this.find("[data-step=snapshot]"), "data-suggested", view.story.offersSnapshot);
 		const refusals = { write: "", snapshot: snapshotRefusal(view),
-			kill: leaderOf(view) || showsLivePast(view) ? "" : view.story.refusal || view.story.leadership,
+			kill: leaderOf(view) || showsLivePast(view) ? "" : NEEDS_LEADER,
 			cut: votersOf(view).length > 1 || anyCut(view) ? "" : "There is no other server to cut it off from." };
 		for (const [step, why] of Object.entries(refusals)) setRefusal(this.find(`[data-step=${step}]`), LIVE && obstacle(view) || why);
 		this.#clicks.update(view);
@@ -114,6 +118,7 @@ class WelcomeScreen extends Panel {
 	#press(step) {
 		const view = this.#view, leader = view && leaderOf(view);
 		this.#pending = "";
+		this.#storyAtSnapshot = step === "snapshot" ? view?.story.text : undefined;
 		if (step === "cut" && view && anyCut(view)) return this.intent("healAll");
 		if (step === "snapshot") return this.intent("snapshot", { node: 0 });
 		if (!leader) return this.#waitForLeader(step);

@@ -19,10 +19,11 @@ const STEPS = { event: "→", message: ".", change: "Shift →" };
 class TransportBar extends Panel {
 	#time = { auto: true, speed: 1 };
 	#stepBy = "event";
+	#pressed = false; // from pointerdown on Speed until its click
 
 	build() {
 		fill(this, html`${BUTTONS.map(b => html`<button type="button" class="button only-icon ${b.act === "toggle" && "filled"}"
-				data-act="${b.act}" aria-label="${b.text}" title="${b.text} (${b.key})">${icon(b.icon)}</button>`)}
+				data-act="${b.act}" popovertargetaction="show" aria-label="${b.text}" title="${b.text} (${b.key})">${icon(b.icon)}</button>`)}
 			<button type="button" class="quiet opens pace">Speed</button>
 			<div class="drop-down">
 				<div data-stay>${menuItem("auto", "Slow down when something happens", "A")}
@@ -36,6 +37,11 @@ class TransportBar extends Panel {
 			</div>
 			<button type="button" class="button to-actions">Show actions</button>`);
 		connectMenu(this);
+		for (const type of ["pointerdown", "pointercancel", "click"]) {
+			document.addEventListener(type, e => {
+				this.#pressed = type === "pointerdown" && this.find(".pace").contains(e.target);
+			});
+		}
 		addEventListener("scroll", () => this.#pin(), { passive: true });
 		addEventListener("toggle", () => this.#pin(), { capture: true });
 		new ResizeObserver(() => this.#pin()).observe(document.body);
@@ -63,11 +69,15 @@ class TransportBar extends Panel {
 	 * stays in view below the stage when its row gets there, or while such a menu is open.
 	 */
 	#pin() {
+		if (this.dataset.pinned === "menu" && (this.#pressed || this.find(":popover-open"))) return;
 		const stage = document.querySelector("#theatre"), row = this.parentElement;
 		const menu = document.querySelector(":is(node-menu, link-menu, server-tray):not([hidden]), action-bar :popover-open");
 		const sticky = stage && row && (menu || scrollY > 0) && getComputedStyle(stage).position === "sticky";
 		setAttr(this, "data-pinned", !sticky ? null : menu && getComputedStyle(menu).position === "fixed" ? "menu"
 			: row.getBoundingClientRect().top < stage.getBoundingClientRect().bottom);
+		// The browser keeps a popover open during a press on a button that shows it.
+		const kept = this.dataset.pinned === "menu" ? menu : null;
+		for (const { act } of BUTTONS) this.find(`[data-act=${act}]`).popoverTargetElement = kept;
 	}
 
 	/** showActions scrolls back to the action buttons, if they are under the stage. */

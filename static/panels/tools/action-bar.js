@@ -1,6 +1,6 @@
 // The buttons below the stage in Explore: write, kill, cut, heal, snapshot, undo, the layout and more faults.
 
-import { actions, anyCut, cutting, lacking, leaderOf } from "../../commands/actions.js";
+import { actions, anyCut, cutting, lacking, leaderOf, NEEDS_LEADER } from "../../commands/actions.js";
 import { snapshotRefusal } from "../../commands/snapshots.js";
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { halves } from "../help/halves.js";
@@ -19,7 +19,7 @@ import { empty } from "../view.js";
 
 /** leaderRefusal returns why there is no leader to act on, or "". @param {View} view */
 const leaderRefusal = view => (leaderOf(view) || showsLivePast(view) ? ""
-	: view.story.refusal || view.story.leadership + (view.time.playing ? "" : " Press Play, and try again when there is one."));
+	: NEEDS_LEADER + (view.time.playing || view.story.refusal ? "" : " Press Play, and try again when there is one."));
 
 /** @param {View} view @returns {Action} */
 function killAction(view) {
