@@ -2,7 +2,7 @@
 // module keeps a repeated click from operating that control.
 
 /** The buttons in these parts may move or disappear when they are pressed. */
-const TRANSIENT = "write-box, node-menu, link-menu, server-tray, transport-bar, [role=tab], .drop-down, .close";
+const TRANSIENT = "write-box, node-menu, link-menu, server-tray, restart-buttons, transport-bar, [role=tab], .drop-down, .close";
 const REPEAT_MILLIS = 700;
 const SLACK = 16; // CSS pixels between two presses in the same place
 

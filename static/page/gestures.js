@@ -10,9 +10,6 @@ import { pointed, renderHint } from "./click-hint.js";
 import { hasTabs } from "./inspecting.js";
 import { carryOut } from "./page-intents.js";
 
-const DOUBLE_CLICK_MILLIS = 500;
-
-let restartedAt = -Infinity; // when a Restart button was last pressed
 let faultsWereOpen = false; // when the pointer went down
 let faultsTarget = 0;       // the server that was tapped then
 let hintTarget = 0;         // the server whose hint was pressed then
@@ -48,7 +45,7 @@ export function tapped(x, y, kind, e) {
 	// With the pointing tool, the stage itself handles a tap on a message or a cut that covers a card.
 	const node = board.view.nodes.find(n => (over === HIT.node ? n.id === from
 		: page.tool !== "point" && contains(n, x, y)));
-	if (!node || e.timeStamp - restartedAt < DOUBLE_CLICK_MILLIS) return;
+	if (!node) return;
 	if (page.mode.clickAction(node, board.view) === "kill" && !page.mode.invitesClick(node)) {
 		// A finger cannot hover, so its first tap only shows the hint.
 		if (touch && warned !== node.id) pointed.tapped = node.id;
@@ -78,7 +75,6 @@ const contains = (n, x, y) => x > n.left && x < n.left + n.width && y > n.top &&
 export function putAway(e) {
 	faultsWereOpen = Boolean(find("action-bar :popover-open"));
 	faultsTarget = 0;
-	if (e.target.closest?.("restart-buttons")) restartedAt = e.timeStamp;
 	hintTarget = e.target.closest?.("#click-hint") ? pointed.tapped : 0;
 	if (e.target !== stageBox) pointed.tapped = hintTarget;
 	if (e.target.closest?.("[data-pinned=menu]")) return; // closing the menu would move these buttons
