@@ -17,13 +17,14 @@ type entry struct {
 	commandFirst bool // the command precedes the numbers
 	remark       bool // a remark follows, and then another entry
 	ellipsis     bool // the log ends with an ellipsis after this entry
+	hasLog       bool // it contains a whole log, so it describes a server and not an entry
 }
 
 func (e *entry) hasNumber() bool { return e.term != none || len(e.numbers) > 0 }
 
 // readEntry reads the inside of one entry.
 func readEntry(ws words) entry {
-	e := entry{term: none, index: none}
+	e := entry{term: none, index: none, hasLog: ws.hasNear(logWords+` entries`, `[`)}
 	for i := 0; i < len(ws); i++ {
 		text, value := ws[i].text, i+1
 		for in(`: = < - ← #`, ws.at(value)) {

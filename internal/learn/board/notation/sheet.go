@@ -218,6 +218,8 @@ func (s *sheet) readRow(l *line, header words, commands map[[2]int]string) (shee
 		}
 		key := [2]int{i, e.term}
 		switch {
+		case e.hasLog:
+			return row, errorAt(l.number, mayBeMisread)
 		case e.mark == "?" && row.terms == nil:
 			row.unknown = true
 		case e.mark == "?", e.mark == "" && row.unknown:

@@ -4,6 +4,8 @@ package notation
 
 import "slices"
 
+const mayBeMisread = "The logs may have been misread because of this line. " + listTerms
+
 // checkUnread returns an error for the first line that the reading does not account for.
 func (p *post) checkUnread(s *sheet, directives map[string]string) *Error {
 	mayLackServers := directives["servers"] == "" &&
@@ -17,8 +19,9 @@ func (p *post) checkUnread(s *sheet, directives map[string]string) *Error {
 			ws.hasNear(`added adding removed removing`, clusterWords+` s member cluster config`):
 			cause = "The board needs a fixed set of voters. Keep only the logs of the voters."
 		case hasLine(p.logs, l.number) && p.hasUnreadEntries(l), p.hasColumnTitles(l),
+			!l.isLog && hasLine(p.logs, l.number) && ws.hasNear(`has have`, `[`),
 			directives["read"] == "" && !l.isLog && s.mayNotHaveTerms(ws):
-			cause = "The logs may have been misread because of this line. " + listTerms
+			cause = mayBeMisread
 		case s.firstIndex == 1 && (ws.has(offsetWords) && !ws.hasNear(`no without`, offsetWords) ||
 			ws.hasNear(`start starts starting begin begins`, indexWords) && !ws.has(`0 1`) ||
 			ws.hasNear(`last`, `entries`) || ws.hasNear(`newest latest`, `first`)):
