@@ -104,15 +104,25 @@ func (b *pen) drawRequest(pl *Place, all clientRequests) {
 	if all.waiting > 0 && !b.v.Sampled {
 		text = w.Join(text, w.Around("", uint64(all.waiting), " more"))
 	}
+	named := text
+	if q.Client != 0 && q.Op != "change" && q.Op != "transfer" {
+		named = w.Join(w.Around("client ", uint64(q.Client), ""), text)
+	}
 	if b.mark(markClient, r) {
-		if b.p.tip.title = text; q.Op != "change" && q.Op != "transfer" {
-			b.p.tip.title = w.Join(w.Around("client ", uint64(q.Client), ""), text)
-		}
+		b.p.tip.title = named
 	}
-	if !b.hides(HideCaptions) && len(b.p.Places) <= maxDetailed {
-		half := (b.width(text, theme.TextSmall, false)/2 + 5) * k
-		if !b.caption(r.left()-half, r.y-9*k, 12, b.t.Ink2, text) {
-			b.caption(r.right()+6*k+half, r.y, 12, b.t.Ink2, text)
-		}
+	if b.hides(HideCaptions) || len(b.p.Places) > maxDetailed {
+		return
 	}
+	// Without its client, the request could be taken for one of the visitor's.
+	if len(b.v.Receipts) == 0 || !b.labelRequest(r, named) {
+		b.labelRequest(r, text)
+	}
+}
+
+// labelRequest writes a text beside a request's diamond, and reports whether it has found space.
+func (b *pen) labelRequest(r rect, text string) bool {
+	half := (b.width(text, theme.TextSmall, false)/2 + 5) * b.k
+	return b.caption(r.left()-half, r.y-9*b.k, 12, b.t.Ink2, text) ||
+		b.caption(r.right()+6*b.k+half, r.y, 12, b.t.Ink2, text)
 }

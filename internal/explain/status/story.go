@@ -55,7 +55,7 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 // requestStory describes what became of a request. If the cluster has changed since the request
 // ended, it describes the leader instead.
 func (b *builder) requestStory(r *assessment.Request) {
-	if r.IsAdmin() && r.Outcome == assessment.Confirmed {
+	if r.IsAdmin() && r.Outcome == assessment.Confirmed && !b.a.Service.Out() {
 		b.first(cluster, leaderKinds...)
 		b.add(Outcome(b.a, r))
 		return

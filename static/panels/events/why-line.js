@@ -60,11 +60,20 @@ class WhyLine extends Panel {
 					// Blamed faults are a reason only together, so they are never shown in part.
 					if (facts[n - 1]?.blamed && facts[n]?.blamed) continue;
 					this.#show(title, facts.slice(0, n));
-					if (!overflows()) return;
+					if (overflows()) continue;
+					setAttr(this, "data-small", small || this.#isUnderTabs());
+					return;
 				}
 			}
 		}
 		this.#show(this.#choices.at(-1)?.title ?? "", []);
+	}
+
+	/** On a phone the box has no fixed height, and its end can be hidden by the row of tabs. */
+	#isUnderTabs() {
+		const tabs = this.parentElement.querySelector("tab-set")?.getBoundingClientRect();
+		const last = this.querySelector(".to-setting:not([hidden])") ?? this.find("p");
+		return tabs?.height > 0 && last.getBoundingClientRect().bottom > tabs.top;
 	}
 
 	#show(title, facts) {

@@ -4,6 +4,7 @@ const CONTROLS = "a[href], button, input, select, textarea, summary, [role=slide
 const MENUS = ":popover-open, :modal"; // these are drawn above the toast
 const CARDS = "[role=dialog], node-menu, link-menu, #theatre"; // these can hide other elements
 const GAP = 2; // CSS pixels around the toast
+const HOME_TOP = 8;
 const WIDTHS = [800, 540, 360, 280, 200];
 const LEGEND_HEIGHT = 30; // at the bottom of the stage
 
@@ -42,33 +43,43 @@ export function coversControl(toast) {
 
 /**
  * positionToast moves the toast to where it hides the least: controls count most, then menus, headings, the
- * picture and other text. It prefers the stage's bottom right corner, after the legend.
+ * picture, other text and the legend. It prefers the middle of the header.
  * @param {HTMLElement} toast
  */
 export function positionToast(toast) {
+	const legends = visibleBoxes("#stage").map(box => ({ ...box, top: box.bottom - LEGEND_HEIGHT }));
 	const obstacles = [
 		...visibleBoxes(CONTROLS).map(box => ({ ...box, weight: 1e6 })),
 		...visibleBoxes(MENUS).map(box => ({ ...box, weight: 100 })),
-		...visibleBoxes("h2, h3, why-line b").map(box => ({ ...box, weight: 10 })),
+		...visibleBoxes("h2, h3, why-line b, page-header :is(h1, span)").map(box => ({ ...box, weight: 10 })),
 		...visibleBoxes("#stage").map(box => ({ ...box, bottom: box.bottom - LEGEND_HEIGHT, weight: 2 })),
-		...visibleBoxes("p, table").map(box => ({ ...box, weight: 1 })),
+		...visibleBoxes("p, li, table, output").map(box => ({ ...box, weight: 1 })),
+		...legends.map(box => ({ ...box, weight: 0.2 })),
 	];
-	const home = visibleBoxes("#stage")[0] ?? { right: innerWidth, bottom: innerHeight };
+	toast.style.minWidth = "";
 	let best = { cost: Infinity, left: GAP, top: GAP, maxWidth: WIDTHS[0] };
 	for (const maxWidth of WIDTHS.map(width => Math.min(width, innerWidth - 2 * GAP))) {
 		toast.style.maxWidth = `${maxWidth}px`;
 		const { offsetWidth: width, offsetHeight: height } = toast;
-		for (const top of new Set([home.bottom - GAP - height, ...obstacles.flatMap(o => [o.bottom + GAP, o.top - GAP - height])])) {
+		for (const top of new Set([HOME_TOP, ...legends.map(l => l.bottom - GAP - height),
+			...obstacles.flatMap(o => [o.bottom + GAP, o.top - GAP - height])])) {
 			const row = obstacles.filter(o => o.top < top + height && o.bottom > top);
-			for (const left of [home.right - GAP - width, GAP, ...row.flatMap(o => [o.right + GAP, o.left - GAP - width])]) {
+			for (const left of [(innerWidth - width) / 2, GAP, ...row.flatMap(o => [o.right + GAP, o.left - GAP - width])]) {
 				const box = { left, top, right: left + width, bottom: top + height };
 				if (left < 0 || top < 0 || box.right > innerWidth || box.bottom > innerHeight) continue;
-				const distance = Math.hypot(home.right - GAP - box.right, home.bottom - GAP - box.bottom);
+				const distance = Math.hypot((innerWidth - width) / 2 - left, HOME_TOP - top);
 				const cost = row.reduce((sum, o) => sum + o.weight * sharedArea(o, box), distance);
 				if (cost < best.cost) best = { cost, left, top, maxWidth };
 			}
 		}
 	}
 	toast.style.maxWidth = `${best.maxWidth}px`;
+	// A partly hidden legend looks broken, so the toast takes the place of all of it.
+	const legend = legends.find(l => best.top >= l.top && best.top < l.bottom && best.left < l.right);
+	const row = legend && { ...legend, top: best.top };
+	if (row && !obstacles.some(o => o.weight > 1 && sharedArea(o, row) > 0)) {
+		toast.style.minWidth = `${row.right - row.left - 2 * GAP}px`;
+		best.left = row.left + GAP;
+	}
 	toast.style.translate = `${Math.round(best.left)}px ${Math.round(best.top)}px`;
 }

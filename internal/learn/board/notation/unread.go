@@ -19,7 +19,8 @@ func (p *post) checkUnread(s *sheet, directives map[string]string) *Error {
 			ws.hasNear(`added adding removed removing`, clusterWords+` s member cluster config`):
 			cause = "The board needs a fixed set of voters. Keep only the logs of the voters."
 		case hasLine(p.logs, l.number) && p.hasUnreadEntries(l), p.hasColumnTitles(l),
-			!l.isLog && hasLine(p.logs, l.number) && ws.hasNear(`has have`, `[`),
+			!l.isLog && !p.isAboutEarlierLog(&l) && hasLine(p.logs, l.number) &&
+				ws.hasNear(`has have`, `[`),
 			directives["read"] == "" && !l.isLog && s.mayNotHaveTerms(ws):
 			cause = mayBeMisread
 		case s.firstIndex == 1 && (ws.has(offsetWords) && !ws.hasNear(`no without`, offsetWords) ||
