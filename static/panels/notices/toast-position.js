@@ -76,10 +76,11 @@ export function positionToast(toast) {
 	toast.style.maxWidth = `${best.maxWidth}px`;
 	// A partly hidden legend looks broken, so the toast takes the place of all of it.
 	const legend = legends.find(l => best.top >= l.top && best.top < l.bottom && best.left < l.right);
-	const row = legend && { ...legend, top: best.top };
+	const row = legend && { ...legend, top: legend.bottom - GAP - toast.offsetHeight };
 	if (row && !obstacles.some(o => o.weight > 1 && sharedArea(o, row) > 0)) {
 		toast.style.minWidth = `${row.right - row.left - 2 * GAP}px`;
 		best.left = row.left + GAP;
+		best.top = row.top;
 	}
 	toast.style.translate = `${Math.round(best.left)}px ${Math.round(best.top)}px`;
 }
