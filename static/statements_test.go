@@ -27,7 +27,7 @@ var freeTexts = map[string][]string{
 	"guarantees.broken":  {"A promise of Raft is broken"},
 	"harm.blamed":        {"Committed too early"},
 	"wait.refused":       {raft.WhyNotLeader.String()},
-	"wait.catchUp":       {"catch up with", "confirm that it has"},
+	"wait.catchUp":       {"catch up with", "acknowledge"},
 	"wait.configuration": {"joint", "new"},
 	"request.asks":       {"You ask", "A client asks", "Client 2 asks"},
 	"reach.tooFew":       {"", ", counting itself"},

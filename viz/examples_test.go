@@ -44,7 +44,8 @@ func checkOwn(t *testing.T, a *aquarium, since raft.Time, want ...string) {
 		}
 	}
 	g.beginFilm(0, p.At(), raft.Second, false)
-	if g.film.advance(p.At()); len(g.film.view.Receipts) != len(want) {
+	g.film.advance(p.At())
+	if len(g.film.view.Receipts) != len(want) {
 		t.Errorf("at %d: a film has %d receipts, want %q", p.At(), len(g.film.view.Receipts), want)
 	}
 }
@@ -68,7 +69,8 @@ func TestOnlyTheVisitorsWriteIsTheirsInEveryContinuation(t *testing.T) {
 	for _, millis := range []raft.Time{240, 260, 300, 378, 384, 500} {
 		for _, kill := range []bool{false, true} { // a kill makes a waiting example retry
 			a, since, key := newAquarium(t, opening.Explore), millis*raft.Millisecond, "x"
-			if a.stand(since); kill {
+			a.stand(since)
+			if kill {
 				a.must(at(trace.CommandKill, 1))
 			}
 			if millis == 260 {

@@ -29,7 +29,7 @@ func TestOnlyAShortQueryGetsTheCard(t *testing.T) {
 	b.waitForLoaded("the index has loaded", `!!document.querySelector("#results article")`)
 	for text, want := range map[string]string{
 		"why an odd number of nodes?":        "cluster-size",
-		"My write timed out. Did it happen?": "/ask/",
+		"My write timed out. Did it happen?": "write-timed-out",
 		longPost:                             "figure-8",
 		"磁盘写满之后节点退出\n我们的 raft 集群有3个节点，其中一个空间不足。应该怎么处理？":                                                         "full-disk",
 		"Warum sind die Timeouts in Raft zufällig?\r\nHallo, wir haben 3 Knoten. Reicht nicht ein fester Wert?": "random-timeouts",

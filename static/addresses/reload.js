@@ -3,7 +3,7 @@
 
 /** @typedef {import("./history.js").Place} Place */
 
-const KEY = "raftarium.watched"; // earlier versions use it for all history entries, and may be updated in place
+const KEY = "raftarium.watched"; // older versions saved under this key without a suffix; it is still read after a site update
 const entryKey = () => `${KEY}.${history.state?.entry}`;
 
 let saveOnExit = true; // false during reloadFromAddress
@@ -18,6 +18,7 @@ export function saveForReload(place) {
 	});
 	addEventListener("pagehide", () => {
 		try {
+			sessionStorage.removeItem(KEY);
 			if (saveOnExit) sessionStorage.setItem(entryKey(), JSON.stringify({ href: location.href, place: place() }));
 			else sessionStorage.removeItem(entryKey());
 		} catch { /* Storage is blocked, so a reload starts from the URL. */ }

@@ -15,7 +15,7 @@ export function guardDoublePresses() {
 	window.addEventListener("pointerdown", e => {
 		forgetIfMoved(e);
 		const target = /** @type {Element} */ (e.target);
-		// The timeline takes the place of the Write form, so it waits until the mouse has moved.
+		// Closing the Write form uncovers the timeline, so clicks on the timeline are ignored until the mouse moves.
 		const limit = e.pointerType === "mouse" && target.closest("time-line") ? Infinity : REPEAT_MILLIS;
 		const harmless = last?.button.contains(target) || target.closest(".opens, .ask, .close, [role=tab]");
 		ignoring = last !== null && !harmless && performance.now() - last.at < limit;

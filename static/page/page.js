@@ -163,7 +163,7 @@ export function tellPicture(previous) {
 	if (!previous || previous.hidden !== mode.hidden) tellFilters();
 }
 
-/** renderFreePlay updates what the picture has only on the first screen and in Explore. */
+/** renderFreePlay updates the Paused sign and the Restart buttons, which only the first screen and Explore have. */
 function renderFreePlay(view) {
 	const { bare } = document.documentElement.dataset, { playing, frozen, seeking } = view.time;
 	const free = view.nodes.length > 0 && (bare ? bare === "welcome" : !page.mode.hasOwnActions);

@@ -66,6 +66,7 @@ class Welcome extends Mode {
 	}
 
 	/** allowsShortcut resumes playback, and opens the full view for the shortcuts that need it.
+	 * It returns false for TIME_SHORTCUTS.
 	 * @param {{type: string}} intent */
 	allowsShortcut({ type }) {
 		if (type !== "toggle") resume();

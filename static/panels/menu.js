@@ -17,8 +17,9 @@ export const menuItem = (name, text, key = "") =>
  * @param {Element} button @param {string} reason empty if it is available @param {string} [title]
  */
 export function setRefusal(button, reason, title) {
-	const text = button.ariaDisabled && button.getAttribute("title"); // a toast may still show this reason
+	const text = button.getAttribute("data-refusal"); // a toast may still show this reason
 	if (text && text !== reason) document.dispatchEvent(new CustomEvent("intent", { detail: { type: "hush", text } }));
+	setAttr(button, "data-refusal", reason || null); // in English, unlike the title
 	setAttr(button, "aria-disabled", reason ? "true" : null);
 	setAttr(button, "title", reason || title || null);
 }

@@ -61,7 +61,7 @@ func (b *Book) retract(k uint64) {
 	}
 }
 
-// listsFailure reports whether the failure of the last attempt adds nothing to a request's rows.
+// listsFailure reports whether an existing row already covers the failure of the last attempt.
 func (b *Book) listsFailure(r *receipts.Receipt) bool {
 	row := b.failureRow(r)
 	latest := receipts.Refusal{By: r.Last.Node, Why: r.Last.Why}

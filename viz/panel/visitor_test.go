@@ -133,7 +133,7 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 		{name: "a successor that has the log, but cannot reply",
 			script: elected + "cut S2 > S1; propose x=1; run 80ms; transfer S2; run 50ms",
 			receipt: "Your write x = 1 is confirmed. Your request “S2 as leader” is waiting for " +
-				"an answer. S1 waits for S2 to confirm that it has its log."},
+				"an answer. S1 waits for S2 to acknowledge its log."},
 		{name: "a transfer that is refused",
 			script:   elected + "change learn S4; run 200ms; transfer S4; run 200ms",
 			receipt:  "Your request “S4 as learner” is confirmed. Your request “S4 as leader” was refused. " + noVote,

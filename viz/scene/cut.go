@@ -281,7 +281,7 @@ func (p *Picture) partitionText() string {
 	case len(w.bridges) > 0 && len(w.leaks) == 0:
 		return p.say.BridgeText(w.bridges, w.oneWay != 0)
 	case len(w.bridges) > 0:
-		return "cut, except along the lines"
+		return "cut, except the solid links"
 	case w.oneWay != 0:
 		return "one-way cut"
 	case len(w.leaks) == 1:
@@ -299,7 +299,7 @@ func (b *pen) labelCut(handle Spot, text string) {
 		return !b.p.onLane(r) && (partition || !b.p.onPartition(r))
 	}
 	shift := float32(16)
-	if partition && text != narration.PartitionText { // the line misleads without its exceptions
+	if partition && text != narration.PartitionText { // it names exceptions, so it must be placed
 		shift = 160
 	}
 	switch {

@@ -97,7 +97,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	return true
 }
 
-// laneHeight returns the height of lanes of a width, and the gap that they should have.
+// laneHeight returns the height of a lane and the gap between lanes, for a pitch and a width.
 func laneHeight(pitch, width float32, cuts bool) (height, gap float32) {
 	gap = captionGap
 	least := float32(28)

@@ -39,7 +39,7 @@ func (b *pen) drawVisitor() {
 	x, y := area.left()+(46+b.width("You", theme.TextBody, true))*k, area.top()+visitorHeader/2*k
 	title := "You"
 	if c.rows == 0 {
-		if b.minBarWidth() > c.area.right()-x { // the figure alone leaves more room
+		if b.minBarWidth() > c.area.right()-x { // omit "You", and show only the person icon
 			title, x = "", area.left()+32*k
 		}
 		var width float32

@@ -77,7 +77,7 @@ type Request struct {
 	// Asked is the server that the visitor sent the request to, if another one is known to have
 	// carried it out. Otherwise it is 0.
 	Asked raft.NodeID
-	// Refusal is the latest one, unless a server is now working on the request.
+	// Refusal is the latest refusal of the request. It is zero while a server works on the request.
 	Refusal receipts.Refusal
 	// Worker is the server that is carrying out a change or a transfer, and Peer the one that it
 	// waits for. The last attempt may have gone to another server. Each is 0 if it is not known.

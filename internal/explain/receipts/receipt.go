@@ -60,7 +60,8 @@ type Receipt struct {
 	// request, or 0 if none has or that is not known.
 	Asked, AnsweredBy raft.NodeID
 	Work              Work
-	// Refusal is the latest one that the request has not caused itself. See recordRefusal.
+	// Refusal is the latest refusal of the request. It is zero if a retry was refused only because
+	// an earlier attempt is still in progress. See recordRefusal.
 	Refusal Refusal
 
 	example  bool // it is not the visitor's; see example.go

@@ -14,7 +14,7 @@ const (
 	patience = 100 * raft.Millisecond
 )
 
-// How long a disruption or a refusal is explained at most, in a simulation and in real time.
+// The maximum age of a disruption or a refusal in the headline, in a simulation and in real time.
 const (
 	recent     = 2 * raft.Second
 	recentLive = 8 * raft.Second
@@ -22,8 +22,8 @@ const (
 
 // Headline returns the main text of a moment. Its subject is the first of these that exists:
 //
-//  1. the leader, if there is none, it cannot commit, or it has replaced another one while a
-//     request was waiting; that request is described after it
+//  1. the leader, if there is none, it cannot commit, or clusterComesFirst is true for the
+//     waiting request; that request is then described after the leader
 //  2. the visitor's newest waiting request
 //  3. the visitor's last request, if it has come to harm or has just been refused
 //  4. the leader
@@ -116,7 +116,7 @@ func Subtitle(a *assessment.Assessment, playing bool) Answer {
 }
 
 // Again returns what is still true of an answer at another moment. It returns the zero Answer if
-// the title is not, or if it is about a request and the cluster now comes first.
+// the title is no longer true, or is about a request for which clusterComesFirst is now true.
 func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 	same := func(s *Statement) bool {
 		again := s.Again(now)

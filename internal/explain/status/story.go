@@ -10,7 +10,8 @@ import (
 )
 
 // Story describes the result so far of the last fault, repair or request. It has no title, and no
-// facts if nothing has happened. example reports whether the story is about a.Example.
+// facts if nothing has happened. It ignores reads. The result example reports whether the story is
+// about a.Example.
 func Story(a *assessment.Assessment) (story Answer, example bool) {
 	b := builder{a: a}
 	incident := a.Episodes.Of(assessment.Incident)
@@ -81,8 +82,8 @@ func (b *builder) requestStory(r *assessment.Request) {
 // leaderKinds say which server leads, or that none does.
 var leaderKinds = []*Kind{CannotCommit, Leads, NoLeader, LeaderStopped, NoLeaderKnown}
 
-// changedSince reports whether the leader or the members have changed since a request ended without
-// harm.
+// changedSince reports whether a leader was elected after a request ended. For a confirmed request,
+// an outage or a newer configuration also counts. It is false for a waiting or harmed request.
 func changedSince(a *assessment.Assessment, r *assessment.Request) bool {
 	switch {
 	case r.Outcome == assessment.Waiting || r.Outcome.Harmed():

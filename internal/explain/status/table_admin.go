@@ -45,7 +45,7 @@ var (
 			s, peer := awaited(c), c.a.Server(c.r.Peer)
 			s.Text = "catch up with"
 			if peer != nil && peer.Holds(c.a.Server(c.r.Worker).Last) {
-				s.Text = "confirm that it has"
+				s.Text = "acknowledge"
 			}
 			return s
 		}}

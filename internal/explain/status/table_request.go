@@ -162,7 +162,7 @@ var (
 	AnswerOnItsWay = &Kind{name: "wait.answer", about: OfRequest, fleeting: true,
 		long:  "{server} has answered, and the answer is on its way.",
 		holds: func(c on) bool { return c.waits(assessment.ForAnswer) }}
-	// While the client retries, AttemptRefused has a wording that stays true of every attempt.
+	// While the client retries, AttemptRefused says "an attempt", because a newer one may exist.
 	AttemptRefused = &Kind{name: "wait.refused", about: OfRequest, section: "8",
 		title: "{server} refused {request}",
 		long:  "{server} refused {the last|an} attempt: {text}.",

@@ -12,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// isLatestRefusal reports whether the statement describes a refusal of a request, after which only
-// servers that were not the leader have refused it.
+// isLatestRefusal reports whether the statement describes the latest refusal of a request. Later
+// refusals by servers that were not the leader do not count.
 func isLatestRefusal(c claim, r request) bool {
 	if strings.Contains(c.Long(), "the last attempt") {
 		r = r[len(r)-1:]

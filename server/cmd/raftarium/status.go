@@ -37,7 +37,7 @@ func statusCommand() *cobra.Command {
 				"the requests to the others. If their reports do not show whether the cluster "+
 				"can commit or has caught up, the exit status is 4.",
 			"LAG is the number of the leader's log entries that a server has not confirmed to it; "+
-				"it is unknown until a new leader has reached the server. DISK is the free "+
+				"it is unknown (-) until a new leader has reached the server. DISK is the free "+
 				"space on its data disk. To follow what happens, use 'raftarium events'."),
 		Example: `  raftarium status
   raftarium status --endpoints 10.0.0.1:7001,10.0.0.2:7001 --token-file token
@@ -90,12 +90,12 @@ func printSurvey(out io.Writer, s *survey.Survey) error {
 		r := &s.Servers[i]
 		fmt.Fprintf(table, "%v\t%s\t%s\t", r.ID, r.Address, r.Member)
 		if r.Role == "" {
-			fmt.Fprintf(table, "-\t-\t-\t-\t%s\t%s\n", orUnknown(r.Lag),
+			fmt.Fprintf(table, "-\t-\t-\t-\t%s\t%s\n", orDash(r.Lag),
 				cmp.Or(r.Problem, r.NotVisible))
 			continue
 		}
 		fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%s\t%s", r.Role, r.Term, r.CommitIndex, r.AppliedIndex,
-			orUnknown(r.Lag), formatDisk(r))
+			orDash(r.Lag), formatDisk(r))
 		if r.Problem != "" {
 			fmt.Fprintf(table, "; %s", r.Problem)
 		}
@@ -111,9 +111,9 @@ func printSurvey(out io.Writer, s *survey.Survey) error {
 	return err
 }
 
-func orUnknown(n *uint64) string {
+func orDash(n *uint64) string {
 	if n == nil {
-		return "unknown"
+		return "-"
 	}
 	return fmt.Sprint(*n)
 }

@@ -1,7 +1,7 @@
 // The mode of the main page inside the frame of an answer (/?embed=answer). The answer's page hands
 // over the run and shows the captions (answer.js). The event "step" reports how many steps remain,
 // including the current one. A caption describes what has happened up to its time, so a step is
-// current until playback leaves that time.
+// current until playback has passed that time.
 
 import { args } from "../../commands/intents.js";
 import { ask, board, modes, send } from "../../page/page.js";

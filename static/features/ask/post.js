@@ -47,7 +47,7 @@ export function withoutStrayNumbers(text) {
 	});
 }
 
-/** isPost reports whether a text is more than one short sentence. @param {string} text */
+/** isPost reports whether a text is long, has several sentences or lines, or contains logs. @param {string} text */
 export const isPost = text => text.length > MAX_QUESTION_LENGTH || SECOND_SENTENCE.test(text) || hasLogs(text);
 
 /** passagesOf returns the passages of a text. A short question has only one. @param {string} text @returns {Passage[]} */

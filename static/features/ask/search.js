@@ -129,7 +129,7 @@ export class Search {
 			return { kind, link, title: title[column], summary: summary[column], rest: rest?.[column] ?? "" };
 		};
 		const results = [...board, ...ranked.map(resultOf)].slice(0, MAX_RESULTS);
-		const isOwnQuestion = ranked[0].isNamed && board.length === 0; // some have two sentences
+		const isOwnQuestion = ranked[0].isNamed && board.length === 0; // an answer's own question may have two sentences, but is not a post
 		if (!query.isPost || isOwnQuestion) return { results, isStrong: this.#isStrong(query, ranked, isAboutRaft) };
 		const answers = all.map(resultOf).filter(({ kind }) => kind === "answer");
 		return { results, closest: [...board, ...answers.slice(0, POST_ANSWERS)] };

@@ -55,7 +55,7 @@ class WelcomeScreen extends Panel {
 			this.#say("Connecting");
 		}
 		this.listen("click", "[data-step]", (/** @type {HTMLElement} */ b) =>
-			(b.ariaDisabled ? this.intent("say", { text: b.title }) : this.#clicks.run(b, () => this.#press(b.dataset.step ?? ""))));
+			(b.ariaDisabled ? this.intent("say", { text: b.dataset.refusal }) : this.#clicks.run(b, () => this.#press(b.dataset.step ?? ""))));
 		this.listen("click", ".attach", () => this.intent("attach"));
 	}
 

@@ -75,7 +75,7 @@ class TransportBar extends Panel {
 		const sticky = stage && row && (menu || scrollY > 0) && getComputedStyle(stage).position === "sticky";
 		setAttr(this, "data-pinned", !sticky ? null : menu && getComputedStyle(menu).position === "fixed" ? "menu"
 			: row.getBoundingClientRect().top < stage.getBoundingClientRect().bottom);
-		// The browser keeps a popover open during a press on a button that shows it.
+		// Making the menu the popover target of these buttons prevents light dismiss when they are pressed.
 		const kept = this.dataset.pinned === "menu" ? menu : null;
 		for (const { act } of BUTTONS) this.find(`[data-act=${act}]`).popoverTargetElement = kept;
 	}

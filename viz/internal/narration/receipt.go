@@ -87,7 +87,8 @@ func (t *Narrator) Omitted(shown []int) string {
 }
 
 // PickReceipts returns the indexes of at most n receipts, in order. It prefers those that the
-// spotlight selects, then waiting requests, then lost, stale and retried ones, and then the newest.
+// spotlight selects, then waiting requests, the newest request (if n > 1), lost, stale and retried
+// requests, and finally the others, newest first.
 func (t *Narrator) PickReceipts(n int) []int {
 	picked, all := t.picked[:0], t.Receipts
 	preferences := [...]func(i int) bool{

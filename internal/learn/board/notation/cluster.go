@@ -70,7 +70,8 @@ func (s *sheet) addMentioned(l line) {
 	}
 }
 
-// nameAt returns the name at a position and its end, if it has the style of the last log's name.
+// nameAt returns the server name that starts at word i, and the index of the word after it. It
+// returns "" unless the name has the same form as that of the last row, such as S5 or D.
 // In a list, a number needs no prefix, as in "nodes 4 and 5".
 func (s *sheet) nameAt(ws words, i int, inList bool) (name string, end int) {
 	model := splitWords(s.rows[len(s.rows)-1].name)
@@ -124,7 +125,7 @@ func (s *sheet) clusterSize() (size int, stated bool, err *Error) {
 	return size, size == largest, err
 }
 
-// withLines adds the lines of a text that were read as logs to an error.
+// withLines extends the error with the numbers and the text of the lines that were read as logs.
 func (e *Error) withLines(text string, logs []line) *Error {
 	if logs == nil {
 		return e

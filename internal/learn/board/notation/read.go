@@ -90,7 +90,7 @@ func Read(text string) (*Reading, *Error) {
 				hasTermRows && strings.Contains(line, ": ")) {
 			lines[i] = value // a row of terms with one entry
 		} else if ok && key == "term" && strings.HasSuffix(strings.TrimRight(line, "* "), ":") {
-			continue // a heading is read with the post, which ignores a term that the logs exceed
+			continue // a heading such as "Term 2:"; it is ignored if a log has a later term
 		} else if ok {
 			if directives[key], lines[i] = value, ""; key == "servers" {
 				sizeLine = i + 1
@@ -147,8 +147,8 @@ func ReadCall(text string) (*Reading, *Error) {
 	return ReadLink(text)
 }
 
-// ReadLink reads the text of a link. What Parse accepts keeps that meaning: the source gets the
-// directives with which Read agrees.
+// ReadLink reads the text of a link. If Parse accepts the text, ReadLink adds directives to the
+// source so that Read returns the same position as Parse.
 func ReadLink(text string) (*Reading, *Error) {
 	p, names, err := ParseWithNames(text)
 	if err != nil {

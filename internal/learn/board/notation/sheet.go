@@ -306,13 +306,18 @@ func shortName(name string) string {
 	return strings.Trim(name[strings.LastIndexAny(name, " -_")+1:], "()")
 }
 
+// sameName reports whether two names are equal, or one is the short form of the other.
+func sameName(a, b string) bool {
+	return strings.EqualFold(a, b) || strings.EqualFold(shortName(a), b) ||
+		strings.EqualFold(a, shortName(b))
+}
+
 // find returns the row of a server. It adds a row with an unknown log if there is none.
 func (s *sheet) find(name string, line int) *sheetRow {
 	_, number := cutNumber(name)
 	for i := range s.rows {
 		_, own := cutNumber(s.rows[i].name)
-		if strings.EqualFold(shortName(s.rows[i].name), shortName(name)) ||
-			own == number && own != none ||
+		if sameName(s.rows[i].name, name) || own == number && own != none ||
 			s.rows[i].name == "" && number == i+1 {
 			return &s.rows[i]
 		}

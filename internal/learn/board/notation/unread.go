@@ -67,7 +67,8 @@ func (p *post) hasUnreadEntries(l line) bool {
 			(l.unread || len(l.entries[0].numbers) == 2))
 }
 
-// hasColumnTitles reports whether a skipped line has titles, as in "n1 n2 n3", that the rows lack.
+// hasColumnTitles reports whether a line above the logs looks like column headings, such as
+// "n1 n2 n3". The rows below it are then probably not logs.
 func (p *post) hasColumnTitles(l line) bool {
 	first, ws := p.logs[0], l.words
 	isAbove := l.number < first.number && !ws.has(sentenceEnds+" :") && len(first.entries) > 1

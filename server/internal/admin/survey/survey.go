@@ -78,7 +78,7 @@ type Server struct {
 	CommitIndex   raft.Index  `json:"commitIndex"`
 	AppliedIndex  raft.Index  `json:"appliedIndex"`
 	Lag           *uint64     `json:"lag"` // entries behind the leader; nil if unknown
-	Unconfirmed   *uint64     `json:"-"`   // how many it has not confirmed to the current leader
+	Unconfirmed   *uint64     `json:"-"`   // entries not acknowledged to the current leader
 	DiskFreeBytes *uint64     `json:"diskFreeBytes"`
 	DiskSizeBytes *uint64     `json:"diskSizeBytes"`
 	DiskFull      bool        `json:"diskFull"`
