@@ -151,3 +151,9 @@ func TestTheFirstScreenRespondsToEveryTap(t *testing.T) {
 	check("the label kills S3", `!raftarium.state().nodes[2].alive`)
 	v.quiet()
 }
+
+func TestAPresentationCanBeLeftWithoutAKeyboard(t *testing.T) {
+	v := newVisitor(t, served(t).url+"/?explore&present", "touch", 360, 740)
+	v.finger(v.centreOf("present-bar .leave")...)
+	v.waitFor("the actions are back", reachable, "action-bar .faults")
+}

@@ -153,7 +153,8 @@ function memberships(view, node) {
 			note: leaderOf(view)?.id === id ? "It leads until the change is committed."
 				: "It receives no more entries.", intent: { type: "change", remove: [id] } },
 		{ type: "wipe", icon: "down", why: wiping(view, node),
-			text: forgetful(node) && !node.alive ? `Replace ${name}` : `Wipe the disk of ${name}`,
+			text: forgetful(node) && !node.alive ? `Replace ${name}`
+				: node.member === false ? `Wipe the disk of ${name}` : `Wipe the disk, replace ${name}`,
 			note: node.member === false ? "All its saved data is lost."
 				: `All its saved data is lost. S${next} replaces it and starts empty.` },
 	];

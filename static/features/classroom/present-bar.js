@@ -27,7 +27,9 @@ class PresentBar extends Panel {
 				<p class="answers" hidden></p>
 				<p class="why"><b></b><span></span> <i></i></p><div class="byline"></div></div>
 			<div class="place"><output></output><meter min="0"></meter>
-				<small>Space: next step · Esc: leave</small></div>`);
+				<small>Space: next step · Esc: leave</small>
+				<button type="button" class="button leave">Leave</button></div>`);
+		this.listen("click", ".leave", () => this.intent("present"));
 		this.hidden = true;
 	}
 
