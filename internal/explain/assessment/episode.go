@@ -50,7 +50,7 @@ const (
 	PauseOrResume              // of Server
 	NetworkChange              // links were cut or healed
 	Join                       // Server was added
-	SnapshotTaken              // while Server was down, and lacked a committed entry
+	SnapshotTaken              // by a leader, while Server was down and lacked a committed entry
 	SettingChange
 )
 

@@ -153,7 +153,7 @@ func (h *History) decided(k uint64, ev *trace.Event, note *raft.Note, n *trace.N
 	case raft.NoteSnapshotInstalled:
 		e.Kind, e.Peer, e.Entry.Index = Install, note.Peer, note.Index
 	case raft.NoteSnapshotTaken:
-		if missing := h.downAndBehind(s); missing != nil {
+		if missing := h.downAndBehind(s); missing != nil && n.Role == raft.Leader {
 			h.incident(k, ev.At, SnapshotTaken, missing)
 		}
 		return

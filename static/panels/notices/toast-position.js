@@ -42,7 +42,7 @@ export function coversControl(toast) {
 }
 
 /**
- * positionToast moves the toast to where it hides the least: controls count most, then menus, headings, the
+ * positionToast moves the toast to where it hides the least: controls count most, then menus, headlines, the
  * picture, other text and the legend. It prefers the middle of the header.
  * @param {HTMLElement} toast
  */
@@ -51,7 +51,7 @@ export function positionToast(toast) {
 	const obstacles = [
 		...visibleBoxes(CONTROLS).map(box => ({ ...box, weight: 1e6 })),
 		...visibleBoxes(MENUS).map(box => ({ ...box, weight: 100 })),
-		...visibleBoxes("h2, h3, why-line b, page-header :is(h1, span)").map(box => ({ ...box, weight: 10 })),
+		...visibleBoxes("h2, h3, why-line p, page-header :is(h1, span)").map(box => ({ ...box, weight: 10 })),
 		...visibleBoxes("#stage").map(box => ({ ...box, bottom: box.bottom - LEGEND_HEIGHT, weight: 2 })),
 		...visibleBoxes("p, li, table, output").map(box => ({ ...box, weight: 1 })),
 		...legends.map(box => ({ ...box, weight: 0.2 })),

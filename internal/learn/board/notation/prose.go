@@ -37,8 +37,10 @@ func (l *line) isVariable() bool {
 // a log, or a list of lengths, only if no server has a log without such a label.
 func (l *line) isOtherList() bool {
 	return l.label.has(lengthWords) && (len(l.entries) > 1 || !l.isNamed()) ||
-		!l.isNamed() && slices.ContainsFunc(l.label,
-			func(w word) bool { return strings.Contains(w.text, "entr") || in(`条目`, w.text) })
+		!l.isNamed() && slices.ContainsFunc(l.label, func(w word) bool {
+			return strings.Contains(w.text, "entry") || strings.Contains(w.text, "entries") ||
+				in(`条目`, w.text)
+		})
 }
 
 // isTermRow reports whether a line has the form of "terms: 1 1 2".

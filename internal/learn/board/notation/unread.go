@@ -19,8 +19,7 @@ func (p *post) checkUnread(s *sheet, directives map[string]string) *Error {
 			ws.hasNear(`added adding removed removing`, clusterWords+` s member cluster config`):
 			cause = "The board needs a fixed set of voters. Keep only the logs of the voters."
 		case hasLine(p.logs, l.number) && p.hasUnreadEntries(l), p.hasColumnTitles(l),
-			!l.isLog && !p.isAboutEarlierLog(&l) && hasLine(p.logs, l.number) &&
-				ws.hasNear(`has have`, `[`),
+			p.isSkippedLog(l),
 			directives["read"] == "" && !l.isLog && s.mayNotHaveTerms(ws):
 			cause = mayBeMisread
 		case s.firstIndex == 1 && (ws.has(offsetWords) && !ws.hasNear(`no without`, offsetWords) ||
@@ -65,6 +64,15 @@ func (p *post) hasUnreadEntries(l line) bool {
 		in(`( x`, l.rest.at(0)) && len(l.rest) <= 4 && l.unread && l.rest.hasNumber() ||
 		len(l.entries) == 1 && l.words[len(l.label):].has("-") &&
 			(l.unread || len(l.entries[0].numbers) == 2))
+}
+
+// isSkippedLog reports whether a line or a clause that was not read as a log seems to state one.
+func (p *post) isSkippedLog(l line) bool {
+	if l.isLog || p.isAboutEarlierLog(&l) {
+		return false
+	}
+	return hasLine(p.logs, l.number) && l.words.hasNear(`has have`, `[`) ||
+		l.colon && l.isNamed() && l.words.has(`same identical ditto`)
 }
 
 // hasColumnTitles reports whether a line above the logs looks like column headings, such as
