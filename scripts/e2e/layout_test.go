@@ -113,10 +113,7 @@ func (b *browser) checkLayout(within string, dialogs []dialog) []string {
 	for _, language := range []string{"de", "en"} {
 		b.selectLanguage(language)
 		for _, size := range layoutSizes {
-			b.size(size[0], size[1], 1)
-			b.longStep(2)
-			b.waitFor("the stage has placed its buttons in the resized window",
-				`[...document.querySelectorAll("restart-buttons button")].every(e => e.getBoundingClientRect().right <= innerWidth)`)
+			b.resizeForAudit(size)
 			result, err := evaluate[struct{ Problems []string }](b,
 				fmt.Sprintf(`legibility.audit([%s], false, layoutAudit.problems, %q)`, strings.Join(literals, ","), within))
 			if err != nil {
