@@ -113,7 +113,8 @@ func (b *browser) checkLayout(within string, dialogs []dialog) []string {
 	for _, language := range []string{"de", "en"} {
 		b.selectLanguage(language)
 		for _, size := range layoutSizes {
-			b.resizeForAudit(size)
+			b.size(size[0], size[1], 1)
+			b.longStep(2)
 			result, err := evaluate[struct{ Problems []string }](b,
 				fmt.Sprintf(`legibility.audit([%s], false, layoutAudit.problems, %q)`, strings.Join(literals, ","), within))
 			if err != nil {

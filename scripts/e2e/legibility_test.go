@@ -97,18 +97,6 @@ func TestAllTextIsLegibleInExplore(t *testing.T) {
 	b.checkLegibility(exploreDialogs)
 }
 
-// resizeForAudit resizes the window, and waits for the Restart buttons. Their positions come with
-// the next view, which the stage does not publish in every frame.
-func (b *browser) resizeForAudit(size [2]int) {
-	b.size(size[0], size[1], 1)
-	b.longStep(2)
-	b.waitFor("the Restart buttons are on the resized stage",
-		`[...document.querySelectorAll("restart-buttons button")].filter(e => e.checkVisibility()).every(e => {
-			const button = e.getBoundingClientRect(), stage = e.closest("#theatre").getBoundingClientRect();
-			return button.right <= stage.right && button.bottom <= stage.bottom;
-		})`)
-}
-
 // checkLegibility audits the page at four sizes in three languages.
 func (b *browser) checkLegibility(dialogs []dialog) {
 	b.loadAudit()
@@ -116,7 +104,8 @@ func (b *browser) checkLegibility(dialogs []dialog) {
 	for _, language := range []string{"en", "de", "zh"} {
 		b.selectLanguage(language)
 		for _, size := range [][2]int{{1920, 1080}, {1366, 625}, {844, 390}, {360, 740}} {
-			b.resizeForAudit(size)
+			b.size(size[0], size[1], 1)
+			b.longStep(2)
 			// The largest window hides the least, and a phone has controls of its own.
 			withContrast := language == "en" && (size[0] == 1920 || size[0] == 360)
 			for _, problem := range b.audit(dialogs, withContrast) {

@@ -18,6 +18,7 @@ const shortBrowserTests = "^(TestAVisitorBreaksTheClusterInThePage|TestAttachByT
 var ciBrowserTests = map[string]string{
 	"TestTheFirstScreenOffersFaultsAndRepairs":               "welcome",
 	"TestANewcomerBreaksTheLiveClusterAndReplaysTheElection": "welcome",
+	"TestTheFirstScreenWarnsResumesAndKeepsItsButtons":       "welcome",
 	"TestTheActionBar": "explore",
 	"TestKillTheLeaderDuringAReplayKillsThePresentLeader": "explore",
 	"TestAVisitorBreaksTheLiveCluster":                    "explore",

@@ -24,7 +24,9 @@ class RestartButtons extends Panel {
 			setAttr(button, "name", action.type);
 			setAttr(button, "aria-label", `${action.label} ${server.name}`);
 			setText(button.lastElementChild, action.label);
-			Object.assign(button.style, { left: `${left}px`, top: `${top}px`, width: `${width}px`, height: `${height}px` });
+			// After the stage has shrunk, the new position arrives only with the next view.
+			Object.assign(button.style, { left: `min(${left}px, 100% - ${width}px)`, top: `min(${top}px, 100% - ${height}px)`,
+				width: `${width}px`, height: `${height}px` });
 		}
 		for (const button of unused) button.remove();
 	}
