@@ -134,7 +134,7 @@ func readOtherTexts(t *testing.T) otherTexts {
 	return lines
 }
 
-const stopped = `(S\d+ )+(is|are) (down|paused|inactive)`
+const stopped = `(S\d+ )+(\+\d+ )?(is|are) (down|paused|inactive)`
 
 var (
 	serverList = regexp.MustCompile(`S#([ ,–+]+S#)*`)

@@ -42,14 +42,15 @@ func (t *Narrator) SideOf(ids, bridges, named []raft.NodeID) (Side, []raft.NodeI
 	slices.Sort(t.counted)
 	s := status.First(a, status.Subject{Side: t.counted}, status.SideCommits,
 		status.SideHasMajority, status.SideCannotCommit, status.SideLacksMajority, status.SideRuns)
+	hasMajority := s.Kind == status.SideCommits || s.Kind == status.SideHasMajority
+	if hasMajority && len(bridges) > 0 && !s.Count.Enough() {
+		// The majority is that of a bridge, which also counts the voters on other sides.
+		s, hasMajority = status.SideRuns.About(a, status.Subject{Side: t.counted}), false
+	}
 	w := t.word(s)
-	side := Side{Running: s.Count, Short: w.Detail, Verdict: w.Short,
-		Can: s.Kind == status.SideCommits || s.Kind == status.SideHasMajority}
+	side := Side{Running: s.Count, Short: w.Detail, Verdict: w.Short, Can: hasMajority}
 	if len(shared) > 0 {
 		side.Short = t.Pair(side.Short, " with ", t.someNames(shared))
-	}
-	if len(bridges) > 0 && side.Can && !s.Count.Enough() { // a bridge also counts other sides
-		side.Can, side.Verdict = false, ""
 	}
 	if len(named) == 0 {
 		side.Short = t.stoppedText(stopped)
