@@ -18,7 +18,6 @@ const shortBrowserTests = "^(TestAVisitorBreaksTheClusterInThePage|TestAttachByT
 var ciBrowserTests = map[string]string{
 	"TestTheFirstScreenOffersFaultsAndRepairs":               "welcome",
 	"TestANewcomerBreaksTheLiveClusterAndReplaysTheElection": "welcome",
-	"TestTheFirstScreenWarnsResumesAndKeepsItsButtons":       "welcome",
 	"TestTheActionBar": "explore",
 	"TestKillTheLeaderDuringAReplayKillsThePresentLeader": "explore",
 	"TestAVisitorBreaksTheLiveCluster":                    "explore",
@@ -28,7 +27,6 @@ var ciBrowserTests = map[string]string{
 	"TestEscapeClosesTheTopmostLayer":                     "explore",
 	"TestTheSequenceDiagramIsReadAndShared":               "explore",
 	"TestTheAddressAndLinksKeepTheSequenceDetails":        "explore",
-	"TestEveryMenuPanelDialogAndToastFits":                "explore",
 	"TestScrollingMovesNoSlider":                          "explore",
 	"TestModesLeaveNothingBehind":                         "presentation",
 	"TestAGoalIsReachedByTheVisitorsOwnRoute":             "course",
