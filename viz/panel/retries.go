@@ -2,8 +2,8 @@ package panel
 
 // This file lists the attempts of the visitor's requests. A request has a row for its first
 // failure, one for each new reason for a refusal, and one for how it ended. A row says that the
-// request is sent again only after that has happened, because no event reports that a client gives
-// up.
+// request is sent again only after that has happened, because no event reports that a client has
+// stopped retrying.
 
 import (
 	"slices"

@@ -1,7 +1,7 @@
 package receipts
 
 // This file recognizes the example writes x = 5 and y = 7 of the run that the web UI starts with.
-// The simulator replays them as commands, and later gives their client's number to the visitor.
+// The simulator replays them as commands, and later reuses their client ID for the visitor.
 // They are shown as another client's. The Log still follows them, to recognize their retries and a
 // read that misses one of them.
 

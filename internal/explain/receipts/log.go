@@ -34,7 +34,7 @@ type Log struct {
 	// unclaimed is true until the first request after that command.
 	commanded, unclaimed bool
 	commandAt            raft.Time
-	// replayed is true if the last command had no ID, as when a link replays it.
+	// replayed is true if the last command had no ID. Commands from a share link have none.
 	replayed bool
 	// load is a bit set of the simulated clients that generate background load. There are at most
 	// 64 clients.

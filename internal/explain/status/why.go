@@ -101,7 +101,7 @@ func (b *builder) request(r *assessment.Request) {
 		b.first(subject, waitKinds...)
 		return
 	}
-	// A leader's refusal explains more than the retry that is on its way to the same leader.
+	// If a leader has refused the request, report its reason instead of the retry in flight.
 	refused := a.Server(r.Refusal.By).Leads() && !r.Refusal.Redirects()
 	if !refused || !b.first(subject, AttemptRefused) {
 		b.first(subject, waitKinds...)

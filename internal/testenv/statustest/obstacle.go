@@ -1,7 +1,7 @@
 package statustest
 
-// This file checks what is said about a waiting request: the reason for its refusal, and its place
-// in the headline.
+// This file checks the statements about a waiting request: the reason for its refusal, and its
+// position in the headline.
 
 import (
 	"errors"
