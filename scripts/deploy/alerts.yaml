@@ -1,4 +1,4 @@
-# Alerts for Prometheus, as one of its rule_files. docs/deploying.md has the scrape job, and
+# Alerts for Prometheus, as one of its rule_files. docs/installing.md has the scrape job, and
 # docs/observing.md says what to do about each alert. The thresholds suit the servers' default timeouts.
 groups:
   - name: raftarium

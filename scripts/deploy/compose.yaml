@@ -1,4 +1,4 @@
-# Three Raftarium servers in containers on one machine. docs/deploying.md says how to start and upgrade them.
+# Three Raftarium servers in containers on one machine. docs/installing.md says how to start and upgrade them.
 # Clients use http://127.0.0.1:7001, or the ports 7002 and 7003, with the token.
 name: raftarium
 

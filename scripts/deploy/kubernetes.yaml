@@ -1,4 +1,4 @@
-# Three Raftarium servers on Kubernetes 1.28 or later. docs/deploying.md has the commands to create the secret
+# Three Raftarium servers on Kubernetes 1.28 or later. docs/installing.md has the commands to create the secret
 # that this file needs, and to start, upgrade and scale the cluster. Change the image, and the size of the disks.
 #
 # The pods are raftarium-1, raftarium-2 and raftarium-3. The number of a pod is the id of its server.

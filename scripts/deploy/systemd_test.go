@@ -25,7 +25,7 @@ func TestMachinesFormACluster(t *testing.T) {
 	service := execStart.FindStringSubmatch(read(t, "systemd/raftarium.service"))[1]
 	settings := read(t, "systemd/raftarium.conf")
 	if strings.Count(settings, "\nID=1\n") != 1 {
-		t.Error("the settings have no line ID=1, which docs/deploying.md changes")
+		t.Error("the settings have no line ID=1, which docs/installing.md changes")
 	}
 	c := newCluster(t)
 	run := t.TempDir()

@@ -56,8 +56,8 @@ func pages(t *testing.T) []string {
 }
 
 // slowPages are the pages whose commands do not run with -short.
-var slowPages = []string{"build.md", "data.md", "database.md", "deploying.md", "embedding.md",
-	"groups.md", "http-api.md", "members.md", "upgrading.md", "watch.md"}
+var slowPages = []string{"build.md", "data.md", "database.md", "installing.md", "embedding.md",
+	"groups.md", "http-api.md", "members.md", "upgrading.md"}
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {
 	testenv.Program(t, "bash")

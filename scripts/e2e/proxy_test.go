@@ -62,10 +62,10 @@ func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 	return urls
 }
 
-// documented returns the nginx configurations in docs/proxies.md.
+// documented returns the nginx configurations in docs/security.md.
 func documented(t *testing.T) (all []string) {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/proxies.md")
+	text, err := os.ReadFile("../../docs/security.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func documented(t *testing.T) (all []string) {
 		all = append(all, string(m[1]))
 	}
 	if len(all) != 2 {
-		t.Fatalf("docs/proxies.md has %d configurations, not 2", len(all))
+		t.Fatalf("docs/security.md has %d configurations, not 2", len(all))
 	}
 	return all
 }

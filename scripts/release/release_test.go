@@ -214,7 +214,7 @@ func TestPackageLists(t *testing.T) {
 	}
 }
 
-// The Linux archive must contain the deployment files that docs/deploying.md mentions, but not
+// The Linux archive must contain the deployment files that docs/installing.md mentions, but not
 // their tests.
 func TestArchiveHasDeployment(t *testing.T) {
 	b := &binary{os: "linux", program: mustAbs(t, "release_test.go")}
