@@ -57,7 +57,7 @@ func pages(t *testing.T) []string {
 
 // slowPages are the pages whose commands do not run with -short.
 var slowPages = []string{"build-api.md", "data.md", "database.md", "installing.md", "embedding.md",
-	"groups.md", "http-api.md", "members.md", "upgrading.md"}
+	"groups.md", "http-api.md", "members.md", "compatibility.md"}
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {
 	testenv.Program(t, "bash")

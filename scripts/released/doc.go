@@ -47,5 +47,5 @@
 //     table wireAdditions there.
 //  3. Run the released binary to write a recording and a sample of each new format. Save them as
 //     testdata/VERSION.tar.gz, describe them above, and add a test that opens them.
-//  4. Add the release and its formats to docs/compatibility.md, and its steps to docs/upgrading.md.
+//  4. Add the release with its formats and upgrade steps to docs/compatibility.md.
 package released
