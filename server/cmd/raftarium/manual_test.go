@@ -69,7 +69,8 @@ func describeProgram(t *testing.T) string {
 	return out.String()
 }
 
-// describeCommand writes the help of a command and its subcommands as Markdown.
+// describeCommand writes the arguments, summary and flags of a command and its subcommands as
+// Markdown. Long descriptions and examples are only in the program's help.
 func describeCommand(out *strings.Builder, c *cobra.Command, shared []sharedFlags) {
 	if c.HasSubCommands() && c.Name() != "completion" {
 		for _, sub := range c.Commands() {
@@ -77,39 +78,11 @@ func describeCommand(out *strings.Builder, c *cobra.Command, shared []sharedFlag
 		}
 		return
 	}
-	text := c.Long
-	if text == "" || c.Name() == "help" {
-		text = c.Short + "."
-	}
-	fmt.Fprintf(out, "\n#### %s\n", strings.TrimPrefix(c.CommandPath(), "raftarium "))
+	fmt.Fprintf(out, "\n#### %s\n\n", strings.TrimPrefix(c.CommandPath(), "raftarium "))
 	if _, arguments, ok := strings.Cut(c.Use, " "); ok {
-		fmt.Fprintf(out, "\n`%s %s`\n", c.CommandPath(), arguments)
+		fmt.Fprintf(out, "`%s %s`\n\n", c.CommandPath(), arguments)
 	}
-	for part := range strings.SplitSeq(text, "\n\n") {
-		if part == kvHelp || part == ledgerHelp {
-			continue // the table at the top of the page says this once
-		}
-		if strings.HasPrefix(part, "  ") { // an indented list keeps its line breaks
-			part = "```text\n" + part + "\n```"
-		}
-		fmt.Fprintf(out, "\n%s\n", part)
-	}
-	if c.Example != "" {
-		fmt.Fprintf(out, "\n```sh skip\n%s\n```\n", firstExample(c))
-	}
-	out.WriteString(describeFlags(flagRowsOf(c), shared))
-}
-
-// firstExample returns the first command of a help text's examples, with its continuation lines.
-func firstExample(c *cobra.Command) string {
-	var example strings.Builder
-	for line := range strings.Lines(c.Example) {
-		example.WriteString(strings.TrimPrefix(line, "  "))
-		if !strings.HasSuffix(line, "\\\n") {
-			break
-		}
-	}
-	return strings.TrimSpace(example.String())
+	fmt.Fprintf(out, "%s.\n%s", c.Short, describeFlags(flagRowsOf(c), shared))
 }
 
 // TestExamplesCanBeTyped parses each example of the help texts.
