@@ -67,6 +67,7 @@ type Config struct {
 	// Token is what clients send for administration and faults, and for all requests if the server
 	// does not listen on loopback. Without a token only the members' secret allows that.
 	Token        string
+	RequireToken bool     // clients need a token even if the server listens on loopback
 	AllowFaults  bool     // cuts and forced elections may be asked for
 	Cut          wire.Cut // the links that are cut from the first message on; needs AllowFaults
 	TLS          TLSFiles // encrypts all connections; all servers of the cluster need it, or none
@@ -256,6 +257,9 @@ func (c *Config) validate() error {
 	if !address.Loopback(c.Listen) && c.Token == "" && c.TokenFile == "" {
 		return fmt.Errorf("%s can be reached from other machines, so clients need a token, but "+
 			"Token is not set", c.Listen)
+	}
+	if c.RequireToken && c.Token == "" && c.TokenFile == "" {
+		return errors.New("RequireToken is true, but neither Token nor TokenFile is set")
 	}
 	if c.Cut.OrNil() != nil && !c.AllowFaults {
 		return errors.New("Cut is set, but AllowFaults is false")

@@ -123,7 +123,8 @@ func New(cfg Config) (*Server, error) {
 		Guard: &Guard{Bind: c.Listen, Hosts: append([]string{address.Host(c.own())},
 			c.AllowHosts...), Origins: c.AllowOrigins, Token: s.credentials.Token.Current(),
 			Secret: s.credentials.Secret.Current(), Credentials: s.credentials,
-			Mutual: c.TLS.CA != "", Verified: c.TLS.CA != "", ClientAuth: c.TLS.RequireCert},
+			Mutual: c.TLS.CA != "", Verified: c.TLS.CA != "", ClientAuth: c.TLS.RequireCert,
+			RequireToken: c.RequireToken},
 		StreamTime: c.StreamTime, MaxWaiting: c.MaxWaiting, MaxBytes: c.MaxBytes,
 		AllowFaults: c.AllowFaults, Build: c.Build, Callbacks: s.callbacks,
 		Handlers: map[string]func(context.Context, []byte) ([]byte, error){}}

@@ -51,6 +51,7 @@ type serveOptions struct {
 	retainAge    time.Duration
 	secretFile   string
 	tokenFile    string
+	requireToken bool
 	readToken    string // the file
 	grace        time.Duration
 	allowFaults  bool
@@ -116,7 +117,9 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	retainFlags(cmd, &o.retainBytes, &o.retainAge)
 	f.StringVar(&o.secretFile, "secret-file", "", "`file` with the secret that all servers share")
 	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token that clients and "+
-		"administrators must send (on loopback, reads and writes need none)")
+		"administrators must send (on loopback, clients need it only with --require-token)")
+	f.BoolVar(&o.requireToken, "require-token", false, "require a token from clients even if the "+
+		"server listens on loopback")
 	rotationFlags(cmd, &o.readToken, &o.grace)
 	tlsFlags(cmd, &o.files, "this server's certificate `file`; enables TLS, which all servers "+
 		"must then use; needs --tls-key; 'raftarium certs' creates the files",

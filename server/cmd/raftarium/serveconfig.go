@@ -56,6 +56,9 @@ func (o *serveOptions) config() (server.Config, error) {
 		if c.Token, err = remote.ReadSecret("--token-file", o.tokenFile); err != nil {
 			errs = append(errs, exit.Invalid(err))
 		}
+	} else if o.requireToken {
+		errs = append(errs, exit.Usagef("--token-file is missing: --require-token needs a file "+
+			"with a token of 16 random characters or more"))
 	}
 	if o.readToken != "" {
 		if c.ReadToken, err = remote.ReadSecret("--read-token-file", o.readToken); err != nil {
@@ -63,7 +66,7 @@ func (o *serveOptions) config() (server.Config, error) {
 		}
 	}
 	c.SecretFile, c.TokenFile, c.ReadTokenFile = o.secretFile, o.tokenFile, o.readToken
-	c.RotationGrace = o.grace
+	c.RotationGrace, c.RequireToken = o.grace, o.requireToken
 	return c, errors.Join(errs...)
 }
 

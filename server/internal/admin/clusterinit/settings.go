@@ -45,9 +45,10 @@ allow-host: %q
 		b.WriteString("\nstore: file\ndata: data\n")
 	}
 	fmt.Fprintf(&b, `
-# Servers authenticate each other with the secret. Clients send the token.
+# Servers authenticate each other with the secret. Clients send the token, also on loopback.
 secret-file: secret
 token-file: token
+require-token: true
 tls-ca: ca.crt
 tls-cert: %q
 tls-key: %q
@@ -65,7 +66,7 @@ func (p *Plan) clientSettings() string {
 cluster: %s
 endpoints: %q
 
-# The token allows writes and administration.
+# The token allows reads, writes and administration.
 token-file: token
 tls-ca: ca.crt
 

@@ -21,7 +21,8 @@ func (c *Cluster) TokenRequired(what string) error {
 			"copy of the file that the servers have as --token-file", what, c.TokenFile)}
 	}
 	return TokenError{fmt.Errorf("%s: this needs the token of the cluster: name its file with "+
-		"--token-file; 'raftarium run' keeps it in DATA/token, as data/token", what)}
+		"--token-file; 'raftarium run' keeps it in DATA/token, as data/token; for a cluster "+
+		"from 'raftarium init DIR', use --config DIR/client/raftarium.yaml", what)}
 }
 
 // Reason shortens a network or file error to its root cause, or to advice if it is a TLS failure.

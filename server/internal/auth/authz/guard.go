@@ -37,8 +37,9 @@ import (
 //   - A request without a Host header is allowed, because browsers always send one.
 type Guard struct {
 	// Bind is the host:port on which the server listens. If it is a loopback address, clients need
-	// no token.
-	Bind string
+	// no token, unless RequireToken is true.
+	Bind         string
+	RequireToken bool
 	// Hosts lists additional allowed host names, in the syntax of HostNames.
 	Hosts []string
 	// Origins lists the other web origins that may send requests and read the responses, in the
@@ -169,11 +170,12 @@ func (g *Guard) Client(next http.Handler) http.Handler {
 // Near reports whether a request appears to come from this machine. The server must listen only on
 // loopback, and the request must have no proxy headers such as X-Forwarded-For. Some proxies add no
 // such headers, so the Host header is checked too: it must be a host name or a loopback IP address.
+// With RequireToken, Near is always false.
 func (g *Guard) Near(r *http.Request) bool {
 	name := address.Host(r.Host)
-	return g.Loopback() && !slices.ContainsFunc(proxyHeaders, func(header string) bool {
-		return r.Header.Get(header) != ""
-	}) && (address.Loopback(name) || !isAddress(name) && r.Host != "")
+	isSet := func(header string) bool { return r.Header.Get(header) != "" }
+	return !g.RequireToken && g.Loopback() && !slices.ContainsFunc(proxyHeaders, isSet) &&
+		(address.Loopback(name) || !isAddress(name) && r.Host != "")
 }
 
 // proxyHeaders are the headers in which reverse proxies report the original client.
