@@ -18,6 +18,6 @@
 //   - A `go NAME.go` block is saved under that name in the shell's current directory.
 //   - If the commands of a page use $clone, its go commands run as written, without a proxy.
 //
-// Otherwise 'make TARGET', 'go install', 'go get', 'go run' and 'go test' are not executed. The
-// test only checks that the target or package exists.
+// Otherwise 'go install' runs in the clone, also without a proxy. 'make TARGET', 'go run' and
+// 'go test' are not executed: the test only checks that the target or package exists.
 package docs

@@ -3,8 +3,15 @@
 # The page's go commands run as they are written. The dependencies are downloaded first, and the
 # proxy is then turned off, so that a command fails if it needs Raftarium to be published.
 unset -f go
-go -C "$CHECKOUT" mod graph >/dev/null
-go list -C "$CHECKOUT/internal/example" -deps >/dev/null
+proxy=$(go env GOPROXY)
+download() {
+	local dir
+	for dir in "$@"; do
+		GOPROXY=$proxy go -C "$CHECKOUT/$dir" mod graph >/dev/null
+		GOPROXY=$proxy go -C "$CHECKOUT/$dir" list -deps ./... >/dev/null
+	done
+}
+download . internal/example
 export GOPROXY=off
 
 # raftarium leaves 'attach' running in the background, and returns when it has printed its URL.

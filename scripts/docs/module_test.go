@@ -3,6 +3,8 @@ package docs
 import (
 	_ "embed"
 	"go/format"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -31,6 +33,21 @@ func TestTheGoFilesOfThePagesAreFormatted(t *testing.T) {
 			}
 			if want, err := format.Source([]byte(b.text)); string(want) != b.text {
 				t.Errorf("%s: gofmt returns %v and\n%s", place(path, b), err, want)
+			}
+		}
+	}
+}
+
+// A command that needs the unpublished module must really run, or nothing would show that it fails.
+func TestCommandsThatFetchTheModuleAreExecuted(t *testing.T) {
+	fetches := regexp.MustCompile(`\bgo (get|mod) |\bgo .*github\.com/raftarium/`)
+	for _, path := range pages(t) {
+		all := blocks(t, path)
+		runsGo := slices.ContainsFunc(all, block.usesClone)
+		for _, b := range all {
+			if fetches.MatchString(b.text) && !(runsGo && b.is("sh")) {
+				t.Errorf("%s: use a sh block that takes the module from $clone:\n%s",
+					place(path, b), b.text)
 			}
 		}
 	}

@@ -108,12 +108,15 @@ curl() {
 make() { env make -n -C "$CHECKOUT" "$@" >/dev/null; }
 
 go() {
-	local verb=$1 arg
-	shift
+	local arg
+	if [ "$1" = install ]; then
+		PATH=$LOGS/bin:$PATH
+		GOBIN=$LOGS/bin GOPROXY=off env go -C "$CHECKOUT" "$@"
+		return
+	fi
 	for arg in "$@"; do
 		case $arg in
-		github.com/raftarium/raftarium | github.com/raftarium/raftarium@*) ;;
-		./* | github.com/raftarium/*) (cd "$CHECKOUT" && env go list "${arg%@*}" >/dev/null) ;;
+		./*) env go -C "$CHECKOUT" list "$arg" >/dev/null ;;
 		esac
 	done
 }
