@@ -11,8 +11,14 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// flagRows maps the name of a flag to its row in a Markdown table.
-type flagRows map[string]string
+// maxInlineFlags is how many flags of its own a command can have before they get a table.
+const maxInlineFlags = 6
+
+// flagRow is a flag as the manual shows it. defaultNote is empty if the default is the zero value.
+type flagRow struct{ syntax, usage, defaultNote string }
+
+// flagRows maps the name of a flag to its row.
+type flagRows map[string]flagRow
 
 // sharedFlags is a set of flags that several commands take. The manual lists it once.
 type sharedFlags struct {
@@ -29,7 +35,7 @@ func sharedFlagSets(t *testing.T, root *cobra.Command) []sharedFlags {
 		}
 		all, rows := flagRowsOf(c), flagRows{}
 		for name := range strings.FieldsSeq(flagNames) {
-			if rows[name] = all[name]; rows[name] == "" {
+			if rows[name] = all[name]; rows[name].syntax == "" {
 				t.Fatalf("%s has no flag --%s", commandName, name)
 			}
 		}
@@ -59,23 +65,45 @@ func flagRowsOf(c *cobra.Command) flagRows {
 		if f.Shorthand != "" {
 			flag = "-" + f.Shorthand + ", " + flag
 		}
+		row := flagRow{syntax: "`" + flag + "`", usage: usage}
 		value := f.DefValue
 		if strings.Trim(value, "0") != "" && value != "false" && value != "[]" {
-			usage += " (default `" + value + "`)"
+			row.defaultNote = " (default `" + value + "`)"
 		}
-		rows[f.Name] = fmt.Sprintf("| `%s` | %s |\n", strings.ReplaceAll(flag, "|", `\|`), usage)
+		rows[f.Name] = row
 	})
 	return rows
 }
 
-// table returns the rows as a table that is sorted by name, or "" if there are none.
-func (r flagRows) table() string {
+// markdown returns a line that lists the flags and their defaults, or a table if there are many.
+func (r flagRows) markdown() string {
 	if len(r) == 0 {
 		return ""
 	}
+	if len(r) > maxInlineFlags {
+		return r.table()
+	}
+	var flags []string
+	for _, name := range slices.Sorted(maps.Keys(r)) {
+		row := r[name]
+		note := row.defaultNote
+		for clause := range strings.SplitSeq(row.usage, "; ") {
+			if strings.Contains(clause, "by default") { // a default that is not a literal value
+				note = " (" + clause + ")"
+			}
+		}
+		flags = append(flags, row.syntax+note)
+	}
+	return "\nFlags: " + strings.Join(flags, ", ") + ".\n"
+}
+
+// table returns the rows as a table that is sorted by name.
+func (r flagRows) table() string {
 	table := "\n| flag | |\n|---|---|\n"
 	for _, name := range slices.Sorted(maps.Keys(r)) {
-		table += r[name]
+		row := r[name]
+		table += fmt.Sprintf("| %s | %s%s |\n", strings.ReplaceAll(row.syntax, "|", `\|`),
+			row.usage, row.defaultNote)
 	}
 	return table
 }
@@ -92,7 +120,7 @@ func describeFlags(rows flagRows, sets []sharedFlags) string {
 			switch rows[name] {
 			case set.rows[name]:
 				same = append(same, name)
-			case "":
+			case flagRow{}:
 				missing = append(missing, "`--"+name+"`")
 			}
 		}
@@ -109,7 +137,7 @@ func describeFlags(rows flagRows, sets []sharedFlags) string {
 		links = append(links, link)
 	}
 	if len(links) == 0 {
-		return own.table()
+		return own.markdown()
 	}
-	return own.table() + "\nShared flags: " + strings.Join(links, ", ") + ".\n"
+	return own.markdown() + "\nShared flags: " + strings.Join(links, ", ") + ".\n"
 }

@@ -62,7 +62,7 @@ func describeProgram(t *testing.T) string {
 		}
 	}
 	out.WriteString("\n## Shared flags\n\n" +
-		"If a command lists one of these flags itself, its own description and default apply.\n")
+		"If a command lists one of these flags itself, see its help for the meaning.\n")
 	for _, set := range shared {
 		fmt.Fprintf(&out, "\n### %s flags\n%s", set.title, set.rows.table())
 	}
