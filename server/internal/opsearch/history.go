@@ -17,7 +17,7 @@ const (
 	allCopiesLost  = "Every server that stored a write loses it"
 	noContact      = "lose their data, and no current member contacts"
 	halfLost       = "Half of the voters in an uncommitted or obsolete configuration lose data"
-	secondCluster  = "Empty servers with a wrong list of initial voters found a second cluster"
+	secondCluster  = "Empty servers with a wrong list of initial voters start a second cluster"
 	wrongList      = "A member lists the wrong initial voters in a cluster that has run release 0.6"
 	earlierRelease = "A server that lacks data runs release 0.7 or earlier"
 	olderGroups    = "A member of a cluster with several groups runs release 0.8 or earlier"
