@@ -3,7 +3,7 @@
 //
 //	go run ./scripts/build-wasm            for working: quick, nothing compressed
 //	go run ./scripts/build-wasm -release   for shipping: brotli and gzip copies of all files
-//	go run ./scripts/build-wasm -site DIR  and writes the page into DIR, for any host of the web
+//	go run ./scripts/build-wasm -site DIR  and writes the page into DIR, for a static web host
 //	go run ./scripts/build-wasm -keep COMMIT  keeps what plays the links of an earlier version
 //
 // If npm works, the build includes the CodeMirror editor (editor.go). -site fails without it.
@@ -123,9 +123,9 @@ func main() {
 	flag.StringVar(&o.cache, "cache", "",
 		"`folder` that keeps what need not be made again (default: in the user's cache)")
 	flag.StringVar(&o.site, "site", "",
-		"write the page into this `folder`, for any host of the web")
+		"write the page into this `folder`, for a static web host")
 	flag.StringVar(&o.address, "address", "",
-		"where the site will be, as https://example.org/raft: some chat programs show no picture without it")
+		"where the site will be, as https://example.org/raft: needed for preview images and the sitemap")
 	flag.StringVar(&o.keep, "keep", "",
 		"build nothing but what plays links of this `commit`, into static/"+earlierDir)
 	flag.Parse()

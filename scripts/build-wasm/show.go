@@ -40,8 +40,7 @@ var (
 type previewPage struct {
 	Name, Title, Description string
 
-	Query   string // query string of the redirect target
-	Picture string // URL of the preview image
+	Query string // query string of the redirect target
 
 	kind string // category, printed above the title in the image
 
@@ -141,9 +140,8 @@ func cachedShowFiles(cache string, library, museum []byte, address string) (
 	return files, keep(name, body)
 }
 
-// showFiles generates the preview pages and images, keyed by their paths in the site. Chat apps
-// need absolute image URLs, so these start with address if it is not empty. Of images, it
-// generates no pages.
+// showFiles generates the preview pages and images, keyed by their paths in the site. address is
+// the URL of the site, or empty if it is unknown. Of images, it generates no pages.
 func showFiles(library, museum []byte, address string, images ...previewPage) (map[string][]byte,
 	error) {
 	all, err := previewPages(library, museum)
@@ -185,41 +183,46 @@ func (s previewPage) files(address string) (page, picture []byte, err error) {
 	if picture, err = painter.paint(s); err != nil {
 		return nil, nil, err
 	}
-	s.Picture = pictureOf(s.Name, address)
 	var b bytes.Buffer
 	err = showPage.Execute(&b, s)
-	return b.Bytes(), picture, err
+	name := showDir + "/" + s.Name
+	tags := previewTags(address, name+".html", name+".png")
+	return []byte(appendToHead(b.String(), tags)), picture, err
 }
 
-// pictureOf returns the URL of a preview image. It is relative to showDir if address is empty.
-func pictureOf(name, address string) string {
+// previewTags returns the tags with the URLs of a page and of its preview image, which are given as
+// paths in the site. Open Graph requires absolute URLs, so there are no tags if address is empty.
+func previewTags(address, page, image string) string {
 	if address == "" {
-		return name + ".png"
+		return ""
 	}
-	return strings.TrimSuffix(address, "/") + "/" + showDir + "/" + name + ".png"
+	base := strings.TrimSuffix(address, "/") + "/"
+	return fmt.Sprintf(`<meta property="og:url" content="%s">
+<meta property="og:image" content="%s">
+<meta property="og:image:width" content="1200">
+<meta property="og:image:height" content="630">
+<meta name="twitter:card" content="summary_large_image">
+`, html.EscapeString(base+page), html.EscapeString(base+image))
 }
 
-// withPreview adds any missing Open Graph and Twitter tags to the site's index.html. It replaces
+func appendToHead(page, tags string) string {
+	return strings.Replace(page, "</head>", tags+"</head>", 1)
+}
+
+// withPreview adds any missing Open Graph and Twitter tags to the site's index.html. It removes
 // the existing image tags, whose URLs are not absolute.
 func withPreview(index, address string) string {
-	picture := pictureOf(frontPage.Name, address)
-	if address == "" {
-		picture = showDir + "/" + picture
-	}
 	index = imageTag.ReplaceAllString(index, "")
-	const end = "</head>"
 	for _, tag := range [...]struct{ key, content string }{
 		{`property="og:title"`, frontPage.Title},
 		{`property="og:description"`, frontPage.Description},
-		{`property="og:image"`, picture},
-		{`name="twitter:card"`, "summary_large_image"},
 	} {
 		if !strings.Contains(index, tag.key) {
 			meta := "<meta " + tag.key + ` content="` + html.EscapeString(tag.content) + `">`
-			index = strings.Replace(index, end, meta+"\n"+end, 1)
+			index = appendToHead(index, meta+"\n")
 		}
 	}
-	return index
+	return appendToHead(index, previewTags(address, "", showDir+"/"+frontPage.Name+".png"))
 }
 
 var imageTag = regexp.MustCompile(`<meta (property="og|name="twitter):image[^>]*>\n?`)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"image/png"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -30,7 +31,8 @@ func TestASiteHasAPageAndAPictureForEachScenarioAndBug(t *testing.T) {
 	} {
 		page := string(files["show/"+name+".html"])
 		picture := `property="og:image" content="https://example.org/raft/show/` + name + `.png"`
-		for _, part := range append(want, picture) {
+		address := `property="og:url" content="https://example.org/raft/show/` + name + `.html"`
+		for _, part := range append(want, picture, address) {
 			if !strings.Contains(page, part) {
 				t.Errorf("%s.html has no %s:\n%s", name, part, page)
 			}
@@ -55,10 +57,26 @@ func TestTheFrontPageOfASiteHasOneAbsolutePicture(t *testing.T) {
 	for _, page := range []string{string(index), relative, "<head></head>"} {
 		got := withPreview(page, "https://example.org/raft")
 		for _, once := range []string{`"og:title"`, `"og:description"`, `"twitter:card"`, `:image"`,
+			`"og:url" content="https://example.org/raft/"`,
 			`"og:image" content="https://example.org/raft/show/raftarium.png"`} {
 			if n := strings.Count(got, once); n != 1 {
 				t.Errorf("%.60q... has %s %d times, want once", page, once, n)
 			}
+		}
+	}
+}
+
+// needsAddress matches the tags that are valid only with an absolute URL.
+var needsAddress = regexp.MustCompile(`hreflang|canonical|og:url|:image|summary_large_image`)
+
+func TestASiteWithoutAnAddressHasNoTagsThatNeedOne(t *testing.T) {
+	preview, _, err := frontPage.files("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, page := range []string{string(preview), withPreview("<head></head>", "")} {
+		if needsAddress.MatchString(page) || !strings.Contains(page, "og:title") {
+			t.Errorf("want a title, and no tag that needs an address:\n%s", page)
 		}
 	}
 }

@@ -31,7 +31,7 @@ const workerName = "service-worker.js"
 // updateScript is inlined in the site's index.html, and reloads it after a deployment.
 const updateScript = "site-update.js"
 
-// site is the page as files for any host of the web, below one folder whose name says which build
+// site is the page as files for a static web host, below one folder whose name says which build
 // it is: so files of two builds never mix, whatever caches stand between, and all may be kept for
 // ever but those at the top.
 type site struct {

@@ -4,6 +4,7 @@ package main
 // folder, so that their addresses survive a deployment.
 
 import (
+	"fmt"
 	"html"
 	"maps"
 	"path"
@@ -27,9 +28,26 @@ func askPreviews(content *answers.Content) (all []previewPage) {
 	return all
 }
 
-// pageAddress matches the start of a tag with the address of a page or of its translation. Search
-// engines need these addresses to be absolute.
-var pageAddress = regexp.MustCompile(`(<link rel="(?:canonical|alternate)"[^>]* href=")([^"]*)`)
+// pageLanguages matches the languages of a page of Ask, and the path of its English version below
+// ask/.
+var pageLanguages = regexp.MustCompile(`data-languages="([^"]*)" data-ask-path="([^"]*)"`)
+
+// alternateLinks returns the hreflang links to all translations of a page. Search engines accept
+// only absolute URLs there, so they start with base, the site's address.
+func alternateLinks(page, base string) string {
+	const link = `<link rel="alternate" hreflang="%s" href="%sask/%s">` + "\n"
+	m := pageLanguages.FindStringSubmatch(page)
+	if m == nil {
+		return ""
+	}
+	languages, english := strings.Fields(m[1]), m[2]
+	links := fmt.Sprintf(link, "x-default", html.EscapeString(base), english)
+	for _, language := range languages {
+		dir := strings.TrimPrefix(language+"/"+english, "en/")
+		links += fmt.Sprintf(link, language, html.EscapeString(base), dir)
+	}
+	return links
+}
 
 // askFiles returns the files of ask/ by their paths in the site, and the sitemap if the site's
 // address is known. shown has the preview images.
@@ -48,20 +66,12 @@ func (s *site) askFiles(address string, shown map[string][]byte) map[string][]by
 			image = showDir + "/" + frontPage.Name + ".png"
 		}
 		page := strings.Replace(string(s.ask[name]), `">`, `" data-site>`, 1) // in the html tag
-		tags := `<meta name="twitter:card" content="summary_large_image">` + "\n"
-		if address == "" {
-			image = strings.Repeat("../", strings.Count(dir, "/")) + image
-		} else {
-			image = base + image
-			page = pageAddress.ReplaceAllStringFunc(page, func(tag string) string {
-				m := pageAddress.FindStringSubmatch(tag)
-				return m[1] + html.EscapeString(base) + path.Join(dir, m[2]) + "/"
-			})
-			tags += `<meta property="og:url" content="` + html.EscapeString(base+dir) + `">` + "\n"
-			sitemap += "<url><loc>" + html.EscapeString(base+dir) + "</loc></url>\n"
+		if address != "" {
+			url := html.EscapeString(base + dir)
+			page = appendToHead(page, `<link rel="canonical" href="`+url+`">`+"\n"+
+				alternateLinks(page, base)+previewTags(address, dir, image))
+			sitemap += "<url><loc>" + url + "</loc></url>\n"
 		}
-		tags += `<meta property="og:image" content="` + html.EscapeString(image) + `">` + "\n"
-		page = strings.Replace(page, "</head>", tags+"</head>", 1)
 		files["ask/"+name] = []byte(withPolicy(page, s.policy))
 	}
 	if address != "" {

@@ -6,8 +6,8 @@ import (
 )
 
 func TestASiteAddsItsPolicyAndPreviewsToTheAnswers(t *testing.T) {
-	page := []byte(`<html lang="de"><head>` + charsetTag + `<link rel="canonical" href="./">` +
-		`<link rel="alternate" hreflang="x-default" href="../../pre-vote/"></head>`)
+	page := []byte(`<html lang="de"><head>` + charsetTag +
+		`<script data-languages="en de" data-ask-path="pre-vote/"></script></head>`)
 	s := &site{policy: "default-src 'none'", ask: map[string][]byte{"index.html": page,
 		"pre-vote/index.html": page, "de/pre-vote/index.html": page, "index.json": []byte("{}")}}
 	shown := map[string][]byte{"show/ask-pre-vote.png": {1}}
@@ -24,13 +24,20 @@ func TestASiteAddsItsPolicyAndPreviewsToTheAnswers(t *testing.T) {
 		{known["ask/de/pre-vote/index.html"], `"og:url" content="https://example.org/raft/ask/de/pre-vote/"`},
 		{known["ask/de/pre-vote/index.html"], `"x-default" href="https://example.org/raft/ask/pre-vote/"`},
 		{known["sitemap.xml"], "<loc>https://example.org/raft/ask/de/pre-vote/</loc>"},
-		{unknown["ask/de/pre-vote/index.html"], `content="../../../show/ask-pre-vote.png"`},
+		{known["ask/pre-vote/index.html"], `hreflang="de" href="https://example.org/raft/ask/de/pre-vote/"`},
+		{known["ask/de/pre-vote/index.html"], `hreflang="en" href="https://example.org/raft/ask/pre-vote/"`},
+		{known["ask/de/pre-vote/index.html"], `content="https://example.org/raft/show/ask-pre-vote.png"`},
 		{known["ask/index.json"], "{}"},
-		{unknown["ask/pre-vote/index.html"], `content="../../show/ask-pre-vote.png"`},
-		{unknown["ask/index.html"], `content="../show/raftarium.png"`},
+		{unknown["ask/pre-vote/index.html"], `content="default-src 'none'"`},
+		{known["ask/index.html"], `content="https://example.org/raft/show/raftarium.png"`},
 	} {
 		if !strings.Contains(string(c.file), c.want) {
 			t.Errorf("%q lacks %s", c.file, c.want)
+		}
+	}
+	for name, file := range unknown {
+		if tag := needsAddress.Find(file); tag != nil {
+			t.Errorf("%s has %s, although the site has no address", name, tag)
 		}
 	}
 	if unknown["sitemap.xml"] != nil {

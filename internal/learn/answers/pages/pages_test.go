@@ -50,10 +50,13 @@ func TestEveryPageExistsInEveryLanguage(t *testing.T) {
 	a, zh := content.Answer("two-leaders"), s.catalog.into("zh")
 	for _, want := range []string{`<html lang="zh"`, "<h1>" + zh(a.Question), zh(a.Question) + " – ",
 		`"description" content="` + zh(a.Sentences[0]), `领导者[^<]*</(text|tspan)>`,
-		`hreflang="x-default" href="../../two-leaders/"`, `hreflang="de" href="../../de/two-leaders/"`} {
+		`data-languages="en de zh" data-ask-path="two-leaders/"`} {
 		if !regexp.MustCompile(want).Match(files["zh/two-leaders/index.html"]) {
 			t.Errorf("zh/two-leaders/ lacks %s", want)
 		}
+	}
+	if strings.Contains(string(files["zh/two-leaders/index.html"]), "hreflang") {
+		t.Error("zh/two-leaders/ has hreflang, which needs the address of a site")
 	}
 }
 
