@@ -246,6 +246,7 @@ func TestAFilmIsMadeWhileThePageGoesOn(t *testing.T) {
 	if !strings.HasPrefix(said, "Er dauert 2 s. GIF: 0,") {
 		t.Errorf("of the film it says %q", said)
 	}
+	b.is("there is no button to copy a GIF", `!document.querySelector("film-card .copy")`)
 	b.click("film-card .save")
 	b.click("film-card .video")
 	if gif, video := b.file(".gif"), b.file(".mp4"); gif != "raftarium-seed-11.gif" ||

@@ -1,10 +1,10 @@
-// The dialog that exports part of a run as an animated GIF or a video.
+// The dialog that exports part of a run as an animated GIF or a video. It cannot copy the film,
+// because the clipboard API of browsers accepts neither format.
 
 import { Card } from "../../panels/card.js";
 import { stepAt } from "../../panels/help/tour-progress.js";
 import { define } from "../../panels/panel.js";
 import { empty } from "../../panels/view.js";
-import { copyToClipboard } from "../../text/clipboard.js";
 import { fill, html, icon, setText } from "../../text/html.js";
 import { saveFile } from "../files/save-file.js";
 import { captions, film, SECONDS, videos } from "./film.js";
@@ -60,7 +60,6 @@ class FilmCard extends Card {
 				<div class="ways">
 					<button type="button" class="button filled save">Save as GIF</button>
 					<button type="button" class="button video">Save as video</button>
-					<button type="button" class="button copy">Copy</button>
 					<button type="button" class="button send">Send …</button></div></div></form>`);
 		this.find("form").addEventListener("submit", (/** @type {Event} */ e) => {
 			e.preventDefault();
@@ -72,7 +71,6 @@ class FilmCard extends Card {
 		this.listen("click", ".stop", () => this.#controller?.abort());
 		this.listen("click", ".save", () => this.#save(this.#result?.film, ".gif"));
 		this.listen("click", ".video", () => this.#save(this.#result?.video, ".mp4"));
-		this.listen("click", ".copy", () => this.#copy());
 		this.listen("click", ".send", () => this.#send());
 	}
 
@@ -192,7 +190,6 @@ class FilmCard extends Card {
 		this.find(".made").hidden = false;
 		if (!this.open) this.intent("say", { text: "The film is ready. Choose “Make a film” again to save it." });
 		this.find(".video").hidden = !video;
-		this.find(".copy").hidden = !globalThis.ClipboardItem?.supports?.(gif.type);
 		this.find(".send").hidden = !navigator.canShare?.({ files: [this.#file()] });
 	}
 
@@ -203,13 +200,6 @@ class FilmCard extends Card {
 
 	/** @param {Blob | null | undefined} blob @param {string} ending */
 	#save(blob, ending) { if (blob) saveFile(blob, this.#name + ending); }
-
-	async #copy() {
-		const { film: gif } = /** @type {Film} */ (this.#result);
-		const done = await copyToClipboard(gif);
-		setText(this.find(".told"), done ? "Copied."
-			: "The browser did not allow it. Save the film instead.");
-	}
 
 	// navigator.share rejects if the user cancels, which is not an error.
 	#send() { navigator.share({ files: [this.#file()] }).catch(() => {}); }
