@@ -9,7 +9,7 @@ import (
 
 const termsFile, synonymsFile = "terms.txt", "synonyms.txt"
 
-// Term is a definition in content/terms.txt. The search, Inspect and docs/glossary.md all use these
+// Term is a definition in content/terms.txt. The search, Inspect and /ask/terms/ all use these
 // definitions. A term has these lines:
 //
 //	term NAME        starts a term of the field, such as "quorum"
