@@ -56,7 +56,8 @@ func pages(t *testing.T) []string {
 }
 
 // slowPages are the pages whose commands do not run with -short.
-var slowPages = []string{"build-api.md", "data.md", "database.md", "installing.md", "embedding.md",
+var slowPages = []string{"go-packages.md", "your-own-raft.md",
+	"build-api.md", "data.md", "database.md", "installing.md", "embedding.md",
 	"groups.md", "http-api.md", "members.md", "compatibility.md"}
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {
