@@ -29,12 +29,12 @@ const (
 	certFlags = "--tls-cert tls/127.0.0.1.crt --tls-key tls/127.0.0.1.key"
 )
 
-// randomTextCommand returns a shell command that prints a new secret or token.
-func randomTextCommand() string {
+// randomTextCommand returns a shell command that writes a new secret or token to file.
+func randomTextCommand(file string) string {
 	if runtime.GOOS == "windows" {
-		return `powershell -NoProfile -Command "(New-Guid).Guid"`
+		return `powershell -NoProfile -Command "(New-Guid).Guid" > ` + file
 	}
-	return "head -c 32 /dev/urandom | base64"
+	return "(umask 077; head -c 32 /dev/urandom | base64 > " + file + ")"
 }
 
 // printNext prints how to start the new cluster.
@@ -84,9 +84,9 @@ func (c *restored) printServe(out io.Writer, kind string) {
 	fmt.Fprintf(out, `
 Next:
   1. Make a secret and a token for it. This replaces files of these names:
-       %[1]s > secret
-       %[1]s > token
-`, randomTextCommand())
+       %s
+       %s
+`, randomTextCommand("secret"), randomTextCommand("token"))
 	if c.usedTLS() {
 		fmt.Fprintf(out, "     The old cluster used TLS. Name its certificates in step 2, or "+
 			"make new ones\n     for the addresses of your machines. Clients need --tls-ca "+
@@ -115,6 +115,7 @@ Next:
 		fmt.Fprint(out,
 			"     If the old cluster used TLS, add --tls-ca, --tls-cert and --tls-key.\n")
 	}
+	fmt.Fprint(out, "     To require the token on loopback too, add --require-token.\n")
 	if len(dirs) > 1 {
 		fmt.Fprint(out, "     After a move the first leader is elected when all servers run.\n")
 	} else {
