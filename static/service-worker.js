@@ -35,8 +35,11 @@ self.addEventListener("fetch", e => {
 	if (!build || e.request.method !== "GET") return;
 	const url = new URL(e.request.url);
 	if (!url.href.startsWith(self.registration.scope)) return;
-	if (e.request.mode === "navigate") e.respondWith(page(e.request, url));
-	else if (url.href === self.registration.scope + "index.html") e.respondWith(checkPage(e.request));
+	if (e.request.mode === "navigate") {
+		// A navigation that this worker repeats could look same-origin to the server's API.
+		const top = new URL(self.registration.scope).pathname;
+		if (url.pathname === top || url.pathname === top + "index.html") e.respondWith(page(e.request));
+	} else if (url.href === self.registration.scope + "index.html") e.respondWith(checkPage(e.request));
 	else e.respondWith(part(e.request));
 });
 
@@ -169,10 +172,8 @@ async function retire() {
 const kept = () => caches.match(self.registration.scope, { cacheName: PAGE });
 
 /** page answers with the one page that there is; its query is read by its own program. */
-async function page(request, url) {
-	const top = new URL(self.registration.scope).pathname;
-	const isPage = url.pathname === top || url.pathname === top + "index.html";
-	const cached = isPage && await kept();
+async function page(request) {
+	const cached = await kept();
 	if (!cached) return fetch(request);
 	if (!await caches.match(OUTDATED, { cacheName: PAGE })) return cached;
 	return got(self.registration.scope, "no-store").catch(() => cached);

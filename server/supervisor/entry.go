@@ -122,6 +122,7 @@ func (f *front) rewrite(r *httputil.ProxyRequest) {
 	// The proxy drops malformed parameters. One may be the condition of a write, and then the node
 	// must refuse the write.
 	r.Out.URL.RawQuery = r.In.URL.RawQuery
+	r.Out.Header.Set("Sec-Fetch-Site", "same-origin")
 	r.Out.Header.Del("Origin")
 	r.Out.Header.Del("Referer")
 	r.Out.Header.Del("X-Real-Ip")          // as ReverseProxy does with others of this kind

@@ -33,6 +33,13 @@ func security(t *testing.T, p *program) {
 
 // strangers are pages of other origins, and names that were made to point here.
 func strangers(t *testing.T, p *program) {
+	for referer, want := range map[string]int{"http://127.0.0.1:1/": http.StatusForbidden,
+		"http://" + p.addr + "/": http.StatusOK} { // the proxy must not pass the check on
+		if status, body, _ := p.do("GET", "/v1/kv", "", "Sec-Fetch-Site", "same-site",
+			"Referer", referer); status != want {
+			t.Errorf("a link on %s: %d %.100q", referer, status, body)
+		}
+	}
 	port := p.addr[strings.LastIndex(p.addr, ":"):]
 	for name, head := range map[string][]string{
 		"a foreign origin":   {"Origin", "http://evil.example"},

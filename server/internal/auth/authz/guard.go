@@ -27,7 +27,7 @@ import (
 // The Guard blocks these requests using headers that the browser sets:
 //
 //   - A cross-origin request is rejected unless its Origin header is listed in Origins. A browser
-//     omits Origin only for a simple GET, whose response the page cannot read.
+//     omits Origin only for a simple GET or HEAD, which Client recognizes by other headers.
 //   - With DNS rebinding, a page makes its own host name resolve to this server, so the request
 //     appears to be same-origin. A host name in the Host header is therefore rejected unless it is
 //     the server's own or is listed in Hosts.
@@ -152,8 +152,10 @@ func isHealthProbe(r *http.Request) bool {
 }
 
 // Client wraps a handler for client requests. A request needs a token unless it is local (see
-// Near). A request with the read-only token may only read, even if it is local.
+// Near). A request with the read-only token may only read, even if it is local. Links, frames and
+// other requests from pages of disallowed origins are rejected.
 func (g *Guard) Client(next http.Handler) http.Handler {
+	next = g.checkInitiator(next)
 	withToken := g.Admin(next)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch readOnly := ReadOnly(g, r, ""); {
