@@ -2,8 +2,16 @@
 //
 // Each request carries an ID that its response repeats, so responses may arrive in any order. Both
 // sides batch: a websocket frame contains all requests or responses that are ready when it is
-// written. This package has the frame encoding, which docs/http-api.md specifies, and the client
-// side, Conn. The server side is in package api.
+// written. This package has the frame encoding and the client side, Conn. The server side is in
+// package api.
+//
+// Frames are binary, and numbers are unsigned varints. A request has its length, its ID (1 or
+// greater), one byte for its Kind, and the body. A response has its length, the ID, an HTTP status
+// code, the log index, the term, the ledger position, and the body. A write may be prefixed with a
+// machine.Guard only if the handshake response has the header X-Raftarium-Cluster.
+//
+// When a server shuts down, its last frame is a response with ID 0. Requests without a response by
+// then were not executed, and can be retried on another server.
 package multiplex
 
 import (
@@ -23,9 +31,9 @@ type Kind uint8
 
 // The kinds of requests.
 const (
-	Command Kind = 1 // a write; the body is an encoded machine.Command
-	Query   Kind = 2 // a linearizable read; the body is an encoded query
-	Append  Kind = 3 // a ledger append; the body is the data
+	Command Kind = 1 // a write: a machine.Command or Batch, which returns a Result
+	Query   Kind = 2 // a linearizable read: a machine.Command or List, for a Result or Page
+	Append  Kind = 3 // a ledger append; the body is the data, and the response has none
 	Stale   Kind = 4 // like Query, but served locally and possibly stale
 )
 
