@@ -25,6 +25,7 @@ serve_for_the_page() {
 		--config) # a file from 'raftarium init', before any flag that overrides it
 			id=$(sed -n 's/^id: //p' "$arg")
 			peers=$(sed -n 's/^peers: "\(.*\)"/\1/p' "$arg")
+			peers+=,$(sed -n 's/^joined: //p' "$arg")
 			data=$(dirname "$arg")/data scheme=https
 			;;
 		--listen) listen=$arg ;;

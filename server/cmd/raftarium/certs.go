@@ -1,9 +1,9 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -11,13 +11,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/admin/certnames"
+	"github.com/raftarium/raftarium/server/internal/admin/clusterinit"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
 
 // certsOptions holds the flags of the certs command.
-type certsOptions struct{ days int }
+type certsOptions struct {
+	days    int
+	replace bool
+}
 
 func certsCommand() *cobra.Command {
 	var i certsOptions
@@ -25,13 +29,16 @@ func certsCommand() *cobra.Command {
 		Use:        "certs DIR HOST...",
 		SuggestFor: []string{"cert", "tls", "ca"},
 		Short:      "Create a certificate authority and TLS certificates",
-		Long: paragraphs("Create a certificate authority (CA) and a certificate for each HOST, "+
-			"which is a machine's name or IP address. Separate several names of one machine with "+
-			"commas. Each certificate is also valid for connections to localhost.",
-			"All servers and clients need DIR/ca.crt. Anyone who has DIR/ca.key can issue "+
-				"certificates, so keep it off the servers. Run the command again with the same "+
-				"DIR to add machines or to renew certificates. Running servers reload them "+
-				"without a restart."),
+		Long: paragraphs("Issue a certificate for each HOST, which is a machine's name, its IP "+
+			"address, or a wildcard such as '*.db.example'. Separate several names of one machine "+
+			"with commas; the files are named after the first. Each certificate is also valid for "+
+			"connections to localhost.",
+			"DIR is the folder of the certificate authority (CA), which is created if there is "+
+				"none. For a cluster from 'raftarium init', name its folder ca. All servers and "+
+				"clients need DIR/ca.crt. Anyone who has DIR/ca.key can issue certificates, so "+
+				"keep it off the servers.",
+			"Run the command again to add machines or to renew certificates. A renewal keeps the "+
+				"names that DIR/names.txt records."),
 		Example: `  raftarium certs tls 10.0.0.1 10.0.0.2 10.0.0.3
   raftarium certs tls db1.example,10.0.0.1 db2.example,10.0.0.2 --days 90`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -42,10 +49,13 @@ func certsCommand() *cobra.Command {
 			}
 			return nil
 		}, RunE: func(cmd *cobra.Command, args []string) error {
-			return i.run(cmd.OutOrStdout(), args[0], args[1:])
+			return i.run(cmd.OutOrStdout(), cmd.ErrOrStderr(), args[0], args[1:])
 		},
 	}
 	cmd.Flags().IntVar(&i.days, "days", defaultDays, "how many `days` the certificates are valid")
+	cmd.Flags().BoolVar(&i.replace, "replace-names", false, "drop a certificate's earlier names "+
+		"that HOST does not list")
+	commandLineOnly(cmd, "replace-names")
 	return cmd
 }
 
@@ -55,13 +65,13 @@ const defaultDays = 365
 // maxDays limits --days, because TLS clients reject certificates that are valid for centuries.
 const maxDays = 36500
 
-func (i *certsOptions) run(out io.Writer, dir string, machines []string) error {
+func (i *certsOptions) run(out, warnings io.Writer, dir string, machines []string) error {
 	if i.days < 1 || i.days > maxDays {
 		return exit.Usagef("--days %d: must be from 1 to %d", i.days, maxDays)
 	}
 	all := make([][]string, len(machines))
 	for k, machine := range machines {
-		hosts, err := server.HostNames([]string{machine})
+		hosts, err := certnames.Parse(machine)
 		if err != nil {
 			return exit.Invalid(err)
 		}
@@ -70,31 +80,67 @@ func (i *certsOptions) run(out io.Writer, dir string, machines []string) error {
 		}
 		all[k] = hosts
 	}
-	authority, made, err := tlsconfig.OpenAuthority(dir)
+	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
+		return fmt.Errorf("%s is a file; name the authority's folder", dir)
+	}
+	if err := clusterinit.CheckAuthorityDir(dir); err != nil {
+		return err
+	}
+	plan, err := certnames.Plan(dir, all, i.replace)
 	if err != nil {
 		return err
 	}
-	if made {
-		fmt.Fprintf(out, "%s  the authority, for all servers and clients\n",
-			filepath.Join(dir, "ca.crt"))
-		fmt.Fprintf(out, "%s  its key: keep it secret, and off the servers\n",
-			filepath.Join(dir, "ca.key"))
+	return i.issue(out, warnings, dir, plan)
+}
+
+// issue writes the planned certificates, and prints what they cover and how to use them.
+func (i *certsOptions) issue(out, warnings io.Writer, dir string,
+	plan []certnames.Certificate) error {
+	authority, created, err := tlsconfig.OpenAuthority(dir)
+	if err != nil {
+		return err
 	}
-	first := ""
-	for _, hosts := range all {
-		name, err := authority.Issue(dir, hosts, time.Duration(i.days)*24*time.Hour)
-		if err != nil {
-			return err
+	if created {
+		fmt.Fprintf(out, `Created a new certificate authority. No existing cluster trusts it.
+%[1]s.crt  the authority, for all servers and clients
+%[1]s.key  its key: keep it secret, and off the servers
+`, filepath.Join(dir, "ca"))
+	}
+	valid := time.Duration(i.days) * 24 * time.Hour
+	warnOfLifetime(warnings, valid, authority.Expires())
+	for _, c := range plan {
+		name, err := authority.Issue(dir, c.Names, valid)
+		if err == nil {
+			err = certnames.Record(dir, c.Names)
 		}
-		first = cmp.Or(first, filepath.Join(dir, name))
+		if err != nil {
+			return fmt.Errorf("%w; make %s writable, and run the command again", err, dir)
+		}
 		fmt.Fprintf(out, "%s and .key  for the server at %s\n", filepath.Join(dir, name+".crt"),
-			strings.Join(hosts, ", "))
+			strings.Join(c.Names, ", "))
+		if !created && len(c.Notes) > 0 {
+			fmt.Fprintf(out, "  %s\n", strings.Join(c.Notes, "\n  "))
+		}
 	}
+	first := filepath.Join(dir, tlsconfig.FileName(plan[0].Names[0]))
 	fmt.Fprintf(out, `
-Next:
+Next: copy each certificate and its key to its server. A running server reloads
+them when its files are replaced. Without a settings file, use these flags:
   raftarium serve ... --tls-ca %[1]s --tls-cert %[2]s --tls-key %[3]s
   raftarium status ... --tls-ca %[1]s
 `, humanize.Shell(filepath.Join(dir, "ca.crt")), humanize.Shell(first+".crt"),
 		humanize.Shell(first+".key"))
 	return nil
+}
+
+func warnOfLifetime(out io.Writer, valid time.Duration, authorityExpiry time.Time) {
+	left := time.Until(authorityExpiry)
+	if valid > left {
+		fmt.Fprintf(out, "raftarium: warning: the certificates expire with their authority, on "+
+			"%s; change to a new authority before then\n", authorityExpiry.Format(time.DateOnly))
+	}
+	if min(valid, left) > tlsconfig.MaxLifetime {
+		fmt.Fprintln(out, "raftarium: warning: clients on macOS and iOS refuse a certificate that "+
+			"is valid for more than 825 days; for them, use --days 825 or less")
+	}
 }

@@ -6,8 +6,9 @@ import (
 	"io"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"strings"
+	"runtime"
 	"time"
 
 	"github.com/google/uuid"
@@ -101,14 +102,18 @@ func printNextSteps(out io.Writer, p *clusterinit.Plan) {
 	}
 }
 
-// commandLine returns a command of this program for the user's shell. If the program was started by
-// a relative path such as bin/raftarium, it is probably not on the PATH, so that path is used.
+// commandLine returns a command of this program for the user's shell. It names the program as it
+// was started, unless the PATH leads to the same place.
 func commandLine(args ...string) string {
 	program := os.Args[0]
-	if filepath.IsAbs(program) || !strings.ContainsAny(program, `/\`) {
+	if found, err := exec.LookPath("raftarium"); err == nil && found == program {
 		program = "raftarium"
 	}
-	return humanize.Shell(append([]string{program}, args...)...)
+	line := humanize.Shell(append([]string{program}, args...)...)
+	if runtime.GOOS == "windows" && humanize.Shell(program) != program {
+		return "& " + line // without this operator, PowerShell takes a quoted path for a string
+	}
+	return line
 }
 
 // warnOfUnusablePorts names the loopback addresses at which a server could not listen now.

@@ -35,7 +35,7 @@ func mustCall(t *testing.T, args ...string) string {
 func TestInitGivesEachFolderOnlyItsOwnSecrets(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "my cluster")
 	out := mustCall(t, "init", dir, "DB1.example:7001,10.0.0.2:7001", "[fd00::3]:7001")
-	if !strings.Contains(out, "raftarium serve --config '"+dir+"/s3/raftarium.yaml'\n") ||
+	if !strings.Contains(out, os.Args[0]+" serve --config '"+dir+"/s3/raftarium.yaml'\n") ||
 		!strings.Contains(out, "/client/raftarium.yaml' --allow-control\n") {
 		t.Errorf("init printed:\n%s", out)
 	}
@@ -49,7 +49,7 @@ func TestInitGivesEachFolderOnlyItsOwnSecrets(t *testing.T) {
 		}
 		return err
 	})
-	want := []string{"ca/ca.crt", "ca/ca.key", "client/ca.crt", "client/raftarium.yaml", "client/token"}
+	want := []string{"ca/ca.crt", "ca/ca.key", "ca/names.txt", "client/ca.crt", "client/raftarium.yaml", "client/token"}
 	for i, host := range []string{"db1.example", "10.0.0.2", "fd00__3"} {
 		for _, name := range []string{host + ".crt", host + ".key", "ca.crt", "raftarium.yaml", "secret", "token"} {
 			want = append(want, fmt.Sprintf("s%d/%s", i+1, name))
@@ -178,7 +178,7 @@ func TestTheFoldersOfInitStartAClusterFromAnywhere(t *testing.T) {
 	}
 
 	first, _, _ := strings.Cut(servers[0].output.String(), "\n")
-	logged := regexp.MustCompile(`command="raftarium attach (.*)"`).FindStringSubmatch(first)
+	logged := regexp.MustCompile(`command="\S*raftarium\S* attach (.*)"`).FindStringSubmatch(first)
 	if logged == nil {
 		t.Fatalf("the first line of the log is %s", first)
 	}

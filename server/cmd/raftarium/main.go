@@ -39,6 +39,7 @@ func main() {
 	}
 	if !errors.As(err, new(reported)) {
 		fmt.Fprintln(stderr, "raftarium:", strings.TrimPrefix(err.Error(), "raftarium "))
+		printSettingsAdvice(stderr, cmd, err)
 	}
 	status := exit.Status(err)
 	if status == exit.Usage {
@@ -63,7 +64,8 @@ func command() *cobra.Command {
   raftarium check recording.raftrace`,
 		SilenceUsage: true, SilenceErrors: true,
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
-			return errors.Join(applySettings(cmd), expandPathArgs(cmd, args))
+			return errors.Join(applySettings(cmd), expandPathArgs(cmd, args),
+				checkOutputs(cmd, args))
 		},
 	})
 	root.PersistentFlags().String("config", "", "`file` with settings: a line for each flag, as "+

@@ -65,8 +65,9 @@ func (p *membersProgress) startAdvice(s *survey.Survey, r *survey.Server) string
 	if p.cluster.UsesTLS() {
 		encrypted = " \\\n    --tls-ca ca.crt --tls-cert server.crt --tls-key server.key"
 	}
-	advice := fmt.Sprintf("If it does not run, start it on its machine, with the --peers and the "+
-		"secret of the others:\n  raftarium serve --id %d --peers ... --joined %d=%s \\\n    "+
+	advice := fmt.Sprintf("If it does not run, start it on its machine, with its own --config "+
+		"file (see docs/members.md),\nor with the secret and the flags of the others:\n"+
+		"  raftarium serve --id %d --peers ... --joined %d=%s \\\n    "+
 		"--cluster %s --machine %s --secret-file secret --token-file token --data d%d%s",
 		r.ID, r.ID, r.Address, s.Cluster, s.Machine, r.ID, encrypted)
 	return humanize.ShellLines(advice)

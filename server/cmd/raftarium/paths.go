@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftarium/raftarium/server/internal/admin/clusterinit"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/homedir"
 )
@@ -107,6 +108,20 @@ func expandPathArgs(cmd *cobra.Command, args []string) error {
 		}
 	}
 	return nil
+}
+
+// checkOutputs returns an error if a command would write its output over a cluster's credentials.
+func checkOutputs(cmd *cobra.Command, args []string) (err error) {
+	verify, _ := cmd.Flags().GetBool("verify")
+	if len(args) > 0 && (cmd.Name() == "record" || cmd.Name() == "backup" && !verify) {
+		return clusterinit.CheckOutput(args[0])
+	}
+	for _, name := range []string{"out", "junit", "record"} {
+		if f := cmd.Flag(name); f != nil {
+			err = errors.Join(err, clusterinit.CheckOutput(f.Value.String()))
+		}
+	}
+	return err
 }
 
 // argPlaceholders returns the upper-case words in the usage line of a command.

@@ -20,6 +20,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/admin/datadir"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
@@ -174,6 +175,7 @@ func (o *serveOptions) run(out io.Writer) error {
 	}
 	if !o.withParent {
 		o.logAttachCommand(&cfg)
+		warnOfOtherPort(&cfg)
 	}
 	if !s.Guard().Loopback() && s.TLS() == nil {
 		cfg.Log.Warn("connections are not encrypted: the token and all values cross the network " +
@@ -225,18 +227,23 @@ func (o *serveOptions) wait(ctx context.Context, s *server.Server, log *slog.Log
 // withAdvice adds to an error what the operator can do.
 func withAdvice(err error, dir string) error {
 	var damage *store.DamageError
+	_, isFile := errors.AsType[*os.PathError](err)
 	switch {
 	case errors.As(err, &damage):
 		return fmt.Errorf("%w; run 'raftarium doctor %s' to see what can be done", err,
 			humanize.Shell(dir))
 	case errors.Is(err, store.ErrHeld):
 		return fmt.Errorf("%w: stop it, or name another directory with --data", err)
-	case errors.Is(err, syscall.EROFS):
-		return fmt.Errorf("%w; the server must be able to write there: check the system's log "+
-			"for disk errors, then mount the disk writable", err)
+	case errors.Is(err, syscall.EROFS) && datadir.IsReadOnly(dir): // it was writable before
+		return fmt.Errorf("--data %s: %w; the server must be able to write there: mount the disk "+
+			"writable; if it became read-only by itself, first check the system's log", dir, err)
+	case isFile && (errors.Is(err, syscall.EROFS) || errors.Is(err, os.ErrPermission) ||
+		errors.Is(err, syscall.ENOTDIR)):
+		return fmt.Errorf("--data %s: %w; give this user write access, or set --data to a "+
+			"writable directory and move any existing data there", dir, err)
 	}
 	what := hints.Listen(err, "stop it, or give this server another address in --peers, on all "+
-		"servers")
+		"servers; a new server with copied settings needs its own --id, --joined and any --listen")
 	if hints.NotLocal(err) {
 		what += ": start this server on its own machine, or, behind NAT, add --listen :PORT"
 	}

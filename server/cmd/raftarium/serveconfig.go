@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"os"
 	"path/filepath"
 	"runtime/debug"
@@ -128,7 +129,7 @@ func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err erro
 			"--peers this one is"))
 	} else if peers[id] == "" && joined[id] == "" {
 		return nil, nil, exit.Usagef("--id %d: no server in --peers or --joined has this id and "+
-			"an address", id)
+			"an address; for a new server, set --joined %[1]d=HOST:PORT", id)
 	}
 	return peers, joined, o.preferred.check(func(id raft.NodeID) error {
 		if _, member := peers[id]; !member && joined[id] == "" {
@@ -170,6 +171,16 @@ func (o *serveOptions) address(c *server.Config) (string, error) {
 	return listen, nil
 }
 
+// warnOfOtherPort warns if the server does not listen on the port that the other servers dial. That
+// is right behind NAT or a proxy, but otherwise comes from copying another server's settings.
+func warnOfOtherPort(c *server.Config) {
+	own := cmp.Or(c.Members[c.ID], c.Joined[c.ID])
+	if _, port, _ := net.SplitHostPort(own); !strings.HasSuffix(c.Listen, ":"+port) {
+		c.Log.Warn("the setting listen has another port than this server's address; unless that "+
+			"port is forwarded, change listen to port "+port, "listen", c.Listen, "address", own)
+	}
+}
+
 // serverFiles lists the files and directories that a server creates in its data directory.
 var serverFiles = []string{"LOCK", "meta.a", "meta.b", "reserve", "probe.tmp", "origin", "log",
 	"snap", founders.FileName, "addresses", "groups", "past", "ages"}
@@ -189,7 +200,8 @@ func (o *serveOptions) checkData(cfg *server.Config) error {
 	err := store.CheckOwner(o.data, store.Identity{Cluster: cfg.Cluster, Node: cfg.ID},
 		store.ReadOnly())
 	if err != nil {
-		return err
+		return fmt.Errorf("--data %s: %w; check --id and --cluster, or, if the directory is a "+
+			"copy of another server's, move it aside", o.data, err)
 	}
 	return datadir.CheckFlags(o.data, slices.Sorted(maps.Keys(cfg.Members)), o.machine)
 }

@@ -59,8 +59,9 @@ func applySettings(cmd *cobra.Command) error {
 	}
 	config := cmd.Flag("config")
 	path := config.Value.String()
-	if !config.Changed {
-		path = os.Getenv(envName("config"))
+	if value := os.Getenv(envName("config")); value != "" && !config.Changed {
+		path = value
+		errs = append(errs, setFlag(cmd, "config", envName("config"), value))
 	}
 	if path != "" {
 		errs = append(errs, applySettingsFile(cmd, path, unset))
@@ -133,7 +134,19 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 		return fmt.Errorf("--config %s: it must have lines such as 'log-level: debug': %w",
 			path, err)
 	}
+	if cmd.Name() == "serve" && unset["peers"] != nil && file["peers"] == "" &&
+		file["endpoints"] != "" {
+		return fmt.Errorf("%s has the settings of a client: give --config the file of a server, "+
+			"such as s1/raftarium.yaml in the cluster's directory", path)
+	}
+	if unset["endpoints"] != nil && file["endpoints"] == "" && file["peers"] != "" {
+		fmt.Fprintf(cmd.ErrOrStderr(), "raftarium: warning: %s has the settings of a server, and "+
+			"no endpoints: use client/raftarium.yaml, or add --endpoints\n", path)
+	}
 	dir, err := baseDirectory(path, file)
+	if target, err := os.Readlink(path); err == nil {
+		path += " (a link to " + target + ")"
+	}
 	errs := []error{err}
 	known := append(settableNames(cmd.Root()), relativeTo)
 	for _, name := range slices.Sorted(maps.Keys(file)) {
@@ -167,10 +180,30 @@ func baseDirectory(path string, file map[string]setting) (string, error) {
 		return "", nil
 	case word == "file":
 		dir, _ := filepath.Split(path)
+		// Files beside a link take precedence. Kubernetes links each file of a volume into a folder
+		// that it deletes at the next update, and a server must not lose sight of its data.
+		target, err := filepath.EvalSymlinks(path)
+		targetDir, _ := filepath.Split(target)
+		if err == nil && !hasNamedFile(dir, file) && hasNamedFile(targetDir, file) {
+			return targetDir, nil
+		}
 		return dir, nil
 	}
 	return "", fmt.Errorf("%s: %s %q: must be file, for the folder of this file, or cwd, for the "+
 		"current directory", path, relativeTo, value)
+}
+
+// hasNamedFile reports whether dir has the data or a credential that a settings file names.
+func hasNamedFile(dir string, file map[string]setting) bool {
+	for name, value := range file {
+		isPath := name == "data" || fileContents[name] != ""
+		if isPath && value != "" && !filepath.IsAbs(string(value)) {
+			if _, err := os.Stat(dir + string(value)); err == nil {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // settableNames returns the names of the settable flags of a command and all its subcommands.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/admin/certnames"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
@@ -63,8 +63,8 @@ func parseAddress(text string) (string, error) {
 		return "", errors.New("can only be listened on: name the host and the port at which the " +
 			"other servers reach this one, as 10.0.0.1:7001")
 	}
-	hosts, err := authz.HostNames([]string{address.Host(text)})
-	if err != nil || len(hosts) != 1 {
+	hosts, err := certnames.Parse(address.Host(text))
+	if err != nil || len(hosts) != 1 || strings.HasPrefix(hosts[0], "*") {
 		return "", errors.New("does not have a valid host: write a name of ASCII letters, " +
 			"digits, dots and hyphens, or an IP address")
 	}

@@ -14,12 +14,15 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/internal/inuse"
+	"github.com/raftarium/raftarium/server/internal/admin/certnames"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/store"
@@ -81,7 +84,7 @@ func (p *Plan) checkDir() error {
 		return fmt.Errorf("%s is a file; name a new directory for the cluster", p.Dir)
 	case err != nil:
 		return fmt.Errorf("%w; name a new directory for the cluster", err)
-	case len(entries) > 0:
+	case len(slices.DeleteFunc(entries, hints.IsSystemFile)) > 0:
 		return fmt.Errorf("%s is not empty, and nothing in it was changed; name a new directory "+
 			"for the cluster, or move this one aside", p.Dir)
 	}
@@ -102,7 +105,11 @@ func (p *Plan) fill() error {
 	secret, token := rand.Text()+"\n", rand.Text()+"\n"
 	for i, addr := range p.Addresses {
 		folder := filepath.Join(p.Dir, ServerFolder(i))
-		name, err := authority.Issue(folder, []string{address.Host(addr)}, p.Validity)
+		names := []string{address.Host(addr)}
+		if err := certnames.Record(authorityDir, names); err != nil {
+			return err
+		}
+		name, err := authority.Issue(folder, names, p.Validity)
 		if err != nil {
 			return err
 		}

@@ -17,14 +17,17 @@ const maxListed = 3
 // systemFiles are names that operating systems create in the root of a volume. Folder ignores them,
 // as well as hidden files.
 var systemFiles = map[string]bool{"lost+found": true, "Thumbs.db": true, "desktop.ini": true,
-	"$RECYCLE.BIN": true, "System Volume Information": true}
+	"$RECYCLE.BIN": true, "System Volume Information": true, ".DS_Store": true}
+
+// IsSystemFile reports whether an entry is one that operating systems create on their own.
+func IsSystemFile(e os.DirEntry) bool { return systemFiles[e.Name()] }
 
 // Folder returns an error if a directory that is about to become a data directory contains
 // unrelated files. own reports whether a name is one of Raftarium's files. A missing or unreadable
 // directory is accepted here, because opening it later returns a more precise error.
 func Folder(dir string, own func(name string) bool) error {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
-		return fmt.Errorf("--data %s: this is a file, not a directory", dir)
+		return fmt.Errorf("--data %s: this is a file, not a directory; name a new directory", dir)
 	}
 	entries, err := os.ReadDir(dir)
 	if err != nil {

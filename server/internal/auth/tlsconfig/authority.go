@@ -9,7 +9,6 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
@@ -33,6 +32,12 @@ const caValidity = 10 * 365 * 24 * time.Hour
 // backdate is how far NotBefore is set in the past, to tolerate clock skew between machines.
 const backdate = time.Hour
 
+// MaxLifetime is the longest lifetime of a server's certificate that macOS and iOS accept.
+const MaxLifetime = 825 * 24 * time.Hour
+
+// LocalNames are the names that every issued certificate covers.
+var LocalNames = []string{"localhost", "127.0.0.1", "::1"}
+
 // OpenAuthority loads the CA in dir, or creates one if there is none. created reports whether the
 // CA is new.
 func OpenAuthority(dir string) (a *Authority, created bool, err error) {
@@ -40,22 +45,20 @@ func OpenAuthority(dir string) (a *Authority, created bool, err error) {
 	pair, err := files.pair()
 	if err == nil {
 		if !pair.Leaf.IsCA {
-			return nil, false, &FileError{"ca", files.Cert, errors.New("it is no authority")}
+			return nil, false, &FileError{"ca", files.Cert, errors.New("it is no authority; " +
+				"restore ca.crt and ca.key from a copy, or name a new directory")}
 		}
 		if err := checkDates("the authority", pair.Leaf); err != nil {
 			return nil, false, fmt.Errorf("%s: %w in another directory", files.Cert, err)
 		}
 		return &Authority{pair.Leaf, pair.PrivateKey}, false, nil
 	}
-	unusable := err
-	_, missing := os.Stat(files.Key)
-	if _, err := os.Stat(files.Cert); !errors.Is(err, fs.ErrNotExist) ||
-		!errors.Is(missing, fs.ErrNotExist) {
+	if exists(files.Cert) || exists(files.Key) {
 		return nil, false, fmt.Errorf("%s holds only a part of an authority, or a damaged one "+
-			"(%v); complete it, or name another directory", dir, unusable)
+			"(%v); restore that file, or name the folder that has ca.crt and ca.key", dir, err)
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, false, err
+	if err := claim(files.Key); err != nil {
+		return nil, false, fmt.Errorf("%w; name a directory in which you can create files", err)
 	}
 	a = &Authority{}
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: "Raftarium authority"},
@@ -64,13 +67,66 @@ func OpenAuthority(dir string) (a *Authority, created bool, err error) {
 	return a, true, a.issue(template, filepath.Join(dir, "ca"), caValidity)
 }
 
+// claim creates an empty file and its directory. Only one of several concurrent calls succeeds.
+func claim(path string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	return f.Close()
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
+
+// Expires returns when the CA certificate expires. Issue lets no certificate outlive it.
+func (a *Authority) Expires() time.Time { return a.cert.NotAfter }
+
+// FileName returns the name of a host's certificate and key files, without the extension. It avoids
+// the name of the authority's files, and the characters that Windows forbids.
+func FileName(host string) string {
+	if host == "ca" {
+		return "ca_host"
+	}
+	return strings.NewReplacer(":", "_", "*", "_wildcard").Replace(host)
+}
+
+// IssuedNames returns the names of the certificate for host in dir, if there is one, without the
+// implicit LocalNames. It returns an error if Issue would overwrite any other file.
+func IssuedNames(dir, host string) ([]string, error) {
+	base := filepath.Join(dir, FileName(host))
+	if !exists(base+".crt") && !exists(base+".key") {
+		return nil, nil
+	}
+	var cert *x509.Certificate
+	blocks, err := readPEM("cert", base+".crt")
+	if err == nil {
+		cert, err = x509.ParseCertificate(blocks[0].Bytes)
+	}
+	if err != nil || cert.IsCA || cert.Subject.CommonName != host {
+		return nil, fmt.Errorf("%s.crt or .key exists, but is not a certificate for %s with its "+
+			"key; move these files aside, or put another name of the machine first", base, host)
+	}
+	return append([]string{host}, slices.DeleteFunc(namesOf(cert), func(name string) bool {
+		return name == host || slices.Contains(LocalNames, name)
+	})...), nil
+}
+
 // Issue creates a key and a certificate for a machine with the given host names and IP addresses,
 // and for clients on that machine. It writes them to NAME.key and NAME.crt in dir, replacing any
 // existing files, and returns NAME, which is derived from the first host.
 func (a *Authority) Issue(dir string, hosts []string, valid time.Duration) (string, error) {
-	name := strings.ReplaceAll(hosts[0], ":", "_") // Windows allows no colons in file names
+	if valid == MaxLifetime {
+		valid -= backdate + time.Second // clients count from NotBefore, and include both ends
+	}
+	name := FileName(hosts[0])
 	all := slices.Clone(hosts)
-	for _, local := range []string{"localhost", "127.0.0.1", "::1"} {
+	for _, local := range LocalNames {
 		if !slices.Contains(hosts, local) {
 			all = append(all, local)
 		}
@@ -100,6 +156,8 @@ func (a *Authority) issue(template *x509.Certificate, base string, valid time.Du
 	parent, signer := a.cert, a.key
 	if parent == nil {
 		parent, signer = template, key
+	} else if template.NotAfter.After(parent.NotAfter) {
+		template.NotAfter = parent.NotAfter
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
 	if err != nil {

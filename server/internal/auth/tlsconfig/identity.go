@@ -113,7 +113,8 @@ func (i *Identity) reload() error {
 	if err != nil {
 		if changed || i.lastErr == "" {
 			i.log.Error("the new certificates cannot be used; the server goes on with the old ones",
-				"err", err.Error())
+				"err", err.Error(), "remedy", "copy a certificate for this host and its key, "+
+					"from the cluster's authority, to the files in --tls-cert and --tls-key")
 		}
 		i.lastErr = err.Error()
 		return err

@@ -31,15 +31,20 @@ func checkName(subject string, c *x509.Certificate, host string) error {
 	if c.VerifyHostname(host) == nil {
 		return nil
 	}
-	names := slices.Clone(c.DNSNames)
-	for _, a := range c.IPAddresses {
-		names = append(names, a.String())
-	}
+	names := namesOf(c)
 	if len(names) == 0 {
 		return fmt.Errorf("%s has no names (subjectAltName), and a common name does not count; "+
 			"issue one for %s", subject, host)
 	}
 	return fmt.Errorf("%s is for %v, and not for %s", subject, names, host)
+}
+
+func namesOf(c *x509.Certificate) []string {
+	names := slices.Clone(c.DNSNames)
+	for _, a := range c.IPAddresses {
+		names = append(names, a.String())
+	}
+	return names
 }
 
 // verifyChain verifies certs[0] for any of the given key usages. The remaining certificates are

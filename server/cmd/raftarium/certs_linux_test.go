@@ -1,0 +1,121 @@
+package main
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+)
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func leafAt(t *testing.T, base string) *x509.Certificate {
+	t.Helper()
+	pair, err := tls.LoadX509KeyPair(base+".crt", base+".key")
+	noError(t, err)
+	return pair.Leaf
+}
+
+func TestHostsGetFilesOfTheirOwn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	noError(t, os.MkdirAll("prod/lost+found", 0o700))
+	mustCall(t, "init", "prod", "ca:7001")
+	mustCall(t, "certs", "prod/ca", "CA.", "*.db.example")
+	authority := leafAt(t, "prod/ca/ca")
+	for base, host := range map[string]string{"prod/s1/ca_host": "ca", "prod/ca/ca_host": "ca",
+		"prod/ca/_wildcard.db.example": "one.db.example"} {
+		noError(t, leafAt(t, base).VerifyHostname(host))
+		noError(t, leafAt(t, base).CheckSignatureFrom(authority))
+	}
+}
+
+func TestNoCommandOverwritesTheFilesOfACluster(t *testing.T) {
+	t.Chdir(t.TempDir())
+	mustCall(t, "init", "prod", "db1:7001")
+	mustCall(t, "certs", "prod/ca", "fd00::3")
+	noError(t, os.Symlink("prod/s1", "linked"))
+	noError(t, os.Symlink("ca.key", "prod/ca/root.key"))
+	noError(t, os.Mkdir("half", 0o700))
+	noError(t, os.Symlink("unmounted", "half/ca.key"))
+	contents := func() map[string]string {
+		files := map[string]string{}
+		noError(t, filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
+			b, _ := os.ReadFile(path)
+			files[path] = string(b)
+			return err
+		}))
+		return files
+	}
+	before := contents()
+	for line, want := range map[string]string{
+		"certs prod db1":                             "prod/ca unless",
+		"certs prod/client db1":                      "prod/ca unless",
+		"certs prod/s4/tls db1":                      "prod/ca unless",
+		"certs linked/tls db1":                       "prod/ca unless",
+		"certs half db1":                             "restore that file",
+		"certs prod/ca/ca.crt db1":                   "is a file",
+		"certs prod/ca db2 fd00__3":                  "move these files aside",
+		"certs prod/ca db2 root":                     "move these files aside",
+		"certs new db,one DB,two":                    "two certificates",
+		"certs new db ..":                            "not a host name",
+		"certs new a.*.example":                      "not a host name",
+		"sim --for 1s --out linked/secret":           "never overwritten",
+		"sim --for 1s --out prod/ca/names.txt":       "never overwritten",
+		"export absent -o prod/ca/root.key":          "never overwritten",
+		"lab absent --junit prod/ca/ca.crt":          "never overwritten",
+		"backup prod/ca/ca.key --force --timeout 0":  "never overwritten",
+		"record prod/s1/db1.key --force --timeout 0": "never overwritten",
+	} {
+		if _, _, err := call(strings.Fields(line)...); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", line, err)
+		}
+		if !maps.Equal(before, contents()) {
+			t.Fatalf("%s has changed files", line)
+		}
+	}
+}
+
+func TestARenewalKeepsTheNames(t *testing.T) {
+	t.Chdir(t.TempDir())
+	renew := func(args, want string, lost ...string) {
+		t.Helper()
+		for _, name := range lost {
+			noError(t, os.Remove(name))
+		}
+		says(t, 0, strings.Fields("certs . "+args), want)
+	}
+	renew("db,one", "Created a new certificate authority")
+	renew("db,two", "at db, one, two\n  added: two\n", "db.crt", "db.key")
+	renew("db", "at db, one, two\n  names.txt had no record", "names.txt")
+	noError(t, leafAt(t, "db").VerifyHostname("one"))
+	renew("two", "recorded: [db]")
+	renew("db,two --replace-names", "removed: one\n")
+	renew("db", "at db, two\n\n", "db.crt", "db.key")
+	writeFile(t, "names.txt", "{damaged")
+	says(t, exit.Failed, strings.Fields("certs . db"), "names.txt", "correct the file")
+}
+
+func TestCertsWarnsOfLifetimesThatClientsRefuse(t *testing.T) {
+	t.Chdir(t.TempDir())
+	out := mustCall(t, "certs", ".", "db", "--days", "825")
+	if c := leafAt(t, "db"); c.NotAfter.Sub(c.NotBefore) >= tlsconfig.MaxLifetime || strings.Contains(out, "warning") {
+		t.Errorf("valid from %v to %v:\n%s", c.NotBefore, c.NotAfter, out)
+	}
+	says(t, 0, strings.Fields("certs . db --days 826"), "825 days")
+	says(t, 0, strings.Fields("certs . db --days 9000"), "expire with their authority")
+	if leafAt(t, "db").NotAfter.After(leafAt(t, "ca").NotAfter) {
+		t.Error("the certificate outlives its authority")
+	}
+}

@@ -1,0 +1,79 @@
+// Package certnames decides which names a certificate of 'raftarium certs' covers.
+//
+// Certificates are moved to their servers, so the authority's folder has a record of their names.
+// Each line of it lists the names of one certificate, separated by commas. The first name
+// identifies the certificate, and its last line counts. Lines are only appended, so that concurrent
+// commands do not lose each other's changes.
+package certnames
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft/textfile"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+)
+
+// RecordFile is the name of the record in the authority's folder.
+const RecordFile = "names.txt"
+
+// maxNameBytes keeps the names of a certificate's files within the usual limit of 255 bytes.
+const maxNameBytes = 240
+
+// Parse normalizes a list of host names, IP addresses and wildcards such as *.db.example.
+func Parse(list string) (names []string, err error) {
+	for _, word := range strings.Fields(strings.ReplaceAll(list, ",", " ")) {
+		domain, wildcard := strings.CutPrefix(word, "*.")
+		hosts, err := authz.HostNames([]string{domain})
+		if err != nil && !strings.Contains(domain, "*") {
+			return nil, err
+		}
+		name := strings.Join(hosts, "")
+		hasEmptyLabel := strings.Contains("."+name+".", "..")
+		if hasEmptyLabel || len(name) > maxNameBytes || wildcard && net.ParseIP(name) != nil {
+			return nil, fmt.Errorf("%q is not a host name: write it like db1.example, 10.0.0.1 "+
+				"or '*.db.example'", word)
+		}
+		if wildcard {
+			name = "*." + name
+		}
+		names = append(names, name)
+	}
+	return names, nil
+}
+
+// readRecord returns the names of each recorded certificate, keyed by its first name.
+func readRecord(dir string) (map[string][]string, error) {
+	text, err := os.ReadFile(filepath.Join(dir, RecordFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	record := map[string][]string{}
+	for line := range strings.Lines(textfile.Spaces(string(text))) {
+		names, err := Parse(line)
+		if err != nil {
+			return nil, err
+		}
+		if len(names) > 0 {
+			record[names[0]] = names
+		}
+	}
+	return record, nil
+}
+
+// Record appends the names of a certificate to the record in dir.
+func Record(dir string, names []string) error {
+	path := filepath.Join(dir, RecordFile)
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return err
+	}
+	// The first newline ends a last line that an editor or a crash has left without one.
+	_, err = fmt.Fprintf(f, "\n%s\n", strings.Join(names, ","))
+	return errors.Join(err, f.Sync(), f.Close())
+}
