@@ -529,7 +529,7 @@ func TestLimitsAreNamed(t *testing.T) {
 		{input.Intent{Type: input.Seek, A: 1e300}, "1 h beyond the newest"},
 		{input.Intent{Type: input.Speed, A: 1e300}, "from 1/1000 to 10"},
 		{command(trace.Command{Kind: trace.CommandPartition,
-			Groups: [][]raft.NodeID{{1, 2}, {2, 3}}}), "S2 is in two groups"},
+			Groups: [][]raft.NodeID{{1, 2}, {2, 3}}}), "S2 is on two sides of the partition"},
 	} {
 		a := p.ask(c.in)
 		if why, _ := a["why"].(string); a["accepted"] != false || !strings.Contains(why, c.why) {

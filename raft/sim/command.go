@@ -145,7 +145,7 @@ func (c *Cluster) refusalOfGroups(groups [][]raft.NodeID) string {
 				return say.Textf("there is no server %d", id)
 			}
 			if slices.Contains(seen, id) {
-				return say.Textf("%v is in two groups", id)
+				return say.Textf("%v is on two sides of the partition", id)
 			}
 			seen = append(seen, id)
 		}

@@ -210,7 +210,7 @@ func TestPartitionAndHealAll(t *testing.T) {
 		}
 	}
 	refused(t, c, trace.Command{Kind: trace.CommandPartition, Groups: [][]raft.NodeID{{1, 2}, {2}}},
-		"two groups")
+		"two sides")
 	refused(t, c, trace.Command{Kind: trace.CommandPartition, Groups: [][]raft.NodeID{{6}}},
 		"no server 6")
 }

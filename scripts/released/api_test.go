@@ -96,6 +96,12 @@ var addition = regexp.MustCompile(
 // its reason. The package is not supported, but it defines the JSON of the HTTP API and the frames
 // of the event stream, whose fields must be exported. Keys have the form "Type.Field".
 var wireAdditions = map[string]string{
+	"ExpiringCutRequest.Lease": "an expiring cut has owners",
+	"Metadata.CutState":        "an owner must learn that its cut was healed",
+	"CutLease":                 "the type of ExpiringCutRequest.Lease",
+	"CutState":                 "the type of Metadata.CutState",
+	"LinkChange":               "an element of CutLease and CutState",
+
 	"Metadata.Digests":    "'raftarium status' compares the servers' logs",
 	"NodeStatus.LastTerm": "'raftarium status' must know which logs have to be equal",
 	"Record.Waiting":      "a learner must learn that all voters wait for its data",

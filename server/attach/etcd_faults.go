@@ -190,7 +190,7 @@ func (s *clusterInfo) linkChanges(cmd *trace.Command) (linkChange, error) {
 		for i, ids := range cmd.Groups {
 			for _, id := range ids {
 				if group[id] != 0 {
-					return nil, fmt.Errorf("%v is in two groups", id)
+					return nil, fmt.Errorf("%v is on two sides of the partition", id)
 				}
 				group[id] = i + 1
 				named = append(named, id)

@@ -2,16 +2,14 @@ package hub
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"net/http"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/events/viewerconn"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -38,7 +36,6 @@ type viewer struct {
 	conn   *websocket.Conn
 	stream uint64
 	why    string // it may not act; empty if it may
-	most   int    // bytes of a frame that are read of it
 	asides bool   // it wants to be told what is no event, see aside
 	whole  bool   // it wants every event, whatever that costs the servers
 
@@ -85,15 +82,19 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return // Accept has answered
 	}
 	defer conn.CloseNow()
-	conn.SetReadLimit(wire.MaxHello) // who may write values is known only behind it
-	v := &viewer{hub: h, conn: conn, most: wire.MaxHello, wake: make(chan struct{}, 1),
+	v := &viewer{hub: h, conn: conn, wake: make(chan struct{}, 1),
 		asides: r.URL.Query().Has("aside"), whole: r.URL.Query().Has("all")}
-	if err := v.greet(h.ctx, r); err != nil {
+	v.stream, err = viewerconn.Greet(h.ctx, conn, h.most.hello, func(hello wire.Hello) error {
+		v.credit = int64(min(hello.Credit, mostCredit))
+		v.from, v.resumes = hello.Resumes()
+		v.visitor = Visitor{Request: r, Token: hello.Token}
+		return h.authorize(v.visitor)
+	})
+	if err != nil {
 		v.refuse(err)
 		return
 	}
-	v.most = wire.MaxUp
-	conn.SetReadLimit(int64(v.most))
+	v.why = h.commandRefusal(v.visitor)
 	watching, stop := context.WithCancel(h.ctx)
 	var watch sync.WaitGroup
 	watch.Go(func() { heart.Watch(watching, conn) })
@@ -125,109 +126,15 @@ func (h *Hub) serve(v *viewer) {
 	<-written
 }
 
-// greet takes the first two frames: who it is, and what it wants.
-func (v *viewer) greet(ctx context.Context, r *http.Request) error {
-	ctx, cancel := context.WithTimeout(ctx, v.hub.most.hello)
-	defer cancel()
-	b, _, err := v.next(ctx)
-	if err != nil {
-		return err
-	}
-	hello, ok := b.(wire.Hello)
-	switch {
-	case !ok:
-		return fmt.Errorf("the first frame must be Hello, not a frame of type %d", b.Type())
-	case hello.Major != trace.Major:
-		return fmt.Errorf("the viewer uses major version %d of the protocol, but this server "+
-			"uses version %d",
-			hello.Major, trace.Major)
-	}
-	v.credit = int64(min(hello.Credit, mostCredit))
-	v.from, v.resumes = hello.Resumes()
-	v.visitor = Visitor{Request: r, Token: hello.Token}
-	if err := v.hub.authorize(v.visitor); err != nil {
-		return err
-	}
-	v.why = v.hub.commandRefusal(v.visitor)
-	b, stream, err := v.next(ctx)
-	if err != nil {
-		return err
-	}
-	if _, ok := b.(wire.Open); !ok || stream == 0 {
-		return fmt.Errorf("the second frame must be Open, not a frame of type %d", b.Type())
-	}
-	v.stream = stream
-	return nil
-}
+func (v *viewer) refuse(why error) { viewerconn.Refuse(v.conn, v.stream, v.hub.most.close, why) }
 
-// next reads a frame. Those that only a newer version knows are passed over.
-func (v *viewer) next(ctx context.Context) (wire.Body, uint64, error) {
-	for {
-		kind, frame, err := v.conn.Read(ctx)
-		switch {
-		case errors.Is(err, websocket.ErrMessageTooBig):
-			return nil, 0, fmt.Errorf("a frame is longer than the %d bytes allowed", v.most)
-		case err != nil:
-			return nil, 0, fmt.Errorf("%w: %w", errGone, err)
-		case kind != websocket.MessageBinary:
-			return nil, 0, errors.New("frames must be binary, not text")
-		}
-		stream, b, err := wire.Decode(frame)
-		if errors.Is(err, wire.ErrUnknown) && wire.Type(frame[0]).Up() {
-			continue
-		}
-		return b, stream, err
-	}
-}
-
-// errGone says that a viewer is not there any more, or says nothing.
-var errGone = errors.New("the viewer has gone")
-
-// refuse closes the connection with one sentence, if somebody is there to read it.
-func (v *viewer) refuse(why error) {
-	if errors.Is(why, errGone) {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), v.hub.most.close)
-	defer cancel()
-	defer context.AfterFunc(ctx, func() { _ = v.conn.CloseNow() })()
-	_ = v.conn.Write(ctx, websocket.MessageBinary,
-		wire.Append(nil, v.stream, wire.End{Why: why.Error()})) // it may be gone
-	_ = v.conn.Close(websocket.StatusPolicyViolation, closeReason(why.Error()))
-}
-
-// closeReason fits a sentence into a close frame, which holds 123 bytes of UTF-8 (RFC 6455, 5.5.1).
-func closeReason(why string) string { return strings.ToValidUTF8(why[:min(len(why), 120)], "") }
-
-// read takes frames up until the viewer leaves.
+// read handles the viewer's frames until it leaves.
 func (v *viewer) read(ctx context.Context) error {
-	for {
-		b, stream, err := v.next(ctx)
-		if err != nil {
-			return err
-		}
-		t := b.Type()
-		if stream != v.stream && t.Up() && t != wire.TypeHello && t != wire.TypeOpen {
-			continue // of a stream that there is not
-		}
-		switch b := b.(type) {
-		case wire.Credit:
-			v.hub.do(func() { v.hub.grant(v, b.Bytes) })
-		case wire.Do:
-			v.act(ctx, b.Command)
-		case wire.Close:
-			return nil
-		case wire.Advance: // a running source goes on by itself
-		case wire.Fork:
-			v.offer(item{frame: wire.Append(nil, v.stream, wire.Forked{New: b.New,
-				Why: "a live cluster cannot be forked yet"})})
-		case wire.Link:
-			v.offer(item{frame: wire.Append(nil, v.stream, wire.Linked{
-				Why: "a live cluster cannot be shared as a link"})})
-		default:
-			return fmt.Errorf("a frame of type %d is not allowed here", b.Type())
-		}
-	}
+	return viewerconn.Serve(ctx, v.conn, v.stream, viewerconn.Handlers{
+		Grant: func(bytes uint64) { v.hub.do(func() { v.hub.grant(v, bytes) }) },
+		Act:   func(cmd trace.Command) { v.act(ctx, cmd) },
+		Reply: func(b wire.Body) { v.offer(item{frame: wire.Append(nil, v.stream, b)}) },
+	})
 }
 
 // act carries out a command, or refuses it. The answer goes to this viewer alone: tickets are its
@@ -270,7 +177,7 @@ func (v *viewer) write(ctx context.Context) {
 		}
 		if over != "" {
 			defer context.AfterFunc(ctx, func() { _ = v.conn.CloseNow() })()
-			_ = v.conn.Close(websocket.StatusGoingAway, closeReason(over))
+			_ = v.conn.Close(websocket.StatusGoingAway, viewerconn.CloseReason(over))
 			return
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/events/viewerconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -270,7 +271,7 @@ func TestAViewerThatDoesNotReadIsLetGo(t *testing.T) {
 // TestAReasonIsCutBetweenLetters holds what a close frame may say.
 func TestAReasonIsCutBetweenLetters(t *testing.T) {
 	for pad := range 4 {
-		why := closeReason(strings.Repeat("x", pad) + strings.Repeat("服", 60))
+		why := viewerconn.CloseReason(strings.Repeat("x", pad) + strings.Repeat("服", 60))
 		if len(why) < 115 || len(why) > 123 || !utf8.ValidString(why) {
 			t.Errorf("%d bytes: %q", len(why), why)
 		}

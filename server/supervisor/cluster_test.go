@@ -334,19 +334,19 @@ func (c *life) nonsense(t *testing.T) {
 		cmd  trace.Command
 		says string
 	}{
-		{trace.Command{Kind: trace.CommandKill, Node: 77}, "there is no node 77; there are S1 to S3"},
-		{trace.Command{Kind: trace.CommandSnapshot, Node: 77}, "there is no node 77"},
-		{trace.Command{Kind: trace.CommandKill}, "there is no node 0"},
+		{trace.Command{Kind: trace.CommandKill, Node: 77}, "there is no server 77; the servers are S1 to S3"},
+		{trace.Command{Kind: trace.CommandSnapshot, Node: 77}, "there is no server 77"},
+		{trace.Command{Kind: trace.CommandKill}, "there is no server 0"},
 		{trace.Command{Kind: trace.CommandRestart, Node: 1}, "S1 is running"},
 		{trace.Command{Kind: trace.CommandResume, Node: 1}, "S1 is not paused"},
-		{trace.Command{Kind: trace.CommandCut, From: 1, To: 1}, "no link from node 1 to node 1"},
-		{trace.Command{Kind: trace.CommandCut, From: 1, To: 9}, "no link from node 1 to node 9"},
+		{trace.Command{Kind: trace.CommandCut, From: 1, To: 1}, "no link from server 1 to server 1"},
+		{trace.Command{Kind: trace.CommandCut, From: 1, To: 9}, "no link from server 1 to server 9"},
 		{trace.Command{Kind: trace.CommandPartition, Groups: [][]raft.NodeID{{1, 2}, {2}}},
-			"S2 stands in two groups"},
+			"S2 is on two sides of the partition"},
 		{trace.Command{Kind: trace.CommandPartition, Groups: [][]raft.NodeID{{1, 9}}},
-			"there is no node 9"},
+			"there is no server 9"},
 		{trace.Command{Kind: trace.CommandPropose}, "a write needs a key"},
-		{trace.Command{Kind: trace.CommandPropose, Key: "x", Node: 8}, "there is no node 8"},
+		{trace.Command{Kind: trace.CommandPropose, Key: "x", Node: 8}, "there is no server 8"},
 		{trace.Command{Kind: trace.CommandLink, From: 1, To: 2}, "can only be cut and healed"},
 		{trace.Command{Kind: 99}, "does not know the command"},
 	} {

@@ -150,11 +150,11 @@ func TestAWipedNodeIsSucceeded(t *testing.T) {
 		return err == nil && json.Unmarshal(b, &c) == nil && len(c.Successions) == 0
 	})
 	if why := w.act(trace.Command{Kind: trace.CommandWipe, Node: 1}); why !=
-		"there is no node 1; there are S2, S3, S5" {
+		"there is no server 1; the servers are S2, S3, S5" {
 		t.Errorf("a wipe of one that is gone: %q", why)
 	}
 	if status, body, _ := q.do("POST", "/v1/admin/wipe", `{"node":4}`, head...); status !=
-		http.StatusConflict || !strings.Contains(body, "there is no node 4") {
+		http.StatusConflict || !strings.Contains(body, "there is no server 4") {
 		t.Errorf("a wipe of one that is gone: %d %s", status, body)
 	}
 }
@@ -204,13 +204,13 @@ func TestThePageHandsOverAndChangesWhoTakesPart(t *testing.T) {
 		cmd  trace.Command
 		says string
 	}{
-		{trace.Command{Kind: trace.CommandTransfer, Node: 9}, "there is no node 9; there are S1 to S5"},
+		{trace.Command{Kind: trace.CommandTransfer, Node: 9}, "there is no server 9; the servers are S1 to S5"},
 		{trace.Command{Kind: trace.CommandTransfer, Node: old}, "it has no vote"},
 		{trace.Command{Kind: trace.CommandChange}, "it names no server"},
 		{trace.Command{Kind: trace.CommandChange, Change: raft.Change{Vote: []raft.NodeID{8}}},
 			"S8 cannot be new: the next free id is 6"},
 		{trace.Command{Kind: trace.CommandRead}, "a read needs a key"},
-		{trace.Command{Kind: trace.CommandWipe, Node: 7}, "there is no node 7"},
+		{trace.Command{Kind: trace.CommandWipe, Node: 7}, "there is no server 7"},
 		{trace.Command{Kind: trace.CommandDisk, Node: 1}, "the disks and clocks"},
 	} {
 		why := v.act(bad.cmd)

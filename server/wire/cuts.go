@@ -15,11 +15,36 @@ type CutLink struct {
 	ExpiresInMillis int64 `json:"expiresInMillis,omitempty"`
 }
 
-// ExpiringCutRequest is the body of POST /v1/admin/expiring-cut. A server ignores the directions of
-// which it is neither end, so the same request can be sent to all servers.
+// ExpiringCutRequest is the body of POST /v1/admin/expiring-cut. A server cuts only directions of
+// which it is an end, so the same request can be sent to all servers.
 type ExpiringCutRequest struct {
 	Cut  []Direction `json:"cut,omitempty"`
 	Heal []Direction `json:"heal,omitempty"`
 	// Renew resets the time to live of these cuts, unless they have expired or were healed.
 	Renew []Direction `json:"renew,omitempty"`
+	// Lease may be sent only to a server that reports a CutState. With a lease, the fields above
+	// apply only to cuts without an owner. Without one, Heal ends a cut for all owners.
+	Lease *CutLease `json:"lease,omitempty"`
+}
+
+// LinkChange is a cut or a heal of one direction, with its timestamp in Unix time.
+type LinkChange struct {
+	Direction
+	AtMicros int64 `json:"atMicros"`
+}
+
+// CutLease replaces and renews all expiring cuts of one owner.
+type CutLease struct {
+	Owner    string       `json:"owner"`    // a random ID
+	Sequence uint64       `json:"sequence"` // increases with each request of the owner
+	Boot     string       `json:"boot"`     // from the CutState on which this request is based
+	Cuts     []LinkChange `json:"cuts,omitempty"`
+	Healed   []LinkChange `json:"healed,omitempty"` // ends the older cuts of all owners
+}
+
+// CutState is what a server knows about the owned cuts and the heals of all links in its group.
+type CutState struct {
+	Boot   string                  `json:"boot"` // changes when the server restarts
+	Owners map[string][]LinkChange `json:"owners,omitempty"`
+	Healed []LinkChange            `json:"healed,omitempty"`
 }

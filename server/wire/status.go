@@ -52,6 +52,8 @@ type Metadata struct {
 	// Cuts lists the injected cuts at this server, both those in Cut and the expiring ones.
 	// 'raftarium run' lists the cuts of its page. Release 0.7 and earlier report only Cut.
 	Cuts []CutLink `json:"cuts,omitempty"`
+	// CutState is nil without --allow-faults, and for release 0.8 and earlier.
+	CutState *CutState `json:"cutState,omitempty"`
 	// AllowFaults reports whether the server accepts injected faults. It is nil for 'raftarium
 	// run', and for release 0.7 and earlier, which have no expiring cuts.
 	AllowFaults *bool `json:"allowFaults,omitempty"`

@@ -49,7 +49,8 @@ func (o *attachOptions) command() *cobra.Command {
 			"The page is read-only unless you pass --allow-control and the full token. It can "+
 				"then write, read and transfer leadership, at an address with a random key. If "+
 				"the servers have --allow-faults, it can also cut links, force elections and take "+
-				"snapshots. Its cuts end with this command, at most 30 s later if it is killed.",
+				"snapshots. Its cuts end with this command, at most 30 s later if it is killed, "+
+				"unless another 'raftarium attach' has made them too.",
 			"For etcd, version 3.4 or later, pass the client URL of one member. "+
 				"Other members on the same host are discovered through "+
 				"it. Members on other hosts are polled only if you pass their URLs too, or use "+

@@ -26,7 +26,14 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 			return exit.Usagef("--token-file: %s: %w", o.tokenFile, err)
 		}
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
+	ctx := context.Background()
+	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
+		// A closing terminal can send SIGHUP twice, so it is handled until the cuts are released.
+		var stopHangups context.CancelFunc
+		ctx, stopHangups = signal.NotifyContext(ctx, syscall.SIGHUP)
+		defer stopHangups()
+	}
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, os.Interrupt)
 	defer stop()
 	r, err := relay.Start(ctx, cfg)
 	if err != nil && ctx.Err() != nil {
@@ -44,6 +51,7 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 		fmt.Fprintln(out, "  read-only, and visible only on this machine's loopback address; to "+
 			"act, add --allow-control")
 	}
+	fmt.Fprintln(out, "  every user of this machine can see the keys and values")
 	if target.AllowAdmin || target.User != "" || len(target.Members) > 0 {
 		fmt.Fprintln(out, "  --allow-admin, --user and --member do not apply to Raftarium")
 	}

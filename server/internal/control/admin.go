@@ -72,7 +72,7 @@ func (send Sender) PostToLeader(ctx context.Context, leader raft.NodeID, path st
 	switch err := send.Post(ctx, leader, path, text); {
 	case !errors.As(err, new(*url.Error)): // the leader has responded
 		return err
-	case !sent:
+	case !sent, notSent(err):
 		return LeaderDown(leader)
 	}
 	// The leader may have replicated the change before it failed.

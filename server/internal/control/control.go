@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
@@ -22,8 +23,8 @@ import (
 const (
 	// requestTimeout applies to a request whose context has no deadline.
 	requestTimeout = 10 * time.Second
-	// maxReplyBytes limits how much of a response is read.
-	maxReplyBytes = 4096
+	// maxReplyBytes is the size of the largest value that a read can return.
+	maxReplyBytes = machine.MaxValue
 )
 
 // ErrNoServer reports that a command needs a running server, and there is none.
@@ -35,7 +36,7 @@ type Sender func(ctx context.Context, id raft.NodeID, method, path string,
 
 // reply is a successful response.
 type reply struct {
-	text  string     // the beginning of the body
+	text  string     // the body
 	index raft.Index // the log position of the write or read
 }
 
@@ -58,7 +59,10 @@ func (send Sender) call(ctx context.Context, id raft.NodeID, method, path string
 		return reply{}, fmt.Errorf("sending a request to %v: %w", id, err)
 	}
 	defer res.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(res.Body, maxReplyBytes))
+	text, err := io.ReadAll(http.MaxBytesReader(nil, res.Body, maxReplyBytes))
+	if err != nil && method == http.MethodGet { // for other requests, the status is enough
+		return reply{}, fmt.Errorf("reading the response of %v: %w", id, err)
+	}
 	if res.StatusCode < http.StatusMultipleChoices {
 		index, _ := strconv.ParseUint(res.Header.Get(wire.HeaderIndex), 10, 64) // 0 for none
 		return reply{string(text), raft.Index(index)}, nil
@@ -66,7 +70,7 @@ func (send Sender) call(ctx context.Context, id raft.NodeID, method, path string
 	if p := respond.ReadProblem(res, text); p != nil {
 		return reply{}, p
 	}
-	return reply{}, fmt.Errorf("%v answered %s: %s", id, res.Status,
+	return reply{}, fmt.Errorf("%v answered %s: %.200s", id, res.Status,
 		strings.TrimSpace(string(text)))
 }
 

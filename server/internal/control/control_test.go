@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"testing/iotest"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -43,6 +46,26 @@ func TestOnlyAServersRefusalCountsAsRefused(t *testing.T) {
 		if got := send.Execute(t.Context(), 1, request).Outcome; got != c.want {
 			t.Errorf("%v with the response %v: got %v, want %v", c.kind, c.response, got, c.want)
 		}
+	}
+}
+
+func TestAWriteThatWasNotSentIsRefused(t *testing.T) {
+	send := Sender(func(context.Context, raft.NodeID, string, string, []byte) (*http.Response, error) {
+		return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
+	})
+	request, _ := NewRequest(trace.Command{Kind: trace.CommandPropose, Key: "x"}, "kv")
+	if got := send.Execute(t.Context(), 1, request).Outcome; got != raft.OutcomeRefused {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestAnInterruptedReadHasNoValue(t *testing.T) {
+	send := Sender(func(context.Context, raft.NodeID, string, string, []byte) (*http.Response, error) {
+		return &http.Response{StatusCode: 200, Body: io.NopCloser(iotest.ErrReader(io.ErrUnexpectedEOF))}, nil
+	})
+	request, _ := NewRequest(trace.Command{Kind: trace.CommandRead, Key: "x"}, "kv")
+	if got := send.Execute(t.Context(), 1, request).Outcome; got != raft.OutcomeUnknown {
+		t.Errorf("got %v", got)
 	}
 }
 

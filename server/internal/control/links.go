@@ -11,12 +11,12 @@ import (
 )
 
 // Links returns the directions that a cut, heal, healAll or partition command cuts and heals in a
-// cluster of the given servers. A partition heals the links within each of its groups.
+// cluster of the given servers. A partition heals the links within each of its sides.
 func Links(cmd *trace.Command, servers []raft.NodeID) (cut, heal []wire.Direction, err error) {
 	if cmd.Kind == trace.CommandCut || cmd.Kind == trace.CommandHeal {
 		if cmd.From == cmd.To || !slices.Contains(servers, cmd.From) ||
 			!slices.Contains(servers, cmd.To) {
-			return nil, nil, fmt.Errorf("there is no link from node %d to node %d", cmd.From,
+			return nil, nil, fmt.Errorf("there is no link from server %d to server %d", cmd.From,
 				cmd.To)
 		}
 		named := []wire.Direction{{From: cmd.From, To: cmd.To}}
@@ -28,7 +28,7 @@ func Links(cmd *trace.Command, servers []raft.NodeID) (cut, heal []wire.Directio
 		}
 		return nil, named, nil
 	}
-	group, err := groupNumbers(cmd.Groups, servers)
+	side, err := sideNumbers(cmd.Groups, servers)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -36,7 +36,7 @@ func Links(cmd *trace.Command, servers []raft.NodeID) (cut, heal []wire.Directio
 		for _, to := range servers {
 			switch d := (wire.Direction{From: from, To: to}); {
 			case from == to:
-			case cmd.Kind == trace.CommandHealAll || group[from] != 0 && group[from] == group[to]:
+			case cmd.Kind == trace.CommandHealAll || side[from] != 0 && side[from] == side[to]:
 				heal = append(heal, d)
 			default:
 				cut = append(cut, d)
@@ -46,16 +46,16 @@ func Links(cmd *trace.Command, servers []raft.NodeID) (cut, heal []wire.Directio
 	return cut, heal, nil
 }
 
-// groupNumbers maps each server to its side of a network partition, numbered from 1.
-func groupNumbers(groups [][]raft.NodeID, servers []raft.NodeID) (map[raft.NodeID]int, error) {
+// sideNumbers maps each server to its side of a network partition, numbered from 1.
+func sideNumbers(sides [][]raft.NodeID, servers []raft.NodeID) (map[raft.NodeID]int, error) {
 	numbers := map[raft.NodeID]int{}
-	for i, ids := range groups {
+	for i, ids := range sides {
 		for _, id := range ids {
 			if !slices.Contains(servers, id) {
 				return nil, Unknown(id, servers)
 			}
 			if numbers[id] != 0 {
-				return nil, fmt.Errorf("%v stands in two groups", id)
+				return nil, fmt.Errorf("%v is on two sides of the partition", id)
 			}
 			numbers[id] = i + 1
 		}
@@ -74,5 +74,5 @@ func Unknown(id raft.NodeID, servers []raft.NodeID) error {
 	if last := len(servers) - 1; last > 0 && int(servers[last]-servers[0]) == last {
 		list = names[0] + " to " + names[last]
 	}
-	return fmt.Errorf("there is no node %d; there are %s", id, list)
+	return fmt.Errorf("there is no server %d; the servers are %s", id, list)
 }

@@ -7,12 +7,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
@@ -71,8 +73,8 @@ func (r *Request) Invocation(to raft.NodeID) trace.Invoked {
 	return trace.Invoked{Node: to, Op: "put", Key: r.cmd.Key, Value: r.cmd.Value}
 }
 
-// Execute sends a request once, and returns the event for the response. Without a response from the
-// server, the outcome is unknown.
+// Execute sends a request once, and returns the event for the response. If it was sent and the
+// server does not respond, the outcome is unknown.
 func (send Sender) Execute(ctx context.Context, to raft.NodeID, r *Request) trace.Returned {
 	got, err := send.call(ctx, to, r.method, r.path, []byte(r.body))
 	reads := r.cmd.Kind == trace.CommandRead
@@ -93,6 +95,8 @@ func Result(err error) trace.Returned {
 	switch p, responded := errors.AsType[*respond.Problem](err); {
 	case err == nil:
 		return trace.Returned{Outcome: raft.OutcomeOK}
+	case notSent(err):
+		return trace.Returned{Outcome: raft.OutcomeRefused}
 	case !responded:
 		return trace.Returned{Outcome: raft.OutcomeUnknown}
 	case p.Outcome == raft.OutcomeUnknown:
@@ -100,4 +104,10 @@ func Result(err error) trace.Returned {
 	default:
 		return trace.Returned{Outcome: raft.OutcomeRefused, Why: p.Why}
 	}
+}
+
+// notSent reports whether err shows that a request has not reached the server.
+func notSent(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	return ok && op.Op == "dial" || errors.As(err, new(*endpoint.UnsentError))
 }

@@ -79,3 +79,11 @@ func TestAChangeIsNeverSentTwice(t *testing.T) {
 		t.Errorf("got %v after %d requests", err, changes.Load())
 	}
 }
+
+func TestTheOutcomeOfAWriteThatWasNotSentIsKnown(t *testing.T) {
+	closed := httptest.NewServer(nil)
+	closed.Close()
+	if err := newClient(t, Options{}).Put(t.Context(), closed.URL, "k", "v"); err == nil || OutcomeUnknown(err) {
+		t.Errorf("got %v", err)
+	}
+}

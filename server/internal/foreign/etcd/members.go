@@ -3,6 +3,7 @@ package etcd
 import (
 	"context"
 	"errors"
+	"net"
 	"strconv"
 )
 
@@ -41,6 +42,9 @@ func memberRequest(method, path, field string, id ID) *request {
 
 // OutcomeUnknown reports whether a change that failed with err may still have been applied.
 func OutcomeUnknown(err error) bool {
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
+		return false // the request was not sent
+	}
 	var apiErr *apiError
 	if !errors.As(err, &apiErr) {
 		return err != nil && !errors.Is(err, ErrLoginPending)

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -55,23 +56,36 @@ func (s *Service) serveExpiringCut(w http.ResponseWriter, r *http.Request) {
 		s.Meter.WriteError(w, err)
 		return
 	}
-	var own wire.Cut
 	for _, d := range c.Cut {
-		if d.From == s.Node.Raft.ID {
-			own.To = append(own.To, d.To)
-		} else if d.To == s.Node.Raft.ID {
-			own.From = append(own.From, d.From)
+		if err := s.checkLink(d); err != nil {
+			s.Meter.WriteError(w, err)
+			return
 		}
 	}
-	if err := s.checkPeers(&own); err != nil {
-		s.Meter.WriteError(w, err)
-		return
+	if c.Lease != nil { // a link to a removed member must not prevent the renewal of the others
+		c.Lease.Cuts = slices.DeleteFunc(c.Lease.Cuts, func(cut wire.LinkChange) bool {
+			return s.checkLink(cut.Direction) != nil
+		})
 	}
-	if !s.Node.UpdateExpiringCuts(r.Context().Done(), &c) {
+	switch ran, err := s.Node.UpdateExpiringCuts(r.Context().Done(), &c); {
+	case !ran:
 		s.Meter.WriteError(w, respond.Stopping())
-		return
+	case err != nil:
+		s.Meter.WriteError(w, respond.BadRequest(err.Error()))
+	default:
+		s.serveStatus(w, r)
 	}
-	s.serveStatus(w, r)
+}
+
+// checkLink returns an error if one end of d is this server, and the other is not a known peer.
+func (s *Service) checkLink(d wire.Direction) error {
+	switch s.Node.Raft.ID {
+	case d.From:
+		return s.checkPeers(&wire.Cut{To: []raft.NodeID{d.To}})
+	case d.To:
+		return s.checkPeers(&wire.Cut{From: []raft.NodeID{d.From}})
+	}
+	return nil
 }
 
 // checkPeers returns an error for the first ID in c that is not a known peer of this server.

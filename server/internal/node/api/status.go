@@ -28,6 +28,9 @@ func (s *Service) Metadata() wire.Metadata {
 	}
 	m.Digests = map[raft.Index]string{st.Last.Index: formatDigest(st.Last)}
 	m.Cuts, m.AllowFaults = s.Node.Cuts(), new(s.AllowFaults)
+	if s.AllowFaults {
+		m.CutState = s.Node.CutState()
+	}
 	conf, err := st.Config.Unpack()
 	if err == nil {
 		m.Configuration = wire.ConfigurationOf(&conf)

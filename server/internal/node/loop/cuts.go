@@ -14,39 +14,56 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/node/cutlease"
 	"github.com/raftarium/raftarium/server/wire"
 )
-
-// CutLifetime is how long an expiring cut lasts after it was made or last renewed.
-const CutLifetime = 30 * time.Second
 
 // cutSets holds both sets of cuts. It is safe for concurrent use.
 type cutSets struct {
 	mu        sync.Mutex
 	permanent wire.Cut
-	deadlines map[wire.Direction]time.Time // of the expiring cuts, including some that have expired
+	deadlines map[wire.Direction]time.Time // of the expiring cuts without an owner
+	leases    cutlease.Table
 }
 
 // update applies the part of a request that concerns the server self.
-func (c *cutSets) update(self raft.NodeID, r *wire.ExpiringCutRequest, now time.Time) {
+func (c *cutSets) update(self raft.NodeID, r *wire.ExpiringCutRequest, now time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if err := c.leases.Update(r, now); err != nil {
+		return err
+	}
 	if c.deadlines == nil {
 		c.deadlines = map[wire.Direction]time.Time{}
 	}
 	maps.DeleteFunc(c.deadlines, func(d wire.Direction, deadline time.Time) bool {
 		return !now.Before(deadline) || slices.Contains(r.Heal, d)
 	})
+	deadlines := c.expiring(self)
 	for _, d := range r.Renew {
-		if _, active := c.deadlines[d]; active {
-			c.deadlines[d] = now.Add(CutLifetime)
+		if now.Before(deadlines[d]) {
+			c.deadlines[d] = now.Add(cutlease.Lifetime)
 		}
 	}
 	for _, d := range r.Cut {
 		if d.From == self || d.To == self {
-			c.deadlines[d] = now.Add(CutLifetime)
+			c.deadlines[d] = now.Add(cutlease.Lifetime)
 		}
 	}
+	return nil
+}
+
+// expiring returns the deadlines of the cuts of the server self, with or without an owner. Some may
+// have passed. The caller must hold c.mu.
+func (c *cutSets) expiring(self raft.NodeID) map[wire.Direction]time.Time {
+	deadlines := map[wire.Direction]time.Time{}
+	maps.Copy(deadlines, c.deadlines)
+	for d, deadline := range c.leases.Deadlines() {
+		if (d.From == self || d.To == self) && deadline.After(deadlines[d]) {
+			deadlines[d] = deadline
+		}
+	}
+	return deadlines
 }
 
 // active returns the cuts of the server self, sorted. A direction that is in both sets appears
@@ -60,7 +77,7 @@ func (c *cutSets) active(self raft.NodeID, now time.Time) (cuts []wire.CutLink) 
 	for _, id := range c.permanent.From {
 		cuts = append(cuts, wire.CutLink{Direction: wire.Direction{From: id, To: self}})
 	}
-	for d, deadline := range c.deadlines {
+	for d, deadline := range c.expiring(self) {
 		if left := deadline.Sub(now); left > 0 {
 			cuts = append(cuts, wire.CutLink{Direction: d,
 				ExpiresInMillis: (left + time.Millisecond - 1).Milliseconds()})
@@ -76,6 +93,13 @@ func (c *cutSets) active(self raft.NodeID, now time.Time) (cuts []wire.CutLink) 
 // Cuts returns the permanent and the expiring cuts of this node.
 func (n *Node) Cuts() []wire.CutLink { return n.cuts.active(n.id, time.Now()) }
 
+// CutState returns the owners of the expiring cuts, and the latest heals.
+func (n *Node) CutState() *wire.CutState {
+	n.cuts.mu.Lock()
+	defer n.cuts.mu.Unlock()
+	return n.cuts.leases.State(time.Now())
+}
+
 // SetCut replaces the permanent cuts. It returns false if the event loop stops, or done is closed,
 // before the change is applied.
 func (n *Node) SetCut(done <-chan struct{}, c *wire.Cut) bool {
@@ -87,12 +111,11 @@ func (n *Node) SetCut(done <-chan struct{}, c *wire.Cut) bool {
 	})
 }
 
-// UpdateExpiringCuts adds, removes and renews expiring cuts. Its result is like that of SetCut.
-func (n *Node) UpdateExpiringCuts(done <-chan struct{}, r *wire.ExpiringCutRequest) bool {
-	return n.Do(done, func(now raft.Time) {
-		n.cuts.update(n.id, r, time.Now())
-		n.applyCuts(now)
-	})
+// UpdateExpiringCuts adds, removes and renews expiring cuts. ran is like the result of SetCut.
+func (n *Node) UpdateExpiringCuts(done <-chan struct{},
+	r *wire.ExpiringCutRequest) (ran bool, err error) {
+	err = n.cuts.update(n.id, r, time.Now())
+	return n.Do(done, n.applyCuts), err
 }
 
 // applyCuts makes the transport drop messages according to the active cuts, records an event for

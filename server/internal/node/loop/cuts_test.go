@@ -19,13 +19,13 @@ func TestExpiringCutsEndUnlessTheyAreRenewed(t *testing.T) {
 		}
 	}
 	out, in := []wire.Direction{{From: 1, To: 2}}, []wire.Direction{{From: 3, To: 1}}
-	c.update(1, &wire.ExpiringCutRequest{Cut: []wire.Direction{out[0], in[0], {From: 2, To: 3}}}, at(0))
+	_ = c.update(1, &wire.ExpiringCutRequest{Cut: []wire.Direction{out[0], in[0], {From: 2, To: 3}}}, at(0))
 	want(0, "[{{S1 S2} 0} {{S1 S2} 30000} {{S3 S1} 30000}]")
-	c.update(1, &wire.ExpiringCutRequest{Renew: out}, at(20))
+	_ = c.update(1, &wire.ExpiringCutRequest{Renew: out}, at(20))
 	want(29, "[{{S1 S2} 0} {{S1 S2} 21000} {{S3 S1} 1000}]")
 	want(30, "[{{S1 S2} 0} {{S1 S2} 20000}]")
 
-	c.update(1, &wire.ExpiringCutRequest{Heal: out, Renew: in}, at(30))
-	c.update(1, &wire.ExpiringCutRequest{Renew: out}, at(31))
+	_ = c.update(1, &wire.ExpiringCutRequest{Heal: out, Renew: in}, at(30))
+	_ = c.update(1, &wire.ExpiringCutRequest{Renew: out}, at(31))
 	want(31, "[{{S1 S2} 0}]") // a renewal restores neither an expired nor a healed cut
 }

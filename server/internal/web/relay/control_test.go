@@ -175,7 +175,7 @@ func TestAViewerWithTheKeyCausesASnapshotInstall(t *testing.T) {
 
 	b.wantRefusal(trace.Command{Kind: trace.CommandKill, Node: 1}, "from a shell")
 	b.wantRefusal(trace.Command{Kind: trace.CommandChange}, "raftarium members")
-	b.wantRefusal(trace.Command{Kind: trace.CommandTransfer, Node: 9}, "there are S1 to S3")
+	b.wantRefusal(trace.Command{Kind: trace.CommandTransfer, Node: 9}, "the servers are S1 to S3")
 	b.act(isolate(1))
 	if r.Close(); cutsAt(servers) != 0 {
 		t.Error("cuts have outlasted the relay")
@@ -260,19 +260,38 @@ func TestNoLinkIsCutUnlessAllServersLetCutsExpire(t *testing.T) {
 // A restart clears a server's cuts. If they were not restored, a rolling restart would heal them.
 func TestACutIsRestoredOnAServerThatHasLostIt(t *testing.T) {
 	t.Parallel()
-	servers := startServers(t, 3, hub.Mount, withFaults)
+	configs := map[raft.NodeID]server.Config{}
+	servers := startServers(t, 3, hub.Mount, withFaults, func(cfg *server.Config) { configs[cfg.ID] = *cfg })
 	_, b := control(t, servers, "/v1/watch")
 	b.act(trace.Command{Kind: trace.CommandCut, From: 1, To: 2})
 	want := len(servers[1].Metadata().Cuts)
 	if want == 0 {
 		t.Fatal("S2 has no cut")
 	}
-	status := apitest.New(t).Must("POST", fmt.Sprintf("http://%v/v1/admin/expiring-cut", servers[1].Addr()),
-		`{"heal":[{"from":1,"to":2},{"from":2,"to":1}]}`, "Authorization", "Bearer "+token)
-	if strings.Contains(status.Body, "expiresInMillis") {
-		t.Fatalf("S2 still has a cut: %s", status.Body)
-	}
+	must(t, servers[1].Shutdown(t.Context()))
+	cfg := configs[2]
+	cfg.Listener, cfg.Listen, cfg.New = nil, cfg.Members[2], false
+	restarted, err := server.New(cfg)
+	must(t, err)
+	must(t, hub.Mount(restarted))
+	must(t, restarted.Start(t.Context()))
+	t.Cleanup(func() { _ = restarted.Shutdown(t.Context()) })
+	servers[1] = restarted
 	b.until("S2 has the cut again", func() bool { return len(servers[1].Metadata().Cuts) == want })
+
+	apitest.New(t).Must("POST", fmt.Sprintf("http://%v/v1/admin/expiring-cut", servers[1].Addr()),
+		`{"heal":[{"from":1,"to":2},{"from":2,"to":1}]}`, "Authorization", "Bearer "+token)
+	b.until("the heal has reached S1", func() bool { return cutsAt(servers) == 0 })
+}
+
+func TestReadsReturnTheLargestValueInFull(t *testing.T) {
+	t.Parallel()
+	_, b := control(t, startServers(t, 1, hub.Mount), "/v1/watch")
+	value := strings.Repeat("x", machine.MaxValue)
+	b.request(trace.Command{Kind: trace.CommandPropose, Key: "k", Value: value})
+	if got := b.request(trace.Command{Kind: trace.CommandRead, Key: "k"}); got != value {
+		t.Errorf("the read returned %d of %d bytes", len(got), len(value))
+	}
 }
 
 func TestHealKeepsOtherCutsAndOtherGroups(t *testing.T) {

@@ -104,7 +104,7 @@ func (r *Relay) URL() string {
 // Title describes the cluster.
 func (r *Relay) Title() string { return r.cluster.Title() }
 
-// Close stops the web UI, disconnects the viewers, and heals the links that they have cut.
+// Close stops the web UI, disconnects the viewers, and releases the cuts that they have made.
 func (r *Relay) Close() {
 	r.page.Close()
 	r.asked.Close()

@@ -195,7 +195,7 @@ func (c *Cluster) Title() string { return c.title }
 // without Config.AllowControl.
 func (c *Cluster) Key() string { return c.key }
 
-// Close disconnects the viewers, and heals the links that they have cut.
+// Close disconnects the viewers, and releases the cuts that they have made.
 func (c *Cluster) Close() {
 	c.mu.Lock()
 	c.cancel()

@@ -2,6 +2,7 @@ package upstream
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"sync"
@@ -22,6 +23,8 @@ const (
 	// commandTimeout limits the HTTP requests of a viewer's command, or of a poll. It does not
 	// apply to writes, reads and leadership transfers, which complete in the background.
 	commandTimeout = 5 * time.Second
+	// idleTimeout is how long a controller outlives its last viewer and its last cut.
+	idleTimeout = 30 * time.Second
 )
 
 // controller carries out the commands of all viewers of one Raft group.
@@ -29,14 +32,19 @@ type controller struct {
 	cluster *Cluster
 	group   string // empty for the first group
 	pool    *endpoint.Pool
+	owner   string // identifies its lease on the servers
 
 	permissions atomic.Pointer[permissions] // as of the last poll
+	users       atomic.Int32                // its viewers, and the Cluster for the first group
 
 	// mu is held during a poll or a command, so that a renewal cannot overtake a heal.
 	mu sync.Mutex
 	// allowsFaults holds wire.Metadata.AllowFaults of each server that has ever responded.
 	allowsFaults map[raft.NodeID]*bool
-	own          []wire.Direction // the expiring cuts that this controller has made and renews
+	own          []wire.LinkChange // the expiring cuts that this controller has made and renews
+	healed       []wire.LinkChange // the latest known heal of each direction
+	sequence     uint64            // of the last lease that was sent
+	lastUsed     time.Time         // when a server last responded while there were users or cuts
 }
 
 // permissions lists the commands that a viewer may send and, if links cannot be cut, the reason.
@@ -46,22 +54,38 @@ type permissions struct {
 }
 
 // controller returns the controller of a group. The first call starts it with the given pool.
+// The caller must decrement its users when it no longer needs it.
 func (c *Cluster) controller(ctx context.Context, group string, pool *endpoint.Pool) *controller {
 	c.mu.Lock()
 	g := c.controllers[group]
 	if g == nil {
-		g = &controller{cluster: c, group: group, pool: pool,
+		g = &controller{cluster: c, group: group, pool: pool, owner: rand.Text(),
 			allowsFaults: map[raft.NodeID]*bool{}}
 		c.controllers[group] = g
 		c.running.Go(func() {
-			for timeutil.Sleep(c.ctx, pollInterval) {
+			for timeutil.Sleep(c.ctx, pollInterval) && !g.removeIfIdle() {
 				g.poll(c.ctx)
 			}
 		})
 	}
+	g.users.Add(1)
 	c.mu.Unlock()
 	g.poll(ctx)
 	return g
+}
+
+// removeIfIdle removes a controller that is no longer used, and reports whether it has done so.
+func (g *controller) removeIfIdle() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.cluster.mu.Lock()
+	defer g.cluster.mu.Unlock()
+	if g.users.Load() > 0 || time.Since(g.lastUsed) < idleTimeout {
+		return false
+	}
+	delete(g.cluster.controllers, g.group)
+	g.pool.HTTP.CloseIdleConnections()
+	return true
 }
 
 // poll updates the permissions and renews the cuts.
@@ -73,11 +97,16 @@ func (g *controller) poll(ctx context.Context) {
 	g.renewCuts(ctx, g.survey(ctx))
 }
 
-// survey asks all servers for their status, and updates the permissions. The caller must hold g.mu.
+// survey asks all servers for their status, and updates the permissions and the cuts. The caller
+// must hold g.mu.
 func (g *controller) survey(ctx context.Context) *servers {
 	s := askServers(ctx, g.pool)
 	for id, view := range s.responding {
 		g.allowsFaults[id] = view.AllowFaults
+	}
+	g.dropEndedCuts(s)
+	if len(s.responding) > 0 && (g.users.Load() > 0 || len(g.own) > 0) {
+		g.lastUsed = time.Now()
 	}
 	if len(s.responding) == 0 && g.permissions.Load() != nil {
 		return s // nothing new is known

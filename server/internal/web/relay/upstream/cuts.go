@@ -2,6 +2,7 @@ package upstream
 
 // A controller makes only expiring cuts, so that a cluster recovers by itself if this process dies.
 // Both ends of a link get each cut. It therefore holds if one of them is down or restarts.
+// Package cutlease explains how several controllers share a cut.
 
 import (
 	"cmp"
@@ -11,12 +12,14 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/control"
+	"github.com/raftarium/raftarium/server/internal/node/cutlease"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -60,36 +63,43 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 	if err != nil {
 		return err
 	}
-	active := s.cuts(true)
+	active, own := s.cuts(true), directionsOf(g.own)
 	if cmd.Kind == trace.CommandHealAll {
-		heal = slices.Concat(active, g.own, s.cuts(false)) // also the links of removed servers
+		heal = slices.Concat(heal, active, own, s.cuts(false)) // also the links of removed servers
 	}
 	if len(cut) > 0 {
 		if err := cmp.Or(g.checkCutsExpire(s), s.checkAnyEndResponds(cut)); err != nil {
 			return err
 		}
 	} else if permanent := intersect(heal, s.cuts(false)); len(permanent) > 0 &&
-		len(intersect(heal, slices.Concat(active, g.own))) == 0 {
+		len(intersect(heal, slices.Concat(active, own))) == 0 {
 		return fmt.Errorf("these cuts were not made from the page, so it does not heal them: %s; "+
 			"POST an empty JSON object to /v1/admin/cut on each server that has them",
 			survey.FormatLinks(permanent))
 	}
-	g.own = without(g.own, heal)
-	if err := s.postCuts(ctx, wire.ExpiringCutRequest{Cut: cut, Heal: heal}); err != nil {
+	known := append(s.cutStates(), &wire.CutState{Healed: g.healed})
+	g.healed = cutlease.Merge(g.healed, cutlease.Stamp(heal, time.Now(), known...))
+	g.own = slices.DeleteFunc(g.own, func(c wire.LinkChange) bool {
+		return slices.Contains(heal, c.Direction)
+	})
+	held, added := g.heldCuts(s), cutlease.Stamp(cut, time.Now(), known...)
+	err = g.postCuts(ctx, s, cutlease.Merge(held, added), heal,
+		wire.ExpiringCutRequest{Cut: cut, Heal: heal})
+	if err != nil {
 		// Undo a partial cut. If that fails too, the cut expires, because it is not renewed.
 		ctx, cancel := context.WithTimeout(g.cluster.ctx, statusRound.Timeout)
 		defer cancel()
-		_ = s.postCuts(ctx, wire.ExpiringCutRequest{Heal: without(cut, active)})
+		_ = g.postCuts(ctx, s, held, nil, wire.ExpiringCutRequest{Heal: without(cut, active)})
 		return err
 	}
-	g.own = append(without(g.own, cut), cut...)
+	g.own = cutlease.Merge(g.own, added)
 	g.printCuts()
 	return nil
 }
 
 // printCuts prints the links that are cut from the page, in the terminal of 'raftarium attach'.
 func (g *controller) printCuts() {
-	line := "links cut from the page: " + cmp.Or(survey.FormatLinks(g.own), "none")
+	line := "links cut from the page: " + cmp.Or(survey.FormatLinks(directionsOf(g.own)), "none")
 	if g.group != "" {
 		line = "group " + g.group + ": " + line
 	}
@@ -106,26 +116,49 @@ func (s *servers) checkAnyEndResponds(cuts []wire.Direction) error {
 	return errors.New("neither end of this link is responding")
 }
 
-// renewCuts renews the cuts that this controller has made, and restores them on a server that has
-// restarted. It drops those that have ended at both ends, so that it does not renew a later cut by
-// another process. The caller must hold g.mu.
-func (g *controller) renewCuts(ctx context.Context, s *servers) {
-	var request wire.ExpiringCutRequest
-	for _, d := range g.own {
-		switch responding, cutting := s.countEnds(d); {
-		case cutting == 0 && responding == 2:
-			continue
-		case cutting == 1 && responding == 2:
-			request.Cut = append(request.Cut, d)
-		}
-		request.Renew = append(request.Renew, d)
+// dropEndedCuts collects the servers' heals. It then drops the cuts that were healed, and those
+// that are no longer held although both ends respond. The caller must hold g.mu.
+func (g *controller) dropEndedCuts(s *servers) {
+	for _, state := range s.cutStates() {
+		g.healed = cutlease.Merge(g.healed, state.Healed)
 	}
-	if len(request.Renew) < len(g.own) {
-		g.own = request.Renew
+	before, held := len(g.own), g.heldCuts(s)
+	g.own = slices.DeleteFunc(cutlease.Unhealed(g.own, g.healed), func(c wire.LinkChange) bool {
+		responding, _ := s.countEnds(c.Direction)
+		return responding == 2 && !slices.Contains(held, c)
+	})
+	if len(g.own) < before {
 		g.printCuts()
 	}
-	if len(g.own) > 0 {
-		_ = s.postCuts(ctx, request) // the next poll tries again
+}
+
+// heldCuts returns the controller's cuts that a responding server still has. The others must not be
+// restored, because they may have been healed before the servers restarted.
+func (g *controller) heldCuts(s *servers) []wire.LinkChange {
+	return slices.DeleteFunc(slices.Clone(g.own), func(c wire.LinkChange) bool {
+		if s.lacksLeases(c.From) || s.lacksLeases(c.To) {
+			_, cutting := s.countEnds(c.Direction)
+			return cutting == 0
+		}
+		return !slices.ContainsFunc(s.cutStates(), func(state *wire.CutState) bool {
+			return slices.Contains(directionsOf(state.Owners[g.owner]), c.Direction)
+		})
+	})
+}
+
+// renewCuts renews the controller's cuts, restores them on a server that has restarted, and sends
+// the heals to a server that has missed them. The caller must hold g.mu.
+func (g *controller) renewCuts(ctx context.Context, s *servers) {
+	held := g.heldCuts(s)
+	legacy := wire.ExpiringCutRequest{Renew: directionsOf(held)}
+	for _, d := range legacy.Renew {
+		if responding, cutting := s.countEnds(d); responding == 2 && cutting == 1 {
+			legacy.Cut = append(legacy.Cut, d)
+		}
+	}
+	missesHeals := func(state *wire.CutState) bool { return !slices.Equal(state.Healed, g.healed) }
+	if len(held) > 0 || slices.ContainsFunc(s.cutStates(), missesHeals) {
+		_ = g.postCuts(ctx, s, held, nil, legacy) // the next poll tries again
 	}
 }
 
@@ -145,27 +178,33 @@ func (s *servers) countEnds(d wire.Direction) (responding, cutting int) {
 	return responding, cutting
 }
 
-// close heals the cuts that this controller has made. Those that it cannot heal expire.
+// close releases the controller's cuts. On a server that does not respond, they expire.
 func (g *controller) close() {
 	defer g.pool.HTTP.CloseIdleConnections()
 	if len(g.own) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
 		defer cancel()
-		_ = askServers(ctx, g.pool).postCuts(ctx, wire.ExpiringCutRequest{Heal: g.own})
+		_ = g.postCuts(ctx, askServers(ctx, g.pool), nil, nil,
+			wire.ExpiringCutRequest{Heal: directionsOf(g.own)})
 	}
 }
 
-// postCuts sends a request to all responding servers that accept it, in parallel, and returns the
-// first error.
-func (s *servers) postCuts(ctx context.Context, r wire.ExpiringCutRequest) error {
-	body, err := json.Marshal(r)
-	if err != nil {
-		return err
-	}
+// postCuts replaces the controller's lease with cuts on all responding servers that allow faults,
+// and heals the cuts without an owner in heal. A server of release 0.8 would reject a lease, and
+// gets the legacy request instead. postCuts returns the first error.
+func (g *controller) postCuts(ctx context.Context, s *servers, cuts []wire.LinkChange,
+	heal []wire.Direction, legacy wire.ExpiringCutRequest) error {
+	g.sequence++
 	ids := s.respondingIDs()
 	errs := make([]error, len(ids))
 	var posts sync.WaitGroup
 	for i, id := range ids {
+		request := legacy
+		if state := s.responding[id].CutState; state != nil {
+			request = wire.ExpiringCutRequest{Heal: heal, Lease: &wire.CutLease{Owner: g.owner,
+				Sequence: g.sequence, Boot: state.Boot, Cuts: cuts, Healed: g.healed}}
+		}
+		body, _ := json.Marshal(request) // cannot fail for this type
 		if allows := s.responding[id].AllowFaults; allows != nil && *allows {
 			posts.Go(func() {
 				errs[i] = s.sender().Post(ctx, id, "/v1/admin/expiring-cut", body)
@@ -174,6 +213,13 @@ func (s *servers) postCuts(ctx context.Context, r wire.ExpiringCutRequest) error
 	}
 	posts.Wait()
 	return cmp.Or(errs...)
+}
+
+func directionsOf(changes []wire.LinkChange) (directions []wire.Direction) {
+	for _, c := range changes {
+		directions = append(directions, c.Direction)
+	}
+	return directions
 }
 
 // without returns the elements of a that are not in b.

@@ -90,6 +90,21 @@ func (s *servers) cuts(expiring bool) (directions []wire.Direction) {
 	return directions
 }
 
+// cutStates returns the states of the responding servers that accept leases.
+func (s *servers) cutStates() (states []*wire.CutState) {
+	for _, v := range s.responding {
+		if v.CutState != nil {
+			states = append(states, v.CutState)
+		}
+	}
+	return states
+}
+
+// lacksLeases reports whether a server has responded, and does not accept leases.
+func (s *servers) lacksLeases(id raft.NodeID) bool {
+	return s.responding[id] != nil && s.responding[id].CutState == nil
+}
+
 // sender returns a Sender for the responding servers.
 func (s *servers) sender() control.Sender {
 	return func(ctx context.Context, id raft.NodeID, method, path string,

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"net/http"
 	"net/url"
@@ -20,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/control"
+	"github.com/raftarium/raftarium/server/internal/events/viewerconn"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
@@ -28,6 +28,7 @@ import (
 
 const (
 	helloTimeout = 5 * time.Second
+	closeTimeout = time.Second
 	writeTimeout = 10 * time.Second
 	maxGrant     = 16 << 20 // bytes of credit that one frame can grant
 	maxBatch     = 1024     // events in a frame
@@ -88,7 +89,6 @@ func (c *Cluster) Serve(w http.ResponseWriter, req *http.Request, group string) 
 		return // Accept has responded
 	}
 	defer conn.CloseNow()
-	conn.SetReadLimit(wire.MaxUp)
 	v := &viewer{conn: conn, granted: make(chan struct{}, 1), lost: lostServers{},
 		batch: make([]trace.Event, 0, maxBatch)}
 
@@ -96,17 +96,23 @@ func (c *Cluster) Serve(w http.ResponseWriter, req *http.Request, group string) 
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
 	defer cancel()
-	hello, err := v.greet(ctx)
+	var from wire.Place
+	v.stream, err = viewerconn.Greet(ctx, conn, helloTimeout, func(hello wire.Hello) error {
+		v.grant(hello.Credit)
+		v.readOnly = c.readOnlyReason(hello.Token)
+		from, _ = hello.Resumes()
+		return nil
+	})
 	if err != nil {
-		v.end(ctx, err)
+		viewerconn.Refuse(conn, v.stream, closeTimeout, err)
 		return
 	}
 	helpers.Go(func() { keepalive.Watch(ctx, conn) })
-	if v.readOnly = c.readOnlyReason(hello.Token); v.readOnly == "" {
+	if v.readOnly == "" {
 		v.controller = c.controller(ctx, group, pool)
+		defer v.controller.users.Add(-1)
 	}
 	helpers.Go(func() { v.read(ctx); cancel() })
-	from, _ := hello.Resumes()
 	c.relay(ctx, v, pool, req.URL.Query(), from)
 }
 
@@ -136,58 +142,23 @@ func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, que
 	}
 }
 
-// greet reads Hello and Open.
-func (v *viewer) greet(ctx context.Context) (wire.Hello, error) {
-	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
-	defer cancel()
-	_, body, err := v.next(ctx)
-	hello, ok := body.(wire.Hello)
-	if err != nil || !ok || hello.Major != trace.Major {
-		return hello, fmt.Errorf("the first frame must be Hello, with major version %d",
-			trace.Major)
-	}
-	v.stream, body, err = v.next(ctx)
-	if _, ok := body.(wire.Open); err != nil || !ok || v.stream == 0 {
-		return hello, errors.New("the second frame must be Open")
-	}
-	v.credit.Store(int64(min(hello.Credit, maxGrant)))
-	return hello, nil
-}
-
-// next returns the next frame. It skips unknown frame types, for forward compatibility.
-func (v *viewer) next(ctx context.Context) (uint64, wire.Body, error) {
-	for {
-		_, frame, err := v.conn.Read(ctx)
-		if err != nil {
-			return 0, nil, err
-		}
-		if stream, body, err := wire.Decode(frame); !errors.Is(err, wire.ErrUnknown) {
-			return stream, body, err
-		}
-	}
-}
-
-// read responds to the viewer's frames until it disconnects.
+// read responds to the viewer's frames until it disconnects. A failed write closes the connection.
 func (v *viewer) read(ctx context.Context) {
-	for err := error(nil); err == nil; {
-		var body wire.Body
-		_, body, err = v.next(ctx)
-		switch b := body.(type) {
-		case wire.Credit:
-			v.credit.Add(int64(min(b.Bytes, maxGrant)))
-			select {
-			case v.granted <- struct{}{}:
-			default:
-			}
-		case wire.Do:
-			err = v.emit(ctx, v.act(ctx, b.Command))
-		case wire.Fork:
-			err = v.send(ctx, wire.Forked{New: b.New, Why: "a live cluster cannot be forked yet"})
-		case wire.Link:
-			err = v.send(ctx, wire.Linked{Why: "a live cluster cannot be shared as a link"})
-		case wire.Close:
-			return
-		}
+	err := viewerconn.Serve(ctx, v.conn, v.stream, viewerconn.Handlers{
+		Grant: v.grant,
+		Act:   func(cmd trace.Command) { _ = v.emit(ctx, v.act(ctx, cmd)) },
+		Reply: func(b wire.Body) { _ = v.send(ctx, b) },
+	})
+	if err != nil {
+		viewerconn.Refuse(v.conn, v.stream, closeTimeout, err)
+	}
+}
+
+func (v *viewer) grant(bytes uint64) {
+	v.credit.Add(int64(min(bytes, maxGrant)))
+	select {
+	case v.granted <- struct{}{}:
+	default:
 	}
 }
 
@@ -290,11 +261,17 @@ func (v *viewer) sendHeader(ctx context.Context, h trace.Header) error {
 	return v.send(ctx, wire.Header{Header: h})
 }
 
-// sendEvents sends events in one frame. The caller must hold v.mu.
+// sendEvents sends events in one frame, or in several if they are large. The caller must hold
+// v.mu.
 func (v *viewer) sendEvents(ctx context.Context, events []trace.Event) error {
 	body := wire.Events{First: v.sent, Reached: v.reached}
 	var encoder trace.Encoder
+	var rest []trace.Event
 	for i := range events {
+		if len(body.Bytes) > wire.MaxDown/4 {
+			rest, body.Reached = events[i:], min(v.reached, v.latest)
+			break
+		}
 		v.latest = max(v.latest, events[i].At)
 		events[i].At = v.latest
 		v.picture.relay(&events[i], func(ev *trace.Event) {
@@ -305,13 +282,16 @@ func (v *viewer) sendEvents(ctx context.Context, events []trace.Event) error {
 	v.sent += body.N
 	frame := wire.Append(nil, v.stream, body)
 	v.credit.Add(-int64(len(frame)))
-	return v.write(ctx, websocket.MessageBinary, frame)
+	if err := v.write(ctx, websocket.MessageBinary, frame); err != nil || len(rest) == 0 {
+		return err
+	}
+	return v.sendEvents(ctx, rest)
 }
 
 // end sends the viewer the reason for closing the stream, if it is still connected.
 func (v *viewer) end(ctx context.Context, why error) {
 	if v.send(ctx, wire.End{Why: why.Error()}) == nil {
-		_ = v.conn.Close(websocket.StatusGoingAway, "")
+		_ = v.conn.Close(websocket.StatusGoingAway, viewerconn.CloseReason(why.Error()))
 	}
 }
 

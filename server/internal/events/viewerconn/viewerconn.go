@@ -1,0 +1,123 @@
+// Package viewerconn reads and validates the frames that a viewer sends to /v1/watch. The hub and
+// the relay of 'raftarium attach' share it.
+package viewerconn
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// errGone reports that a viewer has disconnected or timed out.
+var errGone = errors.New("the viewer has gone")
+
+// Greet reads the frames Hello and Open, and returns the number of the stream. It calls accept
+// between the two. Large frames are allowed only after it has succeeded.
+func Greet(ctx context.Context, conn *websocket.Conn, timeout time.Duration,
+	accept func(wire.Hello) error) (stream uint64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	b, _, err := read(ctx, conn, wire.MaxHello)
+	if err != nil {
+		return 0, err
+	}
+	hello, ok := b.(wire.Hello)
+	switch {
+	case !ok:
+		return 0, fmt.Errorf("the first frame must be Hello, not a frame of type %d", b.Type())
+	case hello.Major != trace.Major:
+		return 0, fmt.Errorf("the viewer uses major version %d of the protocol, but this server "+
+			"uses version %d", hello.Major, trace.Major)
+	}
+	if err := accept(hello); err != nil {
+		return 0, err
+	}
+	b, stream, err = read(ctx, conn, wire.MaxHello)
+	if err != nil {
+		return 0, err
+	}
+	if _, ok := b.(wire.Open); !ok || stream == 0 {
+		return 0, fmt.Errorf("the second frame must be Open, not a frame of type %d", b.Type())
+	}
+	return stream, nil
+}
+
+// Handlers receive a viewer's credit and commands, and send the replies to its other requests.
+type Handlers struct {
+	Grant func(bytes uint64)
+	Act   func(trace.Command)
+	Reply func(wire.Body)
+}
+
+// Serve reads the frames after Greet. It returns nil when the viewer closes the stream.
+func Serve(ctx context.Context, conn *websocket.Conn, stream uint64, h Handlers) error {
+	for {
+		b, addressed, err := read(ctx, conn, wire.MaxUp)
+		if err != nil {
+			return err
+		}
+		t := b.Type()
+		if addressed != stream && t.Up() && t != wire.TypeHello && t != wire.TypeOpen {
+			continue // that stream does not exist
+		}
+		switch b := b.(type) {
+		case wire.Credit:
+			h.Grant(b.Bytes)
+		case wire.Do:
+			h.Act(b.Command)
+		case wire.Close:
+			return nil
+		case wire.Advance: // a live cluster advances by itself
+		case wire.Fork:
+			h.Reply(wire.Forked{New: b.New, Why: "a live cluster cannot be forked yet"})
+		case wire.Link:
+			h.Reply(wire.Linked{Why: "a live cluster cannot be shared as a link"})
+		default:
+			return fmt.Errorf("a frame of type %d is not allowed here", t)
+		}
+	}
+}
+
+// read returns the next frame and its stream. It skips the frame types of newer versions.
+func read(ctx context.Context, conn *websocket.Conn, maxBytes int64) (wire.Body, uint64, error) {
+	conn.SetReadLimit(maxBytes)
+	for {
+		kind, frame, err := conn.Read(ctx)
+		switch {
+		case errors.Is(err, websocket.ErrMessageTooBig):
+			return nil, 0, fmt.Errorf("a frame is longer than the %d bytes allowed", maxBytes)
+		case err != nil:
+			return nil, 0, fmt.Errorf("%w: %w", errGone, err)
+		case kind != websocket.MessageBinary:
+			return nil, 0, errors.New("frames must be binary, not text")
+		}
+		stream, b, err := wire.Decode(frame)
+		if errors.Is(err, wire.ErrUnknown) && wire.Type(frame[0]).Up() {
+			continue
+		}
+		return b, stream, err
+	}
+}
+
+// Refuse sends the reason to a viewer that is still connected, and closes the connection.
+func Refuse(conn *websocket.Conn, stream uint64, timeout time.Duration, why error) {
+	if errors.Is(why, errGone) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { _ = conn.CloseNow() })()
+	_ = conn.Write(ctx, websocket.MessageBinary,
+		wire.Append(nil, stream, wire.End{Why: why.Error()})) // it may be gone
+	_ = conn.Close(websocket.StatusPolicyViolation, CloseReason(why.Error()))
+}
+
+// CloseReason fits a sentence into a close frame, which holds 123 bytes of UTF-8 (RFC 6455, 5.5.1).
+func CloseReason(why string) string { return strings.ToValidUTF8(why[:min(len(why), 120)], "") }
