@@ -43,13 +43,13 @@ dev-page: ## the same page without them, for now
 release: ## archives, packages and the site, for others, into dist/; needs npm
 	bash scripts/release.sh
 
-site: ## the page as files for any web host, no server needed, in the folder SITE (default _site); needs npm
+site: ## the web UI as files for a static web host, in the folder SITE (default _site); needs npm
 	$(GO) run ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
 
 pictures: dev-page build ## the README's film and pictures; needs Linux, Chromium, npm and the font Inter
 	$(GO) test -count=1 -run TestReadme ./scripts/e2e -args -pictures
 
-test: ## the Go tests of all modules, with reduced sweeps unless FULL=1; needs only Go
+test: ## the Go tests of all modules, without the slowest unless FULL=1; needs only Go
 	@$(GO) run ./scripts/internal/gotest $(if $(RACE),-race) $(if $(FORBID_SKIPS),-forbid-skips) \
 		$(if $(FULL),test,short)
 

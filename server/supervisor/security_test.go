@@ -33,6 +33,7 @@ func security(t *testing.T, p *program) {
 
 // strangers are pages of other origins, and names that were made to point here.
 func strangers(t *testing.T, p *program) {
+	p.leader(0) // the allowed request reads from the leader
 	for referer, want := range map[string]int{"http://127.0.0.1:1/": http.StatusForbidden,
 		"http://" + p.addr + "/": http.StatusOK} { // the proxy must not pass the check on
 		if status, body, _ := p.do("GET", "/v1/kv", "", "Sec-Fetch-Site", "same-site",
