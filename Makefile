@@ -3,9 +3,10 @@ GO ?= go
 export CGO_ENABLED ?= 0
 # All builds, including those started by tests, use the same flags, so that Go compiles each package
 # once. -trimpath lets other checkouts share the build cache. -dwarf=false and -w omit debug
-# information, which stack traces and profiles do not need. Your own GOFLAGS take precedence.
+# information, which stack traces and profiles do not need. Your own GOFLAGS take precedence,
+# except for -mod=mod, which Go refuses in a workspace.
 BUILD_FLAGS = -trimpath -gcflags=all=-dwarf=false -ldflags=-w
-export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS 2>/dev/null))
+export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS) -mod=mod,$(shell $(GO) env GOFLAGS 2>/dev/null))
 # The suffix of programs: .exe on Windows, where Go refuses to start a file without one.
 EXE = $(shell $(GO) env GOEXE)
 

@@ -10,7 +10,7 @@ PATH=$PWD/bin/tools/bin:$PATH:/usr/sbin # prerequisites.sh installs some program
 forbid_skips=1
 [ -z "${ALLOW_SKIPS:-}" ] || forbid_skips=
 
-ci_parts="format tidy vet lint tools test race released first-load browser"
+ci_parts="format tidy vet lint tools test slow race released first-load browser"
 longer_parts="platforms wine sweeps upgrades packaging downloads browser-rest fuzz search soak"
 
 # programs_for prints the programs that a part needs besides Go, as prerequisites.sh names them.
@@ -19,7 +19,7 @@ programs_for() {
 	case $1 in
 	lint) echo git node npm ruff mypy actionlint ;;
 	released | upgrades | downloads) echo git node npm ;;
-	tools | test | race | sweeps | browser) echo "$for_tests" ;;
+	tools | test | slow | race | sweeps | browser) echo "$for_tests" ;;
 	wine) echo wine x86_64-w64-mingw32-ld script ;;
 	packaging) echo "$for_tests" compose kubectl promtool systemd-analyze ;;
 	browser-rest) echo "$for_tests" nginx firefox geckodriver WebKitWebDriver Xvfb ;;
@@ -42,7 +42,11 @@ check_format() {
 }
 
 # vet vets the current module, unless it contains only WebAssembly programs.
-vet() { [ -z "$(go list ./... 2>/dev/null)" ] || go vet "$@" ./...; }
+vet() {
+	[ -n "$(go list ./... 2>/dev/null)" ] || return 0
+	[ ! -e checks.work ] || local -x GOWORK=$PWD/checks.work
+	go vet "$@" ./...
+}
 
 vet_native_and_wasm() {
 	local -x GOGC=400 GOMEMLIMIT=3GiB # vet collects garbage less often
@@ -51,7 +55,7 @@ vet_native_and_wasm() {
 	# Of the packages under raft, these have benchmarks that scripts/bench.sh runs in WebAssembly.
 	go vet ./wasm/... ./viz/... ./raft/sim ./raft/world ./raft/branch
 	go vet -C wasm/etcd .
-	go vet -C server/engine/etcd .
+	GOWORK=$PWD/server/engine/etcd/checks.work go vet -C server/engine/etcd .
 }
 
 vet_other_platforms() {
@@ -84,7 +88,7 @@ run_part() {
 		build_etcd
 		make --no-print-directory test FORBID_SKIPS=$forbid_skips
 		;;
-	race | sweeps | browser | browser-rest)
+	slow | race | sweeps | browser | browser-rest)
 		build_etcd
 		suite "$1"
 		;;

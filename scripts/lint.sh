@@ -93,6 +93,7 @@ lint_built() { # files
 # WebAssembly if their build tag or their name asks for it.
 lint_module() { # files
 	local tagged
+	[ ! -e checks.work ] || local -x GOWORK=$PWD/checks.work
 	lint_built "$1"
 	tagged=$(awk '/^\/\/go:build.*[ (](js|wasm)([ )]|$)/ || FNR == 1 && FILENAME ~ /_(js|wasm)[._]/ {
 		print FILENAME }' $1)

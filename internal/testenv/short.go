@@ -8,6 +8,9 @@ import (
 // QuickVariable is the environment variable that 'make quick' sets in addition to -short.
 const QuickVariable = "RAFTARIUM_QUICK_TESTS"
 
+// SlowVariable is the environment variable that 'make check PARTS=slow' sets in addition to -short.
+const SlowVariable = "RAFTARIUM_SLOW_TESTS"
+
 // RacedVariable is the environment variable that 'make test RACE=1' sets under the race detector.
 const RacedVariable = "RAFTARIUM_RACED_TESTS"
 
@@ -47,8 +50,21 @@ func Sample[T any](cases []T, n int) []T {
 // can distinguish these skips from unintended ones.
 const SlowPrefix = "slow: "
 
-// SkipIfShort skips a slow test that cannot be made smaller, so that only 'make test FULL=1' and
-// 'make check' run it.
+// SlowReason is the message with which Slow skips a test.
+const SlowReason = SlowPrefix + "runs in 'make check PARTS=slow'"
+
+// Slow skips a test in 'make test', and leaves it to the part "slow" of .ci/run. It is for tests
+// that compile a program, or need about a second of CPU time or more. Call it in the test function
+// itself, where scripts/internal/gotest looks for it.
+func Slow(t testing.TB) {
+	t.Helper()
+	if testing.Short() && os.Getenv(SlowVariable) == "" {
+		t.Skip(SlowReason)
+	}
+}
+
+// SkipIfShort skips a slow test that cannot be made smaller. 'make test FULL=1' and 'make check'
+// run it. .ci/run does so only if its part "race" covers the package.
 func SkipIfShort(t testing.TB, reason string) {
 	t.Helper()
 	if testing.Short() {

@@ -19,3 +19,28 @@ func TestOnlyShortReducesSweeps(t *testing.T) {
 		}
 	}
 }
+
+func TestSlowSkipsOnlyWithShortAndOutsideItsSuite(t *testing.T) {
+	defer flag.Set("test.short", strconv.FormatBool(testing.Short()))
+	for _, c := range []struct {
+		short, variable string
+		skipped         bool
+	}{{"true", "", true}, {"true", "1", false}, {"false", "", false}} {
+		if err := flag.Set("test.short", c.short); err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv(SlowVariable, c.variable)
+		recorder := &skipRecorder{TB: t}
+		Slow(recorder)
+		if recorder.skipped != c.skipped {
+			t.Errorf("%+v: skipped is %v", c, recorder.skipped)
+		}
+	}
+}
+
+type skipRecorder struct {
+	testing.TB
+	skipped bool
+}
+
+func (r *skipRecorder) Skip(...any) { r.skipped = true }

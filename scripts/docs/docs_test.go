@@ -31,9 +31,7 @@ func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "docs")
 	if err == nil {
 		program = dir
-		build := exec.Command("go", "build", "-ldflags=-s -w", "-o", dir, "./server/cmd/raftarium")
-		build.Dir, build.Stderr = checkout, os.Stderr
-		err = build.Run()
+		err = testenv.BuildRaftarium(checkout, dir)
 	}
 	status := 1
 	if err == nil {
@@ -55,10 +53,9 @@ func pages(t *testing.T) []string {
 	return append(all, checkout+"/README.md", checkout+"/CONTRIBUTING.md")
 }
 
-// slowPages are the pages whose commands do not run with -short.
-var slowPages = []string{"go-packages.md", "your-own-raft.md",
-	"build-api.md", "data.md", "database.md", "installing.md", "embedding.md",
-	"groups.md", "http-api.md", "members.md", "compatibility.md"}
+// slowPages are the pages whose commands run only in 'make check' and 'make test FULL=1'.
+var slowPages = []string{"build-api.md", "compatibility.md", "data.md", "database.md", "embedding.md",
+	"go-packages.md", "groups.md", "http-api.md", "your-own-raft.md"}
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {
 	testenv.Program(t, "bash")

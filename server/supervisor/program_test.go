@@ -41,14 +41,7 @@ func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "raftarium")
 	if err == nil {
 		built.path, built.starter = filepath.Join(dir, "raftarium"), childproc.NewStarter()
-		build := exec.Command("go", "build", "-ldflags=-s -w", "-o", dir,
-			"github.com/raftarium/raftarium/server/cmd/raftarium")
-		build.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is shipped, and already compiled
-		var out []byte
-		out, err = build.CombinedOutput()
-		if err != nil {
-			err = fmt.Errorf("%w: %s", err, out)
-		}
+		err = testenv.BuildRaftarium("../..", dir)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "building the program:", err)

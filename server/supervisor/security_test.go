@@ -33,12 +33,11 @@ func security(t *testing.T, p *program) {
 
 // strangers are pages of other origins, and names that were made to point here.
 func strangers(t *testing.T, p *program) {
-	p.leader(0) // the allowed request reads from the leader
 	for referer, want := range map[string]int{"http://127.0.0.1:1/": http.StatusForbidden,
 		"http://" + p.addr + "/": http.StatusOK} { // the proxy must not pass the check on
-		if status, body, _ := p.do("GET", "/v1/kv", "", "Sec-Fetch-Site", "same-site",
-			"Referer", referer); status != want {
-			t.Errorf("a link on %s: %d %.100q", referer, status, body)
+		r := p.api.Do("GET", "http://"+p.addr+"/v1/kv", "", "Sec-Fetch-Site", "same-site", "Referer", referer)
+		if r.Status != want {
+			t.Errorf("a link on %s: %d %.100q", referer, r.Status, r.Body)
 		}
 	}
 	port := p.addr[strings.LastIndex(p.addr, ":"):]

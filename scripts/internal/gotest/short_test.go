@@ -43,6 +43,7 @@ func TestShortMustLeaveEachPackageATest(t *testing.T) {
 	}{
 		{testenv.SlowPrefix + "a sweep", "pass", true, "and 1 slow tests were left out. 'make test FULL=1'"},
 		{testenv.SlowPrefix + "a sweep", "skip", false, "-short skips every test of p."},
+		{testenv.SlowReason, "pass", true, "Of those, 'make check PARTS=slow' runs 1,"},
 		{"is flaky", "pass", true, "Skipped:\n  is flaky: 1 in p"},
 		{"needs a tool", "skip", true, "needs a tool: 2 in p"},
 	} {

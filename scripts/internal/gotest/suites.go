@@ -43,6 +43,9 @@ var (
 		`/(store|server|server/cmd/raftarium|lab/session|lab/levels|scripts/docs)$`)
 )
 
+// buildProgram has the arguments of the go command that builds bin/raftarium.
+var buildProgram = []string{"build", "-o", "bin/", "./server/cmd/raftarium"}
+
 // parallelFlag keeps all processors busy while only one package is being tested.
 var parallelFlag = fmt.Sprint("-parallel=", packagesAtOnce)
 
@@ -55,15 +58,9 @@ const lessGC = "GOGC=400"
 // and "test" is 'make test FULL=1'. "quick" and "e2e" are targets of the Makefile too, and the
 // others are parts of 'make check'.
 var suites = map[string]func(*plan) error{
-	"test": (*plan).addAllModules,
-	"short": func(p *plan) error {
-		p.summary.fullCommand, p.summary.everyPackage = "make test FULL=1", true
-		// scripts/bench-live/etcd_omitted.go explains the tag. The reduced tests compute less but
-		// wait as long, so one more package runs at a time.
-		p.flags = []string{"-short", "-tags=omitetcd", fmt.Sprint("-p=", packagesAtOnce+1)}
-		p.env = []string{lessGC}
-		return p.addAllModules()
-	},
+	"test":  (*plan).addAllModules,
+	"short": (*plan).addShort,
+	"slow":  (*plan).addSlow,
 	"race": func(p *plan) error {
 		p.race = true
 		return p.addMainModule(isRaced)
@@ -133,15 +130,32 @@ func (p *plan) add(dir string, packages []string, flags ...string) {
 	}
 }
 
+// addShort adds the jobs of 'make test'.
+func (p *plan) addShort() error {
+	p.summary.fullCommand, p.summary.everyPackage = "make test FULL=1", true
+	// scripts/bench-live/etcd_omitted.go explains the tag. The reduced tests compute less but wait
+	// as long, so one more package runs at a time.
+	p.flags = []string{"-short", "-tags=omitetcd", fmt.Sprint("-p=", packagesAtOnce+1)}
+	p.env = []string{lessGC}
+	err := p.addAllModules()
+	for i, j := range p.jobs {
+		// A nested module's workspace lets it reuse the compiled packages of the main module.
+		workspace, _ := filepath.Abs(filepath.Join(j.dir, "checks.work"))
+		if _, err := os.Stat(workspace); err == nil {
+			p.jobs[i].env = append(slices.Clone(j.env), "GOWORK="+workspace)
+		}
+	}
+	return err
+}
+
 // addAllModules adds the packages of 'make test'.
 func (p *plan) addAllModules() error {
 	selected := func(name string) bool { return !checkOnly.MatchString(name) }
 	if err := errors.Join(p.addMainModule(selected), p.addOtherModules()); err != nil {
 		return err
 	}
-	// Several packages' tests build the program, and would otherwise compile it side by side.
-	// 'go list -export' compiles it without linking.
-	p.jobs[0].before = [][]string{{"list", "-export", "./server/cmd/raftarium"}}
+	// Several packages' tests need the program, and would otherwise each build it.
+	p.jobs[0].before = [][]string{buildProgram}
 	p.addBrowser("-run=" + shortBrowserTests)
 	p.overlap = true
 	return nil
@@ -214,8 +228,7 @@ func (p *plan) addBrowser(flags ...string) {
 		return
 	}
 	p.add(".", []string{module + "/scripts/e2e"}, append(flags, parallelFlag)...)
-	p.jobs[len(p.jobs)-1].before = [][]string{
-		{"run", "./scripts/build-wasm"}, {"build", "-o", "bin/", "./server/cmd/raftarium"}}
+	p.jobs[len(p.jobs)-1].before = [][]string{{"run", "./scripts/build-wasm"}, buildProgram}
 }
 
 func packagesWithTests(dir string) ([]string, error) {

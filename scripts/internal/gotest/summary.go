@@ -45,6 +45,7 @@ type summary struct {
 	everyPackage bool           // -short must leave each package at least one test
 	passed       map[string]int // numbers of top-level tests, by package
 	slow         map[string]int // numbers of tests and subtests that -short skipped, by package
+	deferred     int            // how many of those the suite "slow" runs
 }
 
 func newSummary() *summary {
@@ -59,6 +60,9 @@ func (s *summary) skip(test, reason string) {
 	case s.fullCommand != "" && strings.HasPrefix(reason, testenv.SlowPrefix):
 		pkg, _, _ := strings.Cut(test, " ")
 		s.slow[pkg]++
+		if reason == testenv.SlowReason {
+			s.deferred++
+		}
 	default:
 		s.skipped[reason] = append(s.skipped[reason], test)
 	}
@@ -104,6 +108,11 @@ func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed b
 	if s.fullCommand != "" {
 		fmt.Fprintf(w, "Reduced: any long sweeps ran fewer seeds or cases, and %d slow tests "+
 			"were left out. '%s' runs them all.\n", total(s.slow), s.fullCommand)
+	}
+	if s.everyPackage {
+		fmt.Fprintf(w, "Of those, 'make check PARTS=slow' runs %d, which compile other programs "+
+			"or compute for long.\n'make check' also runs the race detector, and tests earlier "+
+			"releases, packaging, and the whole web UI.\n", s.deferred)
 	}
 	if len(s.skipped) > 0 {
 		fmt.Fprintln(w, "Skipped:")

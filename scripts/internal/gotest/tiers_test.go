@@ -38,7 +38,7 @@ func find(t *testing.T, glob, pattern string) (found []string) {
 }
 
 func TestCIRunsTheStaticChecksAndThenTheReadmesCommand(t *testing.T) {
-	const before, after = "format tidy vet lint tools", "race released first-load browser"
+	const before, after = "format tidy vet lint tools", "slow race released first-load browser"
 	want := []string{"unset ALLOW_SKIPS", "export FORBID_SKIPS=1", `make check PARTS="` + before + `"`,
 		find(t, "README.md", `^(make test) +#`)[0], `make check PARTS="` + after + `"`}
 	if got := find(t, ".ci/run", `^((?:unset|export|make) .*)`); !slices.Equal(got, want) {

@@ -60,6 +60,17 @@ func TestEveryPageExistsInEveryLanguage(t *testing.T) {
 	}
 }
 
+func TestAnAnswerThatRefersToAMissingLessonIsRefused(t *testing.T) {
+	content, err := answers.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = New(content, nil, os.DirFS("../../../../static"))
+	if err == nil || !strings.Contains(err.Error(), `which does not exist; correct its "related" line`) {
+		t.Errorf("without any lessons, the error is %v", err)
+	}
+}
+
 var (
 	addressAttribute = regexp.MustCompile(`<(a|link|script) [^>]*(?:href|src)="([^"]*)"`)
 	languageFolder   = regexp.MustCompile(`^\w\w/`)

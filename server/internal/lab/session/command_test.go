@@ -23,10 +23,8 @@ import (
 func TestTheCommand(t *testing.T) {
 	testenv.SkipIfQuick(t, "builds a Go program")
 	program := filepath.Join(t.TempDir(), "raftarium")
-	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", filepath.Dir(program),
-		"../../../cmd/raftarium")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	if err := testenv.BuildRaftarium("../../../..", filepath.Dir(program)); err != nil {
+		t.Fatal(err)
 	}
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
