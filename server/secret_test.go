@@ -15,6 +15,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -88,6 +89,7 @@ func (r *relay) matches(what *regexp.Regexp) bool {
 // This test records the unencrypted traffic between the servers, and between the servers and a hub.
 // Each kind of request must appear in it with an HMAC, and the secret itself must not appear.
 func TestTheSecretNeverCrossesTheNetwork(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	c := newCluster(t, 0, nil)
 	c.listenFor(1, 2, 3)

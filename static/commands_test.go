@@ -66,6 +66,7 @@ func evaluateEach[T any](t *testing.T, module string, expressions []string) (val
 }
 
 func TestThePageEncodesEveryCommandAsGoDecodesIt(t *testing.T) {
+	testenv.Slow(t)
 	const module = "commands/commands.js"
 	var expressions []string
 	for _, kind := range pageCommands() {
@@ -103,6 +104,7 @@ func TestThePageEncodesEveryCommandAsGoDecodesIt(t *testing.T) {
 }
 
 func TestEveryCommandHasATranslatedToast(t *testing.T) {
+	testenv.Slow(t)
 	const module = "features/why/acknowledge.js"
 	kinds := slices.DeleteFunc(pageCommands(), func(kind trace.CommandKind) bool {
 		return kind == trace.CommandPropose || kind == trace.CommandRead // these have receipts

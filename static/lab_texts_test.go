@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/labtexts"
 )
 
@@ -68,6 +69,7 @@ func TestEveryLabRowHasAllLanguagesAndUsesEachPlaceholder(t *testing.T) {
 // TestEverySentenceInTheLabsSourceHasARow also covers the sentences that no test provokes. It
 // cannot see how phrases are combined; the tests of the levels check that on real verdicts.
 func TestEverySentenceInTheLabsSourceHasARow(t *testing.T) {
+	testenv.Slow(t)
 	var english []string
 	for _, r := range labRows(t) {
 		english = append(english, r.english)
@@ -102,6 +104,7 @@ func TestEverySentenceInTheLabsSourceHasARow(t *testing.T) {
 }
 
 func TestLabTextsAreTranslatedExceptForTheProgramsOwnWords(t *testing.T) {
+	testenv.Slow(t)
 	cases := [][3]string{
 		{"S2 gets an append with entries 2 to 4 from S1, and acknowledges it. So it has entry 4 of term 1.",
 			"S2 bekommt von S1 ein Append mit den Einträgen 2 bis 4 und bestätigt das. Er hat also Eintrag 4 aus Term 1.",

@@ -283,6 +283,7 @@ func explained(s *trace.State, texts map[string]bool) {
 
 // TestAllThatIsToldOfTheLibraryIsTranslated prints rows that a translator can fill in.
 func TestAllThatIsToldOfTheLibraryIsTranslated(t *testing.T) {
+	testenv.Slow(t)
 	checkTranslated(t, "scenarios.txt (for a lesson) or events.txt", told(t))
 }
 
@@ -329,6 +330,7 @@ func TestAPrintedLineIsNeverTranslated(t *testing.T) {
 
 // TestNumbersAreWrittenAsInTheLanguage holds that sections of the paper are no such numbers.
 func TestNumbersAreWrittenAsInTheLanguage(t *testing.T) {
+	testenv.Slow(t)
 	texts := []string{"0.432 s", "The link from S1 to S2 takes 8 ms, loses 2.5 %", "§5.4.1"}
 	for code, want := range map[string][]string{
 		"de": {"0,432 s", "Die Verbindung von S1 zu S2 braucht 8 ms, verliert 2,5 %",
@@ -397,6 +399,7 @@ it goes on = er macht weiter`, "\ten: $1\n\twas: once: $1\n\tde: $2")
 }
 
 func TestComposedSentencesAboutVotersAreTranslated(t *testing.T) {
+	testenv.Slow(t)
 	texts := []string{
 		"The messages of S1 reach S2, but the replies do not get back. S4 is down. S5 and S6 are " +
 			"paused. S7 is cut off from S1.",

@@ -16,6 +16,7 @@ var passedTest = regexp.MustCompile(`(?m)^# Subtest: .*\nok .*\n(  .*\n)*`)
 // TestLibrary runs the tests in testdata of modules that need no document. It
 // needs Node and is skipped without; the browser tests use the same modules in a page.
 func TestLibrary(t *testing.T) {
+	testenv.Slow(t)
 	node := testenv.Node(t)
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, files); err != nil {

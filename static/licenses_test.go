@@ -4,9 +4,12 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func TestLicensesAreThoseOfWhatIsLinked(t *testing.T) {
+	testenv.Slow(t)
 	cmd := exec.Command("go", "run", "./scripts/licenses", "-check")
 	cmd.Dir = ".."
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/exhibits"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/mutant"
 )
@@ -14,6 +15,7 @@ const stagedExhibits = 12
 // TestTheMuseumIsTranslated holds that all that is told of each bug, and what the page says when the bug
 // breaks a promise, is there in every language.
 func TestTheMuseumIsTranslated(t *testing.T) {
+	testenv.Slow(t)
 	runs, err := museum.All()
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -43,6 +44,7 @@ func requestSentences(data string) (texts []string) {
 
 // A sentence must be translated in the same way whatever its data is, and contain the data as it is.
 func TestDataIsNeverTranslated(t *testing.T) {
+	testenv.Slow(t)
 	const neutral = "Q7"
 	texts := requestSentences(neutral)
 	count := len(texts)

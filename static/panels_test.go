@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // pageSources returns the modules, without their comments, and index.html.
@@ -84,6 +86,7 @@ var untranslated = []string{"Raftarium", "Esc", "localhost:7000", "Limits",
 	"This page needs JavaScript and WebAssembly."}
 
 func TestEveryTextInTheMarkupIsTranslated(t *testing.T) {
+	testenv.Slow(t)
 	texts, ofAsk := map[string]bool{}, read(t, "features/languages/texts/ask/page.txt")
 	for name, body := range pageSources(t) {
 		for _, m := range markupText.FindAllStringSubmatch(body, -1) {

@@ -7,11 +7,13 @@ import (
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/internal/learn/board/notation"
 	"github.com/raftarium/raftarium/internal/learn/board/replay"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // TestTextsAboutPositionsAreTranslated covers the sentences that contain lists or quoted input,
 // which TestEveryPhraseInTheSourceHasARow checks only in parts.
 func TestTextsAboutPositionsAreTranslated(t *testing.T) {
+	testenv.Slow(t)
 	var texts []string
 	for _, text := range []string{"1 21", "1 x", "1/S1 down", "1 2 2/1 3/1 2 2", "3/4/1 term 5",
 		"1 1 2 2 2 2 4/1 1 1 3/1 1 2 2 2/1/1 1 2 2 2 2", "1 2 4 leader/1 2/1 2/1 down/1 3 down",

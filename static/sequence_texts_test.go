@@ -56,6 +56,7 @@ func (texts diagramTexts) addRun(t *testing.T, source trace.Source, isOver func(
 // TestSequenceDiagramsAreTranslated prints the translations with -v. The phrases that these runs do
 // not show are covered by TestEveryPhraseInTheSourceHasARow.
 func TestSequenceDiagramsAreTranslated(t *testing.T) {
+	testenv.Slow(t)
 	verbatim.SetEnabled(true)
 	defer verbatim.SetEnabled(false)
 	lessons, err := scenario.All()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -125,6 +126,7 @@ func wordingsOf(t *testing.T, kind *status.Kind) []string {
 // TestEveryKindOfStatementIsTranslated enumerates the table, so it also covers the kinds that no
 // run shows. With -v it prints the translations.
 func TestEveryKindOfStatementIsTranslated(t *testing.T) {
+	testenv.Slow(t)
 	var texts []string
 	unused := maps.Clone(freeTexts)
 	for _, kind := range status.Kinds {

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func tree() fstest.MapFS {
@@ -136,6 +138,7 @@ func TestBeforeTheBuildThePageSaysHowToBuildIt(t *testing.T) {
 
 // The content security policy forbids what these look for; a browser would drop it silently.
 func TestThePageHasNothingInlineAndNoOtherHost(t *testing.T) {
+	testenv.Slow(t)
 	forbidden := regexp.MustCompile(`(?i)<script>|<style|\sstyle=|\son[a-z]+=["']|javascript:|` +
 		`(?:src|href)=["']https?://`)
 	linked := regexp.MustCompile(`rel="stylesheet" href="https?:`)

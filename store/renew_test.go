@@ -138,6 +138,7 @@ func TestInspectWhatWasCutShort(t *testing.T) {
 // TestInspectBesideARunningNode looks into a directory while a store writes, compacts and takes
 // snapshots there: what is half written is no damage.
 func TestInspectBesideARunningNode(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	dir := t.TempDir()
 	f, err := store.OpenFileWith(dir, self(), unsynced{store.OS()},
 		store.FileOptions{SegmentSize: 20_000, Ahead: 1000})

@@ -154,6 +154,7 @@ func TestASnapshotThatCameFindsRoomToEnd(t *testing.T) {
 // it, and what the sync has lost is written again: it is there after a power loss. A large snapshot is
 // also synced while it comes in.
 func TestASnapshotThatCameStays(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	testenv.WithoutRace(t)
 	tried := map[string]bool{}
 	for seed := range uint64(10) {

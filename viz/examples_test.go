@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/learn/opening"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/input"
@@ -66,6 +67,7 @@ func TestTheExampleWritesAreAnotherClientsFromTheStart(t *testing.T) {
 }
 
 func TestOnlyTheVisitorsWriteIsTheirsInEveryContinuation(t *testing.T) {
+	testenv.Slow(t)
 	for _, millis := range []raft.Time{240, 260, 300, 378, 384, 500} {
 		for _, kill := range []bool{false, true} { // a kill makes a waiting example retry
 			a, since, key := newAquarium(t, opening.Explore), millis*raft.Millisecond, "x"
@@ -109,6 +111,7 @@ func TestWritesLikeTheExamplesAreTheVisitors(t *testing.T) {
 }
 
 func TestAWaitingRequestOutlastsAnyNumberOfNewerOnes(t *testing.T) {
+	testenv.Slow(t)
 	a := newAquarium(t, opening.Explore)
 	a.stand(raft.Second)
 	a.must(at(trace.CommandKill, 2))

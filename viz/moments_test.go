@@ -27,6 +27,7 @@ const (
 
 // Repeat one seed with -run 'TestEveryClaim.*/^SEED$'.
 func TestEveryClaimIsATrueStatementAndTheSameAfterASeek(t *testing.T) {
+	testenv.Slow(t)
 	for seed := range testenv.Size[uint64](momenttest.Runs, 8) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()

@@ -13,11 +13,13 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/example/boltkv"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server"
 )
 
 // Server 3 runs in the test's process, so that readers can use its database during the install.
 func TestReadersNeverSeeHalfOfASnapshot(t *testing.T) {
+	testenv.Slow(t)
 	c := startCluster(t, 3)
 	c.put("a", []byte("old"))
 	c.put("z", []byte("old"))

@@ -12,10 +12,12 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/example/boltkv"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
 func TestKilledServersLoseAndRepeatNothing(t *testing.T) {
+	testenv.Slow(t)
 	c := startCluster(t, 3)
 	w := startWriters(c)
 	defer w.stop()

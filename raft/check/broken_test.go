@@ -148,6 +148,7 @@ var brokenRules = map[string]rulesTest{
 
 // Every property that a rule can break is broken by one in a cluster that lives by it.
 func TestBrokenRules(t *testing.T) {
+	testenv.Slow(t)
 	for name, test := range brokenRules {
 		t.Run(name, func(t *testing.T) {
 			for seed := uint64(1); seed <= 2000; seed++ {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -79,6 +80,7 @@ func begin(t *testing.T, address string, m *memory, told *[]string) *Run {
 // TestWhatIsReadIsWhatWas writes down the disks of runs with all accidents, step by step. What is read
 // is what they held, and of a file that is cut anywhere, what they held at an earlier step.
 func TestWhatIsReadIsWhatWas(t *testing.T) {
+	testenv.Slow(t)
 	turns := 0
 	for seed := uint64(1); seed <= 25; seed++ {
 		r := rand.New(rand.NewPCG(seed, 1))
@@ -164,6 +166,7 @@ func TestARunGoesOn(t *testing.T) {
 // TestNothingIsSeenBeforeItIsKept takes a run's events one by one: with each of them, all that is
 // durable by then is in the files.
 func TestNothingIsSeenBeforeItIsKept(t *testing.T) {
+	testenv.Slow(t)
 	m := &memory{room: 1 << 30}
 	var told []string
 	r := begin(t, "sim:?nodes=3&seed=5&store=browser", m, &told)

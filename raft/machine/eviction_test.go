@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -93,6 +94,7 @@ func TestOrdinaryWritesEnterTheLogWithoutTheirGuard(t *testing.T) {
 // other attempts are pending. A second machine is restored from a snapshot before each entry, and
 // must return the same results.
 func TestNoGuardedWriteIsAppliedTwice(t *testing.T) {
+	testenv.Slow(t)
 	expirations := 0
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 0))

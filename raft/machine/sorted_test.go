@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -42,6 +43,7 @@ func same(t *testing.T, what string, s *sorted, want map[string]string) {
 // After random writes, a sorted map and each of its copies must equal a built-in map that received
 // the same writes.
 func TestSortedIsAMap(t *testing.T) {
+	testenv.Slow(t)
 	for seed := range uint64(60) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		maps1 := []*sorted{newSorted()}

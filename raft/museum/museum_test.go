@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -28,6 +29,7 @@ const (
 
 // Every run shows its bug, and by the right rules the same is done and nothing is broken.
 func TestRuns(t *testing.T) {
+	testenv.Slow(t)
 	var all sync.WaitGroup
 	turns := make(chan struct{}, 2)
 	for _, m := range mutant.All() {

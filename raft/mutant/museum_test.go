@@ -62,6 +62,7 @@ func caught(m *mutant.Mutant, found map[string]string) bool {
 // Every bug is found with its seed, and the same cluster without it is well. A seed that has grown
 // old, as something else has changed, is looked for anew with -rewrite.
 func TestSeeds(t *testing.T) {
+	testenv.Slow(t)
 	var mu sync.Mutex
 	seeds := map[string]uint64{}
 	each(func(m *mutant.Mutant) {
@@ -116,6 +117,7 @@ func writeSeeds(t *testing.T, seeds map[string]uint64) {
 // The standard rules break nothing in the clusters in which the bugs show. MUSEUM_SEEDS asks for
 // more of them.
 func TestRightRulesSurvive(t *testing.T) {
+	testenv.Slow(t)
 	count := testenv.Size[uint64](5, 1)
 	if n := asked(t); n > 0 {
 		count = n

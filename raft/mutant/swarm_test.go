@@ -3,6 +3,7 @@ package mutant_test
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/sim/swarm"
@@ -11,6 +12,7 @@ import (
 // These bugs once existed in the real server. The ordinary randomized tests (the swarm) must find
 // them without any settings tailored to the bug.
 func TestTheSwarmFindsTheBugsOfTheServer(t *testing.T) {
+	testenv.Slow(t)
 	const seeds = 1000
 	for _, name := range []string{"late-heartbeat-wakes", "idle-ledger-keeps-all"} {
 		m, _ := mutant.Named(name)

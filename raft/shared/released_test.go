@@ -23,6 +23,7 @@ import (
 // shared. Put the new behaviour behind a setting that old links do not have. If that is impossible,
 // raise sim.Version and keep the previous engine, as described in docs/compatibility.md.
 func TestLinksOfTheFirstReleaseShowTheSameRuns(t *testing.T) {
+	testenv.Slow(t)
 	if sim.Version != 4 {
 		t.Skip("the page plays these links with the engine of version 4, as a test in scripts/e2e shows")
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -11,6 +12,7 @@ import (
 // What a swarm does are actions: done again at their places, without chance, they give the same
 // run, peace included.
 func TestSwarmIsItsActions(t *testing.T) {
+	testenv.Slow(t)
 	const end = 8 * raft.Second
 	for _, seed := range seeds(t, 40) {
 		c := start(t, Swarm(seed, 6*raft.Second))

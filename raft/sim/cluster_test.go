@@ -3,6 +3,7 @@ package sim
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -30,6 +31,7 @@ func TestPlay(t *testing.T) {
 
 // The scenario away needs a snapshot before its first second is over: that is what it is for.
 func TestAwayInstallsSnapshot(t *testing.T) {
+	testenv.Slow(t)
 	for _, nodes := range []int{3, 5, 7} {
 		for seed := uint64(1); seed <= 20; seed++ {
 			cfg := DefaultConfig()

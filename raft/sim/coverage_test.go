@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
 // The random tests are worth something only when everything happens in them.
 func TestSwarmReachesEverything(t *testing.T) {
+	testenv.Slow(t)
 	seen := map[string]int{}
 	for seed := uint64(1); seed <= 160; seed++ {
 		c := start(t, swarm(seed, 0))

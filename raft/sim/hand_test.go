@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -264,6 +265,7 @@ func TestWhatNoMessageIs(t *testing.T) {
 
 // Whoever doubles all that flies, again and again, comes to an end.
 func TestCopiesByHandAreBounded(t *testing.T) {
+	testenv.Slow(t)
 	c, _, follower := settled(t)
 	flying(t, c, heartbeatTo(follower))
 	all := trace.Command{Kind: trace.CommandMessage, Hand: trace.Handling{Act: trace.HandHold}}

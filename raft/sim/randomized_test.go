@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -107,6 +108,7 @@ func TestEverySettingIsDrawn(t *testing.T) {
 // The randomized tests must inject every kind of disk, link and clock fault, and must pass every
 // kind of input to the core.
 func TestEveryFaultIsInjected(t *testing.T) {
+	testenv.Slow(t)
 	seen := values{}
 	seen.take(trace.Disk{})
 	seen.take(trace.Link{})

@@ -4,6 +4,7 @@ import (
 	"io"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -66,6 +67,7 @@ func (h *holder) PrepareWithRelease(from io.Reader) (restore, release func(), er
 }
 
 func TestClonesAndPreparedRestoresAreReleasedOnce(t *testing.T) {
+	testenv.Slow(t)
 	for _, delay := range []raft.Time{0, raft.Millisecond} {
 		for _, prepares := range []bool{false, true} {
 			r := &resources{t: t, prepares: prepares}

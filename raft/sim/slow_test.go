@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/host"
@@ -119,6 +120,7 @@ func (p *production) staysStable() {
 }
 
 func TestASlowClusterElectsALeaderAndKeepsIt(t *testing.T) {
+	testenv.Slow(t)
 	eachCondition(t, func(p *production, roundTrip, sync raft.Time) {
 		p.slowDown(roundTrip, sync)
 		p.staysStable()
@@ -126,6 +128,7 @@ func TestASlowClusterElectsALeaderAndKeepsIt(t *testing.T) {
 }
 
 func TestAClusterThatBecomesSlowRecoversAndTimeoutsShrinkAfterwards(t *testing.T) {
+	testenv.Slow(t)
 	eachCondition(t, func(p *production, roundTrip, sync raft.Time) {
 		p.run(2 * raft.Second)
 		p.slowDown(roundTrip, sync)
@@ -149,6 +152,7 @@ func TestAClusterThatBecomesSlowRecoversAndTimeoutsShrinkAfterwards(t *testing.T
 // Failover may take the heartbeat timeout plus two round trips and two fsyncs, and each fsync may
 // have to wait for an earlier one. A split vote would exceed that time.
 func TestFailoverOnASlowClusterTakesOneElection(t *testing.T) {
+	testenv.Slow(t)
 	eachCondition(t, func(p *production, roundTrip, sync raft.Time) {
 		p.slowDown(roundTrip, sync)
 		p.run(30 * raft.Second)
@@ -162,6 +166,7 @@ func TestFailoverOnASlowClusterTakesOneElection(t *testing.T) {
 }
 
 func TestALeaderWhoseDiskHangsIsReplacedWithinFiveSeconds(t *testing.T) {
+	testenv.Slow(t)
 	eachCondition(t, func(p *production, roundTrip, sync raft.Time) {
 		if roundTrip > 0 && sync > 0 {
 			// If both the links and the disks are at their slowest, the election alone takes 3 s.

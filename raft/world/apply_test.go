@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -372,6 +373,7 @@ func TestHashOfTheRun(t *testing.T) {
 // The fold and the words take every well-formed event, in any order and of anybody, and what they
 // make of it can be kept as a key frame.
 func TestAnythingGoes(t *testing.T) {
+	testenv.Slow(t)
 	_, real := run(t, 8, 2*raft.Second)
 	pool := append(tracetest.Events(), real...)
 	rnd := rand.New(rand.NewPCG(4, 2))

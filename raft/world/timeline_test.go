@@ -72,6 +72,7 @@ func same(t *testing.T, what string, k uint64, got, want *trace.State) {
 
 // The state at any place, however it was reached, is the straight fold of the events before it.
 func TestSeekEqualsFold(t *testing.T) {
+	testenv.Slow(t)
 	h, events := run(t, 3, 150*raft.Second)
 	tl := world.NewTimeline(h)
 	straight := make([][]byte, 0, len(events)+1)

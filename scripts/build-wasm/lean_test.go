@@ -8,10 +8,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // Who builds for the first time has no module yet. What this machine has downloaded serves as the proxy.
 func TestEbitengineIsFetchedWhereItIsMissing(t *testing.T) {
+	testenv.Slow(t)
 	if _, err := download(".", engine); err != nil {
 		t.Fatal(err)
 	}

@@ -56,6 +56,7 @@ func main() {
 // A program without its places still collects garbage, grows stacks, recovers, and names the
 // functions in its last words. That another version of Go writes the same table is held by this.
 func TestProgramsRunWithoutTheirLines(t *testing.T) {
+	testenv.Slow(t)
 	node := testenv.Node(t)
 	dir := t.TempDir()
 	program := filepath.Join(dir, "deep.wasm")

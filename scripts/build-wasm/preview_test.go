@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func paintPreview(t *testing.T, s previewPage) []byte {
@@ -17,6 +19,7 @@ func paintPreview(t *testing.T, s previewPage) []byte {
 }
 
 func TestAnAnswersPreviewShowsItsStepTitleAndDisclaimer(t *testing.T) {
+	testenv.Slow(t)
 	content, err := loadAnswers()
 	if err != nil {
 		t.Fatal(err)

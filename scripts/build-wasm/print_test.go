@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/lesson"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/scenario"
 )
 
@@ -45,6 +46,7 @@ func printouts(t *testing.T) (map[string]lesson.Printout, []lesson.Lesson) {
 
 // Each step of the page has its number on paper, and a picture or that of the step before.
 func TestEachScenarioHasAPrintout(t *testing.T) {
+	testenv.Slow(t)
 	all, ls := printouts(t)
 	if len(all) != len(scenario.Names()) {
 		t.Errorf("there are %d printouts of %d scenarios", len(all), len(scenario.Names()))
@@ -73,6 +75,7 @@ func TestEachScenarioHasAPrintout(t *testing.T) {
 // The printout of Figure 8 shows the figure: an entry on three of five that nobody may commit, and
 // what overwrote it.
 func TestAPrintoutShowsWhatHasComeOfEachStep(t *testing.T) {
+	testenv.Slow(t)
 	all, _ := printouts(t)
 	steps := all["figure8"]
 	s3 := lesson.Row{Name: "S3", Terms: []int{1, 2}, Commit: 1}

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -13,6 +14,7 @@ import (
 
 // Each scenario of the page plays as the text does: to the same hash, with nobody but the link.
 func TestLessonsPlayAsTheirScenarios(t *testing.T) {
+	testenv.Slow(t)
 	ls, err := lessons()
 	if err != nil {
 		t.Fatal(err)

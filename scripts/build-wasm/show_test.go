@@ -7,11 +7,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // Each lesson, each bug and the game at /?dare must have a link preview with a title, a description
 // and an image of the standard size. The output must be deterministic.
 func TestASiteHasAPageAndAPictureForEachScenarioAndBug(t *testing.T) {
+	testenv.Slow(t)
 	library := []byte(`[{"name": "first", "title": "One <leader>", "lesson": "A majority elects.",
 		"uri": "sim:?nodes=3", "steps": [{"at": 0}, {"at": 300000}]}]`)
 	museum := []byte(`[{"name": "a-bug", "heading": "A bug", "wrong": "It was wrong.", "at": 300000,

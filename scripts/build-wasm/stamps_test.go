@@ -4,9 +4,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func TestAStepRunsAgainOnlyIfItsInputsOrOutputsChange(t *testing.T) {
+	testenv.Slow(t)
 	dist := t.TempDir()
 	output := filepath.Join(dist, "ask", "index.html")
 	runs := func(inputs string) (ran bool) {

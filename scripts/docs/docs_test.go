@@ -58,6 +58,7 @@ var slowPages = []string{"build-api.md", "compatibility.md", "data.md", "databas
 	"go-packages.md", "groups.md", "http-api.md", "your-own-raft.md"}
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {
+	testenv.Slow(t)
 	testenv.Program(t, "bash")
 	testenv.Program(t, "curl")
 	for _, path := range pages(t) {

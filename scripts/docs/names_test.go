@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 var (
@@ -29,6 +31,7 @@ var foreignFlags = []string{"path-as-is", "fail-with-body", "from-file", "from-l
 // TestTheNamesOfThePagesExist fails if the docs name a flag, metric, scenario or log message that
 // does not exist in the code.
 func TestTheNamesOfThePagesExist(t *testing.T) {
+	testenv.Slow(t)
 	help, code := helps(t), sources(t)
 	for _, path := range pages(t) {
 		text := read(t, path)
@@ -60,6 +63,7 @@ func TestTheNamesOfThePagesExist(t *testing.T) {
 // TestTheFlagsOfSkippedCommandsExist checks the `sh skip` blocks. It appends --help to each
 // raftarium command, which makes the command parse its flags and exit without running.
 func TestTheFlagsOfSkippedCommandsExist(t *testing.T) {
+	testenv.Slow(t)
 	const only = `command_not_found_handle() { :; }
 raftarium() {
 	local own=()

@@ -3,11 +3,14 @@ package tidy
 import (
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // TestAdaptersAreSmall checks everything that an adapter adds to a program with another Raft
 // library.
 func TestAdaptersAreSmall(t *testing.T) {
+	testenv.Slow(t)
 	ours := []string{"raft", "internal/text/wordlist", "internal/explain", "internal/text/verbatim",
 		"server/adapter", "server/wire", "server/internal/events/history",
 		"server/internal/transport/wsconn", "server/internal/events/stream"}

@@ -16,6 +16,7 @@ var forbiddenOnWindows = regexp.MustCompile(
 // By default, Git for Windows converts line endings and creates no symbolic links. The file systems
 // of Windows and macOS ignore case.
 func TestACheckoutIsTheSameOnEverySystem(t *testing.T) {
+	testenv.Slow(t)
 	testenv.History(t, "HEAD")
 	out, err := exec.Command("git", "-C", "../..", "ls-files", "--stage", "--eol", "-z").Output()
 	if err != nil {

@@ -48,6 +48,7 @@ esac
 }
 
 func TestLintFailsOnNewFindingsAndOnCrashes(t *testing.T) {
+	testenv.Slow(t)
 	bash, realGo, dir := testenv.Program(t, "bash"), testenv.Program(t, "go"), t.TempDir()
 	script, err := os.ReadFile("../lint.sh")
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -82,6 +83,7 @@ func elsewhere(server string) string { return "http://node" + server + ".invalid
 // TestHealthyProductsAreDrawnWholeAndStayCalm runs all setups concurrently, because they spend most
 // of their time waiting.
 func TestHealthyProductsAreDrawnWholeAndStayCalm(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	balancer := func(string) string { return "http://balancer" }
 	var all sync.WaitGroup

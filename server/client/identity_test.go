@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
@@ -40,6 +41,7 @@ func wantNoKeys(t *testing.T, addr, group string) {
 }
 
 func TestNoRequestReachesAReplacedCluster(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	for name, front := range frontends {
 		t.Run(name, func(t *testing.T) {

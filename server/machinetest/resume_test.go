@@ -8,12 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/machinetest"
 )
 
 func TestKeptMistakesAreNamed(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	for variant, pattern := range map[string]string{
 		"position first":             `separate transaction.*crashed during ApplyBatch`,
 		"position last":              `separate transaction.*crashed during ApplyBatch`,
@@ -43,6 +45,7 @@ func TestKeptMistakesAreNamed(t *testing.T) {
 }
 
 func TestKeptCorrectMachinesPass(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	procs := runtime.GOMAXPROCS(0)
 	for i, variant := range []string{"buffers", "refuses", "plain clone", "snapshot without position"} {
 		t.Run(variant, func(t *testing.T) {

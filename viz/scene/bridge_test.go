@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
 	"github.com/raftarium/raftarium/viz/scene/example"
@@ -58,6 +59,7 @@ func TestAPartitionStaysALabelledLine(t *testing.T) {
 }
 
 func TestTwoSidesAreTwoRegions(t *testing.T) {
+	testenv.Slow(t)
 	for n := 4; n <= 9; n++ {
 		for set := 1; set < 1<<(n-1); set++ {
 			s := example.Calm(n)

@@ -33,6 +33,7 @@ var pageStages = [...][2]float32{{360, 370}, {390, 380}, {554, 308}, {1000, 479}
 
 // Repeat one seed with -run TestPicturesOfRandomRuns -first-seed SEED -moments 50.
 func TestPicturesOfRandomRunsAreTrueAndLegible(t *testing.T) {
+	testenv.Slow(t)
 	for run := range cmp.Or(*moments, testenv.Size[uint64](2000, 300)) / statustest.MomentsPerRun {
 		seed := *firstSeed + run
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -120,6 +121,7 @@ func TestAProgramWithinTheLimitsGetsNoWarning(t *testing.T) {
 
 // A leader that retries at once is fast enough unless replies are held back.
 func TestBackingUpByOneEntryFailsOnlyOnTheUnreliableNetwork(t *testing.T) {
+	testenv.Slow(t)
 	s := newSubject(reference.Variant{NoNoop: true, MaxBatch: 32})
 	s.edit = func(body, request map[string]any) bool {
 		if body["type"] == "AppendEntriesReply" && body["Success"] == false {
@@ -149,6 +151,7 @@ func TestBackingUpByOneEntryFailsOnlyOnTheUnreliableNetwork(t *testing.T) {
 
 // The leader replicates only about 20 entries, so a client of a later round times out.
 func TestAConcurrentClientThatWaitsTooLongFailsTheTest(t *testing.T) {
+	testenv.Slow(t)
 	expect(t, plain(), "TestUnreliableAgree", `^$`)
 	s := plain()
 	s.edit = func(body, _ map[string]any) bool {

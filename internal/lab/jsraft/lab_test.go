@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/runner/wazerohost"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 var sharedEngine = sync.OnceValues(func() (quickjs.Engine, error) {
@@ -132,6 +133,7 @@ func TestACorrectRaftPassesAndItsFieldsAreRead(t *testing.T) {
 }
 
 func TestAVerdictNamesTheLineAndTheServersFromOne(t *testing.T) {
+	testenv.Slow(t)
 	source := edited(t, "if (this.termAt(index) === entry.term) continue;", "")
 	v := explain(t, newLab(t, source))
 	if main := mainLine(v); main.Number != lineOf(t, source, "this.log.length = index - 1") ||

@@ -62,6 +62,7 @@ func TestSyntaxErrors(t *testing.T) {
 }
 
 func TestMistakesInTheClass(t *testing.T) {
+	testenv.Slow(t)
 	checkMistakes(t, []mistake{
 		{"class Raft", "class MyRaft", "// raftarium", "no class named Raft"},
 		{"Raft extends Server", "Raft", "class Raft", "does not extend Server"},
@@ -92,6 +93,7 @@ func TestMistakesInTheClass(t *testing.T) {
 }
 
 func TestMisspelledNames(t *testing.T) {
+	testenv.Slow(t)
 	checkMistakes(t, []mistake{
 		{"this.votedFor = from", "this.votedfor = from", "", "Did you mean `this.votedFor`?"},
 		{"this.currentTerm += 1", "this.curentTerm += 1", "", "Did you mean `this.currentTerm`?"},
@@ -166,6 +168,7 @@ func TestExceptions(t *testing.T) {
 }
 
 func TestMistakesInCalls(t *testing.T) {
+	testenv.Slow(t)
 	checkMistakes(t, []mistake{
 		{"sendRequestVote(peer,", "sendRequestVote(this.id,", "", "to the server itself"},
 		{"sendRequestVote(peer,", "sendRequestVote(7,", "", "is `7`, which is not a server"},

@@ -12,6 +12,7 @@ import (
 
 // These mistakes are in the code that the levels give, so their wrong answers do not cover them.
 func TestALackOfProgressHasItsLineAndAShortStory(t *testing.T) {
+	testenv.Slow(t)
 	for _, c := range testenv.Sample([]struct {
 		name, old, new string
 		line, effect   string

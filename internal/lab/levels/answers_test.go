@@ -86,7 +86,7 @@ func (a *answer) edit(t *testing.T, l levels.Level, file string) string {
 // A wrong answer must fail at its own level, with a line of that level's section. Only an
 // exception may happen in the given code instead.
 func TestStartersAndWrongAnswersFail(t *testing.T) {
-	skipIfQuick(t)
+	testenv.Slow(t)
 	for _, l := range testenv.Sample(levels.All(), 3) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()

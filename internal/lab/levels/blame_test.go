@@ -98,6 +98,7 @@ func TestFileWithoutSectionsNamesNoLevel(t *testing.T) {
 // The trial run of these programs shows no elections, no entries, no commits or no saves. That must
 // not switch the checks off.
 func TestLeavingAFeatureOutDoesNotPass(t *testing.T) {
+	testenv.Slow(t)
 	for _, c := range testenv.Sample([]struct{ level, removed string }{
 		{"heartbeats", `this\.setElectionTimer\(300.*`},
 		{"ask-for-votes", `for .* this\.askForVote.*`},

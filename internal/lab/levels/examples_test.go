@@ -55,6 +55,7 @@ func picture(source string, v *verdict.Verdict) string {
 }
 
 func TestCorrectAnswersPassTheExamplesOfTheirLevel(t *testing.T) {
+	testenv.Slow(t)
 	for _, l := range testenv.Sample(requiredLevels(), 3) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
@@ -128,6 +129,7 @@ func failingExample(t *testing.T, l levels.Level, a *answer) (source string, v *
 }
 
 func TestStartersAndWrongAnswersFailAnExample(t *testing.T) {
+	testenv.Slow(t)
 	for _, l := range testenv.Sample(requiredLevels(), 4) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
@@ -143,6 +145,7 @@ func TestStartersAndWrongAnswersFailAnExample(t *testing.T) {
 }
 
 func TestTheSmallestFailingExampleIsShown(t *testing.T) {
+	testenv.Slow(t)
 	t.Parallel()
 	const path = "testdata/examples/wrong.txt"
 	var texts []string

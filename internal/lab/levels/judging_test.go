@@ -180,6 +180,7 @@ func TestLevel10OpensWithTheLossAndRunsEverySeed(t *testing.T) {
 
 // The lab has neither the strict checks nor a list of scripts for other programs.
 func TestTheUsualSearchFindsAnIgnoredSnapshotTerm(t *testing.T) {
+	testenv.Slow(t)
 	l, _ := levels.Find("snapshots")
 	source := strings.Replace(l.Solution(), "!this.checkTerm(request.term)) return {",
 		"request.term < this.currentTerm) return {", 1)

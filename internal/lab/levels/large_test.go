@@ -28,7 +28,7 @@ func TestEveryLevelEndsWithLargeExamples(t *testing.T) {
 }
 
 func TestAnswersThatAssumeSmallNumbersFail(t *testing.T) {
-	skipIfQuick(t)
+	testenv.Slow(t)
 	t.Parallel()
 	const path = "testdata/examples/large-wrong.txt"
 	var texts []string

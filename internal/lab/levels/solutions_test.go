@@ -79,6 +79,7 @@ func shortened(l levels.Level) levels.Level {
 }
 
 func TestOtherAnswersPass(t *testing.T) {
+	testenv.Slow(t)
 	for _, l := range testenv.Sample(requiredLevels(), 4) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()

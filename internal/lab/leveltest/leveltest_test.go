@@ -52,6 +52,7 @@ func mustRun(t *testing.T, test Test) *Result {
 }
 
 func TestTheExamplesComeBeforeTheRuns(t *testing.T) {
+	testenv.Slow(t)
 	total := 0
 	test := Test{Source: votes.Starter(), ExampleProgress: func(_, n int) { total = n }}
 	if r := mustRun(t, test); r.Failure == nil || r.Failure.Verdict.Example == nil ||
@@ -118,6 +119,7 @@ func TestAPassHasTheSameRunsWhateverCameBefore(t *testing.T) {
 }
 
 func TestABugOfAnEarlierLevelIsReportedAsSuch(t *testing.T) {
+	testenv.Slow(t)
 	first := levels.All()[0]
 	source := strings.Replace(votes.Solution(), `this.role = "follower";
     this.resetElectionTimer();`, `this.role = "follower";`, 1)
@@ -128,6 +130,7 @@ func TestABugOfAnEarlierLevelIsReportedAsSuch(t *testing.T) {
 }
 
 func TestATestCanBeCancelledWheneverItYields(t *testing.T) {
+	testenv.Slow(t)
 	calls, atFailure := 0, 0
 	_, err := run(t.Context(), t, Test{Source: votes.Starter(),
 		Failed: func(*Result) { atFailure = calls }}, func() { calls++ })

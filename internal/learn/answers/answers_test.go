@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/playback"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -125,6 +126,7 @@ func checkLength(t *testing.T, a *Answer) {
 }
 
 func TestEveryTranslationIsUsed(t *testing.T) {
+	testenv.Slow(t)
 	c := Loaded(t)
 	controls, err := ReadTranslations(os.DirFS("../../../"+TranslationsDir), "ask/page.txt")
 	if err != nil {

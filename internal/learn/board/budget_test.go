@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -31,6 +32,7 @@ func randomPosition(r *rand.Rand) *Position {
 }
 
 func TestBudgetSufficesAtTheLimits(t *testing.T) {
+	testenv.Slow(t)
 	for seed := range uint64(1000) {
 		p, budget := randomPosition(rand.New(rand.NewPCG(seed, 0))), mainBudget
 		if proof := disprove(p); proof != nil {

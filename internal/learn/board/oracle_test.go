@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -193,6 +194,7 @@ func followsRules(p *Position, history []Round) bool {
 }
 
 func TestAllSmallPositionsAgreeWithTheOracle(t *testing.T) {
+	testenv.Slow(t)
 	counts := map[Verdict]int{}
 	compare := func(p *Position, possible bool) {
 		verdict, budget := Undecided, mainBudget

@@ -96,6 +96,7 @@ func (r *try) followHints() {
 
 // A subtest's name has its seed, so -run repeats it.
 func TestHintsLeadToEveryGoalAfterRandomMoves(t *testing.T) {
+	testenv.Slow(t)
 	c := load(t)
 	for _, s := range c.Steps {
 		if s.Goal == nil || s.Goal.Condition == "" {

@@ -42,6 +42,7 @@ var canvases = []struct {
 const wideFont = 1.18
 
 func TestNoStepHasClippedOrOverlappingText(t *testing.T) {
+	testenv.Slow(t)
 	frames := framesOf(t, load(t))
 	for _, language := range []string{"en", "de", "zh"} {
 		book := newPhrasebook(t, language)

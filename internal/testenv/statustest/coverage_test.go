@@ -101,6 +101,7 @@ func scripts(t *testing.T) (all []*scenario.Scenario) {
 // A check proves nothing unless some moment has a statement of its kind. Random runs rarely reach
 // some states, so this test uses scripts and recordings.
 func TestEveryKindIsProduced(t *testing.T) {
+	testenv.Slow(t)
 	t.Parallel()
 	c := &coverage{t, map[*status.Kind]int{}, slices.Clone(status.Kinds)}
 	for _, s := range scripts(t) {

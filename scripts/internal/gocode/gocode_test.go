@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim/swarm"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -55,6 +56,7 @@ func TestEveryKindOfNoteAndMessageHasAFunction(t *testing.T) {
 
 // The simulator is an independent witness of the reasons that the core really records.
 func TestEveryRecordedReasonHasAFunction(t *testing.T) {
+	testenv.Slow(t)
 	x, seen := extract(t), map[string]bool{}
 	for seed := range uint64(150) {
 		observe := func(ev *trace.Event) {
@@ -151,6 +153,7 @@ func TestAReplyLeadsToTheCodeForItsOutcome(t *testing.T) {
 }
 
 func TestNoDecisionAboutAMessageShowsTheHandlerOfAnother(t *testing.T) {
+	testenv.Slow(t)
 	x, seen := extract(t), map[string]bool{}
 	handlers := map[string]bool{}
 	for _, m := range x.Messages {

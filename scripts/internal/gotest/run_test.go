@@ -120,6 +120,7 @@ func TestCheckRunsEveryPackageOnce(t *testing.T) {
 }
 
 func TestQuickUsesTheTestCache(t *testing.T) {
+	testenv.Slow(t)
 	t.Chdir("../../..")
 	p := &plan{summary: newReport(io.Discard).summary}
 	if err := suites["quick"](p); err != nil {

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/childproc"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
@@ -27,6 +28,7 @@ import (
 // TestEverydayTasks runs its subtests against one shared cluster, because starting a cluster is
 // slow.
 func TestEverydayTasks(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	on := func(check func(*testing.T, *served)) func(*testing.T) {

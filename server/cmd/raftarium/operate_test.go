@@ -17,6 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/recording"
@@ -79,6 +80,7 @@ func (s *served) must(args ...string) string {
 
 // TestALedgerIsFollowed reads ledger entries both by index and with --follow.
 func TestALedgerIsFollowed(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	s := serveThree(t, "--machine", "ledger")
 	until(t, "there is a leader", func() bool {
@@ -114,6 +116,7 @@ func TestALedgerIsFollowed(t *testing.T) {
 
 // TestMembersComeAndGo adds a server that is started later, replaces one, and transfers leadership.
 func TestMembersComeAndGo(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -229,6 +232,7 @@ func until(t *testing.T, what string, ok func() bool) {
 // TestARecordingKeepsTheNewestEvents checks that record --last rotates its file, and that both
 // files can be read on their own.
 func TestARecordingKeepsTheNewestEvents(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 )
@@ -21,6 +22,7 @@ const promises = "testdata/promises.txt"
 // TestCommandsFlagsAndStatusesStay checks that the command line stays backward compatible. Running
 // it with -rewrite adds new lines to the promises file; lines must never be removed.
 func TestCommandsFlagsAndStatusesStay(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	now := append(surface(command()), statuses(t)...)
 	b, err := os.ReadFile(promises)
 	if err != nil {

@@ -79,6 +79,7 @@ var (
 )
 
 func TestEveryRouteChecksTheToken(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	dir := t.TempDir()
 	flags := []string{"--groups", "other", "--read-token-file",

@@ -30,6 +30,7 @@ const sampleSeeds = 12
 
 // TestSearch runs package serversearch with the real commands.
 func TestSearch(t *testing.T) {
+	testenv.Slow(t)
 	seeds := sampleSeeds
 	if os.Getenv(testenv.RacedVariable) != "" {
 		seeds = 3

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
@@ -30,6 +31,7 @@ func certify(t *testing.T) (servers, clients []string) {
 
 // TestCommandsUseTLS runs commands against a TLS cluster, with and without the CA certificate.
 func TestCommandsUseTLS(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	servers, clients := certify(t)
 	s := serveThree(t, servers...)

@@ -5,6 +5,7 @@ package etcd
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/mutant"
 )
 
@@ -25,6 +26,7 @@ var compared = [...]string{
 // TestMutantsAreFound shows that the scenarios can fail: our core with one broken rule stands
 // otherwise than etcd's in one of them, or breaks a check.
 func TestMutantsAreFound(t *testing.T) {
+	testenv.Slow(t)
 	etcds := map[string]played{} // by text, of the scenarios in which the engines agree
 	theirs := func(text string) (played, bool) {
 		p, known := etcds[text]

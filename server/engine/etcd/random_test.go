@@ -168,6 +168,7 @@ func random(kind string, seed uint64) string {
 // wherever they rest, unless servers of several terms have met. A few more may differ, as it can
 // happen that a client comes to a candidate in the moment in which that wins.
 func TestRandomScenarios(t *testing.T) {
+	testenv.Slow(t)
 	count := testenv.Size[uint64](60, 8)
 	if *seeds > 0 {
 		count = *seeds

@@ -13,6 +13,7 @@ import (
 
 // The page makes the same statements about etcd's library as about our own core.
 func TestStatementsAreTrue(t *testing.T) {
+	testenv.Slow(t)
 	for seed := range testenv.Size[uint64](30, 3) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()

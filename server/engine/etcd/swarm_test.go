@@ -91,6 +91,7 @@ func TestSwarm(t *testing.T) {
 // TestFaultsAreFound verifies that the safety checks work with etcd's library: they must detect
 // each injected fault.
 func TestFaultsAreFound(t *testing.T) {
+	testenv.Slow(t)
 	for _, c := range []struct {
 		name  string
 		fault fault

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 var (
@@ -72,6 +74,7 @@ func parse(t *testing.T, text string) Sequence {
 }
 
 func TestEveryShortSequenceKeepsTheProperties(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	for _, start := range Starts {
 		t.Run(start.Name, func(t *testing.T) {
 			c := newTally(t)
@@ -83,6 +86,7 @@ func TestEveryShortSequenceKeepsTheProperties(t *testing.T) {
 }
 
 func TestRandomSequencesKeepTheProperties(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	const sample = 300
 	c := newTally(t)
 	end := time.Now().Add(*duration)

@@ -136,6 +136,7 @@ func toyLine(comment string) string {
 }
 
 func TestCallsAreRepliedToOrFailed(t *testing.T) {
+	testenv.Slow(t)
 	inBothLayouts(t, func(t *testing.T, open func() (step.Program, error)) {
 		a := startServer(t, open, step.Boot{}).expect("init_ok")
 		b := startServer(t, open, step.Boot{Node: 1})
@@ -161,6 +162,7 @@ func TestCallsAreRepliedToOrFailed(t *testing.T) {
 }
 
 func TestServiceAppliesSnapshotsAndRestores(t *testing.T) {
+	testenv.Slow(t)
 	inBothLayouts(t, func(t *testing.T, open func() (step.Program, error)) {
 		s := startServer(t, open, step.Boot{})
 		s.step(start(100)).expect("started,command:100,index:1,term:1,leader:true",
@@ -186,6 +188,7 @@ func TestServiceAppliesSnapshotsAndRestores(t *testing.T) {
 }
 
 func TestSeveralStartsRunBeforeOtherGoroutines(t *testing.T) {
+	testenv.Slow(t)
 	startServer(t, newLayout, step.Boot{}).
 		step(fromLab(step.CourseBody{Type: step.CourseStart, Command: 100, More: 1})).
 		expect("started,command:100,index:1,term:1,leader:true",
@@ -195,6 +198,7 @@ func TestSeveralStartsRunBeforeOtherGoroutines(t *testing.T) {
 }
 
 func TestARoutedCallToTheServerItselfCanBeLost(t *testing.T) {
+	testenv.Slow(t)
 	s := startServerWith(t, newLayout, step.Boot{}, step.RouteOwnCalls)
 	request, fail := s.step(start(2)).request()
 	if !strings.Contains(request, `"dest":"n0"`) {
@@ -208,6 +212,7 @@ func TestARoutedCallToTheServerItselfCanBeLost(t *testing.T) {
 }
 
 func TestPrintsAreNeverMessagesAndConstantSeedsDiffer(t *testing.T) {
+	testenv.Slow(t)
 	inBothLayouts(t, func(t *testing.T, open func() (step.Program, error)) {
 		a := startServer(t, open, step.Boot{}).step(start(3)).last
 		b := startServer(t, open, step.Boot{Node: 1}).step(start(3)).last
@@ -219,6 +224,7 @@ func TestPrintsAreNeverMessagesAndConstantSeedsDiffer(t *testing.T) {
 }
 
 func TestFailuresNameTheMostTellingLine(t *testing.T) {
+	testenv.Slow(t)
 	for _, c := range []struct {
 		marker  string
 		command int64
@@ -246,6 +252,7 @@ func TestFailuresNameTheMostTellingLine(t *testing.T) {
 }
 
 func TestSlowHolderOfTheLockIsNoDeadlock(t *testing.T) {
+	testenv.Slow(t)
 	s := startServer(t, newLayout, step.Boot{}).step(start(7))
 	for range 3 {
 		_, fail := s.request()

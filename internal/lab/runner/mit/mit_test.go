@@ -116,7 +116,7 @@ func TestFind(t *testing.T) {
 }
 
 func TestCompileErrorNamesTheStudentsFile(t *testing.T) {
-	testenv.SkipIfQuick(t, "builds a Go program")
+	testenv.Slow(t)
 	for body, want := range map[string]string{
 		"for { missing() }": "raft.go:3:40: undefined: missing\n",
 		"if {":              "raft.go:3:37: syntax error: missing condition in if statement\n",
@@ -135,7 +135,7 @@ func TestCompileErrorNamesTheStudentsFile(t *testing.T) {
 // The student's package ends with an error that the compiler reports only after it has found and
 // compiled all imports. This avoids the cost of linking and loading each layout.
 func TestImportsFromOtherModulesAreResolved(t *testing.T) {
-	testenv.SkipIfQuick(t, "builds a Go program")
+	testenv.Slow(t)
 	const body = "\nfunc Make(_ []*labrpc.ClientEnd) { missing() }\n"
 	for name, files := range map[string]tree{
 		"go.work": {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -18,6 +19,7 @@ func toyPoint(function, text string) step.Point {
 }
 
 func TestAPausedGoroutineIsOvertakenAndIsNoDeadlock(t *testing.T) {
+	testenv.Slow(t)
 	s := startServer(t, newLayout, step.Boot{ListPoints: true})
 	lock, save := toyPoint("Start", "Lock"), toyPoint("persist", "Save")
 	process := s.process.(step.Pausable)

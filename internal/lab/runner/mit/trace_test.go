@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // sourceOf returns the text of a recorded line without its indentation.
@@ -19,6 +20,7 @@ func sourceOf(program step.Program, line step.Line) string {
 }
 
 func TestTraceNamesTheLinesThatChangeSaveAndSend(t *testing.T) {
+	testenv.Slow(t)
 	inBothLayouts(t, func(t *testing.T, open func() (step.Program, error)) {
 		a := startServer(t, open, step.Boot{Trace: true})
 		b := startServer(t, open, step.Boot{Node: 1, Trace: true})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -74,6 +75,7 @@ func TestAllProcessesEndWithTheirServerOrProgram(t *testing.T) {
 }
 
 func TestClosingAProgramEndsAStepThatIsWaiting(t *testing.T) {
+	testenv.Slow(t)
 	p := openShimmed(t, script(t, "cases.py", "iterate"), defaultLimits)
 	s := boot(t, p, step.Boot{})
 	go p.Close()

@@ -127,6 +127,7 @@ func TestAProgramThatDoesNotStartIsAnErrorInTheInterpretersWords(t *testing.T) {
 }
 
 func TestWhatAShimCannotRunFallsBackToRealTime(t *testing.T) {
+	testenv.Slow(t)
 	for reason, code := range map[string]string{
 		"it uses another process (a.py:2)": "import os, threading\n" +
 			"threading.Timer(5, lambda: os.system('true')).start()\n",

@@ -45,6 +45,7 @@ func TestPythonWaitsInVirtualTime(t *testing.T) {
 }
 
 func TestNodeWaitsInVirtualTime(t *testing.T) {
+	testenv.Slow(t)
 	checkExchanges(t, sharedCases(t, "cases.cjs"), []exchange{
 		clocks,
 		{"timer", []string{"10 tick", "20 tick", "90 refreshed", "140 AbortError", "150 iterated"}},
@@ -81,7 +82,7 @@ func TestALoopThatResendsUntilItGetsAResponseIsNoFailure(t *testing.T) {
 }
 
 func TestShimsSupportTheUsualWaysToReadInput(t *testing.T) {
-	skipIfQuick(t)
+	testenv.Slow(t)
 	for file, ways := range map[string][]string{
 		"cases.py": {"input", "buffer", "wrapper", "open", "fileinput", "select", "selector",
 			"nonblocking", "thread", "executor", "pipe"},
@@ -134,7 +135,7 @@ func TestShimsKeepPrintsAndFilesApart(t *testing.T) {
 }
 
 func TestShimsReportFailuresWithTheUsersLine(t *testing.T) {
-	skipIfQuick(t)
+	testenv.Slow(t)
 	type failure struct {
 		message    string
 		kind       step.FailureKind
@@ -178,7 +179,7 @@ func TestShimsReportFailuresWithTheUsersLine(t *testing.T) {
 }
 
 func TestAnESModuleRunsInVirtualTime(t *testing.T) {
-	skipIfQuick(t)
+	testenv.Slow(t)
 	p := openShimmed(t, script(t, "module.mjs"), defaultLimits)
 	a := boot(t, p, step.Boot{}).send("ping").run(raft.Second)
 	b := boot(t, p, step.Boot{}).send("ping").run(raft.Second)
@@ -211,6 +212,7 @@ func TestARunDoesNotDependOnTheRunsBeforeIt(t *testing.T) {
 
 // Windows has no fork, so the Python shim must also work without the fork server.
 func TestPythonRunsWithoutTheForkServer(t *testing.T) {
+	testenv.Slow(t)
 	p := openShimmed(t, script(t, "cases.py", "iterate"), defaultLimits)
 	forked := boot(t, p, step.Boot{}).send("random", "futures").run(raft.Second)
 	p.shim.server = nil

@@ -96,6 +96,7 @@ func TestPythonRecordsWhatEachStatementChanged(t *testing.T) {
 }
 
 func TestNodeRecordsWhatEachStatementChanged(t *testing.T) {
+	testenv.Slow(t)
 	f := checkTraces(t, "traced.mjs", "traced.cjs", `#role "follower">"leader"`, `votedFor null>"n1"`)
 	if strings.Contains(f.Text+f.Detail, "$raftarium") {
 		t.Errorf("the markers are visible in the failure %+v", f)
@@ -198,6 +199,7 @@ func TestPythonSourcesAreDecodedAndKeptAsTheyWereBuilt(t *testing.T) {
 }
 
 func TestAJavaScriptFileThatCannotBeMarkedRunsAsItIs(t *testing.T) {
+	testenv.Slow(t)
 	script := writeFile(t, "main.js", "#!/usr/bin/env node\r\n// \xe9\r\nconst send = require('./send.js')"+
 		"\r\nprocess.stdin.on('data', () =>\r\n  send())\r\n", 0o600)
 	err := os.WriteFile(filepath.Join(filepath.Dir(script), "send.js"), []byte("\ufeff// $raftarium\n"+

@@ -99,7 +99,7 @@ func TestLayoutsBuildWithoutChanges(t *testing.T) {
 }
 
 func TestEveryFormOfLoopGetsAHook(t *testing.T) {
-	skipIfQuick(t)
+	testenv.Slow(t)
 	dir := tree{"main.go": `package main // comment
 const debug, time = 1, 2
 func f() bool { return true }
@@ -122,7 +122,7 @@ outer:
 }
 
 func TestCompileErrorIsTheCompilersOutput(t *testing.T) {
-	skipIfQuick(t)
+	testenv.Slow(t)
 	dir := tree{"go.mod": "module app\ngo 1.21\n",
 		"main.go": "package main\n\nfunc main() {\n\tfor { missing() }\n}\n"}.write(t)
 	_, err := Open(t.Context(), dir, "")

@@ -87,6 +87,7 @@ func await(t *testing.T, p step.Process, action string) (r step.Result, now raft
 }
 
 func TestTimersRunWhileTheProgramReadsItsInput(t *testing.T) {
+	testenv.Slow(t)
 	p := startToy(t, step.Boot{})
 	if r := p.Step(0, nil); r.Wake != step.Never || r.Failure != nil {
 		t.Fatalf("idle: %+v", r)
@@ -104,7 +105,7 @@ func TestTimersRunWhileTheProgramReadsItsInput(t *testing.T) {
 }
 
 func TestSeedDeterminesClockAndRandomNumbers(t *testing.T) {
-	skipIfQuick(t)
+	testenv.Slow(t)
 	chance := func(p step.Process) []string {
 		return strings.Fields(texts(p.Step(0, ask("chance")))[0])
 	}
@@ -131,6 +132,7 @@ func TestSeedDeterminesClockAndRandomNumbers(t *testing.T) {
 }
 
 func TestOnlyJSONOnStandardOutputIsAMessage(t *testing.T) {
+	testenv.Slow(t)
 	r := startToy(t, step.Boot{}).Step(0, ask("prints"))
 	want := []string{`one {"dest":"c1","body":{}}`, `{"dest":"c1","body":{`, `{"dest":"c1"}`,
 		`{"dest":"c1","body":{}}`, strings.Repeat("x", step.MaxPrint), "panic: not really"}
@@ -140,6 +142,7 @@ func TestOnlyJSONOnStandardOutputIsAMessage(t *testing.T) {
 }
 
 func TestProgramHasNoFilesAndOnlyTheGivenEnvironment(t *testing.T) {
+	testenv.Slow(t)
 	r := startToy(t, step.Boot{Env: []string{"VERBOSE=1", "A=b c"}}).Step(0, ask("world"))
 	if !slices.Equal(texts(r), []string{`true <nil> ["VERBOSE=1" "A=b c"] Asia/Tokyo`}) ||
 		!slices.Equal(r.Prints, []string{"logged"}) {
@@ -151,6 +154,7 @@ func TestProgramHasNoFilesAndOnlyTheGivenEnvironment(t *testing.T) {
 }
 
 func TestACrashNamesWhatTheSandboxDeniedInThatStep(t *testing.T) {
+	testenv.Slow(t)
 	for action, want := range map[string]string{"configure": `read the file "config.json"`, "panic": ""} {
 		p := startToy(t, step.Boot{})
 		p.Step(0, ask("world"))
@@ -161,6 +165,7 @@ func TestACrashNamesWhatTheSandboxDeniedInThatStep(t *testing.T) {
 }
 
 func TestWorkingProgramsAreNotStopped(t *testing.T) {
+	testenv.Slow(t)
 	for action, want := range map[string][]string{
 		"recover": {"second"}, "compute": {"3000000"}, "ignore": nil} {
 		r, now, _ := await(t, startToy(t, step.Boot{}), action)
@@ -171,6 +176,7 @@ func TestWorkingProgramsAreNotStopped(t *testing.T) {
 }
 
 func TestPollingLetsTimePass(t *testing.T) {
+	testenv.Slow(t)
 	for _, action := range []string{"spinOnClock", "spinOnLock", "yield", "nap", "signals"} {
 		r, now, steps := await(t, startToy(t, step.Boot{}), action)
 		if len(r.Messages) != 1 || now < 98*raft.Millisecond || now > 105*raft.Millisecond ||
@@ -181,6 +187,7 @@ func TestPollingLetsTimePass(t *testing.T) {
 }
 
 func TestAPollingLoopIsNamedByItsLine(t *testing.T) {
+	testenv.Slow(t)
 	source, err := os.ReadFile("testdata/toy/main.go")
 	if err != nil {
 		t.Fatal(err)
@@ -195,6 +202,7 @@ func TestAPollingLoopIsNamedByItsLine(t *testing.T) {
 }
 
 func TestAnInterruptEndsAStepInsideItsLoop(t *testing.T) {
+	testenv.Slow(t)
 	ctx, interrupt := context.WithCancel(t.Context())
 	p := startToy(t, step.Boot{Context: ctx})
 	p.Step(0, nil)
@@ -206,6 +214,7 @@ func TestAnInterruptEndsAStepInsideItsLoop(t *testing.T) {
 }
 
 func TestFailuresNameTheirLine(t *testing.T) {
+	testenv.Slow(t)
 	source, err := os.ReadFile("testdata/toy/main.go")
 	if err != nil {
 		t.Fatal(err)
@@ -249,6 +258,7 @@ func TestFailuresNameTheirLine(t *testing.T) {
 }
 
 func TestPauseIsNoDeadlock(t *testing.T) {
+	testenv.Slow(t)
 	p := startToy(t, step.Boot{})
 	p.Step(0, ask("deadlock"))
 	for _, now := range []raft.Time{10 * raft.Second, 20 * raft.Second, 30 * raft.Second} {
@@ -259,7 +269,7 @@ func TestPauseIsNoDeadlock(t *testing.T) {
 }
 
 func TestConcurrentProcessesAreIndependentAndLeaveNothing(t *testing.T) {
-	skipIfQuick(t)
+	testenv.Slow(t)
 	want := startToy(t, step.Boot{Seed: 5}).Step(0, ask("chance"))
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	toy, err := openToy()

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -21,6 +22,7 @@ func toyLine(line step.Line) string {
 }
 
 func TestChangesBelongToTheStatementThatMadeThem(t *testing.T) {
+	testenv.Slow(t)
 	p := startToy(t, step.Boot{Trace: true})
 	p.Step(0, nil)
 	trace := p.Step(0, ask("state")).Trace
@@ -72,6 +74,7 @@ func TestChangesBelongToTheStatementThatMadeThem(t *testing.T) {
 }
 
 func TestRecordingDoesNotChangeTheRun(t *testing.T) {
+	testenv.Slow(t)
 	plain, recording := startToy(t, step.Boot{Seed: 3}), startToy(t, step.Boot{Seed: 3, Trace: true})
 	omitted := map[string]int{}
 	for i, action := range []string{"state", "garbage", "chance", "garbage", "spinOnLock", "panic"} {

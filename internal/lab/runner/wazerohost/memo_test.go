@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/quickjs"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // The result of add depends on all earlier calls. A few dozen calls lead to a checkpoint, and the
@@ -41,6 +42,7 @@ func (i meteredInstance) Call(f quickjs.Function, args []uint64) (uint64, error)
 }
 
 func TestAMemoizedVMHasTheSameResultsAndRunsOnlyNewCalls(t *testing.T) {
+	testenv.Slow(t)
 	_, counting := newEngine(t)
 	h := &meteredHost{Host: counting}
 	engine := quickjs.NewEngine(h)

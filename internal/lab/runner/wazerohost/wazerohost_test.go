@@ -105,6 +105,7 @@ func TestLimitsHold(t *testing.T) {
 }
 
 func TestEveryFormOfEndlessWorkIsStopped(t *testing.T) {
+	testenv.Slow(t)
 	engine, h := newEngine(t)
 	h.impatient = true
 	for _, body := range []string{

@@ -11,9 +11,11 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/answers"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func TestEveryPageExistsInEveryLanguage(t *testing.T) {
+	testenv.Slow(t)
 	content, err := answers.Load()
 	if err != nil {
 		t.Fatal(err)

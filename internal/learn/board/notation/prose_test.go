@@ -3,6 +3,8 @@ package notation
 import (
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // proseLines are lines of posts that say nothing about the logs beside them.
@@ -57,6 +59,7 @@ func readingOf(text string) string {
 }
 
 func TestProseDoesNotChangeTheReading(t *testing.T) {
+	testenv.Slow(t)
 	for _, logs := range logBlocks {
 		want := readingOf(logs)
 		for _, prose := range proseLines {

@@ -12,6 +12,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/internal/learn/board/notation"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/check"
@@ -124,6 +125,7 @@ func faults(t *testing.T, run *Run) (indexes []int) {
 }
 
 func TestRunsReachTheirPositionAndEraseEntries(t *testing.T) {
+	testenv.Slow(t)
 	for _, p := range possiblePositions(t) {
 		a, _ := checkHistory(t, p)
 		for i, u := range a.Unsafe {
@@ -156,6 +158,7 @@ func TestPlainHistoriesHaveNoFaults(t *testing.T) {
 
 // Without any one of its faults, a run must end in another position.
 func TestEveryFaultIsNeeded(t *testing.T) {
+	testenv.Slow(t)
 	omitted := 0
 	for _, p := range possiblePositions(t) {
 		run, err := History(p, board.Analyse(p))

@@ -21,7 +21,7 @@ import (
 // These tests are not in server/cmd/raftarium because that package is tested under the race
 // detector, which makes compiling a WebAssembly module ten times slower.
 func TestTheCommand(t *testing.T) {
-	testenv.SkipIfQuick(t, "builds a Go program")
+	testenv.Slow(t)
 	program := filepath.Join(t.TempDir(), "raftarium")
 	if err := testenv.BuildRaftarium("../../../..", filepath.Dir(program)); err != nil {
 		t.Fatal(err)
