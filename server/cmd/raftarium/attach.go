@@ -83,7 +83,7 @@ func (o *attachOptions) command() *cobra.Command {
 	cmd.Flags().StringVar(&o.tokenFile, "token-file", "", "`file` with the token for Raftarium, "+
 		"Consul, Nomad or Vault; the last three default to "+
 		"CONSUL_HTTP_TOKEN, NOMAD_TOKEN or VAULT_TOKEN")
-	cmd.Flags().BoolVar(&o.allowControl, "allow-control", false, "let the page act on a cluster "+
+	cmd.Flags().BoolVar(&o.allowControl, "allow-control", false, "let the web UI act on a cluster "+
 		"of Raftarium servers; needs the full token, and counts only on the command line")
 	commandLineOnly(cmd, "allow-control")
 	return cmd

@@ -103,6 +103,10 @@ func TestARenewalKeepsTheNames(t *testing.T) {
 	renew("two", "recorded: [db]")
 	renew("db,two --replace-names", "removed: one\n")
 	renew("db", "at db, two\n\n", "db.crt", "db.key")
+	writeFile(t, "names.txt", "\ufeffDB, Three\r\n")
+	renew("db", "at db, three\n\n", "db.crt", "db.key")
+	writeFile(t, "names.txt", "\xff\xfed\x00b\x00")
+	says(t, exit.Failed, strings.Fields("certs . db"), "names.txt", "not saved as UTF-8")
 	writeFile(t, "names.txt", "{damaged")
 	says(t, exit.Failed, strings.Fields("certs . db"), "names.txt", "correct the file")
 }

@@ -60,7 +60,7 @@ func (a *connection) register(cmd *cobra.Command, graceful bool) {
 	f.Var((*clusterUUID)(&a.UUID), "cluster", "fail unless the cluster has this `UUID`, as "+
 		"'raftarium status' prints it")
 	f.StringVar(&a.TokenFile, "token-file", "", "`file` with the token; required from other "+
-		"machines, and for membership and leadership changes")
+		"machines, by servers with --require-token, and for membership and leadership changes")
 	f.StringVar(&a.Group, "group", "", "`name` of the Raft group; the first group by default, "+
 		"see 'raftarium groups'")
 	f.DurationVar(&a.Timeout, "timeout", remote.DefaultTimeout, "how long to wait for the "+

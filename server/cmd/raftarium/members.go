@@ -209,8 +209,8 @@ func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange)
 		if late.Last != "" {
 			err = fmt.Errorf("%w (%s)", err, late.Last)
 		}
-		return fmt.Errorf("%w; 'raftarium members promote %d' goes on, 'raftarium members remove "+
-			"%[2]d' takes it back", err, late.ID)
+		return fmt.Errorf("%w; make sure that %v is running, and repeat this command, or cancel "+
+			"the change with 'raftarium members remove %[2]d'", err, late.ID)
 	}
 	if err != nil {
 		return err

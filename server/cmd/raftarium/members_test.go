@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/server/internal/admin/membership"
 )
 
 func TestARefusedMembershipChangeNamesTheServerInTheWay(t *testing.T) {
@@ -46,4 +48,16 @@ func TestARefusedMembershipChangeNamesTheServerInTheWay(t *testing.T) {
 	s.put(1, "x", "3")
 	refused("S3 at "+s.addrs[2]+" is unavailable", "remove", "2")
 	s.must("members", "add", "4="+s.addrs[2], "--learner")
+}
+
+// Promoting the learner would leave the old server of a replacement a voter.
+func TestAnUnfinishedChangeAdvisesToRepeatTheCommand(t *testing.T) {
+	var m membersOptions
+	err := m.run(command(), nil, func(context.Context, []string) error {
+		return &membership.CatchUpError{ID: 5, Err: context.DeadlineExceeded}
+	})
+	const want = "S5 is running, and repeat this command, or cancel the change with 'raftarium members remove 5'"
+	if err == nil || !strings.HasSuffix(err.Error(), want) {
+		t.Errorf("the error is %v", err)
+	}
 }

@@ -136,6 +136,10 @@ func TestMembersComeAndGo(t *testing.T) {
 	if got := said.String(); got != "4 voters: S1, S2, S3, S4\n" {
 		t.Errorf("it says %q", got)
 	}
+	if _, _, err := s.operate("", "members", "replace", "3", "4="+more[0]); !strings.Contains(
+		fmt.Sprint(err), "only 'raftarium members remove 3' is left to do") {
+		t.Errorf("replacing S3 with a voter: %v", err)
+	}
 	s.start(5, 5, "--joined", "4="+more[0]+",5="+more[1])
 	if got := s.must("members", "replace", "3", "5="+more[1]); got != "4 voters: S1, S2, S4, S5\n" {
 		t.Errorf("after the replacement: %q", got)

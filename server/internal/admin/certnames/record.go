@@ -2,8 +2,8 @@
 //
 // Certificates are moved to their servers, so the authority's folder has a record of their names.
 // Each line of it lists the names of one certificate, separated by commas. The first name
-// identifies the certificate, and its last line counts. Lines are only appended, so that concurrent
-// commands do not lose each other's changes.
+// identifies the certificate. Lines are only appended, so that concurrent commands do not lose each
+// other's changes, and a later line for a certificate overrides an earlier one.
 package certnames
 
 import (
@@ -13,7 +13,9 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
@@ -52,6 +54,9 @@ func readRecord(dir string) (map[string][]string, error) {
 	text, err := os.ReadFile(filepath.Join(dir, RecordFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
+	}
+	if !utf8.Valid(text) || slices.Contains(text, 0) { // Record could not append to UTF-16
+		return nil, errors.New("it is not saved as UTF-8")
 	}
 	record := map[string][]string{}
 	for line := range strings.Lines(textfile.Spaces(string(text))) {

@@ -61,6 +61,9 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 		return m.vote(ctx, id, old)
 	case absent != nil:
 		return absent
+	case voter && id != old[0]:
+		return fmt.Errorf("%w; if %v is the replacement, only 'raftarium members remove %d' is "+
+			"left to do", checkNotVoters(s, id), id, old[0])
 	}
 	if err := m.Add(ctx, s, id, addr); err != nil {
 		return err

@@ -36,7 +36,8 @@ func (s *Survey) assess() {
 		s.Why = "the leader cannot reach a majority of the voters"
 	case absent != "" && !s.hasQuorum(func(r *Server) bool { return present(r) && !r.doubtful }):
 		s.Why = s.names(func(r *Server) bool { return r.doubtful }) + " may be new or have lost " +
-			"data, so all members are needed, and these do not take part: " + absent
+			"data, so all members are needed, and these do not take part: " + absent +
+			"; start them, or restore their connection"
 	case s.Leader == 0:
 		s.Why = "there is no leader" + s.explainNoLeader()
 	case leader == nil:
