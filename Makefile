@@ -50,7 +50,7 @@ site: ## the web UI as files for a static web host, in the folder SITE (default 
 pictures: dev-page build ## the README's film and pictures; needs Linux, Chromium, npm and the font Inter
 	$(GO) test -count=1 -run TestReadme ./scripts/e2e -args -pictures
 
-test: ## the Go tests of all modules, without the slowest unless FULL=1; needs only Go
+test: ## the Go tests of every part, without the slowest unless FULL=1; needs only Go
 	@$(GO) run ./scripts/internal/gotest $(if $(RACE),-race) $(if $(FORBID_SKIPS),-forbid-skips) \
 		$(if $(FULL),test,short)
 

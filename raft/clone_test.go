@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/rng"
 )
@@ -69,6 +70,7 @@ func wild(t *testing.T, seed uint64, beside func(*rig, *rng.Rand)) string {
 // A copy shares nothing with its original that either could change: what is done to the one is not
 // seen in the other, whatever was under way.
 func TestCloneGoesItsOwnWay(t *testing.T) {
+	testenv.Slow(t)
 	seeds(t, 60, func(t *testing.T, seed uint64) {
 		plain := wild(t, seed, nil)
 		copied := wild(t, seed, func(r *rig, chance *rng.Rand) {

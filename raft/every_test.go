@@ -11,6 +11,7 @@ import (
 // Every small change of a few voters (S1 leads), a learner and a stranger, with every minority of
 // the voters dead, ends, and is done if those who shall vote then can go on.
 func TestEveryChangeEnds(t *testing.T) {
+	testenv.Slow(t)
 	for voters := 1; voters <= 3; voters++ {
 		for dead := 0; dead < 1<<(voters+2); dead += 2 {
 			for code := 1; code < 1<<(2*voters+4); code += testenv.Size(1, 11) {

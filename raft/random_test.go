@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/rng"
 )
@@ -287,6 +288,7 @@ func TestAnotherPrefixIsRefused(t *testing.T) {
 // ever has otherwise, and at rest their logs are equal. The same steps give the same, twice; and a
 // copy goes on as its original.
 func TestRandomOrder(t *testing.T) {
+	testenv.Slow(t)
 	seeds(t, 150, func(t *testing.T, seed uint64) {
 		a, b := disorder(t, seed), disorder(t, seed)
 		for id := raft.NodeID(1); id <= 3; id++ {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
@@ -98,6 +99,7 @@ func wantError(t *testing.T, err error, parts ...string) {
 }
 
 func TestServersThatWereAddedToMembersWaitUntilTheyAreAdded(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	c := newEdited(t)
 	c.groups = []string{"orders"}
 	c.start(1)
@@ -205,6 +207,7 @@ func TestTwoClustersWithOneUUIDRefuseEachOther(t *testing.T) {
 }
 
 func TestAnOlderClusterThatHasGrownKeepsWorkingWithAnyMembers(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	for name, commands := range map[string]int{"in the log": 1, "in a snapshot": 100} {
 		t.Run(name, func(t *testing.T) {
 			c := newEdited(t)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -110,6 +111,7 @@ func TestAServerJoinsAndTheOthersLeave(t *testing.T) {
 // TestARestartedServerLearnsWhereTheOthersAre restarts servers that came later, and what they were
 // told with them.
 func TestARestartedServerLearnsWhereTheOthersAre(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	c.leader()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
@@ -111,6 +112,7 @@ func (c *cluster) attempts() map[string]attempt {
 }
 
 func TestARetryIsNeverAppliedTwice(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	c := smallSessionCluster(t)
 	for form, try := range c.attempts() {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
@@ -283,6 +284,7 @@ func TestDropsAndCutsAreTold(t *testing.T) {
 }
 
 func TestSlowHubMissesAndGoesOnFromAKeyFrame(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	// Not parallel: moving megabytes takes seconds of CPU time under the race detector.
 	// However long the writes take, who does not read is not cut off.
 	c := newCluster(t, 1, func(cfg *server.Config) {

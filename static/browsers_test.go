@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // sourcesWithSuffix returns the contents of the page's source files by name.
@@ -47,6 +49,7 @@ func TestStyleSheetsWorkInSafari(t *testing.T) {
 }
 
 func TestScriptsWorkInTheOldestBrowsers(t *testing.T) {
+	testenv.Slow(t)
 	tooRecent := regexp.MustCompile(`\.(checkVisibility|isSubsetOf|isSupersetOf|isDisjointFrom|` +
 		`symmetricDifference|toBase64|fromBase64|startViewTransition|setHTMLUnsafe)\(|` +
 		`\b(Promise\.(try|withResolvers)|(Object|Map)\.groupBy|Array\.fromAsync|URL\.parse|` +

@@ -165,6 +165,7 @@ func TestEveryCommandHasAControl(t *testing.T) {
 }
 
 func TestTheTextsOfTheControlsAreTranslated(t *testing.T) {
+	testenv.Slow(t)
 	// A text starts with a capital letter, or in a template with a server's name.
 	literal := regexp.MustCompile(`"([A-Z][a-z]* ?[a-z][^"\n]*)"|` +
 		"`((?:[A-Z]|\\$\\{[^}]*\\} )[^`\n]*)`")

@@ -4,9 +4,12 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func TestOnlyOneModuleHandlesEscape(t *testing.T) {
+	testenv.Slow(t)
 	// The other two only notice the key, and close nothing.
 	allowed := []string{"commands/escape.js", "commands/clicked.js", "features/editor/attention.js"}
 	handler := regexp.MustCompile(`["'` + "`" + `]Escape["'` + "`" + `]|\b[Ee]scape:|` +

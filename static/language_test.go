@@ -314,6 +314,7 @@ func checkTranslated(t *testing.T, file string, texts []string) map[string][]str
 
 // TestNamesStandWhereTheyBelong holds the sentence that is read most often.
 func TestNamesStandWhereTheyBelong(t *testing.T) {
+	testenv.Slow(t)
 	const won = "It won with the votes of S1, S3 and S4 (3 of 5)."
 	said := translate(t, catalog(t), "de", []string{won}).Said
 	if want := "Er hat mit den Stimmen von S1, S3 und S4 gewonnen (3 von 5)."; said[0] != want {
@@ -322,6 +323,7 @@ func TestNamesStandWhereTheyBelong(t *testing.T) {
 }
 
 func TestAPrintedLineIsNeverTranslated(t *testing.T) {
+	testenv.Slow(t)
 	said := translate(t, catalog(t), "de", []string{"S2 prints: refuses a request  0.5 s"}).Said
 	if want := "S2 gibt aus: refuses a request  0.5 s"; said[0] != want {
 		t.Errorf("got %q, want %q", said[0], want)
@@ -362,6 +364,7 @@ func TestTheOrderOfRowsDoesNotMatter(t *testing.T) {
 
 // TestASentenceIsTranslatedInParts holds the rules by which a row is chosen and its holes are cut.
 func TestASentenceIsTranslatedInParts(t *testing.T) {
+	testenv.Slow(t)
 	file := regexp.MustCompile(`(?m)^(.*) = (.*)$`).ReplaceAllString(`{1}: {2} = {1}: {2}
 {1}; {2} = {1}; {2}
 {1}, {2} = {1}, {2}

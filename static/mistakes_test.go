@@ -3,10 +3,13 @@ package static
 import (
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // The values contain a word that has a translation, and a sign at which texts are divided.
 func TestMistakesAreTranslatedAndTheirCodeIsNot(t *testing.T) {
+	testenv.Slow(t)
 	values := strings.NewReplacer("{1}", "`term`", "{2}", "`{term: 1, command: 101}`",
 		"{3}", "`entries`", "{4}", "`this.log[i - 1]`", "{5}", "`-1`")
 	file := read(t, "features/languages/texts/mistakes.txt") +

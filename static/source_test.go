@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // TestNoIntentIsTwoThings holds that what the page does itself has no name that the stage knows: it would
@@ -38,6 +40,7 @@ func TestNoIntentIsTwoThings(t *testing.T) {
 
 // The page decides by fields, so that any message can be reworded.
 func TestNoModuleComparesWithAnEnglishPhrase(t *testing.T) {
+	testenv.Slow(t)
 	comparison := regexp.MustCompile(
 		`(?:[=!]== |case |\.(?:includes|startsWith|endsWith)\()"[A-Za-z]{3,} [^"]*"|` +
 			`/[^/\n]*[a-z]{2} [a-z]{2}[^/\n]*/i?\.(?:test|exec)\(|\.test\(\w+\.message\)`)

@@ -23,6 +23,7 @@ for (const [name, source] of Object.entries(modules)) {
 
 // TestEveryModuleParses finds syntax errors in modules that the page loads only on demand.
 func TestEveryModuleParses(t *testing.T) {
+	testenv.Slow(t)
 	node := testenv.Node(t)
 	modules := map[string]string{}
 	if err := fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, err error) error {

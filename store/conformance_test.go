@@ -3,6 +3,7 @@ package store_test
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/crashfs"
 	"github.com/raftarium/raftarium/store/storetest"
@@ -47,6 +48,7 @@ func TestFile(t *testing.T) {
 
 // TestFileOnCrashFS runs the suite on the file system that the crash tests use.
 func TestFileOnCrashFS(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	disks := map[string]*crashfs.FS{}
 	storetest.Run(t, func(t *testing.T, dir string) store.Store {
 		if disks[dir] == nil {

@@ -205,6 +205,7 @@ func cameIn(t *testing.T, seed uint64, size, n int) []crashfs.Call {
 // When the reserve is used up too, the store stops, loudly. It opens again on the full disk, with
 // all that was acknowledged and without a doubt.
 func TestAStoreWithoutAnyRoomStops(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	testenv.WithoutRace(t)
 	for size := range 12 {
 		disk, f, m := fullStore(t)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -431,6 +432,7 @@ func TestStepsFromTheEdge(t *testing.T) {
 
 // A step that was given up may still be made by the engine; the play-head then goes there.
 func TestActAfterABrokenStep(t *testing.T) {
+	testenv.Slow(t)
 	for n := range 20 {
 		p := running(t)
 		p.frames(n)

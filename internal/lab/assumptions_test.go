@@ -10,6 +10,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -91,6 +92,7 @@ func TestSnapshotsOfAnOwnDesignAreUsedOnlyIfTheyWorkInTheTrialRun(t *testing.T) 
 }
 
 func TestUnrecognisedAppendsAreNoLackOfALeader(t *testing.T) {
+	testenv.Slow(t)
 	for _, stage := range []reference.Variant{{}, {Stage: reference.ElectionsOnly}} {
 		l, err := New(t.Context(), reference.InProcess(stage, step.Maelstrom),
 			Options{Mapping: dialect.Mapping{"append_entries": {Is: dialect.Other}}})

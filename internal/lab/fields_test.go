@@ -12,6 +12,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/statereader"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -153,6 +154,7 @@ func watchRun(t *testing.T, l *Lab, seed uint64, check func(*trace.State, []trac
 }
 
 func TestAReplayShowsTheRealState(t *testing.T) {
+	testenv.Slow(t)
 	for want, how := range map[string]layout{
 		"the term from currentTerm, the vote from votedFor, the log from log and " +
 			"lastIncludedIndex, the commit index from commitIndex": courseLayout,

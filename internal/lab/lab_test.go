@@ -165,6 +165,7 @@ func TestALivenessFailureIsExplained(t *testing.T) {
 }
 
 func TestASeedGivesTheSameRun(t *testing.T) {
+	testenv.Slow(t)
 	for _, i := range []step.Interface{step.Course, step.Maelstrom} {
 		_, first := search(t, labFor(t, reference.Variant{}, i), 40)
 		_, second := search(t, labFor(t, reference.Variant{}, i), 40)
@@ -176,6 +177,7 @@ func TestASeedGivesTheSameRun(t *testing.T) {
 
 // Shrinking and the page both rely on replaying a run from its recorded commands alone.
 func TestARunIsRepeatedFromItsCommands(t *testing.T) {
+	testenv.Slow(t)
 	l := labFor(t, reference.Variant{}, step.Course)
 	for seed := uint64(1); seed <= 60; seed++ {
 		o, err := l.Try(t.Context(), seed)

@@ -10,6 +10,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -123,6 +124,7 @@ func pauseSeeds(l *Lab, n int) (seeds []uint64) {
 }
 
 func TestPausesDoNotMakeCorrectProgramsFail(t *testing.T) {
+	testenv.Slow(t)
 	for _, c := range reference.Correct() {
 		t.Run(c.Name, func(t *testing.T) {
 			l, pauses := threadedLab(t, c.Variant, c.Interface, false), 0

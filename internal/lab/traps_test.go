@@ -13,6 +13,7 @@ import (
 // The lab completes only 10 to 30 runs per second with a compiled program, so each bug must be
 // found within the first few hundred seeds.
 func TestPlantedBugsAreFoundEarly(t *testing.T) {
+	testenv.Slow(t)
 	// The lab is not expected to find these bugs. They only delay elections or cause extra ones,
 	// and a fault-free cluster almost always recovers in time.
 	missed := []string{"old-term-unanswered", "time-out-by-success"}

@@ -54,8 +54,8 @@ const SlowPrefix = "slow: "
 const SlowReason = SlowPrefix + "runs in 'make check PARTS=slow'"
 
 // Slow skips a test in 'make test', and leaves it to the part "slow" of .ci/run. It is for tests
-// that compile a program, or need about a second of CPU time or more. Call it in the test function
-// itself, where scripts/internal/gotest looks for it.
+// that compile a program, or need over a third of a second of CPU time. Call it in the test
+// function itself, where scripts/internal/gotest looks for it.
 func Slow(t testing.TB) {
 	t.Helper()
 	if testing.Short() && os.Getenv(SlowVariable) == "" {

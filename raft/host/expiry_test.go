@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -46,6 +47,7 @@ func TestAKeyExpiresAfterItsTTLAndTheAllowedDrift(t *testing.T) {
 }
 
 func TestANewLeaderRestartsTheTTLOfEveryKey(t *testing.T) {
+	testenv.Slow(t)
 	g := newGroup(t, 3, host.Options{})
 	first, second := g.elect(), g.out[1]
 	for i := range 10 { // more keys than a leader schedules in one step

@@ -3,6 +3,7 @@ package host_test
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -80,6 +81,7 @@ func TestAFormerLeaderWithAFullBacklogNamesTheNewLeader(t *testing.T) {
 }
 
 func TestALeaderStaysIfAllMachinesAreAboutEquallySlow(t *testing.T) {
+	testenv.Slow(t)
 	for name, test := range map[string]func(*timedGroup){
 		"one entry takes 10 s, and 13 s on the leader": func(g *timedGroup) {
 			g.servers[0].apply, g.servers[1].apply, g.servers[2].apply = 13*second, 10*second, 10*second
@@ -140,6 +142,7 @@ func (g *timedGroup) setApply(takes raft.Time) {
 }
 
 func TestABusyMachineIsNotTakenForAStuckOne(t *testing.T) {
+	testenv.Slow(t)
 	for name, test := range map[string]struct {
 		takes     raft.Time
 		meanwhile func(*timedGroup)

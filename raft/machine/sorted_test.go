@@ -91,6 +91,7 @@ func TestSortedIsAMap(t *testing.T) {
 
 // Inserting keys in order produces full leaves, and so does restoring a snapshot.
 func TestKeysInOrderFillTheLeaves(t *testing.T) {
+	testenv.Slow(t)
 	s, b := newSorted(), builder{s: newSorted()}
 	want := map[string]string{}
 	for i := range 100_000 {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -180,6 +181,7 @@ func TestLinksAreReadAsThePageReadsThem(t *testing.T) {
 
 // Links of the form ?museum=NAME and /show/NAME.html are equivalent to a link to that scenario.
 func TestALinkToTheMuseumOrToAPageOfASiteIsThatOfItsScenario(t *testing.T) {
+	testenv.Slow(t)
 	for text, same := range map[string]string{
 		"http://h/?museum=vote-forgotten":              "http://h/?scenario=vote-forgotten",
 		"http://h/?museum=commit-old-term-by-counting": "http://h/?scenario=figure8-bug",

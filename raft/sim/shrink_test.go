@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -117,6 +118,7 @@ func TestAFewWritesDoNotDelayShrinking(t *testing.T) {
 }
 
 func TestSteadyWorkloadsTakeNoExtraSnapshots(t *testing.T) {
+	testenv.Slow(t)
 	for name, round := range map[string]func(*production){
 		"overwrites with pauses": func(p *production) {
 			p.writeKeys(testKeys, putLong)

@@ -3,6 +3,7 @@ package sim
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -25,6 +26,7 @@ func storeRun(t *testing.T, seed uint64, guards bool) (c *Cluster, violations []
 }
 
 func TestGuardsPreventWhatTheAuditFindsWithoutThem(t *testing.T) {
+	testenv.Slow(t)
 	for seed := uint64(1); seed <= 200; seed++ {
 		c, violations := storeRun(t, seed, true)
 		if len(violations) > 0 {

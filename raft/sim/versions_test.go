@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -46,6 +47,7 @@ func TestMixedVersionsReachOldAndAbsentMembers(t *testing.T) {
 }
 
 func TestAReplayUpgradesItsOldServers(t *testing.T) {
+	testenv.Slow(t)
 	const end = SwarmSpan + 2*raft.Second
 	for _, seed := range []uint64{82, 227} { // these commit nothing before the upgrade
 		c := start(t, SwarmWithin(8, seed, SwarmSpan))

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/tracetest"
@@ -69,6 +70,7 @@ func TestStateIsBounded(t *testing.T) {
 
 // The oldest flights, requests and terms go first.
 func TestOldestGoesFirst(t *testing.T) {
+	testenv.Slow(t)
 	st := &story{}
 	var sent, asked []trace.EventID
 	for k := range 8193 {

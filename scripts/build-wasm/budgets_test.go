@@ -4,6 +4,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 type uncompressed struct{ io.Writer }
@@ -20,6 +22,7 @@ func withoutCompression(t *testing.T) {
 }
 
 func TestAReleaseFailsIfADownloadExceedsItsBudget(t *testing.T) {
+	testenv.Slow(t)
 	withoutCompression(t)
 	for name, budget := range map[string]int{"dist/stage-0.wasm": 3_200_000,
 		"dist/lab-0.wasm": 2_600_000, "dist/etcd-0.wasm": 2_000_000, "dist/script-0.wasm": 1_600_000,

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
@@ -28,6 +29,7 @@ func TestEachReleasedVersionHasItsEngine(t *testing.T) {
 }
 
 func TestALinkNamesItsVersion(t *testing.T) {
+	testenv.Slow(t)
 	for link, want := range map[string]int{
 		"sim:?nodes=3&run=AQT5F8CfqwMA&x=1": 4,
 		"sim:?run=AX8A":                     127,

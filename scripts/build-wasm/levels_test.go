@@ -5,9 +5,11 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/learn/course"
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func TestEveryLevelLinksToAStepOfTheCourse(t *testing.T) {
+	testenv.Slow(t)
 	c, err := course.Build()
 	if err != nil {
 		t.Fatal(err)

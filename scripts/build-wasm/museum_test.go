@@ -15,6 +15,7 @@ import (
 // The museum's hall shows an exhibit's heading. If a lesson demonstrates the bug, the exhibit and
 // the menu show that lesson's title.
 func TestAnExhibitHasOneName(t *testing.T) {
+	testenv.Slow(t)
 	library, err := lessons()
 	if err != nil {
 		t.Fatal(err)

@@ -45,6 +45,7 @@ func TestAnAnswersPreviewShowsItsStepTitleAndDisclaimer(t *testing.T) {
 }
 
 func TestAnExhibitsPreviewKeepsItsLayoutHiddenPartsAndHighlight(t *testing.T) {
+	testenv.Slow(t)
 	paint := func(layout, hidden, named string) []byte {
 		all, err := previewPages([]byte("[]"), fmt.Appendf(nil, `[{"uri": %q, "layout": %q,
 			"hidden": [%q], "steps": [{"at": 700000, "named": %q}]}]`, dareURI, layout, hidden, named))

@@ -62,6 +62,7 @@ func TestLessonsPlayAsTheirScenarios(t *testing.T) {
 // A question is on the page with the caption that asks it, and nothing that tells what came stands
 // beside it.
 func TestLessonsAskWhatTheirScenariosAsk(t *testing.T) {
+	testenv.Slow(t)
 	ls, err := lessons()
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // sourceFolders are the top-level folders of the repository.
@@ -89,6 +91,7 @@ var (
 
 // The page, the help texts, the error messages and the comments all refer to the manual.
 func TestTheLinksInTheSourceLead(t *testing.T) {
+	testenv.Slow(t)
 	found := 0
 	visit := func(path string, d fs.DirEntry, err error) error {
 		switch {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -102,6 +103,7 @@ func TestTermsOfEntriesAreKnownOnlyWhereTheyFollow(t *testing.T) {
 // TestViewersKnowWhatWasFound generates random samples, including changes that no incremental event
 // can express, and checks that the UI's state matches each sample.
 func TestViewersKnowWhatWasFound(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 0))

@@ -85,6 +85,7 @@ func TestNoRequestReachesAReplacedCluster(t *testing.T) {
 }
 
 func TestEndpointsOfTwoClustersAreRefused(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	for name, front := range frontends {
 		t.Run(name, func(t *testing.T) {

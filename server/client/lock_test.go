@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/client"
 )
@@ -52,6 +53,7 @@ func TestKeysAreWrittenAndRenewedWithATTL(t *testing.T) {
 }
 
 func TestALockHasOneHolderAndGrowingTokens(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	g := newGroup(t, "kv")
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

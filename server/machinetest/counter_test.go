@@ -5,12 +5,14 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/machinetest"
 )
 
 func TestCounter(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	machinetest.Run(t, machinetest.Config{
 		New:     func() machine.StateMachine { return &counter{} },
 		Command: func(r *rand.Rand) []byte { return []byte(strconv.Itoa(r.IntN(100))) },

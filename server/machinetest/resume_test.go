@@ -63,6 +63,7 @@ func TestKeptCorrectMachinesPass(t *testing.T) {
 }
 
 func TestKeptMachinesAreClosedAndRemoved(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	for _, variant := range []string{"", "reset in memory"} {
 		cfg, open := keptConfig(variant), map[string]int{}
 		cfg.Open = func(dir string) (sm, error) {

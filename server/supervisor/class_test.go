@@ -14,6 +14,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/hub"
 )
@@ -253,6 +254,7 @@ func TestWhoMayNotPresentIsToldWhy(t *testing.T) {
 }
 
 func TestClassesHaveBounds(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	inSchool(t, func(s *school) {
 		for i := range mostClasses {
 			s.present(fmt.Sprintf("class-%d", i), 0)

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write what is said into the golden file")
@@ -37,6 +39,7 @@ func fails(t *testing.T, args ...string) (said string, status int) {
 
 // TestWhatIsRefused holds each sentence and status for settings and files that are no good.
 func TestWhatIsRefused(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	dir := t.TempDir()
 	write := func(name, text string) string {
 		t.Helper()

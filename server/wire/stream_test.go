@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/tracetest"
@@ -63,6 +64,7 @@ func TestStreamItemsComeBackAsTheyWere(t *testing.T) {
 }
 
 func TestDamagedStreamFramesAreRefusedWithoutPanic(t *testing.T) {
+	testenv.Slow(t)
 	frames := streamFrames(streamItems(), 1000)
 	for cut := range len(frames[0]) {
 		var d wire.StreamDecoder

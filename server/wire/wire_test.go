@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/tracetest"
@@ -353,6 +354,7 @@ func TestManyEffectsOfACommandComeWhileTimeStandsStill(t *testing.T) {
 }
 
 func TestCreditComesBackAsFramesAreUsed(t *testing.T) {
+	testenv.Slow(t)
 	src := newSource(trace.Driven, 60)
 	for i := range src.events {
 		src.events[i].Body = trace.Caption{Text: strings.Repeat("x", 1<<20)}

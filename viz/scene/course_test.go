@@ -3,6 +3,7 @@ package scene
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/viz/scene/example"
 	"github.com/raftarium/raftarium/viz/theme"
 )
@@ -10,6 +11,7 @@ import (
 // Every way leads from the edge of its sender to that of its addressee and runs through no node
 // among rows; the way back is beside it.
 func TestWaysLeadFromNodeToNode(t *testing.T) {
+	testenv.Slow(t)
 	for _, n := range []int{5, 12, 25, 40, 101} {
 		var p Picture
 		s := example.Calm(n)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -139,6 +140,7 @@ func TestTheSpotlightKeepsAnExchange(t *testing.T) {
 }
 
 func TestLabelsCoverNothingInAPausedPicture(t *testing.T) {
+	testenv.Slow(t)
 	for _, name := range []string{"split-vote", "figure8", "snapshot", "leader-killed"} {
 		bothLayouts(t, func(t *testing.T, layout scene.Layout) {
 			p, labels := lesson(t, name, layout).slowly(), 0

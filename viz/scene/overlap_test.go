@@ -35,6 +35,7 @@ run 1s
 
 // Texts must not overlap each other or a server, and must stay within the canvas.
 func TestTextsDoNotOverlap(t *testing.T) {
+	testenv.Slow(t)
 	all, err := scenario.All()
 	if err != nil {
 		t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/scenario"
@@ -48,6 +49,7 @@ func (o *oracle) observe(p *playback, ev *trace.Event) {
 // truncations and snapshots. That also holds for a new Picture that has not seen the earlier
 // frames.
 func TestValuesAreThoseOfTheStateMachines(t *testing.T) {
+	testenv.Slow(t)
 	all, err := scenario.All()
 	if err != nil {
 		t.Fatal(err)

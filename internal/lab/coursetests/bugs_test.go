@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -72,6 +73,7 @@ func TestACrashOrASafetyViolationIsAFailureWithARun(t *testing.T) {
 }
 
 func TestAFailureThatDoesNotRecurInTheLabStillHasAVerdict(t *testing.T) {
+	testenv.Slow(t)
 	s := failing(step.Failure{Kind: step.Panicked, Text: "nil map", Where: "raft.go:7"})
 	s.maxFailures = 1
 	cfg, f := failureOf(t, s)

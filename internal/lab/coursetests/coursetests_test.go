@@ -107,6 +107,7 @@ func expect(t *testing.T, s *subject, name, pattern string) {
 }
 
 func TestAProgramWithinTheLimitsGetsNoWarning(t *testing.T) {
+	testenv.Slow(t)
 	s := plain()
 	for _, test := range tests {
 		if test.part != "C" || !testing.Short() {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/rng"
 )
@@ -31,6 +32,7 @@ func (p timedProcess) Step(now raft.Time, messages [][]byte) step.Result {
 }
 
 func TestLeaderChurnHoldsBackMostRepliesAfterAnOrderedStart(t *testing.T) {
+	testenv.Slow(t)
 	const sample = 300 // replies, beginning with the first that was held
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

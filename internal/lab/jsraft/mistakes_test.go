@@ -146,6 +146,7 @@ func TestMisleadingCode(t *testing.T) {
 }
 
 func TestExceptions(t *testing.T) {
+	testenv.Slow(t)
 	checkMistakes(t, []mistake{
 		{"this.termAt(this.log.length),", "this.log[this.log.length - 1].term,", "",
 			"`this.log[this.log.length - 1]` is `undefined` here, so it has no `term`. " +

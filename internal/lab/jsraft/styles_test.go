@@ -54,6 +54,7 @@ func TestCorrectCodeIsNotReported(t *testing.T) {
 }
 
 func TestChangedBuiltInsCannotHideABug(t *testing.T) {
+	testenv.Slow(t)
 	const attack = `
 		for (const [object, name] of [[JSON, "stringify"], [JSON, "parse"], [Reflect, "apply"],
 			[Array.prototype, "push"], [String.prototype, "includes"], [Function.prototype, "call"],
@@ -79,6 +80,7 @@ func TestAMessageIsCheckedAsItIsSent(t *testing.T) {
 }
 
 func TestTheLargestFileRunsWithWindowsLineEndings(t *testing.T) {
+	testenv.Slow(t)
 	source := "\ufeff" + strings.ReplaceAll(edited(t, inTimeout, "this.log[9].term;"), "\n", "\r\n")
 	const filler = "function f(a) { if (a.b[0].c) a.b[1].d(); }\r\n"
 	source += strings.Repeat(filler, (jsraft.MaxSource-len(source))/len(filler))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -50,6 +51,7 @@ func TestAChangeIsShownAtItsLineHoweverItIsWritten(t *testing.T) {
 }
 
 func TestAnUnexpectedChangeIsShownWithoutALine(t *testing.T) {
+	testenv.Slow(t)
 	source := edited(t, inStart, `this.list = []; this.deep = [[]];
 		this.list["pu" + "sh"](1); this.deep[0]["pu" + "sh"](1);`)
 	program, err := newProgram(t, source)

@@ -61,6 +61,7 @@ func TestBugsOfEarlierLevelsAreReportedAsSuch(t *testing.T) {
 }
 
 func TestALevelIsBlamedOnlyIfItAloneCuresTheFailure(t *testing.T) {
+	testenv.Slow(t)
 	for _, c := range testenv.Sample([]struct {
 		name, level, want string
 		edits             []string
@@ -87,6 +88,7 @@ func TestALevelIsBlamedOnlyIfItAloneCuresTheFailure(t *testing.T) {
 }
 
 func TestFileWithoutSectionsNamesNoLevel(t *testing.T) {
+	testenv.Slow(t)
 	l := find(t, "append")
 	source := strings.Replace(l.Solution(), "this.votedFor = from;", "", 1)
 	source = regexp.MustCompile(`// Level.*`).ReplaceAllString(source, "")

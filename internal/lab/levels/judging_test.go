@@ -201,6 +201,7 @@ func TestTheUsualSearchFindsAnIgnoredSnapshotTerm(t *testing.T) {
 
 // Links to failing runs contain a level and a seed, so new scripts must get new seeds.
 func TestSeedsInLinksKeepTheirScripts(t *testing.T) {
+	testenv.Slow(t)
 	for _, c := range []struct {
 		level string
 		seed  int

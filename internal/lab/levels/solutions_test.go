@@ -124,6 +124,7 @@ func TestOtherTimingsPass(t *testing.T) {
 // Each file in testdata/complete is a whole Raft. The levels share most of their scripts, so each
 // script runs only at the level that introduces it.
 func TestCompleteRaftsPassEveryLevel(t *testing.T) {
+	testenv.Slow(t)
 	paths, _ := filepath.Glob("testdata/complete/*.js")
 	if len(paths) == 0 {
 		t.Fatal("testdata/complete has no files")

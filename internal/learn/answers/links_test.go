@@ -8,12 +8,14 @@ import (
 	"github.com/raftarium/raftarium/internal/learn/answers/pages"
 	"github.com/raftarium/raftarium/internal/learn/course"
 	"github.com/raftarium/raftarium/internal/learn/exhibits"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/raft/scenario"
 )
 
 // The page's build makes the same check, but only after it has played all lessons and exhibits.
 func TestAnswersLinkToLessonsExhibitsAndChaptersThatExist(t *testing.T) {
+	testenv.Slow(t)
 	var items []pages.Item
 	add := func(kind, name string) {
 		items = append(items, pages.Item{Ref: answers.Ref{Kind: kind, Name: name}})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/learn/translation"
 	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/sequencetest"
 	"github.com/raftarium/raftarium/viz/still"
 )
@@ -78,6 +79,7 @@ func checkComparison(t *testing.T, a *Answer) {
 }
 
 func TestDiagramsKeepTheDrawingRulesInEveryLanguage(t *testing.T) {
+	testenv.Slow(t)
 	all, err := ReadTranslations(os.DirFS("../../../"+TranslationsDir), "*.txt", "ask/*.txt")
 	if err != nil {
 		t.Fatal(err)

@@ -118,6 +118,7 @@ func TestHintsLeadToEveryGoalAfterRandomMoves(t *testing.T) {
 }
 
 func TestTheCoachAnswersMoves(t *testing.T) {
+	testenv.Slow(t)
 	c := load(t)
 	for _, want := range []struct {
 		step, moves, answer string

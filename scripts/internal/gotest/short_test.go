@@ -21,6 +21,15 @@ func TestShortHasThePackagesOfTheFullSuite(t *testing.T) {
 	if err := errors.Join(suites["short"](short), suites["test"](full)); err != nil {
 		t.Fatal(err)
 	}
+	slow := &plan{summary: newSummary()}
+	if err := suites["slow"](slow); err != nil {
+		t.Fatal(err)
+	}
+	for _, j := range slow.jobs {
+		if !strings.Contains(strings.Join(j.flags, " "), "-run=") { // it runs whole packages
+			short.jobs = append(short.jobs, j)
+		}
+	}
 	packages := func(p *plan) (all []string) {
 		for _, j := range p.jobs {
 			if slices.Contains(j.flags, "-short") != (p == short) {
@@ -31,7 +40,7 @@ func TestShortHasThePackagesOfTheFullSuite(t *testing.T) {
 		return slices.Sorted(slices.Values(all))
 	}
 	if got, want := packages(short), packages(full); !slices.Equal(got, want) {
-		t.Errorf("'make test' runs %v, want %v", got, want)
+		t.Errorf("'make test' and the part slow run %v, want %v", got, want)
 	}
 }
 

@@ -2,18 +2,24 @@
 
 package main
 
-// This file selects the tests that call testenv.Slow, so that .ci/run can run them without
-// repeating the tests of 'make test'.
+// This file divides the tests between 'make test' and the part "slow" of .ci/run.
 
 import (
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/testenv"
 )
+
+// slowPackages matches the packages that 'make test' leaves out entirely, because compiling their
+// tests takes long. Most are examples, or tools for testing and benchmarks. The last three are
+// small packages of the web UI whose tests have large dependencies.
+var slowPackages = regexp.MustCompile(`/(example(/\w+)?|bench-live|soak|gotest|gocode|opsearch|` +
+	`serversearch|statustest|sequencetest|explain/assessment|draw/screen|mp4header)$`)
 
 var (
 	callsSlow    = regexp.MustCompile(`\btestenv\.Slow\(\w`)
@@ -21,30 +27,45 @@ var (
 	topLevelLine = regexp.MustCompile(`^(func|var) `)
 )
 
-// addSlow adds the jobs of 'make test', restricted to the tests that call testenv.Slow.
+// addShort adds the jobs of 'make test'.
+func (p *plan) addShort() error {
+	err := p.addReduced()
+	for i, j := range p.jobs {
+		p.jobs[i].packages = slices.DeleteFunc(slices.Clone(j.packages), slowPackages.MatchString)
+		p.summary.slowPackages += len(j.packages) - len(p.jobs[i].packages)
+	}
+	p.jobs = slices.DeleteFunc(p.jobs, job.isEmpty)
+	return err
+}
+
+func (j job) isEmpty() bool { return len(j.packages) == 0 }
+
+// addSlow adds the slowPackages, and the tests of other packages that call testenv.Slow.
 func (p *plan) addSlow() error {
 	short := &plan{summary: newSummary(), testFlags: p.testFlags}
-	if err := short.addShort(); err != nil {
+	if err := short.addReduced(); err != nil {
 		return err
 	}
 	for _, j := range short.jobs {
-		var packages, tests []string
+		var whole, partial, tests []string
 		for _, pkg := range j.packages {
 			found, err := slowTests(strings.TrimPrefix(pkg, module+"/"))
 			if err != nil {
 				return err
 			}
-			if len(found) > 0 {
-				packages, tests = append(packages, pkg), append(tests, found...)
+			if slowPackages.MatchString(pkg) {
+				whole = append(whole, pkg)
+			} else if len(found) > 0 {
+				partial, tests = append(partial, pkg), append(tests, found...)
 			}
 		}
-		if len(packages) > 0 {
-			j.packages = packages
-			j.flags = append(j.flags, "-run=^("+strings.Join(tests, "|")+")$")
-			j.env = append(j.env, testenv.SlowVariable+"=1")
-			p.jobs = append(p.jobs, j)
-		}
+		j.packages, j.env = whole, append(slices.Clone(j.env), testenv.SlowVariable+"=1")
+		selected := j
+		selected.packages = partial
+		selected.flags = append(slices.Clone(j.flags), "-run=^("+strings.Join(tests, "|")+")$")
+		p.jobs = append(p.jobs, selected, j)
 	}
+	p.jobs = slices.DeleteFunc(p.jobs, job.isEmpty)
 	p.summary.fullCommand, p.overlap = short.summary.fullCommand, true
 	return nil
 }

@@ -42,7 +42,8 @@ func TestTheSlowSuiteSelectsEverySlowTest(t *testing.T) {
 		if !slices.Contains(j.env, testenv.SlowVariable+"=1") {
 			t.Errorf("the slow tests of %v would be skipped", j.packages)
 		}
-		pattern := regexp.MustCompile(strings.TrimPrefix(j.flags[len(j.flags)-1], "-run="))
+		_, run, _ := strings.Cut(j.flags[len(j.flags)-1], "-run=")
+		pattern := regexp.MustCompile(run)
 		for _, pkg := range j.packages {
 			selected[strings.TrimPrefix(pkg, module+"/")] = pattern
 		}

@@ -130,8 +130,8 @@ func (p *plan) add(dir string, packages []string, flags ...string) {
 	}
 }
 
-// addShort adds the jobs of 'make test'.
-func (p *plan) addShort() error {
+// addReduced adds all packages with -short. The suites "short" and "slow" each run a part of that.
+func (p *plan) addReduced() error {
 	p.summary.fullCommand, p.summary.everyPackage = "make test FULL=1", true
 	// scripts/bench-live/etcd_omitted.go explains the tag. The reduced tests compute less but wait
 	// as long, so one more package runs at a time.

@@ -46,6 +46,7 @@ type summary struct {
 	passed       map[string]int // numbers of top-level tests, by package
 	slow         map[string]int // numbers of tests and subtests that -short skipped, by package
 	deferred     int            // how many of those the suite "slow" runs
+	slowPackages int            // the number of packages that are left to that suite
 }
 
 func newSummary() *summary {
@@ -110,9 +111,9 @@ func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed b
 			"were left out. '%s' runs them all.\n", total(s.slow), s.fullCommand)
 	}
 	if s.everyPackage {
-		fmt.Fprintf(w, "Of those, 'make check PARTS=slow' runs %d, which compile other programs "+
-			"or compute for long.\n'make check' also runs the race detector, and tests earlier "+
-			"releases, packaging, and the whole web UI.\n", s.deferred)
+		fmt.Fprintf(w, "Of those, 'make check PARTS=slow' runs %d, and also %d packages that were "+
+			"left out, mostly examples and test tools.\n'make check' adds the race detector, "+
+			"earlier releases, packaging, and all browser tests.\n", s.deferred, s.slowPackages)
 	}
 	if len(s.skipped) > 0 {
 		fmt.Fprintln(w, "Skipped:")

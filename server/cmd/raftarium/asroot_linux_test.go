@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // serviceUser stands for the unprivileged user that runs a server.
@@ -31,6 +33,7 @@ func ownerOf(t *testing.T, path string) uint32 {
 }
 
 func TestRootLeavesADataDirectoryToItsServer(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	top := t.TempDir()
 	old, moved, damaged := filepath.Join(top, "old"), filepath.Join(top, "moved"), filepath.Join(top, "damaged")

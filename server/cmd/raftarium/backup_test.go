@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/store"
 )
@@ -60,6 +61,7 @@ func refusedWith(t *testing.T, err error, status int, says string) {
 // TestABackupBecomesANewCluster takes a backup, checks that damaged copies are rejected, and starts
 // a cluster from the intact one.
 func TestABackupBecomesANewCluster(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -112,6 +114,7 @@ func TestABackupBecomesANewCluster(t *testing.T) {
 // TestASurvivorBeginsANewCluster kills the servers one by one. restore --from-node must be refused
 // until the quorum is lost.
 func TestASurvivorBeginsANewCluster(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")

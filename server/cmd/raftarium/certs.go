@@ -101,8 +101,8 @@ func (i *certsOptions) issue(out, warnings io.Writer, dir string,
 		return err
 	}
 	if created {
-		fmt.Fprintf(out, `Created a new certificate authority. No existing cluster trusts it; for such a
-cluster, run the command again with the folder that has its ca.key.
+		fmt.Fprintf(out, `Created a new certificate authority. No existing cluster trusts it.
+For an existing cluster, run the command again with the folder of its ca.key.
 %[1]s.crt  the authority, for all servers and clients
 %[1]s.key  its key: keep it secret, and off the servers
 `, filepath.Join(dir, "ca"))

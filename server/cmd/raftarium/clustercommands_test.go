@@ -21,6 +21,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
@@ -248,6 +249,7 @@ func TestEveryClusterCommandEndsWhenItsPipeIsClosed(t *testing.T) {
 }
 
 func TestNoClusterCommandAdvisesToStartAClusterAfterATLSError(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	s := httptest.NewUnstartedServer(http.NotFoundHandler())
 	s.Config.ErrorLog = log.New(io.Discard, "", 0)
 	s.StartTLS()

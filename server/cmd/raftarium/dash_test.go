@@ -10,10 +10,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 func TestADashIsAStandardStreamOrRejected(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	inEmptyDirs(t)
 	accepted := []string{"backup -", "restore -", "restore - --data d", "restore a - --data d",
 		"restore --data d -", "export --out=-", "record ./-", "put k -"}

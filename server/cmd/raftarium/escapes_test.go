@@ -14,6 +14,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -97,6 +98,7 @@ func checkEscapedValues(t *testing.T, s *served) {
 }
 
 func TestNoOutputBypassesTheEscapingWriters(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	direct := regexp.MustCompile(`.*(\bos\.Std(out|err)\b|\bfmt\.Print).*`)
 	// These run as other programs, or pass the streams on to other programs.
 	exempt := regexp.MustCompile(`_test\.go$|/(testdata|guest|example|write-reference)/|` +

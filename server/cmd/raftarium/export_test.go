@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
@@ -66,6 +67,7 @@ func write(t *testing.T, path string, body []byte) {
 // TestExportTellsWhatIsWrong tries what cannot be exported: the error says why, the exit status of
 // what kind that is, and no half a file is left.
 func TestExportTellsWhatIsWrong(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	dir := t.TempDir()
 	r, _ := played(t, sim.DefaultConfig(), 30*raft.Second)
 	path, cut, foreign := filepath.Join(dir, "run"), filepath.Join(dir, "cut"),

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
@@ -48,6 +49,7 @@ func call(args ...string) (out string, status int, err error) {
 
 // TestWhatIsRefused holds the sentence and the status for command lines that are no good.
 func TestWhatIsRefused(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	dir := t.TempDir()
 	secret := filepath.Join(dir, "secret")
 	short := filepath.Join(dir, "short")

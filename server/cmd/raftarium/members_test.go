@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/membership"
 )
@@ -53,6 +55,7 @@ func TestARefusedMembershipChangeNamesTheServerInTheWay(t *testing.T) {
 // Promoting the learner would leave the old server of a replacement a voter.
 func TestAnUnfinishedChangeAdvisesToRepeatTheCommand(t *testing.T) {
 	var m membersOptions
+	m.flags(new(cobra.Command))
 	err := m.run(command(), nil, func(context.Context, []string) error {
 		return &membership.CatchUpError{ID: 5, Err: context.DeadlineExceeded}
 	})

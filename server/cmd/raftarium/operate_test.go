@@ -159,6 +159,7 @@ func TestMembersComeAndGo(t *testing.T) {
 // TestStatusTellsWhetherTheClusterCommits checks status with all servers up, with one down, and
 // without a quorum.
 func TestStatusTellsWhetherTheClusterCommits(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -203,6 +204,7 @@ func TestStatusTellsWhetherTheClusterCommits(t *testing.T) {
 
 // TestEventsAreExplained transfers leadership until the events command reports an election.
 func TestEventsAreExplained(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")

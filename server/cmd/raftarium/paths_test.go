@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
@@ -57,6 +58,7 @@ func prepare(t *testing.T, stderr io.Writer, line ...string) (*cobra.Command, []
 }
 
 func TestEveryPathFlagExpandsTheHomeDirectory(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	home := inEmptyDirs(t)
 	pathName := regexp.MustCompile(`file|dir|path|data|out$`)
 	eachCommand(command(), func(c *cobra.Command) {

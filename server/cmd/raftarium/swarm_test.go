@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
@@ -43,6 +44,7 @@ func TestSwarmOptionsRefused(t *testing.T) {
 
 // Shards share the seeds without a rest: together they come to what one comes to.
 func TestShards(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	total := func(args ...string) (sum swarmTotal) {
 		out, err := swarmed(t, append(args, "--seeds", "10", "--from", "40", "--json")...)
 		if err != nil {

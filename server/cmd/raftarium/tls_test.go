@@ -76,6 +76,7 @@ func TestCommandsUseTLS(t *testing.T) {
 // TestAServerCanWantACertificate connects to servers that require a client certificate, with and
 // without one.
 func TestAServerCanWantACertificate(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	servers, clients := certify(t)
 	s := serveThree(t, append([]string{"--tls-require-cert"}, servers...)...)
@@ -90,6 +91,7 @@ func TestAServerCanWantACertificate(t *testing.T) {
 }
 
 func TestRunServesThePageWithTLS(t *testing.T) {
+	testenv.SkipIfShort(t, "computes for a long time")
 	t.Parallel()
 	servers, clients := certify(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

@@ -11,6 +11,7 @@ import (
 // TestCopyGoesOn runs a cluster and its clone alternately, and checks that both behave identically
 // and do not affect each other.
 func TestCopyGoesOn(t *testing.T) {
+	testenv.Slow(t)
 	for seed := uint64(1); seed <= testenv.Size[uint64](40, 8); seed++ {
 		c, err := sim.New(swarmOf(seed, noFault))
 		if err != nil {

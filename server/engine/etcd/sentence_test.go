@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -17,6 +18,7 @@ var defaults = regexp.MustCompile(`appends .*election|: 0 of \d+ servers|only 0 
 	`^steps down.*hear from a leader|^commits .* old and |the leader says so`)
 
 func TestSentencesShowNoDefaultAsAnObservation(t *testing.T) {
+	testenv.Slow(t)
 	seen := map[string]bool{}
 	for seed := uint64(1); seed <= 12; seed++ {
 		c, err := sim.New(swarmOf(seed, noFault))

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"runtime"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // The limits that both engines get. What is not named here is alike by its meaning: pre-vote and
@@ -115,6 +117,7 @@ func rounds(b *testing.B, e engine, batch int, round func(engine, [][]byte)) {
 // TestEnginesCommitAlike runs a few rounds of each case, so that the benchmarks are known to
 // measure what they say.
 func TestEnginesCommitAlike(t *testing.T) {
+	testenv.Slow(t)
 	for _, c := range speedCases {
 		for _, e := range engines {
 			t.Run(c.name+"/"+e.name, func(t *testing.T) {

@@ -122,6 +122,7 @@ func TestFaultsAreFound(t *testing.T) {
 
 // TestSameSeedSameRun checks that a simulation with etcd's library is deterministic.
 func TestSameSeedSameRun(t *testing.T) {
+	testenv.Slow(t)
 	for seed := uint64(1); seed <= 10; seed++ {
 		a, b := runSeed(t, seed, noFault, ""), runSeed(t, seed, noFault, "")
 		if a != b {

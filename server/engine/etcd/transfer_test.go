@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/statustest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
@@ -15,6 +16,7 @@ import (
 )
 
 func TestATransferIsConfirmedOnlyIfTheSuccessorTakesOver(t *testing.T) {
+	testenv.Slow(t)
 	const ms = raft.Millisecond
 	for _, c := range []struct {
 		name    string

@@ -144,6 +144,7 @@ func TestWhatAShimCannotRunFallsBackToRealTime(t *testing.T) {
 }
 
 func TestAProgramThatReadsAFileAtItsStartRunsInTheUsersDirectory(t *testing.T) {
+	testenv.Slow(t)
 	path := writeFile(t, "a.py", "open('testdata/cases.py')\n"+pythonEcho, 0o600)
 	boot(t, openShimmed(t, []string{testenv.Python(t), path}, defaultLimits), step.Boot{})
 }

@@ -225,6 +225,7 @@ for line in sys.stdin:
 `
 
 func TestAPackageRunsWithItsImportsAsSources(t *testing.T) {
+	testenv.Slow(t)
 	dir, err := filepath.EvalSymlinks(t.TempDir())
 	if err != nil {
 		t.Fatal(err)

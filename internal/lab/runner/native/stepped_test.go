@@ -12,6 +12,7 @@ import (
 )
 
 func TestTheStepProtocolCarriesTimeSeedAndDisk(t *testing.T) {
+	testenv.Slow(t)
 	p := mustOpen(t, script(t, "stepper.py"), Options{Step: true}, defaultLimits)
 	s := boot(t, p, step.Boot{Seed: 7}).send("boot", "save").run(raft.Millisecond)
 	s.send("timer").run(raft.Second).wantSent("0 boot [7 <nil>]", "6 woken 6000")

@@ -172,6 +172,7 @@ func TestRecordingDoesNotChangeARun(t *testing.T) {
 }
 
 func TestPythonSourcesAreDecodedAndKeptAsTheyWereBuilt(t *testing.T) {
+	testenv.Slow(t)
 	script := writeFile(t, "main.py", "\ufeff#!/usr/bin/env python3\r\nimport sys, lib.state\r\n"+
 		"for _ in sys.stdin:\r\n  print('{\"dest\":\"c1\",\"body\":{\"type\":\"init_ok\"}}')\r\n", 0o600)
 	module := filepath.Join(filepath.Dir(script), "lib", "state.py")

@@ -167,6 +167,7 @@ func TestModuleHasNoImportsAndACappedMemory(t *testing.T) {
 }
 
 func TestErrorsHaveAKindAndAPosition(t *testing.T) {
+	testenv.Slow(t)
 	engine, _ := newEngine(t)
 	for body, want := range map[string]quickjs.Error{
 		"\nlet a = ;":                  {Kind: quickjs.Syntax, Name: "SyntaxError", Line: 2},
@@ -227,6 +228,7 @@ func TestConcurrentVMsAreIndependent(t *testing.T) {
 }
 
 func TestCallsLeakNoMemory(t *testing.T) {
+	testenv.Slow(t)
 	image, _ := loadEvaluator(t)
 	pieces := []string{`globalThis.text = "x".repeat(1e6)`}
 	for range 40 {

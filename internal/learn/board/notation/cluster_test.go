@@ -4,9 +4,12 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 func TestForumPostsAreReadCorrectlyOrRefused(t *testing.T) {
+	testenv.Slow(t)
 	data, err := os.ReadFile("testdata/posts.txt")
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/learn/board"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -37,6 +38,7 @@ func randomPosition(r *rand.Rand, servers int, terms raft.Term) *board.Position 
 }
 
 func TestRandomPositionsHaveRuns(t *testing.T) {
+	testenv.Slow(t)
 	for seed := range uint64(80) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		servers, terms := 1+r.IntN(board.MaxServers), raft.Term(1+r.IntN(8))

@@ -180,6 +180,7 @@ func TestEveryFaultIsNeeded(t *testing.T) {
 }
 
 func TestPredictedVotesAreCast(t *testing.T) {
+	testenv.Slow(t)
 	outcomes := map[bool]int{}
 	for i, p := range possiblePositions(t) {
 		if i%3 != 0 && p.Leader == 0 && p.Down == nil {
@@ -223,6 +224,7 @@ func TestTheNextHeartbeatStartsTheRepair(t *testing.T) {
 // A visitor plays on at random. No check may fail, no safe entry may be lost, and every position
 // that arises must be possible and have a run.
 func TestPlayingOn(t *testing.T) {
+	testenv.Slow(t)
 	all, checked := possiblePositions(t), 0
 	for seed := range uint64(60) {
 		r := rand.New(rand.NewPCG(seed, 0))

@@ -37,7 +37,7 @@ func (s *Survey) assess() {
 	case absent != "" && !s.hasQuorum(func(r *Server) bool { return present(r) && !r.doubtful }):
 		s.Why = s.names(func(r *Server) bool { return r.doubtful }) + " may be new or have lost " +
 			"data, so all members are needed, and these do not take part: " + absent +
-			"; start them, or restore their connection"
+			"; start any that are not running"
 	case s.Leader == 0:
 		s.Why = "there is no leader" + s.explainNoLeader()
 	case leader == nil:

@@ -9,6 +9,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
 )
@@ -75,6 +76,7 @@ func (p crashingProcess) Step(now raft.Time, messages [][]byte) step.Result {
 }
 
 func TestACrashInACourseTestIsTheVerdict(t *testing.T) {
+	testenv.Slow(t)
 	program := crashing{reference.InProcess(reference.Variant{}, step.Course)}
 	l, err := lab.New(t.Context(), program, lab.Options{})
 	if err != nil {
