@@ -81,6 +81,7 @@ func TestCustomStoreSurvivesRestartsAndInstallsSnapshots(t *testing.T) {
 }
 
 func TestCustomStoreStartsInDoubtAfterDataLoss(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	c, stores := gobCluster(t)
 	for id := range c.members {

@@ -81,6 +81,7 @@ func TestFailingDiskStopsTheNodeLoudly(t *testing.T) {
 // What cannot be written or read any more ends the server. Others go on without it, and when it is
 // started again on a disk that works it has what was durable and gets the rest.
 func TestFailingDiskOfTheLeaderGivesWayToAnother(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	disks := map[raft.NodeID]*badDisk{}
 	c := newCluster(t, 3, func(cfg *server.Config) {

@@ -165,7 +165,7 @@ func TestTheOnlyFounderLosesItsData(t *testing.T) {
 // Both initial members of a five-server cluster lose their data. They must not elect a leader with
 // an empty log while the other three have no quorum.
 func TestAllFoundersLoseTheirData(t *testing.T) {
-	testenv.SkipIfShort(t, "computes for a long time")
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	logs := &logLines{}
 	c := newCluster(t, 2, func(cfg *server.Config) {

@@ -169,7 +169,7 @@ func TestKeysExpireAfterAFailoverAndARestart(t *testing.T) {
 }
 
 func TestKeysExpireInAQuiescentGroup(t *testing.T) {
-	testenv.SkipIfShort(t, "computes for a long time")
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	c := newCluster(t, 3, quiescingSoon("a"))
 	c.must(1, "PUT", "/v1/groups/a/kv/x?ttl=1h", "1")

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -31,6 +32,7 @@ func (c *edited) awaitObstacle(id raft.NodeID, change, obstacle string) {
 }
 
 func TestAGroupThatIsLeftOnARemovedServerWaitsForIt(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	c := newEdited(t)
 	c.lists[2] = 1
 	c.start(2)

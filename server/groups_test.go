@@ -150,6 +150,7 @@ func TestAGroupIsAddedWhileTheClusterRuns(t *testing.T) {
 
 // A membership change in the first group is copied to the additional groups.
 func TestGroupsHaveTheMembersOfTheFirstOne(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1")

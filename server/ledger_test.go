@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -64,6 +65,7 @@ func TestLedgerIsReadByPosition(t *testing.T) {
 // TestLedgerKeepsWhatRetentionSays by size, on every server, over a restart; and a follower that was
 // behind begins where the others do.
 func TestLedgerKeepsWhatRetentionSays(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	var log lockedBuffer
 	c := newCluster(t, 3, func(cfg *server.Config) {

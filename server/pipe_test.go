@@ -11,6 +11,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
@@ -139,6 +140,7 @@ func TestRequestsOfAPipeAreAnsweredBeforeAShutdown(t *testing.T) {
 
 // One frame carries more large values than the server admits into the log at a time.
 func TestLargeValuesPassAPipe(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	// Not parallel: moving megabytes takes seconds of CPU time under the race detector.
 	c := newCluster(t, 3, fixedLeader)
 	c.leader()

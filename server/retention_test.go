@@ -86,7 +86,7 @@ func readAges(path string) (records []ageRecord) {
 // A test cannot step the system's clock or reboot, so it changes the file to what the previous run
 // would have written.
 func TestStepsOfTheSystemClockDoNotChangeAges(t *testing.T) {
-	testenv.SkipIfShort(t, "computes for a long time")
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	if runtime.GOOS != "linux" {
 		t.Skip("needs the uptime")
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 )
@@ -41,6 +42,7 @@ func TestShutdownLetsAHandlerWaitForAnElection(t *testing.T) {
 }
 
 func TestShutdownEndsTheRequestsOfAHandlerWhileThereIsNoQuorum(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	for name, test := range map[string]struct {
 		id   raft.NodeID
 		cut  string // if empty, the other servers are stopped

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/store"
@@ -45,6 +46,7 @@ func (c *cluster) seconds(id raft.NodeID, metric string) float64 {
 }
 
 func TestAClusterWithSlowDisksElectsAndNamesTheCause(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	var delay atomic.Int64
 	c := newCluster(t, 3, func(cfg *server.Config) {
@@ -68,6 +70,7 @@ func TestAClusterWithSlowDisksElectsAndNamesTheCause(t *testing.T) {
 }
 
 func TestALeaderWhoseDiskHangsIsReplaced(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	var hung atomic.Uint32
 	released := make(chan struct{})

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
@@ -210,6 +211,7 @@ func (c *counters) compactWithout(id raft.NodeID) {
 }
 
 func TestRaftContinuesWhileTheMachineIsBlocked(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	for _, method := range []string{"Apply", "Read", "Snapshot"} {
 		t.Run(method, func(t *testing.T) {
 			c := newCounters(t, 3, false)

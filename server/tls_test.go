@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/client"
@@ -40,6 +41,7 @@ func newCertificates(t *testing.T) (server.TLSFiles, *tls.Config) {
 // This test writes through every server, so that requests are forwarded over TLS, and requests
 // endpoints that only members may use.
 func TestAClusterWithTLS(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	files, trusts := newCertificates(t)
 	c := newCluster(t, 3, func(cfg *server.Config) {

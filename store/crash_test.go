@@ -125,7 +125,7 @@ func outcomes(was *storetest.Model, lost *storetest.Step) []*storetest.Model {
 
 // TestCrashWhileOpening opens a store and kills it at each call of the opening itself.
 func TestCrashWhileOpening(t *testing.T) {
-	testenv.SkipIfShort(t, "computes for a long time")
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	testenv.WithoutRace(t)
 	skipIfQuick(t)
 	for seed := range uint64(20) {
@@ -200,7 +200,7 @@ func killed(t *testing.T, n int, seed uint64) bool {
 // TestFailedCalls lets each call of a script fail: the store is poisoned with that error, and what
 // was acknowledged is there when it is opened again.
 func TestFailedCalls(t *testing.T) {
-	testenv.SkipIfShort(t, "computes for a long time")
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	testenv.WithoutRace(t)
 	skipIfQuick(t)
 	for _, cause := range []error{errors.New("input/output error"), errors.New("no space left")} {

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
@@ -79,6 +80,7 @@ func TestNoDirectory(t *testing.T) {
 
 // TestLargeEntry writes one byte too many.
 func TestLargeEntry(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	l := newLab(t)
 	big := storetest.Entries(raft.Mark{}, 1, 1, func(int) []byte {
 		return make([]byte, store.MaxEntry)

@@ -33,7 +33,7 @@ func filled(t *testing.T) (disk *crashfs.FS, segment string, from, to int) {
 
 // TestMostBatchesChangeNoLength appends until a segment would have grown many times.
 func TestMostBatchesChangeNoLength(t *testing.T) {
-	testenv.SkipIfShort(t, "computes for a long time")
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	testenv.WithoutRace(t)
 	skipIfQuick(t)
 	disk := crashfs.New(1)

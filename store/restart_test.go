@@ -107,7 +107,7 @@ func (u *unsure) stays(f *store.File, n int) {
 // TestIdentityAfterFailedSync lets the sync of the second copy of an identity fail, so that the
 // disk may have only the first one, and loses power while the next start writes either of them.
 func TestIdentityAfterFailedSync(t *testing.T) {
-	testenv.SkipIfShort(t, "computes for a long time")
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	testenv.WithoutRace(t)
 	const second = 6 // the call of NextBoot that syncs it
 	for seed := range uint64(8000) {

@@ -15,8 +15,8 @@ type CutLink struct {
 	ExpiresInMillis int64 `json:"expiresInMillis,omitempty"`
 }
 
-// ExpiringCutRequest is the body of POST /v1/admin/expiring-cut. A server cuts only directions of
-// which it is an end, so the same request can be sent to all servers.
+// ExpiringCutRequest is the body of POST /v1/admin/expiring-cut. A server cuts only traffic to or
+// from itself, so the same request can be sent to all servers.
 type ExpiringCutRequest struct {
 	Cut  []Direction `json:"cut,omitempty"`
 	Heal []Direction `json:"heal,omitempty"`

@@ -73,7 +73,6 @@ func TestTheExamplesComeBeforeTheRuns(t *testing.T) {
 }
 
 func TestAFailureIsReportedBeforeItIsShrunk(t *testing.T) {
-	testenv.Slow(t)
 	var early *Failure
 	r := mustRun(t, Test{Source: votes.Starter(), Failed: func(r *Result) { early = r.Failure }})
 	if early == nil || r.Failure == nil {

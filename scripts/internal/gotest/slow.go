@@ -15,11 +15,11 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv"
 )
 
-// slowPackages matches the packages that 'make test' leaves out entirely, because compiling their
-// tests takes long. Most are examples, or tools for testing and benchmarks. The last three are
+// slowPackages matches the packages that 'make test' leaves out entirely, so that it does not
+// compile their tests. Most are examples, or tools for building and testing. The last three are
 // small packages of the web UI whose tests have large dependencies.
 var slowPackages = regexp.MustCompile(`/(example(/\w+)?|bench-live|soak|gotest|gocode|opsearch|` +
-	`serversearch|statustest|sequencetest|explain/assessment|draw/screen|mp4header)$`)
+	`serversearch|testenv/\w+|tidy|build-wasm|explain/assessment|draw/screen|mp4header)$`)
 
 var (
 	callsSlow    = regexp.MustCompile(`\btestenv\.Slow\(\w`)

@@ -112,7 +112,7 @@ func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed b
 	}
 	if s.everyPackage {
 		fmt.Fprintf(w, "Of those, 'make check PARTS=slow' runs %d, and also %d packages that were "+
-			"left out, mostly examples and test tools.\n'make check' adds the race detector, "+
+			"left out, mostly examples and our tools.\n'make check' adds the race detector, "+
 			"earlier releases, packaging, and all browser tests.\n", s.deferred, s.slowPackages)
 	}
 	if len(s.skipped) > 0 {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -93,6 +94,7 @@ func mutated(t *testing.T) *recordings {
 }
 
 func TestCheckSaysWhatHoldsByItsStatus(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	dir := t.TempDir()
 	good, _ := played(t, sim.DefaultConfig(), 3*raft.Second)
 	bad := mutated(t)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
@@ -87,6 +88,7 @@ func describeCommand(out *strings.Builder, c *cobra.Command, shared []sharedFlag
 
 // TestExamplesCanBeTyped parses each example of the help texts.
 func TestExamplesCanBeTyped(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	n := 0
 	var each func(c *cobra.Command)
 	each = func(c *cobra.Command) {

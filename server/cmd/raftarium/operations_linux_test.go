@@ -253,6 +253,7 @@ func openTerminal(t *testing.T) (window, terminal *os.File) {
 }
 
 func TestRunRotatesCredentialsAndStopsWithItsTerminal(t *testing.T) {
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	const readToken, newToken = "a-token-that-only-reads", "the-new-token-9876543210"
 	dir, api := t.TempDir(), apitest.New(t)

@@ -79,7 +79,7 @@ var (
 )
 
 func TestEveryRouteChecksTheToken(t *testing.T) {
-	testenv.SkipIfShort(t, "computes for a long time")
+	testenv.SkipIfShort(t, "is among the slowest of its package")
 	t.Parallel()
 	dir := t.TempDir()
 	flags := []string{"--groups", "other", "--read-token-file",

@@ -22,8 +22,8 @@ var fileContents = map[string]string{
 		"where DIR is the folder of the cluster's authority",
 }
 
-// printSettingsAdvice follows up on each line of err that starts with a flag. It prints where that
-// flag was set, and what its file must contain.
+// printSettingsAdvice prints a hint for each line of err that starts with a flag: where the
+// flag was set, and what the file that it names must contain.
 func printSettingsAdvice(out io.Writer, cmd *cobra.Command, err error) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if !f.Changed || !regexp.MustCompile(`(?m)^--`+f.Name+`[ :]`).MatchString(err.Error()) {

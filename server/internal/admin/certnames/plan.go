@@ -16,7 +16,7 @@ type Certificate struct {
 	Notes []string // for the user: how Names relates to earlier certificates
 }
 
-// Plan returns a certificate for each machine, given as its names. Unless replace is true, it keeps
+// Plan returns a certificate for each machine's list of names. Unless replace is true, it keeps
 // the names in the record and those of the previous certificate in dir. Plan writes nothing, and
 // returns an error if a certificate would overwrite the files of another host.
 func Plan(dir string, machines [][]string, replace bool) (plan []Certificate, err error) {

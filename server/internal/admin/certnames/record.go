@@ -78,7 +78,7 @@ func Record(dir string, names []string) error {
 	if err != nil {
 		return err
 	}
-	// The first newline ends a last line that an editor or a crash has left without one.
+	// Start with a newline, in case an editor or a crash left the last line unterminated.
 	_, err = fmt.Fprintf(f, "\n%s\n", strings.Join(names, ","))
 	return errors.Join(err, f.Sync(), f.Close())
 }

@@ -94,7 +94,7 @@ func (t *Table) Deadlines() map[wire.Direction]time.Time {
 	return deadlines
 }
 
-// Stamp gives the directions the timestamp now, or a later one if that is needed to order them
+// Stamp returns one change per direction. Their timestamp is now, or later if needed to sort them
 // after all known changes, which may come from a machine whose clock is ahead.
 func Stamp(directions []wire.Direction, now time.Time,
 	known ...*wire.CutState) (changes []wire.LinkChange) {

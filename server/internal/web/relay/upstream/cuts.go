@@ -178,7 +178,7 @@ func (s *servers) countEnds(d wire.Direction) (responding, cutting int) {
 	return responding, cutting
 }
 
-// close releases the controller's cuts. On a server that does not respond, they expire.
+// close releases the controller's cuts. Those on unreachable servers are left to expire.
 func (g *controller) close() {
 	defer g.pool.HTTP.CloseIdleConnections()
 	if len(g.own) > 0 {
