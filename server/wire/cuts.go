@@ -22,8 +22,8 @@ type ExpiringCutRequest struct {
 	Heal []Direction `json:"heal,omitempty"`
 	// Renew resets the time to live of these cuts, unless they have expired or were healed.
 	Renew []Direction `json:"renew,omitempty"`
-	// Lease may be sent only to a server that reports a CutState. With a lease, the fields above
-	// apply only to cuts without an owner. Without one, Heal ends a cut for all owners.
+	// Lease may be sent only to a server that reports a CutState. If Lease is set, Cut, Heal and
+	// Renew apply only to ownerless cuts. If Lease is nil, Heal ends a cut for all its owners.
 	Lease *CutLease `json:"lease,omitempty"`
 }
 

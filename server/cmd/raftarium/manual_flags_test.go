@@ -35,7 +35,8 @@ func sharedFlagSets(t *testing.T, root *cobra.Command) []sharedFlags {
 		}
 		all, rows := flagRowsOf(c), flagRows{}
 		for name := range strings.FieldsSeq(flagNames) {
-			if rows[name] = all[name]; rows[name].syntax == "" {
+			rows[name] = all[name]
+			if rows[name].syntax == "" {
 				t.Fatalf("%s has no flag --%s", commandName, name)
 			}
 		}

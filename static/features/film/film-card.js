@@ -1,5 +1,5 @@
 // The dialog that exports part of a run as an animated GIF or a video. It cannot copy the film,
-// because the clipboard API of browsers accepts neither format.
+// because the clipboard API of Chromium and Firefox accepts neither format.
 
 import { Card } from "../../panels/card.js";
 import { stepAt } from "../../panels/help/tour-progress.js";

@@ -1,6 +1,6 @@
 package clusterinit
 
-// This file keeps other commands from damaging the files of a cluster.
+// This file prevents other commands from damaging the files of a cluster.
 
 import (
 	"bytes"

@@ -43,7 +43,8 @@ func (g *Guard) fromAllowedPage(r *http.Request) bool {
 		origin != "" && g.originAllowed(origin, r.Host)
 }
 
-// mayBeFromPage reports whether r is a browser's request that the user is not known to have typed.
+// mayBeFromPage reports whether r comes from a browser, and may have been started by a web page
+// instead of the address bar.
 func mayBeFromPage(r *http.Request) bool {
 	site := r.Header.Get("Sec-Fetch-Site")
 	switch {

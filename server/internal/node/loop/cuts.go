@@ -111,7 +111,8 @@ func (n *Node) SetCut(done <-chan struct{}, c *wire.Cut) bool {
 	})
 }
 
-// UpdateExpiringCuts adds, removes and renews expiring cuts. ran is like the result of SetCut.
+// UpdateExpiringCuts adds, removes and renews expiring cuts. ran is false if the event loop stops,
+// or done is closed, before the transport is updated. err reports a rejected lease.
 func (n *Node) UpdateExpiringCuts(done <-chan struct{},
 	r *wire.ExpiringCutRequest) (ran bool, err error) {
 	err = n.cuts.update(n.id, r, time.Now())

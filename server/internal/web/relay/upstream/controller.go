@@ -54,7 +54,7 @@ type permissions struct {
 }
 
 // controller returns the controller of a group. The first call starts it with the given pool.
-// The caller must decrement its users when it no longer needs it.
+// It increments the reference count in the field users, which the caller must decrement when done.
 func (c *Cluster) controller(ctx context.Context, group string, pool *endpoint.Pool) *controller {
 	c.mu.Lock()
 	g := c.controllers[group]

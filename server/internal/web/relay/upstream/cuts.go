@@ -117,7 +117,8 @@ func (s *servers) checkAnyEndResponds(cuts []wire.Direction) error {
 }
 
 // dropEndedCuts collects the servers' heals. It then drops the cuts that were healed, and those
-// that are no longer held although both ends respond. The caller must hold g.mu.
+// that heldCuts omits although the servers at both ends of the link respond.
+// The caller must hold g.mu.
 func (g *controller) dropEndedCuts(s *servers) {
 	for _, state := range s.cutStates() {
 		g.healed = cutlease.Merge(g.healed, state.Healed)
@@ -190,7 +191,7 @@ func (g *controller) close() {
 }
 
 // postCuts replaces the controller's lease with cuts on all responding servers that allow faults,
-// and heals the cuts without an owner in heal. A server of release 0.8 would reject a lease, and
+// and removes the ownerless cuts that heal lists. A server of release 0.8 would reject a lease, and
 // gets the legacy request instead. postCuts returns the first error.
 func (g *controller) postCuts(ctx context.Context, s *servers, cuts []wire.LinkChange,
 	heal []wire.Direction, legacy wire.ExpiringCutRequest) error {
