@@ -95,22 +95,7 @@ var addition = regexp.MustCompile(
 // wireAdditions lists the fields that server/wire has gained since the latest release, each with
 // its reason. The package is not supported, but it defines the JSON of the HTTP API and the frames
 // of the event stream, whose fields must be exported. Keys have the form "Type.Field".
-var wireAdditions = map[string]string{
-	"ExpiringCutRequest.Lease": "an expiring cut has owners",
-	"Metadata.CutState":        "an owner must learn that its cut was healed",
-	"CutLease":                 "the type of ExpiringCutRequest.Lease",
-	"CutState":                 "the type of Metadata.CutState",
-	"LinkChange":               "an element of CutLease and CutState",
-
-	"Metadata.Digests":    "'raftarium status' compares the servers' logs",
-	"NodeStatus.LastTerm": "'raftarium status' must know which logs have to be equal",
-	"Record.Waiting":      "a learner must learn that all voters wait for its data",
-	"Record.Groups":       "a server must know the groups that it does not run",
-	"Record.AllGroups":    "only a complete inventory shows that a group is new",
-	"Record.Latecomer":    "a founder that has lost its disk does not show that a group is new",
-	"Record.New":          "an operator's confirmation must reach all voters",
-	"GroupRequest.New":    "the confirmation of 'raftarium groups add --new'",
-}
+var wireAdditions = map[string]string{}
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because
 // every exported name has to keep working.

@@ -39,6 +39,10 @@
 //     in the first group and one in "orders". S3 lost its data and then met only S1, so its file
 //     founders has the lines holders, best and unconfirmed. settings/s1 and settings/client have
 //     the settings files of 'raftarium init', with relative-to, but no secrets or certificates.
+//   - 0.9: its run is a simulation with reach 15. inventory/1 to inventory/3 are a ledger cluster
+//     with one entry in "orders". S3 does not run that group, but has it in its inventory.
+//     database/1 is a single server of the example on bbolt, and database/position is the position
+//     that it stored for entry 4. names.txt is from a certificate authority's folder.
 //
 // # Adding a release
 //

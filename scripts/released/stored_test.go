@@ -290,6 +290,8 @@ func TestLinksShowTheSameRun(t *testing.T) {
 		{"nodes=5&seed=8&store=file&machine=kv&scenario=swarm&reach=14&at=12000000", "b821d538009a804e"},
 		{"nodes=5&seed=2&store=file&machine=kv&scenario=swarm&reach=13&at=12000000", "2ffc130365f3a335"},
 		{"nodes=5&seed=2&store=file&machine=kv&scenario=swarm&reach=14&at=12000000", "d5462f2f74f1686f"},
+		// Release 0.9 added reach 15.
+		{"nodes=5&seed=2&store=file&machine=kv&scenario=swarm&reach=15&at=12000000", "d5462f2f74f1686f"},
 	} {
 		if out := run(t, "sim", "--link", page+l.link); !strings.Contains(out, "hash "+l.hash) {
 			t.Errorf("%s: the hash is not %s:\n%.200s", l.link, l.hash, out)
