@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 )
 
 const (

@@ -9,9 +9,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	core "github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 )
 
 // hashicorpDatabase adapts boltkv to raft.BatchingFSM. It stores the index of the last applied

@@ -10,8 +10,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	core "github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 )
 
 func openDatabase(t *testing.T) *boltkv.Machine {

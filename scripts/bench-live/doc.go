@@ -84,7 +84,7 @@
 //   - writesN@disk1ms: the same, but each fsync of a log file is replaced by a sleep of 1 ms in a
 //     system call, as if each server had its own disk. It needs -against raft-wal.
 //   - db-writesN: 256-byte commands that overwrite one of 10,000 keys at random, in the
-//     machine of internal/example/boltkv. Each batch is one bbolt transaction with fsync.
+//     machine of server/example/boltkv. Each batch is one bbolt transaction with fsync.
 //   - db-readsN: Server.Barrier or Raft.VerifyLeader, then a sleep of 1 ms that stands for a slow
 //     query, then a read of one key from the database. Nothing is written meanwhile.
 //   - db-restart: the time from starting three killed processes until all have started and a write

@@ -4,7 +4,7 @@ go 1.26.0
 
 replace github.com/raftarium/raftarium => ../..
 
-replace github.com/raftarium/raftarium/internal/example => ../../internal/example
+replace github.com/raftarium/raftarium/server/example => ../../server/example
 
 tool go.etcd.io/etcd/server/v3
 
@@ -14,7 +14,7 @@ require (
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1
 	github.com/hashicorp/raft-wal v0.4.2
 	github.com/raftarium/raftarium v0.0.0-20261225055621-ce079340d2cc
-	github.com/raftarium/raftarium/internal/example v0.0.0
+	github.com/raftarium/raftarium/server/example v0.0.0
 	go.etcd.io/bbolt v1.5.0
 	go.etcd.io/etcd/client/v3 v3.7.4
 	go.uber.org/zap v1.27.1

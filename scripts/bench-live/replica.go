@@ -14,7 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 )
 
 // replicaVariable is the environment variable that makes this program run as a replica. Its value

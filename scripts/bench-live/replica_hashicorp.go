@@ -12,8 +12,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	core "github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 )
 
 // hashicorpReplica embeds hashicorp/raft with one of logStores, and is the raft.BatchingFSM for

@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 	library "github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 	"github.com/raftarium/raftarium/store"
 )
 

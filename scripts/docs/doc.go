@@ -14,7 +14,7 @@
 //   - An HTML comment that starts with <!-- sh contains commands that run but are hidden from the
 //     reader. There, 'stop d1' stops the server whose data directory is d1.
 //   - A `go` block is either a complete file, which must compile, or an excerpt of an
-//     example_test.go file or of a file in internal/example.
+//     example_test.go file or of a file in server/example.
 //   - A `go NAME.go` block is saved under that name in the shell's current directory.
 //   - If the commands of a page use $clone, its go commands run as written, without a proxy.
 //

@@ -35,12 +35,12 @@ func TestTheGoOfThePagesWorks(t *testing.T) {
 }
 
 // examples returns the contents of all example_test.go files and of the Go files in
-// internal/example, with white space normalized.
+// server/example, with white space normalized.
 func examples(t *testing.T) string {
 	t.Helper()
 	var all strings.Builder
 	for _, pattern := range []string{"*/example*_test.go", "*/*/example*_test.go",
-		"*/*/*/example*_test.go", "internal/example/*.go", "internal/example/*/*.go"} {
+		"*/*/*/example*_test.go", "server/example/*.go", "server/example/*/*.go"} {
 		files, err := filepath.Glob(filepath.Join(checkout, pattern))
 		if err != nil {
 			t.Fatal(err)

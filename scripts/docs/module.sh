@@ -11,7 +11,7 @@ download() {
 		GOPROXY=$proxy go -C "$CHECKOUT/$dir" list -deps ./... >/dev/null
 	done
 }
-download . internal/example
+download . server/example
 export GOPROXY=off
 
 # raftarium leaves 'attach' running in the background, and returns when it has printed its URL.

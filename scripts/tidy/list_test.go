@@ -40,7 +40,7 @@ func list(t *testing.T, env []string) (ps []pkg) {
 	const fields = "-json=ImportPath,Name,Dir,Imports,Deps,GoFiles"
 	out := goOutput(t, env, "list", "-e", fields, module+"...")
 	// The example is a separate module, but follows the same rules.
-	out = append(out, goOutput(t, env, "list", "-C=../../internal/example", "-e", fields, "./...")...)
+	out = append(out, goOutput(t, env, "list", "-C=../../server/example", "-e", fields, "./...")...)
 	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
 		var p pkg
 		if err := dec.Decode(&p); err != nil {

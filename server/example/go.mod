@@ -1,4 +1,4 @@
-module github.com/raftarium/raftarium/internal/example
+module github.com/raftarium/raftarium/server/example
 
 go 1.26.0
 

@@ -16,9 +16,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

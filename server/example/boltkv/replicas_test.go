@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 	"github.com/raftarium/raftarium/server/machinetest"
 )
 

@@ -7,8 +7,8 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 )
 
 // serve runs a server until it fails or the process receives a signal.

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 )
 
 // Server 3 runs in the test's process, so that readers can use its database during the install.

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/raftarium/raftarium/internal/example/boltkv"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/example/boltkv"
 )
 
 // parseRequest returns the request for a client's arguments. It exits if they are not valid.
