@@ -111,6 +111,54 @@ func TestARenewalKeepsTheNames(t *testing.T) {
 	says(t, exit.Failed, strings.Fields("certs . db"), "names.txt", "correct the file")
 }
 
+func TestInvalidNamesAreRefusedBeforeAnythingIsWritten(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for reason, names := range map[string]string{
+		"ends in a number": "10.0.0.256 10.0.1 010.0.0.1 1.2.3.4.5 7001 0x7f000001 10.0.0.1-3 *.0.0.1",
+		"IPv6 zone":        "fe80::1%eth0 [fe80::1%eth0]:7001",
+		"a network":        "10.0.0.0/24 fd00::/64 10.0.0.0/255.0.0.0 db1/db2 db?",
+		"not a port":       "IP:10.0.0.1 2001:db8 db:70000 https://user:password@db",
+		"OpenSSL":          "* *. *.db *.db. *.my_db.example db*.a.example *.*.a.example *.::1",
+		"each label":       "db- a.-b a..b *.db-.example " + strings.Repeat("a", 64),
+		"shorter name":     strings.Repeat("a.", 120) + "a",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			says(t, exit.Usage, []string{"certs", "new", "db1", "db2," + name}, reason)
+			if !strings.ContainsAny(name, "*:/?") {
+				says(t, exit.Usage, []string{"init", "new", name + ":7001"}, reason)
+			}
+			if _, err := os.Stat("new"); err == nil {
+				t.Fatalf("files were written for %s", name)
+			}
+		}
+	}
+}
+
+func TestUnusualValidNamesAreIssuedAndRenewed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	long := strings.Repeat(strings.Repeat("a", 63)+".", 3) + strings.Repeat("b", 48)
+	for word, host := range map[string]string{"my_db_1": "my_db_1", "DB.": "db", "3f2a": "3f2a",
+		"db:7001": "db", "https://db:7001/raft": "db", "[fd00::1]:7001": "fd00::1",
+		"10.0.0.1.example": "10.0.0.1.example", long: long, "*." + long: "*." + long} {
+		mustCall(t, "certs", ".", word)
+		mustCall(t, "certs", ".", word)
+		leaf := leafAt(t, tlsconfig.FileName(host))
+		noError(t, leaf.VerifyHostname(strings.Replace(host, "*", "one", 1)))
+		if len(leaf.Subject.CommonName) > 64 {
+			t.Errorf("the common name %s is too long", leaf.Subject.CommonName)
+		}
+	}
+}
+
+func TestAnInvalidRecordedNameBlocksOnlyItsOwnCertificate(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "names.txt", "10.0.0.256\nfe80::1%eth0\ndb1,*.db,one\ndb2,two\n")
+	says(t, 0, strings.Fields("certs . db2"), "at db2, two\n")
+	says(t, exit.Failed, strings.Fields("certs . db1"), "OpenSSL", "--replace-names", "db1,*.db,one")
+	says(t, 0, strings.Fields("certs . db1,one --replace-names"), "removed: *.db\n")
+	says(t, 0, strings.Fields("certs . db1"), "at db1, one\n")
+}
+
 func TestCertsWarnsOfLifetimesThatClientsRefuse(t *testing.T) {
 	t.Chdir(t.TempDir())
 	out := mustCall(t, "certs", ".", "db", "--days", "825")

@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,36 +17,10 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftarium/raftarium/raft/textfile"
-	"github.com/raftarium/raftarium/server/internal/auth/authz"
 )
 
 // RecordFile is the name of the record in the authority's folder.
 const RecordFile = "names.txt"
-
-// maxNameBytes keeps the names of a certificate's files within the usual limit of 255 bytes.
-const maxNameBytes = 240
-
-// Parse normalizes a list of host names, IP addresses and wildcards such as *.db.example.
-func Parse(list string) (names []string, err error) {
-	for _, word := range strings.Fields(strings.ReplaceAll(list, ",", " ")) {
-		domain, wildcard := strings.CutPrefix(word, "*.")
-		hosts, err := authz.HostNames([]string{domain})
-		if err != nil && !strings.Contains(domain, "*") {
-			return nil, err
-		}
-		name := strings.Join(hosts, "")
-		hasEmptyLabel := strings.Contains("."+name+".", "..")
-		if hasEmptyLabel || len(name) > maxNameBytes || wildcard && net.ParseIP(name) != nil {
-			return nil, fmt.Errorf("%q is not a host name: write it like db1.example, 10.0.0.1 "+
-				"or '*.db.example'", word)
-		}
-		if wildcard {
-			name = "*." + name
-		}
-		names = append(names, name)
-	}
-	return names, nil
-}
 
 // readRecord returns the names of each recorded certificate, keyed by its first name.
 func readRecord(dir string) (map[string][]string, error) {
@@ -60,7 +33,8 @@ func readRecord(dir string) (map[string][]string, error) {
 	}
 	record := map[string][]string{}
 	for line := range strings.Lines(textfile.Spaces(string(text))) {
-		names, err := Parse(line)
+		// Release 0.9 recorded invalid names. Plan rejects them only for their own certificate.
+		names, err := parse(line, func(_, _ string) error { return nil })
 		if err != nil {
 			return nil, err
 		}

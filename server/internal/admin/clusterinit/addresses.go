@@ -64,7 +64,10 @@ func parseAddress(text string) (string, error) {
 			"other servers reach this one, as 10.0.0.1:7001")
 	}
 	hosts, err := certnames.Parse(address.Host(text))
-	if err != nil || len(hosts) != 1 || strings.HasPrefix(hosts[0], "*") {
+	if err != nil && !strings.Contains(text, "*") {
+		return "", fmt.Errorf("does not have a valid host: %w", err)
+	}
+	if len(hosts) != 1 || strings.HasPrefix(hosts[0], "*") {
 		return "", errors.New("does not have a valid host: write a name of ASCII letters, " +
 			"digits, dots and hyphens, or an IP address")
 	}

@@ -96,6 +96,10 @@ func FileName(host string) string {
 	return strings.NewReplacer(":", "_", "*", "_wildcard").Replace(host)
 }
 
+// commonName truncates host to the 64 characters that RFC 5280 allows in a common name. Clients
+// verify only the subject alternative names, which are complete.
+func commonName(host string) string { return host[:min(len(host), 64)] }
+
 // IssuedNames returns the names of the certificate for host in dir, if there is one, without the
 // implicit LocalNames. It returns an error if Issue would overwrite any other file.
 func IssuedNames(dir, host string) ([]string, error) {
@@ -108,7 +112,7 @@ func IssuedNames(dir, host string) ([]string, error) {
 	if err == nil {
 		cert, err = x509.ParseCertificate(blocks[0].Bytes)
 	}
-	if err != nil || cert.IsCA || cert.Subject.CommonName != host {
+	if err != nil || cert.IsCA || commonName(cert.Subject.CommonName) != commonName(host) {
 		return nil, fmt.Errorf("%s.crt or .key exists, but is not a certificate for %s with its "+
 			"key; move these files aside, or put another name of the machine first", base, host)
 	}
@@ -131,7 +135,7 @@ func (a *Authority) Issue(dir string, hosts []string, valid time.Duration) (stri
 			all = append(all, local)
 		}
 	}
-	template := &x509.Certificate{Subject: pkix.Name{CommonName: hosts[0]},
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: commonName(hosts[0])},
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
 	for _, host := range all {
