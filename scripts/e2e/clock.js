@@ -40,6 +40,21 @@
 	const realDate = Date.now;
 	Date.now = () => 4 * Math.floor(realDate() / 4);
 
+	// An animation that a script starts is paused until a timer finishes it. The browser sends the finish
+	// event in its next real frame, so the page is busy until then.
+	const timedAnimations = new WeakSet(), realAnimate = Element.prototype.animate;
+	Element.prototype.animate = function (...args) {
+		const animation = realAnimate.apply(this, args);
+		timedAnimations.add(animation);
+		animation.pause();
+		setTimeout(() => {
+			if (animation.playState !== "paused") return; // the page has cancelled it
+			track(new Promise(done => animation.addEventListener("finish", done)));
+			animation.finish();
+		}, animation.effect.getComputedTiming().endTime);
+		return animation;
+	};
+
 	function invoke(callback) {
 		try {
 			callback(now);
@@ -191,6 +206,7 @@
 		await nextTask();
 		while (anyBusy()) await sleep(1);
 		for (const animation of document.getAnimations()) {
+			if (timedAnimations.has(animation)) continue;
 			if (animation.effect.getComputedTiming().endTime < Infinity) animation.finish();
 		}
 	}

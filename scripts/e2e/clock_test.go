@@ -119,6 +119,24 @@ func TestAStepWaitsForTheDocumentOfANewIframe(t *testing.T) {
 	}
 }
 
+// TestAnAnimationEndsByThePagesClock lets the browser render real frames between the steps, as it
+// does on a slow machine. They must not end an animation that a script waits for.
+func TestAnAnimationEndsByThePagesClock(t *testing.T) {
+	link, b := served(t).url+"/ask/", open(t, "about:blank", 400, 300)
+	b.follow(link, link)
+	eval[any](b, `window.ended = [], ["kept", "cancelled"].map(name => Object.assign(
+		document.body.animate({ opacity: [0, 1] }, 250), { onfinish: () => ended.push(name) }))[1].cancel()`)
+	for step, want := range []string{"", "", "", "kept"} {
+		if _, err := evaluate[any](b, `testClock.idle().then(testClock.render)`); err != nil {
+			t.Fatal(err)
+		}
+		if got := eval[string](b, `ended.join()`); got != want {
+			t.Fatalf("after %d ms the finished animations are %q, want %q", 100*step, got, want)
+		}
+		b.step()
+	}
+}
+
 // TestAStalledPageKeepsItsConnection blocks the page for longer than its heartbeat timeout. A
 // browser does not make up for the timer ticks that a page has missed, and neither may the clock.
 func TestAStalledPageKeepsItsConnection(t *testing.T) {
