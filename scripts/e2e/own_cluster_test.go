@@ -41,9 +41,14 @@ func (c *ownCluster) run(args ...string) {
 	}
 }
 
+// start runs the program in the folder "client", where the web UI tells users to run its commands.
 func (c *ownCluster) start(args ...string) *harness.Process {
-	p := &harness.Process{Log: filepath.Join(c.t.TempDir(), "log")}
-	if err := p.Start(append([]string{program}, args...)); err != nil {
+	path, err := filepath.Abs(program)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	p := &harness.Process{Log: filepath.Join(c.t.TempDir(), "log"), Dir: filepath.Join(c.dir, "client")}
+	if err := p.Start(append([]string{path}, args...)); err != nil {
 		c.t.Fatal(err)
 	}
 	c.t.Cleanup(p.Kill)
@@ -150,7 +155,6 @@ func TestOtherClusterKeepsACommandThatWorksOnTheScreen(t *testing.T) {
 	b.waitFor("the menu shows a command", `document.querySelector("connect-form code").checkVisibility()`)
 	b.shot("other-cluster-command")
 	command := eval[string](b, `document.querySelector("connect-form code").textContent`)
-	command = strings.Replace(command, "ca.crt", filepath.Join(c.dir, "client", "ca.crt"), 1)
 	c.attach(strings.Fields(command)[2:]...)
 }
 

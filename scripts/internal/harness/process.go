@@ -33,6 +33,8 @@ type Process struct {
 	Log string
 	// Env is the environment of the process. If it is nil, the process inherits this program's.
 	Env []string
+	// Dir is the working directory of the process. If it is empty, it is this program's.
+	Dir string
 	// Disk, if it is not nil, delays the fsync calls of the process.
 	Disk *slowdisk.Disk
 	// StopTimeout is how long Stop waits before it kills the process. Zero means no limit.
@@ -67,7 +69,7 @@ func (p *Process) Start(command []string) error {
 	defer log.Close() // the child has its own descriptor
 	fmt.Fprintln(log, "-- starting", strings.Join(command, " "))
 	r := &run{cmd: exec.Command(command[0], command[1:]...), exited: make(chan struct{})}
-	r.cmd.Env, r.cmd.Stdout, r.cmd.Stderr = p.Env, log, log
+	r.cmd.Dir, r.cmd.Env, r.cmd.Stdout, r.cmd.Stderr = p.Dir, p.Env, log, log
 	r.cmd.SysProcAttr = attributes(slices.Contains(command, withParent))
 	// The pipe stays open until the child or this program exits. cmd.Wait closes it.
 	if r.stdin, err = r.cmd.StdinPipe(); err != nil {
