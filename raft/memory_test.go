@@ -34,7 +34,7 @@ func TestALoadedLogIsShed(t *testing.T) {
 
 // A log keeps little more memory than its entries need.
 func TestTheLogKeepsNoRoom(t *testing.T) {
-	testenv.SkipIfShort(t, "allocates a gigabyte")
+	testenv.SkipIfShort(t) // allocates a gigabyte
 	for what, move := range map[string]func(*log){
 		"entries of 64 KiB are shed": func(l *log) {
 			l.appendOne(1, EntryCommand, make([]byte, 64<<10), 1)

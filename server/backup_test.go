@@ -61,7 +61,7 @@ type write struct {
 // clusters of different sizes. Each restored cluster must contain exactly the writes up to the
 // backup's index.
 func TestABackupHasEveryWriteUpToItsIndex(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.SnapshotEvery = 100 })
 	leader := c.leader()
@@ -178,7 +178,7 @@ func (c *cluster) values() map[string]string {
 // A ledger that is restored from a backup keeps its indexes and byte positions, even if the
 // original had a membership change and its oldest entries were removed by retention.
 func TestALedgerIsRestored(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	ledger := func(cfg *server.Config) { cfg.Machine, cfg.RetainBytes = "ledger", 20_000 }
 	c := newCluster(t, 1, ledger)

@@ -14,7 +14,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
 	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
@@ -42,7 +41,6 @@ type cluster struct {
 // newCluster makes a cluster of n servers and starts all of them.
 func newCluster(t testing.TB, n int, adjust func(*server.Config)) *cluster {
 	t.Helper()
-	testenv.SkipIfQuick(t, "runs servers in real time")
 	c := &cluster{t: t, dir: t.TempDir(), members: map[raft.NodeID]string{},
 		uuid: uuid.MustParse("6f3b2c1a-0d4e-4f5a-8b6c-7d8e9fa0b1c2"), adjust: adjust,
 		servers: map[raft.NodeID]*server.Server{}, listen: map[raft.NodeID]net.Listener{},

@@ -38,7 +38,7 @@ func (c *cluster) stopFollowersFirst() {
 }
 
 func TestCustomStoreSurvivesRestartsAndInstallsSnapshots(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, stores := gobCluster(t)
 	c.start(1)
@@ -81,7 +81,7 @@ func TestCustomStoreSurvivesRestartsAndInstallsSnapshots(t *testing.T) {
 }
 
 func TestCustomStoreStartsInDoubtAfterDataLoss(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, stores := gobCluster(t)
 	for id := range c.members {

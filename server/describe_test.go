@@ -26,7 +26,7 @@ func (*describedJournal) Describe(command []byte) string {
 }
 
 func TestStreamsDescribeCommandsUnlessValuesAreWithheld(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, withhold := range []bool{false, true} {
 		c := newEmbedded(t, 2, func(cfg *server.Config) {

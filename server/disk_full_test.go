@@ -11,7 +11,7 @@ import (
 
 // A follower whose disk is full falls behind the others, so it forwards reads to the leader.
 func TestAFullFollowerForwardsReads(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 3, fixedLeader)
 	full := c.follower()

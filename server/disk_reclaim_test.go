@@ -12,7 +12,7 @@ import (
 )
 
 func TestOverwritesDoNotFillADiskOfTheAdvisedSize(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	const keys, valueBytes = 20, 1_000_000
 	var log lockedBuffer
@@ -34,7 +34,7 @@ func TestOverwritesDoNotFillADiskOfTheAdvisedSize(t *testing.T) {
 }
 
 func TestAQuiescentGroupReleasesSpaceThatOthersNeed(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 1, func(cfg *server.Config) { cfg.Groups = []string{"idle"} })
 	for range 12 {
@@ -47,7 +47,7 @@ func TestAQuiescentGroupReleasesSpaceThatOthersNeed(t *testing.T) {
 }
 
 func TestAMachineWithoutDeletesReleasesItsLogWhenSpaceIsLow(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	disk := crashfs.New(1)
 	c := newCountersWith(t, 1, func(cfg *server.Config) { cfg.FS = disk },

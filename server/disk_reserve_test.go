@@ -47,7 +47,7 @@ func (c *cluster) saysFull(id raft.NodeID) bool {
 // Alone, a server on a full disk refuses writes with that reason, can be read, and takes writes
 // again as soon as there is room.
 func TestFullDiskRefusesWritesUntilThereIsRoom(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 1)
 	c.leader()
@@ -81,7 +81,7 @@ func TestFullDiskRefusesWritesUntilThereIsRoom(t *testing.T) {
 // When the disk of the leader becomes full another one leads, nothing that was acknowledged is
 // lost, and writes go on. The server itself never stops, and catches up when it has room.
 func TestFullDiskOfTheLeaderGivesWayAndComesBack(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 3)
 	full := c.leader()
@@ -123,7 +123,7 @@ func TestFullDiskOfTheLeaderGivesWayAndComesBack(t *testing.T) {
 
 // In memory the log of a key-value machine is dropped before it fills the store.
 func TestMemoryDropsItsLogInTime(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 1, inMemory)
 	for range 200 { // twice what it may hold
@@ -176,7 +176,7 @@ func inMemory(cfg *server.Config) {
 // also after a restart. After enough of them there is room for writes again. Nothing that was acknowledged is
 // lost, and no server stops.
 func TestDeletesMakeRoomOnFullDisks(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for name, room := range map[string]int{"by their data": 28 << 20, "by others": 1 << 20} {
 		t.Run(name, func(t *testing.T) {

@@ -81,7 +81,7 @@ func TestFailingDiskStopsTheNodeLoudly(t *testing.T) {
 // What cannot be written or read any more ends the server. Others go on without it, and when it is
 // started again on a disk that works it has what was durable and gets the rest.
 func TestFailingDiskOfTheLeaderGivesWayToAnother(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	disks := map[raft.NodeID]*badDisk{}
 	c := newCluster(t, 3, func(cfg *server.Config) {
@@ -135,7 +135,7 @@ func TestUnsavedEntriesAreMeasured(t *testing.T) {
 // A leader whose newest snapshot rots makes another, so that who needs one gets it though nobody
 // writes anything; with a ledger it is the same one again.
 func TestASnapshotThatRotsOnTheLeaderIsReplaced(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, m := range []string{"kv", "ledger"} {
 		t.Run(m, func(t *testing.T) {

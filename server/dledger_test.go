@@ -14,7 +14,7 @@ import (
 // TestDLedger runs those behaviours of DLedger's server that other tests do not hold, by their
 // numbers; see raft/dledger_test.go.
 func TestDLedger(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, b := range []struct {
 		name  string

@@ -77,7 +77,7 @@ func (c *cluster) wantNoElection() {
 // One server is down while x is written, and another server then loses its data directory. These
 // two servers must not elect a leader, because neither has x.
 func TestAnEmptyDirectoryHasNoVote(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, order := range [][3]raft.NodeID{{1, 2, 3}, {3, 1, 2}} {
 		lost, kept, behind := order[0], order[1], order[2]
@@ -105,7 +105,7 @@ func TestAnEmptyDirectoryHasNoVote(t *testing.T) {
 // Only one of three servers keeps its data. While that server is down, the other two must not elect
 // a leader with an empty log. When it returns, they must recover all data from it.
 func TestTwoOfThreeDirectoriesAreLost(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	c.must(c.leader(), "PUT", "/v1/kv/x", "precious")
@@ -126,7 +126,7 @@ func TestTwoOfThreeDirectoriesAreLost(t *testing.T) {
 // The only initial member of a cluster loses its data after other servers have joined. It must not
 // bootstrap a second cluster, whether or not the others currently have a leader.
 func TestTheOnlyFounderLosesItsData(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, leaderless := range []bool{false, true} {
 		t.Run(fmt.Sprintf("leaderless %v", leaderless), func(t *testing.T) {
@@ -165,7 +165,7 @@ func TestTheOnlyFounderLosesItsData(t *testing.T) {
 // Both initial members of a five-server cluster lose their data. They must not elect a leader with
 // an empty log while the other three have no quorum.
 func TestAllFoundersLoseTheirData(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	logs := &logLines{}
 	c := newCluster(t, 2, func(cfg *server.Config) {
@@ -221,7 +221,7 @@ func TestANewcomerHasLostNothing(t *testing.T) {
 
 // A voter that was added by a membership change loses entries that it has acknowledged.
 func TestAServerThatJoinedLosesItsData(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 2, nil)
 	c.leader()
@@ -246,7 +246,7 @@ func TestAServerThatJoinedLosesItsData(t *testing.T) {
 
 // A server's data directory is replaced by a copy that was made before x was written.
 func TestARestoredDirectoryHasNoVote(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	logs := &logLines{}
 	c := newCluster(t, 3, func(cfg *server.Config) {
@@ -305,7 +305,7 @@ func (l *logLines) has(parts ...string) bool {
 // Without Config.New, empty servers must assume that they have lost data. The first election
 // therefore needs all of them, and later elections need only a majority.
 func TestANewClusterNeedsAllItsServersOnce(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	logs := &logLines{}
 	c := newCluster(t, 0, func(cfg *server.Config) {

@@ -145,7 +145,7 @@ func TestATTLIsRefusedWhereNothingWouldExpireIt(t *testing.T) {
 }
 
 func TestKeysExpireAfterAFailoverAndARestart(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	const ttl = time.Second
 	c := newCluster(t, 3, nil)
@@ -169,7 +169,7 @@ func TestKeysExpireAfterAFailoverAndARestart(t *testing.T) {
 }
 
 func TestKeysExpireInAQuiescentGroup(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, quiescingSoon("a"))
 	c.must(1, "PUT", "/v1/groups/a/kv/x?ttl=1h", "1")

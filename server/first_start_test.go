@@ -11,7 +11,7 @@ import (
 )
 
 func TestAnEmptyServerWarnsOnlyIfItsClusterIsNotNew(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, kind := range []string{store.KindFile, store.KindMemory} {
 		// With two servers, the one that has lost its data votes before it receives an entry.

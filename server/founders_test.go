@@ -99,7 +99,7 @@ func wantError(t *testing.T, err error, parts ...string) {
 }
 
 func TestServersThatWereAddedToMembersWaitUntilTheyAreAdded(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	c := newEdited(t)
 	c.groups = []string{"orders"}
 	c.start(1)
@@ -144,7 +144,7 @@ func TestServersThatWereAddedToMembersWaitUntilTheyAreAdded(t *testing.T) {
 }
 
 func TestAWipedFounderRemembersItsClusterAcrossARestart(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	c := newEdited(t)
 	c.start(1)
 	c.add(5)()
@@ -208,7 +208,7 @@ func TestTwoClustersWithOneUUIDRefuseEachOther(t *testing.T) {
 }
 
 func TestAnOlderClusterThatHasGrownKeepsWorkingWithAnyMembers(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	for name, commands := range map[string]int{"in the log": 1, "in a snapshot": 100} {
 		t.Run(name, func(t *testing.T) {
 			c := newEdited(t)

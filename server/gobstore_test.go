@@ -20,7 +20,7 @@ import (
 )
 
 func TestGobStoreConforms(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	storetest.Run(t, func(t *testing.T, dir string) store.Store { return openGobStore(t, dir) })
 }

@@ -32,7 +32,7 @@ func (c *edited) awaitObstacle(id raft.NodeID, change, obstacle string) {
 }
 
 func TestAGroupThatIsLeftOnARemovedServerWaitsForIt(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	c := newEdited(t)
 	c.lists[2] = 1
 	c.start(2)

@@ -27,7 +27,7 @@ func (c *cluster) groups(id raft.NodeID) []wire.GroupStatus {
 
 // The same key holds a different value in each group, on every server and across a restart.
 func TestGroupsHoldDataOfTheirOwn(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, kind := range []string{"file", "memory"} {
 		t.Run(kind, func(t *testing.T) {
@@ -96,7 +96,7 @@ func TestAnUnknownGroupIsNamed(t *testing.T) {
 // A group can be added through any server. It then exists on all servers, including a server that
 // was down at the time, and survives a restart.
 func TestAGroupIsAddedWhileTheClusterRuns(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	add := func(id raft.NodeID, body string) answer {
@@ -150,7 +150,7 @@ func TestAGroupIsAddedWhileTheClusterRuns(t *testing.T) {
 
 // A membership change in the first group is copied to the additional groups.
 func TestGroupsHaveTheMembersOfTheFirstOne(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1")
@@ -211,7 +211,7 @@ func (c *cluster) awaitQuiescent(groups int) {
 // A quiescent group serves requests without an election. When its leader shuts down, it elects a
 // new leader even though it receives no requests.
 func TestAQuiescentGroupServesRequestsAndFailsOver(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	names := []string{"a", "b", "c", "d", "e", "f"}
 	c := newCluster(t, 3, quiescingSoon(names...))
@@ -254,7 +254,7 @@ func TestAQuiescentGroupServesRequestsAndFailsOver(t *testing.T) {
 // The network silently drops all traffic to the leader of a quiescent group. The followers must
 // notice that and elect a new leader.
 func TestAQuiescentGroupReplacesAnUnreachableLeader(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, links := newProxiedCluster(t, 3, quiescingSoon("a"))
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1")

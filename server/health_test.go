@@ -77,7 +77,7 @@ func TestNotReadyInDoubt(t *testing.T) {
 // A follower with a full disk is not ready, because its reads would wait for entries that it cannot
 // persist.
 func TestNotReadyWhenTheDiskIsFullAndOthersGoOn(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 3, fixedLeader)
 	id, value := c.follower(), strings.Repeat("x", 50_000)

@@ -65,7 +65,7 @@ func TestLedgerIsReadByPosition(t *testing.T) {
 // TestLedgerKeepsWhatRetentionSays by size, on every server, over a restart; and a follower that was
 // behind begins where the others do.
 func TestLedgerKeepsWhatRetentionSays(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	var log lockedBuffer
 	c := newCluster(t, 3, func(cfg *server.Config) {

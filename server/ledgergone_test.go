@@ -31,7 +31,7 @@ func (d *heldDisk) Open(name string) (store.Handle, error) {
 // TestWhatIsCutWhileItIsReadIsGone and who asked for it is told where the ledger begins now, not
 // where it began before.
 func TestWhatIsCutWhileItIsReadIsGone(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	disk := &heldDisk{FS: store.OS()}
 	c := newCluster(t, 1, func(cfg *server.Config) {

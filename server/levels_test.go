@@ -33,7 +33,7 @@ func (c *cluster) restartWithoutS3() {
 }
 
 func TestOnlyTheFirstNewWriteNeedsAllVersions(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.SnapshotEvery = 5 })
 	c.must(1, "PUT", "/v1/kv/x", "1")

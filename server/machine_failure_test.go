@@ -57,7 +57,7 @@ func TestAPanicInReadFailsOnlyThatRead(t *testing.T) {
 }
 
 func TestAFailedSnapshotIsRetried(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	for status, fault := range map[string]func() error{"Snapshot panicked: a bug": machineBug,
 		"Stream panicked: a bug": machineBug, "Stream failed: database is locked": lockedDatabase} {
 		t.Run(status, func(t *testing.T) {

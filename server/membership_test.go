@@ -111,7 +111,7 @@ func TestAServerJoinsAndTheOthersLeave(t *testing.T) {
 // TestARestartedServerLearnsWhereTheOthersAre restarts servers that came later, and what they were
 // told with them.
 func TestARestartedServerLearnsWhereTheOthersAre(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	c.leader()
@@ -142,7 +142,7 @@ func TestARestartedServerLearnsWhereTheOthersAre(t *testing.T) {
 // TestAServerAnswersALeaderThatItsConfigurationDoesNotName keeps one away while all others are
 // replaced: it has the older configuration, and is led by who is not in it.
 func TestAServerAnswersALeaderThatItsConfigurationDoesNotName(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	away := c.follower()

@@ -90,7 +90,7 @@ func TestAFounderMayMove(t *testing.T) {
 
 // While two of three servers are down, the third reports which peers it cannot reach.
 func TestALeaderlessServerReportsUnreachablePeers(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	var told lockedBuffer
 	c := newCluster(t, 3, func(cfg *server.Config) {

@@ -140,7 +140,7 @@ func newProxiedCluster(t *testing.T, n int, adjust func(*server.Config)) (*clust
 // All connections between the servers die silently. The cluster must recover quickly, although TCP
 // would take about 15 minutes to notice.
 func TestClusterComesBackWhenTheNetworkDoes(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, links := newProxiedCluster(t, 3, func(*server.Config) {})
 	c.must(c.leader(), "PUT", "/v1/kv/x", "before")
@@ -164,7 +164,7 @@ func TestClusterComesBackWhenTheNetworkDoes(t *testing.T) {
 // A follower forwards a request over a connection that has died silently. The request must not
 // hang, even if the same server is elected leader again.
 func TestRequestIsNotLeftOnADeadConnection(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, links := newProxiedCluster(t, 2, func(cfg *server.Config) { cfg.Timeout = time.Hour })
 	c.until("the same server leads again", func() bool {

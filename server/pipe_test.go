@@ -140,7 +140,7 @@ func TestRequestsOfAPipeAreAnsweredBeforeAShutdown(t *testing.T) {
 
 // One frame carries more large values than the server admits into the log at a time.
 func TestLargeValuesPassAPipe(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	// Not parallel: moving megabytes takes seconds of CPU time under the race detector.
 	c := newCluster(t, 3, fixedLeader)
 	c.leader()

@@ -17,7 +17,7 @@ import (
 // Additional groups quiesce even if the round-trip time is close to the heartbeat interval. The
 // first group never quiesces.
 func TestOnlyAdditionalGroupsQuiesce(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c, links := newProxiedCluster(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
 	c.leader()

@@ -13,7 +13,7 @@ import (
 // unreachable. The TCP connections stay open, so the server can know this only from its list of cut
 // links.
 func TestACutOffServerReportsThatItReachesNobody(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	var log lockedBuffer
 	c := newCluster(t, 3, func(cfg *server.Config) {

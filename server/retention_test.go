@@ -18,7 +18,7 @@ import (
 
 // The server restarts every 25 minutes on a fake clock, and retains entries for one hour.
 func TestAgesOfLedgerEntriesSurviveRestarts(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for name, damaged := range map[string]bool{"intact": false, "damaged": true} {
 		t.Run(name, func(t *testing.T) {
@@ -86,7 +86,7 @@ func readAges(path string) (records []ageRecord) {
 // A test cannot step the system's clock or reboot, so it changes the file to what the previous run
 // would have written.
 func TestStepsOfTheSystemClockDoNotChangeAges(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("needs the uptime")
 	}
@@ -166,7 +166,7 @@ func editAges(t *testing.T, path string, edit func(ageRecord)) {
 
 // Otherwise a machine that reboots regularly would never remove the entries of an idle ledger.
 func TestAnIdleLedgerSavesTheGrowingAges(t *testing.T) {
-	testenv.SkipIfShort(t, "takes a second")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	var path string
 	c := newCluster(t, 1, func(cfg *server.Config) {

@@ -112,7 +112,7 @@ func (c *cluster) attempts() map[string]attempt {
 }
 
 func TestARetryIsNeverAppliedTwice(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := smallSessionCluster(t)
 	for form, try := range c.attempts() {
@@ -185,7 +185,7 @@ func TestAGuardIsRemovedWhileAMemberMayNotKnowIt(t *testing.T) {
 }
 
 func TestGuardsAndTTLsDoNotCountTowardsSizeLimits(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	// Not parallel: moving megabytes takes seconds of CPU time under the race detector.
 	c := newCluster(t, 2, func(cfg *server.Config) { fixedLeader(cfg); cfg.Store = "memory" })
 	c.leader()

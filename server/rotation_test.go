@@ -33,7 +33,7 @@ func writeCredential(t *testing.T, path, text string) {
 // The secret is changed on one server at a time. After each step, servers with different secrets
 // must still forward writes to each other, and a restarted server must be able to reconnect.
 func TestTheSecretIsRotatedInAnyOrder(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	dir := t.TempDir()
 	file := func(id raft.NodeID) string { return filepath.Join(dir, id.String()) }

@@ -89,7 +89,7 @@ func (r *relay) matches(what *regexp.Regexp) bool {
 // This test records the unencrypted traffic between the servers, and between the servers and a hub.
 // Each kind of request must appear in it with an HMAC, and the secret itself must not appear.
 func TestTheSecretNeverCrossesTheNetwork(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 0, nil)
 	c.listenFor(1, 2, 3)

@@ -103,7 +103,7 @@ func TestWritesGoOnWhenTheLeaderIsShutDown(t *testing.T) {
 }
 
 func TestRestartOnTheSameDataKeepsAll(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, m := range []string{"kv", "ledger"} {
 		t.Run(m, func(t *testing.T) {
@@ -209,7 +209,7 @@ func TestStartAndShutdownKeepTheirOrder(t *testing.T) {
 }
 
 func TestStepsDoWhatTheySay(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := &cluster{}
 	refuse := func(at server.Step, path string, want int) func(server.Step) {

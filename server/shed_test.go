@@ -27,7 +27,7 @@ func (d *countedDisk) Open(name string) (store.Handle, error) {
 
 // TestAStartReadsWhatItNeeds from the store, whatever of it is in memory.
 func TestAStartReadsWhatItNeeds(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, keep := range []int{1, 500, 1 << 20} {
 		c := newCluster(t, 1, func(cfg *server.Config) { cfg.Raft.KeepBytes = keep })
@@ -53,7 +53,7 @@ func wholeLedger(c *cluster, id raft.NodeID) string {
 
 // TestAFollowerFarBehindIsSentWhatOnlyTheDiskHas byte for byte, whatever the machine and the store.
 func TestAFollowerFarBehindIsSentWhatOnlyTheDiskHas(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for _, kind := range []string{"file", "memory"} {
 		disks := map[raft.NodeID]*countedDisk{}

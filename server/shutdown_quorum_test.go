@@ -42,7 +42,7 @@ func TestShutdownLetsAHandlerWaitForAnElection(t *testing.T) {
 }
 
 func TestShutdownEndsTheRequestsOfAHandlerWhileThereIsNoQuorum(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	for name, test := range map[string]struct {
 		id   raft.NodeID
 		cut  string // if empty, the other servers are stopped

@@ -250,7 +250,7 @@ var everyContext = []struct {
 }
 
 func TestShutdownWaitsForEveryCallbackUntilItsContextEnds(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	// Single servers mostly sleep, so more cases run at once than t.Parallel would allow. A cluster
 	// keeps sending heartbeats. Under the race detector, dozens of clusters take all of a busy
 	// machine's time, so that a late member's handshakes time out and it never gets a snapshot.

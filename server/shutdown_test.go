@@ -116,7 +116,7 @@ func (c *cluster) postInBackground(id raft.NodeID, path string) <-chan answer {
 }
 
 func TestARunningHandlerCanProposeAndReadAfterTheHandover(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	for _, path := range workPaths {
 		for name, of := range map[string]struct{ size, id raft.NodeID }{
 			"leader": {3, 1}, "follower": {3, 2}, "single server": {1, 1}} {

@@ -46,7 +46,7 @@ func (c *cluster) seconds(id raft.NodeID, metric string) float64 {
 }
 
 func TestAClusterWithSlowDisksElectsAndNamesTheCause(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	var delay atomic.Int64
 	c := newCluster(t, 3, func(cfg *server.Config) {
@@ -70,7 +70,7 @@ func TestAClusterWithSlowDisksElectsAndNamesTheCause(t *testing.T) {
 }
 
 func TestALeaderWhoseDiskHangsIsReplaced(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	var hung atomic.Uint32
 	released := make(chan struct{})

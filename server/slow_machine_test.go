@@ -211,7 +211,7 @@ func (c *counters) compactWithout(id raft.NodeID) {
 }
 
 func TestRaftContinuesWhileTheMachineIsBlocked(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	for _, method := range []string{"Apply", "Read", "Snapshot"} {
 		t.Run(method, func(t *testing.T) {
 			c := newCounters(t, 3, false)

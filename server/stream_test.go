@@ -284,7 +284,7 @@ func TestDropsAndCutsAreTold(t *testing.T) {
 }
 
 func TestSlowHubMissesAndGoesOnFromAKeyFrame(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	// Not parallel: moving megabytes takes seconds of CPU time under the race detector.
 	// However long the writes take, who does not read is not cut off.
 	c := newCluster(t, 1, func(cfg *server.Config) {

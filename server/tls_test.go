@@ -41,7 +41,7 @@ func newCertificates(t *testing.T) (server.TLSFiles, *tls.Config) {
 // This test writes through every server, so that requests are forwarded over TLS, and requests
 // endpoints that only members may use.
 func TestAClusterWithTLS(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	files, trusts := newCertificates(t)
 	c := newCluster(t, 3, func(cfg *server.Config) {

@@ -99,7 +99,7 @@ func (w *keyWatch) expectEnd(status int, says string) wire.WatchLine {
 }
 
 func TestWatchStreamsChangesFromEveryServer(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) {
 		fixedLeader(cfg)
@@ -143,7 +143,7 @@ func TestWatchStreamsChangesFromEveryServer(t *testing.T) {
 }
 
 func TestWatchLeavesAGroupQuiescent(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, quiescingSoon("a"))
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1")
@@ -177,7 +177,7 @@ func TestWatchLeavesAGroupQuiescent(t *testing.T) {
 // The watchers stop reading while the test writes more data than the change history and the socket
 // buffers can hold.
 func TestASlowWatcherGetsAnErrorAndDelaysNobody(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	// Not parallel: moving megabytes takes seconds of CPU time under the race detector.
 	c := newCluster(t, 1, func(cfg *server.Config) {
 		cfg.Groups, cfg.MaxWaiting, cfg.StreamTime = []string{"a"}, 2, time.Hour

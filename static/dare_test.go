@@ -162,7 +162,7 @@ func (p *player) play(seed uint64) {
 // TestTheDareIsWonByAFewMoves searches for random games that lose an acknowledged write. It must
 // find one at every level except the first, which runs correct Raft.
 func TestTheDareIsWonByAFewMoves(t *testing.T) {
-	testenv.SkipIfShort(t, "searches thousands of games")
+	testenv.SkipIfShort(t) // searches thousands of games
 	levels := read(t, "features/dare/levels.js")
 	uri := regexp.MustCompile(`"(sim:[^"]+)"`).FindStringSubmatch(levels)
 	bugs := regexp.MustCompile(`\bbug: "([\w-]*)"`).FindAllStringSubmatch(levels, -1)

@@ -347,7 +347,7 @@ func TestNumbersAreWrittenAsInTheLanguage(t *testing.T) {
 
 // TestTheOrderOfRowsDoesNotMatter holds that two rows never compete by where they stand.
 func TestTheOrderOfRowsDoesNotMatter(t *testing.T) {
-	testenv.SkipIfShort(t, "translates the library twice")
+	testenv.SkipIfShort(t) // translates the library twice
 	texts := told(t)
 	var turned strings.Builder
 	for _, r := range slices.Backward(rows(t)) {

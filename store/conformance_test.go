@@ -48,7 +48,7 @@ func TestFile(t *testing.T) {
 
 // TestFileOnCrashFS runs the suite on the file system that the crash tests use.
 func TestFileOnCrashFS(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	disks := map[string]*crashfs.FS{}
 	storetest.Run(t, func(t *testing.T, dir string) store.Store {
 		if disks[dir] == nil {

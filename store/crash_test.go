@@ -40,7 +40,6 @@ func steps(f *store.File, g *storetest.Generator, n int) (*storetest.Step, error
 // exactly what was acknowledged, with the last step either wholly there or not at all.
 func TestPowerLoss(t *testing.T) {
 	testenv.WithoutRace(t)
-	skipIfQuick(t)
 	for _, keep := range []crashfs.Keep{crashfs.KeepNone, crashfs.KeepAll, crashfs.KeepSome} {
 		for seed := range 2 + 2*uint64(keep/crashfs.KeepSome) {
 			t.Run(fmt.Sprintf("keep %d seed %d", keep, seed), func(t *testing.T) {
@@ -125,9 +124,8 @@ func outcomes(was *storetest.Model, lost *storetest.Step) []*storetest.Model {
 
 // TestCrashWhileOpening opens a store and kills it at each call of the opening itself.
 func TestCrashWhileOpening(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
-	skipIfQuick(t)
 	for seed := range uint64(20) {
 		disk := crashfs.New(seed)
 		g := storetest.NewGenerator(seed, &storetest.Model{})
@@ -200,9 +198,8 @@ func killed(t *testing.T, n int, seed uint64) bool {
 // TestFailedCalls lets each call of a script fail: the store is poisoned with that error, and what
 // was acknowledged is there when it is opened again.
 func TestFailedCalls(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
-	skipIfQuick(t)
 	for _, cause := range []error{errors.New("input/output error"), errors.New("no space left")} {
 		for seed := range uint64(3) {
 			for n := 1; fails(t, n, seed, cause); n++ {

@@ -106,9 +106,8 @@ func (l *lab) refused(disk *crashfs.FS, file string) *store.DamageError {
 // TestEveryBit flips bits of every byte of every file. Whatever the store then gives is either
 // refused or exactly what was saved; only in the newest segment's last batch may a tail be cut.
 func TestEveryBit(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
-	skipIfQuick(t)
 	l := newLab(t)
 	l.state(3, 2)
 	l.grow(3, 14)

@@ -80,7 +80,7 @@ func TestNoDirectory(t *testing.T) {
 
 // TestLargeEntry writes one byte too many.
 func TestLargeEntry(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	l := newLab(t)
 	big := storetest.Entries(raft.Mark{}, 1, 1, func(int) []byte {
 		return make([]byte, store.MaxEntry)

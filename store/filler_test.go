@@ -33,9 +33,8 @@ func filled(t *testing.T) (disk *crashfs.FS, segment string, from, to int) {
 
 // TestMostBatchesChangeNoLength appends until a segment would have grown many times.
 func TestMostBatchesChangeNoLength(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
-	skipIfQuick(t)
 	disk := crashfs.New(1)
 	f, err := store.OpenFile(home, self(), disk)
 	if err != nil {

@@ -26,7 +26,6 @@ func commands(behind raft.Mark, n, size int) []raft.Entry {
 // alone; whether the batch is one write or many makes no difference.
 func TestOverhead(t *testing.T) {
 	testenv.WithoutRace(t)
-	skipIfQuick(t)
 	for _, c := range []struct{ writes, entries, most int }{{1, 1, 128}, {1, 64, 32}, {64, 1, 32}} {
 		for size := range 300 {
 			l := newLab(t)

@@ -50,7 +50,7 @@ func openHistory(disk store.FS) (*store.File, error) {
 // TestHistory loses power before each call of a history, tears each of its writes and flips the bits
 // of its files. HISTORY=1000 (make crash) makes it that long and leaves nothing out.
 func TestHistory(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	steps, part := 100, 53
 	if n, err := strconv.Atoi(os.Getenv("HISTORY")); err == nil {
 		steps, part = n, 1
@@ -267,9 +267,4 @@ func (f watchedFile) WriteAt(b []byte, at int64) (int, error) {
 func (f watchedFile) Sync() error {
 	f.h.loses(f.name, 0, nil)
 	return f.Handle.Sync()
-}
-
-func skipIfQuick(t *testing.T) {
-	t.Helper()
-	testenv.SkipIfQuick(t, "tries many faults, or writes a lot of data")
 }

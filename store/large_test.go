@@ -49,7 +49,6 @@ func (s sparseFile) ReadAt(b []byte, at int64) (int, error) {
 
 // TestLargeSnapshot starts on a snapshot that is larger than any segment.
 func TestLargeSnapshot(t *testing.T) {
-	skipIfQuick(t)
 	const size = 1<<30 + 7
 	l := newLab(t)
 	l.grow(1, 3)

@@ -22,7 +22,6 @@ func large(text string) []byte { return []byte(strings.Repeat(text, 200_000/len(
 // new snapshot. The test injects the failure at every file system call.
 func TestPowerLossDuringALargeSnapshot(t *testing.T) {
 	testenv.WithoutRace(t)
-	skipIfQuick(t)
 	for _, keep := range []crashfs.Keep{crashfs.KeepNone, crashfs.KeepAll, crashfs.KeepSome} {
 		for n := 1; ; n++ {
 			l := newLab(t)

@@ -17,7 +17,7 @@ import (
 // finds all that it had, or is refused; never an empty store that would let it vote again. Done
 // again, it comes to its end, and the new server begins.
 func TestNobodyVotesTwiceAfterRenew(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
 	l := newLab(t)
 	if _, err := l.file.NextBoot(); err != nil {
@@ -139,7 +139,7 @@ func TestInspectWhatWasCutShort(t *testing.T) {
 // TestInspectBesideARunningNode looks into a directory while a store writes, compacts and takes
 // snapshots there: what is half written is no damage.
 func TestInspectBesideARunningNode(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	dir := t.TempDir()
 	f, err := store.OpenFileWith(dir, self(), unsynced{store.OS()},
 		store.FileOptions{SegmentSize: 20_000, Ahead: 1000})

@@ -26,7 +26,7 @@ type unsure struct {
 // found is there.
 func TestFailedSync(t *testing.T) {
 	testenv.WithoutRace(t)
-	testenv.SkipIfShort(t, "tries many faults, or writes a lot of data")
+	testenv.SkipIfShort(t)
 	for seed := range uint64(3) {
 		whole := &unsure{TB: t, disk: crashfs.New(seed)}
 		if err := whole.script(seed); err != nil {
@@ -107,7 +107,7 @@ func (u *unsure) stays(f *store.File, n int) {
 // TestIdentityAfterFailedSync lets the sync of the second copy of an identity fail, so that the
 // disk may have only the first one, and loses power while the next start writes either of them.
 func TestIdentityAfterFailedSync(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
 	const second = 6 // the call of NextBoot that syncs it
 	for seed := range uint64(8000) {

@@ -154,7 +154,7 @@ func TestASnapshotThatCameFindsRoomToEnd(t *testing.T) {
 // it, and what the sync has lost is written again: it is there after a power loss. A large snapshot is
 // also synced while it comes in.
 func TestASnapshotThatCameStays(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
 	tried := map[string]bool{}
 	for seed := range uint64(10) {
@@ -205,7 +205,7 @@ func cameIn(t *testing.T, seed uint64, size, n int) []crashfs.Call {
 // When the reserve is used up too, the store stops, loudly. It opens again on the full disk, with
 // all that was acknowledged and without a doubt.
 func TestAStoreWithoutAnyRoomStops(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
 	for size := range 12 {
 		disk, f, m := fullStore(t)
@@ -229,7 +229,7 @@ func TestAStoreWithoutAnyRoomStops(t *testing.T) {
 // TestFullAtEachByte runs a script on disks of all sizes, with all kinds of writes.
 func TestFullAtEachByte(t *testing.T) {
 	testenv.WithoutRace(t)
-	testenv.SkipIfShort(t, "tries many faults, or writes a lot of data")
+	testenv.SkipIfShort(t)
 	stops, full := 0, 0
 	for n := range 800 {
 		disk := crashfs.New(uint64(n))

@@ -16,7 +16,7 @@ import (
 // system call.
 func TestAThriftyStoreKeepsLittle(t *testing.T) {
 	testenv.WithoutRace(t)
-	testenv.SkipIfShort(t, "tries many faults, or writes a lot of data")
+	testenv.SkipIfShort(t)
 	calls := 0
 	for crash := 0; crash <= calls; crash++ {
 		disk, m := crashfs.New(uint64(crash)), &storetest.Model{}

@@ -29,7 +29,7 @@ func allocated(do func()) uint64 {
 // TestAReadNeedsNoMoreThanItGives however long the log is, and however large the batch in which the
 // entries were written.
 func TestAReadNeedsNoMoreThanItGives(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
 	dir, at := t.TempDir(), raft.Mark{}
 	f, err := store.OpenFile(dir, self(), unsynced{store.OS()})

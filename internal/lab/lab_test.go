@@ -67,7 +67,7 @@ func TestCorrectProgramsAreNotAccused(t *testing.T) {
 	for _, c := range reference.Correct() {
 		t.Run(c.Name, func(t *testing.T) {
 			if !strings.HasSuffix(c.Name, "/plain") {
-				testenv.SkipIfShort(t, "the plain variants are enough for a short test")
+				testenv.SkipIfShort(t) // the plain variants are enough for a short test
 			}
 			l := labFor(t, c.Variant, c.Interface)
 			d, replicates := l.Dialect, c.Variant.Stage != reference.ElectionsOnly

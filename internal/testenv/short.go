@@ -5,9 +5,6 @@ import (
 	"testing"
 )
 
-// QuickVariable is the environment variable that 'make quick' sets in addition to -short.
-const QuickVariable = "RAFTARIUM_QUICK_TESTS"
-
 // SlowVariable is the environment variable that 'make check PARTS=slow' sets in addition to -short.
 const SlowVariable = "RAFTARIUM_SLOW_TESTS"
 
@@ -46,8 +43,8 @@ func Sample[T any](cases []T, n int) []T {
 	return sample
 }
 
-// SlowPrefix starts the messages of SkipIfShort and SkipIfQuick, so that scripts/internal/gotest
-// can distinguish these skips from unintended ones.
+// SlowPrefix starts the messages of Slow and SkipIfShort, so that scripts/internal/gotest can
+// distinguish these skips from unintended ones.
 const SlowPrefix = "slow: "
 
 // SlowReason is the message with which Slow skips a test.
@@ -65,17 +62,9 @@ func Slow(t testing.TB) {
 
 // SkipIfShort skips a slow test that cannot be made smaller. 'make test FULL=1' and 'make check'
 // run it. .ci/run does so only if its part "race" covers the package.
-func SkipIfShort(t testing.TB, reason string) {
+func SkipIfShort(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip(SlowPrefix + reason)
-	}
-}
-
-// SkipIfQuick skips a test in 'make quick', which builds no programs and runs no clusters.
-func SkipIfQuick(t testing.TB, reason string) {
-	t.Helper()
-	if os.Getenv(QuickVariable) != "" {
-		t.Skip(SlowPrefix + reason)
+		t.Skip(SlowPrefix + "runs in 'make test FULL=1'")
 	}
 }

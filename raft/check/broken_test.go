@@ -153,7 +153,7 @@ func TestBrokenRules(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for seed := uint64(1); seed <= 2000; seed++ {
 				if seed > 30 {
-					testenv.SkipIfShort(t, "only a late seed breaks this rule")
+					testenv.SkipIfShort(t) // only a late seed breaks this rule
 				}
 				cfg := sim.Swarm(seed, 15*raft.Second)
 				cfg.Scenario = "first" // the swarm's own would draw all anew, the rules too

@@ -78,7 +78,7 @@ func TestExhibitCaptionsDescribeWhatIsShown(t *testing.T) {
 // Every step must last at least two seconds in each playback mode: step by step (lesson card and
 // presenter mode), continuous (embeds), and film export.
 func TestEveryStepLastsTwoSeconds(t *testing.T) {
-	testenv.SkipIfShort(t, "plays every exhibit")
+	testenv.SkipIfShort(t) // plays every exhibit
 	ls, err := lessons()
 	if err != nil {
 		t.Fatal(err)

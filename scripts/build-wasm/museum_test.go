@@ -40,7 +40,7 @@ func TestAnExhibitHasOneName(t *testing.T) {
 var playedExhibits = sync.OnceValues(playExhibits)
 
 func TestExhibitsShowWhatTheirStoriesState(t *testing.T) {
-	testenv.SkipIfShort(t, "plays every exhibit")
+	testenv.SkipIfShort(t) // plays every exhibit
 	all, err := playedExhibits()
 	if err != nil {
 		t.Fatal(err)

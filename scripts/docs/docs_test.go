@@ -65,7 +65,7 @@ func TestTheCommandsOfThePagesWork(t *testing.T) {
 		all := blocks(t, path)
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			if slices.Contains(slowPages, filepath.Base(path)) {
-				testenv.SkipIfShort(t, "starts several clusters, or builds programs")
+				testenv.SkipIfShort(t) // starts several clusters, or builds programs
 			}
 			t.Parallel()
 			runPage(t, path, all)

@@ -42,7 +42,7 @@ var (
 func (r *release) program(t *testing.T) string {
 	t.Helper()
 	if r != latest {
-		testenv.SkipIfShort(t, "builds an earlier release")
+		testenv.SkipIfShort(t) // builds an earlier release
 	}
 	testenv.History(t, r.commit)
 	r.once.Do(func() {

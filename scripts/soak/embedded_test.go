@@ -35,7 +35,7 @@ var embeddedFor = flag.Duration("embedded-for", 0,
 // so -race applies to them too. There is no seed: the order of the faults is fixed, and the rest
 // depends on the timing of real processes.
 func TestEmbeddedServersSurviveFaults(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	e := startEmbedded(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	var clients sync.WaitGroup

@@ -35,7 +35,7 @@ type setup struct {
 // TestAttachToRealInstallations attaches to real etcd clusters in common production setups. With -v
 // it logs how long each setup took to show the leader.
 func TestAttachToRealInstallations(t *testing.T) {
-	testenv.SkipIfShort(t, "starts many etcd clusters")
+	testenv.SkipIfShort(t) // starts many etcd clusters
 	testenv.Etcd(t)
 	// not t.Parallel: the tests mostly wait, so -parallel should not limit them
 	var wait sync.WaitGroup

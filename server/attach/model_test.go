@@ -103,7 +103,7 @@ func TestTermsOfEntriesAreKnownOnlyWhereTheyFollow(t *testing.T) {
 // TestViewersKnowWhatWasFound generates random samples, including changes that no incremental event
 // can express, and checks that the UI's state matches each sample.
 func TestViewersKnowWhatWasFound(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 0))

@@ -64,7 +64,7 @@ func TestANewServerAtAnOldAddressIsNotTheOldMember(t *testing.T) {
 
 // The setups run concurrently, because they spend most of their time waiting.
 func TestAReplacedProductBeginsANewHistory(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	var all sync.WaitGroup
 	defer all.Wait()

@@ -83,7 +83,7 @@ func elsewhere(server string) string { return "http://node" + server + ".invalid
 // TestHealthyProductsAreDrawnWholeAndStayCalm runs all setups concurrently, because they spend most
 // of their time waiting.
 func TestHealthyProductsAreDrawnWholeAndStayCalm(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	balancer := func(string) string { return "http://balancer" }
 	var all sync.WaitGroup

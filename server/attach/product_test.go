@@ -38,7 +38,7 @@ func summarize(s *trace.State) (text string) {
 // was killed. It attaches twice: once with the URLs of all servers, and once with only the first
 // URL.
 func TestAKilledLeaderOfConsulIsSeen(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	played := probetest.Serve(t, 3, recorded(t, "consul/testdata/consul"))
 	var mu sync.Mutex
@@ -91,7 +91,7 @@ func TestAKilledLeaderOfConsulIsSeen(t *testing.T) {
 
 // TestAServerThatHangsDoesNotFreezeTheOthers makes the leader accept requests without responding.
 func TestAServerThatHangsDoesNotFreezeTheOthers(t *testing.T) {
-	testenv.SkipIfShort(t, "waits for long timeouts")
+	testenv.SkipIfShort(t) // waits for long timeouts
 	t.Parallel()
 	played := probetest.Serve(t, 3, recorded(t, "consul/testdata/consul"))
 	played.Hang(2)

@@ -41,7 +41,7 @@ func wantNoKeys(t *testing.T, addr, group string) {
 }
 
 func TestNoRequestReachesAReplacedCluster(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for name, front := range frontends {
 		t.Run(name, func(t *testing.T) {
@@ -85,7 +85,7 @@ func TestNoRequestReachesAReplacedCluster(t *testing.T) {
 }
 
 func TestEndpointsOfTwoClustersAreRefused(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	for name, front := range frontends {
 		t.Run(name, func(t *testing.T) {

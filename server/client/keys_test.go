@@ -72,7 +72,7 @@ func TestWritesWithConditions(t *testing.T) {
 
 // The values in this test have the maximum size.
 func TestLargeWritesPassThroughAnyServer(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	// Under the race detector, replicating one of these writes takes seconds of CPU time. On a busy
 	// machine that exceeds Options.Attempt, and each retry adds the same work again.
 	testenv.WithoutRace(t)

@@ -53,7 +53,7 @@ func TestKeysAreWrittenAndRenewedWithATTL(t *testing.T) {
 }
 
 func TestALockHasOneHolderAndGrowingTokens(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	g := newGroup(t, "kv")
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -91,7 +91,7 @@ func TestALockHasOneHolderAndGrowingTokens(t *testing.T) {
 
 // The holder reaches the server through a proxy that stops forwarding its writes.
 func TestALockIsRenewedAndEndsBeforeItsKeyExpires(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	const ttl = 2 * time.Second
 	s := newSingle(t, "127.0.0.1:0", "kv", nil)

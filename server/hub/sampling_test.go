@@ -209,7 +209,7 @@ func (r *replay) deliver(s *replayedStream, now raft.Time) {
 // A correct cluster under load goes through crashes, partitions and leader changes, so its servers
 // repeatedly start and stop sampling their events. The checker must report no violation.
 func TestSamplingRaisesNoFalseAlarm(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	const span = 5 * raft.Second
 	var sampled uint64
 	for seed := range *samplingSeeds {

@@ -281,7 +281,7 @@ func TestAReasonIsCutBetweenLetters(t *testing.T) {
 // TestAViewerThatReadsNothingIsCutOff: its kernel takes what is sent for a while, so only the pings
 // that it does not answer tell that nobody is there.
 func TestAViewerThatReadsNothingIsCutOff(t *testing.T) {
-	testenv.SkipIfShort(t, "waits for the timeout of a ping")
+	testenv.SkipIfShort(t) // waits for the timeout of a ping
 	t.Parallel()
 	f, _, _ := two(t, Config{})
 	v := f.dial()

@@ -12,7 +12,7 @@ import (
 )
 
 func TestCounter(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	machinetest.Run(t, machinetest.Config{
 		New:     func() machine.StateMachine { return &counter{} },
 		Command: func(r *rand.Rand) []byte { return []byte(strconv.Itoa(r.IntN(100))) },

@@ -26,7 +26,7 @@ func wantFailure(t *testing.T, cfg machinetest.Config, pattern string) string {
 }
 
 func TestBugsAreFoundAndExplained(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	for bug, pattern := range map[string]string{
 		"parses no-ops":         `entry 1: Apply panicked.*bank_test.go.*EntryNoop.*check e.Kind`,
 		"parses configurations": `Apply panicked: unknown command.*EntryConfig.*check e.Kind`,
@@ -66,7 +66,7 @@ func TestCorrectMachineSurvivesRestartsAndInstalls(t *testing.T) {
 }
 
 func TestBuiltInMachinesPass(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	generator := func(ops ...machine.Op) func(*rand.Rand) []byte {
 		return func(r *rand.Rand) []byte {
 			c := machine.Command{Op: ops[r.IntN(len(ops))], Key: fmt.Sprint(r.IntN(20)),

@@ -15,7 +15,7 @@ import (
 )
 
 func TestKeptMistakesAreNamed(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	for variant, pattern := range map[string]string{
 		"position first":             `separate transaction.*crashed during ApplyBatch`,
 		"position last":              `separate transaction.*crashed during ApplyBatch`,
@@ -45,7 +45,7 @@ func TestKeptMistakesAreNamed(t *testing.T) {
 }
 
 func TestKeptCorrectMachinesPass(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	procs := runtime.GOMAXPROCS(0)
 	for i, variant := range []string{"buffers", "refuses", "plain clone", "snapshot without position"} {
 		t.Run(variant, func(t *testing.T) {
@@ -63,7 +63,7 @@ func TestKeptCorrectMachinesPass(t *testing.T) {
 }
 
 func TestKeptMachinesAreClosedAndRemoved(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	for _, variant := range []string{"", "reset in memory"} {
 		cfg, open := keptConfig(variant), map[string]int{}
 		cfg.Open = func(dir string) (sm, error) {

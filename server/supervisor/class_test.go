@@ -254,7 +254,7 @@ func TestWhoMayNotPresentIsToldWhy(t *testing.T) {
 }
 
 func TestClassesHaveBounds(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	inSchool(t, func(s *school) {
 		for i := range mostClasses {
 			s.present(fmt.Sprintf("class-%d", i), 0)

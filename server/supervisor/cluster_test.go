@@ -475,7 +475,7 @@ func TestWithoutANodeClientsAreTold(t *testing.T) {
 }
 
 func TestRestartNeverLeavesItDown(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	p := run(t, t.TempDir(), "--nodes", "1", "--restart", "never")
 	v := p.own()
 	v.leader(0)

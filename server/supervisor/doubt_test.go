@@ -79,7 +79,7 @@ func TestANodeWithATornLogCatchesUp(t *testing.T) {
 // TestAClusterOfDoubtfulNodesElectsAgain damages the logs of all nodes at once, as a power loss
 // does. None alone may be elected; all together may.
 func TestAClusterOfDoubtfulNodesElectsAgain(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	p := run(t, t.TempDir(), "--nodes", "3")
 	v := p.own()
 	v.leader(0)

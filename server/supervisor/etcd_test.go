@@ -56,7 +56,7 @@ func (v *page) settled() (leader raft.NodeID) {
 // This test injects each fault that the web UI offers into three real etcd processes, and checks
 // the Raft messages that result.
 func TestARealEtcdIsRunAndBroken(t *testing.T) {
-	testenv.SkipIfShort(t, "waits for several elections of etcd")
+	testenv.SkipIfShort(t) // waits for several elections of etcd
 	dir, args := t.TempDir(), []string{"--engine", "etcd", "--etcd", testenv.Etcd(t)}
 	p := run(t, dir, args...)
 	v := p.own()

@@ -39,7 +39,7 @@ func fails(t *testing.T, args ...string) (said string, status int) {
 
 // TestWhatIsRefused holds each sentence and status for settings and files that are no good.
 func TestWhatIsRefused(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	dir := t.TempDir()
 	write := func(name, text string) string {
 		t.Helper()

@@ -21,7 +21,7 @@ func (c episodeCluster) Await(what string, holds func(*trace.State) bool) {
 
 // The number of rows depends on how the processes are scheduled, so the test only logs it.
 func TestSequenceDiagramsOfLiveEpisodesAreTrue(t *testing.T) {
-	testenv.SkipIfShort(t, "runs five servers through three elections")
+	testenv.SkipIfShort(t) // runs five servers through three elections
 	v := run(t, t.TempDir(), "--nodes", "5").own()
 	episodes := sequencetest.PlayEpisodes(episodeCluster{v}, func() {})
 	r := sequencetest.NewRun(v.remote.Header(), v.events...)

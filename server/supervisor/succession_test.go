@@ -255,7 +255,7 @@ func TestTheOnlyNodeIsNotWiped(t *testing.T) {
 // TestWhoseDataIsGoneIsSucceeded takes a node's directory away while it runs, and kills it: it does
 // not come back as a voter that has forgotten its vote, be its folder missing or empty.
 func TestWhoseDataIsGoneIsSucceeded(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	for _, empty := range []bool{false, true} {
 		dir := t.TempDir()
 		p := run(t, dir, "--nodes", "3")

@@ -201,7 +201,7 @@ func TestMistakesInCalls(t *testing.T) {
 }
 
 func TestLimits(t *testing.T) {
-	testenv.SkipIfShort(t, "runs for a long time in QuickJS")
+	testenv.SkipIfShort(t) // runs for a long time in QuickJS
 	const loop = "The loop in this line does not end"
 	checkMistakes(t, []mistake{
 		{inTimeout, "for (;;);", "", loop},

@@ -10,7 +10,7 @@ import (
 )
 
 func TestARaftInAnotherStylePasses(t *testing.T) {
-	testenv.SkipIfShort(t, "runs for a long time in QuickJS")
+	testenv.SkipIfShort(t) // runs for a long time in QuickJS
 	l := newLab(t, readFile(t, "testdata/other-style.js"))
 	if failed := search(t, l, 12); failed != nil {
 		t.Fatalf("seed %d: %+v", failed.Seed, failed.Finding)
@@ -21,7 +21,7 @@ func TestARaftInAnotherStylePasses(t *testing.T) {
 }
 
 func TestCorrectCodeIsNotReported(t *testing.T) {
-	testenv.SkipIfShort(t, "runs for a long time in QuickJS")
+	testenv.SkipIfShort(t) // runs for a long time in QuickJS
 	for _, code := range []string{
 		"if (this.debug) console.log(request);",
 		"this.seen ??= []; this.count = (this.count || 0) + 1; this.lastSeen = Date.now();",

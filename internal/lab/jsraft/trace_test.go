@@ -87,7 +87,7 @@ func TestATraceSaysWhatEachLineDid(t *testing.T) {
 }
 
 func TestRecordingDoesNotChangeARun(t *testing.T) {
-	testenv.SkipIfShort(t, "runs for a long time in QuickJS")
+	testenv.SkipIfShort(t) // runs for a long time in QuickJS
 	for _, code := range []string{
 		"",
 		// The recorder and console.log call getters.

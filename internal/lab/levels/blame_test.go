@@ -41,7 +41,7 @@ func find(t *testing.T, id string) levels.Level {
 }
 
 func TestBugsOfEarlierLevelsAreReportedAsSuch(t *testing.T) {
-	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
+	testenv.SkipIfShort(t) // runs many Rafts in QuickJS
 	for _, c := range []struct{ level, earlier, old, new string }{
 		{"terms", "heartbeats", "this.resetElectionTimer();\n    const", "const"},
 		{"append", "grant-votes", "this.votedFor = from;", ""},

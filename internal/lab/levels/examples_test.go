@@ -93,7 +93,7 @@ func unusualRafts(t *testing.T) map[string]string {
 }
 
 func TestUnusualRaftsPassTheExamples(t *testing.T) {
-	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
+	testenv.SkipIfShort(t) // runs many Rafts in QuickJS
 	var list []unitcheck.Example
 	for _, l := range requiredLevels() {
 		list = append(list, sample(l, 8)...)

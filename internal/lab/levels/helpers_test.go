@@ -17,7 +17,6 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/runner/wazerohost"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
-	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 var sharedEngine = sync.OnceValues(func() (quickjs.Engine, error) {
@@ -28,14 +27,8 @@ func requiredLevels() []levels.Level {
 	return slices.DeleteFunc(levels.All(), func(l levels.Level) bool { return l.Optional })
 }
 
-func skipIfQuick(t *testing.T) {
-	t.Helper()
-	testenv.SkipIfQuick(t, "runs a Raft in QuickJS")
-}
-
 func load(t *testing.T, source string) step.Program {
 	t.Helper()
-	skipIfQuick(t)
 	engine, err := sharedEngine()
 	if err != nil {
 		t.Fatal(err)

@@ -83,7 +83,7 @@ func resendEdits(fields string) []string {
 }
 
 func TestPreVotesAndResentRequestsGetNoVerdict(t *testing.T) {
-	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
+	testenv.SkipIfShort(t) // runs many Rafts in QuickJS
 	const next, candidate = "term: this.currentTerm + 1, ", `this.role = "candidate";`
 	current := preVoteEdits("", `phase: "poll"`, `phase: "vote"`, `request.phase === "poll"`)
 	for name, edits := range map[string][]string{
@@ -128,7 +128,7 @@ func TestPreVotesElectNoLeader(t *testing.T) {
 }
 
 func TestScriptsFindTheBugsThatTheyAimAt(t *testing.T) {
-	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
+	testenv.SkipIfShort(t) // runs many Rafts in QuickJS
 	for script, c := range map[string]struct{ level, old, new, want string }{
 		"a conflict in the middle of a batch": {"6", "this.termAt(index) === entry.term",
 			"index <= this.log.length && this.termAt(prevLogIndex + 1) === entries[0].term",

@@ -57,7 +57,7 @@ func TestAnswersThatAssumeSmallNumbersFail(t *testing.T) {
 
 // These answers are correct, but do too much work for a long log, or handle it in parts.
 func TestSlowAnswersFailNoLargeExample(t *testing.T) {
-	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
+	testenv.SkipIfShort(t) // runs many Rafts in QuickJS
 	for _, a := range readAnswers(t, "testdata/examples/large-right.txt") {
 		t.Run(a.name, func(t *testing.T) {
 			t.Parallel()

@@ -22,7 +22,7 @@ func optionalLevels() (snapshots, reads levels.Level) {
 }
 
 func TestAnOptionalLevelDoesNotDependOnTheOther(t *testing.T) {
-	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
+	testenv.SkipIfShort(t) // runs many Rafts in QuickJS
 	t.Parallel()
 	snapshots, reads := optionalLevels()
 	for _, pair := range [][2]levels.Level{{snapshots, reads}, {reads, snapshots}} {
@@ -60,7 +60,7 @@ func TestAnOptionalLevelDoesNotPassWithoutItsSection(t *testing.T) {
 }
 
 func TestWrongArgumentsOfTheOptionalCallsAreExplainedAtTheirLine(t *testing.T) {
-	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
+	testenv.SkipIfShort(t) // runs many Rafts in QuickJS
 	t.Parallel()
 	snapshots, reads := optionalLevels()
 	for _, c := range []struct {

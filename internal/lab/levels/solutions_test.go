@@ -94,7 +94,7 @@ func TestOtherAnswersPass(t *testing.T) {
 
 // The placeholders of later levels are still in these files, and must not be blamed.
 func TestOtherTimingsPass(t *testing.T) {
-	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
+	testenv.SkipIfShort(t) // runs many Rafts in QuickJS
 	for name, edits := range map[string][]string{
 		"fast": {"300 + Math.random() * 300", "100 + Math.random() * 50", "Timer(100)", "Timer(50)"},
 		"slow": {"300 + Math.random() * 300", "2000 + Math.random() * 3000", "Timer(100)",

@@ -8,7 +8,7 @@ import (
 )
 
 func TestAnEntryThatWasNeverStoredIsNotCalledDeleted(t *testing.T) {
-	testenv.SkipIfShort(t, "runs many Rafts in QuickJS")
+	testenv.SkipIfShort(t) // runs many Rafts in QuickJS
 	t.Parallel()
 	_, tested := editedLab(t, "6", "if any\n      this.log.push(entry);", "if any")
 	o := trySeed(t, tested, 2)

@@ -77,7 +77,7 @@ func branch(t testing.TB, source trace.Source, at trace.Position) {
 // The page's worker sends its heartbeats when the engine yields, so a replay that did not yield
 // would look like a hang to the watchdog.
 func TestTheReplayForABranchYieldsThroughout(t *testing.T) {
-	testenv.SkipIfShort(t, "tests a level several times")
+	testenv.SkipIfShort(t) // tests a level several times
 	yields := 0
 	source, end, messages := played(t, 3*raft.Second, func() { yields++ })
 	yields = 0

@@ -89,7 +89,7 @@ func TestAFailureIsReportedBeforeItIsShrunk(t *testing.T) {
 }
 
 func TestTheLastFailingRunComesFirst(t *testing.T) {
-	testenv.SkipIfShort(t, "tests a level several times")
+	testenv.SkipIfShort(t) // tests a level several times
 	previous := mustRun(t, Test{Source: votes.Starter()}).Failure
 	for _, test := range []Test{{Previous: previous}, {Seed: previous.Verdict.Seed}} {
 		test.Source = votes.Starter()
@@ -101,7 +101,7 @@ func TestTheLastFailingRunComesFirst(t *testing.T) {
 }
 
 func TestAPassHasTheSameRunsWhateverCameBefore(t *testing.T) {
-	testenv.SkipIfShort(t, "tests a level several times")
+	testenv.SkipIfShort(t) // tests a level several times
 	var progress, want []int
 	for done := range votes.Runs + 1 {
 		want = append(want, done)

@@ -150,7 +150,7 @@ func (dots) Read(b []byte) (int, error) {
 
 // A line without end is refused, and not read for ever.
 func TestALineWithoutEndIsRefused(t *testing.T) {
-	testenv.SkipIfShort(t, "it reads 64 MB")
+	testenv.SkipIfShort(t) // it reads 64 MB
 	head := strings.NewReader(`{"format":"raftarium-trace","major":1}` + "\n")
 	r, err := ndjson.NewReader(io.MultiReader(head, dots{}))
 	if err != nil {

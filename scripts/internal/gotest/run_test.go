@@ -38,7 +38,7 @@ func TestHangs(t *testing.T) {
 `
 
 func TestResultsAreReported(t *testing.T) {
-	testenv.SkipIfShort(t, "builds several test binaries")
+	testenv.SkipIfShort(t) // builds several test binaries
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{"go.mod": "module sample\n", "a_test.go": sample,
 		"broken/a_test.go": "package broken\n\nvar _ = missing\n"} {
@@ -85,7 +85,7 @@ func TestResultsAreReported(t *testing.T) {
 // TestCheckRunsEveryPackageOnce compares the suites that 'make check' runs without -short with the
 // directories that contain tests.
 func TestCheckRunsEveryPackageOnce(t *testing.T) {
-	testenv.SkipIfShort(t, "lists the packages of every module")
+	testenv.SkipIfShort(t) // lists the packages of every module
 	t.Chdir("../../..")
 	p := &plan{summary: newReport(io.Discard).summary}
 	for _, name := range []string{"sweeps", "upgrades", "packaging", "wine", "race"} {

@@ -15,7 +15,7 @@ import (
 )
 
 func TestShortHasThePackagesOfTheFullSuite(t *testing.T) {
-	testenv.SkipIfShort(t, "lists the packages of every module")
+	testenv.SkipIfShort(t) // lists the packages of every module
 	t.Chdir("../../..")
 	short, full := &plan{summary: newSummary()}, &plan{summary: newSummary()}
 	if err := errors.Join(suites["short"](short), suites["test"](full)); err != nil {
@@ -102,7 +102,7 @@ func TestMeets(t *testing.T) {
 `
 
 func TestOverlappedJobsRunAtTheSameTime(t *testing.T) {
-	testenv.SkipIfShort(t, "builds several test binaries")
+	testenv.SkipIfShort(t) // builds several test binaries
 	t.Chdir(t.TempDir())
 	if err := errors.Join(syscall.Mkfifo("pipe", 0o600), os.Mkdir("a", 0o750), os.Mkdir("b", 0o750),
 		os.WriteFile("go.mod", []byte("module sample\n"), 0o600),

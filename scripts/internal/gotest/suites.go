@@ -22,9 +22,10 @@ var (
 	// checkOnly matches the packages that 'make test' leaves to 'make check'. They test earlier
 	// releases, installation, deployment files and the Windows build.
 	checkOnly = regexp.MustCompile(`/scripts/(deploy|install|released?|internal/wine)$`)
-	// buildsPrograms matches the packages that 'make quick' also leaves out.
-	buildsPrograms = regexp.MustCompile(
-		`/(scripts/(build-wasm|docs)|server/(cmd/raftarium|supervisor))$`)
+	// notQuick matches the packages that 'make quick' also leaves out, because their tests build
+	// programs or run clusters in real time.
+	notQuick = regexp.MustCompile(
+		`/(scripts/(build-wasm|docs)|server(/cmd/raftarium|/supervisor)?)$`)
 	// uncacheable matches the packages that 'make quick' always runs. Their tests read the checkout
 	// through other programs, such as 'go list' and Node.js, which Go's test cache cannot see.
 	uncacheable = regexp.MustCompile(`/raftarium/(scripts/tidy|static)$`)
@@ -85,9 +86,9 @@ var suites = map[string]func(*plan) error{
 	"wine": func(p *plan) error { return p.addMainModule(isWine) },
 	"quick": func(p *plan) error {
 		p.summary.fullCommand = "make test FULL=1"
-		p.flags, p.env = []string{"-short"}, []string{lessGC, testenv.QuickVariable + "=1"}
+		p.flags, p.env = []string{"-short"}, []string{lessGC}
 		err := p.addMainModule(func(name string) bool {
-			return !checkOnly.MatchString(name) && !buildsPrograms.MatchString(name) &&
+			return !checkOnly.MatchString(name) && !notQuick.MatchString(name) &&
 				!uncacheable.MatchString(name)
 		})
 		for i := range p.jobs {

@@ -33,7 +33,7 @@ func ownerOf(t *testing.T, path string) uint32 {
 }
 
 func TestRootLeavesADataDirectoryToItsServer(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	top := t.TempDir()
 	old, moved, damaged := filepath.Join(top, "old"), filepath.Join(top, "moved"), filepath.Join(top, "damaged")

@@ -10,7 +10,7 @@ import (
 )
 
 func TestAttachAcceptsRaftariumServers(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	servers, clients := certify(t)
 	t.Run("plain", func(t *testing.T) { attachToServers(t, nil, nil) })

@@ -61,7 +61,7 @@ func refusedWith(t *testing.T, err error, status int, says string) {
 // TestABackupBecomesANewCluster takes a backup, checks that damaged copies are rejected, and starts
 // a cluster from the intact one.
 func TestABackupBecomesANewCluster(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -114,7 +114,7 @@ func TestABackupBecomesANewCluster(t *testing.T) {
 // TestASurvivorBeginsANewCluster kills the servers one by one. restore --from-node must be refused
 // until the quorum is lost.
 func TestASurvivorBeginsANewCluster(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")

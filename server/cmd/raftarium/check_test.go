@@ -94,7 +94,7 @@ func mutated(t *testing.T) *recordings {
 }
 
 func TestCheckSaysWhatHoldsByItsStatus(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	dir := t.TempDir()
 	good, _ := played(t, sim.DefaultConfig(), 3*raft.Second)
 	bad := mutated(t)

@@ -249,7 +249,7 @@ func TestEveryClusterCommandEndsWhenItsPipeIsClosed(t *testing.T) {
 }
 
 func TestNoClusterCommandAdvisesToStartAClusterAfterATLSError(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	s := httptest.NewUnstartedServer(http.NotFoundHandler())
 	s.Config.ErrorLog = log.New(io.Discard, "", 0)
 	s.StartTLS()

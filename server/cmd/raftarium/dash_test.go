@@ -15,7 +15,7 @@ import (
 )
 
 func TestADashIsAStandardStreamOrRejected(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	inEmptyDirs(t)
 	accepted := []string{"backup -", "restore -", "restore - --data d", "restore a - --data d",
 		"restore --data d -", "export --out=-", "record ./-", "put k -"}

@@ -341,7 +341,7 @@ func (s *served) holds(dir, word string) (segment string) {
 
 // TestANewServerTakesThePlaceOfADamagedOne does what the doctor says, with real processes.
 func TestANewServerTakesThePlaceOfADamagedOne(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	s := serveThree(t)
 	dir := filepath.Join(s.dir, "2")
 	s.put(1, "x", "a-word")

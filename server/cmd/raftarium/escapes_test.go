@@ -98,7 +98,7 @@ func checkEscapedValues(t *testing.T, s *served) {
 }
 
 func TestNoOutputBypassesTheEscapingWriters(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	direct := regexp.MustCompile(`.*(\bos\.Std(out|err)\b|\bfmt\.Print).*`)
 	// These run as other programs, or pass the streams on to other programs.
 	exempt := regexp.MustCompile(`_test\.go$|/(testdata|guest|example|write-reference)/|` +

@@ -26,7 +26,7 @@ func exported(args ...string) (string, error) {
 
 // TestExportWritesAllForms makes everything of a recording, to the output and to files.
 func TestExportWritesAllForms(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	dir := t.TempDir()
 	r, _ := played(t, sim.DefaultConfig(), raft.Second)
 	path := filepath.Join(dir, "run.raftrace")
@@ -68,7 +68,7 @@ func write(t *testing.T, path string, body []byte) {
 // TestExportTellsWhatIsWrong tries what cannot be exported: the error says why, the exit status of
 // what kind that is, and no half a file is left.
 func TestExportTellsWhatIsWrong(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	dir := t.TempDir()
 	r, _ := played(t, sim.DefaultConfig(), 30*raft.Second)
 	path, cut, foreign := filepath.Join(dir, "run"), filepath.Join(dir, "cut"),

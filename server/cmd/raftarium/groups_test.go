@@ -21,7 +21,7 @@ import (
 // later. It restores both from a gzipped backup on standard input, and from a single surviving
 // server.
 func TestAllGroupsAreSavedAndRestored(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t, "--groups", "orders")
 	s.put(1, "x", "0")

@@ -220,7 +220,7 @@ func partitionThrough(t *testing.T, client string, groups [][]raft.NodeID) *limi
 }
 
 func TestCutsLastWhileAttachRunsAndExpireAfterItIsKilled(t *testing.T) {
-	testenv.SkipIfShort(t, "waits for cuts to expire")
+	testenv.SkipIfShort(t) // waits for cuts to expire
 	t.Parallel()
 	groups := [][]raft.NodeID{{1}, {2, 3}}
 	_, _, renewed := startInitialized(t, "--allow-faults")

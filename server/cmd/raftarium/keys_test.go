@@ -28,7 +28,7 @@ import (
 // TestEverydayTasks runs its subtests against one shared cluster, because starting a cluster is
 // slow.
 func TestEverydayTasks(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	on := func(check func(*testing.T, *served)) func(*testing.T) {

@@ -10,7 +10,7 @@ import (
 )
 
 func TestWatchPrintsEachChangeOnOneLine(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	s.must("status", "--wait", patience.String())

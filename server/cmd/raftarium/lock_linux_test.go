@@ -83,7 +83,7 @@ func (p *lockScript) wantExit(status int) {
 }
 
 func TestLock(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	for name, check := range map[string]func(*testing.T, *served){

@@ -49,7 +49,7 @@ func call(args ...string) (out string, status int, err error) {
 
 // TestWhatIsRefused holds the sentence and the status for command lines that are no good.
 func TestWhatIsRefused(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	dir := t.TempDir()
 	secret := filepath.Join(dir, "secret")
 	short := filepath.Join(dir, "short")

@@ -88,7 +88,7 @@ func describeCommand(out *strings.Builder, c *cobra.Command, shared []sharedFlag
 
 // TestExamplesCanBeTyped parses each example of the help texts.
 func TestExamplesCanBeTyped(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	n := 0
 	var each func(c *cobra.Command)
 	each = func(c *cobra.Command) {

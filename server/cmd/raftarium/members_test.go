@@ -15,7 +15,7 @@ import (
 )
 
 func TestARefusedMembershipChangeNamesTheServerInTheWay(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	foreign := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, `{"id":4,"cluster":"11111111-1111-4111-8111-111111111111"}`)

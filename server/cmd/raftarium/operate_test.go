@@ -80,7 +80,7 @@ func (s *served) must(args ...string) string {
 
 // TestALedgerIsFollowed reads ledger entries both by index and with --follow.
 func TestALedgerIsFollowed(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t, "--machine", "ledger")
 	until(t, "there is a leader", func() bool {
@@ -116,7 +116,7 @@ func TestALedgerIsFollowed(t *testing.T) {
 
 // TestMembersComeAndGo adds a server that is started later, replaces one, and transfers leadership.
 func TestMembersComeAndGo(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -159,7 +159,7 @@ func TestMembersComeAndGo(t *testing.T) {
 // TestStatusTellsWhetherTheClusterCommits checks status with all servers up, with one down, and
 // without a quorum.
 func TestStatusTellsWhetherTheClusterCommits(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -204,7 +204,7 @@ func TestStatusTellsWhetherTheClusterCommits(t *testing.T) {
 
 // TestEventsAreExplained transfers leadership until the events command reports an election.
 func TestEventsAreExplained(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -238,7 +238,7 @@ func until(t *testing.T, what string, ok func() bool) {
 // TestARecordingKeepsTheNewestEvents checks that record --last rotates its file, and that both
 // files can be read on their own.
 func TestARecordingKeepsTheNewestEvents(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")

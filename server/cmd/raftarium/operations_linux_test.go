@@ -124,7 +124,7 @@ func leakConnections(t *testing.T, addr string, n int) {
 }
 
 func TestIdleConnectionsStopNeitherSnapshotsNorPeers(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	dir, addrs, api := t.TempDir(), freeAddresses(t)[:2], apitest.New(t)
 	first, second := serveLimited(t, dir, 1, addrs), serveLimited(t, dir, 2, addrs)
@@ -253,7 +253,7 @@ func openTerminal(t *testing.T) (window, terminal *os.File) {
 }
 
 func TestRunRotatesCredentialsAndStopsWithItsTerminal(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	const readToken, newToken = "a-token-that-only-reads", "the-new-token-9876543210"
 	dir, api := t.TempDir(), apitest.New(t)

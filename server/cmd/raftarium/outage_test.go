@@ -107,7 +107,7 @@ func (s *served) status(node int) (m wire.Metadata) {
 // TestAPausedServerIsTakenBack suspends a follower until the other servers have closed their
 // connections to it. After it resumes, it must reconnect without causing an election.
 func TestAPausedServerIsTakenBack(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")

@@ -58,7 +58,7 @@ func prepare(t *testing.T, stderr io.Writer, line ...string) (*cobra.Command, []
 }
 
 func TestEveryPathFlagExpandsTheHomeDirectory(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	home := inEmptyDirs(t)
 	pathName := regexp.MustCompile(`file|dir|path|data|out$`)
 	eachCommand(command(), func(c *cobra.Command) {

@@ -22,7 +22,7 @@ const promises = "testdata/promises.txt"
 // TestCommandsFlagsAndStatusesStay checks that the command line stays backward compatible. Running
 // it with -rewrite adds new lines to the promises file; lines must never be removed.
 func TestCommandsFlagsAndStatusesStay(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	now := append(surface(command()), statuses(t)...)
 	b, err := os.ReadFile(promises)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 // TestIndexesAfterARestore restores a backup that lacks the last writes, with and without
 // --bump-index. It then restores a backup of the bumped cluster.
 func TestIndexesAfterARestore(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	restore := func(file, dir string, flags ...string) (*served, string) {

@@ -79,7 +79,7 @@ var (
 )
 
 func TestEveryRouteChecksTheToken(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	dir := t.TempDir()
 	flags := []string{"--groups", "other", "--read-token-file",
@@ -206,7 +206,7 @@ func streamAdmits(t *testing.T, url, headerToken, helloToken string) bool {
 }
 
 func TestRevokingATokenEndsItsStreams(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	file := writeFile(t, filepath.Join(t.TempDir(), "read-token"), routeReadToken)
 	s := serveThree(t, "--read-token-file", file, "--rotation-grace", "1ms")

@@ -172,7 +172,7 @@ func (v *visitor) whole(but raft.NodeID) (leader raft.NodeID) {
 // TestAnyNodeShowsTheWholeCluster attaches to each of three nodes, and goes on to watch when
 // another one, the leader, dies.
 func TestAnyNodeShowsTheWholeCluster(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	var leader raft.NodeID

@@ -25,7 +25,7 @@ func TestStatusPrintsSlowDisksAndLinks(t *testing.T) {
 
 // Two servers with the same settings differ in nothing but their entries, and one log is longer.
 func TestStatusComparesTheLogs(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := &served{t: t, dir: t.TempDir(), addrs: freeAddresses(t)[:2], api: apitest.New(t)}
 	s.secret = filepath.Join(s.dir, "secret")

@@ -14,7 +14,7 @@ import (
 )
 
 func TestRecordAndEventsNeedAValidToken(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	dir := t.TempDir()
 	token, file := filepath.Join(dir, "read-token"), filepath.Join(dir, "live.raftrace")
@@ -75,7 +75,7 @@ func TestRecordAndEventsNeedAValidToken(t *testing.T) {
 }
 
 func TestStreamingCommandsOutlastARotationOfTheToken(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	token := filepath.Join(t.TempDir(), "read-token")
 	write(t, token, []byte("read-token-number-0"))

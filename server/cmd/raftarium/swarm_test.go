@@ -44,7 +44,7 @@ func TestSwarmOptionsRefused(t *testing.T) {
 
 // Shards share the seeds without a rest: together they come to what one comes to.
 func TestShards(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	total := func(args ...string) (sum swarmTotal) {
 		out, err := swarmed(t, append(args, "--seeds", "10", "--from", "40", "--json")...)
 		if err != nil {

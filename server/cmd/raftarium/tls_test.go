@@ -31,7 +31,7 @@ func certify(t *testing.T) (servers, clients []string) {
 
 // TestCommandsUseTLS runs commands against a TLS cluster, with and without the CA certificate.
 func TestCommandsUseTLS(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	servers, clients := certify(t)
 	s := serveThree(t, servers...)
@@ -76,7 +76,7 @@ func TestCommandsUseTLS(t *testing.T) {
 // TestAServerCanWantACertificate connects to servers that require a client certificate, with and
 // without one.
 func TestAServerCanWantACertificate(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	servers, clients := certify(t)
 	s := serveThree(t, append([]string{"--tls-require-cert"}, servers...)...)
@@ -91,7 +91,7 @@ func TestAServerCanWantACertificate(t *testing.T) {
 }
 
 func TestRunServesThePageWithTLS(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	servers, clients := certify(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

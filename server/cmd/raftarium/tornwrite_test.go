@@ -13,7 +13,7 @@ import (
 // One follower is down, and the other one comes back with a torn write after the leader has stepped
 // down. No acknowledged data is missing, so the two servers must accept writes again.
 func TestATornWriteDoesNotStopTheRemainingMajority(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")

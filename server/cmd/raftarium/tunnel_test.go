@@ -70,7 +70,7 @@ func (s *served) background(args ...string) (out, errOut *lines, stop func()) {
 }
 
 func TestCommandsWorkThroughAProxyToOneFollower(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s, fourth := serveThree(t), freeAddresses(t)[0]
 	s.must("status", "--wait", patience.String())
@@ -115,7 +115,7 @@ func TestCommandsWorkThroughAProxyToOneFollower(t *testing.T) {
 }
 
 func TestThroughAProxyALostQuorumIsReported(t *testing.T) {
-	testenv.SkipIfShort(t, "takes several seconds")
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
 	far := *s

@@ -108,7 +108,7 @@ func TestFaultsAreFound(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			for seed := uint64(1); seed <= 400; seed++ {
 				if seed > 20 {
-					testenv.SkipIfShort(t, "only a late seed shows this fault")
+					testenv.SkipIfShort(t) // only a late seed shows this fault
 				}
 				if r := runSeed(t, seed, c.fault, c.blind); r.Verdict == swarm.Unsafe {
 					t.Logf("seed %d: %s: %s", seed, r.Check, r.Text)

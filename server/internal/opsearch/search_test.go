@@ -74,7 +74,7 @@ func parse(t *testing.T, text string) Sequence {
 }
 
 func TestEveryShortSequenceKeepsTheProperties(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	for _, start := range Starts {
 		t.Run(start.Name, func(t *testing.T) {
 			c := newTally(t)
@@ -86,7 +86,7 @@ func TestEveryShortSequenceKeepsTheProperties(t *testing.T) {
 }
 
 func TestRandomSequencesKeepTheProperties(t *testing.T) {
-	testenv.SkipIfShort(t, "is among the slowest of its package")
+	testenv.SkipIfShort(t)
 	const sample = 300
 	c := newTally(t)
 	end := time.Now().Add(*duration)

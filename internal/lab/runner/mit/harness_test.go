@@ -32,7 +32,6 @@ func startServer(t testing.TB, open func() (step.Program, error), boot step.Boot
 func startServerWith(t testing.TB, open func() (step.Program, error), boot step.Boot,
 	field string) *server {
 	t.Helper()
-	testenv.SkipIfQuick(t, "builds a Go program")
 	program, err := open()
 	if err != nil {
 		t.Fatal(err)
@@ -120,7 +119,7 @@ func (s *server) expect(want ...string) *server {
 func inBothLayouts(t *testing.T, test func(t *testing.T, open func() (step.Program, error))) {
 	t.Run("new", func(t *testing.T) { test(t, newLayout) })
 	t.Run("old", func(t *testing.T) {
-		testenv.SkipIfShort(t, "builds a second Go program")
+		testenv.SkipIfShort(t) // builds a second Go program
 		test(t, oldLayout)
 	})
 }

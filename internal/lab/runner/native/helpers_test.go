@@ -111,10 +111,6 @@ func sharedCases(t *testing.T, file string) *program {
 	return p
 }
 
-func skipIfQuick(t *testing.T) {
-	testenv.SkipIfQuick(t, "starts many interpreters, or waits for a limit")
-}
-
 // server steps one process as the simulator would, and records what it does.
 type server struct {
 	t       testing.TB

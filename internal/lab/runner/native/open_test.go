@@ -95,7 +95,7 @@ func TestAMissingCommandGetsOneSentenceWithTheRemedy(t *testing.T) {
 }
 
 func TestAProgramThatDoesNotStartIsAnErrorInTheInterpretersWords(t *testing.T) {
-	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
+	testenv.SkipIfShort(t)
 	for _, c := range []struct {
 		interpreter, file, content string
 		opt                        Options

@@ -100,7 +100,6 @@ func TestShimsSupportTheUsualWaysToReadInput(t *testing.T) {
 }
 
 func TestTheSeedDeterminesARun(t *testing.T) {
-	skipIfQuick(t)
 	for _, file := range []string{"cases.py", "cases.cjs"} {
 		first := sharedCases(t, file)
 		second := openShimmed(t, script(t, file, "iterate"), defaultLimits)
@@ -193,7 +192,7 @@ func TestAnESModuleRunsInVirtualTime(t *testing.T) {
 // The fork server acquires the standard library's locks at each fork, and the shim counts lock
 // calls to detect polling loops. The fork server's calls must not be counted against later runs.
 func TestARunDoesNotDependOnTheRunsBeforeIt(t *testing.T) {
-	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
+	testenv.SkipIfShort(t)
 	p := sharedCases(t, "cases.py")
 	first := boot(t, p, step.Boot{}).send("readings").run(raft.Second).sent
 	if len(first) != 1 {
@@ -253,7 +252,7 @@ func TestAPackageRunsWithItsImportsAsSources(t *testing.T) {
 }
 
 func TestAThreadThatSpinsOnAVariableIsPreempted(t *testing.T) {
-	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
+	testenv.SkipIfShort(t)
 	path := writeFile(t, "spin.py", `import json, sys, threading
 due = False
 def wait():
@@ -271,7 +270,7 @@ threading.Timer(0.1, lambda: globals().update(due=True)).start()
 }
 
 func TestSkeletonsAnswerInVirtualAndRealTime(t *testing.T) {
-	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
+	testenv.SkipIfShort(t)
 	interpreters := map[string]string{"python": testenv.Python(t), "javascript": testenv.Node(t)}
 	for language, interpreter := range interpreters {
 		name, content, ok := Skeleton(language)
@@ -290,7 +289,7 @@ func TestSkeletonsAnswerInVirtualAndRealTime(t *testing.T) {
 }
 
 func TestSkeletonsHaveWorkingTimersCallsAndSaves(t *testing.T) {
-	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
+	testenv.SkipIfShort(t)
 	testenv.Python(t)
 	testenv.Node(t)
 	for language, code := range map[string]string{

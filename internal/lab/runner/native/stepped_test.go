@@ -39,7 +39,7 @@ func TestOtherLinesArePrintsOfTheSameStep(t *testing.T) {
 }
 
 func TestASteppedProgramThatMisbehavesFails(t *testing.T) {
-	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
+	testenv.SkipIfShort(t)
 	p := mustOpen(t, script(t, "stepper.py"), Options{Step: true}, tight())
 	for _, c := range []struct {
 		message    string

@@ -150,7 +150,7 @@ func checkTraces(t *testing.T, file, sharedFile, role, vote string) *step.Failur
 }
 
 func TestRecordingDoesNotChangeARun(t *testing.T) {
-	testenv.SkipIfShort(t, "starts many interpreters, or waits for a limit")
+	testenv.SkipIfShort(t)
 	for file, messages := range map[string][]string{
 		"traced.py": {"change", "garbage"},
 		"cases.py":  {"locks", "asyncio", "poll_clock"},

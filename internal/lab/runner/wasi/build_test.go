@@ -45,7 +45,7 @@ func readTree(root string) tree {
 }
 
 func TestLayoutsBuildWithoutChanges(t *testing.T) {
-	testenv.SkipIfShort(t, "builds several Go programs")
+	testenv.SkipIfShort(t) // builds several Go programs
 	const (
 		main = "package main\n\nimport \"example.com/lib/x\"\n\nfunc main() { for { x.F() } }\n"
 		lib  = "package x\n\nfunc F() { for range []int{1} {} }\n"

@@ -57,7 +57,7 @@ func (r *R) f() {
 }
 
 func TestWaitingForAPausedGoroutineIsNoFailure(t *testing.T) {
-	testenv.SkipIfShort(t, "lets a goroutine spin for a long time")
+	testenv.SkipIfShort(t) // lets a goroutine spin for a long time
 	source, err := os.ReadFile("testdata/toy/main.go")
 	if err != nil {
 		t.Fatal(err)

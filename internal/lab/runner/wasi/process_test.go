@@ -35,10 +35,6 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func skipIfQuick(t testing.TB) {
-	testenv.SkipIfQuick(t, "builds a Go program")
-}
-
 func openToy() (step.Program, error) {
 	return Open(context.Background(), filepath.Join(tempDir, "toy"), filepath.Join(tempDir, "cache"))
 }
@@ -47,7 +43,6 @@ var sharedToy = sync.OnceValues(openToy)
 
 func startToy(t testing.TB, boot step.Boot) step.Process {
 	t.Helper()
-	skipIfQuick(t)
 	toy, err := sharedToy()
 	if err != nil {
 		t.Fatal(err)

@@ -40,7 +40,7 @@ func TestSyntaxThatOnlyTheCompilerKnowsIsAnError(t *testing.T) {
 }
 
 func TestInstrumentationThatDoesNotCompileIsReported(t *testing.T) {
-	testenv.SkipIfShort(t, "builds several Go programs")
+	testenv.SkipIfShort(t) // builds several Go programs
 	shadow := func(name string) (*buildResult, error) {
 		dir := tree{"main.go": "package main\nfunc main() {}\n" +
 			"func f(" + name + " int) { for { main() } }\n"}.write(t)

@@ -95,7 +95,7 @@ func evaluate(image quickjs.Image, pieces ...string) (output string) {
 }
 
 func TestLimitsHold(t *testing.T) {
-	testenv.SkipIfShort(t, "runs programs until they reach the limits")
+	testenv.SkipIfShort(t) // runs programs until they reach the limits
 	engine, _ := newEngine(t)
 	for _, c := range limittest.Cases {
 		if err := c.Check(c.Run(engine)); err != nil {

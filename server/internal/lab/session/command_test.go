@@ -43,7 +43,7 @@ func TestTheCommand(t *testing.T) {
 	t.Run("reports a compile error as JSON", func(t *testing.T) { doesNotCompile(t, command) })
 	t.Run("tests again after a save", func(t *testing.T) { watches(t, command) })
 	t.Run("tests a file from the page", func(t *testing.T) {
-		testenv.SkipIfShort(t, "tests several whole levels")
+		testenv.SkipIfShort(t) // tests several whole levels
 		testsScript(t, command)
 	})
 	t.Run("names the remedy for bad input", func(t *testing.T) { refuses(t, command) })

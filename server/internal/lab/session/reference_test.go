@@ -13,7 +13,7 @@ import (
 // interface. scripts/bench-lab builds the others.
 
 func TestWrittenCourseRuns(t *testing.T) {
-	testenv.SkipIfShort(t, "builds a Go program")
+	testenv.SkipIfShort(t) // builds a Go program
 	dir, v := t.TempDir(), reference.Variant{Style: reference.Prefixed, PreVote: true, MatchIndex: true, Shift: -1}
 	if err := reference.WriteCourse(dir, v, 2021); err != nil {
 		t.Fatal(err)
@@ -24,7 +24,7 @@ func TestWrittenCourseRuns(t *testing.T) {
 }
 
 func TestWrittenMaelstromRuns(t *testing.T) {
-	testenv.SkipIfShort(t, "builds a Go program")
+	testenv.SkipIfShort(t) // builds a Go program
 	dir, v := t.TempDir(), reference.Variant{Forward: true}
 	if err := reference.WriteMaelstrom(dir, v); err != nil {
 		t.Fatal(err)

@@ -124,7 +124,7 @@ func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 }
 
 func TestReceiverKeepsASenderThatNeverPings(t *testing.T) {
-	testenv.SkipIfShort(t, "waits for the timeout of a ping")
+	testenv.SkipIfShort(t) // waits for the timeout of a ping
 	t.Parallel()
 	for _, h := range []*Keepalive{ForReceiver(), ForStream()} {
 		leavesAlone(t, h)
