@@ -1,4 +1,4 @@
-# Raftarium. `make` alone explains itself.
+# Run `make` without arguments to list the targets.
 GO ?= go
 export CGO_ENABLED ?= 0
 # All builds, including those started by tests, use the same flags, so that Go compiles each package
@@ -12,7 +12,7 @@ EXE = $(shell $(GO) env GOEXE)
 
 .PHONY: help need-go run build page dev-page site release pictures test check quick e2e bench bench-live bench-lab fuzz soak soak-live crash simtest swarm museum clean
 
-help: ## what there is
+help: ## List these targets.
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 14
 
 # Go 1.21 and later fetch the version that go.mod names. Older ones, like that of Debian 12, cannot
@@ -23,7 +23,7 @@ need-go:
 
 run build page dev-page site test check quick e2e: need-go
 
-run: ## build the web UI and the server, then start a local cluster and serve the UI
+run: ## Build the web UI and the program, and start a local cluster.
 	@echo "Step 1 of 3: compiling the build tool. The first build takes a few minutes."
 	@$(GO) list -export ./scripts/build-wasm >/dev/null
 	@echo "Step 2 of 3: building the web UI"
@@ -32,73 +32,73 @@ run: ## build the web UI and the server, then start a local cluster and serve th
 	@$(MAKE) -s build
 	./bin/raftarium$(EXE) run
 
-build: ## the program, at bin/raftarium
+build: ## Build the program as bin/raftarium.
 	$(GO) build -o bin/raftarium$(EXE) ./server/cmd/raftarium
 
-page: ## the page into static/dist, with .br and .gz beside each file
+page: ## Build the web UI in static/dist, with compressed copies of its files.
 	$(GO) run ./scripts/build-wasm -release
 
-dev-page: ## the same page without them, for now
+dev-page: ## Build the web UI faster, without the compressed copies.
 	$(GO) run ./scripts/build-wasm
 
-release: ## archives, packages and the site, for others, into dist/; needs npm
+release: ## Build the release archives and Debian packages in dist. This needs git and npm.
 	bash scripts/release.sh
 
-site: ## the web UI as files for a static web host, in the folder SITE (default _site); needs npm
+site: ## Build the web UI for a static web host in SITE (default _site). This needs npm.
 	$(GO) run ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
 
-pictures: dev-page build ## the README's film and pictures; needs Linux, Chromium, npm and the font Inter
+pictures: dev-page build ## Regenerate the README's pictures. This needs Linux, Chromium, npm and the font Inter.
 	$(GO) test -count=1 -run TestReadme ./scripts/e2e -args -pictures
 
-test: ## the Go tests of every part, without the slowest unless FULL=1; needs only Go
+test: ## Run the fast tests and a sample of the random ones. FULL=1 adds the slow tests.
 	@$(GO) run ./scripts/internal/gotest $(if $(RACE),-race) $(if $(FORBID_SKIPS),-forbid-skips) \
 		$(if $(FULL),test,short)
 
-check: ## all checks for a release, or some: PARTS="lint race"; installs missing programs if it can
+check: ## Run all release checks, or some with PARTS="lint race". This installs missing tools.
 	@bash scripts/check.sh $(PARTS)
 
-quick: ## format, vet, structure tests and short unit tests
+quick: ## Check formatting and structure, and run go vet and the fast unit tests.
 	@bash scripts/check.sh format
 	$(GO) vet ./...
 	@$(GO) run ./scripts/internal/gotest quick
 
-e2e: ## the page in real browsers: ARGS=-shots saves screenshots in _shots
+e2e: ## Test the web UI in real browsers. ARGS=-shots saves screenshots in _shots.
 	@$(GO) run ./scripts/internal/gotest e2e $(ARGS)
 
-bench: ## the figures of docs/benchmarks.md
+bench: ## Run the Go benchmarks for docs/benchmarks.md.
 	bash scripts/bench.sh
 
-bench-live: ## Raftarium and etcd, three processes each, compared: ARGS="-cases writes64 -rounds 3"
+bench-live: ## Benchmark real clusters against etcd. Pass flags as ARGS="-cases writes64 -rounds 3".
 	$(GO) build -C scripts/bench-live -o ../../bin/bench-live$(EXE) .
 	./bin/bench-live$(EXE) $(ARGS)
 
-bench-lab: build ## raftarium lab on planted bugs and correct programs: ARGS="-parts bugs -only vote"
+bench-lab: build ## Measure how well the lab finds known bugs. Pass flags as ARGS="-parts bugs -only vote".
 	$(GO) build -o bin/bench-lab$(EXE) ./scripts/bench-lab
 	./bin/bench-lab$(EXE) $(ARGS)
 
-fuzz: ## every decoder for FOR seconds (default 60) each
+fuzz: ## Fuzz each decoder for FOR seconds (default 60).
 	bash scripts/fuzz.sh $(or $(FOR),60)
 
-soak: ## simulations with every fault, SEEDS of them (default 2000), at most half an hour
+soak: ## Run SEEDS simulations (default 2000) with random faults, for at most 30 minutes.
 	SEEDS=$(or $(SEEDS),2000) $(GO) test -count=1 -timeout 30m -run TestFaults -v ./raft/sim
 
-soak-live: build ## a real cluster under faults for FOR seconds (default 120): SERVERS=5 SEED=7
+soak-live: build ## Inject faults into SERVERS real servers (default 3) for FOR seconds (default 120).
 	$(GO) build -o bin/soak$(EXE) ./scripts/soak
 	./bin/soak$(EXE) -for $(or $(FOR),120)s -servers $(or $(SERVERS),3) $(if $(SEED),-seed $(SEED))
 
-crash: ## the file store: power lost at each call of 1000 steps, each write torn, each bit flipped
+crash: ## Test the file store with power losses, torn writes and flipped bits.
 	HISTORY=$(or $(STEPS),1000) $(GO) test -count=1 -timeout 60m -run TestHistory -v ./store
 
-simtest: ## simulated clusters on file stores whose disks fail, for FOR seconds (default 600)
+simtest: ## Simulate clusters with file stores on failing disks for FOR seconds (default 600).
 	FOR=$(or $(FOR),600) $(GO) test -count=1 -timeout 0 -run TestClusters -v ./store/simtest
 
-swarm: build ## simulated clusters with all that a seed draws, for SECONDS (default 1800)
+swarm: build ## Simulate clusters with random settings and faults for SECONDS seconds (default 1800).
 	./bin/raftarium$(EXE) swarm --seconds $(or $(SECONDS),1800) --jobs $(or $(JOBS),2) --out _swarm
 
-museum: ## hunts every historical bug anew, SEEDS of them at most (default 2000), for the grid
+museum: ## Check that simulations find each historical bug; update raft/mutant/testdata/grid.txt.
 	MUSEUM_SEEDS=$(or $(SEEDS),2000) $(GO) test -count=1 -timeout 60m -run TestGrid -v ./raft/mutant \
 		-args -rewrite
 
-clean: ## what was built
+clean: ## Delete the built files and the output of tests.
 	rm -rf bin dist _trace _shots _swarm _site
 	find static/dist -mindepth 1 ! -name .keep -delete
