@@ -29,7 +29,6 @@ var allViews = flag.Bool("all", false, "draw each run at both levels in every la
 var widths = []int{360, 844, 1000, 1550}
 
 func TestDiagramsOfRandomRunsAreTrue(t *testing.T) {
-	testenv.Slow(t)
 	count := *runs
 	if count == 0 {
 		count = testenv.Size[uint64](1000, 12)

@@ -16,7 +16,6 @@ var (
 )
 
 func TestStatementsAreTrueInRandomRuns(t *testing.T) {
-	testenv.Slow(t)
 	for run := range cmp.Or(*moments, testenv.Size[uint64](5000, 500)) / MomentsPerRun {
 		seed := *firstSeed + run
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {

@@ -16,10 +16,10 @@ import (
 )
 
 // slowPackages matches the packages that 'make test' leaves out entirely, so that it does not
-// compile their tests. Most are examples, or tools for building and testing. The last three are
+// compile their tests. Most are examples, or tools for building and testing. The last two are
 // small packages of the web UI whose tests have large dependencies.
 var slowPackages = regexp.MustCompile(`/(example(/\w+)?|bench-live|soak|gotest|gocode|opsearch|` +
-	`serversearch|testenv/\w+|tidy|build-wasm|explain/assessment|draw/screen|mp4header)$`)
+	`serversearch|testenv/(apitest|memnet|ports)|build-wasm|draw/screen|mp4header)$`)
 
 var (
 	callsSlow    = regexp.MustCompile(`\btestenv\.Slow\(\w`)
@@ -32,7 +32,11 @@ func (p *plan) addShort() error {
 	err := p.addReduced()
 	for i, j := range p.jobs {
 		p.jobs[i].packages = slices.DeleteFunc(slices.Clone(j.packages), slowPackages.MatchString)
-		p.summary.slowPackages += len(j.packages) - len(p.jobs[i].packages)
+		for _, pkg := range j.packages {
+			if slowPackages.MatchString(pkg) {
+				p.summary.omitted = append(p.summary.omitted, strings.TrimPrefix(pkg, module+"/"))
+			}
+		}
 	}
 	p.jobs = slices.DeleteFunc(p.jobs, job.isEmpty)
 	return err

@@ -31,6 +31,19 @@ func TestSlowMustBeCalledInATestFunction(t *testing.T) {
 	}
 }
 
+func TestMakeTestRunsTheChecksThatTheReadmeNames(t *testing.T) {
+	for _, dir := range []string{"internal/explain/assessment", "internal/testenv/statustest",
+		"internal/testenv/sequencetest", "scripts/tidy"} {
+		if slowPackages.MatchString(module + "/" + dir) {
+			t.Errorf("'make test' leaves out %s", dir)
+		}
+		tests, err := slowTests(checkout + dir)
+		if err != nil || strings.Contains(strings.Join(tests, " "), "RandomRuns") {
+			t.Errorf("'make test' skips %v in %s; the error is %v", tests, dir, err)
+		}
+	}
+}
+
 func TestTheSlowSuiteSelectsEverySlowTest(t *testing.T) {
 	t.Chdir(checkout)
 	p := &plan{summary: newSummary()}

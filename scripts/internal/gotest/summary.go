@@ -46,7 +46,7 @@ type summary struct {
 	passed       map[string]int // numbers of top-level tests, by package
 	slow         map[string]int // numbers of tests and subtests that -short skipped, by package
 	deferred     int            // how many of those the suite "slow" runs
-	slowPackages int            // the number of packages that are left to that suite
+	omitted      []string       // the packages that are left to that suite
 }
 
 func newSummary() *summary {
@@ -111,9 +111,9 @@ func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed b
 			"were left out. '%s' runs them all.\n", total(s.slow), s.fullCommand)
 	}
 	if s.everyPackage {
-		fmt.Fprintf(w, "Of those, 'make check PARTS=slow' runs %d, and also %d packages that were "+
-			"left out, mostly examples and our tools.\n'make check' adds the race detector, "+
-			"earlier releases, packaging, and all browser tests.\n", s.deferred, s.slowPackages)
+		fmt.Fprintf(w, "Of those, 'make check PARTS=slow' runs %d, and also these packages, which "+
+			"were left out: %s.\n'make check' adds the race detector, earlier releases, "+
+			"packaging, Wine, and all browser tests.\n", s.deferred, strings.Join(s.omitted, ", "))
 	}
 	if len(s.skipped) > 0 {
 		fmt.Fprintln(w, "Skipped:")
