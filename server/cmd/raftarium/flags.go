@@ -29,7 +29,7 @@ var (
 )
 
 func storeFlag(cmd *cobra.Command, to *string) {
-	choiceFlag(cmd, to, "store", "file", stores, "where nodes save their state")
+	choiceFlag(cmd, to, "store", "file", stores, "where servers save their state")
 }
 
 func machineFlag(cmd *cobra.Command, to *string) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -47,6 +48,17 @@ func TestTheManualSaysWhatTheProgramDoes(t *testing.T) {
 	if err := os.WriteFile(manual, []byte(byHand+reference+now), 0o644); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestNoHelpCallsAServerANode(t *testing.T) {
+	allowed := regexp.MustCompile(`--nodes|--from-node|\?nodes=|control plane node`)
+	node := regexp.MustCompile(`(?i).*\bnodes?\b.*`)
+	eachCommand(command(), func(cmd *cobra.Command) {
+		help := allowed.ReplaceAllString(cmd.Short+"\n"+cmd.Long+"\n"+cmd.UsageString(), "")
+		for _, line := range node.FindAllString(help, -1) {
+			t.Errorf(`%s: write "server" in %q`, cmd.CommandPath(), line)
+		}
+	})
 }
 
 // describeProgram returns the generated part of the manual: the commands, then the shared flags.

@@ -22,7 +22,7 @@ var (
 	otherFlagPlaceholders = strings.Fields(`address addresses host:port i/n language level link name NAME
 		names origin password servers URL URLs UUID value`)
 	otherArgPlaceholders = strings.Fields(`ADVERTISED BODY COMMAND HOST ID INDEX KEY LISTEN NAME NEW
-		NODE OLD PORT PREFIX URL VALUE`)
+		OLD PORT PREFIX URL VALUE`)
 )
 
 func eachCommand(cmd *cobra.Command, visit func(*cobra.Command)) {

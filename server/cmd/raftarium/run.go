@@ -36,13 +36,13 @@ func runCommand() *cobra.Command {
 	var o runOptions
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "Serve the web UI and run a real local cluster, with one process per node",
+		Short: "Serve the web UI and run a real local cluster, with one process per server",
 		Long: paragraphs("Serve the web UI and run a real local cluster, with one process per "+
-			"node. From the web UI you can kill nodes (SIGKILL), pause them (SIGSTOP) and cut "+
-			"their links. A node that you kill there stays down until you restart it. A node "+
+			"server. From the web UI you can kill servers (SIGKILL), pause them (SIGSTOP) and cut "+
+			"their links. A server that you kill there stays down until you restart it. A server "+
 			"that exits for any other reason is restarted after a second.",
 			"Running the command again with the same --data resumes the same cluster.",
-			"With --engine etcd, the nodes are real etcd processes, and the web UI shows every "+
+			"With --engine etcd, the servers are real etcd processes, and the web UI shows every "+
 				"message between them. You can kill and pause them, cut their links and write "+
 				"keys."),
 		Example: `  raftarium run
@@ -69,12 +69,12 @@ func runCommand() *cobra.Command {
 		"all addresses of this machine; port 0 picks a free one")
 	f.BoolVar(&o.class, "class", false, "let a class on other machines follow your view; listens "+
 		"on :8080 unless --listen is set, and prints the address")
-	f.IntVar(&o.cfg.Nodes, "nodes", 3, "`number` of nodes, 1 to 9")
-	f.IntVar(&o.cfg.FirstPort, "first-port", 0, "`port` of the first node; the other nodes "+
+	f.IntVar(&o.cfg.Nodes, "nodes", 3, "`number` of servers, 1 to 9")
+	f.IntVar(&o.cfg.FirstPort, "first-port", 0, "`port` of the first server; the others "+
 		"use the ports after it; random free ports by default")
 	f.StringVar(&o.cfg.Dir, "data", "data", "`directory` for the cluster's data")
 	choiceFlag(cmd, &o.engine, "engine", "raftarium", []string{"raftarium", "etcd"},
-		"the Raft implementation that the nodes run")
+		"the Raft implementation that the servers run")
 	f.StringVar(&o.etcd, "etcd", "", "the etcd executable `file`, for --engine etcd; by default "+
 		"etcd from the PATH")
 	storeFlag(cmd, &o.cfg.Store)
@@ -82,7 +82,7 @@ func runCommand() *cobra.Command {
 	groupsFlag(cmd, &o.cfg.Groups)
 	retainFlags(cmd, &o.cfg.RetainBytes, &o.cfg.RetainAge)
 	choiceFlag(cmd, &o.restart, "restart", "always", []string{"always", "never"},
-		"whether to restart nodes that exit unexpectedly")
+		"whether to restart servers that exit unexpectedly")
 	o.timeouts.flags(cmd)
 	leaseFlag(cmd, &o.cfg.LeaseReads)
 	lazyFlag(cmd, &o.cfg.LazyReplication)

@@ -65,11 +65,11 @@ func simCommand() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.IntVar(&o.cfg.Nodes, "nodes", o.cfg.Nodes, "`number` of nodes, 1 to 101")
+	f.IntVar(&o.cfg.Nodes, "nodes", o.cfg.Nodes, "`number` of servers, 1 to 101")
 	f.Uint64Var(&o.cfg.Seed, "seed", o.cfg.Seed, "`number` that seeds all random choices")
 	f.DurationVar(&o.span, "for", time.Minute, "simulated time to run, e.g. 30s or 5m")
 	choiceFlag(cmd, &o.cfg.Store, "store", o.cfg.Store, append(slices.Clone(stores), "browser"),
-		"where nodes save their state; with memory, a killed node loses all; browser is like file")
+		"where servers save their state; memory is lost in a crash; browser is like file")
 	machineFlag(cmd, &o.cfg.Machine)
 	choiceFlag(cmd, &o.cfg.Scenario, "scenario", o.cfg.Scenario, sim.Scenarios(),
 		"preset for the client load and the network timing")

@@ -16,21 +16,21 @@ import (
 func transferCommand() *cobra.Command {
 	var a connection
 	cmd := &cobra.Command{
-		Use:        "transfer [NODE]",
+		Use:        "transfer [ID]",
 		SuggestFor: []string{"move-leader"},
 		Short:      "Transfer leadership to a server",
 		Long: paragraphs("Transfer leadership to a server, for example before maintenance on the " +
-			"leader. Without NODE, the leader picks the most up-to-date follower. The command " +
+			"leader. Without ID, the leader picks the most up-to-date follower. The command " +
 			"returns once there is a new leader."),
 		Example: `  raftarium transfer 2 --token-file data/token
   raftarium transfer --endpoints 10.0.0.1:7001 --token-file token`,
-		Args:              namedArgs("[NODE]"),
+		Args:              namedArgs("[ID]"),
 		ValidArgsFunction: a.completeMembers, RunE: func(cmd *cobra.Command, args []string) error {
 			var to raft.NodeID
 			if len(args) > 0 {
 				id, err := parseID(args[0])
 				if err != nil {
-					return exit.Usagef("%s: NODE %q %w", cmd.CommandPath(), args[0], err)
+					return exit.Usagef("%s: ID %q %w", cmd.CommandPath(), args[0], err)
 				}
 				to = id
 			}
