@@ -18,7 +18,7 @@ import { levelOf, MAX_MOVES, uriOf } from "./levels.js";
 
 const SETTLE_MICROS = 3e6; // how long the cluster runs after the last move
 const SPEED = 0.1;  // fraction of real time, slow enough for the player to react
-// The page that a shared link points to on the published site. It has the tags for link previews.
+// The page that a shared link points to on a static web host. It has the tags for link previews.
 const PREVIEW_PAGE = document.documentElement.dataset.site ? "show/dare.html" : "";
 const LEAD_IN_MICROS = 0.2e6; // a replay starts this long before the first move
 
