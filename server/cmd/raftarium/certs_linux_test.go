@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"io/fs"
 	"maps"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -124,8 +125,8 @@ func TestInvalidNamesAreRefusedBeforeAnythingIsWritten(t *testing.T) {
 	} {
 		for name := range strings.FieldsSeq(names) {
 			says(t, exit.Usage, []string{"certs", "new", "db1", "db2," + name}, reason)
-			if !strings.ContainsAny(name, "*:/?") {
-				says(t, exit.Usage, []string{"init", "new", name + ":7001"}, reason)
+			if !strings.ContainsAny(name, "*[") {
+				says(t, exit.Usage, []string{"init", "new", net.JoinHostPort(name, "7001")}, reason)
 			}
 			if _, err := os.Stat("new"); err == nil {
 				t.Fatalf("files were written for %s", name)

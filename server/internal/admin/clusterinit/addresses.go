@@ -56,16 +56,17 @@ func parseAddress(text string) (string, error) {
 	if _, rest, found := strings.Cut(text, "="); found {
 		return "", fmt.Errorf("has an ID, but servers are numbered in order: write %q", rest)
 	}
+	host, _, _ := net.SplitHostPort(text) // Check reports this error
+	hosts, err := certnames.Parse(host)
+	if err != nil && !strings.Contains(host, "*") {
+		return "", fmt.Errorf("does not have a valid host: %w", err)
+	}
 	if err := address.Check(text); err != nil {
 		return "", err
 	}
 	if !address.Dialable(text) {
 		return "", errors.New("can only be listened on: name the host and the port at which the " +
 			"other servers reach this one, as 10.0.0.1:7001")
-	}
-	hosts, err := certnames.Parse(address.Host(text))
-	if err != nil && !strings.Contains(text, "*") {
-		return "", fmt.Errorf("does not have a valid host: %w", err)
 	}
 	if len(hosts) != 1 || strings.HasPrefix(hosts[0], "*") {
 		return "", errors.New("does not have a valid host: write a name of ASCII letters, " +
