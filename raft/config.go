@@ -93,7 +93,8 @@ type Config struct {
 	// SkipStaleRejections makes a leader disregard the rejection of a request that it sent in an
 	// earlier term. Such a response has neither a hint nor the flag Forgot. Without this setting,
 	// the leader concludes that the follower's log is empty, and that a follower which has lost
-	// data has recovered.
+	// data has recovered. That is unsafe, so turn it off only to replay simulations made
+	// without it.
 	SkipStaleRejections bool
 
 	// Preferred are servers that shall lead if they can, the best one first; others hand over to
@@ -157,12 +158,15 @@ type Config struct {
 	Rules *Rules
 }
 
-// DefaultConfig gives the settings of a live node: election time-out 150 to 300 ms, heartbeat 30
-// ms, pre-vote and check-quorum on. Group, ID, Boot, Members and Seed are the caller's.
+// DefaultConfig returns the settings of a live node: an election timeout of 150 to 300 ms, a
+// heartbeat of 30 ms, pre-vote, check-quorum, and every setting that safety depends on. The caller
+// must set Group, ID, Boot, Members and Seed. host.ServerConfig adds the settings that only improve
+// availability or limit the use of memory.
 func DefaultConfig() Config {
 	return Config{
 		ElectionMin: 150 * Millisecond, ElectionMax: 300 * Millisecond, Heartbeat: 30 * Millisecond,
 		PreVote: true, CheckQuorum: true, StrictRollback: true, Reelect: true, LimitCampaigns: true,
+		SkipStaleRejections: true, Caution: Second,
 		MaxDrift: 10_000, CatchUp: 30 * Second,
 		MaxBatch: 256, MaxBytes: 256 << 10, MaxInflight: 64, MaxWindow: 4 << 20,
 		MaxEntry: 2 << 20, MaxPending: 10_000, MaxReads: 10_000, MaxHeld: 10_000, MaxSnapshot: 3,

@@ -66,6 +66,7 @@
 //
 // Recovery from lost data. Raft assumes that a disk never loses what it has synced. These rules
 // handle disks that do. They affect safety, and docs/failure-model.md has the argument for them.
+// [DefaultConfig] enables all of their settings.
 //
 //   - Damage classification, damage.go: maps what a store finds at startup to the next two states.
 //   - Doubt, doubt.go: a server that may have lost acknowledged entries, for example in a torn
@@ -80,6 +81,9 @@
 //   - Rollback detection, forgot.go: a leader remembers what each follower has acknowledged, and
 //     notifies one that restarts from an older copy of its disk. StrictRollback closes gaps in the
 //     original form of this check.
+//   - Stale rejections (SkipStaleRejections), replication.go: a re-elected leader learns nothing
+//     about a follower from the rejection of a request of its earlier term. It could otherwise
+//     count a follower towards a commit before that follower has recovered.
 //   - Re-election (Reelect), reelect.go: a doubtful vote does count for the former leader, whose
 //     log cannot be behind the entries that were lost.
 //   - Caution (Caution), caution.go: a server whose stored membership may be obsolete waits before
@@ -104,8 +108,6 @@
 //     votes. Leases depend only on configured timeouts.
 //   - Transfers after data loss (AwaitRecovery), transfer.go: a leader sends TimeoutNow to a
 //     server that started with an empty or older disk only once that server has recovered.
-//   - Stale rejections (SkipStaleRejections), replication.go: a re-elected leader learns nothing
-//     about a follower from the rejection of a request of its earlier term.
 //   - Transfers under load (AwaitProposals), transfer.go: a leader waits for its pending proposals
 //     before it sends TimeoutNow.
 //   - Preferred leaders (Preferred), preferred.go: a leader transfers leadership to a preferred

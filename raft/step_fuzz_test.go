@@ -168,6 +168,9 @@ func (s *besieged) receive(m raft.Message) {
 		foreign := note.Kind == raft.NoteMessageIgnored &&
 			(note.Why == raft.WhyWrongGroup || note.Why == raft.WhyUnknownMember)
 		absurd := note.Kind == raft.NoteMessageIgnored && note.Why == raft.WhyCannotBe
+		if note.Why == raft.WhyUnknownMember {
+			before.Unlisted = after.Unlisted // a cautious server records such a sender
+		}
 		if foreign && (after != before || len(n.pending) != writes) {
 			s.t.Fatalf("%+v is foreign, and made %+v of %+v", m, after, before)
 		}

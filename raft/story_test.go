@@ -198,6 +198,7 @@ func (r *rig) act(text string, out *strings.Builder) {
 	cfg := r.story
 	if f[0] == "nodes" {
 		cfg = &sim.Config{Raft: raft.DefaultConfig()}
+		cfg.Raft.Caution = 0 // a story turns it on with "caution"
 		cfg.Raft.ChunkSize, cfg.Raft.Trailing = 4, 0
 	} else if cfg == nil {
 		cfg = &sim.Config{Nodes: 9} // one may name a server that is not there

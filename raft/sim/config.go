@@ -125,7 +125,8 @@ type Config struct {
 }
 
 // DefaultConfig gives a cluster as a page opens it: links of 8 to 12 ms, disks of 1 to 2 ms, two
-// clients.
+// clients. It turns off five settings for the recovery from lost data, so that released links keep
+// their runs. To simulate a real server, pass the field Raft through host.ServerConfig.
 func DefaultConfig() Config {
 	r := raft.DefaultConfig()
 	r.Heartbeat = 50 * raft.Millisecond
@@ -135,6 +136,7 @@ func DefaultConfig() Config {
 	r.MaxInflight = 8
 	// Links that do not name these settings were made without them.
 	r.StrictRollback, r.Reelect, r.LimitCampaigns = false, false, false
+	r.SkipStaleRejections, r.Caution = false, 0
 	return Config{
 		Nodes: 5, Seed: 1, Store: "file", Machine: "kv", Scenario: "first",
 		Link:    trace.Link{Delay: 8 * raft.Millisecond, Jitter: 4 * raft.Millisecond},

@@ -157,7 +157,7 @@ func (r *Replica) config(servers int, seed uint64) raft.Config {
 	cfg.ElectionMin, cfg.ElectionMax = 300*raft.Millisecond, 600*raft.Millisecond
 	cfg.Heartbeat = 100 * raft.Millisecond
 	cfg.PreVote, cfg.CheckQuorum = v.PreVote, v.CheckQuorum
-	cfg.StrictRollback, cfg.Reelect = false, false
+	cfg.StrictRollback, cfg.Reelect, cfg.SkipStaleRejections, cfg.Caution = false, false, false, 0
 	cfg.MaxBatch, cfg.MaxInflight = v.MaxBatch, v.MaxInflight
 	cfg.ChunkSize, cfg.Trailing, cfg.MaxSnapshot = 1<<30, 0, servers
 	return cfg

@@ -155,7 +155,7 @@ func TestAnUnlistedLeaderIsAdmittedOnlyAfterTheOwnLeaderIsLost(t *testing.T) {
 	if g.Admit(appendFrom(1)) != Deliver || g.Admit(appendFrom(4)) != Drop {
 		t.Error("it does not prefer the leader that it lists")
 	}
-	if g.Observe(g.now+raft.Second, &g.status); g.Admit(appendFrom(4)) != Deliver {
+	if g.Observe(g.now+g.settings.Raft.Caution+raft.Second, &g.status); g.Admit(appendFrom(4)) != Deliver {
 		t.Error("it ignores a leader that may have been added since")
 	}
 }
