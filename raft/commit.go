@@ -67,6 +67,15 @@ func (n *Node) commitAsFollower(leader NodeID, leaderCommit, proven Index) {
 	}
 }
 
+// machineApplied records the machine's progress. See Applied for an index after the commit index.
+func (n *Node) machineApplied(index Index) {
+	if n.role == Leader && index > n.commit {
+		n.setCommit(index, WhySnapshotHolds)
+		return
+	}
+	n.applied = max(n.applied, index)
+}
+
 // setCommit commits up to an index; what else there is to tell goes into the note that it gives.
 func (n *Node) setCommit(index Index, why Reason) *Note {
 	if index > n.log.lastIndex() {

@@ -150,4 +150,8 @@ func Fetched(c Chunk) Input { return Input{Kind: InputChunk, Chunk: &c} }
 func Installed(s SnapshotRef) Input { return Input{Kind: InputInstalled, Snapshot: &s} }
 
 // Applied is the input that says that the machine has applied the log up to i.
+//
+// i may exceed the commit index only if the machine has kept its state across a restart, and the
+// host has checked that the state matches the log. Like a snapshot, such a state contains only
+// committed entries, so a leader advances its commit index to i.
 func Applied(ref Ref, i Index) Input { return Input{Kind: InputApplied, Ref: ref, Index: i} }

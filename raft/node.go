@@ -336,7 +336,7 @@ func (n *Node) take(in *Input) {
 		n.lastWord(WhySaveFailed)
 		n.stop(WhySaveFailed)
 	case InputApplied:
-		n.applied = max(n.applied, in.Index)
+		n.machineApplied(in.Index)
 	case InputQueued:
 		n.queued = max(n.queued, in.Index)
 		if n.installing && in.Index == n.snapshot.Index {

@@ -168,7 +168,7 @@ func TestABarrierWaitsForEarlierEntriesOnly(t *testing.T) {
 
 func TestCheckPosition(t *testing.T) {
 	im, marks := logOf(1, 1, 1, 2, 2, 2)
-	_, other := logOf(1, 2, 2, 2, 2, 2)
+	uncompacted, other := logOf(1, 2, 2, 2, 2, 2)
 	im.Base, im.Snapshot.Mark, im.Entries = marks[2], marks[4], im.Entries[2:]
 	at := func(m raft.Mark) machine.Position { return host.PositionOf(clusterID, m) }
 	for _, c := range []struct {
@@ -190,6 +190,7 @@ func TestCheckPosition(t *testing.T) {
 		{position: at(marks[5]), im: raft.Image{Term: 3}, reason: machine.ResetEmptyLog},
 		{position: "", reason: machine.ResetEmptyLog},
 		{position: "", im: im, reason: machine.ResetNoPosition},
+		{position: "", im: uncompacted, reason: machine.ResetUnknownOrigin},
 		{position: "5", im: im, reason: machine.ResetInvalidPosition},
 		{position: at(marks[5]) + "\n", im: im, reason: machine.ResetInvalidPosition},
 		{position: at(marks[0]), im: im, reason: machine.ResetInvalidPosition},
@@ -261,5 +262,31 @@ func TestAServerStopsIfTheLeaderReplacesWhatItsMachineHasKept(t *testing.T) {
 	g.deliverFromS2(o, 2, &raft.AppendEntries{PrevIndex: 2, PrevTerm: 1, Entries: leaders.Entries[2:], Commit: 4})
 	if len(o.broken) != 1 || !strings.Contains(o.broken[0].What, "had applied entry 3") || len(m.batches) > 0 {
 		t.Errorf("failures %v, batches %v", o.broken, m.batches)
+	}
+}
+
+func TestOnlyALeaderTakesASnapshotOfItsResumedStateWithoutACommit(t *testing.T) {
+	for name, request := range map[string]func(*host.Host){
+		"a lost snapshot": func(h *host.Host) { h.SnapshotLost(h.Status().Snapshot) },
+		"a full disk":     (*host.Host).SnapshotNow,
+	} {
+		im, marks := logOf(1, 1, 1, 1, 1, 1)
+		cfg, g := config(1, 3), &group{t: t}
+		cfg.MaxApply = 1
+		members := raft.Configuration{Voters: cfg.Members}
+		im.Snapshot = host.SnapshotRef(marks[2], members.Pack(), []byte("2"))
+		o, _ := g.addDatabase(cfg, host.Options{Resume: marks[5]}, im)
+		request(o.h)
+		o.h.Campaign(0)
+		o.h.Do(0)
+		g.settle()
+		if commit := o.h.Status().Commit; commit != 2 || o.h.Job() != nil {
+			t.Errorf("%s: a candidate has the commit index %d and the job %v", name, commit, o.h.Job())
+		}
+		g.deliverFromS2(o, 2, &raft.RequestVoteReply{ForTerm: 2, Granted: true})
+		if len(o.taken) != 1 || o.taken[0].ref.Mark != marks[5] || string(o.taken[0].data) != "5" ||
+			o.h.Status().Commit != 5 {
+			t.Errorf("%s: snapshots %+v, status %+v", name, o.taken, o.h.Status())
+		}
 	}
 }

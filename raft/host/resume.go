@@ -7,10 +7,10 @@ import (
 )
 
 // A machine.Resumer may start with a state that is ahead of the snapshot (Options.Resume). The core
-// does not learn of that, so the state is never evidence of a commit and a server that is in doubt
-// stays in doubt. The core releases the entries after the snapshot as usual, and the host records
-// them as applied without calling the machine. Until it has skipped them all, the state is ahead of
-// the applied index, so reads, barriers, inspections and snapshots wait.
+// normally does not learn of that, and a server that is in doubt stays in doubt. The core releases
+// the entries after the snapshot as usual, and the host records them as applied without calling the
+// machine. Until it has skipped them all, the state is ahead of the applied index, so reads,
+// barriers, inspections and snapshots wait.
 
 // CheckPosition decides whether a server that starts from im can trust a state that was stored with
 // the position p. It returns either the value for Options.Resume, or the reason with which the
@@ -26,6 +26,8 @@ func CheckPosition(p machine.Position, cluster string, im *raft.Image) (raft.Mar
 		return raft.Mark{}, machine.ResetOtherCluster
 	case last == 0:
 		return raft.Mark{}, machine.ResetEmptyLog
+	case p == "" && im.Snapshot.Index == 0:
+		return raft.Mark{}, machine.ResetUnknownOrigin
 	case p == "":
 		return raft.Mark{}, machine.ResetNoPosition
 	case at.Index > last:
@@ -49,6 +51,17 @@ func markInImage(im *raft.Image, index raft.Index) raft.Mark {
 
 // skipping reports whether the machine's state is ahead of the applied index.
 func (h *Host) skipping() bool { return h.applied < h.resumed.Index }
+
+// unblockSnapshot ends the skipping on a leader that needs a snapshot, by reporting the resumed
+// index to the core. Waiting for a commit could deadlock, because the follower that completes the
+// quorum may need that snapshot first.
+func (h *Host) unblockSnapshot() {
+	if h.backlog.snapshot && h.skipping() && h.node.Status().Role == raft.Leader &&
+		h.node.Status().Commit < h.resumed.Index {
+		h.queue = append(h.queue, raft.Applied(0, h.resumed.Index))
+		h.stepAll()
+	}
+}
 
 // skipApplied records the committed entries that the machine had applied before the start. It must
 // run after each step of the core.

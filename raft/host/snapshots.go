@@ -66,7 +66,7 @@ func (h *Host) maySnapshot() bool { return !h.broken && h.saving == 0 && h.retry
 // SnapshotNow takes a snapshot of the machine though none is due, to make room: the log before it
 // can go. It does nothing where one is under way, or would hold nothing new.
 func (h *Host) SnapshotNow() {
-	if h.maySnapshot() && h.applied > h.node.Status().Snapshot.Index {
+	if h.maySnapshot() && max(h.applied, h.resumed.Index) > h.node.Status().Snapshot.Index {
 		h.takeSnapshot()
 	}
 }

@@ -43,7 +43,8 @@ type Position string
 type Resumer interface {
 	BatchApplier
 	// Position returns the stored position, or "" if there is none. The server calls it while it
-	// starts, and an error fails the start.
+	// starts, after a restore, and between batches, so it should be fast. An error fails the start
+	// or stops the server. The server also stops if something else has changed the position.
 	Position() (Position, error)
 	// Reset atomically empties the machine and deletes its position. The server calls it while it
 	// starts, whenever it cannot resume, and then rebuilds the state from its snapshot and its log.
@@ -68,7 +69,11 @@ const (
 	// ResetEmptyLog means that the server is new, has lost its data, or was started with the wrong
 	// data directory.
 	ResetEmptyLog ResetReason = "the server's log is empty"
-	// ResetNoPosition means that the database is new, or that a restore has deleted the position.
+	// ResetUnknownOrigin means that the database is new, or has data that did not come from the
+	// log. A restore cannot have deleted its position, because the server has no snapshot.
+	ResetUnknownOrigin ResetReason = "there is neither a stored position nor a snapshot"
+	// ResetNoPosition means that the database is new, or that a restore of the server's snapshot
+	// has deleted the position.
 	ResetNoPosition ResetReason = "the state machine has no stored position"
 	// ResetAheadOfLog means that the data directory is an older copy, or has lost entries.
 	ResetAheadOfLog ResetReason = "the stored position is after the end of the server's log"
