@@ -20,9 +20,9 @@ type Step string
 
 // The steps, in the order in which they are made.
 const (
-	StepRecover  Step = "recover"  // open the store and read what it holds
+	StepRecover  Step = "recover"  // open and read the store; then bind the port
 	StepLoad     Step = "load"     // give the newest snapshot to the state machine
-	StepListen   Step = "listen"   // open the port
+	StepListen   Step = "listen"   // prepare to serve the port
 	StepElect    Step = "elect"    // let the node take part
 	StepRefuse   Step = "refuse"   // refuse new requests, and cancel streams
 	StepStepDown Step = "stepDown" // hand over leadership
@@ -34,9 +34,13 @@ const (
 // errShutDown is the error of a Start that outlasts a concurrent call of Shutdown.
 var errShutDown = errors.New("the server was shut down meanwhile")
 
-// Start recovers the saved data, loads the newest snapshot, opens the port, and then lets the node
-// take part in elections. With the memory store this can take up to a second. The context limits
-// the start, not the life of the server. After an error nothing is left open.
+// Start recovers the saved data, binds the port, loads the newest snapshot, and then lets the node
+// take part in elections. With the memory store this can take up to a second. If the port is in
+// use, Start fails before it has reset or restored the state machine. Connections that arrive
+// during the start wait for its end. After an error nothing is left open.
+//
+// The context limits the start, not the life of the server. If it ends during a restore, the next
+// read in the machine's RestoreFrom fails. Start always waits for the machine's method to return.
 func (s *Server) Start(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -45,6 +49,9 @@ func (s *Server) Start(ctx context.Context) error {
 	}
 	defer close(s.startDone)
 	if err := s.start(ctx); err != nil {
+		if errors.Is(err, context.Canceled) && errors.Is(context.Cause(ctx), errShutDown) {
+			err = fmt.Errorf("%w: %w", errShutDown, err)
+		}
 		// Only the first error is reported.
 		if s.listener != nil {
 			_ = s.listener.Close()
@@ -72,19 +79,22 @@ func (s *Server) start(ctx context.Context) error {
 	s.startHandlers()
 	s.peers = s.newPeers()
 	s.cfg.Observe(StepRecover)
-	node, err := s.groups.Open(ctx, s.machine, s.peers, func() { s.cfg.Observe(StepLoad) })
+	node, err := s.groups.Open(ctx, s.machine, s.peers, func() error {
+		// Bind first: a second copy of a running server must not reset that server's database.
+		if err := s.listen(ctx); err != nil {
+			return err
+		}
+		s.cfg.Observe(StepLoad)
+		return ctx.Err()
+	})
 	if err != nil {
 		return err
 	}
 	s.node.Store(node)
 	s.cfg.Observe(StepListen)
-	if err = s.listen(ctx); err == nil {
-		s.cfg.Observe(StepElect)
-	}
-	if errors.Is(context.Cause(ctx), errShutDown) {
-		err = errShutDown
-	}
-	if err != nil {
+	s.addr.Store(new(s.listener.Addr()))
+	s.cfg.Observe(StepElect)
+	if err := ctx.Err(); err != nil {
 		return errors.Join(err, s.groups.Close())
 	}
 	s.groups.Start()
@@ -120,8 +130,6 @@ func (s *Server) listen(ctx context.Context) (err error) {
 			return fmt.Errorf("listening on %s: %w", s.cfg.Listen, err)
 		}
 	}
-	addr := s.listener.Addr()
-	s.addr.Store(&addr)
 	return nil
 }
 

@@ -223,7 +223,7 @@ func TestStepsDoWhatTheySay(t *testing.T) {
 		}
 	}
 	observers := []func(server.Step){
-		refuse(server.StepListen, "/healthz", 0), // nobody answers before the port is served
+		refuse(server.StepRecover, "/healthz", 0), // the port is not bound yet
 		refuse(server.StepStepDown, "/v1/kv/x", http.StatusServiceUnavailable),
 		refuse(server.StepStepDown, "/healthz", http.StatusServiceUnavailable),
 		refuse(server.StepStepDown, "/readyz", http.StatusServiceUnavailable),

@@ -45,7 +45,7 @@ type group struct {
 // open opens the store and creates the node from its contents, without starting the node. It calls
 // the callback loaded once the store has been read, and the callback connect to obtain the group's
 // transport. If open fails, it closes the store.
-func (g *group) open(ctx context.Context, loaded func(),
+func (g *group) open(ctx context.Context, loaded func() error,
 	connect func(store.Store) *peers.Peers) (err error) {
 	st, err := g.openStore(ctx)
 	if err != nil {
@@ -67,7 +67,9 @@ func (g *group) open(ctx context.Context, loaded func(),
 	if err = bodies.Newest(&im, g.cfg.Node.Raft.KeepBytes); err != nil {
 		return err
 	}
-	loaded()
+	if err = loaded(); err != nil {
+		return err
+	}
 	if g.machine == nil {
 		if g.machine, err = machine.New(g.cfg.Machine); err != nil {
 			return err
@@ -80,8 +82,8 @@ func (g *group) open(ctx context.Context, loaded func(),
 		g.logDoubt(st, &im)
 	}
 	g.image = &im
-	if g.node, err = g.newNode(st, connect(st)); err != nil {
-		return g.explainRestoreError(err)
+	if g.node, err = g.newNode(ctx, st, connect(st)); err != nil {
+		return cmp.Or(ctx.Err(), g.explainRestoreError(err))
 	}
 	return nil
 }
@@ -138,7 +140,8 @@ func (g *group) openFileStore(ctx context.Context) (*store.File, error) {
 }
 
 // newNode completes the template in Config.Node and creates the node from g.image.
-func (g *group) newNode(st store.Store, transport *peers.Peers) (*loop.Node, error) {
+func (g *group) newNode(ctx context.Context, st store.Store,
+	transport *peers.Peers) (*loop.Node, error) {
 	c := g.cfg.Node
 	c.Store, c.Machine, c.Peers, c.Meter = st, g.machine, transport, g.api.Meter
 	c.Cluster, c.SnapshotBytes, c.Space = g.cfg.Cluster.String(), loop.LogBytes, g.cfg.space
@@ -158,7 +161,7 @@ func (g *group) newNode(st store.Store, transport *peers.Peers) (*loop.Node, err
 	if c.Additional {
 		c.Raft.QuiesceAfter = cmp.Or(g.cfg.Node.Raft.QuiesceAfter, host.QuiesceAfter)
 	}
-	return loop.New(&c, g.image)
+	return loop.New(ctx, &c, g.image)
 }
 
 // start attaches the HTTP API to the node and starts the node's event loop.

@@ -75,9 +75,9 @@ func New(cfg *Config, service *api.Service) *Set {
 // Open recovers all groups from their stores without starting them, and returns the first group's
 // node. That group uses the state machine m, or Config.Machine if m is nil. Open fills in the store
 // and the boot number of transport, and calls the callback loaded once the first group's store has
-// been read. If Open fails, it closes all stores.
+// been read, before it uses the machine. If Open or that callback fails, it closes all stores.
 func (s *Set) Open(ctx context.Context, m machine.StateMachine, transport *peers.Peers,
-	loaded func()) (*loop.Node, error) {
+	loaded func() error) (*loop.Node, error) {
 	s.first.machine, s.first.cfg.Node.OnViewChange = m, s.firstViewChanged
 	transport.Announce, transport.Meet = s.announce, s.meet
 	err := s.first.open(ctx, loaded, func(st store.Store) *peers.Peers {
@@ -149,7 +149,7 @@ func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (
 	}
 	err := g.cfg.writeFounding(name, f)
 	if err == nil {
-		err = g.open(ctx, func() {}, func(st store.Store) *peers.Peers {
+		err = g.open(ctx, func() error { return nil }, func(st store.Store) *peers.Peers {
 			return transport.ForGroup(g.cfg.Node.Raft.Group, g.cfg.Cluster, st)
 		})
 	}

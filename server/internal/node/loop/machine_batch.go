@@ -19,12 +19,14 @@ func (h hostedBatchApplier) ApplyBatch(entries []raft.Entry, last machine.Positi
 	for i := range entries {
 		entries[i] = h.forMachine(entries[i])
 	}
+	h.position.beforeBatch()
 	results := h.callApplyBatch(entries, last)
 	if len(results) != len(entries) {
 		panic(&machineError{method: "ApplyBatch", stack: debug.Stack(), err: fmt.Errorf(
 			"the number of results is %d, but must be %d: one for each entry, including Raft's own",
 			len(results), len(entries))})
 	}
+	h.position.afterBatch(last)
 	copies := make([][]byte, len(results))
 	for i := range results {
 		copies[i] = bytes.Clone(results[i])

@@ -61,13 +61,18 @@ func catchMachinePanic(f func() error) (err error) {
 // machineIO is the reader or writer that a machine gets for a snapshot. It records I/O errors, so
 // that they are not blamed on the machine, and are not lost if the machine ignores them.
 type machineIO struct {
-	r   io.Reader
-	w   io.Writer
-	err error
+	r         io.Reader
+	w         io.Writer
+	cancelled func() error // if it is set and returns an error, Read fails with that error
+	err       error
 }
 
 // Read implements io.Reader.
 func (m *machineIO) Read(b []byte) (int, error) {
+	if m.cancelled != nil && m.cancelled() != nil {
+		m.err = m.cancelled()
+		return 0, m.err
+	}
 	n, err := m.r.Read(b)
 	if m.err == nil && !errors.Is(err, io.EOF) {
 		m.err = err

@@ -11,7 +11,8 @@ import (
 
 // resumeMachine returns the value for host.Options.Resume. It resets a machine.Resumer whose state
 // cannot be trusted.
-func (c *Config) resumeMachine(im *raft.Image) (raft.Mark, error) {
+func (n *Node) resumeMachine(im *raft.Image) (raft.Mark, error) {
+	c := n.Config
 	m, ok := c.Machine.(machine.Resumer)
 	if !ok {
 		return raft.Mark{}, c.checkNoKeptState()
@@ -24,11 +25,13 @@ func (c *Config) resumeMachine(im *raft.Image) (raft.Mark, error) {
 	if err != nil {
 		return raft.Mark{}, err
 	}
+	n.position = &positionCheck{machine: m, calls: &n.stuckWatch.calls}
 	log := c.Log.With("node", c.Raft.ID.String())
 	at, reason := host.CheckPosition(position, c.Cluster, im)
 	switch {
 	case reason == "":
 		log.Info("the state machine resumes from its stored position", "index", uint64(at.Index))
+		n.position.initial, n.position.latest = position, position
 		return at, nil
 	case position == "":
 		log.Info("resetting the state machine", "reason", string(reason))
@@ -59,7 +62,17 @@ func (c *Config) checkNoKeptState() error {
 		return fmt.Errorf("the state machine %T has or wraps a method of machine.Resumer, but "+
 			"does not implement that interface; check its ApplyBatch, Position and Reset", m)
 	}
-	if wraps[machine.Resumer](m) { // not an error, because the program may have emptied it
+	for _, hidden := range hiddenResumers(m) {
+		position, err := storedPosition(hidden)
+		if err != nil {
+			return fmt.Errorf("the state machine %T wraps %T, whose %w", m, hidden, err)
+		}
+		if position != "" {
+			return fmt.Errorf("the state machine %T wraps %T, which has a stored position, but "+
+				"the wrapper is not a machine.Resumer, so entries would be applied twice; forward "+
+				"ApplyBatch, Position and Reset, or empty the database before every start", m,
+				hidden)
+		}
 		c.Log.Warn("the state machine wraps a machine.Resumer, but is not one itself; unless it "+
 			"starts empty, it applies entries twice: forward ApplyBatch, Position and Reset",
 			"node", c.Raft.ID.String())

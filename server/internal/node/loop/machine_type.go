@@ -2,9 +2,7 @@ package loop
 
 import (
 	"bytes"
-	"reflect"
 
-	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
@@ -14,9 +12,6 @@ import (
 
 // customPrefix is prepended to the name of a custom machine that has a built-in machine's name.
 const customPrefix = "custom-"
-
-// maxWrappers limits the search for a wrapped machine, because references may form a cycle.
-const maxWrappers = 8
 
 // MachineType describes how a state machine relates to the built-in ones.
 type MachineType struct {
@@ -80,43 +75,6 @@ func hasBuiltInSnapshot(m machine.StateMachine, name string) (ok bool) {
 		return write(&b) == nil && builtIn.Restore(b.Bytes()) == nil
 	}
 	return builtIn.Restore(m.Snapshot()) == nil
-}
-
-// innermost follows the Unwrap methods of m.
-func innermost(m machine.StateMachine) machine.StateMachine {
-	if w, ok := m.(host.Wrapper); ok {
-		return innermost(w.Unwrap())
-	}
-	return m
-}
-
-// wraps reports whether m is a *T, unwraps to one, or has one in a field. If T is an interface, it
-// looks for an implementation.
-func wraps[T any](m machine.StateMachine) bool {
-	return holdsType(reflect.ValueOf(innermost(m)), reflect.TypeFor[T](), maxWrappers)
-}
-
-// holdsType searches v for a value of the wanted type. It follows only references to state
-// machines, because other goroutines may be modifying whatever else v refers to.
-func holdsType(v reflect.Value, want reflect.Type, depth int) bool {
-	if !v.IsValid() || depth == 0 {
-		return false
-	}
-	if v.Type().AssignableTo(want) {
-		return true
-	}
-	switch v.Kind() {
-	case reflect.Pointer, reflect.Interface:
-		return v.Type().Implements(reflect.TypeFor[machine.StateMachine]()) &&
-			holdsType(v.Elem(), want, depth-1)
-	case reflect.Struct:
-		for i := range v.NumField() {
-			if holdsType(v.Field(i), want, depth) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // classifyMachine sets c.MachineType, and warns about settings that do not apply to the machine.

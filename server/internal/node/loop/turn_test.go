@@ -35,7 +35,7 @@ func newStill(t *testing.T) *still {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Node, err = New(&Config{Gate: gate, OnViewChange: func(_, _ *founders.View) {},
+	s.Node, err = New(t.Context(), &Config{Gate: gate, OnViewChange: func(_, _ *founders.View) {},
 		Raft: timing, Store: st, Machine: machine.NewKV(), Log: log,
 		Meter: metrics.New(&metrics.Config{}), Clock: func() raft.Time { return s.read() },
 		Peers: &peers.Peers{Self: peers.Hello{From: 1}, Log: log, Sockets: sockets,
