@@ -46,7 +46,9 @@ func run(ctx context.Context, s *server.Server, m *boltkv.Machine) error {
 	if err != nil {
 		return err
 	}
-	if err := s.Start(ctx); err != nil {
+	if err := s.Start(ctx); errors.Is(err, context.Canceled) {
+		return nil // a signal has interrupted the start
+	} else if err != nil {
 		return err
 	}
 	select {

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io/fs"
 	"math"
 	"os"
 	"path/filepath"
@@ -26,16 +27,37 @@ func Open(path string) (*Machine, error) {
 	if runtime.GOOS == "windows" {
 		return nil, errors.New("boltkv does not work on Windows, because it renames open files")
 	}
+	m := &Machine{path: path, tempDir: path + ".scratch"}
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		if err := m.create(); err != nil {
+			return nil, fmt.Errorf("creating %s: %w", path, err)
+		}
+	}
 	db, err := openFile(path)
 	if err != nil {
 		return nil, err
 	}
+	m.db = db
 	// bbolt has locked the file, so no other process is using the temporary files.
-	m := &Machine{path: path, tempDir: path + ".scratch", db: db}
 	if err := errors.Join(os.RemoveAll(m.tempDir), os.Mkdir(m.tempDir, 0o700)); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
 	return m, nil
+}
+
+// create initializes a new database under a temporary name, because a power failure during bbolt's
+// first write can corrupt the file. It then links the file to its path. Unlike a rename, a link
+// cannot replace a database that another process has just created.
+func (m *Machine) create() error {
+	if err := os.Mkdir(m.tempDir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	db, err := openFile(m.tempPath())
+	if err != nil {
+		return err
+	}
+	defer discard(db)
+	return os.Link(db.Path(), m.path)
 }
 
 // Close closes the database. Call it after the server has shut down.
@@ -46,6 +68,9 @@ func (m *Machine) Close() error {
 
 // Clone implements machine.StateMachine. It copies the whole file, but only tests call it: a server
 // does not clone a machine that can prepare a restore.
+//
+// It needs bbolt 1.4.3 or later. Earlier versions copy the file by the name with which it was
+// opened, and a reset or a restore renames it.
 func (m *Machine) Clone() machine.StateMachine {
 	clone := &Machine{path: m.tempPath(), tempDir: m.tempDir}
 	err := m.db.View(func(tx *bbolt.Tx) error { return tx.CopyFile(clone.path, 0o600) })

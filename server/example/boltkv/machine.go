@@ -1,7 +1,7 @@
 // Package boltkv is a key-value state machine that keeps its state in a bbolt file across starts.
 // It is meant to be copied, and docs/database.md explains it.
 //
-// It does not work on Windows, because it renames files that are open.
+// It renames files that are open, so it needs bbolt 1.4.3 or later, and does not work on Windows.
 package boltkv
 
 import (

@@ -55,9 +55,9 @@ func (m *Machine) build(snapshot io.Reader) (*bbolt.DB, error) {
 		return nil, err
 	}
 	// A crash discards the file, so one fsync at the end is enough.
-	db.NoSync, db.NoGrowSync = true, true
+	db.NoSync = true
 	err = load(db, bufio.NewReaderSize(snapshot, bufferSize))
-	db.NoSync, db.NoGrowSync = false, false
+	db.NoSync = false
 	if err == nil {
 		err = db.Sync()
 	}
