@@ -317,7 +317,7 @@ func TestANewClusterNeedsAllItsServersOnce(t *testing.T) {
 	c.wantNoElection()
 	for _, id := range []string{"S1", "S2"} {
 		if !logs.has(id+" has an empty data directory", "reaches all of S1, S2, S3",
-			"is the volume mounted?") {
+			"If the volume of "+id+" is not mounted") {
 			t.Errorf("%s does not say what it waits for: %s", id, logs.all)
 		}
 	}

@@ -31,6 +31,13 @@ type Record struct {
 	Latecomer bool `json:"latecomer,omitempty"`
 	// New is true if an operator has confirmed that this empty group is new; see GroupRequest.
 	New bool `json:"new,omitempty"`
+
+	// Release 0.9 and earlier announce neither of the following fields.
+
+	// Memory is true if the server uses the memory store, so that no volume can have its data.
+	Memory bool `json:"memory,omitempty"`
+	// Stranded is true for a learner with data that does not take over although no voter can lead.
+	Stranded bool `json:"stranded,omitempty"`
 }
 
 // Mismatch describes a difference between the Record of a server and that of a peer.

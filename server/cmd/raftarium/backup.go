@@ -156,6 +156,9 @@ func (o *backupOptions) fetch(ctx context.Context, to io.Writer,
 	defer o.Clear()
 	var groups []*backup.Summary
 	servers, err := o.BackupServers(ctx)
+	if err == nil && o.Group == "" {
+		f.Known, err = o.GroupsWithData(ctx)
+	}
 	if err == nil {
 		f.Failover, f.TLS = servers, o.UsesTLS()
 		groups, err = f.Fetch(ctx, to)

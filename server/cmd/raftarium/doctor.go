@@ -150,9 +150,13 @@ func (d *diagnosis) read(dir string) (err error) {
 func (d *diagnosis) explainAll(out io.Writer) error {
 	worst := d.Err()
 	isDamaged := func(g *datadir.Report) bool { return g.Verdict == datadir.Damaged }
-	if d.Verdict != datadir.Damaged && slices.ContainsFunc(d.Groups, isDamaged) {
+	switch {
+	case !d.IsUsed() && !slices.ContainsFunc(d.Groups, (*datadir.Report).IsUsed) &&
+		!datadir.IsReadOnly(d.Directory):
+		explainUnused(out, d.Report)
+	case d.Verdict != datadir.Damaged && slices.ContainsFunc(d.Groups, isDamaged):
 		printReport(out, d.Report) // the explanation would claim that the server can start
-	} else {
+	default:
 		explain(out, d.Report)
 	}
 	for _, g := range d.Groups {
@@ -204,12 +208,6 @@ func explain(out io.Writer, v *datadir.Report) {
 	}
 	switch v.Verdict {
 	case datadir.Whole:
-		if v.Term == 0 && v.Last == 0 {
-			chapter(out, "What it means", "%s has not saved anything here yet. Like every new "+
-				"server it starts in doubt, until it has reached every member or has caught up "+
-				"with a leader.", v.Name())
-			return
-		}
 		chapter(out, "What it means", "These files are in order, and %s can start on them. If "+
 			"the other servers have newer data, %s gets it from the leader.", v.Name(), v.Name())
 	case datadir.Spoilt:

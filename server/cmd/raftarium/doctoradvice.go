@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/mismatch"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -19,10 +20,29 @@ func explainEmpty(out io.Writer, dir string, found error) error {
 	fmt.Fprintf(out, "%s: no store\n", dir)
 	chapter(out, "What it means", "No server has run here yet, or its data is gone, or its "+
 		"volume is not mounted.")
-	chapter(out, "What you can do", "If a server ran here before, stop it, mount the volume, and "+
-		"start it again. If the data is lost, start the server on the empty directory: it gets "+
-		"the data from the others. It waits until it can reach a leader or every member.")
+	chapter(out, "What you can do", "If the server has not run without its volume, mount the "+
+		"volume and start the server. If it has voted or received entries on another directory "+
+		"meanwhile, the volume is an older copy: %s. If the data is lost or set aside, start the "+
+		"server on the empty directory: it gets the data from the others. It waits until it can "+
+		"reach a leader or every member.", mismatch.OlderCopyAdvice)
 	return found
+}
+
+// explainUnused prints advice for a directory on which a server has neither voted nor received
+// entries. Only such a server may return to a volume that was not mounted.
+func explainUnused(out io.Writer, v *datadir.Report) {
+	printReport(out, v)
+	if v.InUse {
+		chapter(out, "What it means", "%s has neither voted nor received entries yet, but it is "+
+			"running, and can do so at any moment. If its volume is not mounted, stop it and "+
+			"repeat this command.", v.Name())
+		return
+	}
+	chapter(out, "What it means", "The directory is unused: %s has neither voted nor received "+
+		"entries here. Like every new server it starts in doubt, until it has reached every "+
+		"member or has caught up with a leader.", v.Name())
+	chapter(out, "What you can do", "If its volume is not mounted, and it has run on no other "+
+		"directory meanwhile, mount the volume and start the server on it.")
 }
 
 // explainCopy prints advice for a data directory that was copied, moved or restored.

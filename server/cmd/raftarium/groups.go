@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -43,10 +44,12 @@ func groupsListCommand() *cobra.Command {
 		Short:   "List the groups with their leaders",
 		Example: `  raftarium groups list`,
 		Args:    noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
-			var all wire.Groups
-			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
-			defer cancel()
-			if err := a.Groups(ctx, http.MethodGet, nil, &all); err != nil {
+			a.AllGroups = true
+			if _, err := a.Responsive(cmd.Context()); err != nil { // waits for a starting server
+				return err
+			}
+			all, err := survey.TakeInventory(cmd.Context(), a.Cluster)
+			if err != nil {
 				return err
 			}
 			if a.json {
@@ -65,6 +68,10 @@ func printGroups(out io.Writer, all []wire.GroupStatus) error {
 	fmt.Fprintln(table, "GROUP\tMACHINE\tLEADER\tTERM\tCOMMIT")
 	for i := range all {
 		g, leader := &all[i], "-"
+		if g.Machine == "" { // no server that responded runs the group
+			fmt.Fprintf(table, "%s\t-\t-\t-\t-\n", g.Name)
+			continue
+		}
 		if g.Leader != nil {
 			leader = g.Leader.String()
 		}
@@ -99,7 +106,7 @@ func groupsAddCommand() *cobra.Command {
 			}
 			var added wire.GroupStatus
 			err = a.Groups(ctx, http.MethodPost, body, &added)
-			if err != nil {
+			if err != nil && !(exit.Status(err) == exit.Undecided && a.isLeaderless(args[0])) {
 				return err
 			}
 			if added.Leader == nil {
@@ -127,4 +134,16 @@ func groupsAddCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&isNew, "new", false, "confirm that no server, including removed ones, "+
 		"has data of the group; use it only if 'raftarium status' asks for it")
 	return cmd
+}
+
+// isLeaderless reports whether a server runs the group, but knows no leader of it. A server waits
+// for that leader before it responds to 'groups add', possibly for longer than the command does.
+func (a *connection) isLeaderless(group string) bool {
+	ctx, cancel := a.DiagnosisContext()
+	defer cancel()
+	var all wire.Groups
+	return a.Groups(ctx, http.MethodGet, nil, &all) == nil &&
+		slices.ContainsFunc(all.Groups, func(g wire.GroupStatus) bool {
+			return g.Name == group && g.Leader == nil
+		})
 }

@@ -221,6 +221,7 @@ func (r *restoreOptions) fromSurvivor(ctx context.Context, out io.Writer, dirs [
 	if err != nil {
 		return err
 	}
+	plan.Expect(s.Inventory)
 	c, err := r.create(ctx, plan, dirs)
 	if err != nil {
 		return err

@@ -67,7 +67,8 @@ func (c *restored) printGroups(out io.Writer) {
 	if len(c.Missing) > 0 {
 		chapter(out, "Missing groups", "The old cluster also had these groups, which the new one "+
 			"lacks: %s. To include them, restore again into empty directories, and name their "+
-			"backups as well.", strings.Join(c.Missing, ", "))
+			"backups as well, or use --from-node with a server that has their data.",
+			strings.Join(c.Missing, ", "))
 	}
 }
 

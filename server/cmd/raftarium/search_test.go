@@ -57,7 +57,7 @@ func TestSearch(t *testing.T) {
 	}
 	for _, name := range []string{"barrier reads", "snapshots", "resumes",
 		"resets because " + string(machine.ResetEmptyLog),
-		"resets because " + string(machine.ResetNoPosition)} {
+		"resets because " + string(machine.ResetNoPosition), "unmounted volumes", "cluster backups"} {
 		if counts[name] == 0 {
 			t.Errorf("the sample has no %s", name)
 		}

@@ -133,3 +133,16 @@ func RejoinAdvice(who string) string {
 		"initial voters in --peers or Config.Members. If it is not one of them, list it in " +
 		"--joined or Config.Joined. Then add it, unless it is a member"
 }
+
+// OlderCopyAdvice says what to do with the volume of a server that has voted or received entries
+// without it. Starting on that volume would be a rollback that the server cannot detect.
+const OlderCopyAdvice = "set the volume's contents aside, and never start on them"
+
+// VolumeAdvice says what to do if a server is running without its volume. The server must be
+// stopped before the check, because it can vote or receive entries at any moment.
+func VolumeAdvice(who string) string {
+	return "If the volume of " + who + " is not mounted, stop that server. If it has neither " +
+		"voted nor received entries ('raftarium doctor DIR' then calls its directory unused), " +
+		"mount the volume and start the server. Otherwise the volume is an older copy: " +
+		OlderCopyAdvice
+}

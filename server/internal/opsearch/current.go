@@ -96,9 +96,9 @@ func (g *currentGate) saved(file *founders.File) {
 }
 
 func (g *currentGate) mismatches() []wire.Mismatch {
-	return g.View().Mismatches(func(id raft.NodeID) bool {
-		return g.r.connected(id, g.r.server.id)
-	})
+	view := *g.View()
+	view.Record = *g.record() // release 0.8 does not know of stranded learners
+	return view.Mismatches(func(id raft.NodeID) bool { return g.r.connected(id, g.r.server.id) })
 }
 
 // holders returns the servers for which the replica waits.

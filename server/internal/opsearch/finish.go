@@ -70,7 +70,7 @@ func (c *cluster) finish() {
 
 // mustElectUnaided reports whether the cluster must get a leader before it is upgraded. Release 0.7
 // has dead ends of its own, and a doubtful server of 0.6 can wait for a log that was lost since.
-// In 0.8, a learner does not campaign unless a voter asks it.
+// A learner does not campaign unless a voter asks it.
 func (c *cluster) mustElectUnaided() bool {
 	h := &c.histories[0]
 	return h.last() > 0 && !slices.ContainsFunc(c.servers, func(s *server) bool {

@@ -10,8 +10,6 @@ func TestTheSearchFindsTheBugsOfRelease08(t *testing.T) {
 		"a lagging server removes the other voters": {
 			"grouped 0: wipe S1, lag S1, start S1 list=founders",
 			"S1 gives the second group the voters [S1]"},
-		"a learner with the only copy never leads": {"one 0: start S2 list=founders, add-learner S2",
-			"the members do not all commit, and no advice helps"},
 	} {
 		t.Run(name, func(t *testing.T) { findBug(t, Release08, test.from, test.failure) })
 	}

@@ -23,7 +23,7 @@ func (c *cluster) applyRemedy() bool {
 			}
 		}
 	}
-	return c.restartWaiting()
+	return c.restoreFromLearner() || c.restartWaiting()
 }
 
 // restartWaiting restarts each member that advises a restart because its group has no leader. It

@@ -110,11 +110,25 @@ func TestEachOfTheseRulesAvoidsARemedyOrAnExclusion(t *testing.T) {
 		23: "one 0: add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1, list-group S2",
 		24: "one 0: start S2 list=founders, replace S1 S2, wipe S1, start S3 list=founders, replace S2 S3, wipe S2, add-group",
 		25: "moved 0: upgrade S2, list-group S2",
-		26: "one 0: add-group, start S2 list=founders, add-learner S2, wipe S1, start S1 list=founders",
 	} {
 		if r := parse(t, text).Run(nil); r != (Result{}) {
 			t.Errorf("rule %d: %s: %+v", rule, text, r)
 		}
+	}
+}
+
+func TestALearnerWithTheOnlyCopyWaitsForARestore(t *testing.T) {
+	var log strings.Builder
+	s := parse(t, "one 0: add-group, start S2 list=founders, add-learner S2, wipe S1, start S1 list=founders")
+	r := s.Run(&log)
+	before, after, _ := strings.Cut(log.String(), "restore from S2")
+	if r != (Result{Remedies: 1}) || strings.Contains(before, "S2 leads") ||
+		!strings.Contains(after, "S2 leads group 0") || !strings.Contains(after, "S2 leads group 1") {
+		t.Errorf("%+v\n%s", r, &log)
+	}
+	s.Tested = Release08
+	if r := s.Run(nil); r.Property != "no dead end" {
+		t.Errorf("release 0.8 names no remedy, but the run ends with %+v", r)
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/raftarium/raftarium/internal/testenv/memnet"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store/crashfs"
@@ -26,6 +28,8 @@ const (
 type cluster struct {
 	*journal
 	sandbox *sandbox
+	tempDir func() string // creates a real directory, which is removed after the run
+	id      uuid.UUID
 	seed    uint64
 	plan    plan
 	monitor *monitor
@@ -51,7 +55,7 @@ type cluster struct {
 }
 
 func newCluster(s *sandbox, seed uint64) *cluster {
-	c := &cluster{journal: newJournal(), sandbox: s, seed: seed,
+	c := &cluster{journal: newJournal(), sandbox: s, seed: seed, id: uuid.UUID{1},
 		random: rand.New(rand.NewPCG(seed, 0))}
 	c.plan = newPlan(seed, c.random)
 	c.monitor = newMonitor(c.journal)
@@ -126,6 +130,9 @@ func (c *cluster) finish() bool {
 	}
 	for _, w := range c.groups {
 		w.verify()
+	}
+	if output, ok := c.checkBackup(c.endpoints()...); !ok {
+		c.failf(recovers, "a backup of a healthy cluster fails: %s", output)
 	}
 	return true
 }

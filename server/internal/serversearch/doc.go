@@ -12,7 +12,8 @@
 //     A machine that keeps its state gets each entry once, and resumes if and only if that state is
 //     valid. Its snapshots and backups match their index (kept_machine.go, resume.go).
 //   - Success is true (change.go). When a membership change reports success, every group has
-//     committed it. A change that waits for a group names that group, and can be repeated.
+//     committed it. A change that waits for a group names that group, and can be repeated. A
+//     backup has every group that a reachable server knows to have had data (backup.go).
 //   - No stale decision (monitor.go). A group never returns to older members, and is never founded
 //     a second time.
 //   - Honest (audit.go, journal.go, endings.go). After 10 s without a new fault, 'status' says "can
@@ -21,6 +22,9 @@
 //     that the run does not contain.
 //   - Recovers (recovery.go). With all members running and connected, every group commits within
 //     20 s, or a message names a remedy, which the operator carries out.
+//
+// Sometimes a server starts without its volume. The operator then mounts it or sets it aside, as
+// the messages advise (volume.go), and all properties must still hold.
 //
 // The operator wipes a disk only if the failure model allows it. If a run leaves the model anyway,
 // it is counted as excluded, and later violations are ignored (failuremodel.go).

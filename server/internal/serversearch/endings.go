@@ -22,17 +22,25 @@ func (c *cluster) ending() {
 	case len(voters) < 3:
 	case c.plan.founders == 1 && voters[0] == 1 && !c.plan.memory:
 		c.splitCluster()
+	case !c.plan.hasCatalog() && len(c.groups) > 1 && !oneIn(c.random, 4):
+		c.backUpWithWrongGroups(c.nodes[voters[len(voters)-1]])
 	case oneIn(c.random, 4):
 		c.lookThroughTunnel(c.nodes[pick(c.random, voters...)])
 	}
 }
 
 // loseHalfOfTheVoters wipes the only voter, or one of two. Another member has all the data, so the
-// cluster must recover without losing any.
+// cluster must recover without losing any. A learner needs the operator for that, unless the voter
+// has the memory store.
 func (c *cluster) loseHalfOfTheVoters(n *node) {
 	time.Sleep(contactTime)
 	c.monitor.leaveModel()
 	c.wipe(n)
+	if c.isSoleVoter(n) && !c.plan.memory {
+		c.start(n)
+		time.Sleep(stableTime)
+		c.restoreFromLearner(c.nodes[c.monitor.group(wire.FirstGroup).members.Learners[0]])
+	}
 	if !c.recover() || !c.awaitHealthy() {
 		return
 	}

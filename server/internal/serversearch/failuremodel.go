@@ -17,6 +17,21 @@ func (m *monitor) loseData(id raft.NodeID) {
 	})
 }
 
+// saveReplicas returns a function that restores what the monitor now knows of a stopped server.
+func (m *monitor) saveReplicas(id raft.NodeID) (restore func()) {
+	saved := map[string]replica{}
+	for _, name := range groupNames {
+		saved[name] = m.group(name).replicas[id]
+	}
+	return func() {
+		m.update(func() {
+			for name, r := range saved {
+				m.groups[name].replicas[id] = r
+			}
+		})
+	}
+}
+
 // forget records that a server's removal has reported success. Erasing its disk is then not a
 // failure, so it never excuses a violation.
 func (m *monitor) forget(id raft.NodeID) {

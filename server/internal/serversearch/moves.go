@@ -24,7 +24,7 @@ func (c *cluster) makeMoves() {
 	moves := []func(){c.changeMembers, c.changeMembers, c.changeMembers, c.changeMembers,
 		c.injectFault, c.injectFault, c.injectFault, c.injectFault, c.repair, c.repair,
 		c.restartOne, c.replaceDisk, c.replaceDisk, c.transfer, c.cutOneGroup, c.addGroup, c.audit,
-		c.powerCycleAll}
+		c.powerCycleAll, c.forgetVolume, c.forgetVolume, c.backUp}
 	if c.plan.kept && !c.plan.memory {
 		moves = append(moves, slices.Repeat([]func(){c.crashAndReopen}, 9)...)
 	}
@@ -46,10 +46,16 @@ func (c *cluster) makeMoves() {
 	}
 }
 
-// outgrowFounder often starts a run by moving or growing a cluster of one server. Its groups then
-// depend on a single disk, or have an obsolete configuration with a single voter.
+// outgrowFounder often starts a run by moving or growing a cluster of one server, or by giving it a
+// learner. Its groups then depend on a single disk, or have an obsolete configuration with a single
+// voter.
 func (c *cluster) outgrowFounder() {
 	switch {
+	case oneIn(c.random, 4):
+		c.pending = &change{join: c.startNewServer(false), asLearner: true,
+			route: pick(c.random, routes...)}
+		c.completeChange()
+		c.forgetVolume()
 	case !c.plan.hasCatalog() && len(c.groups) > 1 && oneIn(c.random, 2):
 		c.monitor.expectRemoval(1)
 		c.pending = &change{join: c.startNewServer(!oneIn(c.random, 4)), leave: 1,
@@ -175,15 +181,21 @@ func (c *cluster) powerCycleAll() {
 	c.startAll()
 }
 
-// replaceDisk restarts a server with an empty disk. It often makes that server the leader of one
-// group while it is still behind in another.
-func (c *cluster) replaceDisk() {
-	n := c.target()
+// prepareLoss reports whether the failure model allows a server to lose its data now. It first
+// repairs all faults if that server would need contact with a member.
+func (c *cluster) prepareLoss(n *node) bool {
 	if c.needsContact(n) && !c.undisturbed() {
 		c.repair()
 		time.Sleep(contactTime)
 	}
-	if !c.monitor.mayLoseData(n.id) {
+	return c.monitor.mayLoseData(n.id)
+}
+
+// replaceDisk restarts a server with an empty disk. It often makes that server the leader of one
+// group while it is still behind in another.
+func (c *cluster) replaceDisk() {
+	n := c.target()
+	if !c.prepareLoss(n) {
 		return
 	}
 	c.count("wipes", 1)

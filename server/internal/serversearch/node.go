@@ -11,8 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/raftarium/raftarium/internal/testenv/memnet"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
@@ -21,8 +19,6 @@ import (
 )
 
 const dataDir = "/serversearch"
-
-var clusterID = uuid.UUID{1}
 
 // node is the machine of one server.
 type node struct {
@@ -47,6 +43,7 @@ type process struct {
 	server       *server.Server
 	kept         *keptMachine // nil unless the plan has one
 	started      atomic.Bool  // once it is set, clients may use server and kept
+	volumeAdvice atomic.Value // the latest line of its log that mentions a volume
 }
 
 // Addr implements net.Listener.
@@ -69,6 +66,9 @@ func (p *process) Write(line []byte) (int, error) {
 	_, text, _ := strings.Cut(string(line), " level=")
 	c.logf("%v %s", id, text)
 	c.checkCauses(text)
+	if strings.Contains(text, "volume") {
+		p.volumeAdvice.Store(text)
+	}
 	if strings.Contains(text, "this server was removed") && !c.monitor.isLeaving(id) {
 		c.failf(honest, "%v was never removed, but logs: %s", id, text)
 	}
@@ -77,14 +77,14 @@ func (p *process) Write(line []byte) (int, error) {
 
 func (c *cluster) config(p *process) server.Config {
 	n := p.node
-	cfg := server.Config{ID: n.id, Members: map[raft.NodeID]string{}, Cluster: clusterID,
+	cfg := server.Config{ID: n.id, Members: map[raft.NodeID]string{}, Cluster: c.id,
 		Secret: "known to all members", Token: token, Listener: p, MaxOpenFiles: 1000,
 		Dir:     dataDir,
 		FS:      disk{n.disk, time.Duration(c.plan.fsyncMicros) * time.Microsecond},
 		Machine: c.plan.builtInMachine(), Groups: n.groups, SnapshotEvery: c.plan.snapshotEvery,
 		AllowFaults: true, Log: slog.New(slog.NewTextHandler(p, nil))}
 	cfg.Observe = func(step server.Step) {
-		if step == server.StepListen {
+		if step == server.StepLoad {
 			p.Listener = p.host.Listen(address(n.id))
 		}
 	}

@@ -77,6 +77,18 @@ var plantedBugs = []plantedBug{
 		correct:   "min(h.backlog.committed, h.resumed.Index)",
 		wrong:     "min(h.backlog.committed, h.resumed.Index+1)",
 		violation: `"safe".*applies entry \d+ after entry`,
+	}, {
+		// With this bug, a learner takes over from a voter whose volume is only unmounted.
+		name: "takeover", file: "server/internal/node/founders/learner.go",
+		correct:   "!r.HasData && !r.Memory",
+		wrong:     "r == nil",
+		violation: `"safe".*(was lost|not linearizable)`,
+	}, {
+		// With this bug, a backup has only the first group and those in the catalog.
+		name: "backup", file: "server/internal/admin/backup/discover.go",
+		correct:   "f.Known...",
+		wrong:     "f.Known[:0]...",
+		violation: `"success is true".*a backup lacks the group`,
 	},
 }
 

@@ -52,7 +52,7 @@ func (c *cluster) startKept(p *process) error {
 	random := rand.New(rand.NewPCG(c.seed, uint64(n.id)<<32|n.boots.Load()))
 	p.kept = &keptMachine{cluster: c, id: n.id, random: split(random)}
 	p.kept.current.Store(n.database)
-	valid, err := n.databaseIsValid()
+	valid, err := c.databaseIsValid(n)
 	if err != nil {
 		return err
 	}
@@ -78,8 +78,8 @@ func (c *cluster) startKept(p *process) error {
 
 // databaseIsValid reports whether a stopped server's database is at its snapshot, or at a later
 // entry of its log. It reads a copy of the disk.
-func (n *node) databaseIsValid() (bool, error) {
-	f, err := store.OpenFile(dataDir, store.Identity{Cluster: clusterID, Node: n.id},
+func (c *cluster) databaseIsValid(n *node) (bool, error) {
+	f, err := store.OpenFile(dataDir, store.Identity{Cluster: c.id, Node: n.id},
 		disk{FS: n.disk.IfLost(crashfs.KeepAll)})
 	if err != nil {
 		return false, err
@@ -91,7 +91,7 @@ func (n *node) databaseIsValid() (bool, error) {
 		at = im.After(at, i)
 	}
 	return at.Index >= im.Snapshot.Index &&
-		n.database.position == host.PositionOf(clusterID.String(), at), err
+		n.database.position == host.PositionOf(c.id.String(), at), err
 }
 
 // captureAfterResume requests snapshots and backups while a server may still be skipping entries.

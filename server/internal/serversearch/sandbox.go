@@ -88,7 +88,9 @@ func (s *sandbox) installHooks() {
 		return rand.NewPCG(c.seed^uint64(group), uint64(id)<<32|c.nodes[id].boots.Load()).Uint64()
 	}
 	testhook.GroupStarted = func(name string, status func() raft.Status) {
-		s.current.Load().monitor.attach(name, status)
+		if name != mistypedGroup {
+			s.current.Load().monitor.attach(name, status)
+		}
 	}
 }
 
@@ -101,8 +103,9 @@ func (s *sandbox) run(t *testing.T, seed uint64) *journal {
 	})
 	defer watchdog.Stop()
 	t.Logf("seed %d", seed) // a panic in a server ends the process without a report
-	synctest.Test(t, func(*testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(s, seed)
+		c.tempDir = t.TempDir
 		s.current.Store(c)
 		c.run()
 	})

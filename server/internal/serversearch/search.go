@@ -75,7 +75,8 @@ func summarize(totals map[string]int) string {
 	for _, name := range []string{"seeds", "failed seeds", "excluded runs", "virtual seconds",
 		"operations", "locks", "successful changes", "failed changes", "wipes", "status checks",
 		"splits", "remedies", "groups confirmed as new", "barrier reads", "snapshots", "backups",
-		"resumes"} {
+		"resumes", "unmounted volumes", "unmounted sole voters", "volumes mounted again",
+		"cluster backups", "restores"} {
 		parts = append(parts, fmt.Sprintf("%d %s", totals[name], name))
 	}
 	for _, name := range slices.Sorted(maps.Keys(totals)) {

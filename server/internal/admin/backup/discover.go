@@ -44,17 +44,7 @@ func (f *Fetcher) discover(ctx context.Context, only string) (*contents, error) 
 	if only != "" {
 		return c, nil
 	}
-	c.Groups = []string{wire.FirstGroup}
-	running, err := getJSON[wire.Groups](ctx, f, "/v1/groups")
-	if errors.Is(err, ErrNoRoute) {
-		return c, nil // older servers have no /v1/groups and only one group
-	}
-	if err != nil {
-		return nil, err
-	}
-	for i := range running.Groups {
-		c.Groups = append(c.Groups, running.Groups[i].Name)
-	}
+	c.Groups = append([]string{wire.FirstGroup}, f.Known...)
 	if status.Machine == "kv" {
 		listed, err := f.listedGroups(ctx, c.Cluster)
 		if err != nil {
@@ -71,9 +61,8 @@ func (f *Fetcher) discover(ctx context.Context, only string) (*contents, error) 
 }
 
 // listedGroups reads the list of groups, which is stored as keys in the cluster's first Raft group.
-// The read is linearizable, so it includes every group that was added before the backup began. GET
-// /v1/groups is not enough, because it shows only the groups that one server has started, and that
-// server may be lagging.
+// The read is linearizable, so it includes every group that was added before the backup began.
+// Fetcher.Known is not enough, because the reachable servers may be lagging.
 func (f *Fetcher) listedGroups(ctx context.Context, cluster uuid.UUID) (names []string, err error) {
 	type page struct {
 		Keys []struct{ Key string }

@@ -19,6 +19,9 @@ type Fetcher struct {
 	endpoint.Failover
 	// Group is the only group to save. If it is empty, all groups are saved.
 	Group string
+	// Known are the groups that any reachable server knows to have had data. Unless Group is set,
+	// they are saved in addition to the first group and those in its catalog.
+	Known []string
 	// TLS states that the endpoints are reached over TLS. Older servers, and those behind the port
 	// of 'raftarium run', do not record that in their headers.
 	TLS bool
@@ -57,7 +60,9 @@ func (f *Fetcher) Fetch(ctx context.Context, to io.Writer) ([]*Summary, error) {
 	for _, name := range c.Groups {
 		s, err := d.group(ctx, name)
 		if err != nil && len(c.Groups) > 1 {
-			err = fmt.Errorf("the group %s: %w", name, err)
+			err = fmt.Errorf("the group %s: %w\nCheck that it has a leader, and that --endpoints "+
+				"has a server that runs it; to save the other groups without it, back up each "+
+				"with --group NAME", name, err)
 		}
 		if err != nil {
 			return nil, err

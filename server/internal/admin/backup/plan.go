@@ -69,12 +69,18 @@ func NewPlan(inputs []*Checked, hints []string) (*Plan, error) {
 		plan.add(p)
 	}
 	slices.SortFunc(plan.Parts, func(a, b Part) int { return compareGroups(a.Name, b.Name) })
-	for _, name := range plan.Parts[0].listed {
-		if plan.index(name) < 0 {
+	plan.Expect(plan.Parts[0].listed)
+	return plan, nil
+}
+
+// Expect adds those of the old cluster's groups to Missing of which the plan has no data.
+func (plan *Plan) Expect(names []string) {
+	for _, name := range names {
+		i := plan.index(name)
+		if (i < 0 || plan.Parts[i].Last == 0) && !slices.Contains(plan.Missing, name) {
 			plan.Missing = append(plan.Missing, name)
 		}
 	}
-	return plan, nil
 }
 
 // compareGroups orders names alphabetically, with the first group first.

@@ -160,6 +160,20 @@ func (v *Report) Err() error {
 	return nil
 }
 
+// IsUsed reports whether a server may have voted or received entries on this store. An empty log is
+// never compacted, so it still has a record of every vote.
+func (v *Report) IsUsed() bool {
+	if v.Last > 0 || v.Copied || v.Verdict == Damaged || v.Verdict == Spoilt {
+		return true
+	}
+	used := false
+	err := store.Walk(v.Directory, store.ReadOnly(), func(it *store.Item) error {
+		used = used || it.Vote != 0 || it.What == "entry" || it.What == "damage"
+		return nil
+	})
+	return used || err != nil
+}
+
 // Supervised reports whether the directory belongs to a cluster of 'raftarium run'.
 func (v *Report) Supervised() bool {
 	dir, err := filepath.Abs(Root(v.Directory))

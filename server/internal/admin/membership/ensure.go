@@ -58,7 +58,10 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 	case voter && len(old) == 0:
 		return m.ConfirmVoter(ctx, id, checkNotVoters(s, id))
 	case voter && absent != nil:
-		return m.vote(ctx, id, old)
+		if err := m.vote(ctx, id, old); err != nil || m.obstacle != "" || s.MayHaveHad(old[0]) {
+			return err
+		}
+		return absent
 	case absent != nil:
 		return absent
 	case voter && id != old[0]:

@@ -85,7 +85,8 @@ func (c *Cluster) Groups(ctx context.Context, method string, body []byte, to any
 			if errors.Is(err, context.Canceled) && !exit.Interrupted(ctx) {
 				err = context.DeadlineExceeded // the failover has stopped waiting for this server
 			}
-			err = fmt.Errorf("%s does not answer: %w", address, Reason(err))
+			// A healthy server may be waiting for a quorum, or for the group's leader.
+			err = fmt.Errorf("the request to %s did not complete: %w", address, Reason(err))
 		case r.Status == http.StatusUnauthorized:
 			return endpoint.Fatal(c.TokenRequired("asking " + address))
 		case r.Status == http.StatusGatewayTimeout:
@@ -135,8 +136,6 @@ func (c *Cluster) BackupServers(ctx context.Context) (endpoint.Failover, error) 
 			return endpoint.Fatal(TokenError{r})
 		case r.Status == http.StatusServiceUnavailable, r.Status == http.StatusGatewayTimeout:
 			return endpoint.Busy(r)
-		case r.UnknownGroup() && c.Group != "":
-			return endpoint.Fatal(r)
 		case r.Status == http.StatusNotFound && r.Outcome != "" && !r.UnknownGroup():
 			return backup.ErrNoRoute
 		}

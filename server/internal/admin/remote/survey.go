@@ -3,11 +3,14 @@ package remote
 // This file lets package survey poll a Cluster.
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 )
 
@@ -39,3 +42,18 @@ func (c *Cluster) ForgetTimeouts() {
 
 // Reason implements survey.GroupedCluster.
 func (*Cluster) Reason(err error) error { return Reason(err) }
+
+// GroupsWithData returns the groups that any reachable server knows to have had data. It waits for
+// a leader, because a server that has lost its disk knows of no group until it has reached one.
+func (c *Cluster) GroupsWithData(ctx context.Context) ([]string, error) {
+	for end := time.Now().Add(c.probeTimeout()); ; timeutil.Sleep(ctx, endpoint.RetryPause) {
+		all, err := survey.TakeInventory(ctx, c)
+		switch {
+		case err == nil && all.HasLeader:
+			return all.WithData, nil
+		case ctx.Err() != nil || time.Now().After(end):
+			return nil, cmp.Or(err, errors.New("the group first has no leader, and 'raftarium "+
+				"status' shows why; to save another group without it, use --group NAME"))
+		}
+	}
+}

@@ -23,7 +23,8 @@ func TestMembersCountAsRunningUnlessDeclaredLost(t *testing.T) {
 		{raft.Configuration{Voters: three}, []raft.NodeID{2, 3}, ""},
 		{raft.Configuration{Voters: three}, []raft.NodeID{1}, "not another member"},
 		{raft.Configuration{Voters: joint, Outgoing: three}, []raft.NodeID{2, 3}, ""},
-		{raft.Configuration{Voters: three[:1]}, nil, "only voter"},
+		{raft.Configuration{Voters: three[:1]}, nil, ""},
+		{raft.Configuration{Voters: three[1:2], Learners: three[:1]}, nil, "--lost 2"},
 	} {
 		v := &datadir.Report{Directory: t.TempDir(), Node: 1, Config: c.config}
 		_, err := checkQuorumLost(t.Context(), v, c.lost)

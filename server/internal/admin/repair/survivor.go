@@ -19,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/store"
 )
@@ -28,6 +29,7 @@ type Survivor struct {
 	*datadir.Report                   // the first Raft group's store
 	Running         []raft.NodeID     // other members of the old cluster that are still reachable
 	Inputs          []*backup.Checked // one for each Raft group, ready for backup.NewPlan
+	Inventory       []string          // the additional groups that are known to have had data
 	stores          []*store.Saved
 }
 
@@ -92,6 +94,7 @@ func (s *Survivor) openGroup(dir string) error {
 	if dir != s.Directory {
 		group = filepath.Base(dir)
 	}
+	s.Inventory = append(s.Inventory, began.Groups...)
 	saved, err := store.OpenSaved(dir, store.ReadOnly())
 	if err != nil {
 		return err
@@ -152,13 +155,13 @@ func checkQuorumLost(ctx context.Context, v *datadir.Report,
 	if ctx.Err() != nil {
 		return nil, errInterrupted
 	}
-	switch {
-	case len(v.Config.Voters) == 1 && up[v.Config.Voters[0]]:
-		return nil, fmt.Errorf("%v is the only voter of its cluster and works alone, so no "+
-			"majority is lost: start it as usual", v.Config.Voters[0])
-	case survey.HasQuorum(v.Config.Voters, v.Config.Outgoing, up):
+	if slices.Equal(v.Config.Voters, []raft.NodeID{v.Node}) && !v.Config.Joint() {
+		return running, nil // the cluster cannot commit while its only voter is stopped
+	}
+	if survey.HasQuorum(v.Config.Voters, v.Config.Outgoing, up) {
 		return nil, fmt.Errorf("the old cluster still has a majority: %s can be reached, so start "+
-			"%v as usual; for a second cluster with the same data use 'raftarium backup'",
+			"%v as usual; for a second cluster with the same data use 'raftarium backup'. If "+
+			"those servers have lost their data, stop them and repeat this command",
 			humanize.List(running), v.Node)
 	}
 	for _, id := range unknown {
@@ -177,7 +180,7 @@ func checkQuorumLost(ctx context.Context, v *datadir.Report,
 func isListening(ctx context.Context, addr string) bool {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
-	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", addr)
+	conn, err := testhook.Dialer(0, &net.Dialer{})(ctx, "tcp", addr)
 	if err != nil {
 		return false
 	}

@@ -27,8 +27,9 @@ const (
 type report struct {
 	endpoint.View // Address is where the request was sent
 	metrics       string
-	groups        []string // the additional Raft groups that the server is known to run
-	listed        bool     // groups is complete
+	groups        []string           // the additional Raft groups that the server is known to run
+	listed        bool               // groups is complete
+	running       []wire.GroupStatus // the server's own list, if listed is set
 	// member is the member that was asked through the server at Address. It is 0 if that server was
 	// asked about itself.
 	member raft.NodeID

@@ -3,9 +3,11 @@ package survey
 // This file finds out which servers run which Raft groups.
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 
@@ -14,14 +16,71 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// discover returns the other groups that a member or a former member runs, or that are in the
+// Inventory is what all reachable servers together know of a cluster's groups.
+type Inventory struct {
+	// Groups has the newest status of each group, starting with the first group. A group that none
+	// of the servers has reported on has only its name.
+	Groups []wire.GroupStatus
+	// WithData names the groups that have had data. It omits a mistyped name in --groups.
+	WithData []string
+	// HasLeader is false if no server knows a leader of the first group. The servers may then be
+	// empty, and know of no group yet.
+	HasLeader bool
+}
+
+// TakeInventory asks the endpoints, and all members that they list, for their groups.
+func TakeInventory(ctx context.Context, c Cluster) (*Inventory, error) {
+	s, err := Inspect(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	names, err := s.discover(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("no server has listed its groups: %w", err)
+	}
+	all := &Inventory{WithData: s.inventory(), HasLeader: s.Leader != 0}
+	isComplete := s.Record != nil && s.Record.AllGroups
+	for _, name := range append([]string{wire.FirstGroup}, names...) {
+		g := s.collector.newestStatus(name)
+		all.Groups = append(all.Groups, g)
+		// Release 0.8 keeps no inventory, and the commit index may be 0 after a restart.
+		if g.CommitIndex > 0 || g.Term > 0 && !isComplete {
+			all.WithData = append(all.WithData, name)
+		}
+	}
+	return all, nil
+}
+
+// newestStatus returns the status of a group with the highest term, and then commit index.
+func (c *collector) newestStatus(name string) wire.GroupStatus {
+	newest := wire.GroupStatus{Name: name}
+	for _, r := range c.reports {
+		for _, g := range r.running {
+			if g.Name == name && cmp.Or(cmp.Compare(g.Term, newest.Term),
+				cmp.Compare(g.CommitIndex, newest.CommitIndex)) >= 0 {
+				newest = g
+			}
+		}
+	}
+	return newest
+}
+
+// inventory returns the names in the inventories of all servers that have responded.
+func (s *Survey) inventory() (names []string) {
+	for _, status := range s.statuses {
+		if status.Record != nil {
+			names = append(names, status.Record.Groups...)
+		}
+	}
+	return names
+}
+
+// discover returns the other groups that a member or a former member runs, or that are in an
 // inventory. A request for the list cannot be forwarded, so the groups of a member behind a tunnel
 // come from its metrics. discover returns an error if all requests fail.
 func (s *Survey) discover(ctx context.Context) (names []string, err error) {
 	c := s.collector
-	if s.Record != nil {
-		names = slices.Clone(s.Record.Groups)
-	}
+	names = s.inventory()
 	for i := range c.reports {
 		r := &c.reports[i]
 		if r.Err == nil && r.member == 0 {
@@ -57,7 +116,7 @@ func (c *collector) listGroups(ctx context.Context, r *report) error {
 	for i := range list.Groups {
 		r.groups = append(r.groups, list.Groups[i].Name)
 	}
-	r.listed = true
+	r.listed, r.running = true, list.Groups
 	return nil
 }
 

@@ -68,6 +68,15 @@ type Survey struct {
 	split       bool // evidence of two histories is the reason
 }
 
+// MayHaveHad reports whether a server may ever have been a member. It is false only if none of the
+// servers that responded has heard of it.
+func (s *Survey) MayHaveHad(id raft.NodeID) bool {
+	return slices.ContainsFunc(s.statuses, func(m wire.Metadata) bool {
+		return m.Known == nil || slices.Contains(m.Known, id) ||
+			m.Record != nil && slices.Contains(m.Record.Voters, id)
+	})
+}
+
 // Server is one member in a Survey. Nil pointer fields mean that the value is unknown.
 type Server struct {
 	ID            raft.NodeID `json:"id"`

@@ -38,6 +38,7 @@ func (s *Service) Metadata() wire.Metadata {
 	for _, id := range conf.Members() {
 		m.Members = append(m.Members, s.Node.MemberStatus(id))
 	}
+	m.Known = slices.Sorted(maps.Keys(s.Book.All()))
 	m.Record, m.Mismatches = s.Node.Record(), s.Node.Mismatches()
 	m.Nodes[0].MachineError, m.Nodes[0].MachineStuck = s.Node.MachineError(), s.Node.MachineStuck()
 	if err := s.Node.Err(); err != nil {

@@ -51,10 +51,13 @@
 //	                 additional group is new                 confirms that it is
 //
 //	    on a learner:
-//	26  established  all voters are empty or waiting         campaigns in their place
+//	26  any          all voters are empty or waiting, and    does not campaign, and names the
+//	                 an empty one has a data directory       remedies
+//	27  established  the same, but every empty voter uses    campaigns in their place
+//	                 the memory store
 //
-// The tests of opsearch fail if any one of these rules is removed, except for 4, 8, 9, 10, 14 and
-// 15. The tests of this package cover those.
+// The tests of opsearch fail if any one of these rules is removed, except for 4, 8, 9, 10, 14, 15
+// and 27. The tests of this package cover those.
 //
 // A wait has no timeout, because an unreachable holder may still have the data. If the holders are
 // gone for good, an operator ends it as View.Mismatches says. Unknown initial voters match any

@@ -59,7 +59,7 @@ func (g *Gate) nextOrder() order {
 	switch {
 	case g.waiting():
 		return order{raft.InputSuspend, voters}
-	case g.mustStandIn(): // rule 26
+	case g.mustStandIn(): // rule 27
 		return order{raft.InputStandIn, nil}
 	case g.hasData() || !g.settings.Additional:
 		return order{raft.InputJoin, voters}
@@ -81,17 +81,4 @@ func (g *Gate) nextOrder() order {
 		return order{raft.InputFound, voters} // no server may fall back to its settings
 	}
 	return order{raft.InputJoin, voters}
-}
-
-// mustStandIn reports whether this server is a learner with data, and no voter will campaign,
-// because each is empty or waiting. If the learner's configuration is obsolete, rule 18 keeps the
-// voters that know of a better log from electing it.
-func (g *Gate) mustStandIn() bool {
-	if !g.hasData() || !g.config.Member(g.id) || g.config.Voter(g.id) {
-		return false
-	}
-	return !slices.ContainsFunc(g.config.Voters, func(id raft.NodeID) bool {
-		r := g.recordOf(id)
-		return r == nil || r.HasData && !r.Waiting
-	})
 }

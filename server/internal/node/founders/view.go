@@ -26,6 +26,8 @@ type View struct {
 	waitText      string        // explains the wait; "" if the wait has no effect
 	groupText     string        // see describeGroup
 	sender        raft.NodeID   // the leader that is sending the log to the waiting server, or 0
+	learner       raft.NodeID   // the peer that learnerText describes, or 0
+	learnerText   string        // see describeStranded
 }
 
 // View returns the current view. The pointer changes only if the content does.
@@ -44,6 +46,9 @@ func (g *Gate) updateView() {
 	if g.hasData() {
 		v.Record.Members = members
 	}
+	if v.Record.Stranded {
+		v.learnerText = g.describeStranded(g.id, &v.Record)
+	}
 	for _, p := range g.peers {
 		if p.record == nil {
 			continue
@@ -51,6 +56,9 @@ func (g *Gate) updateView() {
 		if m := mismatch.Compare(mismatch.Server{ID: g.id, Record: v.Record},
 			mismatch.Server{ID: p.id, Record: *p.record}); m != nil {
 			v.Differences = append(v.Differences, *m)
+		}
+		if p.record.Stranded && !g.hasData() && slices.Contains(p.record.Members, g.id) {
+			v.learner, v.learnerText = p.id, g.describeStranded(p.id, p.record)
 		}
 		if g.isForeign(&p) {
 			v.foreign = append(v.foreign, p.id)
@@ -66,7 +74,7 @@ func (g *Gate) record() wire.Record {
 	s, f := &g.settings, &g.file
 	return wire.Record{Voters: f.Voters, Machine: s.Machine, Wraps: s.Wraps, HasData: g.hasData(),
 		Waiting: g.waiting(), Groups: f.Groups, AllGroups: f.AllGroups, Latecomer: f.Latecomer,
-		New: g.confirmed}
+		New: g.confirmed, Memory: s.Dir == "", Stranded: g.isStranded()}
 }
 
 // currentVoters returns nil unless the server is an established member, and has a leader.
@@ -96,7 +104,7 @@ func (g *Gate) describeWait() string {
 			"cluster's initial voters in --peers or Config.Members. Do that for one server at a "+
 			"time", id, humanize.List(g.file.Configured), g.goal.leader)
 	}
-	if !g.config.Voter(id) && !g.blocks && !g.mustStandIn() {
+	if !g.config.Voter(id) && !g.blocks && !g.hasNoCandidate() {
 		return ""
 	}
 	holders, remedy := humanize.List(g.file.Holders), "restart "+id.String()
@@ -157,7 +165,11 @@ func (v *View) Mismatches(connected func(raft.NodeID) bool) (all []wire.Mismatch
 			all = append(all, m)
 		}
 	}
-	if v.waitText != "" && !connected(v.sender) {
+	switch {
+	case connected(v.sender):
+	case v.Record.Stranded || connected(v.learner):
+		all = append(all, wire.Mismatch{Text: v.learnerText})
+	case v.waitText != "":
 		all = append(all, wire.Mismatch{Text: v.waitText})
 	}
 	if v.groupText != "" {

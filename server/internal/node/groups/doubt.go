@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/mismatch"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
@@ -74,7 +75,8 @@ func (g *group) logDoubt(st store.Store, im *raft.Image) {
 // describeEmptyDir explains that the data directory is empty, and what the server will wait for.
 func (g *group) describeEmptyDir() string {
 	id, founders := g.cfg.Node.Raft.ID, g.cfg.Node.Raft.Members
-	lost := fmt.Sprintf("If %v has run before, its data is missing: is the volume mounted?", id)
+	lost := fmt.Sprintf("If %v has run before, its data is missing. %s", id,
+		mismatch.VolumeAdvice(id.String()))
 	var next string
 	switch {
 	case g.cfg.soleFounder():

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/mismatch"
 )
 
 // logUnlisted logs that the node received a message from a member that is missing from its stored
@@ -35,8 +36,8 @@ func (n *Node) logRecovery(was, is *raft.Status) {
 		if first.votedIn == 0 || oldest.Term < first.votedIn {
 			first.possible = false
 			n.Log.Warn(fmt.Sprintf("%v started without data, and is copying the existing data "+
-				"from its leader. If %v had data on a disk, check that the volume is mounted",
-				n.id, n.id))
+				"from its leader. If it has an unmounted volume, that is now an older copy: %s",
+				n.id, mismatch.OlderCopyAdvice))
 		}
 	}
 	if was.Doubtful && !is.Doubtful {

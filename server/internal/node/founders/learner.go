@@ -1,0 +1,58 @@
+package founders
+
+// This file decides what a learner does if no voter can lead (rules 26 and 27).
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// hasNoCandidate reports whether this server is a learner with data, and no voter will campaign,
+// because each is empty or waiting.
+func (g *Gate) hasNoCandidate() bool {
+	if !g.hasData() || !g.config.Member(g.id) || g.config.Voter(g.id) {
+		return false
+	}
+	return !slices.ContainsFunc(g.config.Voters, func(id raft.NodeID) bool {
+		r := g.recordOf(id)
+		return r == nil || r.HasData && !r.Waiting
+	})
+}
+
+// mustStandIn reports whether this learner campaigns in place of the voters. It does not if an
+// empty voter has a data directory, because that voter's volume may only be unmounted, and have
+// acknowledged writes that the learner lacks. If the learner's configuration is obsolete, rule 18
+// keeps the voters that know of a better log from electing it.
+func (g *Gate) mustStandIn() bool {
+	return g.hasNoCandidate() && !slices.ContainsFunc(g.config.Voters, func(id raft.NodeID) bool {
+		r := g.recordOf(id)
+		return !r.HasData && !r.Memory
+	})
+}
+
+// isStranded returns the value of wire.Record.Stranded.
+func (g *Gate) isStranded() bool { return g.hasNoCandidate() && !g.mustStandIn() }
+
+// describeStranded names the remedies for a stranded learner. The text is the same on the learner
+// and on the voters, so that 'raftarium status' prints it once.
+func (g *Gate) describeStranded(learner raft.NodeID, record *wire.Record) string {
+	mount := mismatch.VolumeAdvice("a voter")
+	if g.settings.Additional {
+		mount += fmt.Sprintf(". Check and put back only the directory groups/%s, because the "+
+			"voter has taken part in the first group", g.settings.Name)
+	}
+	lost := "stop the learner and all other servers, and run 'raftarium restore --from-node' on " +
+		"the learner's data directory. That creates a new cluster, and may lose writes"
+	if record.Memory {
+		lost = "keep the learner running, because it has the memory store, and restart the empty " +
+			"voters with its release and the memory store. It then takes over, which may lose " +
+			"writes"
+	}
+	return fmt.Sprintf("The learner %v has data that its voters lack. It does not take over, "+
+		"because it may have missed acknowledged writes. Start any member that is down. %s. If "+
+		"the voters' data is lost for good, %s", learner, mount, lost)
+}
