@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -84,7 +85,7 @@ func TestWithoutAFounderOrAnInventoryAGroupNeedsAConfirmation(t *testing.T) {
 	c.must(2, http.MethodPut, "/v1/groups/orders/kv/k", "v")
 }
 
-func TestALearnerWithTheOnlyCopyRestoresItsVoter(t *testing.T) {
+func TestALearnerWaitsForTheVolumeOfItsVoter(t *testing.T) {
 	c := newEdited(t)
 	c.lists[2] = 1
 	c.start(1)
@@ -95,10 +96,26 @@ func TestALearnerWithTheOnlyCopyRestoresItsVoter(t *testing.T) {
 	c.expect(2, "5")
 	c.shutdown(1)
 	c.wiped = 1
-	if err := os.RemoveAll(filepath.Dir(c.file(1))); err != nil {
+	dir := filepath.Dir(c.file(1))
+	if err := os.Rename(dir, dir+".volume"); err != nil {
 		t.Fatal(err)
 	}
 	c.lists[1] = 2 // so that S1 cannot lead alone if S2 is slow to connect
+	c.start(1)
+	for id, s := range c.servers {
+		c.until("the status names both remedies", func() bool {
+			status := c.ask(id, http.MethodGet, "/v1/status", "").body
+			return strings.Contains(status, "mount the volume") && strings.Contains(status, "restore --from-node")
+		})
+		if st := s.Status(); st.Role != raft.Follower && st.Role != raft.Learner {
+			t.Errorf("%v is a %v", id, st.Role)
+		}
+	}
+	c.shutdown(1)
+	if err := errors.Join(os.RemoveAll(dir), os.Rename(dir+".volume", dir)); err != nil {
+		t.Fatal(err)
+	}
+	c.lists[1] = 1
 	c.start(1)
 	c.until("S1 leads again", func() bool { return c.servers[1].Status().Role == raft.Leader })
 	c.expect(1, "5")

@@ -147,6 +147,9 @@ func TestMembersComeAndGo(t *testing.T) {
 	if got := s.must("members", "remove", "S4"); got != "3 voters: S1, S2, S5\n" {
 		t.Errorf("after the removal: %q", got)
 	}
+	s.must("members", "replace", "4", "5="+more[1]) // looks like the repetition of a replacement
+	_, _, mistyped := s.operate("", "members", "replace", "40", "5="+more[1])
+	refusedWith(t, mistyped, exit.Failed, "S40 is not a member")
 	if got := s.must("transfer", "5"); !strings.HasPrefix(got, "S5 leads in term ") {
 		t.Errorf("after the transfer: %q", got)
 	}

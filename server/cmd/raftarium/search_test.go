@@ -55,9 +55,11 @@ func TestSearch(t *testing.T) {
 	if *searchSeed != 1 || counts["seeds"] < sampleSeeds {
 		return
 	}
+	counts["resets without a position"] = counts["resets because "+string(machine.ResetNoPosition)] +
+		counts["resets because "+string(machine.ResetUnknownOrigin)]
 	for _, name := range []string{"barrier reads", "snapshots", "resumes",
 		"resets because " + string(machine.ResetEmptyLog),
-		"resets because " + string(machine.ResetNoPosition), "unmounted volumes", "cluster backups"} {
+		"resets without a position", "unmounted volumes", "cluster backups"} {
 		if counts[name] == 0 {
 			t.Errorf("the sample has no %s", name)
 		}
