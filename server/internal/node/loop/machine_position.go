@@ -3,7 +3,9 @@ package loop
 import (
 	"fmt"
 	"runtime/debug"
+	"time"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
@@ -15,7 +17,8 @@ import (
 // They report a failure by panicking with a machineError, which stops the node.
 type positionCheck struct {
 	machine machine.Resumer
-	calls   *callTracker
+	node    *Node
+	checked bool // beforeBatch has run
 
 	initial machine.Position // read at the start, or after the latest restore
 	latest  machine.Position // passed to the latest batch since then, or else equal to initial
@@ -25,7 +28,7 @@ type positionCheck struct {
 }
 
 func (c *positionCheck) read() machine.Position {
-	defer c.calls.begin("Position", 0).end()
+	defer c.node.stuckWatch.calls.begin("Position", 0).end()
 	position, err := storedPosition(c.machine)
 	if err != nil {
 		panic(err)
@@ -40,10 +43,22 @@ func (c *positionCheck) afterRestore() {
 	}
 }
 
+// firstCheckDelay returns how long a follower waits before the check for its first batch. Servers
+// learn of a commit at nearly the same time, so two that share a database would often pass the
+// check together. With different delays, the later one sees the other's batch, and stops before it
+// has written anything.
+func firstCheckDelay(id raft.NodeID) time.Duration {
+	return time.Duration(1+id%7) * 15 * time.Millisecond
+}
+
 func (c *positionCheck) beforeBatch() {
 	if c == nil {
 		return
 	}
+	if !c.checked && c.node.Status().Role != raft.Leader {
+		time.Sleep(firstCheckDelay(c.node.id))
+	}
+	c.checked = true
 	if stored := c.read(); stored != c.latest && (c.advanced || stored != c.initial) {
 		panic(&machineError{method: "Position", stack: debug.Stack(), err: fmt.Errorf(
 			"the stored position is %.128q instead of %q, so another process may be using the "+

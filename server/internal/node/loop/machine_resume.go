@@ -25,7 +25,7 @@ func (n *Node) resumeMachine(im *raft.Image) (raft.Mark, error) {
 	if err != nil {
 		return raft.Mark{}, err
 	}
-	n.position = &positionCheck{machine: m, calls: &n.stuckWatch.calls}
+	n.position = &positionCheck{machine: m, node: n}
 	log := c.Log.With("node", c.Raft.ID.String())
 	at, reason := host.CheckPosition(position, c.Cluster, im)
 	switch {
