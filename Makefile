@@ -86,16 +86,16 @@ soak-live: build ## Inject faults into SERVERS real servers (default 3) for FOR 
 	$(GO) build -o bin/soak$(EXE) ./scripts/soak
 	./bin/soak$(EXE) -for $(or $(FOR),120)s -servers $(or $(SERVERS),3) $(if $(SEED),-seed $(SEED))
 
-crash: ## Test the file store with power losses, torn writes and flipped bits.
+crash: ## Test the file store under power loss and corruption for STEPS steps (default 1000).
 	HISTORY=$(or $(STEPS),1000) $(GO) test -count=1 -timeout 60m -run TestHistory -v ./store
 
 simtest: ## Simulate clusters with file stores on failing disks for FOR seconds (default 600).
 	FOR=$(or $(FOR),600) $(GO) test -count=1 -timeout 0 -run TestClusters -v ./store/simtest
 
-swarm: build ## Simulate clusters with random settings and faults for SECONDS seconds (default 1800).
+swarm: build ## Simulate random settings and faults for SECONDS (default 1800); failures go to _swarm.
 	./bin/raftarium$(EXE) swarm --seconds $(or $(SECONDS),1800) --jobs $(or $(JOBS),2) --out _swarm
 
-museum: ## Check that simulations find each historical bug; update raft/mutant/testdata/grid.txt.
+museum: ## Find each historical bug within SEEDS simulations (default 2000), and save the results.
 	MUSEUM_SEEDS=$(or $(SEEDS),2000) $(GO) test -count=1 -timeout 60m -run TestGrid -v ./raft/mutant \
 		-args -rewrite
 

@@ -29,7 +29,8 @@ type Message struct {
 }
 
 // Body is what a message says: one of the types below, or OtherBody for what this version does not
-// know. Bodies are pointers, shared and never written after they were sent.
+// know. Bodies are pointers, shared and never written after they were sent. They are separate
+// types, unlike Note, because a field of one flat struct would mean four different things.
 type Body interface {
 	// Kind tells the type of the body without a type switch.
 	Kind() BodyKind

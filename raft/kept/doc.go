@@ -7,4 +7,9 @@
 // each, and the body. The first record has a form, a generation and all disks; when a file has
 // grown, or another run goes on with the disks, the other one of two files begins with the next
 // generation.
+//
+// In a browser, the file is in the origin private file system, where a write takes under 0.1 ms,
+// against 0.5 ms for IndexedDB. It is flushed only when it is compacted, which is harmless: a lost
+// tail looks as if the whole cluster had lost power slightly earlier. A run on such disks depends
+// on their contents, so it cannot be shared as a link.
 package kept

@@ -20,4 +20,7 @@
 //
 // Otherwise 'go install' runs in the clone, also without a proxy. 'make TARGET', 'go run' and
 // 'go test' are not executed: the test only checks that the target or package exists.
+//
+// The commands run as printed, because examples in separate files could differ from those that
+// readers see. Addresses are replaced because many machines forbid network namespaces.
 package docs

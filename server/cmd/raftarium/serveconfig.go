@@ -216,7 +216,7 @@ func (o *serveOptions) owns(name string) bool {
 
 // gcPercent is the default GOGC for servers. Most of a server's heap is long-lived data with few
 // pointers, so collections are cheap, and Go's default of 100 would double the memory for that
-// data.
+// data. Adjusting it after each collection would save a little more, but be harder to predict.
 const gcPercent = 40
 
 // setGCPercent applies gcPercent, unless the operator has configured the garbage collector.
