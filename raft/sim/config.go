@@ -125,7 +125,7 @@ type Config struct {
 }
 
 // DefaultConfig gives a cluster as a page opens it: links of 8 to 12 ms, disks of 1 to 2 ms, two
-// clients. It turns off five settings for the recovery from lost data, so that released links keep
+// clients. It turns off five settings for the recovery from lost data, so that old share links keep
 // their runs. To simulate a real server, pass the field Raft through host.ServerConfig.
 func DefaultConfig() Config {
 	r := raft.DefaultConfig()

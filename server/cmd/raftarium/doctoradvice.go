@@ -20,11 +20,11 @@ func explainEmpty(out io.Writer, dir string, found error) error {
 	fmt.Fprintf(out, "%s: no store\n", dir)
 	chapter(out, "What it means", "No server has run here yet, or its data is gone, or its "+
 		"volume is not mounted.")
-	chapter(out, "What you can do", "If the server has not run without its volume, mount the "+
-		"volume and start the server. If it has voted or received entries on another directory "+
-		"meanwhile, the volume is an older copy: %s. If the data is lost or set aside, start the "+
-		"server on the empty directory: it gets the data from the others. It waits until it can "+
-		"reach a leader or every member.", mismatch.OlderCopyAdvice)
+	chapter(out, "What you can do", "If the server has run on no other directory, or doctor "+
+		"calls that one unused, mount the volume and start the server. Otherwise the volume is "+
+		"an older copy: %s. If the data is lost, start the server on the empty directory: it "+
+		"gets the data from the others. It waits until it can reach a leader or every member.",
+		mismatch.OlderCopyAdvice)
 	return found
 }
 

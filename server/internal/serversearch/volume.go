@@ -18,8 +18,8 @@ const (
 	restoreAdvice   = "restore --from-node"
 )
 
-// forgetVolume restarts a server on an empty directory, as if its volume were not mounted. That
-// must be a minority of the voters, or a sole voter that its learners reach.
+// forgetVolume restarts a server on an empty directory, as if its volume were not mounted. It
+// affects only a minority of the voters, or a sole voter that its learners reach.
 func (c *cluster) forgetVolume() {
 	n := c.target()
 	switch {

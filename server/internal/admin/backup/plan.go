@@ -73,7 +73,7 @@ func NewPlan(inputs []*Checked, hints []string) (*Plan, error) {
 	return plan, nil
 }
 
-// Expect adds those of the old cluster's groups to Missing of which the plan has no data.
+// Expect adds to Missing each of the named groups that has no data in the plan.
 func (plan *Plan) Expect(names []string) {
 	for _, name := range names {
 		i := plan.index(name)

@@ -52,8 +52,8 @@ func (c *Cluster) GroupsWithData(ctx context.Context) ([]string, error) {
 		case err == nil && all.HasLeader:
 			return all.WithData, nil
 		case ctx.Err() != nil || time.Now().After(end):
-			return nil, cmp.Or(err, errors.New("the group first has no leader, and 'raftarium "+
-				"status' shows why; to save another group without it, use --group NAME"))
+			return nil, cmp.Or(err, errors.New("the first group has no leader, and 'raftarium "+
+				"status' shows why; to back up another group alone, use --group NAME"))
 		}
 	}
 }

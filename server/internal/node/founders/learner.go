@@ -42,15 +42,16 @@ func (g *Gate) isStranded() bool { return g.hasNoCandidate() && !g.mustStandIn()
 func (g *Gate) describeStranded(learner raft.NodeID, record *wire.Record) string {
 	mount := mismatch.VolumeAdvice("a voter")
 	if g.settings.Additional {
-		mount += fmt.Sprintf(". Check and put back only the directory groups/%s, because the "+
-			"voter has taken part in the first group", g.settings.Name)
+		mount += fmt.Sprintf(". All this applies only to the directory groups/%s: use it as DIR, "+
+			"and take nothing else from the volume, because the rest is an older copy",
+			g.settings.Name)
 	}
 	lost := "stop the learner and all other servers, and run 'raftarium restore --from-node' on " +
 		"the learner's data directory. That creates a new cluster, and may lose writes"
 	if record.Memory {
-		lost = "keep the learner running, because it has the memory store, and restart the empty " +
-			"voters with its release and the memory store. It then takes over, which may lose " +
-			"writes"
+		lost = "keep the learner running, because its data is only in memory, and restart the " +
+			"empty voters with the learner's version and --store memory. The learner then takes " +
+			"over, which may lose writes"
 	}
 	return fmt.Sprintf("The learner %v has data that its voters lack. It does not take over, "+
 		"because it may have missed acknowledged writes. Start any member that is down. %s. If "+

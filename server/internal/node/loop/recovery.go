@@ -36,7 +36,7 @@ func (n *Node) logRecovery(was, is *raft.Status) {
 		if first.votedIn == 0 || oldest.Term < first.votedIn {
 			first.possible = false
 			n.Log.Warn(fmt.Sprintf("%v started without data, and is copying the existing data "+
-				"from its leader. If it has an unmounted volume, that is now an older copy: %s",
+				"from its leader. Any unmounted volume of this server is now an older copy: %s",
 				n.id, mismatch.OlderCopyAdvice))
 		}
 	}
