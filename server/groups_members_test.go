@@ -107,8 +107,8 @@ func TestALearnerWaitsForTheVolumeOfItsVoter(t *testing.T) {
 			status := c.ask(id, http.MethodGet, "/v1/status", "").body
 			return strings.Contains(status, "mount the volume") && strings.Contains(status, "restore --from-node")
 		})
-		if st := s.Status(); st.Role != raft.Follower && st.Role != raft.Learner {
-			t.Errorf("%v is a %v", id, st.Role)
+		if leader := s.Groups()[0].Leader; leader != nil {
+			t.Errorf("%v names the leader %v", id, *leader)
 		}
 	}
 	c.shutdown(1)

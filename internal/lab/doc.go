@@ -75,4 +75,7 @@
 // A pause of one thread is a command in the run, so it is replayed and shrunk like any other fault.
 // The simulator does not know these commands: this package passes them to engine, which uses
 // step.Pausable. judge/pauses.go lists the inferences that a pause makes unsound.
+//
+// The lab is in the top-level folder internal, so that both the command and the web UI can import
+// it without making it public API.
 package lab

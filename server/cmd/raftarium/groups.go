@@ -109,18 +109,18 @@ func groupsAddCommand() *cobra.Command {
 			if err != nil && !(exit.Status(err) == exit.Undecided && a.isLeaderless(args[0])) {
 				return err
 			}
-			if added.Leader == nil {
-				return fmt.Errorf("the group %s was added, but it has no leader yet; 'raftarium "+
-					"status' shows why", args[0])
-			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), added)
-			}
 			how := "was added"
 			if slices.ContainsFunc(before.Groups, func(g wire.GroupStatus) bool {
 				return g.Name == args[0] && (g.CommitIndex > 0 || !isNew)
 			}) {
 				how = "exists already"
+			}
+			if added.Leader == nil {
+				return fmt.Errorf("the group %s %s, but it has no leader yet; 'raftarium "+
+					"status' shows why", args[0], how)
+			}
+			if a.json {
+				return printJSON(cmd.OutOrStdout(), added)
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "The group %s %s. %v leads it.\n", args[0], how,
 				*added.Leader)

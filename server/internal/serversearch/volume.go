@@ -53,12 +53,13 @@ func (c *cluster) forgetVolumeOfSoleVoter(n *node) {
 	}
 	c.count("unmounted sole voters", 1)
 	if oneIn(c.random, 2) {
-		c.isolate(n)
+		group := c.monitor.group(c.anyGroup())
+		c.holdBack(group.name, group.members.Learners...)
 		c.stalledGroups() // acknowledges writes that the learners miss
 	}
 	mount := c.unmount(n)
 	c.heal()
-	time.Sleep(stableTime) // the learners' connections and dials from before the heal end
+	time.Sleep(upTo(c.random, time.Second, stableTime))
 	c.start(n)
 	time.Sleep(stableTime)
 	own, _ := c.commandAt(address(n.id), "status")

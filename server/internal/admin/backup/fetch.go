@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -60,9 +61,12 @@ func (f *Fetcher) Fetch(ctx context.Context, to io.Writer) ([]*Summary, error) {
 	for _, name := range c.Groups {
 		s, err := d.group(ctx, name)
 		if err != nil && len(c.Groups) > 1 {
-			err = fmt.Errorf("the group %s: %w\nCheck that it has a leader, and that --endpoints "+
-				"has a server that runs it; to save the other groups without it, back up each "+
-				"with --group NAME", name, err)
+			err = fmt.Errorf("the group %s: %w", name, err)
+		}
+		if err != nil && len(groups) > 0 && !errors.As(err, new(endpoint.FatalError)) {
+			err = fmt.Errorf("%w\nCheck that the group has a leader, and that --endpoints has a "+
+				"server that runs it; to save the other groups without it, back up each with "+
+				"--group NAME", err)
 		}
 		if err != nil {
 			return nil, err

@@ -40,6 +40,9 @@ func (s *Service) Metadata() wire.Metadata {
 	}
 	m.Known = slices.Sorted(maps.Keys(s.Book.All()))
 	m.Record, m.Mismatches = s.Node.Record(), s.Node.Mismatches()
+	if m.Record.Stranded {
+		m.Leader = nil // a learner does not campaign, so its core keeps naming the last leader
+	}
 	m.Nodes[0].MachineError, m.Nodes[0].MachineStuck = s.Node.MachineError(), s.Node.MachineStuck()
 	if err := s.Node.Err(); err != nil {
 		m.Failed, m.Nodes[0].Alive = err.Error(), false

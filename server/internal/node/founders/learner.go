@@ -50,8 +50,9 @@ func (g *Gate) describeStranded(learner raft.NodeID, record *wire.Record) string
 		"the learner's data directory. That creates a new cluster, and may lose writes"
 	if record.Memory {
 		lost = "keep the learner running, because its data is only in memory, and restart the " +
-			"empty voters with the learner's version and --store memory. The learner then takes " +
-			"over, which may lose writes"
+			"empty voters with the learner's version, --store memory and a new --data. The " +
+			"learner then takes over, which may lose writes. To return to the file store, take a " +
+			"backup and restore it"
 	}
 	return fmt.Sprintf("The learner %v has data that its voters lack. It does not take over, "+
 		"because it may have missed acknowledged writes. Start any member that is down. %s. If "+

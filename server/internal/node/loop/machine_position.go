@@ -61,9 +61,9 @@ func (c *positionCheck) beforeBatch() {
 	c.checked = true
 	if stored := c.read(); stored != c.latest && (c.advanced || stored != c.initial) {
 		panic(&machineError{method: "Position", stack: debug.Stack(), err: fmt.Errorf(
-			"the stored position is %.128q instead of %q, so another process may be using the "+
-				"database; stop every server that uses it, and start each with an empty database "+
-				"of its own", stored, c.latest)})
+			"the stored position is %.128q instead of %q. If another process uses the database, "+
+				"stop it, and start each server with an empty database of its own. Otherwise "+
+				"make Position return the position of the latest batch", stored, c.latest)})
 	}
 }
 

@@ -62,7 +62,8 @@ func (c *Config) checkNoKeptState() error {
 		return fmt.Errorf("the state machine %T has or wraps a method of machine.Resumer, but "+
 			"does not implement that interface; check its ApplyBatch, Position and Reset", m)
 	}
-	for _, hidden := range hiddenResumers(m) {
+	resumers := hiddenResumers(m)
+	for _, hidden := range resumers {
 		position, err := storedPosition(hidden)
 		if err != nil {
 			return fmt.Errorf("the state machine %T wraps %T, whose %w", m, hidden, err)
@@ -73,6 +74,8 @@ func (c *Config) checkNoKeptState() error {
 				"ApplyBatch, Position and Reset, or empty the database before every start", m,
 				hidden)
 		}
+	}
+	if len(resumers) > 0 { // not an error, because the program may have emptied the database
 		c.Log.Warn("the state machine wraps a machine.Resumer, but is not one itself; unless it "+
 			"starts empty, it applies entries twice: forward ApplyBatch, Position and Reset",
 			"node", c.Raft.ID.String())
