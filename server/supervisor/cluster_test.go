@@ -93,7 +93,7 @@ func (c *life) clients(t *testing.T) {
 		}
 	}
 	m := p.metadata()
-	if len(m.Nodes) != 3 || len(m.Members) != 3 || m.Machine != "kv" || m.Store != "file" {
+	if len(m.Nodes) != 3 || len(m.Members) != 3 || len(m.Known) != 3 || m.Machine != "kv" || m.Store != "file" {
 		t.Errorf("the status is %+v", m)
 	}
 	for _, n := range m.Nodes {

@@ -139,6 +139,7 @@ func (f *front) status(w http.ResponseWriter, _ *http.Request) {
 	if newest != nil {
 		c = newest.Configuration()
 	}
+	m.Known = s.roster.knownIDs()
 	m.Configuration, m.Cuts = wire.ConfigurationOf(&c), s.activeCuts()
 	respond.WriteJSON(w, http.StatusOK, m)
 }

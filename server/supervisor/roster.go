@@ -67,6 +67,20 @@ func (r *roster) ids() []raft.NodeID {
 	return r.held.ids()
 }
 
+// maxKnownIDs limits the result of knownIDs, because a user may choose a very high ID.
+const maxKnownIDs = 1000
+
+// knownIDs returns every ID that a server may have had, or nil if there are too many.
+func (r *roster) knownIDs() (ids []raft.NodeID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	next := r.held.next()
+	for id := raft.NodeID(1); id < next && next <= maxKnownIDs; id++ {
+		ids = append(ids, id)
+	}
+	return ids
+}
+
 // addr gives where a node is reached; empty when there is none of that id.
 func (r *roster) addr(id raft.NodeID) string {
 	r.mu.Lock()

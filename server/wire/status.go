@@ -60,8 +60,8 @@ type Metadata struct {
 	// Digests has the hexadecimal raft.Digest of the log up to its last index, and up to each index
 	// that the request names in the parameter digest. Release 0.8 and earlier report none.
 	Digests map[raft.Index]string `json:"digests,omitempty"`
-	// Known lists every server whose address this server knows, including removed ones. It is nil
-	// for 'raftarium run', and for release 0.9 and earlier.
+	// Known lists every server that this one has heard of, including removed ones. It is nil if
+	// that is unknown, as for release 0.9 and earlier.
 	Known []raft.NodeID `json:"known,omitempty"`
 }
 

@@ -57,11 +57,8 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 	switch {
 	case voter && len(old) == 0:
 		return m.ConfirmVoter(ctx, id, checkNotVoters(s, id))
-	case voter && absent != nil:
-		if err := m.vote(ctx, id, old); err != nil || m.obstacle != "" || s.MayHaveHad(old[0]) {
-			return err
-		}
-		return absent
+	case voter && absent != nil && s.MayHaveHad(old[0]):
+		return m.vote(ctx, id, old)
 	case absent != nil:
 		return absent
 	case voter && id != old[0]:
