@@ -26,7 +26,7 @@ import (
 )
 
 // alone starts a cluster of one in memory, that ends with the test.
-func alone(f *testing.F) *Server {
+func alone(f testing.TB) *Server {
 	f.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

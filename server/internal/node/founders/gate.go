@@ -67,7 +67,8 @@ func (g *Gate) Observe(now raft.Time, st *raft.Status) {
 	}
 }
 
-// Meet passes what a peer has announced. record is nil if it has announced none.
+// Meet passes what a peer has announced. record is nil if it has announced none. boot is any number
+// that changes when the peer restarts.
 func (g *Gate) Meet(id raft.NodeID, boot uint32, record *wire.Record) {
 	i, found := g.find(id)
 	if !found {

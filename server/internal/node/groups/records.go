@@ -56,11 +56,15 @@ func (g *group) explainRestoreError(err error) error {
 
 // announce adds this server's records to its hello.
 func (s *Set) announce(h *peers.Hello) {
+	h.Process, h.Serial = s.process, s.serial.Add(1)
 	h.Record, h.GroupRecords = s.first.node.Record(), map[string]*wire.Record{}
 	for _, g := range s.all()[1:] {
 		h.GroupRecords[g.name] = g.node.Record()
 	}
 }
+
+// processOf returns a number that identifies the process that has sent a hello.
+func processOf(h *peers.Hello) uint32 { return h.Boot ^ h.Process }
 
 // meet passes the records in a peer's hello to the groups. It skips an additional group whose
 // record is unchanged, because a peer repeats the records of all groups whenever one of them
@@ -69,12 +73,16 @@ func (s *Set) meet(h *peers.Hello) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	last := s.hellos[h.From]
+	restarted := last == nil || processOf(last) != processOf(h)
+	if !restarted && h.Serial < last.Serial {
+		return
+	}
 	s.hellos[h.From] = h
-	s.first.node.Meet(h.From, h.Boot, founders.WithGroups(h.Record, h.GroupRecords))
+	s.first.node.Meet(h.From, processOf(h), founders.WithGroups(h.Record, h.GroupRecords))
 	for _, g := range s.additional {
-		if record := h.GroupRecords[g.name]; last == nil || last.Boot != h.Boot ||
+		if record := h.GroupRecords[g.name]; restarted ||
 			!reflect.DeepEqual(record, last.GroupRecords[g.name]) {
-			g.node.Meet(h.From, h.Boot, record)
+			g.node.Meet(h.From, processOf(h), record)
 		}
 	}
 }

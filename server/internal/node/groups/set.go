@@ -23,6 +23,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
@@ -47,9 +48,11 @@ type Set struct {
 	first *group
 	log   *slog.Logger
 
-	refusedGroups sync.Once   // logs that a custom store cannot hold the catalog's groups
-	announcing    atomic.Bool // see announceSoon
-	configured    atomic.Bool // addConfigured has returned
+	refusedGroups sync.Once     // logs that a custom store cannot hold the catalog's groups
+	announcing    atomic.Bool   // see announceSoon
+	configured    atomic.Bool   // addConfigured has returned
+	process       uint32        // see peers.Hello.Process
+	serial        atomic.Uint64 // of the latest hello
 
 	mu         sync.RWMutex
 	additional []*group                     // sorted by name; guarded by mu
@@ -60,8 +63,8 @@ type Set struct {
 // service. It does no I/O.
 func New(cfg *Config, service *api.Service) *Set {
 	s := &Set{first: &group{name: wire.FirstGroup, cfg: *cfg, api: service},
-		hellos: map[raft.NodeID]*peers.Hello{},
-		log:    cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
+		hellos: map[raft.NodeID]*peers.Hello{}, process: rand.Uint32(),
+		log: cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
 	service.Groups = s
 	service.Mounted = []api.Mount{
 		{Pattern: "GET /v1/groups", Internal: true,
@@ -209,7 +212,7 @@ func (s *Set) insert(g *group) {
 	i, _ := slices.BinarySearchFunc(s.additional, g.name, byName)
 	s.additional = slices.Insert(s.additional, i, g)
 	for _, h := range s.hellos {
-		g.node.Meet(h.From, h.Boot, h.GroupRecords[g.name])
+		g.node.Meet(h.From, processOf(h), h.GroupRecords[g.name])
 	}
 	if g.node.View().Founded {
 		s.first.node.RecordGroup(g.name)

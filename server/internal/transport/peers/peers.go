@@ -55,6 +55,11 @@ type Hello struct {
 	// groups, by name. Release 0.6 and earlier send neither, and 0.7 omits groups from the catalog.
 	Record       *wire.Record            `json:"record,omitempty"`
 	GroupRecords map[string]*wire.Record `json:"groupRecords,omitempty"`
+	// Process is a random ID of the sender's process, because a server that loses its directory can
+	// repeat a recent boot number. Serial orders the hellos of one process, which can overtake each
+	// other on different connections. Release 0.9 and earlier send neither.
+	Process uint32 `json:"process,omitempty"`
+	Serial  uint64 `json:"serial,omitempty"`
 }
 
 // Peers manages one server's connections to the other servers. Its exported fields must be set

@@ -1,0 +1,35 @@
+package server
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+func TestOnlyTheLatestHelloOfAPeersProcessCounts(t *testing.T) {
+	s := alone(t)
+	for _, step := range []struct {
+		process uint32
+		serial  uint64
+		record  wire.Record
+		differs bool
+	}{
+		{1, 2, wire.Record{Machine: "ledger", HasData: true}, true},
+		{1, 1, wire.Record{Machine: "kv", HasData: true}, true}, // it was overtaken
+		{2, 1, wire.Record{Machine: "kv"}, false},               // empty, with the same boot number
+	} {
+		h := s.peers.Self
+		h.From, h.Address, h.Process, h.Serial, h.Record = 2, "", step.process, step.serial, &step.record
+		if err := s.peers.Greet(h); err != nil {
+			t.Fatal(err)
+		}
+		node := s.node.Load()
+		node.Do(t.Context().Done(), func(raft.Time) {}) // runs after the hello
+		differs := slices.ContainsFunc(node.View().Differences, func(m wire.Mismatch) bool { return m.Peer == 2 })
+		if differs != step.differs {
+			t.Errorf("after %+v, the differences are %+v", step, node.View().Differences)
+		}
+	}
+}
