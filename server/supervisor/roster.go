@@ -67,15 +67,21 @@ func (r *roster) ids() []raft.NodeID {
 	return r.held.ids()
 }
 
-// maxKnownIDs limits the result of knownIDs, because a user may choose a very high ID.
+// maxKnownIDs bounds the size of the status response. Without it, adding a server with a very large
+// ID would make the response list every smaller ID.
 const maxKnownIDs = 1000
 
-// knownIDs returns every ID that a server may have had, or nil if there are too many.
+// knownIDs returns the IDs from 1 to the highest one ever assigned. The roster does not record
+// removed servers, so it assumes that all of these IDs were used. If there are maxKnownIDs or more,
+// it returns nil, which tells clients that any ID may have been used.
 func (r *roster) knownIDs() (ids []raft.NodeID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	next := r.held.next()
-	for id := raft.NodeID(1); id < next && next <= maxKnownIDs; id++ {
+	if next > maxKnownIDs {
+		return nil
+	}
+	for id := raft.NodeID(1); id < next; id++ {
 		ids = append(ids, id)
 	}
 	return ids

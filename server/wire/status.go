@@ -60,8 +60,9 @@ type Metadata struct {
 	// Digests has the hexadecimal raft.Digest of the log up to its last index, and up to each index
 	// that the request names in the parameter digest. Release 0.8 and earlier report none.
 	Digests map[raft.Index]string `json:"digests,omitempty"`
-	// Known lists every server that this one has heard of, including removed ones. It is nil if
-	// that is unknown, as for release 0.9 and earlier.
+	// Known lists the IDs of the current and removed servers that this server knows of. 'raftarium
+	// run' lists all IDs up to the highest one assigned. If Known is nil, clients must assume that
+	// any ID may have been used. Release 0.9 and earlier do not report it.
 	Known []raft.NodeID `json:"known,omitempty"`
 }
 

@@ -68,7 +68,7 @@ func printGroups(out io.Writer, all []wire.GroupStatus) error {
 	fmt.Fprintln(table, "GROUP\tMACHINE\tLEADER\tTERM\tCOMMIT")
 	for i := range all {
 		g, leader := &all[i], "-"
-		if g.Machine == "" { // no server that runs the group could be asked
+		if g.Machine == "" { // no directly reachable server runs the group
 			fmt.Fprintf(table, "%s\t-\t-\t-\t-\n", g.Name)
 			continue
 		}

@@ -38,7 +38,7 @@ func TakeInventory(ctx context.Context, c Cluster) (*Inventory, error) {
 	if err != nil {
 		return nil, fmt.Errorf("no server has listed its groups: %w", err)
 	}
-	s.listRelayedMembers(ctx)
+	s.fetchMissingGroupStatuses(ctx)
 	all := &Inventory{WithData: s.inventory(), HasLeader: s.Leader != 0}
 	isComplete := s.Record != nil && s.Record.AllGroups
 	for _, name := range append([]string{wire.FirstGroup}, names...) {
@@ -52,18 +52,20 @@ func TakeInventory(ctx context.Context, c Cluster) (*Inventory, error) {
 	return all, nil
 }
 
-// listRelayedMembers asks a member for its list of groups at its own address, if its status came
-// through another server, and it runs a group that no server has listed.
-func (s *Survey) listRelayedMembers(ctx context.Context) {
+// fetchMissingGroupStatuses requests the status of each group that is known only by name. That
+// happens if the members that run the group were surveyed through forwarded requests. /v1/groups
+// cannot be forwarded, so this function contacts those members directly.
+func (s *Survey) fetchMissingGroupStatuses(ctx context.Context) {
 	c := s.collector
 	ctx, cancel := context.WithTimeout(ctx, c.remote.Round(gracePeriod).Grace)
 	defer cancel()
-	isUnlisted := func(name string) bool { return c.newestStatus(name).Machine == "" }
+	lacksStatus := func(name string) bool { return c.newestStatus(name).Machine == "" }
 	for _, m := range s.Servers {
 		r := c.find(func(r *report) bool { return r.Err == nil && r.member == m.ID })
-		if r != nil && slices.ContainsFunc(r.groups, isUnlisted) {
+		if r != nil && slices.ContainsFunc(r.groups, lacksStatus) {
 			direct := report{View: endpoint.View{Address: m.Address}}
-			_ = c.listGroups(ctx, &direct) // fails behind a tunnel, which leaves only the name
+			// A member behind a tunnel is unreachable. Its groups are then listed without a status.
+			_ = c.listGroups(ctx, &direct)
 			r.running = direct.running
 		}
 	}

@@ -41,9 +41,9 @@ type Gate struct {
 
 // peer is what another server has last announced.
 type peer struct {
-	id     raft.NodeID
-	boot   uint32
-	record *wire.Record // nil if it has announced none
+	id          raft.NodeID
+	incarnation uint32
+	record      *wire.Record // nil if it has announced none
 }
 
 func (g *Gate) hasData() bool { return g.status.Last.Index > 0 }
@@ -67,18 +67,20 @@ func (g *Gate) Observe(now raft.Time, st *raft.Status) {
 	}
 }
 
-// Meet passes what a peer has announced. record is nil if it has announced none. boot is any number
-// that changes when the peer restarts.
-func (g *Gate) Meet(id raft.NodeID, boot uint32, record *wire.Record) {
+// Meet passes what a peer has announced. record is nil if it has announced none. incarnation
+// changes whenever the peer restarts.
+func (g *Gate) Meet(id raft.NodeID, incarnation uint32, record *wire.Record) {
 	i, found := g.find(id)
 	if !found {
 		g.peers = slices.Insert(g.peers, i, peer{id: id})
 	}
 	p, hasData := &g.peers[i], record != nil && record.HasData
-	if p.boot == boot && p.record != nil && p.record.HasData && !hasData {
-		return // this is an earlier announcement, from the peer's other connection
+	if p.incarnation == incarnation && p.record != nil && p.record.HasData && !hasData {
+		// This is a stale announcement from the peer's other connection. The caller cannot filter
+		// out those of release 0.9 and earlier, whose hellos have no sequence number.
+		return
 	}
-	p.boot, p.record = boot, record
+	p.incarnation, p.record = incarnation, record
 	switch {
 	case hasData && (!g.hasData() || g.waiting()): // rule 5
 		g.awaitMembersOf(id, record)

@@ -63,8 +63,9 @@ func (s *Set) announce(h *peers.Hello) {
 	}
 }
 
-// processOf returns a number that identifies the process that has sent a hello.
-func processOf(h *peers.Hello) uint32 { return h.Boot ^ h.Process }
+// incarnationOf returns a number that changes whenever the sender of h restarts. It includes the
+// boot number because release 0.9 and earlier do not send Process.
+func incarnationOf(h *peers.Hello) uint32 { return h.Boot ^ h.Process }
 
 // meet passes the records in a peer's hello to the groups. It skips an additional group whose
 // record is unchanged, because a peer repeats the records of all groups whenever one of them
@@ -73,16 +74,16 @@ func (s *Set) meet(h *peers.Hello) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	last := s.hellos[h.From]
-	restarted := last == nil || processOf(last) != processOf(h)
+	restarted := last == nil || incarnationOf(last) != incarnationOf(h)
 	if !restarted && h.Serial < last.Serial {
-		return
+		return // a newer hello has already arrived on another connection
 	}
 	s.hellos[h.From] = h
-	s.first.node.Meet(h.From, processOf(h), founders.WithGroups(h.Record, h.GroupRecords))
+	s.first.node.Meet(h.From, incarnationOf(h), founders.WithGroups(h.Record, h.GroupRecords))
 	for _, g := range s.additional {
 		if record := h.GroupRecords[g.name]; restarted ||
 			!reflect.DeepEqual(record, last.GroupRecords[g.name]) {
-			g.node.Meet(h.From, processOf(h), record)
+			g.node.Meet(h.From, incarnationOf(h), record)
 		}
 	}
 }

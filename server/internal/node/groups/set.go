@@ -52,7 +52,7 @@ type Set struct {
 	announcing    atomic.Bool   // see announceSoon
 	configured    atomic.Bool   // addConfigured has returned
 	process       uint32        // see peers.Hello.Process
-	serial        atomic.Uint64 // of the latest hello
+	serial        atomic.Uint64 // see peers.Hello.Serial
 
 	mu         sync.RWMutex
 	additional []*group                     // sorted by name; guarded by mu
@@ -212,7 +212,7 @@ func (s *Set) insert(g *group) {
 	i, _ := slices.BinarySearchFunc(s.additional, g.name, byName)
 	s.additional = slices.Insert(s.additional, i, g)
 	for _, h := range s.hellos {
-		g.node.Meet(h.From, processOf(h), h.GroupRecords[g.name])
+		g.node.Meet(h.From, incarnationOf(h), h.GroupRecords[g.name])
 	}
 	if g.node.View().Founded {
 		s.first.node.RecordGroup(g.name)

@@ -24,8 +24,8 @@ func (n *Node) openGate(st *raft.Status) {
 }
 
 // Meet passes a peer's record to the gate. record is nil if the peer has announced none.
-func (n *Node) Meet(id raft.NodeID, boot uint32, record *wire.Record) {
-	n.postToGate(func() { n.Gate.Meet(id, boot, record) })
+func (n *Node) Meet(id raft.NodeID, incarnation uint32, record *wire.Record) {
+	n.postToGate(func() { n.Gate.Meet(id, incarnation, record) })
 }
 
 // FollowFirst passes the current view of the server's first group to the gate.

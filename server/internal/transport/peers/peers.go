@@ -55,11 +55,14 @@ type Hello struct {
 	// groups, by name. Release 0.6 and earlier send neither, and 0.7 omits groups from the catalog.
 	Record       *wire.Record            `json:"record,omitempty"`
 	GroupRecords map[string]*wire.Record `json:"groupRecords,omitempty"`
-	// Process is a random ID of the sender's process, because a server that loses its directory can
-	// repeat a recent boot number. Serial orders the hellos of one process, which can overtake each
-	// other on different connections. Release 0.9 and earlier send neither.
+	// Process is a random number that the sender chooses at startup. It lets the receiver detect a
+	// restart even if Boot repeats, which can happen after the sender loses its data directory.
+	// Release 0.9 and earlier do not send it.
 	Process uint32 `json:"process,omitempty"`
-	Serial  uint64 `json:"serial,omitempty"`
+	// Serial is a sequence number that starts again at 1 after a restart. Hellos on different
+	// connections can arrive out of order, and the receiver ignores the records of the older one.
+	// Release 0.9 and earlier do not send it.
+	Serial uint64 `json:"serial,omitempty"`
 }
 
 // Peers manages one server's connections to the other servers. Its exported fields must be set
