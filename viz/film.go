@@ -6,6 +6,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/panel"
 	"github.com/raftarium/raftarium/viz/player"
 	"github.com/raftarium/raftarium/viz/scene"
@@ -40,7 +41,8 @@ func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 	p := g.player
 	frame = max(frame, minFrameTime)
 	f := &film{cursor: p.Line().Cursor(), frame: frame, view: scene.View{Scale: 1, Playing: true,
-		Theme: g.view.Theme, Hidden: g.view.Hidden, Layout: g.view.Layout, Bodies: p.Bodies(),
+		Theme: g.view.Theme, Hidden: g.view.Hidden | narration.HideKey, Layout: g.view.Layout,
+		Bodies:  p.Bodies(),
 		Measure: g.view.Measure, ExpectsRequests: g.exhibited.expectsRequests()},
 		player: p, book: g.book()}
 	if last {

@@ -121,13 +121,6 @@ func (c *course) across(t float32) barrier {
 	return barrier{part: t, at: Point{x, y}, nx: near.dx, ny: near.dy, slope: 1}
 }
 
-// adopt projects the barrier of another course onto this straight one. Both have the same ends.
-func (c *course) adopt(w barrier) {
-	w.slope = max(c.dx*w.nx+c.dy*w.ny, 0.01)
-	w.part = w.beyond(rect{x: c.x, y: c.y}) / -w.slope / c.length
-	c.cut = w
-}
-
 // beyond returns how far an area reaches beyond the line. It is negative if there is a gap.
 func (w *barrier) beyond(r rect) float32 {
 	return (r.x-w.at.X)*w.nx + (r.y-w.at.Y)*w.ny + abs(w.nx)*r.hw + abs(w.ny)*r.hh

@@ -39,7 +39,9 @@ func Build(dst *Picture, s *trace.State, view View) {
 	b.findMismatches()
 	b.fitLogs()
 	b.applySpotlight()
+	b.toggle(&dst.traffic.faded, b.somethingUnderWay())
 	b.drawNetwork()
+	b.placeSeats()
 	servers := len(dst.Shapes)
 	b.drawCluster()
 	annotations := len(dst.Shapes)
@@ -50,8 +52,10 @@ func Build(dst *Picture, s *trace.State, view View) {
 	b.drawPills()
 	b.drawVisitorMessages()
 	for i := annotations; i < len(dst.Shapes) && v.Playing; i++ {
-		s := &dst.Shapes[i]
-		s.Moving = s.Spot >= 0 && dst.Spots[s.Spot].HW > 0
+		if s := &dst.Shapes[i]; s.Spot >= 0 {
+			spot := &dst.Spots[s.Spot]
+			s.Moving = spot.HW > 0 || spot.Target.Kind == TargetFlight
+		}
 	}
 	if dst.lay.style == cards { // like the links, the lines of messages pass behind other cards
 		dst.sendBack(annotations, annotations+lines, servers)
@@ -85,6 +89,9 @@ func (b *pen) drawCluster() {
 // drawAnnotations draws the texts that need a vacant area, in the order of their importance.
 func (b *pen) drawAnnotations() {
 	fixed := len(b.p.taken)
+	for i := range b.p.Places {
+		b.drawSeats(i)
+	}
 	b.drawLostEntries()
 	b.drawAnnotation()
 	b.drawProgress()

@@ -31,6 +31,11 @@ func (b *pen) drawCauses() {
 		if c.Text != "" {
 			view.cause = c
 		}
+		if seats := &view.seats; seats.shown() && l.style == lanes &&
+			!b.hasRoomBesideSeats(b.p.Places[i].box, seats.area) {
+			view.causeOpen = 0 // the seats have taken its line
+			continue
+		}
 		open := b.toggle(&view.causeOpen, c.Text != "")
 		if open > 0 && (l.style != lanes || !b.causeInLane(i, view.cause)) &&
 			!b.causeOnTab(i, view.cause) && l.style == lanes {
@@ -87,9 +92,7 @@ func (b *pen) writeCause(f *causeLines, x, y float32, align Align, ink theme.Col
 func (b *pen) causeInLane(i int, c narration.Caption) bool {
 	pl, right, ink := &b.p.Places[i], b.p.lay.aside, b.t.Ink
 	if c.Brief = ""; c.Tone == narration.Alarming {
-		if ink = b.t.Broken; len(b.v.Spotlight.Said) == 0 { // no pinned message crosses the text
-			right = pl.box.right() - 6*b.k
-		}
+		ink, right = b.t.Broken, pl.box.right()-6*b.k
 	}
 	left := pl.log.left() + b.p.servers[i].window.width() + 14*b.k
 	f := b.fitCause(c, right-left, 2*pl.box.hh-4*b.k, theme.TextBody)
@@ -118,6 +121,9 @@ func (b *pen) causeOnTab(i int, c narration.Caption) bool {
 	fill, ink := b.t.Fog, b.t.Ink
 	if c.Tone == narration.Alarming {
 		fill, ink = b.t.Broken, b.t.Card
+	}
+	if seats := b.p.servers[i].seats.area; l.style == cards && seats.y > box.y {
+		box = seats
 	}
 	height := b.tabHeight(i)
 	free := func(r rect) bool { return b.vacant(r) && !b.p.onPartition(r) }

@@ -23,7 +23,7 @@ func timerOf(p *playback, id raft.NodeID) scene.Shape {
 	return arcs[len(arcs)-1]
 }
 
-func TestAHeartbeatRefillsATimerThatWarnsWithoutIt(t *testing.T) {
+func TestAHeartbeatRefillsATimerThatRunsDownWithoutIt(t *testing.T) {
 	p := lesson(t, "leader-killed", scene.LayoutRing).slowly()
 	p.untilFlying(trace.ClassHeartbeat)
 	heartbeat := p.state.Flights[len(p.state.Flights)-1].Message
@@ -36,7 +36,7 @@ func TestAHeartbeatRefillsATimerThatWarnsWithoutIt(t *testing.T) {
 		t.Errorf("the timer goes from %v to %v", before.A1, after.A1)
 	}
 	p.view.Now = n.Deadline - 10*raft.Millisecond
-	if late := timerOf(p, n.ID); late.Color != p.view.Theme.Ink || late.A1 > 1 {
+	if late := timerOf(p, n.ID); late.Color != p.view.Theme.Solid[n.Term-1] || late.A1 > 1 {
 		t.Errorf("10 ms before the timeout, the timer is %+v", late)
 	}
 }
@@ -53,13 +53,13 @@ func TestAnElectionShowsItsCauses(t *testing.T) {
 	}
 	p.view.Now = first - raft.Millisecond/2
 	p.expect("No heartbeat: timer runs down", "Timeout within 1 ms")
-	for _, text := range []string{"Timed out, and votes for itself", "Elected: 3 of 5 is a majority"} {
+	for _, text := range []string{"Timed out", "Elected", "3 of 5 are enough"} {
 		p.until(text, func() bool { return p.says(text) })
 	}
 
 	p = script(t, 3, behind, scene.LayoutRing).slowly()
 	p.untilFlying(trace.ClassVote)
-	p.expect("Its first vote is its own", "not Timed out, and votes for itself")
+	p.expect("Election", "not Timed out")
 }
 
 func TestALateVoteIsExplained(t *testing.T) {
@@ -78,9 +78,10 @@ func TestALateVoteIsExplained(t *testing.T) {
 
 func TestAReplicatedWriteWaitsForReplies(t *testing.T) {
 	p := script(t, 3, behind, scene.LayoutRing).slowly()
-	p.until("the write is sent", func() bool { return p.says("x = 5 waits for a majority") })
+	p.view.Width, p.view.Height = 440, 600 // too narrow for seats
+	p.until("the write is sent", func() bool { return p.says("No majority yet") })
 	p.until("a follower replies", func() bool { return p.says("Saved x = 5") })
-	p.expect("x = 5 waits for replies", "not x = 5 waits for a majority")
+	p.expect("x = 5 waits for replies", "not No majority yet")
 }
 
 // midway is a replay in which every message has travelled half of its way.
@@ -98,9 +99,9 @@ func (aside) Incidental(trace.EventID) bool { return true }
 func TestAMessageThatIsNotPartOfAReplayHasNoWords(t *testing.T) {
 	p := script(t, 3, "campaign S1\nrun 300ms\n", scene.LayoutRing).slowly()
 	p.view.SlowMotion = midway{}
-	p.until("a heartbeat has words", func() bool { return p.says("empty entry is committed") })
+	p.until("a heartbeat has words", func() bool { return p.says("entry 1 is committed") })
 	p.view.SlowMotion = aside{}
-	p.expect("not empty entry is committed")
+	p.expect("not entry 1 is committed")
 }
 
 func TestDeliveredMessagesDoNotHideAReplayedInstall(t *testing.T) {
@@ -116,12 +117,12 @@ func TestDeliveredMessagesDoNotHideAReplayedInstall(t *testing.T) {
 }
 
 func TestAnOldCommitIsNotAnnouncedAgain(t *testing.T) {
-	const text = "Saved on 2 of 3: committed"
+	const text = "x = 5 committed"
 	p := script(t, 3, "campaign S1\nrun 100ms\nkill S3\npropose x=5\nrun 300ms\nrestart S3\nrun 300ms\n", scene.LayoutRing).slowly()
 	p.until("the commit is announced", func() bool { return p.says(text) })
 	p.until("the announcement ends", func() bool { return !p.says(text) })
 	for p.view.Speed = 1.0 / 8; p.step(); {
-		p.expect("not "+text, "not Saved on 3 of 3: committed")
+		p.expect("not " + text)
 	}
 }
 
@@ -178,6 +179,11 @@ func TestASnapshotShowsItsCauseAndArrivesInPieces(t *testing.T) {
 		f := flight(p, func(*trace.Flight, *raft.InstallSnapshot) bool { return true })
 		p.view.Now = (f.SentAt + f.Due) / 2
 		p.expect("Has discarded what S3 lacks", "piece "+piece+" of 4")
+		if piece == "1" { // the pieces have no places until the first has arrived
+			p.expect("not piece 1")
+			p.untilFlying(trace.ClassSnapshotReply)
+			continue
+		}
 		_, y := scene.BadgeAt(&p.picture, 3)
 		target := find(&p.picture, func(s *scene.Shape) bool {
 			return strings.TrimPrefix(s.Text, "piece ") == piece && s.Y == y
@@ -227,8 +233,8 @@ func TestACountStandsAtItsOwnColumn(t *testing.T) {
 
 func TestAnEarlierMajorityIsNotShownOnceTheLeaderIsCutOff(t *testing.T) {
 	for caption, steps := range map[string]string{
-		"Elected: 2 of 3 is a majority":       "",
-		"2 of 3 is a majority":                "run 300ms\npropose x=1 at S1\n",
+		"Elected":                             "",
+		"x = 1 committed":                     "run 300ms\npropose x=1 at S1\n",
 		"A majority says that it still leads": "run 300ms\nread x at S1\n",
 	} {
 		p, _ := visited(t, "campaign S1\n"+steps+"run 100ms\n")

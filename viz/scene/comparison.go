@@ -69,8 +69,7 @@ func (b *pen) outlinePosition(place int, i raft.Index) rect {
 		r = b.columns(place, 1, w.cols[c].to)
 	default:
 		r = b.slot(place, i)
-		if n.Known && i > n.Log.Last().Index && b.p.servers[place].incoming.Index < i &&
-			i != b.say.Harms[place].Lost.Index &&
+		if n.Known && i > n.Log.Last().Index && i != b.say.Harms[place].Lost.Index &&
 			!(b.p.lay.disk.shown() && n.Log.Last().Index == 0) { // the disk says "empty"
 			b.writeIn(r, theme.TextBody, b.t.Ink, "missing", "?")
 		}

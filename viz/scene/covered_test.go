@@ -152,7 +152,7 @@ func isServersOwn(p *Picture, text *Shape, area rect, plate *Shape) bool {
 	isLost := plate != nil && plate.Color == p.view.Theme.Broken // it hangs out of its log
 	return slices.ContainsFunc(p.Places, func(pl Place) bool {
 		if onStage {
-			return holds(pl.log, area) && (area == pl.log || p.servers[p.lay.find(pl.ID)].incoming.Index > 0)
+			return holds(pl.log, area) && (area == pl.log || p.say.Incoming(p.say.State.Node(pl.ID)).Offset > 0)
 		}
 		return holds(pl.box, area) || isLost && pl.box.distance(area.x, area.top()) == 0
 	})

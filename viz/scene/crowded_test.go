@@ -29,7 +29,7 @@ func Crowded(p *Picture) (faults []string) {
 			if o.Kind == Text && filledArea(p, o).left()-area.right() < 4*k {
 				report("touches " + o.Text)
 			}
-			if s.Text == "Pre-candidate" && o.Kind != Text && o.X > area.right() && o.X-o.R < area.right()+7*k && o.Kind != Line {
+			if s.Text == "Pre-candidate" && o.Spot == s.Spot && (o.Kind == Disc || o.Kind == Poly) && o.X > area.right() && o.X-o.R < area.right()+7*k {
 				report("touches its tally")
 			}
 		}

@@ -84,5 +84,5 @@ func (p *Picture) lineEnd(i int) float32 {
 			}
 		}
 	}
-	return p.lane(i).box.right()
+	return p.lay.trafficEnd
 }

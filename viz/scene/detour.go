@@ -38,7 +38,7 @@ func (p *Picture) avoidCards(pts []Point, pinned bool) {
 	}
 	links, crossed := p.avoidableLinks(pts)
 	if !crossed && !slices.ContainsFunc(pts, func(q Point) bool {
-		return p.onAnyCard(q, 10*k) || p.onAnyCard(Point{q.X, q.Y - lineBelowOne*k}, 6*k)
+		return p.onAnyCard(q, (seatsHeight+10)*k)
 	}) {
 		return
 	}
@@ -102,6 +102,9 @@ func (p *Picture) obstruction(q Point, links []segment) (cost float32) {
 		if cost += within(outside(box), 18); l.style == cards { // leave room for its caption
 			tab := rect{box.x, box.bottom(), box.hw - 4*l.k, lineBelowOne * l.k}
 			cost += within(outside(tab), 9) / 4
+			if p.allowsSeats() {
+				cost += within(outside(l.seatsArea(box)), 14) / 2
+			}
 		}
 	}
 	for _, link := range links {

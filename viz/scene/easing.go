@@ -19,11 +19,14 @@ type serverView struct {
 	id raft.NodeID
 	logView
 	focus focus
+	seats seatsView
 
 	lag status.Statement // see measureLoad
 
 	// Eased values, from 0 to 1.
-	dim, down, crown, causeOpen, unsavedVote float32
+	dim, down, crown, candidate, causeOpen, unsavedVote float32
+
+	headerTerm raft.Term // the term in which it last led or campaigned, which colours its header
 
 	cause    narration.Caption // the last one, which stays while it fades out
 	overflow string            // a status that did not fit into the header in this frame

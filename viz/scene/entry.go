@@ -10,15 +10,18 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// minTextCell is the minimum height, in CSS pixels, of a cell that has text.
-const minTextCell = 17
+// The minimum height and width, in CSS pixels, of a cell that has text.
+const (
+	minTextCell  = 17
+	minTextWidth = 34
+)
 
 // cell describes a log entry on one server, for drawing.
 type cell struct {
 	index            raft.Index
 	term             raft.Term
 	saved, committed float32          // 0 or 1, and in between while the entry fills up
-	matters          bool             // its index is written on it even in a lesson
+	matters          bool             // its index is written even in a lesson
 	skipped          bool             // it is a retry, which the state machine has ignored
 	safe             bool             // an annotation says that it is safe for ever
 	holder           *trace.NodeState // the server that stores or sends the entry
@@ -52,7 +55,7 @@ func (b *pen) drawEntry(r rect, c cell) {
 	switch {
 	case b.v.Annotation.analyzes(): // the fill does not show the commit index
 		kind = noMark
-	case text == narration.EmptyText && 2*r.hw < barWidth*b.k:
+	case text == narration.EmptyText && r.hw < minTextWidth/2*b.k:
 		kind = markEmpty
 		if before, _ := c.holder.Log.TermAt(c.index - 1); before == c.term {
 			kind = markInternal
@@ -80,33 +83,31 @@ func (b *pen) drawEntry(r rect, c cell) {
 	}
 	if b.v.Annotation.terms {
 		b.writeTerm(r, c, ink)
-	} else if 2*r.hh >= minTextCell*b.k && r.hw >= 17*b.k {
+	} else if 2*r.hh >= minTextCell*b.k && r.hw >= minTextWidth/2*b.k {
 		b.writeEntry(r, c, text, ink)
 	} else {
-		b.writeIndex(r, c, ink)
+		b.writeNarrow(r, c, text == narration.EmptyText, ink)
 	}
 }
 
-// indexText returns a text such as "#4".
-func (b *pen) indexText(i raft.Index) string { return b.say.Around("#", uint64(i), "") }
-
-// writeIndex names an entry whose command does not fit by its index. If that does not fit either,
-// it draws only the tick.
-func (b *pen) writeIndex(r rect, c cell, ink theme.Color) {
-	text, _ := b.fit(2*r.hw-2*b.k, theme.TextSmall, false, b.indexText(c.index))
-	if text == "" && b.p.lay.style == cards { // lanes have a ruler
-		outline := 3.2 * b.k * (1 - c.committed)
-		text, _ = b.fit(2*r.hw-outline, theme.TextSmall, false, b.say.Span(c.index, c.index))
+// writeNarrow labels an entry that is too narrow for its command. An empty entry has a dash, and a
+// write has an ellipsis, or in a lane its tick. The term's number is below that if it fits.
+func (b *pen) writeNarrow(r rect, c cell, empty bool, ink theme.Color) {
+	k, y := b.k, r.y
+	term, size := b.fit(2*r.hw-4*k, theme.TextSmall, false,
+		b.say.Number(narration.Plain, uint64(c.term)))
+	if term != "" && r.hh >= 14*k && b.say.EntryTerm(c.entry()) != "" {
+		y -= 6 * k
+		b.text(r.x, r.y+7*k, size, Centred, ink, term)
 	}
-	switch k := b.k; {
-	case text != "" && 2*r.hh >= minTextCell*k:
-		line := entryLabel{text, r.x, r.y, theme.TextSmall, false}
-		if c.committed > 0.6 {
-			b.drawCornerTick(r, &line, "", ink)
-		}
-		b.writeLabel(line, ink)
+	switch {
+	case empty:
+		half := min(3.5*k, 0.5*r.hw)
+		b.line(r.x-half, y, r.x+half, y, 1.6*k, ink)
+	case b.p.lay.style == cards:
+		b.writeIn(rect{r.x, y - 2*k, r.hw, r.hh}, theme.TextSmall, ink, "…")
 	case c.committed > 0.6 && min(r.hw, r.hh) >= 5*k:
-		b.tick(r.x, r.y, 4.5*k, 1.5*k, ink)
+		b.tick(r.x, y, 4.5*k, 1.5*k, ink)
 	}
 }
 
@@ -139,13 +140,13 @@ func (b *pen) neededWidth(c cell) float32 {
 		return 0 // see cellWeight
 	}
 	width := b.width(b.say.EntryText(c.entry()), theme.TextSmall, true)
-	width += clamp(width/3.5, 6, 13) // the padding of writeEntry
+	width += clamp(width/3.5, 8, 13) // the padding of writeEntry
 	if log := b.p.Places[0].log; b.say.Annotated && log.hh >= 13*b.k && log.hw >= 90*b.k {
-		long, brief := b.say.EntryDetail(c.entry(), c.skipped, c.matters)
+		long, brief := b.say.EntryDetail(c.entry(), c.skipped)
 		if brief == "retry" {
 			brief = long
 		}
-		width = max(width, b.width(brief, theme.TextSmall, false)+6)
+		width = max(width, b.width(brief, theme.TextSmall, false)+8)
 	}
 	return (width + columnGap) * b.k
 }
@@ -153,7 +154,7 @@ func (b *pen) neededWidth(c cell) float32 {
 // writeEntry writes the command of an entry, its tick, and on a second line its term.
 func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	k, w := b.k, b.say
-	width, term, detail := 2*r.hw-clamp(0.9*r.hw-17*k, 4*k, 12*k), b.say.EntryTerm(c.entry()), ""
+	width, term, detail := 2*r.hw-clamp(0.9*r.hw-17*k, 6*k, 12*k), b.say.EntryTerm(c.entry()), ""
 	label, serial := b.say.Label(c.entry()), b.say.Serial(c.entry())
 	switch {
 	case label.Forms != nil:
@@ -171,8 +172,8 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 		detail, _ = b.shrink(w.Data(plain[at+1:]), theme.TextSmall, 2*r.hw)
 		text = w.Data(plain[:at])
 	default:
-		long, brief := b.say.EntryDetail(c.entry(), c.skipped, c.matters)
-		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, long, brief, term)
+		long, brief := b.say.EntryDetail(c.entry(), c.skipped)
+		detail, _ = b.fit(2*r.hw-6*k, theme.TextSmall, false, long, brief, term)
 	}
 	size, y := clamp(0.9*r.hh/k, theme.TextSmall, max(15, 0.66*r.hh/k)), r.y
 	if detail != "" {
@@ -184,7 +185,8 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	if !bold {
 		size = min(size, theme.TextPanel)
 	}
-	if b.width(text, theme.TextSmall, bold)*k > width-tick {
+	onCard := b.p.lay.style == cards // there the tick is in the index line
+	if onCard || b.width(text, theme.TextSmall, bold)*k > width-tick {
 		tick = 0
 	}
 	if bold {
@@ -193,10 +195,10 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 		text, size = b.fit(max(width-tick, 2*r.hw-tick-2*k), size, false, text)
 	}
 	if text == "" || w.Unmarked(text) == "…" {
-		text, bold, tick = b.indexText(c.index), false, 0
+		text, bold, tick = b.say.Around("#", uint64(c.index), ""), false, 0
 	}
 	line := entryLabel{text, r.x - tick/2*c.committed, y, size, bold}
-	if c.committed > 0.6 && tick == 0 {
+	if c.committed > 0.6 && tick == 0 && !onCard {
 		b.drawCornerTick(r, &line, detail, ink)
 	}
 	b.writeLabel(line, ink)
@@ -246,7 +248,7 @@ func (b *pen) shrink(label string, size, width float32) (string, float32) {
 // cellWeight returns how many times as wide as a write the cell for log index i is.
 func (b *pen) cellWeight(i raft.Index) float32 {
 	if b.classify(i); b.p.classes[i%raft.Index(len(b.p.classes))].config {
-		return clamp(b.p.Places[0].log.hw/b.k/90, 1.3, 2)
+		return clamp(b.p.Places[0].log.hw/b.k/90, 1.4, 2)
 	}
 	return 1
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/narration"
+	"github.com/raftarium/raftarium/viz/theme"
 )
 
 // Overlaps lists the texts that overlap other texts or a server, or extend beyond the canvas.
@@ -105,9 +106,18 @@ func digits(s string) string {
 	}, s)
 }
 
-// LabelsCovering returns how many pills a picture has, and those that cover another text.
+// LabelsCovering returns how many messages have words, and those words that cover another text.
 func LabelsCovering(p *Picture) (labels int, covering []string) {
-	for _, l := range p.pills {
+	all := slices.Clone(p.pills)
+	if f := p.traffic.labelled.flight; f != nil {
+		text, _ := p.say.MessageText(&f.Message, false)
+		for i, s := range p.Shapes {
+			if s.Text == text && s.Spot < 0 {
+				all = append(all, pill{text: text, area: filledArea(p, &p.Shapes[i-1])})
+			}
+		}
+	}
+	for _, l := range all {
 		labels++
 		for _, s := range p.Shapes {
 			r := rect{s.X, s.Y, p.textWidth(s.Text, float32(s.Size), s.Bold) / 2, float32(s.Size) / 2}
@@ -184,4 +194,43 @@ func TickedTexts(p *Picture) (found []string) {
 		}
 	}
 	return found
+}
+
+// Seated returns the names that are written in a server's seats, from left to right, with a bar
+// after those of the majority. It returns "none" if the server has no seats.
+func Seated(p *Picture, id raft.NodeID) string {
+	b, seats := pen{p: p, k: p.lay.k}, &p.servers[p.lay.find(id)].seats
+	if !seats.shown() {
+		return "none"
+	}
+	var names []string
+	for i := range seats.Of {
+		if i == seats.Needs {
+			names = append(names, "|")
+		}
+		name := "_"
+		for _, s := range p.Shapes {
+			if b.seat(seats, i).distance(s.X, s.Y) > 0 || s.Spot >= 0 {
+				continue
+			}
+			if s.Kind == Text {
+				name = s.Text
+			} else if s.Kind == Line && s.Round {
+				name = "x"
+			}
+		}
+		names = append(names, name)
+	}
+	return strings.Join(names, " ")
+}
+
+// HeaderFill returns the colour with which a server's header is filled.
+func HeaderFill(p *Picture, id raft.NodeID) (fill theme.Color) {
+	pl := p.Places[p.lay.find(id)]
+	for _, s := range p.Shapes {
+		if r := filledArea(p, &s); s.Kind == Box && (r == pl.box || r == pl.header) {
+			fill = s.Color
+		}
+	}
+	return fill
 }

@@ -49,6 +49,7 @@ func (p *Picture) move(v *View) bool {
 	for i, q := range g.goal {
 		if old := placeOf(g.was, q.ID); old != nil {
 			q.X, q.Y, q.R = mix(old.X, q.X, t), mix(old.Y, q.Y, t), mix(old.R, q.R, t)
+			q.header = old.header.mix(q.header, t)
 			q.box, q.badge, q.log = old.box.mix(q.box, t), old.badge.mix(q.badge, t),
 				old.log.mix(q.log, t)
 		}

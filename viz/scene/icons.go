@@ -25,7 +25,8 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 		b.arrow(x-r, y, x+r, y, ink)
 		b.line(x+r, y-r, x+r, y+r, 1.5*k, ink)
 	case markEmpty, markInternal:
-		b.fillEntry(rect{x, y, 2.2 * k, r}, cell{term: 1, saved: 1, committed: 1})
+		b.fillEntry(rect{x, y, 0.7 * r, r}, cell{term: 1, saved: 1, committed: 1})
+		b.line(x-0.35*r, y, x+0.35*r, y, 1.5*k, b.t.OnSolid)
 	case markTerm:
 		b.disc(x-0.5*r, y, 0.7*r, b.t.Solid[0])
 		b.disc(x+0.5*r, y, 0.7*r, b.t.Solid[1])
@@ -42,7 +43,7 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 		b.stroke(x-r, y+0.5*r, x+r, y+0.5*r, 2.6*k, ink)
 	case markTimer, markLease:
 		b.ring(x, y, r, 2.4*k, b.t.Hairline)
-		b.arc(x, y, r, 2.4*k, 0, 4.2, b.t.Ink2)
+		b.arc(x, y, r, 2.4*k, 0, 4.2, ink)
 	case markCrown:
 		b.crown(x, y, r/10, 0, ink)
 	case markTally:
@@ -61,8 +62,16 @@ func (b *pen) drawMessageMark(m mark, x, y, r float32, ink theme.Color) {
 	switch m {
 	case markHeartbeat:
 		b.heart(x, y, r, ink)
-	case markVote, markPreVote:
-		b.triangle(x, y, r, ink, m == markPreVote)
+	case markVoteRequest:
+		b.disc(x, y, r, ink)
+		b.bold(x, y, theme.TextSmall, Centred, b.t.OnSolid, "?")
+	case markVote, markAcknowledgement:
+		area := rect{x, y, r, r}
+		corner := tokenCorner(area, m == markVote)
+		b.fillRect(area, corner, b.t.Card)
+		b.outlineRect(area, corner, 2*k, ink)
+	case markPreVote:
+		b.triangle(x, y, r, Point{0, -1}, ink)
 	case markClient:
 		b.polygon(x, y, r, ink, Point{0, -1}, Point{1, 0}, Point{0, 1}, Point{-1, 0})
 	case markTransfer:
@@ -73,11 +82,13 @@ func (b *pen) drawMessageMark(m mark, x, y, r float32, ink theme.Color) {
 		b.polygon(x, y, r/7, ink, Point{-8.5, 0}, Point{-4.5, -3.8}, Point{0, -5}, Point{4.5, -3.8},
 			Point{8.5, 0}, Point{4.5, 3.8}, Point{0, 5}, Point{-4.5, 3.8})
 		b.disc(x, y, 0.35*r, b.t.Card)
-	case markReply, markRefusal:
-		b.disc(x, y, 0.8*r, b.t.Card)
-		if b.ring(x, y, 0.8*r, 1.5*k, ink); m == markRefusal {
-			b.cross(x, y, 0.4*r, 1.5*k, ink)
-		}
+	case markReply:
+		b.disc(x, y, 0.45*r, b.t.Card)
+		b.ring(x, y, 0.45*r, 1.2*k, ink)
+	case markRefusal:
+		b.disc(x, y, 0.9*r, b.t.Card)
+		b.ring(x, y, 0.9*r, 1.5*k, ink)
+		b.cross(x, y, 0.45*r, 1.5*k, ink)
 	case markDropped:
 		b.cross(x, y, 0.8*r, 2*k, ink)
 	default:
@@ -85,12 +96,15 @@ func (b *pen) drawMessageMark(m mark, x, y, r float32, ink theme.Color) {
 	}
 }
 
-// triangle draws the mark of a vote. That of a pre-vote is hollow, as in the list of events.
-func (b *pen) triangle(x, y, r float32, ink theme.Color, hollow bool) {
-	b.polygon(x, y, r, ink, Point{0, -1}, Point{1, 0.8}, Point{-1, 0.8})
-	if hollow {
-		b.triangle(x, y+0.11*r, 0.55*r, b.t.Card, false)
+// triangle draws the hollow mark of a pre-vote, pointing along a unit vector.
+func (b *pen) triangle(x, y, r float32, heading Point, ink theme.Color) {
+	fill := func(r float32, c theme.Color) {
+		first := b.begin()
+		b.turned(x, y, r*heading.X, r*heading.Y, Point{1.1, 0}, Point{-0.7, 0.9}, Point{-0.7, -0.9})
+		b.end(first, Shape{Kind: Poly, X: x, Y: y, Color: c})
 	}
+	fill(r, ink)
+	fill(0.55*r, b.t.Card)
 }
 
 // polygon fills a polygon whose points are given around the origin.

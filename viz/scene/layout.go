@@ -76,6 +76,7 @@ type contents struct {
 	annotation   annotationNeeds
 	// These widths depend on the language.
 	statusWidth float32 // of the longest status on the visitor's card
+	roleWidth   float32 // of the longest role
 	ruleWidth   float32 // of the notice about a disabled rule; 0 if there is none
 }
 
@@ -86,6 +87,8 @@ func (p *Picture) contentsOf(s *trace.State, v *View) contents {
 		sides:       v.Hidden&HideSides == 0,
 		statusWidth: p.textWidth(narration.LostText, theme.TextPanel, true),
 		ruleWidth:   p.ruleWidth(v), annotation: p.needsOf(&v.Annotation, s)}
+	c.roleWidth = max(p.textWidth("Pre-candidate", theme.TextSmall, false),
+		p.textWidth("Not a member", theme.TextSmall, false))
 	c.cuts = slices.ContainsFunc(s.Links, func(l trace.LinkState) bool { return l.Link.Cut })
 	if c.subjects&narration.SubjectSerials != 0 || v.hasLongReceipt() {
 		c.statusWidth += 36 // the receipts have serial numbers, name servers, or mention a retry

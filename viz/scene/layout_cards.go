@@ -12,8 +12,9 @@ type cardSize struct {
 	gap                 float32 // the minimum distance between two cards, in which messages travel
 }
 
-var cardSizes = [...]cardSize{{248, 56, 36, 56}, {228, 52, 32, 44}, {204, 48, 30, 36},
-	{180, 44, 28, 30}, {156, 42, 28, 24}, {138, 38, 24, 18}, {124, 36, 20, 8}}
+var cardSizes = [...]cardSize{{272, 44, 36, 56}, {272, 39, 32, 36}, {248, 42, 34, 44},
+	{228, 39, 32, 40}, {204, 36, 30, 34}, {180, 34, 28, 26}, {156, 33, 28, 20}, {138, 32, 20, 14},
+	{124, 30, 18, 3}}
 
 const (
 	comfortableCard = 180 // the automatic layout prefers lanes to narrower cards
@@ -23,13 +24,22 @@ const (
 )
 
 // padding returns the distance between a card's outline and its log.
-func (c cardSize) padding() float32 { return float32(int(c.width / 22)) }
+func (c cardSize) padding() float32 { return float32(int(c.width / 28)) }
+
+// headerHeight returns the height of the header. If logs are hidden, the header takes most of the
+// space of the index line.
+func (c cardSize) headerHeight(shows *contents) float32 {
+	if shows.logs {
+		return c.header
+	}
+	return c.header + 10
+}
 
 // height returns the height of a card with the given contents.
 func (c cardSize) height(shows *contents) float32 {
-	h := c.header
+	h := c.headerHeight(shows)
 	if shows.logs || shows.values {
-		h += c.cell + c.padding()
+		h = c.header + indexLine + c.cell + c.padding() - 1
 	}
 	if shows.logs && shows.values {
 		h += footerLine
@@ -90,15 +100,18 @@ func (p *Picture) placeCards(size cardSize, squareness float32) bool {
 	ry = min(ry, max(1.05*rx, 2*height))
 	l.style, l.causeHeight = cards, cause*l.k
 	l.cx, l.cy = (x+w/2)*l.k, (y+(h+top-cause-3)/2)*l.k
-	pad, radius := size.padding(), 0.36*size.header
+	header := size.headerHeight(&l.shows)
+	pad, radius := size.padding(), min(0.44*header, 21)
 	for i := range p.Places {
 		pl := &p.Places[i]
 		px, py := ringPoint(l.row[i], n, squareness)
 		left := float32(int(l.cx/l.k + px*rx - size.width/2))
 		top := float32(int(l.cy/l.k + py*ry - height/2))
 		pl.box = rectAt(left, top, size.width, height).scaled(l.k)
-		pl.badge = rect{left + pad + radius, top + size.header/2, radius, radius}.scaled(l.k)
-		pl.log = rectAt(left+pad, top+size.header, size.width-2*pad, size.cell).scaled(l.k)
+		pl.header = rectAt(left, top, size.width, header).scaled(l.k)
+		pl.badge = rect{left + pad + radius, top + header/2 + 0.5, radius, radius}.scaled(l.k)
+		pl.log = rectAt(left+pad, top+size.header+indexLine, size.width-2*pad,
+			size.cell).scaled(l.k)
 		pl.X, pl.Y, pl.R = pl.box.x, pl.box.y, pl.box.hh
 		for _, other := range p.Places[:i] {
 			if pl.box.grown(size.gap * l.k).touches(other.box) {

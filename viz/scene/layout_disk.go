@@ -23,7 +23,7 @@ func (p *Picture) divideDiskLanes(cuts float32) {
 	k, w := l.k, 2*lane.hw/l.k
 	d := diskColumns{left: lane.left() + clamp(min(0.31*w, 80+0.11*w), 104, 190)*k,
 		stacked: w < wideLane,
-		end:     lane.right() - (clamp(0.12*w-30, 9, 120)+cuts)*k}
+		end:     lane.right() - (clamp(0.12*w-30, minTraffic-3, 120)+cuts)*k}
 	d.memory = d.end - clamp(0.25*w, 88, 230)*k
 	d.right = d.memory - clamp(w/55, 5, 16)*k
 	l.disk, l.aside, l.traffic, l.cutsEnd = d, d.end, d.end, d.end+cuts*k

@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/viz/internal/narration"
 )
 
-// From left to right, a lane has the server's name and role, its log, its values and facts, and an
-// area that is left empty for messages. There each link is a vertical track between two lanes.
+// From left to right, a lane has the server's name and role, its log, and its values and facts.
+// Messages travel in an area to the right of all lanes, where each link is a vertical track.
 
 const (
 	minLanePitch     = 16
@@ -16,6 +16,8 @@ const (
 
 	captionGap    = 18  // between two lanes, for a caption of one line
 	twoLineLane   = 32  // a lower lane has no room for two lines of text
+	minTraffic    = 24  // with the margin of the stage, this is wide enough for one token
+	badgeSpace    = 44  // the part of a narrow header that the role cannot use
 	cutTrackWidth = 24  // for the track and the handle of a single cut link
 	asideLane     = 600 // a narrower lane has no room after its log
 
@@ -67,14 +69,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	if disks {
 		height = max(height, clamp(pitch-gap, minDiskPitch-3, 62))
 	}
-	header, traffic, aside := clamp(0.25*w, 120, 230), clamp(0.4*w-130, 24, 220), float32(0)
-	if annotation.any() {
-		header, aside, traffic = annotation.divide(w, margin/2+2*max(radius, 12)+4, header, traffic)
-	} else if gutter > 0 { // configuration entries are wide
-		traffic = max(0.5*traffic, 14)
-	} else if w >= asideLane && (l.shows.values && l.shows.logs || l.shows.facts) {
-		aside, traffic = 0.18*w, 0.8*traffic
-	}
+	header, aside, traffic := l.divideLane(w, margin/2+2*max(radius, 12)+4, gutter > 0)
 	cuts := p.cutTracksWidth(w)
 	traffic += cuts
 	y += rulerHeight + float32(int((h-rulerHeight-3-n*pitch)/2+max(pitch-height-40, 0)/2))
@@ -94,12 +89,47 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	if l.gutter = gutter * l.k; disks {
 		p.divideDiskLanes(cuts)
 	}
+	p.trimLanes()
 	return true
+}
+
+// divideLane returns the widths of the header, of the values and facts, and of the area for
+// messages, out of the total width w. The log gets the rest. badge is the width of the badge.
+func (l *layout) divideLane(w, badge float32, hasBrackets bool) (header, aside, traffic float32) {
+	header, traffic = clamp(0.25*w, 120, 230), clamp(0.4*w-130, minTraffic, 220)
+	if l.shows.annotation.any() {
+		return l.shows.annotation.divide(w, badge, header, traffic)
+	}
+	header = max(header, l.shows.roleWidth+badgeSpace)
+	switch {
+	case hasBrackets: // configuration entries are wide
+		return header, 0, max(0.5*traffic, minTraffic-5)
+	case w >= asideLane && (l.shows.values && l.shows.logs || l.shows.facts):
+		return header, 0.18 * w, 0.8 * traffic
+	}
+	return header, 0, max(traffic, min((w-300)/2, 44))
+}
+
+// trimLanes ends the lanes where the area for messages starts, and sets their headers. The lanes of
+// the analysis board keep their full width.
+func (p *Picture) trimLanes() {
+	l := &p.lay
+	for i := range p.Places {
+		pl := &p.Places[i]
+		left, top, height, content := pl.box.left(), pl.box.top(), 2*pl.box.hh, pl.log.left()
+		if l.disk.shown() {
+			content = l.disk.left
+		}
+		pl.header = rectAt(left, top, content-left-3*l.k, height)
+		if !l.shows.annotation.any() {
+			pl.box = rectAt(left, top, l.traffic+3*l.k-left, height)
+		}
+	}
 }
 
 // laneHeight returns the height of a lane and the gap between lanes, for a pitch and a width.
 func laneHeight(pitch, width float32, cuts bool) (height, gap float32) {
-	gap = captionGap
+	gap = clamp(pitch-twoLineLane-1, captionGap, 24) // seats are higher than a caption
 	least := float32(28)
 	if pitch < least+causeLine { // no caption fits between the lanes anyway
 		least = twoLineLane
@@ -113,16 +143,25 @@ func laneHeight(pitch, width float32, cuts bool) (height, gap float32) {
 	return height, gap
 }
 
-// sideStrip returns the extra space for a label below each side of a partition, if the lanes share
-// the given height. It is 0 if the gaps are high enough, or if the lanes would become illegible.
+// sideStrip returns the extra space for a label or for seats below each side of a partition, if the
+// lanes share the given height. It is 0 if the gaps are high enough, or if the lanes would become
+// illegible.
 func (p *Picture) sideStrip(height float32) float32 {
 	n, sides, shows := float32(len(p.Places)), float32(p.net.groups), &p.lay.shows
-	const strip = lineBelowOne + 2
-	if sides < 2 || !shows.sides || shows.annotation.any() || height/n >= twoLineLane+captionGap ||
-		(height-sides*strip)/n < legibleLanePitch+1 {
+	const (
+		forLine      = lineBelowOne + lineAboveLane - captionGap + 1 // the gaps already fit a label
+		forLabel     = lineBelowOne + 2
+		captionPitch = twoLineLane + captionGap
+	)
+	switch {
+	case sides < 2 || !shows.sides || shows.annotation.any() || height/n >= captionPitch+forLine:
 		return 0
+	case (height-sides*forLine)/n >= captionPitch:
+		return forLine
+	case height/n < captionPitch && (height-sides*forLabel)/n >= legibleLanePitch+1:
+		return forLabel
 	}
-	return strip
+	return 0
 }
 
 // lane returns the place in a row, counted from the top.
@@ -166,12 +205,16 @@ func (p *Picture) track(i, j int) float32 {
 		return mix(l.traffic+cutTrackWidth/2*l.k, l.cutsEnd-cutTrackWidth/2*l.k,
 			float32(nth)/float32(max(len(p.net.single)-1, 1)))
 	}
-	x := mix(l.cutsEnd, l.trafficEnd, mix(0.04, 0.62, (float32((i+j+n-1)%n)+0.5)/float32(n)))
-	x = max(x, l.cutsEnd+6*l.k)   // an arrowhead must not reach into the lanes
-	if l.shows.annotation.any() { // the lanes can end too close to the edge for a message
-		x = min(x, l.w-14*l.k)
-	}
-	return x
+	position := float32((i+j+n-1)%n) / float32(max(n-1, 1))
+	first := l.cutsEnd + (tokenRadius+4)*l.k
+	last := max(mix(l.cutsEnd, l.trafficEnd, 0.6), min(first+40*l.k, l.trafficEnd-4*l.k))
+	return min(mix(first, last, position), l.w-(tokenRadius+1)*l.k)
+}
+
+// messageArea returns the area to the right of the lanes and of the tracks of single cut links.
+func (l *layout) messageArea() rect {
+	bounds, left := l.bounds(), l.cutsEnd+6*l.k
+	return rectAt(left, bounds.top(), bounds.right()-left, 2*bounds.hh)
 }
 
 // onCutTracks reports whether the middle of an area is among the tracks of single cut links.
@@ -200,7 +243,7 @@ func (p *Picture) divideLanes() {
 			continue
 		}
 		lane, y := p.lane(i).box, p.lineAbove(i)
-		pts := []Point{{lane.left(), y}, {lane.right(), y}}
+		pts := []Point{{lane.left(), y}, {p.lay.trafficEnd, y}}
 		p.rifts = append(p.rifts, pts)
 		p.scars = append(p.scars, scar{pts: []Point{pts[0], {p.lineEnd(i), y}},
 			held:   len(p.scars) == 0,

@@ -3,6 +3,7 @@
 package scene_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,24 +11,9 @@ import (
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
-	"github.com/raftarium/raftarium/viz/theme"
 )
 
-const emptyEntry = "a new leader’s empty entry"
-
-func TestAMarkIsNamedWhenItFirstAppearsAndWhilePaused(t *testing.T) {
-	p := lesson(t, "entry", scene.LayoutRing)
-	p.step()
-	p.expect("not " + emptyEntry)
-	p.finish().expect(emptyEntry, "committed")
-	for range theme.LegendTime/raft.Second + 3 {
-		p.view.Wall += raft.Second
-		p.draw()
-	}
-	p.expect("not " + emptyEntry)
-	p.view.Playing = false
-	p.expect(emptyEntry, "not snapshot")
-}
+const emptyEntry = "empty entry"
 
 func TestAMarkIsNamedUnderThePointerAndOnFocus(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
@@ -70,7 +56,7 @@ func TestAPreVoteDoesNotHaveTheMarkOfAVote(t *testing.T) {
 		})
 		p.view.Now += 2 * raft.Millisecond
 		p.draw()
-		if pre && !p.says("pre-vote") || p.says("votes or saved copies") == pre || p.says("request for a vote") == pre {
+		if pre && !p.says("pre-vote") || p.says("votes or saved copies") == pre || p.says("vote request") == pre {
 			t.Errorf("with pre-vote %t, the picture is\n%s", pre, scene.Dump(&p.picture))
 		}
 	}
@@ -105,5 +91,35 @@ func TestOnlyTheFirstEmptyEntryOfATermIsCalledANewLeaders(t *testing.T) {
 	}
 	if p.expect("entry without a write"); p.says(emptyEntry) {
 		t.Errorf("three empty entries of one term are called %q", emptyEntry)
+	}
+}
+
+func TestTheLegendNeverChanges(t *testing.T) {
+	p := fiveServers(t, scene.LayoutRing, writeAndElection)
+	var first []scene.Shape
+	for i := 0; p.step(); i++ {
+		p.view.Wall, p.view.Playing = p.view.Wall+raft.Second, i%7 > 0
+		legend := find(p.draw(), func(s *scene.Shape) bool {
+			return s.Kind == scene.Text && s.Y > p.view.Height-20
+		})
+		if len(p.state.Nodes) < 5 {
+			continue
+		} else if first == nil {
+			first = legend
+		}
+		if len(legend) < 10 || !slices.Equal(legend, first) {
+			t.Fatalf("at %v, the legend is\n%v\nbut it was\n%v", p.view.Now, legend, first)
+		}
+	}
+}
+
+func TestTheLegendLeadsToTheKey(t *testing.T) {
+	for button, size := range map[string][2]float32{"all symbols": {1000, 479}, "legend": {390, 332}} {
+		p := fiveServers(t, scene.LayoutAuto, writeAndElection).finish()
+		p.view.Width, p.view.Height, p.view.Wall = size[0], size[1], 1
+		p.expect(button, "not your write")
+		at := saying(p.draw(), button)[0]
+		p.view.Pointer = scene.Point{X: at.X, Y: at.Y}
+		p.expect("your write", "vote request", "one colour per term")
 	}
 }

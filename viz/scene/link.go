@@ -11,7 +11,7 @@ func (b *pen) drawLinks() {
 	}
 }
 
-// drawTracks draws the links between lanes, on top of the lanes.
+// drawTracks draws the links between lanes.
 func (b *pen) drawTracks() {
 	if b.p.lay.style == lanes && len(b.p.Places) <= maxDetailed {
 		b.drawEachLink()
@@ -40,8 +40,9 @@ func (w *network) notable(i, j int) bool {
 func (b *pen) drawLink(i, j int) {
 	p, k := b.p, b.k
 	busy := speaks(p.node(b.s, i)) || speaks(p.node(b.s, j))
-	// Tracks cross the lanes, so they are drawn only where they help.
-	idle := !busy || b.say.Harmed || len(b.v.Spotlight.Said) > 0 || p.lay.narrowTracks()
+	// Tracks are close together, so they are drawn only where they help.
+	idle := !busy || b.say.Harmed || len(b.v.Spotlight.Said) > 0 ||
+		p.lay.narrowTracks() && (b.say.Still || len(p.Places) > 5 || p.lay.shows.annotation.any())
 	if p.lay.style == lanes && idle && !p.net.notable(i, j) && len(b.v.Drag) == 0 ||
 		b.keepRight(i, j) > 0 {
 		return
@@ -59,10 +60,15 @@ func (b *pen) drawLink(i, j int) {
 		c, width = b.t.Ink3, 2*k // it may cross the line of the partition
 	} else if !busy && p.lay.hub >= 0 && !b.hides(HideRoles) {
 		c = c.Alpha(0.5)
+	} else if hub := p.lay.hub; (i == hub || j == hub) && b.coloursRoles() {
+		_, solid := b.termColors(p.node(b.s, hub).Term)
+		c = c.Mix(solid, 0.3)
 	}
 	if b.line(from.X, from.Y, to.X, to.Y, width, c); p.lay.style == lanes {
-		b.disc(from.X, from.Y, 2.5*k, c)
-		b.disc(to.X, to.Y, 2.5*k, c)
+		for _, end := range [...]Point{from, to} {
+			b.line(min(p.Places[i].box.right(), end.X), end.Y, end.X, end.Y, width, c)
+			b.disc(end.X, end.Y, 2*k, c)
+		}
 	}
 	if p.net.leaking(j, i) {
 		from, to = to, from

@@ -1,7 +1,6 @@
 package scene
 
 import (
-	"math"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
@@ -48,6 +47,7 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 		b.drawSmallLog(b.p.Places[place].log, n)
 	} else {
 		b.drawColumns(place, n)
+		b.drawIncoming(place, n)
 	}
 	// Keep the difference between saved and committed entries visible on a server that is down.
 	down := b.p.servers[place].down
@@ -64,30 +64,24 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 func (b *pen) drawColumns(place int, n *trace.NodeState) {
 	view := &b.p.servers[place]
 	w, last, c := &view.window, n.Log.Last().Index, 0
-	if used := max(last, view.incoming.Index); used > 0 && b.p.lay.style == lanes {
-		b.reserve(b.columns(place, 1, used))
+	if last > 0 && b.p.lay.style == lanes {
+		b.reserve(b.columns(place, 1, last))
 	}
 	// A live server may have a log that it does not report.
 	if area := b.p.Places[place].log; b.p.last == 0 && w.n == 0 && b.p.lay.style == cards &&
-		!b.p.lay.shows.facts {
+		!b.p.lay.shows.facts && b.say.Incoming(n).Offset == 0 {
 		b.fillRect(area, b.corner(area), b.t.Stage)
 		b.writeIn(area, theme.TextSmall, b.t.Ink2, narration.EmptyLogText(n))
 	}
 	for c < w.n && w.cols[c].to <= n.Log.Base.Index {
 		c++
 	}
-	covered := raft.Index(math.MaxUint64) // the first index under an incoming snapshot
-	if t := view.incoming; t.Index > 0 {
-		covered = b.incomingFrom(place, t.Index)
-		b.drawIncoming(b.columns(place, covered, t.Index), n, t)
-	}
-	if c > 0 && covered > 1 {
+	if c > 0 {
 		b.drawCompacted(b.columns(place, 1, w.cols[c-1].to), n)
 	}
 	for ; c < w.n; c++ {
 		r := b.columnRect(place, c)
 		switch from, to := w.indexes(c); {
-		case to >= covered && from <= view.incoming.Index:
 		case from > last && from == b.say.Harms[place].Lost.Index:
 		case from > last && slices.Contains(b.v.Spotlight.Deleted,
 			narration.EntrySelector{Server: n.ID, Index: from}):
@@ -127,7 +121,11 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 	c.safe = b.v.Annotation.isSafe(i, term)
 	c.matters = b.isNamed(i) || b.classify(i) == contestedIndex
 	b.drawEntry(r, c)
-	b.drawOwner(r, c)
+	if b.p.lay.style == cards {
+		b.labelEntry(r, c)
+	} else {
+		b.drawOwner(r, c)
+	}
 	b.makeSelectable(r, c)
 	if b.say.Harms[place].Disputed == i {
 		b.outlineRect(r.grown(3*b.k), b.corner(r)+3*b.k, 2.4*b.k, b.t.Broken)
@@ -163,37 +161,6 @@ func (b *pen) drawSmallLog(area rect, n *trace.NodeState) {
 		default:
 			b.mark(markInMemory, r)
 			b.outlineRect(r, corner, b.k, solid)
-		}
-	}
-}
-
-// drawRuler writes the log indexes above the first lane, starting with the wide columns.
-func (b *pen) drawRuler() {
-	if b.p.lay.style != lanes || !b.showsLogs() || b.p.lay.disk.shown() {
-		return
-	}
-	w, y := &b.p.servers[0].window, b.p.Places[0].box.top()-9*b.k
-	padding := float32(2)
-	if w.tight {
-		padding = 0.5
-	}
-	for _, wide := range [...]bool{true, false} {
-		for c := range w.n {
-			r := b.columnRect(0, c)
-			from, to := w.indexes(c)
-			text, size := b.fit(2*r.hw+8*b.k, theme.TextSmall, false, b.say.Span(from, to))
-			areaOf := func(text string) rect {
-				return rect{r.x, y, (b.width(text, size, false)/2 + padding) * b.k, 6 * b.k}
-			}
-			if long := b.say.Entries(from, to); !b.v.Annotation.terms &&
-				b.width(long, size, false)*b.k < 2*r.hw-8*b.k && b.vacant(areaOf(long)) {
-				text = long
-			}
-			area := areaOf(text)
-			if wide == (2*r.hw > sliverWidth*b.k) && text != "" && b.vacant(area) {
-				b.reserve(area)
-				b.text(r.x, y, size, Centred, b.t.Ink2, text)
-			}
 		}
 	}
 }

@@ -22,9 +22,8 @@ const (
 // Widths in CSS pixels, each including the gap after the column.
 const (
 	columnGap   = 3
-	barWidth    = 9
 	sliverWidth = 17
-	narrowCell  = 46 // it still fits a short write or "empty", and a term
+	narrowCell  = 50 // it still fits a short write or "empty", and a term
 )
 
 // column shows the entries after those of the previous column, up to the index to.
@@ -99,6 +98,23 @@ type columnPlan struct {
 	n       int                  // the length of cells
 }
 
+// emptyWidth returns the width of the column of an empty entry.
+func (b *pen) emptyWidth() float32 {
+	if b.p.Places[0].log.hw < 110*b.k {
+		return 13 * b.k
+	}
+	return 23 * b.k
+}
+
+// cellWidth returns the width of the column of a write in a log with the given area. It does not
+// depend on the number of entries, so that they keep their width as the log grows.
+func (b *pen) cellWidth(area rect) float32 {
+	k := b.k
+	// Three writes should fit beside two narrow entries.
+	threeWrites := (2*area.hw - 2*max(b.emptyWidth(), sliverWidth*k)) / 3
+	return clamp(threeWrites, 52*k, clamp(area.hw/3, 66*k, max(3.4*area.hh, 66*k)))
+}
+
 // layOut fills w with the columns of a plan, and reports whether they fit.
 func (b *pen) layOut(w *window, plan *columnPlan) bool {
 	w.n = 0
@@ -116,7 +132,12 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index) {
 		b.addRun(w, plan, plan.shortest)
 	}
 	if plan.base > w.last() && plan.base <= to {
-		w.add(plan.base, plan.snapshot)
+		// In lanes, a snapshot also spans the columns of the entries that other servers still have.
+		least := plan.fold
+		if plan.base == w.last()+1 {
+			least = b.emptyWidth()
+		}
+		w.add(plan.base, max(plan.snapshot-w.width(), least))
 	}
 	isBar := func(i raft.Index) bool { return b.classify(i) == emptyIndex || i == plan.empty }
 	onCard := b.p.lay.style == cards
@@ -127,9 +148,9 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index) {
 	for w.last() < to {
 		switch i := w.last() + 1; {
 		case isBar(i):
-			w.add(i, barWidth*b.k)
+			w.add(i, b.emptyWidth())
 		case onCard:
-			w.add(i, (b.width(b.indexText(i), theme.TextSmall, false)+5+columnGap)*b.k)
+			w.add(i, (max(b.width(b.say.Span(i, i), theme.TextSmall, false), 14)+3+columnGap)*b.k)
 		default:
 			w.add(i, sliverWidth*b.k)
 		}
@@ -175,7 +196,7 @@ func (b *pen) chooseColumns(w *window, plan columnPlan, area rect) {
 		return
 	}
 	plan.width = 2*area.hw + columnGap*k
-	plan.cell = clamp(plan.width/3.9, 50*k, 60*k)
+	plan.cell = b.cellWidth(area)
 	plan.fold = max(clamp(plan.width/5.5, 22*k, 58*k), min(b.foldWidth(plan.last), plan.width/3))
 	plan.widest = plan.width
 	if plan.snapshot = plan.fold; plan.last-plan.base <= 3 || plan.shortest <= plan.base {
@@ -244,12 +265,12 @@ func (b *pen) fitColumns(w *window, plan columnPlan, area rect) {
 	for !b.layOut(w, &plan) && plan.slivers > 0 {
 		plan.slivers--
 	}
-	if spare := plan.width - w.width(); plan.n > 0 {
+	if spare := plan.width - w.width(); plan.n > 0 && spare < 0 {
 		var weights float32
 		for _, i := range plan.cells[:plan.n] {
 			weights += b.cellWeight(i)
 		}
-		plan.cell = clamp(plan.cell+spare/weights, 40*k, max(4.4*area.hh, 72*k))
+		plan.cell = max(plan.cell+spare/weights, 40*k)
 		b.layOut(w, &plan)
 	}
 	for c, squeeze := 0, plan.width/w.width(); c < w.n && squeeze < 1; c++ {

@@ -28,6 +28,11 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	if wide {
 		split = 1 - 17*k/r.hw
 	}
+	if onCard := b.p.lay.style == cards; onCard && wide && partly { // the rest has its own label
+		b.labelFold(r, from, committed)
+	} else if onCard {
+		b.labelFold(r, from, to)
+	}
 	if partly {
 		rest := r.part(split, 1)
 		b.fillFold(rest, b.termsOf(&n.Log, committed+1, to), false)
@@ -43,17 +48,19 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	terms := b.termsOf(&n.Log, from, to)
 	_, solid := b.termColors(terms.bands[0])
 	// The bands of several terms already look like a stack.
-	narrowest := 8 * k
-	if b.p.lay.style == cards { // no ruler names the entries, so the last index must still fit
-		narrowest = (b.width(w.Span(to, to), theme.TextSmall, false)/2 + 3.5) * k
-	}
-	for i := float32(0); i < 2 && terms.n == 1 && r.hw > narrowest && (wide || !partly); i++ {
+	for i := float32(0); i < 2 && terms.n == 1 && r.hw > 12*k && (wide || !partly); i++ {
 		b.box(r.left()+k, r.y, 0.8*k, r.hh*(0.6+0.2*i), 0.8*k, 0, solid)
 		r.x, r.hw = r.x+1.5*k, r.hw-1.5*k
 	}
 	b.fillFold(r, terms, to <= committed)
-	if !wide || to > committed || !b.writeLines(r, ink, w.Span(from, to), "committed") {
-		b.writeSpan(r, ink, from, to)
+	switch {
+	case b.p.lay.style == cards && to <= committed:
+		b.writeIn(r, theme.TextSmall, ink, "committed", "…")
+	case b.p.lay.style == cards:
+		b.writeIn(r, theme.TextSmall, ink, "…")
+	case wide && to <= committed && b.writeLines(r, ink, w.Span(from, to), "committed"):
+	default: // the log of a lane can end before the range that the ruler shows
+		b.writeIn(r, theme.TextSmall, ink, w.Span(from, to), w.Around("≤", uint64(to), ""), "…")
 	}
 }
 
@@ -95,22 +102,6 @@ func (b *pen) fillFold(r rect, terms foldTerms, committed bool) {
 	}
 }
 
-// writeSpan writes a range of indexes on one line or on two. If neither fits, a lane leaves the
-// range to its ruler, and a card writes its end as "≤11".
-func (b *pen) writeSpan(r rect, ink theme.Color, from, to raft.Index) {
-	w := b.say
-	span := w.Span(from, to)
-	switch text, _ := b.fit(2*r.hw-4*b.k, theme.TextSmall, false, span); {
-	case text != "":
-		b.writeIn(r, theme.TextSmall, ink, span)
-	case b.writeLines(r, ink, w.Span(from, from), w.Around("–", uint64(to), "")):
-	case b.p.lay.style == lanes:
-		b.writeIn(r, theme.TextSmall, ink, "…")
-	default:
-		b.writeIn(r, theme.TextSmall, ink, w.Around("≤", uint64(to), ""), w.Span(to, to), "…")
-	}
-}
-
 // writeLines writes two lines into the middle of r if both fit, and reports whether they do.
 func (b *pen) writeLines(r rect, ink theme.Color, first, second string) bool {
 	width := max(b.width(first, theme.TextSmall, false), b.width(second, theme.TextSmall, false))
@@ -122,7 +113,7 @@ func (b *pen) writeLines(r rect, ink theme.Color, first, second string) bool {
 	return true
 }
 
-// foldWidth returns the width of a column in which writeSpan can write indexes up to last.
+// foldWidth returns the width of a column in which labelFold can write indexes up to last.
 func (b *pen) foldWidth(last raft.Index) float32 {
 	characters := float32(len(b.say.Span(last, last)) + 1)
 	return (characters*b.width("0", theme.TextSmall, false) + 9 + columnGap) * b.k

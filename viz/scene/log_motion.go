@@ -14,9 +14,8 @@ import (
 // logView is how one server's log was drawn in the last frame.
 type logView struct {
 	window           window
-	area             rect           // for which the window was laid out
-	log              trace.Log      // a copy of the end of the log
-	incoming         trace.Transfer // the snapshot that the server is receiving
+	area             rect      // for which the window was laid out
+	log              trace.Log // a copy of the end of the log
 	saved, committed level
 	fallen           float32 // how far a lost entry has fallen out of the log, from 0 to 1
 }
@@ -76,12 +75,11 @@ func (b *pen) fitLogs() {
 	var w window
 	var previous columnPlan
 	for i := range p.Places {
-		n, view := p.node(b.s, i), &p.servers[i]
-		view.incoming = b.say.Incoming(n)
+		n := p.node(b.s, i)
 		if p.lay.style == cards {
 			own := n.Log.Last().Index
-			plan := columnPlan{last: max(own, view.incoming.Index, b.say.Harms[i].Lost.Index),
-				shortest: own, base: max(n.Log.Base.Index, view.incoming.Index)}
+			plan := columnPlan{last: max(own, b.say.Harms[i].Lost.Index),
+				shortest: own, base: n.Log.Base.Index}
 			plan.last = max(plan.last, b.comparedIndex(n.ID))
 			if plan.last < all.last && (b.isNamed(own+1) || b.expectsEntries(n)) {
 				plan.last = max(plan.last, own+1)

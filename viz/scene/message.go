@@ -14,7 +14,7 @@ import (
 // icons. It first adds the lines along which words and cells move, and returns how many there are.
 func (b *pen) drawMessages() (lines int) {
 	all := &b.p.traffic
-	all.icons, all.searches = all.icons[:0], 0
+	all.icons, all.searches, all.labelled = all.icons[:0], 0, token{}
 	b.toggle(&all.rest, !b.v.Playing)
 	b.findQueues()
 	queues := len(b.p.Shapes)
@@ -36,6 +36,7 @@ func (b *pen) drawMessages() (lines int) {
 		b.drawCell(&all.cells[i])
 	}
 	b.p.bringToFront(queues, paths)
+	b.labelToken()
 	b.labelDropped()
 	return lines
 }
@@ -61,10 +62,8 @@ func (b *pen) drawIcons() {
 			continue
 		}
 		first := len(b.p.Shapes)
-		b.drawFlight(f, &c, b.limitIcon(&c, ease(g.t)))
-		if b.v.incidental(f) && !b.picked(targetOf(f)) {
-			b.fade(first, 0.3)
-		}
+		b.drawFlight(f, &c, ease(g.t))
+		b.fade(first, mix(1, fadedOpacity, b.fadeOf(f)))
 		if f.Held {
 			b.drawHoldSign()
 		}
@@ -94,24 +93,32 @@ func (b *pen) picked(t Target) bool { return b.v.Hover == t || b.v.Selected == t
 
 // drawFlight draws a message as an icon, at the fraction t of its path.
 func (b *pen) drawFlight(f *trace.Flight, c *course, t float32) {
+	isToken := b.isToken(f)
+	if isToken {
+		t *= b.tokenEnd(c, b.p.lay.find(f.Message.To))
+	}
+	t = b.limitIcon(c, t)
 	x, y, alpha := b.iconAt(f, c, t)
 	b.shows(targetOf(f), x, y, iconRadius*b.k)
-	if b.flights <= busyAt && alpha > 0 && !b.p.lay.round() &&
-		!narration.ClassOf(&f.Message).Reply() {
-		b.drawTrail(c, t, Point{x, y}, 44*b.k, 0.4*alpha)
+	if b.flights <= busyAt && alpha > 0 && !b.p.lay.round() && b.markOf(f) != markReply {
+		b.drawTrail(c, t, Point{x, y}, b.messageColor(f).Alpha(0.8*alpha))
+	}
+	labelled := &b.p.traffic.labelled
+	if isToken && alpha > 0.5 && c.length > labelled.length+b.k && !b.wordless(f, false) {
+		*labelled = token{f, rect{x: x, y: y}.grown(tokenRadius * b.k), c.length}
 	}
 	b.drawFlightAt(f, x, y, alpha)
 }
 
 // drawTrail draws the trail of a message that has covered the fraction t of its course, and is
 // drawn at head. The trail shows its direction.
-func (b *pen) drawTrail(c *course, t float32, head Point, length, alpha float32) {
+func (b *pen) drawTrail(c *course, t float32, head Point, ink theme.Color) {
 	covered := c.length * t
 	if len(b.p.Places) <= maxRestingServers && !c.bent() { // it may rest elsewhere
 		covered = c.nearest(head.X, head.Y)
 	}
-	x, y := c.at(max(covered-length, 0))
-	b.trail(x, y, head.X, head.Y, 2*b.k, b.t.Ink.Alpha(alpha))
+	x, y := c.at(max(covered-54*b.k, 0))
+	b.trail(x, y, head.X, head.Y, 3*b.k, ink)
 }
 
 // drawFlightAt draws a message as an icon with an opacity. In a crowded picture it draws a dot
@@ -123,54 +130,87 @@ func (b *pen) drawFlightAt(f *trace.Flight, x, y, alpha float32) {
 	}
 	switch first := len(b.p.Shapes); {
 	case !dense && alpha > 0:
-		b.drawIcon(f, x, y, b.t.Ink)
+		b.drawIcon(f, x, y, b.messageColor(f))
 		b.fade(first, alpha)
 	case alpha == 0 && !b.vacant(rect{x, y, 3 * k, 3 * k}):
 	case narration.ClassOf(&f.Message).Reply():
-		b.ring(x, y, 2.6*k, k, b.t.Ink2)
+		b.ring(x, y, 2.6*k, k, b.messageColor(f))
 	default:
-		b.disc(x, y, 2.6*k, b.t.Ink2)
+		b.disc(x, y, 2.6*k, b.messageColor(f))
 	}
 }
 
-// drawIcon draws the icon for the class of a message.
-func (b *pen) drawIcon(f *trace.Flight, x, y float32, ink theme.Color) {
-	r, kind := 8*b.k, markOther
-	if b.p.lay.round() || !b.say.Slow {
-		r = 6 * b.k
+// messageColor returns the colour of a message's term.
+func (b *pen) messageColor(f *trace.Flight) theme.Color {
+	_, solid := b.termColors(f.Message.Term)
+	return solid
+}
+
+// markOf returns the mark of a message that is drawn as an icon.
+func (b *pen) markOf(f *trace.Flight) mark {
+	if refuses(&f.Message) {
+		return markRefusal
 	}
-	switch class := narration.ClassOf(&f.Message); {
-	case class == trace.ClassHeartbeat:
-		kind = markHeartbeat
-	case class == trace.ClassAppend:
-		box, c := rect{x, y, 1.3 * r, 0.9 * r}, cell{}
+	switch narration.ClassOf(&f.Message) {
+	case trace.ClassHeartbeat:
+		return markHeartbeat
+	case trace.ClassAppend:
+		return markInMemory
+	case trace.ClassVote:
+		return markVoteRequest
+	case trace.ClassVoteReply:
+		return markVote
+	case trace.ClassPreVote, trace.ClassPreVoteReply:
+		return markPreVote
+	case trace.ClassSnapshot:
+		return markSnapshot
+	case trace.ClassTransfer:
+		return markTransfer
+	case trace.ClassRead:
+		return markRead
+	case trace.ClassAppendReply:
+		_, known := f.Message.Body.(*raft.AppendEntriesReply)
+		if known && b.flights <= busyAt && !b.say.Routine(f) && !b.hides(HideLogs) {
+			return markAcknowledgement
+		}
+		return markReply
+	case trace.ClassSnapshotReply, trace.ClassReadReply:
+		return markReply
+	}
+	return markOther
+}
+
+// drawIcon draws the icon or the token of a message.
+func (b *pen) drawIcon(f *trace.Flight, x, y float32, ink theme.Color) {
+	kind, isToken, r := b.markOf(f), b.isToken(f), float32(iconRadius)
+	switch {
+	case isToken:
+		r = tokenRadius
+	case b.p.lay.round() || !b.say.Slow:
+		r = 6.5
+	}
+	r *= b.k * mix(1, 0.7, b.fadeOf(f))
+	area := rect{x, y, r, r}
+	if b.mark(kind, area) {
+		b.p.tip.title, _ = b.say.MessageText(&f.Message, b.say.Routine(f) && !b.say.RaisesCommit(f))
+	}
+	switch kind {
+	case markInMemory:
+		var c cell
 		if m, ok := f.Message.Body.(*raft.AppendEntries); ok && len(m.Entries) > 0 {
 			c.term = m.Entries[len(m.Entries)-1].Term
 		}
-		b.mark(markInMemory, box)
-		b.fillEntry(box, c)
-		return
-	case class == trace.ClassVote:
-		kind = markVote
-	case class == trace.ClassPreVote:
-		kind = markPreVote
-	case class == trace.ClassSnapshot:
-		kind = markSnapshot
-	case class == trace.ClassTransfer:
-		kind = markTransfer
-	case class == trace.ClassRead:
-		kind = markRead
-	case refuses(&f.Message):
-		kind = markRefusal
-	case class.Reply():
-		if kind = markReply; b.flights <= busyAt && b.say.Routine(f) {
-			r, ink = 0.7*r, b.t.Ink3
-		}
+		b.fillEntry(rect{x, y, 1.15 * r, 0.8 * r}, c)
+	case markPreVote:
+		link := b.course(b.p.lay.find(f.Message.From), b.p.lay.find(f.Message.To))
+		link = link.near(0.5)
+		b.triangle(x, y, 0.85*r, Point{link.dx, link.dy}, ink)
+	default:
+		b.drawMark(kind, x, y, r, ink)
 	}
-	if b.mark(kind, rect{x, y, r, r}) {
-		b.p.tip.title, _ = b.say.MessageText(&f.Message, b.say.Routine(f) && !b.say.RaisesCommit(f))
+	if isToken {
+		b.writeName(area, f.Message.From, b.t.Ink)
 	}
-	b.drawMark(kind, x, y, r, ink)
 }
 
 // refuses reports whether a message is a negative reply.

@@ -62,7 +62,7 @@ func (b *pen) worthShowing(p *pill, placed []pill) bool {
 func (b *pen) pillOf(f *trace.Flight, routine bool) (p pill, ok bool) {
 	m := &f.Message
 	p = pill{from: b.p.lay.find(m.From), to: b.p.lay.find(m.To), class: narration.ClassOf(m),
-		target: targetOf(f), sentAt: f.SentAt, fate: trace.Arrived, t: 1, alpha: 1}
+		target: targetOf(f), sentAt: f.SentAt, fate: trace.Arrived, t: 1, alpha: 1, term: m.Term}
 	p.text, p.rank = b.say.MessageText(m, routine && !b.say.RaisesCommit(f))
 	if text, rank := b.say.PurposeText(f); text != "" {
 		p.text, p.rank = text, rank
@@ -97,7 +97,7 @@ func (b *pen) propose(p pill) {
 // wordless reports whether a message is drawn without words, unless the spotlight pins it. That
 // includes the messages of an election that is over.
 func (b *pen) wordless(f *trace.Flight, routine bool) bool {
-	if b.v.incidental(f) {
+	if b.fadeOf(f) > 0.5 {
 		return true
 	}
 	class := narration.ClassOf(&f.Message)
@@ -119,6 +119,10 @@ func (b *pen) wordless(f *trace.Flight, routine bool) bool {
 	switch class {
 	// It must not be louder than the servers or entries that a text names.
 	case trace.ClassHeartbeat:
+		if b.v.Playing && routine && !b.say.RaisesCommit(f) &&
+			float64(f.Due-f.SentAt) < b.v.span(theme.LabelTime) {
+			return true // it arrives before its words could be read
+		}
 		return len(b.v.Spotlight.Servers)+len(b.v.Spotlight.Entries) > 0
 	case trace.ClassAppend, trace.ClassAppendReply:
 		return b.hides(HideLogs)
@@ -132,11 +136,20 @@ func (b *pen) wordless(f *trace.Flight, routine bool) bool {
 	return false
 }
 
+// staysToken reports whether a message is a token, and has no special purpose that needs a pill.
+func (b *pen) staysToken(f *trace.Flight) bool {
+	if !b.isToken(f) {
+		return false
+	}
+	purpose, _ := b.say.PurposeText(f)
+	return purpose == ""
+}
+
 func (b *pen) proposeFlights() {
 	for i := range b.s.Flights {
 		f := &b.s.Flights[i]
 		g, _, _, ok := b.visibleFlight(i)
-		if !ok || g.fate != trace.Flying || f.Held || b.waits(f) ||
+		if !ok || g.fate != trace.Flying || f.Held || b.waits(f) || b.staysToken(f) ||
 			b.wordless(f, b.say.Routine(f)) {
 			continue
 		}
@@ -153,7 +166,7 @@ func (b *pen) proposeArrivals() {
 	for i := range b.say.Past.Messages {
 		m := &b.say.Past.Messages[i]
 		if m.Fate != trace.Arrived || m.Faded || m.Routine || b.wordless(&m.Flight, false) ||
-			b.say.Past.Superseded(i) {
+			b.staysToken(&m.Flight) || b.say.Past.Superseded(i) {
 			continue
 		}
 		if reply, ok := m.Message.Body.(*raft.RequestVoteReply); ok && !reply.Granted &&
@@ -188,7 +201,7 @@ func (b *pen) proposeRefusals() {
 				b.propose(pill{from: voter, to: i, text: b.say.Refusal(ballot.Why),
 					class: trace.ClassVoteReply,
 					rank:  narration.RankRefusal, sentAt: b.v.Now, fate: trace.Arrived, t: 0.8,
-					alpha: 1})
+					alpha: 1, term: n.Term})
 			}
 		}
 	}

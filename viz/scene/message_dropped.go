@@ -31,32 +31,26 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 	if alpha == 0 {
 		return
 	}
-	_, last, cells := b.payload(f)
-	if cells = cells && b.p.lay.style == lanes; cells { // moving entries have no track
-		path := b.cellPath(f, from, to, last)
-		r := path.at(max(t, ease(g.t))).mix(rect{x: x, y: y}, b.restOf(f))
-		x, y = r.x, r.y
-	}
 	b.shows(targetOf(f), x, y, 10*k)
 	d, first := dropped{from: from, to: to, why: f.Why, at: Point{x, y}}, len(b.p.Shapes)
 	if age < 0 {
-		b.drawIcon(f, x, y, b.t.Ink)
+		b.drawIcon(f, x, y, b.messageColor(f))
 	} else {
 		// It drops off its link, unless it could fall through a cut.
 		if b.say.Slow && b.v.Playing && !b.v.ReducedMotion && age < 0.5 && c.cut.effect == notCut {
 			b.drawIcon(f, x, y+(12+60*age*age)*k, b.t.Ink3)
 			b.fade(first, 0.7-1.4*age)
 		}
-		if d.alpha = 1 - age*age; !cells {
-			b.drawTrail(c, t, Point{x, y}, 50*k, 0.3*d.alpha)
-		}
+		d.alpha = 1 - age*age
+		b.drawTrail(c, t, Point{x, y}, b.messageColor(f).Alpha(0.5*d.alpha))
 		b.mark(markDropped, rect{x, y, 7 * k, 7 * k})
 		b.drawMark(markDropped, x, y, 8*k, b.t.Ink2.Alpha(d.alpha))
 		if b.restOf(f) == 0 { // otherwise iconAt has reserved it
 			b.reserve(rect{x, y, 10 * k, 10 * k})
 		}
 	}
-	b.fade(first, alpha)
+	b.fade(first, alpha*mix(1, fadedOpacity, b.fadeOf(f)))
+	d.alpha *= 1 - b.fadeOf(f)
 	b.p.dropped = append(b.p.dropped, d)
 	b.done()
 }

@@ -34,11 +34,16 @@ func (b *pen) payload(f *trace.Flight) (first, last raft.Index, ok bool) {
 	return 0, 0, false
 }
 
+func isSnapshot(f *trace.Flight) bool {
+	_, ok := f.Message.Body.(*raft.InstallSnapshot)
+	return ok
+}
+
 // expectsEntries reports whether entries are on their way to a running server.
 func (b *pen) expectsEntries(n *trace.NodeState) bool {
 	for i := 0; i < len(b.s.Flights) && n.Alive && !n.Paused; i++ {
 		if f := &b.s.Flights[i]; f.Fate == trace.Flying && f.Message.To == n.ID {
-			if _, last, ok := b.payload(f); ok && last > n.Log.Last().Index {
+			if _, last, ok := b.payload(f); ok && last > n.Log.Last().Index && !isSnapshot(f) {
 				return true
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/narration"
+	"github.com/raftarium/raftarium/viz/theme"
 )
 
 // pill is a message that is drawn as its words. It travels along the part of its link where it
@@ -13,6 +14,7 @@ type pill struct {
 	cut      cutEffect
 	text     string
 	class    trace.Class
+	term     raft.Term
 	rank     narration.Rank
 	target   Target
 	sentAt   raft.Time
@@ -90,6 +92,9 @@ func (b *pen) placePill(p *pill) bool {
 	for try := range tries {
 		// Try both font sizes at each distance from the link.
 		p.size = 14 - 2*float32(try%2)
+		if b.p.lay.style == lanes && b.pillArea(p.text, p.size).hw > b.p.lay.messageArea().hw {
+			p.size = theme.TextSmall
+		}
 		if p.area = b.pillArea(p.text, p.size); p.class == trace.ClassHeartbeat {
 			p.area.hw += 8 * b.k
 		}
@@ -120,6 +125,9 @@ func (b *pen) placePill(p *pill) bool {
 // the pill at its fraction of that stretch. It returns false if no part of the line is vacant.
 func (b *pen) placeAlong(p *pill, c *course, offset float32) bool {
 	bounds, steps := b.p.lay.bounds(), int(clamp(c.length/(4*b.k), 2, 48))
+	if area := b.p.lay.messageArea(); b.p.lay.style == lanes && p.area.hw <= area.hw {
+		bounds = area
+	}
 	at := func(step float32) rect {
 		x, y := c.at(c.length * step / float32(steps))
 		return rect{x - c.dy*offset, y + c.dx*offset, p.area.hw, p.area.hh}.inside(bounds)
@@ -158,6 +166,7 @@ func (b *pen) drawPillPaths() {
 	for i := range b.p.pills {
 		p, k, first := &b.p.pills[i], b.k, len(b.p.Shapes)
 		c, r := b.pillCourse(p), p.area
+		_, ink := b.termColors(p.term)
 		x, y := c.at(c.length)
 		// The line passes through the point of the pill's axis that is nearest to the link.
 		via := Point{r.x, r.y}
@@ -165,7 +174,7 @@ func (b *pen) drawPillPaths() {
 			via.X = clamp(c.x+c.dx*(r.y-c.y)/c.dy, r.left()+r.hh, r.right()-r.hh)
 		}
 		if b.p.lay.style == lanes && via.X < b.p.lay.traffic { // the path must not cross the logs
-			b.line(via.X, via.Y, c.x, via.Y, 1.8*k, b.t.Ink2)
+			b.line(via.X, via.Y, c.x, via.Y, 1.8*k, ink)
 			via.X = c.x
 		}
 		entry := via
@@ -189,12 +198,12 @@ func (b *pen) drawPillPaths() {
 		}
 		x, y = via.X+dx*tip, via.Y+dy*tip
 		b.reserve(rect{x - 4*k*dx, y - 4*k*dy, 5 * k, 5 * k})
-		b.disc(c.x, c.y, 3*k, b.t.Ink2)
-		b.line(c.x, c.y, entry.X, entry.Y, 1.8*k, b.t.Ink2)
+		b.disc(c.x, c.y, 3*k, ink)
+		b.line(c.x, c.y, entry.X, entry.Y, 1.8*k, ink)
 		if p.fate == trace.Died {
 			b.drawMark(markDropped, x, y, 8*k, b.t.Ink2)
 		} else {
-			b.arrow(via.X, via.Y, x, y, b.t.Ink)
+			b.arrow(via.X, via.Y, x, y, ink)
 		}
 		b.fade(first, p.alpha*p.shown)
 	}
@@ -210,14 +219,13 @@ func (b *pen) drawPills() {
 		if p.fate != trace.Flying {
 			b.done() // it can still be selected, but its text no longer travels
 		}
-		fill, ink := b.t.Ink, b.t.Card
+		_, solid := b.termColors(p.term)
+		fill, ink := solid, b.t.OnSolid
 		if p.class.Reply() {
-			fill, ink = ink, fill
-		} else if p.rank == narration.RankRoutine {
-			fill = b.t.Ink2
+			fill, ink = b.t.Card, b.t.Ink
 		}
 		if b.fillRect(r, r.hh, fill); p.class.Reply() {
-			b.outlineRect(r, r.hh, 1.4*b.k, b.t.Ink)
+			b.outlineRect(r, r.hh, 1.6*b.k, solid)
 		}
 		if p.target.Kind != Nothing && b.picked(p.target) {
 			b.outlineRect(r.grown(4*b.k), r.hh+4*b.k, 2*b.k, b.t.Accent)

@@ -79,7 +79,7 @@ func (b *pen) drawQueue(q *queue) {
 		t, alpha := clamp(1-(float32(drawn)+0.5)*pitch/c.length, 0, 1), float32(1)
 		if !detailed {
 			last.x, last.y = c.at(c.length * t)
-		} else if r, ok := b.placeIcon(&c, t, b.p.lay.style == lanes); ok {
+		} else if r, ok := b.placeIcon(&c, t, iconRadius, b.p.lay.style == lanes); ok {
 			last = r
 		} else if drawn > 0 {
 			break

@@ -15,10 +15,12 @@ const (
 
 // traffic is the placement of the messages that are not drawn as words.
 type traffic struct {
-	rest float32 // eases from 0 during playback to 1 while it is paused
+	rest  float32 // eases from 0 during playback to 1 while it is paused
+	faded float32 // eases to 1 while heartbeats are faded
 
 	// The remaining fields are valid for one frame.
 	cells    []flyingCell
+	labelled token // the token that has words
 	cuts     []cutPosition
 	searches int    // the number of calls of placeIcon
 	icons    []rect // the moving icons that have been drawn between lanes
@@ -63,10 +65,13 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 			return whole, !b.amongEntries(r) && !b.p.onPartition(whole)
 		}
 		r, ok := b.vacantAlong(c.t, at)
-		// The path to a cut is often too short for a cell, so it may also wait beside that path.
-		if link := &c.path.link; !ok && link.cut.effect == stoppedByCut && b.p.lay.style == cards {
-			r, _ = at(c.t)
-			r, ok = b.nearestAllowed(r, 60*b.k, func(r rect) bool { return !b.overshoots(link, r) })
+		// A cell may wait beside its path if that is too short, as it often is before a cut.
+		link := &c.path.link
+		if !ok && (isSnapshot(c.flight) || b.p.lay.style == cards) {
+			r, _ = at(mix(0.3, 0.7, c.t))
+			r, ok = b.nearestAllowed(r, 70*b.k, func(r rect) bool {
+				return !b.overshoots(link, r) && !b.p.onPartition(r)
+			})
 		}
 		if ok {
 			b.reserve(r.grown(b.k))
@@ -90,19 +95,20 @@ func (b *pen) amongEntries(r rect) bool {
 // placeIcon reserves an area for an icon near the fraction t of a course, on the course or beside
 // it. A message that has stopped moves only a little, and only backwards, because its position
 // shows what stopped it. placeIcon returns false if there is no space.
-func (b *pen) placeIcon(c *course, t float32, stopped bool) (rect, bool) {
+func (b *pen) placeIcon(c *course, t, radius float32, stopped bool) (rect, bool) {
 	at := func(u float32) (rect, bool) {
 		x, y := c.at(c.length * u)
-		return rect{x, y, (iconRadius + 1.5) * b.k, iconRadius * b.k},
-			u == b.limitIcon(c, u) && (!stopped || u <= t && (t-u)*c.length < 48*b.k)
+		r := rect{x, y, max(radius, iconRadius+1.5) * b.k, radius * b.k}
+		return r, u == b.limitIcon(c, u) && (stopped || !b.p.onPartition(r)) &&
+			(!stopped || u <= t && (t-u)*c.length < 48*b.k)
 	}
 	preferred, _ := at(t)
-	r, ok := preferred, b.vacant(preferred)
+	r, ok := preferred, b.vacant(preferred) && (stopped || !b.p.onPartition(preferred))
 	if b.p.traffic.searches++; !ok && b.p.traffic.searches <= maxIconSearches {
 		if r, ok = b.vacantAlong(t, at); !ok && b.p.lay.style == lanes {
 			r = preferred
-			r.x -= 2 * r.hw
-			ok = b.vacant(r) && !b.p.lay.onCutTracks(r)
+			r.x += 2 * r.hw
+			ok = b.vacant(r) && !b.p.lay.onCutTracks(r) && r.right() < b.p.lay.w
 		}
 	}
 	if ok {
@@ -115,9 +121,13 @@ func (b *pen) placeIcon(c *course, t float32, stopped bool) (rect, bool) {
 // The opacity is 0 if there is no space for the icon.
 func (b *pen) iconAt(f *trace.Flight, c *course, t float32) (x, y, alpha float32) {
 	x, y = c.at(c.length * t)
+	radius := float32(iconRadius)
+	if b.isToken(f) {
+		radius = tokenRadius
+	}
 	all, rest, r := &b.p.traffic, b.restOf(f), rect{x, y, 7 * b.k, 7 * b.k}
 	if rest > 0 && b.flights-all.queued <= denseAt {
-		if r, ok := b.placeIcon(c, t, f.Fate == trace.Died); ok {
+		if r, ok := b.placeIcon(c, t, radius, f.Fate == trace.Died); ok {
 			return mix(x, r.x, rest), mix(y, r.y, rest), 1
 		}
 		return x, y, 1 - rest
@@ -132,7 +142,7 @@ func (b *pen) iconAt(f *trace.Flight, c *course, t float32) (x, y, alpha float32
 			alpha *= clamp(1-r.overlap(other)/(3*b.k), 0, 1)
 		}
 	}
-	if alpha > 0.5 {
+	if alpha > 0.5 && b.fadeOf(f) < 0.5 {
 		all.icons = append(all.icons, r)
 	}
 	return x, y, alpha

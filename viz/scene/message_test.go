@@ -56,12 +56,13 @@ func TestMessagesSayWhatTheyContain(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
 		p, seen := script(t, 3, behind, layout).slowly(), map[string]bool{}
 		for p.step() {
+			p.view.Now += 3 * raft.Millisecond
 			for _, s := range p.draw().Shapes {
 				seen[s.Text] = true
 			}
 		}
 		for _, want := range []string{"Vote for me in term 1?", "You have my vote",
-			"Saved x = 5", "x = 5 waits for a majority", "Saved on 2 of 3: committed",
+			"Saved x = 5", "1 known, needs 2", "x = 5 committed", "2 of 3 are enough",
 			"x = 5 is committed", "Vote for me in term 2?", "No: your log is shorter"} {
 			if !seen[want] {
 				t.Errorf("no frame says %q", want)
@@ -89,6 +90,7 @@ func TestLabelsNeedSlowOrPausedPlayback(t *testing.T) {
 func TestALabelOutlastsItsMessageAndDoesNotReturn(t *testing.T) {
 	const answer = "Saved x = 5"
 	p := script(t, 3, behind, scene.LayoutRing).slowly()
+	p.view.Width, p.view.Height = 440, 600 // too narrow for tokens, which stay in their seats
 	p.until("entry 2 is committed", func() bool {
 		return p.state.Node(1) != nil && p.state.Node(1).Commit == 2
 	})

@@ -39,8 +39,7 @@ func (p *Picture) OnStatement(f func(status.Statement, status.Wording)) { p.say.
 // explain passes on how much detail the layout and the playback speed allow.
 func (b *pen) explain() {
 	v, l := b.v, &b.p.lay
-	d := narration.Detail{Still: v.Wall == 0, Cards: l.style == cards, Ruler: l.style == lanes,
-		Disks: l.disk.shown(), Brackets: l.gutter > 0,
+	d := narration.Detail{Still: v.Wall == 0, Disks: l.disk.shown(), Brackets: l.gutter > 0,
 		LongSerials: l.visitor.rows == 0 && l.w >= wideLane*b.k}
 	d.Unhurried = !v.Playing || v.Speed > 0 && v.Speed <= maxLabelSpeed
 	d.Slow = d.Unhurried && len(b.p.Places) <= maxDetailed && l.style != grid
@@ -55,8 +54,11 @@ func (b *pen) explain() {
 // causeOf returns the caption of a server, or else the status that did not fit into its header.
 func (b *pen) causeOf(i int) narration.Caption {
 	view := &b.p.servers[i]
-	return cmp.Or(b.say.CaptionOf(i, view.focus == ignored),
-		narration.Caption{Text: view.overflow, Tone: narration.Quiet})
+	c := b.say.CaptionOf(i, view.focus == ignored)
+	if c.IsCount && view.seats.shown() {
+		c = narration.Caption{}
+	}
+	return cmp.Or(c, narration.Caption{Text: view.overflow, Tone: narration.Quiet})
 }
 
 // hides reports whether any of the given parts is hidden.

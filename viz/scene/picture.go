@@ -112,9 +112,10 @@ type Place struct {
 	// describe the badge with its name.
 	X, Y, R float32
 
-	box   rect // the card or lane, or the circle with its log
-	badge rect // the name, inside the timer
-	log   rect
+	box    rect // the card or lane, or the circle with its log
+	header rect // the part of box that shows the role
+	badge  rect // the name, inside the timer
+	log    rect
 }
 
 // Bounds returns the top left corner and the size of the server's card, lane or circle.
@@ -198,7 +199,7 @@ type Picture struct {
 	exits           []exit
 	pills, oldPills []pill // of this frame and of the last one
 	traffic         traffic
-	legend          legend
+	keyMarks        markSet // the marks that have been on the stage since the key was opened
 	load            loadMeter
 }
 

@@ -39,6 +39,8 @@ func (b *pen) requestArea(pl *Place) rect {
 	r := rect{pl.box.right() - 8*b.k, pl.box.top(), 8 * b.k, 8 * b.k}
 	if b.p.lay.round() {
 		r.x, r.y = pl.X+0.9*pl.R, pl.Y-0.9*pl.R
+	} else if l := &b.p.lay; l.style == lanes {
+		r.x = min(l.traffic+12*b.k, l.trafficEnd-8*b.k)
 	}
 	return r
 }

@@ -63,7 +63,7 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 		r := rect{l.w * (float32(i%nx) + 0.5) / nx, l.h * (float32(i/nx) + 0.5) / ny, half,
 			14 * l.k}.inside(bounds)
 		cost := 0.3*hypot(middle.X-r.x, middle.Y-r.y) +
-			60*(r.overlap(l.visitor.area)+r.overlap(l.rule)+r.overlap(l.legend))
+			60*(r.overlap(l.belowReceipts())+r.overlap(l.rule)+r.overlap(l.legend))
 		own, other, nearest := float32(1e6), float32(1e6), counted[0]
 		for j := range p.Places {
 			box := p.Places[j].box
@@ -75,6 +75,9 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 			}
 			box.y, box.hh = box.y+l.causeHeight/2, box.hh+l.causeHeight/2
 			cost += 40 * r.overlap(box)
+			if p.allowsSeats() {
+				cost += 20 * r.overlap(l.seatsArea(p.Places[j].box))
+			}
 		}
 		if cost += own + 8*max(1.5*own-other, 0); cost >= least {
 			continue
@@ -84,6 +87,16 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 		}
 	}
 	return best
+}
+
+// belowReceipts returns the visitor's card together with the space below it, in which the label of
+// a side would be read as the reason for the last receipt.
+func (l *layout) belowReceipts() rect {
+	r := l.visitor.area
+	if l.visitor.rows == 0 {
+		return r
+	}
+	return rectAt(r.left(), r.top(), 2*r.hw, 2*r.hh+receiptPitch*l.k)
 }
 
 // onLines returns a cost for the lines of a partition, and the links among some servers, that pass
@@ -116,6 +129,9 @@ func (b *pen) placeSide(g int, r rect, maxShift float32) (rect, bool) {
 	p := b.p
 	if p.lay.style != lanes {
 		return b.placeLabel(r, maxShift, func(r rect) bool {
+			if r.touches(p.lay.belowReceipts()) {
+				return false
+			}
 			return p.clearFor(r) && !p.besideCut(r) && (p.lay.style == grid ||
 				slices.Contains(p.Sides[g].named, p.Places[p.nearestPlace(r.x, r.y)].ID))
 		})

@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// A snapshot is drawn as a block in place of the entries that it covers. It is sent in numbered
-// chunks ("pieces"), which fill the outline of a block at the receiver.
+// A snapshot is drawn as a block in place of the entries that it covers. A large one is sent in
+// numbered chunks ("pieces"). The receiver's log stays as it is until the snapshot is installed.
 
 // pieceSize returns the size of the pieces in which a snapshot is sent on a link; 0 if unknown.
 func (b *pen) pieceSize(from, to raft.NodeID) uint64 {
@@ -33,25 +33,33 @@ func pieceCount(size, piece uint64) uint64 {
 	return (size + piece - 1) / piece
 }
 
-// incomingFrom returns the first index over which an incoming snapshot is drawn. The server's old
-// entries stay visible if they end before the snapshot's column.
-func (b *pen) incomingFrom(place int, upTo raft.Index) raft.Index {
-	w, last := &b.p.servers[place].window, b.p.node(b.s, place).Log.Last().Index
-	if c := w.find(last); last > 0 && c < w.find(upTo) {
-		return w.cols[c].to + 1
+// incomingArea returns where the pieces of a snapshot collect: after a server's log, or in a bar
+// below the log if that is full.
+func (b *pen) incomingArea(place int) rect {
+	k, log := b.k, b.p.Places[place].log
+	left := log.left()
+	if last := b.p.node(b.s, place).Log.Last().Index; last > 0 {
+		left = b.slot(place, last).right() + columnGap*k
 	}
-	return 1
+	if free := log.right() - left; free >= 48*k {
+		return rectAt(left, log.top(), min(free, 240*k), 2*log.hh)
+	}
+	return rect{log.x, log.bottom() + 3*k, log.hw, 2.5 * k}
 }
 
-// drawIncoming draws the outline of a snapshot that is being received, and the pieces that have
-// arrived.
-func (b *pen) drawIncoming(r rect, n *trace.NodeState, t trace.Transfer) {
-	k, piece := b.k, b.pieceSize(t.From, n.ID)
+// drawIncoming shows how much of a snapshot has arrived, once the first of several pieces has.
+func (b *pen) drawIncoming(place int, n *trace.NodeState) {
+	t := b.say.Incoming(n)
+	if t.Offset == 0 {
+		return
+	}
+	k, r, piece := b.k, b.incomingArea(place), b.pieceSize(t.From, n.ID)
 	count := pieceCount(t.Size, piece)
+	b.reserve(r)
 	b.mark(markSnapshot, r)
 	b.outlineRect(r, b.corner(r), 1.5*k, b.t.Ink2)
-	r = r.grown(-min(2*k, r.hw/2))
-	if count == 0 || 2*r.hw < float32(count)*14*k {
+	r = r.grown(-min(2*k, r.hh/2))
+	if count == 0 || r.hh < 4*k || 2*r.hw < float32(count)*14*k {
 		done := r.part(0, float32(float64(t.Offset)/float64(max(t.Size, 1))))
 		b.fillRect(done, b.corner(done), b.t.Ink2)
 		return
@@ -78,22 +86,31 @@ func (b *pen) pieceOf(f *trace.Flight, m *raft.InstallSnapshot) (number, count u
 	return min(m.Offset/piece+1, count), count
 }
 
-// pieceEnds returns where a piece of a snapshot starts and where it lands.
+// pieceEnds returns where a piece of a snapshot starts and where it lands. A whole snapshot lands
+// on the entries that it replaces.
 func (b *pen) pieceEnds(f *trace.Flight, m *raft.InstallSnapshot, from, to int) (src, dst rect) {
-	upTo := m.Snapshot.Index
-	src, dst = b.columns(from, 1, upTo), b.columns(to, b.incomingFrom(to, upTo), upTo)
-	if number, count := b.pieceOf(f, m); count > 0 {
+	src = b.columns(from, 1, m.Snapshot.Index)
+	if number, count := b.pieceOf(f, m); count > 1 {
 		lo, hi := float32(number-1)/float32(count), float32(number)/float32(count)
-		return src.part(lo, hi), dst.part(lo, hi)
+		return src.part(lo, hi), b.incomingArea(to).part(lo, hi)
 	}
-	return src, dst
+	log := b.p.Places[to].log
+	return src, rectAt(log.left(), log.top(), 2*src.hw, 2*log.hh)
 }
 
-// drawPiece draws a snapshot piece in flight.
+// drawPiece draws a snapshot in flight, or a piece of one. A whole snapshot looks as it does in the
+// log of its sender.
 func (b *pen) drawPiece(f *trace.Flight, m *raft.InstallSnapshot, r rect) {
-	number, count := b.pieceOf(f, m)
 	b.outlineRect(r.grown(1.5*b.k), b.corner(r)+1.5*b.k, 2*b.k, b.t.Card)
-	b.drawBlock(r, "snapshot", b.say.PieceText(m.Snapshot.Index, number, count))
+	number, count := b.pieceOf(f, m)
+	switch sender := b.s.Node(f.Message.From); {
+	case count > 1:
+		b.drawBlock(r, "snapshot", b.say.PieceText(number, count))
+	case sender.Log.Base.Index == m.Snapshot.Index:
+		b.drawSnapshot(r, sender)
+	default:
+		b.drawBlock(r, "snapshot", b.say.Span(1, m.Snapshot.Index))
+	}
 }
 
 // drawCompacted draws the entries before the start of a log as one block. The block is normally a
@@ -120,6 +137,13 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 		b.writeIn(r, theme.TextPanel, b.t.Ink2, "entries discarded", "discarded")
 		return
 	}
+	b.drawSnapshot(r, n)
+}
+
+// drawSnapshot draws the snapshot at the start of a server's log, with its values if they fit.
+func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
+	w := b.say
+	span := w.Span(1, n.Log.Base.Index)
 	title, text := "snapshot", span
 	if long := w.Pair("snapshot of", " ", span); b.v.Bodies != nil && r.hh >= 14*b.k &&
 		b.width(long, theme.TextSmall, false)*b.k < 2*r.hw-6*b.k {

@@ -83,8 +83,8 @@ func (b *pen) drawTaps() {
 			if b.p.lay.style == lanes {
 				x, y = pl.log.left()+b.p.servers[i].window.width()+56*b.k, pl.Y
 			}
-			if !b.tag(x, y, 20, b.t.Accent, b.t.OnAccent, text) {
-				b.tag(x, y, 120, b.t.Accent, b.t.OnAccent, "tap")
+			if !b.tag(x, y, 20, b.t.Ink, b.t.Card, text) {
+				b.tag(x, y, 120, b.t.Ink, b.t.Card, "tap")
 			}
 		}
 	}

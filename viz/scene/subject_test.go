@@ -28,8 +28,13 @@ func pausedAfter(t *testing.T, steps string) *playback {
 // visited returns the start of a run in which the visitor performs a script, and the time of its end.
 func visited(t *testing.T, steps string) (*playback, raft.Time) {
 	t.Helper()
-	s, err := scenario.Parse("test", "title Test\nnodes 3\njitter 0ms\nelection 2s 3s\n"+
-		"checkQuorum off\n"+steps+"\n")
+	return visitedCluster(t, "nodes 3\njitter 0ms\n"+steps)
+}
+
+// visitedCluster is like visited, for a script that sets the number of servers itself.
+func visitedCluster(t *testing.T, steps string) (*playback, raft.Time) {
+	t.Helper()
+	s, err := scenario.Parse("test", "title Test\nelection 2s 3s\ncheckQuorum off\n"+steps+"\n")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,10 +8,10 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-func (b *pen) timerWidth(badge rect) float32 { return clamp(0.17*badge.hw, b.k, 3.6*b.k) }
+func (b *pen) timerWidth(badge rect) float32 { return clamp(0.3*badge.hw-b.k, b.k, 5*b.k) }
 
 // drawTimer draws a server's election timer, or a leader's lease, as a ring that runs down.
-func (b *pen) drawTimer(n *trace.NodeState, r rect) {
+func (b *pen) drawTimer(i int, n *trace.NodeState, r rect) {
 	var left float32
 	switch {
 	case b.say.ShowsTimer(n):
@@ -24,22 +24,24 @@ func (b *pen) drawTimer(n *trace.NodeState, r rect) {
 		return
 	}
 	width := b.timerWidth(r)
-	ink := b.t.Ink3.Mix(b.t.Link, 0.35).Mix(b.t.Ink, 6*(narration.OverdueBelow-left))
+	_, ink := b.termColors(n.Term)
+	if b.hasSolidHeader(i) {
+		ink = b.headerInk(i, ink)
+	}
 	from, age := b.refill(n)
 	if b.v.ReducedMotion {
 		left = float32(math.Ceil(float64(left*8))) / 8
 	} else if age < 1 && from < left {
 		left = mix(from, left, ease(clamp(2.5*age, 0, 1)))
 	}
-	b.ring(r.x, r.y, r.hw, width, b.t.Hairline)
+	b.ring(r.x, r.y, r.hw, width, ink.Alpha(0.15))
 	if left > 0 {
 		b.arc(r.x, r.y, r.hw, width, 0, left*2*math.Pi, ink)
 	}
 	if age < 1 && b.say.Slow && !b.v.ReducedMotion && !b.v.Hidden.Has(trace.ClassHeartbeat) {
-		// The heartbeat pulls the end of the ring back to the top.
-		sin, cos := sincos(left * 2 * math.Pi)
-		radius := r.hw - width/2
-		b.heart(r.x+sin*radius, r.y-cos*radius, 0.32*r.hw, b.t.Ink.Alpha(4*(1-age)))
+		// A pulse around the ring shows that a message from the leader has just refilled it.
+		opacity := 0.5 * (1 - age) * mix(1, fadedOpacity, b.p.traffic.faded)
+		b.ring(r.x, r.y, r.hw+(3+2*age)*b.k, 3*b.k, ink.Alpha(opacity))
 	}
 }
 

@@ -71,7 +71,7 @@ func (b *pen) drawAfterimage(f *trace.Flight, from, to int, age float32) {
 	}
 	c, first := b.course(from, to), len(b.p.Shapes)
 	x, y := c.at(c.length)
-	b.trail(c.x, c.y, x, y, 3*b.k, b.t.Ink2)
+	b.trail(c.x, c.y, x, y, 3*b.k, b.messageColor(f))
 	b.drawFlight(f, &c, 1)
 	b.done()
 	b.fade(first, 2*(1-age))

@@ -44,28 +44,38 @@ func lastWriteOfKey(n *trace.NodeState, requests []receipts.Receipt, key string,
 	return last
 }
 
-// drawOwner puts the figure from the visitor's card on the corner of an entry that they wrote.
+// isVisitorsWrite reports whether an entry is marked with the figure from the visitor's card.
+func (b *pen) isVisitorsWrite(c cell) bool {
+	if !b.say.Annotated || !b.p.lay.visitor.shown() {
+		return false
+	}
+	write, _ := b.say.WriteAt(c.entry())
+	return write != nil
+}
+
+// drawOwner puts the visitor's figure on the corner of an entry in a lane, if they wrote it.
 func (b *pen) drawOwner(r rect, c cell) {
-	if !b.say.Annotated || !b.p.lay.visitor.shown() || r.hw < 17*b.k || r.hh < 10*b.k {
+	if r.hw < 17*b.k || r.hh < 10*b.k || !b.isVisitorsWrite(c) {
 		return
 	}
-	if write, _ := b.say.WriteAt(c.entry()); write != nil {
-		above := 11 * b.k // clear of one line of text, or of two
-		if r.hh >= 13*b.k {
-			above = 16 * b.k
-		}
-		at := rect{r.left() + 3*b.k, min(r.top()+b.k, r.y-above), 6 * b.k, 6 * b.k}
-		if b.p.lay.disk.shown() { // the term and the vote are written above the log
-			at.y = 2*r.y - at.y
-		}
-		first := len(b.p.Shapes)
-		b.mark(markYours, at)
-		b.disc(at.x, at.y, at.hw, b.t.Card)
-		b.person(at.x, at.y-0.5*b.k, 0.55*b.k)
-		if b.p.lay.style == lanes {
-			b.p.owners = append(b.p.owners, ownerMark{at.grown(-2 * b.k), first, len(b.p.Shapes)})
+	above := 11 * b.k // clear of one line of text, or of two
+	if r.hh >= 13*b.k {
+		above = 16 * b.k
+	}
+	at := rect{r.left() + 3*b.k, min(r.top()+b.k, r.y-above), 6 * b.k, 6 * b.k}
+	if b.p.lay.disk.shown() { // the term and the vote are written above the log
+		at.y = 2*r.y - at.y
+	}
+	for i := range b.p.servers {
+		if b.p.servers[i].seats.area.touches(at.grown(-b.k)) {
+			return
 		}
 	}
+	first := len(b.p.Shapes)
+	b.mark(markYours, at)
+	b.disc(at.x, at.y, at.hw, b.t.Card)
+	b.person(at.x, at.y-0.5*b.k, 0.55*b.k)
+	b.p.owners = append(b.p.owners, ownerMark{at.grown(-2 * b.k), first, len(b.p.Shapes)})
 }
 
 // ownerMark is a figure that drawOwner has drawn on a lane, and the range of its shapes.

@@ -169,11 +169,15 @@ func (b *pen) drawVisitorMessages() {
 			}
 			b.reserve(area)
 		}
+		first := len(b.p.Shapes)
 		b.showsArea(Target{Kind: TargetRequest, Node: r.Last.Node, Event: r.Last.Request}, area)
 		if b.fillRect(area, area.hh, fill); e.response {
 			b.outlineRect(area, area.hh, 1.6*b.k, ink)
 		}
 		b.bold(area.x, area.y, theme.TextPanel, Centred, ink, text)
+		if e.response && b.v.Playing { // it must not cover the leader at the moment of the commit
+			b.fade(first, 4*(1-e.part))
+		}
 		b.done()
 	}
 }

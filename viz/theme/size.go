@@ -24,7 +24,6 @@ const (
 	ExitTime   = 900 * raft.Millisecond  // an erased entry collapses, or one folds into a snapshot
 	EaseTime   = 110 * raft.Millisecond  // the time constant of all other transitions
 	CauseTime  = 2200 * raft.Millisecond // the time needed to read a caption
-	LegendTime = 9 * raft.Second         // the legend stays after it has named a new mark
 	LabelTime  = 900 * raft.Millisecond  // a label stays after its message has arrived
 	RefillTime = 700 * raft.Millisecond  // a heartbeat refills an election timer
 	GlideTime  = 550 * raft.Millisecond  // places move so long when the layout changes

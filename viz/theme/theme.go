@@ -3,7 +3,7 @@
 // that CSS writes.
 //
 // Each colour has one meaning. A hue is a term, and its strength says how safe an entry is. Red is
-// harm, green is a confirmed answer, grey is a server that is down, and messages are drawn in ink.
+// harm, green is a confirmed answer, and grey is a server that is down.
 package theme
 
 import "github.com/raftarium/raftarium/raft"

@@ -47,6 +47,9 @@ type Source struct {
 	// Library is set if the simulated servers run another Raft library. It reports neither what a
 	// leader knows of its followers, nor every change between follower and learner.
 	Library bool
+	// InfersProgress is set if leaders do not report their matchIndex for each follower. It is then
+	// inferred from messages, or unknown.
+	InfersProgress bool
 	// Partial is set if the observer cannot count a majority itself, because a member is not
 	// visible or the voters are not known. Conclusions then rest on the members' reports.
 	Partial      bool
@@ -164,6 +167,7 @@ func sourceOf(in *Input) Source {
 		source.RealTime = h.Clock == trace.Running || h.Epoch != 0
 		source.Polled, source.SkipsNoop = h.Caps&trace.Looked != 0, h.Caps&trace.SkipsNoop != 0
 		source.Library = !source.RealTime && h.Engine == "etcd"
+		source.InfersProgress = facts.ProgressReportsOf(h) == facts.ProgressUnreported
 		source.Founders = len(h.Members)
 	}
 	return source

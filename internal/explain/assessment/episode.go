@@ -100,7 +100,7 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 	case EarlyAck:
 		return s.Current && s.Holds(e.Entry) && s.Saved < e.Entry.Index
 	case Commit:
-		return sameTerm && s.Leads() && s.Majority == Yes && s.Last == e.Entry
+		return sameTerm && s.Leads() && s.Majority == Yes
 	case StepDown:
 		return sameTerm && s.Role == raft.Follower && s.Follows == 0
 	case Truncation:

@@ -69,7 +69,8 @@ func (c on) tied() bool {
 // The progress of a campaign. The detail of the first three is for screen readers.
 var (
 	SavesVote = &Kind{name: "campaign.savesVote", about: OfServer, section: "5.2", fleeting: true,
-		long: "{server} is a candidate in term {term} and is saving its own vote.", short: "saving",
+		long:   "{server} is a candidate in term {term} and is saving its own vote.",
+		short:  "saving its vote",
 		detail: "candidate in term {term}, saving its own vote",
 		holds:  func(c on) bool { return c.savesVote() },
 		args:   func(c on) Statement { return Statement{Count: c.a.Count(c.s.Config, nobody)} }}
@@ -92,7 +93,7 @@ var (
 		long: "Its first vote is its own", short: "Votes for itself",
 		holds: func(c on) bool { return c.alone() }}
 	TimedOut = &Kind{name: "campaign.timedOut", about: OfServer,
-		long: "Timed out, and votes for itself", short: "Votes for itself",
+		long: "Timed out, and votes for itself", title: "Timed out", short: "Votes for itself",
 		holds: func(c on) bool { return c.alone() && c.timedOut() }}
 	TimedOutEarly = &Kind{name: "campaign.timedOutEarly", about: OfServer,
 		long: "Timed out too early", detail: "A vote is still on its way",
@@ -146,7 +147,7 @@ var (
 		},
 		args: func(c on) Statement { return Statement{At: c.s.Since} }}
 	Elected = &Kind{name: "campaign.elected", about: OfServer,
-		long: "Elected: {count} is a majority", short: "Elected by {count}",
+		long: "Elected: {count} are enough", title: "Elected", short: "{count} are enough",
 		holds: func(c on) bool { return c.won() && !c.s.Config.Joint() && c.s.Votes.New.Of > 1 },
 		args:  func(c on) Statement { return Statement{Count: c.s.Votes, At: c.s.Since} }}
 	WonWith = &Kind{name: "campaign.wonWith", about: OfServer, section: "5.2",
@@ -177,9 +178,9 @@ func (c on) won() bool {
 		c.s.Votes.Enough() && !changed
 }
 
-// OverdueBelow is the remaining fraction of an election timeout, in percent, below which a
+// overdueBelow is the remaining fraction of an election timeout, in percent, below which a
 // heartbeat is overdue.
-const OverdueBelow = 60
+const overdueBelow = 60
 
 // A follower's election timer.
 var (
@@ -197,7 +198,7 @@ var (
 		holds: func(c on) bool {
 			t := c.s.Timer
 			return c.acts(raft.Follower) && c.s.Counts(c.s.ID) && !c.s.BadClock &&
-				t.Deadline > c.a.Now && 100*(t.Deadline-c.a.Now) < OverdueBelow*(t.Deadline-t.From)
+				t.Deadline > c.a.Now && 100*(t.Deadline-c.a.Now) < overdueBelow*(t.Deadline-t.From)
 		},
 		args: func(c on) Statement {
 			ms := int64((c.s.Timer.Deadline - c.a.Now + raft.Millisecond - 1) / raft.Millisecond)

@@ -45,8 +45,9 @@ func (c on) committed() *assessment.Episode {
 // A leader's count of the copies of an entry.
 var (
 	CountsCopies = &Kind{name: "copies.known", about: OfServer, args: knownCopies,
-		short: "{number} {copy|copies} known, needs {majority}",
-		holds: func(c on) bool { return c.collects() }}
+		short:  "{number} {copy|copies} known, needs {majority}",
+		detail: "{number} known, needs {majority}",
+		holds:  func(c on) bool { return c.collects() }}
 	AwaitsMajority = &Kind{name: "copies.awaitsMajority", about: OfServer, args: knownCopies,
 		long: "{entry} waits for a majority", short: "No majority yet",
 		holds: func(c on) bool { return c.collects() }}
@@ -61,15 +62,16 @@ var (
 				}) != nil
 		}}
 	JustCommitted = &Kind{name: "copies.committed", about: OfServer,
-		long: "Saved on {count}: committed", detail: "{majority} of {number} is a majority",
-		short: "Committed",
+		long: "Committed: {majority} of {number} are enough", title: "{entry} committed",
+		short: "{majority} of {number} are enough",
 		holds: func(c on) bool {
 			e := c.committed()
-			return e != nil && c.a.SavedCopies(c.s, e.Entry).Enough()
+			return e != nil && c.s.KnownCopies(e.Entry.Index).Enough() &&
+				c.a.SavedCopies(c.s, e.Entry).Enough()
 		},
 		args: func(c on) Statement {
 			s := fromEpisode(c.committed())
-			s.Count, s.Number = c.a.SavedCopies(c.s, s.Entry), int64(len(c.s.Config.Voters))
+			s.Count, s.Number = c.s.KnownCopies(s.Entry.Index), int64(len(c.s.Config.Voters))
 			return s
 		}}
 	BelievesSaved = &Kind{name: "copies.believed", about: OfServer,

@@ -31,15 +31,13 @@ var (
 		holds: func(c on) bool { return c.acts(raft.Follower) }}
 	Leader = &Kind{name: "server.leader", about: OfServer, long: "Leader",
 		holds: func(c on) bool { return c.acts(raft.Leader) }}
-	Candidate = &Kind{name: "server.candidate", about: OfServer, long: "Candidate", short: "Asking",
+	Candidate = &Kind{name: "server.candidate", about: OfServer, long: "Candidate",
 		holds: func(c on) bool { return c.acts(raft.Candidate) }}
-	PreCandidate = &Kind{name: "server.preCandidate", about: OfServer,
-		long: "Pre-candidate", short: "Asking",
+	PreCandidate = &Kind{name: "server.preCandidate", about: OfServer, long: "Pre-candidate",
 		holds: func(c on) bool { return c.acts(raft.PreCandidate) }}
 	Learner = &Kind{name: "server.learner", about: OfServer, long: "Learner", detail: "not a voter",
 		holds: func(c on) bool { return c.acts(raft.Learner) }}
 	Outsider = &Kind{name: "server.outsider", about: OfServer, long: "Not a member",
-		short: "Outside",
 		holds: func(c on) bool {
 			return c.s.Runs() && !c.s.Member() && !c.s.Leads() && !c.s.Campaigns()
 		}}

@@ -92,8 +92,8 @@ var logChecks = checks{
 	},
 	status.JustCommitted: func(c claim) bool {
 		return c.leading() && c.hasQuorum(c.s) && c.s.Commit >= c.Entry.Index &&
-			c.counted(c.saved) &&
-			c.majority()
+			c.counted(c.acknowledged(c.s, c.Entry.Index)) && c.majority() &&
+			enough(c.count(c.s.config, c.saved))
 	},
 	status.BelievesSaved: func(c claim) bool {
 		return c.leading() && !c.lawful() && c.s.Commit >= c.Entry.Index

@@ -62,7 +62,7 @@ function sheet(main, { name, title, lesson, section: where, bug, steps, own, cla
 // signs tells those that the sheet has.
 const signs = (bug, rows, isScript) => [isScript ? "The server with the crown is the leader."
 	: "Each picture shows the result of its step. The server with the crown is the leader.",
-	"A ring is an election timer, a heart is a heartbeat, and a thin bar is a new leader’s empty entry.",
+	"A ring is an election timer, a heart is a heartbeat, and a box with a dash is a new leader’s empty entry.",
 	bug && "Red shows where a promise of Raft is broken.",
 	rows.length > 0 && "In the logs, each box is an entry with its term. A dark box with a tick means "
 		+ "that the server knows the entry is committed.",

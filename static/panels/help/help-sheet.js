@@ -5,12 +5,13 @@ import { define, Panel } from "../panel.js";
 import { KEYS } from "../../commands/keys.js";
 
 const SIGNS = [
-	["leader", "Leader", "a crown and a strong border"],
+	["leader", "Leader", "a crown and a filled header"],
 	["follower", "Follower", "the arc around its name counts down to its election timeout"],
 	["heartbeat", "Heartbeat", "it refills the timer of a follower"],
-	["vote", "Vote", "requests are filled, and replies are hollow"],
+	["vote", "Vote", "a question mark asks for it, and it returns as a circle with the voter's name"],
 	["append", "Entries", "they travel from the leader's log to the others"],
-	["snapshot", "Snapshot", "a block that replaces old entries; it is sent in numbered pieces"],
+	["commit", "Seats", "each vote or saved copy takes a seat beside the server that counts it; the marked seats are a majority"],
+	["snapshot", "Snapshot", "a block that replaces old entries; a large one is sent in numbered pieces"],
 	["transfer", "Hand-over", "a bolt: the leader asks a server to replace it"],
 	["eye", "Read", "an eye: a server asks the leader which entries it must apply before it answers a read"],
 	["doubt", "In doubt", "it may have lost data that it had acknowledged"],
@@ -22,7 +23,7 @@ const LOGS = [
 	["saved", "x = 5", "Pale: saved, but this server does not know it to be committed."],
 	["committed", "x = 5 ✓", "Solid, with a tick: committed. Only a committed entry cannot be lost."],
 	["lost", "x = 5 ✗", "Red: committed, and then lost. A promise of Raft is broken."],
-	["committed noop", "", "A new leader starts its term with an entry that changes nothing."],
+	["committed noop", "–", "A new leader starts its term with an entry that changes nothing."],
 ];
 
 const LOG_PANEL = "In the Logs tab, the vertical line marks the last committed entry, and underlined entries have "

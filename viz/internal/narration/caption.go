@@ -27,6 +27,8 @@ const (
 type Caption struct {
 	Text, Detail, Brief string
 	Tone                Tone
+	// IsCount is set if the caption only describes a count, so that seats can replace it.
+	IsCount bool
 }
 
 // need is a set of conditions on the picture. They can only hide a statement that is true.
@@ -100,6 +102,10 @@ var (
 			shown: refillIsReadable},
 	}
 )
+
+// countCaptions has the kinds of caption that say no more than seats do.
+var countCaptions = []*status.Kind{status.TimedOut, status.VotesForItself, status.Elected,
+	status.AwaitsMajority, status.AwaitsReplies, status.JustCommitted}
 
 // CaptionOf returns the most important caption of the server at a place. While harm is shown, there
 // are no others. A server that the spotlight has dimmed shows only harm.
@@ -188,7 +194,8 @@ func (t *Narrator) caption(n *trace.NodeState, s status.Statement, tone Tone) Ca
 	if s.Kind == status.SkipsRetry && s.EntryName == "" {
 		w.Detail = ""
 	}
-	return Caption{Text: w.Long, Detail: w.Detail, Brief: w.Short, Tone: tone}
+	return Caption{Text: w.Long, Detail: w.Detail, Brief: w.Short, Tone: tone,
+		IsCount: slices.Contains(countCaptions, s.Kind)}
 }
 
 func annotated(t *Narrator, _ *trace.NodeState) bool       { return t.Annotated }

@@ -12,7 +12,7 @@
 //	config.go        the members; server_state.go has predicates about one server
 //	header.go        a server's role, term and status; footer.go has its process and values
 //	caption.go       the statement under a server, and which one takes precedence
-//	tally.go, timer.go, disk.go, members.go, serial.go
+//	tally.go, seats.go, timer.go, disk.go, members.go, serial.go
 //	                 the counts and marks beside a server, by topic
 //	partition.go     the sides of a partition
 //	harm.go          lost writes and other safety violations

@@ -168,22 +168,13 @@ func (t *Narrator) EntryTerm(c Entry) string {
 }
 
 // EntryDetail returns the second line of an entry's label, in a long and a brief form. It holds the
-// term, and either "retry" or the index. The lanes layout omits the index, because its ruler
-// already shows it. skipped marks a retry that had no effect, and matters an entry whose index even
-// a lesson shows.
-func (t *Narrator) EntryDetail(c Entry, skipped, matters bool) (long, brief string) {
+// term, and says whether the entry is a retry. skipped marks a retry that had no effect.
+func (t *Narrator) EntryDetail(c Entry, skipped bool) (long, brief string) {
 	term := t.EntryTerm(c)
 	if _, own := t.WriteAt(c); (own.Retry || skipped) && t.Annotated {
 		return t.Join("retry", term), "retry"
 	}
-	if t.Ruler || !matters && !t.Annotated || t.Label(c).text == "" {
-		return term, term
-	}
-	index := t.Number(indexOf, uint64(c.Index))
-	if term == "" {
-		return index, index
-	}
-	return t.Join(index, term), t.Pair(index, " ", term)
+	return term, term
 }
 
 // FindWrite returns the index of the newest entry with a given text, such as "x = 5", among a

@@ -29,8 +29,9 @@ func (t *Narrator) TermText(n *trace.NodeState) string {
 	return t.Number(TermOf, uint64(n.Term))
 }
 
-// Status returns the most important fact about a server other than its role and term, or "".
-func (t *Narrator) Status(n *trace.NodeState) string {
+// Status returns the most important fact about a server other than its role and term, or "". It
+// leaves out the count of votes or copies if the server has seats, which show that count.
+func (t *Narrator) Status(n *trace.NodeState, hasSeats bool) string {
 	s := t.server(n)
 	if text := t.Condition(n); text != "" || !s.Runs() || t.hides(HideLabels) {
 		return text
@@ -48,9 +49,11 @@ func (t *Narrator) Status(n *trace.NodeState) string {
 	case t.RateText(n) != "":
 		return t.RateText(n)
 	}
-	if count := t.TallyOf(n); count.Yes < count.Needs && s.Campaigns() {
+	count := t.TallyOf(n)
+	counting := count.Yes < count.Needs && !hasSeats
+	if counting && s.Campaigns() {
 		return t.short(n, status.SavesVote, status.HasVotes, status.HasPreVotes)
-	} else if count.Yes < count.Needs {
+	} else if counting {
 		if s := t.leaderCount(n); s.Kind == status.CountsCopies || s.Kind == status.CountsReplies {
 			return t.word(s).Short
 		}

@@ -83,11 +83,8 @@ func (w *Words) MatchIndexText(i raft.Index) string {
 	return w.Around("matchIndex ", uint64(i), "")
 }
 
-// PieceText returns the label of one of count pieces of the snapshot that ends at an index.
-func (w *Words) PieceText(upTo raft.Index, number, count uint64) string {
-	if count <= 1 {
-		return w.Span(1, upTo)
-	}
+// PieceText returns the label of one of count pieces of a snapshot.
+func (w *Words) PieceText(number, count uint64) string {
 	return w.Pair("piece", " ", w.Share(int(number), int(count)))
 }
 
@@ -108,7 +105,7 @@ func (t *Narrator) Summary(n *trace.NodeState, harm Caption, condition string) C
 		return Caption{}
 	}
 	c := Caption{Text: t.Join(t.Name(n.ID), role), Tone: harm.Tone,
-		Detail: cmp.Or(harm.Text, t.Status(n), t.TallyCaption(n).Text)}
+		Detail: cmp.Or(harm.Text, t.Status(n, false), t.TallyCaption(n).Text)}
 	if t.Leads(n) {
 		c.Text, c.Brief = t.Join(c.Text, t.TermText(n)), c.Text
 	} else if !facts.Campaigns(n) && harm.Text == "" {

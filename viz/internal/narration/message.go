@@ -231,9 +231,6 @@ func (t *Narrator) RaisesCommit(f *trace.Flight) bool {
 // replaced the entry, so then it is named by its index.
 func (t *Narrator) nameAt(leader raft.NodeID, i raft.Index) string {
 	if n := t.State.Node(leader); n != nil && n.Role == raft.Leader {
-		if t.Cards && t.Annotated && t.IsEmpty(n, i) {
-			return "empty entry" // it is too narrow to show its index
-		}
 		return t.EntryName(n, i)
 	}
 	return t.Entries(i, i)

@@ -54,8 +54,6 @@ type Detail struct {
 	Readable raft.Time
 	Still    bool // there is no next frame, so no work may be postponed
 
-	Cards       bool // each log is on a card, where empty entries have no index
-	Ruler       bool // a ruler shows the indexes of the entries
 	Disks       bool // disk and memory are shown separately
 	Brackets    bool // the counts of Electorates are shown
 	LongSerials bool // a receipt has space for the word "serial"

@@ -87,7 +87,10 @@ func (p *Past) Add(ev *trace.Event) {
 		p.record(ev.ID.Node).received = body.Msg
 		if m := p.Find(body.Msg); m != nil && m.Fate != trace.Arrived {
 			m.Fate, m.FateAt = trace.Arrived, ev.At
+			p.record(ev.ID.Node).countVote(&m.Message)
 		}
+	case trace.Saved:
+		p.record(ev.ID.Node).count(countedReply{from: ev.ID.Node, match: body.Last.Index})
 	case trace.Rescheduled:
 		if m := p.Find(body.Msg); m != nil && body.Due == 0 {
 			m.delayed = true
@@ -113,8 +116,11 @@ func (p *Past) sent(f trace.Flight) {
 	case *raft.AppendEntriesReply:
 		before, ok := lastBody[*raft.AppendEntriesReply](p, from, to)
 		entries := p.Last(to, from, Hide(trace.ClassAppend))
+		// A reply that repeats a dropped acknowledgement is still news to the leader.
+		last := p.Last(from, to, Hide(trace.ClassAppendReply))
+		dropped := last != nil && last.Fate == trace.Died && !last.Routine
 		m.Routine = body.Success && (body.Match == 0 || entries == nil ||
-			ok && before.Success && body.Match <= before.Match)
+			ok && before.Success && body.Match <= before.Match && !dropped)
 		m.probe = body.Success && body.Match > 0 && reportsMismatch(before)
 		p.markProbes(to, from, body)
 	case *raft.InstallSnapshot:

@@ -1,6 +1,8 @@
 package narration
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -13,6 +15,37 @@ type PastServer struct {
 
 	received     trace.EventID // the last message that was delivered to it
 	commitSource trace.EventID // the last message before its commit index advanced
+
+	replies []countedReply // since it last campaigned, in the order of their arrival
+}
+
+// countedReply is a vote that a server has received, or a matchIndex that it has learned. The
+// server's own saves count as replies from itself.
+type countedReply struct {
+	from    raft.NodeID
+	voteFor raft.Term
+	match   raft.Index
+}
+
+// maxCountedReplies limits PastServer.replies. The oldest ones are dropped first.
+const maxCountedReplies = 64
+
+// countVote records a delivered message if it grants a vote.
+func (s *PastServer) countVote(m *raft.Message) {
+	if reply, ok := m.Body.(*raft.RequestVoteReply); ok && reply.Granted && !reply.Pre {
+		s.count(countedReply{from: m.From, voteFor: reply.ForTerm})
+	}
+}
+
+// count records a reply, unless it repeats an earlier one.
+func (s *PastServer) count(r countedReply) {
+	if slices.Contains(s.replies, r) {
+		return
+	}
+	if len(s.replies) == maxCountedReplies {
+		s.replies = slices.Delete(s.replies, 0, 1)
+	}
+	s.replies = append(s.replies, r)
 }
 
 // TimerReset is a reset of a server's election timer.
@@ -57,6 +90,10 @@ func (s *PastServer) decided(at raft.Time, note *raft.Note) {
 			r.Before, r.Left = r.At, FractionLeft(r.At, r.deadline, at)
 		}
 		r.At, r.deadline, r.ByLeader = at, at+note.Left, note.Why == raft.WhyHeardLeader
+	case raft.NoteBecameCandidate:
+		s.replies = s.replies[:0]
+	case raft.NoteProgress:
+		s.count(countedReply{from: note.Peer, match: note.Match})
 	case raft.NoteCommitAdvanced:
 		s.commitSource = s.received
 	case raft.NoteReadBegun:

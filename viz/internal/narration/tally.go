@@ -15,6 +15,10 @@ type Tally struct {
 	pre         bool // it counts pre-votes
 }
 
+// decisionTime is how long a won election or a commit is highlighted, in the time of the run. For
+// that long, a commit is shown even if the leader is already counting the copies of a later entry.
+const decisionTime = 2 * raft.Millisecond
+
 // TallyOf returns the votes, copies or replies that a server is counting, or has just counted.
 func (t *Narrator) TallyOf(n *trace.NodeState) Tally {
 	switch s := t.server(n); {
@@ -56,8 +60,12 @@ func (t *Narrator) leaderCount(n *trace.NodeState) (s status.Statement) {
 		return s
 	}
 	if t.Unhurried && !t.hides(HideCommit|HideLogs) {
-		s = t.first(n, status.CountsCopies, status.BelievesSaved, status.JustCommitted)
-		if s.Kind == status.CountsCopies || s.Kind != nil && t.recentTally(s.At) {
+		s = t.first(n, status.BelievesSaved, status.JustCommitted)
+		isLast := s.Entry.Index == n.Log.Last().Index
+		if s.Kind != nil && (t.Now-s.At <= decisionTime || isLast && t.recentTally(s.At)) {
+			return s
+		}
+		if s = t.first(n, status.CountsCopies); s.Kind != nil {
 			return s
 		}
 	}

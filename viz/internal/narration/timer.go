@@ -2,14 +2,9 @@ package narration
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
-	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
-
-// OverdueBelow is the remaining fraction of an election timeout below which the timer is drawn in
-// full ink. A heartbeat normally resets the timer before then.
-const OverdueBelow = status.OverdueBelow / 100.0
 
 // FractionLeft returns the fraction of the interval [from, deadline] that remains at time now.
 func FractionLeft(from, deadline, now raft.Time) float32 {

@@ -1,0 +1,81 @@
+package scene
+
+// This file writes the indexes of entries: in a line above the log of each card, or in one ruler
+// above all lanes.
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// indexLine is the height of the line above the log of a card, in CSS pixels.
+const indexLine = 16
+
+// indexArea returns the part of a card's index line that is above the column r.
+func (b *pen) indexArea(r rect) rect {
+	return rect{r.x, r.top() - (indexLine/2-0.5)*b.k, r.hw, 6 * b.k}
+}
+
+// labelEntry writes the index above the entry r of a card. If there is room, it adds a tick for a
+// committed entry, and the visitor's figure for one that they wrote.
+func (b *pen) labelEntry(r rect, c cell) {
+	k, line := b.k, b.indexArea(r)
+	text, size := b.fit(2*r.hw-k, theme.TextSmall, false, b.say.Span(c.index, c.index))
+	if !b.say.Annotated && !c.matters {
+		text = ""
+	}
+	b.text(line.x, line.y, size, Centred, b.t.Ink2, text)
+	var offset float32 // of the marks on both sides of the index
+	if text != "" {
+		offset = (b.width(text, size, false)/2 + 7) * k
+	}
+	if offset+5*k > r.hw {
+		return
+	}
+	if c.committed > 0.6 && !c.skipped && !b.hides(HideCommit) {
+		b.tick(line.x+offset, line.y, 5.5*k, 1.6*k, b.t.Ink2)
+	}
+	if b.isVisitorsWrite(c) {
+		b.mark(markYours, rect{line.x - offset, line.y, 6 * k, 6 * k})
+		b.person(line.x-offset, line.y, 0.55*k)
+	}
+}
+
+// labelFold writes a range of indexes above the fold r of a card, or only its end as "≤11".
+func (b *pen) labelFold(r rect, from, to raft.Index) {
+	w, line := b.say, b.indexArea(r)
+	text, size := b.fit(2*r.hw-b.k, theme.TextSmall, false, w.Span(from, to),
+		w.Around("≤", uint64(to), ""), w.Span(to, to))
+	b.text(line.x, line.y, size, Centred, b.t.Ink2, text)
+}
+
+// drawRuler writes the log indexes above the first lane, starting with the wide columns.
+func (b *pen) drawRuler() {
+	if b.p.lay.style != lanes || !b.showsLogs() || b.p.lay.disk.shown() {
+		return
+	}
+	w, y := &b.p.servers[0].window, b.p.Places[0].box.top()-9*b.k
+	padding := float32(2)
+	if w.tight {
+		padding = 0.5
+	}
+	for _, wide := range [...]bool{true, false} {
+		for c := range w.n {
+			r := b.columnRect(0, c)
+			from, to := w.indexes(c)
+			text, size := b.fit(2*r.hw+8*b.k, theme.TextSmall, false, b.say.Span(from, to))
+			areaOf := func(text string) rect {
+				return rect{r.x, y, (b.width(text, size, false)/2 + padding) * b.k, 6 * b.k}
+			}
+			if long := b.say.Entries(from, to); !b.v.Annotation.terms &&
+				b.width(long, size, false)*b.k < 2*r.hw-8*b.k && b.vacant(areaOf(long)) {
+				text = long
+			}
+			area := areaOf(text)
+			if wide == (2*r.hw > sliverWidth*b.k) && text != "" && b.vacant(area) {
+				b.reserve(area)
+				b.text(r.x, y, size, Centred, b.t.Ink2, text)
+			}
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package scene
+
+// A token is a vote or an acknowledgement in flight, with the name of its sender. It stops in front
+// of its receiver's seats, and takes a seat only once it has been delivered.
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/internal/narration"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// tokenRadius is half the size of a token, in CSS pixels.
+const tokenRadius = 12
+
+// token is a token that is drawn in this frame.
+type token struct {
+	flight *trace.Flight
+	area   rect
+	length float32 // of its link
+}
+
+// isToken reports whether a message is drawn as a token. In a small or busy picture, votes and
+// acknowledgements are icons without a name.
+func (b *pen) isToken(f *trace.Flight) bool {
+	if !b.say.Slow || b.flights > maxMovingCells || !b.p.allowsSeats() || b.waits(f) {
+		return false
+	}
+	kind := b.markOf(f)
+	return kind == markVote || kind == markAcknowledgement
+}
+
+// tokenEnd returns the fraction of a link at which a token meets its receiver's card or seats.
+func (b *pen) tokenEnd(link *course, to int) float32 {
+	card, seats := b.p.Places[to].box, b.p.servers[to].seats.area
+	end := link.length
+	if b.p.lay.narrowTracks() { // tokens share one track, so those from farther away stop sooner
+		lanesPassed := link.length/b.p.lay.dy - 1
+		end -= (2*lanesPassed + 1) * tokenRadius * b.k
+	}
+	for b.p.lay.style == cards && end > 0 {
+		x, y := link.at(end)
+		if r := (rect{x: x, y: y}).grown(tokenRadius * b.k); !r.touches(card) && !r.touches(seats) {
+			break
+		}
+		end -= 3 * b.k
+	}
+	return max(end, 0) / link.length
+}
+
+// tokenCorner returns the corner radius of a round vote or a square acknowledgement.
+func tokenCorner(r rect, isVote bool) float32 {
+	if isVote {
+		return r.hh
+	}
+	return 0.4 * r.hh
+}
+
+// writeName writes a server's name into a token, or only its number if the name is too long.
+func (b *pen) writeName(r rect, id raft.NodeID, ink theme.Color) {
+	name, size := b.fit(2*r.hw-2*b.k, theme.TextSmall, true, b.say.Name(id),
+		b.say.Number(narration.Plain, uint64(id)))
+	b.bold(r.x, r.y, size, Centred, ink, name)
+}
+
+// labelToken writes what a token says beside it. Only the token with the longest link has words.
+func (b *pen) labelToken() {
+	t, k := b.p.traffic.labelled, b.k
+	if t.flight == nil || b.hides(HideLabels) || b.say.Harmed {
+		return
+	}
+	m := &t.flight.Message
+	text, _ := b.say.MessageText(m, false)
+	half := (b.width(text, theme.TextSmall, true)/2 + 3) * k
+	allowed := func(r rect) bool { return b.p.clearFor(r) && !r.touches(t.area) }
+	// During playback, a search for space would make the label jump.
+	maxShift := 30 * k * b.p.traffic.rest
+	for _, side := range [...]float32{1, -1} {
+		r := rect{t.area.x + side*(t.area.hw+half+2*k), t.area.y, half, 8 * k}
+		if r, ok := b.placeLabel(r, maxShift, allowed); ok {
+			b.reserve(r)
+			b.fillRect(r, 5*k, b.t.Stage)
+			b.bold(r.x, r.y, theme.TextSmall, Centred, b.t.Ink, text)
+			return
+		}
+	}
+}
