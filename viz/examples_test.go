@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/input"
 	"github.com/raftarium/raftarium/viz/panel"
+	"github.com/raftarium/raftarium/viz/player"
 )
 
 var addressesVisitor = regexp.MustCompile(`^Your? |\(your `)
@@ -45,7 +46,7 @@ func checkOwn(t *testing.T, a *aquarium, since raft.Time, want ...string) {
 		}
 	}
 	g.beginFilm(0, p.At(), raft.Second, false)
-	g.film.advance(p.At())
+	g.film.advance(player.Moment{At: p.At()})
 	if len(g.film.view.Receipts) != len(want) {
 		t.Errorf("at %d: a film has %d receipts, want %q", p.At(), len(g.film.view.Receipts), want)
 	}

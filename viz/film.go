@@ -61,7 +61,7 @@ func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 	b = append(b, `],"texts":[`...)
 	var previous [2]string
 	for i, m := range f.moments {
-		f.advance(m.At)
+		f.advance(m)
 		title, text := g.subtitle(f.view.Assessment, true)
 		if i > 0 && previous == [2]string{title, text} {
 			continue
@@ -85,7 +85,7 @@ func (g *Game) drawFilm(k int64, width, height float32, settled bool) string {
 		return ""
 	}
 	m := f.moments[k]
-	f.advance(m.At)
+	f.advance(m)
 	f.past.Follow(f.line, f.cursor.Ordinal())
 	v := f.view
 	v.Width, v.Height = clampSide(width), clampSide(height)
@@ -98,11 +98,15 @@ func (g *Game) drawFilm(k int64, width, height float32, settled bool) string {
 }
 
 // advance moves the film to a moment, and assesses it.
-func (f *film) advance(at raft.Time) {
-	f.cursor.Forward(at)
+func (f *film) advance(m player.Moment) {
+	if m.Ordinal > 0 {
+		f.cursor.SeekOrdinal(m.Ordinal)
+	} else {
+		f.cursor.Forward(m.At)
+	}
 	k, header := f.cursor.Ordinal(), f.player.Header()
-	f.view.Receipts = f.player.ReceiptLog().At(f.view.Receipts[:0], k, at)
-	in := assessment.Input{State: f.cursor.State(), Header: &header, Now: at,
+	f.view.Receipts = f.player.ReceiptLog().At(f.view.Receipts[:0], k, m.At)
+	in := assessment.Input{State: f.cursor.State(), Header: &header, Now: m.At,
 		Receipts: f.view.Receipts, History: f.player.History(), Ordinal: k}
 	in.Lost = lostIn(f.book, &in, f.view.Bodies)
 	f.view.Assessment = f.assessor.Assess(in)

@@ -64,6 +64,7 @@ type Player struct {
 	placed  bool      // of a running source: the play-head has found its first place
 	speed   float64
 	tempo   tempo
+	hold    majorityHold
 
 	captions []raft.Time // sorted times at which the captions of a lesson change
 
@@ -157,7 +158,7 @@ func (p *Player) Tick(wall raft.Time) {
 			p.chase()
 		}
 	} else {
-		p.drive(min(wall, frameLimit))
+		p.driveAndHold(min(wall, frameLimit))
 	}
 	p.arrive()
 	p.show()
@@ -303,12 +304,12 @@ func (p *Player) drive(wall raft.Time) {
 	moving := p.playing && !p.frozen && !p.over && len(p.queue) == 0
 	p.pull(p.aim) // what came since the last tick
 	p.opening(wall)
-	if p.back {
+	if p.back || p.hold.trailing {
 		if p.playing && !p.frozen {
 			p.advance(min(float64(wall)*p.speedAt(p.head), p.maxAdvance(p.head)))
 		}
 		if p.head >= p.reached {
-			p.head, p.back, p.exact = p.reached, false, false
+			p.head, p.back, p.exact, p.hold.trailing = p.reached, false, false, false
 		}
 		return
 	}

@@ -24,6 +24,9 @@ type Replay struct {
 	cues    []cue  // one for each event; never empty
 	flights map[leg]*flight
 	steps   []ReplayStep
+	// decision is the index of the cue that starts a majority hold, or 0.
+	decision int
+	hold     majorityHold
 
 	elapsed raft.Time // wall time
 	shown   int       // the number of cues that have been reached
@@ -93,7 +96,13 @@ func (p *Player) startReplay(e Episode, from raft.Time) {
 // effect can have the same time.
 func (p *Player) advanceReplay(wall raft.Time) {
 	r := p.replay
-	if r.elapsed += wall; r.elapsed >= r.duration() || r.first < p.line.First() {
+	if !r.hold.elapse(wall) {
+		r.elapsed += wall
+	}
+	if at := r.cues[r.decision].wall; r.decision > 0 && r.elapsed >= at {
+		r.elapsed, r.decision, r.hold.left = at, 0, holdTime
+	}
+	if r.elapsed >= r.duration() || r.first < p.line.First() {
 		p.finishReplay()
 		return
 	}

@@ -16,8 +16,9 @@ const (
 	// snapshotFlight is for the first chunk of a snapshot, which is the subject of its replay.
 	snapshotFlight = 3500 * raft.Millisecond
 	replayPause    = 500 * raft.Millisecond
-	replayLeadOut  = 2 * raft.Second // after the last event
-	maxReplayWait  = 3 * raft.Second // for all waiting, such as for an election timeout
+	arrivalGap     = 250 * raft.Millisecond // between two arrivals at one server
+	replayLeadOut  = 2 * raft.Second        // after the last event
+	maxReplayWait  = 3 * raft.Second        // for all waiting, such as for an election timeout
 	maxReplayTime  = 20 * raft.Second
 )
 
@@ -117,7 +118,8 @@ func (p *planner) arrive(ev *trace.Event, l leg) *flight {
 		return nil
 	}
 	if f.arrived = len(p.cues); f.travel > 0 {
-		p.waitUntil(p.cues[f.sent].wall + f.travel)
+		previous := p.ready[ev.ID.Node] - replayPause
+		p.waitUntil(max(p.cues[f.sent].wall+f.travel, previous+arrivalGap))
 		p.ready[ev.ID.Node] = p.wall + replayPause
 	}
 	return f
@@ -157,6 +159,7 @@ func (p *planner) decided(ev *trace.Event, n *raft.Note) {
 		p.ready[ev.ID.Node] = p.wall + replayPause
 	case raft.NoteBecameLeader:
 		what = "won"
+		p.holdAt(ev)
 	case raft.NoteTruncated:
 		what = "truncated"
 	case raft.NoteSnapshotInstalled:
@@ -164,11 +167,19 @@ func (p *planner) decided(ev *trace.Event, n *raft.Note) {
 	case raft.NoteCommitAdvanced:
 		if p.Kind == EpisodeWrite && n.Count > 0 && n.Index > p.committed {
 			what, p.committed = "committed", n.Index
+			if p.invoked.Op != "" && !p.request.None() { // the visitor's write is still open
+				p.holdAt(ev)
+			}
 		}
 	}
 	if what != "" {
 		p.step(ev, ev.ID.Node, what)
 	}
+}
+
+// holdAt makes the replay hold at the current event. Late replies arrive only after the hold.
+func (p *planner) holdAt(ev *trace.Event) {
+	p.decision, p.ready[ev.ID.Node] = len(p.cues), p.wall+replayPause
 }
 
 // scheduleRequest follows the episode's request. A live server does not know the ID of the Invoked

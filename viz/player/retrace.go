@@ -10,6 +10,9 @@ import (
 type Moment struct {
 	At    raft.Time
 	Speed float64
+	// Ordinal is the number of events shown during a majority hold. It is 0 in other frames, which
+	// show all events up to At.
+	Ordinal uint64
 }
 
 // Retrace computes the frames for playing the run between the times from and to at the current
@@ -22,7 +25,7 @@ func (p *Player) Retrace(from, to, frame raft.Time, maxFrames int) []Moment {
 	to = min(to, p.edge())
 	at := float64(max(from, p.line.Start()))
 	q := &Player{header: p.header, line: p.line, cursor: p.line.Cursor(), started: true,
-		playing: true, speed: p.speed, captions: p.captions}
+		playing: true, speed: p.speed, captions: p.captions, yours: p.yours}
 	q.tempo.chosen = p.tempo.chosen
 	if q.tempo.on = p.tempo.on; q.tempo.on {
 		q.speed = SimulationSpeed
@@ -30,20 +33,26 @@ func (p *Player) Retrace(from, to, frame raft.Time, maxFrames int) []Moment {
 		q.tempo.seen = q.cursor.Ordinal()
 	}
 	var all []Moment
-	for at < float64(to) {
+	for at < float64(to) || q.hold.left > 0 {
 		if len(all)+1 >= maxFrames {
 			return nil
 		}
-		q.head = raft.Time(at)
+		if !q.hold.elapse(frame) {
+			q.head, q.place, q.exact = raft.Time(at), 0, false
+		}
 		if q.tempo.on {
-			q.cursor.Forward(q.head)
+			q.holdAtDecision()
+			q.show()
 			q.pace(frame)
 		}
+		if q.exact {
+			at = float64(q.head)
+		}
 		speed := q.speedAt(q.head)
-		all = append(all, Moment{q.head, speed})
+		all = append(all, Moment{q.head, speed, q.place})
 		at = min(at+float64(frame)*speed, float64(q.head)+q.maxAdvance(q.head))
 	}
-	return append(all, Moment{to, q.speedAt(to - 1)})
+	return append(all, Moment{At: to, Speed: q.speedAt(to - 1)})
 }
 
 // RetraceLast is like Retrace, but returns the frames of a playback that ends at the time to, and

@@ -189,6 +189,7 @@ func (p *Player) Step(by By, dir int) error {
 	if !p.started {
 		return errNotReady
 	}
+	trailing := p.hold.trailing
 	p.stopWork()
 	p.playing = false
 	if dir < 0 {
@@ -196,6 +197,9 @@ func (p *Player) Step(by By, dir int) error {
 	}
 	if k, ok := p.find(by, p.cursor.Ordinal()); ok {
 		p.stand(k + 1)
+		if trailing && p.back { // the visitor has not rewound
+			p.back, p.hold.trailing = false, true
+		}
 		return nil
 	}
 	if p.header.Clock == trace.Running || p.over {
@@ -287,5 +291,6 @@ func (p *Player) walk() {
 func (p *Player) stopWork() {
 	p.interruptHunt()
 	p.seek, p.step, p.stop, p.replay = stretch{}, stepping{}, 0, nil
+	p.hold = majorityHold{}
 	p.auto.cancel()
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // The automatic tempo moves between SimulationSpeed, at which a message can be followed by eye, and
-// QuietSpeed, at which only heartbeats flow. Elections have their own speeds; see electionSpeed.
+// QuietSpeed, at which a timeout is awaited. See also electionSpeed and idleSpeed.
 const QuietSpeed = 1.0 / 8
 
 const (
@@ -44,7 +44,7 @@ type tempo struct {
 // the automatic one.
 func (p *Player) Calm(on bool) { p.tempo.calm = on }
 
-// SetAuto gives the pace over to what happens: fast while only heartbeats and their replies flow,
+// SetAuto gives the pace over to what happens: fast while a timeout is awaited, and
 // slow when something is worth seeing. The error says why a source cannot be paced.
 func (p *Player) SetAuto() error {
 	if p.started && p.header.Clock == trace.Running {
@@ -70,7 +70,7 @@ func (p *Player) pace(wall raft.Time) {
 	if !t.on {
 		return
 	}
-	if p.notable() {
+	if p.notable() || p.hold.left > 0 {
 		t.left = linger
 	}
 	if p.atCaption(p.head) {
@@ -82,6 +82,10 @@ func (p *Player) pace(wall raft.Time) {
 	want := SimulationSpeed
 	if t.left = max(t.left-wall, 0); t.left == 0 {
 		want = quietSpeed(p.cursor.State())
+		// Lessons and the board's histories are waiting for their next step, so they are not idle.
+		if p.nextCaption(p.head) == len(p.captions) && p.head >= p.yours.PlannedUntil {
+			want = min(want, idleSpeed(p.cursor.State(), &p.header))
+		}
 	}
 	over := hurryOver
 	if len(p.captions) <= 1 { // a scenario is paced for its captions
@@ -91,7 +95,7 @@ func (p *Player) pace(wall raft.Time) {
 			want = speed
 		}
 	}
-	if want < p.speed {
+	if want = p.hold.limit(want, p.head); want < p.speed {
 		over = brakeOver
 	}
 	part := 1 - math.Exp(-float64(wall)/float64(over))
@@ -151,7 +155,10 @@ func installSpeed(s *trace.State) (float64, bool) {
 			continue
 		}
 		if leader := s.Node(n.Leader); leader != nil && leader.Log.Base.Index > n.Log.Last().Index {
-			speed := flightSpeed(s, func(trace.Class) bool { return true })
+			speed := flightSpeed(s, anyClass)
+			if speed > 0 && speed < slowestVote { // on a fast network, it arrives within a frame
+				return slowestVote, true
+			}
 			return min(max(speed, SimulationSpeed), QuietSpeed), true
 		}
 	}

@@ -84,12 +84,54 @@ func TestTempoIsOnForWhatIsDriven(t *testing.T) {
 	}
 }
 
-// A cluster in which only heartbeats and replies flow is played fast.
-func TestQuietTimesAreFast(t *testing.T) {
-	p := watched(t, "sim:?nodes=5&seed=7&scenario=quiet")
-	play(t, p, 4*raft.Second) // the election's last messages
-	if least, most := play(t, p, 3*raft.Second); least < 0.9*QuietSpeed || most > QuietSpeed {
-		t.Errorf("between %v and %v, not %v", least, most, QuietSpeed)
+// defaultIdleSpeed plays a heartbeat interval of 50 ms in 1.3 s.
+const defaultIdleSpeed = 1.0 / 26
+
+func TestTheIdleSpeedFollowsTheHeartbeatInterval(t *testing.T) {
+	for settings, want := range map[string]float64{
+		"nodes=5": defaultIdleSpeed,
+		"nodes=5&elections=timer&electionTimeout=300-600": 1.0 / 13,
+		"nodes=5&electionTimeout=3000-6000":               QuietSpeed,
+		"nodes=1":                                         QuietSpeed,
+	} {
+		p := watched(t, "sim:?seed=7&clients=0&"+settings)
+		play(t, p, 12*raft.Second)
+		if least, most := play(t, p, 3*raft.Second); least != want || most != want {
+			t.Errorf("%s: the speed is between %v and %v, want %v", settings, least, most, want)
+		}
+	}
+}
+
+func TestAClusterThatWaitsIsNotIdle(t *testing.T) {
+	p := settled(t, "")
+	id := leader(p)
+	follower := func(s *trace.State, i raft.NodeID) *trace.NodeState { return s.Node((id+i)%5 + 1) }
+	for name, c := range map[string]struct {
+		change func(*trace.State)
+		want   float64
+	}{
+		"a dead follower": {func(s *trace.State) { follower(s, 0).Alive = false }, defaultIdleSpeed},
+		"a dead leader":   {func(s *trace.State) { s.Node(id).Alive = false }, QuietSpeed},
+		"no quorum": {func(s *trace.State) {
+			follower(s, 0).Alive, follower(s, 1).Alive, follower(s, 2).Alive = false, false, false
+		}, QuietSpeed},
+		"a cut link": {func(s *trace.State) {
+			s.Links = []trace.LinkState{{From: id, To: follower(s, 0).ID, Link: trace.Link{Cut: true}}}
+		}, QuietSpeed},
+		"lost heartbeats": {func(s *trace.State) { follower(s, 0).DeadlineFrom = s.At - 101*ms }, QuietSpeed},
+		"an open request": {func(s *trace.State) { s.Requests = []trace.Request{{At: s.At - 100*ms}} }, QuietSpeed},
+		"a slow network": {func(s *trace.State) {
+			s.Flights = []trace.Flight{{Message: raft.Message{Body: &raft.AppendEntries{}}, SentAt: s.At, Due: s.At + 150*ms}}
+		}, 0.1},
+	} {
+		s := p.State().Clone()
+		if c.change(s); idleSpeed(s, &p.header) != c.want {
+			t.Errorf("with %s the speed is %v, want %v", name, idleSpeed(s, &p.header), c.want)
+		}
+	}
+	p.SetCaptions([]raft.Time{0, 60 * raft.Second})
+	if _, most := play(t, p, 5*raft.Second); most != QuietSpeed {
+		t.Errorf("a lesson waits for its next caption at %v", most)
 	}
 }
 
@@ -217,7 +259,7 @@ func TestManualSpeedEndsTheTempo(t *testing.T) {
 	if err := p.SetAuto(); err != nil {
 		t.Fatal(err)
 	}
-	if _, most := play(t, p, 5*raft.Second); most < 0.9*QuietSpeed || !p.Clock().Auto {
+	if _, most := play(t, p, 5*raft.Second); most < 0.9*defaultIdleSpeed || !p.Clock().Auto {
 		t.Errorf("automatic again, it reaches %v", most)
 	}
 }
@@ -242,7 +284,7 @@ func TestTempoInThePast(t *testing.T) {
 	p.SeekTime(first - 10*ms)
 	least, _ := play(t, p, raft.Second)
 	_, most := play(t, p, 6*raft.Second)
-	if least > 1.1*SimulationSpeed || most < 0.9*QuietSpeed {
+	if least > 1.1*SimulationSpeed || most < 0.9*defaultIdleSpeed {
 		t.Errorf("the election is replayed at %v, the quiet behind it at %v", least, most)
 	}
 }

@@ -22,15 +22,16 @@ var (
 func (p *Player) Play() {
 	p.interruptHunt()
 	if p.over && p.head >= p.reached && p.started {
-		p.head, p.back, p.exact = p.line.Start(), true, false
+		p.head, p.back, p.exact, p.hold = p.line.Start(), true, false, majorityHold{}
 	}
 	p.playing, p.stop = true, 0
 }
 
 // Hold lets the play-head stand. On a running source it stays behind from then on.
 func (p *Player) Hold() {
+	hold := p.hold // pausing during a majority hold must not jump to the edge
 	p.stopWork()
-	p.playing = false
+	p.playing, p.hold = false, hold
 	if p.started && p.header.Clock == trace.Running {
 		p.back = true
 		p.turnAway()
@@ -126,7 +127,7 @@ func (p *Player) Moving() bool {
 		return false
 	}
 	return p.seek.on || p.step.left > 0 || len(p.queue) > 0 || p.hunt != nil ||
-		(p.playing && !p.frozen && (!p.over || p.back))
+		(p.playing && !p.frozen && (!p.over || p.back || p.hold.trailing))
 }
 
 // Do hands a command to the source as soon as the play-head has reached the edge, and gives the
@@ -145,6 +146,7 @@ func (p *Player) Do(c trace.Command) uint64 {
 		return c.ID
 	}
 	p.exact = false // the whole of the last moment lies before the command
+	p.hold.left, p.hold.trailing = 0, false
 	p.queue = append(p.queue, c)
 	p.handOver()
 	return c.ID
