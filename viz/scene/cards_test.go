@@ -94,8 +94,8 @@ func TestTheRetryThatOverwritesAValueHasACell(t *testing.T) {
 
 func TestMembersDoNotReadAsARangeOfEntries(t *testing.T) {
 	p := script(t, 7, "campaign S1\nrun 100ms\nchange remove S7\nrun 200ms\nchange learn S7\n"+
-		"run 200ms\npropose x=5\nrun 100ms", scene.LayoutRows).finish()
-	p.view.Width, p.view.Height = 500, 380
+		"run 200ms", scene.LayoutRows).finish()
+	p.view.Width, p.view.Height = 390, 380
 	if got := cellTexts(p.draw(), 2); !slices.Contains(got, "6 voters") {
 		t.Errorf("S2 shows %q, want the number of voters", got)
 	}

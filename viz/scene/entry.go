@@ -248,7 +248,8 @@ func (b *pen) shrink(label string, size, width float32) (string, float32) {
 // cellWeight returns how many times as wide as a write the cell for log index i is.
 func (b *pen) cellWeight(i raft.Index) float32 {
 	if b.classify(i); b.p.classes[i%raft.Index(len(b.p.classes))].config {
-		return clamp(b.p.Places[0].log.hw/b.k/90, 1.4, 2)
+		log := b.p.Places[0].log
+		return clamp(0.66*log.hw, 76*b.k, 140*b.k) / b.cellWidth(log)
 	}
 	return 1
 }

@@ -17,6 +17,7 @@ const (
 	captionGap    = 18  // between two lanes, for a caption of one line
 	twoLineLane   = 32  // a lower lane has no room for two lines of text
 	minTraffic    = 24  // with the margin of the stage, this is wide enough for one token
+	laneEnd       = 3   // the padding of a lane after its contents
 	badgeSpace    = 44  // the part of a narrow header that the role cannot use
 	cutTrackWidth = 24  // for the track and the handle of a single cut link
 	asideLane     = 600 // a narrower lane has no room after its log
@@ -122,7 +123,7 @@ func (p *Picture) trimLanes() {
 		}
 		pl.header = rectAt(left, top, content-left-3*l.k, height)
 		if !l.shows.annotation.any() {
-			pl.box = rectAt(left, top, l.traffic+3*l.k-left, height)
+			pl.box = rectAt(left, top, l.traffic+laneEnd*l.k-left, height)
 		}
 	}
 }
@@ -202,7 +203,7 @@ func (p *Picture) track(i, j int) float32 {
 	l, n := &p.lay, len(p.Places)
 	if l.cutsEnd > l.traffic && p.net.singleCut(i, j) {
 		nth := slices.Index(p.net.single, [2]int{min(i, j), max(i, j)})
-		return mix(l.traffic+cutTrackWidth/2*l.k, l.cutsEnd-cutTrackWidth/2*l.k,
+		return laneEnd*l.k + mix(l.traffic+cutTrackWidth/2*l.k, l.cutsEnd-cutTrackWidth/2*l.k,
 			float32(nth)/float32(max(len(p.net.single)-1, 1)))
 	}
 	position := float32((i+j+n-1)%n) / float32(max(n-1, 1))

@@ -67,7 +67,8 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 		r, ok := b.vacantAlong(c.t, at)
 		// A cell may wait beside its path if that is too short, as it often is before a cut.
 		link := &c.path.link
-		if !ok && (isSnapshot(c.flight) || b.p.lay.style == cards) {
+		mayLeave := isSnapshot(c.flight) || b.p.lay.style == cards
+		if !ok && mayLeave && link.cut.effect != pastCut {
 			r, _ = at(mix(0.3, 0.7, c.t))
 			r, ok = b.nearestAllowed(r, 70*b.k, func(r rect) bool {
 				return !b.overshoots(link, r) && !b.p.onPartition(r)

@@ -46,6 +46,7 @@ func Paper(s *trace.State, v View) string {
 	_, drawn, _ := strings.Cut(scene.SVG(p), "\n")
 	drawn = strings.TrimSuffix(drawn, "\n</svg>\n")
 	drawn = unanchored.ReplaceAllString(drawn, `$1 text-anchor="start"$2`)
+	drawn = strings.ReplaceAll(drawn, `="#ffffff"`, `="#fff"`)
 	svg := fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %g %g"%s>%s</svg>`,
 		p.Width, p.Height, strings.Join(inherited, ""), withoutInherited(grouped(drawn)))
 	return strings.ReplaceAll(svg, `"`, "'") // which need not be escaped in JSON
