@@ -3,22 +3,26 @@
 import { votersOf } from "../../commands/actions.js";
 
 /**
- * halves splits the servers into two groups, putting the given server in the minority. Servers that
- * are down are assigned to the minority first, so that the majority can still elect a leader.
+ * halves splits the servers into two sides. The first is the largest minority of the given server and
+ * its neighbours without which the others can elect a leader, or else that server alone. Both sides
+ * are contiguous on the ring, so the stage does not reorder it.
  * @param {View} view
- * @param {{id: number}} one usually the leader
+ * @param {{id: number}} [one] the leader; the default is the first server
  * @returns {number[][]}
  */
 export function halves(view, one) {
-	/** @type {{id: number, alive: boolean, silent: boolean}[]} */
-	const nodes = view.nodes;
-	const up = (/** @type {number} */ id) => Number(nodes.some(n => n.id === id && n.alive && !n.silent));
-	// Neighbours on the ring come first, so that the cut is a single line.
-	const distance = (/** @type {number} */ id) => (id - one.id + 1e6) % 1e6;
-	/** @type {number[]} */
-	const voters = votersOf(view).filter((/** @type {number} */ id) => id !== one.id);
-	voters.sort((a, b) => up(a) - up(b) || distance(a) - distance(b));
-	const others = [...voters, ...nodes.map(n => n.id).filter(id => id !== one.id && !voters.includes(id))];
-	const few = Math.max(0, Math.floor(voters.length / 2) - 1);
-	return [[one.id, ...others.slice(0, few)], others.slice(few)];
+	const ring = view.nodes.filter(n => !n.gone).map(n => n.id), at = Math.max(0, ring.indexOf(one?.id ?? 0));
+	const voting = view.nodes.filter(n => n.alive && !n.silent && !n.paused && !n.doubtful).map(n => n.id);
+	/** @type {number[][]} */
+	const voterSets = [votersOf(view), view.group.config.outgoing].filter(voters => voters.length > 0);
+	const othersCanElect = (/** @type {number[]} */ side) => voterSets.every(voters =>
+		voters.filter(id => voting.includes(id) && !side.includes(id)).length > voters.length / 2);
+	const candidates = [];
+	for (let size = Math.floor((ring.length - 1) / 2); size > 1; size--) {
+		// A side at either end of the list comes first, because it also keeps the order of the rows.
+		const starts = [0, ring.length - size, at, ...ring.keys()];
+		candidates.push(...starts.map(start => [...ring, ...ring].slice(start, start + size)));
+	}
+	const side = candidates.find(ids => ids.includes(ring[at]) && othersCanElect(ids)) ?? [ring[at]];
+	return [side, view.nodes.map(n => n.id).filter(id => !side.includes(id))];
 }

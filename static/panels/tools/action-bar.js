@@ -39,7 +39,7 @@ function cutAction(view) {
 	const why = cutting(view);
 	if (anyCut(view)) return { text: "Heal the network", why, note: "Heal all cuts (H)", intent: { type: "healAll" } };
 	return { text: "Cut the network", why, note: "Or draw a line between the servers (X)",
-		get intent() { return { type: "partition", groups: halves(view, leaderOf(view) ?? view.nodes[0]) }; } };
+		get intent() { return { type: "partition", groups: halves(view, leaderOf(view)) }; } };
 }
 
 class ActionBar extends Panel {
