@@ -12,6 +12,7 @@ import { guardRangeInputs } from "./panels/sliders.js";
 import { watchEscape } from "./commands/escape.js";
 import { args } from "./commands/intents.js";
 import { Carrier } from "./connection/carrier.js";
+import { noteBranches } from "./page/branches.js";
 import { report, reported, settingsOf } from "./page/checkpoint.js";
 import { takeDrops } from "./page/file-drops.js";
 import { renderHint } from "./page/click-hint.js";
@@ -145,6 +146,7 @@ async function begin() {
 	setText(find("#load-text"), isSim ? "Starting the cluster" : "Connecting");
 	if (!isSim) reveal(); // for another choice, while nobody answers
 	onPopState(place, comeBackTo);
+	page.branchShown = noteBranches;
 	page.switched = noteLink;
 	acts.done = () => reported(page.uri)?.settings || noteLink();
 	// Opening the source rewrites the address.

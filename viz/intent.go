@@ -37,6 +37,9 @@ func (g *Game) carryOut(in input.Intent) {
 	case input.Reopen:
 		g.desk.Settle(in.Ticket, g.resume(in.Text), "")
 		return
+	case input.Restore:
+		g.restore(in)
+		return
 	case input.Undo:
 		g.undo(in.Ticket)
 		return
@@ -75,6 +78,7 @@ func (g *Game) runUntil(in input.Intent) {
 func tooLong(in *input.Intent) string {
 	isURI := in.Type == input.Open || in.Type == input.Reopen
 	switch {
+	case in.Type == input.Restore: // the engine limits the length of each link
 	case isURI && len(in.Text) > uriLimit:
 		return "an address has at most " + strconv.Itoa(uriLimit) + " bytes"
 	case !isURI && max(len(in.Text), len(in.Text2)) > textLimit:

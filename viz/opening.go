@@ -37,26 +37,32 @@ type exhibit struct {
 	news    []trace.Command // those of them that were not told yet
 	sharing []uint64        // tickets of those who wait for a link
 
+	restoring *restoration // set while the run and its branches are replayed from their links
 }
 
 // open watches something else as soon as that has said what it is. Until then, and if it never
 // does, all stays as it is.
 func (g *Game) open(uri string, ticket uint64) {
+	if g.request(uri, ticket) && !g.showing() {
+		g.present(g.next) // there is nothing to keep
+	}
+}
+
+// request opens a source as g.next. If that fails, it answers the ticket and returns false.
+func (g *Game) request(uri string, ticket uint64) bool {
 	src, err := g.out.Shelf.Open(uri)
 	if err != nil {
 		g.desk.Settle(ticket, false, err.Error())
 		if !g.showing() {
 			g.nothing(bare(uri), err.Error())
 		}
-		return
+		return false
 	}
 	if g.next != nil {
 		g.refuse(g.next, "something else was opened")
 	}
 	g.next = g.exhibit(uri, src, ticket)
-	if !g.showing() {
-		g.present(g.next) // there is nothing to keep
-	}
+	return true
 }
 
 func bare(uri string) string {
@@ -158,6 +164,8 @@ func (g *Game) watchOpening() {
 		x.player.Tick(0)
 	}
 	switch why := x.trouble(); {
+	case x.player.Ready() && x.restoring != nil:
+		g.continueRestoring(x)
 	case x.player.Ready():
 		g.next = nil
 		g.arrived(x)

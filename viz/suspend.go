@@ -1,7 +1,7 @@
 package viz
 
 // This file keeps a simulation and all its branches while the visitor watches a live cluster or a
-// recording. A link could restore only one branch.
+// recording, so that they need not be replayed.
 
 import "strings"
 

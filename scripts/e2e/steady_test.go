@@ -117,10 +117,14 @@ func TestBackRestoresARunAfterAnotherWasOpened(t *testing.T) {
 	const acted = `!raftarium.state().nodes[0].alive
 		&& document.querySelector("action-bar [data-step=cut]").innerText.startsWith("Heal")`
 	v.is("the network is cut", acted)
+	v.act(`{type: "undo"}`)
+	v.pass(300)
 	arrive(fmt.Sprintf(follow, "ask"), ask)
 	arrive(`location.assign("../?explore")`, explore)
 	arrive("history.go(-2)", explore)
-	v.pass(1000)
+	v.waitForText("time-line button", "2 branches")
+	v.act(`{type: "branch", index: 0}`)
+	v.pass(700)
 	if !eval[bool](v.browser, acted) {
 		t.Error("the run has lost its actions")
 	}

@@ -16,7 +16,7 @@ import { withScript } from "./uri.js";
  * @property {boolean} [playing]
  * @property {{type: string, text?: string}} [intent] reopens a mode, such as a level of the dare
  * @property {{name: string, left: number}} [left] the lesson that the run branched from, and when
- * @property {false | {lesson: {name: string, left?: number} | null}} [branched] the run has branches, which no link holds
+ * @property {false | {lesson: {name: string, left?: number} | null, saved: object | null}} [branched] see page/branches.js
  * @property {boolean} [lost] the run's commands do not fit into a link
  */
 

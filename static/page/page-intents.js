@@ -14,7 +14,7 @@ import * as theme from "./theme.js";
 import { ask, askForToken, board, choose, find, focused, help, links, menu, modes, page, pendingUri, send, stage,
 	stageBox, tellFilters, tellLayout, tellLook, toast } from "./page.js";
 import { withHistoryEntry } from "../addresses/history.js";
-import { isStartingRun } from "../addresses/opening.js";
+import { linkOf, restoreBranches, savedBranches } from "./branches.js";
 import { isolated, lacking, leaderOf } from "../commands/actions.js";
 import { report, reported } from "./checkpoint.js";
 import { asks, ASKS_FIRST, strayed } from "../panels/help/tour-progress.js";
@@ -261,7 +261,8 @@ function sharedIn(uri) {
  * @returns {import("../addresses/history.js").Place} */
 export function place() {
 	const { tour, reopenIntent } = page.mode, lesson = tour && { name: tour.name, left: tour.left };
-	return { ...placeOfBranch(), branched: board.view.branches.length > 1 && !reopenIntent && { lesson } };
+	const shown = placeOfBranch(), branched = board.view.branches.length > 1 && !reopenIntent;
+	return { ...shown, branched: branched && { lesson, saved: shown.link || shown.name ? savedBranches() : null } };
 }
 
 /** @returns {import("../addresses/history.js").Place} */
@@ -287,14 +288,13 @@ function placeOfBranch() {
 export async function noteLink() {
 	const { uri } = page, before = reported(uri);
 	if (!uri.startsWith("sim:")) return;
-	const original = uri.includes("run=") && !isStartingRun(uri) && board.view.branches[0]?.on !== false;
-	const { link } = original ? { link: uri } : await send("share", args({ type: "share", whole: true }));
+	const link = await linkOf(Math.max(0, board.view.branches.findIndex(b => b.on)));
 	if (link && reported(uri) === before) report(uri, { link });
 }
 
 /** comeBackTo shows again what was watched, and reports whether that worked. */
 export async function comeBackTo({ uri, name, at, intent, link, playing, left, lost, branched }) {
-	if (branched && await reopen(uri, branched.lesson)) return true;
+	if (branched && await reopen(uri, branched, playing)) return true;
 	if (name) return (await guide()).take(name, at, editionOf(uri), uri.replace(/^sim:/, ""));
 	if (intent) return own[intent.type](intent);
 	if (!page.mode.calm) modes.explore();
@@ -304,14 +304,21 @@ export async function comeBackTo({ uri, name, at, intent, link, playing, left, l
 	if (!mode.calm && page.mode !== mode) return true; // the visitor has chosen something else meanwhile
 	if (left) await (await guide()).comeBack(left, link);
 	if (lost) toast.say("This run had too many actions to be restored, so it starts again.");
+	else if (branched && link) toast.say("The other branches could not be restored.");
 	if (playing) ask({ type: "play" });
 	return true;
 }
 
-/** reopen shows a simulation with all its branches, and reports whether the stage had kept them. */
-async function reopen(uri, lesson) {
-	if (!(await send("reopen", args({ type: "reopen", uri }))).accepted) return false;
-	if (lesson) await (await guide()).comeBack(lesson, uri);
+/** reopen shows a simulation with all its branches. It returns false if one branch must be opened instead. */
+async function reopen(uri, { lesson, saved }, playing) {
+	if (!(await send("reopen", args({ type: "reopen", uri }))).accepted) {
+		if (!saved) return false;
+		if (!page.mode.calm) modes.explore();
+		const before = page.uri, { accepted } = await restoreBranches(saved);
+		if (!accepted) return pendingUri() !== "" || page.uri !== before; // the visitor has chosen another source
+		if (playing) ask({ type: "play" });
+	}
+	if (lesson) await (await guide()).comeBack(lesson, page.uri);
 	return true;
 }
 

@@ -55,6 +55,7 @@ export const page = { tool: "point", theme: theme.chosen(), ...loadOpened(),
 	.../** @type {{rules?: number, etcd?: object}} set when the manifest has loaded */ ({}),
 	judged: null, acts: 0, aside: {}, groups: { of: "", names: /** @type {string[]} */ ([]) }, past: () => [],
 	switched: () => {}, // the visitor has chosen another of the branches
+	branchShown: () => {}, // also called for a new branch or another run
 	ask: (...question) => stage.ask(...question),
 	why: async (question, about) => {
 		const { title, facts } = (await fetched("why/explain", false)).explain(page, question, about);
@@ -84,8 +85,8 @@ export function send(type, values) {
 	if (type === "film") return fetched("film/film", false).then(m => m.answer(values));
 	const ticket = stage.intent(type, ...values);
 	if (ticket === 0) return Promise.resolve({ accepted: false, why: "The picture is not running." });
-	if (type !== "open" && type !== "reopen") return answers.wait(ticket);
-	requestedUri = values[3];
+	if (!["open", "reopen", "restore"].includes(type)) return answers.wait(ticket);
+	[requestedUri] = values[3].split("\t"); // the text of "restore" starts with the URI
 	toast.hush(); // it is about the previous cluster
 	opening++;
 	return answers.wait(ticket).finally(() => opening--);
@@ -210,7 +211,8 @@ function urgent(view) {
 	acts.take(view);
 	const on = view.branches.findIndex(b => b.on);
 	if (on !== branch.on && view.branches.length === branch.of) page.switched();
-	Object.assign(branch, { on, of: view.branches.length });
+	if (on !== branch.on || page.uri !== branch.uri) page.branchShown();
+	Object.assign(branch, { uri: page.uri, on, of: view.branches.length });
 }
 
 const loadReplayPanels = () => Promise.all([summon("replay/replay-bar", find("#theatre"), board),
@@ -222,7 +224,7 @@ const loadSequence = () => summon("sequence/sequence-view", find("#theatre"), bo
 let hadSequence = false; // in the previous view
 let replayPanels = null; // a promise, once a live cluster has been shown
 let wasDenied = false; // in the previous view
-const branch = { on: -1, of: 0 }; // the index of the branch that is shown, and how many there are
+const branch = { uri: "", on: -1, of: 0 }; // the index of the branch that is shown, and how many there are
 
 // The page's address asks for what is shown, so that reloading or sharing it gives the same.
 function follow(uri) {

@@ -28,6 +28,7 @@ const (
 	Replay    = "replay"   // replays the latest player.Episode of a live cluster in slow motion
 	Open      = "open"     // Text is a URI
 	Reopen    = "reopen"   // Text is the URI of a suspended simulation, or of the current source
+	Restore   = "restore"  // Text lists a run and its branches; A is the index of the one to show
 	Select    = "select"
 	Event     = "selectEvent" // A is the ordinal of an event
 	Sender    = "selectSent"  // A, B and C are node, boot and N of a Sent, Text which copy

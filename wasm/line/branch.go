@@ -13,17 +13,31 @@ const branchShift = 32
 // Branch gives a line to a branch of what this one shows, behind the same carrier. Like any line it
 // is pending until it is Ready, or Lost says why it will not be.
 func (l *Line) Branch(at trace.Position) trace.Source {
+	b := l.newStream()
+	if l.connected {
+		l.remote.AskFork(b.stream, at)
+	} else {
+		b.lose("The run has ended, and no branch of it can begin.")
+	}
+	return b
+}
+
+// OpenLink returns a pending line to the run of a link. It shares the carrier of l, which must be
+// connected.
+func (l *Line) OpenLink(link string) trace.Source {
+	b := l.newStream()
+	b.remote.Open(link)
+	return b
+}
+
+// newStream returns a line that shares the carrier of l.
+func (l *Line) newStream() *Line {
 	root := l.trunk()
 	root.made++
 	b := &Line{out: l.out, stream: root.stream | root.made<<branchShift, stops: l.stops, root: root,
 		connected: true}
 	b.remote = wire.NewRemote(b.stream, func(f []byte) { l.out.Send(root.stream, f) })
 	root.branches = append(root.branches, b)
-	if l.connected {
-		l.remote.AskFork(b.stream, at)
-	} else {
-		b.lose("The run has ended, and no branch of it can begin.")
-	}
 	return b
 }
 
