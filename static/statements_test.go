@@ -42,6 +42,11 @@ var freeTexts = map[string][]string{
 	"service.outage":     {"s", "min"},
 	"outage.one":         {"", "at least "},
 	"outage.several":     {"", "at least "},
+
+	"request.waiting": {"is waiting for an answer", "has an answer on its way", "may be sent again",
+		"was sent again and is waiting"},
+	"request.retryingUnknown": {"was sent again and is waiting"},
+	"request.redirected":      {"may be sent again"},
 }
 
 // These match the names of the kinds that hold only for reads, or only for writes.

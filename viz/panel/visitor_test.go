@@ -92,7 +92,7 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 				"your request is sent again", "You get the answer from S1: read x"}},
 		{name: "a new voter that is cut off",
 			script:   elected + "change vote S4; cut S4 > S1; run 2s",
-			receipt:  adding + catchUp,
+			receipt:  "Your request “S4 as voter” was sent again and is waiting. " + catchUp,
 			headline: "The membership change is waiting: " + catchUp + " The messages of S1 reach S4, but the replies do not get back.",
 			rows: []string{"You get no answer in time: the outcome of your request “S4 as voter” " +
 				"is unknown; your request is sent again (26 times)"}},
@@ -111,8 +111,8 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 				unaware + " The messages of S1 reach S2, but the replies do not get back."},
 		{name: "a refusal after a timeout",
 			script:  elected + "change remove S3; kill S1; run 6s",
-			receipt: "Your request “remove S3” is waiting for an answer. S2 refused an attempt: " + stalls + ".",
-			headline: "S2 leads term 2: Your request “remove S3” is waiting for an answer. S2 refused " +
+			receipt: "Your request “remove S3” was sent again and is waiting. S2 refused an attempt: " + stalls + ".",
+			headline: "S2 leads term 2: Your request “remove S3” was sent again and is waiting. S2 refused " +
 				"an attempt: " + stalls + ". S1 is down.",
 			rows: []string{
 				"You get no answer in time: the outcome of your request “remove S3” is unknown" + again,
@@ -121,7 +121,7 @@ func TestEachRequestIsFollowedToItsEnd(t *testing.T) {
 				refused + stalls + again + " (59 times)"}},
 		{name: "a change that is refused because of another one",
 			script: elected + "change vote S4; kill S4; run 50ms; change remove S3; run 200ms",
-			receipt: adding + catchUp + " Your request “remove S3” is waiting for an answer. " +
+			receipt: adding + catchUp + " Your request “remove S3” was sent again and is waiting. " +
 				"S1 refused an attempt: a membership change is in progress.",
 			rows: []string{"You learn that S1 refused your request “remove S3”: a membership " +
 				"change is in progress; your request is sent again (3 times)"}},

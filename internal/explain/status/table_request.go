@@ -41,18 +41,32 @@ func RefusalText(op string, why raft.Reason) string {
 
 const (
 	waitingTitle    = "{Request} is waiting"
-	waitingSentence = "{Yours} is waiting for an answer."
+	waitingSentence = "{Yours} {text}."
 )
+
+// progress completes waitingSentence. A request with a failed attempt is not said to wait for an
+// answer, because that would seem to contradict the refusal that is shown next to it.
+func progress(c on) Statement {
+	switch {
+	case c.r.Attempts > 1:
+		return Statement{Text: "was sent again and is waiting"}
+	case c.r.EndedAt != 0:
+		return Statement{Text: "may be sent again"}
+	case c.r.Wait == assessment.AfterRefusal:
+		return Statement{Text: "has an answer on its way"}
+	}
+	return Statement{Text: "is waiting for an answer"}
+}
 
 // What became of a request. The long wording is for screen readers. The visitor's card shows the
 // detail if it fits, and otherwise the short wording.
 var (
-	Waiting = &Kind{name: "request.waiting",
+	Waiting = &Kind{name: "request.waiting", args: progress,
 		about: OfRequest, title: waitingTitle, long: waitingSentence, short: "waiting",
 		holds: func(c on) bool {
 			return c.r.Outcome == assessment.Waiting && (c.r.Own || c.r.EndedAt == 0)
 		}}
-	RetryingBlind = &Kind{name: "request.retryingUnknown", about: OfRequest,
+	RetryingBlind = &Kind{name: "request.retryingUnknown", about: OfRequest, args: progress,
 		title: waitingTitle, long: waitingSentence, short: "waiting", detail: "unknown: retrying",
 		holds: func(c on) bool {
 			return c.is(assessment.Waiting) && c.r.MayRepeat && c.r.IsWrite()
@@ -60,7 +74,9 @@ var (
 	Redirected = &Kind{name: "request.redirected", about: OfRequest,
 		title: waitingTitle, long: waitingSentence, short: "waiting", detail: "asking {peer}",
 		holds: func(c on) bool { return c.is(assessment.Waiting) && c.r.Referee != 0 },
-		args:  func(c on) Statement { return Statement{Peer: c.r.Referee} }}
+		args: func(c on) Statement {
+			return Statement{Peer: c.r.Referee, Text: progress(c).Text}
+		}}
 	Confirmed = &Kind{name: "write.confirmed", about: OfRequest,
 		long: "{Yours} is confirmed.", short: "confirmed",
 		holds: func(c on) bool { return c.is(assessment.Confirmed) && !c.r.IsRead() }}
