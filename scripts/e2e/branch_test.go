@@ -57,7 +57,8 @@ func TestThePastGoesOnDifferently(t *testing.T) {
 	b.until("it is down in a branch", func(s state) bool {
 		return s.Time == 1_200_000 && !s.Nodes[leader-1].Alive
 	})
-	b.toasts("A branch begins here")
+	b.toasts("A branch begins here. The original run is under “2 branches”.")
+	b.waitForText("time-line button", "2 branches")
 	b.until("the list has the branch", func(state) bool {
 		names, on := b.branches()
 		return len(names) == 2 && on == 1 && strings.Contains(names[1], "kill S")

@@ -63,12 +63,8 @@ func TestADareIsKeptByTheRulesAndWonWithoutOne(t *testing.T) {
 	leader, _ := b.until("a leader", hasLeader).leader()
 	b.shot("dare")
 	b.move("kill", leader, 4)
-	b.is("a message covers neither a server nor a move", `(() => {
-		const box = document.querySelector("quick-toast[data-on]")?.getBoundingClientRect();
-		return box && [...document.querySelectorAll("node-layer [data-node], dare-card .moves")]
-			.map(e => e.getBoundingClientRect()).every(r => r.right <= box.left ||
-				r.left >= box.right || r.bottom <= box.top || r.top >= box.bottom);
-	})()`)
+	b.toasts("You killed")
+	b.is("only a screen reader repeats the move", `!document.querySelector("quick-toast[data-on]")`)
 	b.until("another leads", func(s state) bool { id, _ := s.leader(); return id != 0 && id != leader })
 	b.move("kill", leader, 3)
 	b.move("cut", leader, 2)

@@ -6,7 +6,7 @@
 	const SURFACE = ":popover-open, dialog, [role=dialog], node-menu, link-menu";
 	const CONTROL = "a[href], button, input, select, textarea, summary, [role=slider], [contenteditable=true]";
 	const NEAR = 16; // CSS pixels between boxes that count as touching
-	const TOASTS = ["You killed S2.", "This run had too many actions to be restored, so it starts again."];
+	const TOASTS = ["The log is empty.", "This run had too many actions to be restored, so it starts again."];
 
 	const seen = new Set(); // the names of the elements around each surface that was open
 	/** @param {Element} e */
@@ -57,11 +57,11 @@
 		}
 	}
 
-	/** controls returns the visible part of each control that is not behind a surface or the stage. */
-	function controls() {
+	/** controls returns the visible part of each control in a box that is not behind a surface or the stage. @param {DOMRect} within */
+	function controls(within) {
 		const cache = new Map(), surfaces = shown(`${SURFACE}, #theatre`);
 		// The buttons of the servers and the select of the language are transparent.
-		const all = [...document.querySelectorAll(CONTROL)].filter(e => e.checkVisibility({ visibilityProperty: true }));
+		const all = [...document.querySelectorAll(CONTROL)].filter(e => overlap(box(e), within) && e.checkVisibility({ visibilityProperty: true }));
 		return all.flatMap(element => {
 			const area = box(element).toJSON();
 			clip(area, clipsOf(element, cache));
@@ -71,12 +71,14 @@
 	}
 
 	function* toastProblems() {
-		const toast = document.querySelector("quick-toast"), areas = controls();
+		const toast = document.querySelector("quick-toast");
 		for (const text of TOASTS) {
 			toast.say(text);
-			const covered = areas.find(area => overlap(area, box(toast)));
+			// The header makes space for the toast. Modal dialogs and popovers are drawn above it.
+			const covered = controls(box(toast)).find(area => overlap(area, box(toast)) && !area.element.closest(":modal, :popover-open"));
 			if (covered) yield `the toast "${text}" covers ${describe(covered.element)} with [${shown(SURFACE).map(describe)}] open`;
-			if (outside(box(toast)) || toast.scrollWidth > toast.clientWidth) yield `the toast "${text}" is cut off`;
+			if (shown("#theatre").some(stage => box(stage).top >= 0 && overlap(box(stage), box(toast)))) yield `the toast "${text}" covers the stage`;
+			if (outside(box(toast)) || toast.scrollWidth > toast.clientWidth || toast.scrollHeight > toast.clientHeight) yield `the toast "${text}" is cut off`;
 		}
 		toast.hush();
 	}

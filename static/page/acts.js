@@ -3,7 +3,6 @@
 import { fetched } from "../start/on-demand.js";
 import { wanted } from "./layout.js";
 
-const BRANCH = "A branch begins here. Open the timeline to return to the original run.";
 const ROWS = "The view has changed to rows, which show the disks. Press Ring to change back.";
 
 // One stroke cuts many links: what comes of it is told as one, also when several views bring it.
@@ -13,6 +12,10 @@ const LONG = 4000; // and behind one across many links, of which a slow machine 
 const MANY = 50;
 
 const SOON = 300; // milliseconds after the last of several acts
+
+/** branchHint names the timeline's button by its current label, if the mode has that button. @param {number} count */
+const branchHint = count => "A branch begins here."
+	+ (document.querySelector("time-line button")?.offsetParent ? ` The original run is under “${count} branches”.` : "");
 
 /** Acts looks at each view for what somebody has done. */
 export class Acts {
@@ -29,7 +32,7 @@ export class Acts {
 	/** done is called soon after somebody has done something. */
 	done = () => {};
 
-	/** @param {(text: string) => void} say shows a sentence for a while */
+	/** @param {(hint: string, echo?: string) => void} say shows a hint; the echo of an action is for screen readers */
 	constructor(say) {
 		this.#say = say;
 	}
@@ -75,13 +78,14 @@ export class Acts {
 		return false;
 	}
 
-	async #tell({ nodes, source }, begun) {
+	async #tell({ nodes, source, branches }, begun) {
 		const acts = this.#acts;
 		const { acknowledge } = await fetched("why/acknowledge", false);
 		if (source.uri !== this.#uri) return; // another cluster is shown by now
 		// The Settings tab shows its own changes.
 		const obvious = acts[0].type === "set" && document.activeElement?.closest("settings-tab");
-		const text = [!obvious && acknowledge(acts, nodes, source.unowned), this.#rows && ROWS, begun && BRANCH].filter(Boolean).join(" ");
-		if (text) this.#say(text);
+		const echo = obvious ? "" : acknowledge(acts, nodes, source.unowned);
+		const hint = [this.#rows && ROWS, begun && branchHint(branches.length)].filter(Boolean).join(" ");
+		if (hint || echo) this.#say(hint, echo);
 	}
 }

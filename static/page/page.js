@@ -67,7 +67,7 @@ export const board = new Board(page, urgent);
 board.add({ render: view => page.mode.render(view) });
 let restartButtons = false; // the stage leaves space for them
 board.add({ render: renderFreePlay });
-export const acts = new Acts(text => page.mode.calm || opening > 0 || toast.say(text));
+export const acts = new Acts((hint, echo = "") => page.mode.calm || opening > 0 || toast.announce(echo, hint));
 built.then(({ rules, etcd }) => { Object.assign(page, { rules, etcd }); }, () => {});
 const narrate = narrator(find("#summary"));
 const readReceipts = receiptReader(find("#receipts"));

@@ -156,7 +156,7 @@ export class Dare extends Mode {
 	/** @param {any} violation @param {View} view */
 	#pauseAtLoss({ at }, view) {
 		this.#lostAt = at;
-		toast.hush(); // on a phone, the message about the last move would cover the result
+		toast.hush(); // the result replaces the message about the last move
 		ask({ type: "hold" });
 		ask({ type: "seek", time: at });
 		this.#show(placeOf(view));

@@ -1,5 +1,5 @@
-// Words the toast that acknowledges an action. A toast stays for seconds while the run continues, so
-// it says only what the visitor did. The panels describe the cluster at the playback position.
+// Words what a screen reader announces after an action. The run continues while it speaks, so it says
+// only what the visitor did. The panels describe the cluster at the playback position.
 
 /** @typedef {{type: string, node: number, from: number, to: number, act?: string, one?: boolean}} Act */
 
