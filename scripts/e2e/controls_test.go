@@ -162,7 +162,7 @@ func TestTheStageStaysInViewOnAPhone(t *testing.T) {
 	b.mouseOn("tab-set [data-name=Events]")
 	b.mouseOn("why-line .ask")
 	b.waitFor("the answer is shown", reachable, "why-card h2")
-	const tabsTop = `document.querySelector("tab-set").getBoundingClientRect().top`
+	const tabsTop = `document.querySelector("tab-set > .top").getBoundingClientRect().top`
 	top := eval[float64](b, tabsTop)
 	b.mouseOn("why-card [value=words]")
 	b.is("a longer answer does not move the tabs", fmt.Sprintf(

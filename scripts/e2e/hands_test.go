@@ -93,6 +93,7 @@ func (b *browser) takeOne() *grip {
 // go, drops another; and undo brings that back.
 func TestAMessageInTheHand(t *testing.T) {
 	b := aquariumWithMessages(t, "&clients=0") // on a crowded link, messages are drawn apart
+	tab := b.centreOf("tab-set [data-name=Logs]")
 	g := b.takeOne()
 	b.strike("Escape")
 	b.until("nothing is chosen", func(state) bool { return b.grip() == nil })
@@ -104,6 +105,9 @@ func TestAMessageInTheHand(t *testing.T) {
 	b.until("nothing is chosen", func(state) bool { return b.grip() == nil })
 	b.clickStage(g.X, g.Y)
 	b.is("its card is open", cardOpen)
+	if after := b.centreOf("tab-set [data-name=Logs]"); after[1] != tab[1] {
+		t.Errorf("the message has moved the tabs from %v to %v", tab, after)
+	}
 	if eval[bool](b, `!document.querySelector("link-menu").hidden`) {
 		t.Error("the card of the link has opened too")
 	}

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"fmt"
+	"math"
 	"testing"
 )
 
@@ -65,21 +66,16 @@ func TestASecondClickOnWriteDoesNotRewind(t *testing.T) {
 	v.until("a click elsewhere rewinds", func(s state) bool { return s.Time < 3_000_000 })
 }
 
-func TestASecondTapOnATabDoesNotReachItsPanel(t *testing.T) {
+func TestATabOnAPhoneStaysInPlaceAndIsMarkedOnlyWithItsPanel(t *testing.T) {
 	v := pausedExplore(t, "touch", 360, 740)
-	eval[any](v.browser, `window.taps = 0,
-		document.querySelector("#panel-settings").addEventListener("click", () => taps++)`)
-	at := v.centreOf("tab-set [data-name=Settings]")
-	for range 2 {
-		v.finger(at...)
-		v.pass(300)
+	const tab = "tab-set [data-name=Events]"
+	v.is("no tab is marked", `!document.querySelector("tab-set [aria-selected=true]")`)
+	before := v.centreOf(tab)
+	v.finger(before...)
+	v.waitFor("the events are in view", reachable, "event-list li button")
+	if after := v.centreOf(tab + "[aria-selected=true]"); math.Abs(after[1]-before[1]) > 1 {
+		t.Errorf("the tab has moved from %v to %v", before, after)
 	}
-	if eval[int](v.browser, "taps") > 0 {
-		t.Fatal("the second tap has reached the settings")
-	}
-	v.pass(1000)
-	v.finger(at...)
-	v.is("a later tap does", "taps > 0")
 }
 
 func TestInspectDoesNotMoveTheTabs(t *testing.T) {

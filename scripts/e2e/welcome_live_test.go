@@ -110,9 +110,13 @@ func TestANewcomerBreaksTheLiveClusterAndReplaysTheElection(t *testing.T) {
 		&& sign.scrollWidth <= sign.clientWidth)(document.querySelector("page-header .verdict"))`)
 	v.shot("live-full-blocked")
 
+	tab := v.centreOf("tab-set [data-name=Events]")
 	v.act(`{type: "healAll"}`)
 	v.toasts("You healed all links.")
 	v.predicts("cannot survive another failure: 2 of 3")
+	if after := v.centreOf("tab-set [data-name=Events]"); after[1] != tab[1] {
+		t.Errorf("the note about the cut links has moved the tabs from %v to %v", tab, after)
+	}
 	running := eval[[]int](v.browser, `raftarium.state().nodes.filter(n => n.alive).map(n => n.id)`)
 	v.act(fmt.Sprintf(`{type: "cut", from: %d, to: %d, both: true}`, running[0], running[1]))
 	v.toasts("You cut a link.")

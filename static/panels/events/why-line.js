@@ -71,7 +71,7 @@ class WhyLine extends Panel {
 
 	/** On a phone the box has no fixed height, and its end can be hidden by the row of tabs. */
 	#isUnderTabs() {
-		const tabs = this.parentElement.querySelector("tab-set")?.getBoundingClientRect();
+		const tabs = this.parentElement.querySelector("tab-set > .top")?.getBoundingClientRect();
 		const last = this.querySelector(".to-setting:not([hidden])") ?? this.find("p");
 		return tabs?.height > 0 && last.getBoundingClientRect().bottom > tabs.top;
 	}

@@ -1,4 +1,4 @@
-// A note at the top of Explore's side column that describes a live cluster or a recording.
+// A note in Explore's side column that describes a live cluster or a recording.
 
 import { fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { opaque } from "../../text/opaque.js";
@@ -37,6 +37,7 @@ class SourceNote extends Panel {
 			".real": live && (looked || !failover && (caps.includes("kill") || controls && !cuts)), ".rec": uri.startsWith("rec:"),
 			".rules": rules && page.rules && rules !== page.rules, ".watching": live && !looked && caps.length === 0 };
 		this.showOnly(shown);
+		setAttr(this, "data-live", live);
 		setAttr(this, "hidden", !Object.values(shown).some(Boolean));
 		if (this.hidden) return;
 		setText(this.find(".real"), looked ? title : controls ? "Real servers: you can act on them"

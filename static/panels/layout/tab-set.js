@@ -5,10 +5,12 @@ import { define, Panel } from "../panel.js";
 
 // The More menu opens these. The row has no room for their tabs, so it marks More instead.
 const UNDER_MORE = ["Nodes", "Checks"];
+const MIN_VISIBLE = 40; // CSS pixels of a panel, for its tab to be marked
 
 class TabSet extends Panel {
 	#tabs = new Map();
 	#shown = "";
+	#outOfView = false; // on a phone, only the tabs are in view until the page scrolls to their panel
 
 	build() {
 		const bar = element(html`<div role="tablist" aria-label="More about this run"></div>`);
@@ -18,6 +20,17 @@ class TabSet extends Panel {
 		this.prepend(top);
 		this.listen("click", "[role=tab]", tab => this.intent("showTab", { name: tab.dataset.name }));
 		bar.addEventListener("keydown", e => this.#key(e));
+		addEventListener("scroll", () => this.#checkView(), { passive: true });
+		new ResizeObserver(() => this.#checkView()).observe(document.body);
+	}
+
+	#checkView() {
+		const tabs = this.find(".top"), panel = this.find(":scope > [role=tabpanel]:not([hidden])");
+		const outOfView = getComputedStyle(tabs).position === "sticky"
+			&& tabs.getBoundingClientRect().top - panel.getBoundingClientRect().top < MIN_VISIBLE;
+		if (outOfView === this.#outOfView) return;
+		this.#outOfView = outOfView;
+		this.intent("refresh");
 	}
 
 	#tab(panel) {
@@ -38,10 +51,10 @@ class TabSet extends Panel {
 		if (shown === "Inspect" && shown !== this.#shown) queueMicrotask(() => this.intent("loadInspect"));
 		this.#shown = shown;
 		const underMore = UNDER_MORE.includes(shown);
-		setAttr(this.find("more-menu > button"), "aria-current", underMore ? "true" : null);
+		setAttr(this.find("more-menu > button"), "aria-current", underMore && !this.#outOfView ? "true" : null);
 		for (const [name, { tab, panel }] of this.#tabs) {
 			const on = name === shown;
-			setAttr(tab, "aria-selected", String(on));
+			setAttr(tab, "aria-selected", String(on && !this.#outOfView));
 			setAttr(tab, "tabindex", on || underMore && name === "Events" ? 0 : -1);
 			setAttr(tab, "hidden", UNDER_MORE.includes(name) || name === "Settings" && !hasSettings);
 			setAttr(panel, "hidden", !on);
@@ -52,7 +65,7 @@ class TabSet extends Panel {
 	reveal() {
 		this.scrollIntoView({ block: "nearest" });
 		// On a phone, the tabs end the page, and only their names stick out above its bottom edge.
-		if (getComputedStyle(this).position === "sticky") scrollTo(0, document.body.scrollHeight);
+		if (getComputedStyle(this.find(".top")).position === "sticky") scrollTo(0, document.body.scrollHeight);
 	}
 
 	#key(e) {
