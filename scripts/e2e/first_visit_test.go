@@ -14,8 +14,14 @@ func TestTheFirstScreenWarnsResumesAndKeepsItsButtons(t *testing.T) {
 			.map(b => [b.innerText, b.getBoundingClientRect()]))`
 	)
 	before := eval[string](v.browser, buttons)
+	v.use("welcome-screen [aria-label=Pause]")
+	v.waitFor("the header says that it is paused", paused)
+	v.is("the sign is above the stage", `document.querySelector("#paused").getBoundingClientRect().bottom
+		<= document.querySelector("#stage").getBoundingClientRect().top`)
+	v.use("welcome-screen [aria-label=Play]")
+	v.waitFor("the button resumes", "!"+paused)
 	v.key(" ", 32, " ")
-	v.waitFor("the picture says that it is paused", paused)
+	v.waitFor("Space pauses too", paused)
 	v.use(killButton)
 	v.act(`{type: "speed", factor: 0.25}`)
 	v.waitForSentence("The others have elected")

@@ -13,13 +13,13 @@ func (v visitor) waitForSentence(sentence string) {
 	v.t.Helper()
 	v.waitFor("the first screen says "+sentence,
 		`document.querySelector("welcome-screen .story").innerText.includes(%q)`, sentence)
-	v.fits(sentence, 6)
+	v.fits(sentence, 7)
 	const shown = `[...document.querySelectorAll(%q)].filter(e => e.checkVisibility({ visibilityProperty: true }))`
-	if n := eval[int](v.browser, shown+".length", ":is(a[href], button, select, input):not(#theatre *, .skip)"); n > 13 {
+	if n := eval[int](v.browser, shown+".length", ":is(a[href], button, select, input):not(#theatre *, .skip)"); n > 14 {
 		v.t.Errorf("the first screen has %d controls", n)
 	}
 	text := eval[string](v.browser, shown+`.filter((e, _, all) => !all.includes(e.parentElement))
-		.map(e => e.innerText).join(" ")`, ":is(page-header, welcome-screen) :is(h1, h2, p, button, a, b)")
+		.map(e => e.innerText).join(" ")`, ":is(page-header, welcome-screen) :is(h1, h2, p, button, a, b):not(#paused)")
 	if words := len(strings.Fields(text)); words > 58 {
 		v.t.Errorf("the first screen has %d words: %s", words, text)
 	}
@@ -38,7 +38,7 @@ func (v visitor) fitsEverywhere(name string) {
 			v.size(size[0], size[1], 1)
 			v.waitFor("the window has its size", `innerWidth === %d`, size[0])
 			// The servers move to their new places some frames later.
-			problems := eval[[]string](v.browser, `%s(6).filter(p => !p.startsWith("server"))`, layoutProblems)
+			problems := eval[[]string](v.browser, `%s(7).filter(p => !p.startsWith("server"))`, layoutProblems)
 			if len(problems) > 0 {
 				v.t.Errorf("%s in %s at %v: %q", name, lang, size, problems)
 			}

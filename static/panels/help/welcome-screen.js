@@ -6,7 +6,7 @@ import { OPENING_MICROS, OPENING_TERMS } from "../../addresses/opening.js";
 import { mannered } from "../../addresses/uri.js";
 import { anyCut, leaderOf, NEEDS_LEADER, votersOf } from "../../commands/actions.js";
 import { snapshotRefusal } from "../../commands/snapshots.js";
-import { setAttr, setText, spoken } from "../../text/html.js";
+import { setAttr, setIcon, setText, spoken } from "../../text/html.js";
 import { captionNodes } from "../caption.js";
 import { setRefusal } from "../menu.js";
 import { define, Panel } from "../panel.js";
@@ -56,12 +56,17 @@ class WelcomeScreen extends Panel {
 		}
 		this.listen("click", "[data-step]", (/** @type {HTMLElement} */ b) =>
 			(b.ariaDisabled ? this.intent("say", { text: b.dataset.refusal }) : this.#clicks.run(b, () => this.#press(b.dataset.step ?? ""))));
+		this.listen("click", ".toggle", () => this.intent("toggle"));
 		this.listen("click", ".attach", () => this.intent("attach"));
 	}
 
 	/** @param {View} view */
 	render(view) {
 		if (document.documentElement.dataset.bare !== "welcome") return;
+		const toggle = this.find(".toggle"), label = view.time.playing ? "Pause" : "Play";
+		setIcon(toggle, label.toLowerCase());
+		setAttr(toggle, "aria-label", label);
+		setAttr(toggle, "title", label + " (Space)");
 		if (LIVE ? !this.#renderLive(view) : view.time.at < OPENING_MICROS || view.time.seeking) return;
 		setAttr(this, "data-arrived", true);
 		this.#view = view;
