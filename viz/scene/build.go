@@ -49,6 +49,7 @@ func Build(dst *Picture, s *trace.State, view View) {
 	messages := len(dst.Shapes)
 	lines := b.drawMessages()
 	dst.bringToFront(annotations, messages) // messages pass behind texts
+	b.drawCells(true)                       // but snapshots do not
 	b.drawPills()
 	b.drawVisitorMessages()
 	for i := annotations; i < len(dst.Shapes) && v.Playing; i++ {

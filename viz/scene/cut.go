@@ -311,7 +311,9 @@ func (b *pen) labelCut(handle Spot, text string) {
 		b.captionIf(l.trafficEnd-handle.R-half-16*b.k, handle.Y, 6, b.t.Ink2, text, allowed)
 	case partition: // beside the handle, which leaves room for the label of a side
 		b.captionIf(handle.X+handle.R+half, handle.Y, shift, b.t.Ink2, text, allowed)
-	default: // to the left of the tracks, so that it hides none of them
-		b.captionIf(l.traffic-half, handle.Y, shift, b.t.Ink2, text, allowed)
+	default: // preferably to the left of the tracks, so that it hides none of them
+		if !b.captionIf(l.traffic-half, handle.Y, shift, b.t.Ink2, text, allowed) {
+			b.captionIf(handle.X+handle.R+half, handle.Y, 6, b.t.Ink2, text, allowed)
+		}
 	}
 }

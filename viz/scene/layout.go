@@ -193,7 +193,7 @@ func (p *Picture) arrange(s *trace.State, v *View) bool {
 	p.net.key = p.net.key[:0] // the sides also depend on the members
 	p.wire(s)
 	l.chooseZoom()
-	l.reserveLegend(p.net.groups > 1)
+	l.reserveLegend()
 	if p.placeServers(); !p.useCorners() {
 		l.reserveTopBar()
 		p.placeServers()

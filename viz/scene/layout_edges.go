@@ -24,11 +24,8 @@ type visitorCard struct {
 
 func (c *visitorCard) shown() bool { return c.area.hw > 0 }
 
-func (l *layout) reserveLegend(partitioned bool) {
-	rows := min(len(l.ids), 5)
-	if partitioned { // the labels of the sides matter more
-		rows = min(len(l.ids), 6)
-	}
+func (l *layout) reserveLegend() {
+	rows := min(len(l.ids), 6)
 	if x, y, w, h := l.room(); l.shows.legend && h >= 230+28*float32(rows) {
 		l.legend = rectAt(x+edgeMargin+4, y+h-legendHeight-2, w-2*edgeMargin-8,
 			legendHeight).scaled(l.k)

@@ -214,7 +214,9 @@ func (b *pen) chooseColumns(w *window, plan columnPlan, area rect) {
 		plan = plan.with(i)
 	}
 	for _, m := range b.p.mismatches {
-		plan = b.withIfLegible(w, plan, m.index)
+		if m.index > plan.base || b.p.lay.style == lanes { // a card's snapshot keeps its width
+			plan = b.withIfLegible(w, plan, m.index)
+		}
 	}
 	needsNewest := plan.n == 0 // it gets a cell even if the others must narrow for it
 	if plan.conflict > 0 && b.classify(plan.conflict) >= dataIndex {

@@ -184,7 +184,9 @@ func (p *Picture) survey(s *trace.State) (all columnPlan, longest *trace.Log) {
 func (b *pen) followLog(place int, n *trace.NodeState, goal window) {
 	view, area := &b.p.servers[place], b.p.Places[place].log
 	// A log that grows by many entries per frame would never settle, so it is not animated.
-	if b.continues && n.Known && view.area == area && !b.racing() &&
+	// Nor is an installed snapshot, which has already covered the old entries when it landed.
+	installed := n.Log.Base.Index > view.log.Last().Index
+	if b.continues && n.Known && !installed && view.area == area && !b.racing() &&
 		goal.last() <= view.window.last()+4 {
 		b.findExits(place, n)
 		for c := range goal.n {

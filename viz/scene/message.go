@@ -32,9 +32,7 @@ func (b *pen) drawMessages() (lines int) {
 	b.drawPillPaths()
 	lines = len(b.p.Shapes) - paths
 	b.drawIcons()
-	for i := len(all.cells) - 1; i >= 0; i-- {
-		b.drawCell(&all.cells[i])
-	}
+	b.drawCells(false)
 	b.p.bringToFront(queues, paths)
 	b.labelToken()
 	b.labelDropped()

@@ -101,6 +101,16 @@ func (b *pen) hasCell(f *trace.Flight) bool {
 	return false
 }
 
+// drawCells draws either the snapshots or the entries in flight, with the oldest one on top.
+func (b *pen) drawCells(snapshots bool) {
+	cells := b.p.traffic.cells
+	for i := len(cells) - 1; i >= 0; i-- {
+		if isSnapshot(cells[i].flight) == snapshots {
+			b.drawCell(&cells[i])
+		}
+	}
+}
+
 // drawCell draws a message as a cell. Several entries form a stack with the last one on top.
 func (b *pen) drawCell(c *flyingCell) {
 	f, r, k, shapes := c.flight, c.area, b.k, len(b.p.Shapes)
@@ -124,7 +134,7 @@ func (b *pen) drawCell(c *flyingCell) {
 	if b.picked(targetOf(f)) {
 		b.outlineRect(r.grown(4*k), b.corner(r)+4*k, 2*k, b.t.Accent)
 	} else {
-		b.fade(shapes, c.alpha*b.cellOpacity(f, r))
+		b.fade(shapes, c.alpha*b.cellOpacity(c))
 	}
 	if f.Held {
 		b.drawHoldSign()

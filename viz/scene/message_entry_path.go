@@ -75,10 +75,12 @@ func (p *cellPath) at(t float32) rect {
 	return r.mix(p.src, leaving*leaving).mix(p.dst, landing*landing).inside(p.bounds)
 }
 
-// cellOpacity returns the opacity of a moving cell in the area r. An entry fades as it passes
-// behind the header of a card or a snapshot. A snapshot passes in front of everything.
-func (b *pen) cellOpacity(f *trace.Flight, r rect) float32 {
-	if isSnapshot(f) {
+// cellOpacity returns the opacity of a moving cell. An entry fades as it passes behind the header
+// of a card or a snapshot. A snapshot never fades, and nor does an entry beyond a cut, which may
+// have no other place to be seen.
+func (b *pen) cellOpacity(c *flyingCell) float32 {
+	r := c.area
+	if isSnapshot(c.flight) || c.path.link.cut.effect == pastCut {
 		return 1
 	}
 	var depth float32

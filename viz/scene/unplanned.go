@@ -17,6 +17,9 @@ import (
 // needed because trace.State retains delivered messages for only a second.
 const maxStretch = 330 * raft.Millisecond
 
+// liveRound is the wall time between two rounds of heartbeats that are drawn.
+const liveRound = 1300 * raft.Millisecond
+
 // stretches reports whether a message without a planned arrival time is drawn in transit for longer
 // than its delivery took.
 func (v *View) stretches(f *trace.Flight) bool {
@@ -72,7 +75,9 @@ func (b *pen) drawAfterimage(f *trace.Flight, from, to int, age float32) {
 	c, first := b.course(from, to), len(b.p.Shapes)
 	x, y := c.at(c.length)
 	b.trail(c.x, c.y, x, y, 3*b.k, b.messageColor(f))
-	b.drawFlight(f, &c, 1)
+	if !b.isToken(f) { // a token is already in its seat
+		b.drawFlight(f, &c, 1)
+	}
 	b.done()
 	b.fade(first, 2*(1-age))
 }
@@ -85,6 +90,9 @@ func (b *pen) alike(i int) bool {
 		return false
 	}
 	apart := raft.Time(b.v.span(theme.LiveApart))
+	if f.Fate == trace.Arrived && b.v.stretches(f) { // draw as few heartbeats as in a simulation
+		apart = raft.Time(b.v.span(liveRound))
+	}
 	for j := i - 1; j >= 0 && b.s.Flights[j].SentAt/apart == f.SentAt/apart; j-- {
 		o := &b.s.Flights[j]
 		if o.Fate != trace.Died && o.Message.From == f.Message.From &&

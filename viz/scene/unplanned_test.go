@@ -52,9 +52,11 @@ func TestOnARunningClusterTheAnswerFollowsWhatItAnswers(t *testing.T) {
 
 // At the speed of people one heartbeat stands for some; slowed down all are there, one at a time.
 func TestOfManyAlikeOneIsShownUnlessTimeIsSlow(t *testing.T) {
-	many := beats(20)
-	if got := seen(many, 550*ms, 1); len(got) < 3 || len(got) > 7 {
-		t.Errorf("of the 17 that half a second has, %d are shown: %v", len(got), got)
+	many := beats(60)
+	for at, want := range map[raft.Time]int{200 * ms: 1, 700 * ms: 0, 1200 * ms: 0, 1500 * ms: 1} {
+		if got := seen(many, at, 1); len(got) != want {
+			t.Errorf("at %v, %d messages are shown, want %d", at, len(got), want)
+		}
 	}
 	for i := range 20 {
 		at := raft.Time(i) * 30 * ms
