@@ -49,8 +49,8 @@ func parseBranches(text string) (all []savedBranch) {
 	return all
 }
 
-// restore starts to replay the original run of an input.Restore. A refusal needs no reason, because
-// the web UI then opens a single branch and says so itself.
+// restore starts to replay the original run of an input.Restore. Invalid input fails without an
+// error text, because the web UI then opens a single branch and shows its own message.
 func (g *Game) restore(in input.Intent) {
 	saved := parseBranches(in.Text)
 	if whole(in.A) >= int64(len(saved)) {

@@ -99,8 +99,8 @@ func (p *Player) decides(ev *trace.Event) bool {
 	return false
 }
 
-// startHold holds after the decision at the cursor and its immediate effects. The position is an
-// ordinal, because without jitter the late replies arrive at the same time as the deciding one.
+// startHold steps past the decision and its immediate effects, and stops playback there. It stops
+// at an event number, not a time: without jitter, the late replies have the same timestamp.
 func (p *Player) startHold(leader raft.NodeID, at raft.Time) {
 	c := p.cursor
 	for ev, ok := c.Next(); ok && ev.At == at; ev, ok = c.Next() {

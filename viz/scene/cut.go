@@ -296,7 +296,8 @@ func (b *pen) labelCut(handle Spot, text string) {
 	l, partition := &b.p.lay, handle.Target.Kind == TargetScar
 	half := (b.width(text, theme.TextSmall, false)/2 + 6) * b.k
 	allowed := func(r rect) bool { // the label of a partition may interrupt its line
-		return !b.p.onLane(r) && (partition || !b.p.onPartition(r))
+		return !b.p.onLane(r) && (partition || !b.p.onPartition(r)) &&
+			(text != narration.PartitionText || !r.touches(l.belowReceipts()))
 	}
 	shift := float32(16)
 	if partition && text != narration.PartitionText { // it names exceptions, so it must be placed

@@ -90,8 +90,9 @@ func (b *pen) drawEntry(r rect, c cell) {
 	}
 }
 
-// writeNarrow labels an entry that is too narrow for its command. An empty entry has a dash, and a
-// write has an ellipsis, or in a lane its tick. The term's number is below that if it fits.
+// writeNarrow labels an entry that is too narrow for its command. An empty entry gets a dash. A
+// write gets an ellipsis on a card; in a lane, it gets a tick once it is committed. The term goes
+// below the symbol if it fits.
 func (b *pen) writeNarrow(r rect, c cell, empty bool, ink theme.Color) {
 	k, y := b.k, r.y
 	term, size := b.fit(2*r.hw-4*k, theme.TextSmall, false,

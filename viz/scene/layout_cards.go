@@ -93,7 +93,8 @@ func (p *Picture) placeCards(size cardSize, squareness float32) bool {
 	}
 	top := clamp(h/36, 10, 20)
 	rx, ry := (w-size.width)/2-margin, (h-height-cause-top-3)/2
-	if rx < 0 || ry < 0 {
+	crowded := n > narration.FewServers && size.width > max(w/3.4, 228) // links would be too short
+	if rx < 0 || ry < 0 || crowded {
 		return false
 	}
 	rx = min(rx, size.width*(0.4+0.24*float32(max(n, 3))))

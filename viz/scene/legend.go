@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// commonMarks has the marks of the legend, each with the hidden parts that remove it.
+// commonMarks lists the legend's marks, each with the Hide flags that remove it from the legend.
 var commonMarks = [...]struct {
 	mark     mark
 	hiddenBy Hidden

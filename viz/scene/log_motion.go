@@ -184,7 +184,7 @@ func (p *Picture) survey(s *trace.State) (all columnPlan, longest *trace.Log) {
 func (b *pen) followLog(place int, n *trace.NodeState, goal window) {
 	view, area := &b.p.servers[place], b.p.Places[place].log
 	// A log that grows by many entries per frame would never settle, so it is not animated.
-	// Nor is an installed snapshot, which has already covered the old entries when it landed.
+	// Neither is the installation of a snapshot, whose block already hides the old entries.
 	installed := n.Log.Base.Index > view.log.Last().Index
 	if b.continues && n.Known && !installed && view.area == area && !b.racing() &&
 		goal.last() <= view.window.last()+4 {

@@ -54,7 +54,8 @@ func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 	if !receiver.Alive || receiver.Silent || b.blocked(f) {
 		p.end = max(1-margin/p.link.length, 0.4)
 	} else if isSnapshot(f) && l.style == cards && p.link.cut.effect == notCut {
-		// The link between two neighbours is hardly longer than a snapshot is wide.
+		// A snapshot flies straight from log to log, because the link between two cards can be
+		// too short to show it moving.
 		p.link = course{x: p.src.x, y: p.src.y}
 		p.link.dx, p.link.dy, p.link.length = direction(p.src.x, p.src.y, p.dst.x, p.dst.y)
 	}

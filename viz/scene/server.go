@@ -145,7 +145,7 @@ func (b *pen) drawCircle(i int, n *trace.NodeState, target Target) {
 		b.drawTally(count, tally, n.Role == raft.PreCandidate, b.t.Ink)
 	}
 	scale := clamp(r.hw/24, 0.4*b.k, b.k)
-	b.drawCrown(i, n, r.x, r.top()-8*scale, scale)
+	b.drawCrown(i, n, r.x, r.top()-8*scale, scale, b.t.Ink)
 	if view.crown > 0 {
 		b.reserve(rect{r.x, r.top() - 8*scale, 11 * scale, 8 * scale})
 	}

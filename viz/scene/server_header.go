@@ -82,10 +82,10 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	}
 	left += (b.width(role.text, size, role.bold) + 5) * k
 	if scale := size / 18 * k; right-left >= 20*scale {
-		b.drawCrown(i, n, left+11*scale, y-k, scale)
+		b.drawCrown(i, n, left+11*scale, y-k, scale, b.headerInk(i, b.t.Ink))
 		left += 26 * scale * view.crown
-	} else if !b.coloursRoles() {
-		b.drawCrown(i, n, pl.badge.x, min(pl.badge.top(), pl.badge.y-11*k), 0.6*k)
+	} else {
+		b.drawCrown(i, n, pl.badge.x, min(pl.badge.top(), pl.badge.y-11*k), 0.6*k, b.t.Ink)
 	}
 	if !b.v.Annotation.analyzes() {
 		b.drawHeaderEnd(i, n, rectAt(left, y-6*k, right-left, 12*k), lag, briefLag)
@@ -96,6 +96,9 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 // is "" if it does not fit.
 func (b *pen) fitRole(n *trace.NodeState, width, maxSize float32) entryLabel {
 	long, brief := b.say.RoleText(n)
+	if b.say.Leads(n) { // a smaller font leaves room for the crown
+		_, maxSize = b.fit(width-23*b.k, maxSize, true, long)
+	}
 	if text, size := b.fit(width, maxSize, true, long, brief); text != "" {
 		return entryLabel{text: text, size: size, bold: true}
 	}
@@ -120,7 +123,7 @@ func (b *pen) drawHeaderEnd(i int, n *trace.NodeState, r rect, lag, briefLag str
 }
 
 // drawCrown draws a leader's crown. It descends on a new leader, and falls from a deposed one.
-func (b *pen) drawCrown(i int, n *trace.NodeState, x, y, scale float32) {
+func (b *pen) drawCrown(i int, n *trace.NodeState, x, y, scale float32, ink theme.Color) {
 	shown := b.p.servers[i].crown
 	if shown == 0 {
 		return
@@ -132,5 +135,5 @@ func (b *pen) drawCrown(i int, n *trace.NodeState, x, y, scale float32) {
 	} else {
 		x, y, tilt = x+16*scale*away, y+34*scale*away*away*away, 1.3*away
 	}
-	b.crown(x, y, scale, tilt, b.headerInk(i, b.t.Ink).Alpha(4*shown))
+	b.crown(x, y, scale, tilt, ink.Alpha(4*shown))
 }

@@ -89,8 +89,8 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 	return best
 }
 
-// belowReceipts returns the visitor's card together with the space below it, in which the label of
-// a side would be read as the reason for the last receipt.
+// belowReceipts returns the visitor's card and one more row below it. The labels of a partition
+// avoid this area, where they would seem to explain the last receipt.
 func (l *layout) belowReceipts() rect {
 	r := l.visitor.area
 	if l.visitor.rows == 0 {

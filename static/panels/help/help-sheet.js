@@ -8,7 +8,7 @@ const SIGNS = [
 	["leader", "Leader", "a crown and a filled header"],
 	["follower", "Follower", "the arc around its name counts down to its election timeout"],
 	["heartbeat", "Heartbeat", "it refills the timer of a follower"],
-	["vote", "Vote", "a question mark asks for it, and it returns as a circle with the voter's name"],
+	["vote", "Vote", "a request is a question mark, and a granted vote is a circle with the voter's name"],
 	["append", "Entries", "they travel from the leader's log to the others"],
 	["commit", "Seats", "each vote or saved copy takes a seat beside the server that counts it; the marked seats are a majority"],
 	["snapshot", "Snapshot", "a block that replaces old entries; a large one is sent in numbered pieces"],

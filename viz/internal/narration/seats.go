@@ -19,7 +19,8 @@ type Seats struct {
 	Names [MaxDetailed]raft.NodeID
 	// Index is that of the entry whose copies are counted, or 0 for votes.
 	Index raft.Index
-	// Decided is set once the server has won or committed. JustDecided is set only at that moment.
+	// Decided is set once the server has won or committed. JustDecided is set for decisionTime
+	// after that.
 	Decided, JustDecided bool
 	// Caption says what is counted, and its Detail has the count.
 	Caption Caption
