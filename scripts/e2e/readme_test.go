@@ -85,7 +85,7 @@ func filmLostWrite(t *testing.T) {
 
 // pictureExplore shows a partition with a leader on each side. Only the new one can commit.
 func pictureExplore(t *testing.T) {
-	v := openForPicture(t, served(t).url+"/?nodes=5&seed=7&clients=0&checkQuorum=off", 1100, 600)
+	v := openForPicture(t, served(t).url+"/?nodes=5&seed=7&clients=0&checkQuorum=off", 1320, 680)
 	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
 	v.standAt(600_000)
 	v.act(`{type: "partition", groups: [[1, 2], [3, 4, 5]]}`)
