@@ -53,13 +53,15 @@ func TestAnElectionShowsItsCauses(t *testing.T) {
 	}
 	p.view.Now = first - raft.Millisecond/2
 	p.expect("No heartbeat: timer runs down", "Timeout within 1 ms")
-	for _, text := range []string{"Timed out", "Elected", "3 of 5 are enough"} {
+	for _, text := range []string{"Election", "Elected", "3 of 5 are enough"} {
 		p.until(text, func() bool { return p.says(text) })
 	}
 
 	p = script(t, 3, behind, scene.LayoutRing).slowly()
 	p.untilFlying(trace.ClassVote)
-	p.expect("Election", "not Timed out")
+	p.view.Width, p.view.Height = 900, 140 // too low for seats, so the caption is in the lane
+	p.view.Layout = scene.LayoutRows
+	p.expect("Its first vote is its own", "not Timed out, and votes for itself")
 }
 
 func TestALateVoteIsExplained(t *testing.T) {

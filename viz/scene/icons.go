@@ -82,9 +82,8 @@ func (b *pen) drawMessageMark(m mark, x, y, r float32, ink theme.Color) {
 		b.polygon(x, y, r/7, ink, Point{-8.5, 0}, Point{-4.5, -3.8}, Point{0, -5}, Point{4.5, -3.8},
 			Point{8.5, 0}, Point{4.5, 3.8}, Point{0, 5}, Point{-4.5, 3.8})
 		b.disc(x, y, 0.35*r, b.t.Card)
-	case markReply:
-		b.disc(x, y, 0.45*r, b.t.Card)
-		b.ring(x, y, 0.45*r, 1.2*k, ink)
+	case markReply: // a pale dot, because a ring would look like a vote
+		b.disc(x, y, 0.4*r, ink.Alpha(0.45))
 	case markRefusal:
 		b.disc(x, y, 0.9*r, b.t.Card)
 		b.ring(x, y, 0.9*r, 1.5*k, ink)

@@ -70,7 +70,7 @@ func (b *pen) drawMismatch(r rect, place int, i raft.Index, missing bool) {
 	if !slices.Contains(b.p.mismatches, mismatch{place, i}) {
 		return
 	}
-	y := r.bottom() + min(4*b.k, (b.p.Places[place].box.bottom()-r.bottom())/2)
+	y := r.bottom() + min(3*b.k, (b.p.Places[place].box.bottom()-r.bottom())/2)
 	b.stroke(r.left()+2*b.k, y, r.right()-2*b.k, y, 2.6*b.k, b.t.Ink)
 	b.mark(markCompared, rect{r.x, y, r.hw, 2 * b.k})
 	if missing {

@@ -55,7 +55,7 @@ func (b *pen) drawFooter(i int, n *trace.NodeState) {
 	if !l.shows.logs {
 		b.drawLargeValues(pl.log, b.say.ValuesOf(n))
 	}
-	x, y, width := pl.log.left(), pl.box.bottom()-12*k, 2*pl.log.hw+4*k
+	x, y, width := pl.log.left(), pl.box.bottom()-11*k, 2*pl.log.hw+4*k
 	if l.style == lanes {
 		x, y, width = l.aside+10*k, pl.Y, l.traffic-l.aside-10*k
 	}

@@ -11,12 +11,12 @@ import (
 // fillHeader fills a header. Its corners are square where it meets the rest of the card or lane.
 func (b *pen) fillHeader(i int, c theme.Color) {
 	r := b.p.Places[i].header
-	b.fillRect(r, b.cardCorner(i), c)
 	if b.p.lay.style == lanes {
 		b.fillRect(r.part(0.5, 1), 0, c)
 	} else if r != b.p.Places[i].box {
 		b.fillRect(rect{r.x, r.y + r.hh/2, r.hw, r.hh / 2}, 0, c)
 	}
+	b.fillRect(r, b.cardCorner(i), c)
 }
 
 // hasSolidHeader reports whether a server's header, or its circle, is filled as a leader's.

@@ -163,7 +163,8 @@ func (b *pen) withMetadata(n *trace.NodeState, title, text string, width float32
 	w, conf := b.say, b.say.ConfigOf(n)
 	term := b.say.EntryTerm(narration.Entry{Term: n.Log.Base.Term})
 	title, _ = b.fit(width+4*b.k, theme.TextSmall, false, w.Join(title, term), title)
-	if n.ConfigIndex > n.Log.Base.Index || len(conf.Voters) == 0 || conf.Joint() {
+	if n.ConfigIndex > n.Log.Base.Index || len(conf.Voters) == 0 || conf.Joint() ||
+		len(conf.Learners) > 0 {
 		return title, text
 	}
 	members := w.Pair("members", ": ", w.ServerList(conf.Voters, narration.AsRanges))

@@ -39,3 +39,21 @@ func TestConflictingEntriesCountAsLag(t *testing.T) {
 		t.Errorf("S1 is %d entries behind, but it lacks both entries of term 2", lag)
 	}
 }
+
+func TestARestartedServerIsNotSaidToStepDown(t *testing.T) {
+	const text = "Saw a higher term: steps down"
+	p := script(t, 3, "campaign S1\nrun 100ms\nkill S3\ncut S1 > S2\ncampaign S2\nrun 50ms\n"+
+		"kill S1\nrun 10ms\nrestart S1\nrun 10ms\n", scene.LayoutRing).slowly()
+	p.until("S1 steps down", func() bool { return p.says(text) })
+	p.finish().expect("not " + text)
+}
+
+func TestASnapshotDoesNotCallItsVotersTheMembersIfThereAreLearners(t *testing.T) {
+	for change, want := range map[string]bool{"remove": true, "learn": false} {
+		p := script(t, 4, "campaign S1\nrun 100ms\npropose x=1\nchange "+change+
+			" S4\nrun 200ms\nsnapshot S1\nrun 50ms\n", scene.LayoutRing).finish()
+		if got := p.says("x = 1 · members: S1–S3"); got != want {
+			t.Errorf("after %s S4, the snapshot lists S1–S3 as the members: %t", change, got)
+		}
+	}
+}

@@ -189,6 +189,8 @@ func (h *History) After(k uint64, ev *trace.Event, s *trace.State) {
 		h.findLoss(k, ev.At, facts.Node(s, body.Node), false)
 	case trace.Started:
 		h.findLoss(k, ev.At, facts.Node(s, ev.ID.Node), true)
+		// An empty episode ends an earlier step-down, which does not explain a restarted follower.
+		h.add(k, ev.At, Episode{Kind: StepDown, Server: ev.ID.Node})
 	}
 	if ev.Body.Kind() == trace.KindNewHistory || termWasLost(s, h.leader.Term) {
 		h.leader = Leadership{} // terms and indexes start again

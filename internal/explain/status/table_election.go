@@ -93,7 +93,7 @@ var (
 		long: "Its first vote is its own", short: "Votes for itself",
 		holds: func(c on) bool { return c.alone() }}
 	TimedOut = &Kind{name: "campaign.timedOut", about: OfServer,
-		long: "Timed out, and votes for itself", title: "Timed out", short: "Votes for itself",
+		long: "Timed out, and votes for itself", short: "Votes for itself",
 		holds: func(c on) bool { return c.alone() && c.timedOut() }}
 	TimedOutEarly = &Kind{name: "campaign.timedOutEarly", about: OfServer,
 		long: "Timed out too early", detail: "A vote is still on its way",

@@ -43,15 +43,14 @@ func (t *Narrator) SeatsOf(n *trace.NodeState) Seats {
 	seats := Seats{Tally: tally, Index: count.Entry.Index}
 	switch w := t.word(count); count.Kind {
 	case status.SavesVote, status.HasVotes:
-		title := cmp.Or(t.word(t.first(n, status.TimedOut)).Title, "Election")
-		seats.Caption = Caption{Text: title, Detail: w.Short}
+		seats.Caption = Caption{Text: "Election", Detail: w.Short}
 	case status.CountsCopies:
 		seats.Caption = Caption{Text: count.EntryName, Detail: w.Detail,
 			Brief: t.Entries(seats.Index, seats.Index)}
 	case status.Elected:
 		seats.Caption, seats.Decided = Caption{Text: w.Title, Detail: w.Short}, true
 	case status.JustCommitted:
-		seats.Caption = Caption{Text: w.Title, Brief: "Committed", Detail: w.Short}
+		seats.Caption = Caption{Text: w.Title, Brief: w.Detail, Detail: w.Short}
 		seats.Decided = true
 	default:
 		return Seats{}
