@@ -37,7 +37,8 @@ type majorityHold struct {
 // elapse counts one frame, and reports whether playback stands still in it. The hold is rounded to
 // the nearest number of frames.
 func (h *majorityHold) elapse(wall raft.Time) bool {
-	if h.left -= wall; h.left <= wall/2 {
+	h.left -= wall
+	if h.left <= wall/2 {
 		h.left = 0
 	}
 	return h.left > 0

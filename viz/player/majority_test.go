@@ -83,7 +83,8 @@ func TestAnElectionIsHeldOnceInEachPlaybackAndFilm(t *testing.T) {
 		want := []standstill{{p.State().Node(leader(p)).Since, 600 * ms}}
 		var film []raft.Time
 		for _, m := range p.Retrace(from, p.At(), frame, 3000) {
-			if film = append(film, m.At); (m.Ordinal > 0) != (m.At == want[0].at) {
+			film = append(film, m.At)
+			if (m.Ordinal > 0) != (m.At == want[0].at) {
 				t.Errorf("the film has the frame %+v", m)
 			}
 		}

@@ -44,7 +44,7 @@ type tempo struct {
 // the automatic one.
 func (p *Player) Calm(on bool) { p.tempo.calm = on }
 
-// SetAuto gives the pace over to what happens: fast while a timeout is awaited, and
+// SetAuto enables the automatic playback speed: fast while waiting for a timeout, and
 // slow when something is worth seeing. The error says why a source cannot be paced.
 func (p *Player) SetAuto() error {
 	if p.started && p.header.Clock == trace.Running {
@@ -95,7 +95,8 @@ func (p *Player) pace(wall raft.Time) {
 			want = speed
 		}
 	}
-	if want = p.hold.limit(want, p.head); want < p.speed {
+	want = p.hold.limit(want, p.head)
+	if want < p.speed {
 		over = brakeOver
 	}
 	part := 1 - math.Exp(-float64(wall)/float64(over))

@@ -17,7 +17,7 @@ func (b *pen) indexArea(r rect) rect {
 }
 
 // labelEntry writes the index above the entry r of a card. If there is room, it adds a tick for a
-// committed entry, and the visitor's figure for one that they wrote.
+// committed entry, and a person icon for an entry that the visitor wrote.
 func (b *pen) labelEntry(r rect, c cell) {
 	k, line := b.k, b.indexArea(r)
 	text, size := b.fit(2*r.hw-k, theme.TextSmall, false, b.say.Span(c.index, c.index))
@@ -41,7 +41,8 @@ func (b *pen) labelEntry(r rect, c cell) {
 	}
 }
 
-// labelFold writes a range of indexes above the fold r of a card, or only its end as "≤11".
+// labelFold writes the index range of collapsed entries above their column r, such as "4–11". If
+// that does not fit, it writes "≤11".
 func (b *pen) labelFold(r rect, from, to raft.Index) {
 	w, line := b.say, b.indexArea(r)
 	text, size := b.fit(2*r.hw-b.k, theme.TextSmall, false, w.Span(from, to),

@@ -178,7 +178,7 @@ func (b *pen) markOf(f *trace.Flight) mark {
 	return markOther
 }
 
-// drawIcon draws the icon or the token of a message.
+// drawIcon draws the symbol of a message at (x, y). A token also shows its sender's name.
 func (b *pen) drawIcon(f *trace.Flight, x, y float32, ink theme.Color) {
 	kind, isToken, r := b.markOf(f), b.isToken(f), float32(iconRadius)
 	switch {

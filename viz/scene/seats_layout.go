@@ -55,7 +55,8 @@ func (b *pen) placeSeats() {
 
 // reasonOf returns the caption of a server if it takes precedence over the text of the seats.
 func (b *pen) reasonOf(place int) narration.Caption {
-	if c := b.say.CaptionOf(place, false); !c.IsCount && c.Tone != narration.Quiet {
+	c := b.say.CaptionOf(place, false)
+	if !c.IsCount && c.Tone != narration.Quiet {
 		return c
 	}
 	return narration.Caption{}
@@ -104,7 +105,8 @@ func (b *pen) freeForSeats(r rect) bool {
 }
 
 // seatsAtLane returns the line of a lane's caption, or the zero rect if the seats do not fit there.
-// If the caption gives a reason, that replaces the text of the seats.
+// If the server has a reason (see reasonOf) that does not fit beside the seats, that reason
+// replaces their text.
 func (b *pen) seatsAtLane(place int) rect {
 	pl, s, k := &b.p.Places[place], &b.p.servers[place].seats, b.k
 	height := min(b.tabHeight(place)-k, 28*k)

@@ -39,7 +39,8 @@ func (b *pen) drawTooltip() {
 	for _, l := range lines {
 		r.hw = max(r.hw, (b.width(l.text, theme.TextSmall, l.icon != noMark)/2+21)*k)
 	}
-	if r.y = tip.at.bottom() + r.hh + 12*k; r.bottom() > b.p.lay.bounds().bottom() {
+	r.y = tip.at.bottom() + r.hh + 12*k
+	if r.bottom() > b.p.lay.bounds().bottom() {
 		r.y = tip.at.top() - r.hh - 8*k
 	}
 	r = r.inside(b.p.lay.bounds())

@@ -52,7 +52,8 @@ const HideYou Hidden = 1 << 18
 // hideRule hides the notice about a disabled rule, for a picture whose title replaces it.
 const hideRule Hidden = 1 << 19
 
-// HideKey hides the button that opens the full key. Films set it, because nobody can press it.
+// HideKey hides the legend's "all symbols" button. Exported films set it, because they are not
+// interactive.
 const HideKey Hidden = 1 << 15
 
 // HidePrints hides the output of a user's program in 'raftarium lab'. It affects only the event

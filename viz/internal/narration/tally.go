@@ -65,7 +65,8 @@ func (t *Narrator) leaderCount(n *trace.NodeState) (s status.Statement) {
 		if s.Kind != nil && (t.Now-s.At <= decisionTime || isLast && t.recentTally(s.At)) {
 			return s
 		}
-		if s = t.first(n, status.CountsCopies); s.Kind != nil {
+		s = t.first(n, status.CountsCopies)
+		if s.Kind != nil {
 			return s
 		}
 	}
