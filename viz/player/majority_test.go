@@ -1,6 +1,7 @@
 package player
 
 import (
+	"bytes"
 	"slices"
 	"testing"
 
@@ -161,6 +162,24 @@ func TestAVisitorCanPauseStepAndActDuringAHold(t *testing.T) {
 	p.Do(trace.Command{Kind: trace.CommandKill, Node: leader(p)})
 	if p.Tick(frame); leader(p) != 0 {
 		t.Error("the next frame does not show the effect of a command")
+	}
+}
+
+func TestARecordingSavedDuringAHoldEndsAtTheDecision(t *testing.T) {
+	p := withoutJitter(t)
+	p.Do(visitorWrite)
+	playToHold(t, p, 100*ms)
+	var file bytes.Buffer
+	if err := p.Record(&file, ""); err != nil {
+		t.Fatal(err)
+	}
+	recording, err := trace.OpenRecording(file.Bytes())
+	if err != nil {
+		t.Fatal(err)
+	}
+	events, _, _ := recording.Next(p.Edge().At, make([]trace.Event, 0, p.line.Len()+1))
+	if got := uint64(len(events)); got != p.Ordinal() || got == p.line.Len() {
+		t.Errorf("the recording has %d of %d events, want %d", got, p.line.Len(), p.Ordinal())
 	}
 }
 

@@ -26,5 +26,9 @@ func (p *Player) Record(w io.Writer, address string) error {
 	if address != "" {
 		h.URI = address
 	}
-	return p.line.Record(w, h)
+	line := p.line
+	if p.hold.trailing { // the source has run ahead of what the visitor has seen
+		line = line.Branch(p.Ordinal())
+	}
+	return line.Record(w, h)
 }
