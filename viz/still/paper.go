@@ -23,6 +23,7 @@ func Paper(s *trace.State, v View) string {
 	p.Shapes = slices.DeleteFunc(p.Shapes, func(s scene.Shape) bool {
 		return s.Kind == scene.Stage
 	})
+	exact := slices.Clone(p.Shapes)
 	for i := range p.Shapes {
 		s := &p.Shapes[i]
 		if s.Fade {
@@ -44,12 +45,35 @@ func Paper(s *trace.State, v View) string {
 		p.Points[i] = scene.Point{X: rounded(p.Points[i].X, 2), Y: rounded(p.Points[i].Y, 2)}
 	}
 	_, drawn, _ := strings.Cut(scene.SVG(p), "\n")
-	drawn = strings.TrimSuffix(drawn, "\n</svg>\n")
+	drawn = mergeOutlines(exact, strings.TrimSuffix(drawn, "\n</svg>\n"))
 	drawn = unanchored.ReplaceAllString(drawn, `$1 text-anchor="start"$2`)
 	drawn = strings.ReplaceAll(drawn, `="#ffffff"`, `="#fff"`)
 	svg := fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %g %g"%s>%s</svg>`,
 		p.Width, p.Height, strings.Join(inherited, ""), withoutInherited(grouped(drawn)))
 	return strings.ReplaceAll(svg, `"`, "'") // which need not be escaped in JSON
+}
+
+// mergeOutlines writes a filled shape and the outline that follows it as one element. svg must have
+// one line for each of the shapes.
+func mergeOutlines(shapes []scene.Shape, svg string) string {
+	var merged []string
+	for i, line := range strings.Split(svg, "\n") {
+		if i > 0 && isOutlineOf(shapes[i], shapes[i-1]) {
+			merged = merged[:len(merged)-1]
+			line = strings.Replace(line, `fill="none"`, `fill="`+shapes[i-1].Color.CSS()+`"`, 1)
+		}
+		merged = append(merged, line)
+	}
+	return strings.Join(merged, "\n")
+}
+
+// isOutlineOf reports whether outline is the border of filled, and both are opaque.
+func isOutlineOf(outline, filled scene.Shape) bool {
+	if outline.W == 0 || outline.Color.A < 255 || filled.Color.A < 255 {
+		return false
+	}
+	outline.W, outline.Color = 0, filled.Color
+	return outline == filled
 }
 
 // inherited are the attributes that most elements have. They are written once, on the root.
