@@ -77,7 +77,7 @@ func TestTheCourseIsFinishedWithOneDevice(t *testing.T) {
 		t.Run(fmt.Sprintf("%s-%dx%d", c.device, c.width, c.height), func(t *testing.T) {
 			v := newVisitor(t, served(t).url+"/", c.device, c.width, c.height)
 			v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)
-			v.fits("the first screen", 6)
+			v.fits("the first screen", 7)
 			v.use("welcome-screen .learn")
 			v.waitForLoaded("the course has loaded", `!!document.querySelector("course-card")`)
 			steps := slices.DeleteFunc(courseSteps(t), func(s courseStep) bool { return s.Part >= c.parts || s.Exam })

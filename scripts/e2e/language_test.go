@@ -88,6 +88,7 @@ func TestALanguageIsChosenAndKept(t *testing.T) {
 		.map(e => e.innerText).join(" ")`
 	eval[any](b, `window.same = true`)
 	b.act(`{type: "hold"}`)
+	b.waitFor("the header says Paused", shown, "#paused")
 	english := eval[string](b, words)
 	for _, to := range []struct{ code, events string }{{"zh", "事件"}, {"de", "Ereignisse"},
 		{"en", "Events"}, {"zh", "事件"}} {

@@ -84,8 +84,7 @@ func TestTheAPINamesItsLimits(t *testing.T) {
 	b.quiet()
 }
 
-// TestTheTempoIsAutomatic plays a cluster in which nothing happens fast, until somebody chooses a
-// speed.
+// TestTheTempoIsAutomatic plays an idle cluster at its own speed, until the visitor chooses another.
 func TestTheTempoIsAutomatic(t *testing.T) {
 	a := served(t)
 	b := open(t, a.url+"/?nodes=3&seed=3&scenario=quiet", 1280, 800)
@@ -94,9 +93,9 @@ func TestTheTempoIsAutomatic(t *testing.T) {
 	pressed := func() string {
 		return eval[string](b, `document.querySelector("transport-bar .auto").ariaPressed`)
 	}
-	b.eventually("the quiet is played fast, and the page says so", func() bool {
+	b.eventually("a heartbeat interval of 50 ms takes 1.3 s, and the page says so", func() bool {
 		return pressed() == "true" &&
-			eval[string](b, `document.querySelector("transport-bar output").textContent`) == "×1/8"
+			eval[string](b, `document.querySelector("transport-bar output").textContent`) == "×1/26"
 	})
 	b.act(`{type: "speed", factor: 0.02}`)
 	b.eventually("the chosen speed is in force", func() bool {

@@ -81,7 +81,10 @@ func TestAWideSequenceDiagramScrollsSideways(t *testing.T) {
 		sequenceScroller, sequenceAtEnd, withinSequence, lastSequenceBox)
 
 	y := eval[float64](b, sequenceScroller+`.getBoundingClientRect().bottom - 60`)
+	eval[any](b, `(scroller => scroller.addEventListener("touchend", () =>
+		scroller.addEventListener("scrollend", () => { window.swipeEnded = true; })))(%s)`, sequenceScroller)
 	b.finger(20, y, 120, y, 220, y, 340, y)
+	b.waitFor("the momentum of the swipe ends", `window.swipeEnded === true`)
 	b.waitFor("a swipe scrolls", `!%s(%s) && `+shown, withinSequence, lastSequenceBox, "sequence-view [data-more-right]")
 	eval[any](b, sequenceScroller+`.scrollLeft = 0`)
 	b.act(`{type: "restart", node: 7}`)
