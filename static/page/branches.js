@@ -16,7 +16,8 @@ export async function linkOf(branch) {
 /** noteBranches must be called when another branch is shown. The others cannot change until the next call. */
 export function noteBranches() {
 	if (!page.uri.startsWith("sim:")) return;
-	const fresh = links = /** @type {typeof links} */ ([]);
+	const fresh = /** @type {typeof links} */ ([]); // a late answer must not change a newer list
+	links = fresh;
 	board.view.branches.forEach(async ({ on }, i) => { if (!on) fresh[i] = await linkOf(i); });
 }
 

@@ -8,19 +8,17 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// roundTime is the wall time between two rounds of an idle leader's heartbeats.
-const roundTime = 1300 * raft.Millisecond
-
-// idleSpeed returns the speed at which a heartbeat interval takes roundTime, or a higher one if
-// messages would take longer than flightTime. It returns QuietSpeed if the cluster is not idle.
+// idleSpeed returns the speed at which a heartbeat interval takes theme.RoundTime, or a higher one
+// if messages would take longer than flightTime. It returns QuietSpeed if the cluster is not idle.
 func idleSpeed(s *trace.State, h *trace.Header) float64 {
 	interval := cmp.Or(h.SettingsAt(s).Heartbeat, h.Heartbeat)
 	if interval == 0 || len(s.Nodes) == 1 || !led(s) || busy(s) || awaitsTimeout(s, interval) {
 		return QuietSpeed
 	}
-	return max(float64(interval)/float64(roundTime), flightSpeed(s, anyClass), slowestVote)
+	return max(float64(interval)/float64(theme.RoundTime), flightSpeed(s, anyClass), slowestVote)
 }
 
 // awaitsTimeout reports whether a client is waiting for a response, a leader cannot reach a quorum,

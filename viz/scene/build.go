@@ -39,6 +39,7 @@ func Build(dst *Picture, s *trace.State, view View) {
 	b.findMismatches()
 	b.fitLogs()
 	b.applySpotlight()
+	b.toggle(&dst.traffic.rest, !v.Playing)
 	b.toggle(&dst.traffic.faded, b.somethingUnderWay())
 	b.drawNetwork()
 	b.placeSeats()

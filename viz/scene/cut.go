@@ -199,7 +199,7 @@ func (b *pen) placeCut(path *course, preferred float32, gaps int, oneWay bool) (
 			c := path.near(at)
 			x, y := c.at(c.length * at)
 			return rect{x: x, y: y}.grown(theme.HandleSize*b.k - allowed),
-				!oneWay || b.vacant(b.cutArrowhead(&c, x, y).grown(-allowed))
+				!oneWay || b.vacant(b.cutArrowhead(&c, x, y).grown(-min(allowed, 6*b.k)))
 		}); ok {
 			return at, true
 		}

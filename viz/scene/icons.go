@@ -1,6 +1,9 @@
 package scene
 
-import "github.com/raftarium/raftarium/viz/theme"
+import (
+	"github.com/raftarium/raftarium/viz/internal/narration"
+	"github.com/raftarium/raftarium/viz/theme"
+)
 
 // drawMark draws the icon of a mark within a circle of radius r. Marks that are not icons, such as
 // entries, are drawn in miniature.
@@ -42,13 +45,14 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 	case markCompared:
 		b.stroke(x-r, y+0.5*r, x+r, y+0.5*r, 2.6*k, ink)
 	case markTimer, markLease:
-		b.ring(x, y, r, 2.4*k, b.t.Hairline)
-		b.arc(x, y, r, 2.4*k, 0, 4.2, ink)
+		b.drawCountdown(m, rect{x, y, r, r}, 2.4*k, 2.0/3, ink)
 	case markCrown:
 		b.crown(x, y, r/10, 0, ink)
 	case markTally:
 		b.disc(x-0.6*r, y, 0.52*r, ink)
 		b.ring(x+0.6*r, y, 0.52*r, 1.2*k, ink)
+	case markTallyBar:
+		b.drawTallyBar(narration.Tally{Yes: 2, Needs: 3, Of: 5}, box, ink)
 	case markCut:
 		b.scissors(x, y, r, ink)
 	default:
@@ -66,10 +70,7 @@ func (b *pen) drawMessageMark(m mark, x, y, r float32, ink theme.Color) {
 		b.disc(x, y, r, ink)
 		b.bold(x, y, theme.TextSmall, Centred, b.t.OnSolid, "?")
 	case markVote, markAcknowledgement:
-		area := rect{x, y, r, r}
-		corner := tokenCorner(area, m == markVote)
-		b.fillRect(area, corner, b.t.Card)
-		b.outlineRect(area, corner, 2*k, ink)
+		b.drawToken(m, rect{x, y, r, r}, 0, ink)
 	case markPreVote:
 		b.triangle(x, y, r, Point{0, -1}, ink)
 	case markClient:

@@ -23,6 +23,9 @@ func TestTheLeaseRunsOut(t *testing.T) {
 			sh := &p.Shapes[i]
 			if sh.Kind == scene.Arc && sh.Spot >= 0 && p.Spots[sh.Spot].Target.Node == 1 {
 				around = sh.A1 - sh.A0
+				if sh.Dash == 0 {
+					t.Error("the lease is a solid ring, like an election timer")
+				}
 			}
 			if strings.HasPrefix(sh.Text, "term 2 · ") {
 				says = sh.Text

@@ -26,6 +26,8 @@ var commonMarks = [...]struct {
 	{markVote, HideVotes | Hide(trace.ClassVoteReply)},
 	{markAcknowledgement, HideLogs | Hide(trace.ClassAppendReply)},
 	{markEmpty, HideLogs},
+	// The course, which hides captions, introduces pre-vote only in its last chapter.
+	{markPreVote, HideCaptions | HideVotes | Hide(trace.ClassPreVote)},
 }
 
 // keyPitch is the distance between two rows of the key, in CSS pixels.
@@ -65,7 +67,7 @@ func (b *pen) keyButton() (string, rect) {
 		return "", rect{}
 	}
 	l := &b.p.lay
-	text, right, y := "all symbols", l.legend.right(), l.legend.y
+	text, right, y := "full legend", l.legend.right(), l.legend.y
 	if l.legend.hw == 0 {
 		text, right, y = "legend", l.bounds().right()+b.k, l.bounds().bottom()-7*b.k
 	}
@@ -80,7 +82,7 @@ func (b *pen) drawLegend() {
 	for m := markLost; m < markCrown && area.hw > 0; m++ {
 		if marks.has(m) && x+b.nameWidth(m) <= end {
 			b.drawNamed(m, x, area.y)
-			x += b.nameWidth(m) + 14*k
+			x += b.nameWidth(m) + 12*k
 		}
 	}
 	if text == "" || area.hw == 0 && !b.vacant(button) {

@@ -114,7 +114,7 @@ func TestTheLegendNeverChanges(t *testing.T) {
 }
 
 func TestTheLegendLeadsToTheKey(t *testing.T) {
-	for button, size := range map[string][2]float32{"all symbols": {1000, 479}, "legend": {390, 332}} {
+	for button, size := range map[string][2]float32{"full legend": {1000, 479}, "legend": {390, 332}} {
 		p := fiveServers(t, scene.LayoutAuto, writeAndElection).finish()
 		p.view.Width, p.view.Height, p.view.Wall = size[0], size[1], 1
 		p.expect(button, "not your write")

@@ -36,8 +36,9 @@ const (
 	markUnknown
 	markOther
 	markTally
+	markTallyBar
 	markTerm
-	// The remaining marks always have words beside them, so they appear only in tooltips.
+	// The remaining marks always have words beside them, so the legend leaves them to the key.
 	markCrown
 	markCut
 	markCount
@@ -77,6 +78,7 @@ var markNames = [markCount]struct{ name, meaning string }{
 	markOther:           {"other message", ""},
 	markCrown:           {"leader", "It takes all writes of its term"},
 	markTally:           {"votes or saved copies", "A majority fills the strong outlines"},
+	markTallyBar:        {"progress to a majority", "The line marks the majority"},
 	markCut:             {"network cut", ""},
 }
 

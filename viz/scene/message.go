@@ -15,7 +15,6 @@ import (
 func (b *pen) drawMessages() (lines int) {
 	all := &b.p.traffic
 	all.icons, all.searches, all.labelled = all.icons[:0], 0, token{}
-	b.toggle(&all.rest, !b.v.Playing)
 	b.findQueues()
 	queues := len(b.p.Shapes)
 	for i := range all.queues {
@@ -115,7 +114,11 @@ func (b *pen) drawTrail(c *course, t float32, head Point, ink theme.Color) {
 	if len(b.p.Places) <= maxRestingServers && !c.bent() { // it may rest elsewhere
 		covered = c.nearest(head.X, head.Y)
 	}
-	x, y := c.at(max(covered-54*b.k, 0))
+	length := 54 * b.k
+	if b.p.lay.narrowTracks() { // a longer trail would pass through the next message
+		length = 20 * b.k
+	}
+	x, y := c.at(max(covered-length, 0))
 	b.trail(x, y, head.X, head.Y, 3*b.k, ink)
 }
 
@@ -192,22 +195,21 @@ func (b *pen) drawIcon(f *trace.Flight, x, y float32, ink theme.Color) {
 	if b.mark(kind, area) {
 		b.p.tip.title, _ = b.say.MessageText(&f.Message, b.say.Routine(f) && !b.say.RaisesCommit(f))
 	}
-	switch kind {
-	case markInMemory:
+	switch {
+	case isToken:
+		b.drawToken(kind, area, f.Message.From, ink)
+	case kind == markInMemory:
 		var c cell
 		if m, ok := f.Message.Body.(*raft.AppendEntries); ok && len(m.Entries) > 0 {
 			c.term = m.Entries[len(m.Entries)-1].Term
 		}
 		b.fillEntry(rect{x, y, 1.15 * r, 0.8 * r}, c)
-	case markPreVote:
+	case kind == markPreVote:
 		link := b.course(b.p.lay.find(f.Message.From), b.p.lay.find(f.Message.To))
 		link = link.near(0.5)
 		b.triangle(x, y, 0.85*r, Point{link.dx, link.dy}, ink)
 	default:
 		b.drawMark(kind, x, y, r, ink)
-	}
-	if isToken {
-		b.writeName(area, f.Message.From, b.t.Ink)
 	}
 }
 

@@ -41,7 +41,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 			b.drawIcon(f, x, y+(12+60*age*age)*k, b.t.Ink3)
 			b.fade(first, 0.7-1.4*age)
 		}
-		d.alpha = 1 - age*age
+		d.alpha = mix(1-age*age, 1, b.p.traffic.rest) // a paused picture has no half-faded text
 		b.drawTrail(c, t, Point{x, y}, b.messageColor(f).Alpha(0.5*d.alpha))
 		b.mark(markDropped, rect{x, y, 7 * k, 7 * k})
 		b.drawMark(markDropped, x, y, 8*k, b.t.Ink2.Alpha(d.alpha))

@@ -61,6 +61,9 @@ func (b *pen) pillArea(text string, size float32) rect {
 func (b *pen) pillCourse(p *pill) course {
 	c := b.course(p.from, p.to)
 	b.addCut(&c, p.cut, p.from, p.to)
+	if p.cut == notCut && b.p.lay.style == cards { // seats and captions must not hide the arrowhead
+		c.length = max(b.freeLength(&c, p.to, 0.5*b.k), 1)
+	}
 	if p.cut == stoppedByCut && c.pieces() == 1 {
 		c.length = max(c.length*c.cut.part-barrierGap*b.k, 1)
 	}
@@ -76,6 +79,8 @@ func (b *pen) pillFits(p *pill, c *course, r rect) bool {
 		return false
 	case p.rank == narration.RankPinned:
 		return true
+	case b.p.lay.style == lanes && abs(r.y-b.p.Places[p.to].Y) < r.hh+9*b.k:
+		return false // there is no room for its arrow, so the receiver would seem to say the words
 	case b.p.lay.style == lanes && r.left() >= b.p.lay.traffic:
 		return !b.p.onPartition(r)
 	}

@@ -19,13 +19,14 @@ type traffic struct {
 	faded float32 // eases to 1 while heartbeats are faded
 
 	// The remaining fields are valid for one frame.
-	cells    []flyingCell
-	labelled token // the token that has words
-	cuts     []cutPosition
-	searches int    // the number of calls of placeIcon
-	icons    []rect // the moving icons that have been drawn between lanes
-	queues   []queue
-	queued   int // the number of messages in all queues
+	cells     []flyingCell
+	labelled  token // the token that has words
+	cuts      []cutPosition
+	searches  int    // the number of calls of placeIcon
+	icons     []rect // the moving icons that have been drawn between lanes
+	routeEnds []rect // where the visitor's routes meet their servers
+	queues    []queue
+	queued    int // the number of messages in all queues
 }
 
 // restOf returns how far a message has moved from its path to its resting place, from 0 to 1.

@@ -69,11 +69,6 @@ func (b *pen) ring(x, y, r, w float32, c theme.Color) {
 }
 
 //go:noinline
-func (b *pen) arc(x, y, r, w, a0, a1 float32, c theme.Color) {
-	b.put(Shape{Kind: Arc, X: x, Y: y, R: r, W: w, A0: a0, A1: a1, Color: c, Round: true})
-}
-
-//go:noinline
 func (b *pen) line(x, y, x2, y2, w float32, c theme.Color) {
 	b.put(Shape{Kind: Line, X: x, Y: y, X2: x2, Y2: y2, W: w, Color: c})
 }

@@ -1,6 +1,8 @@
 package scene
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/narration"
@@ -50,7 +52,7 @@ func (b *pen) drawRequests() {
 	for i, r := range p.requests {
 		if first := len(p.Shapes); r.newest != nil {
 			b.drawRequest(&p.Places[i], r)
-			b.fade(first, b.fresh(r.newest))
+			b.fade(first, max(b.fresh(r.newest), p.traffic.rest))
 		}
 	}
 }
@@ -123,8 +125,12 @@ func (b *pen) drawRequest(pl *Place, all clientRequests) {
 }
 
 // labelRequest writes a text beside a request's diamond, and reports whether it has found space.
+// The text stays off the visitor's routes, which would seem to lead to it.
 func (b *pen) labelRequest(r rect, text string) bool {
 	half := (b.width(text, theme.TextSmall, false)/2 + 5) * b.k
-	return b.caption(r.left()-half, r.y-9*b.k, 12, b.t.Ink2, text) ||
-		b.caption(r.right()+6*b.k+half, r.y, 12, b.t.Ink2, text)
+	allowed := func(r rect) bool {
+		return b.p.clearFor(r) && !slices.ContainsFunc(b.p.traffic.routeEnds, r.touches)
+	}
+	return b.captionIf(r.left()-half, r.y-9*b.k, 12, b.t.Ink2, text, allowed) ||
+		b.captionIf(r.right()+6*b.k+half, r.y, 12, b.t.Ink2, text, allowed)
 }

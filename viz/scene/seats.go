@@ -62,6 +62,9 @@ func (b *pen) drawSeats(place int) {
 	b.fillRect(majority, s.corner(majority), pale.Mix(b.t.Card, decided))
 	b.outlineRect(majority, s.corner(majority), 1.4*k, pale.Mix(solid, decided))
 	for i := range s.Of {
+		if i < s.Yes && s.landed[i] == 1 {
+			continue // its token covers it
+		}
 		r, edge := b.seat(s, i), b.t.Link
 		if i < s.Needs {
 			edge = solid
@@ -93,7 +96,9 @@ func (b *pen) drawSeated(place, i int, id raft.NodeID, solid theme.Color) {
 		fill, ink = solid, b.t.OnSolid
 	}
 	b.fillRect(r, s.corner(r), fill)
-	b.outlineRect(r, s.corner(r), b.k, solid)
+	if fill != solid {
+		b.outlineRect(r, s.corner(r), b.k, solid)
+	}
 	if id == 0 {
 		b.tick(r.x, r.y, 5*b.k, 1.6*b.k, ink)
 	} else {

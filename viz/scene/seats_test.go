@@ -157,3 +157,46 @@ func TestALeaderInAMinorityHasSeatsAtEveryPosition(t *testing.T) {
 		}
 	}
 }
+
+func TestATokenMovesIntoItsSeatAfterItHasArrived(t *testing.T) {
+	p := fiveServers(t, scene.LayoutRing, writeAndElection)
+	p.until("S1 has saved the write", func() bool {
+		return p.view.Now > 300*raft.Millisecond && scene.Seated(p.draw(), 1) == "S1 _ _ | _ _"
+	})
+	frame := func() string {
+		p.view.Wall += 16 * raft.Millisecond
+		return scene.Seated(p.draw(), 1)
+	}
+	for !p.says("2 known, needs 3") && p.stepInstant() {
+		frame()
+	}
+	if got := frame(); got != "S1 _ _ | _ _" {
+		t.Errorf("just after the arrival, the seats are %q; the token should still be moving", got)
+	}
+	for range 30 {
+		frame()
+	}
+	if got := frame(); got != "S1 S4 _ | _ _" {
+		t.Errorf("half a second after the arrival, the seats are %q", got)
+	}
+}
+
+func TestAReplyThatRepeatsADroppedAcknowledgementIsAToken(t *testing.T) {
+	p := fiveServers(t, scene.LayoutRing,
+		elected+"cut S3 > S1\npropose x=1 at S1\nrun 40ms\nheal S3 S1\nrun 100ms")
+	p.until("S3 replies after the heal", func() bool {
+		return flight(p, func(f *trace.Flight, _ *raft.AppendEntriesReply) bool {
+			return f.Message.From == 3 && f.SentAt > 340*raft.Millisecond
+		}) != nil
+	})
+	p.view.Now, p.view.Playing = p.view.Now+3*raft.Millisecond, false
+	p.expect("Saved x = 1")
+}
+
+func TestAConfirmationNamesItsWrite(t *testing.T) {
+	p := fiveServers(t, scene.LayoutRing, writeAndElection)
+	p.until("the commit", func() bool { return p.says("z = 9 committed") })
+	p.stepInstant()
+	p.view.Receipts = p.receipts.At(nil, p.ordinal, p.view.Now)
+	p.expect("z = 9 · confirmed")
+}

@@ -10,13 +10,13 @@ import (
 
 // fillHeader fills a header. Its corners are square where it meets the rest of the card or lane.
 func (b *pen) fillHeader(i int, c theme.Color) {
-	r := b.p.Places[i].header
+	r, corner := b.p.Places[i].header, b.cardCorner(i)
 	if b.p.lay.style == lanes {
-		b.fillRect(r.part(0.5, 1), 0, c)
+		b.fillRect(rectAt(r.right()-corner, r.top(), corner, 2*r.hh), 0, c)
 	} else if r != b.p.Places[i].box {
-		b.fillRect(rect{r.x, r.y + r.hh/2, r.hw, r.hh / 2}, 0, c)
+		b.fillRect(rectAt(r.left(), r.bottom()-corner, 2*r.hw, corner), 0, c)
 	}
-	b.fillRect(r, b.cardCorner(i), c)
+	b.fillRect(r, corner, c)
 }
 
 // hasSolidHeader reports whether a server's header, or its circle, is filled as a leader's.
@@ -114,7 +114,7 @@ func (b *pen) drawHeaderEnd(i int, n *trace.NodeState, r rect, lag, briefLag str
 		b.drawTally(count, rect{r.x + gap/2, r.y, r.hw - gap/2, r.hh}, n.Role == raft.PreCandidate,
 			b.headerInk(i, b.t.Ink))
 	}
-	fitted, _ := b.fit(2*r.hw, theme.TextSmall, false, lag, briefLag)
+	fitted, _ := b.fit(2*r.hw-5*b.k, theme.TextSmall, false, lag, briefLag)
 	if fitted != "" && count.Of == 0 {
 		b.text(r.right(), r.y, theme.TextSmall, ToRight, b.headerInk(i, b.t.Ink), fitted)
 	} else if b.say.Annotated && len(b.p.glide.was) == 0 { // a moving header is briefly too narrow

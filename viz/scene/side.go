@@ -51,8 +51,10 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 	l := &p.lay
 	half := (p.textWidth(a.Short+": "+a.Verdict, theme.TextPanel, true)/2 + 8) * l.k
 	if l.style == lanes {
-		lane := p.Places[counted[0]].box
-		if p.runLength(counted) > 1 || l.causeHeight >= 2*causeLine*l.k { // in the gap below it
+		// The first lane is often the leader's, where the label would read as its count of copies.
+		run := p.runLength(counted)
+		lane := p.Places[counted[run-1]].box
+		if run > 1 || l.causeHeight >= 2*causeLine*l.k { // in the gap below it
 			lane.y = lane.bottom() + min(l.causeHeight/2, 12*l.k)
 		}
 		return Point{l.traffic - half, lane.y}

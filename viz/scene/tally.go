@@ -7,8 +7,8 @@ import (
 
 // drawTally draws one dot per voter at the right end of r. Agreement fills the dots from the left,
 // and refusals cross them out from the right. The dots that a majority needs have a strong outline.
-// If the dots do not fit, it draws a bar with a line at the majority. With pre, the agreements are
-// pre-votes, which have their own mark.
+// If the dots do not fit, it draws a bar. With pre, the agreements are pre-votes, which have their
+// own mark.
 func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 	k := b.k
 	if c.Of == 0 || r.hw < 7*k || r.hw < 12*k && !b.p.lay.round() {
@@ -16,23 +16,22 @@ func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 	}
 	pitch := min(2*r.hw/float32(c.Of), 13*k)
 	r = r.part(1-pitch*float32(c.Of)/(2*r.hw), 1)
+	if pitch < 7*k {
+		b.mark(markTallyBar, r)
+		b.drawTallyBar(c, r, ink)
+		return
+	}
 	kind, faint := markTally, ink.Alpha(0.3)
 	if pre {
 		kind = markPreVote
 	}
 	b.mark(kind, r)
-	if pitch < 7*k {
-		r.hh = 2.5 * k
-		b.fillRect(r, k, faint)
-		b.fillRect(r.part(0, float32(c.Yes)/float32(c.Of)), 0, ink)
-		x := r.left() + pitch*float32(c.Needs)
-		b.line(x, r.y-5*k, x, r.y+5*k, 1.5*k, ink)
-		return
-	}
 	for i := range c.Of {
 		switch x, radius := r.left()+pitch*(float32(i)+0.5), 0.41*pitch; {
 		case i < c.Yes && pre:
 			b.drawMark(markPreVote, x, r.y, 1.15*radius, ink)
+		case i < c.Yes && i >= c.Needs && c.Needs > 0: // the majority did not need it
+			b.disc(x, r.y, radius, ink.Alpha(0.45))
 		case i < c.Yes:
 			b.disc(x, r.y, radius, ink)
 		case i >= c.Of-c.No:
@@ -43,4 +42,13 @@ func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 			b.ring(x, r.y, radius, 1.2*k, faint)
 		}
 	}
+}
+
+// drawTallyBar draws a tally as a bar, with a line at the majority.
+func (b *pen) drawTallyBar(c narration.Tally, r rect, ink theme.Color) {
+	r.hh = 2.5 * b.k
+	b.fillRect(r, b.k, ink.Alpha(0.3))
+	b.fillRect(r.part(0, float32(c.Yes)/float32(c.Of)), 0, ink)
+	x := mix(r.left(), r.right(), float32(c.Needs)/float32(c.Of))
+	b.line(x, r.y-5*b.k, x, r.y+5*b.k, 1.5*b.k, ink)
 }

@@ -13,16 +13,17 @@ func (b *pen) timerWidth(badge rect) float32 { return clamp(0.3*badge.hw-b.k, b.
 // drawTimer draws a server's election timer, or a leader's lease, as a ring that runs down.
 func (b *pen) drawTimer(i int, n *trace.NodeState, r rect) {
 	var left float32
+	kind := markTimer
 	switch {
 	case b.say.ShowsTimer(n):
 		left = narration.FractionLeft(n.DeadlineFrom, n.Deadline, b.v.Now)
-		b.mark(markTimer, r)
 	case b.say.HasLease(n):
 		left = narration.FractionLeft(n.LeaseFrom, n.Lease, b.v.Now)
-		b.mark(markLease, r)
+		kind = markLease
 	default:
 		return
 	}
+	b.mark(kind, r)
 	width := b.timerWidth(r)
 	_, ink := b.termColors(n.Term)
 	if b.hasSolidHeader(i) {
@@ -34,14 +35,25 @@ func (b *pen) drawTimer(i int, n *trace.NodeState, r rect) {
 	} else if age < 1 && from < left {
 		left = mix(from, left, ease(clamp(2.5*age, 0, 1)))
 	}
-	b.ring(r.x, r.y, r.hw, width, ink.Alpha(0.15))
-	if left > 0 {
-		b.arc(r.x, r.y, r.hw, width, 0, left*2*math.Pi, ink)
-	}
+	b.drawCountdown(kind, r, width, left, ink)
 	if age < 1 && b.say.Slow && !b.v.ReducedMotion && !b.v.Hidden.Has(trace.ClassHeartbeat) {
 		// A pulse around the ring shows that a message from the leader has just refilled it.
 		opacity := 0.5 * (1 - age) * mix(1, fadedOpacity, b.p.traffic.faded)
 		b.ring(r.x, r.y, r.hw+(3+2*age)*b.k, 3*b.k, ink.Alpha(opacity))
+	}
+}
+
+// drawCountdown draws a ring of which a fraction is left. The ring of a lease is dashed, so that a
+// leader does not seem to have an election timer.
+func (b *pen) drawCountdown(kind mark, r rect, width, left float32, ink theme.Color) {
+	b.ring(r.x, r.y, r.hw, width, ink.Alpha(0.15))
+	arc := Shape{Kind: Arc, X: r.x, Y: r.y, R: r.hw, W: width, A1: left * 2 * math.Pi, Color: ink,
+		Round: kind == markTimer}
+	if kind == markLease {
+		arc.Dash, arc.Gap = 2*b.k, 2*b.k
+	}
+	if left > 0 {
+		b.put(arc)
 	}
 }
 

@@ -17,9 +17,6 @@ import (
 // needed because trace.State retains delivered messages for only a second.
 const maxStretch = 330 * raft.Millisecond
 
-// liveRound is the wall time between two rounds of heartbeats that are drawn.
-const liveRound = 1300 * raft.Millisecond
-
 // stretches reports whether a message without a planned arrival time is drawn in transit for longer
 // than its delivery took.
 func (v *View) stretches(f *trace.Flight) bool {
@@ -66,10 +63,11 @@ func (b *pen) obsolete(f *trace.Flight) bool {
 	return b.s.Link(m.From, m.To).Cut
 }
 
-// drawAfterimage draws the fading trail of a message that arrived too quickly to be seen.
+// drawAfterimage draws the fading trail of a message that arrived too quickly to be seen. A paused
+// picture leaves it out, because there the message would seem to be still in flight.
 func (b *pen) drawAfterimage(f *trace.Flight, from, to int, age float32) {
 	if f.Due > f.SentAt || b.v.SlowMotion != nil || b.flights > busyAt || b.v.stretches(f) ||
-		b.cutEffectOn(f, from, to) != notCut {
+		b.cutEffectOn(f, from, to) != notCut || !b.v.Playing && !b.picked(targetOf(f)) {
 		return
 	}
 	c, first := b.course(from, to), len(b.p.Shapes)
@@ -91,7 +89,7 @@ func (b *pen) alike(i int) bool {
 	}
 	apart := raft.Time(b.v.span(theme.LiveApart))
 	if f.Fate == trace.Arrived && b.v.stretches(f) { // draw as few heartbeats as in a simulation
-		apart = raft.Time(b.v.span(liveRound))
+		apart = raft.Time(b.v.span(theme.RoundTime))
 	}
 	for j := i - 1; j >= 0 && b.s.Flights[j].SentAt/apart == f.SentAt/apart; j-- {
 		o := &b.s.Flights[j]

@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -92,5 +93,19 @@ func TestLiveMessagesQueueInFrontOfAPausedServer(t *testing.T) {
 	}
 	if got := len(seen(s, 950*ms, 1)); got != maxQueueIcons {
 		t.Errorf("%d messages are drawn, want a queue of %d", got, maxQueueIcons)
+	}
+}
+
+func TestAPausedPictureShowsNoLiveMessageThatHasArrived(t *testing.T) {
+	s := beats(1)
+	s.Flights = s.Flights[:1]
+	s.Flights[0].Message.Body = &raft.RequestVote{}
+	for _, playing := range []bool{true, false} {
+		var p Picture
+		Build(&p, s, View{Width: 800, Height: 600, Now: 10 * ms, Speed: 1, Playing: playing})
+		shown := slices.ContainsFunc(p.Spots, func(s Spot) bool { return s.Target.Kind == TargetFlight })
+		if shown != playing {
+			t.Errorf("playing: %t, the request is shown: %t", playing, shown)
+		}
 	}
 }

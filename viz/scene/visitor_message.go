@@ -124,7 +124,7 @@ func (b *pen) recentReceipts() []receipts.Receipt {
 
 // drawRoutes draws a line to each server from which the visitor expects a response.
 func (b *pen) drawRoutes() {
-	all := b.recentReceipts()
+	all, ends := b.recentReceipts(), b.p.traffic.routeEnds[:0]
 	for i := range all {
 		at := b.p.lay.find(all[i].Last.Node)
 		if _, visible := b.v.attemptOf(&all[i]); !visible || at < 0 {
@@ -135,7 +135,9 @@ func (b *pen) drawRoutes() {
 			b.at(r.at(float32(s) / routeSteps))
 		}
 		b.end(first, Shape{Kind: Path, W: 1.5 * b.k, Color: b.t.Link.Mix(b.t.Ink2, 0.45)})
+		ends = append(ends, rect{x: r.to.X, y: r.to.Y}.grown(16*b.k))
 	}
+	b.p.traffic.routeEnds = ends
 }
 
 // drawVisitorMessages draws the visitor's messages in flight. While playback is paused they move

@@ -26,6 +26,7 @@ const (
 	CauseTime  = 2200 * raft.Millisecond // the time needed to read a caption
 	LabelTime  = 900 * raft.Millisecond  // a label stays after its message has arrived
 	RefillTime = 700 * raft.Millisecond  // a heartbeat refills an election timer
+	RoundTime  = 1300 * raft.Millisecond // between two rounds of an idle leader's heartbeats
 	GlideTime  = 550 * raft.Millisecond  // places move so long when the layout changes
 	LiveFlight = 260 * raft.Millisecond  // a flight whose plan is not known takes about
 	LiveApart  = 120 * raft.Millisecond  // of those alike one is shown within

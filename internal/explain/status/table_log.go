@@ -63,7 +63,7 @@ var (
 		}}
 	JustCommitted = &Kind{name: "copies.committed", about: OfServer,
 		long: "Committed: {majority} of {number} are enough", title: "{entry} committed",
-		short: "{majority} of {number} are enough", detail: "Committed",
+		short: "{majority} of {number} are enough",
 		holds: func(c on) bool {
 			e := c.committed()
 			return e != nil && c.s.KnownCopies(e.Entry.Index).Enough() &&

@@ -191,8 +191,7 @@ func (t *Narrator) caption(n *trace.NodeState, s status.Statement, tone Tone) Ca
 		s.EntryName = t.Pair(s.EntryName, " of ", t.EntryTerm(entry))
 	}
 	w := t.word(s)
-	// The detail of a commit is a brief title for seats, and would only repeat the text here.
-	if s.Kind == status.SkipsRetry && s.EntryName == "" || s.Kind == status.JustCommitted {
+	if s.Kind == status.SkipsRetry && s.EntryName == "" {
 		w.Detail = ""
 	}
 	return Caption{Text: w.Long, Detail: w.Detail, Brief: w.Short, Tone: tone,

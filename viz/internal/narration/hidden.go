@@ -52,7 +52,7 @@ const HideYou Hidden = 1 << 18
 // hideRule hides the notice about a disabled rule, for a picture whose title replaces it.
 const hideRule Hidden = 1 << 19
 
-// HideKey hides the legend's "all symbols" button. Exported films set it, because they are not
+// HideKey hides the legend's "full legend" button. Exported films set it, because they are not
 // interactive.
 const HideKey Hidden = 1 << 15
 

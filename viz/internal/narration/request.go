@@ -93,7 +93,7 @@ func (t *Narrator) ResponseText(r *receipts.Receipt) string {
 	case a.Outcome == raft.OutcomeOK && r.IsRead():
 		return "answer"
 	case a.Outcome == raft.OutcomeOK:
-		return "confirmed"
+		return t.Join(t.RequestText(r), "confirmed")
 	case a.Leader != 0:
 		return t.Pair("Ask the leader,", " ", t.Name(a.Leader))
 	case a.Outcome != raft.OutcomeRefused:

@@ -50,7 +50,7 @@ func (t *Narrator) SeatsOf(n *trace.NodeState) Seats {
 	case status.Elected:
 		seats.Caption, seats.Decided = Caption{Text: w.Title, Detail: w.Short}, true
 	case status.JustCommitted:
-		seats.Caption = Caption{Text: w.Title, Brief: w.Detail, Detail: w.Short}
+		seats.Caption = Caption{Text: w.Title, Brief: "Committed", Detail: w.Short}
 		seats.Decided = true
 	default:
 		return Seats{}

@@ -1,0 +1,36 @@
+package scene
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Misreadable lists the labels and arrows of a paused picture whose position would make a
+// reader misunderstand them.
+func Misreadable(p *Picture) (faults []string) {
+	report := func(text, fault string) { faults = append(faults, fmt.Sprintf("%q %s", text, fault)) }
+	for _, side := range p.Sides {
+		area := rect{side.X, side.Y, side.W, side.H}
+		card := p.lay.visitor.area
+		below := rectAt(card.left(), card.bottom(), 2*card.hw, 20*p.lay.k)
+		if side.W > 0 && p.lay.style == cards && p.lay.visitor.rows > 0 && area.touches(below) {
+			report(side.Text, "is directly below the receipts")
+		}
+	}
+	b := pen{p: p, v: &p.view, k: p.lay.k}
+	for _, pill := range p.pills {
+		if p.lay.style == lanes && abs(pill.area.y-p.Places[pill.to].Y) < pill.area.hh {
+			report(pill.text, "is level with its receiver")
+		}
+		if p.lay.style != cards || pill.cut != notCut {
+			continue
+		}
+		path := b.pillCourse(&pill)
+		x, y := path.at(path.length)
+		covers := []rect{p.servers[pill.to].seats.area, p.servers[pill.to].tab}
+		if path.length > 1 && slices.ContainsFunc(covers, rect{x, y, 0.2, 0.2}.touches) {
+			report(pill.text, "has its arrowhead behind seats or a caption")
+		}
+	}
+	return faults
+}
