@@ -19,7 +19,6 @@ func (b *pen) drawCauses() {
 	l := &b.p.lay
 	for i := range b.p.Places {
 		n, view, first := b.p.node(b.s, i), &b.p.servers[i], len(b.p.Shapes)
-		view.tab = rect{}
 		c := b.causeOf(i)
 		if width := 1.7 * b.p.Places[i].box.hw; l.style == lanes && l.aside == l.traffic {
 			if values := b.valuesText(n, width); values != "" && b.v.Spotlight.HasValues(n.ID) {
@@ -140,7 +139,6 @@ func (b *pen) causeOnTab(i int, c narration.Caption) bool {
 		}
 		if f.Text != "" && free(tab) {
 			b.reserve(tab)
-			b.p.servers[i].tab = tab
 			b.fillRect(rectAt(tab.left(), tab.top(), 2*tab.hw, 7*k), 0, fill)
 			b.fillRect(tab, 7*k, fill)
 			b.writeCause(&f, tab.x, tab.y, Centred, ink)

@@ -29,7 +29,6 @@ type serverView struct {
 	headerTerm raft.Term // the term in which it last led or campaigned, which colours its header
 
 	cause    narration.Caption // the last one, which stays while it fades out
-	tab      rect              // the area of the caption below the card; zero if there is none
 	overflow string            // a status that did not fit into the header in this frame
 }
 

@@ -1,6 +1,8 @@
 package scene
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/narration"
@@ -22,9 +24,10 @@ type pill struct {
 	t        float32 // the fraction of its path that the message has covered
 	alpha    float32
 
-	area  rect
-	size  float32 // of its font
-	shown float32 // rises from 0 to 1 as the pill appears
+	hidden float32 // see hiddenEnd
+	area   rect
+	size   float32 // of its font
+	shown  float32 // rises from 0 to 1 as the pill appears
 }
 
 // placePills chooses the pills of this frame and their areas.
@@ -61,13 +64,27 @@ func (b *pen) pillArea(text string, size float32) rect {
 func (b *pen) pillCourse(p *pill) course {
 	c := b.course(p.from, p.to)
 	b.addCut(&c, p.cut, p.from, p.to)
-	if p.cut == notCut && b.p.lay.style == cards { // seats and captions must not hide the arrowhead
-		c.length = max(b.freeLength(&c, p.to, 0.5*b.k), 1)
-	}
+	c.length -= p.hidden
 	if p.cut == stoppedByCut && c.pieces() == 1 {
 		c.length = max(c.length*c.cut.part-barrierGap*b.k, 1)
 	}
 	return c
+}
+
+// hiddenEnd returns the length of the end of a pill's link that passes behind seats or labels. The
+// path is shortened by this much, so that its arrowhead stays visible.
+func (b *pen) hiddenEnd(p *pill) float32 {
+	if p.cut != notCut || b.p.lay.style != cards {
+		return 0
+	}
+	link := b.course(p.from, p.to)
+	for hidden := float32(0); hidden < link.length/2; hidden += 3 * b.k {
+		x, y := link.at(link.length - hidden - 5*b.k) // the middle of the arrowhead
+		if b.vacant(rect{x, y, 2 * b.k, 2 * b.k}) {
+			return hidden
+		}
+	}
+	return 0
 }
 
 // pillFits reports whether a pill may be in a vacant area. It may lie on the lanes of its sender
@@ -79,8 +96,8 @@ func (b *pen) pillFits(p *pill, c *course, r rect) bool {
 		return false
 	case p.rank == narration.RankPinned:
 		return true
-	case b.p.lay.style == lanes && abs(r.y-b.p.Places[p.to].Y) < r.hh+9*b.k:
-		return false // there is no room for its arrow, so the receiver would seem to say the words
+	case b.p.lay.style == lanes && (b.p.Places[p.to].Y-r.y)*c.dy < r.hh+9*b.k:
+		return false // level with its receiver or beyond it, the arrow would vanish or point back
 	case b.p.lay.style == lanes && r.left() >= b.p.lay.traffic:
 		return !b.p.onPartition(r)
 	}
@@ -89,6 +106,7 @@ func (b *pen) pillFits(p *pill, c *course, r rect) bool {
 
 // placePill finds an area on a pill's link or beside it, and reports whether there is one.
 func (b *pen) placePill(p *pill) bool {
+	p.hidden = b.hiddenEnd(p)
 	c := b.pillCourse(p)
 	tries := 10
 	if b.p.lay.style == cards { // a pill that is farther from its link needs room for its own arrow
@@ -142,7 +160,8 @@ func (b *pen) placeAlong(p *pill, c *course, offset float32) bool {
 	for step, run := 0, 0; step <= steps; step++ {
 		// Both ends of the path stay visible, so that the sender and the arrowhead can be seen.
 		r := at(float32(step))
-		if run++; !b.vacant(r.grown(b.k)) || r.grown(5*b.k).touches(ends[0]) ||
+		run++
+		if !b.vacant(r.grown(b.k)) || b.arrowBlocked(c, r) || r.grown(5*b.k).touches(ends[0]) ||
 			r.grown(11*b.k).touches(ends[1]) || !b.pillFits(p, c, r) {
 			run = 0
 		}
@@ -154,6 +173,14 @@ func (b *pen) placeAlong(p *pill, c *course, offset float32) bool {
 		p.area = at(float32(end) - float32(longest-1)*(1-p.t))
 	}
 	return longest > 0
+}
+
+// arrowBlocked reports whether a cell would cover the arrowhead in front of a pill in the area r.
+func (b *pen) arrowBlocked(c *course, r rect) bool {
+	ahead := r.toEdge(c.dx, c.dy) + 8*b.k
+	head := rect{r.x + c.dx*ahead, r.y + c.dy*ahead, 4 * b.k, 4 * b.k}
+	return !b.v.Playing && slices.ContainsFunc(b.p.traffic.cells,
+		func(cell flyingCell) bool { return cell.area.touches(head) })
 }
 
 // hasPill reports whether a message is drawn as words in this frame.

@@ -4,8 +4,6 @@ package scene
 // of its receiver's seats, and takes a seat only once it has been delivered.
 
 import (
-	"slices"
-
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/narration"
@@ -34,29 +32,20 @@ func (b *pen) isToken(f *trace.Flight) bool {
 
 // tokenEnd returns the fraction of a link at which a token meets its receiver's card or seats.
 func (b *pen) tokenEnd(link *course, to int) float32 {
+	card, seats := b.p.Places[to].box, b.p.servers[to].seats.area
 	end := link.length
 	if b.p.lay.narrowTracks() { // tokens share one track, so those from farther away stop sooner
 		lanesPassed := link.length/b.p.lay.dy - 1
 		end -= (2*lanesPassed + 1) * tokenRadius * b.k
-	} else if b.p.lay.style == cards {
-		end = b.freeLength(link, to, tokenRadius*b.k)
 	}
-	return max(end, 0) / link.length
-}
-
-// freeLength returns how far a message of the given radius can follow a link before it touches its
-// receiver's card, seats or caption.
-func (b *pen) freeLength(link *course, to int, radius float32) float32 {
-	view := &b.p.servers[to]
-	obstacles := []rect{b.p.Places[to].box, view.seats.area.grown(seatsGap * b.k), view.tab}
-	end := link.length
-	for ; end > 0; end -= 3 * b.k {
+	for b.p.lay.style == cards && end > 0 {
 		x, y := link.at(end)
-		if !slices.ContainsFunc(obstacles, rect{x, y, radius, radius}.touches) {
+		if r := (rect{x: x, y: y}).grown(tokenRadius * b.k); !r.touches(card) && !r.touches(seats) {
 			break
 		}
+		end -= 3 * b.k
 	}
-	return end
+	return max(end, 0) / link.length
 }
 
 // tokenCorner returns the corner radius of a round vote or a square acknowledgement.

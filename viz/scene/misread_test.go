@@ -1,9 +1,6 @@
 package scene
 
-import (
-	"fmt"
-	"slices"
-)
+import "fmt"
 
 // Misreadable lists the labels and arrows of a paused picture whose position would make a
 // reader misunderstand them.
@@ -19,17 +16,14 @@ func Misreadable(p *Picture) (faults []string) {
 	}
 	b := pen{p: p, v: &p.view, k: p.lay.k}
 	for _, pill := range p.pills {
-		if p.lay.style == lanes && abs(pill.area.y-p.Places[pill.to].Y) < pill.area.hh {
-			report(pill.text, "is level with its receiver")
-		}
-		if p.lay.style != cards || pill.cut != notCut {
-			continue
-		}
 		path := b.pillCourse(&pill)
-		x, y := path.at(path.length)
-		covers := []rect{p.servers[pill.to].seats.area, p.servers[pill.to].tab}
-		if path.length > 1 && slices.ContainsFunc(covers, rect{x, y, 0.2, 0.2}.touches) {
-			report(pill.text, "has its arrowhead behind seats or a caption")
+		if p.lay.style == lanes && (p.Places[pill.to].Y-pill.area.y)*path.dy < pill.area.hh {
+			report(pill.text, "is level with its receiver, or beyond it")
+		}
+		x, y := path.at(path.length - 5*b.k)
+		if p.lay.style == cards && pill.cut == notCut && path.length > 200*b.k &&
+			p.servers[pill.to].seats.area.touches(rect{x: x, y: y}) {
+			report(pill.text, "has its arrowhead behind the seats")
 		}
 	}
 	return faults

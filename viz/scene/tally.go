@@ -35,7 +35,8 @@ func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 		case i < c.Yes:
 			b.disc(x, r.y, radius, ink)
 		case i >= c.Of-c.No:
-			b.cross(x, r.y, 0.85*radius, 1.7*k, ink)
+			b.ring(x, r.y, radius, k, ink) // a bare cross is a dropped message
+			b.cross(x, r.y, 0.65*radius, 1.3*k, ink)
 		case i < c.Needs:
 			b.ring(x, r.y, radius, 1.4*k, ink)
 		default:

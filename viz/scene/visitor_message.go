@@ -67,12 +67,22 @@ func (b *pen) routeFrom(from Point, pl *Place) (best route, fewest int) {
 					hidden++
 				}
 			}
+			if b.p.nearScissors(r.at(float32(s) / routeSteps)) {
+				hidden += 2 // the visitor would seem to be cut off
+			}
 		}
 		if hidden < fewest {
 			best, fewest = r, hidden
 		}
 	}
 	return best, fewest
+}
+
+// nearScissors reports whether a point is at the handle of a partition.
+func (p *Picture) nearScissors(x, y float32) bool {
+	return slices.ContainsFunc(p.scars, func(s scar) bool {
+		return s.held && hypot(s.handle.X-x, s.handle.Y-y) < 2*theme.HandleSize*p.lay.k
+	})
 }
 
 // attempt is the part of an exchange between the visitor and a server that is visible now.
