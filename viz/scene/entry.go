@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -92,12 +93,12 @@ func (b *pen) drawEntry(r rect, c cell) {
 
 // writeNarrow labels an entry that is too narrow for its command. An empty entry gets a dash. A
 // write gets an ellipsis on a card; in a lane, it gets a tick once it is committed. The term goes
-// below the symbol if it fits.
+// below the symbol if it fits, except in the course, whose readers would take it for an index.
 func (b *pen) writeNarrow(r rect, c cell, empty bool, ink theme.Color) {
 	k, y := b.k, r.y
 	term, size := b.fit(2*r.hw-4*k, theme.TextSmall, false,
 		b.say.Number(narration.Plain, uint64(c.term)))
-	if term != "" && r.hh >= 14*k && b.say.EntryTerm(c.entry()) != "" {
+	if term != "" && r.hh >= 14*k && b.say.Annotated && b.say.EntryTerm(c.entry()) != "" {
 		y -= 6 * k
 		b.text(r.x, r.y+7*k, size, Centred, ink, term)
 	}
@@ -140,7 +141,12 @@ func (b *pen) neededWidth(c cell) float32 {
 	if b.say.Label(c.entry()).Forms != nil {
 		return 0 // see cellWeight
 	}
-	width := b.width(b.say.EntryText(c.entry()), theme.TextSmall, true)
+	text := b.say.EntryText(c.entry())
+	width := b.width(text, theme.TextSmall, true)
+	if text == narration.EmptyText && b.p.lay.style == lanes &&
+		slices.Contains(b.p.pinned, c.index) {
+		width += 10 // a lesson points at it, so its tick must have the full size
+	}
 	width += clamp(width/3.5, 8, 13) // the padding of writeEntry
 	if log := b.p.Places[0].log; b.say.Annotated && log.hh >= 13*b.k && log.hw >= 90*b.k {
 		long, brief := b.say.EntryDetail(c.entry(), c.skipped)
@@ -250,7 +256,7 @@ func (b *pen) shrink(label string, size, width float32) (string, float32) {
 func (b *pen) cellWeight(i raft.Index) float32 {
 	if b.classify(i); b.p.classes[i%raft.Index(len(b.p.classes))].config {
 		log := b.p.Places[0].log
-		return clamp(0.66*log.hw, 76*b.k, 140*b.k) / b.cellWidth(log)
+		return clamp(0.66*log.hw, 80*b.k, 140*b.k) / b.cellWidth(log)
 	}
 	return 1
 }

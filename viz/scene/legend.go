@@ -1,8 +1,8 @@
 package scene
 
-// The legend is the line at the bottom of the stage. It always names the same marks, so that it
-// never moves, and it ends with a button that opens the full key. A still picture has no button,
-// so its legend names the marks that it shows.
+// The legend is the line at the bottom of the stage. It names a fixed list of marks, so that it
+// never moves, and it ends with a button that opens the full key. A still picture and a step of the
+// course name the marks that they show instead.
 
 import (
 	"math/bits"
@@ -20,14 +20,13 @@ var commonMarks = [...]struct {
 	{markCommitted, HideLogs | HideCommit},
 	{markSaved, HideLogs},
 	{markInMemory, HideLogs},
+	{markEmpty, HideLogs},
 	{markTimer, HideTimers},
 	{markHeartbeat, Hide(trace.ClassHeartbeat)},
 	{markVoteRequest, HideVotes | Hide(trace.ClassVote)},
 	{markVote, HideVotes | Hide(trace.ClassVoteReply)},
 	{markAcknowledgement, HideLogs | Hide(trace.ClassAppendReply)},
-	{markEmpty, HideLogs},
-	// The course, which hides captions, introduces pre-vote only in its last chapter.
-	{markPreVote, HideCaptions | HideVotes | Hide(trace.ClassPreVote)},
+	{markPreVote, HideVotes | Hide(trace.ClassPreVote)},
 }
 
 // keyPitch is the distance between two rows of the key, in CSS pixels.
@@ -35,11 +34,18 @@ const keyPitch = 18
 
 // legendMarks returns the marks that the legend names, as far as they fit.
 func (b *pen) legendMarks() (marks markSet) {
+	shown := b.marks
+	if shown.has(markInternal) { // they look the same, and this name is true of both
+		shown &^= 1 << markEmpty
+	}
 	if b.say.Still {
-		if b.marks.has(markInternal) { // they look the same, and this name is true of both
-			return b.marks &^ (1 << markEmpty)
+		return shown
+	}
+	if !b.say.Annotated { // a step of the course keeps its legend while it plays
+		if !b.v.Playing {
+			b.p.stepMarks = shown
 		}
-		return b.marks
+		return b.p.stepMarks
 	}
 	for _, common := range commonMarks {
 		if !b.hides(common.hiddenBy) {

@@ -123,3 +123,14 @@ func TestTheLegendLeadsToTheKey(t *testing.T) {
 		p.expect("your write", "vote request", "one colour per term")
 	}
 }
+
+func TestAStepOfTheCourseNamesItsOwnMarksAndKeepsThemWhileItPlays(t *testing.T) {
+	p := fiveServers(t, scene.LayoutRows, writeAndElection)
+	p.view.Hidden, p.view.Wall, p.view.Playing = scene.HideCaptions, 1, false
+	p.until("an entry is committed", func() bool { return p.view.Now > 200*raft.Millisecond })
+	p.expect(emptyEntry, "not committed", "not pre-vote")
+	p.view.Playing = true
+	p.finish().expect(emptyEntry, "not one colour per term")
+	p.view.Playing = false
+	p.expect("one colour per term")
+}

@@ -112,6 +112,9 @@ func (b *pen) cellWidth(area rect) float32 {
 	k := b.k
 	// Three writes should fit beside two narrow entries.
 	threeWrites := (2*area.hw - 2*max(b.emptyWidth(), sliverWidth*k)) / 3
+	if !b.say.Annotated && b.p.lay.style == lanes { // the course has short logs, and larger text
+		return clamp(threeWrites, 72*k, max(4.4*area.hh, 72*k))
+	}
 	return clamp(threeWrites, 52*k, clamp(area.hw/3, 66*k, max(3.4*area.hh, 66*k)))
 }
 
@@ -233,10 +236,31 @@ func (b *pen) chooseColumns(w *window, plan columnPlan, area rect) {
 		} else if b.layOut(w, &wider) {
 			plan = wider
 		} else {
+			plan = b.withAllIfLegible(w, plan)
 			break
 		}
 	}
 	b.fitColumns(w, plan, area)
+}
+
+// withAllIfLegible gives every write in a lane a cell, if narrower cells would make the whole log
+// fit. Otherwise it returns the plan unchanged. It uses w as scratch space.
+func (b *pen) withAllIfLegible(w *window, plan columnPlan) columnPlan {
+	if b.p.lay.style != lanes || plan.last > maxCells {
+		return plan
+	}
+	all := plan
+	for i := raft.Index(1); i <= plan.last; i++ {
+		if b.classify(i) >= dataIndex && i != plan.empty {
+			all = all.with(i)
+		}
+	}
+	narrow := all
+	narrow.cell = narrowCell * b.k
+	if b.layOut(w, &narrow) {
+		return all
+	}
+	return plan
 }
 
 // foldAll fills w with one column for the snapshot, and one for all other entries.

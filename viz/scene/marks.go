@@ -11,15 +11,15 @@ const (
 	markSaved
 	markInMemory
 	markStored
+	markSkipped
+	markEmpty
+	markInternal // an empty entry that is not the first of its term
 	markTimer
 	markHeartbeat
 	markVoteRequest
 	markVote
 	markAcknowledgement
-	markEmpty
-	markInternal // an empty entry that is not the first of its term
 	markYours
-	markSkipped
 	markBlocked
 	markLearner
 	markPreVote

@@ -92,7 +92,7 @@ func (b *pen) hiddenEnd(p *pill) float32 {
 // anywhere on its side of a cut.
 func (b *pen) pillFits(p *pill, c *course, r rect) bool {
 	switch {
-	case b.overshoots(c, r):
+	case b.overshoots(c, r), !b.v.Playing && b.besideOtherLane(p, r):
 		return false
 	case p.rank == narration.RankPinned:
 		return true
@@ -102,6 +102,18 @@ func (b *pen) pillFits(p *pill, c *course, r rect) bool {
 		return !b.p.onPartition(r)
 	}
 	return b.p.clearFor(r, b.p.Places[p.from].ID, b.p.Places[p.to].ID)
+}
+
+// besideOtherLane reports whether a pill in the area r is level with the lane of a server that
+// neither sends nor receives it. In a paused picture, that server would seem to say the words.
+func (b *pen) besideOtherLane(p *pill, r rect) bool {
+	for i := 0; i < len(b.p.Places) && b.p.lay.style == lanes; i++ {
+		lane := b.p.Places[i].box
+		if i != p.from && i != p.to && abs(r.y-lane.y) < lane.hh+min(r.hh, b.p.lay.causeHeight/3) {
+			return true
+		}
+	}
+	return false
 }
 
 // placePill finds an area on a pill's link or beside it, and reports whether there is one.
@@ -115,7 +127,10 @@ func (b *pen) placePill(p *pill) bool {
 	for try := range tries {
 		// Try both font sizes at each distance from the link.
 		p.size = 14 - 2*float32(try%2)
-		if b.p.lay.style == lanes && b.pillArea(p.text, p.size).hw > b.p.lay.messageArea().hw {
+		// Moving words should stay off the lanes. Words at rest can use a wide gap between two.
+		inGap := !b.v.Playing && b.p.lay.causeHeight >= 2*causeLine*b.k && !b.p.lay.narrowTracks()
+		if b.p.lay.style == lanes && !inGap &&
+			b.pillArea(p.text, p.size).hw > b.p.lay.messageArea().hw {
 			p.size = theme.TextSmall
 		}
 		if p.area = b.pillArea(p.text, p.size); p.class == trace.ClassHeartbeat {
@@ -208,6 +223,13 @@ func (b *pen) drawPillPaths() {
 		if b.p.lay.style == lanes && via.X < b.p.lay.traffic { // the path must not cross the logs
 			b.line(via.X, via.Y, c.x, via.Y, 1.8*k, ink)
 			via.X = c.x
+		}
+		if b.p.lay.style == lanes { // connect both ends to their lanes
+			edge := min(b.p.Places[p.from].box.right(), c.x)
+			b.line(edge, c.y, c.x, c.y, 1.2*k, b.t.Link.Mix(ink, 0.5))
+			if p.cut != stoppedByCut {
+				b.line(edge, y, x, y, 1.2*k, b.t.Link.Mix(ink, 0.5))
+			}
 		}
 		entry := via
 		if b.p.lay.style == cards && far(via.X, via.Y, c.x, c.y, x, y) > 24*k {

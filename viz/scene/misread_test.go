@@ -20,6 +20,12 @@ func Misreadable(p *Picture) (faults []string) {
 		if p.lay.style == lanes && (p.Places[pill.to].Y-pill.area.y)*path.dy < pill.area.hh {
 			report(pill.text, "is level with its receiver, or beyond it")
 		}
+		for i, lane := range p.Places {
+			level := p.lay.style == lanes && abs(pill.area.y-lane.Y) < lane.box.hh
+			if level && i != pill.from && i != pill.to {
+				report(pill.text, "is level with another server")
+			}
+		}
 		x, y := path.at(path.length - 5*b.k)
 		if p.lay.style == cards && pill.cut == notCut && path.length > 200*b.k &&
 			p.servers[pill.to].seats.area.touches(rect{x: x, y: y}) {

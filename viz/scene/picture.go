@@ -200,6 +200,7 @@ type Picture struct {
 	pills, oldPills []pill // of this frame and of the last one
 	traffic         traffic
 	keyMarks        markSet // the marks that have been on the stage since the key was opened
+	stepMarks       markSet // the marks of the last paused frame; see legendMarks
 	load            loadMeter
 }
 

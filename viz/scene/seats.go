@@ -77,13 +77,13 @@ func (b *pen) drawSeats(place int) {
 		}
 	}
 	for i, id := range s.Names[:s.Yes] {
-		b.drawSeated(place, i, id, solid)
+		b.drawSeated(place, i, id, pale, solid)
 	}
 }
 
 // drawSeated draws the token of a server in seat i, or on its way there from the end of its link.
-// Tokens in the spare seats stay hollow, because the majority did not need them.
-func (b *pen) drawSeated(place, i int, id raft.NodeID, solid theme.Color) {
+// Tokens in the spare seats stay pale, because the majority did not need them.
+func (b *pen) drawSeated(place, i int, id raft.NodeID, pale, solid theme.Color) {
 	s := &b.p.servers[place].seats
 	r, landed := b.seat(s, i), b.toggle(&s.landed[i], true)
 	if from := b.p.lay.find(id); landed < 1 && from >= 0 && from != place {
@@ -91,7 +91,7 @@ func (b *pen) drawSeated(place, i int, id raft.NodeID, solid theme.Color) {
 		start.x, start.y = link.at(link.length * b.tokenEnd(&link, place))
 		r = start.mix(r, landed)
 	}
-	fill, ink := b.t.Card, b.t.Ink
+	fill, ink := b.t.Card.Mix(pale, landed), b.t.Ink
 	if i < s.Needs && landed > 0.8 {
 		fill, ink = solid, b.t.OnSolid
 	}

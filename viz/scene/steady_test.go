@@ -4,6 +4,7 @@ package scene_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -102,4 +103,15 @@ func TestAPhoneUsesTheFullNamesOfRoles(t *testing.T) {
 	p.view.Width, p.view.Height = 360, 332
 	p.state.Node(3).Role = raft.PreCandidate
 	p.expect("Not a member", "Pre-candidate")
+}
+
+func TestALaneNarrowsItsCellsOnlyIfTheWholeLogThenFits(t *testing.T) {
+	for writes, want := range map[int]int{6: 6, 9: 4} {
+		steps := elected + strings.Repeat("propose x=1 at S1\nrun 60ms\n", writes)
+		p := fiveServers(t, scene.LayoutRows, steps).finish()
+		p.view.Hidden = 0
+		if got := cellTexts(p.draw(), 2); len(got) != want {
+			t.Errorf("of %d writes, the log shows %q, want %d", writes, got, want)
+		}
+	}
 }
