@@ -24,7 +24,7 @@ func (b *pen) course(i, j int) (c course) {
 	c.dx, c.dy, c.length = direction(start.X, start.Y, end.X, end.Y)
 	aside := b.keepRight(i, j)
 	if aside > 0 && b.p.lay.style == lanes {
-		start.X = b.p.lay.traffic + 1.3*aside
+		start.X = b.p.lay.traffic + aside + max(0.3*aside, 11*b.k)
 	}
 	c.x, c.y, c.length = start.X-c.dy*aside, start.Y+c.dx*aside, max(c.length, 1)
 	b.p.bend(&c, from, to, 4*b.k)

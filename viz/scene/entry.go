@@ -32,6 +32,10 @@ func (c cell) entry() narration.Entry {
 	return narration.Entry{Index: c.index, Term: c.term, Holder: c.holder}
 }
 
+// isLast reports whether the entry ends its holder's log. That entry gets its tick even if it is
+// narrow, or the entry before it would seem to be the last committed one.
+func (c cell) isLast() bool { return c.index == c.holder.Log.Last().Index }
+
 // termColors returns the fills of saved and of committed entries of a term.
 func (b *pen) termColors(term raft.Term) (pale, solid theme.Color) {
 	if b.hides(HideTerms) {
@@ -105,6 +109,10 @@ func (b *pen) writeNarrow(r rect, c cell, empty bool, ink theme.Color) {
 	switch {
 	case empty:
 		half := min(3.5*k, 0.5*r.hw)
+		if b.p.lay.style == lanes && c.committed > 0.6 && c.isLast() && r.hh >= 9*k {
+			b.tick(r.x, y-4*k, 4*k, 1.4*k, ink)
+			y += 4 * k
+		}
 		b.line(r.x-half, y, r.x+half, y, 1.6*k, ink)
 	case b.p.lay.style == cards:
 		b.writeIn(rect{r.x, y - 2*k, r.hw, r.hh}, theme.TextSmall, ink, "…")
@@ -193,8 +201,10 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 		size = min(size, theme.TextPanel)
 	}
 	onCard := b.p.lay.style == cards // there the tick is in the index line
-	if onCard || b.width(text, theme.TextSmall, bold)*k > width-tick {
+	if onCard {
 		tick = 0
+	} else if b.width(text, theme.TextSmall, bold)*k > width-tick {
+		tick, size = 0, theme.TextSmall // it must not be larger than a neighbour that has a tick
 	}
 	if bold {
 		text, size = b.shrink(text, size, width-tick)

@@ -18,7 +18,7 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 		b.drawLearnerBadge(rect{x, y, 0.9 * r, 0.9 * r})
 	case markSkipped:
 		b.fillEntry(box, cell{term: 1, skipped: true})
-		b.line(x-0.7*r, y, x+0.7*r, y, 1.5*k, ink)
+		b.line(x-0.8*r, y+0.4*r, x+0.8*r, y-0.4*r, 1.5*k, ink)
 	case markSaved, markStored:
 		b.fillEntry(box, cell{term: 1, saved: 1})
 	case markCommitted:

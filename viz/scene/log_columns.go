@@ -112,11 +112,14 @@ func (b *pen) cellWidth(area rect) float32 {
 	k := b.k
 	// Three writes should fit beside two narrow entries.
 	threeWrites := (2*area.hw - 2*max(b.emptyWidth(), sliverWidth*k)) / 3
-	if !b.say.Annotated && b.p.lay.style == lanes { // the course has short logs, and larger text
+	if b.hasWideCells() {
 		return clamp(threeWrites, 72*k, max(4.4*area.hh, 72*k))
 	}
 	return clamp(threeWrites, 52*k, clamp(area.hw/3, 66*k, max(3.4*area.hh, 66*k)))
 }
+
+// hasWideCells reports whether the picture shows lanes of the course, whose logs are short.
+func (b *pen) hasWideCells() bool { return !b.say.Annotated && b.p.lay.style == lanes }
 
 // layOut fills w with the columns of a plan, and reports whether they fit.
 func (b *pen) layOut(w *window, plan *columnPlan) bool {
@@ -231,7 +234,8 @@ func (b *pen) chooseColumns(w *window, plan columnPlan, area rect) {
 			i <= plan.base && b.p.lay.style == cards {
 			continue
 		}
-		if wider := plan.with(i); needsNewest {
+		// The course starts with wide cells, which can narrow to make room for more.
+		if wider := plan.with(i); needsNewest || b.hasWideCells() {
 			plan, needsNewest = b.withIfLegible(w, plan, i), false
 		} else if b.layOut(w, &wider) {
 			plan = wider

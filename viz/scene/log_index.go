@@ -29,13 +29,11 @@ func (b *pen) labelEntry(r rect, c cell) {
 	if text != "" {
 		offset = (b.width(text, size, false)/2 + 7) * k
 	}
-	if offset+5*k > r.hw {
-		return
-	}
-	if c.committed > 0.6 && !c.skipped && !b.hides(HideCommit) {
+	hasRoom := offset+5*k <= r.hw
+	if (hasRoom || c.isLast()) && c.committed > 0.6 && !c.skipped && !b.hides(HideCommit) {
 		b.tick(line.x+offset, line.y, 5.5*k, 1.6*k, b.t.Ink2)
 	}
-	if b.isVisitorsWrite(c) {
+	if hasRoom && b.isVisitorsWrite(c) {
 		b.mark(markYours, rect{line.x - offset, line.y, 6 * k, 6 * k})
 		b.person(line.x-offset, line.y, 0.55*k)
 	}

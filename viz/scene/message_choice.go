@@ -16,6 +16,9 @@ import (
 const (
 	maxLabelSpeed = 1.0 / 5 // at a higher playback speed, words could not be read
 	maxPills      = 4       // in one frame, not counting those that a spotlight pins
+
+	// A paused picture leaves out messages that arrived longer ago, which would seem to arrive now.
+	maxPausedAge = 120 * raft.Millisecond
 )
 
 // proposePills lists the messages that could be drawn as words, the most important first.
@@ -177,6 +180,9 @@ func (b *pen) proposeArrivals() {
 		if m.Due <= m.SentAt {
 			_, shownUntil := b.v.unplanned(&m.Flight)
 			end = max(end, shownUntil)
+		}
+		if !b.v.Playing && b.v.Now-m.FateAt > maxPausedAge {
+			continue
 		}
 		age := float32(float64(b.v.since(end)) / b.v.span(theme.LabelTime))
 		m.Faded = age >= 1 && b.v.Playing

@@ -88,16 +88,16 @@ func (b *pen) hiddenEnd(p *pill) float32 {
 }
 
 // pillFits reports whether a pill may be in a vacant area. It may lie on the lanes of its sender
-// and its receiver, and where messages travel. A pinned pill cannot be left out, so it may be
-// anywhere on its side of a cut.
+// and its receiver, and where messages travel. A pinned pill cannot be left out, so it may also
+// touch other lanes and the line of a partition.
 func (b *pen) pillFits(p *pill, c *course, r rect) bool {
 	switch {
 	case b.overshoots(c, r), !b.v.Playing && b.besideOtherLane(p, r):
 		return false
-	case p.rank == narration.RankPinned:
-		return true
 	case b.p.lay.style == lanes && (b.p.Places[p.to].Y-r.y)*c.dy < r.hh+9*b.k:
 		return false // level with its receiver or beyond it, the arrow would vanish or point back
+	case p.rank == narration.RankPinned:
+		return true
 	case b.p.lay.style == lanes && r.left() >= b.p.lay.traffic:
 		return !b.p.onPartition(r)
 	}

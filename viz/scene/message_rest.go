@@ -63,7 +63,7 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 			r := c.path.at(t)
 			r.hh = min(r.hh, maxHeight/2)
 			whole := rect{r.x - stack, r.y - stack/2, r.hw + stack, r.hh + stack/2}
-			return whole, !b.amongEntries(r) && !b.p.onPartition(whole)
+			return whole, !b.amongEntries(r, c.from) && !b.p.onPartition(whole)
 		}
 		r, ok := b.vacantAlong(c.t, at)
 		// A cell may wait beside its path if that is too short, as it often is before a cut.
@@ -84,10 +84,15 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 }
 
 // amongEntries reports whether a cell in the area r would seem to be a part of a lane's log.
-func (b *pen) amongEntries(r rect) bool {
+// Anywhere in the lane of its sender, it would look like a second copy of the entry.
+func (b *pen) amongEntries(r rect, sender int) bool {
 	for i := 0; i < len(b.p.Places) && b.p.lay.style == lanes; i++ {
 		log := b.p.Places[i].log
-		if abs(r.y-log.y) < log.hh && r.x < log.left()+b.p.servers[i].window.width() {
+		end := log.left() + b.p.servers[i].window.width()
+		if i == sender {
+			end = log.right()
+		}
+		if abs(r.y-log.y) < log.hh && r.x < end {
 			return true
 		}
 	}

@@ -200,3 +200,23 @@ func TestAConfirmationNamesItsWrite(t *testing.T) {
 	p.view.Receipts = p.receipts.At(nil, p.ordinal, p.view.Now)
 	p.expect("z = 9 · confirmed")
 }
+
+func TestALessonKeepsTheReasonForACount(t *testing.T) {
+	p := fiveServers(t, scene.LayoutRows, writeAndElection)
+	p.until("the first copy", func() bool { return p.view.Now > 300*raft.Millisecond && p.says("1 known, needs 3") })
+	p.expect("not z = 9 waits for a majority")
+	p.spotlight("S1")
+	p.expect("z = 9 waits for a majority", "1 known, needs 3")
+}
+
+func TestTheSeatsOfACommitGoWhenACountedCopyIsLost(t *testing.T) {
+	p := lesson(t, "damaged", scene.LayoutRows)
+	p.view.Playing = false
+	p.until("all copies are counted", func() bool {
+		return len(p.state.Nodes) == 3 && scene.Seated(p.draw(), 1) == "S1 S2 | S3" && p.says("x = 1 committed")
+	})
+	p.until("S3 has lost the entry", func() bool { return p.state.Node(3).Log.Last().Index == 1 })
+	if got := scene.Seated(p.draw(), 1); got != "none" {
+		t.Errorf("the seats are still %q", got)
+	}
+}

@@ -110,7 +110,12 @@ func (b *pen) drawCount() {
 			if i+1 < len(p.Places) && b.say.HasSaved(p.node(b.s, i+1), e) {
 				end = r.top() + p.lay.dy
 			}
-			b.line(r.x, r.bottom(), r.x, end, 2*b.k, b.t.Ink)
+			start := r.bottom()
+			if seats := &p.servers[i].seats; seats.shown() && r.x > seats.area.left() {
+				b.line(r.x, start, r.x, seats.area.top(), 2*b.k, b.t.Ink) // it passes behind them
+				start = seats.area.bottom()
+			}
+			b.line(r.x, start, r.x, max(start, end), 2*b.k, b.t.Ink)
 		}
 	}
 	b.tag(at.X, at.Y, 400, b.t.Ink, b.t.Card, b.say.SavedText(e))

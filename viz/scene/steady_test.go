@@ -115,3 +115,26 @@ func TestALaneNarrowsItsCellsOnlyIfTheWholeLogThenFits(t *testing.T) {
 		}
 	}
 }
+
+func TestACommittedEmptyEntryAtTheEndOfALogHasATick(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		p := fiveServers(t, layout, writeAndElection)
+		for want, commit := range []raft.Index{2, 3} {
+			p.until("S5 has the entry", func() bool {
+				n := p.state.Node(5)
+				return n != nil && n.Log.Last().Index == 3 && n.Commit == commit
+			})
+			x, y := scene.SlotAt(p.draw(), 5, 3)
+			ticks := find(&p.picture, func(s *scene.Shape) bool {
+				if s.Kind != scene.Path || s.Count != 3 {
+					return false
+				}
+				at := p.picture.Points[s.First]
+				return near(at.X, x) < 12 && near(at.Y, y) < 30
+			})
+			if len(ticks) != want {
+				t.Errorf("with commit index %d, entry 3 has %d ticks, want %d", commit, len(ticks), want)
+			}
+		}
+	})
+}

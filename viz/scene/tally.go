@@ -34,6 +34,8 @@ func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 			b.disc(x, r.y, radius, ink.Alpha(0.45))
 		case i < c.Yes:
 			b.disc(x, r.y, radius, ink)
+		case i >= c.Of-c.No && pitch < 11*k: // with a ring, it would look like a filled dot
+			b.cross(x, r.y, 0.85*radius, 1.7*k, ink)
 		case i >= c.Of-c.No:
 			b.ring(x, r.y, radius, k, ink) // a bare cross is a dropped message
 			b.cross(x, r.y, 0.65*radius, 1.3*k, ink)

@@ -43,14 +43,14 @@ func (b *pen) drawTimer(i int, n *trace.NodeState, r rect) {
 	}
 }
 
-// drawCountdown draws a ring of which a fraction is left. The ring of a lease is dashed, so that a
+// drawCountdown draws a ring of which a fraction is left. The ring of a lease is dotted, so that a
 // leader does not seem to have an election timer.
 func (b *pen) drawCountdown(kind mark, r rect, width, left float32, ink theme.Color) {
 	b.ring(r.x, r.y, r.hw, width, ink.Alpha(0.15))
 	arc := Shape{Kind: Arc, X: r.x, Y: r.y, R: r.hw, W: width, A1: left * 2 * math.Pi, Color: ink,
-		Round: kind == markTimer}
+		Round: true}
 	if kind == markLease {
-		arc.Dash, arc.Gap = 2*b.k, 2*b.k
+		arc.Dash, arc.Gap = 0.1*b.k, 1.5*width
 	}
 	if left > 0 {
 		b.put(arc)

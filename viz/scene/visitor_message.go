@@ -175,8 +175,8 @@ func (b *pen) drawVisitorMessages() {
 		path, area, ok := b.routeTo(&b.p.Places[at]), b.pillArea(text, theme.TextPanel), true
 		area.x, area.y = path.at(e.part)
 		if area = area.inside(b.p.lay.bounds()); !b.v.Playing {
-			fits := func(area rect) bool { return b.p.clearFor(area, r.Last.Node) }
-			if area, ok = b.placeLabel(area, 70*b.k, fits); !ok {
+			area, ok = b.restOnRoute(area, &path, e.part, r.Last.Node)
+			if !ok {
 				continue
 			}
 			b.reserve(area)
@@ -192,6 +192,22 @@ func (b *pen) drawVisitorMessages() {
 		}
 		b.done()
 	}
+}
+
+// restOnRoute finds a vacant area for a message near the fraction t of its route to a server. It
+// prefers the route itself, because beside it the message could seem to be on a link.
+func (b *pen) restOnRoute(area rect, path *route, t float32, server raft.NodeID) (rect, bool) {
+	fits := func(r rect) bool { return b.p.clearFor(r, server) }
+	onRoute, ok := b.vacantAlong(t, func(u float32) (rect, bool) {
+		r := area
+		r.x, r.y = path.at(u)
+		r = r.inside(b.p.lay.bounds())
+		return r, abs(u-t) < 0.5 && fits(r)
+	})
+	if ok {
+		return onRoute, true
+	}
+	return b.placeLabel(area, 70*b.k, fits)
 }
 
 // isYours reports whether a request is on the visitor's card, and so needs no icon at its server. A

@@ -103,9 +103,15 @@ var (
 	}
 )
 
-// countCaptions has the kinds of caption that say no more than seats do.
-var countCaptions = []*status.Kind{status.TimedOut, status.VotesForItself, status.Elected,
-	status.AwaitsMajority, status.AwaitsReplies, status.JustCommitted}
+// isCount reports whether seats replace a kind of caption. A step of a lesson, which has a
+// spotlight, keeps the captions that say why a server is counting.
+func (t *Narrator) isCount(kind *status.Kind) bool {
+	switch kind {
+	case status.TimedOut, status.VotesForItself, status.AwaitsMajority, status.AwaitsReplies:
+		return len(t.Spotlight.Servers)+len(t.Spotlight.Entries) == 0
+	}
+	return kind == status.Elected || kind == status.JustCommitted
+}
 
 // CaptionOf returns the most important caption of the server at a place. While harm is shown, there
 // are no others. A server that the spotlight has dimmed shows only harm.
@@ -195,7 +201,7 @@ func (t *Narrator) caption(n *trace.NodeState, s status.Statement, tone Tone) Ca
 		w.Detail = ""
 	}
 	return Caption{Text: w.Long, Detail: w.Detail, Brief: w.Short, Tone: tone,
-		IsCount: slices.Contains(countCaptions, s.Kind)}
+		IsCount: t.isCount(s.Kind)}
 }
 
 func annotated(t *Narrator, _ *trace.NodeState) bool       { return t.Annotated }

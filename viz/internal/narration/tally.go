@@ -62,7 +62,8 @@ func (t *Narrator) leaderCount(n *trace.NodeState) (s status.Statement) {
 	if t.Unhurried && !t.hides(HideCommit|HideLogs) {
 		s = t.first(n, status.BelievesSaved, status.JustCommitted)
 		isLast := s.Entry.Index == n.Log.Last().Index
-		if s.Kind != nil && (t.Now-s.At <= decisionTime || isLast && t.recentTally(s.At)) {
+		lingers := s.Kind != nil && isLast && t.recentTally(s.At) && !t.countsLostCopy(n, s)
+		if s.Kind != nil && t.Now-s.At <= decisionTime || lingers {
 			return s
 		}
 		s = t.first(n, status.CountsCopies)
@@ -74,6 +75,13 @@ func (t *Narrator) leaderCount(n *trace.NodeState) (s status.Statement) {
 		return t.first(n, status.Elected)
 	}
 	return status.Statement{}
+}
+
+// countsLostCopy reports whether a leader's count for a committed entry includes a server that has
+// since lost that entry.
+func (t *Narrator) countsLostCopy(n *trace.NodeState, s status.Statement) bool {
+	return s.Kind == status.JustCommitted &&
+		t.Assessment.SavedCopies(t.server(n), s.Entry).New.Yes < s.Count.New.Yes
 }
 
 // recentTally is like recent, for a count that is complete. A paused lesson leaves it out sooner,
