@@ -31,8 +31,8 @@ func TestReceiptsFollowThePlaybackPosition(t *testing.T) {
 	b.waitFor("the transfer has a receipt", `document.querySelectorAll("#receipts p").length === 2`)
 	b.is("the API lists only writes and reads", `raftarium.state().receipts.length === 1`)
 	seek(12_000)
-	b.hearsReceipts(fmt.Sprintf("Dein Schreibzugriff a = 1 wurde erneut gesendet und wartet. "+
-		"S%d hat einen Versuch abgelehnt: Dieser Server ist nicht der Leader.", leader%3+1))
+	b.hearsReceipts(fmt.Sprintf("Dein Schreibzugriff a = 1 bekommt gerade eine Antwort. "+
+		"S%d hat den letzten Versuch abgelehnt: Dieser Server ist nicht der Leader.", leader%3+1))
 	b.shot("receipts-redirect")
 	seek(-1000)
 	b.hearsReceipts("")

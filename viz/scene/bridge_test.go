@@ -35,7 +35,7 @@ func TestAPartitionStaysALabelledLine(t *testing.T) {
 		"cut across":   {learner + "cut S2 S6\n", 1, []string{except}},
 		"joined":       {learner + "cut S2 S6\ncut S4 S6\n", 0, []string{"3 of 5: can commit"}},
 		"one paused":   {"pause S2\n", 0, []string{"1 of 5 (S2 is paused): cannot commit"}},
-		"all down":     {"kill S2\nkill S4\n", 0, []string{"S2 S4 are down: cannot commit"}},
+		"all down":     {"kill S2\nkill S4\n", 0, []string{"S2 S4 are down"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bothLayouts(t, func(t *testing.T, layout scene.Layout) {

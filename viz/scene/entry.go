@@ -32,10 +32,6 @@ func (c cell) entry() narration.Entry {
 	return narration.Entry{Index: c.index, Term: c.term, Holder: c.holder}
 }
 
-// isLast reports whether the entry ends its holder's log. That entry gets its tick even if it is
-// narrow, or the entry before it would seem to be the last committed one.
-func (c cell) isLast() bool { return c.index == c.holder.Log.Last().Index }
-
 // termColors returns the fills of saved and of committed entries of a term.
 func (b *pen) termColors(term raft.Term) (pale, solid theme.Color) {
 	if b.hides(HideTerms) {
@@ -109,7 +105,8 @@ func (b *pen) writeNarrow(r rect, c cell, empty bool, ink theme.Color) {
 	switch {
 	case empty:
 		half := min(3.5*k, 0.5*r.hw)
-		if b.p.lay.style == lanes && c.committed > 0.6 && c.isLast() && r.hh >= 9*k {
+		// Without a tick, the entry before it would look like the last committed one.
+		if b.p.lay.style == lanes && c.committed > 0.6 && c.index > 1 && r.hh >= 9*k {
 			b.tick(r.x, y-4*k, 4*k, 1.4*k, ink)
 			y += 4 * k
 		}
@@ -153,7 +150,7 @@ func (b *pen) neededWidth(c cell) float32 {
 	width := b.width(text, theme.TextSmall, true)
 	if text == narration.EmptyText && b.p.lay.style == lanes &&
 		slices.Contains(b.p.pinned, c.index) {
-		width += 10 // a lesson points at it, so its tick must have the full size
+		width += 10 // a lesson points at this entry, so leave room for a full-size tick
 	}
 	width += clamp(width/3.5, 8, 13) // the padding of writeEntry
 	if log := b.p.Places[0].log; b.say.Annotated && log.hh >= 13*b.k && log.hw >= 90*b.k {

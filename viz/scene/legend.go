@@ -1,8 +1,8 @@
 package scene
 
-// The legend is the line at the bottom of the stage. It names a fixed list of marks, so that it
-// never moves, and it ends with a button that opens the full key. A still picture and a step of the
-// course name the marks that they show instead.
+// The legend is the line at the bottom of the stage. It lists a fixed set of marks, so its layout
+// is stable. In a still picture or a step of the course, it lists the visible marks instead. Its
+// "full legend" button opens the key, a panel that lists all marks.
 
 import (
 	"math/bits"
@@ -35,7 +35,7 @@ const keyPitch = 18
 // legendMarks returns the marks that the legend names, as far as they fit.
 func (b *pen) legendMarks() (marks markSet) {
 	shown := b.marks
-	if shown.has(markInternal) { // they look the same, and this name is true of both
+	if shown.has(markInternal) { // both look alike, and the name of markInternal covers both
 		shown &^= 1 << markEmpty
 	}
 	if b.say.Still {

@@ -118,7 +118,8 @@ func (b *pen) cellWidth(area rect) float32 {
 	return clamp(threeWrites, 52*k, clamp(area.hw/3, 66*k, max(3.4*area.hh, 66*k)))
 }
 
-// hasWideCells reports whether the picture shows lanes of the course, whose logs are short.
+// hasWideCells reports whether this is a step of the course in the layout Rows. The course has
+// short logs.
 func (b *pen) hasWideCells() bool { return !b.say.Annotated && b.p.lay.style == lanes }
 
 // layOut fills w with the columns of a plan, and reports whether they fit.

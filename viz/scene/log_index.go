@@ -30,7 +30,10 @@ func (b *pen) labelEntry(r rect, c cell) {
 		offset = (b.width(text, size, false)/2 + 7) * k
 	}
 	hasRoom := offset+5*k <= r.hw
-	if (hasRoom || c.isLast()) && c.committed > 0.6 && !c.skipped && !b.hides(HideCommit) {
+	// The tick of the last entry can extend beyond its column. Without it, the entry before would
+	// look like the last committed one.
+	mayExtend := c.index > 1 && c.index == c.holder.Log.Last().Index
+	if (hasRoom || mayExtend) && c.committed > 0.6 && !c.skipped && !b.hides(HideCommit) {
 		b.tick(line.x+offset, line.y, 5.5*k, 1.6*k, b.t.Ink2)
 	}
 	if hasRoom && b.isVisitorsWrite(c) {

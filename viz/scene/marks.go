@@ -38,7 +38,7 @@ const (
 	markTally
 	markTallyBar
 	markTerm
-	// The remaining marks always have words beside them, so the legend leaves them to the key.
+	// The remaining marks are always labelled on the stage, so only the key lists them.
 	markCrown
 	markCut
 	markCount

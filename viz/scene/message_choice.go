@@ -17,7 +17,8 @@ const (
 	maxLabelSpeed = 1.0 / 5 // at a higher playback speed, words could not be read
 	maxPills      = 4       // in one frame, not counting those that a spotlight pins
 
-	// A paused picture leaves out messages that arrived longer ago, which would seem to arrive now.
+	// A paused picture leaves out messages that arrived more than this long ago, because they would
+	// seem to be arriving now.
 	maxPausedAge = 120 * raft.Millisecond
 )
 

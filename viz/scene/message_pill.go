@@ -71,8 +71,8 @@ func (b *pen) pillCourse(p *pill) course {
 	return c
 }
 
-// hiddenEnd returns the length of the end of a pill's link that passes behind seats or labels. The
-// path is shortened by this much, so that its arrowhead stays visible.
+// hiddenEnd returns how far the end of a pill's link extends behind seats or labels. The path
+// is shortened by this much, so that its arrowhead stays visible.
 func (b *pen) hiddenEnd(p *pill) float32 {
 	if p.cut != notCut || b.p.lay.style != cards {
 		return 0
@@ -95,7 +95,7 @@ func (b *pen) pillFits(p *pill, c *course, r rect) bool {
 	case b.overshoots(c, r), !b.v.Playing && b.besideOtherLane(p, r):
 		return false
 	case b.p.lay.style == lanes && (b.p.Places[p.to].Y-r.y)*c.dy < r.hh+9*b.k:
-		return false // level with its receiver or beyond it, the arrow would vanish or point back
+		return false // if the pill reached its receiver, its arrow would vanish or point back
 	case p.rank == narration.RankPinned:
 		return true
 	case b.p.lay.style == lanes && r.left() >= b.p.lay.traffic:
@@ -105,7 +105,7 @@ func (b *pen) pillFits(p *pill, c *course, r rect) bool {
 }
 
 // besideOtherLane reports whether a pill in the area r is level with the lane of a server that
-// neither sends nor receives it. In a paused picture, that server would seem to say the words.
+// neither sends nor receives it. In a paused picture, that server would look like the sender.
 func (b *pen) besideOtherLane(p *pill, r rect) bool {
 	for i := 0; i < len(b.p.Places) && b.p.lay.style == lanes; i++ {
 		lane := b.p.Places[i].box
@@ -127,7 +127,7 @@ func (b *pen) placePill(p *pill) bool {
 	for try := range tries {
 		// Try both font sizes at each distance from the link.
 		p.size = 14 - 2*float32(try%2)
-		// Moving words should stay off the lanes. Words at rest can use a wide gap between two.
+		// Keep moving pills off the lanes. When paused, a pill can use a wide gap between lanes.
 		inGap := !b.v.Playing && b.p.lay.causeHeight >= 2*causeLine*b.k && !b.p.lay.narrowTracks()
 		if b.p.lay.style == lanes && !inGap &&
 			b.pillArea(p.text, p.size).hw > b.p.lay.messageArea().hw {

@@ -13,6 +13,9 @@ func Misreadable(p *Picture) (faults []string) {
 		if side.W > 0 && p.lay.style == cards && p.lay.visitor.rows > 0 && area.touches(below) {
 			report(side.Text, "is directly below the receipts")
 		}
+		if side.W > 0 && p.lay.style == cards && CutBetween(p, p.Places[p.nearestPlace(side.X, side.Y)].ID, side.X, side.Y) {
+			report(side.Text, "is on the other side of the cut")
+		}
 	}
 	b := pen{p: p, v: &p.view, k: p.lay.k}
 	for _, pill := range p.pills {

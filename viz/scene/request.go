@@ -125,7 +125,7 @@ func (b *pen) drawRequest(pl *Place, all clientRequests) {
 }
 
 // labelRequest writes a text beside a request's diamond, and reports whether it has found space.
-// The text stays off the visitor's routes, which would seem to lead to it.
+// The text stays off the visitor's routes, so that it does not look like their destination.
 func (b *pen) labelRequest(r rect, text string) bool {
 	half := (b.width(text, theme.TextSmall, false)/2 + 5) * b.k
 	allowed := func(r rect) bool {

@@ -63,7 +63,7 @@ func (b *pen) drawSeats(place int) {
 	b.outlineRect(majority, s.corner(majority), 1.4*k, pale.Mix(solid, decided))
 	for i := range s.Of {
 		if i < s.Yes && s.landed[i] == 1 {
-			continue // its token covers it
+			continue // the token hides this seat
 		}
 		r, edge := b.seat(s, i), b.t.Link
 		if i < s.Needs {

@@ -51,7 +51,8 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 	l := &p.lay
 	half := (p.textWidth(a.Short+": "+a.Verdict, theme.TextPanel, true)/2 + 8) * l.k
 	if l.style == lanes {
-		// The first lane is often the leader's, where the label would read as its count of copies.
+		// Use the last lane. The first is often the leader's, and a label there could be mistaken
+		// for the leader's count of copies.
 		run := p.runLength(counted)
 		lane := p.Places[counted[run-1]].box
 		if run > 1 || l.causeHeight >= 2*causeLine*l.k { // in the gap below it
@@ -104,10 +105,10 @@ func (l *layout) belowReceipts() rect {
 // onLines returns a cost for the lines of a partition, and the links among some servers, that pass
 // through r. The cost is highest if a line separates r from the nearest of these servers.
 func (p *Picture) onLines(r rect, nearest *Place, servers []int) (cost float32) {
+	if p.beyondLine(nearest, r) {
+		cost = 3000 * p.lay.k
+	}
 	for _, rift := range p.rifts {
-		if _, _, apart := crossing(nearest, &Place{X: r.x, Y: r.y}, rift); apart {
-			cost += 3000 * p.lay.k
-		}
 		for _, q := range rift {
 			cost += 6 * r.grown(12*p.lay.k).overlap(rect{x: q.X, y: q.Y})
 		}
@@ -134,8 +135,7 @@ func (b *pen) placeSide(g int, r rect, maxShift float32) (rect, bool) {
 			if r.touches(p.lay.belowReceipts()) {
 				return false
 			}
-			return p.clearFor(r) && !p.besideCut(r) && (p.lay.style == grid ||
-				slices.Contains(p.Sides[g].named, p.Places[p.nearestPlace(r.x, r.y)].ID))
+			return p.clearFor(r) && !p.besideCut(r) && (p.lay.style == grid || p.onSide(g, r))
 		})
 	}
 	return b.placeLabel(r, maxShift, func(r rect) bool {
@@ -149,6 +149,21 @@ func (b *pen) placeSide(g int, r rect, maxShift float32) (rect, bool) {
 		}
 		return p.net.group[p.lay.order[i]] == g && r.y > p.Places[0].Y && p.clearFor(r) &&
 			!p.besideCut(r)
+	})
+}
+
+// onSide reports whether the server nearest to r is one that side g names, and no line of the
+// partition passes between them.
+func (p *Picture) onSide(g int, r rect) bool {
+	nearest := &p.Places[p.nearestPlace(r.x, r.y)]
+	return slices.Contains(p.Sides[g].named, nearest.ID) && !p.beyondLine(nearest, r)
+}
+
+// beyondLine reports whether a line of the partition separates an area from a server.
+func (p *Picture) beyondLine(server *Place, r rect) bool {
+	return slices.ContainsFunc(p.rifts, func(rift []Point) bool {
+		_, _, apart := crossing(server, &Place{X: r.x, Y: r.y}, rift)
+		return apart
 	})
 }
 
@@ -171,15 +186,15 @@ func (b *pen) drawSides() {
 	for g := range b.p.Sides {
 		a, k := &b.p.Sides[g], b.k
 		a.W, a.H = 0, 0
-		long, separator := a.Short, ": "
-		if a.Verdict == "" {
-			separator = ""
-		}
+		long := a.Short
 		// A label that cannot stay near its servers names them.
 		if len(b.p.Sides) > 2 && b.p.scattered() {
 			long = a.Text
 		}
-		long = b.say.Pair(long, separator, a.Verdict)
+		// "S4 is down: cannot commit" would seem to describe the whole cluster.
+		if a.Verdict != "" && a.Up+a.OldUp > 0 {
+			long = b.say.Pair(long, ": ", a.Verdict)
+		}
 		for try, text := range [...]string{long, long, long, a.Text} {
 			size, shift := float32(theme.TextPanel-min(try, 1)), [...]float32{8, 16, 160, 200}[try]
 			if try > 0 && len(b.p.net.single) > 0 { // a cut may be at the preferred position

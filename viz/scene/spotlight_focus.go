@@ -112,7 +112,8 @@ func (b *pen) drawCount() {
 			}
 			start := r.bottom()
 			if seats := &p.servers[i].seats; seats.shown() && r.x > seats.area.left() {
-				b.line(r.x, start, r.x, seats.area.top(), 2*b.k, b.t.Ink) // it passes behind them
+				// The line passes behind the seats.
+				b.line(r.x, start, r.x, seats.area.top(), 2*b.k, b.t.Ink)
 				start = seats.area.bottom()
 			}
 			b.line(r.x, start, r.x, max(start, end), 2*b.k, b.t.Ink)

@@ -43,8 +43,8 @@ func (b *pen) drawTimer(i int, n *trace.NodeState, r rect) {
 	}
 }
 
-// drawCountdown draws a ring of which a fraction is left. The ring of a lease is dotted, so that a
-// leader does not seem to have an election timer.
+// drawCountdown draws a ring that runs down; left is the fraction that remains. The ring of a lease
+// is dotted, so that a leader does not seem to have an election timer.
 func (b *pen) drawCountdown(kind mark, r rect, width, left float32, ink theme.Color) {
 	b.ring(r.x, r.y, r.hw, width, ink.Alpha(0.15))
 	arc := Shape{Kind: Arc, X: r.x, Y: r.y, R: r.hw, W: width, A1: left * 2 * math.Pi, Color: ink,

@@ -68,7 +68,7 @@ func (b *pen) routeFrom(from Point, pl *Place) (best route, fewest int) {
 				}
 			}
 			if b.p.nearScissors(r.at(float32(s) / routeSteps)) {
-				hidden += 2 // the visitor would seem to be cut off
+				hidden += 2 // on this route, the visitor would look cut off
 			}
 		}
 		if hidden < fewest {

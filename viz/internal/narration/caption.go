@@ -103,8 +103,8 @@ var (
 	}
 )
 
-// isCount reports whether seats replace a kind of caption. A step of a lesson, which has a
-// spotlight, keeps the captions that say why a server is counting.
+// isCount reports whether captions of this kind are shown as seats instead. A step of a lesson,
+// which has a spotlight, keeps the captions that say why a server is counting.
 func (t *Narrator) isCount(kind *status.Kind) bool {
 	switch kind {
 	case status.TimedOut, status.VotesForItself, status.AwaitsMajority, status.AwaitsReplies:
@@ -199,6 +199,9 @@ func (t *Narrator) caption(n *trace.NodeState, s status.Statement, tone Tone) Ca
 	w := t.word(s)
 	if s.Kind == status.SkipsRetry && s.EntryName == "" {
 		w.Detail = ""
+	}
+	if s.Kind == status.Elected { // "4 of 7 are enough" alone would look like a count of copies
+		w.Short = w.Title
 	}
 	return Caption{Text: w.Long, Detail: w.Detail, Brief: w.Short, Tone: tone,
 		IsCount: t.isCount(s.Kind)}
