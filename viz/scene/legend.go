@@ -41,18 +41,20 @@ func (b *pen) legendMarks() (marks markSet) {
 	if b.say.Still {
 		return shown
 	}
-	if !b.say.Annotated { // a step of the course keeps its legend while it plays
-		if !b.v.Playing {
-			b.p.stepMarks = shown
-		}
-		return b.p.stepMarks
-	}
 	for _, common := range commonMarks {
 		if !b.hides(common.hiddenBy) {
 			marks |= 1 << common.mark
 		}
 	}
-	return marks
+	if b.say.Annotated {
+		return marks
+	}
+	// A step of the course keeps its legend while it plays. Entries are saved and committed
+	// meanwhile, so these two marks are always listed.
+	if !b.v.Playing {
+		b.p.stepMarks = shown
+	}
+	return b.p.stepMarks | marks&(1<<markCommitted|1<<markSaved)
 }
 
 // nameWidth returns the width of a mark with its name.

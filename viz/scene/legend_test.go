@@ -128,7 +128,7 @@ func TestAStepOfTheCourseNamesItsOwnMarksAndKeepsThemWhileItPlays(t *testing.T) 
 	p := fiveServers(t, scene.LayoutRows, writeAndElection)
 	p.view.Hidden, p.view.Wall, p.view.Playing = scene.HideCaptions, 1, false
 	p.until("an entry is committed", func() bool { return p.view.Now > 200*raft.Millisecond })
-	p.expect(emptyEntry, "not committed", "not pre-vote")
+	p.expect(emptyEntry, "committed", "saved", "not pre-vote")
 	p.view.Playing = true
 	p.finish().expect(emptyEntry, "not one colour per term")
 	p.view.Playing = false
