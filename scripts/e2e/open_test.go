@@ -84,7 +84,7 @@ func TestTheAPINamesItsLimits(t *testing.T) {
 	b.quiet()
 }
 
-// TestTheTempoIsAutomatic plays an idle cluster at its own speed, until the visitor chooses another.
+// TestTheTempoIsAutomatic checks the automatic speed of an idle cluster, and a manual override.
 func TestTheTempoIsAutomatic(t *testing.T) {
 	a := served(t)
 	b := open(t, a.url+"/?nodes=3&seed=3&scenario=quiet", 1280, 800)

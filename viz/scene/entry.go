@@ -105,7 +105,7 @@ func (b *pen) writeNarrow(r rect, c cell, empty bool, ink theme.Color) {
 	switch {
 	case empty:
 		half := min(3.5*k, 0.5*r.hw)
-		// Without a tick, the entry before it would look like the last committed one.
+		// Mark a committed empty entry too, or the commit index would appear one too low.
 		if b.p.lay.style == lanes && c.committed > 0.6 && c.index > 1 && r.hh >= 9*k {
 			b.tick(r.x, y-4*k, 4*k, 1.4*k, ink)
 			y += 4 * k
@@ -201,7 +201,7 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	if onCard {
 		tick = 0
 	} else if b.width(text, theme.TextSmall, bold)*k > width-tick {
-		tick, size = 0, theme.TextSmall // it must not be larger than a neighbour that has a tick
+		tick, size = 0, theme.TextSmall // match the font size of entries that have a tick
 	}
 	if bold {
 		text, size = b.shrink(text, size, width-tick)

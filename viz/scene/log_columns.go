@@ -248,8 +248,8 @@ func (b *pen) chooseColumns(w *window, plan columnPlan, area rect) {
 	b.fitColumns(w, plan, area)
 }
 
-// withAllIfLegible gives every write in a lane a cell, if narrower cells would make the whole log
-// fit. Otherwise it returns the plan unchanged. It uses w as scratch space.
+// withAllIfLegible returns a plan in which no write of a lane is folded, if the whole log fits with
+// narrower cells. Otherwise it returns the plan unchanged. It uses w as scratch space.
 func (b *pen) withAllIfLegible(w *window, plan columnPlan) columnPlan {
 	if b.p.lay.style != lanes || plan.last > maxCells {
 		return plan

@@ -191,10 +191,14 @@ func (b *pen) placeAlong(p *pill, c *course, offset float32) bool {
 }
 
 // arrowBlocked reports whether a cell would cover the arrowhead in front of a pill in the area r.
+// Cells are avoided only while playback is paused.
 func (b *pen) arrowBlocked(c *course, r rect) bool {
+	if b.v.Playing {
+		return false
+	}
 	ahead := r.toEdge(c.dx, c.dy) + 8*b.k
 	head := rect{r.x + c.dx*ahead, r.y + c.dy*ahead, 4 * b.k, 4 * b.k}
-	return !b.v.Playing && slices.ContainsFunc(b.p.traffic.cells,
+	return slices.ContainsFunc(b.p.traffic.cells,
 		func(cell flyingCell) bool { return cell.area.touches(head) })
 }
 

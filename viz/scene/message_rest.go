@@ -84,7 +84,7 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 }
 
 // amongEntries reports whether a cell in the area r would seem to be a part of a lane's log.
-// Anywhere in the lane of its sender, it would look like a second copy of the entry.
+// The sender's whole log area counts, because a cell there would look like a duplicate entry.
 func (b *pen) amongEntries(r rect, sender int) bool {
 	for i := 0; i < len(b.p.Places) && b.p.lay.style == lanes; i++ {
 		log := b.p.Places[i].log

@@ -7,7 +7,7 @@ import (
 
 // drawTally draws one dot per voter at the right end of r. Agreement fills the dots from the left,
 // and refusals cross them out from the right. The dots that a majority needs have a strong outline.
-// If the dots do not fit, it draws a bar. With pre, the agreements are pre-votes, which have their
+// If the dots do not fit, it draws a bar. If pre is true, it counts pre-votes, which have their
 // own mark.
 func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 	k := b.k
@@ -30,11 +30,11 @@ func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 		switch x, radius := r.left()+pitch*(float32(i)+0.5), 0.41*pitch; {
 		case i < c.Yes && pre:
 			b.drawMark(markPreVote, x, r.y, 1.15*radius, ink)
-		case i < c.Yes && i >= c.Needs && c.Needs > 0: // the majority did not need it
+		case i < c.Yes && i >= c.Needs && c.Needs > 0: // a vote or copy beyond the majority
 			b.disc(x, r.y, radius, ink.Alpha(0.45))
 		case i < c.Yes:
 			b.disc(x, r.y, radius, ink)
-		case i >= c.Of-c.No && pitch < 11*k: // with a ring, it would look like a filled dot
+		case i >= c.Of-c.No && pitch < 11*k: // too small for a ring around the cross
 			b.cross(x, r.y, 0.85*radius, 1.7*k, ink)
 		case i >= c.Of-c.No:
 			b.ring(x, r.y, radius, k, ink) // a bare cross is a dropped message

@@ -195,7 +195,7 @@ func (b *pen) drawVisitorMessages() {
 }
 
 // restOnRoute finds a vacant area for a message near the fraction t of its route to a server. It
-// prefers the route itself, because beside it the message could seem to be on a link.
+// prefers an area on the route; elsewhere, the message could look like one between two servers.
 func (b *pen) restOnRoute(area rect, path *route, t float32, server raft.NodeID) (rect, bool) {
 	fits := func(r rect) bool { return b.p.clearFor(r, server) }
 	onRoute, ok := b.vacantAlong(t, func(u float32) (rect, bool) {
