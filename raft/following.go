@@ -9,6 +9,9 @@ func (n *Node) appendReceived(m *Message, a *AppendEntries) {
 		n.ignore(m, WhyInstalling)
 		return
 	}
+	if a.Commit == 0 { // a leader sends such heartbeats to a member that needs a snapshot
+		n.offeredAt = n.now
+	}
 	n.heardInDoubt(m, a)
 	if a.PrevIndex < n.commit {
 		rest := n.beyondCommit(a)
@@ -35,6 +38,10 @@ func (n *Node) appendReceived(m *Message, a *AppendEntries) {
 		return
 	}
 	n.heardOf(m.From)
+	if n.cfg.Space != nil && !n.claimEntries(a) {
+		n.postponeEntries(m, a)
+		return
+	}
 	n.takeEntries(m.From, a)
 	proven := n.rules.Proven(a.PrevIndex, len(a.Entries), n.log.lastIndex())
 	n.commitAsFollower(m.From, a.Commit, proven)

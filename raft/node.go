@@ -238,6 +238,7 @@ func (n *Node) Clone() *Node {
 func (n *Node) Step(now Time, in []Input, out *Output) {
 	out.Reset()
 	n.now, n.out, n.cutFrom, n.newFrom, n.formed = now, out, 0, 0, nil
+	n.claimed = 0
 	if n.cfg.Adaptive {
 		n.detectStall()
 	}

@@ -49,6 +49,7 @@ type progress struct {
 	// Snapshot: what is being sent, and from where.
 	snapshot SnapshotRef
 	offset   uint64
+	offsetAt Time // when offset was last set
 	chunkAt  Time // when the last chunk was requested from the host
 
 	peerLatency

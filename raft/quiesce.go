@@ -37,7 +37,7 @@ func (n *Node) idle() bool {
 	last := n.log.lastIndex()
 	busy := n.leader == 0 || n.stopped || n.stopping || n.transfer.active() ||
 		n.change != nil || n.conf().Joint() || n.installing || n.doubtful || n.forgot || n.full ||
-		n.needed || n.applied < last || n.durable < n.hardWrite ||
+		n.needed || n.applied < last || n.durable < n.hardWrite || n.awaitsChunks() ||
 		len(n.waiting)+len(n.reads)+len(n.asks)+len(n.readies) > 0
 	if busy || n.role != Leader {
 		return !busy

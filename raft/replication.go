@@ -89,7 +89,7 @@ func (n *Node) heartbeat() {
 		p.ping = false
 		repeats := n.cfg.PromptBeats && p.state == Probe && p.wait != waitNone &&
 			p.room != roomForNone
-		if p.state != Snapshot || n.now >= p.chunkAt+n.roundTripTo(p) {
+		if p.state != Snapshot || n.now >= p.chunkAt+n.chunkTimeout(p) {
 			p.heartbeatDue()
 		}
 		if p.unread {

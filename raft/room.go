@@ -14,6 +14,11 @@ type room struct {
 	short bool   // it is, but has room for commands that free some
 	spare uint64 // short: how many bytes a snapshot from the leader may have
 
+	// With Config.Space: the bytes of the proposals that were claimed since the last step, and when
+	// a leader last showed that it still wants to send the incoming snapshot.
+	claimed   uint64
+	offeredAt Time
+
 	// Follower: the first command that it refused, since when, and up to where it takes commands
 	// because no majority has them.
 	refusedAt    Index
@@ -50,13 +55,15 @@ func (n *Node) lacksRoom(a *AppendEntries) bool {
 		return false
 	}
 	for i := range a.Entries {
-		e := &a.Entries[i]
-		known := n.log.holds(e.Index) && n.log.term(e.Index) == e.Term
-		if e.Kind == EntryCommand && !known && !n.takesShort(a, e) {
+		if e := &a.Entries[i]; n.isNewCommand(e) && !n.takesShort(a, e) {
 			return true
 		}
 	}
 	return false
+}
+
+func (n *Node) isNewCommand(e *Entry) bool {
+	return e.Kind == EntryCommand && !(n.log.holds(e.Index) && n.log.term(e.Index) == e.Term)
 }
 
 // takesShort reports whether a server that is short of room takes a new command of the leader: one
@@ -91,13 +98,20 @@ func (n *Node) hasRoomFor(command []byte) bool {
 
 // hasRoomForSnapshot reports whether the rest of a snapshot from the leader has room.
 func (n *Node) hasRoomForSnapshot(s *InstallSnapshot) bool {
+	if n.cfg.Space != nil {
+		return n.claimSnapshot(s)
+	}
 	return !n.full || n.short && s.Snapshot.Size-min(s.Offset, s.Snapshot.Size) <= n.spare
 }
+
+// reportsFullness reports whether acknowledgements say that a disk is full. Otherwise a leader
+// learns of it only from rejections, as in the simulator.
+func (n *Node) reportsFullness() bool { return n.cfg.Frees != nil || n.cfg.Space != nil }
 
 // fullness returns what acknowledgements say of the disk: a leader that knows it appends no
 // ordinary commands when no majority has room.
 func (n *Node) fullness() Reason {
-	if n.full && n.cfg.Frees != nil {
+	if n.full && n.reportsFullness() {
 		return WhyDiskFull
 	}
 	return WhyNone
@@ -107,13 +121,13 @@ func (n *Node) fullness() Reason {
 // it knew until then.
 func (n *Node) heedRoom(p *progress, before memberRoom, full bool) {
 	switch {
-	case p.room == roomForNone:
+	case p.room == roomForNone && (full || p.state != Snapshot || !n.reportsFullness()):
 	case full:
 		p.room = roomForFrees
 	default:
 		p.room = roomForAll
 	}
-	if p.room != before && n.cfg.Frees != nil {
+	if p.room != before && n.reportsFullness() {
 		n.countRoom()
 	}
 }
@@ -145,7 +159,7 @@ func (n *Node) waitForRoom(p *progress, r *AppendEntriesReply) {
 		return // an answer to what has since been settled
 	}
 	p.room = roomForNone
-	if n.cfg.Frees != nil {
+	if n.reportsFullness() {
 		n.countRoom()
 	}
 	if p.state == Replicate {
@@ -157,16 +171,16 @@ func (n *Node) waitForRoom(p *progress, r *AppendEntriesReply) {
 }
 
 // countRoom finds out whether a quorum has room. Without one a leader takes no proposals: it could
-// not say what becomes of them.
+// not say what becomes of them. Unreachable members do not count, unless there is no quorum without
+// them, because a full disk is not the cause then.
 func (n *Node) countRoom() {
-	voters, outgoing := n.tallyPeers(func(p *progress) bool { return p.room == roomForAll })
-	n.noRoom = !n.rules.Agree(voters, outgoing)
-	n.noneTakes = n.noRoom
-	if n.noRoom && n.cfg.Frees != nil {
-		n.noneTakes = !n.rules.Agree(n.tallyPeers(func(p *progress) bool {
-			return p.room != roomForNone
+	countsAll := !n.reportsFullness() || !n.rules.Agree(n.tallyPeers((*progress).alive))
+	quorumHas := func(room memberRoom) bool {
+		return n.rules.Agree(n.tallyPeers(func(p *progress) bool {
+			return p.room <= room && (countsAll || p.alive())
 		}))
 	}
+	n.noRoom, n.noneTakes = !quorumHas(roomForAll), !quorumHas(roomForFrees)
 }
 
 // steerRoom makes a leader without room hand over to one who has some, as far as is known. It asks

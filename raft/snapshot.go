@@ -59,7 +59,7 @@ func (n *Node) compactLog(trailing Index) {
 // offerSnapshot begins to send the newest snapshot to a member whose next entry is compacted.
 func (n *Node) offerSnapshot(p *progress) {
 	p.become(Snapshot)
-	p.snapshot, p.offset, p.retained.lastChunk = n.snapshot, 0, nil
+	p.snapshot, p.offset, p.offsetAt, p.retained.lastChunk = n.snapshot, 0, n.now, nil
 	n.beginRetaining(p)
 	n.note(Note{Kind: NoteSnapshotOffered, Peer: p.id, Index: p.snapshot.Index,
 		LogTerm: p.snapshot.Term, Size: p.snapshot.Size})
@@ -71,7 +71,7 @@ func (n *Node) offerSnapshot(p *progress) {
 func (n *Node) sendingSnapshots() int {
 	count := 0
 	for i := range n.peers {
-		if p := &n.peers[i]; p.state == Snapshot && p.room != roomForNone && p.alive() {
+		if p := &n.peers[i]; p.state == Snapshot && p.takesAll() {
 			count++
 		}
 	}
@@ -82,6 +82,9 @@ func (n *Node) sendingSnapshots() int {
 func (n *Node) fetchChunk(p *progress) {
 	if p.wait != waitNone {
 		return
+	}
+	if n.cfg.Space != nil && p.room != roomForAll && p.snapshot != n.snapshot {
+		n.offerSnapshot(p) // the newer one may be small enough
 	}
 	p.wait, p.chunkAt = waitAnswer, n.now
 	size := min(n.cfg.ChunkSize, p.snapshot.Size-p.offset)
@@ -140,7 +143,11 @@ func (n *Node) snapshotReceived(m *Message, s *InstallSnapshot) {
 		n.ignore(m, WhyUnreadable)
 		return
 	case !n.hasRoomForSnapshot(s):
-		n.ignore(m, WhyDiskFull)
+		why := WhyWaitsForDisk
+		if n.full {
+			why = WhyDiskFull
+		}
+		n.ignore(m, why)
 		return
 	}
 	in := &n.incoming
@@ -256,6 +263,6 @@ func (n *Node) snapshotAnswered(m *Message, r *InstallSnapshotReply) {
 	if r.Next == p.offset && p.wait != waitNone {
 		return // that chunk is on its way; a second answer must not send a second one
 	}
-	p.offset, p.wait = r.Next, waitNone
+	p.offset, p.offsetAt, p.wait = r.Next, n.now, waitNone
 	p.dirty, p.cause = true, n.cause
 }

@@ -5,6 +5,9 @@ const never = Time(1) << 62
 
 // timers acts on every timer that has expired.
 func (n *Node) timers() {
+	if n.awaitsChunks() && n.now-n.offeredAt >= maxRetainSilence {
+		n.discardIncoming()
+	}
 	if n.quiescence.requested() {
 		n.settleQuiescence()
 	}

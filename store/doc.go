@@ -49,7 +49,8 @@
 //
 //	LOCK         empty; held (flock) by who writes here
 //	meta.a, .b   whose it is, twice
-//	reserve      bytes of no meaning: room that is given back when the disk is full
+//	reserve      bytes of no meaning: room that is given back when the disk is full; absent with
+//	             FileOptions.ReserveOf
 //	origin       a text that says which file it is itself: a copy of the directory shows by that
 //	log/INDEX-ID.seg         the first index in 20 digits, the segment's id in 16 hexadecimal ones
 //	snap/INDEX-TERM-CRC.snap a snapshot: 20 digits, 20 digits, 8 hexadecimal ones

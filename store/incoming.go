@@ -72,6 +72,7 @@ func (s *snapshots) chunk(c *raft.Chunk) error {
 		}
 	}
 	in := s.coming[s.find(c.Snapshot)]
+	s.incomingBytes.Store(int64(c.Offset))
 	if len(c.Data) == 0 {
 		return nil
 	}

@@ -15,7 +15,7 @@ func (f *File) open() error {
 	if err := f.identify(); err != nil {
 		return err
 	}
-	f.snaps = &snapshots{fs: f.fs, dir: f.snapDir(), id: f.id, scarce: f.lowOnSpace}
+	f.snaps = &snapshots{fs: f.fs, dir: f.snapDir(), id: f.id, mayWrite: f.mayWrite}
 	noted, known, err := f.detectCopy(&f.report)
 	if err != nil {
 		return err

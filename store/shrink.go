@@ -9,18 +9,8 @@ func (f *File) ObsoleteBytes() uint64 {
 	if len(refs) == 0 {
 		return 0
 	}
-	next := body{in: v.segs[len(v.segs)-1], at: v.end}
-	if i := max(refs[len(refs)-1].Index, v.log.base.Index); i < v.log.last().Index {
-		next = v.body(i + 1)
-	}
-	size := uint64(next.at - segmentHead)
-	for k := 0; v.segs[k] != next.in; k++ {
-		size += uint64(v.segs[k+1].prevLen - segmentHead)
-	}
-	for _, ref := range refs[:len(refs)-1] {
-		size += ref.Size
-	}
-	return size
+	segments, part := v.bytesThrough(refs[len(refs)-1].Index)
+	return uint64(segments+part) + f.FallbackBytes()
 }
 
 // FallbackBytes returns the size of the previous snapshot, from which the store recovers if the
@@ -40,29 +30,52 @@ func (f *File) FallbackBytes() uint64 {
 //
 // To free the most space, call Shrink before taking a snapshot, and again after compacting the log.
 func (f *File) Shrink() error {
+	refs := f.snaps.refs()
+	if k := len(refs); k > 0 && refs[k-1].Index == f.shown.Load().log.base.Index {
+		if err := f.Evict(); err != nil {
+			return err
+		}
+	}
+	return f.Rotate()
+}
+
+// Rotate starts a new log segment, so that the current one can be removed once a snapshot covers
+// it. It does nothing if the current segment is empty, or if there is no space for a new one.
+func (f *File) Rotate() error {
+	return f.change(func() error {
+		may, _ := f.mayWrite(f.opt.Ahead)
+		if f.end > segmentHead && may && (!f.Full() || f.opt.MayLeave != nil) {
+			if err := f.begin(f.segs[len(f.segs)-1].id+1, false); err != nil {
+				return err
+			}
+			f.show()
+		}
+		return f.dropSegments()
+	})
+}
+
+// Evict removes the previous snapshot, unless the newest one is unreadable, and the compacted log
+// segments that were kept with it.
+func (f *File) Evict() error {
 	if err := f.usable(); err != nil {
 		return err
 	}
 	// Verifying the snapshot can take long, so it must not hold the lock that writes need.
-	refs := f.snaps.refs()
-	if k := len(refs); k > 0 && refs[k-1].Index == f.shown.Load().log.base.Index {
-		if err := f.snaps.thin(); err != nil {
-			return f.poison(fmt.Errorf("store: %w", err))
-		}
+	if err := f.snaps.thin(); err != nil {
+		return f.poison(fmt.Errorf("store: %w", err))
 	}
+	return f.change(f.dropSegments)
+}
+
+// change calls do between two writes. If it fails, the store becomes unusable.
+func (f *File) change(do func() error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if err := f.usable(); err != nil {
 		return err
 	}
-	if f.end > segmentHead && !f.Full() && !f.lowOnSpace() {
-		if err := f.begin(f.segs[len(f.segs)-1].id+1, false); err != nil {
-			return f.poison(err)
-		}
-	}
-	if err := f.dropSegments(); err != nil {
+	if err := do(); err != nil {
 		return f.poison(fmt.Errorf("store: %w", err))
 	}
-	f.show()
 	return nil
 }

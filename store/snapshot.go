@@ -41,9 +41,11 @@ type snapshots struct {
 	saving chanlock.Mutex // one own snapshot at a time
 	yields atomic.Bool    // the log needs the room that an own snapshot is about to take
 	thrift atomic.Bool    // only the newest one is kept, see File.Thrift
-	scarce func() bool    // there is hardly more room than the log needs
 	coming []*incoming    // oldest first; the writer's alone
 	files  int            // how many incoming ones there were, to name the next
+
+	mayWrite                  func(bytes int64) (may, needsReserve bool) // see File.mayWrite
+	localBytes, incomingBytes atomic.Int64                               // see Usage.Partial
 }
 
 // path gives the file of a snapshot. The CRC is in its name so that two that should be equal, and

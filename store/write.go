@@ -39,7 +39,9 @@ func (f *File) write(ws []raft.Write) error {
 	if !logged(ws) {
 		return nil
 	}
-	if f.end >= f.opt.SegmentSize || f.end >= thriftySegment && f.mayRotateEarly() {
+	// A leader's snapshot replaces the log, whose last segment can be removed only if it ends here.
+	replaced := len(finished) > 0 && f.end > f.opt.Ahead
+	if replaced || f.end >= f.opt.SegmentSize || f.end >= thriftySegment && f.mayRotateEarly() {
 		if err := f.begin(f.segs[len(f.segs)-1].id+1, false); err != nil {
 			return err
 		}
@@ -55,6 +57,7 @@ func (f *File) write(ws []raft.Write) error {
 		return err
 	}
 	for _, ref := range finished {
+		f.snaps.incomingBytes.Store(0)
 		if err := f.snaps.adopt(ref); err != nil {
 			return err
 		}
@@ -305,6 +308,7 @@ func (f *File) dropSegments() error {
 			return fmt.Errorf("removing segment %s: %w", path, err)
 		}
 		f.segs = f.segs[1:]
+		f.show()
 	}
 	return f.snaps.removePostponed()
 }

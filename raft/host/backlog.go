@@ -250,7 +250,8 @@ func (h *Host) lastEntryOfJob() (last raft.Index, snapshot bool) {
 		e, _ := h.Node().Entry(h.applied + raft.Index(k+1))
 		return h.due(&e)
 	}
-	if snapshot = count > 0 && dueAfter(count-1); snapshot {
+	snapshot = count > 0 && dueAfter(count-1) && h.claimSnapshot()
+	if snapshot {
 		count = sort.Search(count, dueAfter) + 1
 	}
 	return h.applied + raft.Index(count), snapshot

@@ -10,7 +10,7 @@ import (
 // so that they share one fsync and one message to each follower. While earlier reads wait for a
 // heartbeat round, the host also holds new reads back. It releases them when the earlier reads are
 // answered, or when the held reads are at least as many as the waiting reads. A single client is
-// never delayed.
+// never delayed. Writes are also held back until they have disk space (raft.Config.Space).
 
 const (
 	// If a read takes longer than slowRound, the cause is assumed to be network latency and not
@@ -45,7 +45,8 @@ func (h *Host) submit(in *raft.Input) {
 	switch stalled := b.stalledUntil != 0; {
 	case !b.leads:
 		h.enqueue(in)
-	case in.Kind == raft.InputPropose && (stalled || len(h.writes) > 0 || len(b.writes) > 0):
+	case in.Kind == raft.InputPropose && (stalled || len(h.writes) > 0 || len(b.writes) > 0 ||
+		h.claimSpace(in) != raft.WhyNone):
 		b.writes = append(b.writes, *in)
 	case in.Kind == raft.InputRead && (stalled || b.reading > 0 && !b.slow):
 		b.reads = append(b.reads, *in)
@@ -81,26 +82,51 @@ func (h *Host) release() bool {
 		return false
 	}
 	if !b.leads || len(h.writes) == 0 {
-		h.enqueueAll(&b.writes)
+		h.releaseWrites()
 	}
 	if !b.leads || len(b.reads) >= b.reading {
-		h.enqueueAll(&b.reads)
+		h.releaseReads()
 	}
 	return len(h.queue) > queued
 }
 
-func (h *Host) enqueueAll(held *[]raft.Input) {
-	for i := range *held {
-		in := &(*held)[i]
-		if in.Kind == raft.InputRead {
-			r := h.requests[in.Ref]
-			r.since = h.now
-			h.requests[in.Ref] = r
+// releaseWrites queues the held writes in order, until one has to wait for disk space.
+func (h *Host) releaseWrites() {
+	b, done := &h.batch, 0
+	for ; done < len(b.writes); done++ {
+		in := &b.writes[done]
+		why := h.claimSpace(in)
+		if why == raft.WhyWaitsForDisk {
+			break
 		}
+		if why == raft.WhyNone {
+			h.enqueue(in)
+		} else {
+			h.refuse(in.Ref, why, h.cfg.ID)
+		}
+	}
+	b.writes = slices.Delete(b.writes, 0, done)
+}
+
+// claimSpace is like raft.Node.ClaimProposal, with any engine.
+func (h *Host) claimSpace(in *raft.Input) raft.Reason {
+	if core := h.Node(); core != nil {
+		return core.ClaimProposal(in.Data)
+	}
+	return raft.WhyNone
+}
+
+func (h *Host) releaseReads() {
+	b := &h.batch
+	for i := range b.reads {
+		in := &b.reads[i]
+		r := h.requests[in.Ref]
+		r.since = h.now
+		h.requests[in.Ref] = r
 		h.enqueue(in)
 	}
-	clear(*held)
-	*held = (*held)[:0]
+	clear(b.reads)
+	b.reads = b.reads[:0]
 }
 
 // stepBatched steps the node, and repeats the step for as long as it releases held requests.

@@ -104,7 +104,12 @@ func (h *Host) freeSpace() {
 func (h *Host) watchSize() {
 	s, size := &h.shrink, h.kv.Size()
 	removed := s.peak - min(size, s.peak)
-	if removed < max(size, h.opt.ShrinkBytes, 1) {
+	enough := max(size, h.opt.ShrinkBytes, 1)
+	if h.cfg.Space != nil && removed > 0 && h.Node().SpaceUse().Blocked {
+		// A full follower cannot reach the deletes through the log. It needs a smaller snapshot.
+		enough = h.opt.ShrinkBytes / 32
+	}
+	if removed < enough {
 		s.stage = shrinkIdle
 		return
 	}

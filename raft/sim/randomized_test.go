@@ -20,6 +20,7 @@ var notDrawn = map[string]string{
 	"raft.Config.Members":   "the cluster sets it: Nodes is drawn",
 	"raft.Config.Seed":      "the cluster sets it to the run's",
 	"raft.Config.Patch":     "a function cannot be said in a link; package server tests ledgers with it",
+	"raft.Config.Space":     "simulated disks have no size; package serversearch tests it",
 	"raft.Config.Frees":     "a function cannot be said in a link; package server tests full disks with it",
 	"raft.Config.RestBeat":  "no server sets it; it stays for older programs and links",
 	"raft.Config.Rules":     "the swarm tests the standard rules; package mutant has others",

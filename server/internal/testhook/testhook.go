@@ -1,5 +1,5 @@
-// Package testhook holds the functions that package serversearch replaces in order to run servers
-// and clients on an in-memory network. They are called only when a server, a group or a client is
+// Package testhook holds the values that package serversearch replaces in order to run servers
+// and clients on an in-memory network. They are used only when a server, a group or a client is
 // created. No other package may assign to them.
 package testhook
 
@@ -19,6 +19,9 @@ var (
 	Dialer = func(id raft.NodeID, d *net.Dialer) DialFunc { return d.DialContext }
 	// Seed returns the seed of a server's election timeouts in one group.
 	Seed = func(raft.NodeID, raft.GroupID) uint64 { return rand.Uint64() }
+	// MiB is the unit of the sizes that decide how a server uses its disk. A smaller unit makes a
+	// disk cheaper to fill.
+	MiB uint64 = 1 << 20
 	// GroupStarted receives the status function of each group that a server has started.
 	GroupStarted = func(name string, status func() raft.Status) {}
 )

@@ -1,4 +1,5 @@
-// Package diskspace reports the size and free space of a file system, and exports them as metrics.
+// Package diskspace decides how a server uses its disk (Budget). It also reports the size and free
+// space of a file system, and exports them as metrics.
 package diskspace
 
 import (

@@ -115,9 +115,8 @@ func (g *group) openStore(ctx context.Context) (store.Store, error) {
 // openFileStore implements openStore for the store in the data directory.
 func (g *group) openFileStore(ctx context.Context) (*store.File, error) {
 	n, first := &g.cfg.Node, g.name == wire.FirstGroup
-	now := func() time.Time { return time.UnixMicro(int64(n.Clock())) }
 	f, err := store.OpenFileWith(n.Dir, store.Identity{Cluster: g.cfg.Cluster, Node: n.Raft.ID},
-		n.FS, store.FileOptions{Now: now, Free: g.cfg.free})
+		n.FS, g.fileOptions())
 	if err != nil {
 		return nil, err
 	}
@@ -139,12 +138,30 @@ func (g *group) openFileStore(ctx context.Context) (*store.File, error) {
 	return f, nil
 }
 
+// fileOptions returns the settings with which the group's store shares the server's disk.
+func (g *group) fileOptions() store.FileOptions {
+	const retryInterval = 100 * time.Millisecond
+	n := &g.cfg.Node
+	opt := store.FileOptions{Free: g.cfg.free, MayLeave: n.Budget.MayLeave,
+		SegmentSize: n.Budget.SegmentSize(n.RetainBytes), Ahead: n.Budget.Step / 4,
+		Now: func() time.Time { return time.UnixMicro(int64(n.Clock())) },
+		AwaitSpace: func() bool {
+			time.Sleep(retryInterval)
+			return g.node != nil && !g.node.Quitting()
+		}}
+	if n.First != nil {
+		opt.ReserveOf, _ = n.First.Store.(*store.File)
+	}
+	return opt
+}
+
 // newNode completes the template in Config.Node and creates the node from g.image.
 func (g *group) newNode(ctx context.Context, st store.Store,
 	transport *peers.Peers) (*loop.Node, error) {
 	c := g.cfg.Node
 	c.Store, c.Machine, c.Peers, c.Meter = st, g.machine, transport, g.api.Meter
-	c.Cluster, c.SnapshotBytes, c.Space = g.cfg.Cluster.String(), loop.LogBytes, g.cfg.space
+	c.Cluster, c.Space = g.cfg.Cluster.String(), g.cfg.space
+	c.SnapshotBytes = uint64(c.Budget.Segment)
 	if c.Dir != "" {
 		c.History = &historyfile.File{Ring: &history.Ring{}, FS: c.FS, Dir: c.Dir}
 	}

@@ -34,9 +34,11 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/diskspace"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
@@ -65,6 +67,7 @@ func New(cfg *Config, service *api.Service) *Set {
 	s := &Set{first: &group{name: wire.FirstGroup, cfg: *cfg, api: service},
 		hellos: map[raft.NodeID]*peers.Hello{}, process: rand.Uint32(),
 		log: cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
+	s.first.cfg.Node.Budget = diskspace.NewBudget(int64(testhook.MiB))
 	service.Groups = s
 	service.Mounted = []api.Mount{
 		{Pattern: "GET /v1/groups", Internal: true,

@@ -38,7 +38,7 @@ func (n *Node) watchLeader() {
 		case <-n.failed:
 			return
 		}
-		if !n.awaitAwake(nil) {
+		if !n.awaitAwake() {
 			return
 		}
 		n.Peers.Book.Save()

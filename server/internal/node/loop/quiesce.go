@@ -33,10 +33,10 @@ func (n *Node) mustStayAwake() bool {
 	return n.Recorder.HasViewers()
 }
 
-// awaitAwake blocks while the group is quiescent, or until interrupt is closed, which may be nil.
+// awaitAwake blocks while the group is quiescent.
 // Periodic background tasks call it to save CPU, because a server may have hundreds of idle groups.
 // It returns false if the node stops first.
-func (n *Node) awaitAwake(interrupt <-chan struct{}) bool {
+func (n *Node) awaitAwake() bool {
 	for n.Quiescent() {
 		changed := n.StatusChanged()
 		if !n.Quiescent() {
@@ -44,8 +44,6 @@ func (n *Node) awaitAwake(interrupt <-chan struct{}) bool {
 		}
 		select {
 		case <-changed:
-		case <-interrupt:
-			return true
 		case <-n.quit:
 			return false
 		case <-n.failed:

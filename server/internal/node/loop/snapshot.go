@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -20,7 +21,6 @@ func (e env) SaveSnapshot(ref raft.SnapshotRef, data []byte) {
 	making := e.stats.snapshot + e.jobSnapshot
 	e.writeSnapshot(func() (raft.SnapshotRef, snapshotTimes, error) {
 		began := time.Now()
-		e.space.written.Store(ref.Size)
 		err := e.Store.SaveSnapshot(ref, data)
 		return ref, snapshotTimes{making, time.Since(began)}, err
 	})
@@ -45,7 +45,6 @@ func (e env) bufferSnapshot(at raft.Mark, config raft.Packed, serialize func() (
 		}
 		ref := host.SnapshotRef(at, config, data)
 		made := time.Now()
-		e.space.written.Store(ref.Size)
 		err = e.Store.SaveSnapshot(ref, data)
 		return ref, snapshotTimes{made.Sub(began), time.Since(made)}, err
 	})
@@ -63,7 +62,7 @@ func (e env) StreamSnapshot(at raft.Mark, config raft.Packed, write func(to io.W
 		return
 	}
 	e.writeSnapshot(func() (raft.SnapshotRef, snapshotTimes, error) {
-		w := throttledWriter{quit: e.quit, space: &e.space}
+		w := throttledWriter{quit: e.quit, hurry: &e.space.monitor.hurry}
 		ref, err := st.WriteSnapshot(at, config, func(to io.Writer) error {
 			w.to, w.since = to, time.Now()
 			err := write(&w)
@@ -107,7 +106,6 @@ func (e env) Load(ref raft.SnapshotRef) ([]byte, error) {
 func (e env) writeSnapshot(write func() (raft.SnapshotRef, snapshotTimes, error)) {
 	queued := e.disk.submit(func() {
 		ref, took, err := write()
-		e.space.written.Store(0)
 		e.Post(func(now raft.Time) {
 			if errors.Is(err, errQuit) {
 				return
@@ -123,8 +121,9 @@ func (e env) writeSnapshot(write func() (raft.SnapshotRef, snapshotTimes, error)
 			}
 			e.machineFailures.resolve("Snapshot", "View", "Stream")
 			e.reporter.snapshotSaved(&ref, took.making, took.saving)
-			e.space.startCooldown(now, took.making+took.saving)
+			e.space.failed = false
 			e.host.Snapshotted(now, ref)
+			e.reportSpace(e.status.Load()) // the next snapshot must not inherit the claim
 		})
 	})
 	if !queued {
@@ -149,7 +148,7 @@ const throttleQuantum = time.Millisecond
 type throttledWriter struct {
 	to              io.Writer
 	quit            <-chan struct{}
-	space           *diskState
+	hurry           *atomic.Bool  // turns throttling off
 	since           time.Time     // end of the last write or sleep
 	making, writing time.Duration // total time in the state machine, and in writes
 	busy            time.Duration // time worked since the last sleep
@@ -164,10 +163,9 @@ func (t *throttledWriter) Write(b []byte) (int, error) {
 	}
 	made := time.Now()
 	n, err := t.to.Write(b)
-	t.space.written.Add(uint64(n))
 	end := time.Now()
 	t.making, t.writing = t.making+made.Sub(t.since), t.writing+end.Sub(made)
-	if !t.space.isLow() { // otherwise the log could fill the disk before the snapshot is complete
+	if !t.hurry.Load() { // otherwise writes may soon have to wait for the snapshot
 		t.busy += end.Sub(t.since)
 	}
 	if t.busy >= throttleQuantum {

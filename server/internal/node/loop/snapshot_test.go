@@ -2,6 +2,7 @@ package loop
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,7 +21,7 @@ func TestSnapshotWritesAreThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		quit := make(chan struct{})
 		began := time.Now()
-		w := throttledWriter{to: slowDisk(time.Millisecond), quit: quit, space: &diskState{}, since: began}
+		w := throttledWriter{to: slowDisk(time.Millisecond), quit: quit, hurry: new(atomic.Bool), since: began}
 		for range 10 {
 			if n, err := w.Write(make([]byte, 9)); n != 9 || err != nil {
 				t.Fatal(n, err)

@@ -124,6 +124,8 @@ func Refused(why raft.Reason, leader raft.NodeID) *Problem {
 		text += "; " + leader.String() + " is"
 	case why == raft.WhyDoubtful && leader != 0:
 		text += "; " + leader.String() + " leads"
+	case why == raft.WhyDiskFull:
+		text += "; delete data, or enlarge the disks that 'raftarium status' shows as full"
 	}
 	return &Problem{Status: http.StatusServiceUnavailable, Outcome: raft.OutcomeRefused, Why: why,
 		Leader: leader, Retry: true, Text: text}

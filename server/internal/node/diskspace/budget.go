@@ -1,0 +1,232 @@
+package diskspace
+
+import (
+	"sync"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/store"
+)
+
+// Budget makes all decisions about the disk space of one server. It does no I/O and reads no clock,
+// and is safe for concurrent use.
+//
+// Only a snapshot frees the space of overwritten and deleted data, and it needs space itself. The
+// budget therefore keeps a slot unused that is as large as the files of the largest group. Groups
+// claim space before they write, and a claim that would enter the slot has to wait until Plan has
+// reclaimed space. The disk is full only if reclaiming cannot restore the slot.
+//
+// The slot depends on the files and not on the data in them, because a restarted server cannot
+// apply its log until it knows what is committed, and may need its leader's snapshot before that.
+type Budget struct {
+	Sizes
+	// Outdated receives a value when the budget needs a new sample.
+	Outdated chan struct{}
+
+	mu          sync.Mutex
+	accounts    []*Account
+	free        int64 // in the last sample, without the reserve; negative if that is partly used
+	usesReserve bool
+	hasSlot     bool      // see Plan
+	credit      int64     // how much log may be claimed without adding up the accounts again
+	idle        bool      // the last plan found nothing to wait for, and nothing was claimed since
+	stalled     condition // a claim is waiting, although there is nothing to wait for
+	nearlyFull  condition
+	now         time.Time // of the last sample
+}
+
+// Sizes are the thresholds of a budget, in bytes.
+type Sizes struct {
+	Reserve       int64 // is preallocated, in case other programs fill the disk
+	Segment       int64 // the length of a log segment, and the least log for a regular snapshot
+	Step          int64 // the log between two samples, and the space that ends the state "full"
+	deleteShare   int64 // the part of the reserve that deletes may use
+	snapshotShare int64 // the part of the reserve that a snapshot may use
+	minGain       int64 // less than this is not worth a snapshot
+}
+
+// NewBudget returns a budget without accounts. mib is 1 MiB, except in tests.
+func NewBudget(mib int64) *Budget {
+	return &Budget{Outdated: make(chan struct{}, 1), Sizes: Sizes{Reserve: 8 * mib,
+		Segment: 16 * mib, Step: mib, deleteShare: 2 * mib, snapshotShare: 6 * mib,
+		minGain: mib / 8}}
+}
+
+// SegmentSize returns the length of a group's log segments. A ledger with a small limit gets short
+// ones, because retention frees only whole segments.
+func (s *Sizes) SegmentSize(retainBytes uint64) int64 {
+	if retainBytes == 0 {
+		return s.Segment
+	}
+	return min(max(int64(retainBytes/8), s.Step), s.Segment)
+}
+
+// MayLeave reports whether a snapshot may continue if that leaves the given number of bytes,
+// including the reserve. Its size may have been underestimated, or another program may be writing.
+func (s *Sizes) MayLeave(bytes int64) bool { return bytes >= s.Reserve-s.snapshotShare }
+
+// Account is one group's part of a budget.
+type Account struct {
+	budget *Budget
+	State
+	files store.Usage // in the last sample
+
+	local, incoming int64 // the claims for the group's own snapshot, and for its leader's
+	// unsampled has the claims that the last sample may not show, and recent the same for the
+	// sample that is being taken.
+	unsampled, recent claims
+
+	wanted        int64 // the size of a log claim that is waiting; 0 for none
+	wantedAt      time.Time
+	wantsSnapshot bool // ClaimLocalSnapshot has failed
+	full          condition
+}
+
+// claims are sums of claims, in bytes.
+type claims struct{ log, endedSnapshots int64 }
+
+// State is what a group's node knows about its need for space. Sizes are in bytes.
+type State struct {
+	Ledger    bool // its log is its data, so it needs no slot
+	CanDelete bool // its machine has commands that free space
+
+	Applied raft.Index // the last entry that the next snapshot would replace
+	// MinSnapshot and MaxSnapshot are estimates of that snapshot's size. They differ only if the
+	// machine does not report its size.
+	MinSnapshot, MaxSnapshot int64
+	Unsaved                  int64 // entries that the store has not written yet
+	Expired                  int64 // entries that a ledger's retention is about to remove
+	Offered                  int64 // the snapshot that the leader wants to send; 0 for none
+
+	Applying    bool // committed entries are waiting for the machine
+	Saving      bool // a snapshot is being taken
+	Failed      bool // the last attempt to take a snapshot has failed
+	Sending     bool // a follower needs a snapshot, or the log before the newest one
+	UsesReserve bool // the store has run out of space, and has released the reserve
+}
+
+var _ raft.SpaceBudget = (*Account)(nil)
+
+// NewAccount adds a group to the budget.
+func (b *Budget) NewAccount() *Account {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	a := &Account{budget: b}
+	b.accounts = append(b.accounts, a)
+	return a
+}
+
+// Report updates the group's state, and releases the claims of snapshots that have ended.
+func (a *Account) Report(s State) {
+	b := a.budget
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	before := a.local + a.incoming
+	switch {
+	case !s.Saving:
+		a.local = 0
+	case a.Saving: // the snapshot in progress does not replace the entries that were applied since
+		s.Applied = a.Applied
+	case a.local > 0: // the claim was based on the state before this step
+		a.local = max(a.local, s.MaxSnapshot)
+	}
+	a.State = s
+	if s.Offered != a.incoming {
+		a.incoming = 0
+	}
+	if ended := before - a.local - a.incoming; ended > 0 {
+		a.unsampled.endedSnapshots += ended
+		a.recent.endedSnapshots += ended
+		b.requestSample()
+	}
+	if s.UsesReserve && !b.usesReserve {
+		b.free, b.credit = min(b.free, 0), 0
+	}
+}
+
+// ClaimLog implements raft.SpaceBudget.
+func (a *Account) ClaimLog(size uint64, kind raft.LogClaim) bool {
+	b, bytes := a.budget, int64(size)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if bytes > b.credit && !b.hasSpaceForLog(bytes, kind) {
+		a.wait(bytes)
+		return false
+	}
+	a.unsampled.log += bytes
+	a.recent.log += bytes
+	a.Unsaved += bytes
+	b.credit -= bytes
+	a.wanted, b.idle = 0, false
+	return true
+}
+
+// Waiting implements raft.SpaceBudget.
+func (a *Account) Waiting() bool {
+	a.budget.mu.Lock()
+	defer a.budget.mu.Unlock()
+	waiting := a.wanted > 0 && !a.budget.hasSpaceForLog(a.wanted, raft.ClaimAppend)
+	if waiting {
+		a.wait(a.wanted)
+	}
+	return waiting
+}
+
+// hasSpaceForLog decides on a claim, and renews the credit.
+func (b *Budget) hasSpaceForLog(bytes int64, kind raft.LogClaim) bool {
+	b.requestSample()
+	t := b.totals()
+	b.credit = min(t.spare/2, t.unclaimed, b.Step)
+	if t.spare > 0 && (bytes <= t.unclaimed || b.idle) {
+		return true
+	}
+	// Leaders on different servers can wait for each other's followers, and none of them can free
+	// its log before it commits. A stalled follower therefore enters the slot, as deletes do.
+	urgent := kind == raft.ClaimDelete || kind == raft.ClaimAppend && b.idle && b.stalled.holds
+	return urgent && t.unclaimed > -b.deleteShare
+}
+
+// ClaimLocalSnapshot implements raft.SpaceBudget.
+func (a *Account) ClaimLocalSnapshot() bool {
+	b := a.budget
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if a.local > 0 {
+		return true
+	}
+	// As a last resort, a snapshot may use the reserve, or find out by trying whether it fits.
+	t := b.totals()
+	fits := a.MaxSnapshot <= t.unclaimed || t.pending == 0 && a.mayFit(t.unclaimed)
+	a.wantsSnapshot = !fits || !a.snapshotKeepsSlot(t.spare)
+	if !a.wantsSnapshot {
+		a.local, b.credit = max(a.MaxSnapshot, 1), 0
+	}
+	return !a.wantsSnapshot
+}
+
+// ClaimIncomingSnapshot implements raft.SpaceBudget.
+func (a *Account) ClaimIncomingSnapshot(size uint64) bool {
+	b, bytes := a.budget, int64(size)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	a.Offered, a.wanted, b.credit = bytes, 0, 0
+	// The snapshot may use the reserve if it has already begun, or if waiting would free nothing.
+	missing, pending := a.missingForOffer()
+	if missing <= 0 || missing <= b.snapshotShare && (a.incoming == bytes || pending == 0) {
+		a.incoming = bytes
+		return true
+	}
+	a.incoming = 0
+	b.requestSample()
+	return false
+}
+
+// wait records a failed claim. The next sample sets its time.
+func (a *Account) wait(bytes int64) { a.wanted, a.wantedAt = bytes, time.Time{} }
+
+func (b *Budget) requestSample() {
+	select {
+	case b.Outdated <- struct{}{}:
+	default:
+	}
+}

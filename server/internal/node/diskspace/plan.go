@@ -1,0 +1,183 @@
+package diskspace
+
+// This file decides how the groups reclaim space, and whether the disk is full.
+
+import (
+	"slices"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/store"
+)
+
+// Level says which commands a group accepts.
+type Level uint8
+
+// The levels.
+const (
+	AcceptsAll     Level = iota // although a command may have to wait
+	AcceptsDeletes              // the disk is full; only deletes and renewals
+	AcceptsNone
+)
+
+// Sample is one measurement of the disk.
+type Sample struct {
+	At          time.Time
+	Size, Free  int64 // of the file system, in bytes
+	UsesReserve bool  // the reserve has been released, so Free includes what is left of it
+	Files       map[*Account]store.Usage
+}
+
+// Order is what one group has to do after a sample.
+type Order struct {
+	Level    Level
+	Evict    bool // remove the previous snapshot, and the log before the newest one
+	Rotate   bool // start a log segment, so that a snapshot can free the current one
+	Snapshot bool
+	Retry    bool // repeat the claim that has failed
+}
+
+// Plan is the budget's response to a sample.
+type Plan struct {
+	Orders     map[*Account]Order
+	Hurry      bool // snapshots must not be throttled
+	NearlyFull bool
+}
+
+// patience is how long a condition must last before the budget acts on it. A sample can be wrong,
+// because files change while it is taken, and some file systems free space with a delay.
+const patience = 500 * time.Millisecond
+
+// condition is a fact that holds only after it was observed for the time patience.
+type condition struct {
+	since time.Time
+	holds bool
+}
+
+func (c *condition) observe(now time.Time, observed bool) {
+	if !observed {
+		c.since = time.Time{}
+	} else if c.since.IsZero() {
+		c.since = now
+	}
+	c.holds = observed && now.Sub(c.since) >= patience
+}
+
+// BeginSample must be called for each account before a sample is taken. It returns the index for
+// store.File.Usage.
+func (a *Account) BeginSample() raft.Index {
+	a.budget.mu.Lock()
+	defer a.budget.mu.Unlock()
+	a.recent = claims{log: a.Unsaved}
+	return a.Applied
+}
+
+// Plan updates the budget with a sample, and returns what the groups have to do.
+func (b *Budget) Plan(s *Sample) Plan {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	wanted := b.update(s)
+	free, slot := b.afterReclaiming()
+	// Without commands that delete, a server gains nothing from stopping while it has a slot.
+	b.hasSlot = free > slot ||
+		slices.ContainsFunc(b.accounts, func(a *Account) bool { return a.CanDelete })
+	margin := free
+	if b.hasSlot {
+		margin -= slot
+	}
+	t := b.totals()
+	next, waitingHelps := b.nextToReclaim(&t, wanted)
+	b.idle = !waitingHelps && t.unclaimed == b.free
+	b.stalled.observe(s.At, !waitingHelps && wanted > 0)
+	if next != nil {
+		wanted += next.MaxSnapshot
+	}
+	b.nearlyFull.observe(s.At, slot > 0 && free-slot < min(b.Segment, s.Size/16))
+	low, forced := t.unclaimed < slot+b.Segment, t.unclaimed < wanted
+	p := Plan{Orders: map[*Account]Order{}, Hurry: low || t.spare <= 2*t.garbage,
+		NearlyFull: b.nearlyFull.holds}
+	for a := range s.Files {
+		o := Order{Level: a.level(margin, free), Retry: a.wanted > 0,
+			Evict: a.files.Obsolete > 0 && (forced || low && !a.Sending)}
+		// Only a snapshot shows whether deletes have made a custom machine smaller.
+		o.Snapshot = a.Failed || o.Level == AcceptsDeletes && a.MinSnapshot != a.MaxSnapshot
+		if a == next {
+			o.Rotate = a.files.Unsealed > 0 &&
+				(2*a.files.Unsealed > a.gain() || !a.snapshotKeepsSlot(t.spare))
+			o.Snapshot = !o.Rotate
+			a.wantsSnapshot = false
+		}
+		p.Orders[a] = o
+	}
+	return p
+}
+
+// update stores a sample, and returns the size of the largest claim that is still waiting.
+func (b *Budget) update(s *Sample) (wanted int64) {
+	b.now, b.free, b.usesReserve, b.credit = s.At, s.Free, s.UsesReserve, 0
+	if s.UsesReserve {
+		b.free -= b.Reserve
+	}
+	for a, files := range s.Files {
+		a.files, a.unsampled = files, a.recent
+		if a.wantedAt.IsZero() {
+			a.wantedAt = s.At
+		} else if s.At.Sub(a.wantedAt) > 2*patience { // nobody has repeated the claim
+			a.wanted = 0
+		}
+	}
+	for _, a := range b.accounts {
+		wanted = max(wanted, a.wanted)
+		if a.incoming == 0 && !a.refusesOffer() {
+			wanted = max(wanted, a.Offered)
+		}
+	}
+	if wanted > 0 {
+		b.requestSample()
+	}
+	return wanted
+}
+
+// nextToReclaim returns the group that should take a snapshot now, or nil. It also reports whether
+// any space is being freed, or could be.
+//
+// Snapshots start when the garbage has used half of the space for the log, so that writes can
+// continue meanwhile. A group whose snapshot is being sent keeps it until a claim has to wait.
+func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingHelps bool) {
+	// A claim may need twice its size, because the slot grows with it.
+	blocked, saving, gain := 2*wanted > max(t.spare, 0), false, int64(0)
+	waitingHelps = t.pending > 0
+	for _, a := range b.accounts {
+		saving = saving || a.local > 0
+		fits := a.incoming == 0 && a.mayFit(t.unclaimed+t.obsolete)
+		useful := fits && !a.Failed && a.gain() >= b.minGain
+		waitingHelps = waitingHelps || useful || a.Applying || a.Expired > 0
+		if (useful || fits && a.wantsSnapshot) && (blocked || !a.Sending) {
+			gain += a.gain()
+			if next == nil || a.gain() > next.gain() {
+				next = a
+			}
+		}
+	}
+	if saving || next == nil || !blocked && !next.wantsSnapshot && 2*gain < t.spare {
+		return nil, waitingHelps
+	}
+	return next, waitingHelps
+}
+
+// level returns the group's level. margin is the space that reclaiming would leave for the log, and
+// free includes the slot too.
+func (a *Account) level(margin, free int64) Level {
+	b := a.budget
+	if a.full.holds {
+		margin -= b.Step
+	}
+	a.full.observe(b.now, margin <= 0 || a.refusesOffer())
+	switch {
+	case !a.full.holds:
+		return AcceptsAll
+	case a.CanDelete && free > -b.deleteShare:
+		return AcceptsDeletes
+	}
+	return AcceptsNone
+}

@@ -1,0 +1,114 @@
+package diskspace
+
+// This file adds up the accounts of a budget. The caller must hold the budget's mutex.
+
+import (
+	"cmp"
+	"slices"
+)
+
+// totals are sums over all accounts, in bytes.
+type totals struct {
+	unclaimed int64 // the free space that nobody has claimed
+	spare     int64 // what remains beside the slot, if obsolete files count as free
+	obsolete  int64 // the files that can be removed at once
+	pending   int64 // those files, and the snapshots in progress
+	garbage   int64 // see Account.garbage
+}
+
+func (b *Budget) totals() totals {
+	t, slot := totals{unclaimed: b.free, spare: b.free}, int64(0)
+	for _, a := range b.accounts {
+		// growth is how much larger the group's files will be after the snapshots in progress.
+		ended := a.unsampled.endedSnapshots
+		growth := a.unsampled.log + max(a.local+ended-a.files.Covered, a.incoming-a.current(), 0)
+		snapshots := a.local + a.incoming + ended
+		t.unclaimed -= a.unsampled.log + max(snapshots-a.files.Partial, 0)
+		t.spare += a.files.Obsolete + a.files.Partial - growth
+		t.obsolete += a.files.Obsolete
+		t.pending += a.files.Obsolete + snapshots
+		t.garbage += a.garbage()
+		if b.hasSlot && !a.Ledger {
+			slot = max(slot, a.current()+growth, a.MinSnapshot)
+		}
+	}
+	t.spare -= slot
+	return t
+}
+
+// afterReclaiming returns the free space and the slot that would result if every group took a
+// snapshot. Small groups come first, because they may free the space that larger ones need.
+func (b *Budget) afterReclaiming() (free, slot int64) {
+	free = b.free
+	for _, a := range b.accounts {
+		free += a.files.Obsolete + a.files.Partial
+	}
+	bySize := func(x, y *Account) int { return cmp.Compare(x.nextSnapshot(), y.nextSnapshot()) }
+	for _, a := range slices.SortedFunc(slices.Values(b.accounts), bySize) {
+		size := a.current()
+		if a.nextSnapshot() <= free+b.snapshotShare {
+			free += a.garbage()
+			size -= a.garbage()
+		}
+		if !a.Ledger {
+			slot = max(slot, size, min(a.MinSnapshot, a.nextSnapshot()))
+		}
+	}
+	return free, slot
+}
+
+// current returns the size of the group's newest snapshot and of the log segments after it.
+func (a *Account) current() int64 { return a.files.Covered + a.files.Uncovered }
+
+func (a *Account) nextSnapshot() int64 { return cmp.Or(a.Offered, a.MinSnapshot) }
+
+// garbage returns how much of the current files the next snapshot is expected to free. Entries
+// count as garbage until they are applied and turn out to be new data.
+func (a *Account) garbage() int64 {
+	bytes := a.current() - a.nextSnapshot()
+	if a.Ledger && a.Offered == 0 {
+		bytes = a.Expired + a.files.Unsealed
+	}
+	if a.Failed || bytes < a.budget.minGain {
+		return 0
+	}
+	return bytes
+}
+
+// gain returns how much the group would free with a snapshot of what it has applied so far.
+func (a *Account) gain() int64 { return a.files.Covered + a.files.Unsealed - a.MinSnapshot }
+
+// mayFit reports whether the group's next snapshot might fit into the given space and the reserve.
+func (a *Account) mayFit(space int64) bool {
+	return a.MinSnapshot != a.MaxSnapshot || a.MaxSnapshot <= space+a.budget.snapshotShare
+}
+
+// snapshotKeepsSlot reports whether there would still be a slot after the group's next snapshot. A
+// snapshot can increase the group's files, because only whole log segments are removed.
+func (a *Account) snapshotKeepsSlot(spare int64) bool {
+	return a.MaxSnapshot-a.files.Covered <= max(spare/2, a.budget.minGain)
+}
+
+// missingForOffer returns how much space is missing for the leader's snapshot, and totals.pending
+// without that snapshot. It must fit beside the group's files, and leave a slot if it is larger.
+func (a *Account) missingForOffer() (missing, pending int64) {
+	claimed := a.incoming
+	a.incoming = a.Offered
+	t := a.budget.totals()
+	a.incoming = claimed
+	missing = -t.unclaimed
+	if a.Offered > a.current() {
+		missing = max(missing, -t.spare)
+	}
+	return missing, t.pending - a.Offered
+}
+
+// refusesOffer reports whether the leader's snapshot would not fit even after reclaiming.
+func (a *Account) refusesOffer() bool {
+	if a.Offered == 0 {
+		return false
+	}
+	// Reclaimed space counts twice, because it may also make the slot smaller.
+	missing, pending := a.missingForOffer()
+	return missing > 2*(pending+a.budget.totals().garbage-a.garbage())+a.budget.snapshotShare
+}
