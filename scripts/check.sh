@@ -73,8 +73,11 @@ suite() { go run ./scripts/internal/gotest ${forbid_skips:+-forbid-skips} "$1"; 
 
 # search_new_seeds runs whole servers in virtual time, from a seed that depends on the clock.
 search_new_seeds() {
-	go test ./server/cmd/raftarium -v -timeout 0 -run '^TestSearch$' \
-		-search.seed "$(date +%s)000" -search.duration 5m
+	local test
+	for test in TestSearch TestSearchWithFullDisks; do
+		go test ./server/cmd/raftarium -v -timeout 0 -run "^$test\$" \
+			-search.seed "$(date +%s)000" -search.duration 5m
+	done
 }
 
 run_part() {

@@ -21,6 +21,9 @@ const (
 	noStaleDecision property = "no stale decision"
 	honest          property = "honest"
 	recovers        property = "recovers"
+	writesGoOn      property = "writes go on"
+	catchesUp       property = "followers catch up"
+	deletesRecover  property = "deletes recover"
 )
 
 type violation struct {
@@ -92,6 +95,13 @@ func (j *journal) failf(p property, format string, a ...any) {
 	if !ignored {
 		j.actionf("VIOLATION of %q: %s", p, text)
 	}
+}
+
+// isOver reports whether the run has had a violation, or was excluded.
+func (j *journal) isOver() bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return len(j.violations) > 0 || j.counts["excluded runs"] > 0
 }
 
 // exclude records that the run has left the failure model.

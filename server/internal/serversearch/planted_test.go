@@ -26,6 +26,7 @@ type plantedBug struct {
 	name, file     string
 	correct, wrong string
 	violation      string // a regular expression for the report that counts as finding it
+	fullDisks      bool   // it needs TestSearchWithFullDisks
 }
 
 var plantedBugs = []plantedBug{
@@ -89,6 +90,24 @@ var plantedBugs = []plantedBug{
 		correct:   "f.Known...",
 		wrong:     "f.Known[:0]...",
 		violation: `"success is true".*a backup lacks the group`,
+	}, {
+		// With this bug, the log may use the space that the next snapshot needs.
+		name: "slot", file: "server/internal/node/diskspace/totals.go", fullDisks: true,
+		correct:   "t.spare -= slot",
+		wrong:     "t.spare -= slot / 2",
+		violation: `"(writes go on|deletes recover|followers catch up)"`,
+	}, {
+		// With this bug, a leader removes the snapshot that it is sending as soon as space is low.
+		name: "sending", file: "server/internal/node/diskspace/budget.go", fullDisks: true,
+		correct:   "a.State = s",
+		wrong:     "a.State = s\na.Sending = false",
+		violation: `"followers catch up".*under load`,
+	}, {
+		// With this bug, a server that refuses a snapshot does not report a full disk.
+		name: "refusal", file: "server/internal/node/diskspace/plan.go", fullDisks: true,
+		correct:   "margin <= 0 || a.refusesOffer()",
+		wrong:     "margin <= 0",
+		violation: `"honest".*does not log why`,
 	},
 }
 
@@ -132,7 +151,11 @@ func (b *plantedBug) writeOverlay(t *testing.T) string {
 
 // search runs the seeds from 1 on, until one reports the bug's violation.
 func (b *plantedBug) search(t *testing.T, program string) {
-	cmd := exec.Command(program, "-test.v", "-test.run=^TestSearch$", "-search.keep-going",
+	test := "TestSearch"
+	if b.fullDisks {
+		test = "TestSearchWithFullDisks"
+	}
+	cmd := exec.Command(program, "-test.v", "-test.run=^"+test+"$", "-search.keep-going",
 		fmt.Sprint("-search.seeds=", maxPlantedSeeds))
 	cmd.Env, cmd.Stderr = append(os.Environ(), "TMPDIR="+t.TempDir()), t.Output()
 	out, err := cmd.StdoutPipe()
