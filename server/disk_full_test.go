@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/store/crashfs"
 )
 
 // A follower whose disk is full falls behind the others, so it forwards reads to the leader.
@@ -30,4 +32,24 @@ func TestAFullFollowerForwardsReads(t *testing.T) {
 			t.Errorf("write %d of %d is answered with %d and %d bytes", i, last, a.status, len(a.body))
 		}
 	}
+}
+
+// quotaDisk reports far more free space than it has.
+type quotaDisk struct{ *crashfs.FS }
+
+func (quotaDisk) Space(string) (size, free uint64, err error) { return 1 << 40, 1 << 40, nil }
+
+func TestDeletesRecoverFromAnUnreportedQuota(t *testing.T) {
+	testenv.SkipIfShort(t)
+	t.Parallel()
+	c, disks := onDisksOfASize(t, 1, func(cfg *server.Config) { cfg.FS = quotaDisk{cfg.FS.(*crashfs.FS)} })
+	disks[1].Room(20 << 20)
+	f := filled{c, strings.Repeat("x", 500_000), 0}
+	c.until("the disk is full", func() bool { return f.write() == "diskFull" })
+	deleted := f.kept
+	for i := range deleted {
+		f.remove(i)
+	}
+	c.until("writes resume", func() bool { return f.write() == "" })
+	f.check(deleted)
 }

@@ -19,14 +19,10 @@ func TestOverwritesDoNotFillADiskOfTheAdvisedSize(t *testing.T) {
 	c, disks := onDisksOfASize(t, 1, func(cfg *server.Config) {
 		cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
 	})
-	disks[1].Room(5 * keys * valueBytes)
+	disks[1].Room(4*keys*valueBytes + 11<<20)
 	value := strings.Repeat("x", valueBytes)
 	for i := range 6 * keys {
 		c.must(1, "PUT", fmt.Sprintf("/v1/kv/%d", i%keys), value)
-		// On a busy machine, the client could otherwise outrun the snapshots.
-		c.until("another snapshot would fit", func() bool {
-			return disks[1].Used() < 7*keys*valueBytes/2
-		})
 	}
 	if strings.Contains(log.String(), "full") {
 		t.Errorf("the disk was reported full:\n%s", log.String())

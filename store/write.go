@@ -259,7 +259,8 @@ func (f *File) takeBack(n int) error {
 // a sync that writes no length is faster. Behind a large batch that is not worth its bytes.
 func (f *File) fillAhead(b []byte) []byte {
 	end := f.end + int64(len(b))
-	room := min(f.opt.Ahead, f.opt.SegmentSize-end)
+	// Recovery expects filler up to the length in the header, even if the setting is now lower.
+	room := min(f.opt.Ahead, max(f.opt.SegmentSize, f.segs[len(f.segs)-1].full)-end)
 	if end < f.filled || room <= 0 || int64(len(b)) > f.opt.Ahead/4 {
 		return b
 	}

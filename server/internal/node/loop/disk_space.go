@@ -145,12 +145,13 @@ func (n *Node) updateSpaceLevel() {
 		log.Warn("there is room on the disk again")
 	case level == diskspace.AcceptsDeletes:
 		n.host.Short(n.now, 0)
-		log.Error("the disk is full except for the space that the next snapshot needs: the node "+
+		log.Error("the disk is full, counting the space that the next snapshot needs: the node "+
 			"takes only deletes and renewals; delete keys, remove other files, or enlarge the disk",
 			s.monitor.first.reporter.diskUsage()...)
 	case n.StoreKind == store.KindMemory:
 		n.host.Room(n.now, false)
-		log.Error("the memory store is full: the node takes nothing new until there is room")
+		log.Error("the memory store is full: the node takes nothing new until there is room; " +
+			"consider a higher --memory-bytes")
 	default:
 		n.host.Room(n.now, false)
 		log.Error("the disk is full: the node takes nothing new; remove other files, or enlarge "+

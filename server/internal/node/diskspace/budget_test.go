@@ -1,0 +1,82 @@
+package diskspace
+
+import (
+	"testing"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/store"
+)
+
+const mib = 1 << 20
+
+func keys(data int64) State {
+	return State{CanDelete: true, MinSnapshot: data * mib, MaxSnapshot: data * mib}
+}
+
+// planned returns the only account of a budget, and its order after the disk has been in the given
+// state for some time. The disk's size is in MiB.
+func planned(disk int64, state State, files store.Usage, lasting time.Duration) (*Account, Order) {
+	b := NewBudget(mib)
+	a := b.NewAccount()
+	a.Report(state)
+	s := Sample{At: time.Unix(1, 0), Size: disk * mib, Files: map[*Account]store.Usage{a: files},
+		Free: disk*mib - b.Reserve - files.Obsolete - files.Covered - files.Uncovered}
+	b.Plan(&s)
+	s.At = s.At.Add(lasting)
+	return a, b.Plan(&s).Orders[a]
+}
+
+func TestPlansAndClaims(t *testing.T) {
+	sending, custom := keys(40), keys(50)
+	sending.Sending, custom.CanDelete = true, false
+	for name, test := range map[string]struct {
+		disk   int64
+		state  State
+		files  store.Usage
+		want   Order
+		grants bool
+	}{
+		"the fallback stays":     {200, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{}, true},
+		"space is low":           {160, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{Evict: true}, true},
+		"a follower needs files": {140, sending, store.Usage{Obsolete: 40 * mib, Covered: 60 * mib}, Order{}, true},
+		"an early snapshot":      {140, keys(40), store.Usage{Covered: 60 * mib}, Order{Snapshot: true}, true},
+		"overwrites wait":        {100, keys(40), store.Usage{Covered: 46 * mib}, Order{Snapshot: true}, false},
+		"the segment is open":    {100, keys(40), store.Usage{Covered: 40 * mib, Uncovered: 6 * mib, Unsealed: 6 * mib}, Order{Rotate: true}, false},
+		"new keys fill it":       {100, keys(46), store.Usage{Covered: 46 * mib}, Order{Level: AcceptsDeletes}, false},
+		"no snapshot fits":       {100, keys(20), store.Usage{Covered: 90 * mib}, Order{Level: AcceptsDeletes}, false},
+		"the reserve is used":    {100, keys(20), store.Usage{Covered: 95 * mib}, Order{Level: AcceptsNone}, false},
+		"nothing can delete":     {100, custom, store.Usage{Covered: 50 * mib}, Order{}, true},
+		"a ledger needs no slot": {100, State{Ledger: true}, store.Usage{Uncovered: 92*mib - 1}, Order{}, true},
+		"a ledger is full":       {100, State{Ledger: true}, store.Usage{Uncovered: 92 * mib}, Order{Level: AcceptsNone}, false},
+	} {
+		a, order := planned(test.disk, test.state, test.files, time.Second)
+		if grants := a.ClaimLog(mib, raft.ClaimProposal); order != test.want || grants != test.grants {
+			t.Errorf("%s: got %+v and %v, want %+v and %v", name, order, grants, test.want, test.grants)
+		}
+	}
+}
+
+func TestABriefShortageIsNotAFullDisk(t *testing.T) {
+	if _, order := planned(100, keys(46), store.Usage{Covered: 46 * mib}, patience/2); order.Level != AcceptsAll {
+		t.Errorf("the level is %d", order.Level)
+	}
+}
+
+func TestALeadersSnapshotMustLeaveASlot(t *testing.T) {
+	for size, want := range map[uint64]bool{46: true, 60: false} {
+		a, _ := planned(100, keys(10), store.Usage{Covered: 10 * mib}, 0)
+		if got := a.ClaimIncomingSnapshot(size * mib); got != want || a.refusesOffer() == want {
+			t.Errorf("%d MiB: granted %v, refused %v", size, got, a.refusesOffer())
+		}
+	}
+}
+
+func TestASnapshotInProgressKeepsItsIndex(t *testing.T) {
+	a := NewBudget(mib).NewAccount()
+	a.Report(State{Saving: true, Applied: 5})
+	a.Report(State{Saving: true, Applied: 9})
+	if got := a.BeginSample(); got != 5 {
+		t.Errorf("the files are measured for a snapshot at index %d, want 5", got)
+	}
+}
