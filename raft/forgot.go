@@ -214,6 +214,11 @@ func (n *Node) memberForgot(p *progress, message uint64, r *AppendEntriesReply) 
 		return
 	}
 	end := max(r.Hint, r.Match)
+	if r.Success && n.cfg.Space != nil {
+		// An acknowledgement does not show where a log ends, so it is no evidence of lost entries.
+		// The simulator, which has no budget, keeps the notes of released runs.
+		end = max(end, p.acked, p.match)
+	}
 	if p.short {
 		end, p.short = p.shortEnd, false
 	}

@@ -60,8 +60,8 @@ func (n *Node) ClaimProposal(command []byte) Reason {
 	return WhyNone
 }
 
-// expectsSuccessor reports whether this leader is full, and is about to transfer its leadership
-// within a quorum that has space.
+// expectsSuccessor reports whether this leader is full, and is about to transfer its leadership.
+// That requires a quorum of other voters with free space.
 func (n *Node) expectsSuccessor() bool {
 	voters, outgoing := n.tallyPeers((*progress).takesAll)
 	voters.Yes-- // tallyPeers always counts the leader

@@ -93,3 +93,12 @@ func TestAnAbandonedSnapshotIsDiscarded(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAcknowledgementIsNoEvidenceOfLostEntries(t *testing.T) {
+	r, _ := withBudgets(t)
+	r.take(1)
+	leader := r.receive(2, 1, 1, &raft.AppendEntriesReply{Success: true, Forgot: true})
+	if note := leader.want(t, raft.NoteMemberForgot, raft.WhyNone); note.Index != 1 || note.To != 1 {
+		t.Errorf("S2 has acknowledged %d, and its log is said to end at %d", note.Index, note.To)
+	}
+}

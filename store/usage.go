@@ -2,12 +2,12 @@ package store
 
 import "github.com/raftarium/raftarium/raft"
 
-// Usage is the size of a store's snapshots and log in bytes, by what it takes to remove them. Only
-// whole log segments can be removed, and never the one that is being written.
+// Usage is the size of a store's snapshots and log in bytes, grouped by when they can be removed.
+// Only whole log segments can be removed, and never the one that is being written.
 type Usage struct {
-	Obsolete  int64 // the previous snapshot, and the segments that the newest one has replaced
-	Covered   int64 // the newest snapshot, and the further segments that the next one replaces
-	Uncovered int64 // the remaining segments
+	Obsolete  int64 // now: the previous snapshot, and the segments before the newest snapshot
+	Covered   int64 // after the next snapshot: the newest snapshot, and further segments
+	Uncovered int64 // later: the remaining segments
 	Unsealed  int64 // the part of the last segment that the next snapshot replaces; see Rotate
 	Partial   int64 // snapshots that are being written or received
 }

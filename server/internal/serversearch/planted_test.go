@@ -92,9 +92,9 @@ var plantedBugs = []plantedBug{
 		violation: `"success is true".*a backup lacks the group`,
 	}, {
 		// With this bug, the log may use the space that the next snapshot needs.
-		name: "slot", file: "server/internal/node/diskspace/totals.go", fullDisks: true,
-		correct:   "t.spare -= slot",
-		wrong:     "t.spare -= slot / 2",
+		name: "headroom", file: "server/internal/node/diskspace/totals.go", fullDisks: true,
+		correct:   "t.spare -= headroom",
+		wrong:     "",
 		violation: `"(writes go on|deletes recover|followers catch up)"`,
 	}, {
 		// With this bug, a leader removes the snapshot that it is sending as soon as space is low.

@@ -103,9 +103,10 @@ func (s *spaceRun) mustAcceptWrites() bool {
 		s.isMajority(func(n *node) bool { return !s.mayBeFull(n) && !s.record(n).wasAway })
 }
 
-func (s *spaceRun) checkRefusal(r response) {
+func (s *spaceRun) checkRefusal(by *node, r response) {
 	s.count(spacePrefix+"refusals", 1)
-	if s.mustAcceptWrites() {
+	// A full leader cannot transfer its leadership while it is cut off.
+	if s.mustAcceptWrites() && !(s.mayBeFull(by) && s.record(by).wasAway) {
 		s.failf(writesGoOn, "a request is refused within the limit: %s; %s", r.body, s.describe())
 	}
 	s.checkRemedy(r.body)

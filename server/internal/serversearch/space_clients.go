@@ -42,13 +42,13 @@ func (r response) reachedMachine() bool {
 // request sends one request to the leader of a group.
 func (s *spaceRun) request(g *dataGroup, method, path, body string) response {
 	s.count("operations", 1)
-	r := s.send(s.direct, request{cmp.Or(s.leaderOf(g), 1), g.name, method, path, body,
-		5 * time.Second})
+	to := cmp.Or(s.leaderOf(g), 1)
+	r := s.send(s.direct, request{to, g.name, method, path, body, 5 * time.Second})
 	if !r.reachedMachine() {
 		s.logf("%s %s %s: %d %.200s", g.name, method, path, r.status, r.body)
 	}
 	if r.saysFull() {
-		s.checkRefusal(r)
+		s.checkRefusal(s.nodes[to], r)
 	}
 	return r
 }

@@ -12,11 +12,12 @@ import (
 // and is safe for concurrent use.
 //
 // Only a snapshot frees the space of overwritten and deleted data, and it needs space itself. The
-// budget therefore keeps a slot unused that is as large as the files of the largest group. Groups
-// claim space before they write, and a claim that would enter the slot has to wait until Plan has
-// reclaimed space. The disk is full only if reclaiming cannot restore the slot.
+// budget therefore keeps headroom in addition to the reserve: as much free space as the largest
+// group's snapshot and log take. Groups claim space before they write, and a claim that would use
+// the headroom waits until Plan has reclaimed space. The disk is full only if reclaiming cannot
+// restore the headroom.
 //
-// The slot depends on the files and not on the data in them, because a restarted server cannot
+// The headroom depends on the files and not on the data in them, because a restarted server cannot
 // apply its log until it knows what is committed, and may need its leader's snapshot before that.
 type Budget struct {
 	Sizes
@@ -25,24 +26,30 @@ type Budget struct {
 
 	mu          sync.Mutex
 	accounts    []*Account
-	free        int64 // in the last sample, without the reserve; negative if that is partly used
-	usesReserve bool
-	hasSlot     bool      // see Plan
-	credit      int64     // how much log may be claimed without adding up the accounts again
-	idle        bool      // the last plan found nothing to wait for, and nothing was claimed since
-	stalled     condition // a claim is waiting, although there is nothing to wait for
-	nearlyFull  condition
 	now         time.Time // of the last sample
+	free        int64     // in that sample, without the reserve; negative if that is partly used
+	usesReserve bool
+
+	keepsHeadroom bool  // otherwise the log may use it
+	credit        int64 // how much log may be claimed without adding up the accounts again
+	idle          bool  // the last plan found nothing to reclaim, and no log was claimed since
+
+	stalled    condition // a claim is waiting, and no space can be reclaimed
+	low        condition // the next snapshot would leave less than a segment free
+	nearlyFull condition
 }
 
 // Sizes are the thresholds of a budget, in bytes.
 type Sizes struct {
-	Reserve       int64 // is preallocated, in case other programs fill the disk
-	Segment       int64 // the length of a log segment, and the least log for a regular snapshot
-	Step          int64 // the log between two samples, and the space that ends the state "full"
-	deleteShare   int64 // the part of the reserve that deletes may use
-	snapshotShare int64 // the part of the reserve that a snapshot may use
-	minGain       int64 // less than this is not worth a snapshot
+	Reserve int64 // is preallocated, in case other programs fill the disk
+	Segment int64 // the length of a log segment, and the least log for a regular snapshot
+	// Step is how much log is granted before a new sample is requested. It is also the extra space
+	// that a full disk needs before it accepts writes again.
+	Step int64
+
+	deleteShare   int64 // deletes stop once this much of the reserve is in use
+	snapshotShare int64 // the same for snapshots
+	minGain       int64 // freeing less than this is not worth a snapshot
 }
 
 // NewBudget returns a budget without accounts. mib is 1 MiB, except in tests.
@@ -69,7 +76,8 @@ func (s *Sizes) MayLeave(bytes int64) bool { return bytes >= s.Reserve-s.snapsho
 type Account struct {
 	budget *Budget
 	State
-	files store.Usage // in the last sample
+	files    store.Usage // in the last sample
+	maxSpace int64       // the largest sum of its files and the free space since the start
 
 	local, incoming int64 // the claims for the group's own snapshot, and for its leader's
 	// unsampled has the claims that the last sample may not show, and recent the same for the
@@ -87,7 +95,7 @@ type claims struct{ log, endedSnapshots int64 }
 
 // State is what a group's node knows about its need for space. Sizes are in bytes.
 type State struct {
-	Ledger    bool // its log is its data, so it needs no slot
+	Ledger    bool // its log is its data, so it needs no headroom
 	CanDelete bool // its machine has commands that free space
 
 	Applied raft.Index // the last entry that the next snapshot would replace
@@ -180,8 +188,9 @@ func (b *Budget) hasSpaceForLog(bytes int64, kind raft.LogClaim) bool {
 	if t.spare > 0 && (bytes <= t.unclaimed || b.idle) {
 		return true
 	}
-	// Leaders on different servers can wait for each other's followers, and none of them can free
-	// its log before it commits. A stalled follower therefore enters the slot, as deletes do.
+	// Two groups with different leaders could deadlock: each leader must commit to free space, but
+	// its follower waits for the space that the other leader holds. A stalled follower may
+	// therefore use the headroom, as deletes do.
 	urgent := kind == raft.ClaimDelete || kind == raft.ClaimAppend && b.idle && b.stalled.holds
 	return urgent && t.unclaimed > -b.deleteShare
 }
@@ -197,9 +206,9 @@ func (a *Account) ClaimLocalSnapshot() bool {
 	// As a last resort, a snapshot may use the reserve, or find out by trying whether it fits.
 	t := b.totals()
 	fits := a.MaxSnapshot <= t.unclaimed || t.pending == 0 && a.mayFit(t.unclaimed)
-	a.wantsSnapshot = !fits || !a.snapshotKeepsSlot(t.spare)
+	a.wantsSnapshot = !fits || !a.snapshotKeepsHeadroom(t.spare)
 	if !a.wantsSnapshot {
-		a.local, b.credit = max(a.MaxSnapshot, 1), 0
+		a.local, b.credit = max(a.MaxSnapshot+a.uncertainty(t.spare), 1), 0
 	}
 	return !a.wantsSnapshot
 }

@@ -21,7 +21,7 @@ func planned(disk int64, state State, files store.Usage, lasting time.Duration) 
 	a := b.NewAccount()
 	a.Report(state)
 	s := Sample{At: time.Unix(1, 0), Size: disk * mib, Files: map[*Account]store.Usage{a: files},
-		Free: disk*mib - b.Reserve - files.Obsolete - files.Covered - files.Uncovered}
+		Free: disk*mib - b.Reserve - files.Obsolete - files.Covered - files.Uncovered - files.Partial}
 	b.Plan(&s)
 	s.At = s.At.Add(lasting)
 	return a, b.Plan(&s).Orders[a]
@@ -37,23 +37,50 @@ func TestPlansAndClaims(t *testing.T) {
 		want   Order
 		grants bool
 	}{
-		"the fallback stays":     {200, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{}, true},
-		"space is low":           {160, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{Evict: true}, true},
-		"a follower needs files": {140, sending, store.Usage{Obsolete: 40 * mib, Covered: 60 * mib}, Order{}, true},
-		"an early snapshot":      {140, keys(40), store.Usage{Covered: 60 * mib}, Order{Snapshot: true}, true},
-		"overwrites wait":        {100, keys(40), store.Usage{Covered: 46 * mib}, Order{Snapshot: true}, false},
-		"the segment is open":    {100, keys(40), store.Usage{Covered: 40 * mib, Uncovered: 6 * mib, Unsealed: 6 * mib}, Order{Rotate: true}, false},
-		"new keys fill it":       {100, keys(46), store.Usage{Covered: 46 * mib}, Order{Level: AcceptsDeletes}, false},
-		"no snapshot fits":       {100, keys(20), store.Usage{Covered: 90 * mib}, Order{Level: AcceptsDeletes}, false},
-		"the reserve is used":    {100, keys(20), store.Usage{Covered: 95 * mib}, Order{Level: AcceptsNone}, false},
-		"nothing can delete":     {100, custom, store.Usage{Covered: 50 * mib}, Order{}, true},
-		"a ledger needs no slot": {100, State{Ledger: true}, store.Usage{Uncovered: 92*mib - 1}, Order{}, true},
-		"a ledger is full":       {100, State{Ledger: true}, store.Usage{Uncovered: 92 * mib}, Order{Level: AcceptsNone}, false},
+		"the fallback stays":         {200, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{}, true},
+		"space is low":               {160, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{Evict: true}, true},
+		"a follower needs files":     {140, sending, store.Usage{Obsolete: 40 * mib, Covered: 60 * mib}, Order{}, true},
+		"an early snapshot":          {140, keys(40), store.Usage{Covered: 60 * mib}, Order{Snapshot: true}, true},
+		"overwrites wait":            {100, keys(40), store.Usage{Covered: 46 * mib}, Order{Snapshot: true}, false},
+		"the segment is open":        {100, keys(40), store.Usage{Covered: 40 * mib, Uncovered: 6 * mib, Unsealed: 6 * mib}, Order{Rotate: true}, false},
+		"new keys fill it":           {100, keys(46), store.Usage{Covered: 46 * mib}, Order{Level: AcceptsDeletes}, false},
+		"no snapshot fits":           {100, keys(20), store.Usage{Covered: 90 * mib}, Order{Level: AcceptsDeletes}, false},
+		"the reserve is used":        {100, keys(20), store.Usage{Covered: 95 * mib}, Order{Level: AcceptsNone}, false},
+		"nothing can delete":         {100, custom, store.Usage{Covered: 50 * mib}, Order{}, true},
+		"a ledger needs no headroom": {100, State{Ledger: true}, store.Usage{Uncovered: 92*mib - 1}, Order{}, true},
+		"a ledger is full":           {100, State{Ledger: true}, store.Usage{Uncovered: 92 * mib}, Order{Level: AcceptsNone}, false},
 	} {
 		a, order := planned(test.disk, test.state, test.files, time.Second)
 		if grants := a.ClaimLog(mib, raft.ClaimProposal); order != test.want || grants != test.grants {
 			t.Errorf("%s: got %+v and %v, want %+v and %v", name, order, grants, test.want, test.grants)
 		}
+	}
+}
+
+func TestTheFallbackStaysDuringASnapshot(t *testing.T) {
+	files := store.Usage{Obsolete: 60 * mib, Covered: 60 * mib, Partial: 30 * mib}
+	if _, order := planned(200, keys(40), files, time.Second); order.Evict {
+		t.Errorf("got %+v", order)
+	}
+}
+
+func TestTheFirstSnapshotOfACustomMachineLeavesLittleForTheLog(t *testing.T) {
+	a, _ := planned(140, State{MaxSnapshot: 16 * mib}, store.Usage{Covered: 16 * mib}, 0)
+	claimed, granted := a.ClaimLocalSnapshot(), 0
+	for a.ClaimLog(mib, raft.ClaimProposal) {
+		granted++
+	}
+	if !claimed || granted != 4 {
+		t.Errorf("the snapshot was granted: %v, and then %d MiB of log", claimed, granted)
+	}
+}
+
+func TestAnotherProgramDoesNotMakeTheLogUseTheHeadroom(t *testing.T) {
+	files := store.Usage{Covered: 30 * mib}
+	a, _ := planned(100, State{MinSnapshot: 30 * mib, MaxSnapshot: 30 * mib}, files, 0)
+	a.budget.Plan(&Sample{At: time.Unix(2, 0), Free: 20 * mib, Files: map[*Account]store.Usage{a: files}})
+	if a.ClaimLog(mib, raft.ClaimProposal) {
+		t.Error("the claim was granted")
 	}
 }
 
@@ -63,7 +90,7 @@ func TestABriefShortageIsNotAFullDisk(t *testing.T) {
 	}
 }
 
-func TestALeadersSnapshotMustLeaveASlot(t *testing.T) {
+func TestALeadersSnapshotMustLeaveHeadroom(t *testing.T) {
 	for size, want := range map[uint64]bool{46: true, 60: false} {
 		a, _ := planned(100, keys(10), store.Usage{Covered: 10 * mib}, 0)
 		if got := a.ClaimIncomingSnapshot(size * mib); got != want || a.refusesOffer() == want {

@@ -3,7 +3,6 @@ package diskspace
 // This file decides how the groups reclaim space, and whether the disk is full.
 
 import (
-	"slices"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -77,13 +76,11 @@ func (b *Budget) Plan(s *Sample) Plan {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	wanted := b.update(s)
-	free, slot := b.afterReclaiming()
-	// Without commands that delete, a server gains nothing from stopping while it has a slot.
-	b.hasSlot = free > slot ||
-		slices.ContainsFunc(b.accounts, func(a *Account) bool { return a.CanDelete })
+	free, headroom := b.afterReclaiming()
+	b.keepsHeadroom = free > headroom || b.canRecover()
 	margin := free
-	if b.hasSlot {
-		margin -= slot
+	if b.keepsHeadroom {
+		margin -= headroom
 	}
 	t := b.totals()
 	next, waitingHelps := b.nextToReclaim(&t, wanted)
@@ -92,8 +89,10 @@ func (b *Budget) Plan(s *Sample) Plan {
 	if next != nil {
 		wanted += next.MaxSnapshot
 	}
-	b.nearlyFull.observe(s.At, slot > 0 && free-slot < min(b.Segment, s.Size/16))
-	low, forced := t.unclaimed < slot+b.Segment, t.unclaimed < wanted
+	b.nearlyFull.observe(s.At, headroom > 0 && free-headroom < min(b.Segment, s.Size/16))
+	// The previous snapshot is a fallback, so it stays if space is short only during a snapshot.
+	b.low.observe(s.At, b.free+t.partial < headroom+b.Segment)
+	low, forced := b.low.holds || b.free < b.Segment, wanted > max(t.unclaimed, 0)
 	p := Plan{Orders: map[*Account]Order{}, Hurry: low || t.spare <= 2*t.garbage,
 		NearlyFull: b.nearlyFull.holds}
 	for a := range s.Files {
@@ -103,7 +102,7 @@ func (b *Budget) Plan(s *Sample) Plan {
 		o.Snapshot = a.Failed || o.Level == AcceptsDeletes && a.MinSnapshot != a.MaxSnapshot
 		if a == next {
 			o.Rotate = a.files.Unsealed > 0 &&
-				(2*a.files.Unsealed > a.gain() || !a.snapshotKeepsSlot(t.spare))
+				(2*a.files.Unsealed > a.gain() || !a.snapshotKeepsHeadroom(t.spare))
 			o.Snapshot = !o.Rotate
 			a.wantsSnapshot = false
 		}
@@ -120,6 +119,9 @@ func (b *Budget) update(s *Sample) (wanted int64) {
 	}
 	for a, files := range s.Files {
 		a.files, a.unsampled = files, a.recent
+		if files.Obsolete == 0 { // a file that is being removed could count twice
+			a.maxSpace = max(a.maxSpace, b.free+a.current())
+		}
 		if a.wantedAt.IsZero() {
 			a.wantedAt = s.At
 		} else if s.At.Sub(a.wantedAt) > 2*patience { // nobody has repeated the claim
@@ -138,13 +140,24 @@ func (b *Budget) update(s *Sample) (wanted int64) {
 	return wanted
 }
 
+// canRecover reports whether the headroom may come back, because a group deletes data or another
+// program frees space. Otherwise nothing is gained by refusing writes, and the log may use it.
+func (b *Budget) canRecover() bool {
+	for _, a := range b.accounts {
+		if a.CanDelete || !a.Ledger && 2*a.MinSnapshot+b.Step < a.maxSpace {
+			return true
+		}
+	}
+	return false
+}
+
 // nextToReclaim returns the group that should take a snapshot now, or nil. It also reports whether
 // any space is being freed, or could be.
 //
-// Snapshots start when the garbage has used half of the space for the log, so that writes can
+// Snapshots start when they can free half as much as is left for the log, so that writes can
 // continue meanwhile. A group whose snapshot is being sent keeps it until a claim has to wait.
 func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingHelps bool) {
-	// A claim may need twice its size, because the slot grows with it.
+	// A claim may need twice its size, because the headroom grows with it.
 	blocked, saving, gain := 2*wanted > max(t.spare, 0), false, int64(0)
 	waitingHelps = t.pending > 0
 	for _, a := range b.accounts {
@@ -166,7 +179,7 @@ func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingH
 }
 
 // level returns the group's level. margin is the space that reclaiming would leave for the log, and
-// free includes the slot too.
+// free includes the headroom too.
 func (a *Account) level(margin, free int64) Level {
 	b := a.budget
 	if a.full.holds {

@@ -10,14 +10,15 @@ import (
 // totals are sums over all accounts, in bytes.
 type totals struct {
 	unclaimed int64 // the free space that nobody has claimed
-	spare     int64 // what remains beside the slot, if obsolete files count as free
+	spare     int64 // what remains beside the headroom, if obsolete files count as free
 	obsolete  int64 // the files that can be removed at once
 	pending   int64 // those files, and the snapshots in progress
+	partial   int64 // what has been written of those snapshots
 	garbage   int64 // see Account.garbage
 }
 
 func (b *Budget) totals() totals {
-	t, slot := totals{unclaimed: b.free, spare: b.free}, int64(0)
+	t, headroom := totals{unclaimed: b.free, spare: b.free}, int64(0)
 	for _, a := range b.accounts {
 		// growth is how much larger the group's files will be after the snapshots in progress.
 		ended := a.unsampled.endedSnapshots
@@ -27,22 +28,21 @@ func (b *Budget) totals() totals {
 		t.spare += a.files.Obsolete + a.files.Partial - growth
 		t.obsolete += a.files.Obsolete
 		t.pending += a.files.Obsolete + snapshots
+		t.partial += a.files.Partial
 		t.garbage += a.garbage()
-		if b.hasSlot && !a.Ledger {
-			slot = max(slot, a.current()+growth, a.MinSnapshot)
+		if b.keepsHeadroom && !a.Ledger {
+			headroom = max(headroom, a.current()+growth, a.MinSnapshot)
 		}
 	}
-	t.spare -= slot
+	t.spare -= headroom
 	return t
 }
 
-// afterReclaiming returns the free space and the slot that would result if every group took a
+// afterReclaiming returns the free space and the headroom that would result if every group took a
 // snapshot. Small groups come first, because they may free the space that larger ones need.
-func (b *Budget) afterReclaiming() (free, slot int64) {
-	free = b.free
-	for _, a := range b.accounts {
-		free += a.files.Obsolete + a.files.Partial
-	}
+func (b *Budget) afterReclaiming() (free, headroom int64) {
+	t := b.totals()
+	free = b.free + t.obsolete + t.partial
 	bySize := func(x, y *Account) int { return cmp.Compare(x.nextSnapshot(), y.nextSnapshot()) }
 	for _, a := range slices.SortedFunc(slices.Values(b.accounts), bySize) {
 		size := a.current()
@@ -51,10 +51,10 @@ func (b *Budget) afterReclaiming() (free, slot int64) {
 			size -= a.garbage()
 		}
 		if !a.Ledger {
-			slot = max(slot, size, min(a.MinSnapshot, a.nextSnapshot()))
+			headroom = max(headroom, size, min(a.MinSnapshot, a.nextSnapshot()))
 		}
 	}
-	return free, slot
+	return free, headroom
 }
 
 // current returns the size of the group's newest snapshot and of the log segments after it.
@@ -78,19 +78,30 @@ func (a *Account) garbage() int64 {
 // gain returns how much the group would free with a snapshot of what it has applied so far.
 func (a *Account) gain() int64 { return a.files.Covered + a.files.Unsealed - a.MinSnapshot }
 
-// mayFit reports whether the group's next snapshot might fit into the given space and the reserve.
+// mayFit reports whether the group's next snapshot fits into space plus snapshotShare. It returns
+// true if the snapshot's size is unknown.
 func (a *Account) mayFit(space int64) bool {
 	return a.MinSnapshot != a.MaxSnapshot || a.MaxSnapshot <= space+a.budget.snapshotShare
 }
 
-// snapshotKeepsSlot reports whether there would still be a slot after the group's next snapshot. A
-// snapshot can increase the group's files, because only whole log segments are removed.
-func (a *Account) snapshotKeepsSlot(spare int64) bool {
-	return a.MaxSnapshot-a.files.Covered <= max(spare/2, a.budget.minGain)
+// snapshotKeepsHeadroom reports whether the headroom stays free after the group's next snapshot.
+// A snapshot can increase the group's files, because only whole log segments are removed.
+func (a *Account) snapshotKeepsHeadroom(spare int64) bool {
+	return a.MaxSnapshot-a.files.Covered <= max(spare/2-a.uncertainty(spare), a.budget.minGain)
+}
+
+// uncertainty returns what a snapshot claims in addition to MaxSnapshot. A custom machine may be
+// large from the start, so its first snapshot claims almost the most that the limit allows.
+func (a *Account) uncertainty(spare int64) int64 {
+	if a.MinSnapshot > 0 || a.MaxSnapshot == 0 {
+		return 0
+	}
+	return max(spare, 0) / 32 * 15
 }
 
 // missingForOffer returns how much space is missing for the leader's snapshot, and totals.pending
-// without that snapshot. It must fit beside the group's files, and leave a slot if it is larger.
+// without that snapshot. A snapshot that is larger than the files that it replaces must also leave
+// the headroom free.
 func (a *Account) missingForOffer() (missing, pending int64) {
 	claimed := a.incoming
 	a.incoming = a.Offered
@@ -108,7 +119,7 @@ func (a *Account) refusesOffer() bool {
 	if a.Offered == 0 {
 		return false
 	}
-	// Reclaimed space counts twice, because it may also make the slot smaller.
+	// Reclaimed space counts twice, because it may also make the headroom smaller.
 	missing, pending := a.missingForOffer()
 	return missing > 2*(pending+a.budget.totals().garbage-a.garbage())+a.budget.snapshotShare
 }

@@ -146,15 +146,15 @@ func (n *Node) updateSpaceLevel() {
 	case level == diskspace.AcceptsDeletes:
 		n.host.Short(n.now, 0)
 		log.Error("the disk is full, counting the space that the next snapshot needs: the node "+
-			"takes only deletes and renewals; delete keys, remove other files, or enlarge the disk",
-			s.monitor.first.reporter.diskUsage()...)
+			"accepts only deletes and TTL renewals; delete keys, remove other files, or "+
+			"enlarge the disk", s.monitor.first.reporter.diskUsage()...)
 	case n.StoreKind == store.KindMemory:
 		n.host.Room(n.now, false)
-		log.Error("the memory store is full: the node takes nothing new until there is room; " +
+		log.Error("the memory store is full: the node rejects all writes; " +
 			"consider a higher --memory-bytes")
 	default:
 		n.host.Room(n.now, false)
-		log.Error("the disk is full: the node takes nothing new; remove other files, or enlarge "+
+		log.Error("the disk is full: the node rejects all writes; remove other files, or enlarge "+
 			"the disk", s.monitor.first.reporter.diskUsage()...)
 	}
 }
