@@ -158,27 +158,24 @@ func (h *Host) saveAgesPeriodically() {
 	h.wake = min(h.wake, r.saveAt)
 }
 
-// ExcessBytes returns how much of a ledger is about to be trimmed because of RetainBytes. It
-// returns 0 unless the log exceeds that limit by more than one eighth. Unapplied entries are not
-// counted, because they may still be overwritten.
-func (h *Host) ExcessBytes() uint64 {
+// trimPointBySize returns the index up to which the log must be trimmed so that RetainBytes remain.
+// It returns 0 unless the log exceeds RetainBytes by more than one eighth. Unapplied entries are
+// not counted, because they may still be overwritten.
+func (h *Host) trimPointBySize(base raft.Mark) raft.Index {
+	limit := h.opt.RetainBytes
 	end, ok := h.node.MarkAt(h.applied)
-	size, limit := end.Pos-h.node.Status().Base.Pos, h.opt.RetainBytes
-	if limit == 0 || !ok || size <= limit+limit/8 {
+	if limit == 0 || !ok || end.Pos-base.Pos <= limit+limit/8 {
 		return 0
 	}
-	return size - limit
+	return base.Index + raft.Index(sort.Search(int(end.Index-base.Index), func(k int) bool {
+		m, _ := h.node.MarkAt(base.Index + raft.Index(k) + 1)
+		return end.Pos-m.Pos < limit
+	}))
 }
 
-// trimPointBySize returns the index up to which the log must be trimmed so that RetainBytes remain,
-// or 0.
-func (h *Host) trimPointBySize(base raft.Mark) raft.Index {
-	excess := h.ExcessBytes()
-	if excess == 0 {
-		return 0
-	}
-	return base.Index + raft.Index(sort.Search(int(h.applied-base.Index), func(k int) bool {
-		m, _ := h.node.MarkAt(base.Index + raft.Index(k) + 1)
-		return m.Pos-base.Pos > excess
-	}))
+// ExcessBytes returns how much of a ledger is about to be trimmed because of RetainBytes.
+func (h *Host) ExcessBytes() uint64 {
+	base := h.node.Status().Base
+	end, _ := h.node.MarkAt(max(h.trimPointBySize(base), base.Index))
+	return end.Pos - base.Pos
 }

@@ -78,6 +78,7 @@ type Account struct {
 	State
 	files    store.Usage // in the last sample
 	maxSpace int64       // the largest sum of its files and the free space since the start
+	minFree  int64       // the least free space since its last snapshot ended
 
 	local, incoming int64 // the claims for the group's own snapshot, and for its leader's
 	// unsampled has the claims that the last sample may not show, and recent the same for the
@@ -145,6 +146,7 @@ func (a *Account) Report(s State) {
 	if ended := before - a.local - a.incoming; ended > 0 {
 		a.unsampled.endedSnapshots += ended
 		a.recent.endedSnapshots += ended
+		a.minFree = b.free + a.files.Partial
 		b.requestSample()
 	}
 	if s.UsesReserve && !b.usesReserve {

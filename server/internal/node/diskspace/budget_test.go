@@ -84,6 +84,14 @@ func TestAnotherProgramDoesNotMakeTheLogUseTheHeadroom(t *testing.T) {
 	}
 }
 
+func TestAWaitingOfferEvictsTheFallback(t *testing.T) {
+	state := keys(10)
+	state.Offered = 48 * mib
+	if _, order := planned(100, state, store.Usage{Obsolete: 10 * mib, Covered: 10 * mib}, 0); !order.Evict {
+		t.Errorf("got %+v", order)
+	}
+}
+
 func TestABriefShortageIsNotAFullDisk(t *testing.T) {
 	if _, order := planned(100, keys(46), store.Usage{Covered: 46 * mib}, patience/2); order.Level != AcceptsAll {
 		t.Errorf("the level is %d", order.Level)

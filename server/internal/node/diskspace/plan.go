@@ -75,7 +75,8 @@ func (a *Account) BeginSample() raft.Index {
 func (b *Budget) Plan(s *Sample) Plan {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	wanted := b.update(s)
+	b.update(s)
+	wanted, offerWaits := b.waitingClaims()
 	free, headroom := b.afterReclaiming()
 	b.keepsHeadroom = free > headroom || b.canRecover()
 	margin := free
@@ -92,7 +93,7 @@ func (b *Budget) Plan(s *Sample) Plan {
 	b.nearlyFull.observe(s.At, headroom > 0 && free-headroom < min(b.Segment, s.Size/16))
 	// The previous snapshot is a fallback, so it stays if space is short only during a snapshot.
 	b.low.observe(s.At, b.free+t.partial < headroom+b.Segment)
-	low, forced := b.low.holds || b.free < b.Segment, wanted > max(t.unclaimed, 0)
+	low, forced := b.low.holds || b.free < b.Segment, offerWaits || wanted > max(t.unclaimed, 0)
 	p := Plan{Orders: map[*Account]Order{}, Hurry: low || t.spare <= 2*t.garbage,
 		NearlyFull: b.nearlyFull.holds}
 	for a := range s.Files {
@@ -111,14 +112,15 @@ func (b *Budget) Plan(s *Sample) Plan {
 	return p
 }
 
-// update stores a sample, and returns the size of the largest claim that is still waiting.
-func (b *Budget) update(s *Sample) (wanted int64) {
+// update stores a sample.
+func (b *Budget) update(s *Sample) {
 	b.now, b.free, b.usesReserve, b.credit = s.At, s.Free, s.UsesReserve, 0
 	if s.UsesReserve {
 		b.free -= b.Reserve
 	}
 	for a, files := range s.Files {
 		a.files, a.unsampled = files, a.recent
+		a.minFree = min(a.minFree, b.free+files.Partial)
 		if files.Obsolete == 0 { // a file that is being removed could count twice
 			a.maxSpace = max(a.maxSpace, b.free+a.current())
 		}
@@ -128,16 +130,21 @@ func (b *Budget) update(s *Sample) (wanted int64) {
 			a.wanted = 0
 		}
 	}
+}
+
+// waitingClaims returns the size of the largest claim that is waiting, and whether a leader's
+// snapshot is among them. While a claim waits, it keeps requesting samples.
+func (b *Budget) waitingClaims() (wanted int64, offerWaits bool) {
 	for _, a := range b.accounts {
 		wanted = max(wanted, a.wanted)
-		if a.incoming == 0 && !a.refusesOffer() {
-			wanted = max(wanted, a.Offered)
+		if a.Offered > a.incoming && !a.refusesOffer() {
+			wanted, offerWaits = max(wanted, a.Offered), true
 		}
 	}
 	if wanted > 0 {
 		b.requestSample()
 	}
-	return wanted
+	return wanted, offerWaits
 }
 
 // canRecover reports whether the headroom may come back, because a group deletes data or another
@@ -162,8 +169,9 @@ func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingH
 	waitingHelps = t.pending > 0
 	for _, a := range b.accounts {
 		saving = saving || a.local > 0
-		fits := a.incoming == 0 && a.mayFit(t.unclaimed+t.obsolete)
-		useful := fits && !a.Failed && a.gain() >= b.minGain
+		fits := a.incoming == 0 && a.mayFit(t.unclaimed+t.obsolete) &&
+			(a.files.Unsealed > 0 || a.snapshotKeepsHeadroom(t.spare))
+		useful := fits && !a.expectsFailure() && a.gain() >= b.minGain
 		waitingHelps = waitingHelps || useful || a.Applying || a.Expired > 0
 		if (useful || fits && a.wantsSnapshot) && (blocked || !a.Sending) {
 			gain += a.gain()

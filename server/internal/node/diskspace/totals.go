@@ -69,10 +69,15 @@ func (a *Account) garbage() int64 {
 	if a.Ledger && a.Offered == 0 {
 		bytes = a.Expired + a.files.Unsealed
 	}
-	if a.Failed || bytes < a.budget.minGain {
+	if a.expectsFailure() || bytes < a.budget.minGain {
 		return 0
 	}
 	return bytes
+}
+
+// expectsFailure reports whether the last snapshot has failed, and no space was freed since.
+func (a *Account) expectsFailure() bool {
+	return a.Failed && a.budget.free+a.files.Partial <= a.minFree+a.budget.Step
 }
 
 // gain returns how much the group would free with a snapshot of what it has applied so far.
