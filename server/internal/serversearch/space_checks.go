@@ -163,6 +163,7 @@ func (s *spaceRun) checkIdle() {
 	}
 	for _, g := range s.data {
 		if !eventually(settleTime, func() bool { return s.put(g, "probe", "x").reachedMachine() }) {
+			s.excludeIfOverfilled(s.inService()...)
 			s.failf(deletesRecover, "writes in %s do not resume; %s", g.name, s.describe())
 			return
 		}
@@ -197,6 +198,7 @@ func (s *spaceRun) checkCaughtUp(n *node, goal map[string]raft.Index) {
 		return
 	}
 	if !eventually(settleTime, func() bool { return s.hasApplied(n, goal) }) {
+		s.excludeIfOverfilled(n)
 		s.failf(catchesUp, "%v stays behind or full; %s", n.id, s.describe())
 		return
 	}
@@ -208,6 +210,26 @@ func (s *spaceRun) checkCaughtUp(n *node, goal map[string]raft.Index) {
 		*r = diskRecord{}
 		s.recordPeaks()
 	})
+}
+
+// excludeIfOverfilled excludes the run if the exception in docs/data.md for uncommitted writes
+// applies: a server was beyond the limit, leaders of several groups had more space than it, and its
+// files now leave no space for a snapshot.
+func (s *spaceRun) excludeIfOverfilled(nodes ...*node) {
+	largest := 0
+	for _, g := range s.data {
+		largest = max(largest, s.dataBytes(g))
+	}
+	for _, n := range nodes {
+		r, files := s.record(n), fileSizes(n)
+		larger := s.nodesWhere(func(other *node) bool { return other.capacity > n.capacity })
+		if len(s.data) > 1 && len(larger) > 0 && s.isWithinLimit(n) &&
+			s.need(r.peaks[:]) > n.capacity &&
+			files["seg"]+files["snap"]+files["other"]+largest+2*mib > n.capacity {
+			s.count(spacePrefix+"overfilled servers", 1)
+			s.exclude(fmt.Sprintf("%v needs more deletes than the limit requires", n.id))
+		}
+	}
 }
 
 // commits returns the commit index of each group.

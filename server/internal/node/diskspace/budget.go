@@ -136,8 +136,6 @@ func (a *Account) Report(s State) {
 		a.local = 0
 	case a.Saving: // the snapshot in progress does not replace the entries that were applied since
 		s.Applied = a.Applied
-	case a.local > 0: // the claim was based on the state before this step
-		a.local = max(a.local, s.MaxSnapshot)
 	}
 	a.State = s
 	if s.Offered != a.incoming {

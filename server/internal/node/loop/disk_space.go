@@ -49,6 +49,19 @@ type diskState struct {
 	backingOff     bool            // see snapshotBackoff
 }
 
+// nodeAccount is the node's raft.SpaceBudget.
+type nodeAccount struct {
+	*diskspace.Account
+	node *Node
+}
+
+// ClaimLocalSnapshot first reports the node's state, because the current step may have applied a
+// long log or finished the previous snapshot.
+func (a nodeAccount) ClaimLocalSnapshot() bool {
+	a.node.reportSpace(new(a.node.host.Status()))
+	return a.Account.ClaimLocalSnapshot()
+}
+
 // initSpace opens the node's account, and adds it to the core's settings.
 func (n *Node) initSpace(cfg *raft.Config) {
 	s := &n.space
@@ -65,7 +78,7 @@ func (n *Node) initSpace(cfg *raft.Config) {
 	cfg.Space = nil
 	if s.files != nil {
 		s.account = n.Budget.NewAccount()
-		cfg.Space = s.account
+		cfg.Space = nodeAccount{s.account, n}
 	}
 }
 

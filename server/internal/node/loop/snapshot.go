@@ -123,7 +123,6 @@ func (e env) writeSnapshot(write func() (raft.SnapshotRef, snapshotTimes, error)
 			e.reporter.snapshotSaved(&ref, took.making, took.saving)
 			e.space.failed = false
 			e.host.Snapshotted(now, ref)
-			e.reportSpace(e.status.Load()) // the next snapshot must not inherit the claim
 		})
 	})
 	if !queued {
