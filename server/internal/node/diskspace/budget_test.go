@@ -37,18 +37,19 @@ func TestPlansAndClaims(t *testing.T) {
 		want   Order
 		grants bool
 	}{
-		"the fallback stays":         {200, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{}, true},
-		"space is low":               {160, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{Evict: true}, true},
-		"a follower needs files":     {140, sending, store.Usage{Obsolete: 40 * mib, Covered: 60 * mib}, Order{}, true},
-		"an early snapshot":          {140, keys(40), store.Usage{Covered: 60 * mib}, Order{Snapshot: true}, true},
-		"overwrites wait":            {100, keys(40), store.Usage{Covered: 46 * mib}, Order{Snapshot: true}, false},
-		"the segment is open":        {100, keys(40), store.Usage{Covered: 40 * mib, Uncovered: 6 * mib, Unsealed: 6 * mib}, Order{Rotate: true}, false},
-		"new keys fill it":           {100, keys(46), store.Usage{Covered: 46 * mib}, Order{Level: AcceptsDeletes}, false},
-		"no snapshot fits":           {100, keys(20), store.Usage{Covered: 90 * mib}, Order{Level: AcceptsDeletes}, false},
-		"the reserve is used":        {100, keys(20), store.Usage{Covered: 95 * mib}, Order{Level: AcceptsNone}, false},
-		"nothing can delete":         {100, custom, store.Usage{Covered: 50 * mib}, Order{}, true},
-		"a ledger needs no headroom": {100, State{Ledger: true}, store.Usage{Uncovered: 92*mib - 1}, Order{}, true},
-		"a ledger is full":           {100, State{Ledger: true}, store.Usage{Uncovered: 92 * mib}, Order{Level: AcceptsNone}, false},
+		"the fallback stays":           {200, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{}, true},
+		"space is low":                 {160, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{Evict: true}, true},
+		"a follower needs files":       {140, sending, store.Usage{Obsolete: 40 * mib, Covered: 60 * mib}, Order{}, true},
+		"an early snapshot":            {140, keys(40), store.Usage{Covered: 60 * mib}, Order{Snapshot: true}, true},
+		"overwrites wait":              {100, keys(40), store.Usage{Covered: 46 * mib}, Order{Snapshot: true}, false},
+		"the segment is open":          {100, keys(40), store.Usage{Covered: 40 * mib, Uncovered: 6 * mib, Unsealed: 6 * mib}, Order{Rotate: true}, false},
+		"new keys fill it":             {100, keys(46), store.Usage{Covered: 46 * mib}, Order{Level: AcceptsDeletes}, false},
+		"no snapshot fits":             {100, keys(20), store.Usage{Covered: 90 * mib}, Order{Level: AcceptsDeletes}, false},
+		"the reserve is used":          {100, keys(20), store.Usage{Covered: 95 * mib}, Order{Level: AcceptsNone}, false},
+		"nothing can delete":           {100, custom, store.Usage{Covered: 50 * mib}, Order{}, true},
+		"a ledger needs no headroom":   {100, State{Ledger: true}, store.Usage{Uncovered: 92*mib - 1}, Order{}, true},
+		"a ledger waits for retention": {100, State{Ledger: true, Expired: 20 * mib}, store.Usage{Uncovered: 85 * mib}, Order{}, false},
+		"a ledger is full":             {100, State{Ledger: true}, store.Usage{Uncovered: 92 * mib}, Order{Level: AcceptsNone}, false},
 	} {
 		a, order := planned(test.disk, test.state, test.files, time.Second)
 		if grants := a.ClaimLog(mib, raft.ClaimProposal); order != test.want || grants != test.grants {

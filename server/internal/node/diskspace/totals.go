@@ -26,6 +26,9 @@ func (b *Budget) totals() totals {
 		snapshots := a.local + a.incoming + ended
 		t.unclaimed -= a.unsampled.log + max(snapshots-a.files.Partial, 0)
 		t.spare += a.files.Obsolete + a.files.Partial - growth
+		// A restarted ledger may have to catch up with its leader before it can remove expired
+		// entries, so those may take only half of the remaining space.
+		t.spare -= a.Expired
 		t.obsolete += a.files.Obsolete
 		t.pending += a.files.Obsolete + snapshots
 		t.partial += a.files.Partial
