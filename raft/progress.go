@@ -79,7 +79,8 @@ const (
 	contactRecent                // since the last check
 )
 
-// memberRoom is what a member's disk takes, as far as the leader knows.
+// memberRoom is what a member's disk takes, as far as the leader knows. The values are ordered
+// from the most to the least free space.
 type memberRoom uint8
 
 const (

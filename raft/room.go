@@ -14,10 +14,9 @@ type room struct {
 	short bool   // it is, but has room for commands that free some
 	spare uint64 // short: how many bytes a snapshot from the leader may have
 
-	// With Config.Space: the bytes of the proposals that were claimed since the last step, and when
-	// a leader last showed that it still wants to send the incoming snapshot.
-	claimed   uint64
-	offeredAt Time
+	// These fields are used only with Config.Space.
+	claimed   uint64 // the size of the proposals that were claimed since the last step
+	offeredAt Time   // when the last chunk or heartbeat of a snapshot transfer arrived
 
 	// Follower: the first command that it refused, since when, and up to where it takes commands
 	// because no majority has them.

@@ -32,6 +32,13 @@ const (
 // storedEntryCost is how many bytes an entry claims in addition to its body.
 const storedEntryCost = 64
 
+const (
+	// maxChunkBackoff limits the growth of chunkTimeout.
+	maxChunkBackoff = 2 * Second
+	// incomingTimeout is how long a follower keeps a partial snapshot that no leader is sending.
+	incomingTimeout = 10 * Second
+)
+
 // ClaimProposal claims space for a command that the next step will propose. It returns WhyNone if
 // the command may be proposed, WhyWaitsForDisk if the host must hold it back and ask again, and
 // WhyDiskFull if the host must refuse it.
@@ -102,10 +109,11 @@ func (n *Node) chunkTimeout(p *progress) Time {
 	if n.cfg.Space == nil {
 		return n.roundTripTo(p)
 	}
-	return max(n.roundTripTo(p), min(p.chunkAt-p.offsetAt, 2*Second))
+	return max(n.roundTripTo(p), min(p.chunkAt-p.offsetAt, maxChunkBackoff))
 }
 
-// claimSnapshot reports whether the snapshot of a chunk has space.
+// claimSnapshot claims space for a chunk's snapshot, and reports whether the chunk may be written.
+// It discards a partial snapshot that is superseded, or that no longer fits on a full disk.
 func (n *Node) claimSnapshot(s *InstallSnapshot) bool {
 	in := &n.incoming
 	n.offeredAt = n.now

@@ -5,7 +5,7 @@ const never = Time(1) << 62
 
 // timers acts on every timer that has expired.
 func (n *Node) timers() {
-	if n.awaitsChunks() && n.now-n.offeredAt >= maxRetainSilence {
+	if n.awaitsChunks() && n.now-n.offeredAt >= incomingTimeout {
 		n.discardIncoming()
 	}
 	if n.quiescence.requested() {

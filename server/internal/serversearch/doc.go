@@ -29,13 +29,13 @@
 // The operator wipes a disk only if the failure model allows it. If a run leaves the model anyway,
 // it is counted as excluded, and later violations are ignored (failuremodel.go).
 //
-// With Options.FullDisks, a seed instead gives the disks a capacity (space.go). Clients grow,
-// overwrite and delete data, while servers are slow or away, and other programs fill their disks.
+// With Options.FullDisks, a seed instead limits the disks' capacity (space.go). Clients grow,
+// overwrite and delete data, while servers are slow or down, and other programs fill their disks.
 // "The limit" is the formula in docs/data.md, and these properties must hold (space_checks.go):
 //
 //   - Safe. No acknowledged write is lost, and no server stops.
 //   - Writes go on. While a majority is within the limit, no write is refused for space, and only a
-//     server beyond the limit gives up its leadership.
+//     server beyond the limit transfers its leadership.
 //   - Followers catch up, if they are within the limit and the log of the meantime fits.
 //   - Deletes recover. A full key-value group accepts deletes, and afterwards writes.
 //   - Honest. A server calls its disk full only beyond the limit, and names the remedy. It does not

@@ -20,10 +20,10 @@ const settleTime = 45 * time.Second
 // diskRecord is what has happened to a server since it was last seen within the limit, up to date
 // and not full.
 type diskRecord struct {
-	peaks       [3]int // the largest size of each group's data, which the server may still replay
-	wasSqueezed bool   // another program has taken its space
-	wasAway     bool   // it was stopped or cut off
-	loggedFull  bool
+	peaks          [3]int // each group's largest size, which the server may still replay
+	wasSqueezed    bool   // another program has taken its space
+	wasUnreachable bool   // it was stopped or cut off
+	loggedFull     bool
 }
 
 func (s *spaceRun) updateRecord(n *node, update func(*diskRecord)) {
@@ -100,13 +100,13 @@ func (s *spaceRun) isMajority(counts func(*node) bool) bool {
 
 func (s *spaceRun) mustAcceptWrites() bool {
 	return len(s.nodesWhere(s.mayBeFull)) == 0 ||
-		s.isMajority(func(n *node) bool { return !s.mayBeFull(n) && !s.record(n).wasAway })
+		s.isMajority(func(n *node) bool { return !s.mayBeFull(n) && !s.record(n).wasUnreachable })
 }
 
 func (s *spaceRun) checkRefusal(by *node, r response) {
 	s.count(spacePrefix+"refusals", 1)
 	// A full leader cannot transfer its leadership while it is cut off.
-	if s.mustAcceptWrites() && !(s.mayBeFull(by) && s.record(by).wasAway) {
+	if s.mustAcceptWrites() && !(s.mayBeFull(by) && s.record(by).wasUnreachable) {
 		s.failf(writesGoOn, "a request is refused within the limit: %s; %s", r.body, s.describe())
 	}
 	s.checkRemedy(r.body)

@@ -53,7 +53,7 @@ func (s *spaceRun) request(g *dataGroup, method, path, body string) response {
 	return r
 }
 
-// put writes a key or a slot, or appends to a ledger.
+// put sends one write request, in the form that the group's state machine expects.
 func (s *spaceRun) put(g *dataGroup, key, value string) response {
 	switch g.machine {
 	case ledgerMachine:
@@ -64,7 +64,7 @@ func (s *spaceRun) put(g *dataGroup, key, value string) response {
 	return s.request(g, http.MethodPut, "/v1/kv/"+key, value)
 }
 
-// write gives a key a new version. Only one client at a time may change a key.
+// write stores a new version of a key. Only one client at a time may change a key.
 func (s *spaceRun) write(g *dataGroup, key int) response {
 	s.dataMu.Lock()
 	g.version++
@@ -105,9 +105,9 @@ func (s *spaceRun) delete(g *dataGroup, key int) response {
 	return r
 }
 
-// insist repeats a write until it succeeds, and reports whether it did. It gives up early if the
+// retry repeats a write until it succeeds, and reports whether it did. It stops early if the
 // cluster does not have to accept writes.
-func (s *spaceRun) insist(write func() response) bool {
+func (s *spaceRun) retry(write func() response) bool {
 	for start := time.Now(); ; time.Sleep(300 * time.Millisecond) {
 		r := write()
 		switch waited := time.Since(start); {
@@ -134,7 +134,7 @@ func (s *spaceRun) writeKeys(g *dataGroup, keys []int, rate int, more func() boo
 					continue
 				}
 				time.Sleep(time.Until(start.Add(time.Duration(i) * interval)))
-				if !more() || !s.insist(func() response { return s.write(g, key) }) {
+				if !more() || !s.retry(func() response { return s.write(g, key) }) {
 					return
 				}
 			}

@@ -94,7 +94,7 @@ func (s *spaceRun) deleteKeys(percent int) {
 	clients.Wait()
 }
 
-// lag stops a server or cuts it off while the data changes. It returns over a slow link.
+// lag stops or partitions a server while the data changes, and then reconnects it over a slow link.
 func (s *spaceRun) lag() {
 	if s.plan.founders == 1 {
 		s.grow()
@@ -104,7 +104,7 @@ func (s *spaceRun) lag() {
 	if s.nodes[3].capacity < s.capacity && oneIn(s.random, 2) {
 		n = s.nodes[3]
 	}
-	s.updateRecord(n, func(r *diskRecord) { r.wasAway = true })
+	s.updateRecord(n, func(r *diskRecord) { r.wasUnreachable = true })
 	if oneIn(s.random, 4) {
 		s.actionf("cut off %v", n.id)
 		for _, other := range s.inService() {
@@ -190,7 +190,7 @@ func (s *spaceRun) powerLoss() {
 	wait := s.startOverwrites()
 	time.Sleep(upTo(s.random, time.Second))
 	for _, n := range pick(s.random, s.running(), s.running()[:1]) {
-		s.updateRecord(n, func(r *diskRecord) { r.wasAway = true })
+		s.updateRecord(n, func(r *diskRecord) { r.wasUnreachable = true })
 		s.kill(n, true)
 	}
 	s.startAll()

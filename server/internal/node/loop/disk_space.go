@@ -111,7 +111,8 @@ func (n *Node) reportSpace(st *raft.Status) {
 	s.account.Report(state)
 }
 
-// carryOut starts what the budget has ordered. The next step repeats any claim that is waiting.
+// carryOut starts the snapshot, eviction or segment rotation in an order. Order.Retry needs no
+// action, because the step that follows repeats any claim that is waiting.
 func (n *Node) carryOut(order diskspace.Order) {
 	s := &n.space
 	s.ordered = order.Level
