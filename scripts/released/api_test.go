@@ -95,11 +95,7 @@ var addition = regexp.MustCompile(
 // wireAdditions lists the fields that server/wire has gained since the latest release, each with
 // its reason. The package is not supported, but it defines the JSON of the HTTP API and the frames
 // of the event stream, whose fields must be exported. Keys have the form "Type.Field".
-var wireAdditions = map[string]string{
-	"Record.Memory":   "a learner takes over only from voters that cannot have an unmounted volume",
-	"Record.Stranded": "an empty voter must be able to name the remedies if only a learner has data",
-	"Metadata.Known":  "'members replace' must tell a completed replacement from a mistyped ID",
-}
+var wireAdditions = map[string]string{}
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because
 // every exported name has to keep working.

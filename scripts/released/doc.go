@@ -43,6 +43,10 @@
 //     with one entry in "orders". S3 does not run that group, but has it in its inventory.
 //     database/1 is a single server of the example on bbolt, and database/position is the position
 //     that it stored for entry 4. names.txt is from a certificate authority's folder.
+//   - 0.10: its run is a simulation with setting 73 and the reason logMismatch, and run.link is its
+//     link. stranded/2 is a learner with the key colour, and stranded/1 is the only voter after it
+//     lost its data. stranded.json is the status of that learner, and memory.json is the status of
+//     a server with the memory store.
 //
 // # Adding a release
 //

@@ -33,7 +33,8 @@ var (
 	v07      = &release{version: "0.7", commit: "810c9e6e44765af23149f07ef4b8d3e15a2a983e"}
 	v08      = &release{version: "0.8", commit: "21dd667e68ebd5143f3e03aa8fb9a3bfdd7cb38e"}
 	v09      = &release{version: "0.9", commit: "2b3f7b6494aab66738245f943153a882110cb2c1"}
-	releases = []*release{v01, v02, v03, v04, v05, v06, v07, v08, v09}
+	v010     = &release{version: "0.10", commit: "6a46192af1b983f254f8ee05c10f452774b4e82b"}
+	releases = []*release{v01, v02, v03, v04, v05, v06, v07, v08, v09, v010}
 	latest   = releases[len(releases)-1]
 )
 
