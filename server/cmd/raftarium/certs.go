@@ -15,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/clusterinit"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
 // certsOptions holds the flags of the certs command.
@@ -122,6 +123,7 @@ For an existing cluster, run the command again with the folder of its ca.key.
 		if !created && len(c.Notes) > 0 {
 			fmt.Fprintf(out, "  %s\n", strings.Join(c.Notes, "\n  "))
 		}
+		warnOfNames(warnings, c.Names)
 	}
 	first := filepath.Join(dir, tlsconfig.FileName(plan[0].Names[0]))
 	fmt.Fprintf(out, `
@@ -132,6 +134,16 @@ them when its files are replaced. Without a settings file, use these flags:
 `, humanize.Shell(filepath.Join(dir, "ca.crt")), humanize.Shell(first+".crt"),
 		humanize.Shell(first+".key"))
 	return nil
+}
+
+// warnOfNames warns of each host that some clients may reject in a certificate. It ignores ports.
+func warnOfNames(out io.Writer, hosts []string) {
+	for _, host := range hosts {
+		name := address.Host(host)
+		if reason := certnames.Warning(name); reason != "" {
+			fmt.Fprintf(out, "raftarium: warning: some clients may reject %q: %s\n", name, reason)
+		}
+	}
 }
 
 func warnOfLifetime(out io.Writer, valid time.Duration, authorityExpiry time.Time) {

@@ -115,13 +115,11 @@ func TestARenewalKeepsTheNames(t *testing.T) {
 func TestInvalidNamesAreRefusedBeforeAnythingIsWritten(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for reason, names := range map[string]string{
-		"ends in a number": "10.0.0.256 10.0.1 010.0.0.1 1.2.3.4.5 7001 0x7f000001 10.0.0.1-3 *.0.0.1",
-		"IPv6 zone":        "fe80::1%eth0 [fe80::1%eth0]:7001",
-		"a network":        "10.0.0.0/24 fd00::/64 10.0.0.0/255.0.0.0 db1/db2 db?",
-		"not a port":       "IP:10.0.0.1 2001:db8 db:70000 https://user:password@db",
-		"OpenSSL":          "* *. *.db *.db. *.my_db.example db*.a.example *.*.a.example *.::1",
-		"each label":       "db- a.-b a..b *.db-.example " + strings.Repeat("a", 64),
-		"shorter name":     strings.Repeat("a.", 120) + "a",
+		"a network":    "10.0.0.0/24 fd00::/64 10.0.0.0/255.0.0.0 db1/db2 db?",
+		"not a port":   "IP:10.0.0.1 2001:db8 db:70000 https://user:password@db",
+		"first label":  "* *. db*.a.example *.*.a.example *.::1",
+		"empty label":  "a..b .db *..db",
+		"shorter name": strings.Repeat("a.", 120) + "a",
 	} {
 		for name := range strings.FieldsSeq(names) {
 			says(t, exit.Usage, []string{"certs", "new", "db1", "db2," + name}, reason)
@@ -151,13 +149,32 @@ func TestUnusualValidNamesAreIssuedAndRenewed(t *testing.T) {
 	}
 }
 
-func TestAnInvalidRecordedNameBlocksOnlyItsOwnCertificate(t *testing.T) {
-	t.Chdir(t.TempDir())
-	writeFile(t, "names.txt", "10.0.0.256\nfe80::1%eth0\ndb1,*.db,one\ndb2,two\n")
-	says(t, 0, strings.Fields("certs . db2"), "at db2, two\n")
-	says(t, exit.Failed, strings.Fields("certs . db1"), "OpenSSL", "--replace-names", "db1,*.db,one")
-	says(t, 0, strings.Fields("certs . db1,one --replace-names"), "removed: *.db\n")
-	says(t, 0, strings.Fields("certs . db1"), "at db1, one\n")
+func TestNamesThatGoVerifiesAreIssuedAndRenewedWithAWarning(t *testing.T) {
+	for reason, names := range map[string]string{
+		"ends in a number": "db.1 10.0.0.256 10.0.1 010.0.0.1 7001 0x7f000001 10.0.0.1-3 *.db.1",
+		"IPv6 zone":        "fe80::1%eth0",
+		"OpenSSL":          "*.raftarium-servers *.my_db.example",
+		"each label":       "db- a.-b *.db-.example " + strings.Repeat("a", 64),
+	} {
+		for name := range strings.FieldsSeq(names) {
+			t.Chdir(t.TempDir())
+			// The second command takes the name from the record.
+			for _, list := range []string{"db," + name, "db", name, name} {
+				says(t, 0, []string{"certs", "tls", list}, "warning", reason)
+			}
+			for _, file := range []string{"db", tlsconfig.FileName(name)} {
+				noError(t, leafAt(t, "tls/"+file).VerifyHostname(strings.Replace(name, "*", "one", 1)))
+			}
+			if !strings.ContainsAny(name, "*%") { // these are invalid in a server's address
+				says(t, 0, []string{"init", "new", name + ":7001"}, "warning", reason)
+				noError(t, leafAt(t, "new/s1/"+name).VerifyHostname(name))
+			}
+		}
+	}
+	out := mustCall(t, "certs", t.TempDir(), "db1,my_db,*.db.example,10.0.0.1,fd00::1")
+	if strings.Contains(out, "warning") {
+		t.Errorf("ordinary names cause a warning:\n%s", out)
+	}
 }
 
 func TestCertsWarnsOfLifetimesThatClientsRefuse(t *testing.T) {

@@ -60,6 +60,7 @@ func initCommand() *cobra.Command {
 				return err
 			}
 			printNextSteps(cmd.OutOrStdout(), &plan)
+			warnOfNames(cmd.ErrOrStderr(), plan.Addresses)
 			warnOfUnusablePorts(cmd.ErrOrStderr(), plan.Addresses)
 			return nil
 		},

@@ -20,11 +20,9 @@ var (
 )
 
 // Parse validates and normalizes a list of host names, IP addresses and wildcards such as
-// *.db.example. It reduces HOST:PORT and URLs to their host.
-func Parse(list string) ([]string, error) { return parse(list, checkName) }
-
-// parse normalizes a list, and calls check with each word and its normalized name.
-func parse(list string, check func(word, name string) error) (names []string, err error) {
+// *.db.example. It reduces HOST:PORT and URLs to their host. It accepts names that only some
+// clients can verify; see Warning.
+func Parse(list string) (names []string, err error) {
 	for _, word := range strings.Fields(strings.ReplaceAll(list, ",", " ")) {
 		domain, wildcard := strings.CutPrefix(word, "*.")
 		hosts, err := authz.HostNames([]string{domain})
@@ -35,7 +33,7 @@ func parse(list string, check func(word, name string) error) (names []string, er
 		if wildcard {
 			name = "*." + name
 		}
-		if err := check(word, name); err != nil {
+		if err := checkName(word, name); err != nil {
 			return nil, err
 		}
 		names = append(names, name)
@@ -43,8 +41,8 @@ func parse(list string, check func(word, name string) error) (names []string, er
 	return names, nil
 }
 
-// checkName returns an error if clients could not use a certificate for name, or if normalizing
-// word to name has dropped more than a port, or the scheme and path of a URL.
+// checkName returns an error if name is malformed, or if normalizing word to name has dropped more
+// than a port, or the scheme and path of a URL.
 func checkName(word, name string) error {
 	domain := strings.TrimPrefix(name, "*.")
 	written := strings.TrimSuffix(word, "/")
@@ -60,24 +58,35 @@ func checkName(word, name string) error {
 		reason = "a certificate cannot cover a network or a path; write each name or address alone"
 	case portErr != nil:
 		reason = "the text after the colon is not a port; write only the name or address"
-	case strings.Contains(name, "%"):
-		reason = "a certificate cannot contain an IPv6 zone; remove the % and what follows it"
-	case net.ParseIP(name) != nil:
-		return nil
-	case strings.Contains(word, "*") && (!strings.Contains(domain, ".") ||
-		strings.Contains(domain, "_")):
-		reason = "clients such as OpenSSL accept * only as the first of three or more labels " +
-			"without underscores; write it like '*.db.example', or list each name"
-	case numericName.MatchString(domain):
-		reason = "it ends in a number; write a name like db1.example, or four numbers from 0 to " +
-			"255 without leading zeros, like 10.0.0.1"
+	case strings.Contains(word, "*") && (domain == "" || net.ParseIP(domain) != nil):
+		reason = "* can replace only the first label of a name; write it like '*.db.example'"
+	case strings.Contains("."+domain+".", ".."):
+		reason = "it has an empty label; write it like db1.example"
 	case len(domain) > maxNameBytes:
 		reason = fmt.Sprintf("it has more than %d characters; use a shorter name", maxNameBytes)
-	case !dnsLabels.MatchString(domain + "."):
-		reason = "each label between dots needs 1 to 63 characters, and cannot start or end with " +
-			"a hyphen; write it like db1.example"
 	default:
 		return nil
 	}
 	return fmt.Errorf("%q is not a host name or an IP address: %s", word, reason)
+}
+
+// Warning returns the reason why some clients may reject a name from Parse, or "" if there is none.
+// Go's crypto/x509 is more lenient, so such a name may be in use in a working cluster.
+func Warning(name string) string {
+	domain, wildcard := strings.CutPrefix(name, "*.")
+	switch {
+	case net.ParseIP(name) != nil:
+		return ""
+	case strings.Contains(name, "%"):
+		return "it has an IPv6 zone; also list the address without the % and what follows it"
+	case wildcard && (!strings.Contains(domain, ".") || strings.Contains(domain, "_")):
+		return "OpenSSL accepts * only as the first of three or more labels without " +
+			"underscores, as in '*.db.example'"
+	case numericName.MatchString(domain):
+		return "it ends in a number, but is not an IP address; check it for a typo"
+	case !dnsLabels.MatchString(domain + "."):
+		return "each label between dots should have at most 63 characters, and should not " +
+			"start or end with a hyphen"
+	}
+	return ""
 }

@@ -18,7 +18,7 @@ type Certificate struct {
 
 // Plan returns a certificate for each machine's list of names. Unless replace is true, it keeps
 // the names in the record and those of the previous certificate in dir. Plan writes nothing, and
-// returns an error if a certificate would overwrite another host's files, or keep an invalid name.
+// returns an error if a certificate would overwrite the files of another host.
 func Plan(dir string, machines [][]string, replace bool) (plan []Certificate, err error) {
 	path := filepath.Join(dir, RecordFile)
 	record, err := readRecord(dir)
@@ -41,13 +41,6 @@ func Plan(dir string, machines [][]string, replace bool) (plan []Certificate, er
 		previous := union(record[host], existing)
 		if !replace {
 			names = union(previous, names)
-		}
-		for _, name := range names {
-			if err := checkName(name, name); err != nil {
-				return nil, fmt.Errorf("the previous certificate for %s has an invalid name: %w. "+
-					"Run the command again with --replace-names and a corrected form of the list "+
-					"%q", host, err, strings.Join(names, ","))
-			}
 		}
 		notes := describeChange(previous, names)
 		if record[host] == nil {

@@ -33,8 +33,7 @@ func readRecord(dir string) (map[string][]string, error) {
 	}
 	record := map[string][]string{}
 	for line := range strings.Lines(textfile.Spaces(string(text))) {
-		// Release 0.9 recorded invalid names. Plan rejects them only for their own certificate.
-		names, err := parse(line, func(_, _ string) error { return nil })
+		names, err := Parse(line)
 		if err != nil {
 			return nil, err
 		}
