@@ -48,6 +48,7 @@ type cluster struct {
 
 	deliberate bool // a remedy was needed where earlier releases take a risk instead
 	ranEarlier bool // a server has run any earlier release
+	wipedEarly bool // the first leader was wiped before a second entry was committed
 	ran06      bool // a server has run release 0.6
 	lostHalf   bool // half of the voters of an uncommitted configuration have lost data
 	guessed    bool // release 0.7 has recorded initial voters that are not the founders

@@ -14,7 +14,8 @@
 //   - Success is true: a membership change succeeds only when every group has committed it.
 //   - No false refusal: servers with one history refuse each other only if release 0.7 has guessed
 //     their initial voters.
-//   - No dead end: every group commits, if necessary after a remedy that a message names.
+//   - No dead end: every group commits, if necessary after a remedy that a message or the manual
+//     names.
 //   - No regression: a remedy is needed only if the earlier releases needed one too, or would
 //     take a risk instead.
 //   - Honest: 'raftarium status' reports a second cluster, which does not disturb a healthy one.

@@ -31,6 +31,9 @@ type history struct {
 	leader   raft.NodeID        // committed the last entry
 	configs  []raft.Packed      // the committed configurations, oldest first
 	followed int                // the latest of those that the second group has followed
+
+	firstLeader raft.NodeID // the latest server that was elected before the first commit
+	oldLearner  bool        // the latest leader was a learner of release 0.7 or earlier
 }
 
 func (h *history) last() raft.Index { return raft.Index(len(h.marks)) }
@@ -68,7 +71,9 @@ func (r *replica) agreesUpTo(index raft.Index) bool {
 // checkElection checks Leader Completeness. The new leader has already appended its first entry.
 func (r *replica) checkElection() {
 	r.logf("%v leads group %d in term %d with %v", r.server.id, r.group, r.status.Term, r.config)
-	switch h := &r.histories[r.group]; {
+	h := &r.histories[r.group]
+	h.oldLearner = r.server.predatesHolders() && slices.Contains(r.config.Learners, r.server.id)
+	switch {
 	case r.status.Last.Index <= h.last() || !r.agreesUpTo(h.last()):
 		r.forked()
 	case h.last() > 0 || r.server.stray:
@@ -77,7 +82,7 @@ func (r *replica) checkElection() {
 	case r.group == 0 && h.founders != nil && !slices.Equal(h.founders, r.config.Voters):
 		r.exclude(secondCluster) // the first leader has not committed yet
 	default:
-		h.founders = r.config.Voters
+		h.founders, h.firstLeader = r.config.Voters, r.server.id
 	}
 }
 

@@ -23,7 +23,21 @@ func (c *cluster) applyRemedy() bool {
 			}
 		}
 	}
-	return c.restoreFromLearner() || c.restartWaiting()
+	return c.restoreFromLearner() || c.restartWaiting() || c.restartAfterOldLearner()
+}
+
+// restartAfterOldLearner restarts the doubtful members of a group whose leader was a learner of
+// release 0.7 or earlier, and has stepped down before they recovered. This advice is in
+// docs/compatibility.md, and not in a message. It reports whether it restarted any.
+func (c *cluster) restartAfterOldLearner() (restarted bool) {
+	for r := range c.replicas {
+		if c.histories[r.group].oldLearner && c.leader(r.group) == nil && r.status.Doubtful {
+			r.logf("REMEDY for %v in group %d: restart", r.server.id, r.group)
+			r.server.restart()
+			restarted = true
+		}
+	}
+	return restarted
 }
 
 // restartWaiting restarts each member that advises a restart because its group has no leader. It
@@ -123,13 +137,14 @@ func (r *replica) endWait(onlyFile bool) {
 }
 
 // confirmNew confirms that the second group is new, if that is true. The remedy must be needed only
-// after an earlier release has run.
+// after an earlier release has run, or if the first leader was wiped so early that no other server
+// may have saved its complete inventory.
 func (r *replica) confirmNew() bool {
 	g := r.gate.(*currentGate)
 	if r.histories[1].last() > 0 || g.View().Record.New {
 		return false
 	}
-	r.deliberate = r.deliberate || r.ranEarlier
+	r.deliberate = r.deliberate || r.ranEarlier || r.wipedEarly
 	g.ConfirmNew()
 	r.step()
 	return true

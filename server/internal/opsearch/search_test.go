@@ -132,6 +132,19 @@ func TestALearnerWithTheOnlyCopyWaitsForARestore(t *testing.T) {
 	}
 }
 
+func TestTheseLossesNeedOneRemedy(t *testing.T) {
+	for remedy, text := range map[string]string{
+		"--new":     "empty 21054: start S1 list=founders, start S2 list=founders, start S3 list=founders, power-cut S1 after=11, wipe S2, add-group",
+		": restart": "grouped 24219: add S4, start S4 list=itself new, wipe S1, wipe S3, wipe S2, install-0.6 S4",
+	} {
+		var log strings.Builder
+		r := parse(t, text).Run(&log)
+		if r != (Result{Remedies: 1}) || !strings.Contains(log.String(), remedy) {
+			t.Errorf("%s: %+v, want one remedy with %q\n%s", text, r, remedy, &log)
+		}
+	}
+}
+
 func TestRareSequencesKeepTheProperties(t *testing.T) {
 	text, err := os.ReadFile("testdata/sequences.txt")
 	if err != nil {

@@ -115,6 +115,9 @@ func (s *server) restart() {
 // wipe stops the server and gives it an empty directory.
 func (s *server) wipe() {
 	s.stop()
+	if h := &s.cluster.histories[0]; h.last() <= 1 && h.firstLeader == s.id {
+		s.cluster.wipedEarly = true
+	}
 	s.dirs, s.isNew, s.stray = [groups]directory{{wiped: true}, {wiped: true}}, false, false
 	s.cluster.checkSurvivors()
 }
