@@ -53,7 +53,7 @@ type incoming struct {
 	path     string
 	file     Handle
 	unsynced int  // bytes
-	lossy    bool // a sync has failed, so that what it should have written may be lost
+	lossy    bool // a write or a sync has failed, so earlier writes may be lost
 }
 
 // chunk puts a piece of an incoming snapshot aside.
@@ -77,6 +77,7 @@ func (s *snapshots) chunk(c *raft.Chunk) error {
 		return nil
 	}
 	if _, err := in.file.WriteAt(c.Data, snapshotHead+int64(c.Offset)); err != nil {
+		in.lossy = in.lossy || in.unsynced > 0 // on NFS, it may be an earlier write that has failed
 		return fmt.Errorf("writing %d bytes at %d of %s: %w", len(c.Data), c.Offset, in.path, err)
 	}
 	if in.unsynced += len(c.Data); in.unsynced < syncStep {

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -206,17 +207,15 @@ func (f *File) encodeFinish(done *raft.FinishedSave) error {
 // with what the reserve gives back and without filler.
 func (f *File) commit() error {
 	size := int64(len(f.batch.buf))
-	b, wrote := f.fillAhead(f.batch.buf), 0
+	b := f.fillAhead(f.batch.buf)
 	err := f.roomy(func() error {
-		n, err := f.put(b)
-		if wrote = max(wrote, n); isFull(err) {
-			b = b[:size]
+		err := f.put(b)
+		if !isFull(err) {
+			return err
 		}
-		return err
+		b = b[:size]
+		return cmp.Or(f.takeBack(size), err)
 	})
-	if isFull(err) {
-		err = errors.Join(err, f.takeBack(min(wrote, len(b))))
-	}
 	if err != nil {
 		return err
 	}
@@ -230,29 +229,30 @@ func (f *File) commit() error {
 	return nil
 }
 
-// put writes bytes after the last batch and syncs them. It returns how many were written.
-func (f *File) put(b []byte) (int, error) {
+// put writes bytes after the last batch and syncs them.
+func (f *File) put(b []byte) error {
 	path := f.segs[len(f.segs)-1].path
-	n, err := f.tail.WriteAt(b, f.end)
-	if err != nil {
-		return n, fmt.Errorf("writing %d bytes at %d of %s: %w", len(b), f.end, path, err)
+	if _, err := f.tail.WriteAt(b, f.end); err != nil {
+		return fmt.Errorf("writing %d bytes at %d of %s: %w", len(b), f.end, path, err)
 	}
 	start := time.Now()
 	if err := f.tail.Sync(); err != nil {
-		return n, fmt.Errorf("syncing %s: %w", path, err)
+		return fmt.Errorf("syncing %s: %w", path, err)
 	}
 	f.syncing += time.Since(start)
-	return n, nil
+	return nil
 }
 
-// takeBack puts filler over the part of a batch that found room, so that nobody takes it for one
-// that was acknowledged and torn later. These bytes have their place on the disk already.
-func (f *File) takeBack(n int) error {
-	if n == 0 {
-		return nil
+// takeBack overwrites a partly written batch of the given size with filler. If the process exits
+// while it waits for space, recovery would otherwise mistake that part for an acknowledged batch
+// that was damaged later. It uses the file's length, because os.File.WriteAt does not
+// report how much of a failed write it has stored.
+func (f *File) takeBack(size int64) error {
+	length, err := f.tail.Size()
+	if err != nil || length <= f.end {
+		return err
 	}
-	_, err := f.put(appendFiller(nil, n))
-	return err
+	return f.put(appendFiller(nil, int(min(length-f.end, size))))
 }
 
 // fillAhead adds filler behind a batch that makes its segment longer, so that the next ones do not:

@@ -175,7 +175,8 @@ func (h *handle) ReadAt(b []byte, at int64) (int, error) {
 	return n, nil
 }
 
-// WriteAt implements io.WriterAt.
+// WriteAt implements io.WriterAt. Like os.File, it returns 0 with an error, even if it has stored a
+// part of b.
 func (h *handle) WriteAt(b []byte, at int64) (int, error) {
 	h.fs.mu.Lock()
 	defer h.fs.mu.Unlock()
@@ -194,7 +195,10 @@ func (h *handle) WriteAt(b []byte, at int64) (int, error) {
 		h.node.data = overlay(h.node.data, at, part)
 		h.node.pending = append(h.node.pending, piece{at, part})
 	}
-	return n, err
+	if err != nil {
+		return 0, err
+	}
+	return n, nil
 }
 
 // Sync implements store.Handle.
