@@ -100,6 +100,27 @@ func TestAMachineMayKeepReportingThePositionOfItsStart(t *testing.T) {
 	c.expect(1, "3")
 }
 
+func TestAPositionMayLagButNotMoveBackwards(t *testing.T) {
+	c, machines := newKeptCounters(t, 1)
+	c.shutdown(1)
+	m := &cachedPosition{machines[1], machines[1].position}
+	c.mustStartWith(1, m)
+	var committed []machine.Position
+	for _, want := range []string{"3", "6", "9"} {
+		c.add(3)()
+		c.expect(1, want)
+		committed, m.atOpen = append(committed, m.position), m.position
+	}
+	m.atOpen = committed[0]
+	if _, _, err := c.servers[1].Propose(t.Context(), []byte("+")); err == nil {
+		t.Fatal("the write succeeded")
+	}
+	<-c.servers[1].Failed()
+	if err := c.servers[1].Err(); !strings.Contains(err.Error(), "another process") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
 func TestADatabaseWithoutAPositionMayBeTheLastCopyUnlessThereIsASnapshot(t *testing.T) {
 	c, machines := newKeptCounters(t, 1)
 	c.shutdown(1)

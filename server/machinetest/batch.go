@@ -78,6 +78,8 @@ func (p *replica) stepBatch(count int, cause problem) {
 // applyBatch calls ApplyBatch. It returns one result for each entry, even if the run fails.
 func (p *replica) applyBatch(entries ...raft.Entry) [][]byte {
 	last := entries[len(entries)-1]
+	p.trackPosition("")
+	defer p.trackPosition(positionOf(last))
 	p.index = last.Index
 	for i := range entries {
 		entries[i].Data = bytes.Clone(entries[i].Data)

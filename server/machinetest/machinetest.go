@@ -18,7 +18,8 @@
 // A machine.Resumer needs [Config.Open]. Run closes and reopens it after commands, Raft's own
 // entries, each kind of restore, Reset and the use of a clone, and checks the stored position and
 // the data. If the machine loses its latest batches even when it is closed, Run logs a note, and
-// checks only that the data matches the position.
+// checks only that the data matches the position. Between batches, the position may lag, but as on
+// a server it must not move backwards, or change to one that the machine was not given.
 //
 // To simulate a crash, Run copies the machine's directory at a random moment inside a batch, a
 // restore or a reset. It keeps a copy only if two consecutive reads are identical. It later opens

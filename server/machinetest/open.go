@@ -35,7 +35,7 @@ func (p *replica) open() {
 		if m == nil {
 			p.fail(problem{title: "Config.Open returned nil"}, "")
 		}
-		p.machine = m
+		p.machine, p.positions = m, nil
 		p.closer, _ = m.(io.Closer)
 		return nil
 	})

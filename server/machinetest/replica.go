@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/positions"
 )
 
 // replica is one instance of the user's machine. Like a real server, it copies every slice that it
@@ -26,6 +27,9 @@ type replica struct {
 	// usesApply is set if the replica gets Apply although the reference gets ApplyBatch. The
 	// replica then has no position. Snapshots may contain the position, so they are not compared.
 	usesApply bool
+
+	isClone   bool
+	positions *positions.Tracker // nil until the first batch after Config.Open, Reset or a restore
 }
 
 func (r *run) newReplica(name string) *replica {
@@ -110,6 +114,7 @@ func (p *replica) snapshot() (data []byte) {
 
 func (p *replica) clone() *replica {
 	c := *p
+	c.isClone, c.positions = true, nil
 	c.name, c.history, c.hint = "the clone", slices.Clone(p.history), hintClone
 	c.note("was cloned from %s after entry %d", p.name, p.index)
 	p.call("Clone", func() { c.machine = p.machine.Clone() })
@@ -200,7 +205,7 @@ func (p *replica) restoreWith(method string, index raft.Index, load func() error
 	if method != "Restore" {
 		p.hint += " " + hintShortReads
 	}
-	p.index, p.matched = index, 0
+	p.index, p.matched, p.positions = index, 0, nil
 	p.call(method, func() {
 		if err := load(); err != nil {
 			p.fail(problem{method + " rejected a valid snapshot: " + err.Error(), p.hint}, "")

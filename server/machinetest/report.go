@@ -77,6 +77,9 @@ var (
 			"Reset. Any other machine must start empty."}
 	unknownPosition = problem{"the stored position was never passed to ApplyBatch",
 		"Store the position unchanged, and write it atomically."}
+	positionJumps = problem{"the position moved backwards, or was never passed to ApplyBatch",
+		"A server would stop. Store the position unchanged, and commit the batches in order. " +
+			"A clone must not write to the files of its original."}
 	reopenDiffers = problem{"after reopening, the state does not match the stored position",
 		"Store the position and every part of the state, and load them in Config.Open."}
 	ownEntriesSkipped = problem{"the position is not saved for Raft's own entries",

@@ -6,11 +6,11 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/positions"
 )
 
-// checkPositions checks what a machine.Resumer stores. Like a server, it calls Position only after
-// Config.Open and Reset. It also runs after a difference in snapshot bytes, because a wrong
-// position in the snapshot may be the cause.
+// checkPositions checks what a machine.Resumer stores. It also runs after a difference in snapshot
+// bytes, because a wrong position in the snapshot may be the cause.
 func (r *run) checkPositions() {
 	if !implements[machine.Resumer](r.reference) {
 		return
@@ -113,7 +113,7 @@ func (p *replica) reset(reason machine.ResetReason) {
 	if at := p.storedIndex(); at != 0 {
 		p.fail(resetIncomplete, "Position returned "+describePosition(at)+".")
 	}
-	p.index, p.matched = 0, 0
+	p.index, p.matched, p.positions = 0, 0, nil
 	p.compare(resetIncomplete)
 }
 
@@ -148,13 +148,36 @@ func (p *replica) resume(cause problem) {
 	p.advance(p.run.nextState(p.index+1), cause)
 }
 
-// storedIndex returns the index of the machine's position, or 0 if it has none.
-func (p *replica) storedIndex() raft.Index {
-	var position machine.Position
+// trackPosition applies the check that a server runs before and after each batch. passed is the
+// position of the batch that has just been applied, or "" before a batch.
+func (p *replica) trackPosition(passed machine.Position) {
+	if p.isClone || !implements[machine.Resumer](p) {
+		return
+	}
+	stored := p.storedPosition()
+	if p.positions == nil {
+		p.positions = &positions.Tracker{Stored: stored}
+	}
+	if passed != "" {
+		p.positions.Pass(passed)
+	}
+	if !p.positions.Accept(stored) {
+		p.fail(positionJumps, fmt.Sprintf("Position returned %.128q after %.128q.", stored,
+			p.positions.Stored))
+	}
+}
+
+func (p *replica) storedPosition() (position machine.Position) {
 	p.try("Position", func() (err error) {
 		position, err = p.machine.(machine.Resumer).Position()
 		return err
 	})
+	return position
+}
+
+// storedIndex returns the index of the machine's position, or 0 if it has none.
+func (p *replica) storedIndex() raft.Index {
+	position := p.storedPosition()
 	for _, record := range p.run.log {
 		if positionOf(record.entry) == position {
 			return record.entry.Index

@@ -138,3 +138,44 @@ func TestWrapperMustOverrideApplyBatch(t *testing.T) {
 	cfg.New = func() sm { return overridesApply{batched{&funds{map[string]int{}}}} }
 	wantFailure(t, cfg, `Apply and ApplyBatch behave differently`)
 }
+
+// laggingPosition reports the position of every third batch. If it forgets, it reports none in between.
+type laggingPosition struct {
+	*kept
+	forgets  bool
+	batches  int
+	reported machine.Position
+	latest   machine.Position
+}
+
+func (m *laggingPosition) ApplyBatch(entries []raft.Entry, last machine.Position) [][]byte {
+	m.reported, _ = m.Position()
+	m.batches++
+	if m.batches%3 == 0 {
+		m.reported = last
+	} else if m.forgets {
+		m.reported = ""
+	}
+	m.latest = last
+	return m.kept.ApplyBatch(entries, last)
+}
+
+func (m *laggingPosition) Position() (machine.Position, error) {
+	if m.At != m.latest || m.At == "" { // it was opened, restored or reset since its last batch
+		return m.At, nil
+	}
+	return m.reported, nil
+}
+
+func TestAPositionMayLagButNotMoveBackwards(t *testing.T) {
+	cfg, forgets := keptConfig(""), false
+	cfg.Open = func(dir string) (sm, error) {
+		k, err := openKept(dir, "")
+		return &laggingPosition{kept: k, forgets: forgets}, err
+	}
+	if _, err := machinetest.Check(t, cfg, time.Minute); err != nil {
+		t.Fatal(err)
+	}
+	forgets = true
+	wantFailure(t, cfg, `moved backwards.*returned "" after "p1:`)
+}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/positions"
 )
 
 // positionCheck detects that something other than this server writes to the database of a
@@ -19,12 +20,7 @@ type positionCheck struct {
 	machine machine.Resumer
 	node    *Node
 	checked bool // beforeBatch has run
-
-	initial machine.Position // read at the start, or after the latest restore
-	latest  machine.Position // passed to the latest batch since then, or else equal to initial
-	// advanced is set once Position has returned the position of a batch. Until then initial is
-	// accepted too, because a machine may read its position only when it opens its database.
-	advanced bool
+	tracker positions.Tracker
 }
 
 func (c *positionCheck) read() machine.Position {
@@ -38,8 +34,7 @@ func (c *positionCheck) read() machine.Position {
 
 func (c *positionCheck) afterRestore() {
 	if c != nil {
-		c.initial = c.read()
-		c.latest = c.initial
+		c.tracker = positions.Tracker{Stored: c.read()}
 	}
 }
 
@@ -59,17 +54,24 @@ func (c *positionCheck) beforeBatch() {
 		time.Sleep(firstCheckDelay(c.node.id))
 	}
 	c.checked = true
-	if stored := c.read(); stored != c.latest && (c.advanced || stored != c.initial) {
-		panic(&machineError{method: "Position", stack: debug.Stack(), err: fmt.Errorf(
-			"the stored position is %.128q instead of %q. If another process uses the database, "+
-				"stop it, and start each server with an empty database of its own. Otherwise "+
-				"make Position return the position of the latest batch", stored, c.latest)})
+	c.verify()
+}
+
+// afterBatch reads the position too. Otherwise a second writer that undoes the batch would look
+// like a position that lags.
+func (c *positionCheck) afterBatch(last machine.Position) {
+	if c != nil {
+		c.tracker.Pass(last)
+		c.verify()
 	}
 }
 
-func (c *positionCheck) afterBatch(last machine.Position) {
-	if c != nil {
-		c.latest = last
-		c.advanced = c.advanced || c.read() == last
+func (c *positionCheck) verify() {
+	if stored := c.read(); !c.tracker.Accept(stored) {
+		panic(&machineError{method: "Position", stack: debug.Stack(), err: fmt.Errorf(
+			"the stored position is %.128q instead of %q or that of a later batch of this server. "+
+				"If another process uses the database, stop it, and start each server with an "+
+				"empty database of its own. Otherwise check the machine with package machinetest",
+			stored, c.tracker.Stored)})
 	}
 }

@@ -31,7 +31,7 @@ func (n *Node) resumeMachine(im *raft.Image) (raft.Mark, error) {
 	switch {
 	case reason == "":
 		log.Info("the state machine resumes from its stored position", "index", uint64(at.Index))
-		n.position.initial, n.position.latest = position, position
+		n.position.tracker.Stored = position
 		return at, nil
 	case position == "":
 		log.Info("resetting the state machine", "reason", string(reason))
