@@ -109,7 +109,7 @@ type AppendEntriesReply struct {
 	Rejected Index
 	Hint     Index
 	HintTerm Term
-	Why      Reason // of a refusal; WhyDiskFull with Success: it takes only what frees room
+	Why      Reason // of a refusal; with Success, see room.go and space_wait.go
 	Forgot   bool   // the follower has lost what it had saved, its term and vote included
 	Round    uint64 // of the append that is answered
 }

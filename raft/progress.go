@@ -35,7 +35,8 @@ type progress struct {
 	ping     bool // a heartbeat is due then, if nothing else is sent
 	unread   bool // what it lacks could not be read: it is sent a heartbeat first
 
-	responded bool // it has sent a response since beginPoll
+	responded     bool // it has sent a response since beginPoll
+	waitsForSpace bool // according to its last acknowledgement; see space_wait.go
 
 	// Replicate: the appends with entries that are not answered, in order.
 	inflight []sentRun

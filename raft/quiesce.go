@@ -44,7 +44,8 @@ func (n *Node) idle() bool {
 	}
 	for i := range n.peers {
 		if p := &n.peers[i]; p.id != n.cfg.ID && (!p.member || p.state != Replicate ||
-			p.match < last || p.contact == contactLost || p.room != roomForAll || p.regain > 0) {
+			p.match < last || p.contact == contactLost || p.room != roomForAll || p.regain > 0 ||
+			p.waitsForSpace) {
 			return false
 		}
 	}

@@ -271,6 +271,7 @@ func (n *Node) appendAnswered(m *Message, r *AppendEntriesReply) {
 		before := p.room
 		n.appendAccepted(p, r.Match)
 		n.heedRoom(p, before, r.Why == WhyDiskFull)
+		p.waitsForSpace = r.Why == WhyWaitsForDisk
 	case r.Why == WhyDiskFull:
 		n.waitForRoom(p, r)
 	default:

@@ -17,6 +17,7 @@ type room struct {
 	// These fields are used only with Config.Space.
 	claimed   uint64 // the size of the proposals that were claimed since the last step
 	offeredAt Time   // when the last chunk or heartbeat of a snapshot transfer arrived
+	spaceWait spaceWait
 
 	// Follower: the first command that it refused, since when, and up to where it takes commands
 	// because no majority has them.
@@ -112,6 +113,9 @@ func (n *Node) reportsFullness() bool { return n.cfg.Frees != nil || n.cfg.Space
 func (n *Node) fullness() Reason {
 	if n.full && n.reportsFullness() {
 		return WhyDiskFull
+	}
+	if n.spaceWait.active {
+		return WhyWaitsForDisk
 	}
 	return WhyNone
 }

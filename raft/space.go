@@ -3,7 +3,7 @@ package raft
 // Claiming disk space (Config.Space). A server asks its budget before it accepts entries or a
 // snapshot. A claim that fails is backpressure, and is repeated: a leader's host holds the proposal
 // back, and a follower ignores the message, which its leader then sends again. A disk that is
-// really full is reported separately; see room.go.
+// really full is reported separately; see room.go. For renewals, see space_wait.go.
 
 // SpaceBudget grants disk space. Sizes are in bytes. A claim reports whether the caller may
 // write now, and must not block.
@@ -53,14 +53,12 @@ func (n *Node) ClaimProposal(command []byte) Reason {
 		return WhyDiskFull
 	}
 	// The uncommitted entries are limited, because followers must accept them even on a full disk
-	// before a later delete can commit.
+	// before a later delete or renewal can commit.
 	uncommitted := n.log.tip.Pos - n.log.markAt(n.commit).Pos + n.claimed
-	if uncommitted >= uint64(n.cfg.MaxWindow) {
-		return WhyWaitsForDisk
-	}
 	size := uint64(len(command)) + storedEntryCost
-	if !n.cfg.Space.ClaimLog(size, ClaimProposal) &&
-		!(n.frees(command) && n.cfg.Space.ClaimLog(size, ClaimDelete)) {
+	granted := !n.full && uncommitted < uint64(n.cfg.MaxWindow) && !n.quorumWaitsForSpace() &&
+		n.cfg.Space.ClaimLog(size, ClaimProposal)
+	if !granted && !(n.frees(command) && n.cfg.Space.ClaimLog(size, ClaimDelete)) {
 		return WhyWaitsForDisk
 	}
 	n.claimed += uint64(len(command))
@@ -85,13 +83,15 @@ func (n *Node) claimEntries(a *AppendEntries) bool {
 			size += uint64(len(e.Data)) + storedEntryCost
 		}
 	}
-	switch {
-	case n.full: // lacksRoom has rejected all other entries
+	if n.full { // lacksRoom has rejected all other entries
 		return size == 0 || n.cfg.Space.ClaimLog(size, ClaimDelete)
-	case size == 0: // acknowledging a probe would make the leader send everything again
-		return !n.cfg.Space.Waiting()
 	}
-	return n.cfg.Space.ClaimLog(size, ClaimAppend)
+	// A probe waits too, because its acknowledgement would make the leader send everything again.
+	if size == 0 && !n.cfg.Space.Waiting() || size > 0 && n.cfg.Space.ClaimLog(size, ClaimAppend) {
+		n.spaceWait = spaceWait{}
+		return true
+	}
+	return n.cfg.Frees != nil && n.claimWhileWaiting(a, size)
 }
 
 // postponeEntries handles an append whose claim has failed. The reply acknowledges no entry. It

@@ -7,21 +7,26 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// switchedBudget grants all claims, or none.
+// switchedBudget grants all claims, or only those for deletes.
 type switchedBudget struct{ denies bool }
 
-func (b *switchedBudget) ClaimLog(uint64, raft.LogClaim) bool { return !b.denies }
-func (b *switchedBudget) ClaimIncomingSnapshot(uint64) bool   { return !b.denies }
-func (b *switchedBudget) ClaimLocalSnapshot() bool            { return !b.denies }
-func (b *switchedBudget) Waiting() bool                       { return b.denies }
+func (b *switchedBudget) ClaimLog(_ uint64, kind raft.LogClaim) bool {
+	return !b.denies || kind == raft.ClaimDelete
+}
+func (b *switchedBudget) ClaimIncomingSnapshot(uint64) bool { return !b.denies }
+func (b *switchedBudget) ClaimLocalSnapshot() bool          { return !b.denies }
+func (b *switchedBudget) Waiting() bool                     { return b.denies }
 
 // withBudgets returns three servers with S1 as leader, and the budget of both followers.
-func withBudgets(t *testing.T) (*rig, *switchedBudget) {
+func withBudgets(t *testing.T, adjust ...func(*raft.Config)) (*rig, *switchedBudget) {
 	followers := &switchedBudget{}
 	r := newRig(t, 3, func(c *raft.Config) {
 		c.Space, c.PromptBeats = followers, true
 		if c.ID == 1 {
 			c.Space = &switchedBudget{}
+		}
+		for _, f := range adjust {
+			f(c)
 		}
 	})
 	r.lead(1)

@@ -180,6 +180,11 @@ func (n *Node) resignAt() Time {
 
 // resign tells the most up-to-date follower to start an election, and steps down.
 func (n *Node) resign() {
+	// A leader with a full disk may have started a transfer, which is waiting for the same write.
+	if n.cfg.Space != nil && n.transfer.active() && !n.transfer.sent && !n.stopping {
+		n.transfer.deadline = n.now
+		n.steerTransfer()
+	}
 	if to := n.lastWord(WhyWaitsForDisk); to != 0 {
 		n.note(Note{Kind: NoteTransferEnded, Why: WhyLostLeadership, Peer: to})
 	}

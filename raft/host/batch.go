@@ -4,13 +4,15 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
 )
 
 // Request batching (Options.Batch). While a leader's disk is busy, the host holds new writes back,
 // so that they share one fsync and one message to each follower. While earlier reads wait for a
 // heartbeat round, the host also holds new reads back. It releases them when the earlier reads are
 // answered, or when the held reads are at least as many as the waiting reads. A single client is
-// never delayed. Writes are also held back until they have disk space (raft.Config.Space).
+// never delayed. Writes are also held back until they have disk space (raft.Config.Space). They
+// keep their order, except that a renewal overtakes writes that wait for space.
 
 const (
 	// If a read takes longer than slowRound, the cause is assumed to be network latency and not
@@ -81,7 +83,9 @@ func (h *Host) release() bool {
 	if b.leads && b.stalledUntil != 0 {
 		return false
 	}
-	if !b.leads || len(h.writes) == 0 {
+	// On a full disk, the write in progress may never end, so refusals must not wait for it.
+	if !b.leads || len(h.writes) == 0 ||
+		len(b.writes) > 0 && h.cfg.Space != nil && h.node.Status().Full {
 		h.releaseWrites()
 	}
 	if !b.leads || len(b.reads) >= b.reading {
@@ -90,22 +94,37 @@ func (h *Host) release() bool {
 	return len(h.queue) > queued
 }
 
-// releaseWrites queues the held writes in order, until one has to wait for disk space.
+// releaseWrites queues or refuses the held writes in order, until one has to wait for disk space.
+// After that one, it releases only renewals.
 func (h *Host) releaseWrites() {
-	b, done := &h.batch, 0
-	for ; done < len(b.writes); done++ {
-		in := &b.writes[done]
-		why := h.claimSpace(in)
-		if why == raft.WhyWaitsForDisk {
-			break
+	b, held := &h.batch, 0
+	for i := range b.writes {
+		in, why := &b.writes[i], raft.WhyWaitsForDisk
+		if held == 0 || h.mayBeRenewal(in.Data) {
+			why = h.claimSpace(in)
 		}
-		if why == raft.WhyNone {
+		switch why {
+		case raft.WhyWaitsForDisk:
+			b.writes[held] = *in
+			held++
+		case raft.WhyNone:
 			h.enqueue(in)
-		} else {
+		default:
 			h.refuse(in.Ref, why, h.cfg.ID)
 		}
 	}
-	b.writes = slices.Delete(b.writes, 0, done)
+	b.writes = slices.Delete(b.writes, held, len(b.writes))
+}
+
+// mayBeRenewal reports whether a command may overtake writes that wait for space. A delete must
+// not, because a client that stops waiting for a lock deletes the key that it was trying to create.
+// The commands of a custom machine are opaque, so any small one that a full disk accepts counts.
+func (h *Host) mayBeRenewal(command []byte) bool {
+	const maxCustomBytes = 4 << 10
+	if h.kv != nil {
+		return machine.OpOf(command) == machine.OpRenew
+	}
+	return len(command) <= maxCustomBytes && h.cfg.Frees != nil && h.cfg.Frees(command)
 }
 
 // claimSpace is like raft.Node.ClaimProposal, with any engine.

@@ -106,7 +106,9 @@ func (h *Host) watchSize() {
 	removed := s.peak - min(size, s.peak)
 	enough := max(size, h.opt.ShrinkBytes, 1)
 	if h.cfg.Space != nil && removed > 0 && h.Node().SpaceUse().Blocked {
-		// A full follower cannot reach the deletes through the log. It needs a smaller snapshot.
+		// A follower with a full disk cannot store the writes that precede the deletes in the log.
+		// It can catch up only from a snapshot that was taken after the deletes, so even a small
+		// decrease justifies one.
 		enough = h.opt.ShrinkBytes / 32
 	}
 	if removed < enough {
