@@ -2,12 +2,15 @@ package server_test
 
 import (
 	"fmt"
+	"math"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/crashfs"
 )
 
@@ -52,4 +55,75 @@ func TestDeletesRecoverFromAnUnreportedQuota(t *testing.T) {
 	}
 	c.until("writes resume", func() bool { return f.write() == "" })
 	f.check(deleted)
+}
+
+// sizelessDisk reports the same number as its size and its free space.
+type sizelessDisk struct {
+	store.FS
+	bytes uint64
+}
+
+func (d sizelessDisk) Space(string) (size, free uint64, err error) { return d.bytes, d.bytes, nil }
+
+func TestADiskOfUnknownSizeAcceptsWritesAndSnapshots(t *testing.T) {
+	t.Parallel()
+	for _, bytes := range []uint64{0, math.MaxUint64} {
+		c := newCluster(t, 1, func(cfg *server.Config) { cfg.FS, cfg.AllowFaults = sizelessDisk{store.OS(), bytes}, true })
+		c.must(c.leader(), "PUT", "/v1/kv/x", strings.Repeat("x", 200_000))
+		c.admin(1, "snapshot", "")
+		c.until("it has a snapshot", func() bool { return c.servers[1].Status().Snapshot.Index > 0 })
+	}
+}
+
+// withStuckWrite returns a server with a write that finds no space, not even in the reserve.
+func withStuckWrite(t *testing.T) (c *cluster, disk *crashfs.FS, stuck <-chan answer) {
+	c, disks := onDisksOfASize(t, 1, func(cfg *server.Config) {
+		cfg.FS, cfg.Timeout = quotaDisk{cfg.FS.(*crashfs.FS)}, patience
+	})
+	c.must(c.leader(), "PUT", "/v1/kv/x", "1")
+	disks[1].Room(1)
+	t.Cleanup(func() { disks[1].Room(0) })
+	answered := make(chan answer, 1)
+	go func() { answered <- c.ask(1, "PUT", "/v1/kv/stuck", strings.Repeat("x", 500_000)) }()
+	c.until("the disk is full", func() bool { return c.saysFull(1) })
+	return c, disks[1], answered
+}
+
+func TestWritesAfterOneThatIsStuckInTheStoreAreRefused(t *testing.T) {
+	t.Parallel()
+	c, disk, stuck := withStuckWrite(t)
+	for _, method := range []string{"PUT", "DELETE"} {
+		if p := c.ask(1, method, "/v1/kv/x", "").problem(t); p.Outcome != "refused" || p.Why != "diskFull" {
+			t.Errorf("%s: %+v", method, p)
+		}
+	}
+	disk.Room(0)
+	if a := <-stuck; a.status != http.StatusOK {
+		t.Errorf("the stuck write: %d %s", a.status, a.body)
+	}
+	c.until("writes resume", func() bool { return c.ask(1, "PUT", "/v1/kv/y", "").status == http.StatusOK })
+	if got := c.must(1, "GET", "/v1/kv/x", "").body; got != "1" {
+		t.Errorf("x is %q", got)
+	}
+}
+
+func TestAWriteThatTimesOutIsUnknownOnlyIfItWasAppended(t *testing.T) {
+	t.Parallel()
+	disk := &badDisk{FS: store.OS()}
+	c := newCluster(t, 1, func(cfg *server.Config) {
+		cfg.FS, cfg.Machine, cfg.Timeout = disk, "ledger", time.Second
+	})
+	s := c.servers[c.leader()]
+	c.until("its first entry is applied", func() bool { return s.Status().Applied > 0 })
+	before := s.Status().Last.Index
+	disk.held.Lock()
+	var outcomes []string
+	for _, path := range []string{"/v1/ledger", "/v1/ledger", "/v1/ledger/batch"} {
+		outcomes = append(outcomes, c.ask(1, "POST", path, `{"body":"a"}{"body":"b"}`).problem(t).Outcome)
+	}
+	disk.held.Unlock()
+	c.until("the disk is idle", func() bool { return s.Status().Applied == s.Status().Last.Index })
+	if appended := s.Status().Last.Index - before; appended != 1 || fmt.Sprint(outcomes) != "[unknown refused refused]" {
+		t.Errorf("the outcomes are %v, and %d entries were appended", outcomes, appended)
+	}
 }

@@ -121,8 +121,17 @@ func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, erro
 	}
 	select {
 	case <-replies.done:
-		return replies.places()
 	case <-ctx.Done():
+		pending := make([]*loop.Request, len(requests))
+		for i := range requests {
+			pending[i] = &requests[i]
+		}
+		s.Node.Abandon(pending...)
+	}
+	select {
+	case <-replies.done:
+		return replies.places()
+	default:
 		return nil, &respond.Problem{Status: http.StatusGatewayTimeout,
 			Outcome: raft.OutcomeUnknown, Leader: s.Node.Status().Leader, Text: "the outcome is " +
 				"unknown: no answer came in time, and some of the bodies may still be appended"}

@@ -100,6 +100,9 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 		return r, nil
 	}
 	s.Node.Abandon(a)
+	if a.Kind == raft.InputPropose && len(replied) > 0 {
+		return <-replied, nil
+	}
 	return loop.Reply{}, s.noReply()
 }
 

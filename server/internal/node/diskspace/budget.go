@@ -30,13 +30,13 @@ type Budget struct {
 	free        int64     // in that sample, without the reserve; negative if that is partly used
 	usesReserve bool
 
-	keepsHeadroom bool  // otherwise the log may use it
-	credit        int64 // how much log may be claimed without adding up the accounts again
-	idle          bool  // the last plan found nothing to reclaim, and no log was claimed since
+	credit int64 // how much log may be claimed without adding up the accounts again
+	idle   bool  // the last plan found nothing to reclaim, and no log was claimed since
 
 	stalled    condition // a claim is waiting, and no space can be reclaimed
 	low        condition // the next snapshot would leave less than a segment free
 	nearlyFull condition
+	writesWait condition // see Plan.WritesWait
 }
 
 // Sizes are the thresholds of a budget, in bytes.
@@ -76,9 +76,8 @@ func (s *Sizes) MayLeave(bytes int64) bool { return bytes >= s.Reserve-s.snapsho
 type Account struct {
 	budget *Budget
 	State
-	files    store.Usage // in the last sample
-	maxSpace int64       // the largest sum of its files and the free space since the start
-	minFree  int64       // the least free space since its last snapshot ended
+	files   store.Usage // in the last sample
+	minFree int64       // the least free space since its last snapshot ended
 
 	local, incoming int64 // the claims for the group's own snapshot, and for its leader's
 	// unsampled has the claims that the last sample may not show, and recent the same for the
@@ -157,7 +156,7 @@ func (a *Account) ClaimLog(size uint64, kind raft.LogClaim) bool {
 	b, bytes := a.budget, int64(size)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if bytes > b.credit && !b.hasSpaceForLog(bytes, kind) {
+	if bytes > b.credit && !a.hasSpaceForLog(bytes, kind) {
 		a.wait(bytes)
 		return false
 	}
@@ -165,7 +164,10 @@ func (a *Account) ClaimLog(size uint64, kind raft.LogClaim) bool {
 	a.recent.log += bytes
 	a.Unsaved += bytes
 	b.credit -= bytes
-	a.wanted, b.idle = 0, false
+	b.idle = false
+	if kind != raft.ClaimDelete { // which may have overtaken the claim that is waiting
+		a.wanted = 0
+	}
 	return true
 }
 
@@ -173,7 +175,7 @@ func (a *Account) ClaimLog(size uint64, kind raft.LogClaim) bool {
 func (a *Account) Waiting() bool {
 	a.budget.mu.Lock()
 	defer a.budget.mu.Unlock()
-	waiting := a.wanted > 0 && !a.budget.hasSpaceForLog(a.wanted, raft.ClaimAppend)
+	waiting := a.wanted > 0 && !a.hasSpaceForLog(a.wanted, raft.ClaimAppend)
 	if waiting {
 		a.wait(a.wanted)
 	}
@@ -181,12 +183,16 @@ func (a *Account) Waiting() bool {
 }
 
 // hasSpaceForLog decides on a claim, and renews the credit.
-func (b *Budget) hasSpaceForLog(bytes int64, kind raft.LogClaim) bool {
+func (a *Account) hasSpaceForLog(bytes int64, kind raft.LogClaim) bool {
+	b := a.budget
 	b.requestSample()
 	t := b.totals()
-	b.credit = min(t.spare/2, t.unclaimed, b.Step)
+	b.renewCredit(&t)
 	if t.spare > 0 && (bytes <= t.unclaimed || b.idle) {
 		return true
+	}
+	if kind == raft.ClaimDelete && !a.full.holds {
+		return b.mayBorrow(&t, bytes)
 	}
 	// Two groups with different leaders could deadlock: each leader must commit to free space, but
 	// its follower waits for the space that the other leader holds. A stalled follower may
@@ -194,6 +200,19 @@ func (b *Budget) hasSpaceForLog(bytes int64, kind raft.LogClaim) bool {
 	urgent := kind == raft.ClaimDelete || kind == raft.ClaimAppend && b.idle && b.stalled.holds
 	return urgent && t.unclaimed > -b.deleteShare
 }
+
+// mayBorrow reports whether a group that is waiting for space may use the headroom and the reserve
+// for a renewal, or for the entries before it in the log. Those entries must leave space for the
+// snapshots in progress and for the largest one, or the wait would never end. They also leave a
+// little for renewals, which are recognized by their size.
+func (b *Budget) mayBorrow(t *totals, bytes int64) bool {
+	if bytes <= b.minGain/8 {
+		return t.unclaimed > -b.snapshotShare
+	}
+	return min(t.unclaimed, t.besideLargest)-bytes > b.minGain-b.snapshotShare
+}
+
+func (b *Budget) renewCredit(t *totals) { b.credit = min(t.spare/2, t.unclaimed, b.Step) }
 
 // ClaimLocalSnapshot implements raft.SpaceBudget.
 func (a *Account) ClaimLocalSnapshot() bool {

@@ -46,7 +46,7 @@ func TestPlansAndClaims(t *testing.T) {
 		"new keys fill it":             {100, keys(46), store.Usage{Covered: 46 * mib}, Order{Level: AcceptsDeletes}, false},
 		"no snapshot fits":             {100, keys(20), store.Usage{Covered: 90 * mib}, Order{Level: AcceptsDeletes}, false},
 		"the reserve is used":          {100, keys(20), store.Usage{Covered: 95 * mib}, Order{Level: AcceptsNone}, false},
-		"nothing can delete":           {100, custom, store.Usage{Covered: 50 * mib}, Order{}, true},
+		"nothing can delete":           {100, custom, store.Usage{Covered: 50 * mib}, Order{Level: AcceptsNone}, false},
 		"a ledger needs no headroom":   {100, State{Ledger: true}, store.Usage{Uncovered: 92*mib - 1}, Order{}, true},
 		"a ledger waits for retention": {100, State{Ledger: true, Expired: 20 * mib}, store.Usage{Uncovered: 85 * mib}, Order{}, false},
 		"a ledger is full":             {100, State{Ledger: true}, store.Usage{Uncovered: 92 * mib}, Order{Level: AcceptsNone}, false},
@@ -114,5 +114,43 @@ func TestASnapshotInProgressKeepsItsIndex(t *testing.T) {
 	a.Report(State{Saving: true, Applied: 9})
 	if got := a.BeginSample(); got != 5 {
 		t.Errorf("the files are measured for a snapshot at index %d, want 5", got)
+	}
+}
+
+func TestSmallWritesRequestASampleOnlyAfterEachStep(t *testing.T) {
+	a, _ := planned(1000, keys(1), store.Usage{Covered: mib}, 0)
+	claims := 0
+	for len(a.budget.Outdated) == 0 && a.ClaimLog(1024, raft.ClaimProposal) {
+		claims++
+	}
+	if claims != 1025 {
+		t.Errorf("claim %d has requested a sample, want the first one after 1 MiB", claims)
+	}
+}
+
+func TestARenewalDoesNotHideTheWriteThatIsWaiting(t *testing.T) {
+	files := store.Usage{Covered: 46 * mib}
+	a, _ := planned(100, keys(40), files, 0)
+	if a.ClaimLog(mib, raft.ClaimProposal) || !a.ClaimLog(100, raft.ClaimDelete) || !a.Waiting() {
+		t.Fatal("want the write to wait, and the renewal to be granted")
+	}
+	s := Sample{At: time.Unix(2, 0), Free: 46 * mib, Files: map[*Account]store.Usage{a: files}}
+	for _, want := range []bool{false, true} {
+		if got := a.budget.Plan(&s).WritesWait; got != want {
+			t.Errorf("WritesWait is %v, want %v", got, want)
+		}
+		s.At = s.At.Add(patience)
+	}
+}
+
+func TestEntriesBeforeARenewalLeaveSpaceForTheNextSnapshot(t *testing.T) {
+	a, _ := planned(100, keys(40), store.Usage{Covered: 46 * mib}, 0)
+	granted := 0
+	for a.ClaimLog(mib, raft.ClaimDelete) {
+		granted++
+	}
+	renews := a.ClaimLog(100, raft.ClaimDelete)
+	if fits := a.ClaimLocalSnapshot(); granted != 11 || !renews || !fits {
+		t.Errorf("after %d MiB, a renewal is granted: %v, and a snapshot: %v", granted, renews, fits)
 	}
 }

@@ -44,7 +44,7 @@ func (d Collector) Describe(to chan<- *prometheus.Desc) { to <- d.size; to <- d.
 // Collect implements prometheus.Collector.
 func (d Collector) Collect(to chan<- prometheus.Metric) {
 	size, free, err := Space(d.dir)
-	if err != nil {
+	if err != nil || size == 0 {
 		return // omit the metrics from this scrape
 	}
 	to <- prometheus.MustNewConstMetric(d.size, prometheus.GaugeValue, float64(size))

@@ -41,13 +41,15 @@ type Plan struct {
 	Orders     map[*Account]Order
 	Hurry      bool // snapshots must not be throttled
 	NearlyFull bool
+	WritesWait bool // claims are waiting until space is reclaimed
 }
 
 // patience is how long a condition must last before the budget acts on it. A sample can be wrong,
 // because files change while it is taken, and some file systems free space with a delay.
 const patience = 500 * time.Millisecond
 
-// condition is a fact that holds only after it was observed for the time patience.
+// condition debounces an observation. holds becomes true once the observation has been true in
+// every sample for the duration of patience, and becomes false as soon as it is false in one.
 type condition struct {
 	since time.Time
 	holds bool
@@ -78,15 +80,12 @@ func (b *Budget) Plan(s *Sample) Plan {
 	b.update(s)
 	wanted, offerWaits := b.waitingClaims()
 	free, headroom := b.afterReclaiming()
-	b.keepsHeadroom = free > headroom || b.canRecover()
-	margin := free
-	if b.keepsHeadroom {
-		margin -= headroom
-	}
 	t := b.totals()
+	b.renewCredit(&t)
 	next, waitingHelps := b.nextToReclaim(&t, wanted)
 	b.idle = !waitingHelps && t.unclaimed == b.free
 	b.stalled.observe(s.At, !waitingHelps && wanted > 0)
+	b.writesWait.observe(s.At, waitingHelps && wanted > 0 && t.spare <= 0 && free > headroom)
 	if next != nil {
 		wanted += next.MaxSnapshot
 	}
@@ -95,9 +94,9 @@ func (b *Budget) Plan(s *Sample) Plan {
 	b.low.observe(s.At, b.free+t.partial < headroom+b.Segment)
 	low, forced := b.low.holds || b.free < b.Segment, offerWaits || wanted > max(t.unclaimed, 0)
 	p := Plan{Orders: map[*Account]Order{}, Hurry: low || t.spare <= 2*t.garbage,
-		NearlyFull: b.nearlyFull.holds}
+		NearlyFull: b.nearlyFull.holds, WritesWait: b.writesWait.holds}
 	for a := range s.Files {
-		o := Order{Level: a.level(margin, free), Retry: a.wanted > 0,
+		o := Order{Level: a.level(free-headroom, free), Retry: a.wanted > 0,
 			Evict: a.files.Obsolete > 0 && (forced || low && !a.Sending)}
 		// Only a snapshot shows whether deletes have made a custom machine smaller.
 		o.Snapshot = a.Failed || o.Level == AcceptsDeletes && a.MinSnapshot != a.MaxSnapshot
@@ -114,16 +113,13 @@ func (b *Budget) Plan(s *Sample) Plan {
 
 // update stores a sample.
 func (b *Budget) update(s *Sample) {
-	b.now, b.free, b.usesReserve, b.credit = s.At, s.Free, s.UsesReserve, 0
+	b.now, b.free, b.usesReserve = s.At, s.Free, s.UsesReserve
 	if s.UsesReserve {
 		b.free -= b.Reserve
 	}
 	for a, files := range s.Files {
 		a.files, a.unsampled = files, a.recent
 		a.minFree = min(a.minFree, b.free+files.Partial)
-		if files.Obsolete == 0 { // a file that is being removed could count twice
-			a.maxSpace = max(a.maxSpace, b.free+a.current())
-		}
 		if a.wantedAt.IsZero() {
 			a.wantedAt = s.At
 		} else if s.At.Sub(a.wantedAt) > 2*patience { // nobody has repeated the claim
@@ -145,17 +141,6 @@ func (b *Budget) waitingClaims() (wanted int64, offerWaits bool) {
 		b.requestSample()
 	}
 	return wanted, offerWaits
-}
-
-// canRecover reports whether the headroom may come back, because a group deletes data or another
-// program frees space. Otherwise nothing is gained by refusing writes, and the log may use it.
-func (b *Budget) canRecover() bool {
-	for _, a := range b.accounts {
-		if a.CanDelete || !a.Ledger && 2*a.MinSnapshot+b.Step < a.maxSpace {
-			return true
-		}
-	}
-	return false
 }
 
 // nextToReclaim returns the group that should take a snapshot now, or nil. It also reports whether

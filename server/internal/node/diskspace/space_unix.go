@@ -5,11 +5,11 @@ package diskspace
 import "syscall"
 
 // Space returns the size of the file system that contains dir, and the space available to this
-// process, in bytes.
+// process, in bytes. The size is 0 if the file system does not report it.
 func Space(dir string) (size, free uint64, err error) {
 	var st syscall.Statfs_t
 	if err := syscall.Statfs(dir, &st); err != nil {
 		return 0, 0, err
 	}
-	return st.Blocks * uint64(st.Bsize), uint64(max(st.Bavail, 0)) * uint64(st.Bsize), nil
+	return st.Blocks * blockSize(&st), uint64(max(st.Bavail, 0)) * blockSize(&st), nil
 }

@@ -15,10 +15,12 @@ type totals struct {
 	pending   int64 // those files, and the snapshots in progress
 	partial   int64 // what has been written of those snapshots
 	garbage   int64 // see Account.garbage
+
+	besideLargest int64 // like spare, but beside the largest next snapshot instead of the headroom
 }
 
 func (b *Budget) totals() totals {
-	t, headroom := totals{unclaimed: b.free, spare: b.free}, int64(0)
+	t, headroom, largest := totals{unclaimed: b.free, spare: b.free}, int64(0), int64(0)
 	for _, a := range b.accounts {
 		// growth is how much larger the group's files will be after the snapshots in progress.
 		ended := a.unsampled.endedSnapshots
@@ -33,10 +35,12 @@ func (b *Budget) totals() totals {
 		t.pending += a.files.Obsolete + snapshots
 		t.partial += a.files.Partial
 		t.garbage += a.garbage()
-		if b.keepsHeadroom && !a.Ledger {
+		if !a.Ledger {
 			headroom = max(headroom, a.current()+growth, a.MinSnapshot)
+			largest = max(largest, a.MinSnapshot)
 		}
 	}
+	t.besideLargest = t.spare - largest
 	t.spare -= headroom
 	return t
 }
@@ -86,8 +90,9 @@ func (a *Account) expectsFailure() bool {
 // gain returns how much the group would free with a snapshot of what it has applied so far.
 func (a *Account) gain() int64 { return a.files.Covered + a.files.Unsealed - a.MinSnapshot }
 
-// mayFit reports whether the group's next snapshot fits into space plus snapshotShare. It returns
-// true if the snapshot's size is unknown.
+// mayFit reports whether the group's next snapshot fits into the given free space, together with
+// the part of the reserve that snapshots may use. If the machine does not report its size, mayFit
+// returns true, because only writing the snapshot can show whether it fits.
 func (a *Account) mayFit(space int64) bool {
 	return a.MinSnapshot != a.MaxSnapshot || a.MaxSnapshot <= space+a.budget.snapshotShare
 }

@@ -2,6 +2,7 @@ package groups
 
 import (
 	"encoding/binary"
+	"errors"
 	"slices"
 
 	"github.com/google/uuid"
@@ -61,14 +62,21 @@ func (c *Config) soleFounder() bool {
 	return slices.Equal(c.Node.Raft.Members, []raft.NodeID{c.Node.Raft.ID})
 }
 
-// space returns the size of the disk that holds the data and its free space, in bytes.
+// space returns the size of the disk that holds the data and its free space, in bytes. It returns
+// an error if the file system does not report a size, like ramfs or a tmpfs without a limit.
 func (c *Config) space() (size, free uint64, err error) {
+	measure := diskspace.Space
 	if fs, ok := c.Node.FS.(interface {
 		Space(dir string) (size, free uint64, err error)
 	}); ok {
-		return fs.Space(c.Node.Dir)
+		measure = fs.Space
 	}
-	return diskspace.Space(c.Node.Dir)
+	size, free, err = measure(c.Node.Dir)
+	// Some file systems report the largest possible number instead of 0.
+	if err == nil && (size == 0 || max(size, free) >= 1<<62) {
+		err = errors.ErrUnsupported
+	}
+	return size, free, err
 }
 
 // free returns the free space on the disk that holds the data, in bytes.

@@ -140,15 +140,11 @@ func (g *group) openFileStore(ctx context.Context) (*store.File, error) {
 
 // fileOptions returns the settings with which the group's store shares the server's disk.
 func (g *group) fileOptions() store.FileOptions {
-	const retryInterval = 100 * time.Millisecond
 	n := &g.cfg.Node
 	opt := store.FileOptions{Free: g.cfg.free, MayLeave: n.Budget.MayLeave,
 		SegmentSize: n.Budget.SegmentSize(n.RetainBytes), Ahead: n.Budget.Step / 4,
-		Now: func() time.Time { return time.UnixMicro(int64(n.Clock())) },
-		AwaitSpace: func() bool {
-			time.Sleep(retryInterval)
-			return g.node != nil && !g.node.Quitting()
-		}}
+		Now:        func() time.Time { return time.UnixMicro(int64(n.Clock())) },
+		AwaitSpace: func() bool { return g.node != nil && g.node.AwaitSpace() }}
 	if n.First != nil {
 		opt.ReserveOf, _ = n.First.Store.(*store.File)
 	}

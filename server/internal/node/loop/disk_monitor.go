@@ -24,6 +24,7 @@ type diskMonitor struct {
 	first      *Node
 	hurry      atomic.Bool // see diskspace.Plan
 	nearlyFull bool
+	loggedWait time.Time // when the log last said that writes are waiting
 
 	mu    sync.Mutex
 	nodes []*Node // is only appended to
@@ -74,6 +75,11 @@ func (m *diskMonitor) poll() {
 	if plan.NearlyFull != m.nearlyFull {
 		m.nearlyFull = plan.NearlyFull
 		m.first.reporter.logLowSpace(m.nearlyFull)
+	}
+	if plan.WritesWait && time.Since(m.loggedWait) >= time.Minute {
+		m.loggedWait = time.Now()
+		m.first.reporter.log.Warn("writes are waiting until the server has freed disk space; "+
+			"enlarge the disk to avoid these delays", m.first.reporter.diskUsage()...)
 	}
 	for _, n := range nodes {
 		if order := plan.Orders[n.space.account]; order != (diskspace.Order{Level: n.space.sent}) {

@@ -47,6 +47,7 @@ type diskState struct {
 	freeing        bool            // the disk worker is carrying out an order
 	failed         bool            // the last snapshot did not fit
 	backingOff     bool            // see snapshotBackoff
+	stuckUntil     raft.Time       // see AwaitSpace
 }
 
 // nodeAccount is the node's raft.SpaceBudget.
@@ -141,12 +142,22 @@ func (n *Node) carryOut(order diskspace.Order) {
 	})
 }
 
+// AwaitSpace implements store.FileOptions.AwaitSpace. No write can pass the one that is stuck in
+// the store, so the node counts as full until a second after the last failed attempt, even if the
+// budget expects to reclaim space.
+func (n *Node) AwaitSpace() bool {
+	const retryInterval = 100 * time.Millisecond
+	n.Post(func(now raft.Time) { n.space.stuckUntil = now + raft.Second })
+	time.Sleep(retryInterval)
+	return !n.Quitting()
+}
+
 // updateSpaceLevel passes a new level to the core, and logs it. That would wake a quiescent group,
 // so it waits until such a group has a request.
 func (n *Node) updateSpaceLevel() {
 	s := &n.space
 	level := s.ordered
-	if s.account == nil && s.reserver != nil && s.reserver.Full() {
+	if n.now < s.stuckUntil || s.account == nil && s.reserver != nil && s.reserver.Full() {
 		level = diskspace.AcceptsNone
 	}
 	if level == s.level || n.Quiescent() && len(n.waiting) == 0 {

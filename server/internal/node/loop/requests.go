@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"context"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -75,14 +76,22 @@ func (n *Node) ProposeChange(decide func(*raft.Status) *raft.Change) {
 	})
 }
 
-// Abandon reports that the caller of Submit no longer waits for the reply, which may then never be
-// sent. The request is dropped unless it is already in the log. It must not be submitted again.
-func (n *Node) Abandon(r *Request) {
-	n.Post(func(now raft.Time) {
-		r.abandoned = true // it may be a deferred read that is still in the mailbox
-		if n.waiting[r.ref] == r && !n.halted {
-			delete(n.waiting, r.ref) // frees the command, even if it is in the log
-			n.host.Abandon(now, r.ref)
+// abandonTimeout limits how long Abandon waits for a busy node loop.
+const abandonTimeout = 100 * time.Millisecond
+
+// Abandon reports that the caller no longer waits for the replies to submitted requests. Those that
+// have not reached the core are withdrawn, and are refused with raft.WhyAbandoned before Abandon
+// returns, unless the loop is busy. The others may never get a reply. None may be submitted again.
+func (n *Node) Abandon(requests ...*Request) {
+	ctx, cancel := context.WithTimeout(context.Background(), abandonTimeout)
+	defer cancel()
+	n.Do(ctx.Done(), func(now raft.Time) {
+		for _, r := range requests {
+			r.abandoned = true // it may be a deferred read that is still in the mailbox
+			if n.waiting[r.ref] == r && !n.halted {
+				n.host.Abandon(now, r.ref)
+				delete(n.waiting, r.ref) // frees the command, even if it is in the log
+			}
 		}
 	})
 }

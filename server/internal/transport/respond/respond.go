@@ -124,6 +124,9 @@ func Refused(why raft.Reason, leader raft.NodeID) *Problem {
 		text += "; " + leader.String() + " is"
 	case why == raft.WhyDoubtful && leader != 0:
 		text += "; " + leader.String() + " leads"
+	case why == raft.WhyAbandoned:
+		text = "the request was canceled or timed out while it was queued, for example for disk " +
+			"space; it was not applied, and can be repeated"
 	case why == raft.WhyDiskFull:
 		text += "; delete data, or enlarge the disks that 'raftarium status' shows as full"
 	}
