@@ -10,8 +10,13 @@ PATH=$PWD/bin/tools/bin:$PATH:/usr/sbin # prerequisites.sh installs some program
 forbid_skips=1
 [ -z "${ALLOW_SKIPS:-}" ] || forbid_skips=
 
+# The compiler flags of scripts/build-wasm. Vet and lint.sh use them too, so that Go compiles the
+# standard library for the browser only once.
+export WASM_FLAGS="-gcflags=all=-l -gcflags=runtime/...= -gcflags=runtime= \
+	-gcflags=internal/runtime/...= -gcflags=math/...= -gcflags=github.com/raftarium/...="
+
 ci_parts="format tidy vet lint tools test slow race released first-load browser"
-longer_parts="platforms wine sweeps upgrades packaging downloads browser-rest fuzz search soak"
+longer_parts="platforms wine sweeps race-rest upgrades packaging downloads browser-rest fuzz search soak"
 
 # programs_for prints the programs that a part needs besides Go, as prerequisites.sh names them.
 programs_for() {
@@ -19,7 +24,7 @@ programs_for() {
 	case $1 in
 	lint) echo git node npm ruff mypy actionlint ;;
 	released | upgrades | downloads) echo git node npm ;;
-	tools | test | slow | race | sweeps | browser) echo "$for_tests" ;;
+	tools | test | slow | race | race-rest | sweeps | browser) echo "$for_tests" ;;
 	wine) echo wine x86_64-w64-mingw32-ld script ;;
 	packaging) echo "$for_tests" compose kubectl promtool systemd-analyze ;;
 	browser-rest) echo "$for_tests" nginx firefox geckodriver WebKitWebDriver Xvfb ;;
@@ -51,7 +56,7 @@ vet() {
 vet_native_and_wasm() {
 	local -x GOGC=400 GOMEMLIMIT=3GiB # vet collects garbage less often
 	in_each_module vet
-	local -x GOOS=js GOARCH=wasm
+	local -x GOOS=js GOARCH=wasm GOFLAGS="${GOFLAGS:-} $WASM_FLAGS"
 	# Of the packages under raft, these have benchmarks that scripts/bench.sh runs in WebAssembly.
 	go vet ./wasm/... ./viz/... ./raft/sim ./raft/world ./raft/branch
 	go vet -C wasm/etcd .
@@ -67,7 +72,9 @@ vet_other_platforms() {
 }
 
 # build_etcd builds the etcd server that tests attach to, unless it is up to date.
-build_etcd() { go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.etcd.io/etcd/server/v3; }
+build_etcd() {
+	GOGC=400 go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.etcd.io/etcd/server/v3
+}
 
 suite() { go run ./scripts/internal/gotest ${forbid_skips:+-forbid-skips} "$1"; }
 
@@ -95,8 +102,8 @@ run_part() {
 		build_etcd
 		suite "$1"
 		;;
-	released | upgrades | packaging | wine) suite "$1" ;;
-	first-load) go run ./scripts/build-wasm -check-first-load ;;
+	race-rest | released | upgrades | packaging | wine) suite "$1" ;;
+	first-load) GOGC=400 go run ./scripts/build-wasm -check-first-load ;;
 	downloads) go run ./scripts/build-wasm -release ;;
 	platforms) vet_other_platforms ;;
 	fuzz) bash scripts/fuzz.sh 1 raft raft/trace server/wire store ;;

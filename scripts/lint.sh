@@ -97,7 +97,7 @@ lint_module() { # files
 	lint_built "$1"
 	tagged=$(awk '/^\/\/go:build.*[ (](js|wasm)([ )]|$)/ || FNR == 1 && FILENAME ~ /_(js|wasm)[._]/ {
 		print FILENAME }' $1)
-	GOOS=js GOARCH=wasm lint_built "$tagged"
+	GOOS=js GOARCH=wasm GOFLAGS="${GOFLAGS:-} ${WASM_FLAGS:-}" lint_built "$tagged"
 }
 
 lint_go() {

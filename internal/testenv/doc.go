@@ -5,7 +5,8 @@
 //
 //  1. testenv.go skips tests that need something that the machine lacks. Every such skip has a
 //     reason that starts with "needs", by which the summary of 'make test' groups them.
-//  2. short.go shrinks or skips slow tests in 'make test' and 'make quick'.
+//  2. short.go shrinks or skips slow tests in 'make test' and 'make quick'. selected.go does so
+//     in a plain 'go test'.
 //  3. program.go builds the raftarium program.
 //
 // The other packages can be read independently:

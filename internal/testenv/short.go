@@ -16,8 +16,8 @@ const WithoutRaceReason = "runs without the race detector"
 
 // WithoutRace marks a test that 'make test RACE=1' runs without the race detector, which takes up
 // to twenty times as long. It is for slow tests that start no goroutine, not even in the code that
-// they test, and for tests that move megabytes within the product's deadlines. The package must be
-// among the alsoPlain of scripts/internal/gotest.
+// they test, and for tests that move megabytes within the product's deadlines. Like Slow, it must
+// be called in the test function itself.
 func WithoutRace(t testing.TB) {
 	t.Helper()
 	if os.Getenv(RacedVariable) != "" {
@@ -25,16 +25,16 @@ func WithoutRace(t testing.TB) {
 	}
 }
 
-// Size returns the size of a sweep, such as its number of seeds: short with the flag -short, which
-// 'make test' passes, and full otherwise.
+// Size returns the size of a sweep, such as its number of seeds: short if Short returns true, as
+// in 'make test', and full otherwise.
 func Size[T any](full, short T) T {
-	if testing.Short() {
+	if Short() {
 		return short
 	}
 	return full
 }
 
-// Sample returns all cases. With -short it returns the first case and every nth one after it.
+// Sample returns all cases. If Short is true, it returns every nth case, starting with the first.
 func Sample[T any](cases []T, n int) []T {
 	var sample []T
 	for i := 0; i < len(cases); i += Size(1, n) {
@@ -60,11 +60,20 @@ func Slow(t testing.TB) {
 	}
 }
 
+// SlowSize is like Size, but the part "slow" of .ci/run runs the test again with the full size.
+// Like Slow, it must be called in the test function itself.
+func SlowSize[T any](full, short T) T {
+	if os.Getenv(SlowVariable) != "" {
+		return full
+	}
+	return Size(full, short)
+}
+
 // SkipIfShort skips a slow test that cannot be made smaller. 'make test FULL=1' and 'make check'
 // run it. .ci/run does so only if its part "race" covers the package.
 func SkipIfShort(t testing.TB) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip(SlowPrefix + "runs in 'make test FULL=1'")
+	if Short() {
+		t.Skip(SlowPrefix + "runs in 'make test FULL=1', or with -short=false")
 	}
 }

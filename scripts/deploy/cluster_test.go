@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
@@ -20,6 +21,9 @@ import (
 var program string
 
 func TestMain(m *testing.M) {
+	if testenv.LeftToCheck("packaging") {
+		return
+	}
 	dir, err := os.MkdirTemp("", "deploy")
 	if err == nil {
 		program = filepath.Join(dir, "raftarium")

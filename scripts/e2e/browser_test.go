@@ -85,6 +85,9 @@ func atEnd(f func()) {
 }
 
 func TestMain(m *testing.M) {
+	if testenv.LeftToCheck("browser browser-rest") {
+		return
+	}
 	code := m.Run()
 	for _, f := range slices.Backward(ends.do) {
 		f()

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
@@ -19,6 +20,9 @@ import (
 var currentBinary string
 
 func TestMain(m *testing.M) {
+	if testenv.LeftToCheck("upgrades") {
+		return
+	}
 	dir, err := os.MkdirTemp("", "released")
 	if err == nil {
 		currentBinary = filepath.Join(dir, "raftarium")

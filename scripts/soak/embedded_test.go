@@ -59,7 +59,7 @@ func TestEmbeddedServersSurviveFaults(t *testing.T) {
 		func() { e.hang(e.leader()) },
 		func() { e.replace(e.leader()) },
 	}
-	if !testing.Short() {
+	if !testenv.Short() {
 		faults = append(faults,
 			func() { e.hang(e.follower()) },
 			func() { e.restart(syscall.SIGTERM, e.follower()) },

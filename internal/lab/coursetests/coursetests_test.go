@@ -126,7 +126,7 @@ func TestAProgramWithinTheLimitsGetsNoWarning(t *testing.T) {
 	testenv.Slow(t)
 	s := plain()
 	for _, test := range tests {
-		if test.part != "C" || !testing.Short() {
+		if test.part != "C" || !testenv.Short() {
 			s.tester.Tests = append(s.tester.Tests, test.name)
 		}
 	}

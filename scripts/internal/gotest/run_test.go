@@ -99,7 +99,7 @@ func TestCheckRunsEveryPackageOnce(t *testing.T) {
 			t.Errorf("'make check' may use cached results for %v", j.packages)
 		}
 		for _, name := range j.packages {
-			if !j.raced() || !alsoPlain.MatchString(name) {
+			if !strings.Contains(strings.Join(j.flags, " "), "-run=") { // it runs the whole package
 				runs[strings.TrimPrefix(name, module+"/")]++
 			}
 		}

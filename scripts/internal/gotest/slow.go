@@ -22,7 +22,7 @@ var slowPackages = regexp.MustCompile(`/(example(/\w+)?|bench-live|soak|gotest|g
 	`serversearch|testenv/(apitest|memnet|ports)|build-wasm|draw/screen|mp4header)$`)
 
 var (
-	callsSlow    = regexp.MustCompile(`\btestenv\.Slow\(\w`)
+	callsSlow    = regexp.MustCompile(`\btestenv\.Slow(Size)?\(\w`)
 	testFunction = regexp.MustCompile(`^func (Test\w+)\(`)
 	topLevelLine = regexp.MustCompile(`^(func|var) `)
 )
@@ -74,9 +74,12 @@ func (p *plan) addSlow() error {
 	return nil
 }
 
-// slowTests returns the names of the tests in dir that call testenv.Slow. A call in a helper is an
+// slowTests returns the names of the tests in dir that call testenv.Slow or testenv.SlowSize.
+func slowTests(dir string) ([]string, error) { return testsCalling(callsSlow, dir) }
+
+// testsCalling returns the names of the tests in dir that contain a call. A call in a helper is an
 // error, because the tests that use the helper would not be found, and .ci/run would omit them.
-func slowTests(dir string) (tests []string, err error) {
+func testsCalling(call *regexp.Regexp, dir string) (tests []string, err error) {
 	paths, _ := filepath.Glob(filepath.Join(dir, "*_test.go")) // the pattern is valid
 	for _, path := range paths {
 		text, err := os.ReadFile(path)
@@ -88,12 +91,12 @@ func slowTests(dir string) (tests []string, err error) {
 			if topLevelLine.MatchString(line) {
 				test = testFunction.FindStringSubmatch(line)
 			}
-			if !callsSlow.MatchString(line) {
+			if !call.MatchString(line) {
 				continue
 			}
 			if test == nil {
-				return nil, fmt.Errorf("%s calls testenv.Slow in a helper: move the call to "+
-					"each test that uses the helper", path)
+				return nil, fmt.Errorf("%s has %q in a helper: move the call to "+
+					"each test that uses the helper", path, strings.TrimSpace(line))
 			}
 			tests = append(tests, test[1])
 		}

@@ -35,9 +35,14 @@ var (
 	concurrent = regexp.MustCompile(
 		`/raftarium/(server|store|internal/childproc|scripts/soak)(/|$)`)
 	notRaced = regexp.MustCompile(`/(wire|simtest)$|/server/internal/lab(/|$)`)
-	// alsoPlain matches the concurrent packages that also run without the race detector,
-	// because some of their tests call testenv.WithoutRace.
-	alsoPlain = regexp.MustCompile(`/raftarium/(store|server/client)$`)
+	// sequential matches the packages of the suite "race" that run without the race detector,
+	// because neither they nor their tests share data between goroutines.
+	sequential = regexp.MustCompile(`/server/internal/(opsearch|events/timeseries|` +
+		`node/(cutlease|founders|groupsync|positions|ttl))$`)
+	// racedLater matches the concurrent packages that only the suite "race-rest" runs under the
+	// race detector.
+	racedLater = regexp.MustCompile(`/server/(adapter/(etcd|hashicorp)raft|example(/\w+)?)$|` +
+		`/lab/(pageserver|session|runner/native)$`)
 	// slowest matches the packages whose tests take longest. They start first, so that the other
 	// processors are not idle at the end.
 	slowest = regexp.MustCompile(
@@ -50,9 +55,8 @@ var buildProgram = []string{"build", "-o", "bin/", "./server/cmd/raftarium"}
 // parallelFlag keeps all processors busy while only one package is being tested.
 var parallelFlag = fmt.Sprint("-parallel=", packagesAtOnce)
 
-// lessGC makes the simulations, which allocate much and keep little, collect garbage less often.
-// The full suites leave it out for the packages that test servers, which then have their own
-// default.
+// lessGC makes the compiler and the simulations collect garbage less often. The full suites leave
+// it out for the packages that test servers, which then have their own default.
 const lessGC = "GOGC=400"
 
 // suites maps each suite's name to a function that adds its jobs to a plan. "short" is 'make test',
@@ -66,6 +70,7 @@ var suites = map[string]func(*plan) error{
 		p.race = true
 		return p.addMainModule(isRaced)
 	},
+	"race-rest": (*plan).addRacedLater,
 	"sweeps": func(p *plan) error {
 		p.env, p.overlap = []string{lessGC}, true
 		return errors.Join(p.addMainModule(func(name string) bool {
@@ -74,7 +79,7 @@ var suites = map[string]func(*plan) error{
 	},
 	"released": func(p *plan) error {
 		// With -short, the tests build and run only the latest release.
-		p.summary.fullCommand, p.flags = "make check PARTS=upgrades", []string{"-short"}
+		p.summary.fullCommand, p.flags = "make check PARTS=upgrades", []string{"-short", "-run=."}
 		return p.addMainModule(isReleased)
 	},
 	"upgrades": func(p *plan) error { return p.addMainModule(isReleased) },
@@ -139,14 +144,18 @@ func (p *plan) addReduced() error {
 	p.flags = []string{"-short", "-tags=omitetcd", fmt.Sprint("-p=", packagesAtOnce+1)}
 	p.env = []string{lessGC}
 	err := p.addAllModules()
+	p.useWorkspaces()
+	return err
+}
+
+// useWorkspaces lets the jobs of nested modules reuse the compiled packages of the main module.
+func (p *plan) useWorkspaces() {
 	for i, j := range p.jobs {
-		// A nested module's workspace lets it reuse the compiled packages of the main module.
 		workspace, _ := filepath.Abs(filepath.Join(j.dir, "checks.work"))
 		if _, err := os.Stat(workspace); err == nil {
 			p.jobs[i].env = append(slices.Clone(j.env), "GOWORK="+workspace)
 		}
 	}
-	return err
 }
 
 // addAllModules adds the packages of 'make test'.
@@ -175,11 +184,8 @@ func (p *plan) addMainModule(selected func(name string) bool) error {
 		case !selected(name) || name == module+"/scripts/e2e":
 		case p.race && name == module+"/server":
 			racedAlone = append(racedAlone, name)
-		case p.race && isRaced(name):
+		case p.race && isRaced(name) && !sequential.MatchString(name):
 			raced = append(raced, name)
-			if alsoPlain.MatchString(name) {
-				plain = append(plain, name)
-			}
 		default:
 			plain = append(plain, name)
 		}
@@ -189,6 +195,7 @@ func (p *plan) addMainModule(selected func(name string) bool) error {
 		last := &p.jobs[len(p.jobs)-1]
 		last.env = append(slices.Clone(last.env), lessGC)
 	}
+	err = errors.Join(err, p.addExempted(slices.Concat(raced, racedAlone)))
 	p.add(".", slowestFirst(raced), "-race")
 	// The tests of package server run whole clusters in one process, with the product's deadlines.
 	// Under the race detector they miss those deadlines if other packages share the processors.
@@ -247,7 +254,7 @@ func hasCCompiler() bool {
 // goOutput runs the go command in dir, and returns its standard output.
 func goOutput(dir string, args ...string) (string, error) {
 	cmd := exec.Command("go", args...)
-	cmd.Dir = dir
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), lessGC)
 	out, err := cmd.Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		err = fmt.Errorf("running go %s in %s: %w\n%s", args[0], dir, err, exit.Stderr)

@@ -1,0 +1,13 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
+)
+
+func TestMain(m *testing.M) {
+	if !testenv.LeftToCheck("packaging") {
+		m.Run()
+	}
+}
