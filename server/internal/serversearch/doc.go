@@ -36,6 +36,8 @@
 //   - Safe. No acknowledged write is lost, and no server stops.
 //   - Writes go on. While a majority is within the limit, no write is refused for space, and only a
 //     server beyond the limit transfers its leadership.
+//   - Locks are kept (space_lock.go). While a majority is within the limit, a client keeps its
+//     lock, even if other writes wait for a snapshot that takes longer than the lock's TTL.
 //   - Followers catch up, if they are within the limit and the log of the meantime fits.
 //   - Deletes recover. A full key-value group accepts deletes, and afterwards writes.
 //   - Honest. A server calls its disk full only beyond the limit, and names the remedy. It does not

@@ -22,6 +22,7 @@ const (
 	honest          property = "honest"
 	recovers        property = "recovers"
 	writesGoOn      property = "writes go on"
+	locksLast       property = "locks are kept"
 	catchesUp       property = "followers catch up"
 	deletesRecover  property = "deletes recover"
 )

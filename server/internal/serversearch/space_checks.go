@@ -131,8 +131,11 @@ func (s *spaceRun) checkRemedy(message string) {
 	}
 }
 
-// checkLeadersStay runs writes without faults, and checks that only full servers stop leading.
-func (s *spaceRun) checkLeadersStay(startWrites func() (wait func())) {
+// writeWithoutFaults runs writes while a client holds a lock, and checks that only full servers
+// stop leading.
+func (s *spaceRun) writeWithoutFaults(startWrites func() (wait func())) {
+	release := s.holdLock()
+	defer release()
 	var before []raft.NodeID
 	for _, g := range s.data {
 		before = append(before, s.leaderOf(g))

@@ -66,9 +66,9 @@ func (s *spaceRun) startOverwrites() (wait func()) {
 	return s.startWrites("overwrite", bytes, s.existingKeys)
 }
 
-func (s *spaceRun) grow() { s.checkLeadersStay(s.startGrowth) }
+func (s *spaceRun) grow() { s.writeWithoutFaults(s.startGrowth) }
 
-func (s *spaceRun) overwrite() { s.checkLeadersStay(s.startOverwrites) }
+func (s *spaceRun) overwrite() { s.writeWithoutFaults(s.startOverwrites) }
 
 func (s *spaceRun) deleteSome() { s.deleteKeys(pick(s.random, 20, 40, 60, 100)) }
 
