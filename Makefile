@@ -10,7 +10,7 @@ export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS) -mod=mod,$(shell $(
 # The suffix of programs: .exe on Windows, where Go refuses to start a file without one.
 EXE = $(shell $(GO) env GOEXE)
 
-.PHONY: help need-go run build page dev-page site release pictures test check quick e2e bench bench-live bench-lab fuzz soak soak-live crash simtest swarm museum clean
+.PHONY: help need-go run server-packages build page dev-page site release pictures test check quick e2e bench bench-live bench-lab fuzz soak soak-live crash simtest swarm museum clean
 
 help: ## List these targets.
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 14
@@ -23,14 +23,24 @@ need-go:
 
 run build page dev-page site test check quick e2e: need-go
 
+# The compiler needs a fifth less CPU time if it collects garbage less often. The setting must not
+# reach the servers that a target starts.
+build page dev-page site server-packages: export GOGC ?= 400
+
 run: ## Build the web UI and the program, and start a local cluster.
 	@echo "Step 1 of 3: compiling the build tool. The first build takes a few minutes."
-	@$(GO) list -export ./scripts/build-wasm >/dev/null
+	@GOGC=400 $(GO) list -export ./scripts/build-wasm >/dev/null
 	@echo "Step 2 of 3: building the web UI"
-	@$(MAKE) -s dev-page
+	@$(MAKE) -s -j2 dev-page server-packages
 	@echo "Step 3 of 3: building the server"
 	@$(MAKE) -s build
 	./bin/raftarium$(EXE) run
+
+# Downloads and compiles the packages of the server that do not embed the web UI, whenever the build
+# of the web UI leaves a processor idle. The target build reports any error.
+server-packages:
+	@$(GO) list -e -deps -f '{{.ImportPath}} {{join .Deps " "}} ' ./server/cmd/raftarium 2>/dev/null | \
+		grep -v '/raftarium/static ' | cut -d' ' -f1 | xargs nice $(GO) build >/dev/null 2>&1 || true
 
 build: ## Build the program as bin/raftarium.
 	$(GO) build -o bin/raftarium$(EXE) ./server/cmd/raftarium

@@ -29,7 +29,10 @@ const HashDigits = 16
 const NotBuilt = "The page is not built yet: run `make page` (or `go run ./scripts/build-wasm`) " +
 	"in the repository and start again.\n"
 
-// embeddingAdvice follows NotBuilt, for programs that have no checkout to build the page in.
+// runAdvice follows NotBuilt, whose value is part of the API.
+const runAdvice = "`make run` is faster: it builds the page and starts a local cluster.\n"
+
+// embeddingAdvice comes last, for programs that have no checkout to build the page in.
 const embeddingAdvice = "`go get` does not fetch a built page. In a program of your own, call " +
 	"hub.Mount and run `raftarium attach HOST:PORT`, which serves the page. Or pass the static " +
 	"directory of a built checkout to static.Use.\n"
@@ -81,7 +84,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	name := fileOf(r)
 	if name == "index.html" && !h.built() {
-		http.Error(w, NotBuilt+embeddingAdvice, http.StatusServiceUnavailable)
+		http.Error(w, NotBuilt+runAdvice+embeddingAdvice, http.StatusServiceUnavailable)
 		return
 	}
 	if isAskPage(r) && h.file(name) == nil && h.file("dist/ask/index.html") != nil {

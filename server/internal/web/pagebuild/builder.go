@@ -31,7 +31,7 @@ func newBuilder() (*builder, error) {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || info.Main.Sum == "" {
 		return nil, errors.New("this program was built in a checkout before its page; run " +
-			"'make page' there, build the program again, and start it")
+			"'make run' there, which builds both and starts a cluster")
 	}
 	cache, err := os.UserCacheDir()
 	if err != nil {
