@@ -5,17 +5,18 @@ package raft
 // have entries that a quorum is unable to store.
 //
 // A follower therefore reports in its acknowledgements that it is waiting, and a leader that needs
-// this follower for a quorum proposes only the commands of Config.Frees. The follower still accepts
-// those. It also accepts the entries that the leader had proposed before the report arrived, if
-// they are not committed without it. ClaimProposal limits these entries to about Config.MaxWindow.
+// this follower for a quorum proposes only commands that Config.Frees allows, such as renewals. The
+// follower still accepts those. It also accepts entries that were proposed before its report
+// arrived, if the leader cannot commit them without this follower. ClaimProposal limits these
+// entries to about Config.MaxWindow.
 
 // spaceWait is the state of a follower whose last claim for entries has failed.
 type spaceWait struct {
 	active bool
 	commit Index // the leader's commit index
-	since  Time  // from when the leader has had uncommitted entries, and has committed none
-	needed bool  // that has lasted for an election timeout, so the leader needs this follower
-	taken  int   // the bytes of the other commands that it has accepted for that reason
+	since  Time  // when the leader's commit index stalled with entries outstanding
+	needed bool  // commits have stalled for an election timeout, so this follower is needed
+	taken  int   // bytes accepted during the wait, except for commands that Config.Frees allows
 }
 
 // claimWhileWaiting reports whether a follower accepts an append although its ordinary claim has
@@ -35,7 +36,7 @@ func (n *Node) claimWhileWaiting(a *AppendEntries, size uint64) bool {
 			ordinary += len(e.Data)
 		}
 	}
-	// The limit protects the follower from an older leader, which ignores the report.
+	// A leader of release 0.10 or earlier keeps proposing, so the bytes must be limited here too.
 	allowed := ordinary == 0 || w.needed && w.taken < n.cfg.MaxWindow
 	if allowed && n.cfg.Space.ClaimLog(size, ClaimDelete) {
 		w.taken += ordinary
@@ -48,7 +49,8 @@ func (n *Node) claimWhileWaiting(a *AppendEntries, size uint64) bool {
 }
 
 // quorumWaitsForSpace reports whether a new entry might not commit until a follower has freed
-// space. A follower that is behind does not count, because it may run out of space first.
+// space. A follower that is behind does not count towards the quorum, because it may run out of
+// space before it reaches the new entry.
 func (n *Node) quorumWaitsForSpace() bool {
 	waits := false
 	for i := range n.peers {

@@ -180,7 +180,8 @@ func (n *Node) resignAt() Time {
 
 // resign tells the most up-to-date follower to start an election, and steps down.
 func (n *Node) resign() {
-	// A leader with a full disk may have started a transfer, which is waiting for the same write.
+	// A leader with a full disk may have started a leadership transfer, which the hung disk write
+	// blocks too. End it now, so that a follower is told to take over.
 	if n.cfg.Space != nil && n.transfer.active() && !n.transfer.sent && !n.stopping {
 		n.transfer.deadline = n.now
 		n.steerTransfer()

@@ -245,8 +245,8 @@ func (f *File) put(b []byte) error {
 
 // takeBack overwrites a partly written batch of the given size with filler. If the process exits
 // while it waits for space, recovery would otherwise mistake that part for an acknowledged batch
-// that was damaged later. It uses the file's length, because os.File.WriteAt does not
-// report how much of a failed write it has stored.
+// that was damaged later. The file's length limits what is overwritten, because os.File.WriteAt
+// does not report how much of a failed write it has stored.
 func (f *File) takeBack(size int64) error {
 	length, err := f.tail.Size()
 	if err != nil || length <= f.end {

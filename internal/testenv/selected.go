@@ -22,8 +22,8 @@ func isSelected(flags *flag.FlagSet) (selected bool) {
 	return selected
 }
 
-// Short reports whether sweeps are reduced. That is the case with -short, and in a plain 'go test'
-// that selects no tests.
+// Short reports whether sweeps are reduced. That is the case with -short, and also by default,
+// unless a flag such as -run or -short=false is passed; see isSelected.
 func Short() bool { return testing.Short() || !isSelected(flag.CommandLine) }
 
 // LeftToCheck reports whether a plain 'go test' must leave the whole package to the given parts of

@@ -83,7 +83,7 @@ func (h *Host) release() bool {
 	if b.leads && b.stalledUntil != 0 {
 		return false
 	}
-	// On a full disk, the write in progress may never end, so refusals must not wait for it.
+	// On a full disk, the current disk write may never end, so refusals must not wait for it.
 	if !b.leads || len(h.writes) == 0 ||
 		len(b.writes) > 0 && h.cfg.Space != nil && h.node.Status().Full {
 		h.releaseWrites()
@@ -117,8 +117,9 @@ func (h *Host) releaseWrites() {
 }
 
 // mayBeRenewal reports whether a command may overtake writes that wait for space. A delete must
-// not, because a client that stops waiting for a lock deletes the key that it was trying to create.
-// The commands of a custom machine are opaque, so any small one that a full disk accepts counts.
+// not: a client that gives up on a lock deletes its key, and the key would remain if that delete
+// overtook the pending create. The commands of a custom machine are opaque, so any small one that
+// its machine.Freer allows is treated as a renewal.
 func (h *Host) mayBeRenewal(command []byte) bool {
 	const maxCustomBytes = 4 << 10
 	if h.kv != nil {

@@ -44,9 +44,10 @@ type Resumer interface {
 	BatchApplier
 	// Position returns the stored position, or "" if there is none. The server calls it while it
 	// starts, after a restore, and between batches, so it should be fast. An error fails the start
-	// or stops the server. The position may lag behind the batches, for example until the machine
-	// commits. The server stops if, since its start or the last restore, the position moves
-	// backwards or changes to one that it has not passed, because that suggests a second writer.
+	// or stops the server. The position may lag behind the batches, for example until a database
+	// transaction commits. The server stops if, since its start or the last restore, the position
+	// moves backwards, or changes to one that this server never passed to ApplyBatch. Both suggest
+	// a second writer.
 	Position() (Position, error)
 	// Reset atomically empties the machine and deletes its position. The server calls it while it
 	// starts, whenever it cannot resume, and then rebuilds the state from its snapshot and its log.

@@ -31,8 +31,8 @@ func (p *plan) addExempted(raced []string) error {
 	return nil
 }
 
-// addRacedLater adds the packages that racedLater matches, with the tests that .ci/run runs
-// without the race detector.
+// addRacedLater adds jobs under the race detector for the packages that racedLater matches. It
+// selects the same tests as .ci/run.
 func (p *plan) addRacedLater() error {
 	p.summary.fullCommand = "make test FULL=1"
 	p.flags, p.env = []string{"-race", "-short"}, []string{testenv.SlowVariable + "=1"}

@@ -77,8 +77,8 @@ func (p *plan) addSlow() error {
 // slowTests returns the names of the tests in dir that call testenv.Slow or testenv.SlowSize.
 func slowTests(dir string) ([]string, error) { return testsCalling(callsSlow, dir) }
 
-// testsCalling returns the names of the tests in dir that contain a call. A call in a helper is an
-// error, because the tests that use the helper would not be found, and .ci/run would omit them.
+// testsCalling returns the names of the tests in dir that contain the given call. A call in a
+// helper is an error, because .ci/run would not find the tests that use the helper.
 func testsCalling(call *regexp.Regexp, dir string) (tests []string, err error) {
 	paths, _ := filepath.Glob(filepath.Join(dir, "*_test.go")) // the pattern is valid
 	for _, path := range paths {

@@ -165,7 +165,7 @@ func (a *Account) ClaimLog(size uint64, kind raft.LogClaim) bool {
 	a.Unsaved += bytes
 	b.credit -= bytes
 	b.idle = false
-	if kind != raft.ClaimDelete { // which may have overtaken the claim that is waiting
+	if kind != raft.ClaimDelete { // renewals use that kind, and overtake the claim that is waiting
 		a.wanted = 0
 	}
 	return true
@@ -203,8 +203,8 @@ func (a *Account) hasSpaceForLog(bytes int64, kind raft.LogClaim) bool {
 
 // mayBorrow reports whether a group that is waiting for space may use the headroom and the reserve
 // for a renewal, or for the entries before it in the log. Those entries must leave space for the
-// snapshots in progress and for the largest one, or the wait would never end. They also leave a
-// little for renewals, which are recognized by their size.
+// snapshots in progress and for the largest group's next snapshot, or the wait would never end.
+// They also leave a little for renewals, which are recognized by their size.
 func (b *Budget) mayBorrow(t *totals, bytes int64) bool {
 	if bytes <= b.minGain/8 {
 		return t.unclaimed > -b.snapshotShare

@@ -16,7 +16,9 @@ type totals struct {
 	partial   int64 // what has been written of those snapshots
 	garbage   int64 // see Account.garbage
 
-	besideLargest int64 // like spare, but beside the largest next snapshot instead of the headroom
+	// besideLargest is like spare, but subtracts the largest group's next snapshot instead of the
+	// headroom.
+	besideLargest int64
 }
 
 func (b *Budget) totals() totals {

@@ -69,7 +69,7 @@ func (c *positionCheck) afterBatch(last machine.Position) {
 func (c *positionCheck) verify() {
 	if stored := c.read(); !c.tracker.Accept(stored) {
 		panic(&machineError{method: "Position", stack: debug.Stack(), err: fmt.Errorf(
-			"the stored position is %.128q instead of %q or that of a later batch of this server. "+
+			"the stored position is %.128q instead of %q or a later position from this server. "+
 				"If another process uses the database, stop it, and start each server with an "+
 				"empty database of its own. Otherwise check the machine with package machinetest",
 			stored, c.tracker.Stored)})

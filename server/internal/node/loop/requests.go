@@ -81,7 +81,7 @@ const abandonTimeout = 100 * time.Millisecond
 
 // Abandon reports that the caller no longer waits for the replies to submitted requests. Those that
 // have not reached the core are withdrawn, and are refused with raft.WhyAbandoned before Abandon
-// returns, unless the loop is busy. The others may never get a reply. None may be submitted again.
+// returns, unless the loop is busy. The others may never get a reply. A retry needs a new Request.
 func (n *Node) Abandon(requests ...*Request) {
 	ctx, cancel := context.WithTimeout(context.Background(), abandonTimeout)
 	defer cancel()
