@@ -99,6 +99,8 @@
 //   - Repair without hints (Rules.UsesHints), hint.go: in a simulation, a leader can lower
 //     nextIndex by only one entry per rejection.
 //   - Space, space.go: entries and snapshots wait until a budget grants them disk space.
+//   - Waiting for space, space_wait.go: while a quorum waits for disk space, a leader holds back
+//     ordinary commands, so that renewals do not queue behind them in the log.
 //   - Stuck disks (CheckQuorum), checkquorum.go and timeouts.go: a leader steps down if its own
 //     disk makes no progress.
 //   - Prompt heartbeats (PromptBeats), prompt.go: a leader also sends heartbeats at a follower's
