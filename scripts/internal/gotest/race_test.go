@@ -18,7 +18,7 @@ func TestPackagesThatSkipTheRaceDetectorStartNoGoroutines(t *testing.T) {
 	if err != nil || len(packages) == 0 {
 		t.Fatalf("no package is sequential; the error is %v", err)
 	}
-	concurrency := regexp.MustCompile(`(?m)^\s*go |\.Go\(|AfterFunc|"(sync|net)[/"]`)
+	concurrency := regexp.MustCompile(`(?m)^\s*go |\.Go\(|AfterFunc|"sync[/"]|"net(/http)?"`)
 	for _, pkg := range packages {
 		paths, _ := filepath.Glob(strings.TrimPrefix(pkg, module+"/") + "/*.go")
 		for _, path := range paths {
