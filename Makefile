@@ -23,13 +23,9 @@ need-go:
 
 run build page dev-page site test check quick e2e: need-go
 
-# The compiler needs a fifth less CPU time if it collects garbage less often. The setting must not
-# reach the servers that a target starts.
-build page dev-page site server-packages: export GOGC ?= 400
-
 run: ## Build the web UI and the program, and start a local cluster.
 	@echo "Step 1 of 3: compiling the build tool. The first build takes a few minutes."
-	@GOGC=400 $(GO) list -export ./scripts/build-wasm >/dev/null
+	@$(GO) list -export ./scripts/build-wasm >/dev/null
 	@echo "Step 2 of 3: building the web UI"
 	@$(MAKE) -s -j2 dev-page server-packages
 	@echo "Step 3 of 3: building the server"

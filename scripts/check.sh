@@ -72,9 +72,7 @@ vet_other_platforms() {
 }
 
 # build_etcd builds the etcd server that tests attach to, unless it is up to date.
-build_etcd() {
-	GOGC=400 go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.etcd.io/etcd/server/v3
-}
+build_etcd() { go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.etcd.io/etcd/server/v3; }
 
 suite() { go run ./scripts/internal/gotest ${forbid_skips:+-forbid-skips} "$1"; }
 
@@ -103,7 +101,7 @@ run_part() {
 		suite "$1"
 		;;
 	race-rest | released | upgrades | packaging | wine) suite "$1" ;;
-	first-load) GOGC=400 go run ./scripts/build-wasm -check-first-load ;;
+	first-load) go run ./scripts/build-wasm -check-first-load ;;
 	downloads) go run ./scripts/build-wasm -release ;;
 	platforms) vet_other_platforms ;;
 	fuzz) bash scripts/fuzz.sh 1 raft raft/trace server/wire store ;;

@@ -56,7 +56,7 @@ func runGoTool(t *testing.T, bin string, command ...string) string {
 	t.Helper()
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Dir = "../.."
-	cmd.Env = append(os.Environ(), "GOBIN="+bin, "CGO_ENABLED=0", "GOGC=400",
+	cmd.Env = append(os.Environ(), "GOBIN="+bin, "CGO_ENABLED=0",
 		"GOFLAGS="+os.Getenv("GOFLAGS")+" -trimpath -buildvcs=false")
 	out, err := cmd.CombinedOutput()
 	if err != nil {

@@ -99,12 +99,9 @@ func (j job) run(r *report, stall time.Duration) error {
 	if !slices.Contains(j.flags, "-short") {
 		args = append(args, "-short=false") // see testenv.Short
 	}
-	if !slices.Contains(j.env, lessGC) { // then only the compiler and the linker get that setting
-		args = append(args, "-exec=env GOGC="+os.Getenv("GOGC"))
-	}
 	cmd := exec.Command("go", slices.Concat(args, j.flags, j.packages, j.testFlags)...)
 	cmd.Dir, cmd.Stderr = j.dir, os.Stderr
-	cmd.Env = slices.Concat(os.Environ(), []string{lessGC}, j.env)
+	cmd.Env = append(os.Environ(), j.env...)
 	if j.raced() {
 		cmd.Env = append(cmd.Env, "CGO_ENABLED=1", testenv.RacedVariable+"=1")
 	}

@@ -55,8 +55,9 @@ var buildProgram = []string{"build", "-o", "bin/", "./server/cmd/raftarium"}
 // parallelFlag keeps all processors busy while only one package is being tested.
 var parallelFlag = fmt.Sprint("-parallel=", packagesAtOnce)
 
-// lessGC makes the compiler and the simulations collect garbage less often. The full suites leave
-// it out for the packages that test servers, which then have their own default.
+// lessGC makes the simulations, which allocate much and keep little, collect garbage less often.
+// The full suites leave it out for the packages that test servers, which then have their own
+// default.
 const lessGC = "GOGC=400"
 
 // suites maps each suite's name to a function that adds its jobs to a plan. "short" is 'make test',
@@ -254,7 +255,7 @@ func hasCCompiler() bool {
 // goOutput runs the go command in dir, and returns its standard output.
 func goOutput(dir string, args ...string) (string, error) {
 	cmd := exec.Command("go", args...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), lessGC)
+	cmd.Dir = dir
 	out, err := cmd.Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		err = fmt.Errorf("running go %s in %s: %w\n%s", args[0], dir, err, exit.Stderr)
