@@ -155,11 +155,12 @@ func (c *Client) Must(method, url, body string, header ...string) Response {
 var electionReasons = []raft.Reason{raft.WhyNotLeader, raft.WhyNoLeader, raft.WhyLostLeadership,
 	raft.WhyTransferring, raft.WhyChanging, raft.WhyOwnTermFirst, raft.WhyDoubtful,
 	raft.WhyInstalling, raft.WhyStopping, raft.WhyTimeout,
-	raft.WhyNone, // a group is starting, or 'raftarium run' cannot reach a server
+	raft.WhyAbandoned, // a timeout like that of Unknown, but before the write was appended
+	raft.WhyNone,      // a group is starting, or 'raftarium run' cannot reach a server
 }
 
 // Refused reports whether the request was not applied because the server is not listening yet, or
-// because there was no leader to apply it.
+// because there was no leader to apply it in time.
 func (r Response) Refused() bool {
 	b := r.errorBody()
 	given := func(why raft.Reason) bool { return why.Name() == b.Why }

@@ -36,6 +36,7 @@ func TestOnlyErrorsOfAnElectionAreRetried(t *testing.T) {
 	}{
 		{"PUT", "/v1/kv/x", 503, refused("notLeader"), true},
 		{"POST", "/v1/call/f", 503, refused("noLeader"), true},
+		{"PUT", "/v1/kv/x", 503, refused("abandoned"), true},
 		{"PUT", "/v1/kv/x", 503, refused("diskFull"), false},
 		{"PUT", "/v1/kv/x", 503, refused("tooMany"), false},
 		{"PUT", "/v1/kv/x", 503, "no JSON", false},
