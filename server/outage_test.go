@@ -86,10 +86,15 @@ func (w *faultyLink) serve(from net.Conn) {
 		})
 	}
 	select {
-	case <-lost:
-		<-w.over
 	case <-ended:
 	case <-w.over:
+	}
+	// An outage also ends the copying. The connection must then stay open, because closing it would
+	// tell the servers that it is dead.
+	select {
+	case <-lost:
+		<-w.over
+	default:
 	}
 	_, _ = from.Close(), to.Close()
 	both.Wait()
@@ -166,30 +171,35 @@ func TestClusterComesBackWhenTheNetworkDoes(t *testing.T) {
 func TestRequestIsNotLeftOnADeadConnection(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()
-	c, links := newProxiedCluster(t, 2, func(cfg *server.Config) { cfg.Timeout = time.Hour })
-	c.until("the same server leads again", func() bool {
-		leader, entry := c.leader(), c.follower()
-		links[leader].blackhole(true)
-		answers := make(chan answer, 1)
-		go func() {
-			answers <- c.ask(entry, "PUT", "/v1/kv/x", "value", wire.HeaderSession,
-				uuid.NewString(), wire.HeaderSeq, "1")
-		}()
-		c.until("it no longer leads", func() bool {
-			return c.servers[leader].Status().Role != raft.Leader
-		})
-		links[leader].blackhole(false)
-		select {
-		case a := <-answers:
-			// The write may have reached the old leader, so its outcome can be unknown.
-			unknown := a.status == http.StatusGatewayTimeout &&
-				strings.Contains(string(a.body), `"why":"lostLeadership"`)
-			if a.status != http.StatusOK && a.status != http.StatusServiceUnavailable && !unknown {
-				t.Errorf("%d %s", a.status, a.body)
-			}
-		case <-time.After(patience):
-			t.Fatal("the request waits for a connection that is dead")
-		}
-		return c.leader() == leader
+	c, links := newProxiedCluster(t, 2, func(cfg *server.Config) {
+		// S1 wins every election, but it steps down during the outage.
+		fixedLeader(cfg)
+		cfg.Raft.CheckQuorum = true
+		cfg.Timeout = time.Hour
 	})
+	leader, entry := c.leader(), c.follower()
+	links[leader].blackhole(true)
+	answers := make(chan answer, 1)
+	go func() {
+		answers <- c.ask(entry, "PUT", "/v1/kv/x", "value", wire.HeaderSession,
+			uuid.NewString(), wire.HeaderSeq, "1")
+	}()
+	c.until("it no longer leads", func() bool {
+		return c.servers[leader].Status().Role != raft.Leader
+	})
+	links[leader].blackhole(false)
+	select {
+	case a := <-answers:
+		// The write may have reached the old leader, so its outcome can be unknown.
+		unknown := a.status == http.StatusGatewayTimeout &&
+			strings.Contains(string(a.body), `"why":"lostLeadership"`)
+		if a.status != http.StatusOK && a.status != http.StatusServiceUnavailable && !unknown {
+			t.Errorf("%d %s", a.status, a.body)
+		}
+	case <-time.After(patience):
+		t.Fatal("the request waits for a connection that is dead")
+	}
+	if got := c.leader(); got != leader {
+		t.Errorf("the leader after the outage is %v, want %v", got, leader)
+	}
 }
