@@ -26,8 +26,8 @@ func isSelected(flags *flag.FlagSet) (selected bool) {
 // unless a flag such as -run or -short=false is passed; see isSelected.
 func Short() bool { return testing.Short() || !isSelected(flag.CommandLine) }
 
-// LeftToCheck reports whether a plain 'go test' must leave the whole package to the given parts of
-// 'make check', and if so prints that. Call it at the start of TestMain.
+// LeftToCheck reports whether a plain 'go test' must skip the whole package. If so, it prints that
+// the given parts of 'make check' run these tests. Call it at the start of TestMain.
 func LeftToCheck(parts string) bool {
 	flag.Parse()
 	if isSelected(flag.CommandLine) {

@@ -26,9 +26,10 @@ func (c *cluster) applyRemedy() bool {
 	return c.restoreFromLearner() || c.restartWaiting() || c.restartAfterOldLearner()
 }
 
-// restartAfterOldLearner restarts the doubtful members of a group whose leader was a learner of
-// release 0.7 or earlier, and has stepped down before they recovered. This advice is in
-// docs/compatibility.md, and not in a message. It reports whether it restarted any.
+// restartAfterOldLearner follows the advice of docs/compatibility.md for a group in which all
+// voters have lost their data. A learner of release 0.7 or earlier then becomes the leader, but may
+// step down before the voters have recovered. The function restarts the members that are still in
+// doubt, and reports whether there were any.
 func (c *cluster) restartAfterOldLearner() (restarted bool) {
 	for r := range c.replicas {
 		if c.histories[r.group].oldLearner && c.leader(r.group) == nil && r.status.Doubtful {

@@ -131,8 +131,8 @@ func (s *spaceRun) checkRemedy(message string) {
 	}
 }
 
-// writeWithoutFaults runs writes while a client holds a lock, and checks that only full servers
-// stop leading.
+// writeWithoutFaults runs writes while a client holds a lock, and checks that only servers with a
+// full disk stop leading.
 func (s *spaceRun) writeWithoutFaults(startWrites func() (wait func())) {
 	release := s.holdLock()
 	defer release()

@@ -14,8 +14,8 @@ const (
 	slowPeriod       = 15 * time.Second
 )
 
-// holdLock acquires a lock in a key-value group, and often slows down the snapshots. It returns a
-// function that checks that the lock is still held, and releases it.
+// holdLock acquires a lock in a key-value group, and fails the run if the lock is lost. In two of
+// three calls it also injects slow snapshots. The returned function ends the check and the delay.
 func (s *spaceRun) holdLock() (release func()) {
 	g := pick(s.random, s.data...)
 	if g.machine != kvMachine || !s.mustAcceptWrites() {

@@ -92,8 +92,8 @@ func (a *Account) expectsFailure() bool {
 // gain returns how much the group would free with a snapshot of what it has applied so far.
 func (a *Account) gain() int64 { return a.files.Covered + a.files.Unsealed - a.MinSnapshot }
 
-// mayFit reports whether the group's next snapshot fits into the given free space, together with
-// the part of the reserve that snapshots may use. If the machine does not report its size, mayFit
+// mayFit reports whether the group's next snapshot is no larger than the given free space plus the
+// part of the reserve that snapshots may use. If the machine does not report its size, mayFit
 // returns true, because only writing the snapshot can show whether it fits.
 func (a *Account) mayFit(space int64) bool {
 	return a.MinSnapshot != a.MaxSnapshot || a.MaxSnapshot <= space+a.budget.snapshotShare

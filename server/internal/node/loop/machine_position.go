@@ -57,8 +57,9 @@ func (c *positionCheck) beforeBatch() {
 	c.verify()
 }
 
-// afterBatch reads the position too. Otherwise a second writer that undoes the batch would look
-// like a position that lags.
+// afterBatch records the batch's position, and reads the stored one. If another process then
+// restores the earlier position, the next check sees it move backwards. Without this read, the
+// position would only seem to lag.
 func (c *positionCheck) afterBatch(last machine.Position) {
 	if c != nil {
 		c.tracker.Pass(last)
