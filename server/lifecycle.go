@@ -35,9 +35,9 @@ const (
 var errShutDown = errors.New("the server was shut down meanwhile")
 
 // Start recovers the saved data, binds the port, loads the newest snapshot, and then lets the node
-// take part in elections. With the memory store this can take up to a second. If the port is in
-// use, Start fails before it has reset or restored the state machine. Connections that arrive
-// during the start wait for its end. After an error nothing is left open.
+// take part in elections. A server without data first waits for up to a second, unless Config.New
+// is set. If the port is in use, Start fails before it has reset or restored the state machine.
+// Connections that arrive during the start wait for its end. After an error nothing is left open.
 //
 // The context limits the start, not the life of the server. If it ends during a restore, the next
 // read in the machine's RestoreFrom fails. Start always waits for the machine's method to return.

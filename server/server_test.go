@@ -187,6 +187,40 @@ func TestMemoryNodeNeverRepeatsItsIncarnation(t *testing.T) {
 	}
 }
 
+func TestSingleServerThatRestartsEmptyGetsAHigherBootNumber(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, func(cfg *server.Config) { cfg.Dir = t.TempDir() })
+	last := c.servers[1].Status().Boot
+	for range 3 {
+		c.shutdown(1)
+		boot := c.start(1).Status().Boot
+		if boot <= last {
+			t.Errorf("boot number %d follows %d", boot, last)
+		}
+		last = boot
+	}
+}
+
+// A program's test may advance its clock only after Start has returned.
+func TestEmptyServerStartsWhileItsClockStandsStill(t *testing.T) {
+	t.Parallel()
+	const seconds = 1_800_000_000
+	c := newCluster(t, 0, func(cfg *server.Config) {
+		cfg.New, cfg.Clock = false, func() raft.Time { return seconds*raft.Second + 900*raft.Millisecond }
+	})
+	c.listenFor(1)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	s := c.build(1)
+	if err := s.Start(ctx); err != nil {
+		t.Fatal(err)
+	}
+	c.servers[1] = s
+	if boot := s.Status().Boot; boot != seconds {
+		t.Errorf("the boot number is %d, want %d", boot, seconds)
+	}
+}
+
 func TestStartAndShutdownKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	var steps []server.Step

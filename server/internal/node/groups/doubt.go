@@ -99,14 +99,16 @@ func (g *group) describeEmptyDir() string {
 // awaitNextSecond sleeps until the clock reaches the next full second, and returns that Unix time.
 // A server needs a boot number that is greater than those of its earlier runs. If it has no
 // reliable record of them, it uses this time. The sleep ensures that no earlier run started in the
-// same second.
+// same second. It sleeps only once, because a clock that a test supplies may stand still.
+//
+// The number is still too low if the clock was set back, or if the server has just restarted more
+// than once per second with its data, because each restart increments it. A leader then learns of
+// the lost data from the flag Forgot in the server's responses.
 func awaitNextSecond(ctx context.Context, clock func() raft.Time) (uint32, error) {
-	next := clock()/raft.Second + 1
-	for left := next*raft.Second - clock(); left > 0; left = next*raft.Second - clock() {
-		timeutil.Sleep(ctx, time.Duration(left)*time.Microsecond)
-		if err := ctx.Err(); err != nil {
-			return 0, fmt.Errorf("waiting for the next second: %w", err)
-		}
+	now := clock()
+	next := now/raft.Second + 1
+	if !timeutil.Sleep(ctx, time.Duration(next*raft.Second-now)*time.Microsecond) {
+		return 0, fmt.Errorf("waiting for the next second: %w", ctx.Err())
 	}
 	return uint32(next), nil
 }

@@ -126,7 +126,7 @@ func (g *group) openFileStore(ctx context.Context) (*store.File, error) {
 	if !first {
 		return f, nil
 	}
-	if r := f.Report(); (r.Formatted || r.Copied) && !g.cfg.New && !g.cfg.soleFounder() {
+	if r := f.Report(); (r.Formatted || r.Copied) && !g.cfg.New {
 		_, err = awaitNextSecond(ctx, n.Clock)
 	}
 	if err == nil {
