@@ -35,6 +35,7 @@ type Budget struct {
 
 	stalled    condition // a claim is waiting, and no space can be reclaimed
 	low        condition // the next snapshot would leave less than a segment free
+	exhausted  condition // even after reclaiming, there would be no space for deletes and renewals
 	nearlyFull condition
 	writesWait condition // see Plan.WritesWait
 }

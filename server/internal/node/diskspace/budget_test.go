@@ -99,6 +99,32 @@ func TestABriefShortageIsNotAFullDisk(t *testing.T) {
 	}
 }
 
+// A sample can underestimate the available space: a snapshot that is removed during sampling may be
+// counted as neither free nor reclaimable.
+func TestOneLowSampleDelaysDeletesButDoesNotRefuseThem(t *testing.T) {
+	const correct, low = 46 * mib, 4 * mib
+	files := store.Usage{Covered: 46 * mib}
+	a, _ := planned(100, keys(46), files, time.Second)
+	s := Sample{At: a.budget.now, UsesReserve: true, Files: map[*Account]store.Usage{a: files}}
+	for i, step := range []struct {
+		free   int64
+		want   Level
+		grants bool
+	}{
+		{low, AcceptsDeletes, false},
+		{correct, AcceptsDeletes, true},
+		{low, AcceptsDeletes, false},
+		{low, AcceptsNone, false},
+		{correct, AcceptsDeletes, true},
+	} {
+		s.At, s.Free = s.At.Add(patience), step.free
+		level := a.budget.Plan(&s).Orders[a].Level
+		if grants := a.ClaimLog(100, raft.ClaimDelete); level != step.want || grants != step.grants {
+			t.Errorf("sample %d: got level %d and %v, want %d and %v", i, level, grants, step.want, step.grants)
+		}
+	}
+}
+
 func TestALeadersSnapshotMustLeaveHeadroom(t *testing.T) {
 	for size, want := range map[uint64]bool{46: true, 60: false} {
 		a, _ := planned(100, keys(10), store.Usage{Covered: 10 * mib}, 0)

@@ -89,6 +89,7 @@ func (b *Budget) Plan(s *Sample) Plan {
 	if next != nil {
 		wanted += next.MaxSnapshot
 	}
+	b.exhausted.observe(s.At, free <= -b.deleteShare)
 	b.nearlyFull.observe(s.At, headroom > 0 && free-headroom < min(b.Segment, s.Size/16))
 	// The previous snapshot is a fallback, so it stays if space is short only during a snapshot.
 	b.low.observe(s.At, b.free+t.partial < headroom+b.Segment)
@@ -96,7 +97,7 @@ func (b *Budget) Plan(s *Sample) Plan {
 	p := Plan{Orders: map[*Account]Order{}, Hurry: low || t.spare <= 2*t.garbage,
 		NearlyFull: b.nearlyFull.holds, WritesWait: b.writesWait.holds}
 	for a := range s.Files {
-		o := Order{Level: a.level(free-headroom, free), Retry: a.wanted > 0,
+		o := Order{Level: a.level(free - headroom), Retry: a.wanted > 0,
 			Evict: a.files.Obsolete > 0 && (forced || low && !a.Sending)}
 		// Only a snapshot shows whether deletes have made a custom machine smaller.
 		o.Snapshot = a.Failed || o.Level == AcceptsDeletes && a.MinSnapshot != a.MaxSnapshot
@@ -171,9 +172,8 @@ func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingH
 	return next, waitingHelps
 }
 
-// level returns the group's level. margin is the space that reclaiming would leave for the log, and
-// free includes the headroom too.
-func (a *Account) level(margin, free int64) Level {
+// level returns the group's level. margin is the space that reclaiming would leave for the log.
+func (a *Account) level(margin int64) Level {
 	b := a.budget
 	if a.full.holds {
 		margin -= b.Step
@@ -182,7 +182,7 @@ func (a *Account) level(margin, free int64) Level {
 	switch {
 	case !a.full.holds:
 		return AcceptsAll
-	case a.CanDelete && free > -b.deleteShare:
+	case a.CanDelete && !b.exhausted.holds:
 		return AcceptsDeletes
 	}
 	return AcceptsNone
