@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/uuid"
+
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
@@ -255,12 +257,15 @@ func (f *filled) remove(i int) {
 	f.awaitAccepted("DELETE", f.key(i))
 }
 
-// awaitAccepted repeats a request until it is no longer refused because of a full disk.
+// awaitAccepted repeats a request until it is no longer refused because of a full disk. All
+// attempts use the same session and sequence number, so the request is applied only once, even if an
+// attempt that timed out took effect.
 func (f *filled) awaitAccepted(method, path string) {
 	f.t.Helper()
+	session := []string{wire.HeaderSession, uuid.NewString(), wire.HeaderSeq, "1"}
 	f.until(method+" is accepted", func() bool {
 		// The reserve may be used up until the servers have compacted their logs.
-		a := f.request(f.leader(), method, path, "")
+		a := f.request(f.leader(), method, path, "", session...)
 		if a.status != http.StatusOK && a.problem(f.t).Why != "diskFull" {
 			f.t.Fatalf("%s %s: %d %s", method, path, a.status, a.body)
 		}

@@ -97,9 +97,13 @@ func (c *Client) Once(method, url, body string, header ...string) (r Response) {
 // Do sends a request and retries it while it fails because of an election. It returns the first
 // response that is a success or a failure of another kind.
 //
-// A refused request is always safe to retry. A request whose outcome is unknown is retried only if
+// A refused attempt is always safe to retry. A request whose outcome is unknown is retried only if
 // it is idempotent: a read, a membership change, or a key-value write, to which Do adds a session.
 // For a ledger append, Do reads the ledger to find out whether the append was applied.
+//
+// Do returns the last attempt's response. Even if that is a refusal, an earlier attempt may have
+// timed out but been applied. A test that may repeat a write must therefore pass the same session
+// and sequence headers to every call, including the first.
 func (c *Client) Do(method, url, body string, header ...string) Response {
 	c.t.Helper()
 	path := pathOf(url)
