@@ -228,7 +228,10 @@ func (a *Account) ClaimLocalSnapshot() bool {
 	fits := a.MaxSnapshot <= t.unclaimed || t.pending == 0 && a.mayFit(t.unclaimed)
 	a.wantsSnapshot = !fits || !a.snapshotKeepsHeadroom(t.spare)
 	if !a.wantsSnapshot {
-		a.local, b.credit = max(a.MaxSnapshot+a.uncertainty(t.spare), 1), 0
+		// A machine of unknown size may also need the space that other groups will reclaim. Count
+		// at most t.spare of that space, so that the claim does not block renewals.
+		reclaimable := min(t.garbage-a.garbage(), t.spare)
+		a.local, b.credit = max(a.MaxSnapshot+a.uncertainty(t.spare+reclaimable), 1), 0
 	}
 	return !a.wantsSnapshot
 }

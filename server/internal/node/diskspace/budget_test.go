@@ -76,6 +76,26 @@ func TestTheFirstSnapshotOfACustomMachineLeavesLittleForTheLog(t *testing.T) {
 	}
 }
 
+func TestTheFirstSnapshotOfACustomMachineAlsoClaimsWhatOtherGroupsReclaim(t *testing.T) {
+	b := NewBudget(mib)
+	custom, other := b.NewAccount(), b.NewAccount()
+	custom.Report(State{MaxSnapshot: 16 * mib})
+	other.Report(keys(0))
+	s := Sample{At: time.Unix(1, 0), Free: 116 * mib,
+		Files: map[*Account]store.Usage{custom: {Covered: 16 * mib}, other: {Covered: 16 * mib}}}
+	b.Plan(&s)
+	claimed, renews := custom.ClaimLocalSnapshot(), other.ClaimLog(100, raft.ClaimDelete)
+	s.Free, s.Files[other] = 132*mib, store.Usage{}
+	b.Plan(&s)
+	granted := 0
+	for custom.ClaimLog(mib, raft.ClaimProposal) {
+		granted++
+	}
+	if !claimed || !renews || granted != 4 {
+		t.Errorf("the snapshot was granted: %v, a renewal: %v, and then %d MiB of log", claimed, renews, granted)
+	}
+}
+
 func TestAnotherProgramDoesNotMakeTheLogUseTheHeadroom(t *testing.T) {
 	files := store.Usage{Covered: 30 * mib}
 	a, _ := planned(100, State{MinSnapshot: 30 * mib, MaxSnapshot: 30 * mib}, files, 0)
