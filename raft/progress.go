@@ -42,6 +42,10 @@ type progress struct {
 	inflight []sentRun
 	window   int // bytes of bodies among them
 
+	// resendRound is the round that began when a rejection last ended the state Replicate. It is 0
+	// without Config.Space.
+	resendRound uint64
+
 	// Replicate, with Config.LazyInterval: see lazy.go.
 	lazy      bool // the last commit did not need it
 	postponed bool // it has entries that wait until lazyUntil

@@ -351,6 +351,15 @@ func (n *Node) appendRefused(p *progress, r *AppendEntriesReply) {
 		return // an answer to what has since been settled
 	case p.state == Probe && r.Rejected != p.next-1:
 		return // an answer to an earlier probe
+	case p.state == Replicate && r.Round < p.resendRound:
+		return // the missing entries have been sent again since
+	}
+	if n.cfg.Space != nil && p.state == Replicate {
+		// A follower that skips one append for lack of space rejects all later ones in flight. Each
+		// rejection could make the leader resend its whole window, and saturate a slow link. A new
+		// round separates those rejections from the replies to the entries that are sent again.
+		n.round++
+		p.resendRound = n.round
 	}
 	agrees := n.log.agreesUpTo(r.Hint, r.HintTerm)
 	p.next = n.rules.NextAfterRefusal(p.match, r.Rejected, agrees)

@@ -52,6 +52,35 @@ func TestFollowersThatWaitForSpaceKeepTheirLeaderAndAreNotFull(t *testing.T) {
 	}
 }
 
+func TestRejectionsInFlightDoNotMakeALeaderResendEntriesRepeatedly(t *testing.T) {
+	r, followers := withBudgets(t)
+	followers.denies = true
+	r.propose(1, "x")
+	r.deliver(1, 2)
+	followers.denies = false
+	for range 5 { // S2 replies to each heartbeat, but its replies are delayed
+		r.wait(1, 30*ms)
+		for r.deliver(1, 2) {
+		}
+	}
+	for r.deliver(2, 1) {
+	}
+	copies := 0
+	for _, m := range r.wire {
+		if a, ok := m.Body.(*raft.AppendEntries); ok && m.To == 2 {
+			copies += len(a.Entries)
+		}
+	}
+	if copies != 2 {
+		t.Errorf("the entry was resent %d times, want once as a probe and once after it", copies)
+	}
+	r.wire = nil // the leader must still notice that these copies are lost
+	r.beat()
+	if last := r.m(2).node.Status().Last.Index; last != 2 {
+		t.Errorf("the follower's log ends at %d, want 2", last)
+	}
+}
+
 func TestALeaderLimitsItsUncommittedEntries(t *testing.T) {
 	r, _ := withBudgets(t)
 	leader, command := r.m(1).node, strings.Repeat("x", 1<<20)
