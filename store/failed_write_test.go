@@ -85,6 +85,22 @@ func TestASnapshotFailsIfAnEarlierWriteIsReportedAsLost(t *testing.T) {
 	}
 }
 
+func TestTheReserveStaysIfSpaceIsFreedJustAfterAWriteHasFailed(t *testing.T) {
+	disk, m := crashfs.New(1), &storetest.Model{}
+	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{Free: func() (uint64, error) {
+		disk.Room(disk.Used() + 30<<20) // an old snapshot is removed before the store measures
+		return 30 << 20, nil
+	}})
+	if err != nil || f.Reserve(1<<20) != nil {
+		t.Fatal(err)
+	}
+	disk.Room(disk.Used())
+	grown(t, f, m, 500_000)
+	if f.Full() {
+		t.Errorf("the store is full with %d bytes left, although 30 MiB are free", f.Left())
+	}
+}
+
 func TestSpaceThatIsFreedDuringASnapshotIsNoticed(t *testing.T) {
 	disk, m := crashfs.New(1), &storetest.Model{}
 	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{Free: func() (uint64, error) {
