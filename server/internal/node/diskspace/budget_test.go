@@ -145,6 +145,37 @@ func TestOneLowSampleDelaysDeletesButDoesNotRefuseThem(t *testing.T) {
 	}
 }
 
+// After a restart, the whole log counts as reclaimable until it is applied. If nothing can commit
+// without this follower, and it has no space for the next entry, that never happens.
+func TestAFollowerThatCanNeitherAppendNorReclaimIsFull(t *testing.T) {
+	for name, relieve := range map[string]func(*Account, *Sample){
+		"the disk is enlarged": func(_ *Account, s *Sample) { s.Free, s.UsesReserve = 100*mib, false },
+		"entries commit":       func(a *Account, _ *Sample) { a.Report(State{CanDelete: true, Applying: true}) },
+	} {
+		b := NewBudget(mib)
+		a := b.NewAccount()
+		a.Report(keys(0))
+		s := Sample{At: time.Unix(1, 0), Free: 5 * mib / 2, UsesReserve: true,
+			Files: map[*Account]store.Usage{a: {Uncovered: 27 * mib}}}
+		level := b.Plan(&s).Orders[a].Level
+		for i := range 10 {
+			// A full follower rejects entries without a claim.
+			if level == AcceptsAll && a.ClaimLog(mib, raft.ClaimDelete) {
+				t.Fatal("the entry was granted")
+			}
+			s.At = s.At.Add(patience)
+			level = b.Plan(&s).Orders[a].Level
+			if i >= 2 && level != AcceptsNone {
+				t.Fatalf("sample %d has the level %d, want %d", i, level, AcceptsNone)
+			}
+		}
+		relieve(a, &s)
+		if level := b.Plan(&s).Orders[a].Level; level != AcceptsAll {
+			t.Errorf("after %s, the level is %d, want %d", name, level, AcceptsAll)
+		}
+	}
+}
+
 func TestALeadersSnapshotMustLeaveHeadroom(t *testing.T) {
 	for size, want := range map[uint64]bool{46: true, 60: false} {
 		a, _ := planned(100, keys(10), store.Usage{Covered: 10 * mib}, 0)

@@ -85,6 +85,10 @@ func (b *Budget) Plan(s *Sample) Plan {
 	next, waitingHelps := b.nextToReclaim(&t, wanted)
 	b.idle = !waitingHelps && t.unclaimed == b.free
 	b.stalled.observe(s.At, !waitingHelps && wanted > 0)
+	b.updateStuck(&t, wanted, waitingHelps)
+	if b.stuck {
+		free = t.unclaimed
+	}
 	b.writesWait.observe(s.At, waitingHelps && wanted > 0 && t.spare <= 0 && free > headroom)
 	if next != nil {
 		wanted += next.MaxSnapshot
@@ -142,6 +146,18 @@ func (b *Budget) waitingClaims() (wanted int64, offerWaits bool) {
 		b.requestSample()
 	}
 	return wanted, offerWaits
+}
+
+// updateStuck records whether the server can neither append to its log nor reclaim any of it.
+// Entries count as reclaimable until they are applied, but if the quorum needs this server, they
+// cannot commit before it has appended more. The disk is then full. A full server makes no claims,
+// so it stays stuck until it has more space or can reclaim some.
+func (b *Budget) updateStuck(t *totals, wanted int64, waitingHelps bool) {
+	if waitingHelps || t.unclaimed > -b.deleteShare {
+		b.stuck = false
+	} else if b.stalled.holds && !b.mayBorrow(t, wanted) {
+		b.stuck = true
+	}
 }
 
 // nextToReclaim returns the group that should take a snapshot now, or nil. It also reports whether
