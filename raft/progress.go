@@ -42,8 +42,9 @@ type progress struct {
 	inflight []sentRun
 	window   int // bytes of bodies among them
 
-	// resendRound is the round that began when a rejection last ended the state Replicate. It is 0
-	// without Config.Space.
+	// resendRound is the round that began the last time a rejection moved this member out of the
+	// state Replicate. In that state, the leader ignores rejections from earlier rounds. It is 0 if
+	// Config.Space is not set.
 	resendRound uint64
 
 	// Replicate, with Config.LazyInterval: see lazy.go.

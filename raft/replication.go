@@ -352,7 +352,7 @@ func (n *Node) appendRefused(p *progress, r *AppendEntriesReply) {
 	case p.state == Probe && r.Rejected != p.next-1:
 		return // an answer to an earlier probe
 	case p.state == Replicate && r.Round < p.resendRound:
-		return // the missing entries have been sent again since
+		return // the leader has already resent the missing entries
 	}
 	if n.cfg.Space != nil && p.state == Replicate {
 		// A follower that skips one append for lack of space rejects all later ones in flight. Each

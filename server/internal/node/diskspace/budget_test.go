@@ -145,8 +145,8 @@ func TestOneLowSampleDelaysDeletesButDoesNotRefuseThem(t *testing.T) {
 	}
 }
 
-// After a restart, the whole log counts as reclaimable until it is applied. If nothing can commit
-// without this follower, and it has no space for the next entry, that never happens.
+// After a restart, no entry has been applied yet, so the budget expects to reclaim the whole log. If
+// the quorum needs this follower, and it has no space for the next entry, the log is never applied.
 func TestAFollowerThatCanNeitherAppendNorReclaimIsFull(t *testing.T) {
 	for name, relieve := range map[string]func(*Account, *Sample){
 		"the disk is enlarged": func(_ *Account, s *Sample) { s.Free, s.UsesReserve = 100*mib, false },
@@ -159,7 +159,7 @@ func TestAFollowerThatCanNeitherAppendNorReclaimIsFull(t *testing.T) {
 			Files: map[*Account]store.Usage{a: {Uncovered: 27 * mib}}}
 		level := b.Plan(&s).Orders[a].Level
 		for i := range 10 {
-			// A full follower rejects entries without a claim.
+			// A full follower rejects entries, and does not try to claim space for them.
 			if level == AcceptsAll && a.ClaimLog(mib, raft.ClaimDelete) {
 				t.Fatal("the entry was granted")
 			}

@@ -149,9 +149,11 @@ func (b *Budget) waitingClaims() (wanted int64, offerWaits bool) {
 }
 
 // updateStuck records whether the server can neither append to its log nor reclaim any of it.
-// Entries count as reclaimable until they are applied, but if the quorum needs this server, they
-// cannot commit before it has appended more. The disk is then full. A full server makes no claims,
-// so it stays stuck until it has more space or can reclaim some.
+// The budget expects to reclaim the space of unapplied entries later. But if the quorum needs this
+// server, those entries cannot commit until it has appended more. The disk then counts as full.
+//
+// A full server stops claiming space, which ends the condition stalled. Therefore stuck stays set
+// until the server has more space or can reclaim some.
 func (b *Budget) updateStuck(t *totals, wanted int64, waitingHelps bool) {
 	if waitingHelps || t.unclaimed > -b.deleteShare {
 		b.stuck = false
@@ -188,7 +190,8 @@ func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingH
 	return next, waitingHelps
 }
 
-// level returns the group's level. margin is the space that reclaiming would leave for the log.
+// level returns which commands the group accepts. margin is the space that would be available to
+// the log after reclaiming.
 func (a *Account) level(margin int64) Level {
 	b := a.budget
 	if a.full.holds {
