@@ -83,10 +83,22 @@ func (b *browser) goesOnInASimulation(down int) {
 // readsAMessage takes one that passed between two processes, while the picture waits.
 func (b *browser) readsAMessage() {
 	b.t.Helper()
-	b.takeOne()
-	b.strike("Enter")
-	b.is("it says how long it took", `/^after [0-9.]+ ms$/.test(document
-		.querySelector("inspect-panel .arrives")?.textContent)`)
+	const arrives = `[...document.querySelectorAll("inspect-panel .arrives")]
+		.filter(e => e.checkVisibility()).map(e => e.textContent).join()`
+	// Selecting a message pauses the picture. If that happens before the message is delivered, it
+	// has neither a duration nor an outcome, so the test needs another one.
+	b.eventually("a delivered message is selected", func() bool {
+		b.takeOne()
+		b.strike("Enter")
+		b.is("it says how long it took, or that this is not known",
+			`/^(after [0-9.]+ ms|not known)$/.test(`+arrives+`)`)
+		if eval[bool](b, arrives+` !== "not known"`) {
+			return true
+		}
+		b.strike("Escape")
+		b.is("the message is closed", arrives+` === ""`)
+		return false
+	})
 	b.is("it shows the recorded decision with its values", `/currentTerm \d/.test(document
 		.querySelector("inspect-panel .checks:has([aria-current]) code")?.textContent)`)
 	b.shot("live-message")
