@@ -119,7 +119,7 @@ func (h *Host) releaseWrites() {
 // mayBeRenewal reports whether a command may overtake writes that wait for space. A delete must
 // not overtake them. A client that stops waiting for a lock deletes its key, and the key would
 // remain if that delete overtook the pending create. The commands of a custom machine are opaque,
-// so any small one that its machine.Freer allows is treated as a renewal.
+// so a small command counts as a renewal if the machine's Frees method returns true for it.
 func (h *Host) mayBeRenewal(command []byte) bool {
 	const maxCustomBytes = 4 << 10
 	if h.kv != nil {

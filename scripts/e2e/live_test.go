@@ -85,8 +85,8 @@ func (b *browser) readsAMessage() {
 	b.t.Helper()
 	const arrives = `[...document.querySelectorAll("inspect-panel .arrives")]
 		.filter(e => e.checkVisibility()).map(e => e.textContent).join()`
-	// Selecting a message pauses the picture. If that happens before the message is delivered, it
-	// has neither a duration nor an outcome, so the test needs another one.
+	// Selecting a message pauses the picture. If that happens before the message is delivered,
+	// the inspector can show neither its duration nor its outcome, so select another message.
 	b.eventually("a delivered message is selected", func() bool {
 		b.takeOne()
 		b.strike("Enter")

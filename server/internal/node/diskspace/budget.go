@@ -32,7 +32,8 @@ type Budget struct {
 
 	credit int64 // how much log may be claimed without adding up the accounts again
 	idle   bool  // the last plan found nothing to reclaim, and no log was claimed since
-	stuck  bool  // see updateStuck
+
+	deadlocked bool // the log can neither grow nor be compacted; see updateDeadlocked
 
 	stalled    condition // a claim is waiting, and no space can be reclaimed
 	low        condition // the next snapshot would leave less than a segment free

@@ -85,9 +85,9 @@ func (b *Budget) Plan(s *Sample) Plan {
 	next, waitingHelps := b.nextToReclaim(&t, wanted)
 	b.idle = !waitingHelps && t.unclaimed == b.free
 	b.stalled.observe(s.At, !waitingHelps && wanted > 0)
-	b.updateStuck(&t, wanted, waitingHelps)
-	if b.stuck {
-		free = t.unclaimed
+	b.updateDeadlocked(&t, wanted, waitingHelps)
+	if b.deadlocked {
+		free = t.unclaimed // nothing will be reclaimed
 	}
 	b.writesWait.observe(s.At, waitingHelps && wanted > 0 && t.spare <= 0 && free > headroom)
 	if next != nil {
@@ -148,17 +148,17 @@ func (b *Budget) waitingClaims() (wanted int64, offerWaits bool) {
 	return wanted, offerWaits
 }
 
-// updateStuck records whether the server can neither append to its log nor reclaim any of it.
-// The budget expects to reclaim the space of unapplied entries later. But if the quorum needs this
-// server, those entries cannot commit until it has appended more. The disk then counts as full.
+// updateDeadlocked records whether the server can neither append to its log nor compact it.
+// Compaction requires that entries commit. If the quorum needs this server, they cannot commit
+// until it has appended more, for which it has no space. The disk then counts as full.
 //
-// A full server stops claiming space, which ends the condition stalled. Therefore stuck stays set
-// until the server has more space or can reclaim some.
-func (b *Budget) updateStuck(t *totals, wanted int64, waitingHelps bool) {
+// A server that rejects all writes makes no claims, so b.stalled no longer holds. The flag
+// therefore stays set until the server has more space or can reclaim some.
+func (b *Budget) updateDeadlocked(t *totals, wanted int64, waitingHelps bool) {
 	if waitingHelps || t.unclaimed > -b.deleteShare {
-		b.stuck = false
+		b.deadlocked = false
 	} else if b.stalled.holds && !b.mayBorrow(t, wanted) {
-		b.stuck = true
+		b.deadlocked = true
 	}
 }
 
