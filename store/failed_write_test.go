@@ -101,6 +101,20 @@ func TestTheReserveStaysIfSpaceIsFreedJustAfterAWriteHasFailed(t *testing.T) {
 	}
 }
 
+func TestAWriteUsesTheReserveIfAQuotaIsUsedUp(t *testing.T) {
+	disk, m := crashfs.New(1), &storetest.Model{}
+	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{
+		Free: func() (uint64, error) { return 30 << 20, nil }})
+	if err != nil || f.Reserve(1<<20) != nil {
+		t.Fatal(err)
+	}
+	disk.Room(disk.Used())
+	grown(t, f, m, 500_000)
+	if !f.Full() || f.Left() != 1<<20 {
+		t.Errorf("full: %v with %d bytes left, want true with the reserve's size", f.Full(), f.Left())
+	}
+}
+
 func TestSpaceThatIsFreedDuringASnapshotIsNoticed(t *testing.T) {
 	disk, m := crashfs.New(1), &storetest.Model{}
 	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{Free: func() (uint64, error) {

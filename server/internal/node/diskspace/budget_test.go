@@ -176,6 +176,27 @@ func TestAFollowerThatCanNeitherAppendNorReclaimIsFull(t *testing.T) {
 	}
 }
 
+func TestAFollowerThatCanStillBorrowSpaceIsNotFull(t *testing.T) {
+	b := NewBudget(mib)
+	a := b.NewAccount()
+	a.Report(keys(0))
+	s := Sample{At: time.Unix(1, 0), Free: 5 * mib, UsesReserve: true,
+		Files: map[*Account]store.Usage{a: {Uncovered: 27 * mib}}}
+	b.Plan(&s)
+	for i := range 10 {
+		if a.ClaimLog(mib, raft.ClaimAppend) {
+			t.Fatal("the entry was granted without borrowing")
+		}
+		s.At = s.At.Add(patience)
+		if level := b.Plan(&s).Orders[a].Level; level != AcceptsAll {
+			t.Fatalf("sample %d has the level %d, want %d", i, level, AcceptsAll)
+		}
+	}
+	if !a.ClaimLog(mib, raft.ClaimDelete) {
+		t.Error("the follower could not borrow space for the entry")
+	}
+}
+
 func TestALeadersSnapshotMustLeaveHeadroom(t *testing.T) {
 	for size, want := range map[uint64]bool{46: true, 60: false} {
 		a, _ := planned(100, keys(10), store.Usage{Covered: 10 * mib}, 0)
