@@ -18,7 +18,7 @@ func (b *pen) drawCauses() {
 	}
 	l := &b.p.lay
 	for i := range b.p.Places {
-		n, view, first := b.p.node(b.s, i), &b.p.servers[i], len(b.p.Shapes)
+		n, view, first := b.p.node(b.s, i), &b.p.servers[i], len(b.p.drafts)
 		c := b.causeOf(i)
 		if width := 1.7 * b.p.Places[i].box.hw; l.style == lanes && l.aside == l.traffic {
 			if values := b.valuesText(n, width); values != "" && b.v.Spotlight.HasValues(n.ID) {

@@ -264,8 +264,16 @@ func (p *Picture) nearestPlace(x, y float32) (nearest int) {
 	return nearest
 }
 
+// If a bridge crosses the line of a partition, the line would mislead without its label, which
+// therefore gets space earlier.
+func (b *pen) labelBridgedCuts()   { b.labelCuts(true) }
+func (b *pen) labelUnbridgedCuts() { b.labelCuts(false) }
+
 // labelCuts names each cut beside its handle, where there is space.
-func (b *pen) labelCuts() {
+func (b *pen) labelCuts(bridged bool) {
+	if bridged != (len(b.p.net.bridges) > 0) {
+		return
+	}
 	for i := 0; i < len(b.p.Spots) && b.p.net.cuts > 0; i++ {
 		if s := b.p.Spots[i]; s.Target.Kind == TargetScar {
 			b.labelCut(s, b.p.partitionText())

@@ -25,7 +25,7 @@ func (b *pen) drawDisk(i int, n *trace.NodeState) {
 		b.writeIn(r, theme.TextBody, b.t.Ink2, "empty")
 		return
 	}
-	first := len(b.p.Shapes)
+	first := len(b.p.drafts)
 	term := w.Number(narration.TermOf, uint64(n.SavedTerm))
 	vote, brief := b.say.VoteText(n.SavedVote)
 	if l.disk.stacked {
@@ -98,7 +98,7 @@ func (b *pen) drawUnsaved(i int, n *trace.NodeState, slot rect) bool {
 	if n.Vote == 0 {
 		text, brief = b.say.TermText(n), ""
 	}
-	switch first := len(b.p.Shapes); {
+	switch first := len(b.p.drafts); {
 	case !narration.HasDisk(n) || !n.Alive:
 		return false
 	case narration.SnapshotUnsaved(n):
@@ -135,7 +135,11 @@ func (b *pen) drawUnsavedBox(r rect, edge theme.Color, text, brief string) {
 
 // labelDisks writes the headings of the disks and the memories above the first lane.
 func (b *pen) labelDisks() {
-	d, lane := &b.p.lay.disk, b.p.Places[0].box
+	d := &b.p.lay.disk
+	if !d.shown() {
+		return
+	}
+	lane := b.p.Places[0].box
 	write := func(left, right float32, texts ...string) {
 		text, size := b.fit(right-left, theme.TextPanel, true, texts...)
 		r := rectAt(left, lane.top()-16*b.k, b.width(text, size, true)*b.k, 14*b.k)

@@ -87,8 +87,8 @@ func (b *pen) toggle(value *float32, on bool) float32 {
 
 // fade multiplies the opacity of all shapes from index first on by alpha.
 func (b *pen) fade(first int, alpha float32) {
-	for i := first; i < len(b.p.Shapes) && alpha < 1; i++ {
-		s := &b.p.Shapes[i]
+	for i := first; i < len(b.p.drafts) && alpha < 1; i++ {
+		s := &b.p.drafts[i]
 		s.Color = s.Color.Alpha(alpha)
 	}
 }

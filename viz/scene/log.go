@@ -42,7 +42,7 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 	if !n.Known || !b.p.lay.shows.logs {
 		return
 	}
-	first := len(b.p.Shapes)
+	first := len(b.p.drafts)
 	if b.p.lay.round() {
 		b.drawSmallLog(b.p.Places[place].log, n)
 	} else {
@@ -54,8 +54,8 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 	if n.Silent && world.NotVisible(n) {
 		down = 1 // its log may be out of date
 	}
-	for i := first; i < len(b.p.Shapes) && down > 0; i++ {
-		if s := &b.p.Shapes[i]; s.Color != b.t.Broken {
+	for i := first; i < len(b.p.drafts) && down > 0; i++ {
+		if s := &b.p.drafts[i]; s.Color != b.t.Broken {
 			s.Color = s.Color.Mix(s.Color.Grey(), 0.6*down)
 		}
 	}
@@ -108,7 +108,7 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 
 // drawOwnEntry draws an entry in a server's log.
 func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) {
-	view, first := &b.p.servers[place], len(b.p.Shapes)
+	view, first := &b.p.servers[place], len(b.p.drafts)
 	term, _ := n.Log.TermAt(i)
 	c := cell{index: i, term: term, saved: view.saved.at(i), committed: view.committed.at(i),
 		holder: n, skipped: b.say.Skipped(n, i)}

@@ -225,7 +225,7 @@ func (b *pen) findExits(place int, n *trace.NodeState) {
 func (b *pen) drawExits() {
 	for _, e := range b.p.exits {
 		t := float32(b.v.Wall-e.since) / float32(theme.ExitTime)
-		first, r, n := len(b.p.Shapes), e.from, b.p.node(b.s, e.place)
+		first, r, n := len(b.p.drafts), e.from, b.p.node(b.s, e.place)
 		c := cell{index: e.index, term: e.term, saved: 1, holder: n}
 		if e.compacted {
 			c.committed = 1

@@ -1,41 +1,24 @@
 package scene
 
 import (
-	"slices"
-
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// drawMessages draws the messages between servers. The most important
-// ones are drawn as words (message_pill.go), entries as cells (message_entry.go), and the rest as
-// icons. It first adds the lines along which words and cells move, and returns how many there are.
-func (b *pen) drawMessages() (lines int) {
-	all := &b.p.traffic
-	all.icons, all.searches, all.labelled = all.icons[:0], 0, token{}
-	b.findQueues()
-	queues := len(b.p.Shapes)
-	for i := range all.queues {
-		b.drawQueue(&all.queues[i])
+// The most important messages between servers are drawn as words (message_pill.go), entries as
+// cells (message_entry.go), and the rest as icons.
+
+// drawPaths draws the lines along which words and cells move.
+func (b *pen) drawPaths() {
+	if b.p.lay.style == cards { // like the links, these lines pass behind other cards
+		b.layer = networkLayer
 	}
-	b.labelQueues()
-	paths := len(b.p.Shapes)
-	b.placeCells()
-	b.placePills()
-	all.cells = slices.DeleteFunc(all.cells, func(c flyingCell) bool { return b.hasPill(c.flight) })
-	for i := range all.cells {
-		b.drawCellPath(&all.cells[i])
+	for i := range b.p.traffic.cells {
+		b.drawCellPath(&b.p.traffic.cells[i])
 	}
 	b.drawPillPaths()
-	lines = len(b.p.Shapes) - paths
-	b.drawIcons()
-	b.drawCells(false)
-	b.p.bringToFront(queues, paths)
-	b.labelToken()
-	b.labelDropped()
-	return lines
 }
 
 // drawIcons draws the messages that are not pills, cells or parts of a queue.
@@ -58,7 +41,7 @@ func (b *pen) drawIcons() {
 			b.drawDropped(f, &c, from, to, g)
 			continue
 		}
-		first := len(b.p.Shapes)
+		first := len(b.p.drafts)
 		b.drawFlight(f, &c, ease(g.t))
 		b.fade(first, mix(1, fadedOpacity, b.fadeOf(f)))
 		if f.Held {
@@ -129,7 +112,7 @@ func (b *pen) drawFlightAt(f *trace.Flight, x, y, alpha float32) {
 	if !dense && b.picked(targetOf(f)) {
 		b.ring(x, y, 16*k, 2*k, b.t.Accent)
 	}
-	switch first := len(b.p.Shapes); {
+	switch first := len(b.p.drafts); {
 	case !dense && alpha > 0:
 		b.drawIcon(f, x, y, b.messageColor(f))
 		b.fade(first, alpha)

@@ -32,7 +32,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 		return
 	}
 	b.shows(targetOf(f), x, y, 10*k)
-	d, first := dropped{from: from, to: to, why: f.Why, at: Point{x, y}}, len(b.p.Shapes)
+	d, first := dropped{from: from, to: to, why: f.Why, at: Point{x, y}}, len(b.p.drafts)
 	if age < 0 {
 		b.drawIcon(f, x, y, b.messageColor(f))
 	} else {

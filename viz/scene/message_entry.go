@@ -101,6 +101,9 @@ func (b *pen) hasCell(f *trace.Flight) bool {
 	return false
 }
 
+func (b *pen) drawEntriesInFlight()   { b.drawCells(false) }
+func (b *pen) drawSnapshotsInFlight() { b.drawCells(true) }
+
 // drawCells draws either the snapshots or the entries in flight, with the oldest one on top.
 func (b *pen) drawCells(snapshots bool) {
 	cells := b.p.traffic.cells
@@ -113,7 +116,7 @@ func (b *pen) drawCells(snapshots bool) {
 
 // drawCell draws a message as a cell. Several entries form a stack with the last one on top.
 func (b *pen) drawCell(c *flyingCell) {
-	f, r, k, shapes := c.flight, c.area, b.k, len(b.p.Shapes)
+	f, r, k, shapes := c.flight, c.area, b.k, len(b.p.drafts)
 	b.showsArea(targetOf(f), r)
 	switch m := f.Message.Body.(type) {
 	case *raft.InstallSnapshot:

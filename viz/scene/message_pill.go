@@ -53,6 +53,8 @@ func (b *pen) placePills() {
 		placed = append(placed, next)
 	}
 	p.pills = placed
+	p.traffic.cells = slices.DeleteFunc(p.traffic.cells,
+		func(c flyingCell) bool { return b.hasPill(c.flight) })
 }
 
 // pillArea returns the size of a pill with a font size.
@@ -215,7 +217,7 @@ func (b *pen) hasPill(f *trace.Flight) bool {
 // drawPillPaths draws a line from each pill's sender to the pill, and an arrow to its receiver.
 func (b *pen) drawPillPaths() {
 	for i := range b.p.pills {
-		p, k, first := &b.p.pills[i], b.k, len(b.p.Shapes)
+		p, k, first := &b.p.pills[i], b.k, len(b.p.drafts)
 		c, r := b.pillCourse(p), p.area
 		_, ink := b.termColors(p.term)
 		x, y := c.at(c.length)
@@ -269,7 +271,7 @@ func (b *pen) drawPillPaths() {
 
 func (b *pen) drawPills() {
 	for i := range b.p.pills {
-		p, first := &b.p.pills[i], len(b.p.Shapes)
+		p, first := &b.p.pills[i], len(b.p.drafts)
 		r, x := p.area, p.area.x
 		if p.target.Kind != Nothing {
 			b.showsArea(p.target, r)

@@ -33,6 +33,15 @@ func (b *pen) blocked(f *trace.Flight) bool {
 	return n != nil && n.Paused || b.s.Link(f.Message.From, f.Message.To).Clog
 }
 
+// drawQueues draws the messages that wait.
+func (b *pen) drawQueues() {
+	b.findQueues()
+	for i := range b.p.traffic.queues {
+		b.drawQueue(&b.p.traffic.queues[i])
+	}
+	b.labelQueues()
+}
+
 // findQueues groups the waiting messages by link. It finds none in a large, busy cluster, whose
 // messages are dots.
 func (b *pen) findQueues() {

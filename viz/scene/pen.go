@@ -14,13 +14,17 @@ import (
 // What draws one shape is called from hundreds of places. It is not copied into them: that would
 // make the stage 20 kB heavier and no frame faster.
 type pen struct {
-	p    *Picture
-	say  *narration.Narrator
-	s    *trace.State
-	v    *View
-	t    *theme.Theme
-	k    float32
-	spot int32 // what the next shapes show
+	p   *Picture
+	say *narration.Narrator
+	s   *trace.State
+	v   *View
+	t   *theme.Theme
+	k   float32
+
+	spot  int32 // what the next shapes show
+	layer layer // of the next shapes
+
+	firstLabel int // the index in Picture.taken of the first area that a label has reserved
 
 	flights   int  // to be shown
 	continues bool // this frame follows the last one, so changes are animated
@@ -31,12 +35,11 @@ type pen struct {
 
 	marks, focusedMarks markSet // those drawn so far; those on the server that has the focus
 	focused             bool    // the server that has the focus is being drawn
-
 }
 
 func (b *pen) put(s Shape) {
 	s.Spot = b.spot
-	b.p.Shapes = append(b.p.Shapes, s)
+	b.p.drafts = append(b.p.drafts, draft{Shape: s, layer: b.layer})
 }
 
 // shows begins something that can be hit; what is drawn until done belongs to it.
@@ -114,7 +117,7 @@ func (b *pen) text(x, y, size float32, align Align, c theme.Color, s string) {
 
 func (b *pen) bold(x, y, size float32, align Align, c theme.Color, s string) {
 	if b.text(x, y, size, align, c, s); s != "" {
-		b.p.Shapes[len(b.p.Shapes)-1].Bold = true
+		b.p.drafts[len(b.p.drafts)-1].Bold = true
 	}
 }
 

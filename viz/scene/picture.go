@@ -178,6 +178,8 @@ type Picture struct {
 
 	// These fields are valid for one frame.
 	view       View
+	pen        pen
+	drafts     []draft
 	taken      []rect           // the areas that texts must not cover
 	visitor    rect             // the part of the visitor's card that is drawn
 	requests   []clientRequests // by place
@@ -208,7 +210,8 @@ type Picture struct {
 func (p *Picture) Reset() {
 	p.Shapes, p.Points, p.Spots = p.Shapes[:0], p.Points[:0], p.Spots[:0]
 	p.taken, p.dropped, p.tip = p.taken[:0], p.dropped[:0], tooltip{}
-	p.entries, p.owners = p.entries[:0], p.owners[:0]
+	p.drafts, p.entries, p.owners = p.drafts[:0], p.entries[:0], p.owners[:0]
+	p.traffic.icons, p.traffic.searches, p.traffic.labelled = p.traffic.icons[:0], 0, token{}
 }
 
 // Place tells where a node stands and the radius of its fill; false if it is not in the picture.

@@ -42,6 +42,12 @@ func (s *seatsView) update(next narration.Seats) {
 // corner returns the corner radius for a seat or for an area around seats.
 func (s *seatsView) corner(r rect) float32 { return tokenCorner(r, s.Index == 0) }
 
+func (b *pen) drawAllSeats() {
+	for place := range b.p.servers {
+		b.drawSeats(place)
+	}
+}
+
 // drawSeats draws the seats of the server at a place, if it has any.
 func (b *pen) drawSeats(place int) {
 	s, k := &b.p.servers[place].seats, b.k

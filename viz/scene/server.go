@@ -14,7 +14,7 @@ import (
 func (b *pen) drawServers() {
 	for i := range b.p.Places {
 		n, pl, view := b.p.node(b.s, i), &b.p.Places[i], &b.p.servers[i]
-		first, target := len(b.p.Shapes), Target{Kind: TargetNode, Node: n.ID}
+		first, target := len(b.p.drafts), Target{Kind: TargetNode, Node: n.ID}
 		b.toggle(&view.down, b.say.IsDown(n))
 		b.toggle(&view.crown, b.say.Leads(n))
 		candidate := facts.Running(n) && n.Role == raft.Candidate

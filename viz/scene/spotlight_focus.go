@@ -59,8 +59,8 @@ func holdsNamed(sp *Spotlight, n *trace.NodeState) bool {
 // dim blends all shapes from index first on into the background. amount ranges from 0 to 1. Text is
 // blended less, so that it stays legible.
 func (b *pen) dim(first int, amount float32, background theme.Color) {
-	for i := first; i < len(b.p.Shapes) && amount > 0; i++ {
-		s, by := &b.p.Shapes[i], 0.45*amount
+	for i := first; i < len(b.p.drafts) && amount > 0; i++ {
+		s, by := &b.p.drafts[i], 0.45*amount
 		if s.Kind == Text {
 			by = 0.36 * amount
 		}

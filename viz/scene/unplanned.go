@@ -70,7 +70,7 @@ func (b *pen) drawAfterimage(f *trace.Flight, from, to int, age float32) {
 		b.cutEffectOn(f, from, to) != notCut || !b.v.Playing && !b.picked(targetOf(f)) {
 		return
 	}
-	c, first := b.course(from, to), len(b.p.Shapes)
+	c, first := b.course(from, to), len(b.p.drafts)
 	x, y := c.at(c.length)
 	b.trail(c.x, c.y, x, y, 3*b.k, b.messageColor(f))
 	if !b.isToken(f) { // a token is already in its seat

@@ -125,7 +125,7 @@ func (b *pen) drawReceipt(r *receipts.Receipt, at rect) {
 	} else if r.Status == receipts.Confirmed {
 		statusInk = b.t.Committed
 	}
-	first, status := len(b.p.Shapes), b.statusText(r)
+	first, status := len(b.p.drafts), b.statusText(r)
 	needs := b.width(b.say.ReceiptText(r), theme.TextSmall, true) + 22 +
 		b.width(status, theme.TextPanel, true)
 	if needs*k > 2*at.hw && (status == narration.RetryText || status == narration.RetriedText) {

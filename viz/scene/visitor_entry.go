@@ -71,11 +71,11 @@ func (b *pen) drawOwner(r rect, c cell) {
 			return
 		}
 	}
-	first := len(b.p.Shapes)
+	first := len(b.p.drafts)
 	b.mark(markYours, at)
 	b.disc(at.x, at.y, at.hw, b.t.Card)
 	b.person(at.x, at.y-0.5*b.k, 0.55*b.k)
-	b.p.owners = append(b.p.owners, ownerMark{at.grown(-2 * b.k), first, len(b.p.Shapes)})
+	b.p.owners = append(b.p.owners, ownerMark{at.grown(-2 * b.k), first, len(b.p.drafts)})
 }
 
 // ownerMark is a figure that drawOwner has drawn on a lane, and the range of its shapes.
@@ -84,16 +84,17 @@ type ownerMark struct {
 	first, end int
 }
 
-// settleOwners hides the figures that reach out of their lane into one of the given labels, which
-// are more important. It keeps later labels off the other figures.
-func (b *pen) settleOwners(labels []rect) {
+// settleOwners hides the figures that reach out of their lane into an earlier label, which
+// is more important. It keeps later labels off the other figures.
+func (b *pen) settleOwners() {
+	labels := b.p.taken[b.firstLabel:]
 	for _, m := range b.p.owners {
 		if !slices.ContainsFunc(labels, m.area.touches) {
 			b.reserve(m.area)
 			continue
 		}
 		for i := m.first; i < m.end; i++ {
-			b.p.Shapes[i].Color.A = 0
+			b.p.drafts[i].Color.A = 0
 		}
 	}
 }

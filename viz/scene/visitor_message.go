@@ -181,7 +181,7 @@ func (b *pen) drawVisitorMessages() {
 			}
 			b.reserve(area)
 		}
-		first := len(b.p.Shapes)
+		first := len(b.p.drafts)
 		b.showsArea(Target{Kind: TargetRequest, Node: r.Last.Node, Event: r.Last.Request}, area)
 		if b.fillRect(area, area.hh, fill); e.response {
 			b.outlineRect(area, area.hh, 1.6*b.k, ink)
