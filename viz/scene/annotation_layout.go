@@ -9,7 +9,7 @@ import (
 // Annotated lanes must show every entry. If they are too narrow for that, they give up the details
 // of the notes, then the names of the roles, and then the notes.
 
-// Sizes in CSS pixels. The width of a column includes the gap after it.
+// Sizes in units. The width of a column includes the gap after it.
 const (
 	roomyTermColumn = 26
 	minTermColumn   = 17 // two digits still fit
@@ -93,10 +93,10 @@ func (l *layout) termColumn(area rect, last raft.Index) float32 {
 		return 0
 	}
 	width := 2 * area.hw / float32(max(needs.columns, last, 1))
-	if width < minTermColumn*l.k {
-		if width = 2 * area.hw / float32(max(last, 1)); width < (minTermColumn-1)*l.k {
+	if width < minTermColumn*l.spread {
+		if width = 2 * area.hw / float32(max(last, 1)); width < (minTermColumn-1)*l.spread {
 			return 0
 		}
 	}
-	return min(width, max(2*area.hh+columnGap*l.k, roomyTermColumn*l.k))
+	return min(width, max(2*area.hh+columnGap*l.spread, roomyTermColumn*l.spread))
 }

@@ -27,7 +27,7 @@ type barrier struct {
 	slope  float32 // the cosine of the angle between the normal and the course
 }
 
-// barrierGap is the distance between a message and the cut that stops it, in CSS pixels.
+// barrierGap is the distance between a message and the cut that stops it, in units.
 const barrierGap = 3
 
 // cutEffectOn returns what a cut does to a message between two places.
@@ -66,7 +66,7 @@ func (b *pen) barrierOn(c *course, from, to int) barrier {
 	// The search is too slow to repeat for every message of a large cluster in every frame.
 	known := &b.p.crossings[from*w.n+to]
 	if x, y := c.at(c.length / 2); known.middle != (Point{x, y}) {
-		*known = knownCrossing{Point{x, y}, b.p.firstCrossing(c, &b.p.Places[from])}
+		*known = knownCrossing{Point{x, y}, b.p.firstCrossing(c, &b.p.places[from])}
 	}
 	return known.barrier
 }
@@ -143,7 +143,7 @@ func (c *course) limit(t float32, size rect) float32 {
 
 // cramped reports whether the cut that stops a message is too close to its sender to draw it.
 func (b *pen) cramped(c *course) bool {
-	return c.cut.effect == stoppedByCut && c.limit(1, rect{}.grown(iconRadius*b.k)) < 0
+	return c.cut.effect == stoppedByCut && c.limit(1, rect{}.grown(iconRadius)) < 0
 }
 
 // limitIcon is limit for the icon of a message, which does not leave its course.
@@ -151,7 +151,7 @@ func (b *pen) limitIcon(c *course, t float32) float32 {
 	if c.cut.effect == notCut {
 		return t
 	}
-	return max(c.limit(t, rect{}.grown((iconRadius+barrierGap)*b.k)), 0)
+	return max(c.limit(t, rect{}.grown(iconRadius+barrierGap)), 0)
 }
 
 // overshoots reports whether a message in the area r would be on or beyond the cut that stops it.

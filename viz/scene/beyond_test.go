@@ -8,7 +8,8 @@ import (
 
 // BeyondCuts returns the messages of which some part is drawn beyond the cut of their link.
 func BeyondCuts(p *Picture, s *trace.State) (found []Target) {
-	b := pen{p: p, v: &p.view, k: p.lay.k}
+	p = inUnits(p)
+	b := pen{p: p, v: &p.view}
 	for i := range s.Flights {
 		f := &s.Flights[i]
 		from, to := p.lay.find(f.Message.From), p.lay.find(f.Message.To)
@@ -28,7 +29,7 @@ func BeyondCuts(p *Picture, s *trace.State) (found []Target) {
 // entry or a pill, and the end of its course if the pill's line leads there.
 func pointsOf(p *Picture, t Target, c *course) (points []Point) {
 	addFront := func(r rect) {
-		reach := max(r.toEdge(c.dx, c.dy)-2*p.lay.k, 0)
+		reach := max(r.toEdge(c.dx, c.dy)-2, 0)
 		points = append(points, Point{r.x, r.y}, Point{r.x + reach*c.dx, r.y + reach*c.dy})
 	}
 	pillY := float32(-1)

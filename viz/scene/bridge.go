@@ -9,9 +9,9 @@ import "slices"
 func (p *Picture) mayBridge(place int) bool {
 	founders := p.say.Assessment.Source.Founders
 	if p.say.Assessment.Source.RealTime { // unknown, but new servers have the highest IDs
-		founders = max(3, len(p.Places)/2)
+		founders = max(3, len(p.places)/2)
 	}
-	return p.lay.outer[place] || founders > 0 && int(p.Places[place].ID) > founders
+	return p.lay.outer[place] || founders > 0 && int(p.places[place].ID) > founders
 }
 
 // findSides splits the network without the possible bridges, and then adds them one by one. A
@@ -32,7 +32,7 @@ func (p *Picture) findSides() {
 		w.bridge[i] = false
 		w.split()
 		if w.groups < before {
-			w.bridge[i], w.bridges = true, append(w.bridges, p.Places[i].ID)
+			w.bridge[i], w.bridges = true, append(w.bridges, p.places[i].ID)
 			w.split()
 		}
 	}

@@ -13,9 +13,8 @@ func Build(dst *Picture, s *trace.State, view View) {
 	}
 	dst.Reset()
 	dst.measure = v.Measure
-	dst.look(0, 0)
 	dst.Width, dst.Height = v.Width, v.Height
-	v.enlarge(dst)
+	v.Lens = v.Lens.within(v.Width, v.Height)
 	v.makeRoomForAnnotation()
 	dst.observe(s, v)
 	moved := dst.arrange(s, v)
@@ -24,10 +23,8 @@ func Build(dst *Picture, s *trace.State, view View) {
 		dst.carve()
 	}
 	dst.takeSides(moved)
-	v.sharpen()
-	dst.Scale = v.Scale
-	dst.pen = pen{p: dst, say: &dst.say, s: s, v: v, t: &v.Theme, k: v.Scale * dst.lay.zoom,
-		spot: -1}
+	v.Drag = dst.strokeInUnits(v.Drag)
+	dst.pen = pen{p: dst, say: &dst.say, s: s, v: v, t: &v.Theme, spot: -1}
 	b := &dst.pen
 	b.explain()
 	b.flights = b.count()
@@ -45,10 +42,9 @@ func Build(dst *Picture, s *trace.State, view View) {
 			b.firstLabel = len(dst.taken)
 		}
 	}
-	dst.publishShapes()
-	dst.look(v.Lens.X, v.Lens.Y)
+	dst.publish()
 }
 
 func (b *pen) drawStage() {
-	b.put(Shape{Kind: Stage, X2: b.v.Width, Y2: b.v.Height, Color: b.t.Stage})
+	b.put(Shape{Kind: Stage, X2: b.p.lay.w, Y2: b.p.lay.h, Color: b.t.Stage})
 }

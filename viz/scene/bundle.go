@@ -15,7 +15,7 @@ const pull = 0.8
 // bend lets a way between two places of a large ring leave and reach them on the side of the
 // ring's middle.
 func (p *Picture) bend(c *course, from, to *Place, gap float32) {
-	if len(p.Places) <= maxDetailed || p.lay.style != circles {
+	if len(p.places) <= maxDetailed || p.lay.style != circles {
 		return
 	}
 	mid := Point{(from.X + to.X) / 2, (from.Y + to.Y) / 2}
@@ -43,11 +43,11 @@ func (b *pen) drawBundles() {
 		}
 		return
 	}
-	for i := range p.Places {
+	for i := range p.places {
 		if !speaks(p.node(b.s, i)) || p.lay.outer[i] {
 			continue
 		}
-		for j := range p.Places {
+		for j := range p.places {
 			if i != j && !p.lay.outer[j] {
 				b.drawBowed(i, j)
 			}
@@ -63,7 +63,7 @@ func (b *pen) drawLone() {
 	if len(w.single) > maxSingleCuts {
 		return
 	}
-	for i := range b.p.Places {
+	for i := range b.p.places {
 		for j := range i {
 			if w.singleCut(i, j) &&
 				!speaks(b.p.node(b.s, i)) && !speaks(b.p.node(b.s, j)) {
@@ -89,7 +89,7 @@ func (b *pen) drawBowed(i, j int) {
 	for k := range steps + 1 {
 		b.at(c.at(c.length * float32(k) / steps))
 	}
-	b.end(f, Shape{Kind: Path, W: max(b.k, 1), Color: b.t.Link})
+	b.end(f, Shape{Kind: Path, W: b.linkWidth(1), Color: b.t.Link})
 }
 
 // street gives the corners of the way from a hub to another node in rows: to the street beside its
@@ -118,36 +118,36 @@ func (p *Picture) street(hub, to *Place) (way [5]Point) {
 // drawStreets draws the ways from one node to all others: each street once.
 func (b *pen) drawStreets(hub int) {
 	p := b.p
-	h := &p.Places[hub]
+	h := &p.places[hub]
 	var first, last [5]Point // of the ways into a row
 	top, bottom := h.Y, h.Y
-	for i := range p.Places {
+	for i := range p.places {
 		if i == hub {
 			continue
 		}
-		way := p.street(h, &p.Places[i])
+		way := p.street(h, &p.places[i])
 		if row := i / p.lay.cols; first == ([5]Point{}) || i == row*p.lay.cols {
 			first = way
 		}
 		last = way
 		top, bottom = min(top, way[2].Y), max(bottom, way[2].Y)
 		if !p.net.severed(hub, i) {
-			b.line(way[3].X, way[3].Y, way[4].X, way[4].Y, max(1.2*b.k, 1), b.t.Link)
+			b.line(way[3].X, way[3].Y, way[4].X, way[4].Y, b.linkWidth(1.2), b.t.Link)
 		}
-		if (i+1)%p.lay.cols == 0 || i+1 == len(p.Places) {
+		if (i+1)%p.lay.cols == 0 || i+1 == len(p.places) {
 			x, y := way[2].X, way[2].Y
-			b.line(min(first[3].X, x), y, max(last[3].X, x), y, max(1.2*b.k, 1), b.t.Link)
+			b.line(min(first[3].X, x), y, max(last[3].X, x), y, b.linkWidth(1.2), b.t.Link)
 		}
 	}
 	x := p.street(h, h)[1].X
-	b.line(x, top, x, bottom, max(1.2*b.k, 1), b.t.Link)
-	b.line(h.X, h.Y, x, h.Y, max(1.2*b.k, 1), b.t.Link)
+	b.line(x, top, x, bottom, b.linkWidth(1.2), b.t.Link)
+	b.line(h.X, h.Y, x, h.Y, b.linkWidth(1.2), b.t.Link)
 }
 
 // borders are the scars among rows: they run between neighbours that are cut from each other.
 func (p *Picture) borders() {
 	l, w := &p.lay, &p.net
-	for i := range p.Places {
+	for i := range p.places {
 		a := p.onRing(i)
 		if j := i + 1; j < w.n && j%l.cols != 0 && p.sideAt(i) != p.sideAt(j) {
 			p.border(Point{a.X + l.dx/2, a.Y - l.dy/2}, Point{a.X + l.dx/2, a.Y + l.dy/2})

@@ -17,10 +17,10 @@ func (b *pen) drawCauses() {
 		return
 	}
 	l := &b.p.lay
-	for i := range b.p.Places {
+	for i := range b.p.places {
 		n, view, first := b.p.node(b.s, i), &b.p.servers[i], len(b.p.drafts)
 		c := b.causeOf(i)
-		if width := 1.7 * b.p.Places[i].box.hw; l.style == lanes && l.aside == l.traffic {
+		if width := 1.7 * b.p.places[i].box.hw; l.style == lanes && l.aside == l.traffic {
 			if values := b.valuesText(n, width); values != "" && b.v.Spotlight.HasValues(n.ID) {
 				c = narration.Caption{Text: b.say.Join(values, c.Brief), Brief: values,
 					Tone: c.Tone & narration.Alarming}
@@ -32,7 +32,7 @@ func (b *pen) drawCauses() {
 			view.cause = c
 		}
 		if seats := &view.seats; seats.shown() && l.style == lanes &&
-			!b.hasRoomBesideSeats(b.p.Places[i].box, seats.area) {
+			!b.hasRoomBesideSeats(b.p.places[i].box, seats.area) {
 			view.causeOpen = 0 // the seats have taken its line
 			continue
 		}
@@ -54,16 +54,16 @@ type causeLines struct {
 
 // fitCause chooses the lines and the font size of a cause. The text is "" if nothing fits.
 func (b *pen) fitCause(c narration.Caption, width, height, maxSize float32) causeLines {
-	if height < (causeLine-1)*b.k {
+	if height < causeLine-1 {
 		return causeLines{}
 	}
-	if c.Tone == narration.Quiet || height < (causeLine+3)*b.k {
+	if c.Tone == narration.Quiet || height < causeLine+3 {
 		maxSize = theme.TextSmall
 	}
 	f := causeLines{Caption: c}
 	f.Text, f.size = b.fit(width, maxSize, c.Tone != narration.Quiet, c.Text, c.Brief)
-	f.width, f.height = b.width(f.Text, f.size, c.Tone != narration.Quiet)*b.k, (f.size+3)*b.k
-	second := b.width(c.Detail, f.size, false) * b.k
+	f.width, f.height = b.width(f.Text, f.size, c.Tone != narration.Quiet), f.size+3
+	second := b.width(c.Detail, f.size, false)
 	if f.Text != c.Text || c.Detail == "" || second > width || 2*f.height > height {
 		f.Detail = ""
 		return f
@@ -90,18 +90,18 @@ func (b *pen) writeCause(f *causeLines, x, y float32, align Align, ink theme.Col
 // causeInLane writes a server's explanation after the last entry in its lane, and reports whether
 // it fits there.
 func (b *pen) causeInLane(i int, c narration.Caption) bool {
-	pl, right, ink := &b.p.Places[i], b.p.lay.aside, b.t.Ink
+	pl, right, ink := &b.p.places[i], b.p.lay.aside, b.t.Ink
 	if c.Brief = ""; c.Tone == narration.Alarming {
-		ink, right = b.t.Broken, pl.box.right()-6*b.k
+		ink, right = b.t.Broken, pl.box.right()-6
 	}
-	left := pl.log.left() + b.p.servers[i].window.width() + 14*b.k
-	f := b.fitCause(c, right-left, 2*pl.box.hh-4*b.k, theme.TextBody)
+	left := pl.log.left() + b.p.servers[i].window.width() + 14
+	f := b.fitCause(c, right-left, 2*pl.box.hh-4, theme.TextBody)
 	area := rect{left + f.width/2, pl.Y, f.width / 2, f.height / 2}
-	tabShowsMore := f.Detail != c.Detail && b.tabHeight(i) >= 2*causeLine*b.k
+	tabShowsMore := f.Detail != c.Detail && b.tabHeight(i) >= 2*causeLine
 	if f.Text == "" || tabShowsMore || !b.vacant(area) {
 		return false
 	}
-	b.reserve(area.grown(2 * b.k))
+	b.reserve(area.grown(2))
 	b.writeCause(&f, left, pl.Y, FromLeft, ink)
 	return true
 }
@@ -109,7 +109,7 @@ func (b *pen) causeInLane(i int, c narration.Caption) bool {
 // tabHeight returns the space for a tab under a server. It ends above the line of a partition.
 func (b *pen) tabHeight(i int) float32 {
 	if p := b.p; p.lay.style == lanes && p.dividedAbove(p.lay.row[i]+1) {
-		return p.lineAbove(p.lay.row[i]+1) - p.Places[i].box.bottom() - 3*b.k
+		return p.lineAbove(p.lay.row[i]+1) - p.places[i].box.bottom() - 3
 	}
 	return b.p.lay.causeHeight
 }
@@ -117,7 +117,7 @@ func (b *pen) tabHeight(i int) float32 {
 // causeOnTab writes a cause on a tab that hangs from the lower edge of a card or a lane. It reports
 // whether the tab fits.
 func (b *pen) causeOnTab(i int, c narration.Caption) bool {
-	box, l, k := b.p.Places[i].box, &b.p.lay, b.k
+	box, l := b.p.places[i].box, &b.p.lay
 	fill, ink := b.t.Fog, b.t.Ink
 	if c.Tone == narration.Alarming {
 		fill, ink = b.t.Broken, b.t.Card
@@ -129,18 +129,18 @@ func (b *pen) causeOnTab(i int, c narration.Caption) bool {
 	free := func(r rect) bool { return b.vacant(r) && !b.p.onPartition(r) }
 	for _, c := range [...]narration.Caption{c, {Text: c.Text, Tone: c.Tone},
 		{Text: c.Brief, Tone: c.Tone}} {
-		f := b.fitCause(c, 2*box.hw-20*k, height, theme.TextPanel)
-		tab := rectAt(box.left()+16*k, box.bottom()+0.01, f.width+12*k, min(f.height+5*k, height))
+		f := b.fitCause(c, 2*box.hw-20, height, theme.TextPanel)
+		tab := rectAt(box.left()+16, box.bottom()+0.01, f.width+12, min(f.height+5, height))
 		if l.style == cards {
 			tab.x = box.x
 		}
-		for !free(tab) && tab.right() < box.right()-14*k {
-			tab.x += 8 * k
+		for !free(tab) && tab.right() < box.right()-14 {
+			tab.x += 8
 		}
 		if f.Text != "" && free(tab) {
 			b.reserve(tab)
-			b.fillRect(rectAt(tab.left(), tab.top(), 2*tab.hw, 7*k), 0, fill)
-			b.fillRect(tab, 7*k, fill)
+			b.fillRect(rectAt(tab.left(), tab.top(), 2*tab.hw, 7), 0, fill)
+			b.fillRect(tab, 7, fill)
 			b.writeCause(&f, tab.x, tab.y, Centred, ink)
 			return true
 		}
@@ -154,16 +154,16 @@ func (b *pen) captionCircles() {
 	if !b.p.lay.round() || b.hides(HideLabels|HideRoles) {
 		return
 	}
-	left, lineEnd := maxCircleCaptions, b.p.lay.inset.Left+6*b.k
+	left, lineEnd := maxCircleCaptions, b.p.lay.inset.Left+6
 	for _, leaders := range [...]bool{true, false} {
-		for i := 0; i < len(b.p.Places) && left > 0; i++ {
+		for i := 0; i < len(b.p.places) && left > 0; i++ {
 			n, view := b.p.node(b.s, i), &b.p.servers[i]
 			if b.say.Leads(n) != leaders {
 				continue
 			}
 			if c := b.say.Summary(n, b.say.Harms[i].Caption, view.overflow); c.Text != "" {
 				left--
-				lineEnd = b.captionCircle(&b.p.Places[i], c, lineEnd)
+				lineEnd = b.captionCircle(&b.p.places[i], c, lineEnd)
 			}
 		}
 	}
@@ -172,14 +172,13 @@ func (b *pen) captionCircles() {
 // captionCircle writes a cause beside a circle on the inside of the ring. Under a grid, the
 // captions form a line that so far ends at lineEnd, and it returns the new end.
 func (b *pen) captionCircle(pl *Place, c narration.Caption, lineEnd float32) float32 {
-	l, k, ink := &b.p.lay, b.k, b.t.Ink
-	height, shift := 40*k, 40*k
+	l, ink := &b.p.lay, b.t.Ink
+	var height, shift float32 = 40, 40
 	if l.style == grid {
-		c.Text, height, shift = b.say.Join(c.Text, c.Detail), 18*k, 0
+		c.Text, height, shift = b.say.Join(c.Text, c.Detail), 18, 0
 	}
 	f := b.fitCause(c, 0.55*l.w, height, 14)
-	r := rect{lineEnd + f.width/2 + 14*k, l.h - l.inset.Bottom - 16*k, f.width/2 + 8*k,
-		f.height/2 + 4*k}
+	r := rect{lineEnd + f.width/2 + 14, l.h - l.inset.Bottom - 16, f.width/2 + 8, f.height/2 + 4}
 	if l.style == circles {
 		dx, dy, _ := direction(pl.X, pl.Y, l.cx, l.cy)
 		reach := r.grown(1.5*pl.R).toEdge(dx, dy)
@@ -193,8 +192,8 @@ func (b *pen) captionCircle(pl *Place, c narration.Caption, lineEnd float32) flo
 		ink = b.t.Broken
 	}
 	b.reserve(r)
-	b.fillRect(r, 7*k, b.t.Card)
-	b.outlineRect(r, 7*k, k, b.t.Link)
+	b.fillRect(r, 7, b.t.Card)
+	b.outlineRect(r, 7, 1, b.t.Link)
 	b.writeCause(&f, r.x, r.y, Centred, ink)
 	return r.right()
 }

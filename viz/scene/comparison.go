@@ -53,11 +53,11 @@ func (b *pen) pinPositions(positions ...LogPosition) (last raft.Index) {
 // outlinePosition outlines a position in the log of the server at a place, and returns the area of
 // the outline. For a compacted entry, it outlines the snapshot.
 func (b *pen) outlinePosition(place int, i raft.Index) rect {
-	n, r, k := b.p.node(b.s, place), b.p.Places[place].log, b.k
+	n, r := b.p.node(b.s, place), b.p.places[place].log
 	switch w := &b.p.servers[place].window; {
 	case !b.showsLogs(): // a circle has no columns, so its whole log is outlined
 	case i == 0:
-		r = rect{r.left() - 1.4*k, r.y, 1.4 * k, r.hh + 3*k}
+		r = rect{r.left() - 1.4, r.y, 1.4, r.hh + 3}
 		b.fillRect(r, r.hw, b.t.Ink)
 		b.reserve(r)
 		return r
@@ -74,8 +74,8 @@ func (b *pen) outlinePosition(place int, i raft.Index) rect {
 			b.writeIn(r, theme.TextBody, b.t.Ink, "missing", "?")
 		}
 	}
-	outline := r.grown(2.8 * k)
-	b.outlineRect(outline, b.corner(r)+2.8*k, 2.2*k, b.t.Ink)
+	outline := r.grown(2.8)
+	b.outlineRect(outline, b.corner(r)+2.8, 2.2, b.t.Ink)
 	b.reserve(outline)
 	return outline
 }
@@ -106,7 +106,7 @@ func (b *pen) drawComparison() {
 	}
 	label, size, ok := b.placeTag(at.X, at.Y, 8, c.Text) // prefer a small label on the line
 	if !ok {
-		label, size, ok = b.placeTag(at.X, at.Y, b.v.Height/b.k, c.Text)
+		label, size, ok = b.placeTag(at.X, at.Y, b.p.lay.h, c.Text)
 	}
 	if ok = ok && c.Text != ""; !ok {
 		label = rect{x: at.X, y: at.Y}
@@ -117,8 +117,8 @@ func (b *pen) drawComparison() {
 	}
 	if ok {
 		b.reserve(label)
-		b.fillRect(label, 5*b.k, b.t.Card)
-		b.outlineRect(label, 5*b.k, 1.4*b.k, b.t.Ink)
+		b.fillRect(label, 5, b.t.Card)
+		b.outlineRect(label, 5, 1.4, b.t.Ink)
 		b.bold(label.x, label.y, size, Centred, b.t.Ink, c.Text)
 	}
 }
@@ -126,7 +126,8 @@ func (b *pen) drawComparison() {
 // joinLanes draws a line from an area in lane i down to an area in lane j, and returns the height
 // for its label. The line passes behind the lanes between them.
 func (b *pen) joinLanes(i, j int, from, to rect) float32 {
-	places, width := b.p.Places, 2*b.k
+	const width = 2
+	places := b.p.places
 	y := places[i].box.y + b.p.lay.dy/2
 	if i == j {
 		return y
@@ -146,17 +147,18 @@ func (b *pen) joinLanes(i, j int, from, to rect) float32 {
 // all servers, so that it crosses none of their texts.
 func (b *pen) joinCard(from, label rect) {
 	dx, dy, length := direction(from.x, from.y, label.x, label.y)
-	start, step := float32(-1), 2*b.k
+	const step = 2
+	start := float32(-1)
 	for d := float32(0); d < length+step; d += step {
 		at := rect{x: from.x + dx*d, y: from.y + dy*d}
 		hidden := d >= length
-		for i := range b.p.Places {
-			hidden = hidden || b.p.Places[i].box.touches(at)
+		for i := range b.p.places {
+			hidden = hidden || b.p.places[i].box.touches(at)
 		}
 		if !hidden && start < 0 {
 			start = max(d-step/2, 0)
 		} else if hidden && start >= 0 {
-			b.line(from.x+dx*start, from.y+dy*start, at.x, at.y, 2*b.k, b.t.Ink)
+			b.line(from.x+dx*start, from.y+dy*start, at.x, at.y, 2, b.t.Ink)
 			start = -1
 		}
 	}

@@ -16,18 +16,18 @@ type course struct {
 
 // course returns the path of a message between two places.
 func (b *pen) course(i, j int) (c course) {
-	from, to := &b.p.Places[i], &b.p.Places[j]
+	from, to := &b.p.places[i], &b.p.places[j]
 	if b.p.lay.style == grid {
-		return b.p.alongStreets(from, to, 2*b.k)
+		return b.p.alongStreets(from, to, 2)
 	}
 	start, end := b.p.linkEnds(i, j)
 	c.dx, c.dy, c.length = direction(start.X, start.Y, end.X, end.Y)
 	aside := b.keepRight(i, j)
 	if aside > 0 && b.p.lay.style == lanes {
-		start.X = b.p.lay.traffic + aside + max(0.3*aside, 11*b.k)
+		start.X = b.p.lay.traffic + aside + max(0.3*aside, 11)
 	}
 	c.x, c.y, c.length = start.X-c.dy*aside, start.Y+c.dx*aside, max(c.length, 1)
-	b.p.bend(&c, from, to, 4*b.k)
+	b.p.bend(&c, from, to, 4)
 	return c
 }
 
@@ -43,7 +43,7 @@ func (b *pen) keepRight(i, j int) float32 {
 		if l.style == lanes {
 			return (l.trafficEnd - l.traffic) / 4
 		}
-		return min(19*b.k, 0.4*b.p.Places[i].R)
+		return min(19, 0.4*b.p.places[i].R)
 	}
 	return 0
 }
@@ -52,8 +52,8 @@ func (b *pen) keepRight(i, j int) float32 {
 // from who leads, and off apart.
 func (p *Picture) alongStreets(from, to *Place, off float32) (c course) {
 	hub := p.lay.hub
-	if back := hub >= 0 && to.ID == p.Places[hub].ID || to.ID < from.ID &&
-		(hub < 0 || from.ID != p.Places[hub].ID); back {
+	if back := hub >= 0 && to.ID == p.places[hub].ID || to.ID < from.ID &&
+		(hub < 0 || from.ID != p.places[hub].ID); back {
 		c.corners = p.street(to, from)
 		for i, j := 0, len(c.corners)-1; i < j; i, j = i+1, j-1 {
 			c.corners[i], c.corners[j] = c.corners[j], c.corners[i]

@@ -17,7 +17,7 @@ func TestWaysLeadFromNodeToNode(t *testing.T) {
 		s := example.Calm(n)
 		v := View{Width: 830, Height: 670, Scale: 1, Theme: theme.Light(), Now: example.Now}
 		Build(&p, s, v)
-		b := pen{p: &p, say: &p.say, s: s, v: &v, t: &v.Theme, k: 1}
+		b := pen{p: &p, say: &p.say, s: s, v: &v, t: &v.Theme}
 		for i := range p.Places {
 			for j := range p.Places {
 				if i != j {

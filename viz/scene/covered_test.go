@@ -8,6 +8,7 @@ import (
 // Covered lists the faults of a paused picture: texts that leave the stage, overlap another text
 // or lie under a filled shape, and messages that overlap each other or a text.
 func Covered(p *Picture) (faults []string) {
+	p = inUnits(p)
 	type item struct {
 		*Shape
 		area rect
@@ -31,7 +32,7 @@ func Covered(p *Picture) (faults []string) {
 		}
 		check(next, texts, true)
 		isMessage := s.Spot >= 0 && p.Spots[s.Spot].Target.Kind == TargetFlight &&
-			next.area.hh > 3*p.lay.k // a dot stands for a message for which there is no space
+			next.area.hh > 3 // a dot stands for a message for which there is no space
 		if isMessage || s.Kind == Text {
 			check(next, messages, false)
 			if next.area.inside(stage) != next.area {
@@ -51,9 +52,9 @@ func Covered(p *Picture) (faults []string) {
 func filledArea(p *Picture, s *Shape) rect {
 	switch {
 	case s.Kind == Text:
-		half := p.textWidth(s.Text, float32(s.Size), s.Bold) / 2
+		half := p.textWidth(s.Text, fontSize(p, s), s.Bold) / 2
 		shift := [...]float32{Centred: 0, FromLeft: half, ToRight: -half}[s.Align]
-		return rect{s.X + shift, s.Y, half, 0.4 * float32(s.Size)}
+		return rect{s.X + shift, s.Y, half, 0.4 * fontSize(p, s)}
 	case s.W != 0:
 	case s.Kind == Box:
 		return rect{s.X, s.Y, s.X2, s.Y2}
@@ -72,6 +73,7 @@ func filledArea(p *Picture, s *Shape) rect {
 // Intrusions lists the labels of a paused picture that lie on a server that they are not about, on
 // the line of a partition, on the mark of the visitor's write, or on their own outline.
 func Intrusions(p *Picture) (faults []string) {
+	p = inUnits(p)
 	report := func(text, what string) { faults = append(faults, fmt.Sprintf("%q %s", text, what)) }
 	var marks []rect
 	for i := range p.Shapes {
@@ -79,7 +81,7 @@ func Intrusions(p *Picture) (faults []string) {
 		if s.Color.A == 0 {
 			continue
 		}
-		if s.Kind == Disc && s.W == 0 && s.R == 6*p.lay.k && s.Color == p.view.Theme.Card {
+		if s.Kind == Disc && s.W == 0 && s.R == 6 && s.Color == p.view.Theme.Card {
 			marks = append(marks, rect{s.X, s.Y, 0.8 * s.R, 0.8 * s.R})
 		}
 		if s.Kind != Text {

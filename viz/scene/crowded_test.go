@@ -7,7 +7,7 @@ import (
 
 // Crowded lists the texts that are truncated, or so near to something that they seem to touch it.
 func Crowded(p *Picture) (faults []string) {
-	k := p.lay.k
+	p = inUnits(p)
 	for i := range p.Shapes {
 		s := &p.Shapes[i]
 		if s.Kind != Text || s.Color.A == 0 {
@@ -18,18 +18,18 @@ func Crowded(p *Picture) (faults []string) {
 		if s.Text != "…" && strings.Contains(s.Text, "…") && !strings.Contains(s.Text, " …") {
 			report("is truncated")
 		}
-		if legend := p.lay.legend; legend.hw > 0 && s.Y < legend.top() && area.grown(7*k).touches(legend) {
+		if legend := p.lay.legend; legend.hw > 0 && s.Y < legend.top() && area.grown(7).touches(legend) {
 			report("touches the legend")
 		}
 		for j := range p.Shapes {
 			o := &p.Shapes[j]
-			if o.Color.A == 0 || o.X <= s.X || abs(o.Y-s.Y) > 6*k {
+			if o.Color.A == 0 || o.X <= s.X || abs(o.Y-s.Y) > 6 {
 				continue
 			}
-			if o.Kind == Text && filledArea(p, o).left()-area.right() < 4*k {
+			if o.Kind == Text && filledArea(p, o).left()-area.right() < 4 {
 				report("touches " + o.Text)
 			}
-			if s.Text == "Pre-candidate" && o.Spot == s.Spot && (o.Kind == Disc || o.Kind == Poly) && o.X > area.right() && o.X-o.R < area.right()+7*k {
+			if s.Text == "Pre-candidate" && o.Spot == s.Spot && (o.Kind == Disc || o.Kind == Poly) && o.X > area.right() && o.X-o.R < area.right()+7 {
 				report("touches its tally")
 			}
 		}

@@ -49,7 +49,7 @@ func (w *network) scarAt(from, to int) float32 {
 
 // dashes draws the line of a cut through the points from index first on.
 func (b *pen) dashes(first int32, dash float32) {
-	b.end(first, Shape{Kind: Path, W: 2.2 * b.k, Dash: dash * b.k, Gap: (dash/2 + 3) * b.k,
+	b.end(first, Shape{Kind: Path, W: 2.2, Dash: dash, Gap: dash/2 + 3,
 		Color: b.t.Ink2, Round: true})
 }
 
@@ -70,9 +70,9 @@ func (b *pen) drawCuts() {
 	p.traffic.cuts = p.traffic.cuts[:0]
 	for i, s := range p.scars {
 		if s.held {
-			r := rect{x: s.handle.X, y: s.handle.Y}.grown(0.8 * theme.HandleSize * b.k)
+			r := rect{x: s.handle.X, y: s.handle.Y}.grown(0.8 * theme.HandleSize)
 			if p.lay.style == cards || p.lay.style == circles {
-				r, _ = b.nearestVacant(r, 40*b.k)
+				r, _ = b.nearestVacant(r, 40)
 			}
 			b.drawHandle(Target{Kind: TargetScar, Scar: uint8(min(i, 255))}, r.x, r.y)
 		}
@@ -102,18 +102,18 @@ func (b *pen) drawSingleCuts() {
 		}
 	}
 	for i, marked := range w.marked {
-		if badge := p.Places[i].badge; marked {
-			b.mark(markCut, rect{x: badge.left(), y: badge.top()}.grown(7*b.k))
-			b.scissors(badge.left(), badge.top(), 7*b.k, b.t.Ink)
+		if badge := p.places[i].badge; marked {
+			b.mark(markCut, rect{x: badge.left(), y: badge.top()}.grown(7))
+			b.scissors(badge.left(), badge.top(), 7, b.t.Ink)
 		}
 	}
 }
 
 // handleRadius returns the radius of a cut's handle. It is smaller in a narrow gap between lanes.
 func (b *pen) handleRadius() float32 {
-	r := theme.HandleSize * b.k
+	r := float32(theme.HandleSize)
 	if b.p.lay.style == lanes {
-		r -= clamp(r-b.p.lay.causeHeight/2, 0, 3*b.k)
+		r -= clamp(r-b.p.lay.causeHeight/2, 0, 3)
 	}
 	return r
 }
@@ -128,7 +128,7 @@ func (b *pen) drawHandle(t Target, x, y float32) {
 		fill, ink = b.t.Accent, b.t.OnAccent
 	}
 	b.disc(x, y, r.hw, fill)
-	b.ring(x, y, r.hw, 1.3*b.k, b.t.Ink2)
+	b.ring(x, y, r.hw, 1.3, b.t.Ink2)
 	b.scissors(x, y, 0.62*r.hw, ink)
 	b.done()
 }
@@ -136,8 +136,8 @@ func (b *pen) drawHandle(t Target, x, y float32) {
 // drawSingleCut draws the cut of one link. If only one direction is cut, an arrow shows which. It
 // returns false if there is no room.
 func (b *pen) drawSingleCut(i, j int) bool {
-	w, k := &b.p.net, b.k
-	t := Target{Kind: TargetCut, Node: b.p.Places[i].ID, To: b.p.Places[j].ID}
+	w := &b.p.net
+	t := Target{Kind: TargetCut, Node: b.p.places[i].ID, To: b.p.places[j].ID}
 	if !w.cut[i*w.n+j] {
 		i, j = j, i
 	}
@@ -155,23 +155,23 @@ func (b *pen) drawSingleCut(i, j int) bool {
 	x, y := c.at(c.length * at)
 	// reach returns the length of a stroke from the handle, which ends before it covers anything.
 	reach := func(dx, dy, longest float32) float32 {
-		length := 12 * k
-		for length < longest && b.vacant(rect{x: x + dx*(length+3*k), y: y + dy*(length+3*k)}) {
-			length += 6 * k
+		length := float32(12)
+		for length < longest && b.vacant(rect{x: x + dx*(length+3), y: y + dy*(length+3)}) {
+			length += 6
 		}
 		return min(length, longest)
 	}
 	if oneWay {
-		tail := max(reach(-c.dx, -c.dy, 36*k), 22*k)
-		b.arrow(x-c.dx*tail, y-c.dy*tail, x-c.dx*13*k, y-c.dy*13*k, b.t.Ink)
+		tail := max(reach(-c.dx, -c.dy, 36), 22)
+		b.arrow(x-c.dx*tail, y-c.dy*tail, x-c.dx*13, y-c.dy*13, b.t.Ink)
 		b.reserve(b.cutArrowhead(&c, x, y))
 		b.mark(markBlocked, b.cutArrowhead(&c, x, y))
-		b.reserve(rect{x - c.dx*(tail-6*k), y - c.dy*(tail-6*k), 5 * k, 5 * k})
+		b.reserve(rect{x - c.dx*(tail-6), y - c.dy*(tail-6), 5, 5})
 	}
 	if b.p.lay.style != lanes { // among lanes, the dashes would cross the tracks of other links
 		first := b.begin()
-		b.turned(x, y, c.dx, c.dy, Point{0, -reach(c.dy, -c.dx, 30*k)},
-			Point{0, reach(-c.dy, c.dx, 30*k)})
+		b.turned(x, y, c.dx, c.dy, Point{0, -reach(c.dy, -c.dx, 30)},
+			Point{0, reach(-c.dy, c.dx, 30)})
 		b.dashes(first, 4)
 	}
 	b.drawHandle(t, x, y)
@@ -180,26 +180,26 @@ func (b *pen) drawSingleCut(i, j int) bool {
 
 // cutArrowhead returns the area of the arrowhead before the handle of a one-way cut at x, y.
 func (b *pen) cutArrowhead(c *course, x, y float32) rect {
-	return rect{x - c.dx*18*b.k, y - c.dy*18*b.k, 6 * b.k, 6 * b.k}
+	return rect{x - c.dx*18, y - c.dy*18, 6, 6}
 }
 
 // placeCut returns the fraction of a link at which its cut is drawn: the nearest to the preferred
 // one where it covers nothing, or else where it covers only the margin of something. A link between
 // lanes passes the given number of gaps, and its cut must be in one of them.
 func (b *pen) placeCut(path *course, preferred float32, gaps int, oneWay bool) (float32, bool) {
-	if len(b.p.Places) > maxRestingServers {
+	if len(b.p.places) > maxRestingServers {
 		return max(preferred, 0.5/float32(max(gaps, 2))), true
 	}
 	var at float32
-	for _, allowed := range [...]float32{0, 4 * b.k, b.handleRadius() - 3*b.k} {
+	for _, allowed := range [...]float32{0, 4, b.handleRadius() - 3} {
 		if _, ok := b.vacantAlong(preferred, func(t float32) (rect, bool) {
 			if at = t; b.p.lay.style == lanes {
 				at = (float32(min(int(t*float32(gaps)), gaps-1)) + 0.5) / float32(gaps)
 			}
 			c := path.near(at)
 			x, y := c.at(c.length * at)
-			return rect{x: x, y: y}.grown(theme.HandleSize*b.k - allowed),
-				!oneWay || b.vacant(b.cutArrowhead(&c, x, y).grown(-min(allowed, 6*b.k)))
+			return rect{x: x, y: y}.grown(theme.HandleSize - allowed),
+				!oneWay || b.vacant(b.cutArrowhead(&c, x, y).grown(-min(allowed, 6)))
 		}); ok {
 			return at, true
 		}
@@ -227,7 +227,7 @@ func (b *pen) cutAt(from, to int) float32 {
 
 // drawOneWay draws arrows that end at the line of a partition that blocks only one direction.
 func (b *pen) drawOneWay(pts []Point) {
-	p, k, drawn := b.p, b.k, 0
+	p, drawn := b.p, 0
 	for _, part := range [...]float32{0.38, 0.62, 0.5, 0.26, 0.74, 0.14, 0.86, 0.05, 0.95} {
 		at := part * float32(len(pts)-1)
 		from, to, t := pts[int(at)], pts[int(at)+1], at-float32(int(at))
@@ -236,16 +236,16 @@ func (b *pen) drawOneWay(pts []Point) {
 		// The nearest server shows on which side of the line the blocked senders are.
 		near := p.nearestPlace(x, y)
 		blocked := (p.net.group[near] == 1) == (p.net.oneWay > 0)
-		if pl := &p.Places[near]; nx*(pl.X-x)+ny*(pl.Y-y) > 0 != blocked {
+		if pl := &p.places[near]; nx*(pl.X-x)+ny*(pl.Y-y) > 0 != blocked {
 			nx, ny = -nx, -ny
 		}
 		if l := &p.lay; l.style == lanes { // one arrow, clear of the logs
-			x = l.cutsEnd + min((l.trafficEnd-l.cutsEnd)/2, 7*k)
-		} else if !b.vacant(rect{x + nx*14*k, y + ny*14*k, 9 * k, 9 * k}) {
+			x = l.cutsEnd + min((l.trafficEnd-l.cutsEnd)/2, 7)
+		} else if !b.vacant(rect{x + nx*14, y + ny*14, 9, 9}) {
 			continue
 		}
-		b.arrow(x+nx*26*k, y+ny*26*k, x+nx*3*k, y+ny*3*k, b.t.Ink)
-		head := rect{x + nx*10*k, y + ny*10*k, 8 * k, 8 * k}
+		b.arrow(x+nx*26, y+ny*26, x+nx*3, y+ny*3, b.t.Ink)
+		head := rect{x + nx*10, y + ny*10, 8, 8}
 		b.reserve(head)
 		b.mark(markBlocked, head)
 		if drawn++; drawn == 2 || p.lay.style == lanes {
@@ -256,8 +256,8 @@ func (b *pen) drawOneWay(pts []Point) {
 
 // nearestPlace returns the place of the server that is nearest to a point.
 func (p *Picture) nearestPlace(x, y float32) (nearest int) {
-	for i := range p.Places {
-		if p.Places[i].box.distance(x, y) < p.Places[nearest].box.distance(x, y) {
+	for i := range p.places {
+		if p.places[i].box.distance(x, y) < p.places[nearest].box.distance(x, y) {
 			nearest = i
 		}
 	}
@@ -293,7 +293,7 @@ func (p *Picture) partitionText() string {
 	case w.oneWay != 0:
 		return "one-way cut"
 	case len(w.leaks) == 1:
-		return p.say.LeakText(p.Places[w.leaks[0][0]].ID, p.Places[w.leaks[0][1]].ID)
+		return p.say.LeakText(p.places[w.leaks[0][0]].ID, p.places[w.leaks[0][1]].ID)
 	case len(w.leaks) > 1:
 		return "cut, except along the arrows"
 	}
@@ -302,7 +302,7 @@ func (p *Picture) partitionText() string {
 
 func (b *pen) labelCut(handle Spot, text string) {
 	l, partition := &b.p.lay, handle.Target.Kind == TargetScar
-	half := (b.width(text, theme.TextSmall, false)/2 + 6) * b.k
+	half := b.width(text, theme.TextSmall, false)/2 + 6
 	allowed := func(r rect) bool { // the label of a partition may interrupt its line
 		return !b.p.onLane(r) && (partition || !b.p.onPartition(r)) &&
 			(text != narration.PartitionText || !r.touches(l.belowReceipts()))
@@ -317,7 +317,7 @@ func (b *pen) labelCut(handle Spot, text string) {
 			b.captionIf(handle.X-handle.R-half, handle.Y, max(shift, 40), b.t.Ink2, text, allowed)
 		}
 	case text == narration.PartitionText:
-		b.captionIf(l.trafficEnd-handle.R-half-16*b.k, handle.Y, 6, b.t.Ink2, text, allowed)
+		b.captionIf(l.trafficEnd-handle.R-half-16, handle.Y, 6, b.t.Ink2, text, allowed)
 	case partition: // beside the handle, which leaves room for the label of a side
 		b.captionIf(handle.X+handle.R+half, handle.Y, shift, b.t.Ink2, text, allowed)
 	default: // preferably to the left of the tracks, so that it hides none of them

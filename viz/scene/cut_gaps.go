@@ -3,7 +3,7 @@ package scene
 // The line of a partition says that nothing gets across, so it must not cross a link that works. If
 // the servers of a side are not neighbours, no line can avoid all such links. It then has a gap.
 
-// gapMargin is the distance between a working link and the line of a partition, in CSS pixels.
+// gapMargin is the distance between a working link and the line of a partition, in units.
 const gapMargin = 11
 
 // segment is a straight line.
@@ -12,7 +12,7 @@ type segment struct{ from, to Point }
 // findWorkingLinks lists the links within the sides of a partition, if each is drawn.
 func (p *Picture) findWorkingLinks() {
 	p.working = p.working[:0]
-	for j := 0; j < len(p.Places) && len(p.Places) <= maxDetailed; j++ {
+	for j := 0; j < len(p.places) && len(p.places) <= maxDetailed; j++ {
 		for i := range j {
 			if !p.net.apart(i, j) {
 				from, to := p.linkEnds(i, j)
@@ -67,7 +67,7 @@ func (p *Picture) avoidableLinks(line []Point) (links []segment, crossed bool) {
 func (p *Picture) inGap(line []Point, i int) bool {
 	for _, link := range p.working {
 		if link.crossingsOf(line[max(i-1, 0):min(i+2, len(line))]) > 0 ||
-			link.distance(line[i]) < gapMargin*p.lay.k && link.crossingsOf(line) > 0 {
+			link.distance(line[i]) < gapMargin*p.lay.spread && link.crossingsOf(line) > 0 {
 			return true
 		}
 	}
@@ -78,9 +78,9 @@ func (p *Picture) inGap(line []Point, i int) bool {
 // it, the line leaves out the area in which messages travel.
 func (p *Picture) lineEnd(i int) float32 {
 	for above := range i {
-		for below := i; below < len(p.Places); below++ {
+		for below := i; below < len(p.places); below++ {
 			if !p.net.apart(p.lay.order[above], p.lay.order[below]) {
-				return p.lay.traffic - gapMargin*p.lay.k
+				return p.lay.traffic - gapMargin*p.lay.spread
 			}
 		}
 	}

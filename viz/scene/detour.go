@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// A detour moves each point of the line sideways by a multiple of detourStep CSS pixels, up to
+// A detour moves each point of the line sideways by a multiple of detourStep units, up to
 // detourSteps times in either direction, and by at most detourSlope steps more than its neighbour.
 const (
 	detourStep  = 4
@@ -21,7 +21,7 @@ const crossingCost = 20_000
 // onAnyCard reports whether a point is within a margin of a server's or the visitor's card.
 func (p *Picture) onAnyCard(q Point, margin float32) bool {
 	return p.lay.style == cards && (p.lay.visitor.area.distance(q.X, q.Y) <= margin ||
-		slices.ContainsFunc(p.Places, func(pl Place) bool {
+		slices.ContainsFunc(p.places, func(pl Place) bool {
 			return pl.box.distance(q.X,
 				q.Y) <= margin
 		}))
@@ -31,7 +31,7 @@ func (p *Picture) onAnyCard(q Point, margin float32) bool {
 // links that work. It finds the cheapest
 // sequence of sideways offsets by dynamic programming. The last point stays in place if pinned.
 func (p *Picture) avoidCards(pts []Point, pinned bool) {
-	k := p.lay.k
+	k := p.lay.spread
 	gliding := len(p.glide.was) > 0 // the search is too slow to repeat in every frame
 	if gliding {
 		return
@@ -88,7 +88,7 @@ func (p *Picture) avoidCards(pts []Point, pinned bool) {
 func (p *Picture) obstruction(q Point, links []segment) (cost float32) {
 	l := &p.lay
 	within := func(distance, margin float32) float32 {
-		d := max(margin-distance/l.k, 0)
+		d := max(margin-distance/l.spread, 0)
 		return 4 * d * d
 	}
 	cost = within(min(q.X-l.inset.Left, l.w-l.inset.Right-q.X, q.Y-l.inset.Top,
@@ -97,10 +97,10 @@ func (p *Picture) obstruction(q Point, links []segment) (cost float32) {
 		return r.distance(q.X,
 			q.Y) - r.overlap(rect{x: q.X, y: q.Y})
 	}
-	for i := range p.Places {
-		box := p.Places[i].box
+	for i := range p.places {
+		box := p.places[i].box
 		if cost += within(outside(box), 18); l.style == cards { // leave room for its caption
-			tab := rect{box.x, box.bottom(), box.hw - 4*l.k, lineBelowOne * l.k}
+			tab := rect{box.x, box.bottom(), box.hw - 4*l.spread, lineBelowOne * l.spread}
 			cost += within(outside(tab), 9) / 4
 			if p.allowsSeats() {
 				cost += within(outside(l.seatsArea(box)), 14) / 2

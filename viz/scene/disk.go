@@ -12,14 +12,14 @@ import (
 
 // drawDisk draws a server's disk with the term and the vote that it has saved.
 func (b *pen) drawDisk(i int, n *trace.NodeState) {
-	l, pl, k, w := &b.p.lay, &b.p.Places[i], b.k, b.say
+	l, pl, w := &b.p.lay, &b.p.places[i], b.say
 	if !l.disk.shown() || !n.Known {
 		return
 	}
 	r := l.diskOf(pl)
 	if b.reserve(r); narration.HasDisk(n) {
-		b.fillRect(r, 7*k, b.t.Stage.Mix(b.t.Link, 0.22))
-		b.outlineRect(r, 7*k, k, b.t.Link)
+		b.fillRect(r, 7, b.t.Stage.Mix(b.t.Link, 0.22))
+		b.outlineRect(r, 7, 1, b.t.Link)
 	}
 	if n.SavedTerm == 0 && n.Log.Last().Index == 0 {
 		b.writeIn(r, theme.TextBody, b.t.Ink2, "empty")
@@ -31,9 +31,9 @@ func (b *pen) drawDisk(i int, n *trace.NodeState) {
 	if l.disk.stacked {
 		text, size := b.fit(2*pl.log.hw, theme.TextSmall, false, w.Join(term, vote),
 			w.Join(term, brief), brief)
-		b.text(pl.log.left(), pl.log.top()-8.5*k, size, FromLeft, b.t.Ink, text)
+		b.text(pl.log.left(), pl.log.top()-8.5, size, FromLeft, b.t.Ink, text)
 	} else {
-		b.writeTwoLines(rectAt(r.left()+10*k, r.top(), pl.log.left()-r.left()-13*k, 2*r.hh), term,
+		b.writeTwoLines(rectAt(r.left()+10, r.top(), pl.log.left()-r.left()-13, 2*r.hh), term,
 			vote, brief)
 	}
 	if !narration.HardStateUnsaved(n) { // the new text appears as the box from memory arrives
@@ -45,7 +45,7 @@ func (b *pen) drawDisk(i int, n *trace.NodeState) {
 func (b *pen) writeTwoLines(r rect, title string, texts ...string) {
 	title, size := b.fit(2*r.hw, theme.TextBody, true, title)
 	text, textSize := b.fit(2*r.hw, theme.TextPanel, false, texts...)
-	offset := 8.5 * b.k
+	offset := float32(8.5)
 	if title == "" || text == "" {
 		offset = 0
 	}
@@ -56,15 +56,15 @@ func (b *pen) writeTwoLines(r rect, title string, texts ...string) {
 // drawMemory draws what a crash of the server would erase: first the data that waits to be saved,
 // and then, as far as there is room, its values and its commit index.
 func (b *pen) drawMemory(i int, n *trace.NodeState) {
-	l, pl, k, w := &b.p.lay, &b.p.Places[i], b.k, b.say
+	l, pl, w := &b.p.lay, &b.p.places[i], b.say
 	r, slot := l.memoryOf(pl), l.unsavedSlot(pl)
 	if b.reserve(r); !n.Known {
 		return
 	}
 	if b.drawUnsaved(i, n, slot) {
-		r = rectAt(slot.right()+9*k, r.top(), r.right()-slot.right()-9*k, 2*r.hh)
-		b.arrow(slot.left(), slot.y, max(l.disk.right-26*k, min(l.disk.right-4*k,
-			b.slot(i, facts.SavedUpTo(n)).right()+4*k)), slot.y, b.t.Ink)
+		r = rectAt(slot.right()+9, r.top(), r.right()-slot.right()-9, 2*r.hh)
+		b.arrow(slot.left(), slot.y, max(l.disk.right-26, min(l.disk.right-4,
+			b.slot(i, facts.SavedUpTo(n)).right()+4)), slot.y, b.t.Ink)
 	}
 	if !n.Alive {
 		b.writeTwoLines(r, "", "empty")
@@ -126,11 +126,10 @@ func (b *pen) drawUnsaved(i int, n *trace.NodeState, slot rect) bool {
 func (b *pen) drawUnsavedBox(r rect, edge theme.Color, text, brief string) {
 	b.mark(markInMemory, r)
 	b.fillRect(r, b.corner(r), b.t.Card)
-	b.outlineRect(r, b.corner(r), 1.6*b.k, edge)
-	text, size := b.fit(2*r.hw-8*b.k, theme.TextBody, true, text, brief)
-	b.bold(r.x, r.y-7*b.k, size, Centred, b.t.Ink, text)
-	b.writeIn(rect{r.x, r.y + 8*b.k, r.hw, r.hh}, theme.TextSmall, b.t.Ink, "not saved yet",
-		"unsaved")
+	b.outlineRect(r, b.corner(r), 1.6, edge)
+	text, size := b.fit(2*r.hw-8, theme.TextBody, true, text, brief)
+	b.bold(r.x, r.y-7, size, Centred, b.t.Ink, text)
+	b.writeIn(rect{r.x, r.y + 8, r.hw, r.hh}, theme.TextSmall, b.t.Ink, "not saved yet", "unsaved")
 }
 
 // labelDisks writes the headings of the disks and the memories above the first lane.
@@ -139,18 +138,18 @@ func (b *pen) labelDisks() {
 	if !d.shown() {
 		return
 	}
-	lane := b.p.Places[0].box
+	lane := b.p.places[0].box
 	write := func(left, right float32, texts ...string) {
 		text, size := b.fit(right-left, theme.TextPanel, true, texts...)
-		r := rectAt(left, lane.top()-16*b.k, b.width(text, size, true)*b.k, 14*b.k)
+		r := rectAt(left, lane.top()-16, b.width(text, size, true), 14)
 		b.reserve(r)
 		b.bold(left, r.y, size, FromLeft, b.t.Ink2, text)
 	}
-	end := b.requestArea(&b.p.Places[0]).left()
+	end := b.requestArea(&b.p.places[0]).left()
 	if !narration.HasDisk(b.p.node(b.s, 0)) {
 		write(d.left, end, "No disk: everything is in memory", "In memory")
 		return
 	}
-	write(d.left+4*b.k, d.right, "On disk: survives a crash", "On disk")
+	write(d.left+4, d.right, "On disk: survives a crash", "On disk")
 	write(d.memory, end, "In memory: lost in a crash", "In memory")
 }

@@ -8,25 +8,39 @@
 // a server that is down, and a dashed line is a cut. Messages have the colour of their term.
 // Requests are filled and replies are hollow; votes are round and acknowledgements are square.
 //
-// Read the files in this order:
+// # A frame
 //
-//	build.go        the steps of a frame; view.go is its input, and picture.go its output
-//	narrate.go      what the narrator is given
-//	layout*.go      where the servers are: cards on a ring, lanes, or circles in a large cluster
-//	pen.go          basic shapes; vacancy.go and label.go find space, and easing.go animates
-//	server*.go      a server's card; also timer.go, tally.go, disk.go and brackets.go
-//	seats*.go       the votes or copies that a server has counted
-//	cause_tab.go    the caption under a server
-//	log*.go         the visible entries and their animations; also entry.go and snapshot.go
-//	message*.go     messages as icons, entries or words; message_rest.go keeps them off texts
-//	link.go, cut.go the network; scar.go computes the line of a partition, side.go its labels
-//	barrier.go      where a cut stops a message
-//	visitor*.go     the visitor's receipts and requests; request.go draws those of other clients
-//	comparison.go   two entries that a check has compared; progress.go has a leader's indexes
-//	annotation*.go  logs as lists of terms, and the results of an analysis
-//	marks.go        the names of the marks, for legend.go and tooltip.go
-//	rule.go         the notice about a rule that is switched off
+// Build arranges the servers (layout*.go), and chooses the columns that all logs share
+// (log_columns.go). It then runs the steps that steps.go lists, each of which draws one kind of mark.
+// Finally, output.go sorts the shapes by layer and scales them.
 //
-// All lengths that go in and out of the package are device pixels; View.Scale says how many of them
-// make a CSS pixel.
+// View and Picture are in device pixels. Everything between them is in units. A unit is a CSS
+// pixel, or up to two on a large canvas, and more under a lens. Only the layout needs a factor,
+// layout.spread, because a lens moves the servers apart by more than it enlarges the marks.
+//
+// # Adding a mark
+//
+//  1. Get the text from package narration, and the colours and font sizes from package theme.
+//  2. Write a method of pen, in a file for that mark. Draw with the shapes of pen.go, in plain
+//     numbers. Use fit to choose a text that fits into a width. Do not allocate.
+//  3. If the mark has no fixed position, search for one with placeLabel or nearestVacant, and leave
+//     it out if there is none. Call reserve with its area, so that later marks avoid it.
+//  4. Add the method to steps. Its position in the list decides which marks get space before it.
+//     Its layer decides which marks it covers. The two are independent.
+//  5. If it can be clicked, call shows or showsArea before its shapes, and done after them.
+//  6. If it is a symbol without words, name it in marks.go, draw its sample in icons.go, and call
+//     mark with its area. The legend and the tooltip then explain it.
+//  7. To animate it, keep a value in serverView, and ease it with toggle or approach.
+//
+// TestPicturesOfRandomRunsAreTrueAndLegible then checks that it covers no text on any stage.
+//
+// # Files
+//
+//	view.go, picture.go  the input and the output; narrate.go passes the input to the narrator
+//	server*.go, seats*.go, cause_tab.go  a server's card, its count, and the caption under it
+//	log*.go, entry*.go, snapshot.go      the logs and their animations
+//	message*.go          messages as icons, entries or words
+//	link.go, cut.go      the network; scar.go computes the line of a partition, side.go its labels
+//	visitor*.go          the visitor's receipts and requests; request.go draws other clients'
+//	annotation*.go       logs as lists of terms, and the results of an analysis
 package scene

@@ -42,16 +42,16 @@ func (p *Picture) Animating() bool {
 // advance. Nothing is animated in the first frame after a seek or a switch to another run.
 func (b *pen) startFrame() {
 	p, v := b.p, b.v
-	same := slices.EqualFunc(p.servers, p.Places,
+	same := slices.EqualFunc(p.servers, p.places,
 		func(s serverView, pl Place) bool { return s.id == pl.ID })
 	if p.bodies != v.Bodies {
 		p.bodies, p.load, same = v.Bodies, loadMeter{}, false
 	}
 	follows := same && b.s.Events >= p.events && v.Now >= p.now && v.Now-p.now <= raft.Second
 	if !follows {
-		p.servers = resize(p.servers, len(p.Places))
+		p.servers = resize(p.servers, len(p.places))
 		for i := range p.servers {
-			p.servers[i].id = p.Places[i].ID
+			p.servers[i].id = p.places[i].ID
 		}
 	}
 	b.elapsed = max(v.Wall-p.wall, 0)

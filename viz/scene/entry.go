@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// The minimum height and width, in CSS pixels, of a cell that has text.
+// The minimum height and width, in units, of a cell that has text.
 const (
 	minTextCell  = 17
 	minTextWidth = 34
@@ -40,7 +40,7 @@ func (b *pen) termColors(term raft.Term) (pale, solid theme.Color) {
 	return b.t.Fills(term)
 }
 
-func (b *pen) corner(r rect) float32 { return min(0.4*r.hh, 0.5*r.hw, 6*b.k) }
+func (b *pen) corner(r rect) float32 { return min(0.4*r.hh, 0.5*r.hw, 6) }
 
 // drawEntry draws an entry, with as much text as fits.
 func (b *pen) drawEntry(r rect, c cell) {
@@ -56,7 +56,7 @@ func (b *pen) drawEntry(r rect, c cell) {
 	switch {
 	case b.v.Annotation.analyzes(): // the fill does not show the commit index
 		kind = noMark
-	case text == narration.EmptyText && r.hw < minTextWidth/2*b.k:
+	case text == narration.EmptyText && r.hw < minTextWidth/2:
 		kind = markEmpty
 		if before, _ := c.holder.Log.TermAt(c.index - 1); before == c.term {
 			kind = markInternal
@@ -84,7 +84,7 @@ func (b *pen) drawEntry(r rect, c cell) {
 	}
 	if b.v.Annotation.terms {
 		b.writeTerm(r, c, ink)
-	} else if 2*r.hh >= minTextCell*b.k && r.hw >= minTextWidth/2*b.k {
+	} else if 2*r.hh >= minTextCell && r.hw >= minTextWidth/2 {
 		b.writeEntry(r, c, text, ink)
 	} else {
 		b.writeNarrow(r, c, text == narration.EmptyText, ink)
@@ -95,26 +95,26 @@ func (b *pen) drawEntry(r rect, c cell) {
 // write gets an ellipsis on a card; in a lane, it gets a tick once it is committed. The term goes
 // below the symbol if it fits, except in the course, whose readers would take it for an index.
 func (b *pen) writeNarrow(r rect, c cell, empty bool, ink theme.Color) {
-	k, y := b.k, r.y
-	term, size := b.fit(2*r.hw-4*k, theme.TextSmall, false,
+	y := r.y
+	term, size := b.fit(2*r.hw-4, theme.TextSmall, false,
 		b.say.Number(narration.Plain, uint64(c.term)))
-	if term != "" && r.hh >= 14*k && b.say.Annotated && b.say.EntryTerm(c.entry()) != "" {
-		y -= 6 * k
-		b.text(r.x, r.y+7*k, size, Centred, ink, term)
+	if term != "" && r.hh >= 14 && b.say.Annotated && b.say.EntryTerm(c.entry()) != "" {
+		y -= 6
+		b.text(r.x, r.y+7, size, Centred, ink, term)
 	}
 	switch {
 	case empty:
-		half := min(3.5*k, 0.5*r.hw)
+		half := min(3.5, 0.5*r.hw)
 		// Mark a committed empty entry too, or the commit index would appear one too low.
-		if b.p.lay.style == lanes && c.committed > 0.6 && c.index > 1 && r.hh >= 9*k {
-			b.tick(r.x, y-4*k, 4*k, 1.4*k, ink)
-			y += 4 * k
+		if b.p.lay.style == lanes && c.committed > 0.6 && c.index > 1 && r.hh >= 9 {
+			b.tick(r.x, y-4, 4, 1.4, ink)
+			y += 4
 		}
-		b.line(r.x-half, y, r.x+half, y, 1.6*k, ink)
+		b.line(r.x-half, y, r.x+half, y, 1.6, ink)
 	case b.p.lay.style == cards:
-		b.writeIn(rect{r.x, y - 2*k, r.hw, r.hh}, theme.TextSmall, ink, "…")
-	case c.committed > 0.6 && min(r.hw, r.hh) >= 5*k:
-		b.tick(r.x, y, 4.5*k, 1.5*k, ink)
+		b.writeIn(rect{r.x, y - 2, r.hw, r.hh}, theme.TextSmall, ink, "…")
+	case c.committed > 0.6 && min(r.hw, r.hh) >= 5:
+		b.tick(r.x, y, 4.5, 1.5, ink)
 	}
 }
 
@@ -138,7 +138,7 @@ func (b *pen) fillEntry(r rect, c cell) {
 	if hh := r.hh * level; hh > 0 {
 		b.box(r.x, r.bottom()-hh, r.hw, hh, min(corner, hh), 0, over)
 	}
-	b.outlineRect(r, corner, min(mix(1.6, 1, c.saved)*b.k, r.hw/2), solid)
+	b.outlineRect(r, corner, min(mix(1.6, 1, c.saved), r.hw/2), solid)
 }
 
 // neededWidth returns the width of a column in which no text of an entry is truncated.
@@ -153,60 +153,60 @@ func (b *pen) neededWidth(c cell) float32 {
 		width += 10 // a lesson points at this entry, so leave room for a full-size tick
 	}
 	width += clamp(width/3.5, 8, 13) // the padding of writeEntry
-	if log := b.p.Places[0].log; b.say.Annotated && log.hh >= 13*b.k && log.hw >= 90*b.k {
+	if log := b.p.places[0].log; b.say.Annotated && log.hh >= 13 && log.hw >= 90 {
 		long, brief := b.say.EntryDetail(c.entry(), c.skipped)
 		if brief == "retry" {
 			brief = long
 		}
 		width = max(width, b.width(brief, theme.TextSmall, false)+8)
 	}
-	return (width + columnGap) * b.k
+	return width + columnGap
 }
 
 // writeEntry writes the command of an entry, its tick, and on a second line its term.
 func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
-	k, w := b.k, b.say
-	width, term, detail := 2*r.hw-clamp(0.9*r.hw-17*k, 6*k, 12*k), b.say.EntryTerm(c.entry()), ""
+	w := b.say
+	width, term, detail := 2*r.hw-clamp(0.9*r.hw-17, 6, 12), b.say.EntryTerm(c.entry()), ""
 	label, serial := b.say.Label(c.entry()), b.say.Serial(c.entry())
 	switch {
 	case label.Forms != nil:
-		text, detail = b.fitForm(label.Forms, width, r.hh >= 13*k)
-	case r.hh < 13*k:
-	case label.Wraps && b.width(text, theme.TextSmall, true)*k > width:
+		text, detail = b.fitForm(label.Forms, width, r.hh >= 13)
+	case r.hh < 13:
+	case label.Wraps && b.width(text, theme.TextSmall, true) > width:
 		text, detail, _ = strings.Cut(w.Unmarked(text), " ")
 		text = w.Data(text)
-		detail, _ = b.shrink(w.Data(detail), theme.TextSmall, 2*r.hw-4*k)
+		detail, _ = b.shrink(w.Data(detail), theme.TextSmall, 2*r.hw-4)
 	case serial != "":
-		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, w.Pair("serial", " ", serial), serial)
-	case strings.Contains(text, " = ") && b.width(text, theme.TextSmall, true)*k > width+8*k:
+		detail, _ = b.fit(2*r.hw-4, theme.TextSmall, false, w.Pair("serial", " ", serial), serial)
+	case strings.Contains(text, " = ") && b.width(text, theme.TextSmall, true) > width+8:
 		plain := w.Unmarked(text)
 		at := strings.Index(plain, " = ")
 		detail, _ = b.shrink(w.Data(plain[at+1:]), theme.TextSmall, 2*r.hw)
 		text = w.Data(plain[:at])
 	default:
 		long, brief := b.say.EntryDetail(c.entry(), c.skipped)
-		detail, _ = b.fit(2*r.hw-6*k, theme.TextSmall, false, long, brief, term)
+		detail, _ = b.fit(2*r.hw-6, theme.TextSmall, false, long, brief, term)
 	}
-	size, y := clamp(0.9*r.hh/k, theme.TextSmall, max(15, 0.66*r.hh/k)), r.y
+	size, y := clamp(0.9*r.hh, theme.TextSmall, max(15, 0.66*r.hh)), r.y
 	if detail != "" {
-		size = clamp(0.68*r.hh/k, theme.TextSmall, 19)
-		y -= clamp(0.3*r.hh, 6*k, 8*k)
-		b.text(r.x, y+(size+0.5)*k, theme.TextSmall, Centred, ink, detail)
+		size = clamp(0.68*r.hh, theme.TextSmall, 19)
+		y -= clamp(0.3*r.hh, 6, 8)
+		b.text(r.x, y+size+0.5, theme.TextSmall, Centred, ink, detail)
 	}
-	bold, tick := text != narration.EmptyText, 12*k
+	bold, tick := text != narration.EmptyText, float32(12)
 	if !bold {
 		size = min(size, theme.TextPanel)
 	}
 	onCard := b.p.lay.style == cards // there the tick is in the index line
 	if onCard {
 		tick = 0
-	} else if b.width(text, theme.TextSmall, bold)*k > width-tick {
+	} else if b.width(text, theme.TextSmall, bold) > width-tick {
 		tick, size = 0, theme.TextSmall // match the font size of entries that have a tick
 	}
 	if bold {
 		text, size = b.shrink(text, size, width-tick)
 	} else {
-		text, size = b.fit(max(width-tick, 2*r.hw-tick-2*k), size, false, text)
+		text, size = b.fit(max(width-tick, 2*r.hw-tick-2), size, false, text)
 	}
 	if text == "" || w.Unmarked(text) == "…" {
 		text, bold, tick = b.say.Around("#", uint64(c.index), ""), false, 0
@@ -216,10 +216,10 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 		b.drawCornerTick(r, &line, detail, ink)
 	}
 	b.writeLabel(line, ink)
-	if half := (b.width(text, size, bold)/2 + 2) * k; c.skipped {
-		b.line(r.x-half, y+3*k, r.x+half, y-3*k, 1.5*k, ink)
+	if half := b.width(text, size, bold)/2 + 2; c.skipped {
+		b.line(r.x-half, y+3, r.x+half, y-3, 1.5, ink)
 	} else if c.committed > 0.6 && tick > 0 {
-		b.tick(r.x+half+0.5*k, y, 5.5*k, 1.8*k, ink)
+		b.tick(r.x+half+0.5, y, 5.5, 1.8, ink)
 	}
 }
 
@@ -227,7 +227,7 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 func (b *pen) fitForm(forms [][2]string, width float32, twoLines bool) (first, second string) {
 	for _, f := range forms {
 		needs := max(b.width(f[0], theme.TextSmall, true), b.width(f[1], theme.TextSmall, false))
-		if needs*b.k <= width && (twoLines || f[1] == "") {
+		if needs <= width && (twoLines || f[1] == "") {
 			return f[0], f[1]
 		}
 	}
@@ -262,8 +262,8 @@ func (b *pen) shrink(label string, size, width float32) (string, float32) {
 // cellWeight returns how many times as wide as a write the cell for log index i is.
 func (b *pen) cellWeight(i raft.Index) float32 {
 	if b.classify(i); b.p.classes[i%raft.Index(len(b.p.classes))].config {
-		log := b.p.Places[0].log
-		return clamp(0.66*log.hw, 80*b.k, 140*b.k) / b.cellWidth(log)
+		log := b.p.places[0].log
+		return clamp(0.66*log.hw, 80, 140) / b.cellWidth(log)
 	}
 	return 1
 }

@@ -14,14 +14,15 @@ func (b *pen) makeSelectable(r rect, c cell) {
 	entry := facts.Entry{Index: c.index, Term: c.term}
 	b.p.entries = append(b.p.entries, entryArea{r, entry})
 	if entry == b.v.SelectedEntry {
-		b.outlineRect(r.grown(3*b.k), b.corner(r)+3*b.k, 2*b.k, b.t.Accent)
+		b.outlineRect(r.grown(3), b.corner(r)+3, 2, b.t.Accent)
 	}
 }
 
 // EntryAt returns the log entry that is drawn at a position, in device pixels.
 func (p *Picture) EntryAt(x, y float32) (entry facts.Entry, ok bool) {
+	q := p.inUnits(Point{x, y})
 	for _, area := range p.entries {
-		if area.distance(x, y) <= 0 {
+		if area.distance(q.X, q.Y) <= 0 {
 			return area.entry, true
 		}
 	}

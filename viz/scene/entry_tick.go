@@ -26,12 +26,12 @@ func (b *pen) writeLabel(l entryLabel, ink theme.Color) {
 // there is no room there either, only the fill shows that the entry is committed.
 func (b *pen) drawCornerTick(r rect, l *entryLabel, detail string, ink theme.Color) {
 	const corner, margin = 9, 2 // the width that the tick needs, and the space left of the label
-	k, y := b.k, r.top()+4.5*b.k
+	y := r.top() + 4.5
 	excess := func(text string, size float32, bold bool) float32 {
-		return (b.width(text, size, bold)/2+corner)*k - r.hw
+		return b.width(text, size, bold)/2 + corner - r.hw
 	}
-	if l.y-0.4*l.size*k < y+3*k && excess(l.text, l.size, l.bold) > 0 {
-		room := 2*r.hw - (corner+margin)*k
+	if l.y-0.4*l.size < y+3 && excess(l.text, l.size, l.bold) > 0 {
+		room := 2*r.hw - (corner + margin)
 		text, size := b.fit(room, l.size, l.bold, l.text)
 		if key, value, ok := strings.Cut(b.say.Unmarked(l.text), " = "); ok && text == "" {
 			tight := b.say.Shortened(l.text, b.say.Pair(key, "=", value))
@@ -41,10 +41,10 @@ func (b *pen) drawCornerTick(r rect, l *entryLabel, detail string, ink theme.Col
 		case text != "":
 			l.text, l.size, l.x = text, size, r.x-max(excess(text, size, l.bold), 0)
 		case detail != "" && excess(detail, theme.TextSmall, false) <= 0:
-			y = r.bottom() - 5.5*k
+			y = r.bottom() - 5.5
 		default:
 			return
 		}
 	}
-	b.tick(r.right()-5*k, y, 3.5*k, 1.3*k, ink)
+	b.tick(r.right()-5, y, 3.5, 1.3, ink)
 }

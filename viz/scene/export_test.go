@@ -15,6 +15,7 @@ import (
 
 // Overlaps lists the texts that overlap other texts or a server, or extend beyond the canvas.
 func Overlaps(p *Picture) (found []string) {
+	p = inUnits(p)
 	if len(p.glide.was) > 0 {
 		return nil // the servers are moving to new positions
 	}
@@ -31,8 +32,8 @@ func Overlaps(p *Picture) (found []string) {
 		if s.Spot >= 0 && p.Spots[s.Spot].Target.Kind == TargetFlight && onCard(p, i) {
 			continue // a message in flight may cover other shapes
 		}
-		half := p.textWidth(s.Text, float32(s.Size), s.Bold) / 2
-		b := box{s.X, s.Y, half * 0.92, float32(s.Size) * 0.36, s.Text}
+		half := p.textWidth(s.Text, fontSize(p, s), s.Bold) / 2
+		b := box{s.X, s.Y, half * 0.92, fontSize(p, s) * 0.36, s.Text}
 		switch s.Align {
 		case FromLeft:
 			b.x += half
@@ -69,8 +70,8 @@ func LogArea(p *Picture, id raft.NodeID) (x, y, hw, hh float32) {
 
 // SlotAt returns the centre of the column that shows an index in a server's log.
 func SlotAt(p *Picture, id raft.NodeID, i raft.Index) (x, y float32) {
-	b := pen{p: p, k: p.lay.k}
-	r := b.slot(p.lay.find(id), i)
+	b := pen{p: p}
+	r := b.slot(p.lay.find(id), i).scaled(p.lay.unit)
 	return r.x, r.y
 }
 
@@ -108,6 +109,7 @@ func digits(s string) string {
 
 // LabelsCovering returns how many messages have words, and those words that cover another text.
 func LabelsCovering(p *Picture) (labels int, covering []string) {
+	p = inUnits(p)
 	all := slices.Clone(p.pills)
 	if f := p.traffic.labelled.flight; f != nil {
 		text, _ := p.say.MessageText(&f.Message, false)
@@ -120,7 +122,7 @@ func LabelsCovering(p *Picture) (labels int, covering []string) {
 	for _, l := range all {
 		labels++
 		for _, s := range p.Shapes {
-			r := rect{s.X, s.Y, p.textWidth(s.Text, float32(s.Size), s.Bold) / 2, float32(s.Size) / 2}
+			r := rect{s.X, s.Y, p.textWidth(s.Text, fontSize(p, &s), s.Bold) / 2, fontSize(p, &s) / 2}
 			r.x += [...]float32{Centred: 0, FromLeft: r.hw, ToRight: -r.hw}[s.Align]
 			own := s.Text == l.text && s.Y == l.area.y
 			if s.Kind == Text && s.Text != "" && !own && r.overlap(l.area) > 0 {
@@ -150,7 +152,8 @@ func Exits(p *Picture) (indexes []raft.Index) {
 
 // CutBetween reports whether the line of a partition runs between a server and a point.
 func CutBetween(p *Picture, id raft.NodeID, x, y float32) bool {
-	_, _, ok := crossing(&p.Places[p.lay.find(id)], &Place{X: x, Y: y}, p.rifts[0])
+	q := p.inUnits(Point{x, y})
+	_, _, ok := crossing(&p.places[p.lay.find(id)], &Place{X: q.X, Y: q.Y}, p.rifts[0])
 	return ok
 }
 
@@ -164,29 +167,31 @@ type Pill struct {
 // Pills returns the messages that are drawn as words.
 func Pills(p *Picture) (all []Pill) {
 	for _, l := range p.pills {
-		all = append(all, Pill{l.text, l.target, l.area.x, l.area.y, l.area.hh})
+		r := l.area.scaled(p.lay.unit)
+		all = append(all, Pill{l.text, l.target, r.x, r.y, r.hh})
 	}
 	return all
 }
 
 // SideIntrudes reports whether a side's label is on a partition's line or in another side's lane.
 func SideIntrudes(p *Picture, a *Side) bool {
-	r := rect{a.X, a.Y, a.W, a.H}
-	return a.W > 0 && (slices.ContainsFunc(p.Places, func(pl Place) bool {
+	r := a.label
+	return a.W > 0 && (slices.ContainsFunc(p.places, func(pl Place) bool {
 		return !slices.Contains(a.Nodes, pl.ID) && r.touches(pl.box)
 	}) || slices.ContainsFunc(p.rifts, func(q []Point) bool { return abs(q[0].Y-r.y) < r.hh }))
 }
 
 // TickedTexts lists the texts that the tick of a committed entry touches.
 func TickedTexts(p *Picture) (found []string) {
+	p = inUnits(p)
 	for _, tick := range p.Shapes {
-		if tick.Kind != Path || tick.Count != 3 || tick.W != 1.3*p.lay.k {
+		if tick.Kind != Path || tick.Count != 3 || tick.W != 1.3 {
 			continue
 		}
 		q := p.Points[tick.First:]
 		r := rectAt(q[0].X, q[2].Y, q[2].X-q[0].X, q[1].Y-q[2].Y).grown(tick.W / 2)
 		for _, s := range p.Shapes {
-			size := float32(s.Size)
+			size := fontSize(p, &s)
 			if s.Kind == Text && s.Align == Centred &&
 				r.touches(rect{s.X, s.Y, p.textWidth(s.Text, size, s.Bold) / 2, 0.36 * size}) {
 				found = append(found, s.Text)
@@ -199,7 +204,8 @@ func TickedTexts(p *Picture) (found []string) {
 // Seated returns the names that are written in a server's seats, from left to right, with a bar
 // after those of the majority. It returns "none" if the server has no seats.
 func Seated(p *Picture, id raft.NodeID) string {
-	b, seats := pen{p: p, k: p.lay.k}, &p.servers[p.lay.find(id)].seats
+	p = inUnits(p)
+	b, seats := pen{p: p}, &p.servers[p.lay.find(id)].seats
 	if !seats.shown() {
 		return "none"
 	}
@@ -226,6 +232,7 @@ func Seated(p *Picture, id raft.NodeID) string {
 
 // HeaderFill returns the colour with which a server's header is filled.
 func HeaderFill(p *Picture, id raft.NodeID) (fill theme.Color) {
+	p = inUnits(p)
 	pl := p.Places[p.lay.find(id)]
 	for _, s := range p.Shapes {
 		if r := filledArea(p, &s); s.Kind == Box && (r == pl.box || r == pl.header) {

@@ -21,8 +21,8 @@ func (p *Picture) leave(v *View, shows contents) {
 	moving := len(g.was) > 0
 	g.was = g.was[:0]
 	if (v.Playing || moving || shows != l.shows) && v.Wall != 0 && !v.ReducedMotion &&
-		l.w == v.Width && l.h == v.Height && l.scale == v.Scale && p.bodies == v.Bodies {
-		g.was, g.since = append(g.was, p.Places...), v.Wall
+		l.canvas == canvasOf(v) && p.bodies == v.Bodies {
+		g.was, g.since = append(g.was, p.places...), v.Wall
 	}
 }
 
@@ -42,7 +42,7 @@ func (p *Picture) move(v *View) bool {
 	t := float32(v.Wall-g.since) / float32(theme.GlideTime)
 	if t < 0 || t >= 1 || v.ReducedMotion {
 		g.was = g.was[:0]
-		copy(p.Places, g.goal)
+		copy(p.places, g.goal)
 		return true
 	}
 	t = t * t * (3 - 2*t)
@@ -53,7 +53,7 @@ func (p *Picture) move(v *View) bool {
 			q.box, q.badge, q.log = old.box.mix(q.box, t), old.badge.mix(q.badge, t),
 				old.log.mix(q.log, t)
 		}
-		p.Places[i] = q
+		p.places[i] = q
 	}
 	return true
 }

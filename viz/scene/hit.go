@@ -74,8 +74,9 @@ func Near(p *Picture, t Target, x, y float32) bool {
 // Crossed appends the links that a stroke crosses, each once, with From on the left side of the
 // stroke and To on its right, as seen by who draws it.
 func Crossed(p *Picture, stroke []Point, dst []Pair) []Pair {
-	for i := range p.Places {
-		for j := i + 1; j < len(p.Places); j++ {
+	stroke = p.strokeInUnits(stroke)
+	for i := range p.places {
+		for j := i + 1; j < len(p.places); j++ {
 			if pair, _, ok := p.crossing(i, j, stroke); ok {
 				dst = append(dst, pair)
 			}
@@ -89,7 +90,7 @@ func (p *Picture) crossing(i, j int, stroke []Point) (pair Pair, at Point, ok bo
 	if p.lay.style == lanes {
 		return p.crossingLanes(i, j, stroke)
 	}
-	return crossing(&p.Places[i], &p.Places[j], stroke)
+	return crossing(&p.places[i], &p.places[j], stroke)
 }
 
 // crossing tells whether, where and which way around a stroke crosses the link of two nodes.
@@ -141,20 +142,20 @@ func (b *pen) drawDrag() {
 	if len(b.v.Drag) < 2 || b.v.Tool != ToolKnife && b.v.Tool != ToolLasso {
 		return
 	}
-	k, c := b.k, b.t.Accent
+	c := b.t.Accent
 	f := b.begin()
 	b.p.Points = append(b.p.Points, b.v.Drag...)
 	if b.v.Tool == ToolLasso {
 		b.at(b.v.Drag[0].X, b.v.Drag[0].Y)
-		b.end(f, Shape{Kind: Path, W: 2.2 * k, Dash: 6 * k, Gap: 6 * k, Color: c, Round: true})
+		b.end(f, Shape{Kind: Path, W: 2.2, Dash: 6, Gap: 6, Color: c, Round: true})
 		return
 	}
-	b.end(f, Shape{Kind: Path, W: 6 * k, Color: c.Alpha(0.18), Round: true})
+	b.end(f, Shape{Kind: Path, W: 6, Color: c.Alpha(0.18), Round: true})
 	f = b.begin()
 	b.p.Points = append(b.p.Points, b.v.Drag...)
-	b.end(f, Shape{Kind: Path, W: 2.4 * k, Color: c, Round: true})
-	for i := range b.p.Places {
-		for j := i + 1; j < len(b.p.Places) && len(b.p.Places) <= maxDetailed; j++ {
+	b.end(f, Shape{Kind: Path, W: 2.4, Color: c, Round: true})
+	for i := range b.p.places {
+		for j := i + 1; j < len(b.p.places) && len(b.p.places) <= maxDetailed; j++ {
 			if pair, at, ok := b.p.crossing(i, j, b.v.Drag); ok {
 				b.drawNick(pair, at)
 			}
@@ -164,18 +165,17 @@ func (b *pen) drawDrag() {
 
 // drawNick marks a link that the stroke would cut.
 func (b *pen) drawNick(pair Pair, at Point) {
-	k := b.k
 	if !b.v.OneWay {
-		b.disc(at.X, at.Y, 5*k, b.t.Card)
-		b.ring(at.X, at.Y, 5*k, 2*k, b.t.Accent)
+		b.disc(at.X, at.Y, 5, b.t.Card)
+		b.ring(at.X, at.Y, 5, 2, b.t.Accent)
 		return
 	}
 	from, to := b.p.lay.find(pair.From), b.p.lay.find(pair.To)
 	if from < 0 || to < 0 {
 		return
 	}
-	x, y := &b.p.Places[from], &b.p.Places[to]
+	x, y := &b.p.places[from], &b.p.places[to]
 	d := max(hypot(y.X-x.X, y.Y-x.Y), 1)
 	dx, dy := (y.X-x.X)/d, (y.Y-x.Y)/d
-	b.arrow(at.X-dx*26*k, at.Y-dy*26*k, at.X-dx*2*k, at.Y-dy*2*k, b.t.Accent)
+	b.arrow(at.X-dx*26, at.Y-dy*26, at.X-dx*2, at.Y-dy*2, b.t.Accent)
 }

@@ -8,49 +8,49 @@ import (
 // drawMark draws the icon of a mark within a circle of radius r. Marks that are not icons, such as
 // entries, are drawn in miniature.
 func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
-	k, box := b.k, rect{x, y, 1.1 * r, 0.85 * r}
+	box := rect{x, y, 1.1 * r, 0.85 * r}
 	switch m {
 	case markInMemory:
 		b.fillEntry(box, cell{term: 1})
 	case markYours:
-		b.person(x, y, 0.7*b.k)
+		b.person(x, y, 0.7)
 	case markLearner:
 		b.drawLearnerBadge(rect{x, y, 0.9 * r, 0.9 * r})
 	case markSkipped:
 		b.fillEntry(box, cell{term: 1, skipped: true})
-		b.line(x-0.8*r, y+0.4*r, x+0.8*r, y-0.4*r, 1.5*k, ink)
+		b.line(x-0.8*r, y+0.4*r, x+0.8*r, y-0.4*r, 1.5, ink)
 	case markSaved, markStored:
 		b.fillEntry(box, cell{term: 1, saved: 1})
 	case markCommitted:
 		b.fillEntry(box, cell{term: 1, saved: 1, committed: 1})
-		b.tick(x, y, 0.6*r, 1.5*k, b.t.OnSolid)
+		b.tick(x, y, 0.6*r, 1.5, b.t.OnSolid)
 	case markBlocked:
 		b.arrow(x-r, y, x+r, y, ink)
-		b.line(x+r, y-r, x+r, y+r, 1.5*k, ink)
+		b.line(x+r, y-r, x+r, y+r, 1.5, ink)
 	case markEmpty, markInternal:
 		b.fillEntry(rect{x, y, 0.7 * r, r}, cell{term: 1, saved: 1, committed: 1})
-		b.line(x-0.35*r, y, x+0.35*r, y, 1.5*k, b.t.OnSolid)
+		b.line(x-0.35*r, y, x+0.35*r, y, 1.5, b.t.OnSolid)
 	case markTerm:
 		b.disc(x-0.5*r, y, 0.7*r, b.t.Solid[0])
 		b.disc(x+0.5*r, y, 0.7*r, b.t.Solid[1])
 	case markFold:
-		b.line(x-r, y-0.6*r, x-r, y+0.6*r, 1.5*k, b.t.Solid[0])
-		b.fillRect(box.part(0.2, 1), 2*k, b.t.Solid[0])
+		b.line(x-r, y-0.6*r, x-r, y+0.6*r, 1.5, b.t.Solid[0])
+		b.fillRect(box.part(0.2, 1), 2, b.t.Solid[0])
 	case markLost:
 		b.drawLostEntry(box, "")
 	case markSnapshot:
-		b.box(x, y, 0.9*r, 0.9*r, 2*k, 0, b.t.Ink2)
+		b.box(x, y, 0.9*r, 0.9*r, 2, 0, b.t.Ink2)
 	case markUnknown:
-		b.fillRect(box, 2*k, b.t.Fog)
+		b.fillRect(box, 2, b.t.Fog)
 	case markCompared:
-		b.stroke(x-r, y+0.5*r, x+r, y+0.5*r, 2.6*k, ink)
+		b.stroke(x-r, y+0.5*r, x+r, y+0.5*r, 2.6, ink)
 	case markTimer, markLease:
-		b.drawCountdown(m, rect{x, y, r, r}, 2.4*k, 2.0/3, ink)
+		b.drawCountdown(m, rect{x, y, r, r}, 2.4, 2.0/3, ink)
 	case markCrown:
 		b.crown(x, y, r/10, 0, ink)
 	case markTally:
 		b.disc(x-0.6*r, y, 0.52*r, ink)
-		b.ring(x+0.6*r, y, 0.52*r, 1.2*k, ink)
+		b.ring(x+0.6*r, y, 0.52*r, 1.2, ink)
 	case markTallyBar:
 		b.drawTallyBar(narration.Tally{Yes: 2, Needs: 3, Of: 5}, box, ink)
 	case markCut:
@@ -62,7 +62,6 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 
 // drawMessageMark is drawMark for the marks of messages.
 func (b *pen) drawMessageMark(m mark, x, y, r float32, ink theme.Color) {
-	k := b.k
 	switch m {
 	case markHeartbeat:
 		b.heart(x, y, r, ink)
@@ -87,10 +86,10 @@ func (b *pen) drawMessageMark(m mark, x, y, r float32, ink theme.Color) {
 		b.disc(x, y, 0.4*r, ink.Alpha(0.45))
 	case markRefusal:
 		b.disc(x, y, 0.9*r, b.t.Card)
-		b.ring(x, y, 0.9*r, 1.5*k, ink)
-		b.cross(x, y, 0.45*r, 1.5*k, ink)
+		b.ring(x, y, 0.9*r, 1.5, ink)
+		b.cross(x, y, 0.45*r, 1.5, ink)
 	case markDropped:
-		b.cross(x, y, 0.8*r, 2*k, ink)
+		b.cross(x, y, 0.8*r, 2, ink)
 	default:
 		b.disc(x, y, 0.6*r, ink)
 	}
@@ -148,19 +147,17 @@ func (b *pen) scissors(x, y, r float32, c theme.Color) {
 
 // pauseSign marks a message that is held, or a server that is paused.
 func (b *pen) pauseSign(x, y float32) {
-	k := b.k
-	b.disc(x, y, 8*k, b.t.Card)
-	b.ring(x, y, 8*k, 1.4*k, b.t.Ink2)
-	b.line(x-2*k, y-3.5*k, x-2*k, y+3.5*k, 2*k, b.t.Ink)
-	b.line(x+2*k, y-3.5*k, x+2*k, y+3.5*k, 2*k, b.t.Ink)
+	b.disc(x, y, 8, b.t.Card)
+	b.ring(x, y, 8, 1.4, b.t.Ink2)
+	b.line(x-2, y-3.5, x-2, y+3.5, 2, b.t.Ink)
+	b.line(x+2, y-3.5, x+2, y+3.5, 2, b.t.Ink)
 }
 
 // arrow draws a line with an arrowhead at its second point.
 func (b *pen) arrow(x, y, x2, y2 float32, c theme.Color) {
-	k := b.k
 	dx, dy, _ := direction(x, y, x2, y2)
-	b.line(x, y, x2-dx*6*k, y2-dy*6*k, 1.8*k, c)
+	b.line(x, y, x2-dx*6, y2-dy*6, 1.8, c)
 	first := b.begin()
-	b.turned(x2, y2, dx*k, dy*k, Point{}, Point{-9, -5.5}, Point{-9, 5.5})
-	b.end(first, Shape{Kind: Poly, X: x2 - dx*6*k, Y: y2 - dy*6*k, Color: c})
+	b.turned(x2, y2, dx, dy, Point{}, Point{-9, -5.5}, Point{-9, 5.5})
+	b.end(first, Shape{Kind: Poly, X: x2 - dx*6, Y: y2 - dy*6, Color: c})
 }

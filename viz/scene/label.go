@@ -13,7 +13,7 @@ import (
 
 // onPartition reports whether the line of a partition passes through an area.
 func (p *Picture) onPartition(r rect) bool {
-	r = r.grown(1.2 * p.lay.k)
+	r = r.grown(1.2 * p.lay.spread)
 	for i := range p.scars {
 		pts := p.scars[i].pts
 		for j := 1; j < len(pts); j++ {
@@ -29,8 +29,8 @@ func (p *Picture) onPartition(r rect) bool {
 
 // onLane reports whether an area overlaps a lane, other than those of the given servers.
 func (p *Picture) onLane(r rect, except ...raft.NodeID) bool {
-	for i := 0; i < len(p.Places) && p.lay.style == lanes; i++ {
-		if pl := &p.Places[i]; r.grown(-0.1).touches(pl.box) && !slices.Contains(except, pl.ID) {
+	for i := 0; i < len(p.places) && p.lay.style == lanes; i++ {
+		if pl := &p.places[i]; r.grown(-0.1).touches(pl.box) && !slices.Contains(except, pl.ID) {
 			return true
 		}
 	}
@@ -52,9 +52,9 @@ func (b *pen) placeLabel(r rect, maxShift float32, allowed func(rect) bool) (rec
 	}
 	s := search{from: r, best: r, least: maxShift + 1}
 	b.searchRow(&s, 0, allowed)
-	margin := clamp((b.p.lay.causeHeight+b.k)/2-r.hh, 0, 1.5*b.k)
-	for i := range b.p.Places {
-		lane := b.p.Places[i].box
+	margin := clamp((b.p.lay.causeHeight+1)/2-r.hh, 0, 1.5)
+	for i := range b.p.places {
+		lane := b.p.places[i].box
 		for _, side := range [...]float32{1, -1, 0} {
 			b.searchRow(&s, lane.y+side*(lane.hh+margin+r.hh)-r.y, allowed)
 		}
@@ -63,7 +63,7 @@ func (b *pen) placeLabel(r rect, maxShift float32, allowed func(rect) bool) (rec
 }
 
 // caption writes small text near a point, on a background that hides the links. It returns false
-// if there is no space within maxShift CSS pixels.
+// if there is no space within maxShift units.
 func (b *pen) caption(x, y, maxShift float32, c theme.Color, text string) bool {
 	return b.captionIf(x, y, maxShift, c, text, func(r rect) bool { return b.p.clearFor(r) })
 }
@@ -71,11 +71,11 @@ func (b *pen) caption(x, y, maxShift float32, c theme.Color, text string) bool {
 // captionIf is like caption, but allowed decides which vacant areas may be used.
 func (b *pen) captionIf(x, y, maxShift float32, c theme.Color, text string,
 	allowed func(rect) bool) bool {
-	r := rect{x, y, (b.width(text, theme.TextSmall, false)/2 + 4) * b.k, 8 * b.k}
-	r, ok := b.placeLabel(r, maxShift*b.k, allowed)
+	r := rect{x, y, b.width(text, theme.TextSmall, false)/2 + 4, 8}
+	r, ok := b.placeLabel(r, maxShift, allowed)
 	if ok {
 		b.reserve(r)
-		b.fillRect(r, 5*b.k, b.t.Stage.Alpha(float32(c.A)/255))
+		b.fillRect(r, 5, b.t.Stage.Alpha(float32(c.A)/255))
 		b.text(r.x, r.y, theme.TextSmall, Centred, c, text)
 	}
 	return ok

@@ -96,18 +96,28 @@ func (p *Picture) contentsOf(s *trace.State, v *View) contents {
 	return c
 }
 
+// canvas holds the inputs of the layout that come from a View, in device pixels.
+type canvas struct {
+	width, height, scale float32
+	spread               float32 // see Lens.spread
+}
+
+func canvasOf(v *View) canvas { return canvas{v.Width, v.Height, v.Scale, v.Lens.spread()} }
+
 // layout holds the inputs from which the places were computed, and the results that all places
-// share. Lengths are in device pixels. The functions that compute a layout work in units of k.
+// share. Lengths are in units. The functions that compute a layout multiply their sizes by spread.
 type layout struct {
-	w, h, scale float32
-	given       Inset // View.Inset
-	shows       contents
-	ids         []raft.NodeID
-	at          []int  // by place: the server's index in State.Nodes
-	outer       []bool // by place: the server is not a member
+	canvas
+	covered Inset // View.Inset
+	shows   contents
+	ids     []raft.NodeID
+	at      []int  // by place: the server's index in State.Nodes
+	outer   []bool // by place: the server is not a member
 
 	zoom         float32 // everything is drawn larger on a large canvas
-	k            float32 // scale times zoom
+	unit         float32 // the number of device pixels per unit
+	w, h         float32 // the size of the stage
+	given        Inset   // covered, in units
 	inset        Inset   // given, plus the space for the legend and the top bar
 	style        serverStyle
 	visitor      visitorCard
@@ -175,57 +185,73 @@ func (p *Picture) findHub() {
 // any cut differs from the last frame.
 func (p *Picture) arrange(s *trace.State, v *View) bool {
 	l, shows := &p.lay, p.contentsOf(s, v)
-	if l.w == v.Width && l.h == v.Height && l.scale == v.Scale && l.given == v.Inset &&
-		l.shows == shows && p.sameServers(s) && !p.wire(s) {
+	if l.canvas == canvasOf(v) && l.covered == v.Inset && l.shows == shows && p.sameServers(s) &&
+		!p.wire(s) {
 		return p.move(v)
 	}
 	p.leave(v, shows)
-	*l = layout{w: v.Width, h: v.Height, scale: v.Scale, k: v.Scale, given: v.Inset, inset: v.Inset,
-		shows: shows, ids: l.ids[:0], at: l.at[:0], outer: l.outer[:0], order: l.order, row: l.row}
-	p.Places = p.Places[:0]
+	oldUnit := l.unit
+	*l = layout{canvas: canvasOf(v), covered: v.Inset, shows: shows, ids: l.ids[:0], at: l.at[:0],
+		outer: l.outer[:0], order: l.order, row: l.row}
+	p.places = p.places[:0]
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; p.say.Shown(n) {
 			l.ids, l.at = append(l.ids, n.ID), append(l.at, i)
 			l.outer = append(l.outer, !p.say.Member(n.ID))
-			p.Places = append(p.Places, Place{ID: n.ID})
+			p.places = append(p.places, Place{ID: n.ID})
 		}
 	}
 	p.net.key = p.net.key[:0] // the sides also depend on the members
 	p.wire(s)
-	l.chooseZoom()
+	l.chooseUnit()
+	for i := range p.glide.was {
+		p.glide.was[i].transform(oldUnit/l.unit, Point{})
+	}
 	l.reserveLegend()
 	if p.placeServers(); !p.useCorners() {
 		l.reserveTopBar()
 		p.placeServers()
 	}
-	p.glide.goal = append(p.glide.goal[:0], p.Places...)
+	p.glide.goal = append(p.glide.goal[:0], p.places...)
 	p.settleGlide()
 	p.move(v)
 	return true
 }
 
-// chooseZoom enlarges the picture if the canvas is larger than the cluster needs. It uses steps of
+// chooseUnit enlarges the picture if the canvas is larger than the cluster needs. It uses steps of
 // a twentieth, so that resizing the window does not render texts in ever new sizes.
-func (l *layout) chooseZoom() {
+func (l *layout) chooseUnit() {
+	l.setZoom(1)
 	_, _, w, h := l.room()
 	zoom := min(w/980, h/560)
 	if len(l.ids) <= narration.FewServers {
 		zoom = min(w/840, h/490)
 	}
-	l.zoom = float32(int(clamp(zoom, 1, 2)*20)) / 20
-	l.k = l.scale * l.zoom
+	l.setZoom(float32(int(clamp(zoom, 1, 2)*20)) / 20)
 }
 
-// room returns the area that is available for the servers, in units of l.k.
+// setZoom converts the canvas to units that are zoom CSS pixels long without a lens.
+func (l *layout) setZoom(zoom float32) {
+	convert := func(pixels float32) float32 { return pixels / (l.scale * zoom) * l.spread }
+	in := l.covered
+	l.zoom = zoom
+	l.unit, l.w, l.h = l.scale*zoom*l.spread, convert(l.width), convert(l.height)
+	l.given = Inset{convert(in.Top), convert(in.Right), convert(in.Bottom), convert(in.Left)}
+	l.inset = l.given
+}
+
+// room returns the area that is available for the servers, divided by l.spread.
 func (l *layout) room() (x, y, w, h float32) {
-	x, y = l.inset.Left/l.k, l.inset.Top/l.k
-	return x, y, max(l.w/l.k-x-l.inset.Right/l.k, 40), max(l.h/l.k-y-l.inset.Bottom/l.k, 40)
+	x, y = l.inset.Left/l.spread, l.inset.Top/l.spread
+	w = l.width/(l.scale*l.zoom) - x - l.inset.Right/l.spread
+	h = l.height/(l.scale*l.zoom) - y - l.inset.Bottom/l.spread
+	return x, y, max(w, 40), max(h, 40)
 }
 
 // bounds returns the part of the canvas that the page does not cover, less a small margin.
 func (l *layout) bounds() rect {
 	in := &l.given
-	return rectAt(in.Left, in.Top, l.w-in.Left-in.Right, l.h-in.Top-in.Bottom).grown(-3 * l.k)
+	return rectAt(in.Left, in.Top, l.w-in.Left-in.Right, l.h-in.Top-in.Bottom).grown(-3 * l.spread)
 }
 
 // orderServers puts the servers of each side of a partition together, so that one line separates
@@ -233,7 +259,7 @@ func (l *layout) bounds() rect {
 // sides keep the servers in the order of their IDs, and so do large rings.
 func (p *Picture) orderServers(ring bool) {
 	l, w := &p.lay, &p.net
-	l.order, l.row = resize(l.order, len(p.Places)), resize(l.row, len(p.Places))
+	l.order, l.row = resize(l.order, len(p.places)), resize(l.row, len(p.places))
 	for i := range l.order {
 		l.order[i] = i
 	}
@@ -249,7 +275,7 @@ func (p *Picture) orderServers(ring bool) {
 // placeServers uses the requested layout, or else the most detailed one that fits.
 func (p *Picture) placeServers() {
 	_, _, w, _ := p.lay.room()
-	n, wanted := len(p.Places), p.lay.shows.layout
+	n, wanted := len(p.places), p.lay.shows.layout
 	auto := wanted == LayoutAuto && n <= maxDetailed
 	p.lay.disk, p.lay.gutter = diskColumns{}, 0
 	switch {

@@ -55,7 +55,7 @@ func (c cardSize) height(shows *contents) float32 {
 func (p *Picture) asCards(minWidth float32) bool {
 	p.orderServers(true)
 	for _, size := range cardSizes {
-		if len(p.Places) > maxDetailed || size.width < minWidth {
+		if len(p.places) > maxDetailed || size.width < minWidth {
 			break
 		}
 		// A squarer ring uses the corners of the canvas, and so has room for larger cards.
@@ -85,7 +85,7 @@ func ringPoint(i, n int, squareness float32) (x, y float32) {
 
 // placeCards arranges cards of one size, and reports whether they are far enough apart.
 func (p *Picture) placeCards(size cardSize, squareness float32) bool {
-	l, n := &p.lay, len(p.Places)
+	l, n := &p.lay, len(p.places)
 	x, y, w, h := l.room()
 	height, margin, cause := size.height(&l.shows), clamp(w/45, 6, 24), float32(causeLine+4)
 	if h > 4.6*height && n <= 5 || h > 3.4*height && n <= narration.FewServers {
@@ -99,23 +99,24 @@ func (p *Picture) placeCards(size cardSize, squareness float32) bool {
 	}
 	rx = min(rx, size.width*(0.4+0.24*float32(max(n, 3))))
 	ry = min(ry, max(1.05*rx, 2*height))
-	l.style, l.causeHeight = cards, cause*l.k
-	l.cx, l.cy = (x+w/2)*l.k, (y+(h+top-cause-3)/2)*l.k
+	l.style, l.causeHeight = cards, cause*l.spread
+	cx, cy := x+w/2, y+(h+top-cause-3)/2
+	l.cx, l.cy = cx*l.spread, cy*l.spread
 	header := size.headerHeight(&l.shows)
 	pad, radius := size.padding(), min(0.44*header, 21)
-	for i := range p.Places {
-		pl := &p.Places[i]
+	for i := range p.places {
+		pl := &p.places[i]
 		px, py := ringPoint(l.row[i], n, squareness)
-		left := float32(int(l.cx/l.k + px*rx - size.width/2))
-		top := float32(int(l.cy/l.k + py*ry - height/2))
-		pl.box = rectAt(left, top, size.width, height).scaled(l.k)
-		pl.header = rectAt(left, top, size.width, header).scaled(l.k)
-		pl.badge = rect{left + pad + radius, top + header/2 + 0.5, radius, radius}.scaled(l.k)
+		left := float32(int(cx + px*rx - size.width/2))
+		top := float32(int(cy + py*ry - height/2))
+		pl.box = rectAt(left, top, size.width, height).scaled(l.spread)
+		pl.header = rectAt(left, top, size.width, header).scaled(l.spread)
+		pl.badge = rect{left + pad + radius, top + header/2 + 0.5, radius, radius}.scaled(l.spread)
 		pl.log = rectAt(left+pad, top+size.header+indexLine, size.width-2*pad,
-			size.cell).scaled(l.k)
+			size.cell).scaled(l.spread)
 		pl.X, pl.Y, pl.R = pl.box.x, pl.box.y, pl.box.hh
-		for _, other := range p.Places[:i] {
-			if pl.box.grown(size.gap * l.k).touches(other.box) {
+		for _, other := range p.places[:i] {
+			if pl.box.grown(size.gap * l.spread).touches(other.box) {
 				return false
 			}
 		}

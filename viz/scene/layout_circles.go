@@ -13,7 +13,7 @@ const (
 
 // asCircles arranges circles on an ellipse. It returns false if they would be too small.
 func (p *Picture) asCircles() bool {
-	l, n := &p.lay, len(p.Places)
+	l, n := &p.lay, len(p.places)
 	if n > maxOnRing {
 		return false
 	}
@@ -25,9 +25,9 @@ func (p *Picture) asCircles() bool {
 		if min(rx, ry) < 1.5*r || spacing < 3*r {
 			continue
 		}
-		l.style, l.cx, l.cy = circles, (x+w/2)*l.k, (y+h/2)*l.k
-		for i := range p.Places {
-			p.onRing(i).setCircle(l.cx+points[i].X*l.k, l.cy+points[i].Y*l.k, r*l.k)
+		l.style, l.cx, l.cy = circles, (x+w/2)*l.spread, (y+h/2)*l.spread
+		for i := range p.places {
+			p.onRing(i).setCircle(l.cx+points[i].X*l.spread, l.cy+points[i].Y*l.spread, r*l.spread)
 		}
 		return true
 	}
@@ -54,7 +54,7 @@ func evenlyOnEllipse(n int, rx, ry float32) (points [maxOnRing]Point, spacing fl
 
 // inGrid arranges circles in rows and columns. They always fit.
 func (p *Picture) inGrid() {
-	l, n := &p.lay, len(p.Places)
+	l, n := &p.lay, len(p.places)
 	x, y, w, h := l.room()
 	h = max(h-24, 40) // leave a line for the labels of a partition
 	l.cols = max(int(math.Ceil(math.Sqrt(float64(n)*float64(w/h)))), 1)
@@ -62,11 +62,11 @@ func (p *Picture) inGrid() {
 	l.cols = (n + rows - 1) / rows
 	dx, dy := (w-24)/float32(l.cols), (h-24)/float32(rows)
 	r := clamp(0.33*min(dx, dy), 7, 34)
-	for i := range p.Places {
-		p.onRing(i).setCircle((x+12+dx*(float32(i%l.cols)+0.5))*l.k,
-			(y+12+dy*(float32(i/l.cols)+0.5))*l.k, r*l.k)
+	for i := range p.places {
+		p.onRing(i).setCircle((x+12+dx*(float32(i%l.cols)+0.5))*l.spread,
+			(y+12+dy*(float32(i/l.cols)+0.5))*l.spread, r*l.spread)
 	}
-	l.style, l.dx, l.dy, l.cx, l.cy = grid, dx*l.k, dy*l.k, l.w/2, l.h/2
+	l.style, l.dx, l.dy, l.cx, l.cy = grid, dx*l.spread, dy*l.spread, l.w/2, l.h/2
 }
 
 func (pl *Place) setCircle(x, y, r float32) {

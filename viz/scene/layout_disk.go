@@ -19,16 +19,16 @@ func (d *diskColumns) shown() bool { return d.end > 0 }
 // divideDiskLanes divides lanes that have been placed into a header, a disk and a memory. The
 // tracks of single cut links need the width cuts.
 func (p *Picture) divideDiskLanes(cuts float32) {
-	l, lane := &p.lay, p.Places[0].box
-	k, w := l.k, 2*lane.hw/l.k
+	l, lane := &p.lay, p.places[0].box
+	k, w := l.spread, 2*lane.hw/l.spread
 	d := diskColumns{left: lane.left() + clamp(min(0.31*w, 80+0.11*w), 104, 190)*k,
 		stacked: w < wideLane,
 		end:     lane.right() - (clamp(0.12*w-30, minTraffic-3, 120)+cuts)*k}
 	d.memory = d.end - clamp(0.25*w, 88, 230)*k
 	d.right = d.memory - clamp(w/55, 5, 16)*k
 	l.disk, l.aside, l.traffic, l.cutsEnd = d, d.end, d.end, d.end+cuts*k
-	for i := range p.Places {
-		pl := &p.Places[i]
+	for i := range p.places {
+		pl := &p.places[i]
 		r := l.diskOf(pl).grown(-clamp(0.3*lane.hh-5*k, 3*k, 9*k))
 		if pl.log = rectAt(r.left()+104*k, r.top(), 2*r.hw-104*k, 2*r.hh); d.stacked {
 			pl.log = rectAt(r.left(), r.top()+15*k, 2*r.hw, 2*r.hh-15*k)
@@ -40,18 +40,18 @@ func (p *Picture) divideDiskLanes(cuts float32) {
 func (l *layout) diskOf(pl *Place) rect {
 	d := &l.disk
 	return rect{(d.left + d.right) / 2, pl.box.y, (d.right - d.left) / 2,
-		pl.box.hh - clamp(0.35*pl.box.hh-8*l.k, 3*l.k, 9*l.k)}
+		pl.box.hh - clamp(0.35*pl.box.hh-8*l.spread, 3*l.spread, 9*l.spread)}
 }
 
 // memoryOf returns the area of a server's memory.
 func (l *layout) memoryOf(pl *Place) rect {
 	d := &l.disk
 	return rect{(d.memory + d.end) / 2, pl.box.y, (d.end - d.memory) / 2,
-		min(l.diskOf(pl).hh, max(pl.log.hh, 19*l.k))}
+		min(l.diskOf(pl).hh, max(pl.log.hh, 19*l.spread))}
 }
 
 // unsavedSlot returns the part of a server's memory in which data waits to be saved.
 func (l *layout) unsavedSlot(pl *Place) rect {
 	r := l.memoryOf(pl)
-	return r.part(0, min(54*l.k/r.hw, 1))
+	return r.part(0, min(54*l.spread/r.hw, 1))
 }

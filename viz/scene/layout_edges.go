@@ -28,8 +28,8 @@ func (l *layout) reserveLegend() {
 	rows := min(len(l.ids), 6)
 	if x, y, w, h := l.room(); l.shows.legend && h >= 230+28*float32(rows) {
 		l.legend = rectAt(x+edgeMargin+4, y+h-legendHeight-2, w-2*edgeMargin-8,
-			legendHeight).scaled(l.k)
-		l.inset.Bottom += (legendHeight + legendGap) * l.k
+			legendHeight).scaled(l.spread)
+		l.inset.Bottom += (legendHeight + legendGap) * l.spread
 	}
 }
 
@@ -39,18 +39,18 @@ func (p *Picture) useCorners() bool {
 	l := &p.lay
 	x, y, w, _ := l.room()
 	free := func(r rect) bool {
-		return (l.style == cards || l.style == circles) && !slices.ContainsFunc(p.Places,
-			func(pl Place) bool { return pl.box.grown(8 * l.k).touches(r) })
+		return (l.style == cards || l.style == circles) && !slices.ContainsFunc(p.places,
+			func(pl Place) bool { return pl.box.grown(8 * l.spread).touches(r) })
 	}
 	if width := l.shows.ruleWidth; width > 0 {
-		l.rule = rectAt(x+w-edgeMargin-width, y+edgeMargin, width, ruleHeight).scaled(l.k)
+		l.rule = rectAt(x+w-edgeMargin-width, y+edgeMargin, width, ruleHeight).scaled(l.spread)
 		if width > w/2 || !free(l.rule) {
 			return false
 		}
 	}
 	for rows := maxReceipts; rows >= 2 && l.shows.visitor; rows-- {
 		area := rectAt(x+edgeMargin, y+edgeMargin, 88+l.shows.statusWidth,
-			visitorHeader+receiptPitch*float32(rows)).scaled(l.k)
+			visitorHeader+receiptPitch*float32(rows)).scaled(l.spread)
 		if w >= narrowCanvas && free(area) && area.bottom() < l.cy {
 			l.visitor = visitorCard{area, rows}
 			return true
@@ -68,7 +68,7 @@ func (l *layout) reserveTopBar() {
 	bottom := y - margin
 	if width := min(l.shows.ruleWidth, w); width > 0 {
 		own := min(height-4, ruleHeight)
-		l.rule, bottom = rectAt(x+w-width, y, width, own).scaled(l.k), y+own
+		l.rule, bottom = rectAt(x+w-width, y, width, own).scaled(l.spread), y+own
 		if w-width >= 150+l.shows.statusWidth {
 			w -= width + edgeMargin
 		} else {
@@ -76,7 +76,7 @@ func (l *layout) reserveTopBar() {
 		}
 	}
 	if l.shows.visitor && h >= 160 && w >= 220 {
-		l.visitor, bottom = visitorCard{area: rectAt(x, y, w, height).scaled(l.k)}, y+height
+		l.visitor, bottom = visitorCard{area: rectAt(x, y, w, height).scaled(l.spread)}, y+height
 	}
-	l.inset.Top = bottom * l.k
+	l.inset.Top = bottom * l.spread
 }

@@ -30,10 +30,10 @@ const (
 
 // inLanes arranges one lane per server. It returns false if they would be less than minPitch apart.
 func (p *Picture) inLanes(minPitch float32) bool {
-	l, n := &p.lay, float32(len(p.Places))
+	l, n := &p.lay, float32(len(p.places))
 	x, y, w, h := l.room()
 	gutter := float32(0)
-	if l.shows.subjects&narration.SubjectMembers != 0 && len(p.Places) <= maxDetailed {
+	if l.shows.subjects&narration.SubjectMembers != 0 && len(p.places) <= maxDetailed {
 		if gutter = wideGutter; w < wideLane+100 {
 			gutter, y, h = narrowGutter, y+gutterLabels, h-gutterLabels
 		}
@@ -74,20 +74,22 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	cuts := p.cutTracksWidth(w)
 	traffic += cuts
 	y += rulerHeight + float32(int((h-rulerHeight-3-n*pitch)/2+max(pitch-height-40, 0)/2))
-	for i := range p.Places {
-		pl, top := &p.Places[i], y+pitch*float32(l.row[i])
+	for i := range p.places {
+		pl, top := &p.places[i], y+pitch*float32(l.row[i])
 		if strip > 0 {
 			top += strip * float32(p.net.group[i])
 		}
-		pl.box = rectAt(x, top, w, height).scaled(l.k)
-		pl.badge = rect{x + margin/2 + max(radius, 12), top + height/2, radius, radius}.scaled(l.k)
-		pl.log = rectAt(x+header, top+pad, w-header-aside-traffic, height-2*pad).scaled(l.k)
+		pl.box = rectAt(x, top, w, height).scaled(l.spread)
+		pl.badge = rect{x + margin/2 + max(radius, 12), top + height/2, radius, radius}
+		pl.badge = pl.badge.scaled(l.spread)
+		pl.log = rectAt(x+header, top+pad, w-header-aside-traffic, height-2*pad).scaled(l.spread)
 		pl.X, pl.Y, pl.R = pl.badge.x, pl.badge.y, pl.badge.hw
 	}
-	l.style, l.dy, l.causeHeight = lanes, pitch*l.k, (pitch-height-1)*l.k
-	l.aside, l.traffic, l.trafficEnd = (x+w-traffic-aside)*l.k, (x+w-traffic)*l.k, (x+w)*l.k
-	l.cutsEnd, l.cx, l.cy = l.traffic+cuts*l.k, (x+w/2)*l.k, (y+n*pitch/2)*l.k
-	if l.gutter = gutter * l.k; disks {
+	l.style, l.dy, l.causeHeight = lanes, pitch*l.spread, (pitch-height-1)*l.spread
+	l.aside, l.traffic = (x+w-traffic-aside)*l.spread, (x+w-traffic)*l.spread
+	l.trafficEnd = (x + w) * l.spread
+	l.cutsEnd, l.cx, l.cy = l.traffic+cuts*l.spread, (x+w/2)*l.spread, (y+n*pitch/2)*l.spread
+	if l.gutter = gutter * l.spread; disks {
 		p.divideDiskLanes(cuts)
 	}
 	p.trimLanes()
@@ -115,15 +117,15 @@ func (l *layout) divideLane(w, badge float32, hasBrackets bool) (header, aside, 
 // the analysis board keep their full width.
 func (p *Picture) trimLanes() {
 	l := &p.lay
-	for i := range p.Places {
-		pl := &p.Places[i]
+	for i := range p.places {
+		pl := &p.places[i]
 		left, top, height, content := pl.box.left(), pl.box.top(), 2*pl.box.hh, pl.log.left()
 		if l.disk.shown() {
 			content = l.disk.left
 		}
-		pl.header = rectAt(left, top, content-left-3*l.k, height)
+		pl.header = rectAt(left, top, content-left-3*l.spread, height)
 		if !l.shows.annotation.any() {
-			pl.box = rectAt(left, top, l.traffic+laneEnd*l.k-left, height)
+			pl.box = rectAt(left, top, l.traffic+laneEnd*l.spread-left, height)
 		}
 	}
 }
@@ -148,7 +150,7 @@ func laneHeight(pitch, width float32, cuts bool) (height, gap float32) {
 // lanes share the given height. It is 0 if the gaps are high enough, or if the lanes would become
 // illegible.
 func (p *Picture) sideStrip(height float32) float32 {
-	n, sides, shows := float32(len(p.Places)), float32(p.net.groups), &p.lay.shows
+	n, sides, shows := float32(len(p.places)), float32(p.net.groups), &p.lay.shows
 	const (
 		forLine      = lineBelowOne + lineAboveLane - captionGap + 1 // the gaps already fit a label
 		forLabel     = lineBelowOne + 2
@@ -166,11 +168,11 @@ func (p *Picture) sideStrip(height float32) float32 {
 }
 
 // lane returns the place in a row, counted from the top.
-func (p *Picture) lane(row int) *Place { return &p.Places[p.lay.order[row]] }
+func (p *Picture) lane(row int) *Place { return &p.places[p.lay.order[row]] }
 
 // dividedAbove reports whether a partition's line passes between a row and the row above it.
 func (p *Picture) dividedAbove(row int) bool {
-	return row < len(p.Places) && p.net.divided(p.lay.order[row-1], p.lay.order[row])
+	return row < len(p.places) && p.net.divided(p.lay.order[row-1], p.lay.order[row])
 }
 
 // gapsBetween returns the number of gaps that the link between two lanes passes.
@@ -200,21 +202,22 @@ func gapForCut(pitch, width float32) float32 {
 // track returns the x coordinate of the link between two lanes. The links of one server all have
 // different tracks, and so do all single cut links.
 func (p *Picture) track(i, j int) float32 {
-	l, n := &p.lay, len(p.Places)
+	l, n := &p.lay, len(p.places)
 	if l.cutsEnd > l.traffic && p.net.singleCut(i, j) {
 		nth := slices.Index(p.net.single, [2]int{min(i, j), max(i, j)})
-		return laneEnd*l.k + mix(l.traffic+cutTrackWidth/2*l.k, l.cutsEnd-cutTrackWidth/2*l.k,
+		margin := cutTrackWidth / 2 * l.spread
+		return laneEnd*l.spread + mix(l.traffic+margin, l.cutsEnd-margin,
 			float32(nth)/float32(max(len(p.net.single)-1, 1)))
 	}
 	position := float32((i+j+n-1)%n) / float32(max(n-1, 1))
-	first := l.cutsEnd + (tokenRadius+4)*l.k
-	last := max(mix(l.cutsEnd, l.trafficEnd, 0.6), min(first+40*l.k, l.trafficEnd-4*l.k))
-	return min(mix(first, last, position), l.w-(tokenRadius+1)*l.k)
+	first := l.cutsEnd + (tokenRadius+4)*l.spread
+	last := max(mix(l.cutsEnd, l.trafficEnd, 0.6), min(first+40*l.spread, l.trafficEnd-4*l.spread))
+	return min(mix(first, last, position), l.w-(tokenRadius+1)*l.spread)
 }
 
 // messageArea returns the area to the right of the lanes and of the tracks of single cut links.
 func (l *layout) messageArea() rect {
-	bounds, left := l.bounds(), l.cutsEnd+6*l.k
+	bounds, left := l.bounds(), l.cutsEnd+6*l.spread
 	return rectAt(left, bounds.top(), bounds.right()-left, 2*bounds.hh)
 }
 
@@ -222,7 +225,9 @@ func (l *layout) messageArea() rect {
 func (l *layout) onCutTracks(r rect) bool { return l.traffic <= r.x && r.x < l.cutsEnd }
 
 // narrowTracks reports whether the links between lanes are too close together to be told apart.
-func (l *layout) narrowTracks() bool { return l.style == lanes && l.trafficEnd-l.cutsEnd < 60*l.k }
+func (l *layout) narrowTracks() bool {
+	return l.style == lanes && l.trafficEnd-l.cutsEnd < 60*l.spread
+}
 
 // lineAbove returns the height of a partition's line between a row and the row above it. If the
 // gap allows, the line leaves room for the caption of the upper lane.
@@ -230,8 +235,8 @@ func (p *Picture) lineAbove(row int) float32 {
 	top := p.lane(row - 1).box.bottom()
 	gap := p.lane(row).box.top() - top
 	for _, below := range [...]float32{lineBelowTwo, lineBelowOne} {
-		if gap > (below+lineAboveLane-1)*p.lay.k {
-			return top + max(0.6*gap, below*p.lay.k)
+		if gap > (below+lineAboveLane-1)*p.lay.spread {
+			return top + max(0.6*gap, below*p.lay.spread)
 		}
 	}
 	return top + 0.6*gap
@@ -239,7 +244,7 @@ func (p *Picture) lineAbove(row int) float32 {
 
 // divideLanes adds a partition's line between adjacent lanes that are cut off from each other.
 func (p *Picture) divideLanes() {
-	for i := 1; i < len(p.Places); i++ {
+	for i := 1; i < len(p.places); i++ {
 		if !p.dividedAbove(i) {
 			continue
 		}
@@ -248,7 +253,7 @@ func (p *Picture) divideLanes() {
 		p.rifts = append(p.rifts, pts)
 		p.scars = append(p.scars, scar{pts: []Point{pts[0], {p.lineEnd(i), y}},
 			held:   len(p.scars) == 0,
-			handle: Point{max(lane.left()+3*p.lay.k, 12*p.lay.k), y}})
+			handle: Point{max(lane.left()+3*p.lay.spread, 12*p.lay.spread), y}})
 	}
 }
 
@@ -263,14 +268,14 @@ func (p *Picture) crossingLanes(i, j int, stroke []Point) (pair Pair, at Point, 
 	for _, q := range stroke {
 		lo, hi = min(lo, q.X), max(hi, q.X)
 	}
-	a, b := p.Places[i], p.Places[j]
+	a, b := p.places[i], p.places[j]
 	switch {
-	case lo+p.at.X >= p.lay.traffic:
-		a.X = p.track(i, j) - p.at.X
-	case hi-lo < 30*p.lay.k:
+	case lo >= p.lay.traffic:
+		a.X = p.track(i, j)
+	case hi-lo < 30*p.lay.spread:
 		return pair, at, false
 	default:
-		a.X = clamp(a.X, lo+p.lay.k, hi-p.lay.k)
+		a.X = clamp(a.X, lo+p.lay.spread, hi-p.lay.spread)
 	}
 	b.X = a.X
 	for s := 1; s < len(stroke); s++ {

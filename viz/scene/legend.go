@@ -29,7 +29,7 @@ var commonMarks = [...]struct {
 	{markPreVote, HideVotes | Hide(trace.ClassPreVote)},
 }
 
-// keyPitch is the distance between two rows of the key, in CSS pixels.
+// keyPitch is the distance between two rows of the key, in units.
 const keyPitch = 18
 
 // legendMarks returns the marks that the legend names, as far as they fit.
@@ -59,13 +59,13 @@ func (b *pen) legendMarks() (marks markSet) {
 
 // nameWidth returns the width of a mark with its name.
 func (b *pen) nameWidth(m mark) float32 {
-	return (b.width(markNames[m].name, theme.TextSmall, false) + 19) * b.k
+	return b.width(markNames[m].name, theme.TextSmall, false) + 19
 }
 
 // drawNamed draws a mark and its name, starting at x.
 func (b *pen) drawNamed(m mark, x, y float32) {
-	b.drawSample(m, x+7*b.k, y)
-	b.text(x+19*b.k, y, theme.TextSmall, FromLeft, b.t.Ink2, markNames[m].name)
+	b.drawSample(m, x+7, y)
+	b.text(x+19, y, theme.TextSmall, FromLeft, b.t.Ink2, markNames[m].name)
 }
 
 // keyButton returns the text and the area of the button that opens the key. The text is "" if there
@@ -77,28 +77,28 @@ func (b *pen) keyButton() (string, rect) {
 	l := &b.p.lay
 	text, right, y := "full legend", l.legend.right(), l.legend.y
 	if l.legend.hw == 0 {
-		text, right, y = "legend", l.bounds().right()+b.k, l.bounds().bottom()-7*b.k
+		text, right, y = "legend", l.bounds().right()+1, l.bounds().bottom()-7
 	}
-	half := b.width(text, theme.TextSmall, false) / 2 * b.k
-	return text, rect{right - half, y, half, 7 * b.k}
+	half := b.width(text, theme.TextSmall, false) / 2
+	return text, rect{right - half, y, half, 7}
 }
 
 func (b *pen) drawLegend() {
-	area, marks, k := b.p.lay.legend, b.legendMarks(), b.k
+	area, marks := b.p.lay.legend, b.legendMarks()
 	text, button := b.keyButton()
-	x, end := area.left(), area.right()-2*button.hw-8*k
+	x, end := area.left(), area.right()-2*button.hw-8
 	for m := markLost; m < markCrown && area.hw > 0; m++ {
 		if marks.has(m) && x+b.nameWidth(m) <= end {
 			b.drawNamed(m, x, area.y)
-			x += b.nameWidth(m) + 12*k
+			x += b.nameWidth(m) + 12
 		}
 	}
 	if text == "" || area.hw == 0 && !b.vacant(button) {
 		return
 	}
 	b.text(button.x, button.y, theme.TextSmall, Centred, b.t.Accent, text)
-	b.line(button.left(), button.bottom(), button.right(), button.bottom(), k, b.t.Accent)
-	if b.pointsAt(button.grown(10*k)) && len(b.v.Drag) == 0 {
+	b.line(button.left(), button.bottom(), button.right(), button.bottom(), 1, b.t.Accent)
+	if b.pointsAt(button.grown(10)) && len(b.v.Drag) == 0 {
 		b.p.keyMarks |= b.marks | marks
 		b.drawKey()
 	} else {
@@ -109,8 +109,8 @@ func (b *pen) drawLegend() {
 // drawKey names all marks, in columns. If they do not fit, it names those of the legend and those
 // that have been on the stage since it was opened.
 func (b *pen) drawKey() {
-	k, bounds := b.k, b.p.lay.bounds()
-	maxRows := max(int((2*bounds.hh/k-legendHeight-16)/keyPitch), 1)
+	bounds := b.p.lay.bounds()
+	maxRows := max(int((2*bounds.hh-legendHeight-16)/keyPitch), 1)
 	var marks markSet
 	var area rect
 	var rows int
@@ -119,25 +119,25 @@ func (b *pen) drawKey() {
 		column = 0
 		for m := markLost; m < markCount; m++ {
 			if marks.has(m) {
-				column = max(column, b.nameWidth(m)+8*k)
+				column = max(column, b.nameWidth(m)+8)
 			}
 		}
 		count := max(bits.OnesCount64(uint64(marks>>markLost)), 1)
 		columns := (count + maxRows - 1) / maxRows
 		rows = (count + columns - 1) / columns
-		area = rect{hw: float32(columns)*column/2 + 5*k, hh: (float32(rows)*keyPitch/2 + 6) * k}
+		area = rect{hw: float32(columns)*column/2 + 5, hh: float32(rows)*keyPitch/2 + 6}
 		if area.hw <= bounds.hw {
 			break
 		}
 	}
 	area.x = max(bounds.right()-area.hw, bounds.left()+area.hw)
-	area.y = bounds.bottom() - legendHeight*k - area.hh
-	b.fillRect(area, 8*k, b.t.Card)
-	b.outlineRect(area, 8*k, k, b.t.Ink3)
+	area.y = bounds.bottom() - legendHeight - area.hh
+	b.fillRect(area, 8, b.t.Card)
+	b.outlineRect(area, 8, 1, b.t.Ink3)
 	for m, i := markLost, 0; m < markCount; m++ {
 		if marks.has(m) {
-			b.drawNamed(m, area.left()+9*k+column*float32(i/rows),
-				area.top()+(6+keyPitch*(float32(i%rows)+0.5))*k)
+			b.drawNamed(m, area.left()+9+column*float32(i/rows),
+				area.top()+6+keyPitch*(float32(i%rows)+0.5))
 			i++
 		}
 	}

@@ -13,13 +13,14 @@ import (
 // UnnamedEntries lists the columns on the cards that have no letter or digit, other than the bars of
 // empty entries.
 func UnnamedEntries(p *Picture, s *trace.State) (faults []string) {
-	b := pen{p: p, k: p.lay.k}
+	p = inUnits(p)
+	b := pen{p: p}
 	for place := 0; place < len(p.Places) && p.lay.style == cards; place++ {
 		w, n := &p.servers[place].window, p.node(s, place)
 		for c := 0; c < w.n && n.Known; c++ {
 			from, to := w.indexes(c)
 			r := b.columnRect(place, c)
-			named := from > n.Log.Last().Index || from <= n.Log.Base.Index || from == to && p.say.IsEmpty(n, from) && r.hw < 17*b.k
+			named := from > n.Log.Last().Index || from <= n.Log.Base.Index || from == to && p.say.IsEmpty(n, from) && r.hw < 17
 			for _, text := range p.Shapes {
 				named = named || text.Kind == Text && min(r.distance(text.X, text.Y), b.indexArea(r).distance(text.X, text.Y)) == 0 &&
 					strings.ContainsFunc(verbatim.Strip(text.Text), func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })

@@ -32,57 +32,6 @@ func (l Lens) within(w, h float32) Lens {
 	return l
 }
 
-// enlarge makes the view that of the larger stage, on which everything has the same place.
-func (v *View) enlarge(p *Picture) {
-	l := v.Lens.within(v.Width, v.Height)
-	if v.Lens = l; l.Zoom <= 1 {
-		return
-	}
-	v.Width, v.Height = v.Width*l.Zoom, v.Height*l.Zoom
-	v.Scale *= l.Zoom
-	in := &v.Inset
-	in.Top, in.Right, in.Bottom, in.Left = in.Top*l.Zoom, in.Right*l.Zoom, in.Bottom*l.Zoom,
-		in.Left*l.Zoom
-	p.drag = p.drag[:0]
-	for _, q := range v.Drag {
-		p.drag = append(p.drag, Point{q.X + l.X, q.Y + l.Y})
-	}
-	v.Drag = p.drag
-}
-
-// sharpen lets signs and words grow less than the stage did, so that there is room for what was too
-// small to be told.
-func (v *View) sharpen() { v.Scale /= float32(math.Sqrt(max(float64(v.Lens.Zoom), 1))) }
-
-// look moves the picture so that the stage's place x, y is at the top left.
-func (p *Picture) look(x, y float32) {
-	dx, dy := p.at.X-x, p.at.Y-y
-	if dx == 0 && dy == 0 {
-		return
-	}
-	p.at = Point{x, y}
-	for i := range p.Shapes {
-		s := &p.Shapes[i]
-		s.X, s.Y = s.X+dx, s.Y+dy
-		if s.Kind == Line {
-			s.X2, s.Y2 = s.X2+dx, s.Y2+dy
-		}
-	}
-	for i := range p.Points {
-		p.Points[i].X, p.Points[i].Y = p.Points[i].X+dx, p.Points[i].Y+dy
-	}
-	for i := range p.Spots {
-		s := &p.Spots[i]
-		s.X, s.Y, s.X2, s.Y2 = s.X+dx, s.Y+dy, s.X2+dx, s.Y2+dy
-	}
-	for i := range p.entries {
-		p.entries[i].x, p.entries[i].y = p.entries[i].x+dx, p.entries[i].y+dy
-	}
-	for i := range p.Places {
-		p.Places[i].X, p.Places[i].Y = p.Places[i].X+dx, p.Places[i].Y+dy
-		p.Places[i].box.x, p.Places[i].box.y = p.Places[i].box.x+dx, p.Places[i].box.y+dy
-	}
-	for i := range p.Sides {
-		p.Sides[i].X, p.Sides[i].Y = p.Sides[i].X+dx, p.Sides[i].Y+dy
-	}
-}
+// spread returns by how much the lens stretches the layout, in units. The lens enlarges the stage
+// by its zoom, but marks only by the square root of that, which makes room for more text.
+func (l Lens) spread() float32 { return float32(math.Sqrt(max(float64(l.Zoom), 1))) }

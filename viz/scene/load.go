@@ -64,7 +64,7 @@ func (b *pen) measureLoad() {
 		return
 	}
 	m.lagAt = b.v.Now
-	for i := range b.p.Places {
+	for i := range b.p.places {
 		b.p.servers[i].lag = b.say.Lag(b.p.node(b.s, i))
 	}
 }

@@ -16,13 +16,13 @@ func (b *pen) showsLogs() bool { return b.p.lay.shows.logs && !b.p.lay.round() }
 
 // columnRect returns the area of column c in the log of the server at a place.
 func (b *pen) columnRect(place, c int) rect {
-	area, w := b.p.Places[place].log, &b.p.servers[place].window
+	area, w := b.p.places[place].log, &b.p.servers[place].window
 	if w.n == 0 {
-		return area.part(0, min(36*b.k/max(area.hw, 1), 1))
+		return area.part(0, min(36/max(area.hw, 1), 1))
 	}
-	left, gap := w.before(c).right, columnGap*b.k
+	left, gap := w.before(c).right, float32(columnGap)
 	if w.tight {
-		gap = narrowColumnGap * b.k
+		gap = narrowColumnGap
 	}
 	return rectAt(area.left()+left, area.top(), max(w.cols[c].right-left-gap, 0.5), 2*area.hh)
 }
@@ -44,7 +44,7 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 	}
 	first := len(b.p.drafts)
 	if b.p.lay.round() {
-		b.drawSmallLog(b.p.Places[place].log, n)
+		b.drawSmallLog(b.p.places[place].log, n)
 	} else {
 		b.drawColumns(place, n)
 		b.drawIncoming(place, n)
@@ -68,7 +68,7 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 		b.reserve(b.columns(place, 1, last))
 	}
 	// A live server may have a log that it does not report.
-	if area := b.p.Places[place].log; b.p.last == 0 && w.n == 0 && b.p.lay.style == cards &&
+	if area := b.p.places[place].log; b.p.last == 0 && w.n == 0 && b.p.lay.style == cards &&
 		!b.p.lay.shows.facts && b.say.Incoming(n).Offset == 0 {
 		b.fillRect(area, b.corner(area), b.t.Stage)
 		b.writeIn(area, theme.TextSmall, b.t.Ink2, narration.EmptyLogText(n))
@@ -93,7 +93,7 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 			if b.p.lay.disk.shown() {
 				to = min(to, facts.SavedUpTo(n))
 			}
-			if last < to && r.hw > wideFold*b.k { // in a shared column, a shorter log looks shorter
+			if last < to && r.hw > wideFold { // in a shared column, a shorter log looks shorter
 				r = r.part(0, mix(0.5, 1, float32(last-from)/float32(to-from)))
 			}
 			if from <= to {
@@ -116,7 +116,7 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 		if c.saved == 0 {
 			return // drawMemory shows it
 		}
-		r = l.unsavedSlot(&b.p.Places[place]).mix(r, c.saved)
+		r = l.unsavedSlot(&b.p.places[place]).mix(r, c.saved)
 	}
 	c.safe = b.v.Annotation.isSafe(i, term)
 	c.matters = b.isNamed(i) || b.classify(i) == contestedIndex
@@ -128,7 +128,7 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 	}
 	b.makeSelectable(r, c)
 	if b.say.Harms[place].Disputed == i {
-		b.outlineRect(r.grown(3*b.k), b.corner(r)+3*b.k, 2.4*b.k, b.t.Broken)
+		b.outlineRect(r.grown(3), b.corner(r)+3, 2.4, b.t.Broken)
 	}
 	if view.focus == partlyNamed && !c.matters && !b.v.Spotlight.HasEntry(n.ID, i, term) {
 		b.dim(first, 0.6, b.t.Card)
@@ -160,7 +160,7 @@ func (b *pen) drawSmallLog(area rect, n *trace.NodeState) {
 			b.fillRect(r, corner, pale.Mix(solid, 0.2))
 		default:
 			b.mark(markInMemory, r)
-			b.outlineRect(r, corner, b.k, solid)
+			b.outlineRect(r, corner, 1, solid)
 		}
 	}
 }

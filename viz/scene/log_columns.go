@@ -19,7 +19,7 @@ const (
 	searchDepth = 32 // how many of the newest entries may get a cell
 )
 
-// Widths in CSS pixels, each including the gap after the column.
+// Widths in units, each including the gap after the column.
 const (
 	columnGap   = 3
 	sliverWidth = 17
@@ -78,7 +78,7 @@ func (w *window) edge(i raft.Index) float32 {
 	return mix(left.right, own.right, float32(i-left.to)/float32(max(own.to-left.to, 1)))
 }
 
-// columnPlan describes a log and the space for it. Widths are in device pixels.
+// columnPlan describes a log and the space for it.
 type columnPlan struct {
 	last raft.Index
 	// The end of the snapshot, which gets a column of its own.
@@ -100,22 +100,21 @@ type columnPlan struct {
 
 // emptyWidth returns the width of the column of an empty entry.
 func (b *pen) emptyWidth() float32 {
-	if b.p.Places[0].log.hw < 110*b.k {
-		return 13 * b.k
+	if b.p.places[0].log.hw < 110 {
+		return 13
 	}
-	return 23 * b.k
+	return 23
 }
 
 // cellWidth returns the width of the column of a write in a log with the given area. It does not
 // depend on the number of entries, so that they keep their width as the log grows.
 func (b *pen) cellWidth(area rect) float32 {
-	k := b.k
 	// Three writes should fit beside two narrow entries.
-	threeWrites := (2*area.hw - 2*max(b.emptyWidth(), sliverWidth*k)) / 3
+	threeWrites := (2*area.hw - 2*max(b.emptyWidth(), sliverWidth)) / 3
 	if b.hasWideCells() {
-		return clamp(threeWrites, 72*k, max(4.4*area.hh, 72*k))
+		return clamp(threeWrites, 72, max(4.4*area.hh, 72))
 	}
-	return clamp(threeWrites, 52*k, clamp(area.hw/3, 66*k, max(3.4*area.hh, 66*k)))
+	return clamp(threeWrites, 52, clamp(area.hw/3, 66, max(3.4*area.hh, 66)))
 }
 
 // hasWideCells reports whether this is a step of the course in the layout Rows. The course has
@@ -157,9 +156,9 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index) {
 		case isBar(i):
 			w.add(i, b.emptyWidth())
 		case onCard:
-			w.add(i, (max(b.width(b.say.Span(i, i), theme.TextSmall, false), 14)+3+columnGap)*b.k)
+			w.add(i, max(b.width(b.say.Span(i, i), theme.TextSmall, false), 14)+3+columnGap)
 		default:
-			w.add(i, sliverWidth*b.k)
+			w.add(i, sliverWidth)
 		}
 	}
 }
@@ -182,7 +181,7 @@ func (b *pen) withIfLegible(w *window, plan columnPlan, i raft.Index) columnPlan
 		return wider
 	}
 	tight := wider
-	tight.cell, tight.widest = narrowCell*b.k, 0
+	tight.cell, tight.widest = narrowCell, 0
 	tight.fold = min(plan.fold, b.foldWidth(plan.last))
 	if tight.snapshot = tight.fold; b.layOut(w, &tight) {
 		return wider
@@ -194,24 +193,23 @@ func (b *pen) withIfLegible(w *window, plan columnPlan, i raft.Index) columnPlan
 // cell. As far as they fit, the reason for a refusal, the first conflict, the visitor's write and
 // the newest writes follow, in that order.
 func (b *pen) chooseColumns(w *window, plan columnPlan, area rect) {
-	k := b.k
 	width := b.p.lay.termColumn(area, plan.last)
-	if w.tight = width > 0 && width < roomyTermColumn*k; width > 0 {
+	if w.tight = width > 0 && width < roomyTermColumn; width > 0 {
 		for w.n = 0; w.last() < plan.last; {
 			w.add(w.last()+1, width)
 		}
 		return
 	}
-	plan.width = 2*area.hw + columnGap*k
+	plan.width = 2*area.hw + columnGap
 	plan.cell = b.cellWidth(area)
-	plan.fold = max(clamp(plan.width/5.5, 22*k, 58*k), min(b.foldWidth(plan.last), plan.width/3))
+	plan.fold = max(clamp(plan.width/5.5, 22, 58), min(b.foldWidth(plan.last), plan.width/3))
 	plan.widest = plan.width
 	if plan.snapshot = plan.fold; plan.last-plan.base <= 3 || plan.shortest <= plan.base {
-		plan.snapshot = max(min(0.48*plan.width, 220*k), plan.fold)
+		plan.snapshot = max(min(0.48*plan.width, 220), plan.fold)
 	}
 	if plan.last == plan.base &&
 		(b.p.lay.style == lanes || plan.shortest == plan.base && b.say.Annotated) {
-		plan.snapshot = min(0.8*plan.width, 240*k)
+		plan.snapshot = min(0.8*plan.width, 240)
 	}
 	if b.racing() {
 		foldAll(w, &plan)
@@ -261,7 +259,7 @@ func (b *pen) withAllIfLegible(w *window, plan columnPlan) columnPlan {
 		}
 	}
 	narrow := all
-	narrow.cell = narrowCell * b.k
+	narrow.cell = narrowCell
 	if b.layOut(w, &narrow) {
 		return all
 	}
@@ -280,15 +278,14 @@ func foldAll(w *window, plan *columnPlan) {
 
 // fitColumns fills w with the columns of a plan, and adjusts their widths to the area.
 func (b *pen) fitColumns(w *window, plan columnPlan, area rect) {
-	k := b.k
 	if !b.layOut(w, &plan) {
 		plan.fold = min(plan.fold, b.foldWidth(plan.last))
 	}
 	if !b.layOut(w, &plan) {
 		plan.snapshot = max(plan.snapshot-(w.width()-plan.width), plan.fold)
 	}
-	for plan.widest > 40*k && !b.layOut(w, &plan) { // the longest texts are shortened first
-		plan.widest -= max((w.width()-plan.width)/float32(max(plan.n, 1)), 2*k)
+	for plan.widest > 40 && !b.layOut(w, &plan) { // the longest texts are shortened first
+		plan.widest -= max((w.width()-plan.width)/float32(max(plan.n, 1)), 2)
 	}
 	if b.p.lay.style == lanes {
 		plan.slivers = maxSlivers
@@ -301,7 +298,7 @@ func (b *pen) fitColumns(w *window, plan columnPlan, area rect) {
 		for _, i := range plan.cells[:plan.n] {
 			weights += b.cellWeight(i)
 		}
-		plan.cell = max(plan.cell+spare/weights, 40*k)
+		plan.cell = max(plan.cell+spare/weights, 40)
 		b.layOut(w, &plan)
 	}
 	for c, squeeze := 0, plan.width/w.width(); c < w.n && squeeze < 1; c++ {
@@ -334,7 +331,7 @@ func (b *pen) classify(i raft.Index) indexClass {
 	}
 	*cached = classified{index: i}
 	var first raft.Term
-	for place := range b.p.Places {
+	for place := range b.p.places {
 		n := b.p.node(b.s, place)
 		term, ok := n.Log.TermAt(i)
 		if ok && term != first {
@@ -363,7 +360,7 @@ func (b *pen) columnNeeds(i raft.Index) float32 {
 	}
 	cached.needs = 1
 	previous := ^raft.Term(0)
-	for place := range b.p.Places {
+	for place := range b.p.places {
 		n := b.p.node(b.s, place)
 		if term, ok := n.Log.TermAt(i); ok && term != previous {
 			previous = term

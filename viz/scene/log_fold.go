@@ -9,14 +9,14 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// wideFold is the half-width, in CSS pixels, above which a fold (a collapsed range of entries) has
+// wideFold is the half-width, in units, above which a fold (a collapsed range of entries) has
 // space for a text label.
 const wideFold = 50
 
 // drawFold draws a run of entries as a stack, in the colours of their terms. If only its start is
 // committed, the rest is a pale box at its end.
 func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
-	k, w, wide := b.k, b.say, r.hw > wideFold*b.k
+	w, wide := b.say, r.hw > wideFold
 	if b.mark(markFold, r) {
 		b.p.tip.title = w.Entries(from, to)
 	}
@@ -24,9 +24,9 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	if b.hides(HideCommit) {
 		committed = 0
 	}
-	partly, split := from <= committed && committed < to, max(1-3*k/r.hw, 0.5)
+	partly, split := from <= committed && committed < to, max(1-3/r.hw, 0.5)
 	if wide {
-		split = 1 - 17*k/r.hw
+		split = 1 - 17/r.hw
 	} else if b.p.lay.style == cards { // the range is in the index line, and needs no room here
 		split = 0.55
 	}
@@ -50,9 +50,9 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	terms := b.termsOf(&n.Log, from, to)
 	_, solid := b.termColors(terms.bands[0])
 	// The bands of several terms already look like a stack.
-	for i := float32(0); i < 2 && terms.n == 1 && r.hw > 12*k && (wide || !partly); i++ {
-		b.box(r.left()+k, r.y, 0.8*k, r.hh*(0.6+0.2*i), 0.8*k, 0, solid)
-		r.x, r.hw = r.x+1.5*k, r.hw-1.5*k
+	for i := float32(0); i < 2 && terms.n == 1 && r.hw > 12 && (wide || !partly); i++ {
+		b.box(r.left()+1, r.y, 0.8, r.hh*(0.6+0.2*i), 0.8, 0, solid)
+		r.x, r.hw = r.x+1.5, r.hw-1.5
 	}
 	b.fillFold(r, terms, to <= committed)
 	switch {
@@ -107,16 +107,16 @@ func (b *pen) fillFold(r rect, terms foldTerms, committed bool) {
 // writeLines writes two lines into the middle of r if both fit, and reports whether they do.
 func (b *pen) writeLines(r rect, ink theme.Color, first, second string) bool {
 	width := max(b.width(first, theme.TextSmall, false), b.width(second, theme.TextSmall, false))
-	if r.hh < 14*b.k || (width+2)*b.k > 2*r.hw {
+	if r.hh < 14 || width+2 > 2*r.hw {
 		return false
 	}
-	b.text(r.x, r.y-6.5*b.k, theme.TextSmall, Centred, ink, first)
-	b.text(r.x, r.y+6.5*b.k, theme.TextSmall, Centred, ink, second)
+	b.text(r.x, r.y-6.5, theme.TextSmall, Centred, ink, first)
+	b.text(r.x, r.y+6.5, theme.TextSmall, Centred, ink, second)
 	return true
 }
 
 // foldWidth returns the width of a column in which labelFold can write indexes up to last.
 func (b *pen) foldWidth(last raft.Index) float32 {
 	characters := float32(len(b.say.Span(last, last)) + 1)
-	return (characters*b.width("0", theme.TextSmall, false) + 9 + columnGap) * b.k
+	return characters*b.width("0", theme.TextSmall, false) + 9 + columnGap
 }

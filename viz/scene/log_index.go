@@ -8,37 +8,37 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// indexLine is the height of the line above the log of a card, in CSS pixels.
+// indexLine is the height of the line above the log of a card, in units.
 const indexLine = 16
 
 // indexArea returns the part of a card's index line that is above the column r.
 func (b *pen) indexArea(r rect) rect {
-	return rect{r.x, r.top() - (indexLine/2-0.5)*b.k, r.hw, 6 * b.k}
+	return rect{r.x, r.top() - (indexLine/2 - 0.5), r.hw, 6}
 }
 
 // labelEntry writes the index above the entry r of a card. If there is room, it adds a tick for a
 // committed entry, and a person icon for an entry that the visitor wrote.
 func (b *pen) labelEntry(r rect, c cell) {
-	k, line := b.k, b.indexArea(r)
-	text, size := b.fit(2*r.hw-k, theme.TextSmall, false, b.say.Span(c.index, c.index))
+	line := b.indexArea(r)
+	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, b.say.Span(c.index, c.index))
 	if !b.say.Annotated && !c.matters {
 		text = ""
 	}
 	b.text(line.x, line.y, size, Centred, b.t.Ink2, text)
 	var offset float32 // of the marks on both sides of the index
 	if text != "" {
-		offset = (b.width(text, size, false)/2 + 7) * k
+		offset = b.width(text, size, false)/2 + 7
 	}
-	hasRoom := offset+5*k <= r.hw
+	hasRoom := offset+5 <= r.hw
 	// The tick of the last entry can extend beyond its column. Without it, the entry before would
 	// look like the last committed one.
 	mayExtend := c.index > 1 && c.index == c.holder.Log.Last().Index
 	if (hasRoom || mayExtend) && c.committed > 0.6 && !c.skipped && !b.hides(HideCommit) {
-		b.tick(line.x+offset, line.y, 5.5*k, 1.6*k, b.t.Ink2)
+		b.tick(line.x+offset, line.y, 5.5, 1.6, b.t.Ink2)
 	}
 	if hasRoom && b.isVisitorsWrite(c) {
-		b.mark(markYours, rect{line.x - offset, line.y, 6 * k, 6 * k})
-		b.person(line.x-offset, line.y, 0.55*k)
+		b.mark(markYours, rect{line.x - offset, line.y, 6, 6})
+		b.person(line.x-offset, line.y, 0.55)
 	}
 }
 
@@ -46,7 +46,7 @@ func (b *pen) labelEntry(r rect, c cell) {
 // that does not fit, it writes "≤11".
 func (b *pen) labelFold(r rect, from, to raft.Index) {
 	w, line := b.say, b.indexArea(r)
-	text, size := b.fit(2*r.hw-b.k, theme.TextSmall, false, w.Span(from, to),
+	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, w.Span(from, to),
 		w.Around("≤", uint64(to), ""), w.Span(to, to))
 	b.text(line.x, line.y, size, Centred, b.t.Ink2, text)
 }
@@ -56,7 +56,7 @@ func (b *pen) drawRuler() {
 	if b.p.lay.style != lanes || !b.showsLogs() || b.p.lay.disk.shown() {
 		return
 	}
-	w, y := &b.p.servers[0].window, b.p.Places[0].box.top()-9*b.k
+	w, y := &b.p.servers[0].window, b.p.places[0].box.top()-9
 	padding := float32(2)
 	if w.tight {
 		padding = 0.5
@@ -65,16 +65,16 @@ func (b *pen) drawRuler() {
 		for c := range w.n {
 			r := b.columnRect(0, c)
 			from, to := w.indexes(c)
-			text, size := b.fit(2*r.hw+8*b.k, theme.TextSmall, false, b.say.Span(from, to))
+			text, size := b.fit(2*r.hw+8, theme.TextSmall, false, b.say.Span(from, to))
 			areaOf := func(text string) rect {
-				return rect{r.x, y, (b.width(text, size, false)/2 + padding) * b.k, 6 * b.k}
+				return rect{r.x, y, b.width(text, size, false)/2 + padding, 6}
 			}
 			if long := b.say.Entries(from, to); !b.v.Annotation.terms &&
-				b.width(long, size, false)*b.k < 2*r.hw-8*b.k && b.vacant(areaOf(long)) {
+				b.width(long, size, false) < 2*r.hw-8 && b.vacant(areaOf(long)) {
 				text = long
 			}
 			area := areaOf(text)
-			if wide == (2*r.hw > sliverWidth*b.k) && text != "" && b.vacant(area) {
+			if wide == (2*r.hw > sliverWidth) && text != "" && b.vacant(area) {
 				b.reserve(area)
 				b.text(r.x, y, size, Centred, b.t.Ink2, text)
 			}

@@ -38,7 +38,7 @@ func (b *pen) findMismatches() {
 			}
 		}
 	}
-	for i := 0; i < len(p.Places) && !b.hides(HideVotes|HideLabels); i++ {
+	for i := 0; i < len(p.places) && !b.hides(HideVotes|HideLabels); i++ {
 		n := p.node(b.s, i)
 		if voter, why := facts.RefusedForLog(b.s, n); voter != nil && facts.Campaigns(n) {
 			own := n.Log.Last().Index
@@ -70,9 +70,9 @@ func (b *pen) drawMismatch(r rect, place int, i raft.Index, missing bool) {
 	if !slices.Contains(b.p.mismatches, mismatch{place, i}) {
 		return
 	}
-	y := r.bottom() + min(3*b.k, (b.p.Places[place].box.bottom()-r.bottom())/2)
-	b.stroke(r.left()+2*b.k, y, r.right()-2*b.k, y, 2.6*b.k, b.t.Ink)
-	b.mark(markCompared, rect{r.x, y, r.hw, 2 * b.k})
+	y := r.bottom() + min(3, (b.p.places[place].box.bottom()-r.bottom())/2)
+	b.stroke(r.left()+2, y, r.right()-2, y, 2.6, b.t.Ink)
+	b.mark(markCompared, rect{r.x, y, r.hw, 2})
 	if missing {
 		b.reserve(r)
 		b.writeIn(r, theme.TextBody, b.t.Ink, "missing", "?")

@@ -74,7 +74,7 @@ func (b *pen) fitLogs() {
 		b.pinPositions(b.v.Annotation.marks...))
 	var w window
 	var previous columnPlan
-	for i := range p.Places {
+	for i := range p.places {
 		n := p.node(b.s, i)
 		if p.lay.style == cards {
 			own := n.Log.Last().Index
@@ -95,12 +95,12 @@ func (b *pen) fitLogs() {
 			}
 			// Most logs are equal, and then the columns of the previous card can be used again.
 			if plan.yours = b.visitorsWrite(&plan, n); i == 0 || plan != previous {
-				b.chooseColumns(&w, plan, p.Places[i].log)
+				b.chooseColumns(&w, plan, p.places[i].log)
 			}
 			previous = plan
 		} else if i == 0 {
 			all.yours = b.visitorsWrite(&all, p.node(b.s, max(p.lay.hub, 0)))
-			b.chooseColumns(&w, all, p.Places[i].log)
+			b.chooseColumns(&w, all, p.places[i].log)
 		}
 		b.followLog(i, n, w)
 	}
@@ -115,7 +115,7 @@ func (b *pen) pinEntries() (deleted raft.Index) {
 		p.pinned = append(p.pinned, e.Index)
 	}
 	for _, write := range b.v.Spotlight.Writes {
-		for i := range p.Places {
+		for i := range p.places {
 			p.pinned = append(p.pinned, b.say.FindWrite(p.node(b.s, i), write))
 		}
 	}
@@ -155,7 +155,7 @@ func firstConflict(a, b *trace.Log) raft.Index {
 // survey returns the extent of all logs together with their first conflict, and the longest log. In
 // lanes, the first entry that a log lacks counts as a conflict if there is no other.
 func (p *Picture) survey(s *trace.State) (all columnPlan, longest *trace.Log) {
-	for i := range p.Places {
+	for i := range p.places {
 		if n := p.node(s, i); n.Known && (longest == nil || n.Log.Last().Index > all.last) {
 			longest, all.last = &n.Log, n.Log.Last().Index
 		}
@@ -163,7 +163,7 @@ func (p *Picture) survey(s *trace.State) (all columnPlan, longest *trace.Log) {
 	all.shortest = all.last
 	earlier := func(a, b raft.Index) raft.Index { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 	var differs raft.Index
-	for i := 0; i < len(p.Places) && !p.lay.round(); i++ {
+	for i := 0; i < len(p.places) && !p.lay.round(); i++ {
 		if n := p.node(s, i); n.Known && !p.lay.outer[i] {
 			all.base, all.shortest = max(all.base, n.Log.Base.Index),
 				min(all.shortest, n.Log.Last().Index)
@@ -182,7 +182,7 @@ func (p *Picture) survey(s *trace.State) (all columnPlan, longest *trace.Log) {
 
 // followLog moves the columns of a server's log towards those of goal.
 func (b *pen) followLog(place int, n *trace.NodeState, goal window) {
-	view, area := &b.p.servers[place], b.p.Places[place].log
+	view, area := &b.p.servers[place], b.p.places[place].log
 	// A log that grows by many entries per frame would never settle, so it is not animated.
 	// Neither is the installation of a snapshot, whose block already hides the old entries.
 	installed := n.Log.Base.Index > view.log.Last().Index
@@ -191,7 +191,7 @@ func (b *pen) followLog(place int, n *trace.NodeState, goal window) {
 		b.findExits(place, n)
 		for c := range goal.n {
 			col := &goal.cols[c]
-			col.right = b.approach(view.window.edge(col.to), col.right, 0.4*b.k)
+			col.right = b.approach(view.window.edge(col.to), col.right, 0.4)
 		}
 	}
 	view.window, view.area = goal, area
@@ -235,7 +235,7 @@ func (b *pen) drawExits() {
 			r.y, r.hh = r.y+r.hh*t*t, r.hh*(1-t*t)
 		}
 		if b.drawEntry(r, c); !e.compacted {
-			b.line(r.left(), r.bottom(), r.right(), r.top(), 1.5*b.k, b.t.Ink)
+			b.line(r.left(), r.bottom(), r.right(), r.top(), 1.5, b.t.Ink)
 		}
 		b.fade(first, 1-t*t*t)
 	}

@@ -101,8 +101,11 @@ func (b *pen) mark(m mark, r rect) bool {
 }
 
 func (b *pen) pointsAt(r rect) bool {
-	q := b.v.Pointer
-	return q != Point{} && r.grown(2*b.k).touches(rect{x: q.X + b.v.Lens.X, y: q.Y + b.v.Lens.Y})
+	if b.v.Pointer == (Point{}) {
+		return false
+	}
+	q := b.p.inUnits(b.v.Pointer)
+	return r.grown(2).touches(rect{x: q.X, y: q.Y})
 }
 
 // drawSample draws a mark for the legend or a tooltip. Marks that have the colour of a term on the
@@ -113,5 +116,5 @@ func (b *pen) drawSample(m mark, x, y float32) {
 	case markSkipped, markBlocked, markDropped, markCompared, markClient, markCrown, markCut:
 		ink = b.t.Ink2
 	}
-	b.drawMark(m, x, y, 7*b.k, ink)
+	b.drawMark(m, x, y, 7, ink)
 }

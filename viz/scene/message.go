@@ -79,13 +79,13 @@ func (b *pen) drawFlight(f *trace.Flight, c *course, t float32) {
 	}
 	t = b.limitIcon(c, t)
 	x, y, alpha := b.iconAt(f, c, t)
-	b.shows(targetOf(f), x, y, iconRadius*b.k)
+	b.shows(targetOf(f), x, y, iconRadius)
 	if b.flights <= busyAt && alpha > 0 && !b.p.lay.round() && b.markOf(f) != markReply {
 		b.drawTrail(c, t, Point{x, y}, b.messageColor(f).Alpha(0.8*alpha))
 	}
 	labelled := &b.p.traffic.labelled
-	if isToken && alpha > 0.5 && c.length > labelled.length+b.k && !b.wordless(f, false) {
-		*labelled = token{f, rect{x: x, y: y}.grown(tokenRadius * b.k), c.length}
+	if isToken && alpha > 0.5 && c.length > labelled.length+1 && !b.wordless(f, false) {
+		*labelled = token{f, rect{x: x, y: y}.grown(tokenRadius), c.length}
 	}
 	b.drawFlightAt(f, x, y, alpha)
 }
@@ -94,33 +94,33 @@ func (b *pen) drawFlight(f *trace.Flight, c *course, t float32) {
 // drawn at head. The trail shows its direction.
 func (b *pen) drawTrail(c *course, t float32, head Point, ink theme.Color) {
 	covered := c.length * t
-	if len(b.p.Places) <= maxRestingServers && !c.bent() { // it may rest elsewhere
+	if len(b.p.places) <= maxRestingServers && !c.bent() { // it may rest elsewhere
 		covered = c.nearest(head.X, head.Y)
 	}
-	length := 54 * b.k
+	length := float32(54)
 	if b.p.lay.narrowTracks() { // a longer trail would pass through the next message
-		length = 20 * b.k
+		length = 20
 	}
 	x, y := c.at(max(covered-length, 0))
-	b.trail(x, y, head.X, head.Y, 3*b.k, ink)
+	b.trail(x, y, head.X, head.Y, 3, ink)
 }
 
 // drawFlightAt draws a message as an icon with an opacity. In a crowded picture it draws a dot
 // instead, and also if the opacity is 0 and the dot covers nothing.
 func (b *pen) drawFlightAt(f *trace.Flight, x, y, alpha float32) {
-	k, dense := b.k, b.flights-b.p.traffic.queued > denseAt || b.p.lay.style == grid
+	dense := b.flights-b.p.traffic.queued > denseAt || b.p.lay.style == grid
 	if !dense && b.picked(targetOf(f)) {
-		b.ring(x, y, 16*k, 2*k, b.t.Accent)
+		b.ring(x, y, 16, 2, b.t.Accent)
 	}
 	switch first := len(b.p.drafts); {
 	case !dense && alpha > 0:
 		b.drawIcon(f, x, y, b.messageColor(f))
 		b.fade(first, alpha)
-	case alpha == 0 && !b.vacant(rect{x, y, 3 * k, 3 * k}):
+	case alpha == 0 && !b.vacant(rect{x, y, 3, 3}):
 	case narration.ClassOf(&f.Message).Reply():
-		b.ring(x, y, 2.6*k, k, b.messageColor(f))
+		b.ring(x, y, 2.6, 1, b.messageColor(f))
 	default:
-		b.disc(x, y, 2.6*k, b.messageColor(f))
+		b.disc(x, y, 2.6, b.messageColor(f))
 	}
 }
 
@@ -173,7 +173,7 @@ func (b *pen) drawIcon(f *trace.Flight, x, y float32, ink theme.Color) {
 	case b.p.lay.round() || !b.say.Slow:
 		r = 6.5
 	}
-	r *= b.k * mix(1, 0.7, b.fadeOf(f))
+	r *= mix(1, 0.7, b.fadeOf(f))
 	area := rect{x, y, r, r}
 	if b.mark(kind, area) {
 		b.p.tip.title, _ = b.say.MessageText(&f.Message, b.say.Routine(f) && !b.say.RaisesCommit(f))

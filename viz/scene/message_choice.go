@@ -40,7 +40,7 @@ func (b *pen) proposePills() {
 
 // reach returns the length of a pill's path in whole pixels, or 0 if it cannot arrive.
 func (b *pen) reach(p *pill) int {
-	if to := b.p.node(b.s, p.to); !to.Alive || !facts.Delivers(b.s, b.p.Places[p.from].ID, to.ID) {
+	if to := b.p.node(b.s, p.to); !to.Alive || !facts.Delivers(b.s, b.p.places[p.from].ID, to.ID) {
 		return 0
 	}
 	return int(b.course(p.from, p.to).length + 0.5)
@@ -56,7 +56,7 @@ func (b *pen) worthShowing(p *pill, placed []pill) bool {
 	if crossesCut || p.rank == narration.RankRoutine && b.reach(p) == 0 {
 		return false
 	}
-	once := len(b.p.Places) > narration.FewServers || b.reach(p) == 0 || b.p.lay.style == lanes
+	once := len(b.p.places) > narration.FewServers || b.reach(p) == 0 || b.p.lay.style == lanes
 	return len(placed) < maxPills && !slices.ContainsFunc(placed, func(o pill) bool {
 		return once && (o.text == p.text || p.rank == narration.RankRoutine)
 	})
@@ -199,7 +199,7 @@ func (b *pen) proposeArrivals() {
 // proposeRefusals keeps the refusals that a candidate has received until its election ends, or
 // until their reasons no longer hold.
 func (b *pen) proposeRefusals() {
-	for i := 0; i < len(b.p.Places) && !b.hides(HideVotes|HideRoles); i++ {
+	for i := 0; i < len(b.p.places) && !b.hides(HideVotes|HideRoles); i++ {
 		n := b.p.node(b.s, i)
 		for _, ballot := range n.Tally {
 			voter := b.p.lay.find(ballot.Peer)

@@ -22,7 +22,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 		return
 	}
 	const travel = 0.35 // the part of the animation in which the message still moves
-	k, stop, age := b.k, b.limitIcon(c, b.dropPoint(f, c, to, g)), g.age
+	stop, age := b.limitIcon(c, b.dropPoint(f, c, to, g)), g.age
 	t := stop
 	if b.say.Slow && !b.v.ReducedMotion && ease(g.t) < stop {
 		t, age = mix(ease(g.t), stop, ease(min(age/travel, 1))), (age-travel)/(1-travel)
@@ -31,22 +31,22 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 	if alpha == 0 {
 		return
 	}
-	b.shows(targetOf(f), x, y, 10*k)
+	b.shows(targetOf(f), x, y, 10)
 	d, first := dropped{from: from, to: to, why: f.Why, at: Point{x, y}}, len(b.p.drafts)
 	if age < 0 {
 		b.drawIcon(f, x, y, b.messageColor(f))
 	} else {
 		// It drops off its link, unless it could fall through a cut.
 		if b.say.Slow && b.v.Playing && !b.v.ReducedMotion && age < 0.5 && c.cut.effect == notCut {
-			b.drawIcon(f, x, y+(12+60*age*age)*k, b.t.Ink3)
+			b.drawIcon(f, x, y+12+60*age*age, b.t.Ink3)
 			b.fade(first, 0.7-1.4*age)
 		}
 		d.alpha = mix(1-age*age, 1, b.p.traffic.rest) // a paused picture has no half-faded text
 		b.drawTrail(c, t, Point{x, y}, b.messageColor(f).Alpha(0.5*d.alpha))
-		b.mark(markDropped, rect{x, y, 7 * k, 7 * k})
-		b.drawMark(markDropped, x, y, 8*k, b.t.Ink2.Alpha(d.alpha))
+		b.mark(markDropped, rect{x, y, 7, 7})
+		b.drawMark(markDropped, x, y, 8, b.t.Ink2.Alpha(d.alpha))
 		if b.restOf(f) == 0 { // otherwise iconAt has reserved it
-			b.reserve(rect{x, y, 10 * k, 10 * k})
+			b.reserve(rect{x, y, 10, 10})
 		}
 	}
 	b.fade(first, alpha*mix(1, fadedOpacity, b.fadeOf(f)))
@@ -59,7 +59,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 func (b *pen) dropPoint(f *trace.Flight, c *course, to int, g stage) float32 {
 	switch {
 	case f.Why == trace.DropDown || f.Why != trace.DropCut && b.say.IsDown(b.p.node(b.s, to)):
-		return max(1-12*b.k/c.length, 0.5)
+		return max(1-12/c.length, 0.5)
 	case f.Why == trace.DropCut && c.cut.effect == stoppedByCut:
 		return 1
 	}

@@ -11,7 +11,7 @@ import (
 // maxMovingCells is the number of messages in flight above which entries are drawn as icons.
 const maxMovingCells = 48
 
-// stackShift is the distance between the entries of one message, in CSS pixels.
+// stackShift is the distance between the entries of one message, in units.
 const stackShift = 4
 
 // payload returns the first and last log index that a message carries. ok is false if the message
@@ -116,7 +116,7 @@ func (b *pen) drawCells(snapshots bool) {
 
 // drawCell draws a message as a cell. Several entries form a stack with the last one on top.
 func (b *pen) drawCell(c *flyingCell) {
-	f, r, k, shapes := c.flight, c.area, b.k, len(b.p.drafts)
+	f, r, shapes := c.flight, c.area, len(b.p.drafts)
 	b.showsArea(targetOf(f), r)
 	switch m := f.Message.Body.(type) {
 	case *raft.InstallSnapshot:
@@ -124,7 +124,7 @@ func (b *pen) drawCell(c *flyingCell) {
 	case *raft.AppendEntries:
 		top := len(m.Entries) - 1
 		for depth := min(top, 2); depth > 0; depth-- {
-			shift := stackShift * k * float32(depth)
+			shift := stackShift * float32(depth)
 			b.fillEntry(rect{r.x - shift, r.y - shift/2, r.hw, r.hh},
 				cell{term: m.Entries[top-depth].Term})
 		}
@@ -135,7 +135,7 @@ func (b *pen) drawCell(c *flyingCell) {
 		}
 	}
 	if b.picked(targetOf(f)) {
-		b.outlineRect(r.grown(4*k), b.corner(r)+4*k, 2*k, b.t.Accent)
+		b.outlineRect(r.grown(4), b.corner(r)+4, 2, b.t.Accent)
 	} else {
 		b.fade(shapes, c.alpha*b.cellOpacity(c))
 	}

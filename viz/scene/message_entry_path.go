@@ -20,36 +20,36 @@ type cellPath struct {
 // cellPath returns the path of entry i of a message. The path ends outside a server that cannot
 // receive the message, and before a cut that drops it.
 func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
-	l, k, receiver := &b.p.lay, b.k, b.p.node(b.s, to)
+	l, receiver := &b.p.lay, b.p.node(b.s, to)
 	p := cellPath{src: b.slot(from, i), dst: b.slot(to, i), link: b.course(from, to), end: 1,
-		gap: barrierGap * k, bounds: l.bounds()}
+		gap: barrierGap, bounds: l.bounds()}
 	b.addCut(&p.link, b.cutEffectOn(f, from, to), from, to)
 	if l.disk.shown() && narration.HasDisk(receiver) { // from memory to memory
-		p.src, p.dst = l.unsavedSlot(&b.p.Places[from]), l.unsavedSlot(&b.p.Places[to])
+		p.src, p.dst = l.unsavedSlot(&b.p.places[from]), l.unsavedSlot(&b.p.places[to])
 	}
-	p.size = rect{hw: clamp(p.src.hw, 28*k, 44*k), hh: min(p.src.hh, 18*k)}
+	p.size = rect{hw: clamp(p.src.hw, 28, 44), hh: min(p.src.hh, 18)}
 	if b.v.Annotation.terms {
-		p.size.hw = max(p.size.hh, 10*k)
+		p.size.hw = max(p.size.hh, 10)
 	}
 	if l.narrowTracks() {
-		p.size.hw, p.size.hh = min(p.size.hw, 20*k), min(p.size.hh, 10*k)
+		p.size.hw, p.size.hh = min(p.size.hw, 20), min(p.size.hh, 10)
 	}
 	if m, ok := f.Message.Body.(*raft.InstallSnapshot); ok {
 		p.src, p.dst = b.pieceEnds(f, m, from, to)
-		p.size = rect{hw: clamp(p.src.hw, 46*k, 76*k), hh: 17 * k}
+		p.size = rect{hw: clamp(p.src.hw, 46, 76), hh: 17}
 		if l.narrowTracks() {
-			p.size.hw = 36 * k
+			p.size.hw = 36
 		}
 	} else if b.say.IsEmpty(b.p.node(b.s, from), i) {
 		p.size.hw = min(p.size.hw, p.src.hw)
 	}
 	if first, last, _ := b.payload(f); first < last {
-		p.gap += 2 * stackShift * k
+		p.gap += 2 * stackShift
 	}
 	margin := p.size.toEdge(p.link.dx, p.link.dy)
 	if l.style == lanes {
 		p.sideways = true
-		p.link.x = max(p.link.x, l.cutsEnd+p.size.hw+4*k)
+		p.link.x = max(p.link.x, l.cutsEnd+p.size.hw+4)
 	}
 	if !receiver.Alive || receiver.Silent || b.blocked(f) {
 		p.end = max(1-margin/p.link.length, 0.4)
@@ -85,8 +85,8 @@ func (b *pen) cellOpacity(c *flyingCell) float32 {
 		return 1
 	}
 	var depth float32
-	for i := range b.p.Places {
-		pl, w := &b.p.Places[i], &b.p.servers[i].window
+	for i := range b.p.places {
+		pl, w := &b.p.places[i], &b.p.servers[i].window
 		if !r.touches(pl.box) {
 			continue
 		}
@@ -97,7 +97,7 @@ func (b *pen) cellOpacity(c *flyingCell) float32 {
 			depth = max(depth, r.overlap(b.columns(i, 1, base)))
 		}
 	}
-	return clamp(1-depth/(8*b.k), 0, 1)
+	return clamp(1-depth/8, 0, 1)
 }
 
 // drawCellPath draws the trail that shows where a cell comes from.
@@ -106,6 +106,6 @@ func (b *pen) drawCellPath(c *flyingCell) {
 	if c.t > 0.2 || rest == 1 && c.t > 0 {
 		x, y := link.at(link.nearest(c.area.x, c.area.y))
 		ink := b.messageColor(c.flight).Alpha(max(4*(1-c.t), rest))
-		b.trail(link.x, link.y, x, y, 2.5*b.k, ink)
+		b.trail(link.x, link.y, x, y, 2.5, ink)
 	}
 }

@@ -25,7 +25,7 @@ func (b *pen) somethingUnderWay() bool {
 			return true
 		}
 	}
-	for i := range b.p.Places {
+	for i := range b.p.places {
 		n := b.p.node(b.s, i)
 		saving := narration.HardStateUnsaved(n) || facts.SavedUpTo(n) < n.Log.Last().Index
 		if saving && facts.Running(n) && n.Disk == (trace.Disk{}) {

@@ -47,7 +47,7 @@ func (b *pen) drawQueues() {
 func (b *pen) findQueues() {
 	all := &b.p.traffic
 	all.queues, all.queued = all.queues[:0], 0
-	if len(b.p.Places) > maxDetailed && b.flights > denseAt {
+	if len(b.p.places) > maxDetailed && b.flights > denseAt {
 		return
 	}
 	for i := range b.s.Flights {
@@ -77,7 +77,8 @@ func (b *pen) findQueues() {
 }
 
 func (b *pen) drawQueue(q *queue) {
-	c, pitch, detailed := b.course(q.from, q.to), 26*b.k, len(b.p.Places) <= maxRestingServers
+	const pitch = 26
+	c, detailed := b.course(q.from, q.to), len(b.p.places) <= maxRestingServers
 	room := int(clamp(c.length/pitch/2, 1, maxQueueIcons))
 	if b.p.lay.narrowTracks() {
 		room = 1
@@ -96,7 +97,7 @@ func (b *pen) drawQueue(q *queue) {
 			last.x, last.y = c.at(c.length * t)
 			alpha = 0
 		}
-		b.shows(targetOf(f), last.x, last.y, iconRadius*b.k)
+		b.shows(targetOf(f), last.x, last.y, iconRadius)
 		b.drawFlightAt(f, last.x, last.y, alpha)
 		if drawn++; drawn == 1 && !b.p.node(b.s, q.to).Paused { // a paused server has its own label
 			b.drawHoldSign()
@@ -110,7 +111,7 @@ func (b *pen) drawQueue(q *queue) {
 // paused server share one label.
 func (b *pen) labelQueues() {
 	all := b.p.traffic.queues
-	for i := 0; i < len(all) && len(b.p.Places) <= maxRestingServers && !b.v.Sampled; i++ {
+	for i := 0; i < len(all) && len(b.p.places) <= maxRestingServers && !b.v.Sampled; i++ {
 		q, length, drawn := &all[i], 0, 0
 		shares := func(o queue) bool {
 			return o.to == q.to && (o.from == q.from || b.p.node(b.s, q.to).Paused)
@@ -131,10 +132,10 @@ func (b *pen) labelQueues() {
 
 // drawHoldSign draws a pause sign beside the message that is being drawn, if there is space.
 func (b *pen) drawHoldSign() {
-	at, k := &b.p.Spots[b.spot], b.k
-	r, ok := rect{at.X + at.HW + 13*k, at.Y - 13*k, 8 * k, 8 * k}, true
-	if len(b.p.Places) <= maxRestingServers {
-		r, ok = b.nearestVacant(r, 40*k)
+	at := &b.p.Spots[b.spot]
+	r, ok := rect{at.X + at.HW + 13, at.Y - 13, 8, 8}, true
+	if len(b.p.places) <= maxRestingServers {
+		r, ok = b.nearestVacant(r, 40)
 	}
 	if ok {
 		b.reserve(r)

@@ -6,7 +6,7 @@ import "github.com/raftarium/raftarium/raft/trace"
 // paused or the user holds it, moves to the nearest part of its path where it covers nothing.
 
 const (
-	iconRadius = 9 // half the size of the area that a message's icon needs, in CSS pixels
+	iconRadius = 9 // half the size of the area that a message's icon needs, in units
 
 	// These limits bound the time that a frame spends on searching for space.
 	maxRestingServers = 25
@@ -32,7 +32,7 @@ type traffic struct {
 // restOf returns how far a message has moved from its path to its resting place, from 0 to 1.
 func (b *pen) restOf(f *trace.Flight) float32 {
 	switch {
-	case len(b.p.Places) > maxRestingServers:
+	case len(b.p.places) > maxRestingServers:
 		return 0
 	case f.Held:
 		return 1
@@ -57,8 +57,8 @@ func (b *pen) vacantAlong(t float32, at func(t float32) (rect, bool)) (rect, boo
 // placeCell reserves an area for a cell near its position on its path. If the cell does not fit,
 // it tries one with a single line of text.
 func (b *pen) placeCell(c *flyingCell) (rect, bool) {
-	stack := stackShift / 2 * b.k * float32(min(c.last-c.first, 2))
-	for _, maxHeight := range [...]float32{b.v.Height, (minTextCell + 0.1) * b.k} {
+	stack := stackShift / 2 * float32(min(c.last-c.first, 2))
+	for _, maxHeight := range [...]float32{b.p.lay.h, minTextCell + 0.1} {
 		at := func(t float32) (rect, bool) {
 			r := c.path.at(t)
 			r.hh = min(r.hh, maxHeight/2)
@@ -71,12 +71,12 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 		mayLeave := isSnapshot(c.flight) || b.p.lay.style == cards
 		if !ok && mayLeave && link.cut.effect != pastCut {
 			r, _ = at(mix(0.3, 0.7, c.t))
-			r, ok = b.nearestAllowed(r, 70*b.k, func(r rect) bool {
+			r, ok = b.nearestAllowed(r, 70, func(r rect) bool {
 				return !b.overshoots(link, r) && !b.p.onPartition(r)
 			})
 		}
 		if ok {
-			b.reserve(r.grown(b.k))
+			b.reserve(r.grown(1))
 			return rect{r.x + stack, r.y + stack/2, r.hw - stack, r.hh - stack/2}, true
 		}
 	}
@@ -86,8 +86,8 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 // amongEntries reports whether a cell in the area r would seem to be a part of a lane's log.
 // The sender's whole log area counts, because a cell there would look like a duplicate entry.
 func (b *pen) amongEntries(r rect, sender int) bool {
-	for i := 0; i < len(b.p.Places) && b.p.lay.style == lanes; i++ {
-		log := b.p.Places[i].log
+	for i := 0; i < len(b.p.places) && b.p.lay.style == lanes; i++ {
+		log := b.p.places[i].log
 		end := log.left() + b.p.servers[i].window.width()
 		if i == sender {
 			end = log.right()
@@ -105,9 +105,9 @@ func (b *pen) amongEntries(r rect, sender int) bool {
 func (b *pen) placeIcon(c *course, t, radius float32, stopped bool) (rect, bool) {
 	at := func(u float32) (rect, bool) {
 		x, y := c.at(c.length * u)
-		r := rect{x, y, max(radius, iconRadius+1.5) * b.k, radius * b.k}
+		r := rect{x, y, max(radius, iconRadius+1.5), radius}
 		return r, u == b.limitIcon(c, u) && (stopped || !b.p.onPartition(r)) &&
-			(!stopped || u <= t && (t-u)*c.length < 48*b.k)
+			(!stopped || u <= t && (t-u)*c.length < 48)
 	}
 	preferred, _ := at(t)
 	r, ok := preferred, b.vacant(preferred) && (stopped || !b.p.onPartition(preferred))
@@ -132,7 +132,7 @@ func (b *pen) iconAt(f *trace.Flight, c *course, t float32) (x, y, alpha float32
 	if b.isToken(f) {
 		radius = tokenRadius
 	}
-	all, rest, r := &b.p.traffic, b.restOf(f), rect{x, y, 7 * b.k, 7 * b.k}
+	all, rest, r := &b.p.traffic, b.restOf(f), rect{x, y, 7, 7}
 	if rest > 0 && b.flights-all.queued <= denseAt {
 		if r, ok := b.placeIcon(c, t, radius, f.Fate == trace.Died); ok {
 			return mix(x, r.x, rest), mix(y, r.y, rest), 1
@@ -146,7 +146,7 @@ func (b *pen) iconAt(f *trace.Flight, c *course, t float32) (x, y, alpha float32
 	// Tracks can be closer together than an icon is wide, so an icon fades behind another.
 	for _, other := range all.icons {
 		if r.touches(other) {
-			alpha *= clamp(1-r.overlap(other)/(3*b.k), 0, 1)
+			alpha *= clamp(1-r.overlap(other)/3, 0, 1)
 		}
 	}
 	if alpha > 0.5 && b.fadeOf(f) < 0.5 {

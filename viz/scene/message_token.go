@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// tokenRadius is half the size of a token, in CSS pixels.
+// tokenRadius is half the size of a token, in units.
 const tokenRadius = 12
 
 // token is a token that is drawn in this frame.
@@ -32,18 +32,18 @@ func (b *pen) isToken(f *trace.Flight) bool {
 
 // tokenEnd returns the fraction of a link at which a token meets its receiver's card or seats.
 func (b *pen) tokenEnd(link *course, to int) float32 {
-	card, seats := b.p.Places[to].box, b.p.servers[to].seats.area
+	card, seats := b.p.places[to].box, b.p.servers[to].seats.area
 	end := link.length
 	if b.p.lay.narrowTracks() { // tokens share one track, so those from farther away stop sooner
 		lanesPassed := link.length/b.p.lay.dy - 1
-		end -= (2*lanesPassed + 1) * tokenRadius * b.k
+		end -= (2*lanesPassed + 1) * tokenRadius
 	}
 	for b.p.lay.style == cards && end > 0 {
 		x, y := link.at(end)
-		if r := (rect{x: x, y: y}).grown(tokenRadius * b.k); !r.touches(card) && !r.touches(seats) {
+		if r := (rect{x: x, y: y}).grown(tokenRadius); !r.touches(card) && !r.touches(seats) {
 			break
 		}
-		end -= 3 * b.k
+		end -= 3
 	}
 	return max(end, 0) / link.length
 }
@@ -61,7 +61,7 @@ func tokenCorner(r rect, isVote bool) float32 {
 func (b *pen) drawToken(kind mark, r rect, sender raft.NodeID, ink theme.Color) {
 	corner := tokenCorner(r, kind == markVote)
 	b.fillRect(r, corner, b.t.Card)
-	b.outlineRect(r, corner, 2*b.k, ink)
+	b.outlineRect(r, corner, 2, ink)
 	if sender == 0 {
 		b.disc(r.x, r.y, 0.35*r.hh, b.t.Ink)
 	} else {
@@ -71,28 +71,28 @@ func (b *pen) drawToken(kind mark, r rect, sender raft.NodeID, ink theme.Color) 
 
 // writeName writes a server's name into a token, or only its number if the name is too long.
 func (b *pen) writeName(r rect, id raft.NodeID, ink theme.Color) {
-	name, size := b.fit(2*r.hw-2*b.k, theme.TextSmall, true, b.say.Name(id),
+	name, size := b.fit(2*r.hw-2, theme.TextSmall, true, b.say.Name(id),
 		b.say.Number(narration.Plain, uint64(id)))
 	b.bold(r.x, r.y, size, Centred, ink, name)
 }
 
 // labelToken writes what a token says beside it. Only the token with the longest link has words.
 func (b *pen) labelToken() {
-	t, k := b.p.traffic.labelled, b.k
+	t := b.p.traffic.labelled
 	if t.flight == nil || b.hides(HideLabels) || b.say.Harmed {
 		return
 	}
 	m := &t.flight.Message
 	text, _ := b.say.MessageText(m, false)
-	half := (b.width(text, theme.TextSmall, true)/2 + 3) * k
+	half := b.width(text, theme.TextSmall, true)/2 + 3
 	allowed := func(r rect) bool { return b.p.clearFor(r) && !r.touches(t.area) }
 	// During playback, a search for space would make the label jump.
-	maxShift := 30 * k * b.p.traffic.rest
+	maxShift := 30 * b.p.traffic.rest
 	for _, side := range [...]float32{1, -1} {
-		r := rect{t.area.x + side*(t.area.hw+half+2*k), t.area.y, half, 8 * k}
+		r := rect{t.area.x + side*(t.area.hw+half+2), t.area.y, half, 8}
 		if r, ok := b.placeLabel(r, maxShift, allowed); ok {
 			b.reserve(r)
-			b.fillRect(r, 5*k, b.t.Stage)
+			b.fillRect(r, 5, b.t.Stage)
 			b.bold(r.x, r.y, theme.TextSmall, Centred, b.t.Ink, text)
 			return
 		}

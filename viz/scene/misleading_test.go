@@ -8,6 +8,7 @@ import (
 // MisleadingCuts lists the cuts that seem to separate other servers than they do: a side in several
 // pieces, a handle that is off its own link or on another, and a handle beside the label of a side.
 func MisleadingCuts(p *Picture) (faults []string) {
+	p = inUnits(p)
 	twoOnRing := p.net.groups == 2 && len(p.Places) <= maxDetailed
 	if (p.lay.style == lanes || twoOnRing) && len(p.rifts) != max(p.net.groups-1, 0) {
 		faults = append(faults, fmt.Sprintf("%d lines divide %d sides", len(p.rifts), p.net.groups))
@@ -33,7 +34,7 @@ func MisleadingCuts(p *Picture) (faults []string) {
 		}
 		for _, a := range p.Sides {
 			if label := (rect{a.X, a.Y, a.W, a.H}); a.W > 0 && !p.onLane(label) &&
-				label.distance(handle.X, handle.Y) < 40*p.lay.k && abs(a.Y-handle.Y) < 20*p.lay.k {
+				label.distance(handle.X, handle.Y) < 40 && abs(a.Y-handle.Y) < 20 {
 				report("is beside the label ", a.Text)
 			}
 		}

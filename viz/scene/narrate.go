@@ -40,9 +40,9 @@ func (p *Picture) OnStatement(f func(status.Statement, status.Wording)) { p.say.
 func (b *pen) explain() {
 	v, l := b.v, &b.p.lay
 	d := narration.Detail{Still: v.Wall == 0, Disks: l.disk.shown(), Brackets: l.gutter > 0,
-		LongSerials: l.visitor.rows == 0 && l.w >= wideLane*b.k}
+		LongSerials: l.visitor.rows == 0 && l.w >= wideLane}
 	d.Unhurried = !v.Playing || v.Speed > 0 && v.Speed <= maxLabelSpeed
-	d.Slow = d.Unhurried && len(b.p.Places) <= maxDetailed && l.style != grid
+	d.Slow = d.Unhurried && len(b.p.places) <= maxDetailed && l.style != grid
 	if v.SlowMotion != nil { // its speed changes from event to event
 		d.Readable = theme.CauseTime
 	} else if v.Playing {

@@ -32,7 +32,7 @@ type network struct {
 // wire reads the links; it reports whether any changed since the last time.
 func (p *Picture) wire(s *trace.State) bool {
 	w := &p.net
-	n := len(p.Places)
+	n := len(p.places)
 	if len(s.Links) == 0 && w.cuts == 0 && w.n == n {
 		return false
 	}
@@ -153,7 +153,7 @@ func (w *network) apart(a, b int) bool { return w.divided(a, b) && !w.bridge[a] 
 // Healed appends the directed links that the handle of a cut or a scar heals.
 func (p *Picture) Healed(t Target, dst []Pair) []Pair {
 	w := &p.net
-	id := func(i int) raft.NodeID { return p.Places[i].ID }
+	id := func(i int) raft.NodeID { return p.places[i].ID }
 	switch t.Kind {
 	case TargetCut, TargetLink:
 		a, b := p.lay.find(t.Node), p.lay.find(t.To)

@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// pen appends shapes to a picture. Lengths are device pixels; k is how many make a CSS pixel.
+// pen draws the shapes of one frame. Lengths are in units; see the package comment.
 //
 // What draws one shape is called from hundreds of places. It is not copied into them: that would
 // make the stage 20 kB heavier and no frame faster.
@@ -19,7 +19,6 @@ type pen struct {
 	s   *trace.State
 	v   *View
 	t   *theme.Theme
-	k   float32
 
 	spot  int32 // what the next shapes show
 	layer layer // of the next shapes
@@ -52,7 +51,7 @@ func (b *pen) shows(t Target, x, y, r float32) {
 
 // showsArea is like shows, for a rectangle.
 func (b *pen) showsArea(t Target, r rect) {
-	corner := min(r.hw, r.hh, theme.RadiusLarge*b.k)
+	corner := min(r.hw, r.hh, theme.RadiusLarge)
 	b.shows(t, r.x, r.y, corner)
 	b.p.Spots[b.spot].HW, b.p.Spots[b.spot].HH = r.hw-corner, r.hh-corner
 }
@@ -104,14 +103,13 @@ func (b *pen) outlineRect(r rect, corner, width float32, c theme.Color) {
 	}
 }
 
-// text writes a string. size is in CSS pixels, and is rounded down so that the text is no wider
-// than it was measured.
+// text writes a string in a font size.
 //
 //go:noinline
 func (b *pen) text(x, y, size float32, align Align, c theme.Color, s string) {
 	if s != "" {
-		b.put(Shape{Kind: Text, X: x, Y: y, Size: int32(size*b.k + 0.01), Align: align, Color: c,
-			Text: s})
+		b.put(Shape{Kind: Text, X: x, Y: y, Align: align, Color: c, Text: s})
+		b.p.drafts[len(b.p.drafts)-1].fontSize = size
 	}
 }
 

@@ -137,6 +137,7 @@ type Side struct {
 	X, Y    float32 // the middle of its badge
 	W, H    float32 // half of the badge's size
 
+	label  rect          // zero if the label is not drawn
 	anchor Point         // the preferred position of the badge
 	named  []raft.NodeID // the servers that the label counts
 }
@@ -160,12 +161,12 @@ type Picture struct {
 	Config      raft.Configuration
 	ConfigIndex raft.Index
 
+	places   []Place // like Places, in units
 	lay      layout
 	glide    glide
 	net      network
 	named    []raft.NodeID // a buffer for takeSides
-	at       Point         // what of the stage is at the top left
-	drag     []Point       // the stroke, on the larger stage
+	drag     []Point       // a buffer for strokeInUnits
 	scars    []scar
 	rifts    [][]Point // the same curves, without their gaps
 	working  []segment // the links that these curves must not cross
@@ -211,6 +212,9 @@ func (p *Picture) Reset() {
 	p.Shapes, p.Points, p.Spots = p.Shapes[:0], p.Points[:0], p.Spots[:0]
 	p.taken, p.dropped, p.tip = p.taken[:0], p.dropped[:0], tooltip{}
 	p.drafts, p.entries, p.owners = p.drafts[:0], p.entries[:0], p.owners[:0]
+	for i := range p.Sides {
+		p.Sides[i].label = rect{}
+	}
 	p.traffic.icons, p.traffic.searches, p.traffic.labelled = p.traffic.icons[:0], 0, token{}
 }
 

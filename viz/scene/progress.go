@@ -42,26 +42,26 @@ func (b *pen) progressOwner() raft.NodeID {
 // drawIndexes draws a hollow pointer at matchIndex with a label to its left, and a filled pointer
 // at nextIndex with a label to its right.
 func (b *pen) drawIndexes(place int, leader raft.NodeID, p *trace.Progress) {
-	k, pl := b.k, &b.p.Places[place]
+	pl := &b.p.places[place]
 	match := b.indexX(place, p.Match)
-	next := max(b.indexX(place, p.Next), match+12*k) // both can be in one fold
+	next := max(b.indexX(place, p.Next), match+12) // both can be in one fold
 	// The pointers hang below the cells, and the labels below the lane.
-	top := max(pl.log.bottom()+k, pl.box.bottom()-9*k)
-	y := max(top+4*k, pl.box.bottom()+min(9*k, b.p.lay.causeHeight/2+k))
+	top := max(pl.log.bottom()+1, pl.box.bottom()-9)
+	y := max(top+4, pl.box.bottom()+min(9, b.p.lay.causeHeight/2+1))
 	for _, isNext := range [...]bool{false, true} {
 		x := match
 		if isNext {
 			x = next
 		}
 		first := b.begin()
-		b.turned(x, top, k, 0, Point{}, Point{5, 8}, Point{-5, 8})
+		b.turned(x, top, 1, 0, Point{}, Point{5, 8}, Point{-5, 8})
 		if isNext {
-			b.end(first, Shape{Kind: Poly, X: x, Y: top + 5*k, Color: b.t.Ink})
+			b.end(first, Shape{Kind: Poly, X: x, Y: top + 5, Color: b.t.Ink})
 		} else {
 			b.at(x, top)
-			b.end(first, Shape{Kind: Path, W: 1.4 * k, Color: b.t.Ink, Round: true})
+			b.end(first, Shape{Kind: Path, W: 1.4, Color: b.t.Ink, Round: true})
 		}
-		b.reserve(rect{x, top + 4*k, 5 * k, 4 * k})
+		b.reserve(rect{x, top + 4, 5, 4})
 	}
 	long, brief := b.say.NextIndexText(leader, p.Next)
 	label := b.say.MatchIndexText(p.Match)
@@ -75,27 +75,27 @@ func (b *pen) drawIndexes(place int, leader raft.NodeID, p *trace.Progress) {
 
 // indexX returns the position of an index in a lane. The index may be 0, or after the last column.
 func (b *pen) indexX(place int, i raft.Index) float32 {
-	w, left := &b.p.servers[place].window, b.p.Places[place].log.left()
+	w, left := &b.p.servers[place].window, b.p.places[place].log.left()
 	switch {
 	case i == 0:
-		return left - 4*b.k
+		return left - 4
 	case i > w.last():
-		return left + w.width() + 12*b.k
+		return left + w.width() + 12
 	}
-	return left + (w.edge(i-1)+w.edge(i)-columnGap*b.k)/2
+	return left + (w.edge(i-1)+w.edge(i)-columnGap)/2
 }
 
 // labelIndex writes the first of the texts that fits beside a pointer at x, and reports whether one
 // does. side is -1 for its left and 1 for its right.
 func (b *pen) labelIndex(x, y, side float32, texts ...string) bool {
 	for _, text := range texts {
-		half := (b.width(text, theme.TextSmall, false)/2 + 2) * b.k
-		r := rect{x + side*(half+5.5*b.k), y, half, 6 * b.k}
+		half := b.width(text, theme.TextSmall, false)/2 + 2
+		r := rect{x + side*(half+5.5), y, half, 6}
 		// Stay clear of a cut's handle on the left, and of the messages on the right, whose icons
 		// can be wider than their tracks.
-		if r.right() < b.p.lay.traffic-4*b.k && r.left() > b.p.Places[0].X && b.vacant(r) {
+		if r.right() < b.p.lay.traffic-4 && r.left() > b.p.places[0].X && b.vacant(r) {
 			b.reserve(r)
-			b.fillRect(r, 3*b.k, b.t.Stage)
+			b.fillRect(r, 3, b.t.Stage)
 			b.text(r.x, r.y, theme.TextSmall, Centred, b.t.Ink, text)
 			return true
 		}

@@ -21,14 +21,14 @@ type clientRequests struct {
 // off their diamonds. During playback, that would make the texts jump.
 func (b *pen) findRequests() {
 	p := b.p
-	p.requests = resize(p.requests, len(p.Places))
+	p.requests = resize(p.requests, len(p.places))
 	for i := len(b.s.Requests) - 1; i >= 0 && !b.hides(HideClients); i-- {
 		q := &b.s.Requests[i]
 		switch at := p.lay.find(q.Node); {
 		case at < 0 || b.fresh(q) <= 0 || b.outdated(q, at) || b.isYours(q):
 		case p.requests[at].newest == nil:
 			if p.requests[at].newest = q; !b.v.Playing {
-				b.reserve(b.requestArea(&p.Places[at]))
+				b.reserve(b.requestArea(&p.places[at]))
 			}
 		case !b.returned(q):
 			p.requests[at].waiting++
@@ -38,11 +38,11 @@ func (b *pen) findRequests() {
 
 // requestArea returns the area of the diamond at a server.
 func (b *pen) requestArea(pl *Place) rect {
-	r := rect{pl.box.right() - 8*b.k, pl.box.top(), 8 * b.k, 8 * b.k}
+	r := rect{pl.box.right() - 8, pl.box.top(), 8, 8}
 	if b.p.lay.round() {
 		r.x, r.y = pl.X+0.9*pl.R, pl.Y-0.9*pl.R
 	} else if l := &b.p.lay; l.style == lanes {
-		r.x = min(l.traffic+12*b.k, l.trafficEnd-8*b.k)
+		r.x = min(l.traffic+12, l.trafficEnd-8)
 	}
 	return r
 }
@@ -51,7 +51,7 @@ func (b *pen) drawRequests() {
 	p := b.p
 	for i, r := range p.requests {
 		if first := len(p.Shapes); r.newest != nil {
-			b.drawRequest(&p.Places[i], r)
+			b.drawRequest(&p.places[i], r)
 			b.fade(first, max(b.fresh(r.newest), p.traffic.rest))
 		}
 	}
@@ -86,24 +86,24 @@ func (b *pen) fresh(q *trace.Request) float32 {
 // drawRequest draws a server's newest request on its upper edge. The diamond slides in while the
 // request travels to the server.
 func (b *pen) drawRequest(pl *Place, all clientRequests) {
-	q, k, w := all.newest, b.k, b.say
+	q, w := all.newest, b.say
 	r := b.requestArea(pl)
 	x, t := r.x, Target{Kind: TargetRequest, Node: q.Node, Event: q.ID}
 	if !q.Taken && b.v.Now < q.Due {
-		x += 6 * k * b.v.stepped(narration.FractionLeft(q.At, q.Due, b.v.Now))
+		x += 6 * b.v.stepped(narration.FractionLeft(q.At, q.Due, b.v.Now))
 	}
-	b.shows(t, x, r.y, r.hw+2*k)
+	b.shows(t, x, r.y, r.hw+2)
 	defer b.done()
 	if b.picked(t) {
-		b.ring(x, r.y, 15*k, 2*k, b.t.Accent)
+		b.ring(x, r.y, 15, 2, b.t.Accent)
 	}
 	if b.returned(q) && q.Outcome == raft.OutcomeOK {
 		b.drawMark(markClient, x, r.y, r.hw, b.t.Committed)
-		b.tick(x, r.y, 4*k, 1.5*k, b.t.Card)
+		b.tick(x, r.y, 4, 1.5, b.t.Card)
 	} else {
 		b.drawMark(markClient, x, r.y, r.hw, b.t.Ink2)
 	}
-	b.reserve(rect{r.x + 3*k, r.y, r.hw + 3*k, r.hh})
+	b.reserve(rect{r.x + 3, r.y, r.hw + 3, r.hh})
 	text := w.Join(w.Request(q), b.say.Outcome(q, b.returned(q)))
 	if all.waiting > 0 && !b.v.Sampled {
 		text = w.Join(text, w.Around("", uint64(all.waiting), " more"))
@@ -115,7 +115,7 @@ func (b *pen) drawRequest(pl *Place, all clientRequests) {
 	if b.mark(markClient, r) {
 		b.p.tip.title = named
 	}
-	if b.hides(HideCaptions) || len(b.p.Places) > maxDetailed {
+	if b.hides(HideCaptions) || len(b.p.places) > maxDetailed {
 		return
 	}
 	// Without its client, the request could be taken for one of the visitor's.
@@ -127,10 +127,10 @@ func (b *pen) drawRequest(pl *Place, all clientRequests) {
 // labelRequest writes a text beside a request's diamond, and reports whether it has found space.
 // The text stays off the visitor's routes, so that it does not look like their destination.
 func (b *pen) labelRequest(r rect, text string) bool {
-	half := (b.width(text, theme.TextSmall, false)/2 + 5) * b.k
+	half := b.width(text, theme.TextSmall, false)/2 + 5
 	allowed := func(r rect) bool {
 		return b.p.clearFor(r) && !slices.ContainsFunc(b.p.traffic.routeEnds, r.touches)
 	}
-	return b.captionIf(r.left()-half, r.y-9*b.k, 12, b.t.Ink2, text, allowed) ||
-		b.captionIf(r.right()+6*b.k+half, r.y, 12, b.t.Ink2, text, allowed)
+	return b.captionIf(r.left()-half, r.y-9, 12, b.t.Ink2, text, allowed) ||
+		b.captionIf(r.right()+6+half, r.y, 12, b.t.Ink2, text, allowed)
 }

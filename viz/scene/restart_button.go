@@ -22,18 +22,18 @@ func (b *pen) reserveButton(n *trace.NodeState, r rect) {
 // returns the new right edge of the header's texts. In a narrow header, the button replaces the
 // status line, and placeButton draws the role above it.
 func (b *pen) placeButton(pl *Place, n *trace.NodeState, left, right float32) float32 {
-	k, y := b.k, pl.badge.y
+	y := pl.badge.y
 	role, brief := b.say.RoleText(n)
-	width := min((b.width("Restart", theme.TextSmall, false)+20)*k, right-left)
-	hh, rest := min(13*k, pl.box.hh-k), right-width-4*k
-	if rest-left >= b.width(role, theme.TextSmall, true)*k {
+	width := min(b.width("Restart", theme.TextSmall, false)+20, right-left)
+	hh, rest := min(13, pl.box.hh-1), right-width-4
+	if rest-left >= b.width(role, theme.TextSmall, true) {
 		b.reserveButton(n, rect{right - width/2, y, width / 2, hh})
 		return rest
 	}
-	if pl.box.hh >= 17*k {
+	if pl.box.hh >= 17 {
 		role, size := b.fit(right-left, theme.TextSmall, true, role, brief)
-		b.bold(left, y-9.5*k, size, FromLeft, b.t.Ink2, role)
-		y, hh = y+7*k, 9.5*k
+		b.bold(left, y-9.5, size, FromLeft, b.t.Ink2, role)
+		y, hh = y+7, 9.5
 	}
 	b.reserveButton(n, rect{left + width/2, y, width / 2, hh})
 	return left

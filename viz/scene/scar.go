@@ -19,7 +19,7 @@ type scar struct {
 func (p *Picture) carve() {
 	w := &p.net
 	p.scars, p.rifts = p.scars[:0], p.rifts[:0]
-	if w.groups < 2 || len(p.Places) < 2 {
+	if w.groups < 2 || len(p.places) < 2 {
 		return
 	}
 	p.crossings = resize(p.crossings, w.n*w.n)
@@ -33,7 +33,7 @@ func (p *Picture) carve() {
 	}
 	p.findWorkingLinks()
 	var edges []int // i stands for the gap between the positions i and i+1
-	for i := range p.Places {
+	for i := range p.places {
 		if p.sideAt(i) != p.sideAt(i+1) {
 			edges = append(edges, i)
 		}
@@ -49,7 +49,7 @@ func (p *Picture) carve() {
 }
 
 // onRing returns the place at a position, counted clockwise from the top. Positions wrap around.
-func (p *Picture) onRing(i int) *Place { return p.lane(i % len(p.Places)) }
+func (p *Picture) onRing(i int) *Place { return p.lane(i % len(p.places)) }
 
 // sideAt returns the side of the server at a position; see onRing.
 func (p *Picture) sideAt(i int) int { return p.net.group[p.lay.order[i%p.net.n]] }
@@ -57,7 +57,7 @@ func (p *Picture) sideAt(i int) int { return p.net.group[p.lay.order[i%p.net.n]]
 // around gives the bends of a curve that parts the nodes behind the gap a up to the gap b from all
 // others: half way between the outermost of them and their neighbours.
 func (p *Picture) around(a, b int) []Point {
-	n := len(p.Places)
+	n := len(p.places)
 	if n == 2 {
 		return []Point{p.beyond(a), p.between(a), p.beyond(b)}
 	}
@@ -87,7 +87,7 @@ func (p *Picture) around(a, b int) []Point {
 // hug gives the bends of a curve that runs along the shorter of two arcs of a large ring, on the
 // side of its middle.
 func (p *Picture) hug(a, b, run int) []Point {
-	n := len(p.Places)
+	n := len(p.places)
 	first, last := a+1, a+run
 	if 2*run > n {
 		first, last = a+n, b+1
@@ -97,7 +97,7 @@ func (p *Picture) hug(a, b, run int) []Point {
 	for _, i := range [...]int{first, (first + last) / 2, last} {
 		pl, before, after := p.onRing(i), p.onRing(i+n-1), p.onRing(i+1)
 		inward := Point{pl.X - (after.Y - before.Y), pl.Y + (after.X - before.X)}
-		out = append(out, inward.from(pl, pl.R+8*p.lay.k))
+		out = append(out, inward.from(pl, pl.R+8*p.lay.spread))
 	}
 	return append(out, p.between(b), p.beyond(b))
 }
@@ -107,7 +107,7 @@ func (p *Picture) hug(a, b, run int) []Point {
 func (p *Picture) clear(bend *Point, pl *Place) {
 	dx, dy := p.lay.cx-pl.X, p.lay.cy-pl.Y
 	d := hypot(dx, dy)
-	if least := pl.box.grown(34*p.lay.k).toEdge(dx/d, dy/d); d > least &&
+	if least := pl.box.grown(34*p.lay.spread).toEdge(dx/d, dy/d); d > least &&
 		hypot(bend.X-pl.X, bend.Y-pl.Y) < least {
 		bend.X, bend.Y = pl.X+dx/d*least, pl.Y+dy/d*least
 	}
@@ -125,10 +125,10 @@ func (p *Picture) beyond(i int) Point {
 	if p.lay.style == cards { // leave the ring diagonally between two wide cards
 		dx, dy, _ = direction(0, 0, dx*a.box.hh, dy*a.box.hw)
 	}
-	reach, margin := 1.3*a.R+24*p.lay.k, (theme.HandleSize+2)*p.lay.k
+	reach, margin := 1.3*a.R+24*p.lay.spread, (theme.HandleSize+2)*p.lay.spread
 	x, y, w, h := p.lay.room()
 	end := rect{mid.X + dy*reach, mid.Y - dx*reach, margin,
-		margin}.inside(rectAt(x, y, w, h).scaled(p.lay.k))
+		margin}.inside(rectAt(x, y, w, h).scaled(p.lay.spread))
 	return Point{end.x, end.y}
 }
 
@@ -137,9 +137,9 @@ func (p *Picture) star(edges []int) {
 	var hub Point
 	for g := range w.groups {
 		var x, y, n float32
-		for i := range p.Places {
+		for i := range p.places {
 			if w.group[i] == g {
-				x, y, n = x+p.Places[i].X, y+p.Places[i].Y, n+1
+				x, y, n = x+p.places[i].X, y+p.places[i].Y, n+1
 			}
 		}
 		hub.X, hub.Y = hub.X+x/n/float32(w.groups), hub.Y+y/n/float32(w.groups)
@@ -173,18 +173,18 @@ func (p *Picture) islands(edges []int) {
 // avoid.
 func (p *Picture) curve(bends []Point, held bool) {
 	pts := smooth(bends)
-	p.avoidCards(pts, len(bends) == 3 && len(p.Places) > 2) // pin the point where the curves meet
+	p.avoidCards(pts, len(bends) == 3 && len(p.places) > 2) // pin the point where the curves meet
 	if pts[0].Y > pts[len(pts)-1].Y+1 && len(bends) != 3 {
 		reverse(pts)
 	}
 	p.rifts = append(p.rifts, pts)
-	if len(bends) > 3 && len(p.Places) <= maxRestingServers {
+	if len(bends) > 3 && len(p.places) <= maxRestingServers {
 		pts = p.joinEarlier(pts)
 	}
 	s := scar{handle: pts[0], held: held}
 	for i, q := range pts {
-		near := held && hypot(q.X-s.handle.X, q.Y-s.handle.Y) < theme.HandleSize*p.lay.k
-		if near || p.onAnyCard(q, 2*p.lay.k) || p.inGap(pts, i) {
+		near := held && hypot(q.X-s.handle.X, q.Y-s.handle.Y) < theme.HandleSize*p.lay.spread
+		if near || p.onAnyCard(q, 2*p.lay.spread) || p.inGap(pts, i) {
 			if len(s.pts) > 1 {
 				p.scars = append(p.scars, s)
 				s.held = false
@@ -206,7 +206,7 @@ func (p *Picture) joinEarlier(pts []Point) []Point {
 		for ; i > 0 && i < len(pts)-1; i += step {
 			for _, s := range p.scars {
 				for _, q := range s.pts {
-					if hypot(q.X-pts[i].X, q.Y-pts[i].Y) < 10*p.lay.k {
+					if hypot(q.X-pts[i].X, q.Y-pts[i].Y) < 10*p.lay.spread {
 						pts[i] = q
 						return i
 					}

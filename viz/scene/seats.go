@@ -50,7 +50,7 @@ func (b *pen) drawAllSeats() {
 
 // drawSeats draws the seats of the server at a place, if it has any.
 func (b *pen) drawSeats(place int) {
-	s, k := &b.p.servers[place].seats, b.k
+	s := &b.p.servers[place].seats
 	if !s.shown() {
 		return
 	}
@@ -58,15 +58,15 @@ func (b *pen) drawSeats(place int) {
 	decided := b.toggle(&s.decided, s.Decided)
 	b.drawHalo(place, solid.Alpha(0.3*b.toggle(&s.halo, s.JustDecided)))
 	b.fillRect(s.area, s.corner(s.area), b.t.Card.Mix(pale, decided))
-	b.outlineRect(s.area, s.corner(s.area), k, b.t.Link.Mix(solid, decided))
+	b.outlineRect(s.area, s.corner(s.area), 1, b.t.Link.Mix(solid, decided))
 	b.writeSeatsCaption(s)
 
 	first, last := b.seat(s, 0), b.seat(s, s.Needs-1)
 	majority := rectAt(first.left(), first.top(), last.right()-first.left(), 2*first.hh)
-	majority = majority.grown(min(3*k, s.area.hh-first.hh))
+	majority = majority.grown(min(3, s.area.hh-first.hh))
 	b.mark(markTally, majority)
 	b.fillRect(majority, s.corner(majority), pale.Mix(b.t.Card, decided))
-	b.outlineRect(majority, s.corner(majority), 1.4*k, pale.Mix(solid, decided))
+	b.outlineRect(majority, s.corner(majority), 1.4, pale.Mix(solid, decided))
 	for i := range s.Of {
 		if i < s.Yes && s.landed[i] == 1 {
 			continue // the token hides this seat
@@ -76,10 +76,10 @@ func (b *pen) drawSeats(place int) {
 			edge = solid
 		}
 		b.fillRect(r, s.corner(r), b.t.Card)
-		b.outlineRect(r, s.corner(r), 1.3*k, edge)
+		b.outlineRect(r, s.corner(r), 1.3, edge)
 		if i >= s.Of-s.No {
 			b.mark(markRefusal, r)
-			b.cross(r.x, r.y, 0.55*r.hh, 1.7*k, b.t.Ink2)
+			b.cross(r.x, r.y, 0.55*r.hh, 1.7, b.t.Ink2)
 		}
 	}
 	for i, id := range s.Names[:s.Yes] {
@@ -103,10 +103,10 @@ func (b *pen) drawSeated(place, i int, id raft.NodeID, pale, solid theme.Color) 
 	}
 	b.fillRect(r, s.corner(r), fill)
 	if fill != solid {
-		b.outlineRect(r, s.corner(r), b.k, solid)
+		b.outlineRect(r, s.corner(r), 1, solid)
 	}
 	if id == 0 {
-		b.tick(r.x, r.y, 5*b.k, 1.6*b.k, ink)
+		b.tick(r.x, r.y, 5, 1.6, ink)
 	} else {
 		b.writeName(r, id, ink)
 	}
@@ -115,10 +115,10 @@ func (b *pen) drawSeated(place, i int, id raft.NodeID, pale, solid theme.Color) 
 // drawHalo surrounds the card of a server that has just won, or the entry that it has just
 // committed.
 func (b *pen) drawHalo(place int, c theme.Color) {
-	r, corner, width := b.p.Places[place].box, b.cardCorner(place), 5*b.k
+	r, corner, width := b.p.places[place].box, b.cardCorner(place), float32(5)
 	if index := b.p.servers[place].seats.Index; index > 0 {
 		r = b.slot(place, index)
-		corner, width = b.corner(r), 3*b.k
+		corner, width = b.corner(r), 3
 	}
 	if c.A > 0 {
 		b.outlineRect(r.grown(width), corner+width, width, c)
@@ -127,20 +127,20 @@ func (b *pen) drawHalo(place int, c theme.Color) {
 
 // writeSeatsCaption writes two lines after the seats of a card, or one line before those of a lane.
 func (b *pen) writeSeatsCaption(s *seatsView) {
-	c, k, y := s.Caption, b.k, s.area.y
+	c, y := s.Caption, s.area.y
 	width := b.seatsTextWidth(s.area, s.Of)
 	if b.p.lay.style == cards {
 		x := s.area.left() + b.seatsWidth(s.Of)
 		title, size := b.fit(width, theme.TextPanel, true, c.Text, c.Brief)
-		b.bold(x, y-7*k, size, FromLeft, b.t.Ink, title)
-		b.text(x, y+7.5*k, theme.TextSmall, FromLeft, b.t.Ink, c.Detail)
+		b.bold(x, y-7, size, FromLeft, b.t.Ink, title)
+		b.text(x, y+7.5, theme.TextSmall, FromLeft, b.t.Ink, c.Detail)
 		return
 	}
-	x := s.area.left() + seatsPadding*k
+	x := s.area.left() + seatsPadding
 	detail, _ := b.fit(width, theme.TextSmall, false, c.Detail)
 	b.text(x+width, y, theme.TextSmall, ToRight, b.t.Ink, detail)
 	if detail != "" {
-		width -= (b.width(detail, theme.TextSmall, false) + 6) * k
+		width -= b.width(detail, theme.TextSmall, false) + 6
 	}
 	title, size := b.fit(width, theme.TextSmall, true, c.Text, c.Brief)
 	b.bold(x, y, size, FromLeft, b.t.Ink, title)

@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// Sizes in CSS pixels.
+// Sizes in units.
 const (
 	minSeatsCard = 204 // narrower cards have no seats
 	seatsHeight  = 34  // of the strip beside a card
@@ -23,10 +23,10 @@ const (
 // allowsSeats reports whether the layout is large enough for seats and for tokens with names.
 func (p *Picture) allowsSeats() bool {
 	l := &p.lay
-	if l.round() || l.shows.annotation.any() || len(p.Places) > maxDetailed {
+	if l.round() || l.shows.annotation.any() || len(p.places) > maxDetailed {
 		return false
 	}
-	return l.style == lanes || 2*p.Places[0].box.hw > (minSeatsCard-1)*l.k
+	return l.style == lanes || 2*p.places[0].box.hw > (minSeatsCard-1)*l.spread
 }
 
 // placeSeats chooses the seats of this frame, and reserves their areas.
@@ -65,27 +65,27 @@ func (b *pen) reasonOf(place int) narration.Caption {
 // seatsArea returns the preferred area for the seats of a card. It is below the card, except at the
 // bottom of the ring.
 func (l *layout) seatsArea(card rect) rect {
-	offset := card.hh + (seatsGap+seatsHeight/2)*l.k
+	offset := card.hh + (seatsGap+seatsHeight/2)*l.spread
 	if card.top() > l.cy {
 		offset = -offset
 	}
-	return rect{card.x, card.y + offset, card.hw, seatsHeight / 2 * l.k}
+	return rect{card.x, card.y + offset, card.hw, seatsHeight / 2 * l.spread}
 }
 
 // seatsAtCard returns a free area below or above a card, or the zero rect if there is none.
 func (b *pen) seatsAtCard(place int) rect {
-	p, k, s := b.p, b.k, &b.p.servers[place].seats
+	p, s := b.p, &b.p.servers[place].seats
 	text := max(seatsText, b.width(s.Caption.Detail, theme.TextSmall, false))
-	card := p.Places[place].box
+	card := p.places[place].box
 	preferred, hasReason := p.lay.seatsArea(card), b.reasonOf(place).Text != ""
-	halfWidth := max(card.hw, (b.seatsWidth(s.Of)+(text+seatsPadding+0.1)*k)/2)
+	halfWidth := max(card.hw, (b.seatsWidth(s.Of)+text+seatsPadding+0.1)/2)
 	for _, y := range [...]float32{preferred.y, 2*card.y - preferred.y} {
 		for try := range 5 {
 			r := rect{card.x + alternate(try)*0.25*card.hw, y, halfWidth, preferred.hh}
 			r.x = r.inside(p.lay.bounds()).x
 			needed := r
 			if y > card.y && hasReason { // the reason hangs below the seats
-				needed = rectAt(r.left(), r.top(), 2*r.hw, 2*r.hh+(causeLine+4)*k)
+				needed = rectAt(r.left(), r.top(), 2*r.hw, 2*r.hh+causeLine+4)
 			}
 			if b.freeForSeats(needed) {
 				return r
@@ -100,7 +100,7 @@ func (b *pen) seatsAtCard(place int) rect {
 func (b *pen) freeForSeats(r rect) bool {
 	p := b.p
 	return r.inside(p.lay.bounds()) == r && b.vacant(r) && !r.touches(p.lay.rule) &&
-		!slices.ContainsFunc(p.Places, func(pl Place) bool { return pl.box.touches(r) }) &&
+		!slices.ContainsFunc(p.places, func(pl Place) bool { return pl.box.touches(r) }) &&
 		!p.onPartition(r)
 }
 
@@ -108,16 +108,16 @@ func (b *pen) freeForSeats(r rect) bool {
 // If the server has a reason (see reasonOf) that does not fit beside the seats, that reason
 // replaces their text.
 func (b *pen) seatsAtLane(place int) rect {
-	pl, s, k := &b.p.Places[place], &b.p.servers[place].seats, b.k
-	height := min(b.tabHeight(place)-k, 28*k)
-	if height < (causeLine-0.1)*k || b.v.Spotlight.HasValues(pl.ID) {
+	pl, s := &b.p.places[place], &b.p.servers[place].seats
+	height := min(b.tabHeight(place)-1, 28)
+	if height < causeLine-0.1 || b.v.Spotlight.HasValues(pl.ID) {
 		return rect{}
 	}
-	width := min(2*pl.box.hw, b.seatsWidth(s.Of)+270*k)
+	width := min(2*pl.box.hw, b.seatsWidth(s.Of)+270)
 	if len(b.p.scars) > 0 { // leave room for the handle of the partition
-		width = min(width, 2*pl.box.hw-14*k)
+		width = min(width, 2*pl.box.hw-14)
 	}
-	r := rectAt(pl.box.right()-width, pl.box.bottom()+k, width, height)
+	r := rectAt(pl.box.right()-width, pl.box.bottom()+1, width, height)
 	reason := b.reasonOf(place)
 	if reason.Text == "" || b.hasRoomBesideSeats(pl.box, r) {
 		return r
@@ -132,37 +132,37 @@ func (b *pen) seatsAtLane(place int) rect {
 
 // hasRoomBesideSeats reports whether a caption fits into the same line as the seats of a lane.
 func (b *pen) hasRoomBesideSeats(lane, seats rect) bool {
-	return seats.left()-lane.left() >= 280*b.k
+	return seats.left()-lane.left() >= 280
 }
 
 // seatPitch returns the distance between the centres of two seats.
 func (b *pen) seatPitch() float32 {
 	if b.p.lay.narrowTracks() {
-		return 22 * b.k
+		return 22
 	}
-	return 24.5 * b.k
+	return 24.5
 }
 
 // seatsWidth returns the width of a row of seats, including the padding on both sides.
 func (b *pen) seatsWidth(count int) float32 {
-	return float32(count)*b.seatPitch() + (spareGap+10)*b.k
+	return float32(count)*b.seatPitch() + spareGap + 10
 }
 
 // seatsTextWidth returns the width that a row of seats leaves for text in its strip.
 func (b *pen) seatsTextWidth(strip rect, count int) float32 {
-	return 2*strip.hw - b.seatsWidth(count) - seatsPadding*b.k
+	return 2*strip.hw - b.seatsWidth(count) - seatsPadding
 }
 
 // seat returns the area of seat i. Under a lane, the seats are at the end where messages arrive.
 func (b *pen) seat(s *seatsView, i int) rect {
-	k, pitch, left := b.k, b.seatPitch(), s.area.left()
+	pitch, left := b.seatPitch(), s.area.left()
 	if b.p.lay.style == lanes {
 		left = s.area.right() - b.seatsWidth(s.Of)
 	}
-	x := left + 5*k + pitch*(float32(i)+0.5)
+	x := left + 5 + pitch*(float32(i)+0.5)
 	if i >= s.Needs {
-		x += spareGap * k
+		x += spareGap
 	}
-	half := pitch/2 - 0.6*k
-	return rect{x, s.area.y, half, min(half, s.area.hh-1.5*k)}
+	half := pitch/2 - 0.6
+	return rect{x, s.area.y, half, min(half, s.area.hh-1.5)}
 }

@@ -12,8 +12,8 @@ import (
 
 // drawServers draws each server with its log.
 func (b *pen) drawServers() {
-	for i := range b.p.Places {
-		n, pl, view := b.p.node(b.s, i), &b.p.Places[i], &b.p.servers[i]
+	for i := range b.p.places {
+		n, pl, view := b.p.node(b.s, i), &b.p.places[i], &b.p.servers[i]
 		first, target := len(b.p.drafts), Target{Kind: TargetNode, Node: n.ID}
 		b.toggle(&view.down, b.say.IsDown(n))
 		b.toggle(&view.crown, b.say.Leads(n))
@@ -24,7 +24,7 @@ func (b *pen) drawServers() {
 		}
 		b.focused = b.v.Focus == target
 		if b.p.lay.round() {
-			b.shows(target, pl.X, pl.Y, pl.R+2*b.k)
+			b.shows(target, pl.X, pl.Y, pl.R+2)
 			b.drawCircle(i, n, target)
 		} else {
 			b.showsArea(target, pl.box)
@@ -44,7 +44,7 @@ func (b *pen) drawServers() {
 }
 
 func (b *pen) cardCorner(i int) float32 {
-	return min(theme.RadiusLarge*b.k, 0.6*b.p.Places[i].box.hh)
+	return min(theme.RadiusLarge, 0.6*b.p.places[i].box.hh)
 }
 
 // coloursRoles reports whether leaders and candidates have the colour of their term. On the
@@ -54,7 +54,7 @@ func (b *pen) coloursRoles() bool { return !b.hides(HideRoles) && !b.v.Annotatio
 // drawCard draws the background and the outline of a card or a lane. The header of a leader is
 // filled with the colour of its term, and that of a candidate with the pale form of that colour.
 func (b *pen) drawCard(i int, target Target) {
-	box, view, corner := b.p.Places[i].box, &b.p.servers[i], b.cardCorner(i)
+	box, view, corner := b.p.places[i].box, &b.p.servers[i], b.cardCorner(i)
 	fill := b.t.Card.Mix(b.t.Down, view.down)
 	b.fillRect(box, corner, fill)
 	edge, width := b.t.Link.Mix(b.t.Ink, view.crown), mix(1, 2, view.crown)
@@ -66,7 +66,7 @@ func (b *pen) drawCard(i int, target Target) {
 	if b.say.Harms[i].Caption.Tone == narration.Alarming {
 		edge, width = b.t.Broken, 2
 	}
-	b.outlineRect(box, corner, width*b.k, edge)
+	b.outlineRect(box, corner, width, edge)
 	b.drawSelection(i, target, box, corner)
 }
 
@@ -74,7 +74,7 @@ func (b *pen) drawCard(i int, target Target) {
 func (b *pen) drawSelection(i int, target Target, r rect, corner float32) {
 	c := b.t.Accent
 	switch {
-	case b.v.Selected == target || b.v.Focus == target || b.caught(&b.p.Places[i]) ||
+	case b.v.Selected == target || b.v.Focus == target || b.caught(&b.p.places[i]) ||
 		b.v.Annotation.hasFocus(target.Node):
 	case slices.Contains(b.v.Spotlight.Taps, target.Node):
 		c = b.t.Ink // the accent colour is too close to that of a leader in term 1
@@ -83,13 +83,13 @@ func (b *pen) drawSelection(i int, target Target, r rect, corner float32) {
 	default:
 		return
 	}
-	b.outlineRect(r.grown(3.5*b.k), corner+3.5*b.k, 2*b.k, c)
+	b.outlineRect(r.grown(3.5), corner+3.5, 2, c)
 }
 
 // drawBadge draws a server's name on the colour of its term, inside its timer.
 func (b *pen) drawBadge(i int, n *trace.NodeState) {
-	r, view := b.p.Places[i].badge, &b.p.servers[i]
-	radius, name := r.hw-b.timerWidth(r)-0.5*b.k, b.say.Name(n.ID)
+	r, view := b.p.places[i].badge, &b.p.servers[i]
+	radius, name := r.hw-b.timerWidth(r)-0.5, b.say.Name(n.ID)
 	fill, solid := b.termColors(n.Term)
 	if !facts.Running(n) || b.p.lay.outer[i] || b.hides(HideTerms) {
 		fill = b.t.Fog
@@ -104,7 +104,7 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 	case b.coloursRoles():
 		fill = fill.Mix(b.t.Card, view.crown+view.candidate)
 	}
-	if r.hw < 11*b.k && !b.p.lay.round() { // a thin lane has room only for the name
+	if r.hw < 11 && !b.p.lay.round() { // a thin lane has room only for the name
 		b.bold(r.x, r.y, theme.TextSmall, Centred, b.headerInk(i, ink), name)
 		return
 	}
@@ -112,15 +112,15 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 		b.drawLearnerBadge(r.grown(-0.14 * r.hw))
 		b.mark(markLearner, r)
 	} else {
-		b.disc(r.x, r.y, mix(radius, r.hw-b.k, view.down), fill.Mix(b.t.Link, view.down))
+		b.disc(r.x, r.y, mix(radius, r.hw-1, view.down), fill.Mix(b.t.Link, view.down))
 		b.drawTimer(i, n, r)
 	}
 	if fill != b.t.Fog && n.Term > 1 {
 		b.mark(markTerm, r.grown(-0.6*r.hw))
 	}
-	size := clamp(1.5*radius/b.k/b.width(name, 1, true), theme.TextSmall, 15)
-	name, size = b.fit(2*r.hw-2*b.k, size, true, name, b.say.Number(narration.Plain, uint64(n.ID)))
-	if r.hw >= 9*b.k {
+	size := clamp(1.5*radius/b.width(name, 1, true), theme.TextSmall, 15)
+	name, size = b.fit(2*r.hw-2, size, true, name, b.say.Number(narration.Plain, uint64(n.ID)))
+	if r.hw >= 9 {
 		b.bold(r.x, r.y, size, Centred, ink, name)
 	}
 }
@@ -128,29 +128,29 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 // drawLearnerBadge draws the badge of a learner. It is square, because a learner has no election
 // timer around it.
 func (b *pen) drawLearnerBadge(r rect) {
-	b.fillRect(r, 3*b.k, b.t.Card)
-	b.outlineRect(r, 3*b.k, 1.4*b.k, b.t.Ink2)
+	b.fillRect(r, 3, b.t.Card)
+	b.outlineRect(r, 3, 1.4, b.t.Ink2)
 }
 
 // drawCircle draws a server of a large cluster. Its role is named by captionCircles.
 func (b *pen) drawCircle(i int, n *trace.NodeState, target Target) {
-	r, view := b.p.Places[i].badge, &b.p.servers[i]
+	r, view := b.p.places[i].badge, &b.p.servers[i]
 	b.drawBadge(i, n)
 	switch width, count := b.timerWidth(r), b.say.TallyOf(n); {
 	case b.say.Harms[i].Caption.Tone == narration.Alarming:
-		b.ring(r.x, r.y, r.hw+b.k, width+2*b.k, b.t.Broken)
+		b.ring(r.x, r.y, r.hw+1, width+2, b.t.Broken)
 	case count.Of > 0 && !b.say.Leads(n):
-		tally := rect{r.x, r.top() - 5*b.k, r.hw, 4 * b.k}
+		tally := rect{r.x, r.top() - 5, r.hw, 4}
 		b.reserve(tally)
 		b.drawTally(count, tally, n.Role == raft.PreCandidate, b.t.Ink)
 	}
-	scale := clamp(r.hw/24, 0.4*b.k, b.k)
+	scale := clamp(r.hw/24, 0.4, 1)
 	b.drawCrown(i, n, r.x, r.top()-8*scale, scale, b.t.Ink)
 	if view.crown > 0 {
 		b.reserve(rect{r.x, r.top() - 8*scale, 11 * scale, 8 * scale})
 	}
 	if b.hasButton(n) {
-		b.reserveButton(n, rect{r.right(), r.top(), 10 * b.k, 10 * b.k})
+		b.reserveButton(n, rect{r.right(), r.top(), 10, 10})
 	}
 	if n.Paused {
 		b.pauseSign(r.x+0.8*r.hw, r.y-0.8*r.hw)

@@ -17,7 +17,7 @@ func (b *pen) valuesText(n *trace.NodeState, width float32) string {
 		return ""
 	}
 	w := b.say
-	list := b.listValues(v, theme.TextSmall, true, width-b.width("values", 14, true)*b.k)
+	list := b.listValues(v, theme.TextSmall, true, width-b.width("values", 14, true))
 	text, _ := b.fit(width, theme.TextSmall, true, w.Pair("values", ": ", list), list)
 	return text
 }
@@ -36,7 +36,7 @@ func (b *pen) listValues(v *narration.Values, size float32, bold bool, maxWidth 
 		if v.Keys > i+1 {
 			text = w.Pair(list, ", ", "…")
 		}
-		if i == 0 || b.width(text, size, bold)*b.k <= maxWidth {
+		if i == 0 || b.width(text, size, bold) <= maxWidth {
 			best = text
 		}
 	}
@@ -44,7 +44,7 @@ func (b *pen) listValues(v *narration.Values, size float32, bold bool, maxWidth 
 }
 
 func (b *pen) drawFooter(i int, n *trace.NodeState) {
-	l, pl, k := &b.p.lay, &b.p.Places[i], b.k
+	l, pl := &b.p.lay, &b.p.places[i]
 	if l.round() || l.style == lanes && l.shows.annotation.any() {
 		return
 	}
@@ -55,25 +55,25 @@ func (b *pen) drawFooter(i int, n *trace.NodeState) {
 	if !l.shows.logs {
 		b.drawLargeValues(pl.log, b.say.ValuesOf(n))
 	}
-	x, y, width := pl.log.left(), pl.box.bottom()-11*k, 2*pl.log.hw+4*k
+	x, y, width := pl.log.left(), pl.box.bottom()-11, 2*pl.log.hw+4
 	if l.style == lanes {
-		x, y, width = l.aside+10*k, pl.Y, l.traffic-l.aside-10*k
+		x, y, width = l.aside+10, pl.Y, l.traffic-l.aside-10
 	}
 	facts, values := b.factsText(n, width), b.valuesText(n, width)
 	if l.style == lanes && width > 0 {
 		b.reserve(rectAt(x, pl.log.top(), width, 2*pl.log.hh))
-		if pl.box.hh < footerLine*k && facts != "" {
+		if pl.box.hh < footerLine && facts != "" {
 			values = ""
 		} else if facts != "" && values != "" {
-			y += footerLine / 2 * k
+			y += footerLine / 2
 		}
 	}
 	if facts != "" {
 		b.text(x, y, theme.TextSmall, FromLeft, b.t.Ink2, facts)
-		y -= footerLine * k
+		y -= footerLine
 	}
 	if b.v.Spotlight.HasValues(n.ID) {
-		_, size := b.fit(width, min(0.8*pl.log.hh/k, 18), true, values)
+		_, size := b.fit(width, min(0.8*pl.log.hh, 18), true, values)
 		b.bold(x, y, size, FromLeft, b.t.Ink, values)
 	} else {
 		b.text(x, y, theme.TextSmall, FromLeft, b.t.Ink2, values)
@@ -82,7 +82,7 @@ func (b *pen) drawFooter(i int, n *trace.NodeState) {
 
 // drawLargeValues writes a server's values in place of its hidden log. v may be nil.
 func (b *pen) drawLargeValues(r rect, v *narration.Values) {
-	if v == nil || 2*r.hh < minTextCell*b.k {
+	if v == nil || 2*r.hh < minTextCell {
 		return
 	}
 	b.reserve(r)
@@ -91,8 +91,8 @@ func (b *pen) drawLargeValues(r rect, v *narration.Values) {
 		b.writeIn(r, theme.TextBody, b.t.Ink2, "empty")
 		return
 	}
-	width := 2*r.hw - 8*b.k
-	text, size := b.shrink(b.listValues(v, theme.TextSmall, true, width), 1.25*r.hh/b.k, width)
+	width := 2*r.hw - 8
+	text, size := b.shrink(b.listValues(v, theme.TextSmall, true, width), 1.25*r.hh, width)
 	b.bold(r.x, r.y, size, Centred, b.t.Ink, text)
 }
 

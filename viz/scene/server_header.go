@@ -10,10 +10,10 @@ import (
 
 // fillHeader fills a header. Its corners are square where it meets the rest of the card or lane.
 func (b *pen) fillHeader(i int, c theme.Color) {
-	r, corner := b.p.Places[i].header, b.cardCorner(i)
+	r, corner := b.p.places[i].header, b.cardCorner(i)
 	if b.p.lay.style == lanes {
 		b.fillRect(rectAt(r.right()-corner, r.top(), corner, 2*r.hh), 0, c)
-	} else if r != b.p.Places[i].box {
+	} else if r != b.p.places[i].box {
 		b.fillRect(rectAt(r.left(), r.bottom()-corner, 2*r.hw, corner), 0, c)
 	}
 	b.fillRect(r, corner, c)
@@ -32,12 +32,12 @@ func (b *pen) headerInk(i int, usual theme.Color) theme.Color {
 
 // drawHeader draws the badge, the role, and below the role the server's term and status.
 func (b *pen) drawHeader(i int, n *trace.NodeState) {
-	pl, view, k := &b.p.Places[i], &b.p.servers[i], b.k
+	pl, view := &b.p.places[i], &b.p.servers[i]
 	b.drawBadge(i, n)
-	left, right := pl.badge.x+max(1.4*pl.badge.hw, 16*k), pl.log.right()
-	left = max(left, pl.badge.x+(b.width(b.say.Name(n.ID), theme.TextSmall, true)/2+5)*k)
+	left, right := pl.badge.x+max(1.4*pl.badge.hw, 16), pl.log.right()
+	left = max(left, pl.badge.x+b.width(b.say.Name(n.ID), theme.TextSmall, true)/2+5)
 	if b.p.lay.style == lanes {
-		right = pl.header.right() - clamp(pl.badge.hw-14*k, 0, 7*k)
+		right = pl.header.right() - clamp(pl.badge.hw-14, 0, 7)
 		b.reserve(rectAt(pl.badge.left(), pl.badge.top(), right-pl.badge.left(), 2*pl.badge.hh))
 	}
 	if b.hasButton(n) {
@@ -51,7 +51,7 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	}
 	both := b.say.Join(term, detail)
 	status, statusSize := b.fit(right-left, theme.TextPanel, false, both, detail, term)
-	if pl.box.hh < 14*k {
+	if pl.box.hh < 14 {
 		status = ""
 	}
 	if view.overflow = ""; status != both && status != detail {
@@ -59,7 +59,7 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	} else if detail == briefLag {
 		lag, briefLag = "", ""
 	}
-	role := b.fitRole(n, right-left, clamp(0.84*pl.badge.hw/k, 0, 16))
+	role := b.fitRole(n, right-left, clamp(0.84*pl.badge.hw, 0, 16))
 	if role.text == "" && !b.hasButton(n) {
 		long, _ := b.say.RoleText(n)
 		view.overflow = b.say.Join(long, view.overflow)
@@ -67,11 +67,11 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	size := role.size
 	y := pl.badge.y
 	if status != "" {
-		y -= (0.8*size - 3.6) * k
-		below := 2*pl.badge.y - y + 0.5*k
-		if below+(0.6*statusSize+2)*k > pl.header.bottom() { // stay clear of a thin lane's outline
-			below, statusSize = min(below, pl.header.bottom()-9.5*k), theme.TextSmall
-			y = min(y, below-11*k)
+		y -= 0.8*size - 3.6
+		below := 2*pl.badge.y - y + 0.5
+		if below+0.6*statusSize+2 > pl.header.bottom() { // stay clear of a thin lane's outline
+			below, statusSize = min(below, pl.header.bottom()-9.5), theme.TextSmall
+			y = min(y, below-11)
 		}
 		b.text(left, below, statusSize, FromLeft, b.headerInk(i, b.t.Ink2), status)
 	}
@@ -80,15 +80,15 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	} else {
 		b.text(left, y, size, FromLeft, ink, role.text)
 	}
-	left += (b.width(role.text, size, role.bold) + 5) * k
-	if scale := size / 18 * k; right-left >= 20*scale {
-		b.drawCrown(i, n, left+11*scale, y-k, scale, b.headerInk(i, b.t.Ink))
+	left += b.width(role.text, size, role.bold) + 5
+	if scale := size / 18; right-left >= 20*scale {
+		b.drawCrown(i, n, left+11*scale, y-1, scale, b.headerInk(i, b.t.Ink))
 		left += 26 * scale * view.crown
 	} else {
-		b.drawCrown(i, n, pl.badge.x, min(pl.badge.top(), pl.badge.y-11*k), 0.6*k, b.t.Ink)
+		b.drawCrown(i, n, pl.badge.x, min(pl.badge.top(), pl.badge.y-11), 0.6, b.t.Ink)
 	}
 	if !b.v.Annotation.analyzes() {
-		b.drawHeaderEnd(i, n, rectAt(left, y-6*k, right-left, 12*k), lag, briefLag)
+		b.drawHeaderEnd(i, n, rectAt(left, y-6, right-left, 12), lag, briefLag)
 	}
 }
 
@@ -97,7 +97,7 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 func (b *pen) fitRole(n *trace.NodeState, width, maxSize float32) entryLabel {
 	long, brief := b.say.RoleText(n)
 	if b.say.Leads(n) { // a smaller font leaves room for the crown
-		_, maxSize = b.fit(width-23*b.k, maxSize, true, long)
+		_, maxSize = b.fit(width-23, maxSize, true, long)
 	}
 	if text, size := b.fit(width, maxSize, true, long, brief); text != "" {
 		return entryLabel{text: text, size: size, bold: true}
@@ -110,11 +110,11 @@ func (b *pen) fitRole(n *trace.NodeState, width, maxSize float32) entryLabel {
 func (b *pen) drawHeaderEnd(i int, n *trace.NodeState, r rect, lag, briefLag string) {
 	view, count := &b.p.servers[i], b.say.TallyOf(n)
 	if b.p.lay.gutter == 0 && !view.seats.shown() { // otherwise the brackets or the seats count
-		gap := clamp(2*r.hw-25*b.k, 0, 5*b.k) // after the role
+		gap := clamp(2*r.hw-25, 0, 5) // after the role
 		b.drawTally(count, rect{r.x + gap/2, r.y, r.hw - gap/2, r.hh}, n.Role == raft.PreCandidate,
 			b.headerInk(i, b.t.Ink))
 	}
-	fitted, _ := b.fit(2*r.hw-5*b.k, theme.TextSmall, false, lag, briefLag)
+	fitted, _ := b.fit(2*r.hw-5, theme.TextSmall, false, lag, briefLag)
 	if fitted != "" && count.Of == 0 {
 		b.text(r.right(), r.y, theme.TextSmall, ToRight, b.headerInk(i, b.t.Ink), fitted)
 	} else if b.say.Annotated && len(b.p.glide.was) == 0 { // a moving header is briefly too narrow

@@ -34,7 +34,7 @@ func (b *pen) drawSets() {
 	}
 }
 
-// members returns the indexes in p.Places of the servers in set, in the order in which they are
+// members returns the indexes in p.places of the servers in set, in the order in which they are
 // drawn. The result is valid until the next call.
 func (p *Picture) members(set []raft.NodeID) []int {
 	p.scratch = p.scratch[:0]
@@ -59,8 +59,8 @@ func (p *Picture) runLength(places []int) (n int) {
 
 func (p *Picture) centroid(places []int) (c Point) {
 	for _, i := range places {
-		c.X += p.Places[i].box.x / float32(len(places))
-		c.Y += p.Places[i].box.y / float32(len(places))
+		c.X += p.places[i].box.x / float32(len(places))
+		c.Y += p.places[i].box.y / float32(len(places))
 	}
 	return c
 }
@@ -68,14 +68,14 @@ func (p *Picture) centroid(places []int) (c Point) {
 // drawHull draws the convex hull of some servers. For each direction, it takes the corner that
 // lies farthest in that direction.
 func (b *pen) drawHull(which int, places []int) {
-	const directions = 48
-	first, corner := b.begin(), 10*b.k
-	radius := corner + (4+4*float32(which))*b.k
+	const directions, corner = 48, 10
+	first := b.begin()
+	radius := corner + 4 + 4*float32(which)
 	for d := range directions {
 		dy, dx := sincos((float32(d) + 0.5) * 2 * math.Pi / directions)
 		var farthest Point
 		for j, i := range places {
-			r := b.p.Places[i].box.grown(-corner)
+			r := b.p.places[i].box.grown(-corner)
 			q := Point{r.x + r.hw*dx/abs(dx), r.y + r.hh*dy/abs(dy)}
 			if j == 0 || (q.X-farthest.X)*dx+(q.Y-farthest.Y)*dy > 0 {
 				farthest = q
@@ -86,7 +86,7 @@ func (b *pen) drawHull(which int, places []int) {
 	c, middle := b.setColor(which), b.p.centroid(places)
 	b.end(first, Shape{Kind: Poly, X: middle.X, Y: middle.Y, Color: c.Alpha(setFill)})
 	b.at(b.p.Points[first].X, b.p.Points[first].Y)
-	b.end(first, Shape{Kind: Path, W: 2 * b.k, Color: c, Round: true})
+	b.end(first, Shape{Kind: Path, W: 2, Color: c, Round: true})
 }
 
 // labelSets writes the size of each set of servers, such as "3 of 5", inside its outline.
@@ -99,9 +99,8 @@ func (b *pen) labelSets() {
 		}
 		at := p.centroid(places)
 		if p.lay.style == lanes {
-			at.X = p.lay.trafficEnd - 50*b.k
+			at.X = p.lay.trafficEnd - 50
 		}
-		b.tag(at.X, at.Y, 200, b.setColor(which), b.t.Card,
-			p.say.Share(len(places), len(p.Places)))
+		b.tag(at.X, at.Y, 200, b.setColor(which), b.t.Card, p.say.Share(len(places), len(p.places)))
 	}
 }

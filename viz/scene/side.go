@@ -11,7 +11,7 @@ import (
 const maxSideLabels = 6
 
 // cutClearance is the least distance between the label of a side and the handle of a single cut, in
-// CSS pixels. A label that is nearer would seem to be about that cut.
+// units. A label that is nearer would seem to be about that cut.
 const cutClearance = 56
 
 // takeSides labels the sides of a partition. It chooses the preferred position of a label again if
@@ -25,7 +25,7 @@ func (p *Picture) takeSides(moved bool) {
 		p.Sides = resize(p.Sides, p.net.groups)
 		for i, g := range p.net.group {
 			if !p.net.bridge[i] {
-				p.Sides[g].Nodes = append(p.Sides[g].Nodes, p.Places[i].ID)
+				p.Sides[g].Nodes = append(p.Sides[g].Nodes, p.places[i].ID)
 			}
 		}
 	}
@@ -49,14 +49,14 @@ func (p *Picture) takeSides(moved bool) {
 // counts, and clear of all cards and of the partition's line.
 func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 	l := &p.lay
-	half := (p.textWidth(a.Short+": "+a.Verdict, theme.TextPanel, true)/2 + 8) * l.k
+	half := (p.textWidth(a.Short+": "+a.Verdict, theme.TextPanel, true)/2 + 8) * l.spread
 	if l.style == lanes {
 		// Use the last lane. The first is often the leader's, and a label there could be mistaken
 		// for the leader's count of copies.
 		run := p.runLength(counted)
-		lane := p.Places[counted[run-1]].box
-		if run > 1 || l.causeHeight >= 2*causeLine*l.k { // in the gap below it
-			lane.y = lane.bottom() + min(l.causeHeight/2, 12*l.k)
+		lane := p.places[counted[run-1]].box
+		if run > 1 || l.causeHeight >= 2*causeLine*l.spread { // in the gap below it
+			lane.y = lane.bottom() + min(l.causeHeight/2, 12*l.spread)
 		}
 		return Point{l.traffic - half, lane.y}
 	}
@@ -64,12 +64,12 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 	bounds, middle, least := l.bounds(), p.centroid(counted), float32(math.MaxFloat32)
 	for i := range nx * ny {
 		r := rect{l.w * (float32(i%nx) + 0.5) / nx, l.h * (float32(i/nx) + 0.5) / ny, half,
-			14 * l.k}.inside(bounds)
+			14 * l.spread}.inside(bounds)
 		cost := 0.3*hypot(middle.X-r.x, middle.Y-r.y) +
 			60*(r.overlap(l.belowReceipts())+r.overlap(l.rule)+r.overlap(l.legend))
 		own, other, nearest := float32(1e6), float32(1e6), counted[0]
-		for j := range p.Places {
-			box := p.Places[j].box
+		for j := range p.places {
+			box := p.places[j].box
 			_, isCounted := slices.BinarySearch(counted, j)
 			if d := box.distance(r.x, r.y); !isCounted {
 				other = min(other, d)
@@ -79,13 +79,13 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 			box.y, box.hh = box.y+l.causeHeight/2, box.hh+l.causeHeight/2
 			cost += 40 * r.overlap(box)
 			if p.allowsSeats() {
-				cost += 20 * r.overlap(l.seatsArea(p.Places[j].box))
+				cost += 20 * r.overlap(l.seatsArea(p.places[j].box))
 			}
 		}
 		if cost += own + 8*max(1.5*own-other, 0); cost >= least {
 			continue
 		}
-		if cost += p.onLines(r, &p.Places[nearest], counted); cost < least {
+		if cost += p.onLines(r, &p.places[nearest], counted); cost < least {
 			least, best = cost, Point{r.x, r.y}
 		}
 	}
@@ -99,27 +99,27 @@ func (l *layout) belowReceipts() rect {
 	if l.visitor.rows == 0 {
 		return r
 	}
-	return rectAt(r.left(), r.top(), 2*r.hw, 2*r.hh+receiptPitch*l.k)
+	return rectAt(r.left(), r.top(), 2*r.hw, 2*r.hh+receiptPitch*l.spread)
 }
 
 // onLines returns a cost for the lines of a partition, and the links among some servers, that pass
 // through r. The cost is highest if a line separates r from the nearest of these servers.
 func (p *Picture) onLines(r rect, nearest *Place, servers []int) (cost float32) {
 	if p.beyondLine(nearest, r) {
-		cost = 3000 * p.lay.k
+		cost = 3000 * p.lay.spread
 	}
 	for _, rift := range p.rifts {
 		for _, q := range rift {
-			cost += 6 * r.grown(12*p.lay.k).overlap(rect{x: q.X, y: q.Y})
+			cost += 6 * r.grown(12*p.lay.spread).overlap(rect{x: q.X, y: q.Y})
 		}
 	}
-	for n := 0; n < len(servers) && len(p.Places) <= maxDetailed; n++ {
+	for n := 0; n < len(servers) && len(p.places) <= maxDetailed; n++ {
 		for _, other := range servers[:n] {
 			from, to := p.linkEnds(servers[n], other)
 			cost += 2 * max(r.hw-far(r.x, r.y, from.X, from.Y, to.X, to.Y), 0)
 			if p.net.singleCut(servers[n], other) {
 				middle := r.distance((from.X+to.X)/2, (from.Y+to.Y)/2)
-				cost += 40 * max(1.5*cutClearance*p.lay.k-middle, 0)
+				cost += 40 * max(1.5*cutClearance*p.lay.spread-middle, 0)
 			}
 		}
 	}
@@ -139,15 +139,15 @@ func (b *pen) placeSide(g int, r rect, maxShift float32) (rect, bool) {
 		})
 	}
 	return b.placeLabel(r, maxShift, func(r rect) bool {
-		i := len(p.Places) - 1
+		i := len(p.places) - 1
 		for i > 0 && r.y < p.lineAbove(i) {
 			i--
 		}
 		pl := p.lane(i)
-		if r.inside(pl.box.grown(-b.k)) == r {
-			return slices.Contains(p.Sides[g].named, pl.ID) && r.right() <= p.lay.traffic+b.k
+		if r.inside(pl.box.grown(-1)) == r {
+			return slices.Contains(p.Sides[g].named, pl.ID) && r.right() <= p.lay.traffic+1
 		}
-		return p.net.group[p.lay.order[i]] == g && r.y > p.Places[0].Y && p.clearFor(r) &&
+		return p.net.group[p.lay.order[i]] == g && r.y > p.places[0].Y && p.clearFor(r) &&
 			!p.besideCut(r)
 	})
 }
@@ -155,7 +155,7 @@ func (b *pen) placeSide(g int, r rect, maxShift float32) (rect, bool) {
 // onSide reports whether the server nearest to r is one that side g names, and no line of the
 // partition passes between them.
 func (p *Picture) onSide(g int, r rect) bool {
-	nearest := &p.Places[p.nearestPlace(r.x, r.y)]
+	nearest := &p.places[p.nearestPlace(r.x, r.y)]
 	return slices.Contains(p.Sides[g].named, nearest.ID) && !p.beyondLine(nearest, r)
 }
 
@@ -174,7 +174,7 @@ func (p *Picture) besideCut(r rect) bool {
 		if p.lay.style == lanes {
 			return s.Target.Kind == TargetCut && abs(s.Y-r.y) < p.lay.causeHeight/2
 		}
-		return s.Target.Kind == TargetCut && r.distance(s.X, s.Y) < cutClearance*p.lay.k
+		return s.Target.Kind == TargetCut && r.distance(s.X, s.Y) < cutClearance*p.lay.spread
 	})
 }
 
@@ -184,8 +184,7 @@ func (b *pen) drawSides() {
 		return
 	}
 	for g := range b.p.Sides {
-		a, k := &b.p.Sides[g], b.k
-		a.W, a.H = 0, 0
+		a := &b.p.Sides[g]
 		long := a.Short
 		// A label that cannot stay near its servers names them.
 		if len(b.p.Sides) > 2 && b.p.scattered() {
@@ -200,12 +199,11 @@ func (b *pen) drawSides() {
 			if try > 0 && len(b.p.net.single) > 0 { // a cut may be at the preferred position
 				shift = 200
 			}
-			r := rect{a.anchor.X, a.anchor.Y, (b.width(text, size, true)/2 + 5) * k,
-				(3*size - 28) * k}
-			if r, ok := b.placeSide(g, r, shift*k); ok {
-				a.X, a.Y, a.W, a.H = r.x, r.y, r.hw, r.hh
+			r := rect{a.anchor.X, a.anchor.Y, b.width(text, size, true)/2 + 5, 3*size - 28}
+			if r, ok := b.placeSide(g, r, shift); ok {
+				a.label = r
 				if b.reserve(r); !b.p.onLane(r) {
-					b.fillRect(r, 5*k, b.t.Stage)
+					b.fillRect(r, 5, b.t.Stage)
 				}
 				b.bold(r.x, r.y, size, Centred, b.t.Ink2, text)
 				break

@@ -36,15 +36,15 @@ func pieceCount(size, piece uint64) uint64 {
 // incomingArea returns where the pieces of a snapshot collect: after a server's log, or in a bar
 // below the log if that is full.
 func (b *pen) incomingArea(place int) rect {
-	k, log := b.k, b.p.Places[place].log
+	log := b.p.places[place].log
 	left := log.left()
 	if last := b.p.node(b.s, place).Log.Last().Index; last > 0 {
-		left = b.slot(place, last).right() + columnGap*k
+		left = b.slot(place, last).right() + columnGap
 	}
-	if free := log.right() - left; free >= 48*k {
-		return rectAt(left, log.top(), min(free, 240*k), 2*log.hh)
+	if free := log.right() - left; free >= 48 {
+		return rectAt(left, log.top(), min(free, 240), 2*log.hh)
 	}
-	return rect{log.x, log.bottom() + 3*k, log.hw, 2.5 * k}
+	return rect{log.x, log.bottom() + 3, log.hw, 2.5}
 }
 
 // drawIncoming shows how much of a snapshot has arrived, once the first of several pieces has.
@@ -53,24 +53,24 @@ func (b *pen) drawIncoming(place int, n *trace.NodeState) {
 	if t.Offset == 0 {
 		return
 	}
-	k, r, piece := b.k, b.incomingArea(place), b.pieceSize(t.From, n.ID)
+	r, piece := b.incomingArea(place), b.pieceSize(t.From, n.ID)
 	count := pieceCount(t.Size, piece)
 	b.reserve(r)
 	b.mark(markSnapshot, r)
-	b.outlineRect(r, b.corner(r), 1.5*k, b.t.Ink2)
-	r = r.grown(-min(2*k, r.hh/2))
-	if count == 0 || r.hh < 4*k || 2*r.hw < float32(count)*14*k {
+	b.outlineRect(r, b.corner(r), 1.5, b.t.Ink2)
+	r = r.grown(-min(2, r.hh/2))
+	if count == 0 || r.hh < 4 || 2*r.hw < float32(count)*14 {
 		done := r.part(0, float32(float64(t.Offset)/float64(max(t.Size, 1))))
 		b.fillRect(done, b.corner(done), b.t.Ink2)
 		return
 	}
 	for i := range count {
-		part := r.part(float32(i)/float32(count), float32(i+1)/float32(count)).grown(-k)
+		part := r.part(float32(i)/float32(count), float32(i+1)/float32(count)).grown(-1)
 		fill, ink := b.t.Stage, b.t.Ink2
 		if (i+1)*piece <= t.Offset {
 			fill, ink = b.t.Ink2, b.t.Card
 		}
-		b.fillRect(part, 3*k, fill)
+		b.fillRect(part, 3, fill)
 		b.writeIn(part, theme.TextSmall, ink, b.say.Around("piece ", i+1, ""),
 			b.say.Number(narration.Plain, i+1))
 	}
@@ -94,14 +94,14 @@ func (b *pen) pieceEnds(f *trace.Flight, m *raft.InstallSnapshot, from, to int) 
 		lo, hi := float32(number-1)/float32(count), float32(number)/float32(count)
 		return src.part(lo, hi), b.incomingArea(to).part(lo, hi)
 	}
-	log := b.p.Places[to].log
+	log := b.p.places[to].log
 	return src, rectAt(log.left(), log.top(), 2*src.hw, 2*log.hh)
 }
 
 // drawPiece draws a snapshot in flight, or a piece of one. A whole snapshot looks as it does in the
 // log of its sender.
 func (b *pen) drawPiece(f *trace.Flight, m *raft.InstallSnapshot, r rect) {
-	b.outlineRect(r.grown(1.5*b.k), b.corner(r)+1.5*b.k, 2*b.k, b.t.Card)
+	b.outlineRect(r.grown(1.5), b.corner(r)+1.5, 2, b.t.Card)
 	number, count := b.pieceOf(f, m)
 	switch sender := b.s.Node(f.Message.From); {
 	case count > 1:
@@ -129,9 +129,9 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 	if narration.SnapshotUnsaved(n) && !n.Alive {
 		// Leave room for its cross.
 		if len(n.Log.Runs) == 0 {
-			r = r.part(0, max(1, 40*b.k/r.hw))
+			r = r.part(0, max(1, 40/r.hw))
 		}
-		b.drawLostEntry(rect{r.x, r.y + 2*b.k, r.hw, r.hh - 2*b.k}, "gone")
+		b.drawLostEntry(rect{r.x, r.y + 2, r.hw, r.hh - 2}, "gone")
 		return
 	} else if narration.SnapshotUnsaved(n) && b.p.lay.disk.shown() {
 		b.writeIn(r, theme.TextPanel, b.t.Ink2, "entries discarded", "discarded")
@@ -145,14 +145,14 @@ func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
 	w := b.say
 	span := w.Span(1, n.Log.Base.Index)
 	title, text := "snapshot", span
-	if long := w.Pair("snapshot of", " ", span); b.v.Bodies != nil && r.hh >= 14*b.k &&
-		b.width(long, theme.TextSmall, false)*b.k < 2*r.hw-6*b.k {
+	if long := w.Pair("snapshot of", " ", span); b.v.Bodies != nil && r.hh >= 14 &&
+		b.width(long, theme.TextSmall, false) < 2*r.hw-6 {
 		if v := b.say.CompactedValuesOf(n); v != nil && v.Keys > 0 {
-			title, text = long, b.listValues(v, theme.TextSmall, true, 2*r.hw-8*b.k)
+			title, text = long, b.listValues(v, theme.TextSmall, true, 2*r.hw-8)
 		}
 	}
 	if text != span && !b.hides(HideTerms) {
-		title, text = b.withMetadata(n, title, text, 2*r.hw-10*b.k)
+		title, text = b.withMetadata(n, title, text, 2*r.hw-10)
 	}
 	b.drawBlock(r, title, text)
 }
@@ -162,7 +162,7 @@ func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
 func (b *pen) withMetadata(n *trace.NodeState, title, text string, width float32) (_, _ string) {
 	w, conf := b.say, b.say.ConfigOf(n)
 	term := b.say.EntryTerm(narration.Entry{Term: n.Log.Base.Term})
-	title, _ = b.fit(width+4*b.k, theme.TextSmall, false, w.Join(title, term), title)
+	title, _ = b.fit(width+4, theme.TextSmall, false, w.Join(title, term), title)
 	if n.ConfigIndex > n.Log.Base.Index || len(conf.Voters) == 0 || conf.Joint() ||
 		len(conf.Learners) > 0 {
 		return title, text
@@ -178,13 +178,13 @@ func (b *pen) drawBlock(r rect, title, text string) {
 		b.p.tip.title = b.say.Join(title, text)
 	}
 	b.fillRect(r, b.corner(r), b.t.Ink2)
-	width, size := 2*r.hw-6*b.k, min(0.6*r.hh/b.k, theme.TextBody)
+	width, size := 2*r.hw-6, min(0.6*r.hh, theme.TextBody)
 	first, firstSize := b.fit(width, size, false, title)
 	second, size := b.fit(width, size, true, text)
-	if r.hh < 14*b.k || first == "" || second == "" {
+	if r.hh < 14 || first == "" || second == "" {
 		b.writeIn(r, theme.TextSmall, b.t.Card, title, text, "…")
 		return
 	}
-	b.text(r.x, r.y-0.58*size*b.k, firstSize, Centred, b.t.Card, title)
-	b.bold(r.x, r.y+0.58*firstSize*b.k, size, Centred, b.t.Card, text)
+	b.text(r.x, r.y-0.58*size, firstSize, Centred, b.t.Card, title)
+	b.bold(r.x, r.y+0.58*firstSize, size, Centred, b.t.Card, text)
 }

@@ -78,10 +78,10 @@ func (b *pen) drawTaps() {
 	}
 	for _, id := range taps {
 		if i := b.p.lay.find(id); i >= 0 {
-			pl := &b.p.Places[i]
-			x, y := pl.X, pl.box.bottom()+13*b.k
+			pl := &b.p.places[i]
+			x, y := pl.X, pl.box.bottom()+13
 			if b.p.lay.style == lanes {
-				x, y = pl.log.left()+b.p.servers[i].window.width()+56*b.k, pl.Y
+				x, y = pl.log.left()+b.p.servers[i].window.width()+56, pl.Y
 			}
 			if !b.tag(x, y, 20, b.t.Ink, b.t.Card, text) {
 				b.tag(x, y, 120, b.t.Ink, b.t.Card, "tap")
@@ -94,11 +94,11 @@ func (b *pen) drawTaps() {
 // label is under the last copy, and a line joins the copies.
 func (b *pen) drawCount() {
 	p, e := b.p, b.v.Spotlight.Count
-	if e.Index == 0 || len(p.Places) == 0 {
+	if e.Index == 0 || len(p.places) == 0 {
 		return
 	}
 	at := Point{p.lay.cx, p.lay.cy}
-	for i := range p.Places {
+	for i := range p.places {
 		n := p.node(b.s, i)
 		if len(p.Config.Voters) > 0 && !p.Config.Voter(n.ID) || !b.say.HasSaved(n, e) {
 			continue
@@ -107,16 +107,16 @@ func (b *pen) drawCount() {
 			r := b.slot(i, e.Index)
 			at = Point{r.x, r.y + p.lay.dy/2}
 			end := at.Y
-			if i+1 < len(p.Places) && b.say.HasSaved(p.node(b.s, i+1), e) {
+			if i+1 < len(p.places) && b.say.HasSaved(p.node(b.s, i+1), e) {
 				end = r.top() + p.lay.dy
 			}
 			start := r.bottom()
 			if seats := &p.servers[i].seats; seats.shown() && r.x > seats.area.left() {
 				// The line passes behind the seats.
-				b.line(r.x, start, r.x, seats.area.top(), 2*b.k, b.t.Ink)
+				b.line(r.x, start, r.x, seats.area.top(), 2, b.t.Ink)
 				start = seats.area.bottom()
 			}
-			b.line(r.x, start, r.x, max(start, end), 2*b.k, b.t.Ink)
+			b.line(r.x, start, r.x, max(start, end), 2, b.t.Ink)
 		}
 	}
 	b.tag(at.X, at.Y, 400, b.t.Ink, b.t.Card, b.say.SavedText(e))

@@ -10,13 +10,12 @@ import (
 // If the dots do not fit, it draws a bar. If pre is true, it counts pre-votes, which have their
 // own mark.
 func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
-	k := b.k
-	if c.Of == 0 || r.hw < 7*k || r.hw < 12*k && !b.p.lay.round() {
+	if c.Of == 0 || r.hw < 7 || r.hw < 12 && !b.p.lay.round() {
 		return
 	}
-	pitch := min(2*r.hw/float32(c.Of), 13*k)
+	pitch := min(2*r.hw/float32(c.Of), 13)
 	r = r.part(1-pitch*float32(c.Of)/(2*r.hw), 1)
-	if pitch < 7*k {
+	if pitch < 7 {
 		b.mark(markTallyBar, r)
 		b.drawTallyBar(c, r, ink)
 		return
@@ -34,24 +33,24 @@ func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 			b.disc(x, r.y, radius, ink.Alpha(0.45))
 		case i < c.Yes:
 			b.disc(x, r.y, radius, ink)
-		case i >= c.Of-c.No && pitch < 11*k: // too small for a ring around the cross
-			b.cross(x, r.y, 0.85*radius, 1.7*k, ink)
+		case i >= c.Of-c.No && pitch < 11: // too small for a ring around the cross
+			b.cross(x, r.y, 0.85*radius, 1.7, ink)
 		case i >= c.Of-c.No:
-			b.ring(x, r.y, radius, k, ink) // a bare cross is a dropped message
-			b.cross(x, r.y, 0.65*radius, 1.3*k, ink)
+			b.ring(x, r.y, radius, 1, ink) // a bare cross is a dropped message
+			b.cross(x, r.y, 0.65*radius, 1.3, ink)
 		case i < c.Needs:
-			b.ring(x, r.y, radius, 1.4*k, ink)
+			b.ring(x, r.y, radius, 1.4, ink)
 		default:
-			b.ring(x, r.y, radius, 1.2*k, faint)
+			b.ring(x, r.y, radius, 1.2, faint)
 		}
 	}
 }
 
 // drawTallyBar draws a tally as a bar, with a line at the majority.
 func (b *pen) drawTallyBar(c narration.Tally, r rect, ink theme.Color) {
-	r.hh = 2.5 * b.k
-	b.fillRect(r, b.k, ink.Alpha(0.3))
+	r.hh = 2.5
+	b.fillRect(r, 1, ink.Alpha(0.3))
 	b.fillRect(r.part(0, float32(c.Yes)/float32(c.Of)), 0, ink)
 	x := mix(r.left(), r.right(), float32(c.Needs)/float32(c.Of))
-	b.line(x, r.y-5*b.k, x, r.y+5*b.k, 1.5*b.k, ink)
+	b.line(x, r.y-5, x, r.y+5, 1.5, ink)
 }

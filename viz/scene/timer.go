@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-func (b *pen) timerWidth(badge rect) float32 { return clamp(0.3*badge.hw-b.k, b.k, 5*b.k) }
+func (b *pen) timerWidth(badge rect) float32 { return clamp(0.3*badge.hw-1, 1, 5) }
 
 // drawTimer draws a server's election timer, or a leader's lease, as a ring that runs down.
 func (b *pen) drawTimer(i int, n *trace.NodeState, r rect) {
@@ -39,7 +39,7 @@ func (b *pen) drawTimer(i int, n *trace.NodeState, r rect) {
 	if age < 1 && b.say.Slow && !b.v.ReducedMotion && !b.v.Hidden.Has(trace.ClassHeartbeat) {
 		// A pulse around the ring shows that a message from the leader has just refilled it.
 		opacity := 0.5 * (1 - age) * mix(1, fadedOpacity, b.p.traffic.faded)
-		b.ring(r.x, r.y, r.hw+(3+2*age)*b.k, 3*b.k, ink.Alpha(opacity))
+		b.ring(r.x, r.y, r.hw+3+2*age, 3, ink.Alpha(opacity))
 	}
 }
 
@@ -50,7 +50,7 @@ func (b *pen) drawCountdown(kind mark, r rect, width, left float32, ink theme.Co
 	arc := Shape{Kind: Arc, X: r.x, Y: r.y, R: r.hw, W: width, A1: left * 2 * math.Pi, Color: ink,
 		Round: true}
 	if kind == markLease {
-		arc.Dash, arc.Gap = 0.1*b.k, 1.5*width
+		arc.Dash, arc.Gap = 0.1, 1.5*width
 	}
 	if left > 0 {
 		b.put(arc)

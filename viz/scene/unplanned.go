@@ -72,7 +72,7 @@ func (b *pen) drawAfterimage(f *trace.Flight, from, to int, age float32) {
 	}
 	c, first := b.course(from, to), len(b.p.drafts)
 	x, y := c.at(c.length)
-	b.trail(c.x, c.y, x, y, 3*b.k, b.messageColor(f))
+	b.trail(c.x, c.y, x, y, 3, b.messageColor(f))
 	if !b.isToken(f) { // a token is already in its seat
 		b.drawFlight(f, &c, 1)
 	}

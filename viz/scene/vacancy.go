@@ -15,7 +15,7 @@ func (b *pen) vacant(r rect) bool {
 			return false
 		}
 	}
-	return !r.touches(b.p.lay.legend.grown(legendGap*b.k)) || b.p.lay.legend.hw == 0
+	return !r.touches(b.p.lay.legend.grown(legendGap)) || b.p.lay.legend.hw == 0
 }
 
 // nearestVacant moves r by at most maxShift to a vacant position on the canvas. It returns false if
@@ -26,7 +26,8 @@ func (b *pen) nearestVacant(r rect, maxShift float32) (rect, bool) {
 
 // nearestAllowed is like nearestVacant, but uses only positions that are allowed.
 func (b *pen) nearestAllowed(r rect, maxShift float32, allowed func(rect) bool) (rect, bool) {
-	s, step := search{from: r, best: r, least: maxShift + 1}, 5*b.k
+	const step = 5
+	s := search{from: r, best: r, least: maxShift + 1}
 	// Try rows at growing distances above and below.
 	for row := 0; row < 160 && abs(alternate(row))*step < s.least; row++ {
 		b.searchRow(&s, step*alternate(row), allowed)
@@ -44,7 +45,7 @@ type search struct {
 func (b *pen) searchRow(s *search, dy float32, allowed func(rect) bool) {
 	r, bounds := s.from, b.p.lay.bounds()
 	for col := 0; col < 60 && r.hw <= bounds.hw; col++ {
-		dx := 10 * b.k * alternate(col)
+		dx := 10 * alternate(col)
 		if hypot(dx, dy) >= s.least {
 			return
 		}
@@ -64,7 +65,7 @@ func (b *pen) tag(x, y, maxShift float32, fill, ink theme.Color, text string) bo
 	r, size, ok := b.placeTag(x, y, maxShift, text)
 	if ok {
 		b.reserve(r)
-		b.fillRect(r, 5*b.k, fill)
+		b.fillRect(r, 5, fill)
 		b.bold(r.x, r.y, size, Centred, ink, text)
 	}
 	return ok
@@ -73,22 +74,22 @@ func (b *pen) tag(x, y, maxShift float32, fill, ink theme.Color, text string) bo
 // placeTag returns the area and the font size for a tag, or false if there is no space.
 func (b *pen) placeTag(x, y, maxShift float32, text string) (rect, float32, bool) {
 	for _, size := range [...]float32{14, theme.TextSmall} {
-		r := rect{x, y, (b.width(text, size, true)/2 + size/2) * b.k, (2*size - 16) * b.k}
-		if r, ok := b.nearestVacant(r, maxShift*b.k); ok {
+		r := rect{x, y, b.width(text, size, true)/2 + size/2, 2*size - 16}
+		if r, ok := b.nearestVacant(r, maxShift); ok {
 			return r, size, true
 		}
 	}
 	return rect{}, 0, false
 }
 
-// fit returns the first non-empty text that fits into a width in device pixels, and the largest
+// fit returns the first non-empty text that fits into a width, and the largest
 // font size up to size at which it does. It returns "" if none fits.
 func (b *pen) fit(width, size float32, bold bool, texts ...string) (string, float32) {
 	for _, text := range texts {
 		if text == "" {
 			continue
 		}
-		if largest := width / b.k / b.width(text, 1, bold); largest >= theme.TextSmall {
+		if largest := width / b.width(text, 1, bold); largest >= theme.TextSmall {
 			return text, float32(int(clamp(largest, theme.TextSmall, max(size, theme.TextSmall))))
 		}
 	}
@@ -97,7 +98,7 @@ func (b *pen) fit(width, size float32, bold bool, texts ...string) (string, floa
 
 // writeIn writes the first of the texts that fits into the middle of r.
 func (b *pen) writeIn(r rect, size float32, c theme.Color, texts ...string) {
-	if text, size := b.fit(2*r.hw-4*b.k, size, false, texts...); 2*r.hh >= minTextCell*b.k {
+	if text, size := b.fit(2*r.hw-4, size, false, texts...); 2*r.hh >= minTextCell {
 		b.text(r.x, r.y, size, Centred, c, text)
 	}
 }

@@ -33,14 +33,14 @@ func (b *pen) drawVisitor() {
 	if !c.shown() {
 		return
 	}
-	k, shown := b.k, b.say.PickReceipts(c.rows)
+	shown := b.say.PickReceipts(c.rows)
 	area := rectAt(c.area.left(), c.area.top(), 2*c.area.hw,
-		(visitorHeader+receiptPitch*float32(len(shown)))*k)
-	x, y := area.left()+(46+b.width("You", theme.TextBody, true))*k, area.top()+visitorHeader/2*k
+		visitorHeader+receiptPitch*float32(len(shown)))
+	x, y := area.left()+46+b.width("You", theme.TextBody, true), area.top()+visitorHeader/2
 	title := "You"
 	if c.rows == 0 {
 		if b.minBarWidth() > c.area.right()-x { // omit "You", and show only the person icon
-			title, x = "", area.left()+32*k
+			title, x = "", area.left()+32
 		}
 		var width float32
 		shown, width = b.receiptsInBar(c.area.right() - x)
@@ -48,27 +48,27 @@ func (b *pen) drawVisitor() {
 	}
 	b.p.visitor = area
 	b.reserve(area)
-	edge, width := b.t.Link, k
+	edge, width := b.t.Link, float32(1)
 	if slices.ContainsFunc(shown, func(i int) bool { return b.say.IsHarmed(&b.v.Receipts[i]) }) {
-		edge, width = b.t.Broken, 2*k
+		edge, width = b.t.Broken, 2
 	}
-	b.fillRect(area, theme.RadiusLarge*k, b.t.Card)
-	b.outlineRect(area, theme.RadiusLarge*k, width, edge)
-	b.person(area.left()+19*k, y, k)
-	b.bold(area.left()+34*k, y, theme.TextBody, FromLeft, b.t.Ink, title)
+	b.fillRect(area, theme.RadiusLarge, b.t.Card)
+	b.outlineRect(area, theme.RadiusLarge, width, edge)
+	b.person(area.left()+19, y, 1)
+	b.bold(area.left()+34, y, theme.TextBody, FromLeft, b.t.Ink, title)
 	if omitted := b.say.Omitted(shown); omitted != "" {
-		b.text(area.right()-10*k, y, theme.TextSmall, ToRight, b.t.Ink3, omitted)
+		b.text(area.right()-10, y, theme.TextSmall, ToRight, b.t.Ink3, omitted)
 	}
 	for row, i := range shown {
 		r := &b.v.Receipts[i]
-		at := rectAt(area.left(), area.top()+(visitorHeader-2+receiptPitch*float32(row))*k,
-			2*area.hw, receiptPitch*k)
+		at := rectAt(area.left(), area.top()+visitorHeader-2+receiptPitch*float32(row),
+			2*area.hw, receiptPitch)
 		if c.rows > 0 {
-			b.line(at.left()+10*k, at.top(), at.right()-10*k, at.top(), k, b.t.Hairline)
+			b.line(at.left()+10, at.top(), at.right()-10, at.top(), 1, b.t.Hairline)
 		} else {
 			at = rectAt(x, area.top(), min(b.receiptWidth(r), area.right()-b.omittedWidth(shown)-x),
 				2*area.hh)
-			b.line(x, at.top()+6*k, x, at.bottom()-6*k, k, b.t.Hairline)
+			b.line(x, at.top()+6, x, at.bottom()-6, 1, b.t.Hairline)
 			x = at.right()
 		}
 		b.drawReceipt(r, at)
@@ -81,8 +81,8 @@ func (b *pen) minBarWidth() float32 {
 	width := b.omittedWidth(shown)
 	for _, i := range shown {
 		r := &b.v.Receipts[i]
-		width += (b.width(b.say.ReceiptText(r), theme.TextSmall, true) +
-			b.width(b.statusText(r), theme.TextSmall, true) + 28) * b.k
+		width += b.width(b.say.ReceiptText(r), theme.TextSmall, true) +
+			b.width(b.statusText(r), theme.TextSmall, true) + 28
 	}
 	return width
 }
@@ -106,20 +106,20 @@ func (b *pen) receiptsInBar(available float32) (shown []int, width float32) {
 // omittedWidth returns the width of the number of receipts that are not shown, such as "+1".
 func (b *pen) omittedWidth(shown []int) float32 {
 	if omitted := b.say.Omitted(shown); omitted != "" {
-		return (b.width(omitted, theme.TextSmall, false) + 8) * b.k
+		return b.width(omitted, theme.TextSmall, false) + 8
 	}
 	return 0
 }
 
 func (b *pen) receiptWidth(r *receipts.Receipt) float32 {
-	return (b.width(b.say.ReceiptText(r), 14, true) + b.width(b.statusText(r), theme.TextPanel,
+	return b.width(b.say.ReceiptText(r), 14, true) + b.width(b.statusText(r), theme.TextPanel,
 		true) +
-		31) * b.k
+		31
 }
 
 // drawReceipt writes a request at the left of an area, and its status at the right.
 func (b *pen) drawReceipt(r *receipts.Receipt, at rect) {
-	k, ink, statusInk := b.k, b.t.Ink, b.t.Ink2
+	ink, statusInk := b.t.Ink, b.t.Ink2
 	if b.say.IsHarmed(r) {
 		ink, statusInk = b.t.Broken, b.t.Broken
 	} else if r.Status == receipts.Confirmed {
@@ -128,18 +128,17 @@ func (b *pen) drawReceipt(r *receipts.Receipt, at rect) {
 	first, status := len(b.p.drafts), b.statusText(r)
 	needs := b.width(b.say.ReceiptText(r), theme.TextSmall, true) + 22 +
 		b.width(status, theme.TextPanel, true)
-	if needs*k > 2*at.hw && (status == narration.RetryText || status == narration.RetriedText) {
+	if needs > 2*at.hw && (status == narration.RetryText || status == narration.RetriedText) {
 		// The write itself matters more, and its entry says "retry".
 		_, status = b.say.ReceiptStatus(r)
 	}
 	statusSize := float32(theme.TextPanel)
-	if (needs+6)*k > 2*at.hw {
+	if needs+6 > 2*at.hw {
 		statusSize = theme.TextSmall
 	}
-	text, size := b.shrink(b.say.ReceiptText(r), 14,
-		2*at.hw-(28+b.width(status, statusSize, true))*k)
-	b.bold(at.left()+11*k, at.y, size, FromLeft, ink, text)
-	b.bold(at.right()-11*k, at.y, statusSize, ToRight, statusInk, status)
+	text, size := b.shrink(b.say.ReceiptText(r), 14, 2*at.hw-(28+b.width(status, statusSize, true)))
+	b.bold(at.left()+11, at.y, size, FromLeft, ink, text)
+	b.bold(at.right()-11, at.y, statusSize, ToRight, statusInk, status)
 	if sp := &b.v.Spotlight; len(sp.Receipts) > 0 && !sp.HasReceipt(r) && !b.say.IsHarmed(r) {
 		b.dim(first, 1, b.t.Card)
 	}

@@ -55,27 +55,27 @@ func (b *pen) isVisitorsWrite(c cell) bool {
 
 // drawOwner puts the visitor's figure on the corner of an entry in a lane, if they wrote it.
 func (b *pen) drawOwner(r rect, c cell) {
-	if r.hw < 17*b.k || r.hh < 10*b.k || !b.isVisitorsWrite(c) {
+	if r.hw < 17 || r.hh < 10 || !b.isVisitorsWrite(c) {
 		return
 	}
-	above := 11 * b.k // clear of one line of text, or of two
-	if r.hh >= 13*b.k {
-		above = 16 * b.k
+	above := float32(11) // clear of one line of text, or of two
+	if r.hh >= 13 {
+		above = 16
 	}
-	at := rect{r.left() + 3*b.k, min(r.top()+b.k, r.y-above), 6 * b.k, 6 * b.k}
+	at := rect{r.left() + 3, min(r.top()+1, r.y-above), 6, 6}
 	if b.p.lay.disk.shown() { // the term and the vote are written above the log
 		at.y = 2*r.y - at.y
 	}
 	for i := range b.p.servers {
-		if b.p.servers[i].seats.area.touches(at.grown(-b.k)) {
+		if b.p.servers[i].seats.area.touches(at.grown(-1)) {
 			return
 		}
 	}
 	first := len(b.p.drafts)
 	b.mark(markYours, at)
 	b.disc(at.x, at.y, at.hw, b.t.Card)
-	b.person(at.x, at.y-0.5*b.k, 0.55*b.k)
-	b.p.owners = append(b.p.owners, ownerMark{at.grown(-2 * b.k), first, len(b.p.drafts)})
+	b.person(at.x, at.y-0.5, 0.55)
+	b.p.owners = append(b.p.owners, ownerMark{at.grown(-2), first, len(b.p.drafts)})
 }
 
 // ownerMark is a figure that drawOwner has drawn on a lane, and the range of its shapes.

@@ -31,17 +31,17 @@ const routeSteps = 20
 // of lanes, and on a ring it bends around the other servers.
 func (b *pen) routeTo(pl *Place) route {
 	l, card := &b.p.lay, b.p.visitor
-	if l.gutter > narrowGutter*l.k { // pass between the brackets and the lanes
+	if l.gutter > narrowGutter*l.spread { // pass between the brackets and the lanes
 		x := pl.box.left()
-		return route{Point{min(x-6*l.k, card.right()), card.bottom()},
-			Point{x - 12*l.k, card.bottom()},
-			Point{x - 2*l.k, pl.Y}}
+		return route{Point{min(x-6*l.spread, card.right()), card.bottom()},
+			Point{x - 12*l.spread, card.bottom()},
+			Point{x - 2*l.spread, pl.Y}}
 	} else if l.style == lanes {
-		edge := l.given.Left + 3*l.k
+		edge := l.given.Left + 3*l.spread
 		return route{Point{card.left(), card.y}, Point{2*edge - card.left(), pl.Y},
 			Point{pl.box.left(), pl.Y}}
 	}
-	side := Point{card.right(), card.top() + 18*b.k}
+	side := Point{card.right(), card.top() + 18}
 	best, hidden := b.routeFrom(side, pl)
 	if pl.X < side.X+pl.box.hw {
 		if below, n := b.routeFrom(Point{card.x, card.bottom()}, pl); n <= hidden {
@@ -61,9 +61,9 @@ func (b *pen) routeFrom(from Point, pl *Place) (best route, fewest int) {
 		x, y := pl.box.edgeTowards(via)
 		r, hidden := route{from, via, Point{x, y}}, 0
 		for s := 1; s < routeSteps && l.style == cards; s++ {
-			for i := range b.p.Places {
-				if o := &b.p.Places[i]; o != pl &&
-					o.box.distance(r.at(float32(s)/routeSteps)) < 2*l.k {
+			for i := range b.p.places {
+				if o := &b.p.places[i]; o != pl &&
+					o.box.distance(r.at(float32(s)/routeSteps)) < 2*l.spread {
 					hidden++
 				}
 			}
@@ -81,7 +81,7 @@ func (b *pen) routeFrom(from Point, pl *Place) (best route, fewest int) {
 // nearScissors reports whether a point is at the handle of a partition.
 func (p *Picture) nearScissors(x, y float32) bool {
 	return slices.ContainsFunc(p.scars, func(s scar) bool {
-		return s.held && hypot(s.handle.X-x, s.handle.Y-y) < 2*theme.HandleSize*p.lay.k
+		return s.held && hypot(s.handle.X-x, s.handle.Y-y) < 2*theme.HandleSize*p.lay.spread
 	})
 }
 
@@ -140,12 +140,12 @@ func (b *pen) drawRoutes() {
 		if _, visible := b.v.attemptOf(&all[i]); !visible || at < 0 {
 			continue
 		}
-		r, first := b.routeTo(&b.p.Places[at]), b.begin()
+		r, first := b.routeTo(&b.p.places[at]), b.begin()
 		for s := range routeSteps + 1 {
 			b.at(r.at(float32(s) / routeSteps))
 		}
-		b.end(first, Shape{Kind: Path, W: 1.5 * b.k, Color: b.t.Link.Mix(b.t.Ink2, 0.45)})
-		ends = append(ends, rect{x: r.to.X, y: r.to.Y}.grown(16*b.k))
+		b.end(first, Shape{Kind: Path, W: 1.5, Color: b.t.Link.Mix(b.t.Ink2, 0.45)})
+		ends = append(ends, rect{x: r.to.X, y: r.to.Y}.grown(16))
 	}
 	b.p.traffic.routeEnds = ends
 }
@@ -172,7 +172,7 @@ func (b *pen) drawVisitorMessages() {
 			}
 			fill = b.t.Card
 		}
-		path, area, ok := b.routeTo(&b.p.Places[at]), b.pillArea(text, theme.TextPanel), true
+		path, area, ok := b.routeTo(&b.p.places[at]), b.pillArea(text, theme.TextPanel), true
 		area.x, area.y = path.at(e.part)
 		if area = area.inside(b.p.lay.bounds()); !b.v.Playing {
 			area, ok = b.restOnRoute(area, &path, e.part, r.Last.Node)
@@ -184,7 +184,7 @@ func (b *pen) drawVisitorMessages() {
 		first := len(b.p.drafts)
 		b.showsArea(Target{Kind: TargetRequest, Node: r.Last.Node, Event: r.Last.Request}, area)
 		if b.fillRect(area, area.hh, fill); e.response {
-			b.outlineRect(area, area.hh, 1.6*b.k, ink)
+			b.outlineRect(area, area.hh, 1.6, ink)
 		}
 		b.bold(area.x, area.y, theme.TextPanel, Centred, ink, text)
 		if e.response && b.v.Playing { // it must not cover the leader at the moment of the commit
@@ -207,7 +207,7 @@ func (b *pen) restOnRoute(area rect, path *route, t float32, server raft.NodeID)
 	if ok {
 		return onRoute, true
 	}
-	return b.placeLabel(area, 70*b.k, fits)
+	return b.placeLabel(area, 70, fits)
 }
 
 // isYours reports whether a request is on the visitor's card, and so needs no icon at its server. A

@@ -57,7 +57,7 @@ func TestTheCardHasItsOwnPlaceAndMovesNoServer(t *testing.T) {
 					t.Errorf("%s: the card or its newest receipt is missing", name)
 				}
 				card := &full.lay.visitor
-				for _, pl := range full.Places {
+				for _, pl := range full.places {
 					if card.area.touches(pl.box) {
 						t.Errorf("%s: the card covers %v or its log", name, pl.ID)
 					}
@@ -151,13 +151,13 @@ func TestTheRingKeepsItsSizeAsTheLogsGrow(t *testing.T) {
 			v := youView(size)
 			v.Layout = LayoutRing
 			if Build(&p, s, v); first == nil {
-				first = p.Places
+				first = p.places
 			}
-			for i, pl := range p.Places {
+			for i, pl := range p.places {
 				if was := first[i]; pl.X != was.X || pl.Y != was.Y || pl.R != was.R {
 					t.Errorf("on %v, %v moves when the log has %d entries", size, pl.ID, last)
 				}
-				if p.servers[i].window.width() > 2*pl.log.hw+columnGap*p.lay.k+0.01 {
+				if p.servers[i].window.width() > 2*pl.log.hw+columnGap+0.01 {
 					t.Errorf("on %v, the log of %v is wider than its card", size, pl.ID)
 				}
 			}
