@@ -114,7 +114,9 @@ func (r *Reader) OneWay() bool { return r.mods&Shift != 0 }
 func (r *Reader) Read(now raft.Time, rec Record, p *scene.Picture, dst []Intent) []Intent {
 	r.last = now
 	// A click hides the tooltip until the mouse moves again, because the mouse often stays there.
-	if r.moved || rec.Kind != Move && !rec.Touch {
+	// A click on the button of the key must not close the key.
+	clicks := rec.Kind != Move && !rec.Touch
+	if r.moved || clicks && (rec.Kind == Cancel || !p.OnKeyButton(rec.X, rec.Y)) {
 		r.at = scene.Point{}
 	} else if rec.Kind != Cancel { // a finger leaves the stage after every tap
 		r.at = scene.Point{X: rec.X, Y: rec.Y}

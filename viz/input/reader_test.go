@@ -316,3 +316,20 @@ func TestAClickHidesTheTooltipUntilTheMouseMoves(t *testing.T) {
 		}
 	}
 }
+
+func TestAClickOnTheLegendsButtonKeepsThePointer(t *testing.T) {
+	r, p := New(), picture(3)
+	scene.Build(p, &trace.State{}, scene.View{Width: 800, Height: 600, Wall: 1})
+	var at scene.Point
+	for _, s := range p.Shapes {
+		if s.Text == "full legend" {
+			at = scene.Point{X: s.X, Y: s.Y}
+		}
+	}
+	for _, kind := range []Kind{Move, Down, Up} {
+		r.Read(0, Record{Kind: kind, X: at.X, Y: at.Y}, p, nil)
+		if got := r.Pointer(); got != at || at == (scene.Point{}) {
+			t.Errorf("after a record of kind %v, the pointer is at %v, want %v", kind, got, at)
+		}
+	}
+}

@@ -120,7 +120,7 @@ func TestOnlyTheSafeEntriesAreSolid(t *testing.T) {
 	if len(safe) != 1 || len(rest) != 1 || safe[0].X > second || rest[0].X < third {
 		t.Errorf("the brackets are labelled at %v and %v", safe, rest)
 	}
-	if len(saying(p, "You"))+len(saying(p, "saved on disk")) > 0 {
+	if len(saying(p, "You"))+len(saying(p, "committed")) > 0 {
 		t.Error("the visitor's card or the legend competes with the analysis")
 	}
 }

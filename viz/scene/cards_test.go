@@ -40,11 +40,16 @@ func TestARetriedWriteDoesNotLookLost(t *testing.T) {
 }
 
 func TestCardsShowWholeWritesWithIndexAndTerm(t *testing.T) {
-	p := pausedAfter(t, firstWrite+"propose services/payments/port=80\nrun 100ms\nkill S3\n"+
-		strings.Repeat("propose y=1\nrun 50ms\n", 17)+"propose colour=blue\nrun 200ms")
+	const long = firstWrite + "propose services/payments/port=80\nrun 100ms\nkill S3\n"
+	p := pausedAfter(t, long)
 	p.view.Layout, p.view.Receipts = scene.LayoutRing, nil
-	wantTexts(t, p.draw(), map[string]int{"colour = blue": 2, "21": 2,
-		"…ayments/port = 80": 1, "18 entries behind": 1})
+	wantTexts(t, p.draw(), map[string]int{"…ayments/port = 80": 3})
+
+	p = pausedAfter(t, long+strings.Repeat("propose y=1\nrun 50ms\n", 17)+
+		"propose colour=blue\nrun 200ms")
+	p.view.Layout, p.view.Receipts = scene.LayoutRing, nil
+	wantTexts(t, p.draw(), map[string]int{"colour = blue": 2, "21": 2, "1–3": 1,
+		"18 entries behind": 1})
 }
 
 func TestLoadIsShownAsARateAndALag(t *testing.T) {
@@ -98,5 +103,66 @@ func TestMembersDoNotReadAsARangeOfEntries(t *testing.T) {
 	p.view.Width, p.view.Height = 390, 380
 	if got := cellTexts(p.draw(), 2); !slices.Contains(got, "6 voters") {
 		t.Errorf("S2 shows %q, want the number of voters", got)
+	}
+}
+
+func TestADeadServersLongerLogDoesNotTakeTheLeadersCells(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		p := fiveServers(t, layout, elected+"partition S1 | S2 S3 S4 S5\n"+
+			strings.Repeat("propose x=1 at S1\nrun 5ms\n", 20)+"kill S1\ncampaign S2\nrun 100ms\n"+
+			"propose y=1 at S2\nrun 50ms\npropose y=2 at S2\nrun 300ms").finish()
+		if got := cellTexts(p.draw(), 2); !slices.Equal(got, []string{"y = 1", "y = 2"}) {
+			t.Errorf("the leader shows %q", got)
+		}
+	})
+}
+
+func TestASnapshotFoldsNoOtherLog(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		write := "propose x=1 at S1\nrun 60ms\n"
+		for _, writes := range [][2]int{{4, 0}, {2, 2}, {5, 15}, {20, 0}, {19, 1}} {
+			cells := func(snapshot string) []raft.Index {
+				p := fiveServers(t, layout, elected+strings.Repeat(write, writes[0])+"run 200ms\n"+
+					snapshot+strings.Repeat(write, writes[1])+"run 200ms").finish()
+				if faults := scene.MisalignedLogs(p.draw()); len(faults) > 0 {
+					t.Errorf("with %v writes: %q", writes, faults)
+				}
+				return scene.CellsOf(&p.picture, 2)
+			}
+			if with, without := cells("snapshot S4\n"), cells(""); !slices.Equal(with, without) {
+				t.Errorf("with %v writes, S2 shows %v if S4 has a snapshot, and otherwise %v",
+					writes, with, without)
+			}
+		}
+	})
+}
+
+func TestOnlyThePresentLeaderHasASolidHeaderAfterAPause(t *testing.T) {
+	p := fiveServers(t, scene.LayoutRing, elected+"pause S1\nrun 50ms\ncampaign S2\nrun 100ms")
+	isSolid := func(id raft.NodeID) bool {
+		_, solid := p.view.Theme.Fills(p.state.Node(id).Term)
+		return scene.HeaderFill(p.draw(), id) == solid
+	}
+	p.until("S1 is paused", func() bool { return p.state.Node(1) != nil && p.state.Node(1).Paused })
+	if !isSolid(1) {
+		t.Error("S1 has lost its colour before it was replaced")
+	}
+	if p.finish(); isSolid(1) || !isSolid(2) {
+		t.Errorf("S1 is solid: %t, and S2: %t; want only S2", isSolid(1), isSolid(2))
+	}
+}
+
+// On a disk, the term and the vote are written above the log.
+func TestTheMarkOfAWriteOnADiskIsAtItsLowerCorner(t *testing.T) {
+	p := pausedAfter(t, firstWrite)
+	p.view.Layout, p.view.Width = scene.LayoutRows, 390
+	for spotlight, wantBelow := range map[string]bool{"": false, "show:disk": true} {
+		x, y := scene.SlotAt(p.spotlight(spotlight), 1, 2)
+		marks := find(&p.picture, func(s *scene.Shape) bool {
+			return s.Kind == scene.Disc && s.R == 6 && near(s.X, x) < 50 && near(s.Y, y) < 30
+		})
+		if len(marks) != 1 || marks[0].Y > y != wantBelow {
+			t.Errorf("with the spotlight %q, the entry at %.0f has the marks %v", spotlight, y, marks)
+		}
 	}
 }

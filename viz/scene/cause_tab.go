@@ -94,7 +94,7 @@ func (b *pen) causeInLane(i int, c narration.Caption) bool {
 	if c.Brief = ""; c.Tone == narration.Alarming {
 		ink, right = b.t.Broken, pl.box.right()-6
 	}
-	left := pl.log.left() + b.p.servers[i].window.width() + 14
+	left := pl.log.left() + b.p.window.width() + 14
 	f := b.fitCause(c, right-left, 2*pl.box.hh-4, theme.TextBody)
 	area := rect{left + f.width/2, pl.Y, f.width / 2, f.height / 2}
 	tabShowsMore := f.Detail != c.Detail && b.tabHeight(i) >= 2*causeLine

@@ -29,16 +29,6 @@ func (b *pen) comparing() bool {
 		(l.find(c.A.Node) >= 0 || l.find(c.B.Node) >= 0)
 }
 
-// comparedIndex returns the highest compared index in a server's log, or 0.
-func (b *pen) comparedIndex(id raft.NodeID) (i raft.Index) {
-	for _, at := range [...]LogPosition{b.v.Compared.A, b.v.Compared.B} {
-		if at.Node == id {
-			i = max(i, at.Index)
-		}
-	}
-	return i
-}
-
 // pinPositions keeps the given entries from being collapsed, and returns their highest index.
 func (b *pen) pinPositions(positions ...LogPosition) (last raft.Index) {
 	for _, at := range positions {
@@ -54,7 +44,7 @@ func (b *pen) pinPositions(positions ...LogPosition) (last raft.Index) {
 // the outline. For a compacted entry, it outlines the snapshot.
 func (b *pen) outlinePosition(place int, i raft.Index) rect {
 	n, r := b.p.node(b.s, place), b.p.places[place].log
-	switch w := &b.p.servers[place].window; {
+	switch {
 	case !b.showsLogs(): // a circle has no columns, so its whole log is outlined
 	case i == 0:
 		r = rect{r.left() - 1.4, r.y, 1.4, r.hh + 3}
@@ -62,11 +52,7 @@ func (b *pen) outlinePosition(place int, i raft.Index) rect {
 		b.reserve(r)
 		return r
 	case i <= n.Log.Base.Index:
-		c := w.find(n.Log.Base.Index)
-		if w.cols[c].to > n.Log.Base.Index { // the snapshot ends inside a shared fold
-			c = max(c-1, w.find(i))
-		}
-		r = b.columns(place, 1, w.cols[c].to)
+		r = b.compactedArea(place)
 	default:
 		r = b.slot(place, i)
 		if n.Known && i > n.Log.Last().Index && i != b.say.Harms[place].Lost.Index &&

@@ -11,7 +11,7 @@
 // # A frame
 //
 // Build arranges the servers (layout*.go), and chooses the columns that all logs share
-// (log_columns.go). It then runs the steps that steps.go lists, each of which draws one kind of mark.
+// (log_plan.go). It then runs the steps that steps.go lists, each of which draws one kind of mark.
 // Finally, output.go sorts the shapes by layer and scales them.
 //
 // View and Picture are in device pixels. Everything between them is in units. A unit is a CSS

@@ -23,8 +23,8 @@ type serverView struct {
 
 	lag status.Statement // see measureLoad
 
-	// Eased values, from 0 to 1.
-	dim, down, crown, candidate, causeOpen, unsavedVote float32
+	// Eased values, from 0 to 1. colour is how far the header is filled as a leader's.
+	dim, down, crown, colour, candidate, causeOpen, unsavedVote float32
 
 	headerTerm raft.Term // the term in which it last led or campaigned, which colours its header
 

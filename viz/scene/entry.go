@@ -50,6 +50,9 @@ func (b *pen) drawEntry(r rect, c cell) {
 	if c.safe {
 		c.committed = 1
 	}
+	if c.committed > 0 { // the animation of its saving may still be running
+		c.saved = 1
+	}
 	b.fillEntry(r, c)
 	text, w := b.say.EntryText(c.entry()), b.say
 	kind := markInMemory
@@ -78,44 +81,57 @@ func (b *pen) drawEntry(r rect, c cell) {
 			b.p.tip.title = w.Join(b.p.tip.title, text)
 		}
 	}
-	ink := b.t.Ink
-	if c.committed > 0.6 {
-		ink = b.t.OnSolid
-	}
+	ink := b.inkAt(c, 0.7)
 	if b.v.Annotation.terms {
 		b.writeTerm(r, c, ink)
 	} else if 2*r.hh >= minTextCell && r.hw >= minTextWidth/2 {
 		b.writeEntry(r, c, text, ink)
 	} else {
-		b.writeNarrow(r, c, text == narration.EmptyText, ink)
+		b.writeNarrow(r, c, text, ink)
 	}
 }
 
-// writeNarrow labels an entry that is too narrow for its command. An empty entry gets a dash. A
-// write gets an ellipsis on a card; in a lane, it gets a tick once it is committed. The term goes
-// below the symbol if it fits, except in the course, whose readers would take it for an index.
-func (b *pen) writeNarrow(r rect, c cell, empty bool, ink theme.Color) {
-	y := r.y
+// inkAt returns the colour of a text at a height in an entry, from 0 (bottom) to 1 (top).
+func (b *pen) inkAt(c cell, height float32) theme.Color {
+	if c.committed > height {
+		return b.t.OnSolid
+	}
+	return b.t.Ink
+}
+
+// writeNarrow labels an entry that is too narrow for its command. An empty entry gets a dash. Its
+// term goes below if it fits, except in the course, whose readers would take it for an index. A
+// write gets its first letter, and no term, which would look like the value of that key.
+func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
+	y, ticked := r.y, b.p.lay.style == lanes && c.committed > 0.6
+	if text != narration.EmptyText {
+		letter := b.say.Data(narration.Truncate(b.say.Unmarked(text), 1))
+		letter, _ = b.fit(2*r.hw, theme.TextSmall, true, letter)
+		if 2*r.hh < minTextCell || b.say.Label(c.entry()).Forms != nil {
+			letter = ""
+		}
+		if ticked && letter == "" && min(r.hw, r.hh) >= 5 {
+			b.tick(r.x, y, 4.5, 1.5, ink)
+		} else if ticked && r.hh >= 11 {
+			y -= 5
+			b.tick(r.x, y+11, 4.5, 1.5, ink)
+		}
+		b.bold(r.x, y, theme.TextSmall, Centred, ink, letter)
+		return
+	}
 	term, size := b.fit(2*r.hw-4, theme.TextSmall, false,
 		b.say.Number(narration.Plain, uint64(c.term)))
 	if term != "" && r.hh >= 14 && b.say.Annotated && b.say.EntryTerm(c.entry()) != "" {
 		y -= 6
-		b.text(r.x, r.y+7, size, Centred, ink, term)
+		b.text(r.x, r.y+7, size, Centred, b.inkAt(c, 0.3), term)
 	}
-	switch {
-	case empty:
-		half := min(3.5, 0.5*r.hw)
-		// Mark a committed empty entry too, or the commit index would appear one too low.
-		if b.p.lay.style == lanes && c.committed > 0.6 && c.index > 1 && r.hh >= 9 {
-			b.tick(r.x, y-4, 4, 1.4, ink)
-			y += 4
-		}
-		b.line(r.x-half, y, r.x+half, y, 1.6, ink)
-	case b.p.lay.style == cards:
-		b.writeIn(rect{r.x, y - 2, r.hw, r.hh}, theme.TextSmall, ink, "…")
-	case c.committed > 0.6 && min(r.hw, r.hh) >= 5:
-		b.tick(r.x, y, 4.5, 1.5, ink)
+	// Mark a committed empty entry too, or the commit index would appear one too low.
+	if ticked && c.index > 1 && r.hh >= 9 {
+		b.tick(r.x, y-4, 4, 1.4, ink)
+		y += 4
 	}
+	half := min(3.5, 0.5*r.hw)
+	b.line(r.x-half, y, r.x+half, y, 1.6, ink)
 }
 
 // fillEntry draws the box of an entry. It fills from the bottom, first pale and then solid.
@@ -144,7 +160,7 @@ func (b *pen) fillEntry(r rect, c cell) {
 // neededWidth returns the width of a column in which no text of an entry is truncated.
 func (b *pen) neededWidth(c cell) float32 {
 	if b.say.Label(c.entry()).Forms != nil {
-		return 0 // see cellWeight
+		return b.cellWeight(c.index) * b.cellWidth()
 	}
 	text := b.say.EntryText(c.entry())
 	width := b.width(text, theme.TextSmall, true)
@@ -191,7 +207,7 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	if detail != "" {
 		size = clamp(0.68*r.hh, theme.TextSmall, 19)
 		y -= clamp(0.3*r.hh, 6, 8)
-		b.text(r.x, y+size+0.5, theme.TextSmall, Centred, ink, detail)
+		b.text(r.x, y+size+0.5, theme.TextSmall, Centred, b.inkAt(c, 0.3), detail)
 	}
 	bold, tick := text != narration.EmptyText, float32(12)
 	if !bold {
@@ -257,13 +273,4 @@ func (b *pen) shrink(label string, size, width float32) (string, float32) {
 		text, _ = b.fit(width, size, true, w.Shortened(label, w.Pair(tight, "", "…")))
 	}
 	return text, size
-}
-
-// cellWeight returns how many times as wide as a write the cell for log index i is.
-func (b *pen) cellWeight(i raft.Index) float32 {
-	if b.classify(i); b.p.classes[i%raft.Index(len(b.p.classes))].config {
-		log := b.p.places[0].log
-		return clamp(0.66*log.hw, 80, 140) / b.cellWidth(log)
-	}
-	return 1
 }

@@ -241,3 +241,9 @@ func HeaderFill(p *Picture, id raft.NodeID) (fill theme.Color) {
 	}
 	return fill
 }
+
+// OnSeats reports whether a point is on the seats of a server.
+func OnSeats(p *Picture, id raft.NodeID, x, y float32) bool {
+	q := p.inUnits(Point{x, y})
+	return p.servers[p.lay.find(id)].seats.area.distance(q.X, q.Y) == 0
+}

@@ -70,6 +70,7 @@ type contents struct {
 	logs, values bool
 	facts        bool // some server reports its process, port or name
 	legend       bool
+	shortRoles   bool // no server can be a pre-candidate, and all are members
 	visitor      bool
 	cuts         bool // some link is cut
 	sides        bool // the sides of a partition are labelled
@@ -89,6 +90,8 @@ func (p *Picture) contentsOf(s *trace.State, v *View) contents {
 		ruleWidth:   p.ruleWidth(v), annotation: p.needsOf(&v.Annotation, s)}
 	c.roleWidth = max(p.textWidth("Pre-candidate", theme.TextSmall, false),
 		p.textWidth("Not a member", theme.TextSmall, false))
+	settings := &v.Assessment.Settings
+	c.shortRoles = settings.Known && !settings.PreVote && len(p.Config.Voters) == len(s.Nodes)
 	c.cuts = slices.ContainsFunc(s.Links, func(l trace.LinkState) bool { return l.Link.Cut })
 	if c.subjects&narration.SubjectSerials != 0 || v.hasLongReceipt() {
 		c.statusWidth += 36 // the receipts have serial numbers, name servers, or mention a retry

@@ -46,6 +46,9 @@ func (b *pen) legendMarks() (marks markSet) {
 			marks |= 1 << common.mark
 		}
 	}
+	if settings := &b.v.Assessment.Settings; settings.Known && !settings.PreVote {
+		marks &^= 1 << markPreVote
+	}
 	if b.say.Annotated {
 		return marks
 	}
@@ -98,12 +101,19 @@ func (b *pen) drawLegend() {
 	}
 	b.text(button.x, button.y, theme.TextSmall, Centred, b.t.Accent, text)
 	b.line(button.left(), button.bottom(), button.right(), button.bottom(), 1, b.t.Accent)
-	if b.pointsAt(button.grown(10)) && len(b.v.Drag) == 0 {
+	b.p.keyButton = button.grown(10)
+	if b.pointsAt(b.p.keyButton) && len(b.v.Drag) == 0 {
 		b.p.keyMarks |= b.marks | marks
 		b.drawKey()
 	} else {
 		b.p.keyMarks = 0
 	}
+}
+
+// OnKeyButton reports whether a position, in device pixels, is on the button that opens the key.
+func (p *Picture) OnKeyButton(x, y float32) bool {
+	q := p.inUnits(Point{x, y})
+	return p.keyButton.hw > 0 && p.keyButton.distance(q.X, q.Y) <= 2
 }
 
 // drawKey names all marks, in columns. If they do not fit, it names those of the legend and those

@@ -134,3 +134,11 @@ func TestAStepOfTheCourseNamesItsOwnMarksAndKeepsThemWhileItPlays(t *testing.T) 
 	p.view.Playing = false
 	p.expect("one colour per term")
 }
+
+func TestTheLegendHasPreVoteUnlessItIsOff(t *testing.T) {
+	p := fiveServers(t, scene.LayoutRing, elected).finish()
+	p.view.Wall = 1
+	p.expect("vote request", "not pre-vote")
+	p.header.Settings = trace.Settings{} // as on a live cluster
+	p.expect("pre-vote")
+}

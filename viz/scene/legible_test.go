@@ -16,7 +16,7 @@ func UnnamedEntries(p *Picture, s *trace.State) (faults []string) {
 	p = inUnits(p)
 	b := pen{p: p}
 	for place := 0; place < len(p.Places) && p.lay.style == cards; place++ {
-		w, n := &p.servers[place].window, p.node(s, place)
+		w, n := &p.window, p.node(s, place)
 		for c := 0; c < w.n && n.Known; c++ {
 			from, to := w.indexes(c)
 			r := b.columnRect(place, c)
@@ -35,7 +35,7 @@ func UnnamedEntries(p *Picture, s *trace.State) (faults []string) {
 
 // IsFolded reports whether an entry shares its column with others.
 func IsFolded(p *Picture, id raft.NodeID, i raft.Index) bool {
-	w := &p.servers[p.lay.find(id)].window
+	w := &p.window
 	from, to := w.indexes(w.find(i))
 	return from != to
 }

@@ -16,7 +16,7 @@ func (b *pen) showsLogs() bool { return b.p.lay.shows.logs && !b.p.lay.round() }
 
 // columnRect returns the area of column c in the log of the server at a place.
 func (b *pen) columnRect(place, c int) rect {
-	area, w := b.p.places[place].log, &b.p.servers[place].window
+	area, w := b.p.places[place].log, &b.p.window
 	if w.n == 0 {
 		return area.part(0, min(36/max(area.hw, 1), 1))
 	}
@@ -29,13 +29,41 @@ func (b *pen) columnRect(place, c int) rect {
 
 // slot returns the area of the column that shows log index i, or of the nearest column.
 func (b *pen) slot(place int, i raft.Index) rect {
-	return b.columnRect(place, b.p.servers[place].window.find(i))
+	return b.columnRect(place, b.p.window.find(i))
 }
 
 // columns returns the area of the columns of a server's log from one index to another.
 func (b *pen) columns(place int, from, to raft.Index) rect {
 	first := b.slot(place, from)
 	return rectAt(first.left(), first.top(), b.slot(place, to).right()-first.left(), 2*first.hh)
+}
+
+// heldPart returns the part of column c that a log fills if it ends at the index last. In a shared
+// fold, a shorter log looks shorter, as long as its label still fits.
+func (b *pen) heldPart(place, c int, last raft.Index) rect {
+	r := b.columnRect(place, c)
+	from, to := b.p.window.indexes(c)
+	if last >= to {
+		return r
+	}
+	label := (b.labelWidth(from, last, snug) - columnGap) / (2 * r.hw)
+	return r.part(0, clamp(label, mix(0.5, 1, float32(last-from)/float32(to-from)), 1))
+}
+
+// compactedArea returns the area of a server's snapshot, or the zero rect. If the snapshot ends
+// inside a fold, it leaves that fold to the entries after it.
+func (b *pen) compactedArea(place int) rect {
+	w, log := &b.p.window, &b.p.node(b.s, place).Log
+	if log.Base.Index == 0 || w.n == 0 {
+		return rect{}
+	}
+	c := w.find(log.Base.Index)
+	if c > 0 && w.cols[c].to > log.Base.Index && log.Last().Index > log.Base.Index {
+		c--
+	}
+	first := b.columnRect(place, 0)
+	width := b.heldPart(place, c, log.Base.Index).right() - first.left()
+	return rectAt(first.left(), first.top(), width, 2*first.hh)
 }
 
 func (b *pen) drawLog(place int, n *trace.NodeState) {
@@ -62,8 +90,7 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 }
 
 func (b *pen) drawColumns(place int, n *trace.NodeState) {
-	view := &b.p.servers[place]
-	w, last, c := &view.window, n.Log.Last().Index, 0
+	w, base, last := &b.p.window, n.Log.Base.Index, n.Log.Last().Index
 	if last > 0 && b.p.lay.style == lanes {
 		b.reserve(b.columns(place, 1, last))
 	}
@@ -73,13 +100,10 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 		b.fillRect(area, b.corner(area), b.t.Stage)
 		b.writeIn(area, theme.TextSmall, b.t.Ink2, narration.EmptyLogText(n))
 	}
-	for c < w.n && w.cols[c].to <= n.Log.Base.Index {
-		c++
+	if base > 0 {
+		b.drawCompacted(b.compactedArea(place), n)
 	}
-	if c > 0 {
-		b.drawCompacted(b.columns(place, 1, w.cols[c-1].to), n)
-	}
-	for ; c < w.n; c++ {
+	for c := w.find(base + 1); c < w.n && base < w.last(); c++ {
 		r := b.columnRect(place, c)
 		switch from, to := w.indexes(c); {
 		case from > last && from == b.say.Harms[place].Lost.Index:
@@ -93,11 +117,8 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 			if b.p.lay.disk.shown() {
 				to = min(to, facts.SavedUpTo(n))
 			}
-			if last < to && r.hw > wideFold { // in a shared column, a shorter log looks shorter
-				r = r.part(0, mix(0.5, 1, float32(last-from)/float32(to-from)))
-			}
-			if from <= to {
-				b.drawFold(r, n, from, min(to, last))
+			if from, end := max(from, base+1), min(to, last); from <= end {
+				b.drawFold(b.heldPart(place, c, end), n, from, end)
 			}
 		default:
 			b.drawOwnEntry(r, place, n, from)

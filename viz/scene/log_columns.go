@@ -1,29 +1,23 @@
 package scene
 
 import (
-	"slices"
-
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// A log is usually longer than its card or lane. The entries that matter most get a cell with text.
-// The entries between them fold into one column, which shows their indexes. In lanes, whose ruler
-// has the indexes, short runs narrow to slivers instead.
+// All logs share their columns, so an index is at the same position on every card and lane. The
+// entries that matter most get a cell with text; log_plan.go chooses them. The entries between them
+// fold into one column, which shows their indexes. In lanes, short runs narrow to slivers instead.
 
-const (
-	maxColumns  = 64
-	maxCells    = 14 // the maximum number of entries with text
-	maxSlivers  = 8  // before each cell
-	searchDepth = 32 // how many of the newest entries may get a cell
-)
+const maxColumns = 64
 
 // Widths in units, each including the gap after the column.
 const (
-	columnGap   = 3
-	sliverWidth = 17
-	narrowCell  = 50 // it still fits a short write or "empty", and a term
+	columnGap    = 3
+	sliverWidth  = 17
+	narrowCell   = 50  // it still fits a short write or "empty", and a term
+	snapshotCell = 70  // it fits the word "snapshot"
+	maxSnapshot  = 240 // a snapshot grows up to this width if there is space left
 )
 
 // column shows the entries after those of the previous column, up to the index to.
@@ -78,25 +72,15 @@ func (w *window) edge(i raft.Index) float32 {
 	return mix(left.right, own.right, float32(i-left.to)/float32(max(own.to-left.to, 1)))
 }
 
-// columnPlan describes a log and the space for it.
-type columnPlan struct {
-	last raft.Index
-	// The end of the snapshot, which gets a column of its own.
-	base raft.Index
-	// The end of the shortest log, where a column should end too.
-	shortest                    raft.Index
-	width, cell, fold, snapshot float32
-	// A cell grows up to this width if its text needs it.
-	widest float32
-	// An empty entry that stays narrow, although another log has a write at its index.
-	empty raft.Index
-	// The first entry on which the logs conflict, and the visitor's newest write; 0 for none.
-	conflict, yours raft.Index
-	// How many entries at the end of a folded run stay visible.
-	slivers raft.Index
-	cells   [maxCells]raft.Index // the entries that get a cell, in order
-	n       int                  // the length of cells
-}
+// density says how much the columns give up in order to fit.
+type density uint8
+
+const (
+	roomy   density = iota // cells keep their width as the logs grow
+	snug                   // columns are only as wide as their texts
+	tight                  // long texts are truncated, and a fold shows only its last index
+	cramped                // the minimum, for entries that must have a cell
+)
 
 // emptyWidth returns the width of the column of an empty entry.
 func (b *pen) emptyWidth() float32 {
@@ -106,9 +90,9 @@ func (b *pen) emptyWidth() float32 {
 	return 23
 }
 
-// cellWidth returns the width of the column of a write in a log with the given area. It does not
-// depend on the number of entries, so that they keep their width as the log grows.
-func (b *pen) cellWidth(area rect) float32 {
+// cellWidth returns the roomy width of the column of a write.
+func (b *pen) cellWidth() float32 {
+	area := b.p.places[0].log
 	// Three writes should fit beside two narrow entries.
 	threeWrites := (2*area.hw - 2*max(b.emptyWidth(), sliverWidth)) / 3
 	if b.hasWideCells() {
@@ -121,251 +105,119 @@ func (b *pen) cellWidth(area rect) float32 {
 // short logs.
 func (b *pen) hasWideCells() bool { return !b.say.Annotated && b.p.lay.style == lanes }
 
-// layOut fills w with the columns of a plan, and reports whether they fit.
-func (b *pen) layOut(w *window, plan *columnPlan) bool {
-	w.n = 0
-	for _, i := range plan.cells[:plan.n] {
-		b.addRun(w, plan, i-1)
-		w.add(i, max(plan.cell*b.cellWeight(i), min(b.columnNeeds(i), plan.widest)))
+// labelWidth returns the width of a column that fits a range of indexes, or else "≤" and its end.
+func (b *pen) labelWidth(from, to raft.Index, d density) float32 {
+	text := b.say.Span(from, to)
+	if d >= tight {
+		text = b.say.Around("≤", uint64(to), "")
 	}
-	b.addRun(w, plan, plan.last)
+	padding := float32(8)
+	if b.p.lay.style == cards { // the label is above the fold
+		padding = 4.5
+	}
+	return b.width(text, theme.TextSmall, false) + padding + columnGap
+}
+
+// layOut fills w with the columns of a plan, and reports whether they fit.
+func (b *pen) layOut(w *window, plan *columnPlan, d density) bool {
+	w.n = 0
+	cell := [...]float32{b.cellWidth(), narrowCell, narrowCell, 40}[d]
+	for _, i := range plan.unfolded[:plan.n] {
+		b.addRun(w, plan, i-1, d)
+		if b.classify(i) == emptyIndex && !b.isNamed(i) {
+			b.addRun(w, plan, i, d)
+			continue
+		}
+		width := cell * b.cellWeight(i)
+		if d <= snug {
+			width = max(width, min(b.columnNeeds(i), plan.width))
+		}
+		w.add(i, width)
+	}
+	b.addRun(w, plan, plan.last, d)
 	return w.width() <= plan.width && w.n < maxColumns
 }
 
-// addRun appends narrow columns for the entries up to the index to.
-func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index) {
-	if plan.shortest > w.last() && plan.shortest < min(to, plan.base) {
-		b.addRun(w, plan, plan.shortest)
+// addRun appends a fold and narrow columns for the entries up to the index to. A column always ends
+// at plan.base, so that every snapshot covers at least one whole column.
+func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
+	if w.last() < plan.base && plan.base < to {
+		b.addRun(w, plan, plan.base, d)
 	}
-	if plan.base > w.last() && plan.base <= to {
-		// In lanes, a snapshot also spans the columns of the entries that other servers still have.
-		least := plan.fold
-		if plan.base == w.last()+1 {
-			least = b.emptyWidth()
+	from, folded, onCard := w.last()+1, to, b.p.lay.style == cards
+	limit := plan.width / 3
+	if d == cramped && !onCard {
+		limit = plan.width / 5
+	}
+	for folded >= from && to-folded < plan.slivers && b.classify(folded) != unheldIndex &&
+		(!onCard || b.classify(folded) == emptyIndex) {
+		folded--
+	}
+	if folded > from || folded == from && b.classify(from) == unheldIndex {
+		width := b.labelWidth(from, folded, d)
+		if d == roomy && from == 1 && b.classify(folded) == unheldIndex {
+			width = max(width, snapshotCell)
+		} else if d == roomy {
+			width = max(width, clamp(plan.width/5.5, 22, 58))
 		}
-		w.add(plan.base, max(plan.snapshot-w.width(), least))
+		w.add(folded, min(width, limit))
 	}
-	isBar := func(i raft.Index) bool { return b.classify(i) == emptyIndex || i == plan.empty }
-	onCard := b.p.lay.style == cards
-	if to > w.last() && to-w.last() > plan.slivers+2 ||
-		onCard && to == w.last()+2 && !isBar(to) && !isBar(to-1) {
-		w.add(to-plan.slivers, plan.fold)
-	}
-	for w.last() < to {
-		switch i := w.last() + 1; {
-		case isBar(i):
+	for i := w.last() + 1; i <= to; i++ {
+		switch {
+		case b.classify(i) == emptyIndex:
 			w.add(i, b.emptyWidth())
 		case onCard:
-			w.add(i, max(b.width(b.say.Span(i, i), theme.TextSmall, false), 14)+3+columnGap)
+			w.add(i, b.labelWidth(i, i, snug)+3)
 		default:
 			w.add(i, sliverWidth)
 		}
 	}
+	if to == plan.base && from <= to { // leave room for the range of a snapshot
+		end := &w.cols[w.n-1].right
+		*end = max(*end, min(b.labelWidth(1, max(plan.last, 2), snug), limit))
+	}
 }
 
-// with returns a copy of the plan in which entry i has a cell.
-func (c columnPlan) with(i raft.Index) columnPlan {
-	if at, found := slices.BinarySearch(c.cells[:c.n], i); !found && i > 0 && i <= c.last &&
-		c.n < maxCells {
-		copy(c.cells[at+1:], c.cells[at:c.n])
-		c.cells[at], c.n = i, c.n+1
-	}
-	return c
-}
-
-// withIfLegible is like with, unless that would make a column too narrow for its text. It uses w as
-// scratch space.
-func (b *pen) withIfLegible(w *window, plan columnPlan, i raft.Index) columnPlan {
-	wider := plan.with(i)
-	if wider.n == plan.n || plan.n == 0 {
-		return wider
-	}
-	tight := wider
-	tight.cell, tight.widest = narrowCell, 0
-	tight.fold = min(plan.fold, b.foldWidth(plan.last))
-	if tight.snapshot = tight.fold; b.layOut(w, &tight) {
-		return wider
-	}
-	return plan
-}
-
-// chooseColumns fills w with the columns for a log in the given area. Pinned entries always get a
-// cell. As far as they fit, the reason for a refusal, the first conflict, the visitor's write and
-// the newest writes follow, in that order.
-func (b *pen) chooseColumns(w *window, plan columnPlan, area rect) {
-	width := b.p.lay.termColumn(area, plan.last)
-	if w.tight = width > 0 && width < roomyTermColumn; width > 0 {
-		for w.n = 0; w.last() < plan.last; {
-			w.add(w.last()+1, width)
-		}
+// fitColumns fills w with the columns of a plan, as wide as the logs allow.
+func (b *pen) fitColumns(w *window, plan *columnPlan) {
+	if b.layOut(w, plan, roomy) {
+		b.widenSnapshot(w, plan)
 		return
 	}
-	plan.width = 2*area.hw + columnGap
-	plan.cell = b.cellWidth(area)
-	plan.fold = max(clamp(plan.width/5.5, 22, 58), min(b.foldWidth(plan.last), plan.width/3))
-	plan.widest = plan.width
-	if plan.snapshot = plan.fold; plan.last-plan.base <= 3 || plan.shortest <= plan.base {
-		plan.snapshot = max(min(0.48*plan.width, 220), plan.fold)
-	}
-	if plan.last == plan.base &&
-		(b.p.lay.style == lanes || plan.shortest == plan.base && b.say.Annotated) {
-		plan.snapshot = min(0.8*plan.width, 240)
-	}
-	if b.racing() {
-		foldAll(w, &plan)
-		return
-	}
-	for _, i := range b.p.pinned {
-		plan = plan.with(i)
-	}
-	for _, m := range b.p.mismatches {
-		if m.index > plan.base || b.p.lay.style == lanes { // a card's snapshot keeps its width
-			plan = b.withIfLegible(w, plan, m.index)
+	for d := snug; d <= cramped; d++ {
+		wider := *w
+		if b.layOut(w, plan, d) {
+			part := (plan.width - w.width()) / (wider.width() - w.width())
+			for c := range w.n {
+				w.cols[c].right = mix(w.cols[c].right, wider.cols[c].right, part)
+			}
+			return
 		}
 	}
-	needsNewest := plan.n == 0 // it gets a cell even if the others must narrow for it
-	if plan.conflict > 0 && b.classify(plan.conflict) >= dataIndex {
-		plan = b.withIfLegible(w, plan, plan.conflict)
-	}
-	plan = b.withIfLegible(w, plan, plan.yours)
-	for i := plan.last; i > 0 && plan.last-i < searchDepth; i-- {
-		if b.classify(i) < dataIndex || i == plan.empty ||
-			i <= plan.base && b.p.lay.style == cards {
-			continue
-		}
-		// The course starts with wide cells, which can narrow to make room for more.
-		if wider := plan.with(i); needsNewest || b.hasWideCells() {
-			plan, needsNewest = b.withIfLegible(w, plan, i), false
-		} else if b.layOut(w, &wider) {
-			plan = wider
-		} else {
-			plan = b.withAllIfLegible(w, plan)
-			break
-		}
-	}
-	b.fitColumns(w, plan, area)
-}
-
-// withAllIfLegible returns a plan in which no write of a lane is folded, if the whole log fits with
-// narrower cells. Otherwise it returns the plan unchanged. It uses w as scratch space.
-func (b *pen) withAllIfLegible(w *window, plan columnPlan) columnPlan {
-	if b.p.lay.style != lanes || plan.last > maxCells {
-		return plan
-	}
-	all := plan
-	for i := raft.Index(1); i <= plan.last; i++ {
-		if b.classify(i) >= dataIndex && i != plan.empty {
-			all = all.with(i)
-		}
-	}
-	narrow := all
-	narrow.cell = narrowCell
-	if b.layOut(w, &narrow) {
-		return all
-	}
-	return plan
-}
-
-// foldAll fills w with one column for the snapshot, and one for all other entries.
-func foldAll(w *window, plan *columnPlan) {
-	if w.n = 0; plan.base > 0 {
-		w.add(plan.base, min(1.2*plan.fold, plan.width/3))
-	}
-	if plan.last > plan.base {
-		w.add(plan.last, plan.width-w.width())
-	}
-}
-
-// fitColumns fills w with the columns of a plan, and adjusts their widths to the area.
-func (b *pen) fitColumns(w *window, plan columnPlan, area rect) {
-	if !b.layOut(w, &plan) {
-		plan.fold = min(plan.fold, b.foldWidth(plan.last))
-	}
-	if !b.layOut(w, &plan) {
-		plan.snapshot = max(plan.snapshot-(w.width()-plan.width), plan.fold)
-	}
-	for plan.widest > 40 && !b.layOut(w, &plan) { // the longest texts are shortened first
-		plan.widest -= max((w.width()-plan.width)/float32(max(plan.n, 1)), 2)
-	}
-	if b.p.lay.style == lanes {
-		plan.slivers = maxSlivers
-	}
-	for !b.layOut(w, &plan) && plan.slivers > 0 {
-		plan.slivers--
-	}
-	if spare := plan.width - w.width(); plan.n > 0 && spare < 0 {
-		var weights float32
-		for _, i := range plan.cells[:plan.n] {
-			weights += b.cellWeight(i)
-		}
-		plan.cell = max(plan.cell+spare/weights, 40)
-		b.layOut(w, &plan)
-	}
-	for c, squeeze := 0, plan.width/w.width(); c < w.n && squeeze < 1; c++ {
+	squeeze := min(plan.width/w.width(), 1)
+	for c := range w.n {
 		w.cols[c].right *= squeeze
 	}
 }
 
-// indexClass says what the logs of all servers hold at one index.
-type indexClass uint8
-
-const (
-	unheldIndex indexClass = iota // no log has an entry there
-	emptyIndex                    // only leaders' empty entries
-	dataIndex
-	contestedIndex // the logs have different entries there
-)
-
-// classified is an element of the cache of classify, which is cleared for each frame.
-type classified struct {
-	index  raft.Index
-	class  indexClass
-	config bool    // some log has a configuration there
-	needs  float32 // the result of columnNeeds; 0 until it is called
-}
-
-func (b *pen) classify(i raft.Index) indexClass {
-	cached := &b.p.classes[i%raft.Index(len(b.p.classes))]
-	if cached.index == i {
-		return cached.class
-	}
-	*cached = classified{index: i}
-	var first raft.Term
-	for place := range b.p.places {
-		n := b.p.node(b.s, place)
-		term, ok := n.Log.TermAt(i)
-		if ok && term != first {
-			e, _ := narration.Body(b.v.Bodies, i, term)
-			cached.config = cached.config || e.Kind == raft.EntryConfig
+// widenSnapshot gives spare width to the last fold within the leader's snapshot, which can then
+// show its values.
+func (b *pen) widenSnapshot(w *window, plan *columnPlan) {
+	end := w.find(plan.leaderBase)
+	for fold := end; fold >= 0 && plan.leaderBase > 0; fold-- {
+		if from, to := w.indexes(fold); from == to && b.classify(to) != unheldIndex ||
+			to > plan.leaderBase {
+			continue
 		}
-		switch {
-		case !ok || !n.Known || i <= n.Log.Base.Index:
-		case cached.class == unheldIndex && b.say.IsEmpty(n, i):
-			first, cached.class = term, emptyIndex
-		case cached.class == unheldIndex:
-			first, cached.class = term, dataIndex
-		case term != first && (cached.class != emptyIndex || !b.say.IsEmpty(n, i)):
-			cached.class = contestedIndex
+		// Leave room for the next write, so that the snapshot does not shrink with each one.
+		limit := min(0.8*plan.width, maxSnapshot)
+		if plan.last > plan.leaderBase {
+			limit = min(0.48*plan.width, maxSnapshot)
 		}
-	}
-	return cached.class
-}
-
-// columnNeeds returns the largest neededWidth of the entries at index i.
-func (b *pen) columnNeeds(i raft.Index) float32 {
-	b.classify(i)
-	cached := &b.p.classes[i%raft.Index(len(b.p.classes))]
-	if cached.needs > 0 {
-		return cached.needs
-	}
-	cached.needs = 1
-	previous := ^raft.Term(0)
-	for place := range b.p.places {
-		n := b.p.node(b.s, place)
-		if term, ok := n.Log.TermAt(i); ok && term != previous {
-			previous = term
-			cached.needs = max(cached.needs, b.neededWidth(cell{index: i, term: term, holder: n}))
+		extra := max(min(plan.width-w.width(), limit-w.cols[end].right), 0)
+		for c := fold; c < w.n; c++ {
+			w.cols[c].right += extra
 		}
+		return
 	}
-	return cached.needs
 }

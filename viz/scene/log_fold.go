@@ -114,9 +114,3 @@ func (b *pen) writeLines(r rect, ink theme.Color, first, second string) bool {
 	b.text(r.x, r.y+6.5, theme.TextSmall, Centred, ink, second)
 	return true
 }
-
-// foldWidth returns the width of a column in which labelFold can write indexes up to last.
-func (b *pen) foldWidth(last raft.Index) float32 {
-	characters := float32(len(b.say.Span(last, last)) + 1)
-	return characters*b.width("0", theme.TextSmall, false) + 9 + columnGap
-}

@@ -56,7 +56,7 @@ func (b *pen) drawRuler() {
 	if b.p.lay.style != lanes || !b.showsLogs() || b.p.lay.disk.shown() {
 		return
 	}
-	w, y := &b.p.servers[0].window, b.p.places[0].box.top()-9
+	w, y := &b.p.window, b.p.places[0].box.top()-9
 	padding := float32(2)
 	if w.tight {
 		padding = 0.5

@@ -39,18 +39,6 @@ func isSnapshot(f *trace.Flight) bool {
 	return ok
 }
 
-// expectsEntries reports whether entries are on their way to a running server.
-func (b *pen) expectsEntries(n *trace.NodeState) bool {
-	for i := 0; i < len(b.s.Flights) && n.Alive && !n.Paused; i++ {
-		if f := &b.s.Flights[i]; f.Fate == trace.Flying && f.Message.To == n.ID {
-			if _, last, ok := b.payload(f); ok && last > n.Log.Last().Index && !isSnapshot(f) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // flyingCell is a message that is drawn as an entry or a snapshot piece in this frame.
 type flyingCell struct {
 	flight      *trace.Flight
@@ -101,16 +89,10 @@ func (b *pen) hasCell(f *trace.Flight) bool {
 	return false
 }
 
-func (b *pen) drawEntriesInFlight()   { b.drawCells(false) }
-func (b *pen) drawSnapshotsInFlight() { b.drawCells(true) }
-
-// drawCells draws either the snapshots or the entries in flight, with the oldest one on top.
-func (b *pen) drawCells(snapshots bool) {
-	cells := b.p.traffic.cells
-	for i := len(cells) - 1; i >= 0; i-- {
-		if isSnapshot(cells[i].flight) == snapshots {
-			b.drawCell(&cells[i])
-		}
+// drawCells draws the entries and snapshots in flight, with the oldest one on top.
+func (b *pen) drawCells() {
+	for i := len(b.p.traffic.cells) - 1; i >= 0; i-- {
+		b.drawCell(&b.p.traffic.cells[i])
 	}
 }
 
@@ -137,7 +119,7 @@ func (b *pen) drawCell(c *flyingCell) {
 	if b.picked(targetOf(f)) {
 		b.outlineRect(r.grown(4), b.corner(r)+4, 2, b.t.Accent)
 	} else {
-		b.fade(shapes, c.alpha*b.cellOpacity(c))
+		b.fade(shapes, c.alpha)
 	}
 	if f.Held {
 		b.drawHoldSign()

@@ -12,9 +12,12 @@ type cellPath struct {
 	size     rect    // of the cell between them
 	link     course  // what the cell follows between them
 	sideways bool    // it moves along its lane to reach the link, and along the other lane to land
+	start    float32 // the fraction of the link at which it is clear of its sender's seats
 	end      float32 // the fraction of the link at which it stops; 1 if it lands in dst
 	gap      float32 // its distance from a cut that stops it
 	bounds   rect
+	// Where it passes the headers of the two cards; the zero Point if it passes none.
+	srcDoor, dstDoor Point
 }
 
 // cellPath returns the path of entry i of a message. The path ends outside a server that cannot
@@ -58,8 +61,44 @@ func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 		// too short to show it moving.
 		p.link = course{x: p.src.x, y: p.src.y}
 		p.link.dx, p.link.dy, p.link.length = direction(p.src.x, p.src.y, p.dst.x, p.dst.y)
+		return p
+	}
+	if l.style == cards {
+		b.avoidTexts(&p, from, to)
 	}
 	return p
+}
+
+// avoidTexts leads a path between two cards past their roles, and quickly past the sender's seats.
+func (b *pen) avoidTexts(p *cellPath, from, to int) {
+	door := func(pl *Place, slot rect, along float32) Point {
+		if _, y := p.link.at(along); y > pl.header.bottom() {
+			return Point{}
+		}
+		afterRole := pl.badge.right() + b.p.lay.shows.roleWidth + p.size.hw + 8
+		return Point{min(max(slot.x, afterRole), pl.box.right()), pl.box.top() - p.size.hh}
+	}
+	p.srcDoor = door(&b.p.places[from], p.src, 0)
+	p.dstDoor = door(&b.p.places[to], p.dst, p.link.length)
+	seats := b.p.lay.seatsArea(b.p.places[from].box)
+	for r := p.size; p.start < 0.6 && b.p.allowsSeats(); p.start += 0.05 {
+		r.x, r.y = p.link.at(p.link.length * p.start)
+		if !r.touches(seats) {
+			return
+		}
+	}
+}
+
+// enter moves a cell by the fraction t from its link to a slot. If there is a door, the cell moves
+// sideways to it, down into the log, and along the log to the slot.
+func enter(r, slot rect, door Point, t float32) rect {
+	if door == (Point{}) || t == 0 {
+		return r.mix(slot, t*t)
+	}
+	phase := func(from, to float32) float32 { return clamp((t-from)/(to-from), 0, 1) }
+	r.x, r.y = mix(r.x, door.X, phase(0, 0.4)), mix(r.y, min(r.y, door.Y), phase(0, 0.1))
+	r.y = mix(r.y, slot.y, phase(0.4, 0.75))
+	return r.mix(slot, phase(0.75, 1))
 }
 
 // at returns the area of the cell at the fraction t of its path.
@@ -68,36 +107,14 @@ func (p *cellPath) at(t float32) rect {
 	r, leaving, landing := p.size, clamp(1-t/merge, 0, 1), clamp(1-(1-t)/merge, 0, 1)
 	if p.sideways {
 		t = clamp((t-0.2)/0.6, 0, 1)
+	} else if p.start > 0 { // the copies of an entry cross the seats quickly, each on its own way
+		t, leaving = mix(p.start, 1, t), clamp(1-t/0.2, 0, 1)
 	}
 	if p.end < 1 || p.link.cut.effect == stoppedByCut {
 		t, landing = t*p.end, 0
 	}
 	r.x, r.y = p.link.at(p.link.length * p.link.limit(t, r.grown(p.gap)))
-	return r.mix(p.src, leaving*leaving).mix(p.dst, landing*landing).inside(p.bounds)
-}
-
-// cellOpacity returns the opacity of a moving cell. An entry fades as it passes behind the header
-// of a card or a snapshot. A snapshot never fades, and nor does an entry beyond a cut, which may
-// have no other place to be seen.
-func (b *pen) cellOpacity(c *flyingCell) float32 {
-	r := c.area
-	if isSnapshot(c.flight) || c.path.link.cut.effect == pastCut {
-		return 1
-	}
-	var depth float32
-	for i := range b.p.places {
-		pl, w := &b.p.places[i], &b.p.servers[i].window
-		if !r.touches(pl.box) {
-			continue
-		}
-		if b.p.lay.style == cards {
-			depth = max(depth, r.overlap(rect{pl.log.x, pl.badge.y, pl.log.hw, pl.badge.hh}))
-		}
-		if base := b.p.node(b.s, i).Log.Base.Index; w.n > 0 && w.cols[0].to <= base {
-			depth = max(depth, r.overlap(b.columns(i, 1, base)))
-		}
-	}
-	return clamp(1-depth/8, 0, 1)
+	return enter(enter(r, p.dst, p.dstDoor, landing), p.src, p.srcDoor, leaving).inside(p.bounds)
 }
 
 // drawCellPath draws the trail that shows where a cell comes from.

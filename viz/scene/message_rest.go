@@ -2,7 +2,7 @@ package scene
 
 import "github.com/raftarium/raftarium/raft/trace"
 
-// A moving message follows its path and passes behind texts. A message at rest, because playback is
+// A moving message follows its path, whatever else is there. A message at rest, because playback is
 // paused or the user holds it, moves to the nearest part of its path where it covers nothing.
 
 const (
@@ -61,7 +61,7 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 	for _, maxHeight := range [...]float32{b.p.lay.h, minTextCell + 0.1} {
 		at := func(t float32) (rect, bool) {
 			r := c.path.at(t)
-			r.hh = min(r.hh, maxHeight/2)
+			r.hw, r.hh = max(r.hw, c.path.size.hw), min(r.hh, maxHeight/2)
 			whole := rect{r.x - stack, r.y - stack/2, r.hw + stack, r.hh + stack/2}
 			return whole, !b.amongEntries(r, c.from) && !b.p.onPartition(whole)
 		}
@@ -88,7 +88,7 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 func (b *pen) amongEntries(r rect, sender int) bool {
 	for i := 0; i < len(b.p.places) && b.p.lay.style == lanes; i++ {
 		log := b.p.places[i].log
-		end := log.left() + b.p.servers[i].window.width()
+		end := log.left() + b.p.window.width()
 		if i == sender {
 			end = log.right()
 		}

@@ -54,6 +54,24 @@ func TestPicturesOfRandomRunsAreTrueAndLegible(t *testing.T) {
 	}
 }
 
+// Repeat one seed with -run TestPicturesOfLongRuns -first-seed SEED -moments 50.
+func TestPicturesOfLongRunsAreTrueAndLegible(t *testing.T) {
+	testenv.Slow(t)
+	for run := range cmp.Or(*moments, testenv.Size[uint64](1000, 200)) / statustest.MomentsPerRun {
+		seed := *firstSeed + run
+		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
+			t.Parallel()
+			c := pictureCheck{t: t, run: momenttest.NewRun(t, seed),
+				random: rand.New(rand.NewPCG(seed, 0))}
+			for range c.run.LongMoments() {
+				for stage := range pageStages {
+					c.checkStage(stage)
+				}
+			}
+		})
+	}
+}
+
 // pictureCheck checks the pictures of one run.
 type pictureCheck struct {
 	t        *testing.T
@@ -93,7 +111,7 @@ func (c *pictureCheck) checkStage(stage int) {
 		v.Playing = false
 		report := build(p, "paused")
 		report(slices.Concat(scene.Covered(p), scene.Intrusions(p), scene.UnnamedEntries(p, s),
-			scene.MisleadingCuts(p), scene.Misreadable(p)))
+			scene.MisleadingCuts(p), scene.Misreadable(p), scene.MisalignedLogs(p)))
 		if (v.Layout == scene.LayoutRows) == (size[0] < 600) { // the layout that the page chooses
 			report(scene.Crowded(p))
 		}

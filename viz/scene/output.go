@@ -13,10 +13,10 @@ const (
 	networkLayer layer = iota // the background, the links and the visitor's card
 	serverLayer
 	pathLayer    // the lines along which messages move
-	messageLayer // messages that are icons or entries
+	messageLayer // messages that are icons
 	queueLayer   // messages that wait, and the labels of messages
 	labelLayer
-	frontLayer   // messages that must be read, or that are too large to pass behind a label
+	frontLayer   // messages that have text: entries, snapshots and words
 	overlayLayer // the legend, the stroke of a tool and the tooltip
 	layerCount
 )

@@ -181,8 +181,9 @@ type Picture struct {
 	view       View
 	pen        pen
 	drafts     []draft
-	taken      []rect           // the areas that texts must not cover
-	visitor    rect             // the part of the visitor's card that is drawn
+	taken      []rect // the areas that texts must not cover
+	visitor    rect   // the part of the visitor's card that is drawn
+	keyButton  rect
 	requests   []clientRequests // by place
 	dropped    []dropped
 	owners     []ownerMark
@@ -199,6 +200,8 @@ type Picture struct {
 	now, wall       raft.Time
 	easing          bool         // a transition has not reached its goal
 	servers         []serverView // by place
+	window          window       // the columns of all logs
+	windowArea      rect         // of the log for which they were laid out
 	exits           []exit
 	pills, oldPills []pill // of this frame and of the last one
 	traffic         traffic
@@ -210,7 +213,7 @@ type Picture struct {
 // Reset empties the picture and keeps its memory, its layout and its strings.
 func (p *Picture) Reset() {
 	p.Shapes, p.Points, p.Spots = p.Shapes[:0], p.Points[:0], p.Spots[:0]
-	p.taken, p.dropped, p.tip = p.taken[:0], p.dropped[:0], tooltip{}
+	p.taken, p.dropped, p.tip, p.keyButton = p.taken[:0], p.dropped[:0], tooltip{}, rect{}
 	p.drafts, p.entries, p.owners = p.drafts[:0], p.entries[:0], p.owners[:0]
 	for i := range p.Sides {
 		p.Sides[i].label = rect{}

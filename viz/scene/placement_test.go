@@ -82,8 +82,8 @@ func TestAMovingEntryCoversNoHeader(t *testing.T) {
 	if drawn < frames/2 {
 		t.Errorf("the moving entry is drawn in only %d of %d frames", drawn, frames)
 	}
-	if closest > 60 {
-		t.Errorf("the entry stays %.0f pixels away from the headers, so it could not cover one", closest)
+	if closest > 100 {
+		t.Errorf("the entry stays %.0f pixels away from the roles, so it passes no header", closest)
 	}
 }
 

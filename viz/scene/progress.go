@@ -75,7 +75,7 @@ func (b *pen) drawIndexes(place int, leader raft.NodeID, p *trace.Progress) {
 
 // indexX returns the position of an index in a lane. The index may be 0, or after the last column.
 func (b *pen) indexX(place int, i raft.Index) float32 {
-	w, left := &b.p.servers[place].window, b.p.places[place].log.left()
+	w, left := &b.p.window, b.p.places[place].log.left()
 	switch {
 	case i == 0:
 		return left - 4

@@ -220,3 +220,20 @@ func TestTheSeatsOfACommitGoWhenACountedCopyIsLost(t *testing.T) {
 		t.Errorf("the seats are still %q", got)
 	}
 }
+
+// A pale token would be invisible on the pale strip of a decided count.
+func TestATokenInASpareSeatHasAnOutline(t *testing.T) {
+	p := fiveServers(t, scene.LayoutRing, writeAndElection)
+	p.until("all five have a seat", func() bool {
+		return p.view.Now > 300*raft.Millisecond && scene.Seated(p.draw(), 1) == "S1 S4 S5 | S2 S3"
+	})
+	_, solid := p.view.Theme.Fills(1)
+	for _, name := range saying(p.draw(), "S3") {
+		outlines := find(&p.picture, func(s *scene.Shape) bool {
+			return s.Kind == scene.Box && s.W > 0 && s.Color == solid && s.X == name.X && s.Y == name.Y
+		})
+		if name.Spot < 0 && len(outlines) != 1 {
+			t.Errorf("the token has %d outlines, want 1", len(outlines))
+		}
+	}
+}

@@ -17,6 +17,9 @@ func (b *pen) drawServers() {
 		first, target := len(b.p.drafts), Target{Kind: TargetNode, Node: n.ID}
 		b.toggle(&view.down, b.say.IsDown(n))
 		b.toggle(&view.crown, b.say.Leads(n))
+		leader := b.v.Assessment.Leader
+		replaced := n.Paused && leader != nil && leader.ID != n.ID
+		b.toggle(&view.colour, b.say.Leads(n) && !replaced)
 		candidate := facts.Running(n) && n.Role == raft.Candidate
 		b.toggle(&view.candidate, candidate)
 		if candidate || b.say.Leads(n) {
@@ -57,10 +60,10 @@ func (b *pen) drawCard(i int, target Target) {
 	box, view, corner := b.p.places[i].box, &b.p.servers[i], b.cardCorner(i)
 	fill := b.t.Card.Mix(b.t.Down, view.down)
 	b.fillRect(box, corner, fill)
-	edge, width := b.t.Link.Mix(b.t.Ink, view.crown), mix(1, 2, view.crown)
-	if active := view.crown + view.candidate; active > 0 && b.coloursRoles() {
+	edge, width := b.t.Link.Mix(b.t.Ink, view.colour), mix(1, 2, view.colour)
+	if active := view.colour + view.candidate; active > 0 && b.coloursRoles() {
 		pale, solid := b.termColors(view.headerTerm)
-		b.fillHeader(i, fill.Mix(pale, active).Mix(solid, view.crown))
+		b.fillHeader(i, fill.Mix(pale, active).Mix(solid, view.colour))
 		edge = b.t.Link.Mix(solid, active)
 	}
 	if b.say.Harms[i].Caption.Tone == narration.Alarming {
@@ -102,15 +105,17 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 			radius = r.hw
 		}
 	case b.coloursRoles():
-		fill = fill.Mix(b.t.Card, view.crown+view.candidate)
+		fill = fill.Mix(b.t.Card, view.colour+view.candidate)
 	}
 	if r.hw < 11 && !b.p.lay.round() { // a thin lane has room only for the name
 		b.bold(r.x, r.y, theme.TextSmall, Centred, b.headerInk(i, ink), name)
 		return
 	}
 	if b.say.IsLearner(n) {
-		b.drawLearnerBadge(r.grown(-0.14 * r.hw))
 		b.mark(markLearner, r)
+		r = r.grown(-0.14 * r.hw)
+		b.drawLearnerBadge(r)
+		r.hw-- // the name must not touch the outline
 	} else {
 		b.disc(r.x, r.y, mix(radius, r.hw-1, view.down), fill.Mix(b.t.Link, view.down))
 		b.drawTimer(i, n, r)

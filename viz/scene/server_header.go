@@ -20,7 +20,7 @@ func (b *pen) fillHeader(i int, c theme.Color) {
 }
 
 // hasSolidHeader reports whether a server's header, or its circle, is filled as a leader's.
-func (b *pen) hasSolidHeader(i int) bool { return b.p.servers[i].crown > 0.5 && b.coloursRoles() }
+func (b *pen) hasSolidHeader(i int) bool { return b.p.servers[i].colour > 0.5 && b.coloursRoles() }
 
 // headerInk returns the colour for a text or a mark in a header, given its usual colour.
 func (b *pen) headerInk(i int, usual theme.Color) theme.Color {

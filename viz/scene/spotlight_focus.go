@@ -81,7 +81,7 @@ func (b *pen) drawTaps() {
 			pl := &b.p.places[i]
 			x, y := pl.X, pl.box.bottom()+13
 			if b.p.lay.style == lanes {
-				x, y = pl.log.left()+b.p.servers[i].window.width()+56, pl.Y
+				x, y = pl.log.left()+b.p.window.width()+56, pl.Y
 			}
 			if !b.tag(x, y, 20, b.t.Ink, b.t.Card, text) {
 				b.tag(x, y, 120, b.t.Ink, b.t.Card, "tap")

@@ -4,11 +4,13 @@ package scene_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
+	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -152,11 +154,15 @@ func saying(p *scene.Picture, text string) []scene.Shape {
 	return find(p, func(s *scene.Shape) bool { return s.Kind == scene.Text && s.Text == text })
 }
 
+// narrowWrite matches the text of a write that has room for only one letter.
+var narrowWrite = regexp.MustCompile(`^\pL$`)
+
 // cellTexts returns the first line of each cell in a server's log, from left to right.
 func cellTexts(p *scene.Picture, id raft.NodeID) (texts []string) {
 	x, y, hw, hh := scene.LogArea(p, id)
 	found := find(p, func(s *scene.Shape) bool {
 		return s.Kind == scene.Text && s.Bold && s.Spot < 0 && s.Align == scene.Centred &&
+			!narrowWrite.MatchString(verbatim.Strip(s.Text)) &&
 			near(s.X, x) < float64(hw) &&
 			near(s.Y, y) < float64(hh)
 	})

@@ -17,6 +17,7 @@ var steps = [...]step{
 	{networkLayer, (*pen).drawVisitor},
 	{networkLayer, (*pen).drawRoutes},
 	{serverLayer, (*pen).placeSeats}, // a header shows the count if the seats do not fit
+	{serverLayer, (*pen).fitLogs},    // an entry that the seats count is not folded
 	{serverLayer, (*pen).drawServers},
 	{serverLayer, (*pen).drawTracks},
 	{serverLayer, (*pen).drawRule},
@@ -51,10 +52,9 @@ var steps = [...]step{
 	{messageLayer, (*pen).placePills},
 	{pathLayer, (*pen).drawPaths},
 	{messageLayer, (*pen).drawIcons},
-	{messageLayer, (*pen).drawEntriesInFlight},
 	{queueLayer, (*pen).labelToken},
 	{queueLayer, (*pen).labelDropped},
-	{frontLayer, (*pen).drawSnapshotsInFlight},
+	{frontLayer, (*pen).drawCells},
 	{frontLayer, (*pen).drawPills},
 	{frontLayer, (*pen).drawVisitorMessages},
 

@@ -18,13 +18,13 @@ const keptVisible = 500
 // visitorsWrite returns the index of the visitor's newest write in n's log if it should have a
 // cell, or 0. If the retry of an earlier write has overwritten it, it returns the index of that
 // retry. Entries that a spotlight names take precedence.
-func (b *pen) visitorsWrite(plan *columnPlan, n *trace.NodeState) raft.Index {
+func (b *pen) visitorsWrite(n *trace.NodeState) raft.Index {
 	if sp := &b.v.Spotlight; b.hides(HideYou) || len(sp.Entries)+len(sp.Writes) > 0 {
 		return 0
 	}
 	for i := len(b.v.Receipts) - 1; i >= 0; i-- {
 		first, _ := narration.CopiesAt(n, &b.v.Receipts[i])
-		if first > plan.base && plan.last-first < keptVisible {
+		if first > n.Log.Base.Index && b.p.last-first < keptVisible {
 			return lastWriteOfKey(n, b.v.Receipts[:i], b.v.Receipts[i].Key, first)
 		}
 	}

@@ -157,7 +157,7 @@ func TestTheRingKeepsItsSizeAsTheLogsGrow(t *testing.T) {
 				if was := first[i]; pl.X != was.X || pl.Y != was.Y || pl.R != was.R {
 					t.Errorf("on %v, %v moves when the log has %d entries", size, pl.ID, last)
 				}
-				if p.servers[i].window.width() > 2*pl.log.hw+columnGap+0.01 {
+				if p.window.width() > 2*pl.log.hw+columnGap+0.01 {
 					t.Errorf("on %v, the log of %v is wider than its card", size, pl.ID)
 				}
 			}
@@ -209,5 +209,35 @@ func TestTheCardShowsOrCountsEveryWaitingRequest(t *testing.T) {
 					size, missing, waiting, counted, finished)
 			}
 		}
+	}
+}
+
+func TestARouteAvoidsTheHandleOfAPartition(t *testing.T) {
+	var p Picture
+	Build(&p, example.Calm(5), youView(Point{943, 579}))
+	direct := p.pen.routeTo(&p.places[0])
+	x, y := direct.at(0.5)
+	p.scars = []scar{{handle: Point{x, y}, held: true}}
+	route := p.pen.routeTo(&p.places[0])
+	if x, y := route.at(0.5); p.nearScissors(x, y) {
+		t.Errorf("the route passes the handle at %.0f, %.0f", x, y)
+	}
+}
+
+func TestAPausedRequestRestsOnItsRoute(t *testing.T) {
+	var p Picture
+	Build(&p, example.Calm(3), youView(Point{943, 579}))
+	b := &p.pen
+	route, area := b.routeTo(&p.places[1]), b.pillArea("k = 1", theme.TextPanel)
+	area.x, area.y = route.at(0.5)
+	p.taken = []rect{area}
+	rest, ok := b.restOnRoute(area, &route, 0.5, 2)
+	distance := float32(1e9)
+	for step := range 1001 {
+		x, y := route.at(float32(step) / 1000)
+		distance = min(distance, hypot(x-rest.x, y-rest.y))
+	}
+	if !ok || rest.touches(area) || distance > 1 {
+		t.Errorf("the request rests at %v, %.0f away from its route", rest, distance)
 	}
 }

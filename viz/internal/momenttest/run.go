@@ -27,3 +27,6 @@ func NewRun(t testing.TB, seed uint64) *Run {
 
 // Moments advances the run to each of its moments, and yields their times. It can be used once.
 func (r *Run) Moments() iter.Seq[raft.Time] { return r.Run.Moments(r.Viewer) }
+
+// LongMoments is like Moments, for a run with 30 writes and several terms.
+func (r *Run) LongMoments() iter.Seq[raft.Time] { return r.Run.LongMoments(r.Viewer) }

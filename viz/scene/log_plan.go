@@ -1,0 +1,240 @@
+package scene
+
+// This file chooses the entries that are not folded.
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+const (
+	maxUnfolded = 24
+	maxSlivers  = 8  // before each cell
+	searchDepth = 32 // how many of the newest entries may get a cell
+)
+
+// columnPlan describes all logs together, and says which entries have a column of their own.
+type columnPlan struct {
+	width      float32
+	last       raft.Index // the end of the longest log
+	base       raft.Index // the end of the shortest snapshot; 0 if there is none
+	leaderBase raft.Index // the end of the leader's snapshot, or else base
+	conflict   raft.Index // the first index at which two logs have different entries
+
+	slivers  raft.Index              // how many entries at the end of a folded run stay visible
+	unfolded [maxUnfolded]raft.Index // in order
+	n        int                     // the length of unfolded
+}
+
+// unfold gives entry i a column of its own. It returns false if the plan is full.
+func (c *columnPlan) unfold(i raft.Index) bool {
+	at, found := slices.BinarySearch(c.unfolded[:c.n], i)
+	if found || i == 0 || i > c.last {
+		return true
+	}
+	if c.n == maxUnfolded {
+		return false
+	}
+	copy(c.unfolded[at+1:], c.unfolded[at:c.n])
+	c.unfolded[at], c.n = i, c.n+1
+	return true
+}
+
+// survey returns a plan without cells, and the server whose log matters most. That is the leader,
+// or else the running server whose log is most up to date. It is nil if no log is known.
+func (b *pen) survey() (plan columnPlan, current *trace.NodeState) {
+	p := b.p
+	for i := range p.places {
+		n := p.node(b.s, i)
+		if n.Known {
+			plan.last = max(plan.last, n.Log.Last().Index)
+		}
+		if n.Known && (current == nil || b.isMoreCurrent(n, current)) {
+			current = n
+		}
+	}
+	earlier := func(a, b raft.Index) raft.Index { return min(cmp.Or(a, b), cmp.Or(b, a)) }
+	var lacking raft.Index
+	for i := 0; i < len(p.places) && b.showsLogs(); i++ {
+		n := p.node(b.s, i)
+		if !n.Known {
+			continue
+		}
+		// A snapshot needs no column of its own if only longer snapshots have its next entry.
+		if base := n.Log.Base.Index; base == plan.last || b.classify(base+1) != unheldIndex {
+			plan.base = earlier(plan.base, base)
+		}
+		for j := range p.places {
+			other := p.node(b.s, j)
+			switch first := facts.FirstDifference(&n.Log, &other.Log); {
+			case !other.Known || first > other.Log.Last().Index:
+			case first <= n.Log.Last().Index:
+				plan.conflict = earlier(plan.conflict, first)
+			case p.lay.style == lanes && !p.lay.outer[i]:
+				lacking = earlier(lacking, first)
+			}
+		}
+	}
+	// In lanes, the first entry that a log lacks counts as a conflict if there is no other.
+	plan.conflict = cmp.Or(plan.conflict, lacking)
+	return plan, current
+}
+
+// isMoreCurrent reports whether the log of n matters more than that of another server.
+func (b *pen) isMoreCurrent(n, other *trace.NodeState) bool {
+	leader := b.v.Assessment.Leader
+	if leader.Runs() && (leader.ID == n.ID || leader.ID == other.ID) {
+		return leader.ID == n.ID
+	}
+	if facts.Running(n) != facts.Running(other) {
+		return facts.Running(n)
+	}
+	own, others := n.Log.Last(), other.Log.Last()
+	return own.Term > others.Term || own.Term == others.Term && own.Index > others.Index
+}
+
+// chooseColumns fills w with the columns of all logs.
+func (b *pen) chooseColumns(w *window, plan *columnPlan, current *trace.NodeState) {
+	area := b.p.places[0].log
+	plan.width, plan.leaderBase = 2*area.hw+columnGap, cmp.Or(current.Log.Base.Index, plan.base)
+	width := b.p.lay.termColumn(area, plan.last)
+	w.tight = width > 0 && width < roomyTermColumn
+	switch {
+	case width > 0:
+		for w.last() < plan.last {
+			w.add(w.last()+1, width)
+		}
+	case b.racing(): // one column for the snapshots, and one for all other entries
+		if plan.base > 0 {
+			w.add(plan.base, min(snapshotCell, plan.width/3))
+		}
+		if plan.last > plan.base {
+			w.add(plan.last, plan.width-w.width())
+		}
+	default:
+		for _, i := range b.p.pinned {
+			plan.unfold(i)
+		}
+		if !b.unfoldAll(w, plan) {
+			b.unfoldImportant(w, plan, current)
+		}
+		b.fitColumns(w, plan)
+	}
+}
+
+// unfoldAll unfolds every entry of every log if they all fit, and reports whether they do. Like
+// the functions below, it uses w as scratch space.
+func (b *pen) unfoldAll(w *window, plan *columnPlan) bool {
+	all := *plan
+	for place := range b.p.places {
+		n := b.p.node(b.s, place)
+		for i := n.Log.Base.Index + 1; i <= n.Log.Last().Index && n.Known; i++ {
+			if !all.unfold(i) {
+				return false
+			}
+		}
+	}
+	for _, m := range b.p.mismatches {
+		all.unfold(m.index)
+	}
+	fits := b.layOut(w, &all, snug) || b.hasWideCells() && b.layOut(w, &all, tight)
+	if fits {
+		*plan = all
+	}
+	return fits
+}
+
+// unfoldImportant unfolds entries in the order of their importance, as far as they fit.
+func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeState) {
+	for _, m := range b.p.mismatches {
+		b.unfoldIfFits(w, plan, m.index, true)
+	}
+	b.unfoldIfFits(w, plan, b.p.servers[b.p.lay.find(current.ID)].seats.Index, true)
+	for i := range b.p.servers {
+		b.unfoldIfFits(w, plan, b.p.servers[i].seats.Index, true)
+	}
+	last := current.Log.Last().Index
+	newest := last
+	for newest > current.Log.Base.Index && last-newest < searchDepth &&
+		b.say.IsEmpty(current, newest) {
+		newest--
+	}
+	if newest == current.Log.Base.Index {
+		newest = 0
+	}
+	for _, i := range [...]raft.Index{newest, plan.conflict, b.visitorsWrite(current)} {
+		b.unfoldIfFits(w, plan, i, true)
+	}
+	for _, end := range [...]raft.Index{last, plan.last} {
+		for i := end; i > 0 && end-i < searchDepth && b.classify(i) != unheldIndex; i-- {
+			if b.classify(i) >= dataIndex && !b.unfoldIfFits(w, plan, i, false) {
+				break
+			}
+		}
+	}
+	plan.slivers = maxSlivers
+	for plan.slivers > 0 && !b.layOut(w, plan, roomy) {
+		plan.slivers--
+	}
+}
+
+// unfoldIfFits unfolds entry i if there is room, and reports whether there is. The first entry
+// always has room. Other cells are truncated only for an important entry, or in the course.
+func (b *pen) unfoldIfFits(w *window, plan *columnPlan, i raft.Index, important bool) bool {
+	wider := *plan
+	if !wider.unfold(i) || wider.n == plan.n {
+		return wider.n < maxUnfolded
+	}
+	fits := plan.n == 0 || b.layOut(w, &wider, tight)
+	if fits && plan.n > 0 && !important && !b.hasWideCells() {
+		if b.classify(plan.base) != unheldIndex { // a snapshot must not fold the other logs
+			wider.base = 0
+		}
+		fits = b.layOut(w, &wider, roomy)
+		// The font of a card is the same in snug cells. They leave room for a snapshot.
+		if !fits && b.p.lay.style == cards {
+			fits = b.layOut(w, &wider, snug) && b.layOut(w, &wider, tight) &&
+				w.width()+b.labelWidth(1, plan.last, snug) <= plan.width
+		}
+	}
+	return fits && plan.unfold(i)
+}
+
+// pinEntries lists the entries that must not be folded, because a text refers to them. It returns
+// the highest index of an entry that was wrongly deleted, which may be past the end of all logs.
+func (b *pen) pinEntries() (deleted raft.Index) {
+	p := b.p
+	p.pinned = p.pinned[:0]
+	for _, e := range b.v.Spotlight.Entries {
+		p.pinned = append(p.pinned, e.Index)
+	}
+	for _, write := range b.v.Spotlight.Writes {
+		for i := range p.places {
+			p.pinned = append(p.pinned, b.say.FindWrite(p.node(b.s, i), write))
+		}
+	}
+	for _, e := range b.v.Spotlight.Deleted {
+		p.pinned, deleted = append(p.pinned, e.Index), max(deleted, e.Index)
+	}
+	for i := range b.v.Receipts {
+		if r := &b.v.Receipts[i]; !r.IsRead() && b.v.Spotlight.HasReceipt(r) {
+			p.pinned = append(p.pinned, r.Index)
+		}
+	}
+	p.pinned = append(p.pinned, b.say.LostWrite().Index)
+	for i := range p.servers {
+		h := &b.say.Harms[i]
+		p.pinned, deleted = append(p.pinned, h.Lost.Index, h.Disputed), max(deleted, h.Lost.Index)
+	}
+	return deleted
+}
+
+// isNamed reports whether a text or the mark of a refusal refers to an index.
+func (b *pen) isNamed(i raft.Index) bool {
+	return slices.Contains(b.p.pinned, i) ||
+		slices.ContainsFunc(b.p.mismatches, func(m mismatch) bool { return m.index == i })
+}
