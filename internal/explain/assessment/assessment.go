@@ -131,6 +131,7 @@ func (m *Assessor) Assess(in Input) *Assessment {
 	a.assessFormer(&in)
 	a.assessRequests(&in)
 	a.assessEpisodes(&in)
+	a.assessLateCommits(in.State)
 	a.assessHarm(in.State.Broken)
 	a.assessSettings(&in)
 	a.Forecast = m.forecast(in.State)

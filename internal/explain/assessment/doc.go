@@ -10,6 +10,7 @@
 //   - service.go: who leads, can it commit, and if not, why?
 //   - fault.go, blame.go: which faults are there, and which are the reason for an outage?
 //   - side.go: what can each side of a partition do?
+//   - late_commit.go: can a leader without a majority still commit an entry that it has?
 //   - guarantees.go: do Raft's guarantees hold, and which servers show that they do not?
 //   - request.go: what became of each request, and what is it waiting for?
 //   - entry.go: where is a log entry, and is it committed?

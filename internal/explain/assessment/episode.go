@@ -99,8 +99,8 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 		return sameTerm && s.Disk.VoteUnsaved
 	case EarlyAck:
 		return s.Current && s.Holds(e.Entry) && s.Saved < e.Entry.Index
-	case Commit:
-		return sameTerm && s.Leads() && s.Majority == Yes
+	case Commit: // without a majority, only a commit that came after the fault needs explaining
+		return sameTerm && s.Leads() && (s.Majority == Yes || a.followsIncident(e))
 	case StepDown:
 		return sameTerm && s.Role == raft.Follower && s.Follows == 0
 	case Truncation:
@@ -120,8 +120,7 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 	case Election:
 		return sameTerm && s.Leads() && s.Majority != No
 	case Disruption: // until the next incident, or until a second election has followed it
-		last := a.Episodes.Of(Incident)
-		undisturbed := last == nil || last.ordinal < e.ordinal
+		undisturbed := a.Episodes.Of(Incident) == nil || a.followsIncident(e)
 		if e.Removed { // or for as long as the removed server can depose the next leader too
 			return undisturbed && a.Leader == nil || a.disrupts(a.Server(e.Peer))
 		}
@@ -130,6 +129,12 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 		return a.incidentHolds(e, s)
 	}
 	return false
+}
+
+// followsIncident reports whether there is an incident, and an episode has happened since.
+func (a *Assessment) followsIncident(e *Episode) bool {
+	last := a.Episodes.Of(Incident)
+	return last != nil && last.ordinal < e.ordinal
 }
 
 // disrupts reports whether a removed server may start another election, and a voter would hear it.
@@ -155,6 +160,14 @@ func (a *Assessment) assessEpisodes(in *Input) {
 	if h == nil {
 		return
 	}
+	// The incident comes first, because other episodes are compared with it.
+	for _, kind := range [...]EpisodeKind{Incident, Election, Disruption} {
+		e := h.cluster[kind].before(in.Ordinal)
+		if s := a.Server(e.Server); e != &noEpisode && (s != nil || kind == Incident) &&
+			a.holds(e, s) {
+			a.Episodes = append(a.Episodes, *e)
+		}
+	}
 	for i := range h.servers {
 		s := a.Server(h.servers[i].id)
 		for kind := 0; kind < len(h.servers[i].episodes) && s != nil; kind++ {
@@ -162,13 +175,6 @@ func (a *Assessment) assessEpisodes(in *Input) {
 				a.holds(e, s) {
 				s.Episodes = append(s.Episodes, *e)
 			}
-		}
-	}
-	for _, kind := range [...]EpisodeKind{Incident, Election, Disruption} {
-		e := h.cluster[kind].before(in.Ordinal)
-		if s := a.Server(e.Server); e != &noEpisode && (s != nil || kind == Incident) &&
-			a.holds(e, s) {
-			a.Episodes = append(a.Episodes, *e)
 		}
 	}
 	a.assessOutages(h, in.Ordinal)

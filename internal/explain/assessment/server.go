@@ -101,6 +101,9 @@ type Server struct {
 	Obstacle               Obstacle
 	// MayTimeOut is set if one of its links is so slow that it can give up before a vote returns.
 	MayTimeOut bool
+	// CommitsLate is set for a leader that has lost its majority, if it may still commit an entry
+	// that is already in its log, or has just done so.
+	CommitsLate bool
 
 	Harm     Harm
 	Episodes Episodes

@@ -18,6 +18,8 @@ type Side struct {
 	// StrandedLeader is set if one of its servers leads without reaching a majority. With one-way
 	// cuts, another server of the side can still reach one.
 	StrandedLeader bool
+	// CommitsLate is set if Server.CommitsLate is set for one of its servers.
+	CommitsLate bool
 }
 
 // prospect says how close a server is to committing an entry. Greater values are closer.
@@ -58,6 +60,7 @@ func (a *Assessment) Side(ids []raft.NodeID) Side {
 			continue
 		}
 		side.StrandedLeader = side.StrandedLeader || s.Leads() && s.Majority == No
+		side.CommitsLate = side.CommitsLate || s.CommitsLate
 		showsCount, own := (s.Leads() || s.Campaigns()) && len(s.Config.Voters) > 0, a.prospectOf(s)
 		if own < best || own == best && !showsCount {
 			continue

@@ -56,7 +56,7 @@ var (
 		holds: func(c on) bool {
 			// The other servers can commit without a leader's own disk.
 			return c.led() && c.a.Service.Out() && c.a.Service != assessment.DiskFault &&
-				!c.a.MayGainMajority()
+				!c.a.MayGainMajority() && !c.a.Leader.CommitsLate
 		}}
 	WithoutMajority = &Kind{name: "leader.withoutMajority", args: leader,
 		title: "{server} leads term {term} without a majority",

@@ -176,7 +176,8 @@ var (
 	SideCannotCommit = &Kind{name: "side.cannotCommit", about: OfSide, args: sideCount,
 		long: "{count}: cannot commit", short: "cannot commit", detail: "{count}", predicts: true,
 		holds: func(c on) bool {
-			return c.a.Side(c.side).Majority == assessment.No && !c.a.Changing()
+			side := c.a.Side(c.side)
+			return side.Majority == assessment.No && !side.CommitsLate && !c.a.Changing()
 		}}
 	SideLacksMajority = &Kind{name: "side.noMajority", about: OfSide, args: sideCount,
 		long: "{count}: no majority", short: "no majority", detail: "{count}",

@@ -54,6 +54,10 @@ func (c on) split() bool {
 	return c.incident(assessment.NetworkChange) != nil && minority.Len > 0
 }
 
+func (c on) commitsLate() bool {
+	return c.a.Find(func(s *server) bool { return s.CommitsLate }) != nil
+}
+
 func (c on) write() bool { return (c.r.Own || c.r == c.a.Example) && c.r.IsWrite() }
 
 func (c on) inMemory() bool {
@@ -66,7 +70,7 @@ const aboutSnapshots = "A snapshot is a copy of the data that replaces old log e
 var (
 	StaysBlocked = &Kind{name: "story.blocked",
 		long:  "Nothing can be committed. Raft stops rather than let the copies disagree.",
-		holds: func(c on) bool { return c.a.Forecast == assessment.Blocked }}
+		holds: func(c on) bool { return c.a.Forecast == assessment.Blocked && !c.commitsLate() }}
 	WentDown = &Kind{name: "story.down", long: "{server} is down.", args: incidentServer,
 		holds: func(c on) bool { return c.incident(assessment.Crash) != nil }}
 	OthersElect = &Kind{name: "story.othersElect",
@@ -133,8 +137,10 @@ var (
 		long:  "{server} now leads the larger side.",
 		holds: func(c on) bool { return c.split() && c.newLeader() }}
 	SmallerSideBlocked = &Kind{name: "story.smallerSideBlocked",
-		long:  "The smaller side cannot confirm any write, so the two never disagree.",
-		holds: func(c on) bool { return c.split() && c.a.Forecast == assessment.Commits }}
+		long: "The smaller side cannot confirm any write, so the two never disagree.",
+		holds: func(c on) bool {
+			return c.split() && c.a.Forecast == assessment.Commits && !c.commitsLate()
+		}}
 	NowRestart = &Kind{name: "story.nowRestart", args: incidentServer,
 		long: aboutSnapshots + " Now restart {server}, which missed some.",
 		holds: func(c on) bool {
@@ -172,7 +178,7 @@ var (
 		long: "{server} cannot reach a majority, so it cannot confirm {request}.",
 		holds: func(c on) bool {
 			return c.write() && (c.waits(assessment.ForCommit) || c.waits(assessment.ForArrival)) &&
-				c.s.Leads() && c.s.Majority == assessment.No
+				c.s.Leads() && c.s.Majority == assessment.No && !c.s.CommitsLate
 		}}
 	BeingCopied = &Kind{name: "story.beingCopied", about: OfRequest, predicts: true, args: reach,
 		long: "The leader copies {request} to the others, and answers when {majority} have it.",

@@ -91,7 +91,7 @@ var logChecks = checks{
 		return c.knownCopies() && enough(c.count(c.s.config, c.has))
 	},
 	status.JustCommitted: func(c claim) bool {
-		return c.leading() && c.hasQuorum(c.s) && c.s.Commit >= c.Entry.Index &&
+		return c.leading() && c.s.Commit >= c.Entry.Index &&
 			c.counted(c.acknowledged(c.s, c.Entry.Index)) && c.majority() &&
 			enough(c.count(c.s.config, c.saved))
 	},

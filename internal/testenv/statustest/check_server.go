@@ -128,7 +128,7 @@ var serverChecks = checks{
 			!c.some(func(s *server) bool { return c.listed(s) && s.leads() && !c.hasQuorum(s) })
 	},
 	status.SideCannotCommit: func(c claim) bool {
-		return c.countedBySide() && c.untouched().neverCommits(func(id raft.NodeID) bool {
+		return c.countedBySide() && c.untouched().commitsNothing(func(id raft.NodeID) bool {
 			return c.listed(c.server(id))
 		})
 	},

@@ -28,9 +28,11 @@ func (c claim) newestTerm() (term raft.Term) {
 }
 
 var storyChecks = checks{
-	status.StaysBlocked: func(c claim) bool { return c.blocked() },
-	status.WentDown:     func(c claim) bool { return !c.s.alive },
-	status.OthersElect:  func(c claim) bool { return c.someDown() && c.untouched().elects() },
+	status.StaysBlocked: func(c claim) bool {
+		return c.blocked() && c.untouched().commitsNothing(anyone)
+	},
+	status.WentDown:    func(c claim) bool { return !c.s.alive },
+	status.OthersElect: func(c claim) bool { return c.someDown() && c.untouched().elects() },
 	status.OthersCarryOn: func(c claim) bool {
 		return c.someDown() && c.untouched().staysWith(c.leader())
 	},
@@ -81,7 +83,7 @@ var storyChecks = checks{
 		return c.split() && c.leading() && c.hasQuorum(c.s)
 	},
 	status.SmallerSideBlocked: func(c claim) bool {
-		return c.split() && c.untouched().neverCommits(func(id raft.NodeID) bool {
+		return c.split() && c.untouched().commitsNothing(func(id raft.NodeID) bool {
 			return !c.hasQuorum(c.server(id))
 		})
 	},
@@ -106,7 +108,8 @@ var storyChecks = checks{
 		})
 	},
 	status.CannotConfirm: ofAttempt(func(c claim, a *attempt) bool {
-		return c.lawful() && a.outcome() == 0 && c.leading() && !c.hasQuorum(c.s)
+		return c.lawful() && a.outcome() == 0 && c.leading() && !c.hasQuorum(c.s) &&
+			c.cannotCommitNow(c.s)
 	}),
 	status.BeingCopied: func(c claim) bool {
 		return isAppended(c) && c.available(c.s) && c.counted(c.answers(c.s))

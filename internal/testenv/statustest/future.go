@@ -28,6 +28,7 @@ type future struct {
 	events     []trace.Event
 
 	confirmedBy []raft.NodeID // the servers that have confirmed a new write
+	committedBy []raft.NodeID // the leaders that have advanced their commit index
 	elected     []raft.NodeID
 	campaignAt  map[raft.NodeID]raft.Time // when each server first asked for votes or pre-votes
 }
@@ -117,6 +118,10 @@ func (f *future) observe(ev *trace.Event) {
 		switch id := ev.ID.Node; b.Note.Kind {
 		case raft.NoteBecameLeader:
 			f.elected = append(f.elected, id)
+		case raft.NoteCommitAdvanced:
+			if b.Note.Why == raft.WhyQuorumSaved {
+				f.committedBy = append(f.committedBy, id)
+			}
 		case raft.NoteBecameCandidate, raft.NoteBecamePreCand:
 			if f.campaignAt[id] == 0 {
 				f.campaignAt[id] = ev.At
@@ -133,6 +138,11 @@ func (f *future) commits() bool {
 // neverCommits reports whether none of the servers that match confirms a new write.
 func (f *future) neverCommits(matches func(raft.NodeID) bool) bool {
 	return !f.within(never, func() bool { return slices.ContainsFunc(f.confirmedBy, matches) })
+}
+
+// commitsNothing is like neverCommits, but also covers the entries that are already in a log.
+func (f *future) commitsNothing(matches func(raft.NodeID) bool) bool {
+	return f.neverCommits(matches) && !slices.ContainsFunc(f.committedBy, matches)
 }
 
 func anyone(raft.NodeID) bool { return true }
@@ -153,8 +163,8 @@ func (f *future) staysWith(leader *server) bool {
 	return f.commits() && f.confirmedBy[0] == leader.ID && f.neverElects(anyone)
 }
 
-// cannotCommitNow reports whether a leader confirms no new write in its current term.
+// cannotCommitNow reports whether a leader commits no further entry in its current term.
 func (m *moment) cannotCommitNow(s *server) bool {
 	f := m.untouched()
-	return f.neverCommits(only(s.ID)) || slices.Contains(f.elected, s.ID)
+	return f.commitsNothing(only(s.ID)) || slices.Contains(f.elected, s.ID)
 }

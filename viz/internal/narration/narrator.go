@@ -26,7 +26,7 @@ const (
 // How long an event is explained, in the time of the run. A simulation usually plays in slow
 // motion, and a live cluster in real time.
 const (
-	recentSimulated = 150 * raft.Millisecond
+	recentSimulated = assessment.RecentTime
 	recentLive      = 2200 * raft.Millisecond
 )
 
