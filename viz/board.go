@@ -47,6 +47,9 @@ func (g *Game) publish() {
 	}
 	g.fill(&b.in)
 	panel.Build(&b.view, &b.in)
+	if b.in.Assessment != nil {
+		b.view.Story.Answer = g.story.update(b.view.Story.Answer, &b.in, g.now)
+	}
 	b.next = b.view.Append(b.next[:0])
 	b.next = append(b.next[:len(b.next)-1], `,"layout":"`...) // in place of the closing brace
 	b.next = append(append(b.next, g.picture.Layout().String()...), `","sequence":`...)

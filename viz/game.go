@@ -77,6 +77,7 @@ type Game struct {
 	past      scene.Past
 	assessor  assessment.Assessor
 	headline  headline
+	story     story
 	batch     *draw.Batch
 	painter   *screen.Painter
 	selected  raft.NodeID

@@ -33,6 +33,9 @@ const (
 	// Disruption: Server stopped leading because of Term, which Peer had reached while it was cut
 	// off. If Removed is set, Peer began Term although it was no longer a member.
 	Disruption
+	// Resignation: Server stopped leading because Peer was in the later Term. Unheard is set if
+	// that was a Disruption by a member. If Peer is 0, Server led Term and heard from no majority.
+	Resignation
 	// Incident is the last fault or repair; see IncidentKind. Peer led Term before it, and Last was
 	// the end of Server's log.
 	Incident
@@ -125,6 +128,8 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 			return undisturbed && a.Leader == nil || a.disrupts(a.Server(e.Peer))
 		}
 		return s.Runs() && s.Term <= e.Term+1 && undisturbed
+	case Resignation:
+		return a.followsIncident(e)
 	case Incident:
 		return a.incidentHolds(e, s)
 	}
@@ -161,7 +166,7 @@ func (a *Assessment) assessEpisodes(in *Input) {
 		return
 	}
 	// The incident comes first, because other episodes are compared with it.
-	for _, kind := range [...]EpisodeKind{Incident, Election, Disruption} {
+	for _, kind := range [...]EpisodeKind{Incident, Election, Disruption, Resignation} {
 		e := h.cluster[kind].before(in.Ordinal)
 		if s := a.Server(e.Server); e != &noEpisode && (s != nil || kind == Incident) &&
 			a.holds(e, s) {

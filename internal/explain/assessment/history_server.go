@@ -139,6 +139,9 @@ func (h *History) decided(k uint64, ev *trace.Event, note *raft.Note, n *trace.N
 		}
 		e.Kind, e.Peer = StepDown, h.server(n.ID).received.from
 		h.findDisruption(k, ev.At, n, note.Term, s)
+		h.deposed(k, ev.At, e)
+	case raft.NoteQuorumLost:
+		e.Kind = Resignation
 	case raft.NoteCommitAdvanced:
 		if n.Role != raft.Leader {
 			return
@@ -218,6 +221,17 @@ func (h *History) findDisruption(k uint64, at raft.Time, leader *trace.NodeState
 	}
 	if found.Peer != 0 {
 		h.add(k, at, found)
+	}
+}
+
+// deposed records the Resignation for a StepDown, after findDisruption has examined it.
+func (h *History) deposed(k uint64, at raft.Time, e Episode) {
+	if d := h.cluster[Disruption].latest(); d.ordinal == k && d.Peer != 0 && !d.Removed {
+		e.Peer, e.Unheard = d.Peer, true
+	}
+	if e.Peer != 0 { // a polled cluster does not report the message with the higher term
+		e.Kind = Resignation
+		h.add(k, at, e)
 	}
 }
 

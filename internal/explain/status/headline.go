@@ -118,11 +118,7 @@ func Subtitle(a *assessment.Assessment, playing bool) Answer {
 // Again returns what is still true of an answer at another moment. It returns the zero Answer if
 // the title is no longer true, or is about a request for which clusterComesFirst is now true.
 func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
-	same := func(s *Statement) bool {
-		again := s.Again(now)
-		return again.Kind != nil && again.Wording(nil) == s.Wording(nil)
-	}
-	if a.Title.Kind == nil || !same(&a.Title) ||
+	if a.Title.Kind == nil || !a.Title.unchanged(now) ||
 		(a.Title.Kind == Waiting || a.Title.Kind == Refused) && clusterComesFirst(now, a.Title.At) {
 		return kept
 	}
@@ -131,11 +127,23 @@ func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 	for i := range a.Facts {
 		// The facts before the blamed ones say what those are the reason for.
 		s := &a.Facts[i]
-		if s.Blamed && blameHolds && len(kept.Facts) == i || !s.Blamed && same(s) {
+		if s.Blamed && blameHolds && len(kept.Facts) == i || !s.Blamed && s.unchanged(now) {
 			kept.Facts = append(kept.Facts, *s)
 		}
 	}
 	return kept
+}
+
+// FactsHold reports whether an answer has facts, and all of them are true at another moment.
+func (a *Answer) FactsHold(now *assessment.Assessment) bool {
+	changed := func(s Statement) bool { return !s.unchanged(now) }
+	return len(a.Facts) > 0 && !slices.ContainsFunc(a.Facts, changed)
+}
+
+// unchanged reports whether a statement is true at another moment, in the same words.
+func (s *Statement) unchanged(now *assessment.Assessment) bool {
+	again := s.Again(now)
+	return again.Kind != nil && again.Wording(nil) == s.Wording(nil)
 }
 
 // blameHolds reports whether the faults that an answer blames are still the reason.

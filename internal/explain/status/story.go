@@ -22,7 +22,7 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 			return false
 		}
 		return !r.IsRead() && (incident == nil || r.At >= incident.At)
-	}); r != nil {
+	}); r != nil && !partitionComesFirst(a, r) {
 		b.requestStory(r)
 		return b.Answer, false
 	}
@@ -35,6 +35,7 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 		b.first(cluster, TooFewRunning, NoneReaches)
 		b.first(cluster, StaysBlocked)
 	case incident == nil:
+	case incident.Incident == assessment.NetworkChange && b.partitionStory():
 	case b.first(cluster, BackNeedsSnapshot, BackWithSnapshot, CatchingUp, CaughtUp,
 		LargerSideElects, CutCarriesOn, NowRestart, NowReplace):
 	case LeadsLargerSide.Holds(a, cluster):
@@ -53,6 +54,60 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 	return b.Answer, false
 }
 
+// resignationKinds say why a leader has stepped down.
+var resignationKinds = []*Kind{ForcedElection, SawHigherTerm, LostMajority}
+
+// partitionStory says why a leader has stepped down since the last cut or repair, and why terms
+// rise. It reports whether either has happened. Both stay until the next incident, so that a
+// visitor who was watching the servers can still read them.
+func (b *builder) partitionStory() bool {
+	a := b.a
+	resignation := First(a, cluster, resignationKinds...)
+	campaigns := SmallerSideCampaigns.About(a, cluster)
+	if e := a.Episodes.Of(assessment.Election); e != nil && e.At > campaigns.At {
+		campaigns = Statement{} // the new leader comes first, until the next campaign
+	}
+	switch {
+	case resignation.Kind == nil && campaigns.Kind == nil:
+		return false
+	case resignation.Kind == nil:
+		b.first(cluster, leaderKinds...)
+		b.add(campaigns)
+	case a.Partitioned():
+		b.add(resignation)
+		b.add(cmp.Or(campaigns, First(a, cluster, TookOver, LeadsLargerSide)))
+	default:
+		// There is no room for three sentences beside the longest reason.
+		long := resignation.Kind == ForcedElection
+		if !long || a.Leader == nil {
+			b.first(cluster, Healed)
+		}
+		b.add(resignation)
+		if !long || a.Leader != nil {
+			b.first(cluster, leaderKinds...)
+		}
+	}
+	return true
+}
+
+// partitionComesFirst reports whether a cut or its repair has had an effect since a request was
+// made or has ended. A write that a leader is working on, or that has come to harm, stays first.
+func partitionComesFirst(a *assessment.Assessment, r *assessment.Request) bool {
+	incident := a.Episodes.Of(assessment.Incident)
+	if incident == nil || incident.Incident != assessment.NetworkChange || r.Outcome.Harmed() {
+		return false
+	}
+	effect := max(First(a, cluster, resignationKinds...).At,
+		SmallerSideCampaigns.About(a, cluster).At)
+	if r.Outcome != assessment.Waiting {
+		return effect > r.EndedAt
+	}
+	return effect > r.At && First(a, Subject{Request: r}, progressKinds...).Kind == nil
+}
+
+// progressKinds say what a leader is doing with a write.
+var progressKinds = []*Kind{ConfirmationOnItsWay, CannotConfirm, BeingCopied, TowardsLeader}
+
 // requestStory describes what became of a request. If the cluster has changed since the request
 // ended, it describes the leader instead.
 func (b *builder) requestStory(r *assessment.Request) {
@@ -65,8 +120,8 @@ func (b *builder) requestStory(r *assessment.Request) {
 		b.first(cluster, leaderKinds...)
 		return
 	}
-	if b.first(Subject{Request: r}, Durable, InMemory, MayTakeEffect, ConfirmationOnItsWay,
-		CannotConfirm, BeingCopied, TowardsLeader) {
+	if b.first(Subject{Request: r}, Durable, InMemory, MayTakeEffect) ||
+		b.first(Subject{Request: r}, progressKinds...) {
 		return
 	}
 	b.add(Outcome(b.a, r))

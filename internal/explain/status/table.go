@@ -130,6 +130,12 @@ var Kinds = []*Kind{
 	WillBeReplaced,
 	Relearns,
 	SkipsRetry,
+	// table_partition.go
+	LosesMajority,
+	LostMajority,
+	SawHigherTerm,
+	ForcedElection,
+	SmallerSideCampaigns,
 	// table_request.go
 	Waiting,
 	RetryingBlind,

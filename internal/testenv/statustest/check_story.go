@@ -27,6 +27,20 @@ func (c claim) newestTerm() (term raft.Term) {
 	return term
 }
 
+// lostMajority reports whether the statement's server stopped leading without a change of its term.
+func (c claim) lostMajority() bool {
+	return c.happened(c.s.changed(func(before, after change) bool {
+		return before.Role == raft.Leader && after.alive && after.Role != raft.Leader &&
+			before.Term == c.Term && after.Term == c.Term
+	}))
+}
+
+func (c claim) sawHigherTerm() bool {
+	return c.happened(c.s.changed(func(before, after change) bool {
+		return before.Role == raft.Leader && before.Term < c.Term && after.Term >= c.Term
+	}))
+}
+
 var storyChecks = checks{
 	status.StaysBlocked: func(c claim) bool {
 		return c.blocked() && c.untouched().commitsNothing(anyone)
@@ -86,6 +100,23 @@ var storyChecks = checks{
 		return c.split() && c.untouched().commitsNothing(func(id raft.NodeID) bool {
 			return !c.hasQuorum(c.server(id))
 		})
+	},
+	status.LosesMajority: func(c claim) bool {
+		return c.lostMajority() && c.s.is(raft.Follower) && c.inTerm()
+	},
+	status.LostMajority:  claim.lostMajority,
+	status.SawHigherTerm: claim.sawHigherTerm,
+	status.ForcedElection: func(c claim) bool {
+		return c.sawHigherTerm() && c.peer.was(func(past change) bool {
+			return past.Role == raft.Candidate && past.Term == c.Term && past.at <= c.At
+		})
+	},
+	status.SmallerSideCampaigns: func(c claim) bool {
+		return !c.settings().PreVote && c.some(c.hasQuorum) &&
+			c.some(func(s *server) bool { return s.is(raft.Candidate) && !c.hasQuorum(s) }) &&
+			c.untouched().neverElects(func(id raft.NodeID) bool {
+				return !c.hasQuorum(c.server(id))
+			})
 	},
 	status.NowRestart: func(c claim) bool { return !c.s.alive && !c.s.gone && c.someSnapshot() },
 	status.NowReplace: func(c claim) bool { return c.s.gone && c.someSnapshot() },

@@ -88,6 +88,7 @@ var (
 	}
 	followerCaptions = []placement{
 		{kind: status.StepsDown, hiddenBy: HideTerms | HideRoles},
+		{kind: status.LosesMajority, hiddenBy: HideRoles},
 		{kind: status.OnlyAsked, hiddenBy: HideTerms | HideRoles, shown: justAsked},
 		{kind: status.RetryIsSafe, needs: slow | recent, hiddenBy: HideLogs},
 		{kind: status.TryRemoved, needs: slow | recent, hiddenBy: HideLogs},
