@@ -19,11 +19,12 @@ type Carried interface {
 
 // exhibit is a source that is watched, or will be once it has said what it is.
 type exhibit struct {
-	uri    string // without what stands behind #, which is for the transport alone
-	src    trace.Source
-	player *player.Player
-	book   *panel.Book // from the first event on
-	ticket uint64      // of the open that is not answered yet
+	uri     string // without what stands behind #, which is for the transport alone
+	src     trace.Source
+	player  *player.Player
+	book    *panel.Book // from the first event on
+	ticket  uint64      // of the open that is not answered yet
+	settled bool        // its first moment has been drawn
 
 	from   *exhibit        // of a branch: what it is a branch of
 	at     raft.Time       // and where it begins

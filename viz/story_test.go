@@ -37,9 +37,11 @@ func (r *storyReader) watch(wall raft.Time) {
 		before := r.now
 		r.frame()
 		story := &r.game.board.view.Story
-		if text := story.Text(); text != "" && !story.FactsHold(r.game.view.Assessment) {
+		text := story.Text()
+		if text != "" && !story.Example && !story.FactsHold(r.game.view.Assessment) {
 			r.t.Fatalf("%q is not true at %d µs", text, r.at())
-		} else if n := len(r.stories); n == 0 || r.stories[n-1].text != text {
+		}
+		if n := len(r.stories); n == 0 || r.stories[n-1].text != text {
 			r.stories = append(r.stories, shownStory{text: text})
 		}
 		r.stories[len(r.stories)-1].wall += r.now - before
@@ -89,5 +91,50 @@ func TestAVisitorWhoCutsWritesAndHealsCanReadEachReason(t *testing.T) {
 			r.expect(`S[12] campaigned and reached a higher term. That made S[345] step down`,
 				10*raft.Second)
 		})
+	}
+}
+
+// opened is the link of the first screen, whose leader is copying y = 7.
+var opened = strings.Replace(opening.Explore, "at=500000", "at=384000", 1)
+
+func TestTheOpeningWriteAndTheVisitorsOwnCanBeRead(t *testing.T) {
+	r := readStories(t, opened, 384*raft.Millisecond)
+	held := false
+	for end := r.now + 8*raft.Second; r.now < end; {
+		before := r.at()
+		r.watch(1)
+		held = held || r.at() == before && r.game.state().Node(1).Commit == 3
+	}
+	if !held {
+		t.Error("playback does not hold when y = 7 is committed")
+	}
+	r.must(propose("a", "1"))
+	r.watch(15 * raft.Second)
+	r.expect("a = 1 is on its way", 1500*raft.Millisecond)
+	for _, write := range []string{"y = 7", "a = 1"} {
+		r.expect("The leader copies "+write, 3500*raft.Millisecond)
+		r.expect(write+" is committed, but", 2*raft.Second)
+	}
+}
+
+func TestOnlyTheFirstScreenSlowsDownForAWrite(t *testing.T) {
+	r := readStories(t, opening.Explore, 500*raft.Millisecond)
+	r.must(input.Intent{Type: input.Spotlight})
+	r.must(propose("a", "1"))
+	r.watch(6 * raft.Second)
+	r.expect("a = 1 is committed: a majority", raft.Second)
+}
+
+func TestARunOpensWithASettledPicture(t *testing.T) {
+	a := newAquarium(t, opened)
+	a.game.Intend(input.Intent{Type: input.Spotlight, Text: "you"})
+	for a.at() < 384*raft.Millisecond {
+		a.frame()
+	}
+	if a.game.picture.Animating() {
+		t.Error("the events before the opening moment are still being animated")
+	}
+	if speed := a.game.player.Clock().Speed; speed > 1.0/200 {
+		t.Errorf("the first frame would play at a speed of %g", speed)
 	}
 }

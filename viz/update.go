@@ -30,6 +30,7 @@ func (g *Game) step() {
 	g.gesture(g.reader.Wait(now, g.todo[:0]))
 	if p := g.player; p != nil {
 		p.Freeze(g.still())
+		p.NarrateWrites(g.view.Spotlight.You) // in the starting run, only the first screen sets it
 		p.Tick(wall)
 		g.await()
 	}
@@ -100,6 +101,10 @@ func (g *Game) compose() {
 	v.Pointer = g.reader.Pointer()
 	g.approach()
 	shown := *v
+	if g.showing() && !g.exhibited.settled && !g.player.Clock().Seeking {
+		// A still picture ends the animations of the events before the moment of a link.
+		shown.Wall, g.exhibited.settled = 0, true
+	}
 	if g.board.restartButtons { // films and thumbnails use g.view too, but have no buttons
 		shown.Hidden |= narration.RestartButtons
 	}

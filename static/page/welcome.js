@@ -9,8 +9,6 @@ import { api } from "../start/ready.js";
 import { Mode } from "./mode.js";
 import { addressTo, ask, board, modes, page, stageBox, tell } from "./page.js";
 
-const OPENING_SPEED = 1 / 350; // the write is then confirmed after about ten seconds
-
 /**
  * Keyboard shortcuts that work without leaving the welcome screen, in addition to cluster commands.
  */
@@ -20,8 +18,10 @@ const STAGE_SHORTCUTS = ["select", "menu", "dismiss", "isolate", "toggle", "them
 const TIME_SHORTCUTS = ["step", "runUntil", "toStart", "slower", "faster", "speed", "now"];
 
 class Welcome extends Mode {
+	// The spotlight shows the visitor's card at once, so that the first write does not shift the
+	// layout. It also makes the stage play writes slowly enough to read about them.
 	hidden = ["values", "client"];
-	spotlight = "you"; // shows the visitor's card at once, so that the first write does not shift the layout
+	spotlight = "you";
 	#firstUri = "";
 
 	constructor() { super("welcome", "welcome"); }
@@ -79,21 +79,14 @@ class Welcome extends Mode {
 /** start shows the welcome screen. */
 export const start = () => modes.start(new Welcome());
 
-// Plays the opening write slowly enough to read about it. The usual speed returns when the write is
-// confirmed, or when the visitor acts.
+// Starts playback at the opening moment, where a link would otherwise stay paused.
 function playOpening() {
-	let started = false;
 	const off = api.on("view", () => {
-		const { time, source, story } = board.view;
-		if (!started) {
-			if (source.uri && source.uri !== OPENING_URI) return off(); // a reload has restored a later moment
-			started = time.at >= OPENING_MICROS;
-			if (started && time.auto) ask({ type: "speed", factor: OPENING_SPEED });
-			if (started) ask({ type: "play" });
-		} else if (page.acts > 0 || page.mode.name !== "welcome" || !story.example) {
-			if (Math.abs(time.speed / OPENING_SPEED - 1) < 0.01) ask({ type: "speed", auto: true });
-			if (!time.auto) off(); // otherwise the stage has not applied the slow speed yet
-		}
+		const { time, source } = board.view;
+		if (source.uri && source.uri !== OPENING_URI) return off(); // a reload has restored a later moment
+		if (time.at < OPENING_MICROS) return;
+		off();
+		ask({ type: "play" });
 	});
 }
 

@@ -1,8 +1,9 @@
 package player
 
 // The majority hold. At the automatic speed, playback stands still for holdTime when a server wins
-// an election or a leader commits the visitor's write. The viewer can then see that a majority is
-// enough, before the remaining replies arrive. Unlike Player.Hold, this does not pause the player.
+// an election or a leader commits the visitor's write or an example. The viewer can then see that a
+// majority is enough, before the remaining replies arrive. Unlike Player.Hold, this does not pause
+// the player.
 //
 // A decision is known only after the source has run past it, usually by one frame. Playback then
 // trails the source until it has caught up. That does not count as rewinding: a command ends the
@@ -81,7 +82,7 @@ func (p *Player) holdAtDecision() {
 	}
 }
 
-// decides reports whether the cursor's next event wins an election or commits a visitor's write.
+// decides reports whether the cursor's next event wins an election or commits one of p.requests.
 func (p *Player) decides(ev *trace.Event) bool {
 	d, _ := ev.Body.(trace.Decided)
 	if d.Note.Kind != raft.NoteCommitAdvanced {
@@ -91,7 +92,7 @@ func (p *Player) decides(ev *trace.Event) bool {
 	if n == nil || n.Role != raft.Leader || p.hold.at > 0 && ev.At < p.hold.at+burstWindow {
 		return false
 	}
-	for _, r := range p.Receipts(nil) {
+	for _, r := range p.requests() {
 		if term, _ := n.Log.TermAt(r.Index); r.IsWrite() && r.Status != receipts.Confirmed &&
 			term == r.Term && n.Commit < r.Index && r.Index <= d.Note.Index {
 			return true

@@ -4,13 +4,14 @@ import (
 	"math"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
 
 // The automatic tempo moves between SimulationSpeed, at which a message can be followed by eye, and
-// QuietSpeed, at which a timeout is awaited. See also electionSpeed and idleSpeed.
+// QuietSpeed, at which a timeout is awaited. See also electionSpeed, idleSpeed and writeSpeed.
 const QuietSpeed = 1.0 / 8
 
 const (
@@ -38,6 +39,9 @@ type tempo struct {
 	calm   bool      // off until somebody says on
 	left   raft.Time // wall time for which one still looks at what has happened
 	seen   uint64    // events before this ordinal were judged
+
+	narrates bool               // see NarrateWrites
+	receipts []receipts.Receipt // reused by Player.requests
 }
 
 // Calm says that the reader asked for less motion: the pace is then steady until somebody chooses
@@ -75,6 +79,10 @@ func (p *Player) pace(wall raft.Time) {
 	}
 	if p.atCaption(p.head) {
 		p.speed, t.left = SimulationSpeed, linger
+	}
+	if p.narratesWrite() { // without easing, because the first step would be over by then
+		p.speed, t.left = writeSpeed, linger
+		return
 	}
 	if !p.playing || p.frozen || p.seek.on || p.step.left > 0 {
 		return

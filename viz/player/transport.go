@@ -218,6 +218,9 @@ func (p *Player) handOver() {
 		}
 		p.open = append(p.open, waiting{ticket: c.ID})
 		p.tempo.left = linger
+		if p.narrates() && c.Kind == trace.CommandPropose {
+			p.speed = writeSpeed // the write has no receipt until the source has reported it
+		}
 	}
 	p.queue = p.queue[:0]
 }

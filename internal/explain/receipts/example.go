@@ -32,6 +32,9 @@ func (l *Log) examples() []history {
 	return l.requests[:n]
 }
 
+// HasExamples reports whether the run is the one that the web UI starts with.
+func (l *Log) HasExamples() bool { return len(l.examples()) > 0 }
+
 // isExample reports whether an event starts an attempt of an example write.
 func (l *Log) isExample(id trace.EventID) bool {
 	return slices.ContainsFunc(l.examples(), func(h history) bool {
