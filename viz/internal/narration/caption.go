@@ -132,8 +132,16 @@ func (t *Narrator) CaptionOf(place int, dimmed bool) (c Caption) {
 			return c
 		}
 	}
-	return cmp.Or(t.place(n, earlyCaptions), t.caption(n, t.readStatement(n), plainTone),
+	c = cmp.Or(t.place(n, earlyCaptions), t.caption(n, t.readStatement(n), plainTone),
 		t.place(n, logCaptions), t.TallyCaption(n), t.place(n, followerCaptions))
+	// All servers take their snapshots at about the same time, and one explanation is enough.
+	if c.Text == status.Compacted.Templates().Long {
+		t.explainsSnapshot = cmp.Or(t.explainsSnapshot, n.ID)
+		if t.explainsSnapshot != n.ID {
+			return Caption{}
+		}
+	}
+	return c
 }
 
 // TallyCaption explains an election or a commit.

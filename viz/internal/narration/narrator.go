@@ -90,6 +90,8 @@ type Narrator struct {
 	labels   map[labelKey]*EntryLabel
 	sessions [][16]byte // in the order of their letters; see serial.go
 	replay   replay
+
+	explainsSnapshot raft.NodeID // the first server that got the caption of Compacted in this frame
 }
 
 // Observe sets the moment to describe, and determines the members and the subjects, which the
@@ -114,7 +116,7 @@ func (t *Narrator) Observe(m Moment, keep Subject) {
 // Explain reads the recent events that the given detail needs, and finds the harm at each server.
 // Afterwards t.Past is not nil.
 func (t *Narrator) Explain(d Detail) {
-	t.Detail = d
+	t.Detail, t.explainsSnapshot = d, 0
 	t.met = t.needsMet()
 	if t.replay.behind, t.replay.budget = false, replayPerFrame; d.Still {
 		t.replay.budget = math.MaxInt
