@@ -419,3 +419,13 @@ func TestComposedSentencesAboutVotersAreTranslated(t *testing.T) {
 		}
 	}
 }
+
+// The menu "Run until" has subordinate clauses, whose verb comes last in German. They must not match
+// the texts of the stage.
+func TestAMessageAboutACommitIsAMainClauseInGerman(t *testing.T) {
+	testenv.Slow(t)
+	got := translate(t, catalog(t), "de", []string{"entry 3 is committed", "entry 3 gets committed"}).Said
+	if want := []string{"Eintrag 3 ist committet", "Eintrag 3 committet ist"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -120,7 +120,7 @@ class TransportBar extends Panel {
 	#showTargets(nodes) {
 		const node = nodes.find(n => n.selected), last = Math.max(0, ...nodes.map(n => n.lastIndex));
 		const targets = { leader: node && [node.id, `${node.name} leads`],
-			commit: nodes.every(n => n.commitIndex < last) && [last, `entry ${last} is committed`] };
+			commit: nodes.every(n => n.commitIndex < last) && [last, `entry ${last} gets committed`] };
 		for (const [of, target] of Object.entries(targets)) {
 			const item = this.find(`[data-of=${of}]`), [value, text] = target || [0, ""];
 			setAttr(item, "hidden", !value);
