@@ -81,7 +81,7 @@ func TestAVisitorWhoCutsWritesAndHealsCanReadEachReason(t *testing.T) {
 			}
 			r.watch(10 * raft.Second)
 			r.expect(`a = 1 is committed: a majority`, storyTime)
-			r.expect(`S1 stepped down because it no longer heard from a majority`, storyTime)
+			r.expect(`S1 stepped down: it no longer heard from a majority`, storyTime)
 			r.expect(`each attempt raises its term`, storyTime)
 			if last := r.stories[len(r.stories)-1]; !strings.Contains(last.text, "attempt") {
 				t.Errorf("while the terms rise, the story is %q", last.text)

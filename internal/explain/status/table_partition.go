@@ -41,7 +41,7 @@ var (
 				c.acts(raft.Follower) && c.s.Follows == 0
 		}}
 	LostMajority = &Kind{name: "story.lostMajority", args: resigned,
-		long:  "{server} stepped down because it no longer heard from a majority.",
+		long:  "{server} stepped down: it no longer heard from a majority.",
 		holds: func(c on) bool { e := c.resignation(); return e != nil && e.Peer == 0 }}
 	SawHigherTerm = &Kind{name: "story.sawHigherTerm", args: resigned,
 		long:  "{server} stepped down because it saw a higher term.",
