@@ -160,10 +160,11 @@ func TestTheStageStaysInViewOnAPhone(t *testing.T) {
 	b.toasts("The view has changed to rows")
 
 	b.mouseOn("tab-set [data-name=Events]")
-	b.mouseOn("why-line .ask")
-	b.waitFor("the answer is shown", reachable, "why-card h2")
 	const tabsTop = `document.querySelector("tab-set > .top").getBoundingClientRect().top`
 	top := eval[float64](b, tabsTop)
+	b.mouseOn("why-line .ask")
+	b.waitFor("the answer is shown", reachable, "why-card h2")
+	b.is("the answer does not move the tabs", fmt.Sprintf(`%s === %v`, tabsTop, top))
 	b.mouseOn("why-card [value=words]")
 	b.is("a longer answer does not move the tabs", fmt.Sprintf(
 		`document.querySelector("why-card h2").textContent.startsWith("A term") && %s === %v`, tabsTop, top))
