@@ -66,7 +66,7 @@ func TestTheFirstScreenHasAPictureBeforeTheSimulationAndLinksToAsk(t *testing.T)
 	const picture = `(img => img?.naturalWidth > 0 && img.checkVisibility() && img.src.endsWith(%q)
 		&& img.clientHeight === document.querySelector("#stage").clientHeight)(document.querySelector("#poster img"))`
 	v.size(360, 740, 1)
-	whileLoading("the picture is upright", picture, "/en-dark-360x370.svg")
+	whileLoading("the picture is upright", picture, "/en-dark-360x423.svg")
 	v.size(1366, 625, 1)
 	whileLoading("the picture is wide", picture, "/en-dark-1000x577.svg")
 	release()

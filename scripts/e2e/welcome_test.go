@@ -55,6 +55,7 @@ func TestTheFirstScreenOffersFaultsAndRepairs(t *testing.T) {
 	v := newVisitor(t, a.url+"/?utm_source=chat", "touch", 360, 740)
 	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
 	v.waitForSentence("The leader copies y = 7 to the others")
+	v.is("the stage gets the space that the card does not need", `document.querySelector("#stage").clientHeight === 423`)
 	v.is("the visitor has no receipts", `raftarium.state().receipts.length === 0 &&
 		document.querySelector("#receipts").textContent === ""`)
 	v.is("every server already holds x = 5", `raftarium.state().nodes.every(n => n.commitIndex === 2)`)
@@ -83,9 +84,13 @@ func TestTheFirstScreenOffersFaultsAndRepairs(t *testing.T) {
 		t.Errorf("%d entries are committed, but the visitor wrote only one", s.Nodes[0].CommitIndex)
 	}
 	v.use(cut)
-	v.waitForSentence("now leads the larger side")
+	v.waitForSentence("no longer heard from a majority. The smaller side cannot win elections")
+	v.fitsEverywhere("welcome-cut")
+	v.waitFor("the smaller side has overtaken the leader's term", `(nodes => nodes.some(n => n.role === "leader" &&
+		nodes.some(other => other.term > n.term)))(raftarium.state().nodes)`)
 	v.use(cut)
-	v.waitForSentence("The network is healed.")
+	v.waitForSentence("step down, forcing an election.")
+	v.fitsEverywhere("welcome-healed")
 
 	const full = `!document.documentElement.dataset.bare`
 	v.use("page-header [data-part=explore]")

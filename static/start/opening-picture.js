@@ -2,7 +2,7 @@
 // imports nothing, so that the picture is requested before the WebAssembly download starts.
 
 /** The sizes of the stage for which scripts/build-wasm draws the picture, in CSS pixels. */
-const SIZES = [[360, 370], [490, 350], [1000, 577], [1406, 950]];
+const SIZES = [[360, 423], [490, 350], [1000, 577], [1406, 950]];
 
 const root = document.documentElement;
 
