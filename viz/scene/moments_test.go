@@ -27,9 +27,9 @@ var (
 )
 
 // pageStages are the sizes of the stage in windows of 360×740, 390×760, 844×390, 1366×625,
-// 1920×1080, 1280×720 and 1366×768.
+// 1920×1080, 1280×720 and 1366×768, and on the first screen in 360×740.
 var pageStages = [...][2]float32{{360, 370}, {390, 380}, {554, 308}, {1000, 479}, {1405, 934},
-	{936, 574}, {1000, 622}}
+	{936, 574}, {1000, 622}, {360, 423}}
 
 // Repeat one seed with -run TestPicturesOfRandomRuns -first-seed SEED -moments 50.
 func TestPicturesOfRandomRunsAreTrueAndLegible(t *testing.T) {
