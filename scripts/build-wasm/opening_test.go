@@ -15,8 +15,8 @@ func TestTheFirstScreensPicturesShowTheOpeningInEveryLanguage(t *testing.T) {
 	if len(pictures) != 3*2*4 {
 		t.Errorf("got %d pictures, want one for each language, theme and size", len(pictures))
 	}
-	want := map[string]string{"en": "0 known, needs 3", "de": "0 bekannt, 3 nötig",
-		"zh": "已知 0 份，需 3 份"}
+	want := map[string]string{"en": "0 counted, needs 3", "de": "0 gezählt, 3 nötig",
+		"zh": "已计 0 份，需 3 份"}
 	englishLabel := regexp.MustCompile(`>[^<]*[a-zA-Z]{2}[^<]*</text>`)
 	for name, svg := range pictures {
 		code, _, _ := strings.Cut(name, "-")

@@ -62,7 +62,7 @@ func TestMessagesSayWhatTheyContain(t *testing.T) {
 			}
 		}
 		for _, want := range []string{"Vote for me in term 1?", "You have my vote",
-			"Saved x = 5", "1 known, needs 2", "x = 5 committed", "2 of 3 are enough",
+			"Saved x = 5", "1 counted, needs 2", "x = 5 committed", "2 of 3 are enough",
 			"x = 5 is committed", "Vote for me in term 2?", "No: your log is shorter"} {
 			if !seen[want] {
 				t.Errorf("no frame says %q", want)

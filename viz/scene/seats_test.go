@@ -73,7 +73,7 @@ func TestACommitIsShownWhileALaterWriteIsInFlight(t *testing.T) {
 	p.until("the first commit", func() bool { return len(p.state.Nodes) > 0 && p.state.Node(1).Commit == 2 })
 	p.expect("x = 1 committed", "3 of 5 are enough")
 	p.view.Now += 3 * raft.Millisecond
-	p.expect("not x = 1 committed", "1 known, needs 3")
+	p.expect("not x = 1 committed", "1 counted, needs 3")
 }
 
 func TestSeatsInSpecialCases(t *testing.T) {
@@ -150,7 +150,7 @@ func TestALeaderInAMinorityHasSeatsAtEveryPosition(t *testing.T) {
 				"\npropose x=1 at "+leader+"\nrun 100ms").finish()
 			for _, size := range [][2]float32{{1000, 479}, {1000, 622}, {390, 332}} {
 				p.view.Width, p.view.Height = size[0], size[1]
-				if !p.says(fmt.Sprint(c.size, " known, needs 3")) {
+				if !p.says(fmt.Sprint(c.size, " counted, needs 3")) {
 					t.Errorf("%s has no seats on %v with the sides %s", leader, size, sides)
 				}
 			}
@@ -167,7 +167,7 @@ func TestATokenMovesIntoItsSeatAfterItHasArrived(t *testing.T) {
 		p.view.Wall += 16 * raft.Millisecond
 		return scene.Seated(p.draw(), 1)
 	}
-	for !p.says("2 known, needs 3") && p.stepInstant() {
+	for !p.says("2 counted, needs 3") && p.stepInstant() {
 		frame()
 	}
 	if got := frame(); got != "S1 _ _ | _ _" {
@@ -203,10 +203,10 @@ func TestAConfirmationNamesItsWrite(t *testing.T) {
 
 func TestALessonKeepsTheReasonForACount(t *testing.T) {
 	p := fiveServers(t, scene.LayoutRows, writeAndElection)
-	p.until("the first copy", func() bool { return p.view.Now > 300*raft.Millisecond && p.says("1 known, needs 3") })
+	p.until("the first copy", func() bool { return p.view.Now > 300*raft.Millisecond && p.says("1 counted, needs 3") })
 	p.expect("not z = 9 waits for a majority")
 	p.spotlight("S1")
-	p.expect("z = 9 waits for a majority", "1 known, needs 3")
+	p.expect("z = 9 waits for a majority", "1 counted, needs 3")
 }
 
 func TestTheSeatsOfACommitGoWhenACountedCopyIsLost(t *testing.T) {

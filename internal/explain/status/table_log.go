@@ -45,8 +45,8 @@ func (c on) committed() *assessment.Episode {
 // A leader's count of the copies of an entry.
 var (
 	CountsCopies = &Kind{name: "copies.known", about: OfServer, args: knownCopies,
-		short:  "{number} {copy|copies} known, needs {majority}",
-		detail: "{number} known, needs {majority}",
+		short:  "{number} counted, needs {majority}",
+		detail: "{number} counted, needs {majority}",
 		holds:  func(c on) bool { return c.collects() }}
 	AwaitsMajority = &Kind{name: "copies.awaitsMajority", about: OfServer, args: knownCopies,
 		long: "{entry} waits for a majority", short: "No majority yet",

@@ -22,7 +22,7 @@ type Seats struct {
 	// Decided is set once the server has won or committed. JustDecided is set for decisionTime
 	// after that.
 	Decided, JustDecided bool
-	// Caption has a title such as "x = 5", and a Detail such as "2 known, needs 3".
+	// Caption has a title such as "x = 5", and a Detail such as "2 counted, needs 3".
 	Caption Caption
 }
 
