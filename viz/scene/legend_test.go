@@ -141,4 +141,8 @@ func TestTheLegendHasPreVoteUnlessItIsOff(t *testing.T) {
 	p.expect("vote request", "not pre-vote")
 	p.header.Settings = trace.Settings{} // as on a live cluster
 	p.expect("pre-vote")
+
+	p = pausedAfter(t, "preVote on\n"+firstWrite) // three servers are drawn larger
+	p.view.Wall, p.view.Height = 1, 690
+	p.expect("pre-vote", "vote request", "vote")
 }

@@ -16,13 +16,13 @@ const (
 	markInternal // an empty entry that is not the first of its term
 	markTimer
 	markHeartbeat
+	markPreVote
 	markVoteRequest
 	markVote
 	markAcknowledgement
 	markYours
 	markBlocked
 	markLearner
-	markPreVote
 	markSnapshot
 	markDropped
 	markRefusal
