@@ -15,8 +15,9 @@
 // Finally, output.go sorts the shapes by layer and scales them.
 //
 // View and Picture are in device pixels. Everything between them is in units. A unit is a CSS
-// pixel, or up to two on a large canvas, and more under a lens. Only the layout needs a factor,
-// layout.spread, because a lens moves the servers apart by more than it enlarges the marks.
+// pixel, or up to two on a large canvas, and more under a lens. Only the layout and the lines of a
+// partition need a factor, layout.spread, because a lens moves the servers apart by more than it
+// enlarges the marks.
 //
 // # Adding a mark
 //
