@@ -31,6 +31,7 @@ func Build(dst *Picture, s *trace.State, view View) {
 	b.startFrame()
 	b.measureLoad()
 	b.findMismatches()
+	b.fitLogs()
 	b.applySpotlight()
 	b.toggle(&dst.traffic.rest, !v.Playing)
 	b.toggle(&dst.traffic.faded, b.somethingUnderWay())

@@ -134,7 +134,7 @@ func (l *drawnLog) checkNarrowWrites(p *Picture, report func(string, ...any)) {
 }
 
 // importantEntries returns the indexes that must have a cell: all if they fit, and otherwise as
-// many as certainly fit of those that seats count, the leader's newest write and the first conflict.
+// many as certainly fit of those that leaders count, the leader's newest write and the first conflict.
 func importantEntries(p *Picture, logs []drawnLog) (indexes []raft.Index) {
 	b, width := pen{p: p, say: &p.say, s: p.say.State, v: &p.view}, 2*p.places[0].log.hw
 	if len(p.mismatches) > 0 || slices.Max(p.pinned) > 0 {
@@ -169,9 +169,9 @@ func importantEntries(p *Picture, logs []drawnLog) (indexes []raft.Index) {
 			newest = i
 		}
 	}
-	wanted := []raft.Index{p.servers[p.lay.find(n.ID)].seats.Index}
+	wanted := []raft.Index{p.say.CountedEntry(n)}
 	for i := range p.servers {
-		wanted = append(wanted, p.servers[i].seats.Index)
+		wanted = append(wanted, p.say.CountedEntry(p.node(b.s, i)))
 	}
 	indexes = nil
 	for _, i := range append(wanted, newest, conflict) {

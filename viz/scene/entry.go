@@ -106,8 +106,11 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 	y, ticked := r.y, b.p.lay.style == lanes && c.committed > 0.6
 	if text != narration.EmptyText {
 		letter := b.say.Data(narration.Truncate(b.say.Unmarked(text), 1))
-		letter, _ = b.fit(2*r.hw, theme.TextSmall, true, letter)
-		if 2*r.hh < minTextCell || b.say.Label(c.entry()).Forms != nil {
+		if b.say.Label(c.entry()).Forms != nil {
+			letter = "±" // a configuration adds or removes servers
+		}
+		letter, _ = b.fit(2*r.hw-2, theme.TextSmall, true, letter)
+		if 2*r.hh < minTextCell {
 			letter = ""
 		}
 		if ticked && letter == "" && min(r.hw, r.hh) >= 5 {

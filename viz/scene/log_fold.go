@@ -37,7 +37,7 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	}
 	if partly {
 		rest := r.part(split, 1)
-		b.fillFold(rest, b.termsOf(&n.Log, committed+1, to), false)
+		b.fillFold(rest, runsOf(&n.Log, committed+1, to), false)
 		b.writeIn(rest, theme.TextSmall, ink, w.Number(narration.MoreOf, uint64(to-committed)))
 		to = committed
 	}
@@ -47,14 +47,16 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	if to <= committed {
 		ink = b.t.OnSolid
 	}
-	terms := b.termsOf(&n.Log, from, to)
-	_, solid := b.termColors(terms.bands[0])
+	runs := runsOf(&n.Log, from, to)
+	term, _ := n.Log.TermAt(from)
+	_, solid := b.termColors(term)
+	oneColour := len(runs) == 1 || b.hides(HideTerms)
 	// The bands of several terms already look like a stack.
-	for i := float32(0); i < 2 && terms.n == 1 && r.hw > 12 && (wide || !partly); i++ {
+	for i := float32(0); i < 2 && oneColour && r.hw > 12 && (wide || !partly); i++ {
 		b.box(r.left()+1, r.y, 0.8, r.hh*(0.6+0.2*i), 0.8, 0, solid)
 		r.x, r.hw = r.x+1.5, r.hw-1.5
 	}
-	b.fillFold(r, terms, to <= committed)
+	b.fillFold(r, runs, to <= committed)
 	switch {
 	case b.p.lay.style == cards && to <= committed:
 		b.writeIn(r, theme.TextSmall, ink, "committed", "…")
@@ -66,41 +68,24 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	}
 }
 
-// foldTerms lists the terms of a fold from left to right. If more than one term lies between the
-// first and the last, the middle band is term 0, which is grey.
-type foldTerms struct {
-	bands [3]raft.Term
-	n     int
+// runsOf returns the runs of equal terms that a range of entries overlaps.
+func runsOf(log *trace.Log, from, to raft.Index) []trace.Run {
+	first := sort.Search(len(log.Runs), func(i int) bool { return log.Runs[i].To >= from })
+	end := sort.Search(len(log.Runs), func(i int) bool { return log.Runs[i].From > to })
+	return log.Runs[first:max(first, end)]
 }
 
-// termsOf returns the terms of a range of entries.
-func (b *pen) termsOf(log *trace.Log, from, to raft.Index) foldTerms {
-	first, _ := log.TermAt(max(from, log.Base.Index))
-	last, _ := log.TermAt(to)
-	if first == last || b.hides(HideTerms) {
-		return foldTerms{[3]raft.Term{last}, 1}
-	}
-	runs := log.Runs
-	second := sort.Search(len(runs), func(i int) bool { return runs[i].Term > first })
-	switch {
-	case second+1 >= len(runs) || runs[second].Term >= last:
-		return foldTerms{[3]raft.Term{first, last}, 2}
-	case runs[second+1].Term == last:
-		return foldTerms{[3]raft.Term{first, runs[second].Term, last}, 3}
-	}
-	return foldTerms{[3]raft.Term{first, 0, last}, 3}
-}
-
-// fillFold fills an area with one band for each term. Each band overlaps the one to its right.
-func (b *pen) fillFold(r rect, terms foldTerms, committed bool) {
-	corner := b.corner(r)
-	for i := terms.n; i > 0; i-- {
-		fill, solid := b.termColors(terms.bands[i-1])
+// fillFold fills an area with one band for each run. Each band overlaps the one to its right. If
+// the bands would be too thin, it leaves out some between the first and the last.
+func (b *pen) fillFold(r rect, runs []trace.Run, committed bool) {
+	bands := min(len(runs), int(clamp(r.hw/2, 2, 12)))
+	for i := bands; i > 0; i-- {
+		fill, solid := b.termColors(runs[(i-1)*(len(runs)-1)/max(bands-1, 1)].Term)
 		if committed {
 			fill = solid
 		}
-		band := r.part(0, float32(i)/float32(terms.n))
-		b.fillRect(band, min(corner, band.hw), fill)
+		band := r.part(0, float32(i)/float32(bands))
+		b.fillRect(band, min(b.corner(r), band.hw), fill)
 	}
 }
 

@@ -32,8 +32,8 @@ func withTerms(servers int, terms raft.Term, entries raft.Index) *trace.State {
 
 func TestAFoldHasTheColoursOfItsTerms(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
-		// From right to left. Term 0 is grey, and stands for several terms.
-		for terms, bands := range map[raft.Term][]raft.Term{1: {1}, 2: {2, 1}, 3: {3, 2, 1}, 5: {5, 0, 1}} {
+		// From right to left.
+		for terms, bands := range map[raft.Term][]raft.Term{1: {1}, 2: {2, 1}, 3: {3, 2, 1}, 5: {5, 4, 3, 2, 1}} {
 			v := view(940, 575, 1)
 			v.Layout, v.Bodies = layout, &trace.Bodies{}
 			var p scene.Picture

@@ -33,7 +33,7 @@ func (b *pen) labelEntry(r rect, c cell) {
 	// The tick of the last entry can extend beyond its column. Without it, the entry before would
 	// look like the last committed one.
 	mayExtend := c.index > 1 && c.index == c.holder.Log.Last().Index
-	if (hasRoom || mayExtend) && c.committed > 0.6 && !c.skipped && !b.hides(HideCommit) {
+	if (hasRoom || mayExtend) && c.committed > 0.6 && !b.hides(HideCommit) {
 		b.tick(line.x+offset, line.y, 5.5, 1.6, b.t.Ink2)
 	}
 	if hasRoom && b.isVisitorsWrite(c) {

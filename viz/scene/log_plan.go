@@ -153,9 +153,9 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 	for _, m := range b.p.mismatches {
 		b.unfoldIfFits(w, plan, m.index, true)
 	}
-	b.unfoldIfFits(w, plan, b.p.servers[b.p.lay.find(current.ID)].seats.Index, true)
-	for i := range b.p.servers {
-		b.unfoldIfFits(w, plan, b.p.servers[i].seats.Index, true)
+	b.unfoldIfFits(w, plan, b.say.CountedEntry(current), true)
+	for i := range b.p.places { // a deposed leader may be counting too
+		b.unfoldIfFits(w, plan, b.say.CountedEntry(b.p.node(b.s, i)), true)
 	}
 	last := current.Log.Last().Index
 	newest := last

@@ -17,7 +17,6 @@ var steps = [...]step{
 	{networkLayer, (*pen).drawVisitor},
 	{networkLayer, (*pen).drawRoutes},
 	{serverLayer, (*pen).placeSeats}, // a header shows the count if the seats do not fit
-	{serverLayer, (*pen).fitLogs},    // an entry that the seats count is not folded
 	{serverLayer, (*pen).drawServers},
 	{serverLayer, (*pen).drawTracks},
 	{serverLayer, (*pen).drawRule},

@@ -32,6 +32,11 @@ func (t *Narrator) TallyOf(n *trace.NodeState) Tally {
 	return Tally{}
 }
 
+// CountedEntry returns the index of the entry whose copies a leader counts, or 0.
+func (t *Narrator) CountedEntry(n *trace.NodeState) raft.Index {
+	return t.leaderCount(n).Entry.Index
+}
+
 // votesOf counts the answers to a campaign. The two halves of a joint configuration share one row.
 func (t *Narrator) votesOf(s *assessment.Server) Tally {
 	c := Tally{Yes: s.Votes.New.Yes, No: s.Refusals.New.Yes, Of: len(s.Config.Voters),
