@@ -107,15 +107,24 @@ func (b *pen) hasWideCells() bool { return !b.say.Annotated && b.p.lay.style == 
 
 // labelWidth returns the width of a column that fits a range of indexes, or else "≤" and its end.
 func (b *pen) labelWidth(from, to raft.Index, d density) float32 {
-	text := b.say.Span(from, to)
+	characters := digitCount(to)
 	if d >= tight {
-		text = b.say.Around("≤", uint64(to), "")
+		characters++
+	} else if from < to {
+		characters += digitCount(from) + 1
 	}
 	padding := float32(8)
 	if b.p.lay.style == cards { // the label is above the fold
 		padding = 4.5
 	}
-	return b.width(text, theme.TextSmall, false) + padding + columnGap
+	return characters*b.width("0", theme.TextSmall, false) + padding + columnGap
+}
+
+func digitCount(i raft.Index) (n float32) {
+	for n = 1; i >= 10; i /= 10 {
+		n++
+	}
+	return n
 }
 
 // layOut fills w with the columns of a plan, and reports whether they fit.

@@ -141,7 +141,7 @@ func (b *pen) unfoldAll(w *window, plan *columnPlan) bool {
 	for _, m := range b.p.mismatches {
 		all.unfold(m.index)
 	}
-	fits := b.layOut(w, &all, snug) || b.hasWideCells() && b.layOut(w, &all, tight)
+	fits := b.layOut(w, &all, tight) && (b.hasWideCells() || b.layOut(w, &all, snug))
 	if fits {
 		*plan = all
 	}
