@@ -106,6 +106,13 @@ func (l *drawnLog) checkRanges(report func(string, ...any)) {
 	if base > 0 && l.snapshot < 15 || l.snapshot > l.first+0.1 {
 		report("has a snapshot that ends at %.0f, and entries from %.0f", l.snapshot, l.first)
 	}
+	last := l.Log.Last().Index
+	if _, shown := l.entries[last]; !shown && last > base && len(l.texts) > 0 &&
+		!slices.ContainsFunc(l.texts, func(s Shape) bool {
+			return strings.HasSuffix(s.Text, fmt.Sprint(last)) || s.Text[0] == '+' || s.Text == "…"
+		}) {
+		report("does not name its last index, %d", last)
+	}
 	for _, text := range l.texts {
 		m := indexRange.FindStringSubmatch(text.Text)
 		if m == nil || strings.Contains(text.Text, "members") {
@@ -150,7 +157,7 @@ func importantEntries(p *Picture, logs []drawnLog) (indexes []raft.Index) {
 		case class >= dataIndex:
 			needed += max(56*b.cellWeight(i), b.columnNeeds(i))
 		case b.classify(i+1) != unheldIndex || i == p.last: // the end of a snapshot
-			needed += 50
+			needed += snapshotCell
 		}
 		if conflict == 0 && b.classify(i) == contestedIndex {
 			conflict = i

@@ -14,26 +14,28 @@
 // (log_plan.go). It then runs the steps that steps.go lists, each of which draws one kind of mark.
 // Finally, output.go sorts the shapes by layer and scales them.
 //
-// View and Picture are in device pixels. Everything between them is in units. A unit is a CSS
-// pixel, or up to two on a large canvas, and more under a lens. Only the layout and the lines of a
-// partition need a factor, layout.spread, because a lens moves the servers apart by more than it
-// enlarges the marks.
+// View and Picture use device pixels, and all drawing code uses logical units. A unit is one CSS
+// pixel, up to two on a large canvas, and more if the user zooms in with a Lens. Zooming moves the
+// servers apart by more than it enlarges the marks, so the layout and the lines of a partition
+// also multiply their sizes by layout.spread.
 //
 // # Adding a mark
 //
+// A mark is one drawn item, such as a label or an icon.
+//
 //  1. Get the text from package narration, and the colours and font sizes from package theme.
-//  2. Write a method of pen, in a file for that mark. Draw with the shapes of pen.go, in plain
-//     numbers. Use fit to choose a text that fits into a width. Do not allocate.
-//  3. If the mark has no fixed position, search for one with placeLabel or nearestVacant, and leave
-//     it out if there is none. Call reserve with its area, so that later marks avoid it.
+//  2. Write a method of pen, in a file for that mark. Draw with the shapes of pen.go, and give
+//     sizes in units, unscaled. Use pen.fit to choose a text for a width. Do not allocate.
+//  3. If the mark has no fixed position, search with pen.placeLabel or pen.nearestVacant, and skip
+//     it if no space is free. Call pen.reserve with its area, so that later marks avoid it.
 //  4. Add the method to steps. Its position in the list decides which marks get space before it.
 //     Its layer decides which marks it covers. The two are independent.
-//  5. If it can be clicked, call shows or showsArea before its shapes, and done after them.
+//  5. If it can be clicked, call pen.shows or pen.showsArea before drawing it, and pen.done after.
 //  6. If it is a symbol without words, name it in marks.go, draw its sample in icons.go, and call
-//     mark with its area. The legend and the tooltip then explain it.
-//  7. To animate it, keep a value in serverView, and ease it with toggle or approach.
+//     pen.mark with its area. The legend and the tooltip then explain it.
+//  7. To animate it, keep a value in serverView, and ease it with pen.toggle or pen.approach.
 //
-// TestPicturesOfRandomRunsAreTrueAndLegible then checks that it covers no text on any stage.
+// TestPicturesOfRandomRunsAreTrueAndLegible then checks that it covers no text at any size.
 //
 // # Files
 //

@@ -91,7 +91,8 @@ func (b *pen) drawEntry(r rect, c cell) {
 	}
 }
 
-// inkAt returns the colour of a text at a height in an entry, from 0 (bottom) to 1 (top).
+// inkAt returns the text colour at a height in an entry. The height is 0 at the bottom, and 1 at
+// the top.
 func (b *pen) inkAt(c cell, height float32) theme.Color {
 	if c.committed > height {
 		return b.t.OnSolid
@@ -99,42 +100,46 @@ func (b *pen) inkAt(c cell, height float32) theme.Color {
 	return b.t.Ink
 }
 
-// writeNarrow labels an entry that is too narrow for its command. An empty entry gets a dash. Its
-// term goes below if it fits, except in the course, whose readers would take it for an index. A
-// write gets its first letter, and no term, which would look like the value of that key.
+// writeNarrow labels an entry that is too narrow for its command. An empty entry gets a dash, a
+// configuration gets "±", and a write gets its first letter. The term goes below if it fits, except
+// in the course, whose readers would take it for an index.
 func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
-	y, ticked := r.y, b.p.lay.style == lanes && c.committed > 0.6
-	if text != narration.EmptyText {
-		letter := b.say.Data(narration.Truncate(b.say.Unmarked(text), 1))
-		if b.say.Label(c.entry()).Forms != nil {
-			letter = "±" // a configuration adds or removes servers
+	w, y, ticked := b.say, r.y, b.p.lay.style == lanes && c.committed > 0.6
+	letter, term := "", w.Number(narration.Plain, uint64(c.term))
+	if w.Label(c.entry()).Forms != nil {
+		letter = "±"
+	} else if text != narration.EmptyText { // a bare number would look like the value of the key
+		letter = w.Data(narration.Truncate(w.Unmarked(text), 1))
+		term = w.Data(w.Pair("t", "", term))
+	}
+	term, _ = b.fit(2*r.hw-2.4, theme.TextSmall, false, term)
+	hasTerm := term != "" && r.hh >= 14 && w.Annotated && w.EntryTerm(c.entry()) != ""
+	if hasTerm {
+		y -= 6
+		b.text(r.x, r.y+7, theme.TextSmall, Centred, b.inkAt(c, 0.3), term)
+	}
+	if letter == "" {
+		// Mark a committed empty entry too, or the commit index would appear one too low.
+		if ticked && c.index > 1 && r.hh >= 9 {
+			b.tick(r.x, y-4, 4, 1.4, ink)
+			y += 4
 		}
-		letter, _ = b.fit(2*r.hw-2, theme.TextSmall, true, letter)
-		if 2*r.hh < minTextCell {
-			letter = ""
-		}
-		if ticked && letter == "" && min(r.hw, r.hh) >= 5 {
-			b.tick(r.x, y, 4.5, 1.5, ink)
-		} else if ticked && r.hh >= 11 {
-			y -= 5
-			b.tick(r.x, y+11, 4.5, 1.5, ink)
-		}
-		b.bold(r.x, y, theme.TextSmall, Centred, ink, letter)
+		half := min(3.5, 0.5*r.hw)
+		b.line(r.x-half, y, r.x+half, y, 1.6, ink)
 		return
 	}
-	term, size := b.fit(2*r.hw-4, theme.TextSmall, false,
-		b.say.Number(narration.Plain, uint64(c.term)))
-	if term != "" && r.hh >= 14 && b.say.Annotated && b.say.EntryTerm(c.entry()) != "" {
-		y -= 6
-		b.text(r.x, r.y+7, size, Centred, b.inkAt(c, 0.3), term)
+	letter, _ = b.fit(2*r.hw-2, theme.TextSmall, true, letter)
+	if letter == "" || 2*r.hh < minTextCell {
+		if ticked && min(r.hw, r.hh) >= 5 {
+			b.tick(r.x, y, 4.5, 1.5, ink)
+		}
+		return
 	}
-	// Mark a committed empty entry too, or the commit index would appear one too low.
-	if ticked && c.index > 1 && r.hh >= 9 {
-		b.tick(r.x, y-4, 4, 1.4, ink)
-		y += 4
+	if ticked && !hasTerm && r.hh >= 11 {
+		y -= 5
+		b.tick(r.x, y+11, 4.5, 1.5, ink)
 	}
-	half := min(3.5, 0.5*r.hw)
-	b.line(r.x-half, y, r.x+half, y, 1.6, ink)
+	b.bold(r.x, y, theme.TextSmall, Centred, ink, letter)
 }
 
 // fillEntry draws the box of an entry. It fills from the bottom, first pale and then solid.
@@ -162,8 +167,10 @@ func (b *pen) fillEntry(r rect, c cell) {
 
 // neededWidth returns the width of a column in which no text of an entry is truncated.
 func (b *pen) neededWidth(c cell) float32 {
-	if b.say.Label(c.entry()).Forms != nil {
+	if isConfig := b.say.Label(c.entry()).Forms != nil; isConfig && b.p.lay.style == cards {
 		return b.cellWeight(c.index) * b.cellWidth()
+	} else if isConfig {
+		return 0 // a lane is wide enough for a narrower form of its label
 	}
 	text := b.say.EntryText(c.entry())
 	width := b.width(text, theme.TextSmall, true)

@@ -70,7 +70,7 @@ type contents struct {
 	logs, values bool
 	facts        bool // some server reports its process, port or name
 	legend       bool
-	shortRoles   bool // no server can be a pre-candidate, and all are members
+	firstScreen  bool // its servers have no roles with long names, such as pre-candidate
 	visitor      bool
 	cuts         bool // some link is cut
 	sides        bool // the sides of a partition are labelled
@@ -91,7 +91,8 @@ func (p *Picture) contentsOf(s *trace.State, v *View) contents {
 	c.roleWidth = max(p.textWidth("Pre-candidate", theme.TextSmall, false),
 		p.textWidth("Not a member", theme.TextSmall, false))
 	settings := &v.Assessment.Settings
-	c.shortRoles = settings.Known && !settings.PreVote && len(p.Config.Voters) == len(s.Nodes)
+	c.firstScreen = v.Spotlight.You && v.Hidden&HideCaptions == 0 && settings.Known &&
+		!settings.PreVote
 	c.cuts = slices.ContainsFunc(s.Links, func(l trace.LinkState) bool { return l.Link.Cut })
 	if c.subjects&narration.SubjectSerials != 0 || v.hasLongReceipt() {
 		c.statusWidth += 36 // the receipts have serial numbers, name servers, or mention a retry

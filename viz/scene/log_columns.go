@@ -14,7 +14,7 @@ const maxColumns = 64
 // Widths in units, each including the gap after the column.
 const (
 	columnGap    = 3
-	sliverWidth  = 17
+	sliverWidth  = 18
 	narrowCell   = 50  // it still fits a short write or "empty", and a term
 	snapshotCell = 70  // it fits the word "snapshot"
 	maxSnapshot  = 240 // a snapshot grows up to this width if there is space left
@@ -72,7 +72,7 @@ func (w *window) edge(i raft.Index) float32 {
 	return mix(left.right, own.right, float32(i-left.to)/float32(max(own.to-left.to, 1)))
 }
 
-// density says how much the columns give up in order to fit.
+// density says how much detail the columns drop to fit the available width.
 type density uint8
 
 const (
@@ -164,7 +164,7 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 	}
 	if folded > from || folded == from && b.classify(from) == unheldIndex {
 		width := b.labelWidth(from, folded, d)
-		if d == roomy && from == 1 && b.classify(folded) == unheldIndex {
+		if d <= snug && from == 1 && b.classify(folded) == unheldIndex {
 			width = max(width, snapshotCell)
 		} else if d == roomy {
 			width = max(width, clamp(plan.width/5.5, 22, 58))

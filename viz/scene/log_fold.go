@@ -35,11 +35,15 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	} else if onCard {
 		b.labelFold(r, from, to)
 	}
+	named := to
 	if partly {
 		rest := r.part(split, 1)
 		b.fillFold(rest, runsOf(&n.Log, committed+1, to), false)
 		b.writeIn(rest, theme.TextSmall, ink, w.Number(narration.MoreOf, uint64(to-committed)))
 		to = committed
+		if wide { // only then does the rest have room for its own label
+			named = committed
+		}
 	}
 	if partly || wide && b.racing() { // the width must not change in every frame
 		r = r.part(0, split)
@@ -64,7 +68,8 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 		b.writeIn(r, theme.TextSmall, ink, "…")
 	case wide && to <= committed && b.writeLines(r, ink, w.Span(from, to), "committed"):
 	default: // the log of a lane can end before the range that the ruler shows
-		b.writeIn(r, theme.TextSmall, ink, w.Span(from, to), w.Around("≤", uint64(to), ""), "…")
+		b.writeIn(r, theme.TextSmall, ink, w.Span(from, named), w.Around("≤", uint64(named), ""),
+			"…")
 	}
 }
 

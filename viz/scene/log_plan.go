@@ -9,6 +9,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/internal/narration"
 )
 
 const (
@@ -64,7 +65,7 @@ func (b *pen) survey() (plan columnPlan, current *trace.NodeState) {
 		if !n.Known {
 			continue
 		}
-		// A snapshot needs no column of its own if only longer snapshots have its next entry.
+		// A column must end with the snapshot, unless all other logs have compacted the next entry.
 		if base := n.Log.Base.Index; base == plan.last || b.classify(base+1) != unheldIndex {
 			plan.base = earlier(plan.base, base)
 		}
@@ -166,11 +167,20 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 	if newest == current.Log.Base.Index {
 		newest = 0
 	}
-	for _, i := range [...]raft.Index{newest, plan.conflict, b.visitorsWrite(current)} {
+	for _, i := range [...]raft.Index{newest, plan.conflict, last, b.visitorsWrite(current)} {
 		b.unfoldIfFits(w, plan, i, true)
 	}
-	for _, end := range [...]raft.Index{last, plan.last} {
-		for i := end; i > 0 && end-i < searchDepth && b.classify(i) != unheldIndex; i-- {
+	// Entries that differ between the logs say more than those that they share.
+	for i := range b.p.places {
+		n := b.p.node(b.s, i)
+		end := n.Log.Last()
+		matters := facts.Running(n) || !b.v.Assessment.Leader.Runs() // any log may yet win
+		if matters && end != n.Log.Base && !narration.Holds(current, end.Index, end.Term) {
+			b.unfoldIfFits(w, plan, end.Index, false)
+		}
+	}
+	for _, span := range [...][2]raft.Index{{cmp.Or(plan.conflict, last), last}, {1, plan.last}} {
+		for i := span[1]; i >= max(span[0], 1) && span[1]-i < searchDepth; i-- {
 			if b.classify(i) >= dataIndex && !b.unfoldIfFits(w, plan, i, false) {
 				break
 			}
@@ -195,10 +205,14 @@ func (b *pen) unfoldIfFits(w *window, plan *columnPlan, i raft.Index, important 
 			wider.base = 0
 		}
 		fits = b.layOut(w, &wider, roomy)
-		// The font of a card is the same in snug cells. They leave room for a snapshot.
+		// Otherwise try snug cells. On a card, they must leave room for a snapshot. In a lane, they
+		// have a smaller font, so they are used only to fill a large gap.
 		if !fits && b.p.lay.style == cards {
 			fits = b.layOut(w, &wider, snug) && b.layOut(w, &wider, tight) &&
 				w.width()+b.labelWidth(1, plan.last, snug) <= plan.width
+		} else if !fits {
+			b.layOut(w, plan, roomy)
+			fits = w.width()+2*narrowCell <= plan.width && b.layOut(w, &wider, snug)
 		}
 	}
 	return fits && plan.unfold(i)

@@ -10,7 +10,7 @@ import (
 // The most important messages between servers are drawn as words (message_pill.go), entries as
 // cells (message_entry.go), and the rest as icons.
 
-// drawPaths draws the lines along which words and cells move.
+// drawPaths draws the lines along which labelled messages and entries travel.
 func (b *pen) drawPaths() {
 	if b.p.lay.style == cards { // like the links, these lines pass behind other cards
 		b.layer = networkLayer

@@ -33,8 +33,9 @@ const (
 	// Disruption: Server stopped leading because of Term, which Peer had reached while it was cut
 	// off. If Removed is set, Peer began Term although it was no longer a member.
 	Disruption
-	// Resignation: Server stopped leading because Peer was in the later Term. Unheard is set if
-	// that was a Disruption by a member. If Peer is 0, Server led Term and heard from no majority.
+	// Resignation: Server stopped leading. If Peer is 0, it heard from no majority, and Term is the
+	// term that it led. Otherwise it saw Peer's higher Term, and Unheard is set if Peer is a member
+	// that campaigned because it could not hear the leader.
 	Resignation
 	// Incident is the last fault or repair; see IncidentKind. Peer led Term before it, and Last was
 	// the end of Server's log.

@@ -224,7 +224,8 @@ func (h *History) findDisruption(k uint64, at raft.Time, leader *trace.NodeState
 	}
 }
 
-// deposed records the Resignation for a StepDown, after findDisruption has examined it.
+// deposed records why a leader has stepped down, as a Resignation. The caller must first call
+// findDisruption for the same event.
 func (h *History) deposed(k uint64, at raft.Time, e Episode) {
 	if d := h.cluster[Disruption].latest(); d.ordinal == k && d.Peer != 0 && !d.Removed {
 		e.Peer, e.Unheard = d.Peer, true

@@ -26,7 +26,8 @@ func (a *Assessment) assessLateCommits(state *trace.State) {
 			l.CommitsLate = true
 			continue
 		}
-		// A leader counts copies only for entries of its own term. The first has the most copies.
+		// A leader counts copies only for entries of its own term. The oldest one that is not
+		// committed has the most copies, so it would commit first.
 		next := l.At(max(l.Commit+1, l.First(l.Term)))
 		l.CommitsLate = next.Term == l.Term && a.Count(l.Config, func(voter *Server) bool {
 			return l.Match(voter.ID) >= next.Index || a.mayAcknowledge(state, voter, l, next)

@@ -18,7 +18,7 @@ type Side struct {
 	// StrandedLeader is set if one of its servers leads without reaching a majority. With one-way
 	// cuts, another server of the side can still reach one.
 	StrandedLeader bool
-	// CommitsLate is set if Server.CommitsLate is set for one of its servers.
+	// CommitsLate is set if a leader on this side may still commit; see Server.CommitsLate.
 	CommitsLate bool
 }
 

@@ -32,7 +32,8 @@ func (l *Log) examples() []history {
 	return l.requests[:n]
 }
 
-// HasExamples reports whether the run is the one that the web UI starts with.
+// HasExamples reports whether the run has example writes. Only the run that the web UI starts
+// with has them.
 func (l *Log) HasExamples() bool { return len(l.examples()) > 0 }
 
 // isExample reports whether an event starts an attempt of an example write.

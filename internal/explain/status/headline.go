@@ -140,7 +140,7 @@ func (a *Answer) FactsHold(now *assessment.Assessment) bool {
 	return len(a.Facts) > 0 && !slices.ContainsFunc(a.Facts, changed)
 }
 
-// unchanged reports whether a statement is true at another moment, in the same words.
+// unchanged reports whether a statement still holds in now, and its text would be the same.
 func (s *Statement) unchanged(now *assessment.Assessment) bool {
 	again := s.Again(now)
 	return again.Kind != nil && again.Wording(nil) == s.Wording(nil)

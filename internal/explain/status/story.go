@@ -57,9 +57,9 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 // resignationKinds say why a leader has stepped down.
 var resignationKinds = []*Kind{ForcedElection, SawHigherTerm, LostMajority}
 
-// partitionStory says why a leader has stepped down since the last cut or repair, and why terms
-// rise. It reports whether either has happened. Both stay until the next incident, so that a
-// visitor who was watching the servers can still read them.
+// partitionStory explains two things that can follow a cut or a repair: a leader that steps down,
+// and terms that rise. It reports whether it has explained either. The text stays until the next
+// fault or repair, so that a visitor who was watching the servers can still read it.
 func (b *builder) partitionStory() bool {
 	a := b.a
 	resignation := First(a, cluster, resignationKinds...)

@@ -140,7 +140,8 @@ func (f *future) neverCommits(matches func(raft.NodeID) bool) bool {
 	return !f.within(never, func() bool { return slices.ContainsFunc(f.confirmedBy, matches) })
 }
 
-// commitsNothing is like neverCommits, but also covers the entries that are already in a log.
+// commitsNothing reports whether the matching servers commit no further entry, new or already in a
+// log. neverCommits considers only new entries.
 func (f *future) commitsNothing(matches func(raft.NodeID) bool) bool {
 	return f.neverCommits(matches) && !slices.ContainsFunc(f.committedBy, matches)
 }
