@@ -140,6 +140,9 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 		b.tick(r.x, y+11, 4.5, 1.5, ink)
 	}
 	b.bold(r.x, y, theme.TextSmall, Centred, ink, letter)
+	if c.skipped {
+		b.line(r.x-6, y+3, r.x+6, y-3, 1.5, ink)
+	}
 }
 
 // fillEntry draws the box of an entry. It fills from the bottom, first pale and then solid.

@@ -27,8 +27,8 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	partly, split := from <= committed && committed < to, max(1-3/r.hw, 0.5)
 	if wide {
 		split = 1 - 17/r.hw
-	} else if b.p.lay.style == cards { // the range is in the index line, and needs no room here
-		split = 0.55
+	} else if b.p.lay.style == cards && r.hw >= 22 { // the range is in the index line instead
+		split = 1 - 10/r.hw
 	}
 	if onCard := b.p.lay.style == cards; onCard && wide && partly { // the rest has its own label
 		b.labelFold(r, from, committed)

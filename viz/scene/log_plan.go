@@ -209,7 +209,7 @@ func (b *pen) unfoldIfFits(w *window, plan *columnPlan, i raft.Index, important 
 		// have a smaller font, so they are used only to fill a large gap.
 		if !fits && b.p.lay.style == cards {
 			fits = b.layOut(w, &wider, snug) && b.layOut(w, &wider, tight) &&
-				w.width()+b.labelWidth(1, plan.last, snug) <= plan.width
+				(wider.base > 0 || w.width()+b.labelWidth(1, plan.last, snug) <= plan.width)
 		} else if !fits {
 			b.layOut(w, plan, roomy)
 			fits = w.width()+2*narrowCell <= plan.width && b.layOut(w, &wider, snug)

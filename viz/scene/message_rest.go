@@ -58,9 +58,11 @@ func (b *pen) vacantAlong(t float32, at func(t float32) (rect, bool)) (rect, boo
 // it tries one with a single line of text.
 func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 	stack := stackShift / 2 * float32(min(c.last-c.first, 2))
+	path := c.path
+	path.srcDoor, path.dstDoor = Point{}, Point{} // at rest, it is recognized by its link
 	for _, maxHeight := range [...]float32{b.p.lay.h, minTextCell + 0.1} {
 		at := func(t float32) (rect, bool) {
-			r := c.path.at(t)
+			r := path.at(t)
 			r.hw, r.hh = max(r.hw, c.path.size.hw), min(r.hh, maxHeight/2)
 			whole := rect{r.x - stack, r.y - stack/2, r.hw + stack, r.hh + stack/2}
 			return whole, !b.amongEntries(r, c.from) && !b.p.onPartition(whole)

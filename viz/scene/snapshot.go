@@ -182,7 +182,7 @@ func (b *pen) drawBlock(r rect, title, text string) {
 	first, firstSize := b.fit(width, size, false, title)
 	second, size := b.fit(width, size, true, text)
 	if r.hh < 14 || first == "" || second == "" {
-		b.writeIn(r, theme.TextSmall, b.t.Card, title, text, "…")
+		b.writeIn(r, theme.TextSmall, b.t.Card, b.say.Pair(title, " ", text), title, text, "…")
 		return
 	}
 	b.text(r.x, r.y-0.58*size, firstSize, Centred, b.t.Card, title)
