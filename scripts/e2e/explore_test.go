@@ -27,18 +27,20 @@ const exploreControls = `[...document.querySelectorAll("a[href], button, input, 
 	.map(e => e.matches("transport-bar [data-act], .track") ? "playback" : e.innerText.trim())`
 
 // frameEdges is a script that returns the panel edges that all parts of the page share. On a landscape
-// phone, the side column is narrower in Explore, so that its stage has half of the window.
+// phone, the side column is narrower in Explore, so that its stage has half of the window. On an upright
+// phone, the first screen's stage is taller, because its card needs less space.
 const frameEdges = `(() => {
 	const box = selector => document.querySelector(selector).getBoundingClientRect();
-	const { x, y, width, height } = box("#stage");
+	const { x, y, width } = box("#stage");
 	return JSON.stringify([box("page-header"), box("[data-part=build]"), box("page-header .language"),
-		x, y, innerHeight >= 500 && width, innerWidth < innerHeight && height]);
+		x, y, innerHeight >= 500 && width]);
 })()`
 
 func TestExploreKeepsTheFrameAndHasFewControls(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?course")
 	frames := map[[2]int]string{}
+	uprightHeights := map[string]int{} // of the stage, by part
 	atEachSize := func(part string, check func(size [2]int)) {
 		for _, size := range [][2]int{{360, 740}, {844, 390}, {1366, 625}} {
 			b.size(size[0], size[1], 1)
@@ -48,6 +50,9 @@ func TestExploreKeepsTheFrameAndHasFewControls(t *testing.T) {
 				t.Errorf("%v: the frame of %s is\n%s, want\n%s", size, part, got, want)
 			}
 			frames[size] = got
+			if size[0] < size[1] {
+				uprightHeights[part] = eval[int](b, `document.querySelector("#stage").clientHeight`)
+			}
 			check(size)
 		}
 	}
@@ -70,6 +75,9 @@ func TestExploreKeepsTheFrameAndHasFewControls(t *testing.T) {
 		b.is(fmt.Sprint("the stage has half of ", size), `(stage => 2 * stage.clientWidth
 			* stage.clientHeight >= document.body.clientWidth * innerHeight)(document.querySelector("#stage"))`)
 	})
+	if h := uprightHeights; h["Explore"] != h["the course"] || h["the first screen"] < h["the course"] {
+		t.Errorf("on an upright phone, the heights of the stage are %v", h)
+	}
 
 	b.click("tab-set [data-name=Logs]")
 	b.click("time-line button")
