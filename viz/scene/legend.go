@@ -93,7 +93,7 @@ func (b *pen) drawLegend() {
 	for m := markLost; m < markCrown && area.hw > 0; m++ {
 		if marks.has(m) && x+b.nameWidth(m) <= end {
 			b.drawNamed(m, x, area.y)
-			x += b.nameWidth(m) + 8
+			x += b.nameWidth(m) + 10
 		}
 	}
 	if text == "" || area.hw == 0 && !b.vacant(button) {

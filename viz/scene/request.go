@@ -50,7 +50,7 @@ func (b *pen) requestArea(pl *Place) rect {
 func (b *pen) drawRequests() {
 	p := b.p
 	for i, r := range p.requests {
-		if first := len(p.Shapes); r.newest != nil {
+		if first := len(p.drafts); r.newest != nil {
 			b.drawRequest(&p.places[i], r)
 			b.fade(first, max(b.fresh(r.newest), p.traffic.rest))
 		}

@@ -71,3 +71,26 @@ func TestRequestsInAGrid(t *testing.T) {
 		t.Error("the other two requests are not counted")
 	}
 }
+
+func TestAFadingRequestFadesNothingElse(t *testing.T) {
+	s, v := example.Calm(3), view(940, 575, 1)
+	s.Requests = []trace.Request{{Node: 1, Op: "put", Key: "x", Value: "1", Taken: true,
+		Outcome: raft.OutcomeOK, EndAt: v.Now}}
+	faded := 0
+	for range 100 {
+		var p scene.Picture
+		v.Now += 10 * raft.Millisecond
+		scene.Build(&p, s, v)
+		for _, shape := range p.Shapes {
+			isRequest := shape.Spot >= 0 && p.Spots[shape.Spot].Target.Kind == scene.TargetRequest
+			if isRequest && shape.Color.A < 255 {
+				faded++
+			} else if (shape.Kind == scene.Stage || shape.Text == "Leader") && shape.Color.A < 255 {
+				t.Fatalf("at %v, the %v %q has faded", v.Now, shape.Kind, shape.Text)
+			}
+		}
+	}
+	if faded == 0 {
+		t.Error("the request does not fade")
+	}
+}
