@@ -70,7 +70,7 @@ type contents struct {
 	logs, values bool
 	facts        bool // some server reports its process, port or name
 	legend       bool
-	firstScreen  bool // its servers have no roles with long names, such as pre-candidate
+	shortRoles   bool // the headers need no room for "Pre-candidate" or "Not a member"
 	visitor      bool
 	cuts         bool // some link is cut
 	sides        bool // the sides of a partition are labelled
@@ -91,8 +91,11 @@ func (p *Picture) contentsOf(s *trace.State, v *View) contents {
 	c.roleWidth = max(p.textWidth("Pre-candidate", theme.TextSmall, false),
 		p.textWidth("Not a member", theme.TextSmall, false))
 	settings := &v.Assessment.Settings
-	c.firstScreen = v.Spotlight.You && v.Hidden&HideCaptions == 0 && settings.Known &&
-		!settings.PreVote
+	// Only the first screen narrows its headers. It lights the visitor's card and no receipt.
+	likeFirstScreen := v.Spotlight.You && len(v.Spotlight.Receipts) == 0 &&
+		v.Hidden&HideCaptions == 0
+	c.shortRoles = likeFirstScreen && settings.Known && !settings.PreVote &&
+		len(p.Config.Voters) == len(s.Nodes)
 	c.cuts = slices.ContainsFunc(s.Links, func(l trace.LinkState) bool { return l.Link.Cut })
 	if c.subjects&narration.SubjectSerials != 0 || v.hasLongReceipt() {
 		c.statusWidth += 36 // the receipts have serial numbers, name servers, or mention a retry

@@ -111,7 +111,7 @@ func (l *layout) divideLane(w, badge float32, hasBrackets bool) (header, aside, 
 		return header, 0, max(0.5*traffic, minTraffic-5)
 	case w >= asideLane && (l.shows.values && l.shows.logs || l.shows.facts):
 		return header, 0.18 * w, 0.8 * traffic
-	case w < narrowCanvas && l.shows.firstScreen: // the messages get what the roles do not need
+	case w < narrowCanvas && l.shows.shortRoles: // the messages get what the roles do not need
 		return header - shortRoleSaving, 0, max(traffic, min((w-300)/2, 44)) + shortRoleSaving
 	}
 	return header, 0, max(traffic, min((w-300)/2, 44))
