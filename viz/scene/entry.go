@@ -106,7 +106,7 @@ func (b *pen) inkAt(c cell, height float32) theme.Color {
 func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 	w, y, ticked := b.say, r.y, b.p.lay.style == lanes && c.committed > 0.6
 	letter, term := "", w.Number(narration.Plain, uint64(c.term))
-	if w.Label(c.entry()).Forms != nil {
+	if b.isConfig(c) {
 		letter = "±"
 	} else if text != narration.EmptyText { // a bare number would look like the value of the key
 		letter = w.Data(narration.Truncate(w.Unmarked(text), 1))
@@ -168,12 +168,16 @@ func (b *pen) fillEntry(r rect, c cell) {
 	b.outlineRect(r, corner, min(mix(1.6, 1, c.saved), r.hw/2), solid)
 }
 
+// isConfig reports whether an entry is known to be a configuration.
+func (b *pen) isConfig(c cell) bool { return b.say.Label(c.entry()).Forms != nil }
+
 // neededWidth returns the width of a column in which no text of an entry is truncated.
 func (b *pen) neededWidth(c cell) float32 {
-	if isConfig := b.say.Label(c.entry()).Forms != nil; isConfig && b.p.lay.style == cards {
-		return b.cellWeight(c.index) * b.cellWidth()
-	} else if isConfig {
-		return 0 // a lane is wide enough for a narrower form of its label
+	if b.isConfig(c) {
+		if b.p.lay.style == cards {
+			return b.cellWeight(c.index) * b.cellWidth()
+		}
+		return 0 // in a lane, a configuration uses a shorter label instead of a wider column
 	}
 	text := b.say.EntryText(c.entry())
 	width := b.width(text, theme.TextSmall, true)

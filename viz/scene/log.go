@@ -21,7 +21,7 @@ func (b *pen) columnRect(place, c int) rect {
 		return area.part(0, min(36/max(area.hw, 1), 1))
 	}
 	left, gap := w.before(c).right, float32(columnGap)
-	if w.tight {
+	if w.narrowGaps {
 		gap = narrowColumnGap
 	}
 	return rectAt(area.left()+left, area.top(), max(w.cols[c].right-left-gap, 0.5), 2*area.hh)

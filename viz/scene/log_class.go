@@ -25,10 +25,13 @@ type classified struct {
 	needs  float32 // the result of columnNeeds; 0 until it is called
 }
 
-func (b *pen) classify(i raft.Index) indexClass {
+func (b *pen) classify(i raft.Index) indexClass { return b.classified(i).class }
+
+// classified returns the cached facts about index i, and computes them if they are missing.
+func (b *pen) classified(i raft.Index) *classified {
 	cached := &b.p.classes[i%raft.Index(len(b.p.classes))]
 	if cached.index == i {
-		return cached.class
+		return cached
 	}
 	*cached = classified{index: i}
 	var first raft.Term
@@ -49,13 +52,12 @@ func (b *pen) classify(i raft.Index) indexClass {
 			cached.class = contestedIndex
 		}
 	}
-	return cached.class
+	return cached
 }
 
 // columnNeeds returns the largest neededWidth of the entries at index i.
 func (b *pen) columnNeeds(i raft.Index) float32 {
-	b.classify(i)
-	cached := &b.p.classes[i%raft.Index(len(b.p.classes))]
+	cached := b.classified(i)
 	if cached.needs > 0 {
 		return cached.needs
 	}
@@ -73,7 +75,7 @@ func (b *pen) columnNeeds(i raft.Index) float32 {
 
 // cellWeight returns how many times as wide as a write the cell for log index i is.
 func (b *pen) cellWeight(i raft.Index) float32 {
-	if b.classify(i); b.p.classes[i%raft.Index(len(b.p.classes))].config {
+	if b.classified(i).config {
 		return clamp(0.66*b.p.places[0].log.hw, 80, 140) / b.cellWidth()
 	}
 	return 1

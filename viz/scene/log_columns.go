@@ -28,9 +28,9 @@ type column struct {
 
 // window maps the indexes of a log, from 1 on, to columns.
 type window struct {
-	cols  [maxColumns]column
-	n     int
-	tight bool // the gap after each column is narrowColumnGap instead of columnGap
+	cols       [maxColumns]column
+	n          int
+	narrowGaps bool // the gap after each column is narrowColumnGap instead of columnGap
 }
 
 func (w *window) last() raft.Index { return w.before(w.n).to }

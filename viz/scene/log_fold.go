@@ -16,7 +16,7 @@ const wideFold = 50
 // drawFold draws a run of entries as a stack, in the colours of their terms. If only its start is
 // committed, the rest is a pale box at its end.
 func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
-	w, wide := b.say, r.hw > wideFold
+	w, wide, onCard := b.say, r.hw > wideFold, b.p.lay.style == cards
 	if b.mark(markFold, r) {
 		b.p.tip.title = w.Entries(from, to)
 	}
@@ -27,23 +27,22 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	partly, split := from <= committed && committed < to, max(1-3/r.hw, 0.5)
 	if wide {
 		split = 1 - 17/r.hw
-	} else if b.p.lay.style == cards && r.hw >= 22 { // the range is in the index line instead
+	} else if onCard && r.hw >= 22 { // a card has the range above the fold, so "+2" fits inside
 		split = 1 - 10/r.hw
 	}
-	if onCard := b.p.lay.style == cards; onCard && wide && partly { // the rest has its own label
-		b.labelFold(r, from, committed)
-	} else if onCard {
-		b.labelFold(r, from, to)
-	}
+	// A wide fold labels its uncommitted part separately, so its range ends at the commit index.
 	named := to
+	if wide && partly {
+		named = committed
+	}
+	if onCard {
+		b.labelFold(r, from, named)
+	}
 	if partly {
 		rest := r.part(split, 1)
 		b.fillFold(rest, runsOf(&n.Log, committed+1, to), false)
 		b.writeIn(rest, theme.TextSmall, ink, w.Number(narration.MoreOf, uint64(to-committed)))
 		to = committed
-		if wide { // only then does the rest have room for its own label
-			named = committed
-		}
 	}
 	if partly || wide && b.racing() { // the width must not change in every frame
 		r = r.part(0, split)
@@ -62,9 +61,9 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	}
 	b.fillFold(r, runs, to <= committed)
 	switch {
-	case b.p.lay.style == cards && to <= committed:
+	case onCard && to <= committed:
 		b.writeIn(r, theme.TextSmall, ink, "committed", "…")
-	case b.p.lay.style == cards:
+	case onCard:
 		b.writeIn(r, theme.TextSmall, ink, "…")
 	case wide && to <= committed && b.writeLines(r, ink, w.Span(from, to), "committed"):
 	default: // the log of a lane can end before the range that the ruler shows

@@ -58,7 +58,7 @@ func (b *pen) drawRuler() {
 	}
 	w, y := &b.p.window, b.p.places[0].box.top()-9
 	padding := float32(2)
-	if w.tight {
+	if w.narrowGaps {
 		padding = 0.5
 	}
 	for _, wide := range [...]bool{true, false} {

@@ -103,7 +103,7 @@ func (b *pen) chooseColumns(w *window, plan *columnPlan, current *trace.NodeStat
 	area := b.p.places[0].log
 	plan.width, plan.leaderBase = 2*area.hw+columnGap, cmp.Or(current.Log.Base.Index, plan.base)
 	width := b.p.lay.termColumn(area, plan.last)
-	w.tight = width > 0 && width < roomyTermColumn
+	w.narrowGaps = width > 0 && width < roomyTermColumn
 	switch {
 	case width > 0:
 		for w.last() < plan.last {
