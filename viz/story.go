@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/viz/panel"
 )
 
-// storyTime is how long the story of a partition stays during playback, provided that it stays
-// true. The sides act independently, so their events can follow each other at any distance.
+// storyTime is the minimum time for which a text about a partition is shown during playback, unless
+// it becomes false. Without it, an event on the other side could replace the text at once.
 const storyTime = 4 * raft.Second
 
 // story is the text of the first screen that is shown.

@@ -114,7 +114,7 @@ func (r *Reader) OneWay() bool { return r.mods&Shift != 0 }
 func (r *Reader) Read(now raft.Time, rec Record, p *scene.Picture, dst []Intent) []Intent {
 	r.last = now
 	// A click hides the tooltip until the mouse moves again, because the mouse often stays there.
-	// The full legend is open while the pointer is on its button, so a click there keeps it.
+	// The full legend is shown while the pointer is on its button, so a click must not hide it.
 	clicks := rec.Kind != Move && !rec.Touch
 	if r.moved || clicks && (rec.Kind == Cancel || !p.OnKeyButton(rec.X, rec.Y)) {
 		r.at = scene.Point{}

@@ -35,7 +35,8 @@
 //     pen.mark with its area. The legend and the tooltip then explain it.
 //  7. To animate it, keep a value in serverView, and ease it with pen.toggle or pen.approach.
 //
-// TestPicturesOfRandomRunsAreTrueAndLegible then checks that it covers no text at any size.
+// TestPicturesOfRandomRunsAreTrueAndLegible draws random runs at several canvas sizes, and fails if
+// the new mark covers a text in one of them.
 //
 // # Files
 //

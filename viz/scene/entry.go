@@ -101,15 +101,16 @@ func (b *pen) inkAt(c cell, height float32) theme.Color {
 }
 
 // writeNarrow labels an entry that is too narrow for its command. An empty entry gets a dash, a
-// configuration gets "±", and a write gets its first letter. The term goes below if it fits, except
-// in the course, whose readers would take it for an index.
+// configuration gets "±", and a write gets its first letter. The term is written below that if it
+// fits. The course omits the term, because a beginner would mistake the number for an index.
 func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 	w, y, ticked := b.say, r.y, b.p.lay.style == lanes && c.committed > 0.6
 	letter, term := "", w.Number(narration.Plain, uint64(c.term))
 	if b.isConfig(c) {
 		letter = "±"
-	} else if text != narration.EmptyText { // a bare number would look like the value of the key
+	} else if text != narration.EmptyText {
 		letter = w.Data(narration.Truncate(w.Unmarked(text), 1))
+		// Write "t2" for term 2, because "x" above "2" would read as x = 2.
 		term = w.Data(w.Pair("t", "", term))
 	}
 	term, _ = b.fit(2*r.hw-2.4, theme.TextSmall, false, term)
@@ -119,7 +120,7 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 		b.text(r.x, r.y+7, theme.TextSmall, Centred, b.inkAt(c, 0.3), term)
 	}
 	if letter == "" {
-		// Mark a committed empty entry too, or the commit index would appear one too low.
+		// An empty entry gets a tick too. Otherwise the last tick would be before the commit index.
 		if ticked && c.index > 1 && r.hh >= 9 {
 			b.tick(r.x, y-4, 4, 1.4, ink)
 			y += 4

@@ -110,7 +110,8 @@ func (b *pen) drawLegend() {
 	}
 }
 
-// OnKeyButton reports whether a position, in device pixels, is on the button that opens the key.
+// OnKeyButton reports whether a position, in device pixels, is on the button "full legend", which
+// opens the key.
 func (p *Picture) OnKeyButton(x, y float32) bool {
 	q := p.inUnits(Point{x, y})
 	return p.keyButton.hw > 0 && p.keyButton.distance(q.X, q.Y) <= 2

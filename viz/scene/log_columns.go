@@ -72,7 +72,8 @@ func (w *window) edge(i raft.Index) float32 {
 	return mix(left.right, own.right, float32(i-left.to)/float32(max(own.to-left.to, 1)))
 }
 
-// density says how much detail the columns drop to fit the available width.
+// density is a level of column widths, from the widest to the narrowest. fitColumns uses the
+// widest level at which the columns fit.
 type density uint8
 
 const (
@@ -90,7 +91,7 @@ func (b *pen) emptyWidth() float32 {
 	return 23
 }
 
-// cellWidth returns the roomy width of the column of a write.
+// cellWidth returns the width of the column of a write when space is not short.
 func (b *pen) cellWidth() float32 {
 	area := b.p.places[0].log
 	// Three writes should fit beside two narrow entries.

@@ -65,7 +65,8 @@ func (b *pen) survey() (plan columnPlan, current *trace.NodeState) {
 		if !n.Known {
 			continue
 		}
-		// A column must end with the snapshot, unless all other logs have compacted the next entry.
+		// A column ends where the shortest snapshot ends. Ignore a snapshot if no log has the entry
+		// after it, unless it reaches the end of the longest log.
 		if base := n.Log.Base.Index; base == plan.last || b.classify(base+1) != unheldIndex {
 			plan.base = earlier(plan.base, base)
 		}
@@ -170,11 +171,13 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 	for _, i := range [...]raft.Index{newest, plan.conflict, last, b.visitorsWrite(current)} {
 		b.unfoldIfFits(w, plan, i, true)
 	}
-	// Entries that differ between the logs say more than those that they share.
+	// Unfold the last entry of each log that has diverged from the current one, so that the reader
+	// sees how far the logs differ. Entries that all logs share get the room that is left.
 	for i := range b.p.places {
 		n := b.p.node(b.s, i)
 		end := n.Log.Last()
-		matters := facts.Running(n) || !b.v.Assessment.Leader.Runs() // any log may yet win
+		// A stopped server's log matters only while there is no leader, because it could be elected.
+		matters := facts.Running(n) || !b.v.Assessment.Leader.Runs()
 		if matters && end != n.Log.Base && !narration.Holds(current, end.Index, end.Term) {
 			b.unfoldIfFits(w, plan, end.Index, false)
 		}

@@ -16,7 +16,8 @@ type cellPath struct {
 	end      float32 // the fraction of the link at which it stops; 1 if it lands in dst
 	gap      float32 // its distance from a cut that stops it
 	bounds   rect
-	// Where it passes the headers of the two cards; the zero Point if it passes none.
+	// The points at which the cell crosses the top edges of the two cards, beside the role in the
+	// header. Each is the zero Point if the link does not meet that header.
 	srcDoor, dstDoor Point
 }
 

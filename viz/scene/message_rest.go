@@ -58,8 +58,10 @@ func (b *pen) vacantAlong(t float32, at func(t float32) (rect, bool)) (rect, boo
 // it tries one with a single line of text.
 func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 	stack := stackShift / 2 * float32(min(c.last-c.first, 2))
+	// Skip the detours around the headers. A paused entry must stay on its link, because only its
+	// position shows where it is going.
 	path := c.path
-	path.srcDoor, path.dstDoor = Point{}, Point{} // at rest, it is recognized by its link
+	path.srcDoor, path.dstDoor = Point{}, Point{}
 	for _, maxHeight := range [...]float32{b.p.lay.h, minTextCell + 0.1} {
 		at := func(t float32) (rect, bool) {
 			r := path.at(t)

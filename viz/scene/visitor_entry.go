@@ -84,8 +84,8 @@ type ownerMark struct {
 	first, end int
 }
 
-// settleOwners hides the figures that reach out of their lane into an earlier label, which
-// is more important. It keeps later labels off the other figures.
+// settleOwners hides each person icon on the visitor's entries that overlaps an earlier label. It
+// reserves the areas of the other icons, so that later labels avoid them.
 func (b *pen) settleOwners() {
 	labels := b.p.taken[b.firstLabel:]
 	for _, m := range b.p.owners {

@@ -33,9 +33,9 @@ const (
 	// Disruption: Server stopped leading because of Term, which Peer had reached while it was cut
 	// off. If Removed is set, Peer began Term although it was no longer a member.
 	Disruption
-	// Resignation: Server stopped leading. If Peer is 0, it heard from no majority, and Term is the
-	// term that it led. Otherwise it saw Peer's higher Term, and Unheard is set if Peer is a member
-	// that campaigned because it could not hear the leader.
+	// Resignation: Server stepped down as leader. If Peer is 0, Server had lost contact with a
+	// majority, and Term is the term that it led. Otherwise Server saw Peer's higher Term. Unheard
+	// is then set if Peer, a member, had started that term because it could not hear Server.
 	Resignation
 	// Incident is the last fault or repair; see IncidentKind. Peer led Term before it, and Last was
 	// the end of Server's log.

@@ -21,13 +21,14 @@ func (a *Assessment) assessLateCommits(state *trace.State) {
 		if !l.Leads() || l.Majority != No && a.serviceOf(l) != Superseded {
 			continue
 		}
-		// "Cannot commit" would be true after the commit, but would seem to contradict it.
+		// For a short time after a late commit, the commit is still on the screen. The label "cannot
+		// commit" would seem to contradict it.
 		if e := l.Episodes.Of(Commit); e != nil && a.Now-e.At <= RecentTime {
 			l.CommitsLate = true
 			continue
 		}
-		// A leader counts copies only for entries of its own term. The oldest one that is not
-		// committed has the most copies, so it would commit first.
+		// A leader counts copies only for entries of its own term. It is enough to check the oldest
+		// uncommitted one, because no later entry can be committed before it.
 		next := l.At(max(l.Commit+1, l.First(l.Term)))
 		l.CommitsLate = next.Term == l.Term && a.Count(l.Config, func(voter *Server) bool {
 			return l.Match(voter.ID) >= next.Index || a.mayAcknowledge(state, voter, l, next)
@@ -54,7 +55,8 @@ func (a *Assessment) mayAcknowledge(state *trace.State, voter, l *Server, e Entr
 }
 
 // mayArrive reports whether a message in flight may still be delivered. A cut stops the messages
-// that have not passed the middle of their link.
+// that have not passed the middle of their link. In doubt, such as for a held message, the result
+// is true, so that no side is wrongly said to be unable to commit.
 func (a *Assessment) mayArrive(state *trace.State, f *trace.Flight) bool {
 	link := facts.Link(state, f.Message.From, f.Message.To)
 	return f.Fate == trace.Flying && !(link.Cut && a.Now < f.Due-link.Delay/2)

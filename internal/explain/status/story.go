@@ -91,7 +91,8 @@ func (b *builder) partitionStory() bool {
 }
 
 // partitionComesFirst reports whether a cut or its repair has had an effect since a request was
-// made or has ended. A write that a leader is working on, or that has come to harm, stays first.
+// made or has ended. If so, the story describes that effect instead of the request. It returns
+// false for a write that a leader is working on, or whose outcome breaks a promise to the client.
 func partitionComesFirst(a *assessment.Assessment, r *assessment.Request) bool {
 	incident := a.Episodes.Of(assessment.Incident)
 	if incident == nil || incident.Incident != assessment.NetworkChange || r.Outcome.Harmed() {
