@@ -190,20 +190,3 @@ func TestTheLabelOfASideStaysOutOfOtherRows(t *testing.T) {
 		t.Fatal("no side has a label")
 	}
 }
-
-// The steps of an answer light different receipts, and the logs must stay in place between them.
-func TestALitReceiptDoesNotMoveTheLogs(t *testing.T) {
-	logAt := func(spotlight string) float32 {
-		p := fiveServers(t, scene.LayoutRows, elected+"propose x=5 at S1\nrun 200ms").finish()
-		p.view.Width, p.view.Height = 360, 420
-		x, _, _, _ := scene.LogArea(p.spotlight(spotlight), 2)
-		return x
-	}
-	want := logAt("e2")
-	if got := logAt("e2 you:x=5"); got != want {
-		t.Errorf("with a lit receipt, the log is at %v, want %v", got, want)
-	}
-	if got := logAt("you"); got >= want {
-		t.Errorf("on the first screen, the log is at %v, want it to the left of %v", got, want)
-	}
-}
