@@ -176,7 +176,7 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 	for i := range b.p.places {
 		n := b.p.node(b.s, i)
 		end := n.Log.Last()
-		// A stopped server's log matters only while there is no leader, because it could be elected.
+		// A stopped server's log matters only while there is no leader: it could be elected.
 		matters := facts.Running(n) || !b.v.Assessment.Leader.Runs()
 		if matters && end != n.Log.Base && !narration.Holds(current, end.Index, end.Term) {
 			b.unfoldIfFits(w, plan, end.Index, false)

@@ -21,8 +21,8 @@ func (a *Assessment) assessLateCommits(state *trace.State) {
 		if !l.Leads() || l.Majority != No && a.serviceOf(l) != Superseded {
 			continue
 		}
-		// For a short time after a late commit, the commit is still on the screen. The label "cannot
-		// commit" would seem to contradict it.
+		// For a short time after a late commit, the commit is still on the screen. The label
+		// "cannot commit" would seem to contradict it.
 		if e := l.Episodes.Of(Commit); e != nil && a.Now-e.At <= RecentTime {
 			l.CommitsLate = true
 			continue
