@@ -31,6 +31,9 @@ const (
 	FactRemedy = "To see it"
 	// FactReported holds the leader's view of a server that the observer cannot reach.
 	FactReported = "Reported by the leader"
+	// FactAnswers is set for a server whose events do not arrive, while it still answers the
+	// observer's own requests. It shows that the server is running.
+	FactAnswers = "Answers the observer"
 	// FactSuffrage is set only if the cluster does not report whether the server is a voter.
 	FactSuffrage = "Suffrage"
 	// FactUnsavedSnapshot is the index of a snapshot that a simulated server with a faulty store
