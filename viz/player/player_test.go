@@ -502,9 +502,22 @@ func TestDoIsRefusedWithoutThePower(t *testing.T) {
 	for _, a := range d.Fetch(nil) {
 		got = append(got, a.Why)
 	}
-	want := "nothing is open yet|a simulation does not accept the command propose|you may only watch"
+	want := "nothing is open yet|this simulation does not accept the command propose|you may only watch"
 	if strings.Join(got, "|") != want {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestARefusalNamesTheKindOfSource(t *testing.T) {
+	for kind, want := range map[trace.SourceKind]string{trace.Simulation: "this simulation",
+		trace.Live: "this live cluster", trace.Recording: "a recording", 9: "this source"} {
+		p := New(newFake(trace.Driven, false), NewDesk(0))
+		p.Tick(0)
+		p.header.Kind = kind
+		want += " does not accept the command propose"
+		if got := p.forbids(trace.CommandPropose); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

@@ -165,9 +165,22 @@ func (p *Player) forbids(k trace.CommandKind) string {
 	case p.header.Caps&k.Needs() == 0 && p.header.Why != "":
 		return p.header.Why
 	case p.header.Caps&k.Needs() == 0:
-		return "a " + p.header.Kind.String() + " does not accept the command " + k.String()
+		return sourceName(p.header.Kind) + " does not accept the command " + k.String()
 	}
 	return ""
+}
+
+// sourceName returns the subject of a sentence about a kind of source.
+func sourceName(k trace.SourceKind) string {
+	switch k {
+	case trace.Simulation:
+		return "this simulation"
+	case trace.Live:
+		return "this live cluster"
+	case trace.Recording:
+		return "a recording"
+	}
+	return "this source"
 }
 
 // lookingBack says why one cannot act in the past.
