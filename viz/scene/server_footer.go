@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// The footer of a card shows the server's applied values, and the process, port and store of a live
-// server. A wide lane shows them after its log, and a narrow lane in place of a cause.
+// The footer of a card shows the server's applied values, and the process, address and store of a
+// live server. A wide lane shows them after its log, and a narrow lane in place of a cause.
 
 // valuesText returns a text such as "values: x = 5" that fits into a width, or "".
 func (b *pen) valuesText(n *trace.NodeState, width float32) string {

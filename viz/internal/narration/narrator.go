@@ -90,6 +90,7 @@ type Narrator struct {
 	labels   map[labelKey]*EntryLabel
 	sessions [][16]byte // in the order of their letters; see serial.go
 	replay   replay
+	hosts    hostList
 
 	explainsSnapshot raft.NodeID // the first server that got the caption of Compacted in this frame
 }
@@ -109,6 +110,7 @@ func (t *Narrator) Observe(m Moment, keep Subject) {
 			t.nodes, t.everyone = append(t.nodes, n), append(t.everyone, n.ID)
 		}
 	}
+	t.hosts.update(t.nodes)
 	t.Annotated = t.Live || !t.hides(HideCaptions)
 	t.Subjects = t.subjectsOf(keep)
 }
