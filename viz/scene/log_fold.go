@@ -68,7 +68,7 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	case wide && to <= committed && b.writeLines(r, ink, w.Span(from, to), "committed"):
 	default: // the log of a lane can end before the range that the ruler shows
 		b.writeIn(r, theme.TextSmall, ink, w.Span(from, named), w.Around("≤", uint64(named), ""),
-			"…")
+			w.About(named), "…")
 	}
 }
 

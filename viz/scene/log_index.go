@@ -43,11 +43,12 @@ func (b *pen) labelEntry(r rect, c cell) {
 }
 
 // labelFold writes the index range of collapsed entries above their column r, such as "4–11". If
-// that does not fit, it writes "≤11".
+// that does not fit, it writes only the last index, such as "≤11".
 func (b *pen) labelFold(r rect, from, to raft.Index) {
 	w, line := b.say, b.indexArea(r)
-	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, w.Span(from, to),
-		w.Around("≤", uint64(to), ""), w.Span(to, to))
+	ends := w.RangeEnds(to)
+	end, _ := b.fit(2*r.hw-1, theme.TextSmall, false, ends[:]...)
+	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, w.Span(from, to), end)
 	b.text(line.x, line.y, size, Centred, b.t.Ink2, text)
 }
 

@@ -109,7 +109,8 @@ func (b *pen) drawPiece(f *trace.Flight, m *raft.InstallSnapshot, r rect) {
 	case sender.Log.Base.Index == m.Snapshot.Index:
 		b.drawSnapshot(r, sender)
 	default:
-		b.drawBlock(r, "snapshot", b.say.Span(1, m.Snapshot.Index))
+		ends := b.say.RangeEnds(m.Snapshot.Index)
+		b.drawBlock(r, "snapshot", b.say.Span(1, m.Snapshot.Index), ends[:]...)
 	}
 }
 
@@ -123,7 +124,9 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 			b.p.tip.title = w.Entries(1, base)
 		}
 		b.fillRect(r, b.corner(r), b.t.Fog)
-		b.writeIn(r, theme.TextPanel, b.t.Ink, w.Entries(1, base), span, w.Span(base, base), "…")
+		ends := w.RangeEnds(base)
+		end, _ := b.fit(2*r.hw-4, theme.TextSmall, false, ends[:]...)
+		b.writeIn(r, theme.TextPanel, b.t.Ink, w.Entries(1, base), span, end, "…")
 		return
 	}
 	if narration.SnapshotUnsaved(n) && !n.Alive {
@@ -154,7 +157,11 @@ func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
 	if text != span && !b.hides(HideTerms) {
 		title, text = b.withMetadata(n, title, text, 2*r.hw-10)
 	}
-	b.drawBlock(r, title, text)
+	var ends [4]string
+	if text == span { // otherwise the title has the range
+		ends = w.RangeEnds(n.Log.Base.Index)
+	}
+	b.drawBlock(r, title, text, ends[:]...)
 }
 
 // withMetadata adds to the two lines of a snapshot, as far as they fit into a width, the term of
@@ -172,19 +179,23 @@ func (b *pen) withMetadata(n *trace.NodeState, title, text string, width float32
 	return title, cmp.Or(long, text)
 }
 
-// drawBlock draws a snapshot or a piece of one, with a title over a text if there is room.
-func (b *pen) drawBlock(r rect, title, text string) {
+// drawBlock draws a snapshot or a piece of one, with a title over a text if there is room. If the
+// text is too wide, the first of the brief texts that fits replaces it.
+func (b *pen) drawBlock(r rect, title, text string, brief ...string) {
 	if b.mark(markSnapshot, r) {
 		b.p.tip.title = b.say.Join(title, text)
 	}
 	b.fillRect(r, b.corner(r), b.t.Ink2)
 	width, size := 2*r.hw-6, min(0.6*r.hh, theme.TextBody)
 	first, firstSize := b.fit(width, size, false, title)
-	second, size := b.fit(width, size, true, text)
+	second, _ := b.fit(width, size, true, brief...)
+	second, size = b.fit(width, size, true, text, second)
 	if r.hh < 14 || first == "" || second == "" {
-		b.writeIn(r, theme.TextSmall, b.t.Card, b.say.Pair(title, " ", text), title, text, "…")
+		short, _ := b.fit(2*r.hw-4, theme.TextSmall, false, brief...)
+		b.writeIn(r, theme.TextSmall, b.t.Card, b.say.Pair(title, " ", text), title, text, short,
+			"…")
 		return
 	}
 	b.text(r.x, r.y-0.58*size, firstSize, Centred, b.t.Card, title)
-	b.bold(r.x, r.y+0.58*firstSize, size, Centred, b.t.Card, text)
+	b.bold(r.x, r.y+0.58*firstSize, size, Centred, b.t.Card, second)
 }

@@ -32,6 +32,7 @@ const (
 	okAt
 	MoreOf
 	indexOf
+	rounded
 )
 
 // maxCached bounds the size of each cache. A full cache is cleared.
@@ -68,6 +69,8 @@ func (f Form) write(n uint64) string {
 		return "+" + d
 	case indexOf:
 		return "#" + d
+	case rounded:
+		return roundedText(n)
 	}
 	return d
 }
