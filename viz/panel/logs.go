@@ -8,6 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/internal/narration"
 )
 
 const (
@@ -124,11 +125,19 @@ func entryText(e *raft.Entry, kind string) string {
 func commandText(c machine.Command) string {
 	switch c.Op {
 	case machine.OpGet:
-		return "read " + shorten(c.Key)
+		return "read " + shortenKey(c.Key)
 	case machine.OpDelete:
-		return "delete " + shorten(c.Key)
+		return "delete " + shortenKey(c.Key)
 	}
-	return shorten(c.Key) + " = " + shorten(c.Value)
+	return shortenKey(c.Key) + " = " + shorten(c.Value)
+}
+
+// shortenKey is like shorten, but keeps the end of a long key, because keys often share a prefix.
+func shortenKey(key string) string {
+	if tail := narration.KeyTail(key, textLimit); tail != "" {
+		return verbatim.Mark("…" + tail)
+	}
+	return shorten(key)
 }
 
 // shorten limits a key or a value to textLimit characters, and marks it as data.

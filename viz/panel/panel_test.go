@@ -308,6 +308,20 @@ func TestLabels(t *testing.T) {
 	}
 }
 
+func TestACellKeepsTheEndOfALongKey(t *testing.T) {
+	const key = "/config/service-a/endpoint"
+	for want, c := range map[string]machine.Command{
+		"…a/endpoint = 7":    {Op: machine.OpPut, Key: key, Value: "7"},
+		"read …a/endpoint":   {Op: machine.OpGet, Key: key},
+		"delete …a/endpoint": {Op: machine.OpDelete, Key: key},
+		"x = abcdefghi…":     {Op: machine.OpPut, Key: "x", Value: "abcdefghijklmnop"},
+	} {
+		if got := entryText(&raft.Entry{Data: c.Encode()}, "kv"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestLogWindow(t *testing.T) {
 	for _, c := range []struct{ commit, last, fixed, from, to raft.Index }{
 		{0, 0, 0, 1, 24}, {5, 9, 0, 1, 24}, {20, 100, 0, 5, 28}, {100, 100, 0, 77, 100},

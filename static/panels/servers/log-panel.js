@@ -14,6 +14,7 @@ const NARROWEST = 47; // CSS pixels of a column: "x = 12" fits
 const LETTER = 6.2;   // and of a character in a cell
 const MOST = 40;      // columns
 const MANY = 5;       // nodes; with more the rows are lower
+const COMPACT = new Intl.NumberFormat("en", { notation: "compact" });
 
 /** windowOf is which indexes are shown when there is room for `room` columns. */
 export function windowOf({ from, to, commit, last = to }, room) {
@@ -146,8 +147,7 @@ class LogPanel extends Panel {
 	// All before the log's start is one block: the snapshot has it.
 	#block(cell, row, i, blocked) {
 		const at = row.base;
-		const range = `1–${grouped(at)}`;
-		const text = fitting([`snapshot of ${range}`, range, "…"], blocked * this.#letters);
+		const text = snapshotText(at, blocked * this.#letters);
 		setAttr(cell, "data-s", i === 0 ? "snapshot" : "none");
 		setAttr(cell, "data-cut", null);
 		setAttr(cell, "data-t", termColour(row.snapshotTerm));
@@ -256,11 +256,32 @@ function erased(cells, { from: first, to, t, text }, from, blocked, byIndex) {
 /** fitting returns the first text that has at most so many letters, or else the last one. */
 const fitting = (texts, letters) => texts.find(text => text.length <= letters) ?? texts.at(-1);
 
-/** cellText returns a cell's text, shortened to a number of letters: "x = 5", "x=512" or "name…". */
+/** snapshotText returns the label of a snapshot, from "snapshot of 1–5" down to a rounded index: "≈20k". */
+export function snapshotText(last, letters) {
+	const range = `1–${grouped(last)}`;
+	const rounded = COMPACT.format(last).replace("K", "k").replace("B", "G"); // SI prefixes, as on the stage
+	return fitting([`snapshot of ${range}`, range, `≤${last}`, `≈${rounded}`], letters);
+}
+
+/** keyOf returns the key of a write such as "x = 5", or "" for any other text. */
+function keyOf(text) {
+	const [before, value] = text.split(" = ");
+	const key = unmarked(before);
+	// A mark is left if the equals sign is inside other data, such as an entry's description.
+	return value === undefined || hasMarks(key) ? "" : key;
+}
+
+/**
+ * cellText returns a cell's text, shortened to a number of letters: "x = 5", "x=512" or "name…". If the
+ * key of a write does not fit, its end is kept, because keys often share a prefix: "…/flags".
+ */
 export function cellText({ w = "" }, letters) {
 	const text = unmarked(w);
 	if (text.length <= letters) return w;
-	const short = fitting([text.replace(" = ", "="), [...text].slice(0, letters - 2).join("").trimEnd() + "…"], letters);
+	const key = [...keyOf(w)], kept = letters - 2;
+	const cut = key.length > letters - 1 ? "…" + key.slice(-kept).join("")
+		: [...text].slice(0, kept).join("").trimEnd() + "…";
+	const short = fitting([text.replace(" = ", "="), cut], letters);
 	return hasMarks(w) ? opaque(short) : short;
 }
 

@@ -8,9 +8,9 @@ import (
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 )
 
-// keyTail returns the last maxExcerpt characters of a key, or "" if it is short or binary.
-func keyTail(key string) string {
-	excess := utf8.RuneCountInString(key) - maxExcerpt
+// KeyTail returns the last n characters of a key, or "" if the key is binary or not longer than n.
+func KeyTail(key string, n int) string {
+	excess := utf8.RuneCountInString(key) - n
 	if excess <= 0 || !legible(key) {
 		return ""
 	}
@@ -50,7 +50,7 @@ func (w *Words) excerpt(s string) string {
 
 // key is like excerpt, but keeps the end of a long key, because keys often share a prefix.
 func (w *Words) key(key string) string {
-	if tail := keyTail(key); tail != "" {
+	if tail := KeyTail(key, maxExcerpt); tail != "" {
 		return w.Data(w.Pair("…", "", tail))
 	}
 	return w.excerpt(key)
