@@ -322,6 +322,35 @@ func TestACellKeepsTheEndOfALongKey(t *testing.T) {
 	}
 }
 
+func TestARealFollowerMayForwardARequestThatItRefuses(t *testing.T) {
+	refusal := func(why raft.Reason, leader raft.NodeID) trace.Answered {
+		return trace.Answered{Outcome: raft.OutcomeRefused, Why: why, Leader: leader}
+	}
+	note := func(kind raft.NoteKind) trace.Decided {
+		return trace.Decided{Note: raft.Note{Kind: kind, Why: raft.WhyNotLeader, Peer: 2}}
+	}
+	for _, c := range []struct {
+		body     trace.Body // an event of S1
+		forwards bool
+	}{
+		{refusal(raft.WhyNotLeader, 2), true},
+		{refusal(raft.WhyDiskFull, 2), true},
+		{note(raft.NoteProposalRefused), true},
+		{note(raft.NoteChangeRefused), true},
+		{refusal(raft.WhyNotLeader, 0), false},
+		{refusal(raft.WhyDiskFull, 1), false},
+		{refusal(raft.WhyTooLarge, 2), false},
+		{note(raft.NoteMessageIgnored), false},
+	} {
+		for _, header := range []trace.Header{{}, {Kind: trace.Live, Epoch: 1}, {Kind: trace.Recording, Epoch: 1}} {
+			text := Tell(&Book{header: header}, 0, &trace.Event{ID: trace.EventID{Node: 1}, Body: c.body}).Text
+			if want := c.forwards && header.Kind != trace.Simulation; strings.Contains(text, "may forward") != want {
+				t.Errorf("%v: %+v is described as %q", header.Kind, c.body, text)
+			}
+		}
+	}
+}
+
 func TestLogWindow(t *testing.T) {
 	for _, c := range []struct{ commit, last, fixed, from, to raft.Index }{
 		{0, 0, 0, 1, 24}, {5, 9, 0, 1, 24}, {20, 100, 0, 5, 28}, {100, 100, 0, 77, 100},

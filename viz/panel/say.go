@@ -3,8 +3,10 @@ package panel
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/viz/internal/narration"
 )
 
 // Told is the sentence about one event: the name of its subject, the rest of the sentence, and the
@@ -26,8 +28,30 @@ func Tell(b *Book, k uint64, ev *trace.Event) Told {
 	return Told{name(&b.header, world.Subject(ev)), text, section}
 }
 
-// sentence is world.Sentence without the reasons that the run's bug makes untrue.
+// sentence is world.Sentence without the reasons that the run's bug makes untrue. It adds that a
+// real follower's refusal of a request need not reach the client.
 func (b *Book) sentence(ev *trace.Event, before *trace.State) (text, section string) {
 	text, section = world.Sentence(ev, before)
-	return ruleoff.Trim(assessment.DisabledRule(&b.header), ev, text), section
+	text = ruleoff.Trim(assessment.DisabledRule(&b.header), ev, text)
+	if b.header.Epoch != 0 && mayForward(ev) { // only real servers have an epoch
+		text += "; it may forward the request to the leader"
+	}
+	return text, section
+}
+
+// mayForward reports whether an event is a refusal after which a real server may forward the
+// request to the leader that it knows.
+func mayForward(ev *trace.Event) bool {
+	var why raft.Reason
+	var leader raft.NodeID
+	switch b := ev.Body.(type) {
+	case trace.Answered:
+		why, leader = b.Why, b.Leader
+	case trace.Decided:
+		switch b.Note.Kind {
+		case raft.NoteProposalRefused, raft.NoteReadRefused, raft.NoteChangeRefused:
+			why, leader = b.Note.Why, b.Note.Peer
+		}
+	}
+	return narration.IsForwardable(why) && leader != 0 && leader != ev.ID.Node
 }

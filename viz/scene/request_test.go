@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
@@ -50,6 +51,33 @@ func TestOnlyWaitingRequestsAreCounted(t *testing.T) {
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("sampled %v: the stage says %q, want %q", sampled, got, want)
+		}
+	}
+}
+
+// A real follower forwards a write that its core has refused, and the write may then succeed.
+func TestARefusalByARealFollowerIsNotShownAsFinal(t *testing.T) {
+	live := trace.Header{Kind: trace.Live, Clock: trace.Running}
+	for _, c := range []struct {
+		header           trace.Header
+		server, reporter raft.NodeID // S1 is the leader
+		why              raft.Reason
+		want             string
+	}{
+		{live, 2, 2, raft.WhyNotLeader, "needs the leader"},
+		{live, 2, 2, raft.WhyDiskFull, "needs the leader"},
+		{live, 2, 2, raft.WhyTooLarge, "too large"},
+		{live, 1, 1, raft.WhyDiskFull, "disk full"},
+		{live, 2, trace.Clients, raft.WhyNotLeader, "not the leader"},
+		{trace.Header{}, 2, 2, raft.WhyNotLeader, "not the leader"},
+	} {
+		s, v := example.Calm(3), view(940, 575, 1)
+		s.Requests = []trace.Request{{ID: trace.EventID{Node: c.reporter, N: 1}, Node: c.server, Op: "put",
+			Key: "x", Value: "1", Taken: true, Outcome: raft.OutcomeRefused, Why: c.why, EndAt: v.Now}}
+		v.Assessment = new(assessment.Assessor).Assess(assessment.Input{State: s, Header: &c.header, Now: v.Now})
+		var p scene.Picture
+		if scene.Build(&p, s, v); !strings.Contains(scene.Dump(&p), "x = 1 · "+c.want) {
+			t.Errorf("%v: %v at %v is not labelled %q", c.header.Kind, c.why.Name(), c.server, c.want)
 		}
 	}
 }

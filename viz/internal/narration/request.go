@@ -79,12 +79,32 @@ func (t *Narrator) Outcome(q *trace.Request, returned bool) string {
 		}
 		return t.Number(okAt, uint64(q.Index))
 	case raft.OutcomeRefused:
+		if t.mayBeForwarded(q) {
+			return "needs the leader"
+		}
 		if why := reason(q.Why); why != "" {
 			return why
 		}
 		return "refused"
 	}
 	return "unknown"
+}
+
+// IsForwardable reports whether a real follower may forward a request to the leader after its core
+// has refused the request for the given reason.
+func IsForwardable(why raft.Reason) bool {
+	return why == raft.WhyNotLeader || why == raft.WhyDoubtful || why == raft.WhyDiskFull
+}
+
+// mayBeForwarded reports whether a refused request may still succeed on the leader. A real server
+// reports the refusal by its core, but not whether it then forwards the request. The refusal is
+// known to be final only if the client reports the request, in which case its ID is the client's.
+func (t *Narrator) mayBeForwarded(q *trace.Request) bool {
+	if !t.Assessment.Source.RealTime || q.ID.Node != q.Node || !IsForwardable(q.Why) {
+		return false
+	}
+	n := t.State.Node(q.Node)
+	return q.Why == raft.WhyNotLeader || n != nil && n.Role != raft.Leader
 }
 
 // ResponseText returns the label of a server's response.
