@@ -17,10 +17,24 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
+// Watcher.Consume returns these errors to make Follow reconnect. The current server is not reported
+// as lost.
+var (
+	// ErrMove continues the stream at the server that now has the highest rank; see Ranks.
+	ErrMove = errors.New("another server reaches more members")
+	// ErrKeyFrame does the same, and makes the hub start with a gap and a key frame.
+	ErrKeyFrame = errors.New("the viewer needs a key frame")
+)
+
+// farAhead is so far ahead of any hub's clock that the hub does not resume the stream there, and
+// sends a key frame instead. The protocol has no other way to request one.
+const farAhead = 60 * 60 * raft.Second
+
 // Follow receives events on behalf of another viewer, which has already seen those up to from. It
 // differs from Run in two ways. It fails over to any member of the cluster, not only to the
-// endpoints. And it returns an error as soon as no server delivers the stream, so that the viewer
-// learns of the outage. It calls lost if the server that it was reading from is unavailable.
+// endpoints, and prefers the one with the highest rank. And it returns an error as soon as no
+// server delivers the stream, so that the viewer learns of the outage. It calls lost if the server
+// that it was reading from is unavailable.
 func (w *Watcher) Follow(ctx context.Context, from wire.Place, lost func(raft.NodeID)) error {
 	p, err := w.Pool()
 	if err != nil {
@@ -28,7 +42,11 @@ func (w *Watcher) Follow(ctx context.Context, from wire.Place, lost func(raft.No
 	}
 	w.Stream = wire.NewRemote(1, func(frame []byte) {
 		if w.Stream.Edge() < 0 { // after the first events, Stream knows its own position
-			frame = resumeFrom(frame, from)
+			frame = editHello(frame, func(h *wire.Hello) {
+				h.Since, h.Seen, h.Epoch, h.Made = from.Since, from.Seen, from.Epoch, from.Made
+			})
+		} else if w.needsKeyFrame {
+			frame = editHello(frame, func(h *wire.Hello) { h.Since += farAhead })
 		}
 		_ = w.conn.Write(ctx, websocket.MessageBinary, frame) // a failed write fails the next read
 	})
@@ -43,23 +61,24 @@ func (w *Watcher) Follow(ctx context.Context, from wire.Place, lost func(raft.No
 	}
 }
 
-// resumeFrom sets the position in a Hello frame. It returns other frames unchanged.
-func resumeFrom(frame []byte, from wire.Place) []byte {
+// editHello applies edit to a Hello frame. It returns other frames unchanged.
+func editHello(frame []byte, edit func(*wire.Hello)) []byte {
 	stream, body, _ := wire.Decode(frame) // Stream has just encoded it
 	hello, ok := body.(wire.Hello)
 	if !ok {
 		return frame
 	}
-	hello.Since, hello.Seen, hello.Epoch, hello.Made = from.Since, from.Seen, from.Epoch, from.Made
+	edit(&hello)
 	return wire.Append(nil, stream, hello)
 }
 
-// followAny streams from the first member that accepts, and returns its ID when that connection
-// ends. previous is the result of the last call.
+// followAny streams from the best member that accepts, and returns its ID when that connection
+// ends, or 0 if Consume has asked to reconnect. previous is the result of the last call.
 func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft.NodeID,
 	lost func(raft.NodeID)) (raft.NodeID, error) {
 	var rejected, unreachable error
 	views := p.ProbeAll(ctx, p.Addresses(), w.Round(probeGrace))
+	Rank(p, views).sort(views)
 	isPrevious := func(v endpoint.View) bool { return v.Err == nil && v.ID == previous }
 	for i, view := range views {
 		if previous != 0 && !slices.ContainsFunc(views[i:], isPrevious) {
@@ -69,12 +88,16 @@ func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft
 		status, _ := errors.AsType[*endpoint.StatusError](view.Err)
 		switch {
 		case view.Err == nil:
-			w.connected = false
+			w.connected, w.Server = false, view.ID
 			err := w.watch(ctx, p, view.Address)
 			if ctx.Err() != nil || errors.As(err, new(OutputError)) {
 				return 0, err
 			}
 			if w.connected {
+				w.needsKeyFrame = errors.Is(err, ErrKeyFrame)
+				if w.needsKeyFrame || errors.Is(err, ErrMove) {
+					return 0, nil
+				}
 				if errors.Is(err, errFrozen) && w.Hung != nil {
 					w.Hung(view.ID)
 				}

@@ -35,11 +35,14 @@ type Watcher struct {
 	Hung func(raft.NodeID)
 
 	Stream *wire.Remote
+	Server raft.NodeID // the server that Follow reads from
 	conn   *websocket.Conn
 	// connected reports whether the current connection has delivered the stream's header.
 	connected bool
 	frames    atomic.Uint64 // counts the frames received
 	progress  atomic.Uint64 // counts the parts of frames received
+	// needsKeyFrame reports whether the last connection of Follow has ended with ErrKeyFrame.
+	needsKeyFrame bool
 }
 
 const (

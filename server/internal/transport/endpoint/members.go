@@ -30,7 +30,7 @@ type members struct {
 	led      raft.Term   // the highest term in which a leader has ever been seen
 	listed   raft.Term   // the term of the server whose member list is in known
 
-	seedRecord wire.Record // of the last seed with data; see belongs
+	seedRecord wire.Record // of the last seed with data; see Belongs
 	supervised bool        // 'raftarium run' has responded
 }
 
@@ -79,7 +79,7 @@ func (p *Pool) update(addr string, f func(*server)) {
 // learn records a status response. Only a server that reports itself as the leader is used as the
 // leader, because the address of a leader that another server names may be unreachable from here.
 func (p *Pool) learn(addr string, st *wire.Metadata, took time.Duration) {
-	if !p.belongs(addr, st) {
+	if !p.Belongs(addr, st) {
 		p.update(addr, func(s *server) { s.silent = time.Time{} })
 		return
 	}
@@ -108,9 +108,9 @@ func (p *Pool) learn(addr string, st *wire.Metadata, took time.Duration) {
 	p.announce()
 }
 
-// belongs returns false for a member that has data of another cluster with the same UUID. Such a
+// Belongs returns false for a member that has data of another cluster with the same UUID. Such a
 // server may have been added as a learner by mistake, and must not be taken for the leader.
-func (p *Pool) belongs(addr string, st *wire.Metadata) bool {
+func (p *Pool) Belongs(addr string, st *wire.Metadata) bool {
 	if st.Record == nil || !st.Record.HasData {
 		return true
 	}
