@@ -88,6 +88,9 @@ type browser struct {
 	latest raft.Time
 	silent raft.NodeID // from the last Silent event
 
+	keyFrames int
+	keyFrame  *trace.State // the last one
+
 	state    trace.State
 	receipts receipts.Log
 	answers  []string // for each command, the reason for refusing it, or ""
@@ -145,6 +148,8 @@ func (b *browser) until(text string, done func() bool) {
 			switch body := ev.Body.(type) {
 			case trace.Silent:
 				b.silent = body.Node
+			case trace.KeyFrame:
+				b.keyFrames, b.keyFrame = b.keyFrames+1, body.State
 			case trace.Decided:
 				if n := body.Note; n.Kind == raft.NoteTransferBegun && n.Why == raft.WhyAsked {
 					b.transferTargets = append(b.transferTargets, n.Peer)

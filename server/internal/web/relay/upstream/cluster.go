@@ -2,7 +2,11 @@
 // carry out their commands.
 //
 // Each viewer has its own remote.Watcher, which holds the credentials and fails over between the
-// members (viewer.go). No frame from a viewer is forwarded, and no credential reaches a viewer.
+// members (viewer.go). While a server's events are missing, the relay polls all servers (poll.go).
+// It then moves to one that reaches more members (move.go), and reports which of the missing
+// servers still respond (answers.go).
+//
+// No frame from a viewer is forwarded, and no credential reaches a viewer.
 // With Config.AllowControl, a viewer that presents the key may send commands, which a controller
 // translates into requests of the HTTP API (controller.go, cuts.go). The receipts for its writes
 // and reads are merged into that viewer's stream (receipts.go).
@@ -64,6 +68,7 @@ type Cluster struct {
 	mu          sync.Mutex             // also orders additions to running before Close
 	status      string                 // the last line that report printed
 	controllers map[string]*controller // by group name; "" is the first group
+	polls       map[string]*statusPoll // likewise
 }
 
 // Connect checks that the cluster delivers its events, and that the token suffices for
@@ -74,7 +79,8 @@ func Connect(ctx context.Context, cfg Config) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{cfg: cfg, pool: pool, controllers: map[string]*controller{}}
+	c := &Cluster{cfg: cfg, pool: pool, controllers: map[string]*controller{},
+		polls: map[string]*statusPoll{}}
 	if err := c.check(ctx); err != nil {
 		pool.HTTP.CloseIdleConnections()
 		return nil, err

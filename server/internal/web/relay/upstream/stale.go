@@ -7,6 +7,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -58,6 +59,7 @@ func (p *picture) relay(ev *trace.Event, send func(*trace.Event)) {
 		}
 	case trace.KeyFrame:
 		p.keepSilent(b.State)
+		p.keepAnswers(b.State)
 		p.complete, p.hidden = true, false
 	}
 	if n := p.state.Node(ev.ID.Node); p.hidden && n != nil && ev.How != trace.Inferred {
@@ -70,6 +72,16 @@ func (p *picture) relay(ev *trace.Event, send func(*trace.Event)) {
 	}
 	world.Apply(&p.state, nil, ev)
 	send(ev)
+}
+
+// allRunning reports whether the events of all servers arrive.
+func (p *picture) allRunning() bool {
+	for i := range p.state.Nodes {
+		if !facts.Running(&p.state.Nodes[i]) {
+			return false
+		}
+	}
+	return true
 }
 
 // keepSilent copies the silent servers into a key frame of a hub that has never heard from them.

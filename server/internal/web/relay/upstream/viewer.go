@@ -51,6 +51,8 @@ type viewer struct {
 	header *trace.Header // the last one that was sent
 	batch  []trace.Event
 	lost   lostServers
+	absent absences
+	mover  mover
 
 	mu      sync.Mutex // keeps the relay's own events in order with relayed events
 	sent    uint64     // the number of events sent
@@ -90,7 +92,7 @@ func (c *Cluster) Serve(w http.ResponseWriter, req *http.Request, group string) 
 	}
 	defer conn.CloseNow()
 	v := &viewer{conn: conn, granted: make(chan struct{}, 1), lost: lostServers{},
-		batch: make([]trace.Event, 0, maxBatch)}
+		absent: absences{}, batch: make([]trace.Event, 0, maxBatch)}
 
 	ctx, cancel := context.WithCancel(c.ctx)
 	var helpers sync.WaitGroup
@@ -128,7 +130,10 @@ func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, que
 		if v.header == nil && watcher.Stream.Ready() {
 			c.report(nil)
 		}
-		return v.forward(ctx, watcher.Stream)
+		if err := v.forward(ctx, watcher); err != nil {
+			return err
+		}
+		return c.checkMissing(ctx, v, pool, watcher.Server)
 	}
 	watcher.Hung = func(id raft.NodeID) { v.markStale(ctx, id) }
 	err := watcher.Follow(ctx, from, func(id raft.NodeID) { v.lost[id] = watcher.Stream.Edge() })
@@ -140,6 +145,27 @@ func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, que
 		c.report(err)
 		v.end(ctx, err)
 	}
+}
+
+// checkMissing polls the servers while the viewer lacks the events of any. It reports those that
+// respond, and returns the decision of the viewer's mover.
+func (c *Cluster) checkMissing(ctx context.Context, v *viewer, pool *endpoint.Pool,
+	current raft.NodeID) error {
+	var r round
+	v.mu.Lock()
+	if v.picture.allRunning() {
+		v.mover.ignoreEarlierRounds()
+	} else {
+		r = c.latestRound(pool)
+	}
+	changes := v.absent.update(&v.picture, r)
+	v.mu.Unlock()
+	for _, change := range changes {
+		if err := v.emit(ctx, change); err != nil {
+			return err
+		}
+	}
+	return v.mover.decide(current, r)
 }
 
 // read responds to the viewer's frames until it disconnects. A failed write closes the connection.
@@ -206,7 +232,8 @@ func (v *viewer) emit(ctx context.Context, body trace.Body) error {
 
 // forward sends everything that the Watcher has received. It blocks while the viewer has no credit.
 // The server then treats the relay like any slow viewer, and later reports what was missed.
-func (v *viewer) forward(ctx context.Context, stream *wire.Remote) error {
+func (v *viewer) forward(ctx context.Context, watcher *remote.Watcher) error {
+	stream := watcher.Stream
 	if !stream.Ready() {
 		return nil
 	}
@@ -222,6 +249,7 @@ func (v *viewer) forward(ctx context.Context, stream *wire.Remote) error {
 			}
 		}
 		events, reached, ended := stream.Next(math.MaxInt64, v.batch)
+		v.mover.observe(watcher.Server, events)
 		var err error
 		v.mu.Lock()
 		if len(events) > 0 || reached > v.reached {

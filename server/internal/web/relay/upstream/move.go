@@ -1,0 +1,89 @@
+package upstream
+
+// If the server that delivers the events is cut off from its peers, its hub reports them as silent,
+// although they may form a working majority. This file moves a viewer to a server that reaches more
+// members. The viewer's own connection stays open, so it keeps its history and its receipts.
+
+import (
+	"slices"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
+)
+
+const (
+	// moveDelay is how long another server must reach more members before a viewer moves. It is
+	// longer than the time by which two servers differ in noticing that a third one hangs.
+	moveDelay = 2 * time.Second
+	// moveBackoff is the pause after a move in which no other server has delivered the stream.
+	moveBackoff = 10 * time.Second
+	// keyFrameWait is how long the next hub has to send a key frame by itself. A hub withholds key
+	// frames from a viewer that has later events of some server than the hub has, and after a move
+	// that is true of an isolated server.
+	keyFrameWait = time.Second
+)
+
+// mover decides when a viewer's Watcher reconnects.
+type mover struct {
+	betterSince map[raft.NodeID]time.Time // since when each server has outranked the current one
+	left        raft.NodeID               // the previous server, until the next frame arrives
+	notBefore   time.Time                 // earlier rounds are ignored
+	keyFrameDue time.Time                 // zero unless a move still lacks its key frame
+}
+
+// observe notes the events that have arrived from the current server.
+func (m *mover) observe(current raft.NodeID, events []trace.Event) {
+	if m.left == current && m.left != 0 {
+		m.notBefore = time.Now().Add(moveBackoff)
+	} else if m.left != 0 {
+		m.notBefore, m.keyFrameDue = time.Now(), time.Now().Add(keyFrameWait)
+	}
+	m.left = 0
+	if slices.ContainsFunc(events, isKeyFrame) {
+		m.keyFrameDue = time.Time{}
+	}
+}
+
+// ignoreEarlierRounds is called while the servers are not polled. When polling starts again, the
+// last round may be minutes old, and must not count towards moveDelay.
+func (m *mover) ignoreEarlierRounds() {
+	if now := time.Now(); now.After(m.notBefore) {
+		m.notBefore = now
+	}
+}
+
+// decide returns remote.ErrMove or remote.ErrKeyFrame if the Watcher should reconnect, and
+// otherwise nil. r is empty while the servers are not polled.
+func (m *mover) decide(current raft.NodeID, r round) error {
+	if !m.keyFrameDue.IsZero() && time.Now().After(m.keyFrameDue) {
+		m.keyFrameDue = time.Time{}
+		return remote.ErrKeyFrame
+	}
+	previous := m.betterSince
+	m.betterSince = nil
+	own, responded := r.ranks[current]
+	if !responded || r.begun.Before(m.notBefore) {
+		return nil
+	}
+	better := map[raft.NodeID]time.Time{}
+	for id, rank := range r.ranks {
+		if rank <= own {
+			continue
+		}
+		since, found := previous[id]
+		if !found {
+			since = r.begun
+		}
+		if r.begun.Sub(since) >= moveDelay {
+			m.left = current
+			return remote.ErrMove
+		}
+		better[id] = since
+	}
+	m.betterSince = better
+	return nil
+}
+
+func isKeyFrame(ev trace.Event) bool { return ev.Body.Kind() == trace.KindKeyFrame }
