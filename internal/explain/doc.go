@@ -8,14 +8,16 @@
 //
 // The data flows in this order, and no package imports a later one:
 //
-//  1. Package facts has predicates about the servers, links and logs of a state.
-//  2. Package receipts follows each of the visitor's requests over all its attempts. broken.go
+//  1. Package observation runs on each real server, and reports on its process, disk and links.
+//  2. Package facts has predicates about the servers, links and logs of a state.
+//  3. Package receipts follows each of the visitor's requests over all its attempts. broken.go
 //     decides whether a confirmed write was lost, or a read was stale.
-//  3. Package assessment concludes which servers run, which one leads, what a request waits for,
-//     and whether Raft's guarantees hold.
-//  4. Package status defines the condition and the text of each kind of statement.
+//  4. Package assessment concludes which servers run, which one leads, what a request waits for,
+//     which conditions a live cluster has, and whether Raft's guarantees hold.
+//  5. Package status defines when each kind of statement is true, and its text.
 //
 // Package ruleoff removes from the sentence about an event a reason that a bug has made untrue.
+// Package latencytext removes a cause that a real server cannot know.
 // Package sequence arranges events as a sequence diagram, and package mermaid writes one as text.
 // Package internal/testenv/statustest checks the statements against the simulator.
 //

@@ -7,8 +7,9 @@ import (
 )
 
 // explainOrder lists the packages that explain a moment. None may depend on a later one.
-var explainOrder = []string{"internal/explain/facts", "internal/explain/receipts",
-	"internal/explain/assessment", "internal/explain/status", "internal/explain/ruleoff", "raft/world",
+var explainOrder = []string{"internal/explain/observation", "internal/explain/facts",
+	"internal/explain/receipts", "internal/explain/assessment", "internal/explain/status",
+	"internal/explain/ruleoff", "internal/explain/latencytext", "raft/world",
 	"internal/explain/sequence", "internal/explain/mermaid"}
 
 func TestExplanationsAreDerivedInOrder(t *testing.T) {

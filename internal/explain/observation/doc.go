@@ -1,0 +1,18 @@
+// Package observation turns a server's measurements of its process, disk and links into a Report,
+// which the server streams as a trace.Measured fact. Package assessment derives a cluster's
+// conditions from the reports of all servers.
+//
+// A report has no effect on Raft. The core's own measurements (raft/latency.go) set its timeouts,
+// and must include every delay, whatever its cause. Those here exist to tell the causes apart.
+//
+// The thresholds and their hysteresis are all in this package. A viewer therefore needs only the
+// latest report, and shows the same whether it has watched from the start or has just connected.
+//
+//   - report.go: the report and its encoding
+//   - process.go, stalls.go, link.go: what all Raft groups of a server share
+//   - group.go, leadership.go: what each group measures for itself
+//   - slowness.go: when fsyncs or round trips count as slow
+//
+// The package is deterministic and is not safe for concurrent use. All times come from one
+// monotonic clock of the caller.
+package observation

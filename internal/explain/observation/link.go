@@ -1,0 +1,95 @@
+package observation
+
+import "github.com/raftarium/raftarium/raft"
+
+const (
+	// minDownTime is how long a connection must keep failing before that is reported. A shorter
+	// failure is a reconnect.
+	minDownTime = raft.Second
+	// restartMemory is the longest time between two restarts that are counted together.
+	restartMemory = 60 * raft.Second
+	// restartReportTime is how long restarts are reported after the last one, if the peer stays up.
+	restartReportTime = 10 * raft.Second
+	// trafficInterval is the time over which the traffic to a peer is averaged.
+	trafficInterval = 3 * raft.Second
+)
+
+// LinkState is the state of the connections with one peer at one moment.
+type LinkState struct {
+	Peer raft.NodeID
+	// Why says why the connection to the peer is down. It is empty while that connection works.
+	Why string
+	// SilentBefore is how long the peer had already been silent when the connection was closed.
+	SilentBefore raft.Time
+	// Boot is the peer's boot number, or 0 while the peer is not connected to this server.
+	Boot      uint32
+	SentBytes int64 // since the link was created
+}
+
+// link holds the observations of one peer.
+type link struct {
+	LinkState
+	// While Why is set, the connection was closed at closedAt, and has not worked since downSince.
+	closedAt, downSince raft.Time
+	roundTrip           slowness
+
+	lastBoot   uint32    // the last boot number that was not 0
+	lastBootAt raft.Time // when it was last seen
+	restarts   int64
+	// All counted restarts happened after restartsAfter. The last one was noticed at lastRestart.
+	restartsAfter, lastRestart raft.Time
+
+	trafficSince   raft.Time // the start of the current trafficInterval
+	sentBefore     int64     // SentBytes at that time
+	bytesPerSecond int64
+}
+
+func (l *link) update(now raft.Time, state LinkState) {
+	if state.Why != "" && l.Why == "" {
+		l.closedAt, l.downSince, l.roundTrip = now, now-state.SilentBefore, slowness{}
+	}
+	l.LinkState = state
+	if state.Boot != 0 {
+		l.countRestart(now, state.Boot)
+	}
+	if elapsed := now - l.trafficSince; elapsed >= trafficInterval {
+		sent := max(state.SentBytes-l.sentBefore, 0)
+		l.bytesPerSecond = steady(l.bytesPerSecond, sent*1000/int64(elapsed/raft.Millisecond))
+		l.trafficSince, l.sentBefore = now, state.SentBytes
+	}
+}
+
+func (l *link) countRestart(now raft.Time, boot uint32) {
+	if l.lastBoot != 0 && boot != l.lastBoot {
+		if l.restarts == 0 || now-l.lastRestart > restartMemory {
+			l.restarts, l.restartsAfter = 0, l.lastBootAt
+		}
+		l.restarts++
+		l.lastRestart = now
+	}
+	l.lastBoot, l.lastBootAt = boot, now
+}
+
+// addRoundTrip records a ping that was answered now. When a paused peer resumes, it answers several
+// pings at once. Those overlap, and count as one sample.
+func (l *link) addRoundTrip(now, took raft.Time) {
+	if now-took >= l.roundTrip.lastSlow {
+		l.roundTrip.add(now, took)
+	}
+}
+
+func (l *link) report(now raft.Time) Link {
+	r := Link{Peer: l.Peer, RoundTrip: l.roundTrip.current(now)}
+	if l.Why != "" && now-l.closedAt >= minDownTime {
+		r.Why, r.DownFor = l.Why, age(now, l.downSince)
+	}
+	if r.RoundTrip.Took > 0 {
+		r.BytesPerSecond = l.bytesPerSecond
+	}
+	sinceRestart := now - l.lastRestart
+	betweenRestarts := l.restarts > 1 && l.Why != "" && sinceRestart < restartMemory
+	if l.restarts > 0 && sinceRestart < restartReportTime || betweenRestarts {
+		r.Restarts, r.RestartsWithin = l.restarts, window(now, l.restartsAfter)
+	}
+	return r
+}

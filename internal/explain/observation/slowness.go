@@ -1,0 +1,81 @@
+package observation
+
+import "github.com/raftarium/raftarium/raft"
+
+const (
+	// slowThreshold is the minimum duration of an fsync or a round trip that counts as slow.
+	slowThreshold = 100 * raft.Millisecond
+	// minSlowSamples is how many slow samples make a report. One or two are common on a shared
+	// machine.
+	minSlowSamples = 3
+	// recoveryTime is how long all samples must be fast for a report to end.
+	recoveryTime = 5 * raft.Second
+	// sampleLifetime is how long a slow sample counts if no other sample follows it.
+	sampleLifetime = 10 * raft.Second
+	// longFastStreak is the number of successive fast samples after which a slow one is unrelated
+	// to the earlier ones.
+	longFastStreak = 20
+)
+
+// slowness decides from samples whether an operation is persistently slow. It tracks a run, which
+// starts with a slow sample and ends when none has followed for a while.
+type slowness struct {
+	since, lastSlow raft.Time // the start of the run, and the end of its last slow sample
+	samples, slow   int64
+	slowTime        raft.Time // the sum of the slow samples
+	typical         raft.Time // their moving average
+	fastStreak      int64     // the number of samples since the last slow one
+	fastPercent     int64     // as of the last slow sample
+
+	reported raft.Time // the value of Slow.Took; 0 until the run is reported
+}
+
+// add records a sample that ends now.
+func (s *slowness) add(now, took raft.Time) {
+	s.expire(now - took)
+	if took < slowThreshold {
+		s.samples++
+		s.fastStreak++
+		return
+	}
+	if s.slow == 0 || s.fastStreak >= longFastStreak {
+		*s = slowness{since: now - took, typical: took}
+	}
+	s.samples++
+	s.slow++
+	s.slowTime += took
+	s.typical += (took - s.typical) / 4
+	s.fastPercent = (s.samples - s.slow) * 10 / s.samples * 10
+	s.lastSlow, s.fastStreak = now, 0
+	if s.reported != 0 || s.slow >= minSlowSamples && 3*s.slow >= s.samples {
+		s.report()
+	}
+}
+
+// report starts to report the run, or updates the reported value.
+func (s *slowness) report() { s.reported = steady(s.reported, s.typical) }
+
+// dominates reports whether the slow samples have taken seconds, and most of the time of the run.
+func (s *slowness) dominates(now raft.Time) bool {
+	return s.slowTime >= 2*raft.Second && 2*s.slowTime >= now-s.since
+}
+
+// expire ends the run if its last slow sample is too old.
+func (s *slowness) expire(now raft.Time) {
+	quiet := now - s.lastSlow
+	if quiet > sampleLifetime || quiet > recoveryTime && s.fastStreak > 0 {
+		*s = slowness{}
+	}
+}
+
+func (s *slowness) current(now raft.Time) Slow {
+	s.expire(now)
+	if s.reported == 0 {
+		return Slow{}
+	}
+	slow := Slow{Took: s.reported, For: age(now, s.since), FastPercent: s.fastPercent}
+	if s.fastStreak >= longFastStreak {
+		slow.FastPercent = 90
+	}
+	return slow
+}
