@@ -39,6 +39,7 @@ var freeTexts = map[string][]string{
 	"tolerance.more":     {"one more failure", "at least one more failure", "2 more failures"},
 	"tolerance.cuts":     {"no more failures", "one more failure", "at least one more failure", "2 more failures"},
 	"tolerance.reported": {"one more failure", "at least one more failure", "2 more failures"},
+	"writes.spare":       {"one more failure", "at least one more failure", "2 more failures"},
 	"service.outage":     {"s", "min"},
 	"outage.one":         {"", "at least "},
 	"outage.several":     {"", "at least "},
@@ -47,6 +48,10 @@ var freeTexts = map[string][]string{
 		"was sent again and is waiting"},
 	"request.retryingUnknown": {"was sent again and is waiting"},
 	"request.redirected":      {"may be sent again"},
+
+	"condition.notResponding": {"no answer", "connection refused", assessment.MixedReasons},
+	"cause.connections":       {"no answer", "connection refused", assessment.MixedReasons},
+	"condition.linkDown":      {"no answer", "connection refused", assessment.MixedReasons},
 }
 
 // These match the names of the kinds that hold only for reads, or only for writes.
@@ -84,7 +89,12 @@ func examples(t *testing.T, kind *status.Kind) (all []status.Statement) {
 			Peers: assessment.ListOf([]raft.NodeID{1, 2}), Timeouts: status.Timeouts{
 				RoundTrip: 400 * raft.Millisecond, ElectionMin: 150 * raft.Millisecond,
 				ElectionMax: 300 * raft.Millisecond}}
+		many.Age, many.Took, many.Window, many.Bytes = 14*raft.Second, 400*raft.Millisecond,
+			180*raft.Second, 2_400_000
 		one, joint := many, many
+		one.Age, one.Took, one.Window, one.Bytes = 180*raft.Second, 2900*raft.Millisecond,
+			10*raft.Second, 120_000
+		joint.CountsSavers = true
 		one.Peers = assessment.ListOf([]raft.NodeID{1})
 		joint.Peers = assessment.ListOf([]raft.NodeID{9, 10, 11, 12, 13, 14})
 		one.Number, one.Servers = 1, assessment.ListOf([]raft.NodeID{3})

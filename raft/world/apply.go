@@ -183,7 +183,13 @@ func missed(s *trace.State, who raft.NodeID, count uint64) {
 	}
 	clear(s.Flights[len(keep):])
 	s.Flights = keep
-	// No later event ends a request whose client is not part of the run.
+	forgetRequests(s, who)
+}
+
+// forgetRequests removes the open requests of a server whose events are missing, or of all servers
+// if who is not a server. It keeps those whose client is part of the run, because a later event of
+// that client ends them.
+func forgetRequests(s *trace.State, who raft.NodeID) {
 	s.Requests = slices.DeleteFunc(s.Requests, func(r trace.Request) bool {
 		return r.Outcome == 0 && r.Client == 0 && r.Taken && (!server(who) || r.Node == who)
 	})

@@ -35,6 +35,7 @@ func lived(s *trace.State, ev *trace.Event) {
 	case trace.Silent:
 		if n := nodeOf(s, body.Node); n != nil {
 			n.Silent = true
+			forgetRequests(s, n.ID)
 		}
 	}
 }

@@ -121,7 +121,7 @@ func lastText(b *trace.Bodies, n *trace.NodeState) string {
 	case e.Kind == raft.EntryNoop:
 		return say.Textf(" (%d is empty)", last.Index)
 	}
-	return say.Textf(" (%d has %s)", last.Index, size(uint64(len(e.Data))))
+	return say.Textf(" (%d has %s)", last.Index, status.Bytes(uint64(len(e.Data))))
 }
 
 func describeFlight(s *trace.State, f *trace.Flight) string {

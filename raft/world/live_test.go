@@ -135,3 +135,15 @@ func TestWhatNobodyPlannedStaysToBeSeen(t *testing.T) {
 		t.Errorf("two seconds later there are %d", len(st.s.Flights))
 	}
 }
+
+func TestASilentServerHasNoWaitingRequests(t *testing.T) {
+	var s trace.State
+	for id := raft.NodeID(1); id <= 2; id++ {
+		world.Apply(&s, nil, &trace.Event{ID: trace.EventID{Node: id, Boot: 1, N: 1},
+			Body: trace.Requested{Op: "put", Key: "x"}})
+	}
+	world.Apply(&s, nil, &trace.Event{Body: trace.Silent{Node: 1}})
+	if len(s.Requests) != 1 || s.Requests[0].Node != 2 {
+		t.Errorf("the requests are %+v", s.Requests)
+	}
+}

@@ -211,7 +211,7 @@ func carriedText(ev *trace.Event, s *trace.State) string {
 		return message(s, b.Msg) + " " + rescheduledText(ev.At, &b, s)
 	case trace.Flow:
 		return say.Textf("%v sends %v %d messages of the class %v, %s in all, not shown one by one",
-			b.From, b.To, b.Count, b.Class, size(b.Bytes))
+			b.From, b.To, b.Count, b.Class, status.Bytes(b.Bytes))
 	}
 	return ""
 }

@@ -236,7 +236,7 @@ func createdText(n *raft.Note, s *trace.State, id raft.NodeID) string {
 	case r != nil && n.From == n.To && r.Op != trace.OpPropose:
 		text = say.Textf("%s: %s", text, status.Command(r.Op, r.Key, r.Value))
 	case n.Why == raft.WhyProposed && len(n.Entries) == 1 && r == nil:
-		text = say.Textf("%s for a client, %s", text, size(uint64(len(n.Entries[0].Data))))
+		text = say.Textf("%s for a client, %s", text, status.Bytes(uint64(len(n.Entries[0].Data))))
 	case n.Why == raft.WhyProposed:
 		text += " for a client"
 	default:
@@ -250,10 +250,10 @@ func snapshotText(n *raft.Note) string {
 	switch n.Kind {
 	case raft.NoteSnapshotOffered:
 		return say.Textf("sends %v its snapshot up to entry %d, %s: the entries that %v needs are "+
-			"no longer in its log", n.Peer, n.Index, size(n.Size), n.Peer)
+			"no longer in its log", n.Peer, n.Index, status.Bytes(n.Size), n.Peer)
 	case raft.NoteSnapshotProgress:
 		return say.Textf("has received %s of %s of the snapshot from %v up to entry %d",
-			size(n.Offset), size(n.Size), n.Peer, n.Index)
+			status.Bytes(n.Offset), status.Bytes(n.Size), n.Peer, n.Index)
 	case raft.NoteSnapshotInstalled:
 		if n.Why == raft.WhySnapshotKeepsLog {
 			return say.Textf("installs the snapshot from %v up to entry %d and keeps the entries "+
@@ -265,7 +265,8 @@ func snapshotText(n *raft.Note) string {
 		return say.Textf("removes the entries up to %d from its log: a snapshot contains them",
 			n.Index)
 	}
-	return say.Textf("saves a snapshot of its state up to entry %d, %s", n.Index, size(n.Size))
+	return say.Textf("saves a snapshot of its state up to entry %d, %s", n.Index,
+		status.Bytes(n.Size))
 }
 
 // retentionText says why a leader no longer retains entries for a member that needed a snapshot.

@@ -74,17 +74,6 @@ func ago(t raft.Time) string {
 	return status.Span(t) + " ago"
 }
 
-// size gives a number of bytes: 12 B, 3.4 KB, 5.6 MB.
-func size(n uint64) string {
-	switch {
-	case n < 1000:
-		return say.Textf("%d B", n)
-	case n < 1000*1000:
-		return say.Textf("%d.%d KB", n/1000, n%1000/100)
-	}
-	return say.Textf("%d.%d MB", n/1000/1000, n/1000%1000/100)
-}
-
 // count gives a number of things: 1 entry, 2 entries.
 func count[T uint32 | uint64 | int](n T, one, many string) string {
 	if n == 1 {

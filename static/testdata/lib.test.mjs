@@ -16,7 +16,7 @@ const keptDisks = await import("./features/offline/kept-disks.js");
 const { actions, isolated, otherPace } = await import("./commands/actions.js");
 const past = await import("./features/incident/event-history.js");
 const { incident } = await import("./features/incident/incident.js");
-const { curves, slowness } = await import("./features/incident/curves.js");
+const { curves } = await import("./features/incident/curves.js");
 const { nearness, LocalAccess } = await import("./connection/local-network.js");
 const uri = await import("./addresses/uri.js");
 
@@ -228,14 +228,6 @@ test("an incident shows its statements with the viewer's times, and the faults b
 	assert.deepEqual(faults(), ["S2kill", "S3down"]);
 	assert.deepEqual(faults({ earlier: true }), ["S1kill", "S2kill", "S3down"]); // its start was not observed
 	assert.deepEqual(faults({ began: "" }), []);
-});
-
-test("the incident view names the disks and links that are slow now", () => {
-	const nodes = [1, 2, 3].map(id => ({ id, name: "S" + id }));
-	const measured = [{ at: 1e6, node: 3, values: { slowFsync: 0.2 } }, { at: 2e6, node: 3, values: { slowFsync: 0 } },
-		{ at: 2e6, node: 1, values: { slowFsync: 0, slowRoundTrip: 0.3 } }, { at: 2e6, node: 2, values: { slowFsync: 0.41 } }];
-	assert.deepEqual(slowness(measured, nodes), ["A round trip from S1 takes up to 300 ms.", "fsync on S2 takes 410 ms."]);
-	assert.deepEqual(slowness([...measured, { at: 60e6, node: 3, values: { slowFsync: 0 } }], nodes), []);
 });
 
 test("what servers measured is curves on one scale", () => {

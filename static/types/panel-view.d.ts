@@ -252,6 +252,7 @@ interface PanelView {
 		id: number;
 		isolated: boolean;
 		known: boolean;
+		lag?: number;
 		lastApplied: number;
 		lastIndex: number;
 		lastTerm: number;

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/denial"
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -220,6 +221,9 @@ func (n *Node) write(w *writer) {
 	}
 	numberAt(w, "lastTerm", n.LastTerm)
 	numberAt(w, "savedIndex", n.Saved)
+	if n.Lag.Kind != nil {
+		numberAt(w, "lag", n.Lag.Number)
+	}
 	numberAt(w, "leader", n.Leader)
 	w.boolAt("silent", n.Silent)
 	if len(n.NotVisible.Facts) > 0 {
@@ -264,7 +268,9 @@ func (n *Node) write(w *writer) {
 }
 
 func writeFacts(w *writer, facts []trace.Fact) {
-	shown := func(f trace.Fact) bool { return f.Name != trace.FactChecksum }
+	shown := func(f trace.Fact) bool {
+		return f.Name != trace.FactChecksum && f.Name != observation.FactName
+	}
 	if slices.ContainsFunc(facts, shown) {
 		w.list("facts")
 		for _, f := range facts {

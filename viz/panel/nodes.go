@@ -24,6 +24,9 @@ func node(in *Input, a *assessment.Assessment, s *trace.State, n *trace.NodeStat
 	v.Doubtful, v.Silent, v.Untold = n.Doubtful, n.Silent, n.CommitUntold()
 	v.LastTerm, v.Saved, v.Leader = n.Log.Last().Term, n.SavedLast.Index, server.Follows
 	v.Seen, v.Followed = seen(&in.Header, a, s, n.ID)
+	if a.Source.RealTime {
+		v.Lag = status.Lags.About(a, status.Subject{Server: server})
+	}
 	if !equal(v.Config, a.Config) {
 		v.GroupText = configText(&v.Config)
 	}

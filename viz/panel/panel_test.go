@@ -507,3 +507,14 @@ func BenchmarkView(b *testing.B) {
 	}
 	b.SetBytes(int64(len(buf)))
 }
+
+func TestOnlyASimulatedServerBlamesItsDiskForALongWait(t *testing.T) {
+	ev := &trace.Event{ID: trace.EventID{Node: 1},
+		Body: trace.Decided{Note: raft.Note{Kind: raft.NoteSlow, Why: raft.WhySlowDisk, Left: raft.Second}}}
+	for _, header := range []trace.Header{{}, {Kind: trace.Live, Epoch: 1}} {
+		text := Tell(&Book{header: header}, 0, ev).Text
+		if strings.Contains(text, "slow disk") != (header.Kind == trace.Simulation) {
+			t.Errorf("%v: the event is described as %q", header.Kind, text)
+		}
+	}
+}

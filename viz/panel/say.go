@@ -2,6 +2,7 @@ package panel
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/latencytext"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -28,15 +29,18 @@ func Tell(b *Book, k uint64, ev *trace.Event) Told {
 	return Told{name(&b.header, world.Subject(ev)), text, section}
 }
 
-// sentence is world.Sentence without the reasons that the run's bug makes untrue. It adds that a
-// real follower's refusal of a request need not reach the client.
+// sentence is world.Sentence without the reasons that the run's bug makes untrue, or that a real
+// server cannot know. It adds that a real follower's refusal need not reach the client.
 func (b *Book) sentence(ev *trace.Event, before *trace.State) (text, section string) {
 	text, section = world.Sentence(ev, before)
 	text = ruleoff.Trim(assessment.DisabledRule(&b.header), ev, text)
-	if b.header.Epoch != 0 && mayForward(ev) { // only real servers have an epoch
+	if b.header.Epoch == 0 { // only real servers have an epoch
+		return text, section
+	}
+	if mayForward(ev) {
 		text += "; it may forward the request to the leader"
 	}
-	return text, section
+	return latencytext.WithoutCause(ev, text), section
 }
 
 // mayForward reports whether an event is a refusal after which a real server may forward the

@@ -148,8 +148,9 @@ type Node struct {
 	Saved         raft.Index
 	Leader        raft.NodeID // whom it follows; 0 for nobody
 	Silent        bool
-	NotVisible    status.Answer // why the observer cannot reach it, and what would help
-	ReportedDown  bool          // it is not visible, and does not respond to the leader
+	Lag           status.Statement // how far it is behind the leader; only for real servers
+	NotVisible    status.Answer    // why the observer cannot reach it, and what would help
+	ReportedDown  bool             // it is not visible, and does not respond to the leader
 	// Seen is what the leader knows of it, if Followed.
 	Seen       trace.Progress
 	Followed   bool

@@ -37,11 +37,22 @@ func (b *pen) drawCauses() {
 			continue
 		}
 		open := b.toggle(&view.causeOpen, c.Text != "")
-		if open > 0 && (l.style != lanes || !b.causeInLane(i, view.cause)) &&
-			!b.causeOnTab(i, view.cause) && l.style == lanes {
-			b.causeInLane(i, narration.Caption{Text: view.cause.Brief, Tone: view.cause.Tone})
+		if open > 0 {
+			b.drawCause(i, view.cause)
 		}
 		b.fade(first, open)
+	}
+}
+
+// drawCause draws a cause in the first place that has room for it.
+func (b *pen) drawCause(i int, c narration.Caption) {
+	inLanes, box := b.p.lay.style == lanes, b.p.places[i].box
+	switch {
+	case inLanes && b.causeInLane(i, c), b.causeOnTab(i, c):
+	case inLanes:
+		b.causeInLane(i, narration.Caption{Text: c.Brief, Tone: c.Tone})
+	case c.Tone == narration.Observed: // a condition matters too much to be left out
+		b.labelCondition(Point{box.x, box.bottom()}, c)
 	}
 }
 
@@ -121,6 +132,8 @@ func (b *pen) causeOnTab(i int, c narration.Caption) bool {
 	fill, ink := b.t.Fog, b.t.Ink
 	if c.Tone == narration.Alarming {
 		fill, ink = b.t.Broken, b.t.Card
+	} else if c.Tone == narration.Observed {
+		fill, ink = b.t.Ink, b.t.Card
 	}
 	if seats := b.p.servers[i].seats.area; l.style == cards && seats.y > box.y {
 		box = seats

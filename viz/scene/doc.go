@@ -45,6 +45,7 @@
 //	log*.go, entry*.go, snapshot.go      the logs and their animations
 //	message*.go          messages as icons, entries or words
 //	link.go, cut.go      the network; scar.go computes the line of a partition, side.go its labels
+//	condition.go         the links of a live cluster that are down or slow
 //	visitor*.go          the visitor's receipts and requests; request.go draws other clients'
 //	annotation*.go       logs as lists of terms, and the results of an analysis
 package scene

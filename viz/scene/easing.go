@@ -30,6 +30,8 @@ type serverView struct {
 
 	cause    narration.Caption // the last one, which stays while it fades out
 	overflow string            // a status that did not fit into the header in this frame
+	// linkLabel is the label of a condition of one of its links that found no space in this frame.
+	linkLabel narration.Caption
 }
 
 // Animating reports whether the next frame will differ from this one even if the state and the

@@ -53,6 +53,9 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 		b.ring(x+0.6*r, y, 0.52*r, 1.2, ink)
 	case markTallyBar:
 		b.drawTallyBar(narration.Tally{Yes: 2, Needs: 3, Of: 5}, box, ink)
+	case markNoConnection:
+		b.disc(x, y, r, ink) // a plain cross is a dropped message
+		b.cross(x, y, 0.42*r, 2, b.t.Card)
 	case markCut:
 		b.scissors(x, y, r, ink)
 	default:

@@ -124,19 +124,25 @@ func (b *pen) drawDegradedLinks() {
 			l.From > l.To && b.ownFault(b.s.Link(l.To, l.From)) == fault {
 			continue
 		}
-		c, first := b.course(from, to), b.begin()
-		const points = 12
-		for s := range points + 1 {
-			x, y := c.at(0.4*c.length + float32(s-points/2)*min(4, c.length/20))
-			swing := [...]float32{0, 3, 0, -3}[s%4]
-			if b.at(x-c.dy*swing, y+c.dx*swing); s%4 == 2 {
-				b.reserve(rect{x, y, 5, 5})
-			}
-		}
-		b.end(first, Shape{Kind: Path, W: 1.6, Color: b.t.Ink2, Round: true})
+		at, c := b.drawWave(from, to), b.course(from, to)
 		if labels++; labels <= maxDegradedLabels && !b.hides(HideCaptions) {
-			x, y := c.at(0.4 * c.length)
-			b.caption(x-c.dy*30, y+c.dx*16, 30, b.t.Ink2, fault)
+			b.caption(at.X-c.dy*30, at.Y+c.dx*16, 30, b.t.Ink2, fault)
 		}
 	}
+}
+
+// drawWave draws a wavy line along the link between two places, and returns its middle.
+func (b *pen) drawWave(from, to int) Point {
+	c, first := b.course(from, to), b.begin()
+	const points = 12
+	for s := range points + 1 {
+		x, y := c.at(0.4*c.length + float32(s-points/2)*min(4, c.length/20))
+		swing := [...]float32{0, 3, 0, -3}[s%4]
+		if b.at(x-c.dy*swing, y+c.dx*swing); s%4 == 2 {
+			b.reserve(rect{x, y, 5, 5})
+		}
+	}
+	b.end(first, Shape{Kind: Path, W: 1.6, Color: b.t.Ink2, Round: true})
+	x, y := c.at(0.4 * c.length)
+	return Point{x, y}
 }

@@ -79,8 +79,7 @@ func (b *pen) racing() bool {
 		float64(b.p.load.rate)*b.v.span(raft.Second) >= loadedRate*float64(raft.Second)
 }
 
-// lagText returns the labels for the last measured lag of a server. Under load, a card shows even a
-// small lag, so that the label does not flicker.
+// lagText returns the labels for the last measured lag of a server.
 func (b *pen) lagText(i int, n *trace.NodeState) (long, brief string) {
-	return b.say.LagText(n, &b.p.servers[i].lag, b.say.Rate > 0 && !b.p.lay.round())
+	return b.say.LagText(n, &b.p.servers[i].lag)
 }

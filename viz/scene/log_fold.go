@@ -3,6 +3,7 @@ package scene
 import (
 	"sort"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/narration"
@@ -41,6 +42,12 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	if partly {
 		rest := r.part(split, 1)
 		b.fillFold(rest, runsOf(&n.Log, committed+1, to), false)
+		if facts.SavedUpTo(n) <= committed && rest.hw > 3 { // a hollow box is not on disk
+			term, _ := n.Log.TermAt(to)
+			_, solid := b.termColors(term)
+			b.fillRect(rest, b.corner(rest), b.t.Card)
+			b.outlineRect(rest.grown(-0.5), b.corner(rest), 1, solid)
+		}
 		b.writeIn(rest, theme.TextSmall, ink, w.Number(narration.MoreOf, uint64(to-committed)))
 		to = committed
 	}

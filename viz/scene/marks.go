@@ -41,6 +41,7 @@ const (
 	// The remaining marks are always labelled on the stage, so only the key lists them.
 	markCrown
 	markCut
+	markNoConnection
 	markCount
 )
 
@@ -80,6 +81,7 @@ var markNames = [markCount]struct{ name, meaning string }{
 	markTally:           {"votes or saved copies", "A majority fills the strong outlines"},
 	markTallyBar:        {"progress to a majority", "The line marks the majority"},
 	markCut:             {"network cut", ""},
+	markNoConnection:    {"no connection", "A server reports that it cannot connect"},
 }
 
 // markSet has one bit for each mark.
@@ -113,7 +115,8 @@ func (b *pen) pointsAt(r rect) bool {
 func (b *pen) drawSample(m mark, x, y float32) {
 	ink := b.t.Solid[0]
 	switch m {
-	case markSkipped, markBlocked, markDropped, markCompared, markClient, markCrown, markCut:
+	case markSkipped, markBlocked, markDropped, markCompared, markClient, markCrown, markCut,
+		markNoConnection:
 		ink = b.t.Ink2
 	}
 	b.drawMark(m, x, y, 7, ink)

@@ -45,8 +45,9 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	}
 	term, detail := b.say.TermText(n), b.say.Status(n, view.seats.shown())
 	lag, briefLag := b.lagText(i, n)
-	// There is no space after the role.
-	if b.p.lay.style == lanes && detail == "" && b.say.Annotated {
+	// There is no space after the role in a lane, or beside the tally of a candidate.
+	campaigns := b.say.Live && b.say.TallyOf(n).Of > 0 && !view.seats.shown() && briefLag != ""
+	if b.p.lay.style == lanes && detail == "" && b.say.Annotated || campaigns {
 		detail = briefLag
 	}
 	both := b.say.Join(term, detail)
@@ -115,7 +116,7 @@ func (b *pen) drawHeaderEnd(i int, n *trace.NodeState, r rect, lag, briefLag str
 			b.headerInk(i, b.t.Ink))
 	}
 	fitted, _ := b.fit(2*r.hw-5, theme.TextSmall, false, lag, briefLag)
-	if fitted != "" && count.Of == 0 {
+	if fitted != "" && (count.Of == 0 || view.seats.shown()) {
 		b.text(r.right(), r.y, theme.TextSmall, ToRight, b.headerInk(i, b.t.Ink), fitted)
 	} else if b.say.Annotated && len(b.p.glide.was) == 0 { // a moving header is briefly too narrow
 		view.overflow = b.say.Join(view.overflow, lag)

@@ -36,6 +36,7 @@ var steps = [...]step{
 	{labelLayer, (*pen).drawTaps},
 	{labelLayer, (*pen).drawCount},
 	{labelLayer, (*pen).labelSets},
+	{labelLayer, (*pen).drawLinkConditions},
 	{labelLayer, (*pen).drawCauses},
 	{labelLayer, (*pen).settleOwners},
 	{labelLayer, (*pen).drawRuler},

@@ -54,6 +54,8 @@ type Source struct {
 	// visible or the voters are not known. Conclusions then rest on the members' reports.
 	Partial      bool
 	Disconnected bool // see Input
+	// Observes is set if some server reports its observations; see Server.Observed.
+	Observes bool
 	// TracksVisitor is set if the run was followed event by event, so that a request without a
 	// receipt is known to come from another client.
 	TracksVisitor bool
@@ -96,6 +98,9 @@ type Assessment struct {
 	// Example is the first screen's example write while it waits for a response, or nil.
 	Example *Request
 
+	// Conditions has the conditions of a live cluster, the worst first.
+	Conditions []Condition
+
 	Episodes Episodes // of the whole cluster
 	Outages  Outages
 
@@ -104,6 +109,11 @@ type Assessment struct {
 	lost      Entry      // see Input
 	tolerance *Tolerance // nil until it is needed
 	stalled   Answer     // Unknown until it is needed
+
+	cutOnPurpose bool // some link is blocked by an injected fault
+	// unexplainedLoss is set if a server that reports no observations has just lost a message with
+	// its connection to a running peer.
+	unexplainedLoss bool
 }
 
 // Assessor makes assessments. It reuses its memory, so that it does not allocate in the steady
@@ -113,6 +123,8 @@ type Assessor struct {
 	configs facts.Configs
 	group   []*Server // see findGroup
 	grouped []bool
+	reports []parsedReport // by the positions of the servers
+	links   []bool         // see linksWhere
 }
 
 // Of returns an assessment of a state alone. It assumes that Raft's rules are in force unless the
@@ -134,6 +146,7 @@ func (m *Assessor) Assess(in Input) *Assessment {
 	a.assessLateCommits(in.State)
 	a.assessHarm(in.State.Broken)
 	a.assessSettings(&in)
+	m.assessConditions(&in)
 	a.Forecast = m.forecast(in.State)
 	return a
 }
@@ -144,7 +157,7 @@ func (m *Assessor) assessService(in *Input) *Assessment {
 	a, s := &m.result, in.State
 	*a = Assessment{Now: max(in.Now, s.At), Source: sourceOf(in), Requests: a.Requests[:0],
 		Others: a.Others[:0], Episodes: a.Episodes[:0], blocked: a.blocked[:0],
-		everyone: a.everyone[:0], lost: in.Lost,
+		everyone: a.everyone[:0], lost: in.Lost, Conditions: a.Conditions[:0],
 		Outages: Outages{Periods: a.Outages.Periods[:0]},
 		Servers: slices.Grow(a.Servers[:0], len(s.Nodes))[:len(s.Nodes)]}
 	for i := range s.Nodes {
@@ -156,7 +169,9 @@ func (m *Assessor) assessService(in *Input) *Assessment {
 	for i := range s.Nodes {
 		a.assessServer(&a.Servers[i], &s.Nodes[i], m.configs.Of(&s.Nodes[i]))
 	}
+	m.readReports(s)
 	a.assessLinks(s)
+	a.assessContact(s)
 	a.assessLeader(s)
 	return a
 }

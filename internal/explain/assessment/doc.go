@@ -7,6 +7,7 @@
 //   - assessment.go: the input, the result, and the order of the steps
 //   - server.go: is a server running, paused, down, gone for good or unknown, and does it vote?
 //   - majority.go: which servers does it reach, and can it be elected?
+//   - contact.go: what do real servers report about their connections?
 //   - service.go: who leads, can it commit, and if not, why?
 //   - fault.go, blame.go: which faults are there, and which are the reason for an outage?
 //   - side.go: what can each side of a partition do?
@@ -16,6 +17,7 @@
 //   - entry.go: where is a log entry, and is it committed?
 //   - history.go, history_server.go: the episodes of a run, recorded from its events
 //   - episode.go: which of them still matter?
+//   - condition.go, condition_link.go: which servers and links of a live cluster have a problem?
 //   - settings.go, forecast.go, tolerance.go: what will happen, and what could?
 //   - list.go: the lists of servers that statements name
 //

@@ -21,8 +21,8 @@ type Log struct {
 
 // copyProgress copies a server's log, and the replies that it has counted.
 func (s *Server) copyProgress(n *trace.NodeState) {
-	last := n.Log.Last()
-	s.Log = Log{Known: n.Known && !facts.Stale(n), Base: Entry{Index: n.Log.Base.Index,
+	last, stale := n.Log.Last(), facts.Stale(n) || s.Obscurity == NotVisible && !s.Current
+	s.Log = Log{Known: n.Known && !stale, Base: Entry{Index: n.Log.Base.Index,
 		Term: n.Log.Base.Term}, Last: Entry{Index: last.Index, Term: last.Term},
 		Saved: facts.SavedUpTo(n), Commit: n.Commit, Applied: n.Applied, Snapped: n.Snapshot.Index,
 		CommitUnknown: n.CommitUntold(), runs: append(s.runs, n.Log.Runs...)}
@@ -123,19 +123,27 @@ func (a *Assessment) Committed(s *Server, i raft.Index) bool {
 	}) != nil
 }
 
-// Lag returns how many of the leader's entries a server lacks. It is 0 if the server has all that
-// are committed, because the others may still be on their way. ok is false if the lag is not known.
+// Lag returns how many of the leader's entries a server has not saved. It is 0 if the server has
+// saved all that are committed, because the others may still be on their way. ok is false if the
+// lag is not known. If the source does not report what is saved, every entry in a log counts.
 func (a *Assessment) Lag(s *Server) (lag raft.Index, ok bool) {
 	leader, last := a.Leader, s.Last.Index
 	if !leader.Runs() || s == leader || !s.Known || s.Obscurity == Silent ||
 		last == 0 && a.Source.RealTime { // a live server may have a log that it does not report
 		return 0, false
 	}
+	shared := last // the last entry that is the same in both logs
 	if leader.Base.Term != 0 && last >= leader.Base.Index && s.Lacks(leader.Base) {
-		last = s.Commit // the logs differ among the entries that the leader has compacted
+		shared = s.Commit // the logs differ among the entries that the leader has compacted
 	} else if from := s.Conflict(&leader.Log); from > 0 {
-		last = max(s.Commit, from-1)
-	} else if a.Source.RealTime && !s.IsDown() { // the leader's report can be newer than its own
+		shared = max(s.Commit, from-1)
+	}
+	agrees := shared == last
+	last = shared
+	if !a.Source.Polled && !a.Source.InfersProgress {
+		last = min(shared, max(s.Saved, s.Base.Index))
+	}
+	if agrees && a.Source.RealTime && !s.IsDown() { // the leader's report can be newer than its own
 		last = max(last, leader.Match(s.ID))
 	}
 	if last >= leader.Commit {
@@ -147,4 +155,15 @@ func (a *Assessment) Lag(s *Server) (lag raft.Index, ok bool) {
 // NeedsSnapshot reports whether the leader has discarded an entry that a server lacks.
 func (a *Assessment) NeedsSnapshot(s *Server) bool {
 	return a.Leader.Runs() && !a.Source.Polled && s.Known && s.Last.Index < a.Leader.Base.Index
+}
+
+// snapshotBytes returns the size of the snapshot that the leader is sending to a server that has
+// been behind for seconds. It returns 0 if there is none.
+func (a *Assessment) snapshotBytes(s *Server) int64 {
+	for i := 0; a.lags(s) && i < len(a.Leader.progress); i++ {
+		if p := &a.Leader.progress[i]; p.Peer == s.ID && p.State == raft.Snapshot {
+			return int64(p.Size)
+		}
+	}
+	return 0
 }

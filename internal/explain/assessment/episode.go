@@ -24,6 +24,9 @@ const (
 	LeaderCrash             // it crashed while it was the leader of Term
 	FailedStart             // it could not start
 	Heartbeat               // a heartbeat of Peer in Term has reset its election timer
+	// Interference: someone stopped, paused or resumed it on purpose, started it after that, or cut
+	// or healed one of its links.
+	Interference
 
 	// The remaining kinds concern the whole cluster.
 

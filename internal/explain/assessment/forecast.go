@@ -127,7 +127,7 @@ func (m *Assessor) findGroup(hub *Server, state *trace.State) bool {
 			a.Delivers(&a.Servers[i], &a.Servers[j])
 	}
 	return !a.Settings.Adverse && !slices.ContainsFunc(m.group, func(s *Server) bool {
-		return s.Doubtful || s.Disk.Fault != "" || s.BadClock || s.Alarm != ""
+		return s.Doubtful || s.Disk.Fault != "" || s.BadClock || s.Alarm != "" || a.Affected(s)
 	}) && !slices.ContainsFunc(state.Links, func(l trace.LinkState) bool {
 		return !l.Link.Cut && l.Link.Fault() != "" && within(l.From, l.To)
 	}) && !slices.ContainsFunc(state.Flights, func(f trace.Flight) bool {

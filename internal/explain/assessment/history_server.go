@@ -264,3 +264,30 @@ func (h *History) downAndBehind(s *trace.State) *trace.NodeState {
 	}
 	return nil
 }
+
+// recordInterference records the events of injected faults and of their repairs. s is the state
+// before the event.
+func (h *History) recordInterference(k uint64, ev *trace.Event, s *trace.State) {
+	var servers [2]raft.NodeID
+	switch body := ev.Body.(type) {
+	case trace.Started:
+		if n := facts.Node(s, ev.ID.Node); n != nil && n.Down == "killed" {
+			servers[0] = n.ID
+		}
+	case trace.Crashed:
+		if body.Why != "died" {
+			servers[0] = body.Node
+		}
+	case trace.Paused:
+		servers[0] = body.Node
+	case trace.Resumed:
+		servers[0] = body.Node
+	case trace.LinkSet:
+		servers = [2]raft.NodeID{body.From, body.To}
+	}
+	for _, id := range servers {
+		if id != 0 {
+			h.add(k, ev.At, Episode{Kind: Interference, Server: id})
+		}
+	}
+}

@@ -1,6 +1,10 @@
 package assessment
 
-import "github.com/raftarium/raftarium/raft"
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
 
 // List is a sorted list of servers. It holds the first IDs and counts the rest, so that it can be
 // compared and needs no allocation.
@@ -16,6 +20,15 @@ func (l *List) Add(id raft.NodeID) {
 	}
 	l.Len++
 }
+
+// Insert adds a server that need not be greater than the others.
+func (l *List) Insert(id raft.NodeID) {
+	l.Add(id)
+	slices.Sort(l.IDs())
+}
+
+// Has reports whether a server is among the IDs.
+func (l *List) Has(id raft.NodeID) bool { return slices.Contains(l.IDs(), id) }
 
 // IDs returns the servers, or the first nine of a longer list.
 func (l *List) IDs() []raft.NodeID { return l.first[:min(l.Len, len(l.first))] }

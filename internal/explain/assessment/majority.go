@@ -86,9 +86,11 @@ func (a *Assessment) Delivers(from, to *Server) bool {
 	return len(a.blocked) == 0 || from == to || !a.blocked[from.position*len(a.Servers)+to.position]
 }
 
-// Linked reports whether the network carries messages in both directions.
+// Linked reports whether the network carries messages in both directions. A server that is
+// Unreachable is never linked to one that is not.
 func (a *Assessment) Linked(s, peer *Server) bool {
-	return a.Delivers(s, peer) && a.Delivers(peer, s)
+	return a.Delivers(s, peer) && a.Delivers(peer, s) &&
+		!(s.Unreachable && peer.Runs() || peer.Unreachable && s.Runs())
 }
 
 // Reaches reports whether a server can get a reply from a peer. A server always reaches itself.
@@ -245,6 +247,10 @@ func (a *Assessment) assessMessages(state *trace.State) {
 		to, flying := a.Server(f.Message.To), f.Fate == trace.Flying
 		if to == nil || !to.Current {
 			continue
+		}
+		if f.Why == trace.DropClosed && to.Runs() {
+			from := a.Server(f.Message.From)
+			a.unexplainedLoss = a.unexplainedLoss || from.Runs() && from.Observed == nil
 		}
 		switch m := f.Message.Body.(type) {
 		case *raft.RequestVoteReply:

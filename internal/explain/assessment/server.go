@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -68,6 +69,12 @@ type Server struct {
 	Restarted     bool // it has been started more than once
 	Heard         bool // it has reported its state at some time
 	MissesPolls   bool // it has not answered the last poll
+	// Unreachable is set if its events do not arrive, and no running member can connect to it.
+	// Answers is set if its events do not arrive, but it answers the observer's own requests.
+	Unreachable, Answers bool
+	// Observed is what a real server reports about its process, disk and links. It is nil if the
+	// server is not running, or is of a version or a product that does not report them.
+	Observed *observation.Report
 
 	// Current is set if the fields below describe the present. They describe the last known state
 	// of a server that is down or silent.

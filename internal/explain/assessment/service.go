@@ -43,6 +43,8 @@ func (a *Assessment) assessLeader(state *trace.State) {
 	}
 	switch {
 	case len(a.Servers) == 0:
+	case a.Source.Partial && a.Source.Observes:
+		a.Service = a.hiddenLeaderService()
 	case a.Source.Partial:
 		a.Service = a.reportedService()
 	case a.Leader.Runs():
@@ -119,7 +121,9 @@ func (a *Assessment) serviceOf(l *Server) Service {
 		return NoMajority
 	case l.Disk.Blocks():
 		return DiskFault
-	case a.Count(l.Config, func(v *Server) bool { return a.Reaches(l, v) && saves(v) }).Enough():
+	case a.Count(l.Config, func(v *Server) bool {
+		return a.Reaches(l, v) && saves(v) && !a.lags(v)
+	}).Enough():
 		return Available
 	case !a.possible(l, accepts).Enough():
 		return Superseded

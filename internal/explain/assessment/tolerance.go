@@ -16,14 +16,16 @@ type Tolerance struct {
 	// disagree about the voters. The other fields are zero then.
 	Unknown bool
 	// More is how many of the running voters may fail, whichever they are, so that one of the rest
-	// still reaches a majority. It is -1 if none does now.
+	// still reaches a majority that can save entries. It is -1 if none does now.
 	More int
 	// Least is set if More is only a lower bound, because there are too many sets to try.
 	Least bool
 	// Critical lists the servers whose failure alone leaves no majority.
 	Critical []raft.NodeID
-	// Connected counts the voters that the best connected voter reaches.
-	Connected Tally
+	// Connected counts the voters that the best connected voter reaches. It leaves out those that
+	// cannot save entries, and SomeCannotSave is set if there are any.
+	Connected      Tally
+	SomeCannotSave bool
 }
 
 // Tolerance returns how many more failures the cluster can survive. A server that has only lost its
@@ -36,27 +38,49 @@ func (a *Assessment) Tolerance() Tolerance {
 	return *a.tolerance
 }
 
+// Saves reports whether a server could save a new entry now. It cannot if its disk is blocked, or
+// if it has been waiting for a snapshot for seconds.
+func (a *Assessment) Saves(s *Server) bool {
+	return !(s.Current && s.Disk.Blocks()) && a.snapshotBytes(s) == 0
+}
+
+// isUncertain reports whether it is not known if a server can be counted on.
+func (a *Assessment) isUncertain(s *Server) bool {
+	switch {
+	case s.Suffrage != Voter:
+		return s.Suffrage == SuffrageUnknown
+	case s.Unreachable: // it is of no use to the others, but may belong to a hidden majority
+		return a.Count(a.Config, (*Server).hidden).Enough()
+	case s.hidden() && s.Report != ReportedActive && s.Report != ReportedInactive:
+		return true
+	case !s.MayRun() || !a.Saves(s):
+		return false
+	}
+	c := a.ConditionOf(s)
+	return s.MissesPolls || a.lags(s) && a.Linked(a.Leader, s) || c != nil && c.Kind == Restarting
+}
+
 func (a *Assessment) findTolerance() Tolerance {
 	// In a stalled cluster, no majority exists even if all voters of unknown liveness are running.
-	if len(a.Config.Voters) == 0 || !a.Stalled() && a.Find(func(s *Server) bool {
-		return s.Suffrage == SuffrageUnknown || s.Suffrage == Voter && (s.MissesPolls &&
-			s.MayRun() ||
-			s.Liveness == LivenessUnknown && s.Report != ReportedActive &&
-				s.Report != ReportedInactive)
-	}) != nil {
+	if len(a.Config.Voters) == 0 ||
+		!a.Stalled() && (a.unexplainedLoss || a.Find(a.isUncertain) != nil) {
 		return Tolerance{Unknown: true}
 	}
 	var voters []*Server
 	t, complete := Tolerance{More: -1, Connected: Tally{New: Share{Of: len(a.Config.Voters)},
 		Old: Share{Of: len(a.Config.Outgoing)}}}, true
 	for i := range a.Servers {
-		if s := &a.Servers[i]; s.Suffrage == Voter && s.MayRun() {
-			voters = append(voters, s)
+		if s := &a.Servers[i]; s.Suffrage == Voter && s.MayRun() && !s.Unreachable {
+			if a.Saves(s) {
+				voters = append(voters, s)
+			} else {
+				t.SomeCannotSave = true
+			}
 		}
 	}
 	for _, s := range voters {
 		reach := a.Count(a.Config, func(peer *Server) bool {
-			return peer.MayRun() && a.Linked(s, peer)
+			return peer.MayRun() && a.Saves(peer) && a.Linked(s, peer)
 		})
 		if reach.Spare() > t.Connected.Spare() {
 			t.Connected = reach
@@ -94,7 +118,7 @@ func (a *Assessment) findTolerance() Tolerance {
 func (a *Assessment) survives(voters []*Server, failed func(*Server) bool) bool {
 	return slices.ContainsFunc(voters, func(s *Server) bool {
 		return !failed(s) && a.Count(a.Config, func(peer *Server) bool {
-			return !failed(peer) && a.Reaches(s, peer)
+			return !failed(peer) && a.Saves(peer) && a.Reaches(s, peer)
 		}).Enough()
 	})
 }

@@ -203,7 +203,9 @@ func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 		return
 	}
 	relayed := q.id.Node == trace.Supervisor && (q.call == nil || b.Why == raft.WhyNotLeader)
-	if relayed || q.response != nil {
+	// A real follower may forward another client's request too, instead of refusing it.
+	mayForward := r.header.Epoch != 0 && !q.observed && b.Why == raft.WhyNotLeader && b.Leader != 0
+	if relayed || mayForward || q.response != nil {
 		label := r.outcomeLabel(q, b.Outcome, b.Why, b.Index)
 		n := note{text: label.Detail, routine: q.folded}
 		if b.Why == raft.WhyNotLeader { // the server may still forward the request

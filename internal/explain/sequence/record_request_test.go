@@ -88,3 +88,14 @@ func TestALiveRefusalLeavesTheBoxThatRefuses(t *testing.T) {
 		t.Errorf("the response leaves no box: %q", d.Describe(len(d.Rows)-1))
 	}
 }
+
+func TestARefusalThatAFollowerMayForwardIsNoResponse(t *testing.T) {
+	r := recordLiveWrite("1", trace.Requested{Op: "put", Key: "y"},
+		trace.Answered{Request: trace.EventID{Node: 1, Boot: 1, N: 2}, Outcome: raft.OutcomeRefused,
+			Why: raft.WhyNotLeader, Leader: 2})
+	for _, arrow := range r.Diagram(Options{}).Arrows {
+		if arrow.To == Clients {
+			t.Errorf("the client gets a response: %+v", arrow)
+		}
+	}
+}

@@ -11,7 +11,8 @@
 //   - statement.go: kinds, subjects and statements
 //   - wording.go: the placeholders in a wording
 //   - table_*.go: the kinds, by topic; table.go is the generated list of all of them
-//   - answer.go, headline.go, why.go, story.go, surfaces.go: which statements each text consists of
+//   - answer.go, headline.go, conditions.go, why.go, story.go, surfaces.go: which statements each
+//     text consists of
 //
 // The stage chooses its own statements, in viz/internal/narration.
 package status

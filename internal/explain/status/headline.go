@@ -28,6 +28,8 @@ const (
 //  3. the visitor's last request, if it has come to harm or has just been refused
 //  4. the leader
 //
+// In a live cluster, the worst condition takes the place of the leader.
+//
 // During playback it leaves out what would change before it can be read.
 //
 // It predicts nothing while one of Raft's rules is off or broken.
@@ -72,6 +74,10 @@ func isRecent(a *assessment.Assessment, at raft.Time) bool {
 // the outage, so it keeps all of them or none.
 func (b *builder) shorten() {
 	blamed := func(s Statement) bool { return s.Blamed }
+	if b.Title.Condition != 0 {
+		b.shortenCondition()
+		return
+	}
 	end := min(len(b.Facts), maxHeadlineFacts)
 	if end < len(b.Facts) && blamed(b.Facts[end-1]) && blamed(b.Facts[end]) {
 		if end++; end < len(b.Facts) && blamed(b.Facts[end]) { // there is room for only one more
@@ -117,7 +123,13 @@ func Subtitle(a *assessment.Assessment, playing bool) Answer {
 
 // Again returns what is still true of an answer at another moment. It returns the zero Answer if
 // the title is no longer true, or is about a request for which clusterComesFirst is now true.
+//
+// It also returns the zero Answer if the answer has measurements of a live cluster. Those change
+// faster than they can be read, and must agree with the marks on the stage.
 func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
+	if a.Title.Condition != 0 || slices.ContainsFunc(a.Facts, isMeasurement) {
+		return kept
+	}
 	if a.Title.Kind == nil || !a.Title.unchanged(now) ||
 		(a.Title.Kind == Waiting || a.Title.Kind == Refused) && clusterComesFirst(now, a.Title.At) {
 		return kept
@@ -160,11 +172,15 @@ func (a *Answer) blameHolds(now *assessment.Assessment) bool {
 	return slices.Equal(blamed(b.Facts), blamed(a.Facts))
 }
 
-// cluster describes the leader, or says why there is none.
+// cluster describes the leader, or says why there is none. If a live cluster has conditions, it
+// describes those instead.
 func (b *builder) cluster() {
 	a, l := b.a, b.a.Leader
 	if b.explained(cluster, NoneVisible, NothingKnown) {
 		b.visibility()
+		return
+	}
+	if b.worstCondition() {
 		return
 	}
 	b.clusterTitle()
@@ -187,6 +203,7 @@ func (b *builder) cluster() {
 		b.election()
 	}
 	b.first(cluster, DisruptedByRemoved) // in a stalled cluster, it comes after the faults
+	b.conditions()
 	b.visibility()
 	b.first(cluster, Inferred)
 }
@@ -271,8 +288,8 @@ func (b *builder) leader(l *assessment.Server) {
 	if !b.has(DisruptedByRemoved) {
 		b.each(1, MissedRemoval)
 	}
-	if len(b.Facts) == 0 && b.Title.Kind == Leads { // these begin with "It"
-		b.all(of(l), WonWith, CommitsWith, CommitsAlone)
+	if len(b.Facts) == 0 && b.Title.Kind == Leads && !b.load() {
+		b.all(of(l), WonWith, CommitsWith, CommitsAlone) // these begin with "It"
 	}
 	b.each(1, WillBeReplaced)
 	if next := l.At(l.Commit + 1); next.Term < l.Term && !a.Committed(l, next.Index) {

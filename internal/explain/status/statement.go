@@ -45,11 +45,12 @@ type Scope uint8
 const (
 	OfCluster Scope = iota
 	OfServer
-	OfEntry   // Server, and an Entry of its log
-	OfRequest // Request
-	OfSide    // Side
-	OfVoters  // Server, and as Side one list of voters of its configuration
-	OfFault   // Fault, and as Server the one that it was found for, or nil
+	OfEntry     // Server, and an Entry of its log
+	OfRequest   // Request
+	OfSide      // Side
+	OfVoters    // Server, and as Side one list of voters of its configuration
+	OfFault     // Fault, and as Server the one that it was found for, or nil
+	OfCondition // Condition
 )
 
 // Subject is what a statement is about. The zero Subject is the whole cluster.
@@ -59,6 +60,8 @@ type Subject struct {
 	Request *assessment.Request
 	Side    []raft.NodeID // the servers on one side of a partition, sorted
 	Fault   *assessment.Fault
+
+	Condition *assessment.Condition
 }
 
 // on is the argument of a condition.
@@ -69,6 +72,8 @@ type on struct {
 	e    assessment.Entry
 	side []raft.NodeID
 	f    *assessment.Fault
+
+	condition *assessment.Condition
 }
 
 // Statement is a claim about one moment. The zero Statement claims nothing. Statements can be
@@ -86,6 +91,12 @@ type Statement struct {
 	Text, Remark string
 	Timeouts     Timeouts
 
+	// Condition is the kind of the condition that the statement is about, if any. Age is how long
+	// that has lasted. Took, Window and Bytes are measurements.
+	Condition         assessment.ConditionKind
+	Age, Took, Window raft.Time
+	Bytes             int64
+
 	Op, Key, Value string // of a request
 	Client         uint32
 
@@ -95,6 +106,9 @@ type Statement struct {
 	// Blamed is set if the statement is one of several that are a sufficient reason only together.
 	// A surface shows either all of them or none.
 	Blamed bool
+
+	// CountsSavers is set if Count leaves out voters that are connected but cannot save entries.
+	CountsSavers bool
 
 	nonVoters bool // the cluster has servers that Count leaves out
 }
@@ -112,7 +126,7 @@ func (k *Kind) Holds(a *assessment.Assessment, subject Subject) bool {
 func (k *Kind) holdsOn(c *on) bool {
 	switch {
 	case k.predicts && !c.a.Guarantees.Hold(), k.about == OfRequest && c.r == nil,
-		k.about == OfFault && c.f == nil,
+		k.about == OfFault && c.f == nil, k.about == OfCondition && c.condition == nil,
 		c.s == nil && (k.about == OfServer || k.about == OfEntry || k.about == OfVoters):
 		return false
 	}
@@ -122,7 +136,7 @@ func (k *Kind) holdsOn(c *on) bool {
 // set fills in c in place, because the stage evaluates many conditions in every frame.
 func (c *on) set(a *assessment.Assessment, subject *Subject) {
 	c.a, c.s, c.r, c.e, c.side = a, subject.Server, subject.Request, subject.Entry, subject.Side
-	c.f = subject.Fault
+	c.f, c.condition = subject.Fault, subject.Condition
 	if c.r != nil && c.s == nil {
 		c.s = a.Server(c.r.Server)
 	}
@@ -154,6 +168,8 @@ func (k *Kind) statement(c *on) (s Statement) {
 		s.Servers = assessment.ListOf(c.side)
 	case OfFault:
 		s.Servers, s.Peers = c.f.Servers, c.f.Peers
+	case OfCondition:
+		s.setCondition(c.condition)
 	}
 	s.nonVoters = s.Count.New.Of > 0 && a.Find(func(server *assessment.Server) bool {
 		return server.Suffrage == assessment.Learner || !server.Member() && !server.IsDown()
@@ -185,6 +201,9 @@ func First(a *assessment.Assessment, subject Subject, kinds ...*Kind) Statement 
 func (s *Statement) Again(a *assessment.Assessment) Statement {
 	if s.Kind.about == OfFault {
 		return s.faultAgain(a)
+	}
+	if s.Kind.about == OfCondition {
+		return s.conditionAgain(a)
 	}
 	subject := Subject{Entry: s.Entry, Side: s.Servers.IDs()}
 	if s.Kind.about == OfRequest {

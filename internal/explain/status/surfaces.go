@@ -72,7 +72,7 @@ func Summary(a *assessment.Assessment) []Statement {
 	}
 	b.each(maxNames, StillBelieves)
 	if !b.each(maxNames, OutOfSight) { // a server that is not visible must not count as down
-		b.first(cluster, VotersUp)
+		b.first(cluster, VotersUp, NotKnown)
 	}
 	b.all(cluster, ChangeUnfinished, Learners)
 	return b.Facts
@@ -107,7 +107,8 @@ func IncidentOf(a *assessment.Assessment) Incident {
 	v := Incident{Began: First(a, cluster, OutageBegan, OutageBeganEarlier),
 		Summary: First(a, cluster, OutageUnseen, NoOutage, OneOutage, Outages)}
 	v.Trouble = a.Service.Out() || a.Source.Partial && a.Trouble()
-	if v.Title = Available.About(a, cluster); v.Title.Kind == nil || a.Source.Partial {
+	v.Title = Available.About(a, cluster)
+	if v.Title.Kind == nil || a.Source.Partial || len(a.Conditions) > 0 {
 		v.Answer = Why(a, AskLeader, 0)
 		v.Facts = slices.DeleteFunc(v.Facts, func(s Statement) bool { return s.Kind.fleeting })
 	}

@@ -36,7 +36,7 @@ func knownCopies(c on) Statement {
 func (c on) committed() *assessment.Episode {
 	e := c.episode(assessment.Commit)
 	if e == nil || !c.countable() || 2*e.Count <= len(c.s.Config.Voters) ||
-		c.a.IsNoop(c.s, e.Entry) {
+		e.Entry.Term == 0 || c.a.IsNoop(c.s, e.Entry) { // the term is 0 if the log was not visible
 		return nil
 	}
 	return e

@@ -134,7 +134,7 @@ var (
 	NoReadWaits = &Kind{name: "read.none", title: "No read is waiting at a server",
 		holds: func(c on) bool {
 			r := c.a.Unfulfilled(true)
-			return r == nil || r.Outcome != assessment.Waiting
+			return (r == nil || r.Outcome != assessment.Waiting) && !c.outOfTouch()
 		}}
 )
 

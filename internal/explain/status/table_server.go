@@ -162,6 +162,13 @@ func sideCount(c on) Statement {
 	return s
 }
 
+// sideKnown reports whether the servers of a side can be counted. An unreachable one may be down.
+func (c on) sideKnown() bool {
+	return c.a.Find(func(s *server) bool {
+		return s.Unreachable && assessment.Has(c.side, s.ID)
+	}) == nil
+}
+
 // The sides of a partition. The detail is the count alone.
 var (
 	SideCommits = &Kind{name: "side.commits", about: OfSide, args: sideCount,
@@ -181,8 +188,8 @@ var (
 		}}
 	SideLacksMajority = &Kind{name: "side.noMajority", about: OfSide, args: sideCount,
 		long: "{count}: no majority", short: "no majority", detail: "{count}",
-		holds: func(c on) bool { return !c.a.Side(c.side).Running.Enough() }}
+		holds: func(c on) bool { return c.sideKnown() && !c.a.Side(c.side).Running.Enough() }}
 	SideRuns = &Kind{name: "side.running", about: OfSide, args: sideCount,
 		long: "{count}", detail: "{count}",
-		holds: func(on) bool { return true }}
+		holds: on.sideKnown}
 )

@@ -136,7 +136,7 @@ func (c on) hamperedBySettings() bool { return c.a.Settings.Adverse && c.a.Servi
 
 func tolerance(c on) Statement {
 	t := c.a.Tolerance()
-	s := Statement{Number: int64(t.More), Count: t.Connected,
+	s := Statement{Number: int64(t.More), Count: t.Connected, CountsSavers: t.SomeCannotSave,
 		Servers: assessment.ListOf(t.Critical),
 		Text:    say.Textf("%d more failures", t.More)}
 	if t.Least {
@@ -152,7 +152,7 @@ func tolerance(c on) Statement {
 // How many more failures the cluster can survive.
 var (
 	Survives = &Kind{name: "tolerance.more", args: tolerance, predicts: true,
-		long: "The cluster can survive {text}: {shareOf} are connected, and {needed}.",
+		long: "The cluster can survive {text}: {shareOf} are {connected}, and {needed}.",
 		holds: func(c on) bool {
 			return !c.a.Source.Partial && c.tolerates(func(t assessment.Tolerance) bool {
 				return t.More > 0 && t.More == t.Connected.Spare()
@@ -174,7 +174,8 @@ var (
 				c.tolerates(func(t assessment.Tolerance) bool { return t.More > 0 })
 		}}
 	SurvivesNone = &Kind{name: "tolerance.none", args: tolerance, predicts: true,
-		long: "The cluster cannot survive another failure: {shareOf} are connected, and {needed}.",
+		long: "The cluster cannot survive another failure: {shareOf} are {connected}, and " +
+			"{needed}.",
 		holds: func(c on) bool {
 			return c.tolerates(func(t assessment.Tolerance) bool {
 				return t.More == 0 && len(t.Critical) > 1
@@ -186,13 +187,13 @@ var (
 			return c.tolerates(func(t assessment.Tolerance) bool { return len(t.Critical) == 1 })
 		}}
 	TooFewConnected = &Kind{name: "tolerance.exceeded", args: tolerance,
-		long: "At most {shareOf} are connected, and {needed}.",
+		long: "At most {shareOf} are {connected}, and {needed}.",
 		holds: func(c on) bool {
 			return c.tolerates(func(t assessment.Tolerance) bool { return t.More < 0 })
 		}}
 	// Connected only counts, for when a disabled rule or the settings allow no prediction.
 	Connected = &Kind{name: "tolerance.connected", args: tolerance,
-		long: "{shareOf} are connected, and {needed}.",
+		long: "{shareOf} are {connected}, and {needed}.",
 		holds: func(c on) bool {
 			t := c.a.Tolerance()
 			return !t.Unknown && t.More >= 0 && (!c.a.Guarantees.Hold() || c.hamperedBySettings())
@@ -267,6 +268,7 @@ var (
 	Starting = &Kind{name: "service.starting", short: "no leader yet",
 		holds: func(c on) bool { return c.out() && !c.started() }}
 	WritesWait = &Kind{name: "service.waiting", short: "writes wait",
+		long:  "New writes cannot be committed now.",
 		holds: func(c on) bool { return c.out() }}
 	Outage = &Kind{name: "service.outage", short: "✗ {number} {text} outage",
 		holds: func(c on) bool { return c.out() && c.started() && c.outage() >= raft.Second },
@@ -283,6 +285,7 @@ var (
 			return c.out() && c.started() && p != nil && p.Initial && c.a.Now-p.From >= raft.Second
 		}}
 	Impaired = &Kind{name: "service.impaired", short: "writes in doubt",
+		long:  "Writes may wait or fail.",
 		holds: func(c on) bool { return !c.a.Source.Disconnected && c.a.Service.Out() && !c.out() }}
 	ServiceUnknown = &Kind{name: "service.unknown", short: "not visible",
 		holds: func(c on) bool {

@@ -196,10 +196,10 @@ var (
 // Short facts for screen readers, and for the hints of the course.
 var (
 	NewestTerm = &Kind{name: "summary.term", short: "term {term}",
-		holds: func(c on) bool { return c.anyKnown() },
+		holds: func(c on) bool { return c.anyKnown() && !(c.outOfTouch() && c.a.LeaderMayHide()) },
 		args:  func(c on) Statement { return Statement{Term: c.newestTerm()} }}
 	VotersUp = &Kind{name: "summary.up", short: "{count} up",
-		holds: func(c on) bool { return c.anyKnown() },
+		holds: func(c on) bool { return c.anyKnown() && !c.outOfTouch() },
 		args: func(c on) Statement {
 			return Statement{Count: c.a.Count(raft.Configuration{Voters: c.a.Voters().Voters},
 				(*server).Runs)}
@@ -218,9 +218,11 @@ var (
 				c.a.Find(func(s *server) bool { return s != c.s && c.a.Linked(c.s, s) }) == nil
 		}}
 	InOldTerm = &Kind{name: "hint.oldTerm", about: OfServer,
-		long:  "{server} has not heard of term {otherTerm}.",
-		holds: func(c on) bool { return c.s.Known && c.s.Term < c.newestTerm() },
-		args:  func(c on) Statement { return Statement{OtherTerm: c.newestTerm()} }}
+		long: "{server} has not heard of term {otherTerm}.",
+		holds: func(c on) bool {
+			return c.s.Known && c.s.Obscurity == assessment.Observed && c.s.Term < c.newestTerm()
+		},
+		args: func(c on) Statement { return Statement{OtherTerm: c.newestTerm()} }}
 	WaitsForDisk = &Kind{name: "hint.waitsForDisk", about: OfServer,
 		long:  "{server} is still waiting for its disk.",
 		holds: func(c on) bool { return c.savesVote() }}

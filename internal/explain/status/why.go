@@ -37,10 +37,14 @@ func Why(a *assessment.Assessment, question string, about uint64) Answer {
 			b.requestOfAnyone(r)
 		}
 		b.title(cluster, NoReadWaits)
+		if b.Title.Kind == nil {
+			b.cluster()
+		}
 	case question == AskWin:
 		b.win(a.Server(raft.NodeID(about)))
 	}
 	if b.Title.Kind != nil {
+		b.conditions()
 		b.all(cluster, RuleOff, Inferred)
 	}
 	return b.Answer

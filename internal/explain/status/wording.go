@@ -8,6 +8,8 @@ package status
 //	{list}              S1 S2
 //	{term} {otherTerm} {index} {number} {text} {remark}
 //	{span}              168 ms
+//	{took} {window} {age}   400 ms, 4.2 s, 14 s or 3 min
+//	{bytes}             2.4 MB
 //	{roundTrip} {electionMin} {electionMax} {electionRange}   Timeouts, in milliseconds
 //	{entry}             entry 3, or the EntryName
 //	{entries}           entries 2–4: the Number entries that end with Entry
@@ -22,6 +24,7 @@ package status
 //	{least} {leastVotes}   the same for a majority
 //	{majority}          3
 //	{needed} {enough}   3 are needed, 3 are enough; or: majorities of both are needed
+//	{connected}         connected, or: connected and can save entries
 //	{clock}             stays in the text: the page replaces it with At in the viewer's time zone
 //
 // Each wording needs a translation in static/features/languages.
@@ -90,7 +93,7 @@ func (s *Statement) expand(template string, data Excerpter) string {
 		name, rest, _ = strings.Cut(rest, "}")
 		literal, rest, found = strings.Cut(rest, "{")
 		text += cmp.Or(s.argument(name), s.requestArgument(name, data),
-			s.countArgument(name), s.Timeouts.argument(name)) + literal
+			s.countArgument(name), s.Timeouts.argument(name), s.measurement(name)) + literal
 	}
 	return text
 }
@@ -229,6 +232,11 @@ func (s *Statement) countArgument(name string) string {
 		return Share(least, noun)
 	case "leastVotes":
 		return Share(least, " votes")
+	case "connected":
+		if s.CountsSavers {
+			return "connected and can save entries"
+		}
+		return name
 	case "majority":
 		return strconv.Itoa(t.New.Needs())
 	case "needed", "enough":

@@ -51,10 +51,10 @@ func falseError(s status.Statement) error {
 	return fmt.Errorf("%s is false of %v: %q", s.Kind.Name(), s.Server, s.Wording(nil))
 }
 
-// Unchecked returns the kinds that have no check, neither for simulations nor for recordings.
+// Unchecked returns the kinds that have no check, for simulations, blind runs or recordings.
 func Unchecked() (kinds []*status.Kind) {
 	for _, k := range status.Kinds {
-		if simulated[k] == nil && recorded[k] == nil {
+		if simulated[k] == nil && recorded[k] == nil && blindChecks[k] == nil {
 			kinds = append(kinds, k)
 		}
 	}

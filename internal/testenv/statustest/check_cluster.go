@@ -182,15 +182,22 @@ func (c claim) lossy() bool {
 	return err == nil && percent > 0 && uint32(math.Round(percent*10_000)) == c.settings().Loss
 }
 
+// saves returns a predicate for the servers that answer s, and can save entries.
+func (m *moment) saves(s *server) func(*server) bool {
+	return func(peer *server) bool { return m.answers(s)(peer) && peer.canSave() }
+}
+
+func (s *server) canSave() bool { return !s.diskBlocks() && !s.catchingUp }
+
 // tolerance returns how many of the running voters of a configuration can fail, whichever they are,
-// so that one of the rest still reaches a majority.
+// so that one of the rest still reaches a majority that can save entries.
 func (m *moment) tolerance(config raft.Configuration) int {
 	least := len(m.servers)
 	for failed := range uint(1) << len(m.servers) {
 		up := func(s *server) bool { return failed&(1<<s.ID) == 0 }
 		if bits.OnesCount(failed) < least && !m.some(func(s *server) bool {
-			return up(s) && s.running && config.Voter(s.ID) &&
-				enough(m.count(config, func(v *server) bool { return up(v) && m.answers(s)(v) }))
+			return up(s) && s.running && s.canSave() && config.Voter(s.ID) &&
+				enough(m.count(config, func(v *server) bool { return up(v) && m.saves(s)(v) }))
 		}) {
 			least = bits.OnesCount(failed)
 		}
@@ -202,7 +209,7 @@ func (m *moment) tolerance(config raft.Configuration) int {
 func (c claim) tolerates() bool {
 	return c.some(func(s *server) bool {
 		return c.some(func(best *server) bool {
-			return c.count(s.config, c.answers(best)) == tallyOf(&c.Statement) ||
+			return c.count(s.config, c.saves(best)) == tallyOf(&c.Statement) ||
 				c.Count.New.Yes == 0
 		}) && c.tolerance(s.config) == int(c.Number)
 	})

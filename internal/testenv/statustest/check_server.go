@@ -106,8 +106,14 @@ var serverChecks = checks{
 		}
 		has, known := c.peer.termAt(last)
 		next, nextKnown := c.peer.termAt(last + 1)
-		return c.newest(c.peer) && (!c.lawful() || (!known || c.s.mayHave(last, has)) &&
-			(c.Number == 0 || !nextKnown || c.s.mayLack(last+1, next)))
+		// An entry that is only in memory does not count. Another library's saves are not reported.
+		saved := max(c.s.Saved, c.s.Base.Index)
+		if c.Cluster.Config().Engine != nil || c.Inferred {
+			saved = c.s.Last.Index
+		}
+		return c.newest(c.peer) && (!c.lawful() || last <= saved &&
+			(!known || c.s.mayHave(last, has)) &&
+			(c.Number == 0 || !nextKnown || last == saved || c.s.mayLack(last+1, next)))
 	},
 	status.OtherVoters: func(c claim) bool { return c.listsVoters(everyone) },
 	status.MissedRemoval: func(c claim) bool {

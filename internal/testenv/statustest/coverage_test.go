@@ -48,6 +48,8 @@ func (c *coverage) sample(where string, a *assessment.Assessment,
 	})
 }
 
+func (c *coverage) neverChecked(k *status.Kind) bool { return c.checked[k] == 0 }
+
 // play samples a script whenever something has happened.
 func (c *coverage) play(s *scenario.Scenario) {
 	result, err := s.Run()
@@ -99,7 +101,7 @@ func scripts(t *testing.T) (all []*scenario.Scenario) {
 }
 
 // A check proves nothing unless some moment has a statement of its kind. Random runs rarely reach
-// some states, so this test uses scripts and recordings.
+// some states, so this test uses scripts, recordings and blind runs.
 func TestEveryKindIsProduced(t *testing.T) {
 	testenv.Slow(t)
 	t.Parallel()
@@ -108,6 +110,11 @@ func TestEveryKindIsProduced(t *testing.T) {
 		c.play(s)
 	}
 	recordings(t, c.sample)
+	for seed := uint64(0); seed < 300 && slices.ContainsFunc(c.wanted, c.neverChecked); seed++ {
+		run := NewBlindRun(t, seed)
+		run.Suffer(func(raft.Time) {})
+		c.sample(run.String(), run.Assess(), run.Check)
+	}
 	for _, k := range status.Kinds {
 		if c.checked[k] == 0 {
 			t.Errorf("no sampled moment has a statement of the kind %s; add a script that "+

@@ -50,6 +50,9 @@ func subjectsOf(a *assessment.Assessment) map[status.Scope][]status.Subject {
 			add(status.OfVoters, status.Subject{Server: s, Side: s.Config.Outgoing})
 		}
 	}
+	for i := range a.Conditions {
+		add(status.OfCondition, status.Subject{Condition: &a.Conditions[i]})
+	}
 	for _, requests := range [][]assessment.Request{a.Requests, a.Others} {
 		for i := range requests {
 			add(status.OfRequest, status.Subject{Request: &requests[i]})

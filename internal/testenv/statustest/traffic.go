@@ -36,6 +36,8 @@ type attempt struct {
 	answer   *trace.Answered // nil until the server has sent one that the client waits for
 	result   *trace.Returned // nil until the client has stopped waiting
 	endedAt  raft.Time
+	// confirmedAt is when the server answered with success, even if the client had stopped waiting.
+	confirmedAt raft.Time
 	work
 }
 
@@ -71,6 +73,9 @@ func (t *traffic) observe(ev *trace.Event) {
 	case trace.Requested:
 		t.attemptOf(b.Request).received = true
 	case trace.Answered:
+		if b.Outcome == raft.OutcomeOK {
+			t.attemptOf(b.Request).confirmedAt = ev.At
+		}
 		if t.attemptOf(b.Request).answered = true; b.Due > 0 {
 			t.attemptOf(b.Request).answer = &b
 		}

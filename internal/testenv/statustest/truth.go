@@ -26,6 +26,7 @@ type server struct {
 	image                raft.Image
 	past                 []change
 	fields, core         reflect.Value
+	catchingUp           bool // see blindClaim.survives
 }
 
 func (o *Oracle) present() *moment {

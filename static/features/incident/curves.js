@@ -44,26 +44,13 @@ export function axis(measured) {
 }
 
 /**
- * slowness returns a sentence for each disk and link that the servers last reported as slow.
- * @param {Measured[]} measured
- * @param {{id: number, name: string}[]} nodes
- */
-export function slowness(measured, nodes) {
-	const recent = measured.filter(m => m.at >= measured[measured.length - 1].at - STALE_MICROS);
-	return nodes.flatMap(({ id, name }) => {
-		const { slowFsync, slowRoundTrip } = recent.findLast(m => m.node === id && "slowFsync" in m.values)?.values ?? {};
-		return [slowFsync ? `fsync on ${name} takes ${seconds(slowFsync)}.` : "",
-			slowRoundTrip ? `A round trip from ${name} takes up to ${seconds(slowRoundTrip)}.` : ""].filter(Boolean);
-	});
-}
-
-/**
  * curves returns a chart for each metric that a server has reported: its latest value as text, and
  * its points, with x from 0 to 100 and y from 0 to 1.
  * @param {Measured[]} measured
  * @param {number} node
+ * @param {number} [lag] the lag that the stage shows, which replaces the older one of the metrics
  */
-export function curves(measured, node) {
+export function curves(measured, node, lag) {
 	const { x } = axis(measured);
 	return CURVES.flatMap(curve => {
 		const own = measured.filter(m => m.node === node && curve.name in m.values);
@@ -71,6 +58,7 @@ export function curves(measured, node) {
 		const top = Math.max(...measured.map(m => m.values[curve.name] ?? 0)) || 1;
 		const points = own.map(m => [x(m.at), m.values[curve.name] / top]);
 		const last = own[own.length - 1], old = last.at < measured[measured.length - 1].at - STALE_MICROS;
+		if (curve.name === "lag" && lag !== undefined) return [{ ...curve, points, now: curve.say(lag) }];
 		if (curve.name === "lag" && last !== measured.findLast(m => m.node === node)) {
 			return [{ ...curve, points, now: "unknown" }]; // no leader has reached it since
 		}

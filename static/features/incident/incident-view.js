@@ -5,7 +5,7 @@ import { clock, section, standing, zone } from "../../text/format.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
 import { opaque } from "../../text/opaque.js";
 import { define, Panel } from "../../panels/panel.js";
-import { axis, curves, slowness } from "./curves.js";
+import { axis, curves } from "./curves.js";
 import { incident, second } from "./incident.js";
 import { CAUSES, measured, rowsUntil } from "./event-history.js";
 
@@ -30,7 +30,6 @@ class IncidentView extends Panel {
 			<div class="parts">
 				<section class="told" tabindex="0" aria-live="polite"><h3></h3><p class="since"></p>
 					<div class="before"><p></p><ol></ol></div><p class="helps"></p>
-					<ul class="slow" aria-live="off"></ul>
 					<p class="summary" aria-live="off"></p></section>
 				<section class="past"><h3>What happened</h3><ol tabindex="0"></ol><p class="none"></p></section>
 				<section class="servers" tabindex="0"><h3>Servers</h3><p class="legend">A vertical line marks a fault.</p>
@@ -71,9 +70,6 @@ class IncidentView extends Panel {
 		link.hidden = looked;
 		setAttr(link, "href", uri.split("#")[0].replace(/^ws/, "http").replace(/\/?$/, "/metrics"));
 		this.#showStatus(incident(view, events), epoch);
-		const slow = slowness(measured(uri), view.nodes.filter(n => n.alive));
-		const lines = pool(this.#element(".slow"), slow.length, () => element(html`<li></li>`));
-		slow.forEach((text, i) => setText(lines[i], text));
 		this.#events(this.#element(".past ol"), events, epoch);
 		setText(this.#element(".past .none"), events.length > 0 ? ""
 			: "The servers reported no events. They may run an older version.");
@@ -126,7 +122,7 @@ class IncidentView extends Panel {
 			setText(facts, [opaque(of("Address")), n.alive && !n.silent && of("Process") && `process ${of("Process")}`].filter(Boolean).join(" · "));
 			link.hidden = !looked || !of("Address");
 			setAttr(link, "href", `http://${of("Address")}/metrics`);
-			this.#curves(list, curves(all, n.id), marks);
+			this.#curves(list, curves(all, n.id, n.lag), marks);
 			times.hidden = list.children.length === 0;
 			[from, to].forEach((at, k) => setText(times.children[k], second(at)));
 		});

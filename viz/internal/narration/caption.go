@@ -20,6 +20,7 @@ const (
 	plainTone Tone = iota
 	Quiet
 	Alarming // the caption describes harm
+	Observed // the caption describes a condition of a live cluster
 )
 
 // Caption has up to three texts. Text is the sentence, Detail is a second line that is shown if
@@ -127,6 +128,9 @@ func (t *Narrator) CaptionOf(place int, dimmed bool) (c Caption) {
 	if t.hides(HideLabels) || t.Harmed || dimmed {
 		return c
 	}
+	if own := t.Assessment.ConditionOf(t.server(n)); own != nil {
+		return t.ConditionCaption(own)
+	}
 	if runs := t.server(n).Runs(); !runs || t.Disks {
 		if c = t.place(n, crashCaptions); c.Text != "" || !runs {
 			return c
@@ -142,6 +146,12 @@ func (t *Narrator) CaptionOf(place int, dimmed bool) (c Caption) {
 		}
 	}
 	return c
+}
+
+// ConditionCaption returns the mark of a condition: its name, and its evidence on a second line.
+func (t *Narrator) ConditionCaption(c *assessment.Condition) Caption {
+	w := t.word(status.Evidence(t.Assessment, c))
+	return Caption{Text: w.Short, Detail: w.Detail, Brief: w.Short, Tone: Observed}
 }
 
 // TallyCaption explains an election or a commit.

@@ -110,19 +110,27 @@ func (t *Narrator) RateText(n *trace.NodeState) string {
 	if t.Rate == 0 || t.server(n) != t.Assessment.Leader || !t.Annotated {
 		return ""
 	}
-	return t.Around("", t.Rate, " entries/s")
+	rate := t.Rate
+	if s := t.first(n, status.CommitsUnderLoad); s.Kind != nil { // the headline has this number
+		rate = uint64(s.Number)
+	}
+	return t.Around("", rate, " entries/s")
 }
 
 // Lag returns the statement about how many of the leader's entries a server lacks, if known.
 func (t *Narrator) Lag(n *trace.NodeState) status.Statement { return t.first(n, status.Lags) }
 
 // LagText returns a long and a brief label for the result of Lag. Both are "" if the lag is not
-// shown. With always, even a lag of 0 is shown.
-func (t *Narrator) LagText(n *trace.NodeState, lag *status.Statement, always bool) (long,
-	brief string) {
-	const minLag = 3 // a smaller lag is normal while a write is being replicated
-	notable := lag.Number >= minLag ||
-		t.Annotated && (always || lag.Number > 0 && !t.server(n).Runs())
+// shown.
+func (t *Narrator) LagText(n *trace.NodeState, lag *status.Statement) (long, brief string) {
+	minLag := int64(3)                // a smaller lag is normal while a write is being replicated
+	if t.Assessment.Source.Observes { // a lag that matters has a condition, or soon will
+		minLag = max(minLag, int64(t.Rate/4))
+	}
+	if t.Annotated && (!t.server(n).Runs() || t.Assessment.Affected(t.server(n))) {
+		minLag = 1
+	}
+	notable := lag.Number >= minLag
 	// A server that is permanently down will never catch up.
 	if !notable || t.hides(HideLabels|HideLogs) || t.server(n).Liveness == assessment.Gone {
 		return "", ""

@@ -100,6 +100,10 @@ func (t *Narrator) AttemptText(r *receipts.Receipt) string {
 // its condition. The text is "" for a healthy follower.
 func (t *Narrator) Summary(n *trace.NodeState, harm Caption, condition string) Caption {
 	role, _ := t.RoleText(n)
+	if c := t.Assessment.ConditionOf(t.server(n)); c != nil && harm.Text == "" {
+		mark := t.ConditionCaption(c)
+		return Caption{Text: t.Join(t.Name(n.ID), mark.Text), Detail: mark.Detail}
+	}
 	if status.Follower.Holds(t.Assessment, status.Subject{Server: t.server(n)}) &&
 		!t.hides(HideRoles) && condition == "" && harm.Text == "" {
 		return Caption{}

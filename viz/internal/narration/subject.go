@@ -56,7 +56,8 @@ func (t *Narrator) subjectsOf(keep Subject) Subject {
 	}
 	all = keep
 	for i := range t.State.Nodes {
-		if n := &t.State.Nodes[i]; n.Disk != (trace.Disk{}) {
+		// A real server's full disk is a condition, which has its own mark.
+		if n := &t.State.Nodes[i]; n.Disk != (trace.Disk{}) && !t.Assessment.Source.RealTime {
 			all |= SubjectDisk
 		}
 	}

@@ -1,0 +1,219 @@
+package assessment
+
+// This file lists the conditions of a live cluster. condition_link.go finds those of the links.
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/raft"
+)
+
+// ConditionKind says what has been observed in a Condition.
+type ConditionKind uint8
+
+// The kinds of condition, the worst first. The comments name the fields that each one sets, besides
+// Servers.
+const (
+	// Restarting: the peer in Peers has seen the server restart Count times within Window.
+	Restarting ConditionKind = iota + 1
+	// NotResponding: no other server can connect to the servers, and their events do not arrive.
+	// Peers have tried, and Why is the reason.
+	NotResponding
+	ShutDown  // it has reported its shutdown, and has not restarted
+	DiskStuck // a write to its disk has not finished
+	DiskFull
+	// LinkDown: Peers cannot connect to the servers, for the reason Why.
+	LinkDown
+	// DidNotRun: its process stalled Count times, for Took in total, within Window.
+	DidNotRun
+	// CatchingUp: the leader in Peers is sending it a snapshot of Bytes.
+	CatchingUp
+	DiskSlow // an fsync takes Took; Uneven is set if many are fast nevertheless
+	// LinkSlow: a round trip between the peer in Peers and the servers takes up to Took, and all
+	// these processes run without stalls. The links carry Bytes a second. Uneven is set if
+	// many round trips on one of them are fast nevertheless.
+	LinkSlow
+	// RepliesSlow is like LinkSlow, but it is not known whether the servers' processes stall.
+	RepliesSlow
+	// Behind: it lacks entries that the leader in Peers has committed, and no other condition
+	// explains that.
+	Behind
+	// Restarted is like Restarting, for a single restart.
+	Restarted
+)
+
+// Condition is something that has been observed about the servers or the links of a live cluster,
+// with its evidence. A fault that was injected is not a condition, because its cause is known.
+type Condition struct {
+	Kind           ConditionKind
+	Servers, Peers List
+	// For is how long the condition has lasted, so it began at about Assessment.Now minus For. It
+	// is 0 if that is not known.
+	For raft.Time
+
+	Took, Window raft.Time
+	Count, Bytes int64
+	Why          string // see observation.Link
+	Uneven       bool
+}
+
+// OfLinks reports whether the condition is about the links between Peers and Servers, and not about
+// Servers themselves.
+func (c *Condition) OfLinks() bool {
+	return c.Kind == LinkDown || c.Kind == LinkSlow || c.Kind == RepliesSlow
+}
+
+// Concerns reports whether the condition is about a server or one of its links.
+func (c *Condition) Concerns(id raft.NodeID) bool {
+	return c.Servers.Has(id) || c.OfLinks() && c.Peers.Has(id)
+}
+
+// ConditionOf returns the worst condition of a server itself, or nil.
+func (a *Assessment) ConditionOf(s *Server) *Condition {
+	for i := range a.Conditions {
+		if c := &a.Conditions[i]; !c.OfLinks() && c.Servers.Has(s.ID) {
+			return c
+		}
+	}
+	return nil
+}
+
+// Affected reports whether a server or one of its links has a condition.
+func (a *Assessment) Affected(s *Server) bool {
+	for i := range a.Conditions {
+		if a.Conditions[i].Concerns(s.ID) {
+			return true
+		}
+	}
+	return false
+}
+
+// HasKnownFault reports whether a link has been cut on purpose, or a supervisor has reported that a
+// member is down or paused. Such a fault takes precedence over the conditions.
+func (a *Assessment) HasKnownFault() bool {
+	return a.cutOnPurpose || a.Find(func(s *Server) bool {
+		return s.Member() && s.Obstacle == NotRunning && !a.hasShutDown(s)
+	}) != nil
+}
+
+// assessConditions lists the conditions, the worst first.
+func (m *Assessor) assessConditions(in *Input) {
+	a := &m.result
+	if !a.Source.RealTime || a.Source.Polled || a.Source.InfersProgress || a.Source.Disconnected {
+		return
+	}
+	if a.Source.Observes {
+		m.findFailedLinks()
+		m.findSlowLinks()
+	}
+	for i := range a.Servers {
+		if s := &a.Servers[i]; s.Member() {
+			a.findShutdown(s)
+			a.findRestarts(s, in)
+			a.findStalls(s, in)
+			a.findDiskTrouble(s)
+			a.findLag(s, in)
+		}
+	}
+	slices.SortStableFunc(a.Conditions, func(c, other Condition) int {
+		return int(c.Kind) - int(other.Kind)
+	})
+}
+
+// addCondition adds a condition of one server.
+func (a *Assessment) addCondition(s *Server, c Condition) {
+	c.Servers.Add(s.ID)
+	a.Conditions = append(a.Conditions, c)
+}
+
+func (a *Assessment) findShutdown(s *Server) {
+	if !a.hasShutDown(s) {
+		return
+	}
+	c := Condition{Kind: ShutDown}
+	for i := range a.Servers {
+		if l := a.Servers[i].linkTo(s); l != nil {
+			c.For = max(c.For, l.DownFor)
+		}
+	}
+	a.addCondition(s, c)
+}
+
+// findRestarts uses the peer that has seen the most restarts of a server.
+func (a *Assessment) findRestarts(s *Server, in *Input) {
+	c := Condition{Kind: Restarting}
+	for i := range a.Servers {
+		peer := &a.Servers[i]
+		if l := peer.Observed.Link(s.ID); l != nil && l.Restarts > c.Count {
+			c.Count, c.Window, c.For = l.Restarts, l.RestartsWithin, l.RestartsWithin
+			c.Peers = List{}
+			c.Peers.Add(peer.ID)
+		}
+	}
+	if c.Count == 0 || a.interfered(in, s, c.Window) {
+		return
+	}
+	if c.Count == 1 {
+		c.Kind = Restarted
+	}
+	a.addCondition(s, c)
+}
+
+func (a *Assessment) findStalls(s *Server, in *Input) {
+	if !s.stalls() {
+		return
+	}
+	if stalls := &s.Observed.Stalls; !a.interfered(in, s, stalls.Window) {
+		a.addCondition(s, Condition{Kind: DidNotRun, For: stalls.For, Count: stalls.Count,
+			Took: stalls.Total, Window: stalls.Window})
+	}
+}
+
+// stalls reports whether a server has observed that its process did not run recently.
+func (s *Server) stalls() bool { return s.Observed != nil && s.Observed.Stalls.Count > 0 }
+
+// noReport stands for the report of a server that sends none. It is never written.
+var noReport observation.Report
+
+func (a *Assessment) findDiskTrouble(s *Server) {
+	switch r := cmp.Or(s.Observed, &noReport); {
+	case r.StuckFor > 0:
+		a.addCondition(s, Condition{Kind: DiskStuck, For: r.StuckFor})
+	case s.Runs() && s.Disk.Fault == "full disk": // older servers report this too
+		a.addCondition(s, Condition{Kind: DiskFull, For: r.FullFor})
+	case r.Fsync.Took > 0:
+		a.addCondition(s, Condition{Kind: DiskSlow, For: r.Fsync.For, Took: r.Fsync.Took,
+			Uneven: r.Fsync.FastPercent >= unevenPercent})
+	}
+}
+
+// findLag must run after the other conditions of the server have been added.
+func (a *Assessment) findLag(s *Server, in *Input) {
+	if !a.lags(s) || !a.Leader.Connects(s) || !a.Linked(a.Leader, s) {
+		return
+	}
+	c := Condition{Kind: Behind, For: a.Leader.linkTo(s).BehindFor, Bytes: a.snapshotBytes(s)}
+	c.Peers.Add(a.Leader.ID)
+	switch lag, _ := a.Lag(s); {
+	case a.interfered(in, s, c.For):
+	case c.Bytes > 0:
+		c.Kind = CatchingUp
+		a.addCondition(s, c)
+	case lag > 0 && s.Runs() && !a.Affected(s):
+		a.addCondition(s, c)
+	}
+}
+
+// interfered reports whether someone has stopped a server or changed its links on purpose in the
+// given period before now, plus a margin. What the servers have observed in that period is then a
+// result of the injected fault.
+func (a *Assessment) interfered(in *Input, s *Server, within raft.Time) bool {
+	const margin = 2 * raft.Second // reports round their durations, and take time to arrive
+	if in.History == nil {
+		return false
+	}
+	e := in.History.server(s.ID).episodes[Interference].before(in.Ordinal)
+	return e != &noEpisode && e.At >= a.Now-within-margin
+}

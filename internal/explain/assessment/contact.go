@@ -1,0 +1,208 @@
+package assessment
+
+// This file reads what real servers report about their connections. An observer learns of an
+// injected fault from the one who injected it, but of any other fault only from these reports.
+
+import (
+	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// witnessDelay is the longest time that the peers take to report a server that has stopped. Until
+// then, a connection that seems to work does not show that the server is running.
+const witnessDelay = 6 * raft.Second
+
+// causeNoEvents is the Cause of a server whose events do not arrive, although it may be healthy.
+const causeNoEvents = "the connection fails"
+
+// parsedReport caches the report of a server, so that an assessment does not allocate.
+type parsedReport struct {
+	text   string
+	report *observation.Report
+}
+
+// readReports sets Observed for each running server that has sent a report. The last report of any
+// other server is out of date.
+func (m *Assessor) readReports(state *trace.State) {
+	a := &m.result
+	for i := range a.Servers {
+		s, text := &a.Servers[i], state.Nodes[i].Fact(observation.FactName)
+		if text == "" || !s.Runs() {
+			continue
+		}
+		for len(m.reports) <= i {
+			m.reports = append(m.reports, parsedReport{})
+		}
+		if m.reports[i].text != text {
+			m.reports[i] = parsedReport{text, observation.Parse(text)}
+		}
+		s.Observed = m.reports[i].report
+		if s.Observed != nil && s.Observed.StuckFor > 0 {
+			s.Disk.Fault = "stuck disk"
+		}
+		a.Source.Observes = a.Source.Observes || s.Observed != nil
+	}
+}
+
+// settling reports whether a server's connections may be down only because it has just started or
+// resumed.
+func (s *Server) settling() bool { return s.Observed != nil && s.Observed.Settling }
+
+// hidden reports whether a server's own events do not reach the observer.
+func (s *Server) hidden() bool { return s.Liveness == LivenessUnknown }
+
+// linkTo returns what a server has observed of its link to a peer. It returns nil if the server has
+// not reported that, or if the report is not reliable yet.
+func (s *Server) linkTo(peer *Server) *observation.Link {
+	if !s.Member() || !peer.Member() || s.settling() || peer.settling() {
+		return nil
+	}
+	return s.Observed.Link(peer.ID)
+}
+
+// Connects reports whether a server has reported a working connection to a peer.
+func (s *Server) Connects(peer *Server) bool {
+	l := s.linkTo(peer)
+	return l != nil && l.Why == ""
+}
+
+// failedLink returns a server's report that it cannot connect to a peer, or nil. It ignores a peer
+// that is known to be down or paused, or that may have stopped just now.
+func (s *Server) failedLink(peer *Server) *observation.Link {
+	l := s.linkTo(peer)
+	counts := peer.Runs() || peer.Unreachable || peer.Obscurity == NotVisible
+	if l == nil || l.Why == "" || !counts {
+		return nil
+	}
+	return l
+}
+
+// assessContact decides which hidden servers are unreachable, and blocks the links that have
+// failed. It runs after assessLinks, which blocks the links that were cut on purpose.
+func (a *Assessment) assessContact(state *trace.State) {
+	a.cutOnPurpose = a.Partitioned()
+	for i := range a.Servers {
+		s := &a.Servers[i]
+		// A server that has shut down may have restarted behind a fault of the network.
+		if a.hasShutDown(s) && a.failsWith(s, mayHideRestart) {
+			s.Liveness, s.Obscurity, s.Cause = LivenessUnknown, Unreported, ""
+		}
+		if s.hidden() && s.Member() && s.Obscurity != NotVisible {
+			s.Answers = state.Nodes[i].Fact(trace.FactAnswers) != ""
+			a.assessHidden(s)
+		}
+	}
+	if !a.Source.Observes {
+		return
+	}
+	outnumbered := a.Count(a.Voters(), func(s *Server) bool { return s.Unreachable }).Enough() ||
+		!a.Count(a.Voters(), func(s *Server) bool { return !s.Unreachable }).Enough()
+	for i := range a.Servers {
+		s := &a.Servers[i]
+		// If too few servers are left, it is more likely that the observer's own side is cut off.
+		if s.Unreachable && outnumbered && !a.RefusesAll(s) {
+			s.Obscurity, s.Cause = NotVisible, causeNoEvents
+		}
+		for j := range a.Servers {
+			if peer := &a.Servers[j]; !peer.Unreachable && s.failedLink(peer) != nil {
+				a.block(s, peer)
+			}
+		}
+	}
+	a.assessHiddenLeader()
+}
+
+// assessHidden decides from the others' reports whether a hidden server does not respond to anyone,
+// or is only not visible to the observer.
+func (a *Assessment) assessHidden(s *Server) {
+	var failing, others int
+	var longest raft.Time
+	for i := range a.Servers {
+		witness := &a.Servers[i]
+		if l := witness.linkTo(s); l != nil && l.Why != "" {
+			failing++
+			longest = max(longest, l.DownFor)
+		} else if witness.Runs() && witness.Member() && !witness.settling() {
+			others++
+		}
+	}
+	s.Unreachable = failing > 0 && others == 0
+	// An error message, for example about a certificate, shows that something responds.
+	responds := s.Answers || a.failsWith(s, observation.IsMessage)
+	switch {
+	case responds || !s.Unreachable && longest >= witnessDelay:
+		s.Obscurity, s.Cause = NotVisible, causeNoEvents
+	case s.Unreachable:
+		s.Obscurity = Silent
+	}
+}
+
+// assessHiddenLeader notes that the observer must rely on the followers' reports, because they
+// follow a server that is not visible.
+func (a *Assessment) assessHiddenLeader() {
+	for i := range a.Servers {
+		s := &a.Servers[i]
+		leader := a.Server(s.Follows)
+		if s.Runs() && leader != nil && leader.Obscurity == NotVisible && s.Connects(leader) {
+			a.Source.Partial = true
+		}
+	}
+}
+
+// RefusesAll reports whether a server is unreachable, and its address refuses every connection.
+// That usually means that its process is not running.
+func (a *Assessment) RefusesAll(s *Server) bool {
+	return s.Unreachable && !s.Answers &&
+		!a.failsWith(s, func(why string) bool { return why != observation.Refused })
+}
+
+// mayHideRestart reports whether a failure leaves open if a peer that has shut down is still down.
+func mayHideRestart(why string) bool {
+	return why == observation.NoAnswer || observation.IsMessage(why)
+}
+
+// failsWith reports whether a connection to a server fails for a reason that matches.
+func (a *Assessment) failsWith(s *Server, matches func(why string) bool) bool {
+	return a.Find(func(witness *Server) bool {
+		l := witness.linkTo(s)
+		return l != nil && l.Why != "" && matches(l.Why)
+	}) != nil
+}
+
+// hasShutDown reports whether a server's own last event was its shutdown, on request or after a
+// fatal error. If the observer cannot reach the server, it may have restarted since.
+func (a *Assessment) hasShutDown(s *Server) bool {
+	return a.Source.Observes && s.Liveness == Down && s.Cause == "stopped"
+}
+
+// block records that a server's messages do not reach a peer. The other direction is unknown if
+// the peer is hidden, but one blocked direction is enough to make the link unusable.
+func (a *Assessment) block(s, peer *Server) {
+	if len(a.blocked) == 0 {
+		a.blockAll(false)
+	}
+	a.blocked[s.position*len(a.Servers)+peer.position] = true
+}
+
+// lags reports whether the leader has observed that a server has lacked committed entries for
+// seconds.
+func (a *Assessment) lags(s *Server) bool {
+	if a.Leader == nil {
+		return false
+	}
+	l := a.Leader.linkTo(s)
+	return l != nil && l.BehindFor > 0
+}
+
+// hiddenLeaderService returns whether a leader that is not visible can commit, as far as its
+// visible followers show it.
+func (a *Assessment) hiddenLeaderService() Service {
+	l := a.Leader
+	if l != nil && a.Count(a.Voters(), func(s *Server) bool {
+		return s == l || s.Follows == l.ID && s.Term == l.Term && s.Connects(l) && !s.Disk.Blocks()
+	}).Enough() {
+		return Available
+	}
+	return ServiceUnknown
+}

@@ -1,0 +1,77 @@
+package status
+
+// This file chooses what an answer says about the conditions of a live cluster.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+)
+
+// maxConditionFacts replaces maxHeadlineFacts if the title is a condition. Its sentences are short.
+const maxConditionFacts = 5
+
+// worstCondition sets the title to the worst condition, and adds its evidence, what it means for
+// writes, and the other conditions. It reports false, and adds nothing, if there is no condition or
+// a known fault takes precedence.
+func (b *builder) worstCondition() bool {
+	a := b.a
+	if len(a.Conditions) == 0 || a.HasKnownFault() || a.Guarantees.Broken() {
+		return false
+	}
+	worst := &a.Conditions[0]
+	b.Title = Evidence(a, worst)
+	if !b.first(Subject{Condition: worst}, ConnectionsFail) {
+		b.add(b.Title)
+	}
+	b.first(Subject{Condition: worst}, Lasts)
+	b.first(Subject{Condition: worst}, OthersConnect, RunsButCutOff, NobodyListens, CauseUnknown,
+		CarriesTraffic, UnevenLink)
+	b.first(cluster, WritesWait)
+	if len(a.Conditions) > 1 { // any further ones come last, because a headline may lose those
+		b.add(Evidence(a, &a.Conditions[1]))
+	}
+	b.first(cluster, CommitsUnderLoad, StillCommits, Impaired, TooManyRefuse, CommitUnknown)
+	b.first(cluster, HasSpare, HasNoSpare)
+	b.first(cluster, WritesThereFail)
+	b.conditions()
+	return true
+}
+
+// shortenCondition limits the facts of a headline whose title is a condition. It leaves out the
+// condition's age, which changes every second and is also on the stage.
+func (b *builder) shortenCondition() {
+	b.Facts = slices.DeleteFunc(b.Facts, func(s Statement) bool { return s.Kind == Lasts })
+	b.Facts = b.Facts[:min(len(b.Facts), maxConditionFacts)]
+}
+
+// conditions adds the evidence of each condition that the answer does not have yet.
+func (b *builder) conditions() {
+	for i := range b.a.Conditions {
+		if evidence := Evidence(b.a, &b.a.Conditions[i]); evidence != b.Title {
+			b.add(evidence)
+		}
+	}
+}
+
+// load adds the rate, the latency and the tolerance of a live cluster that is in use. It reports
+// whether the cluster is in use.
+func (b *builder) load() bool {
+	if !b.first(cluster, CommitsUnderLoad) {
+		return false
+	}
+	b.first(cluster, HasSpare, HasNoSpare)
+	return true
+}
+
+// conditionAgain is Again for a statement about a condition.
+func (s *Statement) conditionAgain(a *assessment.Assessment) Statement {
+	for i := range a.Conditions {
+		if c := &a.Conditions[i]; c.Kind == s.Condition && c.Servers == s.Servers {
+			return s.Kind.About(a, Subject{Condition: c})
+		}
+	}
+	return Statement{}
+}
+
+func isMeasurement(s Statement) bool { return s.Condition != 0 || s.Kind == CommitsUnderLoad }

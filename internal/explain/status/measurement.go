@@ -1,0 +1,44 @@
+package status
+
+import (
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+)
+
+// measurement returns the value of a placeholder for the evidence of a condition, or "" for any
+// other placeholder.
+func (s *Statement) measurement(name string) string {
+	switch name {
+	case "took":
+		return roundSpan(s.Took)
+	case "window":
+		return roundSpan(s.Window)
+	case "age":
+		return roundSpan(s.Age)
+	case "bytes":
+		return Bytes(uint64(s.Bytes))
+	}
+	return ""
+}
+
+// roundSpan is like Span, but omits a fraction that is 0, and uses minutes for long durations.
+func roundSpan(t raft.Time) string {
+	const minute = 60 * raft.Second
+	if t >= 2*minute {
+		return say.Textf("%d min", int64(t/minute))
+	}
+	return strings.Replace(Span(t), ".0 s", " s", 1)
+}
+
+// Bytes returns a size such as 12 B, 3.4 KB or 5.6 MB.
+func Bytes(n uint64) string {
+	switch {
+	case n < 1000:
+		return say.Textf("%d B", n)
+	case n < 1000*1000:
+		return say.Textf("%d.%d KB", n/1000, n%1000/100)
+	}
+	return say.Textf("%d.%d MB", n/1000/1000, n/1000%1000/100)
+}

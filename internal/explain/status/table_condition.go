@@ -1,0 +1,250 @@
+package status
+
+import (
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/internal/text/verbatim"
+)
+
+// observed returns a predicate that matches the conditions of a kind.
+func observed(kind assessment.ConditionKind) func(on) bool {
+	return func(c on) bool { return c.condition.Kind == kind }
+}
+
+// setCondition fills in the evidence of a condition.
+func (s *Statement) setCondition(c *assessment.Condition) {
+	s.Condition, s.Servers = c.Kind, c.Servers
+	s.Age, s.Took, s.Window, s.Bytes = c.For, c.Took, c.Window, c.Bytes
+	s.Number = max(s.Number, c.Count)
+	if s.Peers.Len == 0 {
+		s.Peers = c.Peers
+	}
+}
+
+// failure returns the reason why connections fail. An error message is not translated.
+func failure(c on) Statement {
+	if why := c.condition.Why; !observation.IsMessage(why) || why == assessment.MixedReasons {
+		return Statement{Text: why}
+	}
+	const maxMessage = 120
+	return Statement{Text: verbatim.Mark(truncate(c.condition.Why, maxMessage))}
+}
+
+// someIfUneven selects the plural wording if only some fsyncs are slow.
+func someIfUneven(c on) Statement {
+	if c.condition.Uneven {
+		return Statement{Number: 2}
+	}
+	return Statement{}
+}
+
+const (
+	connectionsFail = "Connections from {peers} to {servers} fail: {text}."
+	roundTripTakes  = "A round trip from {peers} to {servers} " +
+		"{takes about|typically takes up to} {took}."
+	roundTripDetail = "from {peers} to {servers}: {about|up to} {took}"
+)
+
+// The conditions of a live cluster. The title names a condition, and the long wording has its
+// evidence and can be understood without the title. The short wording and the detail are the two
+// lines of its mark on the stage.
+var (
+	Restarting = &Kind{name: "condition.restarting", about: OfCondition,
+		title: "{servers} has restarted repeatedly",
+		long:  "{peers} has seen {servers} restart {number} times in the last {window}.",
+		short: "Restarting", detail: "{number} times in {window}",
+		holds: observed(assessment.Restarting)}
+	NotResponding = &Kind{name: "condition.notResponding", about: OfCondition, args: failure,
+		title: "{servers} {is|are} not responding", long: connectionsFail,
+		short: "Unreachable for {age}", detail: "from {peers}: {text}",
+		holds: observed(assessment.NotResponding)}
+	ShutDown = &Kind{name: "condition.shutDown", about: OfCondition,
+		title: "{servers} is down", long: "{servers} has shut down, and has not restarted.",
+		short: "Shut down", holds: observed(assessment.ShutDown)}
+	DiskStuck = &Kind{name: "condition.diskStuck", about: OfCondition,
+		title: "The disk of {servers} is stuck",
+		long:  "A write to the disk of {servers} has not finished for {age}.",
+		short: "Stuck disk", detail: "one write pending for {age}",
+		holds: observed(assessment.DiskStuck)}
+	DiskFull = &Kind{name: "condition.diskFull", about: OfCondition,
+		title: "The disk of {servers} is full",
+		long:  "{servers} has no disk space for new entries.",
+		short: "Full disk", detail: "no space for new entries",
+		holds: observed(assessment.DiskFull)}
+	LinkDown = &Kind{name: "condition.linkDown", about: OfCondition, args: failure,
+		title: "{peers} cannot reach {servers}", long: connectionsFail,
+		short: "No connection for {age}", detail: "from {peers} to {servers}",
+		holds: observed(assessment.LinkDown)}
+	DidNotRun = &Kind{name: "condition.didNotRun", about: OfCondition,
+		title: "The process of {servers} did not run",
+		long: "{servers} was paused or got no CPU time {once|repeatedly}, for about {took} of " +
+			"the last {window}.",
+		short: "Did not run", detail: "{took} of the last {window}",
+		holds: observed(assessment.DidNotRun)}
+	ReceivesSnapshot = &Kind{name: "condition.catchingUp", about: OfCondition,
+		title: "{servers} is catching up",
+		long:  "{peers} is sending {servers} a snapshot of {bytes}.",
+		short: "Catching up", detail: "a snapshot of {bytes}",
+		holds: observed(assessment.CatchingUp)}
+	DiskSlow = &Kind{name: "condition.diskSlow", about: OfCondition, args: someIfUneven,
+		title: "The disk of {servers} is slow",
+		long:  "{An fsync|Some recent fsyncs} on {servers} {takes|took} about {took}.",
+		short: "Slow disk for {age}", detail: "{an fsync takes|some fsyncs took} {took}",
+		holds: observed(assessment.DiskSlow)}
+	LinkSlow = &Kind{name: "condition.linkSlow", about: OfCondition,
+		title: "{peers} has {a slow link|slow links} to {servers}",
+		long:  roundTripTakes,
+		short: "Slow {link|links} for {age}", detail: roundTripDetail,
+		holds: observed(assessment.LinkSlow)}
+	RepliesSlow = &Kind{name: "condition.repliesSlow", about: OfCondition,
+		title: "{servers} {responds|respond} slowly to {peers}",
+		long:  roundTripTakes,
+		short: "Slow responses for {age}", detail: roundTripDetail,
+		holds: observed(assessment.RepliesSlow)}
+	FallenBehind = &Kind{name: "condition.behind", about: OfCondition,
+		title: "{servers} is behind the leader",
+		long:  "{servers} has been missing committed entries for {age}, according to {peers}.",
+		short: "Behind for {age}", detail: "it lacks committed entries",
+		holds: observed(assessment.Behind)}
+	RestartedOnce = &Kind{name: "condition.restarted", about: OfCondition,
+		title: "{servers} has restarted",
+		long:  "{peers} has seen {servers} restart in the last {window}.",
+		short: "Restarted", detail: "in the last {window}",
+		holds: observed(assessment.Restarted)}
+)
+
+// Evidence returns the statement of a condition.
+func Evidence(a *assessment.Assessment, c *assessment.Condition) Statement {
+	return First(a, Subject{Condition: c}, Restarting, NotResponding, ShutDown, DiskStuck, DiskFull,
+		LinkDown, DidNotRun, ReceivesSnapshot, DiskSlow, LinkSlow, RepliesSlow, FallenBehind,
+		RestartedOnce)
+}
+
+// every reports whether all servers of the subject's condition match.
+func (c on) every(matches func(*server) bool) bool {
+	return c.a.Find(func(s *server) bool {
+		return c.condition.Servers.Has(s.ID) && !matches(s)
+	}) == nil
+}
+
+// reachedBy returns the servers that are connected to all servers of the subject's condition.
+func (c on) reachedBy() assessment.List {
+	return c.a.Select(func(s *server) bool { return c.every(s.Connects) })
+}
+
+// outOfTouch reports whether some server may be running although its events do not arrive, as the
+// others' reports or its own answers show.
+func (c on) outOfTouch() bool {
+	return c.a.Source.Observes && c.a.Find(func(s *server) bool {
+		return s.Obscurity == assessment.NotVisible || s.Unreachable && !c.a.RefusesAll(s)
+	}) != nil
+}
+
+// busyLink is the traffic, in bytes a second, above which a link may be saturated.
+const busyLink = 100_000
+
+// When a condition began, and what is known about its cause.
+var (
+	// ConnectionsFail replaces the long wording of LinkDown after its title.
+	ConnectionsFail = &Kind{name: "cause.connections", about: OfCondition, args: failure,
+		long: "The connections fail: {text}.", holds: observed(assessment.LinkDown)}
+	OthersConnect = &Kind{name: "cause.othersConnect", about: OfCondition,
+		long: "{servers} {is|are} running, and reachable from {peers}.",
+		holds: func(c on) bool {
+			return c.condition.Kind == assessment.LinkDown && c.reachedBy().Len > 0
+		},
+		args: func(c on) Statement { return Statement{Peers: c.reachedBy()} }}
+	RunsButCutOff = &Kind{name: "cause.cutOff", about: OfCondition,
+		long: "{servers} {is|are} running, but cut off.",
+		holds: func(c on) bool {
+			// If they are a majority, it is the observer's side that is cut off.
+			listed := func(s *server) bool { return c.condition.Servers.Has(s.ID) }
+			return c.condition.Kind == assessment.LinkDown &&
+				c.every(func(s *server) bool { return s.Unreachable && s.Answers }) &&
+				!c.a.Count(c.a.Voters(), listed).Enough()
+		}}
+	NobodyListens = &Kind{name: "cause.refused", about: OfCondition,
+		long: "Either {its process is|their processes are} not running, or a firewall rejects " +
+			"the connections.",
+		holds: func(c on) bool { return c.condition.Why != "" && c.every(c.a.RefusesAll) }}
+	CauseUnknown = &Kind{name: "cause.unknown", about: OfCondition,
+		long: "{servers} may be down, paused or cut off.",
+		holds: func(c on) bool {
+			return c.condition.Why == observation.NoAnswer &&
+				c.every(func(s *server) bool { return s.Unreachable && !s.Answers })
+		}}
+	Lasts = &Kind{name: "cause.age", about: OfCondition, long: "This began about {age} ago.",
+		holds: func(c on) bool { return c.condition.For > 0 && c.condition.Window == 0 }}
+	CarriesTraffic = &Kind{name: "cause.traffic", about: OfCondition,
+		long:  "{That link carries|Those links carry} about {bytes} a second.",
+		holds: func(c on) bool { return c.condition.OfLinks() && c.condition.Bytes >= busyLink }}
+	UnevenLink = &Kind{name: "cause.uneven", about: OfCondition,
+		long:  "Some round trips are fast, which suggests packet loss or bursts of traffic.",
+		holds: func(c on) bool { return c.condition.OfLinks() && c.condition.Uneven }}
+)
+
+// committing reports whether a live cluster can commit.
+func (c on) committing() bool { return c.a.Source.RealTime && Available.holds(c) }
+
+// writes returns the leader's measurements of its writes, which are zero if it has none. A leader
+// that stalls has none, because its latencies leave out the time for which it did not run.
+func (c on) writes() observation.Writes {
+	if !c.committing() || c.a.Leader.Observed == nil || c.a.Leader.Observed.Stalls.Count > 0 {
+		return observation.Writes{}
+	}
+	return c.a.Leader.Observed.Writes
+}
+
+func load(c on) Statement {
+	s := leader(c)
+	s.Number, s.Took = c.writes().PerSecond, c.writes().Within
+	return s
+}
+
+// withoutLeader returns the running servers that have no leader because of a condition.
+func (c on) withoutLeader() assessment.List {
+	return c.a.Select(func(s *server) bool {
+		cutOff := s.Majority == assessment.No || c.committing() && !c.a.Linked(s, c.a.Leader)
+		return s.Runs() && s.Follows == 0 && cutOff && c.a.Affected(s)
+	})
+}
+
+// What the conditions of a live cluster mean for writes.
+var (
+	CommitsUnderLoad = &Kind{name: "writes.load", args: load,
+		long: "{server} commits about {number} {write|writes} a second; 99 % take at most " +
+			"{took}.",
+		holds: func(c on) bool { return c.writes().Within > 0 }}
+	StillCommits = &Kind{name: "writes.stillCommit", args: leader,
+		long:  "The leader {server} can still commit writes.",
+		holds: func(c on) bool { return c.committing() && len(c.a.Conditions) > 0 }}
+	HasSpare = &Kind{name: "writes.spare", args: tolerance, predicts: true,
+		long: "The cluster can survive {text}.",
+		holds: func(c on) bool {
+			return c.committing() &&
+				c.tolerates(func(t assessment.Tolerance) bool { return t.More > 0 })
+		}}
+	HasNoSpare = &Kind{name: "writes.noSpare", args: tolerance, predicts: true,
+		long: "A single failure could now stop the cluster.",
+		holds: func(c on) bool {
+			return c.committing() &&
+				c.tolerates(func(t assessment.Tolerance) bool { return t.More == 0 })
+		}}
+	WritesThereFail = &Kind{name: "writes.failThere", predicts: true,
+		long:  "Writes sent to {servers} fail.",
+		holds: func(c on) bool { return c.withoutLeader().Len > 0 && !c.a.Service.Out() },
+		args:  func(c on) Statement { return Statement{Servers: c.withoutLeader()} }}
+	TooManyRefuse = &Kind{name: "writes.tooManyRefuse",
+		long: "The cluster cannot commit, unless a firewall hides servers that are running.",
+		holds: func(c on) bool {
+			return c.a.Service == assessment.ServiceUnknown && len(c.a.Conditions) > 0 &&
+				!c.a.Count(c.a.Voters(), func(s *server) bool {
+					return s.MayRun() && !c.a.RefusesAll(s)
+				}).Enough()
+		}}
+	CommitUnknown = &Kind{name: "writes.unknown",
+		long: "It is not known here whether the cluster can commit.",
+		holds: func(c on) bool {
+			return c.a.Service == assessment.ServiceUnknown && len(c.a.Conditions) > 0
+		}}
+)

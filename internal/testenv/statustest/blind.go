@@ -1,0 +1,278 @@
+package statustest
+
+// This file has the blind runs. The simulator knows its faults, but the viewer gets only what the
+// hub on one of the servers would see, and must diagnose them.
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/sim"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+const (
+	// A blind run is healthy until faultsBegin, and is judged when its faults have lasted faultAge.
+	faultsBegin = 6 * raft.Second
+	faultAge    = 10 * raft.Second
+)
+
+// outsideFaultKind is a kind of fault that nobody tells the viewer about.
+type outsideFaultKind string
+
+// The kinds of outside fault.
+const (
+	killed     outsideFaultKind = "killed"
+	shutDown   outsideFaultKind = "shut down"
+	crashLoop  outsideFaultKind = "crashes four times"
+	restarted  outsideFaultKind = "restarts once"
+	slowReturn outsideFaultKind = "returns after 4 s, over slow links"
+	frozen     outsideFaultKind = "stopped for good"
+	pausedOnce outsideFaultKind = "stopped for 4 s"
+	throttled  outsideFaultKind = "stopped for 400 ms of every 500"
+	slowDisk   outsideFaultKind = "slow disk"
+	stuckDisk  outsideFaultKind = "stuck disk"
+	fullDisk   outsideFaultKind = "full disk"
+	isolated   outsideFaultKind = "isolated"
+	deaf       outsideFaultKind = "receives nothing"
+	starved    outsideFaultKind = "misses most messages, although its connections work"
+	distant    outsideFaultKind = "slow links to all"
+	deadLink   outsideFaultKind = "dead link"
+	oneWayLink outsideFaultKind = "link that is dead in one direction"
+	slowLink   outsideFaultKind = "slow link"
+	lossyLink  outsideFaultKind = "link that must retransmit every other ping"
+)
+
+var (
+	// processFaults never hit the hub's own server, because the viewer would then move to another.
+	processFaults = []outsideFaultKind{killed, shutDown, crashLoop, restarted, slowReturn, frozen,
+		pausedOnce, throttled}
+	diskFaults    = []outsideFaultKind{slowDisk, stuckDisk, fullDisk}
+	linkFaults    = []outsideFaultKind{deadLink, oneWayLink, slowLink, lossyLink}
+	outsideFaults = slices.Concat(processFaults, diskFaults, linkFaults,
+		[]outsideFaultKind{isolated, deaf, starved, distant})
+)
+
+// outsideFault is a fault of a server, or of its link to a peer.
+type outsideFault struct {
+	kind         outsideFaultKind
+	server, peer raft.NodeID
+	delay        raft.Time // of an fsync, or of a message in one direction
+}
+
+// BlindRun is a simulation with the settings of real servers, and up to two outside faults.
+type BlindRun struct {
+	*Oracle
+	seed   uint64
+	busy   bool
+	faults []outsideFault
+	view   *hubView
+	reader *Reader
+}
+
+// NewBlindRun returns the run of a seed, at the moment just before its faults begin.
+func NewBlindRun(t testing.TB, seed uint64) *BlindRun {
+	random := rand.New(rand.NewPCG(seed, 1))
+	r := &BlindRun{seed: seed, busy: random.IntN(3) > 0}
+	cfg := sim.DefaultConfig()
+	cfg.Nodes, cfg.Seed, cfg.Clients = 3+2*random.IntN(2), seed+1, 0
+	cfg.Link = trace.Link{Delay: raft.Millisecond, Jitter: raft.Millisecond}
+	cfg.Batch, cfg.Reserve, cfg.SnapshotEvery = true, 1<<20, 50
+	cfg.Raft = host.ServerConfig(raft.DefaultConfig())
+	// With these, a server that has been away needs a snapshot that takes many round trips.
+	cfg.Raft.Trailing, cfg.Raft.CatchUpBytes, cfg.Raft.ChunkSize = 20, 1000, 2
+	if r.busy {
+		cfg.Clients, cfg.Think = 4, 80*raft.Millisecond
+	}
+	cluster, err := sim.New(cfg)
+	if err != nil {
+		t.Fatalf("seed %d: %v", seed, err)
+	}
+	r.Oracle = Watch(cluster, "")
+	r.view = newHubView(r.Oracle, random)
+	r.reader = NewReader(t, r.view)
+	r.reader.Seek(faultsBegin)
+	for range 1 + seed%2 {
+		r.faults = append(r.faults, r.randomFault(random))
+	}
+	return r
+}
+
+// randomFault returns a fault of a server that has none yet. Half of the faults hit the leader.
+func (r *BlindRun) randomFault(random *rand.Rand) outsideFault {
+	for {
+		servers := r.Cluster.Servers()
+		f := outsideFault{kind: outsideFaults[random.IntN(len(outsideFaults))],
+			server: raft.NodeID(1 + random.IntN(servers)),
+			peer:   raft.NodeID(1 + random.IntN(servers)),
+			delay:  raft.Time(150+random.IntN(300)) * raft.Millisecond}
+		if random.IntN(2) == 0 {
+			f.server = r.present().leader().ID
+		}
+		hitsHub := f.server == r.view.hub && slices.Contains(processFaults, f.kind)
+		taken := len(r.faults) > 0 && r.faults[0].server == f.server
+		// Real connections lose no messages. This fault stands for any unknown cause of lag.
+		unreal := f.kind == starved && (r.seed%2 == 1 || f.server == r.present().leader().ID)
+		if f.server != 0 && f.server != f.peer && !hitsHub && !taken && !unreal {
+			return f
+		}
+	}
+}
+
+// Assess returns the viewer's assessment of the present moment.
+func (r *BlindRun) Assess() *assessment.Assessment { return r.reader.Assess() }
+
+// State returns the viewer's state of the cluster.
+func (r *BlindRun) State() *trace.State { return &r.reader.state }
+
+// Suffer causes the run's faults, and advances until they have lasted ten seconds. It calls sample
+// after each report interval.
+func (r *BlindRun) Suffer(sample func(age raft.Time)) {
+	for age := raft.Time(0); age < faultAge; {
+		for i := range r.faults {
+			for _, c := range r.commands(&r.faults[i], age) {
+				r.reader.Do(c)
+			}
+		}
+		if age == 0 && !r.busy { // a disk that is never written to shows no fault to anyone
+			r.reader.Do(trace.Command{Kind: trace.CommandPropose, Key: "x", Value: "1"})
+		}
+		age += 50 * raft.Millisecond
+		r.reader.Seek(faultsBegin + age)
+		if age%observation.ReportInterval == 0 {
+			sample(age)
+		}
+	}
+}
+
+// Recover repairs all faults, and advances by twice their age.
+func (r *BlindRun) Recover() {
+	for id := raft.NodeID(1); int(id) <= r.Cluster.Servers(); id++ {
+		for _, kind := range []trace.CommandKind{trace.CommandDisk, trace.CommandRestart,
+			trace.CommandResume} {
+			r.reader.Do(trace.Command{Kind: kind, Node: id})
+		}
+		for peer := raft.NodeID(1); int(peer) <= r.Cluster.Servers(); peer++ {
+			r.reader.Do(trace.Command{Kind: trace.CommandLink, From: id, To: peer,
+				Link: r.Cluster.Config().Link})
+		}
+	}
+	r.reader.Seek(faultsBegin + 3*faultAge)
+}
+
+// commands returns what must be done for a fault at a time since its start.
+func (r *BlindRun) commands(f *outsideFault, age raft.Time) (commands []trace.Command) {
+	if kind := f.signal(int(age / raft.Millisecond)); kind != 0 {
+		commands = append(commands, trace.Command{Kind: kind, Node: f.server})
+	}
+	switch {
+	case age > 0:
+	case slices.Contains(diskFaults, f.kind):
+		disk := trace.Disk{Stuck: f.kind == stuckDisk, Full: f.kind == fullDisk}
+		if f.kind == slowDisk {
+			disk.Slow = f.delay
+		}
+		commands = append(commands,
+			trace.Command{Kind: trace.CommandDisk, Node: f.server, Disk: disk})
+	case f.kind == slowReturn || !slices.Contains(processFaults, f.kind):
+		commands = append(commands, r.linkCommands(f)...)
+	}
+	return commands
+}
+
+// signal returns what a fault does to its server's process after some milliseconds, or 0.
+func (f *outsideFault) signal(millis int) trace.CommandKind {
+	var stop, start, period int // a negative start never comes
+	commands := [2]trace.CommandKind{trace.CommandKill, trace.CommandRestart}
+	switch f.kind {
+	case killed, frozen:
+		start = -1
+	case shutDown:
+		start, commands[0] = -1, trace.CommandStop
+	case restarted, slowReturn, pausedOnce:
+		start = 4000
+	case crashLoop:
+		start, period = 800, 2000
+	case throttled:
+		start, period = 400, 500
+	default:
+		return 0
+	}
+	if f.kind == frozen || f.kind == pausedOnce || f.kind == throttled {
+		commands = [2]trace.CommandKind{trace.CommandPause, trace.CommandResume}
+	}
+	if period > 0 && (f.kind != crashLoop || millis < 4*period) {
+		millis %= period
+	}
+	switch millis {
+	case stop:
+		return commands[0]
+	case start:
+		return commands[1]
+	}
+	return 0
+}
+
+func (r *BlindRun) linkCommands(f *outsideFault) (commands []trace.Command) {
+	set := func(from, to raft.NodeID) {
+		link := r.view.link(from, to)
+		switch f.kind {
+		case slowLink, distant, slowReturn:
+			link.Delay = f.delay / 2
+		case lossyLink:
+			link.Jitter = f.delay
+		case starved:
+			link.Loss = 995_000
+		default:
+			link.Cut = true
+		}
+		commands = append(commands,
+			trace.Command{Kind: trace.CommandLink, From: from, To: to, Link: link})
+	}
+	for peer := raft.NodeID(1); int(peer) <= r.Cluster.Servers(); peer++ {
+		if peer == f.server || slices.Contains(linkFaults, f.kind) && peer != f.peer {
+			continue
+		}
+		set(peer, f.server)
+		if f.kind != deaf && f.kind != starved && f.kind != oneWayLink {
+			set(f.server, peer)
+		}
+	}
+	return commands
+}
+
+// Gradable reports whether the run has a single fault, and that fault leaves evidence. The single
+// write of an idle run is too little to show a slow disk, or that a server misses entries.
+func (r *BlindRun) Gradable() bool {
+	kind := r.faults[0].kind
+	return len(r.faults) == 1 && (r.busy || kind != slowDisk && kind != starved)
+}
+
+// Places reports whether a condition names the server or the link of the run's first fault, and
+// blames no other.
+func (r *BlindRun) Places(c *assessment.Condition) bool {
+	f, one := &r.faults[0], func(id raft.NodeID) assessment.List {
+		return assessment.ListOf([]raft.NodeID{id})
+	}
+	switch {
+	case slices.Contains(linkFaults, f.kind):
+		return c.OfLinks() && (c.Servers == one(f.server) && c.Peers == one(f.peer) ||
+			c.Servers == one(f.peer) && c.Peers == one(f.server))
+	case f.kind != slowReturn && slices.Contains(processFaults, f.kind),
+		slices.Contains(diskFaults, f.kind):
+		return !c.OfLinks() && c.Servers == one(f.server)
+	}
+	return c.Servers == one(f.server) || c.OfLinks() && c.Peers == one(f.server)
+}
+
+// String describes the run.
+func (r *BlindRun) String() string {
+	return fmt.Sprintf("blind seed %d (%d servers, busy %t, hub on %v, tunnel %t, faults %+v)",
+		r.seed, r.Cluster.Servers(), r.busy, r.view.hub, r.view.tunnel, r.faults)
+}

@@ -1,0 +1,184 @@
+package statustest
+
+// The simulator has no connections, pings or system calls. This file models what a real server
+// would measure of them, and passes that to package observation as a real server does. The tests of
+// package server check the measurements themselves.
+
+import (
+	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// The timing of a real server's connections. Each is extended by a random time of up to a second.
+const (
+	pingTimeout    = 3 * raft.Second
+	reconnectDelay = 200 * raft.Millisecond
+	pingInterval   = raft.Second
+)
+
+// entryBytes is the size that an entry is assumed to have on the network.
+const entryBytes = 10_000
+
+// monitor makes the reports of one simulated server.
+type monitor struct {
+	view *hubView
+	id   raft.NodeID
+
+	group       observation.Group
+	connections map[raft.NodeID]*connection
+	writes      observation.Latencies
+	requests    map[trace.EventID]raft.Time // when each open write arrived
+	saves       uint64
+	ranAt       raft.Time // the last tick at which the server was running
+	reportAt    raft.Time
+	report      string
+
+	// These are the hub's knowledge of the server.
+	heardAt         raft.Time
+	silent, answers bool
+}
+
+// connection is a server's connection to a peer.
+type connection struct {
+	why       string    // see observation.LinkState
+	changeAt  raft.Time // when the server will notice that it has failed or works again; else 0
+	timedOut  bool      // it was closed by a ping timeout
+	nextPing  raft.Time
+	sentBytes int64
+	pings     []raft.Time // when the unanswered pings were sent
+}
+
+// observe takes one of the server's own events.
+func (m *monitor) observe(ev *trace.Event) {
+	switch body := ev.Body.(type) {
+	case trace.Started:
+		m.group = observation.Group{Process: &observation.Process{}}
+		m.group.Process.Start(ev.At)
+		m.connections, m.requests = map[raft.NodeID]*connection{}, map[trace.EventID]raft.Time{}
+		m.ranAt, m.reportAt, m.report = ev.At, 0, ""
+	case trace.Sent:
+		if c := m.connections[body.Message.To]; c != nil {
+			c.sentBytes += bytesOf(&body.Message)
+		}
+	case trace.Saved:
+		// If the server has just resumed, the pause looks like a part of the fsync.
+		took := m.view.Cluster.Config().Fsync + m.view.truth.Node(m.id).Disk.Slow
+		m.saves++
+		m.group.Fsync(ev.At, max(took, ev.At-m.ranAt-observation.TickInterval))
+	case trace.Requested:
+		if body.Op == "put" {
+			m.requests[body.Request] = ev.At
+		}
+	case trace.Answered:
+		if arrived, ok := m.requests[body.Request]; ok && body.Outcome == raft.OutcomeOK {
+			m.writes.Add(ev.At - arrived)
+		}
+		delete(m.requests, body.Request)
+	}
+}
+
+func bytesOf(m *raft.Message) int64 {
+	if body, ok := m.Body.(*raft.AppendEntries); ok {
+		return int64(len(body.Entries)) * entryBytes
+	}
+	return 0
+}
+
+// tick returns the server's new report, or "" if there is none or it has not changed.
+func (m *monitor) tick(now raft.Time) string {
+	if !m.view.runs(m.id) {
+		return ""
+	}
+	m.group.Process.Tick(now)
+	var links []observation.LinkState
+	for _, peer := range m.view.monitors[1:] {
+		if peer != m {
+			links = append(links, m.linkState(now, peer.id))
+		}
+	}
+	m.ranAt = now
+	if now < m.reportAt {
+		return ""
+	}
+	m.reportAt = now + observation.ReportInterval
+	m.group.Process.SetLinks(now, links)
+	text := m.group.Report(now, m.groupState(), &m.writes).Encode()
+	m.writes = observation.Latencies{}
+	if text == m.report {
+		return ""
+	}
+	m.report = text
+	return text
+}
+
+func (m *monitor) groupState() observation.GroupState {
+	n := m.view.truth.Node(m.id)
+	status, _ := m.view.Cluster.Status(m.id)
+	state := observation.GroupState{DiskProgress: m.saves, DiskFull: status.Full,
+		Writing: status.Saved < status.Last.Index || n.SavedTerm != n.Term || n.SavedVote != n.Vote}
+	if n.Role == raft.Leader {
+		state.LeaderTerm, state.Commit = n.Term, n.Commit
+		for _, p := range n.Progress {
+			state.Followers = append(state.Followers,
+				observation.Follower{ID: p.Peer, Match: p.Match})
+		}
+	}
+	return state
+}
+
+// linkState advances the connection to a peer, and returns its state.
+func (m *monitor) linkState(now raft.Time, id raft.NodeID) observation.LinkState {
+	v, c := m.view, m.connections[id]
+	if c == nil {
+		c = &connection{why: observation.NoAnswer}
+		m.connections[id] = c
+	}
+	peer, works := v.truth.Node(id), v.delivers(m.id, id) && v.runs(id)
+	jitter := raft.Time(v.random.IntN(int(raft.Second)))
+	switch {
+	case v.delivers(m.id, id) && (peer == nil || !peer.Alive):
+		c.why, c.changeAt, c.pings = observation.Refused, 0, nil
+	case c.why != "" && c.changeAt != 0: // the peer has accepted a new connection
+		if now >= c.changeAt {
+			c.why, c.changeAt = "", 0
+		}
+	case works == (c.why == ""):
+		c.changeAt = 0
+	case c.changeAt == 0 && works:
+		c.changeAt = now + reconnectDelay + jitter/20
+	case c.changeAt == 0:
+		c.changeAt = now + pingTimeout + jitter
+	case now >= c.changeAt:
+		c.why, c.changeAt, c.pings = observation.NoAnswer, 0, nil
+		c.timedOut = true
+	}
+	if c.why == "" {
+		c.timedOut = false
+		m.ping(now, id, c)
+	}
+	state := observation.LinkState{Peer: id, Why: c.why, SentBytes: c.sentBytes}
+	if c.timedOut {
+		state.SilentBefore = pingTimeout
+	}
+	if peer != nil && peer.Alive && v.delivers(id, m.id) {
+		state.Boot = peer.Boot
+	}
+	return state
+}
+
+// ping sends a ping if one is due, and reports those that have been answered.
+func (m *monitor) ping(now raft.Time, id raft.NodeID, c *connection) {
+	v := m.view
+	if now >= c.nextPing {
+		c.nextPing, c.pings = now+pingInterval, append(c.pings, now)
+	}
+	roundTrip := v.link(m.id, id).Delay + v.link(id, m.id).Delay
+	if len(c.pings) > 0 && c.pings[0]/pingInterval%2 == 0 {
+		roundTrip += v.link(m.id, id).Jitter
+	}
+	for len(c.pings) > 0 && v.delivers(m.id, id) && v.runs(id) && now-c.pings[0] >= roundTrip {
+		m.group.Process.RoundTrip(now, id, max(roundTrip, now-c.pings[0]-observation.TickInterval))
+		c.pings = c.pings[1:]
+	}
+}

@@ -1,0 +1,92 @@
+package statustest
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/raft"
+)
+
+var blindSeeds = flag.Uint64("blind-seeds", 0, "number of blind runs; 0 means 200, or 40 with -short")
+
+// checkBlind reports each false statement of a blind run's present moment.
+func checkBlind(t *testing.T, run *BlindRun, a *assessment.Assessment) {
+	t.Helper()
+	for _, s := range Statements(a, status.Kinds) {
+		if err := run.Check(s); err != nil && !errors.Is(err, ErrNoCheck) {
+			t.Errorf("%v: %v", run, err)
+		}
+	}
+}
+
+func checkHealthy(t *testing.T, run *BlindRun, when string) {
+	t.Helper()
+	a := run.Assess()
+	if len(a.Conditions) > 0 {
+		t.Errorf("%v: %s, it has the conditions %+v", run, when, a.Conditions)
+	}
+	checkBlind(t, run, a)
+}
+
+// suffer causes a run's faults, checks the result, and returns the headline's condition or nil. With
+// a single fault, the headline must not return to a condition that it has left.
+func suffer(t *testing.T, run *BlindRun) *assessment.Condition {
+	t.Helper()
+	var titles []string
+	run.Suffer(func(raft.Time) {
+		headline := status.Headline(run.Assess(), true)
+		title := ""
+		if headline.Title.Condition != 0 {
+			title = headline.Title.Title()
+		}
+		titles = slices.Compact(append(titles, title))
+	})
+	for i, title := range titles {
+		if len(run.faults) == 1 && title != "" && slices.Contains(titles[:i], title) {
+			t.Errorf("%v: the headline flickers: %q", run, titles)
+		}
+	}
+	a := run.Assess()
+	checkBlind(t, run, a)
+	if titles[len(titles)-1] == "" {
+		return nil
+	}
+	return &a.Conditions[0]
+}
+
+func TestBlindDiagnosesAreTrueAndFindTheFault(t *testing.T) {
+	var graded, placed atomic.Int64
+	t.Run("seed", func(t *testing.T) {
+		for i := range cmp.Or(*blindSeeds, testenv.Size[uint64](200, 40)) {
+			seed := *firstSeed + i
+			t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
+				t.Parallel()
+				run := NewBlindRun(t, seed)
+				checkHealthy(t, run, "before its faults")
+				worst := suffer(t, run)
+				if run.Gradable() {
+					graded.Add(1)
+					if worst != nil && run.Places(worst) {
+						placed.Add(1)
+					} else {
+						t.Logf("%v: the worst condition is %+v", run, worst)
+					}
+				}
+				run.Recover()
+				checkHealthy(t, run, "20 s after the repair")
+			})
+		}
+	})
+	t.Logf("%d of %d single faults were placed on the right server or link", placed.Load(), graded.Load())
+	if 100*placed.Load() < 95*graded.Load() {
+		t.Error("fewer than 95 % of the single faults were placed")
+	}
+}
