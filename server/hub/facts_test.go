@@ -3,6 +3,7 @@ package hub
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -22,5 +23,17 @@ func TestChecksumsInKeyFramesAreCompared(t *testing.T) {
 	s := f.hub.State()
 	if s.Broken[0].Check != "sameState" || s.Node(1).Fact(trace.FactName) != "a" {
 		t.Errorf("the violation is %+v, and S1 has the facts %+v", s.Broken[0], s.Node(1).Facts)
+	}
+}
+
+func TestAKeyFrameReplacesAServersObservations(t *testing.T) {
+	with := func(value string) *trace.NodeState {
+		return &trace.NodeState{Facts: []trace.Fact{{Name: observation.FactName, Value: value}}}
+	}
+	if got := mergeFacts(with("old"), with("new")); len(got) != 1 || got[0].Value != "new" {
+		t.Errorf("the facts are %+v", got)
+	}
+	if got := mergeFacts(with("old"), &trace.NodeState{}); len(got) != 0 {
+		t.Errorf("after a downgrade, the facts are %+v", got)
 	}
 }

@@ -148,7 +148,11 @@ func printSlowness(out io.Writer, s *survey.Survey) {
 	for i := range s.Servers {
 		timeout = max(timeout, s.Servers[i].ElectionTimeoutMillis)
 	}
-	fmt.Fprintf(out, "\nSlow disks or links (the election timeout is now %d ms):\n", timeout)
+	heading := "Slow disks or links"
+	if s.HasStalls() {
+		heading = "Slow processes, disks or links"
+	}
+	fmt.Fprintf(out, "\n%s (the election timeout is now %d ms):\n", heading, timeout)
 	for _, cause := range s.Slow {
 		fmt.Fprintf(out, "  %s\n", cause)
 	}

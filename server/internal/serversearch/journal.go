@@ -43,8 +43,8 @@ const (
 var falseCauses = []string{"different secret", "disk is full", "too little room", "no room",
 	"was not signed by", "does not accept the certificate", "does not use TLS", "it uses TLS",
 	"may not be a Raftarium server", "has an older version", "was copied or restored",
-	"state machine is stuck", "state machine failed", "disk is much slower", "too many connections",
-	"wrong initial voters", "panicked", causeLostEntries, causeTwoHistories}
+	"state machine is stuck", "state machine failed", "saves entries much more slowly",
+	"too many connections", "wrong initial voters", "panicked", causeLostEntries, causeTwoHistories}
 
 // journal is safe for concurrent use. Its fields may be read once the run has ended.
 type journal struct {

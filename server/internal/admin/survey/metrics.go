@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -65,9 +66,9 @@ func sampleValue(metrics, name string, labels ...string) (float64, bool) {
 	return 0, false
 }
 
-// readLatency reads a server's election timeout from its metrics, and records any slow fsync or
-// slow link that they report. label selects the server within the combined metrics of 'raftarium
-// run'; otherwise it is empty.
+// readLatency reads a server's election timeout from its metrics, and records any slow fsync,
+// stall or slow link that they report. label selects the server within the combined metrics of
+// 'raftarium run'; otherwise it is empty.
 func (s *Survey) readLatency(r *Server, metrics, label string) {
 	millis := func(name string, labels ...string) int64 {
 		seconds, _ := sampleValue(metrics, name, labels...) // 0 if an older server lacks the metric
@@ -78,14 +79,42 @@ func (s *Survey) readLatency(r *Server, metrics, label string) {
 		s.Slow = append(s.Slow, fmt.Sprintf("fsync on %v takes %d ms", r.ID, took))
 		r.slowDisk = true
 	}
+	if took := millis("raftarium_stalled_seconds", label); took > 0 {
+		s.Slow = append(s.Slow, fmt.Sprintf("the process of %v recently did not run for %d ms",
+			r.ID, took))
+		s.stalled = append(s.stalled, r.ID)
+	}
 	for _, peer := range s.ids {
 		took := millis("raftarium_slow_round_trip_seconds", label, fmt.Sprintf(`peer="%v"`, peer))
 		if took > 0 {
-			s.Slow = append(s.Slow, fmt.Sprintf("a round trip from %v to %v takes %d ms", r.ID,
-				peer, took))
+			s.slowLinks = append(s.slowLinks, slowLink{r.ID, peer, took})
 		}
 	}
 }
+
+// slowLink is a server's report of slow round trips.
+type slowLink struct {
+	from, to raft.NodeID
+	millis   int64
+}
+
+// addSlowLinks adds the slow round trips to Slow, except those that a stalled process explains. If
+// both ends report a link, it uses the report of the leader, or else of the lower ID.
+func (s *Survey) addSlowLinks() {
+	for _, l := range s.slowLinks {
+		repeated := l.from != s.Leader && (l.to == s.Leader || l.to < l.from) &&
+			slices.ContainsFunc(s.slowLinks, func(other slowLink) bool {
+				return other.from == l.to && other.to == l.from
+			})
+		if !repeated && !slices.Contains(s.stalled, l.from) && !slices.Contains(s.stalled, l.to) {
+			s.Slow = append(s.Slow, fmt.Sprintf("a round trip from %v to %v takes %d ms", l.from,
+				l.to, l.millis))
+		}
+	}
+}
+
+// HasStalls reports whether Slow names a process that did not run.
+func (s *Survey) HasStalls() bool { return len(s.stalled) > 0 }
 
 // SlowLeaderAdvice returns what an operator should know if the leader has a slow disk and another
 // voter does not. Otherwise it returns "".

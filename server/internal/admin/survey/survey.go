@@ -29,7 +29,7 @@ type Survey struct {
 	Unknown bool     `json:"unknown,omitempty"`
 	Why     string   `json:"why,omitempty"` // the reason if CanCommit is false
 	Servers []Server `json:"servers"`
-	Slow    []string `json:"slow,omitempty"` // a sentence for each slow disk or link
+	Slow    []string `json:"slow,omitempty"` // a sentence for each slow disk, link or process
 	// Warnings has a sentence for each certificate that is about to expire.
 	Warnings []string `json:"warnings,omitempty"`
 	// RefusedWrites is a sentence about the kinds of write that are refused because of a member's
@@ -66,6 +66,9 @@ type Survey struct {
 	leaderStuck bool // the leader's state machine is the reason why CanCommit is false
 	partial     bool // another Raft group is the reason
 	split       bool // evidence of two histories is the reason
+
+	stalled   []raft.NodeID // the servers whose processes recently did not run
+	slowLinks []slowLink
 }
 
 // MayHaveHad reports whether a server may ever have been a member. It is false only if none of the
@@ -169,6 +172,7 @@ func (c *collector) survey() *Survey {
 	for _, m := range newest.Members {
 		s.Servers = append(s.Servers, s.server(m, newest, c))
 	}
+	s.addSlowLinks()
 	s.Cuts = cutsIn("", s.statuses)
 	s.readLevels(newest)
 	s.readMismatches(c, newest)

@@ -130,12 +130,30 @@ raftarium_slow_round_trip_seconds{node="S1",peer="S2"} 0.3
 			{ID: 2, Member: "voter", Role: "follower", Term: 7}}}
 	s.readLatency(&s.Servers[0], metrics, `node="S1"`)
 	s.readLatency(&s.Servers[1], metrics, `node="S2"`)
+	s.addSlowLinks()
 	s.assess()
 	if got := s.Servers[0].ElectionTimeoutMillis; got != 1680 {
 		t.Errorf("the election timeout of S1 is %d ms", got)
 	}
-	if want := "there is no leader; an election may be under way; a round trip from S1 to S2 " +
-		"takes 300 ms, fsync on S2 takes 410 ms"; s.Why != want {
+	if want := "there is no leader; an election may be under way; fsync on S2 takes 410 ms, " +
+		"a round trip from S1 to S2 takes 300 ms"; s.Why != want {
 		t.Errorf("the reason is %q", s.Why)
+	}
+}
+
+func TestStatusNamesALinkOnceAndBlamesAStallInsteadOfItsLinks(t *testing.T) {
+	const metrics = `raftarium_slow_round_trip_seconds{node="S1",peer="S2"} 0.16
+raftarium_slow_round_trip_seconds{node="S2",peer="S1"} 0.17
+raftarium_slow_round_trip_seconds{node="S2",peer="S3"} 0.34
+raftarium_stalled_seconds{node="S3"} 7.7
+`
+	s := &Survey{Leader: 2, ids: []raft.NodeID{1, 2, 3}}
+	for _, id := range s.ids {
+		s.readLatency(&Server{ID: id}, metrics, `node="`+id.String()+`"`)
+	}
+	s.addSlowLinks()
+	want := "the process of S3 recently did not run for 7700 ms; a round trip from S2 to S1 takes 170 ms"
+	if got := strings.Join(s.Slow, "; "); got != want || !s.HasStalls() {
+		t.Errorf("status reports %q", got)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/explain/latencytext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -77,6 +78,7 @@ func (r *Ring) Observe(ev *trace.Event, at raft.Time, before *trace.State) {
 	}
 	e := Event{ID: idOf(ev.ID), At: at, Node: world.Subject(ev), Icon: icon}
 	e.Text, e.Section = world.Sentence(ev, before)
+	e.Text = latencytext.WithoutCause(ev, e.Text)
 	if d, ok := ev.Body.(trace.Decided); ok {
 		e.Term = d.Note.Term
 	}

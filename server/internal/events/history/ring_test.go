@@ -108,3 +108,12 @@ func TestMergeSkipsDuplicates(t *testing.T) {
 		t.Errorf("what is new is told as %+v", news)
 	}
 }
+
+func TestTheHistoryDoesNotBlameTheDiskForALongWait(t *testing.T) {
+	s := feeder{ring: &Ring{}}
+	s.add(1, trace.Decided{Note: raft.Note{Kind: raft.NoteSlow, Why: raft.WhySlowDisk,
+		Left: 269 * raft.Millisecond}})
+	if events := all(s.ring); len(events) != 1 || events[0].Text != "takes 269 ms to save an entry" {
+		t.Errorf("the history is %+v", events)
+	}
+}

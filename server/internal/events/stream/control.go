@@ -6,6 +6,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
@@ -51,9 +52,12 @@ func (s *Subscriber) setMode(text string) {
 // leadership, membership or faults.
 func isRoutine(ev *trace.Event) bool {
 	switch b := ev.Body.(type) {
-	case trace.Sent, trace.Delivered, trace.Requested, trace.Answered, trace.Saved, trace.Applied,
-		trace.Measured:
+	case trace.Sent, trace.Delivered, trace.Requested, trace.Answered, trace.Saved, trace.Applied:
 		return true
+	case trace.Measured:
+		// A hub of release 0.10 does not take observations from a key frame, so it would keep an
+		// old one if the next were dropped.
+		return len(b.Facts) == 0 || b.Facts[0].Name != observation.FactName
 	case trace.Decided:
 		switch b.Note.Kind {
 		case raft.NoteDeadlineSet, raft.NoteCreated, raft.NoteAppended, raft.NoteProgress,

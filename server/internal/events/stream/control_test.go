@@ -3,6 +3,7 @@ package stream
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
@@ -32,6 +33,12 @@ func TestRoutineEventsAreBatchedWithoutViewers(t *testing.T) {
 	<-s.Ready()
 	if woken(applied) {
 		t.Error("while nobody watches, an applied entry is sent at once")
+	}
+	if woken(trace.Measured{Facts: []trace.Fact{{Name: trace.FactChecksum}}}) {
+		t.Error("while nobody watches, a checksum is sent at once")
+	}
+	if !woken(trace.Measured{Facts: []trace.Fact{{Name: observation.FactName}}}) {
+		t.Error("a server's observations count as routine, so sampling could drop them")
 	}
 	if !woken(leads) {
 		t.Error("while nobody watches, a new leader is not told at once")

@@ -88,6 +88,9 @@ func (n *Node) replace(lost raft.SnapshotRef) {
 func (e env) Answer(ref raft.Ref, a trace.Answered, result []byte) raft.Time {
 	if w := e.waiting[ref]; w != nil {
 		delete(e.waiting, ref)
+		if w.Kind == raft.InputPropose && a.Outcome == raft.OutcomeOK {
+			e.observer.writes.Add(e.now - w.Arrived)
+		}
 		e.sendReply(w, Reply{Answered: a, Result: result})
 	}
 	return 0

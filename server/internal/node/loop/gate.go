@@ -138,11 +138,17 @@ func (n *Node) Mismatches() (all []wire.Mismatch) {
 // MemberStatus returns a member's address and, if the member is unreachable or refused, the reason.
 func (n *Node) MemberStatus(id raft.NodeID) wire.MemberStatus {
 	m := peers.Status(n.Peers.Book, n.id, id)
-	if m.Unreachable == "" && slices.ContainsFunc(n.Mismatches(), func(d wire.Mismatch) bool {
-		return d.Peer == id && d.Refused
-	}) {
-		m.Unreachable = "it has a different state machine or different initial voters " +
-			"than " + n.id.String()
+	if m.Unreachable == "" {
+		m.Unreachable = n.mismatchWith(id)
 	}
 	return m
+}
+
+// mismatchWith returns why this node refuses a peer's messages, or "" if it accepts them.
+func (n *Node) mismatchWith(id raft.NodeID) string {
+	refuses := func(d wire.Mismatch) bool { return d.Peer == id && d.Refused }
+	if !slices.ContainsFunc(n.Mismatches(), refuses) {
+		return ""
+	}
+	return "it has a different state machine or different initial voters than " + n.id.String()
 }

@@ -6,25 +6,31 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 )
 
 func TestFluctuatingLatenciesDoNotFloodTheLog(t *testing.T) {
+	timeout := func(why raft.Reason, left raft.Time) func(*reporter) {
+		return func(r *reporter) {
+			r.observeNote(&raft.Note{Kind: raft.NoteTimeoutChanged, Why: why, Left: left})
+		}
+	}
+	report := func(fsync, roundTrip raft.Time) func(*reporter) {
+		return func(r *reporter) {
+			r.reportSlowness(&observation.Report{Fsync: observation.Slow{Took: fsync},
+				Links: []observation.Link{{Peer: 2, RoundTrip: observation.Slow{Took: roundTrip}}}})
+		}
+	}
 	for name, c := range map[string]struct {
-		raised, recovered raft.Note
-		lastLine          string
+		raise, recover func(*reporter)
+		lastLine       string
 	}{
-		"election timeout": {
-			raft.Note{Kind: raft.NoteTimeoutChanged, Why: raft.WhySlowDisk, Left: 900 * raft.Millisecond},
-			raft.Note{Kind: raft.NoteTimeoutChanged, Why: raft.WhyRecovered, Left: 150 * raft.Millisecond},
+		"election timeout": {timeout(raft.WhySlowDisk, 900*raft.Millisecond),
+			timeout(raft.WhyRecovered, 150*raft.Millisecond),
 			`"the election timeout has changed" node=S1 timeout=150ms `},
-		"fsync": {
-			raft.Note{Kind: raft.NoteSlow, Why: raft.WhySlowDisk, Left: 900 * raft.Millisecond},
-			raft.Note{Kind: raft.NoteSlow, Why: raft.WhySlowDisk},
-			`"fsync on S1 is no longer slow"`},
-		"round trip": {
-			raft.Note{Kind: raft.NoteSlow, Why: raft.WhySlowLink, Peer: 2, Left: 900 * raft.Millisecond},
-			raft.Note{Kind: raft.NoteSlow, Why: raft.WhySlowLink, Peer: 2},
+		"fsync": {report(900*raft.Millisecond, 0), report(0, 0), `"fsync on S1 is no longer slow"`},
+		"round trip": {report(0, 900*raft.Millisecond), report(0, 0),
 			`"a round trip from S1 to S2 is no longer slow"`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -36,16 +42,16 @@ func TestFluctuatingLatenciesDoNotFloodTheLog(t *testing.T) {
 				}
 				lines := func() []string { return strings.Split(strings.TrimSpace(out.String()), "\n") }
 				for i := range 75 { // five minutes
-					r.observeNote(&c.raised)
+					c.raise(r)
 					wait(2 * time.Second)
-					r.observeNote(&c.recovered)
+					c.recover(r)
 					if i == 0 && len(lines()) != 2 {
 						t.Fatalf("the first changes were not logged immediately:\n%s", out)
 					}
 					wait(2 * time.Second)
 				}
-				r.observeNote(&c.raised)
-				r.observeNote(&c.recovered)
+				c.raise(r)
+				c.recover(r)
 				wait(time.Minute)
 				wait(time.Hour)
 				got := lines()

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
 )
@@ -24,13 +25,18 @@ type reporter struct {
 	campaign *campaign     // the election in progress, or nil
 	isLeader bool
 	isLedger bool
-	leader   raft.NodeID // the leader that was last logged
-	term     raft.Term   // the term of that leader
-	config   func() raft.Packed
-	dir      string // data directory; empty for an in-memory store
+	// additional is set in an additional group, which leaves the lines about the process and its
+	// links to the first one.
+	additional bool
+	leader     raft.NodeID // the leader that was last logged
+	term       raft.Term   // the term of that leader
+	config     func() raft.Packed
+	dir        string // data directory; empty for an in-memory store
 
 	failures, turns, syncs, snapshots limitedLog
 	latencies                         latencyLog
+	observed                          observation.Report // the last one; see reportSlowness
+	loggedStall                       raft.Time          // the total of the stalls in the last line
 
 	installs                         map[raft.NodeID]*memberInstalls
 	repeatedOffers, repeatedInstalls limitedLog
@@ -41,8 +47,9 @@ func newReporter(cfg *Config, config func() raft.Packed) *reporter {
 	log := cfg.Log.With("node", cfg.Raft.ID.String())
 	return &reporter{id: cfg.Raft.ID, log: log, meter: cfg.Meter,
 		isLedger: cfg.MachineType.Name == "ledger", config: config, dir: cfg.Dir,
-		slowTurn: duration(cfg.Raft.Heartbeat),
-		slowSync: duration(cfg.Raft.ElectionMin), failures: limitedLog{interval: interval},
+		additional: cfg.Additional,
+		slowTurn:   duration(cfg.Raft.Heartbeat),
+		slowSync:   duration(cfg.Raft.ElectionMin), failures: limitedLog{interval: interval},
 		turns: limitedLog{interval: interval}, syncs: limitedLog{interval: interval},
 		snapshots: limitedLog{interval: time.Minute}, installs: map[raft.NodeID]*memberInstalls{},
 		repeatedOffers:   limitedLog{interval: interval},
@@ -88,11 +95,11 @@ func (s *limitedLog) write(log *slog.Logger, level slog.Level, text string, args
 	log.Log(context.Background(), level, text, args...)
 }
 
-// saved records the timing of a batch of writes. It is called from the committer's goroutine.
-func (r *reporter) saved(entries, bytes int, write, sync time.Duration) {
-	r.meter.Saved(entries, bytes, write, sync)
-	if write+sync > r.slowSync {
-		r.syncs.info(r.log, "the disk is slow", "took", round(write+sync), "entries", entries,
+// logLongWrite logs a batch of writes if it took longer than the election timeout. It is called
+// from the committer's goroutine.
+func (r *reporter) logLongWrite(entries, bytes int, took time.Duration) {
+	if took > r.slowSync {
+		r.syncs.info(r.log, "the disk is slow", "took", round(took), "entries", entries,
 			"bytes", bytes)
 	}
 }
@@ -176,8 +183,6 @@ func (r *reporter) observeNote(n *raft.Note) {
 		}
 	case raft.NoteBecameLeader:
 		r.becameLeader(n)
-	case raft.NoteSlow:
-		r.reportSlow(n)
 	case raft.NoteTransferBegun, raft.NoteTransferRefused:
 		r.logAutomaticTransfer(n)
 	case raft.NoteSnapshotOffered, raft.NoteProgress, raft.NoteRetentionEnded:
@@ -214,7 +219,6 @@ func (r *reporter) becameFollower(n *raft.Note) {
 		r.log.Info("this server no longer leads", "term", uint64(n.Term), "why", n.Why.String())
 	}
 	r.isLeader = false
-	r.meter.SlowRoundTrip.Reset() // only a leader measures round trips
 }
 
 // logLeader logs that another server is the leader, once per term.

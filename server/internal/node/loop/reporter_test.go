@@ -110,8 +110,8 @@ func TestTheLogTellsWhoLeadsAndWhy(t *testing.T) {
 
 func TestTheLogTellsWhatTakesTooLong(t *testing.T) {
 	r, out := newTestReporter()
-	r.saved(1, 100, time.Millisecond, 100*time.Millisecond)
-	r.saved(2, 2000, time.Millisecond, time.Second)
+	r.logLongWrite(1, 100, 101*time.Millisecond)
+	r.logLongWrite(2, 2000, time.Second)
 	w := turnStats{messages: 2, requests: 3, applied: 5, snapshot: 40 * time.Millisecond}
 	w.began = time.Now()
 	r.observeTurn(&w, 9)

@@ -1,24 +1,60 @@
 package loop
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 )
 
-// reportSlow logs that this server's disk or one of its links has become slow or has recovered, and
-// updates the metrics that 'raftarium status' reads.
-func (r *reporter) reportSlow(n *raft.Note) {
-	took := duration(n.Left).Round(time.Millisecond)
-	what := fmt.Sprintf("fsync on %v", r.id)
-	if n.Why == raft.WhySlowLink {
-		what = fmt.Sprintf("a round trip from %v to %v", r.id, n.Peer)
-		r.meter.SlowRoundTrip.WithLabelValues(n.Peer.String()).Set(took.Seconds())
-	} else {
-		r.meter.SlowSync.Set(took.Seconds())
+// reportSlowness logs what has become slow or has recovered since the previous report, and updates
+// the metrics that 'raftarium status' reads. It does not use raft.NoteSlow, whose durations include
+// the time in which a process did not run.
+func (r *reporter) reportSlowness(report *observation.Report) {
+	if took := report.Fsync.Took; took != r.observed.Fsync.Took {
+		r.meter.SlowSync.Set(duration(took).Seconds())
+		r.logSlow(fmt.Sprintf("fsync on %v", r.id), took)
 	}
+	for _, was := range r.observed.Links {
+		if report.Link(was.Peer) == nil {
+			r.meter.SlowRoundTrip.DeleteLabelValues(was.Peer.String())
+		}
+	}
+	for _, l := range report.Links {
+		was := cmp.Or(r.observed.Link(l.Peer), &observation.Link{})
+		if took := l.RoundTrip.Took; took != was.RoundTrip.Took {
+			r.meter.SlowRoundTrip.WithLabelValues(l.Peer.String()).Set(duration(took).Seconds())
+			if !r.additional {
+				r.logSlow(fmt.Sprintf("a round trip from %v to %v", r.id, l.Peer), took)
+			}
+		}
+	}
+	r.reportStalls(&report.Stalls)
+	r.observed = *report
+}
+
+// reportStalls logs that the process did not run. It logs again whenever the total has doubled.
+func (r *reporter) reportStalls(stalls *observation.Stalls) {
+	total := duration(stalls.Total)
+	r.meter.Stalled.Set(total.Seconds())
+	switch {
+	case stalls.Total == 0:
+		r.loggedStall = 0
+	case stalls.Total >= 2*r.loggedStall && !r.additional:
+		r.loggedStall = stalls.Total
+		r.latencies.changed(time.Now(), "stalls", latencyLine{value: total, level: slog.LevelWarn,
+			text: "the process did not run: it was paused, or the machine is short of CPU",
+			args: []any{"for", total, "ofTheLast", duration(stalls.Window),
+				"stalls", stalls.Count}})
+	}
+}
+
+// logSlow logs that an operation is slow or, if its duration is 0, that it no longer is.
+func (r *reporter) logSlow(what string, slow raft.Time) {
+	took := duration(slow)
 	line := latencyLine{value: took, level: slog.LevelInfo, text: what + " is no longer slow"}
 	if took > 0 {
 		line.level = slog.LevelWarn
@@ -28,13 +64,13 @@ func (r *reporter) reportSlow(n *raft.Note) {
 	r.latencies.changed(time.Now(), what, line)
 }
 
-// logAutomaticTransfer logs that this leader leaves because of its disk, or passes over a
-// successor.
+// logAutomaticTransfer logs that this leader transfers leadership because it is slow to save
+// entries, or postpones a transfer.
 func (r *reporter) logAutomaticTransfer(n *raft.Note) {
 	switch n.Why {
 	case raft.WhySlowDisk:
-		r.log.Warn("transferring leadership, because this server's disk is much slower than the "+
-			"disks of a majority", "to", n.Peer.String())
+		r.log.Warn("transferring leadership, because this server saves entries much more slowly "+
+			"than a majority", "to", n.Peer.String())
 	case raft.WhyBackoff, raft.WhySuccessorSlow, raft.WhySuccessorBehind:
 		r.log.Info("postponing a leadership transfer", "to", n.Peer.String(), "why", n.Why.String())
 	}
@@ -42,10 +78,13 @@ func (r *reporter) logAutomaticTransfer(n *raft.Note) {
 
 // logTimeoutChange logs that the adaptive election timeout has changed, and why.
 func (r *reporter) logTimeoutChange(n *raft.Note) {
-	timeout := round(duration(n.Left))
+	timeout, why := round(duration(n.Left)), n.Why.String()
+	if n.Why == raft.WhySlowDisk { // the core cannot tell a slow disk from a shortage of CPU
+		why = "a server is slow to save entries"
+	}
 	r.latencies.changed(time.Now(), "election timeout", latencyLine{value: timeout,
 		level: slog.LevelInfo, text: "the election timeout has changed",
-		args: []any{"timeout", timeout, "why", n.Why.String()}})
+		args: []any{"timeout", timeout, "why", why}})
 }
 
 // progressCounter is a store that reports progress during a write that needs several fsyncs; see

@@ -8,6 +8,7 @@ func (n *Node) turn(letters []letter) []letter {
 	// Read the clock before draining the mailbox. In the opposite order, a stall between the two
 	// steps could let a timeout fire while a message that arrived in time is still in the mailbox.
 	n.tick()
+	n.observeIfDue()
 	letters = n.mail.take(letters)
 	for i := range letters {
 		n.receive(&letters[i])

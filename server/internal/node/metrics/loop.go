@@ -18,6 +18,7 @@ type loopMetrics struct {
 	SnapshotSaved prometheus.Observer
 	SlowSync      prometheus.Gauge
 	SlowRoundTrip *prometheus.GaugeVec // by peer
+	Stalled       prometheus.Gauge
 
 	quiescent, electionTimeout, heartbeatTimeout prometheus.Gauge
 }
@@ -52,9 +53,11 @@ func (m *Meter) newLoopMetrics() loopMetrics {
 		"on long links.").WithLabelValues()
 	r.SlowSync = gauges("slow_fsync_seconds", "Roughly how long this node's fsyncs take while "+
 		"they are slow (100 ms or more); otherwise 0.").WithLabelValues()
-	r.SlowRoundTrip = gauges("slow_round_trip_seconds", "At the leader, roughly how long a "+
-		"round trip to a peer takes while it is slow (100 ms or more); otherwise 0 or absent.",
-		"peer")
+	r.SlowRoundTrip = gauges("slow_round_trip_seconds", "Roughly how long a round trip to a peer "+
+		"takes while it is slow (100 ms or more); otherwise 0 or absent.", "peer")
+	r.Stalled = gauges("stalled_seconds", "The total length of the stalls that ended in the last "+
+		"10 s, in which the process was paused or got no CPU time; 0 if they were brief.",
+	).WithLabelValues()
 	for _, how := range []string{"won", "lost", "undecided"} {
 		r.Campaigns.WithLabelValues(how)
 	}

@@ -52,6 +52,7 @@ type link struct {
 	up            atomic.Bool
 	hello         atomic.Pointer[Hello] // of the peer at the other end, or nil; see Peers.LevelOf
 	priorityUp    atomic.Bool           // the priority connection is established
+	sentBytes     atomic.Int64          // of all messages on both connections
 	outageLogged  bool                  // the current outage has been logged
 	readErrLogged bool                  // a failure to read entries has been logged
 	buf           []byte
@@ -175,6 +176,7 @@ func (l *link) connectAndSend(ctx context.Context) error {
 		}
 		return fmt.Errorf("dialling %s: %w", l.address, err)
 	}
+	keepalive.OnRoundTrip = l.reportRoundTrip
 	watchdog := time.AfterFunc(writeTimeout, func() { _ = conn.CloseNow() })
 	defer watchdog.Stop()
 	closed := make(chan error, 1)

@@ -85,6 +85,8 @@ type Peers struct {
 	OnLost        func(m *raft.Message) // a connection failed before m was sent
 	OnUnsent      func(m *raft.Message) // m's entries could not be read from the store
 	OnPingTimeout func(id raft.NodeID)  // the peer stopped responding to pings
+	// OnRoundTrip, if not nil, is called with the time that a peer took to answer a ping.
+	OnRoundTrip func(id raft.NodeID, took time.Duration)
 
 	// OnDisconnect is called when any peer connection has closed, after the last message from that
 	// connection was delivered.

@@ -77,6 +77,7 @@ func (l *link) send(conn *websocket.Conn, keepalive *wsconn.Keepalive, watchdog 
 	*buf = trace.AppendMessage((*buf)[:0], m)
 	watchdog.Reset(writeTimeout)
 	keepalive.Sent(len(*buf))
+	l.sentBytes.Add(int64(len(*buf)))
 	err := conn.Write(context.Background(), websocket.MessageBinary, *buf)
 	if err != nil {
 		l.peers.group(m.Group).OnLost(m)

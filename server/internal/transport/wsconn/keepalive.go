@@ -31,6 +31,9 @@ const (
 	largeBacklog  = 256 << 10
 )
 
+// MinSilence is how long the remote end has been silent, at least, when a Keepalive times out.
+const MinSilence = maxMissedFast * PingInterval
+
 // pingTimeout limits the wait for one pong. It matches the websocket library's own timeout.
 const pingTimeout = 5 * time.Second
 
@@ -47,6 +50,10 @@ var ErrPingTimeout = errors.New(
 // If both ends use a Keepalive, each counts the other's pings as evidence of life. Liveness then
 // does not depend on pongs, which can queue after data on a slow connection.
 type Keepalive struct {
+	// OnRoundTrip, if it is set before Watch is called, receives the duration of each ping that is
+	// answered.
+	OnRoundTrip func(took time.Duration)
+
 	role     role
 	interval time.Duration
 	beats    bool          // also send empty text frames; see ForBrowser
@@ -145,7 +152,7 @@ func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 	t := time.NewTicker(h.interval)
 	defer t.Stop()
 	if h.role == sender { // an early ping shows the receiver that this sender supports pings
-		pings.Go(func() { ping(ctx, conn) })
+		pings.Go(func() { h.ping(ctx, conn) })
 	}
 	// Count ticks instead of elapsed time. Otherwise a process that was suspended would declare all
 	// of its connections dead as soon as it resumed.
@@ -159,7 +166,7 @@ func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 			seen, quiet = now, -1
 		}
 		if h.role != streamer && (h.role != receiver || h.pinged.Load()) {
-			pings.Go(func() { ping(ctx, conn) })
+			pings.Go(func() { h.ping(ctx, conn) })
 		}
 		if h.beats {
 			pings.Go(func() { sendBeat(ctx, conn) })
@@ -182,10 +189,14 @@ func (h *Keepalive) timeoutSuspended() bool {
 	return h.busy.Load() || (h.role == receiver || h.role == streamer) && !h.pinged.Load()
 }
 
-func ping(ctx context.Context, conn *websocket.Conn) {
+func (h *Keepalive) ping(ctx context.Context, conn *websocket.Conn) {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
-	_ = conn.Ping(ctx) // a pong is recorded by OnPong
+	sent := time.Now()
+	err := conn.Ping(ctx) // OnPong records the pong as traffic
+	if err == nil && h.OnRoundTrip != nil {
+		h.OnRoundTrip(time.Since(sent))
+	}
 }
 
 func sendBeat(ctx context.Context, conn *websocket.Conn) {

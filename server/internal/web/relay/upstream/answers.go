@@ -11,10 +11,13 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
+// answersValue is the value of trace.FactAnswers.
+const answersValue = "yes"
+
 // absence describes a server whose events do not arrive.
 type absence struct {
 	since time.Time // when the relay noticed it
-	// answeringSince is the start of the first round since which the server has always responded.
+	// answeringSince is the start of the current streak of rounds in which the server responded.
 	// It is zero if the server has not responded in the last round.
 	answeringSince time.Time
 }
@@ -32,8 +35,8 @@ func (as absences) update(p *picture, r round) (changes []trace.Measured) {
 		value := ""
 		if !p.complete || !isAbsent(n) {
 			delete(as, n.ID)
-		} else if as.answers(n.ID, r) {
-			value = "yes"
+		} else if as.answers(n.ID, r) || p.justLeft(n.ID) {
+			value = answersValue
 		}
 		if n.Fact(trace.FactAnswers) != value {
 			changes = append(changes, trace.Measured{Node: n.ID,
@@ -66,11 +69,18 @@ func (p *picture) keepAnswers(s *trace.State) {
 		if was == nil || !isAbsent(n) || n.Fact(trace.FactAnswers) != "" {
 			continue
 		}
-		if value := was.Fact(trace.FactAnswers); value != "" {
+		if was.Fact(trace.FactAnswers) != "" || p.justLeft(n.ID) {
 			n.Facts = append(slices.Clip(n.Facts),
-				trace.Fact{Name: trace.FactAnswers, Value: value})
+				trace.Fact{Name: trace.FactAnswers, Value: answersValue})
 		}
 	}
+}
+
+// justLeft reports whether the viewer has just moved away from a server. That server was delivering
+// events until then, so it gets the fact at once instead of after two rounds.
+func (p *picture) justLeft(id raft.NodeID) bool {
+	const grace = 3 * time.Second // for the next hub to start, and for two rounds
+	return id == p.left && time.Since(p.leftAt) < grace
 }
 
 func isAbsent(n *trace.NodeState) bool { return n.Silent || !n.Known }

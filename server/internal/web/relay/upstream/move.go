@@ -19,9 +19,9 @@ const (
 	moveDelay = 2 * time.Second
 	// moveBackoff is the pause after a move in which no other server has delivered the stream.
 	moveBackoff = 10 * time.Second
-	// keyFrameWait is how long the next hub has to send a key frame by itself. A hub withholds key
-	// frames from a viewer that has later events of some server than the hub has, and after a move
-	// that is true of an isolated server.
+	// keyFrameWait is how long the next hub has to send a key frame by itself. A hub sends none
+	// while the viewer is ahead of it for any server. After a move, the viewer is ahead for the
+	// isolated server.
 	keyFrameWait = time.Second
 )
 

@@ -18,6 +18,10 @@ type picture struct {
 	state    trace.State
 	complete bool // state is based on a key frame
 	hidden   bool // the viewer shows the servers as unknown, and no server has reported since
+
+	// left is the server that the viewer has last moved away from, and leftAt is when.
+	left   raft.NodeID
+	leftAt time.Time
 }
 
 // markStale shows the server that hangs as not responding, and the others as unknown.
@@ -74,10 +78,16 @@ func (p *picture) relay(ev *trace.Event, send func(*trace.Event)) {
 	send(ev)
 }
 
-// allRunning reports whether the events of all servers arrive.
+// allRunning reports whether the events of all members arrive.
 func (p *picture) allRunning() bool {
+	var config raft.Configuration
+	newest := facts.NewestConfigured(&p.state)
+	if newest != nil {
+		config = facts.ConfigFor(&p.state, newest)
+	}
 	for i := range p.state.Nodes {
-		if !facts.Running(&p.state.Nodes[i]) {
+		n := &p.state.Nodes[i]
+		if !facts.Running(n) && (newest == nil || config.Member(n.ID)) {
 			return false
 		}
 	}

@@ -165,7 +165,13 @@ func (c *Cluster) checkMissing(ctx context.Context, v *viewer, pool *endpoint.Po
 			return err
 		}
 	}
-	return v.mover.decide(current, r)
+	err := v.mover.decide(current, r)
+	if errors.Is(err, remote.ErrMove) {
+		v.mu.Lock()
+		v.picture.left, v.picture.leftAt = current, time.Now()
+		v.mu.Unlock()
+	}
+	return err
 }
 
 // read responds to the viewer's frames until it disconnects. A failed write closes the connection.
