@@ -124,7 +124,7 @@ func (c *usedCluster) says(pattern string) {
 func TestThePageNamesFaultsThatWereCausedFromOutside(t *testing.T) {
 	c := startUsedCluster(t)
 	s2, s3 := c.servers[1], c.servers[2]
-	const healthy = `^S\d commits about \d+ writes a second; 99 % take at most .* can survive one more failure\.$`
+	const healthy = `^S\d commits about \d+ writes a second, 99 % within .* can survive one more failure\.$`
 	c.says(healthy)
 
 	s3.Disk.SetDelay(400 * time.Millisecond)

@@ -86,7 +86,7 @@ func TestTheHeadlineOfALiveCluster(t *testing.T) {
 	}{
 		"quiet": {func(*liveCluster) {}, quietHeadline},
 		"in use": {func(c *liveCluster) { c.reports[1].Writes = observation.Writes{PerSecond: 50, Within: 5 * ms} },
-			"S1 leads term 2 | S1 commits about 50 writes a second; 99 % take at most 5 ms. The cluster can " +
+			"S1 leads term 2 | S1 commits about 50 writes a second, 99 % within 5 ms of arrival. The cluster can " +
 				"survive one more failure."},
 		"through a tunnel to an isolated server": {func(c *liveCluster) { c.isolateS1(observation.NoAnswer) },
 			"S1 cannot reach S2 and S3 | The connections fail: no answer. S2 and S3 may be " +
@@ -162,7 +162,7 @@ func TestTheHeadlineOfALiveCluster(t *testing.T) {
 		"a link loses packets": {func(c *liveCluster) {
 			c.reports[1].Link(3).RoundTrip = observation.Slow{Took: 250 * ms, For: 9 * second, FastPercent: 40}
 		}, "S1 has a slow link to S3 | A round trip from S1 to S3 takes about 250 ms. Some round trips are " +
-			"fast, which suggests packet loss or bursts of traffic. The leader S1 can still commit writes. " +
+			"fast, which suggests packet loss or bursts. The leader S1 can still commit writes. " +
 			"The cluster can survive one more failure."},
 		"a server that keeps restarting cannot be counted on": {func(c *liveCluster) {
 			c.reports[1].Link(3).Restarts, c.reports[1].Link(3).RestartsWithin = 4, 9*second

@@ -179,7 +179,7 @@ var (
 		long:  "{That link carries|Those links carry} about {bytes} a second.",
 		holds: func(c on) bool { return c.condition.OfLinks() && c.condition.Bytes >= busyLink }}
 	UnevenLink = &Kind{name: "cause.uneven", about: OfCondition,
-		long:  "Some round trips are fast, which suggests packet loss or bursts of traffic.",
+		long:  "Some round trips are fast, which suggests packet loss or bursts.",
 		holds: func(c on) bool { return c.condition.OfLinks() && c.condition.Uneven }}
 )
 
@@ -212,8 +212,8 @@ func (c on) withoutLeader() assessment.List {
 // What the conditions of a live cluster mean for writes.
 var (
 	CommitsUnderLoad = &Kind{name: "writes.load", args: load,
-		long: "{server} commits about {number} {write|writes} a second; 99 % take at most " +
-			"{took}.",
+		long: "{server} commits about {number} {write|writes} a second, 99 % within {took} " +
+			"of arrival.",
 		holds: func(c on) bool { return c.writes().Within > 0 }}
 	StillCommits = &Kind{name: "writes.stillCommit", args: leader,
 		long:  "The leader {server} can still commit writes.",
