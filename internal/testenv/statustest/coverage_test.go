@@ -112,7 +112,12 @@ func TestEveryKindIsProduced(t *testing.T) {
 	recordings(t, c.sample)
 	for seed := uint64(0); seed < 300 && slices.ContainsFunc(c.wanted, c.neverChecked); seed++ {
 		run := NewBlindRun(t, seed)
-		run.Suffer(func(raft.Time) {})
+		run.Suffer(func(age raft.Time) {
+			// Such a server is merely behind for a few seconds, and then needs a snapshot.
+			if run.faults[0].kind == starved && age == 3*raft.Second {
+				c.sample(run.String(), run.Assess(), run.Check)
+			}
+		})
 		c.sample(run.String(), run.Assess(), run.Check)
 	}
 	for _, k := range status.Kinds {
