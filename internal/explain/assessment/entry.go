@@ -57,8 +57,11 @@ func (l *Log) HasSaved(e Entry) bool {
 
 // HasSaved is like Log.HasSaved, but does not trust the damaged disk of a server that is down.
 func (s *Server) HasSaved(e Entry) bool {
-	return s.Log.HasSaved(e) && !(s.IsDown() && (s.Disk.Corrupt || s.Disk.Replaced))
+	return s.Log.HasSaved(e) && !s.lostDisk()
 }
+
+// lostDisk reports whether a server is down, and will not find all that it has saved.
+func (s *Server) lostDisk() bool { return s.IsDown() && (s.Disk.Corrupt || s.Disk.Replaced) }
 
 // First returns the index of the first entry of a term, or 0 if that is not in the log.
 func (l *Log) First(term raft.Term) raft.Index {
@@ -128,7 +131,7 @@ func (a *Assessment) Committed(s *Server, i raft.Index) bool {
 // lag is not known. If the source does not report what is saved, every entry in a log counts.
 func (a *Assessment) Lag(s *Server) (lag raft.Index, ok bool) {
 	leader, last := a.Leader, s.Last.Index
-	if !leader.Runs() || s == leader || !s.Known || s.Obscurity == Silent ||
+	if !leader.Runs() || s == leader || !s.Known || s.Obscurity == Silent || s.lostDisk() ||
 		last == 0 && a.Source.RealTime { // a live server may have a log that it does not report
 		return 0, false
 	}
