@@ -1,7 +1,6 @@
 package mutant
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
@@ -95,7 +94,8 @@ func most(matches []raft.Index) (raft.Index, int) {
 	if len(matches) == 0 {
 		return 0, 0
 	}
-	slices.SortFunc(matches, func(a, b raft.Index) int { return cmp.Compare(b, a) })
+	slices.Sort(matches)
+	slices.Reverse(matches)
 	k := len(matches) / 2
 	return matches[k], k + 1
 }

@@ -197,8 +197,8 @@ func (p *Player) sentLater(cmd *trace.Command) string {
 // returns "" if it finds no obstacle. The caller sets explained if it has already found a cause.
 func (p *Player) obstacle(failed *condition, explained bool) string {
 	header := p.cluster.Header()
-	a := new(assessment.Assessor).Assess(assessment.Input{State: p.state, Header: &header,
-		Now: p.cluster.Now()})
+	a := new(assessment.Assessor).AssessSimulation(assessment.Input{State: p.state,
+		Header: &header, Now: p.cluster.Now()})
 	first := func(s *assessment.Server, kinds ...*status.Kind) string {
 		statement := status.First(a, status.Subject{Server: s}, kinds...)
 		return clause(statement.Sentence())

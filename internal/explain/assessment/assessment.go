@@ -129,25 +129,39 @@ type Assessor struct {
 
 // Of returns an assessment of a state alone. It assumes that Raft's rules are in force unless the
 // state has a violation.
-func Of(s *trace.State) *Assessment { return new(Assessor).Assess(Input{State: s}) }
+func Of(s *trace.State) *Assessment { return new(Assessor).AssessSimulation(Input{State: s}) }
 
 // Assess returns the assessment of a moment. The result is valid until the Assessor is used again.
 func (m *Assessor) Assess(in Input) *Assessment {
-	a := m.assessService(&in)
-	a.Guarantees = guaranteesOf(&in)
+	a := m.assessUpToConditions(&in)
+	m.assessConditions(&in)
+	a.Forecast = m.forecast(in.State)
+	return a
+}
+
+// AssessSimulation is Assess for an input without the header of a live cluster. Such an input has
+// no conditions, so a WebAssembly program that calls only this method is smaller.
+func (m *Assessor) AssessSimulation(in Input) *Assessment {
+	a := m.assessUpToConditions(&in)
+	a.Forecast = m.forecast(in.State)
+	return a
+}
+
+// assessUpToConditions assesses everything but the conditions and the forecast.
+func (m *Assessor) assessUpToConditions(in *Input) *Assessment {
+	a := m.assessService(in)
+	a.Guarantees = guaranteesOf(in)
 	for i := range a.Servers {
 		a.Servers[i].copyProgress(&in.State.Nodes[i])
 	}
 	a.assessMessages(in.State)
 	a.assessElections()
-	a.assessFormer(&in)
-	a.assessRequests(&in)
-	a.assessEpisodes(&in)
+	a.assessFormer(in)
+	a.assessRequests(in)
+	a.assessEpisodes(in)
 	a.assessLateCommits(in.State)
 	a.assessHarm(in.State.Broken)
-	a.assessSettings(&in)
-	m.assessConditions(&in)
-	a.Forecast = m.forecast(in.State)
+	a.assessSettings(in)
 	return a
 }
 

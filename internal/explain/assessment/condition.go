@@ -4,7 +4,6 @@ package assessment
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
@@ -117,15 +116,22 @@ func (m *Assessor) assessConditions(in *Input) {
 			a.findLag(s, in)
 		}
 	}
-	slices.SortStableFunc(a.Conditions, func(c, other Condition) int {
-		return int(c.Kind) - int(other.Kind)
-	})
 }
 
 // addCondition adds a condition of one server.
 func (a *Assessment) addCondition(s *Server, c Condition) {
 	c.Servers.Add(s.ID)
+	a.insertCondition(c)
+}
+
+// insertCondition adds a condition after all that are at least as bad.
+func (a *Assessment) insertCondition(c Condition) {
+	i := len(a.Conditions)
 	a.Conditions = append(a.Conditions, c)
+	for ; i > 0 && a.Conditions[i-1].Kind > c.Kind; i-- {
+		a.Conditions[i] = a.Conditions[i-1]
+	}
+	a.Conditions[i] = c
 }
 
 func (a *Assessment) findShutdown(s *Server) {

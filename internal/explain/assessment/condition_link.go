@@ -153,7 +153,7 @@ func (a *Assessment) addSlowLinks(kind ConditionKind, slow linkSet) {
 			c.Bytes += s.bytesPerSecondTo(peer) + peer.bytesPerSecondTo(s)
 			slow.remove(peer, s)
 		}
-		a.Conditions = append(a.Conditions, c)
+		a.insertCondition(c)
 	}
 }
 

@@ -117,7 +117,7 @@ func (j *Judge) State() *trace.State { return &j.state }
 
 // Assess returns the assessment of the current position. It is valid until the next call.
 func (j *Judge) Assess() *assessment.Assessment {
-	return j.assessor.Assess(assessment.Input{State: &j.state, Receipts: j.requests()})
+	return j.assessor.AssessSimulation(assessment.Input{State: &j.state, Receipts: j.requests()})
 }
 
 // Reached reports whether the condition has held at any time since the goal's start.

@@ -147,7 +147,7 @@ func (d *director) awaitHeartbeat() {
 
 // leader returns the running leader, or 0.
 func (d *director) leader() raft.NodeID {
-	if n := d.assessor.Assess(assessment.Input{State: &d.state}).Leader; n.Runs() {
+	if n := d.assessor.AssessSimulation(assessment.Input{State: &d.state}).Leader; n.Runs() {
 		return n.ID
 	}
 	return 0
