@@ -131,7 +131,7 @@ func TestThePageNamesFaultsThatWereCausedFromOutside(t *testing.T) {
 	c.says(`An fsync on S3 takes about 4\d\d ms`)
 	c.page.shot("condition-slow-disk")
 	s3.Disk.Hang()
-	c.says(`A write to the disk of S3 has not finished for \d+ s.*One more failure could stop`)
+	c.says(`A write to the disk of S3 has not finished for \d+ s.*A single failure could now stop`)
 	s3.Disk.SetDelay(0)
 	s3.Disk.Resume()
 
@@ -155,7 +155,7 @@ func TestThePageNamesFaultsThatWereCausedFromOutside(t *testing.T) {
 
 	c.network.Silence(func(from, to raft.NodeID) bool { return from*to == 6 })
 	c.says(`The connections fail: no answer.*S[23] is running, and reachable from S1`)
-	c.says(`One more failure could stop the cluster`)
+	c.says(`A single failure could now stop the cluster`)
 	c.page.shot("condition-dead-link")
 	c.network.Silence(nil)
 
