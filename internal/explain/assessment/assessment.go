@@ -128,28 +128,32 @@ type Assessor struct {
 }
 
 // Of returns an assessment of a state alone. It assumes that Raft's rules are in force unless the
-// state has a violation.
+// state has a violation. It ignores the observations of real servers.
 func Of(s *trace.State) *Assessment { return new(Assessor).AssessSimulation(Input{State: s}) }
 
 // Assess returns the assessment of a moment. The result is valid until the Assessor is used again.
 func (m *Assessor) Assess(in Input) *Assessment {
-	a := m.assessUpToConditions(&in)
+	a := m.assessService(&in)
+	a.assessDetails(&in)
 	m.assessConditions(&in)
 	a.Forecast = m.forecast(in.State)
 	return a
 }
 
-// AssessSimulation is Assess for an input without the header of a live cluster. Such an input has
-// no conditions, so a WebAssembly program that calls only this method is smaller.
+// AssessSimulation is Assess without the steps that read the observations of real servers. A
+// WebAssembly program that calls only this method is smaller.
 func (m *Assessor) AssessSimulation(in Input) *Assessment {
-	a := m.assessUpToConditions(&in)
+	a := m.assessServers(&in)
+	a.assessLinks(in.State)
+	a.assessLeader(in.State)
+	a.assessDetails(&in)
 	a.Forecast = m.forecast(in.State)
 	return a
 }
 
-// assessUpToConditions assesses everything but the conditions and the forecast.
-func (m *Assessor) assessUpToConditions(in *Input) *Assessment {
-	a := m.assessService(in)
+// assessDetails performs the steps that need to know the leader, except for the conditions and the
+// forecast.
+func (a *Assessment) assessDetails(in *Input) {
 	a.Guarantees = guaranteesOf(in)
 	for i := range a.Servers {
 		a.Servers[i].copyProgress(&in.State.Nodes[i])
@@ -162,12 +166,21 @@ func (m *Assessor) assessUpToConditions(in *Input) *Assessment {
 	a.assessLateCommits(in.State)
 	a.assessHarm(in.State.Broken)
 	a.assessSettings(in)
-	return a
 }
 
 // assessService performs the first steps of Assess, which decide the servers' liveness, the leader
 // and Service. History needs those after every event.
 func (m *Assessor) assessService(in *Input) *Assessment {
+	a := m.assessServers(in)
+	m.readReports(in.State)
+	a.assessLinks(in.State)
+	a.assessContact(in.State)
+	a.assessLeader(in.State)
+	return a
+}
+
+// assessServers starts a new assessment, with the configuration and each server's own state.
+func (m *Assessor) assessServers(in *Input) *Assessment {
 	a, s := &m.result, in.State
 	*a = Assessment{Now: max(in.Now, s.At), Source: sourceOf(in), Requests: a.Requests[:0],
 		Others: a.Others[:0], Episodes: a.Episodes[:0], blocked: a.blocked[:0],
@@ -183,10 +196,6 @@ func (m *Assessor) assessService(in *Input) *Assessment {
 	for i := range s.Nodes {
 		a.assessServer(&a.Servers[i], &s.Nodes[i], m.configs.Of(&s.Nodes[i]))
 	}
-	m.readReports(s)
-	a.assessLinks(s)
-	a.assessContact(s)
-	a.assessLeader(s)
 	return a
 }
 

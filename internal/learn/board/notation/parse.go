@@ -240,7 +240,7 @@ func checkAgainst(earlier []server, s server) *Error {
 // inOrder sorts the servers by the numbers in their names, if these are exactly 1 to n.
 func inOrder(servers []server) []server {
 	sorted := slices.Clone(servers)
-	slices.SortFunc(sorted, func(a, b server) int { return a.number() - b.number() })
+	slices.SortStableFunc(sorted, func(a, b server) int { return a.number() - b.number() })
 	for i := range sorted {
 		if sorted[i].number() != i+1 {
 			return servers
