@@ -29,7 +29,7 @@ func (b *pen) drawLinkConditions() {
 	}
 }
 
-// labelEnd gives the label of a condition to the first end of its links that has no other one. It
+// labelEnd assigns the label of a condition to the first end of its links that has no label. It
 // prefers the end that all of those links share.
 func (b *pen) labelEnd(c *assessment.Condition, label narration.Caption) {
 	ends := [...]*assessment.List{&c.Servers, &c.Peers}

@@ -195,7 +195,8 @@ func (a *Assessment) findDiskTrouble(s *Server) {
 	}
 }
 
-// findLag must run after the other conditions of the server have been added.
+// findLag adds CatchingUp or Behind for a server that lacks committed entries. It must run last,
+// because Behind is left out if another condition explains the lag.
 func (a *Assessment) findLag(s *Server, in *Input) {
 	if !a.lags(s) || !a.Leader.Connects(s) || !a.Linked(a.Leader, s) {
 		return

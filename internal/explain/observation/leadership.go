@@ -94,7 +94,7 @@ func (l *leadership) report(now raft.Time, state *GroupState, writes *Latencies,
 	l.reportFollowers(now, state.Followers, r)
 }
 
-// recentWrites returns the writes of all periods.
+// recentWrites returns the merged latency histogram of the last few seconds.
 func (l *leadership) recentWrites() *Latencies {
 	var all Latencies
 	for i := range l.periods {

@@ -64,7 +64,8 @@ func (b *builder) load() bool {
 	return true
 }
 
-// conditionAgain is Again for a statement about a condition.
+// conditionAgain evaluates a statement about a condition against a newer assessment. It returns the
+// zero Statement if the condition has ended.
 func (s *Statement) conditionAgain(a *assessment.Assessment) Statement {
 	for i := range a.Conditions {
 		if c := &a.Conditions[i]; c.Kind == s.Condition && c.Servers == s.Servers {

@@ -23,7 +23,7 @@ const (
 	faultAge    = 10 * raft.Second
 )
 
-// outsideFaultKind is a kind of fault that nobody tells the viewer about.
+// outsideFaultKind is a kind of fault that is not reported to the viewer.
 type outsideFaultKind string
 
 // The kinds of outside fault.

@@ -54,7 +54,7 @@ func (c blindClaim) eachLink(matches func(peer, s *server) bool) bool {
 	})
 }
 
-// linksFail reports whether the connections fail, and for the reason that the statement gives.
+// linksFail reports whether the connections fail for the stated reason.
 func (c blindClaim) linksFail() bool {
 	return c.Age <= faultAge && c.eachLink(func(peer, s *server) bool {
 		refused := c.delivers(peer, s) && !s.alive
