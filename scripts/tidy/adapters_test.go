@@ -12,9 +12,9 @@ import (
 func TestAdaptersAreSmall(t *testing.T) {
 	testenv.Slow(t)
 	ours := []string{"raft", "internal/text/wordlist", "internal/explain", "internal/text/verbatim",
-		"server/adapter", "server/wire", "server/internal/events/history",
+		"server/adapter", "server/wire", "internal/explain/history",
 		"server/internal/transport/wsconn", "server/internal/events/stream"}
-	mustMatch(t, "server/adapter", "server/internal/events/history/historyfile")
+	mustMatch(t, "server/adapter", "server/internal/events/historyfile")
 	for _, p := range list(t, platforms[0]) {
 		if p.name() != "server/adapter" {
 			continue
@@ -24,7 +24,7 @@ func TestAdaptersAreSmall(t *testing.T) {
 			first, _, _ := strings.Cut(dep, "/")
 			foreign := !own && strings.Contains(first, ".") && first != "golang.org"
 			if own && !inPackages(t, name, ours...) ||
-				own && name == "server/internal/events/history/historyfile" ||
+				own && name == "server/internal/events/historyfile" ||
 				foreign && !under(dep, "github.com/coder/websocket") {
 				t.Errorf("%s links %s, which its users do not need", p.name(), dep)
 			}

@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/events/history"
 )
 
 // Besides the binary frames with events, the hub can send JSON text frames with supplementary data,

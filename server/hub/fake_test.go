@@ -17,11 +17,12 @@ import (
 	"github.com/google/uuid"
 	"go.uber.org/goleak"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/server/internal/events/historyjson"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -97,7 +98,7 @@ func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if len(n.past) > 0 && r.Header.Get(wire.HeaderPast) != "" &&
-		conn.Write(ctx, websocket.MessageText, history.Encode(n.past)) != nil {
+		conn.Write(ctx, websocket.MessageText, historyjson.Encode(n.past)) != nil {
 		return
 	}
 	s := &fakeStream{node: n, conn: conn, over: make(chan struct{})}

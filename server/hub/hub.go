@@ -15,12 +15,12 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
-	"github.com/raftarium/raftarium/server/internal/events/history"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
-	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/server/internal/events/historyjson"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -103,7 +103,7 @@ func (in *ingest) listen(ctx context.Context) error {
 			if translate := in.hub.cfg.TranslateText; translate != nil {
 				frame = translate(frame)
 			}
-			in.hub.past.Merge(history.Decode(frame))
+			in.hub.past.Merge(historyjson.Decode(frame))
 			continue
 		}
 		if err := in.handOver(ctx, &dec, frame); err != nil {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/server/internal/events/historyjson"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -41,7 +41,7 @@ func TestEveryViewerLearnsOfANewHistory(t *testing.T) {
 		}
 	}
 	past, _ := f.hub.past.Since(0)
-	if text := string(history.Encode(past)); !strings.Contains(text, "a new history begins") {
+	if text := string(historyjson.Encode(past)); !strings.Contains(text, "a new history begins") {
 		t.Errorf("a page that connects later receives %s", text)
 	}
 }

@@ -1,5 +1,5 @@
 // Stores the event history and metrics that a live cluster sends when the page connects
-// (server/internal/events/history), so that the page can show what happened before it was opened.
+// (internal/explain/history), so that the page can show what happened before it was opened.
 
 import { zone } from "../../text/format.js";
 

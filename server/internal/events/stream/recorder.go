@@ -11,10 +11,10 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
-	"github.com/raftarium/raftarium/server/internal/events/history"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/server/internal/events/historyjson"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -72,7 +72,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	kept, _ := h.Recorder.History.Since(0)
 	if len(kept) > 0 && r.Header.Get(wire.HeaderPast) != "" {
-		if err := h.write(ctx, conn, websocket.MessageText, history.Encode(kept)); err != nil {
+		if err := h.write(ctx, conn, websocket.MessageText, historyjson.Encode(kept)); err != nil {
 			return
 		}
 	}

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/events/history"
-	"github.com/raftarium/raftarium/server/internal/events/history/historyfile"
+	"github.com/raftarium/raftarium/server/internal/events/historyfile"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/metafile"

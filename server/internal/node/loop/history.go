@@ -1,6 +1,6 @@
 package loop
 
-import "github.com/raftarium/raftarium/server/internal/events/history"
+import "github.com/raftarium/raftarium/internal/explain/history"
 
 // loadHistory returns the node's event history, including the events saved by previous runs.
 func loadHistory(c *Config) *history.Ring {

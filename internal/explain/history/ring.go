@@ -15,10 +15,10 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// maxEvents is the capacity of a Ring. repeatWindow is how many of the newest events are searched
+// ServerCapacity is the capacity of a Ring. repeatWindow is how many of the newest events are searched
 // for an earlier occurrence of a repeated event.
 const (
-	maxEvents    = 250
+	ServerCapacity    = 250
 	repeatWindow = 16
 )
 
@@ -170,7 +170,7 @@ func (r *Ring) add(e *Event) {
 	r.events = slices.Insert(r.events, k, *e)
 	r.touch(k)
 	r.unsaved = true
-	if len(r.events) > maxEvents {
+	if len(r.events) > ServerCapacity {
 		r.evict()
 	}
 }
@@ -207,7 +207,7 @@ func (e *Event) summary() string {
 // event.
 func (r *Ring) evict() {
 	k := slices.IndexFunc(r.events, func(e Event) bool { return isRepeatable(e.Icon) })
-	if k < 0 || k > maxEvents*3/4 {
+	if k < 0 || k > ServerCapacity*3/4 {
 		k = 0
 	}
 	r.events = slices.Delete(r.events, k, k+1)
@@ -257,4 +257,24 @@ func (r *Ring) Since(version uint64) (events []Event, now uint64) {
 		}
 	}
 	return events, r.version
+}
+
+// TakeUnsaved returns all events if any were added or revised since the last call, and otherwise
+// nil. Repetitions of an existing event do not count. Otherwise a server without a quorum would
+// write to disk after every failed election.
+func (r *Ring) TakeUnsaved() []Event {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.unsaved {
+		return nil
+	}
+	r.unsaved = false
+	return slices.Clone(r.events)
+}
+
+// MarkUnsaved records that saving failed, so that the next TakeUnsaved returns the events again.
+func (r *Ring) MarkUnsaved() {
+	r.mu.Lock()
+	r.unsaved = true
+	r.mu.Unlock()
 }

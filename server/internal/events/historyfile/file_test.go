@@ -6,9 +6,10 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/server/internal/events/historyjson"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -61,7 +62,7 @@ func TestOnlyNewEventsAreWritten(t *testing.T) {
 	if err := again.Load(); err != nil {
 		t.Fatal(err)
 	}
-	got, want := history.Encode(all(again.Ring)), history.Encode(all(f.Ring))
+	got, want := historyjson.Encode(all(again.Ring)), historyjson.Encode(all(f.Ring))
 	if !bytes.Equal(got, want) || len(want) == 0 {
 		t.Errorf("kept was\n%s, and read\n%s", want, got)
 	}

@@ -46,12 +46,12 @@ func TestRepeatedEventsDoNotEvictTheirCause(t *testing.T) {
 			t.Errorf("1000 attempts are told as %d, up to %d", e.Times, e.Last)
 		}
 	}
-	for i := range 4 * maxEvents { // distinct terms, so the events are not collapsed
+	for i := range 4 * ServerCapacity { // distinct terms, so the events are not collapsed
 		s.add(1, trace.Decided{Note: raft.Note{Kind: raft.NoteBecameCandidate,
 			Term: raft.Term(i + 5)}})
 		s.add(1, asks(raft.Term(i+6)))
 	}
-	if events = all(s.ring); len(events) != maxEvents || events[0].Icon != "kill" {
+	if events = all(s.ring); len(events) != ServerCapacity || events[0].Icon != "kill" {
 		t.Errorf("of a crash and many elections %d events are left, the first is %+v", len(events),
 			events[0])
 	}

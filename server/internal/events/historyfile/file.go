@@ -1,12 +1,13 @@
 // Package historyfile persists a history.Ring in a server's data directory. It is separate from
-// package history so that programs that only stream events need not import the store.
+// package historyjson so that programs that only stream events need not import the store.
 package historyfile
 
 import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/server/internal/events/historyjson"
 	"github.com/raftarium/raftarium/server/internal/node/metafile"
 	"github.com/raftarium/raftarium/store"
 )
@@ -24,21 +25,22 @@ type File struct {
 
 // Load merges the saved events into the ring.
 func (f *File) Load() error {
-	text, err := metafile.Read(f.FS, filepath.Join(f.Dir, fileName), history.MaxBytes)
+	text, err := metafile.Read(f.FS, filepath.Join(f.Dir, fileName), historyjson.MaxBytes)
 	if err != nil {
 		return fmt.Errorf("reading %s: %w", filepath.Join(f.Dir, fileName), err)
 	}
-	f.Ring.Merge(history.Decode(text))
+	f.Ring.Merge(historyjson.Decode(text))
 	f.Ring.TakeUnsaved() // clear the dirty flag, since these events are already on disk
 	return nil
 }
 
 // Save writes the ring to disk if it has new events.
 func (f *File) Save() error {
-	text, changed := f.Ring.TakeUnsaved()
-	if !changed {
+	events := f.Ring.TakeUnsaved()
+	if events == nil {
 		return nil
 	}
+	text := historyjson.Encode(events)
 	if err := metafile.Replace(f.FS, filepath.Join(f.Dir, fileName), text); err != nil {
 		f.Ring.MarkUnsaved() // retry on the next call
 		return fmt.Errorf("writing %s: %w", filepath.Join(f.Dir, fileName), err)
