@@ -31,6 +31,9 @@ type sieve struct {
 	gap   bool      // a gap is told, and the key frame behind it not yet
 	anew  bool      // a key frame was given: what the hub told behind it is needed
 	until raft.Time
+	// bodies holds the newest entries. They go into the key frame that follows a gap, because
+	// periodic key frames have none.
+	bodies []raft.Entry
 }
 
 // passes reports whether an event is for the viewer. place is how far the hub had come at a key
@@ -115,6 +118,10 @@ func (s *sieve) sift(events []byte, place *wire.Place, owed bool, to *parcel) {
 		}
 		if s.passes(&ev, place, owed) {
 			ev.At = max(ev.At, s.since)
+			if key, ok := ev.Body.(trace.KeyFrame); ok && s.bodies != nil {
+				key.Bodies, s.bodies = s.bodies, nil
+				ev.Body = key
+			}
 			to.put(&ev)
 		}
 	}
@@ -132,6 +139,9 @@ type errand struct {
 func (e *errand) cost() (n int64) {
 	const each, more = 256, 12 // of a frame; of an event, for what it was relative to
 	n = each
+	for i := range e.sieve.bodies {
+		n += int64(len(e.sieve.bodies[i].Data)) + 2*more
+	}
 	for _, c := range e.chunks {
 		if !e.sieve.knows(c) {
 			n += int64(len(c.bytes)) + int64(c.events)*more + each
@@ -182,7 +192,7 @@ func (h *Hub) resume(v *viewer, at wire.Place) {
 	from := 0
 	if !h.history.reaches(&at, s.since) {
 		if from = h.history.keyAbove(&at); from >= 0 {
-			e.sieve.gap = true
+			e.sieve.gap, e.sieve.bodies = true, h.bodies.Newest(keyBodies)
 			e.missed = &trace.Event{ID: h.nextID(trace.FirstHub), At: s.since, Body: trace.Missed{
 				Count: between(&at, &h.history.chunks[from].place), Why: whyAway}}
 		}

@@ -132,7 +132,7 @@ func (h *Hub) send(now raft.Time) {
 	}
 	if len(h.viewers) > 0 && (now-h.lastKey > keyFrameTime || h.sinceKey > keyFrameSize ||
 		slices.ContainsFunc(h.state.Flights, h.replayedFlight)) {
-		h.keyFrame(now, h.bodies.Newest(keyBodies))
+		h.keyFrame(now, nil) // every viewer already has the data of old entries
 	}
 	// Advance the watermark: events that arrive late have their timestamps raised to h.given. Skip
 	// this while events wait in the merger, for example for the stream of a restarted node, because
