@@ -43,6 +43,8 @@ func (r *reporter) observeInstalls(n *raft.Note) {
 // logInstall logs that this server has installed a snapshot from the leader.
 func (n *Node) logInstall(note *raft.Note) {
 	r := n.reporter
+	r.installed.info(r.log, "a snapshot from the leader was installed", "leader",
+		note.Peer.String(), "index", uint64(note.Index), "bytes", note.Size)
 	if n.applyLag.installs++; n.applyLag.installs > 1 && !r.isLedger {
 		r.repeatedInstalls.warn(r.log, "this server has installed another snapshot before it had "+
 			"caught up; if this continues, "+installAdvice, "index", uint64(note.Index),

@@ -38,8 +38,8 @@ type reporter struct {
 	observed                          observation.Report // the last one; see reportSlowness
 	loggedStall                       raft.Time          // the total of the stalls in the last line
 
-	installs                         map[raft.NodeID]*memberInstalls
-	repeatedOffers, repeatedInstalls limitedLog
+	installs                                    map[raft.NodeID]*memberInstalls
+	installed, repeatedOffers, repeatedInstalls limitedLog
 }
 
 func newReporter(cfg *Config, config func() raft.Packed) *reporter {
@@ -52,6 +52,7 @@ func newReporter(cfg *Config, config func() raft.Packed) *reporter {
 		slowSync:   duration(cfg.Raft.ElectionMin), failures: limitedLog{interval: interval},
 		turns: limitedLog{interval: interval}, syncs: limitedLog{interval: interval},
 		snapshots: limitedLog{interval: time.Minute}, installs: map[raft.NodeID]*memberInstalls{},
+		installed:        limitedLog{interval: interval},
 		repeatedOffers:   limitedLog{interval: interval},
 		repeatedInstalls: limitedLog{interval: interval},
 		latencies:        latencyLog{log: log, durations: map[string]*loggedDuration{}}}
