@@ -88,9 +88,11 @@ const carrier = new Carrier(built, {
 		carryOut({ type: "copyNote" });
 		return fetched("what-if/what-if", false).then(m => m.momentOf(uri));
 	},
-	aside(uri, told) {
+	aside(uri, told, stream) {
 		if (told.groups) page.groups = { of: placeOf(uri), names: told.groups };
-		fetched("incident/event-history", false).then(m => m.take(uri, told, page, board))
+		for (const event of told.past ?? []) stage.history(Object.entries(event).flat().map(String), stream);
+		if (!told.measured) return;
+		fetched("incident/metrics", false).then(m => m.take(uri, told.measured, board))
 			.catch(error => toast.say(error.message));
 	},
 	earlier: (rules, programs) => fetched("sharing/earlier", false).then(m => m.engine(rules, programs, toast)),

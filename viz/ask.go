@@ -40,6 +40,9 @@ const (
 // about. The source view looks up the event's lines with them.
 const askEvent = "event"
 
+// askEpisode requests the events of the row of a live cluster's event list whose key is the text.
+const askEpisode = "episode"
+
 // askEntry requests the key of the log entry that is drawn at A, B, in device pixels.
 const askEntry = "entry"
 
@@ -69,6 +72,8 @@ func (g *Game) Ask(what string, a, b, c float64, text string) []byte {
 	case AskSearch:
 		f := g.book().Search(text, uint32(g.view.Hidden), g.player.Ordinal())
 		return f.Append(nil)
+	case askEpisode:
+		return g.book().AppendEpisode(nil, text, g.player.Ordinal())
 	case AskWhy:
 		g.assess()
 		answer := status.Why(g.view.Assessment, text, uint64(whole(a)))

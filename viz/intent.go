@@ -221,7 +221,11 @@ func (g *Game) play(in input.Intent) (why string) {
 	case input.Now:
 		p.Now()
 	case input.Replay:
-		why = reason(p.Replay())
+		if in.A > 0 {
+			why = reason(p.ReplayAt(raft.Time(whole(in.A))))
+		} else {
+			why = reason(p.Replay())
+		}
 	case input.Step:
 		by, ok := player.ByNamed(in.Text)
 		if !ok {

@@ -119,6 +119,9 @@ func (g *Game) assess() {
 	if p != nil && p.State() != nil {
 		in = p.Input(in.Receipts)
 		in.Sampled, in.Lost = v.Sampled, lostIn(g.book(), &in, p.Bodies())
+		if g.book() != nil {
+			in.Failovers = g.book().Failovers(in.Now, in.State)
+		}
 		in.Disconnected = in.Header.Kind == trace.Live && g.failed != "" && p.Clock().Live
 	}
 	v.Receipts, v.Assessment = in.Receipts, g.assessor.Assess(in)

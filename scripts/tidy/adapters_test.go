@@ -12,7 +12,7 @@ import (
 func TestAdaptersAreSmall(t *testing.T) {
 	testenv.Slow(t)
 	ours := []string{"raft", "internal/text/wordlist", "internal/explain", "internal/text/verbatim",
-		"server/adapter", "server/wire", "internal/explain/history",
+		"server/adapter", "server/wire", "server/internal/events/historyjson",
 		"server/internal/transport/wsconn", "server/internal/events/stream"}
 	mustMatch(t, "server/adapter", "server/internal/events/historyfile")
 	for _, p := range list(t, platforms[0]) {

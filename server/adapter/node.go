@@ -41,7 +41,7 @@ type Node struct {
 func New(name, engine string) *Node {
 	n := &Node{ID: Number(name), Name: name, Engine: engine, boot: newBoot()}
 	n.names = map[raft.NodeID]string{n.ID: name}
-	n.recorder.History = &history.Ring{}
+	n.recorder.History = &history.Ring{Mutex: &sync.Mutex{}}
 	n.recorder.Last = func() (trace.EventID, raft.Time) {
 		return trace.EventID{Node: n.ID, Boot: n.boot, N: n.count}, n.at
 	}

@@ -24,8 +24,19 @@ type aside struct {
 }
 
 // historyInterval is the minimum time between two updates of the event history. Without it, a
-// server that has no quorum would cause several updates per second with its failed elections.
-const historyInterval = raft.Second
+// server that has no quorum would cause many updates with its failed elections. It is less than
+// Lag, so that an update arrives before its event is shown.
+const historyInterval = 250 * raft.Millisecond
+
+// mergeHistory adds events of a node's history to the hub's, converted to the hub's clock. It holds
+// them until the node's first frame has shown how far its clock is off.
+func (in *ingest) mergeHistory(events []history.Event) {
+	in.unmerged = append(in.unmerged, events...)
+	if in.clock.begun && len(in.unmerged) > 0 {
+		in.hub.past.Merge(in.unmerged, in.clock.offset())
+		in.unmerged = nil
+	}
+}
 
 // sendAside queues a JSON text frame for a browser client, if the client has opted in. If the
 // client's queue is full, the frame is dropped; the client catches up when it next receives the

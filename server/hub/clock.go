@@ -32,3 +32,14 @@ func (c *clock) heard(off, at raft.Time) (estimate raft.Time, changed bool) {
 	c.off = best
 	return best, changed
 }
+
+// sameClock is how far two clocks may seem apart on one machine: the time that a frame takes.
+const sameClock = 20 * raft.Millisecond
+
+// offset returns what must be added to the node's times to get the hub's.
+func (c *clock) offset() raft.Time {
+	if c.off > -sameClock && c.off < sameClock {
+		return 0
+	}
+	return c.off
+}

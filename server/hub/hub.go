@@ -32,7 +32,7 @@ const (
 	slack        = 20 * raft.Millisecond  // viewers are told that much less than how far it is
 	keyFrameTime = 5 * raft.Second        // at least so often, and after
 	keyFrameSize = 2 << 20                // that many bytes, viewers get a key frame
-	keyBodies    = 1 << 20                // bytes of entries in it
+	keyBodies    = 1 << 20                // bytes of entries for a viewer that joins or has a gap
 	batchSize    = 512 << 10              // bytes of events that make a frame before the tick
 	silence      = 700 * raft.Millisecond // without a stream, a node counts as silent
 	crashWait    = raft.Second            // a crash waits so long for the end of the node's stream
@@ -187,6 +187,7 @@ func newAt(cfg Config, epoch time.Time, most limits) *Hub {
 		boot: uint32(epoch.Unix()), epochFixed: make(chan struct{})}
 	h.signer.Secret, h.signer.NeedsSecret = cfg.Secret, cfg.NeedsSecret
 	h.signer.Secrets = cfg.Secrets
+	h.past.Capacity = history.ClusterCapacity
 	h.header = trace.Header{Major: trace.Major, Minor: trace.Minor, Kind: trace.Live,
 		Engine: "raftarium", Build: cfg.Build, Origin: "empty", Title: cfg.Title,
 		Cluster: cfg.Cluster, Members: cfg.Members, Clock: trace.Running, Lag: Lag,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
@@ -25,9 +26,6 @@ const (
 	dialMost  = 250 * time.Millisecond
 	pingPause = time.Second
 )
-
-// sameClock is how far two clocks may seem apart on one machine: the time that a frame takes.
-const sameClock = 20 * raft.Millisecond
 
 // ingest listens to one node's own stream, and dials again when it is lost.
 type ingest struct {
@@ -49,6 +47,8 @@ type ingest struct {
 	end   *trace.Crashed // told by the supervisor, and waits for the end of the stream
 	endAt raft.Time
 	told  []chan struct{} // closed when the crash stands in the order
+
+	unmerged []history.Event // its event history, until the offset of its clock is known
 
 	contacted bool // a frame has arrived, or an attempt to connect has failed
 
@@ -103,7 +103,8 @@ func (in *ingest) listen(ctx context.Context) error {
 			if translate := in.hub.cfg.TranslateText; translate != nil {
 				frame = translate(frame)
 			}
-			in.hub.past.Merge(historyjson.Decode(frame))
+			events := historyjson.Decode(frame)
+			in.hub.do(func() { in.mergeHistory(events) })
 			continue
 		}
 		if err := in.handOver(ctx, &dec, frame); err != nil {
@@ -329,19 +330,17 @@ func (in *ingest) stream() trace.Stream { return trace.Stream{Node: in.member.ID
 
 // tune estimates how far the node's clock is off.
 func (in *ingest) tune(at, came raft.Time) {
-	off, changed := in.clock.heard(came+raft.Time(in.hub.epoch.UnixMicro())-at, came)
+	_, changed := in.clock.heard(came+raft.Time(in.hub.epoch.UnixMicro())-at, came)
 	if !changed {
 		return
 	}
-	if off > -sameClock && off < sameClock {
-		off = 0
-	}
-	in.hub.merger.SetOffset(in.member.ID, off)
+	in.hub.merger.SetOffset(in.member.ID, in.clock.offset())
+	in.mergeHistory(nil)
 }
 
 // down tells the order that nothing more comes of what this incarnation has sent.
 func (in *ingest) down() {
-	in.contacted = true
+	in.contacted, in.unmerged = true, nil
 	if in.up {
 		in.up, in.lost, in.clock = false, in.hub.now(), clock{}
 		in.hub.merger.EndStream(in.stream())

@@ -24,7 +24,8 @@ const (
 )
 
 // HeaderPast in a hub's request for /v1/stream asks for the important events that the server has
-// kept: one text message after the header, with a line of JSON for each. Older servers send none.
+// kept: one text message after the header, with a line of JSON for each. Later text messages have
+// the events to which the server has added measurements. Older servers send none.
 const HeaderPast = "X-Raftarium-Past"
 
 // clockSize is what each frame of a node's stream begins with: the node's clock, in microseconds

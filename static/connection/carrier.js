@@ -28,7 +28,7 @@ export class Carrier {
 	#rules = 0;  // the version of today's simulation; known before anything is opened
 	#to;         // {open(stream), frame(bytes, stream), lost(text, stream), and of a recording
 	             // file(uri), a Promise<ArrayBuffer>, and told(uri, about); moment(uri), the same for
-	             // what a simulation begins with; aside(uri, told), what a live cluster tells beside
+	             // what a simulation begins with; aside(uri, told, stream), what a live cluster tells beside
 	             // the events; run(uri, report), which receives a simulation's settings or its
 	             // checkpoint link; and earlier(rules, programs), which gives the engine of an earlier
 	             // version}
@@ -116,7 +116,7 @@ export class Carrier {
 		}
 		if (!uri.startsWith("sim:")) {
 			if (barred(address(uri))) throw new Error(barred(address(uri)));
-			return new Socket(address(uri), told => this.#to.aside(uri, told), this.#opened.has(stream));
+			return new Socket(address(uri), told => this.#to.aside(uri, told, stream), this.#opened.has(stream));
 		}
 		if (uri.includes("store=moment")) {
 			return new Engine(() => this.#program("kit", uri), this.#to.moment(uri).then(moment => ({ moment })));

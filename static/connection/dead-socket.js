@@ -5,7 +5,7 @@ const TIMEOUT_SECONDS = 4;
 
 /**
  * withHeartbeats adds query parameters that ask the server for an empty text frame every second,
- * and for event history and metrics (features/incident/event-history.js). Older servers ignore
+ * and for event history and metrics (server/hub/aside.go). Older servers ignore
  * these parameters.
  * @param {URL} url the websocket URL, which is modified
  */

@@ -129,7 +129,7 @@ const own = {
 		: toggle(summon("servers/server-tray", find("#theatre"), board))),
 	source: () => toggle(summon("source/source-view", document.body, board)),
 	incident: () => toggle(summon("incident/incident-view", document.body, board)),
-	zone: async () => (await fetched("incident/event-history", false)).toggleUTC(board),
+	zone: async () => (await fetched("incident/incident", false)).toggleUTC(board),
 	async whatIf() {
 		if (board.view.source.lab) return toast.say("A copy would run Raftarium’s own Raft core, and not your program.");
 		const moment = stage.moment();

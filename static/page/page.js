@@ -53,7 +53,7 @@ export const page = { tool: "point", theme: theme.chosen(), ...loadOpened(),
 	uri: firstUri(), tours: /** @type {import("./mode.js").Tour[]} */ ([]),
 	recordings: /** @type {Record<string, any>} by URI */ ({}),
 	.../** @type {{rules?: number, etcd?: object}} set when the manifest has loaded */ ({}),
-	judged: null, acts: 0, aside: {}, groups: { of: "", names: /** @type {string[]} */ ([]) }, past: () => [],
+	judged: null, acts: 0, aside: {}, groups: { of: "", names: /** @type {string[]} */ ([]) },
 	switched: () => {}, // the visitor has chosen another of the branches
 	branchShown: () => {}, // also called for a new branch or another run
 	ask: (...question) => stage.ask(...question),

@@ -46,7 +46,7 @@ export function complete(v) {
 			questions: list(v.why?.questions) },
 		log: { from: 0, to: -1, last: 0, commit: 0, ...log,
 			rows: list(log.rows).map(r => ({ ...r, cells: list(r.cells), cuts: list(r.cuts) })) },
-		events: { from: events.from ?? 0, chosen: events.chosen ?? -1, rows: list(events.rows) },
+		events: { ...events, from: events.from ?? 0, chosen: events.chosen ?? -1, rows: list(events.rows) },
 		bears: { more: -1, least: false, unknown: false, text: "", ...v.bears },
 		story: { text: "", failover: "", election: "", refusal: "", leadership: "",
 			example: false, offersSnapshot: false, ...v.story },

@@ -24,6 +24,7 @@ export class Stage {
 	}
 
 	feed(bytes, stream) { this.#call("feed", bytes, stream); }
+	history(fields, stream) { this.#call("history", fields, stream); }
 	connected(stream) { this.#call("connected", stream); }
 	disconnected(text, stream) { this.#call("disconnected", text, stream); }
 

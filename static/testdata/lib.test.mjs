@@ -14,7 +14,6 @@ const { html } = await import("./text/html.js");
 const { keyName, KEYS, rowFor } = await import("./commands/keys.js");
 const keptDisks = await import("./features/offline/kept-disks.js");
 const { actions, isolated, otherPace } = await import("./commands/actions.js");
-const past = await import("./features/incident/event-history.js");
 const { incident } = await import("./features/incident/incident.js");
 const { curves } = await import("./features/incident/curves.js");
 const { nearness, LocalAccess } = await import("./connection/local-network.js");
@@ -170,32 +169,6 @@ test("a time of day is that of the reader, or UTC", () => {
 	assert.equal(own, [d.getHours(), d.getMinutes()].map(n => String(n).padStart(2, "0")).join(":") + ":07.250");
 });
 
-test("a page begins with what happened before it was opened", () => {
-	const epoch = 1.8e15, page = {}, board = { refresh() {} };
-	const view = { source: { uri: "ws://a:1#t", epoch }, time: { start: 0 }, nodes: [{ id: 1, name: "a" }] };
-	const told = (n, seconds, node, icon, text, more) => ({ id: [node, 1, n], at: epoch + seconds * 1e6, node, icon,
-		text, ...more });
-	past.take("ws://a:1", { past: [
-		told(1, -3, 1, "leader", "leads", { term: 2 }),
-		told(2, -2.9, 2, "follower", "follows a", { term: 2 }),
-		told(3, 4, 2, "kill", "dies"),
-		told(4, -2, 2, "restart", "starts"),
-		told(5, -1.9, 3, "restart", "starts"),
-		told(6, -1, 3, "preVote", "asks", { times: 2, last: epoch - 1 }),
-	] }, page, board);
-	const says = () => page.past(view).map(r => `${r.at / 1e6} ${r.node} ${r.text} ${r.also}×${r.times}`);
-	assert.deepEqual(says(), ["-3 a leads ×1", "-2 S2 starts S3×1", "-1 S3 asks ×2"]);
-	const [{ k }] = page.past(view);
-	past.take("ws://a:1", { past: [told(6, -1, 3, "preVote", "asks", { times: 9, last: epoch + 3e6 })] }, page, board);
-	assert.equal(says().at(-1), "-1 S3 asks ×2"); // the event list counts the repeats since the page was opened
-	assert.equal(past.rowsUntil(view, 3e6).at(-1).times, 9);
-	assert.equal(page.past(view)[0].k, k);
-	assert.equal(past.rowsUntil(view, 4e6).at(-1).text, "dies"); // what came since is known as well
-	assert.deepEqual(page.past({ ...view, source: { uri: "sim:", epoch: 0 } }), []);
-	past.take("ws://b:1", {}, page, board);
-	assert.deepEqual(says(), []);
-});
-
 test("a browser that falsifies the pixels of a canvas gets a warning", async t => {
 	const { checkReadback } = await import("./stage/readback.js");
 	t.after(() => { delete globalThis.document; });
@@ -211,15 +184,14 @@ test("a browser that falsifies the pixels of a canvas gets a warning", async t =
 });
 
 test("an incident shows its statements with the viewer's times, and the faults before it", () => {
-	const epoch = 1.8e15, page = {};
+	const epoch = 1.8e15;
 	const told = { title: "There is no leader", text: "S2 and S3 are down.", trouble: true,
 		began: "This began at {clock}, 29 s ago.", beganAt: 31e6, summary: "1 outage since {clock}.", since: 5e6 };
+	const episodes = [[0, "kill", 1], [1, "leader", 3], [30, "kill", 2], [31, "down", 3], [32, "preVote", 1], [40, "cut", 1]]
+		.map(([s, text, node]) => ({ at: s * 1e6, node: "S" + node, text, fault: text !== "leader" && text !== "preVote" }));
 	const view = complete({ source: { uri: "ws://c:1", epoch }, time: { at: 60e6, start: 50e6 }, incident: told,
-		nodes: [1, 2, 3].map(id => ({ id, name: "S" + id })) });
-	const events = [[0, "kill", 1], [1, "leader", 3], [30, "kill", 2], [31, "down", 3], [32, "preVote", 1], [40, "cut", 1]]
-		.map(([s, icon, node], i) => ({ id: [node, 1, i], at: epoch + s * 1e6, icon, node, text: icon, term: 1 }));
-	past.take("ws://c:1", { past: events }, page, { refresh() {} });
-	const show = more => incident({ ...view, incident: { ...told, ...more } }, past.rowsUntil(view, view.time.at));
+		events: { episodes } });
+	const show = more => incident({ ...view, incident: { ...told, ...more } });
 	const faults = more => show(more).before.map(r => r.node + r.text);
 	const { title, text, began, summary, trouble } = show();
 	assert.deepEqual([title, text, trouble], [told.title, told.text, true]);

@@ -19,6 +19,9 @@ export const time = (micros, digits = 3) => (micros < WALL ? (micros / 1e6).toFi
 export const clock = micros => (Date.now() - micros / 1000 < LONG ? time(micros)
 	: dated(micros).slice(5, 19).replace("T", " "));
 
+/** second formats a moment of a wall clock in whole seconds. */
+export const second = micros => clock(micros).replace(/\.\d+/, "");
+
 /** span says a length of time with the unit that fits. */
 export function span(micros) {
 	if (micros < 1000) return micros + " µs";

@@ -57,7 +57,25 @@ interface PanelView {
 	clients: Array<string>;
 	events: {
 		chosen: number;
+		episodes?: Array<{
+			also?: string;
+			at: number;
+			current: boolean;
+			episode: boolean;
+			fault: boolean;
+			icon: string;
+			k: number;
+			key: string;
+			node: string;
+			nodeId: number;
+			replay: number;
+			section: string;
+			text: string;
+			times?: number;
+			title: string;
+		}>;
 		from: number;
+		reach?: number;
 		rows: Array<{
 			also?: string;
 			at: number;

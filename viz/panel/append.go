@@ -319,38 +319,6 @@ func writeViolations(w *writer, vs []Violation) {
 	w.close(']')
 }
 
-func (e *Events) write(w *writer) {
-	w.object("events")
-	numberAt(w, "from", e.From)
-	numberAt(w, "chosen", e.Chosen)
-	writeRows(w, e.Rows)
-	w.close('}')
-}
-
-func writeRows(w *writer, rows []Row) {
-	w.list("rows")
-	for i := range rows {
-		r := &rows[i]
-		w.open('{')
-		numberAt(w, "k", r.K)
-		numberAt(w, "at", r.At)
-		w.textAt("icon", r.Icon)
-		w.textAt("node", r.Name)
-		numberAt(w, "nodeId", r.Node)
-		w.textAt("text", r.Text)
-		w.textAt("section", r.Section)
-		if r.Also != "" {
-			w.textAt("also", r.Also)
-		}
-		if r.Times > 1 {
-			numberAt(w, "times", int64(r.Times))
-		}
-		w.boolAt("current", r.Current)
-		w.close('}')
-	}
-	w.close(']')
-}
-
 func writeSides(w *writer, ss []Side) {
 	w.list("sides")
 	for i := range ss {

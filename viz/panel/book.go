@@ -3,6 +3,7 @@ package panel
 import (
 	"sort"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -27,6 +28,11 @@ type Book struct {
 	acks       []ack
 	coverage   coverage
 	yours      *receipts.Log // nil until Attribute is called
+
+	// These are used only for a live cluster and its recordings.
+	chronicle    chronicle
+	traffic      traffic
+	completeFrom raft.Time // earlier rows about other clients' requests have been dropped
 }
 
 type violation struct {
@@ -36,12 +42,19 @@ type violation struct {
 }
 
 // NewBook begins an empty book for a source.
-func NewBook(h trace.Header) *Book { return &Book{header: h} }
+func NewBook(h trace.Header) *Book {
+	b := &Book{header: h}
+	b.chronicle.ring.Capacity = history.ClusterCapacity
+	return b
+}
 
 // Write takes the k-th event of the timeline in words; before is the state just before it. It keeps
 // neither.
 func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	b.coverage.observe(&b.header, k, ev)
+	if b.header.Epoch != 0 {
+		b.chronicle.observe(ev, raft.Time(b.header.Epoch), before)
+	}
 	switch body := ev.Body.(type) {
 	case trace.LinkSet:
 		b.link(k, ev, body, before)
@@ -75,7 +88,8 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	}
 	id := world.Subject(ev)
 	r := Row{K: k, At: ev.At, Icon: icon, Node: id, Name: name(&b.header, id), Text: text,
-		Section: section, attempt: try}
+		Section: section, attempt: try, id: history.IDOf(ev.ID)}
+	b.traffic.classify(&r, ev, before)
 	if d, ok := ev.Body.(trace.Decided); ok {
 		n := &d.Note
 		r.Term, r.First, r.Last = n.Term, n.Index, n.Index
@@ -99,7 +113,7 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 func (b *Book) Observe(ev *trace.Event, after *trace.State) { b.lanes.observe(ev, after) }
 
 func (b *Book) add(r Row) {
-	if len(b.rows) >= rowLimit {
+	if len(b.rows) >= rowLimit && (b.header.Epoch == 0 || !b.dropTraffic()) {
 		b.rows = append(b.rows[:0], b.rows[rowLimit/4:]...)
 	}
 	b.rows = append(b.rows, r)

@@ -46,6 +46,7 @@ type Input struct {
 	Assessment *assessment.Assessment
 	// Outages are those of the whole run.
 	Outages []assessment.Period
+	Replays []ReplayOffer
 }
 
 // Place is where a node stands in the picture, in device pixels.

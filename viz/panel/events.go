@@ -47,12 +47,15 @@ const (
 // build copies the last rows before the play-head. When several nodes say the same, as all do who
 // answer a candidate or who start together, it is one row.
 func (e *Events) build(in *Input) {
-	e.From, e.Chosen, e.Rows = 0, -1, e.Rows[:0]
+	e.From, e.Chosen, e.Rows, e.Episodes = 0, -1, e.Rows[:0], e.Episodes[:0]
 	if in.Chosen {
 		e.Chosen = int64(in.Event)
 	}
 	if in.Book == nil {
 		return
+	}
+	if in.Header.Epoch != 0 && in.State != nil {
+		e.buildEpisodes(in)
 	}
 	rows := in.Book.rows[:in.Book.find(in.Ordinal)]
 	for i := len(rows) - 1; i >= 0 && len(e.Rows) < rowsShown; i-- {
@@ -116,4 +119,43 @@ func same(rows []Row, r *Row) int {
 		}
 	}
 	return -1
+}
+
+func (e *Events) write(w *writer) {
+	w.object("events")
+	numberAt(w, "from", e.From)
+	numberAt(w, "chosen", e.Chosen)
+	writeRows(w, e.Rows)
+	if len(e.Episodes) > 0 {
+		e.writeEpisodes(w)
+	}
+	w.close('}')
+}
+
+func writeRows(w *writer, rows []Row) {
+	w.list("rows")
+	for i := range rows {
+		w.open('{')
+		rows[i].writeFields(w)
+		w.close('}')
+	}
+	w.close(']')
+}
+
+// writeFields writes the fields of a row into an open object. noEvent becomes -1.
+func (r *Row) writeFields(w *writer) {
+	numberAt(w, "k", r.K)
+	numberAt(w, "at", r.At)
+	w.textAt("icon", r.Icon)
+	w.textAt("node", r.Name)
+	numberAt(w, "nodeId", r.Node)
+	w.textAt("text", r.Text)
+	w.textAt("section", r.Section)
+	if r.Also != "" {
+		w.textAt("also", r.Also)
+	}
+	if r.Times > 1 {
+		numberAt(w, "times", int64(r.Times))
+	}
+	w.boolAt("current", r.Current)
 }

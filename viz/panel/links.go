@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -60,7 +61,7 @@ func (b *Book) link(k uint64, ev *trace.Event, set trace.LinkSet, before *trace.
 		}
 		return
 	}
-	row := Row{K: k, At: ev.At, Icon: "heal"}
+	row := Row{K: k, At: ev.At, Icon: "heal", id: history.IDOf(ev.ID)}
 	if set.Link.Fault() != "" {
 		row.Icon = "cut"
 	}

@@ -41,7 +41,7 @@ func (b *Book) followAttempts(k uint64, ev *trace.Event, log *receipts.Log) {
 		}
 		b.retract(k)
 		body = r.Result(body)
-		row := Row{K: k, At: ev.At, Icon: "client", Text: resultText(r, &body)}
+		row := Row{K: k, At: ev.At, Icon: "client", Text: resultText(r, &body), own: true}
 		switch {
 		case row.Text == "", r.Status == receipts.Waiting && b.listsFailure(r):
 			return

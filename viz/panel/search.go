@@ -31,7 +31,7 @@ func (b *Book) Search(text string, hidden uint32, k uint64) (f Found) {
 	names := servernames.Of(&b.header)
 	words := parse(verbatim.Strip(text), names)
 	if len(b.rows) > 0 {
-		f.Since = b.rows[0].At
+		f.Since = max(b.rows[0].At, b.completeFrom)
 	}
 	place := b.find(k)
 	for i := range b.rows {

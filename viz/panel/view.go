@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/servernames"
@@ -239,6 +240,9 @@ type Events struct {
 	From   uint64
 	Chosen int64 // the ordinal of the event that was chosen, -1 for none
 	Rows   []Row
+	// Episodes replaces Rows in the list of a live cluster. It reaches back to the time Reach.
+	Episodes []EpisodeRow
+	Reach    raft.Time
 }
 
 // Row is one event in words.
@@ -257,6 +261,9 @@ type Row struct {
 	Times   int    // how often it has happened up to the play-head, one after the other
 	Current bool
 
+	id      history.ID
+	traffic bool // it is about a request
+	own     bool // it is about something that the visitor has done
 	attempt attempt
 	again   []uint64 // the ordinals at which it was repeated
 	// request is set if the row is about a failed attempt of one of the visitor's requests. retries

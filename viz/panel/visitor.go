@@ -61,6 +61,7 @@ func (b *Book) Attribute(k uint64, ev *trace.Event, after *trace.State, log *rec
 	b.yours = log
 	if n := len(b.rows); n > 0 && b.rows[n-1].K == k {
 		row := &b.rows[n-1]
+		impersonal := row.Text
 		row.Text = forVisitor(row.Text, ev, log)
 		if d, ok := ev.Body.(trace.Decided); ok && !log.Empty() && len(after.Broken) == 0 {
 			row.Text += ownership(&d.Note, after.Node(ev.ID.Node), log)
@@ -68,6 +69,7 @@ func (b *Book) Attribute(k uint64, ev *trace.Event, after *trace.State, log *rec
 		if row.Icon == "leader" && log.ConfirmedBy(k) != nil {
 			row.Text += " (your transfer)"
 		}
+		row.own = row.Text != impersonal
 	}
 	b.followAttempts(k, ev, log)
 }

@@ -57,5 +57,8 @@ func (p *Player) begin() {
 	if p.line == nil {
 		p.line = world.NewTimeline(p.header)
 	}
+	if p.header.Clock == trace.Running {
+		p.line.Limit(liveTimelineBytes)
+	}
 	p.cursor = p.line.Cursor()
 }

@@ -74,6 +74,8 @@ type Player struct {
 	auto     autoReplay
 	present  raft.Time // an estimate of the source's current time
 
+	newHistory []trace.Measured // see AddHistory
+
 	seek stretch
 	step stepping
 	hunt *hunt
@@ -150,6 +152,7 @@ func (p *Player) Tick(wall raft.Time) {
 		latest := p.src.Header()
 		p.header.Caps, p.header.Why = latest.Caps, latest.Why
 		p.drain()
+		p.appendHistory()
 		p.estimatePresent(wall)
 		shown := p.head
 		p.follow(wall)

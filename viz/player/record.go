@@ -26,6 +26,7 @@ func (p *Player) Record(w io.Writer, address string) error {
 	if address != "" {
 		h.URI = address
 	}
+	p.appendHistory()
 	line := p.line
 	if p.hold.trailing { // the source has run ahead of what the visitor has seen
 		line = line.Branch(p.Ordinal())

@@ -52,7 +52,7 @@ func (b *bridge) announce() {
 		"pointer": b.pointer, "intent": b.intent, "command": b.command,
 		"resize": b.resize,
 		"look":   b.look, "frames": b.frames, "cost": b.cost, "hit": b.hit,
-		"record": b.record, "ask": b.ask,
+		"record": b.record, "ask": b.ask, "history": b.history,
 	} {
 		stage.Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any {
 			defer b.guard(name)

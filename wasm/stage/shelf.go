@@ -87,6 +87,20 @@ func (b *bridge) feed(args []js.Value) any {
 	return nil
 }
 
+// history is history(fields, stream): one event of a live cluster's history, as an array of strings
+// in which names and values alternate.
+func (b *bridge) history(args []js.Value) any {
+	if l := b.called(args, 1); l != nil && len(args) > 0 {
+		var facts []trace.Fact
+		for i := 0; i+1 < args[0].Length(); i += 2 {
+			facts = append(facts,
+				trace.Fact{Name: args[0].Index(i).String(), Value: args[0].Index(i + 1).String()})
+		}
+		b.game.AddHistory(l, facts)
+	}
+	return nil
+}
+
 // connected is connected(stream): the carrier is there.
 func (b *bridge) connected(args []js.Value) any {
 	if l := b.called(args, 0); l != nil {

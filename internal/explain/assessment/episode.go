@@ -196,9 +196,11 @@ type Period struct {
 	Initial bool
 	// Founding is set if it is only the wait of a new cluster for its first leader.
 	Founding bool
+	// ByFault is set if a reported fault began it. On a live cluster, any other outage began some
+	// time before it was observed.
+	ByFault bool
 
 	start, end uint64 // ordinals
-	byFault    bool   // a fault began it
 }
 
 // Outages describes the cluster's availability so far.
@@ -210,6 +212,8 @@ type Outages struct {
 	// Unseen counts the changes of the leader for which no outage was observed. A poll can miss an
 	// outage, and the members' reports do not always prove one.
 	Unseen int
+	// Lengths has one element for each outage of a live cluster since Since, in no order.
+	Lengths []Length
 }
 
 // maxPeriods limits Outages.Periods.

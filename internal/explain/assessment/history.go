@@ -228,7 +228,7 @@ func (h *History) observeService(k uint64, ev *trace.Event, s *trace.State) {
 		h.outages = appendBounded(h.outages, Period{From: ev.At, To: -1, start: k,
 			end: never, Initial: h.leader.Server == 0 || ev.At <= h.since+StartupTime,
 			Founding: h.leader.Server == 0 && !hasEntries(s),
-			byFault:  h.cluster[Incident].latest().At == ev.At && h.service == Available})
+			ByFault:  h.cluster[Incident].latest().At == ev.At && h.service == Available})
 	case !out && open != nil:
 		open.To, open.end = ev.At, k
 	}
@@ -257,7 +257,7 @@ func (h *History) elected(k uint64, ev *trace.Event, l *Server) {
 		outage = h.outages[n-1]
 	}
 	if start := h.server(l.ID).campaignStart(l.Term); start > 0 && ev.How == trace.Exact {
-		if e.Took = ev.At - start; outage.To < 0 && outage.byFault {
+		if e.Took = ev.At - start; outage.To < 0 && outage.ByFault {
 			e.Failover = ev.At - outage.From
 		}
 	}

@@ -1,60 +1,40 @@
-// Package history keeps a ring buffer of recent important events, such as elections, membership
-// changes, faults and disk problems. A browser client that connects after an incident can then
-// still see what happened.
 package history
 
 import (
 	"cmp"
 	"slices"
 	"strings"
-	"sync"
 
-	"github.com/raftarium/raftarium/internal/explain/latencytext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// ServerCapacity is the capacity of a Ring. repeatWindow is how many of the newest events are searched
-// for an earlier occurrence of a repeated event.
+// The capacities of a Ring. Release 0.10 reads no more than ServerCapacity events from a file.
 const (
-	ServerCapacity    = 250
-	repeatWindow = 16
+	ServerCapacity  = 250
+	ClusterCapacity = 8 * ServerCapacity
 )
+
+// repeatWindow is how many of the newest events are searched for an earlier occurrence of a
+// repeated event.
+const repeatWindow = 16
 
 // duplicateWindow is the maximum time between two reports of the same injected fault, one from the
 // affected server and one from the process that injected it.
 const duplicateWindow = raft.Second
 
-// Event is a human-readable record of an important event. Its JSON form is stored on disk and sent
-// to browsers, so fields may be added but never removed or redefined.
-type Event struct {
-	ID      ID          `json:"id"`
-	At      raft.Time   `json:"at"`             // microseconds since 1970
-	Node    raft.NodeID `json:"node,omitempty"` // the server concerned; 0 for none or several
-	Icon    string      `json:"icon"`           // from world.Icon
-	Text    string      `json:"text"`           // from world.Sentence
-	Section string      `json:"section,omitempty"`
-	Term    raft.Term   `json:"term,omitempty"`
-	// Times counts the occurrences of a repeated event, and is 0 if it occurred once. Last and
-	// LastID are the time and ID of the latest occurrence.
-	Times  int       `json:"times,omitempty"`
-	Last   raft.Time `json:"last,omitempty"`
-	LastID ID        `json:"lastId,omitzero"`
-
-	version uint64 // value of Ring.version when this event was last modified
-}
-
-// ID is a trace.EventID in compact form: the node's ID, its boot number (which grows with each
-// restart) and the event's sequence number.
-type ID [3]uint64
-
-func idOf(id trace.EventID) ID { return ID{uint64(id.Node), uint64(id.Boot), id.N} }
-
-// Ring holds the most recent important events, ordered by time. It is safe for concurrent use. The
-// zero value is an empty ring, and a nil Ring ignores all events.
+// Ring holds the most recent important events, ordered by time. The zero value is an empty ring,
+// and a nil Ring ignores all events.
 type Ring struct {
-	mu        sync.Mutex
+	Capacity int // 0 means ServerCapacity
+	// Mutex makes the ring safe for concurrent use, if it is not nil. This package may not import
+	// package sync.
+	Mutex interface {
+		Lock()
+		Unlock()
+	}
+
 	events    []Event
 	linkState map[[2]raft.NodeID]trace.Link // current fault settings of each link
 	links     []trace.LinkSet               // link changes merged into the last event
@@ -62,54 +42,71 @@ type Ring struct {
 	unsaved   bool
 }
 
+func (r *Ring) lock() (unlock func()) {
+	if r.Mutex == nil {
+		return func() {}
+	}
+	r.Mutex.Lock()
+	return r.Mutex.Unlock
+}
+
 // Observe adds ev to the ring if it is important. at is the event's wall-clock time, and before is
 // the cluster state just before the event.
 func (r *Ring) Observe(ev *trace.Event, at raft.Time, before *trace.State) {
-	if r == nil || !mayBeImportant(ev) {
+	if r == nil {
 		return
 	}
-	set, links := ev.Body.(trace.LinkSet)
-	if links {
-		before = nil // a single server's state does not track links
-	}
-	icon := world.IconIn(ev, before)
-	if icon == "" {
+	e := eventOf(ev, at, before)
+	if e == nil {
 		return
 	}
-	e := Event{ID: idOf(ev.ID), At: at, Node: world.Subject(ev), Icon: icon}
-	e.Text, e.Section = world.Sentence(ev, before)
-	e.Text = latencytext.WithoutCause(ev, e.Text)
-	if d, ok := ev.Body.(trace.Decided); ok {
-		e.Term = d.Note.Term
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !links {
+	defer r.lock()()
+	if set, links := ev.Body.(trace.LinkSet); !links {
 		r.links = r.links[:0]
 	} else if !r.updateLink(&set) || r.mergeLink(&set, at) {
 		return
 	}
-	r.add(&e)
+	if e.isElection() && r.knewLeader(e) {
+		e.Kind = Detail
+	}
+	r.add(e)
 }
 
-// mayBeImportant is a fast filter that rejects most routine events. It runs for every event.
-func mayBeImportant(ev *trace.Event) bool {
-	switch b := ev.Body.(type) {
-	case trace.Decided:
-		switch b.Note.Kind {
-		case raft.NoteBecameFollower, raft.NoteBecameLearner, raft.NoteBecamePreCand,
-			raft.NoteBecameCandidate, raft.NoteBecameLeader, raft.NoteQuorumLost, raft.NoteStopped,
-			raft.NoteConfigured, raft.NoteChangeRefused, raft.NoteTransferBegun,
-			raft.NoteTransferEnded, raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot,
-			raft.NoteSlow, raft.NoteMemberForgot:
-			return true
+// knewLeader reports whether a server only finds the same leader again, such as after a restart.
+func (r *Ring) knewLeader(e *Event) bool {
+	last := r.lastElection(e.Node)
+	return last != nil && last.ID != e.ID && last.Kind == e.Kind && last.Term == e.Term &&
+		last.Peer == e.Peer && e.Term != 0
+}
+
+// lastElection returns a server's newest event about an election, or nil if it has lost its data
+// since.
+func (r *Ring) lastElection(id raft.NodeID) *Event {
+	for k := len(r.events) - 1; k >= 0; k-- {
+		switch e := &r.events[k]; {
+		case e.Kind == NewHistory || e.Node == id && e.Kind == Started:
+			return nil
+		case e.Node == id && (e.Kind == Elected || e.Kind == Follows):
+			return e
 		}
-	case trace.Started, trace.Stopped, trace.Crashed, trace.Paused, trace.Resumed, trace.Silent,
-		trace.SaveFailed, trace.DiskSet, trace.ClockSet, trace.LinkSet, trace.Violation,
-		trace.Measured, trace.NewHistory:
-		return true
 	}
-	return false
+	return nil
+}
+
+// lastElectionOf returns a copy of the result of lastElection.
+func (r *Ring) lastElectionOf(id raft.NodeID) (Event, bool) {
+	defer r.lock()()
+	if e := r.lastElection(id); e != nil {
+		return *e, true
+	}
+	return Event{}, false
+}
+
+// revise increments an event's revision, and adds it or replaces its earlier revision.
+func (r *Ring) revise(e *Event) {
+	defer r.lock()()
+	e.Revision++
+	r.add(e)
 }
 
 // updateLink records a link's new fault settings, and reports whether they changed.
@@ -133,6 +130,7 @@ func (r *Ring) mergeLink(set *trace.LinkSet, at raft.Time) bool {
 		at-r.events[k].At < duplicateWindow/10 {
 		r.links = append(r.links, *set)
 		r.events[k].Text, r.events[k].Section = world.CutText(r.links), ""
+		r.events[k].Revision++
 		r.touch(k)
 		return true
 	}
@@ -148,14 +146,17 @@ func isRepeatable(icon string) bool {
 
 // add inserts an event in time order, or counts it as a repetition of an earlier event.
 func (r *Ring) add(e *Event) {
-	if k := slices.IndexFunc(r.events, func(o Event) bool { return o.ID == e.ID }); k >= 0 {
-		if o := &r.events[k]; e.Times > o.Times {
-			o.Times, o.Last, o.LastID = e.Times, e.Last, e.LastID
-			r.touch(k)
+	if k := r.find(e); k >= 0 {
+		o := &r.events[k]
+		if e.Revision <= o.Revision {
+			if e.Revision == o.Revision && e.Times > o.Times {
+				o.Times, o.Last, o.LastID, o.Text = e.Times, e.Last, e.LastID, e.Text
+				r.touch(k)
+			}
+			return
 		}
-		return
-	}
-	if k := r.findRepeat(e); k >= 0 {
+		r.events = slices.Delete(r.events, k, k+1) // its time may have changed
+	} else if k := r.findRepeat(e); k >= 0 {
 		o := &r.events[k]
 		if last := cmp.Or(o.LastID, o.ID); slices.Compare(e.ID[:], last[:]) > 0 {
 			o.Times, o.Last, o.LastID = max(o.Times, 1)+1, e.At, e.ID
@@ -170,9 +171,22 @@ func (r *Ring) add(e *Event) {
 	r.events = slices.Insert(r.events, k, *e)
 	r.touch(k)
 	r.unsaved = true
-	if len(r.events) > ServerCapacity {
+	if len(r.events) > cmp.Or(r.Capacity, ServerCapacity) {
 		r.evict()
 	}
+}
+
+// find returns the index of any revision of an event, or -1. The conditions that begin with the
+// same report share its ID.
+func (r *Ring) find(e *Event) int {
+	for k := len(r.events) - 1; k >= 0; k-- {
+		o := &r.events[k]
+		if o.ID == e.ID && (o.Revision == 0 || e.Revision == 0 ||
+			o.Kind == e.Kind && o.Peer == e.Peer) {
+			return k
+		}
+	}
+	return -1
 }
 
 // findRepeat returns the index of the earlier event that e repeats, or -1. It searches backwards,
@@ -180,14 +194,14 @@ func (r *Ring) add(e *Event) {
 // instead of stored, so that many failed elections do not push the fault that caused them out of
 // the ring.
 func (r *Ring) findRepeat(e *Event) int {
-	if !isRepeatable(e.Icon) {
+	if !isRepeatable(e.Icon) || e.isElection() {
 		return -1
 	}
 	for k := len(r.events) - 1; k >= max(len(r.events)-repeatWindow, 0); k-- {
 		switch o := &r.events[k]; {
 		case !isRepeatable(o.Icon) || o.At > e.At:
 			return -1
-		case o.Node == e.Node && o.Icon == e.Icon && o.summary() == e.summary():
+		case o.Node == e.Node && o.Icon == e.Icon && o.summary() == e.summary() && !o.isElection():
 			return k
 		}
 	}
@@ -201,14 +215,25 @@ func (e *Event) summary() string {
 	return text
 }
 
-// evict removes one event from a full ring. It prefers the oldest repeatable event (see
+// evict removes one event from a full ring. Elections may fill three fifths of it, and only other
+// elections evict them. Among the other events, it prefers the oldest repeatable one (see
 // isRepeatable), so that a long series of failed elections does not evict the fault that caused
-// them. If the older three quarters of the ring have no repeatable event, it removes the oldest
-// event.
+// them. If the older three quarters of the ring have no repeatable event, it removes the oldest.
 func (r *Ring) evict() {
-	k := slices.IndexFunc(r.events, func(e Event) bool { return isRepeatable(e.Icon) })
-	if k < 0 || k > ServerCapacity*3/4 {
-		k = 0
+	elections := 0
+	for k := range r.events {
+		if r.events[k].isElection() {
+			elections++
+		}
+	}
+	tooManyElections := 5*elections > 3*len(r.events)
+	k := slices.IndexFunc(r.events, func(e Event) bool {
+		return isRepeatable(e.Icon) && !e.isElection()
+	})
+	if tooManyElections || k < 0 || k > len(r.events)*3/4 {
+		k = slices.IndexFunc(r.events, func(e Event) bool {
+			return e.isElection() == tooManyElections
+		})
 	}
 	r.events = slices.Delete(r.events, k, k+1)
 }
@@ -218,15 +243,19 @@ func (r *Ring) touch(k int) {
 	r.events[k].version = r.version
 }
 
-// Merge adds events from another ring, skipping duplicates.
-func (r *Ring) Merge(events []Event) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+// Merge adds events from another ring, skipping duplicates. It adds offset to their times, to
+// convert them from the other ring's clock.
+func (r *Ring) Merge(events []Event, offset raft.Time) {
+	defer r.lock()()
 	r.links = r.links[:0]
-	for i := range events {
-		e := &events[i]
-		if e.Icon != "cut" && e.Icon != "heal" || !r.hasSimilar(e) {
-			r.add(e)
+	for _, e := range events {
+		for _, t := range [...]*raft.Time{&e.At, &e.Last, &e.Until} {
+			if *t != 0 {
+				*t += offset
+			}
+		}
+		if e.Icon != "cut" && e.Icon != "heal" || !r.hasSimilar(&e) {
+			r.add(&e)
 		}
 	}
 }
@@ -246,8 +275,7 @@ func (r *Ring) Since(version uint64) (events []Event, now uint64) {
 	if r == nil {
 		return nil, 0
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	defer r.lock()()
 	if version == r.version {
 		return nil, version
 	}
@@ -263,8 +291,7 @@ func (r *Ring) Since(version uint64) (events []Event, now uint64) {
 // nil. Repetitions of an existing event do not count. Otherwise a server without a quorum would
 // write to disk after every failed election.
 func (r *Ring) TakeUnsaved() []Event {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	defer r.lock()()
 	if !r.unsaved {
 		return nil
 	}
@@ -274,7 +301,6 @@ func (r *Ring) TakeUnsaved() []Event {
 
 // MarkUnsaved records that saving failed, so that the next TakeUnsaved returns the events again.
 func (r *Ring) MarkUnsaved() {
-	r.mu.Lock()
+	defer r.lock()()
 	r.unsaved = true
-	r.mu.Unlock()
 }

@@ -80,7 +80,7 @@ func TestACutIsOneLine(t *testing.T) {
 		!strings.Contains(events[0].Text, "S1 is cut off from S2 and S3") {
 		t.Errorf("%+v", events)
 	}
-	s.ring.Merge([]Event{{ID: ID{1, 1, 7}, At: events[0].At + 1, Icon: "cut", Text: "S1 to S2 is cut"}})
+	s.ring.Merge([]Event{{ID: ID{1, 1, 7}, At: events[0].At + 1, Icon: "cut", Text: "S1 to S2 is cut"}}, 0)
 	if more := all(s.ring); len(more) != 2 {
 		t.Errorf("what a server says of the cut that was told is told again: %+v", more)
 	}
@@ -93,9 +93,9 @@ func TestMergeSkipsDuplicates(t *testing.T) {
 	a.add(1, asks(2))
 	known := all(a.ring)
 	b := feeder{ring: &Ring{}}
-	b.ring.Merge(known)
+	b.ring.Merge(known, 0)
 	for range 2 { // the hub also receives these events from the stream, with later timestamps
-		b.ring.Merge(known)
+		b.ring.Merge(known, 0)
 		b.ring.Observe(&trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: 3}, Body: asks(2)}, 1e6, nil)
 	}
 	events := all(b.ring)
@@ -113,7 +113,7 @@ func TestTheHistoryDoesNotBlameTheDiskForALongWait(t *testing.T) {
 	s := feeder{ring: &Ring{}}
 	s.add(1, trace.Decided{Note: raft.Note{Kind: raft.NoteSlow, Why: raft.WhySlowDisk,
 		Left: 269 * raft.Millisecond}})
-	if events := all(s.ring); len(events) != 1 || events[0].Text != "takes 269 ms to save an entry" {
+	if events := all(s.ring); len(events) != 0 {
 		t.Errorf("the history is %+v", events)
 	}
 }

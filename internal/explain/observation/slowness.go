@@ -55,6 +55,9 @@ func (s *slowness) add(now, took raft.Time) {
 // report starts to report the run, or updates the reported value.
 func (s *slowness) report() { s.reported = steady(s.reported, s.typical) }
 
+// mean returns the mean of the slow samples.
+func (s *slowness) mean() raft.Time { return s.slowTime / raft.Time(max(s.slow, 1)) }
+
 // dominates reports whether the slow samples have taken seconds, and most of the time of the run.
 func (s *slowness) dominates(now raft.Time) bool {
 	return s.slowTime >= 2*raft.Second && 2*s.slowTime >= now-s.since

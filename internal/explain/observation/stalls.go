@@ -29,13 +29,15 @@ const (
 // stall is a period in which the process did not run.
 type stall struct{ from, to raft.Time }
 
+func (s stall) length() raft.Time { return s.to - s.from }
+
 // stallLog holds the recent stalls of a process.
 type stallLog struct {
 	lastTick raft.Time
 	recent   []stall // oldest first
 
 	reported bool
-	since    raft.Time // the start of the first stall that was reported
+	series   stallSeries
 	total    raft.Time // the last reported value of Stalls.Total
 }
 
@@ -50,6 +52,9 @@ func (s *stallLog) tick(now raft.Time) raft.Time {
 	s.forget(now)
 	from := due - TickInterval/2 // it began at some time after the last tick
 	s.recent = append(s.recent, stall{from, now})
+	if s.reported {
+		s.series.add(stall{from, now})
+	}
 	return now - from
 }
 
@@ -71,14 +76,17 @@ func (s *stallLog) report(now raft.Time) Stalls {
 	s.forget(now)
 	var total, longest raft.Time
 	for _, one := range s.recent {
-		total += one.to - one.from
-		longest = max(longest, one.to-one.from)
+		total += one.length()
+		longest = max(longest, one.length())
 	}
 	switch {
 	case total < fewStalls:
 		s.reported = false
 	case !s.reported && (longest >= longStall || total >= manyStalls):
-		s.reported, s.since = true, s.recent[0].from
+		s.reported, s.series = true, stallSeries{}
+		for _, one := range s.recent {
+			s.series.add(one)
+		}
 	}
 	if !s.reported {
 		return Stalls{}
@@ -89,6 +97,6 @@ func (s *stallLog) report(now raft.Time) Stalls {
 	s.total = steady(s.total, total)
 	// The window is rounded to the nearest second, so that it stays the same during a series of
 	// short stalls.
-	return Stalls{Count: int64(len(s.recent)), Total: s.total, For: age(now, s.since),
+	return Stalls{Count: int64(len(s.recent)), Total: s.total, For: age(now, s.series.from),
 		Window: max(window(now, s.recent[0].from+raft.Second/2), stallMemory)}
 }

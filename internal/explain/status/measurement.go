@@ -12,19 +12,19 @@ import (
 func (s *Statement) measurement(name string) string {
 	switch name {
 	case "took":
-		return roundSpan(s.Took)
+		return RoundSpan(s.Took)
 	case "window":
-		return roundSpan(s.Window)
+		return RoundSpan(s.Window)
 	case "age":
-		return roundSpan(s.Age)
+		return RoundSpan(s.Age)
 	case "bytes":
 		return Bytes(uint64(s.Bytes))
 	}
 	return ""
 }
 
-// roundSpan is like Span, but omits a fraction that is 0, and uses minutes for long durations.
-func roundSpan(t raft.Time) string {
+// RoundSpan is like Span, but omits a fraction that is 0, and uses minutes for long durations.
+func RoundSpan(t raft.Time) string {
 	const minute = 60 * raft.Second
 	if t >= 2*minute {
 		return say.Textf("%d min", int64(t/minute))

@@ -39,8 +39,8 @@ func Leadership(a *assessment.Assessment) Statement {
 
 // Service says whether the cluster accepts writes.
 func Service(a *assessment.Assessment) Statement {
-	return First(a, cluster, Available, Starting, Outage, OutageOfUnknownLength, WritesWait,
-		Impaired, ServiceUnknown)
+	return First(a, cluster, Available, Starting, Outage, OutageOfAtLeast, OutageOfUnknownLength,
+		WritesWait, Impaired, ServiceUnknown)
 }
 
 // Safety says that a request has come to harm. It returns the zero Statement if none has.

@@ -272,6 +272,7 @@ var Kinds = []*Kind{
 	Starting,
 	WritesWait,
 	Outage,
+	OutageOfAtLeast,
 	OutageOfUnknownLength,
 	Impaired,
 	ServiceUnknown,

@@ -224,33 +224,26 @@ func (c on) outage() raft.Time {
 	return 0
 }
 
-// observedOutages returns the outages of a live cluster. The wait for its first leader is none, and
-// neither is the time until the observer had learned the leader.
-func (c on) observedOutages() []assessment.Period {
-	all := c.a.Outages.Periods
-	if !c.a.Source.RealTime {
-		return nil
+// startKnown reports whether the current outage was observed from its start.
+func (c on) startKnown() bool {
+	p := c.a.Outages.Current()
+	return p != nil && !p.Initial && (p.ByFault || !c.a.Source.RealTime)
+}
+
+func (c on) longOutage() bool { return c.out() && c.started() && c.outage() >= raft.Second }
+
+// outageAge omits fractions, which would change too fast.
+func outageAge(c on) Statement {
+	if seconds := int64(c.outage() / raft.Second); seconds < 100 {
+		return Statement{Number: seconds, Text: "s"}
 	}
-	if len(all) > 0 && (all[0].Founding ||
-		all[0].To >= 0 && all[0].To <= c.a.Outages.Since+assessment.StartupTime) {
-		return all[1:]
-	}
-	return all
+	return Statement{Number: int64(c.outage() / (60 * raft.Second)), Text: "min"}
 }
 
 func longestOutage(c on) Statement {
-	s := Statement{At: c.a.Outages.Since, Number: int64(len(c.observedOutages()))}
-	for _, p := range c.observedOutages() {
-		end, bound := p.To, p.Initial || c.a.Source.Polled
-		if end < 0 {
-			end, bound = c.a.Now, true
-		}
-		if end-p.From >= s.Span {
-			if s.Span, s.Text = end-p.From, ""; bound {
-				s.Text = "at least "
-			}
-		}
-	}
+	o := &c.a.Outages
+	s := Statement{At: o.Since, Number: int64(len(o.Lengths))}
+	s.Text, s.Span = o.Longest().Estimate()
 	return s
 }
 
@@ -270,14 +263,11 @@ var (
 	WritesWait = &Kind{name: "service.waiting", short: "writes wait",
 		long:  "New writes cannot be committed now.",
 		holds: func(c on) bool { return c.out() }}
-	Outage = &Kind{name: "service.outage", short: "✗ {number} {text} outage",
-		holds: func(c on) bool { return c.out() && c.started() && c.outage() >= raft.Second },
-		args: func(c on) Statement { // fractions would change too fast
-			if seconds := int64(c.outage() / raft.Second); seconds < 100 {
-				return Statement{Number: seconds, Text: "s"}
-			}
-			return Statement{Number: int64(c.outage() / (60 * raft.Second)), Text: "min"}
-		}}
+	Outage = &Kind{name: "service.outage", short: "✗ {number} {text} outage", args: outageAge,
+		holds: func(c on) bool { return c.longOutage() && c.startKnown() }}
+	// OutageOfAtLeast began some time before it was observed.
+	OutageOfAtLeast = &Kind{name: "service.outageAtLeast", short: "✗ {number}+ {text} outage",
+		args: outageAge, holds: func(c on) bool { return c.longOutage() && !c.startKnown() }}
 	// OutageOfUnknownLength was in progress when the observation began.
 	OutageOfUnknownLength = &Kind{name: "service.outageEarlier", short: "✗ outage",
 		holds: func(c on) bool {
@@ -314,28 +304,28 @@ func (c on) liveOutage() *assessment.Period {
 // The outages of a live cluster.
 var (
 	OutageBegan = &Kind{name: "outage.began", long: "This began at {clock}, {span} ago.",
-		holds: func(c on) bool { p := c.liveOutage(); return p != nil && !p.Initial },
+		holds: func(c on) bool { return c.liveOutage() != nil && c.startKnown() },
 		args: func(c on) Statement {
 			return Statement{At: c.a.Now - c.outage(),
 				Span: c.outage()}
 		}}
 	OutageBeganEarlier = &Kind{name: "outage.beganEarlier",
 		long:  "This began at {clock} or earlier.",
-		holds: func(c on) bool { p := c.liveOutage(); return p != nil && p.Initial },
-		args:  func(c on) Statement { return Statement{At: c.a.Outages.Since} }}
+		holds: func(c on) bool { return c.liveOutage() != nil && !c.startKnown() },
+		args:  func(c on) Statement { return Statement{At: c.liveOutage().From} }}
 	NoOutage = &Kind{name: "outage.none", long: "No outage since {clock}.",
 		holds: func(c on) bool {
 			return c.a.Source.RealTime && c.a.Service == assessment.Available &&
 				c.a.Leader.Runs() && c.a.Outages.HadLeader &&
-				len(c.observedOutages()) == 0 && c.a.Outages.Unseen == 0
+				len(c.a.Outages.Lengths) == 0 && c.a.Outages.Unseen == 0
 		},
 		args: func(c on) Statement { return Statement{At: c.a.Outages.Since} }}
 	OneOutage = &Kind{name: "outage.one", args: longestOutage,
 		long:  "1 outage since {clock}, lasting {text}{span}.",
-		holds: func(c on) bool { return len(c.observedOutages()) == 1 && c.a.Outages.Unseen == 0 }}
+		holds: func(c on) bool { return len(c.a.Outages.Lengths) == 1 && c.a.Outages.Unseen == 0 }}
 	Outages = &Kind{name: "outage.several", args: longestOutage,
 		long:  "{number} outages since {clock}. The longest lasted {text}{span}.",
-		holds: func(c on) bool { return len(c.observedOutages()) > 1 && c.a.Outages.Unseen == 0 }}
+		holds: func(c on) bool { return len(c.a.Outages.Lengths) > 1 && c.a.Outages.Unseen == 0 }}
 	OutageUnseen = &Kind{name: "outage.unseen",
 		long:  "The leader has changed since {clock}. It is not known how long writes had to wait.",
 		holds: func(c on) bool { return c.a.Source.RealTime && c.a.Outages.Unseen > 0 },

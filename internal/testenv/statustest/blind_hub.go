@@ -22,9 +22,11 @@ type hubView struct {
 	tunnel bool
 
 	random   *rand.Rand
-	truth    trace.State // of all events
-	seen     trace.State // of those that were sent
-	monitors []*monitor  // by ID; the first is unused
+	truth    trace.State  // of all events
+	seen     trace.State  // of those that were sent
+	monitors []*monitor   // by ID; the first is unused
+	commits  []commitSpan // of all terms, in order
+	ledTerm  raft.Term    // the highest term that has had a leader
 	reached  raft.Time
 	queue    []trace.Event
 	told     uint64 // the number of the hub's own events
@@ -85,6 +87,7 @@ func (v *hubView) take(ev trace.Event) {
 	if int(ev.ID.Node) >= len(v.monitors) {
 		return
 	}
+	v.recordCommit(&ev)
 	v.monitors[ev.ID.Node].observe(&ev)
 	switch body := ev.Body.(type) {
 	case trace.Sent:

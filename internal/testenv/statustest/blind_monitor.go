@@ -5,6 +5,7 @@ package statustest
 // package server check the measurements themselves.
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -33,6 +34,8 @@ type monitor struct {
 	ranAt       raft.Time // the last tick at which the server was running
 	reportAt    raft.Time
 	report      string
+	past        history.Ring // it survives a restart
+	witness     history.Witness
 
 	// These are the hub's knowledge of the server.
 	heardAt         raft.Time
@@ -51,8 +54,12 @@ type connection struct {
 
 // observe takes one of the server's own events.
 func (m *monitor) observe(ev *trace.Event) {
+	m.past.Observe(ev, max(ev.At, 1), nil)
 	switch body := ev.Body.(type) {
+	case trace.Decided:
+		m.witness.Observe(ev, &body.Note, m.view.truth.Node(m.id))
 	case trace.Started:
+		m.witness = history.Witness{Ring: &m.past}
 		m.group = observation.Group{Process: &observation.Process{}}
 		m.group.Process.Start(ev.At)
 		m.connections, m.requests = map[raft.NodeID]*connection{}, map[trace.EventID]raft.Time{}
@@ -103,7 +110,11 @@ func (m *monitor) tick(now raft.Time) string {
 	}
 	m.reportAt = now + observation.ReportInterval
 	m.group.Process.SetLinks(now, links)
-	text := m.group.Report(now, m.groupState(), &m.writes).Encode()
+	report := m.group.Report(now, m.groupState(), &m.writes)
+	// A real server's report is an event with an ID of its own.
+	id := trace.EventID{Node: m.id, Boot: m.view.truth.Node(m.id).Boot, N: 1<<40 + uint64(now)}
+	m.witness.Report(now, id, m.group.Findings(now, report), report.Settling)
+	text := report.Encode()
 	m.writes = observation.Latencies{}
 	if text == m.report {
 		return ""

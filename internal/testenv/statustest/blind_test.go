@@ -27,6 +27,23 @@ func checkBlind(t *testing.T, run *BlindRun, a *assessment.Assessment) {
 	}
 }
 
+// checkEpisodes reports each false episode, and counts the failovers and those with a precise length.
+func checkEpisodes(t *testing.T, run *BlindRun) (failovers, precise int64) {
+	t.Helper()
+	for _, p := range run.Episodes() {
+		if err := run.CheckEpisode(p); err != nil {
+			t.Errorf("%v: %v", run, err)
+		}
+		if p.Outage != nil && !p.Outage.Handover && run.busy {
+			failovers++
+			if p.Outage.Length.About > 0 {
+				precise++
+			}
+		}
+	}
+	return failovers, precise
+}
+
 func checkHealthy(t *testing.T, run *BlindRun, when string) {
 	t.Helper()
 	a := run.Assess()
@@ -63,7 +80,7 @@ func suffer(t *testing.T, run *BlindRun) *assessment.Condition {
 }
 
 func TestBlindDiagnosesAreTrueAndFindTheFault(t *testing.T) {
-	var graded, placed atomic.Int64
+	var graded, placed, failovers, precise atomic.Int64
 	t.Run("seed", func(t *testing.T) {
 		for i := range cmp.Or(*blindSeeds, testenv.Size[uint64](200, 40)) {
 			seed := *firstSeed + i
@@ -80,12 +97,20 @@ func TestBlindDiagnosesAreTrueAndFindTheFault(t *testing.T) {
 						t.Logf("%v: the worst condition is %+v", run, worst)
 					}
 				}
+				checkEpisodes(t, run)
 				run.Recover()
+				all, measured := checkEpisodes(t, run)
+				failovers.Add(all)
+				precise.Add(measured)
 				checkHealthy(t, run, "20 s after the repair")
 			})
 		}
 	})
 	t.Logf("%d of %d single faults were placed on the right server or link", placed.Load(), graded.Load())
+	t.Logf("%d of %d failovers of busy clusters have a precise length", precise.Load(), failovers.Load())
+	if precise.Load() <= failovers.Load()/2 {
+		t.Error("at most half of the failovers have a precise length")
+	}
 	if 100*placed.Load() < 95*graded.Load() {
 		t.Error("fewer than 95 % of the single faults were placed")
 	}

@@ -289,6 +289,9 @@ var serviceChecks = checks{
 	status.Outage: func(c claim) bool {
 		return !c.anyAvailable() && !c.confirmedSince(c.outageLength())
 	},
+	status.OutageOfAtLeast: func(c claim) bool {
+		return !c.anyAvailable() && !c.confirmedSince(c.outageLength())
+	},
 	status.OutageOfUnknownLength: func(c claim) bool {
 		return !c.anyAvailable() && !c.confirmedSince(raft.Second)
 	},

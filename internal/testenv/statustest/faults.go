@@ -202,6 +202,7 @@ var recorded = map[*status.Kind]func(c sighting) bool{
 	status.Available:             func(c sighting) bool { return !c.out() },
 	status.WritesWait:            sighting.outage,
 	status.Outage:                sighting.outage,
+	status.OutageOfAtLeast:       sighting.outage,
 	status.OutageOfUnknownLength: func(c sighting) bool { return c.outage() && c.past[0].out() },
 	status.ServiceUnknown: func(c sighting) bool {
 		return c.starting() || c.hidden && c.leaderless() || len(c.down)+len(c.paused) > 0 &&
@@ -209,7 +210,9 @@ var recorded = map[*status.Kind]func(c sighting) bool{
 	},
 	status.OutageBegan: sighting.beganAt,
 	status.OutageBeganEarlier: func(c sighting) bool {
-		return c.starting() || c.out() && c.past[0].out()
+		all := c.outages()
+		return c.starting() || c.out() && c.past[0].out() ||
+			c.outage() && len(all) > 0 && all[len(all)-1][0] <= c.At
 	},
 	status.NoOutage:     func(c sighting) bool { return len(c.outages()) == 0 },
 	status.OneOutage:    sighting.countsOutages,

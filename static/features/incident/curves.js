@@ -3,7 +3,7 @@
 
 import { grouped, span } from "../../text/format.js";
 
-/** @import { Measured } from "./event-history.js" */
+/** @import { Measured } from "./metrics.js" */
 
 const STALE_MICROS = 2e7; // older samples are not shown as the current value
 const UNITS = ["B", "KB", "MB", "GB", "TB"];

@@ -1,15 +1,16 @@
 // The incident view for operators: the current outage, recent events, and each server's metrics.
 
 import { openLayer } from "../../commands/escape.js";
-import { clock, section, standing, zone } from "../../text/format.js";
+import { second, section, standing, zone } from "../../text/format.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
 import { opaque } from "../../text/opaque.js";
 import { define, Panel } from "../../panels/panel.js";
+import { reachText, rowText } from "../../panels/events/rows.js";
 import { axis, curves } from "./curves.js";
-import { incident, second } from "./incident.js";
-import { CAUSES, measured, rowsUntil } from "./event-history.js";
+import { incident } from "./incident.js";
+import { measured } from "./metrics.js";
 
-/** @import { Row } from "./event-history.js" */
+/** @import { Row } from "../../panels/events/rows.js" */
 
 const FOLLOW_PIXELS = 48; // the list auto-scrolls while it is this close to its end
 
@@ -63,17 +64,17 @@ class IncidentView extends Panel {
 		// Close the incident view if the source is no longer a live cluster.
 		if (!this.hidden && !view.source.epoch) this.hidden = true;
 		if (this.hidden) return;
-		const { source: { epoch, uri, looked }, time: { at } } = view;
-		const events = rowsUntil(view, at);
+		const { epoch, uri, looked } = view.source;
+		const events = (view.events.episodes ?? []).filter(row => row.episode);
 		setText(this.#element(".zone"), zone.utc ? "UTC" : "local time");
 		const link = this.#element(".metrics");
 		link.hidden = looked;
 		setAttr(link, "href", uri.split("#")[0].replace(/^ws/, "http").replace(/\/?$/, "/metrics"));
-		this.#showStatus(incident(view, events), epoch);
+		this.#showStatus(incident(view), epoch);
 		this.#events(this.#element(".past ol"), events, epoch);
-		setText(this.#element(".past .none"), events.length > 0 ? ""
+		setText(this.#element(".past .none"), events.length > 0 ? reachText(view)
 			: "The servers reported no events. They may run an older version.");
-		this.#servers(view, events.filter(r => CAUSES.has(r.icon)).map(r => epoch + r.at));
+		this.#servers(view, events.filter(r => r.fault).map(r => epoch + r.at));
 		if (this.#autoScroll) this.#element(".past ol").scrollTop = 1e6;
 	}
 
@@ -90,16 +91,15 @@ class IncidentView extends Panel {
 	}
 
 	#events(/** @type {Element} */ list, /** @type {Row[]} */ events, /** @type {number} */ epoch) {
-		const items = pool(list, events.length, () => element(html`<li><time></time>${icon("follower")}<b></b>
-			<span><span class="text"></span> <small></small></span></li>`));
+		const items = pool(list, events.length, () => element(html`<li><time></time>${icon("follower")}
+			<span><b></b> <span class="text"></span> <small></small></span></li>`));
 		events.forEach((row, i) => {
-			const [time, , name, what] = items[i].children;
-			setText(time, clock(epoch + row.at));
+			const [time, , what] = items[i].children, [title, text, source] = what.children;
+			setText(time, second(epoch + row.at));
 			setIcon(items[i], row.icon);
-			setText(name, row.node);
-			const text = row.also ? `${row.text} (same event on ${row.also})` : row.text;
-			setText(what.firstElementChild, row.times > 1 ? `${text} ×${row.times}` : text);
-			setText(what.lastElementChild, section(row.section));
+			setText(title, row.title || row.node);
+			setText(text, rowText(row));
+			setText(source, section(row.section));
 		});
 	}
 

@@ -1,14 +1,19 @@
 // What happened, newest first, up to the play-head; or, in the whole run, what is searched for.
+// For a live cluster the rows are episodes, which open to their events (viz/panel/episodes.go).
 
 import { openLayer } from "../../commands/escape.js";
 import { element, fill, html, icon, setAttr, setIcon, setText, spoken } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
-import { clock, grouped, section, time, zone } from "../../text/format.js";
+import { clock, grouped, second, section, time, zone } from "../../text/format.js";
 import { unmarked } from "../../text/opaque.js";
+import { reachText, rowText } from "./rows.js";
 
 const LATE = 8;  // rows from the end: what several nodes say at once is one row, a little back
 const AGAIN = 250; // milliseconds between two searches while time runs
 const HOW = "Search for words, S3, term:4 or index:12. Enter goes to the previous match, Shift+Enter to the next.";
+
+// identity returns a key that is unique among the rows of the list.
+const identity = row => `${row.parent ?? ""} ${row.key || (row.k >= 0 ? row.k : [row.at, row.node, row.text])}`;
 
 class EventList extends Panel {
 	#rows = new Map();
@@ -18,6 +23,7 @@ class EventList extends Panel {
 	#page = null;
 	#shown = []; // rows of the list
 	#found = null;  // what a search gave; null while nothing is searched for
+	#opened = new Set(); // the keys of the episodes whose events are shown
 	#asked = { text: "", at: 0 };
 
 	build() {
@@ -34,7 +40,7 @@ class EventList extends Panel {
 		box.addEventListener("input", () => this.#search(true));
 		box.addEventListener("keydown", e => this.#type(e));
 		this.find("form").addEventListener("submit", e => e.preventDefault());
-		this.listen("click", "li button", b => this.#take(Number(b.dataset.k)));
+		this.listen("click", "li button", b => this.#press(b.dataset));
 		box.addEventListener("blur", () => { box.form.hidden = box.value === ""; });
 		this.addEventListener("keydown", e => this.#key(e));
 	}
@@ -58,7 +64,7 @@ class EventList extends Panel {
 		if (this.find("input").value.trim()) this.#search(false);
 		const rows = this.#found
 			? this.#found.rows.map(r => ({ ...r, current: r.k === view.events.chosen }))
-			: [...page.past(view), ...view.events.rows];
+			: view.source.epoch ? this.#episodes(view) : view.events.rows;
 		// While time runs, reading each event aloud would be noise; step by step it is the story.
 		setAttr(this.#list.parentElement, "aria-live", view.time.playing ? "off" : "polite");
 		this.find(".none").hidden = rows.length > 0;
@@ -70,11 +76,26 @@ class EventList extends Panel {
 				: "Nothing has happened yet.");
 		this.find(".sampled").hidden = !view.source.sampled;
 		const { folded, start } = view.time;
-		setText(this.find(".folded"), folded && !this.#found
-			? `Events before ${time(start, 1)} were summarised to save memory.` : "");
-		this.#drop(new Set(rows.map(r => r.k)));
+		setText(this.find(".folded"), this.#found ? ""
+			: reachText(view) || (folded ? `Events before ${time(start, 1)} were summarised to save memory.` : ""));
+		this.#drop(new Set(rows.map(identity)));
 		rows.toReversed().forEach((row, i) => this.#show(row, i));
 		this.#shown = rows;
+	}
+
+	// The list is shown in reverse, so the events of an open episode precede it here.
+	#episodes({ events: { episodes = [], chosen } }) {
+		return episodes.flatMap(row => {
+			const events = this.#opened.has(row.key) ? this.#page.ask("episode", 0, 0, 0, row.key)?.rows ?? [] : [];
+			return [...events.map(event => ({ ...event, parent: row.key })), row];
+		}).map(row => ({ ...row, current: row.k >= 0 && row.k === chosen }));
+	}
+
+	#press({ k, key, replay }) {
+		if (replay) return this.intent("replay", { end: Number(replay) });
+		if (!key) return this.#take(Number(k));
+		if (!this.#opened.delete(key)) this.#opened.add(key);
+		this.intent("refresh");
 	}
 
 	settle() { this.#scroll(this.#shown); }
@@ -135,18 +156,23 @@ class EventList extends Panel {
 		if (this.#list.children[place] !== item) {
 			this.#list.insertBefore(item, this.#list.children[place] ?? null);
 		}
-		const button = item.firstElementChild;
+		const button = item.firstElementChild, { epoch } = this.#view.source;
+		const replayed = row.k >= 0 && row.at === 0; // a server replayed it, and its time is unknown
+		const format = row.parent || this.#found ? clock : second;
 		setAttr(button, "aria-current", row.current ? "true" : null);
 		setAttr(button, "data-later", row.at > this.#view.time.at);
-		const text = row.also ? `${row.text} (same event on ${row.also})` : row.text;
-		setText(button.querySelector(".text"), row.times > 1 ? `${text} (${row.times} times)` : text);
+		setAttr(button, "aria-expanded", row.key ? String(this.#opened.has(row.key)) : null);
+		setIcon(item, row.icon);
+		if (epoch) setText(button.querySelector("i"), replayed ? "earlier" : format(epoch + row.at));
+		setText(button.querySelector("b"), row.title || (row.node ?? ""));
+		setText(button.querySelector(".text"), rowText(row));
 		setAttr(button, "tabindex", row.current || (this.#current < 0 && place === 0) ? 0 : -1);
 	}
 
 	// In another branch another event may have the same place in the order.
 	#item(row) {
-		const old = this.#rows.get(row.k);
-		const of = unmarked([row.at, row.icon, row.node, row.section, zone.utc].join(" "));
+		const old = this.#rows.get(identity(row));
+		const of = unmarked([row.key || row.at, row.k, row.key ? "" : row.icon, row.node, row.section, row.replay, zone.utc].join(" "));
 		if (old?.dataset.of === of) return old;
 		old?.remove();
 		const item = this.#make(row);
@@ -156,24 +182,22 @@ class EventList extends Panel {
 
 	#make(row) {
 		const { epoch } = this.#view.source;
-		const replayed = row.k >= 0 && row.at === 0; // a server replayed it, and its time is unknown
-		const item = element(html`<li><button type="button" data-k="${row.k}">
-			<time>${row.k < 0 ? "" : html`<span>${time(row.at)}</span>`}${epoch
-				? html`<i>${replayed ? "earlier" : clock(epoch + row.at)}</i>` : ""}</time>${icon("follower")}
-			<span class="what"><b>${row.node ?? ""}</b> <span class="text"></span> <small>${section(row.section)}</small></span>
-			</button></li>`);
-		setIcon(item, row.icon);
+		const item = element(html`<li><button type="button" data-k="${row.k}" data-key="${row.key ?? ""}">
+			<time>${row.k < 0 ? "" : html`<span>${time(row.at)}</span>`}${epoch ? html`<i></i>` : ""}</time>${icon("follower")}
+			<span class="what"><b></b> <span class="text"></span> <small>${section(row.section)}</small></span>
+			</button>${row.replay ? html`<button type="button" data-replay="${row.replay}">Replay</button>` : ""}</li>`);
+		item.classList.toggle("event", Boolean(row.parent));
 		item.classList.toggle("print", row.icon === "print");
-		this.#rows.set(row.k, item);
+		this.#rows.set(identity(row), item);
 		return item;
 	}
 
 	#scroll(rows) {
-		const current = rows.find(r => r.current)?.k ?? -1;
+		const row = rows.find(r => r.current), current = row?.k ?? -1;
 		const moved = current !== this.#current;
 		this.#current = current;
 		const late = rows.slice(-LATE).some(r => r.k === current);
-		if (moved && current >= 0 && !(late && this.#view.time.playing)) this.#reveal(this.#rows.get(current));
+		if (moved && current >= 0 && !(late && this.#view.time.playing)) this.#reveal(this.#rows.get(identity(row)));
 	}
 
 	// scrollIntoView would also move the page, so only this list is moved.

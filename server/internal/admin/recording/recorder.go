@@ -2,6 +2,7 @@ package recording
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
@@ -34,6 +36,9 @@ type Recorder struct {
 	bodies    trace.Bodies
 	began     raft.Time // time of the current file's first event
 	lastFlush time.Time
+
+	past        history.Ring // the cluster's event history
+	pastWritten uint64       // the version of it that the current file has
 }
 
 // Record writes events to r.Path until ctx is done or r.Span has elapsed.
@@ -57,7 +62,7 @@ func (r *Recorder) Record(ctx context.Context) error {
 	}
 	ctx, r.stop = context.WithCancelCause(ctx)
 	defer r.stop(nil)
-	r.Consume = r.write
+	r.Consume, r.Aside, r.past.Capacity = r.write, r.mergeHistory, history.ClusterCapacity
 	err := r.Run(ctx)
 	if err == nil && errors.Is(context.Cause(ctx), ErrWrite) {
 		err = context.Cause(ctx)
@@ -130,7 +135,7 @@ func (r *Recorder) put(ev *trace.Event) error {
 		if err := r.create(ev.At); err != nil {
 			return err
 		}
-		if !key {
+		if !key || full { // a periodic key frame lacks the data of old entries
 			if err := r.out.KeyFrame(r.state.Clone(),
 				r.bodies.Newest(keyFrameBodyBytes)); err != nil {
 				return err
@@ -139,7 +144,34 @@ func (r *Recorder) put(ev *trace.Event) error {
 	}
 	world.Apply(&r.state, &r.bodies, ev)
 	r.Events++
-	return r.out.Append(ev)
+	if err := r.out.Append(ev); err != nil {
+		return err
+	}
+	return r.writeHistory()
+}
+
+// mergeHistory takes the event history from one of the hub's JSON frames.
+func (r *Recorder) mergeHistory(text []byte) error {
+	var aside struct{ Past []history.Event }
+	if err := json.Unmarshal(text, &aside); err != nil {
+		return fmt.Errorf("reading the event history: %w", err)
+	}
+	r.past.Merge(aside.Past, 0)
+	return nil
+}
+
+// writeHistory appends the part of the event history that the current file does not have.
+func (r *Recorder) writeHistory() error {
+	events, version := r.past.Since(r.pastWritten)
+	r.pastWritten = version
+	for i := range events {
+		r.Events++
+		err := r.out.Append(&trace.Event{At: r.state.At, Body: events[i].Measured()})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // keyFrameBodyBytes limits the total size of the log entry payloads in the full state (key frame)
@@ -151,7 +183,7 @@ func (r *Recorder) create(at raft.Time) (err error) {
 	if r.file, err = Create(r.Path, r.Stream.Header()); err != nil {
 		return err
 	}
-	r.began, r.lastFlush = at, time.Now()
+	r.began, r.lastFlush, r.pastWritten = at, time.Now(), 0
 	r.out, err = trace.NewWriter(r.file, r.Stream.Header())
 	return err
 }

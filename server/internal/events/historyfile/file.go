@@ -29,7 +29,7 @@ func (f *File) Load() error {
 	if err != nil {
 		return fmt.Errorf("reading %s: %w", filepath.Join(f.Dir, fileName), err)
 	}
-	f.Ring.Merge(historyjson.Decode(text))
+	f.Ring.Merge(historyjson.Decode(text), 0)
 	f.Ring.TakeUnsaved() // clear the dirty flag, since these events are already on disk
 	return nil
 }

@@ -3,11 +3,13 @@ package stream
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/events/historyjson"
@@ -49,7 +51,7 @@ type Handler struct {
 //  4. The node's full current state (a trace.KeyFrame).
 //  5. Each new event as it occurs.
 //
-// Items 3 to 5 are encoded by a wire.StreamEncoder.
+// Items 3 to 5 are encoded by a wire.StreamEncoder. Revisions of item 2 follow as text messages.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set(wire.HeaderCalm, "1")
 	conn, done := h.Sockets.Accept(w, r, 1<<10, wsconn.ForStream())
@@ -70,13 +72,35 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err := h.write(ctx, conn, websocket.MessageBinary, frame); err != nil {
 		return
 	}
-	kept, _ := h.Recorder.History.Since(0)
-	if len(kept) > 0 && r.Header.Get(wire.HeaderPast) != "" {
-		if err := h.write(ctx, conn, websocket.MessageText, historyjson.Encode(kept)); err != nil {
-			return
-		}
+	var past historyFeed
+	if r.Header.Get(wire.HeaderPast) != "" {
+		past.ring = h.Recorder.History
 	}
-	h.pump(ctx, conn, sub)
+	if err := h.writeHistory(ctx, conn, &past); err != nil {
+		return
+	}
+	h.pump(ctx, conn, sub, &past)
+}
+
+// historyFeed tracks how much of the event history a client has received.
+type historyFeed struct {
+	ring    *history.Ring // nil if the client has not asked for it
+	started bool
+	version uint64
+}
+
+// writeHistory sends the whole event history the first time. Later it sends only the server's new
+// measurements, because the client can derive all other events from the stream.
+func (h *Handler) writeHistory(ctx context.Context, conn *websocket.Conn, feed *historyFeed) error {
+	events, version := feed.ring.Since(feed.version)
+	if feed.started {
+		events = slices.DeleteFunc(events, func(e history.Event) bool { return e.Revision == 0 })
+	}
+	feed.started, feed.version = true, version
+	if len(events) == 0 {
+		return nil
+	}
+	return h.write(ctx, conn, websocket.MessageText, historyjson.Encode(events))
 }
 
 // subscribe registers sub with the Recorder, on the node loop, and reports whether it did. If ctx
@@ -95,7 +119,8 @@ func (h *Handler) subscribe(ctx context.Context, sub *Subscriber) (subscribed bo
 }
 
 // pump writes buffered events to conn until the client disconnects or the node stops.
-func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscriber) {
+func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscriber,
+	past *historyFeed) {
 	var frame []byte
 	var codec transcoder
 	flush, idleFlush := time.NewTicker(flushInterval), time.NewTicker(idleFlushInterval)
@@ -118,6 +143,9 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 			if err := h.write(ctx, conn, websocket.MessageBinary, frame); err != nil {
 				return
 			}
+		}
+		if err := h.writeHistory(ctx, conn, past); err != nil {
+			return
 		}
 		if sub.Behind() {
 			h.Post(func(raft.Time) { h.Recorder.CatchUp(sub) })

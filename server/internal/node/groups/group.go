@@ -159,7 +159,8 @@ func (g *group) newNode(ctx context.Context, st store.Store,
 	c.Cluster, c.Space = g.cfg.Cluster.String(), g.cfg.space
 	c.SnapshotBytes = uint64(c.Budget.Segment)
 	if c.Dir != "" {
-		c.History = &historyfile.File{Ring: &history.Ring{}, FS: c.FS, Dir: c.Dir}
+		c.History = &historyfile.File{Ring: &history.Ring{Mutex: &sync.Mutex{}},
+			FS: c.FS, Dir: c.Dir}
 	}
 	if st.Kind() == store.KindMemory {
 		c.SnapshotBytes = g.cfg.Memory / 4 // compact the log before it fills the store

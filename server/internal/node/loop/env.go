@@ -33,6 +33,9 @@ func (e env) Record(ev trace.Event) {
 		e.machineFailures.resolve("Restore", "RestoreFrom", "Prepare", "Clone")
 	}
 	e.Recorder.Record(&ev)
+	if body, ok := ev.Body.(trace.Decided); ok {
+		e.witness.Observe(&ev, &body.Note, e.Recorder.Node(e.id))
+	}
 }
 
 // Send implements host.Env. What does not get onto its link is told behind its Sent, in step.

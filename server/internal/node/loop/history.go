@@ -1,11 +1,15 @@
 package loop
 
-import "github.com/raftarium/raftarium/internal/explain/history"
+import (
+	"sync"
+
+	"github.com/raftarium/raftarium/internal/explain/history"
+)
 
 // loadHistory returns the node's event history, including the events saved by previous runs.
 func loadHistory(c *Config) *history.Ring {
 	if c.History == nil {
-		return &history.Ring{}
+		return &history.Ring{Mutex: &sync.Mutex{}}
 	}
 	if err := c.History.Load(); err != nil {
 		c.Log.Warn("could not read the important events from before this start; the page will not "+

@@ -25,6 +25,7 @@ func (n *Node) watchLeader() {
 	defer tick.Stop()
 	defer n.saveHistory()
 	defer n.Peers.Book.Save()
+	n.saveHistory() // a server in a crash loop may not run until the first tick
 	since, next, warned := time.Now(), leaderlessDelay, false
 	last := *n.status.Load()
 	for {

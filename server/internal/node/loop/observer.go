@@ -122,6 +122,7 @@ func (n *Node) observe() {
 		o.process.SetLinks(now, links)
 	}
 	report := o.group.Report(now, state, &o.writes)
+	findings := o.group.Findings(now, report)
 	o.mu.Unlock()
 	o.writes = observation.Latencies{}
 
@@ -131,6 +132,8 @@ func (n *Node) observe() {
 		n.host.Tell(n.now, trace.EventID{}, trace.Measured{Node: n.id,
 			Facts: []trace.Fact{{Name: observation.FactName, Value: text}}})
 	}
+	id, _ := n.Recorder.Last()
+	n.witness.Report(n.Clock(), id, findings, report.Settling)
 }
 
 func (n *Node) groupState() observation.GroupState {

@@ -1,0 +1,130 @@
+package assessment
+
+// An observer learns of a live cluster's outage only when a server reacts, which is after an
+// election timeout. This file corrects the observed outages with what the servers have measured.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// Length is a duration that is known only within bounds. A bound of 0 is not known.
+type Length struct {
+	AtLeast, AtMost raft.Time
+	// About is within a fifth of the duration, or within two heartbeats. It is 0 if the bounds are
+	// too far apart.
+	About raft.Time
+}
+
+// Estimate returns the value to show, rounded to two digits, and the words before it: "about ",
+// "at least " or "at most ". The value is 0 if nothing is known.
+func (l Length) Estimate() (qualifier string, value raft.Time) {
+	switch {
+	case l.About > 0:
+		unit := roundingUnit(l.About)
+		return "about ", (l.About + unit/2) / unit * unit
+	case l.AtLeast > 0:
+		return "at least ", l.AtLeast - l.AtLeast%roundingUnit(l.AtLeast)
+	}
+	unit := roundingUnit(l.AtMost)
+	return "at most ", (l.AtMost + unit - 1) / unit * unit
+}
+
+// roundingUnit returns the unit of the last digit that is shown of a duration.
+func roundingUnit(t raft.Time) raft.Time {
+	switch {
+	case t >= 120*raft.Second:
+		return 60 * raft.Second
+	case t >= 10*raft.Second:
+		return raft.Second
+	case t >= raft.Second:
+		return 100 * raft.Millisecond
+	case t >= 100*raft.Millisecond:
+		return 10 * raft.Millisecond
+	case t >= raft.Millisecond:
+		return raft.Millisecond
+	}
+	return 1
+}
+
+// Failover is a change of leader in the event history of a live cluster.
+type Failover struct {
+	From, To raft.Time // the time in which it happened
+	Length   Length    // of the time without a working leader
+	Handover bool      // the old leader has transferred its leadership
+}
+
+// briefHandover is the length up to which a transfer of leadership does not count as an outage.
+const briefHandover = raft.Second
+
+// measureOutages sets Outages.Lengths, and extends the observation to the first failover.
+func (a *Assessment) measureOutages(failovers []Failover) {
+	o := &a.Outages
+	observed, start, measured := o.observed(), o.Since, false
+	replaced := make([]bool, len(observed))
+	for _, f := range failovers {
+		brief := f.Handover && max(f.Length.AtLeast, f.Length.AtMost) < briefHandover
+		known := brief || f.Length != Length{}
+		seen := false
+		for i, p := range observed {
+			if p.To >= 0 && p.From <= f.To+StartupTime && p.To >= f.From-StartupTime {
+				seen, replaced[i] = true, replaced[i] || known
+			}
+		}
+		switch {
+		case !seen && known && f.To >= start:
+			o.Unseen = max(o.Unseen-1, 0)
+		case !seen && !known && f.To < start:
+			o.Unseen++
+		}
+		if known && !brief {
+			o.Lengths, measured = append(o.Lengths, f.Length), true
+		}
+		if !brief {
+			o.Since = min(o.Since, f.From)
+		}
+	}
+	for i, p := range observed {
+		if !replaced[i] {
+			o.Lengths = append(o.Lengths, a.observedLength(p))
+		}
+	}
+	if measured { // one unknown length must not hide the known ones
+		o.Lengths, o.Unseen = append(o.Lengths, make([]Length, o.Unseen)...), 0
+	}
+}
+
+// observed returns the periods that count as outages. The wait for the cluster's first leader is
+// none, and neither is the time until the observer had learned the leader.
+func (o *Outages) observed() []Period {
+	all := o.Periods
+	if len(all) > 0 && (all[0].Founding || all[0].To >= 0 && all[0].To <= o.Since+StartupTime) {
+		return all[1:]
+	}
+	return all
+}
+
+func (a *Assessment) observedLength(p Period) Length {
+	if p.To < 0 {
+		return Length{AtLeast: a.Now - p.From}
+	}
+	if length := p.To - p.From; p.ByFault && !p.Initial && !a.Source.Polled {
+		return Length{AtLeast: length, AtMost: length, About: length}
+	}
+	return Length{AtLeast: p.To - p.From}
+}
+
+// Longest returns the length of the longest outage.
+func (o *Outages) Longest() (longest Length) {
+	for _, l := range o.Lengths {
+		if l.AtMost > longest.AtMost {
+			longest.AtMost, longest.About = l.AtMost, l.About
+		}
+		longest.AtLeast = max(longest.AtLeast, l.AtLeast)
+	}
+	if slices.ContainsFunc(o.Lengths, func(l Length) bool { return l.AtMost == 0 }) {
+		return Length{AtLeast: longest.AtLeast}
+	}
+	return longest
+}

@@ -1,0 +1,189 @@
+package history
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// margin allows for the delay of a report, and for the error in the correction of clocks.
+const margin = 2 * raft.Second
+
+// Episode is one thing that happened to a cluster, with the events that are its evidence.
+type Episode struct {
+	Kind Kind // that of its main event
+	Icon string
+	// At is the time under which it is listed. Its events lie between From and Until.
+	At, From, Until raft.Time
+	// Servers are the servers that it is about, and Peers the other ends of their links.
+	Servers, Peers []raft.NodeID
+	// Title is a sentence, and Text has any further ones. If Title is empty, the episode is plain:
+	// it is described by the text of its first event.
+	Title, Text string
+	Events      []*Event
+
+	// Term and Outage describe a change of leader. Outage is nil for the first known leader.
+	Term   raft.Term
+	Outage *assessment.Failover
+
+	// cause is the sentence that a change of leader quotes, if this happened to the old leader.
+	cause string
+}
+
+// Viewpoint is the moment from which a history is seen.
+type Viewpoint struct {
+	Now       raft.Time    // microseconds since 1970; later events are ignored
+	State     *trace.State // at that moment
+	Heartbeat raft.Time    // the cluster's heartbeat interval
+}
+
+// grouper assigns events to episodes.
+type grouper struct {
+	Viewpoint
+	rest      []*Event // the events that have no episode yet, oldest first
+	episodes  []*Episode
+	elections []*Episode
+}
+
+// Episodes groups events, which must be ordered by time, and returns the episodes in the same
+// order. It modifies the events, and the episodes point to them.
+func Episodes(events []Event, v Viewpoint) []*Episode {
+	g := grouper{Viewpoint: v}
+	for i := range events {
+		if e := &events[i]; e.At <= v.Now {
+			g.clip(e)
+			g.rest = append(g.rest, e)
+		}
+	}
+	g.findElections()
+	g.findServerEpisodes()
+	g.findLinkEpisodes()
+	for _, e := range g.take(func(e *Event) bool { return e.Kind == Behind }) {
+		g.attach(e)
+	}
+	g.explainElections()
+	for _, e := range g.rest {
+		g.attach(e)
+	}
+	return g.episodes
+}
+
+// clip makes a condition last until now if it had not ended by then. An open condition is current
+// only while the process that has reported it is still heard.
+func (g *grouper) clip(e *Event) {
+	if e.isElection() || e.Kind == Stalled { // a stall is reported only after its end
+		return
+	}
+	n := g.State.Node(e.Node)
+	heard := n != nil && n.Alive && !n.Silent && !n.Paused && uint64(n.Boot) == e.ID[1]
+	if e.Until > g.Now || e.Open && heard {
+		e.Until, e.Open = g.Now, true
+	}
+}
+
+// end returns the time of an event's last evidence.
+func (e *Event) end() raft.Time {
+	if e.isElection() { // Until can be much later on a server that has to catch up
+		return e.At
+	}
+	return max(e.At, e.Until)
+}
+
+// add starts an episode with its main event.
+func (g *grouper) add(e *Event) *Episode {
+	p := &Episode{Kind: e.Kind, Icon: e.Icon, At: e.At, From: e.At, Until: e.end(),
+		Servers: []raft.NodeID{e.Node}, Events: []*Event{e}}
+	g.insert(p)
+	return p
+}
+
+func (g *grouper) insert(p *Episode) {
+	k := len(g.episodes)
+	for k > 0 && g.episodes[k-1].At > p.At {
+		k--
+	}
+	g.episodes = slices.Insert(g.episodes, k, p)
+}
+
+// take removes the events that match from g.rest, and returns them.
+func (g *grouper) take(matches func(*Event) bool) (taken []*Event) {
+	g.rest = slices.DeleteFunc(g.rest, func(e *Event) bool {
+		if !matches(e) {
+			return false
+		}
+		taken = append(taken, e)
+		return true
+	})
+	return taken
+}
+
+// latest returns the newest episode that matches, or nil.
+func (g *grouper) latest(matches func(*Episode) bool) *Episode {
+	for k := len(g.episodes) - 1; k >= 0; k-- {
+		if matches(g.episodes[k]) {
+			return g.episodes[k]
+		}
+	}
+	return nil
+}
+
+// Concerns reports whether the episode is about a server. A change of leader is about all servers.
+func (p *Episode) Concerns(id raft.NodeID) bool {
+	return p.Kind == Elected || slices.Contains(p.Servers, id) || slices.Contains(p.Peers, id)
+}
+
+func (p *Episode) overlaps(from, until raft.Time) bool {
+	return p.From-margin <= until && from <= p.Until+margin
+}
+
+// attach adds an event that is left over to the episode that surrounds it, or to a plain one.
+func (g *grouper) attach(e *Event) {
+	p := g.latest(func(p *Episode) bool { return p.includes(e) })
+	switch {
+	case p != nil:
+		p.Events = append(p.Events, e)
+	case e.Kind == Behind:
+		p = g.add(e)
+		p.Servers = []raft.NodeID{e.Peer}
+		g.describeCondition(p, "{server} {is} behind the leader.", "")
+	default:
+		g.add(e)
+	}
+}
+
+// includes reports whether an event that is left over belongs to the episode.
+func (p *Episode) includes(e *Event) bool {
+	first := p.Events[0]
+	switch {
+	case e.Kind == Behind: // another episode explains that
+		return p.Kind != Elected && p.Title != "" && slices.Contains(p.Servers, e.Peer) &&
+			p.overlaps(e.At, e.Until)
+	case e.Icon == "doubt" && p.Kind == Started: // that is normal for a server without data
+		return (p.Concerns(e.Peer) || p.Concerns(e.Node)) && e.At >= p.At &&
+			e.At <= p.Until+seriesGap
+	case p.Title == "" && p.Kind != Elected: // another server reports the same
+		return e.Text == first.Text && e.Icon == first.Icon && e.Node != first.Node &&
+			e.Kind != Stopped && e.Icon != "pause" && e.At >= p.At && e.At-p.At < duplicateWindow
+	case e.Kind == "":
+		return p.Kind == Elected && isRepeatable(e.Icon) && p.overlaps(e.At, max(e.At, e.Last))
+	}
+	return e.Kind != Other && p.Concerns(e.Node) && p.overlaps(e.At, e.At)
+}
+
+// IsFault reports whether the episode is a fault or a change that can cause an outage.
+func (p *Episode) IsFault() bool {
+	switch p.Icon {
+	case "kill", "down", "pause", "cut", "config", "transfer", "doubt", "violation":
+		return true
+	}
+	return p.Outage != nil || p.Title != "" && (p.Icon == "late" || p.Kind == Restarted)
+}
+
+// about returns a duration that is known only approximately.
+func about(t raft.Time) string {
+	qualifier, value := assessment.Length{About: max(t, raft.Millisecond)}.Estimate()
+	return qualifier + status.RoundSpan(value)
+}

@@ -1,0 +1,261 @@
+package history
+
+// This file finds the changes of leader, how long each left the cluster without a working leader,
+// and what was observed of the old leader.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+)
+
+// unmeasuredOutage is how far back the cause of a change of leader is searched for, if the length
+// of its outage is not known.
+const unmeasuredOutage = 5 * raft.Second
+
+// maxLateness is how long after the first commit of a term a server must have seen it for its
+// measurements to count. Only this difference depends on the clocks of two servers.
+const maxLateness = raft.Second
+
+// findElections makes one episode for each leader. The winner's event may be missing, for example
+// because that server is down now.
+func (g *grouper) findElections() {
+	var known []*Episode // since the terms last started again
+	for _, e := range slices.Clone(g.rest) {
+		if e.Kind == NewHistory {
+			known = nil
+		}
+		if e.Kind != Elected && e.Kind != Follows && (e.Kind != "" || !e.isElection()) {
+			continue
+		}
+		p := electionOf(known, e)
+		switch {
+		case p == nil:
+			p = g.add(e)
+			p.Kind, p.Icon, p.Term, p.Servers[0] = Elected, "leader", e.Term, e.leader()
+			if len(known) > 0 {
+				p.Peers, p.Outage = known[len(known)-1].Servers, &assessment.Failover{}
+			}
+			known, g.elections = append(known, p), append(g.elections, p)
+		case e.Kind == Follows:
+			p.Events = append(p.Events, e)
+		default:
+			p.Events = slices.Insert(p.Events, 0, e)
+		}
+		g.take(func(other *Event) bool { return other == e })
+	}
+}
+
+func (e *Event) leader() raft.NodeID {
+	if e.Kind == Follows {
+		return e.Peer
+	}
+	return e.Node
+}
+
+// electionOf returns the known election that an event is about, or nil.
+func electionOf(known []*Episode, e *Event) *Episode {
+	for k, p := range slices.Backward(known) {
+		// A poll cannot always find the term. A server wins each term once, unless the cluster has
+		// lost all its data.
+		sameTerm := p.Term == e.Term || k == len(known)-1 && (p.Term == 0 || e.Term == 0)
+		wonBefore := e.Kind != Follows && !e.Polled && p.Events[0].Kind != Follows
+		if p.Servers[0] == e.leader() && sameTerm && !wonBefore {
+			return p
+		}
+	}
+	return nil
+}
+
+// explainElections writes the sentences of each change of leader.
+func (g *grouper) explainElections() {
+	for _, p := range g.elections {
+		first, leader := p.Events[0], p.Servers[0]
+		p.From = p.At - unmeasuredOutage
+		if p.Outage != nil {
+			g.measure(p)
+		}
+		term := ""
+		if p.Term != 0 {
+			term = say.Textf(" in term %d", p.Term)
+		}
+		switch {
+		case first.Kind == "" && !slices.ContainsFunc(p.Events, hasKind):
+			continue // release 0.10 has left no evidence
+		case p.Outage == nil && first.Polled:
+			continue // it may have led for a long time
+		case p.Outage == nil && first.Kind == Follows:
+			p.Title = say.Textf("%v was the leader%s.", leader, term)
+		case p.Outage == nil:
+			p.Title = say.Textf("%v won term %d.", leader, p.Term)
+		case leader == p.Peers[0]:
+			p.Title, p.Text = say.Textf("%v was elected again%s.", leader, term), g.explain(p)
+		default:
+			p.Title = say.Textf("%v took over from %v%s.", leader, p.Peers[0], term)
+			p.Text = g.explain(p)
+		}
+	}
+}
+
+func hasKind(e *Event) bool { return e.Kind != "" }
+
+// measure bounds the time without a working leader. Each server has measured it on its own clock.
+func (g *grouper) measure(p *Episode) {
+	var firstCommit raft.Time
+	for _, e := range p.Events {
+		if e.Until != 0 && (firstCommit == 0 || e.Until < firstCommit) {
+			firstCommit = e.Until
+		}
+	}
+	length := assessment.Length{AtLeast: g.lowerBound(p, firstCommit)}
+	gap := commitGap(p, firstCommit)
+	if gap > 0 {
+		// A follower learns of a commit up to a heartbeat late.
+		length.AtLeast, length.AtMost = min(length.AtLeast, gap), gap+g.Heartbeat
+		if length.AtLeast > 0 && gap-length.AtLeast <= max(gap/5, 2*g.Heartbeat) {
+			length.About = gap
+		}
+	}
+	p.Until = max(p.At, min(firstCommit, g.Now))
+	if longest := max(length.AtLeast, gap); longest > 0 {
+		p.From = min(p.At, firstCommit-longest)
+	}
+	*p.Outage = assessment.Failover{From: p.From, To: p.Until, Length: length}
+}
+
+// commitGap returns the time between the last commit of the old leader and the first of the new
+// one. It returns 0 if no server has measured that, or if the cluster was idle. It takes the
+// longest measurement, because a server that was paused or behind sees an old commit late.
+func commitGap(p *Episode, firstCommit raft.Time) (gap raft.Time) {
+	idle := false
+	for _, e := range p.Events {
+		if late := e.Until - firstCommit; late <= maxLateness && e.SinceCommit-late > gap {
+			gap, idle = e.SinceCommit-late, e.SinceCommit-e.SinceContact > margin
+		}
+	}
+	if idle {
+		return 0
+	}
+	return gap
+}
+
+// lowerBound returns how long there was certainly no working leader, or 0.
+func (g *grouper) lowerBound(p *Episode, firstCommit raft.Time) (bound raft.Time) {
+	var shortest raft.Time
+	var followers, voters int
+	for _, e := range p.Events {
+		// The old leader may have worked for up to a heartbeat after the last contact.
+		late := e.Until - firstCommit
+		atLeast := max(e.SinceContact-late-g.Heartbeat, 0)
+		switch {
+		case e.SinceContact == 0 || late > maxLateness:
+		case e.Node == p.Peers[0] && p.Events[0].Kind == Elected: // only it could have committed
+			bound = atLeast
+		case e.Node != p.Peers[0] && e.Voters > 0:
+			if followers == 0 || atLeast < shortest {
+				shortest = atLeast
+			}
+			followers, voters = followers+1, e.Voters
+		}
+	}
+	// The leader can work on without one of the followers, but not without a majority.
+	if followers > voters/2 {
+		return max(bound, shortest)
+	}
+	return bound
+}
+
+// explain returns what was observed of the old leader, and the length of the outage.
+func (g *grouper) explain(p *Episode) string {
+	old := p.Peers[0]
+	handover := g.lastBefore(p, func(e *Event) bool {
+		return e.Kind == HandsOver && e.Node == old && e.Peer == p.Servers[0]
+	})
+	text := ""
+	if handover != nil {
+		p.Outage.Handover = true
+		text = say.Textf("%v handed over%s.", old, handoverReason(handover.Why))
+	} else {
+		text = g.cause(p)
+	}
+	if qualifier, value := p.Outage.Length.Estimate(); value > 0 {
+		text += " There was no working leader for " + qualifier + status.RoundSpan(value) + "."
+	}
+	return text
+}
+
+// lastBefore returns the last event that matches and has no episode, from the outage before an
+// election. It returns nil if there is none.
+func (g *grouper) lastBefore(p *Episode, matches func(*Event) bool) *Event {
+	for _, e := range slices.Backward(g.rest) {
+		if e.At >= p.From-margin && e.At <= p.At+margin/2 && matches(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+func handoverReason(why string) string {
+	switch why {
+	case raft.WhyAsked.Name():
+		return " on request"
+	case raft.WhyStopping.Name():
+		return " because it was shutting down"
+	case raft.WhyPreferred.Name():
+		return " to a preferred server"
+	case raft.WhySlowDisk.Name():
+		return " because it saved entries much more slowly than a majority"
+	case raft.WhyWaitsForDisk.Name():
+		return " because a write to its disk had not finished"
+	case raft.WhyDiskFull.Name():
+		return " because its disk was full"
+	case raft.WhySaveFailed.Name():
+		return " because its disk had failed"
+	case raft.WhySlowMachine.Name():
+		return " because its state machine was stuck or too slow"
+	}
+	return ""
+}
+
+// causeKinds returns the kinds of episode that can cost a server its leadership, the most telling
+// first.
+func causeKinds() []Kind {
+	return []Kind{Stopped, Paused, Stalled, Restarted, Started, DiskStuck, LinkDown, DiskFull,
+		DiskSlow, LinkSlow}
+}
+
+// cause returns what was observed of the old leader when it stopped working.
+func (g *grouper) cause(p *Episode) string {
+	old := p.Peers[0]
+	for _, kind := range causeKinds() {
+		found := g.latest(func(c *Episode) bool {
+			return c.Kind == kind && c.Servers[0] == old && c.From <= p.At+margin/4 &&
+				c.Until >= p.From-margin/2
+		})
+		if found == nil {
+			continue
+		}
+		if found.Kind == Stalled && found.Events[0].Times == 0 { // the sentence says all about it
+			p.Events = append(p.Events, found.Events...)
+			p.Until = max(p.Until, found.Until)
+			g.episodes = slices.DeleteFunc(g.episodes, func(c *Episode) bool { return c == found })
+		}
+		return found.cause
+	}
+	reported := func(kind Kind) bool {
+		ofOld := func(e *Event) bool { return e.Kind == kind && e.Node == old }
+		return g.lastBefore(p, ofOld) != nil
+	}
+	switch {
+	case reported(LostQuorum):
+		return say.Textf("%v stepped down because it did not hear from a majority.", old)
+	case g.lastBefore(p, func(e *Event) bool { return e.Icon == "cut" }) != nil:
+		return "Links had been cut on purpose."
+	case reported(Silent):
+		return say.Textf("%v had stopped responding.", old)
+	}
+	return "The cause is not known."
+}

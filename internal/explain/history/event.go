@@ -1,0 +1,182 @@
+package history
+
+import (
+	"github.com/raftarium/raftarium/internal/explain/latencytext"
+	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+)
+
+// Event is a human-readable record of an important event. Its JSON form is stored on disk and sent
+// to browsers, so fields may be added but never removed or redefined.
+type Event struct {
+	ID      ID          `json:"id"`
+	At      raft.Time   `json:"at"`             // microseconds since 1970
+	Node    raft.NodeID `json:"node,omitempty"` // the server concerned; 0 for none or several
+	Icon    string      `json:"icon"`           // from world.Icon
+	Text    string      `json:"text"`           // from world.Sentence
+	Section string      `json:"section,omitempty"`
+	Term    raft.Term   `json:"term,omitempty"`
+	// Times counts the occurrences of a repeated event, and is 0 if it occurred once. Last and
+	// LastID are the time and ID of the latest occurrence, except for a condition.
+	Times  int       `json:"times,omitempty"`
+	Last   raft.Time `json:"last,omitempty"`
+	LastID ID        `json:"lastId,omitzero"`
+
+	// Release 0.10 writes none of the following fields. The kinds say which ones they use.
+
+	Kind Kind `json:"kind,omitempty"`
+	// Revision grows whenever the event is amended. The highest revision replaces all others.
+	Revision int `json:"revision,omitempty"`
+	// Polled is set if the event was found by polling, so that it happened some time before At.
+	Polled bool        `json:"polled,omitempty"`
+	Peer   raft.NodeID `json:"peer,omitempty"`
+	Why    string      `json:"why,omitempty"`
+	Index  raft.Index  `json:"index,omitempty"`
+	Bytes  uint64      `json:"bytes,omitempty"`
+	Took   raft.Time   `json:"took,omitempty"` // see observation.Finding
+	// Until is the time of a condition's last evidence, or of the first commit of a new term.
+	Until raft.Time `json:"until,omitempty"`
+	Open  bool      `json:"open,omitempty"` // the server still reports the condition
+	// SinceContact is the time before Until at which the server last knew of a working leader, and
+	// SinceCommit that at which it last saw a commit. They are 0 if it has just started.
+	SinceContact raft.Time `json:"sinceContact,omitempty"`
+	SinceCommit  raft.Time `json:"sinceCommit,omitempty"`
+	Voters       int       `json:"voters,omitempty"` // their number, if this server is one
+
+	version uint64 // value of Ring.version when this event was last modified
+}
+
+// ID is a trace.EventID in compact form: the node's ID, its boot number (which grows with each
+// restart) and the event's sequence number.
+type ID [3]uint64
+
+// IDOf returns the ID of the event that records a trace event.
+func IDOf(id trace.EventID) ID { return ID{uint64(id.Node), uint64(id.Boot), id.N} }
+
+// Kind says what an Event is evidence of. It is empty in the events of release 0.10.
+type Kind string
+
+// The kinds of event.
+const (
+	Elected    Kind = "elected"    // the server has become the leader of Term
+	Follows    Kind = "follows"    // it has learned that Peer leads Term
+	HandsOver  Kind = "handsOver"  // it transfers leadership to Peer; Why is a raft.Reason's name
+	LostQuorum Kind = "lostQuorum" // it steps down as the leader of Term
+	Members    Kind = "members"    // it uses the configuration at Index
+	Started    Kind = "started"    // without saved data
+	Restarted  Kind = "restarted"  // with saved data
+	Stopped    Kind = "stopped"    // Why is that of trace.Crashed, or empty after a shutdown
+	Paused     Kind = "paused"     // by a supervisor
+	Silent     Kind = "silent"     // it does not respond to the observer
+	Installed  Kind = "installed"  // a snapshot of Bytes
+	NewHistory Kind = "newHistory" // see trace.NewHistory
+	Detail     Kind = "detail"     // it is a part of any episode that surrounds it
+	Other      Kind = "other"      // it is an episode by itself
+
+	// The conditions have the fields of an observation.Finding, and last from At to Until.
+	Stalled   = Kind(observation.Stalled)
+	DiskStuck = Kind(observation.DiskStuck)
+	DiskFull  = Kind(observation.DiskFull)
+	DiskSlow  = Kind(observation.DiskSlow)
+	LinkDown  = Kind(observation.LinkDown)
+	LinkSlow  = Kind(observation.LinkSlow)
+	Behind    = Kind(observation.Behind)
+)
+
+// isElection reports whether an event shows which server led a term.
+func (e *Event) isElection() bool { return e.Icon == "leader" || e.Kind == Follows }
+
+// eventOf returns the record of a trace event, or nil if it is not important. at is its wall-clock
+// time, and before is the cluster's state just before it.
+func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
+	kind := kindOf(ev)
+	if kind == "" {
+		return nil
+	}
+	if ev.Body.Kind() == trace.KindLinkSet {
+		before = nil // a single server's state does not track links
+	}
+	icon := world.IconIn(ev, before)
+	if icon == "" {
+		return nil
+	}
+	e := &Event{ID: IDOf(ev.ID), At: at, Node: world.Subject(ev), Icon: icon, Kind: kind,
+		Polled: ev.How == trace.Sampled}
+	e.Text, e.Section = world.Sentence(ev, before)
+	e.Text = latencytext.WithoutCause(ev, e.Text)
+	switch body := ev.Body.(type) {
+	case trace.Decided:
+		n := &body.Note
+		e.Term, e.Peer, e.Index, e.Bytes = n.Term, n.Peer, n.Index, n.Size
+		if kind == HandsOver && n.Why != raft.WhyNone {
+			e.Why = n.Why.Name()
+		}
+	case trace.Crashed:
+		e.Why = body.Why
+	case trace.Silent:
+		if icon != "down" { // the fault is on the observer's side
+			e.Kind = Other
+		}
+	}
+	return e
+}
+
+// kindOf returns the kind of a trace event, or "" for a routine one. It runs for every event.
+func kindOf(ev *trace.Event) Kind {
+	switch body := ev.Body.(type) {
+	case trace.Decided:
+		return kindOfNote(&body.Note, ev.How == trace.Sampled)
+	case trace.Started:
+		if body.Restart {
+			return Restarted
+		}
+		return Started
+	case trace.Stopped, trace.Crashed:
+		return Stopped
+	case trace.Paused:
+		return Paused
+	case trace.Silent:
+		return Silent
+	case trace.NewHistory:
+		return NewHistory
+	case trace.DiskSet:
+		return Detail
+	case trace.Resumed, trace.SaveFailed, trace.ClockSet, trace.LinkSet, trace.Violation,
+		trace.Measured:
+		return Other
+	}
+	return ""
+}
+
+func kindOfNote(n *raft.Note, polled bool) Kind {
+	switch n.Kind {
+	case raft.NoteBecameLeader:
+		return Elected
+	case raft.NoteBecameFollower, raft.NoteBecameLearner:
+		if n.Peer != 0 && !polled { // a poll can pair a new term with the old leader
+			return Follows
+		}
+		return Detail
+	case raft.NoteTransferBegun:
+		return HandsOver
+	case raft.NoteQuorumLost:
+		return LostQuorum
+	case raft.NoteConfigured:
+		if n.Why == raft.WhySnapshotHolds || n.Why == raft.WhyLogConflict {
+			return Detail
+		}
+		return Members
+	case raft.NoteSnapshotInstalled:
+		if !polled { // a poll cannot tell that from a compaction
+			return Installed
+		}
+	case raft.NoteBecamePreCand, raft.NoteBecameCandidate, raft.NoteTransferEnded:
+		return Detail
+	case raft.NoteStopped, raft.NoteChangeRefused, raft.NoteDoubtful, raft.NoteTrusted,
+		raft.NoteForgot, raft.NoteMemberForgot:
+		return Other
+	}
+	return ""
+}

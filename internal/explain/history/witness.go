@@ -1,0 +1,163 @@
+package history
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// seriesGap is the longest time between two occurrences that are merged into one event or episode.
+const seriesGap = 60 * raft.Second
+
+// Witness adds a server's own measurements to its Ring. It must see all of the server's events,
+// which a hub does not. It is not safe for concurrent use.
+type Witness struct {
+	Ring *Ring
+
+	term        raft.Term // the server's current term
+	workingTerm raft.Term // the last term in which it has seen an entry of that term commit
+	// commitAt is when it last saw a commit, and contactAt when it last knew that the leader of
+	// workingTerm was working.
+	commitAt, contactAt raft.Time
+	idleLeader          bool // it leads workingTerm, and has no uncommitted entries
+
+	conditions []*condition // the latest one of each kind and peer
+}
+
+// Observe measures failovers. Call it with each of the server's events, after Ring.Observe. self is
+// the server's state after the event.
+//
+// A leader counts as working while it commits, or has nothing to commit. Heartbeats alone are not
+// enough, because a leader that receives no responses keeps sending them until it steps down.
+func (w *Witness) Observe(ev *trace.Event, note *raft.Note, self *trace.NodeState) {
+	w.term = self.Term
+	idle := self.Term == w.workingTerm && self.Commit == self.Log.Last().Index
+	switch {
+	case note.Kind == raft.NoteCommitAdvanced && note.LogTerm == self.Term:
+		if self.Term != w.workingTerm {
+			w.recordFailover(ev.At, self)
+		}
+		w.workingTerm, w.commitAt, w.contactAt = self.Term, ev.At, ev.At
+		idle = self.Commit == self.Log.Last().Index
+	case w.idleLeader,
+		idle && note.Kind == raft.NoteDeadlineSet && note.Why == raft.WhyHeardLeader,
+		idle && note.Kind == raft.NoteUnquiesced: // a quiescent group has no heartbeats
+		w.contactAt = ev.At
+	}
+	w.idleLeader = idle && self.Role == raft.Leader
+}
+
+// recordFailover adds the measurements to the event in which the server learned of its leader.
+func (w *Witness) recordFailover(now raft.Time, self *trace.NodeState) {
+	e, ok := w.Ring.lastElectionOf(self.ID)
+	if !ok || e.Term != self.Term || e.ID[1] != uint64(self.Boot) {
+		return
+	}
+	e.Until = now
+	if w.workingTerm != 0 {
+		e.SinceContact, e.SinceCommit = now-w.contactAt, now-w.commitAt
+	}
+	// With joint consensus, the number of voters does not determine a majority.
+	if conf := self.Configuration(); slices.Contains(conf.Voters, self.ID) && !conf.Joint() {
+		e.Voters = len(conf.Voters)
+	}
+	w.Ring.revise(&e)
+}
+
+// condition is the event for a finding. It also covers earlier occurrences in the same term, so
+// that a condition that flaps does not fill the ring.
+type condition struct {
+	Event
+	term      raft.Term // in which the first occurrence began
+	writtenAt raft.Time
+	// These describe the earlier occurrences.
+	earlierTimes int
+	earlierTook  raft.Time
+}
+
+// Report records the findings of a report, and closes the conditions that it no longer has. id is
+// that of the server's newest event.
+func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation.Finding,
+	settling bool) {
+	for i := range findings {
+		f := &findings[i]
+		k := slices.IndexFunc(w.conditions, func(c *condition) bool { return c.matches(f) })
+		if k < 0 {
+			k, w.conditions = len(w.conditions), append(w.conditions, &condition{})
+		}
+		c := w.conditions[k]
+		c.Kind, c.Peer = Kind(f.Kind), f.Peer
+		switch {
+		case c.Open:
+		case settling && f.Peer != 0:
+			continue // the server itself may be the reason
+		case c.At != 0 && c.term == w.term && now-f.Age-c.Until <= seriesGap:
+			c.earlierTimes, c.earlierTook, c.writtenAt = max(c.Times, 1), c.Took, 0
+		default:
+			*c = condition{term: w.term, Event: Event{ID: IDOf(id), Node: id.Node, Kind: c.Kind,
+				Peer: c.Peer}}
+		}
+		c.update(now, f)
+		// Each revision is saved and streamed, so they get rarer as a condition lasts.
+		if now-c.writtenAt >= max(raft.Second, (now-c.At)/10) {
+			w.write(c, now)
+		}
+	}
+	for _, c := range w.conditions {
+		if c.Open && !slices.ContainsFunc(findings, func(f observation.Finding) bool {
+			return c.matches(&f)
+		}) {
+			c.Open = false
+			w.write(c, now)
+		}
+	}
+}
+
+func (c *condition) matches(f *observation.Finding) bool {
+	return c.Kind == Kind(f.Kind) && c.Peer == f.Peer
+}
+
+func (c *condition) update(now raft.Time, f *observation.Finding) {
+	// The start of the first finding is kept, except that stalls can become insignificant.
+	if c.At == 0 || c.Kind == Stalled && c.earlierTimes == 0 {
+		c.At = now - f.Age
+	}
+	c.Open, c.Until, c.Took = true, now-f.Age+f.Length, max(c.earlierTook, f.Took)
+	if c.Kind == Stalled {
+		c.Took = c.earlierTook + f.Took
+	}
+	// A process that is killed first closes its connections, and then refuses them.
+	if c.Why == "" || c.Why == observation.Closed {
+		const maxWhy = 200
+		c.Why = f.Why[:min(len(f.Why), maxWhy)]
+	}
+	c.Times = c.earlierTimes + max(int(f.Count), 1)
+	if c.Times == 1 {
+		c.Times = 0
+	}
+}
+
+func (w *Witness) write(c *condition, now raft.Time) {
+	c.writtenAt = now
+	switch c.Kind {
+	case Stalled:
+		c.Icon, c.Text = "pause", "did not run for "+about(c.Took)
+	case DiskStuck:
+		c.Icon, c.Text = "late", "waits for a write to its disk"
+	case DiskFull:
+		c.Icon, c.Text = "down", "has no disk space for new entries"
+	case DiskSlow:
+		c.Icon, c.Text = "late", "measures fsyncs of "+about(c.Took)
+	case LinkDown:
+		c.Icon, c.Text = "down", say.Textf("cannot connect to %v: %s", c.Peer, c.Why)
+	case LinkSlow:
+		c.Icon = "late"
+		c.Text = say.Textf("measures round trips to %v of %s", c.Peer, about(c.Took))
+	case Behind:
+		c.Icon, c.Text = "late", say.Textf("finds that %v lacks committed entries", c.Peer)
+	}
+	w.Ring.revise(&c.Event)
+}

@@ -1,0 +1,81 @@
+package observation
+
+import "github.com/raftarium/raftarium/raft"
+
+// FindingKind says what a Finding is about. The values are stored in the event history.
+type FindingKind string
+
+// The kinds of finding. The last three are about a peer.
+const (
+	Stalled   FindingKind = "stall"
+	DiskStuck FindingKind = "diskStuck"
+	DiskFull  FindingKind = "diskFull"
+	DiskSlow  FindingKind = "diskSlow"
+	LinkDown  FindingKind = "linkDown"
+	LinkSlow  FindingKind = "linkSlow"
+	Behind    FindingKind = "behind"
+)
+
+// Finding is one problem in a Report, with the exact times that the report rounds or omits.
+type Finding struct {
+	Kind FindingKind
+	Peer raft.NodeID
+	// The first evidence is Age old, and the last is Length newer than the first.
+	Age, Length raft.Time
+	// Took is the total of the stalls, or the mean of the slow fsyncs or round trips.
+	Took  raft.Time
+	Count int64  // of the stalls
+	Why   string // see Link.Why
+}
+
+// Findings returns the problems in the report that Report has just returned.
+func (g *Group) Findings(now raft.Time, r *Report) (findings []Finding) {
+	add := func(reported bool, from, to raft.Time, f Finding) {
+		if reported {
+			f.Age, f.Length = now-from, to-from
+			findings = append(findings, f)
+		}
+	}
+	stalls := g.Process.stalls.series.significant()
+	add(r.Stalls.Count > 0, stalls.from, stalls.to,
+		Finding{Kind: Stalled, Took: stalls.total, Count: stalls.count})
+	add(r.StuckFor > 0, g.writingSince, now, Finding{Kind: DiskStuck})
+	add(r.FullFor > 0, g.fullSince, now, Finding{Kind: DiskFull})
+	add(r.Fsync.Took > 0, g.fsync.since, g.fsync.lastSlow,
+		Finding{Kind: DiskSlow, Took: g.fsync.mean()})
+	for i, l := range g.Process.links {
+		reported := &r.Links[i]
+		add(reported.Why != "", l.downSince, now, Finding{Kind: LinkDown, Peer: l.Peer, Why: l.Why})
+		add(reported.RoundTrip.Took > 0, l.roundTrip.since, l.roundTrip.lastSlow,
+			Finding{Kind: LinkSlow, Peer: l.Peer, Took: l.roundTrip.mean()})
+		add(reported.BehindFor > 0, g.leadership.behindSince[l.Peer], now,
+			Finding{Kind: Behind, Peer: l.Peer})
+	}
+	return findings
+}
+
+// stallSeries sums up all stalls of one report, including those that have left its window.
+type stallSeries struct {
+	stall   // from the start of the first to the end of the last
+	longest stall
+	total   raft.Time
+	count   int64
+}
+
+func (s *stallSeries) add(one stall) {
+	if s.count == 0 {
+		s.from = one.from
+	}
+	if one.length() > s.longest.length() {
+		s.longest = one
+	}
+	s.to, s.total, s.count = one.to, s.total+one.length(), s.count+1
+}
+
+// significant returns the series, or only its longest stall if the others add at most a tenth.
+func (s *stallSeries) significant() stallSeries {
+	if longest := s.longest.length(); s.total-longest <= longest/10 {
+		return stallSeries{stall: s.longest, total: longest, count: 1}
+	}
+	return *s
+}

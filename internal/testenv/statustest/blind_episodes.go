@@ -1,0 +1,137 @@
+package statustest
+
+// This file checks the episodes that a viewer derives from the servers' histories when it connects
+// only after the faults.
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// commitSpan holds the times of the first and the last commit by the leader of a term.
+type commitSpan struct {
+	term        raft.Term
+	leader      raft.NodeID
+	first, last raft.Time
+}
+
+// recordCommit updates v.commits with one of the simulation's events.
+func (v *hubView) recordCommit(ev *trace.Event) {
+	d, ok := ev.Body.(trace.Decided)
+	if ok && d.Note.Kind == raft.NoteBecameLeader {
+		v.ledTerm = max(v.ledTerm, d.Note.Term)
+	}
+	// A leader that has been replaced is not working, even if it still receives old responses.
+	if !ok || d.Note.Kind != raft.NoteCommitAdvanced || d.Note.Why != raft.WhyQuorumSaved ||
+		d.Note.LogTerm < v.ledTerm && v.committed(d.Note.LogTerm) >= 0 {
+		return
+	}
+	k := v.committed(d.Note.LogTerm)
+	if k < 0 {
+		k = len(v.commits)
+		v.commits = append(v.commits, commitSpan{d.Note.LogTerm, ev.ID.Node, ev.At, ev.At})
+	}
+	v.commits[k].last = ev.At
+}
+
+// committed returns the index of a term in v.commits, or -1.
+func (v *hubView) committed(term raft.Term) int {
+	return slices.IndexFunc(v.commits, func(s commitSpan) bool { return s.term == term })
+}
+
+// Episodes returns the episodes of a viewer that connects now. It gets the histories of the servers
+// that the hub can reach.
+func (r *BlindRun) Episodes() []*history.Episode {
+	v, merged := r.view, history.Ring{Capacity: history.ClusterCapacity}
+	for _, m := range v.monitors[1:] {
+		if v.runs(m.id) && v.delivers(v.hub, m.id) {
+			events, _ := m.past.Since(0)
+			merged.Merge(events, 0)
+		}
+	}
+	events, _ := merged.Since(0)
+	return history.Episodes(events, history.Viewpoint{Now: v.reached, State: &v.seen,
+		Heartbeat: r.Cluster.Config().Raft.Heartbeat})
+}
+
+// CheckEpisode returns an error if an episode states something false.
+func (r *BlindRun) CheckEpisode(p *history.Episode) error {
+	err := r.checkBlame(p)
+	if p.Outage != nil {
+		err = errors.Join(err, r.checkLength(p))
+	}
+	if err != nil {
+		return fmt.Errorf("%q at %d µs: %w", p.Title+" "+p.Text, p.At, err)
+	}
+	return nil
+}
+
+// checkBlame checks that a server has a fault of the kind that an episode attributes to it.
+func (r *BlindRun) checkBlame(p *history.Episode) error {
+	id, causes := p.Servers[0], []outsideFaultKind(nil)
+	switch {
+	case p.Kind == history.Elected && strings.Contains(p.Text, "did not run"):
+		id, causes = p.Peers[0], []outsideFaultKind{frozen, pausedOnce, throttled}
+	case p.Kind == history.Stalled:
+		causes = []outsideFaultKind{frozen, pausedOnce, throttled}
+	case p.Kind == history.Restarted:
+		causes = []outsideFaultKind{killed, shutDown, crashLoop, restarted, slowReturn}
+	case p.Kind == history.DiskSlow, p.Kind == history.DiskStuck, p.Kind == history.DiskFull:
+		causes = diskFaults
+	default:
+		return nil
+	}
+	if !slices.ContainsFunc(r.faults, func(f outsideFault) bool {
+		return f.server == id && slices.Contains(causes, f.kind)
+	}) {
+		return fmt.Errorf("%v has no such fault", id)
+	}
+	return nil
+}
+
+// checkLength checks both bounds of the time without a working leader.
+func (r *BlindRun) checkLength(p *history.Episode) error {
+	length := p.Outage.Length
+	k := r.view.committed(p.Term)
+	if k <= 0 {
+		if length.AtLeast > 0 || length.AtMost > 0 {
+			return errors.New("it has a length, but did not commit after an earlier leader")
+		}
+		return nil
+	}
+	// The old leader worked at least until its last commit, and until the faults began.
+	previous, span := r.view.commits[k-1], r.view.commits[k]
+	gap := span.first - max(previous.last, faultsBegin)
+	heartbeat := r.Cluster.Config().Raft.Heartbeat
+	// No server can know what happens during the time that a message takes.
+	delay := r.Cluster.Config().Link.Delay + r.Cluster.Config().Link.Jitter
+	for _, f := range r.faults {
+		delay += f.delayOfMessages()
+	}
+	switch {
+	case span.leader != p.Servers[0]:
+		return fmt.Errorf("%v led that term", span.leader)
+	case length.AtLeast > gap+delay:
+		return fmt.Errorf("the lower bound of %+v is above %d µs", length, gap)
+	case length.AtMost != 0 && length.AtMost < gap-delay:
+		return fmt.Errorf("the upper bound of %+v is below %d µs", length, gap)
+	case length.About > 0 &&
+		max(length.About-gap, gap-length.About) > max(length.About/5, 2*heartbeat)+delay:
+		return fmt.Errorf("%+v is not about %d µs", length, gap)
+	}
+	return nil
+}
+
+// delayOfMessages returns how much a fault can delay a message.
+func (f *outsideFault) delayOfMessages() raft.Time {
+	if slices.Contains([]outsideFaultKind{slowLink, distant, slowReturn, lossyLink}, f.kind) {
+		return f.delay
+	}
+	return 0
+}

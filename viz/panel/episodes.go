@@ -1,0 +1,244 @@
+package panel
+
+// For a live cluster and its recordings, the event list has one row for each episode of package
+// history. traffic.go adds the rows about requests.
+
+import (
+	"slices"
+	"sort"
+	"strconv"
+
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/text/servernames"
+	"github.com/raftarium/raftarium/internal/text/wordlist"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+const (
+	maxEpisodeRows = 300
+	// noEvent is the value of Row.K for a row whose event is not in the timeline.
+	noEvent = ^uint64(0)
+)
+
+// EpisodeRow is a row of a live cluster's event list.
+type EpisodeRow struct {
+	Row
+	// Key is set if the row can be opened; see Book.AppendEpisode.
+	Key     string
+	Title   string    // a sentence that precedes Text
+	Episode bool      // it is one, and not a row about requests
+	Fault   bool      // see history.Episode.IsFault
+	Replay  raft.Time // the ReplayOffer.End of its replay, or 0
+}
+
+// ReplayOffer is an election or a snapshot install whose messages are in the timeline.
+type ReplayOffer struct {
+	Election   bool
+	Node       raft.NodeID
+	Start, End raft.Time
+}
+
+// chronicle holds the event history of a live cluster, and the episodes derived from it.
+type chronicle struct {
+	ring history.Ring
+	// received is set once the source has sent its own history. Until then, and in a recording of
+	// release 0.10, the history is derived from the events.
+	received bool
+
+	// These are valid for the given version of the ring and position in the timeline.
+	version    uint64
+	second     raft.Time
+	next, last raft.Time // the times of the events around the position
+	episodes   []*history.Episode
+	rows       []EpisodeRow // one for each episode
+	failovers  []assessment.Failover
+}
+
+func (c *chronicle) observe(ev *trace.Event, epoch raft.Time, before *trace.State) {
+	if e, ok := history.FromTrace(ev); ok {
+		c.received = true
+		c.ring.Merge([]history.Event{e}, 0)
+	} else if !c.received && ev.At > 0 { // up to release 0.8, a replayed event has the time 0
+		c.ring.Observe(ev, epoch+ev.At, before)
+	}
+}
+
+// History returns all events of a live cluster's history.
+func (b *Book) History() []history.Event {
+	events, _ := b.chronicle.ring.Since(0)
+	return events
+}
+
+// Failovers returns a live cluster's changes of leader up to a moment, whose state is given.
+func (b *Book) Failovers(now raft.Time, s *trace.State) []assessment.Failover {
+	b.updateEpisodes(now, s)
+	return b.chronicle.failovers
+}
+
+// updateEpisodes derives the episodes again if they may have changed, and at least once a second.
+func (b *Book) updateEpisodes(now raft.Time, s *trace.State) {
+	c, epoch := &b.chronicle, raft.Time(b.header.Epoch)
+	if changed, _ := c.ring.Since(c.version); epoch == 0 ||
+		changed == nil && now/raft.Second == c.second && c.last <= now && now < c.next {
+		return
+	}
+	events, version := c.ring.Since(0)
+	c.version, c.second, c.last, c.next = version, now/raft.Second, 0, now+raft.Second
+	for i := range events {
+		if at := events[i].At - epoch; at <= now {
+			c.last = at
+		} else {
+			c.next = min(c.next, at)
+		}
+	}
+	c.episodes = history.Episodes(events,
+		history.Viewpoint{Now: epoch + now, State: s, Heartbeat: b.header.Heartbeat})
+	c.rows, c.failovers = c.rows[:0], c.failovers[:0]
+	for _, p := range c.episodes {
+		c.rows = append(c.rows, b.episodeRow(p))
+		if p.Outage != nil {
+			f := *p.Outage
+			f.From, f.To = f.From-epoch, f.To-epoch
+			c.failovers = append(c.failovers, f)
+		}
+	}
+}
+
+func (b *Book) episodeRow(p *history.Episode) EpisodeRow {
+	row := EpisodeRow{Title: p.Title, Episode: true, Fault: p.IsFault()}
+	first := p.Events[0]
+	if p.Title != "" {
+		row.Row = Row{K: noEvent, At: p.At - raft.Time(b.header.Epoch), Icon: p.Icon, Text: p.Text}
+	} else {
+		row.Row = b.historyRow(first)
+		var also []raft.NodeID
+		for _, e := range p.Events[1:] {
+			if e.Node != first.Node && e.Text == first.Text && !slices.Contains(also, e.Node) {
+				also = append(also, e.Node)
+			} else if e.Node == first.Node && p.Kind == history.Stopped {
+				row.Times = max(row.Times, 1) + 1
+			}
+		}
+		row.Also = wordlist.Servers(also)
+	}
+	if p.Title != "" || row.Times > 1 && p.Kind == history.Stopped {
+		row.Key = string(p.Kind) + strconv.Itoa(int(p.Servers[0])) + "@" +
+			strconv.FormatInt(int64(p.At), 10)
+	}
+	return row
+}
+
+// historyRow returns the row of one event of the history. It is the book's own row, if it has one.
+func (b *Book) historyRow(e *history.Event) Row {
+	at := e.At - raft.Time(b.header.Epoch)
+	row := Row{K: noEvent, At: at, Icon: e.Icon, Node: e.Node, Name: name(&b.header, e.Node),
+		Text: e.Text, Section: e.Section, id: e.ID}
+	if e.Last != 0 {
+		row.Times = e.Times
+	}
+	for _, own := range b.between(at-raft.Second, at+2*raft.Second) {
+		if own.id == e.ID {
+			row.K = own.K
+		}
+	}
+	return row
+}
+
+// between returns the rows from one time to another.
+func (b *Book) between(from, to raft.Time) []Row {
+	first := sort.Search(len(b.rows), func(i int) bool { return b.rows[i].At >= from })
+	end := sort.Search(len(b.rows), func(i int) bool { return b.rows[i].At > to })
+	return b.rows[first:max(first, end)]
+}
+
+// buildEpisodes lists the episodes and the requests up to the playback position.
+func (e *Events) buildEpisodes(in *Input) {
+	b := in.Book
+	b.updateEpisodes(in.Clock.At, in.State)
+	c := &b.chronicle
+	for i := max(len(c.rows)-maxEpisodeRows, 0); i < len(c.rows); i++ {
+		row := c.rows[i]
+		row.Replay = replayOf(c.episodes[i], row.At, in.Replays)
+		if classOf(row.Icon)&in.Hidden == 0 {
+			e.Episodes = append(e.Episodes, row)
+		}
+	}
+	e.Reach = in.Clock.Start
+	if len(c.rows) > 0 {
+		e.Reach = min(e.Reach, c.rows[max(len(c.rows)-maxEpisodeRows, 0)].At)
+	}
+	for _, row := range b.trafficRows(in) {
+		if !slices.ContainsFunc(e.Episodes, func(o EpisodeRow) bool {
+			return o.K == row.K && row.K != noEvent
+		}) {
+			k := sort.Search(len(e.Episodes), func(i int) bool { return e.Episodes[i].At > row.At })
+			e.Episodes = slices.Insert(e.Episodes, k, row)
+		}
+	}
+}
+
+// replayOf returns the end of the replay that shows an episode, or 0 if there is none.
+func replayOf(p *history.Episode, at raft.Time, offers []ReplayOffer) raft.Time {
+	const tolerance = 100 * raft.Millisecond // for the correction of the server's clock
+	for _, o := range offers {
+		matches := o.Election && p.Kind == history.Elected && at >= o.End-tolerance ||
+			!o.Election && p.Kind == history.Installed && at >= o.Start-tolerance
+		if matches && o.Node == p.Servers[0] && at <= o.End+tolerance {
+			return o.End
+		}
+	}
+	return 0
+}
+
+// AppendEpisode appends the events of the row with a key as JSON, oldest first. k is the playback
+// position.
+func (b *Book) AppendEpisode(dst []byte, key string, k uint64) []byte {
+	w := &writer{b: dst, names: servernames.Of(&b.header)}
+	w.open('{')
+	writeRows(w, b.eventsOf(key, k))
+	w.close('}')
+	return w.b
+}
+
+func (b *Book) eventsOf(key string, k uint64) (rows []Row) {
+	if key == foldKey {
+		return b.foldedRows(k)
+	}
+	i := slices.IndexFunc(b.chronicle.rows, func(r EpisodeRow) bool { return r.Key == key })
+	if i < 0 {
+		return nil
+	}
+	p, epoch := b.chronicle.episodes[i], raft.Time(b.header.Epoch)
+	// The history lacks the votes, and the steps of a repair or of a change of members.
+	for _, r := range b.between(p.From-epoch, p.Until-epoch) {
+		if !r.traffic && r.K < k && p.Concerns(r.Node) && len(rows) < rowsShown {
+			rows = append(rows, r.after(k))
+		}
+	}
+	for _, e := range p.Events {
+		if !slices.ContainsFunc(rows, func(r Row) bool { return r.id == e.ID && r.K != noEvent }) {
+			row := b.historyRow(e)
+			at := sort.Search(len(rows), func(i int) bool { return rows[i].At > row.At })
+			rows = slices.Insert(rows, at, row)
+		}
+	}
+	return rows
+}
+
+func (e *Events) writeEpisodes(w *writer) {
+	numberAt(w, "reach", e.Reach)
+	w.list("episodes")
+	for i := range e.Episodes {
+		r := &e.Episodes[i]
+		w.open('{')
+		r.writeFields(w)
+		writeStrings(w, "key", r.Key, "title", r.Title)
+		w.boolAt("episode", r.Episode)
+		w.boolAt("fault", r.Fault)
+		numberAt(w, "replay", r.Replay)
+		w.close('}')
+	}
+	w.close(']')
+}

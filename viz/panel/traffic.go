@@ -1,0 +1,123 @@
+package panel
+
+// This file keeps the requests of a busy live cluster from burying its episodes.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+const (
+	// A cluster is busy if it has more than busyRows rows about requests within busyWindow. That is
+	// about 1.5 requests a second.
+	busyRows   = 36
+	busyWindow = 10 * raft.Second
+	// recentWindow is how long every row is listed when the playback position is in the past.
+	recentWindow = 2 * raft.Second
+	// foldKey is the key of the row into which requests are folded.
+	foldKey = "traffic"
+)
+
+// traffic counts the commits of a live cluster.
+type traffic struct {
+	begun       bool      // a request has been seen
+	since       raft.Time // its time
+	commit      raft.Index
+	hasRequests bool // since the last election
+}
+
+// classify marks the rows about requests. The commit of a new leader's empty entry is not one.
+func (t *traffic) classify(r *Row, ev *trace.Event, before *trace.State) {
+	switch {
+	case ev.Body.Kind() == trace.KindNewHistory:
+		*t = traffic{}
+	case r.Icon == "leader":
+		t.hasRequests = false
+	case r.Icon == "client":
+		r.traffic, t.hasRequests = true, true
+	case r.Icon == "commit":
+		r.traffic = t.hasRequests
+		if n := before.Node(r.Node); r.traffic && !t.begun && n != nil {
+			t.begun, t.since, t.commit = true, r.At, n.Commit
+		}
+	}
+}
+
+// isFoldable reports whether a row is about the request of another client.
+func (r *Row) isFoldable() bool { return r.traffic && !r.own }
+
+// quietFrom returns the index of the first row whose request is listed by itself, among the first
+// end rows.
+func (b *Book) quietFrom(end int) int {
+	var found []int // the indexes of foldable rows, newest first
+	for i := end - 1; i >= 0 && len(found) < rowsShown+busyRows; i-- {
+		if !b.rows[i].isFoldable() {
+			continue
+		}
+		found = append(found, i)
+		if n := len(found) - 1 - busyRows; n >= 0 && b.rows[found[n]].At-b.rows[i].At < busyWindow {
+			return found[n] + 1
+		}
+	}
+	if len(found) > rowsShown {
+		return found[rowsShown] + 1
+	}
+	return 0
+}
+
+// trafficRows returns the visitor's requests, the latest requests of a quiet cluster, and one row
+// for all others. In the past, such as in a replay, it also returns what has just happened.
+func (b *Book) trafficRows(in *Input) (rows []EpisodeRow) {
+	end := b.find(in.Ordinal)
+	quiet := b.quietFrom(end)
+	for i := end - 1; i >= 0 && len(rows) < 2*rowsShown; i-- {
+		r := &b.rows[i]
+		recent := !in.Clock.Live && !r.traffic && in.Clock.At-r.At < recentWindow
+		if (r.own || r.traffic && i >= quiet || recent) && classOf(r.Icon)&in.Hidden == 0 {
+			rows = append(rows, EpisodeRow{Row: r.after(in.Ordinal)})
+		}
+	}
+	if folded := b.foldedRows(in.Ordinal); len(folded) > 0 {
+		rows = append(rows, b.fold(folded))
+	}
+	slices.Reverse(rows)
+	return rows
+}
+
+// foldedRows returns the newest of the rows that are folded at the playback position k.
+func (b *Book) foldedRows(k uint64) (rows []Row) {
+	for i := b.quietFrom(b.find(k)) - 1; i >= 0 && len(rows) < rowsShown; i-- {
+		if b.rows[i].isFoldable() {
+			rows = append(rows, b.rows[i].after(k))
+		}
+	}
+	slices.Reverse(rows)
+	return rows
+}
+
+func (b *Book) fold(rows []Row) EpisodeRow {
+	t := &b.traffic
+	row := Row{K: noEvent, At: rows[len(rows)-1].At, Icon: "client",
+		Text: "Requests of other clients"}
+	for _, r := range rows {
+		if r.Icon == "commit" && t.begun && r.Last > t.commit+1 && r.At >= t.since+raft.Second {
+			span := r.At - t.since + raft.Second/2
+			row.Icon, row.Text = "commit", say.Textf("%d entries committed in %s",
+				r.Last-t.commit, status.RoundSpan(span-span%raft.Second))
+		}
+	}
+	return EpisodeRow{Row: row, Key: foldKey}
+}
+
+// dropTraffic removes the requests of other clients from the older half of the book, so that the
+// other rows last longer. It reports whether that has freed enough.
+func (b *Book) dropTraffic() bool {
+	half := b.rows[len(b.rows)/2]
+	b.rows = slices.DeleteFunc(b.rows, func(r Row) bool { return r.K < half.K && r.isFoldable() })
+	b.completeFrom = half.At
+	return len(b.rows) <= rowLimit*3/4
+}
