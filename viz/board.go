@@ -134,7 +134,7 @@ func (g *Game) fill(in *panel.Input) {
 	if !p.Ready() {
 		return
 	}
-	in.Clock.Replay, in.Replays = replayView(p), replayOffers(p)
+	in.Clock.Replay, in.CanReplay = replayView(p), p.CanReplay
 	in.Header = p.Header()
 	in.Header.URI = g.uri
 	in.State, in.Bodies, in.Ordinal = p.State(), p.Bodies(), p.Ordinal()

@@ -21,12 +21,3 @@ func replayView(p *player.Player) *panel.Replay {
 	}
 	return view
 }
-
-// replayOffers returns the replays that the rows of the event list can offer.
-func replayOffers(p *player.Player) (offers []panel.ReplayOffer) {
-	for _, e := range p.Replayable() {
-		offers = append(offers, panel.ReplayOffer{Election: e.Kind == player.EpisodeElection,
-			Node: e.Node, Start: e.Start, End: e.End})
-	}
-	return offers
-}

@@ -68,7 +68,7 @@ interface PanelView {
 			key: string;
 			node: string;
 			nodeId: number;
-			replay: number;
+			replay: boolean;
 			section: string;
 			text: string;
 			times?: number;

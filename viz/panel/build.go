@@ -46,7 +46,8 @@ type Input struct {
 	Assessment *assessment.Assessment
 	// Outages are those of the whole run.
 	Outages []assessment.Period
-	Replays []ReplayOffer
+	// CanReplay is player.Player.CanReplay, or nil.
+	CanReplay func(term raft.Term, at raft.Time) bool
 }
 
 // Place is where a node stands in the picture, in device pixels.

@@ -27,17 +27,10 @@ type EpisodeRow struct {
 	Row
 	// Key is set if the row can be opened; see Book.AppendEpisode.
 	Key     string
-	Title   string    // a sentence that precedes Text
-	Episode bool      // it is one, and not a row about requests
-	Fault   bool      // see history.Episode.IsFault
-	Replay  raft.Time // the ReplayOffer.End of its replay, or 0
-}
-
-// ReplayOffer is an election or a snapshot install whose messages are in the timeline.
-type ReplayOffer struct {
-	Election   bool
-	Node       raft.NodeID
-	Start, End raft.Time
+	Title   string // a sentence that precedes Text
+	Episode bool   // it is one, and not a row about requests
+	Fault   bool   // see history.Episode.IsFault
+	Replay  bool   // it is an election whose messages are in the timeline
 }
 
 // chronicle holds the event history of a live cluster, and the episodes derived from it.
@@ -136,7 +129,7 @@ func (b *Book) historyRow(e *history.Event) Row {
 	row := Row{K: noEvent, At: at, Icon: e.Icon, Node: e.Node, Name: name(&b.header, e.Node),
 		Text: e.Text, Section: e.Section, id: e.ID}
 	if e.Last != 0 {
-		row.Times = e.Times
+		row.Times = int(e.Times)
 	}
 	for _, own := range b.between(at-raft.Second, at+2*raft.Second) {
 		if own.id == e.ID {
@@ -160,7 +153,8 @@ func (e *Events) buildEpisodes(in *Input) {
 	c := &b.chronicle
 	for i := max(len(c.rows)-maxEpisodeRows, 0); i < len(c.rows); i++ {
 		row := c.rows[i]
-		row.Replay = replayOf(c.episodes[i], row.At, in.Replays)
+		row.Replay = row.Icon == "leader" && in.CanReplay != nil &&
+			in.CanReplay(c.episodes[i].Term, row.At)
 		if classOf(row.Icon)&in.Hidden == 0 {
 			e.Episodes = append(e.Episodes, row)
 		}
@@ -177,19 +171,6 @@ func (e *Events) buildEpisodes(in *Input) {
 			e.Episodes = slices.Insert(e.Episodes, k, row)
 		}
 	}
-}
-
-// replayOf returns the end of the replay that shows an episode, or 0 if there is none.
-func replayOf(p *history.Episode, at raft.Time, offers []ReplayOffer) raft.Time {
-	const tolerance = 100 * raft.Millisecond // for the correction of the server's clock
-	for _, o := range offers {
-		matches := o.Election && p.Kind == history.Elected && at >= o.End-tolerance ||
-			!o.Election && p.Kind == history.Installed && at >= o.Start-tolerance
-		if matches && o.Node == p.Servers[0] && at <= o.End+tolerance {
-			return o.End
-		}
-	}
-	return 0
 }
 
 // AppendEpisode appends the events of the row with a key as JSON, oldest first. k is the playback
@@ -237,7 +218,7 @@ func (e *Events) writeEpisodes(w *writer) {
 		writeStrings(w, "key", r.Key, "title", r.Title)
 		w.boolAt("episode", r.Episode)
 		w.boolAt("fault", r.Fault)
-		numberAt(w, "replay", r.Replay)
+		w.boolAt("replay", r.Replay)
 		w.close('}')
 	}
 	w.close(']')

@@ -42,11 +42,37 @@ func (p *Player) observeElection(k uint64, ev *trace.Event) {
 	if won.Server == 0 || ordinal != k {
 		return
 	}
-	e := Episode{Kind: EpisodeElection, Node: won.Server, Start: won.At - won.Took,
+	p.episodes.repairs = nil
+	p.complete(episodeOf(won), ev.At)
+}
+
+func episodeOf(won assessment.Episode) Episode {
+	e := Episode{Kind: EpisodeElection, Node: won.Server, Start: won.At - won.Took, End: won.At,
 		election: electionOf(won)}
 	if won.Failover <= maxFailover {
 		e.Start = min(e.Start, won.At-won.Failover)
 	}
-	p.episodes.repairs = nil
-	p.complete(e, ev.At)
+	return e
+}
+
+// CanReplay reports whether the timeline of a live cluster has the messages of a term's election,
+// which was won at about the given time.
+func (p *Player) CanReplay(term raft.Term, at raft.Time) bool {
+	won, _ := p.history.LastElection(at + clockError)
+	return p.header.Clock == trace.Running && won.Server != 0 && won.Term == term &&
+		won.At >= at-clockError && episodeOf(won).Start >= p.line.Start()
+}
+
+// clockError allows for the correction of a server's clock.
+const clockError = 100 * raft.Millisecond
+
+// ReplayElection is like Replay, for the election that was won at about the given time.
+func (p *Player) ReplayElection(at raft.Time) error {
+	won, _ := p.history.LastElection(at + clockError)
+	if !p.CanReplay(won.Term, at) {
+		return errNoEpisode
+	}
+	p.stopWork()
+	p.startReplay(episodeOf(won), episodeOf(won).Start)
+	return nil
 }

@@ -29,7 +29,6 @@ const (
 	// A cluster is under load after busyRequests, or sampled events, within busyWindow.
 	busyRequests = 10
 	busyWindow   = 2 * raft.Second
-	maxListed    = 256
 )
 
 // Episode is a completed operation of a live cluster, which can be replayed.
@@ -48,9 +47,8 @@ func (e *Episode) isRequest() bool { return e.Kind == EpisodeWrite || e.Kind == 
 // episodes tracks the episodes that have started, and the latest completed one.
 type episodes struct {
 	latest    Episode
-	listed    []Episode // the latest elections and snapshot installs, which the event list offers
-	invoked   Episode   // the latest request from a page
-	requested Episode   // the latest request that a server has reported
+	invoked   Episode // the latest request from a page
+	requested Episode // the latest request that a server has reported
 	repairs   []repair
 	returned  []raft.NodeID // servers that are reachable again, and have not heard from the leader
 
@@ -85,9 +83,6 @@ func (p *Player) complete(e Episode, at raft.Time) {
 	// Under load, a request would replace an election before anyone could ask for its replay.
 	if !e.isRequest() || at >= t.busyUntil || t.latest.Kind == "" || t.latest.isRequest() {
 		t.latest = e
-	}
-	if e.Kind == EpisodeElection || e.Kind == EpisodeSnapshot {
-		t.listed = append(t.listed[max(len(t.listed)-maxListed, 0):], e)
 	}
 	p.auto.offer(e)
 }

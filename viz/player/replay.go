@@ -7,7 +7,6 @@ package player
 
 import (
 	"errors"
-	"slices"
 	"sort"
 
 	"github.com/raftarium/raftarium/raft"
@@ -81,25 +80,6 @@ func (p *Player) Replay() error {
 	p.stopWork()
 	p.startReplay(e, e.Start)
 	return nil
-}
-
-// Replayable returns the elections and snapshot installs whose events are still in the timeline.
-func (p *Player) Replayable() []Episode {
-	return slices.DeleteFunc(slices.Clone(p.episodes.listed), func(e Episode) bool {
-		return e.Start < p.line.Start()
-	})
-}
-
-// ReplayAt is like Replay, for the episode of Replayable that ends at the given time.
-func (p *Player) ReplayAt(end raft.Time) error {
-	for _, e := range p.Replayable() {
-		if e.End == end {
-			p.stopWork()
-			p.startReplay(e, e.Start)
-			return nil
-		}
-	}
-	return errNoEpisode
 }
 
 // startReplay plays an episode from the given time on.

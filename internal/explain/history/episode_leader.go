@@ -145,7 +145,7 @@ func commitGap(p *Episode, firstCommit raft.Time) (gap raft.Time) {
 // lowerBound returns how long there was certainly no working leader, or 0.
 func (g *grouper) lowerBound(p *Episode, firstCommit raft.Time) (bound raft.Time) {
 	var shortest raft.Time
-	var followers, voters int
+	var followers, voters int64
 	for _, e := range p.Events {
 		// The old leader may have worked for up to a heartbeat after the last contact.
 		late := e.Until - firstCommit

@@ -15,6 +15,9 @@ import (
 // reconnectTime is how long a peer may still report a failed link after a server has returned.
 const reconnectTime = 6 * raft.Second
 
+// maxStepGap is the longest time between two steps of one change of members.
+const maxStepGap = 10 * raft.Second
+
 func (g *grouper) findServerEpisodes() {
 	events := g.take(func(e *Event) bool {
 		switch e.Kind {
@@ -61,7 +64,9 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	case p.Kind != e.Kind:
 		return false
 	case e.Kind == Members:
-		return g.continuesMembers(p, e)
+		// A server that catches up uses old configurations, which can be much later.
+		newest := p.newestConfig()
+		return e.Index <= newest.Index || e.At-newest.At <= maxStepGap
 	case e.At-p.Until > seriesGap || e.Revision > 0 || e.Kind == Paused:
 		return false // a Witness has already merged the repetitions of a condition
 	}
@@ -76,20 +81,6 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	return same && !interrupted && e.Why == p.Events[0].Why
 }
 
-// continuesMembers reports whether a server uses a configuration that is already known, which it
-// can do much later when it catches up, or whether the change has another step.
-func (g *grouper) continuesMembers(p *Episode, e *Event) bool {
-	const maxStepGap = 10 * raft.Second
-	newest := p.newestConfig()
-	isLatest := p == g.latest(func(other *Episode) bool {
-		return other.Kind == Members || other.Kind == Started && other.At > p.At && e.Polled
-	})
-	if e.Polled {
-		return isLatest && membersOf(e) == membersOf(newest)
-	}
-	return isLatest && (e.Index <= newest.Index || e.At-newest.At <= maxStepGap)
-}
-
 // newestConfig returns the first event about the last step of a change of members.
 func (p *Episode) newestConfig() *Event {
 	newest := p.Events[0]
@@ -99,11 +90,6 @@ func (p *Episode) newestConfig() *Event {
 		}
 	}
 	return newest
-}
-
-func membersOf(e *Event) string {
-	_, members, _ := strings.Cut(e.Text, ": ")
-	return members
 }
 
 // describe writes the sentences of an episode. Those that a supervisor has reported stay plain.
@@ -130,9 +116,8 @@ func (g *grouper) describe(p *Episode) {
 				status.Bytes(first.Bytes))
 		}
 	case Members:
-		if !first.Polled { // the first poll of a cluster looks like a change
-			p.Title, p.Text = "The members changed.", "Now "+membersOf(p.newestConfig())+"."
-		}
+		_, members, _ := strings.Cut(p.newestConfig().Text, ": ")
+		p.Title, p.Text = "The members changed.", "Now "+members+"."
 	case Stalled:
 		g.describeStall(p)
 	case DiskStuck:

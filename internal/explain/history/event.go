@@ -20,7 +20,7 @@ type Event struct {
 	Term    raft.Term   `json:"term,omitempty"`
 	// Times counts the occurrences of a repeated event, and is 0 if it occurred once. Last and
 	// LastID are the time and ID of the latest occurrence, except for a condition.
-	Times  int       `json:"times,omitempty"`
+	Times  int64     `json:"times,omitempty"`
 	Last   raft.Time `json:"last,omitempty"`
 	LastID ID        `json:"lastId,omitzero"`
 
@@ -28,7 +28,7 @@ type Event struct {
 
 	Kind Kind `json:"kind,omitempty"`
 	// Revision grows whenever the event is amended. The highest revision replaces all others.
-	Revision int `json:"revision,omitempty"`
+	Revision int64 `json:"revision,omitempty"`
 	// Polled is set if the event was found by polling, so that it happened some time before At.
 	Polled bool        `json:"polled,omitempty"`
 	Peer   raft.NodeID `json:"peer,omitempty"`
@@ -43,7 +43,7 @@ type Event struct {
 	// SinceCommit that at which it last saw a commit. They are 0 if it has just started.
 	SinceContact raft.Time `json:"sinceContact,omitempty"`
 	SinceCommit  raft.Time `json:"sinceCommit,omitempty"`
-	Voters       int       `json:"voters,omitempty"` // their number, if this server is one
+	Voters       int64     `json:"voters,omitempty"` // their number, if this server is one
 
 	version uint64 // value of Ring.version when this event was last modified
 }
@@ -164,6 +164,9 @@ func kindOfNote(n *raft.Note, polled bool) Kind {
 	case raft.NoteQuorumLost:
 		return LostQuorum
 	case raft.NoteConfigured:
+		if polled { // the first poll of a cluster looks like a change
+			return Other
+		}
 		if n.Why == raft.WhySnapshotHolds || n.Why == raft.WhyLogConflict {
 			return Detail
 		}

@@ -65,8 +65,6 @@ func (f field) format() string {
 	case *ID:
 		return strconv.FormatUint(v[0], 10) + "," + strconv.FormatUint(v[1], 10) + "," +
 			strconv.FormatUint(v[2], 10)
-	case *int:
-		return strconv.Itoa(*v)
 	case *int64:
 		return strconv.FormatInt(*v, 10)
 	case *uint32:
@@ -87,8 +85,6 @@ func (f field) parse(text string) {
 		for i, part := range strings.SplitN(text, ",", len(v)) {
 			v[i], _ = strconv.ParseUint(part, 10, 64)
 		}
-	case *int:
-		*v = int(number)
 	case *int64:
 		*v = int64(number)
 	case *uint32:

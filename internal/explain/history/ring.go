@@ -93,22 +93,6 @@ func (r *Ring) lastElection(id raft.NodeID) *Event {
 	return nil
 }
 
-// lastElectionOf returns a copy of the result of lastElection.
-func (r *Ring) lastElectionOf(id raft.NodeID) (Event, bool) {
-	defer r.lock()()
-	if e := r.lastElection(id); e != nil {
-		return *e, true
-	}
-	return Event{}, false
-}
-
-// revise increments an event's revision, and adds it or replaces its earlier revision.
-func (r *Ring) revise(e *Event) {
-	defer r.lock()()
-	e.Revision++
-	r.add(e)
-}
-
 // updateLink records a link's new fault settings, and reports whether they changed.
 func (r *Ring) updateLink(set *trace.LinkSet) bool {
 	if r.linkState == nil {

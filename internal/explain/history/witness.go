@@ -52,19 +52,21 @@ func (w *Witness) Observe(ev *trace.Event, note *raft.Note, self *trace.NodeStat
 
 // recordFailover adds the measurements to the event in which the server learned of its leader.
 func (w *Witness) recordFailover(now raft.Time, self *trace.NodeState) {
-	e, ok := w.Ring.lastElectionOf(self.ID)
-	if !ok || e.Term != self.Term || e.ID[1] != uint64(self.Boot) {
+	defer w.Ring.lock()()
+	last := w.Ring.lastElection(self.ID)
+	if last == nil || last.Term != self.Term || last.ID[1] != uint64(self.Boot) {
 		return
 	}
-	e.Until = now
+	e := *last
+	e.Revision, e.Until = e.Revision+1, now
 	if w.workingTerm != 0 {
 		e.SinceContact, e.SinceCommit = now-w.contactAt, now-w.commitAt
 	}
 	// With joint consensus, the number of voters does not determine a majority.
 	if conf := self.Configuration(); slices.Contains(conf.Voters, self.ID) && !conf.Joint() {
-		e.Voters = len(conf.Voters)
+		e.Voters = int64(len(conf.Voters))
 	}
-	w.Ring.revise(&e)
+	w.Ring.add(&e)
 }
 
 // condition is the event for a finding. It also covers earlier occurrences in the same term, so
@@ -74,7 +76,7 @@ type condition struct {
 	term      raft.Term // in which the first occurrence began
 	writtenAt raft.Time
 	// These describe the earlier occurrences.
-	earlierTimes int
+	earlierTimes int64
 	earlierTook  raft.Time
 }
 
@@ -134,14 +136,14 @@ func (c *condition) update(now raft.Time, f *observation.Finding) {
 		const maxWhy = 200
 		c.Why = f.Why[:min(len(f.Why), maxWhy)]
 	}
-	c.Times = c.earlierTimes + max(int(f.Count), 1)
+	c.Times = c.earlierTimes + max(f.Count, 1)
 	if c.Times == 1 {
 		c.Times = 0
 	}
 }
 
 func (w *Witness) write(c *condition, now raft.Time) {
-	c.writtenAt = now
+	c.Revision, c.writtenAt = c.Revision+1, now
 	switch c.Kind {
 	case Stalled:
 		c.Icon, c.Text = "pause", "did not run for "+about(c.Took)
@@ -159,5 +161,6 @@ func (w *Witness) write(c *condition, now raft.Time) {
 	case Behind:
 		c.Icon, c.Text = "late", say.Textf("finds that %v lacks committed entries", c.Peer)
 	}
-	w.Ring.revise(&c.Event)
+	defer w.Ring.lock()()
+	w.Ring.add(&c.Event)
 }
