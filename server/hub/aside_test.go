@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/coder/websocket"
 
@@ -122,5 +123,18 @@ func TestAPageIsToldWhatTheNodesMeasure(t *testing.T) {
 	}
 	if of[1]["free"] != 5e9 || of[2]["free"] != 6e9 || of[2]["lag"] != 7 {
 		t.Errorf("it was told %+v", p.measured)
+	}
+}
+
+func TestTheHistoryIsConvertedToTheHubsClock(t *testing.T) {
+	a := newFakeNode(t, 1)
+	a.clock = time.Hour
+	a.past = []history.Event{{ID: history.ID{1, 1, 9}, At: a.now(), Node: 1, Icon: "restart"}}
+	happened := raft.Time(time.Now().UnixMicro())
+	f := start(t, Config{}, a)
+	one := a.next()
+	one.send(one.keyFrame(1, 1))
+	if off := f.page().awaitEvent(1, "restart").At - happened; max(off, -off) > 60*raft.Second {
+		t.Errorf("the event's time is off by %d µs", off)
 	}
 }

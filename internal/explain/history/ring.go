@@ -111,7 +111,7 @@ func (r *Ring) updateLink(set *trace.LinkSet) bool {
 func (r *Ring) mergeLink(set *trace.LinkSet, at raft.Time) bool {
 	k := len(r.events) - 1
 	if n := len(r.links); n > 0 && k >= 0 && r.links[n-1].Link == set.Link &&
-		at-r.events[k].At < duplicateWindow/10 {
+		r.events[k].Node == 0 && at-r.events[k].At < duplicateWindow/10 {
 		r.links = append(r.links, *set)
 		r.events[k].Text, r.events[k].Section = world.CutText(r.links), ""
 		r.events[k].Revision++

@@ -104,7 +104,7 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 		}
 		c.update(now, f)
 		// Each revision is saved and streamed, so they get rarer as a condition lasts.
-		if now-c.writtenAt >= max(raft.Second, (now-c.At)/10) {
+		if now-c.writtenAt >= max(raft.Second, (now-c.At)/2) {
 			w.write(c, now)
 		}
 	}

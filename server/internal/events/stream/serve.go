@@ -94,7 +94,7 @@ type historyFeed struct {
 func (h *Handler) writeHistory(ctx context.Context, conn *websocket.Conn, feed *historyFeed) error {
 	events, version := feed.ring.Since(feed.version)
 	if feed.started {
-		events = slices.DeleteFunc(events, func(e history.Event) bool { return e.Revision == 0 })
+		events = slices.DeleteFunc(events, func(e history.Event) bool { return e.Until == 0 })
 	}
 	feed.started, feed.version = true, version
 	if len(events) == 0 {

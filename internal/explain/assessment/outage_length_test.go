@@ -1,0 +1,47 @@
+package assessment
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+func TestTheServersMeasurementsReplaceObservedOutages(t *testing.T) {
+	const ms, s = raft.Millisecond, raft.Second
+	// The observer saw no leader only between the step-down and the win.
+	observed := []Period{{From: 20 * s, To: 20*s + 450}}
+	measured := Failover{From: 17 * s, To: 20*s + ms, Length: Length{3000 * ms, 3400 * ms, 3200 * ms}}
+	before := Failover{From: -60 * s, To: -55 * s}
+	for name, c := range map[string]struct {
+		failovers      []Failover
+		count, unseen  int
+		longest, since string
+	}{
+		"not measured": {nil, 1, 0, "at least 450", "0"},
+		"measured":     {[]Failover{measured}, 1, 0, "about 3200000", "0"},
+		"a transfer": {[]Failover{{From: 20 * s, To: 20*s + ms, Handover: true,
+			Length: Length{AtMost: 220 * ms}}}, 0, 0, "at most 0", "0"},
+		"an earlier one":           {[]Failover{before}, 1, 1, "at least 450", "-60000000"},
+		"measured and not earlier": {[]Failover{before, measured}, 2, 0, "at least 3000000", "-60000000"},
+	} {
+		a := Assessment{Now: 30 * s, Outages: Outages{Periods: observed}}
+		a.measureOutages(c.failovers)
+		o := &a.Outages
+		qualifier, value := o.Longest().Estimate()
+		if len(o.Lengths) != c.count || o.Unseen != c.unseen ||
+			qualifier+strconv.Itoa(int(value)) != c.longest || strconv.Itoa(int(o.Since)) != c.since {
+			t.Errorf("%s: the outages are %+v, and the longest is %s%d", name, o, qualifier, value)
+		}
+	}
+}
+
+func TestRoundingKeepsABoundTrue(t *testing.T) {
+	const length = 1_270_000
+	for l, want := range map[Length]raft.Time{{AtLeast: length}: 1_200_000,
+		{AtMost: length - 60_000}: 1_300_000, {About: length}: 1_300_000} {
+		if _, got := l.Estimate(); got != want {
+			t.Errorf("%+v is shown as %d, want %d", l, got, want)
+		}
+	}
+}
