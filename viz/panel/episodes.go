@@ -6,13 +6,13 @@ package panel
 import (
 	"slices"
 	"sort"
-	"strconv"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -104,21 +104,16 @@ func (b *Book) episodeRow(p *history.Episode) EpisodeRow {
 	first := p.Events[0]
 	if p.Title != "" {
 		row.Row = Row{K: noEvent, At: p.At - raft.Time(b.header.Epoch), Icon: p.Icon, Text: p.Text}
+		row.Key = say.Textf("%s %d %d", string(p.Kind), int64(p.Servers[0]), int64(p.At))
 	} else {
 		row.Row = b.historyRow(first)
 		var also []raft.NodeID
 		for _, e := range p.Events[1:] {
 			if e.Node != first.Node && e.Text == first.Text && !slices.Contains(also, e.Node) {
 				also = append(also, e.Node)
-			} else if e.Node == first.Node && p.Kind == history.Stopped {
-				row.Times = max(row.Times, 1) + 1
 			}
 		}
 		row.Also = wordlist.Servers(also)
-	}
-	if p.Title != "" || row.Times > 1 && p.Kind == history.Stopped {
-		row.Key = string(p.Kind) + strconv.Itoa(int(p.Servers[0])) + "@" +
-			strconv.FormatInt(int64(p.At), 10)
 	}
 	return row
 }
@@ -151,7 +146,12 @@ func (e *Events) buildEpisodes(in *Input) {
 	b := in.Book
 	b.updateEpisodes(in.Clock.At, in.State)
 	c := &b.chronicle
-	for i := max(len(c.rows)-maxEpisodeRows, 0); i < len(c.rows); i++ {
+	first := max(len(c.rows)-maxEpisodeRows, 0)
+	e.Reach = in.Clock.Start
+	if first > 0 || len(c.rows) > 0 && c.rows[0].At < e.Reach {
+		e.Reach = c.rows[first].At
+	}
+	for i := first; i < len(c.rows); i++ {
 		row := c.rows[i]
 		row.Replay = row.Icon == "leader" && in.CanReplay != nil &&
 			in.CanReplay(c.episodes[i].Term, row.At)
@@ -159,14 +159,9 @@ func (e *Events) buildEpisodes(in *Input) {
 			e.Episodes = append(e.Episodes, row)
 		}
 	}
-	e.Reach = in.Clock.Start
-	if len(c.rows) > 0 {
-		e.Reach = min(e.Reach, c.rows[max(len(c.rows)-maxEpisodeRows, 0)].At)
-	}
 	for _, row := range b.trafficRows(in) {
-		if !slices.ContainsFunc(e.Episodes, func(o EpisodeRow) bool {
-			return o.K == row.K && row.K != noEvent
-		}) {
+		listed := func(o EpisodeRow) bool { return o.K == row.K }
+		if row.K == noEvent || !slices.ContainsFunc(e.Episodes, listed) {
 			k := sort.Search(len(e.Episodes), func(i int) bool { return e.Episodes[i].At > row.At })
 			e.Episodes = slices.Insert(e.Episodes, k, row)
 		}

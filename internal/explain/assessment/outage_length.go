@@ -33,19 +33,14 @@ func (l Length) Estimate() (qualifier string, value raft.Time) {
 
 // roundingUnit returns the unit of the last digit that is shown of a duration.
 func roundingUnit(t raft.Time) raft.Time {
-	switch {
-	case t >= 120*raft.Second:
+	if t >= 120*raft.Second {
 		return 60 * raft.Second
-	case t >= 10*raft.Second:
-		return raft.Second
-	case t >= raft.Second:
-		return 100 * raft.Millisecond
-	case t >= 100*raft.Millisecond:
-		return 10 * raft.Millisecond
-	case t >= raft.Millisecond:
-		return raft.Millisecond
 	}
-	return 1
+	unit := raft.Time(1)
+	for t/unit >= 100 {
+		unit *= 10
+	}
+	return unit
 }
 
 // Failover is a change of leader in the event history of a live cluster.

@@ -108,6 +108,10 @@ func (g *grouper) insert(p *Episode) {
 	g.episodes = slices.Insert(g.episodes, k, p)
 }
 
+func (g *grouper) remove(p *Episode) {
+	g.episodes = slices.DeleteFunc(g.episodes, func(other *Episode) bool { return other == p })
+}
+
 // take removes the events that match from g.rest, and returns them.
 func (g *grouper) take(matches func(*Event) bool) (taken []*Event) {
 	g.rest = slices.DeleteFunc(g.rest, func(e *Event) bool {
@@ -159,8 +163,8 @@ func (p *Episode) includes(e *Event) bool {
 	first := p.Events[0]
 	switch {
 	case e.Kind == Behind: // another episode explains that
-		return p.Kind != Elected && p.Title != "" && slices.Contains(p.Servers, e.Peer) &&
-			p.overlaps(e.At, e.Until)
+		return p.Kind != Elected && p.Title != "" && p.overlaps(e.At, e.Until) &&
+			(slices.Contains(p.Servers, e.Peer) || p.Concerns(e.Peer) && p.Concerns(e.Node))
 	case e.Icon == "doubt" && p.Kind == Started: // that is normal for a server without data
 		return (p.Concerns(e.Peer) || p.Concerns(e.Node)) && e.At >= p.At &&
 			e.At <= p.Until+seriesGap
@@ -184,6 +188,6 @@ func (p *Episode) IsFault() bool {
 
 // about returns a duration that is known only approximately.
 func about(t raft.Time) string {
-	qualifier, value := assessment.Length{About: max(t, raft.Millisecond)}.Estimate()
+	qualifier, value := assessment.Length{About: max(t, 1)}.Estimate()
 	return qualifier + status.RoundSpan(value)
 }

@@ -85,10 +85,8 @@ func (g *grouper) explainElections() {
 		switch {
 		case first.Kind == "" && !slices.ContainsFunc(p.Events, hasKind):
 			continue // release 0.10 has left no evidence
-		case p.Outage == nil && first.Polled:
-			continue // it may have led for a long time
-		case p.Outage == nil && first.Kind == Follows:
-			p.Title = say.Textf("%v was the leader%s.", leader, term)
+		case p.Outage == nil && (first.Polled || first.Kind == Follows):
+			continue // it may have won long before
 		case p.Outage == nil:
 			p.Title = say.Textf("%v won term %d.", leader, p.Term)
 		case leader == p.Peers[0]:
@@ -132,7 +130,8 @@ func (g *grouper) measure(p *Episode) {
 func commitGap(p *Episode, firstCommit raft.Time) (gap raft.Time) {
 	idle := false
 	for _, e := range p.Events {
-		if late := e.Until - firstCommit; late <= maxLateness && e.SinceCommit-late > gap {
+		late := e.Until - firstCommit
+		if e.SinceCommit > 0 && late <= maxLateness && e.SinceCommit-late > gap {
 			gap, idle = e.SinceCommit-late, e.SinceCommit-e.SinceContact > margin
 		}
 	}
@@ -220,20 +219,15 @@ func handoverReason(why string) string {
 	return ""
 }
 
-// causeKinds returns the kinds of episode that can cost a server its leadership, the most telling
-// first.
-func causeKinds() []Kind {
-	return []Kind{Stopped, Paused, Stalled, Restarted, Started, DiskStuck, LinkDown, DiskFull,
-		DiskSlow, LinkSlow}
-}
-
 // cause returns what was observed of the old leader when it stopped working.
 func (g *grouper) cause(p *Episode) string {
 	old := p.Peers[0]
-	for _, kind := range causeKinds() {
+	// The kinds that say most come first.
+	for _, kind := range [...]Kind{Members, Stopped, Paused, Stalled, Restarted, Started, DiskStuck,
+		LinkDown, DiskFull, DiskSlow, LinkSlow} {
 		found := g.latest(func(c *Episode) bool {
-			return c.Kind == kind && c.Servers[0] == old && c.From <= p.At+margin/4 &&
-				c.Until >= p.From-margin/2
+			return c.Kind == kind && c.cause != "" && slices.Contains(c.Servers, old) &&
+				c.From <= p.At+margin/4 && c.Until >= p.From-margin/2
 		})
 		if found == nil {
 			continue
@@ -241,20 +235,20 @@ func (g *grouper) cause(p *Episode) string {
 		if found.Kind == Stalled && found.Events[0].Times == 0 { // the sentence says all about it
 			p.Events = append(p.Events, found.Events...)
 			p.Until = max(p.Until, found.Until)
-			g.episodes = slices.DeleteFunc(g.episodes, func(c *Episode) bool { return c == found })
+			g.remove(found)
 		}
 		return found.cause
 	}
-	reported := func(kind Kind) bool {
+	hasEvent := func(kind Kind) bool {
 		ofOld := func(e *Event) bool { return e.Kind == kind && e.Node == old }
 		return g.lastBefore(p, ofOld) != nil
 	}
 	switch {
-	case reported(LostQuorum):
+	case hasEvent(LostQuorum):
 		return say.Textf("%v stepped down because it did not hear from a majority.", old)
 	case g.lastBefore(p, func(e *Event) bool { return e.Icon == "cut" }) != nil:
 		return "Links had been cut on purpose."
-	case reported(Silent):
+	case hasEvent(Silent):
 		return say.Textf("%v had stopped responding.", old)
 	}
 	return "The cause is not known."

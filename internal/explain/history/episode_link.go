@@ -4,6 +4,7 @@ package history
 // that cover about the same time, around the server that has the most affected links.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/observation"
@@ -14,11 +15,7 @@ import (
 
 func (g *grouper) findLinkEpisodes() {
 	isLink := func(e *Event) bool { return e.Kind == LinkDown || e.Kind == LinkSlow }
-	for {
-		k := slices.IndexFunc(g.rest, isLink)
-		if k < 0 {
-			return
-		}
+	for k := slices.IndexFunc(g.rest, isLink); k >= 0; k = slices.IndexFunc(g.rest, isLink) {
 		g.addLinkEpisode(g.rest[k])
 	}
 }
@@ -31,8 +28,8 @@ func coincides(a, b *Event) bool {
 
 // linksOf returns the peers that a server has reported, and those that have reported it, in the
 // events that coincide with e.
-func (g *grouper) linksOf(id raft.NodeID, e *Event) (outgoing, incoming []raft.NodeID) {
-	for _, other := range g.rest {
+func linksOf(events []*Event, id raft.NodeID, e *Event) (outgoing, incoming []raft.NodeID) {
+	for _, other := range events {
 		switch {
 		case !coincides(e, other):
 		case other.Node == id:
@@ -47,8 +44,9 @@ func (g *grouper) linksOf(id raft.NodeID, e *Event) (outgoing, incoming []raft.N
 // addLinkEpisode adds an episode about one of the two ends of an event's link.
 func (g *grouper) addLinkEpisode(e *Event) {
 	server := e.Node
-	outgoing, incoming := g.linksOf(server, e)
-	if out, in := g.linksOf(e.Peer, e); max(len(out), len(in)) > max(len(outgoing), len(incoming)) {
+	outgoing, incoming := linksOf(g.rest, server, e)
+	out, in := linksOf(g.rest, e.Peer, e)
+	if max(len(out), len(in)) > max(len(outgoing), len(incoming)) {
 		server, outgoing, incoming = e.Peer, out, in
 	}
 	peers, title := outgoing, "{server} {cannot} reach {peers}."
@@ -61,22 +59,32 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		return coincides(e, other) && (other.Node == server && slices.Contains(peers, other.Peer) ||
 			other.Peer == server && slices.Contains(peers, other.Node))
 	})
-	first := events[0]
-	p := g.add(first)
-	p.Servers, p.Peers, p.Events = []raft.NodeID{server}, peers, events
+	// The servers on one side of a partition share an episode.
+	p := g.latest(func(p *Episode) bool {
+		return coincides(p.Events[0], e) && slices.Equal(p.Peers, peers)
+	})
+	if p == nil {
+		p = g.add(events[0])
+		p.Servers, p.Peers, p.Events = nil, peers, nil
+	} else if len(incoming) <= len(outgoing) {
+		title = "{server} {cannot} reach {peers}."
+	}
+	p.Servers, p.Events = insertID(p.Servers, server), append(p.Events, events...)
 	if e.Kind == LinkDown {
 		p.Icon = "cut"
-		g.describeCondition(p, title, say.Textf("%v reported: %s. ", first.Node, reason(first)))
+		g.describeCondition(p, title, reported(p.Events[0]))
 		return
 	}
+	worst := slices.MaxFunc(p.Events, func(a, b *Event) int { return cmp.Compare(a.Took, b.Took) })
 	g.describeCondition(p, "Network round trips from {server} to {peers} {are} slow.",
-		say.Textf("%v measured %s. ", first.Node, about(first.Took)))
+		say.Textf("Those from %v to %v took %s.", worst.Node, worst.Peer, about(worst.Took)))
 }
 
-// reason returns why a connection has failed. An error message is not translated.
-func reason(e *Event) string {
-	if observation.IsMessage(e.Why) {
-		return verbatim.Mark(e.Why)
+// reported returns a sentence about why a connection failed. An error message is not translated.
+func reported(e *Event) string {
+	why := e.Why
+	if observation.IsMessage(why) {
+		why = verbatim.Mark(why)
 	}
-	return e.Why
+	return say.Textf("%v reported: %s.", e.Node, why)
 }

@@ -15,9 +15,6 @@ import (
 // reconnectTime is how long a peer may still report a failed link after a server has returned.
 const reconnectTime = 6 * raft.Second
 
-// maxStepGap is the longest time between two steps of one change of members.
-const maxStepGap = 10 * raft.Second
-
 func (g *grouper) findServerEpisodes() {
 	events := g.take(func(e *Event) bool {
 		switch e.Kind {
@@ -35,7 +32,7 @@ func (g *grouper) findServerEpisodes() {
 			continue
 		}
 		p.Events = append(p.Events, e)
-		if e.Kind == Started && !slices.Contains(p.Servers, e.Node) {
+		if e.Kind == Started {
 			p.Servers = insertID(p.Servers, e.Node)
 		}
 		if e.Kind != Members || e.At-p.Until <= seriesGap {
@@ -65,44 +62,29 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 		return false
 	case e.Kind == Members:
 		// A server that catches up uses old configurations, which can be much later.
-		newest := p.newestConfig()
-		return e.Index <= newest.Index || e.At-newest.At <= maxStepGap
-	case e.At-p.Until > seriesGap || e.Revision > 0 || e.Kind == Paused:
+		return e.Index <= p.Events[0].Index || e.Peer == 0
+	case e.Kind != Started && e.Kind != Restarted && e.Kind != Installed:
 		return false // a Witness has already merged the repetitions of a condition
+	case e.At-p.Until > seriesGap:
+		return false
 	}
 	// A change of leader, or an action of the visitor, starts a new episode.
 	interrupted := g.latest(func(other *Episode) bool {
 		return other.At >= p.At && other.At <= e.At && (other.Outage != nil ||
 			other.Events[0].Why == "killed" && other.Servers[0] == e.Node)
 	}) != nil
-	if e.Kind == Started {
-		return !interrupted && e.Text == p.Events[0].Text
-	}
-	return same && !interrupted && e.Why == p.Events[0].Why
+	return !interrupted && (same || e.Kind == Started)
 }
 
-// newestConfig returns the first event about the last step of a change of members.
-func (p *Episode) newestConfig() *Event {
-	newest := p.Events[0]
-	for _, e := range p.Events {
-		if e.Index > newest.Index {
-			newest = e
-		}
-	}
-	return newest
-}
-
-// describe writes the sentences of an episode. Those that a supervisor has reported stay plain.
+// describe writes the sentences of an episode. A stop or a pause stays plain.
 func (g *grouper) describe(p *Episode) {
 	first, count := p.Events[0], len(p.Events)
 	switch p.Kind {
 	case Started, Restarted:
 		g.describeStart(p)
 	case Stopped:
-		p.cause = p.fill("{server} had crashed.")
-		if first.Why == "" {
-			p.cause = p.fill("{server} had shut down.")
-		} else if first.Why == "killed" {
+		p.cause = p.fill("{server} had stopped.")
+		if first.Why == "killed" {
 			p.cause = p.fill("{server} had been killed.")
 		}
 	case Paused:
@@ -116,8 +98,7 @@ func (g *grouper) describe(p *Episode) {
 				status.Bytes(first.Bytes))
 		}
 	case Members:
-		_, members, _ := strings.Cut(p.newestConfig().Text, ": ")
-		p.Title, p.Text = "The members changed.", "Now "+members+"."
+		g.describeMembers(p)
 	case Stalled:
 		g.describeStall(p)
 	case DiskStuck:
@@ -126,38 +107,65 @@ func (g *grouper) describe(p *Episode) {
 		g.describeCondition(p, "The disk of {server} {is} full.", "")
 	case DiskSlow:
 		g.describeCondition(p, "The disk of {server} {is} slow.",
-			"The slow fsyncs took "+about(first.Took)+". ")
+			"The slow fsyncs took "+about(first.Took)+".")
 	}
 }
 
-// describeStart also takes the reports of the peers that could not connect before the start.
+// describeMembers also ends the reports about a removed server, because its links are closed later.
+func (g *grouper) describeMembers(p *Episode) {
+	first := p.Events[0]
+	p.Title = "The members changed."
+	if first.Why == "voter" || first.Why == "learner" {
+		p.Title = say.Textf("%v became a %s.", first.Peer, first.Why)
+	}
+	if first.Why != "removed" {
+		return
+	}
+	p.Title = say.Textf("%v was removed.", first.Peer)
+	p.Servers, p.Peers, p.cause = []raft.NodeID{first.Peer}, p.Servers, p.Title
+	for _, e := range g.rest {
+		if e.Kind == LinkDown && e.Peer == first.Peer && e.At < p.At && e.Until > p.At {
+			e.Until, e.Open = p.At, true
+		}
+	}
+	p.Events = append(p.Events, g.take(func(e *Event) bool {
+		return e.Kind == LinkDown && (e.Peer == first.Peer || e.Node == first.Peer) &&
+			e.At >= p.At && e.At <= p.At+reconnectTime
+	})...)
+}
+
+// describeStart also takes the reports of the peers that could not connect before the start. If
+// nobody has reported why the server stopped, the episode begins with the first of those.
 func (g *grouper) describeStart(p *Episode) {
-	count := len(p.Events)
+	count, id := len(p.Events), p.Servers[0]
+	failures := g.take(func(e *Event) bool {
+		return e.Kind == LinkDown && slices.Contains(p.Servers, e.Peer) && e.At < p.Until &&
+			!g.ongoing(e) && e.Until >= p.At-margin && e.Until <= p.Until+reconnectTime &&
+			(e.Times == 0 || count > 1)
+	})
+	p.Events = append(p.Events, failures...)
+	unexplained := p.Kind == Restarted && len(failures) > 0 && failures[0].At < p.At &&
+		g.latest(func(o *Episode) bool {
+			return o.Kind == Stopped && o.Servers[0] == id && o.overlaps(failures[0].At, p.At)
+		}) == nil
+	if unexplained {
+		p.At, p.From, p.Text = failures[0].At, failures[0].At, reported(failures[0])
+		_, p.Peers = linksOf(failures, id, failures[0])
+		g.remove(p)
+		g.insert(p)
+	}
 	switch {
 	case p.Kind == Started:
 		p.Title = p.fill("{server} started without saved data.")
-	case count == 1:
-		p.Title = p.fill("{server} restarted.")
+	case count > 1:
+		p.Title = say.Textf("%v restarted %d times in %s.", id, count, about(p.Until-p.At))
+	case unexplained:
+		p.Title = p.fill("{server} was unreachable from {peers} for " + about(p.Until-p.At) +
+			", and then restarted.")
 	default:
-		p.Title = say.Textf("%v restarted %d times in %s.", p.Servers[0], count,
-			about(p.Until-p.At))
+		p.Title = p.fill("{server} restarted.")
 	}
 	p.cause = p.Title
-	failures := g.take(func(e *Event) bool {
-		return e.Kind == LinkDown && slices.Contains(p.Servers, e.Peer) && e.At < p.Until &&
-			!g.ongoing(e) && e.Until >= p.At-margin && e.Until <= p.Until+reconnectTime
-	})
-	p.Events = append(p.Events, failures...)
-	if len(failures) == 0 || failures[0].At >= p.At || len(p.Servers) > 1 {
-		return
-	}
-	first := failures[0]
-	p.From = first.At
-	p.cause = p.fill("{server} had become unreachable, and restarted later.")
-	if first.Times == 0 || count > 1 {
-		p.Text = say.Textf("Before that, %v could not connect to it for %s: %s.", first.Node,
-			about(p.At-first.At), reason(first))
-	}
 }
 
 // describeStall also takes the reports about the server's links, which the stall explains.
@@ -173,8 +181,8 @@ func (g *grouper) describeStall(p *Episode) {
 	}
 	p.cause = p.Title
 	p.Events = append(p.Events, g.take(func(e *Event) bool {
-		return (e.Kind == LinkDown || e.Kind == LinkSlow) &&
-			(e.Node == stall.Node || e.Peer == stall.Node) &&
+		return (e.Kind == LinkDown && e.Until-e.At <= stall.Took+reconnectTime ||
+			e.Kind == LinkSlow) && (e.Node == stall.Node || e.Peer == stall.Node) &&
 			p.overlaps(e.At, e.At) && e.Until <= p.Until+reconnectTime
 	})...)
 }
@@ -185,7 +193,8 @@ func (g *grouper) describeCondition(p *Episode, title, evidence string) {
 	tense := strings.NewReplacer("{is}", "was", "{are}", "were", "{has}", "had",
 		"{cannot}", "could not")
 	p.cause = p.fill(tense.Replace(title))
-	switch p.Title = p.cause; {
+	p.Title = p.cause
+	switch {
 	case g.ongoing(first):
 		tense = strings.NewReplacer("{is}", "is", "{are}", "are", "{has}", "has",
 			"{cannot}", "cannot")
@@ -196,12 +205,12 @@ func (g *grouper) describeCondition(p *Episode, title, evidence string) {
 		}
 	case first.Times > 0:
 		p.Text = "This happened repeatedly over " + about(length) + "."
-	case first.Open: // the server has stopped before it could report the end
-		p.Text = "This lasted at least " + status.RoundSpan(length-length%raft.Second) + "."
+	case first.Open: // nobody has observed its end
+		p.Text = "This lasted at least " + status.RoundSpan(length) + "."
 	default:
 		p.Text = "This lasted " + about(length) + "."
 	}
-	p.Text = evidence + p.Text
+	p.Text = strings.TrimSpace(evidence + " " + p.Text)
 }
 
 func (g *grouper) ongoing(e *Event) bool { return e.Open && e.Until == g.Now }

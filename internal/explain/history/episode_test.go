@@ -216,8 +216,7 @@ func TestRestartsMerge(t *testing.T) {
 		c.now += 10_000
 	}
 	c.note(3, raft.Note{Kind: raft.NoteSnapshotInstalled, Peer: 1, Index: 90, Size: 11_000_000})
-	c.expect(t, "S3 restarted 4 times in about 30 s. "+
-		"Before that, S1 could not connect to it for about 20 s: connection refused.",
+	c.expect(t, "S3 restarted 4 times in about 50 s. S1 reported: connection refused.",
 		"S3 installed a snapshot of 11.0 MB.")
 }
 
@@ -252,7 +251,7 @@ func TestAConditionOfAServerThatHasCrashedIsNotCurrent(t *testing.T) {
 	c.expect(t, "The disk of S3 is slow. The slow fsyncs took about 400 ms. This began about 8.5 s ago.")
 	c.now += 100_000
 	c.start(3, true)
-	c.expect(t, "The disk of S3 was slow. The slow fsyncs took about 400 ms. This lasted at least 8 s.",
+	c.expect(t, "The disk of S3 was slow. The slow fsyncs took about 400 ms. This lasted at least 8.5 s.",
 		"S3 restarted.")
 }
 
@@ -268,7 +267,27 @@ func TestTheStepsOfAChangeOfMembersMerge(t *testing.T) {
 	}
 	c.now += 600_000
 	configure(3, 7, joint) // it catches up
-	c.expect(t, "The members changed. Now S1 and S2 vote.")
+	c.expect(t, "S3 was removed.")
+}
+
+func TestALinkDoesNotRecoverWhenItsServerIsRemoved(t *testing.T) {
+	c := newCluster()
+	c.now += 12_000
+	remaining := raft.Configuration{Voters: []raft.NodeID{1, 2}}
+	c.note(1, raft.Note{Kind: raft.NoteConfigured, Index: 7, Config: remaining.Pack()})
+	c.now += 5000
+	c.suffer(1, 17_000, down(3, observation.Refused))
+	c.expect(t, "S1 could not reach S3. S1 reported: connection refused. This lasted at least 12 s.",
+		"S3 was removed.")
+}
+
+func TestAServerThatMeasuredNothingDoesNotAffectTheLength(t *testing.T) {
+	c := newCluster()
+	c.now += 1300
+	c.elect(2, 2, 3)
+	c.note(1, raft.Note{Kind: raft.NoteBecameFollower, Term: 2, Peer: 2}) // it sees no commit
+	c.expect(t, "S2 took over from S1 in term 2. The cause is not known. "+
+		"There was no working leader for about 1.3 s.")
 }
 
 func TestAFlappingConditionNeverEvictsAnElection(t *testing.T) {
@@ -317,4 +336,16 @@ func TestEveryFieldSurvivesARecording(t *testing.T) {
 	if got, ok := FromTrace(&trace.Event{Body: e.Measured()}); !ok || got != e {
 		t.Errorf("%+v became %+v", e, got)
 	}
+}
+
+func TestARestartDoesNotAbsorbAnEarlierFaultOfALink(t *testing.T) {
+	c := newCluster()
+	c.now += 3000
+	c.suffer(1, 3000, down(3, observation.NoAnswer))
+	c.now += 40_000
+	c.suffer(1, 2000, down(3, observation.Refused))
+	c.suffer(2, 2000, down(3, observation.Refused))
+	c.start(3, true)
+	c.expect(t, "S1 could not reach S3. S1 reported: no answer. This happened repeatedly over about 43 s.",
+		"S3 was unreachable from S2 for about 2 s, and then restarted. S2 reported: connection refused.")
 }

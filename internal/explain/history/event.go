@@ -1,6 +1,8 @@
 package history
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/internal/explain/latencytext"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
@@ -64,7 +66,7 @@ const (
 	Follows    Kind = "follows"    // it has learned that Peer leads Term
 	HandsOver  Kind = "handsOver"  // it transfers leadership to Peer; Why is a raft.Reason's name
 	LostQuorum Kind = "lostQuorum" // it steps down as the leader of Term
-	Members    Kind = "members"    // it uses the configuration at Index
+	Members    Kind = "members"    // it uses the configuration at Index; see memberChange
 	Started    Kind = "started"    // without saved data
 	Restarted  Kind = "restarted"  // with saved data
 	Stopped    Kind = "stopped"    // Why is that of trace.Crashed, or empty after a shutdown
@@ -113,6 +115,9 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 		if kind == HandsOver && n.Why != raft.WhyNone {
 			e.Why = n.Why.Name()
 		}
+		if kind == Members && before != nil && before.Node(e.Node) != nil {
+			e.Peer, e.Why = memberChange(before.Node(e.Node).Configuration(), n.Config)
+		}
 	case trace.Crashed:
 		e.Why = body.Why
 	case trace.Silent:
@@ -121,6 +126,28 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 		}
 	}
 	return e
+}
+
+// memberChange returns the first server that a configuration affects, and what it becomes: "voter",
+// "learner" or "removed". The step that ends a joint configuration affects none.
+func memberChange(old raft.Configuration, packed raft.Packed) (raft.NodeID, string) {
+	standing := func(c *raft.Configuration, id raft.NodeID) string {
+		switch {
+		case slices.Contains(c.Voters, id):
+			return "voter"
+		case slices.Contains(c.Learners, id):
+			return "learner"
+		}
+		return "removed"
+	}
+	next, err := packed.Unpack()
+	known := err == nil && len(old.Voters) > 0
+	for _, id := range slices.Concat(old.Members(), next.Members()) {
+		if now := standing(&next, id); known && now != standing(&old, id) {
+			return id, now
+		}
+	}
+	return 0, ""
 }
 
 // kindOf returns the kind of a trace event, or "" for a routine one. It runs for every event.

@@ -121,6 +121,8 @@ func (r *BlindRun) checkLength(p *history.Episode) error {
 		return fmt.Errorf("the lower bound of %+v is above %d µs", length, gap)
 	case length.AtMost != 0 && length.AtMost < gap-delay:
 		return fmt.Errorf("the upper bound of %+v is below %d µs", length, gap)
+	case length.AtMost > span.first-previous.first+heartbeat+delay && k == 1:
+		return fmt.Errorf("the upper bound of %+v reaches back before the first commit", length)
 	case length.About > 0 &&
 		max(length.About-gap, gap-length.About) > max(length.About/5, 2*heartbeat)+delay:
 		return fmt.Errorf("%+v is not about %d µs", length, gap)

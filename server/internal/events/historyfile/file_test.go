@@ -82,3 +82,25 @@ func TestADamagedFileIsReadAsFarAsItGoes(t *testing.T) {
 		t.Errorf("%+v", events)
 	}
 }
+
+// testdata/past-0.10 is from a server of release 0.10 that has seen three leaders.
+func TestTheEventsOfRelease010StayPlainRows(t *testing.T) {
+	text, err := os.ReadFile("testdata/past-0.10")
+	if err != nil {
+		t.Fatal(err)
+	}
+	events := historyjson.Decode(text)
+	if got := historyjson.Encode(events); !bytes.Equal(got, text) {
+		t.Errorf("the file is rewritten as\n%s", got)
+	}
+	episodes := history.Episodes(events, history.Viewpoint{Now: 1 << 60, State: &trace.State{}})
+	listed := 0
+	for _, p := range episodes {
+		if listed += len(p.Events); p.Title != "" {
+			t.Errorf("%q has the title %q", p.Events[0].Text, p.Title)
+		}
+	}
+	if listed != len(events) || len(episodes) < 5 {
+		t.Errorf("%d episodes have %d of %d events", len(episodes), listed, len(events))
+	}
+}

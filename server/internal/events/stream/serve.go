@@ -72,35 +72,22 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err := h.write(ctx, conn, websocket.MessageBinary, frame); err != nil {
 		return
 	}
-	var past historyFeed
-	if r.Header.Get(wire.HeaderPast) != "" {
-		past.ring = h.Recorder.History
-	}
-	if err := h.writeHistory(ctx, conn, &past); err != nil {
-		return
-	}
-	h.pump(ctx, conn, sub, &past)
+	h.pump(ctx, conn, sub, r.Header.Get(wire.HeaderPast) != "")
 }
 
-// historyFeed tracks how much of the event history a client has received.
-type historyFeed struct {
-	ring    *history.Ring // nil if the client has not asked for it
-	started bool
-	version uint64
-}
-
-// writeHistory sends the whole event history the first time. Later it sends only the server's new
-// measurements, because the client can derive all other events from the stream.
-func (h *Handler) writeHistory(ctx context.Context, conn *websocket.Conn, feed *historyFeed) error {
-	events, version := feed.ring.Since(feed.version)
-	if feed.started {
+// writeHistory sends the part of the event history that is newer than a version, and returns the
+// current version. An update has only measurements, because the client can derive all other events
+// from the stream.
+func (h *Handler) writeHistory(ctx context.Context, conn *websocket.Conn,
+	after uint64) (uint64, error) {
+	events, version := h.Recorder.History.Since(after)
+	if after > 0 {
 		events = slices.DeleteFunc(events, func(e history.Event) bool { return e.Until == 0 })
 	}
-	feed.started, feed.version = true, version
 	if len(events) == 0 {
-		return nil
+		return version, nil
 	}
-	return h.write(ctx, conn, websocket.MessageText, historyjson.Encode(events))
+	return version, h.write(ctx, conn, websocket.MessageText, historyjson.Encode(events))
 }
 
 // subscribe registers sub with the Recorder, on the node loop, and reports whether it did. If ctx
@@ -119,14 +106,20 @@ func (h *Handler) subscribe(ctx context.Context, sub *Subscriber) (subscribed bo
 }
 
 // pump writes buffered events to conn until the client disconnects or the node stops.
-func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscriber,
-	past *historyFeed) {
+func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscriber, past bool) {
 	var frame []byte
+	var historyVersion uint64
 	var codec transcoder
 	flush, idleFlush := time.NewTicker(flushInterval), time.NewTicker(idleFlushInterval)
 	defer flush.Stop()
 	defer idleFlush.Stop()
 	for {
+		var err error
+		if past {
+			if historyVersion, err = h.writeHistory(ctx, conn, historyVersion); err != nil {
+				return
+			}
+		}
 		select {
 		case <-sub.Ready():
 		case <-idleFlush.C:
@@ -135,7 +128,6 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 		}
 		var last bool
 		if frame, last = sub.Take(frame); len(frame) > 0 {
-			var err error
 			if frame, err = codec.rewrite(frame, h.Annotate); err != nil {
 				return // the client could not have decoded the frame either
 			}
@@ -143,9 +135,6 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 			if err := h.write(ctx, conn, websocket.MessageBinary, frame); err != nil {
 				return
 			}
-		}
-		if err := h.writeHistory(ctx, conn, past); err != nil {
-			return
 		}
 		if sub.Behind() {
 			h.Post(func(raft.Time) { h.Recorder.CatchUp(sub) })
