@@ -134,7 +134,8 @@ func (g *Game) fill(in *panel.Input) {
 	if !p.Ready() {
 		return
 	}
-	in.Clock.Replay, in.CanReplay = replayView(p), p.CanReplay
+	in.Clock.Replay = replayView(p)
+	in.CanReplay = func(at raft.Time) bool { _, ok := p.ElectionAt(at); return ok }
 	in.Header = p.Header()
 	in.Header.URI = g.uri
 	in.State, in.Bodies, in.Ordinal = p.State(), p.Bodies(), p.Ordinal()

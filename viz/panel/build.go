@@ -46,8 +46,8 @@ type Input struct {
 	Assessment *assessment.Assessment
 	// Outages are those of the whole run.
 	Outages []assessment.Period
-	// CanReplay is player.Player.CanReplay, or nil.
-	CanReplay func(term raft.Term, at raft.Time) bool
+	// CanReplay reports whether the election that was won at a time can be replayed. It may be nil.
+	CanReplay func(at raft.Time) bool
 }
 
 // Place is where a node stands in the picture, in device pixels.

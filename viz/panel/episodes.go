@@ -151,10 +151,8 @@ func (e *Events) buildEpisodes(in *Input) {
 	if first > 0 || len(c.rows) > 0 && c.rows[0].At < e.Reach {
 		e.Reach = c.rows[first].At
 	}
-	for i := first; i < len(c.rows); i++ {
-		row := c.rows[i]
-		row.Replay = row.Icon == "leader" && in.CanReplay != nil &&
-			in.CanReplay(c.episodes[i].Term, row.At)
+	for _, row := range c.rows[first:] {
+		row.Replay = row.Icon == "leader" && in.CanReplay != nil && in.CanReplay(row.At)
 		if classOf(row.Icon)&in.Hidden == 0 {
 			e.Episodes = append(e.Episodes, row)
 		}

@@ -24,10 +24,9 @@ const (
 
 // traffic counts the commits of a live cluster.
 type traffic struct {
-	begun       bool      // a request has been seen
-	since       raft.Time // its time
-	commit      raft.Index
-	hasRequests bool // since the last election
+	since       raft.Time  // when the first request was committed, or 0
+	commit      raft.Index // the commit index before that
+	hasRequests bool       // since the last election
 }
 
 // classify marks the rows about requests. The commit of a new leader's empty entry is not one.
@@ -41,8 +40,8 @@ func (t *traffic) classify(r *Row, ev *trace.Event, before *trace.State) {
 		r.traffic, t.hasRequests = true, true
 	case r.Icon == "commit":
 		r.traffic = t.hasRequests
-		if n := before.Node(r.Node); r.traffic && !t.begun && n != nil {
-			t.begun, t.since, t.commit = true, r.At, n.Commit
+		if n := before.Node(r.Node); r.traffic && t.since == 0 && n != nil {
+			t.since, t.commit = r.At, n.Commit
 		}
 	}
 }
@@ -104,7 +103,7 @@ func (b *Book) fold(rows []Row) EpisodeRow {
 	row := Row{K: noEvent, At: rows[len(rows)-1].At, Icon: "client",
 		Text: "Requests of other clients"}
 	for _, r := range rows {
-		if r.Icon == "commit" && t.begun && r.Last > t.commit+1 && r.At >= t.since+raft.Second {
+		if r.Icon == "commit" && t.since > 0 && r.Last > t.commit+1 && r.At >= t.since+raft.Second {
 			span := r.At - t.since + raft.Second/2
 			row.Icon, row.Text = "commit", say.Textf("%d entries committed in %s",
 				r.Last-t.commit, status.RoundSpan(span-span%raft.Second))

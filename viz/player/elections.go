@@ -55,24 +55,12 @@ func episodeOf(won assessment.Episode) Episode {
 	return e
 }
 
-// CanReplay reports whether the timeline of a live cluster has the messages of a term's election,
-// which was won at about the given time.
-func (p *Player) CanReplay(term raft.Term, at raft.Time) bool {
+// ElectionAt returns the election of a live cluster that was won at about the given time. It
+// returns false unless the timeline has its messages.
+func (p *Player) ElectionAt(at raft.Time) (Episode, bool) {
+	const clockError = 100 * raft.Millisecond
 	won, _ := p.history.LastElection(at + clockError)
-	return p.header.Clock == trace.Running && won.Server != 0 && won.Term == term &&
-		won.At >= at-clockError && episodeOf(won).Start >= p.line.Start()
-}
-
-// clockError allows for the correction of a server's clock.
-const clockError = 100 * raft.Millisecond
-
-// ReplayElection is like Replay, for the election that was won at about the given time.
-func (p *Player) ReplayElection(at raft.Time) error {
-	won, _ := p.history.LastElection(at + clockError)
-	if !p.CanReplay(won.Term, at) {
-		return errNoEpisode
-	}
-	p.stopWork()
-	p.startReplay(episodeOf(won), episodeOf(won).Start)
-	return nil
+	e := episodeOf(won)
+	return e, p.header.Clock == trace.Running && won.Server != 0 && won.At >= at-clockError &&
+		e.Start >= p.line.Start()
 }

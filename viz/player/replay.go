@@ -72,9 +72,13 @@ func (p *Player) Replaying() *Replay { return p.replay }
 
 // Replay plays the latest episode in slow motion, and then returns to live playback. A command, or
 // any other change of the playback position or speed, ends the replay.
-func (p *Player) Replay() error {
-	e, ok := p.Episode()
-	if !ok {
+func (p *Player) Replay() error { return p.play(p.Episode()) }
+
+// ReplayElection is like Replay, for the result of ElectionAt.
+func (p *Player) ReplayElection(at raft.Time) error { return p.play(p.ElectionAt(at)) }
+
+func (p *Player) play(e Episode, found bool) error {
+	if !found {
 		return errNoEpisode
 	}
 	p.stopWork()

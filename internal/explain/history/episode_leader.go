@@ -83,7 +83,7 @@ func (g *grouper) explainElections() {
 			term = say.Textf(" in term %d", p.Term)
 		}
 		switch {
-		case first.Kind == "" && !slices.ContainsFunc(p.Events, hasKind):
+		case !slices.ContainsFunc(p.Events, func(e *Event) bool { return e.Kind != "" }):
 			continue // release 0.10 has left no evidence
 		case p.Outage == nil && (first.Polled || first.Kind == Follows):
 			continue // it may have won long before
@@ -97,8 +97,6 @@ func (g *grouper) explainElections() {
 		}
 	}
 }
-
-func hasKind(e *Event) bool { return e.Kind != "" }
 
 // measure bounds the time without a working leader. Each server has measured it on its own clock.
 func (g *grouper) measure(p *Episode) {
@@ -176,7 +174,7 @@ func (g *grouper) explain(p *Episode) string {
 	text := ""
 	if handover != nil {
 		p.Outage.Handover = true
-		text = say.Textf("%v handed over%s.", old, handoverReason(handover.Why))
+		text = say.Textf("%v handed over%s.", old, handoverReasons[handover.Why])
 	} else {
 		text = g.cause(p)
 	}
@@ -197,26 +195,16 @@ func (g *grouper) lastBefore(p *Episode, matches func(*Event) bool) *Event {
 	return nil
 }
 
-func handoverReason(why string) string {
-	switch why {
-	case raft.WhyAsked.Name():
-		return " on request"
-	case raft.WhyStopping.Name():
-		return " because it was shutting down"
-	case raft.WhyPreferred.Name():
-		return " to a preferred server"
-	case raft.WhySlowDisk.Name():
-		return " because it saved entries much more slowly than a majority"
-	case raft.WhyWaitsForDisk.Name():
-		return " because a write to its disk had not finished"
-	case raft.WhyDiskFull.Name():
-		return " because its disk was full"
-	case raft.WhySaveFailed.Name():
-		return " because its disk had failed"
-	case raft.WhySlowMachine.Name():
-		return " because its state machine was stuck or too slow"
-	}
-	return ""
+// handoverReasons completes "S1 handed over" for the name of each raft.Reason.
+var handoverReasons = map[string]string{
+	"asked":        " on request",
+	"stopping":     " because it was shutting down",
+	"preferred":    " to a preferred server",
+	"slowDisk":     " because it saved entries much more slowly than a majority",
+	"waitsForDisk": " because a write to its disk had not finished",
+	"diskFull":     " because its disk was full",
+	"saveFailed":   " because its disk had failed",
+	"slowMachine":  " because its state machine was stuck or too slow",
 }
 
 // cause returns what was observed of the old leader when it stopped working.

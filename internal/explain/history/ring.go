@@ -66,17 +66,11 @@ func (r *Ring) Observe(ev *trace.Event, at raft.Time, before *trace.State) {
 	} else if !r.updateLink(&set) || r.mergeLink(&set, at) {
 		return
 	}
-	if e.isElection() && r.knewLeader(e) {
-		e.Kind = Detail
+	if last := r.lastElection(e.Node); last != nil && last.ID != e.ID && last.Kind == e.Kind &&
+		last.Term == e.Term && last.Peer == e.Peer && e.Term != 0 {
+		e.Kind = Detail // the server only finds the same leader again, such as after a restart
 	}
 	r.add(e)
-}
-
-// knewLeader reports whether a server only finds the same leader again, such as after a restart.
-func (r *Ring) knewLeader(e *Event) bool {
-	last := r.lastElection(e.Node)
-	return last != nil && last.ID != e.ID && last.Kind == e.Kind && last.Term == e.Term &&
-		last.Peer == e.Peer && e.Term != 0
 }
 
 // lastElection returns a server's newest event about an election, or nil if it has lost its data
