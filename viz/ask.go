@@ -40,7 +40,7 @@ const (
 // about. The source view looks up the event's lines with them.
 const askEvent = "event"
 
-// askEpisode requests the events of the row of a live cluster's event list whose key is the text.
+// askEpisode requests the events of an episode. The text is the key of its row.
 const askEpisode = "episode"
 
 // askEntry requests the key of the log entry that is drawn at A, B, in device pixels.

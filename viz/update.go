@@ -120,7 +120,7 @@ func (g *Game) assess() {
 		in = p.Input(in.Receipts)
 		in.Sampled, in.Lost = v.Sampled, lostIn(g.book(), &in, p.Bodies())
 		if g.book() != nil {
-			in.Failovers = g.book().Failovers(in.Now, in.State)
+			in.Failovers = g.book().UpdateEpisodes(in.Now, in.State)
 		}
 		in.Disconnected = in.Header.Kind == trace.Live && g.failed != "" && p.Clock().Live
 	}

@@ -28,7 +28,7 @@ type EpisodeRow struct {
 	// Key is set if the row can be opened; see Book.AppendEpisode.
 	Key     string
 	Title   string // a sentence that precedes Text
-	Episode bool   // it is one, and not a row about requests
+	Episode bool   // the row is an episode, not a request
 	Fault   bool   // see history.Episode.IsFault
 	Replay  bool   // it is an election whose messages are in the timeline
 }
@@ -64,18 +64,13 @@ func (b *Book) History() []history.Event {
 	return events
 }
 
-// Failovers returns a live cluster's changes of leader up to a moment, whose state is given.
-func (b *Book) Failovers(now raft.Time, s *trace.State) []assessment.Failover {
-	b.updateEpisodes(now, s)
-	return b.chronicle.failovers
-}
-
-// updateEpisodes derives the episodes again if they may have changed, and at least once a second.
-func (b *Book) updateEpisodes(now raft.Time, s *trace.State) {
+// UpdateEpisodes derives a live cluster's episodes up to a moment with the state s, and returns its
+// changes of leader. It reuses the last result for up to a second if no event has changed.
+func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failover {
 	c, epoch := &b.chronicle, raft.Time(b.header.Epoch)
 	if changed, _ := c.ring.Since(c.version); epoch == 0 ||
 		changed == nil && now/raft.Second == c.second && c.last <= now && now < c.next {
-		return
+		return c.failovers
 	}
 	events, version := c.ring.Since(0)
 	c.version, c.second, c.last, c.next = version, now/raft.Second, 0, now+raft.Second
@@ -97,6 +92,7 @@ func (b *Book) updateEpisodes(now raft.Time, s *trace.State) {
 			c.failovers = append(c.failovers, f)
 		}
 	}
+	return c.failovers
 }
 
 func (b *Book) episodeRow(p *history.Episode) EpisodeRow {
@@ -144,7 +140,7 @@ func (b *Book) between(from, to raft.Time) []Row {
 // buildEpisodes lists the episodes and the requests up to the playback position.
 func (e *Events) buildEpisodes(in *Input) {
 	b := in.Book
-	b.updateEpisodes(in.Clock.At, in.State)
+	b.UpdateEpisodes(in.Clock.At, in.State)
 	c := &b.chronicle
 	first := max(len(c.rows)-maxEpisodeRows, 0)
 	e.Reach = in.Clock.Start

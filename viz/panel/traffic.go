@@ -16,7 +16,7 @@ const (
 	// about 1.5 requests a second.
 	busyRows   = 36
 	busyWindow = 10 * raft.Second
-	// recentWindow is how long every row is listed when the playback position is in the past.
+	// When playback is not live, the other events of the last recentWindow are listed too.
 	recentWindow = 2 * raft.Second
 	// foldKey is the key of the row into which requests are folded.
 	foldKey = "traffic"
@@ -49,8 +49,7 @@ func (t *traffic) classify(r *Row, ev *trace.Event, before *trace.State) {
 // isFoldable reports whether a row is about the request of another client.
 func (r *Row) isFoldable() bool { return r.traffic && !r.own }
 
-// quietFrom returns the index of the first row whose request is listed by itself, among the first
-// end rows.
+// quietFrom returns the index in b.rows[:end] from which requests are no longer folded.
 func (b *Book) quietFrom(end int) int {
 	var found []int // the indexes of foldable rows, newest first
 	for i := end - 1; i >= 0 && len(found) < rowsShown+busyRows; i-- {
@@ -101,7 +100,7 @@ func (b *Book) foldedRows(k uint64) (rows []Row) {
 func (b *Book) fold(rows []Row) EpisodeRow {
 	t := &b.traffic
 	row := Row{K: noEvent, At: rows[len(rows)-1].At, Icon: "client",
-		Text: "Requests of other clients"}
+		Text: "Requests from other clients"}
 	for _, r := range rows {
 		if r.Icon == "commit" && t.since > 0 && r.Last > t.commit+1 && r.At >= t.since+raft.Second {
 			span := r.At - t.since + raft.Second/2

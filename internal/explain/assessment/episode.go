@@ -196,8 +196,8 @@ type Period struct {
 	Initial bool
 	// Founding is set if it is only the wait of a new cluster for its first leader.
 	Founding bool
-	// ByFault is set if a reported fault began it. On a live cluster, any other outage began some
-	// time before it was observed.
+	// ByFault is set if it started with a reported fault. On a live cluster, any other outage
+	// started some time before it was observed.
 	ByFault bool
 
 	start, end uint64 // ordinals

@@ -47,24 +47,26 @@ func roundingUnit(t raft.Time) raft.Time {
 type Failover struct {
 	From, To raft.Time // the time in which it happened
 	Length   Length    // of the time without a working leader
-	Handover bool      // the old leader has transferred its leadership
+	Planned  bool      // the old leader transferred its leadership, and not because of a fault
 }
 
-// briefHandover is the length up to which a transfer of leadership does not count as an outage.
-const briefHandover = raft.Second
-
-// measureOutages sets Outages.Lengths, and extends the observation to the first failover.
+// measureOutages sets Outages.Lengths, and extends the observation to the first failover. A planned
+// transfer is no outage, unless it is known to have taken a second.
 func (a *Assessment) measureOutages(failovers []Failover) {
 	o := &a.Outages
 	observed, start, measured := o.observed(), o.Since, false
 	replaced := make([]bool, len(observed))
 	for _, f := range failovers {
-		brief := f.Handover && max(f.Length.AtLeast, f.Length.AtMost) < briefHandover
-		known := brief || f.Length != Length{}
+		// If a leader never committed, its outage is a part of the next one.
+		ignored := f.Planned && f.Length.AtLeast < raft.Second ||
+			slices.ContainsFunc(failovers, func(later Failover) bool {
+				return later.Length != Length{} && later.From < f.To && f.To < later.To
+			})
+		known := ignored || f.Length != Length{}
 		seen := false
 		for i, p := range observed {
 			if p.To >= 0 && p.From <= f.To+StartupTime && p.To >= f.From-StartupTime {
-				seen, replaced[i] = true, replaced[i] || known
+				seen, replaced[i] = true, replaced[i] || known && p.From >= f.From-raft.Second
 			}
 		}
 		switch {
@@ -73,10 +75,10 @@ func (a *Assessment) measureOutages(failovers []Failover) {
 		case !seen && !known && f.To < start:
 			o.Unseen++
 		}
-		if known && !brief {
+		if known && !ignored {
 			o.Lengths, measured = append(o.Lengths, f.Length), true
 		}
-		if !brief {
+		if !ignored {
 			o.Since = min(o.Since, f.From)
 		}
 	}
@@ -85,13 +87,13 @@ func (a *Assessment) measureOutages(failovers []Failover) {
 			o.Lengths = append(o.Lengths, a.observedLength(p))
 		}
 	}
-	if measured { // one unknown length must not hide the known ones
+	if measured && o.Longest().AtLeast > 0 { // one unknown length must not hide the known ones
 		o.Lengths, o.Unseen = append(o.Lengths, make([]Length, o.Unseen)...), 0
 	}
 }
 
-// observed returns the periods that count as outages. The wait for the cluster's first leader is
-// none, and neither is the time until the observer had learned the leader.
+// observed returns the periods that count as outages. It excludes the wait for the cluster's first
+// leader, and the time before the observer first saw a leader.
 func (o *Outages) observed() []Period {
 	all := o.Periods
 	if len(all) > 0 && (all[0].Founding || all[0].To >= 0 && all[0].To <= o.Since+StartupTime) {
@@ -101,13 +103,13 @@ func (o *Outages) observed() []Period {
 }
 
 func (a *Assessment) observedLength(p Period) Length {
+	length := max(p.To-p.From, 1)
 	if p.To < 0 {
-		return Length{AtLeast: a.Now - p.From}
-	}
-	if length := p.To - p.From; p.ByFault && !p.Initial && !a.Source.Polled {
+		length = max(a.Now-p.From, 1)
+	} else if p.ByFault && !p.Initial && !a.Source.Polled {
 		return Length{AtLeast: length, AtMost: length, About: length}
 	}
-	return Length{AtLeast: p.To - p.From}
+	return Length{AtLeast: length}
 }
 
 // Longest returns the length of the longest outage.

@@ -20,10 +20,11 @@ func TestTheServersMeasurementsReplaceObservedOutages(t *testing.T) {
 	}{
 		"not measured": {nil, 1, 0, "at least 450", "0"},
 		"measured":     {[]Failover{measured}, 1, 0, "about 3200000", "0"},
-		"a transfer": {[]Failover{{From: 20 * s, To: 20*s + ms, Handover: true,
+		"a transfer": {[]Failover{{From: 20 * s, To: 20*s + ms, Planned: true,
 			Length: Length{AtMost: 220 * ms}}}, 0, 0, "at most 0", "0"},
-		"an earlier one":           {[]Failover{before}, 1, 1, "at least 450", "-60000000"},
-		"measured and not earlier": {[]Failover{before, measured}, 2, 0, "at least 3000000", "-60000000"},
+		"a leader that never committed": {[]Failover{{From: 14 * s, To: 19 * s}, measured}, 1, 0, "about 3200000", "0"},
+		"an earlier one":                {[]Failover{before}, 1, 1, "at least 450", "-60000000"},
+		"measured and not earlier":      {[]Failover{before, measured}, 2, 0, "at least 3000000", "-60000000"},
 	} {
 		a := Assessment{Now: 30 * s, Outages: Outages{Periods: observed}}
 		a.measureOutages(c.failovers)
@@ -43,5 +44,22 @@ func TestRoundingKeepsABoundTrue(t *testing.T) {
 		if _, got := l.Estimate(); got != want {
 			t.Errorf("%+v is shown as %d, want %d", l, got, want)
 		}
+	}
+}
+
+func TestATransferDoesNotEraseTheOutageBeforeIt(t *testing.T) {
+	const s = raft.Second
+	a := Assessment{Now: 50 * s, Outages: Outages{Periods: []Period{{From: 10 * s, To: 40 * s}}}}
+	a.measureOutages([]Failover{{From: 35 * s, To: 40 * s}, {From: 40 * s, To: 41 * s, Planned: true}})
+	if got := a.Outages.Longest(); got != (Length{AtLeast: 30 * s}) {
+		t.Errorf("the longest outage is %+v", got)
+	}
+}
+
+func TestAnUpperBoundSaysNothingAboutAnUnmeasuredOutage(t *testing.T) {
+	a := Assessment{}
+	a.measureOutages([]Failover{{From: -90, To: -80}, {From: -20, To: -10, Length: Length{AtMost: 10}}})
+	if a.Outages.Unseen != 1 {
+		t.Errorf("the outages are %+v, want one of unknown length", a.Outages)
 	}
 }

@@ -1,5 +1,5 @@
-// Package history keeps the important events of a live cluster, and groups them into episodes, such
-// as a change of leader together with its cause. A viewer that connects after an incident can then
+// Package history stores the important events of a live cluster, and groups them into episodes,
+// such as a change of leader with its cause. A viewer that connects after an incident can then
 // still see what happened.
 //
 // Each server has a Ring of its own events, which it persists. Its Witness adds what only that

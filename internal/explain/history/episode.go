@@ -26,8 +26,9 @@ type Episode struct {
 	Events      []*Event
 
 	// Term and Outage describe a change of leader. Outage is nil for the first known leader.
-	Term   raft.Term
-	Outage *assessment.Failover
+	Term     raft.Term
+	Outage   *assessment.Failover
+	previous raft.Time // when the old leader was elected
 
 	// cause is the sentence that a change of leader quotes, if this happened to the old leader.
 	cause string
@@ -43,9 +44,9 @@ type Viewpoint struct {
 // grouper assigns events to episodes.
 type grouper struct {
 	Viewpoint
-	rest      []*Event // the events that have no episode yet, oldest first
-	episodes  []*Episode
-	elections []*Episode
+	unassigned []*Event // oldest first
+	episodes   []*Episode
+	elections  []*Episode
 }
 
 // Episodes groups events, which must be ordered by time, and returns the episodes in the same
@@ -55,7 +56,7 @@ func Episodes(events []Event, v Viewpoint) []*Episode {
 	for i := range events {
 		if e := &events[i]; e.At <= v.Now {
 			g.clip(e)
-			g.rest = append(g.rest, e)
+			g.unassigned = append(g.unassigned, e)
 		}
 	}
 	g.findElections()
@@ -65,14 +66,14 @@ func Episodes(events []Event, v Viewpoint) []*Episode {
 		g.attach(e)
 	}
 	g.explainElections()
-	for _, e := range g.rest {
+	for _, e := range g.unassigned {
 		g.attach(e)
 	}
 	return g.episodes
 }
 
 // clip makes a condition last until now if it had not ended by then. An open condition is current
-// only while the process that has reported it is still heard.
+// only while the reporting process is running and reachable.
 func (g *grouper) clip(e *Event) {
 	if e.isElection() || e.Kind == Stalled { // a stall is reported only after its end
 		return
@@ -112,9 +113,9 @@ func (g *grouper) remove(p *Episode) {
 	g.episodes = slices.DeleteFunc(g.episodes, func(other *Episode) bool { return other == p })
 }
 
-// take removes the events that match from g.rest, and returns them.
+// take removes the events that match from g.unassigned, and returns them.
 func (g *grouper) take(matches func(*Event) bool) (taken []*Event) {
-	g.rest = slices.DeleteFunc(g.rest, func(e *Event) bool {
+	g.unassigned = slices.DeleteFunc(g.unassigned, func(e *Event) bool {
 		if !matches(e) {
 			return false
 		}
@@ -162,7 +163,7 @@ func (g *grouper) attach(e *Event) {
 func (p *Episode) includes(e *Event) bool {
 	first := p.Events[0]
 	switch {
-	case e.Kind == Behind: // another episode explains that
+	case e.Kind == Behind: // the lag belongs to the episode that caused it
 		return p.Kind != Elected && p.Title != "" && p.overlaps(e.At, e.Until) &&
 			(slices.Contains(p.Servers, e.Peer) || p.Concerns(e.Peer) && p.Concerns(e.Node))
 	case e.Icon == "doubt" && p.Kind == Started: // that is normal for a server without data

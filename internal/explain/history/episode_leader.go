@@ -16,28 +16,28 @@ import (
 // of its outage is not known.
 const unmeasuredOutage = 5 * raft.Second
 
-// maxLateness is how long after the first commit of a term a server must have seen it for its
-// measurements to count. Only this difference depends on the clocks of two servers.
+// maxLateness limits how long after the earliest server another one may see a term's first commit.
+// Otherwise its measurements are ignored. Only this difference depends on two servers' clocks.
 const maxLateness = raft.Second
 
 // findElections makes one episode for each leader. The winner's event may be missing, for example
 // because that server is down now.
 func (g *grouper) findElections() {
-	var known []*Episode // since the terms last started again
-	for _, e := range slices.Clone(g.rest) {
-		if e.Kind == NewHistory {
-			known = nil
-		}
-		if e.Kind != Elected && e.Kind != Follows && (e.Kind != "" || !e.isElection()) {
-			continue
-		}
+	var known []*Episode // the elections since the last NewHistory event
+	for _, e := range g.take(func(e *Event) bool {
+		return e.isElection() && e.Kind != Detail || e.Kind == NewHistory
+	}) {
 		p := electionOf(known, e)
 		switch {
+		case e.Kind == NewHistory:
+			known = nil
+			g.add(e)
 		case p == nil:
 			p = g.add(e)
 			p.Kind, p.Icon, p.Term, p.Servers[0] = Elected, "leader", e.Term, e.leader()
 			if len(known) > 0 {
-				p.Peers, p.Outage = known[len(known)-1].Servers, &assessment.Failover{}
+				last := known[len(known)-1]
+				p.Peers, p.previous, p.Outage = last.Servers, last.At, &assessment.Failover{}
 			}
 			known, g.elections = append(known, p), append(g.elections, p)
 		case e.Kind == Follows:
@@ -45,7 +45,6 @@ func (g *grouper) findElections() {
 		default:
 			p.Events = slices.Insert(p.Events, 0, e)
 		}
-		g.take(func(other *Event) bool { return other == e })
 	}
 }
 
@@ -61,7 +60,8 @@ func electionOf(known []*Episode, e *Event) *Episode {
 	for k, p := range slices.Backward(known) {
 		// A poll cannot always find the term. A server wins each term once, unless the cluster has
 		// lost all its data.
-		sameTerm := p.Term == e.Term || k == len(known)-1 && (p.Term == 0 || e.Term == 0)
+		sameTerm := e.Term != 0 && p.Term == e.Term ||
+			k == len(known)-1 && (p.Term == 0 || e.Term == 0)
 		wonBefore := e.Kind != Follows && !e.Polled && p.Events[0].Kind != Follows
 		if p.Servers[0] == e.leader() && sameTerm && !wonBefore {
 			return p
@@ -74,7 +74,7 @@ func electionOf(known []*Episode, e *Event) *Episode {
 func (g *grouper) explainElections() {
 	for _, p := range g.elections {
 		first, leader := p.Events[0], p.Servers[0]
-		p.From = p.At - unmeasuredOutage
+		p.From = max(p.At-unmeasuredOutage, p.previous)
 		if p.Outage != nil {
 			g.measure(p)
 		}
@@ -149,8 +149,8 @@ func (g *grouper) lowerBound(p *Episode, firstCommit raft.Time) (bound raft.Time
 		atLeast := max(e.SinceContact-late-g.Heartbeat, 0)
 		switch {
 		case e.SinceContact == 0 || late > maxLateness:
-		case e.Node == p.Peers[0] && p.Events[0].Kind == Elected: // only it could have committed
-			bound = atLeast
+		case e.Node == p.Peers[0] && p.Events[0].Kind == Elected:
+			bound = atLeast // only the old leader could commit, so its measurement is sufficient
 		case e.Node != p.Peers[0] && e.Voters > 0:
 			if followers == 0 || atLeast < shortest {
 				shortest = atLeast
@@ -158,7 +158,7 @@ func (g *grouper) lowerBound(p *Episode, firstCommit raft.Time) (bound raft.Time
 			followers, voters = followers+1, e.Voters
 		}
 	}
-	// The leader can work on without one of the followers, but not without a majority.
+	// The followers' bound holds only if a majority of the voters had lost contact.
 	if followers > voters/2 {
 		return max(bound, shortest)
 	}
@@ -173,8 +173,9 @@ func (g *grouper) explain(p *Episode) string {
 	})
 	text := ""
 	if handover != nil {
-		p.Outage.Handover = true
-		text = say.Textf("%v handed over%s.", old, handoverReasons[handover.Why])
+		p.Outage.Planned = slices.Contains([]string{"", "asked", "stopping", "preferred"},
+			handover.Why)
+		text = say.Textf("%v handed over leadership%s.", old, handoverReasons[handover.Why])
 	} else {
 		text = g.cause(p)
 	}
@@ -187,15 +188,15 @@ func (g *grouper) explain(p *Episode) string {
 // lastBefore returns the last event that matches and has no episode, from the outage before an
 // election. It returns nil if there is none.
 func (g *grouper) lastBefore(p *Episode, matches func(*Event) bool) *Event {
-	for _, e := range slices.Backward(g.rest) {
-		if e.At >= p.From-margin && e.At <= p.At+margin/2 && matches(e) {
+	for _, e := range slices.Backward(g.unassigned) {
+		if e.At >= max(p.From-margin, p.previous) && e.At <= p.At+margin/2 && matches(e) {
 			return e
 		}
 	}
 	return nil
 }
 
-// handoverReasons completes "S1 handed over" for the name of each raft.Reason.
+// handoverReasons completes "S1 handed over leadership" for the name of each raft.Reason.
 var handoverReasons = map[string]string{
 	"asked":        " on request",
 	"stopping":     " because it was shutting down",
@@ -210,17 +211,17 @@ var handoverReasons = map[string]string{
 // cause returns what was observed of the old leader when it stopped working.
 func (g *grouper) cause(p *Episode) string {
 	old := p.Peers[0]
-	// The kinds that say most come first.
+	// The most specific causes come first.
 	for _, kind := range [...]Kind{Members, Stopped, Paused, Stalled, Restarted, Started, DiskStuck,
 		LinkDown, DiskFull, DiskSlow, LinkSlow} {
 		found := g.latest(func(c *Episode) bool {
 			return c.Kind == kind && c.cause != "" && slices.Contains(c.Servers, old) &&
-				c.From <= p.At+margin/4 && c.Until >= p.From-margin/2
+				c.From <= p.At+margin/4 && c.Until >= max(p.From-margin/2, p.previous)
 		})
 		if found == nil {
 			continue
 		}
-		if found.Kind == Stalled && found.Events[0].Times == 0 { // the sentence says all about it
+		if found.Kind == Stalled && found.Events[0].Times == 0 { // it needs no row of its own
 			p.Events = append(p.Events, found.Events...)
 			p.Until = max(p.Until, found.Until)
 			g.remove(found)

@@ -15,8 +15,8 @@ import (
 
 func (g *grouper) findLinkEpisodes() {
 	isLink := func(e *Event) bool { return e.Kind == LinkDown || e.Kind == LinkSlow }
-	for k := slices.IndexFunc(g.rest, isLink); k >= 0; k = slices.IndexFunc(g.rest, isLink) {
-		g.addLinkEpisode(g.rest[k])
+	for slices.ContainsFunc(g.unassigned, isLink) {
+		g.addLinkEpisode(g.unassigned[slices.IndexFunc(g.unassigned, isLink)])
 	}
 }
 
@@ -44,8 +44,8 @@ func linksOf(events []*Event, id raft.NodeID, e *Event) (outgoing, incoming []ra
 // addLinkEpisode adds an episode about one of the two ends of an event's link.
 func (g *grouper) addLinkEpisode(e *Event) {
 	server := e.Node
-	outgoing, incoming := linksOf(g.rest, server, e)
-	out, in := linksOf(g.rest, e.Peer, e)
+	outgoing, incoming := linksOf(g.unassigned, server, e)
+	out, in := linksOf(g.unassigned, e.Peer, e)
 	if max(len(out), len(in)) > max(len(outgoing), len(incoming)) {
 		server, outgoing, incoming = e.Peer, out, in
 	}
@@ -77,7 +77,7 @@ func (g *grouper) addLinkEpisode(e *Event) {
 	}
 	worst := slices.MaxFunc(p.Events, func(a, b *Event) int { return cmp.Compare(a.Took, b.Took) })
 	g.describeCondition(p, "Network round trips from {server} to {peers} {are} slow.",
-		say.Textf("Those from %v to %v took %s.", worst.Node, worst.Peer, about(worst.Took)))
+		say.Textf("Round trips from %v to %v took %s.", worst.Node, worst.Peer, about(worst.Took)))
 }
 
 // reported returns a sentence about why a connection failed. An error message is not translated.

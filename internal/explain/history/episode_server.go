@@ -62,7 +62,8 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 		return false
 	case e.Kind == Members:
 		// A server that catches up uses old configurations, which can be much later.
-		return e.Index <= p.Events[0].Index || e.Peer == 0
+		first := p.Events[0]
+		return e.Peer == 0 || e.Index < first.Index || e.Index == first.Index && e.Why == first.Why
 	case e.Kind != Started && e.Kind != Restarted && e.Kind != Installed:
 		return false // a Witness has already merged the repetitions of a condition
 	case e.At-p.Until > seriesGap:
@@ -98,7 +99,10 @@ func (g *grouper) describe(p *Episode) {
 				status.Bytes(first.Bytes))
 		}
 	case Members:
-		g.describeMembers(p)
+		// A change that only one server has seen may never commit.
+		if slices.ContainsFunc(p.Events, func(e *Event) bool { return e.Node != first.Node }) {
+			g.describeMembers(p)
+		}
 	case Stalled:
 		g.describeStall(p)
 	case DiskStuck:
@@ -111,10 +115,11 @@ func (g *grouper) describe(p *Episode) {
 	}
 }
 
-// describeMembers also ends the reports about a removed server, because its links are closed later.
+// describeMembers writes the title of a change of members. It ends the reports about a removed
+// server at that time, because closing its links later is no recovery.
 func (g *grouper) describeMembers(p *Episode) {
 	first := p.Events[0]
-	p.Title = "The members changed."
+	p.Title = "The membership changed."
 	if first.Why == "voter" || first.Why == "learner" {
 		p.Title = say.Textf("%v became a %s.", first.Peer, first.Why)
 	}
@@ -123,7 +128,7 @@ func (g *grouper) describeMembers(p *Episode) {
 	}
 	p.Title = say.Textf("%v was removed.", first.Peer)
 	p.Servers, p.Peers, p.cause = []raft.NodeID{first.Peer}, p.Servers, p.Title
-	for _, e := range g.rest {
+	for _, e := range g.unassigned {
 		if e.Kind == LinkDown && e.Peer == first.Peer && e.At < p.At && e.Until > p.At {
 			e.Until, e.Open = p.At, true
 		}
@@ -134,8 +139,8 @@ func (g *grouper) describeMembers(p *Episode) {
 	})...)
 }
 
-// describeStart also takes the reports of the peers that could not connect before the start. If
-// nobody has reported why the server stopped, the episode begins with the first of those.
+// describeStart writes the sentences of a start, and adds the peers' failed connections before it.
+// If nobody has reported that the server stopped, the episode begins with the first failure.
 func (g *grouper) describeStart(p *Episode) {
 	count, id := len(p.Events), p.Servers[0]
 	failures := g.take(func(e *Event) bool {
@@ -160,15 +165,15 @@ func (g *grouper) describeStart(p *Episode) {
 	case count > 1:
 		p.Title = say.Textf("%v restarted %d times in %s.", id, count, about(p.Until-p.At))
 	case unexplained:
-		p.Title = p.fill("{server} was unreachable from {peers} for " + about(p.Until-p.At) +
-			", and then restarted.")
+		p.Title = p.fill("{peers} could not reach {server} for " + about(p.Until-p.At) +
+			", and then it restarted.")
 	default:
 		p.Title = p.fill("{server} restarted.")
 	}
 	p.cause = p.Title
 }
 
-// describeStall also takes the reports about the server's links, which the stall explains.
+// describeStall writes the sentences of a stall, and adds the link events that it has caused.
 func (g *grouper) describeStall(p *Episode) {
 	stall := p.Events[0]
 	if stall.Times == 0 {
@@ -176,8 +181,8 @@ func (g *grouper) describeStall(p *Episode) {
 		p.Text = "It was paused or got no CPU time."
 	} else {
 		p.Title = p.fill("The process of {server} stalled repeatedly.")
-		p.Text = say.Textf("It was paused or got no CPU time for %s out of %s.", about(stall.Took),
-			about(stall.Until-stall.At))
+		p.Text = say.Textf("Over %s, it was paused or got no CPU time for %s in total.",
+			about(stall.Until-stall.At), about(stall.Took))
 	}
 	p.cause = p.Title
 	p.Events = append(p.Events, g.take(func(e *Event) bool {

@@ -200,7 +200,7 @@ func TestFollowersShowTheElectionOfAServerThatIsDown(t *testing.T) {
 	c.now += 20
 	c.note(1, raft.Note{Kind: raft.NoteTransferBegun, Peer: 2, Why: raft.WhyAsked})
 	c.elect(2, 2, 1, 3)
-	want := "S2 took over from S1 in term 2. S1 handed over on request. " +
+	want := "S2 took over from S1 in term 2. S1 handed over leadership on request. " +
 		"There was no working leader for at most 220 ms."
 	if rows := c.rows(1, 3); !slices.Equal(rows, []string{want}) {
 		t.Errorf("the rows are %q", rows)
@@ -274,7 +274,9 @@ func TestALinkDoesNotRecoverWhenItsServerIsRemoved(t *testing.T) {
 	c := newCluster()
 	c.now += 12_000
 	remaining := raft.Configuration{Voters: []raft.NodeID{1, 2}}
-	c.note(1, raft.Note{Kind: raft.NoteConfigured, Index: 7, Config: remaining.Pack()})
+	for id := raft.NodeID(1); id <= 2; id++ {
+		c.note(id, raft.Note{Kind: raft.NoteConfigured, Index: 7, Config: remaining.Pack()})
+	}
 	c.now += 5000
 	c.suffer(1, 17_000, down(3, observation.Refused))
 	c.expect(t, "S1 could not reach S3. S1 reported: connection refused. This lasted at least 12 s.",
@@ -347,5 +349,34 @@ func TestARestartDoesNotAbsorbAnEarlierFaultOfALink(t *testing.T) {
 	c.suffer(2, 2000, down(3, observation.Refused))
 	c.start(3, true)
 	c.expect(t, "S1 could not reach S3. S1 reported: no answer. This happened repeatedly over about 43 s.",
-		"S3 was unreachable from S2 for about 2 s, and then restarted. S2 reported: connection refused.")
+		"S2 could not reach S3 for about 2 s, and then it restarted. S2 reported: connection refused.")
+}
+
+func TestAnEarlierTransferIsNotTheCauseOfALaterElection(t *testing.T) {
+	c := newCluster()
+	c.note(1, raft.Note{Kind: raft.NoteTransferBegun, Peer: 2, Why: raft.WhyAsked})
+	c.now += 10
+	c.elect(2, 2, 1, 3)
+	c.now += 10
+	c.elect(3, 1, 2, 3)
+	c.now += 1300
+	c.elect(4, 2, 3)
+	if rows := c.rows(1, 2, 3); len(rows) != 3 || !strings.Contains(rows[2], "The cause is not known.") {
+		t.Errorf("the rows are %q", rows)
+	}
+}
+
+func TestPolledLeadersWithoutTermsFollowEachOther(t *testing.T) {
+	c := &cluster{now: 20_000}
+	for _, id := range []raft.NodeID{1, 2, 2, 1, 3} {
+		c.now += 10_000
+		c.rings[0].Observe(&trace.Event{ID: c.nextID(id), How: trace.Sampled,
+			Body: trace.Decided{Note: raft.Note{Kind: raft.NoteBecameLeader}}}, c.time(), &c.state)
+	}
+	const unknown = " The cause is not known."
+	want := []string{"", "S2 took over from S1." + unknown, "S1 took over from S2." + unknown,
+		"S3 took over from S1." + unknown}
+	if rows := c.rows(0); !slices.Equal(rows, want) {
+		t.Errorf("the rows are %q", rows)
+	}
 }

@@ -26,7 +26,7 @@ type Event struct {
 	Last   raft.Time `json:"last,omitempty"`
 	LastID ID        `json:"lastId,omitzero"`
 
-	// Release 0.10 writes none of the following fields. The kinds say which ones they use.
+	// Release 0.10 writes none of the following fields. Each Kind lists those that it uses.
 
 	Kind Kind `json:"kind,omitempty"`
 	// Revision grows whenever the event is amended. The highest revision replaces all others.
@@ -41,11 +41,11 @@ type Event struct {
 	// Until is the time of a condition's last evidence, or of the first commit of a new term.
 	Until raft.Time `json:"until,omitempty"`
 	Open  bool      `json:"open,omitempty"` // the server still reports the condition
-	// SinceContact is the time before Until at which the server last knew of a working leader, and
-	// SinceCommit that at which it last saw a commit. They are 0 if it has just started.
+	// SinceContact and SinceCommit are the durations from the server's last contact with a working
+	// leader, and from the last commit that it saw, to Until. They are 0 if it has just started.
 	SinceContact raft.Time `json:"sinceContact,omitempty"`
 	SinceCommit  raft.Time `json:"sinceCommit,omitempty"`
-	Voters       int64     `json:"voters,omitempty"` // their number, if this server is one
+	Voters       int64     `json:"voters,omitempty"` // 0 if this server is no voter
 
 	version uint64 // value of Ring.version when this event was last modified
 }
@@ -57,7 +57,7 @@ type ID [3]uint64
 // IDOf returns the ID of the event that records a trace event.
 func IDOf(id trace.EventID) ID { return ID{uint64(id.Node), uint64(id.Boot), id.N} }
 
-// Kind says what an Event is evidence of. It is empty in the events of release 0.10.
+// Kind identifies what an Event is evidence of. It is empty in the events of release 0.10.
 type Kind string
 
 // The kinds of event.
@@ -191,10 +191,10 @@ func kindOfNote(n *raft.Note, polled bool) Kind {
 	case raft.NoteQuorumLost:
 		return LostQuorum
 	case raft.NoteConfigured:
-		if polled { // the first poll of a cluster looks like a change
+		if polled || n.Why == raft.WhyLogConflict { // the first poll looks like a change
 			return Other
 		}
-		if n.Why == raft.WhySnapshotHolds || n.Why == raft.WhyLogConflict {
+		if n.Why == raft.WhySnapshotHolds {
 			return Detail
 		}
 		return Members

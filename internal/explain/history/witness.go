@@ -95,7 +95,7 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 		switch {
 		case c.Open:
 		case settling && f.Peer != 0:
-			continue // the server itself may be the reason
+			continue // the peer may not be at fault
 		case c.At != 0 && c.term == w.term && now-f.Age-c.Until <= seriesGap:
 			c.earlierTimes, c.earlierTook, c.writtenAt = max(c.Times, 1), c.Took, 0
 		default:
@@ -123,7 +123,7 @@ func (c *condition) matches(f *observation.Finding) bool {
 }
 
 func (c *condition) update(now raft.Time, f *observation.Finding) {
-	// The start of the first finding is kept, except that stalls can become insignificant.
+	// Keep the first start time. A stall's start can move, because findings drop minor stalls.
 	if c.At == 0 || c.Kind == Stalled && c.earlierTimes == 0 {
 		c.At = now - f.Age
 	}
@@ -152,12 +152,12 @@ func (w *Witness) write(c *condition, now raft.Time) {
 	case DiskFull:
 		c.Icon, c.Text = "down", "has no disk space for new entries"
 	case DiskSlow:
-		c.Icon, c.Text = "late", "measures fsyncs of "+about(c.Took)
+		c.Icon, c.Text = "late", "reports that fsyncs take "+about(c.Took)
 	case LinkDown:
 		c.Icon, c.Text = "down", say.Textf("cannot connect to %v: %s", c.Peer, c.Why)
 	case LinkSlow:
 		c.Icon = "late"
-		c.Text = say.Textf("measures round trips to %v of %s", c.Peer, about(c.Took))
+		c.Text = say.Textf("reports that round trips to %v take %s", c.Peer, about(c.Took))
 	case Behind:
 		c.Icon, c.Text = "late", say.Textf("finds that %v lacks committed entries", c.Peer)
 	}

@@ -12,7 +12,7 @@
 //   - process.go, stalls.go, link.go: what all Raft groups of a server share
 //   - group.go, leadership.go: what each group measures for itself
 //   - slowness.go: when fsyncs or round trips count as slow
-//   - finding.go: the exact times of what a report says, for package history
+//   - finding.go: the exact times of a report's findings, for package history
 //
 // The package is deterministic and is not safe for concurrent use. All times come from one
 // monotonic clock of the caller.

@@ -20,7 +20,7 @@ const (
 type Finding struct {
 	Kind FindingKind
 	Peer raft.NodeID
-	// The first evidence is Age old, and the last is Length newer than the first.
+	// Age is the time since the first sample, and Length the time from the first to the last.
 	Age, Length raft.Time
 	// Took is the total of the stalls, or the mean of the slow fsyncs or round trips.
 	Took  raft.Time

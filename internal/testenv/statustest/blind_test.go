@@ -34,7 +34,7 @@ func checkEpisodes(t *testing.T, run *BlindRun) (failovers, precise int64) {
 		if err := run.CheckEpisode(p); err != nil {
 			t.Errorf("%v: %v", run, err)
 		}
-		if p.Outage != nil && !p.Outage.Handover && run.busy {
+		if p.Outage != nil && !p.Outage.Planned && run.busy {
 			failovers++
 			if p.Outage.Length.About > 0 {
 				precise++
