@@ -171,7 +171,7 @@ func (g *grouper) explain(p *Episode) string {
 	handover := g.lastBefore(p, func(e *Event) bool {
 		return e.Kind == HandsOver && e.Node == old && e.Peer == p.Servers[0]
 	})
-	text := ""
+	var text string
 	if handover != nil {
 		p.Outage.Planned = slices.Contains([]string{"", "asked", "stopping", "preferred"},
 			handover.Why)
@@ -228,16 +228,15 @@ func (g *grouper) cause(p *Episode) string {
 		}
 		return found.cause
 	}
-	hasEvent := func(kind Kind) bool {
-		ofOld := func(e *Event) bool { return e.Kind == kind && e.Node == old }
-		return g.lastBefore(p, ofOld) != nil
-	}
+	has := func(matches func(*Event) bool) bool { return g.lastBefore(p, matches) != nil }
 	switch {
-	case hasEvent(LostQuorum):
+	case has(func(e *Event) bool { return e.Why == "transfer" && e.Node == p.Servers[0] }):
+		return say.Textf("%v handed over leadership.", old) // only the winner has recorded it
+	case has(func(e *Event) bool { return e.Kind == LostQuorum && e.Node == old }):
 		return say.Textf("%v stepped down because it did not hear from a majority.", old)
-	case g.lastBefore(p, func(e *Event) bool { return e.Icon == "cut" }) != nil:
+	case has(func(e *Event) bool { return e.Icon == "cut" }):
 		return "Links had been cut on purpose."
-	case hasEvent(Silent):
+	case has(func(e *Event) bool { return e.Kind == Silent && e.Node == old }):
 		return say.Textf("%v had stopped responding.", old)
 	}
 	return "The cause is not known."

@@ -59,6 +59,7 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		return coincides(e, other) && (other.Node == server && slices.Contains(peers, other.Peer) ||
 			other.Peer == server && slices.Contains(peers, other.Node))
 	})
+	slices.SortStableFunc(events, func(a, b *Event) int { return cmp.Compare(b.Took, a.Took) })
 	// The servers on one side of a partition share an episode.
 	p := g.latest(func(p *Episode) bool {
 		return coincides(p.Events[0], e) && slices.Equal(p.Peers, peers)
@@ -75,7 +76,7 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		g.describeCondition(p, title, reported(p.Events[0]))
 		return
 	}
-	worst := slices.MaxFunc(p.Events, func(a, b *Event) int { return cmp.Compare(a.Took, b.Took) })
+	worst := p.Events[0]
 	g.describeCondition(p, "Network round trips from {server} to {peers} {are} slow.",
 		say.Textf("Round trips from %v to %v took %s.", worst.Node, worst.Peer, about(worst.Took)))
 }

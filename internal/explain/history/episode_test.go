@@ -380,3 +380,22 @@ func TestPolledLeadersWithoutTermsFollowEachOther(t *testing.T) {
 		t.Errorf("the rows are %q", rows)
 	}
 }
+
+func TestTheWinnerKnowsOfATransferFromAServerThatIsDown(t *testing.T) {
+	c := newCluster()
+	c.now += 10
+	c.note(2, raft.Note{Kind: raft.NoteBecameCandidate, Term: 2, Why: raft.WhyTransfer})
+	c.elect(2, 2, 3)
+	if rows := c.rows(2, 3); len(rows) != 1 || !strings.Contains(rows[0], "S1 handed over leadership.") {
+		t.Errorf("the rows are %q", rows)
+	}
+}
+
+func TestASlowLinkHasTheLengthOfItsWorstMeasurement(t *testing.T) {
+	c := newCluster()
+	c.now += 20_000
+	c.suffer(2, 20_000, observation.Finding{Kind: observation.LinkSlow, Peer: 3, Took: 200 * raft.Millisecond})
+	c.suffer(3, 16_000, observation.Finding{Kind: observation.LinkSlow, Peer: 2, Took: 3 * raft.Second})
+	c.expect(t, "Network round trips from S2 to S3 were slow. Round trips from S3 to S2 took about 3 s. "+
+		"This lasted about 16 s.")
+}

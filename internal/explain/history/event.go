@@ -112,7 +112,7 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	case trace.Decided:
 		n := &body.Note
 		e.Term, e.Peer, e.Index, e.Bytes = n.Term, n.Peer, n.Index, n.Size
-		if kind == HandsOver && n.Why != raft.WhyNone {
+		if (kind == HandsOver || n.Kind == raft.NoteBecameCandidate) && n.Why != raft.WhyNone {
 			e.Why = n.Why.Name()
 		}
 		if kind == Members && before != nil && before.Node(e.Node) != nil {
