@@ -25,7 +25,7 @@ func TestAPageThatOpensInAnIncidentSaysHowItBegan(t *testing.T) {
 	b := visit(t, a, "?attach="+a.host())
 	b.is("the list of events begins with what was before", fmt.Sprintf(`
 		[...document.querySelectorAll("event-list li button")].some(row => row.dataset.k < 0
-			&& /^\d\d:\d\d:\d\d\.\d\d\d\s*S%d\s*is killed/.test(row.textContent.trim()))`, leader))
+			&& /^\d\d:\d\d:\d\d\s*S%d\s*is killed/.test(row.textContent.trim()))`, leader))
 	b.is("nothing can be written", `/outage/.test(
 		document.querySelector("page-header .available").textContent)`)
 	b.click("page-header .available")
