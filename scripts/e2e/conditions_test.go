@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -28,6 +29,8 @@ type usedCluster struct {
 	program string
 	servers []*harness.Server
 	network *relay.Network
+	client  *ownCluster // runs the commands of a client
+	access  []string    // the flags with which they authenticate
 	page    *browser
 }
 
@@ -42,7 +45,16 @@ func peerOf(head []byte) raft.NodeID {
 	return raft.NodeID(id)
 }
 
+// startUsedCluster starts the servers, and opens the web UI.
 func startUsedCluster(t *testing.T) *usedCluster {
+	c := startUsedServers(t)
+	c.page = open(t, c.attach(), 1366, 625)
+	c.page.until("there is a leader", hasLeader)
+	return c
+}
+
+// startUsedServers starts the servers and their load.
+func startUsedServers(t *testing.T) *usedCluster {
 	const token = "the-token-of-this-test-cluster"
 	c := &usedCluster{t: t, network: relay.New(peerOf)}
 	t.Cleanup(c.network.Close)
@@ -74,14 +86,22 @@ func startUsedCluster(t *testing.T) *usedCluster {
 		}
 	}))
 
-	client := &ownCluster{t: t, dir: dir}
+	c.client = &ownCluster{t: t, dir: dir}
 	c.must(os.Mkdir(filepath.Join(dir, "client"), 0o700))
-	access := []string{"--token-file", filepath.Join(dir, "token")}
-	client.run(append([]string{"status", "--endpoints", c.servers[0].Address, "--wait", "2m"}, access...)...)
-	_, url := client.attach(append([]string{c.servers[0].Address}, access...)...)
-	c.page = open(t, url, 1366, 625)
-	c.page.until("there is a leader", hasLeader)
+	c.access = []string{"--token-file", filepath.Join(dir, "token")}
+	c.client.run(c.command("status", "--wait", "2m")...)
 	return c
+}
+
+// attach starts 'raftarium attach' on a free port, and returns the URL of its web UI.
+func (c *usedCluster) attach() string {
+	_, url := c.client.attach(append([]string{c.servers[0].Address, "--listen", "127.0.0.1:0"}, c.access...)...)
+	return url
+}
+
+// command adds the flags with which a client reaches the cluster to its arguments.
+func (c *usedCluster) command(args ...string) []string {
+	return slices.Concat(args, []string{"--endpoints", c.servers[0].Address}, c.access)
 }
 
 func (c *usedCluster) must(err error) {
