@@ -19,6 +19,7 @@ import (
 func TestReadmePictures(t *testing.T) {
 	if *writePictures {
 		t.Run("scenes", func(t *testing.T) { // returns when the parallel scenes have finished
+			t.Run("incident", pictureIncident) // not parallel, because other scenes would stall its servers
 			t.Run("film", filmLostWrite)
 			t.Run("explore", pictureExplore)
 			t.Run("sequence", pictureSequence)
