@@ -135,7 +135,7 @@ func (g *Game) fill(in *panel.Input) {
 		return
 	}
 	in.Clock.Replay = replayView(p)
-	in.CanReplay = func(at raft.Time) bool { _, ok := p.ElectionAt(at); return ok }
+	in.CanReplay = func(term raft.Term) bool { _, ok := p.ElectionOf(term); return ok }
 	in.Header = p.Header()
 	in.Header.URI = g.uri
 	in.State, in.Bodies, in.Ordinal = p.State(), p.Bodies(), p.Ordinal()

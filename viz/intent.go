@@ -222,7 +222,7 @@ func (g *Game) play(in input.Intent) (why string) {
 		p.Now()
 	case input.Replay:
 		if in.A > 0 {
-			why = reason(p.ReplayElection(raft.Time(whole(in.A))))
+			why = reason(p.ReplayElection(raft.Term(whole(in.A))))
 		} else {
 			why = reason(p.Replay())
 		}

@@ -61,7 +61,7 @@ const internal = {
 	reopen: d => [0, 0, 0, uri("reopen", d.uri)],
 	toggle: none,
 	now: none,
-	replay: d => [number("replay", "at", d.at ?? 0, 0)],
+	replay: d => [number("replay", "term", d.term ?? 0, 0)],
 	slowMotion: d => [flag("slowMotion", "on", d.on, true) ? 1 : 0],
 	control: none,
 	cover: d => [flag("cover", "on", d.on, true) ? 1 : 0],

@@ -68,7 +68,7 @@ interface PanelView {
 			key: string;
 			node: string;
 			nodeId: number;
-			replay: boolean;
+			replay: number;
 			section: string;
 			text: string;
 			times?: number;

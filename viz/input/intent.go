@@ -25,7 +25,7 @@ const (
 	Step      = "step"     // Text is event, message or change; A is 1 or -1
 	RunUntil  = "runUntil" // Text is a player.Until's What, A its Node, B its Value, C says Back
 	Now       = "now"      // to the edge
-	Replay    = "replay"   // slowly replays the election won at A, or else the last player.Episode
+	Replay    = "replay"   // slowly replays the election of term A, or else the last episode
 	Open      = "open"     // Text is a URI
 	Reopen    = "reopen"   // Text is the URI of a suspended simulation, or of the current source
 	Restore   = "restore"  // Text lists a run and its branches; A is the index of the one to show

@@ -46,8 +46,8 @@ type Input struct {
 	Assessment *assessment.Assessment
 	// Outages are those of the whole run.
 	Outages []assessment.Period
-	// CanReplay reports whether the election that was won at a time can be replayed. It may be nil.
-	CanReplay func(at raft.Time) bool
+	// CanReplay reports whether the election of a term can be replayed. It may be nil.
+	CanReplay func(term raft.Term) bool
 }
 
 // Place is where a node stands in the picture, in device pixels.

@@ -27,10 +27,10 @@ type EpisodeRow struct {
 	Row
 	// Key is set if the row can be opened; see Book.AppendEpisode.
 	Key     string
-	Title   string // a sentence that precedes Text
-	Episode bool   // the row is an episode, not a request
-	Fault   bool   // see history.Episode.IsFault
-	Replay  bool   // it is an election whose messages are in the timeline
+	Title   string    // a sentence that precedes Text
+	Episode bool      // the row is an episode, not a request
+	Fault   bool      // see history.Episode.IsFault
+	Replay  raft.Term // set for an election whose messages are in the timeline
 }
 
 // chronicle holds the event history of a live cluster, and the episodes derived from it.
@@ -88,7 +88,7 @@ func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failov
 		c.rows = append(c.rows, b.episodeRow(p))
 		if p.Outage != nil {
 			f := *p.Outage
-			f.From, f.To = f.From-epoch, f.To-epoch
+			f.From, f.To, f.Previous = f.From-epoch, f.To-epoch, f.Previous-epoch
 			c.failovers = append(c.failovers, f)
 		}
 	}
@@ -99,7 +99,8 @@ func (b *Book) episodeRow(p *history.Episode) EpisodeRow {
 	row := EpisodeRow{Title: p.Title, Episode: true, Fault: p.IsFault()}
 	first := p.Events[0]
 	if p.Title != "" {
-		row.Row = Row{K: noEvent, At: p.At - raft.Time(b.header.Epoch), Icon: p.Icon, Text: p.Text}
+		row.Row = Row{K: noEvent, At: p.At - raft.Time(b.header.Epoch), Icon: p.Icon, Text: p.Text,
+			Term: p.Term}
 		row.Key = say.Textf("%s %d %d", string(p.Kind), int64(p.Servers[0]), int64(p.At))
 	} else {
 		row.Row = b.historyRow(first)
@@ -118,7 +119,7 @@ func (b *Book) episodeRow(p *history.Episode) EpisodeRow {
 func (b *Book) historyRow(e *history.Event) Row {
 	at := e.At - raft.Time(b.header.Epoch)
 	row := Row{K: noEvent, At: at, Icon: e.Icon, Node: e.Node, Name: name(&b.header, e.Node),
-		Text: e.Text, Section: e.Section, id: e.ID}
+		Text: e.Text, Section: e.Section, Term: e.Term, id: e.ID}
 	if e.Last != 0 {
 		row.Times = int(e.Times)
 	}
@@ -148,7 +149,9 @@ func (e *Events) buildEpisodes(in *Input) {
 		e.Reach = c.rows[first].At
 	}
 	for _, row := range c.rows[first:] {
-		row.Replay = row.Icon == "leader" && in.CanReplay != nil && in.CanReplay(row.At)
+		if row.Icon == "leader" && in.CanReplay != nil && in.CanReplay(row.Term) {
+			row.Replay = row.Term
+		}
 		if classOf(row.Icon)&in.Hidden == 0 {
 			e.Episodes = append(e.Episodes, row)
 		}
@@ -207,7 +210,7 @@ func (e *Events) writeEpisodes(w *writer) {
 		writeStrings(w, "key", r.Key, "title", r.Title)
 		w.boolAt("episode", r.Episode)
 		w.boolAt("fault", r.Fault)
-		w.boolAt("replay", r.Replay)
+		numberAt(w, "replay", r.Replay)
 		w.close('}')
 	}
 	w.close(']')

@@ -29,7 +29,7 @@ func (p *Player) election() Election {
 	if p.header.Clock != trace.Running {
 		return Election{}
 	}
-	e, _ := p.history.LastElection(p.head)
+	e, _ := p.history.LastElection(p.head, 0)
 	return electionOf(e)
 }
 
@@ -38,7 +38,7 @@ func (p *Player) observeElection(k uint64, ev *trace.Event) {
 	if d, ok := ev.Body.(trace.Decided); !ok || d.Note.Kind != raft.NoteBecameLeader {
 		return
 	}
-	won, ordinal := p.history.LastElection(ev.At)
+	won, ordinal := p.history.LastElection(ev.At, 0)
 	if won.Server == 0 || ordinal != k {
 		return
 	}
@@ -55,12 +55,9 @@ func episodeOf(won assessment.Episode) Episode {
 	return e
 }
 
-// ElectionAt returns the election of a live cluster that was won at about the given time. It
-// returns false unless the timeline has its messages.
-func (p *Player) ElectionAt(at raft.Time) (Episode, bool) {
-	const clockError = 100 * raft.Millisecond
-	won, _ := p.history.LastElection(at + clockError)
+// ElectionOf returns the election of a live cluster's term, if the timeline has its messages.
+func (p *Player) ElectionOf(term raft.Term) (Episode, bool) {
+	won, _ := p.history.LastElection(p.reached, term)
 	e := episodeOf(won)
-	return e, p.header.Clock == trace.Running && won.Server != 0 && won.At >= at-clockError &&
-		e.Start >= p.line.Start()
+	return e, p.header.Clock == trace.Running && won.Server != 0 && e.Start >= p.line.Start()
 }

@@ -74,8 +74,8 @@ func (p *Player) Replaying() *Replay { return p.replay }
 // any other change of the playback position or speed, ends the replay.
 func (p *Player) Replay() error { return p.play(p.Episode()) }
 
-// ReplayElection is like Replay, for the result of ElectionAt.
-func (p *Player) ReplayElection(at raft.Time) error { return p.play(p.ElectionAt(at)) }
+// ReplayElection is like Replay, for the result of ElectionOf.
+func (p *Player) ReplayElection(term raft.Term) error { return p.play(p.ElectionOf(term)) }
 
 func (p *Player) play(e Episode, found bool) error {
 	if !found {

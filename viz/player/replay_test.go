@@ -14,6 +14,8 @@ import (
 type realTime struct {
 	*sim.Cluster
 	now raft.Time
+	// late makes all events of a frame arrive with the time of its end, as from a starved hub.
+	late bool
 }
 
 func (r *realTime) Header() trace.Header {
@@ -23,7 +25,11 @@ func (r *realTime) Header() trace.Header {
 }
 
 func (r *realTime) Next(_ raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
-	return r.Cluster.Next(r.now, dst)
+	events, reached, err := r.Cluster.Next(r.now, dst)
+	for i := 0; r.late && i < len(events); i++ {
+		events[i].At = r.now
+	}
+	return events, reached, err
 }
 
 const replayFrame = 20 * ms
@@ -89,6 +95,35 @@ func TestAReplayShowsEveryStepOfAnElectionAndReturnsToLive(t *testing.T) {
 	}
 	if c := p.Clock(); wall > 20*raft.Second || !c.Live || c.Speed != 1 || c.Lag > 450*ms {
 		t.Errorf("after %d us the clock is %+v, want live playback", wall, c)
+	}
+}
+
+func TestAnEarlierElectionCanBeReplayedEvenIfItsEventsCameLate(t *testing.T) {
+	p, source := afterFailover(t)
+	elect := func() (raft.NodeID, raft.Term) {
+		leader := p.Clock().Election.Winner
+		other := slices.IndexFunc(p.State().Nodes, func(n trace.NodeState) bool { return n.Alive && n.ID != leader })
+		p.Do(trace.Command{Kind: trace.CommandTransfer, Node: p.State().Nodes[other].ID})
+		source.now += raft.Second
+		p.Tick(replayFrame)
+		source.frames(p, 2*raft.Second)
+		n := p.State().Node(p.Clock().Election.Winner)
+		if n.ID == leader {
+			t.Fatalf("%v is still the last winner", leader)
+		}
+		return n.ID, n.Term
+	}
+	source.late = true
+	winner, term := elect()
+	elect()
+	if err := p.ReplayElection(term); err != nil {
+		t.Fatal(err)
+	}
+	if r := p.Replaying(); r == nil || r.Node != winner {
+		t.Errorf("the replay is %+v, want the election of %v", r, winner)
+	}
+	if _, ok := p.ElectionOf(term + 5); ok {
+		t.Error("an election that has not happened can be replayed")
 	}
 }
 

@@ -257,7 +257,9 @@ func (h *History) elected(k uint64, ev *trace.Event, l *Server) {
 		outage = h.outages[n-1]
 	}
 	if start := h.server(l.ID).campaignStart(l.Term); start > 0 && ev.How == trace.Exact {
-		if e.Took = ev.At - start; outage.To < 0 && outage.ByFault {
+		// A hub gives all events that reach it late the same time.
+		e.Took = max(ev.At-start, 1)
+		if outage.To < 0 && outage.ByFault {
 			e.Failover = ev.At - outage.From
 		}
 	}
@@ -270,10 +272,10 @@ func (h *History) elected(k uint64, ev *trace.Event, l *Server) {
 }
 
 // LastElection returns the last election up to a time whose campaign was observed, and the ordinal
-// of the event that decided it. Its Server is 0 if there is none.
-func (h *History) LastElection(until raft.Time) (Episode, uint64) {
+// of the event that decided it. Its Server is 0 if there is none. A term of 0 matches any term.
+func (h *History) LastElection(until raft.Time, term raft.Term) (Episode, uint64) {
 	for _, e := range slices.Backward(h.cluster[Election]) {
-		if e.At <= until && e.Took > 0 {
+		if e.At <= until && e.Took > 0 && (term == 0 || e.Term == term) {
 			return e, e.ordinal
 		}
 	}

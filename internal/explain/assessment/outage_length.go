@@ -46,12 +46,13 @@ func roundingUnit(t raft.Time) raft.Time {
 // Failover is a change of leader in the event history of a live cluster.
 type Failover struct {
 	From, To raft.Time // the time in which it happened
+	Previous raft.Time // when the old leader was elected
 	Length   Length    // of the time without a working leader
 	Planned  bool      // the old leader transferred its leadership, and not because of a fault
 }
 
-// measureOutages sets Outages.Lengths, and extends the observation to the first failover. A planned
-// transfer is no outage, unless it is known to have taken a second.
+// measureOutages sets Outages.Lengths, and moves Outages.Since back to the first old leader's
+// election. A planned transfer is no outage, unless it is known to have taken a second.
 func (a *Assessment) measureOutages(failovers []Failover) {
 	o := &a.Outages
 	observed, start, measured := o.observed(), o.Since, false
@@ -79,7 +80,7 @@ func (a *Assessment) measureOutages(failovers []Failover) {
 			o.Lengths, measured = append(o.Lengths, f.Length), true
 		}
 		if !ignored {
-			o.Since = min(o.Since, f.From)
+			o.Since = min(o.Since, f.Previous)
 		}
 	}
 	for i, p := range observed {

@@ -12,7 +12,7 @@ func TestTheServersMeasurementsReplaceObservedOutages(t *testing.T) {
 	// The observer saw no leader only between the step-down and the win.
 	observed := []Period{{From: 20 * s, To: 20*s + 450}}
 	measured := Failover{From: 17 * s, To: 20*s + ms, Length: Length{3000 * ms, 3400 * ms, 3200 * ms}}
-	before := Failover{From: -60 * s, To: -55 * s}
+	before := Failover{Previous: -60 * s, From: -58 * s, To: -55 * s}
 	for name, c := range map[string]struct {
 		failovers      []Failover
 		count, unseen  int

@@ -26,9 +26,8 @@ type Episode struct {
 	Events      []*Event
 
 	// Term and Outage describe a change of leader. Outage is nil for the first known leader.
-	Term     raft.Term
-	Outage   *assessment.Failover
-	previous raft.Time // when the old leader was elected
+	Term   raft.Term
+	Outage *assessment.Failover
 
 	// cause is the sentence that a change of leader quotes, if this happened to the old leader.
 	cause string

@@ -37,7 +37,7 @@ func (g *grouper) findElections() {
 			p.Kind, p.Icon, p.Term, p.Servers[0] = Elected, "leader", e.Term, e.leader()
 			if len(known) > 0 {
 				last := known[len(known)-1]
-				p.Peers, p.previous, p.Outage = last.Servers, last.At, &assessment.Failover{}
+				p.Peers, p.Outage = last.Servers, &assessment.Failover{Previous: last.At}
 			}
 			known, g.elections = append(known, p), append(g.elections, p)
 		case e.Kind == Follows:
@@ -74,8 +74,9 @@ func electionOf(known []*Episode, e *Event) *Episode {
 func (g *grouper) explainElections() {
 	for _, p := range g.elections {
 		first, leader := p.Events[0], p.Servers[0]
-		p.From = max(p.At-unmeasuredOutage, p.previous)
+		p.From = p.At - unmeasuredOutage
 		if p.Outage != nil {
+			p.From = max(p.From, p.Outage.Previous)
 			g.measure(p)
 		}
 		term := ""
@@ -119,7 +120,7 @@ func (g *grouper) measure(p *Episode) {
 	if longest := max(length.AtLeast, gap); longest > 0 {
 		p.From = min(p.At, firstCommit-longest)
 	}
-	*p.Outage = assessment.Failover{From: p.From, To: p.Until, Length: length}
+	p.Outage.From, p.Outage.To, p.Outage.Length = p.From, p.Until, length
 }
 
 // commitGap returns the time between the last commit of the old leader and the first of the new
@@ -189,7 +190,7 @@ func (g *grouper) explain(p *Episode) string {
 // election. It returns nil if there is none.
 func (g *grouper) lastBefore(p *Episode, matches func(*Event) bool) *Event {
 	for _, e := range slices.Backward(g.unassigned) {
-		if e.At >= max(p.From-margin, p.previous) && e.At <= p.At+margin/2 && matches(e) {
+		if e.At >= max(p.From-margin, p.Outage.Previous) && e.At <= p.At+margin/2 && matches(e) {
 			return e
 		}
 	}
@@ -216,7 +217,7 @@ func (g *grouper) cause(p *Episode) string {
 		LinkDown, DiskFull, DiskSlow, LinkSlow} {
 		found := g.latest(func(c *Episode) bool {
 			return c.Kind == kind && c.cause != "" && slices.Contains(c.Servers, old) &&
-				c.From <= p.At+margin/4 && c.Until >= max(p.From-margin/2, p.previous)
+				c.From <= p.At+margin/4 && c.Until >= max(p.From-margin/2, p.Outage.Previous)
 		})
 		if found == nil {
 			continue

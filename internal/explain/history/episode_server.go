@@ -16,16 +16,10 @@ import (
 const reconnectTime = 6 * raft.Second
 
 func (g *grouper) findServerEpisodes() {
-	events := g.take(func(e *Event) bool {
-		switch e.Kind {
-		case Started, Restarted, Stopped, Paused, Installed, Members, Stalled, DiskStuck, DiskFull,
-			DiskSlow:
-			return true
-		}
-		return false
-	})
+	kinds := []Kind{Started, Restarted, Stopped, Paused, Installed, Members, Stalled, DiskStuck,
+		DiskFull, DiskSlow}
 	var episodes []*Episode
-	for _, e := range events {
+	for _, e := range g.take(func(e *Event) bool { return slices.Contains(kinds, e.Kind) }) {
 		p := g.latest(func(p *Episode) bool { return g.continues(p, e) })
 		if p == nil {
 			episodes = append(episodes, g.add(e))
@@ -88,6 +82,9 @@ func (g *grouper) describe(p *Episode) {
 		if first.Why == "killed" {
 			p.cause = p.fill("{server} had been killed.")
 		}
+		p.Events = append(p.Events, g.take(func(e *Event) bool {
+			return e.Kind == LinkDown && e.Peer == first.Node && p.overlaps(e.At, e.At)
+		})...)
 	case Paused:
 		p.cause = p.fill("{server} had been paused.")
 	case Installed:
@@ -140,7 +137,7 @@ func (g *grouper) describeMembers(p *Episode) {
 }
 
 // describeStart writes the sentences of a start, and adds the peers' failed connections before it.
-// If nobody has reported that the server stopped, the episode begins with the first failure.
+// The episode then begins with the first failure. Those after a reported stop belong to that.
 func (g *grouper) describeStart(p *Episode) {
 	count, id := len(p.Events), p.Servers[0]
 	failures := g.take(func(e *Event) bool {
@@ -149,10 +146,7 @@ func (g *grouper) describeStart(p *Episode) {
 			(e.Times == 0 || count > 1)
 	})
 	p.Events = append(p.Events, failures...)
-	unexplained := p.Kind == Restarted && len(failures) > 0 && failures[0].At < p.At &&
-		g.latest(func(o *Episode) bool {
-			return o.Kind == Stopped && o.Servers[0] == id && o.overlaps(failures[0].At, p.At)
-		}) == nil
+	unexplained := p.Kind == Restarted && len(failures) > 0 && failures[0].At < p.At
 	if unexplained {
 		p.At, p.From, p.Text = failures[0].At, failures[0].At, reported(failures[0])
 		_, p.Peers = linksOf(failures, id, failures[0])

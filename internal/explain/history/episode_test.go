@@ -399,3 +399,12 @@ func TestASlowLinkHasTheLengthOfItsWorstMeasurement(t *testing.T) {
 	c.expect(t, "Network round trips from S2 to S3 were slow. Round trips from S3 to S2 took about 3 s. "+
 		"This lasted about 16 s.")
 }
+
+func TestAReportedStopExplainsTheFailedConnections(t *testing.T) {
+	c := newCluster()
+	c.record(c.nextID(3), trace.Stopped{})
+	c.now += 9000
+	c.suffer(1, 9000, down(3, observation.Refused))
+	c.start(3, true)
+	c.expect(t, "", "S3 restarted.") // the stop is a plain row
+}

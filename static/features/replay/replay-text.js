@@ -47,6 +47,7 @@ export const stepTime = ({ after }) => (after < 1e6 ? `${(after / 1000).toFixed(
  * @param {{kind: string, took: number}} replay
  */
 export function durationText({ kind, took }) {
+	if (took <= 1) return ""; // its events reached the hub late, and have lost their times
 	if (kind === "write" || kind === "read") return `Answered in ${span(took)}.`;
 	return kind === "election" ? `Elected in ${span(took)}.` : `Caught up in ${span(took)}.`;
 }

@@ -92,7 +92,7 @@ class EventList extends Panel {
 	}
 
 	#press({ k, key, replay }) {
-		if (replay) return this.intent("replay", { at: Number(replay) });
+		if (replay) return this.intent("replay", { term: Number(replay) });
 		if (!key) return this.#take(Number(k));
 		if (!this.#opened.delete(key)) this.#opened.add(key);
 		this.intent("refresh");
@@ -185,7 +185,7 @@ class EventList extends Panel {
 		const item = element(html`<li><button type="button" data-k="${row.k}" data-key="${row.key ?? ""}">
 			<time>${row.k < 0 ? "" : html`<span>${time(row.at)}</span>`}${epoch ? html`<i></i>` : ""}</time>${icon("follower")}
 			<span class="what"><b></b> <span class="text"></span> <small>${section(row.section)}</small></span>
-			</button>${row.replay ? html`<button type="button" data-replay="${row.at}">Replay</button>` : ""}</li>`);
+			</button>${row.replay ? html`<button type="button" data-replay="${row.replay}">Replay</button>` : ""}</li>`);
 		item.classList.toggle("event", Boolean(row.parent));
 		item.classList.toggle("print", row.icon === "print");
 		this.#rows.set(identity(row), item);
