@@ -160,7 +160,7 @@ func (g *grouper) describeStart(p *Episode) {
 		p.Title = say.Textf("%v restarted %d times in %s.", id, count, about(p.Until-p.At))
 	case unexplained:
 		p.Title = p.fill("{peers} could not reach {server} for " + about(p.Until-p.At) +
-			", and then it restarted.")
+			". Then {server} restarted.")
 	default:
 		p.Title = p.fill("{server} restarted.")
 	}
@@ -216,6 +216,6 @@ func (g *grouper) ongoing(e *Event) bool { return e.Open && e.Until == g.Now }
 
 // fill replaces {server} and {peers} in a sentence.
 func (p *Episode) fill(sentence string) string {
-	sentence = strings.Replace(sentence, "{server}", wordlist.Servers(p.Servers), 1)
-	return strings.Replace(sentence, "{peers}", wordlist.Servers(p.Peers), 1)
+	sentence = strings.ReplaceAll(sentence, "{server}", wordlist.Servers(p.Servers))
+	return strings.ReplaceAll(sentence, "{peers}", wordlist.Servers(p.Peers))
 }

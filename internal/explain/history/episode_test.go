@@ -349,7 +349,7 @@ func TestARestartDoesNotAbsorbAnEarlierFaultOfALink(t *testing.T) {
 	c.suffer(2, 2000, down(3, observation.Refused))
 	c.start(3, true)
 	c.expect(t, "S1 could not reach S3. S1 reported: no answer. This happened repeatedly over about 43 s.",
-		"S2 could not reach S3 for about 2 s, and then it restarted. S2 reported: connection refused.")
+		"S2 could not reach S3 for about 2 s. Then S3 restarted. S2 reported: connection refused.")
 }
 
 func TestAnEarlierTransferIsNotTheCauseOfALaterElection(t *testing.T) {
