@@ -119,12 +119,12 @@ func (g *Game) assess() {
 	if p != nil && p.State() != nil {
 		in = p.Input(in.Receipts)
 		in.Sampled, in.Lost = v.Sampled, lostIn(g.book(), &in, p.Bodies())
-		if g.book() != nil {
-			in.Failovers = g.book().UpdateEpisodes(in.Now, in.State)
-		}
 		in.Disconnected = in.Header.Kind == trace.Live && g.failed != "" && p.Clock().Live
 	}
 	v.Receipts, v.Assessment = in.Receipts, g.assessor.Assess(in)
+	if v.Assessment.Source.RealTime && g.book() != nil {
+		v.Assessment.MeasureOutages(g.book().UpdateEpisodes(in.Now, in.State))
+	}
 }
 
 // lostIn returns the value for in.Lost. book may be nil.

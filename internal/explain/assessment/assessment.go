@@ -36,8 +36,6 @@ type Input struct {
 	Sampled bool
 	// Disconnected is set if the observer has lost its connection to a live cluster.
 	Disconnected bool
-	// Failovers are the changes of leader in the event history of a live cluster.
-	Failovers []Failover
 }
 
 // Source describes how a cluster is observed.
@@ -138,9 +136,6 @@ func (m *Assessor) Assess(in Input) *Assessment {
 	a := m.assessService(&in)
 	a.assessDetails(&in)
 	m.assessConditions(&in)
-	if a.Source.RealTime {
-		a.measureOutages(in.Failovers)
-	}
 	a.Forecast = m.forecast(in.State)
 	return a
 }

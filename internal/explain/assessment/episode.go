@@ -212,7 +212,7 @@ type Outages struct {
 	// Unseen counts the changes of the leader for which no outage was observed. A poll can miss an
 	// outage, and the members' reports do not always prove one.
 	Unseen int
-	// Lengths has one element for each outage of a live cluster since Since, in no order.
+	// Lengths has one element for each outage of a live cluster since Since; see MeasureOutages.
 	Lengths []Length
 }
 

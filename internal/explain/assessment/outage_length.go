@@ -51,9 +51,10 @@ type Failover struct {
 	Planned  bool      // the old leader transferred its leadership, and not because of a fault
 }
 
-// measureOutages sets Outages.Lengths, and moves Outages.Since back to the first old leader's
-// election. A planned transfer is no outage, unless it is known to have taken a second.
-func (a *Assessment) measureOutages(failovers []Failover) {
+// MeasureOutages sets Outages.Lengths, and moves Outages.Since back to the first old leader's
+// election. A planned transfer is no outage, unless it is known to have taken a second. Call it
+// once for a live cluster; Assess does not, so that programs that only simulate are smaller.
+func (a *Assessment) MeasureOutages(failovers []Failover) {
 	o := &a.Outages
 	observed, start, measured := o.observed(), o.Since, false
 	replaced := make([]bool, len(observed))

@@ -188,7 +188,11 @@ func (r *Reader) Do(c trace.Command) {
 // Assess returns the assessment of the newest moment.
 func (r *Reader) Assess() *assessment.Assessment {
 	header := r.source.Header()
-	return new(assessment.Assessor).Assess(assessment.Input{State: &r.state, Header: &header,
+	a := new(assessment.Assessor).Assess(assessment.Input{State: &r.state, Header: &header,
 		Now: r.now, Receipts: r.receipts.At(nil, r.events, r.now), History: &r.history,
 		Ordinal: math.MaxUint64})
+	if a.Source.RealTime {
+		a.MeasureOutages(nil)
+	}
+	return a
 }
