@@ -12,10 +12,11 @@ import (
 // moments of a run, as an entry of one index and term has one body for ever. When two differ (a
 // broken rule) Get returns the entry that was stored first, and Rivals the others.
 type Bodies struct {
-	table  map[bodyKey]raft.Entry
-	rivals map[bodyKey][]raft.Entry
-	order  []bodyKey
-	bytes  int
+	table   map[bodyKey]raft.Entry
+	rivals  map[bodyKey][]raft.Entry
+	order   []bodyKey
+	bytes   int
+	evicted int // since table was made
 }
 
 type bodyKey struct {
@@ -48,7 +49,14 @@ func (b *Bodies) Put(e raft.Entry) {
 		b.bytes -= len(b.table[b.order[0]].Data) + 64
 		delete(b.table, b.order[0])
 		delete(b.rivals, b.order[0])
-		b.order = b.order[1:]
+		b.order, b.evicted = b.order[1:], b.evicted+1
+	}
+	if b.evicted > len(b.order)/2 { // a map keeps growing if its keys are constantly replaced
+		old := b.table
+		b.table, b.evicted = make(map[bodyKey]raft.Entry, len(b.order)), 0
+		for _, k := range b.order {
+			b.table[k] = old[k]
+		}
 	}
 }
 

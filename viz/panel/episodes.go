@@ -25,8 +25,7 @@ const (
 // EpisodeRow is a row of a live cluster's event list.
 type EpisodeRow struct {
 	Row
-	// Key is set if the row can be opened; see Book.AppendEpisode.
-	Key     string
+	Key     string    // set if the row can be expanded; see Book.AppendEpisode
 	Title   string    // a sentence that precedes Text
 	Episode bool      // the row is an episode, not a request
 	Fault   bool      // see history.Episode.IsFault
