@@ -30,7 +30,7 @@ type Book struct {
 	yours      *receipts.Log // nil until Attribute is called
 
 	// These are used only for a live cluster and its recordings.
-	chronicle    chronicle
+	history      eventHistory
 	traffic      traffic
 	completeFrom raft.Time // earlier rows about other clients' requests have been dropped
 }
@@ -44,7 +44,7 @@ type violation struct {
 // NewBook begins an empty book for a source.
 func NewBook(h trace.Header) *Book {
 	b := &Book{header: h}
-	b.chronicle.ring.Capacity = history.ClusterCapacity
+	b.history.ring.Capacity = history.ClusterCapacity
 	return b
 }
 
@@ -53,7 +53,7 @@ func NewBook(h trace.Header) *Book {
 func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	b.coverage.observe(&b.header, k, ev)
 	if b.header.Epoch != 0 {
-		b.chronicle.observe(ev, raft.Time(b.header.Epoch), before)
+		b.history.observe(ev, raft.Time(b.header.Epoch), before)
 	}
 	switch body := ev.Body.(type) {
 	case trace.LinkSet:

@@ -32,14 +32,15 @@ type EpisodeRow struct {
 	Replay  raft.Term // set for an election whose messages are in the timeline
 }
 
-// chronicle holds the event history of a live cluster, and the episodes derived from it.
-type chronicle struct {
+// eventHistory holds the event history of a live cluster, and the episodes derived from it.
+type eventHistory struct {
 	ring history.Ring
 	// received is set once the source has sent its own history. Until then, and in a recording of
 	// release 0.10, the history is derived from the events.
 	received bool
 
-	// These are valid for the given version of the ring and position in the timeline.
+	// The remaining fields cache the episodes. The first four are the cache key: the version of
+	// the ring, and the playback position.
 	version    uint64
 	second     raft.Time
 	next, last raft.Time // the times of the events around the position
@@ -48,7 +49,7 @@ type chronicle struct {
 	failovers  []assessment.Failover
 }
 
-func (c *chronicle) observe(ev *trace.Event, epoch raft.Time, before *trace.State) {
+func (c *eventHistory) observe(ev *trace.Event, epoch raft.Time, before *trace.State) {
 	if e, ok := history.FromTrace(ev); ok {
 		c.received = true
 		c.ring.Merge([]history.Event{e}, 0)
@@ -59,14 +60,14 @@ func (c *chronicle) observe(ev *trace.Event, epoch raft.Time, before *trace.Stat
 
 // History returns all events of a live cluster's history.
 func (b *Book) History() []history.Event {
-	events, _ := b.chronicle.ring.Since(0)
+	events, _ := b.history.ring.Since(0)
 	return events
 }
 
 // UpdateEpisodes derives a live cluster's episodes up to a moment with the state s, and returns its
 // changes of leader. It reuses the last result for up to a second if no event has changed.
 func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failover {
-	c, epoch := &b.chronicle, raft.Time(b.header.Epoch)
+	c, epoch := &b.history, raft.Time(b.header.Epoch)
 	if changed, _ := c.ring.Since(c.version); epoch == 0 ||
 		changed == nil && now/raft.Second == c.second && c.last <= now && now < c.next {
 		return c.failovers
@@ -141,7 +142,7 @@ func (b *Book) between(from, to raft.Time) []Row {
 func (e *Events) buildEpisodes(in *Input) {
 	b := in.Book
 	b.UpdateEpisodes(in.Clock.At, in.State)
-	c := &b.chronicle
+	c := &b.history
 	first := max(len(c.rows)-maxEpisodeRows, 0)
 	e.Reach = in.Clock.Start
 	if first > 0 || len(c.rows) > 0 && c.rows[0].At < e.Reach {
@@ -176,13 +177,13 @@ func (b *Book) AppendEpisode(dst []byte, key string, k uint64) []byte {
 
 func (b *Book) eventsOf(key string, k uint64) (rows []Row) {
 	if key == foldKey {
-		return b.foldedRows(k)
+		return b.foldedRows(b.quietFrom(b.find(k)), k)
 	}
-	i := slices.IndexFunc(b.chronicle.rows, func(r EpisodeRow) bool { return r.Key == key })
+	i := slices.IndexFunc(b.history.rows, func(r EpisodeRow) bool { return r.Key == key })
 	if i < 0 {
 		return nil
 	}
-	p, epoch := b.chronicle.episodes[i], raft.Time(b.header.Epoch)
+	p, epoch := b.history.episodes[i], raft.Time(b.header.Epoch)
 	// The history lacks the votes, and the steps of a repair or of a change of members.
 	for _, r := range b.between(p.From-epoch, p.Until-epoch) {
 		if !r.traffic && r.K < k && p.Concerns(r.Node) && len(rows) < rowsShown {

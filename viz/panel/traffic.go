@@ -79,16 +79,16 @@ func (b *Book) trafficRows(in *Input) (rows []EpisodeRow) {
 			rows = append(rows, EpisodeRow{Row: r.after(in.Ordinal)})
 		}
 	}
-	if folded := b.foldedRows(in.Ordinal); len(folded) > 0 {
+	if folded := b.foldedRows(quiet, in.Ordinal); len(folded) > 0 {
 		rows = append(rows, b.fold(folded))
 	}
 	slices.Reverse(rows)
 	return rows
 }
 
-// foldedRows returns the newest of the rows that are folded at the playback position k.
-func (b *Book) foldedRows(k uint64) (rows []Row) {
-	for i := b.quietFrom(b.find(k)) - 1; i >= 0 && len(rows) < rowsShown; i-- {
+// foldedRows returns the newest foldable rows in b.rows[:end], as of the playback position k.
+func (b *Book) foldedRows(end int, k uint64) (rows []Row) {
+	for i := end - 1; i >= 0 && len(rows) < rowsShown; i-- {
 		if b.rows[i].isFoldable() {
 			rows = append(rows, b.rows[i].after(k))
 		}
@@ -101,11 +101,12 @@ func (b *Book) fold(rows []Row) EpisodeRow {
 	t := &b.traffic
 	row := Row{K: noEvent, At: rows[len(rows)-1].At, Icon: "client",
 		Text: "Requests from other clients"}
-	for _, r := range rows {
+	for _, r := range slices.Backward(rows) {
 		if r.Icon == "commit" && t.since > 0 && r.Last > t.commit+1 && r.At >= t.since+raft.Second {
 			span := r.At - t.since + raft.Second/2
 			row.Icon, row.Text = "commit", say.Textf("%d entries committed in %s",
 				r.Last-t.commit, status.RoundSpan(span-span%raft.Second))
+			break
 		}
 	}
 	return EpisodeRow{Row: row, Key: foldKey}
