@@ -18,7 +18,7 @@
 //
 // Package ruleoff removes from the sentence about an event a reason that a bug has made untrue.
 // Package latencytext removes a cause that a real server cannot know.
-// Package history keeps a live cluster's important events, and groups them into episodes.
+// Package history stores a live cluster's important events, and groups them into episodes.
 // Package sequence arranges events as a sequence diagram, and package mermaid writes one as text.
 // Package internal/testenv/statustest checks the statements against the simulator.
 //

@@ -28,8 +28,8 @@ export class Carrier {
 	#rules = 0;  // the version of today's simulation; known before anything is opened
 	#to;         // {open(stream), frame(bytes, stream), lost(text, stream), and of a recording
 	             // file(uri), a Promise<ArrayBuffer>, and told(uri, about); moment(uri), the same for
-	             // what a simulation begins with; aside(uri, told, stream), what a live cluster tells beside
-	             // the events; run(uri, report), which receives a simulation's settings or its
+	             // what a simulation begins with; aside(uri, told, stream), which receives a live
+	             // cluster's event history and metrics; run(uri, report), which receives a simulation's settings or its
 	             // checkpoint link; and earlier(rules, programs), which gives the engine of an earlier
 	             // version}
 	#transports = new Map();

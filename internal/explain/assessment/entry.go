@@ -60,7 +60,7 @@ func (s *Server) HasSaved(e Entry) bool {
 	return s.Log.HasSaved(e) && !s.lostDisk()
 }
 
-// lostDisk reports whether a server is down, and will not find all that it has saved.
+// lostDisk reports whether a server is down, and its disk is corrupt or has been replaced.
 func (s *Server) lostDisk() bool { return s.IsDown() && (s.Disk.Corrupt || s.Disk.Replaced) }
 
 // First returns the index of the first entry of a term, or 0 if that is not in the log.

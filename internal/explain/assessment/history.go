@@ -257,7 +257,7 @@ func (h *History) elected(k uint64, ev *trace.Event, l *Server) {
 		outage = h.outages[n-1]
 	}
 	if start := h.server(l.ID).campaignStart(l.Term); start > 0 && ev.How == trace.Exact {
-		// A hub gives all events that reach it late the same time.
+		// The hub clamps the timestamps of late events, so start and win can be equal.
 		e.Took = max(ev.At-start, 1)
 		if outage.To < 0 && outage.ByFault {
 			e.Failover = ev.At - outage.From

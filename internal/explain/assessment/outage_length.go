@@ -45,7 +45,7 @@ func roundingUnit(t raft.Time) raft.Time {
 
 // Failover is a change of leader in the event history of a live cluster.
 type Failover struct {
-	From, To raft.Time // the time in which it happened
+	From, To raft.Time // the start and the end of the outage, as far as they are known
 	Previous raft.Time // when the old leader was elected
 	Length   Length    // of the time without a working leader
 	Planned  bool      // the old leader transferred its leadership, and not because of a fault

@@ -186,7 +186,7 @@ func (p *Episode) IsFault() bool {
 	return p.Outage != nil || p.Title != "" && (p.Icon == "late" || p.Kind == Restarted)
 }
 
-// about returns a duration that is known only approximately.
+// about formats an approximate duration, such as "about 1.3 s".
 func about(t raft.Time) string {
 	qualifier, value := assessment.Length{About: max(t, 1)}.Estimate()
 	return qualifier + status.RoundSpan(value)

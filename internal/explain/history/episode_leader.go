@@ -186,8 +186,8 @@ func (g *grouper) explain(p *Episode) string {
 	return text
 }
 
-// lastBefore returns the last event that matches and has no episode, from the outage before an
-// election. It returns nil if there is none.
+// lastBefore returns the newest unassigned event that matches and falls within the outage before
+// the election p, or nil.
 func (g *grouper) lastBefore(p *Episode, matches func(*Event) bool) *Event {
 	for _, e := range slices.Backward(g.unassigned) {
 		if e.At >= max(p.From-margin, p.Outage.Previous) && e.At <= p.At+margin/2 && matches(e) {

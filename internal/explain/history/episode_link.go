@@ -1,7 +1,7 @@
 package history
 
-// A fault often affects many links, and both ends report each of them. This file groups the reports
-// that cover about the same time, around the server that has the most affected links.
+// A fault often affects many links, and both ends report each of them. This file merges reports
+// with overlapping times into one episode, about the server that has the most affected links.
 
 import (
 	"cmp"

@@ -55,7 +55,7 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	case p.Kind != e.Kind:
 		return false
 	case e.Kind == Members:
-		// A server that catches up uses old configurations, which can be much later.
+		// A lagging server applies old configuration entries, possibly much later.
 		first := p.Events[0]
 		return e.Peer == 0 || e.Index < first.Index || e.Index == first.Index && e.Why == first.Why
 	case e.Kind != Started && e.Kind != Restarted && e.Kind != Installed:
@@ -71,7 +71,7 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	return !interrupted && (same || e.Kind == Started)
 }
 
-// describe writes the sentences of an episode. A stop or a pause stays plain.
+// describe writes the sentences of an episode. A stop or a pause gets no title.
 func (g *grouper) describe(p *Episode) {
 	first, count := p.Events[0], len(p.Events)
 	switch p.Kind {
@@ -113,7 +113,7 @@ func (g *grouper) describe(p *Episode) {
 }
 
 // describeMembers writes the title of a change of members. It ends the reports about a removed
-// server at that time, because closing its links later is no recovery.
+// server at that time, so that the later closing of its links does not look like a recovery.
 func (g *grouper) describeMembers(p *Episode) {
 	first := p.Events[0]
 	p.Title = "The membership changed."
@@ -137,7 +137,8 @@ func (g *grouper) describeMembers(p *Episode) {
 }
 
 // describeStart writes the sentences of a start, and adds the peers' failed connections before it.
-// The episode then begins with the first failure. Those after a reported stop belong to that.
+// The episode's time is then that of the first failure. Failures after a reported stop are part of
+// the stop's episode instead.
 func (g *grouper) describeStart(p *Episode) {
 	count, id := len(p.Events), p.Servers[0]
 	failures := g.take(func(e *Event) bool {
@@ -186,7 +187,8 @@ func (g *grouper) describeStall(p *Episode) {
 	})...)
 }
 
-// describeCondition writes the title of a condition in the right tense, and how long it lasted.
+// describeCondition sets a condition's title and duration. The title is in the present tense while
+// the condition lasts, and in the past tense afterwards.
 func (g *grouper) describeCondition(p *Episode, title, evidence string) {
 	first, length := p.Events[0], p.Until-p.At
 	tense := strings.NewReplacer("{is}", "was", "{are}", "were", "{has}", "had",

@@ -45,7 +45,7 @@ type Event struct {
 	// leader, and from the last commit that it saw, to Until. They are 0 if it has just started.
 	SinceContact raft.Time `json:"sinceContact,omitempty"`
 	SinceCommit  raft.Time `json:"sinceCommit,omitempty"`
-	Voters       int64     `json:"voters,omitempty"` // 0 if this server is no voter
+	Voters       int64     `json:"voters,omitempty"` // cluster size; 0 for a non-voter
 
 	version uint64 // value of Ring.version when this event was last modified
 }

@@ -51,7 +51,8 @@ func TestRepeatedEventsDoNotEvictTheirCause(t *testing.T) {
 			Term: raft.Term(i + 5)}})
 		s.add(1, asks(raft.Term(i+6)))
 	}
-	if events = all(s.ring); len(events) != ServerCapacity || events[0].Icon != "kill" {
+	events = all(s.ring)
+	if len(events) != ServerCapacity || events[0].Icon != "kill" {
 		t.Errorf("of a crash and many elections %d events are left, the first is %+v", len(events),
 			events[0])
 	}

@@ -103,7 +103,7 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 				Peer: c.Peer}}
 		}
 		c.update(now, f)
-		// Each revision is saved and streamed, so they get rarer as a condition lasts.
+		// Each revision is saved and streamed, so the interval grows with the duration.
 		if now-c.writtenAt >= max(raft.Second, (now-c.At)/2) {
 			w.write(c, now)
 		}

@@ -2,7 +2,7 @@ package observation
 
 import "github.com/raftarium/raftarium/raft"
 
-// FindingKind says what a Finding is about. The values are stored in the event history.
+// FindingKind is the type of a Finding. The values are stored in the event history.
 type FindingKind string
 
 // The kinds of finding. The last three are about a peer.

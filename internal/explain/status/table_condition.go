@@ -143,7 +143,7 @@ func (c on) outOfTouch() bool {
 // busyLink is the traffic, in bytes a second, above which a link may be saturated.
 const busyLink = 100_000
 
-// The age of a condition, and what is known about its cause.
+// Statements about the duration of a condition, and about its cause.
 var (
 	// ConnectionsFail replaces the long wording of LinkDown after its title.
 	ConnectionsFail = &Kind{name: "cause.connections", about: OfCondition, args: failure,

@@ -96,7 +96,8 @@ func TestTheEventsOfRelease010StayPlainRows(t *testing.T) {
 	episodes := history.Episodes(events, history.Viewpoint{Now: 1 << 60, State: &trace.State{}})
 	listed := 0
 	for _, p := range episodes {
-		if listed += len(p.Events); p.Title != "" {
+		listed += len(p.Events)
+		if p.Title != "" {
 			t.Errorf("%q has the title %q", p.Events[0].Text, p.Title)
 		}
 	}

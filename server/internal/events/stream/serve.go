@@ -116,9 +116,10 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 	for {
 		var err error
 		if past {
-			if historyVersion, err = h.writeHistory(ctx, conn, historyVersion); err != nil {
-				return
-			}
+			historyVersion, err = h.writeHistory(ctx, conn, historyVersion)
+		}
+		if err != nil {
+			return
 		}
 		select {
 		case <-sub.Ready():
