@@ -66,7 +66,7 @@ type Tester struct {
 	// of Start is then a blocking RPC.
 	Remote bool
 	// ReadsSnapshots is true if the tester decodes the saved snapshot when it restarts a server, as
-	// it does since 2022.
+	// it does since 2022. It then expects the entry after that snapshot to be applied next.
 	ReadsSnapshots bool
 }
 

@@ -54,7 +54,9 @@ func (p *raftPackage) edition(dir string) (tester step.Tester) {
 	} else if p.importOf("labrpc") == "6.824/labrpc" {
 		tester.Lab = "2"
 	}
-	tester.ReadsSnapshots = countUses(p.testers(), "ingestSnap") > 0
+	// Package tester1 exists since 2025, so it reveals the year if the tester's files are missing.
+	tester.ReadsSnapshots = countUses(p.testers(), "ingestSnap") > 0 ||
+		len(p.testers()) == 0 && p.imports("tester1")
 	tester.Remote = slices.ContainsFunc(p.files, func(f *sourceFile) bool {
 		return remoteTester.Match(f.text)
 	}) || slices.ContainsFunc(remoteFiles, func(name string) bool {

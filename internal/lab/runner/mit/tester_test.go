@@ -65,6 +65,20 @@ func TestTheCheckoutRevealsTheEdition(t *testing.T) {
 	}
 }
 
+func TestWithoutATesterOnlyTester1ShowsThatSnapshotsAreRead(t *testing.T) {
+	for imports, want := range map[string]bool{`"6.5840/labrpc"`: false,
+		`"6.5840/labrpc"; "6.5840/tester1"`: true} {
+		p, err := readPackage(tree{"raft.go": "package raft\nimport (" + imports + ")\n" +
+			"func Make(_ []*labrpc.ClientEnd) {}\n"}.write(t.TempDir()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := p.edition(t.TempDir()).ReadsSnapshots; got != want {
+			t.Errorf("%s: ReadsSnapshots is %v, want %v", imports, got, want)
+		}
+	}
+}
+
 func TestTheTesterOf2026CallsStartRemotely(t *testing.T) {
 	for file, c := range map[string]struct {
 		text   string
