@@ -16,6 +16,7 @@ func (l *Lab) addLines(f *judge.Finding, h *blame.History, o *Outcome) {
 	term, vote, log, commit := l.Fields.Names()
 	v := &blame.Violation{Check: f.Rule.Check, Story: f.Story, Source: l.Program.Info().Source,
 		Handlers: l.hasHandlers(), Course: l.isCourse(), Index: f.Index, Client: f.Client,
+		RewoundTo: f.RewoundTo,
 		Variables: map[blame.Role]string{blame.Term: term, blame.Vote: vote,
 			blame.Log: log, blame.Commit: commit}}
 	for id := raft.NodeID(1); f.Holders != nil && int(id) <= o.Run.Config.Nodes; id++ {

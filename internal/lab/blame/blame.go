@@ -31,6 +31,8 @@
 //   - State that is lost in a restart: if it was restored, the line that then reset it; if no save
 //     followed, the line that changed it and the last save; if the save may have left it out, that
 //     save, its call and what it contains; otherwise the lines that restore the state.
+//   - A snapshot that moves the state machine backwards: the lines that sent and built its message,
+//     and those in other threads that asked for it (snapshots.go).
 //   - A term that falls: the line that lowered it, and its conditions.
 //   - A request that should have been refused: the last conditions that were evaluated, and what
 //     was changed.
@@ -80,6 +82,9 @@ type Violation struct {
 	Lacking []raft.NodeID
 	// Index is the index of the entry that a leader has committed too early, or 0 if it is unknown.
 	Index raft.Index
+	// RewoundTo is the index of the snapshot that moved the state machine backwards in the marked
+	// step, or 0.
+	RewoundTo int64
 	// Client is the name of the Maelstrom client that got a wrong answer, or empty.
 	Client string
 	// Variables names the variables that are known to hold parts of Raft's state. The others are

@@ -30,7 +30,7 @@ func (x *explainer) findCauses() {
 		x.wrongAnswer()
 		return
 	}
-	if x.discardedSnapshot() {
+	if x.staleSnapshot() || x.discardedSnapshot() {
 		return
 	}
 	if x.focus = x.shown; x.loweredTerm() {

@@ -132,7 +132,8 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 	s.Judge = judge.New(judge.Config{Dialect: cfg.Dialect, Servers: cluster.Nodes,
 		Applies: s.course, Handlers: s.handlers, Timeout: cfg.Timeout, Strict: cfg.Strict,
 		NeedsNoVotes: cfg.NeedsNoVotes, KeepsTimer: cfg.KeepsTimer, AwaitsLoss: cfg.AwaitsLoss,
-		IgnoresAnswers: cfg.IgnoresAnswers})
+		IgnoresAnswers: cfg.IgnoresAnswers,
+		ReadsSnapshots: cfg.Program.Info().Tester.ReadsSnapshots})
 	if !cfg.IgnoresAnswers && (!s.course || cfg.Program.Info().Reads) {
 		s.reads = told.NewJudge(false)
 	}

@@ -19,10 +19,18 @@ type service struct {
 	index int64 // last index that was applied or loaded from a snapshot
 	at    raft.Time
 	how   string // verb phrase for explanations, such as "applies entry 3"
-	// The applies field is false until the server applies its first entry. After a restart, that
-	// first entry may have an index that the snapshot already covers.
+	// The applies field is false until the server applies its first entry.
 	applies bool
+	// loaded is true if index is that of a snapshot, after which the server must continue. That
+	// holds for the saved snapshot at a restart only with Config.ReadsSnapshots.
+	loaded bool
+	// rewind is set if a snapshot has lowered index, until the server applies the next entry.
+	rewind *rewind
 }
+
+// rewind holds a state machine before and after a snapshot moved it backwards. That is not a
+// violation yet, because the server may apply the lost entries again.
+type rewind struct{ before, after service }
 
 // Applied checks an entry that a server applies to its state machine. value is 0 for a no-op.
 func (j *Judge) Applied(id raft.NodeID, index, value int64) {
@@ -39,8 +47,14 @@ func (j *Judge) Applied(id raft.NodeID, index, value int64) {
 	j.checkOverwritten(index, value, applies)
 	wrongStep := wrong(applies)
 	first, seen := j.applied[index]
+	// This is checked before the values, because a log may keep the snapshot's last entry without
+	// its command.
+	covered := s.service.loaded && index <= s.service.index
 	switch {
-	case seen && first.value != value:
+	case covered && !s.service.applies:
+		j.violation(&afterSnapshot, id, textf("%v applied entry %d, which its snapshot already "+
+			"covers", id, index), j.serviceStep(s), wrongStep)
+	case !covered && seen && first.value != value:
 		if e, sent := j.History.Place(value); sent {
 			if kept, _ := j.ignoredConflict(s, e); kept != nil {
 				j.reportFollowerCommit(s, e, applies) // the mistake was made in that append
@@ -96,15 +110,29 @@ func (j *Judge) checkSkipped(s *server, index, value int64, applies step) {
 		}
 		if skipped != 0 && !j.appliedBelow(skipped, i) {
 			applies.Text += textf(" Its state machine does not have entry %d (%d).", i, skipped)
-			if s.bootedAt > 0 && !s.service.applies {
+			switch {
+			case s.service.rewind != nil && i <= s.service.rewind.before.index:
+				j.reportRewind(s, i, applies)
+			case s.bootedAt > 0 && !s.service.applies:
 				j.reportSkipAfterRestart(s, i, index, applies)
-			} else {
+			default:
 				j.violation(&inOrder, s.id, textf("%v skipped entry %d", s.id, i), j.serviceStep(s),
 					wrong(applies))
 			}
 			return
 		}
 	}
+}
+
+// reportRewind reports that the state machine of s lacks the entry missing in the step shows,
+// because a snapshot had moved it backwards.
+func (j *Judge) reportRewind(s *server, missing int64, shows step) {
+	before, after := s.service.rewind.before, s.service.rewind.after
+	loads := stepAt(after.at, s.id, "%v %s.", s.id, after.how)
+	loads.Text += textf(" That moves its state machine back from entry %d.", before.index)
+	f := j.violation(&inOrder, s.id, textf("%v skipped entry %d", s.id, missing),
+		stepAt(before.at, s.id, "%v %s.", s.id, before.how), wrong(loads), shows)
+	f.RewoundTo = after.index
 }
 
 // appliedBelow reports whether value was applied at an index lower than the given one. If so, the
@@ -131,7 +159,12 @@ func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 		}
 		j.reportMismatch(s, index, j.at(id, "%v %s. %s", id, how, has))
 	}
-	s.service = service{index: holds, at: j.now, how: how, applies: s.service.applies}
+	before := s.service
+	s.service = service{index: holds, at: j.now, how: how, applies: before.applies,
+		loaded: holds > 0, rewind: before.rewind}
+	if holds < before.index {
+		s.service.rewind = &rewind{before, s.service}
+	}
 	s.storage.snapshot = s.service
 	s.installed = installation{j.now, raft.Index(max(holds, 0))}
 }
@@ -140,7 +173,7 @@ func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 // holds is the last index that the snapshot covers.
 func (j *Judge) Restored(id raft.NodeID, holds int64) {
 	holds = max(holds, 0)
-	j.servers[id].service = service{index: holds, at: j.now,
+	j.servers[id].service = service{index: holds, at: j.now, loaded: j.ReadsSnapshots && holds > 0,
 		how: textf("restarts from its saved snapshot, which ends at entry %d", holds)}
 }
 

@@ -28,6 +28,9 @@ type Config struct {
 	// lab.
 	Applies  bool
 	Handlers bool // see step.Info.Handlers
+	// ReadsSnapshots is the program's step.Tester.ReadsSnapshots. Without it, the first entry that
+	// a server applies after a restart may be one that its saved snapshot covers.
+	ReadsSnapshots bool
 	// Timeout is the program's election timeout, as measured in the trial run.
 	Timeout raft.Time
 	// Strict adds the checks in the files strict*.go. They are sound only if the program
@@ -94,6 +97,9 @@ type Finding struct {
 	Holders []raft.NodeID
 	// Index is the index of the entry that a leader has committed too early, or 0.
 	Index raft.Index
+	// RewoundTo is the index of the snapshot that moved the state machine backwards in the marked
+	// step, or 0.
+	RewoundTo int64
 	// Ambiguous is set if the finding could also be explained by an earlier loss of entries. The
 	// caller can find out by replaying the run and forcing the server to campaign just before At.
 	Ambiguous bool

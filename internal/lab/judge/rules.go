@@ -101,6 +101,9 @@ var (
 	appliesAgain = safety("marksInOrder", "5.3", "",
 		"A restart empties the state machine, except for the saved snapshot. The server then "+
 			"applies all later committed entries, even those that it had applied before.")
+	afterSnapshot = safety("marksInOrder", "7", "",
+		"After its state machine has loaded a snapshot, also at a restart, a server applies only "+
+			"the entries that follow the snapshot.")
 	snapshotSaved = safety("marksInOrder", "7", "compacted-early",
 		"After a restart, the saved snapshot and the log together have every committed entry.")
 	snapshotMatches = safety("snapshotsTrue", "7", "entry-not-applied",

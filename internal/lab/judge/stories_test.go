@@ -184,6 +184,53 @@ var stories = map[string]struct {
 		8 S2 applies entry 2 (102).
 		> 9 S2 restarts with an empty state machine. But it treats entry 1 as applied.
 		10 S2 applies entry 3 (103). Its state machine does not have entry 1 (101).`},
+	"snapshot that moves the state machine backwards": {3, func(s script) {
+		s.commitThree()
+		s.pass(1)
+		s.Installed(2, 1, 1)
+		s.pass(1)
+		s.Installed(2, 1, 1)
+		s.apply(2, 3, 103)
+	}, `S2 skipped entry 2 [entry-not-applied]
+		8 S2 applies entry 2 (102).
+		> 9 S2 gives its service a snapshot up to entry 1. That moves its state machine back from entry 2.
+		11 S2 applies entry 3 (103). Its state machine does not have entry 2 (102).`},
+	"old snapshot after a restart": {3, func(s script) {
+		s.commitThree()
+		s.restart(2)
+		s.Restored(2, 2)
+		s.pass(1)
+		s.Installed(2, 1, 1)
+		s.apply(2, 3, 103)
+	}, `S2 skipped entry 2 [entry-not-applied]
+		9 S2 restarts from its saved snapshot, which ends at entry 2.
+		> 10 S2 gives its service a snapshot up to entry 1. That moves its state machine back from entry 2.
+		11 S2 applies entry 3 (103). Its state machine does not have entry 2 (102).`},
+	"skip after a snapshot that changed nothing": {3, func(s script) {
+		s.commitThree()
+		s.apply(2, 3, 103)
+		s.apply(1, 1, 101)
+		s.Installed(1, 1, 1)
+		s.apply(1, 3, 103)
+	}, `S1 skipped entry 2 [entry-not-applied]
+		10 S1 gives its service a snapshot up to entry 1.
+		> 11 S1 applies entry 3 (103). Its state machine does not have entry 2 (102).`},
+	"saved snapshot's last entry, without its command": {3, func(s script) {
+		s.ReadsSnapshots = true
+		s.commitThree()
+		s.restart(2)
+		s.Restored(2, 2)
+		s.apply(2, 2, 0)
+	}, `S2 applied entry 2, which its snapshot already covers []
+		9 S2 restarts from its saved snapshot, which ends at entry 2.
+		> 10 S2 applies entry 2.`},
+	"first entry that an installed snapshot covers": {3, func(s script) {
+		s.commitThree()
+		s.Installed(1, 2, 2)
+		s.apply(1, 1, 101)
+	}, `S1 applied entry 1, which its snapshot already covers []
+		8 S1 gives its service a snapshot up to entry 2.
+		> 9 S1 applies entry 1 (101).`},
 	"overwritten snapshot": {3, func(s script) {
 		s.commitThree()
 		s.TookSnapshot(2)

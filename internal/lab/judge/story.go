@@ -14,6 +14,7 @@ package judge
 //     restart, if the server saved later, so that restoring is the likelier cause.
 //   - Entries are skipped after a restart: the snapshot that was not saved, or the save that
 //     overwrote it; or the restart, if no snapshot covers the entries.
+//   - Entries are skipped after a snapshot moved the state machine backwards: that snapshot.
 //   - A snapshot does not match its index: the message that made a server save an older snapshot
 //     over a newer one; otherwise the loading.
 //   - A deadlock: the step in which the lock was taken.

@@ -1,6 +1,9 @@
 package session_test
 
 import (
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab"
@@ -69,4 +72,46 @@ func search(t *testing.T, l *lab.Lab, last uint64) (*lab.Outcome, lab.Totals) {
 		t.Fatal(err)
 	}
 	return failed, totals
+}
+
+func TestASnapshotThatIsSentBackToTheServiceIsTheMainLine(t *testing.T) {
+	testenv.SkipIfShort(t) // builds a Go program
+	const (
+		start = "func (rf *Raft) Snapshot(index int, snapshot []byte) {\n"
+		bug   = "\trf.pending = append(rf.pending, raftapi.ApplyMsg{SnapshotValid: true, " +
+			"Snapshot: snapshot, SnapshotIndex: index})\n"
+	)
+	dir := t.TempDir()
+	if err := reference.WriteCourse(dir, reference.Variant{NoNoop: true}, 2026); err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(dir, "src", "raft1", "raft.go")
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, after, _ := strings.Cut(string(text), start)
+	if err := os.WriteFile(file, []byte(before+start+bug+after), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	l := open(t, target.Target{Path: dir})
+	failed, _ := search(t, l, 30)
+	if failed == nil {
+		t.Fatal("the bug was not found")
+	}
+	failure, err := l.Explain(t.Context(), failed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	main := 0
+	for _, step := range failure.Verdict.Story {
+		for _, line := range step.Lines {
+			if line.Main {
+				main = line.Number
+			}
+		}
+	}
+	if want := strings.Count(before+start+bug, "\n"); main != want {
+		t.Errorf("the main line is %d, want %d, in %+v", main, want, failure.Verdict.Story)
+	}
 }
