@@ -34,7 +34,7 @@ func (x *explainer) staleSnapshot() bool {
 	var calls []*event
 	for e := cmp.Or(built, sender); e != nil; e = cmp.Or(e.caller, e.starter) {
 		calls = append(calls, e)
-		if !strings.HasPrefix(e.text, "go func") {
+		if !anonymousBlock.MatchString(e.text) {
 			x.follow(e, 0.95+0.001*float64(len(calls)), aboutApplying)
 		}
 		if e.caller == nil && x.inLoop(e) {
