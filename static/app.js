@@ -2,25 +2,23 @@
 // when the poster is shown (start/begin.js), and what it wires acts for itself from then on.
 
 import { takeFragmentToken } from "./addresses/fragment-token.js";
-import { onPopState } from "./addresses/history.js";
-import { EXPLORE_URI } from "./addresses/opening.js";
-import { savedPlace, saveForReload } from "./addresses/reload.js";
-import { inspectedIn, linkedTour, liveUri, placeOf, settingIn, tourIn } from "./addresses/uri.js";
+import { trackPlaces } from "./addresses/history.js";
+import { inspectedIn, placeOf, settingIn, tourIn } from "./addresses/uri.js";
 import { watchClicks } from "./commands/clicked.js";
 import { guardDoublePresses } from "./commands/double-press.js";
 import { guardRangeInputs } from "./panels/sliders.js";
 import { watchEscape } from "./commands/escape.js";
-import { args } from "./commands/intents.js";
 import { Carrier } from "./connection/carrier.js";
-import { noteBranches } from "./page/branches.js";
+import { noteBranches, noteLink } from "./page/branches.js";
 import { report, reported, settingsOf } from "./page/checkpoint.js";
 import { takeDrops } from "./page/file-drops.js";
 import { renderHint } from "./page/click-hint.js";
 import { confirmHint, hover, press, putAway, reopenFaults, tapped } from "./page/gestures.js";
 import { watchMessage } from "./page/inspecting.js";
-import { carryOut, comeBackTo, files, guide, noteLink, place } from "./page/page-intents.js";
+import { carryOut, files, guide } from "./page/page-intents.js";
 import { acts, answers, ask, board, find, modes, notice, page, send, stage, stageBox, tellLook, tellPicture, tellSize, toast }
 	from "./page/page.js";
+import { currentPlace, openPlace } from "./page/place.js";
 import * as theme from "./page/theme.js";
 import * as welcome from "./page/welcome.js";
 import { offerReturn } from "./panels/layout/course-return.js";
@@ -115,11 +113,17 @@ watchEscape(() => page.mode.allowsShortcut({ type: "dismiss" }) && carryOut({ ty
 document.addEventListener("keydown", press);
 document.addEventListener("pointerdown", putAway, true);
 stageBox.addEventListener("click", reopenFaults);
+find(".skip").addEventListener("click", e => {
+	e.preventDefault(); // following the link would add a history entry
+	stageBox.focus();
+});
 find("#click-hint").addEventListener("click", confirmHint);
 takeDrops(file => carryOut({ type: "file", wish: "open", file }),
 	() => summon("files/file-drop", document.body, board));
 theme.onChange(tellLook);
 offerReturn();
+trackPlaces(currentPlace, () => openPlace().catch(error => toast.say(error.message)));
+addEventListener("beforesiteupdate", e => currentPlace()?.lost && e.preventDefault());
 begin().catch(cannotBegin);
 
 // Starting ---------------------------------------------------------------------------------------
@@ -147,16 +151,17 @@ async function begin() {
 	for (const type of ["pointermove", "pointerleave"]) find("#theatre").addEventListener(type, hover);
 	setText(find("#load-text"), isSim ? "Starting the cluster" : "Connecting");
 	if (!isSim) reveal(); // for another choice, while nobody answers
-	onPopState(place, comeBackTo);
 	page.branchShown = noteBranches;
 	page.switched = noteLink;
 	acts.done = () => reported(page.uri)?.settings || noteLink();
 	// Opening the source rewrites the address.
 	const key = inspectedIn(location.search), setting = isSim && !bare && settingIn(location.search);
-	await firstSource(isSim ? page.uri : liveUri(page.uri));
+	if (!await openPlace(true) && board.view.nodes.length === 0) {
+		reveal();
+		api.fail(`${page.uri} was not opened: ${board.view.source.error}`);
+	}
 	const shown = key && { type: "inspect", key } || setting && { type: "showSetting", setting };
 	if (shown) carryOutOnArrival(shown).catch(error => toast.say(error.message));
-	saveForReload(place); // not earlier: a reload while the page starts keeps what was stored before
 	modes.enclosing?.opened();
 	if (/[?&](follow|teach)=/.test(location.search)) carryOut({ type: "class", act: "begin" });
 	guide().then(g => g.offer()).catch(error => toast.say(error.message));
@@ -176,28 +181,6 @@ async function keepSite() {
 	await api.ready;
 	setTimeout(() => fetched("offline/offline", false).then(m => m.keep())
 		.catch(error => console.info("raftarium: it is not kept:", error.message)), 2000);
-}
-
-/** firstSource opens what the address names; when that is nothing, it is not ready ever. */
-async function firstSource(uri) {
-	if (await page.mode.open()) return;
-	const named = tourIn(location.search), before = savedPlace();
-	const dare = /[?&]dare\b/.test(location.search) && await fetched("dare/dare", false);
-	if (!dare && (before?.name || before?.link || before?.lost) && await comeBackTo(before)) return;
-	if (new URLSearchParams(location.search).has("logs")) {
-		return (await fetched("position/position", false)).openAddress(before?.intent?.text);
-	}
-	if (named) {
-		if (!await (await guide()).lead(named)) reveal();
-		return;
-	}
-	const left = linkedTour(location.search);
-	if (left) guide().then(g => g.comeBack(left, uri)).catch(error => toast.say(error.message));
-	const { accepted, why } = await (dare ? dare.openAddress() : send("open", args({ type: "open", uri })));
-	// A link opens paused. ask would count as the visitor's own action, and take a pupil out of class.
-	if (accepted && !dare && uri === EXPLORE_URI) send("play", args({ type: "play" }));
-	if (accepted || board.view.nodes.length > 0) return;
-	api.fail(`${uri.split("#")[0]} was not opened: ${why}`);
 }
 
 /** offer is what the stage's program finds of the page. */

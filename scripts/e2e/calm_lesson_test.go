@@ -50,8 +50,6 @@ func TestTheMuseumIsVisitedInTheCalmLayout(t *testing.T) {
 			v.isWhole("course-card", "the last step")
 			v.shot("calm-exhibit-" + c.device)
 			if c.device == "keyboard" { // loading the page is slow, so only one device does it
-				v.run(chromedp.Reload())
-				v.atLessonStep("lesson", name, 3)
 				v.use("course-card .explore")
 				v.atLessonStep("", name, 3)
 				v.navigateBy("history.back()")

@@ -10,10 +10,10 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// TestAReloadKeepsTheRun kills a server with the CPU throttled, and reloads the page in the first
-// frame that shows the server as down. After the reload the server must still be down, at the same
-// simulated time. A lesson must also keep its step and its branch.
-func TestAReloadKeepsTheRun(t *testing.T) {
+// TestAReloadKeepsTheLatestCommand kills a server with the CPU throttled, and reloads the page in the
+// first frame that shows the server as down. After the reload the server must still be down, at the
+// same simulated time.
+func TestAReloadKeepsTheLatestCommand(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=3&seed=5")
 	b.standAt(1_000_000)
@@ -23,19 +23,6 @@ func TestAReloadKeepsTheRun(t *testing.T) {
 	b.until("the same moment, with S2 down", func(s state) bool {
 		return s.Time == 1_000_000 && len(s.Nodes) == 3 && !s.Nodes[1].Alive
 	})
-	b.quiet()
-
-	b = visit(t, a, "?scenario=figure8")
-	b.standAt(250_000)
-	b.is("the card has left the first step", `/^step [2-9]/.test(document.querySelector("course-card .count")?.textContent)`)
-	step := b.card(".count")
-	b.reload()
-	b.until("the same step", func(s state) bool { return s.Time == 250_000 && b.card(".count") == step })
-	b.reloadWhenDown(3)
-	b.until("the same branch", func(s state) bool {
-		return s.Time == 250_000 && len(s.Nodes) == 5 && !s.Nodes[2].Alive
-	})
-	b.is("the card leads back to the lesson", `!!document.querySelector("course-card")?.checkVisibility()`)
 	b.quiet()
 }
 

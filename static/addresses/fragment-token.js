@@ -1,5 +1,6 @@
 // `raftarium lab` and `raftarium attach --allow-control` print an address whose fragment holds a secret.
 
+import { setAddress } from "./history.js";
 import { keepToken } from "./uri.js";
 
 /**
@@ -12,6 +13,6 @@ export function takeFragmentToken(name) {
 	const token = new RegExp(`^#${name}=(\\w+)`).exec(location.hash)?.[1];
 	if (!token) return false;
 	keepToken(location.href, token);
-	history.replaceState(history.state, "", location.pathname + location.search);
+	setAddress(location.pathname + location.search);
 	return true;
 }

@@ -1,89 +1,163 @@
-// Support for the browser's Back and Forward buttons. Opening a run, lesson or cluster creates a
-// history entry; actions within it, such as killing a server, do not.
+// The only module that writes the browser's history. Opening a run, lesson or cluster adds an entry;
+// actions within it, such as killing a server, do not. A page in a frame never adds one.
+//
+// history.state has the entry's ID. The entry's record is saved in sessionStorage when the visitor
+// leaves the entry, because history.state can no longer be changed after Back or Forward.
 
 import { markdownSafe } from "./markdown.js";
-import { reloadFromAddress } from "./reload.js";
-import { withScript } from "./uri.js";
+import { mannered, withScript } from "./uri.js";
+
+/** @typedef {import("../page/place.js").Place} Place */
+/** @typedef {{href: string, place: Place}} PlaceRecord */
+
+const STORAGE_KEY = "raftarium.watched";
+const FRAMED = window.parent !== window;
+const SECRET = /(#|%23)(token|key)(=|%3D)[^&]*/gi;
+
+/** @type {Map<unknown, PlaceRecord>} the records that sessionStorage has refused; they last until a reload */
+const unstored = new Map();
+
+const newId = () => Date.now() + Math.random(); // frames share the storage, and can load at the same time
+
+/** @param {number} id */
+const entryWith = id => ({ id, href: location.href.replace(SECRET, "") });
+
+const [arrival] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+
+/** revisited is true if the page was loaded by a reload, Back or Forward. */
+export const revisited = arrival?.type !== "navigate" && Boolean(history.state?.entry);
+
+let entry = entryWith(revisited ? history.state.entry : newId());
 
 /**
- * Place describes what the page was showing when the user navigated away, so that it can be
- * restored.
- * @typedef {object} Place
- * @property {string} uri
- * @property {string} [link] a share link that replays the run, including the user's commands
- * @property {string} [name] the name of the lesson
- * @property {number} [at] the playback position in microseconds
- * @property {boolean} [playing]
- * @property {{type: string, text?: string}} [intent] reopens a mode, such as a level of the dare
- * @property {{name: string, left: number}} [left] the lesson that the run branched from, and when
- * @property {false | {lesson: {name: string, left?: number} | null, saved: object | null}} [branched] see page/branches.js
- * @property {boolean} [lost] the run's commands do not fit into a link
+ * While a place is being opened, the page shows neither that place nor the previous one, so nothing is saved.
+ * @type {{controller: AbortController, addsEntry: boolean} | null}
  */
+let transition = null;
 
-/** @type {Map<number, Place>} keyed by the entry ID stored in history.state */
-const places = new Map();
+/** @type {() => Place | null} */
+let capture = () => null;
 
-/** @type {{entered: boolean} | null} set while withHistoryEntry is running */
-let pendingChoice = null;
-
-let currentEntry = 0; // ID of the current history entry
-
-const entryId = () => history.state?.entry;
-
-/**
- * setAddress changes the page's URL. The first change inside withHistoryEntry pushes a new history
- * entry; any other change replaces the current entry.
- * @param {string} query
- */
-export function setAddress(query) {
-	const old = location.href, address = markdownSafe(withScript(query));
-	const { href } = new URL(address, old);
-	// An embedded page must not add entries to the history of its parent.
-	if (!pendingChoice || pendingChoice.entered || href === old || window.parent !== window) {
-		return history.replaceState(history.state, "", address);
-	}
-	pendingChoice.entered = true;
-	currentEntry = Date.now();
-	history.pushState({ entry: currentEntry }, "", address);
-}
-
-/**
- * withHistoryEntry saves the current place and runs act, which opens something that the user chose.
- * If act calls setAddress, the new URL gets its own history entry.
- * @template T
- * @param {() => Place} place returns what the page is showing now
- * @param {() => Promise<T>} act
- * @returns {Promise<T>}
- */
-export async function withHistoryEntry(place, act) {
-	places.set(currentEntry, place());
-	const ownChoice = pendingChoice = { entered: false };
+/** @param {unknown} key @returns {PlaceRecord | null} */
+function read(key) {
 	try {
-		return await act();
+		return unstored.get(key) ?? JSON.parse(sessionStorage.getItem(`${STORAGE_KEY}.${key}`) ?? "null");
+	} catch {
+		return null; // storage is blocked, or the record is damaged
+	}
+}
+
+/** @param {unknown} key @param {Place} place */
+function write(key, place) {
+	unstored.set(key, { href: entry.href, place });
+	try {
+		sessionStorage.removeItem(`${STORAGE_KEY}.${key}`); // an outdated record must not survive a failed write
+		sessionStorage.setItem(`${STORAGE_KEY}.${key}`, JSON.stringify(unstored.get(key)));
+		unstored.delete(key);
+	} catch { /* Storage is blocked or full. */ }
+}
+
+/** @param {string} frame */
+const simulationKey = frame => `simulation.${FRAMED ? entry.id : frame}`;
+
+function save() {
+	const place = transition ? null : capture();
+	if (!place) return;
+	write(entry.id, place);
+	if (place.uri.startsWith("sim:")) write(simulationKey(place.frame), place);
+}
+
+/** savedPlace returns the place of the current entry, as it was when the visitor left it, or null. */
+export function savedPlace() {
+	const record = read(entry.id);
+	return record?.href === entry.href ? record.place : null;
+}
+
+/** lastSimulation returns the record of the last simulation that was left in a layout. @param {string} frame */
+export const lastSimulation = frame => read(simulationKey(frame));
+
+/** previousQuery returns the query that the previous entry had when the current one was added. */
+export const previousQuery = () => new URLSearchParams(history.state?.from);
+
+/** addEntry saves the current place, and adds an entry. @param {string} address @param {Place} [place] its record */
+export function addEntry(address, place) {
+	save();
+	if (transition) transition.addsEntry = false;
+	if (!FRAMED) history.pushState({ from: new URL(entry.href).search }, "", address);
+	if (!FRAMED) entry.id = newId();
+	setAddress(address);
+	if (place) write(entry.id, place);
+}
+
+/** setAddress changes the current entry's URL. The first call inside withHistoryEntry adds an entry. @param {string} address */
+export function setAddress(address) {
+	if (transition?.addsEntry) return addEntry(address);
+	history.replaceState({ ...history.state, entry: entry.id }, "", address);
+	entry = entryWith(entry.id);
+}
+
+/** setQuery replaces the URL's query, but retains parameters such as the theme. @param {string} query */
+export const setQuery = query => setAddress(markdownSafe(withScript(mannered(query, location.search))));
+
+/** setParameter changes one parameter of the URL. @param {string} name @param {string | null} value null removes it */
+export function setParameter(name, value) {
+	if (new URLSearchParams(location.search).get(name) === value) return;
+	const parameters = location.search.slice(1).split("&").filter(p => p && p.split("=")[0] !== name);
+	if (value !== null) parameters.push(value ? `${name}=${encodeURIComponent(value)}` : name);
+	setAddress(location.pathname + (parameters.length > 0 ? "?" + parameters.join("&") : "") + location.hash);
+}
+
+/**
+ * whileOpening runs open, which changes the page's place. Its signal is aborted if another change starts.
+ * @template T
+ * @param {(signal: AbortSignal) => Promise<T>} open
+ */
+export async function whileOpening(open, addsEntry = false) {
+	transition?.controller.abort();
+	const own = { controller: new AbortController(), addsEntry };
+	transition = own;
+	try {
+		const result = /** @type {any} */ (await open(own.controller.signal));
+		// A new place needs its entry even if it has the same URL as the previous one.
+		if (own === transition && (result?.accepted ?? result)) setAddress(location.href);
+		return /** @type {T} */ (result);
 	} finally {
-		if (pendingChoice === ownChoice) pendingChoice = null;
+		if (own === transition) transition = null;
 	}
 }
 
 /**
- * onPopState calls show with the saved place whenever the user presses Back or Forward.
- * @param {() => Place} place returns what the page is showing now
- * @param {(place: Place) => void} show
+ * withHistoryEntry saves the current place, and opens one that the visitor has chosen in a new entry.
+ * @template T
+ * @param {() => Promise<T>} open resolves to the stage's answer, or to a truthy value if it has succeeded
  */
-export function onPopState(place, show) {
-	currentEntry = entryId() ?? Date.now();
-	history.replaceState({ entry: currentEntry }, "");
+export function withHistoryEntry(open) {
+	save();
+	return whileOpening(open, true);
+}
+
+/**
+ * trackPlaces saves the place whenever the visitor leaves an entry.
+ * @param {() => Place | null} current returns what the page shows, without waiting
+ * @param {() => void} open is called after Back, Forward, or a link that changes only the fragment
+ */
+export function trackPlaces(current, open) {
+	capture = current;
+	/** @param {number} id */
+	const arrive = id => {
+		save();
+		entry = entryWith(id);
+		open();
+	};
+	addEventListener("pagehide", save);
+	addEventListener("visibilitychange", save); // a browser can discard a hidden tab without any event
 	addEventListener("popstate", () => {
-		const to = entryId();
-		// An entry without an ID comes from a jump to an anchor within the page.
-		if (to === undefined) return history.replaceState({ entry: currentEntry }, "");
-		if (to === currentEntry) return;
-		const from = currentEntry;
-		currentEntry = to;
-		pendingChoice = null;
-		places.set(from, place());
-		const known = places.get(to);
-		if (known) show(known);
-		else reloadFromAddress(); // the saved places were lost in a reload; only the URL remains
+		const to = entryWith(history.state?.entry);
+		if (to.id && (to.id !== entry.id || to.href !== entry.href)) arrive(to.id);
+	});
+	addEventListener("hashchange", () => {
+		if (history.state) return; // popstate has handled it, or the fragment was a token
+		if (/^#(v\d+|text|code)=/.test(location.hash)) arrive(newId()); // another script or program
+		else setAddress(entry.href); // a jump within the page
 	});
 }

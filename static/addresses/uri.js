@@ -82,7 +82,10 @@ export function fromPage(search) {
 }
 
 /** What an address may ask of the page itself, whatever it shows. */
-const MANNERS = ["embed", "present", "blank", "theme", "lang", "layout", "details", "start", "end", "follow", "teach", "return"];
+const MANNERS = ["embed", "present", "theme", "lang", "layout", "details", "start", "end", "follow", "teach", "return"];
+
+/** withoutManners removes those parameters from a query. @param {string} search */
+export const withoutManners = search => "?" + search.slice(1).split("&").filter(p => !MANNERS.includes(p.split("=")[0])).join("&");
 
 /** LOOKS are those of them that also apply to a link to another page. */
 export const LOOKS = ["theme", "lang", "layout"];

@@ -24,6 +24,18 @@ export function openLayer(owner, close, isOpen = () => isVisible(/** @type {Elem
 	layers.set(owner, { close, isOpen, opener: document.activeElement });
 }
 
+/** The layers that do not belong to one source, because they show code or its documentation. */
+const LASTING = "source-view, code-editor, level-help, api-reference";
+
+/** closeTools closes the tool, cards and panels that are open. A presentation continues. */
+export function closeTools() {
+	/** @type {HTMLElement | null} */ (document.querySelector("action-bar :popover-open"))?.hidePopover();
+	for (const [owner, layer] of layers) {
+		const lasts = owner === "presentation" || owner instanceof Element && owner.matches(LASTING);
+		if (!lasts && layer.isOpen()) layer.close();
+	}
+}
+
 /** returnFocus focuses what opened a layer, or the stage if that is gone. @param {Element | null} opener */
 export function returnFocus(opener) {
 	const target = opener !== document.body && isVisible(opener) ? opener : document.querySelector("#stage");

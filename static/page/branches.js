@@ -8,9 +8,20 @@ import { board, page, send, tell } from "./page.js";
 let links = [];
 
 /** linkOf returns a link to the end of a branch, if it fits into one. @param {number} branch */
-export async function linkOf(branch) {
+async function linkOf(branch) {
 	if (branch === 0 && page.uri.includes("run=") && !isStartingRun(page.uri)) return page.uri;
 	return (await tell({ type: "share", whole: true, branch })).link;
+}
+
+/**
+ * noteLink asks the stage for the link of the branch that is shown. The engine reports links itself,
+ * but it does not know which branch was chosen, and engines of earlier versions report none.
+ */
+export async function noteLink() {
+	const { uri } = page, before = reported(uri);
+	if (!uri.startsWith("sim:")) return;
+	const link = await linkOf(Math.max(0, board.view.branches.findIndex(b => b.on)));
+	if (link && reported(uri) === before) report(uri, { link });
 }
 
 /** noteBranches must be called when another branch is shown. The others cannot change until the next call. */

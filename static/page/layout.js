@@ -4,6 +4,8 @@
 // The layout "sequence" covers the stage, which keeps one of the others. That choice is not stored,
 // because the first screen and the lessons are about the stage. The URL keeps it for a reload.
 
+import { setParameter } from "../addresses/history.js";
+
 const KEY = "raftarium.layout";
 
 const { dataset } = document.documentElement;
@@ -14,9 +16,17 @@ let suggested = "auto";
 const inAddress = () => new URLSearchParams(location.search).get("layout");
 
 /** @type {boolean | null} whether the visitor has chosen the sequence diagram; null follows the suggestion */
-let sequence = inAddress() ? inAddress() === "sequence" : null;
+let sequence = null;
 
-let details = new URLSearchParams(location.search).has("details");
+let details = false;
+
+/** readAddress opens or closes the sequence diagram, as the URL says. */
+export function readAddress() {
+	sequence = inAddress() ? inAddress() === "sequence" : null;
+	details = new URLSearchParams(location.search).has("details");
+}
+
+readAddress();
 
 /** wanted returns the layout of the stage: "ring", "rows" or "auto". */
 export const wanted = () => dataset.layout ?? (suggested === "sequence" ? "auto" : suggested);
@@ -63,11 +73,8 @@ export function chooseDetails(on) {
 
 /** setInAddress sets layout= in the URL, and details if it applies. @param {string} layout "" for none */
 function setInAddress(layout) {
-	const parameters = location.search.slice(1).split("&").filter(p => p && !/^(layout|details)(=|$)/.test(p));
-	if (layout) parameters.push("layout=" + layout);
-	if (details && wantsSequence()) parameters.push("details");
-	const query = parameters.length > 0 ? "?" + parameters.join("&") : "";
-	if (query !== location.search) history.replaceState(history.state, "", location.pathname + query + location.hash);
+	setParameter("layout", layout || null);
+	setParameter("details", details && wantsSequence() ? "" : null);
 }
 
 /**

@@ -61,9 +61,6 @@ export class Mode {
 	/** hasOwnActions reports whether the mode replaces Explore's action bar. */
 	get hasOwnActions() { return false; }
 
-	/** @returns {Intent | null} the intent with which Back and Forward reopen the mode */
-	get reopenIntent() { return null; }
-
 	/** sharedQuery is the query of a shared link, or "" for a link to the run. */
 	get sharedQuery() { return ""; }
 
@@ -98,14 +95,17 @@ export class Mode {
 	 */
 	open() { return false; }
 
+	/** reopen returns to the course, the levels or the lab after Back or Forward, and shows what the address names. */
+	async reopen() {}
+
+	/** @returns {Partial<import("./place.js").Place>} what the mode adds to the record of the history entry */
+	toPlace() { return {}; }
+
 	/** opened is called for an enclosing mode once the page has opened its first source. */
 	opened() {}
 
-	/** owns reports whether the mode opened a source, and sets its address. @type {(uri: string) => boolean} */
+	/** owns reports whether the mode opened a source. Any other source starts Explore. @type {(uri: string) => boolean} */
 	owns() { return false; }
-
-	/** sourceChanged is called when the stage changes to a source that the mode does not own. */
-	sourceChanged() {}
 
 	/** observe is called with every view. @type {(view: View) => void} */
 	observe() {}
@@ -144,5 +144,8 @@ export class Explore extends Mode {
 		this.closedTour = closedTour;
 	}
 
-	sourceChanged() { this.closedTour = null; }
+	toPlace() {
+		const { name, uri, left } = this.closedTour ?? {};
+		return name ? { mode: { type: "lesson", name, uri, left, closed: true } } : {};
+	}
 }

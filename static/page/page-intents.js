@@ -14,11 +14,10 @@ import * as theme from "./theme.js";
 import { ask, askForToken, board, choose, find, focused, help, links, menu, modes, page, pendingUri, send, stage,
 	stageBox, tellFilters, tellLayout, tellLook, toast } from "./page.js";
 import { withHistoryEntry } from "../addresses/history.js";
-import { linkOf, restoreBranches, savedBranches } from "./branches.js";
+import { returnToSimulation } from "./place.js";
 import { isolated, lacking, leaderOf } from "../commands/actions.js";
-import { report, reported } from "./checkpoint.js";
-import { asks, ASKS_FIRST, strayed } from "../panels/help/tour-progress.js";
-import { editionOf, engineOf, leftAt, liveUri, LOOKS, mannered } from "../addresses/uri.js";
+import { asks, ASKS_FIRST } from "../panels/help/tour-progress.js";
+import { engineOf, LOOKS, mannered } from "../addresses/uri.js";
 
 /** carryOut does what a panel or a key asks. */
 export function carryOut(detail) {
@@ -55,10 +54,10 @@ function showSequence(on) {
 }
 
 /** beginOnStage enters a mode that is played on the stage. */
-function beginOnStage(feature, argument) {
+const beginOnStage = (feature, argument) => withHistoryEntry(async () => {
 	if (board.view.sequence) showSequence(false);
-	return withHistoryEntry(place, async () => (await fetched(feature, false)).begin(argument));
-}
+	return (await fetched(feature, false)).begin(argument);
+});
 
 /** What to do with a tool that is taken in the hand. */
 const HINTS = {
@@ -79,7 +78,7 @@ const own = {
 	// A lesson keeps the engine of the run before it, but not its settings.
 	async tour({ name, search = "?engine=" + engineOf(location.search) }) {
 		const { take } = await guide();
-		await withHistoryEntry(place, () => take(name, 0, "", search));
+		await withHistoryEntry(() => take(name, 0, "", search));
 		board.refresh();
 	},
 	dare: ({ level = "" }) => beginOnStage("dare/dare", level),
@@ -91,19 +90,14 @@ const own = {
 	stepOn: () => ask({ type: "step", by: "change" }),
 	stepBack: () => ask({ type: "step", by: "change", back: true }),
 
-	// The Simulation button returns to the run that was left for a live cluster or a recording.
-	open: detail => sharedIn(detail.uri) || withHistoryEntry(() => {
-		const left = place();
-		if (page.uri.startsWith("sim:") && !detail.uri.startsWith("sim:")) page.aside = left;
-		return left;
-	}, () => ask(detail)),
+	open: detail => sharedIn(detail.uri) || withHistoryEntry(() => ask(detail)),
 	switchSource: ({ mode }) => find("cluster-menu").switchSource(mode, page.uri, pendingUri()),
 	stay: () => send("reopen", args({ type: "reopen", uri: page.uri })), // cancels the pending "open"
 	attach() {
 		carryOut({ type: "fullView" });
 		find("connect-form").ask();
 	},
-	backTo: ({ uri }) => withHistoryEntry(place, () => comeBackTo({ uri, playing: true, ...page.aside })),
+	returnToSimulation,
 	newRun: async ({ change }) => (await fetched("settings/restart", false)).restart(change),
 
 	// What is fetched when it is first asked for
@@ -255,71 +249,6 @@ function sharedIn(uri) {
 	const [, query] = /^wss?:[^?#]*(\?[^#]*\b(?:run|scenario|nodes|attach)=[^#]*)/.exec(uri) ?? [];
 	if (query) location.assign(query);
 	return query;
-}
-
-/** place is what is watched now. It waits for nothing, so it works in pagehide.
- * @returns {import("../addresses/history.js").Place} */
-export function place() {
-	const { tour, reopenIntent } = page.mode, lesson = tour && { name: tour.name, left: tour.left };
-	const shown = placeOfBranch(), branched = board.view.branches.length > 1 && !reopenIntent;
-	return { ...shown, branched: branched && { lesson, saved: shown.link || shown.name ? savedBranches() : null } };
-}
-
-/** @returns {import("../addresses/history.js").Place} */
-function placeOfBranch() {
-	const { uri, mode: { tour, reopenIntent } } = page;
-	const { at, playing } = board.view.time;
-	if (tour && !strayed(board.view, tour)) return { uri, name: tour.name, at };
-	if (reopenIntent) return { uri, intent: reopenIntent };
-	const restorable = uri.startsWith("sim:") && !uri.includes("store=browser");
-	if (!restorable || board.view.nodes.length === 0) return { uri, playing };
-	const { link = uri } = reported(uri) ?? {};
-	if (link === null) return { uri, playing, lost: true };
-	const query = new URLSearchParams(link.replace(/^sim:/, ""));
-	query.set("at", String(at));
-	const left = tour && { name: tour.name, left: leftAt(tour, board.view.branches) };
-	return { uri, link: "sim:?" + query, playing, left };
-}
-
-/**
- * noteLink asks the stage for the link of the branch that is shown. The engine reports links itself,
- * but it does not know which branch was chosen, and engines of earlier versions report none.
- */
-export async function noteLink() {
-	const { uri } = page, before = reported(uri);
-	if (!uri.startsWith("sim:")) return;
-	const link = await linkOf(Math.max(0, board.view.branches.findIndex(b => b.on)));
-	if (link && reported(uri) === before) report(uri, { link });
-}
-
-/** comeBackTo shows again what was watched, and reports whether that worked. */
-export async function comeBackTo({ uri, name, at, intent, link, playing, left, lost, branched }) {
-	if (branched && await reopen(uri, branched, playing)) return true;
-	if (name) return (await guide()).take(name, at, editionOf(uri), uri.replace(/^sim:/, ""));
-	if (intent) return own[intent.type](intent);
-	if (!page.mode.calm) modes.explore();
-	const { mode } = page;
-	const opened = await ask({ type: "open", uri: link ?? (/^(sim|rec|build):/.test(uri) ? uri : liveUri(uri)) });
-	if (!opened) return false;
-	if (!mode.calm && page.mode !== mode) return true; // the visitor has chosen something else meanwhile
-	if (left) await (await guide()).comeBack(left, link);
-	if (lost) toast.say("This run had too many actions to be restored, so it starts again.");
-	else if (branched && link) toast.say("The other branches could not be restored.");
-	if (playing) ask({ type: "play" });
-	return true;
-}
-
-/** reopen shows a simulation with all its branches. It returns false if one branch must be opened instead. */
-async function reopen(uri, { lesson, saved }, playing) {
-	if (!(await send("reopen", args({ type: "reopen", uri }))).accepted) {
-		if (!saved) return false;
-		if (!page.mode.calm) modes.explore();
-		const before = page.uri, { accepted } = await restoreBranches(saved);
-		if (!accepted) return pendingUri() !== "" || page.uri !== before; // the visitor has chosen another source
-		if (playing) ask({ type: "play" });
-	}
-	if (lesson) await (await guide()).comeBack(lesson, page.uri);
-	return true;
 }
 
 /** guide is who knows the scenarios, fetched when first asked for. */

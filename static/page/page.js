@@ -7,6 +7,7 @@ import { Stage } from "../stage/bridge.js";
 import { pixels } from "../stage/canvas.js";
 import { fetched, summon } from "../start/on-demand.js";
 import { Acts } from "./acts.js";
+import { closeTools } from "../commands/escape.js";
 import { isCommand } from "../commands/commands.js";
 import { repair } from "../commands/repair.js";
 import { args } from "../commands/intents.js";
@@ -19,8 +20,8 @@ import { loadOpened } from "./opened.js";
 import { receiptReader } from "./receipts.js";
 import { narrator } from "./screen-reader.js";
 import { EXPLORE_URI, OPENING_URI } from "../addresses/opening.js";
-import { setAddress } from "../addresses/history.js";
-import { fromPage, home, isBuildRun, liveUri, mannered, namesNoSource, toQuery } from "../addresses/uri.js";
+import { setQuery } from "../addresses/history.js";
+import { fromPage, home, isBuildRun, liveUri, namesNoSource, toQuery } from "../addresses/uri.js";
 import { Board } from "../panels/view.js";
 
 /** find is the first element that matches. */
@@ -32,8 +33,8 @@ export const [menu, links, toast, notice, help] =
 export const stage = new Stage();
 zone.utc = "utc" in document.documentElement.dataset;
 
-/** firstUri returns the source that the page opens first. */
-function firstUri() {
+/** addressedUri returns the source that the page's URL names. */
+export function addressedUri() {
 	const { bare, live } = document.documentElement.dataset;
 	if (!bare && namesNoSource(location.search)) return EXPLORE_URI;
 	if (bare !== "welcome") return fromPage(location.search);
@@ -50,10 +51,11 @@ export const page = { tool: "point", theme: theme.chosen(), ...loadOpened(),
 	get firstMode() { return modes.first; },
 	get zoom() { return (modes.enclosing?.zoom ?? 1) * modes.current.zoom; },
 	pupil: /** @type {Pupil | null} */ (null), // set while the page follows a class, in any mode
-	uri: firstUri(), tours: /** @type {import("./mode.js").Tour[]} */ ([]),
+	restoring: "", // the source that place.js is opening for a mode, whose address is already set
+	uri: addressedUri(), tours: /** @type {import("./mode.js").Tour[]} */ ([]),
 	recordings: /** @type {Record<string, any>} by URI */ ({}),
 	.../** @type {{rules?: number, etcd?: object}} set when the manifest has loaded */ ({}),
-	judged: null, acts: 0, aside: {}, groups: { of: "", names: /** @type {string[]} */ ([]) },
+	judged: null, acts: 0, groups: { of: "", names: /** @type {string[]} */ ([]) },
 	switched: () => {}, // the visitor has chosen another of the branches
 	branchShown: () => {}, // also called for a new branch or another run
 	ask: (...question) => stage.ask(...question),
@@ -89,7 +91,13 @@ export function send(type, values) {
 	[requestedUri] = values[3].split("\t"); // the text of "restore" starts with the URI
 	toast.hush(); // it is about the previous cluster
 	opening++;
-	return answers.wait(ticket).finally(() => opening--);
+	return answers.wait(ticket).then(answer => {
+		opening--;
+		if (!answer.accepted) return answer;
+		notice.hidden = true;
+		closeTools(); // they were opened for the previous source, and must not act on this one
+		return answer;
+	});
 }
 
 /**
@@ -232,11 +240,11 @@ function follow(uri) {
 	if (bare === page.uri) return;
 	page.uri = bare;
 	// A source that was requested earlier can arrive while the mode waits for its own.
-	if (page.mode.owns(bare) || page.mode.owns(requestedUri)) return;
-	page.mode.sourceChanged();
+	if ([bare, requestedUri].some(source => source === page.restoring || page.mode.owns(source))) return;
+	modes.explore();
 	if (!isBuildRun(bare)) addressTo(toQuery(bare));
 }
 
 /** addressTo lets the page's address ask for something else, in the same manner. Calm modes
  * keep their own addresses. */
-export const addressTo = query => page.mode.calm || setAddress(mannered(query, location.search));
+export const addressTo = query => page.mode.calm || setQuery(query);

@@ -3,6 +3,7 @@
 
 import { copyToClipboard } from "../text/clipboard.js";
 import { time } from "../text/format.js";
+import { setAddress } from "../addresses/history.js";
 import { absoluteLink } from "../addresses/markdown.js";
 import { withScript } from "../addresses/uri.js";
 import { board, toast } from "./page.js";
@@ -25,7 +26,7 @@ export async function shareLink(text, address) {
 	}
 	// The browser refused, as it does without HTTPS, so put the link in the address bar.
 	const { search, hash } = new URL(await url);
-	history.replaceState(history.state, "", search + hash);
+	setAddress(search + hash);
 	toast.say("The page’s address is now the link. Send it on.");
 }
 
@@ -42,6 +43,6 @@ export async function copyRunLink(shared) {
 	if (why) return toast.say(why);
 	const at = time(board.view.time.at, 2);
 	if (await copying) return toast.say(`Copied: a link to this run at ${at}`);
-	history.replaceState(history.state, "", absoluteLink(withScript(query)));
+	setAddress(absoluteLink(withScript(query)));
 	toast.say(`The page's address is now a link to this run at ${at}`);
 }

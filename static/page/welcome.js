@@ -44,12 +44,10 @@ class Welcome extends Mode {
 		return false;
 	}
 
-	observe() {
-		const { uri } = board.view.source, first = this.#firstUri ||= uri;
-		// Another address means that the page's API has opened another source, except for a
-		// live cluster: after losing its connection, the page tries the cluster's other servers.
-		if (uri !== first && ![first, uri].every(u => /^wss?:/.test(u))) explore();
-	}
+	observe() { this.#firstUri ||= board.view.source.uri; }
+
+	/** After losing its connection to a live cluster, the page tries the other servers. @param {string} uri */
+	owns(uri) { return uri === this.#firstUri || [this.#firstUri, uri].every(u => /^wss?:/.test(u)); }
 
 	/** @param {import("./mode.js").Intent} intent */
 	takes({ type, node }) {

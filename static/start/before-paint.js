@@ -2,15 +2,13 @@
 // takes no room. Everything else is a module.
 {
 	const { dataset } = document.documentElement;
-	// Some programs percent-encode the "#" before a link's script or code.
-	if (!location.hash && /[?&;]((tour=)?script|build)\b.*%23/.test(location.search)) {
-		history.replaceState(history.state, "", location.search.replace(/%23(v\d+|text|code)(=|%3D)/i, "#$1="));
-	}
+	// The modules read the address as soon as they load, so it is repaired here. Some programs
+	// percent-encode the "#" before a link's script or code.
+	const encoded = !location.hash && /[?&;]((tour=)?script|build)\b.*%23/.test(location.search);
+	const url = new URL(encoded ? location.href.replace(/%23(v\d+|text|code)(=|%3D)/i, "#$1=") : location.href);
 	// A link that was taken out of a text may have brought signs of that along.
-	const clean = location.search.replaceAll("&amp;", "&").replace(/(?:[).,;:!>'*]|%22|%3E)+$/i, "");
-	if (clean !== location.search) {
-		history.replaceState(history.state, "", location.pathname + clean + location.hash);
-	}
+	url.search = url.search.replaceAll("&amp;", "&").replace(/(?:[).,;:!>'*]|%22|%3E)+$/i, "");
+	if (url.search !== location.search) history.replaceState(history.state, "", url);
 	const query = new URLSearchParams(location.search);
 	const kept = (name, storage = "localStorage") => {
 		try {
@@ -63,8 +61,8 @@
 			: first ? "welcome" : "");
 	if (bare) dataset.bare = bare;
 	// data-opening makes opening-picture.js show a still picture of the first screen's cluster. That
-	// picture would be wrong if a reload restores a later moment of the run (addresses/reload.js).
-	const mayRestore = performance.getEntriesByType("navigation")[0]?.type !== "navigate" && kept("watched", "sessionStorage");
+	// picture would be wrong if a reload restores a later moment of the run (addresses/history.js).
+	const mayRestore = kept("watched." + history.state?.entry, "sessionStorage");
 	if (bare === "welcome" && !query.has("live") && !mayRestore) dataset.opening = "";
 	// A page whose modules do not come would say for ever that it is loading.
 	addEventListener("error", ({ target }) => {

@@ -27,6 +27,8 @@ var ciBrowserTests = map[string]string{
 	"TestEscapeClosesTheTopmostLayer":                     "explore",
 	"TestTheSequenceDiagramIsReadAndShared":               "explore",
 	"TestTheAddressAndLinksKeepTheSequenceDetails":        "explore",
+	"TestAPlaceIsRestored":                                "explore",
+	"TestAChangeOfSourceClosesEveryTool":                  "explore",
 	"TestScrollingMovesNoSlider":                          "explore",
 	"TestModesLeaveNothingBehind":                         "presentation",
 	"TestAGoalIsReachedByTheVisitorsOwnRoute":             "course",

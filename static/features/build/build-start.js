@@ -1,5 +1,5 @@
-// Sets up the page for "Build your own Raft" (/?build): its controller, its panels and the browser's
-// history. build-start.css lays them out.
+// Sets up the page for "Build your own Raft" (/?build): its controller and its panels.
+// build-start.css lays them out.
 
 import { isStepKey } from "../../commands/keys.js";
 import { board, find, modes } from "../../page/page.js";
@@ -35,7 +35,7 @@ export async function start() {
 	attachWorkMenu(build, workMenu);
 	listen(build);
 	followScreenKeyboard(editor.find(".listing"));
-	await build.openAddress();
+	await build.reopen();
 	for (const tag of PANELS) board.add(find(tag));
 	focusOnEntry(find(build.watching ? "result-card .filled:not([hidden])" : "run-bar .run"));
 }
@@ -57,7 +57,6 @@ function attachWorkMenu(build, workMenu) {
 
 /** These listeners also apply in Explore, which can show the editor. @param {Build} build */
 function listen(build) {
-	addEventListener("popstate", () => location.hash === "#stage" || build.openAddress()); // not for the skip link
 	addEventListener("pagehide", () => build.unload());
 	build.editor.addEventListener("run", () => build.runTests());
 	build.editor.addEventListener("navigate", () => build.story?.stop());

@@ -1,6 +1,7 @@
 // The mode of "Build your own Raft" (/?build). It opens the level that the address names, runs
 // its tests on request, and presents their results.
 
+import { addEntry, setAddress } from "../../addresses/history.js";
 import { ask, board } from "../../page/page.js";
 import { api } from "../../start/ready.js";
 import { reducedMotion } from "../course/stage-picture.js";
@@ -93,8 +94,8 @@ export class Build extends RunPresenter {
 		return !section || section.first <= line && line <= section.last;
 	}
 
-	/** openAddress opens the level, the link or the finished Raft that the address names. */
-	async openAddress() {
+	/** reopen opens the level, the link or the finished Raft that the address names. */
+	async reopen() {
 		const visit = ++this.visits, { levels, work } = this;
 		let problem = "";
 		const shared = await readLink(location).catch(error => { problem = error.message; });
@@ -104,7 +105,7 @@ export class Build extends RunPresenter {
 		this.level = named ?? findLevel(levels, this.watching ? FINAL : work.lastLevel) ?? levels[0];
 		if (name && !named && !this.watching) problem ||= UNKNOWN_LEVEL;
 		// Back must return to this level, even after the visitor has worked on another.
-		history.replaceState(history.state, "", addressOf(this.watching ? WATCH : this.level.id) + location.hash);
+		setAddress(addressOf(this.watching ? WATCH : this.level.id) + location.hash);
 		if (!this.watching && !shared) work.lastLevel = this.level.id;
 		this.#unfoldedEarlier = false;
 		root.toggleAttribute("data-watching", this.watching);
@@ -118,14 +119,12 @@ export class Build extends RunPresenter {
 	/** go opens a level with its saved code, or WATCH. @param {string} id */
 	go(id) {
 		this.showAddress(id);
-		return this.openAddress();
+		return this.reopen();
 	}
 
 	/** showAddress adds a history entry for a level, unless it is the current one. @param {string} id */
 	showAddress(id) {
-		// An embedded page must not add entries to the history of its parent.
-		const replaces = id === addressedLevel() && !location.hash || window.parent !== window;
-		history[replaces ? "replaceState" : "pushState"](history.state, "", addressOf(id));
+		if (id !== addressedLevel() || location.hash) addEntry(addressOf(id));
 	}
 
 	/**

@@ -28,7 +28,7 @@ class ResultCard extends VerdictCard {
 		this.find(".words").tabIndex = 0; // on a small screen it scrolls, and may contain no control
 		this.find(".words").after(element(html`<p class="blame" role="status"></p>`));
 		this.listen("click", ".lab", () => this.intent("labIntro"));
-		this.listen("click", ".again", () => this.intent("lab", { act: "openAddress" }));
+		this.listen("click", ".again", () => this.intent("lab", { act: "reopen" }));
 	}
 
 	/** @param {View} view @param {{firstMode: Build}} page */

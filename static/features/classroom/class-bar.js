@@ -1,5 +1,6 @@
 // One line for a class: whom this page follows, or who follows it, and the way out and back.
 
+import { setParameter } from "../../addresses/history.js";
 import { copyToClipboard } from "../../text/clipboard.js";
 import { element, fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
@@ -95,10 +96,7 @@ class ClassBar extends Panel {
 
 	// The address keeps the class when the page is loaded again.
 	#address(key, name) {
-		const url = new URL(location.href);
-		for (const old of ["follow", "teach"]) url.searchParams.delete(old);
-		if (key) url.searchParams.set(key, name);
-		history.replaceState(history.state, "", url);
+		for (const role of ["follow", "teach"]) setParameter(role, role === key ? name : null);
 	}
 
 	#show() {

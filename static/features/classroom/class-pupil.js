@@ -1,6 +1,7 @@
 // The side of those who follow: shows the run that the presenter shows, near to the same moment,
 // until somebody does something here.
 
+import { setAddress } from "../../addresses/history.js";
 import { home, liveUri } from "../../addresses/uri.js";
 import { upper } from "../../text/format.js";
 import { ClassLine } from "./class-line.js";
@@ -147,7 +148,7 @@ export class Pupil {
 		for (const key of [...query.keys()]) {
 			if (!["follow", "theme", "present", "embed"].includes(key)) query.delete(key);
 		}
-		history.replaceState(history.state, "", "?" + query);
+		setAddress("?" + query);
 		this.#changed();
 	}
 

@@ -1,6 +1,7 @@
 // The presentation mode: full screen, large type, and one key for each step. present-bar.js shows its
 // captions.
 
+import { setParameter } from "../../addresses/history.js";
 import { openLayer } from "../../commands/escape.js";
 import { Mode } from "../../page/mode.js";
 import { board, modes, tellSize } from "../../page/page.js";
@@ -50,10 +51,8 @@ class Presentation extends Mode {
 		this.#bar.hidden = true;
 		root.style.removeProperty("--large");
 		if (document.fullscreenElement) document.exitFullscreen().catch(() => {});
-		// Otherwise a reload would start the presentation again.
-		const parameters = location.search.slice(1).split("&");
-		const kept = parameters.filter(parameter => !["present", "blank"].includes(parameter.split("=")[0]));
-		if (kept.length < parameters.length) history.replaceState(history.state, "", "?" + (kept.join("&") || "explore") + location.hash);
+		if (location.search === "?present") setParameter("explore", ""); // an empty query is the first screen
+		setParameter("present", null); // otherwise a reload would start the presentation again
 	}
 
 	/** @param {import("../../page/mode.js").Intent} intent */

@@ -9,7 +9,7 @@
 import { isCommand } from "../../commands/commands.js";
 import { mannered, toQuery } from "../../addresses/uri.js";
 import { Mode } from "../../page/mode.js";
-import { ask, board, find, tell, toast } from "../../page/page.js";
+import { ask, board, find, modes, tell, toast } from "../../page/page.js";
 import { carryOut } from "../../page/page-intents.js";
 import { complete } from "../../panels/progress.js";
 import { fetchPart } from "../../start/parts.js";
@@ -65,16 +65,11 @@ export class Course extends Mode {
 		this.#picture = new StagePicture(data);
 	}
 
-	/** @param {AbortSignal} signal */
-	enter(signal) {
+	enter() {
 		const card = find("course-card");
 		card.prepend(document.createElement("chapter-menu"));
 		card.find(".buttons").before(document.createElement("goal-tools"));
 		for (const tag of PANELS) board.add(find(tag));
-		addEventListener("popstate", () => {
-			const to = findStep(this.data.steps, addressedStep());
-			if (to >= 0 && (to !== this.index || this.phase === "loading")) this.#toastOnError(this.go(to));
-		}, { signal });
 	}
 
 	leave() {
@@ -113,6 +108,16 @@ export class Course extends Mode {
 		fetchPart((await built).kit.url, { priority: "low" }).then(r => r.blob()).catch(() => {});
 		return true;
 	}
+
+	async reopen() {
+		modes.switchTo(this);
+		await this.go(Math.max(0, findStep(this.data.steps, addressedStep())), "replace");
+	}
+
+	/** @param {string} uri */
+	owns(uri) { return uri.startsWith("sim:"); }
+
+	toPlace() { return { unsaved: this.phase === "detour" || Boolean(this.play?.moved) }; }
 
 	/** useStills switches to static pictures, for browsers without WebGL 2. */
 	useStills() {

@@ -1,5 +1,6 @@
 // Keeps the course's current step in the URL, the browser's history and localStorage.
 
+import { addEntry, previousQuery, setQuery } from "../../addresses/history.js";
 import { mannered } from "../../addresses/uri.js";
 import { rememberStep } from "../../panels/progress.js";
 
@@ -19,11 +20,8 @@ export const addressedStep = () => new URLSearchParams(location.search).get("cou
  */
 export function showAddress(id, mode) {
 	if (mode === "keep") return;
-	const from = addressedStep(), address = mannered(`?course=${id}`, location.search);
-	// An embedded page must not add entries to the history of its parent.
-	if (from === id || window.parent !== window) history.replaceState(history.state, "", address);
-	else if (mode === "replace") history.replaceState({ ...history.state, from: undefined }, "", address);
-	else history.pushState({ ...history.state, from }, "", address);
+	if (mode === "push" && id !== addressedStep()) addEntry(mannered(`?course=${id}`, location.search));
+	else setQuery(`?course=${id}`);
 	rememberStep(id);
 }
 
@@ -31,4 +29,4 @@ export function showAddress(id, mode) {
  * cameFrom reports whether the previous history entry is the given step.
  * @param {string} id
  */
-export const cameFrom = id => history.state?.from === id;
+export const cameFrom = id => previousQuery().get("course") === id;

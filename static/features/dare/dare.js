@@ -10,9 +10,8 @@ import { toQuery } from "../../addresses/uri.js";
 import { summon } from "../../start/on-demand.js";
 import { spoken } from "../../text/html.js";
 import { Mode } from "../../page/mode.js";
-import { addressTo, ask, board, modes, notice, page, send, tell, toast } from "../../page/page.js";
+import { addressTo, ask, board, modes, page, send, tell, toast } from "../../page/page.js";
 import { shareLink } from "../../page/share-link.js";
-import { carryOut } from "../../page/page-intents.js";
 import { ALLOWED, FORBIDDEN, healsDrawnCut, lost, moveAt, moveCount, MOVES, placeOf } from "./game.js";
 import { levelOf, MAX_MOVES, uriOf } from "./levels.js";
 
@@ -61,11 +60,22 @@ export class Dare extends Mode {
 	/** @param {string} uri */
 	owns(uri) { return uri === this.uri; }
 
-	sourceChanged() { modes.explore(); }
-
 	get hasOwnActions() { return this.playing; }
 
-	get reopenIntent() { return this.owns(page.uri) ? { type: "dare", level: this.level.bug } : null; }
+	toPlace() {
+		const { level, phase, move, moves, first, place, challenge } = this;
+		const game = { phase: phase === "wait" ? "play" : phase, move, moves, first, place, challenge };
+		return { mode: { type: "dare", level: level.bug, game, lostAt: this.#lostAt } };
+	}
+
+	/** continueGame applies a saved game, once its run is shown. @param {any} state from toPlace */
+	continueGame({ game, lostAt }) {
+		Object.assign(this, game, { uri: page.uri });
+		this.#actsAtStart = page.acts - this.moves;
+		this.#lostAt = lostAt;
+		if (this.place) this.#show(this.place);
+		ask({ type: "speed", factor: SPEED });
+	}
 
 	get shareParameters() { return this.phase === "won" ? `&dare=${this.moves}` : ""; }
 
@@ -216,27 +226,27 @@ export class Dare extends Mode {
 
 const card = () => summon("dare/dare-card", document.body, board);
 
-/**
- * open makes its argument the current game and opens that game's simulation.
- * @param {Dare} dare
- * @returns {Promise<{accepted: boolean, why?: string}>}
- */
+/** open makes its argument the current game, and reports whether its simulation was opened. @param {Dare} dare */
 async function open(dare) {
 	await card();
 	const before = page.mode;
 	modes.switchTo(dare);
-	const answer = await send("open", args(/** @type {any} */ ({ type: "open", uri: dare.uri })));
-	if (page.mode !== dare) return answer; // something else was opened meanwhile
-	if (!answer.accepted) {
-		modes.switchTo(before);
-		toast.say(answer.why);
-		return answer;
-	}
-	notice.hidden = true;
-	carryOut({ type: "tool", tool: "point" }); // reset the tool selected in the previous run
-	ask({ type: "speed", factor: SPEED });
-	board.refresh();
-	return answer;
+	const opened = await ask({ type: "open", uri: dare.uri });
+	if (page.mode !== dare) return false; // something else was opened meanwhile
+	if (opened) ask({ type: "speed", factor: SPEED });
+	else modes.switchTo(before);
+	return opened;
+}
+
+/** resume restores a game. @param {any} state @param {import("../../page/place.js").Restoration} restoration */
+export async function resume(state, { signal, openRun }) {
+	await card();
+	signal.throwIfAborted();
+	const dare = new Dare(levelOf(state.level), "");
+	modes.switchTo(dare);
+	if (!await openRun()) return false;
+	dare.continueGame(state);
+	return true;
 }
 
 /** begin starts a level. @param {string} name the level's bug; empty for the first level */
@@ -245,9 +255,9 @@ export async function begin(name) {
 	const dare = new Dare(level, uriOf(level));
 	// When the player retries the same level, keep the shared win that they were challenged with.
 	if (page.mode instanceof Dare && page.mode.level === level) dare.challenge = page.mode.challenge;
-	const answer = await open(dare);
-	if (page.mode === dare && !dare.challenge) addressTo("?dare" + (level.bug && "=" + level.bug));
-	return answer;
+	const opened = await open(dare);
+	if (opened && !dare.challenge) addressTo("?dare" + (level.bug && "=" + level.bug));
+	return opened;
 }
 
 /** @param {{uri: string, moves: number}} win @param {Dare["challenge"]} [challenge] */
@@ -256,11 +266,11 @@ function showWin(win, challenge = null) {
 	return open(Object.assign(dare, { phase: "shown", moves: win.moves, challenge }));
 }
 
-/** openAddress starts the level, or replays the win, that the page's URL specifies. */
-export function openAddress() {
+/** openAddress starts the level, or replays the win, that the page's URL specifies. @param {string} uri its run */
+export function openAddress(uri) {
 	const query = new URLSearchParams(location.search), asked = query.get("dare") ?? "";
 	if (!query.has("run")) return begin(asked);
-	const win = { uri: page.uri, moves: Math.max(1, Math.min(MAX_MOVES, Math.round(Number(asked)) || MAX_MOVES)) };
+	const win = { uri, moves: Math.max(1, Math.min(MAX_MOVES, Math.round(Number(asked)) || MAX_MOVES)) };
 	if (!query.has("challenge")) return showWin(win);
 	const level = levelOf(win.uri);
 	return open(Object.assign(new Dare(level, uriOf(level)), { challenge: win }));

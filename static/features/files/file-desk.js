@@ -3,7 +3,6 @@
 
 import { args } from "../../commands/intents.js";
 import { withHistoryEntry } from "../../addresses/history.js";
-import { place } from "../../page/page-intents.js";
 import { strayed } from "../../panels/help/tour-progress.js";
 import { fetched } from "../../start/on-demand.js";
 import { startWorker } from "../../start/parts.js";
@@ -104,7 +103,7 @@ class FileDesk {
 		this.#say(`Opening “${opaque(file.name)}” …`);
 		const before = this.#files.get(uri);
 		this.#files.set(uri, file);
-		const answer = await withHistoryEntry(place, () => this.#send("open", args({ type: "open", uri })));
+		const answer = await withHistoryEntry(() => this.#send("open", args({ type: "open", uri })));
 		if (answer.accepted) return this.#say(`This is “${opaque(file.name)}”. It can only be watched.`);
 		if (before) this.#files.set(uri, before);
 		else this.#files.delete(uri);

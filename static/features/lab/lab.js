@@ -1,7 +1,7 @@
 // The mode of the page that `raftarium lab` serves (/?lab). It shows the latest verdict or
 // status. A run without a verdict opens in the full view.
 
-import { mannered } from "../../addresses/uri.js";
+import { setQuery } from "../../addresses/history.js";
 import { board, find, modes, page } from "../../page/page.js";
 import { fetched, summon } from "../../start/on-demand.js";
 import { LabLink, runUri } from "./lab-link.js";
@@ -41,10 +41,12 @@ export class Lab extends RunPresenter {
 		this.#program?.close();
 		const program = this.#program = run && !noSource ? new LabProgram(run) : null;
 		if (run) this.source?.openIfItFits(!noSource);
-		if (page.mode !== this) history.replaceState(history.state, "", mannered("?lab", location.search));
+		if (page.mode !== this) setQuery("?lab");
 		return this.presentRun({ uri: run && runUri(this.show, program?.viewer), verdict, program,
 			noSource: noSource && NO_SOURCE[noSource] });
 	}
+
+	async reopen() { await this.present(); }
 
 	onStaged() { if (!this.story) this.fullView(); }
 

@@ -1,9 +1,10 @@
 // Shows a run of the lab in the simplified layout (styles/frame.css), plays its verdict's story, and
 // switches to the full view on request. The lab's page and the levels (features/build) extend it.
 
+import { isLabRun } from "../../addresses/uri.js";
+import { closeTools } from "../../commands/escape.js";
 import { isCommand } from "../../commands/commands.js";
 import { args } from "../../commands/intents.js";
-import { carryOut } from "../../page/page-intents.js";
 import { Mode } from "../../page/mode.js";
 import { ask, board, modes, page, send, stageBox, tell, toast } from "../../page/page.js";
 import { StoryPlayer } from "./story-player.js";
@@ -60,7 +61,10 @@ export class RunPresenter extends Mode {
 
 	get keys() { return KEYS; }
 
-	enter() { if (page.tool !== "point") carryOut({ type: "tool", tool: "point" }); }
+	/** @param {string} uri */
+	owns(uri) { return isLabRun(uri); }
+
+	enter() { closeTools(); }
 
 	leave() {
 		if (this.story?.phase === "playing") tell({ type: "hold" });

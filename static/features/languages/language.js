@@ -1,5 +1,6 @@
 // The page in another language than English, by the rows of the files in texts.
 
+import { setParameter } from "../../addresses/history.js";
 import { fetchPart, partFailed } from "../../start/parts.js";
 import { fill, origins, READ, remember, shown, spoken } from "../../text/html.js";
 import { translateAroundData, unmarked } from "../../text/opaque.js";
@@ -75,16 +76,12 @@ export async function choose(code) {
 		import("../offline/offline.js").catch(partFailed).then(offline => offline.keepLanguage())
 			.catch(error => console.info("raftarium: caching the language:", error));
 	}
-	const query = new URLSearchParams(location.search);
-	const asked = query.has("lang");
-	query.delete("lang");
 	try {
 		localStorage.setItem("raftarium.language", code);
-		if (!asked) return;
+		setParameter("lang", null);
 	} catch {
-		query.set("lang", code); // then the address keeps it
+		setParameter("lang", code); // then the address keeps it
 	}
-	history.replaceState(history.state, "", "?" + query + location.hash);
 }
 
 // fillLabTexts translates the elements that have their English text in data-lab-text.

@@ -7,7 +7,7 @@ import { FILTERS } from "../../commands/filters.js";
 import { args } from "../../commands/intents.js";
 import { inspectedQuery } from "../../page/inspecting.js";
 import { Mode } from "../../page/mode.js";
-import { addressTo, ask, board, choose, modes, notice, page, send, tell, tellFilters, tellLayout, tellSize, toast }
+import { addressTo, ask, board, choose, modes, page, send, tell, tellFilters, tellLayout, tellSize, toast }
 	from "../../page/page.js";
 import { strayed } from "../../panels/help/tour-progress.js";
 import { summon } from "../../start/on-demand.js";
@@ -76,14 +76,21 @@ export class Position extends Mode {
 	#analysing = Promise.resolve();
 	#queue = Promise.resolve();
 	#revealed = 0; // the number of answers that a posed position shows
-	#wasPosed = this.posed; // in the previous render
+	#wasPosed; // in the previous render
 	#finished = false; // whether the presenter has stepped through the whole history
 	#entryKey = "";
 	#annotation = "";
 	#address = "";
 	#pacing = new TourStage((type, detail) => tell({ type, ...detail }), () => {});
 
-	constructor() { super("position"); }
+	/** @param {{layout?: string, blank?: boolean}} [saved] */
+	constructor({ layout = "rows", blank = new URLSearchParams(location.search).has("blank") } = {}) {
+		super("position");
+		this.layout = layout;
+		/** whether a presentation hides the answers at first */
+		this.blank = blank;
+		this.#wasPosed = this.posed;
+	}
 
 	enter() { document.documentElement.dataset.board = ""; } // for the header's navigation
 
@@ -96,9 +103,27 @@ export class Position extends Mode {
 	/** @param {string} uri */
 	owns(uri) { return uri === this.#opening || uri === this.#shown?.uri; }
 
-	sourceChanged() { modes.explore(); }
+	toPlace() {
+		const { analysis, run, erases, watched } = this.#shown ?? {}, { text, layout, blank, candidate } = this;
+		const mode = { type: "position", text, layout, blank, candidate, shown: run && { text: analysis?.text, erases, watched },
+			chosenEntry: this.#entryKey, revealed: this.#revealed, finished: this.#finished };
+		// Playback would not stop at the end of a story, so that is restored paused.
+		return this.phase === "moved" ? { mode } : { mode, playing: false };
+	}
 
-	get reopenIntent() { return this.phase === "moved" ? null : { type: "position", text: this.text }; }
+	/** restore returns false if the run cannot be opened. @param {any} state from toPlace @param {() => Promise<boolean>} openRun */
+	async restore({ text, shown, candidate, chosenEntry = "", revealed = 0, finished = false }, openRun) {
+		if (shown) {
+			const analysis = await analyse(shown.text), run = await plan(analysis, shown.erases);
+			if (!await openRun()) return false;
+			this.#shown = { uri: page.uri, analysis, run, erases: shown.erases, watched: shown.watched };
+		}
+		await this.edit(text);
+		[this.#entryKey, this.#revealed, this.#finished] = [chosenEntry, revealed, finished];
+		if (candidate) choose(candidate);
+		board.refresh();
+		return true;
+	}
 
 	get sharedQuery() {
 		const { phase, candidate } = this;
@@ -114,7 +139,7 @@ export class Position extends Mode {
 	get printQuery() { return this.analysis && this.phase !== "moved" ? `?${addressOf(this.analysis)}&print` : ""; }
 
 	/** posed reports whether the position is presented as a question. */
-	get posed() { return presenting() && new URLSearchParams(location.search).has("blank"); }
+	get posed() { return presenting() && this.blank; }
 
 	/** @returns {import("../../page/mode.js").Slide | null} */
 	get slide() {
@@ -247,7 +272,7 @@ export class Position extends Mode {
 		this.#updateZoom(view);
 		this.#pacing.update(this.story?.run ?? null, view);
 		this.#updatePicture(view);
-		const address = this.phase === "moved" ? toQuery(this.#shown.uri) : this.#query;
+		const address = this.phase === "moved" ? toQuery(this.#shown.uri) : this.#query + (this.blank ? "&blank" : "");
 		if (address !== this.#address) addressTo(this.#address = address);
 	}
 
@@ -369,7 +394,6 @@ export class Position extends Mode {
 			if (page.mode !== this) return null;
 			if (!accepted) throw new Error(why);
 			this.#shown = { uri, analysis, run, erases, watched };
-			notice.hidden = true;
 			this.render(board.view);
 			return run;
 		});
@@ -389,13 +413,23 @@ export async function begin(text = EXAMPLES[0].text) {
 	return mode;
 }
 
-/** openAddress opens the position that the page's URL names. @param {string} [typed] the text before a reload */
-export async function openAddress(typed) {
+/** resume restores the board. @param {any} state @param {import("../../page/place.js").Restoration} restoration */
+export async function resume(state, { signal, openRun }) {
+	startPlanner();
+	await summon("position/position-card", document.body, board);
+	signal.throwIfAborted();
+	const mode = new Position(state);
+	modes.switchTo(mode);
+	return mode.restore(state, openRun);
+}
+
+/** openAddress opens the position that the page's URL names. */
+export async function openAddress() {
 	startPlanner();
 	const query = new URLSearchParams(location.search), watch = query.get("watch");
 	const at = query.has("at") ? Math.max(0, Math.round(Number(query.get("at"))) || 0) : undefined;
-	const mode = await begin(typed ?? await textOf(query));
-	if (!watch || typed !== undefined || mode.posed) return;
+	const mode = await begin(await textOf(query));
 	const entry = mode.analysis?.unsafe.find(e => entryKey(e) === watch);
-	if (entry || watch === "how") await mode.watch(entry, at);
+	if ((entry || watch === "how") && !mode.posed) await mode.watch(entry, at);
+	return true;
 }

@@ -1,8 +1,8 @@
 // Shows lessons and museum exhibits in the simplified layout of the course. A lesson's URL asks for
 // this layout with the parameter "calm".
 
-import { setAddress } from "../../addresses/history.js";
-import { LOOKS, mannered, scenarioQuery, toQuery, withScript } from "../../addresses/uri.js";
+import { setQuery } from "../../addresses/history.js";
+import { LOOKS, mannered, withScript } from "../../addresses/uri.js";
 import { isCommand } from "../../commands/commands.js";
 import { ask, board, find, modes, page, tellFilters } from "../../page/page.js";
 import { shared } from "../../page/page-intents.js";
@@ -21,9 +21,6 @@ const KEYS = { " ": stepKey("next"), arrowright: stepKey("next"), arrowleft: ste
 /** The parts of the picture that only the full view's legend explains. */
 const HIDDEN = ["sides"];
 
-/** @param {string} query */
-const showAddress = query => setAddress(mannered(query + (query.startsWith("?script") ? "" : "&calm"), location.search));
-
 class CalmLesson extends Lesson {
 	hidden = HIDDEN;
 	announcesSummary = false;
@@ -40,21 +37,8 @@ class CalmLesson extends Lesson {
 		this.#navigation.remove();
 	}
 
-	sourceChanged() {
-		this.tour = null;
-		this.observe();
-	}
-
-	observe() {
-		const { message, source: { uri } } = board.view;
-		// Close the details of a selected message, because they would pause playback.
-		if (message) ask({ type: "escape" });
-		// Switch to the full view if the page's API has opened a source that is not a lesson. A
-		// restored branch, which has run= in its URI, stays in this layout.
-		if (!uri || this.tour || uri.includes("run=")) return;
-		modes.explore();
-		setAddress(mannered(toQuery(page.uri), location.search));
-	}
+	// Close the details of a selected message, because they would pause playback.
+	observe() { if (board.view.message) ask({ type: "escape" }); }
 
 	/** hide leaves further elements out of the picture. @param {string[]} hidden */
 	hide(hidden) {
@@ -63,7 +47,7 @@ class CalmLesson extends Lesson {
 	}
 
 	/** @param {string} query */
-	showAddress(query) { showAddress(query); }
+	showAddress(query) { setQuery(query + (query.startsWith("?script") ? "" : "&calm")); }
 
 	/** close returns to the list of lessons or exhibits. */
 	close() { location.assign(mannered(hallOf(this.tour ?? {}).query, location.search, LOOKS)); }
@@ -91,9 +75,8 @@ class CalmLesson extends Lesson {
 
 // Opens the current moment in the full view. The browser's Back button returns to this step.
 async function openFullView() {
-	const { tour } = page.mode, { at } = board.view.time;
+	const { tour } = page.mode;
 	const { query } = await shared();
-	if (tour) showAddress(`${scenarioQuery(tour)}&at=${Math.round(at)}`);
 	const target = tour?.museum ? query?.replace(/^\?scenario=/, "?museum=") : query?.replace(/^\?script/, "$&&explore");
 	location.assign(withScript(mannered(target ?? location.search.replace(/&calm\b[^&]*/, ""), location.search)));
 }

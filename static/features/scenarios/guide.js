@@ -5,11 +5,9 @@ import { api, built } from "../../start/ready.js";
 import { fetched } from "../../start/on-demand.js";
 import { args } from "../../commands/intents.js";
 import { ask, board, modes, notice, page, send, toast } from "../../page/page.js";
-import { reloadForOtherScripts } from "../../addresses/reload.js";
-import { editionOf, engineOf, scenarioQuery, SCRIPT, sharedQuery, variedUri } from "../../addresses/uri.js";
+import { editionOf, engineOf, scenarioQuery, sharedQuery, variedUri } from "../../addresses/uri.js";
 import { inspectedQuery } from "../../page/inspecting.js";
 import { sequenceParameters } from "../../page/layout.js";
-import { carryOut } from "../../page/page-intents.js";
 import { behindFreezeFrame, untilView } from "../course/freeze-frame.js";
 import { Lesson, loadCard } from "./lesson.js";
 import { missing, tourNamed, tours } from "./library.js";
@@ -34,7 +32,6 @@ export async function offer() {
 /** lead takes the page to the scenario that its address names, and to the moment; where there is
  * none such it says which there are, and gives false. */
 export async function lead(name) {
-	if (name === SCRIPT) reloadForOtherScripts();
 	const query = new URLSearchParams(location.search);
 	const edition = query.get("edition") ?? "";
 	if (await take(name, Number(query.get("at")) || 0, edition)) {
@@ -78,8 +75,6 @@ async function open(tour, at) {
 		toast.say(why);
 		return false;
 	}
-	notice.hidden = true;
-	carryOut({ type: "tool", tool: "point" }); // what was in the hand is of another run
 	page.mode.showAddress(scenarioQuery(tour));
 	const from = at || tour.steps[0].at;
 	if (from > 0) await Promise.all([ask({ type: "hold" }), ask({ type: "seek", time: from })]);
@@ -88,11 +83,23 @@ async function open(tour, at) {
 	return true;
 }
 
-/** comeBack gives a run that a link brought the captions of the scenario that it left. */
-export async function comeBack({ name, left }, uri) {
-	const tour = await tourNamed(name).catch(() => null);
-	if (!tour || page.uri !== uri) return;
-	showCaptions({ ...tour, uri, left });
+/**
+ * resume restores a lesson. forked is the time at which the shown branch left it, which is needed if
+ * only that branch can be restored.
+ * @param {{name: string, uri: string, left?: number, forked?: number, closed?: boolean}} state
+ * @param {import("../../page/place.js").Restoration} restoration
+ */
+export async function resume({ name, uri, left, forked = left, closed }, { signal, openRun }) {
+	const [found] = await Promise.all([named(name, left === undefined ? editionOf(uri) : ""), loadCard()]);
+	signal.throwIfAborted();
+	const tour = found && { ...found, opening: true };
+	if (tour && !closed) showCaptions(tour);
+	else modes.explore(tour);
+	if (!await openRun()) return false;
+	if (tour) Object.assign(tour, { uri: page.uri, left: board.view.branches.length > 1 ? left : forked, opening: false });
+	else toast.say("The lesson could not be loaded, so its run is shown without captions.");
+	board.refresh();
+	return true;
 }
 
 /** reopen shows the captions that the visitor has closed. */

@@ -1,6 +1,7 @@
 // The mode of the lesson or museum exhibit that is open. It plays the steps, remembers the
 // answer to a question, and supplies the content of the card (features/course/course-card.js).
 
+import { leftAt } from "../../addresses/uri.js";
 import { carryOut } from "../../page/page-intents.js";
 import { Mode } from "../../page/mode.js";
 import { addressTo, board, modes, page, stageBox, tellSize, toast } from "../../page/page.js";
@@ -51,7 +52,13 @@ export class Lesson extends Mode {
 	/** @param {string} uri */
 	owns(uri) { return this.tour?.uri === uri; }
 
-	sourceChanged() { modes.explore(); }
+	toPlace() {
+		if (!this.tour) return {};
+		const { name, uri, left } = this.tour, { view } = board, mode = { type: "lesson", name, uri, left };
+		// Playback would not stop at the end of the step, so a lesson is restored paused.
+		if (!strayed(view, this.tour)) return { mode, playing: false };
+		return { mode: { ...mode, forked: leftAt(this.tour, view.branches) } };
+	}
 
 	/** @param {import("../../page/mode.js").Intent} intent */
 	takes({ type, act, of }) {

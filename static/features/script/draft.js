@@ -1,6 +1,7 @@
 // Where the editor keeps its text. At /?script that is the visitor's draft, in localStorage. A text that
 // came from a link, a lesson, a file or an example stays in the address, and never replaces the draft.
 
+import { setAddress } from "../../addresses/history.js";
 import { fetchPart } from "../../start/parts.js";
 import { hasScript, scriptIn } from "./link.js";
 import { editAddress } from "./open.js";
@@ -47,5 +48,5 @@ export function keep(text) {
 	} catch { /* Storage is blocked or full, so the address keeps the text. */ }
 	// Safari allows only a few changes of the address per second.
 	clearTimeout(pending);
-	pending = setTimeout(async () => history.replaceState(history.state, "", await editAddress(text)), 250);
+	pending = setTimeout(async () => setAddress(await editAddress(text)), 250);
 }

@@ -1,9 +1,8 @@
 // The mode of /?script: the stage shows the run of the text in the editor (script-editor.js), at the
 // moment of the cursor's line.
 
-import { reloadForOtherScripts } from "../../addresses/reload.js";
 import { args } from "../../commands/intents.js";
-import { board, modes, notice, page, send, tell, toast } from "../../page/page.js";
+import { board, modes, page, send, tell, toast } from "../../page/page.js";
 import { summon } from "../../start/on-demand.js";
 import { behindFreezeFrame, untilView } from "../course/freeze-frame.js";
 import { Watching } from "../scenarios/watching.js";
@@ -27,7 +26,8 @@ export class Editing extends Watching {
 
 	get keys() { return { " ": { type: "playExcerpt" }, arrowright: { type: "stepOn" }, arrowleft: { type: "stepBack" } }; }
 
-	owns() { return true; }
+	/** @param {string} uri */
+	owns(uri) { return uri.startsWith("sim:"); }
 
 	/** @param {import("../../page/mode.js").Intent} intent */
 	takes(intent) {
@@ -73,7 +73,6 @@ export class Editing extends Watching {
 				const { accepted, why } = await send("open", args(/** @type {any} */ ({ type: "open", uri })));
 				if (!accepted) throw new Error(why);
 				await untilView(({ time, source }) => !time.seeking || Boolean(source.error));
-				notice.hidden = true;
 			});
 		}
 		[this.#shown, this.tour] = [result, tour];
@@ -91,7 +90,6 @@ export class Editing extends Watching {
 /** start sets up the layout. The editor works while the stage is still loading. */
 export async function start() {
 	startRunner();
-	reloadForOtherScripts();
 	const mode = new Editing();
 	const [bar, editor] = await Promise.all([summon("sharing/embed-bar", document.body, board),
 		summon("script/script-editor", document.body, board)]);

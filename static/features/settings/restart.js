@@ -2,7 +2,7 @@
 
 import { withHistoryEntry } from "../../addresses/history.js";
 import { newRunUri, settingsAt, withDependencies } from "../../addresses/new-run.js";
-import { carryOut, place } from "../../page/page-intents.js";
+import { carryOut } from "../../page/page-intents.js";
 import { ask, board, page } from "../../page/page.js";
 
 /** @typedef {import("../../addresses/new-run.js").Keys} Keys */
@@ -37,7 +37,7 @@ export async function restart(change) {
 		return carryOut({ type: "tour", name: lesson.name, search: "?" + query });
 	}
 	pending = changes;
-	const opened = await withHistoryEntry(place, () => ask({ type: "open", uri: newRunUri(uri, settings, changes) }));
+	const opened = await withHistoryEntry(() => ask({ type: "open", uri: newRunUri(uri, settings, changes) }));
 	if (pending === changes) pending = {};
 	if (!opened) return;
 	carryOut(notice);

@@ -1,7 +1,7 @@
 // In a frame of another page: the picture, what the scenario says of it, and time on one line.
 
 import { markdownSafe } from "../../addresses/markdown.js";
-import { savedPlace } from "../../addresses/reload.js";
+import { savedPlace } from "../../addresses/history.js";
 import { withScript } from "../../addresses/uri.js";
 import { fill, html, icon, setAttr, setIcon, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";

@@ -1,7 +1,6 @@
 // The header's Cluster menu in Explore: the choice of a simulation, the address of a live cluster,
 // and recordings.
 
-import { EXPLORE_URI } from "../../addresses/opening.js";
 import { engineOf, groupOf, home, inGroup, isLabRun, liveUri, placeOf } from "../../addresses/uri.js";
 import { fill, html, setAttr } from "../../text/html.js";
 import { closeMenu, connectMenu, menuItem } from "../menu.js";
@@ -17,7 +16,6 @@ const modeOf = uri => /^(sim|rec):/.exec(uri)?.[1] ?? (isLabRun(uri) ? "lab" : "
 
 class ClusterMenu extends Panel {
 	#uri = "";
-	#lastSimulation = EXPLORE_URI;
 
 	build() {
 		fill(this, html`<span class="running" title="The servers run etcd’s Raft engine" translate="no" hidden>etcd</span>
@@ -49,7 +47,6 @@ class ClusterMenu extends Panel {
 		const uri = source.uri || page.uri, mode = modeOf(uri);
 		if (uri !== this.#uri && mode === "live") this.find("connect-form").showSource(uri);
 		this.#uri = uri;
-		if (mode === "sim") this.#lastSimulation = uri;
 		/** @type {any} */ (this.closest("page-header")).showMode(mode);
 		const run = page.recordings[uri]?.run;
 		setAttr(this.find(".again"), "data-uri", run);
@@ -79,7 +76,7 @@ class ClusterMenu extends Panel {
 		const current = modeOf(shown), address = this.find("connect-form").address || OWN_CLUSTER;
 		if (mode === current && requested && modeOf(requested) !== mode) this.intent("stay");
 		else if (mode === "sim") {
-			if (current !== "sim") this.intent("backTo", { uri: this.#lastSimulation });
+			if (current !== "sim") this.intent("returnToSimulation");
 		} else if (current !== "live" && address) this.#open(liveUri(address));
 		else this.find("connect-form").ask();
 	}

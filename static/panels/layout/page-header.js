@@ -34,6 +34,7 @@ class PageHeader extends Panel {
 		this.find("[data-part=explore]").addEventListener("click", (/** @type {MouseEvent} */ e) => this.#explore(e));
 		this.listen("click", "[data-mode]", (/** @type {HTMLElement} */ { dataset: { mode }, ariaPressed }) => {
 			if (!root.dataset.bare) this.intent("switchSource", { mode });
+			else if (mode === "sim" && ariaPressed !== "true" && "ready" in root.dataset) this.intent("returnToSimulation");
 			else if (ariaPressed !== "true") location.assign(linkTo(mode === "live" ? "?live" : "?welcome"));
 		});
 		new MutationObserver(() => this.#update()).observe(root, { attributeFilter: ["data-bare", "data-board", "data-ready", "lang"] });

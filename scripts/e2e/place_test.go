@@ -1,0 +1,290 @@
+package e2e
+
+import (
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// placeProbe describes the visitor's place: the mode, the run, the moment and what the cards show.
+const placeProbe = `import(new URL("page/page.js", document.baseURI)).then(({ board, modes, page }) => {
+	const { source, time, nodes, branches, sequence } = board.view;
+	const text = selector => [...document.querySelectorAll(selector)].filter(e => e.checkVisibility())
+		.map(e => e.value ?? e.innerText).join("|");
+	return {
+		mode: modes.current.name + " in " + modes.outermost.name,
+		frame: document.documentElement.dataset.bare ?? "",
+		source: source.kind,
+		moment: [time.at, time.events, time.hash, time.playing].join(),
+		down: nodes.filter(n => !n.alive).map(n => n.id).join(),
+		branches: branches.map(b => b.on).join(),
+		sequence: String(sequence),
+		closedLesson: page.mode.closedTour?.name ?? "",
+		cards: text("course-card :is(.count, .caption), dare-card :is(h2, .left), present-bar .caption, "
+			+ "position-card, position-card textarea, level-task h2"),
+		parameters: location.search.match(/\b(present|blank|calm|course=[\w-]+|build=\w+)\b/g)?.sort().join() ?? "",
+		fragment: location.hash,
+	};
+})`
+
+// placeCase is a place that a visitor reaches from an address. Playback is paused there.
+type placeCase struct {
+	name, query string
+	arrive      func(visitor)
+	inCI        bool
+	noSource    bool // the mode has no run of its own, so the stage may show any
+}
+
+var scriptLesson = "#text=" + url.QueryEscape(
+	"title Mine\n> First\ncampaign S1\nrun until leader S1\n> Second\nkill S1\nrun 50ms\n> Third\n")
+
+// killAndHold kills a server, and pauses playback once it is down.
+func (v visitor) killAndHold(id int) {
+	v.t.Helper()
+	v.act(fmt.Sprintf(`{type: "kill", node: %d}`, id))
+	v.until("the server is down", func(s state) bool { return !s.Nodes[id-1].Alive })
+	v.act(`{type: "hold"}`)
+}
+
+var placeCases = []placeCase{
+	{name: "the first screen", query: "?welcome", arrive: func(v visitor) {
+		v.waitForSentence("The leader copies y = 7 to the others")
+		v.killAndHold(1)
+	}},
+	{name: "Explore with two branches", query: "?explore", inCI: true, arrive: func(v visitor) {
+		v.elected()
+		v.killAndHold(2)
+		v.standAt(400_000)
+		v.killAndHold(3)
+	}},
+	{name: "a step within one microsecond", query: "?nodes=3&seed=5&layout=sequence", arrive: func(v visitor) {
+		v.standAt(1_000_000)
+		for before := int64(-1); before != v.state().Time; v.step() {
+			before = v.state().Time
+			v.act(`{type: "step", by: "event", back: true}`)
+		}
+	}},
+	{name: "a lesson", query: "?scenario=figure8", arrive: func(v visitor) { v.standAt(250_000) }},
+	{name: "a lesson that was closed", query: "?scenario=figure8", arrive: func(v visitor) {
+		v.standAt(250_000)
+		v.use("course-card .close")
+	}},
+	{name: "a branch of a calm lesson", query: "?scenario=figure8&calm", arrive: func(v visitor) {
+		v.standAt(250_000)
+		v.killAndHold(3)
+	}},
+	{name: "a script's lesson", query: "?script&explore" + scriptLesson, inCI: true, arrive: func(v visitor) {
+		v.playLessonStep()
+		v.waitForText("course-card[data-phase=paused] .caption", "Second")
+	}},
+	{name: "a presented lesson", query: "?scenario=figure8&present", arrive: func(v visitor) {
+		v.standAt(250_000)
+	}},
+	{name: "the dare", query: "?dare", inCI: true, arrive: func(v visitor) {
+		v.phase("play")
+		v.move("kill", 2, 4)
+		v.act(`{type: "hold"}`)
+	}},
+	{name: "the board's answers", query: "?logs=" + figure8Logs, arrive: func(v visitor) {
+		v.showsLogs("answers", figure8Logs)
+		v.use("position-card [data-node='5']")
+	}},
+	{name: "a run that continues from the board", query: "?logs=" + figure8Logs, arrive: func(v visitor) {
+		v.showsLogs("answers", figure8Logs)
+		v.killAndHold(2)
+		v.boardSays("Back to your logs")
+	}},
+	{name: "a posed question", query: "?logs=" + figure8Logs + "&present&blank", arrive: func(v visitor) {
+		v.waitForText("present-bar", "Can these logs occur?")
+		v.press("PageDown")
+		v.press("Escape")
+		v.boardSays("These logs can occur")
+		v.press("f")
+		v.waitForText("present-bar", "Which servers")
+		v.showsAnswers(1)
+	}},
+	{name: "the course", query: "?course=previous-entry", arrive: func(v visitor) {
+		v.atStep("previous-entry", "paused")
+	}},
+	{name: "a level", query: "?build=2", noSource: true, arrive: func(v visitor) {
+		v.waitFor("the task is shown", shown, "level-task")
+	}},
+	{name: "the editor of scripts", query: "?script=figure8", arrive: func(v visitor) { v.scriptSays("✓") }},
+	{name: "an embedded run", query: "?scenario=figure8&embed", arrive: func(v visitor) { v.standAt(250_000) }},
+}
+
+func TestAPlaceIsRestored(t *testing.T)          { testPlaces(t, true) }
+func TestEveryOtherPlaceIsRestored(t *testing.T) { testPlaces(t, false) }
+
+// testPlaces leaves each place in every way, and compares what the page shows on the return.
+func testPlaces(t *testing.T, inCI bool) {
+	for _, c := range placeCases {
+		if c.inCI != inCI {
+			continue
+		}
+		t.Run(c.name, func(t *testing.T) {
+			a := served(t)
+			v := newVisitor(t, a.url+"/"+c.query, "mouse", 1400, 900)
+			eval[any](v.browser, `raftarium.ready`)
+			c.arrive(v)
+			v.pass(1000)
+			want := eval[map[string]string](v.browser, placeProbe)
+			if c.noSource {
+				maps.DeleteFunc(want, func(key, _ string) bool { return key == "source" || key == "moment" || key == "branches" })
+			}
+			entries := v.entries()
+
+			v.run(chromedp.Reload())
+			v.isAt("a reload", want)
+			if got := v.entries(); got != entries {
+				t.Errorf("a reload added %d history entries", got-entries)
+			}
+
+			v.openLive(a)
+			v.navigateBy("history.back()")
+			v.isAt("Back", want)
+
+			v.navigateBy("history.forward()")
+			v.isLive()
+			v.run(chromedp.Reload())
+			v.isLive()
+			v.navigateBy("history.back()")
+			v.isAt("Back after a reload", want)
+
+			if eval[bool](v.browser, shown, "[data-mode=live]") {
+				v.mouseOn("[data-mode=live]")
+				v.isLive()
+				v.mouseOn("[data-mode=sim]")
+				v.isAt("the Simulation button", want)
+			}
+			v.quiet()
+		})
+	}
+}
+
+// openLive opens a live cluster in a new history entry, even from a mode that has no button for it.
+func (v visitor) openLive(a *aquarium) {
+	v.t.Helper()
+	eval[any](v.browser, `document.querySelector("more-menu").intent("open", {uri: "ws://%s"})`, a.host())
+	v.isLive()
+}
+
+func (v visitor) isLive() {
+	v.t.Helper()
+	v.waitForLoaded("the live cluster is shown", `raftarium.state().source === "live"
+		&& raftarium.state().nodes.length > 0 && "ready" in document.documentElement.dataset`)
+	v.step()
+}
+
+// isAt waits until the page shows a place, and checks that it has not reported a loss.
+func (v visitor) isAt(after string, want map[string]string) {
+	v.t.Helper()
+	last := ""
+	v.eventually("the place is back after "+after, func() bool {
+		got, err := tried[map[string]string](v.browser, `"ready" in document.documentElement.dataset ? `+placeProbe+` : {}`)
+		if err != nil || len(got) == 0 {
+			return false // the page is loading
+		}
+		var differences []string
+		for key := range want {
+			if got[key] != want[key] {
+				differences = append(differences, fmt.Sprintf("%s is %q, want %q", key, got[key], want[key]))
+			}
+		}
+		slices.Sort(differences)
+		if text := strings.Join(differences, "\n"); text != last && text != "" {
+			v.t.Logf("after %s:\n%s", after, text)
+			last = text
+		}
+		return len(differences) == 0
+	})
+	if text := v.toast(); strings.Contains(text, "restored") {
+		v.t.Errorf("after %s the page says %q", after, text)
+	}
+}
+
+const notRestored = "The run that you were watching could not be restored."
+
+func TestAPlaceThatCannotBeRestoredSaysSo(t *testing.T) {
+	a := served(t)
+	v := newVisitor(t, a.url+"/?course=previous-entry", "mouse", 1400, 900)
+	v.atStep("previous-entry", "paused")
+	v.act(`{type: "kill", node: 2}`)
+	v.atStep("previous-entry", "detour")
+	v.run(chromedp.Reload())
+	v.atStep("previous-entry", "paused")
+	v.toasts(notRestored)
+
+	// A recording leaves the course, and is lost in a reload.
+	v.drop(`import("./page/page.js").then(({ stage }) => new File(stage.record(""), "mine.raftrace"))`)
+	v.until("the recording is shown", func(s state) bool { return s.Source == "recording" })
+	v.inMode("explore", "transport-bar")
+	v.navigateBy("history.back()")
+	v.atStep("previous-entry", "paused")
+	v.navigateBy("history.forward()")
+	v.until("the recording is shown again", func(s state) bool { return s.Source == "recording" })
+	v.inMode("explore", "transport-bar")
+	v.run(chromedp.Reload())
+	v.toasts("The recording is no longer open.")
+
+	v.run(chromedp.Navigate(a.url + "/?nodes=3&seed=5"))
+	v.elected()
+	v.killAndHold(2)
+	eval[any](v.browser, `Storage.prototype.setItem = () => { throw new Error("the storage is full"); }, null`)
+	v.run(chromedp.Reload())
+	v.toasts(notRestored)
+	v.quiet()
+}
+
+// placesOfRelease010 has what release 0.10 saved for an address, and what must be shown for it.
+var placesOfRelease010 = []struct{ query, place, check string }{
+	{"?nodes=3&seed=5", `{"uri": "sim:?nodes=3&seed=5&store=file&machine=kv&scenario=first", "playing": false, "branched": false,
+		"link": "sim:?nodes=3&seed=5&store=file&machine=kv&scenario=first&at=700000"}`,
+		`raftarium.state().time === 700000`},
+	{"?scenario=figure8", `{"uri": LESSON, "name": "figure8", "at": 250000, "branched": false}`,
+		`raftarium.state().time === 250000 && /^step [2-9]/.test(document.querySelector("course-card .count")?.textContent)`},
+	{"?logs=1/1/1", `{"uri": "sim:?nodes=3", "intent": {"type": "position", "text": "a: 1 2\nb: 1\nc: 1"}, "branched": false}`,
+		`document.querySelector("position-card textarea")?.value === "a: 1 2\nb: 1\nc: 1"`},
+}
+
+func TestThePlacesOfTheLastReleaseAreRead(t *testing.T) {
+	a := served(t)
+	b := visit(t, a, "?scenario=figure8")
+	lesson := eval[string](b, `import("./page/page.js").then(({ page }) => JSON.stringify(page.uri))`)
+	for i, c := range placesOfRelease010 {
+		b.run(chromedp.Navigate(a.url + "/?lessons"))
+		eval[any](b, `history.replaceState({ entry: %d }, "", "/" + %q);
+			sessionStorage.setItem("raftarium.watched.%[1]d", JSON.stringify({ href: location.href, place: %[3]s }))`,
+			i+1, c.query, strings.Replace(c.place, "LESSON", lesson, 1))
+		b.run(chromedp.Reload())
+		b.waitForLoaded("the place at "+c.query+" is restored", c.check)
+	}
+	b.quiet()
+}
+
+func TestAChangeOfSourceClosesEveryTool(t *testing.T) {
+	v := newVisitor(t, served(t).url+"/?explore", "mouse", 1400, 900)
+	v.elected()
+	const tools = `import("./page/page.js").then(({ page }) => page.tool + " "
+		+ document.querySelector("server-tray").checkVisibility())`
+	for _, leave := range []string{`document.querySelector("[data-mode=live]").click()`, "history.back()", "history.forward()"} {
+		before := v.state().Source
+		v.press("x")
+		v.press("g")
+		v.waitFor("Members is open", shown, "server-tray")
+		if got := eval[string](v.browser, tools); got != "cut true" {
+			t.Fatalf("before %s the tool and Members are %q", leave, got)
+		}
+		v.navigateBy(leave)
+		v.until("the source has changed", func(s state) bool { return s.Source != before && len(s.Nodes) > 0 })
+		if got := eval[string](v.browser, tools); got != "point false" {
+			t.Errorf("after %s the tool and Members are %q", leave, got)
+		}
+	}
+	v.quiet()
+}

@@ -1,0 +1,180 @@
+// Describes what the page shows as a Place, and opens a Place again. Loading the page, a reload, Back,
+// Forward and the Simulation button all use openPlace. addresses/history.js stores the places.
+
+import { addEntry, lastSimulation, revisited, savedPlace, whileOpening } from "../addresses/history.js";
+import { EXPLORE_URI } from "../addresses/opening.js";
+import { isBuildRun, isLabRun, linkedTour, liveUri, mannered, toQuery, tourIn, withoutManners } from "../addresses/uri.js";
+import { fetched } from "../start/on-demand.js";
+import { restoreBranches, savedBranches } from "./branches.js";
+import { reported } from "./checkpoint.js";
+import { readAddress } from "./layout.js";
+import { addressedUri, addressTo, ask, board, modes, page, tell, tellLayout, toast } from "./page.js";
+
+/**
+ * @typedef {object} Place
+ * @property {string} uri the source, without a token
+ * @property {string} frame the layout (Mode.frame)
+ * @property {boolean} [presenting]
+ * @property {{type: string, [state: string]: any}} [mode] what a mode in RESUMERS needs to resume
+ * @property {string} [link] replays the shown branch of a simulation, including the visitor's commands
+ * @property {false | {saved: ReturnType<typeof savedBranches>}} [branched] all branches, if there are several
+ * @property {number} [at] the playback position in microseconds
+ * @property {number} [events] the number of events before that position, since several can have the same time
+ * @property {boolean} [playing]
+ * @property {boolean} [lost] the simulation's commands do not fit into a link
+ * @property {boolean} [unsaved] the visitor has a run that the place cannot describe
+ */
+/**
+ * Restoration is passed to a mode's function resume, which enters the mode and then calls openRun.
+ * @typedef {{signal: AbortSignal, openRun: () => Promise<boolean>}} Restoration
+ */
+
+/** @type {Record<string, string>} the module that exports resume, for each type of Place.mode */
+const RESUMERS = { lesson: "scenarios/guide", dare: "dare/dare", position: "position/position" };
+
+/** The layouts whose modes open their own addresses (Mode.reopen). */
+const REOPENING_FRAMES = ["course", "build", "lab"];
+
+const NOT_RESTORED = "The run that you were watching could not be restored.";
+const NO_RECORDING = "The recording is no longer open. Open its file again.";
+const TOO_LONG = "This run had too many actions to be restored, so it starts again.";
+
+let started = false; // whether the stage can open a source
+
+/** @returns {Place | null} what the page shows. It waits for nothing, so it works in pagehide. */
+export function currentPlace() {
+	if (!started) return null;
+	const { uri, mode } = page, { time: { at, events, playing }, nodes, branches } = board.view;
+	const place = { uri, frame: mode.frame, presenting: modes.enclosing?.name === "presentation", at, events, playing };
+	if (isLabRun(uri)) return { ...place, frame: modes.first.frame, unsaved: !mode.calm && (isBuildRun(uri) || branches.length > 1) };
+	if (uri.startsWith("sim:") && !uri.includes("store=browser") && nodes.length > 0) {
+		const { link = uri } = reported(uri) ?? {};
+		Object.assign(place, { link: link ?? uri, lost: link === null, branched: branches.length > 1 && { saved: savedBranches() } });
+	}
+	return { ...place, ...mode.toPlace() };
+}
+
+/** upgraded converts a place that release 0.10 has saved. @param {any} place @returns {Place | null} */
+function upgraded(place) {
+	if (!place || "frame" in place) return place;
+	const lesson = place.branched?.lesson ?? place.left ?? (place.name && { name: place.name });
+	return { ...place, frame: page.mode.frame, link: place.link ?? (place.name || place.lost ? place.uri : undefined),
+		mode: lesson ? { type: "lesson", uri: place.uri, ...lesson } : place.intent };
+}
+
+/**
+ * openPlace shows the place of the current history entry, or else what its URL names.
+ * @param {boolean} [loading] is set for the first call, once the stage runs
+ * @returns {Promise<boolean>} whether something was opened
+ */
+export function openPlace(loading = false) {
+	started ||= loading;
+	const place = upgraded(savedPlace()), query = new URLSearchParams(location.search);
+	const reopensFirstMode = !loading && REOPENING_FRAMES.includes(modes.first.frame) && query.has(modes.first.frame);
+	return whileOpening(async signal => {
+		if (!loading && !reopensFirstMode && !canShow(place)) return reload();
+		readAddress();
+		await present(Boolean(place?.presenting) || query.has("present"));
+		if (started) tellLayout();
+		if (reopensFirstMode) await modes.first.reopen();
+		const byMode = reopensFirstMode || loading && await page.mode.open();
+		if (!byMode && place && await restore(place, signal)) return true;
+		const opened = byMode || !signal.aborted && await openAddress(signal);
+		if (signal.aborted) return true;
+		const expectedRun = place ? place.link || place.mode : revisited && page.uri.startsWith("sim:");
+		if (place?.uri.startsWith("rec:")) toast.say(NO_RECORDING);
+		else if (place?.unsaved || !byMode && expectedRun) toast.say(NOT_RESTORED);
+		return opened;
+	});
+}
+
+/** returnToSimulation opens the simulation that was left for a live cluster or a recording. */
+export function returnToSimulation() {
+	const { frame } = page.mode, last = lastSimulation(frame);
+	const { search, hash } = new URL(last?.href ?? `?${frame || "explore"}`, location.href);
+	addEntry(mannered(withoutManners(search), location.search) + hash, { uri: "", frame, ...last?.place, presenting: false });
+	return openPlace();
+}
+
+/** canShow reports whether a place can be opened without loading the page again. @param {Place | null} place */
+const canShow = place => started && (place?.frame === "" || place?.frame === "lesson" && page.mode.frame === "lesson");
+
+/** @returns {Promise<boolean>} never resolves, so that the entry's record is not overwritten */
+const reload = () => new Promise(() => location.reload());
+
+/** @param {boolean} on */
+async function present(on) {
+	if (on) await (await fetched("classroom/presentation", false)).start();
+	else if (modes.enclosing?.name === "presentation") modes.enclose(null);
+}
+
+/** restore returns false if the place has no run, or that cannot be opened. @param {Place} place @param {AbortSignal} signal */
+async function restore(place, signal) {
+	if (place.frame !== page.mode.frame && place.frame === "" || !place.mode && !page.mode.calm) modes.explore();
+	const restoration = { signal, openRun: () => openRun(place, signal) };
+	try {
+		if (!place.mode) return await restoration.openRun();
+		return await (await fetched(RESUMERS[place.mode.type], false)).resume(place.mode, restoration);
+	} catch (error) {
+		if (!signal.aborted) console.info("raftarium: restoring a place:", error);
+		return false;
+	}
+}
+
+/**
+ * openRun opens the simulation or recording of a place, at its playback position.
+ * @param {Place} place @param {AbortSignal} signal makes it throw
+ */
+async function openRun({ uri, link, branched, at, events = Infinity, playing, lost }, signal) {
+	if (!link && !page.recordings[uri]) return false;
+	const { behindFreezeFrame, untilView } = await fetched("course/freeze-frame", false);
+	/** @param {string} source @param {() => Promise<{accepted: boolean}>} request */
+	const tryToOpen = async (source, request = () => tell({ type: "open", uri: source })) => {
+		signal.throwIfAborted();
+		page.restoring = source;
+		const { accepted } = await request();
+		if (page.restoring === source) page.restoring = "";
+		signal.throwIfAborted();
+		return accepted;
+	};
+	// The stage retains the last simulation while it shows another kind of source.
+	const suspended = link && link === (reported(uri)?.link ?? uri);
+	if (suspended && await tryToOpen(uri, () => tell({ type: "reopen", uri }))) return true;
+	return behindFreezeFrame(async () => {
+		const saved = branched && branched.saved;
+		const whole = saved && await tryToOpen(saved.rows[0][0], () => restoreBranches(saved));
+		if (!whole && !await tryToOpen(link ? linkAt(link, lost ? 0 : at) : uri)) return false;
+		if (!link) await Promise.all([tell({ type: "hold" }), tell({ type: "seek", time: at })]);
+		await untilView((/** @type {View} */ { time, source }) => !time.seeking || Boolean(source.error));
+		while (!playing && !lost && board.view.time.at === at && board.view.time.events > events) {
+			if (!(await tell({ type: "step", by: "event", back: true })).accepted) break;
+		}
+		signal.throwIfAborted();
+		if (playing) tell({ type: "play" });
+		if (lost) toast.say(TOO_LONG);
+		else if (branched && !whole) toast.say("The other branches could not be restored.");
+		return true;
+	});
+}
+
+/** @param {string} link @param {number} [time] */
+function linkAt(link, time) {
+	const query = new URLSearchParams(link.replace(/^sim:/, ""));
+	query.set("at", String(time));
+	return time === undefined ? link : "sim:?" + query;
+}
+
+/** openAddress opens what the URL names, and reports whether that worked. @param {AbortSignal} signal */
+async function openAddress(signal) {
+	const { search } = location, query = new URLSearchParams(search), uri = addressedUri();
+	if (!page.mode.calm) modes.explore();
+	if (query.has("dare")) return (await fetched("dare/dare", false)).openAddress(uri);
+	if (query.has("logs")) return (await fetched("position/position", false)).openAddress();
+	if (tourIn(search)) return (await fetched("scenarios/guide", false)).lead(tourIn(search));
+	const left = linkedTour(search);
+	if (left) return restore({ uri, link: uri, frame: page.mode.frame, mode: { type: "lesson", uri, ...left } }, signal);
+	const opened = await ask({ type: "open", uri: uri.startsWith("sim:") ? uri : liveUri(uri) });
+	if (opened && uri === EXPLORE_URI) tell({ type: "play" }); // a link opens paused
+	if (!opened && !signal.aborted && page.uri !== uri) addressTo(toQuery(page.uri)); // the previous source is still shown
+	return opened;
+}
