@@ -125,7 +125,7 @@ async function restore(place, signal) {
  * openRun opens the simulation or recording of a place, at its playback position.
  * @param {Place} place @param {AbortSignal} signal makes it throw
  */
-async function openRun({ uri, link, branched, at, events = Infinity, playing, lost }, signal) {
+async function openRun({ uri, frame, link, branched, at, events = Infinity, playing, lost }, signal) {
 	if (!link && !page.recordings[uri]) return false;
 	const { behindFreezeFrame, untilView } = await fetched("course/freeze-frame", false);
 	/** @param {string} source @param {() => Promise<{accepted: boolean}>} request */
@@ -138,7 +138,7 @@ async function openRun({ uri, link, branched, at, events = Infinity, playing, lo
 		return accepted;
 	};
 	// The stage retains the last simulation while it shows another kind of source.
-	const suspended = link && link === (reported(uri)?.link ?? uri);
+	const last = lastSimulation(frame)?.place, suspended = link && link === last?.link && at === last.at;
 	if (suspended && await tryToOpen(uri, () => tell({ type: "reopen", uri }))) return true;
 	return behindFreezeFrame(async () => {
 		const saved = branched && branched.saved;
