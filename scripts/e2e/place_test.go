@@ -233,6 +233,7 @@ func TestAPlaceThatCannotBeRestoredSaysSo(t *testing.T) {
 	v.toasts("The recording is no longer open.")
 
 	v.run(chromedp.Navigate(a.url + "/?nodes=3&seed=5"))
+	eval[any](v.browser, `raftarium.ready`)
 	v.elected()
 	v.killAndHold(2)
 	eval[any](v.browser, `Storage.prototype.setItem = () => { throw new Error("the storage is full"); }, null`)
@@ -268,7 +269,7 @@ func TestThePlacesOfTheLastReleaseAreRead(t *testing.T) {
 }
 
 func TestAChangeOfSourceClosesEveryTool(t *testing.T) {
-	v := newVisitor(t, served(t).url+"/?explore", "mouse", 1400, 900)
+	v := visit(t, served(t), "?explore")
 	v.elected()
 	const tools = `import("./page/page.js").then(({ page }) => page.tool + " "
 		+ document.querySelector("server-tray").checkVisibility())`
@@ -277,12 +278,12 @@ func TestAChangeOfSourceClosesEveryTool(t *testing.T) {
 		v.press("x")
 		v.press("g")
 		v.waitFor("Members is open", shown, "server-tray")
-		if got := eval[string](v.browser, tools); got != "cut true" {
+		if got := eval[string](v, tools); got != "cut true" {
 			t.Fatalf("before %s the tool and Members are %q", leave, got)
 		}
 		v.navigateBy(leave)
 		v.until("the source has changed", func(s state) bool { return s.Source != before && len(s.Nodes) > 0 })
-		if got := eval[string](v.browser, tools); got != "point false" {
+		if got := eval[string](v, tools); got != "point false" {
 			t.Errorf("after %s the tool and Members are %q", leave, got)
 		}
 	}

@@ -68,7 +68,7 @@ func TestAClickerRevealsTheBoardsAnswersAndThenItsHistory(t *testing.T) {
 	}
 	b.press("Escape")
 	b.boardSays("These logs can occur")
-	b.addressIs("?logs=" + figure8Logs)
+	b.addressIs("?logs=" + figure8Logs + "&blank") // so that F poses the question again
 	b.quiet()
 }
 
