@@ -15,7 +15,7 @@ const modeProbe = `raftarium.ready.then(() => import(new URL("page/page.js", doc
 	};
 	tellPicture();
 	const panels = "course-card, dare-card, position-card, present-bar, .calm-card, "
-		+ "level-task, story-diagram, action-bar, #side, transport-bar";
+		+ "script-editor, embed-bar, level-task, story-diagram, action-bar, #side, transport-bar";
 	const names = elements => elements.map(e => e.id || e.localName).sort().join();
 	const all = selector => [...document.querySelectorAll(selector)];
 	window.modeState = () => ({

@@ -37,6 +37,7 @@ type placeCase struct {
 	name, query string
 	arrive      func(visitor)
 	inCI        bool
+	keepsPanels bool // a presentation, a frame and the editor of the levels remain beside any source
 	noSource    bool // the mode has no run of its own, so the stage may show any
 }
 
@@ -82,7 +83,7 @@ var placeCases = []placeCase{
 		v.playLessonStep()
 		v.waitForText("course-card[data-phase=paused] .caption", "Second")
 	}},
-	{name: "a presented lesson", query: "?scenario=figure8&present", arrive: func(v visitor) {
+	{name: "a presented lesson", query: "?scenario=figure8&present", keepsPanels: true, arrive: func(v visitor) {
 		v.standAt(250_000)
 	}},
 	{name: "the dare", query: "?dare", inCI: true, arrive: func(v visitor) {
@@ -99,7 +100,7 @@ var placeCases = []placeCase{
 		v.killAndHold(2)
 		v.boardSays("Back to your logs")
 	}},
-	{name: "a posed question", query: "?logs=" + figure8Logs + "&present&blank", arrive: func(v visitor) {
+	{name: "a posed question", query: "?logs=" + figure8Logs + "&present&blank", keepsPanels: true, arrive: func(v visitor) {
 		v.waitForText("present-bar", "Can these logs occur?")
 		v.press("PageDown")
 		v.press("Escape")
@@ -111,11 +112,11 @@ var placeCases = []placeCase{
 	{name: "the course", query: "?course=previous-entry", arrive: func(v visitor) {
 		v.atStep("previous-entry", "paused")
 	}},
-	{name: "a level", query: "?build=2", noSource: true, arrive: func(v visitor) {
+	{name: "a level", query: "?build=2", keepsPanels: true, noSource: true, arrive: func(v visitor) {
 		v.waitFor("the task is shown", shown, "level-task")
 	}},
 	{name: "the editor of scripts", query: "?script=figure8", arrive: func(v visitor) { v.scriptSays("✓") }},
-	{name: "an embedded run", query: "?scenario=figure8&embed", arrive: func(v visitor) { v.standAt(250_000) }},
+	{name: "an embedded run", query: "?scenario=figure8&embed", keepsPanels: true, arrive: func(v visitor) { v.standAt(250_000) }},
 }
 
 func TestAPlaceIsRestored(t *testing.T)          { testPlaces(t, true) }
@@ -146,6 +147,9 @@ func testPlaces(t *testing.T, inCI bool) {
 			}
 
 			v.openLive(a)
+			if !c.keepsPanels {
+				v.showsOnlyExplore()
+			}
 			v.navigateBy("history.back()")
 			v.isAt("Back", want)
 
@@ -172,6 +176,19 @@ func (v visitor) openLive(a *aquarium) {
 	v.t.Helper()
 	eval[any](v.browser, `document.querySelector("more-menu").intent("open", {uri: "ws://%s"})`, a.host())
 	v.isLive()
+}
+
+// showsOnlyExplore checks that the previous mode has left nothing behind. The speed belongs to the
+// source, and the sequence diagram is the visitor's choice.
+func (v visitor) showsOnlyExplore() {
+	v.t.Helper()
+	eval[any](v.browser, modeProbe)
+	v.pass(300)
+	got := eval[map[string]string](v.browser, `modeState()`)
+	got["autoSpeed"], got["layout"] = "true", strings.Replace(got["layout"], "sequence", "auto", 1)
+	if !maps.Equal(got, exploreState) {
+		v.t.Errorf("the live cluster is shown with %q, want %q", got, exploreState)
+	}
 }
 
 func (v visitor) isLive() {

@@ -1,4 +1,4 @@
-// The only module that writes the browser's history. Opening a run, lesson or cluster adds an entry;
+// Writes the browser's history for all modes. Opening a run, lesson or cluster adds an entry;
 // actions within it, such as killing a server, do not. A page in a frame never adds one.
 //
 // history.state has the entry's ID. The entry's record is saved in sessionStorage when the visitor

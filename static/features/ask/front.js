@@ -1,6 +1,5 @@
 // The front page of Ask. It searches while the visitor types, and keeps the text in the address.
 
-import { setAddress } from "../../addresses/history.js";
 import { fill, html, setText } from "../../text/html.js";
 import { absolute, ASK, find, language, withLooks } from "./page.js";
 import { onSearch, searchAddress, searchBox as input, textInAddress } from "./search-box.js";
@@ -101,7 +100,7 @@ input.addEventListener("input", () => {
 	clearTimeout(addressTimer);
 	addressTimer = setTimeout(showAddress, 300);
 });
-const showAddress = () => setAddress(withLooks(`./${searchAddress()}`));
+const showAddress = () => history.replaceState(null, "", withLooks(`./${searchAddress()}`));
 find("#results").addEventListener("click", showAddress);
 onSearch(async () => {
 	await update();

@@ -1,8 +1,6 @@
 // Stores an answer's selected run, steps and view in its address, as in ?run=2&step=1&step2=3&view=logs.
 // Each parameter is named after a group of radio buttons.
 
-import { setAddress } from "../../addresses/history.js";
-
 /** @type {HTMLInputElement[]} */
 const radios = Array.from(document.querySelectorAll(".runs input"));
 
@@ -17,7 +15,7 @@ export function withSelection(address) {
 }
 
 /** saveSelection updates the address bar. */
-export const saveSelection = () => setAddress(withSelection(location.href));
+export const saveSelection = () => history.replaceState(history.state, "", withSelection(location.href));
 
 /** restoreSelection applies the address, and reports whether that changed anything. It ignores unknown values. */
 export function restoreSelection() {

@@ -1,6 +1,5 @@
 // The page in another language than English, by the rows of the files in texts.
 
-import { setParameter } from "../../addresses/history.js";
 import { fetchPart, partFailed } from "../../start/parts.js";
 import { fill, origins, READ, remember, shown, spoken } from "../../text/html.js";
 import { translateAroundData, unmarked } from "../../text/opaque.js";
@@ -69,18 +68,12 @@ async function loadRows(code, part) {
 /** missing lists what was shown in English as it has no row. */
 export const missing = () => [...phrases?.missing ?? []];
 
-/** choose speaks a language from now on, and on the next visit. */
+/** choose speaks a language from now on. A static site also caches it for offline use. */
 export async function choose(code) {
 	await speak(code);
 	if (document.documentElement.dataset.site) {
 		import("../offline/offline.js").catch(partFailed).then(offline => offline.keepLanguage())
 			.catch(error => console.info("raftarium: caching the language:", error));
-	}
-	try {
-		localStorage.setItem("raftarium.language", code);
-		setParameter("lang", null);
-	} catch {
-		setParameter("lang", code); // then the address keeps it
 	}
 }
 

@@ -23,6 +23,8 @@ export class Watching extends Mode {
 		await untilView(view => !view.time.seeking || Boolean(view.source.error));
 	}
 
+	leave() { this.#stage.update(null, board.view); }
+
 	clickAction() { return ""; }
 
 	/** @param {import("../../page/mode.js").Intent} intent */

@@ -2,7 +2,7 @@
 // moment of the cursor's line.
 
 import { args } from "../../commands/intents.js";
-import { board, modes, page, send, tell, toast } from "../../page/page.js";
+import { board, find, modes, page, send, tell, toast } from "../../page/page.js";
 import { summon } from "../../start/on-demand.js";
 import { behindFreezeFrame, untilView } from "../course/freeze-frame.js";
 import { Watching } from "../scenarios/watching.js";
@@ -25,6 +25,12 @@ export class Editing extends Watching {
 	constructor() { super("script", "script"); }
 
 	get keys() { return { " ": { type: "playExcerpt" }, arrowright: { type: "stepOn" }, arrowleft: { type: "stepBack" } }; }
+
+	// Only a reload returns to the editor.
+	leave() {
+		super.leave();
+		for (const tag of ["embed-bar", "script-editor"]) board.remove(find(tag));
+	}
 
 	/** @param {string} uri */
 	owns(uri) { return uri.startsWith("sim:"); }

@@ -1,6 +1,7 @@
 // The header of every part. Its markup is in index.html, so that it is painted at once. It does not
 // depend on app.js, which the lists of lessons and exhibits do not load.
 
+import { setParameter } from "../../addresses/history.js";
 import { askAddress, LOOKS, mannered } from "../../addresses/uri.js";
 import { fetched } from "../../start/on-demand.js";
 import { fill, html, setAttr } from "../../text/html.js";
@@ -63,15 +64,19 @@ class PageHeader extends Panel {
 
 	/** @param {string} code */
 	async #chooseLanguage(code) {
-		// If a deployment has removed the translations, the new page must open in this language.
 		const remember = () => {
 			try {
 				localStorage.setItem("raftarium.language", code);
-			} catch { /* Storage is blocked, so the visitor must choose again. */ }
+				setParameter("lang", null);
+			} catch {
+				setParameter("lang", code); // storage is blocked
+			}
 		};
+		// If a deployment has removed the translations, the new page must open in this language.
 		addEventListener("beforesiteupdate", remember);
 		try {
 			await (await fetched("languages/language", false)).choose(code);
+			remember();
 			this.intent("translated");
 		} catch (error) {
 			this.intent("say", { text: /** @type {Error} */ (error).message });
