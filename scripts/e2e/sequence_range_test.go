@@ -64,3 +64,16 @@ func TestTheBoardsDiagramOmitsTheWritesThatSetUpItsLogs(t *testing.T) {
 	b.waitFor("the entries are drawn without writes", `%[1]s.includes("appends") && !%[1]s.includes("write")`, sequenceText)
 	b.quiet()
 }
+
+func TestAClickBesideTheItemsOfARowStartsARange(t *testing.T) {
+	b := visit(t, served(t), "?nodes=3&seed=5&clients=0")
+	b.standAt(600_000)
+	b.act(`{type: "layout", layout: "sequence"}`)
+	b.waitFor("the diagram has rows", `document.querySelectorAll("sequence-view [role=option]").length > 5`)
+	for _, row := range []int{2, 5} {
+		eval[any](b, `document.querySelector("sequence-view .sheet").dispatchEvent(new PointerEvent("click", { bubbles: true,
+			shiftKey: %t, clientY: document.querySelectorAll("sequence-view [role=option]")[%d].getBoundingClientRect().y + 4 }))`,
+			row == 5, row)
+	}
+	b.waitFor("four rows are selected", selectedSequenceRows+` === 4`)
+}

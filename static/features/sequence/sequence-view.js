@@ -97,7 +97,7 @@ class SequenceView extends Panel {
 		if (e.detail > 1 && !e.shiftKey) return;
 		const item = /** @type {SVGElement | null} */ (/** @type {Element} */ (e.target).closest(".item, .fold"));
 		const previous = this.#cursor.row, row = item ? Number(item.dataset.row) : this.#sheet.rowAt(e.clientY);
-		this.#cursor.point(item || e.shiftKey ? row : -1);
+		this.#cursor.point(row);
 		this.#sheet.list.focus({ preventScroll: true });
 		if (e.shiftKey) return this.#selectRows(previous);
 		if (item) return this.#activate(item, e.pointerType === "touch");
