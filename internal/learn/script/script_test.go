@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"io"
 	"net/url"
+	"os"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -120,6 +121,21 @@ func TestALinkDoesNotEndInPunctuation(t *testing.T) {
 		text, err := io.ReadAll(flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(data))))
 		if strings.TrimRight(data, "_-") != data || err != nil || string(text) != example[:size] {
 			t.Fatalf("%s ends in punctuation, or does not hold its %d bytes: %v", data, size, err)
+		}
+	}
+}
+
+func TestTheExampleOfTheManualLosesItsWrite(t *testing.T) {
+	manual, err := os.ReadFile("../../../docs/teaching.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(manual), "```text skip\nnodes 3")
+	example, _, _ := strings.Cut("nodes 3"+rest, "```")
+	for _, text := range []string{example, Examples()[2]} {
+		r := Run([]byte(text + "\nrun 5s\nexpect entry x=1 on none\n"))
+		if len(r.Problems) > 0 || r.Expectations < 3 {
+			t.Errorf("%.30q has %d expectations and the problems %v", text, r.Expectations, r.Problems)
 		}
 	}
 }
