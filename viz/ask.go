@@ -71,12 +71,19 @@ func (g *Game) Ask(what string, a, b, c float64, text string) []byte {
 		return g.sequence.panel.Export(text, int(whole(a)), int(whole(b)))
 	case AskSearch:
 		f := g.book().Search(text, uint32(g.view.Hidden), g.player.Ordinal())
+		own := g.labels()
+		for i, r := range f.Rows {
+			f.Rows[i].Name, f.Rows[i].Text = own.Relabel(r.Name), own.Relabel(r.Text)
+		}
 		return f.Append(nil)
 	case askEpisode:
 		return g.book().AppendEpisode(nil, text, g.player.Ordinal())
 	case AskWhy:
 		g.assess()
 		answer := status.Why(g.view.Assessment, text, uint64(whole(a)))
+		if own := g.labels(); own.Names != nil {
+			return panel.AppendAnswer(nil, &answer, own.ServerNames())
+		}
 		return panel.AppendAnswer(nil, &answer, g.names())
 	case AskMoment:
 		var enc trace.Encoder
@@ -118,7 +125,9 @@ func (g *Game) identify(k uint64) []byte {
 		b = append(strconv.AppendUint(b, n, 10), ',')
 	}
 	told := panel.Tell(g.book(), k, &ev)
-	b = panel.AppendText(panel.AppendText(b[:len(b)-1], told.Name), told.Text)
+	own := g.labels()
+	b = panel.AppendText(b[:len(b)-1], own.Relabel(told.Name))
+	b = panel.AppendText(b, own.Relabel(told.Text))
 	return append(b, ']')
 }
 

@@ -107,7 +107,8 @@ func (g *Game) fill(in *panel.Input) {
 		answers = append(answers, panel.Answer(a))
 	}
 	*in = panel.Input{Connected: g.connected, Retrying: g.retrying, Error: g.failed,
-		Book: g.book(), Answers: answers, Branches: g.listBranches(in.Branches[:0]),
+		Labels: g.labels(),
+		Book:   g.book(), Answers: answers, Branches: g.listBranches(in.Branches[:0]),
 		Selected: g.selected, Event: g.event, Chosen: g.chosen, LogFrom: g.logFrom,
 		Hidden: uint32(g.view.Hidden &^ scene.HideParts), Scale: g.view.Scale}
 	g.board.places, g.board.sides = g.board.places[:0], g.board.sides[:0]

@@ -1,9 +1,12 @@
 package viz
 
 import (
+	"cmp"
+
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
@@ -18,12 +21,16 @@ func (g *Game) names() servernames.Names {
 	return servernames.Of(&h)
 }
 
+// labels returns the names and numbers of the analysis board, which are usually the zero value.
+func (g *Game) labels() labels.Labels { return *cmp.Or(g.view.Annotation.Labels, &labels.Labels{}) }
+
 // buildPicture is scene.Build with the progress reports and the server names of the current source.
 func (g *Game) buildPicture(p *scene.Picture, s *trace.State, v scene.View) {
 	if g.player != nil {
 		h := g.player.Header()
 		v.Progress = facts.ProgressReportsOf(&h)
 	}
+	v.Annotation.Labels = g.view.Annotation.Labels // films and previews have no other annotation
 	scene.Build(p, s, v)
 	if names := g.names(); names != nil {
 		for i := range p.Shapes {
@@ -35,6 +42,12 @@ func (g *Game) buildPicture(p *scene.Picture, s *trace.State, v scene.View) {
 // subtitle returns the text below a picture of a moment, with the server names of the current
 // source.
 func (g *Game) subtitle(a *assessment.Assessment, playing bool) (title, text string) {
-	answer, names := status.Subtitle(a, playing), g.names()
-	return names.Relabel(answer.Title.Title()), names.Relabel(answer.Text())
+	answer := status.Subtitle(a, playing)
+	return g.relabel(answer.Title.Title()), g.relabel(answer.Text())
+}
+
+// relabel returns a text with the names and numbers under which the current source is shown.
+func (g *Game) relabel(text string) string {
+	own := g.labels()
+	return own.Relabel(g.names().Relabel(text))
 }

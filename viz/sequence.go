@@ -58,7 +58,7 @@ func (g *Game) drawSequence(width, height int, until uint64, options string, det
 	p := g.player
 	r := sequencepanel.Request{Line: p.Line(), Receipts: p.ReceiptLog(), Position: p.Ordinal(),
 		Until: until, Width: width, Height: height, Unfolded: unfolded, Details: details,
-		SetUpEnd: raft.Time(setUpEnd)}
+		SetUpEnd: raft.Time(setUpEnd), Labels: g.view.Annotation.Labels}
 	r.Selected, r.HasSelection = g.selectedEvent()
 	return g.sequence.panel.Draw(r)
 }

@@ -83,7 +83,8 @@ func (g *drawing) phraseRuns(p *sequence.Phrase, width int) []run {
 	if len(p.Entries) == 0 || len(p.Log) > 0 {
 		return []run{r}
 	}
-	head, tail, found := strings.Cut(r.text, p.Indexes())
+	indexes := g.Labels.Span(p.Entries[0].Index, p.Entries[len(p.Entries)-1].Index)
+	head, tail, found := strings.Cut(r.text, indexes)
 	if !found {
 		return []run{r}
 	}

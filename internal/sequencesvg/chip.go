@@ -3,11 +3,7 @@ package sequencesvg
 // This file draws log entries as chips, in the same way as the stage: outlined until they are
 // saved, then pale, and solid once they are committed.
 
-import (
-	"strconv"
-
-	"github.com/raftarium/raftarium/internal/explain/sequence"
-)
+import "github.com/raftarium/raftarium/internal/explain/sequence"
 
 const (
 	chipHeight = 17
@@ -27,7 +23,7 @@ func (g *drawing) chips(entries []sequence.Entry, count, width int, events []uin
 			if n := len(runs); n > 0 && runs[n-1].entry.Index+1 != entries[i].Index {
 				runs = append(runs, run{text: "…", color: g.theme.Ink2})
 			}
-			runs = append(runs, chip(entries[i], events))
+			runs = append(runs, g.chip(entries[i], events))
 		}
 		// An ellipsis for a single entry would save no space.
 		if leading <= 1 || last <= 2 || len(runs) <= count && g.runsWidth(runs) <= width {
@@ -37,8 +33,8 @@ func (g *drawing) chips(entries []sequence.Entry, count, width int, events []uin
 	return runs
 }
 
-func chip(e sequence.Entry, events []uint64) run {
-	return run{text: strconv.FormatUint(uint64(e.Index), 10), entry: &e, events: events}
+func (g *drawing) chip(e sequence.Entry, events []uint64) run {
+	return run{text: g.Labels.Span(e.Index, e.Index), entry: &e, events: events}
 }
 
 // drawChip draws a chip that starts at x, in a line of text.

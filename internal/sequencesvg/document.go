@@ -111,7 +111,8 @@ func (g *drawing) keyItems() (items []keyItem) {
 	}
 	for i, e := range samples {
 		if e != nil {
-			items = append(items, keyItem{runs: append([]run{chip(*e, nil)}, g.quiet(texts[i])...)})
+			runs := append([]run{g.chip(*e, nil)}, g.quiet(texts[i])...)
+			items = append(items, keyItem{runs: runs})
 		}
 	}
 	return items

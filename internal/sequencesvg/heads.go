@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -75,7 +76,7 @@ func (g *drawing) nameOf(l *sequence.Lifeline) run {
 	if isClient(l.ID) {
 		return run{text: g.Translate(l.Name), bold: !g.narrow, color: g.theme.Ink}
 	}
-	return run{text: l.Name, bold: true, color: g.theme.Ink}
+	return run{text: verbatim.Strip(g.Labels.Relabel(l.Name)), bold: true, color: g.theme.Ink}
 }
 
 func (g *drawing) plain(text string) run { return run{text: g.Translate(text), color: g.theme.Ink} }
@@ -156,12 +157,12 @@ func (g *drawing) logLine(n *trace.NodeState, width int) []textLine {
 	first := max(base.Index, last-min(last, maxLogChips)) + 1
 	var runs []run
 	if base.Index > 0 && first == base.Index+1 {
-		snapshot := chip(sequence.Entry{Term: base.Term, State: sequence.Committed}, nil)
+		snapshot := g.chip(sequence.Entry{Term: base.Term, State: sequence.Committed}, nil)
 		snapshot.text = say.Textf("≤ %d", base.Index)
 		runs = append(runs, snapshot)
 	}
 	for _, e := range sequence.EntriesOf(n, first, last) {
-		runs = append(runs, chip(e, nil))
+		runs = append(runs, g.chip(e, nil))
 	}
 	for g.runsWidth(runs) > width {
 		runs = runs[1:]

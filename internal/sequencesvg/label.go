@@ -166,6 +166,11 @@ func (g *drawing) labelRuns(row int) (runs []run) {
 		}
 	}
 	label, arrow := g.d.Rows[row].Label, g.rows[row].ending[0].Arrow
+	if label.Name == "AppendEntries" { // in a summary, the detail starts with bare indexes
+		rest := strings.TrimLeft(label.Detail, "0123456789–")
+		indexes := g.Labels.Relabel("#" + strings.TrimSuffix(label.Detail, rest))
+		label.Detail = indexes[len("#"):] + rest
+	}
 	name := run{text: label.Name, bold: !arrow.IsReply()}
 	detail := run{text: label.Detail, bold: label.Outcome != 0}
 	for _, r := range []run{name, detail} {

@@ -22,6 +22,7 @@ package sequencesvg
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
@@ -41,6 +42,8 @@ type View struct {
 	// Translate returns a phrase in the reader's language, without the marks of package verbatim.
 	// If it is nil, the texts stay in English.
 	Translate func(string) string
+	// Labels has the names and numbers that were typed on the analysis board.
+	Labels labels.Labels
 	// Measure returns the width of a translated text at a font size of 1. If it is nil, widths are
 	// estimated.
 	Measure func(text string, bold bool) float32
@@ -78,6 +81,8 @@ func Draw(d *sequence.Diagram, v View) *Picture {
 	if v.Translate == nil {
 		v.Translate = verbatim.Strip
 	}
+	translate := v.Translate
+	v.Translate = func(text string) string { return translate(v.Labels.Relabel(text)) }
 	if v.Measure == nil {
 		v.Measure = func(text string, bold bool) float32 {
 			return scene.EstimateWidth(text, widestFont, bold)

@@ -8,6 +8,7 @@
 //	spelling     finds the name that a mistyped one most resembles
 //	verbatim     marks keys, values and names, so that the page does not translate them
 //	servernames  replaces S1, S2 and so on by the names that a user's program has for its servers
+//	labels       does the same for the names, indexes and terms on the analysis board
 //
 // All except humanize are linked into wasm/engine or wasm/kit, so they must not import fmt. They
 // can format with raft/say instead. The translations are in static/features/languages.

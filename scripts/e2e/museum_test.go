@@ -61,7 +61,7 @@ func TestABugOfTheMuseum(t *testing.T) {
 	onward()
 	onward() // at once
 	b.is("the banner names the promise, and leaves the details to the caption",
-		`document.querySelector("alert-banner p").textContent === "A promise is broken: One vote per term §5.2"`)
+		`document.querySelector("alert-banner p").textContent === "A promise is broken: A vote is saved before it counts §5.2"`)
 	b.is("the card states the rule", card+rule)
 	b.click("course-card .twin")
 	b.is("the right rule is shown", card+`("with the right rule") && `+card+rule)

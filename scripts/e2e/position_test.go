@@ -116,7 +116,7 @@ func TestTheBoardKeepsBadInputAndShowsImpossibleLogs(t *testing.T) {
 	v.waitFor("the text is kept", `document.querySelector("position-card textarea")?.value === %q`, bad)
 
 	v.pasteLogs("S0: 5 6 7\nS1: 5 8\nS2: 5 8")
-	v.boardSays("S0\u00a0→\u00a0S1", "S1 or S2 can win next", "Safe up to entry 2 of term 8")
+	v.boardSays("S1 or S2 can win next", "Safe up to entry 2 of term 8")
 
 	v.pasteLogs("1 2 2/1 3/1 2 2")
 	v.boardSays("These logs can occur with 3 servers", "The current term is taken to be 4")
@@ -141,7 +141,7 @@ func TestTheBoardReadsPostsAndOffersOtherReadings(t *testing.T) {
 
 	v.pasteLogs("12 10 12 9 9")
 	v.showsLogs("answers", "1,1,1/1,1/1,1,1/1/1")
-	v.boardSays("can occur with 5 servers", "Entries 1 to 10 are safe", "11–12\u00a0→\u00a03")
+	v.boardSays("can occur with 5 servers", "Entries 1 to 10 are safe", "each range in one box: 1–9, 11–12")
 
 	v.pasteLogs("A quiz:\nindex 30 31\n(a) 50 53 (leads term 53)\n(b) 50 52")
 	v.boardSays("can occur with 3 servers", "the run chooses: S3 = []", "Entry 31 of term 52",

@@ -5,7 +5,7 @@ import test from "node:test";
 import { exhibitNamed, otherExhibits } from "./features/scenarios/exhibits.js";
 import { notesOf } from "./features/scenarios/lesson-notes.js";
 import { whyIsSilent } from "./panels/help/tour-progress.js";
-import { TourStage } from "./features/scenarios/tour-stage.js";
+import { spotlightAt, TourStage } from "./features/scenarios/tour-stage.js";
 
 const view = (at, playing = false, more = {}) => ({ time: { at, playing }, branches: [{ on: true }],
 	events: { chosen: -1 }, nodes: [{ selected: false }], ...more });
@@ -99,4 +99,10 @@ test("an exhibit keeps its picture while it plays, and hides nothing from a visi
 	assert.deepEqual(after(view(0)), ["show:disk S1", ["logs", "vote"]]);
 	assert.deepEqual(after(view(5, true)), ["show:disk S2", ["logs"]]);
 	assert.deepEqual(after(view(5, true, ownBranch)), ["", []]);
+});
+
+test("the stage leaves out its verdicts only while a question is open", () => {
+	const steps = [{ at: 0, named: "S1", question: {} }, { at: 10, spotlight: "e2", question: {} }, { at: 20, named: "S2" }];
+	const at = (time, playing) => spotlightAt(steps, view(time, playing).time);
+	assert.deepEqual([at(0), at(0, true), at(5), at(10), at(15), at(20)], ["S1 question", "", "", "e2 question", "e2", "S2"]);
 });

@@ -94,6 +94,12 @@ export function nearestSpeed(factor) {
 	return best;
 }
 
+/** shownTerm returns the number that the analysis board's text has for a term. @param {View} view @param {number} term */
+export const shownTerm = ({ termLabels }, term) => termLabels?.[term] ?? term;
+
+/** shownIndex is like shownTerm. For a merged entry, it returns the last index. @param {View} view @param {number} index */
+export const shownIndex = ({ indexLabels }, index) => indexLabels?.[index] ?? index;
+
 /** termColour is the number, 1 to 8, of a term's colour; 0 for no term. */
 export const termColour = term => (term > 0 ? (term - 1) % 8 + 1 : 0);
 

@@ -13,6 +13,8 @@ interface View extends Omit<PanelView, "incident" | "settings"> {
 	serial: number;
 	layout: string;
 	sequence: boolean;
+	indexLabels?: number[];
+	termLabels?: number[];
 	buttons: [node: number, left: number, top: number, width: number, height: number][];
 	source: Filled<PanelView["source"], "epoch" | "looked" | "sampled" | "tapped"> & { lab: boolean };
 	checks: Filled<PanelView["checks"], "note">;

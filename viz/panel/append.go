@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/denial"
 	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -15,7 +16,11 @@ func (v *View) Append(b []byte) []byte {
 	w := &writer{b: b}
 	w.b = append(w.b, '{')
 	v.Source.write(w) // before the names are set, because it has the name of the user's program
-	w.names = v.names
+	w.names, w.own = v.names, v.own
+	if v.own.Indexes != nil || v.own.Terms != nil {
+		writeNumbers(w, "indexLabels", v.own.Indexes)
+		writeNumbers(w, "termLabels", v.own.Terms)
+	}
 	v.Time.write(w)
 	summary, steady := v.summaryText()
 	writeStrings(w, "summary", summary, "steady", steady)
@@ -40,13 +45,23 @@ func (v *View) Append(b []byte) []byte {
 		w.text(v.Clients[i].Text())
 	}
 	w.close(']')
-	writeAnswers(w, v.Answers)
 	writeBranches(w, v.Branches)
+	w.own = labels.Labels{Names: v.own.Names} // the checks of Inspect compare bare numbers
 	v.Message.write(w)
 	writeInspect(w, v.Inspect, v.commands)
+	w.own = labels.Labels{} // an answer may be a link
+	writeAnswers(w, v.Answers)
 	writeActs(w, v.Acts)
 	w.close('}')
 	return w.b
+}
+
+func writeNumbers(w *writer, key string, numbers []int) {
+	w.list(key)
+	for _, n := range numbers {
+		w.number(int64(n))
+	}
+	w.close(']')
 }
 
 var capNames = [...]struct {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
@@ -19,6 +20,7 @@ type Input struct {
 	Connected bool
 	Retrying  bool
 	Error     string
+	Labels    labels.Labels // the names and numbers that were typed on the analysis board
 
 	State  *trace.State  // at the play-head; nil before there is one
 	Bodies *trace.Bodies // nil when none are known
@@ -66,7 +68,7 @@ func Build(v *View, in *Input) {
 		Tapped: h.Caps&trace.Tapped != 0, Why: h.Why, Connected: in.Connected,
 		Retrying: in.Retrying, Error: in.Error}
 	v.Time, v.Notice, v.names = in.Clock, in.Error, servernames.Of(h)
-	v.Message, v.Acts = in.Message, in.Acts
+	v.Message, v.Acts, v.own = in.Message, in.Acts, in.Labels
 	v.Inspect, v.commands = in.Inspect, commandTexts{in.Bodies, h.Machine}
 	v.Answers = append(v.Answers[:0], in.Answers...)
 	v.Branches = append(v.Branches[:0], in.Branches...)

@@ -1,8 +1,14 @@
 package panel
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -16,6 +22,52 @@ func TestAViolationOutsideThePropertiesHasATitle(t *testing.T) {
 		c.broke(&trace.Violation{Check: name})
 		if got := c.List[0].Title; got != want {
 			t.Errorf("%s has the title %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestATitleClaimsNoMoreThanTheViolation(t *testing.T) {
+	for _, c := range []struct{ lesson, name, want string }{
+		{"vote-twice", "votesKept", "A vote is saved before it counts"},
+		{"vote-twice", "electionSafety", "One leader per term"},
+		{"figure8-bug", "commitRule", "A majority does not commit an old entry"},
+		{"figure10-bug", "configsOverlap", "Old and new majorities overlap"},
+	} {
+		s, err := scenario.Named(c.lesson)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := s.Run()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var state trace.State
+		for _, result := range r.Checks {
+			if result.First != nil {
+				state.Broken = append(state.Broken, *result.First)
+			}
+		}
+		var view View
+		Build(&view, &Input{State: &state})
+		i := slices.IndexFunc(view.Checks.List, func(k Check) bool { return k.Name == c.name })
+		if got := view.Checks.List[i]; got.Status != Broken || got.Title != c.want {
+			t.Errorf("%s: %s is %+v, want it broken with the title %q", c.lesson, c.name, got, c.want)
+		}
+	}
+}
+
+// A reworded violation would otherwise get the title of its check again without notice.
+func TestThePhrasesOfRuleTitlesAreInTheChecks(t *testing.T) {
+	files, _ := filepath.Glob("../../raft/check/*.go")
+	var source []byte
+	for _, file := range files {
+		if text, err := os.ReadFile(file); err == nil && !strings.HasSuffix(file, "_test.go") {
+			source = append(source, regexp.MustCompile(`"\+\s+"`).ReplaceAll(text, nil)...)
+		}
+	}
+	for _, r := range ruleTitles {
+		if !regexp.MustCompile(`violate\(` + r.check + `, .*` + r.phrase).Match(source) {
+			t.Errorf("no violation of %s says %q", r.check, r.phrase)
 		}
 	}
 }

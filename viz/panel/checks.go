@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
@@ -44,6 +45,7 @@ func (c *Checks) broke(v *trace.Violation) {
 		if k := &c.List[i]; k.Name == v.Check {
 			if k.Status != Broken {
 				k.Status, k.Broken, k.Why = Broken, v.Text, ""
+				k.Title = cmp.Or(titleOfRule(v), k.Title)
 			}
 			return
 		}

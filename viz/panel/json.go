@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/internal/text/servernames"
 )
 
@@ -13,6 +14,7 @@ import (
 type writer struct {
 	b     []byte
 	names servernames.Names // applied to every text
+	own   labels.Labels     // applied to every text other than a key
 }
 
 // comma is never inlined: a hundred times over it would weigh thirty kilobytes in the page.
@@ -44,7 +46,7 @@ func (w *writer) key(k string) {
 
 func (w *writer) text(s string) {
 	w.comma()
-	w.b = appendText(w.b, w.names.Relabel(s))
+	w.b = appendText(w.b, w.own.Relabel(w.names.Relabel(s)))
 }
 
 func (w *writer) number(n int64) {
@@ -82,6 +84,10 @@ func (w *writer) object(key string) {
 
 func (w *writer) textAt(key, s string) {
 	w.key(key)
+	if key == "key" { // links and intents contain it
+		w.b = appendText(w.b, w.names.Relabel(s))
+		return
+	}
 	w.text(s)
 }
 

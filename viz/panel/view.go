@@ -4,6 +4,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -43,6 +44,7 @@ type View struct {
 	Inspect    *inspect.Report // about the selection; nil for none
 	Acts       []trace.Command // that somebody has just done here, each told once
 
+	own      labels.Labels     // of the analysis board; Append applies them to texts
 	names    servernames.Names // Append applies them; the fields above have the default names
 	commands commandTexts
 }

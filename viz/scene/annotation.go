@@ -1,17 +1,22 @@
 package scene
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/raft"
 )
 
 // Annotation presents the logs as lists of terms, together with what an analysis has found out
 // about them. The zero Annotation changes nothing.
 type Annotation struct {
+	// Labels replaces the names of servers, the indexes and the terms in all texts. It may be nil.
+	Labels *labels.Labels
+
 	terms bool // entries show their term instead of their command
 
 	hasSafe   bool
@@ -37,15 +42,19 @@ type laneNote struct {
 //	mark S2 3               outlines entry 3 of S2
 //	focus S2                emphasizes the lane of S2
 //	note S1 heading|detail  a text in the lane of S1; the detail is optional
+//	name a                  the name of the next server, starting with S1
+//	indexes 9 10 14         Labels.Indexes: the first entry is 10, and the second stands for 11–14
+//	termNumbers 99 100 105  Labels.Terms: terms 1 and 2 are shown as 100 and 105
 //
+// The labels apply to the heading of a note. Its detail is drawn as it is.
 // The directives safe, mark and note hide the stage's own captions, tallies and legend.
 func ParseAnnotation(text string) (Annotation, error) {
 	var a Annotation
 	for line := range strings.SplitSeq(text, "\n") {
 		if words := strings.Fields(line); len(words) > 0 && !a.add(words[0], words[1:]) {
 			return Annotation{}, fmt.Errorf("cannot parse annotation %q: use terms, safe 2, "+
-				"safe 2 1 3, mark S2 3, focus S2 or note S1 heading|detail",
-				strings.TrimSpace(line))
+				"safe 2 1 3, mark S2 3, focus S2, note S1 heading|detail, name a, "+
+				"indexes 9 10 or termNumbers 0 5", strings.TrimSpace(line))
 		}
 	}
 	return a, nil
@@ -56,6 +65,9 @@ func (a *Annotation) add(name string, args []string) bool {
 	if len(args) == 0 {
 		a.terms = true
 		return name == "terms"
+	}
+	if name == "name" || name == "indexes" || name == "termNumbers" {
+		return a.addLabel(name, args)
 	}
 	valid := true
 	number := func(prefix, word string) uint64 {
@@ -84,6 +96,27 @@ func (a *Annotation) add(name string, args []string) bool {
 		return false
 	}
 	return valid
+}
+
+// addLabel is like add, for the directives that set Labels.
+func (a *Annotation) addLabel(name string, args []string) bool {
+	a.Labels = cmp.Or(a.Labels, &labels.Labels{})
+	if name == "name" {
+		a.Labels.Names = append(a.Labels.Names, strings.Join(args, " "))
+		return true
+	}
+	table := &a.Labels.Terms
+	if name == "indexes" {
+		table = &a.Labels.Indexes
+	}
+	for _, word := range args {
+		n, err := strconv.Atoi(word)
+		if err != nil {
+			return false
+		}
+		*table = append(*table, n)
+	}
+	return true
 }
 
 // analyzes reports whether the annotation shows the results of an analysis.

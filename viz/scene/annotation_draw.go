@@ -9,7 +9,7 @@ import (
 // writeTerm writes the term of an entry as its only label. A committed entry has a tick in its
 // corner if there is room.
 func (b *pen) writeTerm(r rect, c cell, ink theme.Color) {
-	text := b.say.Number(narration.Plain, uint64(c.term))
+	text := b.say.Term(c.term)
 	size := clamp(min(0.8*r.hh, 0.95*r.hw), theme.TextSmall, 20)
 	if text, size := b.fit(2*r.hw+1, size, true, text); r.hh >= 6 {
 		b.bold(r.x, r.y, size, Centred, ink, text)
@@ -100,7 +100,7 @@ func (b *pen) drawNote(n *laneNote) {
 		size = theme.TextSmall // all headings have the same size
 	} else if n.detail != "" && box.hh >= 17 {
 		y -= 8
-		b.text(left, y+17, theme.TextSmall, FromLeft, b.t.Ink2, n.detail)
+		b.literalText(left, y+17, theme.TextSmall, FromLeft, b.t.Ink2, n.detail)
 	}
 	b.bold(left, y, size, FromLeft, b.t.Ink, heading)
 }

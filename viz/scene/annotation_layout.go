@@ -17,6 +17,7 @@ const (
 	bracketsHeight  = 25 // above the ruler
 	notePadding     = 12
 	noteHeading     = 14 // the font size
+	roundName       = 22 // the widest name that a round badge holds
 )
 
 // annotationNeeds holds the inputs of the layout that come from View.Annotation.
@@ -26,12 +27,21 @@ type annotationNeeds struct {
 	columns                   raft.Index
 	// The width of the widest heading in the smallest font, and of the widest complete note.
 	headingWidth, noteWidth float32
+	labelColumn             float32 // the width that the widest of the labelled numbers needs
+	nameExcess              float32 // by how much the widest labelled name exceeds a round badge
 }
 
 func (a *annotationNeeds) any() bool { return a.terms || a.analyzes }
 
 func (p *Picture) needsOf(a *Annotation, s *trace.State) annotationNeeds {
 	needs := annotationNeeds{terms: a.terms, analyzes: a.analyzes(), brackets: a.hasSafe}
+	for i := 0; a.Labels != nil && i < len(s.Nodes); i++ {
+		name, term := p.say.Relabel(p.say.Name(s.Nodes[i].ID)), p.say.Term(s.Nodes[i].Term)
+		if width := p.textWidth(name, theme.TextSmall, true); width > roundName {
+			needs.nameExcess = max(needs.nameExcess, width-roundName/2)
+		}
+		needs.labelColumn = max(needs.labelColumn, p.textWidth(term, theme.TextSmall, true)+6)
+	}
 	if !needs.any() {
 		return needs
 	}
@@ -47,9 +57,14 @@ func (p *Picture) needsOf(a *Annotation, s *trace.State) annotationNeeds {
 	}
 	needs.columns = min(needs.columns, maxColumns)
 	for _, n := range a.notes {
-		needs.headingWidth = max(needs.headingWidth, p.textWidth(n.heading, theme.TextSmall, true))
-		needs.noteWidth = max(needs.noteWidth, p.textWidth(n.heading, noteHeading, true),
+		heading := p.say.Relabel(n.heading)
+		needs.headingWidth = max(needs.headingWidth, p.textWidth(heading, theme.TextSmall, true))
+		needs.noteWidth = max(needs.noteWidth, p.textWidth(heading, noteHeading, true),
 			p.textWidth(n.detail, theme.TextSmall, false))
+	}
+	for i := raft.Index(1); a.Labels != nil && i <= needs.columns; i++ {
+		needs.labelColumn = max(needs.labelColumn,
+			p.textWidth(p.say.Span(i, i), theme.TextSmall, false)+6)
 	}
 	return needs
 }
@@ -59,10 +74,11 @@ func (p *Picture) needsOf(a *Annotation, s *trace.State) annotationNeeds {
 func (a *annotationNeeds) divide(w, badge, header, traffic float32) (_, notes, _ float32) {
 	columns := float32(a.columns)
 	if !a.analyzes {
-		if w-header-14 < columns*roomyTermColumn*0.85 {
+		column := max(roomyTermColumn, a.labelColumn)
+		if w-header-14 < columns*column*0.85 {
 			header = badge
 		}
-		return header, 0, clamp(w-header-columns*1.3*roomyTermColumn, 14, traffic)
+		return header, 0, clamp(w-header-columns*1.3*column, 14, traffic)
 	}
 	edge := float32(4) // messages are not expected in an analyzed position
 	if a.cuts {
@@ -78,7 +94,7 @@ func (a *annotationNeeds) divide(w, badge, header, traffic float32) (_, notes, _
 		if notes = option.note; notes > 0 {
 			notes += 1.5*notePadding + 1
 		}
-		if w-option.header-notes-edge >= columns*option.column {
+		if w-option.header-notes-edge >= columns*max(option.column, a.labelColumn) {
 			return option.header, notes, edge
 		}
 	}
@@ -98,5 +114,6 @@ func (l *layout) termColumn(area rect, last raft.Index) float32 {
 			return 0
 		}
 	}
-	return min(width, max(2*area.hh+columnGap*l.spread, roomyTermColumn*l.spread))
+	return min(width, max(2*area.hh+columnGap*l.spread,
+		max(roomyTermColumn, needs.labelColumn)*l.spread))
 }

@@ -105,7 +105,7 @@ func (b *pen) inkAt(c cell, height float32) theme.Color {
 // fits. The course omits the term, because a beginner would mistake the number for an index.
 func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 	w, y, ticked := b.say, r.y, b.p.lay.style == lanes && c.committed > 0.6
-	letter, term := "", w.Number(narration.Plain, uint64(c.term))
+	letter, term := "", w.Term(c.term)
 	if b.isConfig(c) {
 		letter = "±"
 	} else if text != narration.EmptyText {

@@ -72,9 +72,9 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	if disks {
 		height = max(height, clamp(pitch-gap, minDiskPitch-3, 62))
 	}
-	header, aside, traffic := l.divideLane(w, margin/2+2*max(radius, 12)+4, gutter > 0)
-	cuts := p.cutTracksWidth(w)
-	traffic += cuts
+	stretch, cuts := p.badgeStretch(lanes), p.cutTracksWidth(w)
+	header, aside, traffic := l.divideLane(w-stretch, margin/2+2*max(radius, 12)+4, gutter > 0)
+	header, traffic = header+stretch, traffic+cuts
 	y += rulerHeight + float32(int((h-rulerHeight-3-n*pitch)/2+max(pitch-height-40, 0)/2))
 	for i := range p.places {
 		pl, top := &p.places[i], y+pitch*float32(l.row[i])

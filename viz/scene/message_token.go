@@ -6,7 +6,6 @@ package scene
 import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -69,10 +68,9 @@ func (b *pen) drawToken(kind mark, r rect, sender raft.NodeID, ink theme.Color) 
 	}
 }
 
-// writeName writes a server's name into a token, or only its number if the name is too long.
+// writeName writes a server's name into a token.
 func (b *pen) writeName(r rect, id raft.NodeID, ink theme.Color) {
-	name, size := b.fit(2*r.hw-2, theme.TextSmall, true, b.say.Name(id),
-		b.say.Number(narration.Plain, uint64(id)))
+	name, size := b.fitName(id, 2*r.hw-2, theme.TextSmall)
 	b.bold(r.x, r.y, size, Centred, ink, name)
 }
 

@@ -103,10 +103,15 @@ func (b *pen) outlineRect(r rect, corner, width float32, c theme.Color) {
 	}
 }
 
-// text writes a string in a font size.
+// text writes a string in a font size, with the names and numbers of Annotation.Labels.
 //
 //go:noinline
 func (b *pen) text(x, y, size float32, align Align, c theme.Color, s string) {
+	b.literalText(x, y, size, align, c, b.say.Relabel(s))
+}
+
+// literalText is like text, for a string that already has those names and numbers.
+func (b *pen) literalText(x, y, size float32, align Align, c theme.Color, s string) {
 	if s != "" {
 		b.put(Shape{Kind: Text, X: x, Y: y, Align: align, Color: c, Text: s})
 		b.p.drafts[len(b.p.drafts)-1].fontSize = size

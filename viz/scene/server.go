@@ -2,6 +2,7 @@ package scene
 
 import (
 	"slices"
+	"unicode/utf8"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
@@ -107,6 +108,13 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 	case b.coloursRoles():
 		fill = fill.Mix(b.t.Card, view.colour+view.candidate)
 	}
+	if stretch := b.p.badgeStretch(b.p.lay.style); stretch > 0 { // the board has no timers
+		r = rect{r.x + stretch/2, r.y, r.hw - 1 + stretch/2, max(radius, 8)}
+		b.fillRect(r, r.hh, fill.Mix(b.t.Link, view.down))
+		name, size := b.fitName(n.ID, 2*r.hw-6, 15)
+		b.bold(r.x, r.y, size, Centred, ink, name)
+		return
+	}
 	if r.hw < 11 && !b.p.lay.round() { // a thin lane has room only for the name
 		b.bold(r.x, r.y, theme.TextSmall, Centred, b.headerInk(i, ink), name)
 		return
@@ -124,7 +132,7 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 		b.mark(markTerm, r.grown(-0.6*r.hw))
 	}
 	size := clamp(1.5*radius/b.width(name, 1, true), theme.TextSmall, 15)
-	name, size = b.fit(2*r.hw-2, size, true, name, b.say.Number(narration.Plain, uint64(n.ID)))
+	name, size = b.fitName(n.ID, 2*r.hw-2, size)
 	if r.hw >= 9 {
 		b.bold(r.x, r.y, size, Centred, ink, name)
 	}
@@ -170,4 +178,31 @@ func (b *pen) drawCircle(i int, n *trace.NodeState, target Target) {
 			b.say.Status(n, false)))
 		b.p.tip.at = r
 	}
+}
+
+// badgeStretch returns by how much the badges extend to the right, to hold long names.
+func (p *Picture) badgeStretch(style serverStyle) float32 {
+	switch style {
+	case lanes:
+		return min(p.lay.shows.annotation.nameExcess, 0.2*p.lay.w/p.lay.spread)
+	case cards:
+		return min(p.lay.shows.annotation.nameExcess, 0.4*p.places[0].box.hw)
+	}
+	return 0
+}
+
+// fitName returns a server's name and its font size for a width. If the name is too long, it
+// returns the server's number or, for a labelled name, its start and its end.
+func (b *pen) fitName(id raft.NodeID, width, maxSize float32) (string, float32) {
+	w := b.say
+	if own := b.v.Annotation.Labels; own == nil || own.Names == nil {
+		return b.fit(width, maxSize, true, w.Name(id), w.Number(narration.Plain, uint64(id)))
+	}
+	text, size := b.fit(width, maxSize, true, w.Name(id))
+	name := w.Unmarked(w.Relabel(w.Name(id)))
+	for n := utf8.RuneCountInString(name) - 1; text == "" && n > 0; n-- {
+		short := w.Pair(narration.Truncate(name, n/2), "…", narration.KeyTail(name, n-n/2))
+		text, size = b.fit(width, theme.TextSmall, true, w.Data(short))
+	}
+	return text, size
 }

@@ -35,7 +35,11 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	pl, view := &b.p.places[i], &b.p.servers[i]
 	b.drawBadge(i, n)
 	left, right := pl.badge.x+max(1.4*pl.badge.hw, 16), pl.log.right()
-	left = max(left, pl.badge.x+b.width(b.say.Name(n.ID), theme.TextSmall, true)/2+5)
+	if stretch := b.p.badgeStretch(b.p.lay.style); stretch > 0 {
+		left += stretch
+	} else {
+		left = max(left, pl.badge.x+b.width(b.say.Name(n.ID), theme.TextSmall, true)/2+5)
+	}
 	if b.p.lay.style == lanes {
 		right = pl.header.right() - clamp(pl.badge.hw-14, 0, 7)
 		b.reserve(rectAt(pl.badge.left(), pl.badge.top(), right-pl.badge.left(), 2*pl.badge.hh))

@@ -49,7 +49,8 @@ func (p *Picture) takeSides(moved bool) {
 // counts, and clear of all cards and of the partition's line.
 func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 	l := &p.lay
-	half := (p.textWidth(a.Short+": "+a.Verdict, theme.TextPanel, true)/2 + 8) * l.spread
+	text := p.say.Relabel(a.Short + ": " + a.Verdict)
+	half := (p.textWidth(text, theme.TextPanel, true)/2 + 8) * l.spread
 	if l.style == lanes {
 		// Use the last lane. The first is often the leader's, and a label there could be mistaken
 		// for the leader's count of copies.

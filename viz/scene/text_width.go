@@ -12,7 +12,7 @@ func (p *Picture) textWidth(s string, size float32, bold bool) float32 {
 }
 
 func (b *pen) width(s string, size float32, bold bool) float32 {
-	return b.p.textWidth(s, size, bold)
+	return b.p.textWidth(b.say.Relabel(s), size, bold)
 }
 
 // EstimateWidth estimates the width of s, in the same unit as the font size. It tends to

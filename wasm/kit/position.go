@@ -37,6 +37,8 @@ func answerPosition(request js.Value) object {
 	if invalid != nil {
 		return object{"error": invalid.Error(), "line": invalid.Line}
 	}
+	verbatim.SetEnabled(true) // the visitor's names are never translated
+	defer verbatim.SetEnabled(false)
 	if !request.Get("run").Truthy() {
 		return analysisObject(r)
 	}
@@ -60,8 +62,6 @@ func answerPosition(request js.Value) object {
 }
 
 func analysisObject(r *notation.Reading) object {
-	verbatim.SetEnabled(true) // the visitor's names are never translated
-	defer verbatim.SetEnabled(false)
 	p := r.Position
 	a := board.Analyse(p)
 	drawn := cmp.Or(a.Filled, p)

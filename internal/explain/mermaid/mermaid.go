@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -30,13 +31,16 @@ var (
 )
 
 // Write returns a diagram as Mermaid text, in English and without a Markdown fence.
-func Write(d *sequence.Diagram) (string, error) {
+func Write(d *sequence.Diagram) (string, error) { return WriteWithLabels(d, labels.Labels{}) }
+
+// WriteWithLabels is like Write, with the names and numbers of the analysis board.
+func WriteWithLabels(d *sequence.Diagram, own labels.Labels) (string, error) {
 	if len(d.Rows) == 0 || len(d.Lifelines) == 0 {
 		return "", ErrEmpty
 	}
-	text := textOf(d, false)
+	text := textOf(d, own, false)
 	if len(text) > MaxBytes {
-		text = textOf(d, true)
+		text = textOf(d, own, true)
 	}
 	if len(text) > MaxBytes {
 		return "", ErrTooLong
@@ -45,8 +49,8 @@ func Write(d *sequence.Diagram) (string, error) {
 }
 
 // textOf returns the text of a diagram. It stops once that is longer than MaxBytes.
-func textOf(d *sequence.Diagram, isCompact bool) string {
-	w := writer{d: d, arrows: arrowsByRow(d), depths: make([]int, len(d.Lifelines)),
+func textOf(d *sequence.Diagram, own labels.Labels, isCompact bool) string {
+	w := writer{d: d, own: own, arrows: arrowsByRow(d), depths: make([]int, len(d.Lifelines)),
 		shownTime: sequence.Moment(d.Start), latest: map[raft.NodeID]uint64{}, isCompact: isCompact}
 	w.numberRequests()
 	w.header()
@@ -62,6 +66,7 @@ func textOf(d *sequence.Diagram, isCompact bool) string {
 // writer holds the state of one call of textOf.
 type writer struct {
 	d         *sequence.Diagram
+	own       labels.Labels
 	arrows    [][]*sequence.Arrow // by the row of their heads
 	out       strings.Builder
 	depths    []int  // by lifeline, the number of bars that are open
@@ -97,11 +102,11 @@ const (
 func (w *writer) header() {
 	w.out.WriteString("sequenceDiagram\n")
 	for _, l := range w.d.Lifelines {
-		id := w.participant(l.ID)
-		if id == l.Name {
+		id, name := w.participant(l.ID), w.own.Relabel(l.Name)
+		if id == name {
 			w.line("participant " + id)
 		} else {
-			w.line("participant " + id + " as " + escape(l.Name, noteWidth))
+			w.line("participant " + id + " as " + escape(name, noteWidth))
 		}
 	}
 	for _, notice := range w.d.Notices {
@@ -260,7 +265,7 @@ func (w *writer) write(s statement) {
 	}
 	lines := make([]string, len(s.phrases))
 	for i, phrase := range s.phrases {
-		lines[i] = escape(phrase, s.width)
+		lines[i] = escape(w.own.Relabel(phrase), s.width)
 	}
 	const ditto = "the same"
 	text := strings.Join(lines, lineBreak)

@@ -127,7 +127,7 @@ func describeHistory(history []Round) string {
 func assumptions(p *Position) string {
 	text := say.Textf("Assumes that all servers are in term %d, and that no message is in flight.",
 		p.OwnTerm(p.Term()))
-	if p.isShifted() {
+	if p.IsShifted() {
 		text += " " + say.Textf("All servers have the same entries before entry %d.",
 			p.FirstIndex(1))
 	}

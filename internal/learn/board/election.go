@@ -54,9 +54,9 @@ func vote(p *Position, candidate, voter raft.NodeID) (grants bool, why string) {
 		return false, say.Textf("%v is down, and asks for no votes.", p.Name(candidate))
 	case voter == candidate:
 		return true, "It votes for itself."
-	case p.isShifted() && own.Index == 0:
+	case p.IsShifted() && own.Index == 0:
 		return true, say.Textf("Its log ends at entry %d.", ownIndex)
-	case p.isShifted() && theirs.Index == 0:
+	case p.IsShifted() && theirs.Index == 0:
 		return false, say.Textf("It has entries after entry %d, and %v has none.", theirIndex,
 			p.Name(candidate))
 	case own.Index == 0:

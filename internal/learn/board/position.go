@@ -19,6 +19,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -40,7 +41,7 @@ type Position struct {
 	Gap       Cell          // an entry that is missing before a later one; its log is cut there
 	// AssumedTerm replaces the default term if the logs need a later one. It is 0 otherwise.
 	AssumedTerm raft.Term
-	Labels
+	labels.Labels
 }
 
 // Term returns the current term. By default, it is the highest term in the logs. If the

@@ -225,7 +225,7 @@ func noMajority(p *Position) *proof {
 	if elected != "" {
 		text = say.Textf("The leader of term %d must have been elected with a log that ended at "+
 			"entry %d of term %d.", term, p.LastIndex(len(elected)), p.OwnTerm(elected.lastTerm()))
-	} else if p.isShifted() {
+	} else if p.IsShifted() {
 		text = say.Textf("The leader of term %d must have been elected without entry %d.", term,
 			p.FirstIndex(1))
 	}

@@ -80,6 +80,9 @@ func PrintoutOf(s *scenario.Scenario, l *Lesson) (Printout, error) {
 	for i, c := range steps {
 		views[i] = view
 		entries := entryToken.FindAllString(cmp.Or(c.Spotlight, c.Named), -1)
+		if i+1 < len(l.Steps) && l.Steps[i+1].Question != nil { // this plate precedes the question
+			entries = append(entries, "question")
+		}
 		if views[i].Spotlight, err = scene.ParseSpotlight(strings.Join(entries, " ")); err != nil {
 			return nil, err
 		}

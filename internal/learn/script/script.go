@@ -204,7 +204,7 @@ func (r *Result) Printout() (lesson.Printout, error) {
 		// PrintoutOf draws each step at the time of the next one, so every step starts earlier.
 		l.Steps = append(slices.Clone(l.Steps), lesson.Step{Text: l.Lesson})
 		for i, step := range r.Lesson.Steps {
-			l.Steps[i+1].At = step.At
+			l.Steps[i+1].At, l.Steps[i+1].Question = step.At, step.Question
 		}
 	}
 	return lesson.PrintoutOf(r.scenario, &l)

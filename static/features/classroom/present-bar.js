@@ -25,7 +25,8 @@ class PresentBar extends Panel {
 	build() {
 		fill(this, html`<div class="words"><p class="caption" aria-live="polite"></p>
 				<p class="answers" hidden></p>
-				<p class="why"><b></b><span></span> <i></i></p><p class="legend"></p><div class="byline"></div></div>
+				<p class="why"><b></b><span></span> <i></i></p><p class="legend"></p>
+				<p class="next-question" aria-live="polite"></p><div class="byline"></div></div>
 			<div class="place"><output></output><meter min="0"></meter>
 				<small>Space: next step · Esc: leave</small>
 				<button type="button" class="button next" hidden></button>
@@ -55,16 +56,18 @@ class PresentBar extends Panel {
 		const { tour, slide } = mode;
 		if (tour?.claims !== this.#claims) fill(this.find(".byline"), html`${tour?.claims?.(false)}`);
 		this.#claims = tour?.claims;
-		this.showOnly({ ".caption": tour || slide, ".legend": slide?.legend.length, ".next": slide?.hasButton && slide.next });
+		this.showOnly({ ".caption": tour || slide, ".legend": slide?.legend.length, ".next-question": slide?.question,
+			".next": slide?.hasButton && slide.next });
 		setAttr(this, "data-slide", Boolean(slide));
 		if (slide) this.#showSlide(slide);
 		else this.#showRun(view, tour);
 	}
 
-	/** @param {import("../../page/mode.js").Slide} slide */
-	#showSlide({ headings, text, legend, step = 0, steps, next }) {
+	/** @param {import("../position/slides.js").Slide} slide */
+	#showSlide({ headings, text, legend, question = "", step = 0, steps, next }) {
 		this.#showLines(".caption", headings);
 		this.#showLines(".legend", legend);
+		setText(this.find(".next-question"), question);
 		this.#offer(null);
 		this.#showPlace(step, steps);
 		this.#showReason({ title: "", text, section: "" });

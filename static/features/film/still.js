@@ -38,7 +38,10 @@ export async function still(as) {
 
 /** @returns {import("./picture.js").Texts} */
 function texts() {
-	const { tour, slide } = page.mode, { view } = board;
+	const { tour } = page.mode, { view } = board;
+	/** @type {import("../position/slides.js").Slide | null} */
+	const slide = page.mode.slide;
+	if (slide?.question) return { caption: [...slide.headings, slide.text, ...slide.legend], title: slide.question, text: "" };
 	if (slide) return { caption: [...slide.headings, ...slide.legend], title: "", text: slide.text };
 	if (!tour || strayed(view, tour)) return { caption: "", ...why(view) };
 	return { caption: tour.steps[stepAt(tour.steps, view.time.at)].text, title: "", text: "" };

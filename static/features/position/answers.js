@@ -47,6 +47,12 @@ export function premises(analysis) {
 	return gone ? `${analysis.assumptions} Permanently down: ${gone}.` : analysis.assumptions;
 }
 
+// Matches the notes that only list the lines that were read, and the one that reveals that the logs can occur.
+const ONLY_FOR_THE_CARD = /are read from these lines|history was found/;
+
+/** readingText says how the text was read, for a slide or a sheet. @param {Analysis} analysis */
+export const readingText = ({ notes }) => notes.filter(note => !ONLY_FOR_THE_CARD.test(note)).join(" ");
+
 /** unknownText says what the verdict has assumed about unknown logs. @param {Analysis} analysis */
 export function unknownText(analysis) {
 	const { verdict, servers, terms } = analysis, unknown = servers.filter(s => s.unknown);
@@ -57,11 +63,11 @@ export function unknownText(analysis) {
 	return `For the unknown logs, the run chooses: ${opaque(unmarked(chosen.join(", ")))}.`;
 }
 
+/** @param {number} first @param {number} last */
+const range = (first, last) => (first === last ? `${last}` : `${first}–${last}`);
+
 /** span returns the visitor's indexes for a drawn entry, such as "4–9". @param {Analysis} analysis @param {number} index */
-export function span({ indexes }, index) {
-	const first = indexes[index - 1] + 1, last = indexes[index];
-	return first === last ? `${last}` : `${first}–${last}`;
-}
+export const span = ({ indexes }, index) => range(indexes[index - 1] + 1, indexes[index]);
 
 /** @param {Analysis} analysis @param {{index: number, term: number}} entry */
 export function entryTitle(analysis, { index, term }) {
@@ -69,23 +75,43 @@ export function entryTitle(analysis, { index, term }) {
 	return own.includes("–") ? `Entries ${own} of term ${ownTerm}` : `Entry ${own} of term ${ownTerm}`;
 }
 
-/**
- * legendLines maps the visitor's names and numbers to those of the stage, as in "A → S1, B → S2".
- * It returns no lines if they are the same.
- * @param {Analysis} analysis
- */
+/** drawnIndexes returns the indexes of the simulation's entries. @param {Analysis} analysis */
+const drawnIndexes = ({ servers }) => Array.from({ length: Math.max(...servers.map(s => s.log.length)) }, (_, i) => i + 1);
+
+/** legendLines says which entries are merged, and which terms are omitted. @param {Analysis} analysis */
 export function legendLines(analysis) {
-	const { servers, terms, term } = analysis, logs = servers.map(s => s.log);
+	const { terms, term } = analysis;
+	const merged = drawnIndexes(analysis).map(index => span(analysis, index)).filter(text => text.includes("–"));
+	const omitted = terms.slice(1, term + 1).flatMap((own, i) => (own > terms[i] + 1 ? [range(terms[i] + 1, own - 1)] : []));
+	return [merged.length > 0 ? `Merged entries, each range in one box: ${merged.join(", ")}` : "",
+		omitted.length > 0 ? `Skipped terms, which have no entries: ${omitted.join(", ")}` : ""].filter(Boolean);
+}
+
+/**
+ * renumberingLines maps the visitor's indexes and terms to the simulation's, as in "10 → 1, 11 → 2", and
+ * optionally the names too. It returns no lines if they are the same.
+ * @param {Analysis} analysis @param {boolean} withNames
+ */
+export function renumberingLines(analysis, withNames) {
+	const { servers, terms, term } = analysis;
 	/** @param {string[][]} pairs */
 	const arrows = pairs => pairs.filter(([own, drawn]) => own !== drawn).map(p => p.join("\u00a0→\u00a0")).join(", ");
 	const drawn = {
-		servers: arrows(servers.map(({ id, name }) => [unmarked(name), `S${id}`])),
-		entries: arrows(Array.from({ length: Math.max(...logs.map(l => l.length)) }, (_, i) => [span(analysis, i + 1), `${i + 1}`])),
-		terms: arrows([...new Set([...logs.flat(), term])].sort((a, b) => a - b).map(t => [`${terms[t]}`, `${t}`])),
+		servers: withNames ? arrows(servers.map(({ id, name }) => [unmarked(name), `S${id}`])) : "",
+		entries: arrows(drawnIndexes(analysis).map(index => [span(analysis, index), `${index}`])),
+		terms: arrows([...new Set([...servers.flatMap(s => s.log), term])].sort((a, b) => a - b).map(t => [`${terms[t]}`, `${t}`])),
 	};
-	return [drawn.servers && `Your servers are shown as: ${opaque(drawn.servers)}`,
-		drawn.entries && `Your entries are drawn as: ${opaque(drawn.entries)}`,
-		drawn.terms && `Your terms are drawn as: ${opaque(drawn.terms)}`].filter(Boolean);
+	return [drawn.servers && `The simulation calls your servers: ${opaque(drawn.servers)}`,
+		drawn.entries && `The simulation numbers your entries: ${opaque(drawn.entries)}`,
+		drawn.terms && `The simulation numbers your terms: ${opaque(drawn.terms)}`].filter(Boolean);
+}
+
+/** labelDirectives makes the stage use the visitor's names and numbers (see scene.ParseAnnotation). @param {Analysis} analysis */
+export function labelDirectives({ servers, indexes, terms }) {
+	const names = servers.map(s => unmarked(s.name));
+	const differs = (/** @type {number[]} */ table) => table.some((own, i) => own !== i);
+	return [...names.some((name, i) => name !== `S${i + 1}`) ? names.map(name => `name ${name}`) : [],
+		differs(indexes) && `indexes ${indexes.join(" ")}`, differs(terms) && `termNumbers ${terms.join(" ")}`].filter(Boolean).join("\n");
 }
 
 /** @param {Analysis} analysis */
@@ -144,7 +170,7 @@ export const supporters = (analysis, { votes }) => names(analysis, votes.filter(
 export const votersText = (analysis, election) => `${tally(analysis, election)}, from ${supporters(analysis, election)}.`;
 
 /**
- * ballots returns one row for each server in the election of a candidate. The titles are for the stage.
+ * ballots returns one row for each server in the election of a candidate. The titles are for the stage, which relabels them.
  * @param {Analysis} analysis @param {Election} election
  * @returns {{id: number, grants: boolean, undecided: boolean, title: string, detail: string}[]}
  */
@@ -172,10 +198,8 @@ export function annotation(analysis, candidate, revealed) {
 		return [...lines, ...analysis.servers.map(s => `note S${s.id} ${s.unknown ? "Unknown log" : ""}|`)].join("\n");
 	}
 	const election = electionOf(analysis, candidate);
-	// The reasons use the visitor's names and numbers, so they fit the stage only if those are its own.
-	const detailed = legendLines(analysis).length === 0;
 	const notes = election
-		? ballots(analysis, election).map(({ id, title, detail }) => `note S${id} ${title}|${detailed ? detail : ""}`)
+		? ballots(analysis, election).map(({ id, title, detail }) => `note S${id} ${title}|${detail}`)
 		: analysis.elections.map(e => `note S${e.candidate} ${unknown.includes(e.candidate) ? "Unknown log" : tally(analysis, e)}|`);
 	// The brackets say that all other entries can be erased.
 	if (revealed > 2 && unknown.length === 0 && (analysis.safe > 0 || !analysis.safeWhy)) {

@@ -4,8 +4,8 @@ import { captionNodes } from "../../panels/caption.js";
 import { stepAt } from "../../panels/help/tour-progress.js";
 import { define, Panel } from "../../panels/panel.js";
 import { element, fill, html, pool, setAttr, setText, spoken } from "../../text/html.js";
-import { ballots, electionOf, entryKey, entryTitle, legendLines, nameOf, safeTitle, unknownText, unsafeText, verdictTitle, votersText,
-	winnersTitle } from "./answers.js";
+import { ballots, electionOf, entryKey, entryTitle, legendLines, nameOf, renumberingLines, safeTitle, span, unknownText, unsafeText,
+	verdictTitle, votersText, winnersTitle } from "./answers.js";
 import { EXAMPLES } from "./examples.js";
 
 /** @typedef {import("./planner.js").Analysis} Analysis */
@@ -86,8 +86,8 @@ class PositionCard extends Panel {
 	render(view, page) {
 		const mode = this.#mode = page.mode.name === "position" ? /** @type {Position} */ (page.mode) : null;
 		const focused = this.contains(document.activeElement);
-		this.hidden = !mode || mode.posed;
-		if (!mode || mode.posed) return;
+		this.hidden = !mode || mode.posed && mode.phase !== "moved";
+		if (!mode || this.hidden) return;
 		const { phase, analysis } = mode, answers = phase === "answers";
 		// On a phone, the button that started a run may have been far below the stage.
 		if (!answers && this.dataset.phase === "answers") scrollTo(0, 0);
@@ -97,7 +97,7 @@ class PositionCard extends Panel {
 		if (answers) this.#showEditor(mode);
 		else this.#showCaption(mode, view);
 		if (answers && analysis) this.#showAnswers(analysis, mode, view);
-		this.#showLegend(phase === "moved" ? null : analysis);
+		this.#showLegend(mode, view);
 		// The button that had the focus disappears when the phase changes.
 		if (focused && !this.hasVisibleFocus()) {
 			this.find("h2").focus({ preventScroll: true });
@@ -117,9 +117,12 @@ class PositionCard extends Panel {
 		this.showOnly({ ".excerpt": lines.length > 0 });
 	}
 
-	/** @param {Analysis | null} analysis */
-	#showLegend(analysis) {
-		const lines = analysis ? legendLines(analysis) : [];
+	// The side panels and Inspect have the simulation's numbers, and so has everything once the run has moved on.
+	/** @param {Position} mode @param {View} view */
+	#showLegend({ drawn, phase }, { inspect, termLabels }) {
+		const differences = drawn && (phase === "moved" || phase === "story" && inspect) ? renumberingLines(drawn, phase === "moved") : [];
+		const lines = drawn && phase !== "moved" ? [...legendLines(drawn), ...differences] : differences;
+		setAttr(this, "data-renumbered", termLabels !== undefined);
 		this.showOnly({ ".legend": lines.length > 0 });
 		const items = pool(this.find(".legend"), lines.length, () => document.createElement("p"));
 		lines.forEach((line, i) => setText(items[i], line));
@@ -129,9 +132,10 @@ class PositionCard extends Panel {
 	#showCaption({ story }, view) {
 		const steps = story?.run?.steps, erases = story?.erases;
 		setText(this.find("h2"), !story ? "The answers no longer apply"
-			: erases ? `Erasing entry ${erases.index} of term ${erases.term}` : "How these logs occur");
+			: erases ? `Erasing entry ${span(story.analysis, erases.index)} of term ${story.analysis.terms[erases.term]}`
+			: "How these logs occur");
 		const text = steps ? spoken.text(steps[stepAt(steps, view.time.at)].text) : "";
-		if (text !== this.#caption) this.find(".caption").replaceChildren(...captionNodes(this.#caption = text, {}));
+		if (text !== this.#caption) this.find(".caption").replaceChildren(...captionNodes(this.#caption = text, {}, true));
 	}
 
 	/** @param {Analysis} analysis @param {Position} mode @param {View} view */

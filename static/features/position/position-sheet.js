@@ -4,7 +4,8 @@ import { absoluteLink } from "../../addresses/markdown.js";
 import { termColour } from "../../text/format.js";
 import { html } from "../../text/html.js";
 import { addressOf, textOf } from "./address.js";
-import { answersOf, nameOf, premises, QUESTIONS, span, unknownText, unsafeText, votersText } from "./answers.js";
+import { answersOf, legendLines, nameOf, premises, QUESTIONS, readingText, span, unknownText, unsafeText, votersText }
+	from "./answers.js";
 import { EXAMPLES } from "./examples.js";
 import { analyse } from "./planner.js";
 
@@ -25,7 +26,8 @@ function body(analysis, blank) {
 	const link = absoluteLink(`?${addressOf(analysis)}${blank ? "&present&blank" : ""}`);
 	const answers = blank ? [] : solutions(analysis);
 	return html`<div class="position">${table(analysis)}
-			<p>Each box is an entry with its term.</p><p>${premises(analysis)}</p></div>
+			<p>Each box is an entry with its term.</p>${
+				[readingText(analysis), ...legendLines(analysis), premises(analysis)].map(text => text && html`<p>${text}</p>`)}</div>
 		<ol class="questions">${QUESTIONS.map((question, i) => html`<li><div><h2>${question}</h2>${
 			!blank && (answers[i] ?? html`<p>This has an answer only for logs that are proven to be possible.</p>`)}</div></li>`)}</ol>
 		<footer><p>Watch it and experiment: <a href="${link}">${link}</a></p></footer>`;

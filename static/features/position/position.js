@@ -14,7 +14,7 @@ import { summon } from "../../start/on-demand.js";
 import { behindFreezeFrame, untilView } from "../course/freeze-frame.js";
 import { TourStage } from "../scenarios/tour-stage.js";
 import { addressOf, textOf } from "./address.js";
-import { annotation, answersOf, entryKey, mostCopiedUnsafe, QUESTIONS } from "./answers.js";
+import { annotation, answersOf, entryKey, labelDirectives, mostCopiedUnsafe, QUESTIONS } from "./answers.js";
 import { EXAMPLES } from "./examples.js";
 import { analyse, linkAt, plan, serve, startPlanner } from "./planner.js";
 import { answersSlide, storySlide } from "./slides.js";
@@ -155,8 +155,12 @@ export class Position extends Mode {
 	// A question has no text box, so this is how a screen reader gets its logs.
 	get logTexts() {
 		if (!this.#shown || this.#shown.run) return [];
-		return this.#shown.analysis.servers.map(({ log, unknown }) => (unknown ? "unknown log" : `log with the terms [${log.join(" ")}]`));
+		const { servers, terms } = this.#shown.analysis;
+		return servers.map(({ log, unknown }) => (unknown ? "unknown log" : `log with the terms [${log.map(term => terms[term]).join(" ")}]`));
 	}
+
+	/** drawn is the analysis of the logs on the stage, which stay there while the text has an error. */
+	get drawn() { return this.#shown?.analysis ?? null; }
 
 	get #answersShown() { return this.posed ? this.#revealed : QUESTIONS.length; }
 
@@ -294,8 +298,9 @@ export class Position extends Mode {
 		const { analysis, run } = /** @type {Shown} */ (this.#shown), { phase } = this;
 		const ordinary = phase === "moved"
 			&& (receipts.some(r => r.op !== "change" && r.op !== "transfer" && r.at >= (run?.position ?? 0)) || nodes.some(n => n.lastIndex > MAX_CELLS));
-		const text = ordinary || this.layout !== "rows" ? ""
+		const marks = ordinary || this.layout !== "rows" ? ""
 			: phase === "answers" && analysis === this.analysis ? annotation(analysis, this.candidate, this.#answersShown) : "terms";
+		const text = phase === "moved" ? marks : `${marks}\n${labelDirectives(analysis)}`;
 		if (text !== this.#annotation) tell({ type: "annotate", annotation: this.#annotation = text });
 		const atPosition = run ? HIDDEN_AT_POSITION : HIDDEN_WITHOUT_RUN;
 		const hidden = ordinary ? null : phase === "answers" ? atPosition : HIDDEN;
@@ -315,8 +320,9 @@ export class Position extends Mode {
 			if (text !== this.text) return;
 			const analysis = this.analysis ?? this.#shown?.analysis ?? await analyse(EMPTY_LOGS);
 			const shown = this.#shown;
-			if (analysis.query === shown?.analysis.query && analysis.verdict === shown.analysis.verdict) {
-				shown.analysis = analysis; // the same picture, perhaps with other names
+			if (analysis.query === shown?.analysis.query && analysis.verdict === shown.analysis.verdict
+				&& labelDirectives(analysis) === labelDirectives(shown.analysis)) {
+				shown.analysis = analysis; // the same picture and the same captions
 				this.render(board.view);
 			} else await this.#show(analysis);
 		});

@@ -1,9 +1,9 @@
 // The texts that a presentation and an exported picture show below the board's logs.
 
 import { stepAt } from "../../panels/help/tour-progress.js";
-import { answersOf, legendLines, mostCopiedUnsafe, nameOf, premises, QUESTIONS, supporters, unsafeText } from "./answers.js";
+import { answersOf, legendLines, mostCopiedUnsafe, nameOf, premises, QUESTIONS, readingText, supporters, unsafeText } from "./answers.js";
 
-/** @typedef {import("../../page/mode.js").Slide} Slide */
+/** @typedef {import("../../page/mode.js").Slide & {question?: string}} Slide the next question follows its other texts */
 /** @typedef {import("./planner.js").Analysis} Analysis */
 
 /**
@@ -12,9 +12,10 @@ import { answersOf, legendLines, mostCopiedUnsafe, nameOf, premises, QUESTIONS, 
  */
 export function answersSlide(analysis, revealed) {
 	const all = answersOf(analysis), shown = all.slice(0, revealed);
-	const question = revealed < all.length ? [QUESTIONS[revealed]] : [];
-	return { headings: [...shown.map(answer => answer.title), ...question],
-		text: reasons(analysis)[shown.length - 1] || premises(analysis), legend: legendLines(analysis) };
+	const legend = [readingText(analysis), ...legendLines(analysis)].filter(Boolean);
+	if (revealed === 0) return { headings: [QUESTIONS[0]], text: premises(analysis), legend };
+	return { headings: shown.map(answer => answer.title), text: reasons(analysis)[shown.length - 1] || premises(analysis),
+		question: revealed < all.length ? QUESTIONS[revealed] : "", legend };
 }
 
 /** reasons returns a short explanation of each answer, which may be empty. @param {Analysis} analysis */

@@ -2,7 +2,7 @@
 
 import { stepAt, strayed } from "../../panels/help/tour-progress.js";
 
-/** @typedef {{at: number, named?: string, spotlight?: string, playing?: string, hidden?: string[]}} Step */
+/** @typedef {{at: number, named?: string, spotlight?: string, playing?: string, hidden?: string[], question?: object}} Step */
 /** @typedef {{steps: Step[], layout?: string, left?: number, hidden?: string[]}} Tour */
 
 /**
@@ -17,8 +17,9 @@ export function spotlightAt(steps, { at, playing }) {
 	const named = step.named?.split(" ") ?? [];
 	// These tokens change the layout, so they apply at all times.
 	const layout = named.filter(token => /^(show:|off:|on:|you$)/.test(token));
-	if (step.spotlight) return [step.spotlight, ...layout].join(" ");
-	if (!playing && at <= step.at) return named.join(" ");
+	const waits = !playing && at <= step.at, question = waits && step.question ? ["question"] : [];
+	if (step.spotlight) return [step.spotlight, ...layout, ...question].join(" ");
+	if (waits) return [...named, ...question].join(" ");
 	// The writes that the text names stay unfolded while the step plays.
 	return [...layout, ...named.filter(token => token.includes("=")), step.playing ?? ""].join(" ").trim();
 }

@@ -2,14 +2,15 @@
 
 import { element, html, pool, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
-import { standing, unresponsive } from "../../text/format.js";
+import { shownIndex, shownTerm, standing, unresponsive } from "../../text/format.js";
 
 const stands = n => (/andidate/.test(n.role) && n.alive && !n.paused && n.caption) || standing(n);
 
-const logText = n => `${n.untold ? "" : `committed up to entry ${n.commitIndex}, `}log up to entry ${n.lastIndex}`;
+const logText = (n, view) =>
+	`${n.untold ? "" : `committed up to entry ${shownIndex(view, n.commitIndex)}, `}log up to entry ${shownIndex(view, n.lastIndex)}`;
 
-const sentence = (n, mode) => !n.known || unresponsive(n) ? `${n.name}: ${standing(n)}` :
-	`${n.name}: ${stands(n)}, term ${n.term}, ${mode.logTexts[n.id - 1] ?? logText(n)}`;
+const sentence = (n, view, mode) => !n.known || unresponsive(n) ? `${n.name}: ${standing(n)}` :
+	`${n.name}: ${stands(n)}, term ${shownTerm(view, n.term)}, ${mode.logTexts[n.id - 1] ?? logText(n, view)}`;
 
 class NodeLayer extends Panel {
 	#places = new WeakMap();
@@ -31,7 +32,7 @@ class NodeLayer extends Panel {
 		const items = [...this.#list.children];
 		const nodes = view.nodes.filter(n => !n.gone);
 		items.slice(nodes.length).forEach(item => item.remove());
-		nodes.forEach((n, i) => this.#show(items[i] ?? this.#add(), n, mode));
+		nodes.forEach((n, i) => this.#show(items[i] ?? this.#add(), n, view, mode));
 		const asks = pool(this.#clients, view.clients.length, () => element(html`<li></li>`));
 		view.clients.forEach((text, i) => setText(asks[i], text));
 	}
@@ -42,11 +43,11 @@ class NodeLayer extends Panel {
 		return item;
 	}
 
-	#show(item, n, mode) {
+	#show(item, n, view, mode) {
 		const button = item.firstElementChild;
 		setAttr(button, "data-node", n.id);
 		setAttr(button, "aria-pressed", String(Boolean(n.selected)));
-		setText(button, sentence(n, mode));
+		setText(button, sentence(n, view, mode));
 		const place = `${n.left} ${n.top} ${n.width} ${n.height}`;
 		if (this.#places.get(button) === place) return;
 		this.#places.set(button, place);

@@ -5,7 +5,7 @@ import { Card } from "../card.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
 import { setRefusal } from "../menu.js";
 import { define } from "../panel.js";
-import { standing, termColour, termLap } from "../../text/format.js";
+import { shownIndex, shownTerm, standing, termColour, termLap } from "../../text/format.js";
 import { actions } from "../../commands/actions.js";
 
 class NodeMenu extends Card {
@@ -53,7 +53,7 @@ class NodeMenu extends Card {
 		const all = actions(view, node);
 		if (this.#entry) {
 			all.splice(all.findIndex(a => a.type === "inspect") + 1, 0, { type: "entry", icon: "append", why: "",
-				text: `Inspect entry ${parseInt(this.#entry.slice(1))}`, intent: { type: "inspect", key: this.#entry } });
+				text: `Inspect entry ${shownIndex(view, parseInt(this.#entry.slice(1)))}`, intent: { type: "inspect", key: this.#entry } });
 		}
 		const list = this.#list = all.filter(a => this.#all || !a.rare);
 		this.find(".more").hidden = list.length === all.length;
@@ -79,7 +79,7 @@ class NodeMenu extends Card {
 		setText(this.find(".name"), node.name);
 		const stale = node.notVisible && !node.known;
 		this.find(".term").hidden = Boolean(stale);
-		setText(this.find(".term"), "term " + node.term);
+		setText(this.find(".term"), "term " + shownTerm(this.#view, node.term));
 		setAttr(this.find(".term"), "data-t", termColour(node.term));
 		setAttr(this.find(".term"), "data-lap", termLap(node.term));
 		setText(this.find(".role"), node.down || standing(node));

@@ -1,6 +1,6 @@
 // Draws the timeline: ticks, lanes, faults, marks, the steps of a scenario, the play-head.
 
-import { termColour, time, UNTIL } from "../../text/format.js";
+import { shownTerm, termColour, time, UNTIL } from "../../text/format.js";
 import { spoken } from "../../text/html.js";
 import { unmarked } from "../../text/opaque.js";
 import { band, LEADER, tickStep } from "./lane-pen.js";
@@ -73,7 +73,7 @@ function paintRow(pen, on) {
 		bar(c.terms[termColour(term)], left, right - left, 7);
 		const leader = nodes.find(n => n.id === id)?.name ?? "S" + id;
 		const space = Math.min(right, terms[i + 1]?.left ?? right) - left - 12;
-		const label = [spoken.text(`${leader} leads term ${term}`), unmarked(leader)]
+		const label = [spoken.text(`${leader} leads term ${shownTerm(on.view, term)}`), unmarked(leader)]
 			.find(text => pen.measureText(text).width < space);
 		pen.fillStyle = c.ink;
 		if (label) pen.fillText(label, left + 8, h / 2 + 1);

@@ -1,7 +1,7 @@
 // The playback buttons, and a menu for the speed, the size of a step and where to stop.
 
 import { otherPace } from "../../commands/actions.js";
-import { nearestSpeed, speed, SPEEDS, UNTIL } from "../../text/format.js";
+import { nearestSpeed, shownIndex, speed, SPEEDS, UNTIL } from "../../text/format.js";
 import { fill, html, icon, setAttr, setIcon, setText } from "../../text/html.js";
 import { connectMenu, menuItem } from "../menu.js";
 import { define, Panel } from "../panel.js";
@@ -103,7 +103,7 @@ class TransportBar extends Panel {
 		setAttr(toggle, "title", label + " (Space)");
 		this.showOnly({ ".auto": source.kind !== "live", "[data-act=now]": source.kind === "live" });
 		this.#showSpeed(time);
-		this.#showTargets(nodes);
+		this.#showTargets(view);
 	}
 
 	/** @param {{auto: boolean, speed: number}} time */
@@ -116,11 +116,12 @@ class TransportBar extends Panel {
 		setText(this.find("output"), speed(factor));
 	}
 
-	/** Offers to run until the selected server leads, or the newest entry is committed. @param {any[]} nodes */
-	#showTargets(nodes) {
+	/** Offers to run until the selected server leads, or the newest entry is committed. @param {View} view */
+	#showTargets(view) {
+		const { nodes } = view;
 		const node = nodes.find(n => n.selected), last = Math.max(0, ...nodes.map(n => n.lastIndex));
 		const targets = { leader: node && [node.id, `${node.name} leads`],
-			commit: nodes.every(n => n.commitIndex < last) && [last, `entry ${last} gets committed`] };
+			commit: nodes.every(n => n.commitIndex < last) && [last, `entry ${shownIndex(view, last)} gets committed`] };
 		for (const [of, target] of Object.entries(targets)) {
 			const item = this.find(`[data-of=${of}]`), [value, text] = target || [0, ""];
 			setAttr(item, "hidden", !value);

@@ -125,7 +125,7 @@ func (t *Narrator) CaptionOf(place int, dimmed bool) (c Caption) {
 	if t.Spotlight.SetsWith(n.ID) > 1 {
 		return Caption{Text: "In both groups"}
 	}
-	if t.hides(HideLabels) || t.Harmed || dimmed {
+	if t.hides(HideLabels) || t.Harmed || dimmed || t.Spotlight.question {
 		return c
 	}
 	if own := t.Assessment.ConditionOf(t.server(n)); own != nil {

@@ -81,7 +81,7 @@ func (t *Narrator) Condition(n *trace.NodeState) string {
 		if leadership = t.short(n, status.HandsOver); leadership == "" && !t.hides(HideTimers) {
 			leadership = t.short(n, status.LeaseExpired)
 		}
-		if leadership == "" {
+		if leadership == "" && !t.Spotlight.question {
 			leadership = t.short(n, status.LeadsAlone)
 			if leadership != "" && !t.hides(HideTimers) {
 				// A lease lets it answer reads without a majority.
@@ -130,7 +130,8 @@ func (t *Narrator) LagText(n *trace.NodeState, lag *status.Statement) (long, bri
 	if t.Annotated && (!t.server(n).Runs() || t.Assessment.Affected(t.server(n))) {
 		minLag = 1
 	}
-	notable := lag.Number >= minLag
+	// On the analysis board, one entry may stand for many.
+	notable := lag.Number >= minLag && (t.own == nil || t.own.Indexes == nil)
 	// A server that is permanently down will never catch up.
 	if !notable || t.hides(HideLabels|HideLogs) || t.server(n).Liveness == assessment.Gone {
 		return "", ""

@@ -66,8 +66,11 @@ func (e *Electorate) Agrees(id raft.NodeID) bool {
 	return e.counter != nil && status.Agrees(e.counter, id)
 }
 
-// CountText returns a text such as "1 of 3, needs 2".
+// CountText returns a text such as "1 of 3, needs 2", or "" while a question is open.
 func (t *Narrator) CountText(e *Electorate) string {
+	if t.Spotlight.question {
+		return ""
+	}
 	s := status.First(t.Assessment, status.Subject{Server: e.counter, Side: e.Voters},
 		status.VotersAgree, status.VotersTooFew)
 	if s.Kind == nil {

@@ -49,6 +49,9 @@ func (t *Narrator) SideOf(ids, bridges, named []raft.NodeID) (Side, []raft.NodeI
 	}
 	w := t.word(s)
 	side := Side{Running: s.Count, Short: w.Detail, Verdict: w.Short, Can: hasMajority}
+	if t.Spotlight.question {
+		side.Verdict = ""
+	}
 	if len(shared) > 0 {
 		side.Short = t.Pair(side.Short, " with ", t.someNames(shared))
 	}

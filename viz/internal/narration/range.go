@@ -10,7 +10,7 @@ import (
 // index, from the longest form to the shortest: "≤19983", "19983", "≈20k" and "20k".
 func (w *Words) RangeEnds(last raft.Index) [4]string {
 	n := uint64(last)
-	return [4]string{w.Around("≤", n, ""), w.Number(Plain, n), w.About(last), w.Number(rounded, n)}
+	return [4]string{w.Around("≤", n, ""), w.Span(last, last), w.About(last), w.Number(rounded, n)}
 }
 
 // About returns a rounded index such as "≈20k", or "" if the index is too small to be rounded.

@@ -44,6 +44,7 @@ func (t *Narrator) ReceiptStatus(r *receipts.Receipt) (detailed, brief string) {
 		}
 		return detailed, t.Pair(w.Short, " by ", t.Name(note.Server))
 	case r.Status != receipts.Waiting, !t.Annotated && !r.IsAdmin(): // a lesson explains the wait
+	case t.Spotlight.question: // the reason for the wait may answer it
 	case t.word(note).Short != "":
 		return t.word(note).Short, w.Short
 	case refusal.Kind != nil && !r.Refusal.Redirects():

@@ -31,6 +31,7 @@ type Spotlight struct {
 	Writes   []string // as in a cell: "x = 5"
 	Off, on  string   // an ID that status.RuleName knows
 	subjects Subject
+	question bool
 }
 
 // EntrySelector selects the entries at an index. A zero server or term matches any.
@@ -62,6 +63,7 @@ func (e EntrySelector) Matches(id raft.NodeID, i raft.Index, t raft.Term) bool {
 //	off:pre-vote  says that a setting is switched off: pre-vote or snapshots
 //	on:pre-vote   says that a setting, or the rule that a bug disables, is on again
 //	show:disk     adds details: disk, serials, members or progress; it dims nothing
+//	question      leaves out the captions, counts and verdicts, which may answer a question
 //	say:S3>S2     keeps the last message from S3 to S2 on the stage, with its label
 //	say:S3<>S2    the same for the last request and its reply
 //	say:S3<>S2:vote  the same, but only for one class of message (see trace.Class)
@@ -98,6 +100,9 @@ func (s *Spotlight) add(token string) bool {
 			s.Receipts = append(s.Receipts, rest)
 		}
 		return !qualified || rest != ""
+	case token == "question":
+		s.question = true
+		return true
 	case head == "off":
 		s.Off = rest
 		return status.RuleName(rest) != ""

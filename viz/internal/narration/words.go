@@ -3,7 +3,9 @@ package narration
 import (
 	"cmp"
 	"strconv"
+	"strings"
 
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -12,6 +14,29 @@ type Words struct {
 	numbers          map[numberKey]string
 	pairs            map[pairKey]string
 	marked, unmarked map[string]string
+
+	own        *labels.Labels // nil unless the analysis board has other names or numbers
+	relabelled map[string]string
+}
+
+// SetLabels sets the names and numbers that Relabel, Span and Term use. They may be nil.
+func (w *Words) SetLabels(own *labels.Labels) {
+	if own != w.own {
+		w.own, w.relabelled = own, nil
+	}
+}
+
+// Relabel returns a finished text as it is drawn; see [labels.Labels.Relabel].
+func (w *Words) Relabel(text string) string {
+	if w.own == nil {
+		return text
+	}
+	return cached(&w.relabelled, text, func() string { return w.own.Relabel(text) })
+}
+
+// Term returns a term as a number that stands alone, which Relabel would not recognize.
+func (w *Words) Term(term raft.Term) string {
+	return strings.TrimPrefix(w.Relabel(w.Number(TermOf, uint64(term))), "term ")
 }
 
 type numberKey struct {
@@ -83,12 +108,10 @@ func (w *Words) Pair(a, by, b string) string {
 // Name returns the name of a server, such as S1.
 func (w *Words) Name(id raft.NodeID) string { return w.Number(named, uint64(id)) }
 
-// Span returns a range of indexes, such as 1–5.
+// Span returns a range of indexes that stands alone, such as 1–5. Like Term, it is relabelled.
 func (w *Words) Span(from, to raft.Index) string {
-	if from == to {
-		return w.Number(Plain, uint64(to))
-	}
-	return w.Pair(w.Number(Plain, uint64(from)), "–", w.Number(Plain, uint64(to)))
+	_, span, _ := strings.Cut(w.Relabel(w.Entries(from, to)), " ")
+	return span
 }
 
 // Around returns the concatenation of before, the number n, and after.
@@ -109,7 +132,7 @@ func (w *Words) Entries(from, to raft.Index) string {
 	if from == to {
 		return w.Around("entry ", uint64(to), "")
 	}
-	return w.Pair("entries", " ", w.Span(from, to))
+	return w.Pair(w.Around("entries ", uint64(from), ""), "–", w.Number(Plain, uint64(to)))
 }
 
 // Share returns a text such as "3 of 5".

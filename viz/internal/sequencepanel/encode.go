@@ -78,8 +78,9 @@ func (p *Panel) describe(row int) string {
 		translate = verbatim.Strip
 	}
 	var phrases []string
+	own := p.labels()
 	for _, phrase := range p.diagram.Describe(row) {
-		phrases = append(phrases, translate(phrase))
+		phrases = append(phrases, translate(own.Relabel(phrase)))
 	}
 	return strings.Join(phrases, "; ")
 }

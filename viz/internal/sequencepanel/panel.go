@@ -4,12 +4,14 @@
 package sequencepanel
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/mermaid"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/panel"
@@ -37,8 +39,9 @@ type Request struct {
 	Unfolded      string // the opened folds, as pairs of ordinals that are separated by spaces
 	Selected      uint64 // the ordinal of the selected event, if HasSelection
 	HasSelection  bool
-	Details       bool      // the opposite of sequence.Options.Summary
-	SetUpEnd      raft.Time // see sequence.Recorder.OmitSetUpWrites
+	Details       bool           // the opposite of sequence.Options.Summary
+	SetUpEnd      raft.Time      // see sequence.Recorder.OmitSetUpWrites
+	Labels        *labels.Labels // see sequencesvg.View; it may be nil
 }
 
 // Panel draws the pictures of one page. The zero Panel has recorded nothing.
@@ -99,6 +102,7 @@ func (p *Panel) Draw(r Request) []byte {
 
 	view := p.view
 	view.Width, view.Compact, view.Now = r.Width, r.Height < compactHeight, p.end.State()
+	view.Labels = p.labels()
 	options := optionsFor(&r)
 	for {
 		p.diagram = p.arrange(options)
@@ -108,6 +112,8 @@ func (p *Panel) Draw(r Request) []byte {
 		}
 	}
 }
+
+func (p *Panel) labels() labels.Labels { return *cmp.Or(p.last.Labels, &labels.Labels{}) }
 
 // arrange returns the diagram of one page. If the selected event is on the previous page, it
 // includes that page, so that the visitor can select an episode that spans both.
@@ -148,10 +154,10 @@ func (p *Panel) Export(format string, from, to int) []byte {
 	rows := p.diagram.Slice(from, to)
 	if format == "svg" {
 		// The file is shown by other programs, so the page's theme, font and width do not apply.
-		view := sequencesvg.View{Translate: p.view.Translate}
+		view := sequencesvg.View{Translate: p.view.Translate, Labels: p.labels()}
 		return panel.AppendText(nil, sequencesvg.Draw(rows, view).Document())
 	}
-	text, err := mermaid.Write(rows)
+	text, err := mermaid.WriteWithLabels(rows, p.labels())
 	if err != nil {
 		return nil
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/learn/board"
-	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 )
@@ -31,17 +30,18 @@ func (d *director) caption(at raft.Time, spotlight string, sentences ...string) 
 
 func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 	before []serverState) {
-	own, first := d.log(r.Leader), len(before[r.Leader-1].log)+1
-	sentences := []string{say.Textf("%v still leads term %d.", r.Leader, r.Term)}
+	own, leader, term := d.log(r.Leader), d.labels.Name(r.Leader), d.labels.OwnTerm(r.Term)
+	first, last := d.labels.FirstIndex(len(before[r.Leader-1].log)+1), d.labels.LastIndex(len(own))
+	sentences := []string{say.Textf("%v still leads term %d.", leader, term)}
 	if elected {
-		sentences[0] = say.Textf("%v wins term %d.", r.Leader, r.Term)
+		sentences[0] = say.Textf("%v wins term %d.", leader, term)
 	}
-	if first == len(own) {
+	if first == last {
 		sentences = append(sentences, say.Textf("It appends entry %d.", first))
-	} else if first+1 == len(own) {
-		sentences = append(sentences, say.Textf("It appends entries %d and %d.", first, len(own)))
-	} else if first < len(own) {
-		sentences = append(sentences, say.Textf("It appends entries %d to %d.", first, len(own)))
+	} else if first+1 == last {
+		sentences = append(sentences, say.Textf("It appends entries %d and %d.", first, last))
+	} else if first < last {
+		sentences = append(sentences, say.Textf("It appends entries %d to %d.", first, last))
 	}
 	var whole, part, crashed []raft.NodeID
 	spotlight := r.Leader.String()
@@ -62,34 +62,34 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 	switch {
 	case whole != nil && part != nil:
 		sentences = append(sentences, say.Textf("It copies its log to %s, and a part of it to %s.",
-			wordlist.Servers(whole), wordlist.Servers(part)))
+			d.labels.NameList(whole), d.labels.NameList(part)))
 	case whole != nil:
 		sentences = append(sentences, say.Textf("It copies its log to %s.",
-			wordlist.Servers(whole)))
+			d.labels.NameList(whole)))
 	case part != nil:
 		sentences = append(sentences, say.Textf("It copies a part of its log to %s.",
-			wordlist.Servers(part)))
+			d.labels.NameList(part)))
 	}
 	if d.cutOff != nil {
 		sentences = append(sentences, say.Textf("A partition separates it from %s.",
-			wordlist.Servers(facts.Select(d.servers, d.isCutOff))))
+			d.labels.NameList(facts.Select(d.servers, d.isCutOff))))
 	}
 	if crashed != nil {
-		sentences = append(sentences, describeCrashes(crashed))
+		sentences = append(sentences, d.describeCrashes(crashed))
 	}
 	d.caption(start, spotlight, sentences...)
 }
 
-func describeCrashes(ids []raft.NodeID) string {
+func (d *director) describeCrashes(ids []raft.NodeID) string {
 	if len(ids) == 1 {
-		return say.Textf("%v crashes and stays down.", ids[0])
+		return say.Textf("%v crashes and stays down.", d.labels.Name(ids[0]))
 	}
-	return say.Textf("%s crash and stay down.", wordlist.Servers(ids))
+	return say.Textf("%s crash and stay down.", d.labels.NameList(ids))
 }
 
-func describeRestarts(ids []raft.NodeID) string {
+func (d *director) describeRestarts(ids []raft.NodeID) string {
 	if len(ids) == 1 {
-		return say.Textf("%v comes back.", ids[0])
+		return say.Textf("%v comes back.", d.labels.Name(ids[0]))
 	}
-	return say.Textf("%s come back.", wordlist.Servers(ids))
+	return say.Textf("%s come back.", d.labels.NameList(ids))
 }

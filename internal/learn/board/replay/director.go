@@ -8,6 +8,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/learn/board"
+	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/check"
@@ -45,6 +46,7 @@ type director struct {
 	assessor assessment.Assessor
 	events   []trace.Event
 	servers  []raft.NodeID
+	labels   *labels.Labels // for the captions
 	err      error
 
 	cutOff []raft.NodeID // the servers that are to be separated from the leader
@@ -60,7 +62,7 @@ func newDirector(p *board.Position) (*director, error) {
 	}
 	cluster.KeepActions()
 	d := &director{cluster: cluster, checked: check.Watch(cluster), servers: p.Servers(),
-		events: make([]trace.Event, 0, 64)}
+		labels: &p.Labels, events: make([]trace.Event, 0, 64)}
 	d.run(0)
 	d.do(trace.Command{Kind: trace.CommandSet, Setting: trace.SettingElections,
 		Settings: trace.Settings{ManualElections: true}})

@@ -38,7 +38,7 @@ type userError string
 func (e userError) Error() string { return string(e) }
 
 // History returns a run that ends in a position, with the chosen logs in place of unknown ones. Its
-// captions use the names and numbers of the stage, not the position's labels.
+// captions use the position's labels.
 func History(p *board.Position, a *board.Analysis) (*Run, error) {
 	d, run, err := reach(p, a)
 	if err != nil {
@@ -64,7 +64,7 @@ func Erasure(p *board.Position, a *board.Analysis, index raft.Index, term raft.T
 	d.run(tick)
 	if a.Unsafe[k].Restarts {
 		back := slices.DeleteFunc(slices.Clone(p.Down), p.IsGone)
-		d.caption(d.cluster.Now(), "", describeRestarts(back))
+		d.caption(d.cluster.Now(), "", d.describeRestarts(back))
 		for _, id := range back {
 			d.command(trace.CommandRestart, id)
 		}
@@ -81,9 +81,10 @@ func Erasure(p *board.Position, a *board.Analysis, index raft.Index, term raft.T
 		}
 	}
 	d.verify(logs)
-	text := say.Textf("No server has entry %d of term %d any more.", index, term)
+	span, ownTerm := p.Span(index, index), p.OwnTerm(term)
+	text := say.Textf("No server has entry %s of term %d any more.", span, ownTerm)
 	if len(p.Gone) > 0 {
-		text = say.Textf("No remaining server has entry %d of term %d.", index, term)
+		text = say.Textf("No remaining server has entry %s of term %d.", span, ownTerm)
 	}
 	d.caption(d.cluster.Now(), "", text)
 	return d.finish(run)
@@ -120,7 +121,7 @@ func reach(p *board.Position, a *board.Analysis) (*director, *Run, error) {
 		len(p.Down) == 0
 	d.reachTerm(p)
 	if id := d.leader(); id != 0 && id != p.Leader && !p.IsDown(id) && !faultless {
-		d.restart(id, say.Textf("%v crashes and restarts, so it no longer leads.", id))
+		d.depose(id)
 	}
 	d.crash(p)
 	text := []string{"These are your logs."}
@@ -153,7 +154,8 @@ func (d *director) reachTerm(p *board.Position) {
 	id := facts.Select(slices.Concat(p.Down, d.servers),
 		func(id raft.NodeID) bool { return id != d.leader() })[0]
 	d.campaign(id, p.Term())
-	text := say.Textf("%v campaigns in term %d, but crashes before it is elected.", id, p.Term())
+	text := say.Textf("%v campaigns in term %d, but crashes before it is elected.",
+		p.Name(id), p.OwnTerm(p.Term()))
 	if !p.IsDown(id) {
 		text += " " + say.Textf("It restarts as a follower.")
 	}
@@ -172,7 +174,7 @@ func (d *director) crash(p *board.Position) {
 	if ids == nil {
 		return
 	}
-	d.caption(d.cluster.Now(), "", describeCrashes(ids))
+	d.caption(d.cluster.Now(), "", d.describeCrashes(ids))
 	for _, id := range ids {
 		d.command(trace.CommandKill, id)
 	}

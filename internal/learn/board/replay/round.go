@@ -54,12 +54,12 @@ func (d *director) play(r board.Round, doomed []raft.NodeID) {
 // campaign lets a server start elections until it is a candidate in the given term.
 func (d *director) campaign(id raft.NodeID, term raft.Term) {
 	if d.leader() == id {
-		d.restart(id, say.Textf("%v crashes and restarts, so it no longer leads.", id))
+		d.depose(id)
 	}
 	d.heal()
 	for next := d.state.Node(id).Term + 1; next < term; next++ {
 		d.caption(d.cluster.Now(), id.String(), say.Textf("%v campaigns in term %d, but times "+
-			"out before it is elected.", id, next))
+			"out before it is elected.", d.labels.Name(id), d.labels.OwnTerm(next)))
 		d.command(trace.CommandCampaign, id)
 		if len(d.servers) > 1 {
 			d.run(candidateTimeout)
@@ -70,8 +70,10 @@ func (d *director) campaign(id raft.NodeID, term raft.Term) {
 	d.command(trace.CommandCampaign, id)
 }
 
-func (d *director) restart(id raft.NodeID, caption string) {
-	d.caption(d.cluster.Now(), id.String(), caption)
+// depose ends a server's leadership by restarting it.
+func (d *director) depose(id raft.NodeID) {
+	d.caption(d.cluster.Now(), id.String(),
+		say.Textf("%v crashes and restarts, so it no longer leads.", d.labels.Name(id)))
 	d.command(trace.CommandKill, id)
 	d.run(downtime)
 	d.command(trace.CommandRestart, id)

@@ -1,0 +1,112 @@
+package replay
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/explain/mermaid"
+	"github.com/raftarium/raftarium/internal/explain/sequence"
+	"github.com/raftarium/raftarium/internal/learn/board"
+	"github.com/raftarium/raftarium/internal/learn/board/notation"
+	"github.com/raftarium/raftarium/internal/learn/playback"
+	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/scene"
+	stillview "github.com/raftarium/raftarium/viz/still"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// All typed indexes and terms have three digits, so a shorter number is a count or a mistake.
+const labelledLogs = `index 101 102 103 104
+leader: 501 504 506 506
+a: 501 504
+b: 501 502 502 down
+c: 501 504 506
+d: 501 502`
+
+var (
+	counts = regexp.MustCompile(`\d+ of \d+|\d+ (counted|saved|entr|are|routine|message|lost|of them|links|ms|us|vote|heartbeat|repl|repeated)|` +
+		`needs \d|\d\.\d+ s|x ?= ?\d+|\+\d`)
+	unlabelled = regexp.MustCompile(`\b[St]?\d\d?\b`)
+	svgText    = regexp.MustCompile(`>([^<>]+)</t`)
+)
+
+func TestEveryTextOfARunHasTheTypedNamesAndNumbers(t *testing.T) {
+	r, invalid := notation.Read(labelledLogs)
+	if invalid != nil {
+		t.Fatal(invalid)
+	}
+	a := board.Analyse(r.Position)
+	run, err := Erasure(r.Position, a, a.Unsafe[0].Index, a.Unsafe[0].Term)
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen := map[string]bool{}
+	check := func(where, text string) {
+		if !seen[text] && unlabelled.MatchString(counts.ReplaceAllString(text, "")) {
+			t.Errorf("%s says %q", where, text)
+		}
+		seen[text] = true
+	}
+	for _, step := range run.Steps {
+		check("a caption", step.Text)
+	}
+
+	p, err := playback.Open(run.URI, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	terms, _ := scene.ParseAnnotation("terms")
+	for at := raft.Time(0); at < run.End; at += 3 * raft.Millisecond {
+		if err := p.SeekTime(at); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := playback.UntilPaused(p); err != nil {
+			t.Fatal(err)
+		}
+		known := playback.StillView(p, stillview.View{})
+		for _, v := range []scene.View{{Annotation: terms}, {Layout: scene.LayoutRows}, {Layout: scene.LayoutRing}} {
+			v.Width, v.Height, v.Theme, v.Now = 1000, 600, theme.Light(), at
+			v.Bodies, v.Past, v.Assessment = known.Bodies, known.Past, known.Assessment
+			v.Hidden, v.Annotation.Labels = scene.ParseHidden("values,client,you"), &r.Labels
+			var picture scene.Picture
+			scene.Build(&picture, p.State(), v)
+			for _, shape := range picture.Shapes {
+				check("the stage", shape.Text)
+			}
+		}
+	}
+
+	events, err := playback.Events(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	header := p.Header()
+	recorder := sequence.NewRecorder(&header, &trace.State{}, 0)
+	recorder.OmitSetUpWrites(run.End)
+	for i := range events {
+		recorder.Observe(&events[i])
+	}
+	for _, summary := range []bool{true, false} {
+		d := recorder.Diagram(sequence.Options{Summary: summary})
+		svg := sequencesvg.Draw(d, sequencesvg.View{Width: 4000, Labels: r.Labels, Now: p.State()})
+		for _, match := range svgText.FindAllStringSubmatch(svg.Head+svg.Body, -1) {
+			check("the sequence diagram", match[1])
+		}
+		text, err := mermaid.WriteWithLabels(d, r.Labels)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(strings.ReplaceAll(text, "<br />", " ")) {
+			_, label, _ := strings.Cut(line, ": ")
+			check("Mermaid", regexp.MustCompile(`#\d+;`).ReplaceAllString(label, " "))
+		}
+	}
+	for _, want := range []string{"leader", "104", "506", "term 506"} {
+		if !seen[want] {
+			t.Errorf("nothing says %q", want)
+		}
+	}
+}

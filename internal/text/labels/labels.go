@@ -1,0 +1,143 @@
+// Package labels maps the servers, indexes and terms of the analysis board to those that the
+// visitor has typed. The analysis and the simulator always number them from 1, so runs and links do
+// not depend on the labels.
+package labels
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/text/servernames"
+	"github.com/raftarium/raftarium/internal/text/verbatim"
+	"github.com/raftarium/raftarium/internal/text/wordlist"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// Labels holds the visitor's names and numbers. The zero value changes nothing.
+type Labels struct {
+	Names []string // for each server
+	// Indexes[i] is the last index that entry i stands for. Indexes[0] is the last index of the
+	// entries that all servers share and that the position leaves out.
+	Indexes []int
+	Terms   []int // Terms[t] is the visitor's number for term t
+}
+
+// Name returns the visitor's name for a server, for use in a sentence.
+func (l *Labels) Name(id raft.NodeID) string {
+	if id == 0 || int(id) > len(l.Names) {
+		return id.String()
+	}
+	return verbatim.Mark(l.Names[id-1])
+}
+
+// NameList joins the names of servers.
+func (l *Labels) NameList(ids []raft.NodeID) string {
+	names := make([]string, len(ids))
+	for i, id := range ids {
+		names[i] = l.Name(id)
+	}
+	return wordlist.Join(names)
+}
+
+// LastIndex returns the last of the visitor's indexes that an entry stands for.
+func (l *Labels) LastIndex(entry int) int { return lookUp(l.Indexes, entry) }
+
+// FirstIndex returns the first of the visitor's indexes that an entry stands for.
+func (l *Labels) FirstIndex(entry int) int { return l.LastIndex(entry-1) + 1 }
+
+// Span returns the visitor's indexes for a range of entries, such as "10" or "10–14".
+func (l *Labels) Span(from, to raft.Index) string {
+	first, last := l.FirstIndex(int(from)), l.LastIndex(int(to))
+	if first >= last {
+		return strconv.Itoa(last)
+	}
+	return strconv.Itoa(first) + "–" + strconv.Itoa(last)
+}
+
+// OwnTerm returns the visitor's number for a term.
+func (l *Labels) OwnTerm(term raft.Term) int { return lookUp(l.Terms, int(term)) }
+
+// IsShifted reports whether the logs start after entries that the position leaves out.
+func (l *Labels) IsShifted() bool { return l.LastIndex(0) > 0 }
+
+// Relabel replaces the names, terms and indexes in a finished English text, so that the code that
+// words it needs no labels. It must be applied only once. It does not change marked data.
+func (l *Labels) Relabel(text string) string {
+	if l.Indexes != nil || l.Terms != nil {
+		text = l.renumber(text)
+	}
+	return l.ServerNames().Relabel(text)
+}
+
+// ServerNames returns the visitor's names, marked as data.
+func (l *Labels) ServerNames() (names servernames.Names) {
+	for i, name := range l.Names {
+		names = append(names, trace.Member{ID: raft.NodeID(i + 1), Name: verbatim.Mark(name)})
+	}
+	return names
+}
+
+// The words that precede a number on the stage, in statements and in sequence diagrams, separated
+// by bars. For a merged entry, they also say which of its indexes is meant.
+const (
+	beforeTerm       = "term |Term |term, |term stays |term to "
+	beforeFirstIndex = "nextIndex |] = |From entry "
+	beforeLastIndex  = "Index |] |leaderCommit |hint |up to |up to entry |after entry |" +
+		"last entry |ends at |ends at entry |≤"
+	beforeRange = "entry |Entry |entries |#|AppendEntries |appends |saves |commits |deletes |" +
+		"replaces "
+)
+
+func (l *Labels) renumber(text string) (result string) {
+	leadIn, copied := "", 0
+	for i := 0; i < len(text); i++ {
+		n, end := numberAt(text, i)
+		if end == i {
+			i += max(verbatim.PrefixLen(text[i:])-1, 0)
+			continue
+		}
+		before, label := text[copied:i], text[i:end]
+		if before != " → " && before != ", not " { // as in "term 2 → 3"
+			leadIn = before
+		}
+		switch last := n; {
+		case endsWithAny(leadIn, beforeTerm):
+			label = strconv.Itoa(l.OwnTerm(raft.Term(n)))
+		case endsWithAny(leadIn, beforeFirstIndex):
+			label = strconv.Itoa(l.FirstIndex(n))
+		case endsWithAny(leadIn, beforeLastIndex):
+			label = strconv.Itoa(l.LastIndex(n))
+		case endsWithAny(leadIn, beforeRange):
+			if strings.HasPrefix(text[end:], "–") {
+				last, end = numberAt(text, end+len("–"))
+			}
+			label = l.Span(raft.Index(n), raft.Index(last))
+		}
+		result, copied, i = result+before+label, end, end-1
+	}
+	return result + text[copied:]
+}
+
+// numberAt returns the number that starts at text[i], and the offset after its digits.
+func numberAt(text string, i int) (n, end int) {
+	for end = i; end < len(text) && '0' <= text[end] && text[end] <= '9'; end++ {
+		n = 10*n + int(text[end]-'0')
+	}
+	return n, end
+}
+
+func endsWithAny(text, suffixes string) bool {
+	return slices.ContainsFunc(strings.Split(suffixes, "|"),
+		func(suffix string) bool { return strings.HasSuffix(text, suffix) })
+}
+
+// lookUp returns an element of a table, which counts on by one after its end.
+func lookUp(table []int, i int) int {
+	if len(table) == 0 {
+		return i
+	}
+	last := max(min(i, len(table)-1), 0)
+	return table[last] + i - last
+}

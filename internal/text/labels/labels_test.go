@@ -1,0 +1,32 @@
+package labels
+
+import (
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/text/verbatim"
+)
+
+func TestRelabelReplacesNamesIndexesAndTerms(t *testing.T) {
+	verbatim.SetEnabled(true)
+	defer verbatim.SetEnabled(false)
+	own := Labels{Names: []string{"S2", "term 1"}, Indexes: []int{9, 10, 14}, Terms: []int{49, 50, 70}}
+	for text, want := range map[string]string{
+		"S1 and S2 follow S3 in term 2.":      "S2 and term 1 follow S3 in term 70.",
+		"Is your entry 1 from term 1?":        "Is your entry 10 from term 50?",
+		"Save entry 2":                        "Save entry 11–14",
+		"Save entries 2–3":                    "Save entries 11–15",
+		"committed up to entry 2":             "committed up to entry 14",
+		"prevLogIndex 2, prevLogTerm 0":       "prevLogIndex 14, prevLogTerm 49",
+		"matchIndex[S1] 1 → 2":                "matchIndex[S2] 10 → 14",
+		"Its log ends in term 1, not 2":       "Its log ends in term 50, not 70",
+		"entry 1 is saved on 2 of 3":          "entry 10 is saved on 2 of 3",
+		verbatim.Mark("entry 1") + " entry 1": "entry 1 entry 10",
+	} {
+		if got := verbatim.Strip(own.Relabel(text)); got != want {
+			t.Errorf("%q became %q, want %q", text, got, want)
+		}
+		if got := new(Labels).Relabel(text); got != text {
+			t.Errorf("without labels, %q became %q", text, got)
+		}
+	}
+}
