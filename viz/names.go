@@ -30,7 +30,9 @@ func (g *Game) buildPicture(p *scene.Picture, s *trace.State, v scene.View) {
 		h := g.player.Header()
 		v.Progress = facts.ProgressReportsOf(&h)
 	}
-	v.Annotation.Labels = g.view.Annotation.Labels // films and previews have no other annotation
+	if own := g.view.Annotation.Labels; own != nil { // also for films, which have no annotation
+		v.Labels = own
+	}
 	scene.Build(p, s, v)
 	if names := g.names(); names != nil {
 		for i := range p.Shapes {

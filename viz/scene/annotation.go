@@ -14,7 +14,7 @@ import (
 // Annotation presents the logs as lists of terms, together with what an analysis has found out
 // about them. The zero Annotation changes nothing.
 type Annotation struct {
-	// Labels replaces the names of servers, the indexes and the terms in all texts. It may be nil.
+	// Labels is meant for View.Labels. It is nil if the annotation has none.
 	Labels *labels.Labels
 
 	terms bool // entries show their term instead of their command

@@ -35,7 +35,7 @@ func (a *annotationNeeds) any() bool { return a.terms || a.analyzes }
 
 func (p *Picture) needsOf(a *Annotation, s *trace.State) annotationNeeds {
 	needs := annotationNeeds{terms: a.terms, analyzes: a.analyzes(), brackets: a.hasSafe}
-	for i := 0; a.Labels != nil && i < len(s.Nodes); i++ {
+	for i := 0; p.view.Labels != nil && i < len(s.Nodes); i++ {
 		name, term := p.say.Relabel(p.say.Name(s.Nodes[i].ID)), p.say.Term(s.Nodes[i].Term)
 		if width := p.textWidth(name, theme.TextSmall, true); width > roundName {
 			needs.nameExcess = max(needs.nameExcess, width-roundName/2)
@@ -62,7 +62,7 @@ func (p *Picture) needsOf(a *Annotation, s *trace.State) annotationNeeds {
 		needs.noteWidth = max(needs.noteWidth, p.textWidth(heading, noteHeading, true),
 			p.textWidth(n.detail, theme.TextSmall, false))
 	}
-	for i := raft.Index(1); a.Labels != nil && i <= needs.columns; i++ {
+	for i := raft.Index(1); p.view.Labels != nil && i <= needs.columns; i++ {
 		needs.labelColumn = max(needs.labelColumn,
 			p.textWidth(p.say.Span(i, i), theme.TextSmall, false)+6)
 	}

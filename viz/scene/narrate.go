@@ -27,7 +27,7 @@ func (p *Picture) observe(s *trace.State, v *View) {
 		v.Assessment = p.assessor.Assess(assessment.Input{State: s, Now: v.Now,
 			Receipts: v.Receipts, Sampled: v.Sampled})
 	}
-	p.say.SetLabels(v.Annotation.Labels)
+	p.say.SetLabels(v.Labels)
 	p.say.Observe(narration.Moment{State: s, Now: v.Now, Bodies: v.Bodies, Past: v.Past,
 		Receipts: v.Receipts, Assessment: v.Assessment, Spotlight: v.Spotlight, Hidden: v.Hidden,
 		TermsOnly: v.Annotation.terms || v.Annotation.analyzes()}, keep)

@@ -103,7 +103,7 @@ func (b *pen) outlineRect(r rect, corner, width float32, c theme.Color) {
 	}
 }
 
-// text writes a string in a font size, with the names and numbers of Annotation.Labels.
+// text writes a string in a font size, with the names and numbers of View.Labels.
 //
 //go:noinline
 func (b *pen) text(x, y, size float32, align Align, c theme.Color, s string) {

@@ -195,7 +195,7 @@ func (p *Picture) badgeStretch(style serverStyle) float32 {
 // returns the server's number or, for a labelled name, its start and its end.
 func (b *pen) fitName(id raft.NodeID, width, maxSize float32) (string, float32) {
 	w := b.say
-	if own := b.v.Annotation.Labels; own == nil || own.Names == nil {
+	if b.v.Labels == nil {
 		return b.fit(width, maxSize, true, w.Name(id), w.Number(narration.Plain, uint64(id)))
 	}
 	text, size := b.fit(width, maxSize, true, w.Name(id))

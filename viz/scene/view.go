@@ -6,6 +6,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -35,6 +36,8 @@ type View struct {
 	Spotlight     Spotlight
 	Compared      Comparison
 	Annotation    Annotation
+	// Labels replaces the names of servers, the indexes and the terms in all texts. It may be nil.
+	Labels narration.Labels
 	// Bodies has the contents of the entries. If it is nil, cells show their index and servers show
 	// no values.
 	Bodies *trace.Bodies

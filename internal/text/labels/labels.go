@@ -59,6 +59,11 @@ func (l *Labels) Span(from, to raft.Index) string {
 // OwnTerm returns the visitor's number for a term.
 func (l *Labels) OwnTerm(term raft.Term) int { return lookUp(l.Terms, int(term)) }
 
+// MergesEntries reports whether some entry stands for several.
+func (l *Labels) MergesEntries() bool {
+	return l.LastIndex(len(l.Indexes))-l.LastIndex(0) > len(l.Indexes)
+}
+
 // IsShifted reports whether the logs start after entries that the position leaves out.
 func (l *Labels) IsShifted() bool { return l.LastIndex(0) > 0 }
 

@@ -10,6 +10,9 @@ func TestRelabelReplacesNamesIndexesAndTerms(t *testing.T) {
 	verbatim.SetEnabled(true)
 	defer verbatim.SetEnabled(false)
 	own := Labels{Names: []string{"S2", "term 1"}, Indexes: []int{9, 10, 14}, Terms: []int{49, 50, 70}}
+	if !own.MergesEntries() || (&Labels{Indexes: []int{9, 10, 11}}).MergesEntries() {
+		t.Error("only a range of indexes is a merged entry")
+	}
 	for text, want := range map[string]string{
 		"S1 and S2 follow S3 in term 2.":      "S2 and term 1 follow S3 in term 70.",
 		"Is your entry 1 from term 1?":        "Is your entry 10 from term 50?",

@@ -130,8 +130,7 @@ func (t *Narrator) LagText(n *trace.NodeState, lag *status.Statement) (long, bri
 	if t.Annotated && (!t.server(n).Runs() || t.Assessment.Affected(t.server(n))) {
 		minLag = 1
 	}
-	// On the analysis board, one entry may stand for many.
-	notable := lag.Number >= minLag && (t.own == nil || t.own.Indexes == nil)
+	notable := lag.Number >= minLag && (t.own == nil || !t.own.MergesEntries())
 	// A server that is permanently down will never catch up.
 	if !notable || t.hides(HideLabels|HideLogs) || t.server(n).Liveness == assessment.Gone {
 		return "", ""

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -15,18 +14,25 @@ type Words struct {
 	pairs            map[pairKey]string
 	marked, unmarked map[string]string
 
-	own        *labels.Labels // nil unless the analysis board has other names or numbers
+	own        Labels // nil unless the analysis board has other names or numbers
 	relabelled map[string]string
 }
 
+// Labels is implemented by package labels. It is an interface, so that the WebAssembly programs
+// without the analysis board do not link that code.
+type Labels interface {
+	Relabel(text string) string
+	MergesEntries() bool
+}
+
 // SetLabels sets the names and numbers that Relabel, Span and Term use. They may be nil.
-func (w *Words) SetLabels(own *labels.Labels) {
+func (w *Words) SetLabels(own Labels) {
 	if own != w.own {
 		w.own, w.relabelled = own, nil
 	}
 }
 
-// Relabel returns a finished text as it is drawn; see [labels.Labels.Relabel].
+// Relabel returns a finished text with the names and numbers that are drawn.
 func (w *Words) Relabel(text string) string {
 	if w.own == nil {
 		return text

@@ -27,7 +27,7 @@ c: 501 504 506
 d: 501 502`
 
 var (
-	counts = regexp.MustCompile(`\d+ of \d+|\d+ (counted|saved|entr|are|routine|message|lost|of them|links|ms|us|vote|heartbeat|repl|repeated)|` +
+	counts = regexp.MustCompile(`\d+ of \d+|\d+ (counted|saved|entr|are|routine|message|lost|of them|links|ms|us|vote|heartbeat|repl|repeated|behind)|` +
 		`needs \d|\d\.\d+ s|x ?= ?\d+|\+\d`)
 	unlabelled = regexp.MustCompile(`\b[St]?\d\d?\b`)
 	svgText    = regexp.MustCompile(`>([^<>]+)</t`)
@@ -70,7 +70,7 @@ func TestEveryTextOfARunHasTheTypedNamesAndNumbers(t *testing.T) {
 		for _, v := range []scene.View{{Annotation: terms}, {Layout: scene.LayoutRows}, {Layout: scene.LayoutRing}} {
 			v.Width, v.Height, v.Theme, v.Now = 1000, 600, theme.Light(), at
 			v.Bodies, v.Past, v.Assessment = known.Bodies, known.Past, known.Assessment
-			v.Hidden, v.Annotation.Labels = scene.ParseHidden("values,client,you"), &r.Labels
+			v.Hidden, v.Labels = scene.ParseHidden("values,client,you"), &r.Labels
 			var picture scene.Picture
 			scene.Build(&picture, p.State(), v)
 			for _, shape := range picture.Shapes {
