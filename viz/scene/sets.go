@@ -44,7 +44,8 @@ func (p *Picture) members(set []raft.NodeID) []int {
 		}
 	}
 	if l := &p.lay; l.style == lanes {
-		slices.SortFunc(p.scratch, func(i, j int) int { return l.row[i] - l.row[j] })
+		// SortFunc would add another sorting algorithm to each WebAssembly program.
+		slices.SortStableFunc(p.scratch, func(i, j int) int { return l.row[i] - l.row[j] })
 	}
 	return p.scratch
 }
