@@ -95,7 +95,8 @@ class TransportBar extends Panel {
 	}
 
 	/** @param {View} view */
-	render({ time, source, nodes }) {
+	render(view) {
+		const { time, source } = view;
 		this.#time = time;
 		const toggle = this.find("[data-act=toggle]"), label = time.playing ? "Pause" : "Play";
 		setIcon(toggle, time.playing ? "pause" : "play");
