@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 )
 
 const figure7Letters = `leader: 1 1 1 4 4 5 5 6 6 6
@@ -73,7 +75,8 @@ func TestTheBoardUsesTheTypedNumbersUntilItsRunContinues(t *testing.T) {
 }
 
 func TestAQuestionSaysHowItsTextWasReadAndFollowsTheLastReason(t *testing.T) {
-	b := open(t, served(t).url+pastedQuery("1 1 3 2")+"&present&blank", 1280, 720)
+	site := served(t).url
+	b := open(t, site+pastedQuery("1 1 3 2")+"&present&blank", 1280, 720)
 	b.waitForText("present-bar", "The numbers are read as lengths of logs")
 	b.press("PageDown")
 	b.waitForText("present-bar", "Which servers")
@@ -86,7 +89,7 @@ func TestAQuestionSaysHowItsTextWasReadAndFollowsTheLastReason(t *testing.T) {
 	}
 
 	// The note on the assumed term would say that a history exists.
-	b = open(t, served(t).url+pastedQuery("1 2 2/1 3/1 2 2")+"&present&blank", 1280, 720)
+	b.run(chromedp.Navigate(site + pastedQuery("1 2 2/1 3/1 2 2") + "&present&blank"))
 	b.waitForText("present-bar", "all servers are in term 4")
 	if text := eval[string](b, `document.body.innerText`); strings.Contains(text, "history") {
 		t.Errorf("the question reveals its answer:\n%s", text)
