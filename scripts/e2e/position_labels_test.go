@@ -21,7 +21,7 @@ f: 1 1 1 2 2 2 3 3 3 3 3`
 const shiftedLogs = "index 10 11 12\nMünchen: 31 31\n节点: 31 31 32\nCairo: 31 31 33"
 
 // simulatorLabel matches the simulator's names, and its numbers for shiftedLogs.
-var simulatorLabel = regexp.MustCompile(`\bS\d|(?i:entry|entries|term) \d\b`)
+var simulatorLabel = regexp.MustCompile(`\bS\d|(?i:entry|entries|term) [0-8]\b`)
 
 func pastedQuery(text string) string { return "/?pasted=1&logs=" + url.QueryEscape(text) }
 
@@ -29,8 +29,9 @@ func pastedQuery(text string) string { return "/?pasted=1&logs=" + url.QueryEsca
 func (b *browser) pictureHas(labels ...string) (texts []string) {
 	b.t.Helper()
 	b.eventually("the picture has "+strings.Join(labels, ", "), func() bool {
-		texts = eval[[]string](b, exportedPicture+`.then(svg => [...svg.querySelectorAll("text")].map(t => t.textContent))`)
-		return !slices.ContainsFunc(labels, func(label string) bool { return !slices.Contains(texts, label) })
+		texts = eval[[]string](b, exportedPicture+`.then(svg => [...svg.querySelectorAll("text")].map(t => t.textContent),
+			() => [])`) // there is no picture while a run opens
+		return len(texts) > 0 && !slices.ContainsFunc(labels, func(label string) bool { return !slices.Contains(texts, label) })
 	})
 	return texts
 }
