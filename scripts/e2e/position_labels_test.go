@@ -21,7 +21,7 @@ f: 1 1 1 2 2 2 3 3 3 3 3`
 const shiftedLogs = "index 10 11 12\nMünchen: 31 31\n节点: 31 31 32\nCairo: 31 31 33"
 
 // simulatorLabel matches the simulator's names, and its numbers for shiftedLogs.
-var simulatorLabel = regexp.MustCompile(`\bS\d|(?i:entry|entries|term) [0-8]\b`)
+var simulatorLabel = regexp.MustCompile(`\bS\d|(?i:entry|entries|term) [1-4]\b`)
 
 func pastedQuery(text string) string { return "/?pasted=1&logs=" + url.QueryEscape(text) }
 
