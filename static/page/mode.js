@@ -17,6 +17,7 @@
  * @property {string[]} headings
  * @property {string} text
  * @property {string[]} legend
+ * @property {string} [question] the next question, which follows the other texts
  * @property {number} [step] the index of the caption, if it is one of several
  * @property {number} [steps] their number
  * @property {string} [next] what the next key press does; empty at the end

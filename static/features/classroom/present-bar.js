@@ -63,7 +63,7 @@ class PresentBar extends Panel {
 		else this.#showRun(view, tour);
 	}
 
-	/** @param {import("../position/slides.js").Slide} slide */
+	/** @param {import("../../page/mode.js").Slide} slide */
 	#showSlide({ headings, text, legend, question = "", step = 0, steps, next }) {
 		this.#showLines(".caption", headings);
 		this.#showLines(".legend", legend);

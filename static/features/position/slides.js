@@ -3,7 +3,7 @@
 import { stepAt } from "../../panels/help/tour-progress.js";
 import { answersOf, legendLines, mostCopiedUnsafe, nameOf, premises, QUESTIONS, readingText, supporters, unsafeText } from "./answers.js";
 
-/** @typedef {import("../../page/mode.js").Slide & {question?: string}} Slide the next question follows its other texts */
+/** @typedef {import("../../page/mode.js").Slide} Slide */
 /** @typedef {import("./planner.js").Analysis} Analysis */
 
 /**
