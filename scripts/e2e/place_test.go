@@ -20,7 +20,7 @@ const placeProbe = `import(new URL("page/page.js", document.baseURI)).then(({ bo
 		mode: modes.current.name + " in " + modes.outermost.name,
 		frame: document.documentElement.dataset.bare ?? "",
 		source: source.kind,
-		moment: [time.at, time.events, time.hash, time.playing].join(),
+		moment: [time.at, time.events, time.hash, time.playing, time.auto || time.speed].join(),
 		down: nodes.filter(n => !n.alive).map(n => n.id).join(),
 		branches: branches.map(b => b.on).join(),
 		sequence: String(sequence),
@@ -62,6 +62,7 @@ var placeCases = []placeCase{
 		v.killAndHold(2)
 		v.standAt(400_000)
 		v.killAndHold(3)
+		v.press("+")
 	}},
 	{name: "a step within one microsecond", query: "?nodes=3&seed=5&layout=sequence", arrive: func(v visitor) {
 		v.standAt(1_000_000)
@@ -91,6 +92,13 @@ var placeCases = []placeCase{
 		v.move("kill", 2, 4)
 		v.act(`{type: "hold"}`)
 	}},
+	{name: "a presented dare", query: "?dare", keepsPanels: true, arrive: func(v visitor) {
+		v.phase("play")
+		v.press("f")
+		v.waitFor("the card is beside a large stage", `document.querySelector("present-bar")?.checkVisibility()
+			&& document.querySelector("#stage").clientWidth > 900`)
+		v.act(`{type: "hold"}`)
+	}},
 	{name: "the board's answers", query: "?logs=" + figure8Logs, arrive: func(v visitor) {
 		v.showsLogs("answers", figure8Logs)
 		v.use("position-card [data-node='5']")
@@ -115,7 +123,11 @@ var placeCases = []placeCase{
 	{name: "a level", query: "?build=2", keepsPanels: true, noSource: true, arrive: func(v visitor) {
 		v.waitFor("the task is shown", shown, "level-task")
 	}},
-	{name: "the editor of scripts", query: "?script=figure8", arrive: func(v visitor) { v.scriptSays("✓") }},
+	{name: "the editor of scripts", query: "?script=figure8", arrive: func(v visitor) {
+		v.scriptSays("✓")
+		v.waitFor("the stage shows the end", `document.querySelector("#stage[data-drawn]") && !document.querySelector("#freeze-frame")`)
+		v.use("embed-bar .back")
+	}},
 	{name: "an embedded run", query: "?scenario=figure8&embed", keepsPanels: true, arrive: func(v visitor) { v.standAt(250_000) }},
 }
 
@@ -236,6 +248,7 @@ func TestAPlaceThatCannotBeRestoredSaysSo(t *testing.T) {
 	v.run(chromedp.Reload())
 	v.atStep("previous-entry", "paused")
 	v.toasts(notRestored)
+	step := v.state()
 
 	// A recording leaves the course, and is lost in a reload.
 	v.drop(`import("./page/page.js").then(({ stage }) => new File(stage.record(""), "mine.raftrace"))`)
@@ -245,6 +258,10 @@ func TestAPlaceThatCannotBeRestoredSaysSo(t *testing.T) {
 	v.atStep("previous-entry", "paused")
 	v.navigateBy("history.forward()")
 	v.until("the recording is shown again", func(s state) bool { return s.Source == "recording" })
+	v.mouseOn("[data-mode=sim]")
+	v.until("Explore continues the course's run", func(s state) bool { return s.Source == "simulation" && s.Time == step.Time })
+	v.navigateBy("history.back()")
+	v.until("the recording is back", func(s state) bool { return s.Source == "recording" })
 	v.inMode("explore", "transport-bar")
 	v.run(chromedp.Reload())
 	v.toasts("The recording is no longer open.")
@@ -305,4 +322,30 @@ func TestAChangeOfSourceClosesEveryTool(t *testing.T) {
 		}
 	}
 	v.quiet()
+}
+
+func TestAFrameAddsNoHistoryEntries(t *testing.T) {
+	a := served(t)
+	b := open(t, a.url+"/?lessons", 1400, 900)
+	eval[any](b, `document.body.innerHTML = '<iframe src="/?explore" width="1300" height="800"></iframe>'`)
+	entries := b.entries()
+	for _, step := range [][2]string{
+		{`raftarium.state().source === "simulation"`, "[data-mode=live]"},
+		{`raftarium.state().source === "live"`, "[data-mode=sim]"},
+		{`raftarium.state().source === "simulation"`, "[data-part=learn]"},
+		{`document.querySelector("course-card[data-phase=paused]")`, "course-card .explore"},
+		{`location.search.includes("return=") && document.querySelector(".course-return")`, "[data-part=build]"},
+		{`document.querySelector("level-task")`, ""},
+	} {
+		b.waitForLoaded(step[0], `Boolean((({ raftarium, document, location }) => "ready" in document.documentElement.dataset
+			&& `+step[0]+`)(frames[0]))`)
+		b.step()
+		if step[1] != "" {
+			eval[any](b, `frames[0].document.querySelector(%q).click()`, step[1])
+		}
+	}
+	if got := b.entries(); got != entries {
+		t.Errorf("the frame has added %d entries", got-entries)
+	}
+	b.quiet()
 }

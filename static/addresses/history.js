@@ -29,6 +29,9 @@ export const revisited = arrival?.type !== "navigate" && Boolean(history.state?.
 
 let entry = entryWith(revisited ? history.state.entry : newId());
 
+/** The key of a copy of the last simulation's record. A frame has its own. */
+const SIMULATION = FRAMED ? `simulation.${entry.id}` : "simulation";
+
 /**
  * While a place is being opened, the page shows neither that place nor the previous one, so nothing is saved.
  * @type {{controller: AbortController, addsEntry: boolean} | null}
@@ -57,14 +60,11 @@ function write(key, place) {
 	} catch { /* Storage is blocked or full. */ }
 }
 
-/** @param {string} frame */
-const simulationKey = frame => `simulation.${FRAMED ? entry.id : frame}`;
-
 function save() {
 	const place = transition ? null : capture();
 	if (!place) return;
 	write(entry.id, place);
-	if (place.uri.startsWith("sim:")) write(simulationKey(place.frame), place);
+	if (place.uri.startsWith("sim:")) write(SIMULATION, place);
 }
 
 /** savedPlace returns the place of the current entry, as it was when the visitor left it, or null. */
@@ -73,8 +73,8 @@ export function savedPlace() {
 	return record?.href === entry.href ? record.place : null;
 }
 
-/** lastSimulation returns the record of the last simulation that was left in a layout. @param {string} frame */
-export const lastSimulation = frame => read(simulationKey(frame));
+/** lastSimulation returns the record of the last simulation that the visitor has left, or null. */
+export const lastSimulation = () => read(SIMULATION);
 
 /** previousQuery returns the query that the previous entry had when the current one was added. */
 export const previousQuery = () => new URLSearchParams(history.state?.from);

@@ -92,7 +92,7 @@ export class Mode {
 	/**
 	 * open is called for the page's first mode once the canvas is running. It returns true if the
 	 * page must not open the source that its address names.
-	 * @returns {boolean | Promise<boolean>}
+	 * @type {(saved: import("./place.js").Place | null) => boolean | Promise<boolean>}
 	 */
 	open() { return false; }
 

@@ -21,6 +21,7 @@ import { addressedUri, addressTo, ask, board, modes, page, tell, tellLayout, toa
  * @property {number} [at] the playback position in microseconds
  * @property {number} [events] the number of events before that position, since several can have the same time
  * @property {boolean} [playing]
+ * @property {number} [speed] the playback speed, unless it is automatic
  * @property {boolean} [lost] the simulation's commands do not fit into a link
  * @property {boolean} [unsaved] the visitor has a run that the place cannot describe
  */
@@ -41,11 +42,13 @@ const TOO_LONG = "This run had too many actions to be restored, so it starts aga
 
 let started = false; // whether the stage can open a source
 
+const isPresenting = () => modes.enclosing?.name === "presentation";
+
 /** @returns {Place | null} what the page shows. It waits for nothing, so it works in pagehide. */
 export function currentPlace() {
 	if (!started) return null;
-	const { uri, mode } = page, { time: { at, events, playing }, nodes, branches } = board.view;
-	const place = { uri, frame: mode.frame, presenting: modes.enclosing?.name === "presentation", at, events, playing };
+	const { uri, mode } = page, { time: { at, events, playing, auto, speed }, nodes, branches } = board.view;
+	const place = { uri, frame: mode.frame, presenting: isPresenting(), at, events, playing, speed: auto ? undefined : speed };
 	if (isLabRun(uri)) return { ...place, frame: modes.first.frame, unsaved: !mode.calm && (isBuildRun(uri) || branches.length > 1) };
 	if (uri.startsWith("sim:") && !uri.includes("store=browser") && nodes.length > 0) {
 		const { link = uri } = reported(uri) ?? {};
@@ -76,8 +79,8 @@ export function openPlace(loading = false) {
 		readAddress();
 		await present(Boolean(place?.presenting) || query.has("present"));
 		if (started) tellLayout();
-		if (reopensFirstMode) await modes.first.reopen();
-		const byMode = reopensFirstMode || loading && await page.mode.open();
+		if (reopensFirstMode) await modes.first.reopen().catch(error => signal.aborted || toast.say(error.message));
+		const byMode = reopensFirstMode || loading && await page.mode.open(place);
 		if (!byMode && place && await restore(place, signal)) return true;
 		const opened = byMode || !signal.aborted && await openAddress(signal);
 		if (signal.aborted) return true;
@@ -90,9 +93,13 @@ export function openPlace(loading = false) {
 
 /** returnToSimulation opens the simulation that was left for a live cluster or a recording. */
 export function returnToSimulation() {
-	const { frame } = page.mode, last = lastSimulation(frame);
-	const { search, hash } = new URL(last?.href ?? `?${frame || "explore"}`, location.href);
-	addEntry(mannered(withoutManners(search), location.search) + hash, { uri: "", frame, ...last?.place, presenting: false });
+	const { frame } = page.mode, last = lastSimulation();
+	// Explore can continue the run of any layout, but the first screen only its own.
+	if (last && (frame === "" || frame === last.place.frame)) {
+		const { search, hash } = new URL(last.href);
+		const query = frame === last.place.frame ? withoutManners(search) : toQuery(last.place.uri);
+		addEntry(mannered(query, location.search) + hash, { ...last.place, frame, presenting: false });
+	} else addEntry(mannered(`?${frame || "explore"}`, location.search), { uri: "", frame });
 	return openPlace();
 }
 
@@ -105,7 +112,7 @@ const reload = () => new Promise(() => location.reload());
 /** @param {boolean} on */
 async function present(on) {
 	if (on) await (await fetched("classroom/presentation", false)).start();
-	else if (modes.enclosing?.name === "presentation") modes.enclose(null);
+	else if (isPresenting()) modes.enclose(null);
 }
 
 /** restore returns false if the place has no run, or that cannot be opened. @param {Place} place @param {AbortSignal} signal */
@@ -125,7 +132,7 @@ async function restore(place, signal) {
  * openRun opens the simulation or recording of a place, at its playback position.
  * @param {Place} place @param {AbortSignal} signal makes it throw
  */
-async function openRun({ uri, frame, link, branched, at, events = Infinity, playing, lost }, signal) {
+async function openRun({ uri, link, branched, at, events = Infinity, playing, speed, lost }, signal) {
 	if (!link && !page.recordings[uri]) return false;
 	const { behindFreezeFrame, untilView } = await fetched("course/freeze-frame", false);
 	/** @param {string} source @param {() => Promise<{accepted: boolean}>} request */
@@ -138,7 +145,7 @@ async function openRun({ uri, frame, link, branched, at, events = Infinity, play
 		return accepted;
 	};
 	// The stage retains the last simulation while it shows another kind of source.
-	const last = lastSimulation(frame)?.place, suspended = link && link === last?.link && at === last.at;
+	const last = lastSimulation()?.place, suspended = link && link === last?.link && at === last.at;
 	if (suspended && await tryToOpen(uri, () => tell({ type: "reopen", uri }))) return true;
 	return behindFreezeFrame(async () => {
 		const saved = branched && branched.saved;
@@ -150,6 +157,7 @@ async function openRun({ uri, frame, link, branched, at, events = Infinity, play
 			if (!(await tell({ type: "step", by: "event", back: true })).accepted) break;
 		}
 		signal.throwIfAborted();
+		if (speed) tell({ type: "speed", factor: speed });
 		if (playing) tell({ type: "play" });
 		if (lost) toast.say(TOO_LONG);
 		else if (branched && !whole) toast.say("The other branches could not be restored.");

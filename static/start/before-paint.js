@@ -9,6 +9,14 @@
 	// A link that was taken out of a text may have brought signs of that along.
 	url.search = url.search.replaceAll("&amp;", "&").replace(/(?:[).,;:!>'*]|%22|%3E)+$/i, "");
 	if (url.search !== location.search) history.replaceState(history.state, "", url);
+	// In a frame, a link replaces the page, so that it adds no entry to the parent's history.
+	if (parent !== window) {
+		globalThis.navigation?.addEventListener("navigate", e => {
+			if (e.navigationType !== "push" || e.destination.sameDocument || e.downloadRequest !== null) return;
+			e.preventDefault();
+			location.replace(e.destination.url);
+		});
+	}
 	const query = new URLSearchParams(location.search);
 	const kept = (name, storage = "localStorage") => {
 		try {

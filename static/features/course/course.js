@@ -117,7 +117,10 @@ export class Course extends Mode {
 	/** @param {string} uri */
 	owns(uri) { return uri.startsWith("sim:"); }
 
-	toPlace() { return { unsaved: this.phase === "detour" || Boolean(this.play?.moved) }; }
+	toPlace() {
+		const { play } = this;
+		return { unsaved: this.phase === "detour" || (play instanceof MajorityPick ? play.started : play?.moved) };
+	}
 
 	/** useStills switches to static pictures, for browsers without WebGL 2. */
 	useStills() {

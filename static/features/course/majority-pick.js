@@ -30,6 +30,9 @@ export class MajorityPick {
 		this.question = new GoalQuestion(this.goal);
 	}
 
+	/** started reports whether the visitor has chosen a server. */
+	get started() { return this.#first.length > 0; }
+
 	get prompt() {
 		return this.#first.length < this.#size
 			? `First majority: ${this.#first.length} of ${this.#size} servers chosen.`

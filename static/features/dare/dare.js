@@ -74,7 +74,6 @@ export class Dare extends Mode {
 		this.#actsAtStart = page.acts - this.moves;
 		this.#lostAt = lostAt;
 		if (this.place) this.#show(this.place);
-		ask({ type: "speed", factor: SPEED });
 	}
 
 	get shareParameters() { return this.phase === "won" ? `&dare=${this.moves}` : ""; }

@@ -42,9 +42,11 @@ export class Editing extends Watching {
 		return true;
 	}
 
-	async open() {
+	/** @param {import("../../page/place.js").Place | null} saved */
+	async open(saved) {
 		this.#stageReady = true;
 		await this.edit(this.#text);
+		if (saved?.at !== undefined) await this.pauseAt(saved.at);
 		return true;
 	}
 
