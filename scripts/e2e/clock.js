@@ -179,10 +179,12 @@
 		}
 	};
 
+	let latestNavigation; // a listener can start one navigation while it cancels another
 	navigation.addEventListener("navigate", e => {
 		if (e.destination.sameDocument || e.downloadRequest !== null) return;
 		pending.add(navigation);
-		e.signal.addEventListener("abort", () => pending.delete(navigation));
+		latestNavigation = e;
+		e.signal.addEventListener("abort", () => e === latestNavigation && pending.delete(navigation));
 	});
 
 	// A new iframe holds an empty document, which counts as complete, until the response for its src

@@ -327,14 +327,15 @@ func TestAChangeOfSourceClosesEveryTool(t *testing.T) {
 func TestAFrameAddsNoHistoryEntries(t *testing.T) {
 	a := served(t)
 	b := open(t, a.url+"/?lessons", 1400, 900)
+	eval[any](b, `raftarium.ready`)
 	eval[any](b, `document.body.innerHTML = '<iframe src="/?explore" width="1300" height="800"></iframe>'`)
 	entries := b.entries()
 	for _, step := range [][2]string{
 		{`raftarium.state().source === "simulation"`, "[data-mode=live]"},
 		{`raftarium.state().source === "live"`, "[data-mode=sim]"},
 		{`raftarium.state().source === "simulation"`, "[data-part=learn]"},
-		{`document.querySelector("course-card[data-phase=paused]")`, "course-card .explore"},
-		{`location.search.includes("return=") && document.querySelector(".course-return")`, "[data-part=build]"},
+		{`document.querySelector("course-card[data-phase=paused]")`, "course-card .next"},
+		{`document.querySelector("course-card[data-phase=paused] [data-act=back]:not([aria-disabled])")`, "[data-part=build]"},
 		{`document.querySelector("level-task")`, ""},
 	} {
 		b.waitForLoaded(step[0], `Boolean((({ raftarium, document, location }) => "ready" in document.documentElement.dataset

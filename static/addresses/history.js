@@ -44,9 +44,10 @@ let capture = () => null;
 /** @param {unknown} key @returns {PlaceRecord | null} */
 function read(key) {
 	try {
-		return unstored.get(key) ?? JSON.parse(sessionStorage.getItem(`${STORAGE_KEY}.${key}`) ?? "null");
+		const record = unstored.get(key) ?? JSON.parse(sessionStorage.getItem(`${STORAGE_KEY}.${key}`) ?? "");
+		return typeof record.place.uri === "string" ? record : null;
 	} catch {
-		return null; // storage is blocked, or the record is damaged
+		return null; // storage is blocked, or the record is missing or damaged
 	}
 }
 
@@ -83,8 +84,10 @@ export const previousQuery = () => new URLSearchParams(history.state?.from);
 export function addEntry(address, place) {
 	save();
 	if (transition) transition.addsEntry = false;
-	if (!FRAMED) history.pushState({ from: new URL(entry.href).search }, "", address);
-	if (!FRAMED) entry.id = newId();
+	if (!FRAMED) {
+		history.pushState({ from: new URL(entry.href).search }, "", address);
+		entry.id = newId();
+	}
 	setAddress(address);
 	if (place) write(entry.id, place);
 }

@@ -90,7 +90,10 @@ const own = {
 	stepOn: () => ask({ type: "step", by: "change" }),
 	stepBack: () => ask({ type: "step", by: "change", back: true }),
 
-	open: detail => sharedIn(detail.uri) || withHistoryEntry(() => ask(detail)),
+	open(detail) {
+		const reconnects = /^wss?:/.test(page.uri) && detail.uri.split("#")[0] === page.uri;
+		return sharedIn(detail.uri) || (reconnects ? ask(detail) : withHistoryEntry(() => ask(detail)));
+	},
 	switchSource: ({ mode }) => find("cluster-menu").switchSource(mode, page.uri, pendingUri()),
 	stay: () => send("reopen", args({ type: "reopen", uri: page.uri })), // cancels the pending "open"
 	attach() {
