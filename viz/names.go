@@ -21,7 +21,7 @@ func (g *Game) names() servernames.Names {
 	return servernames.Of(&h)
 }
 
-// labels returns the names and numbers of the analysis board, which are usually the zero value.
+// labels returns the names and numbers of the analysis board, or the zero Labels if it is not open.
 func (g *Game) labels() labels.Labels { return *cmp.Or(g.view.Annotation.Labels, &labels.Labels{}) }
 
 // buildPicture is scene.Build with the progress reports and the server names of the current source.

@@ -168,6 +168,7 @@ func (g *drawing) labelRuns(row int) (runs []run) {
 	label, arrow := g.d.Rows[row].Label, g.rows[row].ending[0].Arrow
 	if label.Name == "AppendEntries" { // in a summary, the detail starts with bare indexes
 		rest := strings.TrimLeft(label.Detail, "0123456789–")
+		// The temporary "#" makes Relabel treat the numbers as indexes.
 		indexes := g.Labels.Relabel("#" + strings.TrimSuffix(label.Detail, rest))
 		label.Detail = indexes[len("#"):] + rest
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // placeProbe describes the visitor's place: the mode, the run, the moment and what the cards show.
@@ -335,7 +337,7 @@ func TestAFrameAddsNoHistoryEntries(t *testing.T) {
 		{`raftarium.state().source === "live"`, "[data-mode=sim]"},
 		{`raftarium.state().source === "simulation"`, "[data-part=learn]"},
 		{`document.querySelector("course-card[data-phase=paused]")`, "course-card .next"},
-		{`document.querySelector("course-card[data-phase=paused] [data-act=back]:not([aria-disabled])")`, "[data-part=build]"},
+		{`location.search === "?course=crash"`, "[data-part=build]"},
 		{`document.querySelector("level-task")`, ""},
 	} {
 		b.waitForLoaded(step[0], `Boolean((({ raftarium, document, location }) => "ready" in document.documentElement.dataset
@@ -349,4 +351,38 @@ func TestAFrameAddsNoHistoryEntries(t *testing.T) {
 		t.Errorf("the frame has added %d entries", got-entries)
 	}
 	b.quiet()
+}
+
+func TestBackReturnsToAnAddressThatCouldNotBeOpened(t *testing.T) {
+	b := open(t, served(t).url+"/?scenario=nosuch", 1400, 900)
+	b.waitForText("stage-notice", "There is no lesson")
+	eval[any](b, `document.querySelector("more-menu").intent("tour", {name: "figure8"})`)
+	b.atLessonStep("", "figure8", 1)
+	b.navigateBy("history.back()")
+	b.waitForLoaded("the message is back", `document.querySelector("stage-notice").checkVisibility()
+		&& document.querySelector("stage-notice").innerText.includes("There is no lesson")`)
+}
+
+func TestBackCancelsAChoiceThatIsStillLoading(t *testing.T) {
+	b := visit(t, served(t), "?nodes=3&seed=5")
+	b.elected()
+	b.startLesson()
+	b.navigateBy(`document.querySelector("more-menu").intent("dare"), history.back()`)
+	b.waitForLoaded("the first run is back", `raftarium.state().nodes.length === 3
+		&& !document.querySelector("#freeze-frame")`)
+	b.pass(1000)
+	if got := eval[string](b, `location.search`); !strings.Contains(got, "seed=5") {
+		t.Errorf("the address is %q, want that of the first run", got)
+	}
+}
+
+func TestATokenThatIsPastedIntoTheLabsTabIsTaken(t *testing.T) {
+	b := open(t, startLab(t, testenv.Node(t), "testdata/generous.cjs"), 1000, 600)
+	b.waitFor("the lab is shown", shown, "lab-card .calm-card")
+	b.navigateBy(`location.hash = "token=pasted"`)
+	b.waitFor("the token has moved to its storage", `location.hash === ""
+		&& sessionStorage.getItem("raftarium.token").includes("pasted")`)
+	b.run(chromedp.Reload())
+	b.waitForLoaded("it is stored nowhere else", `Object.keys(sessionStorage)
+		.filter(key => sessionStorage.getItem(key).includes("pasted")).join() === "raftarium.token"`)
 }

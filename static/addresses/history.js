@@ -14,7 +14,7 @@ const STORAGE_KEY = "raftarium.watched";
 const FRAMED = window.parent !== window;
 const SECRET = /(#|%23)(token|key)(=|%3D)[^&]*/gi;
 
-/** @type {Map<unknown, PlaceRecord>} the records that sessionStorage has refused; they last until a reload */
+/** @type {Map<unknown, PlaceRecord>} the records that could not be written to sessionStorage */
 const unstored = new Map();
 
 const newId = () => Date.now() + Math.random(); // frames share the storage, and can load at the same time
@@ -29,11 +29,11 @@ export const revisited = arrival?.type !== "navigate" && Boolean(history.state?.
 
 let entry = entryWith(revisited ? history.state.entry : newId());
 
-/** The key of a copy of the last simulation's record. A frame has its own. */
+/** The key under which the last simulation's record is also saved. Each frame has its own. */
 const SIMULATION = FRAMED ? `simulation.${entry.id}` : "simulation";
 
 /**
- * While a place is being opened, the page shows neither that place nor the previous one, so nothing is saved.
+ * Set while a place is being opened. Nothing is saved then, because the mode and the source may not match yet.
  * @type {{controller: AbortController, addsEntry: boolean} | null}
  */
 let transition = null;
@@ -85,6 +85,7 @@ export function addEntry(address, place) {
 	save();
 	if (transition) transition.addsEntry = false;
 	if (!FRAMED) {
+		history.replaceState({ ...history.state, entry: entry.id }, ""); // it has no ID if nothing could be opened
 		history.pushState({ from: new URL(entry.href).search }, "", address);
 		entry.id = newId();
 	}
@@ -110,30 +111,24 @@ export function setParameter(name, value) {
 	setAddress(location.pathname + (parameters.length > 0 ? "?" + parameters.join("&") : "") + location.hash);
 }
 
-/**
- * whileOpening runs open, which changes the page's place. Its signal is aborted if another change starts.
- * @template T
- * @param {(signal: AbortSignal) => Promise<T>} open
- */
+/** @typedef {(signal: AbortSignal) => Promise<boolean>} Opener reports success. It must stop if the signal is aborted. */
+
+/** whileOpening runs open, and aborts any earlier opening. @param {Opener} open */
 export async function whileOpening(open, addsEntry = false) {
 	transition?.controller.abort();
 	const own = { controller: new AbortController(), addsEntry };
 	transition = own;
 	try {
-		const result = /** @type {any} */ (await open(own.controller.signal));
+		const opened = await open(own.controller.signal);
 		// A new place needs its entry even if it has the same URL as the previous one.
-		if (own === transition && (result?.accepted ?? result)) setAddress(location.href);
-		return /** @type {T} */ (result);
+		if (opened && own === transition) setAddress(location.href);
+		return opened;
 	} finally {
 		if (own === transition) transition = null;
 	}
 }
 
-/**
- * withHistoryEntry saves the current place, and opens one that the visitor has chosen in a new entry.
- * @template T
- * @param {() => Promise<T>} open resolves to the stage's answer, or to a truthy value if it has succeeded
- */
+/** withHistoryEntry saves the current place, and opens one that the visitor has chosen in a new entry. @param {Opener} open */
 export function withHistoryEntry(open) {
 	save();
 	return whileOpening(open, true);
@@ -159,7 +154,8 @@ export function trackPlaces(current, open) {
 		if (to.id && (to.id !== entry.id || to.href !== entry.href)) arrive(to.id);
 	});
 	addEventListener("hashchange", () => {
-		if (history.state) return; // popstate has handled it, or the fragment was a token
+		if (history.state) return; // popstate has handled it
+		if (/^#(token|key)=/.test(location.hash)) return; // another listener takes the secret (fragment-token.js)
 		if (/^#(v\d+|text|code)=/.test(location.hash)) arrive(newId()); // another script or program
 		else setAddress(entry.href); // a jump within the page
 	});

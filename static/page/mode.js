@@ -96,7 +96,7 @@ export class Mode {
 	 */
 	open() { return false; }
 
-	/** reopen returns to the course, the levels or the lab after Back or Forward, and shows what the address names. */
+	/** reopen shows the course step, level or lab run that the URL names, after Back or Forward. */
 	async reopen() {}
 
 	/** @returns {Partial<import("./place.js").Place>} what the mode adds to the record of the history entry */

@@ -54,9 +54,9 @@ function showSequence(on) {
 }
 
 /** beginOnStage enters a mode that is played on the stage. */
-const beginOnStage = (feature, argument) => withHistoryEntry(async () => {
+const beginOnStage = (feature, argument) => withHistoryEntry(async signal => {
 	if (board.view.sequence) showSequence(false);
-	return (await fetched(feature, false)).begin(argument);
+	return (await fetched(feature, false)).begin(argument, signal);
 });
 
 /** What to do with a tool that is taken in the hand. */
@@ -78,7 +78,7 @@ const own = {
 	// A lesson keeps the engine of the run before it, but not its settings.
 	async tour({ name, search = "?engine=" + engineOf(location.search) }) {
 		const { take } = await guide();
-		await withHistoryEntry(() => take(name, 0, "", search));
+		await withHistoryEntry(signal => take(name, { search, signal }));
 		board.refresh();
 	},
 	dare: ({ level = "" }) => beginOnStage("dare/dare", level),

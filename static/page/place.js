@@ -23,7 +23,7 @@ import { addressedUri, addressTo, ask, board, modes, page, tell, tellLayout, toa
  * @property {boolean} [playing]
  * @property {number} [speed] the playback speed, unless it is automatic
  * @property {boolean} [lost] the simulation's commands do not fit into a link
- * @property {boolean} [unsaved] the visitor has a run that the place cannot describe
+ * @property {boolean} [unsaved] the visitor has changes that cannot be restored
  */
 /**
  * Restoration is passed to a mode's function resume, which enters the mode and then calls openRun.
@@ -80,21 +80,29 @@ export function openPlace(loading = false) {
 		await present(Boolean(place?.presenting) || query.has("present"));
 		if (started) tellLayout();
 		if (reopensFirstMode) await modes.first.reopen().catch(error => signal.aborted || toast.say(error.message));
-		const byMode = reopensFirstMode || loading && await page.mode.open(place);
-		if (!byMode && place && await restore(place, signal)) return true;
-		const opened = byMode || !signal.aborted && await openAddress(signal);
+		if (reopensFirstMode || loading && await page.mode.open(place)) {
+			if (place?.unsaved) toast.say(NOT_RESTORED);
+			return true;
+		}
+		if (place && await restore(place, signal)) return true;
 		if (signal.aborted) return true;
-		const expectedRun = place ? place.link || place.mode : revisited && page.uri.startsWith("sim:");
-		if (place?.uri.startsWith("rec:")) toast.say(NO_RECORDING);
-		else if (place?.unsaved || !byMode && expectedRun) toast.say(NOT_RESTORED);
-		return opened;
+		const opened = await openAddress(signal);
+		if (!signal.aborted) reportLoss(place);
+		return opened || signal.aborted;
 	});
+}
+
+/** reportLoss is called if an entry had to be opened from its URL. @param {Place | null} place */
+function reportLoss(place) {
+	const hadRun = place ? place.link || place.mode || place.unsaved : revisited && page.uri.startsWith("sim:");
+	if (place?.uri.startsWith("rec:")) toast.say(NO_RECORDING);
+	else if (hadRun) toast.say(NOT_RESTORED);
 }
 
 /** returnToSimulation opens the simulation that was left for a live cluster or a recording. */
 export function returnToSimulation() {
 	const { frame } = page.mode, last = lastSimulation();
-	// Explore can continue the run of any layout, but the first screen only its own.
+	// Explore can show a run from any layout. The first screen can show only a run that started there.
 	if (last && (frame === "" || frame === last.place.frame)) {
 		const { search, hash } = new URL(last.href);
 		const query = frame === last.place.frame ? withoutManners(search) : toQuery(last.place.uri);
@@ -115,9 +123,13 @@ async function present(on) {
 	else if (isPresenting()) modes.enclose(null);
 }
 
-/** restore returns false if the place has no run, or that cannot be opened. @param {Place} place @param {AbortSignal} signal */
+/**
+ * restore returns false if the place has no run, or if its run cannot be opened.
+ * @param {Place} place @param {AbortSignal} signal
+ */
 async function restore(place, signal) {
-	if (place.frame !== page.mode.frame && place.frame === "" || !place.mode && !page.mode.calm) modes.explore();
+	const leavesMode = page.mode.calm ? place.frame === "" : !place.mode;
+	if (leavesMode) modes.explore();
 	const restoration = { signal, openRun: () => openRun(place, signal) };
 	try {
 		if (!place.mode) return await restoration.openRun();
@@ -129,8 +141,9 @@ async function restore(place, signal) {
 }
 
 /**
- * openRun opens the simulation or recording of a place, at its playback position.
- * @param {Place} place @param {AbortSignal} signal makes it throw
+ * openRun opens the simulation or recording of a place, at its playback position. It throws if the
+ * signal is aborted.
+ * @param {Place} place @param {AbortSignal} signal
  */
 async function openRun({ uri, link, branched, at, events = Infinity, playing, speed, lost }, signal) {
 	if (!link && !page.recordings[uri]) return false;
@@ -177,8 +190,8 @@ async function openAddress(signal) {
 	const { search } = location, query = new URLSearchParams(search), uri = addressedUri();
 	if (!page.mode.calm) modes.explore();
 	if (query.has("dare")) return (await fetched("dare/dare", false)).openAddress(uri);
-	if (query.has("logs")) return (await fetched("position/position", false)).openAddress();
-	if (tourIn(search)) return (await fetched("scenarios/guide", false)).lead(tourIn(search));
+	if (query.has("logs")) return (await fetched("position/position", false)).openAddress(signal);
+	if (tourIn(search)) return (await fetched("scenarios/guide", false)).lead(tourIn(search), signal);
 	const left = linkedTour(search);
 	if (left) return restore({ uri, link: uri, frame: page.mode.frame, mode: { type: "lesson", uri, ...left } }, signal);
 	const opened = await ask({ type: "open", uri: uri.startsWith("sim:") ? uri : liveUri(uri) });

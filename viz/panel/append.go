@@ -46,10 +46,11 @@ func (v *View) Append(b []byte) []byte {
 	}
 	w.close(']')
 	writeBranches(w, v.Branches)
-	w.own = labels.Labels{Names: v.own.Names} // the checks of Inspect compare bare numbers
+	// Inspect compares numbers that Relabel cannot recognize, so replace only names.
+	w.own = labels.Labels{Names: v.own.Names}
 	v.Message.write(w)
 	writeInspect(w, v.Inspect, v.commands)
-	w.own = labels.Labels{} // an answer may be a link
+	w.own = labels.Labels{} // an answer may contain a link, which must not change
 	writeAnswers(w, v.Answers)
 	writeActs(w, v.Acts)
 	w.close('}')

@@ -27,8 +27,8 @@ type annotationNeeds struct {
 	columns                   raft.Index
 	// The width of the widest heading in the smallest font, and of the widest complete note.
 	headingWidth, noteWidth float32
-	labelColumn             float32 // the width that the widest of the labelled numbers needs
-	nameExcess              float32 // by how much the widest labelled name exceeds a round badge
+	labelColumn             float32 // the width that the widest typed index or term needs
+	nameExcess              float32 // by how much the widest typed name exceeds a round badge
 }
 
 func (a *annotationNeeds) any() bool { return a.terms || a.analyzes }

@@ -71,9 +71,8 @@ func (x *explainer) inLoop(e *event) bool {
 		})
 }
 
-// trigger returns the statement of another thread that made a loop, such as the applier, run the
-// given calls, or nil. That is the last one to set a field or send on a channel that the loop has
-// checked.
+// trigger finds what made a loop, such as the applier, run the given calls. It returns the last
+// statement in another thread that set a field or sent on a channel that the loop checks, or nil.
 func (x *explainer) trigger(calls []*event) *event {
 	var checked []string
 	for _, call := range calls {

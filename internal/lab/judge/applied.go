@@ -21,8 +21,8 @@ type service struct {
 	how   string // verb phrase for explanations, such as "applies entry 3"
 	// The applies field is false until the server applies its first entry.
 	applies bool
-	// loaded is true if index is that of a snapshot, after which the server must continue. That
-	// holds for the saved snapshot at a restart only with Config.ReadsSnapshots.
+	// loaded is true if index is that of a snapshot, after which the server must continue. At a
+	// restart, it is set only if Config.ReadsSnapshots is true.
 	loaded bool
 	// rewind is set if a snapshot has lowered index, until the server applies the next entry.
 	rewind *rewind
@@ -124,8 +124,8 @@ func (j *Judge) checkSkipped(s *server, index, value int64, applies step) {
 	}
 }
 
-// reportRewind reports that the state machine of s lacks the entry missing in the step shows,
-// because a snapshot had moved it backwards.
+// reportRewind reports a skipped entry that a snapshot removed from the state machine. shows is the
+// step that reveals it.
 func (j *Judge) reportRewind(s *server, missing int64, shows step) {
 	before, after := s.service.rewind.before, s.service.rewind.after
 	loads := stepAt(after.at, s.id, "%v %s.", s.id, after.how)

@@ -56,8 +56,9 @@ func (l *Labels) Span(from, to raft.Index) string {
 	return strconv.Itoa(first) + "–" + strconv.Itoa(last)
 }
 
-// OwnTerm returns the visitor's number for a term.
-func (l *Labels) OwnTerm(term raft.Term) int { return lookUp(l.Terms, int(term)) }
+// OwnTerm returns the visitor's number for a term. It is never negative, although the visitor's
+// first term can be 0.
+func (l *Labels) OwnTerm(term raft.Term) int { return max(lookUp(l.Terms, int(term)), 0) }
 
 // MergesEntries reports whether some entry stands for several.
 func (l *Labels) MergesEntries() bool {
@@ -84,8 +85,9 @@ func (l *Labels) ServerNames() (names servernames.Names) {
 	return names
 }
 
-// The words that precede a number on the stage, in statements and in sequence diagrams, separated
-// by bars. For a merged entry, they also say which of its indexes is meant.
+// Each constant is a list, separated by "|", of phrases that precede a number on the stage, in
+// statements and in sequence diagrams. The list determines how the number is mapped, such as to the
+// first or the last index of a merged entry.
 const (
 	beforeTerm       = "term |Term |term, |term stays |term to "
 	beforeFirstIndex = "nextIndex |] = |From entry "
@@ -107,7 +109,9 @@ func (l *Labels) renumber(text string) (result string) {
 		if before != " → " && before != ", not " { // as in "term 2 → 3"
 			leadIn = before
 		}
-		switch last := n; {
+		switch {
+		case n == 0 && !l.IsShifted() && strings.HasSuffix(leadIn, "LogTerm "):
+			// The term before the first entry is 0, whichever term the run starts in.
 		case endsWithAny(leadIn, beforeTerm):
 			label = strconv.Itoa(l.OwnTerm(raft.Term(n)))
 		case endsWithAny(leadIn, beforeFirstIndex):
@@ -115,12 +119,15 @@ func (l *Labels) renumber(text string) (result string) {
 		case endsWithAny(leadIn, beforeLastIndex):
 			label = strconv.Itoa(l.LastIndex(n))
 		case endsWithAny(leadIn, beforeRange):
+			last := n
 			if strings.HasPrefix(text[end:], "–") {
 				last, end = numberAt(text, end+len("–"))
 			}
 			label = l.Span(raft.Index(n), raft.Index(last))
 		}
-		result, copied, i = result+before+label, end, end-1
+		result += before + label
+		copied = end
+		i = end - 1
 	}
 	return result + text[copied:]
 }
@@ -138,7 +145,7 @@ func endsWithAny(text, suffixes string) bool {
 		func(suffix string) bool { return strings.HasSuffix(text, suffix) })
 }
 
-// lookUp returns an element of a table, which counts on by one after its end.
+// lookUp returns table[i]. Beyond the table's ends, it extrapolates in steps of 1.
 func lookUp(table []int, i int) int {
 	if len(table) == 0 {
 		return i

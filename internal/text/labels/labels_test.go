@@ -33,3 +33,14 @@ func TestRelabelReplacesNamesIndexesAndTerms(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEmptyLogEndsInTermZero(t *testing.T) {
+	own := Labels{Terms: []int{49, 50, 70}}
+	const text, want = "term 1, lastLogIndex 0, lastLogTerm 0", "term 50, lastLogIndex 0, lastLogTerm 0"
+	if got := own.Relabel(text); got != want {
+		t.Errorf("%q became %q, want %q", text, got, want)
+	}
+	if got := (&Labels{Terms: []int{-1, 0}}).OwnTerm(0); got != 0 {
+		t.Errorf("the term before a typed term 0 is %d, want 0", got)
+	}
+}

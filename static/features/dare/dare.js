@@ -225,9 +225,13 @@ export class Dare extends Mode {
 
 const card = () => summon("dare/dare-card", document.body, board);
 
-/** open makes its argument the current game, and reports whether its simulation was opened. @param {Dare} dare */
-async function open(dare) {
+/**
+ * open makes a game current, and reports whether its simulation was opened.
+ * @param {Dare} dare @param {AbortSignal} [signal]
+ */
+async function open(dare, signal) {
 	await card();
+	if (signal?.aborted) return false;
 	const before = page.mode;
 	modes.switchTo(dare);
 	const opened = await ask({ type: "open", uri: dare.uri });
@@ -248,13 +252,13 @@ export async function resume(state, { signal, openRun }) {
 	return true;
 }
 
-/** begin starts a level. @param {string} name the level's bug; empty for the first level */
-export async function begin(name) {
+/** begin starts a level. @param {string} name the level's bug; empty for the first level @param {AbortSignal} [signal] */
+export async function begin(name, signal) {
 	const level = levelOf(name);
 	const dare = new Dare(level, uriOf(level));
 	// When the player retries the same level, keep the shared win that they were challenged with.
 	if (page.mode instanceof Dare && page.mode.level === level) dare.challenge = page.mode.challenge;
-	const opened = await open(dare);
+	const opened = await open(dare, signal);
 	if (opened && !dare.challenge) addressTo("?dare" + (level.bug && "=" + level.bug));
 	return opened;
 }

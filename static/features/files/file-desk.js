@@ -103,7 +103,11 @@ class FileDesk {
 		this.#say(`Opening “${opaque(file.name)}” …`);
 		const before = this.#files.get(uri);
 		this.#files.set(uri, file);
-		const answer = await withHistoryEntry(() => this.#send("open", args({ type: "open", uri })));
+		let answer;
+		await withHistoryEntry(async () => {
+			answer = await this.#send("open", args({ type: "open", uri }));
+			return answer.accepted;
+		});
 		if (answer.accepted) return this.#say(`This is “${opaque(file.name)}”. It can only be watched.`);
 		if (before) this.#files.set(uri, before);
 		else this.#files.delete(uri);

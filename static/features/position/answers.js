@@ -106,12 +106,18 @@ export function renumberingLines(analysis, withNames) {
 		drawn.terms && `The simulation numbers your terms: ${opaque(drawn.terms)}`].filter(Boolean);
 }
 
-/** labelDirectives makes the stage use the visitor's names and numbers (see scene.ParseAnnotation). @param {Analysis} analysis */
+/**
+ * labelDirectives returns the annotation lines that make the stage use the visitor's names and numbers
+ * (see scene.ParseAnnotation).
+ * @param {Analysis} analysis
+ */
 export function labelDirectives({ servers, indexes, terms }) {
 	const names = servers.map(s => unmarked(s.name));
 	const differs = (/** @type {number[]} */ table) => table.some((own, i) => own !== i);
-	return [...names.some((name, i) => name !== `S${i + 1}`) ? names.map(name => `name ${name}`) : [],
-		differs(indexes) && `indexes ${indexes.join(" ")}`, differs(terms) && `termNumbers ${terms.join(" ")}`].filter(Boolean).join("\n");
+	const lines = names.some((name, i) => name !== `S${i + 1}`) ? names.map(name => `name ${name}`) : [];
+	if (differs(indexes)) lines.push(`indexes ${indexes.join(" ")}`);
+	if (differs(terms)) lines.push(`termNumbers ${terms.join(" ")}`);
+	return lines.join("\n");
 }
 
 /** @param {Analysis} analysis */

@@ -117,7 +117,7 @@ class PositionCard extends Panel {
 		this.showOnly({ ".excerpt": lines.length > 0 });
 	}
 
-	// The side panels and Inspect have the simulation's numbers, and so has everything once the run has moved on.
+	// The side panels and Inspect use the simulation's numbers. In the phase "moved", all panels do.
 	/** @param {Position} mode @param {View} view */
 	#showLegend({ drawn, phase }, { inspect, termLabels }) {
 		const differences = drawn && (phase === "moved" || phase === "story" && inspect) ? renumberingLines(drawn, phase === "moved") : [];

@@ -406,11 +406,15 @@ export class Position extends Mode {
 	}
 }
 
-/** begin opens the board. @param {string} [text] the logs; by default the first example */
-export async function begin(text = EXAMPLES[0].text) {
+/**
+ * begin opens the board, unless the signal is aborted first.
+ * @param {string} [text] the logs; by default the first example @param {AbortSignal} [signal]
+ */
+export async function begin(text = EXAMPLES[0].text, signal = undefined) {
 	startPlanner();
 	const mode = page.mode instanceof Position ? page.mode : new Position();
 	const card = await summon("position/position-card", document.body, board);
+	if (signal?.aborted) return null;
 	const edited = mode === page.mode;
 	modes.switchTo(mode);
 	await mode.edit(text);
@@ -429,12 +433,13 @@ export async function resume(state, { signal, openRun }) {
 	return mode.restore(state, openRun);
 }
 
-/** openAddress opens the position that the page's URL names. */
-export async function openAddress() {
+/** openAddress opens the position that the page's URL names. @param {AbortSignal} signal */
+export async function openAddress(signal) {
 	startPlanner();
 	const query = new URLSearchParams(location.search), watch = query.get("watch");
 	const at = query.has("at") ? Math.max(0, Math.round(Number(query.get("at"))) || 0) : undefined;
-	const mode = await begin(await textOf(query));
+	const mode = await begin(await textOf(query), signal);
+	if (!mode) return false;
 	const entry = mode.analysis?.unsafe.find(e => entryKey(e) === watch);
 	if ((entry || watch === "how") && !mode.posed) await mode.watch(entry, at);
 	return true;

@@ -31,14 +31,15 @@ export async function offer() {
 
 /** lead takes the page to the scenario that its address names, and to the moment; where there is
  * none such it says which there are, and gives false. */
-export async function lead(name) {
+export async function lead(name, signal) {
 	const query = new URLSearchParams(location.search);
 	const edition = query.get("edition") ?? "";
-	if (await take(name, Number(query.get("at")) || 0, edition)) {
+	if (await take(name, { at: Number(query.get("at")) || 0, edition, signal })) {
 		if (edition && edition !== editionOf(page.mode.tour?.uri ?? "")) toast.say(OTHERWISE, 12000);
 		return true;
 	}
 	const { title, text } = await missing(name);
+	if (signal.aborted) return false;
 	modes.explore(); // the message refers to the full view's menu
 	api.fail(`${title} ${text}`);
 	notice.show({ title, text });
@@ -57,9 +58,10 @@ async function named(name, edition) {
 }
 
 /** take begins a scenario, at its first caption or a moment; false if there is none such. */
-export async function take(name, at = 0, edition = "", search = location.search) {
+export async function take(name, { at = 0, edition = "", search = location.search, signal }) {
 	const [found] = await Promise.all([named(name, edition), loadCard()]);
-	return Boolean(found) && behindFreezeFrame(() => open({ ...found, uri: variedUri(found.uri, search), opening: true }, at));
+	if (!found || signal.aborted) return false;
+	return behindFreezeFrame(() => open({ ...found, uri: variedUri(found.uri, search), opening: true }, at));
 }
 
 // Opens the run of a lesson. Its card waits until the stage has reached the moment that it describes.
@@ -84,8 +86,8 @@ async function open(tour, at) {
 }
 
 /**
- * resume restores a lesson. forked is the time at which the shown branch left it, which is needed if
- * only that branch can be restored.
+ * resume restores a lesson. forked is the time at which the shown branch diverged from the lesson. It
+ * is used if the other branches cannot be restored.
  * @param {{name: string, uri: string, left?: number, forked?: number, closed?: boolean}} state
  * @param {import("../../page/place.js").Restoration} restoration
  */
