@@ -367,9 +367,9 @@ func TestBackCancelsAChoiceThatIsStillLoading(t *testing.T) {
 	b := visit(t, served(t), "?nodes=3&seed=5")
 	b.elected()
 	b.startLesson()
-	// The listener runs before the page's own, so the dare's module is still loading at Back.
-	b.navigateBy(`addEventListener("popstate", () => document.querySelector("more-menu").intent("dare"),
-		{ capture: true }), history.back()`)
+	// This event directly precedes popstate, so the dare's module is still loading at Back.
+	b.navigateBy(`navigation.addEventListener("currententrychange",
+		() => document.querySelector("more-menu").intent("dare"), { once: true }), history.back()`)
 	b.waitForLoaded("the first run is back", `raftarium.state().nodes.length === 3
 		&& !document.querySelector("#freeze-frame")`)
 	b.pass(1000)
