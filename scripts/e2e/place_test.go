@@ -366,15 +366,22 @@ func TestBackReturnsToAnAddressThatCouldNotBeOpened(t *testing.T) {
 func TestBackCancelsAChoiceThatIsStillLoading(t *testing.T) {
 	b := visit(t, served(t), "?nodes=3&seed=5")
 	b.elected()
-	b.startLesson()
-	// This event directly precedes popstate, so the dare's module is still loading at Back.
-	b.navigateBy(`navigation.addEventListener("currententrychange",
-		() => document.querySelector("more-menu").intent("dare"), { once: true }), history.back()`)
-	b.waitForLoaded("the first run is back", `raftarium.state().nodes.length === 3
-		&& !document.querySelector("#freeze-frame")`)
-	b.pass(1000)
-	if got := eval[string](b, `location.search`); !strings.Contains(got, "seed=5") {
-		t.Errorf("the address is %q, want that of the first run", got)
+	for _, begin := range []string{
+		`import("./features/dare/dare.js").then(m => m.begin("", signal))`,
+		`import("./features/position/position.js").then(m => m.begin(undefined, signal))`,
+		`import("./features/scenarios/guide.js").then(m => m.take("election", { signal }))`,
+	} {
+		b.startLesson()
+		// The choice continues only after Back, as if its module were slow to arrive.
+		eval[any](b, `import("./addresses/history.js").then(m => {
+			window.choice = m.withHistoryEntry(signal => new Promise(go => { window.go = go; }).then(() => %s));
+		})`, begin)
+		b.navigateBy("history.back()")
+		b.until("the first run is back", func(s state) bool { return len(s.Nodes) == 3 })
+		eval[any](b, `go(), choice.then(() => null)`)
+		if got := eval[string](b, `location.search`); !strings.Contains(got, "seed=5") {
+			t.Fatalf("after %s the address is %q, want that of the first run", begin, got)
+		}
 	}
 }
 

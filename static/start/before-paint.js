@@ -2,15 +2,17 @@
 // takes no room. Everything else is a module.
 {
 	const { dataset } = document.documentElement;
-	// The modules read the address as soon as they load, so it is repaired here. Some programs
-	// percent-encode the "#" before a link's script or code.
-	const encoded = !location.hash && /[?&;]((tour=)?script|build)\b.*%23/.test(location.search);
-	const url = new URL(encoded ? location.href.replace(/%23(v\d+|text|code)(=|%3D)/i, "#$1=") : location.href);
+	// Some programs percent-encode the "#" before a link's script or code.
+	if (!location.hash && /[?&;]((tour=)?script|build)\b.*%23/.test(location.search)) {
+		history.replaceState(history.state, "", location.search.replace(/%23(v\d+|text|code)(=|%3D)/i, "#$1="));
+	}
 	// A link that was taken out of a text may have brought signs of that along.
-	url.search = url.search.replaceAll("&amp;", "&").replace(/(?:[).,;:!>'*]|%22|%3E)+$/i, "");
-	if (url.search !== location.search) history.replaceState(history.state, "", url);
+	const clean = location.search.replaceAll("&amp;", "&").replace(/(?:[).,;:!>'*]|%22|%3E)+$/i, "");
+	if (clean !== location.search) {
+		history.replaceState(history.state, "", location.pathname + clean + location.hash);
+	}
 	// In a frame, a link replaces the page, so that it adds no entry to the parent's history.
-	if (parent !== window) {
+	if (globalThis.parent !== globalThis) {
 		globalThis.navigation?.addEventListener("navigate", e => {
 			if (e.navigationType !== "push" || e.destination.sameDocument || e.downloadRequest !== null) return;
 			e.preventDefault();

@@ -84,11 +84,12 @@ export class Position extends Mode {
 	#pacing = new TourStage((type, detail) => tell({ type, ...detail }), () => {});
 
 	/** @param {{layout?: string, blank?: boolean}} [saved] */
-	constructor({ layout = "rows", blank = new URLSearchParams(location.search).has("blank") } = {}) {
+	constructor({ layout = "rows", blank } = {}) {
 		super("position");
+		const query = new URLSearchParams(location.search);
 		this.layout = layout;
 		/** whether a presentation hides the answers at first */
-		this.blank = blank;
+		this.blank = blank ?? query.has("blank");
 		this.#wasPosed = this.posed;
 	}
 
