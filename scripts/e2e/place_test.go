@@ -372,7 +372,7 @@ func TestBackCancelsAChoiceThatIsStillLoading(t *testing.T) {
 		`import("./features/scenarios/guide.js").then(m => m.take("election", { signal }))`,
 	} {
 		b.startLesson()
-		// The choice continues only after Back, as if its module were slow to arrive.
+		// Delay opening the mode until after Back, as a slow download of its module would.
 		eval[any](b, `import("./addresses/history.js").then(m => {
 			window.choice = m.withHistoryEntry(signal => new Promise(go => { window.go = go; }).then(() => %s));
 		})`, begin)

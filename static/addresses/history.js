@@ -120,7 +120,7 @@ export async function whileOpening(open, addsEntry = false) {
 	transition = own;
 	try {
 		const opened = await open(own.controller.signal);
-		// A new place needs its entry even if it has the same URL as the previous one.
+		// If open has not changed the URL, this call adds the history entry instead.
 		if (opened && own === transition) setAddress(location.href);
 		return opened;
 	} finally {

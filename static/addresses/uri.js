@@ -84,7 +84,7 @@ export function fromPage(search) {
 /** What an address may ask of the page itself, whatever it shows. */
 const MANNERS = ["embed", "present", "theme", "lang", "layout", "details", "start", "end", "follow", "teach", "return"];
 
-/** withoutManners removes those parameters from a query. @param {string} search */
+/** withoutManners removes the parameters in MANNERS, such as the theme, from a query. @param {string} search */
 export const withoutManners = search => "?" + search.slice(1).split("&").filter(p => !MANNERS.includes(p.split("=")[0])).join("&");
 
 /** LOOKS are those of them that also apply to a link to another page. */

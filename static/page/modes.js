@@ -21,6 +21,9 @@ export class Modes {
 	/** enclosing is the presentation or the embedded frame, or null. */
 	get enclosing() { return this.#enclosing; }
 
+	/** presenting reports whether a presentation encloses the current mode. */
+	get presenting() { return this.#enclosing?.name === "presentation"; }
+
 	/** outermost is the mode that determines the page's layout. */
 	get outermost() { return this.#enclosing ?? this.#current; }
 

@@ -42,13 +42,11 @@ const TOO_LONG = "This run had too many actions to be restored, so it starts aga
 
 let started = false; // whether the stage can open a source
 
-const isPresenting = () => modes.enclosing?.name === "presentation";
-
 /** @returns {Place | null} what the page shows. It waits for nothing, so it works in pagehide. */
 export function currentPlace() {
 	if (!started) return null;
 	const { uri, mode } = page, { time: { at, events, playing, auto, speed }, nodes, branches } = board.view;
-	const place = { uri, frame: mode.frame, presenting: isPresenting(), at, events, playing, speed: auto ? undefined : speed };
+	const place = { uri, frame: mode.frame, presenting: modes.presenting, at, events, playing, speed: auto ? undefined : speed };
 	if (isLabRun(uri)) return { ...place, frame: modes.first.frame, unsaved: !mode.calm && (isBuildRun(uri) || branches.length > 1) };
 	if (uri.startsWith("sim:") && !uri.includes("store=browser") && nodes.length > 0) {
 		const { link = uri } = reported(uri) ?? {};
@@ -92,7 +90,7 @@ export function openPlace(loading = false) {
 	});
 }
 
-/** reportLoss is called if an entry had to be opened from its URL. @param {Place | null} place */
+/** reportLoss shows a message if the entry had a run that its URL does not restore. @param {Place | null} place */
 function reportLoss(place) {
 	const hadRun = place ? place.link || place.mode || place.unsaved : revisited && page.uri.startsWith("sim:");
 	if (place?.uri.startsWith("rec:")) toast.say(NO_RECORDING);
@@ -120,7 +118,7 @@ const reload = () => new Promise(() => location.reload());
 /** @param {boolean} on */
 async function present(on) {
 	if (on) await (await fetched("classroom/presentation", false)).start();
-	else if (isPresenting()) modes.enclose(null);
+	else if (modes.presenting) modes.enclose(null);
 }
 
 /**

@@ -94,7 +94,7 @@ export function nearestSpeed(factor) {
 	return best;
 }
 
-/** shownTerm returns the number that the analysis board's text has for a term. @param {View} view @param {number} term */
+/** shownTerm maps a term of the simulation to the one that was typed on the analysis board. @param {View} view @param {number} term */
 export const shownTerm = ({ termLabels }, term) => termLabels?.[term] ?? term;
 
 /** shownIndex is like shownTerm. For a merged entry, it returns the last index. @param {View} view @param {number} index */

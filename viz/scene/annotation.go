@@ -46,7 +46,7 @@ type laneNote struct {
 //	indexes 9 10 14         Labels.Indexes: the first entry is 10, and the second stands for 11–14
 //	termNumbers 99 100 105  Labels.Terms: terms 1 and 2 are shown as 100 and 105
 //
-// The labels apply to the heading of a note. Its detail is drawn as it is.
+// A note's heading is relabelled. Its detail must already use the typed names and numbers.
 // The directives safe, mark and note hide the stage's own captions, tallies and legend.
 func ParseAnnotation(text string) (Annotation, error) {
 	var a Annotation

@@ -33,7 +33,7 @@ var (
 // Write returns a diagram as Mermaid text, in English and without a Markdown fence.
 func Write(d *sequence.Diagram) (string, error) { return WriteWithLabels(d, labels.Labels{}) }
 
-// WriteWithLabels is like Write, with the names and numbers of the analysis board.
+// WriteWithLabels is like Write, but replaces server names, indexes and terms with those in own.
 func WriteWithLabels(d *sequence.Diagram, own labels.Labels) (string, error) {
 	if len(d.Rows) == 0 || len(d.Lifelines) == 0 {
 		return "", ErrEmpty

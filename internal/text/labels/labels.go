@@ -15,7 +15,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Labels holds the visitor's names and numbers. The zero value changes nothing.
+// Labels holds the server names, indexes and terms as typed. The zero value is the identity.
 type Labels struct {
 	Names []string // for each server
 	// Indexes[i] is the last index that entry i stands for. Indexes[0] is the last index of the
@@ -111,7 +111,7 @@ func (l *Labels) renumber(text string) (result string) {
 		}
 		switch {
 		case n == 0 && !l.IsShifted() && strings.HasSuffix(leadIn, "LogTerm "):
-			// The term before the first entry is 0, whichever term the run starts in.
+			// An empty log's last term is 0, even if the servers start in a later term.
 		case endsWithAny(leadIn, beforeTerm):
 			label = strconv.Itoa(l.OwnTerm(raft.Term(n)))
 		case endsWithAny(leadIn, beforeFirstIndex):

@@ -39,7 +39,7 @@ export async function still(as) {
 /** @returns {import("./picture.js").Texts} */
 function texts() {
 	const { tour } = page.mode, { view } = board;
-	/** @type {import("../position/slides.js").Slide | null} */
+	/** @type {import("../../page/mode.js").Slide | null} */
 	const slide = page.mode.slide;
 	if (slide?.question) return { caption: [...slide.headings, slide.text, ...slide.legend], title: slide.question, text: "" };
 	if (slide) return { caption: [...slide.headings, ...slide.legend], title: "", text: slide.text };

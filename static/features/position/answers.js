@@ -50,7 +50,7 @@ export function premises(analysis) {
 // Matches the notes that only list the lines that were read, and the one that reveals that the logs can occur.
 const ONLY_FOR_THE_CARD = /are read from these lines|history was found/;
 
-/** readingText says how the text was read, for a slide or a sheet. @param {Analysis} analysis */
+/** readingText returns the parser's notes on how it interpreted the typed logs. @param {Analysis} analysis */
 export const readingText = ({ notes }) => notes.filter(note => !ONLY_FOR_THE_CARD.test(note)).join(" ");
 
 /** unknownText says what the verdict has assumed about unknown logs. @param {Analysis} analysis */
@@ -78,7 +78,7 @@ export function entryTitle(analysis, { index, term }) {
 /** drawnIndexes returns the indexes of the simulation's entries. @param {Analysis} analysis */
 const drawnIndexes = ({ servers }) => Array.from({ length: Math.max(...servers.map(s => s.log.length)) }, (_, i) => i + 1);
 
-/** legendLines says which entries are merged, and which terms are omitted. @param {Analysis} analysis */
+/** legendLines returns the notes that list merged entries and skipped terms. @param {Analysis} analysis */
 export function legendLines(analysis) {
 	const { terms, term } = analysis;
 	const merged = drawnIndexes(analysis).map(index => span(analysis, index)).filter(text => text.includes("–"));

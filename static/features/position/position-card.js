@@ -117,7 +117,8 @@ class PositionCard extends Panel {
 		this.showOnly({ ".excerpt": lines.length > 0 });
 	}
 
-	// The side panels and Inspect use the simulation's numbers. In the phase "moved", all panels do.
+	// The legend maps the typed labels to the simulation's whenever those are visible: in Inspect, and
+	// everywhere once the visitor has continued the run.
 	/** @param {Position} mode @param {View} view */
 	#showLegend({ drawn, phase }, { inspect, termLabels }) {
 		const differences = drawn && (phase === "moved" || phase === "story" && inspect) ? renumberingLines(drawn, phase === "moved") : [];

@@ -51,8 +51,6 @@ const MAX_CELLS = 20;
 /** The approximate size in CSS pixels of one entry, and of the labels and the bar around the logs. */
 const CELL = { width: 50, height: 68 }, MARGINS = { width: 440, height: 200 };
 
-const presenting = () => modes.enclosing?.name === "presentation";
-
 /**
  * Position is current while its source is shown. Its phase follows from the playback position:
  * "answers" at the position itself, "story" while a planned run plays, and "moved" after that run has
@@ -108,7 +106,7 @@ export class Position extends Mode {
 		const { analysis, run, erases, watched } = this.#shown ?? {}, { text, layout, blank, candidate } = this;
 		const mode = { type: "position", text, layout, blank, candidate, shown: run && { text: analysis?.text, erases, watched },
 			chosenEntry: this.#entryKey, revealed: this.#revealed, finished: this.#finished };
-		// Playback would not stop at the end of a story, so that is restored paused.
+		// Playback would not stop at the end of a story, so a story is restored paused.
 		return this.phase === "moved" ? { mode } : { mode, playing: false };
 	}
 
@@ -140,7 +138,7 @@ export class Position extends Mode {
 	get printQuery() { return this.analysis && this.phase !== "moved" ? `?${addressOf(this.analysis)}&print` : ""; }
 
 	/** posed reports whether the position is presented as a question. */
-	get posed() { return presenting() && this.blank; }
+	get posed() { return modes.presenting && this.blank; }
 
 	/** @returns {import("../../page/mode.js").Slide | null} */
 	get slide() {
@@ -185,7 +183,7 @@ export class Position extends Mode {
 		const { view } = board, { run, erases, watched } = this.#shown ?? {};
 		if (!run || this.#opening) return "answers";
 		if (strayed(view, { left: erases ? run.end : run.position })) return "moved";
-		return erases || watched && presenting() || view.time.at < run.position ? "story" : "answers";
+		return erases || watched && modes.presenting || view.time.at < run.position ? "story" : "answers";
 	}
 
 	/** story is the run whose captions apply, with the entry that it erases. */
@@ -224,7 +222,7 @@ export class Position extends Mode {
 			return true;
 		}
 		const move = type === "stepOn" ? "next" : type === "stepBack" ? "back" : type === "courseStep" && act;
-		if (move && presenting() && this.phase !== "moved") {
+		if (move && modes.presenting && this.phase !== "moved") {
 			this.#enqueue(() => this.#step(move));
 			return true;
 		}
@@ -351,7 +349,7 @@ export class Position extends Mode {
 		const run = await this.#show(this.analysis, entry, ({ position }) => pauseAt ?? (entry ? position : 0));
 		if (!run || pauseAt !== undefined) return;
 		const end = entry ? run.end : run.position;
-		await tell({ type: "playTo", time: presenting() ? endOf(this.#steps, 0) : end });
+		await tell({ type: "playTo", time: modes.presenting ? endOf(this.#steps, 0) : end });
 	}
 
 	/** showAnswers returns to the position. */

@@ -26,7 +26,7 @@ export class Editing extends Watching {
 
 	get keys() { return { " ": { type: "playExcerpt" }, arrowright: { type: "stepOn" }, arrowleft: { type: "stepBack" } }; }
 
-	// Only a reload returns to the editor.
+	// The panels can be removed, because going back to the editor loads the page again.
 	leave() {
 		super.leave();
 		for (const tag of ["embed-bar", "script-editor"]) board.remove(find(tag));

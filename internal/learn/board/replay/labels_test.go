@@ -18,7 +18,8 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// All typed indexes and terms have three digits, so a shorter number is a count or a mistake.
+// labelledLogs uses only three-digit indexes and terms, so that the test can tell them from the
+// simulator's, which start at 1.
 const labelledLogs = `index 101 102 103 104
 leader: 501 504 506 506
 a: 501 504
