@@ -1,9 +1,11 @@
 package e2e
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -289,7 +291,7 @@ var placesOfRelease010 = []struct{ query, place, check string }{
 		`document.querySelector("position-card textarea")?.value === "a: 1 2\nb: 1\nc: 1"`},
 }
 
-func TestThePlacesOfTheLastReleaseAreRead(t *testing.T) {
+func TestThePlacesOfRelease010AreRead(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?scenario=figure8")
 	lesson := eval[string](b, `import("./page/page.js").then(({ page }) => JSON.stringify(page.uri))`)
@@ -300,6 +302,43 @@ func TestThePlacesOfTheLastReleaseAreRead(t *testing.T) {
 			i+1, c.query, strings.Replace(c.place, "LESSON", lesson, 1))
 		b.run(chromedp.Reload())
 		b.waitForLoaded("the place at "+c.query+" is restored", c.check)
+	}
+	b.quiet()
+}
+
+// testdata/places-0.11.json has the records that release 0.11 wrote to sessionStorage.
+func TestThePlacesOfRelease011AreRead(t *testing.T) {
+	text, err := os.ReadFile("testdata/places-0.11.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var records map[string]struct {
+		Href  string
+		Place json.RawMessage
+	}
+	if err := json.Unmarshal(text, &records); err != nil {
+		t.Fatal(err)
+	}
+
+	a := served(t)
+	b := visit(t, a, "?scenario=figure8")
+	for i, c := range []struct{ record, check string }{
+		{"branches", `raftarium.state().hash === "9ca31057b97ebf82"
+			&& import("./page/page.js").then(({ board }) => board.view.branches.length === 2)`},
+		{"lesson", `raftarium.state().hash === "567508b63e0b0e19"
+			&& document.querySelector("course-card .count")?.innerText === "step 3 of 8"`},
+		{"dare", `raftarium.state().hash === "269fa0eec73eb345"
+			&& document.querySelector("dare-card .left")?.innerText === "4 of 5 moves left"`},
+		{"board", `document.querySelector("position-card")?.innerText.includes("Elect S5")`},
+	} {
+		record := records[c.record]
+		_, query, _ := strings.Cut(record.Href, "?")
+		b.run(chromedp.Navigate(a.url + "/?lessons"))
+		eval[any](b, `history.replaceState({ entry: %d }, "", "/?" + %q);
+			sessionStorage.setItem("raftarium.watched.%[1]d", JSON.stringify({ href: location.href, place: %[3]s }))`,
+			i+1, query, record.Place)
+		b.run(chromedp.Reload())
+		b.waitForLoaded("the place "+c.record+" is restored", c.check)
 	}
 	b.quiet()
 }

@@ -47,6 +47,10 @@
 //     link. stranded/2 is a learner with the key colour, and stranded/1 is the only voter after it
 //     lost its data. stranded.json is the status of that learner, and memory.json is the status of
 //     a server with the memory store.
+//   - 0.11: its run is a recording of three real servers, with the fact Observations and their
+//     event history. S1 was killed before it starts. S2 and S3 wait for disk space, and S3 is then
+//     paused for 2 s. The file past of S3 is in server/internal/events/historyfile/testdata, and
+//     samples of the places that a tab saves are in scripts/e2e/testdata.
 //
 // # Adding a release
 //

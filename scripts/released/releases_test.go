@@ -34,7 +34,8 @@ var (
 	v08      = &release{version: "0.8", commit: "21dd667e68ebd5143f3e03aa8fb9a3bfdd7cb38e"}
 	v09      = &release{version: "0.9", commit: "2b3f7b6494aab66738245f943153a882110cb2c1"}
 	v010     = &release{version: "0.10", commit: "6a46192af1b983f254f8ee05c10f452774b4e82b"}
-	releases = []*release{v01, v02, v03, v04, v05, v06, v07, v08, v09, v010}
+	v011     = &release{version: "0.11", commit: "54fd5520ab75037b05156d62e5906ad8b3efd4c8"}
+	releases = []*release{v01, v02, v03, v04, v05, v06, v07, v08, v09, v010, v011}
 	latest   = releases[len(releases)-1]
 )
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/history"
@@ -103,5 +104,29 @@ func TestTheEventsOfRelease010StayPlainRows(t *testing.T) {
 	}
 	if listed != len(events) || len(episodes) < 5 {
 		t.Errorf("%d episodes have %d of %d events", len(episodes), listed, len(events))
+	}
+}
+
+// testdata/past-0.11 is from S3 of release 0.11. It took over when S1 was killed, handed leadership
+// back to S1, and was then paused for two seconds.
+func TestTheEventsOfRelease011FormEpisodes(t *testing.T) {
+	text, err := os.ReadFile("testdata/past-0.11")
+	if err != nil {
+		t.Fatal(err)
+	}
+	events := historyjson.Decode(text)
+	if got := historyjson.Encode(events); !bytes.Equal(got, text) {
+		t.Errorf("the file is rewritten as\n%s", got)
+	}
+
+	var titles []string
+	for _, p := range history.Episodes(events, history.Viewpoint{Now: 1 << 60, State: &trace.State{}}) {
+		titles = append(titles, p.Title)
+	}
+	for _, want := range []string{"S3 took over from S1 in term 3.", "S3 could not reach S1.",
+		"S1 took over from S3 in term 4.", "The process of S3 did not run for about 2 s."} {
+		if !slices.Contains(titles, want) {
+			t.Errorf("no episode has the title %q: %q", want, titles)
+		}
 	}
 }
