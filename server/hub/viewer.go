@@ -177,7 +177,7 @@ func (v *viewer) write(ctx context.Context) {
 		}
 		if over != "" {
 			defer context.AfterFunc(ctx, func() { _ = v.conn.CloseNow() })()
-			_ = v.conn.Close(websocket.StatusGoingAway, viewerconn.CloseReason(over))
+			_ = v.conn.Close(websocket.StatusGoingAway, over)
 			return
 		}
 	}

@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"unicode/utf8"
 
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/events/viewerconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -266,16 +264,6 @@ func TestAViewerThatDoesNotReadIsLetGo(t *testing.T) {
 		t.Errorf("the viewer is told %q", why)
 	}
 	other.until("the other goes on", func() bool { return other.node(1).Known })
-}
-
-// TestAReasonIsCutBetweenLetters holds what a close frame may say.
-func TestAReasonIsCutBetweenLetters(t *testing.T) {
-	for pad := range 4 {
-		why := viewerconn.CloseReason(strings.Repeat("x", pad) + strings.Repeat("服", 60))
-		if len(why) < 115 || len(why) > 123 || !utf8.ValidString(why) {
-			t.Errorf("%d bytes: %q", len(why), why)
-		}
-	}
 }
 
 // TestAViewerThatReadsNothingIsCutOff: its kernel takes what is sent for a while, so only the pings

@@ -12,6 +12,6 @@ require (
 )
 
 require (
-	github.com/coder/websocket v1.8.15 // indirect
+	github.com/coder/websocket v1.8.17 // indirect
 	google.golang.org/protobuf v1.36.11 // indirect
 )

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/coder/websocket"
@@ -116,8 +115,5 @@ func Refuse(conn *websocket.Conn, stream uint64, timeout time.Duration, why erro
 	defer context.AfterFunc(ctx, func() { _ = conn.CloseNow() })()
 	_ = conn.Write(ctx, websocket.MessageBinary,
 		wire.Append(nil, stream, wire.End{Why: why.Error()})) // it may be gone
-	_ = conn.Close(websocket.StatusPolicyViolation, CloseReason(why.Error()))
+	_ = conn.Close(websocket.StatusPolicyViolation, why.Error())
 }
-
-// CloseReason fits a sentence into a close frame, which holds 123 bytes of UTF-8 (RFC 6455, 5.5.1).
-func CloseReason(why string) string { return strings.ToValidUTF8(why[:min(len(why), 120)], "") }

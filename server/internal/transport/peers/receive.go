@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/coder/websocket"
@@ -156,7 +155,7 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		logf(p.Log, "refused a peer's connection", "node", p.Self.From.String(), "from",
 			address.Host(r.RemoteAddr), "why", err.Error())
 		// the peer may have disconnected
-		_ = conn.Close(websocket.StatusPolicyViolation, closeReason(err))
+		_ = conn.Close(websocket.StatusPolicyViolation, err.Error())
 	}
 }
 
@@ -276,11 +275,4 @@ func readHello(ctx context.Context, conn *websocket.Conn) (h Hello, err error) {
 		return h, fmt.Errorf("reading the hello: %w", err)
 	}
 	return decodeHello(b)
-}
-
-// closeReason truncates an error message to fit in a websocket close frame.
-func closeReason(err error) string {
-	const maxLength = 120
-	s := err.Error()
-	return strings.ToValidUTF8(s[:min(len(s), maxLength)], "")
 }

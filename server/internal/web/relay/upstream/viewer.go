@@ -325,7 +325,7 @@ func (v *viewer) sendEvents(ctx context.Context, events []trace.Event) error {
 // end sends the viewer the reason for closing the stream, if it is still connected.
 func (v *viewer) end(ctx context.Context, why error) {
 	if v.send(ctx, wire.End{Why: why.Error()}) == nil {
-		_ = v.conn.Close(websocket.StatusGoingAway, viewerconn.CloseReason(why.Error()))
+		_ = v.conn.Close(websocket.StatusGoingAway, why.Error())
 	}
 }
 
