@@ -2,9 +2,8 @@ package server
 
 import (
 	"fmt"
-	"io"
-	"os"
 
+	"github.com/raftarium/raftarium/internal/boundedfile"
 	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
@@ -12,7 +11,7 @@ import (
 // ReadText reads a hand-edited text file of at most limit bytes. It converts the text to UTF-8 with
 // LF line endings, so that the result does not depend on the editor that saved the file.
 func ReadText(path string, limit int) ([]byte, error) {
-	b, err := readLimited(path, limit)
+	b, err := boundedfile.Read(path, limit)
 	if err != nil {
 		return nil, err
 	}
@@ -33,17 +32,4 @@ func ReadSecret(path string) (string, error) {
 		return "", err
 	}
 	return values[0], nil
-}
-
-func readLimited(path string, limit int) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close() //nolint:errcheck // it was only read
-	b, err := io.ReadAll(io.LimitReader(f, int64(limit)+1))
-	if err == nil && len(b) > limit {
-		err = fmt.Errorf("%s is longer than the %d bytes allowed", path, limit)
-	}
-	return b, err
 }

@@ -16,15 +16,19 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/raftarium/raftarium/internal/boundedfile"
 	"github.com/raftarium/raftarium/raft/textfile"
 )
 
 // RecordFile is the name of the record in the authority's folder.
 const RecordFile = "names.txt"
 
+// maxRecordBytes limits the size of the record, which grows by one line for each certificate.
+const maxRecordBytes = 16 << 20
+
 // readRecord returns the names of each recorded certificate, keyed by its first name.
 func readRecord(dir string) (map[string][]string, error) {
-	text, err := os.ReadFile(filepath.Join(dir, RecordFile))
+	text, err := boundedfile.Read(filepath.Join(dir, RecordFile), maxRecordBytes)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}

@@ -3,10 +3,9 @@ package credential
 import (
 	"bytes"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/boundedfile"
 	"github.com/raftarium/raftarium/raft/textfile"
 )
 
@@ -22,17 +21,9 @@ const alsoPrefix = "also:"
 // ReadFile returns the values in a credential file: the primary value, followed by the values on
 // lines that start with "also:". It tolerates UTF-16, byte-order marks and any line endings.
 func ReadFile(path string) ([]string, error) {
-	f, err := os.Open(path)
+	b, err := boundedfile.Read(path, maxFileSize)
 	if err != nil {
 		return nil, err
-	}
-	defer f.Close() //nolint:errcheck // it was only read
-	b, err := io.ReadAll(io.LimitReader(f, maxFileSize+1))
-	if err != nil {
-		return nil, err
-	}
-	if len(b) > maxFileSize {
-		return nil, fmt.Errorf("%s is longer than the %d bytes allowed", path, maxFileSize)
 	}
 	values, err := parse(b)
 	if err != nil {

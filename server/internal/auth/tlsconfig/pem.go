@@ -9,13 +9,23 @@ import (
 	"os"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/boundedfile"
 	"github.com/raftarium/raftarium/raft/textfile"
 )
+
+// maxPEMBytes limits the size of a PEM file. A bundle of all public CAs has less than 1 MiB.
+const maxPEMBytes = 16 << 20
+
+var errTooLong = fmt.Errorf("it is longer than the %d MiB allowed; name a file in PEM form",
+	maxPEMBytes>>20)
 
 // readPEM returns the blocks of a PEM file. It tolerates UTF-16, any line endings, indentation, and
 // the byte-order marks and missing newlines that result from concatenating files.
 func readPEM(part, path string) ([]*pem.Block, error) {
-	b, err := os.ReadFile(path)
+	b, err := boundedfile.Read(path, maxPEMBytes)
+	if errors.As(err, new(*boundedfile.TooLongError)) {
+		return nil, &FileError{part, path, errTooLong}
+	}
 	if err != nil {
 		var pathErr *os.PathError
 		if errors.As(err, &pathErr) {

@@ -4,12 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/boundedfile"
 	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/dialect"
@@ -165,12 +166,12 @@ func (o *Options) readMapping() (dialect.Mapping, error) {
 	if o.Mapping == "" {
 		return nil, nil
 	}
-	if info, err := os.Stat(o.Mapping); err == nil && info.Size() > maxMappingBytes {
+	text, err := boundedfile.Read(o.Mapping, maxMappingBytes)
+	if errors.As(err, new(*boundedfile.TooLongError)) {
 		return nil,
 			exit.Usagef("--mapping %s: the file is larger than 1 MiB; name the mapping file",
 				o.Mapping)
 	}
-	text, err := os.ReadFile(o.Mapping)
 	if err == nil {
 		text, err = textfile.Decode(text)
 	}
