@@ -51,7 +51,7 @@ func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, erro
 		printed: map[raft.NodeID]int{}, allowed: addresses{named: cfg.URLs},
 		urls: slices.Clone(cfg.URLs)}
 	p.http = &http.Client{Timeout: requestTimeout, CheckRedirect: probe.NoRedirect,
-		Transport: &http.Transport{TLSClientConfig: cfg.TLS, TLSHandshakeTimeout: 5 * time.Second}}
+		Transport: probe.NewTransport(cfg.TLS)}
 	p.numbers.to = map[raft.NodeID]raft.NodeID{}
 	for _, at := range slices.Sorted(maps.Values(cfg.Members)) {
 		if !slices.Contains(p.urls, at) {

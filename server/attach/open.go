@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
+	"github.com/raftarium/raftarium/server/internal/transport/tcpdial"
 )
 
 // Open detects which product responds at the URLs and starts polling its cluster. It sends a
@@ -85,7 +86,7 @@ func closedPorts(ctx context.Context, fallbacks map[string]string) map[string]st
 		if err != nil {
 			return false
 		}
-		conn, err := (&net.Dialer{Timeout: requestTimeout}).DialContext(ctx, "tcp", u.Host)
+		conn, err := tcpdial.With(&net.Dialer{Timeout: requestTimeout})(ctx, "tcp", u.Host)
 		return err == nil && conn.Close() == nil
 	}
 	var mu sync.Mutex

@@ -9,6 +9,7 @@ import (
 	"net"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/transport/tcpdial"
 )
 
 // DialFunc opens a connection, like net.Dialer.DialContext.
@@ -16,7 +17,7 @@ type DialFunc = func(ctx context.Context, network, address string) (net.Conn, er
 
 var (
 	// Dialer returns the function with which a server opens connections. id is 0 for a client.
-	Dialer = func(id raft.NodeID, d *net.Dialer) DialFunc { return d.DialContext }
+	Dialer = func(id raft.NodeID, d *net.Dialer) DialFunc { return tcpdial.With(d) }
 	// Seed returns the seed of a server's election timeouts in one group.
 	Seed = func(raft.NodeID, raft.GroupID) uint64 { return rand.Uint64() }
 	// MiB is the unit of the sizes that decide how a server uses its disk. A smaller unit makes a

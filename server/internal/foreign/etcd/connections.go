@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
+	"github.com/raftarium/raftarium/server/internal/transport/tcpdial"
 )
 
 // maxResponse limits the size of a response, in bytes. A status has less than 10 KB, and the
@@ -48,7 +49,7 @@ func newConnections(conf *tls.Config) *connections {
 }
 
 func (c *connections) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	conn, err := (&net.Dialer{Timeout: 5 * time.Second}).DialContext(ctx, network, address)
+	conn, err := tcpdial.With(&net.Dialer{Timeout: 5 * time.Second})(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}

@@ -6,11 +6,14 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/raftarium/raftarium/server/internal/transport/tcpdial"
 )
 
 // maxResponse limits the size of a response in bytes. A server's status is smaller than 100 KB.
@@ -40,10 +43,20 @@ type Client struct {
 // NewClient returns a client that connects on first use. It uses no HTTP proxy and follows no
 // redirects, because either would receive the credentials.
 func NewClient(program string, conf *tls.Config) *Client {
-	return &Client{Program: program, http: &http.Client{
-		Transport: &http.Transport{TLSClientConfig: conf, MaxIdleConnsPerHost: 2,
-			IdleConnTimeout: time.Minute, TLSHandshakeTimeout: 5 * time.Second},
-		CheckRedirect: NoRedirect}}
+	transport := NewTransport(conf)
+	transport.IdleConnTimeout = time.Minute
+	return &Client{Program: program,
+		http: &http.Client{Transport: transport, CheckRedirect: NoRedirect}}
+}
+
+// NewTransport returns a transport without an HTTP proxy. conf may be nil.
+func NewTransport(conf *tls.Config) *http.Transport {
+	return &http.Transport{
+		DialContext:         tcpdial.With(&net.Dialer{}),
+		TLSClientConfig:     conf,
+		TLSHandshakeTimeout: 5 * time.Second,
+		ForceAttemptHTTP2:   conf == nil, // the default, which DialContext would turn off
+	}
 }
 
 // NoRedirect is an http.Client.CheckRedirect function that returns redirects instead of following

@@ -29,6 +29,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
+	"github.com/raftarium/raftarium/server/internal/transport/tcpdial"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
@@ -160,7 +161,7 @@ func Dialer(id raft.NodeID) connlimit.DialFunc { return testhook.Dialer(id, dial
 // authenticated with the cluster secret, so the client follows no redirects and uses no proxy.
 func newClient(t *http.Transport, config tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
 	if t.DialContext == nil {
-		t.DialContext = dialer.DialContext
+		t.DialContext = tcpdial.With(dialer)
 	}
 	t.TLSHandshakeTimeout = dialTimeout
 	config.Apply(t)
