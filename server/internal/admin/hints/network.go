@@ -1,10 +1,12 @@
 package hints
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
 	"os"
+	"slices"
 )
 
 // ListenError returns the error for a web UI that cannot listen on its --listen address.
@@ -36,15 +38,29 @@ func Listen(err error, inUse string) string {
 
 // Refused reports whether a connection failed because nothing listens at its address. Use this
 // function instead of syscall.ECONNREFUSED, which matches no socket error on Windows. The same
-// applies to Reset and NoRoute.
-func Refused(err error) bool { return errors.Is(err, connectionRefused) }
+// applies to Reset, NoRoute and TimedOut.
+func Refused(err error) bool { return isAny(err, refusedErrors) }
 
-// Reset reports whether the other end has reset a connection.
-func Reset(err error) bool { return errors.Is(err, connectionReset) }
+// Reset reports whether an established connection was reset or aborted.
+func Reset(err error) bool { return isAny(err, resetErrors) }
 
-// NoRoute reports whether a connection failed because its host or network is unreachable.
-func NoRoute(err error) bool {
-	return errors.Is(err, hostUnreachable) || errors.Is(err, networkUnreachable)
+// NoRoute reports whether a connection failed because its host or network is down or unreachable.
+func NoRoute(err error) bool { return isAny(err, noRouteErrors) }
+
+// TimedOut reports whether a deadline has passed, or the system has given up on a connection. On
+// Windows, net.Error.Timeout does not report the latter.
+func TimedOut(err error) bool {
+	network, isNetwork := errors.AsType[net.Error](err)
+	if isNetwork && network.Timeout() {
+		return true
+	}
+	passedDeadline := errors.Is(err, context.DeadlineExceeded) ||
+		errors.Is(err, os.ErrDeadlineExceeded)
+	return passedDeadline || isAny(err, timeoutErrors)
+}
+
+func isAny(err error, targets []error) bool {
+	return slices.ContainsFunc(targets, func(target error) bool { return errors.Is(err, target) })
 }
 
 // NotLocal reports whether listening has failed because this machine does not have the address.

@@ -2,7 +2,6 @@ package probe
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -151,8 +150,7 @@ func TLSProblem(err error) string {
 // Unreachable reports whether err is a refused connection or a timeout, so that a later retry may
 // succeed.
 func Unreachable(err error) bool {
-	return hints.Refused(err) || errors.Is(err, context.DeadlineExceeded) ||
-		isTimeout(err)
+	return hints.Refused(err) || hints.TimedOut(err)
 }
 
 // NetworkProblem returns a user-facing explanation of why a request to a URL got no response, or ""
@@ -166,7 +164,7 @@ func NetworkProblem(at string, err error, question string) string {
 		return fmt.Sprintf("cannot be found: there is no host named %s", u.Hostname())
 	case hints.Refused(err):
 		return "does not answer: nothing listens there; " + question
-	case errors.Is(err, context.DeadlineExceeded), isTimeout(err):
+	case hints.TimedOut(err):
 		return "does not answer in time"
 	case u.Scheme == "https" && errors.Is(err, io.EOF):
 		return "closes the connection: it may speak HTTP, not HTTPS"
@@ -174,9 +172,4 @@ func NetworkProblem(at string, err error, question string) string {
 		return "closes the connection: it may speak HTTPS, not HTTP; then write https://" + u.Host
 	}
 	return ""
-}
-
-func isTimeout(err error) bool {
-	var e net.Error
-	return errors.As(err, &e) && e.Timeout()
 }

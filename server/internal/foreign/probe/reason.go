@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"context"
 	"crypto/x509"
 	"errors"
 	"io"
@@ -22,7 +21,7 @@ func Reason(err error) string {
 		return "nothing is listening at its address"
 	case errors.As(err, &dns):
 		return "its host name cannot be resolved"
-	case errors.Is(err, context.DeadlineExceeded), isTimeout(err):
+	case hints.TimedOut(err):
 		return "it takes too long"
 	case Unauthorized(err):
 		return "the login may not read its status"

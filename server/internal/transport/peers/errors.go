@@ -2,7 +2,6 @@ package peers
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
@@ -10,7 +9,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"strconv"
 
 	"github.com/coder/websocket"
@@ -26,7 +24,6 @@ import (
 func DescribeError(err error) string {
 	var closed websocket.CloseError
 	var name *net.DNSError
-	var timeout net.Error
 	var other upgradeError
 	var plain tls.RecordHeaderError
 	var authority x509.UnknownAuthorityError
@@ -52,17 +49,21 @@ func DescribeError(err error) string {
 	case tlsconfig.Alert(err) != "":
 		return "it does not accept the certificate of this server (" + tlsconfig.Alert(err) +
 			"): check its dates, and --tls-ca there"
-	case errors.Is(err, io.EOF), hints.Reset(err):
+	case isClosed(err):
 		return errcode.PeerClosed
 	case hints.NoRoute(err):
 		return "there is no route to it"
 	case errors.As(err, &name) && !name.IsTimeout:
 		return "the name " + strconv.Quote(name.Name) + " cannot be resolved"
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded),
-		errors.As(err, &timeout) && timeout.Timeout():
+	case hints.TimedOut(err):
 		return "no answer within " + dialTimeout.String()
 	}
 	return err.Error()
+}
+
+// isClosed reports whether the peer has closed or reset the connection, also within a frame.
+func isClosed(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || hints.Reset(err)
 }
 
 // upgradeError describes a peer's HTTP response that rejected the websocket upgrade.

@@ -1,9 +1,7 @@
 package peers
 
 import (
-	"context"
 	"errors"
-	"io"
 	"net"
 	"time"
 
@@ -37,15 +35,13 @@ func (p *Peers) LinkStates() []observation.LinkState {
 // A peer that has gone silent causes several errors in turn: a ping timeout, timeouts of the next
 // dials, and on a local network a failed ARP lookup. They all have the same reason here.
 func failureReason(err error) string {
-	network, isNetwork := errors.AsType[net.Error](err)
 	_, isDNS := errors.AsType[*net.DNSError](err)
 	switch {
 	case hints.Refused(err):
 		return observation.Refused
-	case err == nil, errors.Is(err, ErrPingTimeout), errors.Is(err, context.DeadlineExceeded),
-		isNetwork && network.Timeout(), hints.NoRoute(err):
+	case err == nil, errors.Is(err, ErrPingTimeout), hints.TimedOut(err), hints.NoRoute(err):
 		return observation.NoAnswer
-	case errors.Is(err, io.EOF), hints.Reset(err):
+	case isClosed(err):
 		return observation.Closed
 	case isDNS:
 		return observation.Unresolved
