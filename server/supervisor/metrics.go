@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/logqueue"
 )
 
 // The bounds of asking a node for its metrics.
@@ -44,7 +45,14 @@ func (f *front) metrics(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
 	// What cannot be written any more is the client's loss.
-	_, _ = io.WriteString(w, all.text()+s.certificateMetric())
+	_, _ = io.WriteString(w, all.text()+s.certificateMetric()+droppedLinesMetric())
+}
+
+// droppedLinesMetric returns how many lines of its own output the supervisor has dropped.
+func droppedLinesMetric() string {
+	return fmt.Sprintf("# HELP %[1]s Lines of the supervisor that were dropped because the output "+
+		"was blocked or not writable.\n# TYPE %[1]s counter\n%[1]s %[2]d\n",
+		"raftarium_supervisor_log_lines_dropped_total", logqueue.Dropped())
 }
 
 // certificateMetric returns when the certificate of the page expires; empty without TLS.

@@ -3,9 +3,9 @@ package main
 import (
 	"errors"
 	"fmt"
+	"log"
 	"log/slog"
 	"net"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,7 +18,6 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
-	"github.com/raftarium/raftarium/server/internal/console"
 )
 
 // The allowed values of --store, --machine and --log-level.
@@ -56,12 +55,11 @@ func logFlag(cmd *cobra.Command, to *string, level string) {
 	choiceFlag(cmd, to, "log-level", level, logLevels, "minimum log level")
 }
 
-// logger returns a text logger that writes to standard error.
+// logger returns a text logger that writes to standard error, as runCommandLine has set it up.
 func logger(level string) *slog.Logger {
 	var l slog.Level
 	_ = l.UnmarshalText([]byte(level)) // --log-level accepts only valid levels
-	return slog.New(slog.NewTextHandler(console.NewWriter(os.Stderr),
-		&slog.HandlerOptions{Level: l}))
+	return slog.New(slog.NewTextHandler(log.Writer(), &slog.HandlerOptions{Level: l}))
 }
 
 // retainFlags registers the flags that limit how much data a ledger retains.

@@ -21,21 +21,29 @@ type reported struct{ error }
 
 func (r reported) Unwrap() error { return r.error }
 
-func main() {
-	root, stderr := command(), console.NewWriter(os.Stderr)
-	root.SetOut(console.NewWriter(os.Stdout))
+func main() { os.Exit(runCommandLine()) }
+
+// runCommandLine runs the command line, and returns the exit status.
+func runCommandLine() int {
+	root := command()
+	out, errOut, flush := openOutput(root, os.Args[1:])
+	defer flush() // also after a panic
+
+	stderr := console.NewWriter(errOut)
+	root.SetOut(console.NewWriter(out))
 	root.SetErr(stderr)
-	log.SetOutput(stderr) // libraries such as net/http log here
+	log.SetOutput(stderr) // logger and libraries such as net/http write here
+
 	cmd, err := root.ExecuteC()
 	if err == nil {
-		return
+		return 0
 	}
 	var stopped signalError
 	if errors.As(err, &stopped) {
 		stopped.exit()
 	}
 	if status, ok := errors.AsType[commandStatus](err); ok {
-		os.Exit(int(status))
+		return int(status)
 	}
 	if !errors.As(err, new(reported)) {
 		fmt.Fprintln(stderr, "raftarium:", strings.TrimPrefix(err.Error(), "raftarium "))
@@ -48,7 +56,7 @@ func main() {
 		}
 		fmt.Fprintf(stderr, "See '%s --help'.\n", cmd.CommandPath())
 	}
-	os.Exit(status)
+	return status
 }
 
 // command builds the whole command line.

@@ -2,7 +2,7 @@ package console
 
 import (
 	"io"
-	"os"
+	"syscall"
 
 	"golang.org/x/term"
 )
@@ -22,7 +22,7 @@ func testDescriptor(stream any, test func(fd uintptr) bool) (ok bool) {
 	if w, isWriter := stream.(*Writer); isWriter {
 		stream = w.out
 	}
-	f, isFile := stream.(*os.File)
+	f, isFile := stream.(syscall.Conn)
 	if !isFile {
 		return false
 	}

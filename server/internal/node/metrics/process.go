@@ -9,11 +9,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/raftarium/raftarium/server/internal/node/diskspace"
+	"github.com/raftarium/raftarium/server/internal/node/logqueue"
 	"github.com/raftarium/raftarium/store"
 )
 
-// exposeUsage registers the standard Go and process collectors, and gauges for request body memory
-// and disk space.
+// exposeUsage registers the standard Go and process collectors, gauges for request body memory and
+// disk space, and the counter of dropped log lines.
 func (m *Meter) exposeUsage(r *Config) {
 	m.process.MustRegister(
 		collectors.NewGoCollector(),
@@ -21,6 +22,10 @@ func (m *Meter) exposeUsage(r *Config) {
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace,
 			Name: "request_body_bytes", Help: "Memory used by the bodies of open requests."},
 			func() float64 { return float64(r.Bodies()) }),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Namespace: namespace,
+			Name: "log_lines_dropped_total",
+			Help: "Lines that were dropped because the output was blocked or not writable."},
+			func() float64 { return float64(logqueue.Dropped()) }),
 	)
 	if _, _, err := diskspace.Space("."); err == nil && r.Dir != "" {
 		m.process.MustRegister(diskspace.NewCollector(namespace, r.Dir))
