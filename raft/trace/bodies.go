@@ -12,11 +12,9 @@ import (
 // moments of a run, as an entry of one index and term has one body for ever. When two differ (a
 // broken rule) Get returns the entry that was stored first, and Rivals the others.
 type Bodies struct {
-	table   map[bodyKey]raft.Entry
-	rivals  map[bodyKey][]raft.Entry
-	order   []bodyKey
-	bytes   int
-	evicted int // since table was made
+	queue  bodyQueue
+	rivals map[bodyKey][]raft.Entry
+	bytes  int
 }
 
 type bodyKey struct {
@@ -33,30 +31,19 @@ const BodiesLimit = 8 << 20
 // Put keeps an entry.
 func (b *Bodies) Put(e raft.Entry) {
 	k := keyOf(&e)
-	if first, known := b.table[k]; known {
+	if first, known := b.queue.find(k); known {
 		if !k.description {
 			b.putRival(k, first, e)
 		}
 		return
 	}
-	if b.table == nil {
-		b.table = map[bodyKey]raft.Entry{}
-	}
-	b.table[k] = e
-	b.order = append(b.order, k)
+
+	b.queue.push(e)
 	b.bytes += len(e.Data) + 64
-	for b.bytes > BodiesLimit && len(b.order) > 1 {
-		b.bytes -= len(b.table[b.order[0]].Data) + 64
-		delete(b.table, b.order[0])
-		delete(b.rivals, b.order[0])
-		b.order, b.evicted = b.order[1:], b.evicted+1
-	}
-	if b.evicted > len(b.order)/2 { // a map keeps growing if its keys are constantly replaced
-		old := b.table
-		b.table, b.evicted = make(map[bodyKey]raft.Entry, len(b.order)), 0
-		for _, k := range b.order {
-			b.table[k] = old[k]
-		}
+	for b.bytes > BodiesLimit && b.queue.len() > 1 {
+		oldest := b.queue.pop()
+		b.bytes -= len(oldest.Data) + 64
+		delete(b.rivals, keyOf(&oldest))
 	}
 }
 
@@ -86,15 +73,14 @@ func (b *Bodies) Rivals(i raft.Index, t raft.Term) []raft.Entry {
 
 // Get finds an entry; false if its body is not known.
 func (b *Bodies) Get(i raft.Index, t raft.Term) (raft.Entry, bool) {
-	e, ok := b.table[bodyKey{index: i, term: t}]
-	return e, ok
+	return b.queue.find(bodyKey{index: i, term: t})
 }
 
 // Newest gives the newest entries, newest first, until their bodies pass limit bytes.
 func (b *Bodies) Newest(limit int) []raft.Entry {
 	var es []raft.Entry
-	for i := len(b.order) - 1; i >= 0 && limit > 0; i-- {
-		e := b.table[b.order[i]]
+	for i := b.queue.len() - 1; i >= 0 && limit > 0; i-- {
+		e := *b.queue.at(i)
 		limit -= len(e.Data) + 8
 		es = append(es, e)
 	}
@@ -103,20 +89,21 @@ func (b *Bodies) Newest(limit int) []raft.Entry {
 
 // Without gives a copy that lacks some entries.
 func (b *Bodies) Without(entries []raft.Entry) Bodies {
-	c := Bodies{table: maps.Clone(b.table), rivals: maps.Clone(b.rivals), bytes: b.bytes}
+	omitted := map[bodyKey]bool{}
 	for _, e := range entries {
 		k := keyOf(&e)
-		if known, ok := c.table[k]; ok {
-			if len(c.rivals[k]) > 0 && !bytes.Equal(known.Data, e.Data) {
-				continue // it is a rival that goes; keeping it does no harm
-			}
-			c.bytes -= len(known.Data) + 64
-			delete(c.table, k)
+		known, _ := b.queue.find(k)
+		// If e is a rival, the entry that was stored first stays. Keeping the rival does no harm.
+		isRival := len(b.rivals[k]) > 0 && !bytes.Equal(known.Data, e.Data)
+		if !isRival {
+			omitted[k] = true
 		}
 	}
-	for _, k := range b.order {
-		if _, ok := c.table[k]; ok {
-			c.order = append(c.order, k)
+
+	c := Bodies{rivals: maps.Clone(b.rivals)}
+	for i := range b.queue.len() {
+		if e := b.queue.at(i); !omitted[keyOf(e)] {
+			c.Put(*e)
 		}
 	}
 	return c

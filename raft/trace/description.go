@@ -15,5 +15,6 @@ const OpPropose = "propose"
 // Description returns the text that describes a command of a custom state machine, or nil. The
 // caller must not modify it.
 func (b *Bodies) Description(i raft.Index, t raft.Term) []byte {
-	return b.table[bodyKey{index: i, term: t, description: true}].Data
+	e, _ := b.queue.find(bodyKey{index: i, term: t, description: true})
+	return e.Data
 }
