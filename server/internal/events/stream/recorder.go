@@ -46,6 +46,7 @@ type Recorder struct {
 	state    trace.State   // this node's state, derived from its events
 	ahead    bool          // the event that Last returns has not been applied to state yet
 	received *raft.Message // the message currently being delivered
+	restored []raft.Entry  // the end of the log that the node started with; see Restore
 	opening  opening
 	subs     []*Subscriber
 }
@@ -152,8 +153,8 @@ func (r *Recorder) resume(s *Subscriber, why string, bodies int) {
 	s.add(&wire.StreamItem{Event: ev})
 }
 
-// keyFrame returns the node's full state. It includes as many of the newest committed entries as
-// fit in budget, which is in bytes.
+// keyFrame returns the node's full state. It includes as many of the newest entries as fit in
+// budget, which is in bytes.
 func (r *Recorder) keyFrame(budget int) trace.KeyFrame {
 	st := r.state.Clone()
 	id, now := r.last()
@@ -161,20 +162,7 @@ func (r *Recorder) keyFrame(budget int) trace.KeyFrame {
 	if n := st.Node(id.Node); n != nil {
 		n.LastN = id.N
 	}
-	var bodies []raft.Entry
-	if !r.Withhold && r.Core != nil {
-		core := r.Core()
-		for i := core.Status().Commit; i > 0 && budget > 0; i-- {
-			e, ok := core.Entry(i)
-			if !ok || e.Away > 0 {
-				break
-			}
-			if budget -= len(e.Data) + 16; budget > 0 && !r.omitsPayload(e) {
-				bodies = append(bodies, e)
-			}
-		}
-	}
-	return trace.KeyFrame{State: st, Bodies: bodies}
+	return trace.KeyFrame{State: st, Bodies: r.newestEntries(budget)}
 }
 
 // CatchUp resumes the stream of a subscriber that missed events by reading too slowly. It first
@@ -208,6 +196,7 @@ func (r *Recorder) Unsubscribe(s *Subscriber) {
 // Flush wakes the goroutines that write to the subscribers. The node loop calls it once per
 // iteration, so that the events of an iteration are sent together.
 func (r *Recorder) Flush() {
+	r.releaseRestored()
 	for _, s := range r.subs {
 		s.mu.Lock()
 		r.startPeriod(s)
