@@ -201,6 +201,8 @@ func (l *logged) has(text string) bool {
 
 // fixture is a hub with a server before it.
 type fixture struct {
+	query string // of the viewers that connect from now on
+
 	t    *testing.T
 	hub  *Hub
 	http *httptest.Server
@@ -266,7 +268,7 @@ func (f *fixture) dial() *testViewer {
 	f.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	conn, _, err := websocket.Dial(ctx, "ws"+strings.TrimPrefix(f.http.URL, "http"), nil)
+	conn, _, err := websocket.Dial(ctx, "ws"+strings.TrimPrefix(f.http.URL, "http")+f.query, nil)
 	if err != nil {
 		f.t.Fatal(err)
 	}

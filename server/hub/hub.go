@@ -32,7 +32,7 @@ const (
 	slack        = 20 * raft.Millisecond  // viewers are told that much less than how far it is
 	keyFrameTime = 5 * raft.Second        // at least so often, and after
 	keyFrameSize = 2 << 20                // that many bytes, viewers get a key frame
-	keyBodies    = 1 << 20                // bytes of entries for a viewer that joins or has a gap
+	keyBodies    = 1 << 20                // bytes of entries in it; see entries.go
 	batchSize    = 512 << 10              // bytes of events that make a frame before the tick
 	silence      = 700 * raft.Millisecond // without a stream, a node counts as silent
 	crashWait    = raft.Second            // a crash waits so long for the end of the node's stream
@@ -160,6 +160,8 @@ type Hub struct {
 	keyPlace  wire.Place      // how far it went at the last key frame
 	owed      bool            // the key frame that is made tells what no event did
 	settling  []chan struct{} // closed when no node tells anything any more
+
+	periodicKey trace.EventID // the periodic key frame in frame, if it has one
 
 	reads    []read        // of which the servers have not told yet
 	results  []trace.Event // results of viewers' requests that are not yet published

@@ -31,8 +31,8 @@ type sieve struct {
 	gap   bool      // a gap is told, and the key frame behind it not yet
 	anew  bool      // a key frame was given: what the hub told behind it is needed
 	until raft.Time
-	// bodies holds the newest entries. They go into the key frame that follows a gap, because
-	// periodic key frames have none.
+	// bodies holds the newest entries. They go into the key frame that follows a gap, because the
+	// periodic key frames in the backlog have none.
 	bodies []raft.Entry
 }
 
@@ -192,7 +192,7 @@ func (h *Hub) resume(v *viewer, at wire.Place) {
 	from := 0
 	if !h.history.reaches(&at, s.since) {
 		if from = h.history.keyAbove(&at); from >= 0 {
-			e.sieve.gap, e.sieve.bodies = true, h.bodies.Newest(keyBodies)
+			e.sieve.gap, e.sieve.bodies = true, h.newestEntries()
 			e.missed = &trace.Event{ID: h.nextID(trace.FirstHub), At: s.since, Body: trace.Missed{
 				Count: between(&at, &h.history.chunks[from].place), Why: whyAway}}
 		}
@@ -207,6 +207,8 @@ func (h *Hub) resume(v *viewer, at wire.Place) {
 		return
 	}
 	v.credit -= e.credit
+	// Entries from before this hub's start are only in key frames, which the sieve may drop.
+	v.mayLackEntries = !s.own
 	if s.live = true; !h.abreast(&s) {
 		v.sieve = &s
 	}
@@ -219,9 +221,9 @@ func (h *Hub) abreast(s *sieve) bool {
 
 // sifted gives the frame that leaves as a viewer needs it that was further than the hub is; nil for
 // nothing.
-func (h *Hub) sifted(v *viewer) []byte {
+func (h *Hub) sifted(v *viewer, events []byte) []byte {
 	p := parcel{first: h.first, reached: max(h.given, v.sieve.since)}
-	v.sieve.sift(h.frame, &h.keyPlace, false, &p)
+	v.sieve.sift(events, &h.keyPlace, false, &p)
 	if h.abreast(v.sieve) {
 		v.sieve = nil
 	}

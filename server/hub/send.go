@@ -67,7 +67,7 @@ func (h *Hub) refresh(v *viewer, why string) {
 	var enc trace.Encoder
 	var b []byte
 	n := uint64(1)
-	key := h.keyEvent(h.bodies.Newest(keyBodies))
+	key := h.keyEvent(h.newestEntries())
 	if v.missed > 0 {
 		missed := key
 		missed.Body = trace.Missed{Count: v.missed, Why: why}
@@ -92,6 +92,7 @@ func (h *Hub) refresh(v *viewer, why string) {
 		h.sendAllAsides(v)
 	}
 	v.missed, v.behind, v.sieve, v.missedHistory = 0, false, nil, nil
+	v.mayLackEntries = false
 }
 
 // answer tells a viewer what became of its command. It goes also to one that is behind.
@@ -132,7 +133,7 @@ func (h *Hub) send(now raft.Time) {
 	}
 	if len(h.viewers) > 0 && (now-h.lastKey > keyFrameTime || h.sinceKey > keyFrameSize ||
 		slices.ContainsFunc(h.state.Flights, h.replayedFlight)) {
-		h.keyFrame(now, nil) // every viewer already has the data of old entries
+		h.periodicKey = h.keyFrame(now, nil) // flush adds old entries for those who want them
 	}
 	// Advance the watermark: events that arrive late have their timestamps raised to h.given. Skip
 	// this while events wait in the merger, for example for the stream of a restarted node, because
@@ -148,21 +149,36 @@ func (h *Hub) flush() {
 	h.lastSent = time.Now()
 	h.publish()
 	h.sinceKey += len(h.frame)
-	shared := map[uint64][]byte{} // by the number of the stream, which viewers choose
+	withEntries := h.withEntries()
+	type variant struct {
+		stream      uint64 // its number, which viewers choose
+		withEntries bool
+	}
+	shared := map[variant][]byte{}
 	for _, v := range h.viewers {
+		events, kind := h.frame, variant{stream: v.stream}
+		if withEntries != nil && v.wantsEntries() {
+			events, kind.withEntries = withEntries, true
+		}
 		if v.sieve != nil {
-			h.give(v, h.sifted(v), h.events)
+			h.give(v, h.sifted(v, events), h.events)
 			continue
 		}
-		frame, ok := shared[v.stream]
+
+		frame, ok := shared[kind]
 		if !ok {
 			frame = wire.Append(nil, v.stream, wire.Events{First: h.first, Reached: h.given,
-				N: h.events, Bytes: h.frame})
-			shared[v.stream] = frame
+				N: h.events, Bytes: events})
+			shared[kind] = frame
 		}
 		h.give(v, frame, h.events)
+		if kind.withEntries {
+			v.mayLackEntries = false
+		}
 	}
+
 	h.frame, h.events, h.first = h.frame[:0], 0, h.state.Events
+	h.periodicKey = trace.EventID{}
 	h.enc.Reset()
 }
 

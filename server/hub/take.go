@@ -161,16 +161,17 @@ func (h *Hub) takeNode(k *trace.KeyFrame, ev *trace.Event) {
 	h.owed = false
 }
 
-// keyFrame puts the whole state into the frame, with some bodies of entries.
-func (h *Hub) keyFrame(now raft.Time, bodies []raft.Entry) {
+// keyFrame puts the whole state into the frame, with some bodies of entries. It returns the ID of
+// that event.
+func (h *Hub) keyFrame(now raft.Time, bodies []raft.Entry) trace.EventID {
 	h.lastKey, h.sinceKey = now, 0
 	ev := h.keyEvent(bodies)
 	h.put(&ev)
 	h.report(h.checker.Observe(&ev))
+	return ev.ID
 }
 
-// keyEvent makes a key frame of the whole state. What would make it too long is left out: a viewer
-// can do without what is on its way better than without all.
+// keyEvent makes a key frame of the whole state.
 func (h *Hub) keyEvent(bodies []raft.Entry) trace.Event {
 	h.forgetFlights()
 	s := h.state.Clone()
@@ -181,10 +182,15 @@ func (h *Hub) keyEvent(bodies []raft.Entry) trace.Event {
 		}
 	}
 	k := trace.KeyFrame{State: s, Bodies: bodies}
-	ev := trace.Event{ID: h.nextID(trace.FirstHub), At: h.given, Body: k}
+	return withinEventSize(trace.Event{ID: h.nextID(trace.FirstHub), At: h.given, Body: k})
+}
+
+// withinEventSize removes the messages, requests and entries from a key frame that is too long to
+// be sent, so that viewers still get the state of the servers.
+func withinEventSize(ev trace.Event) trace.Event {
 	var enc trace.Encoder
-	if len(enc.Append(nil, &ev)) > eventSize {
-		s.Flights, s.Requests, k.Bodies = nil, nil, nil
+	if k, ok := ev.Body.(trace.KeyFrame); ok && len(enc.Append(nil, &ev)) > eventSize {
+		k.State.Flights, k.State.Requests, k.Bodies = nil, nil, nil
 		ev.Body = k
 	}
 	return ev

@@ -38,6 +38,7 @@ type viewer struct {
 	why    string // it may not act; empty if it may
 	asides bool   // it wants to be told what is no event, see aside
 	whole  bool   // it wants every event, whatever that costs the servers
+	lean   bool   // it needs no old entries in periodic key frames
 
 	visitor Visitor // for Config.Guard and Config.May
 
@@ -53,6 +54,8 @@ type viewer struct {
 	// missedHistory is set if a new history began while the viewer was behind. Without that event,
 	// a recording would mix the terms of two clusters.
 	missedHistory *trace.NewHistory
+	// mayLackEntries is set from when it resumes a stream of another hub until it gets old entries.
+	mayLackEntries bool
 
 	mu    sync.Mutex
 	queue []item
@@ -83,7 +86,8 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer conn.CloseNow()
 	v := &viewer{hub: h, conn: conn, wake: make(chan struct{}, 1),
-		asides: r.URL.Query().Has("aside"), whole: r.URL.Query().Has("all")}
+		asides: r.URL.Query().Has("aside"), whole: r.URL.Query().Has("all"),
+		lean: r.URL.Query().Has(viewerconn.LeanParameter)}
 	v.stream, err = viewerconn.Greet(h.ctx, conn, h.most.hello, func(hello wire.Hello) error {
 		v.credit = int64(min(hello.Credit, mostCredit))
 		v.from, v.resumes = hello.Resumes()

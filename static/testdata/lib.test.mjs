@@ -320,7 +320,7 @@ test("each stream has a carrier of its own, and lets go of it alone", t => {
 	carrier.open("ws://a:1", 1);
 	carrier.open("ws://b:2", 2);
 	const [a, b] = FakeSocket.all;
-	assert.deepEqual([a.url, b.url], ["ws://a:1/v1/watch?beats=&aside=", "ws://b:2/v1/watch?beats=&aside="]);
+	assert.deepEqual([a.url, b.url], ["ws://a:1/v1/watch?beats=&aside=&lean=", "ws://b:2/v1/watch?beats=&aside=&lean="]);
 	b.onopen();
 	carrier.send(new Uint8Array(3), 2);
 	b.onmessage({ data: new ArrayBuffer(4) });
@@ -335,7 +335,7 @@ test("each stream has a carrier of its own, and lets go of it alone", t => {
 	carrier.open("ws://d:4", 2, 5);
 	carrier.close(2);
 	t.mock.timers.tick(5);
-	assert.deepEqual(FakeSocket.all.slice(2).map(s => s.url), ["ws://c:3/v1/watch?beats=&aside="]);
+	assert.deepEqual(FakeSocket.all.slice(2).map(s => s.url), ["ws://c:3/v1/watch?beats=&aside=&lean="]);
 	carrier.close();
 	assert.equal(FakeSocket.all[2].closed, true);
 });

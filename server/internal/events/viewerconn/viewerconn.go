@@ -14,6 +14,10 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
+// LeanParameter is the query parameter with which a viewer declares that it remembers the contents
+// of log entries, and so does not need them again in periodic key frames. Older servers ignore it.
+const LeanParameter = "lean"
+
 // errGone reports that a viewer has disconnected or timed out.
 var errGone = errors.New("the viewer has gone")
 
