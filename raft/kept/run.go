@@ -3,6 +3,7 @@ package kept
 import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
+	"github.com/raftarium/raftarium/raft/internal/prelude"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -24,6 +25,8 @@ type Files interface {
 type Run struct {
 	*branch.Run
 	store *store
+	// stored holds the newest entries on the initial disks, until Next has sent them.
+	stored []raft.Entry
 }
 
 var (
@@ -37,14 +40,17 @@ var (
 // the files for a cluster's name. tell is told, in sentences, what is not kept or was lost.
 func Open(address string, find func(name string) Files, tell func(string)) (*Run, error) {
 	s := &store{tell: tell}
+	var stored []raft.Entry
 	r, err := branch.Revive(address, func(cfg *sim.Config) ([]sim.Disk, error) {
 		s.files = find(say.Textf("%d-%d-%s-%s", cfg.Nodes, cfg.Seed, cfg.Machine, cfg.Scenario))
-		return s.open()
+		disks, err := s.open()
+		stored = prelude.Newest(disks)
+		return disks, err
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &Run{r, s}, nil
+	return &Run{Run: r, store: s, stored: stored}, nil
 }
 
 // Header implements trace.Source.
@@ -56,6 +62,11 @@ func (r *Run) Header() trace.Header {
 
 // Next implements trace.Source. What is durable by the last event is kept when it returns.
 func (r *Run) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
+	if len(r.stored) > 0 {
+		dst = append(dst, prelude.Event(r.stored))
+		r.stored = nil
+	}
+
 	before := len(dst)
 	got, reached, err := r.Run.Next(until, dst)
 	if len(got) > before {
@@ -70,7 +81,7 @@ func (r *Run) Fork(at trace.Position) (trace.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Run{b.(*branch.Run), r.store}, nil
+	return &Run{Run: b.(*branch.Run), store: r.store}, nil
 }
 
 // Link implements trace.Sharer: it refuses.

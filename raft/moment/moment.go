@@ -21,6 +21,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/internal/prelude"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -76,8 +77,7 @@ func Open(address string, k *trace.KeyFrame) (*Run, error) {
 // Next implements trace.Source.
 func (r *Run) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
 	if len(r.bodies) > 0 {
-		dst = append(dst, trace.Event{ID: trace.EventID{Node: trace.FirstHub, Boot: 1, N: 1},
-			Body: trace.KeyFrame{State: &trace.State{}, Bodies: r.bodies}})
+		dst = append(dst, prelude.Event(r.bodies))
 		r.bodies = nil
 	}
 	return r.Run.Next(until, dst)
