@@ -145,6 +145,11 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 
 // drawSnapshot draws the snapshot at the start of a server's log, with its values if they fit.
 func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
+	if b.say.LacksCompactedValues(n) {
+		b.drawSnapshotWithoutValues(r, n)
+		return
+	}
+
 	w := b.say
 	span := w.Span(1, n.Log.Base.Index)
 	title, text := "snapshot", span
@@ -162,6 +167,26 @@ func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
 		ends = w.RangeEnds(n.Log.Base.Index)
 	}
 	b.drawBlock(r, title, text, ends[:]...)
+}
+
+// drawSnapshotWithoutValues draws a snapshot whose values are not known, and says so, because it
+// would otherwise look empty. If the block is too small for that, only its tooltip does.
+func (b *pen) drawSnapshotWithoutValues(r rect, n *trace.NodeState) {
+	const notShown = "values not shown"
+	w, width := b.say, 2*r.hw-6
+	span := w.Span(1, n.Log.Base.Index)
+	long := w.Pair("snapshot of", " ", span)
+
+	title, _ := b.fit(width, theme.TextSmall, false, long, "snapshot")
+	if r.hh >= 14 && title != "" && b.width(notShown, theme.TextSmall, true) <= width {
+		b.drawBlock(r, title, notShown)
+	} else {
+		ends := w.RangeEnds(n.Log.Base.Index)
+		b.drawBlock(r, "snapshot", span, ends[:]...)
+	}
+	if b.mark(markSnapshot, r) {
+		b.p.tip.title = w.Join(long, notShown)
+	}
 }
 
 // withMetadata adds to the two lines of a snapshot, as far as they fit into a width, the term of

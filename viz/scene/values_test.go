@@ -133,6 +133,20 @@ func TestValuesAreNotShownIfABodyIsMissingOrWrong(t *testing.T) {
 	}
 }
 
+func TestASnapshotWhoseEntriesWereNotSeenSaysThatItsValuesAreNotShown(t *testing.T) {
+	const steps = "campaign S1\nrun 100ms\npropose x=5\nrun 200ms\nsnapshot\nrun 200ms\n"
+	for _, layout := range []scene.Layout{scene.LayoutRing, scene.LayoutRows} {
+		p := script(t, 3, steps, layout).finish()
+		if got := len(saying(p.draw(), "values not shown")); got != 0 {
+			t.Errorf("layout %v: %d snapshots lack values that are known", layout, got)
+		}
+		p.view.Bodies = &trace.Bodies{}
+		if got := len(saying(p.draw(), "values not shown")); got != 3 {
+			t.Errorf("layout %v: %d of 3 snapshots say that their values are not shown", layout, got)
+		}
+	}
+}
+
 // Two leaders of one term create different entries with the same index and term.
 func TestRivalEntriesAreToldApart(t *testing.T) {
 	p := lesson(t, "entry", scene.LayoutRows).finish()

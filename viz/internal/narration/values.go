@@ -94,6 +94,17 @@ func (t *Narrator) CompactedValuesOf(n *trace.NodeState) *Values {
 		n.Log.Base})
 }
 
+// LacksCompactedValues reports whether the values in a key-value server's snapshot cannot be shown.
+// Events never contain a snapshot's data, so this is the case if the viewer has not seen all the
+// entries that the snapshot covers.
+func (t *Narrator) LacksCompactedValues(n *trace.NodeState) bool {
+	if t.Bodies == nil || !n.Known || !isKV(n.Machine) || t.hides(HideValues) {
+		return false
+	}
+	// The replay may still be running, so Pending is read after CompactedValuesOf has advanced it.
+	return t.CompactedValuesOf(n) == nil && !t.Pending()
+}
+
 func (r *replay) valuesAt(n *trace.NodeState, bodies *trace.Bodies, of replayOf,
 	key replayKey) *Values {
 	if !n.Known || !isKV(n.Machine) || max(key.applied, n.Log.Base.Index) > maxReplay {
