@@ -76,6 +76,9 @@ build_etcd() { go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.et
 
 suite() { go run ./scripts/internal/gotest ${forbid_skips:+-forbid-skips} "$1"; }
 
+# release_go prints the version of Go that releases are built with. Sizes differ between versions.
+release_go() { sed -n 's/^version=//p' scripts/release.sh; }
+
 # search_new_seeds runs whole servers in virtual time, from a seed that depends on the clock.
 search_new_seeds() {
 	local test
@@ -101,8 +104,8 @@ run_part() {
 		suite "$1"
 		;;
 	race-rest | released | upgrades | packaging | wine) suite "$1" ;;
-	first-load) go run ./scripts/build-wasm -check-first-load ;;
-	downloads) go run ./scripts/build-wasm -release ;;
+	first-load) go run ./scripts/build-wasm -check-budgets ;;
+	downloads) GOTOOLCHAIN=$(release_go) go run ./scripts/build-wasm -release -check-budgets ;;
 	platforms) vet_other_platforms ;;
 	fuzz) bash scripts/fuzz.sh 1 raft raft/trace server/wire store ;;
 	search) search_new_seeds ;;

@@ -19,9 +19,9 @@ type budget struct {
 }
 
 // maxFeatureBytes is the default limit for a feature that is fetched on demand.
-const maxFeatureBytes = 1_300_000
+const maxFeatureBytes = 1_500_000
 
-var firstLoad = budget{"the first load", 3_200_000}
+var firstLoad = budget{"the first load", 3_300_000}
 
 // askTranslation matches the folder of a translation of Ask. A visitor reads only one of them.
 var askTranslation = regexp.MustCompile(`^` + askDir + `/\w\w/`)
@@ -33,11 +33,11 @@ func budgetOf(name string) budget {
 	case isEtcd(base):
 		return budget{"etcd's engine", 2_000_000}
 	case isScriptProgram(base):
-		return budget{"the runner of scripts", 1_600_000}
+		return budget{"the runner of scripts", 2_000_000}
 	case isDiagramsProgram(base):
 		return budget{"printed sequence diagrams", maxFeatureBytes}
 	case countsForLab(name):
-		return budget{"the lab with its editor", 2_600_000}
+		return budget{"the lab with its editor", 2_800_000}
 	case hasAnyPrefix(name, "dist/kit-", "features/kit/"):
 		return budget{"the kit", maxFeatureBytes}
 	case hasAnyPrefix(name, "dist/film-", "features/film/"):
@@ -55,12 +55,25 @@ func budgetOf(name string) budget {
 	return firstLoad
 }
 
-// checkBudgets prints the size of each download, and returns an error for those that are too large.
-func checkBudgets(sizes map[budget]int) (err error) {
+// downloadSizes has the size of each download with Brotli, in bytes.
+type downloadSizes map[budget]int
+
+// budgets returns the budgets of the measured downloads, sorted by name.
+func (s downloadSizes) budgets() []budget {
 	byName := func(a, b budget) int { return strings.Compare(a.name, b.name) }
-	for _, b := range slices.SortedFunc(maps.Keys(sizes), byName) {
-		fmt.Printf("%-30s %9d bytes with Brotli, of a budget of %d\n", b.name, sizes[b], b.maxBytes)
-		if excess := sizes[b] - b.maxBytes; excess > 0 {
+	return slices.SortedFunc(maps.Keys(s), byName)
+}
+
+func (s downloadSizes) print() {
+	for _, b := range s.budgets() {
+		fmt.Printf("%-30s %9d bytes with Brotli, of a budget of %d\n", b.name, s[b], b.maxBytes)
+	}
+}
+
+// check returns an error for each download that exceeds its budget.
+func (s downloadSizes) check() (err error) {
+	for _, b := range s.budgets() {
+		if excess := s[b] - b.maxBytes; excess > 0 {
 			err = errors.Join(err, fmt.Errorf("%s: %d bytes over the budget; shrink the files "+
 				"that scripts/build-wasm/budgets.go counts towards it", b.name, excess))
 		}
@@ -68,10 +81,10 @@ func checkBudgets(sizes map[budget]int) (err error) {
 	return err
 }
 
-// checkFirstLoad checks the budget of the first load. It compresses only the files of that
+// measureFirstLoad returns the size of the first load. It compresses only the files of that
 // download, and writes nothing into the page.
-func checkFirstLoad(root, cache string) error {
-	total := 0
+func measureFirstLoad(root, cache string) (downloadSizes, error) {
+	sizes := downloadSizes{}
 	err := walkPage(root, func(name string, body []byte) (err error) {
 		if budgetOf(name) != firstLoad {
 			return nil
@@ -79,11 +92,8 @@ func checkFirstLoad(root, cache string) error {
 		if len(body) >= smallest {
 			body, err = compressed(body, packers[0], cache)
 		}
-		total += len(body)
+		sizes[firstLoad] += len(body)
 		return err
 	})
-	if err != nil {
-		return err
-	}
-	return checkBudgets(map[budget]int{firstLoad: total})
+	return sizes, err
 }

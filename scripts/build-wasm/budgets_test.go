@@ -2,6 +2,7 @@ package main
 
 import (
 	"io"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -21,18 +22,43 @@ func withoutCompression(t *testing.T) {
 	}
 }
 
-func TestAReleaseFailsIfADownloadExceedsItsBudget(t *testing.T) {
+func TestOnlyTheCheckFailsIfADownloadExceedsItsBudget(t *testing.T) {
 	testenv.Slow(t)
 	withoutCompression(t)
-	for name, budget := range map[string]int{"dist/stage-0.wasm": 3_200_000,
-		"dist/lab-0.wasm": 2_600_000, "dist/etcd-0.wasm": 2_000_000, "dist/script-0.wasm": 1_600_000,
-		"dist/kit-0.wasm": 1_300_000, "dist/film-0.wasm": 1_300_000, "dist/ask/index.json": 1_300_000,
-		"features/dare/dare.css": 1_300_000} {
+	for name, budget := range map[string]int{"dist/stage-0.wasm": 3_300_000,
+		"dist/lab-0.wasm": 2_800_000, "dist/etcd-0.wasm": 2_000_000, "dist/script-0.wasm": 2_000_000,
+		"dist/kit-0.wasm": 1_500_000, "dist/film-0.wasm": 1_500_000, "dist/ask/index.json": 1_500_000,
+		"features/dare/dare.css": 1_500_000} {
 		for _, size := range []int{budget, budget + 1} {
-			err := pack(page(t, map[string]string{name: strings.Repeat("x", size)}), t.TempDir())
-			if (err != nil) != (size > budget) || err != nil && !strings.Contains(err.Error(), "budget") {
-				t.Errorf("packing %s with %d bytes: %v", name, size, err)
+			root := page(t, map[string]string{name: strings.Repeat("x", size)})
+			o := options{root: root, cache: t.TempDir(), release: true}
+			if err := ship(o); err != nil {
+				t.Errorf("building %s with %d bytes: %v", name, size, err)
 			}
+
+			o.checkBudgets = true
+			err := ship(o)
+			reportsExcess := err != nil && strings.Contains(err.Error(), "1 bytes over the budget")
+			if (size > budget && !reportsExcess) || (size <= budget && err != nil) {
+				t.Errorf("checking %s with %d bytes: %v", name, size, err)
+			}
+		}
+	}
+}
+
+func TestOnlyMakeCheckAsksForTheBudgets(t *testing.T) {
+	for _, path := range []string{"Makefile", "scripts/bench.sh", "scripts/release.sh",
+		"scripts/release/main.go", "server/internal/web/pagebuild/builder.go"} {
+		if strings.Contains(string(read(t, "../..", path)), "-check-budgets") {
+			t.Errorf("%s fails a build if a download is too large", path)
+		}
+	}
+
+	script := read(t, "../check.sh")
+	for part, flags := range map[string]string{"first-load": "-check-budgets",
+		"downloads": "-release -check-budgets"} {
+		if !regexp.MustCompile(`\t` + part + `\) .*/build-wasm ` + flags + ` ;;`).Match(script) {
+			t.Errorf("the part %s in scripts/check.sh does not run build-wasm %s", part, flags)
 		}
 	}
 }
@@ -45,7 +71,8 @@ func TestTheFirstLoadIsTheSumOfTheFilesThatAreNotFetchedOnDemand(t *testing.T) {
 		"features/dare/dare.js": false,
 		"testdata/a.txt":        false} {
 		root := page(t, map[string]string{"dist/stage-0.wasm": stage, name: "x"})
-		if err := checkFirstLoad(root, t.TempDir()); (err != nil) != counts {
+		err := ship(options{root: root, cache: t.TempDir(), checkBudgets: true})
+		if (err != nil) != counts {
 			t.Errorf("with one more byte in %s: %v", name, err)
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -111,7 +112,7 @@ type options struct {
 	address string
 	keep    string
 
-	checkFirstLoad bool
+	checkBudgets bool
 }
 
 func main() {
@@ -119,8 +120,8 @@ func main() {
 	flag.StringVar(&o.root, "root", ".", "the repository's `folder`")
 	flag.StringVar(&o.only, "only", "", "build only this `program`; the other one stays as it is")
 	flag.BoolVar(&o.release, "release", false, "make brotli and gzip copies of all files")
-	flag.BoolVar(&o.checkFirstLoad, "check-first-load", false,
-		"fail if the first load exceeds its budget; -release checks all budgets")
+	flag.BoolVar(&o.checkBudgets, "check-budgets", false,
+		"fail if the first load, or with -release any download, exceeds its budget")
 	flag.BoolVar(&o.lines, "lines", false,
 		"let the programs know their files and lines, for who looks for a fault")
 	flag.StringVar(&o.cache, "cache", "",
@@ -197,16 +198,26 @@ func run(o options) error {
 
 // ship makes what only those need who give the page to others.
 func ship(o options) error {
-	if o.checkFirstLoad {
-		if err := checkFirstLoad(o.root, o.cache); err != nil {
+	var sizes downloadSizes
+	var err error
+	switch {
+	case o.release:
+		sizes, err = pack(o.root, o.cache)
+	case o.checkBudgets:
+		sizes, err = measureFirstLoad(o.root, o.cache)
+	}
+	if err != nil {
+		return err
+	}
+	sizes.print()
+
+	// The sizes depend on the version of Go, so they must not fail a user's build.
+	if o.checkBudgets {
+		if err := sizes.check(); err != nil {
 			return err
 		}
 	}
-	if o.release {
-		if err := pack(o.root, o.cache); err != nil {
-			return err
-		}
-	}
+
 	if o.site == "" {
 		return nil
 	}
@@ -225,6 +236,19 @@ const ours = "-gcflags=github.com/raftarium/...="
 // one, by functions of a line. To inline these costs 3 kB.
 var copying = []string{"-gcflags=" + engine + "=", "-gcflags=" + engine + "/internal/atlas=",
 	"-gcflags=" + engine + "/internal/graphicscommand="}
+
+// wasmEnv returns the environment variables with which a version of Go compiles the programs.
+func wasmEnv(goVersion string) []string {
+	env := []string{"GOOS=js", "GOARCH=wasm", "CGO_ENABLED=0"}
+
+	// Go 1.27 implements encoding/json with encoding/json/v2, which enlarges the lab and the runner
+	// of scripts (golang/go#81067). The setting that selects the previous implementation is
+	// temporary, and Go rejects unknown ones, so later versions do not get it.
+	if version.Lang(goVersion) == "go1.27" {
+		env = append(env, "GOEXPERIMENT=nojsonv2,"+os.Getenv("GOEXPERIMENT"))
+	}
+	return env
+}
 
 // build compiles a program, and sets p to its file in dist, which has the name of its content.
 func build(o options, steps *stamps, name string, p *Program) error {
@@ -271,7 +295,7 @@ func compile(o options, name string) ([]byte, error) {
 	}
 	cmd := exec.Command("go", append(args, "-o", mustAbs(raw), from)...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "CGO_ENABLED=0")
+	cmd.Env = append(os.Environ(), wasmEnv(runtime.Version())...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Run(); err != nil {
 		return nil, fmt.Errorf("building %s: %w", name, err)

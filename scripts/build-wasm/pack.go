@@ -56,26 +56,24 @@ func packersOf(name string) []packer {
 }
 
 // pack makes the compressed copies of all files of the page: of the programs beside them, where
-// people look for their sizes; of all others in packedDir, by hash.
-func pack(root, cache string) error {
+// people look for their sizes; of all others in packedDir, by hash. It returns the size of each
+// download.
+func pack(root, cache string) (downloadSizes, error) {
 	page := filepath.Join(root, "static")
 	packed := filepath.Join(page, filepath.FromSlash(packedDir))
 	if err := inuse.RemoveAll(packed); err != nil {
-		return err
+		return nil, err
 	}
 	if err := os.MkdirAll(packed, 0o755); err != nil {
-		return err
+		return nil, err
 	}
-	sizes := map[budget]int{}
+	sizes := downloadSizes{}
 	err := walkPage(root, func(name string, body []byte) error {
 		n, err := packFile(filepath.Join(page, name), body, packed, cache)
 		sizes[budgetOf(name)] += n
 		return err
 	})
-	if err != nil {
-		return err
-	}
-	return checkBudgets(sizes)
+	return sizes, err
 }
 
 // walkPage calls visit for each compressible file of the page, with its path relative to static.

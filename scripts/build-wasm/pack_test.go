@@ -41,7 +41,7 @@ func TestCopiesUnpackToWhatTheyAreCopiesOf(t *testing.T) {
 	style := string(bytes.Repeat([]byte("p { color: red }\n"), 100))
 	root := page(t, map[string]string{"dist/page.css": style, "dist/a.wasm": style + "wasm",
 		"dist/small.js": "1"})
-	if err := pack(root, t.TempDir()); err != nil {
+	if _, err := pack(root, t.TempDir()); err != nil {
 		t.Fatal(err)
 	}
 	packed := filepath.Join(root, "static", packedDir)
@@ -78,7 +78,7 @@ func TestAnUnchangedFileIsTakenFromTheCache(t *testing.T) {
 	if err := os.WriteFile(kept, []byte("from the cache"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if err := pack(root, cache); err != nil {
+	if _, err := pack(root, cache); err != nil {
 		t.Fatal(err)
 	}
 	got := read(t, root, "static", packedDir, name+".br")
