@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -23,6 +24,9 @@ const (
 	// slow machine even though every test passes. The tests are stopped, and their stack traces
 	// printed, only when no test has started or finished for this long.
 	maxStall = 10 * time.Minute
+	// maxReleaseStall replaces maxStall for the test that runs 'make release'. With empty caches,
+	// that one command compiles the program for every platform, and compresses the web UI.
+	maxReleaseStall = time.Hour
 	// maxSilence is the longest time without a line of output.
 	maxSilence = 30 * time.Second
 )
@@ -36,12 +40,14 @@ type job struct {
 	testFlags []string
 	env       []string // additional variables for the go command and the tests
 	cached    bool     // Go may repeat the results of packages whose inputs have not changed
+
+	stall time.Duration // replaces maxStall, unless it is 0
 }
 
 // runInOrder runs one job after the other.
 func runInOrder(r *report, jobs []job) error {
 	for _, j := range jobs {
-		if err := j.run(r, maxStall); err != nil {
+		if err := j.run(r, cmp.Or(j.stall, maxStall)); err != nil {
 			return err
 		}
 	}

@@ -83,13 +83,9 @@ var suites = map[string]func(*plan) error{
 		p.summary.fullCommand, p.flags = "make check PARTS=upgrades", []string{"-short", "-run=."}
 		return p.addMainModule(isReleased)
 	},
-	"upgrades": func(p *plan) error { return p.addMainModule(isReleased) },
-	"packaging": func(p *plan) error {
-		return p.addMainModule(func(name string) bool {
-			return checkOnly.MatchString(name) && !isReleased(name) && !isWine(name)
-		})
-	},
-	"wine": func(p *plan) error { return p.addMainModule(isWine) },
+	"upgrades":  func(p *plan) error { return p.addMainModule(isReleased) },
+	"packaging": (*plan).addPackaging,
+	"wine":      func(p *plan) error { return p.addMainModule(isWine) },
 	"quick": func(p *plan) error {
 		p.summary.fullCommand = "make test FULL=1"
 		p.flags, p.env = []string{"-short"}, []string{lessGC}
@@ -170,6 +166,19 @@ func (p *plan) addAllModules() error {
 	p.addBrowser("-run=" + shortBrowserTests)
 	p.overlap = true
 	return nil
+}
+
+// addPackaging adds the tests of installation and deployment. Those of the release run afterwards,
+// because 'make release' keeps all processors busy.
+func (p *plan) addPackaging() error {
+	const release = module + "/scripts/release"
+	err := p.addMainModule(func(name string) bool {
+		return checkOnly.MatchString(name) && !isReleased(name) && !isWine(name) && name != release
+	})
+
+	p.add(".", []string{release})
+	p.jobs[len(p.jobs)-1].stall = maxReleaseStall
+	return err
 }
 
 // addMainModule adds the selected packages of the main module, except for the browser tests.
