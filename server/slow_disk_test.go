@@ -69,6 +69,84 @@ func TestAClusterWithSlowDisksElectsAndNamesTheCause(t *testing.T) {
 	})
 }
 
+// slowWriteStore is a custom store that wraps a file store, and is slow before it calls that store.
+type slowWriteStore struct {
+	*store.File
+	delay *atomic.Int64
+}
+
+func (s slowWriteStore) Write(ws []raft.Write) error {
+	time.Sleep(time.Duration(s.delay.Load()))
+	return s.File.Write(ws)
+}
+
+// slowWriteFS is the real file system with a delay before each write to a file.
+type slowWriteFS struct {
+	store.FS
+	delay *atomic.Int64
+}
+
+func (f slowWriteFS) Create(path string) (store.Handle, error) {
+	h, err := f.FS.Create(path)
+	if err != nil {
+		return nil, err
+	}
+	return slowWriteFile{h, f.delay}, nil
+}
+
+type slowWriteFile struct {
+	store.Handle
+	delay *atomic.Int64
+}
+
+func (f slowWriteFile) WriteAt(b []byte, at int64) (int, error) {
+	time.Sleep(time.Duration(f.delay.Load()))
+	return f.Handle.WriteAt(b, at)
+}
+
+func TestADiskThatIsSlowOutsideFsyncIsReported(t *testing.T) {
+	testenv.SkipIfShort(t)
+	t.Parallel()
+	for _, where := range []string{"leader", "follower", "group", "custom store"} {
+		t.Run(where, func(t *testing.T) {
+			t.Parallel()
+			var delay atomic.Int64
+			size, slow, path, label := 1, raft.NodeID(1), "/v1/kv/x", ""
+			switch where {
+			case "follower":
+				size, slow = 2, 2
+			case "group":
+				path, label = "/v1/groups/orders/kv/x", `{group="orders"}`
+			}
+			c := newCluster(t, size, func(cfg *server.Config) {
+				fixedLeader(cfg)
+				if where == "group" {
+					cfg.Groups = []string{"orders"}
+				}
+				if where == "custom store" {
+					id := store.Identity{Cluster: cfg.Cluster, Node: cfg.ID}
+					file, err := store.OpenFile(t.TempDir(), id, store.OS())
+					if err != nil {
+						t.Fatal(err)
+					}
+					cfg.CustomStore = slowWriteStore{file, &delay}
+				} else if cfg.ID == slow {
+					cfg.FS = slowWriteFS{store.OS(), &delay}
+				}
+			})
+			c.until("a write succeeds", func() bool { return c.ask(1, "PUT", path, "1").status < 300 })
+
+			delay.Store(int64(300 * time.Millisecond))
+			defer delay.Store(0)
+			c.until("the metrics name the slow writes", func() bool {
+				c.must(1, "PUT", path, "2")
+				return c.seconds(slow, "slow_fsync_seconds"+label) >= 0.25 &&
+					c.seconds(slow, "slow_write_seconds"+label) >= 0.25
+			})
+		})
+	}
+}
+
 func TestALeaderWhoseDiskHangsIsReplaced(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()

@@ -161,11 +161,14 @@ func (c *Committer) write(ws []raft.Write, observer Observer) error {
 	if observer == nil {
 		return nil
 	}
-	work, sync := time.Duration(0), time.Since(start)
+	elapsed := time.Since(start)
+	work, sync := time.Duration(0), elapsed
 	if t, ok := c.store.(interface {
 		Took() (work, sync time.Duration)
 	}); ok {
+		// The store's own times omit its wait for a lock, and the time in a wrapper around it.
 		work, sync = t.Took()
+		work = max(work, elapsed-sync)
 	}
 	entries, bytes := 0, 0
 	for i := range ws {

@@ -29,7 +29,9 @@ const (
 	DidNotRun
 	// CatchingUp: the leader in Peers is sending it a snapshot of Bytes.
 	CatchingUp
-	DiskSlow // an fsync takes Took; Uneven is set if many are fast nevertheless
+	// DiskSlow: an fsync takes Took, or a write with its fsync if Why is observation.OutsideFsync.
+	// Uneven is set if many are fast nevertheless.
+	DiskSlow
 	// LinkSlow: a round trip between the peer in Peers and the servers takes up to Took, and all
 	// these processes run without stalls. The links carry Bytes a second. Uneven is set if
 	// many round trips on one of them are fast nevertheless.
@@ -192,6 +194,9 @@ func (a *Assessment) findDiskTrouble(s *Server) {
 	case r.Fsync.Took > 0:
 		a.addCondition(s, Condition{Kind: DiskSlow, For: r.Fsync.For, Took: r.Fsync.Took,
 			Uneven: r.Fsync.FastPercent >= unevenPercent})
+	case r.Write.Took > 0:
+		a.addCondition(s, Condition{Kind: DiskSlow, For: r.Write.For, Took: r.Write.Took,
+			Uneven: r.Write.FastPercent >= unevenPercent, Why: observation.OutsideFsync})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
@@ -107,8 +108,11 @@ func (g *grouper) describe(p *Episode) {
 	case DiskFull:
 		g.describeCondition(p, "The disk of {server} {is} full.", "")
 	case DiskSlow:
-		g.describeCondition(p, "The disk of {server} {is} slow.",
-			"The slow fsyncs took "+about(first.Took)+".")
+		evidence := "The slow fsyncs took " + about(first.Took) + "."
+		if first.Why == observation.OutsideFsync {
+			evidence = "The slow writes took " + about(first.Took) + "."
+		}
+		g.describeCondition(p, "The disk of {server} {is} slow.", evidence)
 	}
 }
 

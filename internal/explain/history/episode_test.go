@@ -255,6 +255,14 @@ func TestAConditionOfAServerThatHasCrashedIsNotCurrent(t *testing.T) {
 		"S3 restarted.")
 }
 
+func TestASlowWriteIsNotCalledAnFsync(t *testing.T) {
+	c := newCluster()
+	c.now += 9000
+	c.report(3, observation.Finding{Kind: observation.DiskSlow, Why: observation.OutsideFsync,
+		Took: 400 * raft.Millisecond, Age: 8500 * raft.Millisecond, Length: 8500 * raft.Millisecond})
+	c.expect(t, "The disk of S3 is slow. The slow writes took about 400 ms. This began about 8.5 s ago.")
+}
+
 func TestTheStepsOfAChangeOfMembersMerge(t *testing.T) {
 	c := newCluster()
 	configure := func(id raft.NodeID, index raft.Index, conf raft.Configuration) {

@@ -153,6 +153,9 @@ func (w *Witness) write(c *condition, now raft.Time) {
 		c.Icon, c.Text = "down", "has no disk space for new entries"
 	case DiskSlow:
 		c.Icon, c.Text = "late", "reports that fsyncs take "+about(c.Took)
+		if c.Why == observation.OutsideFsync {
+			c.Text = "reports that writes to its disk take " + about(c.Took)
+		}
 	case LinkDown:
 		c.Icon, c.Text = "down", say.Textf("cannot connect to %v: %s", c.Peer, c.Why)
 	case LinkSlow:

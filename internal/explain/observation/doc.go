@@ -11,7 +11,7 @@
 //   - report.go: the report and its encoding
 //   - process.go, stalls.go, link.go: what all Raft groups of a server share
 //   - group.go, leadership.go: what each group measures for itself
-//   - slowness.go: when fsyncs or round trips count as slow
+//   - slowness.go, disk.go: when round trips or writes to disk count as slow
 //   - finding.go: the exact times of a report's findings, for package history
 //
 // The package is deterministic and is not safe for concurrent use. All times come from one

@@ -16,16 +16,19 @@ const (
 	Behind    FindingKind = "behind"
 )
 
+// OutsideFsync is the reason of a slow disk that has Report.Write set, and not Report.Fsync.
+const OutsideFsync = "write"
+
 // Finding is one problem in a Report, with the exact times that the report rounds or omits.
 type Finding struct {
 	Kind FindingKind
 	Peer raft.NodeID
 	// Age is the time since the first sample, and Length the time from the first to the last.
 	Age, Length raft.Time
-	// Took is the total of the stalls, or the mean of the slow fsyncs or round trips.
+	// Took is the total of the stalls, or the mean of the slow writes or round trips.
 	Took  raft.Time
 	Count int64  // of the stalls
-	Why   string // see Link.Why
+	Why   string // see Link.Why; for DiskSlow, it is OutsideFsync or empty
 }
 
 // Findings returns the problems in the report that Report has just returned.
@@ -41,8 +44,13 @@ func (g *Group) Findings(now raft.Time, r *Report) (findings []Finding) {
 		Finding{Kind: Stalled, Took: stalls.total, Count: stalls.count})
 	add(r.StuckFor > 0, g.writingSince, now, Finding{Kind: DiskStuck})
 	add(r.FullFor > 0, g.fullSince, now, Finding{Kind: DiskFull})
-	add(r.Fsync.Took > 0, g.fsync.since, g.fsync.lastSlow,
-		Finding{Kind: DiskSlow, Took: g.fsync.mean()})
+
+	slowDisk := Finding{Kind: DiskSlow, Took: g.disk.run.mean()}
+	if r.Write.Took > 0 {
+		slowDisk.Why = OutsideFsync
+	}
+	add(r.slowDisk() > 0, g.disk.run.since, g.disk.run.lastSlow, slowDisk)
+
 	for i, l := range g.Process.links {
 		reported := &r.Links[i]
 		add(reported.Why != "", l.downSince, now, Finding{Kind: LinkDown, Peer: l.Peer, Why: l.Why})

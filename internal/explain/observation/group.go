@@ -33,23 +33,23 @@ type Group struct {
 	Process *Process
 
 	last         GroupState
-	fsync        slowness
+	disk         disk
 	writingSince raft.Time
 	fullSince    raft.Time
 	leadership   leadership
 }
 
-// Fsync records an fsync that has just finished. It is ignored if the process did not run during
-// much of that time.
-func (g *Group) Fsync(now, took raft.Time) {
-	if !g.Process.Ran(now, took) {
-		return
+// Saved records a write to disk that has just finished. work is the time that it took in addition
+// to its fsync. The write is ignored if the process did not run during much of it. Saved reports
+// whether the write has made the disk count as slow.
+func (g *Group) Saved(now, work, fsync raft.Time) (becameSlow bool) {
+	if !g.Process.Ran(now, work+fsync) {
+		return false
 	}
-	g.fsync.add(now, took)
-	// Fsyncs run one after the other, so even a single long one delays every write.
-	if g.fsync.dominates(now) {
-		g.fsync.report()
-	}
+
+	wasSlow := g.disk.run.reported != 0
+	g.disk.add(now, work, fsync)
+	return !wasSlow && g.disk.run.reported != 0
 }
 
 // Report returns the server's current report. writes holds the writes that have been committed
@@ -67,16 +67,19 @@ func (g *Group) Report(now raft.Time, state GroupState, writes *Latencies) *Repo
 	return r
 }
 
+// SlowDisk returns what the server's log and metrics say about the disk, as of the last Report.
+func (g *Group) SlowDisk() SlowDisk { return g.disk.verdict() }
+
 func (g *Group) reportDisk(now raft.Time, state *GroupState, r *Report) {
 	if !state.Writing || !g.last.Writing || state.DiskProgress != g.last.DiskProgress ||
 		r.Settling {
 		g.writingSince = now
 	}
-	// A pending write may turn out to be slow, so it keeps the last slow fsync from expiring.
-	r.Fsync = g.fsync.current(g.writingSince)
+	// A pending write may turn out to be slow, so it keeps the last slow one from expiring.
+	r.Fsync, r.Write = g.disk.current(g.writingSince)
 	pending := now - g.writingSince
-	if pending >= max(minStuckTime, 2*r.Fsync.Took) {
-		r.StuckFor, r.Fsync = age(now, g.writingSince), Slow{}
+	if pending >= max(minStuckTime, 2*r.slowDisk()) {
+		r.StuckFor, r.Fsync, r.Write = age(now, g.writingSince), Slow{}, Slow{}
 	}
 	if !g.last.DiskFull {
 		g.fullSince = now

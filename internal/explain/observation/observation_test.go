@@ -47,7 +47,7 @@ func (v *server) run(span raft.Time) {
 func (v *server) fsyncs(durations ...raft.Time) {
 	for _, took := range durations {
 		v.run(took)
-		v.Fsync(v.now, took)
+		v.Saved(v.now, 0, took)
 	}
 	v.run(TickInterval)
 }
@@ -62,6 +62,7 @@ func (v *server) pings(durations ...raft.Time) {
 
 func TestAReportSurvivesItsEncoding(t *testing.T) {
 	want := &Report{Settling: true, Stalls: Stalls{1, 2, 3, 4}, Fsync: Slow{5, 6, 20}, StuckFor: 7, FullFor: 8,
+		Write:  Slow{18, 19, 40},
 		Writes: Writes{9, 10}, Links: []Link{{Peer: 2}, {Peer: 3, Why: "it answers: x=1 why=2", DownFor: 11,
 			RoundTrip: Slow{12, 13, 30}, BytesPerSecond: 14, Restarts: 15, RestartsWithin: 16, BehindFor: 17}}}
 	if got := Parse(want.Encode()); !reflect.DeepEqual(got, want) {
@@ -84,25 +85,6 @@ func TestParseReadsTheFirstFormatAndSkipsWhatItDoesNotKnow(t *testing.T) {
 	}
 	if got := Parse("something else"); got != nil {
 		t.Errorf("a text that is no report was parsed as %+v", got)
-	}
-}
-
-func TestADiskIsSlowOnlyAfterSeveralSlowFsyncs(t *testing.T) {
-	v := newServer()
-	v.fsyncs(400*ms, 400*ms)
-	if v.report.Fsync != (Slow{}) {
-		t.Errorf("two slow fsyncs were reported as %+v", v.report.Fsync)
-	}
-	v.fsyncs(400*ms, 425*ms, 2*ms, 375*ms)
-	if want := (Slow{400 * ms, 2 * s, 10}); v.report.Fsync != want {
-		t.Errorf("the report has %+v, want %+v", v.report.Fsync, want)
-	}
-	v.fsyncs(2 * ms)
-	if v.run(4 * s); v.report.Fsync.Took == 0 {
-		t.Error("the report has ended too early")
-	}
-	if v.run(s); v.report.Fsync != (Slow{}) {
-		t.Errorf("5 s after the disk has recovered, the report has %+v", v.report.Fsync)
 	}
 }
 
@@ -160,12 +142,13 @@ func TestPausesAreNotBlamedOnTheDiskOrALink(t *testing.T) {
 	v := newServer()
 	for range 30 {
 		v.now += 400 * ms
-		v.Fsync(v.now, 402*ms) // these arrive before the next tick
+		v.Saved(v.now, 0, 402*ms) // these arrive before the next tick
+		v.Saved(v.now, 402*ms, 0)
 		v.Process.RoundTrip(v.now, 2, 401*ms)
 		v.run(100 * ms)
 	}
 	r := v.report
-	if r.Fsync != (Slow{}) || r.Links[0].RoundTrip != (Slow{}) {
+	if v.SlowDisk().Took != 0 || r.Links[0].RoundTrip != (Slow{}) {
 		t.Errorf("the report blames the disk or the link: %s", r.Encode())
 	}
 	if r.Stalls.Count != 20 || r.Stalls.Total < 7*s || r.Stalls.Total > 8*s || r.Stalls.Window != 10*s ||

@@ -31,7 +31,9 @@ type Report struct {
 	// Connections from and to it may then be down although the network works.
 	Settling bool
 	Stalls   Stalls
-	Fsync    Slow
+	// Fsync and Write describe slow writes to disk, each including its fsync. At most one is set:
+	// Fsync if nearly all of that time is spent in fsync, and otherwise Write.
+	Fsync, Write Slow
 	// StuckFor is how long the current write to disk has been pending, if that is far too long.
 	StuckFor raft.Time
 	FullFor  raft.Time // how long the disk has been full
@@ -79,6 +81,9 @@ type Link struct {
 	BehindFor raft.Time // how long the peer has lacked entries that this leader has committed
 }
 
+// slowDisk returns how long a write to disk takes with its fsync, or 0 if that is not slow.
+func (r *Report) slowDisk() raft.Time { return max(r.Fsync.Took, r.Write.Took) }
+
 // Link returns what a report, which may be nil, says about a peer. It returns nil if the server
 // has no link to that peer.
 func (r *Report) Link(peer raft.NodeID) *Link {
@@ -119,6 +124,9 @@ func (r *Report) fields() []field {
 		timeField("fsync", &r.Fsync.Took),
 		timeField("fsyncFor", &r.Fsync.For),
 		{"fastPercent", &r.Fsync.FastPercent},
+		timeField("write", &r.Write.Took),
+		timeField("writeFor", &r.Write.For),
+		{"writeFastPercent", &r.Write.FastPercent},
 		timeField("stuckFor", &r.StuckFor),
 		timeField("fullFor", &r.FullFor),
 		{"writesPerSecond", &r.Writes.PerSecond},

@@ -3,7 +3,7 @@ package observation
 import "github.com/raftarium/raftarium/raft"
 
 const (
-	// slowThreshold is the minimum duration of an fsync or a round trip that counts as slow.
+	// slowThreshold is the minimum duration of a write or a round trip that counts as slow.
 	slowThreshold = 100 * raft.Millisecond
 	// minSlowSamples is how many slow samples make a report. One or two are common on a shared
 	// machine.
@@ -34,23 +34,33 @@ type slowness struct {
 func (s *slowness) add(now, took raft.Time) {
 	s.expire(now - took)
 	if took < slowThreshold {
-		s.samples++
-		s.fastStreak++
-		return
+		s.addFast()
+	} else {
+		s.addSlow(now, took)
 	}
+}
+
+func (s *slowness) addFast() {
+	s.samples++
+	s.fastStreak++
+}
+
+func (s *slowness) addSlow(now, took raft.Time) {
 	if s.slow == 0 || s.fastStreak >= longFastStreak {
 		*s = slowness{since: now - took, typical: took}
 	}
 	s.samples++
 	s.slow++
 	s.slowTime += took
-	s.typical += (took - s.typical) / 4
+	s.typical = movingAverage(s.typical, took)
 	s.fastPercent = (s.samples - s.slow) * 10 / s.samples * 10
 	s.lastSlow, s.fastStreak = now, 0
 	if s.reported != 0 || s.slow >= minSlowSamples && 3*s.slow >= s.samples {
 		s.report()
 	}
 }
+
+func movingAverage(average, sample raft.Time) raft.Time { return average + (sample-average)/4 }
 
 // report starts to report the run, or updates the reported value.
 func (s *slowness) report() { s.reported = steady(s.reported, s.typical) }
@@ -65,14 +75,24 @@ func (s *slowness) dominates(now raft.Time) bool {
 
 // expire ends the run if its last slow sample is too old.
 func (s *slowness) expire(now raft.Time) {
-	quiet := now - s.lastSlow
-	if quiet > sampleLifetime || quiet > recoveryTime && s.fastStreak > 0 {
+	if s.isOld(now) {
 		*s = slowness{}
 	}
 }
 
+// isOld reports whether the last slow sample is too old to say anything about the present.
+func (s *slowness) isOld(now raft.Time) bool {
+	quiet := now - s.lastSlow
+	return quiet > sampleLifetime || (quiet > recoveryTime && s.fastStreak > 0)
+}
+
 func (s *slowness) current(now raft.Time) Slow {
 	s.expire(now)
+	return s.summary(now)
+}
+
+// summary describes the run, if it is reported.
+func (s *slowness) summary(now raft.Time) Slow {
 	if s.reported == 0 {
 		return Slow{}
 	}

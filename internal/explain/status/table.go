@@ -51,6 +51,7 @@ var Kinds = []*Kind{
 	DidNotRun,
 	ReceivesSnapshot,
 	DiskSlow,
+	DiskWritesSlow,
 	LinkSlow,
 	RepliesSlow,
 	FallenBehind,

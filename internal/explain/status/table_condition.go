@@ -11,6 +11,13 @@ func observed(kind assessment.ConditionKind) func(on) bool {
 	return func(c on) bool { return c.condition.Kind == kind }
 }
 
+// slowDisk returns a predicate that matches a disk that is slow for the given reason.
+func slowDisk(why string) func(on) bool {
+	return func(c on) bool {
+		return c.condition.Kind == assessment.DiskSlow && c.condition.Why == why
+	}
+}
+
 // setCondition fills in the evidence of a condition.
 func (s *Statement) setCondition(c *assessment.Condition) {
 	s.Condition, s.Servers = c.Kind, c.Servers
@@ -30,7 +37,7 @@ func failure(c on) Statement {
 	return Statement{Text: verbatim.Mark(truncate(c.condition.Why, maxMessage))}
 }
 
-// someIfUneven selects the plural wording if only some fsyncs are slow.
+// someIfUneven selects the plural wording if only some fsyncs or writes are slow.
 func someIfUneven(c on) Statement {
 	if c.condition.Uneven {
 		return Statement{Number: 2}
@@ -90,7 +97,12 @@ var (
 		title: "The disk of {servers} is slow",
 		long:  "{An fsync|Some recent fsyncs} on {servers} {takes|took} about {took}.",
 		short: "Slow disk for {age}", detail: "{an fsync takes|some fsyncs took} {took}",
-		holds: observed(assessment.DiskSlow)}
+		holds: slowDisk("")}
+	DiskWritesSlow = &Kind{name: "condition.diskWritesSlow", about: OfCondition, args: someIfUneven,
+		title: "The disk of {servers} is slow",
+		long:  "{A write|Some recent writes} to the disk of {servers} {takes|took} about {took}.",
+		short: "Slow disk for {age}", detail: "{a write takes|some writes took} {took}",
+		holds: slowDisk(observation.OutsideFsync)}
 	LinkSlow = &Kind{name: "condition.linkSlow", about: OfCondition,
 		title: "{peers} has {a slow link|slow links} to {servers}",
 		long:  roundTripTakes,
@@ -116,8 +128,8 @@ var (
 // Evidence returns the statement of a condition.
 func Evidence(a *assessment.Assessment, c *assessment.Condition) Statement {
 	return First(a, Subject{Condition: c}, Restarting, NotResponding, ShutDown, DiskStuck, DiskFull,
-		LinkDown, DidNotRun, ReceivesSnapshot, DiskSlow, LinkSlow, RepliesSlow, FallenBehind,
-		RestartedOnce)
+		LinkDown, DidNotRun, ReceivesSnapshot, DiskSlow, DiskWritesSlow, LinkSlow, RepliesSlow,
+		FallenBehind, RestartedOnce)
 }
 
 // every reports whether all servers of the subject's condition match.

@@ -72,7 +72,12 @@ func (m *monitor) observe(ev *trace.Event) {
 		// If the server has just resumed, the pause looks like a part of the fsync.
 		took := m.view.Cluster.Config().Fsync + m.view.truth.Node(m.id).Disk.Slow
 		m.saves++
-		m.group.Fsync(ev.At, max(took, ev.At-m.ranAt-observation.TickInterval))
+		took = max(took, ev.At-m.ranAt-observation.TickInterval)
+		if spendsTimeInWrite(m.id) {
+			m.group.Saved(ev.At, took, 0)
+		} else {
+			m.group.Saved(ev.At, 0, took)
+		}
 	case trace.Requested:
 		if body.Op == "put" {
 			m.requests[body.Request] = ev.At
@@ -84,6 +89,10 @@ func (m *monitor) observe(ev *trace.Event) {
 		delete(m.requests, body.Request)
 	}
 }
+
+// spendsTimeInWrite reports whether a server's disk spends its time in write, and not in fsync. The
+// simulator has one duration for both.
+func spendsTimeInWrite(id raft.NodeID) bool { return id%2 == 0 }
 
 func bytesOf(m *raft.Message) int64 {
 	if body, ok := m.Body.(*raft.AppendEntries); ok {

@@ -83,6 +83,15 @@ func (c blindClaim) linksAreSlow() bool {
 	}) && near(c.Took, slowest) && c.Age <= faultAge+raft.Second
 }
 
+// diskIsSlow reports whether the disks take the stated time, in the stated operation.
+func (c blindClaim) diskIsSlow() bool {
+	blamesWrite := c.Kind == status.DiskWritesSlow
+	return c.lists(func(s *server) bool {
+		return near(c.Took, raft.Time(s.disk("Slow").Int())) &&
+			blamesWrite == spendsTimeInWrite(s.ID)
+	})
+}
+
 // near reports whether a stated value is within a fifth of the true one.
 func near[T ~int64](stated, truth T) bool { return 5*max(stated-truth, truth-stated) <= truth }
 
@@ -200,14 +209,11 @@ var blindChecks = map[*status.Kind]func(c blindClaim) bool{
 	status.DiskStuck: func(c blindClaim) bool {
 		return c.lists(c.suffers(stuckDisk)) && c.Age <= faultAge
 	},
-	status.DiskFull:  func(c blindClaim) bool { return c.lists(c.suffers(fullDisk)) },
-	status.DidNotRun: func(c blindClaim) bool { return c.lists(c.didNotRun) },
-	status.DiskSlow: func(c blindClaim) bool {
-		return c.lists(func(s *server) bool {
-			return near(c.Took, raft.Time(s.disk("Slow").Int()))
-		})
-	},
-	status.LinkSlow: blindClaim.linksAreSlow,
+	status.DiskFull:       func(c blindClaim) bool { return c.lists(c.suffers(fullDisk)) },
+	status.DidNotRun:      func(c blindClaim) bool { return c.lists(c.didNotRun) },
+	status.DiskSlow:       blindClaim.diskIsSlow,
+	status.DiskWritesSlow: blindClaim.diskIsSlow,
+	status.LinkSlow:       blindClaim.linksAreSlow,
 	status.RepliesSlow: func(c blindClaim) bool {
 		return c.linksAreSlow() || c.lists(c.suffers(throttled, pausedOnce))
 	},

@@ -66,7 +66,7 @@ func sampleValue(metrics, name string, labels ...string) (float64, bool) {
 	return 0, false
 }
 
-// readLatency reads a server's election timeout from its metrics, and records any slow fsync,
+// readLatency reads a server's election timeout from its metrics, and records any slow disk,
 // stall or slow link that they report. label selects the server within the combined metrics of
 // 'raftarium run'; otherwise it is empty.
 func (s *Survey) readLatency(r *Server, metrics, label string) {
@@ -76,7 +76,11 @@ func (s *Survey) readLatency(r *Server, metrics, label string) {
 	}
 	r.ElectionTimeoutMillis = millis("raftarium_election_timeout_seconds", label)
 	if took := millis("raftarium_slow_fsync_seconds", label); took > 0 {
-		s.Slow = append(s.Slow, fmt.Sprintf("fsync on %v takes %d ms", r.ID, took))
+		what := "fsync"
+		if millis("raftarium_slow_write_seconds", label) > 0 {
+			what = "write plus fsync"
+		}
+		s.Slow = append(s.Slow, fmt.Sprintf("%s on %v takes %d ms", what, r.ID, took))
 		r.slowDisk = true
 	}
 	if took := millis("raftarium_stalled_seconds", label); took > 0 {

@@ -141,6 +141,14 @@ raftarium_slow_round_trip_seconds{node="S1",peer="S2"} 0.3
 	}
 }
 
+func TestStatusDoesNotCallASlowWriteAnFsync(t *testing.T) {
+	s := &Survey{}
+	s.readLatency(&Server{ID: 1}, "raftarium_slow_fsync_seconds 0.6\nraftarium_slow_write_seconds 0.6\n", "")
+	if got := strings.Join(s.Slow, "; "); got != "write plus fsync on S1 takes 600 ms" {
+		t.Errorf("status reports %q", got)
+	}
+}
+
 func TestStatusNamesALinkOnceAndBlamesAStallInsteadOfItsLinks(t *testing.T) {
 	const metrics = `raftarium_slow_round_trip_seconds{node="S1",peer="S2"} 0.16
 raftarium_slow_round_trip_seconds{node="S2",peer="S1"} 0.17

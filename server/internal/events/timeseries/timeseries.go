@@ -21,7 +21,7 @@ import (
 //
 //	writes          writes per second
 //	latency, fsync  99th percentile of write latency and of fsync duration, in seconds
-//	slowFsync       fsync duration in seconds while the disk is slow; otherwise 0
+//	slowFsync       duration of a write and its fsync in seconds while the disk is slow; else 0
 //	slowRoundTrip   the leader's longest round trip in seconds while a link is slow
 //	free, size      bytes on the data disk, or in the backend quota for etcd
 //	memory          resident memory of the process, in bytes

@@ -89,9 +89,13 @@ func (n *Node) observeBatch(entries, bytes int, write, sync time.Duration) {
 	o := &n.observer
 	o.mu.Lock()
 	now := o.now()
-	o.group.Fsync(now, raftTime(sync))
+	becameSlow := o.group.Saved(now, raftTime(write), raftTime(sync))
 	ran := o.process.Ran(now, raftTime(write+sync))
 	o.mu.Unlock()
+
+	if becameSlow { // a client that has waited for this write must find the cause at once
+		n.Post(func(raft.Time) { n.observe() })
+	}
 	n.Meter.Saved(entries, bytes, write, sync)
 	if ran {
 		n.reporter.logLongWrite(entries, bytes, write+sync)
@@ -107,8 +111,8 @@ func (n *Node) observeIfDue() {
 	}
 }
 
-// observe makes a report. If it differs from the last one, it updates the log and the metrics, and
-// records the report as an event.
+// observe makes a report, and updates the log and the metrics. If the report differs from the last
+// one, it records the report as an event.
 func (n *Node) observe() {
 	o := &n.observer
 	o.next = n.now + observation.ReportInterval + observation.TickInterval
@@ -123,9 +127,11 @@ func (n *Node) observe() {
 	}
 	report := o.group.Report(now, state, &o.writes)
 	findings := o.group.Findings(now, report)
+	slowDisk := o.group.SlowDisk()
 	o.mu.Unlock()
 	o.writes = observation.Latencies{}
 
+	n.reporter.reportSlowDisk(slowDisk)
 	if text := report.Encode(); text != o.published {
 		o.published = text
 		n.reporter.reportSlowness(report)

@@ -38,6 +38,8 @@ type reporter struct {
 	observed                          observation.Report // the last one; see reportSlowness
 	loggedStall                       raft.Time          // the total of the stalls in the last line
 
+	slowDisk observation.SlowDisk // the last one; see reportSlowDisk
+
 	installs                                    map[raft.NodeID]*memberInstalls
 	installed, repeatedOffers, repeatedInstalls limitedLog
 }

@@ -10,14 +10,10 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// reportSlowness logs what has become slow or has recovered since the previous report, and updates
-// the metrics that 'raftarium status' reads. It does not use raft.NoteSlow, whose durations include
-// the time in which a process did not run.
+// reportSlowness logs the stalls and the changes of slow links since the previous report, and
+// updates the metrics that 'raftarium status' reads. It does not use raft.NoteSlow, whose durations
+// include the time in which a process did not run.
 func (r *reporter) reportSlowness(report *observation.Report) {
-	if took := report.Fsync.Took; took != r.observed.Fsync.Took {
-		r.meter.SlowSync.Set(duration(took).Seconds())
-		r.logSlow(fmt.Sprintf("fsync on %v", r.id), took)
-	}
 	for _, was := range r.observed.Links {
 		if report.Link(was.Peer) == nil {
 			r.meter.SlowRoundTrip.DeleteLabelValues(was.Peer.String())
@@ -28,12 +24,35 @@ func (r *reporter) reportSlowness(report *observation.Report) {
 		if took := l.RoundTrip.Took; took != was.RoundTrip.Took {
 			r.meter.SlowRoundTrip.WithLabelValues(l.Peer.String()).Set(duration(took).Seconds())
 			if !r.additional {
-				r.logSlow(fmt.Sprintf("a round trip from %v to %v", r.id, l.Peer), took)
+				what := fmt.Sprintf("a round trip from %v to %v", r.id, l.Peer)
+				r.logSlow(what, what, took)
 			}
 		}
 	}
 	r.reportStalls(&report.Stalls)
 	r.observed = *report
+}
+
+// reportSlowDisk logs a change of the time that a write to disk takes, and updates its metrics.
+func (r *reporter) reportSlowDisk(is observation.SlowDisk) {
+	was := r.slowDisk
+	if is == was {
+		return
+	}
+	r.slowDisk = is
+
+	seconds, writeSeconds := duration(is.Took).Seconds(), 0.0
+	if is.OutsideFsync {
+		writeSeconds = seconds
+	}
+	r.meter.SlowWrite.Set(writeSeconds)
+	r.meter.SlowSync.Set(seconds)
+
+	what := fmt.Sprintf("fsync on %v", r.id)
+	if is.OutsideFsync || (is.Took == 0 && was.OutsideFsync) {
+		what = "write plus " + what
+	}
+	r.logSlow("disk", what, is.Took)
 }
 
 // reportStalls logs that the process did not run. It logs again whenever the total has doubled.
@@ -52,8 +71,9 @@ func (r *reporter) reportStalls(stalls *observation.Stalls) {
 	}
 }
 
-// logSlow logs that an operation is slow or, if its duration is 0, that it no longer is.
-func (r *reporter) logSlow(what string, slow raft.Time) {
+// logSlow logs that an operation is slow or, if its duration is 0, that it no longer is. Lines with
+// the same subject share a rate limit.
+func (r *reporter) logSlow(subject, what string, slow raft.Time) {
 	took := duration(slow)
 	line := latencyLine{value: took, level: slog.LevelInfo, text: what + " is no longer slow"}
 	if took > 0 {
@@ -61,7 +81,7 @@ func (r *reporter) logSlow(what string, slow raft.Time) {
 		line.text = fmt.Sprintf("%s takes %d ms, which slows down writes and elections", what,
 			took.Milliseconds())
 	}
-	r.latencies.changed(time.Now(), what, line)
+	r.latencies.changed(time.Now(), subject, line)
 }
 
 // logAutomaticTransfer logs that this leader transfers leadership because it is slow to save

@@ -17,6 +17,7 @@ type loopMetrics struct {
 	SnapshotMade  prometheus.Observer
 	SnapshotSaved prometheus.Observer
 	SlowSync      prometheus.Gauge
+	SlowWrite     prometheus.Gauge
 	SlowRoundTrip *prometheus.GaugeVec // by peer
 	Stalled       prometheus.Gauge
 
@@ -51,8 +52,10 @@ func (m *Meter) newLoopMetrics() loopMetrics {
 	r.heartbeatTimeout = gauges("heartbeat_timeout_seconds", "The minimum time that this node "+
 		"waits for its leader before it starts an election. It grows above --election-timeout "+
 		"on long links.").WithLabelValues()
-	r.SlowSync = gauges("slow_fsync_seconds", "Roughly how long this node's fsyncs take while "+
-		"they are slow (100 ms or more); otherwise 0.").WithLabelValues()
+	r.SlowSync = gauges("slow_fsync_seconds", "Roughly how long this node takes to write and "+
+		"fsync its log while that is slow; otherwise 0.").WithLabelValues()
+	r.SlowWrite = gauges("slow_write_seconds", "The same as slow_fsync_seconds while more than a "+
+		"fifth of that time is spent outside fsync; otherwise 0.").WithLabelValues()
 	r.SlowRoundTrip = gauges("slow_round_trip_seconds", "Roughly how long a round trip to a peer "+
 		"takes while it is slow (100 ms or more); otherwise 0 or absent.", "peer")
 	r.Stalled = gauges("stalled_seconds", "The total length of the stalls that ended in the last "+
