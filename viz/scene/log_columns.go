@@ -224,6 +224,10 @@ func (b *pen) widenSnapshot(w *window, plan *columnPlan) {
 		if plan.last > plan.leaderBase {
 			limit = min(0.48*plan.width, maxSnapshot)
 		}
+		needed := b.widthWithoutValues() + columnGap + 1
+		if plan.lacksValues && needed-w.cols[end].right <= plan.width-w.width() {
+			limit = max(limit, needed)
+		}
 		extra := max(min(plan.width-w.width(), limit-w.cols[end].right), 0)
 		for c := fold; c < w.n; c++ {
 			w.cols[c].right += extra

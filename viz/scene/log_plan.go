@@ -26,6 +26,8 @@ type columnPlan struct {
 	leaderBase raft.Index // the end of the leader's snapshot, or else base
 	conflict   raft.Index // the first index at which two logs have different entries
 
+	lacksValues bool // the values in the leader's snapshot are not known
+
 	slivers  raft.Index              // how many entries at the end of a folded run stay visible
 	unfolded [maxUnfolded]raft.Index // in order
 	n        int                     // the length of unfolded
@@ -103,6 +105,7 @@ func (b *pen) isMoreCurrent(n, other *trace.NodeState) bool {
 func (b *pen) chooseColumns(w *window, plan *columnPlan, current *trace.NodeState) {
 	area := b.p.places[0].log
 	plan.width, plan.leaderBase = 2*area.hw+columnGap, cmp.Or(current.Log.Base.Index, plan.base)
+	plan.lacksValues = current.Log.Base.Index > 0 && b.say.LacksCompactedValues(current)
 	width := b.p.lay.termColumn(area, plan.last)
 	w.narrowGaps = width > 0 && width < roomyTermColumn
 	switch {

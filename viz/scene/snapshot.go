@@ -169,23 +169,34 @@ func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
 	b.drawBlock(r, title, text, ends[:]...)
 }
 
+// valuesNotShown takes the place of the values of a snapshot, if they are not known.
+const valuesNotShown = "values not shown"
+
+// widthWithoutValues returns the width of a snapshot that fits the text valuesNotShown.
+func (b *pen) widthWithoutValues() float32 {
+	return b.width(valuesNotShown, theme.TextSmall, false) + 6
+}
+
 // drawSnapshotWithoutValues draws a snapshot whose values are not known, and says so, because it
 // would otherwise look empty. If the block is too small for that, only its tooltip does.
 func (b *pen) drawSnapshotWithoutValues(r rect, n *trace.NodeState) {
-	const notShown = "values not shown"
-	w, width := b.say, 2*r.hw-6
+	w := b.say
 	span := w.Span(1, n.Log.Base.Index)
 	long := w.Pair("snapshot of", " ", span)
 
-	title, _ := b.fit(width, theme.TextSmall, false, long, "snapshot")
-	if r.hh >= 14 && title != "" && b.width(notShown, theme.TextSmall, true) <= width {
-		b.drawBlock(r, title, notShown)
+	if r.hh >= 14 && 2*r.hw >= b.widthWithoutValues() {
+		const size = theme.TextSmall
+		title, _ := b.fit(2*r.hw-6, size, false, long, w.Pair("snapshot", " ", span), "snapshot")
+		b.fillRect(r, b.corner(r), b.t.Ink2)
+		b.text(r.x, r.y-0.58*size, size, Centred, b.t.Card, title)
+		b.text(r.x, r.y+0.58*size, size, Centred, b.t.Card, valuesNotShown)
 	} else {
 		ends := w.RangeEnds(n.Log.Base.Index)
 		b.drawBlock(r, "snapshot", span, ends[:]...)
 	}
+
 	if b.mark(markSnapshot, r) {
-		b.p.tip.title = w.Join(long, notShown)
+		b.p.tip.title = w.Join(long, valuesNotShown)
 	}
 }
 

@@ -134,13 +134,16 @@ func TestValuesAreNotShownIfABodyIsMissingOrWrong(t *testing.T) {
 }
 
 func TestASnapshotWhoseEntriesWereNotSeenSaysThatItsValuesAreNotShown(t *testing.T) {
-	const steps = "campaign S1\nrun 100ms\npropose x=5\nrun 200ms\nsnapshot\nrun 200ms\n"
+	const steps = "campaign S1\nrun 100ms\npropose x=5\nrun 200ms\nsnapshot\nrun 200ms\n" +
+		"propose y=6\nrun 200ms\n"
 	for _, layout := range []scene.Layout{scene.LayoutRing, scene.LayoutRows} {
 		p := script(t, 3, steps, layout).finish()
 		if got := len(saying(p.draw(), "values not shown")); got != 0 {
 			t.Errorf("layout %v: %d snapshots lack values that are known", layout, got)
 		}
+		newest := p.bodies.Newest(1)[0]
 		p.view.Bodies = &trace.Bodies{}
+		p.view.Bodies.Put(newest)
 		if got := len(saying(p.draw(), "values not shown")); got != 3 {
 			t.Errorf("layout %v: %d of 3 snapshots say that their values are not shown", layout, got)
 		}

@@ -98,7 +98,7 @@ func (t *Narrator) CompactedValuesOf(n *trace.NodeState) *Values {
 // Events never contain a snapshot's data, so this is the case if the viewer has not seen all the
 // entries that the snapshot covers.
 func (t *Narrator) LacksCompactedValues(n *trace.NodeState) bool {
-	if t.Bodies == nil || !n.Known || !isKV(n.Machine) || t.hides(HideValues) {
+	if t.Bodies == nil || !n.Known || !isKV(n.Machine) || t.TermsOnly {
 		return false
 	}
 	// The replay may still be running, so Pending is read after CompactedValuesOf has advanced it.
