@@ -155,8 +155,11 @@ func TestAFailoverIsOneEpisodeWhereverItIsShown(t *testing.T) {
 	for _, page := range []*browser{b, late} {
 		page.chooseInMenu("more-menu .incident")
 		hasSameRow(page, incidentRows)
-		page.waitFor("the summary has the length of the row", `/^1 outage since \d\d:\d\d:\d\d, lasting %s\./.test(
-			document.querySelector("incident-view .summary").textContent)`, regexp.QuoteMeta(match[2]))
+		// A server's report can arrive late and change the length, so one script reads both texts.
+		page.waitFor("the summary has the length of the row", `((row, summary) => row && summary && row[1] === summary[1])(
+			/There was no working leader for (.+)\.$/.exec(%s.querySelector(".text").textContent),
+			/^1 outage since \d\d:\d\d:\d\d, lasting (.+? m?s)\./.exec(
+				document.querySelector("incident-view .summary").textContent))`, f.row(incidentRows))
 		page.shot("episode-incident")
 		page.strike("Escape")
 	}
