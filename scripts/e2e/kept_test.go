@@ -72,6 +72,7 @@ func TestAReloadIsAPowerCut(t *testing.T) {
 	if _, now := s.leader(); now <= term || s.Nodes[0].Store != "browser" {
 		t.Errorf("behind the reload the nodes are %+v; the term was %d", s.Nodes, term)
 	}
+	b.pictureHas("town = Oslo")
 	if said := b.reads("town"); !strings.Contains(said, "Oslo") {
 		t.Errorf("behind the reload the page says %q", said)
 	}
