@@ -25,12 +25,13 @@ func eventsCommand() *cobra.Command {
 			"membership changes, server failures and writes. Each line shows the time, the "+
 			"server, what it did and why, and the section of the Raft paper.",
 			"The output may start with events from the servers' history, at their own times.",
-			"If the connection is lost, the command reconnects to the next address in "+
-				"--endpoints. To follow the values of keys, use 'raftarium watch'."),
+			"If the connection is lost, or its server is cut off from the others, the command "+
+				"continues at another server. To follow the values of keys, use "+
+				"'raftarium watch'."),
 		Example: `  raftarium events
   raftarium events --endpoints 10.0.0.1:7001,10.0.0.2:7001`,
 		Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
-			e.Cluster, e.json = a.Cluster, a.json
+			e.Cluster, e.State, e.json = a.Cluster, &e.state, a.json
 			e.out, e.Log, e.Consume = cmd.OutOrStdout(), cmd.ErrOrStderr(), e.printAll
 			return e.Run(cmd.Context())
 		},
@@ -55,7 +56,7 @@ type eventPrinter struct {
 func (e *eventPrinter) printAll() error {
 	buf := make([]trace.Event, 0, 256)
 	for {
-		events, _, err := e.Stream.Next(world.Never, buf[:0])
+		events, err := e.Next(buf[:0])
 		for i := range events {
 			if err := e.print(&events[i]); err != nil {
 				return remote.OutputError{Err: err}

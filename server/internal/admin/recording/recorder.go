@@ -63,6 +63,7 @@ func (r *Recorder) Record(ctx context.Context) error {
 	ctx, r.stop = context.WithCancelCause(ctx)
 	defer r.stop(nil)
 	r.Consume, r.Aside, r.past.Capacity = r.write, r.mergeHistory, history.ClusterCapacity
+	r.State = &r.state
 	err := r.Run(ctx)
 	if err == nil && errors.Is(context.Cause(ctx), ErrWrite) {
 		err = context.Cause(ctx)
@@ -90,7 +91,7 @@ var ErrWrite = errors.New("writing the recording")
 func (r *Recorder) write() error {
 	buf := make([]trace.Event, 0, 256)
 	for {
-		events, _, err := r.Stream.Next(world.Never, buf[:0])
+		events, err := r.Next(buf[:0])
 		for i := range events {
 			if err := r.put(&events[i]); err != nil {
 				r.stop(fmt.Errorf("%w %s: %w", ErrWrite, r.Path, err))

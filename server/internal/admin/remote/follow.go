@@ -17,8 +17,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Watcher.Consume returns these errors to make Follow reconnect. The current server is not reported
-// as lost.
+// A Mover returns these errors to make a Watcher reconnect. The current server is not reported as
+// lost.
 var (
 	// ErrMove continues the stream at the server that now has the highest rank; see Ranks.
 	ErrMove = errors.New("another server reaches more members")
@@ -26,15 +26,16 @@ var (
 	ErrKeyFrame = errors.New("the viewer needs a key frame")
 )
 
+func isMove(err error) bool { return errors.Is(err, ErrMove) || errors.Is(err, ErrKeyFrame) }
+
 // farAhead is so far ahead of any hub's clock that the hub does not resume the stream there, and
 // sends a key frame instead. The protocol has no other way to request one.
 const farAhead = 60 * 60 * raft.Second
 
 // Follow receives events on behalf of another viewer, which has already seen those up to from. It
-// differs from Run in two ways. It fails over to any member of the cluster, not only to the
-// endpoints, and prefers the one with the highest rank. And it returns an error as soon as no
-// server delivers the stream, so that the viewer learns of the outage. It calls lost if the server
-// that it was reading from is unavailable.
+// differs from Run in two ways. It moves when Consume returns the decision of the caller's Mover.
+// And it returns an error as soon as no server delivers the stream, so that the viewer learns of
+// the outage. It calls lost if the server that it was reading from is unavailable.
 func (w *Watcher) Follow(ctx context.Context, from wire.Place, lost func(raft.NodeID)) error {
 	p, err := w.Pool()
 	if err != nil {
@@ -45,10 +46,8 @@ func (w *Watcher) Follow(ctx context.Context, from wire.Place, lost func(raft.No
 			frame = editHello(frame, func(h *wire.Hello) {
 				h.Since, h.Seen, h.Epoch, h.Made = from.Since, from.Seen, from.Epoch, from.Made
 			})
-		} else if w.needsKeyFrame {
-			frame = editHello(frame, func(h *wire.Hello) { h.Since += farAhead })
 		}
-		_ = w.conn.Write(ctx, websocket.MessageBinary, frame) // a failed write fails the next read
+		w.send(ctx, frame)
 	})
 	for server := raft.NodeID(0); ; {
 		begun := time.Now()
@@ -59,6 +58,14 @@ func (w *Watcher) Follow(ctx context.Context, from wire.Place, lost func(raft.No
 			return ctx.Err()
 		}
 	}
+}
+
+// send writes a frame of Stream to the current connection.
+func (w *Watcher) send(ctx context.Context, frame []byte) {
+	if w.needsKeyFrame {
+		frame = editHello(frame, func(h *wire.Hello) { h.Since += farAhead })
+	}
+	_ = w.conn.Write(ctx, websocket.MessageBinary, frame) // a failed write also fails the next read
 }
 
 // editHello applies edit to a Hello frame. It returns other frames unchanged.
@@ -87,6 +94,9 @@ func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft
 		}
 		status, _ := errors.AsType[*endpoint.StatusError](view.Err)
 		switch {
+		case view.Err == nil && !p.Belongs(view.Address, &view.Metadata):
+			rejected = cmp.Or(rejected, fmt.Errorf("%s has the data of another cluster with the "+
+				"same UUID", view.Address))
 		case view.Err == nil:
 			w.connected, w.Server = false, view.ID
 			err := w.watch(ctx, p, view.Address)
@@ -95,7 +105,7 @@ func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft
 			}
 			if w.connected {
 				w.needsKeyFrame = errors.Is(err, ErrKeyFrame)
-				if w.needsKeyFrame || errors.Is(err, ErrMove) {
+				if isMove(err) {
 					return 0, nil
 				}
 				if errors.Is(err, errFrozen) && w.Hung != nil {

@@ -1,7 +1,7 @@
 package remote
 
 // A server's hub receives events only from the members that this server can reach. This file
-// compares the servers by that, so that Follow reads from one that shows as much as possible.
+// compares the servers by that, so that a Watcher reads from one that shows as much as possible.
 
 import (
 	"cmp"

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
@@ -34,15 +35,23 @@ type Watcher struct {
 	// Watcher fail over sooner, which suits a live view but may cost a recording some events.
 	Hung func(raft.NodeID)
 
+	// State is the cluster's state according to the events that Consume has taken. Run needs it to
+	// notice that the events of a member are missing, and does not move without it.
+	State *trace.State
+
 	Stream *wire.Remote
-	Server raft.NodeID // the server that Follow reads from
+	Server raft.NodeID // the server that delivers the stream; 0 for 'raftarium run' or a relay
 	conn   *websocket.Conn
 	// connected reports whether the current connection has delivered the stream's header.
 	connected bool
 	frames    atomic.Uint64 // counts the frames received
 	progress  atomic.Uint64 // counts the parts of frames received
-	// needsKeyFrame reports whether the last connection of Follow has ended with ErrKeyFrame.
+	// needsKeyFrame reports whether the last connection has ended with ErrKeyFrame.
 	needsKeyFrame bool
+
+	// Only Run uses these.
+	mover     Mover
+	checkMove func() error // called after Consume
 }
 
 const (
@@ -66,67 +75,6 @@ func (e OutputError) Error() string { return e.Err.Error() }
 
 // errFrozen reports that a server has stopped responding although its connection is still open.
 var errFrozen = errors.New("it does not respond")
-
-// Run receives events until ctx is done. When a connection is lost, it reconnects to another
-// server. It fails if the first connection cannot be established, if the cluster's UUID changes, or
-// if Consume returns an OutputError. It returns a TokenError if a server refuses the stream because
-// of the token and no other endpoint provides it.
-func (w *Watcher) Run(ctx context.Context) error {
-	p, err := w.Pool()
-	if err != nil {
-		return err
-	}
-	w.Stream = wire.NewRemote(1, func(b []byte) {
-		_ = w.conn.Write(ctx, websocket.MessageBinary, b) // a failed write also fails the next read
-	})
-	for {
-		err := w.round(ctx, p)
-		switch {
-		case ctx.Err() != nil:
-			return nil
-		case !w.Stream.Ready(), IsClusterError(err), isDenied(err),
-			errors.As(err, new(OutputError)):
-			return err
-		case !timeutil.Sleep(ctx, redialPause):
-			return nil
-		}
-	}
-}
-
-// round probes the endpoints, and then streams from each responsive endpoint in turn, moving on
-// when the connection ends. An endpoint that answers the probe with an HTTP error counts as
-// responsive, because 'raftarium attach' serves events but no /v1/status.
-func (w *Watcher) round(ctx context.Context, p *endpoint.Pool) error {
-	views := w.probe(ctx, p)
-	unreachable := w.Check(p, views)
-	if IsClusterError(unreachable) {
-		return unreachable
-	}
-	var errs endpointErrors
-	var denied error
-	for i := range views {
-		address, err := views[i].Address, views[i].Err
-		if err != nil && !errors.As(err, new(*endpoint.StatusError)) {
-			continue
-		}
-		err = w.watch(ctx, p, address)
-		switch {
-		case IsClusterError(err):
-			return w.explainConflict(err)
-		case ctx.Err() != nil, errors.As(err, new(OutputError)):
-			return err
-		case errors.Is(err, errDenied):
-			denied = w.explainDenial(address) // during a rotation, another server may accept it
-		case w.connected:
-			denied = nil
-			fmt.Fprintf(w.Log, "raftarium: the connection to %s was lost: %v; trying again\n",
-				address, Reason(err))
-		}
-		w.connected = false
-		errs.add(address, err)
-	}
-	return cmp.Or(denied, unreachable, errs.err())
-}
 
 // watch streams events from one server until the connection ends. If the server denies the stream,
 // watch tries once more with another token. It repeats that after each later rotation.
@@ -205,6 +153,12 @@ func (w *Watcher) receive(ctx context.Context, address string) error {
 		if err := w.Consume(); err != nil {
 			return err
 		}
+		if w.checkMove == nil {
+			continue
+		}
+		if err := w.checkMove(); err != nil {
+			return err
+		}
 	}
 }
 
@@ -252,5 +206,7 @@ func (w *Watcher) logConnected(first bool, address string) {
 			humanize.Count(len(w.Stream.Header().Members), "server"))
 		return
 	}
-	fmt.Fprintf(w.Log, "raftarium: connected to %s\n", address)
+	if !w.needsKeyFrame { // that reconnection is the second step of a move
+		fmt.Fprintf(w.Log, "raftarium: connected to %s\n", address)
+	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
 )
 
 // answersValue is the value of trace.FactAnswers.
@@ -29,7 +30,7 @@ type absences map[raft.NodeID]absence
 //
 // A server gets the fact after it has responded in two successive rounds. One is not enough,
 // because a server that has just restarted responds shortly before the hub reconnects to it.
-func (as absences) update(p *picture, r round) (changes []trace.Measured) {
+func (as absences) update(p *picture, r remote.Ranking) (changes []trace.Measured) {
 	for i := range p.state.Nodes {
 		n := &p.state.Nodes[i]
 		value := ""
@@ -47,19 +48,19 @@ func (as absences) update(p *picture, r round) (changes []trace.Measured) {
 }
 
 // answers records a round for an absent server, and reports whether it should have the fact.
-func (as absences) answers(id raft.NodeID, r round) bool {
+func (as absences) answers(id raft.NodeID, r remote.Ranking) bool {
 	a, found := as[id]
 	if !found {
 		a.since = time.Now()
 	}
-	_, responded := r.ranks[id]
-	if !responded || r.begun.Before(a.since) {
+	_, responded := r.Ranks[id]
+	if !responded || r.Begun.Before(a.since) {
 		a.answeringSince = time.Time{}
 	} else if a.answeringSince.IsZero() {
-		a.answeringSince = r.begun
+		a.answeringSince = r.Begun
 	}
 	as[id] = a
-	return !a.answeringSince.IsZero() && r.begun.After(a.answeringSince)
+	return !a.answeringSince.IsZero() && r.Begun.After(a.answeringSince)
 }
 
 // keepAnswers copies trace.FactAnswers into a key frame, for the servers that are still absent.

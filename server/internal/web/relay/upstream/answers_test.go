@@ -13,7 +13,7 @@ func TestResponsesFromBeforeTheSilenceDoNotCount(t *testing.T) {
 	p := &picture{complete: true, state: trace.State{Nodes: []trace.NodeState{{ID: 1, Known: true, Silent: true}}}}
 	absent, now := absences{}, time.Now()
 	for _, minutes := range []time.Duration{-2, -1, 1, 1, 2} {
-		changes := absent.update(p, round{begun: now.Add(minutes * time.Minute), ranks: remote.Ranks{1: 1}})
+		changes := absent.update(p, remote.Ranking{Begun: now.Add(minutes * time.Minute), Ranks: remote.Ranks{1: 1}})
 		if (len(changes) > 0) != (minutes == 2) {
 			t.Errorf("after the round of minute %d: %v", minutes, changes)
 		}
@@ -37,11 +37,11 @@ func TestARemovedServerThatIsDownIsNotPolledFor(t *testing.T) {
 		{ID: 2, Known: true, Alive: true, Members: members},
 		{ID: 3, Known: true},
 	}}}
-	if !p.allRunning() {
+	if !remote.AllRunning(&p.state) {
 		t.Error("a server that is not a member counts as missing")
 	}
 	p.state.Nodes[1].Silent = true
-	if p.allRunning() {
+	if remote.AllRunning(&p.state) {
 		t.Error("a silent member does not count as missing")
 	}
 }

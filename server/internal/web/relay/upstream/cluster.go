@@ -65,10 +65,10 @@ type Cluster struct {
 	cancel  context.CancelFunc
 	running sync.WaitGroup // the viewers and all background goroutines
 
-	mu          sync.Mutex             // also orders additions to running before Close
-	status      string                 // the last line that report printed
-	controllers map[string]*controller // by group name; "" is the first group
-	polls       map[string]*statusPoll // likewise
+	mu          sync.Mutex                    // also orders additions to running before Close
+	status      string                        // the last line that report printed
+	controllers map[string]*controller        // by group name; "" is the first group
+	polls       map[string]*remote.StatusPoll // likewise
 }
 
 // Connect checks that the cluster delivers its events, and that the token suffices for
@@ -80,7 +80,7 @@ func Connect(ctx context.Context, cfg Config) (*Cluster, error) {
 		return nil, err
 	}
 	c := &Cluster{cfg: cfg, pool: pool, controllers: map[string]*controller{},
-		polls: map[string]*statusPoll{}}
+		polls: map[string]*remote.StatusPoll{}}
 	if err := c.check(ctx); err != nil {
 		pool.HTTP.CloseIdleConnections()
 		return nil, err
@@ -126,6 +126,16 @@ func (c *Cluster) check(ctx context.Context) error {
 	c.title = fmt.Sprintf("cluster %v, %s", uuid.UUID(h.Cluster),
 		humanize.Count(len(h.Members), "server"))
 	return nil
+}
+
+// statusPoll returns the StatusPoll that the viewers of a group share.
+func (c *Cluster) statusPoll(group string) *remote.StatusPoll {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.polls[group] == nil {
+		c.polls[group] = &remote.StatusPoll{}
+	}
+	return c.polls[group]
 }
 
 func (c *Cluster) newWatcher(pool *endpoint.Pool) *remote.Watcher {

@@ -17,6 +17,7 @@ import (
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/control"
 	"github.com/raftarium/raftarium/server/internal/node/cutlease"
@@ -87,7 +88,7 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 		wire.ExpiringCutRequest{Cut: cut, Heal: heal})
 	if err != nil {
 		// Undo a partial cut. If that fails too, the cut expires, because it is not renewed.
-		ctx, cancel := context.WithTimeout(g.cluster.ctx, statusRound.Timeout)
+		ctx, cancel := context.WithTimeout(g.cluster.ctx, remote.StatusRound.Timeout)
 		defer cancel()
 		_ = g.postCuts(ctx, s, held, nil, wire.ExpiringCutRequest{Heal: without(cut, active)})
 		return err

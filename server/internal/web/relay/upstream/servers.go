@@ -6,18 +6,14 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/control"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/wire"
 )
-
-// statusRound holds the timeouts of a round of status requests.
-var statusRound = endpoint.Round{Timeout: 2 * time.Second, Grace: 500 * time.Millisecond,
-	Decisive: (*endpoint.View).HasStatus}
 
 // servers is the immutable result of one round of status requests to the members of a Raft group.
 type servers struct {
@@ -29,7 +25,7 @@ type servers struct {
 
 func askServers(ctx context.Context, pool *endpoint.Pool) *servers {
 	s := &servers{pool: pool, responding: map[raft.NodeID]*endpoint.View{}}
-	views := pool.ProbeAll(ctx, pool.Addresses(), statusRound)
+	views := pool.ProbeAll(ctx, pool.Addresses(), remote.StatusRound)
 	newest := endpoint.Newest(views)
 	if newest == nil {
 		return s

@@ -7,7 +7,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -76,22 +75,6 @@ func (p *picture) relay(ev *trace.Event, send func(*trace.Event)) {
 	}
 	world.Apply(&p.state, nil, ev)
 	send(ev)
-}
-
-// allRunning reports whether the events of all members arrive.
-func (p *picture) allRunning() bool {
-	var config raft.Configuration
-	newest := facts.NewestConfigured(&p.state)
-	if newest != nil {
-		config = facts.ConfigFor(&p.state, newest)
-	}
-	for i := range p.state.Nodes {
-		n := &p.state.Nodes[i]
-		if !facts.Running(n) && (newest == nil || config.Member(n.ID)) {
-			return false
-		}
-	}
-	return true
 }
 
 // keepSilent copies the silent servers into a key frame of a hub that has never heard from them.

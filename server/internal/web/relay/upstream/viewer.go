@@ -52,7 +52,7 @@ type viewer struct {
 	batch  []trace.Event
 	lost   lostServers
 	absent absences
-	mover  mover
+	mover  remote.Mover
 
 	mu      sync.Mutex // keeps the relay's own events in order with relayed events
 	sent    uint64     // the number of events sent
@@ -151,12 +151,12 @@ func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, que
 // respond, and returns the decision of the viewer's mover.
 func (c *Cluster) checkMissing(ctx context.Context, v *viewer, pool *endpoint.Pool,
 	current raft.NodeID) error {
-	var r round
+	var r remote.Ranking
 	v.mu.Lock()
-	if v.picture.allRunning() {
-		v.mover.ignoreEarlierRounds()
+	if remote.AllRunning(&v.picture.state) {
+		v.mover.IgnoreEarlierRounds()
 	} else {
-		r = c.latestRound(pool)
+		r = c.statusPoll(pool.Options().Group).Latest(c.ctx, pool, &c.running)
 	}
 	changes := v.absent.update(&v.picture, r)
 	v.mu.Unlock()
@@ -165,7 +165,7 @@ func (c *Cluster) checkMissing(ctx context.Context, v *viewer, pool *endpoint.Po
 			return err
 		}
 	}
-	err := v.mover.decide(current, r)
+	err := v.mover.Decide(current, r)
 	if errors.Is(err, remote.ErrMove) {
 		v.mu.Lock()
 		v.picture.left, v.picture.leftAt = current, time.Now()
@@ -255,7 +255,7 @@ func (v *viewer) forward(ctx context.Context, watcher *remote.Watcher) error {
 			}
 		}
 		events, reached, ended := stream.Next(math.MaxInt64, v.batch)
-		v.mover.observe(watcher.Server, events)
+		v.mover.Observe(watcher.Server, events)
 		var err error
 		v.mu.Lock()
 		if len(events) > 0 || reached > v.reached {

@@ -1,16 +1,16 @@
-package upstream
+package remote
 
 // If the server that delivers the events is cut off from its peers, its hub reports them as silent,
 // although they may form a working majority. This file moves a viewer to a server that reaches more
-// members. The viewer's own connection stays open, so it keeps its history and its receipts.
+// members. The relay and Watcher.Run both use it.
 
 import (
 	"slices"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/admin/remote"
 )
 
 const (
@@ -25,16 +25,16 @@ const (
 	keyFrameWait = time.Second
 )
 
-// mover decides when a viewer's Watcher reconnects.
-type mover struct {
+// Mover decides when a viewer's Watcher reconnects.
+type Mover struct {
 	betterSince map[raft.NodeID]time.Time // since when each server has outranked the current one
 	left        raft.NodeID               // the previous server, until the next frame arrives
 	notBefore   time.Time                 // earlier rounds are ignored
 	keyFrameDue time.Time                 // zero unless a move still lacks its key frame
 }
 
-// observe notes the events that have arrived from the current server.
-func (m *mover) observe(current raft.NodeID, events []trace.Event) {
+// Observe notes the events that have arrived from the current server.
+func (m *Mover) Observe(current raft.NodeID, events []trace.Event) {
 	if m.left == current && m.left != 0 {
 		m.notBefore = time.Now().Add(moveBackoff)
 	} else if m.left != 0 {
@@ -46,44 +46,61 @@ func (m *mover) observe(current raft.NodeID, events []trace.Event) {
 	}
 }
 
-// ignoreEarlierRounds is called while the servers are not polled. When polling starts again, the
+// IgnoreEarlierRounds is called while the servers are not polled. When polling starts again, the
 // last round may be minutes old, and must not count towards moveDelay.
-func (m *mover) ignoreEarlierRounds() {
+func (m *Mover) IgnoreEarlierRounds() {
 	if now := time.Now(); now.After(m.notBefore) {
 		m.notBefore = now
 	}
 }
 
-// decide returns remote.ErrMove or remote.ErrKeyFrame if the Watcher should reconnect, and
+// Decide returns ErrMove or ErrKeyFrame if the Watcher should reconnect, and
 // otherwise nil. r is empty while the servers are not polled.
-func (m *mover) decide(current raft.NodeID, r round) error {
+func (m *Mover) Decide(current raft.NodeID, r Ranking) error {
 	if !m.keyFrameDue.IsZero() && time.Now().After(m.keyFrameDue) {
 		m.keyFrameDue = time.Time{}
-		return remote.ErrKeyFrame
+		return ErrKeyFrame
 	}
 	previous := m.betterSince
 	m.betterSince = nil
-	own, responded := r.ranks[current]
-	if !responded || r.begun.Before(m.notBefore) {
+	own, responded := r.Ranks[current]
+	if !responded || r.Begun.Before(m.notBefore) {
 		return nil
 	}
 	better := map[raft.NodeID]time.Time{}
-	for id, rank := range r.ranks {
+	for id, rank := range r.Ranks {
 		if rank <= own {
 			continue
 		}
 		since, found := previous[id]
 		if !found {
-			since = r.begun
+			since = r.Begun
 		}
-		if r.begun.Sub(since) >= moveDelay {
+		if r.Begun.Sub(since) >= moveDelay {
 			m.left = current
-			return remote.ErrMove
+			return ErrMove
 		}
 		better[id] = since
 	}
 	m.betterSince = better
 	return nil
+}
+
+// AllRunning reports whether the events of all members arrive, according to a viewer's state. The
+// servers need to be polled only while they do not.
+func AllRunning(s *trace.State) bool {
+	var config raft.Configuration
+	newest := facts.NewestConfigured(s)
+	if newest != nil {
+		config = facts.ConfigFor(s, newest)
+	}
+	for i := range s.Nodes {
+		n := &s.Nodes[i]
+		if !facts.Running(n) && (newest == nil || config.Member(n.ID)) {
+			return false
+		}
+	}
+	return true
 }
 
 func isKeyFrame(ev trace.Event) bool { return ev.Body.Kind() == trace.KindKeyFrame }
