@@ -168,9 +168,11 @@ func TestARecorderNeverMovesToAnotherCluster(t *testing.T) {
 	servers := startServers(t, 2, hub.Mount)
 	r := startRecorder(t, servers[:1])
 	r.awaitWrite("in the first cluster", servers)
-
-	// Another cluster takes over the address of the member that is not an endpoint.
 	address := servers[1].Addr().String()
+	must(t, servers[0].Shutdown(t.Context()))
+	r.awaitLog("connected to " + address)
+
+	// Another cluster takes over the address of that member, which is not an endpoint.
 	must(t, servers[1].Shutdown(t.Context()))
 	startServers(t, 1, hub.Mount, func(cfg *server.Config) {
 		must(t, cfg.Listener.Close())
@@ -178,11 +180,10 @@ func TestARecorderNeverMovesToAnotherCluster(t *testing.T) {
 		must(t, err)
 		cfg.Listener, cfg.Members[1] = listener, address
 	})
-	must(t, servers[0].Shutdown(t.Context()))
 
 	r.until("the recorder to end", func() bool { return strings.Contains(r.logged(), "Open it") })
 	<-r.done
-	if !remote.IsClusterError(r.err) || strings.Contains(r.logged(), "connected to "+address) {
+	if !remote.IsClusterError(r.err) || strings.Count(r.logged(), "connected to "+address) != 1 {
 		t.Errorf("the recorder ends with %v after:\n%s", r.err, r.logged())
 	}
 }
