@@ -135,9 +135,17 @@ func (c *usedCluster) repeat(pause time.Duration, f func(context.Context)) (stop
 func (c *usedCluster) says(pattern string) {
 	c.t.Helper()
 	wanted := regexp.MustCompile(pattern)
+	answer, said := "", false
+	defer func() {
+		if !said {
+			c.t.Logf("the last answer was: %s", answer)
+		}
+	}()
 	c.page.eventually("the page says "+pattern, func() bool {
-		return wanted.MatchString(eval[string](c.page,
-			`raftarium.why("leader").then(answer => answer.facts.map(f => f.text).join(" "))`))
+		answer = eval[string](c.page,
+			`raftarium.why("leader").then(answer => answer.facts.map(f => f.text).join(" "))`)
+		said = wanted.MatchString(answer)
+		return said
 	})
 }
 
@@ -147,7 +155,9 @@ func TestThePageNamesFaultsThatWereCausedFromOutside(t *testing.T) {
 	const healthy = `^S\d commits about \d+ writes a second, 99 % within .* can survive one more failure\.$`
 	c.says(healthy)
 
-	s3.Disk.SetDelay(400 * time.Millisecond)
+	// A reported duration may stay up to a tenth off, for example if a busy machine has caused one
+	// slow sample just before the fault. Each delay therefore lies in the middle of its pattern.
+	s3.Disk.SetDelay(450 * time.Millisecond)
 	c.says(`An fsync on S3 takes about 4\d\d ms`)
 	c.page.shot("condition-slow-disk")
 	s3.Disk.Hang()
@@ -169,7 +179,7 @@ func TestThePageNamesFaultsThatWereCausedFromOutside(t *testing.T) {
 		t.Errorf("the log of S2 should blame the pauses, and not the disk:\n%s", log)
 	}
 
-	c.network.SetRoundTrip(200 * time.Millisecond)
+	c.network.SetRoundTrip(250 * time.Millisecond)
 	c.says(`A round trip from S\d to S\d( and S\d)? (takes about|typically takes up to) 2\d\d ms`)
 	c.network.SetRoundTrip(0)
 
@@ -179,12 +189,13 @@ func TestThePageNamesFaultsThatWereCausedFromOutside(t *testing.T) {
 	c.page.shot("condition-dead-link")
 	c.network.Silence(nil)
 
-	for range 2 {
+	// Without this wait, the sentence about the dead link would pass for the first kill.
+	c.says(`can survive one more failure`)
+	for _, restarts := range []string{`in the last`, `2 times`} {
 		s3.Kill()
 		c.says(`(Connections from S1 and S2 to S3|The connections) fail`)
 		c.start(s3)
-		c.says(`S\d has seen S3 restart`)
+		c.says(`S\d has seen S3 restart ` + restarts)
 	}
-	c.says(`S\d has seen S3 restart 2 times`)
 	c.says(healthy)
 }
