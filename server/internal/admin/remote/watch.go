@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,6 +18,7 @@ import (
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/events/viewerconn"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
@@ -31,6 +34,9 @@ type Watcher struct {
 	Consume func() error // called after each frame to drain Stream
 	// Aside, if set, requests and receives the JSON frames with the event history and metrics.
 	Aside func(text []byte) error
+	// RepeatEntries requests the newest log entries in every periodic key frame. A consumer that
+	// remembers entries does not need that.
+	RepeatEntries bool
 	// Hung, if set, is called by Follow when the server that it reads from hangs. It also makes the
 	// Watcher fail over sooner, which suits a live view but may cost a recording some events.
 	Hung func(raft.NodeID)
@@ -164,15 +170,18 @@ func (w *Watcher) receive(ctx context.Context, address string) error {
 
 // path returns the path and query of the stream.
 func (w *Watcher) path() string {
-	switch {
-	case w.All && w.Aside != nil:
-		return "/v1/watch?all&aside"
-	case w.All:
-		return "/v1/watch?all"
-	case w.Aside != nil:
-		return "/v1/watch?aside"
+	var parameters []string
+	if w.All {
+		parameters = append(parameters, "all")
 	}
-	return "/v1/watch"
+	if w.Aside != nil {
+		parameters = append(parameters, "aside")
+	}
+	if !w.RepeatEntries {
+		parameters = append(parameters, viewerconn.LeanParameter)
+	}
+	stream := url.URL{Path: "/v1/watch", RawQuery: strings.Join(parameters, "&")}
+	return stream.String()
 }
 
 // monitor returns errFrozen when the server neither sends frames nor responds to a request. A

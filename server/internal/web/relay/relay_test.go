@@ -19,6 +19,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -88,8 +89,9 @@ type browser struct {
 	latest raft.Time
 	silent raft.NodeID // from the last Silent event
 
-	keyFrames int
-	keyFrame  *trace.State // the last one
+	keyFrames  int
+	keyFrame   *trace.State // the last one
+	keyEntries []raft.Entry // of the last one
 
 	state    trace.State
 	receipts receipts.Log
@@ -150,6 +152,7 @@ func (b *browser) until(text string, done func() bool) {
 				b.silent = body.Node
 			case trace.KeyFrame:
 				b.keyFrames, b.keyFrame = b.keyFrames+1, body.State
+				b.keyEntries = body.Bodies
 			case trace.Decided:
 				if n := body.Note; n.Kind == raft.NoteTransferBegun && n.Why == raft.WhyAsked {
 					b.transferTargets = append(b.transferTargets, n.Peer)
@@ -186,6 +189,25 @@ func TestTheStreamOutlivesTheGivenServer(t *testing.T) {
 
 	must(t, errors.Join(servers[1].Shutdown(t.Context()), servers[2].Shutdown(t.Context())))
 	b.until("the outage to be reported", func() bool { return b.Ended() != "" })
+}
+
+func TestAViewerDecidesWhetherPeriodicKeyFramesRepeatEntries(t *testing.T) {
+	testenv.SkipIfShort(t) // the first periodic key frame comes after five seconds
+	t.Parallel()
+	r, plain := control(t, startServers(t, 1, hub.Mount), "/v1/watch")
+	lean := connect(t, r, "/v1/watch?lean", "", nil)
+	lean.awaitLeader(0)
+	plain.request(trace.Command{Kind: trace.CommandPropose, Key: "k", Value: "1"})
+	index := plain.state.Nodes[0].Commit
+	lean.until("the write", func() bool { return lean.state.Nodes[0].Commit >= index })
+
+	for b, want := range map[*browser]bool{plain: true, lean: false} {
+		before := b.keyFrames
+		b.until("a key frame", func() bool { return b.keyFrames > before })
+		if got := len(b.keyEntries) > 0; got != want {
+			t.Errorf("the key frame has entries: %t, want %t", got, want)
+		}
+	}
 }
 
 func TestCommandsAreNotForwarded(t *testing.T) {

@@ -123,6 +123,7 @@ func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, que
 	from wire.Place) {
 	watcher := c.newWatcher(pool)
 	watcher.All = query.Has("all")
+	watcher.RepeatEntries = !query.Has(viewerconn.LeanParameter)
 	if query.Has("aside") {
 		watcher.Aside = func(text []byte) error { return v.write(ctx, websocket.MessageText, text) }
 	}
