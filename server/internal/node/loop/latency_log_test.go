@@ -18,7 +18,8 @@ func TestFluctuatingLatenciesDoNotFloodTheLog(t *testing.T) {
 	}
 	report := func(fsync, roundTrip raft.Time) func(*reporter) {
 		return func(r *reporter) {
-			r.reportSlowness(&observation.Report{Fsync: observation.Slow{Took: fsync},
+			r.reportSlowDisk(observation.SlowDisk{Took: fsync})
+			r.reportSlowness(&observation.Report{
 				Links: []observation.Link{{Peer: 2, RoundTrip: observation.Slow{Took: roundTrip}}}})
 		}
 	}
