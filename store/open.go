@@ -191,6 +191,7 @@ func (f *File) resume(rec *recovery, changed bool) error {
 			return fmt.Errorf("store: opening segment %s: %w", f.segs[k-1].path, err)
 		}
 		f.tail = h
+		f.watch.SetTail(f.segs[k-1].path, h)
 		b, at := rec.unsure()
 		if err := f.roomy(func() error { return fill(h, b, at) }); err != nil {
 			return fmt.Errorf("store: rewriting %d bytes at %d of segment %s: %w", len(b), at,
@@ -234,6 +235,7 @@ func (f *File) begin(id uint64, anew bool) error {
 	}
 	f.tail, f.end, f.filled, f.chain = file, segmentHead, segmentHead+h.ahead, seedOf(f.id, id)
 	f.segs = append(f.segs, s)
+	f.watch.SetTail(s.path, file)
 	return nil
 }
 
@@ -248,6 +250,7 @@ func (f *File) leave(s *segment) error {
 	if isFull(err) {
 		err = nil
 	}
+	f.watch.Retain(s.path, f.tail)
 	if err = errors.Join(err, f.tail.Close()); err != nil {
 		return fmt.Errorf("closing segment %s: %w", s.path, err)
 	}

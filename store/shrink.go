@@ -44,7 +44,8 @@ func (f *File) Shrink() error {
 func (f *File) Rotate() error {
 	return f.change(func() error {
 		may, _ := f.mayWrite(f.opt.Ahead)
-		if f.end > segmentHead && may && (!f.Full() || f.opt.MayLeave != nil) {
+		hasSpace := may && (!f.Full() || f.opt.MayLeave != nil)
+		if f.end > segmentHead && hasSpace && !f.mustStayInSegment() {
 			if err := f.begin(f.segs[len(f.segs)-1].id+1, false); err != nil {
 				return err
 			}

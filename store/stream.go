@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"io"
 
+	"github.com/raftarium/raftarium/internal/logwatch"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -72,6 +73,9 @@ func (f *File) WriteSnapshot(at raft.Mark, config raft.Packed,
 	}
 	if errors.Is(err, ErrFull) {
 		return ref, fmt.Errorf("store: %w", err)
+	}
+	if gone(err) && f.watch.AwaitDeletion() {
+		return ref, fmt.Errorf("store: %w: %w", logwatch.ErrDeleted, err)
 	}
 	if err != nil {
 		return ref, f.poison(fmt.Errorf("store: %w", err))

@@ -67,7 +67,7 @@ func (f *File) Entries(from, to raft.Index, size int) ([]raft.Entry, error) {
 		}
 		es := make([]raft.Entry, n)
 		f.readers <- struct{}{}
-		done, err := v.read(f.fs, from, es)
+		done, err := v.read(f.readSegment, from, es)
 		<-f.readers
 		var damage *DamageError
 		switch next := from + raft.Index(done); {
@@ -83,7 +83,7 @@ func (f *File) Entries(from, to raft.Index, size int) ([]raft.Entry, error) {
 }
 
 // outline gives the log without its bodies, but for configurations, and with its digests.
-func (v *view) outline(fs FS) ([]raft.Entry, []raft.Digest, error) {
+func (v *view) outline(readAt pieceReader) ([]raft.Entry, []raft.Digest, error) {
 	es, ds := make([]raft.Entry, len(v.log.rows)), make([]raft.Digest, len(v.log.rows))
 	for k := range es {
 		r, before := &v.log.rows[k], v.log.mark(k)
@@ -92,7 +92,7 @@ func (v *view) outline(fs FS) ([]raft.Entry, []raft.Digest, error) {
 		if es[k], ds[k] = e, r.digest; e.Kind != raft.EntryConfig {
 			continue
 		}
-		if err := v.stretch(fs, e.Index, es[k:k+1]); err != nil {
+		if err := v.stretch(readAt, e.Index, es[k:k+1]); err != nil {
 			return nil, nil, fmt.Errorf("reading entry %d: %w", e.Index, err)
 		}
 	}
@@ -105,11 +105,11 @@ func (v *view) has(i raft.Index, r *row) bool {
 }
 
 // read fills in the entries from an index on, and gives how many it could read.
-func (v *view) read(fs FS, from raft.Index, es []raft.Entry) (done int, err error) {
+func (v *view) read(readAt pieceReader, from raft.Index, es []raft.Entry) (done int, err error) {
 	for done < len(es) {
 		next := from + raft.Index(done)
 		n := v.together(next, len(es)-done)
-		if err := v.stretch(fs, next, es[done:done+n]); err != nil {
+		if err := v.stretch(readAt, next, es[done:done+n]); err != nil {
 			return done, err
 		}
 		done += n
@@ -136,10 +136,10 @@ func (v *view) together(from raft.Index, most int) int {
 }
 
 // stretch reads entries that stand together, and holds each against the digest of the log.
-func (v *view) stretch(fs FS, from raft.Index, es []raft.Entry) error {
+func (v *view) stretch(readAt pieceReader, from raft.Index, es []raft.Entry) error {
 	first, last := v.body(from), v.body(from+raft.Index(len(es))-1)
 	path, b := first.in.path, make([]byte, last.end-first.at)
-	if err := readPiece(fs, path, b, first.at); err != nil {
+	if err := readAt(path, b, first.at); err != nil {
 		return err
 	}
 	before := v.log.mark(int(from - v.log.base.Index - 1))
@@ -156,6 +156,9 @@ func (v *view) stretch(fs FS, from raft.Index, es []raft.Entry) error {
 	}
 	return nil
 }
+
+// pieceReader fills b from the segment at path.
+type pieceReader func(path string, b []byte, at int64) error
 
 // readPiece reads a piece of a file that was written.
 func readPiece(fs FS, path string, b []byte, at int64) (err error) {

@@ -42,7 +42,9 @@ func (f *File) write(ws []raft.Write) error {
 	}
 	// A leader's snapshot replaces the log, whose last segment can be removed only if it ends here.
 	replaced := len(finished) > 0 && f.end > f.opt.Ahead
-	if replaced || f.end >= f.opt.SegmentSize || f.end >= thriftySegment && f.mayRotateEarly() {
+	rotate := replaced || f.end >= f.opt.SegmentSize ||
+		(f.end >= thriftySegment && f.mayRotateEarly())
+	if rotate && !f.mustStayInSegment() {
 		if err := f.begin(f.segs[len(f.segs)-1].id+1, false); err != nil {
 			return err
 		}
@@ -308,6 +310,7 @@ func (f *File) dropSegments() error {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("removing segment %s: %w", path, err)
 		}
+		f.watch.Release(path)
 		f.segs = f.segs[1:]
 		f.show()
 	}

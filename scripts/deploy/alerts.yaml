@@ -23,6 +23,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The Raftarium server {{ $labels.instance }} may lack entries that it acknowledged.
+      - alert: RaftariumLogDeleted
+        expr: raftarium_log_deleted == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The log files of the Raftarium server {{ $labels.instance }} were deleted. Take a backup before it stops.
       - alert: RaftariumDiskFull
         expr: raftarium_disk_full == 1
         labels: {severity: critical}

@@ -66,7 +66,7 @@ func (c *checker) file(path string, fresh bool) bool {
 		c.decl(d)
 	}
 	if !inPackages(c.t, c.name, "server", "store", "wasm", "scripts", "viz/cmd/viz",
-		"internal/chanlock", "internal/childproc", "server/example", "internal/lab/runner", "internal/testenv/memnet") {
+		"internal/chanlock", "internal/childproc", "internal/logwatch", "server/example", "internal/lab/runner", "internal/testenv/memnet") {
 		ast.Inspect(f, c.noConcurrency)
 	}
 	return f.Doc != nil

@@ -509,3 +509,18 @@ func TestALedger(t *testing.T) {
 	}
 	v.must(trace.Command{Kind: trace.CommandPropose, Key: "x", Value: "1"})
 }
+
+func TestTheStatusOfRunHasAServersDeletedLog(t *testing.T) {
+	testenv.SkipIfShort(t)
+	dir := t.TempDir()
+	p := run(t, dir, "--nodes", "1")
+	p.put("x", "1")
+	if p.metadata().Nodes[0].LogDeleted {
+		t.Fatal("an intact log is reported as deleted")
+	}
+
+	if err := os.RemoveAll(filepath.Join(dir, "S1", "log")); err != nil {
+		t.Fatal(err)
+	}
+	until(t, "the deletion is reported", func() bool { return p.metadata().Nodes[0].LogDeleted })
+}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
@@ -152,6 +153,9 @@ func nodeStatus(n *trace.NodeState, store string) wire.NodeStatus {
 		Store: store}
 	if n.Vote != 0 {
 		ns.VotedFor = &n.Vote
+	}
+	if report := observation.Parse(n.Fact(observation.FactName)); report != nil {
+		ns.LogDeleted = report.LogDeleted && n.Alive
 	}
 	return ns
 }

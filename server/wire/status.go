@@ -112,6 +112,9 @@ type NodeStatus struct {
 	MachineError string `json:"machineError,omitempty"`
 	// MachineStuck describes a call to the state machine that has run for 2 s or more.
 	MachineStuck string `json:"machineStuck,omitempty"`
+	// LogDeleted is set if the log files of any of the server's groups were deleted while it was
+	// running, so that it loses its data when it stops.
+	LogDeleted bool `json:"logDeleted,omitempty"`
 	// ConfigIndex is the index of the entry or snapshot that holds the server's configuration, or 0
 	// for the initial voters. Release 0.7 and earlier, and 'raftarium run', do not report it.
 	ConfigIndex *raft.Index `json:"configIndex,omitempty"`

@@ -15,6 +15,7 @@ type GroupState struct {
 	Writing      bool
 	DiskProgress uint64
 	DiskFull     bool
+	LogDeleted   bool // see Report.LogDeleted
 
 	// LeaderTerm is the term that this server leads, or 0. Only a leader sets the other fields.
 	LeaderTerm raft.Term
@@ -57,6 +58,7 @@ func (g *Group) Saved(now, work, fsync raft.Time) (becameSlow bool) {
 func (g *Group) Report(now raft.Time, state GroupState, writes *Latencies) *Report {
 	r := g.Process.report(now)
 	g.reportDisk(now, &state, r)
+	r.LogDeleted = state.LogDeleted
 	if state.LeaderTerm != g.last.LeaderTerm {
 		g.leadership = leadership{}
 	}

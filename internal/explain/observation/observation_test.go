@@ -62,7 +62,7 @@ func (v *server) pings(durations ...raft.Time) {
 
 func TestAReportSurvivesItsEncoding(t *testing.T) {
 	want := &Report{Settling: true, Stalls: Stalls{1, 2, 3, 4}, Fsync: Slow{5, 6, 20}, StuckFor: 7, FullFor: 8,
-		Write:  Slow{18, 19, 40},
+		Write: Slow{18, 19, 40}, LogDeleted: true,
 		Writes: Writes{9, 10}, Links: []Link{{Peer: 2}, {Peer: 3, Why: "it answers: x=1 why=2", DownFor: 11,
 			RoundTrip: Slow{12, 13, 30}, BytesPerSecond: 14, Restarts: 15, RestartsWithin: 16, BehindFor: 17}}}
 	if got := Parse(want.Encode()); !reflect.DeepEqual(got, want) {

@@ -37,8 +37,10 @@ type Report struct {
 	// StuckFor is how long the current write to disk has been pending, if that is far too long.
 	StuckFor raft.Time
 	FullFor  raft.Time // how long the disk has been full
-	Writes   Writes
-	Links    []Link // by peer
+	// LogDeleted is set if the log files of any of the server's groups were deleted.
+	LogDeleted bool
+	Writes     Writes
+	Links      []Link // by peer
 }
 
 // Stalls describes the recent times at which the process did not run.
@@ -105,6 +107,7 @@ const (
 	clauseSeparator = "; "
 	whyPrefix       = " why="
 	settlingWord    = "settling"
+	logDeletedWord  = "logDeleted"
 )
 
 // field is a named number of a clause.
@@ -153,6 +156,9 @@ func (r *Report) Encode() string {
 	if r.Settling {
 		text += " " + settlingWord
 	}
+	if r.LogDeleted {
+		text += " " + logDeletedWord
+	}
 	for i := range r.Links {
 		l := &r.Links[i]
 		text += clauseSeparator + strconv.Itoa(int(l.Peer)) + encodeFields(l.fields())
@@ -179,7 +185,8 @@ func Parse(text string) *Report {
 	if words[0] != "self" {
 		return nil
 	}
-	r := &Report{Settling: strings.Contains(clauses[0], " "+settlingWord)}
+	r := &Report{Settling: strings.Contains(clauses[0], " "+settlingWord),
+		LogDeleted: strings.Contains(clauses[0], " "+logDeletedWord)}
 	parseFields(words, r.fields())
 	for _, clause := range clauses[1:] {
 		numbers, why, _ := strings.Cut(clause, whyPrefix)

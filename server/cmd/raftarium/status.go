@@ -32,7 +32,8 @@ func statusCommand() *cobra.Command {
 				"and trails later ones by about a second at most. Without --group, that must "+
 				"hold in every group, and all groups must have the same members.",
 			"The exit status is also 1 if the cluster is split: servers refuse each other, or "+
-				"have two histories in some group.",
+				"have two histories in some group. It is 1, too, if the log files of a running "+
+				"server were deleted.",
 			"One reachable member is enough, for example through a tunnel, because it forwards "+
 				"the requests to the others. If their reports do not show whether the cluster "+
 				"can commit or has caught up, the exit status is 4.",
@@ -168,7 +169,7 @@ func printWarnings(out io.Writer, s *survey.Survey) {
 				"stack.\n", r.ID, r.MachineError)
 		}
 	}
-	for _, text := range slices.Concat(s.Mismatches, s.DescribeGroups()) {
+	for _, text := range slices.Concat(s.DescribeDisks(), s.Mismatches, s.DescribeGroups()) {
 		fmt.Fprintf(out, "\n%s.\n", text)
 	}
 	if s.RefusedWrites != "" {

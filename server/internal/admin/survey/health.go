@@ -53,7 +53,7 @@ func (s *Survey) assess() {
 		s.Why = "a majority of the voters is needed, and these have not caught up with the " +
 			"leader: " + s.names(func(r *Server) bool { return r.behind && r.Member != "learner" })
 	case leader.DiskFull:
-		s.Why = "the disk of the leader is full; delete keys, or make room"
+		s.Why = explainFullLeader(leader)
 	case leader.MachineStuck != "":
 		s.leaderStuck = true
 		s.Why = "the leader is waiting for its state machine, in which " + leader.MachineStuck +
@@ -72,9 +72,7 @@ func (s *Survey) assess() {
 // explainNoQuorum says which voters are missing from a quorum, and what to do.
 func (s *Survey) explainNoQuorum() string {
 	why := "a majority of the voters is needed, and these do not take part: " + s.missingVoters()
-	if full := s.names(func(r *Server) bool { return r.DiskFull }); full != "" {
-		why += "; the disk is full on " + full + ", so delete keys, or make room"
-	}
+	why += s.explainFullDisks()
 	if s.hasQuorum(func(r *Server) bool { return r.Role != "" || r.excluded || s.mayWork(r) }) {
 		return why // enough of them are running
 	}

@@ -106,6 +106,10 @@ type Server struct {
 	MachineError string `json:"machineError,omitempty"`
 	// MachineStuck describes a call to the state machine that has run for 2 s or more.
 	MachineStuck string `json:"machineStuck,omitempty"`
+	// LogDeleted is true if the server's log files were deleted while it was running.
+	LogDeleted bool `json:"logDeleted,omitempty"`
+	// OutOfInodes is true if the server's disk has too few free inodes for new files.
+	OutOfInodes bool `json:"outOfInodes,omitempty"`
 
 	lastIndex raft.Index // the end of its log
 
@@ -204,8 +208,7 @@ func (s *Survey) server(m wire.MemberStatus, newest *report, c *collector) Serve
 				r.setStatus(&v.Nodes[j])
 				r.disconnected = c.disconnected(v, s.Leader)
 				s.readCertificates(&r, v.metrics)
-				r.DiskFreeBytes = sample(v.metrics, "raftarium_disk_free_bytes", label)
-				r.DiskSizeBytes = sample(v.metrics, "raftarium_disk_size_bytes", label)
+				r.readDisk(v.metrics, label)
 				if r.ElectionTimeoutMillis == 0 { // two addresses may lead to the same server
 					s.readLatency(&r, v.metrics, label)
 				}
@@ -241,13 +244,16 @@ func (r *Server) setStatus(n *wire.NodeStatus) {
 		return
 	case n.Paused:
 		r.Problem = "it is paused"
+	case n.LogDeleted:
+		r.Problem = "its log files were deleted"
 	case n.Doubtful:
 		r.Problem = "its log may lack entries that it acknowledged"
 	case n.DiskFull:
-		r.Problem = "its disk is full"
+		r.Problem = diskIsFull
 	case n.MachineStuck != "":
 		r.Problem = "it is waiting for its state machine: " + n.MachineStuck
 	}
 	r.Role, r.Term, r.CommitIndex, r.AppliedIndex = n.Role, n.Term, n.CommitIndex, n.LastApplied
 	r.DiskFull, r.paused, r.doubtful, r.lastIndex = n.DiskFull, n.Paused, n.Doubtful, n.LastIndex
+	r.LogDeleted = n.LogDeleted
 }

@@ -21,6 +21,7 @@ import (
 // condition is met, the error has the exit status exit.Undecided.
 //
 // With any wait, evidence of two histories in one of those groups is an error; see CheckHistories.
+// So are deleted log files, which end the wait at once.
 func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, error) {
 	var progress Progress
 	others := otherGroups{cluster: c, progress: map[string]*Progress{},
@@ -40,7 +41,8 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 		if err == nil && wait > 0 {
 			err = s.checkReady(progress.Goal(s, time.Now()))
 		}
-		expired := !time.Now().Before(end)
+		// Waiting does not bring deleted files back, and would delay the advice to take a backup.
+		expired := !time.Now().Before(end) || (s != nil && s.withDeletedLog() != "")
 		if (err == nil || expired) && s != nil && !s.split && !c.NamesGroup() {
 			groups := others.survey(ctx, s)
 			if exit.Interrupted(ctx) {
@@ -63,12 +65,20 @@ func undecidedf(format string, a ...any) error {
 	return exit.Error{Status: exit.Undecided, Err: fmt.Errorf(format, a...)}
 }
 
-// checkHealthy is like checkCommits, but also fails if servers refuse each other.
+// checkHealthy is like checkCommits, but also fails if servers refuse each other, or if log files
+// were deleted.
 func (s *Survey) checkHealthy() error {
+	err := cmp.Or(s.RefusalOf(0), s.checkCommits())
 	if s.split {
-		return errors.New(s.Why)
+		err = errors.New(s.Why)
 	}
-	return cmp.Or(s.RefusalOf(0), s.checkCommits())
+
+	deleted := s.checkLogsExist()
+	if deleted != nil && err != nil {
+		// err is not wrapped, because its exit status may be that of an unknown state.
+		return fmt.Errorf("%w; also, %v", deleted, err)
+	}
+	return cmp.Or(deleted, err)
 }
 
 // checkCommits returns an error unless the cluster is known to be able to commit.

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -44,6 +45,7 @@ func (s *Service) Metadata() wire.Metadata {
 		m.Leader = nil // a learner does not campaign, so its core keeps naming the last leader
 	}
 	m.Nodes[0].MachineError, m.Nodes[0].MachineStuck = s.Node.MachineError(), s.Node.MachineStuck()
+	m.Nodes[0].LogDeleted = s.Node.LogDeleted()
 	if err := s.Node.Err(); err != nil {
 		m.Failed, m.Nodes[0].Alive = err.Error(), false
 	}
@@ -134,9 +136,20 @@ func (s *Service) serveHealth(w http.ResponseWriter, r *http.Request) {
 func (s *Service) serveReady(w http.ResponseWriter, _ *http.Request) {
 	p := s.checkHealth()
 	if p == nil {
-		p = s.checkReady()
+		p = cmp.Or(s.checkLogExists(), s.checkReady())
 	}
 	s.writeHealth(w, p)
+}
+
+// checkLogExists returns an error if the server's log files were deleted. It is not a part of
+// checkReady, because such a server still serves every request.
+func (s *Service) checkLogExists() *respond.Problem {
+	if !s.Node.LogDeleted() {
+		return nil
+	}
+	return &respond.Problem{Status: http.StatusServiceUnavailable, Why: raft.WhySaveFailed,
+		Text: "the log files of this server were deleted, so it loses its data when it stops; " +
+			"run 'raftarium backup FILE' now, before you stop or restart any server"}
 }
 
 func (s *Service) writeHealth(w http.ResponseWriter, p *respond.Problem) {

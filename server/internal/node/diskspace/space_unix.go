@@ -13,3 +13,13 @@ func Space(dir string) (size, free uint64, err error) {
 	}
 	return st.Blocks * blockSize(&st), uint64(max(st.Bavail, 0)) * blockSize(&st), nil
 }
+
+// freeInodes returns how many more files the file system that contains dir can hold. limited is
+// false if it reports no such limit, like Btrfs.
+func freeInodes(dir string) (free uint64, limited bool) {
+	var st syscall.Statfs_t
+	if err := syscall.Statfs(dir, &st); err != nil || st.Files == 0 {
+		return 0, false
+	}
+	return uint64(max(st.Ffree, 0)), true
+}

@@ -21,3 +21,5 @@ func Space(dir string) (size, free uint64, err error) {
 	}
 	return size, free, nil
 }
+
+func freeInodes(string) (free uint64, limited bool) { return 0, false }

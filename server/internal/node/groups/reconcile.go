@@ -2,6 +2,7 @@ package groups
 
 import (
 	"context"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -19,6 +20,8 @@ const (
 	membersInterval = 500 * time.Millisecond
 	// pollInterval is how often a waiting HTTP request polls the status of a group.
 	pollInterval = 10 * time.Millisecond
+	// startFailureInterval is how often the log repeats that a group could not be started.
+	startFailureInterval = time.Minute
 )
 
 // Reconcile keeps the additional groups consistent with the first group. It adds Config.Groups to
@@ -105,7 +108,7 @@ func (s *Set) startMissing(ctx context.Context) bool {
 		g, err := s.openGroup(ctx, name, f)
 		if err != nil {
 			complete = false
-			s.log.Error("could not begin a group; trying again", "why", err.Error())
+			s.logStartFailure(name, err)
 			timeutil.Sleep(ctx, time.Second)
 			continue
 		}
@@ -114,6 +117,18 @@ func (s *Set) startMissing(ctx context.Context) bool {
 		s.insert(g)
 	}
 	return complete
+}
+
+// logStartFailure logs why a group could not be started. The start is retried every second, but
+// logged only once per startFailureInterval.
+func (s *Set) logStartFailure(name string, err error) {
+	level := slog.LevelDebug
+	if time.Since(s.loggedStartFailure[name]) >= startFailureInterval {
+		s.loggedStartFailure[name] = time.Now()
+		level = slog.LevelError
+	}
+	s.log.Log(context.Background(), level, "could not begin a group; trying again",
+		"why", err.Error())
 }
 
 // isMissing reports whether this server has yet to start a group that the catalog names.

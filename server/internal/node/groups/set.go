@@ -29,6 +29,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -56,6 +57,8 @@ type Set struct {
 	process       uint32        // see peers.Hello.Process
 	serial        atomic.Uint64 // see peers.Hello.Serial
 
+	loggedStartFailure map[string]time.Time // by group; only watchCatalog accesses it
+
 	mu         sync.RWMutex
 	additional []*group                     // sorted by name; guarded by mu
 	hellos     map[raft.NodeID]*peers.Hello // the last one from each peer; guarded by mu
@@ -66,7 +69,8 @@ type Set struct {
 func New(cfg *Config, service *api.Service) *Set {
 	s := &Set{first: &group{name: wire.FirstGroup, cfg: *cfg, api: service},
 		hellos: map[raft.NodeID]*peers.Hello{}, process: rand.Uint32(),
-		log: cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
+		loggedStartFailure: map[string]time.Time{},
+		log:                cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
 	s.first.cfg.Node.Budget = diskspace.NewBudget(int64(testhook.MiB))
 	service.Groups = s
 	service.Mounted = []api.Mount{

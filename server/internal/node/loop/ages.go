@@ -102,8 +102,9 @@ func (e env) SaveAges(ages []host.Age) {
 			err = metafile.Replace(e.FS, path, text)
 		}
 		if err != nil {
-			e.reporter.log.Warn("could not save the ages of the ledger's entries; after a restart "+
-				"they may be kept longer than --retain-age", "file", path, "err", err.Error())
+			e.reporter.agesFailures.warn(e.reporter.log, "could not save the ages of the ledger's "+
+				"entries; after a restart they may be kept longer than --retain-age",
+				"file", path, "err", err.Error())
 		}
 	})
 }

@@ -26,6 +26,9 @@ type diskMonitor struct {
 	nearlyFull bool
 	loggedWait time.Time // when the log last said that writes are waiting
 
+	logDeleted      atomic.Bool // see Node.LogDeleted
+	checkedDeletion time.Time
+
 	mu    sync.Mutex
 	nodes []*Node // is only appended to
 }
@@ -61,6 +64,7 @@ func (m *diskMonitor) poll() {
 	m.mu.Lock()
 	nodes := m.nodes
 	m.mu.Unlock()
+	m.checkDeletion(nodes)
 	if m.first.space.account == nil { // each store has its own limit, and reports when it is full
 		for _, n := range nodes {
 			n.restoreReserve()
@@ -119,19 +123,26 @@ func (m *diskMonitor) sample(nodes []*Node) *diskspace.Sample {
 func (n *Node) restoreReserve() {
 	err := n.space.reserver.Reserve(n.Budget.Reserve)
 	if err != nil && !errors.Is(err, store.ErrFull) && !n.Quitting() {
-		n.reporter.log.Warn("could not reserve space for when the disk is full", "why", err.Error())
+		n.reporter.reserveFailures.warn(n.reporter.log,
+			"could not reserve space for when the disk is full", "why", err.Error())
 	}
 }
 
 // logLowSpace logs that the disk is close to its limit, or that it no longer is.
 func (r *reporter) logLowSpace(scarce bool) {
-	if scarce {
+	switch {
+	case !scarce:
+		r.log.Info("the disk has room for the next snapshot again")
+	case diskspace.OutOfInodes(r.dir):
+		r.log.Warn("the disk has run out of inodes: "+inodeAdvice, "dir", r.dir)
+	default:
 		r.log.Warn("the disk has too little room for the next snapshot and will soon be full: "+
 			"enlarge it, or delete keys", r.diskUsage()...)
-		return
 	}
-	r.log.Info("the disk has room for the next snapshot again")
 }
+
+// inodeAdvice says how to get free inodes.
+const inodeAdvice = "remove other files from its file system; deleting keys does not help"
 
 // diskUsage returns log attributes with the disk's size, its free space and the size of the node's
 // data. It adds a hint if the node's data takes most of the disk, since deleting other files would

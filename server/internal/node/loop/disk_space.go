@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logwatch"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/diskspace"
@@ -42,6 +43,9 @@ type diskState struct {
 	canDelete bool
 	sent      diskspace.Level // in the last order; only the monitor accesses it
 
+	watch          *logwatch.Watch // nil unless the store is the server's own file store
+	loggedDeletion bool            // only the monitor accesses it
+
 	// Only the node loop accesses these fields.
 	ordered, level diskspace.Level // the budget's level, and the one that the core has
 	freeing        bool            // the disk worker is carrying out an order
@@ -72,6 +76,9 @@ func (n *Node) initSpace(cfg *raft.Config) {
 	}
 	s.reserver, _ = n.Store.(reserver)
 	s.files, _ = n.Store.(fileStore)
+	if !n.CustomStore {
+		s.watch = logwatch.Start(n.Store, n.isLedger())
+	}
 	_, s.canDelete = n.Machine.(machine.Freer)
 	if s.canDelete {
 		cfg.Frees = n.frees
@@ -168,6 +175,10 @@ func (n *Node) updateSpaceLevel() {
 	case level == diskspace.AcceptsAll:
 		n.host.Room(n.now, true)
 		log.Warn("there is room on the disk again")
+	case level == diskspace.AcceptsDeletes && diskspace.OutOfInodes(n.Dir):
+		n.host.Short(n.now, 0)
+		log.Error("the disk has run out of inodes: the node accepts only deletes and TTL "+
+			"renewals; "+inodeAdvice, "dir", n.Dir)
 	case level == diskspace.AcceptsDeletes:
 		n.host.Short(n.now, 0)
 		log.Error("the disk is full, counting the space that the next snapshot needs: the node "+
@@ -177,6 +188,10 @@ func (n *Node) updateSpaceLevel() {
 		n.host.Room(n.now, false)
 		log.Error("the memory store is full: the node rejects all writes; " +
 			"consider a higher --memory-bytes")
+	case diskspace.OutOfInodes(n.Dir):
+		n.host.Room(n.now, false)
+		log.Error("the disk has run out of inodes: the node rejects all writes; "+inodeAdvice,
+			"dir", n.Dir)
 	default:
 		n.host.Room(n.now, false)
 		log.Error("the disk is full: the node rejects all writes; remove other files, or enlarge "+
@@ -184,16 +199,24 @@ func (n *Node) updateSpaceLevel() {
 	}
 }
 
-// snapshotFailed handles an error from saving a snapshot. A full disk causes a retry after
-// snapshotBackoff, and any other error is fatal.
+// snapshotFailed handles an error from saving a snapshot. A full disk or a deleted directory causes
+// a retry after snapshotBackoff, and any other error is fatal.
 func (n *Node) snapshotFailed(err error) {
-	if !errors.Is(err, store.ErrFull) {
+	var text string
+	switch full := errors.Is(err, store.ErrFull); {
+	case errors.Is(err, logwatch.ErrDeleted):
+		text = "could not save a snapshot, because the data directory was deleted"
+	case full && diskspace.OutOfInodes(n.Dir):
+		text = "could not save a snapshot, because the disk has run out of inodes: " + inodeAdvice
+	case full:
+		text = "there is no room for a snapshot: delete more keys, or enlarge the disk"
+	default:
 		n.host.SnapshotFailed()
 		n.fail(err)
 		return
 	}
-	n.Log.Warn("there is no room for a snapshot: delete more keys, or enlarge the disk", "node",
-		n.id.String(), "why", err.Error())
+	n.reporter.snapshotFailures.warn(n.reporter.log, text, "why", err.Error())
+
 	n.space.failed, n.space.backingOff = true, true
 	time.AfterFunc(snapshotBackoff, func() {
 		n.Post(func(raft.Time) {

@@ -60,8 +60,8 @@ func (e env) Fetch(ref raft.ChunkRef) {
 	e.disk.submit(func() {
 		c, err := e.Store.Chunk(ref)
 		if err != nil {
-			e.Log.Warn("could not read a part of a snapshot; it will be made again", "node",
-				e.id.String(),
+			e.reporter.chunkFailures.warn(e.reporter.log,
+				"could not read a part of a snapshot; it will be made again",
 				"index", uint64(ref.Snapshot.Index), "err", err.Error())
 			c = raft.Chunk{ChunkRef: ref, Gone: true}
 		}

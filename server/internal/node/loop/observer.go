@@ -145,7 +145,8 @@ func (n *Node) observe() {
 func (n *Node) groupState() observation.GroupState {
 	st := n.status.Load()
 	state := observation.GroupState{Writing: n.durable < n.lastWrite,
-		DiskProgress: uint64(n.durable) + n.progressSeen, DiskFull: st.Full}
+		DiskProgress: uint64(n.durable) + n.progressSeen, DiskFull: st.Full,
+		LogDeleted: n.LogDeleted()}
 	if st.Role == raft.Leader {
 		state.LeaderTerm, state.Commit = st.Term, st.Commit
 		n.host.Node().Followers(func(id raft.NodeID, match raft.Index) {

@@ -38,6 +38,9 @@ type reporter struct {
 	observed                          observation.Report // the last one; see reportSlowness
 	loggedStall                       raft.Time          // the total of the stalls in the last line
 
+	// These failures last until an operator acts, and are retried meanwhile.
+	reserveFailures, snapshotFailures, chunkFailures, agesFailures limitedLog
+
 	slowDisk observation.SlowDisk // the last one; see reportSlowDisk
 
 	installs                                    map[raft.NodeID]*memberInstalls
@@ -54,6 +57,10 @@ func newReporter(cfg *Config, config func() raft.Packed) *reporter {
 		slowSync:   duration(cfg.Raft.ElectionMin), failures: limitedLog{interval: interval},
 		turns: limitedLog{interval: interval}, syncs: limitedLog{interval: interval},
 		snapshots: limitedLog{interval: time.Minute}, installs: map[raft.NodeID]*memberInstalls{},
+		reserveFailures:  limitedLog{interval: time.Minute},
+		snapshotFailures: limitedLog{interval: time.Minute},
+		chunkFailures:    limitedLog{interval: time.Minute},
+		agesFailures:     limitedLog{interval: time.Minute},
 		installed:        limitedLog{interval: interval},
 		repeatedOffers:   limitedLog{interval: interval},
 		repeatedInstalls: limitedLog{interval: interval},

@@ -82,6 +82,14 @@ func (m *Meter) ExposeStuckMachine(stuckFor func() time.Duration) {
 		func() float64 { return stuckFor().Seconds() }))
 }
 
+// ExposeLogDeleted registers the gauge for a server whose log files were deleted.
+func (m *Meter) ExposeLogDeleted(deleted func() bool) {
+	m.process.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace,
+		Name: "log_deleted", Help: "1 if the log files of any group were deleted while this " +
+			"server was running. Take a backup before it stops."},
+		func() float64 { return float64(boolValue(deleted())) }))
+}
+
 // Timeouts updates the timeout and quiescence gauges after a change of the node's status.
 func (r *loopMetrics) Timeouts(was, is *raft.Status) {
 	if was.ElectionTimeout == is.ElectionTimeout && was.HeartbeatTimeout == is.HeartbeatTimeout &&

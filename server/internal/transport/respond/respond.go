@@ -128,7 +128,8 @@ func Refused(why raft.Reason, leader raft.NodeID) *Problem {
 		text = "the request was canceled or timed out while it was queued, for example for disk " +
 			"space; it was not applied, and can be repeated"
 	case why == raft.WhyDiskFull:
-		text += "; delete data, or enlarge the disks that 'raftarium status' shows as full"
+		text += "; delete data, or enlarge the disks that 'raftarium status' shows as full, " +
+			"unless it gives other advice"
 	}
 	return &Problem{Status: http.StatusServiceUnavailable, Outcome: raft.OutcomeRefused, Why: why,
 		Leader: leader, Retry: true, Text: text}
