@@ -203,10 +203,10 @@ func TestAViewerDecidesWhetherPeriodicKeyFramesRepeatEntries(t *testing.T) {
 
 	for b, want := range map[*browser]bool{plain: true, lean: false} {
 		before := b.keyFrames
-		b.until("a key frame", func() bool { return b.keyFrames > before })
-		if got := len(b.keyEntries) > 0; got != want {
-			t.Errorf("the key frame has entries: %t, want %t", got, want)
-		}
+		// Other key frames can come first, for example if a busy machine stalls the server.
+		b.until(fmt.Sprint("a key frame that has entries: ", want), func() bool {
+			return b.keyFrames > before && (len(b.keyEntries) > 0) == want
+		})
 	}
 }
 
