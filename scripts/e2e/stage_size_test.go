@@ -60,3 +60,20 @@ func TestAScenarioLeavesRoomForItsCluster(t *testing.T) {
 	}
 	b.quiet()
 }
+
+// The first size is a window of 1100x625 at 200 % zoom.
+func TestTheFirstScreenHasAStageInShortWindows(t *testing.T) {
+	b := open(t, served(t).url+"/", 550, 312)
+	b.until("the simulation runs", hasLeader)
+	for _, size := range [][2]int{{550, 312}, {500, 280}, {455, 208}, {683, 312}, {320, 400}} {
+		b.size(size[0], size[1], 1)
+		b.waitFor(fmt.Sprintf("the stage has space in %v", size),
+			`innerHeight === %d && document.querySelector("#stage").clientHeight >= Math.min(180, innerHeight / 2)`, size[1])
+		b.waitFor(fmt.Sprintf("the buttons can be reached in %v", size), `(button => {
+			button.scrollIntoView({block: "center"});
+			const box = button.getBoundingClientRect();
+			return document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2) === button;
+		})(document.querySelector(%q))`, killButton)
+		b.shot(fmt.Sprintf("short-%dx%d", size[0], size[1]))
+	}
+}
