@@ -87,10 +87,11 @@ const carrier = new Carrier(built, {
 		return fetched("what-if/what-if", false).then(m => m.momentOf(uri));
 	},
 	aside(uri, told, stream) {
-		if (told.groups) page.groups = { of: placeOf(uri), names: told.groups };
+		// A new stream may lead to a different cluster at the same address, which may have only one group.
+		if (told.groups || stream > page.groups.stream) page.groups = { of: placeOf(uri), stream, names: told.groups ?? [] };
 		for (const event of told.past ?? []) stage.history(Object.entries(event).flat().map(String), stream);
 		if (!told.measured) return;
-		fetched("incident/metrics", false).then(m => m.take(uri, told.measured, board))
+		fetched("incident/metrics", false).then(m => m.take(uri, stream, told.measured, board))
 			.catch(error => toast.say(error.message));
 	},
 	earlier: (rules, programs) => fetched("sharing/earlier", false).then(m => m.engine(rules, programs, toast)),

@@ -135,6 +135,7 @@ func (g *Game) fill(in *panel.Input) {
 	if !p.Ready() {
 		return
 	}
+	in.Replacement = g.exhibited.replacement
 	in.Clock.Replay = replayView(p)
 	in.CanReplay = func(term raft.Term) bool { _, ok := p.ElectionOf(term); return ok }
 	in.Header = p.Header()

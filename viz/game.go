@@ -68,6 +68,8 @@ type Game struct {
 	retrying  bool   // it is being looked for
 	failed    string // why there is no source, or no longer one
 
+	replacements uint64 // how many clusters watchReplacement has opened
+
 	heard []heard // since the last frame
 	todo  []input.Intent
 	undos []uint64 // tickets of what waits for a branch that is being opened

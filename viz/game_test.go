@@ -28,6 +28,14 @@ type line struct {
 	retrying bool
 	uri      string
 	closed   bool
+
+	replacement string
+}
+
+func (l *line) TakeReplacement() string {
+	uri := l.replacement
+	l.replacement = ""
+	return uri
 }
 
 func (l *line) Connected() bool { return l.lost == "" }
@@ -580,7 +588,7 @@ func TestDisconnected(t *testing.T) {
 func TestASourceThatGoesOnElsewhere(t *testing.T) {
 	p := running(t)
 	l := p.lines[0]
-	l.lost, l.retrying = "It has gone. Going on at S2.", true
+	l.lost, l.retrying = "It has gone. Trying S2.", true
 	p.frames(10)
 	if p.at("source", "retrying") != true || p.at("source", "error") != l.lost {
 		t.Errorf("%v", p.at("source"))
@@ -595,6 +603,33 @@ func TestASourceThatGoesOnElsewhere(t *testing.T) {
 	p.frames(10)
 	if p.at("source", "retrying") != false || p.at("source", "uri") != "ws://elsewhere" {
 		t.Errorf("%v", p.at("source"))
+	}
+}
+
+func TestAClusterThatReplacesAnotherGetsANewHistory(t *testing.T) {
+	p := running(t)
+	old := p.lines[0]
+	old.lost, old.retrying = "A different cluster now runs there.", true
+
+	// The first attempt to open it fails, so the old cluster stays.
+	old.replacement = "sim:?nodes=3&mute"
+	p.frames(10)
+	p.lines[1].lost = "No connection."
+	p.frames(10)
+	if old.closed || p.at("source", "error") != old.lost {
+		t.Fatalf("closed %v, source %v", old.closed, p.at("source"))
+	}
+
+	old.replacement = "sim:?nodes=3"
+	p.frames(10)
+	if !old.closed || len(p.at("nodes").([]any)) != 3 || p.at("source", "replacement") != 2.0 {
+		t.Errorf("closed %v, source %v", old.closed, p.at("source"))
+	}
+
+	p.must(input.Intent{Type: input.Open, Text: "sim:?nodes=5"})
+	p.frames(10)
+	if source := p.at("source").(map[string]any); source["replacement"] != nil {
+		t.Errorf("a source that the visitor has opened is called a replacement: %v", source)
 	}
 }
 

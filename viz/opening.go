@@ -17,6 +17,12 @@ type Carried interface {
 	Where() string   // the address at which it is now
 }
 
+// replaceable is a live source that notices when a different cluster runs at its address.
+type replaceable interface {
+	// TakeReplacement returns the URI to open for that cluster, once, or "" if there is none.
+	TakeReplacement() string
+}
+
 // exhibit is a source that is watched, or will be once it has said what it is.
 type exhibit struct {
 	uri     string // without what stands behind #, which is for the transport alone
@@ -25,6 +31,8 @@ type exhibit struct {
 	book    *panel.Book // from the first event on
 	ticket  uint64      // of the open that is not answered yet
 	settled bool        // its first moment has been drawn
+
+	replacement uint64 // see panel.Source.Replacement
 
 	from   *exhibit        // of a branch: what it is a branch of
 	at     raft.Time       // and where it begins
@@ -213,5 +221,26 @@ func (g *Game) watchCarrier() {
 	g.connected, g.retrying, g.failed = true, false, x.trouble()
 	if c, ok := x.src.(Carried); ok {
 		g.connected, g.retrying, g.uri = c.Connected(), c.Retrying(), c.Where()
+	}
+}
+
+// watchReplacement opens the cluster that has taken the place of the one that is shown. That gets
+// an exhibit of its own, so no event, receipt or command of the old cluster reaches it.
+func (g *Game) watchReplacement() {
+	if g.exhibited == nil {
+		return
+	}
+	source, ok := g.exhibited.src.(replaceable)
+	if !ok {
+		return
+	}
+
+	uri := source.TakeReplacement()
+	if uri == "" || g.next != nil { // a source that the visitor has chosen takes precedence
+		return
+	}
+	if g.request(uri, 0) {
+		g.replacements++
+		g.next.replacement = g.replacements
 	}
 }

@@ -41,6 +41,7 @@ func (g *Game) step() {
 		g.undo(ticket)
 	}
 	g.watchCarrier()
+	g.watchReplacement()
 	g.watchLinks()
 	if c := g.reader.Cursor(); c != g.cursor && g.out.Cursor != nil {
 		g.cursor = c

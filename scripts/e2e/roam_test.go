@@ -122,9 +122,9 @@ func TestThePageGoesOnAtTheNextNode(t *testing.T) {
 	b.eventually("the page says that it goes on at the second node", func() bool {
 		said := banner()
 		return strings.Contains(said, "Reconnecting to the cluster.") &&
-			strings.Contains(said, "Going on at S2, "+header.Members[1].Address)
+			strings.Contains(said, "Trying S2 at "+header.Members[1].Address)
 	})
-	if why := b.ask(`{type: "kill", node: 1}`); !strings.Contains(why, "Going on at S2") {
+	if why := b.ask(`{type: "kill", node: 1}`); !strings.Contains(why, "Trying S2") {
 		t.Errorf("a command was answered with %q", why)
 	}
 	close(second.begin)

@@ -139,8 +139,8 @@ func TestTheLiveScreenSaysWhenItCannotTell(t *testing.T) {
 	if err := stop(); err != nil {
 		t.Fatal(err)
 	}
-	v.waitFor("the page tries the server's own address",
-		`document.querySelector("alert-banner").textContent.includes("Going on at S1")`)
+	v.waitFor("the page says what to do",
+		`document.querySelector("alert-banner").textContent.includes("start it again")`)
 	v.waitForSentence("cannot tell what the servers are doing")
 	v.waitFor("the buttons are disabled", disabled, killButton)
 	v.shot("live-calm-lost")

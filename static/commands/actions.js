@@ -185,7 +185,7 @@ function changing(view) {
 	if (view.group.config.outgoing.length > 0) {
 		return "A membership change is in progress. Wait until the change is committed.";
 	}
-	return lacking(view, "change");
+	return lacking(view, "change") || view.story.deadEnd;
 }
 
 function removing(view, node, votes) {
@@ -196,7 +196,7 @@ function removing(view, node, votes) {
 
 function wiping(view, node) {
 	if (node.down === "wiped") return `${node.name} has already been wiped.`;
-	return lacking(view, "kill");
+	return lacking(view, "kill") || view.story.deadEnd;
 }
 
 /** otherPace is the intent that switches between the automatic tempo and the speed in force. */

@@ -3,6 +3,9 @@
 
 import { fetched } from "../start/on-demand.js";
 import { nearness } from "./local-network.js";
+import { ownServerIsDown } from "./own-server.js";
+
+const UNKNOWN = { socket: "", why: "" };
 
 /**
  * askLocalServer asks the page's own server to identify what is running at url.
@@ -13,6 +16,13 @@ import { nearness } from "./local-network.js";
 export function askLocalServer(url) {
 	const page = globalThis.location;
 	if (!page || nearness(page.hostname) < 2 || new URL(url).host === page.host) return null;
-	return fetched("servers/identify", false)
-		.then((/** @type {any} */ module) => module.identifyServer(url), () => ({ socket: "", why: "" }));
+	return identify(url).catch(() => UNKNOWN);
+}
+
+/** @param {string} url */
+async function identify(url) {
+	// Browsers remember that an import has failed, so the module would stay missing after a restart.
+	if (await ownServerIsDown()) return UNKNOWN;
+	const module = await fetched("servers/identify", false);
+	return module.identifyServer(url);
 }

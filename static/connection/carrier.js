@@ -6,7 +6,8 @@ import { watchHeartbeats, withHeartbeats } from "./dead-socket.js";
 import { askLocalServer } from "./attach-fallback.js";
 import { fetched } from "../start/on-demand.js";
 import { LocalAccess } from "./local-network.js";
-import { barred, engineOf, isBuildRun, rulesOf } from "../addresses/uri.js";
+import { ownServerIsDown, RESTART_RUN } from "./own-server.js";
+import { barred, engineOf, groupOf, isBuildRun, isLabRun, rulesOf } from "../addresses/uri.js";
 import { withCommand } from "../text/advice.js";
 
 const WATCH = "v1/watch"; // below the server's path
@@ -186,8 +187,27 @@ class Engine {
 }
 
 /** refused asks the server of this page why it takes no websocket; empty when it does not tell. */
-const refused = url => fetched("servers/refusal", false).then(m => m.refusal(url))
-	.then(why => why && `No live cluster here: ${why}.`, () => "");
+async function refused(url, reached) {
+	if (await ownServerIsDown()) return "";
+	const why = reached ? "" : await fetched("servers/refusal", false).then(m => m.refusal(url), () => "");
+	if (why) return `No live cluster here: ${why}.`;
+
+	// After a restart with other flags, the group may no longer exist.
+	const group = groupOf(url);
+	return group === "first" ? "" : `${new URL(url).host} responds, but not for the group ${group}. `
+		+ "To see its first group, press “Other cluster…” and then “Connect”.";
+}
+
+/** unreachable returns the message for an address that is known to accept this page, but does not respond. */
+function unreachable(url) {
+	const { host } = new URL(url);
+	const own = host === globalThis.location?.host && !isLabRun(url);
+	const servedByAttach = own && new URLSearchParams(location.search).get("attach") === host;
+	if (own && !servedByAttach) return `No connection to ${host}. ${RESTART_RUN}`;
+
+	const restarted = servedByAttach ? " If you have restarted raftarium attach, open the URL that it printed." : "";
+	return `No connection to ${host}. Is a cluster running there?${restarted}`;
+}
 
 const PATIENCE = 20000; // milliseconds from the start to the first frame
 const HURRY = 3000;     // to an open connection, where there was one: the network may be back by now
@@ -198,6 +218,7 @@ class Socket {
 	#url;
 	#socket = null;
 	#timer = 0;
+	#closed = false;
 	#aside;
 	#reconnects; // the cluster was connected before, possibly at another address
 
@@ -207,20 +228,26 @@ class Socket {
 		this.#aside = aside;
 	}
 
+	// While the page's own server is down, only plain requests are sent to it. See own-server.js.
+	async start(to) {
+		const own = new URL(this.#url).host === globalThis.location?.host;
+		const down = own && Socket.#reached.has(this.#url) && await ownServerIsDown();
+		if (this.#closed) return;
+		if (down) to.lost(unreachable(this.#url));
+		else this.#connect(to);
+	}
+
 	// What is no cluster of ours may be seen through another websocket.
-	start(to, through = this.#url) {
+	#connect(to, through = this.#url) {
 		const { host } = new URL(this.#url);
 		const socket = new WebSocket(withHeartbeats(new URL(through)));
 		const reach = new LocalAccess(this.#url, () => opened || wait(PATIENCE));
 		// Browsers hide why a websocket failed, so mention the origin only if it can be the reason.
 		const allowed = this.#reconnects || Socket.#reached.has(this.#url) || host === globalThis.location?.host;
-		const servedByAttach = host === globalThis.location?.host && new URLSearchParams(location.search).get("attach") === host;
-		const restarted = servedByAttach ? " If you have restarted raftarium attach, open the URL that it printed." : "";
-		const none = (absent = allowed) => reach.why || `No connection to ${host}. `
-			+ (absent ? "Is a cluster running there?" + restarted
-				: "Is a cluster running there, and does it allow this page? "
-				+ withCommand(`To watch it, start it with --allow-origin ${globalThis.location?.origin}, or attach to it from a terminal.`,
-					`raftarium attach ${host.startsWith("[") ? `"${host}"` : host} --listen 127.0.0.1:0`));
+		const notAllowed = `No connection to ${host}. Is a cluster running there, and does it allow this page? `
+			+ withCommand(`To watch it, start it with --allow-origin ${globalThis.location?.origin}, or attach to it from a terminal.`,
+				`raftarium attach ${host.startsWith("[") ? `"${host}"` : host} --listen 127.0.0.1:0`);
+		const none = (absent = allowed) => reach.why || (absent ? unreachable(this.#url) : notAllowed);
 		let opened = false;
 		const lost = text => { this.close(); to.lost(text); };
 		socket.binaryType = "arraybuffer";
@@ -247,11 +274,11 @@ class Socket {
 				clearTimeout(this.#timer);
 				asked.then(found => {
 					if (!socket.onclose) return; // it was closed meanwhile
-					if (found.socket) this.start(to, found.socket);
+					if (found.socket) this.#connect(to, found.socket);
 					else lost(found.why || none(found.probed));
 				});
-			} else if (host !== globalThis.location?.host || Socket.#reached.has(this.#url)) lost(none());
-			else refused(this.#url).then(why => lost(why || none()));
+			} else if (host !== globalThis.location?.host) lost(none());
+			else refused(this.#url, Socket.#reached.has(this.#url)).then(why => lost(why || none()));
 		};
 		watchHeartbeats(socket, () => lost(`The connection to ${host} has ended.`));
 		wait(Socket.#reached.has(this.#url) ? HURRY : PATIENCE);
@@ -259,10 +286,11 @@ class Socket {
 	}
 
 	send(buffer) {
-		if (this.#socket.readyState === WebSocket.OPEN) this.#socket.send(buffer);
+		if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(buffer);
 	}
 
 	close() {
+		this.#closed = true;
 		clearTimeout(this.#timer);
 		if (!this.#socket) return;
 		this.#socket.onclose = null;

@@ -55,7 +55,7 @@ export const page = { tool: "point", theme: theme.chosen(), ...loadOpened(),
 	uri: addressedUri(), tours: /** @type {import("./mode.js").Tour[]} */ ([]),
 	recordings: /** @type {Record<string, any>} by URI */ ({}),
 	.../** @type {{rules?: number, etcd?: object}} set when the manifest has loaded */ ({}),
-	judged: null, acts: 0, groups: { of: "", names: /** @type {string[]} */ ([]) },
+	judged: null, acts: 0, groups: { of: "", stream: 0, names: /** @type {string[]} */ ([]) },
 	switched: () => {}, // the visitor has chosen another of the branches
 	branchShown: () => {}, // also called for a new branch or another run
 	ask: (...question) => stage.ask(...question),
@@ -208,7 +208,9 @@ function urgent(view) {
 	api.publish(view);
 	page.acts += view.acts.length;
 	if (view.source.uri) follow(view.source.uri);
-	const { denied } = view.source;
+	const { denied, replacement } = view.source;
+	if (replacement > lastReplacement) forgetCluster();
+	lastReplacement = Math.max(lastReplacement, replacement);
 	if (denied && !wasDenied) askForToken({ uri: view.source.uri, why: view.source.error });
 	wasDenied = denied;
 	if (view.source.kind === "live") replayPanels ??= loadReplayPanels();
@@ -223,6 +225,14 @@ function urgent(view) {
 	Object.assign(branch, { uri: page.uri, on, of: view.branches.length });
 }
 
+/** forgetCluster closes what was opened for a cluster that another one has replaced at its address. */
+function forgetCluster() {
+	closeTools();
+	menu.close();
+	links.close();
+	toast.hush();
+}
+
 const loadReplayPanels = () => Promise.all([summon("replay/replay-bar", find("#theatre"), board),
 	summon("replay/replay-steps", find("welcome-screen .words"), board)]).catch(error => toast.say(error.message));
 
@@ -231,6 +241,7 @@ const loadSequence = () => summon("sequence/sequence-view", find("#theatre"), bo
 
 let hadSequence = false; // in the previous view
 let replayPanels = null; // a promise, once a live cluster has been shown
+let lastReplacement = 0; // the highest source.replacement so far
 let wasDenied = false; // in the previous view
 const branch = { uri: "", on: -1, of: 0 }; // the index of the branch that is shown, and how many there are
 

@@ -7,6 +7,7 @@ export const showsLivePast = view => view.source.kind === "live" && !view.time.l
 export class PresentClick {
 	/** @type {{button: Element, label: string | null, act: () => void} | null} */ #waiting = null;
 	#past = false;
+	#replacement = 0; // of the latest view's source
 	#skipToNow;
 
 	/** @param {() => void} skipToNow */
@@ -23,10 +24,13 @@ export class PresentClick {
 
 	/**
 	 * update must be called after the panel has labelled its buttons for a view. It drops a waiting
-	 * click if the label has changed, because the button would now do something else.
+	 * click if the label has changed, because the button would now do something else. It also
+	 * drops a click that was meant for a cluster that has been replaced.
 	 * @param {View} view
 	 */
 	update(view) {
+		if (view.source.replacement !== this.#replacement) this.#waiting = null;
+		this.#replacement = view.source.replacement;
 		this.#past = showsLivePast(view);
 		if (this.#past || !this.#waiting) return;
 		const { button, label, act } = this.#waiting;

@@ -354,6 +354,7 @@ interface PanelView {
 		kind: string;
 		looked?: boolean;
 		machine: string;
+		replacement?: number;
 		retrying: boolean;
 		rules: number;
 		sampled?: boolean;
@@ -367,6 +368,7 @@ interface PanelView {
 	};
 	steady: string;
 	story: {
+		deadEnd?: string;
 		election: string;
 		example: boolean;
 		failover: string;

@@ -16,7 +16,7 @@ interface View extends Omit<PanelView, "incident" | "settings"> {
 	indexLabels?: number[];
 	termLabels?: number[];
 	buttons: [node: number, left: number, top: number, width: number, height: number][];
-	source: Filled<PanelView["source"], "epoch" | "looked" | "sampled" | "tapped"> & { lab: boolean };
+	source: Filled<PanelView["source"], "epoch" | "looked" | "replacement" | "sampled" | "tapped"> & { lab: boolean };
 	checks: Filled<PanelView["checks"], "note">;
 	log: Omit<PanelView["log"], "rows"> & { rows: Filled<PanelView["log"]["rows"][number], "cuts">[] };
 	incident: NonNullable<PanelView["incident"]> | null;

@@ -22,6 +22,8 @@ type Input struct {
 	Error     string
 	Labels    labels.Labels // the names and numbers that were typed on the analysis board
 
+	Replacement uint64 // see Source
+
 	State  *trace.State  // at the play-head; nil before there is one
 	Bodies *trace.Bodies // nil when none are known
 	Book   *Book         // nil before there is a source
@@ -66,7 +68,7 @@ func Build(v *View, in *Input) {
 		Seed: strconv.FormatUint(h.Seed, 10), Store: h.Store, Machine: h.Machine, Epoch: h.Epoch,
 		Rules: h.Rules, Caps: h.Caps, Looked: h.Caps&trace.Looked != 0,
 		Tapped: h.Caps&trace.Tapped != 0, Why: h.Why, Connected: in.Connected,
-		Retrying: in.Retrying, Error: in.Error}
+		Retrying: in.Retrying, Error: in.Error, Replacement: in.Replacement}
 	v.Time, v.Notice, v.names = in.Clock, in.Error, servernames.Of(h)
 	v.Message, v.Acts, v.own = in.Message, in.Acts, in.Labels
 	v.Inspect, v.commands = in.Inspect, commandTexts{in.Bodies, h.Machine}

@@ -46,6 +46,8 @@ type Story struct {
 	// Refusal says why an action that needs a leader is impossible. It has no facts if one may
 	// come.
 	Refusal status.Answer
+	// DeadEnd says why no restart or replacement of a server can end the outage.
+	DeadEnd status.Statement
 	// OffersSnapshot is true if a snapshot would change how a server that is down catches up.
 	OffersSnapshot bool
 }
@@ -62,6 +64,7 @@ func (v *View) buildClaims(in *Input, a *assessment.Assessment) {
 	v.Story = Story{Failover: status.TookOver.About(a, status.Subject{}),
 		Leadership: status.Leadership(a), Refusal: status.Refusal(a),
 		OffersSnapshot: status.OffersSnapshot(a)}
+	v.Story.DeadEnd = status.MajorityLostInMemory.About(a, status.Subject{})
 	v.Story.Answer, v.Story.Example = status.Story(a)
 	if in.Clock.Election.Replaying {
 		v.Story.Election = status.ElectionStory(a, in.Clock.Election.Winner)
@@ -154,6 +157,9 @@ func (v *Story) write(w *writer) {
 	w.object("story")
 	writeStrings(w, "text", v.Text(), "failover", v.Failover.Sentence(), "election",
 		v.Election.Sentence(), "refusal", v.Refusal.Text(), "leadership", v.Leadership.Sentence())
+	if v.DeadEnd.Kind != nil {
+		w.textAt("deadEnd", v.DeadEnd.Sentence())
+	}
 	w.boolAt("example", v.Example)
 	w.boolAt("offersSnapshot", v.OffersSnapshot)
 	w.close('}')

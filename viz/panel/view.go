@@ -68,6 +68,10 @@ type Source struct {
 	Connected bool
 	Retrying  bool   // it is lost and is being looked for
 	Error     string // why there is no source, or no longer one
+
+	// Replacement is not 0 if the page has opened this cluster by itself, because it runs at the
+	// address of the previous one. Each such cluster has another number.
+	Replacement uint64
 }
 
 // Clock says where the play-head stands and how it moves.

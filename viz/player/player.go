@@ -73,6 +73,7 @@ type Player struct {
 	replay   *Replay // nil unless a replay is playing
 	auto     autoReplay
 	present  raft.Time // an estimate of the source's current time
+	lostAt   raft.Time // the edge when the connection was last lost, or 0
 
 	newHistory []trace.Measured // see AddHistory
 
@@ -152,6 +153,7 @@ func (p *Player) Tick(wall raft.Time) {
 		latest := p.src.Header()
 		p.header.Caps, p.header.Why = latest.Caps, latest.Why
 		p.drain()
+		p.watchConnection()
 		p.appendHistory()
 		p.estimatePresent(wall)
 		shown := p.head
@@ -266,7 +268,8 @@ func (p *Player) estimatePresent(wall raft.Time) {
 func (p *Player) follow(wall raft.Time) {
 	first := p.line.Start()
 	p.head = max(p.head, first)
-	target := max(p.reached-p.header.Lag, first)
+	// The lag leaves time for late events. None can arrive for the time before a lost connection.
+	target := max(p.reached-p.header.Lag, p.lostAt, first)
 	switch {
 	case !p.placed:
 		p.head, p.placed = target, p.line.Len() > 0

@@ -16,6 +16,9 @@ const offered = "give sim:?nodes=5&seed=7 for a cluster in this page, or ws://ho
 type Address struct {
 	URI   string // without the token
 	Token string
+
+	// PageHost is the host and port of the server that has served the page. Read does not set it.
+	PageHost string
 }
 
 // Read reads the URI of something to watch. The token of a live cluster stands behind "#token=".

@@ -35,7 +35,7 @@ func (l *Line) newStream() *Line {
 	root := l.trunk()
 	root.made++
 	b := &Line{out: l.out, stream: root.stream | root.made<<branchShift, stops: l.stops, root: root,
-		connected: true}
+		where: l.stops[home].uri, connected: true}
 	b.remote = wire.NewRemote(b.stream, func(f []byte) { l.out.Send(root.stream, f) })
 	root.branches = append(root.branches, b)
 	return b

@@ -20,21 +20,27 @@ type Outside interface {
 	HangUp(stream uint64)
 }
 
-// Line is a trace.Source whose frames something carries. When the carrier of a live cluster goes,
-// the line goes on at the next address that the cluster's header names. Use New.
+// Line is a trace.Source whose frames something carries. If it loses the connection to a live
+// cluster, it reconnects as roam.go describes. Use New.
 type Line struct {
 	out    Outside
 	stream uint64
 	token  string
 	remote *wire.Remote
 
-	stops     []stop // where the cluster can be watched, from what was asked for on
+	stops     []stop // the home address, and then those of the members
 	at        int    // the stop that is used or tried
+	where     string // see Where
 	tries     int    // since events came
 	connected bool
 	retrying  bool
 	lost      string
 	closed    bool
+
+	pageHost string    // see Address
+	gateway  bool      // see roam.go
+	replaced bool      // see TakeReplacement
+	lostAt   raft.Time // see LostAt
 
 	root     *Line   // of a branch: the line whose carrier it shares; nil for one of its own
 	branches []*Line // that share this one's carrier
@@ -49,13 +55,14 @@ var (
 
 // New makes a line to an address. Call begins it.
 func New(stream uint64, a Address, out Outside) *Line {
-	l := &Line{out: out, stream: stream, token: a.Token, stops: []stop{{uri: a.URI}}}
+	l := &Line{out: out, stream: stream, token: a.Token, pageHost: a.PageHost,
+		stops: []stop{{uri: a.URI}}, where: a.URI}
 	l.remote = wire.NewRemote(stream, func(f []byte) { out.Send(stream, f) })
 	return l
 }
 
 // Call asks for a carrier. A Worker that is warm already may answer by Greet before Call returns.
-func (l *Line) Call() { l.out.Dial(l.stream, l.Where(), 0) }
+func (l *Line) Call() { l.out.Dial(l.stream, l.uri(), 0) }
 
 // Stream gives the number under which the page knows the line.
 func (l *Line) Stream() uint64 { return l.stream }
@@ -67,7 +74,7 @@ func (l *Line) Greet() {
 	}
 	l.connected = !l.remote.Ready() // one that goes on is there again with its header
 	l.remote.Hello(l.token)
-	l.remote.Open(l.Where())
+	l.remote.Open(l.uri())
 }
 
 // Feed takes a frame that came.
@@ -77,11 +84,14 @@ func (l *Line) Feed(frame []byte) {
 		return
 	}
 	if l.stranger(frame) {
-		l.Drop("At " + l.place() + " there is another cluster.")
+		// This connection has asked to resume the old cluster's events, so it is of no use even at
+		// the home address.
+		l.replaced = l.replaced || l.at == home
+		l.Drop("A different cluster now runs at " + l.host() + ".")
 		return
 	}
 	if err := l.remote.Feed(frame); err != nil {
-		l.Drop("What came from " + l.place() + " is no frame: " + err.Error() + ".")
+		l.Drop("The data from " + l.host() + " is not valid: " + err.Error() + ".")
 		return
 	}
 	t, _, _, _ := wire.Split(frame)
@@ -90,8 +100,10 @@ func (l *Line) Feed(frame []byte) {
 		l.arrive()
 	case t == wire.TypeEvents:
 		l.tries = 0
-	case t == wire.TypeEnd && denial.Is(l.remote.Ended()): // the page asks for a token
+	case t == wire.TypeEnd && denial.Is(l.remote.Ended()):
+		// The page asks for a token for this address.
 		l.connected, l.retrying, l.lost = false, false, l.remote.Ended()
+		l.where, l.lostAt = l.uri(), l.Edge()
 		l.hangUp(l.lost)
 	case t == wire.TypeEnd && l.roams():
 		l.Drop(sentence(l.remote.Ended()))
@@ -103,7 +115,7 @@ func (l *Line) Drop(why string) {
 	switch {
 	case l.closed || l.lost != "" && !l.retrying:
 	case l.roams():
-		l.goOn(why)
+		l.reconnect(why)
 	default:
 		l.connected, l.lost = false, why
 		l.hangUp(why)
@@ -119,8 +131,12 @@ func (l *Line) Retrying() bool { return l.retrying }
 // Lost says why the source is not there, and what the line does about it; empty while all is well.
 func (l *Line) Lost() string { return l.lost }
 
-// Where gives the address of the carrier.
-func (l *Line) Where() string { return l.stops[l.at].uri }
+// LostAt returns the time up to which events had arrived when the connection to a live cluster was
+// last lost, or 0 if it never was.
+func (l *Line) LostAt() raft.Time { return l.lostAt }
+
+// Where returns the address that has responded last, which the page should open after a reload.
+func (l *Line) Where() string { return l.where }
 
 // Ready reports whether the source has said what it is.
 func (l *Line) Ready() bool { return l.remote.Ready() }

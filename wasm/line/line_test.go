@@ -96,7 +96,7 @@ func TestALineGoesOnAtTheNextNode(t *testing.T) {
 		l, p := live(t)
 		take(t, l)
 		lose(l)
-		if l.Connected() || !l.Retrying() || !strings.HasSuffix(l.Lost(), ". Going on at S2, h:7002.") {
+		if l.Connected() || !l.Retrying() || !strings.HasSuffix(l.Lost(), ". Trying S2 at h:7002.") {
 			t.Errorf("%s: connected %v, %q", how, l.Connected(), l.Lost())
 		}
 		if err := l.Do(trace.Command{Kind: trace.CommandKill, Node: 1}); err == nil {
@@ -175,7 +175,8 @@ func TestALinePassesAnotherClusterOver(t *testing.T) {
 	l.Greet()
 	l.Feed(header(cluster('b')))
 	if l.Connected() || len(p.dials) != 3 || p.dials[2] != "ws://h:7003" ||
-		!strings.HasPrefix(l.Lost(), "At S2, h:7002 there is another cluster.") {
+		l.TakeReplacement() != "" ||
+		!strings.HasPrefix(l.Lost(), "A different cluster now runs at h:7002.") {
 		t.Errorf("connected %v, called %v, %q", l.Connected(), p.dials, l.Lost())
 	}
 }

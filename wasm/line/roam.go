@@ -1,7 +1,18 @@
 package line
 
+// This file reconnects to a live cluster. The address at which a line was opened is its home. The
+// cluster's header adds the addresses of the members.
+//
+// If home is a member, the line tries all members in turn. Otherwise home is a gateway, such as
+// 'raftarium run' or 'raftarium attach', and the line waits for it. The members behind a gateway
+// would accept no commands, and those of 'raftarium run' do not run without it.
+//
+// A different cluster at a member's address is skipped, because the user has not chosen that
+// address. A different cluster at home replaces the old one.
+
 import (
 	"net/url"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -15,11 +26,24 @@ const (
 	mostTries = 10_000 // in vain, one after the other: an outage of half a day is looked through
 	firstWait = 500 * raft.Millisecond
 	longWait  = 5 * raft.Second
+	// gatewayWait is the longest backoff for a gateway. It is short because the user who has
+	// restarted the gateway is waiting for the page.
+	gatewayWait = 2 * raft.Second
 )
+
+// home is the index in Line.stops of the address at which the line was opened.
+const home = 0
+
+// memberTitle starts the title of the header that a member sends; see hub.Mount. The address alone
+// does not identify a member, which may be reached by another name or through a proxy.
+const memberTitle = "seen from "
+
+// groupsPath starts the path of an additional Raft group.
+const groupsPath = "/v1/groups/"
 
 // stop is an address at which the cluster can be watched.
 type stop struct {
-	name string // of the member there; empty for what was asked for
+	name string // of the member there; empty if it is not known to be a member's address
 	uri  string
 }
 
@@ -29,52 +53,82 @@ func (l *Line) roams() bool { return l.remote.Ready() && l.remote.Header().Clock
 // arrive takes note that a header has come.
 func (l *Line) arrive() {
 	l.connected, l.retrying, l.lost = true, false, ""
+	l.replaced = false
 	if !l.roams() {
 		return
 	}
-	scheme, rest, _ := strings.Cut(l.stops[0].uri, "://")
+
+	header := l.remote.Header()
+	current := l.stops[l.at]
+	l.learnMembers(header.Members)
+	if l.at == home {
+		l.gateway = l.isGateway(header.Title)
+	}
+	if l.gateway {
+		l.stops = l.stops[:1]
+	}
+
+	l.where = current.uri
+	l.at = slices.IndexFunc(l.stops, func(s stop) bool { return s.uri == current.uri })
+	if l.at < 0 { // the member lists another address for itself
+		l.at = len(l.stops)
+		l.stops = append(l.stops, current)
+	}
+}
+
+// isGateway reports whether home is a gateway, given the title of the header that it has sent.
+func (l *Line) isGateway(title string) bool {
+	if l.stops[home].name != "" {
+		return false
+	}
+	// Gateways can forward a member's header too. 'raftarium attach' removes its addresses, and
+	// 'raftarium run', which also serves the page, forwards the streams of additional groups.
+	noAddresses := len(l.stops) == 1
+	groupOfRun := l.host() == l.pageHost && strings.Contains(l.uri(), groupsPath)
+	return !strings.HasPrefix(title, memberTitle) || noAddresses || groupOfRun
+}
+
+// learnMembers replaces the members' addresses.
+func (l *Line) learnMembers(members []trace.Member) {
+	scheme, rest, _ := strings.Cut(l.stops[home].uri, "://")
 	given, _, _ := strings.Cut(rest, "/")
 	group := "" // without the path prefix of a proxy, which the members do not have
-	if i := strings.LastIndex(rest, "/v1/groups/"); i >= 0 {
+	if i := strings.LastIndex(rest, groupsPath); i >= 0 {
 		group = rest[i:]
 	}
-	stops := l.stops[:1:1]
-	at := l.Where()
-	for _, m := range l.remote.Header().Members {
+
+	l.stops = l.stops[:1:1]
+	for _, m := range members {
 		switch {
 		case m.Address == given:
-			stops[0].name = m.Name
+			l.stops[home].name = m.Name
 		case m.Address != "":
-			stops = append(stops, stop{name: m.Name, uri: scheme + "://" + m.Address + group})
-		}
-	}
-	l.stops, l.at = stops, 0
-	for i := range stops {
-		if stops[i].uri == at {
-			l.at = i
+			l.stops = append(l.stops, stop{name: m.Name, uri: scheme + "://" + m.Address + group})
 		}
 	}
 }
 
-// goOn tries the next address.
-func (l *Line) goOn(why string) {
-	l.connected = false
-	if l.tries++; l.tries > mostTries {
+// reconnect dials the next address after a connection was lost or could not be made.
+func (l *Line) reconnect(why string) {
+	l.connected, l.lostAt = false, l.Edge()
+	l.tries++
+	if l.tries > mostTries && !l.gateway {
 		l.retrying, l.lost = false, why+" No server has answered for a long time."
 		l.out.HangUp(l.stream)
 		return
 	}
+
 	l.at = (l.at + 1) % len(l.stops)
 	l.retrying, l.lost = true, why+" Trying again."
-	if len(l.stops) > 1 {
-		l.lost = why + " Going on at " + l.place() + "."
+	if name := l.stops[l.at].name; name != "" && len(l.stops) > 1 {
+		l.lost = why + " Trying " + name + " at " + l.host() + "."
 	}
-	l.out.Dial(l.stream, l.Where(), l.wait())
+	l.out.Dial(l.stream, l.uri(), l.backoff())
 }
 
-// wait gives how long to wait before a try: not at all while there are addresses that were not
-// tried yet, then more with each round.
-func (l *Line) wait() raft.Time {
+// backoff returns the delay before the next try. There is none while some addresses have not been
+// tried, and then it doubles with each round.
+func (l *Line) backoff() raft.Time {
 	round := (l.tries - 1) / max(len(l.stops)-1, 1)
 	if len(l.stops) == 1 {
 		round++
@@ -82,20 +136,35 @@ func (l *Line) wait() raft.Time {
 	if round == 0 {
 		return 0
 	}
-	return min(firstWait<<min(round-1, 8), longWait)
+
+	limit := longWait
+	if l.gateway {
+		limit = gatewayWait
+	}
+	return min(firstWait<<min(round-1, 8), limit)
 }
 
-// place says where the line is or tries to be: S2, 127.0.0.1:7002.
-func (l *Line) place() string {
-	s := l.stops[l.at]
-	host := s.uri
-	if u, err := url.Parse(s.uri); err == nil && u.Host != "" {
-		host = u.Host
+// TakeReplacement returns the URI of the home address, with its token, if a different cluster has
+// responded there since the last call. Otherwise it returns "". The caller should open a new line
+// to that URI. This line keeps trying until it is closed, in case that fails.
+func (l *Line) TakeReplacement() string {
+	if !l.replaced {
+		return ""
 	}
-	if s.name == "" {
-		return host
+	l.replaced = false
+	return l.stops[home].uri + "#token=" + url.PathEscape(l.token)
+}
+
+// uri returns the address that the line uses or tries.
+func (l *Line) uri() string { return l.stops[l.at].uri }
+
+// host returns the host and port of that address.
+func (l *Line) host() string {
+	u, err := url.Parse(l.uri())
+	if err != nil || u.Host == "" {
+		return l.uri()
 	}
-	return s.name + ", " + host
+	return u.Host
 }
 
 // stranger reports whether a frame is the header of another cluster than the one that is watched.

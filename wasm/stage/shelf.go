@@ -26,6 +26,7 @@ func (b *bridge) Open(uri string) (trace.Source, error) {
 	if err != nil {
 		return nil, err
 	}
+	a.PageHost = js.Global().Get("location").Get("host").String()
 	b.stream++
 	l := line.New(b.stream, a, b)
 	b.lines = append(b.lines, l)

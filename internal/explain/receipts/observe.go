@@ -119,10 +119,25 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.Stat
 	}
 }
 
+// Interrupt records that the viewer has lost its connection to a live cluster at a time. k is the
+// ordinal of the newest event. Requests that were waiting at that time become Unknown, because the
+// process that has sent them may have exited. If a result arrives after all, it still counts.
+func (l *Log) Interrupt(k uint64, at raft.Time) {
+	for i, h := range l.requests {
+		r := *h.latest()
+		if !r.Open() || r.Last.SentAt > at {
+			continue
+		}
+		r.Status, r.cutOff = Unknown, true
+		r.ended, r.endedAt = true, at
+		l.requests[i] = append(h, version{k, r})
+	}
+}
+
 // update records a change to the receipt that is waiting for the response to a request, if any.
 func (l *Log) update(k uint64, request trace.EventID, change func(*Receipt)) {
 	for i, h := range slices.Backward(l.requests) {
-		if last := h.latest(); last.Open() && last.Last.Request == request {
+		if last := h.latest(); (last.Open() || last.cutOff) && last.Last.Request == request {
 			r := *last
 			change(&r)
 			r.recordCopy()
@@ -197,6 +212,8 @@ func (r *Receipt) answered(at raft.Time, b *trace.Answered) {
 }
 
 func (r *Receipt) returned(at raft.Time, b *trace.Returned) {
+	r.Status, r.cutOff = Waiting, false // the result replaces what Interrupt has assumed
+
 	if a := &r.Last; a.Due == 0 { // a live server's response is only seen when it arrives
 		a.Outcome, a.Why, a.AnsweredAt, a.Back = b.Outcome, b.Why, at, at
 	}

@@ -75,6 +75,7 @@ type Receipt struct {
 	endedAt   raft.Time // when the last attempt ended; only valid if ended is true
 	ended     bool      // the client no longer waits for a response to the last attempt
 	uncertain bool      // some attempt has ended with an unknown outcome
+	cutOff    bool      // the status is Unknown because of Log.Interrupt
 	erased    bool      // all logs were lost, so a later entry may reuse the index and term
 }
 

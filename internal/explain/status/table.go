@@ -261,6 +261,7 @@ var Kinds = []*Kind{
 	WillElect,
 	WorksAgain,
 	TooFewLeft,
+	MajorityLostInMemory,
 	Survives,
 	SurvivesFewer,
 	SurvivesReportedly,

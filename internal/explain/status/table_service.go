@@ -121,6 +121,15 @@ var (
 			return c.a.Forecast == assessment.Blocked && !c.a.Recoverable().Enough()
 		},
 		args: func(c on) Statement { return Statement{Count: c.a.Recoverable()} }}
+	// A leader that has not stepped down yet might still remove a voter, and so regain a majority.
+	MajorityLostInMemory = &Kind{name: "forecast.majorityLostInMemory", section: "5.2",
+		long: "Too many servers have lost their data, which was only in memory. Without a " +
+			"majority, no leader can be elected and no server can be replaced.",
+		holds: func(c on) bool {
+			hasDisk := func(s *server) bool { return s.IsDown() && !s.Disk.Volatile }
+			return TooFewLeft.holds(c) && c.a.Find((*server).Leads) == nil &&
+				c.a.Find(hasDisk) == nil
+		}}
 )
 
 // tolerates reports whether it is known how many more failures the cluster can survive, and the

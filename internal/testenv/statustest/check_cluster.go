@@ -263,6 +263,9 @@ var serviceChecks = checks{
 	status.TooFewLeft: func(c claim) bool {
 		return c.blocked() && c.countedByAny((*server).canRun) && !c.majority()
 	},
+	status.MajorityLostInMemory: func(c claim) bool {
+		return c.blocked() && !c.repaired().commits()
+	},
 
 	status.Survives: func(c claim) bool { return c.lawful() && c.Number > 0 && c.tolerates() },
 	status.SurvivesFewer: func(c claim) bool {

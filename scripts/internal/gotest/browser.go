@@ -29,6 +29,7 @@ var ciBrowserTests = map[string]string{
 	"TestTheAddressAndLinksKeepTheSequenceDetails":        "explore",
 	"TestAPlaceIsRestored":                                "explore",
 	"TestAChangeOfSourceClosesEveryTool":                  "explore",
+	"TestAnOpenPageFollowsRestartsOfRun":                  "explore",
 	"TestScrollingMovesNoSlider":                          "explore",
 	"TestModesLeaveNothingBehind":                         "presentation",
 	"TestAGoalIsReachedByTheVisitorsOwnRoute":             "course",

@@ -9,22 +9,21 @@
 
 const RETENTION_MICROS = 6e8;
 
-/** @type {{uri: string, measured: Measured[]}} */
-const stored = { uri: "", measured: [] };
+/** @type {{stream: number, uris: Set<string>, measured: Measured[]}} a stream can use several addresses */
+const stored = { stream: 0, uris: new Set(), measured: [] };
 
 const withoutFragment = (/** @type {string} */ uri) => uri.split("#")[0];
 
 /**
  * take stores the metrics received from a cluster, and refreshes the panels.
  * @param {string} uri the cluster's URI
+ * @param {number} stream changes with the cluster, also if that has the same URI
  * @param {Measured[]} measured
  * @param {{refresh: () => void}} board
  */
-export function take(uri, measured, board) {
-	if (stored.uri !== withoutFragment(uri)) {
-		stored.uri = withoutFragment(uri);
-		stored.measured = [];
-	}
+export function take(uri, stream, measured, board) {
+	if (stored.stream !== stream) Object.assign(stored, { stream, uris: new Set(), measured: [] });
+	stored.uris.add(withoutFragment(uri));
 	const last = stored.measured.at(-1)?.at ?? 0; // the server resends all samples after a reconnect
 	stored.measured.push(...measured.filter(m => m.at > last));
 	const now = stored.measured.at(-1)?.at ?? 0;
@@ -33,4 +32,4 @@ export function take(uri, measured, board) {
 }
 
 /** measured returns the last ten minutes of a cluster's metric samples, oldest first. */
-export const measured = (/** @type {string} */ uri) => (withoutFragment(uri) === stored.uri ? stored.measured : []);
+export const measured = (/** @type {string} */ uri) => (stored.uris.has(withoutFragment(uri)) ? stored.measured : []);

@@ -43,6 +43,7 @@ class WelcomeScreen extends Panel {
 	#pending = ""; // the button that was pressed while there was no leader
 	/** @type {string | undefined} */ #storyAtSnapshot; // until the story changes, the screen explains snapshots
 	#writes = 0;
+	#replacement = 0; // of the latest view's source
 	#clicks = new PresentClick(() => this.intent("now"));
 
 	build() {
@@ -81,6 +82,8 @@ class WelcomeScreen extends Panel {
 	 * @param {View} view
 	 */
 	#renderLive(view) {
+		const replaced = view.source.replacement !== this.#replacement; // a hidden page may have missed the outage
+		this.#replacement = view.source.replacement;
 		const why = obstacle(view), replaying = Boolean(view.time.replay?.playing);
 		const [title, sentence] = replaying ? replayStory(view) : [why ? "Live cluster" : "These are real processes", why];
 		setText(this.find("h2"), title);
@@ -88,10 +91,18 @@ class WelcomeScreen extends Panel {
 		const code = this.find(".terminal code");
 		this.find(".terminal").hidden = !command;
 		if (code.textContent !== command) code.textContent = command;
+		if (why || replaced) this.#forgetMove();
 		if (!why && !replaying) return true;
 		this.#labelButtons(view);
 		this.#say(sentence);
 		return false;
+	}
+
+	/** forgetMove drops a move that waits for a leader, because the next leader may be in another cluster. */
+	#forgetMove() {
+		this.#pending = "";
+		this.#refused = false;
+		this.#storyAtSnapshot = undefined;
 	}
 
 	/** @param {View} view */

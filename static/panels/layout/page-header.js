@@ -3,6 +3,7 @@
 
 import { setParameter } from "../../addresses/history.js";
 import { askAddress, LOOKS, mannered } from "../../addresses/uri.js";
+import { ownServerIsDown, RESTART_RUN } from "../../connection/own-server.js";
 import { fetched } from "../../start/on-demand.js";
 import { fill, html, setAttr } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
@@ -35,9 +36,9 @@ class PageHeader extends Panel {
 		this.find("[data-part=explore]").addEventListener("click", (/** @type {MouseEvent} */ e) => this.#explore(e));
 		this.listen("click", "[data-mode]", (/** @type {HTMLElement} */ { dataset: { mode }, ariaPressed }) => {
 			if (!root.dataset.bare) this.intent("switchSource", { mode });
-			else if (mode === "sim" && ariaPressed !== "true" && "ready" in root.dataset) this.intent("returnToSimulation");
-			else if (ariaPressed !== "true") location.assign(linkTo(mode === "live" ? "?live" : "?welcome"));
+			else if (ariaPressed !== "true") this.#ifServed(() => this.#loadMode(mode));
 		});
+		document.addEventListener("click", e => this.#followLiveLink(e));
 		new MutationObserver(() => this.#update()).observe(root, { attributeFilter: ["data-bare", "data-board", "data-ready", "lang"] });
 		this.#update();
 		if (root.dataset.bare) this.showMode("live" in root.dataset ? "live" : "sim");
@@ -47,6 +48,32 @@ class PageHeader extends Panel {
 	showMode(mode) {
 		for (const name of ["sim", "live"]) setAttr(this.find(`[data-mode=${name}]`), "aria-pressed", String(name === mode));
 		setAttr(this, "data-lab", mode === "lab");
+	}
+
+	/** loadMode switches the source outside Explore, which loads the page again. @param {string | undefined} mode */
+	#loadMode(mode) {
+		if (mode === "sim" && "ready" in root.dataset) this.intent("returnToSimulation");
+		else location.assign(linkTo(mode === "live" ? "?live" : "?welcome"));
+	}
+
+	/** followLiveLink handles the links to the live cluster anywhere in the page. @param {MouseEvent} e */
+	#followLiveLink(e) {
+		const link = /** @type {Element} */ (e.target).closest?.('a[href^="?live"]');
+		const opensElsewhere = e.ctrlKey || e.metaKey || e.shiftKey || e.altKey;
+		if (!(link instanceof HTMLAnchorElement) || opensElsewhere) return;
+		e.preventDefault();
+		link.closest("dialog")?.close(); // it would cover the message
+		this.#ifServed(() => location.assign(link.href));
+	}
+
+	/**
+	 * ifServed leaves the page only if its server is running. Otherwise the browser would replace it
+	 * with an error page.
+	 * @param {() => void} leave
+	 */
+	async #ifServed(leave) {
+		if (await ownServerIsDown()) this.intent("say", { text: `No connection to ${location.host}. ${RESTART_RUN}` });
+		else leave();
 	}
 
 	#update() {

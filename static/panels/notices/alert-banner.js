@@ -1,15 +1,17 @@
-// A notice about a broken promise, or about a source that is lost.
+// A notice about a broken promise, or about a source that is lost, was replaced or cannot recover.
 
 import { fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { section, time, upper } from "../../text/format.js";
-import { isBuildRun, liveUri } from "../../addresses/uri.js";
+import { isBuildRun, liveUri, placeOf } from "../../addresses/uri.js";
 import { brokenPromise, mainViolation, strayed } from "../help/tour-progress.js";
 
 class AlertBanner extends Panel {
 	#at = 0;
 	#uri = "";
 	#denial = null; // {uri, why} while the cluster denies access
+	#replacement = 0; // of the latest view
+	#acknowledged = 0; // the replacement for which the visitor has pressed OK
 
 	build() {
 		this.hidden = true;
@@ -17,6 +19,7 @@ class AlertBanner extends Panel {
 			<button type="button" class="button"></button></div>`);
 		this.listen("click", "button", () => {
 			if (this.dataset.kind === "part") this.intent("file", { wish: "know" });
+			else if (this.dataset.kind === "replaced") this.#acknowledge();
 			else if (this.dataset.kind === "lost" && this.#denial) this.intent("askForToken", this.#denial);
 			else if (this.dataset.kind === "lost") this.intent("open", { uri: this.#uri });
 			else this.intent("seek", { time: this.#at });
@@ -27,14 +30,50 @@ class AlertBanner extends Panel {
 		const { uri, error, denied } = view.source;
 		this.#denial = denied ? { uri, why: error } : null;
 		const lost = page.recordings[view.source.uri]?.lost;
-		const kind = view.checks.broken.length > 0 ? "broken" : view.source.error ? "lost"
-			: lost ? "part" : "";
+		this.#replacement = view.source.replacement;
+		const kind = this.#kind(view, page);
 		this.hidden = kind === "";
 		if (kind === "") return;
 		setAttr(this, "data-kind", kind);
 		if (kind === "part") this.#part(lost);
 		else if (kind === "broken") this.#broken(view, page);
+		else if (kind === "dead-end") this.#deadEnd(view);
+		else if (kind === "replaced") this.#replaced(view);
 		else this.#lost(view, page);
+	}
+
+	/** kind returns the most important notice that applies, or "". */
+	#kind({ checks, source, story }, page) {
+		// Lessons and games have their own texts, and only raftarium run never restarts an empty server.
+		const freePlay = page.mode.frame === "welcome" || (page.mode.frame === "" && !page.mode.tour && !page.mode.hasOwnActions);
+		const deadEnd = story.deadEnd && freePlay && source.caps.includes("kill");
+
+		if (checks.broken.length > 0) return "broken";
+		if (source.error) return "lost";
+		if (page.recordings[source.uri]?.lost) return "part";
+		if (deadEnd) return "dead-end";
+		return source.replacement > this.#acknowledged ? "replaced" : "";
+	}
+
+	#deadEnd({ source, story }) {
+		const advice = source.kind === "live" ? "For a new cluster, stop raftarium run and start it again."
+			: "Go back in time, or start a new run.";
+		setText(this.find("b"), "This cluster cannot recover.");
+		setText(this.find("span"), ` ${story.deadEnd} ${advice}`);
+		this.find("button").hidden = true;
+	}
+
+	#replaced({ source }) {
+		setText(this.find("b"), `A different cluster now runs at ${placeOf(source.uri)}.`);
+		setText(this.find("span"), " The page shows it with a new history. None of your earlier requests was sent to it.");
+		this.find("button").hidden = false;
+		setText(this.find("button"), "OK");
+	}
+
+	#acknowledge() {
+		this.#acknowledged = this.#replacement;
+		this.hidden = true;
+		document.getElementById("stage")?.focus({ preventScroll: true });
 	}
 
 	#broken(view, page) {
@@ -75,7 +114,9 @@ class AlertBanner extends Panel {
 			: page.uri.startsWith("rec:") ? "The rest of the recording cannot be read."
 			: never ? "No cluster is open." : sim ? "The run cannot continue." : "The cluster is no longer reachable.";
 		setText(this.find("b"), retrying ? "Reconnecting to the cluster." : gone);
-		setText(this.find("span"), " " + upper(error.replace(/^sim: /, "")));
+		// The first screen's own text already says that.
+		const stale = retrying && page.mode.frame !== "welcome" ? " The page shows the last known state." : "";
+		setText(this.find("span"), " " + upper(error.replace(/^sim: /, "")) + stale);
 		this.find("button").hidden = retrying || isBuildRun(page.uri);
 		setText(this.find("button"), this.#denial ? "Enter a token" : strayed ? "Continue anyway"
 			: sim ? (never ? "Open a plain cluster" : "Start it again") : "Reconnect");
