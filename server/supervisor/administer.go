@@ -95,7 +95,10 @@ func (s *Supervisor) change(ctx context.Context, c raft.Change, by string) error
 // newcomer starts a node that there was not, with an empty store.
 func (s *Supervisor) newcomer(id raft.NodeID) error {
 	s.mu.Lock()
-	err := s.roster.admit(id)
+	err := s.checkCanJoin(0)
+	if err == nil {
+		err = s.roster.admit(id)
+	}
 	if s.stopping {
 		err = errEnding
 	}

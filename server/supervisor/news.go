@@ -54,9 +54,16 @@ func (s *Supervisor) Report(out io.Writer) {
 // tellEnd reports how a node's process has ended, and what happens next.
 func (s *Supervisor) tellEnd(p *process, c trace.Crashed, how error, rest time.Duration) {
 	memory := s.cfg.Store == "memory"
+	s.mu.Lock()
+	deadEnd := s.checkCanJoin(0)
+	hasData := s.keepsData(c.Node)
+	s.mu.Unlock()
+
 	switch {
 	case p.wiped != "":
 		s.news.tell("%v was killed by %s, and its data is deleted", c.Node, p.wiped)
+	case deadEnd != nil && !hasData:
+		s.news.tell("%v is down and has lost its data; %v", c.Node, deadEnd)
 	case c.Why == "killed" && memory:
 		s.news.tell("%v was killed by %s and has lost its data, which was in memory; a restart "+
 			"there replaces it with a new node", c.Node, byPage)

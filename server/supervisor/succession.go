@@ -38,6 +38,9 @@ func (s *Supervisor) wipe(ctx context.Context, id raft.NodeID, by string) error 
 	if err == nil && len(s.roster.ids()) == 1 {
 		err = fmt.Errorf("%v is the only server, so no other server has its data", id)
 	}
+	if err == nil {
+		err = s.checkCanJoin(id)
+	}
 	if err != nil || p.Cmd == nil {
 		s.mu.Unlock()
 		if err != nil {
@@ -87,6 +90,9 @@ func (s *Supervisor) begetHeir(old raft.NodeID) (raft.NodeID, error) {
 		return 0, fmt.Errorf("%v is running", old)
 	}
 	if err := p.whyGone(); err != nil {
+		return 0, err
+	}
+	if err := s.checkCanJoin(old); err != nil {
 		return 0, err
 	}
 	id, err := s.roster.succeed(old)

@@ -161,14 +161,43 @@ func TestAWipedNodeIsSucceeded(t *testing.T) {
 
 // TestWithoutAQuorumASuccessorWaits and says why, once.
 func TestWithoutAQuorumASuccessorWaits(t *testing.T) {
-	p := run(t, t.TempDir(), "--nodes", "2", "--store", "memory")
+	p := run(t, t.TempDir(), "--nodes", "3")
 	v := p.own()
 	v.leader(0)
 	v.must(trace.Command{Kind: trace.CommandKill, Node: 1})
-	v.must(trace.Command{Kind: trace.CommandRestart, Node: 1})
-	p.says("S3 cannot replace S1 yet: there is no leader; 1 of 2 voters are up, and 2 are needed")
+	v.must(trace.Command{Kind: trace.CommandKill, Node: 2})
+	v.must(trace.Command{Kind: trace.CommandWipe, Node: 1})
+	p.says("S4 cannot replace S1 yet: there is no leader; 1 of 3 voters are up, and 2 are needed")
 	if n := strings.Count(p.stdout.String(), "there is no leader;"); n > 2 {
 		t.Errorf("it says so %d times", n)
+	}
+
+	why := v.act(trace.Command{Kind: trace.CommandWipe, Node: 2})
+	if !strings.HasPrefix(why, "S2 cannot be wiped, because the other voters") {
+		t.Errorf("a wipe that would leave one of three voters: %q", why)
+	}
+}
+
+func TestNoServerIsStartedThatNoMajorityCanAdd(t *testing.T) {
+	p := run(t, t.TempDir(), "--nodes", "3", "--store", "memory")
+	v := p.own()
+	v.leader(0)
+	v.must(trace.Command{Kind: trace.CommandKill, Node: 1})
+	sigkill(t, p.child(2))
+	p.says("S2 is down and has lost its data; no server can be added")
+
+	for _, cmd := range []trace.Command{
+		{Kind: trace.CommandRestart, Node: 1},
+		{Kind: trace.CommandWipe, Node: 1},
+		{Kind: trace.CommandWipe, Node: 3},
+		{Kind: trace.CommandChange, Change: raft.Change{Vote: []raft.NodeID{4}}},
+	} {
+		if why := v.act(cmd); !strings.HasSuffix(why, "stop raftarium run and start it again") {
+			t.Errorf("%v %v: %q", cmd.Kind, cmd.Node, why)
+		}
+	}
+	if c := p.children(); len(c) != 1 || c[3] == 0 {
+		t.Errorf("the processes are %v, want only that of S3", c)
 	}
 }
 

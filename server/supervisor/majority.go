@@ -1,0 +1,50 @@
+package supervisor
+
+// This file checks that a new server can join before it is started. Only a majority of the voters
+// can add it, and a voter that has lost its data never returns.
+
+import (
+	"fmt"
+
+	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/raft"
+)
+
+// checkCanJoin returns an error unless a majority of the voters still has its data. Voters that are
+// down or paused count if they can return. The server wiping, which may be 0, is about to lose its
+// data and does not count. The caller holds the lock.
+func (s *Supervisor) checkCanJoin(wiping raft.NodeID) error {
+	config := facts.ConfigFor(s.hub.State(), nil)
+	if len(config.Voters) == 0 {
+		return nil // no server has reported yet
+	}
+
+	if !facts.Count(config, s.keepsData).Enough() {
+		remedy := "restore a backup, or start a new cluster in another --data"
+		if s.cfg.Store == "memory" {
+			remedy = "for a new cluster, stop raftarium run and start it again"
+		}
+		return fmt.Errorf("no server can be added, because too many voters have lost their "+
+			"data; %s", remedy)
+	}
+
+	remains := func(id raft.NodeID) bool { return id != wiping && s.keepsData(id) }
+	if !facts.Count(config, remains).Enough() {
+		return fmt.Errorf("%v cannot be wiped, because the other voters that have their data are "+
+			"too few to add its replacement", wiping)
+	}
+	return nil
+}
+
+// keepsData reports whether a server is running, or can start with its vote and its log. The caller
+// holds the lock.
+func (s *Supervisor) keepsData(id raft.NodeID) bool {
+	p := s.nodes[id]
+	switch {
+	case p == nil || p.heir != 0:
+		return false
+	case p.Cmd != nil || !p.HasRun:
+		return true
+	}
+	return s.cfg.Store != "memory" && s.hasData(id)
+}
