@@ -154,6 +154,9 @@ func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 	if h.role == sender { // an early ping shows the receiver that this sender supports pings
 		pings.Go(func() { h.ping(ctx, conn) })
 	}
+	if h.beats { // the page starts its own timeout at the first one
+		pings.Go(func() { sendBeat(ctx, conn) })
+	}
 	// Count ticks instead of elapsed time. Otherwise a process that was suspended would declare all
 	// of its connections dead as soon as it resumed.
 	for seen, quiet := h.activity.Load(), 0; quiet < h.maxMissed(); quiet++ {
