@@ -28,6 +28,7 @@ type disk struct {
 	run slowness
 
 	lastTook, lastEnd raft.Time // of the latest write
+	heldAt            raft.Time // see hold
 	// persistent is set from two slow writes in a row until two fast ones, or until idleLifetime
 	// has passed without a write.
 	persistent bool
@@ -35,15 +36,17 @@ type disk struct {
 	outsideFsync raft.Time
 }
 
-// add records a write that ends now. work is the time that it took in addition to its fsync.
-func (d *disk) add(now, work, fsync raft.Time) {
+// add records a write that ends now. work is the time that it took in addition to its fsync. It
+// reports whether this write and the previous one were both fast.
+func (d *disk) add(now, work, fsync raft.Time) (isFast bool) {
 	took := work + fsync
 	d.expire(now - took)
 
+	isFast = d.lastTook > 0 && max(took, d.lastTook) < fastThreshold
 	switch {
 	case min(took, d.lastTook) >= slowThreshold:
 		d.persistent = true
-	case max(took, d.lastTook) < fastThreshold:
+	case isFast:
 		d.persistent = false
 	}
 	d.lastTook, d.lastEnd = took, now
@@ -58,6 +61,7 @@ func (d *disk) add(now, work, fsync raft.Time) {
 	if d.persistent || d.run.dominates(now) {
 		d.run.report()
 	}
+	return isFast
 }
 
 func (d *disk) addSlow(now, work, took raft.Time) {
@@ -68,8 +72,15 @@ func (d *disk) addSlow(now, work, took raft.Time) {
 	d.outsideFsync = movingAverage(d.outsideFsync, work)
 }
 
+// hold restarts idleLifetime, unless the disk has been seen to be fast since the latest write.
+func (d *disk) hold(now, fastAt raft.Time) {
+	if fastAt <= d.lastEnd {
+		d.heldAt = now
+	}
+}
+
 func (d *disk) expire(now raft.Time) {
-	if now-d.lastEnd > idleLifetime {
+	if now-max(d.lastEnd, d.heldAt) > idleLifetime {
 		d.persistent = false
 	}
 	if !d.persistent {

@@ -60,6 +60,20 @@ func TestASlowDiskStaysReportedForHalfAMinuteWithoutWrites(t *testing.T) {
 	v.expectFsync(t, "33 s after the last fsync", 0)
 }
 
+func TestADormantGroupKeepsItsSlowDiskUntilAnotherGroupFindsItFast(t *testing.T) {
+	v := newServer()
+	v.fsyncs(600*ms, 600*ms)
+	v.state.Dormant = true
+	v.run(100 * s)
+	v.expectFsync(t, "after 100 s", 600*ms)
+
+	other := Group{Process: v.Process}
+	other.Saved(v.now, 0, ms)
+	other.Saved(v.now, 0, ms)
+	v.run(33 * s)
+	v.expectFsync(t, "after fast writes of another group", 0)
+}
+
 func TestItTakesTwoFastFsyncsInARowToEndTheReport(t *testing.T) {
 	v := newServer()
 	v.fsyncs(600*ms, 600*ms, 2*ms)

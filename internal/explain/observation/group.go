@@ -16,6 +16,9 @@ type GroupState struct {
 	DiskProgress uint64
 	DiskFull     bool
 	LogDeleted   bool // see Report.LogDeleted
+	// Dormant is set while the group is quiescent or has no leader. The core then keeps its
+	// election timeout raised, so a slow disk stays reported as the cause.
+	Dormant bool
 
 	// LeaderTerm is the term that this server leads, or 0. Only a leader sets the other fields.
 	LeaderTerm raft.Term
@@ -49,7 +52,9 @@ func (g *Group) Saved(now, work, fsync raft.Time) (becameSlow bool) {
 	}
 
 	wasSlow := g.disk.run.reported != 0
-	g.disk.add(now, work, fsync)
+	if isFast := g.disk.add(now, work, fsync); isFast {
+		g.Process.diskFastAt = now
+	}
 	return !wasSlow && g.disk.run.reported != 0
 }
 
@@ -76,6 +81,9 @@ func (g *Group) reportDisk(now raft.Time, state *GroupState, r *Report) {
 	if !state.Writing || !g.last.Writing || state.DiskProgress != g.last.DiskProgress ||
 		r.Settling {
 		g.writingSince = now
+	}
+	if state.Dormant {
+		g.disk.hold(now, g.Process.diskFastAt)
 	}
 	// A pending write may turn out to be slow, so it keeps the last slow one from expiring.
 	r.Fsync, r.Write = g.disk.current(g.writingSince)

@@ -15,9 +15,10 @@ const (
 
 // Process holds the observations that all Raft groups of a server share.
 type Process struct {
-	stalls    stallLog
-	settledAt raft.Time
-	links     []*link // by peer
+	stalls     stallLog
+	settledAt  raft.Time
+	links      []*link   // by peer
+	diskFastAt raft.Time // when some group last finished two fast writes in a row
 }
 
 // Start records that the server starts to call Tick and to connect to its peers. The time that it

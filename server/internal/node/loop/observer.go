@@ -146,7 +146,7 @@ func (n *Node) groupState() observation.GroupState {
 	st := n.status.Load()
 	state := observation.GroupState{Writing: n.durable < n.lastWrite,
 		DiskProgress: uint64(n.durable) + n.progressSeen, DiskFull: st.Full,
-		LogDeleted: n.LogDeleted()}
+		LogDeleted: n.LogDeleted(), Dormant: st.Quiescent || st.Leader == 0}
 	if st.Role == raft.Leader {
 		state.LeaderTerm, state.Commit = st.Term, st.Commit
 		n.host.Node().Followers(func(id raft.NodeID, match raft.Index) {
