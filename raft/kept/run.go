@@ -25,8 +25,8 @@ type Files interface {
 type Run struct {
 	*branch.Run
 	store *store
-	// stored holds the newest entries on the initial disks, until Next has sent them.
-	stored []raft.Entry
+	// first has the newest entries on the initial disks. It is nil after Next has sent it.
+	first *trace.Event
 }
 
 var (
@@ -50,7 +50,12 @@ func Open(address string, find func(name string) Files, tell func(string)) (*Run
 	if err != nil {
 		return nil, err
 	}
-	return &Run{Run: r, store: s, stored: stored}, nil
+
+	run := &Run{Run: r, store: s}
+	if len(stored) > 0 {
+		run.first = new(prelude.Event(stored))
+	}
+	return run, nil
 }
 
 // Header implements trace.Source.
@@ -62,9 +67,9 @@ func (r *Run) Header() trace.Header {
 
 // Next implements trace.Source. What is durable by the last event is kept when it returns.
 func (r *Run) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
-	if len(r.stored) > 0 {
-		dst = append(dst, prelude.Event(r.stored))
-		r.stored = nil
+	if r.first != nil {
+		dst = append(dst, *r.first)
+		r.first = nil
 	}
 
 	before := len(dst)
