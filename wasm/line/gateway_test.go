@@ -32,6 +32,8 @@ func respond(l *Line, h trace.Header) {
 func (p *page) lastDial() string { return p.dials[len(p.dials)-1] }
 
 func TestALineWaitsForItsGateway(t *testing.T) {
+	fromRun, fromProduct := cluster('a'), cluster('a')
+	fromRun.Title, fromProduct.Engine = "a local cluster", "etcd"
 	fromMember := cluster('a')
 	fromMember.Title = "seen from S1"
 	fromAttach := fromMember
@@ -41,8 +43,9 @@ func TestALineWaitsForItsGateway(t *testing.T) {
 		uri    string
 		header trace.Header
 	}{
-		"run":                 {gatewayURI, cluster('a')},
-		"run on another host": {"ws://other:8080", cluster('a')},
+		"run":                 {gatewayURI, fromRun},
+		"run on another host": {"ws://other:8080", fromRun},
+		"another product":     {gatewayURI, fromProduct},
 		"a group of run":      {gatewayURI + "/v1/groups/g/watch", fromMember},
 		"attach":              {gatewayURI, fromAttach},
 	} {
@@ -95,6 +98,14 @@ func TestADenialNamesTheMemberThatNeedsAToken(t *testing.T) {
 	l.Feed(wire.Append(nil, 1, wire.End{Why: denial.BadToken}))
 	if l.Retrying() || l.Where() != "ws://h:7002" || !denial.Is(l.Lost()) {
 		t.Errorf("retrying %v at %s: %q", l.Retrying(), l.Where(), l.Lost())
+	}
+}
+
+func TestALineLeavesTheHubOfAProgramForTheMembers(t *testing.T) {
+	l, p := openAt(t, gatewayURI, cluster('a'))
+	l.Drop("Gone.")
+	if p.lastDial() != "ws://h:7001" {
+		t.Errorf("it has dialled %v", p.dials)
 	}
 }
 

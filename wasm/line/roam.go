@@ -3,9 +3,9 @@ package line
 // This file reconnects to a live cluster. The address at which a line was opened is its home. The
 // cluster's header adds the addresses of the members.
 //
-// If home is a member, the line tries all members in turn. Otherwise home is a gateway, such as
-// 'raftarium run' or 'raftarium attach', and the line waits for it. The members behind a gateway
-// would accept no commands, and those of 'raftarium run' do not run without it.
+// If home is a gateway, which is 'raftarium run' or 'raftarium attach', the line waits for it. The
+// members behind a gateway would accept no commands, and those of 'raftarium run' do not run
+// without it. Otherwise the line tries home and all members in turn.
 //
 // A different cluster at a member's address is skipped, because the user has not chosen that
 // address. A different cluster at home replaces the old one.
@@ -34,9 +34,9 @@ const (
 // home is the index in Line.stops of the address at which the line was opened.
 const home = 0
 
-// memberTitle starts the title of the header that a member sends; see hub.Mount. The address alone
-// does not identify a member, which may be reached by another name or through a proxy.
-const memberTitle = "seen from "
+// runTitle is the title of the header that 'raftarium run' sends. The address does not identify a
+// gateway, because a member may be reached by another name or through a proxy.
+const runTitle = "a local cluster"
 
 // groupsPath starts the path of an additional Raft group.
 const groupsPath = "/v1/groups/"
@@ -62,7 +62,7 @@ func (l *Line) arrive() {
 	current := l.stops[l.at]
 	l.learnMembers(header.Members)
 	if l.at == home {
-		l.gateway = l.isGateway(header.Title)
+		l.gateway = l.isGateway(&header)
 	}
 	if l.gateway {
 		l.stops = l.stops[:1]
@@ -76,8 +76,8 @@ func (l *Line) arrive() {
 	}
 }
 
-// isGateway reports whether home is a gateway, given the title of the header that it has sent.
-func (l *Line) isGateway(title string) bool {
+// isGateway reports whether home is a gateway, given the header that it has sent.
+func (l *Line) isGateway(header *trace.Header) bool {
 	if l.stops[home].name != "" {
 		return false
 	}
@@ -85,7 +85,9 @@ func (l *Line) isGateway(title string) bool {
 	// 'raftarium run', which also serves the page, forwards the streams of additional groups.
 	noAddresses := len(l.stops) == 1
 	groupOfRun := l.host() == l.pageHost && strings.Contains(l.uri(), groupsPath)
-	return !strings.HasPrefix(title, memberTitle) || noAddresses || groupOfRun
+	// The members of another product serve no stream that the page could read.
+	otherProduct := header.Engine != "" && header.Engine != "raftarium"
+	return header.Title == runTitle || noAddresses || groupOfRun || otherProduct
 }
 
 // learnMembers replaces the members' addresses.
