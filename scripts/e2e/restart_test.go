@@ -174,7 +174,9 @@ func TestLiveClusterKeepsThePageWhileRunIsStopped(t *testing.T) {
 	r := startRestartable(t, "--nodes", "1")
 	first := open(t, r.url+"/", 1366, 625)
 	course := open(t, r.url+"/?course", 1366, 625)
+	explore := open(t, r.url+"/?explore", 1366, 625)
 	first.until("the simulation runs", hasLeader)
+	eval[any](explore, `raftarium.ready.then(() => 1)`)
 	eval[any](course, `raftarium.ready.then(() => 1)`)
 	course.click("chapter-menu .contents")
 	course.waitFor("the contents have a link", `document.querySelector(".further .live")`)
@@ -182,7 +184,8 @@ func TestLiveClusterKeepsThePageWhileRunIsStopped(t *testing.T) {
 
 	first.toLive()
 	course.click(".further .live")
-	for _, b := range []*browser{first, course} {
+	explore.click("page-header [data-part=learn]")
+	for _, b := range []*browser{first, course, explore} {
 		b.waitForText("quick-toast", "If you have stopped raftarium run, start it again.")
 		if source := b.state().Source; source == "live" {
 			t.Error("the simulation is gone")

@@ -38,7 +38,7 @@ class PageHeader extends Panel {
 			if (!root.dataset.bare) this.intent("switchSource", { mode });
 			else if (ariaPressed !== "true") this.#ifServed(() => this.#loadMode(mode));
 		});
-		document.addEventListener("click", e => this.#followLiveLink(e));
+		document.addEventListener("click", e => this.#followLink(e));
 		new MutationObserver(() => this.#update()).observe(root, { attributeFilter: ["data-bare", "data-board", "data-ready", "lang"] });
 		this.#update();
 		if (root.dataset.bare) this.showMode("live" in root.dataset ? "live" : "sim");
@@ -56,11 +56,11 @@ class PageHeader extends Panel {
 		else location.assign(linkTo(mode === "live" ? "?live" : "?welcome"));
 	}
 
-	/** followLiveLink handles the links to the live cluster anywhere in the page. @param {MouseEvent} e */
-	#followLiveLink(e) {
-		const link = /** @type {Element} */ (e.target).closest?.('a[href^="?live"]');
+	/** followLink handles the header's links, and those to the live cluster anywhere in the page. @param {MouseEvent} e */
+	#followLink(e) {
+		const link = /** @type {Element} */ (e.target).closest?.('page-header nav a, page-header .brand a[href], a[href^="?live"]');
 		const opensElsewhere = e.ctrlKey || e.metaKey || e.shiftKey || e.altKey;
-		if (!(link instanceof HTMLAnchorElement) || opensElsewhere) return;
+		if (!(link instanceof HTMLAnchorElement) || opensElsewhere || e.defaultPrevented || root.dataset.site) return;
 		e.preventDefault();
 		link.closest("dialog")?.close(); // it would cover the message
 		this.#ifServed(() => location.assign(link.href));
@@ -68,11 +68,11 @@ class PageHeader extends Panel {
 
 	/**
 	 * ifServed leaves the page only if its server is running. Otherwise the browser would replace it
-	 * with an error page.
+	 * with an error page. A copy on a static host is not checked, because it also works offline.
 	 * @param {() => void} leave
 	 */
 	async #ifServed(leave) {
-		if (await ownServerIsDown()) this.intent("say", { text: `No connection to ${location.host}. ${RESTART_RUN}` });
+		if (!root.dataset.site && await ownServerIsDown()) this.intent("say", { text: `No connection to ${location.host}. ${RESTART_RUN}` });
 		else leave();
 	}
 
