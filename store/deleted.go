@@ -14,7 +14,8 @@ const maxDeletedSegment = 3 << 30
 // watchHook is an alias, so that the field in which File embeds it is not exported.
 type watchHook = logwatch.Hook
 
-// retainOlderSegments passes the segments from earlier runs to the watch.
+// retainOlderSegments registers the segments from earlier runs with package logwatch, so that they
+// stay readable if their files are deleted.
 func (f *File) retainOlderSegments() {
 	f.mu.Lock()
 	defer f.mu.Unlock()

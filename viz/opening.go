@@ -19,7 +19,7 @@ type Carried interface {
 
 // replaceable is a live source that notices when a different cluster runs at its address.
 type replaceable interface {
-	// TakeReplacement returns the URI to open for that cluster, once, or "" if there is none.
+	// TakeReplacement returns the URI of the new cluster and clears it, or "" if there is none.
 	TakeReplacement() string
 }
 
@@ -224,8 +224,8 @@ func (g *Game) watchCarrier() {
 	}
 }
 
-// watchReplacement opens the cluster that has taken the place of the one that is shown. That gets
-// an exhibit of its own, so no event, receipt or command of the old cluster reaches it.
+// watchReplacement opens the cluster that has replaced the displayed one. The new cluster gets its
+// own connection and history, so no event, receipt or command of the old one reaches it.
 func (g *Game) watchReplacement() {
 	if g.exhibited == nil {
 		return

@@ -4,7 +4,8 @@ package logwatch
 
 import "io"
 
-// Nothing is watched on these systems. Windows refuses to delete the segment that is being written.
+// Deleted log files are detected only on Linux, macOS and FreeBSD. Windows needs no check, because
+// it refuses to delete the segment that is being written.
 
 func linkCount(statFile) (links uint64, known bool) { return 0, false }
 

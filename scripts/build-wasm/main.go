@@ -242,8 +242,8 @@ func wasmEnv(goVersion string) []string {
 	env := []string{"GOOS=js", "GOARCH=wasm", "CGO_ENABLED=0"}
 
 	// Go 1.27 implements encoding/json with encoding/json/v2, which enlarges the lab and the runner
-	// of scripts (golang/go#81067). The setting that selects the previous implementation is
-	// temporary, and Go rejects unknown ones, so later versions do not get it.
+	// of scripts (golang/go#81067). The experiment nojsonv2 selects the previous implementation.
+	// It is temporary, and Go rejects unknown experiments, so it is set only for Go 1.27.
 	if version.Lang(goVersion) == "go1.27" {
 		env = append(env, "GOEXPERIMENT=nojsonv2,"+os.Getenv("GOEXPERIMENT"))
 	}

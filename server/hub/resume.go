@@ -31,8 +31,8 @@ type sieve struct {
 	gap   bool      // a gap is told, and the key frame behind it not yet
 	anew  bool      // a key frame was given: what the hub told behind it is needed
 	until raft.Time
-	// bodies holds the newest entries. They go into the key frame that follows a gap, because the
-	// periodic key frames in the backlog have none.
+	// bodies holds the newest entries. After a gap in the stream they go into the next key frame,
+	// because the periodic key frames in the backlog contain no entries.
 	bodies []raft.Entry
 }
 
@@ -207,7 +207,8 @@ func (h *Hub) resume(v *viewer, at wire.Place) {
 		return
 	}
 	v.credit -= e.credit
-	// Entries from before this hub's start are only in key frames, which the sieve may drop.
+	// Entries from before this hub's start are only in the servers' key frames. The viewer does not
+	// get those key frames if they are older than its own state.
 	v.mayLackEntries = !s.own
 	if s.live = true; !h.abreast(&s) {
 		v.sieve = &s

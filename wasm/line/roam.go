@@ -31,7 +31,7 @@ const (
 	gatewayWait = 2 * raft.Second
 )
 
-// home is the index in Line.stops of the address at which the line was opened.
+// home is the index in Line.stops of the address that the user has opened.
 const home = 0
 
 // runTitle is the title of the header that 'raftarium run' sends. The address does not identify a

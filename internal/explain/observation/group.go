@@ -43,9 +43,9 @@ type Group struct {
 	leadership   leadership
 }
 
-// Saved records a write to disk that has just finished. work is the time that it took in addition
-// to its fsync. The write is ignored if the process did not run during much of it. Saved reports
-// whether the write has made the disk count as slow.
+// Saved records a write to disk that has just finished. The argument work is its duration without
+// the fsync. The sample is ignored if the process was stalled for much of that time. Saved reports
+// whether this sample has caused the disk to be marked as slow.
 func (g *Group) Saved(now, work, fsync raft.Time) (becameSlow bool) {
 	if !g.Process.Ran(now, work+fsync) {
 		return false

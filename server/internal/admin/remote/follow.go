@@ -17,7 +17,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// A Mover returns these errors to make a Watcher reconnect. The current server is not reported as
+// A Mover returns these errors to make a Watcher reconnect without reporting its current server as
 // lost.
 var (
 	// ErrMove continues the stream at the server that now has the highest rank; see Ranks.

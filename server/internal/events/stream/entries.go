@@ -102,8 +102,8 @@ func (r *Recorder) newestEntries(budget int) []raft.Entry {
 	return entries
 }
 
-// entry returns the log's entry at an index, if it was restored or has reached the state machine.
-// Its payload may be in the log store only.
+// entry returns the log's entry at an index, if it was loaded at startup or has been passed to the
+// state machine. The result has no payload if Away is set.
 func (r *Recorder) entry(core *raft.Node, index raft.Index) (raft.Entry, bool) {
 	if len(r.restored) == 0 || index < r.restored[0].Index {
 		return core.Entry(index)

@@ -111,8 +111,8 @@ func (n *Node) observeIfDue() {
 	}
 }
 
-// observe makes a report, and updates the log and the metrics. If the report differs from the last
-// one, it records the report as an event.
+// observe reports on the server's process, disk and links, and updates the log output and the
+// metrics from that report. A report that differs from the previous one is recorded as an event.
 func (n *Node) observe() {
 	o := &n.observer
 	o.next = n.now + observation.ReportInterval + observation.TickInterval

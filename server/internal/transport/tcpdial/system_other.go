@@ -4,5 +4,6 @@ package tcpdial
 
 import "net"
 
-// forSystem changes nothing, because other systems report the first refusal.
+// forSystem returns the dialer unchanged. Only Windows retries a refused connection before it
+// reports the error.
 func forSystem(d *net.Dialer) Func { return d.DialContext }
