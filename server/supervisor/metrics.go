@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/logqueue"
 )
@@ -50,9 +52,10 @@ func (f *front) metrics(w http.ResponseWriter, r *http.Request) {
 
 // droppedLinesMetric returns how many lines of its own output the supervisor has dropped.
 func droppedLinesMetric() string {
+	name := prometheus.BuildFQName("raftarium", "", "supervisor_log_lines_dropped_total")
 	return fmt.Sprintf("# HELP %[1]s Lines of the supervisor that were dropped because the output "+
 		"was blocked or not writable.\n# TYPE %[1]s counter\n%[1]s %[2]d\n",
-		"raftarium_supervisor_log_lines_dropped_total", logqueue.Dropped())
+		name, logqueue.Dropped())
 }
 
 // certificateMetric returns when the certificate of the page expires; empty without TLS.
