@@ -36,8 +36,8 @@ var notOnThePage = []string{
 	// Errors for callers of the page's API, and for the authors of a chapter.
 	"there is no tool", "there is no intent", "a step goes by", "unknown layout", "cannot parse",
 	"the route %q", "replaying the move",
-	// The title of a member's header, which is only compared.
-	"seen from ",
+	// The title of the header of 'raftarium run', which is only compared.
+	"a local cluster",
 	// A panic.
 	"narration: ",
 	// The syntax of goals and moves.
