@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -16,6 +17,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/wire"
 )
+
+// endpointPollInterval is the pause between two probes of endpoints that are down.
+const endpointPollInterval = 100 * time.Millisecond
 
 // Run receives events until ctx is done. When a connection is lost, or another server reaches more
 // members, it reconnects to another server. It fails if the first connection cannot be established,
@@ -80,9 +84,9 @@ func (w *Watcher) Next(dst []trace.Event) ([]trace.Event, error) {
 func (w *Watcher) round(ctx context.Context, p *endpoint.Pool, withMembers bool) error {
 	var views []endpoint.View
 	if withMembers {
-		// This omits the servers of 'raftarium run', which stop when their supervisor does.
-		views = p.ProbeAll(ctx, p.AdminAddresses(), StatusRound)
-	} else {
+		views = probeMembers(ctx, p)
+	}
+	if views == nil {
 		views = w.probe(ctx, p)
 	}
 	endpoints := p.Seeds()
@@ -129,6 +133,40 @@ func (w *Watcher) round(ctx context.Context, p *endpoint.Pool, withMembers bool)
 		}
 	}
 	return cmp.Or(denied, unreachable, errs.err())
+}
+
+// probeMembers probes the endpoints and the other members. It omits the servers of 'raftarium run',
+// which stop when their supervisor does.
+//
+// Members behind a firewall keep the round waiting until its timeout. If an endpoint that was down
+// responds in the meantime, probeMembers returns nil at once, so that the caller can use it.
+func probeMembers(ctx context.Context, p *endpoint.Pool) []endpoint.View {
+	ctx, cancel := context.WithCancelCause(ctx)
+	var polling sync.WaitGroup
+	defer polling.Wait()
+	defer cancel(nil)
+
+	errEndpointIsBack := errors.New("an endpoint responds again")
+	polling.Go(func() {
+		for wasDown := false; ; wasDown = true {
+			views := p.ProbeAll(ctx, p.Seeds(), StatusRound)
+			if slices.ContainsFunc(views, func(v endpoint.View) bool { return v.Err == nil }) {
+				if wasDown {
+					cancel(errEndpointIsBack)
+				}
+				return
+			}
+			if !timeutil.Sleep(ctx, endpointPollInterval) {
+				return
+			}
+		}
+	})
+
+	views := p.ProbeAll(ctx, p.AdminAddresses(), StatusRound)
+	if context.Cause(ctx) == errEndpointIsBack {
+		return nil
+	}
+	return views
 }
 
 // mayStream reports whether a server should be asked for the stream.
