@@ -100,9 +100,10 @@ func checkEscapedValues(t *testing.T, s *served) {
 func TestNoOutputBypassesTheEscapingWriters(t *testing.T) {
 	testenv.SkipIfShort(t)
 	direct := regexp.MustCompile(`.*(\bos\.Std(out|err)\b|\bfmt\.Print).*`)
-	// These run as other programs, or pass the streams on to other programs.
+	// These run as other programs, or pass the streams on to other programs. serveroutput.go opens
+	// the streams that main wraps in the escaping writers.
 	exempt := regexp.MustCompile(`_test\.go$|/(testdata|guest|example|write-reference)/|` +
-		`/supervisor/process\.go$|/raftarium/lock\.go$`)
+		`/supervisor/process\.go$|/raftarium/(lock|serveroutput)\.go$`)
 	err := filepath.WalkDir("../..", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || exempt.MatchString(filepath.ToSlash(path)) {
 			return err
