@@ -170,7 +170,8 @@ func (g *grouper) lowerBound(p *Episode, firstCommit raft.Time) (bound raft.Time
 func (g *grouper) explain(p *Episode) string {
 	old := p.Peers[0]
 	handover := g.lastBefore(p, func(e *Event) bool {
-		return e.Kind == HandsOver && e.Node == old && e.Peer == p.Servers[0]
+		isToWinner := e.Kind == HandsOver && e.Node == old && e.Peer == p.Servers[0]
+		return isToWinner && !g.winnerStartedAfter(p, e)
 	})
 	var text string
 	if handover != nil {
@@ -184,6 +185,18 @@ func (g *grouper) explain(p *Episode) string {
 		text += " There was no working leader for " + qualifier + status.RoundSpan(value) + "."
 	}
 	return text
+}
+
+// winnerStartedAfter reports whether the winner of the election p has started between an event and
+// its victory. A transfer of leadership does not survive that. When a whole cluster shuts down, the
+// leader often begins a transfer to a server that is stopping too.
+func (g *grouper) winnerStartedAfter(p *Episode, event *Event) bool {
+	isStart := func(e *Event) bool {
+		started := e.Kind == Started || e.Kind == Restarted
+		return started && e.Node == p.Servers[0] && e.At > event.At && e.At <= p.At
+	}
+	hasStart := func(other *Episode) bool { return slices.ContainsFunc(other.Events, isStart) }
+	return g.latest(hasStart) != nil
 }
 
 // lastBefore returns the newest unassigned event that matches and falls within the outage before
@@ -230,8 +243,11 @@ func (g *grouper) cause(p *Episode) string {
 		return found.cause
 	}
 	has := func(matches func(*Event) bool) bool { return g.lastBefore(p, matches) != nil }
+	isTransferCampaign := func(e *Event) bool {
+		return e.Why == "transfer" && e.Node == p.Servers[0] && !g.winnerStartedAfter(p, e)
+	}
 	switch {
-	case has(func(e *Event) bool { return e.Why == "transfer" && e.Node == p.Servers[0] }):
+	case has(isTransferCampaign):
 		return say.Textf("%v handed over leadership.", old) // only the winner has recorded it
 	case has(func(e *Event) bool { return e.Kind == LostQuorum && e.Node == old }):
 		return say.Textf("%v stepped down because it did not hear from a majority.", old)

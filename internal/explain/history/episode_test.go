@@ -207,6 +207,23 @@ func TestFollowersShowTheElectionOfAServerThatIsDown(t *testing.T) {
 	}
 }
 
+func TestATransferDoesNotExplainAnElectionAfterARestart(t *testing.T) {
+	c := newCluster()
+	c.now += 20
+	c.note(1, raft.Note{Kind: raft.NoteTransferBegun, Peer: 2, Why: raft.WhyStopping})
+	c.note(2, raft.Note{Kind: raft.NoteBecameCandidate, Term: 2, Why: raft.WhyTransfer})
+	c.now += 1000
+	for id := raft.NodeID(1); id <= 3; id++ {
+		c.start(id, true)
+	}
+	c.now += 300
+	c.elect(3, 2, 1, 3)
+	rows := strings.Join(c.rows(1, 2, 3), "\n")
+	if !strings.Contains(rows, "S2 took over from S1 in term 3. S1 restarted.") {
+		t.Errorf("the rows are:\n%s", rows)
+	}
+}
+
 func TestRestartsMerge(t *testing.T) {
 	c := newCluster()
 	c.now += 20_000
