@@ -23,6 +23,7 @@ func (p *Player) watchConnection() {
 		return
 	}
 	p.lostAt = lostAt
+	p.auto.cancel() // an election after the outage is not an effect of the visitor's last action
 
 	for _, w := range p.open {
 		p.desk.Settle(w.ticket, false,

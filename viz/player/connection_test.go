@@ -73,3 +73,29 @@ func TestRequestsInFlightHaveAnUnknownOutcomeAfterALostConnection(t *testing.T) 
 	expect("after a missed outage", receipts.Confirmed, receipts.Unknown, receipts.Unknown,
 		receipts.Waiting)
 }
+
+func TestAnElectionAfterALostConnectionIsNotReplayed(t *testing.T) {
+	p, source := afterFailover(t)
+	leader, down := p.Clock().Election.Winner, raft.NodeID(1)
+	for p.State().Node(down).Alive {
+		down++
+	}
+	p.Do(trace.Command{Kind: trace.CommandRestart, Node: down})
+	source.frames(p, 3*raft.Second)
+
+	p.Act(trace.Command{Kind: trace.CommandSnapshot}, true)
+	source.frames(p, raft.Second)
+	p.src = &interrupted{source, p.reached}
+	_ = source.Do(trace.Command{Kind: trace.CommandKill, Node: leader})
+	if got := source.watch(t, p); got != "" {
+		t.Errorf("a replay started: %s", got)
+	}
+}
+
+// interrupted is a source that has lost its connection once.
+type interrupted struct {
+	*realTime
+	lostAt raft.Time
+}
+
+func (i *interrupted) LostAt() raft.Time { return i.lostAt }
