@@ -1,7 +1,7 @@
 // What most visits do not need stands in features/, a folder for each, with its style sheets. It is
 // fetched when it is first asked for.
 
-import { partFailed } from "./parts.js";
+import { partFailed, why } from "./parts.js";
 
 const waiting = new Map();
 
@@ -32,10 +32,6 @@ export async function summon(name, parent, board) {
 	}
 	return panel;
 }
-
-export const why = () => (navigator.onLine
-	? "This part of the page could not be loaded. Reload the page and try again."
-	: "This part of the page is not available offline.");
 
 /** styled adds the style sheet features/NAME.css. @param {string} name @param {ParentNode} parent */
 export function styled(name, parent = document.head) {

@@ -1,8 +1,7 @@
 // The list of levels, which the build writes from internal/lab/levels, and their addresses.
 
 import { LOOKS, mannered } from "../../addresses/uri.js";
-import { why } from "../../start/on-demand.js";
-import { fetchPart } from "../../start/parts.js";
+import { fetchPart, why } from "../../start/parts.js";
 
 /**
  * @typedef {object} Level

@@ -1,8 +1,7 @@
 // Runs wasm/film, the Go program that encodes GIF frames and MP4 headers, in a web worker.
 // wasm/film/main.go lists its requests.
 
-import { why as loadFailure } from "../../start/on-demand.js";
-import { startWorker } from "../../start/parts.js";
+import { startWorker, why as loadFailure } from "../../start/parts.js";
 
 const FAILED = "The picture could not be encoded.";
 

@@ -2,8 +2,7 @@
 // extracts them from the source when the page is built.
 
 import { define, Panel } from "../../panels/panel.js";
-import { why } from "../../start/on-demand.js";
-import { fetchPart } from "../../start/parts.js";
+import { fetchPart, why } from "../../start/parts.js";
 import { fill, html, icon } from "../../text/html.js";
 import { colouredLines } from "../source/syntax.js";
 

@@ -65,7 +65,7 @@ class AlertBanner extends Panel {
 
 	#replaced({ source }) {
 		setText(this.find("b"), `A different cluster now runs at ${placeOf(source.uri)}.`);
-		setText(this.find("span"), " The page shows it with a new history. None of your earlier requests was sent to it.");
+		setText(this.find("span"), " The page shows it with a new history. No request for the previous cluster was sent to it.");
 		this.find("button").hidden = false;
 		setText(this.find("button"), "OK");
 	}
