@@ -524,3 +524,24 @@ func TestTheStatusOfRunHasAServersDeletedLog(t *testing.T) {
 	}
 	until(t, "the deletion is reported", func() bool { return p.metadata().Nodes[0].LogDeleted })
 }
+
+func TestARestartInADeletedDataDirectorySaysWhatToDo(t *testing.T) {
+	testenv.SkipIfShort(t)
+	dir := filepath.Join(t.TempDir(), "data")
+	p := run(t, dir, "--nodes", "3")
+	v := p.own()
+	id := v.follower()
+	p.put("x", "1")
+	if err := os.RemoveAll(dir); err != nil {
+		t.Fatal(err)
+	}
+
+	v.must(trace.Command{Kind: trace.CommandKill, Node: id})
+	v.until("it is down", func() bool { return !v.node(id).Alive })
+	got := v.act(trace.Command{Kind: trace.CommandRestart, Node: id})
+	want := id.String() + " cannot be restarted or replaced, because the cluster's data directory was " +
+		"deleted; run 'raftarium backup FILE'"
+	if !strings.HasPrefix(got, want) {
+		t.Errorf("the restart is refused with %q, want %q", got, want)
+	}
+}

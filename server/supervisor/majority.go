@@ -4,7 +4,9 @@ package supervisor
 // can add it, and a voter that has lost its data never returns.
 
 import (
+	"errors"
 	"fmt"
+	"os"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
@@ -28,12 +30,34 @@ func (s *Supervisor) checkCanJoin(wiping raft.NodeID) error {
 			"data; %s", remedy)
 	}
 
+	if err := s.checkNotDeleted(wiping); err != nil {
+		return err
+	}
+
 	remains := func(id raft.NodeID) bool { return id != wiping && s.keepsData(id) }
 	if !facts.Count(config, remains).Enough() {
 		return fmt.Errorf("%v cannot be wiped, because the other voters that have their data are "+
 			"too few to add its replacement", wiping)
 	}
 	return nil
+}
+
+// checkNotDeleted returns an error if the cluster's data directory was deleted or emptied. A new
+// server needs the files in it. The server leaving, which may be 0, is the one to be replaced.
+func (s *Supervisor) checkNotDeleted(leaving raft.NodeID) error {
+	if s.cfg.Store == "memory" {
+		return nil
+	}
+	if _, err := os.Stat(s.cluster.path("cluster.json")); !errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+
+	const reason = "because the cluster's data directory was deleted; run 'raftarium backup " +
+		"FILE' before you stop any server, and restore that backup as a new cluster"
+	if leaving == 0 {
+		return errors.New("no server can be added, " + reason)
+	}
+	return fmt.Errorf("%v cannot be restarted or replaced, "+reason, leaving)
 }
 
 // keepsData reports whether a server is running, or can start with its vote and its log. The caller

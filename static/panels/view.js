@@ -49,7 +49,7 @@ export function complete(v) {
 		events: { ...events, from: events.from ?? 0, chosen: events.chosen ?? -1, rows: list(events.rows) },
 		bears: { more: -1, least: false, unknown: false, text: "", ...v.bears },
 		story: { text: "", failover: "", election: "", refusal: "", leadership: "", deadEnd: "",
-			example: false, offersSnapshot: false, ...v.story },
+			urgent: false, example: false, offersSnapshot: false, ...v.story },
 		lanes: { from: lanes.from ?? 0, to: lanes.to ?? 0, faults: list(lanes.faults),
 			marks: list(lanes.marks), outages: list(lanes.outages),
 			nodes: list(lanes.nodes).map(n => ({ ...n, spans: list(n.spans) })) },

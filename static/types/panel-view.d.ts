@@ -376,6 +376,7 @@ interface PanelView {
 		offersSnapshot: boolean;
 		refusal: string;
 		text: string;
+		urgent?: boolean;
 	};
 	summary: string;
 	time: {

@@ -37,6 +37,7 @@ type Story struct {
 	// Answer describes the result so far of the last fault, repair or write.
 	status.Answer
 	Example bool // it is about a write that the page has made as an example
+	Urgent  bool // it warns of data loss, so no other text may replace it
 	// Leadership says which server leads, or that none does.
 	Leadership status.Statement
 	// Failover says how long a live cluster needed to get its current leader.
@@ -66,6 +67,7 @@ func (v *View) buildClaims(in *Input, a *assessment.Assessment) {
 		OffersSnapshot: status.OffersSnapshot(a)}
 	v.Story.DeadEnd = status.MajorityLostInMemory.About(a, status.Subject{})
 	v.Story.Answer, v.Story.Example = status.Story(a)
+	v.Story.Urgent = a.DeletedLogs() != nil
 	if in.Clock.Election.Replaying {
 		v.Story.Election = status.ElectionStory(a, in.Clock.Election.Winner)
 	}
@@ -159,6 +161,9 @@ func (v *Story) write(w *writer) {
 		v.Election.Sentence(), "refusal", v.Refusal.Text(), "leadership", v.Leadership.Sentence())
 	if v.DeadEnd.Kind != nil {
 		w.textAt("deadEnd", v.DeadEnd.Sentence())
+	}
+	if v.Urgent {
+		w.boolAt("urgent", true)
 	}
 	w.boolAt("example", v.Example)
 	w.boolAt("offersSnapshot", v.OffersSnapshot)

@@ -15,8 +15,10 @@ type ConditionKind uint8
 // The kinds of condition, the worst first. The comments name the fields that each one sets, besides
 // Servers.
 const (
+	// LogDeleted: the log files of the servers were deleted, so each loses its data when it stops.
+	LogDeleted ConditionKind = iota + 1
 	// Restarting: the peer in Peers has seen the server restart Count times within Window.
-	Restarting ConditionKind = iota + 1
+	Restarting
 	// NotResponding: no other server can connect to the servers, and their events do not arrive.
 	// Peers have tried, and Why is the reason.
 	NotResponding
@@ -118,6 +120,23 @@ func (m *Assessor) assessConditions(in *Input) {
 			a.findLag(s, in)
 		}
 	}
+	a.findDeletedLogs() // last, because a deleted log does not explain a lag
+}
+
+// findDeletedLogs adds one condition for all members whose log files were deleted.
+func (a *Assessment) findDeletedLogs() {
+	servers := a.Select(func(s *Server) bool { return s.Member() && s.Disk.LogDeleted })
+	if servers.Len > 0 {
+		a.insertCondition(Condition{Kind: LogDeleted, Servers: servers})
+	}
+}
+
+// DeletedLogs returns the condition of the kind LogDeleted, or nil.
+func (a *Assessment) DeletedLogs() *Condition {
+	if len(a.Conditions) == 0 || a.Conditions[0].Kind != LogDeleted {
+		return nil
+	}
+	return &a.Conditions[0]
 }
 
 // addCondition adds a condition of one server.

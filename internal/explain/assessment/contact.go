@@ -23,12 +23,12 @@ type parsedReport struct {
 }
 
 // readReports sets Observed for each running server that has sent a report. The last report of any
-// other server is out of date.
+// other server is out of date, except that the log of a paused server stays deleted.
 func (m *Assessor) readReports(state *trace.State) {
 	a := &m.result
 	for i := range a.Servers {
 		s, text := &a.Servers[i], state.Nodes[i].Fact(observation.FactName)
-		if text == "" || !s.Runs() {
+		if text == "" || (!s.Runs() && s.Liveness != Paused) {
 			continue
 		}
 		for len(m.reports) <= i {
@@ -37,7 +37,13 @@ func (m *Assessor) readReports(state *trace.State) {
 		if m.reports[i].text != text {
 			m.reports[i] = parsedReport{text, observation.Parse(text)}
 		}
-		s.Observed = m.reports[i].report
+		report := m.reports[i].report
+		s.Disk.LogDeleted = report != nil && report.LogDeleted
+		if !s.Runs() {
+			continue
+		}
+
+		s.Observed = report
 		if s.Observed != nil && s.Observed.StuckFor > 0 {
 			s.Disk.Fault = "stuck disk"
 		}

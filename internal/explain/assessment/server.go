@@ -129,6 +129,7 @@ type Timer struct {
 // Disk describes a server's store.
 type Disk struct {
 	Volatile          bool   // it is the memory store
+	LogDeleted        bool   // the process runs on, but loses its data when it stops
 	Fault             string // such as "stuck disk"; "" for a healthy one
 	Replaced, Corrupt bool   // what the server will find when it starts
 	VoteUnsaved       bool   // its term or its vote is only in memory

@@ -12,8 +12,8 @@ const maxEnumerated = 10
 
 // Tolerance says how many more failures the cluster can survive.
 type Tolerance struct {
-	// Unknown is set if the answer depends on voters whose liveness is not known, or if the servers
-	// disagree about the voters. The other fields are zero then.
+	// Unknown is set if the answer depends on voters whose liveness is not known or whose log was
+	// deleted, or if the servers disagree about the voters. The other fields are zero then.
 	Unknown bool
 	// More is how many of the running voters may fail, whichever they are, so that one of the rest
 	// still reaches a majority that can save entries. It is -1 if none does now.
@@ -55,6 +55,8 @@ func (a *Assessment) isUncertain(s *Server) bool {
 		return true
 	case !s.MayRun() || !a.Saves(s):
 		return false
+	case s.Disk.LogDeleted: // it still votes, but what it acknowledges is not on any disk
+		return true
 	}
 	c := a.ConditionOf(s)
 	return s.MissesPolls || a.lags(s) && a.Linked(a.Leader, s) || c != nil && c.Kind == Restarting

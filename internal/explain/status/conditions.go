@@ -13,16 +13,21 @@ const maxConditionFacts = 5
 
 // worstCondition sets the title to the worst condition, and adds its evidence, what it means for
 // writes, and the other conditions. It reports false, and adds nothing, if there is no condition or
-// a known fault takes precedence.
+// a known fault takes precedence. Deleted log files give way to a known fault only in an outage.
 func (b *builder) worstCondition() bool {
 	a := b.a
-	if len(a.Conditions) == 0 || a.HasKnownFault() || a.Guarantees.Broken() {
+	isUrgent := a.DeletedLogs() != nil && !a.Service.Out()
+	if len(a.Conditions) == 0 || (a.HasKnownFault() && !isUrgent) || a.Guarantees.Broken() {
 		return false
 	}
 	worst := &a.Conditions[0]
 	b.Title = Evidence(a, worst)
-	if !b.first(Subject{Condition: worst}, ConnectionsFail) {
+	if !b.first(Subject{Condition: worst}, ConnectionsFail, LosesDataAtStop) {
 		b.add(b.Title)
+	}
+	b.first(Subject{Condition: worst}, BackUpFirst)
+	if a.HasKnownFault() {
+		b.absent(nil)
 	}
 	b.first(Subject{Condition: worst}, Lasts)
 	b.first(Subject{Condition: worst}, OthersConnect, RunsButCutOff, NobodyListens, CauseUnknown,
@@ -50,6 +55,7 @@ func (b *builder) conditions() {
 	for i := range b.a.Conditions {
 		if evidence := Evidence(b.a, &b.a.Conditions[i]); evidence != b.Title {
 			b.add(evidence)
+			b.first(Subject{Condition: &b.a.Conditions[i]}, BackUpFirst)
 		}
 	}
 }

@@ -75,6 +75,14 @@ func (c *liveCluster) leaveS3Behind() {
 	c.reports[1].Link(3).BehindFor = 8 * raft.Second
 }
 
+func (c *liveCluster) deleteLogs(ids ...raft.NodeID) {
+	for _, id := range ids {
+		c.reports[id].LogDeleted = true
+	}
+}
+
+const backUpFirst = "Run “raftarium backup FILE” before you stop any server."
+
 const quietHeadline = "S1 leads term 2 | It commits a new entry once 2 of 3 servers have saved it."
 
 func TestTheHeadlineOfALiveCluster(t *testing.T) {
@@ -181,6 +189,14 @@ func TestTheHeadlineOfALiveCluster(t *testing.T) {
 			c.reports[1].Link(3).RoundTrip = observation.Slow{Took: 300 * ms, For: 9 * second}
 		}, "S3 responds slowly to S1 | A round trip from S1 to S3 takes about 300 ms. The leader S1 can " +
 			"still commit writes. The cluster can survive one more failure."},
+		"all log files were deleted": {func(c *liveCluster) { c.deleteLogs(1, 2, 3) },
+			"The log files of S1, S2 and S3 were deleted | S1, S2 and S3 lose their data when they stop. " +
+				backUpFirst + " The leader S1 can still commit writes."},
+		"deleted log files come before a known fault": {func(c *liveCluster) {
+			c.deleteLogs(2, 3)
+			c.node(3).Alive, c.node(3).Down = false, "killed"
+		}, "The log files of S2 were deleted | S2 loses its data when it stops. " + backUpFirst +
+			" S3 is down. The leader S1 can still commit writes."},
 		"an older server reports a full disk": {func(c *liveCluster) {
 			c.reports, c.node(3).Disk.Full = [4]*observation.Report{}, true
 		}, "The disk of S3 is full | S3 has no disk space for new entries. The leader S1 can still commit " +
@@ -207,6 +223,33 @@ func TestOlderServersThatLoseMessagesPromiseNoTolerance(t *testing.T) {
 		Message: raft.Message{From: 1, To: 3, Body: &raft.AppendEntries{}}}}
 	if kind := Tolerance(c.assess()).Kind; kind != ToleranceUnknown {
 		t.Errorf("with a lost connection, the tolerance is %s", kind.Name())
+	}
+}
+
+func TestADeletedLogEndsThePromisesOfDurabilityAndTolerance(t *testing.T) {
+	c := newLiveCluster()
+	write := Subject{Request: &assessment.Request{Op: "put", Key: "a", Value: "1", Own: true,
+		Outcome: assessment.Confirmed, Server: 1, Entry: assessment.Entry{Index: 100, Term: 2}}}
+	if a := c.assess(); !Durable.Holds(a, write) || Tolerance(a).Kind != Survives {
+		t.Fatal("a healthy cluster does not make these promises")
+	}
+
+	c.deleteLogs(2)
+	if kind := Tolerance(c.assess()).Kind; kind != ToleranceUnknown {
+		t.Errorf("the tolerance is %s", kind.Name())
+	}
+
+	for _, paused := range []bool{false, true} {
+		c.node(2).Paused = paused
+		a := c.assess()
+		if Durable.Holds(a, write) {
+			t.Errorf("paused %t: a write is called durable", paused)
+		}
+		story, _ := Story(a)
+		want := "The log files of S2 were deleted. S2 loses its data when it stops. " + backUpFirst
+		if got := story.Text(); got != want {
+			t.Errorf("paused %t: the story is %q, want %q", paused, got, want)
+		}
 	}
 }
 

@@ -11,9 +11,14 @@ import (
 
 // Story describes the result so far of the last fault, repair or request. It has no title, and no
 // facts if nothing has happened. It ignores reads. The result example reports whether the story is
-// about a.Example.
+// about a.Example. A warning about deleted log files replaces any other story.
 func Story(a *assessment.Assessment) (story Answer, example bool) {
 	b := builder{a: a}
+	if deleted := a.DeletedLogs(); deleted != nil {
+		b.deletedLogsStory(Subject{Condition: deleted})
+		return b.Answer, false
+	}
+
 	incident := a.Episodes.Of(assessment.Incident)
 	if r := a.Newest(func(r *assessment.Request) bool {
 		// The changes that add or replace a server are part of that incident, unless they fail.
@@ -52,6 +57,16 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 		}
 	}
 	return b.Answer, false
+}
+
+// deletedLogsStory says whose log files were deleted, and what to do. There is room for three
+// sentences, so the lack of a majority replaces the second.
+func (b *builder) deletedLogsStory(deleted Subject) {
+	b.first(deleted, LogDeleted)
+	if !b.first(cluster, TooFewRunning, NoneReaches) {
+		b.first(deleted, LosesDataAtStop)
+	}
+	b.first(deleted, BackUpFirst)
 }
 
 // resignationKinds say why a leader has stepped down.

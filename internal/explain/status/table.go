@@ -42,6 +42,7 @@ var Kinds = []*Kind{
 	ReportedBehind,
 	ReportedInactive,
 	// table_condition.go
+	LogDeleted,
 	Restarting,
 	NotResponding,
 	ShutDown,
@@ -56,6 +57,8 @@ var Kinds = []*Kind{
 	RepliesSlow,
 	FallenBehind,
 	RestartedOnce,
+	LosesDataAtStop,
+	BackUpFirst,
 	ConnectionsFail,
 	OthersConnect,
 	RunsButCutOff,

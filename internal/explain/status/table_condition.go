@@ -56,6 +56,11 @@ const (
 // evidence and can be understood without the title. The short wording and the detail are the two
 // lines of its mark on the stage.
 var (
+	LogDeleted = &Kind{name: "condition.logDeleted", about: OfCondition,
+		title: "The log files of {servers} were deleted",
+		long:  "The log files of {servers} were deleted.",
+		short: "Log files deleted", detail: "loses its data when it stops",
+		holds: observed(assessment.LogDeleted)}
 	Restarting = &Kind{name: "condition.restarting", about: OfCondition,
 		title: "{servers} has restarted repeatedly",
 		long:  "{peers} has seen {servers} restart {number} times in the last {window}.",
@@ -127,10 +132,21 @@ var (
 
 // Evidence returns the statement of a condition.
 func Evidence(a *assessment.Assessment, c *assessment.Condition) Statement {
-	return First(a, Subject{Condition: c}, Restarting, NotResponding, ShutDown, DiskStuck, DiskFull,
-		LinkDown, DidNotRun, ReceivesSnapshot, DiskSlow, DiskWritesSlow, LinkSlow, RepliesSlow,
-		FallenBehind, RestartedOnce)
+	return First(a, Subject{Condition: c}, LogDeleted, Restarting, NotResponding, ShutDown,
+		DiskStuck, DiskFull, LinkDown, DidNotRun, ReceivesSnapshot, DiskSlow, DiskWritesSlow,
+		LinkSlow, RepliesSlow, FallenBehind, RestartedOnce)
 }
+
+// What deleted log files mean, and what to do about them.
+var (
+	// LosesDataAtStop replaces the long wording of LogDeleted after its title.
+	LosesDataAtStop = &Kind{name: "deleted.losesData", about: OfCondition,
+		long:  "{servers} {loses its data when it stops|lose their data when they stop}.",
+		holds: observed(assessment.LogDeleted)}
+	BackUpFirst = &Kind{name: "deleted.backUp", about: OfCondition,
+		long:  "Run “raftarium backup FILE” before you stop any server.",
+		holds: observed(assessment.LogDeleted)}
+)
 
 // every reports whether all servers of the subject's condition match.
 func (c on) every(matches func(*server) bool) bool {

@@ -64,6 +64,10 @@ func (c on) inMemory() bool {
 	return c.a.Find(func(s *server) bool { return s.Disk.Volatile }) != nil
 }
 
+func (c on) someLogDeleted() bool {
+	return c.a.Find(func(s *server) bool { return s.Disk.LogDeleted }) != nil
+}
+
 const aboutSnapshots = "A snapshot is a copy of the data that replaces old log entries."
 
 // The result so far of the last fault or repair, for the first screen.
@@ -158,8 +162,10 @@ var (
 // The result so far of the visitor's last write, for the first screen.
 var (
 	Durable = &Kind{name: "story.durable", about: OfRequest, predicts: true,
-		long:  "{request} is committed: a majority has saved it, so a crash cannot lose it.",
-		holds: func(c on) bool { return Confirmed.holds(c) && !c.inMemory() }}
+		long: "{request} is committed: a majority has saved it, so a crash cannot lose it.",
+		holds: func(c on) bool {
+			return Confirmed.holds(c) && !c.inMemory() && !c.someLogDeleted()
+		}}
 	InMemory = &Kind{name: "story.inMemory", about: OfRequest,
 		long: "{request} is committed: a majority has it, but only in memory.",
 		holds: func(c on) bool {

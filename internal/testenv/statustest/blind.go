@@ -21,6 +21,8 @@ const (
 	// A blind run is healthy until faultsBegin, and is judged when its faults have lasted faultAge.
 	faultsBegin = 6 * raft.Second
 	faultAge    = 10 * raft.Second
+	// In one run of this many, the log files of the hub's server are also deleted.
+	deletionPeriod = 20
 )
 
 // outsideFaultKind is a kind of fault that is not reported to the viewer.
@@ -134,6 +136,11 @@ func (r *BlindRun) State() *trace.State { return &r.reader.state }
 // Suffer causes the run's faults, and advances until they have lasted ten seconds. It calls sample
 // after each report interval.
 func (r *BlindRun) Suffer(sample func(age raft.Time)) {
+	// Only runs with two faults get this one, because it would hide a single fault that is graded.
+	if r.seed%deletionPeriod == deletionPeriod-1 {
+		r.view.logDeleted = r.view.hub
+	}
+
 	for age := raft.Time(0); age < faultAge; {
 		for i := range r.faults {
 			for _, c := range r.commands(&r.faults[i], age) {
@@ -153,6 +160,7 @@ func (r *BlindRun) Suffer(sample func(age raft.Time)) {
 
 // Recover repairs all faults, and advances by twice their age.
 func (r *BlindRun) Recover() {
+	r.view.logDeleted = 0
 	for id := raft.NodeID(1); int(id) <= r.Cluster.Servers(); id++ {
 		for _, kind := range []trace.CommandKind{trace.CommandDisk, trace.CommandRestart,
 			trace.CommandResume} {

@@ -20,6 +20,9 @@ type hubView struct {
 	// tunnel is set if the viewer reaches only the hub's server. Otherwise it learns that a silent
 	// server still answers, as it would from 'raftarium attach'.
 	tunnel bool
+	// logDeleted is the server whose log files were deleted, or 0. The simulator has no files, and
+	// the server runs on as a real one does.
+	logDeleted raft.NodeID
 
 	random   *rand.Rand
 	truth    trace.State  // of all events

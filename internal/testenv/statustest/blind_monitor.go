@@ -137,6 +137,7 @@ func (m *monitor) groupState() observation.GroupState {
 	status, _ := m.view.Cluster.Status(m.id)
 	state := observation.GroupState{DiskProgress: m.saves, DiskFull: status.Full,
 		Writing: status.Saved < status.Last.Index || n.SavedTerm != n.Term || n.SavedVote != n.Vote}
+	state.LogDeleted = m.id == m.view.logDeleted
 	if n.Role == raft.Leader {
 		state.LeaderTerm, state.Commit = n.Term, n.Commit
 		for _, p := range n.Progress {

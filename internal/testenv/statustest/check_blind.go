@@ -169,6 +169,12 @@ func (c blindClaim) isAtServer() bool {
 // survives checks a statement about tolerance. The viewer may leave out a server that is waiting
 // for a snapshot, because nothing can be committed with that server until it has caught up.
 func (c blindClaim) survives() bool {
+	reliesOnDeleted := func(s *server) bool {
+		return c.hasDeletedLog(s) && !c.suffers(stuckDisk, fullDisk)(s)
+	}
+	if c.Number > 0 && c.some(reliesOnDeleted) {
+		return false
+	}
 	if c.tolerates() {
 		return true
 	}
@@ -191,8 +197,16 @@ func (c blindClaim) cannotTell() bool {
 	})
 }
 
+func (c blindClaim) hasDeletedLog(s *server) bool { return s.ID == c.run.view.logDeleted }
+
+func (c blindClaim) logsAreDeleted() bool { return c.lists(c.hasDeletedLog) }
+
 // blindChecks has the checks of the kinds that depend on what the viewer sees.
 var blindChecks = map[*status.Kind]func(c blindClaim) bool{
+	status.LogDeleted:      blindClaim.logsAreDeleted,
+	status.LosesDataAtStop: blindClaim.logsAreDeleted,
+	status.BackUpFirst:     blindClaim.logsAreDeleted,
+
 	status.Restarting:      blindClaim.restarted,
 	status.RestartedOnce:   blindClaim.restarted,
 	status.NotResponding:   func(c blindClaim) bool { return c.linksFail() && c.lists(c.unseen) },
@@ -286,12 +300,14 @@ var blindChecks = map[*status.Kind]func(c blindClaim) bool{
 
 	status.WinUnknown: func(c blindClaim) bool { return len(c.run.faults) > 0 },
 
-	status.ServiceUnknown:   blindClaim.cannotTell,
-	status.ToleranceUnknown: blindClaim.cannotTell,
-	status.Silent:           func(c blindClaim) bool { return c.unseen(c.s) },
-	status.NotVisible:       func(c blindClaim) bool { return c.unseen(c.s) },
-	status.NotKnown:         func(c blindClaim) bool { return c.lists(c.unseen) },
-	status.OutOfSight:       func(c blindClaim) bool { return c.lists(c.unseen) },
+	status.ServiceUnknown: blindClaim.cannotTell,
+	status.ToleranceUnknown: func(c blindClaim) bool {
+		return c.cannotTell() || c.some(c.hasDeletedLog)
+	},
+	status.Silent:     func(c blindClaim) bool { return c.unseen(c.s) },
+	status.NotVisible: func(c blindClaim) bool { return c.unseen(c.s) },
+	status.NotKnown:   func(c blindClaim) bool { return c.lists(c.unseen) },
+	status.OutOfSight: func(c blindClaim) bool { return c.lists(c.unseen) },
 	status.AccordingTo: func(c blindClaim) bool {
 		return c.lists(func(s *server) bool { return s.Leader == c.Server && s.Term == c.Term })
 	},

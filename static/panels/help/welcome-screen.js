@@ -94,7 +94,8 @@ class WelcomeScreen extends Panel {
 		if (why || replaced) this.#forgetMove();
 		if (!why && !replaying) return true;
 		this.#labelButtons(view);
-		this.#say(sentence);
+		const warns = view.story.urgent && !replaying && !view.source.error;
+		this.#say(warns ? view.story.text : sentence);
 		return false;
 	}
 
@@ -107,10 +108,11 @@ class WelcomeScreen extends Panel {
 
 	/** @param {View} view */
 	#narrate(view) {
-		const { refusal, example, text } = view.story;
+		const { refusal, urgent, example, text } = view.story;
 		this.#refused &&= refusal !== "";
 		if (text && !example && text !== this.#storyAtSnapshot) this.#storyAtSnapshot = undefined;
-		if (this.#refused) this.#say(refusal);
+		if (urgent) this.#say(text);
+		else if (this.#refused) this.#say(refusal);
 		else if (this.#storyAtSnapshot !== undefined && !text.includes(ABOUT_SNAPSHOTS)) this.#say(ABOUT_SNAPSHOTS);
 		else if (text) this.#say(example ? `Raft keeps data safe. Another client writes. ${text}` : text);
 		else if (LIVE) this.#say(view.nodes.length > 1 ? LIVE_INTRODUCTION : SINGLE_SERVER_INTRODUCTION);
