@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -57,7 +58,8 @@ func started(n *trace.NodeState, ev *trace.Event, st *trace.Started) {
 // crashed leaves what was saved, as far as that is known: the rest was in memory.
 func crashed(n *trace.NodeState, c *trace.Crashed) {
 	// A memory store keeps its data only across a graceful shutdown.
-	erased := n.Store == "memory" && n.Down != "stopped" || c.Why == "wiped"
+	lostMemory := n.Store == "memory" && n.Down != "stopped"
+	erased := lostMemory || c.Why == "wiped" || c.Why == facts.DataLost
 	forget(n)
 	n.Alive, n.Paused, n.Silent, n.Stays, n.Down = false, false, false, c.Stays, c.Why
 	if erased {
@@ -110,7 +112,7 @@ func linkSet(s *trace.State, l *trace.LinkSet) {
 }
 
 // find returns the server with the given ID, or nil. Apply uses it instead of facts.Node, because
-// the lab calls Apply and must not depend on package facts.
+// the lab calls Apply and must not link the code of package facts.
 func find(s *trace.State, id raft.NodeID) *trace.NodeState {
 	if s == nil {
 		return nil

@@ -171,6 +171,8 @@ func crashedText(b *trace.Crashed, n *trace.NodeState) string {
 		if n != nil && n.Store == "memory" {
 			text = "is down permanently and has lost its data, which was in memory"
 		}
+	case facts.DataLost:
+		text, back = "cannot return, because its log files are missing", false
 	case "removed":
 		text, back = "is no longer a member of the cluster", false
 	case "broken":

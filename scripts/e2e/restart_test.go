@@ -170,6 +170,28 @@ func TestTheFirstScreenLeadsOutOfADeadEnd(t *testing.T) {
 	v.expectedOutage()
 }
 
+func TestServersThatStopAfterTheirDataWasDeletedHaveLostIt(t *testing.T) {
+	const backUp = "raftarium backup FILE"
+	r := startRestartable(t)
+	v := newVisitor(t, r.url+"/?live", "mouse", 1366, 625)
+	v.waitForSentence("Nothing here is simulated")
+	v.writes("a")
+	// The servers may create files while their directories are being emptied.
+	poll(t, "the data is deleted", func() bool { return os.RemoveAll(r.data) == nil })
+	v.waitForSentence(backUp)
+
+	v.act(`{type: "kill", node: 1}`)
+	v.waitForText(restartButton, "Replace")
+	v.waitForSentence(backUp)
+	v.shot("live-data-lost")
+
+	v.act(`{type: "kill", node: 2}`)
+	v.waitForText("alert-banner", "Restore a backup, or start raftarium run with a new --data directory.")
+	v.waitFor("no backup is advised without a majority", `!document.body.innerText.includes(%q)`, backUp)
+	v.shot("live-data-lost-dead-end")
+	v.expectedOutage()
+}
+
 func TestLiveClusterKeepsThePageWhileRunIsStopped(t *testing.T) {
 	r := startRestartable(t, "--nodes", "1")
 	first := open(t, r.url+"/", 1366, 625)

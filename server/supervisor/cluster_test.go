@@ -510,6 +510,13 @@ func TestALedger(t *testing.T) {
 	v.must(trace.Command{Kind: trace.CommandPropose, Key: "x", Value: "1"})
 }
 
+// deleteInUse deletes a directory of running servers. One pass of os.RemoveAll fails if a server
+// creates a file between the listing of a directory and its removal.
+func deleteInUse(t *testing.T, dir string) {
+	t.Helper()
+	until(t, dir+" is deleted", func() bool { return os.RemoveAll(dir) == nil })
+}
+
 func TestTheStatusOfRunHasAServersDeletedLog(t *testing.T) {
 	testenv.SkipIfShort(t)
 	dir := t.TempDir()
@@ -519,10 +526,23 @@ func TestTheStatusOfRunHasAServersDeletedLog(t *testing.T) {
 		t.Fatal("an intact log is reported as deleted")
 	}
 
-	if err := os.RemoveAll(filepath.Join(dir, "S1", "log")); err != nil {
-		t.Fatal(err)
-	}
+	deleteInUse(t, filepath.Join(dir, "S1", "log"))
 	until(t, "the deletion is reported", func() bool { return p.metadata().Nodes[0].LogDeleted })
+}
+
+func TestAServerThatStopsWithoutItsLogFilesHasLostItsData(t *testing.T) {
+	testenv.SkipIfShort(t)
+	dir := t.TempDir()
+	p := run(t, dir, "--nodes", "3")
+	v := p.own()
+	id := v.follower()
+	p.put("x", "1")
+	deleteInUse(t, filepath.Join(dir, id.String(), "log"))
+
+	v.must(trace.Command{Kind: trace.CommandKill, Node: id})
+	v.until("its data is reported as lost", func() bool { return v.node(id).Down == "data lost" })
+	v.must(trace.Command{Kind: trace.CommandWipe, Node: id})
+	p.says("S4 has caught up and has replaced " + id.String())
 }
 
 func TestARestartInADeletedDataDirectorySaysWhatToDo(t *testing.T) {
@@ -532,12 +552,14 @@ func TestARestartInADeletedDataDirectorySaysWhatToDo(t *testing.T) {
 	v := p.own()
 	id := v.follower()
 	p.put("x", "1")
-	if err := os.RemoveAll(dir); err != nil {
-		t.Fatal(err)
-	}
+	deleteInUse(t, dir)
 
 	v.must(trace.Command{Kind: trace.CommandKill, Node: id})
-	v.until("it is down", func() bool { return !v.node(id).Alive })
+	v.until("its data is reported as lost", func() bool { return v.node(id).Down == "data lost" })
+	if log := v.node(id).Log; log.Last().Index != 0 {
+		t.Errorf("its log is still shown, up to %v", log.Last())
+	}
+
 	got := v.act(trace.Command{Kind: trace.CommandRestart, Node: id})
 	want := id.String() + " cannot be restarted or replaced, because the cluster's data directory was " +
 		"deleted; run 'raftarium backup FILE'"

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
@@ -70,5 +71,19 @@ func (s *Supervisor) keepsData(id raft.NodeID) bool {
 	case p.Cmd != nil || !p.HasRun:
 		return true
 	}
-	return s.cfg.Store != "memory" && s.hasData(id)
+	return s.cfg.Store != "memory" && s.hasData(id) && !s.hasLostLog(id)
+}
+
+// hasLostLog reports whether a server with a file store has started before, and now has no log
+// files. Such a server cannot start again, even if the other files of its store remain.
+func (s *Supervisor) hasLostLog(id raft.NodeID) bool {
+	if n := facts.Node(s.hub.State(), id); n == nil || n.Boot == 0 {
+		return false // a new store may not have a segment yet
+	}
+
+	segments, err := os.ReadDir(filepath.Join(s.cluster.path(id.String()), "log"))
+	if err != nil {
+		return errors.Is(err, os.ErrNotExist)
+	}
+	return len(segments) == 0
 }

@@ -67,6 +67,9 @@ func (s *Supervisor) tellEnd(p *process, c trace.Crashed, how error, rest time.D
 	case c.Why == "killed" && memory:
 		s.news.tell("%v was killed by %s and has lost its data, which was in memory; a restart "+
 			"there replaces it with a new node", c.Node, byPage)
+	case c.Why == "killed" && !s.hasData(c.Node):
+		s.news.tell("%v was killed by %s, and its data is gone; a restart there replaces it with "+
+			"a new node", c.Node, byPage)
 	case c.Why == "killed":
 		s.news.tell("%v was killed by %s; it stays down until it is restarted there", c.Node,
 			byPage)

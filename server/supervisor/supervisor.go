@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/childproc"
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
@@ -320,6 +321,11 @@ func (s *Supervisor) ended(p *process) (c trace.Crashed, stopping bool) {
 		return c, true
 	}
 	s.awaitTold(told)
+
+	// Viewers assume that a file store keeps its data, unless they are told otherwise.
+	if s.cfg.Store == "file" && s.hasLostLog(p.id) {
+		s.awaitTold(s.hub.Tell(trace.Crashed{Node: p.id, Why: facts.DataLost, Stays: c.Stays}))
+	}
 	return c, false
 }
 

@@ -253,6 +253,7 @@ interface PanelView {
 			outgoing: Array<number>;
 			voters: Array<number>;
 		};
+		dataLost?: boolean;
 		diskFull: boolean;
 		diskMicros: number;
 		doubtful: boolean;

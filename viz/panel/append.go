@@ -252,12 +252,7 @@ func (n *Node) write(w *writer) {
 	if n.Followed {
 		writeSeen(w, &n.Seen)
 	}
-	w.boolAt("alive", n.Alive)
-	w.boolAt("paused", n.Paused)
-	w.textAt("store", n.Store)
-	w.boolAt("known", n.Known)
-	w.boolAt("stays", n.Stays)
-	w.textAt("down", n.Down)
+	n.writeProcess(w)
 	w.textAt("caption", n.Caption.Wording(nil).Detail)
 	w.boolAt("canRestart", n.CanRestart)
 	w.textAt("whyNot", n.WhyNot)
@@ -284,6 +279,19 @@ func (n *Node) write(w *writer) {
 		w.floatAt(name, float64(n.Box[i]))
 	}
 	w.close('}')
+}
+
+// writeProcess writes whether a server runs, and if it does not, why.
+func (n *Node) writeProcess(w *writer) {
+	w.boolAt("alive", n.Alive)
+	w.boolAt("paused", n.Paused)
+	w.textAt("store", n.Store)
+	w.boolAt("known", n.Known)
+	w.boolAt("stays", n.Stays)
+	w.textAt("down", n.Down)
+	if n.DataLost {
+		w.boolAt("dataLost", true)
+	}
 }
 
 func writeFacts(w *writer, facts []trace.Fact) {

@@ -65,7 +65,7 @@ func (v *View) buildClaims(in *Input, a *assessment.Assessment) {
 	v.Story = Story{Failover: status.TookOver.About(a, status.Subject{}),
 		Leadership: status.Leadership(a), Refusal: status.Refusal(a),
 		OffersSnapshot: status.OffersSnapshot(a)}
-	v.Story.DeadEnd = status.MajorityLostInMemory.About(a, status.Subject{})
+	v.Story.DeadEnd = status.MajorityLostData.About(a, status.Subject{})
 	v.Story.Answer, v.Story.Example = status.Story(a)
 	v.Story.Urgent = a.DeletedLogs() != nil
 	if in.Clock.Election.Replaying {

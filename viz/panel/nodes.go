@@ -40,6 +40,7 @@ func node(in *Input, a *assessment.Assessment, s *trace.State, n *trace.NodeStat
 		v.markNotVisible(a, server)
 	}
 	v.Disk, v.Clock, v.Facts = n.Disk, n.Clock, n.Facts
+	v.DataLost = server.Disk.Lost
 	v.CanRestart, v.WhyNot = restartable(&in.Header, server)
 	for i := range in.Places {
 		if p := &in.Places[i]; p.ID == n.ID && in.Scale > 0 {

@@ -167,6 +167,7 @@ type Node struct {
 	Stays      bool
 	Store      string
 	Down       string
+	DataLost   bool             // it is down, and its log files are missing
 	Caption    status.Statement // of a candidate or of a server that is not visible
 	CanRestart bool
 	WhyNot     string

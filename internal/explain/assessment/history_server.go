@@ -81,7 +81,7 @@ func (h *History) findLoss(k uint64, at raft.Time, n *trace.NodeState, started b
 	}
 	if had.last.Index > n.Log.Last().Index {
 		h.add(k, at, Episode{Kind: EntryLoss, Server: n.ID, Entry: had.last,
-			Saved: started || n.Down == "wiped"})
+			Saved: started || n.Down == "wiped" || n.Down == facts.DataLost})
 	}
 	had.vote, had.last = 0, Entry{}
 }
@@ -257,8 +257,9 @@ func (h *History) downAndBehind(s *trace.State) *trace.NodeState {
 	leader := facts.Node(s, h.leader.Server)
 	config := facts.ConfigFor(s, leader)
 	for i := 0; i < len(s.Nodes) && h.service == Available; i++ {
-		if n := &s.Nodes[i]; !n.Alive && n.Down != "" && n.Down != "wiped" &&
-			n.Log.Last().Index < leader.Commit && config.Voter(n.ID) {
+		n := &s.Nodes[i]
+		mayRestart := !n.Alive && n.Down != "" && n.Down != "wiped" && n.Down != facts.DataLost
+		if mayRestart && n.Log.Last().Index < leader.Commit && config.Voter(n.ID) {
 			return n
 		}
 	}
@@ -275,7 +276,7 @@ func (h *History) recordInterference(k uint64, ev *trace.Event, s *trace.State) 
 			servers[0] = n.ID
 		}
 	case trace.Crashed:
-		if body.Why != "died" {
+		if body.Why != "died" && body.Why != facts.DataLost {
 			servers[0] = body.Node
 		}
 	case trace.Paused:

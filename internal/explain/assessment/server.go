@@ -130,6 +130,7 @@ type Timer struct {
 type Disk struct {
 	Volatile          bool   // it is the memory store
 	LogDeleted        bool   // the process runs on, but loses its data when it stops
+	Lost              bool   // the process has exited, and its log files are missing
 	Fault             string // such as "stuck disk"; "" for a healthy one
 	Replaced, Corrupt bool   // what the server will find when it starts
 	VoteUnsaved       bool   // its term or its vote is only in memory
@@ -229,8 +230,11 @@ func (s *Server) assessLiveness(n *trace.NodeState) {
 // goneForGood reports whether a server that is down has lost the data that it would need to return.
 // A memory store keeps its data only across a graceful shutdown.
 func goneForGood(n *trace.NodeState) bool {
-	return n.Down == "wiped" || n.Down == "damaged log" || n.Down == "removed" ||
-		n.Store == "memory" && n.Boot > 0 && n.Down != "stopped"
+	switch n.Down {
+	case "wiped", "damaged log", "removed", facts.DataLost:
+		return true
+	}
+	return n.Store == "memory" && n.Boot > 0 && n.Down != "stopped"
 }
 
 // readFacts reads what a real server reports about itself, or what is reported about it.
@@ -253,6 +257,7 @@ func (s *Server) readFacts(n *trace.NodeState) {
 func diskOf(n *trace.NodeState) Disk {
 	d := Disk{Volatile: n.Store == "memory", Replaced: n.Disk.Damage == trace.DamageEmpty,
 		Corrupt:         n.Disk.Damage == trace.DamageTail || n.Disk.Damage == trace.DamageLog,
+		Lost:            n.Down == facts.DataLost,
 		VoteUnsaved:     n.Alive && (n.Term != n.SavedTerm || n.Vote != n.SavedVote),
 		SnapshotUnsaved: n.Fact(trace.FactUnsavedSnapshot) != ""}
 	switch {

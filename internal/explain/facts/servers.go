@@ -16,6 +16,10 @@ func Node(s *trace.State, id raft.NodeID) *trace.NodeState {
 	return s.Node(id)
 }
 
+// DataLost is a value of trace.Crashed.Why. The supervisor sends it after the event for a server's
+// exit, if the server's log files are missing. Unlike a wipe, it starts no replacement.
+const DataLost = "data lost"
+
 // Running reports whether a server, which may be nil, is known to be alive and not paused.
 func Running(n *trace.NodeState) bool {
 	return n != nil && n.Known && n.Alive && !n.Paused && !n.Silent

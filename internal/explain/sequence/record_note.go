@@ -229,7 +229,7 @@ func crashText(b *trace.Crashed) string {
 	switch b.Why {
 	case "killed", "removed", "power lost", "disk error", "damaged log":
 		return b.Why
-	case "wiped":
+	case "wiped", facts.DataLost:
 		return "loses its data"
 	}
 	return "crashes"

@@ -253,6 +253,29 @@ func TestADeletedLogEndsThePromisesOfDurabilityAndTolerance(t *testing.T) {
 	}
 }
 
+func TestNoBackupIsAdvisedOnceAMajorityHasLostItsData(t *testing.T) {
+	c := newLiveCluster()
+	c.deleteLogs(1, 2, 3)
+	c.node(1).Alive, c.node(1).Down, c.node(1).Role = false, "data lost", raft.Follower
+	if story, _ := Story(c.assess()); !strings.Contains(story.Text(), backUpFirst) {
+		t.Errorf("two of three servers run, and the story is %q", story.Text())
+	}
+
+	c.node(2).Alive, c.node(2).Down = false, "killed"
+	if MajorityLostData.Holds(c.assess(), cluster) {
+		t.Error("S2 can be restarted, but the majority is said to be lost")
+	}
+
+	c.node(2).Down = "data lost"
+	a := c.assess()
+	if !MajorityLostData.Holds(a, cluster) {
+		t.Error("the loss of the majority is not reported")
+	}
+	if story, _ := Story(a); strings.Contains(story.Text(), backUpFirst) {
+		t.Errorf("no leader can be elected, and the story is %q", story.Text())
+	}
+}
+
 func TestEverySurfaceHasTheConditions(t *testing.T) {
 	c := newLiveCluster()
 	c.reports[3].Fsync = observation.Slow{Took: 400 * raft.Millisecond, For: 25 * raft.Second}

@@ -186,7 +186,8 @@ func ElectionStory(a *assessment.Assessment, winner raft.NodeID) Statement {
 func OffersSnapshot(a *assessment.Assessment) bool {
 	return a.Find(func(s *server) bool {
 		lag, _ := a.Lag(s)
-		return s.IsDown() && s.Suffrage == assessment.Voter && s.Cause != "wiped" &&
+		mayRestart := s.IsDown() && s.Cause != "wiped" && !s.Disk.Lost
+		return mayRestart && s.Suffrage == assessment.Voter &&
 			a.Leader.Runs() && (lag > 0 || s.Last.Index < a.Leader.Commit) && !a.NeedsSnapshot(s)
 	}) != nil
 }

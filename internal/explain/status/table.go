@@ -264,7 +264,7 @@ var Kinds = []*Kind{
 	WillElect,
 	WorksAgain,
 	TooFewLeft,
-	MajorityLostInMemory,
+	MajorityLostData,
 	Survives,
 	SurvivesFewer,
 	SurvivesReportedly,

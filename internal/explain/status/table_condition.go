@@ -143,9 +143,10 @@ var (
 	LosesDataAtStop = &Kind{name: "deleted.losesData", about: OfCondition,
 		long:  "{servers} {loses its data when it stops|lose their data when they stop}.",
 		holds: observed(assessment.LogDeleted)}
+	// BackUpFirst holds only while a majority can still run, because a backup needs a leader.
 	BackUpFirst = &Kind{name: "deleted.backUp", about: OfCondition,
 		long:  "Run “raftarium backup FILE” before you stop any server.",
-		holds: observed(assessment.LogDeleted)}
+		holds: func(c on) bool { return LosesDataAtStop.holds(c) && c.a.Recoverable().Enough() }}
 )
 
 // every reports whether all servers of the subject's condition match.

@@ -122,13 +122,15 @@ var (
 		},
 		args: func(c on) Statement { return Statement{Count: c.a.Recoverable()} }}
 	// A leader that has not stepped down yet might still remove a voter, and so regain a majority.
-	MajorityLostInMemory = &Kind{name: "forecast.majorityLostInMemory", section: "5.2",
-		long: "Too many servers have lost their data, which was only in memory. Without a " +
-			"majority, no leader can be elected and no server can be replaced.",
+	MajorityLostData = &Kind{name: "forecast.majorityLostData", section: "5.2",
+		long: "Too many servers have lost their data. Without a majority, no leader can be " +
+			"elected and no server can be replaced.",
 		holds: func(c on) bool {
-			hasDisk := func(s *server) bool { return s.IsDown() && !s.Disk.Volatile }
+			mayHaveData := func(s *server) bool {
+				return s.IsDown() && !s.Disk.Volatile && !s.Disk.Lost
+			}
 			return TooFewLeft.holds(c) && c.a.Find((*server).Leads) == nil &&
-				c.a.Find(hasDisk) == nil
+				c.a.Find(mayHaveData) == nil
 		}}
 )
 

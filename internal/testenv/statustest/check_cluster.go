@@ -263,7 +263,7 @@ var serviceChecks = checks{
 	status.TooFewLeft: func(c claim) bool {
 		return c.blocked() && c.countedByAny((*server).canRun) && !c.majority()
 	},
-	status.MajorityLostInMemory: func(c claim) bool {
+	status.MajorityLostData: func(c claim) bool {
 		return c.blocked() && !c.repaired().commits()
 	},
 

@@ -87,7 +87,8 @@ class WelcomeScreen extends Panel {
 		const why = obstacle(view), replaying = Boolean(view.time.replay?.playing);
 		const [title, sentence] = replaying ? replayStory(view) : [why ? "Live cluster" : "These are real processes", why];
 		setText(this.find("h2"), title);
-		const command = replaying || view.story.refusal ? "" : terminalCommand(view);
+		const invitesWrite = !replaying && !view.story.refusal && !view.story.urgent;
+		const command = invitesWrite ? terminalCommand(view) : "";
 		const code = this.find(".terminal code");
 		this.find(".terminal").hidden = !command;
 		if (code.textContent !== command) code.textContent = command;

@@ -55,9 +55,10 @@ class AlertBanner extends Panel {
 		return source.replacement > this.#acknowledged ? "replaced" : "";
 	}
 
-	#deadEnd({ source, story }) {
-		const advice = source.kind === "live" ? "For a new cluster, stop raftarium run and start it again."
-			: "Go back in time, or start a new run.";
+	#deadEnd({ source, story, nodes }) {
+		const liveAdvice = nodes.some(n => n.store === "memory") ? "For a new cluster, stop raftarium run and start it again."
+			: "Restore a backup, or start raftarium run with a new --data directory.";
+		const advice = source.kind === "live" ? liveAdvice : "Go back in time, or start a new run.";
 		setText(this.find("b"), "This cluster cannot recover.");
 		setText(this.find("span"), ` ${story.deadEnd} ${advice}`);
 		this.find("button").hidden = true;
