@@ -2,6 +2,7 @@ package tidy
 
 import (
 	"bytes"
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -11,6 +12,7 @@ import (
 	"unicode/utf8"
 )
 
+// The limits on functions and files count lines of code, so comments and blank lines are free.
 const (
 	maxFuncLines = 70
 	maxFileLines = 450
@@ -61,9 +63,14 @@ func (c *checker) file(path string, fresh bool) bool {
 	if !fresh || ast.IsGenerated(f) {
 		return f.Doc != nil
 	}
-	c.lines(path, src)
+	c.columns(path, src)
+	code := findCodeLines(src)
+	if len(code) > maxFileLines {
+		c.t.Errorf("%s has %d lines of code, and the limit is %d; split it by job", path, len(code),
+			maxFileLines)
+	}
 	for _, d := range f.Decls {
-		c.decl(d)
+		c.decl(d, code)
 	}
 	if !inPackages(c.t, c.name, "server", "store", "wasm", "scripts", "viz/cmd/viz",
 		"internal/chanlock", "internal/childproc", "internal/logwatch", "server/example", "internal/lab/runner", "internal/testenv/memnet") {
@@ -72,12 +79,8 @@ func (c *checker) file(path string, fresh bool) bool {
 	return f.Doc != nil
 }
 
-func (c *checker) lines(path string, src []byte) {
-	lines := bytes.Split(src, []byte("\n"))
-	if len(lines) > maxFileLines {
-		c.t.Errorf("%s: %d lines, at most %d; it is two nouns", path, len(lines), maxFileLines)
-	}
-	for i, line := range lines {
+func (c *checker) columns(path string, src []byte) {
+	for i, line := range bytes.Split(src, []byte("\n")) {
 		width := utf8.RuneCount(line) + bytes.Count(line, []byte("\t"))*(tabWidth-1)
 		if width > maxColumns && !bytes.Contains(line, []byte("://")) {
 			c.t.Errorf("%s:%d: line has %d columns, at most %d", path, i+1, width, maxColumns)
@@ -85,12 +88,13 @@ func (c *checker) lines(path string, src []byte) {
 	}
 }
 
-func (c *checker) decl(d ast.Decl) {
+func (c *checker) decl(d ast.Decl, code codeLines) {
 	switch d := d.(type) {
 	case *ast.FuncDecl:
-		lines := c.fset.Position(d.End()).Line - c.fset.Position(d.Pos()).Line + 1
+		lines := code.count(c.fset.Position(d.Pos()).Line, c.fset.Position(d.End()).Line)
 		if lines > maxFuncLines {
-			c.errorf(d.Pos(), d.Name.Name+" is over 70 lines; split it where the ifs are")
+			c.errorf(d.Pos(), fmt.Sprintf("%s has %d lines of code, and the limit is %d; move a step "+
+				"into a function of its own", d.Name.Name, lines, maxFuncLines))
 		}
 		if d.Name.Name == "init" && d.Recv == nil {
 			c.errorf(d.Pos(), "no init functions: wire things in main, where they can be seen")
