@@ -26,21 +26,7 @@ type post struct {
 
 // readPost sorts the lines of a text. The value of the directive "header" may be empty.
 func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) {
-	texts = slices.Clone(texts)
-	for i := range texts {
-		if texts[i] = blankMarkup(texts[i]); isBorder(texts[i]) {
-			texts[i] = ""
-		}
-	}
-	rewriteTable(texts)
-	separateIndexRows(texts)
-	lines := readLines(texts, numbers, "")
-	for _, l := range lines {
-		if len(l.entries) > 1 && l.entries[1].opener != "" {
-			lines = readLines(texts, numbers, l.entries[1].opener)
-			break
-		}
-	}
+	lines := readWithoutMarkup(texts, numbers)
 	p := &post{}
 	lines = p.skipValueRows(lines)
 	named := p.markLogs(lines)
@@ -94,6 +80,26 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 	}
 	p.splitListOfLogs()
 	return p, p.checkUnreadLogs()
+}
+
+// readWithoutMarkup removes markup and table borders from a copy of the text, and parses its lines.
+func readWithoutMarkup(texts []string, numbers []int) []line {
+	texts = slices.Clone(texts)
+	for i := range texts {
+		if texts[i] = blankMarkup(texts[i]); isBorder(texts[i]) {
+			texts[i] = ""
+		}
+	}
+	rewriteTable(texts)
+	separateIndexRows(texts)
+	lines := readLines(texts, numbers, "")
+	for _, l := range lines {
+		if len(l.entries) > 1 && l.entries[1].opener != "" {
+			lines = readLines(texts, numbers, l.entries[1].opener)
+			break
+		}
+	}
+	return lines
 }
 
 // splitListOfLogs reads "[[1,1,2],[1,1],[1]]" among prose as several logs, as Parse does without
