@@ -133,7 +133,8 @@ func (n *Node) measurable(took Time) bool { return took/4 >= n.adaptation.stall 
 func (n *Node) learnFromLeader(m *Message) {
 	t, _ := n.timingOf(m)
 	l := &n.latency
-	if l.leaderTimeout = 0; n.cfg.Adaptive && t.MinTimeout == 0 {
+	l.leaderTimeout = 0
+	if n.cfg.Adaptive && t.MinTimeout == 0 {
 		l.leaderTimeout = DefaultMinTimeout
 	}
 	if t.Sent == 0 {
@@ -246,7 +247,7 @@ func (n *Node) shortestTimeout() Time {
 	shortest := n.cfg.ElectionMin
 	for i := 0; n.cfg.Adaptive && i < len(n.peers); i++ {
 		switch p := &n.peers[i]; {
-		case p.id == n.cfg.ID || !p.voter && !p.outgoing:
+		case p.id == n.cfg.ID || (!p.voter && !p.outgoing):
 		case p.minTimeout == 0:
 			shortest = min(shortest, DefaultMinTimeout)
 		default:

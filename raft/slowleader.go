@@ -96,7 +96,8 @@ func (n *Node) assessDisk(took Time) {
 		s.returns, s.recovered = 0, 0
 	}
 	if n.role != Leader || took < minSlowSync || !n.quorumIsFaster(took) {
-		if period.score -= fastSyncWeight; period.score <= 0 {
+		period.score -= fastSyncWeight
+		if period.score <= 0 {
 			*period = slowPeriod{}
 		}
 		return
@@ -141,8 +142,8 @@ func (n *Node) fastSuccessor(took Time) (best *progress) {
 		if !n.isFaster(p, took) || n.mayTransfer(p.id) != WhyNone || !n.mayChoose(p) {
 			continue
 		}
-		if best == nil || n.rank(p.id) < n.rank(best.id) || n.rank(p.id) == n.rank(best.id) &&
-			p.roundTrip+p.lastSync < best.roundTrip+best.lastSync {
+		if best == nil || n.rank(p.id) < n.rank(best.id) || (n.rank(p.id) == n.rank(best.id) &&
+			p.roundTrip+p.lastSync < best.roundTrip+best.lastSync) {
 			best = p
 		}
 	}

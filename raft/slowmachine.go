@@ -73,7 +73,8 @@ func (n *Node) maxMachineLag() Time { return 2 * n.electionTimeout() }
 // learnMachine records the progress of a member's machine from its reply.
 func (n *Node) learnMachine(p *progress, next Index) {
 	m := &p.machine
-	if m.next = next; next > m.goal.index {
+	m.next = next
+	if next > m.goal.index {
 		m.onTime = m.goal.setAt != 0 && n.now-m.goal.setAt <= n.maxMachineLag()
 		m.goal = machineGoal{index: n.commit, setAt: n.now}
 	}
@@ -83,7 +84,7 @@ func (n *Node) learnMachine(p *progress, next Index) {
 // the leader. That is not held against it if no voter's machine is further ahead.
 func (n *Node) machineIsBehind(p *progress) bool {
 	m := &p.machine
-	if m.next == 0 || m.onTime && n.now-m.goal.setAt <= n.maxMachineLag() {
+	if m.next == 0 || (m.onTime && n.now-m.goal.setAt <= n.maxMachineLag()) {
 		return false
 	}
 	return m.next <= n.applied || n.voterHasApplied(m.next)

@@ -87,7 +87,8 @@ func (n *Node) claimEntries(a *AppendEntries) bool {
 		return size == 0 || n.cfg.Space.ClaimLog(size, ClaimDelete)
 	}
 	// A probe waits too, because its acknowledgement would make the leader send everything again.
-	if size == 0 && !n.cfg.Space.Waiting() || size > 0 && n.cfg.Space.ClaimLog(size, ClaimAppend) {
+	if (size == 0 && !n.cfg.Space.Waiting()) ||
+		(size > 0 && n.cfg.Space.ClaimLog(size, ClaimAppend)) {
 		n.spaceWait = spaceWait{}
 		return true
 	}
@@ -162,8 +163,8 @@ func (n *Node) SpaceUse() SpaceUse {
 		Unsaved: last.Pos - saved.Pos + storedEntryCost*uint64(last.Index-saved.Index)}
 	for i := range n.peers {
 		if p := &n.peers[i]; n.role == Leader && p.alive() {
-			use.Sending = use.Sending || p.room == roomForAll && p.match < n.snapshot.Index
-			use.Blocked = use.Blocked || p.room != roomForAll && p.state != Replicate
+			use.Sending = use.Sending || (p.room == roomForAll && p.match < n.snapshot.Index)
+			use.Blocked = use.Blocked || (p.room != roomForAll && p.state != Replicate)
 		}
 	}
 	return use

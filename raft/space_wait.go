@@ -37,7 +37,7 @@ func (n *Node) claimWhileWaiting(a *AppendEntries, size uint64) bool {
 		}
 	}
 	// A leader of release 0.10 or earlier keeps proposing, so the bytes must be limited here too.
-	allowed := ordinary == 0 || w.needed && w.taken < n.cfg.MaxWindow
+	allowed := ordinary == 0 || (w.needed && w.taken < n.cfg.MaxWindow)
 	if allowed && n.cfg.Space.ClaimLog(size, ClaimDelete) {
 		w.taken += ordinary
 		return true

@@ -136,7 +136,7 @@ func (n *Node) electing() bool {
 // higher ID if the logs are equal. A server yields only once, so a pre-candidate that can never win
 // does not block the others.
 func (n *Node) yield(to NodeID, last Mark) {
-	if !n.cfg.Adaptive || n.adaptation.yielded || n.role != Follower && n.role != PreCandidate {
+	if !n.cfg.Adaptive || n.adaptation.yielded || (n.role != Follower && n.role != PreCandidate) {
 		return
 	}
 	if n.role == PreCandidate {
@@ -196,7 +196,8 @@ func (n *Node) resign() {
 // process was stalled, and detectStall starts a grace period in which no timeout fires.
 func (n *Node) detectStall() {
 	a := &n.adaptation
-	if a.stall = n.now - a.wakeAt; !n.started || a.stall < stallThreshold {
+	a.stall = n.now - a.wakeAt
+	if !n.started || a.stall < stallThreshold {
 		a.stall = 0
 	}
 	switch {
@@ -217,7 +218,7 @@ func (n *Node) due(at Time) bool { return n.now >= max(at, n.adaptation.graceUnt
 func (n *Node) noteTimeout() {
 	a, l := &n.adaptation, &n.latency
 	was, is := max(a.reported, n.cfg.ElectionMin), n.electionTimeout()
-	if is == was || is != n.cfg.ElectionMin && 4*max(was, is) < 5*min(was, is) {
+	if is == was || (is != n.cfg.ElectionMin && 4*max(was, is) < 5*min(was, is)) {
 		return
 	}
 	why := WhySlowLink

@@ -36,7 +36,8 @@ type connections struct {
 // members are added.
 func (s *Server) limitConnections() {
 	c := &s.connections
-	if c.files = s.cfg.MaxOpenFiles; c.files == 0 {
+	c.files = s.cfg.MaxOpenFiles
+	if c.files == 0 {
 		c.files = connlimit.FileLimit() - connlimit.FilesInUse()
 	}
 	c.forwards.Limit = func() int { return s.budget().forwards }

@@ -73,7 +73,8 @@ func (s *Server) Shutdown(ctx context.Context) error {
 func (s *Server) beginShutdown(ctx context.Context) (stop *stopper, first bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if first = s.state == started; first {
+	first = s.state == started
+	if first {
 		s.stopper = newStopper(s)
 		go s.stopper.run(ctx)
 	}
@@ -112,7 +113,8 @@ func (s *stopper) await(ctx context.Context, finished <-chan struct{}, expired b
 		if next := s.stage.Load(); next != current {
 			current, waited = next, 0
 		}
-		if waited += shutdownPollInterval; expired && current.own {
+		waited += shutdownPollInterval
+		if expired && current.own {
 			grace = expiredOwnIOGrace
 		} else if expired {
 			grace = expiredGrace
@@ -140,7 +142,8 @@ func (s *stopper) pending() []string {
 	if what := s.stage.Load().what; what != "" {
 		return append(names, what)
 	}
-	if names = s.callbacks.Names(callbacks.All); len(names) > 0 {
+	names = s.callbacks.Names(callbacks.All)
+	if len(names) > 0 {
 		return names
 	}
 	return []string{"a request, or a handler or listener that has called Shutdown"}

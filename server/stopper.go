@@ -84,7 +84,8 @@ func (s *stopper) run(ctx context.Context) {
 func (s *stopper) interrupt() {
 	s.interruptOnce.Do(func() {
 		s.cancelStart(errShutDown)
-		if <-s.startDone; !s.serving.Load() {
+		<-s.startDone
+		if !s.serving.Load() {
 			return
 		}
 		s.callbacks.Refuse()
@@ -184,7 +185,8 @@ func (s *stopper) flushAndClose(ctx context.Context) {
 	const machine = "the state machine"
 	node := s.node.Load()
 	s.observe(StepFlush)
-	if s.enterStore("the store"); node.HoldsResources() {
+	s.enterStore("the store")
+	if node.HoldsResources() {
 		s.enter("the store or a snapshot of "+machine, false)
 	}
 	s.groups.Flush()

@@ -30,7 +30,7 @@ func openFile(name string, flag int, perm os.FileMode) (*os.File, error) {
 func awaitDescriptor[T any](open func() (T, error)) (T, error) {
 	for waited := time.Duration(0); ; waited += descriptorPause {
 		result, err := open()
-		if !errors.Is(err, syscall.EMFILE) && !errors.Is(err, syscall.ENFILE) ||
+		if (!errors.Is(err, syscall.EMFILE) && !errors.Is(err, syscall.ENFILE)) ||
 			waited >= descriptorWait {
 			return result, err
 		}

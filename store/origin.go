@@ -30,7 +30,7 @@ type origin struct {
 func (o origin) differs(recorded origin) bool {
 	return o.fsType != "" && recorded.fsType != "" &&
 		(o.fsType != recorded.fsType || o.inode != recorded.inode ||
-			o.created != 0 && recorded.created != 0 && o.created != recorded.created)
+			(o.created != 0 && recorded.created != 0 && o.created != recorded.created))
 }
 
 // locator is an FS that can return the origin of a file. With any other FS, copies are not

@@ -29,12 +29,13 @@ func (d *reader) tailDamage(segment []byte, at int, stateFound bool) raft.Damage
 		if !d.validHead(head) {
 			return tornUnless(stateLost || mayHideState(segment, p))
 		}
-		stateLost = stateLost || head[4] == recordState && !stateFound
+		stateLost = stateLost || (head[4] == recordState && !stateFound)
 		end := int64(p) + recordHead + (int64(le.Uint32(head))+7)/8*8
 		if end > int64(len(segment)) {
 			break
 		}
-		if p = int(end); head[4] == recordEnd {
+		p = int(end)
+		if head[4] == recordEnd {
 			return tornUnless(stateLost || !allFiller(segment[p:]))
 		}
 	}

@@ -66,7 +66,8 @@ func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 		if i > 0 && previous == [2]string{title, text} {
 			continue
 		}
-		if previous = [2]string{title, text}; i > 0 {
+		previous = [2]string{title, text}
+		if i > 0 {
 			b = append(b, ',')
 		}
 		b = strconv.AppendInt(append(b, '['), int64(i), 10)

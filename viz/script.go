@@ -61,5 +61,5 @@ func scriptIn(uri string) (s script) {
 // that it branched from.
 func (x *exhibit) expectsRequests() bool {
 	return x.script.requests || !x.player.ReceiptLog().Empty() ||
-		x.from != nil && x.from.expectsRequests()
+		(x.from != nil && x.from.expectsRequests())
 }

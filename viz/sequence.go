@@ -46,7 +46,8 @@ func (g *Game) setLayout(name string) string {
 
 // cover carries out input.Cover.
 func (g *Game) cover(covers bool) {
-	if g.sequence.covers = covers; !covers {
+	g.sequence.covers = covers
+	if !covers {
 		g.sequence.panel.Release()
 	}
 }

@@ -53,7 +53,8 @@ func (p *Process) SetStarted(cmd *exec.Cmd, stdin io.Closer) {
 // SetExited records that the process has exited.
 func (p *Process) SetExited() {
 	p.Cmd, p.Paused, p.HasRun = nil, false, true
-	if p.quickExits++; time.Since(p.started) > minUptime {
+	p.quickExits++
+	if time.Since(p.started) > minUptime {
 		p.quickExits = 0
 	}
 }

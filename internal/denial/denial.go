@@ -25,5 +25,5 @@ func Is(why string) bool { return why == NoToken || why == BadToken }
 func NeedsControl(why string) bool {
 	return strings.Contains(why, "--allow-control") ||
 		strings.HasPrefix(why, "'raftarium attach' forwards no commands") ||
-		strings.HasPrefix(why, "servers ") && strings.HasSuffix(why, "' can only be watched")
+		(strings.HasPrefix(why, "servers ") && strings.HasSuffix(why, "' can only be watched"))
 }

@@ -77,7 +77,8 @@ func serverUser(dir *os.Root) (user, group int) {
 	if err != nil || info.Mode()&os.ModeSticky != 0 { // a shared directory, such as /tmp
 		return 0, 0
 	}
-	if user, group = owner(info); user != 0 {
+	user, group = owner(info)
+	if user != 0 {
 		return user, group
 	}
 	if info, err = dir.Lstat(storeFile); err != nil {

@@ -55,7 +55,7 @@ func (d *driver) finish() {
 func (d *driver) stopped() bool {
 	f := d.finding()
 	return d.ctx.Err() != nil || d.session.OverBudget() ||
-		f != nil && (!d.onlyCrashes || f.Rule.Kind == verdict.Crash)
+		(f != nil && (!d.onlyCrashes || f.Rule.Kind == verdict.Crash))
 }
 
 func (d *driver) coinFlip() bool { return d.rand.Below(2) == 0 }

@@ -27,8 +27,8 @@ func faultsOf(r *Run) []sim.Action {
 			}
 			handled[m] = true
 		}
-		return c.Kind == trace.CommandMessage && c.Hand.Act == trace.HandRelease ||
-			c.Kind == trace.CommandLink && c.Link == normalLink ||
+		return (c.Kind == trace.CommandMessage && c.Hand.Act == trace.HandRelease) ||
+			(c.Kind == trace.CommandLink && c.Link == normalLink) ||
 			slices.Contains([]trace.CommandKind{trace.CommandPropose, trace.CommandRead,
 				trace.CommandHeal, trace.CommandHealAll, trace.CommandRestart, trace.CommandResume,
 				commandResumeThreads}, c.Kind)
@@ -96,10 +96,10 @@ func (t *telling) isOwnStep(e *episode, later []*episode) bool {
 	if !e.crash || !t.involves(e.server) {
 		return false
 	}
-	return int64(e.from) >= t.story[0].At || e.server == t.finding.Server &&
+	return int64(e.from) >= t.story[0].At || (e.server == t.finding.Server &&
 		!slices.ContainsFunc(later, func(o *episode) bool {
 			return o.crash && o.server == e.server && o.from <= t.end
-		})
+		}))
 }
 
 // matters reports whether e lost or delayed a message of the story's servers before the wrong
@@ -114,10 +114,10 @@ func (t *telling) matters(e *episode) bool {
 	}
 	return slices.ContainsFunc(t.finding.Lost, func(m judge.LostMessage) bool {
 		return during(m.At) && e.affects(m.From, m.To) && (t.involves(m.From) || t.involves(m.To))
-	}) || e.delays && slices.ContainsFunc(t.story, func(s verdict.Step) bool {
+	}) || (e.delays && slices.ContainsFunc(t.story, func(s verdict.Step) bool {
 		return s.From != 0 && during(raft.Time(s.SentAt)) &&
 			e.affects(raft.NodeID(s.From), raft.NodeID(s.Server))
-	})
+	}))
 }
 
 // crashSteps returns the steps for a crash and the restart after it. If the story has its own step

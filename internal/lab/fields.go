@@ -42,13 +42,15 @@ func (l *Lab) findFields(ctx context.Context) error {
 	}
 	t := &trial{driver: l.newDriver(trialCtx, c, &r)}
 	t.onlyCrashes = true
-	if t.play(); ctx.Err() == nil && limited.Err() != nil {
+	t.play()
+	if ctx.Err() == nil && limited.Err() != nil {
 		// Recording is much slower than running, and no check needs the variables.
 		l.Warnings = append(l.Warnings, "Recording the program's variables took too long, so "+
 			"replays show inferred values. Raise --seconds to see the real ones.")
 		return l.keepConfirmed(ctx, t.driver)
 	}
-	if l.Fields = evidence.Confirm(t.written); l.hasHandlers() {
+	l.Fields = evidence.Confirm(t.written)
+	if l.hasHandlers() {
 		l.Fields = evidence.Complete(l.Fields)
 	}
 	return cmp.Or(ctx.Err(), l.keepConfirmed(ctx, t.driver))
@@ -74,7 +76,8 @@ func (l *Lab) startShown(ctx context.Context, r *Run, cfg engine.Config,
 	executed := cfg.Executed
 	cfg.Executed = func(e *engine.Execution) {
 		overlay.Executed(e.Server, uint32(e.Boot), e.Result.Trace)
-		if overlay.SetElectionTimer(e.Server, e.ElectionDue); executed != nil {
+		overlay.SetElectionTimer(e.Server, e.ElectionDue)
+		if executed != nil {
 			executed(e)
 		}
 	}

@@ -80,7 +80,7 @@ func (l *Lab) isRealTime() bool  { return l.Program.Info().RealTime }
 
 // hasReads reports whether the lab's clients send reads.
 func (l *Lab) hasReads() bool {
-	return !l.isCourse() || l.Program.Info().Reads && (!l.hasScripts() || l.exercise.Reads)
+	return !l.isCourse() || (l.Program.Info().Reads && (!l.hasScripts() || l.exercise.Reads))
 }
 
 // cluster is a run in progress.
@@ -135,11 +135,13 @@ func (c *cluster) step(before raft.Time) bool {
 // was such a step.
 func (c *cluster) stepTo(until raft.Time) bool {
 	var happened bool
-	if c.buffer, happened = c.Step(until, c.buffer[:0]); happened {
+	c.buffer, happened = c.Step(until, c.buffer[:0])
+	if happened {
 		c.steps++
 	}
 	for i := range c.buffer {
-		if c.session.Observe(&c.buffer[i]); c.observe != nil {
+		c.session.Observe(&c.buffer[i])
+		if c.observe != nil {
 			c.observe(&c.buffer[i])
 		}
 	}
@@ -176,7 +178,8 @@ func (c *cluster) replay(ctx context.Context, r *Run, enough func() bool) {
 		}
 	}
 	for i := range r.Actions {
-		if runTo(r.Actions[i].At); over() {
+		runTo(r.Actions[i].At)
+		if over() {
 			return
 		}
 		c.do(r.Actions[i].Command)

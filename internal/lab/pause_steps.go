@@ -44,7 +44,8 @@ func (l *Lab) withPauses(story []verdict.Step, pauses []*engine.ThreadPause,
 	for _, g := range groups {
 		var s verdict.Step
 		if stepOf(story, g.Server, g.Began) < 0 { // otherwise the story already has the input
-			if s = g.Arrival; g.Write != 0 {
+			s = g.Arrival
+			if g.Write != 0 {
 				s.Text = fmt.Sprintf("%v gets the write %d from a client.", g.Server, g.Write)
 			}
 		}
@@ -99,7 +100,8 @@ func (g pauseGroup) pauseText() string {
 	}
 	if g.threads > 1 {
 		who = fmt.Sprintf("%d %ss of %v are", g.threads, g.noun, g.Server)
-		if does = "they take the lock"; g.Point.Save {
+		does = "they take the lock"
+		if g.Point.Save {
 			does = "they save the state"
 		}
 	}

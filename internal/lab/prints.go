@@ -40,12 +40,13 @@ func printsAround(all []verdict.Print, story []verdict.Step, kind verdict.Kind,
 	marked, late := story[k], 0
 	for _, p := range all {
 		after := raft.Time(p.At - marked.At)
-		if marked.Server != 0 && p.Server != marked.Server || after > lag ||
-			after < -recent && kind != verdict.Liveness {
+		if (marked.Server != 0 && p.Server != marked.Server) || after > lag ||
+			(after < -recent && kind != verdict.Liveness) {
 			continue
 		}
 		if after > 0 {
-			if late++; late > shownPrints/2 {
+			late++
+			if late > shownPrints/2 {
 				break
 			}
 		}

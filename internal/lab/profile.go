@@ -62,7 +62,8 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	if l.noSnapshots = t.whyNoSnapshots(); l.noSnapshots != "" &&
+	l.noSnapshots = t.whyNoSnapshots()
+	if l.noSnapshots != "" &&
 		noted(&t.session.Observed, step.NoteNoSnapshots) == "" {
 		// The snapshots may have disturbed the trial run, so repeat it without them.
 		if f := t.finding(); noted(&t.session.Observed, step.NoteOwnSnapshots) == "" {
@@ -153,7 +154,8 @@ func (t *trial) sample(s *dialect.Sample) {
 }
 
 func (t *trial) print(p verdict.Print) {
-	if t.lastOutput = p.Text; len(t.output) < 100 {
+	t.lastOutput = p.Text
+	if len(t.output) < 100 {
 		t.output = append(t.output, p.Text)
 	}
 }
@@ -173,7 +175,8 @@ func (t *trial) play() {
 	}
 	d.commit(d.leader(), 2)
 	d.wait(d.timeout + d.timeout/2) // let heartbeats carry the commit index
-	if leader = d.leader(); leader == 0 {
+	leader = d.leader()
+	if leader == 0 {
 		return
 	}
 	lagging := d.randomServer(leader)

@@ -21,8 +21,8 @@ type Recheck struct {
 func (l *Lab) Recheck(ctx context.Context, earlier *Failure) (Recheck, error) {
 	was := earlier.lab
 	if l.isRealTime() || was.isRealTime() || l.isCourse() != was.isCourse() ||
-		was.Replicates && !l.Replicates || was.Persists && !l.Persists ||
-		was.Snapshots && !l.Snapshots || !earlier.HasRun() {
+		(was.Replicates && !l.Replicates) || (was.Persists && !l.Persists) ||
+		(was.Snapshots && !l.Snapshots) || !earlier.HasRun() {
 		return Recheck{}, nil // the run cannot be repeated, or needs a feature that is now missing
 	}
 	ctx, cancel := l.limitRun(ctx)

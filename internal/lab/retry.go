@@ -43,7 +43,8 @@ func (l *Lab) newRetrier(ctx context.Context, o *Outcome) *retrier {
 
 // spend charges a replay to the budget.
 func (t *retrier) spend(c *cluster) {
-	if t.left -= c.cost(); t.shrinking != nil {
+	t.left -= c.cost()
+	if t.shrinking != nil {
 		t.shrinking(100 * (t.shrinkBudget - max(t.left, 0)) / max(t.shrinkBudget, 1))
 	}
 }

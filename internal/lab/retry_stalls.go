@@ -58,8 +58,8 @@ func (t *retrier) cannotStall(c *cluster, r *Run) func() bool {
 		case t.needsReads():
 			return j.AnswersReads()
 		}
-		return j.Recovered() || j.MajorityCommits() || needsHealth && !t.needsWrite() &&
-			j.HasSettled()
+		return j.Recovered() || j.MajorityCommits() || (needsHealth && !t.needsWrite() &&
+			j.HasSettled())
 	}
 }
 

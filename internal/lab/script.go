@@ -87,7 +87,8 @@ func (c *Controls) RunUntil(limit raft.Time, done func() bool, hold func() raft.
 					Hand: trace.Handling{Act: trace.HandDelay, Message: id, By: by}})
 			}
 		}
-		if replies = nil; done() {
+		replies = nil
+		if done() {
 			return true
 		}
 	}

@@ -67,7 +67,7 @@ func (l *Lab) usable(lists ...[]trap) []trap {
 		}
 	}
 	return slices.DeleteFunc(slices.Concat(lists...), func(t trap) bool {
-		return t.needs&^has != 0 || l.nodes != 0 && t.nodes > max(l.nodes, 3)
+		return t.needs&^has != 0 || (l.nodes != 0 && t.nodes > max(l.nodes, 3))
 	})
 }
 
@@ -140,7 +140,8 @@ func (l *Lab) try(ctx context.Context, seed uint64, run Run, chosen []trap) (*Ou
 		(&trial{driver: d}).play()
 	}
 	for i, t := range chosen {
-		if o.Traps = append(o.Traps, t.name); i > 0 {
+		o.Traps = append(o.Traps, t.name)
+		if i > 0 {
 			d.endFaults()
 		}
 		if t.needs&atStart != 0 {
@@ -226,7 +227,8 @@ func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Tot
 					failed, failedAt = o, order
 					fallthrough
 				case ctx.Err() == nil:
-					if totals.add(o); s.Progress != nil {
+					totals.add(o)
+					if s.Progress != nil {
 						s.Progress(&totals)
 					}
 				default:
@@ -251,7 +253,8 @@ func (t *Totals) addUnfinished(o *Outcome) {
 }
 
 func (t *Totals) add(o *Outcome) {
-	if t.Runs++; o.Inconclusive {
+	t.Runs++
+	if o.Inconclusive {
 		t.Inconclusive++
 		t.addUnfinished(o)
 	}

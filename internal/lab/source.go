@@ -64,7 +64,8 @@ func (l *Lab) open(ctx context.Context, r *Run, loss *judge.Loss,
 	lines *linelog.Log) (*source, error) {
 	s := &source{ctx: ctx, lab: l, run: r, loss: loss}
 	cfg := engine.Config{Loss: loss, Print: func(p verdict.Print) {
-		if s.printed++; s.printed <= maxPrintsInStep {
+		s.printed++
+		if s.printed <= maxPrintsInStep {
 			s.emit(raft.Time(p.At), printEvent(p))
 		}
 	}}
@@ -72,7 +73,8 @@ func (l *Lab) open(ctx context.Context, r *Run, loss *judge.Loss,
 		cfg.Executed = lines.Executed
 	}
 	c, err := l.startShown(ctx, r, cfg, func(ev *trace.Event) {
-		if s.outbox = append(s.outbox, *ev); lines != nil {
+		s.outbox = append(s.outbox, *ev)
+		if lines != nil {
 			lines.Observe(ev)
 		}
 	})
@@ -129,7 +131,8 @@ func (s *source) violation(f *judge.Finding) trace.Body {
 }
 
 func (s *source) emit(at raft.Time, body trace.Body) {
-	if s.lastExtraID++; body != nil {
+	s.lastExtraID++
+	if body != nil {
 		s.outbox = append(s.outbox, trace.Event{At: at, Body: body,
 			ID: trace.EventID{Node: trace.Checker, Boot: extraEventBoot, N: s.lastExtraID}})
 	}
@@ -139,7 +142,8 @@ func (l *Lab) header(c *cluster) trace.Header {
 	h := c.Header()
 	h.Title, h.URI, h.Heartbeat = l.Program.Info().Name, "", l.Timeout/4
 	h.Members = l.names(len(h.Members))
-	if h.Caps |= trace.CanFork; l.isRealTime() {
+	h.Caps |= trace.CanFork
+	if l.isRealTime() {
 		h.Caps &^= trace.CanFork | trace.CanCampaign
 	}
 	return h
@@ -199,7 +203,8 @@ func (s *source) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.T
 // take removes and returns the next event in the outbox.
 func (s *source) take() trace.Event {
 	ev := s.outbox[0]
-	if s.outbox = s.outbox[1:]; ev.Body.Kind().InRun() {
+	s.outbox = s.outbox[1:]
+	if ev.Body.Kind().InRun() {
 		s.events, s.hash = s.events+1, trace.HashEvent(s.hash, &ev)
 	}
 	return ev

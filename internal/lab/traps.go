@@ -141,7 +141,8 @@ func diverge(d *driver, old raft.NodeID) (leader raft.NodeID) {
 	d.commit(old, d.between(0, 2))
 	d.isolate(old)
 	d.writeN(old, d.between(1, 4))
-	if leader = d.replaceLeader(old, d.randomServer(old)); leader != 0 {
+	leader = d.replaceLeader(old, d.randomServer(old))
+	if leader != 0 {
 		d.commit(leader, d.between(1, 3))
 	}
 	return leader

@@ -56,7 +56,8 @@ func oldReadReply(d *driver, leader raft.NodeID) {
 	follower := d.randomServer(leader)
 	d.commit(leader, 1)
 	d.wait(roundTrip)
-	if d.read(follower); !d.holdNext(leader, follower, false, trace.ClassOther) {
+	d.read(follower)
+	if !d.holdNext(leader, follower, false, trace.ClassOther) {
 		return
 	}
 	d.crashAndRestart(follower)
@@ -97,7 +98,8 @@ func lostResult(d *driver, leader raft.NodeID) {
 	follower := d.randomServer(leader)
 	d.commit(leader, 1)
 	d.wait(roundTrip)
-	if d.write(follower); d.await(d.timeout/2, sends(leader, 0, trace.ClassAppend)) == nil {
+	d.write(follower)
+	if d.await(d.timeout/2, sends(leader, 0, trace.ClassAppend)) == nil {
 		return
 	}
 	d.isolate(follower)

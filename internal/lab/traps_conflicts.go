@@ -22,7 +22,8 @@ func conflictInBatch(d *driver, old raft.NodeID) {
 	d.wait(roundTrip)
 	d.isolate(old)
 	d.writeN(old, 1)
-	if second = d.replaceLeader(old, second); second == 0 {
+	second = d.replaceLeader(old, second)
+	if second == 0 {
 		return
 	}
 	// The third leader's nextIndex starts after the conflict.
@@ -30,7 +31,8 @@ func conflictInBatch(d *driver, old raft.NodeID) {
 	if !d.replicate(second, third, 1) {
 		return
 	}
-	if d.wait(roundTrip); d.exercise == nil {
+	d.wait(roundTrip)
+	if d.exercise == nil {
 		// Without the strict checks, the kept entry shows only when it is applied. So let a
 		// heartbeat carry the commit index.
 		d.wait(d.timeout / 2)
@@ -40,7 +42,8 @@ func conflictInBatch(d *driver, old raft.NodeID) {
 		d.wait(2 * d.timeout)
 		d.nodeCommand(trace.CommandResume, second)
 	}
-	if third = d.awaitLeader(second); third == 0 {
+	third = d.awaitLeader(second)
+	if third == 0 {
 		return
 	}
 	d.heal()
@@ -71,7 +74,8 @@ func lateRepair(d *driver, old raft.NodeID) {
 	}
 	d.wait(roundTrip)
 	d.isolate(old)
-	if leader = d.replaceLeader(old, leader); leader == 0 {
+	leader = d.replaceLeader(old, leader)
+	if leader == 0 {
 		return
 	}
 	repairs := func(ev *trace.Event) bool {
@@ -89,7 +93,8 @@ func lateRepair(d *driver, old raft.NodeID) {
 		return
 	}
 	d.holdCopy(sent)
-	if d.wait(roundTrip); d.replicate(leader, follower, 1) {
+	d.wait(roundTrip)
+	if d.replicate(leader, follower, 1) {
 		d.release(follower)
 		d.revealLog(follower)
 	}

@@ -22,7 +22,8 @@ func writesInSeveralTerms(d *driver, leader raft.NodeID) {
 	for range 2 {
 		d.commit(leader, 2)
 		d.wait(d.timeout / 2)
-		if leader = d.randomServer(leader); !d.elect(leader) {
+		leader = d.randomServer(leader)
+		if !d.elect(leader) {
 			return
 		}
 		d.wait(roundTrip)
@@ -55,7 +56,8 @@ func previousConflict(d *driver, old raft.NodeID) {
 	if !d.replicate(leader, next, 1) {
 		return
 	}
-	if d.wait(roundTrip); d.elect(next) {
+	d.wait(roundTrip)
+	if d.elect(next) {
 		d.writeN(next, (5-d.run.Config.Nodes)/2)
 		d.heal()
 		d.wait(d.timeout / 2)

@@ -35,7 +35,8 @@ func coveredSnapshot(d *driver, leader raft.NodeID) {
 	others := d.servers(leader, follower)
 	d.commit(leader, d.run.snapshotEvery-1)
 	d.wait(roundTrip)
-	if d.cutOutbound(follower, leader); !d.holdAcks(leader, others) {
+	d.cutOutbound(follower, leader)
+	if !d.holdAcks(leader, others) {
 		return
 	}
 	d.cutOutbound(leader, others...)
@@ -52,7 +53,8 @@ func coveredSnapshot(d *driver, leader raft.NodeID) {
 // followers sent earlier. They commit an entry, but do not show that it still leads.
 func readBeforeOldAcks(d *driver, old raft.NodeID) {
 	d.commit(old, 1)
-	if d.wait(roundTrip); !d.holdAcks(old, d.servers(old)) {
+	d.wait(roundTrip)
+	if !d.holdAcks(old, d.servers(old)) {
 		return
 	}
 	d.isolate(old)

@@ -77,7 +77,8 @@ func scatteredVotes(d *driver, _ raft.NodeID) {
 // elect a leader. It targets candidates that do not ask every peer.
 func leadersInTurn(d *driver, _ raft.NodeID) {
 	for _, id := range d.servers()[:min(3, d.run.Config.Nodes)] {
-		if d.heal(); !d.elect(id) {
+		d.heal()
+		if !d.elect(id) {
 			continue
 		}
 		d.wait(roundTrip)

@@ -35,7 +35,8 @@ func (d *driver) mostUpToDate(except ...raft.NodeID) raft.NodeID {
 	for _, id := range d.servers(except...) {
 		a, _ := d.Status(id)
 		b, _ := d.Status(best)
-		if a.Last.Term > b.Last.Term || a.Last.Term == b.Last.Term && a.Last.Index > b.Last.Index {
+		if a.Last.Term > b.Last.Term ||
+			(a.Last.Term == b.Last.Term && a.Last.Index > b.Last.Index) {
 			best = id
 		}
 	}
@@ -68,7 +69,8 @@ func rivalDuringPause(d *driver, _ raft.NodeID) {
 			return
 		}
 		first, second := heldCandidates(d, voter)
-		if d.pauseAt(voter, p); p.trigger == engine.OnVoteRequest {
+		d.pauseAt(voter, p)
+		if p.trigger == engine.OnVoteRequest {
 			d.deliverVoteRequest(second, voter)
 		}
 		d.awaitPause(voter, d.timeout/2)
@@ -86,7 +88,8 @@ func deposedDuringPause(d *driver, _ raft.NodeID) {
 		if old == 0 {
 			return
 		}
-		if d.pauseAt(old, p); p.trigger == engine.OnWrite {
+		d.pauseAt(old, p)
+		if p.trigger == engine.OnWrite {
 			d.writeN(old, 1)
 		}
 		if d.awaitPause(old, d.timeout/2) {
@@ -125,7 +128,8 @@ func outvotedDuringPause(d *driver, _ raft.NodeID) {
 		}
 		candidate := d.mostUpToDate(old)
 		d.pauseAt(candidate, p)
-		if d.campaign(candidate); d.awaitPause(candidate, 2*roundTrip) {
+		d.campaign(candidate)
+		if d.awaitPause(candidate, 2*roundTrip) {
 			d.wait(roundTrip)
 			resumeUnder(d, d.mostUpToDate(candidate, old), candidate, false)
 		}
@@ -142,7 +146,8 @@ func overtakenAppend(d *driver, _ raft.NodeID) {
 		}
 		follower := d.randomServer(leader)
 		d.isolate(leader, follower)
-		if d.write(leader); d.await(d.timeout, sends(leader, follower, trace.ClassAppend)) == nil {
+		d.write(leader)
+		if d.await(d.timeout, sends(leader, follower, trace.ClassAppend)) == nil {
 			continue
 		}
 		d.pauseThreads(follower, 1, engine.PauseRequest{Point: p.Point, Limit: 8 * d.timeout})
@@ -183,7 +188,8 @@ func crashBeforeSave(d *driver, leader raft.NodeID) {
 	d.deliverVoteRequest(second, leader)
 
 	for _, asLeader := range []bool{false, true} {
-		if leader = d.nextRound(); leader == 0 || !d.Replicates {
+		leader = d.nextRound()
+		if leader == 0 || !d.Replicates {
 			return
 		}
 		victim := d.randomServer(leader)

@@ -98,7 +98,8 @@ func lateAcks(d *driver, leader raft.NodeID) {
 // not count for the new entries.
 func divergedAck(d *driver, old raft.NodeID) {
 	leader := abandon(d, old, 3)
-	if d.heal(); leader == 0 || !d.holdNext(old, leader, false, trace.ClassAppendReply) {
+	d.heal()
+	if leader == 0 || !d.holdNext(old, leader, false, trace.ClassAppendReply) {
 		return
 	}
 	d.cutOutbound(leader, d.servers(leader)...)
@@ -197,7 +198,8 @@ func crashAfterCommit(d *driver, leader raft.NodeID) {
 		return ok && b.Message.From == leader && a.Commit > last
 	}
 	for n := 0; n < 12 && len(d.written) < maxWrites; n++ {
-		if d.write(leader); d.await(roundTrip/2, announces) != nil {
+		d.write(leader)
+		if d.await(roundTrip/2, announces) != nil {
 			d.isolate(leader)
 			d.crashAndRestart(leader)
 			d.revealLog(leader)
@@ -216,7 +218,8 @@ func twoLeadersAtOnce(d *driver, old raft.NodeID) {
 	d.wait(d.timeout / 4)
 	last := d.lastIndex(old)
 	d.isolate(old, follower)
-	if d.write(old); !d.holdNext(old, follower, false, trace.ClassAppend) {
+	d.write(old)
+	if !d.holdNext(old, follower, false, trace.ClassAppend) {
 		return
 	}
 	d.isolate(old)
@@ -226,7 +229,8 @@ func twoLeadersAtOnce(d *driver, old raft.NodeID) {
 		return
 	}
 	d.handleMessages(trace.HandHold, leader, follower, appends...)
-	if d.write(leader); !d.holdNext(leader, follower, false, trace.ClassAppend) {
+	d.write(leader)
+	if !d.holdNext(leader, follower, false, trace.ClassAppend) {
 		return
 	}
 	d.heal()

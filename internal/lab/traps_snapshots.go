@@ -51,7 +51,8 @@ func staleSnapshot(d *driver, leader raft.NodeID) {
 // restarted from a newer snapshot.
 func snapshotAfterRestart(d *driver, leader raft.NodeID) {
 	follower := d.randomServer(leader)
-	if leader = d.holdSnapshotCopy(leader, follower); leader == 0 {
+	leader = d.holdSnapshotCopy(leader, follower)
+	if leader == 0 {
 		return
 	}
 	d.commitSnapshot(leader)

@@ -51,7 +51,7 @@ func (l *Lab) keepConfirmed(ctx context.Context, d *driver) error {
 	// The scripts of an exercise avoid the rules of later exercises, and these runs do not.
 	counts := func(f *judge.Finding) bool {
 		return f != nil && !l.isPending(f) &&
-			(f.Rule.Kind == verdict.Crash || f.Rule.Kind == verdict.Safety && !l.hasScripts())
+			(f.Rule.Kind == verdict.Crash || (f.Rule.Kind == verdict.Safety && !l.hasScripts()))
 	}
 	if l.witness.outcome != nil || l.isRealTime() || !counts(d.finding()) {
 		return nil

@@ -26,7 +26,7 @@ func (g *drawing) chips(entries []sequence.Entry, count, width int, events []uin
 			runs = append(runs, g.chip(entries[i], events))
 		}
 		// An ellipsis for a single entry would save no space.
-		if leading <= 1 || last <= 2 || len(runs) <= count && g.runsWidth(runs) <= width {
+		if leading <= 1 || last <= 2 || (len(runs) <= count && g.runsWidth(runs) <= width) {
 			break
 		}
 	}

@@ -198,7 +198,7 @@ func (g *drawing) senderRuns(row int) []run {
 	isFar := false
 	for _, r := range g.rows[row].ending {
 		names = append(names, g.d.Lifeline(r.From).Name)
-		isFar = isFar || r.kind == bypass && row-r.Tail.Row > maxUnnamedRows && !isClient(r.From)
+		isFar = isFar || (r.kind == bypass && row-r.Tail.Row > maxUnnamedRows && !isClient(r.From))
 	}
 	if !isFar || g.d.IsExcerpt() {
 		return nil

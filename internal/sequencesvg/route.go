@@ -180,7 +180,7 @@ func (g *drawing) isOccupied(row int, id raft.NodeID) bool {
 	return g.d.Rows[row].Note(id) != nil ||
 		slices.ContainsFunc(l.starting, func(r *route) bool { return r.From == id }) ||
 		slices.ContainsFunc(l.ending, func(r *route) bool {
-			return r.To == id || r.From == id && r.kind != direct
+			return r.To == id || (r.From == id && r.kind != direct)
 		})
 }
 

@@ -47,7 +47,7 @@ func (l *rowLayout) joinsReplies() bool {
 func (g *drawing) isStraight(row int) bool {
 	receivers := map[int]raft.NodeID{}
 	for _, r := range g.rows[row].ending {
-		if other, ok := receivers[r.direction]; r.Fate != "" || ok && other != r.To {
+		if other, ok := receivers[r.direction]; r.Fate != "" || (ok && other != r.To) {
 			return false
 		}
 		receivers[r.direction] = r.To
@@ -125,7 +125,7 @@ func (g *drawing) layOutTrack(row, top int) {
 		ceiling, obstacles = min(top, g.rows[row-1].boxTop+padding), g.obstacles(row-1)
 	}
 	startsHere := func(r *route) bool { return r.Tail.Row == row }
-	if g.isStraight(row) || l.joinsReplies() && slices.ContainsFunc(l.ending, startsHere) {
+	if g.isStraight(row) || (l.joinsReplies() && slices.ContainsFunc(l.ending, startsHere)) {
 		minTrack = top + hookHeight + rowPadding
 	}
 	if row > 0 && len(g.d.Rows[row-1].Notes) == 0 {

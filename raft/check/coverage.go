@@ -153,7 +153,7 @@ func (c *Coverage) started(ev *trace.Event, b *trace.Started) {
 	s := c.server(ev.ID.Node)
 	c.add(SomePolled, ev.How == trace.Sampled)
 	c.add(ElectionGaps, s.known && c.limits&RealServers != 0 &&
-		(b.Term > s.term || b.Term == s.term && b.Vote != 0 && b.Vote != s.vote))
+		(b.Term > s.term || (b.Term == s.term && b.Vote != 0 && b.Vote != s.vote)))
 	*s = electionState{id: s.id, known: true, term: b.Term, vote: b.Vote, askedFor: s.askedFor}
 }
 
@@ -175,7 +175,7 @@ func (c *Coverage) keyFrame(state *trace.State) {
 		// limits, because the header then already says whether MidRun applies.
 		c.add(MidRun, !s.known && (!c.joining || c.limits&Reported == 0))
 		c.add(ElectionGaps, s.known && s.hadGap && (n.Term > s.term ||
-			n.Alive && (n.Term != s.term || n.Vote != s.vote || leads != s.leads)))
+			(n.Alive && (n.Term != s.term || n.Vote != s.vote || leads != s.leads))))
 		s.known, s.term, s.vote, s.leads = true, n.Term, n.Vote, leads
 	}
 	c.joining = false

@@ -14,7 +14,7 @@ import (
 // the server reported before a gap in its events. This finds violations even if their events were
 // dropped, for example by an older server version.
 func (c *Checker) resumeElections(n *node, f *trace.NodeState) {
-	if c.cover.limits&(Polled|SomePolled) != 0 || !n.resumes && c.cover.limits&Adapted != 0 {
+	if c.cover.limits&(Polled|SomePolled) != 0 || (!n.resumes && c.cover.limits&Adapted != 0) {
 		// A polled state may combine a role and a term from different moments.
 		n.deaf = max(n.deaf, f.Term)
 		return

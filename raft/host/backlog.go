@@ -94,10 +94,10 @@ func (h *Host) backlogFull(kind raft.InputKind) bool {
 	case h.runner == nil:
 		return false
 	case kind == raft.InputPropose:
-		return len(b.writes) >= h.cfg.MaxPending || limit > 0 && b.writeBytes >= limit
+		return len(b.writes) >= h.cfg.MaxPending || (limit > 0 && b.writeBytes >= limit)
 	case kind == raft.InputRead:
 		return len(b.queries)+len(b.barriers) >= h.cfg.MaxReads ||
-			limit > 0 && b.queryBytes >= limit
+			(limit > 0 && b.queryBytes >= limit)
 	}
 	return false
 }

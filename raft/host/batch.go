@@ -50,7 +50,7 @@ func (h *Host) submit(in *raft.Input) {
 	case in.Kind == raft.InputPropose && (stalled || len(h.writes) > 0 || len(b.writes) > 0 ||
 		h.claimSpace(in) != raft.WhyNone):
 		b.writes = append(b.writes, *in)
-	case in.Kind == raft.InputRead && (stalled || b.reading > 0 && !b.slow):
+	case in.Kind == raft.InputRead && (stalled || (b.reading > 0 && !b.slow)):
 		b.reads = append(b.reads, *in)
 	default:
 		h.enqueue(in)
@@ -85,7 +85,7 @@ func (h *Host) release() bool {
 	}
 	// On a full disk, the current disk write may never end, so refusals must not wait for it.
 	if !b.leads || len(h.writes) == 0 ||
-		len(b.writes) > 0 && h.cfg.Space != nil && h.node.Status().Full {
+		(len(b.writes) > 0 && h.cfg.Space != nil && h.node.Status().Full) {
 		h.releaseWrites()
 	}
 	if !b.leads || len(b.reads) >= b.reading {

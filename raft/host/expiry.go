@@ -65,13 +65,14 @@ func (x *expirer) rescan() {
 // whose TTL has run out. It reports whether the core must be stepped again.
 func (h *Host) expire() (again bool) {
 	x := &h.expirer
-	if h.kv == nil || h.broken || !x.tracking && !h.kv.HasExpiries() {
+	if h.kv == nil || h.broken || (!x.tracking && !h.kv.HasExpiries()) {
 		return false
 	}
 	st := h.node.Status()
 	leads := st.Role == raft.Leader && !st.Stopped
 	if !h.opt.ContinueTTL && (!leads || st.Term != x.term) {
-		if *x = (expirer{}); !leads {
+		*x = (expirer{})
+		if !leads {
 			return false
 		}
 	}
@@ -141,7 +142,8 @@ func (h *Host) scanExpiries() {
 			h.startTTL(e)
 		}
 	}
-	if x.scanning = len(page) == expiryScan; x.scanning {
+	x.scanning = len(page) == expiryScan
+	if x.scanning {
 		x.scanFrom = page[len(page)-1].Key
 		h.wake = min(h.wake, h.now+raft.Millisecond)
 	} else {

@@ -70,7 +70,7 @@ func (a *incomingSnapshot) clone() incomingSnapshot {
 // completedBy reports whether a chunk completes a snapshot.
 func (a *incomingSnapshot) completedBy(c *raft.InstallSnapshot) bool {
 	return c.Offset+uint64(len(c.Data)) == c.Snapshot.Size &&
-		(c.Offset == 0 || a.snapshot == c.Snapshot && a.size == c.Offset)
+		(c.Offset == 0 || (a.snapshot == c.Snapshot && a.size == c.Offset))
 }
 
 // open returns a reader for the whole snapshot, of which c is the last chunk.
@@ -108,7 +108,8 @@ func (j *chunkReader) Read(b []byte) (n int, err error) {
 		}
 	case len(j.pieces) > 0:
 		n = copy(b, j.pieces[0])
-		if j.pieces[0] = j.pieces[0][n:]; len(j.pieces[0]) == 0 {
+		j.pieces[0] = j.pieces[0][n:]
+		if len(j.pieces[0]) == 0 {
 			j.pieces = j.pieces[1:]
 		}
 	default:

@@ -99,7 +99,7 @@ func (h *Host) observeHandover(n *raft.Note) {
 	case raft.NoteTransferBegun:
 		b.handingOver = n.Why == raft.WhySlowMachine
 	case raft.NoteTransferEnded:
-		b.handoverFailed = b.handoverFailed || b.handingOver && h.cfg.AwaitProposals
+		b.handoverFailed = b.handoverFailed || (b.handingOver && h.cfg.AwaitProposals)
 		b.handingOver = false
 	case raft.NoteBecameFollower:
 		if b.handingOver || b.handoverFailed {

@@ -86,7 +86,8 @@ func DecodeBatch(from []byte) (b Batch, err error) {
 	if err != nil {
 		return b, err
 	}
-	if from, b.TTL = e.write, e.ttl; len(from) == 0 {
+	from, b.TTL = e.write, e.ttl
+	if len(from) == 0 {
 		return b, errShort
 	}
 	if Op(from[0]) != OpBatch {

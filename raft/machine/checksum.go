@@ -62,7 +62,8 @@ const (
 // newSummed returns an empty map that maintains the sum of its entries' hashes.
 func newSummed(h hashing) *sorted {
 	s := newSorted()
-	if s.sum.hashing = h; h == hashValues {
+	s.sum.hashing = h
+	if h == hashValues {
 		s.sum.large = newSorted()
 	}
 	return s

@@ -40,7 +40,7 @@ func (o Op) String() string {
 }
 
 // hasKey reports whether o is a single-key operation, which is represented by a Command.
-func (o Op) hasKey() bool { return o >= OpGet && o <= OpCreate || o == OpRenew }
+func (o Op) hasKey() bool { return (o >= OpGet && o <= OpCreate) || o == OpRenew }
 
 // Command is a request to the key-value machine for a single key.
 type Command struct {
@@ -125,7 +125,8 @@ func readCommand(b []byte) (c command, err error) {
 	if err != nil {
 		return c, err
 	}
-	if b = e.write; len(b) == 0 {
+	b = e.write
+	if len(b) == 0 {
 		return c, errShort
 	}
 	c.op, c.ttl = Op(b[0]), e.ttl

@@ -28,7 +28,8 @@ type envelope struct {
 // openEnvelope splits the OpGuard and OpTTL prefixes off an encoded write.
 func openEnvelope(b []byte) (e envelope, err error) {
 	if len(b) > 0 && Op(b[0]) == OpGuard {
-		if b, e.since, e.guarded = Unguard(b); !e.guarded {
+		b, e.since, e.guarded = Unguard(b)
+		if !e.guarded {
 			return e, say.Errorf("reading the guard: %w", errShort)
 		}
 	}

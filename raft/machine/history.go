@@ -88,7 +88,8 @@ func (h *History) Read(c *Cursor, visit func(Change) bool) error {
 			if change.Index > stopAfter {
 				break
 			}
-			if offset = end; change.Index >= c.Next && !visit(change) {
+			offset = end
+			if change.Index >= c.Next && !visit(change) {
 				stopAfter = change.Index
 			}
 		}
@@ -126,7 +127,8 @@ func (kv *KV) KeepHistory(limit int) {
 // History returns the retained changes. It is empty unless KeepHistory was called.
 func (kv *KV) History() History {
 	h := kv.changes.History
-	if h.Last = kv.applied; kv.changes.limit == 0 {
+	h.Last = kv.applied
+	if kv.changes.limit == 0 {
 		h.First = h.Last + 1
 	}
 	return h

@@ -122,7 +122,8 @@ func readKV(r *reader) (*replicated, error) {
 	})
 	if format == formatExpiries {
 		kv.level = LevelExpiry
-		if kv.expiries = r.sorted(hashTTLs, r.text, r.expiry); kv.expiries.len() == 0 {
+		kv.expiries = r.sorted(hashTTLs, r.text, r.expiry)
+		if kv.expiries.len() == 0 {
 			r.fail(errKind)
 		}
 	}

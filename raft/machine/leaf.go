@@ -29,7 +29,7 @@ func headOf(key []byte) head {
 // after reports whether the first key of the leaf is greater than key. h must be headOf(key).
 func (l *leaf) after(key []byte, h head) bool {
 	if l.head != h {
-		return l.head[0] > h[0] || l.head[0] == h[0] && l.head[1] > h[1]
+		return l.head[0] > h[0] || (l.head[0] == h[0] && l.head[1] > h[1])
 	}
 	first, _ := textAt(l.entries, 0)
 	return string(first) > string(key)

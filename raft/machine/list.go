@@ -167,14 +167,14 @@ func (kv *KV) list(l *List) (p Page) {
 	}
 	kv.values.ascend([]byte(max(l.From, l.Prefix)), func(k, value []byte) bool {
 		key := string(k)
-		if !strings.HasPrefix(key, l.Prefix) || l.To != "" && key >= l.To {
+		if !strings.HasPrefix(key, l.Prefix) || (l.To != "" && key >= l.To) {
 			return false
 		}
 		if l.NoValues {
 			value = nil
 		}
 		left -= len(key) + len(value)
-		if n := len(p.Entries); n == keys || n > 0 && left < 0 {
+		if n := len(p.Entries); n == keys || (n > 0 && left < 0) {
 			p.Next = key
 			return false
 		}

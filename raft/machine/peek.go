@@ -16,17 +16,20 @@ func Peek(command string) (c Command, err error) {
 		if n == 0 {
 			return c, errShort
 		}
-		if command = command[1+n:]; prefix != OpTTL {
+		command = command[1+n:]
+		if prefix != OpTTL {
 			continue
 		}
-		if c.TTL = raft.Time(v); v == 0 || v > uint64(MaxTTL) {
+		c.TTL = raft.Time(v)
+		if v == 0 || v > uint64(MaxTTL) {
 			return c, errTTL
 		}
 	}
 	if command == "" {
 		return c, errShort
 	}
-	if c.Op = Op(command[0]); !c.Op.hasKey() {
+	c.Op = Op(command[0])
+	if !c.Op.hasKey() {
 		return c, say.Errorf("operation %d is unknown", command[0])
 	}
 	rest := command[1:]
@@ -46,7 +49,8 @@ func uvarint(s string) (v uint64, n int) {
 	for shift := uint(0); n < len(s) && shift < 64; shift += 7 {
 		b := s[n]
 		n++
-		if v |= uint64(b&0x7f) << shift; b < 0x80 {
+		v |= uint64(b&0x7f) << shift
+		if b < 0x80 {
 			return v, n
 		}
 	}

@@ -23,7 +23,8 @@ func ScanKV(snapshot io.Reader, visit func(key []byte)) (sessions, expiring uint
 		r.text()   // the result
 	})
 	if format == formatExpiries {
-		if expiring = r.scan(r.text, func([]byte) { r.expiry() }); expiring == 0 {
+		expiring = r.scan(r.text, func([]byte) { r.expiry() })
+		if expiring == 0 {
 			r.fail(errKind)
 		}
 	}

@@ -87,7 +87,8 @@ func (s *sorted) ascend(from []byte, visit func(key, value []byte) bool) {
 		for ; n < len(s.branches[b].leaves); n, at = n+1, 0 {
 			for l := &s.branches[b].leaves[n]; at < len(l.entries); {
 				key, value, next := l.entry(at)
-				if at = next; !visit(key, value) {
+				at = next
+				if !visit(key, value) {
 					return
 				}
 			}

@@ -151,7 +151,8 @@ func (m *moment) read(bodies []raft.Entry) error {
 	if minCommit > keptEntries {
 		m.base.Index = max(m.base.Index, minCommit-keptEntries)
 	}
-	if m.base.Index = max(m.base.Index, min(minCommit, 1)); m.base.Index > 0 {
+	m.base.Index = max(m.base.Index, min(minCommit, 1))
+	if m.base.Index > 0 {
 		term, _ := newest.Log.TermAt(m.base.Index)
 		m.base.Term = max(term, 1)
 		m.base.Digest = 1 // arbitrary, because the real digest of this prefix is not known

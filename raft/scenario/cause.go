@@ -61,7 +61,8 @@ func (c *causes) observe(ev *trace.Event) {
 	case raft.NoteQuorumLost:
 		c.deposed = cause{server: id, term: note.Term}
 	case raft.NoteBecameLeader:
-		if c.elected = (cause{}); c.byTimer[id] {
+		c.elected = (cause{})
+		if c.byTimer[id] {
 			c.elected = cause{server: id, term: note.Term}
 		}
 		if c.deposed.server == id {
@@ -84,19 +85,19 @@ func (c *causes) acknowledge(held conditions) {
 func (c *causes) explain(failed *condition, s *trace.State) (clauses []string) {
 	elections, id := failed.topic == aboutElections, failed.server
 	if n := s.Node(id); failed.topic == aboutOther || failed.topic == aboutProperties ||
-		n != nil && !runs(n) {
+		(n != nil && !runs(n)) {
 		return nil
 	}
 	// Pre-vote and CheckQuorum remove leaders, so they cannot explain that there is one too many.
 	surplus := failed.leads && failed.no
 	bears := func(k cause) bool { return k.server != 0 && (elections || !k.acknowledged) }
-	if k := c.preVote; bears(k) && (!elections || id == 0 && !surplus || id == k.server ||
-		id == leaderOf(s) && failed.leads == failed.no) {
+	if k := c.preVote; bears(k) && (!elections || (id == 0 && !surplus) || id == k.server ||
+		(id == leaderOf(s) && failed.leads == failed.no)) {
 		clauses = append(clauses, say.Textf("%v refused to vote for %v because a leader "+
 			`was still active ("preVote off" turns this rule off)`, k.peer, k.server))
 	}
 	if k := c.deposed; bears(k) && !surplus &&
-		(!elections || id == k.server || id == 0 && failed.leads) {
+		(!elections || id == k.server || (id == 0 && failed.leads)) {
 		clauses = append(clauses, say.Textf("%v stepped down because it heard from no majority "+
 			`("checkQuorum off" prevents that)`, k.server))
 	}
@@ -113,8 +114,8 @@ func (c *causes) timer(failed *condition, s *trace.State) string {
 		return ""
 	}
 	if k := c.elected; k.server != 0 && k.server == leaderOf(s) &&
-		(elections && (c.asked != 0 || failed.leads) ||
-			c.asked != 0 && c.asked != k.server && !k.acknowledged) {
+		((elections && (c.asked != 0 || failed.leads)) ||
+			(c.asked != 0 && c.asked != k.server && !k.acknowledged)) {
 		return say.Textf("%v was elected after its timer ran out", k.server)
 	}
 	if k, n := c.timedOut, s.Node(failed.server); elections && k.server != 0 && c.asked != 0 &&
@@ -135,7 +136,7 @@ func (p *Player) explain(s *Step) string {
 	}
 	clauses := append([]string{failed.instead(v)}, p.causes.explain(failed, p.state)...)
 	if s.Kind == Run && (failed.topic == aboutReplication ||
-		failed.topic == aboutElections && failed.leads && !failed.no) {
+		(failed.topic == aboutElections && failed.leads && !failed.no)) {
 		if text := p.obstacle(failed, len(clauses) > 1); text != "" {
 			clauses = slices.Insert(clauses, 1, text)
 		}
@@ -217,13 +218,14 @@ func (p *Player) obstacle(failed *condition, explained bool) string {
 	case server.Leads():
 		text = first(server, status.ReachesTooFew, status.NonePending)
 	case a.Leader.Leads() && !failed.leads:
-		if text = first(a.Leader, status.ReachesTooFew); text == "" {
+		text = first(a.Leader, status.ReachesTooFew)
+		if text == "" {
 			text = cmp.Or(fault(a, a.Leader, status.CutOff, status.MessagesCut, status.RepliesCut,
 				status.VotersDown, status.VotersPaused), first(a.Leader, status.NonePending))
 		}
 	}
 	if text != "" || a.Leader.Leads() ||
-		explained && failed.leads && a.Forecast != assessment.Blocked {
+		(explained && failed.leads && a.Forecast != assessment.Blocked) {
 		return text
 	}
 	return noLeader(a, failed.leads)

@@ -99,7 +99,8 @@ func (p *parser) settingValue(l *line, name string) error {
 
 // text takes the rest of a line, which follows the given word.
 func (l *line) text(after string, to *string) error {
-	if *to, l.words = strings.Join(l.words, " "), nil; *to == "" {
+	*to, l.words = strings.Join(l.words, " "), nil
+	if *to == "" {
 		return l.errorf("expected a text after %q", after)
 	}
 	return nil

@@ -52,7 +52,8 @@ func (l *line) progress(name string, of func(trace.Progress) raft.Index) (predic
 // progress returns what a leader knows of a follower, or why there is no such record. If leader is
 // 0, it uses the running leader with the highest term.
 func (v *view) progress(leader, follower raft.NodeID) (p trace.Progress, whyNot string) {
-	if leader = cmp.Or(leader, leaderOf(v.state)); leader == 0 {
+	leader = cmp.Or(leader, leaderOf(v.state))
+	if leader == 0 {
 		return p, "no leader is running"
 	}
 	n := v.state.Node(leader)

@@ -154,7 +154,7 @@ func readEqual(l *line, _ *Scenario) (predicate, error) {
 	ids, err := l.on()
 	compared := func(v *view) (nodes []*trace.NodeState) {
 		for i := range v.state.Nodes {
-			if n := &v.state.Nodes[i]; ids == nil && runs(n) || slices.Contains(ids, n.ID) {
+			if n := &v.state.Nodes[i]; (ids == nil && runs(n)) || slices.Contains(ids, n.ID) {
 				nodes = append(nodes, n)
 			}
 		}

@@ -13,7 +13,8 @@ func readSet(l *line, _ *sim.Config) ([]trace.Command, error) {
 	word := l.next()
 	var names []string
 	for s := trace.SettingRoundTrip; s <= trace.SettingClients; s++ {
-		if names = append(names, s.String()); s.String() == word {
+		names = append(names, s.String())
+		if s.String() == word {
 			cmd.Setting = s
 		}
 	}
@@ -28,7 +29,8 @@ func readSet(l *line, _ *sim.Config) ([]trace.Command, error) {
 			s.ElectionMax, err = l.span()
 		}
 	case trace.SettingElections:
-		if s.ManualElections = l.accept("manual"); !s.ManualElections && !l.accept("timer") {
+		s.ManualElections = l.accept("manual")
+		if !s.ManualElections && !l.accept("timer") {
 			err = l.choice("value", l.next(), []string{"manual", "timer"})
 		}
 	case trace.SettingClients:
@@ -56,7 +58,8 @@ func writeSet(cmd *trace.Command, _ *sim.Config) string {
 	case trace.SettingElectionTimeout:
 		value = spanText(s.ElectionMin) + " " + spanText(s.ElectionMax)
 	case trace.SettingElections:
-		if value = "timer"; s.ManualElections {
+		value = "timer"
+		if s.ManualElections {
 			value = "manual"
 		}
 	case trace.SettingClients:

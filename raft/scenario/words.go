@@ -131,7 +131,7 @@ func takesData(words []string) bool {
 	}
 	switch words[n-1] {
 	case "propose", "read":
-		return n == 1 || n == 3 && words[0] == "expect" && words[1] == "refused"
+		return n == 1 || (n == 3 && words[0] == "expect" && words[1] == "refused")
 	case "entry", "value", "receipt":
 		return n > 1 && slices.Contains([]string{"expect", "until", "and", "no"}, words[n-2])
 	}
@@ -176,16 +176,16 @@ func (v vocabulary) cutData(fields []string, write bool) (data string, rest []st
 		isStatus := slices.Contains(statusNames(), v.standard(next)) &&
 			(len(rest) == 1 || !slices.Contains(statusNames(), v.standard(rest[1]))) &&
 			len(fields) == len(rest)+1
-		if !write || (equals >= 0 || next[0] != '=') &&
-			(equals != len(data)-1 || v.endsData(next) || isStatus) {
+		if !write || ((equals >= 0 || next[0] != '=') &&
+			(equals != len(data)-1 || v.endsData(next) || isStatus)) {
 			break
 		}
 		data, rest = data+next, rest[1:]
 	}
 	straight := straightQuotes(data)
 	if !strings.Contains(data, " ") {
-		if key, value, _ := parseWrite(straight); write && strings.Contains(straight, "=") &&
-			key+"="+value != straight || parseKey(straight) != straight {
+		if key, value, _ := parseWrite(straight); (write && strings.Contains(straight, "=") &&
+			key+"="+value != straight) || parseKey(straight) != straight {
 			return straight, rest
 		}
 		return data, rest
@@ -201,8 +201,9 @@ func (v vocabulary) cutData(fields []string, write bool) (data string, rest []st
 // in data, or -1 if no such quote is open.
 func closingQuote(data string, fields []string) int {
 	data = straightQuotes(data)
-	if strings.Count(data, `"`)%2 == 0 || strings.Contains(data, " ") && data[len(data)-1] == '"' ||
-		data[0] != '"' && !strings.Contains(data, `="`) || strings.Contains(data, `\"`) {
+	if strings.Count(data, `"`)%2 == 0 ||
+		(strings.Contains(data, " ") && data[len(data)-1] == '"') ||
+		(data[0] != '"' && !strings.Contains(data, `="`)) || strings.Contains(data, `\"`) {
 		return -1
 	}
 	return slices.IndexFunc(fields, func(field string) bool {
@@ -225,8 +226,8 @@ func join(words []string) (joined []string) {
 		return word == "link" || word == "disk" || word == "clock"
 	}) && (words[0] != "expect" || words[1] == "refused")
 	for i, word := range words {
-		if i == 0 || takesData(words[:i]) || i > 2 && words[i-3] == "receipt" &&
-			takesData(words[:i-2]) && !strings.Contains(words[i-2], "=") && word != "," {
+		if i == 0 || takesData(words[:i]) || (i > 2 && words[i-3] == "receipt" &&
+			takesData(words[:i-2]) && !strings.Contains(words[i-2], "=") && word != ",") {
 			joined = append(joined, word)
 			continue
 		}
@@ -236,11 +237,11 @@ func join(words []string) (joined []string) {
 			word = number + unitOf(word[len(number):])
 		}
 		inList := word == "," ||
-			word == "and" && isServer(*last) && i+1 < len(words) && isServer(words[i+1])
+			(word == "and" && isServer(*last) && i+1 < len(words) && isServer(words[i+1]))
 		switch {
 		case inList && !ambiguous:
 		case word == "=" && i == 1 && slices.Contains(settingNames(), *last):
-		case options && (word == "=" || strings.HasSuffix(*last, "=") && words[i-1] == "="):
+		case options && (word == "=" || (strings.HasSuffix(*last, "=") && words[i-1] == "=")):
 			*last += word
 		case unitOf(word) != "" && isDigit((*last)[len(*last)-1]) && !isServer(*last) &&
 			!takesData(words[:i-1]):

@@ -66,7 +66,8 @@ func (w *writeLog) extend(last raft.Mark, entries []raft.Entry) {
 	digest := last.Digest
 	for i := 0; known && i < len(entries); i++ {
 		e := entries[i]
-		if digest = digest.Append(e.Term, e.Kind, e.Data); w.prefixes[digest] == nil {
+		digest = digest.Append(e.Term, e.Kind, e.Data)
+		if w.prefixes[digest] == nil {
 			p := &logPrefix{entry: e, previous: previous}
 			if c, err := machine.DecodeCommand(e.Data); err == nil && e.Kind == raft.EntryCommand {
 				p.write = write{c.Key, c.Value}

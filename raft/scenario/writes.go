@@ -42,7 +42,7 @@ func (l *line) writeOn() (w write, matches func(have []raft.NodeID) bool, err er
 	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
 	isNamed := func(id raft.NodeID) bool { return slices.Contains(ids, id) }
 	return w, func(have []raft.NodeID) bool {
-		return slices.Equal(have, ids) || anyOf && slices.ContainsFunc(have, isNamed)
+		return slices.Equal(have, ids) || (anyOf && slices.ContainsFunc(have, isNamed))
 	}, err
 }
 
@@ -208,7 +208,7 @@ func describeReceipt(r *receipts.Receipt, w write, read bool) string {
 		return w.String() + " has not been proposed"
 	case r.Status == receipts.Unknown:
 		return "the outcome of " + name + " is unknown"
-	case !read || r.Status != receipts.Confirmed && r.Status != receipts.Stale:
+	case !read || (r.Status != receipts.Confirmed && r.Status != receipts.Stale):
 		return name + " is " + r.Status.String()
 	case r.Value == "":
 		return name + " is " + r.Status.String() + ", and returned no value"

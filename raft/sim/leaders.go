@@ -40,7 +40,7 @@ func (c *Cluster) continueFault() bool {
 		return c.now < f.until
 	}
 	f.changes, f.until = f.changes-1, c.now+f.period
-	c.letHear(func(a, b raft.NodeID) bool { return f.changes%2 == 0 || a != f.id && b != f.id })
+	c.letHear(func(a, b raft.NodeID) bool { return f.changes%2 == 0 || (a != f.id && b != f.id) })
 	return true
 }
 

@@ -147,7 +147,7 @@ func (c *Cluster) leaderWillNotice(id raft.NodeID) bool {
 	l, up := c.Status(lead)
 	st, has := c.Status(id)
 	if !up || !has || lead == id || l.Role != raft.Leader || !c.mayLose(id) || c.changing() ||
-		!c.linkIsHealthy(lead, id) || until > 0 && until < c.now+c.cfg.noticeTime() {
+		!c.linkIsHealthy(lead, id) || (until > 0 && until < c.now+c.cfg.noticeTime()) {
 		return false
 	}
 	for _, other := range c.members {

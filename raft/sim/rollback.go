@@ -26,7 +26,7 @@ func (c *Cluster) leaderArrivesFirst(id raft.NodeID) bool {
 	conf := c.unpacked(st.Config)
 	answers := func(other raft.NodeID) bool {
 		_, up := c.Status(other)
-		return other == lead || up && c.linkIsHealthy(lead, other)
+		return other == lead || (up && c.linkIsHealthy(lead, other))
 	}
 	return conf.Member(id) && st.Transfer == 0 && c.server(lead).leaving == notStopping &&
 		majority(conf.Voters, answers) && majority(conf.Outgoing, answers)
@@ -63,7 +63,7 @@ func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
 
 // isAhead reports whether one log is more up to date than another (section 5.4.1).
 func isAhead(a, b raft.Mark) bool {
-	return a.Term > b.Term || a.Term == b.Term && a.Index > b.Index
+	return a.Term > b.Term || (a.Term == b.Term && a.Index > b.Index)
 }
 
 // lastIn returns the index and term of the last entry in im. It does not use Image.Last, which also

@@ -48,7 +48,8 @@ func writeBulk(cl *client) bool {
 	if n > 2 {
 		return false
 	}
-	if cl.command.Key = bulkKey; n == 0 {
+	cl.command.Key = bulkKey
+	if n == 0 {
 		cl.command.Value += strings.Repeat("x", bulkBytes)
 	}
 	return true

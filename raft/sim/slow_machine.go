@@ -62,7 +62,8 @@ func (e env) RunMachine() {
 // runJob executes a random number of the calls in a server's job.
 func (c *Cluster) runJob(s *server) {
 	s.host.Job().Run(func() bool { return s.jobs.Below(8) > 0 })
-	if s.host.JobDone(s.clock.reads(c.now)); s.host != nil {
+	s.host.JobDone(s.clock.reads(c.now))
+	if s.host != nil {
 		c.soon(s)
 	}
 }

@@ -81,7 +81,8 @@ func (c *Cluster) survives(s *server, id raft.WriteID, err error) bool {
 		c.crashHalf(s, "power lost", true, true)
 	default:
 		s.host.SaveFailed(s.clock.reads(c.now), id, err.Error())
-		if c.do(s); s.host != nil {
+		c.do(s)
+		if s.host != nil {
 			c.crashHalf(s, "disk error", true, false)
 		}
 	}
@@ -120,7 +121,7 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 		c.tell(trace.Supervisor, trace.EventID{},
 			trace.Crashed{Node: s.id, Why: "power lost", Stays: true})
 		return damage, true
-	case damage == trace.DamageLog || err != nil && damage == trace.DamageTail:
+	case damage == trace.DamageLog || (err != nil && damage == trace.DamageTail):
 		return trace.DamageLog, false
 	case err != nil && (damage == trace.DamageReadOnly || damage == trace.DamageForeign):
 		return damage, false

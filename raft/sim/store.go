@@ -51,7 +51,7 @@ func (c *Config) auditedMachine(m machine.StateMachine) machine.StateMachine {
 func (c *Cluster) adaptWrite(cl *client) {
 	cmd := &cl.command
 	cmd.Value = strconv.Itoa(cl.number) + "." + strconv.FormatUint(cl.seq, 10)
-	if c.cfg.ShrinkAfter > 0 && writeBulk(cl) || c.cfg.KeyTTL == 0 {
+	if (c.cfg.ShrinkAfter > 0 && writeBulk(cl)) || c.cfg.KeyTTL == 0 {
 		return
 	}
 	switch cl.rand.Below(8) {

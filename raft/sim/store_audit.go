@@ -144,7 +144,8 @@ func (c *Cluster) auditEffect(id raft.NodeID, e effect) {
 	if a.firstTTL == 0 {
 		a.firstTTL = e.index
 	}
-	if a.expiring = e.renewed || e.value != ""; a.expiring {
+	a.expiring = e.renewed || e.value != ""
+	if a.expiring {
 		a.renewedAt = c.now
 	} else if age := c.now - a.renewedAt; age < c.cfg.KeyTTL {
 		c.violation(checkExpiry, id, say.Textf("The key %v expired %d ms after its last renewal, "+

@@ -122,7 +122,7 @@ func (c *Cluster) maybeNeverStart(s *server) {
 // sentToEarlierVersion reports whether m was sent before its receiver s was downgraded.
 func (c *Cluster) sentToEarlierVersion(s *server, m *raft.Message) bool {
 	last := &c.link(m.From, s.id).versions.lastBefore
-	return m.FromBoot < last.Boot || m.FromBoot == last.Boot && m.ID <= last.N
+	return m.FromBoot < last.Boot || (m.FromBoot == last.Boot && m.ID <= last.N)
 }
 
 // receiveVersion lets s learn the version of a message's sender, as a real server does from the
@@ -146,7 +146,7 @@ func (c *Cluster) receiveVersion(s *server, m *raft.Message) {
 // auditSaved checks that a server can apply what it writes to its disk.
 func (c *Cluster) auditSaved(s *server, w *raft.Write) {
 	if c.cfg.mixesVersions() && (slices.ContainsFunc(w.Entries, needsTTLs) ||
-		w.Chunk != nil && c.audit.includesTTL(w.Chunk.Snapshot.Index)) {
+		(w.Chunk != nil && c.audit.includesTTL(w.Chunk.Snapshot.Index))) {
 		s.version.hasTTL = true
 		c.auditOld(s, true)
 	}

@@ -23,7 +23,7 @@ func detectUTF16(b []byte) *byteOrder {
 }
 
 // isASCII reports whether c is a printable ASCII character or ASCII white space.
-func isASCII(c byte) bool { return c >= ' ' && c < 0x7f || c >= '\t' && c <= '\r' }
+func isASCII(c byte) bool { return (c >= ' ' && c < 0x7f) || (c >= '\t' && c <= '\r') }
 
 // isUTF32 reports whether b appears to be encoded in UTF-32.
 func isUTF32(b []byte) bool {
@@ -60,7 +60,7 @@ func (o *byteOrder) decode(b []byte) ([]byte, error) {
 			}
 			r = (r-0xd800)<<10 | (low - 0xdc00) + 0x10000
 			i += 2
-		case r == 0 || r >= 0xd800 && r < 0xe000:
+		case r == 0 || (r >= 0xd800 && r < 0xe000):
 			return fail()
 		}
 		out = utf8.AppendRune(out, r)

@@ -40,7 +40,8 @@ func PlainText(line string) string {
 			skipTo = i + n
 			continue
 		}
-		if runes++; runes > maxPlainRunes {
+		runes++
+		if runes > maxPlainRunes {
 			return plain.String() + "..."
 		}
 		switch {

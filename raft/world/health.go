@@ -59,13 +59,15 @@ func Sides(s *trace.State) []Side {
 	a := assessment.Of(s)
 	ids := facts.Voters(a.Voters())
 	var split facts.Sides
-	if split.Split(s, ids); split.Count < 2 {
+	split.Split(s, ids)
+	if split.Count < 2 {
 		return nil
 	}
 	sides := make([]Side, split.Count)
 	for i, id := range ids {
 		side := &sides[split.Of[i]]
-		if side.Nodes, side.Of = append(side.Nodes, id), len(ids); a.Server(id).Runs() {
+		side.Nodes, side.Of = append(side.Nodes, id), len(ids)
+		if a.Server(id).Runs() {
 			side.Up++
 		}
 	}

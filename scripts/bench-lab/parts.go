@@ -127,7 +127,8 @@ func (b *bench) correct() error {
 		if err != nil {
 			return err
 		}
-		if runs += r.Runs; r.Verdict != nil {
+		runs += r.Runs
+		if r.Verdict != nil {
 			accused++
 		}
 		rows = append(rows, r.row(s.Name))

@@ -27,7 +27,8 @@ func (b *bench) speed() error {
 			group.Go(func() { before, baselineErr = baseline.searchRate(dir) })
 		}
 		now, err := b.searchRate(dir)
-		if group.Wait(); err != nil || baselineErr != nil {
+		group.Wait()
+		if err != nil || baselineErr != nil {
 			return errors.Join(err, baselineErr)
 		}
 		b.summarize("runs and simulated seconds per CPU second, "+name, "", "%.1f and %.1f",
@@ -49,7 +50,8 @@ func (b *bench) searchRate(dir string) (rate, error) {
 		if err != nil {
 			return rate{}, err
 		}
-		if runs[i] = r; r.Verdict != nil {
+		runs[i] = r
+		if r.Verdict != nil {
 			return rate{}, fmt.Errorf("%s accused the correct program in %s: %s", b.program, dir,
 				r.finding())
 		}

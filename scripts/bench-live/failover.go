@@ -43,7 +43,8 @@ func (b *bench) slowFailovers(ctx context.Context, bc benchCase, c *cluster) err
 			continue
 		}
 		err = fmt.Errorf("round %d: %w", round, err)
-		if failed++; failed == maxFailedRounds || ctx.Err() != nil {
+		failed++
+		if failed == maxFailedRounds || ctx.Err() != nil {
 			return err
 		}
 		b.results.fail(bc.String(), c.name, err)

@@ -145,8 +145,8 @@ func run(ctx context.Context, opt *options) (err error) {
 	for _, bc := range opt.cases {
 		// An etcd failure under injected latency is a benchmark result, not an error.
 		name := bc.String()
-		if b.results.failed(name, ourName) || bc.in == loopback && b.results.failed(name,
-			opt.peerName()) {
+		if b.results.failed(name, ourName) || (bc.in == loopback && b.results.failed(name,
+			opt.peerName())) {
 			return fmt.Errorf("the case %s failed", name)
 		}
 	}

@@ -62,7 +62,8 @@ func (b *bench) million(ctx context.Context, c *cluster) error {
 	if _, failed := l.finish(time.Time{}, time.Time{}); err != nil || len(failed) > 0 {
 		return errors.Join(append(failed, err)...)
 	}
-	if slowdown = max(slowdown, w.takeSlowdown()); slowdown > 0 {
+	slowdown = max(slowdown, w.takeSlowdown())
+	if slowdown > 0 {
 		add("p99 during snapshots, times that of other writes", slowdown)
 	}
 	if err := harness.Sleep(ctx, idleTime); err != nil {

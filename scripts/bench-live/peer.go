@@ -48,7 +48,7 @@ func (o *options) checkCase(bc benchCase) error {
 		if bc.kind.usesDatabase() {
 			return fmt.Errorf("-cases: %v needs -against raft-wal or -against hashicorp", bc)
 		}
-	case bc.in != loopback || bc.kind != writes && !bc.kind.usesDatabase():
+	case bc.in != loopback || (bc.kind != writes && !bc.kind.usesDatabase()):
 		return fmt.Errorf("-cases: %v: -against %s supports only the cases writesN, db-writesN, "+
 			"db-readsN and db-restart, without @rtt or @sync", bc, o.against)
 	}

@@ -26,7 +26,8 @@ func newRoutes(in condition) (r routes, err error) {
 	if r.listen, err = ports.Reserve(clusterSize); err != nil {
 		return r, err
 	}
-	if r.advertised = r.listen; in.roundTrip > 0 {
+	r.advertised = r.listen
+	if in.roundTrip > 0 {
 		r.advertised, err = ports.Reserve(clusterSize)
 	}
 	return r, err

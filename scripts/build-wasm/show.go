@@ -165,7 +165,8 @@ func showFiles(library, museum []byte, address string, images ...previewPage) (m
 			if err != nil {
 				errs = append(errs, fmt.Errorf("the preview of %s: %w", s.Name, err))
 			}
-			if files[showDir+"/"+s.Name+".png"] = picture; s.Query != "" {
+			files[showDir+"/"+s.Name+".png"] = picture
+			if s.Query != "" {
 				files[showDir+"/"+s.Name+".html"] = page
 			}
 		})

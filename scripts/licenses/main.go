@@ -137,7 +137,7 @@ func notices() (map[string]string, error) {
 				return nil, err
 			}
 			m := p.Module
-			if m == nil || m.Main || b.only != "" && m.Path != b.only {
+			if m == nil || m.Main || (b.only != "" && m.Path != b.only) {
 				continue
 			}
 			for dir := p.Dir; strings.HasPrefix(dir, m.Dir); dir = filepath.Dir(dir) {

@@ -51,7 +51,8 @@ func (e *etcd) findLeader() (id int, term uint64) {
 			RaftTerm uint64 `json:",string"`
 		}
 		if post(clientURL(member)+"/v3/maintenance/status", "{}", &status) {
-			if e.ids[member] = status.Header.ID; status.Leader == status.Header.ID {
+			e.ids[member] = status.Header.ID
+			if status.Leader == status.Header.ID {
 				id, term = member, status.RaftTerm
 			}
 		}

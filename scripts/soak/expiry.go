@@ -68,7 +68,8 @@ func awaitExpiry(ctx context.Context, c *client.Client) error {
 			if err == nil && len(page.Entries) == 0 {
 				break
 			}
-			if harness.Sleep(ctx, 5*thinkTime); ctx.Err() != nil {
+			harness.Sleep(ctx, 5*thinkTime)
+			if ctx.Err() != nil {
 				return fmt.Errorf("not all keys of %s have expired: %v, %v", prefix, page.Entries,
 					err)
 			}

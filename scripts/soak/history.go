@@ -66,7 +66,8 @@ func (h *history) rotate(next *epoch) {
 	}
 	old.mu.Lock()
 	defer old.mu.Unlock()
-	if old.closed = true; old.inFlight == 0 {
+	old.closed = true
+	if old.inFlight == 0 {
 		h.checks.Go(func() { h.check(old) })
 	}
 }
@@ -82,10 +83,11 @@ func (h *history) end(c *epoch, op *told.Operation, out outcome) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if out == done || out == unknown && op.Op != "get" {
+	if out == done || (out == unknown && op.Op != "get") {
 		c.ops = append(c.ops, *op)
 	}
-	if c.inFlight--; c.inFlight == 0 && c.closed {
+	c.inFlight--
+	if c.inFlight == 0 && c.closed {
 		h.checks.Go(func() { h.check(c) })
 	}
 }

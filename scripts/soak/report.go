@@ -58,7 +58,8 @@ func (r *report) request(kind string, out outcome, took time.Duration, err error
 	r.took[kind] = append(r.took[kind], uint32(min(took.Microseconds(), 1<<32-1)))
 	if f := r.cause(); f != nil && !r.last.IsZero() && now.Sub(r.last) > f.outage {
 		f.outage = now.Sub(r.last)
-		if f.after = 0; f.end.After(r.last) {
+		f.after = 0
+		if f.end.After(r.last) {
 			f.after = now.Sub(f.end)
 		}
 	}

@@ -72,7 +72,7 @@ func rawRequest(ctx context.Context, method, address, path string, body []byte) 
 	switch {
 	case resp.StatusCode == http.StatusNotFound && method != http.MethodPost:
 		return nil, client.ErrNotFound
-	case why.Outcome == "unknown" || why.Outcome == "" && resp.StatusCode >= 500:
+	case why.Outcome == "unknown" || (why.Outcome == "" && resp.StatusCode >= 500):
 		return nil, &client.UnknownError{Err: errors.New(why.Error)}
 	}
 	return nil, &client.RefusedError{Status: resp.StatusCode, Why: why.Why, Text: why.Error}

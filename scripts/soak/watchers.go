@@ -41,7 +41,8 @@ func (t *transcript) add(c client.Change) error {
 		return fmt.Errorf("a change at index %d came after all before index %d", c.Index, t.next)
 	}
 	t.changes[c.Index] += changeText(c.Kind, c.Key, string(c.Value))
-	if t.next = c.Index; !c.More {
+	t.next = c.Index
+	if !c.More {
 		t.next++
 	}
 	return nil
@@ -83,7 +84,7 @@ func (l *watchLog) check() error {
 		}
 		seen := map[string]bool{}
 		for index, text := range t.changes {
-			if l.refused[text] || seen[text] && strings.Contains(text, batchValue) {
+			if l.refused[text] || (seen[text] && strings.Contains(text, batchValue)) {
 				return fmt.Errorf("at index %d watcher %d saw %s, which was refused or is also "+
 					"at another index", index, i, text)
 			}

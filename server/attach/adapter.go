@@ -262,7 +262,7 @@ func (p *programs) report(s *trace.State) {
 		n := &s.Nodes[i]
 		now := p.printed[n.ID]
 		switch {
-		case n.Silent || !n.Alive && n.Boot > 0:
+		case n.Silent || (!n.Alive && n.Boot > 0):
 			now = stateSilent
 		case n.Known:
 			now = stateResponding

@@ -158,7 +158,7 @@ func (c *continuity) contradiction(now time.Time, r *memberRecord,
 		// A follower may be catching up, and the commit index is not durable. But the log of a
 		// leader has all committed entries.
 		return fmt.Sprintf("the log index went back from %d to %d", commit, index),
-			otherLeader || o.leader == o.member && o.last != 0
+			otherLeader || (o.leader == o.member && o.last != 0)
 	}
 	// Without an interruption, or with both leaders at once, this is a violation of Raft.
 	first := c.records[known]
@@ -185,7 +185,7 @@ func (c *continuity) accept(r *memberRecord, o *observation) {
 	r.interrupted = false
 	// The term and the leader are not always read atomically, so a follower must repeat them.
 	sure := o.leader == o.member ||
-		!r.latest.lagging && r.latest.term == o.term && r.latest.leader == o.leader
+		(!r.latest.lagging && r.latest.term == o.term && r.latest.leader == o.leader)
 	if sure && c.leaders[o.term] == "" {
 		c.leaders[o.term] = o.leader
 		maps.DeleteFunc(c.leaders, func(t uint64, _ string) bool { return t+maxLeaders < o.term })
@@ -208,12 +208,12 @@ func (c *continuity) ended(now time.Time, suspect *memberRecord, members int) bo
 	}
 	continues := false
 	for _, r := range c.records {
-		if !c.responding(now, r) || !r.refutes(suspect) || majority && !r.latest.hasLeader {
+		if !c.responding(now, r) || !r.refutes(suspect) || (majority && !r.latest.hasLeader) {
 			continue
 		}
 		continues = true
 		if after := r.seen.Sub(suspect.since); after > settleTime ||
-			after > grace && r.latest.hasLeader {
+			(after > grace && r.latest.hasLeader) {
 			suspect.excused = now
 		}
 	}
@@ -273,7 +273,7 @@ func (c *continuity) doubtsLeader(now time.Time, member string, term uint64) boo
 		if r.evidence == "" && r.latest.hasLeader && !c.missedPoll(now, r) {
 			return false // the old cluster is running
 		}
-		reused = reused || r.led && term < r.term
+		reused = reused || (r.led && term < r.term)
 	}
 	return reused
 }

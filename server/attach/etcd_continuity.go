@@ -20,7 +20,7 @@ func (c *Cluster) admit(w *poller, r *etcd.Raft) bool {
 		o.leader = r.Lead.String()
 	}
 	// Without a member list, an unknown ID is expected at a new URL and behind a load balancer.
-	unknown := c.member(r.ID) == nil && (c.listed || c.continuity.urls[w.at] && w.err != nil ||
+	unknown := c.member(r.ID) == nil && (c.listed || (c.continuity.urls[w.at] && w.err != nil) ||
 		w.unknown)
 	w.unknown = unknown && c.member(r.Lead) == nil
 	switch {
@@ -39,7 +39,7 @@ func (c *Cluster) admit(w *poller, r *etcd.Raft) bool {
 
 // admitMessage reports whether a relayed message may be published in the current history.
 func (c *Cluster) admitMessage(m *tap.Message) bool {
-	return m.Type != tap.App && m.Type != tap.Heartbeat ||
+	return (m.Type != tap.App && m.Type != tap.Heartbeat) ||
 		!c.continuity.doubtsLeader(time.Now(), etcd.ID(m.From).String(), m.Term)
 }
 

@@ -208,7 +208,7 @@ func (s *clusterInfo) linkChanges(cmd *trace.Command) (linkChange, error) {
 		}, nil
 	}
 	return func(from, to raft.NodeID) (bool, bool) {
-		return cmd.Kind == trace.CommandCut, from == cmd.From && to == cmd.To ||
-			cmd.Both && from == cmd.To && to == cmd.From
+		return cmd.Kind == trace.CommandCut, (from == cmd.From && to == cmd.To) ||
+			(cmd.Both && from == cmd.To && to == cmd.From)
 	}, nil
 }

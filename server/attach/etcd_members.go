@@ -161,7 +161,8 @@ func (c *Cluster) offerMembers(cluster etcd.ID, members []etcd.Member) bool {
 	taken := make(chan bool, 1)
 	c.do(func() {
 		c.id = cmp.Or(c.id, cluster)
-		if taken <- cluster == c.id; cluster != c.id {
+		taken <- cluster == c.id
+		if cluster != c.id {
 			return
 		}
 		if !c.listed {

@@ -60,7 +60,7 @@ func (c *Cluster) contact(ctx context.Context, at string) contactResult {
 	case etcd.BadLogin(err),
 		g.member == 0 && (probe.Unreachable(err) || probe.TLSProblem(err) != ""):
 		return contactResult{err: err}
-	case g.member != 0 || etcd.Responded(err) && !pending:
+	case g.member != 0 || (etcd.Responded(err) && !pending):
 		cluster, members, listErr := c.etcd.Members(ctx, at)
 		g.cluster, g.members, g.limit = cmp.Or(g.cluster, cluster), members, cmp.Or(err, listErr)
 	default:
@@ -106,7 +106,7 @@ func (c *Cluster) discover(ctx context.Context) ([]etcd.Member, error) {
 			conflicts = append(conflicts, fmt.Errorf("%s belongs to another cluster than %s", g.at,
 				idFrom))
 		}
-		if best.at == "" || best.members == nil && g.members != nil {
+		if best.at == "" || (best.members == nil && g.members != nil) {
 			best = g
 			defer time.AfterFunc(contactGrace, cancel).Stop()
 		}

@@ -105,7 +105,7 @@ func (w *poller) pollRaft() {
 		}
 		// If /debug/vars worked before and is now unreachable, skip the status call, which would
 		// fail in the same way.
-		if !detailed || err != nil && !(hadVars && probe.Unreachable(err)) {
+		if !detailed || (err != nil && !(hadVars && probe.Unreachable(err))) {
 			if err = poll(w.readStatus); detailed && etcd.Responded(err) {
 				w.detailed.Store(false)
 			}
@@ -128,7 +128,8 @@ func (w *poller) pollFacts() {
 	without := 0 // consecutive rounds without /debug/vars
 	every(w.ctx, factsInterval, nil, func() {
 		if !w.detailed.Load() {
-			if without++; without%varsRetryRounds == 1 && w.servesVars() {
+			without++
+			if without%varsRetryRounds == 1 && w.servesVars() {
 				w.detailed.Store(true)
 			}
 			return

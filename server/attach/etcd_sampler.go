@@ -75,7 +75,8 @@ type round struct {
 // members respond, it occasionally makes extra requests to find more.
 func (s *sampler) poll(ctx context.Context, want int, f pollFunc, deliver func(sample)) error {
 	for id := range s.missed {
-		if s.missed[id]++; s.missed[id] > forgetAfter {
+		s.missed[id]++
+		if s.missed[id] > forgetAfter {
 			delete(s.missed, id)
 		}
 	}
@@ -184,7 +185,7 @@ func (s *sampler) balanced() bool { return len(s.missed) > 1 }
 // visible returns the members that count as responding at the URL.
 func (s *sampler) visible() (ids []etcd.ID) {
 	for id, missed := range s.missed {
-		if missed == 0 || s.balanced() && missed < maxMissed {
+		if missed == 0 || (s.balanced() && missed < maxMissed) {
 			ids = append(ids, id)
 		}
 	}

@@ -66,13 +66,14 @@ func (c *Cluster) handleSample(w *poller, got sample) {
 	if slices.Contains(c.cfg.URLs, w.at) && !w.balanced() && c.addresses.responded[r.ID] == "" {
 		c.addresses.responded[r.ID] = w.at
 	}
-	if s.source == nil || s.source.balanced() && !w.balanced() {
+	if s.source == nil || (s.source.balanced() && !w.balanced()) {
 		s.source = w
 	}
 	if s.source != w {
 		return
 	}
-	if s.lastAt = w.at; s.reason != "" {
+	s.lastAt = w.at
+	if s.reason != "" {
 		s.reason = ""
 		c.printf("%s answers", c.name(m))
 	}
@@ -124,7 +125,8 @@ func (c *Cluster) reconcile() {
 	}
 	for i := range c.members {
 		s := c.states[c.members[i].ID]
-		if s.at, s.others = c.addresses.urlFor(&c.members[i]); s.at != "" {
+		s.at, s.others = c.addresses.urlFor(&c.members[i])
+		if s.at != "" {
 			urls = append(urls, s.at)
 		}
 		// With relays, the member list comes from peer ports that the user named explicitly. Those
@@ -161,10 +163,10 @@ func (c *Cluster) wanted(at string) int {
 	}
 	missing := slices.ContainsFunc(c.members, func(m etcd.Member) bool {
 		w := c.states[m.ID].source
-		return w == nil && c.addresses.responded[m.ID] == "" || w != nil && w.balanced()
+		return (w == nil && c.addresses.responded[m.ID] == "") || (w != nil && w.balanced())
 	})
 	w := c.pollers[at]
-	if w != nil && w.balanced() || missing && !c.addresses.identifies(at, c.members) {
+	if (w != nil && w.balanced()) || (missing && !c.addresses.identifies(at, c.members)) {
 		return len(c.members)
 	}
 	return 0
@@ -184,7 +186,7 @@ func (c *Cluster) checkSource(m *etcd.Member) {
 			s.source = w
 			return
 		}
-		pending = pending || !w.polled && (w.at == s.at || w.want.Load() > 0)
+		pending = pending || (!w.polled && (w.at == s.at || w.want.Load() > 0))
 	}
 	if pending {
 		return // a poller's first round may still find the member

@@ -124,7 +124,8 @@ func (l *inferredLog) setTerm(at raft.Mark) {
 
 func (l *inferredLog) truncate(to raft.Index) {
 	for k := len(l.runs) - 1; k >= 0 && l.runs[k].To > to; k-- {
-		if l.runs[k].To = to; l.runs[k].From > to {
+		l.runs[k].To = to
+		if l.runs[k].From > to {
 			l.runs = l.runs[:k]
 		}
 	}

@@ -163,7 +163,8 @@ func (a *Asked) acquire(at string, cfg *Config) (*session, error) {
 func (a *Asked) release(at string, s *session) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if s.viewers--; s.viewers > 0 || a.closed {
+	s.viewers--
+	if s.viewers > 0 || a.closed {
 		return
 	}
 	forget := func() {

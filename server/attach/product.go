@@ -123,7 +123,8 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 		model:      newModel(uint32(time.Now().Unix())),
 		continuity: newContinuity(productInterval, requestTimeout),
 		addresses:  addresses{named: cfg.URLs}}
-	if p.name = recognise(ctx, &cfg); p.name == "" {
+	p.name = recognise(ctx, &cfg)
+	if p.name == "" {
 		return nil, nil
 	}
 	p.program = newProductClient(p.name, &cfg)
@@ -174,7 +175,8 @@ func (p *product) firstReport(ctx context.Context) (all []probe.Member, version 
 		attemptCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 		all, err := p.program.Cluster(attemptCtx, at)
 		if err == nil && len(all) > 0 {
-			if version = all[0].Version; version == "" {
+			version = all[0].Version
+			if version == "" {
 				s, _ := p.program.Server(attemptCtx, at)
 				version = s.Version
 			}
@@ -203,7 +205,8 @@ func (p *product) pollReports() {
 		select {
 		case all := <-urls:
 			found, from, failed := p.report(all, known)
-			if last = failed; p.ctx.Err() == nil {
+			last = failed
+			if p.ctx.Err() == nil {
 				p.do(func() { p.offerReport(from, found) })
 			}
 		case <-p.ctx.Done():
@@ -287,8 +290,8 @@ func (p *product) learn(s *productServer) {
 	for i := range p.reported {
 		m := &p.reported[i]
 		seen := p.history[m.ID]
-		leads := found.State == probe.Leader && isFrom(found, m) ||
-			found.State == probe.Follower && found.Leader != "" && found.Leader == m.Address
+		leads := (found.State == probe.Leader && isFrom(found, m)) ||
+			(found.State == probe.Follower && found.Leader != "" && found.Leader == m.Address)
 		if leads && found.Term == found.LastTerm {
 			seen.leaderTerm = max(seen.leaderTerm, found.Term)
 		}

@@ -29,7 +29,7 @@ func (p *product) trackStatus(s *productServer) {
 		last: max(found.LastIndex, found.Snapshot)}
 	// A follower may name the leader of an earlier term; see learn.
 	o.hasLeader = found.State == probe.Leader ||
-		found.HasLeader == probe.Yes && found.Term == found.LastTerm
+		(found.HasLeader == probe.Yes && found.Term == found.LastTerm)
 	if found.State == probe.Leader {
 		o.leader = found.ID
 	}
@@ -61,14 +61,15 @@ func (p *product) otherClusterID(s *productServer) bool {
 
 // offerReport applies the member list from a URL, unless it may belong to another history.
 func (p *product) offerReport(at string, all []probe.Member) {
-	if p.otherList = nil; disjoint(p.reported, all) {
+	p.otherList = nil
+	if disjoint(p.reported, all) {
 		p.otherList = all
 		if !p.track(observation{at: at, foreign: whyMemberIDs, hasLeader: hasLeader(all)}) {
 			p.handleReport(nil)
 		}
 		return
 	}
-	if o, ok := observeReport(at, all); ok && p.track(o) || p.undecided() {
+	if o, ok := observeReport(at, all); (ok && p.track(o)) || p.undecided() {
 		return
 	}
 	// A smaller cluster may have replaced this one, so poll the servers before reporting a removal.
@@ -98,7 +99,8 @@ func observeReport(at string, all []probe.Member) (o observation, ok bool) {
 			indexes = append(indexes, 0)
 		}
 	}
-	if slices.Sort(indexes); len(indexes) > 0 {
+	slices.Sort(indexes)
+	if len(indexes) > 0 {
 		o.commit = min(o.last, indexes[(len(indexes)-1)/2]) // a majority has this entry
 	}
 	return o, o.term != 0 && o.last != 0

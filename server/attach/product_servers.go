@@ -161,8 +161,8 @@ func (p *product) firstPollPending() bool {
 // balanced reports whether a URL belongs to a load balancer, and therefore does not identify a
 // member.
 func (p *product) balanced(s *productServer) bool {
-	return s.switches > 0 || p.shared[s.at] && !slices.Contains(
-		slices.Collect(maps.Values(p.cfg.Members)), s.at)
+	return s.switches > 0 || (p.shared[s.at] && !slices.Contains(
+		slices.Collect(maps.Values(p.cfg.Members)), s.at))
 }
 
 // mappedURL returns the URL that --member has set for a member, or "".
@@ -177,7 +177,8 @@ func isFrom(found *probe.Server, m *probe.Member) bool {
 	if found.ID != "" && m.ID != m.Address {
 		return found.ID == m.ID
 	}
-	return found.ID != "" && found.ID == m.ID || found.Address != "" && found.Address == m.Address
+	return (found.ID != "" && found.ID == m.ID) ||
+		(found.Address != "" && found.Address == m.Address)
 }
 
 // serverOf returns the polled URL that belongs to a member, or nil. It prefers a URL that is
@@ -188,10 +189,10 @@ func (p *product) serverOf(m *probe.Member) (best *productServer) {
 	for _, at := range slices.Sorted(maps.Keys(p.servers)) {
 		s := p.servers[at]
 		anonymous := s.found.ID == "" && s.found.Address == ""
-		if p.balanced(s) || !isFrom(&s.found, m) && !(anonymous && at == expected) {
+		if p.balanced(s) || (!isFrom(&s.found, m) && !(anonymous && at == expected)) {
 			continue
 		}
-		if best == nil || s.running() && !best.running() {
+		if best == nil || (s.running() && !best.running()) {
 			best = s
 		}
 	}

@@ -51,7 +51,7 @@ func (p *product) publish() {
 // memberEvents returns the events that update the UI's state of one member.
 func (p *product) memberEvents(m *probe.Member) []trace.Event {
 	id, s := p.nodeIDs[m.ID], p.serverOf(m)
-	if s == nil && p.firstPollPending() || s != nil && !s.polled {
+	if (s == nil && p.firstPollPending()) || (s != nil && !s.polled) {
 		return nil // wait for the first poll, which may return this member's status
 	}
 	own := p.ownStatus(m, s)
@@ -137,7 +137,7 @@ func (p *product) mayLead(n *trace.NodeState) bool {
 	for id, d := range p.model.views {
 		other := &d.state.Nodes[0]
 		if id != n.ID && other.Role == raft.Leader &&
-			(other.Term == n.Term || other.Term > n.Term && !other.Silent) {
+			(other.Term == n.Term || (other.Term > n.Term && !other.Silent)) {
 			return false
 		}
 	}

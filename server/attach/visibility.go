@@ -121,7 +121,8 @@ func (p *model) visible(id raft.NodeID) []trace.Event {
 // The report is only published while the member itself cannot be polled.
 func (p *model) reported(id raft.NodeID, report leaderReport) []trace.Event {
 	v := p.visibilityOf(id)
-	if v.report = report; v.reason == "" {
+	v.report = report
+	if v.reason == "" {
 		return nil
 	}
 	return p.publish(id)

@@ -127,7 +127,8 @@ func (c *Client) All(ctx context.Context, l machine.List) iter.Seq2[machine.KeyV
 					return
 				}
 			}
-			if l.From = page.Next; l.From == "" {
+			l.From = page.Next
+			if l.From == "" {
 				return
 			}
 		}

@@ -35,9 +35,9 @@ func (h *Hub) orphanedFlight(f trace.Flight) bool {
 	to, link := h.state.Node(f.Message.To), h.state.Link(f.Message.From, f.Message.To)
 	overdue := h.given - f.SentAt - link.Delay - link.Jitter
 	switch {
-	case link.Clog || to != nil && to.Paused:
+	case link.Clog || (to != nil && to.Paused):
 		return false
-	case to != nil && (to.Silent || to.Known && !to.Alive):
+	case to != nil && (to.Silent || (to.Known && !to.Alive)):
 		return overdue > silence
 	}
 	return overdue > maxFlightTime

@@ -45,7 +45,7 @@ func (h *Hub) connecting(now raft.Time) bool {
 			return false
 		}
 	}
-	return len(h.held) > 0 || len(h.ingests) > 0 && now-h.startedAt < connectGrace
+	return len(h.held) > 0 || (len(h.ingests) > 0 && now-h.startedAt < connectGrace)
 }
 
 // timeFor returns the timestamp for an event that does not come from a node's stream. This is
@@ -53,7 +53,7 @@ func (h *Hub) connecting(now raft.Time) bool {
 // hub's time. So do measurements while the hub is still connecting or has events to merge.
 func (h *Hub) timeFor(body trace.Body) raft.Time {
 	if body.Kind() == trace.KindReturned ||
-		body.Kind() == trace.KindMeasured && (h.connecting(h.now()) || h.merger.Held() > 0) {
+		(body.Kind() == trace.KindMeasured && (h.connecting(h.now()) || h.merger.Held() > 0)) {
 		return h.given
 	}
 	return h.now()
@@ -83,7 +83,7 @@ func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
 		if in.boot == 0 && items[0].Event.Body.Kind() == trace.KindKeyFrame {
 			h.dropReplays()
 		}
-		hold = hold || isReplay && !late && h.connecting(came)
+		hold = hold || (isReplay && !late && h.connecting(came))
 	}
 	if hold {
 		h.held = append(h.held, heldFrame{in, came - h.startedAt, oldest, items})

@@ -135,10 +135,12 @@ func (h *Hub) recordScrape(readings map[raft.NodeID]*timeseries.Reading) {
 		}
 		round = append(round, metricSample{At: at, Node: m.ID, Values: v})
 	}
-	if g.last = readings; len(round) == 0 {
+	g.last = readings
+	if len(round) == 0 {
 		return
 	}
-	if g.rounds = append(g.rounds, round); len(g.rounds) > maxScrapeRounds {
+	g.rounds = append(g.rounds, round)
+	if len(g.rounds) > maxScrapeRounds {
 		g.rounds = slices.Delete(g.rounds, 0, 1)
 	}
 	text := encodeAside(aside{Measured: round})

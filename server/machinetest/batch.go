@@ -62,7 +62,7 @@ func (p *replica) stepBatch(count int, cause problem) {
 	size := 0
 	for _, next := range p.run.log[p.index+1:] {
 		size += next.entry.Size()
-		if len(entries) == count || len(entries) > 0 && size > maxBatchBytes {
+		if len(entries) == count || (len(entries) > 0 && size > maxBatchBytes) {
 			break
 		}
 		entries = append(entries, next.entry)

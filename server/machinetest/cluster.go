@@ -40,7 +40,8 @@ func (r *run) simulate() error {
 			}
 		}
 		var happened bool
-		if events, happened = c.Step(maxSimulatedTime, events[:0]); !happened {
+		events, happened = c.Step(maxSimulatedTime, events[:0])
+		if !happened {
 			return fmt.Errorf("the simulated cluster stopped after entry %d; check that the "+
 				"commands are not too large for a server", r.last())
 		}

@@ -134,7 +134,8 @@ func (p *replica) beginSnapshot() (finish func()) {
 		method = "View"
 		p.call(method, func() {
 			var view func() []byte
-			if view, release = machine.TakeView(p.machine); view != nil {
+			view, release = machine.TakeView(p.machine)
+			if view != nil {
 				write = func(to io.Writer) error { _, err := to.Write(view()); return err }
 			}
 		})

@@ -50,7 +50,8 @@ var (
 func newDisk(id raft.NodeID, r *run) *disk {
 	d := &disk{id: id, run: r, rand: rng.New(r.Seed).Split("file", uint64(id))}
 	d.fs = crashfs.New(d.rand.Uint64())
-	if d.fs.Lie(r.Unsynced); r.Unsynced {
+	d.fs.Lie(r.Unsynced)
+	if r.Unsynced {
 		r.result[noSyncDisks]++
 	}
 	d.older, d.recent = d.fs.Clone(d.rand.Uint64()), d.fs.Clone(d.rand.Uint64())
@@ -189,7 +190,8 @@ func (d *disk) open(id raft.NodeID, at raft.Time) (im raft.Image, err error) {
 		return im, err
 	}
 	d.flipped = false
-	if d.file = f; im.Last().Index < d.saved {
+	d.file = f
+	if im.Last().Index < d.saved {
 		d.run.result[lost]++
 	}
 	d.saved = im.Last().Index

@@ -40,7 +40,8 @@ func keepsSharedMemory(h *harness) {
 	}
 	g := NewGenerator(1, h.model)
 	for n := 0; n < randomSteps || len(g.queue) > 0; n++ {
-		if o.do(g.Next()); n%20 == 0 {
+		o.do(g.Next())
+		if n%20 == 0 {
 			o.read()
 		}
 	}
@@ -142,7 +143,8 @@ func copiesStreamedData(h *harness) {
 			}
 			return nil
 		})
-		if want = Ref(want.Mark, data); err != nil || ref != want {
+		want = Ref(want.Mark, data)
+		if err != nil || ref != want {
 			h.Fatalf("WriteSnapshot from a reused buffer returned %+v, %v, want %+v", ref, err,
 				want)
 		}
@@ -227,8 +229,9 @@ func (h *harness) readDuring(method string, r io.ReadCloser, want []byte, change
 	if changeErr != nil {
 		h.Errorf("writing while a reader from %s is open: %v", method, changeErr)
 	}
-	if got = append(got, rest...); !bytes.HasPrefix(want, got) ||
-		readErr == nil && len(got) < len(want) {
+	got = append(got, rest...)
+	if !bytes.HasPrefix(want, got) ||
+		(readErr == nil && len(got) < len(want)) {
 		h.Errorf("the reader from %s returned wrong or too few bytes after later writes. It must "+
 			"keep its data until it is closed, or return an error.", method)
 	}

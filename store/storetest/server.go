@@ -26,7 +26,7 @@ func savesDoubt(h *harness) {
 			h.Fatalf("Load: %v", err)
 		}
 		// A store that saves only Doubtful may return it as both flags.
-		if im.Doubtful != w.Doubtful || im.Forgot != w.Forgot && im.Forgot != w.Doubtful {
+		if im.Doubtful != w.Doubtful || (im.Forgot != w.Forgot && im.Forgot != w.Doubtful) {
 			h.Fatalf("Load returned Doubtful=%v Forgot=%v after a write of Doubtful=%v Forgot=%v",
 				im.Doubtful, im.Forgot, w.Doubtful, w.Forgot)
 		}

@@ -93,7 +93,8 @@ func (s *sharedMemory) changed() (what string) {
 		}
 	}()
 	for _, v := range s.values {
-		if what = v.what; !v.intact() {
+		what = v.what
+		if !v.intact() {
 			return what + " has changed"
 		}
 	}

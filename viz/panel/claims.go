@@ -71,7 +71,8 @@ func (v *View) buildClaims(in *Input, a *assessment.Assessment) {
 	if in.Clock.Election.Replaying {
 		v.Story.Election = status.ElectionStory(a, in.Clock.Election.Winner)
 	}
-	if v.Incident = (status.Incident{}); a.Source.RealTime {
+	v.Incident = (status.Incident{})
+	if a.Source.RealTime {
 		v.Incident = status.IncidentOf(a)
 	}
 	v.Requests = v.Requests[:0]

@@ -47,7 +47,7 @@ func (in *Input) limits(s *trace.State) check.Limits {
 	for i := range s.Nodes {
 		// Count a simulated server that has not started yet as known: it has done nothing that
 		// could have been missed.
-		if n := &s.Nodes[i]; n.Known || n.Boot == 0 && in.Header.Epoch == 0 {
+		if n := &s.Nodes[i]; n.Known || (n.Boot == 0 && in.Header.Epoch == 0) {
 			known++
 		}
 	}

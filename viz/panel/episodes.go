@@ -69,7 +69,7 @@ func (b *Book) History() []history.Event {
 func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failover {
 	c, epoch := &b.history, raft.Time(b.header.Epoch)
 	if changed, _ := c.ring.Since(c.version); epoch == 0 ||
-		changed == nil && now/raft.Second == c.second && c.last <= now && now < c.next {
+		(changed == nil && now/raft.Second == c.second && c.last <= now && now < c.next) {
 		return c.failovers
 	}
 	events, version := c.ring.Since(0)
@@ -145,7 +145,7 @@ func (e *Events) buildEpisodes(in *Input) {
 	c := &b.history
 	first := max(len(c.rows)-maxEpisodeRows, 0)
 	e.Reach = in.Clock.Start
-	if first > 0 || len(c.rows) > 0 && c.rows[0].At < e.Reach {
+	if first > 0 || (len(c.rows) > 0 && c.rows[0].At < e.Reach) {
 		e.Reach = c.rows[first].At
 	}
 	for _, row := range c.rows[first:] {

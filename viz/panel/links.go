@@ -56,7 +56,8 @@ func (b *Book) link(k uint64, ev *trace.Event, set trace.LinkSet, before *trace.
 	if i := b.find(w.k); rewires && w.includes(ev.At, set) && i < len(b.rows) &&
 		b.rows[i].K == w.k {
 		w.changes = append(w.changes, set)
-		if b.rows[i].Text = rewiringText(w.changes, before); set.Link.Cut {
+		b.rows[i].Text = rewiringText(w.changes, before)
+		if set.Link.Cut {
 			b.rows[i].Icon = "cut"
 		}
 		return
@@ -66,7 +67,8 @@ func (b *Book) link(k uint64, ev *trace.Event, set trace.LinkSet, before *trace.
 		row.Icon = "cut"
 	}
 	row.Text, row.Section = world.Sentence(ev, before)
-	if b.add(row); rewires {
+	b.add(row)
+	if rewires {
 		*w = rewiring{k: k, until: ev.At, changes: append(w.changes[:0], set)}
 		if b.header.Clock == trace.Running {
 			w.until += liveRewiring
@@ -95,7 +97,7 @@ func rewiringText(changes []trace.LinkSet, before *trace.State) string {
 	for a := range nodes {
 		for b := range nodes {
 			both := isCut(a, b) && isCut(b, a)
-			if !isCut(a, b) || both && b < a {
+			if !isCut(a, b) || (both && b < a) {
 				continue
 			}
 			onlyBetweenSides = onlyBetweenSides && sides.Of[a] != sides.Of[b]

@@ -102,7 +102,7 @@ func visibleLoss(s *trace.State, bodies *trace.Bodies, a ack) (seen int) {
 		n := &s.Nodes[i]
 		t, held := n.Log.TermAt(a.index)
 		if !held || t == a.term || a.index <= n.Log.Base.Index ||
-			a.index > n.Commit && n.Role != raft.Leader {
+			(a.index > n.Commit && n.Role != raft.Leader) {
 			// The server has no conflicting entry, or it is a follower whose conflicting entry is
 			// uncommitted and may yet be replaced by the write.
 			continue

@@ -76,7 +76,8 @@ func (p *Player) observeEpisodes(k uint64, ev *trace.Event) {
 func (p *Player) complete(e Episode, at raft.Time) {
 	t := &p.episodes
 	// A hub of release 0.8 or older reports all events from before its start at time 0.
-	if e.End = at; e.Kind == "" || e.End == 0 {
+	e.End = at
+	if e.Kind == "" || e.End == 0 {
 		return
 	}
 	e.sampled = e.Start < t.sampledUntil
@@ -95,7 +96,8 @@ func (t *episodes) observeRequest(ev *trace.Event) Episode {
 	case trace.Requested:
 		t.requested = Episode{Kind: requestKind(b.Op), Node: ev.ID.Node, Start: ev.At,
 			trigger: ev.ID}
-		if t.requests = append(t.requests, ev.At); len(t.requests) == busyRequests {
+		t.requests = append(t.requests, ev.At)
+		if len(t.requests) == busyRequests {
 			t.busyUntil = max(t.busyUntil, t.requests[0]+busyWindow)
 			t.requests = slices.Delete(t.requests, 0, 1)
 		}
@@ -183,7 +185,7 @@ func (t *episodes) startRepair(ev *trace.Event, msg trace.EventID, s *trace.Stat
 	}
 	want, _ := leader.Log.TermAt(leader.Commit)
 	got, ok := n.Log.TermAt(leader.Commit)
-	if ok && got == want || n.Commit >= leader.Commit || t.repairOf(n.ID) >= 0 {
+	if (ok && got == want) || n.Commit >= leader.Commit || t.repairOf(n.ID) >= 0 {
 		return true
 	}
 	e := Episode{Kind: EpisodeRepair, Node: n.ID, Start: ev.At, trigger: msg}

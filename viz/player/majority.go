@@ -70,7 +70,7 @@ func (p *Player) driveAndHold(wall raft.Time) {
 // the position back to that decision and starts a hold.
 func (p *Player) holdAtDecision() {
 	c := p.cursor
-	if p.exact || !p.back && (p.err != nil || p.aim-c.State().At > maxTrail) {
+	if p.exact || (!p.back && (p.err != nil || p.aim-c.State().At > maxTrail)) {
 		return
 	}
 	for ev, ok := c.Next(); ok && ev.At <= p.head; ev, ok = c.Next() {
@@ -89,7 +89,7 @@ func (p *Player) decides(ev *trace.Event) bool {
 		return d.Note.Kind == raft.NoteBecameLeader
 	}
 	n := p.State().Node(ev.ID.Node)
-	if n == nil || n.Role != raft.Leader || p.hold.at > 0 && ev.At < p.hold.at+burstWindow {
+	if n == nil || n.Role != raft.Leader || (p.hold.at > 0 && ev.At < p.hold.at+burstWindow) {
 		return false
 	}
 	for _, r := range p.requests() {

@@ -88,7 +88,8 @@ func (p *Player) play(e Episode, found bool) error {
 
 // startReplay plays an episode from the given time on.
 func (p *Player) startReplay(e Episode, from raft.Time) {
-	if p.replay = planReplay(p.line, e, from); p.replay == nil {
+	p.replay = planReplay(p.line, e, from)
+	if p.replay == nil {
 		p.toEdge()
 		return
 	}

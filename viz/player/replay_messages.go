@@ -36,7 +36,8 @@ func (p *planner) sent(ev *trace.Event, m *raft.Message) {
 		if class == trace.ClassSnapshot && l.slowed[class] == 0 {
 			f.travel = snapshotFlight
 		}
-		if l.slowed[class]++; !class.Reply() && what != "commit" && what != "announce" {
+		l.slowed[class]++
+		if !class.Reply() && what != "commit" && what != "announce" {
 			f.request = m
 		}
 	}
@@ -58,7 +59,7 @@ func (p *planner) requestStep(ev *trace.Event, m *raft.Message, l *linkPlan) str
 			return "announce"
 		}
 	case class == trace.ClassAppend:
-		if during || first && p.Kind == EpisodeWrite {
+		if during || (first && p.Kind == EpisodeWrite) {
 			l.rejected = false
 			return "append"
 		}
@@ -66,7 +67,7 @@ func (p *planner) requestStep(ev *trace.Event, m *raft.Message, l *linkPlan) str
 		return "confirm"
 	case p.committed > 0 && first && body.Commit >= p.committed:
 		return "commit"
-	case ev.ID == p.trigger || l.rejected && during && p.Kind != EpisodeSnapshot:
+	case ev.ID == p.trigger || (l.rejected && during && p.Kind != EpisodeSnapshot):
 		l.rejected = false
 		return "heartbeat"
 	}
@@ -86,7 +87,8 @@ func (p *planner) replyStep(m *raft.Message, l *linkPlan) string {
 	}
 	what := "reply"
 	if vote, ok := m.Body.(*raft.RequestVoteReply); ok {
-		if what = "no"; vote.Granted {
+		what = "no"
+		if vote.Granted {
 			what = trace.ClassOf(m).String()
 		}
 	} else if isAppend {

@@ -73,11 +73,12 @@ func planReplay(line *world.Timeline, e Episode, from raft.Time) *Replay {
 		p.schedule(&ev)
 		r.cues = append(r.cues, cue{ev.At, p.wall})
 		// The effects of the episode's last message have the same time as its arrival.
-		if ev.At <= e.End || p.needed > 0 && ev.At == r.cues[p.needed-1].at {
+		if ev.At <= e.End || (p.needed > 0 && ev.At == r.cues[p.needed-1].at) {
 			p.needed = len(r.cues)
 		}
 	}
-	if r.cues = r.cues[:p.needed]; p.needed == 0 {
+	r.cues = r.cues[:p.needed]
+	if p.needed == 0 {
 		return nil
 	}
 	if total := r.cues[p.needed-1].wall; total > maxReplayTime {
@@ -103,7 +104,8 @@ func (p *planner) step(ev *trace.Event, node raft.NodeID, what string) {
 // depart starts a flight at the current event. It is slowed and listed unless what is empty.
 func (p *planner) depart(ev *trace.Event, l leg, what string) *flight {
 	f := &flight{sent: len(p.cues)}
-	if p.flights[l] = f; what != "" {
+	p.flights[l] = f
+	if what != "" {
 		f.travel = replayFlight
 		p.waitUntil(p.ready[ev.ID.Node])
 		p.step(ev, ev.ID.Node, what)
@@ -117,7 +119,8 @@ func (p *planner) arrive(ev *trace.Event, l leg) *flight {
 	if f == nil || f.arrived != 0 {
 		return nil
 	}
-	if f.arrived = len(p.cues); f.travel > 0 {
+	f.arrived = len(p.cues)
+	if f.travel > 0 {
 		previous := p.ready[ev.ID.Node] - replayPause
 		p.waitUntil(max(p.cues[f.sent].wall+f.travel, previous+arrivalGap))
 		p.ready[ev.ID.Node] = p.wall + replayPause
@@ -192,8 +195,9 @@ func (p *planner) scheduleRequest(ev *trace.Event) {
 			p.depart(ev, leg{id: p.trigger}, "invoked")
 		}
 	case trace.Requested:
-		if ev.ID == p.trigger || b.Op == p.invoked.Op && b.Key == p.invoked.Key {
-			if p.request = b.Request; b.Request.None() {
+		if ev.ID == p.trigger || (b.Op == p.invoked.Op && b.Key == p.invoked.Key) {
+			p.request = b.Request
+			if b.Request.None() {
 				p.request = ev.ID
 			}
 			if p.arrive(ev, leg{id: p.trigger}) != nil || ev.ID == p.trigger {

@@ -27,7 +27,8 @@ func (p *Player) Retrace(from, to, frame raft.Time, maxFrames int) []Moment {
 	q := &Player{header: p.header, line: p.line, cursor: p.line.Cursor(), started: true,
 		playing: true, speed: p.speed, captions: p.captions, yours: p.yours}
 	q.tempo.chosen = p.tempo.chosen
-	if q.tempo.on = p.tempo.on; q.tempo.on {
+	q.tempo.on = p.tempo.on
+	if q.tempo.on {
 		q.speed = SimulationSpeed
 		q.cursor.SeekTime(raft.Time(at))
 		q.tempo.seen = q.cursor.Ordinal()

@@ -138,7 +138,7 @@ func (v *View) makeRoomForAnnotation() {
 	if a.analyzes() {
 		v.Hidden |= HideLabels | HideCaptions | HideVotes | HideCommit | HideViolations
 	}
-	if a.analyzes() || a.terms && v.Layout == LayoutAuto {
+	if a.analyzes() || (a.terms && v.Layout == LayoutAuto) {
 		v.Layout = LayoutRows
 	}
 }

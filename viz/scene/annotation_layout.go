@@ -91,7 +91,8 @@ func (a *annotationNeeds) divide(w, badge, header, traffic float32) (_, notes, _
 		{badge, a.headingWidth, minTermColumn + 1},
 		{header, 0, 0.85 * roomyTermColumn},
 	} {
-		if notes = option.note; notes > 0 {
+		notes = option.note
+		if notes > 0 {
 			notes += 1.5*notePadding + 1
 		}
 		if w-option.header-notes-edge >= columns*max(option.column, a.labelColumn) {
@@ -110,7 +111,8 @@ func (l *layout) termColumn(area rect, last raft.Index) float32 {
 	}
 	width := 2 * area.hw / float32(max(needs.columns, last, 1))
 	if width < minTermColumn*l.spread {
-		if width = 2 * area.hw / float32(max(last, 1)); width < (minTermColumn-1)*l.spread {
+		width = 2 * area.hw / float32(max(last, 1))
+		if width < (minTermColumn-1)*l.spread {
 			return 0
 		}
 	}

@@ -39,7 +39,7 @@ func (b *pen) cutEffectOn(f *trace.Flight, from, to int) cutEffect {
 	switch now := b.v.Now; {
 	case !b.p.net.isCut(from, to):
 		return notCut
-	case f.Fate == trace.Arrived || f.Fate == trace.Died && f.Why == trace.DropDown:
+	case f.Fate == trace.Arrived || (f.Fate == trace.Died && f.Why == trace.DropDown):
 		return pastCut
 	case f.Fate == trace.Died || f.Held || f.Due <= f.SentAt,
 		now <= (max(f.SentAt, f.Begun)+f.Due)/2,
@@ -91,7 +91,8 @@ func (p *Picture) firstCrossing(c *course, sender *Place) barrier {
 		if t, line, ok := piece.firstCrossing(p.rifts); ok {
 			w := c.across((float32(i) + t) / float32(steps))
 			dx, dy, _ := direction(line.from.X, line.from.Y, line.to.X, line.to.Y)
-			if w.slope = w.nx*dy - w.ny*dx; w.slope < 0 {
+			w.slope = w.nx*dy - w.ny*dx
+			if w.slope < 0 {
 				w.slope, dx, dy = -w.slope, -dx, -dy
 			}
 			w.nx, w.ny = dy, -dx

@@ -43,7 +43,8 @@ func (b *pen) drawElectorates() {
 		for _, i := range places {
 			pl, radius := &b.p.places[i], 0.4*pitch
 			b.mark(markTally, rect{x, pl.Y, radius, radius})
-			if b.disc(x, pl.Y, radius, b.t.Ink); !e.Agrees(pl.ID) {
+			b.disc(x, pl.Y, radius, b.t.Ink)
+			if !e.Agrees(pl.ID) {
 				b.disc(x, pl.Y, radius-1.5, b.t.Card)
 			}
 		}

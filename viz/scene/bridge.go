@@ -11,7 +11,7 @@ func (p *Picture) mayBridge(place int) bool {
 	if p.say.Assessment.Source.RealTime { // unknown, but new servers have the highest IDs
 		founders = max(3, len(p.places)/2)
 	}
-	return p.lay.outer[place] || founders > 0 && int(p.places[place].ID) > founders
+	return p.lay.outer[place] || (founders > 0 && int(p.places[place].ID) > founders)
 }
 
 // findSides splits the network without the possible bridges, and then adds them one by one. A

@@ -102,7 +102,8 @@ func (b *pen) writeCause(f *causeLines, x, y float32, align Align, ink theme.Col
 // it fits there.
 func (b *pen) causeInLane(i int, c narration.Caption) bool {
 	pl, right, ink := &b.p.places[i], b.p.lay.aside, b.t.Ink
-	if c.Brief = ""; c.Tone == narration.Alarming {
+	c.Brief = ""
+	if c.Tone == narration.Alarming {
 		ink, right = b.t.Broken, pl.box.right()-6
 	}
 	left := pl.log.left() + b.p.window.width() + 14

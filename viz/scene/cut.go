@@ -90,8 +90,9 @@ func (b *pen) drawCuts() {
 func (b *pen) drawSingleCuts() {
 	p, w := b.p, &b.p.net
 	crowded := len(w.single) > maxSingleCuts || p.lay.style == grid ||
-		p.lay.narrowTracks() && len(w.single) >= w.n
-	if copy(w.marked, w.lost); !crowded {
+		(p.lay.narrowTracks() && len(w.single) >= w.n)
+	copy(w.marked, w.lost)
+	if !crowded {
 		clear(w.marked)
 	}
 	for distance := 1; distance < w.n && !crowded; distance++ {
@@ -193,7 +194,8 @@ func (b *pen) placeCut(path *course, preferred float32, gaps int, oneWay bool) (
 	var at float32
 	for _, allowed := range [...]float32{0, 4, b.handleRadius() - 3} {
 		if _, ok := b.vacantAlong(preferred, func(t float32) (rect, bool) {
-			if at = t; b.p.lay.style == lanes {
+			at = t
+			if b.p.lay.style == lanes {
 				at = (float32(min(int(t*float32(gaps)), gaps-1)) + 0.5) / float32(gaps)
 			}
 			c := path.near(at)
@@ -248,7 +250,8 @@ func (b *pen) drawOneWay(pts []Point) {
 		head := rect{x + nx*10, y + ny*10, 8, 8}
 		b.reserve(head)
 		b.mark(markBlocked, head)
-		if drawn++; drawn == 2 || p.lay.style == lanes {
+		drawn++
+		if drawn == 2 || p.lay.style == lanes {
 			return
 		}
 	}

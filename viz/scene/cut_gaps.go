@@ -67,7 +67,7 @@ func (p *Picture) avoidableLinks(line []Point) (links []segment, crossed bool) {
 func (p *Picture) inGap(line []Point, i int) bool {
 	for _, link := range p.working {
 		if link.crossingsOf(line[max(i-1, 0):min(i+2, len(line))]) > 0 ||
-			link.distance(line[i]) < gapMargin*p.lay.spread && link.crossingsOf(line) > 0 {
+			(link.distance(line[i]) < gapMargin*p.lay.spread && link.crossingsOf(line) > 0) {
 			return true
 		}
 	}

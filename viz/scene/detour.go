@@ -99,7 +99,8 @@ func (p *Picture) obstruction(q Point, links []segment) (cost float32) {
 	}
 	for i := range p.places {
 		box := p.places[i].box
-		if cost += within(outside(box), 18); l.style == cards { // leave room for its caption
+		cost += within(outside(box), 18)
+		if l.style == cards { // leave room for its caption
 			tab := rect{box.x, box.bottom(), box.hw - 4*l.spread, lineBelowOne * l.spread}
 			cost += within(outside(tab), 9) / 4
 			if p.allowsSeats() {

@@ -17,7 +17,8 @@ func (b *pen) drawDisk(i int, n *trace.NodeState) {
 		return
 	}
 	r := l.diskOf(pl)
-	if b.reserve(r); narration.HasDisk(n) {
+	b.reserve(r)
+	if narration.HasDisk(n) {
 		b.fillRect(r, 7, b.t.Stage.Mix(b.t.Link, 0.22))
 		b.outlineRect(r, 7, 1, b.t.Link)
 	}
@@ -58,7 +59,8 @@ func (b *pen) writeTwoLines(r rect, title string, texts ...string) {
 func (b *pen) drawMemory(i int, n *trace.NodeState) {
 	l, pl, w := &b.p.lay, &b.p.places[i], b.say
 	r, slot := l.memoryOf(pl), l.unsavedSlot(pl)
-	if b.reserve(r); !n.Known {
+	b.reserve(r)
+	if !n.Known {
 		return
 	}
 	if b.drawUnsaved(i, n, slot) {
@@ -106,8 +108,9 @@ func (b *pen) drawUnsaved(i int, n *trace.NodeState, slot rect) bool {
 	case entry > 0 && (!narration.HardStateUnsaved(n) || !b.say.IsEmpty(n, entry)):
 		_, solid := b.termColors(term)
 		from := max(facts.SavedUpTo(n), n.Log.Base.Index) + 1
-		if text = b.say.EntryName(n, entry); from+1 < entry || from < entry &&
-			!b.say.IsEmpty(n, from) {
+		text = b.say.EntryName(n, entry)
+		if from+1 < entry || (from < entry &&
+			!b.say.IsEmpty(n, from)) {
 			text = b.say.Entries(from, entry)
 		}
 		b.drawUnsavedBox(slot, solid, text, b.say.Span(from, entry))

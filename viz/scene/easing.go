@@ -58,7 +58,8 @@ func (b *pen) startFrame() {
 	}
 	b.elapsed = max(v.Wall-p.wall, 0)
 	b.continues = follows && v.Wall != 0 && !v.ReducedMotion
-	if b.step = 1; b.continues {
+	b.step = 1
+	if b.continues {
 		elapsed := b.elapsed
 		if !p.easing { // the stage may have been idle, and a new transition must still be seen
 			elapsed = min(elapsed, 30*raft.Millisecond)
@@ -70,7 +71,8 @@ func (b *pen) startFrame() {
 
 // approach returns a value that is one frame closer to goal. Within tolerance, it returns goal.
 func (b *pen) approach(value, goal, tolerance float32) float32 {
-	if value = mix(value, goal, b.step); abs(goal-value) <= tolerance || !b.continues {
+	value = mix(value, goal, b.step)
+	if abs(goal-value) <= tolerance || !b.continues {
 		return goal
 	}
 	b.p.easing = true

@@ -88,7 +88,7 @@ func (p *Picture) placeCards(size cardSize, squareness float32) bool {
 	l, n := &p.lay, len(p.places)
 	x, y, w, h := l.room()
 	height, margin, cause := size.height(&l.shows), clamp(w/45, 6, 24), float32(causeLine+4)
-	if h > 4.6*height && n <= 5 || h > 3.4*height && n <= narration.FewServers {
+	if (h > 4.6*height && n <= 5) || (h > 3.4*height && n <= narration.FewServers) {
 		cause += causeLine
 	}
 	top := clamp(h/36, 10, 20)

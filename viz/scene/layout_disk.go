@@ -30,7 +30,8 @@ func (p *Picture) divideDiskLanes(cuts float32) {
 	for i := range p.places {
 		pl := &p.places[i]
 		r := l.diskOf(pl).grown(-clamp(0.3*lane.hh-5*k, 3*k, 9*k))
-		if pl.log = rectAt(r.left()+104*k, r.top(), 2*r.hw-104*k, 2*r.hh); d.stacked {
+		pl.log = rectAt(r.left()+104*k, r.top(), 2*r.hw-104*k, 2*r.hh)
+		if d.stacked {
 			pl.log = rectAt(r.left(), r.top()+15*k, 2*r.hw, 2*r.hh-15*k)
 		}
 	}

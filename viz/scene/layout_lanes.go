@@ -36,7 +36,8 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	x, y, w, h := l.room()
 	gutter := float32(0)
 	if l.shows.subjects&narration.SubjectMembers != 0 && len(p.places) <= maxDetailed {
-		if gutter = wideGutter; w < wideLane+100 {
+		gutter = wideGutter
+		if w < wideLane+100 {
 			gutter, y, h = narrowGutter, y+gutterLabels, h-gutterLabels
 		}
 	}
@@ -91,7 +92,8 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	l.aside, l.traffic = (x+w-traffic-aside)*l.spread, (x+w-traffic)*l.spread
 	l.trafficEnd = (x + w) * l.spread
 	l.cutsEnd, l.cx, l.cy = l.traffic+cuts*l.spread, (x+w/2)*l.spread, (y+n*pitch/2)*l.spread
-	if l.gutter = gutter * l.spread; disks {
+	l.gutter = gutter * l.spread
+	if disks {
 		p.divideDiskLanes(cuts)
 	}
 	p.trimLanes()
@@ -109,7 +111,7 @@ func (l *layout) divideLane(w, badge float32, hasBrackets bool) (header, aside, 
 	switch {
 	case hasBrackets: // configuration entries are wide
 		return header, 0, max(0.5*traffic, minTraffic-5)
-	case w >= asideLane && (l.shows.values && l.shows.logs || l.shows.facts):
+	case w >= asideLane && ((l.shows.values && l.shows.logs) || l.shows.facts):
 		return header, 0.18 * w, 0.8 * traffic
 	case w < narrowCanvas && l.shows.shortRoles: // the messages get what the roles do not need
 		return header - shortRoleSaving, 0, max(traffic, min((w-300)/2, 44)) + shortRoleSaving

@@ -96,7 +96,7 @@ func (b *pen) drawLegend() {
 			x += b.nameWidth(m) + 10
 		}
 	}
-	if text == "" || area.hw == 0 && !b.vacant(button) {
+	if text == "" || (area.hw == 0 && !b.vacant(button)) {
 		return
 	}
 	b.text(button.x, button.y, theme.TextSmall, Centred, b.t.Accent, text)

@@ -38,7 +38,7 @@ func (m *loadMeter) observe(leader *trace.NodeState, now raft.Time) {
 	case leader.Term != m.term || elapsed < 0 || elapsed > 10*rateWindow || m.seen < before ||
 		last < m.last:
 		m.rate = 0
-	case elapsed >= 2*rateWindow || elapsed >= rateWindow && m.seen > before:
+	case elapsed >= 2*rateWindow || (elapsed >= rateWindow && m.seen > before):
 		// Ending at a change avoids aliasing with a polled cluster. Old entries that a new leader
 		// commits all at once are not load, so the growth of the log is an upper bound.
 		count := min(leader.Commit-m.commit, last-m.last)
@@ -57,7 +57,8 @@ func (b *pen) measureLoad() {
 	}
 	m := &b.p.load
 	m.observe(leader, b.v.Now)
-	if b.say.Rate = 0; b.loaded() {
+	b.say.Rate = 0
+	if b.loaded() {
 		b.say.Rate = m.rate
 	}
 	if age := b.v.Now - m.lagAt; b.racing() && age >= 0 && float64(age) < b.v.span(lagInterval) {

@@ -163,7 +163,7 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 		(!onCard || b.classify(folded) == emptyIndex) {
 		folded--
 	}
-	if folded > from || folded == from && b.classify(from) == unheldIndex {
+	if folded > from || (folded == from && b.classify(from) == unheldIndex) {
 		width := b.labelWidth(from, folded, d)
 		if d <= snug && from == 1 && b.classify(folded) == unheldIndex {
 			width = max(width, snapshotCell)
@@ -215,7 +215,7 @@ func (b *pen) fitColumns(w *window, plan *columnPlan) {
 func (b *pen) widenSnapshot(w *window, plan *columnPlan) {
 	end := w.find(plan.leaderBase)
 	for fold := end; fold >= 0 && plan.leaderBase > 0; fold-- {
-		if from, to := w.indexes(fold); from == to && b.classify(to) != unheldIndex ||
+		if from, to := w.indexes(fold); (from == to && b.classify(to) != unheldIndex) ||
 			to > plan.leaderBase {
 			continue
 		}

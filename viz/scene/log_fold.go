@@ -51,7 +51,7 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 		b.writeIn(rest, theme.TextSmall, ink, w.Number(narration.MoreOf, uint64(to-committed)))
 		to = committed
 	}
-	if partly || wide && b.racing() { // the width must not change in every frame
+	if partly || (wide && b.racing()) { // the width must not change in every frame
 		r = r.part(0, split)
 	}
 	if to <= committed {

@@ -129,7 +129,8 @@ func (b *pen) drawExits() {
 		} else {
 			r.y, r.hh = r.y+r.hh*t*t, r.hh*(1-t*t)
 		}
-		if b.drawEntry(r, c); !e.compacted {
+		b.drawEntry(r, c)
+		if !e.compacted {
 			b.line(r.left(), r.bottom(), r.right(), r.top(), 1.5, b.t.Ink)
 		}
 		b.fade(first, 1-t*t*t)

@@ -98,7 +98,7 @@ func (b *pen) isMoreCurrent(n, other *trace.NodeState) bool {
 		return facts.Running(n)
 	}
 	own, others := n.Log.Last(), other.Log.Last()
-	return own.Term > others.Term || own.Term == others.Term && own.Index > others.Index
+	return own.Term > others.Term || (own.Term == others.Term && own.Index > others.Index)
 }
 
 // chooseColumns fills w with the columns of all logs.

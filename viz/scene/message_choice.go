@@ -53,7 +53,7 @@ func (b *pen) worthShowing(p *pill, placed []pill) bool {
 	}
 	// The arrow of a message from before a cut would lead through that cut.
 	crossesCut := b.p.net.isCut(p.from, p.to) && p.cut != stoppedByCut
-	if crossesCut || p.rank == narration.RankRoutine && b.reach(p) == 0 {
+	if crossesCut || (p.rank == narration.RankRoutine && b.reach(p) == 0) {
 		return false
 	}
 	once := len(b.p.places) > narration.FewServers || b.reach(p) == 0 || b.p.lay.style == lanes
@@ -87,10 +87,10 @@ func (b *pen) propose(p pill) {
 		if !same && (!opposite || p.rank == narration.RankPinned) {
 			continue
 		}
-		if o.rank != narration.RankPinned && (o.rank == narration.RankRoutine &&
-			p.rank > narration.RankRoutine ||
-			p.sentAt > o.sentAt && (p.rank > narration.RankRoutine ||
-				o.rank == narration.RankRoutine)) {
+		if o.rank != narration.RankPinned && ((o.rank == narration.RankRoutine &&
+			p.rank > narration.RankRoutine) ||
+			(p.sentAt > o.sentAt && (p.rank > narration.RankRoutine ||
+				o.rank == narration.RankRoutine))) {
 			*o = p
 		}
 		return
@@ -113,7 +113,7 @@ func (b *pen) wordless(f *trace.Flight, routine bool) bool {
 			return false
 		}
 	}
-	if _, _, cells := b.payload(f); cells || b.v.Hidden.Has(class) || routine && class.Reply() {
+	if _, _, cells := b.payload(f); cells || b.v.Hidden.Has(class) || (routine && class.Reply()) {
 		return true
 	}
 	is := func(id raft.NodeID, role raft.Role) bool {

@@ -58,7 +58,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 // dropPoint returns the fraction of its path at which a message is dropped, before limitIcon.
 func (b *pen) dropPoint(f *trace.Flight, c *course, to int, g stage) float32 {
 	switch {
-	case f.Why == trace.DropDown || f.Why != trace.DropCut && b.say.IsDown(b.p.node(b.s, to)):
+	case f.Why == trace.DropDown || (f.Why != trace.DropCut && b.say.IsDown(b.p.node(b.s, to))):
 		return max(1-12/c.length, 0.5)
 	case f.Why == trace.DropCut && c.cut.effect == stoppedByCut:
 		return 1

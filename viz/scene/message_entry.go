@@ -25,7 +25,7 @@ func (b *pen) payload(f *trace.Flight) (first, last raft.Index, ok bool) {
 	case *raft.AppendEntries:
 		if n := len(m.Entries); n > 0 {
 			// If logs are hidden, only entries that write a value are shown.
-			ok = l.shows.logs || l.shows.values && m.Entries[n-1].Kind == raft.EntryCommand
+			ok = l.shows.logs || (l.shows.values && m.Entries[n-1].Kind == raft.EntryCommand)
 			return m.PrevIndex + 1, m.PrevIndex + raft.Index(n), ok
 		}
 	case *raft.InstallSnapshot:

@@ -121,7 +121,7 @@ func (p *cellPath) at(t float32) rect {
 // drawCellPath draws the trail that shows where a cell comes from.
 func (b *pen) drawCellPath(c *flyingCell) {
 	link, rest := &c.path.link, b.restOf(c.flight)
-	if c.t > 0.2 || rest == 1 && c.t > 0 {
+	if c.t > 0.2 || (rest == 1 && c.t > 0) {
 		x, y := link.at(link.nearest(c.area.x, c.area.y))
 		ink := b.messageColor(c.flight).Alpha(max(4*(1-c.t), rest))
 		b.trail(link.x, link.y, x, y, 2.5, ink)

@@ -43,7 +43,7 @@ func (b *pen) somethingUnderWay() bool {
 
 func (b *pen) isHeartbeatOrReply(f *trace.Flight) bool {
 	class := narration.ClassOf(&f.Message)
-	return class == trace.ClassHeartbeat || class == trace.ClassAppendReply && b.say.Routine(f)
+	return class == trace.ClassHeartbeat || (class == trace.ClassAppendReply && b.say.Routine(f))
 }
 
 // fadeOf returns how far a message has faded, from 0 to 1. Heartbeats that confirm a read or

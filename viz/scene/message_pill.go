@@ -135,7 +135,8 @@ func (b *pen) placePill(p *pill) bool {
 			b.pillArea(p.text, p.size).hw > b.p.lay.messageArea().hw {
 			p.size = theme.TextSmall
 		}
-		if p.area = b.pillArea(p.text, p.size); p.class == trace.ClassHeartbeat {
+		p.area = b.pillArea(p.text, p.size)
+		if p.class == trace.ClassHeartbeat {
 			p.area.hw += 8
 		}
 		if b.placeAlong(p, &c, alternate(try/2)*20) {
@@ -284,7 +285,8 @@ func (b *pen) drawPills() {
 		if p.class.Reply() {
 			fill, ink = b.t.Card, b.t.Ink
 		}
-		if b.fillRect(r, r.hh, fill); p.class.Reply() {
+		b.fillRect(r, r.hh, fill)
+		if p.class.Reply() {
 			b.outlineRect(r, r.hh, 1.6, solid)
 		}
 		if p.target.Kind != Nothing && b.picked(p.target) {

@@ -30,7 +30,7 @@ func (b *pen) waits(f *trace.Flight) bool {
 // blocked reports whether a message's link is clogged or its receiver is paused.
 func (b *pen) blocked(f *trace.Flight) bool {
 	n := b.s.Node(f.Message.To)
-	return n != nil && n.Paused || b.s.Link(f.Message.From, f.Message.To).Clog
+	return (n != nil && n.Paused) || b.s.Link(f.Message.From, f.Message.To).Clog
 }
 
 // drawQueues draws the messages that wait.
@@ -99,7 +99,8 @@ func (b *pen) drawQueue(q *queue) {
 		}
 		b.shows(targetOf(f), last.x, last.y, iconRadius)
 		b.drawFlightAt(f, last.x, last.y, alpha)
-		if drawn++; drawn == 1 && !b.p.node(b.s, q.to).Paused { // a paused server has its own label
+		drawn++
+		if drawn == 1 && !b.p.node(b.s, q.to).Paused { // a paused server has its own label
 			b.drawHoldSign()
 		}
 		b.done()

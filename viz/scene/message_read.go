@@ -16,7 +16,8 @@ func (b *pen) proposeReadRounds() {
 		if !ok || !shown || m.SentAt < round.At || round.ConfirmedAt == round.At {
 			continue
 		}
-		if p.fate = m.Fate; m.Fate == trace.Died && round.ConfirmedAt > 0 {
+		p.fate = m.Fate
+		if m.Fate == trace.Died && round.ConfirmedAt > 0 {
 			continue
 		} else if m.Fate == trace.Died {
 			p.t = 0.2

@@ -111,11 +111,12 @@ func (b *pen) placeIcon(c *course, t, radius float32, stopped bool) (rect, bool)
 		x, y := c.at(c.length * u)
 		r := rect{x, y, max(radius, iconRadius+1.5), radius}
 		return r, u == b.limitIcon(c, u) && (stopped || !b.p.onPartition(r)) &&
-			(!stopped || u <= t && (t-u)*c.length < 48)
+			(!stopped || (u <= t && (t-u)*c.length < 48))
 	}
 	preferred, _ := at(t)
 	r, ok := preferred, b.vacant(preferred) && (stopped || !b.p.onPartition(preferred))
-	if b.p.traffic.searches++; !ok && b.p.traffic.searches <= maxIconSearches {
+	b.p.traffic.searches++
+	if !ok && b.p.traffic.searches <= maxIconSearches {
 		if r, ok = b.vacantAlong(t, at); !ok && b.p.lay.style == lanes {
 			r = preferred
 			r.x += 2 * r.hw

@@ -42,7 +42,7 @@ func (b *pen) explain() {
 	v, l := b.v, &b.p.lay
 	d := narration.Detail{Still: v.Wall == 0, Disks: l.disk.shown(), Brackets: l.gutter > 0,
 		LongSerials: l.visitor.rows == 0 && l.w >= wideLane}
-	d.Unhurried = !v.Playing || v.Speed > 0 && v.Speed <= maxLabelSpeed
+	d.Unhurried = !v.Playing || (v.Speed > 0 && v.Speed <= maxLabelSpeed)
 	d.Slow = d.Unhurried && len(b.p.places) <= maxDetailed && l.style != grid
 	if v.SlowMotion != nil { // its speed changes from event to event
 		d.Readable = theme.CauseTime

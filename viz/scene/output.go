@@ -77,7 +77,7 @@ func (p *Picture) publishShapes(unit float32, origin Point) {
 		if p.view.Playing && s.Spot >= 0 {
 			spot := &p.Spots[s.Spot]
 			s.Moving = spot.Target.Kind == TargetFlight ||
-				spot.Target.Kind == TargetRequest && spot.HW > 0
+				(spot.Target.Kind == TargetRequest && spot.HW > 0)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 func (b *pen) valuesText(n *trace.NodeState, width float32) string {
 	v := b.say.ValuesOf(n)
 	if v == nil || !b.p.lay.shows.logs || b.p.lay.disk.shown() ||
-		v.Keys == 0 && b.p.lay.gutter > 0 {
+		(v.Keys == 0 && b.p.lay.gutter > 0) {
 		return ""
 	}
 	w := b.say
@@ -45,7 +45,7 @@ func (b *pen) listValues(v *narration.Values, size float32, bold bool, maxWidth 
 
 func (b *pen) drawFooter(i int, n *trace.NodeState) {
 	l, pl := &b.p.lay, &b.p.places[i]
-	if l.round() || l.style == lanes && l.shows.annotation.any() {
+	if l.round() || (l.style == lanes && l.shows.annotation.any()) {
 		return
 	}
 	if l.disk.shown() {

@@ -51,7 +51,7 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	lag, briefLag := b.lagText(i, n)
 	// There is no space after the role in a lane, or beside the tally of a candidate.
 	campaigns := b.say.Live && b.say.TallyOf(n).Of > 0 && !view.seats.shown() && briefLag != ""
-	if b.p.lay.style == lanes && detail == "" && b.say.Annotated || campaigns {
+	if (b.p.lay.style == lanes && detail == "" && b.say.Annotated) || campaigns {
 		detail = briefLag
 	}
 	both := b.say.Join(term, detail)
@@ -59,7 +59,8 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	if pl.box.hh < 14 {
 		status = ""
 	}
-	if view.overflow = ""; status != both && status != detail {
+	view.overflow = ""
+	if status != both && status != detail {
 		view.overflow = b.say.Join(b.say.Condition(n), b.say.RateText(n))
 	} else if detail == briefLag {
 		lag, briefLag = "", ""

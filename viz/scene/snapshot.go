@@ -80,7 +80,8 @@ func (b *pen) drawIncoming(place int, n *trace.NodeState) {
 // pieces. Both are 0 if the piece size is unknown.
 func (b *pen) pieceOf(f *trace.Flight, m *raft.InstallSnapshot) (number, count uint64) {
 	piece := b.pieceSize(f.Message.From, f.Message.To)
-	if count = pieceCount(m.Snapshot.Size, piece); count == 0 {
+	count = pieceCount(m.Snapshot.Size, piece)
+	if count == 0 {
 		return 0, 0
 	}
 	return min(m.Offset/piece+1, count), count

@@ -26,7 +26,7 @@ func (b *pen) applySpotlight() {
 		case comparing && b.v.Compared.involves(n.ID):
 			view.focus, found = inView, true
 		case slices.Contains(sp.Servers, n.ID) || sp.SetsWith(n.ID) > 0 || sp.HasValues(n.ID) ||
-			n.Known && n.Alive && slices.Contains(sp.Terms, n.Term):
+			(n.Known && n.Alive && slices.Contains(sp.Terms, n.Term)):
 			view.focus, found = inView, true
 		case n.Known && !b.hides(HideLogs) && holdsNamed(sp, n):
 			view.focus, found = partlyNamed, true
@@ -100,7 +100,7 @@ func (b *pen) drawCount() {
 	at := Point{p.lay.cx, p.lay.cy}
 	for i := range p.places {
 		n := p.node(b.s, i)
-		if len(p.Config.Voters) > 0 && !p.Config.Voter(n.ID) || !b.say.HasSaved(n, e) {
+		if (len(p.Config.Voters) > 0 && !p.Config.Voter(n.ID)) || !b.say.HasSaved(n, e) {
 			continue
 		}
 		if p.lay.style == lanes && b.showsLogs() {

@@ -10,7 +10,7 @@ import (
 // If the dots do not fit, it draws a bar. If pre is true, it counts pre-votes, which have their
 // own mark.
 func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
-	if c.Of == 0 || r.hw < 7 || r.hw < 12 && !b.p.lay.round() {
+	if c.Of == 0 || r.hw < 7 || (r.hw < 12 && !b.p.lay.round()) {
 		return
 	}
 	pitch := min(2*r.hw/float32(c.Of), 13)

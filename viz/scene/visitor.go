@@ -24,7 +24,7 @@ func (v *View) showsVisitor() bool {
 // the server which has answered it.
 func (v *View) hasLongReceipt() bool {
 	return slices.ContainsFunc(v.Receipts, func(r receipts.Receipt) bool {
-		return r.IsAdmin() || r.IsRead() && r.AnsweredBy != 0 && r.AnsweredBy != r.Asked
+		return r.IsAdmin() || (r.IsRead() && r.AnsweredBy != 0 && r.AnsweredBy != r.Asked)
 	})
 }
 

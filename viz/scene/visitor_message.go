@@ -157,7 +157,7 @@ func (b *pen) drawVisitorMessages() {
 	for i := range all {
 		r, at := &all[i], b.p.lay.find(all[i].Last.Node)
 		e, _ := b.v.attemptOf(r)
-		if at < 0 || !e.resting && (!e.flying || b.hides(HideClients) && !b.v.Playing) {
+		if at < 0 || (!e.resting && (!e.flying || (b.hides(HideClients) && !b.v.Playing))) {
 			continue
 		}
 		text, ink, fill := b.say.AttemptText(r), b.t.Card, b.t.Ink
@@ -174,7 +174,8 @@ func (b *pen) drawVisitorMessages() {
 		}
 		path, area, ok := b.routeTo(&b.p.places[at]), b.pillArea(text, theme.TextPanel), true
 		area.x, area.y = path.at(e.part)
-		if area = area.inside(b.p.lay.bounds()); !b.v.Playing {
+		area = area.inside(b.p.lay.bounds())
+		if !b.v.Playing {
 			area, ok = b.restOnRoute(area, &path, e.part, r.Last.Node)
 			if !ok {
 				continue
@@ -183,7 +184,8 @@ func (b *pen) drawVisitorMessages() {
 		}
 		first := len(b.p.drafts)
 		b.showsArea(Target{Kind: TargetRequest, Node: r.Last.Node, Event: r.Last.Request}, area)
-		if b.fillRect(area, area.hh, fill); e.response {
+		b.fillRect(area, area.hh, fill)
+		if e.response {
 			b.outlineRect(area, area.hh, 1.6, ink)
 		}
 		b.bold(area.x, area.y, theme.TextPanel, Centred, ink, text)

@@ -23,7 +23,8 @@ func (a *Assessment) Stalled() bool {
 		return false
 	}
 	if a.stalled == Unknown {
-		if a.stalled = No; a.allFaults(nil).stop(nil) {
+		a.stalled = No
+		if a.allFaults(nil).stop(nil) {
 			a.stalled = Yes
 		}
 	}
@@ -75,8 +76,8 @@ func (a *Assessment) allFaults(leader *Server) *faultSet {
 	for i := range a.Servers {
 		// A full disk takes no entries, but may have space reserved for a vote.
 		s := &a.Servers[i]
-		blocked := s.Disk.Stuck() || leader != nil && s.Disk.Blocks()
-		f.servers[i] = !s.MayRun() || s.Current && blocked
+		blocked := s.Disk.Stuck() || (leader != nil && s.Disk.Blocks())
+		f.servers[i] = !s.MayRun() || (s.Current && blocked)
 		f.heal(s, s)
 	}
 	if leader == nil {
@@ -122,8 +123,8 @@ func (f *faultSet) leaveMajority(s *Server) bool {
 	comparesLogs := a.Guarantees.Hold() && !a.Crowned(s) && (s.Obstacle == LogBehind || !s.Member())
 	return facts.Count(s.Config, func(id raft.NodeID) bool {
 		voter := a.Server(id)
-		return voter == nil || !f.servers[voter.position] && f.between(s, voter) == 0 &&
-			!(comparesLogs && voter.Current && voter.Ahead(s))
+		return voter == nil || (!f.servers[voter.position] && f.between(s, voter) == 0 &&
+			!(comparesLogs && voter.Current && voter.Ahead(s)))
 	}).Enough()
 }
 
@@ -142,8 +143,8 @@ func (f *faultSet) prune(leader *Server) []Fault {
 		return stops
 	}
 	for _, s := range a.filter(func(s *Server) bool {
-		return leader != nil && s != leader && !leader.Counts(s.ID) ||
-			leader == nil && s.Suffrage != Voter
+		return (leader != nil && s != leader && !leader.Counts(s.ID)) ||
+			(leader == nil && s.Suffrage != Voter)
 	}) {
 		try(func(rest *faultSet) { rest.servers[s.position] = false; rest.healAround(s) })
 	}

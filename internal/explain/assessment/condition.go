@@ -70,7 +70,7 @@ func (c *Condition) OfLinks() bool {
 
 // Concerns reports whether the condition is about a server or one of its links.
 func (c *Condition) Concerns(id raft.NodeID) bool {
-	return c.Servers.Has(id) || c.OfLinks() && c.Peers.Has(id)
+	return c.Servers.Has(id) || (c.OfLinks() && c.Peers.Has(id))
 }
 
 // ConditionOf returns the worst condition of a server itself, or nil.

@@ -137,7 +137,7 @@ func (a *Assessment) assessHidden(s *Server) {
 	// An error message, for example about a certificate, shows that something responds.
 	responds := s.Answers || a.failsWith(s, observation.IsMessage)
 	switch {
-	case responds || !s.Unreachable && longest >= witnessDelay:
+	case responds || (!s.Unreachable && longest >= witnessDelay):
 		s.Obscurity, s.Cause = NotVisible, causeNoEvents
 	case s.Unreachable:
 		s.Obscurity = Silent
@@ -206,7 +206,8 @@ func (a *Assessment) lags(s *Server) bool {
 func (a *Assessment) hiddenLeaderService() Service {
 	l := a.Leader
 	if l != nil && a.Count(a.Voters(), func(s *Server) bool {
-		return s == l || s.Follows == l.ID && s.Term == l.Term && s.Connects(l) && !s.Disk.Blocks()
+		return s == l ||
+			(s.Follows == l.ID && s.Term == l.Term && s.Connects(l) && !s.Disk.Blocks())
 	}).Enough() {
 		return Available
 	}

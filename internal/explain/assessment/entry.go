@@ -21,7 +21,7 @@ type Log struct {
 
 // copyProgress copies a server's log, and the replies that it has counted.
 func (s *Server) copyProgress(n *trace.NodeState) {
-	last, stale := n.Log.Last(), facts.Stale(n) || s.Obscurity == NotVisible && !s.Current
+	last, stale := n.Log.Last(), facts.Stale(n) || (s.Obscurity == NotVisible && !s.Current)
 	s.Log = Log{Known: n.Known && !stale, Base: Entry{Index: n.Log.Base.Index,
 		Term: n.Log.Base.Term}, Last: Entry{Index: last.Index, Term: last.Term},
 		Saved: facts.SavedUpTo(n), Commit: n.Commit, Applied: n.Applied, Snapped: n.Snapshot.Index,
@@ -47,7 +47,7 @@ func (l *Log) Holds(e Entry) bool { return l.Known && e.Term != 0 && l.At(e.Inde
 // was compacted.
 func (l *Log) Lacks(e Entry) bool {
 	own := l.At(e.Index)
-	return l.Known && (e.Index > l.Last.Index || own.Term != 0 && own.Term != e.Term)
+	return l.Known && (e.Index > l.Last.Index || (own.Term != 0 && own.Term != e.Term))
 }
 
 // HasSaved reports whether the disk has an entry, or a snapshot that covers its index.
@@ -113,7 +113,7 @@ func (s *Server) KnownCopies(i raft.Index) Tally {
 func (a *Assessment) SavedCopies(leader *Server, e Entry) Tally {
 	return a.Count(leader.Config, func(s *Server) bool {
 		return s.HasSaved(e) ||
-			a.Source.RealTime && !s.Disk.Volatile && leader.Match(s.ID) >= e.Index
+			(a.Source.RealTime && !s.Disk.Volatile && leader.Match(s.ID) >= e.Index)
 	})
 }
 
@@ -132,7 +132,7 @@ func (a *Assessment) Committed(s *Server, i raft.Index) bool {
 func (a *Assessment) Lag(s *Server) (lag raft.Index, ok bool) {
 	leader, last := a.Leader, s.Last.Index
 	if !leader.Runs() || s == leader || !s.Known || s.Obscurity == Silent || s.lostDisk() ||
-		last == 0 && a.Source.RealTime { // a live server may have a log that it does not report
+		(last == 0 && a.Source.RealTime) { // a live server may have a log that it does not report
 		return 0, false
 	}
 	shared := last // the last entry that is the same in both logs

@@ -97,7 +97,7 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 	sameTerm := s != nil && s.Current && s.Term == e.Term
 	switch e.Kind {
 	case Campaign: // a pre-vote that has failed matters until the term changes
-		return e.Pre && s.Current && s.Term+1 == e.Term || sameTerm && s.Role == raft.Candidate
+		return (e.Pre && s.Current && s.Term+1 == e.Term) || (sameTerm && s.Role == raft.Candidate)
 	case Vote:
 		return sameTerm && s.Vote == e.Peer
 	case SecondVote:
@@ -117,7 +117,7 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 	case Install:
 		return s.Runs() && s.Base.Index == e.Entry.Index && s.Follows == e.Peer
 	case VoteLoss:
-		return s.Known && (s.Term < e.Term || s.Term == e.Term && s.Vote == 0)
+		return s.Known && (s.Term < e.Term || (s.Term == e.Term && s.Vote == 0))
 	case EntryLoss:
 		return s.Known && s.Last.Index < e.Entry.Index && s.Last.Term <= e.Entry.Term
 	case Heartbeat:
@@ -129,7 +129,7 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 	case Disruption: // until the next incident, or until a second election has followed it
 		undisturbed := a.Episodes.Of(Incident) == nil || a.followsIncident(e)
 		if e.Removed { // or for as long as the removed server can depose the next leader too
-			return undisturbed && a.Leader == nil || a.disrupts(a.Server(e.Peer))
+			return (undisturbed && a.Leader == nil) || a.disrupts(a.Server(e.Peer))
 		}
 		return s.Runs() && s.Term <= e.Term+1 && undisturbed
 	case Resignation:

@@ -44,7 +44,7 @@ type faultSet struct {
 // linked to it. If s is nil, it returns the stopped voters of the cluster.
 func (a *Assessment) FaultsAround(s *Server) []Fault {
 	votes := func(v *Server) bool {
-		return s != nil && s.Counts(v.ID) || s == nil && v.Suffrage == Voter
+		return (s != nil && s.Counts(v.ID)) || (s == nil && v.Suffrage == Voter)
 	}
 	faults := a.stoppedServers(votes)
 	if !s.Runs() || !a.Partitioned() {
@@ -54,7 +54,8 @@ func (a *Assessment) FaultsAround(s *Server) []Fault {
 		f := Fault{Kind: kind, Servers: a.Select(func(v *Server) bool {
 			return votes(v) && v.Runs() && a.FaultBetween(s, v).Kind == kind
 		})}
-		if f.Peers.Add(s.ID); f.Servers.Len > 0 {
+		f.Peers.Add(s.ID)
+		if f.Servers.Len > 0 {
 			faults = append(faults, f)
 		}
 	}

@@ -42,7 +42,8 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 	}
 	switch {
 	case hub == nil && a.Find(func(s *Server) bool {
-		return s.Runs() && (a.MayWin(s) || s.Role == raft.Leader && (changing || s.Majority == Yes))
+		return s.Runs() &&
+			(a.MayWin(s) || (s.Role == raft.Leader && (changing || s.Majority == Yes)))
 	}) == nil && !a.mayCatchUp(s):
 		return Blocked
 	case hub == nil || changing || a.VotersDisputed || !m.findGroup(hub, s):
@@ -66,14 +67,14 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 func (a *Assessment) mayDepose(s *Server) bool {
 	t := s.Timer
 	return s.Term > a.Leader.Term || !a.Delivers(a.Leader, s) || s.Campaigns() ||
-		t.Deadline > 0 && 2*(t.Deadline-a.Now) < t.Deadline-t.From
+		(t.Deadline > 0 && 2*(t.Deadline-a.Now) < t.Deadline-t.From)
 }
 
 // mayCatchUp reports whether a server that cannot be elected now may still receive the entries, or
 // the configuration, that it needs.
 func (a *Assessment) mayCatchUp(state *trace.State) bool {
 	hopeful := a.VotersDisputed || a.Find(func(s *Server) bool {
-		return s.Majority == Yes || s.Runs() && s.ConfigIndex > s.Commit
+		return s.Majority == Yes || (s.Runs() && s.ConfigIndex > s.Commit)
 	}) != nil
 	return hopeful && (a.Find((*Server).Leads) != nil ||
 		slices.ContainsFunc(state.Flights, func(f trace.Flight) bool {
@@ -86,8 +87,8 @@ func (a *Assessment) mayCatchUp(state *trace.State) bool {
 // whose disk was wiped is replaced automatically.
 func (a *Assessment) Changing() bool {
 	return a.Config.Joint() || a.requested("change") || a.Find(func(s *Server) bool {
-		return s.Cause == "wiped" && s.Member() || s.Runs() && s.ConfigIndex > s.Commit &&
-			(s.Leads() || s.OtherVoters || a.Leader == nil)
+		return (s.Cause == "wiped" && s.Member()) || (s.Runs() && s.ConfigIndex > s.Commit &&
+			(s.Leads() || s.OtherVoters || a.Leader == nil))
 	}) != nil
 }
 

@@ -84,7 +84,8 @@ func (a *Assessment) assessBlame(broken []trace.Violation) {
 	for _, v := range slices.Backward(broken) {
 		for i, id := range v.Nodes {
 			if s := a.Server(id); s != nil && (i == 0 || v.Check == "electionSafety") {
-				if s.Harm.Blamed, s.Harm.Candidate = v.Check, 0; len(v.Nodes) > 1 {
+				s.Harm.Blamed, s.Harm.Candidate = v.Check, 0
+				if len(v.Nodes) > 1 {
 					s.Harm.Candidate = v.Nodes[1]
 				}
 			}

@@ -232,7 +232,8 @@ func (h *History) observeService(k uint64, ev *trace.Event, s *trace.State) {
 	case !out && open != nil:
 		open.To, open.end = ev.At, k
 	}
-	if h.service = a.Service; h.service == Available {
+	h.service = a.Service
+	if h.service == Available {
 		h.servedK = k
 	}
 }
@@ -263,7 +264,7 @@ func (h *History) elected(k uint64, ev *trace.Event, l *Server) {
 			e.Failover = ev.At - outage.From
 		}
 	}
-	awaited := h.leader.Server != 0 || h.leaderlessAt > 0 && ev.At > h.leaderlessAt+StartupTime
+	awaited := h.leader.Server != 0 || (h.leaderlessAt > 0 && ev.At > h.leaderlessAt+StartupTime)
 	if awaited && outage.end <= h.servedK {
 		h.unseen = appendBounded(h.unseen, k)
 	}

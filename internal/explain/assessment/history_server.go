@@ -76,7 +76,7 @@ func (h *History) findLoss(k uint64, at raft.Time, n *trace.NodeState, started b
 		return
 	}
 	had := h.server(n.ID)
-	if had.vote != 0 && (n.Term < had.term || n.Term == had.term && n.Vote == 0) {
+	if had.vote != 0 && (n.Term < had.term || (n.Term == had.term && n.Vote == 0)) {
 		h.add(k, at, Episode{Kind: VoteLoss, Server: n.ID, Peer: had.vote, Term: had.term})
 	}
 	if had.last.Index > n.Log.Last().Index {
@@ -93,7 +93,8 @@ func (s *serverHistory) campaignStart(term raft.Term) (start raft.Time) {
 		if e.Term != term {
 			break
 		}
-		if start = e.At; e.Pre {
+		start = e.At
+		if e.Pre {
 			break
 		}
 	}
@@ -172,13 +173,14 @@ func (h *History) campaigned(k uint64, at raft.Time, note *raft.Note, n *trace.N
 	e := Episode{Kind: Campaign, Server: n.ID, Term: note.Term,
 		Pre: note.Kind == raft.NoteBecamePreCand,
 		TimedOut: note.Why == raft.WhyElectionTimeout ||
-			note.Why == raft.WhyPreVoteWon && last.TimedOut}
+			(note.Why == raft.WhyPreVoteWon && last.TimedOut)}
 	// With pre-vote, a timeout never leads directly to a new term. The server may time out once
 	// more after the network is healed.
 	e.Unheard = !e.Pre && note.Why == raft.WhyElectionTimeout && h.service == Available &&
 		(!facts.Delivers(s, h.leader.Server, n.ID) ||
-			last.Unheard && last.Term > h.leader.Term && last.Term+1 == e.Term)
-	if h.add(k, at, e); !e.Pre {
+			(last.Unheard && last.Term > h.leader.Term && last.Term+1 == e.Term))
+	h.add(k, at, e)
+	if !e.Pre {
 		h.voted(k, at, n.ID, n.ID, note.Term)
 	}
 }
@@ -186,7 +188,8 @@ func (h *History) campaigned(k uint64, at raft.Time, note *raft.Note, n *trace.N
 func (h *History) voted(k uint64, at raft.Time, id, candidate raft.NodeID, term raft.Term) {
 	e := Episode{Kind: Vote, Server: id, Peer: candidate, Term: term}
 	last := *h.server(id).episodes[Vote].latest()
-	if h.add(k, at, e); last.Term == term && last.Peer != candidate {
+	h.add(k, at, e)
+	if last.Term == term && last.Peer != candidate {
 		e.Kind, e.Other = SecondVote, last.Peer
 		h.add(k, at, e)
 	}
@@ -246,7 +249,8 @@ func (h *History) truncation(note *raft.Note, n *trace.NodeState) Episode {
 		}
 	}
 	cause := h.server(n.ID).received
-	if e.Delayed = cause.delayed; cause.term < e.Entry.Term {
+	e.Delayed = cause.delayed
+	if cause.term < e.Entry.Term {
 		e.OldTerm = cause.term
 	}
 	return e

@@ -18,7 +18,7 @@ const RecentTime = 150 * raft.Millisecond
 func (a *Assessment) assessLateCommits(state *trace.State) {
 	for i := range a.Servers {
 		l := &a.Servers[i]
-		if !l.Leads() || l.Majority != No && a.serviceOf(l) != Superseded {
+		if !l.Leads() || (l.Majority != No && a.serviceOf(l) != Superseded) {
 			continue
 		}
 		// For a short time after a late commit, the commit is still on the screen. The label
@@ -40,7 +40,7 @@ func (a *Assessment) assessLateCommits(state *trace.State) {
 // voter can be the leader itself, whose fsync is pending.
 func (a *Assessment) mayAcknowledge(state *trace.State, voter, l *Server, e Entry) bool {
 	canReply := voter.MayRun() && voter.Term <= l.Term && a.Delivers(voter, l)
-	if canReply && (a.Delivers(l, voter) || voter.Holds(e) && voter.Saved < e.Index) {
+	if canReply && (a.Delivers(l, voter) || (voter.Holds(e) && voter.Saved < e.Index)) {
 		return true
 	}
 	flights := state.Flights[max(len(state.Flights)-maxScannedFlights, 0):]

@@ -90,13 +90,13 @@ func (a *Assessment) Delivers(from, to *Server) bool {
 // Unreachable is never linked to one that is not.
 func (a *Assessment) Linked(s, peer *Server) bool {
 	return a.Delivers(s, peer) && a.Delivers(peer, s) &&
-		!(s.Unreachable && peer.Runs() || peer.Unreachable && s.Runs())
+		!((s.Unreachable && peer.Runs()) || (peer.Unreachable && s.Runs()))
 }
 
 // Reaches reports whether a server can get a reply from a peer. A server always reaches itself.
 func (a *Assessment) Reaches(s, peer *Server) bool {
-	return s == peer || a.Linked(s, peer) &&
-		(peer.Runs() || peer.Report == ReportedActive || peer.Report == ReportedBehind)
+	return s == peer || (a.Linked(s, peer) &&
+		(peer.Runs() || peer.Report == ReportedActive || peer.Report == ReportedBehind))
 }
 
 // possible counts the voters that a server may reach and that match. A voter whose state is not
@@ -104,8 +104,8 @@ func (a *Assessment) Reaches(s, peer *Server) bool {
 func (a *Assessment) possible(s *Server, matches func(*Server) bool) Tally {
 	return facts.Count(s.Config, func(id raft.NodeID) bool {
 		peer := a.Server(id)
-		return peer == nil || (peer == s || peer.MayRun() && a.Linked(s, peer)) &&
-			(!peer.Current || matches(peer))
+		return peer == nil || ((peer == s || (peer.MayRun() && a.Linked(s, peer))) &&
+			(!peer.Current || matches(peer)))
 	})
 }
 
@@ -175,7 +175,7 @@ func (a *Assessment) obstacleOf(s *Server) Obstacle {
 		// Until then it also campaigns if a server that still counts it needs its log.
 		needed := s.Role != raft.Learner ||
 			a.Find(func(peer *Server) bool { return peer.Runs() && peer.Counts(s.ID) }) != nil
-		if s.Role == raft.Leader || s.ConfigIndex > s.Commit && needed {
+		if s.Role == raft.Leader || (s.ConfigIndex > s.Commit && needed) {
 			return ObstacleUnknown
 		}
 		return NotAVoter
@@ -228,7 +228,7 @@ func (a *Assessment) MayWin(s *Server) bool {
 	}
 	return s.Runs() && s.Role == raft.Candidate && (s.Messages.Vote ||
 		a.Count(s.Config, func(v *Server) bool {
-			return s.VotedFor(v.ID) || a.Reaches(s, v) && !v.Ahead(s)
+			return s.VotedFor(v.ID) || (a.Reaches(s, v) && !v.Ahead(s))
 		}).Enough())
 }
 
@@ -250,7 +250,7 @@ func (a *Assessment) assessMessages(state *trace.State) {
 		}
 		if f.Why == trace.DropClosed && to.Runs() {
 			from := a.Server(f.Message.From)
-			a.unexplainedLoss = a.unexplainedLoss || from.Runs() && from.Observed == nil
+			a.unexplainedLoss = a.unexplainedLoss || (from.Runs() && from.Observed == nil)
 		}
 		switch m := f.Message.Body.(type) {
 		case *raft.RequestVoteReply:

@@ -60,7 +60,7 @@ func (a *Assessment) MeasureOutages(failovers []Failover) {
 	replaced := make([]bool, len(observed))
 	for _, f := range failovers {
 		// If a leader never committed, its outage is a part of the next one.
-		ignored := f.Planned && f.Length.AtLeast < raft.Second ||
+		ignored := (f.Planned && f.Length.AtLeast < raft.Second) ||
 			slices.ContainsFunc(failovers, func(later Failover) bool {
 				return later.Length != Length{} && later.From < f.To && f.To < later.To
 			})
@@ -68,7 +68,7 @@ func (a *Assessment) MeasureOutages(failovers []Failover) {
 		seen := false
 		for i, p := range observed {
 			if p.To >= 0 && p.From <= f.To+StartupTime && p.To >= f.From-StartupTime {
-				seen, replaced[i] = true, replaced[i] || known && p.From >= f.From-raft.Second
+				seen, replaced[i] = true, replaced[i] || (known && p.From >= f.From-raft.Second)
 			}
 		}
 		switch {
@@ -98,7 +98,7 @@ func (a *Assessment) MeasureOutages(failovers []Failover) {
 // leader, and the time before the observer first saw a leader.
 func (o *Outages) observed() []Period {
 	all := o.Periods
-	if len(all) > 0 && (all[0].Founding || all[0].To >= 0 && all[0].To <= o.Since+StartupTime) {
+	if len(all) > 0 && (all[0].Founding || (all[0].To >= 0 && all[0].To <= o.Since+StartupTime)) {
 		return all[1:]
 	}
 	return all

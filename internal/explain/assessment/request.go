@@ -123,11 +123,11 @@ func (a *Assessment) assessRequests(in *Input) {
 	for i := len(all) - 1; i >= 0 && len(a.Others) < maxOthers; i-- {
 		q := &all[i]
 		isOwn := func(r receipts.Receipt) bool { return r.IsAttempt(q) }
-		if q.Outcome == raft.OutcomeOK || q.Outcome != 0 && a.Now-q.EndAt > raft.Second ||
+		if q.Outcome == raft.OutcomeOK || (q.Outcome != 0 && a.Now-q.EndAt > raft.Second) ||
 			slices.ContainsFunc(in.Receipts, isOwn) ||
-			q.Client != 0 && slices.ContainsFunc(all[i+1:], func(later trace.Request) bool {
+			(q.Client != 0 && slices.ContainsFunc(all[i+1:], func(later trace.Request) bool {
 				return later.Client == q.Client
-			}) {
+			})) {
 			continue
 		}
 		a.Others = append(a.Others, a.AttemptOf(q))
@@ -191,7 +191,8 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 	} else if known != nil {
 		r.Server = known.Node // a live follower forwards a request to its leader
 	}
-	if r.Wait = a.waitOf(&r, outcome, last.Due, known); r.IsAdmin() {
+	r.Wait = a.waitOf(&r, outcome, last.Due, known)
+	if r.IsAdmin() {
 		a.assessWork(&r, &receipt.Work)
 	}
 	switch r.Wait {
@@ -202,7 +203,7 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 			r.Refusal = receipt.Refusal
 		}
 	}
-	if receipt.RedirectedTo != 0 && (r.Wait == ForArrival && receipt.RedirectedTo == last.Node ||
+	if receipt.RedirectedTo != 0 && ((r.Wait == ForArrival && receipt.RedirectedTo == last.Node) ||
 		!receipt.Open()) {
 		r.Referee = receipt.RedirectedTo
 	}
@@ -329,7 +330,7 @@ func (a *Assessment) Newest(matches func(*Request) bool) *Request {
 // newest one that is waiting, or else the visitor's last one if it has failed, or else the newest
 // of another client. It returns nil if there is none.
 func (a *Assessment) Unfulfilled(read bool) *Request {
-	wanted := func(r *Request) bool { return read && r.IsRead() || !read && r.IsWrite() }
+	wanted := func(r *Request) bool { return (read && r.IsRead()) || (!read && r.IsWrite()) }
 	if r := a.Newest(func(r *Request) bool { return wanted(r) && r.Outcome == Waiting }); r != nil {
 		return r
 	}

@@ -19,7 +19,7 @@ func (a *Assessment) assessWork(r *Request, work *receipts.Work) {
 	if !s.Runs() || r.Wait == ForAnswer || r.Wait == ForTimeout {
 		return
 	}
-	working := work.Leader == s.ID && (work.Term == s.Term && s.Leads() || work.Told)
+	working := work.Leader == s.ID && ((work.Term == s.Term && s.Leads()) || work.Told)
 	if working && s.ID == r.Server {
 		r.Wait = ForResponse
 	}
@@ -52,7 +52,8 @@ func laggingVoter(leader *Server, change string) (lagging raft.NodeID) {
 			if word != "+"+id.String() {
 				continue
 			}
-			if count++; lagging == 0 || leader.Match(id) < leader.Match(lagging) {
+			count++
+			if lagging == 0 || leader.Match(id) < leader.Match(lagging) {
 				lagging = id
 			}
 		}

@@ -172,7 +172,7 @@ func (a *Assessment) assessServer(s *Server, n *trace.NodeState, own raft.Config
 	} else if a.Source.Library && s.Role == raft.Learner && own.Voter(s.ID) {
 		s.Role = raft.Follower
 	}
-	a.VotersDisputed = a.VotersDisputed || s.OtherVoters && s.Runs() && s.Member()
+	a.VotersDisputed = a.VotersDisputed || (s.OtherVoters && s.Runs() && s.Member())
 	a.Source.Partial = a.Source.Partial || s.Obscurity == NotVisible ||
 		n.Fact(trace.FactSuffrage) != ""
 }
@@ -213,7 +213,8 @@ func (s *Server) assessLiveness(n *trace.NodeState) {
 		s.Obscurity = NotVisible
 		s.Cause, s.Remedy = n.Fact(trace.FactNotVisible), n.Fact(trace.FactRemedy)
 	case !n.Alive && (n.Known || n.Down != ""):
-		if s.Liveness, s.Cause = Down, n.Down; goneForGood(n) {
+		s.Liveness, s.Cause = Down, n.Down
+		if goneForGood(n) {
 			s.Liveness = Gone
 		}
 	case !n.Known:
@@ -281,7 +282,7 @@ func (s *Server) IsDown() bool { return s != nil && (s.Liveness == Down || s.Liv
 
 // MayRun reports whether a server is running, or nothing shows that it is not.
 func (s *Server) MayRun() bool {
-	return s.Liveness == Running || s.Liveness == LivenessUnknown && s.Report != ReportedInactive
+	return s.Liveness == Running || (s.Liveness == LivenessUnknown && s.Report != ReportedInactive)
 }
 
 // Member reports whether a server is a voter or a learner, or may be one.

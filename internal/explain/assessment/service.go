@@ -77,7 +77,7 @@ func (a *Assessment) LeaderMayHide() bool {
 	return a.Find(func(s *Server) bool {
 		return s.Liveness == LivenessUnknown && s.Suffrage != Outsider && s.Suffrage != Learner &&
 			a.Count(a.Voters(), func(v *Server) bool {
-				return v.Liveness == LivenessUnknown || v.Runs() && v.Follows == s.ID
+				return v.Liveness == LivenessUnknown || (v.Runs() && v.Follows == s.ID)
 			}).Enough()
 	}) != nil
 }
@@ -137,8 +137,8 @@ func (a *Assessment) serviceOf(l *Server) Service {
 // reach never counts as failed, so there is an outage only if the members' reports prove it.
 func (a *Assessment) reportedService() Service {
 	inContact := a.Count(a.Voters(), func(s *Server) bool {
-		return s.Obscurity == NotVisible && s.Report != ReportedInactive ||
-			s.Current && s.Liveness != Paused && s.Follows != 0
+		return (s.Obscurity == NotVisible && s.Report != ReportedInactive) ||
+			(s.Current && s.Liveness != Paused && s.Follows != 0)
 	})
 	votersKnown := a.Find(func(s *Server) bool { return s.Suffrage == SuffrageUnknown }) == nil
 	switch {
@@ -192,13 +192,13 @@ func (a *Assessment) Outdated(s *Server) bool {
 // Crowned reports whether a server is drawn as a leader: it believes that it leads, or it is not
 // visible and the others report that it does.
 func (a *Assessment) Crowned(s *Server) bool {
-	return s == a.Leader || s.Current && s.Role == raft.Leader && s.Obscurity != NotVisible
+	return s == a.Leader || (s.Current && s.Role == raft.Leader && s.Obscurity != NotVisible)
 }
 
 // Trouble reports whether there is an outage, or a member is known to have a problem.
 func (a *Assessment) Trouble() bool {
 	return a.Service.Out() || a.Find(func(s *Server) bool {
-		return s.Member() && (s.Obstacle == NotRunning || s.Runs() && s.Follows == 0 ||
+		return s.Member() && (s.Obstacle == NotRunning || (s.Runs() && s.Follows == 0) ||
 			s.Report == ReportedBehind || s.Report == ReportedInactive)
-	}) != nil || a.Leader == nil && a.Find((*Server).Runs) != nil
+	}) != nil || (a.Leader == nil && a.Find((*Server).Runs) != nil)
 }

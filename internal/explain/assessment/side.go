@@ -59,13 +59,14 @@ func (a *Assessment) Side(ids []raft.NodeID) Side {
 		if s == nil || !s.MayRun() {
 			continue
 		}
-		side.StrandedLeader = side.StrandedLeader || s.Leads() && s.Majority == No
+		side.StrandedLeader = side.StrandedLeader || (s.Leads() && s.Majority == No)
 		side.CommitsLate = side.CommitsLate || s.CommitsLate
 		showsCount, own := (s.Leads() || s.Campaigns()) && len(s.Config.Voters) > 0, a.prospectOf(s)
-		if own < best || own == best && !showsCount {
+		if own < best || (own == best && !showsCount) {
 			continue
 		}
-		if best, side.Config = own, a.Voters(); showsCount || own >= electable {
+		best, side.Config = own, a.Voters()
+		if showsCount || own >= electable {
 			side.Config = s.Config
 		}
 		if own == committing {

@@ -59,13 +59,14 @@ func (a *Assessment) isUncertain(s *Server) bool {
 		return true
 	}
 	c := a.ConditionOf(s)
-	return s.MissesPolls || a.lags(s) && a.Linked(a.Leader, s) || c != nil && c.Kind == Restarting
+	return s.MissesPolls || (a.lags(s) && a.Linked(a.Leader, s)) ||
+		(c != nil && c.Kind == Restarting)
 }
 
 func (a *Assessment) findTolerance() Tolerance {
 	// In a stalled cluster, no majority exists even if all voters of unknown liveness are running.
 	if len(a.Config.Voters) == 0 ||
-		!a.Stalled() && (a.unexplainedLoss || a.Find(a.isUncertain) != nil) {
+		(!a.Stalled() && (a.unexplainedLoss || a.Find(a.isUncertain) != nil)) {
 		return Tolerance{Unknown: true}
 	}
 	var voters []*Server

@@ -50,7 +50,7 @@ func (e Entry) CommittedOn(n *trace.NodeState) bool {
 func SavedUpTo(n *trace.NodeState) raft.Index {
 	saved := n.SavedLast
 	t, ok := n.Log.TermAt(saved.Index)
-	if saved.Index <= n.Log.Base.Index || ok && (t == saved.Term || saved.Term == 0) {
+	if saved.Index <= n.Log.Base.Index || (ok && (t == saved.Term || saved.Term == 0)) {
 		return saved.Index
 	}
 	// The log was truncated in memory, and the disk still has the old suffix. The cluster state

@@ -15,7 +15,7 @@ const TotalLoss = 1_000_000
 func Link(s *trace.State, from, to raft.NodeID) trace.Link {
 	i := sort.Search(len(s.Links), func(i int) bool {
 		l := &s.Links[i]
-		return l.From > from || l.From == from && l.To >= to
+		return l.From > from || (l.From == from && l.To >= to)
 	})
 	if i < len(s.Links) && s.Links[i].From == from && s.Links[i].To == to {
 		return s.Links[i].Link
@@ -38,7 +38,7 @@ func Linked(s *trace.State, a, b raft.NodeID) bool { return Delivers(s, a, b) &&
 // Reaches reports whether a server can get a reply from a peer: the peer is running, and the two
 // are linked. A server always reaches itself.
 func Reaches(s *trace.State, id, peer raft.NodeID) bool {
-	return id == peer || Running(Node(s, peer)) && Linked(s, id, peer)
+	return id == peer || (Running(Node(s, peer)) && Linked(s, id, peer))
 }
 
 // Reached returns those of the peers that a server reaches.

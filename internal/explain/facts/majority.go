@@ -80,7 +80,7 @@ func Votes(config raft.Configuration, candidate *trace.NodeState) Tally {
 
 // Acknowledged reports whether a leader knows that a server has saved its log up to an index.
 func Acknowledged(leader *trace.NodeState, id raft.NodeID, index raft.Index) bool {
-	return id == leader.ID && SavedUpTo(leader) >= index ||
+	return (id == leader.ID && SavedUpTo(leader) >= index) ||
 		slices.ContainsFunc(leader.Progress, func(p trace.Progress) bool {
 			return p.Peer == id && p.Match >= index
 		})

@@ -27,7 +27,7 @@ func ProgressReportsOf(h *trace.Header) ProgressReports {
 // Observed returns p without the values that are only assumed. Next is 0 unless the source has
 // reported both it and State. ok is false if Match is not known either.
 func (r ProgressReports) Observed(p trace.Progress) (observed trace.Progress, ok bool) {
-	if r == ProgressReported || r == ProgressPolled && p.Match > 0 {
+	if r == ProgressReported || (r == ProgressPolled && p.Match > 0) {
 		return p, true
 	}
 	return trace.Progress{Peer: p.Peer, Match: p.Match}, p.Match > 0

@@ -22,7 +22,7 @@ func LogBehind(candidate, voter raft.Mark) raft.Reason {
 func Refuser(s *trace.State, candidate *trace.NodeState, ballot trace.Ballot) *trace.NodeState {
 	voter := Node(s, ballot.Peer)
 	if ballot.Granted || voter == nil || voter.ID == candidate.ID ||
-		voter.Term > candidate.Term && !candidate.Pre {
+		(voter.Term > candidate.Term && !candidate.Pre) {
 		return nil
 	}
 	return voter

@@ -89,7 +89,7 @@ func newerConfig(n, than *trace.NodeState) bool {
 		return superseded(than, n)
 	}
 	a, b := configTerm(n), configTerm(than)
-	return a > b || a == b && n.ConfigIndex > than.ConfigIndex
+	return a > b || (a == b && n.ConfigIndex > than.ConfigIndex)
 }
 
 // superseded reports whether another server has committed a different entry at the index of a

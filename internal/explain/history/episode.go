@@ -79,7 +79,7 @@ func (g *grouper) clip(e *Event) {
 	}
 	n := g.State.Node(e.Node)
 	heard := n != nil && n.Alive && !n.Silent && !n.Paused && uint64(n.Boot) == e.ID[1]
-	if e.Until > g.Now || e.Open && heard {
+	if e.Until > g.Now || (e.Open && heard) {
 		e.Until, e.Open = g.Now, true
 	}
 }
@@ -164,7 +164,7 @@ func (p *Episode) includes(e *Event) bool {
 	switch {
 	case e.Kind == Behind: // the lag belongs to the episode that caused it
 		return p.Kind != Elected && p.Title != "" && p.overlaps(e.At, e.Until) &&
-			(slices.Contains(p.Servers, e.Peer) || p.Concerns(e.Peer) && p.Concerns(e.Node))
+			(slices.Contains(p.Servers, e.Peer) || (p.Concerns(e.Peer) && p.Concerns(e.Node)))
 	case e.Icon == "doubt" && p.Kind == Started: // that is normal for a server without data
 		return (p.Concerns(e.Peer) || p.Concerns(e.Node)) && e.At >= p.At &&
 			e.At <= p.Until+seriesGap
@@ -183,7 +183,7 @@ func (p *Episode) IsFault() bool {
 	case "kill", "down", "pause", "cut", "config", "transfer", "doubt", "violation":
 		return true
 	}
-	return p.Outage != nil || p.Title != "" && (p.Icon == "late" || p.Kind == Restarted)
+	return p.Outage != nil || (p.Title != "" && (p.Icon == "late" || p.Kind == Restarted))
 }
 
 // about formats an approximate duration, such as "about 1.3 s".

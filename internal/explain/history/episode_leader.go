@@ -25,7 +25,7 @@ const maxLateness = raft.Second
 func (g *grouper) findElections() {
 	var known []*Episode // the elections since the last NewHistory event
 	for _, e := range g.take(func(e *Event) bool {
-		return e.isElection() && e.Kind != Detail || e.Kind == NewHistory
+		return (e.isElection() && e.Kind != Detail) || e.Kind == NewHistory
 	}) {
 		p := electionOf(known, e)
 		switch {
@@ -60,8 +60,8 @@ func electionOf(known []*Episode, e *Event) *Episode {
 	for k, p := range slices.Backward(known) {
 		// A poll cannot always find the term. A server wins each term once, unless the cluster has
 		// lost all its data.
-		sameTerm := e.Term != 0 && p.Term == e.Term ||
-			k == len(known)-1 && (p.Term == 0 || e.Term == 0)
+		sameTerm := (e.Term != 0 && p.Term == e.Term) ||
+			(k == len(known)-1 && (p.Term == 0 || e.Term == 0))
 		wonBefore := e.Kind != Follows && !e.Polled && p.Events[0].Kind != Follows
 		if p.Servers[0] == e.leader() && sameTerm && !wonBefore {
 			return p

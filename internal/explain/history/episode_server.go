@@ -58,7 +58,8 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	case e.Kind == Members:
 		// A lagging server applies old configuration entries, possibly much later.
 		first := p.Events[0]
-		return e.Peer == 0 || e.Index < first.Index || e.Index == first.Index && e.Why == first.Why
+		return e.Peer == 0 || e.Index < first.Index ||
+			(e.Index == first.Index && e.Why == first.Why)
 	case e.Kind != Started && e.Kind != Restarted && e.Kind != Installed:
 		return false // a Witness has already merged the repetitions of a condition
 	case e.At-p.Until > seriesGap:
@@ -67,7 +68,7 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	// A change of leader, or an action of the visitor, starts a new episode.
 	interrupted := g.latest(func(other *Episode) bool {
 		return other.At >= p.At && other.At <= e.At && (other.Outage != nil ||
-			other.Events[0].Why == "killed" && other.Servers[0] == e.Node)
+			(other.Events[0].Why == "killed" && other.Servers[0] == e.Node))
 	}) != nil
 	return !interrupted && (same || e.Kind == Started)
 }
@@ -185,7 +186,7 @@ func (g *grouper) describeStall(p *Episode) {
 	}
 	p.cause = p.Title
 	p.Events = append(p.Events, g.take(func(e *Event) bool {
-		return (e.Kind == LinkDown && e.Until-e.At <= stall.Took+reconnectTime ||
+		return ((e.Kind == LinkDown && e.Until-e.At <= stall.Took+reconnectTime) ||
 			e.Kind == LinkSlow) && (e.Node == stall.Node || e.Peer == stall.Node) &&
 			p.overlaps(e.At, e.At) && e.Until <= p.Until+reconnectTime
 	})...)

@@ -78,7 +78,7 @@ func (r *Ring) Observe(ev *trace.Event, at raft.Time, before *trace.State) {
 func (r *Ring) lastElection(id raft.NodeID) *Event {
 	for k := len(r.events) - 1; k >= 0; k-- {
 		switch e := &r.events[k]; {
-		case e.Kind == NewHistory || e.Node == id && e.Kind == Started:
+		case e.Kind == NewHistory || (e.Node == id && e.Kind == Started):
 			return nil
 		case e.Node == id && (e.Kind == Elected || e.Kind == Follows):
 			return e
@@ -94,7 +94,8 @@ func (r *Ring) updateLink(set *trace.LinkSet) bool {
 	}
 	link := [2]raft.NodeID{set.From, set.To}
 	was := r.linkState[link]
-	if r.linkState[link] = set.Link; set.Link == (trace.Link{}) {
+	r.linkState[link] = set.Link
+	if set.Link == (trace.Link{}) {
 		delete(r.linkState, link)
 	}
 	return set.Link != was
@@ -160,7 +161,7 @@ func (r *Ring) find(e *Event) int {
 	for k := len(r.events) - 1; k >= 0; k-- {
 		o := &r.events[k]
 		if o.ID == e.ID && (o.Revision == 0 || e.Revision == 0 ||
-			o.Kind == e.Kind && o.Peer == e.Peer) {
+			(o.Kind == e.Kind && o.Peer == e.Peer)) {
 			return k
 		}
 	}
@@ -232,7 +233,7 @@ func (r *Ring) Merge(events []Event, offset raft.Time) {
 				*t += offset
 			}
 		}
-		if e.Icon != "cut" && e.Icon != "heal" || !r.hasSimilar(&e) {
+		if (e.Icon != "cut" && e.Icon != "heal") || !r.hasSimilar(&e) {
 			r.add(&e)
 		}
 	}

@@ -124,7 +124,7 @@ func (c *condition) matches(f *observation.Finding) bool {
 
 func (c *condition) update(now raft.Time, f *observation.Finding) {
 	// Keep the first start time. A stall's start can move, because findings drop minor stalls.
-	if c.At == 0 || c.Kind == Stalled && c.earlierTimes == 0 {
+	if c.At == 0 || (c.Kind == Stalled && c.earlierTimes == 0) {
 		c.At = now - f.Age
 	}
 	c.Open, c.Until, c.Took = true, now-f.Age+f.Length, max(c.earlierTook, f.Took)

@@ -20,7 +20,7 @@ import (
 func WithoutCause(ev *trace.Event, text string) string {
 	decided, ok := ev.Body.(trace.Decided)
 	note := &decided.Note
-	if !ok || note.Why != raft.WhySlowDisk && note.Why != raft.WhySlowLink {
+	if !ok || (note.Why != raft.WhySlowDisk && note.Why != raft.WhySlowLink) {
 		return text
 	}
 	switch note.Kind {

@@ -36,8 +36,8 @@ func (w *writer) numberRequests() {
 
 // bounds reports whether an arrow is the call that starts a bar, or the response that ends it.
 func bounds(a *sequence.Arrow, bar sequence.Bar) bool {
-	return a.From == bar.Lifeline && a.Tail.Seen && a.Tail.Row == bar.From ||
-		a.To == bar.Lifeline && a.Head.Row == bar.To && a.Fate == ""
+	return (a.From == bar.Lifeline && a.Tail.Seen && a.Tail.Row == bar.From) ||
+		(a.To == bar.Lifeline && a.Head.Row == bar.To && a.Fate == "")
 }
 
 // requestsWithoutArrows describes the numbered bars that start or end in a row without an arrow,
@@ -45,7 +45,7 @@ func bounds(a *sequence.Arrow, bar sequence.Bar) bool {
 func (w *writer) requestsWithoutArrows(id raft.NodeID, row int) (texts []string) {
 	for i, bar := range w.d.Bars {
 		number := w.barNumbers[i]
-		if number == 0 || bar.Lifeline != id || bar.From != row && bar.To != row {
+		if number == 0 || bar.Lifeline != id || (bar.From != row && bar.To != row) {
 			continue
 		}
 		isOwn := func(a *sequence.Arrow) bool { return w.arrowRequests[a] == number }

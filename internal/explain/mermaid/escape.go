@@ -59,6 +59,6 @@ func isPlain(r rune) bool {
 	if r >= utf8.RuneSelf {
 		return r != '\ufb02' && r != '¶' // Mermaid's internal form of an entity uses these two
 	}
-	return 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' ||
+	return ('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z') || ('0' <= r && r <= '9') ||
 		strings.ContainsRune(`.,=+-/()[]'"!?`, r)
 }

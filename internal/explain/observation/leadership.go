@@ -111,7 +111,7 @@ func (l *leadership) updateRate(now raft.Time) {
 			busy++
 		}
 	}
-	if busy < minBusyPeriods || l.perSecond == 0 && count < minWrites {
+	if busy < minBusyPeriods || (l.perSecond == 0 && count < minWrites) {
 		l.perSecond = 0
 		return
 	}

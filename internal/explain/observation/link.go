@@ -88,7 +88,7 @@ func (l *link) report(now raft.Time) Link {
 	}
 	sinceRestart := now - l.lastRestart
 	betweenRestarts := l.restarts > 1 && l.Why != "" && sinceRestart < restartMemory
-	if l.restarts > 0 && sinceRestart < restartReportTime || betweenRestarts {
+	if (l.restarts > 0 && sinceRestart < restartReportTime) || betweenRestarts {
 		r.Restarts, r.RestartsWithin = l.restarts, window(now, l.restartsAfter)
 	}
 	return r

@@ -55,7 +55,7 @@ func (s *slowness) addSlow(now, took raft.Time) {
 	s.typical = movingAverage(s.typical, took)
 	s.fastPercent = (s.samples - s.slow) * 10 / s.samples * 10
 	s.lastSlow, s.fastStreak = now, 0
-	if s.reported != 0 || s.slow >= minSlowSamples && 3*s.slow >= s.samples {
+	if s.reported != 0 || (s.slow >= minSlowSamples && 3*s.slow >= s.samples) {
 		s.report()
 	}
 }

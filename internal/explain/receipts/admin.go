@@ -28,7 +28,7 @@ type Work struct {
 func (l *Log) received(k uint64, ev *trace.Event, b *trace.Requested, s *trace.State) {
 	r := l.Find(func(r *Receipt) bool {
 		return r.Open() && r.Op == b.Op && (r.Last.Request == b.Request ||
-			r.Client == 0 && Matches(r.invocation(), *b) && r.Work.Leader == 0)
+			(r.Client == 0 && Matches(r.invocation(), *b) && r.Work.Leader == 0))
 	})
 	n := s.Node(ev.ID.Node)
 	if r == nil || n == nil {
@@ -51,7 +51,8 @@ func (l *Log) updateWork(k uint64, leader raft.NodeID, change func(*Receipt)) {
 	for i, h := range recent {
 		if last := h.latest(); last.Work.Leader == leader {
 			r := *last
-			if change(&r); r.Work != last.Work {
+			change(&r)
+			if r.Work != last.Work {
 				recent[i] = append(h, version{k, r})
 			}
 		}

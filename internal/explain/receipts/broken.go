@@ -18,7 +18,7 @@ func (l *Log) findLosses(k uint64, s *trace.State) {
 	}
 	for i, h := range l.requests {
 		last := h.latest()
-		if last.Term == 0 || last.erased || last.Status != Confirmed && last.Status != Lost {
+		if last.Term == 0 || last.erased || (last.Status != Confirmed && last.Status != Lost) {
 			continue
 		}
 		status := fate(last, s, erased)
@@ -42,15 +42,16 @@ func fate(r *Receipt, s *trace.State, erased bool) Status {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		presence := entry.In(n)
-		if newest = max(newest, n.Log.Last().Term); n.Role == raft.Leader {
+		newest = max(newest, n.Log.Last().Term)
+		if n.Role == raft.Leader {
 			newest = max(newest, n.Term)
 		}
-		contradicted = contradicted || presence == facts.Replaced && n.Commit >= entry.Index
-		upheld = upheld || n.Alive && entry.CommittedOn(n)
-		available = available || n.Alive && !presence.Lacks()
-		served = served || facts.Leads(n) && presence == facts.Held && onMajority(entry, s, n)
+		contradicted = contradicted || (presence == facts.Replaced && n.Commit >= entry.Index)
+		upheld = upheld || (n.Alive && entry.CommittedOn(n))
+		available = available || (n.Alive && !presence.Lacks())
+		served = served || (facts.Leads(n) && presence == facts.Held && onMajority(entry, s, n))
 		if n.Alive && n.Role == raft.Leader && n.Term >= entry.Term &&
-			(leader == nil || n.Term > leader.Term || n.Term == leader.Term && presence.Lacks()) {
+			(leader == nil || n.Term > leader.Term || (n.Term == leader.Term && presence.Lacks())) {
 			leader = n
 		}
 	}
@@ -60,7 +61,7 @@ func fate(r *Receipt, s *trace.State, erased bool) Status {
 	switch presence := entry.In(leader); {
 	case presence == facts.Held:
 		return Confirmed
-	case presence.Lacks() && (leader.Commit >= entry.Index && !served || !available):
+	case presence.Lacks() && ((leader.Commit >= entry.Index && !served) || !available):
 		return Lost
 	case erased, contradicted && !upheld:
 		return Lost
@@ -117,7 +118,7 @@ func (l *Log) newestBefore(read *Receipt) *Receipt {
 		w := h.latest()
 		if w.IsWrite() && w.Key == read.Key && (w.Status == Confirmed || w.Status == Lost) &&
 			w.endedAt <= read.At && (newest == nil || w.At >= newest.endedAt ||
-			newest.At < w.endedAt && w.Index > newest.Index) {
+			(newest.At < w.endedAt && w.Index > newest.Index)) {
 			newest = w
 		}
 	}

@@ -57,5 +57,5 @@ func (l *Log) Find(matches func(*Receipt) bool) *Receipt {
 // IsVisitor reports whether a request is the visitor's, given its ID and its client's number.
 func (l *Log) IsVisitor(request trace.EventID, client uint32) bool {
 	return request.Node == trace.Supervisor ||
-		l.visitor&(1<<(client-1)) != 0 && !l.isExample(request)
+		(l.visitor&(1<<(client-1)) != 0 && !l.isExample(request))
 }

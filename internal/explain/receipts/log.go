@@ -102,11 +102,11 @@ func (l *Log) At(dst []Receipt, k uint64, now raft.Time) []Receipt {
 		}
 	}
 	for i, h := range l.requests[:made] {
-		old := i < oldest || i < made-maxListed && h[0].IsAdmin()
+		old := i < oldest || (i < made-maxListed && h[0].IsAdmin())
 		r := h.before(k).latest()
 		status := r.statusAt(now)
 		broken := status.Broken() && h.latest().Status.Broken()
-		if r.example || old && status != Waiting && !broken {
+		if r.example || (old && status != Waiting && !broken) {
 			continue
 		}
 		dst = append(dst, *r)
@@ -133,7 +133,8 @@ func (l *Log) Branch(k uint64) Log {
 	b := Log{PlannedUntil: l.PlannedUntil, load: l.load, visitor: l.visitor, rounds: true,
 		replies: slices.Clone(l.replies)}
 	for _, h := range l.requests {
-		if h = h.before(k); len(h) > 0 {
+		h = h.before(k)
+		if len(h) > 0 {
 			b.requests = append(b.requests, slices.Clip(h))
 		}
 	}

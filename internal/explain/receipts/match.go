@@ -31,7 +31,7 @@ func (r *Receipt) IsAttempt(q *trace.Request) bool {
 // IsLast reports whether q is the receipt's last attempt. A live request has only one, which a
 // follower and its leader may both report.
 func (r *Receipt) IsLast(q *trace.Request) bool {
-	return q.ID == r.Last.Request || r.Client == 0 && r.IsAttempt(q)
+	return q.ID == r.Last.Request || (r.Client == 0 && r.IsAttempt(q))
 }
 
 func (r *Receipt) invocation() trace.Invoked {

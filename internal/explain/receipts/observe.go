@@ -59,7 +59,8 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 			l.updateWork(k, ev.ID.Node, func(r *Receipt) { r.transferDecided(&note) })
 		}
 	case trace.Delivered:
-		if l.arrival = (arrival{b.Msg.Node, ev.ID.Node, ev.At}); l.rounds {
+		l.arrival = (arrival{b.Msg.Node, ev.ID.Node, ev.At})
+		if l.rounds {
 			l.delivered(k, ev, b.Msg)
 		}
 	case trace.Decided:
@@ -99,12 +100,12 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.Stat
 	if IsAdmin(b.Op) && !commanded && !retry {
 		// New servers start between a command and its request, so only the time connects the two.
 		// Replacing a server takes two changes, and the second is sent when the first has ended.
-		commanded = l.unclaimed && l.commandAt == ev.At ||
-			previous.Op == "change" && previous.Status == Confirmed && previous.endedAt == ev.At
+		commanded = (l.unclaimed && l.commandAt == ev.At) ||
+			(previous.Op == "change" && previous.Status == Confirmed && previous.endedAt == ev.At)
 	}
 	l.unclaimed = false
 	switch {
-	case ev.ID.Node == trace.Supervisor || commanded && l.load&bit == 0:
+	case ev.ID.Node == trace.Supervisor || (commanded && l.load&bit == 0):
 		l.visitor |= bit
 		l.evict(ev.At)
 		l.requests = append(l.requests, history{{k, Receipt{Op: b.Op, Key: b.Key, Value: b.Value,
@@ -176,9 +177,9 @@ func (r *Receipt) liveAnswerer(s *trace.State) (server raft.NodeID) {
 	for i := range s.Requests {
 		q := &s.Requests[i]
 		// A forwarded write may be reported without its key, but its index identifies it.
-		same := r.IsAttempt(q) || r.IsWrite() && q.Op != "get" && q.Op != "read"
+		same := r.IsAttempt(q) || (r.IsWrite() && q.Op != "get" && q.Op != "read")
 		if r.Status != Confirmed || q.Outcome != raft.OutcomeOK || !same ||
-			!r.IsAdmin() && q.Index != r.Index {
+			(!r.IsAdmin() && q.Index != r.Index) {
 			continue
 		}
 		if server != 0 && server != q.Node {
@@ -228,7 +229,8 @@ func (r *Receipt) returned(at raft.Time, b *trace.Returned) {
 		}
 		return
 	}
-	if r.Status, r.AnsweredBy = Confirmed, r.Last.Node; !r.IsAdmin() {
+	r.Status, r.AnsweredBy = Confirmed, r.Last.Node
+	if !r.IsAdmin() {
 		r.Index, r.Term = b.Index, b.Term
 	}
 	if r.IsRead() {

@@ -60,12 +60,13 @@ func (l *Log) readDecided(k uint64, ev *trace.Event, note *raft.Note, s *trace.S
 				round.ConfirmedAt = ev.At
 			}
 		case round.Leader != 0 || ev.At < last.Last.Due || last.Last.Outcome != 0:
-		case asked == leader || asked != nil && asked.Leader == leader.ID &&
-			(last.Client == 0 || l.arrival == arrival{asked.ID, leader.ID, ev.At}):
+		case asked == leader || (asked != nil && asked.Leader == leader.ID &&
+			(last.Client == 0 || l.arrival == arrival{asked.ID, leader.ID, ev.At})):
 			// A follower asks its leader for the commit index. A live one may forward the request.
 			round = Round{Leader: leader.ID, Term: leader.Term, At: ev.At, Index: note.Index,
 				ByLease: note.Why == raft.WhyLease, number: note.Round}
-			if l.rounds = true; round.ByLease {
+			l.rounds = true
+			if round.ByLease {
 				round.ConfirmedAt = ev.At
 			}
 		}

@@ -167,8 +167,8 @@ func (a *arranger) hasUnfoldedEnd(m *message) bool {
 // client's call and its response are drawn or folded together.
 func (a *arranger) matters(m *message) bool {
 	if q := m.request; q != nil {
-		return q.call != nil && q.call.drawnFrom < a.Until ||
-			q.response != nil && q.response.drawnFrom < a.Until
+		return (q.call != nil && q.call.drawnFrom < a.Until) ||
+			(q.response != nil && q.response.drawnFrom < a.Until)
 	}
 	return m.drawnFrom < a.Until
 }

@@ -326,7 +326,7 @@ func (c *cell) canStartRead() bool {
 	if m.request != nil {
 		return m.request.isRead()
 	}
-	return m.payload != nil && is[*raft.ReadIndex](m.payload) ||
+	return (m.payload != nil && is[*raft.ReadIndex](m.payload)) ||
 		slices.ContainsFunc(c.notes, func(s *step) bool {
 			return s.decision == raft.NoteCommitAdvanced || s.decision == raft.NoteReadConfirmed
 		})

@@ -85,7 +85,7 @@ func (a *arranger) fold(s *step) {
 // before anything that starts a new episode, so that earlier messages do not seem to be part of it.
 func (a *arranger) closeGap(s *step) {
 	// A message that was sent before a fault or a long wait has to start above it.
-	interrupts := s.details != nil && (s.kind != stepNote || s.origin == fault) ||
+	interrupts := (s.details != nil && (s.kind != stepNote || s.origin == fault)) ||
 		s.at-a.gap.since >= a.longWait()
 	if interrupts {
 		a.flush()
@@ -109,7 +109,7 @@ func (a *arranger) closeGap(s *step) {
 func (a *arranger) addGapRow(next *step) {
 	g := &a.gap
 	wait := next.at - g.since
-	if wait < a.longWait() || a.isExcerpt && len(a.d.Rows) == 0 {
+	if wait < a.longWait() || (a.isExcerpt && len(a.d.Rows) == 0) {
 		wait = 0
 	}
 	if g.fold.Messages() == 0 {
@@ -176,7 +176,7 @@ func (a *arranger) repeatsBanner(s *step) bool {
 // that have been collected.
 func (a *arranger) continuesLinkAction(s *step) bool {
 	spread := s.at - a.links[0].at
-	if s.kind != stepLink || spread > maxLinkSpread || spread > 0 && a.isSimulated() {
+	if s.kind != stepLink || spread > maxLinkSpread || (spread > 0 && a.isSimulated()) {
 		return false
 	}
 	return !slices.ContainsFunc(a.links, func(other *step) bool {
@@ -193,7 +193,8 @@ func (a *arranger) addLinkBanners() {
 			if s.link.effect != effect {
 				continue
 			}
-			if links = append(links, s.link.LinkSet); first == nil {
+			links = append(links, s.link.LinkSet)
+			if first == nil {
 				first = s
 			}
 		}

@@ -126,7 +126,7 @@ func (a *arranger) canShare(last *Row, c *cell) bool {
 		return false
 	}
 	isDecisive := hasStrongPhrase(Note{Phrases: c.phrases}) ||
-		!c.isPoint() && slices.ContainsFunc(last.Notes, hasStrongPhrase)
+		(!c.isPoint() && slices.ContainsFunc(last.Notes, hasStrongPhrase))
 	if isDecisive && a.header.Caps&trace.Looked == 0 {
 		return isSameMoment(c.event.at, a.lastRowAt)
 	}

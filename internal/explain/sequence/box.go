@@ -55,7 +55,7 @@ func (b *box) add(s *step, isSummary bool) {
 	if isSummary && s.summary != "" {
 		p.Text = s.summary
 	}
-	if isSummary || s.decision != raft.NoteCommitAdvanced && !s.isFsync {
+	if isSummary || (s.decision != raft.NoteCommitAdvanced && !s.isFsync) {
 		p.Entries, p.Log = slices.Clone(s.entries), slices.Clone(s.log)
 	}
 	switch last := len(b.phrases) - 1; {

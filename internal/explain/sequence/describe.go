@@ -137,7 +137,8 @@ func (d *Diagram) Describe(row int) (phrases []string) {
 	for _, n := range r.Notes {
 		phrases = append(phrases, say.Textf("at %s", d.Lifeline(n.Lifeline).Name))
 		for _, p := range n.Phrases {
-			if phrases = append(phrases, p.Text); p.Inferred {
+			phrases = append(phrases, p.Text)
+			if p.Inferred {
 				phrases = append(phrases, "inferred")
 			}
 		}

@@ -90,8 +90,8 @@ func (x *excerpt) assignClients() (found bool) {
 			continue
 		}
 		isRetry := q.previous != nil
-		if isRetry && q.previous.client == Clients ||
-			!isRetry && x.filterAt(ordinal).client == "B" {
+		if (isRetry && q.previous.client == Clients) ||
+			(!isRetry && x.filterAt(ordinal).client == "B") {
 			found, q.client, q.call.from = true, Clients, Clients
 			if q.response != nil {
 				q.response.to = Clients
@@ -128,8 +128,8 @@ func (x *excerpt) selectMessages() (omitted int) {
 		}
 		isWhole := m.tail != never && m.head != never
 		isSelected := selects(f.arrows, classOf(m), m.from, m.to) ||
-			selects(f.arrows, "auto", m.from, m.to) && m.isDrawn() && isWhole
-		if f.folded || !isSelected || m.head == never && isSameMoment(m.sentAt, end) {
+			(selects(f.arrows, "auto", m.from, m.to) && m.isDrawn() && isWhole)
+		if f.folded || !isSelected || (m.head == never && isSameMoment(m.sentAt, end)) {
 			m.drawnFrom, omitted = never, omitted+1
 			continue
 		}
@@ -182,8 +182,8 @@ func (x *excerpt) keep(s *step) bool {
 		s.emphasis = 0
 	}
 	topic := topicOf(&x.run[s.ordinal])
-	isSelected := topic == "" && !s.routine ||
-		selects(f.notes, topic, s.lifeline) && (!s.routine || hasArrow || topic == "role")
+	isSelected := (topic == "" && !s.routine) ||
+		(selects(f.notes, topic, s.lifeline) && (!s.routine || hasArrow || topic == "role"))
 	if s.kind == stepStatus || f.folded || !isSelected {
 		s.kind, s.inCurrentRow = stepStatus, f.folded || hasArrow
 		return true

@@ -72,7 +72,7 @@ func (x *excerpt) isStale(m *message) bool {
 // notesOf returns the notes that a CueNote or a CueState adds in the current state.
 func (x *excerpt) notesOf(c *Cue) (steps []step, err error) {
 	n := facts.Node(x.state, c.Server)
-	if n == nil || c.Kind == CueState && !n.Alive {
+	if n == nil || (c.Kind == CueState && !n.Alive) {
 		return nil, say.Errorf("cannot add a note at %s, which is not running", c.Server.String())
 	}
 	texts := c.Names

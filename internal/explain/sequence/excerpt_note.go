@@ -16,7 +16,7 @@ func (x *excerpt) insertNote(s step, sectionStart int) {
 	for i := at - 1; i >= 0 && s.at-x.steps[i].at <= maxReactionTime; i-- {
 		other := &x.steps[i]
 		isSimultaneous := isSameMoment(other.at, s.at)
-		if !isSimultaneous && i < sectionStart || other.kind == stepEpisode {
+		if (!isSimultaneous && i < sectionStart) || other.kind == stepEpisode {
 			break
 		}
 		if !other.isOn(s.lifeline) {
@@ -31,7 +31,7 @@ func (x *excerpt) insertNote(s step, sectionStart int) {
 			continue
 		}
 		if other.kind == stepNote ||
-			other.kind == stepEnd && (isSimultaneous || !x.hasNoteAfterSending(other.message)) {
+			(other.kind == stepEnd && (isSimultaneous || !x.hasNoteAfterSending(other.message))) {
 			s.origin, s.message = reaction, other.message
 		}
 		break

@@ -93,7 +93,7 @@ func (a *arranger) failsCheck(m *message) bool {
 	fails := func(other *message) bool {
 		return other.rejectedAt < a.Until && a.requestLabel(other) == a.requestLabel(m)
 	}
-	return fails(m) || m.broadcast != nil && slices.ContainsFunc(m.broadcast.messages, fails)
+	return fails(m) || (m.broadcast != nil && slices.ContainsFunc(m.broadcast.messages, fails))
 }
 
 // withChunk adds to a text which part of its snapshot a message has, unless it has all of it.
@@ -283,7 +283,8 @@ func callLabel(q *request, names servernames.Names) Label {
 	case "":
 		name = "request"
 	case "transfer":
-		if name, arguments = "transfer leadership", ""; q.key != raft.NodeID(0).String() {
+		name, arguments = "transfer leadership", ""
+		if q.key != raft.NodeID(0).String() {
 			arguments = say.Textf("to %s", names.Relabel(printable(q.key)))
 		}
 	case "change":
@@ -392,7 +393,8 @@ func printable(text string) string {
 	var b strings.Builder
 	length := 0
 	for _, c := range text {
-		if length++; length > maxQuoted {
+		length++
+		if length > maxQuoted {
 			return b.String() + "…"
 		}
 		if strconv.IsGraphic(c) {

@@ -43,7 +43,7 @@ func (r *Recorder) trackRead(s *server, n *raft.Note) (isDrawn bool) {
 		s.openRounds = slices.DeleteFunc(s.openRounds, isConfirmed)
 	}
 	isExact := r.hasLoad && r.isSimulated() && r.isOurCore()
-	if r.isBackgroundRead(0) || isExact && !isDrawn {
+	if r.isBackgroundRead(0) || (isExact && !isDrawn) {
 		return false
 	}
 	if n.Kind == raft.NoteReadBegun {

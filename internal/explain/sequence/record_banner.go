@@ -78,7 +78,7 @@ func (r *Recorder) violated(ev *trace.Event, v *trace.Violation) {
 		s := &r.steps[i]
 		// A decision that has no box is shown by the arrival that caused it.
 		shows := func(id trace.EventID) bool {
-			return id == s.id || s.kind == stepEnd && r.causes[id] == s.message
+			return id == s.id || (s.kind == stepEnd && r.causes[id] == s.message)
 		}
 		if s.kind == stepStatus || !slices.ContainsFunc(v.Evidence, shows) {
 			continue

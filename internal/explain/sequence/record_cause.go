@@ -60,12 +60,12 @@ func (d *decision) quorum() (replies []*message) {
 func (d *decision) isSupportedBy(reply *raft.Message) bool {
 	switch b := reply.Body.(type) {
 	case *raft.RequestVoteReply:
-		return d.Kind == raft.NoteBecameLeader && !b.Pre && reply.Term == d.Term ||
-			d.Kind == raft.NoteBecameCandidate && b.Pre && b.ForTerm == d.Term
+		return (d.Kind == raft.NoteBecameLeader && !b.Pre && reply.Term == d.Term) ||
+			(d.Kind == raft.NoteBecameCandidate && b.Pre && b.ForTerm == d.Term)
 	case *raft.AppendEntriesReply:
 		return reply.Term == d.before.Term &&
-			(d.Kind == raft.NoteCommitAdvanced && b.Match >= d.Index ||
-				d.Kind == raft.NoteReadConfirmed && d.Round > 0 && b.Round >= d.Round)
+			((d.Kind == raft.NoteCommitAdvanced && b.Match >= d.Index) ||
+				(d.Kind == raft.NoteReadConfirmed && d.Round > 0 && b.Round >= d.Round))
 	}
 	return false
 }

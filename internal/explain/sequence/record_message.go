@@ -179,7 +179,7 @@ func newMessage(kind ArrowKind, from, to raft.NodeID) *message {
 func newRPC(payload *raft.Message) *message {
 	m := newMessage(Request, payload.From, payload.To)
 	foreign, _ := payload.Body.(*raft.Foreign)
-	if trace.ClassOf(payload).Reply() || foreign != nil && foreign.Class == "reply" {
+	if trace.ClassOf(payload).Reply() || (foreign != nil && foreign.Class == "reply") {
 		m.kind = Reply
 	}
 	m.payload = payload
@@ -240,7 +240,8 @@ func (r *Recorder) addTail(ev *trace.Event, m *message) {
 
 // addHead records that a message arrived or was lost.
 func (r *Recorder) addHead(ev *trace.Event, m *message) {
-	if m.head = r.events.To; m.lost == 0 {
+	m.head = r.events.To
+	if m.lost == 0 {
 		r.arrivals[ev.ID] = m
 	}
 	r.add(stepEnd, ev, m, nil)

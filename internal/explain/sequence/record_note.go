@@ -65,7 +65,8 @@ type note struct {
 // isLeadersDecision reports whether the note is a won election or a leader's commit. An fsync that
 // ends after such a note cannot have counted for it, and must not be drawn above it.
 func (n *note) isLeadersDecision() bool {
-	return n.decision == raft.NoteBecameLeader || n.decision == raft.NoteCommitAdvanced && !n.minor
+	return n.decision == raft.NoteBecameLeader ||
+		(n.decision == raft.NoteCommitAdvanced && !n.minor)
 }
 
 // addNote records a note on a lifeline, and draws the message that caused it.
@@ -117,7 +118,7 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 	if cause == nil && (changesRole || n.Kind == raft.NoteTermAdvanced) {
 		content.origin = spontaneous
 	}
-	if content.persistent && (!content.routine || cause != nil && cause.isDrawn()) {
+	if content.persistent && (!content.routine || (cause != nil && cause.isDrawn())) {
 		if !s.unsynced {
 			s.unsyncedAt = ev.At
 		}

@@ -66,7 +66,7 @@ func (r *Recorder) newRequest(id trace.EventID, b *trace.Invoked, observed bool)
 func (r *Recorder) isScripted(client uint32) bool {
 	settings := r.header.SettingsAt(r.state)
 	return settings != (trace.Settings{}) && (settings.Clients == 0 ||
-		settings.Clients == r.header.Settings.Clients && client > settings.Clients)
+		(settings.Clients == r.header.Settings.Clients && client > settings.Clients))
 }
 
 // isOccasional counts a request of another client of a live cluster, and reports whether it is one
@@ -83,7 +83,8 @@ func (r *Recorder) isOccasional() bool {
 
 func (r *Recorder) newClientMessage(kind ArrowKind, q *request, from, to raft.NodeID) *message {
 	m := newMessage(kind, from, to)
-	if m.request, m.category = q, categoryBackground; !q.folded {
+	m.request, m.category = q, categoryBackground
+	if !q.folded {
 		r.draw(m)
 	}
 	return m

@@ -265,7 +265,8 @@ func (r *Recorder) recordStatus(ev *trace.Event, n *trace.NodeState, firstStep i
 	if r.header.Caps&trace.Tapped != 0 && status.Health == Up && n.Term == 0 {
 		status = Status{} // its messages are seen, but it has not been polled yet
 	}
-	if s.status = status; status.Health != Unknown {
+	s.status = status
+	if status.Health != Unknown {
 		s.lastKnown = status
 	}
 	if last := len(r.steps) - 1; last >= firstStep && r.steps[last].kind == stepNote &&

@@ -127,11 +127,11 @@ func (u *summary) addMessage(m *message) {
 }
 
 func (a *arranger) isEssentialNote(s *step) bool {
-	if s.drawnFrom >= a.Until || s.ends != nil && a.isFutileRetry(s.ends) {
+	if s.drawnFrom >= a.Until || (s.ends != nil && a.isFutileRetry(s.ends)) {
 		return false
 	}
 	// A slow disk explains why nothing else has happened.
-	return !s.minor || s.isFsync && s.took >= a.longWait()
+	return !s.minor || (s.isFsync && s.took >= a.longWait())
 }
 
 // isEssentialMessage reports whether a summary draws a message even if it causes no change.
@@ -155,7 +155,7 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 		u.cutVotes[key] = !b.Pre && isLost && m.lost == trace.DropCut
 		return !b.Pre && m.category != categoryRepeated && !(wasCut && u.cutVotes[key])
 	case *raft.RequestVoteReply:
-		return isAwaited && (b.Granted && isLost || !b.Granted && !m.answers.hasRefusalNote)
+		return isAwaited && ((b.Granted && isLost) || (!b.Granted && !m.answers.hasRefusalNote))
 	case *raft.AppendEntries:
 		if b.Heartbeat() {
 			return m.confirmsRead
@@ -164,9 +164,9 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 		first, created := b.Entries[0].Index, u.created[m.payload.Term]
 		isNew := u.offers(m, first, b.Entries[len(b.Entries)-1].Index)
 		isNew = isNew && m.category != categoryBackground
-		return m.confirmsRead || isNew && (!isLost || created != 0 && first >= created)
+		return m.confirmsRead || (isNew && (!isLost || (created != 0 && first >= created)))
 	case *raft.AppendEntriesReply:
-		return isAwaited && isLost || m.isNewMismatch
+		return (isAwaited && isLost) || m.isNewMismatch
 	case *raft.InstallSnapshot:
 		return u.offers(m, b.Snapshot.Index, b.Snapshot.Index)
 	case *raft.InstallSnapshotReply:

@@ -67,7 +67,7 @@ func justRefused(a *assessment.Assessment) bool {
 
 // isRecent reports whether something that happened at a time is still worth a headline.
 func isRecent(a *assessment.Assessment, at raft.Time) bool {
-	return a.Now-at < recent || a.Source.RealTime && a.Now-at < recentLive
+	return a.Now-at < recent || (a.Source.RealTime && a.Now-at < recentLive)
 }
 
 // shorten limits the facts to those of a headline. A subset of the blamed faults would not explain
@@ -80,7 +80,8 @@ func (b *builder) shorten() {
 	}
 	end := min(len(b.Facts), maxHeadlineFacts)
 	if end < len(b.Facts) && blamed(b.Facts[end-1]) && blamed(b.Facts[end]) {
-		if end++; end < len(b.Facts) && blamed(b.Facts[end]) { // there is room for only one more
+		end++
+		if end < len(b.Facts) && blamed(b.Facts[end]) { // there is room for only one more
 			b.Facts, end = slices.DeleteFunc(b.Facts, blamed), maxHeadlineFacts
 		}
 	}
@@ -131,7 +132,8 @@ func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 		return kept
 	}
 	if a.Title.Kind == nil || !a.Title.unchanged(now) ||
-		(a.Title.Kind == Waiting || a.Title.Kind == Refused) && clusterComesFirst(now, a.Title.At) {
+		((a.Title.Kind == Waiting || a.Title.Kind == Refused) &&
+			clusterComesFirst(now, a.Title.At)) {
 		return kept
 	}
 	kept.Title, kept.blamedFor = a.Title, a.blamedFor
@@ -139,7 +141,7 @@ func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 	for i := range a.Facts {
 		// The facts before the blamed ones say what those are the reason for.
 		s := &a.Facts[i]
-		if s.Blamed && blameHolds && len(kept.Facts) == i || !s.Blamed && s.unchanged(now) {
+		if (s.Blamed && blameHolds && len(kept.Facts) == i) || (!s.Blamed && s.unchanged(now)) {
 			kept.Facts = append(kept.Facts, *s)
 		}
 	}
@@ -270,7 +272,8 @@ func (b *builder) stranded(l *assessment.Server) {
 func (b *builder) leader(l *assessment.Server) {
 	a := b.a
 	if a.Service != assessment.Available {
-		if b.stranded(l); l.Disk.Blocks() && l.Majority != assessment.No {
+		b.stranded(l)
+		if l.Disk.Blocks() && l.Majority != assessment.No {
 			b.first(of(l), DiskFault)
 		}
 		b.candidates()
@@ -347,7 +350,8 @@ func (b *builder) visibility() {
 	b.first(cluster, NotKnown)
 	for i := range b.a.Servers {
 		s, known := &b.a.Servers[i], len(b.Facts)
-		if b.first(of(s), OutOfSight); len(b.Facts) > known {
+		b.first(of(s), OutOfSight)
+		if len(b.Facts) > known {
 			b.first(of(s), Remedy)
 		}
 	}

@@ -46,7 +46,7 @@ func headlineRequest(a *assessment.Assessment, playing bool) *assessment.Request
 // That is so if the cluster cannot commit, if its leader was elected after the request was made, or
 // if a server that was replaced still acts as leader.
 func clusterComesFirst(a *assessment.Assessment, requestedAt raft.Time) bool {
-	return a.Service.Out() || a.Leader.Leads() && a.Leader.Since > requestedAt ||
+	return a.Service.Out() || (a.Leader.Leads() && a.Leader.Since > requestedAt) ||
 		a.Find(a.Outdated) != nil
 }
 

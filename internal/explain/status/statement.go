@@ -155,7 +155,8 @@ func (k *Kind) statement(c *on) (s Statement) {
 	}
 	s.Kind = k
 	if s.Server == 0 && c.s != nil && k.about != OfCluster {
-		if s.Server = c.s.ID; s.Term == 0 {
+		s.Server = c.s.ID
+		if s.Term == 0 {
 			s.Term = c.s.Term
 		}
 	}
@@ -172,7 +173,7 @@ func (k *Kind) statement(c *on) (s Statement) {
 		s.setCondition(c.condition)
 	}
 	s.nonVoters = s.Count.New.Of > 0 && a.Find(func(server *assessment.Server) bool {
-		return server.Suffrage == assessment.Learner || !server.Member() && !server.IsDown()
+		return server.Suffrage == assessment.Learner || (!server.Member() && !server.IsDown())
 	}) != nil
 	return s
 }

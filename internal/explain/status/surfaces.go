@@ -106,7 +106,7 @@ type Incident struct {
 func IncidentOf(a *assessment.Assessment) Incident {
 	v := Incident{Began: First(a, cluster, OutageBegan, OutageBeganEarlier),
 		Summary: First(a, cluster, OutageUnseen, NoOutage, OneOutage, Outages)}
-	v.Trouble = a.Service.Out() || a.Source.Partial && a.Trouble()
+	v.Trouble = a.Service.Out() || (a.Source.Partial && a.Trouble())
 	v.Title = Available.About(a, cluster)
 	if v.Title.Kind == nil || a.Source.Partial || len(a.Conditions) > 0 {
 		v.Answer = Why(a, AskLeader, 0)

@@ -24,7 +24,7 @@ func (c on) stoppedAsLeader(s *server, term raft.Term) bool {
 		return s.Role == raft.Leader
 	}
 	e := s.Episodes.Of(assessment.LeaderCrash)
-	return e != nil && e.Term == term || !c.a.Outages.HadLeader
+	return (e != nil && e.Term == term) || !c.a.Outages.HadLeader
 }
 
 // led reports whether the leader is running, or is reported to be.
@@ -139,7 +139,8 @@ func reach(c on) Statement { return Statement{Count: c.s.Reach} }
 // voters returns the voters that match: those of the subject, or else those of the cluster.
 func (c on) voters(matches func(*server) bool) assessment.List {
 	return c.a.Select(func(s *server) bool {
-		return (c.s != nil && c.s.Counts(s.ID) || c.s == nil && s.Suffrage == assessment.Voter) &&
+		return ((c.s != nil && c.s.Counts(s.ID)) ||
+			(c.s == nil && s.Suffrage == assessment.Voter)) &&
 			matches(s)
 	})
 }

@@ -165,7 +165,7 @@ func (c on) reachedBy() assessment.List {
 // others' reports or its own answers show.
 func (c on) outOfTouch() bool {
 	return c.a.Source.Observes && c.a.Find(func(s *server) bool {
-		return s.Obscurity == assessment.NotVisible || s.Unreachable && !c.a.RefusesAll(s)
+		return s.Obscurity == assessment.NotVisible || (s.Unreachable && !c.a.RefusesAll(s))
 	}) != nil
 }
 
@@ -233,7 +233,7 @@ func load(c on) Statement {
 // withoutLeader returns the running servers that have no leader because of a condition.
 func (c on) withoutLeader() assessment.List {
 	return c.a.Select(func(s *server) bool {
-		cutOff := s.Majority == assessment.No || c.committing() && !c.a.Linked(s, c.a.Leader)
+		cutOff := s.Majority == assessment.No || (c.committing() && !c.a.Linked(s, c.a.Leader))
 		return s.Runs() && s.Follows == 0 && cutOff && c.a.Affected(s)
 	})
 }

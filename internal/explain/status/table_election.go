@@ -43,7 +43,7 @@ func (c on) refuser(byTerm bool) *server {
 		}
 		return c.s.Campaigns() && c.s.RefusedBy(voter.ID, why) && voter.Ahead(c.s) &&
 			(voter.Term <= c.s.Term || c.s.Role == raft.PreCandidate) &&
-			(!byTerm || why == raft.WhyLogBehindTerm && own.Index > 0)
+			(!byTerm || (why == raft.WhyLogBehindTerm && own.Index > 0))
 	})
 }
 
@@ -60,7 +60,7 @@ func (c on) tied() bool {
 			if s.Votes.New.Yes > own.Yes {
 				return false
 			}
-			open, level = open-s.Votes.New.Yes, level || s != c.s && s.Votes.New.Yes == own.Yes
+			open, level = open-s.Votes.New.Yes, level || (s != c.s && s.Votes.New.Yes == own.Yes)
 		}
 	}
 	return level && open <= 0

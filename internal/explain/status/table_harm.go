@@ -9,7 +9,7 @@ import (
 func (c on) unsaved() bool {
 	s := c.s
 	return c.acts(raft.Follower) && !s.Disk.Volatile && !c.a.Source.Polled &&
-		(s.Disk.VoteUnsaved && s.Vote != 0 && s.Vote != s.ID ||
+		((s.Disk.VoteUnsaved && s.Vote != 0 && s.Vote != s.ID) ||
 			s.Last.Index > max(s.Saved, s.Base.Index))
 }
 

@@ -362,7 +362,7 @@ var (
 			s := c.s
 			return s.Runs() && s.Restarted && !s.CommitUnknown && s.Commit <= s.Base.Index &&
 				s.Last.Index > s.Base.Index && !s.Campaigns() &&
-				(s.Follows == 0 || !c.had(assessment.Compaction) && !c.had(assessment.Install))
+				(s.Follows == 0 || (!c.had(assessment.Compaction) && !c.had(assessment.Install)))
 		}}
 	SkipsRetry = &Kind{name: "log.skipsRetry", about: OfServer,
 		long: "Skips the retry", detail: "Serial {entry} was already applied", short: "Skips the " +

@@ -214,7 +214,7 @@ var (
 func (c on) round() *assessment.Round {
 	round := &c.r.Round
 	if l := c.a.Server(round.Leader); !l.Leads() || l.Term != round.Term || c.a.Source.Sampled ||
-		round.ConfirmedAt == 0 && c.r.Wait != assessment.ForRound {
+		(round.ConfirmedAt == 0 && c.r.Wait != assessment.ForRound) {
 		return nil
 	}
 	return round

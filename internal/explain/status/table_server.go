@@ -101,7 +101,7 @@ var (
 	BelievesItLeads = &Kind{name: "server.believesItLeads", about: OfServer,
 		short: "believes that it leads",
 		holds: func(c on) bool {
-			return c.a.Outdated(c.s) || c.s.Liveness == assessment.Paused && c.a.Crowned(c.s)
+			return c.a.Outdated(c.s) || (c.s.Liveness == assessment.Paused && c.a.Crowned(c.s))
 		}}
 	DiskFault = &Kind{name: "server.diskFault", about: OfServer,
 		long: "{server} has a {text}.", short: "{text}",

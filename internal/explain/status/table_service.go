@@ -59,7 +59,7 @@ var (
 			set := &c.a.Settings
 			return set.TimeoutTooShort && set.RoundTrip*4/5 > set.ElectionMax && c.hopeful() &&
 				c.a.Find(func(s *server) bool {
-					return s.BadClock || s.Messages.Vote && !s.Messages.LateVote
+					return s.BadClock || (s.Messages.Vote && !s.Messages.LateVote)
 				}) == nil
 		}}
 	TimeoutTooShort = &Kind{name: "setting.timeoutShort", section: "5.6", args: timeouts,

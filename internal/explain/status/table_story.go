@@ -97,8 +97,8 @@ var (
 		holds: func(c on) bool {
 			return c.a.Forecast == assessment.Commits &&
 				c.a.Newest(func(r *assessment.Request) bool {
-					return r.Outcome.Harmed() || r.Outcome == assessment.Confirmed &&
-						r.Entry.Term != 0 && c.a.Leader.Lacks(r.Entry)
+					return r.Outcome.Harmed() || (r.Outcome == assessment.Confirmed &&
+						r.Entry.Term != 0 && c.a.Leader.Lacks(r.Entry))
 				}) == nil
 		}}
 	Restarted = &Kind{name: "story.restarted", args: incidentServer,
@@ -178,7 +178,7 @@ var (
 		long: "{request} is committed, but the confirmation has not arrived yet.",
 		holds: func(c on) bool {
 			return c.write() && (c.waits(assessment.ForAnswer) ||
-				c.is(assessment.Waiting) && c.r.Committed && c.a.Guarantees.Hold())
+				(c.is(assessment.Waiting) && c.r.Committed && c.a.Guarantees.Hold()))
 		}}
 	CannotConfirm = &Kind{name: "story.cannotConfirm", about: OfRequest, predicts: true,
 		long: "{server} cannot reach a majority, so it cannot confirm {request}.",

@@ -80,12 +80,13 @@ var (
 	CannotWin = &Kind{name: "win.cannot", about: OfServer, predicts: true,
 		title: "{server} cannot win an election",
 		holds: func(c on) bool {
-			return !c.s.Leads() && (!c.a.MayWin(c.s) || !c.s.Runs() && c.a.Stalled())
+			return !c.s.Leads() && (!c.a.MayWin(c.s) || (!c.s.Runs() && c.a.Stalled()))
 		}}
 	WinUnknown = &Kind{name: "win.unknown", about: OfServer,
 		title: "Whether {server} would win is not known here",
 		holds: func(c on) bool {
-			if Stopped.holds(c) || HasNoVote.holds(c) || LogIsBehind.holds(c) && !c.a.MayWin(c.s) ||
+			if Stopped.holds(c) || HasNoVote.holds(c) ||
+				(LogIsBehind.holds(c) && !c.a.MayWin(c.s)) ||
 				c.s.Majority == assessment.No || c.a.Stalled() {
 				return false
 			}

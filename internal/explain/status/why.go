@@ -131,7 +131,8 @@ func (b *builder) request(r *assessment.Request) {
 		cause := builder{a: a, steady: b.steady}
 		cause.cluster()
 		attempt := b.Facts
-		if b.Facts = nil; cause.Title.Kind.long == "" && cause.Title.Kind != Leads {
+		b.Facts = nil
+		if cause.Title.Kind.long == "" && cause.Title.Kind != Leads {
 			b.add(cause.Title)
 		}
 		b.Facts, b.blamedFor = append(b.Facts, cause.essentialFacts()...), cause.blamedFor
@@ -144,7 +145,7 @@ func (b *builder) request(r *assessment.Request) {
 		b.all(Subject{Server: s, Entry: r.Entry}, NotArrived, BeingSaved, Unacknowledged)
 	case s.Runs() && a.Leader.Runs() && !a.Linked(s, a.Leader):
 		b.add(describe(a, a.Leader, []assessment.Fault{a.FaultBetween(a.Leader, s)})[0])
-	case s != a.Leader && !b.has(AwaitsLeader) || r.Wait == assessment.ForArrival:
+	case (s != a.Leader && !b.has(AwaitsLeader)) || r.Wait == assessment.ForArrival:
 		b.first(cluster, Leads)
 	}
 }

@@ -141,7 +141,7 @@ func (s *Statement) argument(name string) string {
 		return "{clock}"
 	}
 	if one, many, ok := strings.Cut(name, "|"); ok {
-		if s.Number == 1 || s.Number == 0 && s.Servers.Len == 1 {
+		if s.Number == 1 || (s.Number == 0 && s.Servers.Len == 1) {
 			return one
 		}
 		return many

@@ -224,7 +224,8 @@ func (x *explainer) add(e *event, score float64) {
 		return
 	}
 	if c := x.scores[e.statement]; score > c.score {
-		if c.score = score; !c.isCause {
+		c.score = score
+		if !c.isCause {
 			c.event = e
 		}
 		x.scores[e.statement] = c

@@ -33,7 +33,8 @@ func (x *explainer) findCauses() {
 	if x.staleSnapshot() || x.discardedSnapshot() {
 		return
 	}
-	if x.focus = x.shown; x.loweredTerm() {
+	x.focus = x.shown
+	if x.loweredTerm() {
 		return
 	}
 	switch x.Check {
@@ -69,7 +70,8 @@ func (x *explainer) findCauses() {
 		x.focus = x.marked
 		x.follow(x.sender("read"), 1, aboutAnything)
 	}
-	if x.focus = x.marked; len(x.scores) == 0 {
+	x.focus = x.marked
+	if len(x.scores) == 0 {
 		x.follow(x.during(func(e *event) bool { return e.statement != nil && len(e.Changes) > 0 }),
 			0.9, aboutAnything)
 		x.follow(x.sender(), 1, aboutAnything)

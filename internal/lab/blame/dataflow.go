@@ -63,7 +63,8 @@ func (f *flow) traceCall(e *event, name, field string, score float64) {
 		if result.function.name != name[dot+1:] {
 			continue
 		}
-		if recorded = true; f.visit(result, "return "+field, score) {
+		recorded = true
+		if f.visit(result, "return "+field, score) {
 			if !f.isAccessor(result) {
 				f.add(result, score*flowFactor*plainFactor)
 			}
@@ -93,13 +94,14 @@ func (f *flow) traceVariable(e *event, path string, score float64) {
 		f.traceChecks(e, path, score)
 	}
 	root, field, _ := strings.Cut(path, ".")
-	if field != "" && f.code.isReceiver(e.File, root) || f.isGlobal(root) {
+	if (field != "" && f.code.isReceiver(e.File, root)) || f.isGlobal(root) {
 		f.reads = append(f.reads, read{e, path})
 		return
 	}
 	for d := e.previous; d != nil; d = d.previous {
-		if d.declares(root) || field != "" && strings.HasPrefix(d.text, path+" =") {
-			if f.add(d, score*flowFactor); !d.declares(root) {
+		if d.declares(root) || (field != "" && strings.HasPrefix(d.text, path+" =")) {
+			f.add(d, score*flowFactor)
+			if !d.declares(root) {
 				root, field = path, ""
 			}
 			f.trace(d, d.assignedValue(root), field, score*flowFactor)
@@ -154,7 +156,8 @@ var boundsCheck = pattern(`[^-=]>|<[^-]|[=!]==? *(?:-?\d|nil|null|none|undefined
 func (f *flow) traceChecks(e *event, path string, score float64) {
 	for c, indent := e.previous, e.indent; c != nil; c = c.previous {
 		encloses := c.indent < indent
-		if indent = min(indent, c.indent); !c.isCondition || !encloses && !f.code.canSkip(c) {
+		indent = min(indent, c.indent)
+		if !c.isCondition || (!encloses && !f.code.canSkip(c)) {
 			continue
 		}
 		for _, clause := range conjunction.Split(c.text, -1) {

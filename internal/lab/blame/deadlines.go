@@ -44,7 +44,7 @@ func pathTo(e *event) (path []*event) {
 	// Stop at a caller that ran at an earlier time, because it only started the timer's loop.
 	for ; e != nil && (path == nil || e.at == path[0].at); e = cmp.Or(e.caller, e.starter) {
 		for c := e; c != nil; c = c.previous {
-			if c.isCondition && c.at == e.at || c == e || strings.Contains(c.text, "<-") {
+			if (c.isCondition && c.at == e.at) || c == e || strings.Contains(c.text, "<-") {
 				path = append(path, c)
 			}
 		}
@@ -53,7 +53,7 @@ func pathTo(e *event) (path []*event) {
 }
 
 func testsNothing(e *event) bool {
-	return !e.isCondition && !strings.Contains(e.text, "<-") || routine.MatchString(e.text)
+	return (!e.isCondition && !strings.Contains(e.text, "<-")) || routine.MatchString(e.text)
 }
 
 // testedFields returns the fields that the conditions and channel operations of a path use.
@@ -89,7 +89,7 @@ func (x *explainer) timerFields(path []*event) (names []string) {
 	}
 	for _, field := range slices.Compact(slices.Sorted(slices.Values(fields))) {
 		lines := x.code.linesThat(setsAny([]string{field}))
-		if lines == nil || !timerName.MatchString(field) && guess(field) != other {
+		if lines == nil || (!timerName.MatchString(field) && guess(field) != other) {
 			continue
 		}
 		text := x.code.lines(lines[0].file)[lines[0].line-1]

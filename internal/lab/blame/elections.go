@@ -55,7 +55,8 @@ func (x *explainer) secondVote() {
 	switch holdsVote := x.changesIf(Vote, isVote); {
 	case x.tracks(Vote) && x.focus.At < x.shown.At && (first == nil || !holdsVote(first)):
 		x.unrecordedVote(first)
-	case first == nil || last == nil || last.index <= first.index || holdsVote(last) && overwrites:
+	case first == nil || last == nil || last.index <= first.index ||
+		(holdsVote(last) && overwrites):
 		x.add(last, 0.6)
 		score = 1
 	case x.earliest(x.end(), end, x.changes(Term)) != nil:
@@ -90,7 +91,8 @@ func (x *explainer) unrecordedVote(last *event) {
 	if x.Handlers && len(x.ran()) > 0 {
 		vote = responsible(x.ran(), nil)
 	}
-	if x.main = vote; last != nil && x.holds(last, Vote) {
+	x.main = vote
+	if last != nil && x.holds(last, Vote) {
 		if c := x.changeOf(last, Vote); c.New != "" && !x.events[x.end()-1].truncated {
 			x.remarked(vote, valueOf(c)+" after this step")
 		}
@@ -99,7 +101,8 @@ func (x *explainer) unrecordedVote(last *event) {
 
 // unlawfulVote explains a vote for an outdated log, or a vote request that misreports the log.
 func (x *explainer) unlawfulVote() {
-	if x.focus = x.marked; x.focus.From != 0 {
+	x.focus = x.marked
+	if x.focus.From != 0 {
 		x.follow(cmp.Or(x.granted(), x.sender()), 1, aboutLastLog)
 		x.followChecks(0.85, lastLogCheck)
 		return
@@ -130,20 +133,23 @@ func (x *explainer) wrongLeader() {
 	term := x.latest(end, x.changes(Term))
 	elected := x.latest(end, func(e *event) bool {
 		return e.statement != nil && !e.isCondition && (becomesLeader.MatchString(e.text) ||
-			x.changes(status)(e) && (strings.Contains(e.text+e.function.name, "lead") ||
-				e.caller != nil && strings.Contains(e.caller.text, "leader")))
+			(x.changes(status)(e) && (strings.Contains(e.text+e.function.name, "lead") ||
+				(e.caller != nil && strings.Contains(e.caller.text, "leader")))))
 	})
 	if elected != nil && (term == nil || elected.index > term.index) {
-		if x.follow(elected, 1, aboutLeading); int64(elected.at) > x.marked.At {
+		x.follow(elected, 1, aboutLeading)
+		if int64(elected.at) > x.marked.At {
 			x.followVoteReply(term)
 		}
-		if x.add(term, 0.6); term != nil && term.at == elected.at {
+		x.add(term, 0.6)
+		if term != nil && term.at == elected.at {
 			x.add(term, 0.99)
 		}
 		x.follow(x.latest(elected.index, func(e *event) bool { // another thread may have counted
 			return e.at == elected.at && e.Thread != elected.Thread && len(e.Changes) > 0
 		}), 0.99, aboutLeading)
-		if x.focus = x.marked; x.marked.Neutral && x.marked.From != 0 && x.inFocus(elected) {
+		x.focus = x.marked
+		if x.marked.Neutral && x.marked.From != 0 && x.inFocus(elected) {
 			x.decided = elected
 		}
 		return
@@ -160,7 +166,8 @@ func (x *explainer) wrongLeader() {
 // step is the arrival of a message after the term's last change. It reports whether there is one.
 func (x *explainer) followVoteReply(term *event) bool {
 	defer func(focus verdict.Step) { x.focus = focus }(x.focus)
-	if x.focus = x.marked; x.marked.From == 0 || term != nil && term.index >= x.start() {
+	x.focus = x.marked
+	if x.marked.From == 0 || (term != nil && term.index >= x.start()) {
 		return false
 	}
 	counted := x.during(func(e *event) bool {

@@ -34,7 +34,7 @@ func (h *History) ExplainFlood(v *Violation) []verdict.Step {
 func (x *explainer) busiestSender(since raft.Time) (busiest *event) {
 	counts := map[*statement]int{}
 	for _, e := range x.events[x.since(since):] {
-		if e.statement == nil || !e.sends && !e.startsGoroutine() {
+		if e.statement == nil || (!e.sends && !e.startsGoroutine()) {
 			continue
 		}
 		counts[e.statement]++

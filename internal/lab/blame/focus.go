@@ -61,13 +61,13 @@ func (x *explainer) reply() *message {
 		}
 	}
 	for i, m := range x.sent {
-		if m.at < at || m.at > at && id == "" {
+		if m.at < at || (m.at > at && id == "") {
 			continue
 		}
 		// Without message IDs, the reply is the first message to the requester in the same step.
 		if raw := dialect.Parse(m.text); raw != nil && raw.Dest == requester &&
-			(id != "" && raw.InReplyTo() == id || m.at == at &&
-				(id == "" || raw.InReplyTo() == "")) {
+			((id != "" && raw.InReplyTo() == id) || (m.at == at &&
+				(id == "" || raw.InReplyTo() == ""))) {
 			return &x.sent[i]
 		}
 	}
@@ -90,8 +90,8 @@ func (x *explainer) sender(words ...string) (found *event) {
 			continue
 		}
 		raw := dialect.Parse(m.text)
-		if raw == nil || raw.Dest == step.Service && raw.Type() == step.CourseState ||
-			len(words) > 0 && raw.InReplyTo() != "" {
+		if raw == nil || (raw.Dest == step.Service && raw.Type() == step.CourseState) ||
+			(len(words) > 0 && raw.InReplyTo() != "") {
 			continue
 		}
 		matches := slices.ContainsFunc(words,
@@ -110,7 +110,7 @@ func (x *explainer) request() *message {
 			continue
 		}
 		if raw := dialect.Parse(m.text); raw != nil && raw.InReplyTo() == "" &&
-			(x.focus.To == 0 && strings.HasPrefix(raw.Dest, "n") ||
+			((x.focus.To == 0 && strings.HasPrefix(raw.Dest, "n")) ||
 				raw.Dest == "n"+strconv.Itoa(int(x.focus.To)-1)) {
 			return &x.sent[i]
 		}

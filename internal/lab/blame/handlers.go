@@ -71,7 +71,7 @@ func (x *explainer) wrongElection() *event {
 	}
 	x.focus = x.shown
 	term, elected := x.latest(x.end(), x.changes(Term)), x.latest(x.end(), x.changes(status))
-	if elected == nil || term != nil && term.index > elected.index {
+	if elected == nil || (term != nil && term.index > elected.index) {
 		return term
 	}
 	e := origin(elected)
@@ -109,7 +109,8 @@ func origin(e *event) *event {
 				return e
 			}
 		}
-		if e = e.caller; len(definitions(e)) > 0 {
+		e = e.caller
+		if len(definitions(e)) > 0 {
 			break // it passes a value that its method has computed
 		}
 	}

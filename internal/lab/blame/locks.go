@@ -70,7 +70,7 @@ func (x *explainer) openHolds() (all []hold, last map[int]*event) {
 	last = map[int]*event{}
 	events := slices.DeleteFunc(slices.Clone(x.events[x.restart.index:]), func(e *event) bool {
 		return e.statement == nil || e.onlyPrints() ||
-			e.caller != nil && takesLock.MatchString(e.caller.text) // in a wrapper of the lock
+			(e.caller != nil && takesLock.MatchString(e.caller.text)) // in a wrapper of the lock
 	})
 	for _, e := range events {
 		last[e.Thread] = e
@@ -93,7 +93,7 @@ func (x *explainer) openHolds() (all []hold, last map[int]*event) {
 				if h.lock != takes[1] {
 					return h.Thread != e.Thread && mayAlias(h.lock, takes[1])
 				}
-				return takes[2] == "" || h.Thread == e.Thread && h.deferred
+				return takes[2] == "" || (h.Thread == e.Thread && h.deferred)
 			}), hold{event: e, lock: takes[1]})
 		case releases != nil:
 			all = release(all, e, releases[2], releases[1] != "")
@@ -210,7 +210,8 @@ func (x *explainer) showHold(h *hold) {
 		}), h.event), lastLine)
 	default:
 		// The lab reuses goroutines, so h.stop may only wait for the lock in a later handler.
-		if x.main = x.remarked(h.end, ""); calledBy(h.stop, h.end) || h.caller != nil {
+		x.main = x.remarked(h.end, "")
+		if calledBy(h.stop, h.end) || h.caller != nil {
 			x.main = x.remarked(h.stop, lastLine)
 			x.add(h.stop.caller, 0.9)
 		}

@@ -169,12 +169,13 @@ func (x *explainer) appliedOutOfOrder() {
 	x.follow(x.latest(end, func(e *event) bool {
 		return x.changesIf(index, func(c step.Change) bool {
 			return c.Old != "" &&
-				(number(c.New) != number(c.Old)+1 || index == Commit && e.assigns(c.Name))
+				(number(c.New) != number(c.Old)+1 || (index == Commit && e.assigns(c.Name)))
 		})(e)
 	}), 0.95, aboutApplying)
 	moves := func(e *event) bool { return x.changes(applied)(e) && (e.boot > 1 || !e.startup) }
 	last := x.latest(end, moves)
-	if x.follow(last, 0.85, aboutApplying); last != nil {
+	x.follow(last, 0.85, aboutApplying)
+	if last != nil {
 		x.follow(x.latest(last.index, func(e *event) bool {
 			return e.statement != last.statement && e.boot == last.boot && moves(e)
 		}), 0.85, aboutApplying)
@@ -192,7 +193,8 @@ func (x *explainer) wrongSnapshot() {
 	set := x.latest(x.end(), func(e *event) bool {
 		return x.changesIf(snapshot, rises)(e) && !e.startup
 	})
-	if x.follow(set, 0.9, aboutApplying); set != nil && set.boot != x.restart.boot {
+	x.follow(set, 0.9, aboutApplying)
+	if set != nil && set.boot != x.restart.boot {
 		x.followSave(x.earliest(set.index, x.restart.index, saves), 1)
 	}
 }

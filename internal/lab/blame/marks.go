@@ -21,7 +21,8 @@ func (x *explainer) decide(e *event, format string, args ...any) {
 // decideFor is like decide for a text about the variable with a role. If that role is only a guess,
 // e just becomes the main line.
 func (x *explainer) decideFor(role Role, e *event, format string, args ...any) {
-	if x.main = e; x.holds(e, role) {
+	x.main = e
+	if x.holds(e, role) {
 		x.decide(e, format, args...)
 	}
 }
@@ -30,11 +31,12 @@ func (x *explainer) decideFor(role Role, e *event, format string, args ...any) {
 // mistake could also be in a condition around the statement or its inputs, or in one of several
 // callers. The statement becomes the main line in either case.
 func (x *explainer) convict(e *event) {
-	if x.main = e; x.decided != e {
+	x.main = e
+	if x.decided != e {
 		return
 	}
 	for c := e; c != nil; c = c.caller {
-		if guard(c) != nil || c.caller != nil && x.code.callSites(c.function) > 1 {
+		if guard(c) != nil || (c.caller != nil && x.code.callSites(c.function) > 1) {
 			return
 		}
 	}
@@ -73,7 +75,8 @@ func (x *explainer) stepAt(at raft.Time, text string) (s verdict.Step) {
 	if x.history.Messages != nil {
 		s, _ = x.history.Messages.ArrivalAt(id, at)
 	}
-	if s.At, s.Server = int64(at), x.marked.Server; text != "" {
+	s.At, s.Server = int64(at), x.marked.Server
+	if text != "" {
 		s.Text = strings.TrimSpace(s.Text + " " + id.String() + " " + text)
 	}
 	return s
@@ -88,7 +91,8 @@ func insertStep(story []verdict.Step, s verdict.Step, before int64) []verdict.St
 // moveMark marks x.decided as the wrong step instead of story[k]. It reuses the arrival of a
 // message at that time or the server's restart, and otherwise inserts a step.
 func (x *explainer) moveMark(story []verdict.Step, k int) []verdict.Step {
-	if x.focus = x.marked; x.marked.From != 0 && x.inFocus(x.decided) {
+	x.focus = x.marked
+	if x.marked.From != 0 && x.inFocus(x.decided) {
 		if !x.unproven {
 			story[k].Inferred, story[k].Neutral = false, false // the record confirms it
 		}

@@ -28,7 +28,8 @@ func (x *explainer) omitted(a *action) {
 	}
 	for _, e := range ran {
 		if line := x.skippedBy(e, ran, a.statement); line != 0 && (!a.local || e.caller == nil) {
-			if x.show(e, a, ""); line != e.Number && x.provesSkip(e, line) {
+			x.show(e, a, "")
+			if line != e.Number && x.provesSkip(e, line) {
 				x.remark(e, fmt.Sprintf("so line %d did not run", line))
 			}
 			return
@@ -55,7 +56,7 @@ func (x *explainer) beforeReply(ran []*event) []*event {
 // the record cannot prove it. Only a program with Handlers must act before its handler returns. Any
 // other may leave the action to another thread, or to a later step.
 func (x *explainer) missing(a *action) string {
-	if !x.Handlers || a.variable != other && !x.tracks(a.variable) {
+	if !x.Handlers || (a.variable != other && !x.tracks(a.variable)) {
 		return ""
 	}
 	return a.missing
@@ -182,7 +183,8 @@ func (x *explainer) skipEnd(e *event) int {
 	last := e
 	for last.next != nil && last.next.at == e.at &&
 		(last.next.statement == last.statement || last.next.indent > e.indent) {
-		if last = last.next; last.isCondition && last.statement != e.statement {
+		last = last.next
+		if last.isCondition && last.statement != e.statement {
 			return 0 // the body was entered, and a later condition decides
 		}
 	}

@@ -70,17 +70,19 @@ func (x *explainer) resetAfterRestore(boot *event, role Role, name string) bool 
 		restoring = restoring || !initial[e.statement]
 	}
 	// A value that no statement has restored may be the zero value, and equal only by chance.
-	if reset == nil || restore == nil && !slices.ContainsFunc(x.startup(boot), func(e *event) bool {
-		return e.index < reset.index && !initial[e.statement] && (e.mayInclude(name) ||
-			len(e.Changes) > 0)
-	}) {
+	if reset == nil ||
+		(restore == nil && !slices.ContainsFunc(x.startup(boot), func(e *event) bool {
+			return e.index < reset.index && !initial[e.statement] && (e.mayInclude(name) ||
+				len(e.Changes) > 0)
+		})) {
 		return false
 	}
 	x.add(x.remarked(reset, "").caller, 0.9)
 	x.add(guard(reset), 0.9)
 	x.add(restore, 0.95)
 	fresh := x.valueAt(x.since(x.events[0].at+1), name).New
-	if x.main = reset; restore != nil && x.events[0].boot == 1 && x.holds(reset, role) &&
+	x.main = reset
+	if restore != nil && x.events[0].boot == 1 && x.holds(reset, role) &&
 		reset.changeTo(name).New == fresh {
 		x.remark(reset, "overwrites the restored value")
 		x.decide(reset, "restores %s, and then resets it.", shorten(name, maxName))
@@ -95,8 +97,8 @@ func (x *explainer) unrestored(boot *event, role Role, name string) {
 	initial := x.initialStatements()
 	var set, restored *event
 	for _, e := range x.startup(boot) {
-		if x.changes(role)(e) && (set != nil || !initial[e.statement]) ||
-			!initial[e.statement] && e.assigns(name) {
+		if (x.changes(role)(e) && (set != nil || !initial[e.statement])) ||
+			(!initial[e.statement] && e.assigns(name)) {
 			set = e
 			x.follow(e, 0.9, aboutAnything)
 		} else if !initial[e.statement] && (restored == nil || len(e.Changes) > 0 ||
@@ -107,7 +109,8 @@ func (x *explainer) unrestored(boot *event, role Role, name string) {
 			x.remarked(cmp.Or(e.caller, e), "changes the saved state")
 		}
 	}
-	if x.main = set; set == nil {
+	x.main = set
+	if set == nil {
 		x.main = x.remarked(restored, "")
 		x.follow(restored, 0.9, aboutAnything)
 	}

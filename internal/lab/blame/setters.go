@@ -72,7 +72,8 @@ func (x *explainer) length(r read) (length int64, cut setter) {
 		if !s.change.Length || s.isElement() {
 			continue
 		}
-		if length = s.value(); falls(s.change) {
+		length = s.value()
+		if falls(s.change) {
 			cut = s
 		} else if length >= number(cut.change.Old) {
 			cut = setter{}
@@ -141,8 +142,8 @@ func (x *explainer) rangeSetters(message string, indexes, lists []read) (all []s
 func (x *explainer) peerElements(all []setter) []setter {
 	own := "[" + strconv.Itoa(int(x.marked.Server)-1) + "]"
 	return slices.DeleteFunc(slices.Clone(all), func(s setter) bool {
-		return !s.isElement() || x.Course && strings.HasSuffix(s.change.Name, own) &&
-			(x.roleOf(s.change) == nextIndex || x.roleOf(s.change) == match)
+		return !s.isElement() || (x.Course && strings.HasSuffix(s.change.Name, own) &&
+			(x.roleOf(s.change) == nextIndex || x.roleOf(s.change) == match))
 	})
 }
 
@@ -164,7 +165,7 @@ func (r rangeError) choose(elements []setter) setter {
 	// Blame the highest value if the index was too large, and the lowest if it was too small.
 	lowest, highest := elements[0].value(), elements[len(elements)-1].value()
 	furthest := highest
-	if r.index < 0 || !r.hasIndex && highest <= r.offset {
+	if r.index < 0 || (!r.hasIndex && highest <= r.offset) {
 		furthest = lowest
 	} else if !r.hasIndex && lowest <= r.offset {
 		return setter{}
@@ -184,7 +185,7 @@ func (r rangeError) fits(s setter) bool {
 	}
 	index := s.value() - r.offset
 	if !r.hasIndex {
-		return index <= 0 || r.length >= 0 && index > r.length
+		return index <= 0 || (r.length >= 0 && index > r.length)
 	}
 	return r.index-1 <= index && index <= r.index+2
 }
@@ -220,7 +221,7 @@ func bestSetters(all []setter) (best []setter) {
 	const maxSetters = 2
 	slices.SortStableFunc(all, func(a, b setter) int { return b.index - a.index })
 	for _, s := range all {
-		if s.statement == nil || s.startup && (s.boot <= 1 || s.change.Old == "") ||
+		if s.statement == nil || (s.startup && (s.boot <= 1 || s.change.Old == "")) ||
 			slices.ContainsFunc(best, func(o setter) bool { return o.statement == s.statement }) {
 			continue
 		}

@@ -32,7 +32,8 @@ func (x *explainer) silentTimer() {
 	var latest *event
 	for _, field := range testedFields(path) {
 		set := x.lastWrite(field)
-		if x.follow(set, 0.95, aboutAnything); set != nil && (latest == nil || set.at > latest.at) {
+		x.follow(set, 0.95, aboutAnything)
+		if set != nil && (latest == nil || set.at > latest.at) {
 			latest = set
 		}
 	}
@@ -45,7 +46,8 @@ func (x *explainer) silentTimer() {
 		x.remarked(last, "last line that ran in the code that starts elections")
 		x.follow(last, 0.9, aboutAnything)
 	}
-	if x.main = cmp.Or(latest, last); x.main != nil {
+	x.main = cmp.Or(latest, last)
+	if x.main != nil {
 		x.moveToSilence(x.main, "starts no further election.")
 	}
 }

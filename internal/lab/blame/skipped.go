@@ -138,7 +138,8 @@ func (x *explainer) obstacleTo(line int, ran []*event, final bool) obstacle {
 	skipped := fmt.Sprintf("so line %d did not run", line)
 	c := x.branchAround(closest, line)
 	if c == nil && leaves.MatchString(closest.text) && closest.Condition != "false" {
-		if c = closest; !c.isCondition && guard(c) != nil {
+		c = closest
+		if !c.isCondition && guard(c) != nil {
 			c = guard(c)
 		}
 	}
@@ -148,7 +149,7 @@ func (x *explainer) obstacleTo(line int, ran []*event, final bool) obstacle {
 			return obstacle{last, "waits here until the run ends"}
 		}
 		return obstacle{event: last}
-	case c == nil || routine.MatchString(c.text) && c.isCondition:
+	case c == nil || (routine.MatchString(c.text) && c.isCondition):
 		return obstacle{}
 	case c.outcome() != "" && !waits.MatchString(c.text):
 		return obstacle{c, skipped}

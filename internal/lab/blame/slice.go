@@ -154,12 +154,13 @@ func (s slicer) input(e *event, score float64) {
 		return
 	}
 	if comparison.MatchString(e.text) ||
-		(e.defines != nil || returns(e)) && arithmetic.MatchString(e.text) {
+		((e.defines != nil || returns(e)) && arithmetic.MatchString(e.text)) {
 		s.propose(e, score)
 	} else {
 		s.propose(e, score*plainFactor)
 	}
-	if score *= definitionFactor; score > s.followed[e] {
+	score *= definitionFactor
+	if score > s.followed[e] {
 		s.followed[e] = score
 		s.inputs(e, len(s.events), score)
 		s.conditions(e, score/definitionFactor)

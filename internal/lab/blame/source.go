@@ -148,8 +148,8 @@ func joinStatement(lines []string) (text string, length int) {
 			open += strings.Count(text, pair[:1]) - strings.Count(text, pair[1:])
 		}
 		opensBody := anonymousBlock.MatchString(text) ||
-			condition.MatchString(text) && strings.HasSuffix(text, "{") && open <= 1
-		if opensBody || open <= 0 && strings.TrimRight(text, `&|,\`) == text {
+			(condition.MatchString(text) && strings.HasSuffix(text, "{") && open <= 1)
+		if opensBody || (open <= 0 && strings.TrimRight(text, `&|,\`) == text) {
 			break
 		}
 		text, length = text+" "+strings.TrimSpace(line), length+1
@@ -171,7 +171,7 @@ func (c *sourceCode) enclosing(file string, number int) *function {
 	}
 	for i := number - 2; i >= 0 && start == 0; i-- {
 		text := strings.TrimSpace(lines[i])
-		if indentOf(lines[i]) >= limit && !strings.HasPrefix(lines[i], "func ") ||
+		if (indentOf(lines[i]) >= limit && !strings.HasPrefix(lines[i], "func ")) ||
 			ignored.MatchString(text) {
 			continue
 		}

@@ -44,7 +44,8 @@ func markStep(story []verdict.Step, s verdict.Step) []verdict.Step {
 	k := slices.IndexFunc(story, func(o verdict.Step) bool {
 		return o.At == s.At && o.Server == s.Server && o.From == s.From
 	})
-	if s.Wrong = true; k < 0 {
+	s.Wrong = true
+	if k < 0 {
 		return insertStep(story, s, s.At+1)
 	}
 	story[k].Wrong, story[k].Neutral = true, true
@@ -174,7 +175,7 @@ func (x *explainer) noVote() {
 // voted for the same candidate again, which is not recorded as a change.
 func (x *explainer) keepsVote(vote, term *event) bool {
 	name := x.changeOf(vote, Vote).Name
-	return (x.Handlers || x.Variables[Vote] != "" && x.Variables[Term] != "") &&
+	return (x.Handlers || (x.Variables[Vote] != "" && x.Variables[Term] != "")) &&
 		x.during(func(e *event) bool { return e.statement != nil && e.mentions(name) }) != nil &&
 		x.earliest(x.since(term.at), x.end(), func(e *event) bool {
 			return e.statement != nil && !e.isCondition && e.assigns(name)
@@ -185,6 +186,6 @@ func (x *explainer) keepsVote(vote, term *event) bool {
 // append. It cannot if it is lowered, or has never been beyond the start of the log.
 func (x *explainer) canBacktrack() bool {
 	beyond := func(c step.Change) bool { return number(c.New) > 1 && !c.Length }
-	return !x.tracks(nextIndex) || x.during(x.changesIf(nextIndex, falls)) == nil &&
-		x.latest(x.end(), x.changesIf(nextIndex, beyond)) != nil
+	return !x.tracks(nextIndex) || (x.during(x.changesIf(nextIndex, falls)) == nil &&
+		x.latest(x.end(), x.changesIf(nextIndex, beyond)) != nil)
 }

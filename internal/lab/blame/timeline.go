@@ -73,15 +73,18 @@ func linkSteps(steps []*engine.Execution, code *sourceCode, withProbes bool) *ti
 			if !line.Probe || withProbes {
 				e.statement = t.code.statement(line.File, line.Number)
 			}
-			if t.events = append(t.events, e); e.statement != nil {
+			t.events = append(t.events, e)
+			if e.statement != nil {
 				key := thread{s.Boot, line.Thread}
-				if e.link(latest[key]); latest[key] == nil {
+				e.link(latest[key])
+				if latest[key] == nil {
 					e.starter = t.starterOf(e)
 				}
-				if latest[key] = e; start == nil || start.boot != e.boot {
+				latest[key] = e
+				if start == nil || start.boot != e.boot {
 					start = e
 				}
-				e.startup = e.at == start.at && (e.Thread == start.Thread && e.Thread != 0 ||
+				e.startup = e.at == start.at && ((e.Thread == start.Thread && e.Thread != 0) ||
 					!slices.ContainsFunc(s.Inbox, fromServer.Match))
 			}
 		}
@@ -114,10 +117,12 @@ func (t *timeline) addMessages(s *engine.Execution, events []*event) {
 		if lines := s.Result.Trace.FieldLines; i < len(lines) {
 			m.fieldLines = lines[i]
 		}
-		if t.sent = append(t.sent, m); !isSave(text) {
+		t.sent = append(t.sent, m)
+		if !isSave(text) {
 			continue
 		}
-		if unattributed = m.sender == nil; !unattributed {
+		unattributed = m.sender == nil
+		if !unattributed {
 			m.sender.saves = true
 		}
 	}
@@ -169,7 +174,7 @@ func (t *timeline) starterOf(e *event) *event {
 	const maxDistance = 500
 	for _, s := range slices.Backward(t.events[max(e.index-maxDistance, 0):e.index]) {
 		if s.statement != nil && s.at == e.at && s.startsGoroutine() &&
-			(e.function.name != "" && s.calls(e.function) ||
+			((e.function.name != "" && s.calls(e.function)) ||
 				e.function.start == position{s.File, s.Number}) {
 			return s
 		}
@@ -193,7 +198,8 @@ func (e *event) link(last *event) {
 			return
 		}
 		if caller == nil && open.calls(e.function) && (e.function.name != "" || open.at == e.at) {
-			if caller = open; callee != nil {
+			caller = open
+			if callee != nil {
 				open.results = append(open.results, callee)
 			}
 		}

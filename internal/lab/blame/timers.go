@@ -100,7 +100,7 @@ func (x *explainer) keptTimer() bool {
 // endsLeadership reports whether the variable's value before a change marked the server as leader.
 func endsLeadership(c step.Change) bool {
 	return strings.Contains(strings.ToLower(c.Old), "leader") ||
-		c.Old == "true" && strings.Contains(fieldOf(c.Name), "lead")
+		(c.Old == "true" && strings.Contains(fieldOf(c.Name), "lead"))
 }
 
 // maxPollInterval is the time after which a loop that has not run is taken to have stopped.
@@ -147,7 +147,7 @@ func (x *explainer) noHeartbeat(until raft.Time) {
 	}
 	set, fired := x.latest(from, setsHeartbeatTimer.ran), x.latest(from, fires)
 	switch {
-	case set == nil || fired != nil && fired.at > set.at || set.boot != x.events[from-1].boot:
+	case set == nil || (fired != nil && fired.at > set.at) || set.boot != x.events[from-1].boot:
 		x.omitted(settingHeartbeatTimer)
 	default:
 		x.follow(set, 1, aboutAnything)

@@ -52,7 +52,8 @@ func (c *cluster) pollClients(waiting []*client) []*client {
 			w.due = c.now + startPoll
 		}
 	}
-	if c.sleep(appliedPoll); c.ended() {
+	c.sleep(appliedPoll)
+	if c.ended() {
 		return nil
 	}
 	return slices.DeleteFunc(waiting, func(w *client) bool {

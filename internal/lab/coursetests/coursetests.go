@@ -177,7 +177,8 @@ func (cfg *Config) repeat(ctx context.Context, t test) (results tally, suspect *
 		if c.stalled && c.overtime {
 			suspect = c
 		}
-		if work += c.work; !c.abandoned {
+		work += c.work
+		if !c.abandoned {
 			results.add(c.outcome)
 		}
 	}

@@ -46,7 +46,8 @@ func (c *cluster) runInLab(limit raft.Time, done func() bool) bool {
 		hold = c.replyHold
 	}
 	reached := c.inLab.RunUntil(limit, done, hold)
-	if c.now = c.inLab.Now(); c.inLab.Stopped() {
+	c.now = c.inLab.Now()
+	if c.inLab.Stopped() {
 		c.abandon()
 	}
 	return reached

@@ -80,7 +80,8 @@ func (c *cluster) sendRequest(call callKey, to *server, method string, line []by
 		return
 	}
 	if c.lossy {
-		if delay += c.between(0, maxLossyDelay); c.oneIn(lossOneIn) {
+		delay += c.between(0, maxLossyDelay)
+		if c.oneIn(lossOneIn) {
 			c.failCall(call, delay)
 			return
 		}
@@ -98,7 +99,7 @@ func (c *cluster) sendReply(call callKey, from *server, raw *dialect.Raw, line [
 	}
 	delete(c.calls, call)
 	delay := c.between(minLatency, maxLatency)
-	if !call.caller.connected || !from.connected || c.lossy && c.oneIn(lossOneIn) {
+	if !call.caller.connected || !from.connected || (c.lossy && c.oneIn(lossOneIn)) {
 		c.failCall(call, delay)
 		return
 	}

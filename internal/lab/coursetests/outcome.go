@@ -77,7 +77,8 @@ type tally struct {
 
 func (t *tally) add(o outcome) {
 	t.narrow = t.narrow || o.narrow
-	if t.runs++; o.problem != "" {
+	t.runs++
+	if o.problem != "" {
 		t.failed = append(t.failed, o)
 	}
 }
@@ -89,7 +90,7 @@ func (t *tally) isComplete() bool {
 	if len(t.failed) > 0 {
 		return t.runs >= maxRuns || t.alwaysFails()
 	}
-	return t.runs >= 2*minRuns || t.runs >= minRuns && !t.narrow
+	return t.runs >= 2*minRuns || (t.runs >= minRuns && !t.narrow)
 }
 
 // needsRun reports whether to run the test again, given the work spent so far (see maxWork). If all

@@ -78,7 +78,8 @@ func burst(c *cluster) bool {
 		if c.now-began > maxWait {
 			c.stall("a burst of %d commands was not applied within %s", commands, seconds(maxWait))
 		}
-		if c.sleep(poll); changed() || c.ended() {
+		c.sleep(poll)
+		if changed() || c.ended() {
 			return false
 		}
 		poll = min(2*poll, maxPoll)

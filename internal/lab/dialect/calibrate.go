@@ -93,7 +93,8 @@ func (c *calibration) recognize() {
 		}
 		c.Mapping[name] = s
 		if replies := c.replies[name]; s.Is != Other && len(replies) > 0 {
-			if s.Reply = recognizeReply(rawMessages(replies)); replies[0].InReplyTo() == "" {
+			s.Reply = recognizeReply(rawMessages(replies))
+			if replies[0].InReplyTo() == "" {
 				s.Reply.Type = replies[0].Type()
 			}
 		}

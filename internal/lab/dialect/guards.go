@@ -35,7 +35,7 @@ func (c *calibration) calibrateGuards(name string, f fields, accepted, refused [
 			continue
 		}
 		_, isFlag := f[p].(bool)
-		isStatus := isFlag || statusStems.match(p) && !isTerm(p)
+		isStatus := isFlag || (statusStems.match(p) && !isTerm(p))
 		// A hint for the leader, such as conflictIndex, is 0 or -1 while it is unused.
 		isHint := s.Is == Append && len(accepted) > 2 && !isTerm(p) && !stems{"id"}.ends(p) &&
 			!stems{"leader", "commit"}.match(p) &&
@@ -87,5 +87,5 @@ func isScalar(v any) bool {
 // omit zeros.
 func sameValue(a, b any) bool {
 	isZero := func(v any) bool { return v == nil || v == false || v == 0.0 || v == "" }
-	return isZero(a) && isZero(b) || isScalar(a) && a == b
+	return (isZero(a) && isZero(b)) || (isScalar(a) && a == b)
 }

@@ -21,7 +21,8 @@ func (c *calibration) calibrateLog() {
 			}
 			continue
 		}
-		if c.findValue(name); isVague {
+		c.findValue(name)
+		if isVague {
 			s.PrevIndex = c.findPrevIndex(name)
 		}
 		if s.EntryTerm == "" {
@@ -144,7 +145,7 @@ func (c *calibration) countsEntries(name, path string) bool {
 	for _, m := range c.requests[name] {
 		entries, _ := lookup(m.Body, s.Entries).([]any)
 		prev := number(m.Body, path)
-		if m.Phase != Healthy || len(entries) == 0 && len(indexOf) == 0 {
+		if m.Phase != Healthy || (len(entries) == 0 && len(indexOf) == 0) {
 			continue
 		}
 		if len(indexOf) > 0 && prev > end {
@@ -153,13 +154,13 @@ func (c *calibration) countsEntries(name, path string) bool {
 		for k, e := range entries {
 			text, index := fmt.Sprint(e), prev+1+int64(k)
 			known, seen := indexOf[text]
-			if seen && known != index || !seen && index <= end {
+			if (seen && known != index) || (!seen && index <= end) {
 				return false
 			}
 			indexOf[text], end = index, max(end, index)
 		}
-		proven = proven || len(entries) > 1 && len(indexOf) > len(entries) ||
-			len(entries) == 0 && prev == end
+		proven = proven || (len(entries) > 1 && len(indexOf) > len(entries)) ||
+			(len(entries) == 0 && prev == end)
 	}
 	return proven
 }

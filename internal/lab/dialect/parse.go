@@ -26,7 +26,8 @@ func Parse(line []byte) *Raw {
 			r.Body = convert[map[string]any](&d, value)
 		}
 	}
-	if d.skipSpace(); d.failed || d.rest != "" || r.Body == nil {
+	d.skipSpace()
+	if d.failed || d.rest != "" || r.Body == nil {
 		return nil
 	}
 	return r
@@ -47,7 +48,7 @@ type decoder struct {
 // convert returns a decoded value as a T. The decoder fails if the value is neither a T nor null.
 func convert[T any](d *decoder, value any) T {
 	converted, ok := value.(T)
-	d.failed = d.failed || !ok && value != nil
+	d.failed = d.failed || (!ok && value != nil)
 	return converted
 }
 
@@ -59,7 +60,8 @@ func (d *decoder) skipSpace() {
 
 // skip consumes c if it is the next token, and reports whether it was.
 func (d *decoder) skip(c byte) bool {
-	if d.skipSpace(); d.rest == "" || d.rest[0] != c {
+	d.skipSpace()
+	if d.rest == "" || d.rest[0] != c {
 		return false
 	}
 	d.rest = d.rest[1:]
@@ -123,7 +125,8 @@ func (d *decoder) text() string {
 	for i := 1; i < len(s) && s[0] == '"'; i++ {
 		switch c := s[i]; {
 		case c == '"':
-			if d.rest = s[i+1:]; plain {
+			d.rest = s[i+1:]
+			if plain {
 				return s[1:i]
 			}
 			return convert[string](d, d.unmarshal(s[:i+1]))
@@ -150,7 +153,7 @@ func (d *decoder) literal() any {
 	}
 	token := d.rest[:end]
 	switch d.rest = d.rest[end:]; {
-	case isInteger && (end == 1 || end > 1 && end <= maxExactDigits && token[0] != '0'):
+	case isInteger && (end == 1 || (end > 1 && end <= maxExactDigits && token[0] != '0')):
 		return integer
 	case token == "true" || token == "false":
 		return token == "true"

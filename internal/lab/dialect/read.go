@@ -121,8 +121,8 @@ func (r *Reader) RequestType(m *Raw) string {
 			return request
 		}
 		extends := strings.HasPrefix(normalize(name), normalize(request))
-		if s.Is != Other && isReplyName(name) && (kindByName(name) == s.Is && best == "" ||
-			extends && (kindByName(name) == s.Is || kindByName(name) == Other)) {
+		if s.Is != Other && isReplyName(name) && ((kindByName(name) == s.Is && best == "") ||
+			(extends && (kindByName(name) == s.Is || kindByName(name) == Other))) {
 			best = request
 		}
 	}
@@ -183,14 +183,15 @@ func (r *Reader) readAppend(m *Raw, s *Shape, out *Meaning) {
 	}
 	entries, _ := lookup(m.Body, s.Entries).([]any)
 	if !r.Logs || s.PrevIndex == "" || s.PrevTerm == "" ||
-		s.EntryTerm == "" && mayCarryEntries(m.Body) {
+		(s.EntryTerm == "" && mayCarryEntries(m.Body)) {
 		out.Opaque = mayCarryEntries(m.Body)
 		return
 	}
 	out.Prev, out.HasPrev = r.mark(m.Body, s.PrevIndex, s.PrevTerm, r.indexOffset), true
 	index := number(m.Body, s.PrevIndex) - r.indexOffset
 	for _, e := range entries {
-		if index++; index > 0 { // skip dummy entries
+		index++
+		if index > 0 { // skip dummy entries
 			out.Entries = append(out.Entries, Entry{
 				Mark{raft.Index(index), r.term(e, s.EntryTerm)}, s.valueOf(e)})
 		}

@@ -95,8 +95,8 @@ func isTerm(path string) bool { return termStems.match(lastPart(path)) }
 func senderTerm(f fields) string {
 	return firstField[float64](f, func(p string) bool {
 		// Some programs name the term in a pre-vote request "nextTerm".
-		return isTerm(p) && (!entryStems.match(p) || normalize(p) == "nextterm" &&
-			firstField[float64](f, func(p string) bool { return normalize(p) == "term" }) == "")
+		return isTerm(p) && (!entryStems.match(p) || (normalize(p) == "nextterm" &&
+			firstField[float64](f, func(p string) bool { return normalize(p) == "term" }) == ""))
 	})
 }
 
@@ -129,7 +129,7 @@ func kindByFields(f fields) Kind {
 		return stems{"leader"}.match(p) && !stems{"commit"}.match(p) && !isTerm(p)
 	})
 	switch {
-	case firstField[bool](f, yesStems.match) != "" || !namesLeader && !has(stems{"entries"}):
+	case firstField[bool](f, yesStems.match) != "" || (!namesLeader && !has(stems{"entries"})):
 		return Other
 	case stems{"prev"}.match(s.PrevIndex) && stems{"prev"}.match(s.PrevTerm) && s.Commit != "":
 		return Append
@@ -179,9 +179,10 @@ func recognizeAs(kind Kind, name string, f fields) *Shape {
 	// request as a candidate. To avoid false reports, a type with an ambiguous name must also have
 	// the typical fields.
 	vague := !stems{"append", "heart", "beat", "install", "vote"}.match(name)
-	if s.Is == Other || vague && (s.Is == Append && (s.PrevTerm == "" || s.Commit == "") ||
-		s.Is == Snapshot && s.LastTerm == "" ||
-		s.Is == Vote && s.LastTerm == "" && !slices.ContainsFunc(f.paths(), stems{"cand"}.match)) {
+	if s.Is == Other || (vague && ((s.Is == Append && (s.PrevTerm == "" || s.Commit == "")) ||
+		(s.Is == Snapshot && s.LastTerm == "") ||
+		(s.Is == Vote && s.LastTerm == "" &&
+			!slices.ContainsFunc(f.paths(), stems{"cand"}.match)))) {
 		return &Shape{Is: Other}
 	}
 	return s
@@ -192,7 +193,8 @@ func (s *Shape) recognizeAppend(f fields) {
 	s.Commit = firstField[float64](f, func(p string) bool {
 		return stems{"commit", "comit"}.match(p) && !termStems.match(p)
 	})
-	if s.Entries = firstField[[]any](f, entriesStems.match); s.Entries == "" {
+	s.Entries = firstField[[]any](f, entriesStems.match)
+	if s.Entries == "" {
 		s.Entries = firstField[[]any](f, func(string) bool { return true })
 	}
 	entries, _ := f[s.Entries].([]any)

@@ -19,7 +19,7 @@ func (c *calibration) calibrateReply(name string) {
 	if s.Reply.OK == "" {
 		s.Reply.OK, s.Reply.Yes = distinguishingField(f, accepted, refused)
 	}
-	if s.Reply.OK == "" && (s.Is == Vote || c.Logs && s.Entries != "") {
+	if s.Reply.OK == "" && (s.Is == Vote || (c.Logs && s.Entries != "")) {
 		c.warn("It is not clear which field of the reply to %s means yes.", name)
 	}
 	if s.Reply.OK != "" {
@@ -51,7 +51,8 @@ func (c *calibration) knownReplies(name string) (accepted, refused []*Sample) {
 		case m.Phase == Healthy && len(entries) > 0 && c.hasClientValue(s, entries):
 			accepted = append(accepted, m)
 		case m.Phase == Disturbed && m.Src == lagging && !repaired:
-			if repaired = number(req, s.PrevIndex) <= c.lastRaw; !repaired && len(refused) == 0 {
+			repaired = number(req, s.PrevIndex) <= c.lastRaw
+			if !repaired && len(refused) == 0 {
 				refused = append(refused, m)
 			}
 		}
@@ -96,7 +97,7 @@ func distinguishingField(f fields, accepted, refused []*Sample) (path string, ye
 		_, isFlag := f[p].(bool)
 		r := ReplyShape{OK: p, Yes: lookup(accepted[0].Body, p)}
 		if _, isList := r.Yes.([]any); isList || r.Yes == nil ||
-			!isFlag && !statusStems.match(p) && !yesStems.match(p) {
+			(!isFlag && !statusStems.match(p) && !yesStems.match(p)) {
 			continue
 		}
 		isAccepted := func(m *Sample) bool { return r.accepts(m.Raw) }

@@ -67,7 +67,8 @@ func (e *server) request(in *raft.Input) {
 	command, _ := machine.DecodeCommand(in.Data) // the simulator encoded it, so it is valid
 	r := &request{server: e, ref: in.Ref, command: command}
 	if in.Kind == raft.InputPropose {
-		if r.value, _ = strconv.ParseInt(command.Value, 10, 32); r.value < FirstValue ||
+		r.value, _ = strconv.ParseInt(command.Value, 10, 32)
+		if r.value < FirstValue ||
 			c.byValue[r.value] != nil {
 			c.lastSpareValue++
 			r.value = c.lastSpareValue
@@ -97,7 +98,8 @@ func (e *server) sendKV(r *request) {
 	body := map[string]any{"type": "read", "msg_id": number, "key": slices.Index(c.keys,
 		r.command.Key)}
 	from := c.latest[r.command.Key]
-	if r.cas = r.value%4 == 0 && r.value != 0 && from != 0; r.cas {
+	r.cas = r.value%4 == 0 && r.value != 0 && from != 0
+	if r.cas {
 		body["type"], body["from"], body["to"] = "cas", from, r.value
 	} else if r.value != 0 {
 		body["type"], body["value"] = "write", r.value
@@ -116,7 +118,8 @@ func (r *request) finish(outcome raft.Outcome, why raft.Reason, result machine.R
 	}
 	e := r.server
 	r.refused = outcome == raft.OutcomeRefused
-	if r.finished = true; e.results == nil {
+	r.finished = true
+	if e.results == nil {
 		e.results = map[raft.Ref][]byte{}
 	}
 	answer := raft.Answer{Ref: r.ref, Outcome: outcome, Why: why}
@@ -154,8 +157,8 @@ func (e *server) respond(raw *dialect.Raw) {
 	_, hasValue := raw.Body["value"]
 	switch kind := raw.Type(); {
 	case r.finished:
-	case r.value == 0 && (kind == "read_ok" && hasValue ||
-		kind == "error" && code == codeNoSuchKey):
+	case r.value == 0 && ((kind == "read_ok" && hasValue) ||
+		(kind == "error" && code == codeNoSuchKey)):
 		c.lastReader, c.lastReadFound = r.response, raw.Body["value"] != nil
 		text := c.textOf(raw.Body["value"])
 		r.finish(raft.OutcomeOK, raft.WhyNone, machine.Result{Found: text != "", Value: text})

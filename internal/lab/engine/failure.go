@@ -31,7 +31,8 @@ func (e *server) fail(failure *step.Failure) {
 	if e.failure != nil {
 		return
 	}
-	if e.failure = failure; e.excusedByPause(failure) {
+	e.failure = failure
+	if e.excusedByPause(failure) {
 		e.pauseTooCostly = true
 		return
 	}

@@ -89,7 +89,7 @@ func (p *inferredState) campaign(m *judge.Message) {
 	case m.Kind == dialect.PreVote && m.Term >= p.term && p.role != raft.PreCandidate:
 		p.role, p.leader = raft.PreCandidate, 0
 		p.emitNote(raft.Note{Kind: raft.NoteBecamePreCand, Term: p.term + 1})
-	case m.Kind == dialect.Vote && (m.Term > p.term || m.Term == p.term && p.vote == 0):
+	case m.Kind == dialect.Vote && (m.Term > p.term || (m.Term == p.term && p.vote == 0)):
 		if m.Term > p.term {
 			p.emitNote(raft.Note{Kind: raft.NoteTermAdvanced, Term: m.Term})
 		}
@@ -144,12 +144,14 @@ func (p *inferredState) replied(m *judge.Message, d *judge.Delivery) {
 		p.vote = d.From
 		p.emitNote(raft.Note{Kind: raft.NoteVoteGranted, Term: p.term, Peer: d.From})
 	case d.Kind == dialect.Snapshot:
-		if p.becomeFollower(d.From); d.HasLast {
+		p.becomeFollower(d.From)
+		if d.HasLast {
 			p.extendTo(d.Last, d.From)
 			p.advanceCommit(d.Last.Index, d.From)
 		}
 	case d.Kind == dialect.Append:
-		if p.becomeFollower(d.From); d.Accepted() && len(d.Entries) > 0 {
+		p.becomeFollower(d.From)
+		if d.Accepted() && len(d.Entries) > 0 {
 			p.extendTo(d.End(), d.From)
 		}
 		if d.Accepted() && d.HasPrev && p.contains(d.End()) {

@@ -58,7 +58,8 @@ func (p *inferredState) extendTo(last dialect.Mark, from raft.NodeID) {
 	var missing []dialect.Mark
 	for e, known := last, true; !p.contains(e); {
 		missing = append(missing, e)
-		if e, known = history.At(last, e.Index-1); !known || len(missing) > maxJump {
+		e, known = history.At(last, e.Index-1)
+		if !known || len(missing) > maxJump {
 			return
 		}
 	}
@@ -72,7 +73,8 @@ func (p *inferredState) extendTo(last dialect.Mark, from raft.NodeID) {
 
 // setLast extends or truncates the inferred log so that it ends with the given entry.
 func (p *inferredState) setLast(last dialect.Mark) {
-	if p.extendTo(last, 0); p.contains(last) {
+	p.extendTo(last, 0)
+	if p.contains(last) {
 		p.truncate(last.Index, 0)
 	}
 }
@@ -122,7 +124,8 @@ func (p *inferredState) created(index raft.Index, term raft.Term, value int64) {
 }
 
 func (p *inferredState) advanceCommit(index raft.Index, from raft.NodeID) {
-	if index = min(index, p.last().Index); index > p.commit {
+	index = min(index, p.last().Index)
+	if index > p.commit {
 		p.commit = index
 		p.emitNote(raft.Note{Kind: raft.NoteCommitAdvanced, Peer: from, Index: index,
 			LogTerm: p.marks[index].Term})

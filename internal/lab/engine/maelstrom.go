@@ -127,7 +127,8 @@ func (e *server) takeRequest(key requestKey) *arrival {
 				"msg_id", key.id)
 		}
 	}
-	if e.unanswered[key] = waiting[1:]; len(waiting) == 1 {
+	e.unanswered[key] = waiting[1:]
+	if len(waiting) == 1 {
 		delete(e.unanswered, key)
 	}
 	return waiting[0]

@@ -73,7 +73,8 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 			m.Kind = m.request.Kind // votes and pre-votes may share a message type
 		}
 	} else {
-		if m.Meaning = e.reader.Request(raw); e.handlers && m.Kind == dialect.Vote {
+		m.Meaning = e.reader.Request(raw)
+		if e.handlers && m.Kind == dialect.Vote {
 			e.classifyVote(m)
 		}
 		e.campaigned = e.campaigned || m.Kind == dialect.Vote || m.Kind == dialect.PreVote
@@ -84,7 +85,8 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 			e.calls = append(e.calls, m)
 		}
 	}
-	if e.Messages++; e.Sample != nil {
+	e.Messages++
+	if e.Sample != nil {
 		e.Sample(&m.sample)
 	}
 	e.Judge.Sent(&m.Message)
@@ -140,7 +142,7 @@ func (e *server) accepts(m *envelope) bool {
 		return false
 	}
 	if m.request == nil || m.sample.InReplyTo() == "" {
-		return !m.delivered || m.Kind != dialect.Other && m.sample.InReplyTo() == ""
+		return !m.delivered || (m.Kind != dialect.Other && m.sample.InReplyTo() == "")
 	}
 	if m.request.answered || m.request.sender != e {
 		return false

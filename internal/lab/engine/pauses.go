@@ -71,7 +71,8 @@ func (s *Session) ResumeThreads() (found bool) {
 		}
 		e.pauses = slices.DeleteFunc(e.pauses, func(p *ThreadPause) bool {
 			found = found || p.Began == 0 || p.deadline != 0
-			if p.deadline = 0; p.Began == 0 {
+			p.deadline = 0
+			if p.Began == 0 {
 				e.process.(step.Pausable).Resume(p.id)
 			}
 			return p.Began == 0

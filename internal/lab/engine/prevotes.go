@@ -78,7 +78,7 @@ func (e *server) classifyVote(m *envelope) {
 		c.firstSentAt, c.ownFields = e.now, fields
 		e.PreVotes = e.PreVotes || e.handlesGrant()
 		return
-	case !usesPreVotes || c.active && reflect.DeepEqual(fields, c.ownFields):
+	case !usesPreVotes || (c.active && reflect.DeepEqual(fields, c.ownFields)):
 		return // the request is resent
 	}
 	// A pre-vote may carry the current term. It then looks like a vote request that is resent with

@@ -39,7 +39,8 @@ func (e *server) finishRead(b *step.CourseBody) {
 		return
 	}
 	answered := b.Type == step.CourseReadAnswered
-	if e.Judge.ReadFinished(e.id, answered); !answered {
+	e.Judge.ReadFinished(e.id, answered)
+	if !answered {
 		r.finish(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
 		return
 	}

@@ -85,7 +85,8 @@ func (e *server) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 		}
 	}
 	e.failLostCalls()
-	if e.running = e.running || now >= e.initAt; e.running {
+	e.running = e.running || now >= e.initAt
+	if e.running {
 		if e.failure == nil && (len(e.inbox) > 0 || now+e.clockOffset >= e.wake) {
 			e.run()
 		}
@@ -112,7 +113,8 @@ func (e *server) queueInit() {
 		body["disk"] = string(e.disks[e.id])
 	}
 	e.enqueue(initClient, body)
-	if e.initAt = max(e.now, 1); e.boot == 1 {
+	e.initAt = max(e.now, 1)
+	if e.boot == 1 {
 		e.initAt += raft.Time(e.random.Below(int64(maxStagger)))
 	} else {
 		e.Judge.Restarted(e.id)
@@ -155,7 +157,8 @@ func (e *server) run() {
 		e.interrupt(&result)
 		return
 	}
-	if e.wake = result.Wake; result.Polling != "" {
+	e.wake = result.Wake
+	if result.Polling != "" {
 		e.Polls[result.Polling]++
 	}
 	e.notePauses(&result)
@@ -224,7 +227,8 @@ func (e *server) expireTimeout() {
 	if due := e.electionDue(); due != 0 && e.failure == nil {
 		term := e.inferred.term
 		e.clockOffset += max(due-e.now, 0)
-		if e.run(); e.inferred.term > term {
+		e.run()
+		if e.inferred.term > term {
 			return
 		}
 	}
@@ -318,7 +322,8 @@ func (e *server) exceedsTraffic(message []byte) bool {
 		*t = traffic{since: e.now}
 	}
 	t.bytes += len(message)
-	if t.count++; t.count > maxTraffic {
+	t.count++
+	if t.count > maxTraffic {
 		e.fail(&step.Failure{Kind: step.Output,
 			Text: fmt.Sprintf("it sent more than %d messages within a second", maxTraffic)})
 	}

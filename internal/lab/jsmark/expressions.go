@@ -16,7 +16,7 @@ func (m *marker) expression(i int, single bool) int {
 		case afterArrow && !t.is(js.CommaToken, js.ColonToken):
 			return i
 		case i > start && t.newline && (previous.is(js.YieldToken) ||
-			previous.endsOperand() && !t.continuesOperand()):
+			(previous.endsOperand() && !t.continuesOperand())):
 			return i // a semicolon is implied
 		case t.is(js.QuestionToken):
 			conditionals++
@@ -87,7 +87,7 @@ func (m *marker) await(keyword int) int {
 		if t.is(js.DotToken, js.OptChainToken) {
 			end = m.token(end+1).last + 1
 		} else if t.is(js.OpenParenToken, js.OpenBracketToken, js.TemplateToken,
-			js.TemplateStartToken) || t.is(js.IncrToken, js.DecrToken) && !t.newline {
+			js.TemplateStartToken) || (t.is(js.IncrToken, js.DecrToken) && !t.newline) {
 			end = t.last + 1
 		} else {
 			break

@@ -122,7 +122,7 @@ func (m *marker) isNegation(s span) bool {
 // isCompound reports whether an expression is a comparison or a logical operation.
 func (m *marker) isCompound(s span) bool {
 	return m.operands(s) != nil || m.isNegation(s) ||
-		m.isEnclosed(s, js.OpenParenToken) && m.isCompound(m.inside(s.first))
+		(m.isEnclosed(s, js.OpenParenToken) && m.isCompound(m.inside(s.first)))
 }
 
 // formula adds the hooks for the operands of an expression.
@@ -179,7 +179,8 @@ func (m *marker) call(s span) *Formula {
 		if argument.first == argument.end { // after a trailing comma
 			break
 		}
-		if f.Parts = append(f.Parts, m.operand(argument)); i > 0 {
+		f.Parts = append(f.Parts, m.operand(argument))
+		if i > 0 {
 			f.Parts[i].Operator = ", "
 		}
 	}

@@ -149,7 +149,8 @@ func (m *marker) ifStatement(i int) int {
 
 func (m *marker) tryStatement(i int) int {
 	for i = m.block(i + 1); m.token(i).is(js.CatchToken, js.FinallyToken); i = m.block(i) {
-		if i++; m.token(i).is(js.OpenParenToken) {
+		i++
+		if m.token(i).is(js.OpenParenToken) {
 			i = m.group(i)
 		}
 	}

@@ -85,7 +85,7 @@ func tokenize(source string) ([]token, error) {
 		case kind == js.ErrorToken && errors.Is(lexer.Err(), io.EOF) && len(open) == 0:
 			t.offset = previous.offset + len(previous.text)
 			return append(tokens, t), nil
-		case kind == js.ErrorToken || t.closes() && len(open) == 0:
+		case kind == js.ErrorToken || (t.closes() && len(open) == 0):
 			return tokens, fmt.Errorf("line %d could not be split into tokens", t.line)
 		case t.is(js.LineTerminatorToken, js.CommentLineTerminatorToken):
 			newline = true
@@ -102,8 +102,9 @@ func tokenize(source string) ([]token, error) {
 			first := open[len(open)-1]
 			tokens[first].last, open = len(tokens), open[:len(open)-1]
 			// A statement follows a block or a condition. Dividing an object literal is useless.
-			startsOperand = kind == js.CloseBraceToken || kind == js.CloseParenToken && first > 0 &&
-				tokens[first-1].is(js.IfToken, js.WhileToken, js.ForToken)
+			startsOperand = kind == js.CloseBraceToken ||
+				(kind == js.CloseParenToken && first > 0 &&
+					tokens[first-1].is(js.IfToken, js.WhileToken, js.ForToken))
 		}
 		tokens, previous, newline = append(tokens, t), t, false
 	}

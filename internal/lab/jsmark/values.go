@@ -108,7 +108,8 @@ func (m *marker) variables(kind SiteKind, at int, names []string) string {
 func (m *marker) parameters(open int) string {
 	last := open - 1
 	if m.token(last).is(js.ArrowToken) {
-		if last--; js.IsIdentifier(m.token(last).kind) {
+		last--
+		if js.IsIdentifier(m.token(last).kind) {
 			return m.variables(Parameters, last, []string{m.token(last).text})
 		}
 	}
@@ -168,7 +169,8 @@ func (m *marker) showDeclaration(s span) {
 	list := m.split(span{s.first + 1, s.end}, js.SemicolonToken)[0]
 	for _, item := range m.split(list, js.CommaToken) {
 		value := span{m.token(item.first).last + 2, item.end}
-		if m.showParts(value); !m.isOpaque(value) && !m.showsFields(value) {
+		m.showParts(value)
+		if !m.isOpaque(value) && !m.showsFields(value) {
 			names = append(names, m.boundNames(item)...)
 		}
 	}

@@ -109,7 +109,7 @@ func (c *code) isRead(name string) bool {
 func (c *code) isReadFromThis(name string) bool {
 	return slices.ContainsFunc(c.reads[name], func(i int) bool {
 		return !c.isAssigned(i) && (c.token(i-2).Is(js.ThisToken) ||
-			c.chainStart(i) == i && c.token(c.token(c.parents[i]).Last+2).Is(js.ThisToken))
+			(c.chainStart(i) == i && c.token(c.token(c.parents[i]).Last+2).Is(js.ThisToken)))
 	})
 }
 
@@ -164,6 +164,6 @@ func (c *code) lacksCall(i int) bool {
 	}
 	return c.cautionAt(i) == asCondition ||
 		next.Is(js.AddToken, js.SubToken, js.LtToken, js.GtToken, js.LtEqToken, js.GtEqToken) ||
-		next.Is(js.SemicolonToken) && previous.Is(js.SemicolonToken, js.OpenBraceToken,
-			js.CloseBraceToken, js.CloseParenToken, js.ElseToken)
+		(next.Is(js.SemicolonToken) && previous.Is(js.SemicolonToken, js.OpenBraceToken,
+			js.CloseBraceToken, js.CloseParenToken, js.ElseToken))
 }

@@ -78,7 +78,8 @@ func (c *code) findParents() {
 		if parent >= 0 && c.tokens[parent].Last == i {
 			parent = c.parents[parent]
 		}
-		if c.parents = append(c.parents, parent); t.Last > i {
+		c.parents = append(c.parents, parent)
+		if t.Last > i {
 			parent = i
 		}
 	}
@@ -157,8 +158,8 @@ func (c *code) lineOfKey(line int, name string) int {
 }
 
 func isAssignment(t jsmark.Token) bool {
-	return t.Is(js.IncrToken, js.DecrToken) || js.IsOperator(t.Kind) &&
-		strings.HasSuffix(t.Text, "=") && !isEquality(t) && !t.Is(js.LtEqToken, js.GtEqToken)
+	return t.Is(js.IncrToken, js.DecrToken) || (js.IsOperator(t.Kind) &&
+		strings.HasSuffix(t.Text, "=") && !isEquality(t) && !t.Is(js.LtEqToken, js.GtEqToken))
 }
 
 func isEquality(t jsmark.Token) bool {

@@ -66,8 +66,8 @@ func (c *code) checkSavedName(m *missing, i int) *problem {
 		})
 	})
 	meant := similar(m.name, unread)
-	if meant == "" || misspelled(m.name, unread) == "" &&
-		!c.savesOnlyKeys(c.parents[c.keys[meant]]) {
+	if meant == "" || (misspelled(m.name, unread) == "" &&
+		!c.savesOnlyKeys(c.parents[c.keys[meant]])) {
 		return nil
 	}
 	mistake := misspelledSave.problem(codeOf(meant), c.token(i).Line, codeOf(m.name))
@@ -102,7 +102,7 @@ func (c *code) isMistake(m *missing, i int) bool {
 	case "entry":
 		return caution != deliberate && !isCreated
 	case "array", "Set", "Map", "number":
-		return caution == careless || caution == asCondition && c.signatureFor(m, i) != ""
+		return caution == careless || (caution == asCondition && c.signatureFor(m, i) != "")
 	}
 	return false
 }

@@ -45,12 +45,12 @@ func (c *code) guards() []jsmark.Insertion {
 		previous, next := c.token(i-1), c.token(i+1)
 		// Words such as "of" and "from" are keywords only in some places.
 		startsChain := t.Is(js.IdentifierToken, js.ThisToken) ||
-			js.IsIdentifier(t.Kind) && next.Is(js.DotToken)
+			(js.IsIdentifier(t.Kind) && next.Is(js.DotToken))
 		if !startsChain || previous.Is(js.DotToken, js.OptChainToken, js.NewToken) {
 			continue
 		}
-		if !next.Is(js.DotToken, js.OpenBracketToken) && previous.Is(js.ConstToken, js.LetToken,
-			js.OpenParenToken, js.CommaToken) || next.Is(js.ArrowToken) {
+		if (!next.Is(js.DotToken, js.OpenBracketToken) && previous.Is(js.ConstToken, js.LetToken,
+			js.OpenParenToken, js.CommaToken)) || next.Is(js.ArrowToken) {
 			delete(g.constants, t.Text) // this may declare another variable of that name
 		}
 		g.chain(i)
@@ -118,6 +118,6 @@ func (g *guarder) guard(first, last int) {
 // isAssigned reports whether the field that is named at i is the target of an assignment.
 func (c *code) isAssigned(i int) bool {
 	next := c.token(i + 1)
-	return isAssignment(next) || c.token(i-3).Is(js.IncrToken, js.DecrToken) &&
-		!next.Is(js.DotToken, js.OpenBracketToken) && c.token(i-3).Line == c.token(i).Line
+	return isAssignment(next) || (c.token(i-3).Is(js.IncrToken, js.DecrToken) &&
+		!next.Is(js.DotToken, js.OpenBracketToken) && c.token(i-3).Line == c.token(i).Line)
 }

@@ -115,7 +115,8 @@ func (p *program) probe() error {
 		return err
 	}
 	defer s.Close()
-	if s.create(3); s.result.Failure != nil {
+	s.create(3)
+	if s.result.Failure != nil {
 		return &SourceError{Line: s.result.Failure.Line, Text: s.result.Failure.Text}
 	}
 	return nil

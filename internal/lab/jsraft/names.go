@@ -39,11 +39,11 @@ func (c *code) findNames() {
 		case t.Is(js.StringToken, js.TemplateToken):
 			c.created[t.Text[1:len(t.Text)-1]] = true
 		case t.Is(js.InToken):
-			c.hasDynamicIn = c.hasDynamicIn || !previous.Is(js.StringToken) &&
-				!c.token(parent-1).Is(js.ForToken)
+			c.hasDynamicIn = c.hasDynamicIn || (!previous.Is(js.StringToken) &&
+				!c.token(parent-1).Is(js.ForToken))
 		case t.Is(js.ThisToken):
 			c.hasDynamicFields = c.hasDynamicFields || next.Is(js.OpenBracketToken) ||
-				previous.Is(js.OpenParenToken) && next.Is(js.CommaToken)
+				(previous.Is(js.OpenParenToken) && next.Is(js.CommaToken))
 		case !js.IsIdentifierName(t.Kind):
 		case previous.Is(js.DotToken, js.OptChainToken):
 			c.addAccess(i)
@@ -73,7 +73,8 @@ func (c *code) addAccess(i int) {
 	if !isTarget && !c.isAssigned(i) {
 		return
 	}
-	if c.onServer[name] = true; c.token(i-2).Is(js.ThisToken) && c.inClass(i) {
+	c.onServer[name] = true
+	if c.token(i-2).Is(js.ThisToken) && c.inClass(i) {
 		c.assignments[name] = append(c.assignments[name], i)
 	} else {
 		c.created[name] = true
@@ -95,12 +96,13 @@ func (c *code) isPattern(open int) bool {
 			return true
 		case c.token(c.token(open).Last + 1).Is(js.EqToken):
 			return c.token(open).Is(js.OpenBraceToken) ||
-				!js.IsIdentifier(previous.Kind) && !previous.Is(js.CloseBracketToken)
+				(!js.IsIdentifier(previous.Kind) && !previous.Is(js.CloseBracketToken))
 		case !previous.Is(js.OpenParenToken, js.CommaToken, js.ColonToken, js.OpenBracketToken):
 			return false
 		case c.token(parent).Is(js.OpenParenToken): // the parameters of a function
-			return c.token(c.token(parent).Last+1).Is(js.OpenBraceToken, js.ArrowToken) &&
-				!js.IsReservedWord(c.token(parent-1).Kind) || c.token(parent-1).Is(js.FunctionToken)
+			return (c.token(c.token(parent).Last+1).Is(js.OpenBraceToken, js.ArrowToken) &&
+				!js.IsReservedWord(c.token(parent-1).Kind)) ||
+				c.token(parent-1).Is(js.FunctionToken)
 		}
 	}
 	return false

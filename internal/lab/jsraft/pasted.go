@@ -32,7 +32,7 @@ func (c *code) checkPasted() *SourceError {
 // returns nil if there is none, or if it is a printable ASCII character.
 func (c *code) checkUnreadable() *SourceError {
 	rest := strings.TrimLeftFunc(c.text[c.afterTokens():], unicode.IsSpace)
-	if rest == "" || rest[0] >= ' ' && rest[0] <= '~' {
+	if rest == "" || (rest[0] >= ' ' && rest[0] <= '~') {
 		return nil
 	}
 	return c.explainCharacter(len(c.text) - len(rest))

@@ -78,7 +78,8 @@ func (p *program) start(boot step.Boot) (*process, error) {
 
 // Close implements step.Process.
 func (p *process) Close() {
-	if p.vm.Close(); p.shadow != nil {
+	p.vm.Close()
+	if p.shadow != nil {
 		p.shadow.close()
 	}
 }
@@ -106,7 +107,8 @@ func (p *process) Step(now raft.Time, messages [][]byte) step.Result {
 				next = i
 			}
 		}
-		if p.result.Wake = p.timers[next]; p.result.Wake > now {
+		p.result.Wake = p.timers[next]
+		if p.result.Wake > now {
 			return p.result
 		}
 		p.timers[next] = step.Never

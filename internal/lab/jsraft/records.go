@@ -38,12 +38,14 @@ func parseRecord(text string) (r record) {
 func (p *process) processRecords(c *call, output string, origins []origin) {
 	for i := 0; ; i++ {
 		text, rest, found := strings.Cut(output, "\n")
-		if output = rest; !found {
+		output = rest
+		if !found {
 			p.chargeTotals(c, text)
 			return
 		}
 		r := parseRecord(text)
-		if r.index = -1; i < len(origins) {
+		r.index = -1
+		if i < len(origins) {
 			r.origin = origins[i]
 		}
 		mistake := p.processRecord(c, &r)
@@ -51,7 +53,8 @@ func (p *process) processRecords(c *call, output string, origins []origin) {
 			continue
 		}
 		mistake.line = cmp.Or(mistake.line, r.line)
-		if p.fail(c, mistake); r.index >= 0 { // the handler went on, but the server ends here
+		p.fail(c, mistake)
+		if r.index >= 0 { // the handler went on, but the server ends here
 			p.result.Trace.Lines = p.result.Trace.Lines[:r.index+1]
 		}
 		return
@@ -165,7 +168,7 @@ func (p *process) apply(r *record) *problem {
 	index, isIndex := wholeNumber(r.fields[0], 0, maxIndex)
 	command, _ := strconv.ParseInt(r.fields[1], 10, 64)
 	switch {
-	case !isIndex || index == 0 && r.fields[1] != "null": // a sentinel entry may be applied
+	case !isIndex || (index == 0 && r.fields[1] != "null"): // a sentinel entry may be applied
 		return badApplyIndex.problem(codeOf(r.fields[0]))
 	case !isCommand(command) && r.fields[1] != "null":
 		return badApplyCommand.problem(codeOf(r.fields[1]))
@@ -182,7 +185,7 @@ func (p *process) accept(c *call, r *record) *problem {
 	switch {
 	case c.command == 0:
 		return unreadable.problem()
-	case value == "null" || value == "undefined" && !isLeader:
+	case value == "null" || (value == "undefined" && !isLeader):
 		index = 0
 	case !isLeader:
 		return followerAccepts.problem(codeOf(value), codeOf(strconv.Quote(p.role)))

@@ -31,7 +31,7 @@ func (c *code) explainRetyped(m *missing, i int) *problem {
 		}
 	}
 	if len(fitting) == 0 || len(others) != 1 ||
-		collectionNames[m.kind] == nil && m.kind != "number" {
+		(collectionNames[m.kind] == nil && m.kind != "number") {
 		return nil
 	}
 	typeName := func(kind string) string { return codeOf(strings.ToUpper(kind[:1]) + kind[1:]) }

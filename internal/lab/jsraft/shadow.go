@@ -122,7 +122,8 @@ func (s *shadow) addLines(t *step.Trace, r *recording) []origin {
 	lines := r.lines()
 	addValues(lines, r.values, s.sites)
 	for _, line := range lines {
-		if line.File = s.name; line.Number < 1 || line.Number > s.code.lineCount {
+		line.File = s.name
+		if line.Number < 1 || line.Number > s.code.lineCount {
 			line = step.Line{Changes: line.Changes}
 		}
 		switch len(t.Lines) {
@@ -139,7 +140,8 @@ func (s *shadow) addLines(t *step.Trace, r *recording) []origin {
 	}
 	origins := make([]origin, len(r.Indexes))
 	for i, index := range r.Indexes {
-		if origins[i].index = first + index; index < 0 || index >= len(t.Lines)-first {
+		origins[i].index = first + index
+		if index < 0 || index >= len(t.Lines)-first {
 			origins[i].index = -1
 		} else if i < len(r.FieldLines) {
 			origins[i].fieldLines = r.FieldLines[i]

@@ -107,7 +107,7 @@ func (c *code) checkBrackets(errorLine int) *SourceError {
 		}
 		opener, isCloser := c.token(top.token).Text, strings.Contains(")]}", t.Text)
 		if startsLine && opener == "{" && t.Line <= errorLine && !t.Is(js.CaseToken) &&
-			(indent < top.indent || indent == top.indent && !isCloser) {
+			(indent < top.indent || (indent == top.indent && !isCloser)) {
 			unclosed = max(unclosed, top.token)
 		}
 		switch {

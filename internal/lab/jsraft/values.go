@@ -121,7 +121,8 @@ func (r *valueReader) formula(f *jsmark.Formula, isArgument bool) (string, bool)
 	text, evaluated := "", f.IsCall
 	if f.Parts == nil {
 		key := operandKey{r.frame, f.Site}
-		if text, evaluated = r.operands[key]; !isArgument {
+		text, evaluated = r.operands[key]
+		if !isArgument {
 			text = abbreviate(text)
 		}
 		delete(r.operands, key)

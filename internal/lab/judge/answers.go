@@ -21,7 +21,7 @@ const UnknownCause = " The cause is not known: the messages between the servers 
 func (j *Judge) Acknowledged(id raft.NodeID, client string, value int64, cas bool) {
 	j.done(id, value, 0)
 	e, isSent := j.likeliestPlace(value)
-	if !j.tracksValues() || cas && !isSent {
+	if !j.tracksValues() || (cas && !isSent) {
 		return
 	}
 	if isSent && !j.isReplaced(e) && j.acceptCommit(j.servers[id], e) {

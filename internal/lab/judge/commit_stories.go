@@ -33,7 +33,8 @@ func (j *Judge) completingReply(s *server, term raft.Term, e dialect.Mark) *Deli
 	for _, d := range s.replies {
 		if r := d.Request; r != nil && r.Kind == dialect.Append && r.Term == term && r.Accepted() &&
 			j.History.Contains(r.End(), e) {
-			if holders[d.From] = true; len(holders) == j.majority() {
+			holders[d.From] = true
+			if len(holders) == j.majority() {
 				return d
 			}
 		}
@@ -86,12 +87,12 @@ func (j *Judge) misleadingReply(s *server, term raft.Term, index raft.Index, val
 			break
 		}
 		r := d.Request
-		if r == nil || r.Kind != dialect.Append && r.Kind != dialect.Snapshot ||
+		if r == nil || (r.Kind != dialect.Append && r.Kind != dialect.Snapshot) ||
 			d.Answer == dialect.No || slices.Contains(holders, d.From) {
 			continue
 		}
 		existed := d.At >= j.createdAfter(l, value)
-		if r.Term < term && (existed || index > 0 && r.End().Index >= index) {
+		if r.Term < term && (existed || (index > 0 && r.End().Index >= index)) {
 			return d
 		}
 		if found == nil && existed && !s.resumedAfter(l.since) {
@@ -136,7 +137,8 @@ func (j *Judge) reportFollowerCommit(s *server, e dialect.Mark, shows step) {
 		takes.Text += textf(" The message does not show that %v's entry %d is the leader's.", s.id,
 			e.Index)
 	}
-	if takes = j.trigger(takes); d.Term != e.Term {
+	takes = j.trigger(takes)
+	if d.Term != e.Term {
 		story = append(story, j.leaderSteps(d.Term)...)
 	}
 	j.violation(rule, s.id, title, append(story, takes, shows)...)

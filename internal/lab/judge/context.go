@@ -106,7 +106,7 @@ func (j *Judge) DeliveryAt(id raft.NodeID, at raft.Time) []verdict.Step {
 // deliverySteps returns the step in which d arrives. If d was delayed or is a rejection, the step
 // in which it was sent comes first.
 func (j *Judge) deliverySteps(d *Delivery) []step {
-	if d.delayed() || d.Reply && d.Request != nil && d.Request.answer == dialect.No {
+	if d.delayed() || (d.Reply && d.Request != nil && d.Request.answer == dialect.No) {
 		return []step{j.origin(d), j.Arrival(d)}
 	}
 	return []step{j.Arrival(d)}

@@ -107,7 +107,8 @@ func (j *Judge) reportNoMajority(s *server, term raft.Term, voters []raft.NodeID
 			j.reportDeposed(s, led, raised, leads)
 			return
 		}
-		if story = j.leaderSteps(led); counted != nil && !isVote(counted, counted.Request.Term) {
+		story = j.leaderSteps(led)
+		if counted != nil && !isVote(counted, counted.Request.Term) {
 			counted = nil
 		}
 	}
@@ -189,10 +190,10 @@ func (j *Judge) miscountedVote(s *server, term raft.Term, since raft.Time) (last
 			break
 		}
 		r := d.Request
-		if r == nil || r.Kind != dialect.Vote && r.Kind != dialect.PreVote {
+		if r == nil || (r.Kind != dialect.Vote && r.Kind != dialect.PreVote) {
 			continue
 		}
-		if d.At == j.now && !isVote(d, term) || r.Term < term && isVote(d, r.Term) {
+		if (d.At == j.now && !isVote(d, term)) || (r.Term < term && isVote(d, r.Term)) {
 			return d
 		}
 		if last == nil {

@@ -34,7 +34,8 @@ type leadership struct {
 // checkCampaign checks a vote request or a pre-vote request.
 func (j *Judge) checkCampaign(s *server, m *Message) {
 	c := campaign{m.Kind, m.Term, m.Last}
-	if j.progress.campaigned(m); m.Kind == dialect.Vote {
+	j.progress.campaigned(m)
+	if m.Kind == dialect.Vote {
 		s.lastTerm = max(s.lastTerm, m.Term)
 	}
 	if s.campaigns[c] {
@@ -119,7 +120,8 @@ func (j *Judge) hasWonWithout(voter *server, candidate raft.NodeID, term raft.Te
 // election restriction, section 5.4.1).
 func (j *Judge) checkRestriction(s *server, d *Delivery) {
 	p := d.required
-	if p.last = j.History.common(p.last, s.required().last); p.last.Index == 0 ||
+	p.last = j.History.common(p.last, s.required().last)
+	if p.last.Index == 0 ||
 		p.term >= d.Term {
 		// Only entries that the voter acknowledged before the request's term count. The request may
 		// have been delayed, and its sender may since have won the election and sent more entries.

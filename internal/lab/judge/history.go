@@ -120,5 +120,5 @@ func (h *History) recordEntries(m *dialect.Meaning) (changed dialect.Entry, foun
 // lessUpToDate reports whether the log that ends with a is less up to date than the log that ends
 // with b (section 5.4.1).
 func lessUpToDate(a, b dialect.Mark) bool {
-	return a.Term < b.Term || a.Term == b.Term && a.Index < b.Index
+	return a.Term < b.Term || (a.Term == b.Term && a.Index < b.Index)
 }

@@ -224,10 +224,12 @@ func (j *Judge) Report(f *Finding) {
 	if j.finding != nil {
 		return
 	}
-	if f = j.postpone(f); f == nil {
+	f = j.postpone(f)
+	if f == nil {
 		return
 	}
-	if j.finding, f.Lost = f, j.lost; f.Rule.Kind == verdict.Liveness && f.Omissions == nil {
+	j.finding, f.Lost = f, j.lost
+	if f.Rule.Kind == verdict.Liveness && f.Omissions == nil {
 		f.Omissions = j.omissions(f)
 	}
 }
@@ -353,7 +355,7 @@ func (j *Judge) checkReply(s *server, reply *Message) {
 	if d.Kind == dialect.PreVote && d.Accepted() {
 		s.excusedAt = j.now
 	}
-	if d.answer != dialect.Yes || d.Kind != dialect.Vote && d.Kind != dialect.Append {
+	if d.answer != dialect.Yes || (d.Kind != dialect.Vote && d.Kind != dialect.Append) {
 		return
 	}
 	if d.Term < d.floor.term && (d.Kind == dialect.Vote || len(d.Entries) > 0) {

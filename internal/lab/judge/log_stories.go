@@ -41,7 +41,8 @@ func (j *Judge) reportLoss(s *server, p requiredPrefix, last dialect.Mark, revea
 	switch rule, d := j.truncatingRequest(s, p, last); {
 	case d != nil:
 		title, story := textf("%v deleted %s", s.id, lost), j.lateRequest(d, p, last)
-		if loss.At = d.decidedAt(); rule == &oldTerm {
+		loss.At = d.decidedAt()
+		if rule == &oldTerm {
 			title += ", for a leader of an earlier term"
 			story = append(j.leaderSteps(d.Term, p.term), story...)
 		}
@@ -91,8 +92,8 @@ func (f Finding) WithObservedTitle() *Finding {
 func (j *Judge) truncatingRequest(s *server, p requiredPrefix,
 	last dialect.Mark) (*Rule, *Delivery) {
 	if d := s.latest(p, func(d *Delivery) bool {
-		return d.HasPrev && d.End() == last && d.answer != dialect.No ||
-			d.Kind == dialect.Snapshot && d.Last == last && d.HasLast
+		return (d.HasPrev && d.End() == last && d.answer != dialect.No) ||
+			(d.Kind == dialect.Snapshot && d.Last == last && d.HasLast)
 	}); d != nil {
 		switch {
 		case d.Kind == dialect.Snapshot:
@@ -111,7 +112,7 @@ func (j *Judge) truncatingRequest(s *server, p requiredPrefix,
 	truncated := j.History.Contains(p.last, last)
 	if s.bootedAt > p.at && (truncated || last.Index <= s.upperBound[last.Term]) &&
 		s.latest(requiredPrefix{at: s.bootedAt}, func(d *Delivery) bool {
-			return d.Kind == dialect.Snapshot || d.Accepted() && len(d.Entries) > 0
+			return d.Kind == dialect.Snapshot || (d.Accepted() && len(d.Entries) > 0)
 		}) == nil {
 		return &logSaved, nil
 	}

@@ -27,7 +27,7 @@ func (s *server) required() requiredPrefix {
 
 // mayHave reports whether the log of s may contain e.
 func (j *Judge) mayHave(s *server, e dialect.Mark) bool {
-	if l := j.leaders[e.Term]; e.Index == 0 || s.mayAnything || l != nil && l.id == s.id {
+	if l := j.leaders[e.Term]; e.Index == 0 || s.mayAnything || (l != nil && l.id == s.id) {
 		return true
 	}
 	for term, index := range s.upperBound {
@@ -35,7 +35,7 @@ func (j *Judge) mayHave(s *server, e dialect.Mark) bool {
 			return true
 		}
 	}
-	return s.maySnapshot && j.isCommitted(e) || j.mayHaveLedUnseen(s, e.Term)
+	return (s.maySnapshot && j.isCommitted(e)) || j.mayHaveLedUnseen(s, e.Term)
 }
 
 // bestPossible returns the last entry of the most up-to-date log that s may have.
@@ -145,7 +145,8 @@ func (j *Judge) sharedWith(l *leadership, term raft.Term, last dialect.Mark) dia
 // extendBound adds the entries of an append to the upper bound on the receiver's log, provided that
 // the receiver may have the entry at prevLogIndex. It reports whether that is the case.
 func (j *Judge) extendBound(s *server, d *Delivery) bool {
-	if d.prevMatches = d.Prev.Term == 0 || j.mayHave(s, d.Prev); d.prevMatches {
+	d.prevMatches = d.Prev.Term == 0 || j.mayHave(s, d.Prev)
+	if d.prevMatches {
 		if end := d.End(); len(d.Entries) > 0 {
 			s.upperBound[end.Term] = max(s.upperBound[end.Term], end.Index)
 		}

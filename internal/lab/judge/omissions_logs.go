@@ -47,7 +47,8 @@ func (j *Judge) unreadMajorityAck(leader *server, w offer) *Delivery {
 	holders := map[raft.NodeID]bool{leader.id: true}
 	for _, d := range leader.replies {
 		if r := d.Request; r != nil && r.Opaque && r.SentAt >= w.at && r.Accepted() {
-			if holders[d.From] = true; len(holders) >= j.majority() {
+			holders[d.From] = true
+			if len(holders) >= j.majority() {
 				return d
 			}
 		}

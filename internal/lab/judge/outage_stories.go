@@ -81,11 +81,13 @@ func (j *Judge) unusedMajority(since raft.Time, counts func(*Delivery) bool) (fi
 				slices.Contains(voters[r.Term], d.From) || !counts(d) {
 				continue
 			}
-			if voters[r.Term] = append(voters[r.Term],
-				d.From); len(voters[r.Term])+1 != j.majority() {
+			voters[r.Term] = append(voters[r.Term],
+				d.From)
+			if len(voters[r.Term])+1 != j.majority() {
 				continue
 			}
-			if elections++; first == nil || d.At < first.At {
+			elections++
+			if first == nil || d.At < first.At {
 				first = d
 			}
 		}
@@ -188,7 +190,8 @@ func (j *Judge) majorityAck(leader *server, w offer) *Delivery {
 			slices.Contains(holders, d.From) {
 			continue
 		}
-		if holders = append(holders, d.From); len(holders) < j.majority() {
+		holders = append(holders, d.From)
+		if len(holders) < j.majority() {
 			continue
 		}
 		deposed := func(o *Delivery) bool { return o.At <= d.At && o.Term > w.term }

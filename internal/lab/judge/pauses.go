@@ -54,7 +54,7 @@ func (j *Judge) mayBeStale(s *server) bool {
 func (j *Judge) doubtCampaign(s *server, m *Message) bool {
 	hasTerm := func(d *Delivery) bool { return d.Term >= m.Term }
 	if !j.mayBeStale(s) ||
-		!slices.ContainsFunc(s.requests, hasTerm) && !slices.ContainsFunc(s.replies, hasTerm) {
+		(!slices.ContainsFunc(s.requests, hasTerm) && !slices.ContainsFunc(s.replies, hasTerm)) {
 		return false
 	}
 	if s.pauses.doubtful == nil {

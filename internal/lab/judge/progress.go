@@ -104,7 +104,8 @@ func (j *Judge) newestServer() *server {
 func (j *Judge) led(s *server, term raft.Term) {
 	p, now, id := &j.progress, j.now, s.id
 	s.lastTerm = max(s.lastTerm, term)
-	if p.sawTerm(term); term < p.term {
+	p.sawTerm(term)
+	if term < p.term {
 		if j.newestServer().lastTerm > term {
 			p.outdated = outdatedLeader{id, term, now}
 			return
@@ -135,7 +136,7 @@ func (j *Judge) Offered(id raft.NodeID, value int64) {
 	j.offeredAt[value] = j.now
 	j.offeredInOutage(id, value)
 	p := &j.progress
-	if p.faulty || j.now < p.since || p.leader != id && p.term > 0 {
+	if p.faulty || j.now < p.since || (p.leader != id && p.term > 0) {
 		return
 	}
 	if p.offered == nil {
@@ -152,7 +153,8 @@ func (p *progress) done(now raft.Time, id raft.NodeID, value, index int64) {
 	if !offered {
 		return
 	}
-	if p.first, p.settled = (offer{}), true; term == p.term && p.commit.server == 0 {
+	p.first, p.settled = (offer{}), true
+	if term == p.term && p.commit.server == 0 {
 		p.commit, p.index = firstApply{id, now, value}, index
 	}
 }
@@ -200,7 +202,7 @@ func (j *Judge) Leader() raft.NodeID { return j.progress.leader }
 // leader for three election timeouts.
 func (j *Judge) Settled() bool {
 	p := &j.progress
-	p.lasted = p.lasted || p.leader != 0 && p.leaders > 0 && j.now-p.ledFrom >= 3*j.Timeout
+	p.lasted = p.lasted || (p.leader != 0 && p.leaders > 0 && j.now-p.ledFrom >= 3*j.Timeout)
 	p.settled = p.settled || p.lasted
 	return p.settled
 }
@@ -230,8 +232,8 @@ func (j *Judge) straggler() *server {
 	p := &j.progress
 	places := j.History.places[p.commit.value]
 	for _, s := range j.servers[1:] {
-		if j.Applies && s.service.index < p.index ||
-			!j.Applies && len(places) == 1 && !j.mayHave(s, places[0]) {
+		if (j.Applies && s.service.index < p.index) ||
+			(!j.Applies && len(places) == 1 && !j.mayHave(s, places[0])) {
 			return s
 		}
 	}
@@ -258,14 +260,14 @@ func (j *Judge) CheckProgress() {
 	late := func(from raft.Time) bool { return j.now > max(from, p.repairedAt)+j.Patience() }
 	if settled := j.Settled(); p.faulty || !late(p.since) || j.finding != nil {
 		return
-	} else if !settled && (j.Dialect.Votes || j.Applies || p.first.server == 0) ||
+	} else if (!settled && (j.Dialect.Votes || j.Applies || p.first.server == 0)) ||
 		j.keepsElecting() {
 		j.reportNoLeader()
 		return
 	}
 	switch s := j.straggler(); {
 	case !j.Commits() && p.first.server != 0 && late(p.first.at) &&
-		(p.first.term == p.term && p.first.tries == 1 || p.first.tries >= 3):
+		((p.first.term == p.term && p.first.tries == 1) || p.first.tries >= 3):
 		j.reportNoCommit()
 	case j.Commits() && s != nil && late(p.commit.at):
 		j.reportStraggler(s)

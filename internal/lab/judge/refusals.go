@@ -15,8 +15,8 @@ func (j *Judge) refusals(since raft.Time) []Omission {
 	for _, d := range j.arrivals(since, dialect.Vote, dialect.PreVote) {
 		s, reply := j.servers[d.To], j.replyTo(d)
 		_, voted := s.votes[d.Term]
-		if voted && s.votes[d.Term].at <= d.At || d.floor.term > d.Term || d.At == j.now ||
-			d.answered && d.answer != dialect.No || reply != nil && reply.Term > d.Term ||
+		if (voted && s.votes[d.Term].at <= d.At) || d.floor.term > d.Term || d.At == j.now ||
+			(d.answered && d.answer != dialect.No) || (reply != nil && reply.Term > d.Term) ||
 			j.mayBeAhead(s, d.Last) || j.mayFollowLeader(s, d.At) {
 			continue
 		}

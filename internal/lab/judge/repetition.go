@@ -42,7 +42,8 @@ func repetition(requests []*Delivery) (most []*Delivery) {
 	groups := map[exchange][]*Delivery{}
 	for _, d := range requests {
 		e := exchangeOf(d)
-		if groups[e] = append(groups[e], d); len(groups[e]) > len(most) {
+		groups[e] = append(groups[e], d)
+		if len(groups[e]) > len(most) {
 			most = groups[e]
 		}
 	}

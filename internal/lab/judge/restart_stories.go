@@ -59,7 +59,7 @@ func (j *Judge) reportSkipAfterRestart(s *server, missing, index int64, shows st
 	old, starts := &s.crashed, j.serviceStep(s)
 	snapshot := s.lastSnapshot()
 	resumes := old.applied.applies && index == old.applied.index+1
-	if snapshot.index < missing || resumes && snapshot.index < old.applied.index {
+	if snapshot.index < missing || (resumes && snapshot.index < old.applied.index) {
 		// No snapshot explains where the server continues.
 		var story []step
 		if old.applied.applies {

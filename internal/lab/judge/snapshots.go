@@ -22,7 +22,7 @@ type installation struct {
 func (j *Judge) checkSuffix(s *server, m *Message) {
 	in := s.installed
 	if in.at <= s.bootedAt || s.forcedAt <= in.at || m.Last.Index <= in.index ||
-		m.Kind == dialect.Vote && m.Term <= s.floor().term {
+		(m.Kind == dialect.Vote && m.Term <= s.floor().term) {
 		return
 	}
 	k := slices.IndexFunc(s.requests, func(d *Delivery) bool {

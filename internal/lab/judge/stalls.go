@@ -96,7 +96,8 @@ func (j *Judge) reportNoLeader() {
 func (j *Judge) firstDeposal() (l *leadership, rival *server, term raft.Term) {
 	p := &j.progress
 	for _, term := range slices.Sorted(maps.Keys(j.leaders)) {
-		if l = j.leaders[term]; l.since < p.since {
+		l = j.leaders[term]
+		if l.since < p.since {
 			continue
 		}
 		for _, s := range j.servers[1:] {

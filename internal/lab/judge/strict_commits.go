@@ -49,7 +49,8 @@ func (j *Judge) checkKnownMajority(s *server) {
 				slices.ContainsFunc(acks[e], func(o *Delivery) bool { return o.From == d.From }) {
 				continue
 			}
-			if acks[e] = append(acks[e], d); len(acks[e])+1 == j.majority() {
+			acks[e] = append(acks[e], d)
+			if len(acks[e])+1 == j.majority() {
 				j.reportUnusedAcks(s, e, acks[e])
 				return
 			}

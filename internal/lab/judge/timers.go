@@ -34,10 +34,11 @@ func (j *Judge) checkTimer(s *server) {
 	for _, d := range slices.Backward(s.requests) {
 		if d.At <= max(o.since, s.requestedAt, s.pauses.resumedAt) || next-d.At > maxGap ||
 			d.answer != dialect.No ||
-			d.Kind != dialect.Vote && d.Kind != dialect.PreVote {
+			(d.Kind != dialect.Vote && d.Kind != dialect.PreVote) {
 			break
 		}
-		if first, next, refusals = d, d.At, refusals+1; last == nil {
+		first, next, refusals = d, d.At, refusals+1
+		if last == nil {
 			last = d
 		}
 	}

@@ -68,7 +68,7 @@ func (t *Test) blameExample(ctx context.Context, failed unitcheck.Example) *leve
 		switch r, err := unitcheck.Run(ctx, program, []unitcheck.Example{failed}, nil); {
 		case r.Verdict != nil:
 			return stillFails
-		case err != nil || r.Passed == 0 || confirm && !t.passesExamples(ctx, program):
+		case err != nil || r.Passed == 0 || (confirm && !t.passesExamples(ctx, program)):
 			return unknown
 		}
 		return cured
@@ -89,7 +89,8 @@ func (t *Test) BlameRun(ctx context.Context, seed uint64) *levels.Level {
 			return unknown
 		case o.Finding != nil:
 			return stillFails
-		case o.Inconclusive || confirm && !(t.passesRuns(ctx, l) && t.passesExamples(ctx, program)):
+		case o.Inconclusive ||
+			(confirm && !(t.passesRuns(ctx, l) && t.passesExamples(ctx, program))):
 			return unknown
 		}
 		return cured

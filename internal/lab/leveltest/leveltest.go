@@ -166,7 +166,8 @@ func (t *Test) search(ctx context.Context, l *lab.Lab) (*lab.Outcome, lab.Totals
 	var seed uint64
 	givenUp := false
 	progress := func(totals *lab.Totals) {
-		if givenUp = totals.Inconclusive >= maxInconclusive; t.Progress != nil {
+		givenUp = totals.Inconclusive >= maxInconclusive
+		if t.Progress != nil {
 			t.Progress(totals.Runs, t.Level.Runs)
 		}
 	}

@@ -101,7 +101,7 @@ func (s *serverLog) changeFor(n *raft.Note, at raft.Time) (Position, bool) {
 	default:
 		return Position{}, false
 	}
-	if c.Server == 0 || c.At != at && (!mayBeEarlier || c.reported != 0 && c.reported != at) {
+	if c.Server == 0 || (c.At != at && (!mayBeEarlier || (c.reported != 0 && c.reported != at))) {
 		return Position{}, false
 	}
 	c.reported = at

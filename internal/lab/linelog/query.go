@@ -218,7 +218,7 @@ func (s *serverLog) assignment(i int, q *Query) Position {
 			changed := slices.ContainsFunc(line.Changes, func(c step.Change) bool {
 				return c.Name == q.Name
 			})
-			if r.boot != boot || changed && line.File == "" {
+			if r.boot != boot || (changed && line.File == "") {
 				return Position{}
 			} else if changed {
 				return r.position(index)

@@ -39,7 +39,7 @@ func (r *Reader) Answer(ctx context.Context, q Query) (a Answer, err error) {
 		if ok && p.Index >= 0 && p.Index < len(s.records[i].Lines) {
 			a = Answer{&p, s.execution(i)}
 		}
-		return ok || l == r.Log && i >= 0
+		return ok || (l == r.Log && i >= 0)
 	})
 	return a, err
 }
@@ -47,7 +47,7 @@ func (r *Reader) Answer(ctx context.Context, q Query) (a Answer, err error) {
 // search calls try with the run's log, and then with logs of the part around the given time, until
 // it returns true. It replays the run at most once.
 func (r *Reader) search(ctx context.Context, at raft.Time, try func(*Log) bool) error {
-	if try(r.Log) || r.earlier != nil && at < r.earlierEnd && try(r.earlier) {
+	if try(r.Log) || (r.earlier != nil && at < r.earlierEnd && try(r.earlier)) {
 		return nil
 	}
 	if err := r.replayAround(ctx, at); err != nil {
@@ -71,7 +71,7 @@ func (r *Reader) replayAround(ctx context.Context, at raft.Time) error {
 			if n := len(s.records); n > 0 && s.records[n-1].At <= at {
 				limits[i] = s.total + l.budget/2
 			}
-			full = full || now > at && s.total > limits[i]
+			full = full || (now > at && s.total > limits[i])
 		}
 		return full || ctx.Err() != nil
 	})

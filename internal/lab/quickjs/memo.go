@@ -63,7 +63,8 @@ func (i *image) StartMemoized() (VM, error) {
 		m = &memo{image: i,
 			root: memoCall{checkpoint: slices.Collect(slices.Chunk(*memory, blockSize))}}
 	}
-	if e.memos = append(e.memos, m); len(e.memos) > maxMemos {
+	e.memos = append(e.memos, m)
+	if len(e.memos) > maxMemos {
 		e.memos = slices.Delete(e.memos, 0, 1)
 	}
 	return &memoVM{memo: m, last: &m.root}, nil
@@ -122,7 +123,7 @@ func (v *memoVM) Call(function, argument string) (string, error) {
 		return "", v.failure
 	}
 	result, err := v.vm.Call(function, argument)
-	if err != nil || v.memo != nil && !v.remember(function, argument, result) {
+	if err != nil || (v.memo != nil && !v.remember(function, argument, result)) {
 		v.memo, v.last = nil, nil
 	}
 	return result, err

@@ -81,7 +81,8 @@ func (n number) readServer(s *variables.Set, servers int) (raft.NodeID, bool) {
 		text, offset = digits, -1
 	}
 	id, err := strconv.ParseInt(text, 10, 32)
-	if id -= offset; err != nil || id < 1 || id > int64(servers) {
+	id -= offset
+	if err != nil || id < 1 || id > int64(servers) {
 		id = 0
 	}
 	return raft.NodeID(id), n.name != "" && s.Value(n.name) != ""

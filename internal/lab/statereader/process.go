@@ -47,7 +47,8 @@ func (r *reading) set(value int64, ok bool) {
 	if r.state == contradicted {
 		return
 	}
-	if r.value, r.state = value, unreadable; ok {
+	r.value, r.state = value, unreadable
+	if ok {
 		if r.held == nil {
 			r.held = map[int64]bool{}
 		}
@@ -82,7 +83,7 @@ func (p *process) execute(t *step.Trace) {
 
 func (l *logLayout) isChangedBy(c step.Change) bool {
 	return l.name != "" && (c.Name == l.start || c.Name == l.name ||
-		strings.HasPrefix(c.Name, l.name) && c.Name[len(l.name)] == '[')
+		(strings.HasPrefix(c.Name, l.name) && c.Name[len(l.name)] == '['))
 }
 
 func (p *process) readLog() {
@@ -110,7 +111,7 @@ func (p *process) check(c claim) {
 		p.commit.check(int64(c.commit))
 	}
 	for _, m := range c.marks() {
-		if m.index > p.longest || m.index > p.highestBase && m.term != 0 && !p.heldEntries[m] {
+		if m.index > p.longest || (m.index > p.highestBase && m.term != 0 && !p.heldEntries[m]) {
 			p.logState = contradicted
 		}
 	}

@@ -155,7 +155,8 @@ func (o *Overlay) showEntries(s *server, how trace.How, entries []entry, leader 
 		switch k := len(notes) - 1; {
 		case !exists:
 			n.Kind, n.Peer, n.LogTerm, n.Term = raft.NoteCreated, 0, 0, e.Term
-			if n.Entries = []raft.Entry{e}; e.Kind == raft.EntryCommand {
+			n.Entries = []raft.Entry{e}
+			if e.Kind == raft.EntryCommand {
 				n.Why = raft.WhyProposed
 			}
 		case k >= 0 && notes[k].Kind == raft.NoteAppended && notes[k].LogTerm == e.Term:

@@ -53,7 +53,8 @@ func (t *Trial) Executed(id raft.NodeID, r *step.Result) {
 	if len(r.Messages) > 0 {
 		s.before = s.now.Clone()
 	}
-	if s.now.ApplyTrace(r.Trace); t.initial == nil {
+	s.now.ApplyTrace(r.Trace)
+	if t.initial == nil {
 		t.initial = s.now.Clone()
 	}
 }
@@ -138,7 +139,7 @@ func (t *Trial) confirmNumber(names []string, usualName *regexp.Regexp,
 	}
 	var found []number
 	for _, name := range names {
-		if len(values) < 2 || len(values) == 2 && !usualName.MatchString(name) {
+		if len(values) < 2 || (len(values) == 2 && !usualName.MatchString(name)) {
 			continue
 		}
 		for _, offset := range []int64{0, -1, 1} {
@@ -174,7 +175,8 @@ func compareNames(a, b string) int {
 func agreement(all []evidence, holds func(*claim, *variables.Set) bool) (failed int, ok bool) {
 	for i := range all {
 		if e := &all[i]; !holds(&e.claim, e.states[0]) && !holds(&e.claim, e.states[1]) {
-			if failed++; failed > len(all)/20 {
+			failed++
+			if failed > len(all)/20 {
 				return failed, false
 			}
 		}

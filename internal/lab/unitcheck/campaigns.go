@@ -33,10 +33,12 @@ func (s *server) deliverVotes(requests []*request, granted []bool) {
 	votes, term := 1, s.Term()
 	for i, r := range requests {
 		s.reply(r, term, granted[i])
-		if s.show(); granted[i] {
+		s.show()
+		if granted[i] {
 			votes++
 		}
-		if s.checkVotes(votes, term); s.Role() != candidate || s.Term() != term {
+		s.checkVotes(votes, term)
+		if s.Role() != candidate || s.Term() != term {
 			return
 		}
 	}
@@ -84,7 +86,8 @@ func (s *server) campaign() []*request {
 	s.startTerm()
 	term, timeout := s.Term(), s.last
 	s.electionTerm = term
-	if s.checkVotes(1, term); s.Role() != candidate {
+	s.checkVotes(1, term)
+	if s.Role() != candidate {
 		s.show()
 		w.require(campaigns, "Your server did not become a candidate", fields("role", candidate),
 			s.state())

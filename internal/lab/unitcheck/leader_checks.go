@@ -24,7 +24,7 @@ func (l *leading) replicaCount(index int) int {
 func (l *leading) maxCommitIndex() int {
 	for index := len(l.log); index > 0; index-- {
 		if n := l.replicaCount(index); n == l.size ||
-			n > l.size/2 && (l.level < 10 || l.log[index-1].Term >= l.term-1) {
+			(n > l.size/2 && (l.level < 10 || l.log[index-1].Term >= l.term-1)) {
 			return index
 		}
 	}
@@ -100,7 +100,8 @@ func (l *leading) checkProgress() {
 		}
 		before := l.lastApplied()
 		l.appends = nil
-		if l.nextAppend(2); l.lastApplied() > before {
+		l.nextAppend(2)
+		if l.lastApplied() > before {
 			idle = -1
 		}
 	}
@@ -126,7 +127,8 @@ func (l *leading) checkProgress() {
 func (l *leading) exchangeWhileCommitting(required int) {
 	peer := slices.Index(l.progress, l.commands) + 2
 	for i, before := 0, -1; peer >= 2 && before < l.lastApplied(); i++ {
-		if before = l.lastApplied(); before >= required {
+		before = l.lastApplied()
+		if before >= required {
 			return
 		}
 		skipIf(i == maxExchanges)

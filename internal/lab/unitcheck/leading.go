@@ -68,7 +68,8 @@ func commitExamples() (list []Example) {
 			values = append(values, n)
 			c := leaderCase{level: 7, commands: n}
 			list = append(list, c.progressCases(size, values...)...)
-			if c.reversed = true; n > 1 {
+			c.reversed = true
+			if n > 1 {
 				list = append(list, c.progressCases(size, values...)...)
 			}
 		}
@@ -122,7 +123,8 @@ func (c leaderCase) run(w *world) {
 		held = append(held, l.staleReply())
 	}
 	s.seedLog(c.own)
-	if s.enterTerm(c.after, c.own); c.level == 10 && len(c.own) > 0 {
+	s.enterTerm(c.after, c.own)
+	if c.level == 10 && len(c.own) > 0 {
 		s.campaign() // another server may have led this term, and may have other entries
 	}
 	w.addRows(c.own.row("Its log was"))
@@ -213,7 +215,8 @@ func (l *leading) replicate(id int) exchange {
 		if x.confirmed >= last {
 			return x
 		}
-		if repeats++; i == 0 || string(x.request.Payload) != string(first.request.Payload) {
+		repeats++
+		if i == 0 || string(x.request.Payload) != string(first.request.Payload) {
 			first, repeats = x, 0 // the first of a series of equal requests
 		}
 		if i == maxExchanges {

@@ -64,7 +64,8 @@ func (c *repairCase) run(w *world) {
 	w.addRows(c.own.row("Its log was"))
 	fits := equal >= c.previous
 	accepted := s.receiveAppend(c.term, c.sent, c.previous, commit).Success
-	if s.show(); fits && !accepted && equal < min(len(c.own), len(c.sent)) {
+	s.show()
+	if fits && !accepted && equal < min(len(c.own), len(c.sent)) {
 		// It may delete the conflicting entries first, and accept the leader's next attempt.
 		accepted = s.receiveAppend(c.term, c.sent, c.previous, commit).Success
 	}

@@ -91,7 +91,8 @@ func (c *restartCase) storeLog(l log) {
 func (c *restartCase) crash() {
 	term := c.Term()
 	c.server = c.restart()
-	if c.show(); c.Term() < term {
+	c.show()
+	if c.Term() < term {
 		c.world.require(persists, "Your server forgot its term in a restart",
 			fields("currentTerm", term), fields("currentTerm", c.Term()))
 	}
@@ -139,7 +140,8 @@ func leaderRestarts(w *world) {
 		c.deliver(c.exchange(peer))
 	}
 	w.addRows(row{Label: "Then", Note: "It commits the entry."})
-	if c.crash(); c.Role() == leader {
+	c.crash()
+	if c.Role() == leader {
 		c.command(firstCommand + 1) // it is safe to go on leading, if the server is able to
 		return
 	}

@@ -76,8 +76,8 @@ func (l log) row(label string) row { return withLabel(label, entryRow(0, l.entri
 func comparedRow(previous int, required, actual []entry) row {
 	r := entryRow(previous, actual)
 	for i, e := range actual {
-		r.Entries[i].Wrong = i >= len(required) || e.Term != 0 && e.Term != required[i].Term ||
-			e.Command != 0 && e.Command != required[i].Command
+		r.Entries[i].Wrong = i >= len(required) || (e.Term != 0 && e.Term != required[i].Term) ||
+			(e.Command != 0 && e.Command != required[i].Command)
 	}
 	return r
 }

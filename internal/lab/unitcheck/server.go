@@ -90,7 +90,8 @@ func (s *server) record(e jsraft.Effects, event func() row) {
 	}
 	w.calls++
 	w.foreign = w.foreign || s.MissedField()
-	if s.last = (&call{Effects: e, event: event}); e.Failure != nil {
+	s.last = (&call{Effects: e, event: event})
+	if e.Failure != nil {
 		skipIf(w.large && s.ExceededLimit())
 		w.crash(s.last)
 	}

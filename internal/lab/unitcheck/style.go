@@ -59,7 +59,8 @@ func (s *style) watchAppends(w *world) {
 		x := first.exchange(peer)
 		m := x.request.message()
 		s.watchFields(x.request)
-		if batch = max(batch, len(m.Entries)); x.confirmed >= 0 {
+		batch = max(batch, len(m.Entries))
+		if x.confirmed >= 0 {
 			s.noPreviousTerm = min(s.noPreviousTerm, m.PrevLogTerm)
 		}
 		first.deliver(x)

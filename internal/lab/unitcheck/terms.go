@@ -22,7 +22,8 @@ func termExamples() (list []Example) {
 			if role != leader || offset != 0 { // a term has only one leader
 				add((*termCase).heartbeat)
 			}
-			if add((*termCase).voteRequest); offset < 0 || offset > 0 && role != follower {
+			add((*termCase).voteRequest)
+			if offset < 0 || (offset > 0 && role != follower) {
 				add((*termCase).lateReply)
 			}
 		}
@@ -49,7 +50,8 @@ func newTermCase(w *world, role string, start, offset int) *termCase {
 		s.elect()
 		c.open = s.nextAppend(2)
 	}
-	if c.own, c.term = s.Term(), s.Term()+offset; offset < 0 {
+	c.own, c.term = s.Term(), s.Term()+offset
+	if offset < 0 {
 		c.term = c.old.message().Term
 	}
 	w.addRows(withLabel("It was", s.state()))
@@ -105,7 +107,8 @@ func (c *termCase) lateReply() {
 }
 
 func (c *termCase) checkState() {
-	if c.show(); c.term < c.own {
+	c.show()
+	if c.term < c.own {
 		c.world.require(terms, notRejected, fields("role", c.role, "currentTerm", c.own), c.state())
 	} else if c.term > c.own {
 		c.world.require(terms, "Your server did not become a follower of the later term",

@@ -81,7 +81,8 @@ func (w *world) checkTimerReset(title string, prepare, event func(*server)) {
 	skipIf(s.timesOut(timeout - raft.Millisecond))
 	w.addRows(withLabel("It was", withNote(s.state(), "Its election timeout ends in 1 ms.")))
 	event(s)
-	if s.show(); s.timesOut(raft.Millisecond) {
+	s.show()
+	if s.timesOut(raft.Millisecond) {
 		w.fail(timerRuns, title, note("It waits for a whole new election timeout."),
 			note("It times out 1 ms later."))
 	}
@@ -97,7 +98,8 @@ func betweenHeartbeats(w *world) {
 	for range tries {
 		s.receiveAppend(s.Term()+1, nil, 0, 0)
 		skipIf(s.Role() != follower)
-		if heard, heartbeat = s.Now, s.last; !s.timesOut(w.style.heartbeat) {
+		heard, heartbeat = s.Now, s.last
+		if !s.timesOut(w.style.heartbeat) {
 			return
 		}
 	}
@@ -122,7 +124,8 @@ func repeatedRefusals(w *world) {
 	var refusal *call
 	for range 40 {
 		skipIf(s.receiveVoteRequest(3, 1, nil).VoteGranted)
-		if refusal = s.last; s.timesOut(timeout / 4) {
+		refusal = s.last
+		if s.timesOut(timeout / 4) {
 			return
 		}
 	}

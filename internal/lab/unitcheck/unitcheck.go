@@ -75,7 +75,7 @@ var all = sync.OnceValue(func() (list []Example) {
 // in the same order. Level 0 is the last test, which has the examples of all required levels.
 func For(level int) []Example {
 	list := append(Of(level), slices.DeleteFunc(slices.Clone(all()), func(e Example) bool {
-		return level != 0 && e.level >= level || e.level == snapshotLevel
+		return (level != 0 && e.level >= level) || e.level == snapshotLevel
 	})...)
 	small := slices.DeleteFunc(slices.Clone(list), Example.IsLarge)
 	large := slices.DeleteFunc(list, func(e Example) bool { return !e.IsLarge() })

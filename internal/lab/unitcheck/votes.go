@@ -67,7 +67,8 @@ func voteAfterHeartbeat(w *world) {
 	s.show()
 	s.receiveAppend(1, nil, 0, 0)
 	s.show()
-	if s.pause(); s.receiveVoteRequest(2, 1, nil).VoteGranted {
+	s.pause()
+	if s.receiveVoteRequest(2, 1, nil).VoteGranted {
 		s.show()
 		w.failVote(oneVote, "Your server voted twice in one term", false, voteNote(3, 1))
 	}

@@ -93,7 +93,8 @@ func (w *world) show(c *call) {
 
 // fail ends the example with a verdict. The two rows get default labels.
 func (w *world) fail(broken rule, title string, required, actual row) {
-	if required.Label = "Raft requires"; actual.Label == "" {
+	required.Label = "Raft requires"
+	if actual.Label == "" {
 		actual.Label = "Your server"
 	}
 	e := &verdict.Example{Given: w.given, Required: required, Actual: actual}

@@ -126,7 +126,8 @@ func placeAfter(s scenario.Scenario, line int, events []trace.Event) (uint64, ra
 	counted := uint64(0)
 	for i := range events {
 		if events[i].Body.Kind().InRun() {
-			if counted++; counted > result.Events {
+			counted++
+			if counted > result.Events {
 				return uint64(i), result.At, nil
 			}
 		}

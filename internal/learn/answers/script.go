@@ -96,7 +96,7 @@ func (b *scriptBuilder) add(word, rest string) error {
 // from reads the script of a lesson or a staged exhibit, without its texts.
 func (b *scriptBuilder) from(args []string) error {
 	fixed := len(args) == 3 && args[0] == KindExhibit && args[2] == "fixed"
-	if len(args) != 2 && !fixed || len(b.lines) > 0 {
+	if (len(args) != 2 && !fixed) || len(b.lines) > 0 {
 		return errors.New(`the first line may be "from lesson NAME" or "from exhibit NAME [fixed]"`)
 	}
 	b.run.From = Ref{args[0], args[1]}

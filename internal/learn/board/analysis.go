@@ -65,7 +65,8 @@ func Analyse(p *Position) *Analysis {
 		a.Reason = say.Textf("The search found no history up to term %d, but that is not a proof.",
 			p.OwnTerm(p.Term()))
 	}
-	if a.LaterTerm = laterTerm(*p); a.LaterTerm != 0 {
+	a.LaterTerm = laterTerm(*p)
+	if a.LaterTerm != 0 {
 		a.Reason += " " + say.Textf("These logs can occur if the current term is %d.",
 			p.OwnTerm(a.LaterTerm))
 	}

@@ -24,7 +24,7 @@ func futureLeaders(p *Position) (leaders []Log, complete bool) {
 		logs := queue[0][:len(p.Logs)]
 		for i, own := range logs {
 			leads := running && serverAt(i) == p.Leader && own == start[i]
-			if p.IsGone(serverAt(i)) || !leads && !hasMajority(logs, own, p.IsGone) {
+			if p.IsGone(serverAt(i)) || (!leads && !hasMajority(logs, own, p.IsGone)) {
 				continue
 			}
 			if !slices.Contains(leaders, own) {

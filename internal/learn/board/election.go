@@ -27,8 +27,9 @@ func elections(p *Position) (all []Election) {
 		e, granted, open := Election{Candidate: candidate}, 0, 0
 		for _, voter := range p.Servers() {
 			v := Vote{Voter: voter}
-			if v.Undecided = voter != candidate && !p.IsDown(voter) && !p.IsDown(candidate) &&
-				(p.IsUnknown(voter) || p.IsUnknown(candidate) && p.Log(voter) != ""); v.Undecided {
+			v.Undecided = voter != candidate && !p.IsDown(voter) && !p.IsDown(candidate) &&
+				(p.IsUnknown(voter) || (p.IsUnknown(candidate) && p.Log(voter) != ""))
+			if v.Undecided {
 				v.Why = "One of the two logs is unknown."
 				open++
 			} else if v.Grants, v.Why = vote(p, candidate, voter); v.Grants {

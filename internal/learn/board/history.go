@@ -74,7 +74,7 @@ func withoutCut(rounds []Round, k, stop int) (replayed []Round) {
 			if after == planned[i] {
 				sent = ""
 			}
-			if after.HasPrefix(own) || j == k && len(sent) == stop {
+			if after.HasPrefix(own) || (j == k && len(sent) == stop) {
 				sent = own
 			}
 			logs[i] = logs[i].Receive(sent)

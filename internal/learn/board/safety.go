@@ -42,7 +42,8 @@ func (a *Analysis) findSafeEntries(p *Position) {
 	if len(p.Unknown) > 0 {
 		safe = surelySafe(p, safe)
 	}
-	if a.Safe = len(safe); safe == "" {
+	a.Safe = len(safe)
+	if safe == "" {
 		return
 	}
 	holders := holdersOf(p, safe)
@@ -173,7 +174,8 @@ func withRound(p *Position, rounds []Round, leader raft.NodeID, logs []Log) []Ro
 		last.Leader = 0
 	}
 	if n := len(rounds); n > 0 {
-		if last = rounds[n-1]; last.Leader == leader {
+		last = rounds[n-1]
+		if last.Leader == leader {
 			rounds = rounds[:n-1]
 		}
 	}
@@ -200,7 +202,7 @@ func (u *Unsafe) describeErasure(p *Position) {
 	rounds, index, term := u.Erasure, p.LastIndex(int(u.Index)), p.OwnTerm(u.Term)
 	first, last := rounds[0].Leader, rounds[len(rounds)-1].Leader
 	leads := rounds[0].Term == p.Term()
-	needsDown := p.IsDown(last) || !leads && !hasMajority(p.Logs, p.Log(last), p.IsDown)
+	needsDown := p.IsDown(last) || (!leads && !hasMajority(p.Logs, p.Log(last), p.IsDown))
 	u.Restarts = len(p.Down) > len(p.Gone) &&
 		(needsDown || len(rounds) > 1 || slices.ContainsFunc(u.Holders, p.IsDown))
 	switch {

@@ -55,7 +55,8 @@ func findHistory(p *Position, budget *int) ([]Round, bool) {
 			final[i] = s.only[s.ids[l]]
 		}
 		found := s.solve(node{term: s.top, sets: final}, -1)
-		if *budget -= granted - left; found {
+		*budget -= granted - left
+		if found {
 			return s.history(p.Logs), true
 		}
 	}
@@ -146,7 +147,7 @@ func (s *search) undoTerm(n node, successor int) bool {
 		*s.budget -= len(s.logs) / 32
 		for i, l := range s.logs {
 			if !s.contains(n.sets[leader], logID(i)) ||
-				s.mustAppend && !named && l.lastTerm() != n.term {
+				(s.mustAppend && !named && l.lastTerm() != n.term) {
 				continue
 			}
 			*s.budget -= choiceCost

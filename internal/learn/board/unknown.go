@@ -30,7 +30,8 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 	var fill func(open []raft.NodeID, choices []Log) bool
 	fill = func(open []raft.NodeID, choices []Log) bool {
 		if len(open) == 0 {
-			if *budget -= fillCost; disprove(&q) == nil {
+			*budget -= fillCost
+			if disprove(&q) == nil {
 				left := *budget / 2
 				*budget -= left
 				history, found = findHistory(&q, &left)

@@ -59,7 +59,7 @@ func parseServer(name string) raft.NodeID {
 func (p *position) toggle(m Move) Move {
 	verb, id := m.parts()
 	if n := p.judge.State().Node(id); n != nil &&
-		(verb == "kill" && !n.Alive || verb == "cut" && p.isolated(id)) {
+		((verb == "kill" && !n.Alive) || (verb == "cut" && p.isolated(id))) {
 		return on(opposites[verb], id)
 	}
 	return m
@@ -96,7 +96,8 @@ func (p *position) after(m Move) (*position, string) {
 	}
 	next := p.clone()
 	next.run(raft.Microsecond) // keeps the move out of the picture of the previous position
-	if next.apply(m); next.refused {
+	next.apply(m)
+	if next.refused {
 		return nil, notPossible
 	}
 	return next, ""
@@ -204,7 +205,8 @@ func (p *position) reconnection(id raft.NodeID) []trace.Command {
 
 // nextValue returns the value of the next write. It skips 5 and 7, which the captions use.
 func (p *position) nextValue() string {
-	if p.lastValue++; p.lastValue == 5 || p.lastValue == 7 {
+	p.lastValue++
+	if p.lastValue == 5 || p.lastValue == 7 {
 		p.lastValue++
 	}
 	return strconv.Itoa(p.lastValue)

@@ -113,7 +113,8 @@ func (p *position) settle(least raft.Time) {
 	idle, maxWrite := raft.Time(0), 4*p.cluster.Config().Fsync
 	for spent := tick; spent <= least+maxSettle && !p.mustStop(); spent += tick {
 		p.run(tick)
-		if idle += tick; p.sending() {
+		idle += tick
+		if p.sending() {
 			idle = 0
 		} else if spent >= least && (idle > maxWrite || !p.saving()) {
 			return
@@ -151,7 +152,7 @@ func (p *position) sending() bool {
 		return false
 	}
 	for i := range s.Requests {
-		if r := &s.Requests[i]; r.Outcome == 0 && r.Due > s.At || r.Back > s.At {
+		if r := &s.Requests[i]; (r.Outcome == 0 && r.Due > s.At) || r.Back > s.At {
 			return true
 		}
 	}

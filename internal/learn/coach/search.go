@@ -72,7 +72,8 @@ func (t *Task) search(p *position, previous []Move) []Move {
 	if s.best == nil {
 		s.trySuffixes(repairs, variants)
 	}
-	if s.shorten(); s.best != nil {
+	s.shorten()
+	if s.best != nil {
 		s.budget = min(s.budget, maxImproving)
 	}
 	for _, m := range s.moves {
@@ -148,7 +149,7 @@ func (s *search) breadthFirst() {
 // if the move is not possible, cannot improve on the best route, or exceeds the budget. Hints
 // never write to a follower, because the course explains redirects only after most goals.
 func (s *search) child(n *node, m Move) *node {
-	if n.misdirected(m) || s.best != nil && len(n.route)+1 >= len(s.best) {
+	if n.misdirected(m) || (s.best != nil && len(n.route)+1 >= len(s.best)) {
 		return nil
 	}
 	if next, ok := n.children[m]; ok || s.budget == 0 || !slices.Contains(s.moves, m) {

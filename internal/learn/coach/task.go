@@ -99,7 +99,8 @@ func (t *Task) CheckRoutes() error {
 	}
 	for i, route := range t.routes() {
 		s := t.newSearch(start)
-		if s.try(route); !slices.Equal(s.best, route) {
+		s.try(route)
+		if !slices.Equal(s.best, route) {
 			return say.Errorf("the route %q does not work with the goal's moves", t.Routes[i])
 		}
 	}
@@ -114,7 +115,8 @@ func (t *Task) replay(history []Move) (start, p *position, err error) {
 	p = start
 	for _, m := range history {
 		var refusal string
-		if p, refusal = p.after(m); p == nil {
+		p, refusal = p.after(m)
+		if p == nil {
 			return nil, nil, say.Errorf("replaying the move %q: %s", string(m), refusal)
 		}
 	}

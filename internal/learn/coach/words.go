@@ -48,7 +48,7 @@ func (p *position) effect(before *position, m Move) string {
 	verb, id := m.parts()
 	for _, old := range before.judge.State().Nodes {
 		switch n := p.judge.State().Node(old.ID); {
-		case !n.Alive && (old.Alive || n.ID == id && (verb == "restart" || verb == "timeout")):
+		case !n.Alive && (old.Alive || (n.ID == id && (verb == "restart" || verb == "timeout"))):
 			return say.Textf("%v is down now.", n.ID)
 		case n.Alive && !old.Alive:
 			return say.Textf("%v restarted.", n.ID)
@@ -142,8 +142,9 @@ func (p *position) fact(verb string, id raft.NodeID) string {
 	if verb == "timeout" {
 		s = cmp.Or(s, about(status.InOldTerm, status.IsLeader, status.NoLeader))
 	}
-	if s = cmp.Or(s, about(status.IsLeader)); s.Kind == nil &&
-		(verb == "cut" || verb == "kill" && n.Snapshot.Index == 0) {
+	s = cmp.Or(s, about(status.IsLeader))
+	if s.Kind == nil &&
+		(verb == "cut" || (verb == "kill" && n.Snapshot.Index == 0)) {
 		return "Let a server miss what happens next."
 	}
 	return s.Sentence()

@@ -63,7 +63,8 @@ func (s *Step) termOf(name string) (term int, visible bool, err error) {
 		if n == nil {
 			return 0, false, fmt.Errorf("the caption names %s, which is not in the cluster", name)
 		}
-		if term = int(n.Term); !n.Alive {
+		term = int(n.Term)
+		if !n.Alive {
 			term = -1
 		}
 	case scan("e%d@%d", &index, &term):

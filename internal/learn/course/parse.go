@@ -93,7 +93,8 @@ func (p *parser) line(word, rest string) error {
 		"preVote", "snapshotEvery", "trailing", "chunkSize":
 		s.settings[word] = rest
 	default:
-		if p.paused = p.paused && word == "expect"; p.paused {
+		p.paused = p.paused && word == "expect"
+		if p.paused {
 			p.step.expects++
 		}
 		s.lines = append(s.lines, word+" "+rest)

@@ -49,7 +49,8 @@ func parseCondition(text string) (c condition, err error) {
 		for part := range strings.SplitSeq(alternative, " and ") {
 			var t test
 			t.text, t.negated = strings.CutPrefix(strings.TrimSpace(part), "no ")
-			if t.holds = parseTest(strings.Fields(t.text)); t.holds == nil {
+			t.holds = parseTest(strings.Fields(t.text))
+			if t.holds == nil {
 				return nil, say.Errorf("cannot parse the goal %q: see parseCondition in "+
 					"internal/learn/goal for the tests", part)
 			}

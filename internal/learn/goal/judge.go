@@ -83,7 +83,7 @@ func (j *Judge) Observe(ev *trace.Event) {
 	world.Apply(&j.state, &j.bodies, ev)
 	j.receipts.Observe(j.next, ev, &j.state)
 	j.next++
-	j.reached = j.reached || ev.At >= j.from && j.condition.holds(j)
+	j.reached = j.reached || (ev.At >= j.from && j.condition.holds(j))
 }
 
 // Advance processes the remaining events of a timeline whose ordinal is less than end.

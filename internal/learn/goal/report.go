@@ -57,8 +57,8 @@ type election struct {
 func (j *Judge) Report(since raft.Time) Report {
 	var best finding
 	consider := func(f finding) {
-		if f.at >= since && (f.stopped && !best.stopped ||
-			f.stopped == best.stopped && f.at >= best.at) {
+		if f.at >= since && ((f.stopped && !best.stopped) ||
+			(f.stopped == best.stopped && f.at >= best.at)) {
 			best = f
 		}
 	}
@@ -80,7 +80,7 @@ func (j *Judge) Report(since raft.Time) Report {
 	}
 	// Harm to the visitor's own request is easier to grasp than two different entries.
 	ownHarm := j.damage.text == nil ||
-		!j.erased && (j.Mentions("receipt lost") || j.Mentions("broken leaderCompleteness"))
+		(!j.erased && (j.Mentions("receipt lost") || j.Mentions("broken leaderCompleteness")))
 	for i, r := range j.requests() {
 		if j.reached && ownHarm && r.Status.Broken() {
 			best = j.describeRequest(i)
@@ -108,7 +108,8 @@ func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Not
 			e.refusals = append(e.refusals, trace.Ballot{Peer: n.ID, Why: note.Why})
 		case e.term != note.Term:
 		case note.Kind == raft.NoteTermAdvanced && n.Role == raft.Leader:
-			if e.deposed = n.ID; j.condition.mentions("deposed") {
+			e.deposed = n.ID
+			if j.condition.mentions("deposed") {
 				j.damage = finding{
 					text: []string{say.Textf("The higher term of %v deposed %v.", e.candidate,
 						n.ID)},

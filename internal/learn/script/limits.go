@@ -44,7 +44,8 @@ func tryWithinLimits(s *scenario.Scenario, lines []string) stop {
 	)
 	for {
 		for _, v := range p.Verdicts()[checked:] {
-			if checked++; v.Why != "" && !isExpectation(v.Step) && v.Step.Line < len(lines) {
+			checked++
+			if v.Why != "" && !isExpectation(v.Step) && v.Step.Line < len(lines) {
 				return stop{Problem: Problem{v.Step.Line, v.Why}, keep: v.Step.Line}
 			}
 		}

@@ -76,7 +76,8 @@ func Run(file []byte) *Result {
 		}
 		// An earlier problem replaces this one, because the script never gets this far.
 		r.Problems = []Problem{stop.Problem}
-		if r.Refused = stop.atLimit; stop.keep >= len(lines) {
+		r.Refused = stop.atLimit
+		if stop.keep >= len(lines) {
 			break
 		}
 		lines = lines[:stop.keep]

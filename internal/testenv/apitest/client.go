@@ -119,7 +119,7 @@ func (c *Client) Do(method, url, body string, header ...string) Response {
 	start, last := time.Now(), ""
 	for pause := 2 * time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
 		r := c.Once(method, url, body, header...)
-		retry := r.Refused() || safe && r.Unknown()
+		retry := r.Refused() || (safe && r.Unknown())
 		if isAppend && r.Unknown() {
 			if entry, found := c.findAppend(url, body, header); found {
 				r = entry
@@ -168,15 +168,15 @@ var electionReasons = []raft.Reason{raft.WhyNotLeader, raft.WhyNoLeader, raft.Wh
 func (r Response) Refused() bool {
 	b := r.errorBody()
 	given := func(why raft.Reason) bool { return why.Name() == b.Why }
-	return r.unsent || r.Status == http.StatusServiceUnavailable &&
-		b.Outcome == raft.OutcomeRefused.String() && slices.ContainsFunc(electionReasons, given)
+	return r.unsent || (r.Status == http.StatusServiceUnavailable &&
+		b.Outcome == raft.OutcomeRefused.String() && slices.ContainsFunc(electionReasons, given))
 }
 
 // Unknown reports whether the server responded that the outcome is unknown, or the request was
 // sent on an idle connection that a restart has closed.
 func (r Response) Unknown() bool {
-	return r.Status == 0 && r.reused || r.Status == http.StatusGatewayTimeout &&
-		r.errorBody().Outcome == raft.OutcomeUnknown.String()
+	return (r.Status == 0 && r.reused) || (r.Status == http.StatusGatewayTimeout &&
+		r.errorBody().Outcome == raft.OutcomeUnknown.String())
 }
 
 func (r Response) errorBody() (b wire.ErrorBody) {
@@ -212,7 +212,8 @@ func (c *Client) findAppend(url, body string, header []string) (entry Response, 
 	acknowledged := c.appended[pathOf(url)]
 	c.mu.Unlock()
 	for i := end.index(); i > acknowledged; i-- {
-		if entry = read(i); entry.Status != http.StatusNotFound {
+		entry = read(i)
+		if entry.Status != http.StatusNotFound {
 			break
 		}
 	}

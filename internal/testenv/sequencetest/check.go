@@ -169,7 +169,8 @@ func (c *checker) leavesRefusal(a *sequence.Arrow) bool {
 
 func (c *checker) checkArrow(a *sequence.Arrow, m *message) {
 	switch {
-	case a.From != m.from || a.To != m.to || a.Kind != m.kind && (m.rpc != nil || m.request != nil):
+	case a.From != m.from || a.To != m.to ||
+		(a.Kind != m.kind && (m.rpc != nil || m.request != nil)):
 		c.errorf("%v, of kind %d, is drawn as %+v", m, m.kind, *a)
 	case !c.shows(a.From) || !c.shows(a.To):
 		c.errorf("the arrow %+v lacks a lifeline", *a)

@@ -21,7 +21,8 @@ func (c *checker) checkBanners() {
 			continue
 		}
 		k := int(row.Ordinal)
-		if labels[k] = row.Label.String(); labels[k] == "" {
+		labels[k] = row.Label.String()
+		if labels[k] == "" {
 			c.errorf("the banner in row %d has no label", i)
 		}
 		for _, m := range c.marks {
@@ -40,7 +41,8 @@ func (c *checker) checkBannerLabels(labels map[int]string) {
 	for k := range c.to {
 		// A simulation changes all links of a command at once.
 		if k > 0 && c.Events[k].At > c.Events[k-1].At && !c.isLive() {
-			if recent = nil; len(unproven) > 0 {
+			recent = nil
+			if len(unproven) > 0 {
 				break
 			}
 		}
@@ -98,14 +100,15 @@ func (c *checker) describesLink(label string, b *trace.LinkSet) bool {
 	}
 	if m := twoSides.FindStringSubmatch(label); m != nil {
 		return (m[2] == "cut off from") == b.Link.Cut &&
-			(lists(m[1], b.From) && lists(m[3], b.To) || lists(m[1], b.To) && lists(m[3], b.From))
+			((lists(m[1], b.From) && lists(m[3], b.To)) ||
+				(lists(m[1], b.To) && lists(m[3], b.From)))
 	}
 	if m := oneLink.FindStringSubmatch(label); m != nil &&
 		(m[1] != c.name(b.From) || m[2] != c.name(b.To)) {
 		return false
 	}
-	return strings.Contains(label, "change") || b.Link.Cut && strings.Contains(label, "cut") ||
-		!b.Link.Cut && strings.Contains(label, "healed")
+	return strings.Contains(label, "change") || (b.Link.Cut && strings.Contains(label, "cut")) ||
+		(!b.Link.Cut && strings.Contains(label, "healed"))
 }
 
 // isLive reports whether the run is that of real servers, or a recording of them.

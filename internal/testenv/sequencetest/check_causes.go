@@ -59,7 +59,7 @@ func (c *checker) followsFromArrival(k int, at cell) bool {
 	}
 	return slices.ContainsFunc(at[headMark], func(head int) bool {
 		return head == cause || c.counts(k, c.endedBy[head]) ||
-			cause == none && c.mayEndStep(k, c.endedBy[head], earlier)
+			(cause == none && c.mayEndStep(k, c.endedBy[head], earlier))
 	})
 }
 
@@ -134,8 +134,8 @@ func (r *Run) counts(k int, reply *message) bool {
 		return b.Granted && n.Kind == raft.NoteBecameLeader && reply.rpc.Term == n.Term
 	case *raft.AppendEntriesReply: // a rejection also confirms that the receiver leads
 		return reply.rpc.Term == s.before.term &&
-			(n.Kind == raft.NoteCommitAdvanced && b.Success && b.Match >= n.Index ||
-				n.Kind == raft.NoteReadConfirmed && b.Round >= n.Round)
+			((n.Kind == raft.NoteCommitAdvanced && b.Success && b.Match >= n.Index) ||
+				(n.Kind == raft.NoteReadConfirmed && b.Round >= n.Round))
 	}
 	return false
 }
@@ -158,12 +158,12 @@ func (r *Run) ledTo(k int, m *message) bool {
 	}
 	switch b := m.rpc.Body.(type) {
 	case *raft.RequestVote:
-		return n.Kind == raft.NoteBecamePreCand && b.Pre ||
-			n.Kind == raft.NoteBecameCandidate && !b.Pre && n.Term == b.ForTerm
+		return (n.Kind == raft.NoteBecamePreCand && b.Pre) ||
+			(n.Kind == raft.NoteBecameCandidate && !b.Pre && n.Term == b.ForTerm)
 	case *raft.InstallSnapshot:
 		return n.Kind == raft.NoteSnapshotOffered && n.Peer == m.to
 	case *raft.ReadIndexReply:
-		return b.Granted && n.Kind == raft.NoteReadConfirmed || r.stepsDown(k)
+		return (b.Granted && n.Kind == raft.NoteReadConfirmed) || r.stepsDown(k)
 	case *raft.AppendEntries:
 		return r.isSameStep(k, m.tail) && ledToAppend(n, b, m.to)
 	case *raft.TimeoutNow:
@@ -186,8 +186,8 @@ func answers(reply, request *raft.Message) bool {
 		return ok && vote.Pre == b.Pre
 	case *raft.AppendEntries:
 		result, ok := reply.Body.(*raft.AppendEntriesReply)
-		return ok && (result.Success && result.Match == b.PrevIndex+raft.Index(len(b.Entries)) ||
-			!result.Success && result.Rejected == b.PrevIndex)
+		return ok && ((result.Success && result.Match == b.PrevIndex+raft.Index(len(b.Entries))) ||
+			(!result.Success && result.Rejected == b.PrevIndex))
 	}
 	return trace.ClassOf(request) == trace.ClassSnapshot
 }
@@ -220,9 +220,9 @@ func (r *Run) ledToResponse(k int, m *message) bool {
 	case answer.Outcome != raft.OutcomeOK || m.request.op == "transfer":
 		return r.isSameStep(k, m.tail) && (s.before.role != s.after.role ||
 			s.before.term != s.after.term || n.Kind == raft.NoteTruncated ||
-			n.Kind == raft.NoteVoteGranted && !n.Pre) // in a summary, a vote implies its term
+			(n.Kind == raft.NoteVoteGranted && !n.Pre)) // in a summary, a vote implies its term
 	case n.Kind == raft.NoteCommitAdvanced:
-		return answer.Index == 0 || s.before.commit < answer.Index && answer.Index <= n.Index
+		return answer.Index == 0 || (s.before.commit < answer.Index && answer.Index <= n.Index)
 	}
 	return n.Kind == raft.NoteReadConfirmed && m.request.isRead()
 }

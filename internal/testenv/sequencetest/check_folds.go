@@ -74,7 +74,7 @@ func (c *checker) mayFold(q *request) bool { return c.d.IsSummary && q.isRetry &
 // caused one.
 func (c *checker) checkFoldedEffects() {
 	for k := c.from; k < c.to; k++ {
-		if !c.isImportant(k) || c.d.IsSummary && c.isImplied(k) {
+		if !c.isImportant(k) || (c.d.IsSummary && c.isImplied(k)) {
 			continue
 		}
 		if _, drawn := c.rowOf[k]; !drawn {
@@ -101,8 +101,8 @@ func (c *checker) isImplied(k int) bool {
 			return decision != nil && decision.Term == n.Term && c.isSameStep(k, next)
 		}
 	}
-	return n.Kind == raft.NoteBecameLearner && n.Why == raft.WhyStarted ||
-		n.Kind == raft.NoteCommitAdvanced && s.before.role != raft.Leader
+	return (n.Kind == raft.NoteBecameLearner && n.Why == raft.WhyStarted) ||
+		(n.Kind == raft.NoteCommitAdvanced && s.before.role != raft.Leader)
 }
 
 // isImportant reports whether an event is a fault, or changes one of Figure 2's variables other

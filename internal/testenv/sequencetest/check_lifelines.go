@@ -24,7 +24,7 @@ func (c *checker) checkSpans() {
 		}
 		marks := slices.DeleteFunc(slices.Clone(c.marks), func(m mark) bool {
 			return m.lifeline != l.ID || m.role == crossMark ||
-				m.role == tailMark && len(c.cells[m.place][phraseMark]) > 0
+				(m.role == tailMark && len(c.cells[m.place][phraseMark]) > 0)
 		})
 		slices.SortStableFunc(marks, func(a, b mark) int { return a.row - b.row })
 		spans, since := l.Spans, c.from-1
@@ -97,7 +97,7 @@ func (c *checker) checkBars() {
 // barOf returns the bar of a request, without a lane. It is the zero Bar if the request cannot have
 // one. A bar is optional if neither of its ends is in the diagram.
 func (c *checker) barOf(q *request) (bar sequence.Bar, required bool) {
-	if q.call.tail == none || q.call.tail >= c.to || q.returned != none && q.returned < c.from {
+	if q.call.tail == none || q.call.tail >= c.to || (q.returned != none && q.returned < c.from) {
 		return sequence.Bar{}, false
 	}
 	from, called := c.rowOf[q.call.tail]

@@ -89,7 +89,7 @@ func (p *picture) checkStart(l *line) error {
 			return fmt.Errorf("it leaves the box in row %d", at.row)
 		}
 	case l.points[1].y == start.y:
-		if at.row != a.Tail.Row || p.boxes[at] != nil || isServer(a.From) && start.x != x {
+		if at.row != a.Tail.Row || p.boxes[at] != nil || (isServer(a.From) && start.x != x) {
 			return fmt.Errorf("it leaves the bare lifeline in row %d", at.row)
 		}
 	case !p.says(a.Head.Row, bounds{x - 1, 0, x + 1, start.y}, a.Departure()):

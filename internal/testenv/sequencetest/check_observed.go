@@ -22,7 +22,7 @@ func (c *checker) checkObserved() {
 		for _, k := range p.Ordinals {
 			ev := &c.Events[k]
 			if note := noteOf(ev); lab && (ev.Body.Kind() == trace.KindSaved ||
-				note != nil && note.Kind == raft.NoteProgress) {
+				(note != nil && note.Kind == raft.NoteProgress)) {
 				c.errorf("row %d says %q, which the lab has invented", row, p.Text)
 			}
 			if p.Inferred != (ev.How == trace.Inferred) {

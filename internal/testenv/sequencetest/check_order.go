@@ -18,7 +18,8 @@ func (c *checker) checkRows() {
 	}
 	used, seen := make([]bool, len(c.d.Rows)), map[identity]bool{}
 	for _, m := range c.marks {
-		if used[m.row] = true; c.d.Rows[m.row].Kind != sequence.EventRow {
+		used[m.row] = true
+		if c.d.Rows[m.row].Kind != sequence.EventRow {
 			c.errorf("%v is not in an event row", m)
 		}
 	}
@@ -160,7 +161,7 @@ func (c *checker) checkClientOrder() {
 			continue
 		}
 		if last != nil && (m.row < last.row ||
-			m.row == last.row && (m.role == tailMark) != (last.role == tailMark)) {
+			(m.row == last.row && (m.role == tailMark) != (last.role == tailMark))) {
 			c.errorf("%v is not below %v", m, *last)
 		}
 		last = &c.marks[i]
@@ -186,7 +187,7 @@ func (c *checker) checkTimes() {
 	}
 	for i, row := range rows {
 		k := int(row.Ordinal)
-		if row.At < at || row.At > at && !c.hasTimeOf(k, row.At) {
+		if row.At < at || (row.At > at && !c.hasTimeOf(k, row.At)) {
 			c.errorf("row %d, for event %d, is at %d µs, after a row at %d", i, k, row.At, at)
 		}
 		at = row.At

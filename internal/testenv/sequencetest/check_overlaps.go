@@ -92,9 +92,9 @@ func checkLifelinesBehind(text *shape) error {
 // mayJoin reports whether two arrows are one broadcast, copies of one message, or equal replies
 // that end together. Both are nil in a figure whose lines have not been matched.
 func mayJoin(a, b *sequence.Arrow) bool {
-	if a == b || a.Tail.Seen && a.Tail == b.Tail {
+	if a == b || (a.Tail.Seen && a.Tail == b.Tail) {
 		return true
 	}
-	return a.Label == b.Label && (a.From == b.From && a.Tail.Row == b.Tail.Row ||
-		a.Kind == sequence.Reply && a.To == b.To && a.Head.Row == b.Head.Row)
+	return a.Label == b.Label && ((a.From == b.From && a.Tail.Row == b.Tail.Row) ||
+		(a.Kind == sequence.Reply && a.To == b.To && a.Head.Row == b.Head.Row))
 }

@@ -53,7 +53,7 @@ func (c *checker) checkBookkeeping() {
 		k := int(ordinal)
 		m := c.endedBy[c.cause(k)]
 		return slices.Contains(evidence, k) || c.isUnfolded(k) ||
-			c.isOpened(m) || m != nil && m.request != nil && c.isOpened(m.request.response)
+			c.isOpened(m) || (m != nil && m.request != nil && c.isOpened(m.request.response))
 	}
 	c.eachPhrase(func(row int, _ raft.NodeID, p *sequence.Phrase) {
 		if bookkeeping.MatchString(p.Text) && !slices.ContainsFunc(p.Ordinals, isWanted) {
@@ -77,7 +77,7 @@ func (c *checker) isUnfolded(k int) bool {
 func (c *checker) checkMajorities() {
 	c.eachPhrase(func(row int, lifeline raft.NodeID, p *sequence.Phrase) {
 		k := int(p.Ordinals[0])
-		if !c.completesMajority(k) || !c.isImportant(k) && !c.confirmsVisitorsRead(k) {
+		if !c.completesMajority(k) || (!c.isImportant(k) && !c.confirmsVisitorsRead(k)) {
 			return
 		}
 		count := majority.FindStringSubmatch(p.Text)
@@ -93,7 +93,7 @@ func (c *checker) checkMajorities() {
 			if m.to != lifeline || m.dropped != 0 || m.head == none || m.head > k {
 				continue
 			}
-			isAbove := m.head < c.from || c.drawn[m] != nil && c.drawn[m].Head.Row <= row
+			isAbove := m.head < c.from || (c.drawn[m] != nil && c.drawn[m].Head.Row <= row)
 			if isAbove && c.counts(k, m) && s.before.config.Voter(m.from) {
 				voters[m.from] = true
 			}

@@ -55,7 +55,8 @@ func removeWords(text, words string) string {
 		if i < 0 {
 			return text
 		}
-		if from += i; continues(from-1) || continues(from+len(words)) {
+		from += i
+		if continues(from-1) || continues(from+len(words)) {
 			from++
 		} else {
 			text = text[:from] + "|" + text[from+len(words):]

@@ -144,7 +144,8 @@ func (p *player) try(kind trace.CommandKind, id raft.NodeID) (outcome raft.Outco
 			case trace.Invoked:
 				invoked = ev.ID
 			case trace.Returned:
-				if outcome = b.Outcome; b.Request == invoked && !b.Retry {
+				outcome = b.Outcome
+				if b.Request == invoked && !b.Retry {
 					return true
 				}
 			}

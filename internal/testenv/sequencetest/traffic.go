@@ -238,6 +238,6 @@ func (r *Run) created(leader raft.NodeID, note *raft.Note) {
 		})
 		// With a bug, a second leader of the term may create an entry with the same ID.
 		id := entryID{index, note.Term}
-		r.background[id] = r.background[id] || note.Why == raft.WhyProposed && !visitors
+		r.background[id] = r.background[id] || (note.Why == raft.WhyProposed && !visitors)
 	}
 }

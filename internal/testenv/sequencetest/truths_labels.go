@@ -96,13 +96,15 @@ func requestTruths(m *raft.Message) (name string, t truths) {
 	term := m.Term
 	switch b := m.Body.(type) {
 	case *raft.RequestVote:
-		if name, term = "RequestVote", b.ForTerm; b.Pre {
+		name, term = "RequestVote", b.ForTerm
+		if b.Pre {
 			name = "PreVote"
 		}
 		t.add("lastLogIndex %d", b.LastIndex)
 		t.add("lastLogTerm %d", b.LastTerm)
 	case *raft.AppendEntries:
-		if name = "Heartbeat"; len(b.Entries) > 0 {
+		name = "Heartbeat"
+		if len(b.Entries) > 0 {
 			entries := indexRange(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index)
 			name = "AppendEntries"
 			t = truths{"^" + entries, "entry " + entries, "entries " + entries}

@@ -34,7 +34,7 @@ func (v *Visitor) Seek(at raft.Time) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			v.t.Fatal(err)
 		}
-		if err != nil || len(events) == 0 && reached >= at {
+		if err != nil || (len(events) == 0 && reached >= at) {
 			return
 		}
 	}

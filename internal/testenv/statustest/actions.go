@@ -80,7 +80,8 @@ func (r *Run) breakLinks(id raft.NodeID) {
 			Both: pick(r, false, true)})
 	case 1:
 		link := r.Cluster.Config().Link
-		if link.Clog = pick(r, false, true); !link.Clog {
+		link.Clog = pick(r, false, true)
+		if !link.Clog {
 			link.Loss = 1_000_000
 		}
 		r.do(trace.Command{Kind: trace.CommandLink, From: id, To: r.anyServer(), Link: link})

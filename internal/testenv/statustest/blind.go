@@ -244,7 +244,7 @@ func (r *BlindRun) linkCommands(f *outsideFault) (commands []trace.Command) {
 			trace.Command{Kind: trace.CommandLink, From: from, To: to, Link: link})
 	}
 	for peer := raft.NodeID(1); int(peer) <= r.Cluster.Servers(); peer++ {
-		if peer == f.server || slices.Contains(linkFaults, f.kind) && peer != f.peer {
+		if peer == f.server || (slices.Contains(linkFaults, f.kind) && peer != f.peer) {
 			continue
 		}
 		set(peer, f.server)
@@ -259,7 +259,7 @@ func (r *BlindRun) linkCommands(f *outsideFault) (commands []trace.Command) {
 // write of an idle run is too little to show a slow disk, or that a server misses entries.
 func (r *BlindRun) Gradable() bool {
 	kind := r.faults[0].kind
-	return len(r.faults) == 1 && (r.busy || kind != slowDisk && kind != starved)
+	return len(r.faults) == 1 && (r.busy || (kind != slowDisk && kind != starved))
 }
 
 // Places reports whether a condition names the server or the link of the run's first fault, and
@@ -270,13 +270,13 @@ func (r *BlindRun) Places(c *assessment.Condition) bool {
 	}
 	switch {
 	case slices.Contains(linkFaults, f.kind):
-		return c.OfLinks() && (c.Servers == one(f.server) && c.Peers == one(f.peer) ||
-			c.Servers == one(f.peer) && c.Peers == one(f.server))
+		return c.OfLinks() && ((c.Servers == one(f.server) && c.Peers == one(f.peer)) ||
+			(c.Servers == one(f.peer) && c.Peers == one(f.server)))
 	case f.kind != slowReturn && slices.Contains(processFaults, f.kind),
 		slices.Contains(diskFaults, f.kind):
 		return !c.OfLinks() && c.Servers == one(f.server)
 	}
-	return c.Servers == one(f.server) || c.OfLinks() && c.Peers == one(f.server)
+	return c.Servers == one(f.server) || (c.OfLinks() && c.Peers == one(f.server))
 }
 
 // String describes the run.

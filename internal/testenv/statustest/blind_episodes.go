@@ -29,7 +29,7 @@ func (v *hubView) recordCommit(ev *trace.Event) {
 	}
 	// A leader that has been replaced is not working, even if it still receives old responses.
 	if !ok || d.Note.Kind != raft.NoteCommitAdvanced || d.Note.Why != raft.WhyQuorumSaved ||
-		d.Note.LogTerm < v.ledTerm && v.committed(d.Note.LogTerm) >= 0 {
+		(d.Note.LogTerm < v.ledTerm && v.committed(d.Note.LogTerm) >= 0) {
 		return
 	}
 	k := v.committed(d.Note.LogTerm)

@@ -77,7 +77,7 @@ func (v *hubView) advance(until raft.Time) error {
 		for i := range events {
 			v.take(events[i])
 		}
-		if err != nil || reached >= until && len(events) == 0 {
+		if err != nil || (reached >= until && len(events) == 0) {
 			v.reached = until
 			return err
 		}

@@ -98,7 +98,7 @@ func (c claim) lacks(s *server) bool { return s.mayLack(c.Entry.Index, c.Entry.T
 
 // stopped reports whether the statement's text is the reason why its server is not running.
 func (c claim) stopped() bool {
-	return c.Text == "down" && !c.s.alive || c.Text == "paused" && c.s.paused()
+	return (c.Text == "down" && !c.s.alive) || (c.Text == "paused" && c.s.paused())
 }
 
 // happened reports whether a time is that of the statement's episode.

@@ -132,8 +132,8 @@ func (c blindClaim) isBehind(s *server) bool {
 func (c blindClaim) carriesTraffic() bool {
 	var bytes int64
 	for _, m := range c.messages {
-		if m.sentAt > c.now-7*raft.Second && (c.Peers.Has(m.From) && c.Servers.Has(m.To) ||
-			c.Peers.Has(m.To) && c.Servers.Has(m.From)) {
+		if m.sentAt > c.now-7*raft.Second && ((c.Peers.Has(m.From) && c.Servers.Has(m.To)) ||
+			(c.Peers.Has(m.To) && c.Servers.Has(m.From))) {
 			bytes += bytesOf(&m.Message)
 		}
 	}
@@ -162,7 +162,7 @@ func (c blindClaim) isAtServer() bool {
 	return slices.ContainsFunc(c.attempts, func(a *attempt) bool {
 		return a.received && a.Op == c.Op && a.Key == c.Key && a.Value == c.Value &&
 			a.confirmedAt == 0 && (!refused || a.answered) &&
-			(c.Kind != status.Appended || !a.answered && c.has(c.s))
+			(c.Kind != status.Appended || (!a.answered && c.has(c.s)))
 	})
 }
 
@@ -262,7 +262,7 @@ var blindChecks = map[*status.Kind]func(c blindClaim) bool{
 	status.WritesThereFail: func(c blindClaim) bool {
 		return c.lists(func(s *server) bool {
 			leader := c.leader()
-			return s.Leader == 0 && (!c.hasQuorum(s) || leader.ID != 0 && !c.answers(leader)(s))
+			return s.Leader == 0 && (!c.hasQuorum(s) || (leader.ID != 0 && !c.answers(leader)(s)))
 		})
 	},
 	status.TooManyRefuse: func(c blindClaim) bool { return c.blocked() },

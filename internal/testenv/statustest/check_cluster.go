@@ -91,7 +91,7 @@ var clusterChecks = checks{
 	status.LeaderStopped: func(c claim) bool {
 		led := func(past change) bool { return past.Role == raft.Leader && past.Term == c.Term }
 		return c.stopped() && !c.ledLater(c.Term) &&
-			(c.s.alive && led(change{Status: c.s.Status}) || !c.s.alive && c.beforeCrash(led))
+			((c.s.alive && led(change{Status: c.s.Status})) || (!c.s.alive && c.beforeCrash(led)))
 	},
 	status.NoLeader:      claim.leaderless,
 	status.NoLeaderKnown: claim.leaderless,

@@ -61,12 +61,12 @@ func (m *moment) lost(r request) bool {
 	}
 	result := r.last().result
 	return !m.some(func(s *server) bool { return !s.mayLack(result.Index, result.Term) }) ||
-		!m.lawful() && m.some(func(s *server) bool {
+		(!m.lawful() && m.some(func(s *server) bool {
 			return s.mayLack(result.Index, result.Term) && s.was(func(past change) bool {
-				return past.Commit >= result.Index || past.Role == raft.Leader &&
-					past.Term >= result.Term
+				return past.Commit >= result.Index || (past.Role == raft.Leader &&
+					past.Term >= result.Term)
 			})
-		})
+		}))
 }
 
 // missed reports whether a read has missed a write of the visitor that was confirmed before it
@@ -95,8 +95,9 @@ func copiesOf(key, value string, s *server, upTo raft.Index) (n int) {
 var (
 	isWaiting   = of(func(c claim, r request) bool { return c.waiting(r) })
 	isConfirmed = of(func(c claim, r request) bool {
-		return r.succeeded() && (c.Op == "transfer" || c.Op == "change" && r.last().tookEffect() ||
-			!r.administers() && c.kept(r))
+		return r.succeeded() &&
+			(c.Op == "transfer" || (c.Op == "change" && r.last().tookEffect()) ||
+				(!r.administers() && c.kept(r)))
 	})
 	isLost     = of(func(c claim, r request) bool { return c.lost(r) })
 	isOutdated = of(func(c claim, r request) bool { return c.returned(r) && c.missed(r, c.Text) })
@@ -234,7 +235,7 @@ var requestChecks = checks{
 			c.s.Leader == c.Peer && c.newest(c.peer)
 	}),
 	status.Received: ofAttempt(func(c claim, a *attempt) bool {
-		return a.received && a.outcome() == 0 || c.request().heldBy(c.s)
+		return (a.received && a.outcome() == 0) || c.request().heldBy(c.s)
 	}),
 	// What a request is said to wait for must not have happened yet.
 	status.AwaitsCatchUp: of(func(c claim, r request) bool {
@@ -273,7 +274,7 @@ var requestChecks = checks{
 		replaces := c.Op == "change" && c.client(c.Client).FieldByName("patient").Bool()
 		yours := c.Text == "You ask"
 		return r.last().Node == c.Server && !r.succeeded() &&
-			(yours == c.beginsRequest(r[0]) || yours && replaces)
+			(yours == c.beginsRequest(r[0]) || (yours && replaces))
 	}),
 
 	status.ChecksLeadership: ofAttempt(holdsRead),

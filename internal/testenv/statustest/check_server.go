@@ -56,8 +56,8 @@ func (c claim) countedBySide() bool {
 
 var serverChecks = checks{
 	status.Follower: func(c claim) bool { // etcd's core is a follower until it has a configuration
-		return c.s.is(raft.Follower) || c.s.is(raft.Learner) && c.Cluster.Config().Engine != nil &&
-			c.s.Commit == 0
+		return c.s.is(raft.Follower) || (c.s.is(raft.Learner) && c.Cluster.Config().Engine != nil &&
+			c.s.Commit == 0)
 	},
 	status.Leader:       func(c claim) bool { return c.s.leads() },
 	status.Candidate:    func(c claim) bool { return c.s.is(raft.Candidate) },
@@ -78,7 +78,7 @@ var serverChecks = checks{
 		killed := c.lastAction(c.s.ID, trace.CommandKill) >= 0
 		wiped := c.lastAction(c.s.ID, trace.CommandWipe) >= 0
 		return !c.s.alive && (c.Text != "killed" || killed) &&
-			(c.Text != "wiped" || wiped && c.s.gone)
+			(c.Text != "wiped" || (wiped && c.s.gone))
 	},
 	status.InDoubt:   func(c claim) bool { return c.s.Doubtful },
 	status.HandsOver: func(c claim) bool { return c.s.leads() && c.s.Transfer == c.Peer },
@@ -111,9 +111,9 @@ var serverChecks = checks{
 		if c.Cluster.Config().Engine != nil || c.Inferred {
 			saved = c.s.Last.Index
 		}
-		return c.newest(c.peer) && (!c.lawful() || last <= saved &&
+		return c.newest(c.peer) && (!c.lawful() || (last <= saved &&
 			(!known || c.s.mayHave(last, has)) &&
-			(c.Number == 0 || !nextKnown || last == saved || c.s.mayLack(last+1, next)))
+			(c.Number == 0 || !nextKnown || last == saved || c.s.mayLack(last+1, next))))
 	},
 	status.OtherVoters: func(c claim) bool { return c.listsVoters(everyone) },
 	status.MissedRemoval: func(c claim) bool {
@@ -150,10 +150,10 @@ func (c claim) timedOut() bool {
 		return before.Role != after.Role || before.Term != after.Term
 	})
 	return c.s.campaigns() && (c.s.is(raft.PreCandidate) ||
-		began != c.lastAction(c.s.ID, trace.CommandCampaign) &&
+		(began != c.lastAction(c.s.ID, trace.CommandCampaign) &&
 			!sent(&c.traffic, func(m *message, _ *raft.TimeoutNow) bool {
 				return m.To == c.s.ID && m.arrivedAt == began
-			}))
+			})))
 }
 
 func (c claim) votedForItself() bool { return c.s.is(raft.Candidate) && c.s.Vote == c.s.ID }
@@ -270,7 +270,7 @@ var electionChecks = checks{
 			return m.To == c.s.ID && m.copies > 0
 		})
 		return c.s.is(raft.Follower) &&
-			(0 < at && at <= c.now+limit || restrained || !c.lawful()) &&
+			((0 < at && at <= c.now+limit) || restrained || !c.lawful()) &&
 			!c.heartbeatAt(func(at raft.Time) bool { return at > c.now-c.settings().ElectionMin/3 })
 	},
 

@@ -129,14 +129,14 @@ var storyChecks = checks{
 	status.InMemory:      func(c claim) bool { return isConfirmed(c) && c.volatile() },
 	status.MayTakeEffect: isUnknown,
 	status.ConfirmationOnItsWay: func(c claim) bool {
-		return isAnswered(c) || isWaiting(c) && c.some(func(s *server) bool {
+		return isAnswered(c) || (isWaiting(c) && c.some(func(s *server) bool {
 			commit := s.Commit
 			for _, past := range s.past { // a crash resets the commit index
 				commit = max(commit, past.Commit)
 			}
 			return copiesOf(c.Key, c.Value, s, commit) > 0 || s.Saved < s.Commit ||
 				s.Base.Index >= c.Entry.Index
-		})
+		}))
 	},
 	status.CannotConfirm: ofAttempt(func(c claim, a *attempt) bool {
 		return c.lawful() && a.outcome() == 0 && c.leading() && !c.hasQuorum(c.s) &&

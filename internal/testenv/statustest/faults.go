@@ -106,7 +106,7 @@ func (p *phase) runs(id raft.NodeID) bool     { return !p.stopped(id) }
 func (p *phase) out() bool                    { return p.leader == 0 || p.alarm }
 
 // unseen reports whether the observer cannot reach a server.
-func (p *phase) unseen(id raft.NodeID) bool { return p.hidden && id != 1 || p.stopped(id) }
+func (p *phase) unseen(id raft.NodeID) bool { return (p.hidden && id != 1) || p.stopped(id) }
 
 func (c sighting) all(matches func(raft.NodeID) bool) bool {
 	return c.Servers.Len > 0 && !slices.ContainsFunc(c.Servers.IDs(), func(id raft.NodeID) bool {
@@ -115,7 +115,7 @@ func (c sighting) all(matches func(raft.NodeID) bool) bool {
 }
 
 // leads also accepts any leader at time 0, the time of replayed events up to release 0.8.
-func (c sighting) leads() bool { return c.Server == c.leader && c.Term == c.term || c.now == 0 }
+func (c sighting) leads() bool { return (c.Server == c.leader && c.Term == c.term) || c.now == 0 }
 
 func (c sighting) leaderless() bool { return c.leader == 0 || c.changing }
 func (c sighting) outage() bool     { return c.out() || c.changing }
@@ -128,7 +128,7 @@ func (c sighting) outages() (periods [][2]raft.Time) {
 		if p.disrupted {
 			periods = append(periods, [2]raft.Time{p.began, c.now})
 		}
-		if (p.disrupted || i > 0 && c.past[i-1].out()) && !p.out() {
+		if (p.disrupted || (i > 0 && c.past[i-1].out())) && !p.out() {
 			periods[len(periods)-1][1] = p.settled
 		}
 	}
@@ -153,8 +153,8 @@ func (c sighting) beganAt() bool {
 
 var recorded = map[*status.Kind]func(c sighting) bool{
 	status.Leader: func(c sighting) bool { // a leader that resumes keeps its role for a moment
-		return c.leads() || c.now < c.settled+raft.Second && slices.ContainsFunc(c.past,
-			func(p phase) bool { return p.leader == c.Server && p.term == c.Term })
+		return c.leads() || (c.now < c.settled+raft.Second && slices.ContainsFunc(c.past,
+			func(p phase) bool { return p.leader == c.Server && p.term == c.Term }))
 	},
 	status.Follower: func(c sighting) bool {
 		return c.runs(c.Server) && (c.Server != c.leader || c.changing)
@@ -172,7 +172,7 @@ var recorded = map[*status.Kind]func(c sighting) bool{
 
 	status.NothingKnown: sighting.starting,
 	status.NoneVisible: func(c sighting) bool {
-		return c.starting() || c.hidden && c.stopped(1)
+		return c.starting() || (c.hidden && c.stopped(1))
 	},
 	status.Leads:        sighting.leads,
 	status.AccordingTo:  func(c sighting) bool { return c.leads() && c.all(c.runs) },
@@ -205,14 +205,14 @@ var recorded = map[*status.Kind]func(c sighting) bool{
 	status.OutageOfAtLeast:       sighting.outage,
 	status.OutageOfUnknownLength: func(c sighting) bool { return c.outage() && c.past[0].out() },
 	status.ServiceUnknown: func(c sighting) bool {
-		return c.starting() || c.hidden && c.leaderless() || len(c.down)+len(c.paused) > 0 &&
-			c.leaderless()
+		return c.starting() || (c.hidden && c.leaderless()) || (len(c.down)+len(c.paused) > 0 &&
+			c.leaderless())
 	},
 	status.OutageBegan: sighting.beganAt,
 	status.OutageBeganEarlier: func(c sighting) bool {
 		all := c.outages()
-		return c.starting() || c.out() && c.past[0].out() ||
-			c.outage() && len(all) > 0 && all[len(all)-1][0] <= c.At
+		return c.starting() || (c.out() && c.past[0].out()) ||
+			(c.outage() && len(all) > 0 && all[len(all)-1][0] <= c.At)
 	},
 	status.NoOutage:     func(c sighting) bool { return len(c.outages()) == 0 },
 	status.OneOutage:    sighting.countsOutages,

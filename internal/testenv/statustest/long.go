@@ -30,7 +30,8 @@ func (r *Run) LongMoments(v Viewer) iter.Seq[raft.Time] {
 					Key: pick(r, "a", "x", "y"), Value: strconv.Itoa(r.writes)})
 			}
 			at += raft.Time((wait/3 + r.random.IntN(wait)) * int(raft.Millisecond))
-			if v.Seek(at); !yield(at) {
+			v.Seek(at)
+			if !yield(at) {
 				return
 			}
 		}

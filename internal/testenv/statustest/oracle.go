@@ -50,7 +50,8 @@ func Watch(c *sim.Cluster, rule string) *Oracle {
 // Header implements trace.Source.
 func (o *Oracle) Header() trace.Header {
 	h := o.Cluster.Header()
-	if h.URI = "sim:?seed=0"; o.rule != "" {
+	h.URI = "sim:?seed=0"
+	if o.rule != "" {
 		h.URI += "&bug=" + o.rule
 	}
 	if o.Inferred {
@@ -93,7 +94,8 @@ func (s stepper) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.T
 		if len(got) > 0 {
 			s.oracle.observe(&got[0])
 		}
-		if dst = append(dst, got...); len(got) == 0 || err != nil || len(dst) == limit {
+		dst = append(dst, got...)
+		if len(got) == 0 || err != nil || len(dst) == limit {
 			return dst, reached, err
 		}
 	}

@@ -80,7 +80,7 @@ func (r reason) checkFaults() error {
 		return r.checkBlame(named, nil)
 	case !slices.ContainsFunc(named, func(f fault) bool { return !f.mentioned }):
 		return nil
-	case r.stalled() || r.lawful() && !r.anyAvailable() && !r.some(r.electable):
+	case r.stalled() || (r.lawful() && !r.anyAvailable() && !r.some(r.electable)):
 		return r.checkBlame(named, nil)
 	case leader != nil:
 		return r.checkBlame(named, leader)
@@ -104,7 +104,7 @@ func (r reason) checkAwaited(named faults) error {
 	})]
 	for i, f := range slices.DeleteFunc(named, func(f fault) bool { return f.mentioned }) {
 		if i > 0 || !slices.Equal(f.servers, []raft.NodeID{wait.Peer}) ||
-			len(f.peers) > 0 && !slices.Equal(f.peers, []raft.NodeID{wait.Server}) {
+			(len(f.peers) > 0 && !slices.Equal(f.peers, []raft.NodeID{wait.Server})) {
 			return fmt.Errorf("the fault of %v is not needed", f.servers)
 		}
 	}
@@ -208,7 +208,8 @@ func (r reason) checkSettings() error {
 func (r reason) checkRemoved() error {
 	culprit := r.deposer()
 	if culprit == nil ||
-		r.question != status.AskLeader && (r.statements[0].Kind != status.NoLeader || r.stalled()) {
+		(r.question != status.AskLeader &&
+			(r.statements[0].Kind != status.NoLeader || r.stalled())) {
 		return nil
 	}
 	if !slices.ContainsFunc(r.statements, func(s status.Statement) bool {
@@ -281,12 +282,13 @@ func (c claim) winsUnopposed() bool {
 	// The first campaign may only learn a higher term, and the second only depose an old leader.
 	for range 3 {
 		f.do(trace.Command{Kind: trace.CommandCampaign, Node: c.s.ID})
-		if f.run(set.ElectionMax + raft.Second); slices.Contains(f.elected, c.s.ID) {
+		f.run(set.ElectionMax + raft.Second)
+		if slices.Contains(f.elected, c.s.ID) {
 			return true
 		}
 	}
 	return c.some(func(s *server) bool {
 		then, alive := f.cluster.Status(s.ID)
-		return alive != s.alive || alive && then.Last != s.Last
+		return alive != s.alive || (alive && then.Last != s.Last)
 	})
 }

@@ -89,7 +89,8 @@ func (r *Run) Moments(v Viewer) iter.Seq[raft.Time] {
 				}
 			}
 			at += raft.Time(1 + r.random.IntN(pick(r, 10, 30, 30, 100, 300)*int(raft.Millisecond)))
-			if v.Seek(at); !yield(at) {
+			v.Seek(at)
+			if !yield(at) {
 				return
 			}
 		}

@@ -84,7 +84,7 @@ func entriesOf(a *assessment.Assessment, s *assessment.Server) (entries []assess
 		indexes, owner = []raft.Index{a.Leader.Last.Index}, a.Leader
 	}
 	for _, index := range indexes {
-		if e := owner.At(index); e.Term != 0 || s.Leads() && index > s.Last.Index {
+		if e := owner.At(index); e.Term != 0 || (s.Leads() && index > s.Last.Index) {
 			entries = append(entries, e)
 		}
 	}
@@ -171,7 +171,8 @@ func (r *Reader) Seek(at raft.Time) {
 			world.Apply(&r.state, nil, ev)
 			r.history.After(r.events, ev, &r.state)
 			r.receipts.Observe(r.events, ev, &r.state)
-			if r.events, r.now = r.events+1, max(r.now, ev.At); r.observe != nil {
+			r.events, r.now = r.events+1, max(r.now, ev.At)
+			if r.observe != nil {
 				r.observe(ev)
 			}
 		}

@@ -76,7 +76,8 @@ func (t *traffic) observe(ev *trace.Event) {
 		if b.Outcome == raft.OutcomeOK {
 			t.attemptOf(b.Request).confirmedAt = ev.At
 		}
-		if t.attemptOf(b.Request).answered = true; b.Due > 0 {
+		t.attemptOf(b.Request).answered = true
+		if b.Due > 0 {
 			t.attemptOf(b.Request).answer = &b
 		}
 	case trace.Returned:
@@ -143,11 +144,12 @@ func (o *Oracle) beginsRequest(a *attempt) bool {
 	return o.client(a.Client).FieldByName("person").Bool() &&
 		slices.ContainsFunc(o.Cluster.Actions(), func(action sim.Action) bool {
 			c := &action.Command
-			return action.At == a.at && (c.Key == a.Key &&
-				(c.Kind == trace.CommandRead && a.Op == "get" ||
-					c.Kind == trace.CommandPropose && c.Value == a.Value) ||
-				c.Kind == trace.CommandTransfer && a.Op == "transfer" ||
-				(c.Kind == trace.CommandChange || c.Kind == trace.CommandWipe) && a.Op == "change")
+			return action.At == a.at && ((c.Key == a.Key &&
+				((c.Kind == trace.CommandRead && a.Op == "get") ||
+					(c.Kind == trace.CommandPropose && c.Value == a.Value))) ||
+				(c.Kind == trace.CommandTransfer && a.Op == "transfer") ||
+				((c.Kind == trace.CommandChange || c.Kind == trace.CommandWipe) &&
+					a.Op == "change"))
 		})
 }
 
@@ -173,7 +175,7 @@ const giveUpLag = 100 * raft.Millisecond
 func (o *Oracle) waiting(r request) bool {
 	last := r.last()
 	return last.result == nil ||
-		!r.succeeded() && last.result.Retry && o.now-last.endedAt <= giveUpLag
+		(!r.succeeded() && last.result.Retry && o.now-last.endedAt <= giveUpLag)
 }
 
 // givenUp reports whether a request has failed, and its client makes no further attempt.

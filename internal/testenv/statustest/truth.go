@@ -41,7 +41,8 @@ func (o *Oracle) present() *moment {
 		if int(id) < len(o.past) {
 			s.past = o.past[id]
 		}
-		if s.Status, s.alive = o.Cluster.Status(id); s.alive {
+		s.Status, s.alive = o.Cluster.Status(id)
+		if s.alive {
 			s.running = !s.fields.FieldByName("paused").Bool()
 			s.core = s.fields.FieldByName("host").Elem().FieldByName("node").Elem().Elem()
 		} else {
@@ -142,8 +143,8 @@ func (m *moment) link(from, to *server) reflect.Value {
 
 func (m *moment) delivers(from, to *server) bool {
 	link := m.link(from, to)
-	return from == to || !link.FieldByName("Cut").Bool() && !link.FieldByName("Clog").Bool() &&
-		link.FieldByName("Loss").Uint() < 1_000_000
+	return from == to || (!link.FieldByName("Cut").Bool() && !link.FieldByName("Clog").Bool() &&
+		link.FieldByName("Loss").Uint() < 1_000_000)
 }
 
 // answers returns a predicate for the servers from which s can get a reply.
@@ -158,7 +159,8 @@ func (m *moment) hasQuorum(s *server) bool {
 }
 
 func (s *server) ahead(of *server) bool {
-	return s.Last.Term > of.Last.Term || s.Last.Term == of.Last.Term && s.Last.Index > of.Last.Index
+	return s.Last.Term > of.Last.Term ||
+		(s.Last.Term == of.Last.Term && s.Last.Index > of.Last.Index)
 }
 
 // electable reports whether a voter gets replies from a majority whose logs are not ahead of its
@@ -171,8 +173,8 @@ func (m *moment) electable(s *server) bool {
 // mayLead is like electable, but includes a server that has appended its own removal. It still
 // campaigns if another server counts it and needs its log.
 func (m *moment) mayLead(s *server) bool {
-	return m.electable(s) || m.hasQuorum(s) && !s.counts(s) && s.ConfigIndex > s.Commit &&
-		m.some(func(peer *server) bool { return peer.running && peer.counts(s) && s.ahead(peer) })
+	return m.electable(s) || (m.hasQuorum(s) && !s.counts(s) && s.ConfigIndex > s.Commit &&
+		m.some(func(peer *server) bool { return peer.running && peer.counts(s) && s.ahead(peer) }))
 }
 
 // disk returns a field of the faults that were injected into a server's disk.

@@ -102,7 +102,7 @@ func quoteLength(rest string, quotes []string) int {
 // nameAt returns the server whose default name starts at text[i] as a word of its own, and the
 // offset after that word. The ID is 0 if there is no such name.
 func nameAt(text string, i int) (id raft.NodeID, end int) {
-	if text[i] != 'S' || i > 0 && (inWord(text[i-1]) || text[i-1] == '.' || text[i-1] == '"') {
+	if text[i] != 'S' || (i > 0 && (inWord(text[i-1]) || text[i-1] == '.' || text[i-1] == '"')) {
 		return 0, 0
 	}
 	for end = i + 1; end < len(text) && inWord(text[end]); {
@@ -118,6 +118,6 @@ func nameAt(text string, i int) (id raft.NodeID, end int) {
 
 // inWord reports whether c can be part of an identifier or a path.
 func inWord(c byte) bool {
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' ||
+	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9') ||
 		c == '_' || c == '/' || c == '\\'
 }

@@ -8,8 +8,8 @@ func Closest(typed string, names []string) (meant string) {
 	best := max(1, min(3, len(typed)/3)) + 1
 	for _, name := range names {
 		d := Distance(typed, normalize(name))
-		if a, b := typed, normalize(name); len(a) > 1 && strings.HasPrefix(b, a) ||
-			len(b) > 2 && strings.HasPrefix(a, b) {
+		if a, b := typed, normalize(name); (len(a) > 1 && strings.HasPrefix(b, a)) ||
+			(len(b) > 2 && strings.HasPrefix(a, b)) {
 			d = min(d, 1) // an abbreviation or an extension counts as one edit
 		}
 		if d < best {

@@ -70,7 +70,8 @@ func Extract(root string) (*Index, error) {
 		}
 	}
 	commit := x.Notes[raft.NoteCommitAdvanced.String()][raft.WhyQuorumSaved.Name()]
-	if x.Rules = map[string][]Excerpt{"commit": commit}; commit == nil {
+	x.Rules = map[string][]Excerpt{"commit": commit}
+	if commit == nil {
 		return nil, errors.New("found no function in package raft that commits by counting")
 	}
 	return x, nil

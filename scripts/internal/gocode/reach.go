@@ -118,7 +118,8 @@ func (c *core) branches(statement ast.Stmt, v variant) (all []branch) {
 	case *ast.SwitchStmt:
 		for _, item := range s.Body.List {
 			b, clause := branch{}, item.(*ast.CaseClause)
-			if b.body = clause.Body; s.Tag == nil && len(clause.List) == 1 {
+			b.body = clause.Body
+			if s.Tag == nil && len(clause.List) == 1 {
 				b.holds, b.known = c.evaluate(clause.List[0], v)
 			}
 			all = append(all, b)
@@ -154,7 +155,7 @@ func (c *core) evaluate(e ast.Expr, v variant) (value, known bool) {
 		decisive := e.Op == token.LOR // the value of one operand that decides the result
 		x, knownX := c.evaluate(e.X, v)
 		y, knownY := c.evaluate(e.Y, v)
-		if knownX && x == decisive || knownY && y == decisive {
+		if (knownX && x == decisive) || (knownY && y == decisive) {
 			return decisive, true
 		}
 		return !decisive, knownX && knownY

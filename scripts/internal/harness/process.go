@@ -94,7 +94,8 @@ func (p *Process) supervise(r *run, started chan<- error) {
 		start = p.Disk.Start
 	}
 	err := start(r.cmd)
-	if started <- err; err != nil {
+	started <- err
+	if err != nil {
 		return
 	}
 	r.err = r.cmd.Wait()

@@ -92,7 +92,7 @@ func (w *observer) pastTerms(is roleState, es []*raftpb.Entry,
 	for _, m := range ms {
 		t := raft.Term(m.GetTerm())
 		led := fromLeader(m) && t == is.term && is.role != raft.Leader
-		if m.GetTerm() != 0 && revealsRole(m) && over(t) || led {
+		if (m.GetTerm() != 0 && revealsRole(m) && over(t)) || led {
 			terms = append(terms, t)
 		}
 	}
@@ -113,7 +113,7 @@ func fromLeader(m *raftpb.Message) bool {
 // in m's term.
 func revealsRole(m *raftpb.Message) bool {
 	return fromLeader(m) || m.GetType() == raftpb.MsgVote ||
-		m.GetType() == raftpb.MsgVoteResp && !m.GetReject()
+		(m.GetType() == raftpb.MsgVoteResp && !m.GetReject())
 }
 
 // inferRole records the role change or vote that a message from an earlier term implies, unless it
@@ -230,7 +230,8 @@ func (w *observer) append(es []*raftpb.Entry, term raft.Term) {
 		From: raft.Index(es[0].GetIndex()), To: raft.Index(last.GetIndex()), Digest: digest(last)}
 	if s.Role == raft.Leader && s.Term == term {
 		n.Kind, n.Peer, n.LogTerm, n.Term, n.Why = raft.NoteCreated, 0, 0, term, raft.WhyProposed
-		if n.Entries = entries(es); n.Entries[0].Kind == raft.EntryNoop {
+		n.Entries = entries(es)
+		if n.Entries[0].Kind == raft.EntryNoop {
 			n.Why = raft.WhyNewTerm
 		}
 		for i, e := range es {

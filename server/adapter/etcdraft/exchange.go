@@ -149,7 +149,7 @@ func (w *observer) progress(peer raft.NodeID, term raft.Term, match raft.Index, 
 		return
 	}
 	k := slices.IndexFunc(s.Progress, func(p trace.Progress) bool { return p.Peer == peer })
-	if k < 0 || s.Progress[k].Match >= match && s.Progress[k].State == raft.Replicate {
+	if k < 0 || (s.Progress[k].Match >= match && s.Progress[k].State == raft.Replicate) {
 		return
 	}
 	match = max(match, s.Progress[k].Match)

@@ -190,7 +190,8 @@ func (w *observer) advance() {
 	w.Begin()
 	defer w.End()
 	d := w.pending
-	if w.pending = nil; d == nil {
+	w.pending = nil
+	if d == nil {
 		return
 	}
 	if d.saves {

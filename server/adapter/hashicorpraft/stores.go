@@ -187,7 +187,8 @@ func (w *observer) append(logs []*raft.Log) {
 		From: core.Index(logs[0].Index), To: core.Index(last.Index), Digest: digest(last)}
 	if s.Role == core.Leader && s.Term == n.LogTerm {
 		n.Kind, n.Peer, n.LogTerm, n.Term, n.Why = core.NoteCreated, 0, 0, s.Term, core.WhyProposed
-		if n.Entries = entries(logs); n.Entries[0].Kind == core.EntryNoop {
+		n.Entries = entries(logs)
+		if n.Entries[0].Kind == core.EntryNoop {
 			n.Why = core.WhyNewTerm
 		}
 		for i, l := range logs {
@@ -214,7 +215,8 @@ func (w *observer) remove(first, last core.Index) {
 	s := w.State()
 	end := s.Log.Last().Index
 	if last < end || first <= s.Log.Base.Index+1 {
-		if last = min(last, s.Snapshot.Index); last > s.Log.Base.Index {
+		last = min(last, s.Snapshot.Index)
+		if last > s.Log.Base.Index {
 			term, _ := s.Log.TermAt(last)
 			w.Note(core.Note{Kind: core.NoteCompacted, Index: last, LogTerm: term})
 		}

@@ -132,8 +132,8 @@ func (w *observer) progress(peer core.NodeID, c *raft.AppendEntriesRequest,
 // ballot records a vote or pre-vote response if this node is still campaigning for that term.
 func (w *observer) ballot(voter core.NodeID, term core.Term, pre, granted bool) {
 	s := w.State()
-	if pre && (s.Role != core.PreCandidate || term != s.Term+1) ||
-		!pre && (s.Role != core.Candidate || term != s.Term) {
+	if (pre && (s.Role != core.PreCandidate || term != s.Term+1)) ||
+		(!pre && (s.Role != core.Candidate || term != s.Term)) {
 		return
 	}
 	if !granted {
@@ -239,7 +239,8 @@ func (w *observer) serve(rpc raft.RPC, handle func(raft.RPC), async bool) {
 		if _, ok := rpc.Command.(*raft.TimeoutNowRequest); ok {
 			w.transferring = true
 		}
-		if heard = w.Heard() && from != ""; heard {
+		heard = w.Heard() && from != ""
+		if heard {
 			m, _ := w.request(from, w.id, rpc.Command)
 			w.Receive(m)
 		}

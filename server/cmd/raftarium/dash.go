@@ -23,7 +23,7 @@ func rejectDash(source string, paths ...string) error {
 
 // rejectDashInFlag checks the values of a path flag.
 func rejectDashInFlag(cmd *cobra.Command, f *pflag.Flag) error {
-	if f.Name == "value-file" || cmd.Name() == "export" && f.Name == "out" {
+	if f.Name == "value-file" || (cmd.Name() == "export" && f.Name == "out") {
 		return nil
 	}
 	if list, ok := f.Value.(pflag.SliceValue); ok {

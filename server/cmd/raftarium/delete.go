@@ -75,7 +75,7 @@ func (o *deleteOptions) checkArgs(cmd *cobra.Command, args []string) error {
 			"some keys, write 'raftarium del --prefix PREFIX'")
 	case o.all:
 		return nil
-	case o.prefix && (len(args) == 0 || len(args) == 1 && args[0] == ""):
+	case o.prefix && (len(args) == 0 || (len(args) == 1 && args[0] == "")):
 		return exit.Usagef("--prefix needs a prefix that is not empty; to delete every key, " +
 			"write 'raftarium del --all'")
 	}
@@ -102,7 +102,8 @@ func (o *deleteOptions) deletePrefix(cmd *cobra.Command, what, prefix string) er
 				return err
 			}
 			deleted += len(writes)
-			if l.From = page.Next; l.From == "" {
+			l.From = page.Next
+			if l.From == "" {
 				return nil
 			}
 		}

@@ -84,7 +84,8 @@ func (e *eventPrinter) print(ev *trace.Event) error {
 		return nil
 	}
 	line := eventLine{Server: world.Subject(ev), Kind: ev.Body.Kind().String()}
-	if line.Text, line.Section = world.Sentence(ev, &e.state); line.Text == "" {
+	line.Text, line.Section = world.Sentence(ev, &e.state)
+	if line.Text == "" {
 		return nil
 	}
 	at := "earlier"

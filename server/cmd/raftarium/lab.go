@@ -118,7 +118,7 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 	}
 	changed := cmd.Flags().Changed
 	o.OneSeed, o.ForcePage = changed("seed"), changed("listen")
-	o.Timed = changed("seconds") || !o.OneSeed && o.Seeds == 0
+	o.Timed = changed("seconds") || (!o.OneSeed && o.Seeds == 0)
 	if err := o.parseLevel(changed); err != nil {
 		return err
 	}

@@ -72,7 +72,7 @@ func readCommand() *cobra.Command {
   raftarium read 0 --follow`,
 		Args: namedArgs("INDEX"), RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := strconv.ParseUint(args[0], 10, 64)
-			if err != nil || n == 0 && !follow {
+			if err != nil || (n == 0 && !follow) {
 				return exit.Usagef("%s: INDEX %q must be a whole number from 1, as 'raftarium "+
 					"append' prints it", cmd.CommandPath(), args[0])
 			}

@@ -85,7 +85,7 @@ func (o *listOptions) list(ctx context.Context, c *client.Client, prefix string,
 		o.print(out, &page, printed == 0)
 		printed += uint32(len(page.Entries))
 		l.From = page.Next
-		last := l.From == "" || o.limit > 0 && printed >= o.limit
+		last := l.From == "" || (o.limit > 0 && printed >= o.limit)
 		if last && o.json {
 			fmt.Fprintf(out, "\n  ],\n  \"more\": %t\n}\n", l.From != "")
 		}

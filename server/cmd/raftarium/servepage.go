@@ -34,7 +34,7 @@ servers.
 // serveRoot responds to browsers with rootText. Other clients get 404.
 func serveRoot(w http.ResponseWriter, r *http.Request) {
 	w.Header().Add("Vary", "Accept")
-	if r.Method != http.MethodGet && r.Method != http.MethodHead ||
+	if (r.Method != http.MethodGet && r.Method != http.MethodHead) ||
 		!strings.Contains(r.Header.Get("Accept"), "text/html") {
 		p := api.NoPath(r)
 		p.Text += "; the API is under /v1/, and 'raftarium attach' serves the web UI"

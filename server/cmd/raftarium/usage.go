@@ -55,7 +55,7 @@ func noArgs(cmd *cobra.Command, args []string) error {
 func oneArg(what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		switch {
-		case len(args) == 0 || len(args) == 1 && args[0] == "":
+		case len(args) == 0 || (len(args) == 1 && args[0] == ""):
 			return exit.Usagef("%s needs the path of %s", cmd.CommandPath(), what)
 		case len(args) == 1:
 			return nil

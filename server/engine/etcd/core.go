@@ -131,7 +131,8 @@ func (c *core) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 			c.refuseStopped(&in[i])
 			continue
 		}
-		if c.handleInput(&in[i]); !c.stopped {
+		c.handleInput(&in[i])
+		if !c.stopped {
 			c.processReady()
 		}
 	}

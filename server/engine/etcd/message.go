@@ -194,7 +194,7 @@ func (c *core) receive(in *raft.Message) {
 func (c *core) answerStale(m *raftpb.Message) {
 	quiet := !c.cfg.CheckQuorum && !c.cfg.PreVote
 	if raft.Term(m.Term) < c.noted.term && (m.Type == raftpb.MsgVote ||
-		quiet && (m.Type == raftpb.MsgApp || m.Type == raftpb.MsgHeartbeat)) {
+		(quiet && (m.Type == raftpb.MsgApp || m.Type == raftpb.MsgHeartbeat))) {
 		c.sendSaved(raftpb.Message{Type: raftpb.MsgAppResp, To: m.From, Term: uint64(c.noted.term)})
 	}
 }

@@ -45,7 +45,8 @@ func (c *core) role(st *etcd.BasicStatus) raft.Role {
 func (c *core) noteRole() {
 	st, was := c.node.BasicStatus(), c.noted
 	is := roleState{raft.Term(st.Term), raft.NodeID(st.Vote), c.role(&st), raft.NodeID(st.Lead)}
-	if c.noted = is; is == was {
+	c.noted = is
+	if is == was {
 		return
 	}
 	higher := is.term > was.term

@@ -132,7 +132,8 @@ func (c *core) finishWrite() {
 	if c.fault == forgetsVotes {
 		w.Vote = 0
 	}
-	if w.TruncateFrom = c.cutFrom; c.fault == keepsTails {
+	w.TruncateFrom = c.cutFrom
+	if c.fault == keepsTails {
 		w.TruncateFrom = 0
 	}
 	if from := minNonzero(c.newFrom, c.cutFrom); from != 0 {

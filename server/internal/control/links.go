@@ -36,7 +36,7 @@ func Links(cmd *trace.Command, servers []raft.NodeID) (cut, heal []wire.Directio
 		for _, to := range servers {
 			switch d := (wire.Direction{From: from, To: to}); {
 			case from == to:
-			case cmd.Kind == trace.CommandHealAll || side[from] != 0 && side[from] == side[to]:
+			case cmd.Kind == trace.CommandHealAll || (side[from] != 0 && side[from] == side[to]):
 				heal = append(heal, d)
 			default:
 				cut = append(cut, d)

@@ -109,5 +109,5 @@ func Result(err error) trace.Returned {
 // notSent reports whether err shows that a request has not reached the server.
 func notSent(err error) bool {
 	op, ok := errors.AsType[*net.OpError](err)
-	return ok && op.Op == "dial" || errors.As(err, new(*endpoint.UnsentError))
+	return (ok && op.Op == "dial") || errors.As(err, new(*endpoint.UnsentError))
 }

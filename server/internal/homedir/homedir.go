@@ -17,7 +17,7 @@ import (
 // Earlier releases took such a path literally, and stored data below a directory named "~". If the
 // literal path holds data, Expand returns it as an absolute path, and literal is true.
 func Expand(path string) (expanded string, literal bool, err error) {
-	if path == "" || path[0] != '~' || len(path) > 1 && !os.IsPathSeparator(path[1]) {
+	if path == "" || path[0] != '~' || (len(path) > 1 && !os.IsPathSeparator(path[1])) {
 		return path, false, nil
 	}
 	if holdsData(path) {

@@ -53,7 +53,7 @@ func Machine(name string) string {
 // text is the same on both servers.
 func Compare(self, peer Server) *wire.Mismatch {
 	a, b := self, peer // a is the one with data, or else the one with the lower ID
-	if b.HasData && !a.HasData || a.HasData == b.HasData && b.ID < a.ID {
+	if (b.HasData && !a.HasData) || (a.HasData == b.HasData && b.ID < a.ID) {
 		a, b = b, a
 	}
 	m := &wire.Mismatch{Peer: peer.ID, Empty: !b.HasData}

@@ -131,7 +131,8 @@ func (c *cluster) advance(end raft.Time) {
 			t.run()
 			continue
 		}
-		if c.now = max(c.now, at); due == nil {
+		c.now = max(c.now, at)
+		if due == nil {
 			return
 		}
 		due.step()
@@ -157,7 +158,8 @@ func (c *cluster) dial() {
 			}
 			c.links[from.id][id], c.links[id][from.id] = l, l
 			c.after(delay, func() {
-				if l.up = true; c.links[from.id][id] == l {
+				l.up = true
+				if c.links[from.id][id] == l {
 					from.sendHello(to, networkDelay)
 					to.sendHello(from, networkDelay)
 				}

@@ -46,7 +46,8 @@ func (c *cluster) finish() {
 	for _, s := range c.servers {
 		lacksFlag := c.added != nil && !c.Start.Catalog && s.replicas[1] == nil
 		if s.release() < c.Tested || lacksFlag {
-			if s.install(Current); s.running() {
+			s.install(Current)
+			if s.running() {
 				c.runUntil(moveTime, c.idle)
 			}
 		}
@@ -75,8 +76,8 @@ func (c *cluster) mustElectUnaided() bool {
 	h := &c.histories[0]
 	return h.last() > 0 && !slices.ContainsFunc(c.servers, func(s *server) bool {
 		return s.release() == Release07 ||
-			c.hasLostHalf(0, h.config) && (s.release() == Release06 && s.dirs[0].image.Forgot ||
-				s.release() < Current && len(h.config.Learners) > 0)
+			(c.hasLostHalf(0, h.config) && ((s.release() == Release06 && s.dirs[0].image.Forgot) ||
+				(s.release() < Current && len(h.config.Learners) > 0)))
 	})
 }
 
@@ -102,7 +103,7 @@ func (c *cluster) commits() bool {
 }
 
 func (c *cluster) groupCount() int {
-	if c.added == nil || c.Start.Catalog && !c.histories[0].has(c.added.entry) {
+	if c.added == nil || (c.Start.Catalog && !c.histories[0].has(c.added.entry)) {
 		return 1
 	}
 	return groups
@@ -113,8 +114,8 @@ func (c *cluster) groupCount() int {
 func (c *cluster) recovered() bool {
 	for group := range c.groupCount() {
 		leader := c.leader(group)
-		if leader == nil || leader.status.Config != c.leader(0).status.Config &&
-			(c.Tested == Current || c.leader(0).config.Member(leader.server.id)) {
+		if leader == nil || (leader.status.Config != c.leader(0).status.Config &&
+			(c.Tested == Current || c.leader(0).config.Member(leader.server.id))) {
 			return false
 		}
 		for _, id := range leader.members {

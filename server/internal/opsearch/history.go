@@ -65,7 +65,7 @@ func (c *cluster) wasMember(id raft.NodeID) bool {
 // agreesUpTo reports whether the replica has the committed entries up to an index.
 func (r *replica) agreesUpTo(index raft.Index) bool {
 	mark, held := r.host.Node().MarkAt(index)
-	return index == 0 || index < r.status.Base.Index || held && r.histories[r.group].has(mark)
+	return index == 0 || index < r.status.Base.Index || (held && r.histories[r.group].has(mark))
 }
 
 // checkElection checks Leader Completeness. The new leader has already appended its first entry.
@@ -90,14 +90,15 @@ func (r *replica) checkElection() {
 func (r *replica) checkCommit() {
 	h, commit := &r.histories[r.group], r.status.Commit
 	if h.last() > 0 && (!r.agreesUpTo(min(commit, h.last())) ||
-		h.marks[h.last()-1].Term == r.status.Term && h.leader != r.server.id) {
+		(h.marks[h.last()-1].Term == r.status.Term && h.leader != r.server.id)) {
 		r.forked()
 	}
 	if r.server.stray || r.result.ended() || commit <= h.last() {
 		return
 	}
 	if h.last() == 0 {
-		if h.founders = r.config.Voters; r.group == 0 {
+		h.founders = r.config.Voters
+		if r.group == 0 {
 			r.founders = h.founders
 		} else if r.server.release() == Release06 && !slices.Equal(h.founders, r.founders) &&
 			!r.Start.Catalog && !slices.Equal(h.founders, r.histories[0].config.Voters) {
@@ -154,15 +155,15 @@ func (r *replica) forkCause() string {
 	for _, id := range r.members {
 		d := &r.cluster.server(id).dirs[r.group]
 		if d.image.Term == r.status.Term && d.image.Vote == r.server.id {
-			contacted = contacted || slices.ContainsFunc(d.contacts, h.config.Member) &&
-				slices.ContainsFunc(d.listed, hasData)
+			contacted = contacted || (slices.ContainsFunc(d.contacts, h.config.Member) &&
+				slices.ContainsFunc(d.listed, hasData))
 			if first := &r.cluster.server(id).dirs[0]; r.group > 0 && first.lastIndex() == 0 {
 				contacted = contacted || slices.ContainsFunc(first.contacts, h.config.Member)
 			}
-			knewBetter = knewBetter || d.shown.Index >= r.status.Last.Index &&
-				r.cluster.server(d.shownBy).dirs[r.group].holds(d.shown)
-			older = older || d.ranOlder || d.metOlder && !slices.ContainsFunc(d.contacts,
-				func(id raft.NodeID) bool { return !r.cluster.server(id).dirs[r.group].wiped })
+			knewBetter = knewBetter || (d.shown.Index >= r.status.Last.Index &&
+				r.cluster.server(d.shownBy).dirs[r.group].holds(d.shown))
+			older = older || d.ranOlder || (d.metOlder && !slices.ContainsFunc(d.contacts,
+				func(id raft.NodeID) bool { return !r.cluster.server(id).dirs[r.group].wiped }))
 		}
 	}
 	switch refounded := r.group > 0 && r.status.Last.Index == 1 && !r.server.stray &&
@@ -269,7 +270,7 @@ func (r *replica) checkSender(m *raft.Message) {
 func (c *cluster) checkSurvivors() {
 	hasData := func(s *server) bool {
 		return s.dirs[0].lastIndex()+s.dirs[1].lastIndex() > 0 ||
-			s.running() && s.replicas[0].status.Last.Index > 0
+			(s.running() && s.replicas[0].status.Last.Index > 0)
 	}
 	if !slices.ContainsFunc(c.servers, hasData) && (c.added == nil || !c.Start.Catalog) {
 		c.histories = [groups]history{}
@@ -289,5 +290,5 @@ func (c *cluster) checkSurvivors() {
 func (d *directory) holds(m raft.Mark) bool {
 	base := d.image.Base.Index
 	return m.Index <= base ||
-		m.Index <= d.lastIndex() && d.image.Entries[m.Index-base-1].Term == m.Term
+		(m.Index <= d.lastIndex() && d.image.Entries[m.Index-base-1].Term == m.Term)
 }

@@ -117,7 +117,7 @@ func (c *cluster) continueChange() {
 	}
 	want := groupsync.Current(s.poll, s.ownConfig(), nil)
 	if want == nil || !groupsync.Includes(want, &p.Change) ||
-		checksGroup && groupsync.CheckCommitted(s.poll, groupName, want, s.peers()) != nil {
+		(checksGroup && groupsync.CheckCommitted(s.poll, groupName, want, s.peers()) != nil) {
 		return
 	}
 	c.pending = nil

@@ -71,7 +71,7 @@ func (s *server) startMoves() (all []Move) {
 	for _, name := range []string{"founders", "members", "three", "itself"} {
 		list := s.listOf(name)
 		if slices.ContainsFunc(seen, func(l []raft.NodeID) bool { return slices.Equal(l, list) }) ||
-			name == "three" && s.id > 3 {
+			(name == "three" && s.id > 3) {
 			continue
 		}
 		seen, all = append(seen, list), append(all, Move{Verb: "start", Server: s.id, List: name})
@@ -236,7 +236,8 @@ func (s *server) apply(m Move) {
 }
 
 func (s *server) install(release Release) {
-	if s.installed = release; s.running() {
+	s.installed = release
+	if s.running() {
 		s.restart()
 	}
 }

@@ -34,7 +34,7 @@ func open06(r *replica, cfg *raft.Config) gate {
 			machine = word
 		}
 	}
-	if machine != "kv" || voters != nil && !slices.Equal(voters, cfg.Members) {
+	if machine != "kv" || (voters != nil && !slices.Equal(voters, cfg.Members)) {
 		if r.dir.writer < min(r.Tested, Release08) {
 			r.exclude(earlierRelease)
 		}

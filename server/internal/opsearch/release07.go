@@ -41,7 +41,8 @@ func open07(r *replica, cfg *raft.Config) gate {
 	g.waiting = g.waiting && !g.hasData
 	if g.voters != nil {
 		cfg.Members = g.voters
-		r.guessed = r.guessed || g.hasData && !slices.Equal(g.voters, r.histories[r.group].founders)
+		r.guessed = r.guessed ||
+			(g.hasData && !slices.Equal(g.voters, r.histories[r.group].founders))
 	}
 	return g
 }
@@ -52,7 +53,7 @@ func (g *gate07) guess(list []raft.NodeID) {
 	g.voters, g.configured = list, list
 	im, initial := &g.r.dir.image, raft.Configuration{Voters: list}
 	isChange := func(e raft.Entry) bool { return e.Kind == raft.EntryConfig }
-	if im.Snapshot.Config != "" && im.Snapshot.Config != initial.Pack() ||
+	if (im.Snapshot.Config != "" && im.Snapshot.Config != initial.Pack()) ||
 		slices.ContainsFunc(im.Entries, isChange) {
 		g.voters = nil
 	}
@@ -117,7 +118,8 @@ func (g *gate07) admit(m *raft.Message) bool {
 	}
 	peer := g.peers[m.From]
 	if fromLeader(m) && !g.hasData {
-		if g.voters = nil; peer != nil {
+		g.voters = nil
+		if peer != nil {
 			g.voters = peer.Voters
 		}
 		g.hasData, g.waiting, g.changed = true, false, true
@@ -146,7 +148,7 @@ func (g *gate07) update() {
 	if text := g.encode(); text != g.saved {
 		g.saved, r.dir.founders, r.dir.writer = text, text, Release07
 	}
-	if g.waiting || !g.hasData && g.first().waiting {
+	if g.waiting || (!g.hasData && g.first().waiting) {
 		r.host.Abstain()
 	} else {
 		r.host.Join(g.voters)
@@ -154,7 +156,8 @@ func (g *gate07) update() {
 	r.server.announce()
 	if next := r.server.replicas[1]; r.group == 0 && next != nil && !r.Start.Catalog {
 		added := next.gate.(*gate07)
-		if added.changed = true; g.hasData && !added.hasData && g.voters != nil {
+		added.changed = true
+		if g.hasData && !added.hasData && g.voters != nil {
 			added.voters = g.voters
 		}
 	}

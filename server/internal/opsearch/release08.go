@@ -55,7 +55,7 @@ func (g *currentGate) steer08() {
 	case first.holders() != nil || first.status.Leader == 0 || first.status.Joint ||
 		!first.config.Member(r.server.id):
 		r.host.Suspend(voters)
-	case obsolete || unknown && 2*len(voters) <= len(current):
+	case obsolete || (unknown && 2*len(voters) <= len(current)):
 		r.host.Found(current)
 	case unknown || !slices.Equal(voters, g.configured):
 		r.host.Found(voters)

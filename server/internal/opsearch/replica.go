@@ -103,7 +103,8 @@ func (r *replica) step() {
 
 func (r *replica) observe() {
 	role, term, commit, config := r.status.Role, r.status.Term, r.status.Commit, r.status.Config
-	if r.status = r.host.Status(); r.status.Config != config {
+	r.status = r.host.Status()
+	if r.status.Config != config {
 		r.config, _ = r.status.Config.Unpack() // the core has validated it
 		r.members = r.config.Members()
 	}
@@ -111,7 +112,7 @@ func (r *replica) observe() {
 		r.checkElection()
 	}
 	// A leader commits its own removal and steps down in one step.
-	led := r.status.Role == raft.Leader || role == raft.Leader && r.status.Term == term
+	led := r.status.Role == raft.Leader || (role == raft.Leader && r.status.Term == term)
 	if led && r.status.Commit > commit {
 		r.checkCommit()
 	}
@@ -126,8 +127,8 @@ func (r *replica) follows(leader *replica) bool {
 // hasGivenUp reports whether more time would change nothing for a replica that is not a member. An
 // empty one has a term only after its campaign was rejected.
 func (r *replica) hasGivenUp() bool {
-	return !r.config.Member(r.server.id) || r.server.stray && r.status.Leader != 0 ||
-		r.status.Last.Index == 0 && r.status.Term > 0 && r.status.Vote == 0
+	return !r.config.Member(r.server.id) || (r.server.stray && r.status.Leader != 0) ||
+		(r.status.Last.Index == 0 && r.status.Term > 0 && r.status.Vote == 0)
 }
 
 func (r *replica) reachesQuorum() bool {
@@ -145,7 +146,8 @@ func (r *replica) meet(id raft.NodeID, h *hello) {
 	if r.group == 0 {
 		record = founders.WithGroups(record, map[string]*wire.Record{groupName: h.records[1]})
 	}
-	if r.gate.meet(id, h.boot, record); record != nil && record.HasData {
+	r.gate.meet(id, h.boot, record)
+	if record != nil && record.HasData {
 		r.noteContact(id)
 	}
 }

@@ -21,7 +21,7 @@ func (c *cluster) restoreFromLearner() bool {
 		})
 		if advises && c.isMember(r.server.id) && c.leader(r.group) == nil &&
 			r.dir.lastIndex() > 0 &&
-			(best == nil || r.group == best.group && r.dir.lastIndex() > best.dir.lastIndex()) {
+			(best == nil || (r.group == best.group && r.dir.lastIndex() > best.dir.lastIndex())) {
 			best = r
 		}
 	}
@@ -43,7 +43,7 @@ func (c *cluster) restore(survivor *server) {
 		s.dirs, s.list, s.isNew, s.stray = [groups]directory{}, nil, false, false
 	}
 	c.founders, c.histories, c.pending, c.lostHalf = voters, [groups]history{}, nil, false
-	if old[1].lastIndex() == 0 || c.Start.Catalog && !old[0].holds(c.added.entry) {
+	if old[1].lastIndex() == 0 || (c.Start.Catalog && !old[0].holds(c.added.entry)) {
 		c.added, old[1] = nil, directory{}
 	}
 	for group := range old {

@@ -66,7 +66,8 @@ func Random(seed uint64, tested Release) (Sequence, Result) {
 	after := 0
 	for left := 4 + random.IntN(maxRandomMoves-3); left > 0 && !c.result.ended(); left-- {
 		m := c.choose(random, verbs, after > 0)
-		if m.After, after = after, 0; left > 1 && random.IntN(4) == 0 {
+		m.After, after = after, 0
+		if left > 1 && random.IntN(4) == 0 {
 			after = 1 + random.IntN(16)
 		}
 		c.Moves = append(c.Moves, m)
@@ -122,7 +123,8 @@ func (s Sequence) simplifications(yield func(Sequence) bool) {
 	for i, m := range s.Moves {
 		uninterrupted := s
 		uninterrupted.Moves = slices.Clone(s.Moves)
-		if uninterrupted.Moves[i].After = 0; m.After > 0 && !yield(uninterrupted) {
+		uninterrupted.Moves[i].After = 0
+		if m.After > 0 && !yield(uninterrupted) {
 			return
 		}
 	}

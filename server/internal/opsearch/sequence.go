@@ -148,7 +148,8 @@ func (c *cluster) conclude() Result {
 	}
 	for _, release := range []Release{Release06, Release07, Release08} {
 		earlier := *c.Sequence
-		if earlier.Tested = release; earlier.Run(nil) == (Result{}) {
+		earlier.Tested = release
+		if earlier.Run(nil) == (Result{}) {
 			c.fail("no regression", "a remedy is needed, but release %v needs none", release)
 		}
 	}

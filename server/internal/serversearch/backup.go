@@ -50,7 +50,7 @@ func (c *cluster) knownGroups() (names []string) {
 		names = append(names, n.process.Load().server.Metadata().Record.Groups...)
 		for _, name := range groupNames {
 			g := c.monitor.group(name)
-			if g.replicas[n.id].status.Commit > 0 || g.exists() && c.plan.hasCatalog() {
+			if g.replicas[n.id].status.Commit > 0 || (g.exists() && c.plan.hasCatalog()) {
 				names = append(names, name)
 			}
 		}

@@ -29,7 +29,7 @@ type change struct {
 // isIn reports whether a configuration contains the result of the change.
 func (h *change) isIn(config *raft.Configuration) bool {
 	joined := h.join == 0 || slices.Contains(config.Voters, h.join) ||
-		h.asLearner && config.Member(h.join)
+		(h.asLearner && config.Member(h.join))
 	return joined && !config.Member(h.leave)
 }
 

@@ -112,7 +112,7 @@ func (h *history) visibleBefore(t time.Duration) (index raft.Index) {
 func (h *history) checkKeys() error {
 	byKey := map[string][]porcupine.Operation{}
 	for _, o := range h.operations {
-		if o.outcome == refused || o.outcome == unknown && !o.isWrite() {
+		if o.outcome == refused || (o.outcome == unknown && !o.isWrite()) {
 			continue
 		}
 		end := int64(o.end)
@@ -143,7 +143,8 @@ var register = porcupine.Model{
 		case o.expect == "" || state == o.expect:
 			return o.outcome != conditionFailed, o.value
 		default:
-			return o.outcome == unknown || o.outcome == conditionFailed && state == o.result, state
+			return o.outcome == unknown ||
+				(o.outcome == conditionFailed && state == o.result), state
 		}
 	},
 }

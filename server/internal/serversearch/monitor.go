@@ -130,8 +130,8 @@ func (m *monitor) sample(g *groupState, r *replica) {
 		m.checkMark(g, &st)
 	}
 	// Until the first change, a follower may take its configuration from its own settings.
-	if st.ConfigIndex > g.membersIndex && st.ConfigIndex <= st.Commit ||
-		!g.exists() && st.Role == raft.Leader {
+	if (st.ConfigIndex > g.membersIndex && st.ConfigIndex <= st.Commit) ||
+		(!g.exists() && st.Role == raft.Leader) {
 		m.commitMembers(g, r)
 	}
 }
@@ -174,7 +174,7 @@ func (m *monitor) commitMembers(g *groupState, r *replica) {
 		removed := before.Member(id) && !after.Member(id)
 		demoted := before.Voter(id) && !after.Voter(id)
 		returned := g.departed[id] && after.Member(id)
-		if (removed || demoted) && !m.leaving[id] || returned && !m.returning[id] {
+		if ((removed || demoted) && !m.leaving[id]) || (returned && !m.returning[id]) {
 			m.journal.failf(noStaleDecision, "the group %s went from %+v to %+v, which undoes a "+
 				"change of %v", g.name, before, after, id)
 		}

@@ -36,7 +36,7 @@ func (c *cluster) recover() bool {
 		if len(c.monitor.group(stalled[0]).runners()) == 0 && c.correctGroups() {
 			continue // no server knows of the group, but its users miss it
 		}
-		if remedies == maxRemedies || !c.applyRemedy(output) && !c.addAgain(output) {
+		if remedies == maxRemedies || (!c.applyRemedy(output) && !c.addAgain(output)) {
 			c.failf(recovers, "the groups %v do not commit after %v and %d remedies: %s", stalled,
 				recoveryTime, remedies, output)
 			return false
@@ -91,7 +91,7 @@ func (c *cluster) awaitHealthy() bool {
 // applyRemedy carries out a remedy that a message names, and reports whether there was one. The
 // operator follows no advice that erases data, or that needs an erased server.
 func (c *cluster) applyRemedy(message string) bool {
-	applied := missingGroupAdvice.MatchString(message) && c.correctGroups() ||
+	applied := (missingGroupAdvice.MatchString(message) && c.correctGroups()) ||
 		c.confirmNewGroup(message) || c.restartAsAdvised(message)
 	if applied {
 		c.count("remedies", 1)

@@ -36,7 +36,7 @@ type dataGroup struct {
 func (r response) saysFull() bool { return strings.Contains(r.body, `"why":"diskFull"`) }
 
 func (r response) reachedMachine() bool {
-	return r.status == http.StatusOK || r.status == http.StatusNotFound && r.index != 0
+	return r.status == http.StatusOK || (r.status == http.StatusNotFound && r.index != 0)
 }
 
 // request sends one request to the leader of a group.

@@ -66,7 +66,7 @@ func (p *pool) nextSeed() (seed uint64, ok bool) {
 	o := p.options
 	seed = p.next
 	late := o.Duration > 0 && time.Since(p.started) >= o.Duration
-	if p.err != nil || late || o.Seeds > 0 && seed-o.From >= o.Seeds {
+	if p.err != nil || late || (o.Seeds > 0 && seed-o.From >= o.Seeds) {
 		return 0, false
 	}
 	p.next += o.Shards

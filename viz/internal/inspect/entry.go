@@ -168,7 +168,7 @@ func findCommit(in *Input, k uint64, ev *trace.Event) *commit {
 func commitChecks(in *Input, s *trace.State, leader *trace.NodeState, index raft.Index,
 	recorded bool) []Check {
 	known := in.ownCore() && leader.Known
-	l := checklist{valuesKnown: known, resultsKnown: known || recorded && in.ownCore(),
+	l := checklist{valuesKnown: known, resultsKnown: known || (recorded && in.ownCore()),
 		bug: in.Assessment.Guarantees.Rule}
 	tally := facts.KnownCopies(facts.ConfigFor(s, leader), leader, index)
 	copies := enough("count(matchIndex≥"+decimal(index)+")", tally)

@@ -108,7 +108,8 @@ func (x *Inspector) eventReport(in *Input) Report {
 			return Report{Notices: []string{"This event is no longer in the history."}}
 		}
 		ev, _ := in.Line.Event(k)
-		if x.delivery = deliveryOf(in.Line, &ev, in.Selection.Copy); x.delivery == nil {
+		x.delivery = deliveryOf(in.Line, &ev, in.Selection.Copy)
+		if x.delivery == nil {
 			x.event = plainEvent(in, k, &ev)
 		}
 	}

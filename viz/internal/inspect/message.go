@@ -137,7 +137,7 @@ func (d *delivery) status(in *Input, r *Report) string {
 	switch {
 	case !past(&d.sent):
 		return "It has not been sent yet."
-	case d.end.found() || i >= 0 && in.Line.Header().Kind == trace.Simulation:
+	case d.end.found() || (i >= 0 && in.Line.Header().Kind == trace.Simulation):
 		return "It has not arrived, so it has no outcome yet."
 	}
 	return "No arrival has been reported, so its outcome is unknown."

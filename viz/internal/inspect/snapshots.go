@@ -61,7 +61,7 @@ func (h *handling) installSnapshotReply(r *raft.InstallSnapshotReply) {
 	sending := !h.valuesKnown || h.noted(raft.NoteProgress)
 	for _, p := range h.receiver.Progress {
 		sending = sending ||
-			p.Peer == h.message.From && p.State == raft.Snapshot && p.Index == r.Snapshot.Index
+			(p.Peer == h.message.From && p.State == raft.Snapshot && p.Index == r.Snapshot.Index)
 	}
 	if !sending {
 		h.skip(text, condition{}, "Skipped: I am no longer sending this snapshot.")

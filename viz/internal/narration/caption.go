@@ -119,7 +119,8 @@ func (t *Narrator) isCount(kind *status.Kind) bool {
 // are no others. A server that the spotlight has dimmed shows only harm.
 func (t *Narrator) CaptionOf(place int, dimmed bool) (c Caption) {
 	n := t.nodes[place]
-	if c = t.Harms[place].Caption; c.Text != "" {
+	c = t.Harms[place].Caption
+	if c.Text != "" {
 		return c
 	}
 	if t.Spotlight.SetsWith(n.ID) > 1 {
@@ -132,7 +133,8 @@ func (t *Narrator) CaptionOf(place int, dimmed bool) (c Caption) {
 		return t.ConditionCaption(own)
 	}
 	if runs := t.server(n).Runs(); !runs || t.Disks {
-		if c = t.place(n, crashCaptions); c.Text != "" || !runs {
+		c = t.place(n, crashCaptions)
+		if c.Text != "" || !runs {
 			return c
 		}
 	}
@@ -186,7 +188,7 @@ func (t *Narrator) place(n *trace.NodeState, placements []placement) Caption {
 	for i := range placements {
 		p := &placements[i]
 		if p.needs&^t.met != 0 || t.hides(p.hiddenBy) ||
-			!p.kind.Holds(t.Assessment, subject) || p.shown != nil && !p.shown(t, n) {
+			!p.kind.Holds(t.Assessment, subject) || (p.shown != nil && !p.shown(t, n)) {
 			continue
 		}
 		if s := p.kind.About(t.Assessment, subject); p.needs&recent == 0 || t.recent(s.At) {
@@ -250,8 +252,9 @@ func justAsked(t *Narrator, n *trace.NodeState) bool {
 // reset it and, in a cluster of more than FewServers, it expires first.
 func expiresFirst(t *Narrator, n *trace.NodeState) bool {
 	return !slices.ContainsFunc(t.nodes, func(other *trace.NodeState) bool {
-		return t.server(other).Campaigns() && t.Assessment.Delivers(t.server(other), t.server(n)) ||
-			len(t.nodes) > FewServers && t.ShowsTimer(other) && other.Deadline < n.Deadline
+		return (t.server(other).Campaigns() &&
+			t.Assessment.Delivers(t.server(other), t.server(n))) ||
+			(len(t.nodes) > FewServers && t.ShowsTimer(other) && other.Deadline < n.Deadline)
 	})
 }
 
@@ -280,9 +283,9 @@ func (t *Narrator) readAt(n *trace.NodeState) *assessment.Request {
 	for i := len(all) - 1; i >= 0 && t.Slow && n.Role == raft.Leader; i-- {
 		r := &all[i]
 		if round := &r.Round; round.Leader == n.ID && round.Term == n.Term &&
-			(round.ConfirmedAt == 0 && r.Wait == assessment.ForRound ||
-				round.ConfirmedAt > 0 && i == len(all)-1 &&
-					(t.Spotlight.HasReceipt(&t.Receipts[i]) || t.recent(round.ConfirmedAt))) {
+			((round.ConfirmedAt == 0 && r.Wait == assessment.ForRound) ||
+				(round.ConfirmedAt > 0 && i == len(all)-1 &&
+					(t.Spotlight.HasReceipt(&t.Receipts[i]) || t.recent(round.ConfirmedAt)))) {
 			return r
 		}
 	}

@@ -70,7 +70,7 @@ func (t *Narrator) otherHarm(n *trace.NodeState) Caption {
 	blamed := t.first(n, status.Blamed)
 	// The checker's finding about a leader explains more than a lost entry does.
 	if blamed.Kind == nil || t.hides(HideViolations) || t.Harmed || c.Tone == Alarming ||
-		c.Text != "" && t.Assessment.LostEntry().Index == 0 {
+		(c.Text != "" && t.Assessment.LostEntry().Index == 0) {
 		return c
 	}
 	c = t.caption(n, blamed, Alarming)
@@ -84,7 +84,7 @@ func (t *Narrator) findHarmedRequests() {
 	all := t.Assessment.Requests
 	for i := range all {
 		r := &all[i]
-		if !r.Outcome.Harmed() || r.IsRead() && i < len(all)-1 {
+		if !r.Outcome.Harmed() || (r.IsRead() && i < len(all)-1) {
 			continue
 		}
 		s := status.First(t.Assessment, status.Subject{Request: r}, status.RepeatedHere,
@@ -94,7 +94,8 @@ func (t *Narrator) findHarmedRequests() {
 			continue
 		}
 		n, h := t.nodes[place], &t.Harms[place]
-		if h.Caption = t.caption(n, s, Alarming); r.Outcome == assessment.Repeated {
+		h.Caption = t.caption(n, s, Alarming)
+		if r.Outcome == assessment.Repeated {
 			h.Disputed = r.Entry.Index
 		} else if why := t.caption(n, t.readStatement(n), plainTone); why.Detail == "" {
 			h.Caption.Detail = cmp.Or(why.Text, h.Caption.Detail)

@@ -78,7 +78,8 @@ func (t *Narrator) Condition(n *trace.NodeState) string {
 	}
 	var leadership string
 	if t.Leads(n) {
-		if leadership = t.short(n, status.HandsOver); leadership == "" && !t.hides(HideTimers) {
+		leadership = t.short(n, status.HandsOver)
+		if leadership == "" && !t.hides(HideTimers) {
 			leadership = t.short(n, status.LeaseExpired)
 		}
 		if leadership == "" && !t.Spotlight.question {

@@ -34,7 +34,8 @@ func EmptyLogText(n *trace.NodeState) string {
 func (t *Narrator) CutText(from, to raft.NodeID) string {
 	separator := "–"
 	if t.State.Link(from, to).Cut != t.State.Link(to, from).Cut {
-		if separator = " → "; t.State.Link(to, from).Cut {
+		separator = " → "
+		if t.State.Link(to, from).Cut {
 			from, to = to, from
 		}
 	}

@@ -20,7 +20,8 @@ func (w *Words) ServerList(ids []raft.NodeID, form int) (list string) {
 		if run > 2 {
 			text, ids = w.Pair(text, "–", w.Name(ids[run-1])), ids[run-1:]
 		}
-		if ids = ids[1:]; list != "" {
+		ids = ids[1:]
+		if list != "" {
 			text = w.Pair(list, " ", text)
 		}
 		list = text

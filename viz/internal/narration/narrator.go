@@ -120,7 +120,8 @@ func (t *Narrator) Observe(m Moment, keep Subject) {
 func (t *Narrator) Explain(d Detail) {
 	t.Detail, t.explainsSnapshot = d, 0
 	t.met = t.needsMet()
-	if t.replay.behind, t.replay.budget = false, replayPerFrame; d.Still {
+	t.replay.behind, t.replay.budget = false, replayPerFrame
+	if d.Still {
 		t.replay.budget = math.MaxInt
 	}
 	switch {
@@ -140,7 +141,7 @@ func (t *Narrator) Pending() bool { return t.replay.behind }
 
 // recent reports whether an event at the given time is still explained.
 func (t *Narrator) recent(at raft.Time) bool {
-	return t.Now-at <= recentSimulated || t.Live && t.Now-at <= recentLive
+	return t.Now-at <= recentSimulated || (t.Live && t.Now-at <= recentLive)
 }
 
 // hides reports whether any of the given parts is hidden.

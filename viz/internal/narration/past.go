@@ -121,7 +121,7 @@ func (p *Past) sent(f trace.Flight) {
 		last := p.Last(from, to, Hide(trace.ClassAppendReply))
 		dropped := last != nil && last.Fate == trace.Died && !last.Routine
 		m.Routine = body.Success && (body.Match == 0 || entries == nil ||
-			ok && before.Success && body.Match <= before.Match && !dropped)
+			(ok && before.Success && body.Match <= before.Match && !dropped))
 		m.probe = body.Success && body.Match > 0 && facts.ReportsMismatch(before)
 		p.markProbes(to, from, body)
 	case *raft.InstallSnapshot:
@@ -135,7 +135,7 @@ func (p *Past) sent(f trace.Flight) {
 	p.Messages = slices.DeleteFunc(p.Messages, func(o PastMessage) bool {
 		return o.Message.From == from && o.Message.To == to && o.Class == m.Class &&
 			o.Routine == m.Routine && o.Checks == m.Checks &&
-			(o.Checks == 0 && !o.delayed || o.Fate != trace.Flying) // their arrival matters
+			((o.Checks == 0 && !o.delayed) || o.Fate != trace.Flying) // their arrival matters
 	})
 	if len(p.Messages) >= maxPastRecords {
 		p.Messages = slices.Delete(p.Messages, 0, 1)
@@ -200,7 +200,7 @@ func (p *Past) Superseded(i int) bool {
 	m := &p.Messages[i].Message
 	for j := i + 1; j < len(p.Messages); j++ {
 		if o := &p.Messages[j].Message; !p.Messages[j].Routine &&
-			(o.From == m.From && o.To == m.To || o.From == m.To && o.To == m.From) {
+			((o.From == m.From && o.To == m.To) || (o.From == m.To && o.To == m.From)) {
 			return true
 		}
 	}

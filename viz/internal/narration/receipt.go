@@ -51,8 +51,8 @@ func (t *Narrator) ReceiptStatus(r *receipts.Receipt) (detailed, brief string) {
 		return reason(r.Refusal.Why), w.Short
 	}
 	// A lesson explains a retry itself, and a serial number already shows one.
-	if s.Kind == status.RetryingBlind && !t.Annotated ||
-		s.Kind == status.ConfirmedOnRetry && t.ReceiptText(r) != t.RequestText(r) {
+	if (s.Kind == status.RetryingBlind && !t.Annotated) ||
+		(s.Kind == status.ConfirmedOnRetry && t.ReceiptText(r) != t.RequestText(r)) {
 		return "", w.Short
 	}
 	return w.Detail, w.Short
@@ -97,7 +97,7 @@ func (t *Narrator) PickReceipts(n int) []int {
 		func(i int) bool { return all[i].Status == receipts.Waiting },
 		func(i int) bool { return i == len(all)-1 && n > 1 }, // the visitor has just asked for it
 		func(i int) bool {
-			return t.IsHarmed(&all[i]) || all[i].MayRepeat() && !all[i].IsAdmin() && n > 1
+			return t.IsHarmed(&all[i]) || (all[i].MayRepeat() && !all[i].IsAdmin() && n > 1)
 		},
 		func(int) bool { return true },
 	}
@@ -150,7 +150,8 @@ func (t *Narrator) WriteAt(c Entry) (*receipts.Receipt, receipts.Copy) {
 func CopiesAt(n *trace.NodeState, r *receipts.Receipt) (first raft.Index, count int) {
 	for _, c := range r.Copies() {
 		if c.Index > n.Log.Base.Index && Holds(n, c.Index, c.Term) {
-			if count++; first == 0 || c.Index < first {
+			count++
+			if first == 0 || c.Index < first {
 				first = c.Index
 			}
 		}

@@ -104,7 +104,7 @@ func (t *Narrator) mayBeForwarded(q *trace.Request) bool {
 		return false
 	}
 	n := t.State.Node(q.Node)
-	return q.Why == raft.WhyNotLeader || n != nil && n.Role != raft.Leader
+	return q.Why == raft.WhyNotLeader || (n != nil && n.Role != raft.Leader)
 }
 
 // ResponseText returns the label of a server's response.

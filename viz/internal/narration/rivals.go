@@ -53,7 +53,8 @@ func searchRun(bodies *trace.Bodies, run trace.Run, digest raft.Digest, chosen [
 		return chosen
 	}
 	first, ok := bodies.Get(i, run.Term)
-	if *steps--; i > run.To || !ok || *steps < 0 {
+	*steps--
+	if i > run.To || !ok || *steps < 0 {
 		return nil
 	}
 	for _, e := range append([]raft.Entry{first}, bodies.Rivals(i, run.Term)...) {

@@ -96,7 +96,8 @@ func (s *Spotlight) add(token string) bool {
 		s.Sets = append(s.Sets, slices.Compact(set))
 		return set[0] > 0 && len(s.Sets) <= MaxSets
 	case head == "you":
-		if s.You = true; qualified {
+		s.You = true
+		if qualified {
 			s.Receipts = append(s.Receipts, rest)
 		}
 		return !qualified || rest != ""

@@ -37,7 +37,8 @@ func (t *Narrator) word(s status.Statement) (w status.Wording) {
 	if s.Kind == nil {
 		return w
 	}
-	if w = s.Kind.Templates(); strings.Contains(w.Long, "{") || strings.Contains(w.Short, "{") ||
+	w = s.Kind.Templates()
+	if strings.Contains(w.Long, "{") || strings.Contains(w.Short, "{") ||
 		strings.Contains(w.Detail, "{") {
 		key := s
 		key.At, key.Span = 0, 0 // the stage words no times, and they would defeat the cache

@@ -46,7 +46,8 @@ func (t *Narrator) votesOf(s *assessment.Server) Tally {
 	}
 	for _, id := range s.Config.Outgoing {
 		if !assessment.Has(s.Config.Voters, id) {
-			if c.Of++; s.VotedFor(id) {
+			c.Of++
+			if s.VotedFor(id) {
 				c.Yes++
 			}
 		}
@@ -60,15 +61,16 @@ func (t *Narrator) leaderCount(n *trace.NodeState) (s status.Statement) {
 	if t.hides(HideRoles) || !t.server(n).Leads() {
 		return s
 	}
-	if s = status.First(t.Assessment, status.Subject{Request: t.readAt(n)}, status.CountsReplies,
-		status.StillLeads); s.Kind != nil {
+	s = status.First(t.Assessment, status.Subject{Request: t.readAt(n)}, status.CountsReplies,
+		status.StillLeads)
+	if s.Kind != nil {
 		return s
 	}
 	if t.Unhurried && !t.hides(HideCommit|HideLogs) {
 		s = t.first(n, status.BelievesSaved, status.JustCommitted)
 		isLast := s.Entry.Index == n.Log.Last().Index
 		lingers := s.Kind != nil && isLast && t.recentTally(s.At) && !t.countsLostCopy(n, s)
-		if s.Kind != nil && t.Now-s.At <= decisionTime || lingers {
+		if (s.Kind != nil && t.Now-s.At <= decisionTime) || lingers {
 			return s
 		}
 		s = t.first(n, status.CountsCopies)

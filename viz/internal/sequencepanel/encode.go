@@ -59,7 +59,8 @@ func (p *Panel) encode(picture *sequencesvg.Picture) []byte {
 func (p *Panel) withSendingBoxes(causes []uint64) []uint64 {
 	for _, a := range p.diagram.Arrows {
 		sent, box := a.Tail.Ordinal, p.diagram.Rows[a.Tail.Row].Note(a.From)
-		if !a.Tail.Seen || box == nil || sent != p.last.Selected && !slices.Contains(causes, sent) {
+		if !a.Tail.Seen || box == nil ||
+			(sent != p.last.Selected && !slices.Contains(causes, sent)) {
 			continue
 		}
 		for _, phrase := range box.Phrases {

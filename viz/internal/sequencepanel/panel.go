@@ -107,7 +107,8 @@ func (p *Panel) Draw(r Request) []byte {
 	for {
 		p.diagram = p.arrange(options)
 		answer := p.encode(sequencesvg.Draw(p.diagram, view))
-		if options.MaxEvents /= 2; len(answer) <= maxAnswerBytes || options.MaxEvents == 0 {
+		options.MaxEvents /= 2
+		if len(answer) <= maxAnswerBytes || options.MaxEvents == 0 {
 			return answer
 		}
 	}

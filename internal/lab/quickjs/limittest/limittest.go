@@ -107,7 +107,7 @@ func (c Case) Run(engine quickjs.Engine) Result {
 
 // Check returns an error if the result is not the expected one.
 func (c Case) Check(r Result) error {
-	if r.Error.Kind != c.Kind || r.Output != c.Output || c.Kind == 0 && r.Error.Message != "" {
+	if r.Error.Kind != c.Kind || r.Output != c.Output || (c.Kind == 0 && r.Error.Message != "") {
 		return fmt.Errorf("%s: got %.80q and error %d (%v), want %.80q and error %d", c.Name,
 			r.Output, r.Error.Kind, &r.Error, c.Output, c.Kind)
 	}

@@ -42,7 +42,8 @@ func (m *Maelstrom) forward(now raft.Time, f forwarding) {
 func (m *Maelstrom) retry(now raft.Time) {
 	for len(m.forwarded) > 0 && m.forwarded[0].retryAt <= now {
 		f := m.forwarded[0]
-		if m.forwarded = m.forwarded[1:]; f.tries < maxTries {
+		m.forwarded = m.forwarded[1:]
+		if f.tries < maxTries {
 			m.forward(now, f)
 		} else {
 			m.send(Encode(m.name, f.op.Client, f.op.failure(codeCrash, "no leader has responded")))

@@ -78,7 +78,8 @@ func NewNetwork(schema *Schema, init *Envelope, lastID int64) (*Network, error) 
 	if err := json.Unmarshal(init.Body["node_ids"], &n.names); err != nil {
 		return nil, fmt.Errorf("reading node_ids: %w", err)
 	}
-	if n.me = slices.Index(n.names, init.Text("node_id")); n.me < 0 {
+	n.me = slices.Index(n.names, init.Text("node_id"))
+	if n.me < 0 {
 		return nil, fmt.Errorf("node_id %q is not among node_ids", init.Text("node_id"))
 	}
 	return n, nil

@@ -117,7 +117,7 @@ func (r *Replica) Advance(now raft.Time) {
 // blocked reports whether incoming RPCs must be queued. They are queued while raft.Node installs a
 // snapshot, because it would ignore them and every RPC needs a reply. Unless Variant.Overlap is
 // set, they are also queued while an earlier request is unanswered.
-func (r *Replica) blocked() bool { return r.installing || len(r.open) > 0 && !r.variant.Overlap }
+func (r *Replica) blocked() bool { return r.installing || (len(r.open) > 0 && !r.variant.Overlap) }
 
 // State implements the MIT lab's GetState. A leader returns its current term. Any other server
 // returns the last term that it has persisted.
@@ -136,7 +136,8 @@ func (r *Replica) Start(now raft.Time, command []byte) (index, term int, leader 
 	if r.variant.Stage == ElectionsOnly {
 		return -1, -1, true // as the course's skeleton does
 	}
-	if term, leader = r.State(); !leader {
+	term, leader = r.State()
+	if !leader {
 		return -1, term, false
 	}
 	before := r.node.Status().Last.Index

@@ -163,7 +163,7 @@ func (c *checkout) filesIn(dir string) []string {
 	slices.Sort(files)
 	return slices.DeleteFunc(slices.Compact(files), func(file string) bool {
 		text, replaced := c.Overlay[file]
-		return filepath.Dir(file) != dir || replaced && text == nil ||
+		return filepath.Dir(file) != dir || (replaced && text == nil) ||
 			strings.HasSuffix(file, "_test.go")
 	})
 }

@@ -56,7 +56,7 @@ func (p *raftPackage) edition(dir string) (tester step.Tester) {
 	}
 	// Package tester1 exists since 2025, so it reveals the year if the tester's files are missing.
 	tester.ReadsSnapshots = countUses(p.testers(), "ingestSnap") > 0 ||
-		len(p.testers()) == 0 && p.imports("tester1")
+		(len(p.testers()) == 0 && p.imports("tester1"))
 	tester.Remote = slices.ContainsFunc(p.files, func(f *sourceFile) bool {
 		return remoteTester.Match(f.text)
 	}) || slices.ContainsFunc(remoteFiles, func(name string) bool {

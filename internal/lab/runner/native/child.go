@@ -83,7 +83,8 @@ func (f *processSet) create(spawn func(stdio [3]*os.File) (*group, func() exitSt
 			closeAll(ours[:]...)
 			return nil, fmt.Errorf("creating a pipe for the program: %w", err)
 		}
-		if ours[i], theirs[i] = r, w; i == 0 {
+		ours[i], theirs[i] = r, w
+		if i == 0 {
 			ours[i], theirs[i] = w, r
 		}
 	}

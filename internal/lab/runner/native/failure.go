@@ -63,7 +63,8 @@ func exitFailure(status exitStatus, prints []string, l limits) *step.Failure {
 		}
 		// Most runtimes print the stack after the error, innermost frame first. Python prints it
 		// before the error, innermost frame last.
-		if f.Where = userLocation(prints[i:]); f.Where == "" {
+		f.Where = userLocation(prints[i:])
+		if f.Where == "" {
 			before := slices.Clone(prints[:i])
 			slices.Reverse(before)
 			f.Where = userLocation(before)

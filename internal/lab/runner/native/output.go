@@ -37,7 +37,8 @@ type output struct {
 func (o *output) write(s stream, data []byte) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.size += len(data); o.size > o.limit || len(o.partial[s]) > o.limit {
+	o.size += len(data)
+	if o.size > o.limit || len(o.partial[s]) > o.limit {
 		o.size = o.limit + 1
 		return false
 	}

@@ -90,7 +90,7 @@ func (p *program) require(m mode) error {
 	switch {
 	case err != nil:
 		return err
-	case t.answered || m.clock == steppedClock && t.failure == nil:
+	case t.answered || (m.clock == steppedClock && t.failure == nil):
 		return nil
 	}
 	return p.startError(t)
@@ -130,7 +130,8 @@ func (p *program) chooseShim(cache string) error {
 		}
 	}
 	p.info.Mode = fmt.Sprintf("under the %s shim in virtual time", p.command.language)
-	if p.info.Source = p.sources.text; p.command.language == python {
+	p.info.Source = p.sources.text
+	if p.command.language == python {
 		p.info.ThreadNoun = "thread"
 	}
 	t, err := p.try(mode{clock: shimClock})
@@ -276,14 +277,16 @@ func (c *probeCluster) run(end raft.Time) {
 		}
 		for _, s := range c.servers {
 			if s.wake <= c.now || len(s.inbox) > 0 {
-				if steps++; !c.step(s) {
+				steps++
+				if !c.step(s) {
 					return
 				}
 			}
 		}
 		next := nextWrite
 		for _, s := range c.servers {
-			if next = min(next, s.wake); len(s.inbox) > 0 {
+			next = min(next, s.wake)
+			if len(s.inbox) > 0 {
 				next = min(next, c.now+raft.Millisecond)
 			}
 		}

@@ -183,7 +183,7 @@ func copyStream(from io.Reader, write func([]byte) bool) {
 	buffer := make([]byte, 32<<10)
 	for {
 		n, err := from.Read(buffer)
-		if n > 0 && !write(buffer[:n]) || err != nil {
+		if (n > 0 && !write(buffer[:n])) || err != nil {
 			return
 		}
 	}

@@ -213,7 +213,8 @@ func readLine(r *bufio.Reader, limit int) ([]byte, error) {
 			}
 			return part, err
 		}
-		if long = append(long, part...); len(long) > limit {
+		long = append(long, part...)
+		if len(long) > limit {
 			return nil, errLongLine
 		}
 	}

@@ -34,7 +34,8 @@ func (s *steppedProcess) watch() {
 		case <-ticker.C:
 		}
 		previous := turn
-		if turn = s.turns.Load(); turn == previous && turn%2 == 0 {
+		turn = s.turns.Load()
+		if turn == previous && turn%2 == 0 {
 			continue
 		}
 		use, alive := s.child.usage()
@@ -44,7 +45,8 @@ func (s *steppedProcess) watch() {
 		if turn != previous {
 			start = use.cpu
 		}
-		if silence += sampleInterval; turn != previous || use.cpu-mark >= minProgress {
+		silence += sampleInterval
+		if turn != previous || use.cpu-mark >= minProgress {
 			mark, silence = use.cpu, 0
 		}
 		busy, silent := l.busy, l.silent

@@ -47,7 +47,8 @@ func exportedCode(path string, text []byte, level levels.Level) (code, id string
 		return "", "", fmt.Errorf("%s is exported work without any code: edit a level, and "+
 			"export it again", path)
 	}
-	if id = work.savedLevel(level); id == "" {
+	id = work.savedLevel(level)
+	if id == "" {
 		return "", "", fmt.Errorf("%s is exported work without code for the level %s: set "+
 			"--level to one of %.200q", path, level.ID,
 			strings.Join(slices.Sorted(maps.Keys(work.Code)), ", "))

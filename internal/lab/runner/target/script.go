@@ -134,7 +134,7 @@ func isScript(path string) bool {
 		text = content // BuildScript will report the encoding
 	}
 	return hasMarkerLine(text) || isExport(text) ||
-		extendsServer.Match(text) && !providesServer.Match(text)
+		(extendsServer.Match(text) && !providesServer.Match(text))
 }
 
 func hasMarkerLine(text []byte) bool {

@@ -50,7 +50,8 @@ func (c *clock) advance(now raft.Time) raft.Time {
 // read returns the wall clock or the monotonic clock, in nanoseconds.
 func (c *clock) read(monotonic bool) int64 {
 	c.nanos += 1 + int64(c.noise.Uint64()%64)
-	if c.reads++; c.reads > spinReads {
+	c.reads++
+	if c.reads > spinReads {
 		c.nanos += spinNanos
 	}
 	if monotonic {

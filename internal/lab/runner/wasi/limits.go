@@ -91,10 +91,12 @@ func (p *process) loop(args []uint64) uint64 {
 	if loop.step != now {
 		loop.step, loop.calls = now, 0
 	}
-	if loop.calls++; loop.calls < pollsBeforeSleep && now >= loop.until {
+	loop.calls++
+	if loop.calls < pollsBeforeSleep && now >= loop.until {
 		return 0
 	}
-	if loop.until = now + pollMemory; int(site) < len(p.program.loops) {
+	loop.until = now + pollMemory
+	if int(site) < len(p.program.loops) {
 		p.result.Polling = p.program.loops[site]
 	}
 	return uint64(pollSleep)

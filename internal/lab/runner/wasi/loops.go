@@ -92,7 +92,7 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, name string, tex
 func isSeeding(file *ast.File, call *ast.CallExpr) bool {
 	selector, ok := call.Fun.(*ast.SelectorExpr)
 	if !ok || len(call.Args) != 1 ||
-		selector.Sel.Name != "Seed" && selector.Sel.Name != "NewSource" {
+		(selector.Sel.Name != "Seed" && selector.Sel.Name != "NewSource") {
 		return false
 	}
 	return slices.ContainsFunc(file.Imports, func(spec *ast.ImportSpec) bool {

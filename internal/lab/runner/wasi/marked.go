@@ -41,7 +41,7 @@ func (b *builder) mark(packages []listedPackage,
 			// A file that exists only in the overlay is not the user's, nor is the course's
 			// persister.
 			if err != nil || b.Support[path] != nil ||
-				b.Interface == step.Course && name == "persister.go" {
+				(b.Interface == step.Course && name == "persister.go") {
 				continue
 			}
 			f := &markers.File{Name: filepath.ToSlash(b.relative(path)), Package: p.ImportPath,

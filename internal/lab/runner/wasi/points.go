@@ -126,11 +126,11 @@ func (h *pointHooks) locks(s ast.Stmt) bool {
 func saves(s ast.Stmt) (found bool) {
 	inspectNow(runsNow(s), func(node ast.Node) {
 		literal, ok := node.(*ast.BasicLit)
-		found = found || ok && (literal.Value == `"disk"` ||
-			strings.HasPrefix(literal.Value, "`") && strings.Contains(literal.Value, `"disk"`))
+		found = found || (ok && (literal.Value == `"disk"` ||
+			(strings.HasPrefix(literal.Value, "`") && strings.Contains(literal.Value, `"disk"`))))
 	})
 	names := calledNames(runsNow(s))
-	return found && len(names) > 0 || slices.ContainsFunc(names, func(name string) bool {
+	return (found && len(names) > 0) || slices.ContainsFunc(names, func(name string) bool {
 		return slices.Contains(saveMethods, name)
 	})
 }

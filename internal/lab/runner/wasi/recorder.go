@@ -82,7 +82,8 @@ func (p *process) mark(args []uint64) uint64 {
 			r.record(&p.program.marked.Sites[site], kind)
 		}
 	}
-	if r.full = len(r.trace.Lines) >= step.MaxLines-reservedLines; r.full {
+	r.full = len(r.trace.Lines) >= step.MaxLines-reservedLines
+	if r.full {
 		r.counted = uint32(p.memory.uint32(r.shared + offsetExecuted))
 		r.threads.forget()
 		r.last, r.sends, r.maySend = nil, nil, nil

@@ -151,7 +151,8 @@ func describe(goroutines []goroutine) string {
 		if len(g.frames) > maxFrames {
 			stack += "\n    ..."
 		}
-		if counts[stack]++; counts[stack] == 1 {
+		counts[stack]++
+		if counts[stack] == 1 {
 			stacks, firstID[stack] = append(stacks, stack), g.id
 		}
 	}

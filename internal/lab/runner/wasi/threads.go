@@ -117,7 +117,8 @@ func (t *thread) sender() *statement {
 		return nil
 	}
 	outermost := t.stack[0]
-	if t.dropReturned(); len(t.stack) == 0 {
+	t.dropReturned()
+	if len(t.stack) == 0 {
 		return outermost // the message is the reply of a handler that has returned
 	}
 	// A function that has computed an argument of the sending call has returned, too.

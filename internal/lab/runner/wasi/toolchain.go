@@ -46,7 +46,7 @@ func findToolchain(ctx context.Context, dir string) (*toolchain, goEnv, error) {
 		return nil, env, fmt.Errorf("reading the output of %s env: %w", path, err)
 	}
 	release, _, _ := strings.Cut(env.GOVERSION, " ")
-	if release == "" || version.IsValid(release) && version.Compare(release, minGo) < 0 {
+	if release == "" || (version.IsValid(release) && version.Compare(release, minGo) < 0) {
 		return nil, env, fmt.Errorf("%s is too old to build WASI modules: install Go 1.21 or "+
 			"later from https://go.dev/dl", strings.TrimSpace(path+" "+release))
 	}

@@ -81,13 +81,14 @@ func (w *watchdog) diagnose(goroutines []goroutine, hasUnreadInput bool) *step.F
 	}
 	waited := len(w.waiters) > 0
 	unchanged := w.sample(goroutines)
-	if w.samples++; w.samples < 2 {
+	w.samples++
+	if w.samples < 2 {
 		return nil
 	}
 	seconds := w.silence / raft.Second
 	w.reset()
 	if !unchanged ||
-		!waited && !hasUnreadInput && !slices.ContainsFunc(goroutines, goroutine.isPolling) {
+		(!waited && !hasUnreadInput && !slices.ContainsFunc(goroutines, goroutine.isPolling)) {
 		return nil
 	}
 	return explainBlocked(goroutines, "",
@@ -110,7 +111,7 @@ func explainBlocked(goroutines []goroutine, method, symptom string) *step.Failur
 	rank := func(g goroutine) int {
 		holds := contended && g.heldLock() != ""
 		return slices.Index([]bool{
-			holds && !g.waitsForLock() && g.state != "sleep" || holds && g.isPolling(),
+			(holds && !g.waitsForLock() && g.state != "sleep") || (holds && g.isPolling()),
 			holds,
 			isCaller(g) && !g.waitsForLock(),
 			!contended && g.isPolling(),

@@ -112,7 +112,7 @@ func (s *Site) linkTo(ref answers.Ref) (link, bool) {
 func (s *Site) item(ref answers.Ref) *Item {
 	for i := range s.items {
 		item := &s.items[i]
-		if item.Ref == ref || item.Kind == ref.Kind && slices.Contains(item.Aliases, ref.Name) {
+		if item.Ref == ref || (item.Kind == ref.Kind && slices.Contains(item.Aliases, ref.Name)) {
 			return item
 		}
 	}

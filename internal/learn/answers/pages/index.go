@@ -57,7 +57,8 @@ func (s *Site) searchIndex() ([]byte, error) {
 		case answers.KindVariable:
 			e.Title = slices.Repeat([]string{t.Name}, len(e.Title))
 		}
-		if index.Entries = append(index.Entries, e); t.Kind != answers.KindSetting {
+		index.Entries = append(index.Entries, e)
+		if t.Kind != answers.KindSetting {
 			index.Synonyms = append(index.Synonyms, append([]string{t.Name}, t.Synonyms...))
 		}
 	}

@@ -28,7 +28,7 @@ func (r *Reading) chooseTerm(s *sheet) {
 		r.Position, other = p, assumed
 		r.Notes = append(r.Notes,
 			say.Textf("The current term is taken to be %d, from line %d.", m.term, m.line))
-	} else if m.line > 0 && (m.term > assumed || m.term < assumed && m.current) {
+	} else if m.line > 0 && (m.term > assumed || (m.term < assumed && m.current)) {
 		r.Notes = append(r.Notes, say.Textf("Line %d mentions term %d, but the answers assume "+
 			"term %d.", m.line, m.term, assumed))
 	}
@@ -57,7 +57,8 @@ func (r *Reading) Heading(a *board.Analysis) string {
 		return say.Textf("These logs cannot occur in term %d, but can in term %d",
 			p.OwnTerm(p.Term()), p.OwnTerm(a.LaterTerm))
 	}
-	if p.Leader = 0; r.Leader != 0 && board.FirstTerm(p) != 0 {
+	p.Leader = 0
+	if r.Leader != 0 && board.FirstTerm(p) != 0 {
 		return say.Textf("These logs can occur, but %v cannot be the leader of term %d",
 			p.Name(r.Leader), p.OwnTerm(r.Term()))
 	}

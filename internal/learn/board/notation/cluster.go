@@ -33,7 +33,7 @@ func (p *post) checkNames() *Error {
 		// Beside "S1 is the leader", a row "Leader" would count that server twice.
 		isAlias := l.role != "" && l.names == nil && slices.ContainsFunc(p.statements,
 			func(s line) bool { return s.names != nil && s.leader && !s.former && l.leader })
-		if isAlias || servers > 1 && !l.isNamed() || labelled > 1 && l.ownNames()[0] == "" {
+		if isAlias || (servers > 1 && !l.isNamed()) || (labelled > 1 && l.ownNames()[0] == "") {
 			return errorAt(l.number, "This row has no server name, but the text names servers. "+
 				"Name its server, as in “S3: 1 1 2”, or delete the row.")
 		}
@@ -61,7 +61,7 @@ func (s *sheet) addMentioned(l line) {
 		}
 		isComplete := slices.ContainsFunc(s.counts,
 			func(c serverCount) bool { return c.whole && c.n <= len(s.rows) })
-		if !isRoster && (isComplete || lead.has(otherLetterWords) && isWord(ws.at(i-1))) {
+		if !isRoster && (isComplete || (lead.has(otherLetterWords) && isWord(ws.at(i-1)))) {
 			continue
 		}
 		for _, name := range names {
@@ -90,7 +90,7 @@ func (s *sheet) nameAt(ws words, i int, inList bool) (name string, end int) {
 	n, isNumbered := ws.number(i)
 	switch {
 	case isNumber(id) && isNumbered && n <= board.MaxServers &&
-		(hasPrefix && ws.gluedAt(i) || len(noun) > 1 && (hasPrefix || inList)),
+		((hasPrefix && ws.gluedAt(i)) || (len(noun) > 1 && (hasPrefix || inList))),
 		isLetter(id) && isLetter(ws[i].raw) && !(ws.gluedAt(i+1) && isNumber(ws.at(i+1))):
 		return strings.TrimSuffix(model.String(), id) + ws[i].raw, i + 1
 	}

@@ -34,7 +34,7 @@ func readEntry(ws words) entry {
 		own, bare := ws.number(i)
 		switch {
 		case bare:
-			e.commandFirst = e.commandFirst || e.command != "" && e.numbers == nil
+			e.commandFirst = e.commandFirst || (e.command != "" && e.numbers == nil)
 			e.numbers = append(e.numbers, own)
 		case named && in(termWords, text):
 			e.term, i = n, value
@@ -84,14 +84,15 @@ func isList(ws words, tuple string) bool {
 		return false
 	}
 	return end == 1 || ws.at(1) == ws.at(0) || ws.at(1) == "{" ||
-		ws.at(0) != tuple && (ws.at(0) == "[" || !ws[:end].has(termWords))
+		(ws.at(0) != tuple && (ws.at(0) == "[" || !ws[:end].has(termWords)))
 }
 
 // readEntries reads entries for as long as it can, and returns the remaining words.
 func readEntries(ws words, tuple string, inList bool) (entries []entry, rest words) {
 	if isList(ws, tuple) {
 		end := ws.closing(0)
-		if entries, rest = readEntries(ws[1:end], tuple, ws.at(1) != "["); len(rest) > 0 {
+		entries, rest = readEntries(ws[1:end], tuple, ws.at(1) != "[")
+		if len(rest) > 0 {
 			return nil, ws
 		}
 		return append(entries, entry{mark: "_"}), ws[end+1:]
@@ -109,12 +110,13 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 		if inList && isWord(text) && e.term == none && ws.at(end-3) == "(" && len(e.numbers) == 1 {
 			e.term, e.numbers = e.numbers[0], nil // as in "A(2)"
 		}
-		if e.column = ws[i].column; ws.closing(i) >= 0 {
+		e.column = ws[i].column
+		if ws.closing(i) >= 0 {
 			e.opener = text
 		}
-		isRemark := len(entries) > 0 && text == "(" && entries[0].opener != text ||
-			!inList && in(`term currentterm 任期`, text) && !ws.gluedAt(i+1) ||
-			!inList && in(termWords, text) && len(entries) > 0 && entries[0].term == none
+		isRemark := (len(entries) > 0 && text == "(" && entries[0].opener != text) ||
+			(!inList && in(`term currentterm 任期`, text) && !ws.gluedAt(i+1)) ||
+			(!inList && in(termWords, text) && len(entries) > 0 && entries[0].term == none)
 		switch {
 		case text == "|" && ws.at(i+1) == "|" && !ws.gluedAt(i+1):
 			entries, end = append(entries, entry{mark: "_"}), i+1
@@ -122,11 +124,12 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 			in(`- > →`, text) && isArrow(ws, i) && len(entries) > 0:
 			end = i + 1
 		case ws.skipEllipsis(i) > i:
-			if end = ws.skipEllipsis(i); startsEntry(ws[end:]) {
+			end = ws.skipEllipsis(i)
+			if startsEntry(ws[end:]) {
 				return entries, ws[i:]
 			}
 			entries[len(entries)-1].ellipsis = true
-		case text == "-" && (ws.gluedAt(i+1) && isNumber(ws.at(i+1)) || ws.at(i+1) == ">"):
+		case text == "-" && ((ws.gluedAt(i+1) && isNumber(ws.at(i+1))) || ws.at(i+1) == ">"):
 			return entries, ws[i:]
 		case in(`? unknown 未知`, text):
 			entries, end = append(entries, entry{mark: "?"}), i+1
@@ -136,7 +139,7 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 			}
 			entries = append(entries, entry{mark: "_"})
 		case isRemark && text == "(" && (isNumber(ws.at(end)) ||
-			ws.at(end) == entries[0].opener && startsEntry(ws[end:])):
+			(ws.at(end) == entries[0].opener && startsEntry(ws[end:]))):
 			entries[len(entries)-1].remark = true
 		case isRemark, !e.hasNumber(), e.opener == "" && !isNumber(text) &&
 			!isWordEntry(ws[i:end], &e):

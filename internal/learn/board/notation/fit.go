@@ -141,8 +141,9 @@ func (s *sheet) termTable() (table []int) {
 		used = append(used, s.term)
 	}
 	slices.Sort(used)
-	if used = slices.Compact(used); len(used) == 0 ||
-		used[0] > 0 && used[len(used)-1] <= board.MaxTerm {
+	used = slices.Compact(used)
+	if len(used) == 0 ||
+		(used[0] > 0 && used[len(used)-1] <= board.MaxTerm) {
 		return nil
 	}
 	for unused := board.MaxTerm; unused > 0; unused-- {
@@ -170,7 +171,8 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 	if len(s.rows) > board.MaxServers {
 		return nil, tooManyServers(s.rows[board.MaxServers].line)
 	}
-	if p.Terms = s.termTable(); len(p.Terms) > board.MaxTerm+1 ||
+	p.Terms = s.termTable()
+	if len(p.Terms) > board.MaxTerm+1 ||
 		len(ends) > board.MaxEntries+1 {
 		return nil, errorAt(line, say.Textf("These logs do not fit into %d entries and %d terms, "+
 			"even with equal entries merged.", board.MaxEntries, board.MaxTerm))
@@ -195,7 +197,8 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 			log = log.Append(drawn(row.terms[min(end, len(row.terms))-1]))
 		}
 		id := raft.NodeID(i + 1)
-		if p.Logs = append(p.Logs, log); row.leader && p.Leader != 0 {
+		p.Logs = append(p.Logs, log)
+		if row.leader && p.Leader != 0 {
 			return nil, twoLeaders(row.line)
 		} else if row.leader {
 			p.Leader = id

@@ -29,7 +29,8 @@ func blankMarkup(line string) string {
 			if i < 0 {
 				break
 			}
-			if start += i; start > 0 && isWord(mark) && isWord(line[start-1:start]) {
+			start += i
+			if start > 0 && isWord(mark) && isWord(line[start-1:start]) {
 				start++ // the end of another word, as in "index:"
 			} else {
 				line = line[:start] + strings.Repeat(" ",
@@ -49,7 +50,7 @@ func splitLines(text string) []string {
 	lines := strings.Split(markup.Replace(text), "\n")
 	filled := slices.DeleteFunc(slices.Clone(lines), func(l string) bool {
 		_, _, isDirective := cutDirective(l)
-		return isDirective && !strings.Contains(l, "/") ||
+		return (isDirective && !strings.Contains(l, "/")) ||
 			!slices.ContainsFunc(splitWords(l), func(w word) bool {
 				return isNumber(w.text) || w.text == "?"
 			}) || isStatement(l)

@@ -58,7 +58,7 @@ func nameEnd(ws words, i int, first bool) int {
 	case text == "(" && ws.closing(i) == i+2 && isLetter(ws.at(next)):
 		return i + 3
 	case isLetter(text) && !(ws.gluedAt(next) && isNumber(ws.at(next))) &&
-		(!isWord(ws.at(next)) || text != "a" && text != "i" || in(`is log has`, ws.at(next))),
+		(!isWord(ws.at(next)) || (text != "a" && text != "i") || in(`is log has`, ws.at(next))),
 		isNumber(text) && ws.at(next) == ":" && !(ws.gluedAt(next+1) && ws.at(next+1) != "["):
 		return next
 	}
@@ -141,12 +141,13 @@ func cutNumber(name string) (prefix string, number int) {
 func (l *line) startsLog(ws words, i int) bool {
 	text := ws.at(i)
 	switch {
-	case text == "?" && (ws.gluedAt(i) && !in(`: = |`, ws.at(i-1)) || in(questionWords, ws.at(0)) ||
-		i == 0 && ws.gluedAt(1)):
+	case text == "?" &&
+		((ws.gluedAt(i) && !in(`: = |`, ws.at(i-1))) || in(questionWords, ws.at(0)) ||
+			(i == 0 && ws.gluedAt(1))):
 		return false // the end of a question
 	case text == "-": // otherwise a bullet or a dash
-		return i+1 == len(ws) || in(`| - _ (`, ws.at(i+1)) && l.isNamed() ||
-			in(downWords+" "+leaderWords+" "+goneWords, ws.at(i+1)) && !ws[i:].has(":")
+		return i+1 == len(ws) || (in(`| - _ (`, ws.at(i+1)) && l.isNamed()) ||
+			(in(downWords+" "+leaderWords+" "+goneWords, ws.at(i+1)) && !ws[i:].has(":"))
 	case text == "(" && !l.colon && ws.at(skipRemarks(ws, i)) == ":",
 		text == "(" && ws.closing(i) > 0 && isNumber(ws.at(ws.closing(i)+1)),
 		in(`| , ; .`, text), in(termWords, text) && !ws.gluedAt(i+1),
@@ -175,14 +176,14 @@ func readLine(ws words, number int, tuple string) line {
 	l := line{number: number, words: ws, term: none}
 	for i := 0; i < len(ws); {
 		text, first := ws[i].text, !l.isNamed() && len(l.other) == 0
-		if startsTimestamp(ws, i) || text == "[" && startsTimestamp(ws, i+1) {
+		if startsTimestamp(ws, i) || (text == "[" && startsTimestamp(ws, i+1)) {
 			i = entryEnd(ws, i)
 			continue
 		}
-		if end := nameEnd(ws, i, first || l.role != "" && l.names == nil && !l.colon); end > 0 &&
+		if end := nameEnd(ws, i, first || (l.role != "" && l.names == nil && !l.colon)); end > 0 &&
 			(!l.colon || l.names == nil) {
 			l.addName(ws[i:end].String(), in(`- ~ .`, ws.at(i-1)))
-			l.leader, i = l.leader || end == i+1 && text == "l", end
+			l.leader, i = l.leader || (end == i+1 && text == "l"), end
 			continue
 		} else if end > 0 && !in(`: = [`, ws.at(end)) && !isNumber(ws.at(end)) {
 			l.other, i = slices.Concat(l.other, ws[i:end]), end // as in "(b) Term 2: S1 crashed"
@@ -262,6 +263,6 @@ func (l *line) hasCleanEnd() bool {
 		return false // as in "S1 has 3 votes"
 	}
 	more, _ := readEntries(rest[1:], "", false)
-	return (len(more) == 0 || len(more) == 1 && len(rest.at(0)) > 3) &&
+	return (len(more) == 0 || (len(more) == 1 && len(rest.at(0)) > 3)) &&
 		!(len(rest.at(0)) == 1 && isWord(rest.at(0)))
 }

@@ -23,9 +23,9 @@ func (l *line) hasMoments() bool {
 			arrows++
 		}
 	}
-	return l.other.has(`before after`) || l.names == nil && l.label.has(`before`) ||
-		arrows == 1 && (len(l.entries) > 2 ||
-			len(l.entries) == 2 && len(l.entries[0].numbers) != len(l.entries[1].numbers))
+	return l.other.has(`before after`) || (l.names == nil && l.label.has(`before`)) ||
+		(arrows == 1 && (len(l.entries) > 2 ||
+			(len(l.entries) == 2 && len(l.entries[0].numbers) != len(l.entries[1].numbers))))
 }
 
 // cutLaterMoments splits the lines after the last log of the first moment. The next moment starts
@@ -48,13 +48,13 @@ func cutLaterMoments(lines []line) (first, later []line) {
 		}
 		start, earlier := positions[block], names[:block]
 		if len(earlier) < 2 ||
-			in(followerWords, names[k]) && !lines[start-1].words.has(laterWords) {
+			(in(followerWords, names[k]) && !lines[start-1].words.has(laterWords)) {
 			continue
 		}
 		// Without a caption, only the first name starts a moment. Another may be mistyped.
 		same, caption := slices.Index(earlier, names[k]), lines[start-1]
-		if names[k] != "" && (same == 0 || same > 0 && lines[i].isNamed() && !caption.isLog) ||
-			!hasNames && len(names) >= 2*len(earlier) && caption.words.has(laterWords) {
+		if (names[k] != "" && (same == 0 || (same > 0 && lines[i].isNamed() && !caption.isLog))) ||
+			(!hasNames && len(names) >= 2*len(earlier) && caption.words.has(laterWords)) {
 			end := positions[len(earlier)-1] + 1
 			for end < start && lines[end].names != nil && lines[end].colon &&
 				len(lines[end].words) <= 3 && lines[end].number == lines[end-1].number+1 {

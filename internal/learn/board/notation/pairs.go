@@ -67,11 +67,11 @@ func (p *post) resolvePairs(read string) (order string) {
 	switch a, b := first.indexScore(), second.indexScore(); {
 	case read == readTermSecond, read == "" && isPlaceholder && lead.commandFirst:
 	case read == readTermFirst, isPlaceholder, p.mentions(termWords, indexWords+" command"),
-		!p.mentions(indexWords, termWords) && (b > a || b == a && second.largest > first.largest):
+		!p.mentions(indexWords, termWords) && (b > a || (b == a && second.largest > first.largest)):
 		termAt, other = 0, second
 	}
-	isIndex := other.countsUp && other.start != none && !other.isCommand() ||
-		other.rises && other.start == 1 && other.largest <= 2*board.MaxEntries
+	isIndex := (other.countsUp && other.start != none && !other.isCommand()) ||
+		(other.rises && other.start == 1 && other.largest <= 2*board.MaxEntries)
 	isIndex = isIndex && !isPlaceholder
 	for _, l := range p.logs {
 		for i := range l.entries {

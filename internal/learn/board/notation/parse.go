@@ -130,7 +130,8 @@ func parseRows(rows []row) (*board.Position, []string, *Error) {
 		if s.number() != i+1 {
 			names[i] = s.name
 		}
-		if p.Logs = append(p.Logs, s.log); s.leader {
+		p.Logs = append(p.Logs, s.log)
+		if s.leader {
 			p.Leader = raft.NodeID(i + 1)
 		}
 		if s.down {
@@ -186,11 +187,12 @@ func unwrapList(rows []row) (nested bool, err *Error) {
 		for _, token := range r.tokens {
 			switch {
 			case token == "[":
-				if open = append(open, r.line); len(open) == 1 {
+				open = append(open, r.line)
+				if len(open) == 1 {
 					outer++
 				}
 				depth = max(depth, len(open))
-			case token == "]" && (len(open) == 0 || len(open) > 1 && open[len(open)-1] != r.line):
+			case token == "]" && (len(open) == 0 || (len(open) > 1 && open[len(open)-1] != r.line)):
 				return false, unbalanced(r.line)
 			case token == "]":
 				open = open[:len(open)-1]
@@ -209,7 +211,7 @@ func unwrapList(rows []row) (nested bool, err *Error) {
 		end--
 	}
 	atStart := start == 0 || // or assigned to a variable, as in "logs = [["
-		isOneOf(at(first.tokens, start-1), "=", ":") && serverNumber(first.tokens[0]) == ""
+		(isOneOf(at(first.tokens, start-1), "=", ":") && serverNumber(first.tokens[0]) == "")
 	if outer > 1 || depth > 2 || !atStart || at(last.tokens, end) != "]" {
 		return false, errorAt(first.line, "A nested list must have one list for each server.")
 	}

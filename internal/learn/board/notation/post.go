@@ -41,8 +41,8 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 		if l.hasMoments() {
 			return nil, errorAt(l.number, oneMoment)
 		}
-		if indexes := l.indexes(i == headerLine || named && len(p.logs) == 0 &&
-			title == nil); indexes != nil && !headsLogs(lines[i:], indexes) {
+		if indexes := l.indexes(i == headerLine || (named && len(p.logs) == 0 &&
+			title == nil)); indexes != nil && !headsLogs(lines[i:], indexes) {
 			p.prose = append(p.prose, l)
 			continue
 		} else if indexes != nil {
@@ -54,8 +54,8 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 			title.label, title.unread = l.label, title.unread || l.unread
 			l = *title
 		} else if title != nil {
-			title.unread = title.unread || !l.isNamed() && (l.words.has(absentWords) ||
-				l.entries != nil || l.term != none && l.colon)
+			title.unread = title.unread || (!l.isNamed() && (l.words.has(absentWords) ||
+				l.entries != nil || (l.term != none && l.colon)))
 			p.addEmpty(*title, header)
 		}
 		title = nil
@@ -86,7 +86,8 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 func readWithoutMarkup(texts []string, numbers []int) []line {
 	texts = slices.Clone(texts)
 	for i := range texts {
-		if texts[i] = blankMarkup(texts[i]); isBorder(texts[i]) {
+		texts[i] = blankMarkup(texts[i])
+		if isBorder(texts[i]) {
 			texts[i] = ""
 		}
 	}
@@ -113,8 +114,8 @@ func (p *post) splitListOfLogs() {
 	second, _ := p.column(1)
 	parsed, err := Parse(strings.TrimRight(list.words.String(), ".?!。,，- "))
 	if err != nil || len(parsed.Logs) < 2 || !list.words.has("[") || list.words.has("{") ||
-		(first.countsUp || second.countsUp) &&
-			!slices.ContainsFunc(parsed.Logs, func(l board.Log) bool { return len(l) != 2 }) {
+		((first.countsUp || second.countsUp) &&
+			!slices.ContainsFunc(parsed.Logs, func(l board.Log) bool { return len(l) != 2 })) {
 		return
 	}
 	p.logs, p.headers = nil, slices.Repeat(p.headers, len(parsed.Logs))
@@ -147,8 +148,9 @@ func (p *post) chooseBareHeader(lines []line, named bool, directive string) int 
 	if indexes == nil || !differs {
 		return none
 	}
-	if p.bareHeader = "no"; directive == "yes" ||
-		directive == "" && (shared == 0 || len(indexes) > 2*shared+1) {
+	p.bareHeader = "no"
+	if directive == "yes" ||
+		(directive == "" && (shared == 0 || len(indexes) > 2*shared+1)) {
 		p.bareHeader = "yes"
 		return top
 	}
@@ -157,8 +159,8 @@ func (p *post) chooseBareHeader(lines []line, named bool, directive string) int 
 
 func readLines(texts []string, numbers []int, tuple string) (lines []line) {
 	for i, text := range texts {
-		isItem := i > 0 && numbers[i-1] == numbers[i] ||
-			i+1 < len(texts) && numbers[i+1] == numbers[i]
+		isItem := (i > 0 && numbers[i-1] == numbers[i]) ||
+			(i+1 < len(texts) && numbers[i+1] == numbers[i])
 		for part := range strings.SplitSeq(text, "\n") { // a transposed table has several
 			if ws := splitWords(part); len(ws) > 0 {
 				lines = append(lines, splitSentences(ws, numbers[i], tuple, isItem)...)
@@ -179,7 +181,7 @@ func (p *post) markLogs(lines []line) (named bool) {
 		if !l.looksLikeLog() || l.isOtherList() {
 			continue
 		}
-		hasPlainLog = hasPlainLog || l.indexes(true) == nil && (l.isNamed() || len(l.entries) > 1)
+		hasPlainLog = hasPlainLog || (l.indexes(true) == nil && (l.isNamed() || len(l.entries) > 1))
 		if l.names == nil && !l.label.has("=") {
 			unnamed++
 		}
@@ -188,16 +190,18 @@ func (p *post) markLogs(lines []line) (named bool) {
 		l := &lines[i]
 		// Below a name alone, "entries: 1 1" is the log of that server.
 		belowTitle := i > 0 && lines[i-1].isNamed() && lines[i-1].entries == nil
-		if l.variable = l.isVariable() || unnamed > 1 && l.isAssignment() ||
-			hasPlainLog && l.isOtherList() && !belowTitle; l.variable {
+		l.variable = l.isVariable() || (unnamed > 1 && l.isAssignment()) ||
+			(hasPlainLog && l.isOtherList() && !belowTitle)
+		if l.variable {
 			continue
 		}
-		if l.isLog = l.looksLikeLog(); l.isLog && l.names != nil {
+		l.isLog = l.looksLikeLog()
+		if l.isLog && l.names != nil {
 			numbered++
 		} else if l.isLog && l.role == "" && len(l.other) > 0 {
 			others++
 		}
-		named = named || l.isLog && l.isNamed()
+		named = named || (l.isLog && l.isNamed())
 	}
 	for i := range lines {
 		switch l := &lines[i]; {
@@ -221,9 +225,9 @@ func (l *line) looksLikeLog() bool {
 	if l.entries == nil || !l.hasCleanEnd() || l.isVariable() {
 		return false
 	}
-	if !l.isNamed() && len(l.entries) == 1 && (in(`+ # §`, l.words.at(0)) && l.words.gluedAt(1) ||
+	if !l.isNamed() && len(l.entries) == 1 && ((in(`+ # §`, l.words.at(0)) && l.words.gluedAt(1)) ||
 		l.words.at(len(l.words)-1) == ":" ||
-		isNumber(l.words.at(0)) && l.words.gluedAt(1) && len(l.words.at(1)) > 3) {
+		(isNumber(l.words.at(0)) && l.words.gluedAt(1) && len(l.words.at(1)) > 3)) {
 		return false // as in "#12", "T2:" or "3个节点"
 	}
 	if len(l.other) == 0 {
@@ -239,8 +243,8 @@ func (l *line) looksLikeLog() bool {
 // one only above the logs of named servers.
 func (l *line) indexes(aboveNamed bool) (numbers words) {
 	titled := l.words.has(indexWords)
-	if l.isNamed() || l.isVariable() || l.label.has(lengthWords) || !titled && !aboveNamed ||
-		l.words.has(termWords) && !aboveNamed || l.words.has(`? and or und oder 和`) ||
+	if l.isNamed() || l.isVariable() || l.label.has(lengthWords) || (!titled && !aboveNamed) ||
+		(l.words.has(termWords) && !aboveNamed) || l.words.has(`? and or und oder 和`) ||
 		l.inSentence {
 		return nil
 	}
@@ -249,15 +253,15 @@ func (l *line) indexes(aboveNamed bool) (numbers words) {
 			if first, _ := numbers.number(0); numbers != nil && n != first+len(numbers) {
 				return nil
 			}
-			if !titled && numbers != nil && (l.words.has(`servers nodes`) && l.words.has(",") ||
-				isWord(l.words.at(i-1)) && !in(`entry log e i`, l.words.at(i-1))) {
+			if !titled && numbers != nil && ((l.words.has(`servers nodes`) && l.words.has(",")) ||
+				(isWord(l.words.at(i-1)) && !in(`entry log e i`, l.words.at(i-1)))) {
 				return nil // a sentence, or a list of servers
 			}
 			numbers = append(numbers, l.words[i])
 		}
 	}
-	if len(numbers) < 3 && (len(l.other) > 2*len(numbers) || !titled &&
-		(len(numbers) < 2 || !l.words.has("|") && len(l.other)+len(l.rest) > 0)) {
+	if len(numbers) < 3 && (len(l.other) > 2*len(numbers) || (!titled &&
+		(len(numbers) < 2 || (!l.words.has("|") && len(l.other)+len(l.rest) > 0)))) {
 		return nil
 	}
 	return numbers
@@ -286,11 +290,11 @@ func (p *post) isAboutEarlierLog(l *line) bool {
 // addEmpty adds a name without a log. With a role or a remark it is a statement, which leaves the
 // log unknown. Otherwise the log is empty.
 func (p *post) addEmpty(l line, header words) {
-	if l.names == nil && l.words.has(`logs`) ||
-		p.logs == nil && len(l.words) == 3 && l.words.at(0) == "(" {
+	if (l.names == nil && l.words.has(`logs`)) ||
+		(p.logs == nil && len(l.words) == 3 && l.words.at(0) == "(") {
 		p.prose = append(p.prose, l) // a heading, such as "Follower logs:" or "(a)"
 	} else if l.leader || l.down || l.unread || l.rest.skipEllipsis(0) > 0 || l.term != none ||
-		!l.colon && len(l.names) != 1 {
+		(!l.colon && len(l.names) != 1) {
 		p.statements = append(p.statements, l)
 	} else {
 		p.logs, p.headers = append(p.logs, l), append(p.headers, header)
@@ -305,8 +309,8 @@ func mayBeBareLog(lines []line, i int) bool {
 		return other.isLog && len(other.label) == 0 && other.words.at(0) != "[" &&
 			max(other.number-l.number, l.number-other.number) <= 1
 	}
-	return len(l.entries) > 1 && l.entries[1].mark == "" || len(l.words) == len(l.rest)+1 &&
-		slices.ContainsFunc(lines[max(0, i-1):min(i+2, len(lines))], touches)
+	return (len(l.entries) > 1 && l.entries[1].mark == "") || (len(l.words) == len(l.rest)+1 &&
+		slices.ContainsFunc(lines[max(0, i-1):min(i+2, len(lines))], touches))
 }
 
 // checkProse returns an error for a line that is meant as a log, because skipping it would answer
@@ -323,13 +327,13 @@ func (p *post) checkProse(l *line, mayBeBare bool) *Error {
 	startsLikeLog := l.entries != nil && len(l.other) == 0
 	switch {
 	case len(rest) == 0, l.variable && l.entries != nil:
-	case l.entries == nil && (nameEnd(rest, 0, false) > 0 || in(`a i`, rest.at(0)) &&
-		len(rest.at(1)) > 1): // a sentence, as in "Q: S3 wins?"
+	case l.entries == nil && (nameEnd(rest, 0, false) > 0 || (in(`a i`, rest.at(0)) &&
+		len(rest.at(1)) > 1)): // a sentence, as in "Q: S3 wins?"
 	case l.isNamed() && p.isAboutEarlierLog(l) && !l.colon:
-	case startsLikeLog && (labelled || l.isNamed() && len(l.entries) > 1 ||
-		mayBeBare && !rest.has(clusterWords)),
-		labelled && l.entries == nil && (rest.at(0) == "[" || len(l.names) > 0 &&
-			(len(l.words)-len(rest) <= 4 && len(rest.at(0)) == 1 || l.words.at(0) == "|")):
+	case startsLikeLog && (labelled || (l.isNamed() && len(l.entries) > 1) ||
+		(mayBeBare && !rest.has(clusterWords))),
+		labelled && l.entries == nil && (rest.at(0) == "[" || (len(l.names) > 0 &&
+			((len(l.words)-len(rest) <= 4 && len(rest.at(0)) == 1) || l.words.at(0) == "|"))):
 		for len(rest) > 1 && rest.at(0) == "[" {
 			rest = rest[1:]
 		}

@@ -36,11 +36,11 @@ func (l *line) isVariable() bool {
 // isOtherList reports whether a line has a label such as "entries" or "matchIndex". Such a line is
 // a log, or a list of lengths, only if no server has a log without such a label.
 func (l *line) isOtherList() bool {
-	return l.label.has(lengthWords) && (len(l.entries) > 1 || !l.isNamed()) ||
-		!l.isNamed() && slices.ContainsFunc(l.label, func(w word) bool {
+	return (l.label.has(lengthWords) && (len(l.entries) > 1 || !l.isNamed())) ||
+		(!l.isNamed() && slices.ContainsFunc(l.label, func(w word) bool {
 			return strings.Contains(w.text, "entry") || strings.Contains(w.text, "entries") ||
 				in(`条目`, w.text)
-		})
+		}))
 }
 
 // isTermRow reports whether a line has the form of "terms: 1 1 2".
@@ -82,7 +82,7 @@ func (l *line) hasCases() bool {
 		return true
 	}
 	rest := l.rest[skipRemarks(l.rest, 0):]
-	if len(l.other) > 0 || len(l.entries) == 0 || len(l.entries) == 1 && !l.colon ||
+	if len(l.other) > 0 || len(l.entries) == 0 || (len(l.entries) == 1 && !l.colon) ||
 		!in(`or vs versus oder 或 或者`, rest.at(0)) {
 		return false
 	}
@@ -94,20 +94,20 @@ func (l *line) hasCases() bool {
 // another log, and something like a log after it.
 func (p *post) checkUnreadLogs() *Error {
 	for _, l := range p.prose {
-		if !l.colon || l.isCaption() && p.logs != nil || p.isAboutEarlierLog(&l) ||
+		if !l.colon || (l.isCaption() && p.logs != nil) || p.isAboutEarlierLog(&l) ||
 			l.isOtherList() ||
-			l.isVariable() && !(l.isNamed() && l.label.has(logWords) && len(l.entries) > 1) {
+			(l.isVariable() && !(l.isNamed() && l.label.has(logWords) && len(l.entries) > 1)) {
 			continue
 		}
 		rest := l.rest
 		switch {
 		case l.label.has(logWords) && !l.hasCleanEnd(),
 			len(l.entries) > 1 && !l.hasCleanEnd() &&
-				(l.isNamed() || len(l.other) <= 2 && !p.numbered):
+				(l.isNamed() || (len(l.other) <= 2 && !p.numbered)):
 		case len(l.entries) > 1 && len(l.other) > 0 && l.isNamed():
 			rest = l.other[:1]
 		case l.entries == nil && l.isNamed() && len(rest) > 0 &&
-			(p.logs == nil || rest.has(`| [`) || rest.at(1) == "(" && rest.gluedAt(1)):
+			(p.logs == nil || rest.has(`| [`) || (rest.at(1) == "(" && rest.gluedAt(1))):
 		default:
 			continue
 		}
@@ -132,13 +132,13 @@ func (p *post) mentionedTerm() (best mention) {
 				value++
 			}
 			term, ok := l.words.number(value)
-			if !ok || isNumber(l.words.at(value+1)) || !in(`term currentterm`, w.text) &&
-				!strings.Contains(w.text, "任期") {
+			if !ok || isNumber(l.words.at(value+1)) || (!in(`term currentterm`, w.text) &&
+				!strings.Contains(w.text, "任期")) {
 				continue
 			}
 			current := w.text == "currentterm" || l.words.at(i-1) == "current" ||
-				strings.Contains(w.text, "当前任期") || l.words.at(i+1) == "=" && !l.isVariable()
-			if current && !best.current || current == best.current && term > best.term {
+				strings.Contains(w.text, "当前任期") || (l.words.at(i+1) == "=" && !l.isVariable())
+			if (current && !best.current) || (current == best.current && term > best.term) {
 				best = mention{term, l.number, current}
 			}
 		}
@@ -150,11 +150,11 @@ func (p *post) mentionedTerm() (best mention) {
 func (p *post) saysTerms() bool {
 	for _, l := range slices.Concat(p.logs, p.prose) {
 		for i, w := range l.words {
-			if w.text == "terms" || w.text == "term" && in(`of per`, l.words.at(i+1)) {
+			if w.text == "terms" || (w.text == "term" && in(`of per`, l.words.at(i+1))) {
 				return true
 			}
 		}
-		if l.isLog && (l.label.has(termWords) && l.term == none || slices.ContainsFunc(l.entries,
+		if l.isLog && ((l.label.has(termWords) && l.term == none) || slices.ContainsFunc(l.entries,
 			func(e entry) bool { return e.mark == "" && e.term != none })) {
 			return true
 		}
@@ -171,10 +171,12 @@ func unmarkProse(lines []line) {
 		if !l.isLog || !l.isNamed() || l.isStray() {
 			continue
 		}
-		if lettered = lettered || l.hasLetterName(); l.names != nil && !l.hasLetterName() {
+		lettered = lettered || l.hasLetterName()
+		if l.names != nil && !l.hasLetterName() {
 			numbered++
 		}
-		if assigned = assigned || l.label.has("="); !l.isSentence() {
+		assigned = assigned || l.label.has("=")
+		if !l.isSentence() {
 			plain.logs = append(plain.logs, l)
 		}
 	}
@@ -198,7 +200,10 @@ func (l *line) isAssignment() bool { return l.hasLetterName() && l.isStray() }
 
 func (l *line) hasLetterName() bool { return l.names != nil && !splitWords(l.names[0]).hasNumber() }
 
-func (l *line) isSentence() bool { return l.inSentence || !l.colon && (l.unread || l.other != nil) }
+func (l *line) isSentence() bool {
+	return l.inSentence ||
+		(!l.colon && (l.unread || l.other != nil))
+}
 
 func (l *line) isStray() bool {
 	if l.isNamed() {
@@ -210,5 +215,5 @@ func (l *line) isStray() bool {
 // isBelowTitle reports whether the previous line is only a name, or a row of indexes.
 func isBelowTitle(lines []line, i int) bool {
 	return i > 0 && (lines[i-1].indexes(false) != nil ||
-		lines[i-1].isNamed() && lines[i-1].entries == nil && lines[i-1].other == nil)
+		(lines[i-1].isNamed() && lines[i-1].entries == nil && lines[i-1].other == nil))
 }

@@ -61,7 +61,8 @@ func WithDirective(text, key, value string) string {
 		own, _, ok := cutDirective(line)
 		return ok && own == key
 	})
-	if text = strings.TrimRight(strings.Join(lines, "\n"), "\n "); value != "" {
+	text = strings.TrimRight(strings.Join(lines, "\n"), "\n ")
+	if value != "" {
 		text += "\n" + key + " " + value
 	}
 	return text
@@ -87,12 +88,13 @@ func Read(text string) (*Reading, *Error) {
 	for i, line := range lines {
 		if key, value, ok := cutDirective(line); ok && key == "term" && i > 0 &&
 			(in(indexWords, splitWords(lines[i-1]).at(0)) ||
-				hasTermRows && strings.Contains(line, ": ")) {
+				(hasTermRows && strings.Contains(line, ": "))) {
 			lines[i] = value // a row of terms with one entry
 		} else if ok && key == "term" && strings.HasSuffix(strings.TrimRight(line, "* "), ":") {
 			continue // a heading such as "Term 2:"; it is ignored if a log has a later term
 		} else if ok {
-			if directives[key], lines[i] = value, ""; key == "servers" {
+			directives[key], lines[i] = value, ""
+			if key == "servers" {
 				sizeLine = i + 1
 			}
 			if term, err := strconv.Atoi(value); err == nil && key == "term" {
@@ -110,7 +112,8 @@ func Read(text string) (*Reading, *Error) {
 	} else if terms != nil {
 		s.term = slices.Max(terms) // each server may have its own
 	}
-	if r.Notes = append(r.Notes, s.notes...); read != readLiterally {
+	r.Notes = append(r.Notes, s.notes...)
+	if read != readLiterally {
 		r.chooseNumbers(s, read)
 		if err := r.chooseSize(s, directives["servers"], sizeLine); err != nil {
 			return nil, err.withLines(text, r.post.logs)
@@ -139,9 +142,9 @@ func Read(text string) (*Reading, *Error) {
 func ReadCall(text string) (*Reading, *Error) {
 	r, err := Read(text)
 	strict, strictErr := Parse(text)
-	if strictErr != nil || err != nil && (err.excerpt != "" || err.Cause == oneMoment) ||
-		err == nil && len(r.post.prose)+len(r.post.later) > 0 &&
-			len(strict.Logs) > len(r.Logs)-len(r.Unknown) {
+	if strictErr != nil || (err != nil && (err.excerpt != "" || err.Cause == oneMoment)) ||
+		(err == nil && len(r.post.prose)+len(r.post.later) > 0 &&
+			len(strict.Logs) > len(r.Logs)-len(r.Unknown)) {
 		return r, err
 	}
 	return ReadLink(text)
@@ -206,9 +209,9 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		r.offer("Read as a post", "read", "")
 		return strict, nil
 	}
-	hasVariable := slices.ContainsFunc(names, hasVariableStem) || p != nil &&
-		slices.ContainsFunc(p.prose, func(l line) bool { return l.variable })
-	if err != nil && (hasVariable || err.Cause == oneMoment && (p == nil || len(p.logs) > 1)) {
+	hasVariable := slices.ContainsFunc(names, hasVariableStem) || (p != nil &&
+		slices.ContainsFunc(p.prose, func(l line) bool { return l.variable }))
+	if err != nil && (hasVariable || (err.Cause == oneMoment && (p == nil || len(p.logs) > 1))) {
 		return nil, err
 	} else if err != nil {
 		return strict, nil
@@ -217,7 +220,7 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 	strict.counts = loose.counts
 	hasHeading := slices.ContainsFunc(strict.rows, func(row sheetRow) bool {
 		l := readLine(splitWords(row.name), 0, "")
-		return (len(l.other) > 0 || row.name != "" && row.terms == nil) && len(p.prose) > 0
+		return (len(l.other) > 0 || (row.name != "" && row.terms == nil)) && len(p.prose) > 0
 	})
 	switch strict.fill(0); {
 	case slices.EqualFunc(strict.rows, loose.rows, func(a, b sheetRow) bool {
@@ -267,7 +270,7 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 			countUp = countUp && term == start+i
 		}
 	}
-	countUp = countUp && (longest > 2 || longest == 2 && s.commands) &&
+	countUp = countUp && (longest > 2 || (longest == 2 && s.commands)) &&
 		(s.firstIndex == 1 || s.firstIndex == start)
 	switch {
 	case s.pairs == readTermFirst:
@@ -280,9 +283,9 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 		r.Notes = append(r.Notes, "Each digit is read as the term of an entry.")
 		r.offer("Read as lengths", "read", readLengths)
 		r.offer("Read as terms", "read", readTerms)
-	case isList || single && len(s.rows) > 1 && longest > 0:
-		if read == readLengths || read == "" && (s.lengths || !slices.IsSorted(first.terms) &&
-			first.name == "") {
+	case isList || (single && len(s.rows) > 1 && longest > 0):
+		if read == readLengths || (read == "" && (s.lengths || (!slices.IsSorted(first.terms) &&
+			first.name == ""))) {
 			s.readAsLengths(isList)
 			r.Notes = append(r.Notes, "The numbers are read as lengths of logs, all of one term.")
 			r.offer("Read as terms", "read", readTerms)
@@ -290,7 +293,7 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 			r.Notes = append(r.Notes, "The numbers are read as terms.")
 			r.offer("Read as lengths", "read", readLengths)
 		}
-	case countUp && (read == readIndexes || read == "" && !s.terms):
+	case countUp && (read == readIndexes || (read == "" && !s.terms)):
 		s.firstIndex = start
 		for _, row := range s.rows {
 			for i := range row.terms {
@@ -315,7 +318,8 @@ func (s *sheet) splitDigits() bool {
 				logs[i] = append(logs[i], int(digit-'0'))
 			}
 		}
-		if longest = max(longest, len(logs[i])); !slices.IsSorted(logs[i]) {
+		longest = max(longest, len(logs[i]))
+		if !slices.IsSorted(logs[i]) {
 			return false
 		}
 	}
@@ -334,7 +338,8 @@ func (s *sheet) readAsLengths(isList bool) {
 	}
 	for i := range s.rows {
 		if row := &s.rows[i]; row.terms != nil {
-			if row.length, row.terms = row.terms[0], nil; row.length > 0 {
+			row.length, row.terms = row.terms[0], nil
+			if row.length > 0 {
 				row.terms = []int{max(1, s.term)}
 			}
 		}

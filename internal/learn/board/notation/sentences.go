@@ -50,7 +50,7 @@ func startsNamedLog(ws words, i int) bool {
 		(!isWord(ws.at(i-1)) || in(`the der`, ws.at(i-1))) {
 		end = i + 1
 	}
-	if end == 0 || isNumber(ws.at(i)) || ws.at(i-1) == "-" && ws.gluedAt(i) ||
+	if end == 0 || isNumber(ws.at(i)) || (ws.at(i-1) == "-" && ws.gluedAt(i)) ||
 		in(nameWords, ws.at(i-1)) {
 		return false
 	}
@@ -64,8 +64,8 @@ func startsNamedLog(ws words, i int) bool {
 	for in(`s log terms has have is hat haben 日志 是 为`, ws.at(end)) {
 		end++
 	}
-	return in(`: =`, ws.at(end)) || ws.at(end) == "[" && (end > i+1 || !ws.gluedAt(end)) ||
-		!ws.gluedAt(end) && isNumber(ws.at(end)) && (end > i+1 || in(`, ;`, ws.at(i-1)))
+	return in(`: =`, ws.at(end)) || (ws.at(end) == "[" && (end > i+1 || !ws.gluedAt(end))) ||
+		(!ws.gluedAt(end) && isNumber(ws.at(end)) && (end > i+1 || in(`, ;`, ws.at(i-1))))
 }
 
 // startsSentence reports whether a sentence, or the punctuation before one, starts at a position.
@@ -76,14 +76,14 @@ func startsSentence(ws words, i int) bool {
 		return ws.gluedAt(i) && isWord(next) && (!ws.gluedAt(i+1) || text != ".") &&
 			ws.at(i-1) != "." && (text != "?" || ws.at(i-1) != ":")
 	}
-	if !isWord(text) || startsEntry(ws[i+1:]) || ws.gluedAt(i) && ws.at(i-1) != "," {
+	if !isWord(text) || startsEntry(ws[i+1:]) || (ws.gluedAt(i) && ws.at(i-1) != ",") {
 		return false
 	}
 	if in(questionWords, text) && ws[i:].has("?") {
 		return true
 	}
-	return (&line{}).readFact(ws, i) == 0 && (in(`? !`, next) && len(text) > 1 ||
-		isWord(next) && len(text+next) > 2 && (ws.at(i-1) == "," || ws[i].raw != text))
+	return (&line{}).readFact(ws, i) == 0 && ((in(`? !`, next) && len(text) > 1) ||
+		(isWord(next) && len(text+next) > 2 && (ws.at(i-1) == "," || ws[i].raw != text)))
 }
 
 // endsBefore reports whether the name at a position starts the next log, and is not a part of this
@@ -107,15 +107,15 @@ func (l *line) introduces(rest words, isItem bool) bool {
 	case !log.isNamed():
 		return len(l.other) > 0 && (log.hasCleanEnd() || rest.at(0) == "[") &&
 			(isItem || len(log.entries) > 1) &&
-			(ended || l.names == nil && !l.words.has(indexWords) &&
-				(len(l.other) > 2 || l.words.has(questionWords+` figure abbildung 如下`)))
+			(ended || (l.names == nil && !l.words.has(indexWords) &&
+				(len(l.other) > 2 || l.words.has(questionWords+` figure abbildung 如下`))))
 	case ended && len(l.words) > 3:
 		return true
 	case ended, last == ":", last == ")" && len(l.words) == 3:
-		return log.names != nil && (ended || l.role == "") || len(l.other) > 0
+		return (log.names != nil && (ended || l.role == "")) || len(l.other) > 0
 	}
 	// One word may be a part of the name, as in "Host A", unless more logs follow.
-	return (len(l.other) > 1 || len(l.other) == 1 && log.rest.has(":")) &&
+	return (len(l.other) > 1 || (len(l.other) == 1 && log.rest.has(":"))) &&
 		(len(log.entries) > 1 || log.colon) && !in(`to from > →`, last)
 }
 

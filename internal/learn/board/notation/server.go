@@ -32,7 +32,7 @@ func splitServers(r row, onlyLine, nested bool) (servers [][]string, err *Error)
 		for _, tokens := range named {
 			name, body := cutName(tokens)
 			groups := splitGroups(body)
-			separate := nested || onlyLine && len(parts) == 1 && at(tokens, 0) != "|"
+			separate := nested || (onlyLine && len(parts) == 1 && at(tokens, 0) != "|")
 			switch {
 			case len(groups) > 1 && name == nil && separate:
 				servers = append(servers, groups...)
@@ -53,8 +53,8 @@ func splitAtNames(tokens []string) (parts [][]string) {
 	start := 0
 	for i, token := range tokens {
 		isName := serverNumber(token) != "" || slices.Contains(serverWords, token) ||
-			isWord(token) && !isKeyword(token) && isOneOf(at(tokens, i+1), ":", "=") ||
-			token == "(" && len(at(tokens, i+1)) == 1 && isWord(at(tokens, i+1))
+			(isWord(token) && !isKeyword(token) && isOneOf(at(tokens, i+1), ":", "=")) ||
+			(token == "(" && len(at(tokens, i+1)) == 1 && isWord(at(tokens, i+1)))
 		if !isName {
 			continue
 		}
@@ -103,8 +103,8 @@ func onlyRoles(tokens []string) bool {
 
 // cutName splits the tokens of a server into its label, which is nil if it has none, and the rest.
 func cutName(tokens []string) (label, body []string) {
-	if at(tokens, 0) == "|" || at(tokens, 0) == "-" && (isWord(at(tokens, 1)) &&
-		!isKeyword(tokens[1]) || at(tokens, 1) == "leader" && at(tokens, 2) == ":") {
+	if at(tokens, 0) == "|" || (at(tokens, 0) == "-" && ((isWord(at(tokens, 1)) &&
+		!isKeyword(tokens[1])) || (at(tokens, 1) == "leader" && at(tokens, 2) == ":"))) {
 		tokens = tokens[1:] // the border of a table, or the bullet of a list
 	}
 	first, second := at(tokens, 0), at(tokens, 1)
@@ -114,14 +114,14 @@ func cutName(tokens []string) (label, body []string) {
 	}
 	switch {
 	case first == "(" && at(tokens, 2) == ")" && !isKeyword(second) &&
-		(isWord(second) || isNumber(second) && hasContent(tokens[3:]) && !onlyRoles(tokens[3:]) &&
-			!isOneOf(tokens[3], ",", ";", "|", "(")):
+		(isWord(second) || (isNumber(second) && hasContent(tokens[3:]) && !onlyRoles(tokens[3:]) &&
+			!isOneOf(tokens[3], ",", ";", "|", "("))):
 		return tokens[1:2], tokens[3:]
 	case isOneOf(second, ")", ".") && (isWord(first) || isNumber(first)) &&
 		(second == ")" || len(tokens) > 2):
 		return tokens[:1], tokens[2:]
 	case slices.Contains(serverWords, first) && len(first) > 1 &&
-		(isNumber(second) || len(second) == 1 && isWord(second)):
+		(isNumber(second) || (len(second) == 1 && isWord(second))):
 		return tokens[:2], tokens[2:]
 	case serverNumber(first) != "", len(first) == 1 && isWord(first),
 		isWord(first) && !isKeyword(first) && second == "|":

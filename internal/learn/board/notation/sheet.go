@@ -94,7 +94,7 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		s.firstIndex = 1
 	}
 	for _, l := range slices.Concat(p.logs, p.prose) {
-		s.lengths = s.lengths || l.words.has(lengthWords) && !(l.variable && l.entries != nil)
+		s.lengths = s.lengths || (l.words.has(lengthWords) && !(l.variable && l.entries != nil))
 	}
 	s.noteLines(p, s.applyRoles(p), remarks)
 	if ellipses != nil {
@@ -265,9 +265,9 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 			s.term = max(s.term, l.term)
 		}
 	}
-	s.statesTerm = s.term != none && slices.ContainsFunc(lines, func(l line) bool {
-		return l.term == s.term && (l.leader && !l.former || !l.isNamed())
-	}) || !slices.ContainsFunc(p.logs, func(l line) bool { return l.term == none })
+	s.statesTerm = (s.term != none && slices.ContainsFunc(lines, func(l line) bool {
+		return l.term == s.term && ((l.leader && !l.former) || !l.isNamed())
+	})) || !slices.ContainsFunc(p.logs, func(l line) bool { return l.term == none })
 	leads := func(l *line) bool {
 		if l.leader && !l.former && l.term != none && l.term != s.term {
 			s.notes = append(s.notes, say.Textf("The leader of term %d counts as a follower, "+
@@ -317,8 +317,8 @@ func (s *sheet) find(name string, line int) *sheetRow {
 	_, number := cutNumber(name)
 	for i := range s.rows {
 		_, own := cutNumber(s.rows[i].name)
-		if sameName(s.rows[i].name, name) || own == number && own != none ||
-			s.rows[i].name == "" && number == i+1 {
+		if sameName(s.rows[i].name, name) || (own == number && own != none) ||
+			(s.rows[i].name == "" && number == i+1) {
 			return &s.rows[i]
 		}
 	}

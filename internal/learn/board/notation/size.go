@@ -33,7 +33,7 @@ func (p *post) serverCounts() (counts []serverCount) {
 func numeralAt(ws words, i int) (n int, suffix string) {
 	for k, numeral := range strings.Fields(`two three four five six seven eight nine ` +
 		`zwei drei vier fünf sechs sieben acht neun 两 三 四 五 六 七 八 九`) {
-		if _, after, ok := strings.Cut(ws.at(i), numeral); ok && k >= 16 || ws.at(i) == numeral {
+		if _, after, ok := strings.Cut(ws.at(i), numeral); (ok && k >= 16) || ws.at(i) == numeral {
 			n, suffix = k%8+2, after
 		}
 	}
@@ -105,6 +105,6 @@ func isWholeCluster(before, after words) bool {
 		return !in(`that which of with without holding having left up alive behind `+downWords,
 			after.at(0))
 	}
-	return (!isWord(after.at(0)) || after.at(0) == "in" && in(`my our`, after.at(1))) &&
+	return (!isWord(after.at(0)) || (after.at(0) == "in" && in(`my our`, after.at(1)))) &&
 		(!isWord(previous) || in(`with my our all assume mit`, previous))
 }

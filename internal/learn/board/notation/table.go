@@ -49,7 +49,7 @@ func stripTable(all []row) (rows []row, err *Error) {
 		return rows, nil
 	}
 	if first := rows[0].tokens; countNumbers(first) > 0 && !countsUp(first) &&
-		(slices.Contains(first, "index") || ruled && len(cells(first)[0]) == 0 ||
+		(slices.Contains(first, "index") || (ruled && len(cells(first)[0]) == 0) ||
 			isBareHeader(rows)) {
 		return nil, errorAt(rows[0].line, "The indexes must start at 1, and count up. "+
 			"Or delete this line to number the entries from 1.")
@@ -90,7 +90,7 @@ func isHeader(rows []row, ruled bool) bool {
 		return true
 	}
 	lead := cells(first.tokens)[0]
-	if len(lead) > 0 && (serverNumber(lead[0]) != "" || len(lead[0]) == 1 && isWord(lead[0])) {
+	if len(lead) > 0 && (serverNumber(lead[0]) != "" || (len(lead[0]) == 1 && isWord(lead[0]))) {
 		return false
 	}
 	if ruled || len(lead) == 0 {
@@ -104,10 +104,10 @@ func isHeader(rows []row, ruled bool) bool {
 			return false
 		}
 		sameTitle = sameTitle || r.tokens[0] == title
-		sameName = sameName || r.tokens[0] == title && at(r.tokens, 1) == at(first.tokens, 1)
+		sameName = sameName || (r.tokens[0] == title && at(r.tokens, 1) == at(first.tokens, 1))
 	}
-	return first.indented && isNumber(title) || isOneOf(title, "#", "server", "node") &&
-		!slices.Contains(first.tokens, ":") && (!sameTitle || sameName)
+	return (first.indented && isNumber(title)) || (isOneOf(title, "#", "server", "node") &&
+		!slices.Contains(first.tokens, ":") && (!sameTitle || sameName))
 }
 
 // isBareHeader reports whether the first row is only consecutive numbers, above rows that all have

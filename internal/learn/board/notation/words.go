@@ -134,12 +134,12 @@ func (ws words) closing(start int) int {
 // in reports whether a list that is separated by spaces has a word. Chinese has no spaces, so a
 // run of its characters matches a word that it ends with.
 func in(list, text string) bool {
-	if text == "" || text[0] < 0xe4 && !strings.Contains(list, text) {
+	if text == "" || (text[0] < 0xe4 && !strings.Contains(list, text)) {
 		return false
 	}
 	for option := range strings.FieldsSeq(list) {
-		if text == option || len(text) > len(option) && option[0] >= 0xe4 && option[0] <= 0xe9 &&
-			len(text) <= len(option)+9 && strings.HasSuffix(text, option) {
+		if text == option || (len(text) > len(option) && option[0] >= 0xe4 && option[0] <= 0xe9 &&
+			len(text) <= len(option)+9 && strings.HasSuffix(text, option)) {
 			return true
 		}
 	}

@@ -53,7 +53,8 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 		if id == r.Leader || now.log == before[i].log {
 			continue
 		}
-		if spotlight += " " + id.String(); now.log == own {
+		spotlight += " " + id.String()
+		if now.log == own {
 			whole = append(whole, id)
 		} else {
 			part = append(part, id)

@@ -134,7 +134,7 @@ func reach(p *board.Position, a *board.Analysis) (*director, *Run, error) {
 	d.verify(p.Logs)
 	for _, n := range d.state.Nodes {
 		if n.Term != p.Term() || n.Alive == p.IsDown(n.ID) || d.sending() ||
-			n.ID == p.Leader && n.Alive && !facts.Leads(&n) {
+			(n.ID == p.Leader && n.Alive && !facts.Leads(&n)) {
 			d.fail(n.ID.String())
 		}
 	}

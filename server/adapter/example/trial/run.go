@@ -100,7 +100,7 @@ func (v *Viewer) verify() {
 	}
 	for _, r := range v.Checker.Report() {
 		observed := r.Status != check.NotObservable
-		if r.Status == check.Broken || !observed && !unobservable[r.Name] {
+		if r.Status == check.Broken || (!observed && !unobservable[r.Name]) {
 			v.t.Errorf("%s: %v", r.Name, r.Status)
 		}
 	}

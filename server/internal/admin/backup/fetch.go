@@ -48,7 +48,8 @@ func (f *Fetcher) Fetch(ctx context.Context, to io.Writer) ([]*Summary, error) {
 		return nil, err
 	}
 	d := &download{Fetcher: f, cluster: c.Cluster, to: to}
-	if d.file, _ = to.(*File); d.file == nil {
+	d.file, _ = to.(*File)
+	if d.file == nil {
 		d.to = interruptibleWriter{ctx, to}
 	}
 	d.out = NewWriter(d)
@@ -90,7 +91,8 @@ type download struct {
 // blamed on a server.
 func (d *download) Write(b []byte) (int, error) {
 	n, err := d.to.Write(b)
-	if d.written += int64(n); d.Progress != nil {
+	d.written += int64(n)
+	if d.Progress != nil {
 		d.Progress(d.written)
 	}
 	return n, outputError(err)

@@ -63,7 +63,8 @@ func NewPlan(inputs []*Checked, hints []string) (*Plan, error) {
 	}
 	plan := &Plan{}
 	for _, p := range parts {
-		if p.Name = p.nameIn(first.Cluster, hints); p.Name == "" {
+		p.Name = p.nameIn(first.Cluster, hints)
+		if p.Name == "" {
 			return nil, wrongClusterError(&p, first)
 		}
 		plan.add(p)

@@ -47,7 +47,7 @@ func CheckOutput(path string) error {
 	target := resolveLinks(path)
 	ours := []string{certnames.RecordFile, SettingsFile, "ca.key", "secret", "token"}
 	if bytes.HasPrefix(text, []byte("-----BEGIN")) ||
-		slices.Contains(ours, filepath.Base(target)) && contains(filepath.Dir(target), "ca.crt") {
+		(slices.Contains(ours, filepath.Base(target)) && contains(filepath.Dir(target), "ca.crt")) {
 		return fmt.Errorf("%s holds a key, a certificate or a cluster's settings, and is never "+
 			"overwritten: name another output file", path)
 	}

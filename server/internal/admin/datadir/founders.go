@@ -26,7 +26,7 @@ const maxFoundingBytes = 64 << 10
 // additional Raft group. It returns the zero value if none is recorded.
 func ReadFounders(dir string) (founders.File, error) {
 	f, err := founders.Read(store.ReadOnly(), dir, "")
-	if err == nil && !f.HasMachine || errors.Is(err, syscall.ENOTDIR) {
+	if (err == nil && !f.HasMachine) || errors.Is(err, syscall.ENOTDIR) {
 		if Root(dir) != dir {
 			return groupFounders(dir)
 		}

@@ -94,7 +94,8 @@ func Verify(dir string) (*Report, error) {
 			return nil
 		})
 	}
-	if v.Config, _ = config.Unpack(); len(v.Config.Voters) == 0 { // no membership change yet
+	v.Config, _ = config.Unpack()
+	if len(v.Config.Voters) == 0 { // no membership change yet
 		if f, err := ReadFounders(dir); err == nil {
 			v.Config.Voters = f.Voters
 		}

@@ -151,7 +151,8 @@ func (r *run) work(ctx, timed context.Context, key string) {
 		if err != nil && ctx.Err() != nil {
 			return
 		}
-		if r.record(histogram, time.Since(begun), err); err != nil {
+		r.record(histogram, time.Since(begun), err)
+		if err != nil {
 			timeutil.Sleep(timed, 10*time.Millisecond) // back off: a rejection can be immediate
 		}
 	}

@@ -147,7 +147,8 @@ func (t *terminal) close() (commandHadIt, foreground bool) {
 		return false, false
 	}
 	defer t.tty.Close()
-	if commandHadIt = t.foreground() == t.command; commandHadIt {
+	commandHadIt = t.foreground() == t.command
+	if commandHadIt {
 		t.handTo(syscall.Getpgrp())
 	}
 	return commandHadIt, t.foreground() == syscall.Getpgrp()

@@ -75,7 +75,8 @@ func (m *Changer) catchUp(ctx context.Context, id raft.NodeID) error {
 		case why.Text == "":
 			return nil
 		default:
-			if last = why.Text; last != reported && time.Since(begun) > quietPeriod {
+			last = why.Text
+			if last != reported && time.Since(begun) > quietPeriod {
 				why.Survey, reported = s, last
 				m.Progress.Waiting(id, why)
 			}

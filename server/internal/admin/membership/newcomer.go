@@ -27,7 +27,7 @@ func (m *Changer) checkNewcomer(ctx context.Context, s *survey.Survey, id raft.N
 	address string) error {
 	if v := m.probe(ctx, s, address); v.HasStatus() {
 		err := compareNewcomer(s, id, address, &v.Metadata)
-		if v.Cluster == s.Cluster && v.ID == id || m.inNetwork(ctx, s) {
+		if (v.Cluster == s.Cluster && v.ID == id) || m.inNetwork(ctx, s) {
 			return err
 		}
 	}

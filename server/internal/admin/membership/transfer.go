@@ -61,7 +61,7 @@ func awaitLeader(ctx context.Context, c Cluster, before *survey.Survey,
 		if endpoint.IsClusterError(err) {
 			return nil, err
 		}
-		if err == nil && s.Leader != 0 && (s.Leader == to || to == 0 && s.Term > before.Term) {
+		if err == nil && s.Leader != 0 && (s.Leader == to || (to == 0 && s.Term > before.Term)) {
 			return s, nil
 		}
 		if !timeutil.Sleep(ctx, 50*time.Millisecond) {

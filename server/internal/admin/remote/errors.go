@@ -45,7 +45,7 @@ func isTLSError(err error) bool {
 	var alert *net.OpError
 	return explainTLS(err) != nil ||
 		errors.As(err, new(*tls.CertificateVerificationError)) ||
-		errors.As(err, &alert) && alert.Op == "remote error"
+		(errors.As(err, &alert) && alert.Op == "remote error")
 }
 
 // endpointErrors collects one error for each endpoint that failed.

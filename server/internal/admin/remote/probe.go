@@ -33,7 +33,7 @@ func (c *Cluster) Round(grace time.Duration) endpoint.Round {
 		Decisive: func(v *endpoint.View) bool {
 			r, rejected := errors.AsType[*endpoint.StatusError](v.Err)
 			return v.HasStatus() ||
-				rejected && (r.Status == http.StatusUnauthorized || r.UnknownGroup())
+				(rejected && (r.Status == http.StatusUnauthorized || r.UnknownGroup()))
 		}}
 }
 

@@ -190,7 +190,8 @@ func (w *Watcher) path() string {
 func (w *Watcher) monitor(ctx context.Context, p *endpoint.Pool, address string,
 	handshake time.Duration) error {
 	idle, check := idleTimeout, w.Round(0)
-	if check.Timeout = dialTimeout; w.Hung != nil {
+	check.Timeout = dialTimeout
+	if w.Hung != nil {
 		idle, check.Timeout = liveIdleTimeout, min(liveCheckTimeout+3*handshake, dialTimeout)
 	}
 	for seen := w.progress.Load(); timeutil.Sleep(ctx, idle); seen = w.progress.Load() {

@@ -114,7 +114,7 @@ func (c *collector) complete(ctx context.Context, details bool) {
 	for known := 0; known < len(c.reports); {
 		known = len(c.reports)
 		newest := c.newest()
-		if newest.ID == 0 || newest.IsLeader() && !details {
+		if newest.ID == 0 || (newest.IsLeader() && !details) {
 			return // the supervisor of 'raftarium run' reports on all its servers
 		}
 		c.askMembers(ctx, newest.Members, details)

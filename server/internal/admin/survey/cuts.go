@@ -53,10 +53,10 @@ func CutsOf(status *wire.Metadata) (cuts []wire.CutLink) {
 // lost the connection, and no direction is cut. It returns true if a is nil.
 func (s *Survey) linked(a, b *Server) bool {
 	isCut := func(c Cut) bool {
-		return c.From == a.ID && c.To == b.ID || c.From == b.ID && c.To == a.ID
+		return (c.From == a.ID && c.To == b.ID) || (c.From == b.ID && c.To == a.ID)
 	}
-	return a == nil || !slices.Contains(a.disconnected, b.ID) &&
-		!slices.Contains(b.disconnected, a.ID) && !slices.ContainsFunc(s.Cuts, isCut)
+	return a == nil || (!slices.Contains(a.disconnected, b.ID) &&
+		!slices.Contains(b.disconnected, a.ID) && !slices.ContainsFunc(s.Cuts, isCut))
 }
 
 // DescribeCuts returns a line for the permanent cuts of each group, and one for its expiring cuts.

@@ -45,7 +45,7 @@ func TakeInventory(ctx context.Context, c Cluster) (*Inventory, error) {
 		g := s.collector.newestStatus(name)
 		all.Groups = append(all.Groups, g)
 		// Release 0.8 keeps no inventory, and the commit index may be 0 after a restart.
-		if g.CommitIndex > 0 || g.Term > 0 && !isComplete {
+		if g.CommitIndex > 0 || (g.Term > 0 && !isComplete) {
 			all.WithData = append(all.WithData, name)
 		}
 	}

@@ -121,8 +121,8 @@ func (s *Survey) include(groups []*Survey) {
 		if !g.CanCommit || len(g.Mismatches) > 0 {
 			s.Groups = append(s.Groups, g)
 		}
-		if !g.CanCommit && s.CanCommit || !g.CanCommit && !g.Unknown && s.Unknown ||
-			g.split && !s.split {
+		if (!g.CanCommit && s.CanCommit) || (!g.CanCommit && !g.Unknown && s.Unknown) ||
+			(g.split && !s.split) {
 			s.CanCommit, s.Unknown, s.split, s.partial = false, g.Unknown, g.split, true
 			s.Why = "group " + g.Group + ": " + g.Why
 		}

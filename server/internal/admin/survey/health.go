@@ -157,7 +157,7 @@ func (s *Survey) works(r *Server) bool {
 		return false
 	}
 	if r.Role == "" {
-		return r.Connected || r.NotVisible != "" && s.LeaderHidden()
+		return r.Connected || (r.NotVisible != "" && s.LeaderHidden())
 	}
 	// Terms differ during an election, so compare them only if there is a leader.
 	return (r.Term == s.Term || s.leader() == nil) && !r.DiskFull && !r.paused
@@ -166,8 +166,8 @@ func (s *Survey) works(r *Server) bool {
 // mayWork reports whether a member works, or could work for all that is known. Through a tunnel, a
 // member that is cut off from the others looks the same as one whose peers have all lost power.
 func (s *Survey) mayWork(r *Server) bool {
-	return s.works(r) || r.Role == "" && !r.excluded &&
-		(r.NotVisible != "" || s.LeaderHidden() || s.tunnelled && !r.stopped)
+	return s.works(r) || (r.Role == "" && !r.excluded &&
+		(r.NotVisible != "" || s.LeaderHidden() || (s.tunnelled && !r.stopped)))
 }
 
 // hasQuorum reports whether the members for which counts is true form a quorum.

@@ -68,7 +68,7 @@ func compareLogs(first, second *wire.Metadata) error {
 	a, b := ownStatus(first), ownStatus(second)
 	for _, index := range slices.Sorted(maps.Keys(first.Digests)) {
 		mustMatch := index <= min(a.CommitIndex, b.CommitIndex) ||
-			a.LastTerm == b.LastTerm && a.LastTerm != 0
+			(a.LastTerm == b.LastTerm && a.LastTerm != 0)
 		other := second.Digests[index]
 		if mustMatch && other != "" && other != first.Digests[index] {
 			return twoHistories("the logs of %v and %v differ at or before index %d",

@@ -45,7 +45,7 @@ func (c *collector) disconnected(r *report, leader raft.NodeID) (ids []raft.Node
 	for _, m := range r.Members {
 		// A server still reports a restarted peer as stopped until the new connection is stable.
 		restarted := leader != 0 && isStopped(m.Unreachable) && c.heard(m.ID)
-		if m.Unreachable != "" && !restarted || m.ID == leader && r.Leader == nil {
+		if (m.Unreachable != "" && !restarted) || (m.ID == leader && r.Leader == nil) {
 			ids = append(ids, m.ID)
 		}
 	}

@@ -23,7 +23,7 @@ func (s *Survey) readLevels(v *report) {
 	}
 	required, _ := sampleValue(v.metrics, "raftarium_required_feature_level", label)
 	announced := func(id raft.NodeID) host.Announcement {
-		if id == v.ID || s.Local && id == s.Leader {
+		if id == v.ID || (s.Local && id == s.Leader) {
 			return host.Announcement{Level: machine.MaxLevel, Known: true}
 		}
 		level, known := sampleValue(v.metrics, "raftarium_peer_feature_level", label,

@@ -56,7 +56,7 @@ func sampleValue(metrics, name string, labels ...string) (float64, bool) {
 	for line := range strings.Lines(metrics) {
 		rest, ok := strings.CutPrefix(line, name)
 		lacks := func(label string) bool { return !strings.Contains(rest, label) }
-		if !ok || !strings.HasPrefix(rest, "{") && !strings.HasPrefix(rest, " ") ||
+		if !ok || (!strings.HasPrefix(rest, "{") && !strings.HasPrefix(rest, " ")) ||
 			slices.ContainsFunc(labels, lacks) {
 			continue
 		}
@@ -126,8 +126,8 @@ func (s *Survey) SlowLeaderAdvice() string {
 	slowLeader, fastVoter := false, false
 	for i := range s.Servers {
 		r := &s.Servers[i]
-		slowLeader = slowLeader || r.slowDisk && r.ID == s.Leader
-		fastVoter = fastVoter || !r.slowDisk && r.Role != "" && r.Member == "voter"
+		slowLeader = slowLeader || (r.slowDisk && r.ID == s.Leader)
+		fastVoter = fastVoter || (!r.slowDisk && r.Role != "" && r.Member == "voter")
 	}
 	if !slowLeader || !fastVoter {
 		return ""

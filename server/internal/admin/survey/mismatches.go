@@ -33,7 +33,7 @@ func (s *Survey) readMismatches(c *collector, newest *report) {
 	for i := range s.Servers {
 		r := &s.Servers[i]
 		if slices.ContainsFunc(s.refusals, func(f refusal) bool {
-			return f.a == newest.ID && f.b == r.ID || f.b == newest.ID && f.a == r.ID
+			return (f.a == newest.ID && f.b == r.ID) || (f.b == newest.ID && f.a == r.ID)
 		}) {
 			r.excluded, r.Problem = true, "it has a different state machine or different initial "+
 				"voters"

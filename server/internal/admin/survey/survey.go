@@ -76,7 +76,7 @@ type Survey struct {
 func (s *Survey) MayHaveHad(id raft.NodeID) bool {
 	return slices.ContainsFunc(s.statuses, func(m wire.Metadata) bool {
 		return m.Known == nil || slices.Contains(m.Known, id) ||
-			m.Record != nil && slices.Contains(m.Record.Voters, id)
+			(m.Record != nil && slices.Contains(m.Record.Voters, id))
 	})
 }
 

@@ -85,7 +85,8 @@ func (g *Guard) Wrap(next http.Handler) http.Handler {
 			return
 		}
 		if hmacauth.UsesScheme(r) && len(g.secrets()) > 0 {
-			if r = g.authenticate(w, r); r == nil {
+			r = g.authenticate(w, r)
+			if r == nil {
 				return
 			}
 		}
@@ -177,7 +178,7 @@ func (g *Guard) Near(r *http.Request) bool {
 	name := address.Host(r.Host)
 	isSet := func(header string) bool { return r.Header.Get(header) != "" }
 	return !g.RequireToken && g.Loopback() && !slices.ContainsFunc(proxyHeaders, isSet) &&
-		(address.Loopback(name) || !isAddress(name) && r.Host != "")
+		(address.Loopback(name) || (!isAddress(name) && r.Host != ""))
 }
 
 // proxyHeaders are the headers in which reverse proxies report the original client.
@@ -247,7 +248,7 @@ func (g *Guard) hostAllowed(host string) bool {
 	if a, err := netip.ParseAddr(name); err == nil {
 		return !a.Unmap().IsUnspecified()
 	}
-	return host == "" || name == "localhost" || name != "" && name == address.Host(g.Bind) ||
+	return host == "" || name == "localhost" || (name != "" && name == address.Host(g.Bind)) ||
 		listed(g.Hosts, name, HostNames)
 }
 

@@ -40,7 +40,7 @@ func (g *Guard) fromAllowedPage(r *http.Request) bool {
 		}
 	}
 	return r.Header.Get("Sec-Fetch-Site") == "same-origin" ||
-		origin != "" && g.originAllowed(origin, r.Host)
+		(origin != "" && g.originAllowed(origin, r.Host))
 }
 
 // mayBeFromPage reports whether r comes from a browser, and may have been started by a web page

@@ -53,7 +53,7 @@ func Open(name, path, value string, grace time.Duration, log *slog.Logger) (*Sou
 		s.path = path
 	}
 	switch {
-	case s.path != "" || path != "" && value == "":
+	case s.path != "" || (path != "" && value == ""):
 		var err error
 		if s.listed, err = ReadFile(path); err != nil {
 			return nil, fmt.Errorf("reading the %s: %w", name, err)

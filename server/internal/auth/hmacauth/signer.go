@@ -103,7 +103,7 @@ func (t *transport) send(r *http.Request, secret string) (*http.Response, error)
 		legacy := offered == "" && s.needsSecret(addr)
 		// The first attempt proves nothing, because a delayed request can miss the replay window.
 		wrongSecret := attempt > 1 && offered == c.challenge
-		if offered == "" && !legacy || wrongSecret {
+		if (offered == "" && !legacy) || wrongSecret {
 			return resp, nil
 		}
 		r = rewind(r, resp)
@@ -202,7 +202,7 @@ func (s *Signer) updateChallenge(addr, used, offered string) {
 	defer s.mu.Unlock()
 	known := s.challenges[addr]
 	switch {
-	case known != nil && known.text != used || offered == used && used != "":
+	case (known != nil && known.text != used) || (offered == used && used != ""):
 		return
 	case offered == "":
 		delete(s.challenges, addr)

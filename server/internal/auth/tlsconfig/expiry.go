@@ -63,7 +63,7 @@ func (i *Identity) Poll(now time.Time) {
 func (i *Identity) remind(r *reminder, subject, path string, expiry, now time.Time) {
 	const lastDay = 24 * time.Hour
 	warning := ExpiryWarning(subject, expiry, now)
-	if warning == "" || r.expiry.Equal(expiry) && !now.After(r.next) {
+	if warning == "" || (r.expiry.Equal(expiry) && !now.After(r.next)) {
 		return
 	}
 	level, left := slog.LevelWarn, expiry.Sub(now)

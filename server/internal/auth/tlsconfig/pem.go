@@ -47,7 +47,8 @@ func readPEM(part, path string) ([]*pem.Block, error) {
 	var blocks []*pem.Block
 	for {
 		var block *pem.Block
-		if block, rest = pem.Decode(rest); block == nil {
+		block, rest = pem.Decode(rest)
+		if block == nil {
 			break
 		}
 		blocks = append(blocks, block)

@@ -45,7 +45,8 @@ func New(m machine.StateMachine, log *slog.Logger) (d *Describer) {
 	}
 	defer d.logPanic("Clone")
 	d.clone = m.Clone()
-	if d.machine, describes = d.clone.(machine.Describer); !describes {
+	d.machine, describes = d.clone.(machine.Describer)
+	if !describes {
 		d.log.Warn("the state machine has a Describe method, but its Clone does not; return the " +
 			"same type from Clone to show the descriptions")
 	}

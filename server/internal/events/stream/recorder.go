@@ -83,7 +83,7 @@ func (r *Recorder) Record(ev *trace.Event) {
 	default:
 		world.Apply(&r.state, nil, ev)
 	}
-	if !r.HasConsumers() || r.opening.over && r.allDrop(ev) {
+	if !r.HasConsumers() || (r.opening.over && r.allDrop(ev)) {
 		return
 	}
 	it := wire.StreamItem{Event: r.redact(ev)}
@@ -116,7 +116,7 @@ func (r *Recorder) redact(ev *trace.Event) trace.Event {
 }
 
 func (r *Recorder) omitsPayload(e raft.Entry) bool {
-	return len(e.Data) > maxBody || r.Withhold && len(e.Data) > 0
+	return len(e.Data) > maxBody || (r.Withhold && len(e.Data) > 0)
 }
 
 func (r *Recorder) redactEntries(es []raft.Entry) []raft.Entry {

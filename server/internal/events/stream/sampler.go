@@ -88,7 +88,7 @@ func (r *Recorder) allDrop(ev *trace.Event) bool {
 // state) to subscribers whose events are being dropped, so that they see ev together with the state
 // that preceded it. It must be called before ev is applied to r.state.
 func (r *Recorder) closeGap(ev *trace.Event, election bool) {
-	if len(r.subs) == 0 || !election && isRoutine(ev) {
+	if len(r.subs) == 0 || (!election && isRoutine(ev)) {
 		return
 	}
 	r.ahead = true

@@ -128,7 +128,8 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 			return
 		}
 		var last bool
-		if frame, last = sub.Take(frame); len(frame) > 0 {
+		frame, last = sub.Take(frame)
+		if len(frame) > 0 {
 			if frame, err = codec.rewrite(frame, h.Annotate); err != nil {
 				return // the client could not have decoded the frame either
 			}

@@ -27,7 +27,7 @@ func NewSubscriber() *Subscriber { return &Subscriber{wake: make(chan struct{}, 
 
 // hasSpace reports whether the pending frame can hold another event. The caller must hold s.mu.
 func (s *Subscriber) hasSpace(election bool) bool {
-	return len(s.frame) <= streamLimit || election && len(s.frame) <= streamLimit+electionReserve
+	return len(s.frame) <= streamLimit || (election && len(s.frame) <= streamLimit+electionReserve)
 }
 
 // put buffers an event, unless the buffer is full or sampling drops the event. Election events are
@@ -40,7 +40,7 @@ func (s *Subscriber) put(it *wire.StreamItem, election bool) {
 		s.urgent = election || !isRoutine(&it.Event)
 	}
 	wasExhausted := s.sampler.exhausted
-	if s.missed > 0 || !s.hasSpace(election) || !election && s.sampler.shouldDrop(it.Event.At) {
+	if s.missed > 0 || !s.hasSpace(election) || (!election && s.sampler.shouldDrop(it.Event.At)) {
 		if s.sampler.exhausted && !wasExhausted {
 			gap := it.Event
 			gap.ID.N--

@@ -119,7 +119,7 @@ func (c *Client) send(ctx context.Context, at, token string, r *request) error {
 	if known, ok := c.routes.Load(at); ok {
 		err := known.(route)(c, ctx, at, token, r)
 		var unexpected *probe.ResponseError
-		if !r.readOnly || !errors.As(err, &unexpected) && !isOtherProtocol(err) {
+		if !r.readOnly || (!errors.As(err, &unexpected) && !isOtherProtocol(err)) {
 			return err
 		}
 		// The route no longer works, perhaps because the server or its proxy was reconfigured.

@@ -28,7 +28,8 @@ func (c *Client) explain(at string, err error) error {
 	case errors.As(err, &unexpected):
 		why = unexpected.Explain(at, "an etcd")
 	default:
-		if why = probe.TLSProblem(err); why == "" {
+		why = probe.TLSProblem(err)
+		if why == "" {
 			why = probe.NetworkProblem(at, err, "is the program running, and does "+
 				"it serve its clients there?")
 		}

@@ -50,7 +50,8 @@ func (c *Client) explain(at string, err error) error {
 	case errors.As(err, &unexpected):
 		why = unexpected.Explain(at, c.Program)
 	default:
-		if why = TLSProblem(err); why == "" {
+		why = TLSProblem(err)
+		if why == "" {
 			why = NetworkProblem(at, err, "is "+c.Program+" running, and is this its HTTP address?")
 		}
 	}

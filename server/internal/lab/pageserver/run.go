@@ -125,7 +125,8 @@ func (l *limitedSource) Next(until raft.Time, dst []trace.Event) ([]trace.Event,
 		// If prints have filled the buffer, there may be more events before until.
 		wasFull := len(events) == cap(events)
 		kept := slices.DeleteFunc(events[len(dst):], isPrint)
-		if dst = events[:len(dst)+len(kept)]; err != nil || !wasFull || len(dst) == len(events) {
+		dst = events[:len(dst)+len(kept)]
+		if err != nil || !wasFull || len(dst) == len(events) {
 			return dst, reached, err
 		}
 	}

@@ -58,7 +58,7 @@ func (r *Report) writeCalls(w io.Writer) {
 	for _, c := range v.Example.Calls {
 		heading := "\nLines that ran in " + c.Handler + ":\n"
 		for _, line := range c.Lines {
-			if !brief || inSection(line) || len(last) > 0 && last[0].Number == line.Number {
+			if !brief || inSection(line) || (len(last) > 0 && last[0].Number == line.Number) {
 				fmt.Fprint(w, heading)
 				r.writeValues(w, line)
 				heading = ""

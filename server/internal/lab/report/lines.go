@@ -79,7 +79,8 @@ func (r *Report) writeLines(w io.Writer, s *verdict.Step) {
 			lead = "!" + lead[1:]
 		}
 		for _, row := range rows {
-			if row = strings.TrimRight(lead+row, " "); line.Wrong {
+			row = strings.TrimRight(lead+row, " ")
+			if line.Wrong {
 				console.PrintColoured(w, console.Red, row)
 				row = ""
 			}
@@ -94,7 +95,8 @@ func writeLegend(w io.Writer, story []verdict.Step) {
 	var text string
 	var lines []verdict.Line
 	for _, s := range story {
-		if lines = append(lines, s.Lines...); s.Neutral {
+		lines = append(lines, s.Lines...)
+		if s.Neutral {
 			text = "Start at the step with *. It may be correct in itself. "
 		}
 	}
@@ -119,7 +121,8 @@ func (r *Report) statementAt(line verdict.Line) string {
 	source, _ := r.Source(line.File)
 	text, number := "", 0
 	for row := range strings.Lines(source) {
-		if number++; number < line.Number {
+		number++
+		if number < line.Number {
 			continue
 		}
 		row = withoutComment(line.File, strings.TrimSpace(row[:min(len(row), maxBytes)]))

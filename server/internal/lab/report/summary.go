@@ -23,7 +23,7 @@ func (r *Report) writeSummary(w io.Writer) {
 		humanize.Count(r.Messages, "message"))
 	r.writeInconclusive(w)
 	fmt.Fprint(w, "That does not rule out a bug.")
-	if r.Verbose || r.Level != nil && r.Level.Number > 0 {
+	if r.Verbose || (r.Level != nil && r.Level.Number > 0) {
 		fmt.Fprintln(w, "\n\nTried (a run may have several):")
 		for _, name := range slices.Sorted(maps.Keys(r.Tried)) {
 			fmt.Fprintf(w, "  %s (%s)\n", name, humanize.Count(r.Tried[name], "run"))
@@ -38,7 +38,8 @@ func (r *Report) writeSummary(w io.Writer) {
 	for i, text := range r.NotChecked {
 		var item strings.Builder
 		paragraph(&item, "  ", text, plain)
-		if lines += strings.Count(item.String(), "\n"); lines > maxNotCheckedLines && !r.Verbose {
+		lines += strings.Count(item.String(), "\n")
+		if lines > maxNotCheckedLines && !r.Verbose {
 			fmt.Fprintf(w, "  and %d more, which --verbose lists\n", len(r.NotChecked)-i)
 			return
 		}

@@ -97,7 +97,8 @@ func (s *session) testLevel(ctx context.Context, l *lab.Lab,
 	}
 	addTotals(r, &result.Totals)
 	f := result.Failure
-	if r.Level.Examples = result.Examples; f == nil {
+	r.Level.Examples = result.Examples
+	if f == nil {
 		s.levelFailure, r.Level.Passed = nil, true
 		return nil, nil
 	}
@@ -107,7 +108,8 @@ func (s *session) testLevel(ctx context.Context, l *lab.Lab,
 	if f.Verdict.Example != nil {
 		return s.addExample(ctx, l, r, f), nil
 	}
-	if s.levelFailure = f; !f.Replayed {
+	s.levelFailure = f
+	if !f.Replayed {
 		r.Repeat = s.repeatCommand(f.Verdict.Seed)
 	}
 	s.addFailure(ctx, r, f.Failure)

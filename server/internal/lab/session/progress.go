@@ -60,7 +60,8 @@ func (p *progress) tick(now time.Time) {
 	}
 	elapsed := max(now.Sub(p.counted), 0)
 	p.busy, p.silent, p.counted = p.busy+elapsed, p.silent+elapsed, now
-	if p.draw(); !p.terminal && p.silent >= progressInterval {
+	p.draw()
+	if !p.terminal && p.silent >= progressInterval {
 		p.silent = 0
 		p.line.Step("%s", p.text())
 	}

@@ -95,12 +95,13 @@ func (s *session) loop(ctx context.Context) error {
 		s.progress.Clear()
 		if exit.Status(err) != exit.Usage && (s.Watch || s.page != nil) && round.Err() == nil {
 			// s.idle prints the details of err, so the returned error is only a summary.
-			if s.idle(round, err); exit.Status(err) == exit.Failed {
+			s.idle(round, err)
+			if exit.Status(err) == exit.Failed {
 				err = fmt.Errorf("%s could not be tested", s.name())
 			}
 		}
 		again()
-		if ctx.Err() != nil || exit.Status(err) == exit.Usage || !s.Watch && s.page == nil {
+		if ctx.Err() != nil || exit.Status(err) == exit.Usage || (!s.Watch && s.page == nil) {
 			if errors.Is(err, context.Canceled) {
 				return errInterrupted
 			}
@@ -282,7 +283,8 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 	if info.Interface == step.Course {
 		r.Package = info.Name
 	}
-	if s.progress.Clear(); info.Native {
+	s.progress.Clear()
+	if info.Native {
 		fmt.Fprintf(s.log, "%s is not sandboxed: it runs with your rights.\n",
 			console.Escape(info.Name))
 	}
@@ -299,7 +301,8 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 	if len(r.Unsure) > 0 && s.Mapping == "" {
 		r.Draft = s.writeDraft(l.Dialect.Draft())
 	}
-	if s.progress.Clear(); !s.JSON {
+	s.progress.Clear()
+	if !s.JSON {
 		r.WriteProgram(s.out)
 	}
 	s.progress.Update("Testing %s", info.Name)

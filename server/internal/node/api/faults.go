@@ -93,7 +93,7 @@ func (s *Service) checkPeers(c *wire.Cut) error {
 	st := s.Node.Status()
 	conf, _ := st.Config.Unpack() // cannot fail: the core has validated the configuration
 	for _, id := range slices.Concat(c.From, c.To) {
-		if id == s.Node.Raft.ID || s.Book.Address(id) == "" && !conf.Member(id) {
+		if id == s.Node.Raft.ID || (s.Book.Address(id) == "" && !conf.Member(id)) {
 			return respond.BadRequest(fmt.Sprintf(
 				"%d is not the ID of another server in this cluster", id))
 		}

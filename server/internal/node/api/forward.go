@@ -59,7 +59,7 @@ func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
 			return nil, nil
 		}
 		p := respond.ProblemOf(err)
-		if !shouldForward(p.Why) && p.Status != http.StatusGone || p.Leader == 0 ||
+		if (!shouldForward(p.Why) && p.Status != http.StatusGone) || p.Leader == 0 ||
 			p.Leader == s.Node.Raft.ID || r.Header.Get(wire.HeaderForwarded) != "" {
 			if unknownErr != nil && !reachedMachine(p.Status) {
 				return nil, unknownErr
@@ -72,7 +72,7 @@ func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
 			return nil, unknownErr
 		case err == nil:
 			return remote, nil
-		case !leaderLost(err) || sent && !idempotent(r):
+		case !leaderLost(err) || (sent && !idempotent(r)):
 			return nil, cmp.Or(unknownErr, forwardError(r, sent, err, p.Leader))
 		case sent && !authz.IsRead(r):
 			lost := respond.ProblemOf(forwardError(r, sent, err, p.Leader))

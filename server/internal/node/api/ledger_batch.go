@@ -149,7 +149,8 @@ type batchReplies struct {
 // OnReply implements loop.Replier.
 func (g *batchReplies) OnReply(r *loop.Request, reply loop.Reply) {
 	g.all[r.Tag] = reply
-	if g.remaining--; g.remaining == 0 {
+	g.remaining--
+	if g.remaining == 0 {
 		close(g.done)
 	}
 }

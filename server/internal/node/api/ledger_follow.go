@@ -65,7 +65,7 @@ func (f *ledgerStream) follow(disconnected <-chan struct{}, next raft.Index) {
 		if next, err = f.send(next); err == nil && next > was {
 			continue
 		}
-		if err != nil && !errors.Is(err, store.ErrNotYet) || f.control.Flush() != nil {
+		if (err != nil && !errors.Is(err, store.ErrNotYet)) || f.control.Flush() != nil {
 			return // the client gets the error when it reconnects
 		}
 		select {

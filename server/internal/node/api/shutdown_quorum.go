@@ -96,7 +96,7 @@ func (s *Service) withQuorum(ctx context.Context, try func(context.Context) erro
 		}
 		return try(ctx)
 	})
-	if err == nil || !timedOut && period.interrupted.Err() == nil {
+	if err == nil || (!timedOut && period.interrupted.Err() == nil) {
 		return err
 	}
 	if respond.ProblemOf(err).Outcome == raft.OutcomeUnknown {

@@ -154,7 +154,8 @@ func parseWatch(rawQuery string) (filter watch.Filter, from raft.Index, err erro
 			filter = watch.Filter{Key: values[0], Prefix: name == "prefix"}
 		case name == "from":
 			n, err := strconv.ParseUint(values[0], 10, 64)
-			if from = raft.Index(n); err != nil || n == 0 {
+			from = raft.Index(n)
+			if err != nil || n == 0 {
 				return filter, 0, fmt.Errorf("from=%s is not an index of at least 1; leave it out "+
 					"to start with the next change", respond.Quote(values[0]))
 			}

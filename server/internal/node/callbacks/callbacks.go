@@ -114,7 +114,8 @@ func (s *Set) ExemptCaller() bool {
 	defer s.mu.Unlock()
 	for c := range s.running {
 		if c.goroutine == id {
-			if c.exempt = true; c.conn != nil {
+			c.exempt = true
+			if c.conn != nil {
 				c.conn.exempt = true
 			}
 			return true

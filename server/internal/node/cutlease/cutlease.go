@@ -49,7 +49,7 @@ func (t *Table) Update(r *wire.ExpiringCutRequest, now time.Time) error {
 	}
 	latest := Merge(l.Cuts, l.Healed) // a timestamp near the maximum would make Stamp overflow
 	if len(l.Owner) > maxOwnerBytes ||
-		len(latest) > 0 && latest[0].AtMicros > now.AddDate(100, 0, 0).UnixMicro() {
+		(len(latest) > 0 && latest[0].AtMicros > now.AddDate(100, 0, 0).UnixMicro()) {
 		return fmt.Errorf("a lease needs an owner of at most %d bytes, and timestamps in Unix "+
 			"microseconds", maxOwnerBytes)
 	}

@@ -200,7 +200,7 @@ func (a *Account) hasSpaceForLog(bytes int64, kind raft.LogClaim) bool {
 	// Two groups with different leaders could deadlock: each leader must commit to free space, but
 	// its follower waits for the space that the other leader holds. A stalled follower may
 	// therefore use the headroom, as deletes do.
-	urgent := kind == raft.ClaimDelete || kind == raft.ClaimAppend && b.idle && b.stalled.holds
+	urgent := kind == raft.ClaimDelete || (kind == raft.ClaimAppend && b.idle && b.stalled.holds)
 	return urgent && t.unclaimed > -b.deleteShare
 }
 
@@ -227,7 +227,7 @@ func (a *Account) ClaimLocalSnapshot() bool {
 	}
 	// As a last resort, a snapshot may use the reserve, or find out by trying whether it fits.
 	t := b.totals()
-	fits := a.MaxSnapshot <= t.unclaimed || t.pending == 0 && a.mayFit(t.unclaimed)
+	fits := a.MaxSnapshot <= t.unclaimed || (t.pending == 0 && a.mayFit(t.unclaimed))
 	a.wantsSnapshot = !fits || !a.snapshotKeepsHeadroom(t.spare)
 	if !a.wantsSnapshot {
 		// A machine of unknown size may also need the space that other groups will reclaim. Count
@@ -246,7 +246,7 @@ func (a *Account) ClaimIncomingSnapshot(size uint64) bool {
 	a.Offered, a.wanted, b.credit = bytes, 0, 0
 	// The snapshot may use the reserve if it has already begun, or if waiting would free nothing.
 	missing, pending := a.missingForOffer()
-	if missing <= 0 || missing <= b.snapshotShare && (a.incoming == bytes || pending == 0) {
+	if missing <= 0 || (missing <= b.snapshotShare && (a.incoming == bytes || pending == 0)) {
 		a.incoming = bytes
 		return true
 	}

@@ -102,9 +102,9 @@ func (b *Budget) Plan(s *Sample) Plan {
 		NearlyFull: b.nearlyFull.holds, WritesWait: b.writesWait.holds}
 	for a := range s.Files {
 		o := Order{Level: a.level(free - headroom), Retry: a.wanted > 0,
-			Evict: a.files.Obsolete > 0 && (forced || low && !a.Sending)}
+			Evict: a.files.Obsolete > 0 && (forced || (low && !a.Sending))}
 		// Only a snapshot shows whether deletes have made a custom machine smaller.
-		o.Snapshot = a.Failed || o.Level == AcceptsDeletes && a.MinSnapshot != a.MaxSnapshot
+		o.Snapshot = a.Failed || (o.Level == AcceptsDeletes && a.MinSnapshot != a.MaxSnapshot)
 		if a == next {
 			o.Rotate = a.files.Unsealed > 0 &&
 				(2*a.files.Unsealed > a.gain() || !a.snapshotKeepsHeadroom(t.spare))
@@ -177,14 +177,14 @@ func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingH
 			(a.files.Unsealed > 0 || a.snapshotKeepsHeadroom(t.spare))
 		useful := fits && !a.expectsFailure() && a.gain() >= b.minGain
 		waitingHelps = waitingHelps || useful || a.Applying || a.Expired > 0
-		if (useful || fits && a.wantsSnapshot) && (blocked || !a.Sending) {
+		if (useful || (fits && a.wantsSnapshot)) && (blocked || !a.Sending) {
 			gain += a.gain()
 			if next == nil || a.gain() > next.gain() {
 				next = a
 			}
 		}
 	}
-	if saving || next == nil || !blocked && !next.wantsSnapshot && 2*gain < t.spare {
+	if saving || next == nil || (!blocked && !next.wantsSnapshot && 2*gain < t.spare) {
 		return nil, waitingHelps
 	}
 	return next, waitingHelps

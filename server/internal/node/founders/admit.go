@@ -21,12 +21,13 @@ const (
 
 // Admit passes a peer's message, and decides whether the core may receive it.
 func (g *Gate) Admit(m *raft.Message) Verdict {
-	if g.view.Refuses(m.From) || g.first != nil && g.first.Refuses(m.From) || // rules 15 and 16
+	if g.view.Refuses(m.From) || (g.first != nil && g.first.Refuses(m.From)) || // rules 15 and 16
 		g.isIntruder(m) || // rule 17
 		g.hidesVoters(m) { // rule 21
 		return Drop
 	}
-	if g.compareLogs(m); g.knowsBetterLog(m) { // rule 18
+	g.compareLogs(m)
+	if g.knowsBetterLog(m) { // rule 18
 		return Drop
 	}
 	if !fromLeader(m) {
@@ -37,7 +38,8 @@ func (g *Gate) Admit(m *raft.Message) Verdict {
 		(g.hasData() || !r.HasData) {
 		return Drop
 	}
-	if g.heardAt = g.now; g.hasData() {
+	g.heardAt = g.now
+	if g.hasData() {
 		return Deliver
 	}
 	if !g.settings.FromCatalog {
@@ -63,7 +65,7 @@ func fromLeader(m *raft.Message) bool {
 // hearing from the old one, and admits the sender after a delay.
 func (g *Gate) isIntruder(m *raft.Message) bool {
 	st := &g.status
-	if m.From == st.Leader || g.config.Member(m.From) || !fromLeader(m) && m.Term <= st.Term ||
+	if m.From == st.Leader || g.config.Member(m.From) || (!fromLeader(m) && m.Term <= st.Term) ||
 		!g.hasData() || g.waiting() || st.Doubtful || !g.settings.Raft.CheckQuorum {
 		return false
 	}
@@ -73,7 +75,7 @@ func (g *Gate) isIntruder(m *raft.Message) bool {
 	}
 	delay := g.settings.Raft.Caution + 2*g.settings.Raft.ElectionMax
 	return st.Role == raft.Leader || g.now-g.heardAt < delay ||
-		st.Quiescent && g.first != nil && !slices.Contains(g.first.Record.Members, m.From)
+		(st.Quiescent && g.first != nil && !slices.Contains(g.first.Record.Members, m.From))
 }
 
 // hidesVoters reports whether a server of release 0.6 asks for a vote to found a group that is not
@@ -102,8 +104,8 @@ func (g *Gate) mayStore(m *raft.Message) bool {
 	a, isAppend := m.Body.(*raft.AppendEntries)
 	suffices := func(f *File) bool {
 		return slices.Equal(f.Voters, g.file.Voters) &&
-			(len(f.Holders) > 0 || isAppend && a.Last == 1 && g.config.Member(m.From))
+			(len(f.Holders) > 0 || (isAppend && a.Last == 1 && g.config.Member(m.From)))
 	}
 	d := &g.disk
-	return g.settings.Dir == "" || suffices(&d.saved) && (d.saving == nil || suffices(d.saving))
+	return g.settings.Dir == "" || (suffices(&d.saved) && (d.saving == nil || suffices(d.saving)))
 }

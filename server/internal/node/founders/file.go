@@ -87,7 +87,7 @@ type LogEnd struct {
 }
 
 func (e LogEnd) aheadOf(other LogEnd) bool {
-	return e.Term > other.Term || e.Term == other.Term && e.Index > other.Index
+	return e.Term > other.Term || (e.Term == other.Term && e.Index > other.Index)
 }
 
 // initialVoters returns Voters, or Configured if those are unknown.
@@ -133,7 +133,8 @@ func Parse(text, machine string) (f File) {
 	text = strings.TrimSpace(text)
 	// An earlier 'restore' wrote the name as it is, even if it looks like a voter.
 	if rest, ok := strings.CutSuffix(text, "\n"+strings.TrimSpace(machine)); ok && machine != "" {
-		if f = Parse(rest, ""); !f.HasMachine {
+		f = Parse(rest, "")
+		if !f.HasMachine {
 			f.Machine, f.HasMachine = machine, true
 			return f
 		}

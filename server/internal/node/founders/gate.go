@@ -53,7 +53,8 @@ func isFounded(st *raft.Status) bool { return st.Commit > 0 || st.Last.Index > 1
 
 // Observe passes the time and the core's status. It must be the first input, and follow each step.
 func (g *Gate) Observe(now raft.Time, st *raft.Status) {
-	if g.now = now; g.view == nil {
+	g.now = now
+	if g.view == nil {
 		g.heardAt = now
 	}
 	changed := st.Config != g.status.Config || st.Leader != g.status.Leader ||
@@ -62,7 +63,7 @@ func (g *Gate) Observe(now raft.Time, st *raft.Status) {
 		g.config, _ = st.Config.Unpack() // the core has validated it
 	}
 	g.status = *st
-	if g.waiting() && g.checkProgress() || changed {
+	if (g.waiting() && g.checkProgress()) || changed {
 		g.decide()
 	}
 }

@@ -60,15 +60,15 @@ func (g *Gate) updateInventory() {
 		founders = f.Configured
 	}
 	surviving := without(founders, without(founders, current...)...)
-	f.AllGroups = f.AllGroups || slices.Contains(surviving, g.id) && !f.Latecomer
+	f.AllGroups = f.AllGroups || (slices.Contains(surviving, g.id) && !f.Latecomer)
 	for _, p := range g.peers {
 		if p.record == nil || !p.record.HasData || g.isForeign(&p) ||
-			current == nil && !g.config.Member(p.id) {
+			(current == nil && !g.config.Member(p.id)) {
 			continue
 		}
 		f.Groups = union(f.Groups, p.record.Groups)
 		f.AllGroups = f.AllGroups || p.record.AllGroups ||
-			slices.Contains(surviving, p.id) && !p.record.Latecomer
+			(slices.Contains(surviving, p.id) && !p.record.Latecomer)
 	}
 	f.Latecomer = f.Latecomer && !f.AllGroups
 }
@@ -80,7 +80,7 @@ func (g *Gate) isProvenNew() bool {
 	inventory := &g.first.Record
 	mayHaveLostIt := inventory.Latecomer && g.status.Doubtful
 	return !slices.Contains(inventory.Groups, g.settings.Name) &&
-		(inventory.AllGroups || g.settings.FromCatalog && !mayHaveLostIt)
+		(inventory.AllGroups || (g.settings.FromCatalog && !mayHaveLostIt))
 }
 
 // isConfirmedNew reports whether an operator has confirmed to any member that this group is new.

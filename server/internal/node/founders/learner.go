@@ -19,7 +19,7 @@ func (g *Gate) hasNoCandidate() bool {
 	}
 	return !slices.ContainsFunc(g.config.Voters, func(id raft.NodeID) bool {
 		r := g.recordOf(id)
-		return r == nil || r.HasData && !r.Waiting
+		return r == nil || (r.HasData && !r.Waiting)
 	})
 }
 

@@ -65,7 +65,8 @@ func (s *Start) fitsData() (bool, error) {
 		case isKVCommand(e.Data):
 			valid++
 		default:
-			if foreign++; first == 0 {
+			foreign++
+			if first == 0 {
 				first = e.Index
 			}
 		}

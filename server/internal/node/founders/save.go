@@ -36,7 +36,8 @@ func (g *Gate) NextSave() *File {
 	if !d.dirty || d.saving != nil || g.now < d.retryAt {
 		return nil
 	}
-	if d.dirty = false; !bytes.Equal(g.file.Encode(), d.saved.Encode()) || d.saved.blocksDowngrade {
+	d.dirty = false
+	if !bytes.Equal(g.file.Encode(), d.saved.Encode()) || d.saved.blocksDowngrade {
 		d.saving = new(g.file)
 	}
 	return d.saving

@@ -55,7 +55,7 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 		s.resolveEmpty(&f)
 	}
 	if voters := f.initialVoters(); !s.Additional && !slices.Equal(voters, s.Raft.Members) &&
-		(f.Voters != nil || s.Image.Snapshot.Index == 0 && !s.hasChange()) {
+		(f.Voters != nil || (s.Image.Snapshot.Index == 0 && !s.hasChange())) {
 		warnings = append(warnings, fmt.Sprintf("the cluster started with %s, but Config.Members "+
 			"or --peers lists %s. The server uses the recorded initial voters, and the later "+
 			"changes in its log. Editing that list adds and removes no member: list later servers "+
@@ -70,7 +70,8 @@ func (s *Start) resolveEmpty(f *File) {
 	// Release 0.7 records that it has met a server with data, but not which one.
 	adopted := len(f.Configured) > 0 && !f.Unconfirmed && !slices.Equal(f.Voters, f.Configured)
 	if len(f.Holders) == 0 && (f.Waiting || adopted) {
-		if f.Holders = without(f.Configured, s.Raft.ID); len(f.Holders) == 0 {
+		f.Holders = without(f.Configured, s.Raft.ID)
+		if len(f.Holders) == 0 {
 			f.Holders = []raft.NodeID{s.Raft.ID}
 		}
 	}
@@ -80,7 +81,8 @@ func (s *Start) resolveEmpty(f *File) {
 
 func (s *Start) resolveWithData(f *File) {
 	if len(f.Configured) == 0 { // release 0.6 and earlier never compared their lists
-		if f.Configured, f.Unconfirmed = f.Voters, true; len(f.Voters) == 0 {
+		f.Configured, f.Unconfirmed = f.Voters, true
+		if len(f.Voters) == 0 {
 			f.Configured = s.Raft.Members
 		}
 	}
@@ -103,11 +105,12 @@ func (s *Start) resolveWithData(f *File) {
 // 'raftarium run'.
 func (s *Start) provesVoters(voters []raft.NodeID) bool {
 	im := s.Image
-	if im.Base.Index > 0 || s.hasChange() || im.Vote != 0 && !slices.Contains(voters, im.Vote) {
+	if im.Base.Index > 0 || s.hasChange() || (im.Vote != 0 && !slices.Contains(voters, im.Vote)) {
 		return false
 	}
 	fromServe := len(s.File.Configured) == 0 && len(s.File.Voters) > 0
-	return im.Vote != 0 && im.Entries[len(im.Entries)-1].Term == im.Term || fromServe && !im.Forgot
+	return (im.Vote != 0 && im.Entries[len(im.Entries)-1].Term == im.Term) ||
+		(fromServe && !im.Forgot)
 }
 
 // hasChange reports whether the log has a membership change.

@@ -75,7 +75,7 @@ func (g *Gate) nextOrder() order {
 	// If the initial voters are unknown, the servers' lists may differ. A list is then usable only
 	// if it is a majority of the current voters, so that it overlaps every other usable list.
 	switch current, unknown := g.first.currentVoters, g.file.Voters == nil; {
-	case len(without(voters, current...)) > 0 || unknown && 2*len(voters) <= len(current):
+	case len(without(voters, current...)) > 0 || (unknown && 2*len(voters) <= len(current)):
 		return order{raft.InputFound, current} // rule 20
 	case unknown || !slices.Equal(voters, g.settings.Raft.Members):
 		return order{raft.InputFound, voters} // no server may fall back to its settings

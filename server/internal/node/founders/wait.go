@@ -63,7 +63,7 @@ func logEndOf(m *raft.Message) (end LogEnd, ok bool) {
 func (g *Gate) compareLogs(m *raft.Message) {
 	end, ok := logEndOf(m)
 	listed := g.config.Member(m.From)
-	if !ok || g.hasData() && !g.waiting() && (listed || !g.status.Doubtful) { // rule 10
+	if !ok || (g.hasData() && !g.waiting() && (listed || !g.status.Doubtful)) { // rule 10
 		return
 	}
 	if fromLeader(m) && m.Term <= g.goal.term {
@@ -72,7 +72,8 @@ func (g *Gate) compareLogs(m *raft.Message) {
 	switch best := &g.file.Best; {
 	case end.aheadOf(LogEnd{Term: g.status.Last.Term, Index: g.status.Last.Index}): // rule 6
 		// A later report replaces an earlier one, which may have included unsaved entries.
-		if g.addHolder(m.From); end.aheadOf(*best) || best.Server == m.From {
+		g.addHolder(m.From)
+		if end.aheadOf(*best) || best.Server == m.From {
 			*best = end
 		}
 	case end.Index == 0: // rule 14
@@ -112,7 +113,7 @@ func (g *Gate) checkProgress() (changed bool) {
 	reached := st.Last.Term == g.goal.term && st.Saved >= g.goal.index
 	changed, g.goal.reached = reached != g.goal.reached, reached
 	voted := st.Last.Term == st.Term && st.Saved == st.Last.Index && g.config.Member(st.Vote)
-	if reached && !g.hasWrongVoters() || voted { // rules 11 and 12
+	if (reached && !g.hasWrongVoters()) || voted { // rules 11 and 12
 		g.file.Holders = nil
 		return true
 	}

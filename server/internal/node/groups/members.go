@@ -55,7 +55,7 @@ func (s *Set) CheckReady(ctx context.Context, change *raft.Change) error {
 
 // CheckCommitted implements api.Groups.
 func (s *Set) CheckCommitted(ctx context.Context, change *raft.Change, appended bool) error {
-	if names, err := s.clusterGroups(ctx); err != nil || appended && len(names) == 0 {
+	if names, err := s.clusterGroups(ctx); err != nil || (appended && len(names) == 0) {
 		return err
 	}
 	poll := s.first.api.Poller(ctx, s.localStatus)

@@ -27,7 +27,8 @@ func (s *Set) Idle() bool {
 // first group continues to serve the program's requests, and the others step down for good.
 func (s *Set) HandOver(ctx context.Context) {
 	s.parallel(func(g *group) {
-		if g.node.HandOver(ctx); g != s.first {
+		g.node.HandOver(ctx)
+		if g != s.first {
 			g.node.StepDown(ctx)
 		}
 	})

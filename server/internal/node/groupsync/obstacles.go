@@ -55,7 +55,7 @@ func CheckReady(poll Poll, group string, config *wire.Configuration, change *raf
 		}
 	}
 	if len(removed) == 0 || leader != nil ||
-		!reports[0].Catalog && !slices.ContainsFunc(reports, hasData) {
+		(!reports[0].Catalog && !slices.ContainsFunc(reports, hasData)) {
 		return nil
 	}
 	if leaderOf(poll(group, unasked(reports, nil))) != nil { // a removed server leads

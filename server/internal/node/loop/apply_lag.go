@@ -49,12 +49,13 @@ func (p *applyLag) update(now raft.Time, st *raft.Status) {
 		next, p.needsSnapshot = st.Last.Index, false
 	}
 	goal := raft.Index(p.goal.Load())
-	if next == 0 || p.needsSnapshot || st.Applied < goal && goal <= next {
+	if next == 0 || p.needsSnapshot || (st.Applied < goal && goal <= next) {
 		return
 	}
 	if goal != 0 && st.Applied >= goal {
-		caughtUp := st.Applied >= next || !p.late(now, st) && st.Applied >= st.Snapshot.Index
-		if p.caughtUp.Store(caughtUp); caughtUp {
+		caughtUp := st.Applied >= next || (!p.late(now, st) && st.Applied >= st.Snapshot.Index)
+		p.caughtUp.Store(caughtUp)
+		if caughtUp {
 			p.installs = 0
 		}
 	}
@@ -73,5 +74,5 @@ func (p *applyLag) late(now raft.Time, st *raft.Status) bool {
 // slow to apply committed entries.
 func (n *Node) Behind() bool {
 	p, st := &n.applyLag, n.status.Load()
-	return !p.caughtUp.Load() || p.late(n.Clock(), st) && st.Applied < raft.Index(p.goal.Load())
+	return !p.caughtUp.Load() || (p.late(n.Clock(), st) && st.Applied < raft.Index(p.goal.Load()))
 }

@@ -44,7 +44,7 @@ func (n *Node) Barrier() *SharedBarrier {
 		q.next = &SharedBarrier{Done: make(chan struct{}), node: n}
 	}
 	b := q.next
-	if q.inProgress == 0 || q.slow && q.inProgress < maxBarriers {
+	if q.inProgress == 0 || (q.slow && q.inProgress < maxBarriers) {
 		q.submitNext()
 	}
 	return b

@@ -17,7 +17,8 @@ const (
 
 // initChanges enables the change history of a key-value machine, and creates the feed for watchers.
 func (n *Node) initChanges() {
-	if n.kv = n.host.KV(); n.kv == nil {
+	n.kv = n.host.KV()
+	if n.kv == nil {
 		return
 	}
 	limit := historyBytes

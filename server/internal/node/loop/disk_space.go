@@ -135,7 +135,7 @@ func (n *Node) carryOut(order diskspace.Order) {
 		n.host.LowSpace()
 		free = s.files.Evict
 	}
-	if s.freeing || !order.Evict && !order.Rotate {
+	if s.freeing || (!order.Evict && !order.Rotate) {
 		return
 	}
 	s.freeing = n.disk.submit(func() {
@@ -164,10 +164,10 @@ func (n *Node) AwaitSpace() bool {
 func (n *Node) updateSpaceLevel() {
 	s := &n.space
 	level := s.ordered
-	if n.now < s.stuckUntil || s.account == nil && s.reserver != nil && s.reserver.Full() {
+	if n.now < s.stuckUntil || (s.account == nil && s.reserver != nil && s.reserver.Full()) {
 		level = diskspace.AcceptsNone
 	}
-	if level == s.level || n.Quiescent() && len(n.waiting) == 0 {
+	if level == s.level || (n.Quiescent() && len(n.waiting) == 0) {
 		return
 	}
 	s.level = level

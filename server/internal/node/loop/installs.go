@@ -30,7 +30,8 @@ func (r *reporter) observeInstalls(n *raft.Note) {
 	case n.Kind == raft.NoteSnapshotOffered && m == nil:
 		r.installs[n.Peer] = &memberInstalls{offers: 1, first: n.Index}
 	case n.Kind == raft.NoteSnapshotOffered:
-		if m.offers++; m.installed || m.offers > maxOffers {
+		m.offers++
+		if m.installed || m.offers > maxOffers {
 			r.repeatedOffers.warn(r.log, "a member needs another snapshot before it has caught "+
 				"up; if this continues, "+installAdvice, "member", n.Peer.String(), "snapshots",
 				m.offers)
@@ -45,7 +46,8 @@ func (n *Node) logInstall(note *raft.Note) {
 	r := n.reporter
 	r.installed.info(r.log, "a snapshot from the leader was installed", "leader",
 		note.Peer.String(), "index", uint64(note.Index), "bytes", note.Size)
-	if n.applyLag.installs++; n.applyLag.installs > 1 && !r.isLedger {
+	n.applyLag.installs++
+	if n.applyLag.installs > 1 && !r.isLedger {
 		r.repeatedInstalls.warn(r.log, "this server has installed another snapshot before it had "+
 			"caught up; if this continues, "+installAdvice, "index", uint64(note.Index),
 			"snapshots", n.applyLag.installs)

@@ -40,7 +40,8 @@ func (b *notifier) next() <-chan struct{} {
 func (n *Node) publishLeaderTerm(st *raft.Status) {
 	was, term := raft.Term(n.leaderTerm.Load()), raft.Term(0)
 	if st.Role == raft.Leader {
-		if term = was; term != st.Term {
+		term = was
+		if term != st.Term {
 			term = n.host.LeaderTerm()
 		}
 	}

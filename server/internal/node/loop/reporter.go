@@ -233,7 +233,7 @@ func (r *reporter) becameFollower(n *raft.Note) {
 
 // logLeader logs that another server is the leader, once per term.
 func (r *reporter) logLeader(leader raft.NodeID, term raft.Term) {
-	if leader == 0 || r.isLeader || leader == r.leader && term == r.term {
+	if leader == 0 || r.isLeader || (leader == r.leader && term == r.term) {
 		return
 	}
 	r.leader, r.term = leader, term

@@ -24,7 +24,8 @@ func (n *Node) HandOver(ctx context.Context) {
 		st := n.status.Load()
 		conf, err := st.Config.Unpack()
 		n.host.Leave()
-		if leads = err == nil && st.Role == raft.Leader && len(conf.Voters) > 1; leads {
+		leads = err == nil && st.Role == raft.Leader && len(conf.Voters) > 1
+		if leads {
 			n.settled = settled
 		}
 	}) || !leads {

@@ -24,7 +24,8 @@ func (u *users) enter() bool {
 func (u *users) leave() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.count--; u.count == 0 && u.closed {
+	u.count--
+	if u.count == 0 && u.closed {
 		u.gone.notify()
 	}
 }

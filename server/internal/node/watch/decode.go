@@ -93,7 +93,8 @@ func (s *scanner) change() (c machine.Change, ok bool) {
 		return c, false
 	}
 	for c.Kind = machine.ChangePut; !s.skip(typeNames[c.Kind]); {
-		if c.Kind++; int(c.Kind) == len(typeNames) {
+		c.Kind++
+		if int(c.Kind) == len(typeNames) {
 			return c, false
 		}
 	}

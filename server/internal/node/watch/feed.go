@@ -143,7 +143,8 @@ func (f *Feed) table(filter Filter) map[string][]*Watcher {
 // setWatchers replaces the list of watchers for filter, and keeps f.lengths up to date.
 func (f *Feed) setWatchers(filter Filter, watchers []*Watcher) {
 	table, prefixes := f.table(filter), len(f.prefixes)
-	if table[filter.Key] = watchers; len(watchers) == 0 {
+	table[filter.Key] = watchers
+	if len(watchers) == 0 {
 		delete(table, filter.Key)
 	}
 	if len(f.prefixes) == prefixes {

@@ -60,7 +60,8 @@ func (w *Watcher) Read(visit func(machine.Change) bool) (raft.Index, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	w.cursor = cursor
-	if w.pending = cursor.Next < f.cursor.Next; w.pending {
+	w.pending = cursor.Next < f.cursor.Next
+	if w.pending {
 		signal(w.ready)
 	}
 	return cursor.Next - 1, err

@@ -98,8 +98,8 @@ func Host(host string) string {
 func Loopback(host string) bool {
 	name := Host(host)
 	a, err := netip.ParseAddr(name)
-	return name == "localhost" || err == nil && a.Unmap().IsLoopback()
+	return name == "localhost" || (err == nil && a.Unmap().IsLoopback())
 }
 
 // SameHost reports whether two addresses have the same host. All loopback names count as one host.
-func SameHost(a, b string) bool { return Host(a) == Host(b) || Loopback(a) && Loopback(b) }
+func SameHost(a, b string) bool { return Host(a) == Host(b) || (Loopback(a) && Loopback(b)) }

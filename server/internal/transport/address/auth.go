@@ -7,7 +7,7 @@ import "github.com/raftarium/raftarium/raft"
 func (b *Book) LearnAuthMethod(id raft.NodeID, usedHMAC bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.legacyAuth[id] != usedHMAC || !usedHMAC && len(b.legacyAuth) >= MaxServers {
+	if b.legacyAuth[id] != usedHMAC || (!usedHMAC && len(b.legacyAuth) >= MaxServers) {
 		return
 	}
 	if usedHMAC {

@@ -63,7 +63,7 @@ func (c *contact) record(source Source, addr string) {
 	case source == FromAdmin, c.address() == "", c.lastErr != nil && source == FromPeer:
 		c.switchTo(source, addr)
 	case source == FromPeer:
-		c.moved = c.moved || c.candidates[source] != addr && addr != c.address()
+		c.moved = c.moved || (c.candidates[source] != addr && addr != c.address())
 		c.candidates[source] = addr
 	case source != c.source:
 		c.candidates[source] = addr
@@ -139,7 +139,7 @@ func (b *Book) Learn(addresses map[raft.NodeID]string, source Source) {
 	for id, addr := range addresses {
 		c := b.contacts[id]
 		if id == b.self || CheckServer(id, addr) != nil || !Dialable(addr) ||
-			c == nil && len(b.contacts) >= MaxServers {
+			(c == nil && len(b.contacts) >= MaxServers) {
 			continue
 		}
 		if c == nil {

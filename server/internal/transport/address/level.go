@@ -8,7 +8,7 @@ func (b *Book) LearnLevel(id raft.NodeID, level uint32) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	was, known := b.levels[id]
-	if known && was == level || !known && len(b.levels) >= MaxServers {
+	if (known && was == level) || (!known && len(b.levels) >= MaxServers) {
 		return
 	}
 	b.levels[id] = level

@@ -107,7 +107,7 @@ func (b *Book) Save() {
 	all := map[raft.NodeID]savedPeer{}
 	for id, c := range b.contacts {
 		n := savedPeer{Address: c.candidates[fromFile], Peers: c.candidates[fromFlags]}
-		if c.reached || n.Address == "" && n.Peers == "" {
+		if c.reached || (n.Address == "" && n.Peers == "") {
 			n.Address = c.address()
 		}
 		if n.Address != "" && id != b.self {
@@ -130,7 +130,7 @@ func (b *Book) Save() {
 		panic(err) // the entries contain only numbers and strings
 	}
 	text := string(encoded) + "\n"
-	if text == b.file.written || len(all) == 0 && b.file.written == "" {
+	if text == b.file.written || (len(all) == 0 && b.file.written == "") {
 		return
 	}
 	err = metafile.Replace(b.file.fs, filepath.Join(b.file.dir, fileName), []byte(text))

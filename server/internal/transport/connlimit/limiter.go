@@ -185,17 +185,18 @@ func (l *Limiter) victim(forClient bool) (best *Conn, bestBusy bool) {
 	defer l.mu.Unlock()
 	at, minIdle := now(), idleAgeAtAccept
 	if forClient {
-		if minIdle = idleAge; at < l.nextScan {
+		minIdle = idleAge
+		if at < l.nextScan {
 			return nil, false
 		}
 	}
 	var oldest time.Duration
 	for c := range l.conns {
 		ok, busy, since := c.evictable(at, minIdle)
-		if !ok || forClient && !c.admitted.Load() || !forClient && busy {
+		if !ok || (forClient && !c.admitted.Load()) || (!forClient && busy) {
 			continue
 		}
-		if best == nil || bestBusy && !busy || bestBusy == busy && since < oldest {
+		if best == nil || (bestBusy && !busy) || (bestBusy == busy && since < oldest) {
 			best, bestBusy, oldest = c, busy, since
 		}
 	}
@@ -229,7 +230,7 @@ func (l *Limiter) Trim() {
 		l.mu.Lock()
 		clients, total := l.stats.Clients > limits.Clients, len(l.conns) > limits.Total
 		l.mu.Unlock()
-		if !clients && !total || !l.evict(clients) {
+		if (!clients && !total) || !l.evict(clients) {
 			return
 		}
 	}

@@ -91,7 +91,7 @@ func (p *Pool) AwaitAgreement(ctx context.Context) error {
 func (p *Pool) Identify(ctx context.Context, addr string) error {
 	p.mu.Lock()
 	s := p.servers[addr]
-	known := p.id != "" || s != nil && (s.opaque || !s.answered.IsZero())
+	known := p.id != "" || (s != nil && (s.opaque || !s.answered.IsZero()))
 	p.mu.Unlock()
 	if !known {
 		if err := p.Check(ctx, addr); err != nil {
@@ -128,5 +128,5 @@ func (p *Pool) needsProbe(addr string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := p.servers[addr]
-	return p.id != "" && (s == nil || !s.enforces && !s.opaque)
+	return p.id != "" && (s == nil || (!s.enforces && !s.opaque))
 }

@@ -63,7 +63,7 @@ type identity struct {
 // foreign reports whether the UUID belongs to a cluster other than the pool's. The caller must hold
 // p.mu.
 func (p *Pool) foreign(cluster string) bool {
-	if cluster == "" || p.id == "" && !p.restricted() {
+	if cluster == "" || (p.id == "" && !p.restricted()) {
 		return false
 	}
 	if p.id != "" {
@@ -72,8 +72,8 @@ func (p *Pool) foreign(cluster string) bool {
 	// Either side may have the UUID of the group where the other has that of the cluster.
 	got, err := uuid.Parse(cluster)
 	want, group := p.opt.Cluster, p.opt.Group
-	return err != nil || got != want && got != catalog.ID(want, group) &&
-		catalog.ID(got, group) != want
+	return err != nil || (got != want && got != catalog.ID(want, group) &&
+		catalog.ID(got, group) != want)
 }
 
 // restricted reports whether Options.Cluster is set.
@@ -103,7 +103,8 @@ func (p *Pool) pin(addr, cluster string, took time.Duration) error {
 		return nil
 	}
 	if p.id == "" && !p.foreign(cluster) {
-		if p.id = cluster; !p.restricted() {
+		p.id = cluster
+		if !p.restricted() {
 			p.source = addr
 		}
 	}
@@ -169,7 +170,8 @@ func (p *Pool) probeFailed(addr string, reached bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if s := p.servers[addr]; s != nil {
-		if s.failed = time.Now(); !reached {
+		s.failed = time.Now()
+		if !reached {
 			s.cluster, s.enforces, s.opaque = "", false, false
 		} else if time.Since(p.begun) < startupWait {
 			// A proxy may be hiding the status endpoint. Wake AwaitLeader, which would otherwise

@@ -92,7 +92,7 @@ func (p *Pool) learn(addr string, st *wire.Metadata, took time.Duration) {
 		s.term, s.took = st.Term, min(took, maxRoundTrip)
 		s.answered, s.silent, s.failed, s.timedOut = time.Now(), time.Time{}, time.Time{}, false
 	}
-	p.supervised = p.supervised || st.ID == 0 && slices.Contains(p.seeds, addr)
+	p.supervised = p.supervised || (st.ID == 0 && slices.Contains(p.seeds, addr))
 	switch {
 	case leads(st) && st.Term >= p.term:
 		if p.leader == "" || p.leaderID != st.ID || p.term != st.Term {
@@ -137,7 +137,8 @@ func (p *Pool) setMembers(st *wire.Metadata) {
 	}
 	servers := make(map[string]*server, len(known))
 	for _, addr := range known {
-		if servers[addr] = p.servers[addr]; servers[addr] == nil {
+		servers[addr] = p.servers[addr]
+		if servers[addr] == nil {
 			servers[addr] = &server{}
 			p.Wake()
 		}

@@ -82,7 +82,8 @@ func (p *Pool) monitor(ctx context.Context, a Attempt, cancel context.CancelCaus
 				return
 			}
 		}
-		if pause = min(2*pause, maxPollInterval); p.statusPending(addr) {
+		pause = min(2*pause, maxPollInterval)
+		if p.statusPending(addr) {
 			pause = minPollInterval
 		}
 	}
@@ -102,7 +103,7 @@ func (p *Pool) superseded(addr string, idempotent bool, since time.Time) bool {
 	case s == nil:
 		return idempotent // the server has been removed from the cluster
 	case idempotent:
-		return s.overdue(time.Now(), LeaderGrace) || s.answered.After(since) && s.term < p.term
+		return s.overdue(time.Now(), LeaderGrace) || (s.answered.After(since) && s.term < p.term)
 	case p.supervised && slices.Contains(p.seeds, addr):
 		return false // 'raftarium run' is never the leader, so it cannot have been deposed
 	}

@@ -50,7 +50,8 @@ var defaultPorts = map[string]string{"http": "80", "https": "443"}
 func parse(text string) (addr, scheme string, err error) {
 	rest := strings.TrimSpace(text)
 	if before, after, found := strings.Cut(rest, "://"); found {
-		if scheme, rest = strings.ToLower(before), after; defaultPorts[scheme] == "" {
+		scheme, rest = strings.ToLower(before), after
+		if defaultPorts[scheme] == "" {
 			return "", "", errors.New("must start with http:// or https://, or be host:port")
 		}
 	}
@@ -81,7 +82,8 @@ func parse(text string) (addr, scheme string, err error) {
 // parsePrefix returns a path prefix in escaped form, with a leading slash but no trailing slash. It
 // returns "" for an empty path.
 func parsePrefix(path string) (string, error) {
-	if path = strings.Trim(path, "/"); path == "" {
+	path = strings.Trim(path, "/")
+	if path == "" {
 		return "", nil
 	}
 	u, err := url.Parse("/" + path)

@@ -117,7 +117,8 @@ func (p *Pool) pinByRead(ctx context.Context, v *View) error {
 	if err != nil {
 		return err
 	}
-	if v.Cluster = resp.Header.Get(wire.HeaderCluster); v.Cluster == "" {
+	v.Cluster = resp.Header.Get(wire.HeaderCluster)
+	if v.Cluster == "" {
 		return p.setOpaque(v.Address)
 	}
 	if err = p.pin(v.Address, v.Cluster, time.Since(begun)); err == nil {
@@ -146,7 +147,8 @@ func (p *Pool) fetch(ctx context.Context, addr, path string) (*http.Response, []
 // is unreachable, rejects the probe or belongs to a different cluster.
 func (p *Pool) Check(ctx context.Context, addr string) error {
 	err := p.Probe(ctx, addr).Err
-	if rejected, ok := errors.AsType[*StatusError](err); err == nil || ok && rejected.fromProxy() {
+	if rejected, ok := errors.AsType[*StatusError](err); err == nil ||
+		(ok && rejected.fromProxy()) {
 		return nil // if a proxy hides the status, pinByRead has done the check instead
 	}
 	return p.unusable(err)

@@ -38,8 +38,8 @@ func (p *Pool) Elsewhere(ctx context.Context, addr string, e *StatusError) bool 
 	now := time.Now()
 	return slices.ContainsFunc(p.known, func(other string) bool {
 		// A name recovers by itself, but a token that all servers reject does not.
-		return other != addr && p.rank(other, now) < unresponsive ||
-			!wrongToken && !p.servers[other].answered.IsZero()
+		return (other != addr && p.rank(other, now) < unresponsive) ||
+			(!wrongToken && !p.servers[other].answered.IsZero())
 	})
 }
 
@@ -54,7 +54,7 @@ func (p *Pool) rejected(addr string, err error) {
 	if wrongHost && worked {
 		e.ErrorBody.Error = addr + ": " + staleName
 	}
-	if wrongHost || worked && (err == ErrForeign || e != nil && e.Raw) {
+	if wrongHost || (worked && (err == ErrForeign || (e != nil && e.Raw))) {
 		p.HTTP.CloseIdleConnections()
 	}
 }

@@ -75,7 +75,7 @@ func (t tokenTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return resp, err
 	}
 	token := t.token.replacement(rejected)
-	if token == "" || r.Body != nil && r.GetBody == nil {
+	if token == "" || (r.Body != nil && r.GetBody == nil) {
 		return resp, nil
 	}
 	_ = resp.Body.Close() // only the status is needed

@@ -297,7 +297,8 @@ func (c *Conn) nextFrame() []byte {
 	c.queued -= len(f.bytes)
 	c.release(0)
 	c.frames[0] = frame{}
-	if c.frames = c.frames[1:]; len(c.frames) == 0 {
+	c.frames = c.frames[1:]
+	if len(c.frames) == 0 {
 		c.frames = nil
 	}
 	return f.bytes

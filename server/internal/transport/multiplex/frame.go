@@ -127,7 +127,8 @@ func ReadResponses(frame []byte, visit func(*Response)) error {
 		var numbers [5]uint64
 		for i := range numbers {
 			n := 0
-			if numbers[i], n = binary.Uvarint(part); n <= 0 {
+			numbers[i], n = binary.Uvarint(part)
+			if n <= 0 {
 				return errFrame
 			}
 			part = part[n:]

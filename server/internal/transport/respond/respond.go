@@ -209,7 +209,8 @@ func ReadProblem(r *http.Response, body []byte) *Problem {
 	}
 	p := &Problem{Status: r.StatusCode, Text: b.Error, Leader: b.Leader,
 		Retry: r.Header.Get("Retry-After") != "", Present: b.Present}
-	if p.Why, _ = raft.ReasonNamed(b.Why); p.Why == raft.WhyNone {
+	p.Why, _ = raft.ReasonNamed(b.Why)
+	if p.Why == raft.WhyNone {
 		p.Code = b.Why
 	}
 	if b.Why == wire.WhySessionExpired {

@@ -74,7 +74,7 @@ func (r *Relay) localOnly(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
 		peer := server.Guard{Bind: req.RemoteAddr}
 		if !peer.Near(req) || !address.Loopback(req.Host) ||
-			req.Header.Get("Origin") != "" && !r.page.Guard.Own(req) {
+			(req.Header.Get("Origin") != "" && !r.page.Guard.Own(req)) {
 			respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
 				Text: "'raftarium attach' shows this cluster only to its own page on its own " +
 					"machine: open it there at 127.0.0.1, or use an SSH tunnel"})

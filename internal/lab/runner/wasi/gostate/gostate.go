@@ -53,7 +53,8 @@ type variable struct {
 
 // Changes returns the changes since the previous call. It is fast if there are none.
 func (w *Watcher) Changes(memory []byte) []step.Change {
-	if w.memory = memory; w.types != nil && w.isUnchanged() {
+	w.memory = memory
+	if w.types != nil && w.isUnchanged() {
 		return nil
 	}
 	if w.types == nil {

@@ -29,7 +29,8 @@ func (w *walk) visitMap(name string, v value) {
 		return
 	}
 	length := w.word(header)
-	if w.addLength(name, length); length > maxElements {
+	w.addLength(name, length)
+	if length > maxElements {
 		return
 	}
 	r := &mapReader{walk: w, group: w.typeAt(v.elem)}

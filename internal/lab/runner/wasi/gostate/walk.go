@@ -58,7 +58,8 @@ func (w *walk) addLength(name string, n uint64) {
 }
 
 func (w *walk) visit(name string, v value) {
-	if w.visits++; w.visits > maxVisits || w.depth == maxDepth {
+	w.visits++
+	if w.visits > maxVisits || w.depth == maxDepth {
 		return
 	}
 	w.depth++

@@ -48,7 +48,7 @@ func findEtcd(program string) (path, version string, err error) {
 	version = string(found[1])
 	major, _ := strconv.Atoi(string(found[2]))
 	minor, _ := strconv.Atoi(string(found[3]))
-	if major < 3 || major == 3 && minor < 4 {
+	if major < 3 || (major == 3 && minor < 4) {
 		return "", "", fmt.Errorf("%s is version %s, which is too old: use etcd 3.4 or later", path,
 			version)
 	}

@@ -154,7 +154,7 @@ func (c *conn) allow(x *exchange) Fate {
 	// cut.
 	if x.kind == other {
 		cut = t.cuts[forward] || t.cuts[link{forward.to, forward.from}] ||
-			forward.from == 0 && t.isolated(forward.to)
+			(forward.from == 0 && t.isolated(forward.to))
 	}
 	if !cut {
 		t.conns[c] = x.direction

@@ -162,7 +162,8 @@ func (t *Tap) isolated(id ID) bool {
 		if r.member == 0 || r.member == id {
 			continue
 		}
-		if others++; !t.cuts[link{id, r.member}] || !t.cuts[link{r.member, id}] {
+		others++
+		if !t.cuts[link{id, r.member}] || !t.cuts[link{r.member, id}] {
 			return false
 		}
 	}

@@ -76,7 +76,7 @@ func (rs *requests) merge(events []trace.Event, reached raft.Time) []trace.Event
 		merged = append(rs.appendDue(merged, ev.At), *ev)
 		if answer, ok := ev.Body.(trace.Answered); ok {
 			for _, r := range *rs {
-				r.answered = r.answered || !r.reported.None() && r.reported == answer.Request
+				r.answered = r.answered || (!r.reported.None() && r.reported == answer.Request)
 			}
 		}
 	}

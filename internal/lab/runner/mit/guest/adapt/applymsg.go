@@ -141,10 +141,10 @@ func (f *ApplyFormat) read(m reflect.Value) (a Applied) {
 	// The testers until 2017 know only UseSnapshot, so a program for them need not set a
 	// CommandValid that the student has added.
 	_, isNumber := a.Command.(int)
-	a.IsCommand = isSet(f.commandValid) || f.commandValid == nil && (isNumber || a.Index > 0) ||
-		f.isOld && isNumber
+	a.IsCommand = isSet(f.commandValid) || (f.commandValid == nil && (isNumber || a.Index > 0)) ||
+		(f.isOld && isNumber)
 	for _, path := range f.snapshotFlags {
-		a.IsCommand = a.IsCommand && (!isSet(path) || isNumber && isSet(f.commandValid))
+		a.IsCommand = a.IsCommand && (!isSet(path) || (isNumber && isSet(f.commandValid)))
 	}
 	return a
 }
@@ -160,7 +160,7 @@ func isInteger(t reflect.Type) bool { return t.Kind() >= reflect.Int && t.Kind()
 // holdsCommand reports whether a variable of type t can hold the lab's commands, which are
 // integers.
 func holdsCommand(t reflect.Type) bool {
-	return isInteger(t) || t.Kind() == reflect.Interface && t.NumMethod() == 0
+	return isInteger(t) || (t.Kind() == reflect.Interface && t.NumMethod() == 0)
 }
 
 func integer(v reflect.Value) int {

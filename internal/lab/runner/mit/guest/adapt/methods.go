@@ -47,7 +47,7 @@ func PrepareMake(function reflect.Type, peers any, me int, persister any) (*Make
 	}
 	if function.NumOut() == 0 || !pass(reflect.TypeOf(peers).AssignableTo, peers) ||
 		!pass(isInteger, me) || !pass(reflect.TypeOf(persister).AssignableTo, persister) ||
-		!assign(isApplyCh, newChannel) && !assign(isChannel, newChannel) {
+		(!assign(isApplyCh, newChannel) && !assign(isChannel, newChannel)) {
 		return nil, fmt.Errorf("the function Make must take peers, me, persister and applyCh, and "+
 			"return the server, but its type is %v", function)
 	}
@@ -72,7 +72,7 @@ func NewRaft(server reflect.Value) (r Raft, err error) {
 	if server.Kind() == reflect.Interface {
 		server = server.Elem()
 	}
-	if !server.IsValid() || server.Kind() == reflect.Pointer && server.IsNil() {
+	if !server.IsValid() || (server.Kind() == reflect.Pointer && server.IsNil()) {
 		return r, fmt.Errorf("the function Make returned nil")
 	}
 	getState, start := server.MethodByName("GetState"), server.MethodByName("Start")

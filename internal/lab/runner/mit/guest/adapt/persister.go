@@ -57,7 +57,7 @@ func Probe(persister any) (s *Storage, err error) {
 	}
 	v := reflect.ValueOf(persister)
 	s = &Storage{state: locate(v, state, maxDepth), snapshot: locate(v, snapshot, maxDepth)}
-	if s.state == nil || hasSnapshot && s.snapshot == nil {
+	if s.state == nil || (hasSnapshot && s.snapshot == nil) {
 		return nil, errors.New("the persister does not keep the saved bytes unchanged in memory")
 	}
 	return s, nil
@@ -91,7 +91,8 @@ func (s *Storage) Read(persister any) (state, snapshot []byte) {
 
 func (p path) read(v reflect.Value) []byte {
 	for _, step := range p {
-		if v = step(v); !v.IsValid() {
+		v = step(v)
+		if !v.IsValid() {
 			return nil
 		}
 	}

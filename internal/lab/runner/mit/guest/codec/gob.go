@@ -61,7 +61,8 @@ func (e *GobEncoder) EncodeValue(v reflect.Value) error {
 // encodeSimple is the fast path of Encode. It returns the encoding of v, or nil if v needs the
 // real gob encoder.
 func (e *GobEncoder) encodeSimple(v reflect.Value) []byte {
-	if v = reflect.Indirect(v); !v.IsValid() || !v.CanInterface() {
+	v = reflect.Indirect(v)
+	if !v.IsValid() || !v.CanInterface() {
 		return nil
 	}
 	streamMu.Lock()
@@ -76,7 +77,8 @@ func (e *GobEncoder) encodeSimple(v reflect.Value) []byte {
 	if v.Kind() != reflect.Struct {
 		message = append(message, 0)
 	}
-	if message = state.layout.append(message, pointer.UnsafePointer()); message == nil {
+	message = state.layout.append(message, pointer.UnsafePointer())
+	if message == nil {
 		return nil
 	}
 	e.state, scratch = state, message
@@ -148,7 +150,8 @@ func layoutOf(typ reflect.Type, depth int) *layout {
 			return nil
 		}
 	case reflect.Slice, reflect.Pointer:
-		if l.elem = layoutOf(typ.Elem(), depth+1); l.elem == nil {
+		l.elem = layoutOf(typ.Elem(), depth+1)
+		if l.elem == nil {
 			return nil
 		}
 	case reflect.Struct:
@@ -207,13 +210,15 @@ func (l *layout) append(out []byte, p unsafe.Pointer) []byte {
 	case reflect.Interface:
 		return appendBoxed(out, *(*any)(p))
 	case reflect.Pointer:
-		if p = *(*unsafe.Pointer)(p); p == nil {
+		p = *(*unsafe.Pointer)(p)
+		if p == nil {
 			return nil
 		}
 		return l.elem.append(out, p)
 	case reflect.Slice:
 		slice := *(*[]byte)(p) // only its address and its length are used
-		if out = appendUint(out, uint64(len(slice))); l.elem.kind == reflect.Uint8 {
+		out = appendUint(out, uint64(len(slice)))
+		if l.elem.kind == reflect.Uint8 {
 			return append(out, slice...)
 		}
 		first := unsafe.Pointer(unsafe.SliceData(slice))
@@ -225,7 +230,8 @@ func (l *layout) append(out []byte, p unsafe.Pointer) []byte {
 		last := -1
 		for i, field := range l.fields {
 			if at := unsafe.Add(p, field.offset); !field.isOmitted(at) {
-				if out = field.append(appendUint(out, uint64(i-last)), at); out == nil {
+				out = field.append(appendUint(out, uint64(i-last)), at)
+				if out == nil {
 					return nil
 				}
 				last = i

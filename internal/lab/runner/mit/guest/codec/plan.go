@@ -108,7 +108,7 @@ func makePlan(typ reflect.Type) *plan {
 
 func encodesItself(typ reflect.Type) bool {
 	if typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Interface ||
-		typ.PkgPath() == "" && typ.Kind() != reflect.Struct {
+		(typ.PkgPath() == "" && typ.Kind() != reflect.Struct) {
 		return false
 	}
 	pointer := reflect.PointerTo(typ)

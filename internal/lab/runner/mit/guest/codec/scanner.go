@@ -86,7 +86,8 @@ func (s *Scanner) Text() string {
 			raw = raw[2:]
 		default:
 			r := hexRune(raw)
-			if raw = raw[6:]; r&^0xff == invalidByte {
+			raw = raw[6:]
+			if r&^0xff == invalidByte {
 				text = append(text, byte(r))
 				continue
 			}

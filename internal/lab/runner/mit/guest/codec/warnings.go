@@ -51,7 +51,8 @@ func warn(w warning) {
 			return
 		}
 	}
-	if warned = append(warned, w); onWarning != nil {
+	warned = append(warned, w)
+	if onWarning != nil {
 		onWarning(w)
 	}
 }
@@ -89,7 +90,7 @@ func CheckTarget(target any) {
 
 // nonZero looks for a transmitted number, boolean or string in v that is not zero, and names it.
 func nonZero(v reflect.Value, p *plan) (name string, found bool) {
-	if p.kind >= reflect.Bool && p.kind <= reflect.Float64 || p.kind == reflect.String {
+	if (p.kind >= reflect.Bool && p.kind <= reflect.Float64) || p.kind == reflect.String {
 		return "the variable", !v.IsZero()
 	}
 	for i := range p.fields {

@@ -43,7 +43,8 @@ func (s *server) restore() {
 	defer hooks.EndProbe()
 	state, snapshot := loadPart(0), loadPart(1)
 	s.persister = s.newPersister()
-	if s.state, s.snapshot = adapt.CourseFields(s.persister); s.state != nil {
+	s.state, s.snapshot = adapt.CourseFields(s.persister)
+	if s.state != nil {
 		*s.state, *s.snapshot = state, snapshot
 	} else if err := s.restoreOwn(state, snapshot); err != nil {
 		s.note("noRestarts", err.Error())
@@ -51,7 +52,8 @@ func (s *server) restore() {
 		s.snapshotEvery = 0
 	}
 	hostWatch(unsafe.Pointer(s.state), unsafe.Pointer(s.snapshot))
-	if s.savedSnapshot = bytes.Clone(snapshot); len(snapshot) > 0 {
+	s.savedSnapshot = bytes.Clone(snapshot)
+	if len(snapshot) > 0 {
 		s.send(appendInt(s.begin(lab, "restored"), "holds", s.load(snapshot)), true)
 	}
 }

@@ -101,7 +101,8 @@ func parse(line []byte) (m message) {
 		case "src":
 			m.src = in.Text()
 		case "body":
-			if m.body = in.Rest(); m.src == "" {
+			m.body = in.Rest()
+			if m.src == "" {
 				in.Skip()
 			}
 		default:
@@ -109,7 +110,7 @@ func parse(line []byte) (m message) {
 		}
 	}
 	in = codec.NewScanner(m.body)
-	for in.Enter('{'); (m.kind == "" || m.id == 0 && m.inReplyTo == 0) && in.More(); {
+	for in.Enter('{'); (m.kind == "" || (m.id == 0 && m.inReplyTo == 0)) && in.More(); {
 		switch string(in.Raw()) {
 		case "type":
 			m.kind = in.Text()
