@@ -198,7 +198,8 @@ func lastInputs(r *Run, id raft.NodeID) (steps []verdict.Step) {
 			continue
 		}
 		s := verdict.Step{At: int64(a.At), Server: uint32(id)}
-		switch seen[c.Kind] = true; c.Kind {
+		seen[c.Kind] = true
+		switch c.Kind {
 		case trace.CommandCampaign:
 			s.Text = fmt.Sprintf("The lab lets %v's election timeout expire.", id)
 		case trace.CommandPropose:

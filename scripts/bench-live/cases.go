@@ -119,7 +119,8 @@ func parseCase(name string) (c benchCase, err error) {
 			return c, fmt.Errorf("-cases: %q: %w", name, err)
 		}
 	}
-	switch c.kind = kind(what); c.kind {
+	c.kind = kind(what)
+	switch c.kind {
 	case failover, elections:
 		return c, nil
 	case size, rest, million, expiry, databaseRestart:

@@ -117,7 +117,8 @@ func (p *previewer) paintSVG(svg string, height, section int) (*image.RGBA, erro
 		Color: p.theme.Card}}
 	var add func(svgElement, attributes)
 	add = func(e svgElement, a attributes) {
-		switch a = a.with(e); {
+		a = a.with(e)
+		switch {
 		case a["display"] == "none" && a["data-section"] != strconv.Itoa(section):
 		case e.XMLName.Local == "text":
 			p.addText(pic, e, a)

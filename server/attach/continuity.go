@@ -94,8 +94,11 @@ func (c *continuity) observe(now time.Time, o observation, members int) string {
 	if o.foreign == "" {
 		c.urls[o.at] = true
 		delete(c.records, o.at)
-	} else if key = o.at; !c.urls[o.at] {
-		return "" // the watched cluster was never at this URL
+	} else {
+		key = o.at
+		if !c.urls[o.at] {
+			return "" // the watched cluster was never at this URL
+		}
 	}
 	r := c.records[key]
 	if r == nil {

@@ -89,7 +89,8 @@ func (v *View) summaryText() (text, steady string) {
 	for i := range v.Summary {
 		parts = append(parts, v.Summary[i].Short())
 	}
-	switch steady = strings.Join(parts, ", "); {
+	steady = strings.Join(parts, ", ")
+	switch {
 	case v.Notice != "":
 		return v.Notice, ""
 	case len(parts) == 0:

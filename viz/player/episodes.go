@@ -75,8 +75,8 @@ func (p *Player) observeEpisodes(k uint64, ev *trace.Event) {
 // complete offers an episode that has just ended for replay. It ignores the zero Episode.
 func (p *Player) complete(e Episode, at raft.Time) {
 	t := &p.episodes
-	// A hub of release 0.8 or older reports all events from before its start at time 0.
 	e.End = at
+	// A hub of release 0.8 or older reports all events from before its start at time 0.
 	if e.Kind == "" || e.End == 0 {
 		return
 	}

@@ -34,7 +34,8 @@ func (m *loadMeter) observe(leader *trace.NodeState, now raft.Time) {
 		return
 	}
 	last, elapsed, before := leader.Log.Last().Index, now-m.since, m.seen
-	switch m.seen = leader.Commit; {
+	m.seen = leader.Commit
+	switch {
 	case leader.Term != m.term || elapsed < 0 || elapsed > 10*rateWindow || m.seen < before ||
 		last < m.last:
 		m.rate = 0

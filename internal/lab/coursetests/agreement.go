@@ -77,8 +77,11 @@ func (c *cluster) startMany(s *server, first int64, count int) []step.CourseBody
 	}
 	if c.inLab == nil {
 		c.tell(s, step.CourseBody{Type: step.CourseStart, Command: first, More: int64(count - 1)})
-	} else if c.sleep(0); !c.writeInLab(s, first, count) { // sleep passes on changed connections
-		return make([]step.CourseBody, count)
+	} else {
+		c.sleep(0) // passes on changed connections
+		if !c.writeInLab(s, first, count) {
+			return make([]step.CourseBody, count)
+		}
 	}
 	if !c.runUntil(testLimit, func() bool { return len(s.started) == count }) {
 		c.fail("a call of Start on %v did not return within %s", s, seconds(testLimit))

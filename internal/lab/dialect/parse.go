@@ -88,7 +88,8 @@ func (d *decoder) key(first bool) (string, bool) {
 }
 
 func (d *decoder) value(depth int) any {
-	switch d.skipSpace(); {
+	d.skipSpace()
+	switch {
 	case depth > maxDepth:
 		d.failed = true
 		return nil
@@ -152,7 +153,8 @@ func (d *decoder) literal() any {
 		integer, isInteger = 10*integer+float64(c-'0'), isInteger && c >= '0' && c <= '9'
 	}
 	token := d.rest[:end]
-	switch d.rest = d.rest[end:]; {
+	d.rest = d.rest[end:]
+	switch {
 	case isInteger && (end == 1 || (end > 1 && end <= maxExactDigits && token[0] != '0')):
 		return integer
 	case token == "true" || token == "false":

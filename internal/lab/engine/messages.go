@@ -63,9 +63,11 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 	if a := e.requestOf(raw, to); a != nil {
 		m.request, m.Request = a.envelope, a.delivery
 		m.sample.Request, m.sample.RequestType = &a.envelope.sample, a.envelope.Name
-	} else if m.sample.RequestType = e.reader.RequestType(raw); raw.InReplyTo() != "" &&
-		m.sample.RequestType == "" {
-		m.sample.RequestType = raw.Type()
+	} else {
+		m.sample.RequestType = e.reader.RequestType(raw)
+		if raw.InReplyTo() != "" && m.sample.RequestType == "" {
+			m.sample.RequestType = raw.Type()
+		}
 	}
 	if m.sample.RequestType != "" {
 		m.Meaning = e.reader.Reply(raw, m.sample.RequestType)

@@ -150,7 +150,8 @@ func (m *marker) boundNames(list span) (names []string) {
 
 // showValue reports a condition or a returned value.
 func (m *marker) showValue(s span, kind SiteKind) {
-	switch m.statementLine = m.token(s.first).line; {
+	m.statementLine = m.token(s.first).line
+	switch {
 	case !m.withValues || m.isOpaque(s):
 	case m.showsFields(s):
 		m.showParts(s)

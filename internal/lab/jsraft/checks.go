@@ -40,7 +40,8 @@ func (c *code) checkMembers() *SourceError {
 			meant = similar(name, absent)
 		}
 		earlier, isRepeated := seen[name]
-		switch seen[name] = i; {
+		seen[name] = i
+		switch {
 		case meant != "" && !isUsed && !slices.Contains(handlerNames(), name):
 			return c.errorAt(i, misspelledHandler.format(codeOf(name), codeOf(meant)))
 		case slices.Contains(callNames(), name) && !strings.Contains(c.text, "super."+name):

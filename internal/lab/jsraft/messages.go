@@ -102,7 +102,8 @@ func (p *process) transmit(m *envelope, fields []field, lostKey, lostValue strin
 	if p.now >= p.rateSince+rateWindow {
 		p.rateSince, p.rate = p.now, 0
 	}
-	switch p.rate++; {
+	p.rate++
+	switch {
 	case len(m.payload) > maxMessageBytes:
 		return messageTooLarge.limit(step.Output, maxMessageBytes>>10)
 	case p.rate > maxMessageRate || !p.bytes.spend(p.now, len(m.payload)):

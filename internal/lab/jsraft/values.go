@@ -67,7 +67,8 @@ func addValues(lines []step.Line, log string, sites []jsmark.Site) {
 			continue
 		}
 		line, site := &lines[index], &sites[number]
-		switch r.frame = fields[1]; {
+		r.frame = fields[1]
+		switch {
 		case site.Kind == jsmark.Operand:
 			r.operands[operandKey{r.frame, int(number)}] = fields[3]
 		case site.Kind == jsmark.Assigned && isShownByChanges(line, fields[3]):

@@ -114,7 +114,8 @@ func Run(ctx context.Context, program step.Program, list []Example,
 			progress(i, len(list))
 		}
 		o := base.attempt(e.run)
-		switch calls += o.calls; {
+		calls += o.calls
+		switch {
 		case o.err != nil:
 			return r, o.err
 		case o.verdict != nil:

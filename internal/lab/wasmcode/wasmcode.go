@@ -154,7 +154,8 @@ func (r *Reader) Instructions(list []Instruction) []Instruction {
 		case op == OpF64Const:
 			r.Bytes(8)
 		case op == OpPrefixed:
-			switch in.Value = r.Unsigned(); {
+			in.Value = r.Unsigned()
+			switch {
 			case in.Value == OpMemoryCopy:
 				r.Bytes(2)
 			case in.Value == OpMemoryFill:

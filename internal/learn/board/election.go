@@ -32,8 +32,11 @@ func elections(p *Position) (all []Election) {
 			if v.Undecided {
 				v.Why = "One of the two logs is unknown."
 				open++
-			} else if v.Grants, v.Why = vote(p, candidate, voter); v.Grants {
-				granted++
+			} else {
+				v.Grants, v.Why = vote(p, candidate, voter)
+				if v.Grants {
+					granted++
+				}
 			}
 			e.Votes = append(e.Votes, v)
 		}

@@ -159,7 +159,8 @@ func (c *candidacies) findBlocked(logs []Log, top raft.Term) (blockedElection, b
 		var refusers, late [MaxServers]int
 		refusing, lateCount := 0, 0
 		for s, l := range logs {
-			switch older[s] = l.before(term); {
+			older[s] = l.before(term)
+			switch {
 			case older[s].rank() <= c.log[term].rank():
 			case unknownLeader || anyHasPrefix(c.log[term+1:top+1], older[s]):
 				late[lateCount] = s

@@ -86,12 +86,15 @@ func safety(p *Position) (safe Log, unsafe []Unsafe) {
 		if len(u.Holders) == 0 {
 			u.Why = say.Textf("Entry %d of term %d is lost, because only servers that are gone "+
 				"had it.", p.LastIndex(len(entry)), p.OwnTerm(u.Term))
-		} else if u.Erasure = findErasure(p, entry); u.Erasure != nil {
-			u.describeErasure(p)
-			u.Commit = describeCommit(p, &u, entry, leaders, complete)
 		} else {
-			safe = entry
-			continue
+			u.Erasure = findErasure(p, entry)
+			if u.Erasure != nil {
+				u.describeErasure(p)
+				u.Commit = describeCommit(p, &u, entry, leaders, complete)
+			} else {
+				safe = entry
+				continue
+			}
 		}
 		unsafe = append(unsafe, u)
 	}

@@ -143,7 +143,8 @@ func (p *position) apply(m Move) {
 func (p *position) issue(commands ...trace.Command) {
 	least := minSettle
 	for _, c := range commands {
-		switch p.do(c); c.Kind {
+		p.do(c)
+		switch c.Kind {
 		case trace.CommandRestart, trace.CommandResume, trace.CommandHeal, trace.CommandHealAll,
 			trace.CommandChange:
 			least = p.nextHeartbeat()

@@ -75,7 +75,8 @@ func (g *currentGate) update() {
 		})
 	}
 	was := g.view
-	switch g.view = g.View(); {
+	g.view = g.View()
+	switch {
 	case was == g.view, was != nil && reflect.DeepEqual(was.Record, g.view.Record):
 	case r.group == 0, was != nil && !slices.Equal(was.Record.Voters, g.view.Record.Voters):
 		r.server.announce()

@@ -222,7 +222,8 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		l := readLine(splitWords(row.name), 0, "")
 		return (len(l.other) > 0 || (row.name != "" && row.terms == nil)) && len(p.prose) > 0
 	})
-	switch strict.fill(0); {
+	strict.fill(0)
+	switch {
 	case slices.EqualFunc(strict.rows, loose.rows, func(a, b sheetRow) bool {
 		return slices.Equal(a.terms, b.terms) && a.down == b.down
 	}):

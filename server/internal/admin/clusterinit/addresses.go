@@ -31,9 +31,12 @@ func ParseAddresses(args []string) (addresses []string, err error) {
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("the address %q %w", text, err))
-		} else if addresses = append(addresses, addr); len(addresses) > maxServers {
-			return nil, fmt.Errorf("there are more than %d addresses; a cluster usually has three "+
-				"or five servers", maxServers)
+		} else {
+			addresses = append(addresses, addr)
+			if len(addresses) > maxServers {
+				return nil, fmt.Errorf("there are more than %d addresses; a cluster usually "+
+					"has three or five servers", maxServers)
+			}
 		}
 	}
 	local := slices.IndexFunc(addresses, address.Loopback)

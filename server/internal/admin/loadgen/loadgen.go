@@ -164,8 +164,11 @@ func (r *run) record(h *hdrhistogram.Histogram, took time.Duration, err error) {
 	defer r.mu.Unlock()
 	if err == nil {
 		_ = h.RecordValue(min(took.Microseconds(), maxMicros)) // fails only above maxMicros
-	} else if r.result.Errors++; r.result.Err == nil {
-		r.result.Err, r.result.FirstError = err, err.Error()
+	} else {
+		r.result.Errors++
+		if r.result.Err == nil {
+			r.result.Err, r.result.FirstError = err, err.Error()
+		}
 	}
 }
 

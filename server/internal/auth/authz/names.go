@@ -52,7 +52,8 @@ func parseHost(word string) (string, error) {
 // hostError explains why name is not a valid host name or IP address. It returns "" if name is
 // valid.
 func hostError(name string) string {
-	switch name = strings.ToLower(name); {
+	name = strings.ToLower(name)
+	switch {
 	case isAddress(name):
 		return ""
 	case strings.Contains(name, "*"):

@@ -29,7 +29,8 @@ func fingerprint(paths []string) uint64 {
 			root = resolved
 		}
 		_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-			switch left--; {
+			left--
+			switch {
 			case left < 0:
 				return fs.SkipAll
 			case err != nil: // an editor may be replacing the file
