@@ -24,9 +24,9 @@
 	 */
 	const allowReload = build => {
 		try {
-			const last = JSON.parse(reloaded && sessionStorage.getItem(key) || "{}");
+			const last = JSON.parse((reloaded && sessionStorage.getItem(key)) || "{}");
 			const count = hadInput ? 0 : last.count ?? 0;
-			if (last.from === ownBuild && last.to === build || count >= MAX_RELOADS) return false;
+			if ((last.from === ownBuild && last.to === build) || count >= MAX_RELOADS) return false;
 			sessionStorage.setItem(key, JSON.stringify({ from: ownBuild, to: build, count: count + 1 }));
 			return true;
 		} catch {
@@ -60,9 +60,12 @@
 	};
 
 	/** Reloads the page if the host has another build. It resolves only if the page stays. */
-	const raftariumUpdate = () => pending ??= update()
-		.catch(error => console.info("raftarium: checking for a new version of the site:", error.message))
-		.finally(() => { pending = null; });
+	const raftariumUpdate = () => {
+		pending ??= update()
+			.catch(error => console.info("raftarium: checking for a new version of the site:", error.message))
+			.finally(() => { pending = null; });
+		return pending;
+	};
 	Object.assign(globalThis, { raftariumUpdate }); // for start/parts.js
 
 	addEventListener("error", ({ target }) => {

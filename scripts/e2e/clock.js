@@ -32,8 +32,12 @@
 	};
 	window.setTimeout = schedule(false);
 	window.setInterval = schedule(true);
-	window.clearTimeout = window.clearInterval = id => void timers.delete(id);
-	window.requestAnimationFrame = callback => (frameCallbacks.set(++lastId, callback), lastId);
+	window.clearTimeout = id => void timers.delete(id);
+	window.clearInterval = window.clearTimeout;
+	window.requestAnimationFrame = callback => {
+		frameCallbacks.set(++lastId, callback);
+		return lastId;
+	};
 	window.cancelAnimationFrame = id => void frameCallbacks.delete(id);
 	performance.now = () => now;
 	// Go adds Date.now to its clock. Only multiples of 4 ms become nanoseconds without a rounding error.
@@ -234,7 +238,10 @@
 	}
 
 	let lastStep = Promise.resolve(), following = false;
-	const enqueue = millis => (lastStep = lastStep.then(() => advance(millis)));
+	const enqueue = millis => {
+		lastStep = lastStep.then(() => advance(millis));
+		return lastStep;
+	};
 
 	async function followRealTime() {
 		if (following) return;

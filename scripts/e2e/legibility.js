@@ -44,7 +44,8 @@
 		const floats = position === "fixed" || e.matches(":modal, :popover-open");
 		let clips = clipsOf(floats ? document.body : e.parentElement, cache);
 		if (display !== "contents" && (overflowX !== "visible" || e.localName === "button")) {
-			const shortened = webkitLineClamp !== "none" || textOverflow === "ellipsis" && (!e.closest(CONTROL) || e.closest("li"));
+			const hasEllipsis = textOverflow === "ellipsis" && (!e.closest(CONTROL) || e.closest("li"));
+			const shortened = webkitLineClamp !== "none" || hasEllipsis;
 			clips = [{ e, box: e.getBoundingClientRect(), x: shortened || /auto|scroll/.test(overflowX),
 				y: shortened || /auto|scroll/.test(overflowY) }, ...clips];
 		}

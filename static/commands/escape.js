@@ -31,7 +31,7 @@ const LASTING = "source-view, code-editor, level-help, api-reference";
 export function closeTools() {
 	/** @type {HTMLElement | null} */ (document.querySelector("action-bar :popover-open"))?.hidePopover();
 	for (const [owner, layer] of layers) {
-		const lasts = owner === "presentation" || owner instanceof Element && owner.matches(LASTING);
+		const lasts = owner === "presentation" || (owner instanceof Element && owner.matches(LASTING));
 		if (!lasts && layer.isOpen()) layer.close();
 	}
 }

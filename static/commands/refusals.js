@@ -19,11 +19,12 @@ const ALLOWED_BY = { transfer: ["campaign", "administer", "control"], change: ["
 export function lacking({ source }, cap) {
 	if (!source.kind) return "There is no cluster yet.";
 	if ((ALLOWED_BY[cap] ?? [cap]).some(c => source.caps.includes(c))) return "";
-	if (cap === "link" && (source.unowned || source.kind === "live" && !source.lab && source.caps.includes("cut"))) {
+	const cutsLiveLinks = source.kind === "live" && !source.lab && source.caps.includes("cut");
+	if (cap === "link" && (source.unowned || cutsLiveLinks)) {
 		return "The links of a live cluster can only be cut and healed.";
 	}
 	if (source.unowned && cap === "propose" && !["kv", "ledger"].includes(source.machine)) {
 		return "The page cannot send writes or reads, because this cluster runs a custom state machine.";
 	}
-	return source.unowned && UNOWNED[cap] || upper(source.why) || "This cluster can only be watched.";
+	return (source.unowned && UNOWNED[cap]) || upper(source.why) || "This cluster can only be watched.";
 }

@@ -25,13 +25,14 @@ function label(server) {
 /** renderHint shows the hint next to its server, or hides it. */
 export function renderHint() {
 	const hint = find("#click-hint"), drawing = page.tool === "cut" || page.tool === "lasso";
-	const id = pointed.tapped || pointed.node || find("node-layer :focus-visible, #stage:focus-visible") && chosen()?.id;
+	const id = pointed.tapped || pointed.node || (find("node-layer :focus-visible, #stage:focus-visible") && chosen()?.id);
 	const server = board.view.nodes.find(n => n.id === id), text = server && !drawing && !menu.open && label(server);
 	const anchor = text && find(board.view.sequence ? `sequence-view [data-server="${id}"]` : `node-layer [data-node="${id}"]`);
 	hint.toggleAttribute("hidden", !anchor);
 	if (!anchor) return;
 	hint.style.pointerEvents = pointed.tapped ? "auto" : "";
-	setText(hint.firstElementChild, pointed.tapped ? "Tap again:" : pointed.node ? "Click:" : "Press Enter:");
+	const withoutTouch = pointed.node ? "Click:" : "Press Enter:";
+	setText(hint.firstElementChild, pointed.tapped ? "Tap again:" : withoutTouch);
 	setText(hint.lastElementChild, text);
 	const { left, top, bottom } = anchor.getBoundingClientRect();
 	hint.style.left = `${Math.max(0, Math.min(left, innerWidth - hint.offsetWidth))}px`;

@@ -61,7 +61,7 @@ function leaveInspect() {
 
 /** watchMessage shows a message that was tapped, which the stage handles itself. @param {View} view */
 export function watchMessage({ message, inspect }) {
-	const key = message?.open && inspect?.key || "";
+	const key = (message?.open && inspect?.key) || "";
 	if (key && key !== openMessage) showInspect();
 	openMessage = key;
 }

@@ -78,7 +78,7 @@ export function openPlace(loading = false) {
 		await present(Boolean(place?.presenting) || query.has("present"));
 		if (started) tellLayout();
 		if (reopensFirstMode) await modes.first.reopen().catch(error => signal.aborted || toast.say(error.message));
-		if (reopensFirstMode || loading && await page.mode.open(place)) {
+		if (reopensFirstMode || (loading && await page.mode.open(place))) {
 			if (place?.unsaved) toast.say(NOT_RESTORED);
 			return true;
 		}
@@ -110,7 +110,10 @@ export function returnToSimulation() {
 }
 
 /** canShow reports whether a place can be opened without loading the page again. @param {Place | null} place */
-const canShow = place => started && (place?.frame === "" || place?.frame === "lesson" && page.mode.frame === "lesson");
+function canShow(place) {
+	const staysInLesson = place?.frame === "lesson" && page.mode.frame === "lesson";
+	return started && (place?.frame === "" || staysInLesson);
+}
 
 /** @returns {Promise<boolean>} never resolves, so that the entry's record is not overwritten */
 const reload = () => new Promise(() => location.reload());

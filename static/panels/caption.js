@@ -36,6 +36,9 @@ function markName(node, name, terms) {
 	node.className = "name";
 	const term = terms[name] ?? (name.includes(" = ") ? -1 : undefined);
 	if (term === undefined) return;
-	node.dataset.kind = /^S\d+$/.test(name) ? "server" : /^t\d$/.test(name) ? "term" : "entry";
+
+	if (/^S\d+$/.test(name)) node.dataset.kind = "server";
+	else if (/^t\d$/.test(name)) node.dataset.kind = "term";
+	else node.dataset.kind = "entry";
 	node.dataset.t = String(term < 0 ? -1 : termColour(term));
 }

@@ -36,7 +36,8 @@ export function guardRangeInputs() {
 	}, true);
 	window.addEventListener("pointerup", e => {
 		if (!touch || e.defaultPrevented || !isTap(touch.down, e) || touch.wanted === touch.kept) return;
-		touch.input.value = touch.kept = touch.wanted;
+		touch.kept = touch.wanted;
+		touch.input.value = touch.wanted;
 		for (const kind of CHANGES) touch.input.dispatchEvent(new Event(kind, { bubbles: true }));
 	}, true);
 	// The browser reports its last change after the listeners of these events have run.

@@ -22,10 +22,11 @@ const MAX_ROWS = 4;
 let loading = null;
 
 function loadIndex() {
-	return loading ??= fetch(ASK + "index.json").then(async response => new Search(await response.json())).catch(error => {
+	loading ??= fetch(ASK + "index.json").then(async response => new Search(await response.json())).catch(error => {
 		loading = null; // the next search tries again
 		throw new Error("The search could not be loaded. Check your connection, and try again.", { cause: error });
 	});
+	return loading;
 }
 
 /** @type {Map<string, Promise<Element[]>>} */

@@ -40,10 +40,15 @@ const NO_TITLE = /^.{200}|[,，]$|\b(?:I|we|ich|wir)\b.*[.:]$/i;
 export function withoutStrayNumbers(text) {
 	return text.replace(NUMBERS, (numbers, start) => {
 		const before = text.slice(Math.max(0, start - 20), start), after = text.slice(start + numbers.length);
-		if (FIGURE.test(before) || !before && !/\p{L}/u.test(after)) return numbers;
+		const hasNoWords = !before && !/\p{L}/u.test(after);
+		if (FIGURE.test(before) || hasNoWords) return numbers;
+
 		const isLabel = LABEL.test(before) && !/\ba $/i.test(before) && !/^[01]$/.test(numbers);
-		const countsServers = SERVERS.test(after) || SIZE.test(before) && !/^ \p{L}+s\b/u.test(after);
-		return !isLabel && (countsServers || !LIKE_A_SIZE.test(numbers) && numbers !== "2") ? numbers : " ";
+		if (isLabel) return " ";
+
+		const countsServers = SERVERS.test(after) || (SIZE.test(before) && !/^ \p{L}+s\b/u.test(after));
+		const looksLikeSize = LIKE_A_SIZE.test(numbers) || numbers === "2";
+		return countsServers || !looksLikeSize ? numbers : " ";
 	});
 }
 
@@ -64,7 +69,8 @@ export function passagesOf(text) {
 		const isOutput = inCode || OUTPUT.test(line) || TEMPLATE.test(line);
 		const clean = line.replace(NOISE, " "), isHeadline = weights.size === 0 && clean.length <= MAX_QUESTION_LENGTH;
 		for (const sentence of isHeadline ? [clean] : clean.split(SENTENCE_END)) {
-			const inBody = isOutput ? WEIGHTS.output : QUESTION.test(sentence) ? WEIGHTS.question : WEIGHTS.prose;
+			const inProse = QUESTION.test(sentence) ? WEIGHTS.question : WEIGHTS.prose;
+			const inBody = isOutput ? WEIGHTS.output : inProse;
 			const isTitle = weights.size === 0 && !NO_TITLE.test(sentence);
 			if (!weights.has(sentence)) weights.set(sentence, isTitle ? WEIGHTS.title : inBody);
 		}
@@ -87,5 +93,6 @@ export function usesRaftJargon(text) {
 	if (/(?<![cdgk])raft(?!ing|er\b)/i.test(text) && (text.length <= MAX_QUESTION_LENGTH || context.test(text))) return true;
 	const names = /etcd|consul\b|paxos|dledger|quorum|\bfsm\b|多数派|状态机/i;
 	const identifiers = /appendentr|requestvote|installsnapshot|votedfor|pre-?vote|(?:commit|match|next|log|read)index/i;
-	return names.test(text) || identifiers.test(text) || /leader|领导[者人]/i.test(text) && /follower|node|\blogs?\b|knoten|节点|日志/i.test(text);
+	if (names.test(text) || identifiers.test(text)) return true;
+	return /leader|领导[者人]/i.test(text) && /follower|node|\blogs?\b|knoten|节点|日志/i.test(text);
 }

@@ -121,7 +121,7 @@ export class Search {
 		const query = this.#queryOf(text.trim()), all = this.#rank(query);
 		const ranked = all.slice(0, MAX_RESULTS).filter(({ score }) => score >= MIN_RELATIVE_SCORE * all[0].score);
 		const isAboutRaft = board.length > 0 || usesRaftJargon(text);
-		if (ranked.length === 0 || !isAboutRaft && this.#isOffTopic(query, ranked)) return { results: board, closest: board };
+		if (ranked.length === 0 || (!isAboutRaft && this.#isOffTopic(query, ranked))) return { results: board, closest: board };
 
 		const column = Math.max(0, this.#languages.indexOf(language));
 		const resultOf = (/** @type {Match} */ { id }) => {
@@ -226,7 +226,9 @@ export class Search {
 			if (word.length < MIN_LENGTH || !this.#isUnknown(word)) return word;
 			let best = word;
 			for (const [known, count] of this.#vocabulary) {
-				const fits = known[0] === word[0] && isOneTypo(word, known) || i === words.length - 1 && known.startsWith(word);
+				const isMistyped = known[0] === word[0] && isOneTypo(word, known);
+				const isUnfinished = i === words.length - 1 && known.startsWith(word);
+				const fits = isMistyped || isUnfinished;
 				if (fits && !isStopWord(known) && count > (this.#vocabulary.get(best) ?? 0)) best = known;
 			}
 			return best;
@@ -273,11 +275,14 @@ export class Search {
 		}
 		return [...scores].map(([id, score]) => {
 			const entry = this.#entries[id];
-			const titles = this.#titles[id] ??= entry.title.map(title => this.#tokensOf(wordsOf(title)));
-			const inQuery = Math.max(...titles.map(title => this.#coverage(title, presence)));
-			const names = this.#names[id] ??= [...entry.kind === "answer" ? entry.title : [], ...(entry.names ?? "").split(/[,、]/)]
+			this.#titles[id] ??= entry.title.map(title => this.#tokensOf(wordsOf(title)));
+			const inQuery = Math.max(...this.#titles[id].map(title => this.#coverage(title, presence)));
+
+			this.#names[id] ??= [...entry.kind === "answer" ? entry.title : [], ...(entry.names ?? "").split(/[,、]/)]
 				.map(name => wordsOf(withoutStrayNumbers(name)).join(""));
-			const isNamed = names.includes(phrase), bonus = TITLE_BONUS * inQuery + (isNamed ? NAME_BONUS : 0);
+			const isNamed = this.#names[id].includes(phrase);
+
+			const bonus = TITLE_BONUS * inQuery + (isNamed ? NAME_BONUS : 0);
 			return { id, inQuery, isNamed, score: score * KIND_WEIGHTS[entry.kind] * (1 + bonus) };
 		}).sort((a, b) => b.score - a.score || a.id - b.id);
 	}

@@ -62,8 +62,13 @@ export function isOneTypo(a, b) {
 	if (Math.abs(a.length - b.length) > 1) return false;
 	let i = 0;
 	while (i < a.length && a[i] === b[i]) i++;
-	return a.slice(i + 1) === b.slice(i + 1) || a.slice(i + 1) === b.slice(i) || a.slice(i) === b.slice(i + 1)
-		|| a[i] === b[i + 1] && a[i + 1] === b[i] && a.slice(i + 2) === b.slice(i + 2);
+
+	const hasWrongLetter = a.slice(i + 1) === b.slice(i + 1);
+	const hasExtraLetter = a.slice(i + 1) === b.slice(i) || a.slice(i) === b.slice(i + 1);
+	if (hasWrongLetter || hasExtraLetter) return true;
+
+	const areSwapped = a[i] === b[i + 1] && a[i + 1] === b[i];
+	return areSwapped && a.slice(i + 2) === b.slice(i + 2);
 }
 
 /** Synonyms replaces all names of one thing, in any language, by the same token. */

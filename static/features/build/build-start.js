@@ -71,7 +71,8 @@ function listen(build) {
 	// The panels keep their keys from the page's shortcuts, so listen in the capture phase.
 	document.addEventListener("keydown", e => {
 		const elsewhere = /** @type {Element} */ (e.target).closest("code-editor .listing, dialog");
-		if (e.key !== "Enter" || !e.ctrlKey && !e.metaKey || e.repeat || elsewhere) return;
+		const isShortcut = e.key === "Enter" && (e.ctrlKey || e.metaKey);
+		if (!isShortcut || e.repeat || elsewhere) return;
 		if (modes.current !== build && !find("run-bar").offsetParent) return; // the editor is closed
 		e.preventDefault();
 		build.runTests();

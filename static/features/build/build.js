@@ -84,14 +84,14 @@ export class Build extends RunPresenter {
 
 	/** Whether the line of the wrong decision is in the section that is unfolded. */
 	get #blamesOpenSection() {
-		const steps = this.result.state === "failed" && this.result.verdict.story || [];
+		const steps = (this.result.state === "failed" && this.result.verdict.story) || [];
 		return this.#isInOpenSection(steps.flatMap(step => step.lines ?? []).find(({ main }) => main)?.line ?? 0);
 	}
 
 	/** @param {number} line */
 	#isInOpenSection(line) {
 		const section = sectionsOf(this.testedCode).find(s => s.level === (this.earlierLevel ?? this.level).number);
-		return !section || section.first <= line && line <= section.last;
+		return !section || (section.first <= line && line <= section.last);
 	}
 
 	/** reopen opens the level, the link or the finished Raft that the address names. */
@@ -101,7 +101,8 @@ export class Build extends RunPresenter {
 		const shared = await readLink(location).catch(error => { problem = error.message; });
 		if (visit !== this.visits) return;
 		const name = shared?.level ?? addressedLevel(), named = findLevel(levels, name);
-		this.watching = !shared && (name === WATCH || !name && !work.lastLevel && matchMedia(PHONE).matches);
+		const isFirstVisitOnPhone = !name && !work.lastLevel && matchMedia(PHONE).matches;
+		this.watching = !shared && (name === WATCH || isFirstVisitOnPhone);
 		this.level = named ?? findLevel(levels, this.watching ? FINAL : work.lastLevel) ?? levels[0];
 		if (name && !named && !this.watching) problem ||= UNKNOWN_LEVEL;
 		// Back must return to this level, even after the visitor has worked on another.
@@ -157,7 +158,7 @@ export class Build extends RunPresenter {
 		const { result } = this;
 		if (!("uri" in result) && this.staged) ask({ type: "hold" });
 		// The editor stays at the level's section until it has been edited, and after a pass.
-		this.editor.pinned = result.state === "passed" || this.#untouched && !this.#blamesOpenSection;
+		this.editor.pinned = result.state === "passed" || (this.#untouched && !this.#blamesOpenSection);
 		root.toggleAttribute("data-source", true);
 		return this.presentRun("uri" in result ? result : {});
 	}
@@ -266,7 +267,8 @@ export class Build extends RunPresenter {
 		this.editor.showExample(null);
 		this.showPane(result.state === "ready" ? "code" : "result");
 		this.present();
-		return this.testedCode = this.editor.value;
+		this.testedCode = this.editor.value;
+		return this.testedCode;
 	}
 
 	/** @param {Result} result */
@@ -290,7 +292,7 @@ export class Build extends RunPresenter {
 
 	#unfoldBlamedSection() {
 		const { earlierLevel } = this;
-		if (this.stale || !earlierLevel && !this.#unfoldedEarlier) return;
+		if (this.stale || (!earlierLevel && !this.#unfoldedEarlier)) return;
 		this.editor.focusLevel((earlierLevel ?? this.level).number || null);
 		this.#unfoldedEarlier = Boolean(earlierLevel);
 	}

@@ -82,7 +82,8 @@ export class CodeEditor extends RunView {
 	 */
 	reset(text) {
 		if (!this.#set(normalized(text), "reset")) return false;
-		this.#moment = this.#example = null;
+		this.#moment = null;
+		this.#example = null;
 		this.#attention?.release();
 		this.showProblem(null);
 		return true;
@@ -212,7 +213,10 @@ export class CodeEditor extends RunView {
 	/** Shows the marks and the problem, and returns the problem's note. */
 	#annotate() {
 		const moment = this.#moment;
-		const marks = this.#example ? exampleNotes(this.#example, this.#text) : moment ? markNotes(moment, this.#text) : [];
+		/** @type {ReturnType<typeof markNotes>} */ let marks = [];
+		if (this.#example) marks = exampleNotes(this.#example, this.#text);
+		else if (moment) marks = markNotes(moment, this.#text);
+
 		const problem = this.#problem && problemNote(this.#problem.problem, this.#problem.text, this.#text);
 		this.#currentLine = marks.find(mark => "aria-current" in mark.attributes)?.line ?? 0;
 		setAttr(this, "data-edited", moment !== null && normalized(moment.text) !== this.#text);

@@ -13,8 +13,8 @@ const SIGNATURES = [
  * @param {Uint8Array} bytes
  */
 function encodingOf([first, second]) {
-	if (first === 0xff && second === 0xfe || first !== 0 && second === 0) return "utf-16le";
-	if (first === 0xfe && second === 0xff || first === 0 && second !== 0) return "utf-16be";
+	if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
+	if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return "utf-16be";
 	return "utf-8";
 }
 

@@ -66,7 +66,8 @@ export class LabThread {
 		/** @type {Receiver | null} */ let mine = null;
 		return {
 			start: (/** @type {Receiver} */ receiver) => {
-				this.#stage = mine = receiver;
+				mine = receiver;
+				this.#stage = receiver;
 				if (this.ready) queueMicrotask(() => receiver.open());
 			},
 			send: (/** @type {ArrayBuffer} */ frame) => {

@@ -55,9 +55,10 @@ class LevelActions extends Panel {
 
 	/** @param {any} _ @param {{firstMode: Build}} page */
 	render(_, { firstMode: build }) {
-		const { level, staged, watching, editing } = this.#build = build, stepping = root.hasAttribute("data-stepping");
+		this.#build = build;
+		const { level, staged, watching, editing } = build, stepping = root.hasAttribute("data-stepping");
 		this.find(".explore").hidden = !staged;
-		this.find(".stepping").hidden = watching || !staged && !stepping;
+		this.find(".stepping").hidden = watching || (!staged && !stepping);
 		setAttr(this.find(".stepping"), "aria-pressed", String(stepping));
 		this.find(".editing").hidden = !editing.own;
 		this.find(".section").hidden = !level.section;

@@ -40,12 +40,15 @@ export class LevelEditing {
 	 */
 	open(foreign) {
 		const { levels, level, work, watching } = this.#build;
-		const own = this.own = foreign === undefined ? new LevelCode(levels, level, work) : null;
+		const own = foreign === undefined ? new LevelCode(levels, level, work) : null;
+		this.own = own;
 		this.#editor.readOnly = !own;
 		this.#editor.reset(own?.text ?? foreign ?? "");
 		this.#editor.focusLevel(level.number || null);
 		this.#notReached = null;
-		this.say(own?.borrowed ? { text: BORROWED, minor: true, permanent: true } : own || watching ? null : SHARED);
+
+		if (own?.borrowed) this.say({ text: BORROWED, minor: true, permanent: true });
+		else this.say(own || watching ? null : SHARED);
 	}
 
 	/** @param {Notice | null} notice */

@@ -60,7 +60,8 @@ export class LevelHelp extends Panel {
 		const hint = level.hints[index];
 		setAttr(this, "data-solution", !hint);
 		setText(this.find("h3"), hint ? `Hint ${index + 1} of ${level.hints.length}` : "Our solution");
-		setText(this.find(".next"), !hint ? "Use this solution" : level.hints[index + 1] ? "Next hint" : "Show the solution");
+		const afterHint = level.hints[index + 1] ? "Next hint" : "Show the solution";
+		setText(this.find(".next"), hint ? afterHint : "Use this solution");
 		this.find(".next").hidden = !hint && !editing.own;
 		this.find(".previous").hidden = index === 0;
 		const state = `${index} ${document.documentElement.lang}`;

@@ -55,7 +55,8 @@ class LevelMenu extends Panel {
 
 	/** @param {any} _ @param {{firstMode: Build}} page */
 	render(_, { firstMode: build }) {
-		const { levels, level, watching, work: { passed, failing } } = this.#build = build;
+		this.#build = build;
+		const { levels, level, watching, work: { passed, failing } } = build;
 		setText(this.find(".position"), position(build));
 		setText(document.querySelector("title"), `${watching ? "A finished Raft" : levelName(level)} · Raftarium`);
 		this.find(".part-nav .failing").hidden = watching || !failing.has(level.id);

@@ -37,7 +37,7 @@ export async function loadLevels() {
 
 /** findLevel returns the level with an ID or number. @param {Level[]} levels @param {string} name */
 export const findLevel = (levels, name) =>
-	levels.find(({ id, number }) => id === name || number > 0 && number === Number(name));
+	levels.find(({ id, number }) => id === name || (number > 0 && number === Number(name)));
 
 /** levelName returns a name such as "Level 3: Grant votes". @param {Level} level */
 export const levelName = ({ number, title }) => (number ? `Level ${number}: ${title}` : title);

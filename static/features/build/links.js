@@ -50,7 +50,7 @@ export async function readLink({ hash }) {
 	if (payload === null) throw new Error(TOO_LARGE);
 	const end = payload.indexOf("\n"), code = payload.slice(end + 1);
 	const { level, seed } = parseObject(payload.slice(0, Math.max(end, 0))) ?? {};
-	if (!isLevelId(level) || seed !== undefined && !isSeed(seed)) throw new Error(DAMAGED);
+	if (!isLevelId(level) || (seed !== undefined && !isSeed(seed))) throw new Error(DAMAGED);
 	if (isTooLarge(code)) throw new Error(TOO_LARGE);
 	return seed === undefined ? { code, level } : { code, level, seed };
 }

@@ -53,7 +53,8 @@ class ResultCard extends VerdictCard {
 		const covers = Boolean(example) || result.state === "ready" || view.nodes.length === 0;
 		setAttr(this, "data-alone", !run.uri && (covers || this.hasAttribute("data-alone")));
 		const shrinking = result.state === "running" && result.phase === "shrinking";
-		setText(this.find(".note"), stale ? STALE : staged && view.source.error || (shrinking ? SHRINKING : ""));
+		const runNote = (staged && view.source.error) || (shrinking ? SHRINKING : "");
+		setText(this.find(".note"), stale ? STALE : runNote);
 		this.#renderButtons(build, view);
 		this.renderStory(view, page);
 	}
@@ -67,7 +68,8 @@ class ResultCard extends VerdictCard {
 		const link = this.find(".next");
 		link.hidden = !next;
 		if (next) {
-			setText(link, watching ? "Build your own" : next.id === FINAL ? "Take the last test" : "Next level");
+			const onward = next.id === FINAL ? "Take the last test" : "Next level";
+			setText(link, watching ? "Build your own" : onward);
 			setAttr(link, "href", addressOf(next.id));
 			setAttr(link, "data-level", next.id);
 		}

@@ -65,8 +65,10 @@ function failureText(verdict) {
 }
 
 /** progressText says how far the tests are. @param {import("./lab-worker.js").Running} result */
-export const progressText = ({ phase, done, total }) =>
-	(total === 0 ? "" : phase === "examples" ? `${done} of ${total} examples` : `${done} of ${total} runs`);
+export function progressText({ phase, done, total }) {
+	if (total === 0) return "";
+	return phase === "examples" ? `${done} of ${total} examples` : `${done} of ${total} runs`;
+}
 
 /** resultText describes the build's result. @param {Build} build @returns {Text} */
 export function resultText(build) {

@@ -28,7 +28,7 @@ class RunOutput extends Panel {
 		if (moment === this.#searched) return;
 		this.#searched = moment;
 		/** @type {Row[]} */
-		const found = staged && page.ask("search", 0, 0, 0, "print")?.rows || [];
+		const found = (staged && page.ask("search", 0, 0, 0, "print")?.rows) || [];
 		const rows = example && "verdict" in result ? rowsOf(result.verdict) : found.filter(row => row.icon === "print")
 			.map(row => ({ ...row, text: row.text.replace(/^.*?: /, "") })); // without the event's label
 		this.hidden = rows.length === 0;

@@ -47,7 +47,7 @@ export async function importFile(file) {
 	const text = decodeFile(name, new Uint8Array(bytes)).replace(MARKDOWN_FENCE, "$1");
 	const start = text.trimStart();
 	if (start === "") throw new Error(`“${name}” is empty, or a folder.`);
-	if (start.startsWith("{") || EXPORT_MARKER.test(text) && !MARKER.test(start)) {
+	if (start.startsWith("{") || (EXPORT_MARKER.test(text) && !MARKER.test(start))) {
 		return { contents: readExport(name, text.slice(text.indexOf("{")).trimEnd()) };
 	}
 	if (start.startsWith("<")) throw new Error(`“${name}” is a web page. Choose the plain .js or .json file.`);

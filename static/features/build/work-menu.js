@@ -103,7 +103,7 @@ class WorkMenu extends Panel {
 			const { level } = current();
 			if ("code" in imported) work.replace(level, imported.code, "import");
 			else work.merge(imported.contents);
-			show("contents" in imported && imported.contents.lastLevel || level);
+			show(("contents" in imported && imported.contents.lastLevel) || level);
 			this.#say(`“${file.name}” was imported.`);
 			this.#listVersions();
 		});
@@ -115,7 +115,7 @@ class WorkMenu extends Panel {
 			+ "A browser may delete it, for example after a week without a visit, so export it to keep a copy.");
 		setText(this.find(".opener"), problem ? "Not saved" : "Your work");
 		this.toggleAttribute("data-unsaved", problem !== "");
-		const text = problem !== this.#warned && problem || notice;
+		const text = (problem !== this.#warned && problem) || notice;
 		if (text || problem !== this.#warned) {
 			this.find(".warning").hidden = !text;
 			setText(this.find(".warning p"), text);

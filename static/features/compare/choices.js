@@ -45,7 +45,7 @@ export function choices(settings, engine) {
  * valid reports whether raft.Config accepts this combination of settings.
  * @param {Settings} settings
  */
-const valid = ({ preVote, checkQuorum, leaseReads }) => !leaseReads || preVote && checkQuorum;
+const valid = ({ preVote, checkQuorum, leaseReads }) => !leaseReads || (preVote && checkQuorum);
 
 /**
  * labels returns a list of headings for each of two runs, naming the settings in which it differs

@@ -42,7 +42,8 @@ class ChapterMenu extends Panel {
 
 	/** @param {any} _ @param {{mode: Course}} page */
 	render(_, page) {
-		const { data, step, index, animated } = this.#course = page.mode;
+		this.#course = page.mode;
+		const { data, step, index, animated } = this.#course;
 		this.find(".explore").hidden = !animated || Boolean(step.ending);
 		const first = data.steps.findIndex(s => s.chapter === step.chapter);
 		const count = data.steps.filter(s => s.chapter === step.chapter).length;

@@ -76,7 +76,8 @@ class CourseCard extends Panel {
 	render(_, page) {
 		this.#content = () => page.mode.content;
 		const content = this.#content(), lesson = page.mode.name === "lesson";
-		const focused = this.contains(document.activeElement) || this.hidden && (!lesson || focusIsLost());
+		const takesFocus = this.hidden && (!lesson || focusIsLost());
+		const focused = this.contains(document.activeElement) || takesFocus;
 		this.hidden = !content;
 		if (!content) return;
 		setAttr(this, "data-phase", content.phase);

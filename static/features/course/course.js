@@ -92,10 +92,13 @@ export class Course extends Mode {
 	get content() { return contentOf(this); }
 
 	/** evidence returns the sentences that describe what happened during the previous step's goal. */
-	get evidence() { return this.phase === "paused" && (this.ownOutcome?.text ?? this.step.evidence) || []; }
+	get evidence() {
+		if (this.phase !== "paused") return [];
+		return (this.ownOutcome?.text ?? this.step.evidence) || [];
+	}
 
 	/** canReplay reports whether there is a goal to start over, or an animation to play again. */
-	get canReplay() { return Boolean(this.play) || this.animated && this.data.steps[this.index - 1]?.seconds > 0; }
+	get canReplay() { return Boolean(this.play) || (this.animated && this.data.steps[this.index - 1]?.seconds > 0); }
 
 	/**
 	 * open shows the first step once the canvas is running. It returns true, so that the page does
@@ -249,14 +252,14 @@ export class Course extends Mode {
 
 	/** @param {Server} server @param {View} view */
 	clickAction(server, view) {
-		if (this.phase === "loading" || this.play && this.phase !== "paused") return "";
+		if (this.phase === "loading" || (this.play && this.phase !== "paused")) return "";
 		const type = this.play ? this.play.moves[this.play.selected]?.name : this.step.action?.type;
 		if (!this.invitesClick(server)) return experiment(view, server.id, type).type;
 		return type === "kill" && !server.alive ? "restart" : type ?? "";
 	}
 
 	/** @param {Server} server */
-	invitesClick({ id }) { return Boolean(this.play || this.phase === "paused" && this.step.action?.taps.includes(id)); }
+	invitesClick({ id }) { return Boolean(this.play || (this.phase === "paused" && this.step.action?.taps.includes(id))); }
 
 	/**
 	 * takes handles an intent that is specific to the course. It returns false if the page should

@@ -181,7 +181,8 @@ export class GoalPlay {
 			await this.#fastForward();
 			return this.#say(turn.text, this.tone === "stuck" ? "stuck" : "");
 		}
-		const position = this.#position = { history: [...before.history, turn.move], before, turn };
+		const position = { history: [...before.history, turn.move], before, turn };
+		this.#position = position;
 		this.#say(hint, hint.length > 0 ? "hint" : "");
 		if (await this.#open(turn.from)) this.#playback = this.#play(position, turn);
 	}
@@ -192,7 +193,7 @@ export class GoalPlay {
 		const simulated = (turn.until - turn.from) / 1e6;
 		const seconds = Math.min(Math.max(simulated * SLOW_MOTION, this.#showing ? HINT_SECONDS : 0), MAX_SECONDS);
 		// A gesture during "Show me" forks the run. Its branch is dropped by the next move.
-		const ended = (/** @type {View} */ view) => view.time.at >= turn.until || this.#showing && branched(view);
+		const ended = (/** @type {View} */ view) => view.time.at >= turn.until || (this.#showing && branched(view));
 		const [earlier, advice] = await Promise.all([position.before?.advice, this.#advice(position),
 			this.#host.picture.playTo(this.#step, turn.until, simulated / seconds),
 			untilView(view => superseded() || ended(view))]);
@@ -217,7 +218,8 @@ export class GoalPlay {
 
 	async #undo() {
 		if (!this.#position.before) return;
-		const position = this.#position = this.#position.before;
+		const position = this.#position.before;
+		this.#position = position;
 		this.#say([]);
 		if (!await this.#open(position.turn?.until)) return;
 		const { route, text } = await this.#advice(position), answer = ["The last move is undone."];
@@ -245,7 +247,7 @@ export class GoalPlay {
 	#advice(position) {
 		const { before, history, turn } = position;
 		if (turn?.reached) return Promise.resolve({ route: [], text: [] });
-		return position.advice ??= Promise.resolve(before?.advice)
+		position.advice ??= Promise.resolve(before?.advice)
 			.then(earlier => {
 				const route = earlier?.route ?? [];
 				if (position === this.#position) return advise(this.#task, history, route);
@@ -256,6 +258,7 @@ export class GoalPlay {
 				delete position.advice; // lets the visitor retry
 				throw error;
 			});
+		return position.advice;
 	}
 
 	/** select selects the button of a move, and returns the move's server or "". @param {string} move */

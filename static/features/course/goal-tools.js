@@ -50,7 +50,9 @@ class GoalTools extends Panel {
 	/** @param {string[]} sentences */
 	#showStatus(sentences) {
 		const text = sentences.map(spoken.text).join(document.documentElement.lang === "zh" ? "" : " ");
-		if (text !== this.#status) this.find(".status").textContent = this.#status = text;
+		if (text === this.#status) return;
+		this.#status = text;
+		this.find(".status").textContent = text;
 	}
 
 	/** @param {Play} play @param {View} view */

@@ -65,7 +65,8 @@ class DareCard extends Panel {
 	/** @param {View} view @param {Page} page */
 	render(view, page) {
 		const here = page.mode.name === "dare" && page.mode.owns(view.source.uri.split("#")[0]);
-		const dare = this.#dare = here ? /** @type {Dare} */ (page.mode) : null;
+		const dare = here ? /** @type {Dare} */ (page.mode) : null;
+		this.#dare = dare;
 		const focused = this.contains(document.activeElement);
 		this.hidden = !dare;
 		if (!dare) return;
@@ -110,8 +111,12 @@ class DareCard extends Panel {
 			setText(items[i].querySelector("b"), name);
 			setAttr(items[i].querySelector(".entry"), "data-t", term ? termColour(term) : null);
 			setText(items[i].querySelector(".entry"), entry || "nothing");
-			setText(items[i].querySelector("small"), kept ? "still has it" : !term ? "does not have it"
-				: entry === write ? "✗ has an older entry with the same value" : "✗ has another entry");
+
+			let remark = "✗ has another entry";
+			if (kept) remark = "still has it";
+			else if (!term) remark = "does not have it";
+			else if (entry === write) remark = "✗ has an older entry with the same value";
+			setText(items[i].querySelector("small"), remark);
 		});
 	}
 
@@ -124,15 +129,20 @@ class DareCard extends Panel {
 			b.classList.toggle("filled", phase !== "play" && act === visible.at(-1));
 		}
 		setText(this.find("[data-act=again]"), phase === "shown" ? "Try it yourself" : "Try again");
-		setText(this.find("[data-act=next]"), !level.bug ? "Switch one rule off"
-			: nextOf(level) === LEVELS[0] ? "Play with all rules" : "Another rule");
+		setText(this.find("[data-act=next]"), nextLabel(level));
 	}
+}
+
+/** nextLabel returns the label of the button that opens the next level. @param {Dare["level"]} level */
+function nextLabel(level) {
+	if (!level.bug) return "Switch one rule off";
+	return nextOf(level) === LEVELS[0] ? "Play with all rules" : "Another rule";
 }
 
 /** @param {Dare} dare */
 function title({ phase, level, moves, challenge }) {
 	if (phase === "won") return `You broke it in ${moveCount(moves)}`;
-	if (phase === "shown" || challenge && phase === "play") {
+	if (phase === "shown" || (challenge && phase === "play")) {
 		return `Somebody broke this cluster in ${moveCount(challenge?.moves ?? moves)}. Can you?`;
 	}
 	if (phase === "held") return level.bug ? "No write was lost this time" : "It kept every write";

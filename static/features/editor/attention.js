@@ -15,10 +15,10 @@ export class Attention {
 		box.addEventListener("input", () => { this.#editing = true; });
 		box.addEventListener("click", e => {
 			if (/** @type {Element} */ (e.composedPath()[0]).closest("button")) return;
-			this.#editing = this.#tabIndents = box.matches(":focus-within");
+			this.#setEditing(box.matches(":focus-within"));
 		});
 		box.addEventListener("focusout", () => {
-			if (document.hasFocus()) this.#editing = this.#tabIndents = false; // not for another window
+			if (document.hasFocus()) this.#setEditing(false); // not for another window
 		});
 		// On a phone, tapping a button does not take the focus from the text.
 		document.addEventListener("pointerdown", e => e.composedPath().includes(box) || this.release(), true);
@@ -50,7 +50,13 @@ export class Attention {
 		} else if (e.key === "Tab" && !this.#tabIndents) {
 			e.stopPropagation();
 		} else if (!MODIFIERS.includes(e.key)) {
-			this.#editing = this.#tabIndents = e.key !== "Escape";
+			this.#setEditing(e.key !== "Escape");
 		}
+	}
+
+	/** @param {boolean} editing */
+	#setEditing(editing) {
+		this.#editing = editing;
+		this.#tabIndents = editing;
 	}
 }

@@ -166,7 +166,8 @@ export class PlainBox {
 
 	/** @param {InputEvent} e */
 	#beforeInput(e) {
-		const { text, start, end } = this.#before = this.#snapshot();
+		this.#before = this.#snapshot();
+		const { text, start, end } = this.#before;
 		const lineStart = startOfLine(text, start), typed = text.slice(lineStart, start);
 		const indent = e.inputType === "insertText" && missingIndent(text, start, e.data ?? "");
 		if (e.inputType === "historyUndo" || e.inputType === "historyRedo") {
@@ -196,7 +197,8 @@ export class PlainBox {
 
 	/** Indents the selected lines by one more or one less step. @param {boolean} less */
 	#indent(less) {
-		const { text, start, end } = this.#before = this.#snapshot();
+		this.#before = this.#snapshot();
+		const { text, start, end } = this.#before;
 		const from = startOfLine(text, start), lineEnd = text.indexOf("\n", Math.max(start, end - 1));
 		const old = text.slice(from, lineEnd < 0 ? text.length : lineEnd);
 		const lines = less ? old.replace(/^(\t| {1,2})/gm, "") : old.replace(/^/gm, INDENT);

@@ -81,7 +81,8 @@ class FilmCard extends Card {
 		const chosen = this.find("select");
 		for (const part of ["lesson", "step"]) {
 			const option = this.find(`[value=${part}]`);
-			option.hidden = option.disabled = captions().length < 2;
+			option.disabled = captions().length < 2;
+			option.hidden = option.disabled;
 			if (option.disabled && chosen.value === part) chosen.value = "last";
 		}
 	}
@@ -173,7 +174,8 @@ class FilmCard extends Card {
 		if (on) this.find(".made").hidden = true;
 		if (on) setText(this.find(".told"), "You can keep using the page.");
 		if (!this.open) return;
-		this.find(on ? ".stop" : this.find(".made").hidden ? ".make" : ".save").focus();
+		const whenIdle = this.find(".made").hidden ? ".make" : ".save";
+		this.find(on ? ".stop" : whenIdle).focus();
 	}
 
 	/** @param {Film} made */

@@ -88,7 +88,8 @@ export class Video {
 	 */
 	async add(delay) {
 		await this.#try(async () => {
-			const codec = this.#codec ??= this.#open();
+			this.#codec ??= this.#open();
+			const codec = this.#codec;
 			const keyFrame = this.#at >= this.#nextKeyFrame;
 			if (keyFrame) this.#nextKeyFrame = this.#at + KEY_FRAME_MILLIS;
 			// The file takes durations from the timestamps. The duration here is constant, because

@@ -102,7 +102,8 @@ class GoCode extends Panel {
 		this.#wanted = decision;
 		for (const part of [code, this.find("nav"), this.find("footer")]) fill(part, html``);
 		if (!dialog.open) dialog.showModal();
-		const index = this.#index ??= await loadIndex().catch(() => undefined);
+		this.#index ??= await loadIndex().catch(() => undefined);
+		const index = this.#index;
 		if (this.#wanted !== decision) return;
 		if (index) this.#list(index, excerptsFor(index, decision));
 		else fill(code, html`<p role="alert">${why()}</p>`);

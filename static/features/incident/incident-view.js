@@ -85,8 +85,9 @@ class IncidentView extends Panel {
 		setText(this.#element(".since"), began);
 		setText(this.#element(".helps"), text);
 		setText(this.#element(".summary"), summary);
-		setText(this.#element(".before p"), !began ? "" : before.length > 0 ? "The last faults before that:"
-			: "The servers reported no fault just before that.");
+		const introduction = before.length > 0 ? "The last faults before that:"
+			: "The servers reported no fault just before that.";
+		setText(this.#element(".before p"), began ? introduction : "");
 		this.#events(this.#element(".before ol"), before, epoch);
 	}
 

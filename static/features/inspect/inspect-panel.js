@@ -97,8 +97,8 @@ class InspectPanel extends Panel {
 		const server = kind === "server" ? view.nodes.find(n => n.selected) : undefined;
 		const message = kind === "message" ? view.message : null;
 		setText(this.find("h2 b"), report.title);
-		setText(this.find("h2 span"), server ? server.down || standing(server)
-			: kind === "event" ? time(report.at, 3) : report.subtitle);
+		const subtitle = kind === "event" ? time(report.at, 3) : report.subtitle;
+		setText(this.find("h2 span"), server ? server.down || standing(server) : subtitle);
 		renderGroups(this.find(".groups"), report.groups);
 		renderDefinitions(this.find(".groups"), report, this.#definitions, this.#variable);
 		renderLines(this.find(".outcome"), report.outcome);

@@ -95,8 +95,9 @@ export function renderLines(list, lines) {
  * @param {Server} server @param {View} view
  */
 export function membership(server, { group }) {
-	const doubt = !server.doubtful ? "" : server.lastIndex === 0 ? "It cannot know whether it is new or has lost its data. "
+	const reason = server.lastIndex === 0 ? "It cannot know whether it is new or has lost its data. "
 		: "It may have lost entries that it had acknowledged. ";
+	const doubt = server.doubtful ? reason : "";
 	if (server.member === false) return doubt + "It is not a member, so its entries do not count.";
 	const members = server.groupText || (server.role === "leader" ? group.text : "");
 	const index = server.groupText ? 0 : group.index;

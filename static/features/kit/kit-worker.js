@@ -26,7 +26,8 @@ export class KitWorker {
 
 	start() {
 		if (this.#worker) return this.#worker;
-		const worker = this.#worker = startWorker();
+		const worker = startWorker();
+		this.#worker = worker;
 		worker.onmessage = ({ data }) => this.#receive(data);
 		worker.onerror = ({ message }) => this.#fail(message || "It could not be started.");
 		built.then((/** @type {any} */ programs) => worker.postMessage({ engine: programs[this.#program].url }));
@@ -52,7 +53,8 @@ export class KitWorker {
 		/** @type {Receiver | null} */ let mine = null;
 		return {
 			start: (/** @type {Receiver} */ receiver) => {
-				this.#stage = mine = receiver;
+				mine = receiver;
+				this.#stage = receiver;
 				queueMicrotask(() => receiver.open());
 			},
 			send: (/** @type {ArrayBuffer} */ frame) => {

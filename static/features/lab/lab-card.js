@@ -19,6 +19,9 @@ function statusMarkup({ title, status }) {
 		${output ? html`<pre class="output" tabindex="0">${verbatim(status)}</pre>` : html`<p>${labText(status)}</p>`}`;
 }
 
+/** @param {import("./lab-link.js").Show} show */
+const resultMarkup = show => (show.verdict ? verdictMarkup(show.verdict) : statusMarkup(show));
+
 class LabCard extends VerdictCard {
 	/** @type {object | null} the Show being displayed, or the LabLink if no lab runs */ #shown = null;
 
@@ -39,7 +42,7 @@ class LabCard extends VerdictCard {
 		const { show, story, staged, link } = page.firstMode;
 		const shown = link.state === "absent" ? link : show;
 		setAttr(this, "data-staged", Boolean(show.verdict && show.run));
-		setText(this.find(".note"), NOTES[link.state] || staged && view.source.error || "");
+		setText(this.find(".note"), NOTES[link.state] || (staged && view.source.error) || "");
 		setText(this.find("[data-act=play]"), story?.phase === "playing" ? "Pause" : "Play it");
 		for (const button of this.querySelectorAll("[data-act=play], [data-act=back], .sequence, .source")) {
 			setAttr(button, "hidden", !story || !show.run);
@@ -49,8 +52,9 @@ class LabCard extends VerdictCard {
 		this.find(".explore").hidden = !staged;
 		if (shown !== this.#shown) {
 			fill(this.find(".part-nav p"), show.run ? runSummary(show) : html``);
-			this.showText(shown === link ? html`<h2 id="lab-title">Find the bug in your own Raft</h2>${explanation()}`
-				: show.verdict ? verdictMarkup(show.verdict) : statusMarkup(show), show.verdict?.title ?? show.status);
+			const markup = shown === link ? html`<h2 id="lab-title">Find the bug in your own Raft</h2>${explanation()}`
+				: resultMarkup(show);
+			this.showText(markup, show.verdict?.title ?? show.status);
 			focusOnEntry(this.find("[data-act=play]"));
 		}
 		this.#shown = shown;

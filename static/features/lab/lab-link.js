@@ -75,7 +75,8 @@ export class LabLink {
 		if (this.#socket) this.#socket.onclose = null;
 		this.#socket?.close();
 		// A websocket cannot have an Authorization header, so the token is sent as a subprotocol.
-		const socket = this.#socket = new WebSocket(socketUrl("v1/lab"), ["raftarium-lab", labToken()].filter(Boolean));
+		const socket = new WebSocket(socketUrl("v1/lab"), ["raftarium-lab", labToken()].filter(Boolean));
+		this.#socket = socket;
 		socket.onmessage = ({ data }) => {
 			this.state = "open";
 			receive(JSON.parse(data));

@@ -62,7 +62,7 @@ export class LabSource {
 	observe({ steps, index, verdict }) {
 		const step = steps[index], { at, seeking } = board.view.time;
 		if (!step || step === this.#shownStep || seeking) return;
-		if (at === step.atMicros || isMarked(step) && at === verdict.atMicros) this.#show(step, mainLine(step), false);
+		if (at === step.atMicros || (isMarked(step) && at === verdict.atMicros)) this.#show(step, mainLine(step), false);
 	}
 
 	/**

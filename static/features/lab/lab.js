@@ -39,7 +39,8 @@ export class Lab extends RunPresenter {
 	present() {
 		const { run, verdict, noSource } = this.show;
 		this.#program?.close();
-		const program = this.#program = run && !noSource ? new LabProgram(run) : null;
+		const program = run && !noSource ? new LabProgram(run) : null;
+		this.#program = program;
 		if (run) this.source?.openIfItFits(!noSource);
 		if (page.mode !== this) setQuery("?lab");
 		return this.presentRun({ uri: run && runUri(this.show, program?.viewer), verdict, program,

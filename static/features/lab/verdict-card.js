@@ -137,7 +137,8 @@ export class VerdictCard extends Panel {
 	/** @param {import("./lab-link.js").Step[]} steps @param {RunPresenter["source"]} labSource */
 	#showCode(steps, labSource) {
 		const lines = steps.flatMap(step => step.lines ?? []);
-		const program = this.#program = labSource?.program;
+		const program = labSource?.program;
+		this.#program = program;
 		this.querySelectorAll(".lines button > code").forEach(async (code, i) => {
 			const text = await labSource?.lineText(lines[i].file, lines[i].line);
 			if (program === this.#program) code.textContent = text ?? "";

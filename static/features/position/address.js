@@ -19,7 +19,7 @@ export async function textOf(query) {
 	const rest = Object.entries(named).map(([key, value]) => (value ? `&${key}=${value}` : "")).join("");
 	const roles = ["leader", "down"].flatMap(role => query.get(role)?.match(/\d+/g)?.map(id => `S${id} ${role}`) ?? []);
 	// Between logs without names, the slashes show where the prose ends, as in "1 2 / 1. Who wins?".
-	const keepsSlashes = logs.includes("\n") || /\d \/ \d/.test(logs) && /\p{L}/u.test(logs);
+	const keepsSlashes = logs.includes("\n") || (/\d \/ \d/.test(logs) && /\p{L}/u.test(logs));
 	const lines = [keepsSlashes ? logs : logs.replaceAll(" / ", "\n"), ...roles,
 		...named.term ? [`term ${named.term}`] : []].join("\n");
 	if (query.has("pasted")) return lines;

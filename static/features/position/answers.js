@@ -155,8 +155,8 @@ export function unsafeText(analysis, entry) {
 	const { safe, safeWhy, servers } = analysis;
 	if (entry) return [hasUnknown(analysis) && "This holds for the chosen logs.", entry.why, entry.commit].filter(Boolean).join(" ");
 	if (safe === 0 && safeWhy) return "";
-	return servers.some(s => s.log.length > safe) ? "The board cannot tell whether the other entries are safe."
-		: hasUnknown(analysis) ? "" : "These logs have no other entry.";
+	if (servers.some(s => s.log.length > safe)) return "The board cannot tell whether the other entries are safe.";
+	return hasUnknown(analysis) ? "" : "These logs have no other entry.";
 }
 
 /** electionOf returns undefined for a server that is down. @param {Analysis} analysis @param {number} id */
@@ -166,7 +166,17 @@ export const electionOf = ({ elections, servers }, id) => elections.find(e => e.
 function tally({ servers }, { candidate, wins, undecided, votes }) {
 	if (servers[candidate - 1].down) return "Cannot campaign";
 	const count = `${votes.filter(v => v.grants).length} of ${servers.length} votes`;
-	return wins ? `Can win: ${count}` : undecided ? `Undecided: ${count}` : `Cannot win: ${count}`;
+	if (wins) return `Can win: ${count}`;
+	return undecided ? `Undecided: ${count}` : `Cannot win: ${count}`;
+}
+
+/** @param {Analysis} analysis @param {Election} election @param {Election["votes"][number]} vote */
+function ballotTitle(analysis, election, { voter, grants, undecided }) {
+	const { candidate } = election;
+	if (voter === candidate) return tally(analysis, election);
+	if (analysis.servers[voter - 1].down) return "Cannot vote";
+	if (undecided) return "Its vote is unknown";
+	return grants ? `Would vote for S${candidate}` : `Would refuse S${candidate}`;
 }
 
 /** supporters lists the servers that would grant their votes. @param {Analysis} analysis @param {Election} election */
@@ -181,11 +191,9 @@ export const votersText = (analysis, election) => `${tally(analysis, election)},
  * @returns {{id: number, grants: boolean, undecided: boolean, title: string, detail: string}[]}
  */
 export function ballots(analysis, election) {
-	const { candidate, votes } = election;
-	return votes.map(({ voter: id, grants, undecided, why }) => {
-		const title = id === candidate ? tally(analysis, election) : analysis.servers[id - 1].down ? "Cannot vote"
-			: undecided ? "Its vote is unknown" : grants ? `Would vote for S${candidate}` : `Would refuse S${candidate}`;
-		return { id, grants, undecided, title, detail: why };
+	return election.votes.map(vote => {
+		const { voter: id, grants, undecided, why } = vote;
+		return { id, grants, undecided, title: ballotTitle(analysis, election, vote), detail: why };
 	});
 }
 

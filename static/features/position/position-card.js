@@ -84,9 +84,10 @@ class PositionCard extends Panel {
 
 	/** @param {View} view @param {Page} page */
 	render(view, page) {
-		const mode = this.#mode = page.mode.name === "position" ? /** @type {Position} */ (page.mode) : null;
+		const mode = page.mode.name === "position" ? /** @type {Position} */ (page.mode) : null;
+		this.#mode = mode;
 		const focused = this.contains(document.activeElement);
-		this.hidden = !mode || mode.posed && mode.phase !== "moved";
+		this.hidden = !mode || (mode.posed && mode.phase !== "moved");
 		if (!mode || this.hidden) return;
 		const { phase, analysis } = mode, answers = phase === "answers";
 		// On a phone, the button that started a run may have been far below the stage.
@@ -121,7 +122,8 @@ class PositionCard extends Panel {
 	// everywhere once the visitor has continued the run.
 	/** @param {Position} mode @param {View} view */
 	#showLegend({ drawn, phase }, { inspect, termLabels }) {
-		const differences = drawn && (phase === "moved" || phase === "story" && inspect) ? renumberingLines(drawn, phase === "moved") : [];
+		const showsSimulatedLabels = phase === "moved" || (phase === "story" && inspect);
+		const differences = drawn && showsSimulatedLabels ? renumberingLines(drawn, phase === "moved") : [];
 		const lines = drawn && phase !== "moved" ? [...legendLines(drawn), ...differences] : differences;
 		setAttr(this, "data-renumbered", termLabels !== undefined);
 		this.showOnly({ ".legend": lines.length > 0 });
@@ -132,11 +134,14 @@ class PositionCard extends Panel {
 	/** @param {Position} mode @param {View} view */
 	#showCaption({ story }, view) {
 		const steps = story?.run?.steps, erases = story?.erases;
-		setText(this.find("h2"), !story ? "The answers no longer apply"
-			: erases ? `Erasing entry ${span(story.analysis, erases.index)} of term ${story.analysis.terms[erases.term]}`
-			: "How these logs occur");
+		const title = erases ? `Erasing entry ${span(story.analysis, erases.index)} of term ${story.analysis.terms[erases.term]}`
+			: "How these logs occur";
+		setText(this.find("h2"), story ? title : "The answers no longer apply");
+
 		const text = steps ? spoken.text(steps[stepAt(steps, view.time.at)].text) : "";
-		if (text !== this.#caption) this.find(".caption").replaceChildren(...captionNodes(this.#caption = text, {}, true));
+		if (text === this.#caption) return;
+		this.#caption = text;
+		this.find(".caption").replaceChildren(...captionNodes(text, {}, true));
 	}
 
 	/** @param {Analysis} analysis @param {Position} mode @param {View} view */
@@ -163,10 +168,13 @@ class PositionCard extends Panel {
 		const { servers } = analysis, election = electionOf(analysis, candidate);
 		setText(this.find(".wins h3"), winnersTitle(analysis));
 		this.showOnly({ "[data-act=elect]": election && candidate !== leader });
+
 		const name = servers[candidate - 1]?.name;
-		setText(this.find("[data-act=elect]"), !name ? "" : election?.wins ? `Elect ${name}` : `Let ${name} campaign`);
-		setText(this.find(".wins p"), election ? votersText(analysis, election)
-			: name ? `${name} is down, so it cannot campaign.` : "Select a server to see its votes.");
+		const label = election?.wins ? `Elect ${name}` : `Let ${name} campaign`;
+		setText(this.find("[data-act=elect]"), name ? label : "");
+		const withoutElection = name ? `${name} is down, so it cannot campaign.` : "Select a server to see its votes.";
+		setText(this.find(".wins p"), election ? votersText(analysis, election) : withoutElection);
+
 		const buttons = pool(this.find(".wins .segments"), servers.length,
 			(/** @type {number} */ i) => element(html`<button type="button" data-node="${i + 1}"></button>`));
 		servers.forEach((server, i) => {

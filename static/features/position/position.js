@@ -129,7 +129,7 @@ export class Position extends Mode {
 		if (phase === "moved" || !this.#shown) return "";
 		if (this.posed) return this.questionQuery;
 		if (phase === "story") return `${this.#query}&at=${board.view.time.at}${inspectedQuery()}`;
-		const selected = this.#entryKey || candidate && `S${candidate}`;
+		const selected = this.#entryKey || (candidate && `S${candidate}`);
 		return this.#query + (selected ? `&inspect=${selected}` : "");
 	}
 
@@ -183,7 +183,7 @@ export class Position extends Mode {
 		const { view } = board, { run, erases, watched } = this.#shown ?? {};
 		if (!run || this.#opening) return "answers";
 		if (strayed(view, { left: erases ? run.end : run.position })) return "moved";
-		return erases || watched && modes.presenting || view.time.at < run.position ? "story" : "answers";
+		return erases || (watched && modes.presenting) || view.time.at < run.position ? "story" : "answers";
 	}
 
 	/** story is the run whose captions apply, with the entry that it erases. */
@@ -221,7 +221,10 @@ export class Position extends Mode {
 			this.close();
 			return true;
 		}
-		const move = type === "stepOn" ? "next" : type === "stepBack" ? "back" : type === "courseStep" && act;
+
+		let move = type === "courseStep" && act;
+		if (type === "stepOn") move = "next";
+		if (type === "stepBack") move = "back";
 		if (move && modes.presenting && this.phase !== "moved") {
 			this.#enqueue(() => this.#step(move));
 			return true;
@@ -297,12 +300,21 @@ export class Position extends Mode {
 		const { analysis, run } = /** @type {Shown} */ (this.#shown), { phase } = this;
 		const ordinary = phase === "moved"
 			&& (receipts.some(r => r.op !== "change" && r.op !== "transfer" && r.at >= (run?.position ?? 0)) || nodes.some(n => n.lastIndex > MAX_CELLS));
-		const marks = ordinary || this.layout !== "rows" ? ""
-			: phase === "answers" && analysis === this.analysis ? annotation(analysis, this.candidate, this.#answersShown) : "terms";
+
+		let marks = "";
+		if (!ordinary && this.layout === "rows") {
+			const showsAnswers = phase === "answers" && analysis === this.analysis;
+			marks = showsAnswers ? annotation(analysis, this.candidate, this.#answersShown) : "terms";
+		}
 		const text = phase === "moved" ? marks : `${marks}\n${labelDirectives(analysis)}`;
-		if (text !== this.#annotation) tell({ type: "annotate", annotation: this.#annotation = text });
+		if (text !== this.#annotation) {
+			this.#annotation = text;
+			tell({ type: "annotate", annotation: text });
+		}
+
 		const atPosition = run ? HIDDEN_AT_POSITION : HIDDEN_WITHOUT_RUN;
-		const hidden = ordinary ? null : phase === "answers" ? atPosition : HIDDEN;
+		const inPhase = phase === "answers" ? atPosition : HIDDEN;
+		const hidden = ordinary ? null : inPhase;
 		if (hidden === this.hidden) return;
 		this.hidden = hidden;
 		tellFilters();
@@ -377,8 +389,9 @@ export class Position extends Mode {
 
 	/** @param {() => unknown} work */
 	#enqueue(work) {
-		return this.#queue = this.#queue.then(async () => { if (page.mode === this) await work(); })
+		this.#queue = this.#queue.then(async () => { if (page.mode === this) await work(); })
 			.catch(error => toast.say(error.message));
+		return this.#queue;
 	}
 
 	/**
@@ -390,7 +403,8 @@ export class Position extends Mode {
 		const watched = timeIn !== undefined;
 		const run = analysis.verdict === "possible" && (watched || !this.posed) ? await plan(analysis, erases) : null;
 		if (page.mode !== this) return null;
-		const uri = this.#opening = run ? linkAt(run, timeIn?.(run) ?? run.position) : `sim:?${analysis.givenQuery}&at=0`;
+		const uri = run ? linkAt(run, timeIn?.(run) ?? run.position) : `sim:?${analysis.givenQuery}&at=0`;
+		this.#opening = uri;
 		serve(uri);
 		return behindFreezeFrame(async () => {
 			const { accepted, why } = await send("open", args(/** @type {any} */ ({ type: "open", uri })));

@@ -22,7 +22,7 @@ let cardLoaded = null;
 
 /** loadCard adds the card to the page, if it is not there yet. */
 export function loadCard() {
-	return cardLoaded ??= summon("course/course-card", document.body, board).then(card => {
+	cardLoaded ??= summon("course/course-card", document.body, board).then(card => {
 		document.querySelector("#theatre")?.after(card);
 		new ResizeObserver(tellSize).observe(card);
 		loadAskLinks(); // so that the links do not appear later than the last step
@@ -30,6 +30,7 @@ export function loadCard() {
 		cardLoaded = null; // retry with the next lesson
 		throw error;
 	});
+	return cardLoaded;
 }
 
 /** Lesson shows this.tour beside Explore's panels. It stays current from one lesson to the next. */
@@ -134,8 +135,8 @@ export class Lesson extends Mode {
 			answers: step.question?.answers,
 			chosen: this.#answer?.step === index ? this.#answer.choice : undefined,
 			notes: notesOf(tour, last, view),
-			next: last ? onwardLabel(tour) : playing ? "Skip" : asks ? "Skip question" : "Play",
-			quiet: playing && !last || asks,
+			next: last ? onwardLabel(tour) : stepLabel(playing, asks),
+			quiet: (playing && !last) || asks,
 			canBack: !start,
 			canReplay: !start || playing || tour.played === 0 };
 	}
@@ -152,7 +153,7 @@ export class Lesson extends Mode {
 	/** answer records the answer to the step's question, and plays the step. @param {number} choice */
 	answer(choice) {
 		const tour = this.#openTour, { at, playing } = board.view.time;
-		if (!tour || this.#answer && !this.#answer.judged && playing) return;
+		if (!tour || (this.#answer && !this.#answer.judged && playing)) return;
 		this.#answer = { tour, step: stepAt(tour.steps, at), choice };
 		board.refresh();
 		const follows = page.pupil && !page.pupil.alone; // the presenter then plays the step
@@ -231,8 +232,15 @@ export class Lesson extends Mode {
 	}
 }
 
+/** stepLabel returns the label of the main button before the last step. @param {boolean} playing @param {boolean} asks */
+function stepLabel(playing, asks) {
+	if (playing) return "Skip";
+	return asks ? "Skip question" : "Play";
+}
+
 /** onwardLabel returns the label of the main button in the last step. @param {Tour} tour */
 function onwardLabel(tour) {
 	if (!tour.next) return "Done";
-	return tour.museum ? "Next bug" : endsGroup(tour) ? "Next group" : "Next lesson";
+	if (tour.museum) return "Next bug";
+	return endsGroup(tour) ? "Next group" : "Next lesson";
 }

@@ -90,8 +90,9 @@ export class Editing extends Watching {
 
 	/** @param {() => unknown} work */
 	#enqueue(work) {
-		return this.#queue = this.#queue.then(async () => { if (page.mode === this) await work(); })
+		this.#queue = this.#queue.then(async () => { if (page.mode === this) await work(); })
 			.catch(error => toast.say(error.message));
+		return this.#queue;
 	}
 }
 

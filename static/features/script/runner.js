@@ -42,9 +42,15 @@ export const problemText = problem => (problem ? `Line ${problem.line}: ${opaque
 export function tallyOf({ steps, expectations, problems }) {
 	const held = steps.filter(step => step.expects && step.holds).length;
 	if (expectations === 0) return "No expectations are checked.";
-	const sign = problems.length === 0 ? "✓ " : held < expectations ? "✗ " : "";
+
+	let sign = "";
+	if (problems.length === 0) sign = "✓ ";
+	else if (held < expectations) sign = "✗ ";
 	return `${sign}Expectations that hold: ${held} of ${expectations}.`;
 }
+
+/** defaultCaption returns the text of a step that has none. @param {number} index */
+const defaultCaption = index => (index === 0 ? "The run starts here." : "The run ends here.");
 
 /** tourOf returns the lesson of a result. The author's texts are never translated. @param {Result} result @returns {Tour} */
 export function tourOf(result) {
@@ -53,7 +59,7 @@ export function tourOf(result) {
 		title: opaque(title), lesson: opaque(lesson?.lesson),
 		section: /^(thesis )?\d+(\.\d+)*$/.test(section) ? section : "", // it becomes a link
 		steps: steps.map((/** @type {any} */ { text, question, ...step }, /** @type {number} */ i) => ({ ...step,
-			text: text ? opaque(text) : i === 0 ? "The run starts here." : "The run ends here.",
+			text: text ? opaque(text) : defaultCaption(i),
 			question: question && { ...question, text: opaque(question.text), answers: question.answers.map(opaque),
 				why: opaque(question.why) } })) };
 }

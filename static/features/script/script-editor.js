@@ -73,7 +73,11 @@ class ScriptEditor extends Panel {
 		this.#offer(texts.examples);
 		const syntax = this.appendChild(syntaxPage(texts));
 		this.listen("click", ".syntax", () => syntax.showModal());
-		box.reset(normalized(await openingText(texts).catch(error => (this.#say(error.message), ""))));
+		const text = await openingText(texts).catch(error => {
+			this.#say(error.message);
+			return "";
+		});
+		box.reset(normalized(text));
 		this.#run();
 	}
 

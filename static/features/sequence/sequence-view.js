@@ -113,7 +113,8 @@ class SequenceView extends Panel {
 			else this.#activate(item);
 			return true;
 		}
-		if (shiftKey && !RANGE_KEYS.includes(key) || !this.#cursor.move(key)) return false;
+		if (shiftKey && !RANGE_KEYS.includes(key)) return false;
+		if (!this.#cursor.move(key)) return false;
 		if (shiftKey) this.#selectRows(row);
 		this.#scrolled(); // before the next picture, which would scroll to the end again
 		return true;
@@ -142,7 +143,7 @@ class SequenceView extends Panel {
 		const isSettling = before.live && view.time.live && !this.#showsOpening;
 		if (isPaused && before.at !== view.time.at && !isSettling) this.#follow();
 		// Follow it also when playback starts or the visitor issues a command, so that the effect is in view.
-		if (view.time.playing && !before.playing || page.acts !== this.#acts) this.#follow();
+		if ((view.time.playing && !before.playing) || page.acts !== this.#acts) this.#follow();
 		this.#acts = page.acts;
 		const wait = view.time.playing || view.time.seeking ? this.#notBefore - performance.now() : 0;
 		clearTimeout(this.#timer);
@@ -188,7 +189,7 @@ class SequenceView extends Panel {
 			this.#sheet.sideways.resume();
 		}
 		// If playback has moved before #until, the picture ends earlier than requested, so follow playback again.
-		if (isOtherRun || this.#until > 0 && picture.events[1] !== this.#until) this.#follow();
+		if (isOtherRun || (this.#until > 0 && picture.events[1] !== this.#until)) this.#follow();
 		this.#renderControls(picture);
 		if (changed) {
 			this.#sheet.show(picture, page.zoom);
@@ -355,7 +356,7 @@ class SequenceView extends Panel {
 	/** announce tells a screen reader which of a row's items the keys have reached. @param {SVGElement} item */
 	#announce(item) {
 		const [event] = eventsOf(item);
-		const [name = "", text = ""] = event !== undefined && stage.ask("event", event)?.slice(5) || [];
+		const [name = "", text = ""] = (event !== undefined && stage.ask("event", event)?.slice(5)) || [];
 		setText(this.find("[aria-live]"), `${name} ${text}`.trim());
 	}
 

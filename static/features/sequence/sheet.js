@@ -179,7 +179,10 @@ export class Sheet {
 		this.#inspectedRow = Number(items.find(item => eventsOf(item).includes(selected))?.dataset.row ?? -1);
 		for (const item of items) {
 			const events = eventsOf(item);
-			const mark = events.includes(selected) ? "selected" : events.some(isCause) ? "cause" : events.some(isEffect) && "effect";
+			let mark = null;
+			if (events.includes(selected)) mark = "selected";
+			else if (events.some(isCause)) mark = "cause";
+			else if (events.some(isEffect)) mark = "effect";
 			setAttr(item, "data-mark", mark);
 		}
 		setAttr(this.#drawing, "data-selection", this.#inspectedRow >= 0);

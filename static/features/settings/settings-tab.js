@@ -75,12 +75,13 @@ class SettingsTab extends Panel {
 		const settings = settingsAt(view), shown = JSON.stringify([uri, settings, Boolean(etcd)]);
 		if (shown === this.#shown) return;
 		this.#shown = shown;
-		const keys = this.#keys = keysOf(uri, settings);
+		const keys = keysOf(uri, settings);
+		this.#keys = keys;
 		this.#showChoices();
 		if (settings) this.#showRunning(settings);
 		// A copy of a live cluster has that cluster's servers, and the swarm derives its settings from the seed.
 		const copy = keys.store === "moment", random = keys.scenario === "swarm";
-		const hidden = { nodes: copy || random, store: copy || random, bug: copy, engine: copy || !etcd && !keys.engine,
+		const hidden = { nodes: copy || random, store: copy || random, bug: copy, engine: copy || (!etcd && !keys.engine),
 			preVote: random, checkQuorum: random, leaseReads: random, electionTimeout: random && this.#timeoutFixed };
 		for (const [name, hide] of Object.entries(hidden)) setAttr(this.#row(name), "hidden", hide);
 		this.showOnly({ ".running": settings, ".fixed": this.#timeoutFixed, ".manual": keys.elections === "manual", ".leases": !random });
@@ -140,13 +141,17 @@ class SettingsTab extends Panel {
 	/** One end of the timeout's range pushes the other. @param {HTMLInputElement} input */
 	#moved({ name, valueAsNumber }) {
 		const values = { ...this.#sliders, [name]: STOPS[name][valueAsNumber] };
-		if (values.min > values.max) values.min = values.max = values[name];
+		if (values.min > values.max) {
+			values.min = values[name];
+			values.max = values[name];
+		}
 		return values;
 	}
 
 	/** @param {HTMLInputElement} input */
 	#slide(input) {
-		const { roundTrip, loss, min, max } = this.#sliders = this.#moved(input);
+		this.#sliders = this.#moved(input);
+		const { roundTrip, loss, min, max } = this.#sliders;
 		if (input.name === "roundTrip") return ask({ type: "set", setting: "roundTrip", micros: roundTrip * 1000 });
 		if (input.name === "loss") return ask({ type: "set", setting: "loss", ppm: loss * 1e4 });
 		if (this.#timeoutFixed) return restart({ electionTimeout: `${Math.round(min)}-${Math.round(max)}` });

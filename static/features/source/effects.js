@@ -36,7 +36,7 @@ function changeMarkup({ name, length, old, new: now }) {
  */
 function mainChanges(changes) {
 	const resized = changes.filter(c => c.length).slice(0, 16).map(c => c.name + "[");
-	return changes.filter(c => c.old && c.new || !resized.some(prefix => c.name.startsWith(prefix)));
+	return changes.filter(c => (c.old && c.new) || !resized.some(prefix => c.name.startsWith(prefix)));
 }
 
 /**
@@ -49,15 +49,20 @@ function messageMarkup({ type, other }, words, title) {
 		data-position="${JSON.stringify(other)}">${text}</button>` : html`<span class="message">${text}</span>`;
 }
 
+/** @param {{peer?: number, type: string}} message @param {NameOf} nameOf */
+function destinationText({ peer, type }, nameOf) {
+	if (peer) return `sent to ${nameOf(peer)}`;
+	return type === "save" ? "sent to the disk" : "sent to a client";
+}
+
 /**
  * effectsOf returns the markup of each effect of execution.lines[index].
  * @param {Execution} execution @param {number} index @param {NameOf} nameOf
  */
 export const effectsOf = ({ lines, sent = [] }, index, nameOf) => [
 	...mainChanges(lines[index].changes ?? []).map(c => html`<span>${changeMarkup(c)}</span>`),
-	...sent.filter(m => m.index === index).map(m => messageMarkup(m,
-		m.peer ? `sent to ${nameOf(m.peer)}` : m.type === "save" ? "sent to the disk" : "sent to a client",
-		"Go to the line that receives it")),
+	...sent.filter(m => m.index === index)
+		.map(m => messageMarkup(m, destinationText(m, nameOf), "Go to the line that receives it")),
 	...lines[index].saved ? [html`<span>saved</span>`] : [],
 	...lines[index].firesInMillis ? [html`<span>${`fires in ${lines[index].firesInMillis} ms`}</span>`] : [],
 ];

@@ -34,7 +34,7 @@ export class Listing {
 	show(moment) {
 		const { execution, index, text } = moment;
 		const { file = "", line: current = 1 } = execution.lines[index];
-		if (file !== this.#file || text !== this.#text || current <= this.#count && !this.#row(current)) {
+		if (file !== this.#file || text !== this.#text || (current <= this.#count && !this.#row(current))) {
 			this.#list(file, text, current);
 		}
 		this.clear();

@@ -27,7 +27,7 @@ export function marksOf({ execution, index, line: asked, wrong, wrongLine, nameO
 	const runs = new Map();
 	lines.forEach(({ file: name, line: first = 0, values = [] }, i) => {
 		if (name !== file) return;
-		const requested = [i === index && current || first, i === wrong && wrongLine || first];
+		const requested = [(i === index && current) || first, (i === wrong && wrongLine) || first];
 		for (const line of new Set([first, ...values.map(value => value.line), ...requested])) {
 			if (!runs.has(line)) runs.set(line, []);
 			runs.get(line)?.push(i);

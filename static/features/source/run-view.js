@@ -113,7 +113,8 @@ export class RunView extends Panel {
 		follower?.observe(view);
 		setAttr(this, "data-stale", !follower?.execution || follower.tooFast);
 		setAttr(this, "data-busy", Boolean(follower?.pending));
-		setText(this.find(".note"), !follower ? note : follower.tooFast ? TOO_FAST : follower.note);
+		if (follower) setText(this.find(".note"), follower.tooFast ? TOO_FAST : follower.note);
+		else setText(this.find(".note"), note);
 		setAttr(this.find(".note"), "aria-live", view.time.playing ? "off" : "polite");
 		const select = this.find("select");
 		[...pool(select, view.nodes.length, () => element(html`<option></option>`))]

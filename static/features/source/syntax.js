@@ -66,6 +66,9 @@ export function colouredLines(file, source, { whole = false } = {}) {
 		end = match.index + match[0].length;
 	}
 	add(text.slice(end));
-	return text.split("\n").map((line, i) =>
-		html`${line.length <= MAX_LINE_CHARACTERS ? lines[i] : whole ? line : shortened(line)}`);
+
+	return text.split("\n").map((line, i) => {
+		if (line.length <= MAX_LINE_CHARACTERS) return html`${lines[i]}`;
+		return html`${whole ? line : shortened(line)}`;
+	});
 }

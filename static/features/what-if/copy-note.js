@@ -27,9 +27,9 @@ class CopyNote extends Panel {
 		this.hidden = !this.#origin;
 		if (this.hidden) return;
 		const recorded = this.#origin.startsWith("rec:");
-		setText(this.find("b"), lost && view.source.error ? "The copy is gone."
-			: recorded ? "This is a simulated copy. The recording is untouched."
-				: "This is a simulated copy. The real cluster is untouched.");
+		const assurance = recorded ? "This is a simulated copy. The recording is untouched."
+			: "This is a simulated copy. The real cluster is untouched.";
+		setText(this.find("b"), lost && view.source.error ? "The copy is gone." : assurance);
 		setText(this.find("span"), lost ? "" : ELECTION);
 		setText(this.find("button"), recorded ? "Back to the recording" : "Back to the real cluster");
 	}

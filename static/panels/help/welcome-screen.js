@@ -129,7 +129,7 @@ class WelcomeScreen extends Panel {
 		const refusals = { write: "", snapshot: snapshotRefusal(view),
 			kill: leaderOf(view) || showsLivePast(view) ? "" : NEEDS_LEADER,
 			cut: votersOf(view).length > 1 || anyCut(view) ? "" : "There is no other server to cut it off from." };
-		for (const [step, why] of Object.entries(refusals)) setRefusal(this.find(`[data-step=${step}]`), LIVE && obstacle(view) || why);
+		for (const [step, why] of Object.entries(refusals)) setRefusal(this.find(`[data-step=${step}]`), (LIVE && obstacle(view)) || why);
 		this.#clicks.update(view);
 	}
 

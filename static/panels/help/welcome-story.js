@@ -20,7 +20,7 @@ export function replayStory(view) {
 	case "snapshot":
 		return [`${name} needs a snapshot`, `The leader has discarded entries that ${name} lacks, so it sends a copy of its data.`];
 	default:
-		return ["An election, step by step", begun && view.story.election
+		return ["An election, step by step", (begun && view.story.election)
 			|| "These are the recorded events, slowed down. A server that hears from no leader starts an election."];
 	}
 }

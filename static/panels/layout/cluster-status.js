@@ -22,8 +22,9 @@ class ClusterStatus extends Panel {
 	/** With the keyboard, a broken check takes precedence over an outage. @param {Element} target */
 	#asksAboutWrites(target) {
 		const button = this.find("button");
-		return button.matches("[data-down], [data-new]")
-			&& (target.matches(".available") || !target.matches(".safe") && !button.matches("[data-broken]"));
+		if (!button.matches("[data-down], [data-new]")) return false;
+		if (target.matches(".available")) return true;
+		return !target.matches(".safe") && !button.matches("[data-broken]");
 	}
 
 	/** @param {View} view */
@@ -41,12 +42,26 @@ class ClusterStatus extends Panel {
 		const mostly = !source.lab && holds > list.length / 2;
 		setAttr(this.find("button"), "data-broken", broken > 0 || lost);
 		setAttr(this.find("button"), "data-incomplete", !complete && !lost);
-		setText(this.find(".safe"), broken ? `✗ ${broken} broken` : lost ? harm
-			: complete ? "✓ Safe so far" : mostly ? "no violations" : "partly checked");
+
+		let verdict = "partly checked";
+		if (broken) verdict = `✗ ${broken} broken`;
+		else if (lost) verdict = harm;
+		else if (complete) verdict = "✓ Safe so far";
+		else if (mostly) verdict = "no violations";
+		setText(this.find(".safe"), verdict);
 		setAttr(this.find(".safe"), "title", mostly && !complete && !broken && !lost
 			&& `No check has failed. ${holds} of ${list.length} checks can be made in full here.`);
-		setText(this.find(".count"), broken ? `✗ ${broken}` : complete ? `✓ ${holds}` : "");
-		setText(this.find(".words"), broken ? "broken" : !complete ? "" : holds === 1 ? "check holds" : "checks hold");
+
+		let count = "", words = "";
+		if (broken) {
+			count = `✗ ${broken}`;
+			words = "broken";
+		} else if (complete) {
+			count = `✓ ${holds}`;
+			words = holds === 1 ? "check holds" : "checks hold";
+		}
+		setText(this.find(".count"), count);
+		setText(this.find(".words"), words);
 	}
 
 	/** @param {View} view */

@@ -77,7 +77,8 @@ class SimulationSettings extends Panel {
 		if (free) this.#freePlay = { uri, settings };
 		setText(this.find("[value=other]"), lesson?.title ?? "Free play");
 		const listed = tours.some(t => t.name === tour?.name);
-		const value = tour && listed ? "tour:" + tour.name : free ? this.#settings.scenario : "other";
+		const withoutTour = free ? this.#settings.scenario : "other";
+		const value = tour && listed ? "tour:" + tour.name : withoutTour;
 		const select = this.find("[name=scenario]");
 		if (select.value !== value) select.value = value;
 	}

@@ -33,15 +33,20 @@ class SourceNote extends Panel {
 		const live = connected && uri.startsWith("ws") && !lab;
 		const failover = live ? view.story.failover : "", command = terminalCommand(view);
 		const cuts = live ? cutLinks(view) : "", controls = caps.includes("control");
+		const invitesActions = caps.includes("kill") || (controls && !cuts);
 		const shown = { ".failover": failover, code: command, ".cuts": cuts, ".expiry": cuts && controls,
-			".real": live && (looked || !failover && (caps.includes("kill") || controls && !cuts)), ".rec": uri.startsWith("rec:"),
+			".real": live && (looked || (!failover && invitesActions)), ".rec": uri.startsWith("rec:"),
 			".rules": rules && page.rules && rules !== page.rules, ".watching": live && !looked && caps.length === 0 };
 		this.showOnly(shown);
 		setAttr(this, "data-live", live);
 		setAttr(this, "hidden", !Object.values(shown).some(Boolean));
 		if (this.hidden) return;
-		setText(this.find(".real"), looked ? title : controls ? "Real servers: you can act on them"
-			: LOOPBACK.test(uri) ? "Real servers on this machine: you can break them" : "Real servers: you can break them");
+
+		let real = "Real servers: you can break them";
+		if (looked) real = title;
+		else if (controls) real = "Real servers: you can act on them";
+		else if (LOOPBACK.test(uri)) real = "Real servers on this machine: you can break them";
+		setText(this.find(".real"), real);
 		setText(this.find(".failover"), failover);
 		setText(this.find(".cuts"), cuts && `Cut links: ${cuts}`);
 		if (this.find("code").textContent !== command) this.find("code").textContent = command;

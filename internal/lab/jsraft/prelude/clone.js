@@ -9,7 +9,7 @@ function clone(value, copies) {
 	if (copies.has(value)) return copies.get(value);
 	spend(1);
 	const whole = cloneBuiltIn(value);
-	const copy = whole ?? (isArray(value) ? Array(value.length) : value instanceof Set ? new Set() : value instanceof Map ? new Map() : {});
+	const copy = whole ?? emptyLike(value);
 	copies.set(value, copy);
 	if (value instanceof Set) {
 		for (const element of value) copy.add(clone(element, copies));
@@ -22,6 +22,14 @@ function clone(value, copies) {
 		}
 	}
 	return copy;
+}
+
+/** Returns an empty container of the same kind as an object. @param {any} value @returns {any} */
+function emptyLike(value) {
+	if (isArray(value)) return Array(value.length);
+	if (value instanceof Set) return new Set();
+	if (value instanceof Map) return new Map();
+	return {};
 }
 
 /** Returns a copy of a built-in object that contains no other values, or else null. @param {any} value */

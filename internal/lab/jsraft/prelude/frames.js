@@ -33,7 +33,8 @@ function stop(kind, fields, line) {
 
 /** @param {number} amount */
 function spend(amount) {
-	if ((fuel -= amount) >= 0) return;
+	fuel -= amount;
+	if (fuel >= 0) return;
 	if (suspect === null) stop("busy", "");
 	stop("loop", "", suspect.line);
 }

@@ -77,7 +77,13 @@ class Recorder {
 		const { lines, conditions, effects, omitted, indexes, prints, fieldLines } = this;
 		const result = stringify({ lines, conditions, effects, omitted, indexes, prints, fieldLines });
 		fieldLines.length = 0;
-		lines.length = conditions.length = effects.length = indexes.length = prints.length = this.omitted = watchWork = 0;
+		lines.length = 0;
+		conditions.length = 0;
+		effects.length = 0;
+		indexes.length = 0;
+		prints.length = 0;
+		this.omitted = 0;
+		watchWork = 0;
 		this.lastLine = -1;
 		this.isFull = false;
 		return `${result}\n${takeValues()}`;
@@ -97,7 +103,8 @@ class RecordedFrame extends Frame {
 		this.line = line;
 		current = this;
 		recorder.isDirty = program.writes[line] !== null;
-		if ((this.index = recorder.isFull ? -1 : recorder.add(line)) < 0) recorder.omitted++;
+		this.index = recorder.isFull ? -1 : recorder.add(line);
+		if (this.index < 0) recorder.omitted++;
 		if (this.waiting < 0) return;
 		if (valueLog[this.waiting] === -1) valueLog[this.waiting] = this.index;
 		this.waiting = -1;

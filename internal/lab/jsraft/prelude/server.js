@@ -82,7 +82,8 @@ function print(...values) {
 	// Objects are not measured, because reading them could run the program's getters.
 	let length = 0;
 	for (const value of values) if (typeof value === "string") length += value.length;
-	if ((counts.printed += length) > limits.printed) stop("printed", "");
+	counts.printed += length;
+	if (counts.printed > limits.printed) stop("printed", "");
 	spend(CALL_COST + (length >> 4));
 	if (recorder !== null) recorder.prints.push(recorder.unrecorded(() => formatPrint(values)));
 }
@@ -144,8 +145,12 @@ function step(input) {
 	isRunning = true;
 	now = call[0];
 	records = "";
-	current = suspect = null;
-	returnedAt = counts.sends = counts.prints = counts.printed = 0;
+	current = null;
+	suspect = null;
+	returnedAt = 0;
+	counts.sends = 0;
+	counts.prints = 0;
+	counts.printed = 0;
 	fuel = limits.fuel;
 	stopped = false;
 	try {

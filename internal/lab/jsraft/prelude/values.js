@@ -69,7 +69,11 @@ function firstOf(iterate, collection) {
 const labels = Object.create(null);
 
 /** @param {string} key */
-const addLabel = key => (labels[key] = `, ${inspect(key, 40).slice(1, -1)}: `);
+function addLabel(key) {
+	const label = `, ${inspect(key, 40).slice(1, -1)}: `;
+	labels[key] = label;
+	return label;
+}
 
 /** Reads from a value that may be a Proxy, whose traps are the program's code. @param {() => any} read */
 function safely(read) {
@@ -128,7 +132,8 @@ const fieldLinesOf = message => safely(() => {
 /** Returns the values of this call, and prepares for the next call. */
 function takeValues() {
 	const log = valueLog.join("\t");
-	valueLog.length = valueWork = 0;
+	valueLog.length = 0;
+	valueWork = 0;
 	fieldOrigins.clear();
 	return log;
 }

@@ -65,7 +65,8 @@ class Watched {
 		const { value } = this;
 		let keys = [];
 		let values = [];
-		const size = !this.isCollection ? 0 : this.isArray ? value.length : value.size;
+		let size = 0;
+		if (this.isCollection) size = this.isArray ? value.length : value.size;
 		if (isGone || size > MAX_ELEMENTS) {
 			// It has no parts.
 		} else if (this.isArray) {
@@ -119,7 +120,9 @@ class Watched {
 		if (!this.isArray) for (let i = 0; i < common; i++) if (keys[i] !== oldKeys[i]) common = i;
 		if (common < old.length) this.removeFrom(common, changes);
 		this.keys = keys;
-		const active = depth === 0 ? common : this.isArray ? count - ACTIVE_ELEMENTS : 0;
+		let active = 0;
+		if (depth === 0) active = common;
+		else if (this.isArray) active = count - ACTIVE_ELEMENTS;
 		let i = 0;
 		while (i < active && i < common && values[i] === old[i]) i++;
 		for (; i < count; i++) {
@@ -131,7 +134,8 @@ class Watched {
 	/** @param {number} first @param {Change[]} changes */
 	removeFrom(first, changes) {
 		for (let i = first; i < this.values.length; i++) this.set(i, Watched, changes); // a function has no value
-		this.values.length = this.children.length = first;
+		this.values.length = first;
+		this.children.length = first;
 	}
 
 	/** @param {number} i @param {any} value @param {Change[]} changes */
