@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Lints the files that were added after release 0.1: Go with staticcheck, JavaScript with
-# ESLint and the TypeScript compiler, which checks its JSDoc types, and Python with ruff and mypy.
-# actionlint checks the GitHub workflows.
+# Lints the files that were added after release 0.1: Go with staticcheck and
+# scripts/internal/readability, JavaScript with ESLint and the TypeScript compiler, which checks its
+# JSDoc types, and Python with ruff and mypy. actionlint checks the GitHub workflows.
 # Findings in older files are ignored, but a linter that does not finish fails the script.
 # prerequisites.sh installs ruff, mypy and actionlint.
 # This script downloads the other linters, at the versions below, into the user's cache directory.
@@ -105,6 +105,8 @@ lint_go() {
 	# The programs in testdata contain deliberate bugs, and import packages that only the lab
 	# provides.
 	files=$(added '*.go' | grep -v /testdata/)
+	go run ./scripts/internal/readability $(grep -v '_test\.go$' <<<"$files")
+
 	GOBIN=$tools go install "$staticcheck"
 	# The longest path comes first, so that a file is assigned to the innermost module.
 	for root in $(git ls-files '*/go.mod' | sed 's|go\.mod$||' | LC_ALL=C sort -r) ""; do

@@ -38,10 +38,17 @@ case "$*" in
 *--others*runner*) echo internal/lab/runner/new.mjs ;;
 esac
 `,
-	"bin/tools/bin/go":   "#!/bin/sh\n[ $1 = install ] || exec \"$REAL_GO\" \"$@\"\n",
+	"bin/tools/bin/go": `#!/bin/sh
+case $1 in
+install) ;;
+run) exec "${2##*/}" ;;
+*) exec "$REAL_GO" "$@" ;;
+esac
+`,
 	"bin/tools/bin/node": "#!/bin/sh\n",
 	"bin/tools/bin/npm":  "#!/bin/sh\n",
 
+	"bin/tools/bin/readability":                     fakeLinter,
 	"cache/raftarium/lint/staticcheck":              fakeLinter,
 	"cache/raftarium/lint/node_modules/.bin/eslint": fakeLinter,
 	"cache/raftarium/lint/node_modules/.bin/tsc":    fakeLinter,
@@ -72,13 +79,15 @@ func TestLintFailsOnNewFindingsAndOnCrashes(t *testing.T) {
 		{"staticcheck", "137", old, false},
 		{"staticcheckjs", "1", "b/new.go:1:1: unused (U1000)", false},
 		{"staticcheckjs", "2", "panic: nil map", false},
+		{"readability", "0", "", true},
+		{"readability", "1", "a/new.go:1:1: this header changes state", false},
 		{"eslint", "2", "Cannot find module", false},
 		{"tsc", "2", "static/old.js(1,1): error TS7006: any\n  a detail", true},
 		{"tsc", "2", "static/new.js(1,1): error TS7006: any", false},
 		{"tsc", "1", "error TS5023: Unknown compiler option", false},
 	} {
 		ran, language := filepath.Join(t.TempDir(), "ran"), "js"
-		if strings.HasPrefix(test.linter, "staticcheck") {
+		if strings.HasPrefix(test.linter, "staticcheck") || test.linter == "readability" {
 			language = "go"
 		}
 		cmd := exec.Command(bash, filepath.Join(dir, "scripts/lint.sh"), language)
