@@ -48,6 +48,9 @@ func (n *Node) watchSender(m *Message) {
 // mustWait reports whether a server that may have lost its configuration must not campaign now.
 func (n *Node) mustWait() bool {
 	c := &n.caution
-	return (n.forgot && (n.now < c.until || (c.watching && c.unlisted != 0))) ||
-		n.mustListen(n.log.last()) != WhyNone
+	configIsObsolete := c.watching && c.unlisted != 0
+	if n.forgot && (n.now < c.until || configIsObsolete) {
+		return true
+	}
+	return n.mustListen(n.log.last()) != WhyNone
 }

@@ -115,7 +115,11 @@ func (n *Node) mustListen(last Mark) Reason {
 // one stored on the disk.
 func (n *Node) detectRollback(m *Message, r *Reminder, agrees func() Index) {
 	lost := r != nil && r.Acked > n.commit && !n.rules.HasAcked(r.Acked, agrees())
-	if n.forgot || (n.doubtful && !n.cfg.StrictRollback) || (m.ToBoot <= n.cfg.Boot && !lost) {
+	if n.forgot || (n.doubtful && !n.cfg.StrictRollback) {
+		return
+	}
+	hasOldBoot := m.ToBoot > n.cfg.Boot
+	if !lost && !hasOldBoot {
 		return
 	}
 	n.doubtful, n.forgot = true, true

@@ -43,9 +43,14 @@ func (n *Node) idle() bool {
 		return !busy
 	}
 	for i := range n.peers {
-		if p := &n.peers[i]; p.id != n.cfg.ID && (!p.member || p.state != Replicate ||
-			p.match < last || p.contact == contactLost || p.room != roomForAll || p.regain > 0 ||
-			p.waitsForSpace) {
+		p := &n.peers[i]
+		if p.id == n.cfg.ID {
+			continue
+		}
+		isBehind := p.state != Replicate || p.match < last
+		isRecovering := p.regain > 0
+		lacksSpace := p.room != roomForAll || p.waitsForSpace
+		if !p.member || p.contact == contactLost || isBehind || isRecovering || lacksSpace {
 			return false
 		}
 	}
