@@ -152,8 +152,10 @@ func (c *Coverage) gap(id raft.NodeID) {
 func (c *Coverage) started(ev *trace.Event, b *trace.Started) {
 	s := c.server(ev.ID.Node)
 	c.add(SomePolled, ev.How == trace.Sampled)
-	c.add(ElectionGaps, s.known && c.limits&RealServers != 0 &&
-		(b.Term > s.term || (b.Term == s.term && b.Vote != 0 && b.Vote != s.vote)))
+	missedTerm := b.Term > s.term
+	missedVote := b.Term == s.term && b.Vote != 0 && b.Vote != s.vote
+	missedChange := missedTerm || missedVote
+	c.add(ElectionGaps, s.known && c.limits&RealServers != 0 && missedChange)
 	*s = electionState{id: s.id, known: true, term: b.Term, vote: b.Vote, askedFor: s.askedFor}
 }
 
@@ -174,8 +176,9 @@ func (c *Coverage) keyFrame(state *trace.State) {
 		// The first key frame of a browser client is an exception if the stream header reported the
 		// limits, because the header then already says whether MidRun applies.
 		c.add(MidRun, !s.known && (!c.joining || c.limits&Reported == 0))
-		c.add(ElectionGaps, s.known && s.hadGap && (n.Term > s.term ||
-			(n.Alive && (n.Term != s.term || n.Vote != s.vote || leads != s.leads))))
+		stateDiffers := n.Term != s.term || n.Vote != s.vote || leads != s.leads
+		missedChange := n.Term > s.term || (n.Alive && stateDiffers)
+		c.add(ElectionGaps, s.known && s.hadGap && missedChange)
 		s.known, s.term, s.vote, s.leads = true, n.Term, n.Vote, leads
 	}
 	c.joining = false
