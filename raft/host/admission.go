@@ -38,8 +38,8 @@ func (h *Host) KV() *machine.KV {
 // bound on the proposals' log indexes, which is known only immediately before the core appends
 // them, so admit must run at that point. It also refuses requests while the backlog is full.
 func (h *Host) admit() {
-	if ((h.kv == nil && h.levels == nil) || !h.proposed) &&
-		!h.backlogFull(raft.InputPropose) && !h.backlogFull(raft.InputRead) {
+	mustCheckProposals := h.proposed && (h.kv != nil || h.levels != nil)
+	if !mustCheckProposals && !h.backlogFull(raft.InputPropose) && !h.backlogFull(raft.InputRead) {
 		return
 	}
 	h.proposed = false

@@ -44,13 +44,16 @@ func (b *batch) clone() batch {
 func (h *Host) submit(in *raft.Input) {
 	b := &h.batch
 	h.noticeStall()
-	switch stalled := b.stalledUntil != 0; {
+	stalled := b.stalledUntil != 0
+	hasEarlierWrites := len(h.writes) > 0 || len(b.writes) > 0
+	batchesReads := b.reading > 0 && !b.slow
+	switch {
 	case !b.leads:
 		h.enqueue(in)
-	case in.Kind == raft.InputPropose && (stalled || len(h.writes) > 0 || len(b.writes) > 0 ||
-		h.claimSpace(in) != raft.WhyNone):
+	case in.Kind == raft.InputPropose &&
+		(stalled || hasEarlierWrites || h.claimSpace(in) != raft.WhyNone):
 		b.writes = append(b.writes, *in)
-	case in.Kind == raft.InputRead && (stalled || (b.reading > 0 && !b.slow)):
+	case in.Kind == raft.InputRead && (stalled || batchesReads):
 		b.reads = append(b.reads, *in)
 	default:
 		h.enqueue(in)
@@ -84,8 +87,7 @@ func (h *Host) release() bool {
 		return false
 	}
 	// On a full disk, the current disk write may never end, so refusals must not wait for it.
-	if !b.leads || len(h.writes) == 0 ||
-		(len(b.writes) > 0 && h.cfg.Space != nil && h.node.Status().Full) {
+	if !b.leads || len(h.writes) == 0 || (len(b.writes) > 0 && h.diskIsFull()) {
 		h.releaseWrites()
 	}
 	if !b.leads || len(b.reads) >= b.reading {
@@ -93,6 +95,8 @@ func (h *Host) release() bool {
 	}
 	return len(h.queue) > queued
 }
+
+func (h *Host) diskIsFull() bool { return h.cfg.Space != nil && h.node.Status().Full }
 
 // releaseWrites queues or refuses the held writes in order, until one has to wait for disk space.
 // After that one, it releases only renewals.
