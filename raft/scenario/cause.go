@@ -91,15 +91,21 @@ func (c *causes) explain(failed *condition, s *trace.State) (clauses []string) {
 	// Pre-vote and CheckQuorum remove leaders, so they cannot explain that there is one too many.
 	surplus := failed.leads && failed.no
 	bears := func(k cause) bool { return k.server != 0 && (elections || !k.acknowledged) }
-	if k := c.preVote; bears(k) && (!elections || (id == 0 && !surplus) || id == k.server ||
-		(id == leaderOf(s) && failed.leads == failed.no)) {
-		clauses = append(clauses, say.Textf("%v refused to vote for %v because a leader "+
-			`was still active ("preVote off" turns this rule off)`, k.peer, k.server))
+	if k := c.preVote; bears(k) {
+		concernsCandidate := id == k.server || (id == 0 && !surplus)
+		wantsLeaderDeposed := id == leaderOf(s) && failed.leads == failed.no
+		if !elections || concernsCandidate || wantsLeaderDeposed {
+			clauses = append(clauses, say.Textf("%v refused to vote for %v because a leader "+
+				`was still active ("preVote off" turns this rule off)`, k.peer, k.server))
+		}
 	}
-	if k := c.deposed; bears(k) && !surplus &&
-		(!elections || id == k.server || (id == 0 && failed.leads)) {
-		clauses = append(clauses, say.Textf("%v stepped down because it heard from no majority "+
-			`("checkQuorum off" prevents that)`, k.server))
+	if k := c.deposed; bears(k) && !surplus {
+		wantsAnyLeader := id == 0 && failed.leads
+		if !elections || id == k.server || wantsAnyLeader {
+			clauses = append(clauses, say.Textf(
+				"%v stepped down because it heard from no majority "+
+					`("checkQuorum off" prevents that)`, k.server))
+		}
 	}
 	if text := c.timer(failed, s); text != "" {
 		clauses = append(clauses, text+` ("set elections manual" stops the timers)`)
@@ -113,14 +119,22 @@ func (c *causes) timer(failed *condition, s *trace.State) string {
 	if wantsLeader && failed.server == 0 {
 		return ""
 	}
-	if k := c.elected; k.server != 0 && k.server == leaderOf(s) &&
-		((elections && (c.asked != 0 || failed.leads)) ||
-			(c.asked != 0 && c.asked != k.server && !k.acknowledged)) {
-		return say.Textf("%v was elected after its timer ran out", k.server)
+	if k := c.elected; k.server != 0 && k.server == leaderOf(s) {
+		concernsWinner := elections && (c.asked != 0 || failed.leads)
+		anotherWasAsked := c.asked != 0 && c.asked != k.server
+		if concernsWinner || (anotherWasAsked && !k.acknowledged) {
+			return say.Textf("%v was elected after its timer ran out", k.server)
+		}
 	}
-	if k, n := c.timedOut, s.Node(failed.server); elections && k.server != 0 && c.asked != 0 &&
-		uint64(k.term) >= highest(s, func(n *trace.NodeState) uint64 { return uint64(n.Term) }) &&
-		(n == nil || n.Term == k.term) && (!wantsLeader || k.server != failed.server) {
+	k, n := c.timedOut, s.Node(failed.server)
+	if !elections || k.server == 0 || c.asked == 0 {
+		return ""
+	}
+	isLatestTerm := uint64(k.term) >=
+		highest(s, func(n *trace.NodeState) uint64 { return uint64(n.Term) })
+	concernsTerm := n == nil || n.Term == k.term
+	isWantedLeader := wantsLeader && k.server == failed.server
+	if isLatestTerm && concernsTerm && !isWantedLeader {
 		return say.Textf("%v started term %d after its timer ran out", k.server, k.term)
 	}
 	return ""
@@ -135,8 +149,8 @@ func (p *Player) explain(s *Step) string {
 		return ""
 	}
 	clauses := append([]string{failed.instead(v)}, p.causes.explain(failed, p.state)...)
-	if s.Kind == Run && (failed.topic == aboutReplication ||
-		(failed.topic == aboutElections && failed.leads && !failed.no)) {
+	wantsLeader := failed.topic == aboutElections && failed.leads && !failed.no
+	if s.Kind == Run && (failed.topic == aboutReplication || wantsLeader) {
 		if text := p.obstacle(failed, len(clauses) > 1); text != "" {
 			clauses = slices.Insert(clauses, 1, text)
 		}
@@ -179,8 +193,9 @@ func (p *Player) sentLater(cmd *trace.Command) string {
 	matches := func(ev trace.Event) bool {
 		sent, ok := ev.Body.(trace.Sent)
 		m := &sent.Message
-		return ok && h.Classes.Has(trace.ClassOf(m)) && (cmd.From == 0 || cmd.From == m.From) &&
-			(cmd.To == 0 || cmd.To == m.To)
+		senderMatches := cmd.From == 0 || cmd.From == m.From
+		receiverMatches := cmd.To == 0 || cmd.To == m.To
+		return ok && h.Classes.Has(trace.ClassOf(m)) && senderMatches && receiverMatches
 	}
 	future, now := p.cluster.Clone(), p.cluster.Now()
 	for {
@@ -224,8 +239,8 @@ func (p *Player) obstacle(failed *condition, explained bool) string {
 				status.VotersDown, status.VotersPaused), first(a.Leader, status.NonePending))
 		}
 	}
-	if text != "" || a.Leader.Leads() ||
-		(explained && failed.leads && a.Forecast != assessment.Blocked) {
+	knownCauseSuffices := explained && failed.leads && a.Forecast != assessment.Blocked
+	if text != "" || a.Leader.Leads() || knownCauseSuffices {
 		return text
 	}
 	return noLeader(a, failed.leads)

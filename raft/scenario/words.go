@@ -176,16 +176,21 @@ func (v vocabulary) cutData(fields []string, write bool) (data string, rest []st
 		isStatus := slices.Contains(statusNames(), v.standard(next)) &&
 			(len(rest) == 1 || !slices.Contains(statusNames(), v.standard(rest[1]))) &&
 			len(fields) == len(rest)+1
-		if !write || ((equals >= 0 || next[0] != '=') &&
-			(equals != len(data)-1 || v.endsData(next) || isStatus)) {
+		if !write {
+			break
+		}
+		nextHasEquals := equals < 0 && next[0] == '='
+		nextIsValue := equals == len(data)-1 && !v.endsData(next) && !isStatus
+		if !nextHasEquals && !nextIsValue {
 			break
 		}
 		data, rest = data+next, rest[1:]
 	}
 	straight := straightQuotes(data)
 	if !strings.Contains(data, " ") {
-		if key, value, _ := parseWrite(straight); (write && strings.Contains(straight, "=") &&
-			key+"="+value != straight) || parseKey(straight) != straight {
+		key, value, _ := parseWrite(straight)
+		isQuotedWrite := write && strings.Contains(straight, "=") && key+"="+value != straight
+		if isQuotedWrite || parseKey(straight) != straight {
 			return straight, rest
 		}
 		return data, rest
@@ -201,9 +206,12 @@ func (v vocabulary) cutData(fields []string, write bool) (data string, rest []st
 // in data, or -1 if no such quote is open.
 func closingQuote(data string, fields []string) int {
 	data = straightQuotes(data)
-	if strings.Count(data, `"`)%2 == 0 ||
-		(strings.Contains(data, " ") && data[len(data)-1] == '"') ||
-		(data[0] != '"' && !strings.Contains(data, `="`)) || strings.Contains(data, `\"`) {
+	if strings.Count(data, `"`)%2 == 0 || strings.Contains(data, `\"`) {
+		return -1
+	}
+	isClosed := strings.Contains(data, " ") && data[len(data)-1] == '"'
+	opensKeyOrValue := data[0] == '"' || strings.Contains(data, `="`)
+	if isClosed || !opensKeyOrValue {
 		return -1
 	}
 	return slices.IndexFunc(fields, func(field string) bool {
@@ -226,8 +234,9 @@ func join(words []string) (joined []string) {
 		return word == "link" || word == "disk" || word == "clock"
 	}) && (words[0] != "expect" || words[1] == "refused")
 	for i, word := range words {
-		if i == 0 || takesData(words[:i]) || (i > 2 && words[i-3] == "receipt" &&
-			takesData(words[:i-2]) && !strings.Contains(words[i-2], "=") && word != ",") {
+		isValueOfRead := i > 2 && words[i-3] == "receipt" && takesData(words[:i-2]) &&
+			!strings.Contains(words[i-2], "=") && word != ","
+		if i == 0 || takesData(words[:i]) || isValueOfRead {
 			joined = append(joined, word)
 			continue
 		}
@@ -236,12 +245,13 @@ func join(words []string) (joined []string) {
 		if number != "" && isDigit(number[len(number)-1]) && unitOf(word[len(number):]) != "" {
 			word = number + unitOf(word[len(number):])
 		}
-		inList := word == "," ||
-			(word == "and" && isServer(*last) && i+1 < len(words) && isServer(words[i+1]))
+		joinsServers := word == "and" && isServer(*last) && i+1 < len(words) && isServer(words[i+1])
+		inList := word == "," || joinsServers
+		followsEquals := strings.HasSuffix(*last, "=") && words[i-1] == "="
 		switch {
 		case inList && !ambiguous:
 		case word == "=" && i == 1 && slices.Contains(settingNames(), *last):
-		case options && (word == "=" || (strings.HasSuffix(*last, "=") && words[i-1] == "=")):
+		case options && (word == "=" || followsEquals):
 			*last += word
 		case unitOf(word) != "" && isDigit((*last)[len(*last)-1]) && !isServer(*last) &&
 			!takesData(words[:i-1]):

@@ -165,8 +165,11 @@ func statusNames() (names []string) {
 func (v *view) lastReceipt(w write, read bool) *receipts.Receipt {
 	all := v.writes.receipts.At(nil, v.writes.events, v.now)
 	for i := len(all) - 1; i >= 0; i-- {
-		if r := &all[i]; !r.IsAdmin() && r.IsRead() == read && r.Key == w.key &&
-			(read || r.Value == w.value) {
+		r := &all[i]
+		if r.IsAdmin() || r.IsRead() != read || r.Key != w.key {
+			continue
+		}
+		if read || r.Value == w.value {
 			return r
 		}
 	}
