@@ -146,14 +146,23 @@ func (c *Cluster) leaderWillNotice(id raft.NodeID) bool {
 	until := c.cfg.Nemesis.Until
 	l, up := c.Status(lead)
 	st, has := c.Status(id)
-	if !up || !has || lead == id || l.Role != raft.Leader || !c.mayLose(id) || c.changing() ||
-		!c.linkIsHealthy(lead, id) || (until > 0 && until < c.now+c.cfg.noticeTime()) {
+	if !up || !has || lead == id || l.Role != raft.Leader {
+		return false
+	}
+	if !c.mayLose(id) || c.changing() || !c.linkIsHealthy(lead, id) {
+		return false
+	}
+	if until > 0 && until < c.now+c.cfg.noticeTime() {
 		return false
 	}
 	for _, other := range c.members {
 		o, up := c.Status(other)
-		if up && (c.server(other).paused || c.server(other).disk.set != trace.Disk{} ||
-			o.Term != l.Term || o.Leader != lead || o.Saved < st.Last.Index) {
+		if !up {
+			continue
+		}
+		hasFault := c.server(other).paused || c.server(other).disk.set != trace.Disk{}
+		followsLeader := o.Term == l.Term && o.Leader == lead
+		if hasFault || !followsLeader || o.Saved < st.Last.Index {
 			return false
 		}
 	}

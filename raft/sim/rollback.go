@@ -55,9 +55,11 @@ func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
 			// the vote of a server that detects its rollback counts only in a unanimous election
 			return false
 		}
-		return !c.lost(candidate) && isAhead(lastIn(&rolledBack.image), last) &&
-			(candidate == id || conf.Voter(id)) &&
-			majority(conf.Voters, grants) && majority(conf.Outgoing, grants)
+		if c.lost(candidate) || !isAhead(lastIn(&rolledBack.image), last) {
+			return false
+		}
+		takesPart := candidate == id || conf.Voter(id)
+		return takesPart && majority(conf.Voters, grants) && majority(conf.Outgoing, grants)
 	})
 }
 

@@ -16,8 +16,10 @@ const expiringKey = "lock"
 
 // auditsStore reports whether the run tests session eviction, key expiry, watches or shrinking.
 func (c *Config) auditsStore() bool {
-	return c.Machine == "kv" &&
-		(c.MaxSessions > 0 || c.KeyTTL > 0 || c.WatchHistory > 0 || c.ShrinkAfter > 0)
+	if c.Machine != "kv" {
+		return false
+	}
+	return c.MaxSessions > 0 || c.KeyTTL > 0 || c.WatchHistory > 0 || c.ShrinkAfter > 0
 }
 
 // store randomizes the settings for sessions, key expiry and watches. It is used from version 6 of
