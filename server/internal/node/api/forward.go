@@ -59,8 +59,7 @@ func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
 			return nil, nil
 		}
 		p := respond.ProblemOf(err)
-		if (!shouldForward(p.Why) && p.Status != http.StatusGone) || p.Leader == 0 ||
-			p.Leader == s.Node.Raft.ID || r.Header.Get(wire.HeaderForwarded) != "" {
+		if !s.mayForward(r, p) {
 			if unknownErr != nil && !reachedMachine(p.Status) {
 				return nil, unknownErr
 			}
@@ -79,6 +78,15 @@ func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
 			lost.Why, unknownErr = raft.WhyLostLeadership, lost
 		}
 	}
+}
+
+// mayForward reports whether a request that failed on this server with p may go to the leader.
+func (s *Service) mayForward(r *http.Request, p *respond.Problem) bool {
+	leaderMayAccept := shouldForward(p.Why) || p.Status == http.StatusGone
+	if !leaderMayAccept || p.Leader == 0 || p.Leader == s.Node.Raft.ID {
+		return false
+	}
+	return r.Header.Get(wire.HeaderForwarded) == ""
 }
 
 // reachedMachine reports whether an HTTP status shows that a write reached the state machine. The
