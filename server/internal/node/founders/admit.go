@@ -21,9 +21,13 @@ const (
 
 // Admit passes a peer's message, and decides whether the core may receive it.
 func (g *Gate) Admit(m *raft.Message) Verdict {
-	if g.view.Refuses(m.From) || (g.first != nil && g.first.Refuses(m.From)) || // rules 15 and 16
-		g.isIntruder(m) || // rule 17
-		g.hidesVoters(m) { // rule 21
+	if g.view.Refuses(m.From) || (g.first != nil && g.first.Refuses(m.From)) { // rules 15 and 16
+		return Drop
+	}
+	if g.isIntruder(m) { // rule 17
+		return Drop
+	}
+	if g.hidesVoters(m) { // rule 21
 		return Drop
 	}
 	g.compareLogs(m)
@@ -65,8 +69,12 @@ func fromLeader(m *raft.Message) bool {
 // hearing from the old one, and admits the sender after a delay.
 func (g *Gate) isIntruder(m *raft.Message) bool {
 	st := &g.status
-	if m.From == st.Leader || g.config.Member(m.From) || (!fromLeader(m) && m.Term <= st.Term) ||
-		!g.hasData() || g.waiting() || st.Doubtful || !g.settings.Raft.CheckQuorum {
+	if m.From == st.Leader || g.config.Member(m.From) {
+		return false
+	}
+	mayDeposeLeader := fromLeader(m) || m.Term > st.Term
+	isEstablished := g.hasData() && !g.waiting()
+	if !mayDeposeLeader || !isEstablished || st.Doubtful || !g.settings.Raft.CheckQuorum {
 		return false
 	}
 	if r := g.recordOf(m.From); r != nil && r.Voters != nil &&
@@ -74,8 +82,10 @@ func (g *Gate) isIntruder(m *raft.Message) bool {
 		return false
 	}
 	delay := g.settings.Raft.Caution + 2*g.settings.Raft.ElectionMax
-	return st.Role == raft.Leader || g.now-g.heardAt < delay ||
-		(st.Quiescent && g.first != nil && !slices.Contains(g.first.Record.Members, m.From))
+	if st.Role == raft.Leader || g.now-g.heardAt < delay {
+		return true
+	}
+	return st.Quiescent && g.first != nil && !slices.Contains(g.first.Record.Members, m.From)
 }
 
 // hidesVoters reports whether a server of release 0.6 asks for a vote to found a group that is not
@@ -103,9 +113,15 @@ func (g *Gate) adoptVotersOf(leader raft.NodeID) {
 func (g *Gate) mayStore(m *raft.Message) bool {
 	a, isAppend := m.Body.(*raft.AppendEntries)
 	suffices := func(f *File) bool {
-		return slices.Equal(f.Voters, g.file.Voters) &&
-			(len(f.Holders) > 0 || (isAppend && a.Last == 1 && g.config.Member(m.From)))
+		if !slices.Equal(f.Voters, g.file.Voters) {
+			return false
+		}
+		isFirstStart := isAppend && a.Last == 1 && g.config.Member(m.From)
+		return len(f.Holders) > 0 || isFirstStart
 	}
 	d := &g.disk
-	return g.settings.Dir == "" || (suffices(&d.saved) && (d.saving == nil || suffices(d.saving)))
+	if g.settings.Dir == "" {
+		return true
+	}
+	return suffices(&d.saved) && (d.saving == nil || suffices(d.saving))
 }

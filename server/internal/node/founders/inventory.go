@@ -62,8 +62,10 @@ func (g *Gate) updateInventory() {
 	surviving := without(founders, without(founders, current...)...)
 	f.AllGroups = f.AllGroups || (slices.Contains(surviving, g.id) && !f.Latecomer)
 	for _, p := range g.peers {
-		if p.record == nil || !p.record.HasData || g.isForeign(&p) ||
-			(current == nil && !g.config.Member(p.id)) {
+		if p.record == nil || !p.record.HasData || g.isForeign(&p) {
+			continue
+		}
+		if current == nil && !g.config.Member(p.id) {
 			continue
 		}
 		f.Groups = union(f.Groups, p.record.Groups)

@@ -55,7 +55,7 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 		s.resolveEmpty(&f)
 	}
 	if voters := f.initialVoters(); !s.Additional && !slices.Equal(voters, s.Raft.Members) &&
-		(f.Voters != nil || (s.Image.Snapshot.Index == 0 && !s.hasChange())) {
+		(f.Voters != nil || s.neverChangedMembers()) {
 		warnings = append(warnings, fmt.Sprintf("the cluster started with %s, but Config.Members "+
 			"or --peers lists %s. The server uses the recorded initial voters, and the later "+
 			"changes in its log. Editing that list adds and removes no member: list later servers "+
@@ -65,6 +65,9 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 	g = &Gate{id: s.Raft.ID, settings: s.Settings, file: f, disk: disk{saved: saved}}
 	return g, warnings, nil
 }
+
+// neverChangedMembers reports whether the store has neither a snapshot nor a membership change.
+func (s *Start) neverChangedMembers() bool { return s.Image.Snapshot.Index == 0 && !s.hasChange() }
 
 func (s *Start) resolveEmpty(f *File) {
 	// Release 0.7 records that it has met a server with data, but not which one.

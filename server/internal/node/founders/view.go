@@ -91,8 +91,11 @@ func (g *Gate) isForeign(p *peer) bool {
 	m := mismatch.Compare(mismatch.Server{ID: g.id, Record: g.record()},
 		mismatch.Server{ID: p.id, Record: *p.record})
 	theirs := p.record.Members
-	return (m != nil && m.Refused) || (g.currentVoters() != nil && slices.Contains(theirs, p.id) &&
-		!slices.ContainsFunc(theirs, g.config.Member))
+	if m != nil && m.Refused {
+		return true
+	}
+	return g.currentVoters() != nil && slices.Contains(theirs, p.id) &&
+		!slices.ContainsFunc(theirs, g.config.Member)
 }
 
 // describeWait says why a waiting server does not campaign, and how the wait ends.

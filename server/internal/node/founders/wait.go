@@ -63,7 +63,11 @@ func logEndOf(m *raft.Message) (end LogEnd, ok bool) {
 func (g *Gate) compareLogs(m *raft.Message) {
 	end, ok := logEndOf(m)
 	listed := g.config.Member(m.From)
-	if !ok || (g.hasData() && !g.waiting() && (listed || !g.status.Doubtful)) { // rule 10
+	if !ok {
+		return
+	}
+	isEstablished := g.hasData() && !g.waiting()
+	if isEstablished && (listed || !g.status.Doubtful) { // rule 10
 		return
 	}
 	if fromLeader(m) && m.Term <= g.goal.term {
