@@ -69,8 +69,11 @@ func (n *Node) watchLeader() {
 // is false if the loop stops or ctx is done first.
 func (n *Node) ReachesQuorum(ctx context.Context) (reaches, ok bool) {
 	connected := func(id raft.NodeID) bool {
-		return id == n.id || (n.Peers.Connected(id) && n.MemberStatus(id).Unreachable == "" &&
-			!n.Peers.Cut[id] && !n.cutFrom[id])
+		if id == n.id {
+			return true
+		}
+		return n.Peers.Connected(id) && n.MemberStatus(id).Unreachable == "" &&
+			!n.Peers.Cut[id] && !n.cutFrom[id]
 	}
 	majority := func(ids []raft.NodeID) bool {
 		missing := slices.DeleteFunc(slices.Clone(ids), connected)
@@ -79,8 +82,10 @@ func (n *Node) ReachesQuorum(ctx context.Context) (reaches, ok bool) {
 	return Inspect(ctx, n, func(core *raft.Node) bool {
 		st := core.Status()
 		conf, _ := st.Config.Unpack() // cannot fail: the core has validated the configuration
-		return (st.Leader != n.id && connected(st.Leader)) ||
-			(majority(conf.Voters) && (!conf.Joint() || majority(conf.Outgoing)))
+		if st.Leader != n.id && connected(st.Leader) {
+			return true
+		}
+		return majority(conf.Voters) && (!conf.Joint() || majority(conf.Outgoing))
 	})
 }
 
