@@ -177,14 +177,20 @@ func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingH
 			(a.files.Unsealed > 0 || a.snapshotKeepsHeadroom(t.spare))
 		useful := fits && !a.expectsFailure() && a.gain() >= b.minGain
 		waitingHelps = waitingHelps || useful || a.Applying || a.Expired > 0
-		if (useful || (fits && a.wantsSnapshot)) && (blocked || !a.Sending) {
+		needsSnapshot := useful || (fits && a.wantsSnapshot)
+		keepsSnapshot := a.Sending && !blocked
+		if needsSnapshot && !keepsSnapshot {
 			gain += a.gain()
 			if next == nil || a.gain() > next.gain() {
 				next = a
 			}
 		}
 	}
-	if saving || next == nil || (!blocked && !next.wantsSnapshot && 2*gain < t.spare) {
+	if saving || next == nil {
+		return nil, waitingHelps
+	}
+	isUrgent := blocked || next.wantsSnapshot
+	if !isUrgent && 2*gain < t.spare {
 		return nil, waitingHelps
 	}
 	return next, waitingHelps
