@@ -101,8 +101,10 @@ func configIndex(n *wire.NodeStatus) raft.Index {
 // MayNeedChange reports whether this server leads an additional group whose members may differ from
 // the first group's. A server without a leader in the first group may have missed a change.
 func MayNeedChange(group, first *raft.Status) bool {
-	return group.Role == raft.Leader && !group.Changing && !group.Joint &&
-		(group.Config != first.Config || first.Leader == 0)
+	if group.Role != raft.Leader || group.Changing || group.Joint {
+		return false
+	}
+	return group.Config != first.Config || first.Leader == 0
 }
 
 // NextChange returns the change from a group's configuration to want, or nil if none should be
