@@ -28,9 +28,11 @@ type origin struct {
 // differs reports whether o and recorded certainly belong to different files. Unknown values are
 // not compared.
 func (o origin) differs(recorded origin) bool {
-	return o.fsType != "" && recorded.fsType != "" &&
-		(o.fsType != recorded.fsType || o.inode != recorded.inode ||
-			(o.created != 0 && recorded.created != 0 && o.created != recorded.created))
+	if o.fsType == "" || recorded.fsType == "" {
+		return false
+	}
+	creationTimeDiffers := o.created != 0 && recorded.created != 0 && o.created != recorded.created
+	return o.fsType != recorded.fsType || o.inode != recorded.inode || creationTimeDiffers
 }
 
 // locator is an FS that can return the origin of a file. With any other FS, copies are not
