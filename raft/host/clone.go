@@ -32,7 +32,9 @@ func (h *Host) Clone(env Env) *Host {
 		c.node = h.node.(Cloner).CloneEngine()
 	}
 	c.queue, c.writes = slices.Clone(h.queue), slices.Clone(h.writes)
-	c.requests, c.arriving, c.restore = maps.Clone(h.requests), h.arriving.clone(), nil
+	c.requests = maps.Clone(h.requests)
+	c.arriving = h.arriving.clone()
+	c.restore = nil
 	c.out, c.batch = raft.Output{}, h.batch.clone()
 	c.kv, c.expirer = c.KV(), h.expirer.clone()
 	return &c
