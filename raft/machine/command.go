@@ -242,7 +242,9 @@ func DecodeResult(b []byte) (r Result, err error) {
 	if len(b) == 0 {
 		return r, errShort
 	}
-	r.Found, r.Done, r.SessionExpired = b[0]&1 != 0, b[0]&2 != 0, IsSessionExpired(b)
+	r.Found = b[0]&1 != 0
+	r.Done = b[0]&2 != 0
+	r.SessionExpired = IsSessionExpired(b)
 	r.ValueOmitted = b[0]&flagOmitted != 0
 	if r.Value, b, err = takeText(b[1:]); err != nil {
 		return r, err

@@ -41,7 +41,9 @@ func newSorted() *sorted { return &sorted{owner: new(owner)} }
 func (s *sorted) copy() *sorted {
 	s.owner = new(owner)
 	c := *s
-	c.branches, c.owner, c.sum = slices.Clone(s.branches), new(owner), s.sum.copy()
+	c.branches = slices.Clone(s.branches)
+	c.owner = new(owner)
+	c.sum = s.sum.copy()
 	return &c
 }
 
