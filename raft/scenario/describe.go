@@ -36,7 +36,9 @@ func grouped(nodes []*trace.NodeState, valueOf func(*trace.NodeState) string,
 		value := valueOf(n)
 		k := slices.Index(values, value)
 		if k < 0 {
-			k, values, groups = len(values), append(values, value), append(groups, nil)
+			k = len(values)
+			values = append(values, value)
+			groups = append(groups, nil)
 		}
 		groups[k] = append(groups[k], n.ID)
 	}
