@@ -87,7 +87,9 @@ func (c *Cluster) auditShrink(s *server) {
 	if c.cfg.ShrinkAfter == 0 || kv == nil || s.host.Node() == nil || s.disk.set != (trace.Disk{}) {
 		return
 	}
-	now, st, size := s.clock.reads(c.now), s.host.Status(), uint64(len(kv.Snapshot()))
+	now := s.clock.reads(c.now)
+	st := s.host.Status()
+	size := uint64(len(kv.Snapshot()))
 	switch {
 	case st.Applied != s.audit.applied || st.Applied <= st.Snapshot.Index ||
 		st.Snapshot.Size < 3*size+c.cfg.ShrinkBytes:

@@ -74,5 +74,8 @@ func (d *drawer) quiescent(cfg *Config) {
 		cfg.Patient = max(cfg.Patient, 2*raft.Second) // otherwise retries can overload the leader
 	}
 	n := &cfg.Nemesis
-	n.Every, n.Restart, n.Resume, n.Heal = 2*n.Every, 4*n.Restart, 4*n.Resume, 4*n.Heal
+	n.Every *= 2
+	n.Restart *= 4
+	n.Resume *= 4
+	n.Heal *= 4
 }
