@@ -78,7 +78,9 @@ type Mount struct {
 
 // Open attaches the service to its node. It must be called before the first request.
 func (s *Service) Open(n *loop.Node) {
-	s.Node, s.large, s.stopping = n, semaphore.NewWeighted(maxLargeBytes), make(chan struct{})
+	s.Node = n
+	s.large = semaphore.NewWeighted(maxLargeBytes)
+	s.stopping = make(chan struct{})
 	s.quorum.Store(newQuorumPeriod())
 	s.cut.Store(n.Cut.OrNil())
 	s.cluster, s.hostsKV = n.Peers.Self.Cluster.String(), IsKV(n.Machine)
