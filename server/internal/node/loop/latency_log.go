@@ -48,7 +48,9 @@ func (l *latencyLog) changed(now time.Time, subject string, line latencyLine) {
 	if d.changes == 0 {
 		l.postponed++
 	}
-	d.latest, d.changes, d.highest = line, d.changes+1, max(d.highest, line.value)
+	d.latest = line
+	d.changes++
+	d.highest = max(d.highest, line.value)
 	if !l.write(now, d) {
 		l.log.Debug(line.text, line.args...)
 	}

@@ -44,7 +44,9 @@ func MachineTypeOf(m machine.StateMachine) MachineType {
 	case hasBuiltInSnapshot(m, name):
 		t.Ledger = name == "ledger"
 	case name == "kv" && !wraps[machine.KV](m):
-		t.Name, t.BackupName, t.Wraps = customPrefix+name, customPrefix+name, name
+		t.Name = customPrefix + name
+		t.BackupName = customPrefix + name
+		t.Wraps = name
 	default:
 		t.BackupName, t.Wraps = customPrefix+name, name
 	}
