@@ -63,7 +63,9 @@ func NewSet() *Set {
 func (s *Set) Begin(kind Kind, name string, r *http.Request) *Call {
 	c := &Call{set: s, kind: kind, name: name}
 	if conn, ok := r.Context().Value(connectionKey{}).(*connection); ok {
-		c.conn, c.goroutine, c.writes = conn, conn.servingGoroutine(), conn.raw.Writes()
+		c.conn = conn
+		c.goroutine = conn.servingGoroutine()
+		c.writes = conn.raw.Writes()
 	}
 	if r.Header.Get("Expect") != "" {
 		c.writes++ // reading the body sends "100 Continue"
