@@ -169,7 +169,9 @@ func (b *Budget) updateDeadlocked(t *totals, wanted int64, waitingHelps bool) {
 // continue meanwhile. A group whose snapshot is being sent keeps it until a claim has to wait.
 func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingHelps bool) {
 	// A claim may need twice its size, because the headroom grows with it.
-	blocked, saving, gain := 2*wanted > max(t.spare, 0), false, int64(0)
+	blocked := 2*wanted > max(t.spare, 0)
+	saving := false
+	gain := int64(0)
 	waitingHelps = t.pending > 0
 	for _, a := range b.accounts {
 		saving = saving || a.local > 0

@@ -22,7 +22,8 @@ type totals struct {
 }
 
 func (b *Budget) totals() totals {
-	t, headroom, largest := totals{unclaimed: b.free, spare: b.free}, int64(0), int64(0)
+	t := totals{unclaimed: b.free, spare: b.free}
+	var headroom, largest int64
 	for _, a := range b.accounts {
 		// growth is how much larger the group's files will be after the snapshots in progress.
 		ended := a.unsampled.endedSnapshots
