@@ -12,6 +12,7 @@ func (n *Node) checkQuorum() {
 		n.checkHealth()
 	}
 	n.reviewRetention()
+
 	// The leader stops sending heartbeats to a transfer target once it has sent TimeoutNow. The
 	// target then has nothing to reply to, so it counts as reachable without replies.
 	voters, outgoing := n.tallyPeers(func(p *progress) bool {
@@ -20,9 +21,11 @@ func (n *Node) checkQuorum() {
 	for i := range n.peers {
 		n.peers[i].checked()
 	}
+
 	if !n.cfg.CheckQuorum {
 		return
 	}
+
 	stuck := Time(0)
 	if n.durable < n.lastWrite && !n.cfg.Adaptive { // with Adaptive, resignAt handles a stuck disk
 		stuck = n.now - n.writeSince

@@ -122,6 +122,7 @@ func (n *Node) detectRollback(m *Message, r *Reminder, agrees func() Index) {
 	if !lost && !hasOldBoot {
 		return
 	}
+
 	n.doubtful, n.forgot = true, true
 	if n.cfg.StrictRollback {
 		// Discard the recovery target of an earlier torn batch. Catching up with the leader is
@@ -133,6 +134,7 @@ func (n *Node) detectRollback(m *Message, r *Reminder, agrees func() Index) {
 		}
 	}
 	n.saveHardState()
+
 	t := Note{Kind: NoteForgot, Peer: m.From, To: n.log.lastIndex()}
 	if r != nil {
 		t.Index = r.Acked
@@ -213,10 +215,12 @@ func (n *Node) memberForgot(p *progress, message uint64, r *AppendEntriesReply) 
 	case !r.Forgot:
 		return
 	}
+
 	p.reportedIn = message
 	if p.regain != 0 && !lost {
 		return
 	}
+
 	end := max(r.Hint, r.Match)
 	if r.Success && n.cfg.Space != nil {
 		// An acknowledgement does not show where a log ends, so it is no evidence of lost entries.
@@ -229,10 +233,12 @@ func (n *Node) memberForgot(p *progress, message uint64, r *AppendEntriesReply) 
 	if !n.rules.UsesHints() {
 		end = max(end, p.acked, p.match) // the reply does not show where the log ends
 	}
+
 	if p.match > 0 {
 		n.forget(p)
 		n.noteProgress(p)
 	}
+
 	if n.regained(p) {
 		n.note(Note{Kind: NoteMemberForgot, Peer: p.id, Index: p.acked, To: end})
 		p.regain = n.create(EntryNoop, nil, WhyForgot)

@@ -42,11 +42,13 @@ func (n *Node) idle() bool {
 	if busy || n.role != Leader {
 		return !busy
 	}
+
 	for i := range n.peers {
 		p := &n.peers[i]
 		if p.id == n.cfg.ID {
 			continue
 		}
+
 		isBehind := p.state != Replicate || p.match < last
 		isRecovering := p.regain > 0
 		lacksSpace := p.room != roomForAll || p.waitsForSpace
@@ -54,6 +56,7 @@ func (n *Node) idle() bool {
 			return false
 		}
 	}
+
 	// A leader that is not the most preferred server still has to transfer leadership.
 	return n.rank(n.cfg.ID) == 0
 }

@@ -95,6 +95,7 @@ func (n *Node) assessDisk(took Time) {
 	if took < s.recovered {
 		s.returns, s.recovered = 0, 0
 	}
+
 	if n.role != Leader || took < minSlowSync || !n.quorumIsFaster(took) {
 		period.score -= fastSyncWeight
 		if period.score <= 0 {
@@ -102,12 +103,14 @@ func (n *Node) assessDisk(took Time) {
 		}
 		return
 	}
+
 	if period.score == 0 {
 		period.lastAt, period.shortest = n.now-took, took
 	}
 	period.length += min(n.now-period.lastAt, took+maxSlowPause)
 	period.score, period.lastAt = min(period.score+1, maxSlowScore), n.now
 	period.shortest = min(period.shortest, took)
+
 	if period.length < slowPatience<<(2*s.returns) || n.stopping {
 		return
 	}

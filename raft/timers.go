@@ -64,9 +64,11 @@ func (n *Node) wake() Time {
 	case n.stopping:
 		at = never
 	}
+
 	if n.quiescence.notifyAt != 0 {
 		at = min(at, n.quiescence.notifyAt)
 	}
+
 	switch {
 	case n.transfer.active() && n.role == Leader:
 		at = min(at, n.transfer.deadline)
