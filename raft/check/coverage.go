@@ -152,10 +152,12 @@ func (c *Coverage) gap(id raft.NodeID) {
 func (c *Coverage) started(ev *trace.Event, b *trace.Started) {
 	s := c.server(ev.ID.Node)
 	c.add(SomePolled, ev.How == trace.Sampled)
+
 	missedTerm := b.Term > s.term
 	missedVote := b.Term == s.term && b.Vote != 0 && b.Vote != s.vote
 	missedChange := missedTerm || missedVote
 	c.add(ElectionGaps, s.known && c.limits&RealServers != 0 && missedChange)
+
 	*s = electionState{id: s.id, known: true, term: b.Term, vote: b.Vote, askedFor: s.askedFor}
 }
 
@@ -163,24 +165,29 @@ func (c *Coverage) keyFrame(state *trace.State) {
 	if state == nil {
 		return
 	}
+
 	// An older version of the hub (which merges and checks the servers' events) does not report its
 	// limits, but its key frames (full states) include the number of events that it has missed.
 	c.add(Gaps, c.limits&Reported == 0 && state.Missed > 0)
+
 	for i := range state.Nodes {
 		n := &state.Nodes[i]
 		if !n.Known {
 			continue
 		}
+
 		s, leads := c.server(n.ID), n.Role == raft.Leader
 		// A server that first appears in a key frame (full state) started before the stream did.
 		// The first key frame of a browser client is an exception if the stream header reported the
 		// limits, because the header then already says whether MidRun applies.
 		c.add(MidRun, !s.known && (!c.joining || c.limits&Reported == 0))
+
 		stateDiffers := n.Term != s.term || n.Vote != s.vote || leads != s.leads
 		missedChange := n.Term > s.term || (n.Alive && stateDiffers)
 		c.add(ElectionGaps, s.known && s.hadGap && missedChange)
 		s.known, s.term, s.vote, s.leads = true, n.Term, n.Vote, leads
 	}
+
 	c.joining = false
 }
 
