@@ -42,12 +42,14 @@ func (h *Host) admit() {
 	if !mustCheckProposals && !h.backlogFull(raft.InputPropose) && !h.backlogFull(raft.InputRead) {
 		return
 	}
+
 	h.proposed = false
 	st := h.node.Status()
 	// pending is an upper bound on the number of entries that will be applied before a proposal.
 	// Only a leader appends proposals, so no entries arrive from another server in this step. The 2
 	// allows for a no-op and a configuration entry that the leader may append too.
 	pending := int(st.Last.Index-min(h.applied, st.Last.Index)) + len(h.queue) + 2
+
 	n := 0
 	for i := range h.queue {
 		in := &h.queue[i]
@@ -59,6 +61,7 @@ func (h *Host) admit() {
 				Leader: st.Leader}, nil)
 			continue
 		}
+
 		if in.Kind == raft.InputPropose && h.kv != nil {
 			write, expired := h.kv.Admit(in.Data, pending)
 			if expired && h.ignoresGuards(&st) {
@@ -71,15 +74,18 @@ func (h *Host) admit() {
 			}
 			in.Data = write
 		}
+
 		if why := h.admitLevel(in, &st); why != raft.WhyNone {
 			h.refuse(in.Ref, why, st.Leader)
 			continue
 		}
+
 		if n != i {
 			h.queue[n] = h.queue[i]
 		}
 		n++
 	}
+
 	clear(h.queue[n:])
 	h.queue = h.queue[:n]
 }

@@ -18,12 +18,14 @@ func (h *Host) apply() (results []result) {
 	if len(es) == 0 {
 		return nil
 	}
+
 	last := es[len(es)-1].Index
 	if h.runner != nil {
 		h.backlog.committed = last
 		h.queue = append(h.queue, raft.Input{Kind: raft.InputQueued, Index: last})
 		return nil
 	}
+
 	results = make([]result, len(es))
 	aligned := alignedIndex(es[0].Index, last)
 	var checksums []trace.Fact
@@ -42,8 +44,10 @@ func (h *Host) apply() (results []result) {
 			checksums = h.appendChecksum(checksums, aligned)
 		}
 	}
+
 	h.applying, h.applied = 0, last
 	h.recordChecksum(checksums)
+
 	var crc uint32
 	if h.due(&es[len(es)-1]) {
 		crc = h.takeSnapshot()

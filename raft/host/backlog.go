@@ -165,11 +165,13 @@ func (h *Host) dispatch() {
 	if len(j.calls) > 0 {
 		return
 	}
+
 	st := h.node.Status()
 	if b.trial != nil && !h.needsTrial(&b.trial.Message) {
 		b.trial = nil // the leader sends the chunk again if it still needs a response
 	}
 	b.snapshot = b.snapshot && h.saving == 0
+
 	switch {
 	case st.Stopped:
 	case b.restore.Index != 0:
@@ -188,6 +190,7 @@ func (h *Host) dispatch() {
 	default:
 		h.planCalls()
 	}
+
 	if len(j.calls) > 0 {
 		b.jobBegan = h.now
 		h.watchBusy()

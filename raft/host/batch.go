@@ -44,12 +44,14 @@ func (b *batch) clone() batch {
 func (h *Host) submit(in *raft.Input) {
 	b := &h.batch
 	h.noticeStall()
+
 	stalled := b.stalledUntil != 0
 	hasEarlierWrites := len(h.writes) > 0 || len(b.writes) > 0
 	batchesReads := b.reading > 0 && !b.slow
 	switch {
 	case !b.leads:
 		h.enqueue(in)
+	// claimSpace has an effect, so it runs only if nothing else holds the write back.
 	case in.Kind == raft.InputPropose &&
 		(stalled || hasEarlierWrites || h.claimSpace(in) != raft.WhyNone):
 		b.writes = append(b.writes, *in)
@@ -86,6 +88,7 @@ func (h *Host) release() bool {
 	if b.leads && b.stalledUntil != 0 {
 		return false
 	}
+
 	// On a full disk, the current disk write may never end, so refusals must not wait for it.
 	if !b.leads || len(h.writes) == 0 || (len(b.writes) > 0 && h.diskIsFull()) {
 		h.releaseWrites()

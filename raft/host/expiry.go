@@ -68,6 +68,7 @@ func (h *Host) expire() (again bool) {
 	if h.kv == nil || h.broken || (!x.tracking && !h.kv.HasExpiries()) {
 		return false
 	}
+
 	st := h.node.Status()
 	leads := st.Role == raft.Leader && !st.Stopped
 	if !h.opt.ContinueTTL && (!leads || st.Term != x.term) {
@@ -76,10 +77,12 @@ func (h *Host) expire() (again bool) {
 			return false
 		}
 	}
+
 	if !x.tracking {
 		*x = expirer{tracking: true, term: st.Term, clock: ttlClock{at: h.now, term: st.Term}}
 		x.rescan()
 	}
+
 	if h.opt.ContinueTTL {
 		x.clock.settle(&st, h.Node().LeaderConfirmedAt(), h.cfg.Heartbeat)
 	} else {
@@ -88,12 +91,14 @@ func (h *Host) expire() (again bool) {
 	if x.scanning {
 		h.scanExpiries()
 	}
+
 	if len(x.schedule.heap) == 0 {
 		if h.opt.ContinueTTL {
 			*x = expirer{}
 		}
 		return false
 	}
+
 	if h.opt.ContinueTTL && st.Quiescent {
 		h.wake = min(h.wake, h.now+quiescentTick)
 	}

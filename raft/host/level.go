@@ -147,6 +147,7 @@ func (h *Host) maySend(m *raft.Message) bool {
 	} else if m.Body.Kind() != raft.KindInstallSnapshot {
 		return true
 	}
+
 	a := h.levels.Announced(m.To)
 	if !a.Current {
 		a.Level = 0 // until its response to the next heartbeat confirms the level
@@ -157,6 +158,7 @@ func (h *Host) maySend(m *raft.Message) bool {
 	case a.Level < h.Level(), !a.Current && m.Lacks(): // do not read the disk for an absent member
 		return false
 	}
+
 	// The group's level does not cover uncommitted entries, nor the entries before a snapshot that
 	// did not record the level.
 	for i := range entries {

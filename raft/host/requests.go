@@ -97,6 +97,7 @@ func (h *Host) answer(a *raft.Answer, results []result) {
 		h.batch.reading--
 		h.batch.slow = h.now-r.since > slowRound
 	}
+
 	if r.abandoned {
 		h.refuse(a.Ref, raft.WhyAbandoned, 0)
 		return
@@ -104,6 +105,7 @@ func (h *Host) answer(a *raft.Answer, results []result) {
 	if h.deferAnswer(a, &r) {
 		return
 	}
+
 	var res result
 	switch executor, executes := h.node.(Executor); {
 	case a.Outcome != raft.OutcomeOK || r.barrier:

@@ -115,17 +115,20 @@ func (h *Host) watchSize() {
 		s.stage = shrinkIdle
 		return
 	}
+
 	applied, ok := h.node.MarkAt(h.applied)
 	if !ok { // a snapshot is being installed
 		s.stage = shrinkIdle
 		return
 	}
+
 	change := max(size, s.size) - min(size, s.size)
 	written := applied.Pos - s.since.Pos + entryCost*uint64(applied.Index-s.since.Index)
 	if s.stage == shrinkRotate && change <= max(size/8, h.opt.ShrinkBytes/4) &&
 		written <= removed/4 {
 		return
 	}
+
 	wait := h.opt.ShrinkAfter + h.opt.ShrinkAfter/32*raft.Time(h.turn())
 	if applied.Pos <= s.startPos { // the data shrank before the restart
 		wait /= 10
