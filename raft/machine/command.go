@@ -125,6 +125,7 @@ func readCommand(b []byte) (c command, err error) {
 	if err != nil {
 		return c, err
 	}
+
 	b = e.write
 	if len(b) == 0 {
 		return c, errShort
@@ -133,6 +134,7 @@ func readCommand(b []byte) (c command, err error) {
 	if !c.op.hasKey() {
 		return c, say.Errorf("operation %d is unknown", b[0])
 	}
+
 	if c.key, b, err = cutText(b[1:]); err != nil {
 		return c, say.Errorf("reading the key: %w", err)
 	}
@@ -144,6 +146,7 @@ func readCommand(b []byte) (c command, err error) {
 			return c, say.Errorf("reading the expected value: %w", err)
 		}
 	}
+
 	c.session, c.seq, err = takeSession(b)
 	return c, err
 }

@@ -65,6 +65,7 @@ func (kv *KV) evictSessions() {
 	if kv.sessions.len() <= kv.eviction.limit {
 		return
 	}
+
 	type use struct {
 		id  string
 		seq uint64
@@ -77,10 +78,12 @@ func (kv *KV) evictSessions() {
 		return true
 	})
 	slices.SortStableFunc(uses, func(a, b use) int { return cmp.Compare(a.at, b.at) })
+
 	t := &kv.eviction.tombstones
 	if t[0] == nil || t[0].len() >= maxTombstones {
 		t[0], t[1] = newSorted(), t[0]
 	}
+
 	evicted := len(uses) - kv.sessionsKept()
 	for _, u := range uses[:evicted] {
 		kv.sessions.delete([]byte(u.id))

@@ -53,16 +53,19 @@ func (kv *KV) write(p *snapshotWriter, consume bool) {
 	}
 	p.buf = append(p.buf, format...)
 	p.number(uint64(kv.applied))
+
 	p.number(uint64(kv.values.len()))
 	kv.values.each(consume, func(entries []byte) bool {
 		p.buf = append(p.buf, entries...)
 		return p.flushIfFull()
 	})
+
 	p.paddedNumber(uint64(kv.sessions.len()), level)
 	kv.sessions.ascend(nil, func(id, session []byte) bool {
 		p.buf = append(append(p.buf, id...), session...)
 		return p.flushIfFull()
 	})
+
 	if format == formatExpiries {
 		p.number(uint64(kv.expiries.len()))
 		kv.expiries.each(consume, func(entries []byte) bool {

@@ -80,13 +80,16 @@ func DecodeList(b []byte) (l List, err error) {
 	case b[1] > listNoValues|listTTLs:
 		return l, say.Errorf("its flags, %d, are unknown", b[1])
 	}
+
 	l.NoValues, l.TTLs = b[1]&listNoValues != 0, b[1]&listTTLs != 0
 	b = b[2:]
+
 	for _, text := range []*string{&l.Prefix, &l.From, &l.To} {
 		if *text, b, err = takeText(b); err != nil {
 			return l, err
 		}
 	}
+
 	for _, number := range []*int{&l.Keys, &l.Bytes} {
 		v, n := binary.Uvarint(b)
 		if n <= 0 {
@@ -94,6 +97,7 @@ func DecodeList(b []byte) (l List, err error) {
 		}
 		*number, b = int(min(v, MaxPageBytes)), b[n:]
 	}
+
 	if len(b) > 0 {
 		return l, say.Errorf("%d extra bytes after its end", len(b))
 	}
@@ -125,17 +129,21 @@ func DecodePage(b []byte) (p Page, err error) {
 	if len(b) == 0 {
 		return p, errShort
 	}
+
 	hasTTLs := b[0] == pageMarkTTLs
 	if b[0] != pageMark && !hasTTLs {
+		// Page.Encode encodes an error as a Result.
 		r, err := DecodeResult(b)
 		if err == nil && r.Err == "" {
 			err = say.Errorf("the answer to a list begins with %d", b[0])
 		}
 		return Page{Err: r.Err}, err
 	}
+
 	if p.Next, b, err = takeText(b[1:]); err != nil {
 		return p, err
 	}
+
 	for len(b) > 0 {
 		var e KeyValue
 		if e.Key, b, err = takeText(b); err != nil {

@@ -17,6 +17,7 @@ func Peek(command string) (c Command, err error) {
 			return c, errShort
 		}
 		command = command[1+n:]
+
 		if prefix != OpTTL {
 			continue
 		}
@@ -25,6 +26,7 @@ func Peek(command string) (c Command, err error) {
 			return c, errTTL
 		}
 	}
+
 	if command == "" {
 		return c, errShort
 	}
@@ -32,6 +34,7 @@ func Peek(command string) (c Command, err error) {
 	if !c.Op.hasKey() {
 		return c, say.Errorf("operation %d is unknown", command[0])
 	}
+
 	rest := command[1:]
 	for _, part := range []*string{&c.Key, &c.Value} {
 		size, n := uvarint(rest)

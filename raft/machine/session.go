@@ -36,6 +36,7 @@ func (kv *KV) applyOnce(e *envelope, id [16]byte, seq uint64, do func() Result) 
 	if seq == 0 {
 		return do().Encode()
 	}
+
 	b, known := kv.sessions.get(id[:])
 	s := decodeSession(b)
 	switch {
@@ -47,14 +48,17 @@ func (kv *KV) applyOnce(e *envelope, id [16]byte, seq uint64, do func() Result) 
 	case !known && e.guarded && kv.mayHaveEvicted(e.since):
 		return SessionExpired().Encode()
 	}
+
 	if s.used == kv.eviction.oldest {
 		kv.eviction.oldest = 0
 	}
+
 	result := do().Encode()
 	s = session{seq: seq, used: kv.applied, result: result}
 	if !kv.cachesLongValues {
 		s.result = withoutLongValue(result)
 	}
+
 	var memory [64]byte
 	kv.sessions.set(id[:], s.append(memory[:0]))
 	kv.evictSessions()

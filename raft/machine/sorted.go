@@ -131,11 +131,13 @@ func (s *sorted) set(key, value []byte) (found bool) {
 		b.done()
 		return false
 	}
+
 	b, n := s.leafOf(key)
 	leaves := s.mutableBranch(b).leaves
 	l := &leaves[n]
 	at, end := l.find(key)
 	found = at < end
+
 	size := sizeOf(key) + sizeOf(value)
 	s.sum.remove(key, l.entries[at:end])
 	appendText(appendText(l.splice(s.owner, at, end, size)[:0], key), value)
@@ -144,6 +146,7 @@ func (s *sorted) set(key, value []byte) (found bool) {
 	if !found {
 		s.count++
 	}
+
 	switch {
 	case size == end-at: // no offset has changed
 	case len(l.entries) <= leafSize:
