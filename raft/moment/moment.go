@@ -122,12 +122,14 @@ func (m *moment) read(bodies []raft.Entry) error {
 	if m.state == nil || len(m.state.Nodes) == 0 {
 		return say.Errorf("no server is known at this moment")
 	}
+
 	m.bodies = map[raft.Index][]raft.Entry{}
 	for _, e := range bodies {
 		if e.Kind != trace.EntryDescription {
 			m.bodies[e.Index] = append(m.bodies[e.Index], e)
 		}
 	}
+
 	var newest *trace.NodeState
 	for i := range m.state.Nodes {
 		n := &m.state.Nodes[i]
@@ -142,12 +144,14 @@ func (m *moment) read(bodies []raft.Entry) error {
 		return say.Errorf("nothing is known of any server at this moment")
 	}
 	slices.Sort(m.members)
+
 	minCommit := newest.Commit
 	for i := range m.state.Nodes {
 		if n := &m.state.Nodes[i]; n.Known && n.Log.Last().Index >= m.base.Index {
 			minCommit = min(minCommit, n.Commit)
 		}
 	}
+
 	if minCommit > keptEntries {
 		m.base.Index = max(m.base.Index, minCommit-keptEntries)
 	}
@@ -157,6 +161,7 @@ func (m *moment) read(bodies []raft.Entry) error {
 		m.base.Term = max(term, 1)
 		m.base.Digest = 1 // arbitrary, because the real digest of this prefix is not known
 	}
+
 	conf := newest.Configuration()
 	m.config = conf.Pack()
 	return nil
