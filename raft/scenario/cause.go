@@ -88,9 +88,11 @@ func (c *causes) explain(failed *condition, s *trace.State) (clauses []string) {
 		(n != nil && !runs(n)) {
 		return nil
 	}
+
 	// Pre-vote and CheckQuorum remove leaders, so they cannot explain that there is one too many.
 	surplus := failed.leads && failed.no
 	bears := func(k cause) bool { return k.server != 0 && (elections || !k.acknowledged) }
+
 	if k := c.preVote; bears(k) {
 		concernsCandidate := id == k.server || (id == 0 && !surplus)
 		wantsLeaderDeposed := id == leaderOf(s) && failed.leads == failed.no
@@ -99,6 +101,7 @@ func (c *causes) explain(failed *condition, s *trace.State) (clauses []string) {
 				`was still active ("preVote off" turns this rule off)`, k.peer, k.server))
 		}
 	}
+
 	if k := c.deposed; bears(k) && !surplus {
 		wantsAnyLeader := id == 0 && failed.leads
 		if !elections || id == k.server || wantsAnyLeader {
@@ -107,6 +110,7 @@ func (c *causes) explain(failed *condition, s *trace.State) (clauses []string) {
 					`("checkQuorum off" prevents that)`, k.server))
 		}
 	}
+
 	if text := c.timer(failed, s); text != "" {
 		clauses = append(clauses, text+` ("set elections manual" stops the timers)`)
 	}
@@ -119,6 +123,7 @@ func (c *causes) timer(failed *condition, s *trace.State) string {
 	if wantsLeader && failed.server == 0 {
 		return ""
 	}
+
 	if k := c.elected; k.server != 0 && k.server == leaderOf(s) {
 		concernsWinner := elections && (c.asked != 0 || failed.leads)
 		anotherWasAsked := c.asked != 0 && c.asked != k.server
@@ -126,10 +131,12 @@ func (c *causes) timer(failed *condition, s *trace.State) string {
 			return say.Textf("%v was elected after its timer ran out", k.server)
 		}
 	}
+
 	k, n := c.timedOut, s.Node(failed.server)
 	if !elections || k.server == 0 || c.asked == 0 {
 		return ""
 	}
+
 	isLatestTerm := uint64(k.term) >=
 		highest(s, func(n *trace.NodeState) uint64 { return uint64(n.Term) })
 	concernsTerm := n == nil || n.Term == k.term
@@ -148,6 +155,7 @@ func (p *Player) explain(s *Step) string {
 	if failed == nil {
 		return ""
 	}
+
 	clauses := append([]string{failed.instead(v)}, p.causes.explain(failed, p.state)...)
 	wantsLeader := failed.topic == aboutElections && failed.leads && !failed.no
 	if s.Kind == Run && (failed.topic == aboutReplication || wantsLeader) {
@@ -155,6 +163,7 @@ func (p *Player) explain(s *Step) string {
 			clauses = slices.Insert(clauses, 1, text)
 		}
 	}
+
 	if line := p.pendingCommand(); s.Kind == Expect && line > 0 && failed.topic != aboutOther &&
 		failed.topic != aboutProperties {
 		clauses = append(clauses, say.Textf(`no time has passed since line %d ("run 100ms" lets `+
@@ -190,6 +199,7 @@ func (p *Player) sentLater(cmd *trace.Command) string {
 	if h.Act == trace.HandRelease {
 		return ""
 	}
+
 	matches := func(ev trace.Event) bool {
 		sent, ok := ev.Body.(trace.Sent)
 		m := &sent.Message
@@ -197,6 +207,7 @@ func (p *Player) sentLater(cmd *trace.Command) string {
 		receiverMatches := cmd.To == 0 || cmd.To == m.To
 		return ok && h.Classes.Has(trace.ClassOf(m)) && senderMatches && receiverMatches
 	}
+
 	future, now := p.cluster.Clone(), p.cluster.Now()
 	for {
 		events, happened := future.Step(now+maxWait, nil)
@@ -219,6 +230,7 @@ func (p *Player) obstacle(failed *condition, explained bool) string {
 		statement := status.First(a, status.Subject{Server: s}, kinds...)
 		return clause(statement.Sentence())
 	}
+
 	server, text := a.Server(failed.server), ""
 	switch {
 	case server != nil && !server.Runs():
@@ -239,6 +251,7 @@ func (p *Player) obstacle(failed *condition, explained bool) string {
 				status.VotersDown, status.VotersPaused), first(a.Leader, status.NonePending))
 		}
 	}
+
 	knownCauseSuffices := explained && failed.leads && a.Forecast != assessment.Blocked
 	if text != "" || a.Leader.Leads() || knownCauseSuffices {
 		return text

@@ -124,6 +124,7 @@ func describeEquality(nodes []*trace.NodeState) string {
 	if len(nodes) == 0 {
 		return "no server is running"
 	}
+
 	end := func(n *trace.NodeState) string {
 		return say.Textf("%d@%d", n.Log.Last().Index, n.Log.Last().Term)
 	}
@@ -133,11 +134,13 @@ func describeEquality(nodes []*trace.NodeState) string {
 			return of(n) != of(nodes[0])
 		})
 	}
+
 	for _, n := range nodes {
 		if !n.Known {
 			return notStarted(n.ID)
 		}
 	}
+
 	if differs(end) {
 		return "the log ends at " + valuesOn(nodes, end)
 	}

@@ -78,18 +78,21 @@ func (l *line) unknownCommand(word string, refused bool) error {
 	if refused {
 		return l.choice("command", word, names)
 	}
+
 	for _, row := range synonyms {
 		meant, others, _ := strings.Cut(row, ": ")
 		if slices.Contains(strings.Fields(others), strings.ToLower(word)) {
 			return l.suggest("command", word, meant)
 		}
 	}
+
 	if word == "no" || slices.Contains(termNames(), word) {
 		return l.errorf(`%q starts a condition; write "expect" or "run until" before it`, word)
 	}
 	if isServer(word) {
 		return l.errorf(`a line starts with its command, as in "campaign %s"`, word)
 	}
+
 	meant := nearest(word, slices.Concat([]string{"run", "expect"}, names, settingNames(),
 		[]string{"spotlight", "light"}))
 	switch {

@@ -18,6 +18,7 @@ func readSet(l *line, _ *sim.Config) ([]trace.Command, error) {
 			cmd.Setting = s
 		}
 	}
+
 	var err error
 	switch s := &cmd.Settings; cmd.Setting {
 	case trace.SettingRoundTrip:

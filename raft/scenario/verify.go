@@ -29,6 +29,7 @@ func Verify(conditions string, h trace.Header, events []trace.Event, since raft.
 	for i := range events {
 		world.Apply(final, nil, &events[i])
 	}
+
 	var s Scenario
 	l := &line{file: "conditions", number: 1, nodes: len(final.Nodes),
 		words: newVocabulary().split("expect " + conditions)[1:]}
@@ -36,6 +37,7 @@ func Verify(conditions string, h trace.Header, events []trace.Event, since raft.
 	if err := cmp.Or(err, l.end()); err != nil {
 		return err
 	}
+
 	v := &view{state: &trace.State{}, checker: check.New(h),
 		seen: make([]sightings, len(s.watches)), writes: s.newWriteLog(), now: final.At, since: -1}
 	for i := range events {
@@ -48,6 +50,7 @@ func Verify(conditions string, h trace.Header, events []trace.Event, since raft.
 		v.writes.apply(v.state, ev)
 		v.checker.Observe(ev)
 	}
+
 	if c := parsed.failing(v); c != nil {
 		return say.Errorf("%q does not hold: %s\n%s", c.text, c.instead(v), standing(v.state))
 	}

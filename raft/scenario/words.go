@@ -98,6 +98,7 @@ func (v vocabulary) appendField(words []string, field string) []string {
 		strings.HasSuffix(v.standard(name), "Index") { // the paper's notation: nextIndex[S2]
 		words, field = append(words, v.standard(name)), strings.Replace(rest, "]", "", 1)
 	}
+
 	field = strings.Map(func(r rune) rune {
 		if strings.ContainsRune(dashes, r) {
 			return '-'
@@ -108,6 +109,7 @@ func (v vocabulary) appendField(words []string, field string) []string {
 		{"->", ">"}, {"==", "="}} {
 		field = strings.ReplaceAll(field, pair[0], pair[1])
 	}
+
 	for field != "" {
 		end := strings.IndexAny(field, ",|<>=!")
 		switch {
@@ -172,6 +174,7 @@ func (v vocabulary) cutData(fields []string, write bool) (data string, rest []st
 			data, rest = data+" "+strings.Join(rest[:end+1], " "), rest[end+1:]
 			continue
 		}
+
 		next, equals := rest[0], strings.Index(data, "=")
 		isStatus := slices.Contains(statusNames(), v.standard(next)) &&
 			(len(rest) == 1 || !slices.Contains(statusNames(), v.standard(rest[1]))) &&
@@ -179,6 +182,7 @@ func (v vocabulary) cutData(fields []string, write bool) (data string, rest []st
 		if !write {
 			break
 		}
+
 		nextHasEquals := equals < 0 && next[0] == '='
 		nextIsValue := equals == len(data)-1 && !v.endsData(next) && !isStatus
 		if !nextHasEquals && !nextIsValue {
@@ -186,6 +190,7 @@ func (v vocabulary) cutData(fields []string, write bool) (data string, rest []st
 		}
 		data, rest = data+next, rest[1:]
 	}
+
 	straight := straightQuotes(data)
 	if !strings.Contains(data, " ") {
 		key, value, _ := parseWrite(straight)
@@ -195,6 +200,7 @@ func (v vocabulary) cutData(fields []string, write bool) (data string, rest []st
 		}
 		return data, rest
 	}
+
 	key, value, isWrite := strings.Cut(straight, "=")
 	if !write || !isWrite {
 		return formatKey(unquoted(straight)), rest
@@ -209,11 +215,13 @@ func closingQuote(data string, fields []string) int {
 	if strings.Count(data, `"`)%2 == 0 || strings.Contains(data, `\"`) {
 		return -1
 	}
+
 	isClosed := strings.Contains(data, " ") && data[len(data)-1] == '"'
 	opensKeyOrValue := data[0] == '"' || strings.Contains(data, `="`)
 	if isClosed || !opensKeyOrValue {
 		return -1
 	}
+
 	return slices.IndexFunc(fields, func(field string) bool {
 		return strings.Contains(straightQuotes(field), `"`)
 	})
@@ -233,6 +241,7 @@ func join(words []string) (joined []string) {
 	options := slices.ContainsFunc(words[:min(len(words), 3)], func(word string) bool {
 		return word == "link" || word == "disk" || word == "clock"
 	}) && (words[0] != "expect" || words[1] == "refused")
+
 	for i, word := range words {
 		isValueOfRead := i > 2 && words[i-3] == "receipt" && takesData(words[:i-2]) &&
 			!strings.Contains(words[i-2], "=") && word != ","
@@ -240,11 +249,13 @@ func join(words []string) (joined []string) {
 			joined = append(joined, word)
 			continue
 		}
+
 		last := &joined[len(joined)-1]
 		number := strings.TrimRight(word, "abcdefghijklmnopqrstuvwxyzMSUµμ")
 		if number != "" && isDigit(number[len(number)-1]) && unitOf(word[len(number):]) != "" {
 			word = number + unitOf(word[len(number):])
 		}
+
 		joinsServers := word == "and" && isServer(*last) && i+1 < len(words) && isServer(words[i+1])
 		inList := word == "," || joinsServers
 		followsEquals := strings.HasSuffix(*last, "=") && words[i-1] == "="

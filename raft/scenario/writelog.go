@@ -92,8 +92,10 @@ func (w *writeLog) observe(ev *trace.Event, after *trace.State) {
 	if w == nil {
 		return
 	}
+
 	w.receipts.Observe(w.events, ev, after)
 	w.events++
+
 	n := after.Node(ev.ID.Node)
 	if n == nil {
 		return
