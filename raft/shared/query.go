@@ -38,6 +38,7 @@ func queryOf(text string) (q query, err error) {
 		return q, say.Errorf("the link has %d characters, and the page makes none above 8192",
 			len(text))
 	}
+
 	text = strings.ReplaceAll(text, "\r", "")
 	// Remove line breaks, because an email client may have wrapped the link.
 	text = strings.ReplaceAll(textfile.Spaces(text), "\n", "")
@@ -47,11 +48,13 @@ func queryOf(text string) (q query, err error) {
 			break
 		}
 	}
+
 	text, _, _ = strings.Cut(strings.TrimSpace(text), " ")
 	text = entities.Replace(text)
 	text, _, _ = strings.Cut(text, "#")
 	text = strings.Replace(text, "script%23", "script&", 1) // a "#" that was percent-encoded
 	text = strings.TrimRight(text, trailingPunctuation)
+
 	if rest, ok := strings.CutPrefix(text, "sim:"); ok {
 		q.isSimAddress, text = true, "?"+strings.TrimPrefix(rest, "?")
 	}
@@ -59,6 +62,7 @@ func queryOf(text string) (q query, err error) {
 	if !hasQuery && !strings.Contains(before, "://") {
 		return q, say.Errorf("%q is no link: it does not begin with sim: or http://", clip(text))
 	}
+
 	if _, name, ok := strings.Cut(before, "/show/"); ok && !hasQuery {
 		q.pairs = append(q.pairs, pair{"scenario", strings.TrimSuffix(name, ".html")})
 	}
@@ -67,6 +71,7 @@ func queryOf(text string) (q query, err error) {
 			q.pairs = append(q.pairs, pair{unescape(key), unescape(value)})
 		}
 	}
+
 	for _, key := range redirectKeys {
 		if inner := q.value(key); !q.isSimAddress && strings.Contains(inner, "://") {
 			return queryOf(inner)

@@ -33,6 +33,7 @@ func (q *query) scenarioLink(name string) (l Link, err error) {
 	if err != nil {
 		return l, err
 	}
+
 	r, err := s.Run()
 	if err != nil {
 		return l, err
@@ -40,16 +41,19 @@ func (q *query) scenarioLink(name string) (l Link, err error) {
 	if l.Address, err = Address(s, r); err != nil {
 		return l, err
 	}
+
 	if l.At, err = q.moment(); err != nil {
 		return l, err
 	}
 	if l.At == 0 {
 		l.At = max(r.At, raft.Microsecond)
 	}
+
 	if own := edition(l.Address); q.value("edition") != "" && q.value("edition") != own {
 		l.Remark = "the link comes from another version, which plays this scenario differently: " +
 			"you may see something else than the person who shared it"
 	}
+
 	switches := q.only([]string{"preVote", "checkQuorum", "leaseReads"})
 	if strings.HasSuffix(name, fixedSuffix) {
 		l.Address = strings.Replace(l.Address, "&bug="+s.Bug, "", 1)
@@ -69,6 +73,7 @@ func scenarioNamed(name string) (*scenario.Scenario, error) {
 	if bug, ok := mutant.Named(name); ok && bug.Scenario != "" {
 		return scenario.Named(bug.Scenario)
 	}
+
 	all, err := museum.All()
 	if err != nil {
 		return nil, err
@@ -78,6 +83,7 @@ func scenarioNamed(name string) (*scenario.Scenario, error) {
 			return x.Run, nil
 		}
 	}
+
 	staged, err := exhibits.All()
 	if err != nil {
 		return nil, err
@@ -87,6 +93,7 @@ func scenarioNamed(name string) (*scenario.Scenario, error) {
 			return x.Run, nil
 		}
 	}
+
 	return nil, say.Errorf("the link leads to a scenario that this version does not have: %w",
 		missing)
 }

@@ -41,6 +41,7 @@ func Read(text string) (Link, error) {
 	if err != nil {
 		return Link{}, err
 	}
+
 	if q.value("attach") != "" {
 		return Link{}, say.Errorf("the link leads to the live cluster %s, which cannot be "+
 			"run again: open it in the page", q.value("attach"))
@@ -57,6 +58,7 @@ func Read(text string) (Link, error) {
 		return Link{}, say.Errorf("the link leads to a cluster with the engine of %s, which only "+
 			"the page has: open it there", clip(engine))
 	}
+
 	for _, key := range [...]string{"scenario", "museum"} {
 		name := q.value(key)
 		if name != "" && q.value("run") == "" && !slices.Contains(presets[:], name) {
@@ -66,6 +68,7 @@ func Read(text string) (Link, error) {
 	if q.isSimAddress {
 		return Link{Address: "sim:" + q.text(q.pairs)}, nil
 	}
+
 	var kept []pair
 	bare := true
 	for _, u := range defaults {
@@ -75,6 +78,7 @@ func Read(text string) (Link, error) {
 		kept = append(kept, u)
 	}
 	others := q.only(optionalKeys[:])
+
 	// A link without parameters is read like firstUri in static/page/page.js does.
 	if bare && len(others) == 0 {
 		if !q.hasAny("engine", "embed", "present") {
