@@ -149,17 +149,20 @@ func (c *Cluster) leaderWillNotice(id raft.NodeID) bool {
 	if !up || !has || lead == id || l.Role != raft.Leader {
 		return false
 	}
+
 	if !c.mayLose(id) || c.changing() || !c.linkIsHealthy(lead, id) {
 		return false
 	}
 	if until > 0 && until < c.now+c.cfg.noticeTime() {
 		return false
 	}
+
 	for _, other := range c.members {
 		o, up := c.Status(other)
 		if !up {
 			continue
 		}
+
 		hasFault := c.server(other).paused || c.server(other).disk.set != trace.Disk{}
 		followsLeader := o.Term == l.Term && o.Leader == lead
 		if hasFault || !followsLeader || o.Saved < st.Last.Index {

@@ -43,18 +43,21 @@ func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
 		}
 		return &c.server(at).disk.image
 	}
+
 	return slices.ContainsFunc(c.members, func(candidate raft.NodeID) bool {
 		im := imageOf(candidate)
 		conf, last := c.unpacked(configIn(im)), lastIn(im)
 		grants := func(voter raft.NodeID) bool {
 			return c.known(voter) && !c.lost(voter) && !isAhead(lastIn(imageOf(voter)), last)
 		}
+
 		if c.cfg.DetectCopies && slices.ContainsFunc(conf.Members(), func(m raft.NodeID) bool {
 			return !grants(m)
 		}) {
 			// the vote of a server that detects its rollback counts only in a unanimous election
 			return false
 		}
+
 		if c.lost(candidate) || !isAhead(lastIn(&rolledBack.image), last) {
 			return false
 		}

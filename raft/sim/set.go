@@ -64,6 +64,7 @@ func (c *Cluster) set(cmd *trace.Command) {
 		initial := c.cfg
 		c.initial = &initial
 	}
+
 	change := trace.SettingChanged{Setting: cmd.Setting, Settings: cmd.Settings}
 	switch s := &cmd.Settings; cmd.Setting {
 	case trace.SettingRoundTrip, trace.SettingLoss:
@@ -81,6 +82,7 @@ func (c *Cluster) set(cmd *trace.Command) {
 	case trace.SettingClients:
 		c.setClients(int(s.Clients))
 	}
+
 	change.Settings = c.cfg.settings()
 	change.Settings.ManualElections = c.manualElections
 	if cmd.Setting == trace.SettingRoundTrip || cmd.Setting == trace.SettingElectionTimeout {
@@ -88,6 +90,7 @@ func (c *Cluster) set(cmd *trace.Command) {
 		c.cfg.Patient = max(c.initial.Patient, 2*c.cfg.Raft.ElectionMax,
 			4*change.Settings.RoundTrip)
 	}
+
 	c.tell(trace.Supervisor, trace.EventID{}, change)
 	for i := range c.servers {
 		// Step now, so that a replay does not depend on what else is due at this time.

@@ -113,6 +113,7 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 	if d.real == nil {
 		return damage, false
 	}
+
 	im, err := d.real.Open(c.now, damage)
 	switch {
 	case errors.Is(err, ErrPower):
@@ -140,6 +141,7 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 			s.id, im.Last().Index, d.end()))
 		return damage, true
 	}
+
 	// Keep the simulator's flags too: the store cannot detect all damage, and cannot know whether
 	// an empty disk belongs to a server that has run before.
 	im.Doubtful, im.Forgot = im.Doubtful || d.image.Doubtful, im.Forgot || d.image.Forgot

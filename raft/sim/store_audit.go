@@ -130,6 +130,7 @@ func (c *Cluster) auditEffect(id raft.NodeID, e effect) {
 	if !e.renewed {
 		a.changes = append(a.changes, e)
 	}
+
 	if first, again := a.written[e.value]; again {
 		c.violation(checkAppliedOnce, id, say.Textf("The write %v=%v took effect at index %d, and "+
 			"again at index %d.", e.key, e.value, first, e.index))
@@ -138,12 +139,14 @@ func (c *Cluster) auditEffect(id raft.NodeID, e effect) {
 		// dot. Values from a user may legitimately be written twice.
 		a.written[e.value] = e.index
 	}
+
 	if e.key != expiringKey || c.cfg.KeyTTL == 0 {
 		return
 	}
 	if a.firstTTL == 0 {
 		a.firstTTL = e.index
 	}
+
 	a.expiring = e.renewed || e.value != ""
 	if a.expiring {
 		a.renewedAt = c.now
@@ -161,6 +164,7 @@ func (c *Cluster) auditWatch() {
 	if w.server == 0 || w.rand.Below(3) == 0 {
 		w.server, w.boot = c.anybody(&w.rand), 0
 	}
+
 	s := c.server(w.server)
 	if s.host == nil || s.paused || s.host.KV() == nil {
 		return
@@ -168,6 +172,7 @@ func (c *Cluster) auditWatch() {
 	if w.boot != s.boot {
 		w.boot, w.cursor = s.boot, machine.Cursor{Next: max(w.cursor.Next, 1)}
 	}
+
 	history, wrong := s.host.KV().History(), raft.Index(0)
 	err := history.Read(&w.cursor, func(ch machine.Change) bool {
 		got := effect{index: ch.Index, key: string(ch.Key), value: string(ch.Value)}
@@ -179,6 +184,7 @@ func (c *Cluster) auditWatch() {
 		}
 		return w.rand.Below(20) != 0
 	})
+
 	if err != nil { // the history was compacted, so the watcher resumes at the latest index
 		w.cursor = machine.Cursor{Next: history.Last + 1}
 	}
@@ -187,6 +193,7 @@ func (c *Cluster) auditWatch() {
 			wrong = a.changes[w.next].index
 		}
 	}
+
 	if wrong != 0 {
 		c.violation(checkWatch, s.id, say.Textf("A watcher at %v missed the change at index %d, "+
 			"or received it twice or out of order.", s.id, wrong))

@@ -65,6 +65,7 @@ func (c *Cluster) chooseVersion(s *server) {
 	if !c.cfg.mixesVersions() {
 		return
 	}
+
 	r := c.rand.Split("version", uint64(s.id)<<32|uint64(s.boot))
 	wasOld, forgets := s.version.old, r.Below(2) == 0
 	// Founders are rarely old, because otherwise few runs would ever write a TTL.
@@ -73,16 +74,19 @@ func (c *Cluster) chooseVersion(s *server) {
 		oneIn = 8
 	}
 	s.version.old = r.Below(oneIn) == 0 && !s.version.hasTTL && !c.upgraded()
+
 	for i := range c.servers {
 		peer := &c.servers[i]
 		if peer.id == 0 || peer == s { // at the start of a run, later servers have no ID yet
 			continue
 		}
+
 		in, out := &c.link(peer.id, s.id).versions, &c.link(s.id, peer.id).versions
 		in.announced.Current, out.announced.Current = false, false
 		if forgets {
 			in.announced = host.Announcement{}
 		}
+
 		if s.version.old && !wasOld {
 			in.lastBefore = trace.EventID{Boot: peer.boot + 1}
 			if peer.host != nil {
