@@ -26,11 +26,13 @@ func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 		}
 		return say.Textf("votes for %v in term %d", n.Peer, n.Term)
 	}
+
 	text := say.Textf("would vote for %v in term %d", n.Peer, n.Term)
 	c := find(s, n.Peer)
 	if me == nil || !facts.Running(c) || c.Role != raft.PreCandidate {
 		return text
 	}
+
 	theirs, own := c.Log.Last(), me.Log.Last()
 	switch {
 	case theirs.Index == own.Index && theirs.Term == own.Term:
@@ -54,6 +56,7 @@ func refusedText(ev *trace.Event, n *raft.Note, me *trace.NodeState) string {
 	if me == nil {
 		return text + n.Why.String()
 	}
+
 	last := me.Log.Last()
 	switch {
 	case n.Why == raft.WhyLogBehindTerm && !n.Pre && me.Leader == n.Peer && last.Term == n.Term:
