@@ -85,6 +85,7 @@ func (s *Service) administer(ctx context.Context, a *loop.Request, prefix string
 	if err != nil {
 		return Place{}, err
 	}
+
 	err = problemOf(&r)
 	var p *respond.Problem
 	if errors.As(err, &p) && p.Outcome == raft.OutcomeRefused {
@@ -97,6 +98,7 @@ func (s *Service) administer(ctx context.Context, a *loop.Request, prefix string
 			p.Text = "the new server did not get a vote: " + r.Why.String() +
 				"; it stays a learner until a change removes it"
 		}
+
 		switch r.Why {
 		case raft.WhyCannotBe:
 			p.Status, p.Retry = http.StatusBadRequest, false

@@ -35,22 +35,26 @@ func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer s.backupMu.Unlock()
+
 	// The server's read timeout would otherwise cancel a slow snapshot or a long download.
 	control := http.NewResponseController(w)
 	if err := control.SetReadDeadline(time.Time{}); err != nil {
 		s.Meter.WriteError(w, err)
 		return
 	}
+
 	now, err := s.currentState(r.Context())
 	if err != nil {
 		s.Meter.WriteError(w, err)
 		return
 	}
 	defer now.Release()
+
 	c := &backupWriter{Service: s, Copy: now, to: w, control: control,
 		disconnected: r.Context().Done()}
 	respond.SetStreamType(w, "application/octet-stream")
 	w.Header().Set(wire.HeaderIndex, strconv.FormatUint(uint64(now.Last), 10))
+
 	out := backup.NewWriter(c)
 	if err := c.write(out); err != nil {
 		_ = out.Fail(err.Error()) // fails only if the client has disconnected
@@ -103,11 +107,13 @@ func (c *backupWriter) write(out *backup.Writer) error {
 	if err := out.Begin(&h); err != nil {
 		return err
 	}
+
 	if c.Copy.Write != nil {
 		if err := c.Copy.Write(out); err != nil {
 			return err
 		}
 	}
+
 	for next := c.After.Index + 1; next <= c.Last; {
 		changed := c.Node.StatusChanged()
 		es, err := c.Node.Entries(next, min(c.Last, next+maxReadEntries-1), backup.BlockSize)
@@ -125,6 +131,7 @@ func (c *backupWriter) write(out *backup.Writer) error {
 			return errors.New("the oldest part of the ledger was removed meanwhile, as " +
 				"--retain-bytes and --retain-age ask for; make the backup again")
 		}
+
 		if err == nil {
 			err = out.Entries(es)
 		}

@@ -79,10 +79,12 @@ func handlerProblem(name string, err error, call *trackedCall) *respond.Problem 
 		return handlerFailed("the handler " + respond.Quote(name) + " returned a nil *Problem as " +
 			"its error; it must return a plain nil for success")
 	}
+
 	p := *returned // the handler may return the same Problem from many calls
 	if p.Status < 300 || p.Status > 999 {
 		p.Status = http.StatusInternalServerError // clients would see a success, or no response
 	}
+
 	switch {
 	case !call.mayHaveCommitted(p.Outcome != raft.OutcomeUnknown):
 		return &p
@@ -91,6 +93,7 @@ func handlerProblem(name string, err error, call *trackedCall) *respond.Problem 
 		p.Outcome, p.Why, p.Code = raft.OutcomeUnknown, raft.WhyNone, errcode.HandlerFailed
 		p.Text += " (a command that was proposed during this call may have been applied)"
 	}
+
 	// Both Retry-After and status 503 tell clients that it is safe to repeat the request.
 	p.Retry = false
 	if p.Status == http.StatusServiceUnavailable {

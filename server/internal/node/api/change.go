@@ -51,6 +51,7 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 		s.Meter.WriteError(w, err)
 		return
 	}
+
 	if s.Group != "" {
 		s.Meter.WriteError(w, &respond.Problem{Status: http.StatusConflict,
 			Text: "all groups have the members of the first one; repeat the request without " +
@@ -58,12 +59,14 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.Book.Learn(c.Addresses, address.FromAdmin)
+
 	// A new member may take longer to catch up than the server's read timeout allows.
 	_ = http.NewResponseController(w).SetReadDeadline(time.Time{})
 	wait := s.catchUpTime()
 	if r.URL.Query().Has("brief") {
 		wait = briefWait
 	}
+
 	s.serveOrForward(w, r, body, func(ctx context.Context) error {
 		place, err := s.change(ctx, &raft.Change{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove,
 			Joint: c.Joint}, wait)

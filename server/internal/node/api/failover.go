@@ -25,6 +25,7 @@ func (s *Service) withLeader(ctx context.Context, try func(context.Context) erro
 	if !needsLeader(err) {
 		return err
 	}
+
 	wait, cancel := context.WithDeadline(ctx, begun.Add(s.Timeout))
 	defer cancel()
 	for backoff := pollInterval; s.awaitLeader(wait); backoff = min(2*backoff, maxFailoverBackoff) {
@@ -33,6 +34,7 @@ func (s *Service) withLeader(ctx context.Context, try func(context.Context) erro
 		}
 		timeutil.Sleep(wait, backoff)
 	}
+
 	switch p := respond.ProblemOf(err); {
 	case s.refuses(ctx):
 		return respond.Stopping()
@@ -41,6 +43,7 @@ func (s *Service) withLeader(ctx context.Context, try func(context.Context) erro
 	case p.Why == raft.WhyDoubtful || p.Why == raft.WhyTransferring:
 		return err
 	}
+
 	p := respond.Refused(raft.WhyNoLeader, 0)
 	p.Text = "no leader could be reached in " + time.Since(begun).Round(time.Millisecond).String() +
 		"; check that a majority of the servers is running and connected, and try again"

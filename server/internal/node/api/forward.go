@@ -58,6 +58,7 @@ func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
 		if err == nil {
 			return nil, nil
 		}
+
 		p := respond.ProblemOf(err)
 		if !s.mayForward(r, p) {
 			if unknownErr != nil && !reachedMachine(p.Status) {
@@ -65,6 +66,7 @@ func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
 			}
 			return nil, p
 		}
+
 		remote, sent, err := s.forward(ctx, r, p.Leader, body)
 		switch {
 		case err == nil && unknownErr != nil && !reachedMachine(remote.StatusCode):
@@ -166,6 +168,7 @@ func (s *Service) forward(ctx context.Context, r *http.Request, leader raft.Node
 	if leaderCtx == nil {
 		return nil, false, loop.ErrDeposed
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, s.timeout(r))
 	defer cancel()
 	ctx, abandon := context.WithCancelCause(ctx)
@@ -178,6 +181,7 @@ func (s *Service) forward(ctx context.Context, r *http.Request, leader raft.Node
 		time.AfterFunc(grace, func() { abandon(context.Cause(leaderCtx)) })
 	})
 	defer stop()
+
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { sent = true }})
 	resp, err := s.sendToMember(ctx, r, leader, body)
@@ -185,9 +189,11 @@ func (s *Service) forward(ctx context.Context, r *http.Request, leader raft.Node
 		return nil, sent, orCause(ctx, err)
 	}
 	defer func() { _ = resp.Body.Close() }()
+
 	if other := resp.Header.Get(wire.HeaderCluster); other != "" && other != s.cluster {
 		return nil, false, errOtherCluster // that server has rejected the request
 	}
+
 	if r.URL.Path != proposePath { // the result of a custom machine can have any size
 		resp.Body = http.MaxBytesReader(nil, resp.Body, maxResponse)
 	}

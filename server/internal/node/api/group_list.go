@@ -116,6 +116,7 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 		return &respond.Problem{Status: http.StatusConflict, Text: "groups can be added only if " +
 			"the first one runs --machine kv; here, name them with --groups at all servers"}
 	}
+
 	if _, _, err := s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: opList,
 		// The result is unused. This linearizable read ensures that KnownGroups is up to date.
 		Command: machine.List{Prefix: listPrefix}.Encode()}); err != nil {
@@ -125,6 +126,7 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 	if err != nil {
 		return err
 	}
+
 	f := catalog.Founding{Machine: g.Machine}
 	if was := known[g.Name]; was != nil {
 		return checkSameMachine(g.Name, was, &f)
@@ -133,6 +135,7 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 		return &respond.Problem{Status: http.StatusConflict, Text: fmt.Sprintf("the cluster has "+
 			"%d groups already, which is the most", len(known)+1)}
 	}
+
 	conf, err := s.Node.Status().Config.Unpack()
 	if err != nil {
 		return err
@@ -140,6 +143,7 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 	if err := s.checkGroupSupport(conf.Members()); err != nil {
 		return err
 	}
+
 	f.Members, f.Boots = conf.Voters, s.Node.Peers.Boots()
 	value, err := json.Marshal(f)
 	if err != nil {
@@ -150,6 +154,7 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 	if err != nil {
 		return err
 	}
+
 	res, err := resultOf(nil, out)
 	if err != nil || res.Done {
 		return err

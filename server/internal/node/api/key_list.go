@@ -27,15 +27,18 @@ func (s *Service) serveList(w http.ResponseWriter, r *http.Request) {
 		s.Meter.WriteError(w, respond.BadRequest(err.Error()))
 		return
 	}
+
 	list := s.List
 	if query.Has(stale) {
 		list = s.ListStale
 	}
+
 	s.serveOrForward(w, r, nil, func(ctx context.Context) error {
 		place, page, err := list(ctx, l)
 		if err != nil {
 			return err
 		}
+
 		body := wire.KeyPage{Keys: make([]wire.KeyValue, len(page.Entries))}
 		for i, e := range page.Entries {
 			k := &body.Keys[i]
@@ -48,6 +51,7 @@ func (s *Service) serveList(w http.ResponseWriter, r *http.Request) {
 			query.Set("from", page.Next)
 			body.Next = s.path(keysPath) + "?" + query.Encode()
 		}
+
 		respond.SetIndexHeaders(w, place.Index, place.Term)
 		respond.WriteJSON(w, http.StatusOK, body)
 		return nil

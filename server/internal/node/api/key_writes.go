@@ -83,6 +83,7 @@ func parseBatch(body []byte) (b machine.Batch, err error) {
 		return b, respond.BadRequest("the JSON is not valid UTF-8; send other bytes as keyBase64 " +
 			"and valueBase64")
 	}
+
 	var all wire.KeyWrites
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
@@ -99,11 +100,13 @@ func parseBatch(body []byte) (b machine.Batch, err error) {
 		return b, respond.BadRequest(`the body is not {"writes":[...]}: ` +
 			strings.TrimPrefix(err.Error(), "json: "))
 	}
+
 	if all.TTL != nil {
 		if b.TTL, err = ttl.Parse(*all.TTL); err != nil {
 			return b, respond.BadRequest(err.Error())
 		}
 	}
+
 	b.Writes = make([]machine.Write, len(all.Writes))
 	for i := range all.Writes {
 		if b.Writes[i], err = parseWrite(&all.Writes[i]); err != nil {

@@ -174,6 +174,7 @@ func kvCommand(r *http.Request) (c machine.Command, is machine.Condition, err er
 	default:
 		return c, is, respond.NotAllowed(r, "keys", "GET, HEAD, PUT, PATCH, DELETE")
 	}
+
 	key, err := url.PathUnescape(strings.TrimPrefix(r.URL.EscapedPath(), kvPath))
 	if err != nil {
 		return c, is, respond.BadRequest("the key is malformed: " + err.Error())
@@ -182,6 +183,7 @@ func kvCommand(r *http.Request) (c machine.Command, is machine.Condition, err er
 	if len(key) > machine.MaxKey {
 		return c, is, respond.TooLarge("the key", len(key), machine.MaxKey)
 	}
+
 	if c.Op != machine.OpGet {
 		p, err := writeparams.Parse(r)
 		if err != nil {
@@ -189,6 +191,7 @@ func kvCommand(r *http.Request) (c machine.Command, is machine.Condition, err er
 		}
 		is, c.Expect, c.TTL = p.If, p.Expect, p.TTL
 	}
+
 	c.Session, c.Seq, err = parseSession(r)
 	return c, is, err
 }

@@ -65,15 +65,18 @@ func (s *Service) fromLedger(ctx context.Context, what string,
 	if err := s.requireMachine("ledger"); err != nil {
 		return at, nil, err
 	}
+
 	st := s.Node.Status()
 	l := s.ledger(&st)
 	if at, err = read(&l); !errors.Is(err, store.ErrNotYet) {
 		return at, nil, s.ledgerError(what, err)
 	}
+
 	if _, _, err = s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: "read",
 		Key: what}); err != nil {
 		return at, nil, err
 	}
+
 	type seen struct {
 		raft.Status
 		end Place
@@ -85,6 +88,7 @@ func (s *Service) fromLedger(ctx context.Context, what string,
 		return at, nil, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 			Text: "the server was too busy to answer in time", Why: raft.WhyTooMany}
 	}
+
 	l = s.ledger(&now.Status)
 	if at, err = read(&l); errors.Is(err, store.ErrNotYet) {
 		return at, &now.end, nil

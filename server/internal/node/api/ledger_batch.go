@@ -105,10 +105,12 @@ func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, erro
 	if err := s.requireMachine("ledger"); err != nil {
 		return nil, err
 	}
+
 	if err := s.beginRequests(len(bodies)); err != nil {
 		return nil, err
 	}
 	defer s.endRequests(len(bodies))
+
 	requests := make([]loop.Request, len(bodies))
 	for i, body := range bodies {
 		requests[i] = loop.Request{Kind: raft.InputPropose, Op: "append", Command: body,
@@ -119,6 +121,7 @@ func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, erro
 	if !s.Node.SubmitAll(requests, replies) {
 		return nil, respond.Stopping()
 	}
+
 	select {
 	case <-replies.done:
 	case <-ctx.Done():
@@ -128,6 +131,7 @@ func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, erro
 		}
 		s.Node.Abandon(pending...)
 	}
+
 	select {
 	case <-replies.done:
 		return replies.places()

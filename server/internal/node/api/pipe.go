@@ -159,6 +159,7 @@ func (p *pipeConn) Flush() {
 func (p *pipeConn) writeLoop() {
 	watchdog := time.AfterFunc(p.StreamTime, func() { _ = p.conn.CloseNow() })
 	defer watchdog.Stop()
+
 	var done []completion
 	var frame []byte
 	stopping, draining := p.stopping, false
@@ -170,9 +171,11 @@ func (p *pipeConn) writeLoop() {
 		case <-stopping:
 			stopping, draining = nil, true
 		}
+
 		p.mu.Lock()
 		done, p.done = p.done, done[:0]
 		p.mu.Unlock()
+
 		frame = frame[:0]
 		var sent usage
 		for i := range done {
@@ -190,12 +193,14 @@ func (p *pipeConn) writeLoop() {
 			}
 		}
 		clear(done)
+
 		if draining && p.idle() {
 			draining = false
 			watchdog.Reset(p.StreamTime)
 			_ = p.conn.Write(context.Background(), websocket.MessageBinary, multiplex.ShutdownFrame)
 		}
 	}
+
 	p.close()
 }
 

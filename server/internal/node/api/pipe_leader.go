@@ -36,6 +36,7 @@ func (w *leaderConn) get(ctx context.Context, s *Service,
 	leader raft.NodeID) (*multiplex.Conn, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	leaderCtx := s.Node.LeaderContext(leader)
 	switch {
 	case leaderCtx == nil:
@@ -45,11 +46,13 @@ func (w *leaderConn) get(ctx context.Context, s *Service,
 	case w.leader == leader && time.Since(w.failed) < leaderDialBackoff:
 		return nil, multiplex.ErrUnsupported
 	}
+
 	// Extend the timeout on a slow link. A dial takes up to three round trips, and the heartbeat
 	// timeout is an upper bound on one round trip.
 	slow := 3 * time.Duration(s.Node.Status().HeartbeatTimeout) * time.Microsecond
 	ctx, cancel := context.WithTimeout(ctx, max(leaderDialTimeout, slow))
 	defer cancel()
+
 	address := s.Node.Peers.TLS.URL(s.Book.Address(leader), s.path(multiplex.Path))
 	conn, err := multiplex.Dial(ctx, s.Node.Peers.Forward, address, http.Header{
 		wire.HeaderCluster:   {s.cluster},
@@ -59,6 +62,7 @@ func (w *leaderConn) get(ctx context.Context, s *Service,
 		w.failed = time.Now()
 		return nil, err
 	}
+
 	s.Node.Peers.Sockets.Go(func() {
 		select {
 		case <-leaderCtx.Done(): // allow time for responses in flight

@@ -20,6 +20,7 @@ import (
 func (p *pipeConn) submit(requests []multiplex.Request) {
 	refusal := p.admit(requests)
 	st, now := p.Node.Status(), p.Node.Clock()
+
 	all := make([]loop.Request, len(requests))
 	var remote, staleReads []loop.Request
 	begin, answered := 0, false
@@ -31,6 +32,7 @@ func (p *pipeConn) submit(requests []multiplex.Request) {
 		if err == nil {
 			err = p.checkLevel(a, st.Leader)
 		}
+
 		switch {
 		case refusal != nil && err == nil && a.Kind == raft.InputPropose && p.isRenewal(a.Command):
 			p.startSlowPath(completion{request: a, rejected: true}) // see beginRenewal
@@ -58,9 +60,11 @@ func (p *pipeConn) submit(requests []multiplex.Request) {
 			}
 			continue
 		}
+
 		p.submitLocal(all[begin:i])
 		begin = i + 1
 	}
+
 	p.submitLocal(all[begin:])
 	if len(staleReads) > 0 && !p.Node.SubmitStale(staleReads, p) {
 		p.rejectAll(staleReads, respond.Stopping())
@@ -68,6 +72,7 @@ func (p *pipeConn) submit(requests []multiplex.Request) {
 	if len(remote) > 0 {
 		p.forwardAll(st.Leader, remote)
 	}
+
 	if answered {
 		p.Flush()
 	}

@@ -52,6 +52,7 @@ func (s *Service) statusOf(ctx context.Context, id raft.NodeID,
 	if err != nil {
 		return nil, false
 	}
+
 	resp, err := s.Node.Peers.Forward.Do(req)
 	if err != nil {
 		return nil, false
@@ -61,6 +62,7 @@ func (s *Service) statusOf(ctx context.Context, id raft.NodeID,
 	case http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable:
 		return nil, true
 	}
+
 	var m wire.Metadata
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponse))
 	if err != nil || json.Unmarshal(body, &m) != nil || m.ID != id || len(m.Nodes) != 1 ||

@@ -46,6 +46,7 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 	if s.guarded(a) && !s.hostsKV {
 		a = withoutGuard(a)
 	}
+
 	begun := time.Now()
 	if len(a.Command) > metrics.SmallBody {
 		size := min(int64(len(a.Command)), maxLargeBytes)
@@ -59,6 +60,7 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 		}
 		defer s.large.Release(size)
 	}
+
 	r, err := s.requestAtLevel(ctx, a)
 	if err != nil {
 		return Place{}, nil, err
@@ -77,6 +79,7 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 	if ctx.Err() != nil {
 		return loop.Reply{}, notSubmitted()
 	}
+
 	switch err := s.beginRequest(ctx); {
 	case err == nil:
 		defer s.endRequests(1)
@@ -85,6 +88,7 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 	default:
 		return loop.Reply{}, err
 	}
+
 	if a.Barrier {
 		shared := s.Node.Barrier()
 		if _, ok := await(ctx, shared.Done); ok {
@@ -92,6 +96,7 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 		}
 		return loop.Reply{}, s.noReply()
 	}
+
 	replied := s.Node.Submit(a)
 	if replied == nil {
 		return loop.Reply{}, respond.Stopping()
@@ -99,7 +104,9 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 	if r, ok := await(ctx, replied); ok {
 		return r, nil
 	}
+
 	s.Node.Abandon(a)
+	// Abandon refuses a write that has not reached the core, so there may be a reply now.
 	if a.Kind == raft.InputPropose && len(replied) > 0 {
 		return <-replied, nil
 	}

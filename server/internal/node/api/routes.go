@@ -18,6 +18,7 @@ func (s *Service) Routes() http.Handler {
 	plain := func(f http.HandlerFunc) http.HandlerFunc {
 		return RejectConditions(s.Meter.WriteError, f)
 	}
+
 	client("GET "+multiplex.Path, s.servePipe)
 	client("GET "+keysPath, s.Meter.Instrument("list", s.serveList))
 	client("POST "+keysPath, s.Meter.Instrument("batch", s.serveWrites))
@@ -29,22 +30,26 @@ func (s *Service) Routes() http.Handler {
 	client("POST /v1/call/{name}", s.Meter.Instrument("call", plain(s.serveCall)))
 	client("GET /v1/status", s.orMember(s.serveStatus))
 	client("GET /v1/backup", s.serveBackup)
+
 	mux.Handle("POST "+proposePath, g.Member(http.HandlerFunc(s.servePropose)))
 	mux.Handle("GET /v1/stream", g.Member(&stream.Handler{Recorder: s.Node.Recorder, Do: s.Node.Do,
 		Post: s.Node.Post, Header: s.header, Clock: s.Node.Clock, WriteTimeout: s.StreamTime,
 		Sockets: s.Node.Peers.Sockets, Connections: s.Meter.Connections, Annotate: s.Annotate}))
+
 	mux.Handle("POST /v1/admin/cut", g.Admin(s.requireFaults(plain(s.serveCut))))
 	mux.Handle("POST /v1/admin/expiring-cut", g.Admin(s.requireFaults(plain(s.serveExpiringCut))))
 	mux.Handle("POST /v1/admin/campaign", g.Admin(s.requireFaults(plain(s.serveCampaign))))
 	mux.Handle("POST /v1/admin/snapshot", g.Admin(s.requireFaults(plain(s.serveSnapshot))))
 	mux.Handle("POST /v1/admin/transfer", g.Admin(plain(s.serveTransfer)))
 	mux.Handle("POST /v1/admin/change", g.Admin(plain(s.serveChange)))
+
 	if s.Group == "" {
 		s.addServerRoutes(mux)
 	}
 	for _, m := range s.Mounted {
 		mux.Handle(m.Pattern, s.tracked(m))
 	}
+
 	watches := g.Client(http.HandlerFunc(s.serveWatch))
 	all := Keys(g.Client(s.Meter.Instrument("", s.serveKV)), KeyWatches(watches, http.HandlerFunc(
 		func(w http.ResponseWriter, r *http.Request) {

@@ -28,10 +28,12 @@ func (s *Service) Metadata() wire.Metadata {
 		m.Cut = &wire.Cut{From: slices.Clone(cut.From), To: slices.Clone(cut.To)}
 	}
 	m.Digests = map[raft.Index]string{st.Last.Index: formatDigest(st.Last)}
+
 	m.Cuts, m.AllowFaults = s.Node.Cuts(), new(s.AllowFaults)
 	if s.AllowFaults {
 		m.CutState = s.Node.CutState()
 	}
+
 	conf, err := st.Config.Unpack()
 	if err == nil {
 		m.Configuration = wire.ConfigurationOf(&conf)
@@ -40,10 +42,12 @@ func (s *Service) Metadata() wire.Metadata {
 		m.Members = append(m.Members, s.Node.MemberStatus(id))
 	}
 	m.Known = slices.Sorted(maps.Keys(s.Book.All()))
+
 	m.Record, m.Mismatches = s.Node.Record(), s.Node.Mismatches()
 	if m.Record.Stranded {
 		m.Leader = nil // a learner does not campaign, so its core keeps naming the last leader
 	}
+
 	m.Nodes[0].MachineError, m.Nodes[0].MachineStuck = s.Node.MachineError(), s.Node.MachineStuck()
 	m.Nodes[0].LogDeleted = s.Node.LogDeleted()
 	if err := s.Node.Err(); err != nil {
@@ -185,6 +189,7 @@ func (s *Service) checkReady() *respond.Problem {
 		return &respond.Problem{Status: http.StatusServiceUnavailable, Why: why, Leader: st.Leader,
 			Retry: true, Text: text}
 	}
+
 	conf, err := st.Config.Unpack()
 	switch {
 	case err != nil || !conf.Member(s.Node.Raft.ID):
@@ -200,6 +205,7 @@ func (s *Service) checkReady() *respond.Problem {
 		return notReady(raft.WhyNoLeader, "this server knows of no leader, for example because it "+
 			"cannot reach a majority of the servers; see 'raftarium status'")
 	}
+
 	switch behind, stuck := s.Node.Behind(), s.Node.MachineStuck(); {
 	case stuck != "":
 		return notReady(raft.WhyCatchUp, "this server is waiting for its state machine: "+stuck)

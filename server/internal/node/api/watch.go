@@ -82,6 +82,7 @@ func (s *Service) openWatch(r *http.Request) (*watch.Watcher, raft.Index, error)
 	if feed == nil {
 		return nil, 0, s.noKeysToWatch()
 	}
+
 	if from == 0 {
 		committed, err := s.awaitCommitted(r.Context())
 		if err != nil {
@@ -94,6 +95,7 @@ func (s *Service) openWatch(r *http.Request) (*watch.Watcher, raft.Index, error)
 	if first := feed.First(); from < first {
 		return nil, 0, compacted(from, first)
 	}
+
 	watcher, err := feed.Watch(filter, from)
 	if err != nil {
 		return nil, 0, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
