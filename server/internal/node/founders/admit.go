@@ -30,6 +30,7 @@ func (g *Gate) Admit(m *raft.Message) Verdict {
 	if g.hidesVoters(m) { // rule 21
 		return Drop
 	}
+
 	g.compareLogs(m)
 	if g.knowsBetterLog(m) { // rule 18
 		return Drop
@@ -37,11 +38,13 @@ func (g *Gate) Admit(m *raft.Message) Verdict {
 	if !fromLeader(m) {
 		return Deliver
 	}
+
 	// A leader's first messages can overtake its announcement that it has data.
 	if r := g.recordOf(m.From); r != nil && mismatch.VotersDiffer(&g.view.Record, r) &&
 		(g.hasData() || !r.HasData) {
 		return Drop
 	}
+
 	g.heardAt = g.now
 	if g.hasData() {
 		return Deliver
@@ -72,15 +75,18 @@ func (g *Gate) isIntruder(m *raft.Message) bool {
 	if m.From == st.Leader || g.config.Member(m.From) {
 		return false
 	}
+
 	mayDeposeLeader := fromLeader(m) || m.Term > st.Term
 	isEstablished := g.hasData() && !g.waiting()
 	if !mayDeposeLeader || !isEstablished || st.Doubtful || !g.settings.Raft.CheckQuorum {
 		return false
 	}
+
 	if r := g.recordOf(m.From); r != nil && r.Voters != nil &&
 		slices.Equal(r.Voters, g.file.Voters) {
 		return false
 	}
+
 	delay := g.settings.Raft.Caution + 2*g.settings.Raft.ElectionMax
 	if st.Role == raft.Leader || g.now-g.heardAt < delay {
 		return true
@@ -119,6 +125,7 @@ func (g *Gate) mayStore(m *raft.Message) bool {
 		isFirstStart := isAppend && a.Last == 1 && g.config.Member(m.From)
 		return len(f.Holders) > 0 || isFirstStart
 	}
+
 	d := &g.disk
 	if g.settings.Dir == "" {
 		return true

@@ -140,6 +140,7 @@ func Parse(text, machine string) (f File) {
 		}
 		f = File{}
 	}
+
 	upperCase := strings.HasPrefix(text, "S")
 	for text != "" {
 		word := strings.Fields(text)[0]
@@ -152,6 +153,7 @@ func Parse(text, machine string) (f File) {
 		}
 		text = strings.TrimSpace(text[len(word):])
 	}
+
 	slices.Sort(f.Voters)
 	f.blocksDowngrade = upperCase && len(f.Configured) > 0 && !slices.Equal(f.Voters, f.Configured)
 	return f
@@ -243,6 +245,7 @@ func (f *File) Encode() []byte {
 			lines = append(lines, line)
 		}
 	}
+
 	for _, id := range f.Voters {
 		line := id.String()
 		if !slices.Equal(f.Voters, f.Configured) {
@@ -250,6 +253,7 @@ func (f *File) Encode() []byte {
 		}
 		lines = append(lines, line)
 	}
+
 	lines = append(lines, configuredPrefix+encodeIDs(f.Configured))
 	add(waitingLine, f.Waiting)
 	add(mismatchedLine, f.Mismatched)

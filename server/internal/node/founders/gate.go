@@ -125,6 +125,7 @@ func (g *Gate) decide() {
 	if !g.waiting() {
 		g.goal, g.blocks = goal{}, false
 	}
+
 	switch {
 	case g.hasData(): // rule 9
 		f.Unconfirmed, f.Mismatched = false, false
@@ -132,14 +133,17 @@ func (g *Gate) decide() {
 		f.Voters, f.Unconfirmed = g.expectedVoters(), true
 	}
 	g.confirmed = g.confirmed && !g.hasData() && !g.waiting()
+
 	if !g.settings.Additional {
 		g.updateInventory()
 	}
+
 	if next := g.nextOrder(); next.kind != g.order.kind ||
 		!slices.Equal(next.voters, g.order.voters) {
 		g.order, g.steered = next, false
 	}
 	g.updateView()
+
 	for _, p := range g.peers {
 		if !g.hasData() && p.record != nil {
 			f.Mismatched = f.Mismatched || g.view.Refuses(p.id) ||
@@ -147,5 +151,6 @@ func (g *Gate) decide() {
 		}
 	}
 	f.Waiting = f.Mismatched && g.waiting()
+
 	g.disk.dirty = g.settings.Dir != ""
 }

@@ -55,12 +55,14 @@ func (g *Gate) updateInventory() {
 		f.Latecomer = g.waiting()
 		return
 	}
+
 	founders := f.Voters
 	if founders == nil && len(without(f.Configured, current...)) == 0 {
 		founders = f.Configured
 	}
 	surviving := without(founders, without(founders, current...)...)
 	f.AllGroups = f.AllGroups || (slices.Contains(surviving, g.id) && !f.Latecomer)
+
 	for _, p := range g.peers {
 		if p.record == nil || !p.record.HasData || g.isForeign(&p) {
 			continue
@@ -72,6 +74,7 @@ func (g *Gate) updateInventory() {
 		f.AllGroups = f.AllGroups || p.record.AllGroups ||
 			(slices.Contains(surviving, p.id) && !p.record.Latecomer)
 	}
+
 	f.Latecomer = f.Latecomer && !f.AllGroups
 }
 

@@ -44,6 +44,7 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 	if warnings, err = s.resolveMachine(&f); err != nil {
 		return nil, nil, err
 	}
+
 	saved := s.File
 	switch {
 	case s.FromCatalog: // the catalog has the record, so the file is needed only for a wait
@@ -54,6 +55,7 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 	default:
 		s.resolveEmpty(&f)
 	}
+
 	if voters := f.initialVoters(); !s.Additional && !slices.Equal(voters, s.Raft.Members) &&
 		(f.Voters != nil || s.neverChangedMembers()) {
 		warnings = append(warnings, fmt.Sprintf("the cluster started with %s, but Config.Members "+
@@ -62,6 +64,7 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 			"in Config.Joined or --joined, and add them with 'raftarium members add' or "+
 			"Client.AddMember", humanize.List(voters), humanize.List(s.Raft.Members)))
 	}
+
 	g = &Gate{id: s.Raft.ID, settings: s.Settings, file: f, disk: disk{saved: saved}}
 	return g, warnings, nil
 }

@@ -49,6 +49,7 @@ func (g *Gate) updateView() {
 	if v.Record.Stranded {
 		v.learnerText = g.describeStranded(g.id, &v.Record)
 	}
+
 	for _, p := range g.peers {
 		if p.record == nil {
 			continue
@@ -64,6 +65,7 @@ func (g *Gate) updateView() {
 			v.foreign = append(v.foreign, p.id)
 		}
 	}
+
 	if !reflect.DeepEqual(v, g.view) {
 		g.view = v
 	}
@@ -110,10 +112,12 @@ func (g *Gate) describeWait() string {
 	if !g.config.Voter(id) && !g.blocks && !g.hasNoCandidate() {
 		return ""
 	}
+
 	holders, remedy := humanize.List(g.file.Holders), "restart "+id.String()
 	if slices.Contains(g.file.Holders, id) {
 		holders = "other servers"
 	}
+
 	restartAdvice := ""
 	if dir != "" {
 		// The core rejects candidates that lack entries which a leader has announced, even if that
@@ -124,6 +128,7 @@ func (g *Gate) describeWait() string {
 		}
 		remedy = fmt.Sprintf("stop %v, move %s aside, and start it again", id, dir)
 	}
+
 	return fmt.Sprintf("%v does not campaign until it has caught up with a leader, because %s may "+
 		"have data that it lacks. Start and connect the cluster's members, and add %v if it is "+
 		"not one of them.%s Only if that data is lost for good or not wanted: stop any server "+

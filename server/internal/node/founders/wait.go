@@ -66,6 +66,7 @@ func (g *Gate) compareLogs(m *raft.Message) {
 	if !ok {
 		return
 	}
+
 	isEstablished := g.hasData() && !g.waiting()
 	if isEstablished && (listed || !g.status.Doubtful) { // rule 10
 		return
@@ -73,6 +74,7 @@ func (g *Gate) compareLogs(m *raft.Message) {
 	if fromLeader(m) && m.Term <= g.goal.term {
 		return // this is not the leader's first contact
 	}
+
 	switch best := &g.file.Best; {
 	case end.aheadOf(LogEnd{Term: g.status.Last.Term, Index: g.status.Last.Index}): // rule 6
 		// A later report replaces an earlier one, which may have included unsaved entries.
@@ -85,6 +87,7 @@ func (g *Gate) compareLogs(m *raft.Message) {
 	case listed && !fromLeader(m): // rule 14
 		g.file.Holders = without(g.file.Holders, m.From)
 	}
+
 	if m.Body.Kind() == raft.KindAppendEntries {
 		g.goal = goal{leader: m.From, term: m.Term, index: end.Index}
 	}
