@@ -47,6 +47,7 @@ func (e env) LoadAges() (ages []host.Age) {
 	if e.Dir == "" {
 		return nil
 	}
+
 	path := filepath.Join(e.Dir, agesFile)
 	var saved []savedAge
 	text, err := metafile.Read(e.FS, path, maxAgesBytes)
@@ -58,6 +59,7 @@ func (e env) LoadAges() (ages []host.Age) {
 			"entries as new", "file", path, "err", err.Error())
 		return nil
 	}
+
 	uptime, now := sysclock.ReadUptime(), e.Clock()
 	for _, a := range saved {
 		switch {
@@ -84,17 +86,20 @@ func (e env) SaveAges(ages []host.Age) {
 	if e.Dir == "" {
 		return
 	}
+
 	now := e.Clock()
 	uptime, wall := sysclock.ReadUptime(), now
 	if e.SystemClock {
 		wall = raft.Time(time.Now().UnixMicro()) // it may have been corrected since the start
 	}
+
 	var saved []savedAge
 	for _, a := range ages {
 		age, m := now-a.At, a.Mark
 		saved = append(saved, savedAge{At: wall - age, Index: m.Index, Term: m.Term, Pos: m.Pos,
 			Digest: m.Digest, Age: &age, Uptime: uptime})
 	}
+
 	e.disk.submit(func() { // if the queue is full, the next call saves these ages too
 		path := filepath.Join(e.Dir, agesFile)
 		text, err := json.Marshal(saved)

@@ -40,6 +40,7 @@ func (n *Node) Copy(ctx context.Context) (Copy, error) {
 		Copy
 		err error
 	}
+
 	done, left := make(chan result), make(chan struct{})
 	defer close(left)
 	deliver := func(r result) {
@@ -49,6 +50,7 @@ func (n *Node) Copy(ctx context.Context) (Copy, error) {
 			r.Release()
 		}
 	}
+
 	n.Post(func(raft.Time) {
 		base := n.host.Status().Base
 		queued := n.host.Inspect(func(m machine.StateMachine, applied raft.Mark) {
@@ -66,6 +68,7 @@ func (n *Node) Copy(ctx context.Context) (Copy, error) {
 			deliver(result{err: ErrBusy})
 		}
 	})
+
 	select {
 	case r := <-done:
 		return r.Copy, r.err

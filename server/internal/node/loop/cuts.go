@@ -133,6 +133,7 @@ func (n *Node) applyCuts(now raft.Time) {
 			next = min(cmp.Or(next, left), left)
 		}
 	}
+
 	for _, id := range changedIDs(n.Peers.Cut, to) {
 		n.Peers.Cut[id] = to[id]
 		n.recordCut(now, n.id, id, to[id])
@@ -141,6 +142,7 @@ func (n *Node) applyCuts(now raft.Time) {
 		n.cutFrom[id] = from[id]
 		n.recordCut(now, id, n.id, from[id])
 	}
+
 	if n.cutTimer != nil {
 		n.cutTimer.Stop()
 	}

@@ -64,6 +64,7 @@ func (m *diskMonitor) poll() {
 	m.mu.Lock()
 	nodes := m.nodes
 	m.mu.Unlock()
+
 	m.checkDeletion(nodes)
 	if m.first.space.account == nil { // each store has its own limit, and reports when it is full
 		for _, n := range nodes {
@@ -74,8 +75,10 @@ func (m *diskMonitor) poll() {
 		}
 		return
 	}
+
 	plan := m.first.Budget.Plan(m.sample(nodes))
 	m.hurry.Store(plan.Hurry)
+
 	if plan.NearlyFull != m.nearlyFull {
 		m.nearlyFull = plan.NearlyFull
 		m.first.reporter.logLowSpace(m.nearlyFull)
@@ -85,6 +88,7 @@ func (m *diskMonitor) poll() {
 		m.first.reporter.log.Warn("writes are waiting until the server has freed disk space; "+
 			"enlarge the disk to avoid these delays", m.first.reporter.diskUsage()...)
 	}
+
 	for _, n := range nodes {
 		if order := plan.Orders[n.space.account]; order != (diskspace.Order{Level: n.space.sent}) {
 			n.space.sent = order.Level

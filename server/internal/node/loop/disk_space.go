@@ -96,10 +96,12 @@ func (n *Node) reportSpace(st *raft.Status) {
 	if s.account == nil || n.halted {
 		return
 	}
+
 	applied, ok := core.MarkAt(n.host.Applied())
 	if !ok || applied.Index <= st.Snapshot.Index {
 		applied, s.failed = st.Snapshot.Mark, false
 	}
+
 	use, size := core.SpaceUse(), int64(st.Snapshot.Size)
 	saving, failing := n.host.Snapshotting()
 	state := diskspace.State{Ledger: n.isLedger(), CanDelete: s.canDelete, Applied: applied.Index,
@@ -115,6 +117,7 @@ func (n *Node) reportSpace(st *raft.Status) {
 	default: // all of the log may be new data
 		state.MaxSnapshot += int64(applied.Pos - st.Snapshot.Pos)
 	}
+
 	state.Failed = (s.failed || failing) && !state.Ledger
 	s.account.Report(state)
 }
@@ -127,9 +130,11 @@ func (n *Node) carryOut(order diskspace.Order) {
 	if n.halted {
 		return
 	}
+
 	if order.Snapshot && !n.isLedger() {
 		n.host.SnapshotNow()
 	}
+
 	free := s.files.Rotate
 	if order.Evict {
 		n.host.LowSpace()
@@ -138,6 +143,7 @@ func (n *Node) carryOut(order diskspace.Order) {
 	if s.freeing || (!order.Evict && !order.Rotate) {
 		return
 	}
+
 	s.freeing = n.disk.submit(func() {
 		err := free()
 		n.Post(func(raft.Time) {
@@ -170,6 +176,7 @@ func (n *Node) updateSpaceLevel() {
 	if level == s.level || (n.Quiescent() && len(n.waiting) == 0) {
 		return
 	}
+
 	s.level = level
 	switch log := n.reporter.log; {
 	case level == diskspace.AcceptsAll:

@@ -26,6 +26,7 @@ func (n *Node) watchLeader() {
 	defer n.saveHistory()
 	defer n.Peers.Book.Save()
 	n.saveHistory() // a server in a crash loop may not run until the first tick
+
 	since, next, warned := time.Now(), leaderlessDelay, false
 	last := *n.status.Load()
 	for {
@@ -42,14 +43,17 @@ func (n *Node) watchLeader() {
 		if !n.awaitAwake() {
 			return
 		}
+
 		n.Peers.Book.Save()
 		n.saveHistory()
+
 		st := *n.status.Load()
 		// A server that was removed from the cluster may keep reporting its last leader forever, so
 		// treat a non-member as leaderless. The exception is a joining server, which is recognized
 		// by its status changing as it catches up.
 		outside := !isMember(&st) && st == last
 		last = st
+
 		elapsed := time.Since(since).Round(time.Second)
 		switch {
 		case st.Leader != 0 && !outside:
@@ -79,6 +83,7 @@ func (n *Node) ReachesQuorum(ctx context.Context) (reaches, ok bool) {
 		missing := slices.DeleteFunc(slices.Clone(ids), connected)
 		return len(ids)-len(missing) > len(ids)/2
 	}
+
 	return Inspect(ctx, n, func(core *raft.Node) bool {
 		st := core.Status()
 		conf, _ := st.Config.Unpack() // cannot fail: the core has validated the configuration
@@ -102,6 +107,7 @@ func (n *Node) logLeaderless(st *raft.Status, elapsed time.Duration) {
 		return // cannot happen: the core has validated the configuration
 	}
 	log := n.Log.With("node", st.ID.String(), "for", elapsed)
+
 	// An injected link cut drops messages but leaves the connections open, so they appear healthy.
 	cut := map[raft.NodeID]bool{}
 	if !n.Do(n.quit, func(raft.Time) {
@@ -111,6 +117,7 @@ func (n *Node) logLeaderless(st *raft.Status, elapsed time.Duration) {
 	}) {
 		return
 	}
+
 	var reached, missing []string
 	for _, id := range conf.Members() {
 		switch m := n.MemberStatus(id); {
@@ -126,6 +133,7 @@ func (n *Node) logLeaderless(st *raft.Status, elapsed time.Duration) {
 		}
 	}
 	log = log.With("reached", joinOrNone(reached, ", "), "unreachable", joinOrNone(missing, "; "))
+
 	switch mismatches := n.Mismatches(); {
 	case len(mismatches) > 0 && (st.Last.Index == 0 || mismatches[0].Peer == 0):
 		log.Warn("there is no leader", "why", mismatches[0].Text)

@@ -64,6 +64,7 @@ func (n *Node) reviewLevels() {
 		return
 	}
 	n.levels.nextReview = n.now + levelInterval
+
 	var tooOld []raft.NodeID
 	mixed, leads := false, n.status.Load().Role == raft.Leader
 	for _, id := range n.Members() {
@@ -81,6 +82,7 @@ func (n *Node) reviewLevels() {
 		}
 	}
 	n.levels.tooOld = tooOld
+
 	if n.kv != nil {
 		n.kv.RecordLevel(!mixed)
 		n.kv.CacheLongValues(mixed)

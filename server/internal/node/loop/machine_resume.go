@@ -21,11 +21,13 @@ func (n *Node) resumeMachine(im *raft.Image) (raft.Mark, error) {
 		return raft.Mark{}, errors.New("the state machine wraps machine.KV or machine.Ledger, so " +
 			"it cannot keep its state across starts; remove its methods Position and Reset")
 	}
+
 	position, err := storedPosition(m)
 	if err != nil {
 		return raft.Mark{}, err
 	}
 	n.position = &positionCheck{machine: m, node: n}
+
 	log := c.Log.With("node", c.Raft.ID.String())
 	at, reason := host.CheckPosition(position, c.Cluster, im)
 	switch {
@@ -41,6 +43,7 @@ func (n *Node) resumeMachine(im *raft.Image) (raft.Mark, error) {
 			"snapshot", uint64(im.Snapshot.Index),
 			"last", uint64(im.Base.Index)+uint64(len(im.Entries)))
 	}
+
 	if err := resetMachine(m, reason); err != nil {
 		return raft.Mark{}, fmt.Errorf("the state machine must be reset because %s, but %w; check "+
 			"Config.Dir (%q), Config.Cluster (%s) and the machine's database", reason, err, c.Dir,
@@ -62,6 +65,7 @@ func (c *Config) checkNoKeptState() error {
 		return fmt.Errorf("the state machine %T has or wraps a method of machine.Resumer, but "+
 			"does not implement that interface; check its ApplyBatch, Position and Reset", m)
 	}
+
 	resumers := hiddenResumers(m)
 	for _, hidden := range resumers {
 		position, err := storedPosition(hidden)
@@ -75,6 +79,7 @@ func (c *Config) checkNoKeptState() error {
 				hidden)
 		}
 	}
+
 	if len(resumers) > 0 { // not an error, because the program may have emptied the database
 		c.Log.Warn("the state machine wraps a machine.Resumer, but is not one itself; unless it "+
 			"starts empty, it applies entries twice: forward ApplyBatch, Position and Reset",

@@ -249,11 +249,13 @@ func (r *reporter) endCampaign(result string) {
 	if c == nil {
 		return
 	}
+
 	r.campaign = nil
 	r.meter.Campaigns.WithLabelValues(result).Inc()
 	if result != "undecided" {
 		return
 	}
+
 	conf, err := r.config().Unpack()
 	if err != nil {
 		return // cannot happen: the core has validated the configuration
@@ -264,6 +266,7 @@ func (r *reporter) endCampaign(result string) {
 			silent = append(silent, id.String())
 		}
 	}
+
 	args := []any{"why", c.why.String(), "votes", len(c.granted)}
 	if len(c.refused) > 0 {
 		args = append(args, "refused", strings.Join(c.refused, ", "))
