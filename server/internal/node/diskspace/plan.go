@@ -77,11 +77,13 @@ func (a *Account) BeginSample() raft.Index {
 func (b *Budget) Plan(s *Sample) Plan {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	b.update(s)
 	wanted, offerWaits := b.waitingClaims()
 	free, headroom := b.afterReclaiming()
 	t := b.totals()
 	b.renewCredit(&t)
+
 	next, waitingHelps := b.nextToReclaim(&t, wanted)
 	b.idle = !waitingHelps && t.unclaimed == b.free
 	b.stalled.observe(s.At, !waitingHelps && wanted > 0)
@@ -90,14 +92,17 @@ func (b *Budget) Plan(s *Sample) Plan {
 		free = t.unclaimed // nothing will be reclaimed
 	}
 	b.writesWait.observe(s.At, waitingHelps && wanted > 0 && t.spare <= 0 && free > headroom)
+
 	if next != nil {
 		wanted += next.MaxSnapshot
 	}
+
 	b.exhausted.observe(s.At, free <= -b.deleteShare)
 	b.nearlyFull.observe(s.At, headroom > 0 && free-headroom < min(b.Segment, s.Size/16))
 	// The previous snapshot is a fallback, so it stays if space is short only during a snapshot.
 	b.low.observe(s.At, b.free+t.partial < headroom+b.Segment)
 	low, forced := b.low.holds || b.free < b.Segment, offerWaits || wanted > max(t.unclaimed, 0)
+
 	p := Plan{Orders: map[*Account]Order{}, Hurry: low || t.spare <= 2*t.garbage,
 		NearlyFull: b.nearlyFull.holds, WritesWait: b.writesWait.holds}
 	for a := range s.Files {
@@ -179,6 +184,7 @@ func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingH
 			(a.files.Unsealed > 0 || a.snapshotKeepsHeadroom(t.spare))
 		useful := fits && !a.expectsFailure() && a.gain() >= b.minGain
 		waitingHelps = waitingHelps || useful || a.Applying || a.Expired > 0
+
 		needsSnapshot := useful || (fits && a.wantsSnapshot)
 		keepsSnapshot := a.Sending && !blocked
 		if needsSnapshot && !keepsSnapshot {
@@ -188,6 +194,7 @@ func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingH
 			}
 		}
 	}
+
 	if saving || next == nil {
 		return nil, waitingHelps
 	}
