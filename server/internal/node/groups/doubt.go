@@ -42,6 +42,7 @@ func (g *group) logDoubt(st store.Store, im *raft.Image) {
 	if isEmpty(im) && slices.Contains(g.cfg.Node.Raft.Members, id) {
 		report = log.Info
 	}
+
 	if g.cfg.Store == store.KindFile && isEmpty(im) {
 		// An additional group is usually empty because it was just created, so it logs nothing.
 		if g.name == wire.FirstGroup {
@@ -49,6 +50,7 @@ func (g *group) logDoubt(st store.Store, im *raft.Image) {
 		}
 		return
 	}
+
 	if f, ok := st.(*store.File); ok && f.Report().Copied && g.cfg.CustomStore == nil {
 		log.Warn(fmt.Sprintf("%v has a data directory that was copied or restored from a "+
 			"backup, so it may lack entries that %v acknowledged after that. Until it has caught "+
@@ -57,12 +59,14 @@ func (g *group) logDoubt(st store.Store, im *raft.Image) {
 			"raftarium doctor %s --moved", id, id, id, humanize.Shell(g.cfg.Node.Dir)))
 		return
 	}
+
 	if !im.Forgot {
 		log.Warn("the node is in doubt: the last write to its log is incomplete; until it "+
 			"has caught up with a leader, its vote counts only for the former leader, or if "+
 			"every member grants its own", "node", id.String())
 		return
 	}
+
 	cause := "it may have lost its vote and entries that it acknowledged"
 	if isEmpty(im) {
 		cause = "it has no data, and cannot tell a first start from a restart"

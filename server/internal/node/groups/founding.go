@@ -23,16 +23,19 @@ func (c *Config) readFoundings() (map[string]*catalog.Founding, error) {
 	if c.Store != store.KindFile {
 		return all, nil
 	}
+
 	dir := filepath.Join(c.Node.Dir, catalog.Folder)
 	files, err := c.Node.FS.List(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+
 	for _, file := range files {
 		name, isJSON := strings.CutSuffix(file, ".json")
 		if !isJSON || catalog.CheckName(name) != nil {
 			continue
 		}
+
 		path := filepath.Join(dir, file)
 		f := &catalog.Founding{}
 		text, err := metafile.Read(c.Node.FS, path, maxFoundingBytes)

@@ -56,6 +56,7 @@ func (g *group) open(ctx context.Context, loaded func() error,
 			err = errors.Join(err, g.closeStore(st))
 		}
 	}()
+
 	im, err := st.Load()
 	if err != nil {
 		return fmt.Errorf("loading the %s store: %w", st.Kind(), err)
@@ -63,6 +64,7 @@ func (g *group) open(ctx context.Context, loaded func() error,
 	if g.mayHaveLostData(&im) {
 		im.AddDamage(raft.DamageEmpty) // the store itself records every other kind of data loss
 	}
+
 	bodies := store.Bodies{Store: st}
 	if err = bodies.Newest(&im, g.cfg.Node.Raft.KeepBytes); err != nil {
 		return err
@@ -70,17 +72,20 @@ func (g *group) open(ctx context.Context, loaded func() error,
 	if err = loaded(); err != nil {
 		return err
 	}
+
 	if g.machine == nil {
 		if g.machine, err = machine.New(g.cfg.Machine); err != nil {
 			return err
 		}
 	}
+
 	if err = g.openGate(st, &im); err != nil {
 		return err
 	}
 	if im.Doubtful {
 		g.logDoubt(st, &im)
 	}
+
 	g.image = &im
 	if g.node, err = g.newNode(ctx, st, connect(st)); err != nil {
 		return cmp.Or(ctx.Err(), g.explainRestoreError(err))

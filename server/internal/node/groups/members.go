@@ -111,6 +111,7 @@ func (s *Set) clusterGroups(ctx context.Context) ([]string, error) {
 		}
 		names = slices.AppendSeq(names, maps.Keys(list))
 	}
+
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	for _, g := range s.additional {
@@ -121,6 +122,7 @@ func (s *Set) clusterGroups(ctx context.Context) ([]string, error) {
 			names = slices.AppendSeq(names, maps.Keys(h.GroupRecords))
 		}
 	}
+
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
 		return name == wire.FirstGroup || catalog.CheckName(name) != nil

@@ -100,6 +100,7 @@ func (s *Set) startMissing(ctx context.Context) bool {
 		})
 		return true
 	}
+
 	complete := true
 	for name, f := range list {
 		if !s.isMissing(name) {
@@ -112,6 +113,7 @@ func (s *Set) startMissing(ctx context.Context) bool {
 			timeutil.Sleep(ctx, time.Second)
 			continue
 		}
+
 		s.log.Info("a group was added", "group", name)
 		g.start()
 		s.insert(g)

@@ -142,6 +142,7 @@ func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (
 	g.cfg.Node.Fatal = func(err error) {
 		s.first.node.Fail(fmt.Errorf("the group %s has stopped: %w", name, err))
 	}
+
 	read := metrics.Config{Group: name, Status: func() raft.Status { return g.node.Status() },
 		Lag: func() map[raft.NodeID]raft.Index { return g.node.Lag() }}
 	first, transport := s.first.api, s.first.node.Peers
@@ -157,6 +158,7 @@ func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (
 				Handler: h.OfGroup(name)})
 		}
 	}
+
 	err := g.cfg.writeFounding(name, f)
 	if err == nil {
 		err = g.open(ctx, func() error { return nil }, func(st store.Store) *peers.Peers {
@@ -166,8 +168,10 @@ func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (
 	if err != nil {
 		return nil, fmt.Errorf("the group %s: %w", name, err)
 	}
+
 	transport.Join(g.node.Peers)
 	first.Meter.Add(name, g.api.Meter)
+
 	switch s.first.machine.(type) {
 	case *machine.KV, *machine.Ledger:
 	default:
