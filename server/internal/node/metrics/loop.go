@@ -38,12 +38,14 @@ func (m *Meter) newLoopMetrics() loopMetrics {
 		Delays: m.histogram("loop_wake_delay_seconds", "How much later than planned the node "+
 			"loop woke up, because the machine was busy or the process was stopped."),
 	}
+
 	gauges := func(name, help string, labels ...string) *prometheus.GaugeVec {
 		g := prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: namespace, Name: name,
 			Help: help}, labels)
 		m.reg.MustRegister(g)
 		return g
 	}
+
 	r.quiescent = gauges("resting", "1 while the group is quiescent: it is idle and sends no "+
 		"heartbeats. Always 0 for the first group.").WithLabelValues()
 	r.electionTimeout = gauges("election_timeout_seconds", "The minimum time that this node "+
@@ -52,6 +54,7 @@ func (m *Meter) newLoopMetrics() loopMetrics {
 	r.heartbeatTimeout = gauges("heartbeat_timeout_seconds", "The minimum time that this node "+
 		"waits for its leader before it starts an election. It grows above --election-timeout "+
 		"on long links.").WithLabelValues()
+
 	r.SlowSync = gauges("slow_fsync_seconds", "Roughly how long this node takes to write and "+
 		"fsync its log while that is slow; otherwise 0.").WithLabelValues()
 	r.SlowWrite = gauges("slow_write_seconds", "The same as slow_fsync_seconds while more than a "+
@@ -61,9 +64,11 @@ func (m *Meter) newLoopMetrics() loopMetrics {
 	r.Stalled = gauges("stalled_seconds", "The total length of the stalls that ended in the last "+
 		"10 s, in which the process was paused or got no CPU time; 0 if they were brief.",
 	).WithLabelValues()
+
 	for _, how := range []string{"won", "lost", "undecided"} {
 		r.Campaigns.WithLabelValues(how)
 	}
+
 	snapshots := prometheus.NewHistogramVec(prometheus.HistogramOpts{Namespace: namespace,
 		Name: "snapshot_duration_seconds", Help: "Duration of making and of saving snapshots of " +
 			"the state machine.",

@@ -69,6 +69,7 @@ func New(r *Config) *Meter {
 	if r.Group != "" {
 		m.reg = prometheus.WrapRegistererWith(prometheus.Labels{"group": r.Group}, m.Registry)
 	}
+
 	sent := m.counters("messages_sent_total", "Messages that the core sent.", "class")
 	received := m.counters("messages_received_total", "Messages that the core received.", "class")
 	for c := range m.sentBy {
@@ -81,12 +82,14 @@ func New(r *Config) *Meter {
 			m.droppedBy[why] = dropped.WithLabelValues(trace.DropWhy(why).String())
 		}
 	}
+
 	elections := m.counters("elections_total", "Steps of elections: preVote when the node asked "+
 		"whether it would win, candidate when it stood for election, won. One election has up to "+
 		"three steps; campaigns_total counts each election once.", "kind")
 	m.preVotes = elections.WithLabelValues("preVote")
 	m.candidacies = elections.WithLabelValues("candidate")
 	m.wins = elections.WithLabelValues("won")
+
 	reads := m.counters("reads_total", "Reads that this node answered.", "outcome")
 	for o := range m.reads {
 		if o > 0 {
@@ -96,12 +99,14 @@ func New(r *Config) *Meter {
 	proofs := m.counters("read_proofs_total", "How often this node, as leader, confirmed that it "+
 		"may answer reads: by a round of heartbeats for all that wait, or by its lease.", "by")
 	m.byRound, m.byLease = proofs.WithLabelValues("round"), proofs.WithLabelValues("lease")
+
 	transfers := m.counters("transfers_total", "Steps of leadership transfers: begun, sent when "+
 		"the other server was told to stand for election, failed. One transfer has up to three.",
 		"kind")
 	m.transfersBegun = transfers.WithLabelValues("begun")
 	m.transfersSent = transfers.WithLabelValues("sent")
 	m.transfersFailed = transfers.WithLabelValues("failed")
+
 	m.problems = m.counters("problems_total", "Requests that did not succeed, by their HTTP "+
 		"status.",
 		"status")
@@ -111,10 +116,12 @@ func New(r *Config) *Meter {
 	m.Connections = prometheus.NewGauge(prometheus.GaugeOpts{Namespace: namespace,
 		Name: "connections", Help: "Open websockets of peers and hubs."})
 	m.reg.MustRegister(m.Connections)
+
 	m.Append = m.histogram("append_seconds", "Time from a proposal to its answer.")
 	m.write = m.histogram("write_seconds", "Time in which the store wrote a batch, without its "+
 		"sync.")
 	m.sync = m.histogram("fsync_seconds", "Time in which a batch that changed the log was synced.")
+
 	m.requests = m.newRequests()
 	m.loopMetrics = m.newLoopMetrics()
 	m.exposeStatus(r.Status)
