@@ -117,6 +117,7 @@ func (s *scanner) text() ([]byte, bool) {
 	if !s.skip(`"`) {
 		return nil, false
 	}
+
 	raw, rest, found := bytes.Cut(*s, []byte(`"`))
 	switch {
 	case !found:
@@ -129,6 +130,8 @@ func (s *scanner) text() ([]byte, bool) {
 		*s = rest
 		return bytes.Clone(raw), true
 	}
+
+	// The string has escapes, so the quote that Cut found may be an escaped one.
 	end := 1
 	for ; end < len(quoted) && quoted[end] != '"'; end++ {
 		if quoted[end] == '\\' {
@@ -138,6 +141,7 @@ func (s *scanner) text() ([]byte, bool) {
 	if end >= len(quoted) {
 		return nil, false
 	}
+
 	// strconv.Unquote is safe for this JSON string. Escapes that exist in both Go and JSON have the
 	// same meaning. Unquote rejects the JSON-only escapes, and Decode then falls back to
 	// encoding/json.

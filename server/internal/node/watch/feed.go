@@ -78,6 +78,7 @@ func (f *Feed) Run(quit <-chan struct{}) {
 func (f *Feed) dispatch() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	h, start := f.history.Load(), f.cursor
 	notify := func(watchers []*Watcher) {
 		for _, w := range watchers {
@@ -88,6 +89,7 @@ func (f *Feed) dispatch() {
 			}
 		}
 	}
+
 	err := h.Read(&f.cursor, func(c machine.Change) bool {
 		notify(f.keys[string(c.Key)])
 		for _, n := range f.lengths {
@@ -101,6 +103,7 @@ func (f *Feed) dispatch() {
 	if err == nil {
 		return
 	}
+
 	// Changes were discarded before they were dispatched, for example because a snapshot was
 	// installed. Any watcher may have missed a change, so wake all watchers to let them detect the
 	// gap.
