@@ -104,6 +104,7 @@ func writeOrigin(fsys FS, dir string, copied bool) error {
 	if !ok {
 		return nil
 	}
+
 	path, temp := filepath.Join(dir, originName), filepath.Join(dir, originName+asideEnd)
 	if err := removeNow(fsys, temp); err != nil {
 		return err
@@ -112,6 +113,7 @@ func writeOrigin(fsys FS, dir string, copied bool) error {
 	if err != nil {
 		return fmt.Errorf("creating %s: %w", temp, err)
 	}
+
 	n := originNote{copied: copied}
 	if n.origin, err = l.origin(temp); err == nil && n.fsType != "" {
 		err = fill(f, n.encode(), 0)
@@ -119,6 +121,7 @@ func writeOrigin(fsys FS, dir string, copied bool) error {
 	if err = errors.Join(err, f.Close()); err != nil {
 		return fmt.Errorf("writing %s: %w", temp, err)
 	}
+
 	if n.fsType == "" { // copies cannot be detected on this file system
 		return removeNow(fsys, temp)
 	}

@@ -149,6 +149,7 @@ func (d *disk) Open(now raft.Time, damage trace.Damage) (raft.Image, error) {
 	case trace.DamageForeign:
 		id++
 	}
+
 	var im raft.Image
 	open := func() (err error) {
 		im, err = d.open(id, now)
@@ -159,6 +160,7 @@ func (d *disk) Open(now raft.Time, damage trace.Damage) (raft.Image, error) {
 		d.fs.FailAt(0, nil, false)
 		return im, err
 	}
+
 	err := d.withFaults(now, false, open)
 	if err != nil && !errors.Is(err, sim.ErrPower) && d.file == nil {
 		d.run.result[refused]++
@@ -179,6 +181,7 @@ func (d *disk) open(id raft.NodeID, at raft.Time) (im raft.Image, err error) {
 			_ = f.Close()
 		}
 	}()
+
 	if _, err = f.NextBoot(); err != nil {
 		return im, err
 	}
@@ -189,12 +192,14 @@ func (d *disk) open(id raft.NodeID, at raft.Time) (im raft.Image, err error) {
 	if err = d.bodies.Newest(&im, int(d.run.Seed%5)*50); err != nil {
 		return im, err
 	}
+
 	d.flipped = false
 	d.file = f
 	if im.Last().Index < d.saved {
 		d.run.result[lost]++
 	}
 	d.saved = im.Last().Index
+
 	switch r := f.Report(); {
 	case r.Doubtful:
 		d.run.result[doubtful]++

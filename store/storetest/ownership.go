@@ -23,6 +23,7 @@ type ownership struct {
 func keepsSharedMemory(h *harness) {
 	const randomSteps, appends = 400, 700
 	o := &ownership{harness: h}
+
 	large := bytes.Repeat([]byte("large "), 20_000) // databases keep such values on their own pages
 	config := raft.Configuration{Voters: []raft.NodeID{1, 2, 4}}
 	bodies := [][]byte{[]byte(config.Pack()), large, []byte("small")}
@@ -32,12 +33,14 @@ func keepsSharedMemory(h *harness) {
 	o.do(Step{Writes: []raft.Write{{Term: 1, HardState: true, Entries: entries}}})
 	ref := Ref(h.model.Mark(1), large)
 	o.do(Step{Save: &ref, Data: large})
+
 	o.read()
 	if h.st.Kind() != store.KindMemory {
 		h.reopen() // a store may answer from a cache until then
 		o.verify("after Close")
 		o.read()
 	}
+
 	g := NewGenerator(1, h.model)
 	for n := 0; n < randomSteps || len(g.queue) > 0; n++ {
 		o.do(g.Next())
@@ -46,10 +49,12 @@ func keepsSharedMemory(h *harness) {
 		}
 	}
 	o.read()
+
 	for range appends {
 		o.do(Step{Writes: []raft.Write{{Entries: h.next(h.model.Term, 1)}}})
 	}
 	o.verify("after later writes")
+
 	h.close()
 	o.verify("after Close")
 }
@@ -78,12 +83,14 @@ func (o *ownership) do(s Step) {
 func (o *ownership) read() {
 	o.Helper()
 	o.verify("after later writes")
+
 	im, err := o.st.Load()
 	if err != nil {
 		o.Fatalf("Load: %v", err)
 	}
 	o.shared.watchEntries("returned by Load", im.Entries)
 	o.shared.watchConfig("Snapshot.Config returned by Load", im.Snapshot.Config)
+
 	for i := o.model.Base.Index + 1; i <= o.model.Last(); i += 4 {
 		entries, err := o.st.Entries(i, i+3, 1<<20)
 		if err != nil {
@@ -91,6 +98,7 @@ func (o *ownership) read() {
 		}
 		o.shared.watchEntries("returned by Entries", entries)
 	}
+
 	for _, s := range o.model.Snaps {
 		data, err := o.st.Snapshot(s.Ref)
 		if err != nil {
@@ -107,6 +115,7 @@ func (o *ownership) read() {
 			o.shared.watchConfig("Snapshot.Config returned by Chunk", c.Snapshot.Config)
 		}
 	}
+
 	o.same("")
 	o.verify("after later reads")
 }
@@ -182,12 +191,14 @@ func keepsOpenIncoming(h *harness) {
 		ref, data := h.come(i, string(bytes.Repeat([]byte{byte(i)}, 2*half)))
 		return ref, pieces(ref, data, 0, half)
 	}
+
 	ref, chunks := receive(1)
 	h.write(raft.Write{Chunk: &chunks[0]})
 	r, err := st.OpenIncoming(ref, half)
 	if err != nil {
 		h.Fatalf("OpenIncoming: %v", err)
 	}
+
 	h.readDuring("OpenIncoming", r, bytes.Clone(chunks[0].Data), func() (err error) {
 		for i := raft.Index(1); i <= 4 && err == nil; i++ {
 			ref, chunks := receive(i)
@@ -213,6 +224,7 @@ func (h *harness) readDuring(method string, r io.ReadCloser, want []byte, change
 	if _, err := io.ReadFull(r, got); err != nil {
 		h.Fatalf("reading from %s: %v", method, errors.Join(err, r.Close()))
 	}
+
 	var changeErr error
 	done := make(chan struct{})
 	go func() {
@@ -223,12 +235,14 @@ func (h *harness) readDuring(method string, r io.ReadCloser, want []byte, change
 	case <-done:
 	case <-time.After(time.Second): // a store may block writes until the reader is closed
 	}
+
 	rest, readErr := io.ReadAll(r)
 	_ = r.Close() // it may fail like the read
 	<-done
 	if changeErr != nil {
 		h.Errorf("writing while a reader from %s is open: %v", method, changeErr)
 	}
+
 	got = append(got, rest...)
 	if !bytes.HasPrefix(want, got) ||
 		(readErr == nil && len(got) < len(want)) {

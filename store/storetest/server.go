@@ -65,6 +65,7 @@ func concurrentCalls(h *harness) {
 	const n = 20
 	h.grow(1, n)
 	before := h.model.Clone()
+
 	var snapshots []Step
 	var wg sync.WaitGroup
 	defer wg.Wait() // also if a write fails the test
@@ -78,6 +79,7 @@ func concurrentCalls(h *harness) {
 			}
 		}
 	})
+
 	wg.Go(func() {
 		for _, e := range before.Entries {
 			ref := Ref(before.Mark(e.Index), e.Data)
@@ -88,10 +90,12 @@ func concurrentCalls(h *harness) {
 			snapshots = append(snapshots, Step{Save: &ref, Data: e.Data})
 		}
 	})
+
 	for range n {
 		h.grow(1, 1)
 	}
 	wg.Wait()
+
 	for i := range snapshots {
 		h.model.Apply(&snapshots[i])
 	}
