@@ -126,9 +126,9 @@ func (g *Gate) mayStore(m *raft.Message) bool {
 		return len(f.Holders) > 0 || isFirstStart
 	}
 
-	d := &g.disk
 	if g.settings.Dir == "" {
 		return true
 	}
+	d := &g.disk
 	return suffices(&d.saved) && (d.saving == nil || suffices(d.saving))
 }

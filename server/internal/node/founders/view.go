@@ -92,10 +92,10 @@ func (g *Gate) currentVoters() []raft.NodeID {
 func (g *Gate) isForeign(p *peer) bool {
 	m := mismatch.Compare(mismatch.Server{ID: g.id, Record: g.record()},
 		mismatch.Server{ID: p.id, Record: *p.record})
-	theirs := p.record.Members
 	if m != nil && m.Refused {
 		return true
 	}
+	theirs := p.record.Members
 	return g.currentVoters() != nil && slices.Contains(theirs, p.id) &&
 		!slices.ContainsFunc(theirs, g.config.Member)
 }
