@@ -122,6 +122,7 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 	if err := o.parseLevel(changed); err != nil {
 		return err
 	}
+	wantsResult := o.JSON || o.JUnit != "" || o.Record != ""
 	switch n := o.Lab.Nodes; {
 	case changed("nodes") && (n < 1 || n > maxLabNodes):
 		return exit.Usagef("--nodes %d: must be between 1 and %d", n, maxLabNodes)
@@ -133,7 +134,7 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 		return exit.Invalid(errors.New("--seed runs one seed: leave out --seeds and --shard"))
 	case o.Seeds > 0 && o.Seeds <= o.ShardIndex:
 		return exit.Usagef("--seeds %d leaves no seed for shard %s: raise it", o.Seeds, o.Shard)
-	case o.Play && (o.NoPage || o.JSON || o.JUnit != "" || o.Record != ""):
+	case o.Play && (o.NoPage || wantsResult):
 		return exit.Invalid(errors.New("--play shows the page and has no result: leave out " +
 			"--no-page, --json, --junit and --record"))
 	case o.Target.Step && o.Target.RealTime:
