@@ -21,10 +21,13 @@ func ParseAddresses(args []string) (addresses []string, err error) {
 	var errs []error
 	for _, text := range strings.Fields(strings.ReplaceAll(strings.Join(args, " "), ",", " ")) {
 		addr, err := parseAddress(text)
-		// 127.0.0.1 and 127.0.0.2 can share a port, but localhost may resolve to either of them.
 		isSame := func(other string) bool {
-			return address.SameHost(addr, other) && port(addr) == port(other) &&
-				(address.Host(addr) == address.Host(other) || isName(addr) || isName(other))
+			if !address.SameHost(addr, other) || port(addr) != port(other) {
+				return false
+			}
+			// 127.0.0.1 and 127.0.0.2 can share a port, but localhost may resolve to either of
+			// them.
+			return address.Host(addr) == address.Host(other) || isName(addr) || isName(other)
 		}
 		if err == nil && slices.ContainsFunc(addresses, isSame) {
 			err = errors.New("is given twice: each server needs a host or a port of its own")

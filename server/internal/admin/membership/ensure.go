@@ -52,8 +52,7 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 	old []raft.NodeID) error {
 	m.members = s.Members
 	absent, r := checkMembers(s, old...), member(s, id)
-	voter := r != nil && slices.Contains(s.Members.Voters, id) &&
-		(addr == "" || r.Address == "" || sameAddress(ctx, r.Address, addr))
+	voter := r != nil && slices.Contains(s.Members.Voters, id) && mayBeAt(ctx, r, addr)
 	switch {
 	case voter && len(old) == 0:
 		return m.ConfirmVoter(ctx, id, checkNotVoters(s, id))
@@ -69,6 +68,11 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 		return err
 	}
 	return m.Promote(ctx, id, old)
+}
+
+// mayBeAt reports whether a member has the address addr, or one of the two addresses is unknown.
+func mayBeAt(ctx context.Context, r *survey.Server, addr string) bool {
+	return addr == "" || r.Address == "" || sameAddress(ctx, r.Address, addr)
 }
 
 // EnsurePromoted is like Promote, but looks the server up, and also accepts a voter.

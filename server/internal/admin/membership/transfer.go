@@ -61,7 +61,7 @@ func awaitLeader(ctx context.Context, c Cluster, before *survey.Survey,
 		if endpoint.IsClusterError(err) {
 			return nil, err
 		}
-		if err == nil && s.Leader != 0 && (s.Leader == to || (to == 0 && s.Term > before.Term)) {
+		if err == nil && hasAwaitedLeader(s, before, to) {
 			return s, nil
 		}
 		if !timeutil.Sleep(ctx, 50*time.Millisecond) {
@@ -69,4 +69,12 @@ func awaitLeader(ctx context.Context, c Cluster, before *survey.Survey,
 				"it leads: %w", ctx.Err())
 		}
 	}
+}
+
+// hasAwaitedLeader reports whether s shows the leader for which awaitLeader waits.
+func hasAwaitedLeader(s, before *survey.Survey, to raft.NodeID) bool {
+	if s.Leader == 0 {
+		return false
+	}
+	return s.Leader == to || (to == 0 && s.Term > before.Term)
 }

@@ -121,8 +121,10 @@ func (s *Survey) include(groups []*Survey) {
 		if !g.CanCommit || len(g.Mismatches) > 0 {
 			s.Groups = append(s.Groups, g)
 		}
-		if (!g.CanCommit && s.CanCommit) || (!g.CanCommit && !g.Unknown && s.Unknown) ||
-			(g.split && !s.split) {
+		isFirstProblem := !g.CanCommit && s.CanCommit
+		isFirstKnownFailure := !g.CanCommit && !g.Unknown && s.Unknown
+		isFirstSplit := g.split && !s.split
+		if isFirstProblem || isFirstKnownFailure || isFirstSplit {
 			s.CanCommit, s.Unknown, s.split, s.partial = false, g.Unknown, g.split, true
 			s.Why = "group " + g.Group + ": " + g.Why
 		}

@@ -166,8 +166,14 @@ func (s *Survey) works(r *Server) bool {
 // mayWork reports whether a member works, or could work for all that is known. Through a tunnel, a
 // member that is cut off from the others looks the same as one whose peers have all lost power.
 func (s *Survey) mayWork(r *Server) bool {
-	return s.works(r) || (r.Role == "" && !r.excluded &&
-		(r.NotVisible != "" || s.LeaderHidden() || (s.tunnelled && !r.stopped)))
+	if s.works(r) {
+		return true
+	}
+	wasReached := r.Role != ""
+	if wasReached || r.excluded {
+		return false
+	}
+	return r.NotVisible != "" || s.LeaderHidden() || (s.tunnelled && !r.stopped)
 }
 
 // hasQuorum reports whether the members for which counts is true form a quorum.

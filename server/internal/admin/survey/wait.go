@@ -43,7 +43,8 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 		}
 		// Waiting does not bring deleted files back, and would delay the advice to take a backup.
 		expired := !time.Now().Before(end) || (s != nil && s.withDeletedLog() != "")
-		if (err == nil || expired) && s != nil && !s.split && !c.NamesGroup() {
+		mayBeLastRound := err == nil || expired
+		if mayBeLastRound && s != nil && !s.split && !c.NamesGroup() {
 			groups := others.survey(ctx, s)
 			if exit.Interrupted(ctx) {
 				return nil, exit.ErrInterrupted
