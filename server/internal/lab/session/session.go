@@ -222,7 +222,10 @@ func (s *session) round(ctx, round context.Context) error {
 
 // showsFailures reports whether a failing run is shown on the page.
 func (s *session) showsFailures() bool {
-	return !s.NoPage && !s.JSON && (s.Watch || console.IsTerminal(s.out) || s.ForcePage)
+	if s.NoPage || s.JSON {
+		return false
+	}
+	return s.Watch || console.IsTerminal(s.out) || s.ForcePage
 }
 
 // report writes the result of a round, and returns the round's error or else an error of writing.
