@@ -192,8 +192,8 @@ func (c *cluster) transmit(from, to raft.NodeID, delay raft.Time, arrive func())
 // leader returns the leader with the highest term in a group of the original cluster, or nil.
 func (c *cluster) leader(group int) (leader *replica) {
 	for r := range c.replicas {
-		if r.group == group && r.status.Role == raft.Leader && !r.server.stray &&
-			(leader == nil || r.status.Term > leader.status.Term) {
+		leadsGroup := r.group == group && r.status.Role == raft.Leader && !r.server.stray
+		if leadsGroup && (leader == nil || r.status.Term > leader.status.Term) {
 			leader = r
 		}
 	}

@@ -26,8 +26,9 @@ func openCurrent(r *replica, cfg *raft.Config, im *raft.Image) gate {
 	if r.checksFlags() && start.File.Contradicts(cfg.Members) != nil {
 		r.refuseFlags()
 	}
-	r.guessed = r.guessed || (r.dir.writer == Release07 && start.HasData() &&
-		start.File.Voters != nil && !slices.Equal(start.File.Voters, r.histories[r.group].founders))
+	hasVotersFrom07 := r.dir.writer == Release07 && start.HasData() && start.File.Voters != nil
+	r.guessed = r.guessed ||
+		(hasVotersFrom07 && !slices.Equal(start.File.Voters, r.histories[r.group].founders))
 	g, _, err := start.Open()
 	if err != nil {
 		panic(err) // all servers have the same state machine

@@ -75,9 +75,15 @@ func (c *cluster) finish() {
 func (c *cluster) mustElectUnaided() bool {
 	h := &c.histories[0]
 	return h.last() > 0 && !slices.ContainsFunc(c.servers, func(s *server) bool {
-		return s.release() == Release07 ||
-			(c.hasLostHalf(0, h.config) && ((s.release() == Release06 && s.dirs[0].image.Forgot) ||
-				(s.release() < Current && len(h.config.Learners) > 0)))
+		if s.release() == Release07 {
+			return true
+		}
+		if !c.hasLostHalf(0, h.config) {
+			return false
+		}
+		isDoubtful06 := s.release() == Release06 && s.dirs[0].image.Forgot
+		isOldWithLearners := s.release() < Current && len(h.config.Learners) > 0
+		return isDoubtful06 || isOldWithLearners
 	})
 }
 

@@ -120,9 +120,16 @@ func (r *replica) checkCommit() {
 // wrong list in its settings, which release 0.6 does not correct.
 func (r *replica) hasWrongList() bool {
 	h, st := &r.histories[r.group], &r.status
-	return r.ran06 && !r.server.stray && st.Last.Index > 0 && h.founders != nil &&
-		(st.Last.Index >= h.last() || r.holders() != nil) &&
-		st.ConfigIndex <= st.Snapshot.Index && !slices.Equal(r.config.Voters, h.founders) &&
+	hasOriginalData := !r.server.stray && st.Last.Index > 0
+	if !r.ran06 || !hasOriginalData || h.founders == nil {
+		return false
+	}
+	isBehind := st.Last.Index < h.last()
+	if isBehind && r.holders() == nil {
+		return false
+	}
+	hasConfigInLog := st.ConfigIndex > st.Snapshot.Index
+	return !hasConfigInLog && !slices.Equal(r.config.Voters, h.founders) &&
 		!slices.Equal(r.config.Voters, h.config.Voters)
 }
 

@@ -120,15 +120,17 @@ func (r *replica) observe() {
 
 // follows reports whether the replica has fully caught up with a leader, which may be itself.
 func (r *replica) follows(leader *replica) bool {
-	return (r == leader || r.connected(r.server.id, leader.server.id)) && !r.status.Doubtful &&
+	reachesLeader := r == leader || r.connected(r.server.id, leader.server.id)
+	return reachesLeader && !r.status.Doubtful &&
 		r.status.Leader == leader.server.id && r.status.Commit == leader.status.Last.Index
 }
 
 // hasGivenUp reports whether more time would change nothing for a replica that is not a member. An
 // empty one has a term only after its campaign was rejected.
 func (r *replica) hasGivenUp() bool {
-	return !r.config.Member(r.server.id) || (r.server.stray && r.status.Leader != 0) ||
-		(r.status.Last.Index == 0 && r.status.Term > 0 && r.status.Vote == 0)
+	isStrayWithLeader := r.server.stray && r.status.Leader != 0
+	wasRejected := r.status.Last.Index == 0 && r.status.Term > 0 && r.status.Vote == 0
+	return !r.config.Member(r.server.id) || isStrayWithLeader || wasRejected
 }
 
 func (r *replica) reachesQuorum() bool {

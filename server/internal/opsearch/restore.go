@@ -19,9 +19,12 @@ func (c *cluster) restoreFromLearner() bool {
 		advises := slices.ContainsFunc(r.gate.mismatches(), func(m wire.Mismatch) bool {
 			return strings.Contains(m.Text, "restore --from-node")
 		})
-		if advises && c.isMember(r.server.id) && c.leader(r.group) == nil &&
-			r.dir.lastIndex() > 0 &&
-			(best == nil || (r.group == best.group && r.dir.lastIndex() > best.dir.lastIndex())) {
+		isEligible := advises && c.isMember(r.server.id) && c.leader(r.group) == nil &&
+			r.dir.lastIndex() > 0
+		if !isEligible {
+			continue
+		}
+		if best == nil || (r.group == best.group && r.dir.lastIndex() > best.dir.lastIndex()) {
 			best = r
 		}
 	}
