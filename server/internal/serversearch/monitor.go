@@ -174,7 +174,9 @@ func (m *monitor) commitMembers(g *groupState, r *replica) {
 		removed := before.Member(id) && !after.Member(id)
 		demoted := before.Voter(id) && !after.Voter(id)
 		returned := g.departed[id] && after.Member(id)
-		if ((removed || demoted) && !m.leaving[id]) || (returned && !m.returning[id]) {
+		leftUnasked := (removed || demoted) && !m.leaving[id]
+		returnedUnasked := returned && !m.returning[id]
+		if leftUnasked || returnedUnasked {
 			m.journal.failf(noStaleDecision, "the group %s went from %+v to %+v, which undoes a "+
 				"change of %v", g.name, before, after, id)
 		}
