@@ -157,7 +157,9 @@ func (o *attachOptions) check() error {
 	o.access.Listen, err = parseListen(o.access.Listen)
 	errs := []error{err, checkAllowed(o.access.AllowHosts, o.access.AllowOrigins)}
 	o.lines = newMessageQueue()
-	o.Config.Build, o.Config.Log, o.Config.Tell = version(), logger(o.logLevel), o.lines.add
+	o.Config.Build = version()
+	o.Config.Log = logger(o.logLevel)
+	o.Config.Tell = o.lines.add
 	if o.Config.Token, err = attachToken(o.tokenFile); err != nil {
 		errs = append(errs, exit.Usagef("--token-file: %w", err))
 	}

@@ -31,8 +31,11 @@ func eventsCommand() *cobra.Command {
 		Example: `  raftarium events
   raftarium events --endpoints 10.0.0.1:7001,10.0.0.2:7001`,
 		Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
-			e.Cluster, e.State, e.json = a.Cluster, &e.state, a.json
-			e.out, e.Log, e.Consume = cmd.OutOrStdout(), cmd.ErrOrStderr(), e.printAll
+			e.Cluster = a.Cluster
+			e.State = &e.state
+			e.json = a.json
+			e.out, e.Log = cmd.OutOrStdout(), cmd.ErrOrStderr()
+			e.Consume = e.printAll
 			return e.Run(cmd.Context())
 		},
 	}
