@@ -112,7 +112,9 @@ func (c *Cluster) watch(p *member, cmd *exec.Cmd, pipe io.Closer) {
 		l.Why = "killed"
 	}
 	l.Stays = p.Killed || !c.cfg.Restart
-	exited, expected, ready := p.Exited, c.stopping || p.Killed, c.attached != nil
+	exited := p.Exited
+	expected := c.stopping || p.Killed
+	ready := c.attached != nil
 	p.SetExited()
 	backoff := p.Backoff()
 	c.mu.Unlock()
