@@ -59,7 +59,9 @@ func (p *progress) tick(now time.Time) {
 		return
 	}
 	elapsed := max(now.Sub(p.counted), 0)
-	p.busy, p.silent, p.counted = p.busy+elapsed, p.silent+elapsed, now
+	p.busy += elapsed
+	p.silent += elapsed
+	p.counted = now
 	p.draw()
 	if !p.terminal && p.silent >= progressInterval {
 		p.silent = 0

@@ -298,8 +298,12 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 	if cfg := s.courseTests(l); cfg != nil {
 		l.TryReserved = cfg.TrySeed
 	}
-	r.Mode, r.Repeatable, r.Stage = info.Mode, !info.RealTime, l.Stage()
-	r.Recognised, r.Unsure, r.NotChecked = l.Dialect.Describe(), l.Dialect.Unsure, l.NotChecked()
+	r.Mode = info.Mode
+	r.Repeatable = !info.RealTime
+	r.Stage = l.Stage()
+	r.Recognised = l.Dialect.Describe()
+	r.Unsure = l.Dialect.Unsure
+	r.NotChecked = l.NotChecked()
 	r.Warnings, r.Fields = l.Warnings, l.Fields.Describe()
 	if len(r.Unsure) > 0 && s.Mapping == "" {
 		r.Draft = s.writeDraft(l.Dialect.Draft())
