@@ -88,7 +88,9 @@ func (c *cluster) startNewServer(forgetGroups bool) raft.NodeID {
 // attemptChange makes one attempt at the pending change, and returns what the operator saw. If
 // interrupt is set, a fault may occur during the attempt.
 func (c *cluster) attemptChange(interrupt bool) (output string) {
-	h, random, start := c.pending, split(c.random), time.Now()
+	h := c.pending
+	random := split(c.random)
+	start := time.Now()
 	var fault <-chan time.Time
 	if interrupt {
 		fault = time.After(upTo(c.random, 50*time.Millisecond, time.Second))
