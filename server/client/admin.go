@@ -153,18 +153,21 @@ func (a *adminCall) Probe(ctx context.Context, grace time.Duration) (*endpoint.P
 		return v.Err == nil || errors.As(v.Err, new(*endpoint.StatusError))
 	}
 	views := p.ProbeAll(ctx, p.AdminAddresses(), round)
+
 	if err := p.AwaitAgreement(ctx); endpoint.IsClusterError(err) {
 		return nil, nil, notDelivered(ctx, "", err)
 	}
 	if ctx.Err() != nil {
 		return nil, nil, &RefusedError{Text: errUnfinished.Error(), cause: errUnfinished}
 	}
+
 	if endpoint.Newest(views) != nil {
 		// From the client's network, a member's address may lead to an unrelated server.
 		return p, slices.DeleteFunc(views, func(v endpoint.View) bool {
 			return v.Err == endpoint.ErrForeign
 		}), nil
 	}
+
 	var first error
 	for _, v := range views[:len(p.Seeds())] {
 		err := a.client.failOver(ctx, v.Address, notDelivered(ctx, v.Address, v.Err))

@@ -49,15 +49,18 @@ func (c *Client) tryFastPath(ctx context.Context, q *request) *call {
 	if q.kind == 0 || q.stale {
 		return nil
 	}
+
 	addr, timeout := c.pool.Leader()
 	conn := c.pipes.lookup(addr)
 	if conn == nil {
 		return nil
 	}
+
 	p, err := c.send(ctx, q, addr, conn)
 	if err != nil {
 		return nil
 	}
+
 	t, ok := c.timers.Get().(*time.Timer)
 	if !ok {
 		t = time.NewTimer(timeout)
@@ -65,6 +68,7 @@ func (c *Client) tryFastPath(ctx context.Context, q *request) *call {
 	defer c.timers.Put(t)
 	t.Reset(timeout)
 	defer t.Stop()
+
 	select {
 	case <-p.done:
 	case <-t.C:

@@ -22,6 +22,7 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 		q = &encoded
 	}
 	q.complete()
+
 	req := &endpoint.Request{Method: q.method, Path: q.path, Header: http.Header{}, Body: q.body}
 	if q.encoded {
 		req.Method = http.MethodPost
@@ -34,6 +35,7 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 	if since, guarded := c.guard(q); guarded { // older servers ignore this header
 		req.Header.Set(wire.HeaderSince, strconv.FormatUint(uint64(since), 10))
 	}
+
 	resp, err := c.pool.Send(ctx, addr, req)
 	if errors.As(err, new(*endpoint.UnsentError)) {
 		return response{}, notDelivered(ctx, addr, err)
@@ -41,10 +43,12 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 	if err != nil {
 		return response{}, adrift(addr, orCause(ctx, err))
 	}
+
 	b, err := endpoint.ReadBody(resp.Body)
 	if err != nil {
 		return response{}, adrift(addr, orCause(ctx, err))
 	}
+
 	r := response{status: resp.StatusCode, at: parsePlace(resp.Header), body: b}
 	if q.encoded {
 		if err := r.decode(q); err != nil {

@@ -43,11 +43,13 @@ func (c *Client) AppendAll(ctx context.Context, bodies ...[]byte) ([]Place, erro
 			return nil, err
 		}
 	}
+
 	r, err := c.do(ctx, &request{method: http.MethodPost, path: "/v1/ledger/batch",
 		body: lines.Bytes(), again: ifRefused})
 	if err != nil {
 		return nil, err
 	}
+
 	var all wire.LedgerEntries
 	err = json.Unmarshal(r.body, &all)
 	if err == nil && len(all.Entries) != len(bodies) {
@@ -56,6 +58,7 @@ func (c *Client) AppendAll(ctx context.Context, bodies ...[]byte) ([]Place, erro
 	if err != nil {
 		return nil, &UnknownError{fmt.Errorf("reading the answer: %w", err)}
 	}
+
 	places := make([]Place, len(bodies))
 	for i, e := range all.Entries {
 		places[i] = Place{e.Index, e.Term, e.Pos}
@@ -118,6 +121,7 @@ func (c *Client) streamLedger(ctx context.Context, addr string, from raft.Index,
 	defer cancel(nil)
 	idle := time.AfterFunc(followTimeout, func() { cancel(errWatchTimeout) })
 	defer idle.Stop()
+
 	resp, err := c.openStream(ctx, addr, "/v1/ledger/from/"+strconv.FormatUint(uint64(from), 10))
 	if err != nil {
 		return err
@@ -126,12 +130,14 @@ func (c *Client) streamLedger(ctx context.Context, addr string, from raft.Index,
 	if resp.StatusCode != http.StatusOK {
 		return streamError(resp, addr)
 	}
+
 	// A server without a leader accepts the request but sends nothing, so wait for the first byte.
 	body := bufio.NewReader(idleReader{resp.Body, idle})
 	if _, err := body.Peek(1); err != nil {
 		return err
 	}
 	endpoint.ObserverOf(ctx).Receiving(addr)
+
 	lines := json.NewDecoder(body)
 	for {
 		var e wire.LedgerEntry
@@ -141,10 +147,12 @@ func (c *Client) streamLedger(ctx context.Context, addr string, from raft.Index,
 		if err := c.doneErr(ctx); err != nil { // the decoder may have buffered many entries
 			return err
 		}
+
 		body := []byte(e.BodyBase64)
 		if e.Body != nil {
 			body = []byte(*e.Body)
 		}
+
 		idle.Stop() // time spent in yield does not count towards the timeout
 		if !yield(Entry{Place{e.Index, e.Term, e.Pos}, body}) {
 			return errStopped

@@ -119,14 +119,17 @@ func (a *acquisition) attempt(ctx context.Context) (Place, error) {
 	if err := a.checkSpeed(); err != nil {
 		return Place{}, err
 	}
+
 	l := &Lock{client: a.client, key: a.key, holder: uuid.NewString(), ttl: a.ttl}
 	if label := a.client.opt.LockLabel; label != "" {
 		l.holder += " " + label
 	}
+
 	at, err := a.create(ctx, l)
 	if err == nil || errors.As(err, new(*UnknownError)) {
 		a.pending = l
 	}
+
 	// After a slow response, for example during a failover, the key may already have expired. A
 	// renewal confirms that it has not.
 	for err == nil && time.Since(*l.renewed.Load()) > a.ttl/2 {
@@ -135,6 +138,7 @@ func (a *acquisition) attempt(ctx context.Context) (Place, error) {
 			at, err = l.renew(ctx)
 		}
 	}
+
 	if errors.As(err, new(*ConditionError)) {
 		a.pending, a.unconfirmed = nil, 0
 	}

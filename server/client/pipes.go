@@ -67,18 +67,21 @@ func (c *Client) pipe(ctx context.Context, addr string) (*multiplex.Conn, error)
 	if err != nil {
 		return nil, unreached(ctx, addr, err)
 	}
+
 	select {
 	case slot.lock <- struct{}{}:
 		defer func() { <-slot.lock }()
 	case <-ctx.Done():
 		return nil, unreached(ctx, addr, ctx.Err())
 	}
+
 	switch conn := slot.conn.Load(); {
 	case conn != nil && conn.Err() == nil:
 		return conn, nil
 	case !slot.unsupportedAt.IsZero() && time.Since(slot.unsupportedAt) < httpFallback:
 		return nil, nil
 	}
+
 	conn, err := multiplex.Dial(ctx, c.pool.HTTP, c.pool.URL(addr, multiplex.Path), c.pool.Header())
 	if errors.Is(err, multiplex.ErrUnsupported) {
 		// The server rejected the websocket handshake. Before concluding that it does not support
@@ -92,6 +95,7 @@ func (c *Client) pipe(ctx context.Context, addr string) (*multiplex.Conn, error)
 	if err != nil {
 		return nil, unreached(ctx, addr, err)
 	}
+
 	if err := c.pool.Verify(ctx, addr, conn.Cluster()); err != nil {
 		conn.Close(err)
 		return nil, notDelivered(ctx, addr, err)

@@ -116,8 +116,10 @@ func (w *watcher) run(ctx context.Context) error {
 	c := w.client
 	ctx, cancel := c.bind(ctx)
 	defer cancel()
+
 	deadline := time.Now().Add(c.opt.Give)
 	c.pool.AwaitLeader(ctx)
+
 	last := "" // the server that most recently accepted the watch
 	var rejected rejections
 	for pause := pauseFirst; ; pause = min(2*pause, pauseMost) {
@@ -127,6 +129,7 @@ func (w *watcher) run(ctx context.Context) error {
 			if final := w.handleError(ctx, addr, err); final != nil {
 				return final
 			}
+
 			if w.connected {
 				endpoint.ObserverOf(ctx).Interrupted(addr, err)
 			}
@@ -138,6 +141,7 @@ func (w *watcher) run(ctx context.Context) error {
 				return w.notConnected(err)
 			}
 		}
+
 		if final := w.checkExhausted(); final != nil {
 			return final
 		}

@@ -37,17 +37,20 @@ func (w *watcher) stream(ctx context.Context, addr string, deadline time.Time) (
 	err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	timeout := watchTimeout
 	if !w.connected {
 		timeout = min(timeout, time.Until(deadline))
 	}
 	idle := time.AfterFunc(timeout, func() { cancel(errWatchTimeout) })
 	defer idle.Stop()
+
 	body, err := w.open(ctx, addr)
 	if err != nil {
 		return false, err
 	}
 	defer func() { _ = body.Close() }() // a close error does not affect the result
+
 	lines := bufio.NewScanner(timedReader{body, idle})
 	lines.Buffer(make([]byte, 32<<10), maxWatchLine)
 	var line watch.Line
@@ -58,6 +61,7 @@ func (w *watcher) stream(ctx context.Context, addr string, deadline time.Time) (
 		if line.Index+1 < w.opt.From {
 			return accepted, fmt.Errorf("%s went back to index %d", addr, line.Index)
 		}
+
 		if line.Error == "" && !accepted {
 			endpoint.ObserverOf(ctx).Receiving(addr)
 			accepted, w.connected, w.unable, w.compacted = true, true, nil, nil
@@ -66,6 +70,7 @@ func (w *watcher) stream(ctx context.Context, addr string, deadline time.Time) (
 			return accepted, err
 		}
 	}
+
 	return accepted, fmt.Errorf("watching at %s: %w", addr,
 		cmp.Or(context.Cause(ctx), lines.Err(), io.EOF))
 }
@@ -79,6 +84,7 @@ func (w *watcher) open(ctx context.Context, addr string) (io.ReadCloser, error) 
 	if w.opt.From != 0 {
 		query.Set("from", strconv.FormatUint(uint64(w.opt.From), 10))
 	}
+
 	resp, err := w.client.openStream(ctx, addr, "/v1/watch?"+query.Encode())
 	if err != nil {
 		return nil, err
@@ -86,6 +92,7 @@ func (w *watcher) open(ctx context.Context, addr string) (io.ReadCloser, error) 
 	if resp.StatusCode == http.StatusOK {
 		return resp.Body, nil
 	}
+
 	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
 	err = cmp.Or(streamError(resp, addr), fmt.Errorf("%s answered %s", addr, resp.Status))
 	refused, _ := errors.AsType[*RefusedError](err)
