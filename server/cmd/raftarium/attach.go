@@ -78,6 +78,7 @@ func (o *attachOptions) command() *cobra.Command {
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE:              o.attach,
 	}
+
 	o.flags(cmd)
 	o.addEtcdctlFlags(cmd)
 	cmd.Flags().StringVar(&o.tokenFile, "token-file", "", "`file` with the token for Raftarium, "+
@@ -102,6 +103,7 @@ func (o *attachOptions) attach(cmd *cobra.Command, args []string) error {
 	if err := errors.Join(err, planErr); err != nil {
 		return err
 	}
+
 	target, mayBeOurs := p.WithoutEtcdctl()
 	if mayBeOurs {
 		switch detected, found := relay.Detect(cmd.Context(), target); {
@@ -117,6 +119,7 @@ func (o *attachOptions) attach(cmd *cobra.Command, args []string) error {
 			return err
 		}
 	}
+
 	if o.allowControl {
 		return exit.Usagef("--allow-control is for Raftarium's servers, but --preset or " +
 			"ETCDCTL_* variables select etcd: remove them, name a Raftarium server, or use " +

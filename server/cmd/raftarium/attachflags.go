@@ -98,12 +98,14 @@ func (o *attachOptions) flagSettings(cmd *cobra.Command, args []string) (etcdctl
 	for _, name := range etcdctl.Names {
 		take(name, name)
 	}
+
 	// The error is ignored because the tap command has no --endpoints flag.
 	endpoints, _ := cmd.Flags().GetStringSlice(etcdctl.Endpoints)
 	if _, given := s[etcdctl.Endpoints]; given || len(args) > 0 {
 		s[etcdctl.Endpoints] = etcdctl.Setting{Source: "--endpoints",
 			Value: strings.Join(append(endpoints, args...), ",")}
 	}
+
 	if o.PasswordFile == "" || s[etcdctl.Password].Value != "" {
 		return s, nil
 	}
@@ -115,6 +117,7 @@ func (o *attachOptions) flagSettings(cmd *cobra.Command, args []string) (etcdctl
 	if err != nil {
 		return s, exit.Usagef("--password-file: %w", err)
 	}
+
 	s[etcdctl.Password] = etcdctl.Setting{Value: password, Source: "--password-file"}
 	return s, nil
 }

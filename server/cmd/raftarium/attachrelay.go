@@ -26,6 +26,7 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 			return exit.Usagef("--token-file: %s: %w", o.tokenFile, err)
 		}
 	}
+
 	ctx := context.Background()
 	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
 		// A closing terminal can send SIGHUP twice, so it is handled until the cuts are released.
@@ -35,6 +36,7 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 	}
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, os.Interrupt)
 	defer stop()
+
 	r, err := relay.Start(ctx, cfg)
 	if err != nil && ctx.Err() != nil {
 		return nil // the user interrupted the connection attempt
@@ -43,6 +45,7 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 		return err
 	}
 	defer r.Close()
+
 	fmt.Fprintf(out, "Raftarium: %s\n  %s\n", r.URL(), r.Title())
 	if o.allowControl {
 		fmt.Fprintln(out, "  anyone on this machine who has the full URL can act on the "+
@@ -55,6 +58,7 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 	if target.AllowAdmin || target.User != "" || len(target.Members) > 0 {
 		fmt.Fprintln(out, "  --allow-admin, --user and --member do not apply to Raftarium")
 	}
+
 	o.lines.show(ctx, stop, out)
 	return nil
 }

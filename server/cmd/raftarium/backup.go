@@ -57,6 +57,7 @@ func backupCommand() *cobra.Command {
 			return o.save(cmd.Context(), cmd.OutOrStdout(), args[0])
 		},
 	}
+
 	o.gracefulFlags(cmd, remote.DefaultTimeout, "give up if no server sends data for this long; "+
 		"does not limit the total time")
 	cmd.ValidArgsFunction = nil // let the shell complete file names
@@ -148,12 +149,14 @@ func (o *backupOptions) fetch(ctx context.Context, to io.Writer,
 	if err := server.CheckGroup(o.Group); o.Group != "" && err != nil {
 		return nil, exit.Usagef("--group: %w", err)
 	}
+
 	f := backup.Fetcher{Group: o.Group,
 		Progress: func(bytes int64) { o.Update("%s received", humanize.Bytes(bytes)) },
 		Restarted: func(group string, why error) {
 			o.Step("%v; saving the group %s again from another server", why, group)
 		}}
 	defer o.Clear()
+
 	var groups []*backup.Summary
 	servers, err := o.BackupServers(ctx)
 	if err == nil && o.Group == "" {
@@ -163,6 +166,7 @@ func (o *backupOptions) fetch(ctx context.Context, to io.Writer,
 		f.Failover, f.TLS = servers, o.UsesTLS()
 		groups, err = f.Fetch(ctx, to)
 	}
+
 	switch {
 	case err == nil, errors.As(err, new(exit.Error)):
 		return groups, err

@@ -41,6 +41,7 @@ func benchCommand() *cobra.Command {
 			return o.run(cmd)
 		},
 	}
+
 	o.gracefulFlags(cmd, remote.DefaultTimeout, "how long to wait for each request, e.g. 500ms "+
 		"or 1m")
 	f := cmd.Flags()
@@ -73,11 +74,13 @@ func (o *benchOptions) run(cmd *cobra.Command) error {
 	if err := o.check(); err != nil {
 		return err
 	}
+
 	c, err := o.Connect(cmd.Context())
 	if err != nil {
 		return err
 	}
 	defer c.Close()
+
 	st, err := c.Status(cmd.Context())
 	switch {
 	case err != nil:
@@ -88,15 +91,18 @@ func (o *benchOptions) run(cmd *cobra.Command) error {
 	case st.Machine != "ledger" && o.load.Append:
 		return errors.New("--append needs a cluster with --machine ledger")
 	}
+
 	r, err := o.load.Run(cmd.Context(), c, cmd.ErrOrStderr())
 	if err != nil {
 		return o.explainError("measuring", err)
 	}
+
 	if o.json {
 		err = printJSON(cmd.OutOrStdout(), r)
 	} else {
 		printBench(cmd.OutOrStdout(), r)
 	}
+
 	switch {
 	case err != nil || r.Writes.Count+r.Reads.Count > 0:
 		return err

@@ -53,6 +53,7 @@ func certsCommand() *cobra.Command {
 			return i.run(cmd.OutOrStdout(), cmd.ErrOrStderr(), args[0], args[1:])
 		},
 	}
+
 	cmd.Flags().IntVar(&i.days, "days", defaultDays, "how many `days` the certificates are valid")
 	cmd.Flags().BoolVar(&i.replace, "replace-names", false, "drop a certificate's earlier names "+
 		"that HOST does not list")
@@ -70,6 +71,7 @@ func (i *certsOptions) run(out, warnings io.Writer, dir string, machines []strin
 	if i.days < 1 || i.days > maxDays {
 		return exit.Usagef("--days %d: must be from 1 to %d", i.days, maxDays)
 	}
+
 	all := make([][]string, len(machines))
 	for k, machine := range machines {
 		hosts, err := certnames.Parse(machine)
@@ -81,12 +83,14 @@ func (i *certsOptions) run(out, warnings io.Writer, dir string, machines []strin
 		}
 		all[k] = hosts
 	}
+
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("%s is a file; name the authority's folder", dir)
 	}
 	if err := clusterinit.CheckAuthorityDir(dir); err != nil {
 		return err
 	}
+
 	plan, err := certnames.Plan(dir, all, i.replace)
 	if err != nil {
 		return err
@@ -108,6 +112,7 @@ For an existing cluster, run the command again with the folder of its ca.key.
 %[1]s.key  its key: keep it secret, and off the servers
 `, filepath.Join(dir, "ca"))
 	}
+
 	valid := time.Duration(i.days) * 24 * time.Hour
 	warnOfLifetime(warnings, valid, authority.Expires())
 	for _, c := range plan {
@@ -118,6 +123,7 @@ For an existing cluster, run the command again with the folder of its ca.key.
 		if err != nil {
 			return fmt.Errorf("%w; make %s writable, and run the command again", err, dir)
 		}
+
 		fmt.Fprintf(out, "%s and .key  for the server at %s\n", filepath.Join(dir, name+".crt"),
 			strings.Join(c.Names, ", "))
 		if !created && len(c.Notes) > 0 {
@@ -125,6 +131,7 @@ For an existing cluster, run the command again with the folder of its ca.key.
 		}
 		warnOfNames(warnings, c.Names)
 	}
+
 	first := filepath.Join(dir, tlsconfig.FileName(plan[0].Names[0]))
 	fmt.Fprintf(out, `
 Next: copy each certificate and its key to its server. A running server reloads

@@ -50,9 +50,11 @@ func (a *connection) register(cmd *cobra.Command, graceful bool) {
 		}
 		return runUntilStopped(cmd, graceful, func() error { return body(cmd, args) })
 	}
+
 	if cmd.ValidArgsFunction == nil {
 		cmd.ValidArgsFunction = cobra.NoFileCompletions
 	}
+
 	a.Cluster = remote.New()
 	f := cmd.Flags()
 	f.StringVar(&a.Endpoints, "endpoints", "127.0.0.1:8080", "`addresses` of the cluster's "+
@@ -130,6 +132,7 @@ func (a *connection) callMany(ctx context.Context, what string,
 	case err != nil:
 		return fmt.Errorf("%s: %w", what, err)
 	}
+
 	// Normally the client gets only the endpoints that have just responded, so that it does not
 	// wait for an unresponsive server a second time. With --stale it gets all endpoints. A stale
 	// read can go to any member of the cluster, so the client has to probe every endpoint itself to
@@ -142,6 +145,7 @@ func (a *connection) callMany(ctx context.Context, what string,
 		return err
 	}
 	defer c.Close()
+
 	if err = request(ctx, c); err != nil && exit.Interrupted(ctx) {
 		return fmt.Errorf("%s: %w", what, exit.ErrInterrupted)
 	}

@@ -46,6 +46,7 @@ func delCommand() *cobra.Command {
 			case o.prefix:
 				return o.deletePrefix(cmd, "deleting the prefix "+quote(args[0]), args[0])
 			}
+
 			return o.call(cmd, "deleting "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
 				if cmd.Flags().Changed("if-value") {
@@ -58,6 +59,7 @@ func delCommand() *cobra.Command {
 			})
 		},
 	}
+
 	o.flags(cmd)
 	cmd.Flags().BoolVar(&o.prefix, "prefix", false, "delete all keys that begin with KEY")
 	cmd.Flags().BoolVar(&o.all, "all", false, "delete every key; takes no KEY")

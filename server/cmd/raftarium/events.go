@@ -39,6 +39,7 @@ func eventsCommand() *cobra.Command {
 			return e.Run(cmd.Context())
 		},
 	}
+
 	a.gracefulFlags(cmd, remote.DefaultTimeout, streamTimeoutHelp)
 	cmd.Flag("json").Usage = "print each event as a line of JSON"
 	cmd.Flags().BoolVar(&e.All, "all", false, "also print heartbeats, messages and disk writes; "+
@@ -86,19 +87,23 @@ func (e *eventPrinter) print(ev *trace.Event) error {
 	if !e.All && world.IconIn(ev, &e.state) == "" {
 		return nil
 	}
+
 	line := eventLine{Server: world.Subject(ev), Kind: ev.Body.Kind().String()}
 	line.Text, line.Section = world.Sentence(ev, &e.state)
 	if line.Text == "" {
 		return nil
 	}
+
 	at := "earlier"
 	if ev.At > 0 { // up to release 0.8, a hub gives replayed events the time 0
 		line.Time = time.UnixMicro(e.Stream.Header().Epoch + int64(ev.At/raft.Microsecond))
 		at = line.Time.Format("15:04:05.000")
 	}
+
 	if e.json {
 		return printJSONLine(e.out, line)
 	}
+
 	text := line.Text
 	if line.Section != "" {
 		text += " (" + line.Section + ")"
@@ -107,6 +112,7 @@ func (e *eventPrinter) print(ev *trace.Event) error {
 	if line.Server != 0 {
 		name = line.Server.String()
 	}
+
 	fmt.Fprintf(e.out, "%-12s  %-3s ", at, name)
 	if _, broken := ev.Body.(trace.Violation); broken {
 		console.PrintColoured(e.out, console.Red, text)

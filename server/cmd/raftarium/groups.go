@@ -98,17 +98,20 @@ func groupsAddCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
 			defer cancel()
 			var before wire.Groups
 			if err := a.Groups(ctx, http.MethodGet, nil, &before); err != nil {
 				return err
 			}
+
 			var added wire.GroupStatus
 			err = a.Groups(ctx, http.MethodPost, body, &added)
 			if err != nil && !(exit.Status(err) == exit.Undecided && a.isLeaderless(args[0])) {
 				return err
 			}
+
 			how := "was added"
 			if slices.ContainsFunc(before.Groups, func(g wire.GroupStatus) bool {
 				return g.Name == args[0] && (g.CommitIndex > 0 || !isNew)
@@ -119,6 +122,7 @@ func groupsAddCommand() *cobra.Command {
 				return fmt.Errorf("the group %s %s, but it has no leader yet; 'raftarium "+
 					"status' shows why", args[0], how)
 			}
+
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), added)
 			}
@@ -127,6 +131,7 @@ func groupsAddCommand() *cobra.Command {
 			return err
 		},
 	}
+
 	a.flags(cmd)
 	_ = cmd.Flags().MarkHidden("group") // --group has no effect on this command
 	choiceFlag(cmd, &machine, "machine", "", machines, "the group's state machine; by default "+

@@ -81,12 +81,14 @@ func printNextSteps(out io.Writer, p *clusterinit.Plan) {
 	fmt.Fprintf(out, "  %s  for clients\n", path(clusterinit.ClientFolder))
 	fmt.Fprintf(out, "  %s      the certificate authority; keep its key secret, and off the "+
 		"servers\n\n", path(clusterinit.AuthorityFolder))
+
 	if address.Loopback(p.Addresses[0]) {
 		fmt.Fprintln(out, "Start each server in a terminal of its own:")
 	} else {
 		fmt.Fprintln(out, "Copy each server's folder to its machine, and start the server there, "+
 			"with the folder's path:")
 	}
+
 	command := func(verb, folder string, flags ...string) {
 		settings := filepath.Join(path(folder), clusterinit.SettingsFile)
 		fmt.Fprintf(out, "  %s\n", commandLine(append([]string{verb, "--config", settings},
@@ -95,6 +97,7 @@ func printNextSteps(out io.Writer, p *clusterinit.Plan) {
 	for i := range p.Addresses {
 		command("serve", clusterinit.ServerFolder(i))
 	}
+
 	fmt.Fprintln(out, "\nThen run this, and open the address that it prints:")
 	command("attach", clusterinit.ClientFolder, "--allow-control")
 	if !p.AllowFaults {

@@ -44,6 +44,7 @@ func putCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			return a.call(cmd, "putting "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
 				if ttl > 0 {
@@ -56,6 +57,7 @@ func putCommand() *cobra.Command {
 			})
 		},
 	}
+
 	a.flags(cmd)
 	input.flags(cmd, "VALUE")
 	refuseHelpAsValue(cmd, func() int { return 2 })
@@ -174,6 +176,7 @@ func renewCommand() *cobra.Command {
 			if err := checkTTL(cmd, d); err != nil {
 				return err
 			}
+
 			return a.call(cmd, "renewing "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
 				at, err := c.Renew(ctx, args[0], d)
@@ -182,6 +185,7 @@ func renewCommand() *cobra.Command {
 			})
 		},
 	}
+
 	a.flags(cmd)
 	cmd.Flags().DurationVar(&d, "ttl", 0, "the new time to live, e.g. 30s or 24h; by default the "+
 		"key's current TTL")

@@ -52,16 +52,19 @@ func watchCommand() *cobra.Command {
 				return exit.Usagef("--from 0: indexes start at 1; leave --from out to start with " +
 					"the next change")
 			}
+
 			opt := client.WatchOptions{Key: strings.Join(args, ""), From: raft.Index(from)}
 			if prefix {
 				opt.Key, opt.Prefix = "", opt.Key
 			}
+
 			if a.json {
 				return a.watchKeys(cmd, opt, printChangeJSON)
 			}
 			return a.watchKeys(cmd, opt, printChange)
 		},
 	}
+
 	a.gracefulFlags(cmd, 10*time.Second,
 		"how long to wait for the first connection, e.g. 500ms or 1m")
 	cmd.Flags().BoolVar(&prefix, "prefix", false, "watch all keys that start with KEY")
@@ -82,6 +85,7 @@ func (a *connection) watchKeys(cmd *cobra.Command, opt client.WatchOptions,
 		return unlessStopped(ctx, err)
 	}
 	defer c.Close()
+
 	outages := &remote.OutageLog{Out: cmd.ErrOrStderr(), Quiet: quietFailover}
 	defer outages.Stop()
 	for change, err := range c.Watch(endpoint.WithObserver(ctx, outages), opt) {
@@ -96,6 +100,7 @@ func (a *connection) watchKeys(cmd *cobra.Command, opt client.WatchOptions,
 		case err != nil:
 			return a.explainError(what, err)
 		}
+
 		if err := show(cmd.OutOrStdout(), change); err != nil {
 			return err
 		}

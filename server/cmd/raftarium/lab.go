@@ -58,6 +58,7 @@ func labCommand() *cobra.Command {
 			if err := o.parse(cmd, args); err != nil {
 				return err
 			}
+
 			o.OpenPage = func(ctx context.Context) (*pageserver.Server, error) {
 				return openLabPage(ctx, o.listen, cmd.ErrOrStderr())
 			}
@@ -67,6 +68,7 @@ func labCommand() *cobra.Command {
 			return session.Run(ctx, &o.Options, cmd.OutOrStdout(), cmd.ErrOrStderr())
 		},
 	}
+
 	f := cmd.Flags()
 	f.Uint64Var(&o.Seconds, "seconds", 60, "stop searching after this many `seconds`")
 	f.Uint64Var(&o.Seed, "seed", 0, "run only this `seed`")
@@ -110,18 +112,21 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 	default:
 		o.Target.Path = args[0]
 	}
+
 	if o.ShardIndex, o.ShardCount, err = parseShard(o.Shard); err != nil {
 		return err
 	}
 	if o.Target.Env, err = target.Environment(o.env); err != nil {
 		return exit.Invalid(err)
 	}
+
 	changed := cmd.Flags().Changed
 	o.OneSeed, o.ForcePage = changed("seed"), changed("listen")
 	o.Timed = changed("seconds") || (!o.OneSeed && o.Seeds == 0)
 	if err := o.parseLevel(changed); err != nil {
 		return err
 	}
+
 	wantsResult := o.JSON || o.JUnit != "" || o.Record != ""
 	switch n := o.Lab.Nodes; {
 	case changed("nodes") && (n < 1 || n > maxLabNodes):
@@ -140,14 +145,17 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 	case o.Target.Step && o.Target.RealTime:
 		return exit.Invalid(errors.New("--step and --real-time exclude each other: leave one out"))
 	}
+
 	if o.Jobs == 0 {
 		o.Jobs = runtime.GOMAXPROCS(0)
 	}
+
 	for _, file := range []string{o.JUnit, o.Record} {
 		if info, err := os.Stat(filepath.Dir(file)); file != "" && (err != nil || !info.IsDir()) {
 			return exit.Usagef("%s cannot be written: create its directory first", file)
 		}
 	}
+
 	o.Target.CacheDir = wasmcache.Dir()
 	return nil
 }
@@ -192,6 +200,7 @@ func (o *labOptions) writeSkeleton(cmd *cobra.Command, args []string) error {
 		}
 		name = filepath.Join(args[0], name)
 	}
+
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o755)
 	if errors.Is(err, os.ErrExist) {
 		return fmt.Errorf("%s exists already and was left as it is: name another directory", name)
@@ -202,6 +211,7 @@ func (o *labOptions) writeSkeleton(cmd *cobra.Command, args []string) error {
 	if err = cmp.Or(err, f.Close()); err != nil {
 		return err
 	}
+
 	fmt.Fprintf(cmd.OutOrStdout(), "Wrote %s. Test it with: raftarium lab --watch %s\n", name,
 		humanize.Shell(name))
 	return nil

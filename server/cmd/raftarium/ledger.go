@@ -37,6 +37,7 @@ func appendCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			return a.call(cmd, "appending", func(ctx context.Context, c *client.Client) error {
 				at, err := c.Append(ctx, body)
 				switch {
@@ -51,6 +52,7 @@ func appendCommand() *cobra.Command {
 			})
 		},
 	}
+
 	a.flags(cmd)
 	input.flags(cmd, "BODY")
 	return cmd
@@ -76,12 +78,14 @@ func readCommand() *cobra.Command {
 				return exit.Usagef("%s: INDEX %q must be a whole number from 1, as 'raftarium "+
 					"append' prints it", cmd.CommandPath(), args[0])
 			}
+
 			if follow {
 				return a.follow(cmd, raft.Index(n))
 			}
 			return a.read(cmd, raft.Index(n))
 		},
 	}
+
 	a.gracefulFlags(cmd, remote.DefaultTimeout, "how long to wait for the cluster, e.g. 500ms or "+
 		"1m; with --follow, for the first connection")
 	cmd.Flag("json").Usage = "print each entry as a line of JSON"
@@ -118,9 +122,11 @@ func (a *connection) follow(cmd *cobra.Command, index raft.Index) error {
 	}
 	defer c.Close()
 	_, _ = c.Status(ctx) // lets the client find unresponsive servers and avoid following them
+
 	// After a failover, an idle stream needs up to 2 s more to show that it works.
 	outages := &remote.OutageLog{Out: cmd.ErrOrStderr(), Quiet: quietFailover + 2*time.Second}
 	defer outages.Stop()
+
 	for entry, err := range c.Follow(endpoint.WithObserver(ctx, outages), index) {
 		if ctx.Err() != nil {
 			return nil
@@ -128,6 +134,7 @@ func (a *connection) follow(cmd *cobra.Command, index raft.Index) error {
 		if err != nil {
 			return a.explainError("following the ledger", err)
 		}
+
 		if a.json {
 			err = printJSONLine(cmd.OutOrStdout(), entryJSON(entry))
 		} else {

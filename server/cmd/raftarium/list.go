@@ -48,6 +48,7 @@ func listCommand() *cobra.Command {
 			})
 		},
 	}
+
 	o.flags(cmd)
 	f := cmd.Flags()
 	f.BoolVar(&o.values, "values", false, "also print each value, separated from its key by a tab")

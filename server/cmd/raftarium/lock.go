@@ -51,8 +51,10 @@ func lockCommand() *cobra.Command {
 		Args:              checkLockArgs,
 		ValidArgsFunction: o.completeKeys,
 	}
+
 	o.flags(cmd)
 	cmd.RunE = o.run // replaces the handling of signals that flags has added
+
 	f := cmd.Flags()
 	f.DurationVar(&o.ttl, "ttl", defaultLockTTL, "how long the lock outlives a holder that has "+
 		"died; choose several times the duration of a failover")

@@ -193,12 +193,14 @@ func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange)
 	progress := &membersProgress{Progress: console.Progress{Out: cmd.ErrOrStderr()},
 		cluster: m.Cluster}
 	m.changer.Cluster, m.changer.Progress = m.Cluster, progress
+
 	ctx := cmd.Context()
 	if m.Timeout > 0 {
 		limited, cancel := context.WithTimeout(ctx, m.Timeout)
 		defer cancel()
 		ctx = limited
 	}
+
 	err := do(ctx, args)
 	progress.Clear()
 	if errors.As(err, new(*membership.IncompleteError)) {
@@ -215,13 +217,16 @@ func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange)
 	if err != nil {
 		return err
 	}
+
 	members, err := m.changer.Result(ctx)
 	if err != nil {
 		return err
 	}
+
 	if m.json {
 		return printJSON(cmd.OutOrStdout(), members)
 	}
+
 	text := fmt.Sprintf("%s: %s", humanize.Count(len(members.Voters), "voter"),
 		humanize.List(members.Voters))
 	if len(members.Learners) > 0 {

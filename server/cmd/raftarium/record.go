@@ -38,6 +38,7 @@ func recordCommand() *cobra.Command {
 		ValidArgsFunction: cobra.FixedCompletions([]string{"raftrace"},
 			cobra.ShellCompDirectiveFilterFileExt),
 	}
+
 	a.gracefulFlags(cmd, remote.DefaultTimeout, streamTimeoutHelp)
 	f := cmd.Flags()
 	f.DurationVar(&r.Span, "for", 0, "how long to record, e.g. 30s or 5m; 0 means until Ctrl-C")

@@ -72,6 +72,7 @@ func restoreCommand() *cobra.Command {
 			return r.run(ctx, cmd, args)
 		},
 	}
+
 	f := cmd.Flags()
 	f.StringSliceVar(&r.data, "data", nil, "empty or new `directories`, one for each new server, "+
 		"e.g. d1 d2 d3")
@@ -79,6 +80,7 @@ func restoreCommand() *cobra.Command {
 	r.dataAt = &positionedFlag{Value: data.Value, SliceValue: data.Value.(pflag.SliceValue),
 		flags: f, args: -1}
 	data.Value = r.dataAt
+
 	f.StringSliceVar(&r.groups, "groups", nil, "`names` of the groups in backups from release "+
 		"0.2; needed only if the command cannot detect them")
 	f.StringVar(&r.fromNode, "from-node", "", "restore from this data `directory` of a server, "+
@@ -145,10 +147,12 @@ func (r *restoreOptions) run(ctx context.Context, cmd *cobra.Command, args []str
 	if err := repair.CheckDirs(dirs); err != nil {
 		return err
 	}
+
 	defer r.Clear()
 	if r.fromNode != "" {
 		return r.fromSurvivor(ctx, cmd.OutOrStdout(), dirs)
 	}
+
 	var inputs []*backup.Checked
 	for _, file := range files {
 		in, err := openBackup(ctx, file, cmd.InOrStdin())
@@ -159,6 +163,7 @@ func (r *restoreOptions) run(ctx context.Context, cmd *cobra.Command, args []str
 		if err := in.Spool(dirs[0]); err != nil {
 			return err
 		}
+
 		r.Update("checking %s", inputName(file))
 		groups, err := backup.Check(in.Read)
 		if err != nil {
@@ -168,6 +173,7 @@ func (r *restoreOptions) run(ctx context.Context, cmd *cobra.Command, args []str
 		inputs = append(inputs, &backup.Checked{Name: inputName(file), Source: in.Read,
 			Groups: groups})
 	}
+
 	plan, err := backup.NewPlan(inputs, r.groups)
 	if err != nil {
 		return err
@@ -176,6 +182,7 @@ func (r *restoreOptions) run(ctx context.Context, cmd *cobra.Command, args []str
 	if err != nil {
 		return err
 	}
+
 	if r.asJSON {
 		return printJSON(cmd.OutOrStdout(), c)
 	}

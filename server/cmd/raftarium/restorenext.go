@@ -87,6 +87,7 @@ Next:
        %s
        %s
 `, randomTextCommand("secret"), randomTextCommand("token"))
+
 	if c.usedTLS() {
 		fmt.Fprintf(out, "     The old cluster used TLS. Name its certificates in step 2, or "+
 			"make new ones\n     for the addresses of your machines. Clients need --tls-ca "+
@@ -96,11 +97,13 @@ Next:
 	if c.requiredCert() {
 		tls += "         --tls-require-cert \\\n"
 	}
+
 	if len(dirs) == 1 {
 		fmt.Fprint(out, startOne)
 	} else {
 		fmt.Fprint(out, startMany)
 	}
+
 	var peers []string
 	for i := range dirs {
 		peers = append(peers, fmt.Sprintf("%d=127.0.0.1:%d", i+1, 7001+i))
@@ -111,6 +114,7 @@ Next:
 			"         --secret-file secret --token-file token --data %s\n", i+1,
 			strings.Join(peers, ","), cluster, kind, tls, humanize.Shell(dir))
 	}
+
 	if !c.usedTLS() {
 		fmt.Fprint(out,
 			"     If the old cluster used TLS, add --tls-ca, --tls-cert and --tls-key.\n")

@@ -35,12 +35,15 @@ func (o *runOptions) runEtcd(cmd *cobra.Command) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
+
 	if !cmd.Flags().Changed("data") {
 		o.cfg.Dir = "data-etcd"
 	}
+
 	out := cmd.OutOrStdout()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
+
 	lines := newMessageQueue()
 	e, err := runner.Start(ctx, runner.Config{Program: o.etcd, Dir: o.cfg.Dir,
 		Nodes: o.cfg.Nodes, Restart: o.restart == "always", Build: version(),
@@ -53,10 +56,12 @@ func (o *runOptions) runEtcd(cmd *cobra.Command) error {
 	if err != nil {
 		return remote.TLSFlagError(err)
 	}
+
 	fmt.Fprintf(out, "Raftarium: http://%s\n  %d nodes of etcd %s, data in %s\n  for etcdctl: "+
 		"ETCDCTL_ENDPOINTS=%s\n", e.Addr(), o.cfg.Nodes, e.Version(), o.cfg.Dir,
 		strings.Join(e.Clients(), ","))
 	lines.show(ctx, stop, out)
+
 	fmt.Fprintln(out, "\nstopping the cluster")
 	e.Stop()
 	return nil

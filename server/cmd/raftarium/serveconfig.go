@@ -32,6 +32,7 @@ func (o *serveOptions) config() (server.Config, error) {
 		checkGrace(o.grace),
 		checkAllowed(o.allowHosts, o.allowOrigins),
 		checkRetain(o.machine, o.retainBytes, o.retainAge)}
+
 	c := server.Config{ID: raft.NodeID(o.id), Members: peers, Joined: joined, Cluster: cluster,
 		Raft:  o.timeouts.config(),
 		Store: o.store, Dir: o.data, New: o.new, Memory: o.memory, Machine: o.machine,
@@ -41,15 +42,18 @@ func (o *serveOptions) config() (server.Config, error) {
 		Build: version(), Log: logger(o.logLevel), TLS: server.TLSFiles{Cert: o.files.Cert,
 			Key: o.files.Key, CA: o.files.CA, RequireCert: o.requireCert}}
 	c.Raft.LeaseReads, c.Raft.Preferred = o.leaseReads, o.preferred
+
 	// The memory store loses everything at a restart, and a server cannot tell whether it has run
 	// before. It must therefore assume that it has lost data. The exception is a server started by
 	// 'raftarium run', which never restarts servers with the memory store.
 	c.Forgetful = o.store == store.KindMemory && !o.withParent
 	c.Cut.To = o.cut
+
 	if peersErr == nil {
 		c.Listen, err = o.address(&c)
 		errs = append(errs, err)
 	}
+
 	if c.Secret, err = o.secret(); err != nil {
 		errs = append(errs, exit.Invalid(err))
 	}
@@ -68,6 +72,7 @@ func (o *serveOptions) config() (server.Config, error) {
 	}
 	c.SecretFile, c.TokenFile, c.ReadTokenFile = o.secretFile, o.tokenFile, o.readToken
 	c.RotationGrace, c.RequireToken = o.grace, o.requireToken
+
 	return c, errors.Join(errs...)
 }
 
@@ -112,6 +117,7 @@ func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err erro
 	if peers, err = parsePeers("--peers", o.peers, true); err != nil {
 		return nil, nil, exit.Invalid(err)
 	}
+
 	joined = map[raft.NodeID]string{}
 	if o.joined != "" {
 		if joined, err = parsePeers("--joined", o.joined, false); err != nil {
@@ -124,6 +130,7 @@ func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err erro
 				"from one of them", id)
 		}
 	}
+
 	if id := raft.NodeID(o.id); id == 0 {
 		return nil, nil, exit.Invalid(errors.New("--id is missing: say which of the servers in " +
 			"--peers this one is"))
@@ -131,6 +138,7 @@ func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err erro
 		return nil, nil, exit.Usagef("--id %d: no server in --peers or --joined has this id and "+
 			"an address; for a new server, set --joined %[1]d=HOST:PORT", id)
 	}
+
 	return peers, joined, o.preferred.check(func(id raft.NodeID) error {
 		if _, member := peers[id]; !member && joined[id] == "" {
 			return fmt.Errorf("%v is neither in --peers nor in --joined", id)

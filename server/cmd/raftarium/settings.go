@@ -37,6 +37,7 @@ func applySettings(cmd *cobra.Command) error {
 	if parent := cmd.Flags().Lookup("with-parent"); parent != nil && parent.Changed {
 		return nil // 'raftarium run' started this server and passes every setting as a flag
 	}
+
 	unset := map[string]*pflag.Flag{} // flags that were not given
 	found := false
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
@@ -50,6 +51,7 @@ func applySettings(cmd *cobra.Command) error {
 	if !found {
 		return expandPathFlags(cmd)
 	}
+
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(unset)) {
 		if value := os.Getenv(envName(name)); value != "" {
@@ -57,6 +59,7 @@ func applySettings(cmd *cobra.Command) error {
 			delete(unset, name)
 		}
 	}
+
 	config := cmd.Flag("config")
 	path := config.Value.String()
 	if value := os.Getenv(envName("config")); value != "" && !config.Changed {
@@ -66,6 +69,7 @@ func applySettings(cmd *cobra.Command) error {
 	if path != "" {
 		errs = append(errs, applySettingsFile(cmd, path, unset))
 	}
+
 	if err := errors.Join(append(errs, expandPathFlags(cmd))...); err != nil {
 		return exit.Invalid(err)
 	}
@@ -122,6 +126,7 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 		return fmt.Errorf("--config %s is a directory: name a settings file, such as %s", path,
 			filepath.Join(path, "raftarium.yaml"))
 	}
+
 	text, err := server.ReadText(path, maxSettingsBytes)
 	if err != nil {
 		return fmt.Errorf("--config: %w", err)
@@ -134,6 +139,7 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 		return fmt.Errorf("--config %s: it must have lines such as 'log-level: debug': %w",
 			path, err)
 	}
+
 	if cmd.Name() == "serve" && unset["peers"] != nil && file["peers"] == "" &&
 		file["endpoints"] != "" {
 		return fmt.Errorf("%s has the settings of a client: give --config the file of a server, "+
@@ -143,10 +149,12 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 		fmt.Fprintf(cmd.ErrOrStderr(), "raftarium: warning: %s has the settings of a server, and "+
 			"no endpoints: use client/raftarium.yaml, or add --endpoints\n", path)
 	}
+
 	dir, err := baseDirectory(path, file)
 	if target, err := os.Readlink(path); err == nil {
 		path += " (a link to " + target + ")"
 	}
+
 	errs := []error{err}
 	known := append(settableNames(cmd.Root()), relativeTo)
 	for _, name := range slices.Sorted(maps.Keys(file)) {

@@ -47,10 +47,12 @@ func statusCommand() *cobra.Command {
 			if wait < 0 {
 				return exit.Usagef("--wait %v: must be 0 or more", wait)
 			}
+
 			s, missing := survey.Wait(cmd.Context(), a.Cluster, wait)
 			if s == nil {
 				return missing
 			}
+
 			out := cmd.OutOrStdout()
 			var err error
 			if a.json {
@@ -61,6 +63,7 @@ func statusCommand() *cobra.Command {
 			return cmp.Or(err, missing)
 		},
 	}
+
 	a.flags(cmd)
 	cmd.Flags().DurationVar(&wait, "wait", 0, "wait up to this long, e.g. 2m, until all members "+
 		"are running and have caught up")
@@ -76,6 +79,7 @@ func printSurvey(out io.Writer, s *survey.Survey) error {
 		head = fmt.Sprintf("No leader is known in term %d.", s.Term)
 	}
 	fmt.Fprint(out, head, " ")
+
 	switch {
 	case s.CanCommit:
 		console.PrintColoured(out, console.Green, "The cluster can commit.")
@@ -85,6 +89,7 @@ func printSurvey(out io.Writer, s *survey.Survey) error {
 		console.PrintColoured(out, console.Red, "The cluster "+s.Inability()+".")
 	}
 	fmt.Fprintf(out, "\nCluster %s, machine %s, store %s\n\n", s.Cluster, s.Machine, s.Store)
+
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "SERVER\tADDRESS\tMEMBER\tROLE\tTERM\tCOMMIT\tAPPLIED\tLAG\tDISK")
 	for i := range s.Servers {
@@ -103,6 +108,7 @@ func printSurvey(out io.Writer, s *survey.Survey) error {
 		fmt.Fprintln(table)
 	}
 	err := table.Flush()
+
 	if len(s.Cuts) > 0 {
 		fmt.Fprintf(out, "\nLinks cut by fault injection:\n  %s\n",
 			strings.Join(s.DescribeCuts(), "\n  "))

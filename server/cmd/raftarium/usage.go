@@ -179,10 +179,12 @@ func unknownFlag(cmd *cobra.Command, e *pflag.NotExistError) error {
 			names = append(names, f.Name)
 		}
 	})
+
 	typed, dashes := e.GetSpecifiedName(), "--"
 	if short := e.GetSpecifiedShortnames(); short != "" {
 		typed, dashes = short, "-"
 	}
+
 	if instead := cmd.Annotations["--"+typed]; instead != "" {
 		return fmt.Errorf("unknown flag --%s; write %s", typed, instead)
 	}
@@ -196,6 +198,7 @@ func unknownFlag(cmd *cobra.Command, e *pflag.NotExistError) error {
 	if strings.Contains(cmd.Use, "KEY -- COMMAND") && cmd.Flags().NArg() > 1 {
 		return fmt.Errorf("unknown flag %s%s; write -- before the command", dashes, typed)
 	}
+
 	if meant := hints.Closest(typed, names); meant != "" {
 		return fmt.Errorf("unknown flag %s%s; did you mean --%s?", dashes, typed, meant)
 	}
