@@ -36,6 +36,7 @@ func (f *Fetcher) discover(ctx context.Context, only string) (*contents, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	c := &contents{Groups: []string{only}}
 	if c.Cluster, err = uuid.Parse(status.Cluster); err != nil {
 		return nil, fmt.Errorf("%s does not name its cluster, so it is not a Raftarium server",
@@ -44,6 +45,7 @@ func (f *Fetcher) discover(ctx context.Context, only string) (*contents, error) 
 	if only != "" {
 		return c, nil
 	}
+
 	c.Groups = append([]string{wire.FirstGroup}, f.Known...)
 	if status.Machine == "kv" {
 		listed, err := f.listedGroups(ctx, c.Cluster)
@@ -52,6 +54,7 @@ func (f *Fetcher) discover(ctx context.Context, only string) (*contents, error) 
 		}
 		c.Groups = append(c.Groups, listed...)
 	}
+
 	c.Groups = slices.DeleteFunc(c.Groups, func(name string) bool {
 		return catalog.CheckName(name) != nil // servers ignore such entries too
 	})

@@ -47,6 +47,7 @@ func (f *Fetcher) Fetch(ctx context.Context, to io.Writer) ([]*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	d := &download{Fetcher: f, cluster: c.Cluster, to: to}
 	d.file, _ = to.(*File)
 	if d.file == nil {
@@ -58,6 +59,7 @@ func (f *Fetcher) Fetch(ctx context.Context, to io.Writer) ([]*Summary, error) {
 			return nil, err
 		}
 	}
+
 	var groups []*Summary
 	for _, name := range c.Groups {
 		s, err := d.group(ctx, name)
@@ -111,11 +113,13 @@ func (d *download) group(ctx context.Context, name string) (s *Summary, err erro
 	if name != wire.FirstGroup {
 		path = wire.GroupPath(name, path)
 	}
+
 	if d.file != nil {
 		if err := d.file.mark(); err != nil {
 			return nil, outputError(err)
 		}
 	}
+
 	r := &relay{download: d, name: name, start: d.out.position}
 	err = d.Do(ctx, path, func(address string, body io.Reader) error {
 		r.address = address
@@ -134,6 +138,7 @@ func (d *download) group(ctx context.Context, name string) (s *Summary, err erro
 	if err != nil {
 		return nil, err
 	}
+
 	return s, d.out.End()
 }
 

@@ -53,6 +53,7 @@ func NewPlan(inputs []*Checked, hints []string) (*Plan, error) {
 			parts = append(parts, Part{Summary: s, From: in})
 		}
 	}
+
 	for _, p := range parts {
 		hints = slices.Concat(hints, p.listed)
 	}
@@ -61,6 +62,7 @@ func NewPlan(inputs []*Checked, hints []string) (*Plan, error) {
 		return nil, fmt.Errorf("none of the files holds the first group of the cluster: name its " +
 			"backup too, or restore each file as a cluster of its own")
 	}
+
 	plan := &Plan{}
 	for _, p := range parts {
 		p.Name = p.nameIn(first.Cluster, hints)
@@ -69,6 +71,7 @@ func NewPlan(inputs []*Checked, hints []string) (*Plan, error) {
 		}
 		plan.add(p)
 	}
+
 	slices.SortFunc(plan.Parts, func(a, b Part) int { return compareGroups(a.Name, b.Name) })
 	plan.Expect(plan.Parts[0].listed)
 	return plan, nil

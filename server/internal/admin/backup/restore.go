@@ -38,6 +38,8 @@ func (plan *Plan) Restore(ctx context.Context, t *Target,
 	if before, err = prepare(t.Dirs); err != nil {
 		return err
 	}
+
+	// A restorer handles all groups of one backup, so each backup is read only once.
 	var done []*Checked
 	for _, p := range plan.Parts {
 		if slices.Contains(done, p.From) {
@@ -49,6 +51,7 @@ func (plan *Plan) Restore(ctx context.Context, t *Target,
 			return err
 		}
 	}
+
 	for _, dir := range t.Dirs {
 		if err := plan.writeFoundings(dir, t); err != nil {
 			return err

@@ -17,9 +17,11 @@ func Saved(from *store.Saved, group, machine string) (Source, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	last := im.Base.Index + raft.Index(len(im.Entries))
 	h := HeaderOf(im.Snapshot.Mark, max(im.Snapshot.Index, last))
 	h.Cluster, h.Group, h.Machine = from.Identity().Cluster, group, machine
+
 	return func(to Sink) error {
 		if err := to.Begin(&h); err != nil {
 			return err
@@ -29,6 +31,7 @@ func Saved(from *store.Saved, group, machine string) (Source, error) {
 				return err
 			}
 		}
+
 		for next := h.After.Index + 1; next <= h.Last; {
 			es, err := from.Entries(next, h.Last, BlockSize)
 			if err == nil {

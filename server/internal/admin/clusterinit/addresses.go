@@ -42,6 +42,7 @@ func ParseAddresses(args []string) (addresses []string, err error) {
 			}
 		}
 	}
+
 	local := slices.IndexFunc(addresses, address.Loopback)
 	other := slices.IndexFunc(addresses, func(a string) bool { return !address.Loopback(a) })
 	switch {

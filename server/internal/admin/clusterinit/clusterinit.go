@@ -102,6 +102,7 @@ func (p *Plan) fill() error {
 	if err != nil {
 		return err
 	}
+
 	secret, token := rand.Text()+"\n", rand.Text()+"\n"
 	for i, addr := range p.Addresses {
 		folder := filepath.Join(p.Dir, ServerFolder(i))
@@ -118,6 +119,7 @@ func (p *Plan) fill() error {
 			return err
 		}
 	}
+
 	return writeFiles(filepath.Join(p.Dir, ClientFolder), map[string]string{
 		SettingsFile: p.clientSettings(), "ca.crt": string(caCert), "token": token})
 }

@@ -67,6 +67,7 @@ func Verify(dir string) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	v := &Report{Directory: dir, Verdict: Whole, Node: in.Identity.Node,
 		Cluster: uuid.UUID(in.Identity.Cluster).String(), InUse: in.InUse, Term: in.Term,
 		Copied: in.Report.Copied, CopyUnknown: in.Report.CopyUnknown && !in.Report.Copied,
@@ -80,6 +81,7 @@ func Verify(dir string) (*Report, error) {
 	if in.Report.Doubtful {
 		v.Verdict = Doubtful
 	}
+
 	config := in.Config
 	if d := in.Damage; d != nil {
 		v.Verdict = Damaged
@@ -94,6 +96,7 @@ func Verify(dir string) (*Report, error) {
 			return nil
 		})
 	}
+
 	v.Config, _ = config.Unpack()
 	if len(v.Config.Voters) == 0 { // no membership change yet
 		if f, err := ReadFounders(dir); err == nil {
@@ -120,10 +123,12 @@ func Inspect(dir string) (*store.Inspection, error) {
 		return nil, fmt.Errorf("%s has only the identity of a server whose data is in a custom "+
 			"store; this command needs the file store", dir)
 	}
+
 	in, err := store.Inspect(dir, store.ReadOnly())
 	if !errors.Is(err, store.ErrNoStore) {
 		return in, err
 	}
+
 	below, _ := filepath.Glob(filepath.Join(dir, "*", "meta.a")) // the pattern is valid
 	if len(below) == 0 {
 		return nil, fmt.Errorf("%s %w", dir, store.ErrNoStore)

@@ -98,13 +98,16 @@ type run struct {
 func (cfg Config) Run(ctx context.Context, c *client.Client, log io.Writer) (*Result, error) {
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
+
 	r := &run{Config: cfg, client: c, abort: abort, value: make([]byte, cfg.ValueBytes),
 		writes: newHistogram(), reads: newHistogram()}
 	for i := range r.value {
 		r.value[i] = byte('a' + rand.IntN(26)) // random, so that it compresses poorly
 	}
+
 	timed, stop := context.WithTimeout(ctx, cfg.Duration)
 	defer stop()
+
 	begun := time.Now()
 	var wait sync.WaitGroup
 	for i := range cfg.Clients {
@@ -113,12 +116,14 @@ func (cfg Config) Run(ctx context.Context, c *client.Client, log io.Writer) (*Re
 	r.showRate(timed, begun, log)
 	wait.Wait()
 	took, result := time.Since(begun), &r.result
+
 	if !cfg.Append {
 		r.deleteKeys(ctx)
 	}
 	if err := context.Cause(ctx); remote.IsClusterError(err) {
 		return nil, err
 	}
+
 	result.Clients, result.ValueBytes, result.Seconds = cfg.Clients, cfg.ValueBytes, took.Seconds()
 	result.Writes, result.Reads = summarize(r.writes, took), summarize(r.reads, took)
 	return result, nil

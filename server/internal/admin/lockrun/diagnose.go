@@ -111,11 +111,13 @@ func (j *Job) lookupCause(err error) string {
 			paths = append(paths, filepath.Join(dir, name))
 		}
 	}
+
 	for _, path := range paths {
 		if cause := fileCause(path); cause != "" && name != "." {
 			return cause
 		}
 	}
+
 	switch {
 	case errors.Is(err, fs.ErrPermission):
 		return "permission denied for a directory in its path"

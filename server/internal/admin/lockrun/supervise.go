@@ -52,10 +52,12 @@ func (j *Job) runHolding(lock heldLock) (Result, error) {
 	// thread only if a goroutine exits while locked to it, so reserve this one until the end.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
+
 	if lost := checkLock(lock, j.grace()); lost != nil {
 		_ = j.release(lock) // the loss is already known
 		return Result{}, j.lostError(lost, "the command was not run")
 	}
+
 	cmd := exec.Command(j.Command[0], j.Command[1:]...)
 	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d", TokenVariable, lock.Token()),
 		heldVariable+"="+strings.Join(append(enclosingLocks(), j.value), ","))
@@ -65,14 +67,17 @@ func (j *Job) runHolding(lock heldLock) (Result, error) {
 		_ = j.release(lock) // nothing has run, so a lost lock does not matter
 		return Result{}, j.startError(err)
 	}
+
 	lost := j.supervise(g, lock)
 	if lost == nil {
 		awaitEmpty(g, earlier(time.Now().Add(lingerTime), lock.Deadline()))
 	}
+
 	leftovers := g.running()
 	stopped := j.stop(g, lock)
 	released := j.release(lock)
 	result := g.close()
+
 	switch {
 	case lost != nil && !stopped:
 		return result, j.lostError(lost, "the command could not be stopped")

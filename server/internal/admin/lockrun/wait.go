@@ -81,22 +81,26 @@ func (j *Job) acquire(ctx context.Context, c *client.Client) (*client.Lock, erro
 	if !ok {
 		return lock, j.Explain(err)
 	}
+
 	h, at := j.inspect(first, c, holder{value: string(taken.Value)})
 	if j.Wait == 0 {
 		return nil, exit.Error{Status: exit.LockBusy,
 			Err: fmt.Errorf("the lock %q %v; the command was not run", j.Key, h)}
 	}
+
 	if j.Wait != Forever {
 		ctx, cancel = context.WithTimeout(ctx, j.Wait)
 		defer cancel()
 	}
 	j.notify("waiting for the lock %q, which %v", j.Key, h)
+
 	var reporter sync.WaitGroup
 	reporting, stop := context.WithCancel(ctx)
 	reporter.Go(func() { j.reportHolders(reporting, c, h, at) })
 	lock, err = c.Lock(ctx, j.Key, j.TTL)
 	stop()
 	reporter.Wait()
+
 	switch {
 	case err == nil:
 		return lock, nil

@@ -101,6 +101,7 @@ func assessLearner(s *survey.Survey, id raft.NodeID, progress *survey.Progress) 
 	if r == nil {
 		return 0, Obstacle{}, errNoLongerMember
 	}
+
 	missing := s.Missing(r, progress.Goal(s, time.Now()))
 	switch running := r.Connected || r.Role != ""; {
 	case running && r.TooOld:

@@ -64,6 +64,7 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 		return fmt.Errorf("%w; if %v is the replacement, only 'raftarium members remove %d' is "+
 			"left to do", checkNotVoters(s, id), id, old[0])
 	}
+
 	if err := m.Add(ctx, s, id, addr); err != nil {
 		return err
 	}

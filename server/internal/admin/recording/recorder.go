@@ -46,6 +46,7 @@ func (r *Recorder) Record(ctx context.Context) error {
 	if r.Span < 0 || r.Last < 0 {
 		return exit.Invalid(errors.New("--for and --last must not be negative"))
 	}
+
 	files := []string{r.Path}
 	if r.Last > 0 {
 		files = append(files, RotatedPath(r.Path))
@@ -55,6 +56,7 @@ func (r *Recorder) Record(ctx context.Context) error {
 			return fmt.Errorf("%s exists; name another file, or replace it with --force", file)
 		}
 	}
+
 	if r.Span > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, r.Span)
@@ -62,12 +64,14 @@ func (r *Recorder) Record(ctx context.Context) error {
 	}
 	ctx, r.stop = context.WithCancelCause(ctx)
 	defer r.stop(nil)
+
 	r.Consume, r.Aside, r.past.Capacity = r.write, r.mergeHistory, history.ClusterCapacity
 	r.State = &r.state
 	err := r.Run(ctx)
 	if err == nil && errors.Is(context.Cause(ctx), ErrWrite) {
 		err = context.Cause(ctx)
 	}
+
 	if r.file == nil {
 		if err == nil && !exit.Interrupted(ctx) {
 			err = r.CheckReachable()
@@ -77,6 +81,7 @@ func (r *Recorder) Record(ctx context.Context) error {
 		}
 		return err
 	}
+
 	err = errors.Join(err, r.close())
 	fmt.Fprintf(r.Log, "%s has %s. Open it in the page, or look for broken properties with "+
 		"'raftarium check %s'.\n", r.Path, humanize.Count(r.Events, "event"),
@@ -132,6 +137,7 @@ func (r *Recorder) put(ev *trace.Event) error {
 			return err
 		}
 	}
+
 	if r.out == nil {
 		if err := r.create(ev.At); err != nil {
 			return err
@@ -143,6 +149,7 @@ func (r *Recorder) put(ev *trace.Event) error {
 			}
 		}
 	}
+
 	world.Apply(&r.state, &r.bodies, ev)
 	r.Events++
 	if err := r.out.Append(ev); err != nil {

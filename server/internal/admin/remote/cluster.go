@@ -52,18 +52,21 @@ func (c *Cluster) newPool() (*endpoint.Pool, error) {
 	if err != nil {
 		return nil, exit.Usagef("--endpoints: %w", err)
 	}
+
 	opt := endpoint.Options{Cluster: c.UUID, AllGroups: c.AllGroups, TokenFile: c.TokenFile}
 	if c.TokenFile != "" {
 		if opt.Token, err = ReadSecret("--token-file", c.TokenFile); err != nil {
 			return nil, exit.Invalid(err)
 		}
 	}
+
 	if c.Group != "" && c.Group != server.FirstGroup {
 		if err := server.CheckGroup(c.Group); err != nil {
 			return nil, exit.Usagef("--group: %w", err)
 		}
 		opt.Group = c.Group
 	}
+
 	if secure || c.TLS != (tlsconfig.Files{}) {
 		if err := CheckKeyPair(&c.TLS); err != nil {
 			return nil, err
@@ -72,6 +75,7 @@ func (c *Cluster) newPool() (*endpoint.Pool, error) {
 			return nil, TLSFlagError(err)
 		}
 	}
+
 	return endpoint.New(addresses, opt), nil
 }
 

@@ -86,12 +86,14 @@ func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft
 	var rejected, unreachable error
 	views := p.ProbeAll(ctx, p.Addresses(), w.Round(probeGrace))
 	Rank(p, views).sort(views)
+
 	isPrevious := func(v endpoint.View) bool { return v.Err == nil && v.ID == previous }
 	for i, view := range views {
 		if previous != 0 && !slices.ContainsFunc(views[i:], isPrevious) {
 			lost(previous)
 			previous = 0
 		}
+
 		status, _ := errors.AsType[*endpoint.StatusError](view.Err)
 		switch {
 		case view.Err == nil && !p.Belongs(view.Address, &view.Metadata):
@@ -126,6 +128,7 @@ func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft
 			rejected = cmp.Or(rejected, fmt.Errorf("watching %s: %w", view.Address, status))
 		}
 	}
+
 	return 0, cmp.Or(rejected, unreachable)
 }
 

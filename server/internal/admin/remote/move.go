@@ -61,12 +61,14 @@ func (m *Mover) Decide(current raft.NodeID, r Ranking) error {
 		m.keyFrameDue = time.Time{}
 		return ErrKeyFrame
 	}
+
 	previous := m.betterSince
 	m.betterSince = nil
 	own, responded := r.Ranks[current]
 	if !responded || r.Begun.Before(m.notBefore) {
 		return nil
 	}
+
 	better := map[raft.NodeID]time.Time{}
 	for id, rank := range r.Ranks {
 		if rank <= own {
@@ -82,6 +84,7 @@ func (m *Mover) Decide(current raft.NodeID, r Ranking) error {
 		}
 		better[id] = since
 	}
+
 	m.betterSince = better
 	return nil
 }

@@ -42,6 +42,7 @@ func (c *Cluster) PostOnce(ctx context.Context, addresses []string, path string,
 	if err != nil {
 		return false, err
 	}
+
 	var unsent endpointErrors
 	var unauthorized error
 	judge := func(address string, r *endpoint.StatusError, err error) error {
@@ -55,6 +56,7 @@ func (c *Cluster) PostOnce(ctx context.Context, addresses []string, path string,
 		}
 		return err
 	}
+
 	f := endpoint.Failover{Addresses: addresses, Open: c.sender(p, http.MethodPost, body, judge)}
 	// The status 200 shows that the request succeeded, so the body is not needed.
 	switch err := f.Do(ctx, path, func(string, io.Reader) error { return nil }); {
@@ -76,6 +78,7 @@ func (c *Cluster) Groups(ctx context.Context, method string, body []byte, to any
 		return err
 	}
 	p, _ := c.Pool() // Responsive has checked the error
+
 	var failure error
 	uncertain := false // an attempt may have been executed
 	judge := func(address string, r *endpoint.StatusError, err error) error {
@@ -94,17 +97,20 @@ func (c *Cluster) Groups(ctx context.Context, method string, body []byte, to any
 		case r.Status != http.StatusServiceUnavailable:
 			return endpoint.Fatal(err)
 		}
+
 		if failure == nil || ctx.Err() == nil {
 			failure = err
 		}
 		return endpoint.Busy(err)
 	}
+
 	f := endpoint.Failover{Addresses: addresses, Open: c.sender(p, method, body, judge),
 		Timeout: c.Timeout}
 	err = f.Do(ctx, "/v1/groups", func(_ string, response io.Reader) error {
 		uncertain = true
 		return endpoint.DecodeJSON(response, to)
 	})
+
 	switch {
 	case err == nil, errors.As(err, new(endpoint.FatalError)):
 		return err

@@ -65,6 +65,7 @@ func NewCluster(ctx context.Context, plan *backup.Plan, dirs []string) (uuid.UUI
 	for i := range dirs {
 		t.Servers = append(t.Servers, raft.NodeID(i+1))
 	}
+
 	now := founders.New(t.Servers, plan.Parts[0].Machine)
 	err := plan.Restore(ctx, &t, func(dir string) error {
 		err := now.Write(store.OS(), dir)
@@ -76,6 +77,7 @@ func NewCluster(ctx context.Context, plan *backup.Plan, dirs []string) (uuid.UUI
 		}
 		return supervisor.Adopt(RunDir(dirs), t.Cluster, now.Machine, len(dirs))
 	})
+
 	switch {
 	case err == nil:
 		return t.Cluster, nil
@@ -129,6 +131,7 @@ func ConfirmMove(out io.Writer, v *datadir.Report) error {
 			"nothing was changed\n", v.Directory)
 		return nil
 	}
+
 	cluster, err := uuid.Parse(v.Cluster)
 	if err != nil {
 		return err
@@ -142,6 +145,7 @@ func ConfirmMove(out io.Writer, v *datadir.Report) error {
 	if err := errors.Join(err, f.Close()); err != nil {
 		return err
 	}
+
 	if im.Doubtful {
 		return fmt.Errorf("%s is still in doubt, because the end of its log is damaged as well; "+
 			"start %v as usual, and it catches up", v.Directory, v.Node)

@@ -50,10 +50,12 @@ func OpenSurvivor(ctx context.Context, dir string, lost []raft.NodeID,
 		return nil, fmt.Errorf("%s holds no data of %v yet; name the directory of another server",
 			dir, v.Node)
 	}
+
 	s := &Survivor{Report: v}
 	if s.Running, err = checkQuorumLost(ctx, v, lost); err != nil {
 		return nil, err
 	}
+
 	for _, group := range append([]string{dir}, datadir.GroupDirs(dir)...) {
 		progress.Update("checking %s", group)
 		err := s.openGroup(group)
@@ -90,15 +92,18 @@ func (s *Survivor) openGroup(dir string) error {
 		return fmt.Errorf("%s does not say which state machine its cluster has: start %v on it "+
 			"once with this version, and stop it again", dir, s.Node)
 	}
+
 	group := server.FirstGroup
 	if dir != s.Directory {
 		group = filepath.Base(dir)
 	}
 	s.Inventory = append(s.Inventory, began.Groups...)
+
 	saved, err := store.OpenSaved(dir, store.ReadOnly())
 	if err != nil {
 		return err
 	}
+
 	in := &backup.Checked{Name: dir}
 	s.Inputs, s.stores = append(s.Inputs, in), append(s.stores, saved)
 	if in.Source, err = backup.Saved(saved, group, began.Machine); err == nil {
@@ -123,6 +128,7 @@ func checkQuorumLost(ctx context.Context, v *datadir.Report,
 	if err != nil {
 		return nil, err
 	}
+
 	members := slices.Concat(v.Config.Voters, v.Config.Outgoing, v.Config.Learners)
 	for _, id := range lost {
 		if !slices.Contains(members, id) || id == v.Node {
@@ -130,6 +136,7 @@ func checkQuorumLost(ctx context.Context, v *datadir.Report,
 				"members are %s", id, humanize.List(members))
 		}
 	}
+
 	up, unknown := map[raft.NodeID]bool{v.Node: true}, []raft.NodeID{}
 	var lock sync.Mutex
 	var asking sync.WaitGroup
@@ -155,6 +162,7 @@ func checkQuorumLost(ctx context.Context, v *datadir.Report,
 	if ctx.Err() != nil {
 		return nil, errInterrupted
 	}
+
 	if slices.Equal(v.Config.Voters, []raft.NodeID{v.Node}) && !v.Config.Joint() {
 		return running, nil // the cluster cannot commit while its only voter is stopped
 	}
@@ -164,6 +172,7 @@ func checkQuorumLost(ctx context.Context, v *datadir.Report,
 			"those servers have lost their data, stop them and repeat this command",
 			humanize.List(running), v.Node)
 	}
+
 	for _, id := range unknown {
 		up[id] = true
 	}

@@ -136,18 +136,21 @@ func (c *collector) askMembers(ctx context.Context, members []wire.MemberStatus,
 	if needed {
 		grace = gracePeriod
 	}
+
 	more := make([][]report, len(members))
 	var wait sync.WaitGroup
 	for i, m := range members {
 		if m.Address == "" || c.heard(m.ID) {
 			continue
 		}
+
 		var ways []func(context.Context) report
 		if c.group == "" && !c.probed(m.Address) {
 			ways = append(ways, func(ctx context.Context) report {
 				return c.probe(ctx, m.Address, grace)
 			})
 		}
+
 		via := c.find(func(r *report) bool { return r.member == 0 && r.reaches(m.ID) })
 		if needed && via != nil && !c.asked[m.ID] {
 			c.asked[m.ID] = true
@@ -155,8 +158,10 @@ func (c *collector) askMembers(ctx context.Context, members []wire.MemberStatus,
 				return c.ask(ctx, via.Address, m.ID, "")
 			})
 		}
+
 		wait.Go(func() { more[i] = race(ctx, m.ID, ways) })
 	}
+
 	wait.Wait()
 	c.reports = append(c.reports, slices.Concat(more...)...)
 }

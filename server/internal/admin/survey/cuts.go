@@ -65,6 +65,7 @@ func (s *Survey) DescribeCuts() (lines []string) {
 		group   string
 		expires bool
 	}
+
 	var order []set
 	directions, longest := map[set][]wire.Direction{}, map[set]int64{}
 	for _, c := range s.Cuts {
@@ -75,6 +76,7 @@ func (s *Survey) DescribeCuts() (lines []string) {
 		directions[key] = append(directions[key], c.Direction)
 		longest[key] = max(longest[key], c.ExpiresInMillis)
 	}
+
 	for _, key := range order {
 		line, end := FormatLinks(directions[key]), "until healed"
 		if key.group != "" {

@@ -84,6 +84,7 @@ func (s *Survey) surveyGroup(ctx context.Context, name string) *Survey {
 	for _, r := range s.Servers {
 		c.asked[r.ID] = !s.Local || r.paused
 	}
+
 	c.reports = c.poll(ctx, s.routesTo(name), "")
 	g := &Survey{Unknown: true,
 		Why: "no server has reported on the group; add one that runs it to --endpoints"}
@@ -93,6 +94,7 @@ func (s *Survey) surveyGroup(ctx context.Context, name string) *Survey {
 		g.verify(ctx)
 	}
 	g.Group = name
+
 	lacking := 0
 	for _, id := range s.ids {
 		r := c.find(func(r *report) bool { return r.member == id })
@@ -104,6 +106,7 @@ func (s *Survey) surveyGroup(ctx context.Context, name string) *Survey {
 	if c.newest() == nil && lacking == len(s.ids) {
 		g.Unknown, g.Why = false, "no member runs it"
 	}
+
 	if err := s.compareMembers(g); err != nil {
 		g.Mismatches = append(g.Mismatches, "In this group, "+err.Error())
 	}
@@ -114,6 +117,7 @@ func (s *Survey) surveyGroup(ctx context.Context, name string) *Survey {
 func (s *Survey) include(groups []*Survey) {
 	for _, g := range groups {
 		s.Cuts = append(s.Cuts, cutsIn(g.Group, g.statuses)...)
+
 		// Servers repeat the first group's texts in every group.
 		g.Mismatches = slices.DeleteFunc(g.Mismatches, func(text string) bool {
 			return slices.Contains(s.Mismatches, text)
@@ -121,6 +125,7 @@ func (s *Survey) include(groups []*Survey) {
 		if !g.CanCommit || len(g.Mismatches) > 0 {
 			s.Groups = append(s.Groups, g)
 		}
+
 		isFirstProblem := !g.CanCommit && s.CanCommit
 		isFirstKnownFailure := !g.CanCommit && !g.Unknown && s.Unknown
 		isFirstSplit := g.split && !s.split

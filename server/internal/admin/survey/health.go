@@ -17,6 +17,7 @@ func (s *Survey) assess() {
 	follows := func(r *Server) bool { return s.works(r) && s.linked(leader, r) }
 	current := func(r *Server) bool { return follows(r) && !r.behind }
 	absent := s.names(func(r *Server) bool { return !present(r) })
+
 	switch {
 	case s.Group == "" && s.Reporter != 0 && !s.hasQuorum(s.mayWork) &&
 		!slices.ContainsFunc(s.ids, s.collector.heard):
@@ -61,6 +62,7 @@ func (s *Survey) assess() {
 	default:
 		s.CanCommit = true
 	}
+
 	if !s.CanCommit && len(s.Cuts) > 0 {
 		s.Why += "; these links are cut: " + strings.Join(s.DescribeCuts(), ", ")
 	}
@@ -169,6 +171,7 @@ func (s *Survey) mayWork(r *Server) bool {
 	if s.works(r) {
 		return true
 	}
+
 	wasReached := r.Role != ""
 	if wasReached || r.excluded {
 		return false

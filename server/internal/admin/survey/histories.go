@@ -106,6 +106,7 @@ func checkAgainstLeader(leader, other *wire.Metadata) error {
 	voters, otherVoters := leader.Configuration.Voters, other.Configuration.Voters
 	head := fmt.Sprintf("%v leads a quorum of the voters %s in term %d, but %v", l.ID,
 		humanize.List(voters), l.Term, o.ID)
+
 	// Until the first membership change, a follower takes the voters from its own settings.
 	follows := o.Term == l.Term && other.Leader != nil && *other.Leader == l.ID
 	isNew := func(id raft.NodeID) bool { return !slices.Contains(voters, id) }

@@ -22,6 +22,7 @@ func (s *Survey) readLevels(v *report) {
 		return
 	}
 	required, _ := sampleValue(v.metrics, "raftarium_required_feature_level", label)
+
 	announced := func(id raft.NodeID) host.Announcement {
 		if id == v.ID || (s.Local && id == s.Leader) {
 			return host.Announcement{Level: machine.MaxLevel, Known: true}
@@ -30,6 +31,7 @@ func (s *Survey) readLevels(v *report) {
 			fmt.Sprintf(`peer="%v"`, id))
 		return host.Announcement{Level: uint32(level), Known: known}
 	}
+
 	for i := range s.Servers {
 		r := &s.Servers[i]
 		if a := announced(r.ID); a.Known && a.Level < uint32(required) {
@@ -41,6 +43,7 @@ func (s *Survey) readLevels(v *report) {
 			r.TooOld, r.excluded = true, a.Level < uint32(group)
 		}
 	}
+
 	if s.Machine != "kv" || !v.IsLeader() { // a follower may not know all that the leader knows
 		return
 	}

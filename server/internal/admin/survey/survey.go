@@ -197,6 +197,7 @@ func (s *Survey) server(m wire.MemberStatus, newest *report, c *collector) Serve
 	default:
 		r.Member = "none"
 	}
+
 	for i := range c.reports {
 		v := &c.reports[i]
 		label := ""
@@ -218,12 +219,14 @@ func (s *Survey) server(m wire.MemberStatus, newest *report, c *collector) Serve
 	if r.Role == "" && r.Problem == "" {
 		c.describeUnseen(&r, newest)
 	}
+
 	if s.Leader == m.ID {
 		r.Unconfirmed = new(uint64)
 	} else if newest.IsLeader() {
 		r.Unconfirmed = sample(newest.metrics, "raftarium_follower_lag_entries",
 			fmt.Sprintf(`peer="%v"`, m.ID))
 	}
+
 	// A new leader counts its whole log as unconfirmed until it has reached the server.
 	r.Lag = r.Unconfirmed
 	for _, n := range newest.Nodes {

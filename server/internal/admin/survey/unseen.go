@@ -28,6 +28,7 @@ func (c *collector) describeUnseen(r *Server, newest *report) {
 		r.excluded = true
 		return
 	}
+
 	witness, connected := newest, c.find(func(v *report) bool { return v.reaches(r.ID) })
 	if connected != nil && !newest.IsLeader() {
 		witness = connected
@@ -37,6 +38,7 @@ func (c *collector) describeUnseen(r *Server, newest *report) {
 		r.Problem = relayed.Err.Error() // the witness has just lost its connection
 	}
 	r.Connected = r.Problem == "" && witness.IsLeader() && witness.ID != 0
+
 	switch {
 	case r.Problem != "":
 		r.stopped = isStopped(r.Problem)

@@ -31,6 +31,7 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 		if errors.As(err, new(exit.Error)) || endpoint.IsClusterError(err) {
 			return s, err
 		}
+
 		if err == nil {
 			s.verify(ctx)
 			err = s.checkHealthy()
@@ -41,6 +42,7 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 		if err == nil && wait > 0 {
 			err = s.checkReady(progress.Goal(s, time.Now()))
 		}
+
 		// Waiting does not bring deleted files back, and would delay the advice to take a backup.
 		expired := !time.Now().Before(end) || (s != nil && s.withDeletedLog() != "")
 		mayBeLastRound := err == nil || expired
@@ -54,6 +56,7 @@ func Wait(ctx context.Context, c GroupedCluster, wait time.Duration) (*Survey, e
 				err = others.checkReady(s, groups)
 			}
 		}
+
 		if err == nil || expired || !timeutil.Sleep(ctx, 200*time.Millisecond) {
 			return s, err
 		}
