@@ -90,6 +90,7 @@ func (o *Options) Target(s etcdctl.Settings) Target {
 	t.Config.TLS, t.Config.User, t.Config.Password, t.Config.AllHosts = c.TLS, c.User, c.Password,
 		c.Cluster
 	t.Config.DialTimeout, t.Config.CommandTimeout = c.DialTimeout, c.CommandTimeout
+
 	errs := []error{err}
 	read := func(written string) string {
 		if strings.Contains(written, "@") { // the URL may contain a password, so do not quote it
@@ -101,6 +102,7 @@ func (o *Options) Target(s etcdctl.Settings) Target {
 		errs = append(errs, err)
 		return at
 	}
+
 	for _, written := range c.Endpoints {
 		t.Config.URLs = append(t.Config.URLs, read(written))
 	}
@@ -108,6 +110,7 @@ func (o *Options) Target(s etcdctl.Settings) Target {
 	for name, written := range o.Members {
 		t.Config.Members[name] = read(written)
 	}
+
 	if o.PasswordFile != "" && s[etcdctl.User].Value == "" {
 		errs = append(errs, errors.New("--password-file needs --user"))
 	}

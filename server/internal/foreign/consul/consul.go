@@ -162,11 +162,13 @@ func (c *Client) health(ctx context.Context, at string) (all []probe.Member, err
 			Leader, Voter, Healthy probe.Flag
 		}
 	}
+
 	// An unhealthy cluster sends its report with status 429.
 	err = c.api.Get(ctx, at, "/v1/operator/autopilot/health", &health, http.StatusTooManyRequests)
 	if err != nil {
 		return nil, err
 	}
+
 	leaders := 0
 	for _, h := range health.Servers {
 		if h.ID == "" {
@@ -175,6 +177,7 @@ func (c *Client) health(ctx context.Context, at string) (all []probe.Member, err
 		if h.Leader == probe.Yes {
 			leaders++
 		}
+
 		contact := reachable[h.SerfStatus]
 		// A newly elected leader reports term 0 for a member that has not responded to it yet.
 		if contact == probe.Yes && h.LastTerm == 0 {
@@ -185,6 +188,7 @@ func (c *Client) health(ctx context.Context, at string) (all []probe.Member, err
 			LastIndex: uint64(h.LastIndex), LastTerm: uint64(h.LastTerm), Contact: h.LastContact,
 			Health: h.Healthy.Health(), Version: h.Version})
 	}
+
 	if leaders != 1 {
 		return nil, c.api.NotRecognised(at)
 	}
@@ -209,10 +213,12 @@ func (c *Client) Server(ctx context.Context, at string) (probe.Server, error) {
 			Consul, Nomad view
 		}
 	}
+
 	err := c.api.Get(ctx, at, "/v1/agent/self", &self)
 	if err != nil || self.Stats.Raft == nil {
 		return probe.Server{}, err
 	}
+
 	tags := self.Member.Tags
 	s := self.Stats.Raft.Server()
 	s.ID = tags["id"]

@@ -109,6 +109,7 @@ func (c *Client) renew(ctx context.Context, at, rejected string) (string, error)
 func (c *Client) startLogin(at, rejected string) *login {
 	a := &c.auth
 	_, trusted := a.trusted.Load(at)
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch last := a.last; {
@@ -127,6 +128,7 @@ func (c *Client) startLogin(at, rejected string) *login {
 		}
 		return nil
 	}
+
 	attempt := &login{done: make(chan struct{})}
 	a.last = attempt
 	a.running.Go(func() {

@@ -16,6 +16,7 @@ func (c *Client) explain(at string, err error) error {
 	if err == nil {
 		return nil
 	}
+
 	var apiErr *apiError
 	var unexpected *probe.ResponseError
 	why := ""
@@ -34,6 +35,7 @@ func (c *Client) explain(at string, err error) error {
 				"it serve its clients there?")
 		}
 	}
+
 	if why == "" {
 		return fmt.Errorf("asking %s: %w", at, err)
 	}

@@ -15,6 +15,7 @@ func (c *Client) gateway(ctx context.Context, at, token string, r *request) erro
 	if err != nil {
 		return err
 	}
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, at+"/v3/"+r.path,
 		bytes.NewReader(body))
 	if err != nil {
@@ -27,6 +28,7 @@ func (c *Client) gateway(ctx context.Context, at, token string, r *request) erro
 	if r.needsLeader {
 		req.Header.Set("Grpc-Metadata-Hasleader", "true")
 	}
+
 	res, body, err := roundTrip(c.conns.http1, req)
 	var apiErr apiError
 	switch {

@@ -26,6 +26,7 @@ func (c *Client) grpc(ctx context.Context, at, token string, r *request) error {
 	if err != nil {
 		return err
 	}
+
 	req.Header.Set("Content-Type", "application/grpc")
 	req.Header.Set("TE", "trailers")
 	if token != "" {
@@ -34,10 +35,12 @@ func (c *Client) grpc(ctx context.Context, at, token string, r *request) error {
 	if r.needsLeader {
 		req.Header.Set("Hasleader", "true")
 	}
+
 	res, body, err := roundTrip(c.conns.http2, req)
 	if err != nil {
 		return err
 	}
+
 	// An error response without a body has its gRPC status in the headers instead of the trailers.
 	field := func(name string) string { return cmp.Or(res.Trailer.Get(name), res.Header.Get(name)) }
 	code, err := strconv.Atoi(field("Grpc-Status"))

@@ -121,6 +121,7 @@ func (c *Client) get(ctx context.Context, at, path string, result any, also []in
 	if c.Authorize != nil {
 		c.Authorize(r)
 	}
+
 	res, err := c.http.Do(r)
 	if err != nil {
 		var outer *url.Error // url.Error repeats the URL, which explain adds itself
@@ -130,6 +131,7 @@ func (c *Client) get(ctx context.Context, at, path string, result any, also []in
 		return err
 	}
 	defer res.Body.Close()
+
 	body, err := io.ReadAll(io.LimitReader(res.Body, maxResponse+1))
 	switch {
 	case err != nil:

@@ -129,6 +129,7 @@ func (c *Client) Cluster(ctx context.Context, at string) (all []probe.Member, er
 	if c.api.Get(ctx, at, "/nodes?nonvoters&timeout=500ms", &nodes) != nil {
 		nodes = nil
 	}
+
 	complete := len(nodes) > 0
 	for _, id := range slices.Sorted(maps.Keys(nodes)) {
 		n := nodes[id]
@@ -139,10 +140,12 @@ func (c *Client) Cluster(ctx context.Context, at string) (all []probe.Member, er
 	if complete {
 		return all, nil
 	}
+
 	var s status
 	if err := c.api.Get(ctx, at, "/status", &s); err != nil {
 		return nil, err
 	}
+
 	all = nil
 	for _, m := range s.Store.Nodes {
 		n := nodes[m.ID]

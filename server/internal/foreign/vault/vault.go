@@ -132,6 +132,7 @@ func (c *Client) Cluster(ctx context.Context, at string) ([]probe.Member, error)
 	if err := c.get(ctx, at, "/v1/sys/storage/raft/configuration", &conf); err != nil {
 		return nil, err
 	}
+
 	var state struct {
 		Data struct {
 			Leader  string            `json:"leader"`
@@ -140,6 +141,7 @@ func (c *Client) Cluster(ctx context.Context, at string) ([]probe.Member, error)
 	}
 	// The autopilot state is optional: without it, only health and log positions are missing.
 	_ = c.api.Get(ctx, at, "/v1/sys/storage/raft/autopilot/state", &state)
+
 	urls := c.clientURLs(ctx, at, len(conf.Data.Config.Servers))
 	var all []probe.Member
 	for _, s := range conf.Data.Config.Servers {
@@ -187,6 +189,7 @@ func (h *health) reachable() probe.Flag {
 func (c *Client) clientURLs(ctx context.Context, at string, members int) map[string]string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	ttl := urlsRefresh
 	if len(c.urls) < members {
 		ttl = missingURLRefresh
@@ -194,6 +197,7 @@ func (c *Client) clientURLs(ctx context.Context, at string, members int) map[str
 	if time.Since(c.refreshed) < ttl {
 		return c.urls
 	}
+
 	var status struct {
 		Nodes []struct {
 			API     string `json:"api_address"`
@@ -207,6 +211,7 @@ func (c *Client) clientURLs(ctx context.Context, at string, members int) map[str
 	if c.api.Get(ctx, at, "/v1/sys/ha-status", &result) != nil {
 		return c.urls
 	}
+
 	c.refreshed, c.urls = time.Now(), map[string]string{}
 	for _, n := range status.Nodes {
 		c.urls[strings.TrimPrefix(n.Cluster, "https://")] = n.API
@@ -233,12 +238,14 @@ func (c *Client) Server(ctx context.Context, at string) (probe.Server, error) {
 	if err := c.get(ctx, at, "/v1/sys/leader", &l); err != nil {
 		return probe.Server{}, err
 	}
+
 	s := probe.Server{Commit: uint64(l.Applied), Applied: uint64(l.Applied),
 		LastIndex: uint64(l.Last)}
 	var seal sealStatus
 	if c.api.Get(ctx, at, "/v1/sys/seal-status", &seal) == nil {
 		s.Cluster = seal.Cluster
 	}
+
 	s.SetLeader(l.Cluster)
 	s.Leader = strings.TrimPrefix(s.Leader, "https://")
 	switch l.Self {

@@ -70,6 +70,7 @@ func (d *dataDir) read(nodes int, ports childproc.Ports) error {
 	case err != nil:
 		return err
 	}
+
 	if len(d.Peers) == 0 || len(d.Peers) != len(d.Clients) {
 		return rundir.Damaged(d.file(), "it does not name the addresses of the members")
 	}
@@ -77,9 +78,11 @@ func (d *dataDir) read(nodes int, ports childproc.Ports) error {
 		return fmt.Errorf("%s holds a cluster with --nodes %d, not %d: use the same flags, or "+
 			"another --data", d.dir, len(d.Peers), nodes)
 	}
+
 	if ports == 0 {
 		return d.freeClients()
 	}
+
 	addresses, err := ports.Addresses(0, 2*nodes)
 	if err != nil {
 		return err

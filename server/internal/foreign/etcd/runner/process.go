@@ -37,6 +37,7 @@ func findEtcd(program string) (path, version string, err error) {
 	case err != nil:
 		return "", "", fmt.Errorf("--etcd %s: %w", program, err)
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), versionTimeout)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, path, "--version").CombinedOutput()
@@ -45,6 +46,7 @@ func findEtcd(program string) (path, version string, err error) {
 		return "", "", fmt.Errorf("%s --version does not answer as an etcd does (%v): name an "+
 			"etcd with --etcd FILE", path, err)
 	}
+
 	version = string(found[1])
 	major, _ := strconv.Atoi(string(found[2]))
 	minor, _ := strconv.Atoi(string(found[3]))
@@ -106,6 +108,7 @@ func (c *Cluster) start(p *member) error {
 func (c *Cluster) watch(p *member, cmd *exec.Cmd, pipe io.Closer) {
 	err := cmd.Wait()
 	_ = pipe.Close()
+
 	c.mu.Lock()
 	l := attach.Life{Member: p.id.String(), What: trace.CommandKill, Why: "died"}
 	if p.Killed {
@@ -118,11 +121,13 @@ func (c *Cluster) watch(p *member, cmd *exec.Cmd, pipe io.Closer) {
 	p.SetExited()
 	backoff := p.Backoff()
 	c.mu.Unlock()
+
 	c.report(l)
 	close(exited)
 	if expected {
 		return
 	}
+
 	why := fmt.Errorf("%v has ended by itself (%v): %s", p.id, err, c.lastLogLine(p))
 	if !ready {
 		c.cancel(why) // a crash during startup makes Start fail
@@ -132,6 +137,7 @@ func (c *Cluster) watch(p *member, cmd *exec.Cmd, pipe io.Closer) {
 	if l.Stays {
 		return
 	}
+
 	select {
 	case <-time.After(backoff):
 	case <-c.ctx.Done():

@@ -80,6 +80,7 @@ func (c *Cluster) open(ports childproc.Ports) (err error) {
 	if c.cfg.Program, c.version, err = findEtcd(c.cfg.Program); err != nil {
 		return err
 	}
+
 	// The web UI starts last. Try its port now, before the data directory is created.
 	trial, err := net.Listen("tcp", c.cfg.Page.Listen)
 	if err != nil {
@@ -91,6 +92,7 @@ func (c *Cluster) open(ports childproc.Ports) (err error) {
 	if err != nil {
 		return cmp.Or(rundir.InUse(c.cfg.Dir), err)
 	}
+
 	if c.dir, c.unlock, err = openDataDir(c.cfg.Dir, n, ports); err != nil {
 		return err
 	}
@@ -101,6 +103,7 @@ func (c *Cluster) open(ports childproc.Ports) (err error) {
 	if err != nil {
 		return err
 	}
+
 	clients := map[string]string{}
 	for i := range c.cfg.Nodes {
 		p := &member{id: raft.NodeID(i + 1)}
@@ -113,6 +116,7 @@ func (c *Cluster) open(ports childproc.Ports) (err error) {
 			return err
 		}
 	}
+
 	attached, err := attach.Open(c.ctx, attach.Config{Relays: relays, Members: clients, Host: c,
 		AllowAdmin: true, Build: c.cfg.Build, Log: c.cfg.Log, Tell: c.cfg.Tell})
 	if err != nil {
@@ -121,6 +125,7 @@ func (c *Cluster) open(ports childproc.Ports) (err error) {
 	c.mu.Lock()
 	c.attached = attached
 	c.mu.Unlock()
+
 	c.page, err = attach.Serve(attached, c.cfg.Page)
 	return err
 }
@@ -214,11 +219,13 @@ func (c *Cluster) act(ctx context.Context, p *member, what trace.CommandKind) er
 		defer c.mu.Lock() // Kill releases the lock
 		return p.Kill(ctx, p.id, &c.mu)
 	}
+
 	stop := what == trace.CommandPause
 	if p.Paused == stop {
 		not := map[bool]string{true: "already", false: "not"}[stop]
 		return fmt.Errorf("%v is %s paused", p.id, not)
 	}
+
 	if err := childproc.Suspend(p.Cmd.Process, stop); err != nil {
 		return fmt.Errorf("sending a signal to %v: %w", p.id, err)
 	}

@@ -225,6 +225,7 @@ func (c *conn) readRequest(x *exchange) error {
 	if errors.Is(err, errFormat) {
 		cfg.ParseError(x.direction.from, x.direction.to, err)
 	}
+
 	_, err = io.Copy(io.Discard, x.request.Body)
 	return err
 }

@@ -95,6 +95,7 @@ func (a *appendDecoder) entries() (m Message, err error) {
 	if count > maxEntries {
 		return m, fmt.Errorf("%w: it has %d entries", errFormat, count)
 	}
+
 	for range count {
 		size, err := readNumber(a.from)
 		if err != nil {
@@ -103,6 +104,7 @@ func (a *appendDecoder) entries() (m Message, err error) {
 		if size > maxFrame {
 			return m, fmt.Errorf("%w: an entry has %d bytes", errFormat, size)
 		}
+
 		e, err := readEntry(&fields{a.from, size})
 		if err != nil {
 			return m, err
@@ -111,6 +113,7 @@ func (a *appendDecoder) entries() (m Message, err error) {
 		m.Size += size
 		a.index++
 	}
+
 	m.Commit, err = readNumber(a.from)
 	return m, err
 }

@@ -156,6 +156,7 @@ func (c *Cluster) serve(server string, w http.ResponseWriter, r *http.Request) {
 	c.requests++
 	c.last = r.Header
 	c.mu.Unlock()
+
 	if strconv.Itoa(hangs) == server || r.URL.Path == slow {
 		select {
 		case <-c.done:
@@ -163,6 +164,7 @@ func (c *Cluster) serve(server string, w http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
+
 	up := false
 	for key := range plays {
 		up = up || key[:1] == server
@@ -170,6 +172,7 @@ func (c *Cluster) serve(server string, w http.ResponseWriter, r *http.Request) {
 	if !up {
 		panic(http.ErrAbortHandler)
 	}
+
 	if allowed != nil && !allowed(r) {
 		http.Error(w, "Permission denied", http.StatusForbidden)
 		return
@@ -179,15 +182,18 @@ func (c *Cluster) serve(server string, w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
+
 	for name, value := range a.Header {
 		w.Header().Set(name, value)
 	}
 	w.WriteHeader(a.Status)
+
 	var text string // a JSON string in a recording stands for a plain-text response
 	if json.Unmarshal(a.Body, &text) == nil {
 		_, _ = io.WriteString(w, text)
 		return
 	}
+
 	body := strings.ReplaceAll(string(a.Body), "http://balancer", balancer)
 	for i, at := range c.URLs {
 		body = strings.ReplaceAll(body, fmt.Sprintf("http://server-%d", i+1), at)
