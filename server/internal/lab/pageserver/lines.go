@@ -122,9 +122,11 @@ func (v *viewer) lines(ctx context.Context, branch int, q linelog.Query) (answer
 	if v == nil {
 		return answer, problem
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(v.ctx, cancel)()
+
 	done := make(chan struct{})
 	task := func() {
 		defer close(done)
@@ -136,6 +138,7 @@ func (v *viewer) lines(ctx context.Context, branch int, q linelog.Query) (answer
 				Text: "replaying the run to find the line: " + err.Error()}
 		}
 	}
+
 	select {
 	case v.tasks <- task:
 		<-done

@@ -41,13 +41,16 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 		defer current.viewers.Done()
 	}
 	s.mu.Unlock()
+
 	c, err := accept(ctx, w, r)
 	if err != nil {
 		return
 	}
 	defer c.close()
+
 	v := &viewer{ctx: c.ctx, tasks: make(chan func())}
 	defer s.register(r.URL.Query().Get("viewer"), v)()
+
 	openBranch := func() (trace.Source, error) {
 		src, err := open(c.ctx)
 		if err != nil {
@@ -55,6 +58,7 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 		}
 		return v.branches.Add(src), nil
 	}
+
 	session := wire.NewSession(
 		func(string) (trace.Source, error) { return s.openLimited(openBranch, public) },
 		func(frame []byte) { c.write(websocket.MessageBinary, frame) })

@@ -58,11 +58,13 @@ func Listen(ctx context.Context, address string, logLine func(line string)) (*Se
 		}
 		return nil, fmt.Errorf("--listen %s: %w", address, err)
 	}
+
 	s := &Server{listener: l, token: rand.Text(), again: make(chan struct{}, 1),
 		sources: make(chan struct{}, maxSources), viewers: map[string]*viewer{},
 		guard: &authz.Guard{Bind: l.Addr().String(), Public: static.Serves}}
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	s.current = newActiveShow(s.ctx, Show{})
+
 	web := &http.Server{Handler: s.handler(), ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
 	s.running.Go(func() {
@@ -74,6 +76,7 @@ func Listen(ctx context.Context, address string, logLine func(line string)) (*Se
 		<-s.ctx.Done()
 		_ = web.Close() // the websocket handlers watch s.ctx themselves
 	})
+
 	s.running.Go(func() { pagebuild.Provide(s.ctx, logLine) })
 	return s, nil
 }

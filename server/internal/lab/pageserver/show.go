@@ -63,6 +63,7 @@ type message struct {
 func newActiveShow(ctx context.Context, show Show) *activeShow {
 	n := &activeShow{id: rand.Text(), publicID: rand.Text(), open: show.Open, source: show.Source}
 	n.ctx, n.cancel = context.WithCancel(ctx)
+
 	m := message{Title: trace.PlainText(show.Title), Status: show.Status}
 	if show.Open != nil {
 		m.Run = n.id
@@ -74,8 +75,11 @@ func newActiveShow(ctx context.Context, show Show) *activeShow {
 		m.NoSource = "noMarkers"
 	}
 	n.localJSON, _ = json.Marshal(m) // strings and integers cannot fail
+
+	// The other two versions are derived from the local one, and each hides more than the last.
 	m.NoSource, m.Verdict = cmp.Or(m.NoSource, "notLocal"), withoutEffects(m.Verdict)
 	n.remoteJSON, _ = json.Marshal(m)
+
 	m.Verdict = withoutOutput(m.Verdict)
 	if show.Source != nil {
 		m.NoSource = "noToken"
@@ -87,6 +91,7 @@ func newActiveShow(ctx context.Context, show Show) *activeShow {
 		m.Status = hiddenError
 	}
 	n.publicJSON, _ = json.Marshal(m)
+
 	return n
 }
 

@@ -19,6 +19,7 @@ func (r *Report) writeExample(w io.Writer) {
 	paragraph(w, "", v.Title+".", emphasised)
 	fmt.Fprintf(w, "Example %d of %d is the smallest that fails. Your server is S1.\n", e.Passed+1,
 		e.Total)
+
 	rows, width := append(slices.Clone(e.Given), e.Required, e.Actual), 0
 	for _, row := range rows {
 		width = max(width, len(row.Label))
@@ -29,6 +30,7 @@ func (r *Report) writeExample(w io.Writer) {
 		}
 		writeRow(w, row, width, i == len(rows)-1)
 	}
+
 	r.writeCalls(w)
 	if len(v.Prints) > 0 {
 		fmt.Fprintln(w, "\nPrinted by these lines:")
@@ -36,11 +38,13 @@ func (r *Report) writeExample(w io.Writer) {
 	for _, p := range v.Prints {
 		fmt.Fprintln(w, " ", trace.PlainText(p.Text))
 	}
+
 	if v.Rule != "" {
 		fmt.Fprintln(w)
 		paragraph(w, "", fmt.Sprintf("The rule (section %s of the paper): %s", v.Section, v.Rule),
 			plain)
 	}
+
 	r.writeNextSteps(w)
 }
 

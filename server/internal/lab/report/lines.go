@@ -46,6 +46,7 @@ func (r *Report) writeLines(w io.Writer, s *verdict.Step) {
 		locations[i], codes[i] = string(location), escape(r.statementAt(line))
 		locationWidth = max(locationWidth, len(location))
 	}
+
 	indent := storyIndent + locationWidth + 2
 	fits := func(codeWidth int, effect string) bool {
 		return indent+codeWidth+effectGap+utf8.RuneCountInString(effect) <= columns
@@ -55,11 +56,13 @@ func (r *Report) writeLines(w io.Writer, s *verdict.Step) {
 			codeWidth = max(codeWidth, n)
 		}
 	}
+
 	for i, line := range s.Lines {
 		time, effect := "", escape(line.Effect)
 		if line.At != s.At {
 			time = clock(line.At)
 		}
+
 		rows := wrapCode(codes[i], columns-indent)
 		switch last := &rows[len(rows)-1]; {
 		case effect == "":
@@ -74,6 +77,7 @@ func (r *Report) writeLines(w io.Writer, s *verdict.Step) {
 				rows = append(rows, strings.Repeat(" ", effectGap)+row)
 			}
 		}
+
 		lead := fmt.Sprintf("%*s  %-*s  ", storyIndent-2, time, locationWidth, locations[i])
 		if line.Wrong {
 			lead = "!" + lead[1:]

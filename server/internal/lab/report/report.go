@@ -117,6 +117,7 @@ func (r Report) WriteJUnit(w io.Writer) error {
 	if r.Level != nil {
 		suite.Case.Name = "level " + r.Level.ID
 	}
+
 	var text strings.Builder
 	r.WritePackageWarning(&text)
 	switch v := r.Verdict; {
@@ -132,6 +133,7 @@ func (r Report) WriteJUnit(w io.Writer) error {
 		r.WriteResult(&text)
 		suite.Case.Output = text.String()
 	}
+
 	document, err := xml.MarshalIndent(suite, "", "  ")
 	if err != nil {
 		return err

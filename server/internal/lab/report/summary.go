@@ -22,6 +22,7 @@ func (r *Report) writeSummary(w io.Writer) {
 		humanize.Count(int(r.SimulatedSeconds+0.5), "simulated second"),
 		humanize.Count(r.Messages, "message"))
 	r.writeInconclusive(w)
+
 	fmt.Fprint(w, "That does not rule out a bug.")
 	if r.Verbose || (r.Level != nil && r.Level.Number > 0) {
 		fmt.Fprintln(w, "\n\nTried (a run may have several):")
@@ -33,6 +34,7 @@ func (r *Report) writeSummary(w io.Writer) {
 		fmt.Fprintf(w, " The lab tried %s; --verbose has the details.\n",
 			humanize.Count(len(r.Tried), "fault script"))
 	}
+
 	fmt.Fprintln(w, "Not checked:")
 	lines := 0
 	for i, text := range r.NotChecked {

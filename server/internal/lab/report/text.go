@@ -105,6 +105,7 @@ func (r *Report) writeVerdict(w io.Writer) {
 	v := r.Verdict
 	fmt.Fprintln(w)
 	paragraph(w, "", headings[v.Kind]+": "+v.Title, emphasised)
+
 	size := humanize.Count(v.Messages, "message")
 	if v.Messages < v.OriginalMessages {
 		size = fmt.Sprintf("shortened from %s to %d", humanize.Count(v.OriginalMessages, "message"),
@@ -115,6 +116,7 @@ func (r *Report) writeVerdict(w io.Writer) {
 	if r.CourseTest != "" {
 		fmt.Fprintf(w, "The lab found this in a simulation of the course's %s.\n", r.CourseTest)
 	}
+
 	fmt.Fprintln(w)
 	for i, s := range v.Story {
 		mark, text := " ", s.Text
@@ -130,6 +132,7 @@ func (r *Report) writeVerdict(w io.Writer) {
 		r.writeLines(w, &s)
 	}
 	writeLegend(w, v.Story)
+
 	rule := "The rule: " + v.Rule
 	if v.Section != "" {
 		rule = fmt.Sprintf("The rule (section %s of the paper): %s", v.Section, v.Rule)
@@ -142,11 +145,13 @@ func (r *Report) writeVerdict(w io.Writer) {
 		fmt.Fprintf(w, "A similar bug is in the museum, at /?museum=%s of Raftarium's page.\n",
 			v.Exhibit)
 	}
+
 	for _, line := range v.Warnings {
 		if !slices.Contains(r.Warnings, line) {
 			paragraph(w, "Warning: ", line, plain)
 		}
 	}
+
 	// The time of a crash is one microsecond after the step in which the program failed.
 	if n := len(v.Prints); n > 0 && v.Prints[n-1].At < v.At-1 {
 		fmt.Fprintln(w, "\nPrinted before the marked step:")
@@ -156,6 +161,7 @@ func (r *Report) writeVerdict(w io.Writer) {
 	for _, p := range v.Prints {
 		fmt.Fprintf(w, "  %7s %s  %s\n", clock(p.At), v.Name(p.Server), trace.PlainText(p.Text))
 	}
+
 	if v.Detail != "" {
 		fmt.Fprintln(w)
 	}
@@ -163,6 +169,7 @@ func (r *Report) writeVerdict(w io.Writer) {
 		line = strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")
 		fmt.Fprintln(w, "  "+trace.PlainText(line))
 	}
+
 	r.writeNextSteps(w)
 }
 

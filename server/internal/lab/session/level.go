@@ -82,6 +82,7 @@ func (s *session) testLevel(ctx context.Context, l *lab.Lab,
 	r *report.Report) (*lab.Failure, error) {
 	test, began := s.levelTest(), time.Now()
 	r.Level = &report.LevelTest{Level: *describeLevel(test.Level)}
+
 	test.ExampleProgress = func(done, total int) {
 		s.progress.Update("Testing: %d of %d examples", done, total)
 	}
@@ -89,12 +90,14 @@ func (s *session) testLevel(ctx context.Context, l *lab.Lab,
 		r.SearchSeconds = time.Since(began).Seconds()
 		s.progress.Update("Testing: %d of %d runs", done, total)
 	}
+
 	result, err := leveltest.RunIn(ctx, l, test)
 	if errors.Is(err, leveltest.ErrInconclusive) {
 		return nil, fmt.Errorf("%s: %w", s.name(), err)
 	} else if err != nil {
 		return nil, err
 	}
+
 	addTotals(r, &result.Totals)
 	f := result.Failure
 	r.Level.Examples = result.Examples
@@ -102,12 +105,14 @@ func (s *session) testLevel(ctx context.Context, l *lab.Lab,
 		s.levelFailure, r.Level.Passed = nil, true
 		return nil, nil
 	}
+
 	if f.EarlierLevel != nil {
 		r.EarlierLevel = describeLevel(*f.EarlierLevel)
 	}
 	if f.Verdict.Example != nil {
 		return s.addExample(ctx, l, r, f), nil
 	}
+
 	s.levelFailure = f
 	if !f.Replayed {
 		r.Repeat = s.repeatCommand(f.Verdict.Seed)

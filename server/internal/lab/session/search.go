@@ -48,12 +48,14 @@ func (s *session) search(ctx context.Context, l *lab.Lab, r *report.Report) (*la
 		r.Runs, r.Messages = 1, replayed.Messages
 		return s.explain(ctx, l, replayed, r)
 	}
+
 	limited, began := ctx, time.Now()
 	if s.Timed {
 		var cancel context.CancelFunc
 		limited, cancel = context.WithTimeout(ctx, time.Duration(s.Seconds)*time.Second)
 		defer cancel()
 	}
+
 	s.progress.Update("Searching: no run has ended yet")
 	failed, totals, err := l.Search(limited, lab.Search{Next: s.nextSeed(), Jobs: s.Jobs,
 		Progress: func(t *lab.Totals) {
@@ -62,6 +64,7 @@ func (s *session) search(ctx context.Context, l *lab.Lab, r *report.Report) (*la
 		}})
 	addTotals(r, &totals)
 	r.SearchSeconds = time.Since(began).Seconds()
+
 	switch err = cmp.Or(ctx.Err(), err); {
 	case err != nil:
 		return nil, err

@@ -162,6 +162,7 @@ func (s *session) round(ctx, round context.Context) error {
 	if s.Level != nil && !s.OneSeed {
 		r.Level = &report.LevelTest{Level: *describeLevel(*s.Level)}
 	}
+
 	limited, cancel := s.limitLevel(round)
 	defer cancel()
 	l, err := s.prepare(limited, r)
@@ -171,6 +172,7 @@ func (s *session) round(ctx, round context.Context) error {
 		return s.show(ctx, pageserver.Show{Title: l.Program.Info().Name,
 			Open: func(ctx context.Context) (trace.Source, error) { return l.Play(ctx, seed) }})
 	}
+
 	var failure *lab.Failure
 	if err == nil && s.testsLevel() {
 		failure, err = s.testLevel(limited, l, r)
@@ -185,6 +187,7 @@ func (s *session) round(ctx, round context.Context) error {
 		err = context.Cause(limited)
 	}
 	s.progress.Clear()
+
 	_, isScript := s.level()
 	if v := r.Verdict; v != nil && v.Check == string(step.Protocol) && !s.Target.Step &&
 		!s.Target.RealTime && !isScript {
@@ -193,6 +196,7 @@ func (s *session) round(ctx, round context.Context) error {
 		s.Target.RealTime = true
 		return s.round(ctx, round)
 	}
+
 	r.Seconds = time.Since(began).Seconds()
 	if err := s.report(r, err); err != nil {
 		return err
@@ -201,6 +205,7 @@ func (s *session) round(ctx, round context.Context) error {
 		s.status(fmt.Sprintf("No broken rule was found in %s.", humanize.Count(r.Runs, "run")))
 		return nil
 	}
+
 	if failure == nil {
 		s.status("An example failed. The terminal shows it.")
 	} else if s.showsFailures() {
@@ -212,6 +217,7 @@ func (s *session) round(ctx, round context.Context) error {
 			fmt.Fprintln(s.log, "raftarium: the page cannot be shown:", err)
 		}
 	}
+
 	if r.Verdict.Example != nil {
 		return exit.Error{Status: exit.Violation,
 			Err: errors.New("the lab found a failing example")}
@@ -265,32 +271,38 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 	if s.Lab.Mapping, err = s.readMapping(); err != nil {
 		return nil, err
 	}
+
 	// This also closes the page's event sources, which still use the old build.
 	s.status("Building and testing the program.")
 	if s.program != nil {
 		s.program.Close()
 		s.program = nil
 	}
+
 	r.PackageWarning = s.Target.PackageWarning()
 	if !s.JSON {
 		r.WritePackageWarning(s.out) // before the build, whose errors do not name the package
 	}
+
 	s.progress.Update("Building %s", s.name())
 	program, err := s.build(ctx)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
+
 	s.program = program
 	info := program.Info()
 	s.sources = append([]string{s.Mapping}, info.Sources...)
 	if info.Interface == step.Course {
 		r.Package = info.Name
 	}
+
 	s.progress.Clear()
 	if info.Native {
 		fmt.Fprintf(s.log, "%s is not sandboxed: it runs with your rights.\n",
 			console.Escape(info.Name))
 	}
+
 	s.progress.Update("Making a trial run of %s", info.Name)
 	if l, err = lab.New(ctx, program, s.withLimits(s.labOptions())); err != nil {
 		return nil, s.explainSlowTrial(err)
@@ -298,6 +310,7 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 	if cfg := s.courseTests(l); cfg != nil {
 		l.TryReserved = cfg.TrySeed
 	}
+
 	r.Mode = info.Mode
 	r.Repeatable = !info.RealTime
 	r.Stage = l.Stage()
@@ -308,6 +321,7 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 	if len(r.Unsure) > 0 && s.Mapping == "" {
 		r.Draft = s.writeDraft(l.Dialect.Draft())
 	}
+
 	s.progress.Clear()
 	if !s.JSON {
 		r.WriteProgram(s.out)
