@@ -26,13 +26,16 @@ func openCurrent(r *replica, cfg *raft.Config, im *raft.Image) gate {
 	if r.checksFlags() && start.File.Contradicts(cfg.Members) != nil {
 		r.refuseFlags()
 	}
+
 	hasVotersFrom07 := r.dir.writer == Release07 && start.HasData() && start.File.Voters != nil
 	r.guessed = r.guessed ||
 		(hasVotersFrom07 && !slices.Equal(start.File.Voters, r.histories[r.group].founders))
+
 	g, _, err := start.Open()
 	if err != nil {
 		panic(err) // all servers have the same state machine
 	}
+
 	configured := cfg.Members
 	cfg.Members, r.dir.writer = g.InitialVoters(), r.server.release()
 	return &currentGate{Gate: g, r: r, configured: configured}
@@ -58,15 +61,18 @@ func (g *currentGate) update() {
 		g.first = first.view
 		g.FollowFirst(g.first)
 	}
+
 	if r.server.release() == Release08 {
 		g.steer08()
 	} else {
 		g.Steer(r.host)
 	}
+
 	if r.group > 0 && g.View().Founded && (g.view == nil || !g.view.Founded) {
 		first := r.server.replicas[0]
 		first.later(0, func() { first.gate.(*currentGate).RecordGroup(groupName) })
 	}
+
 	if file := g.NextSave(); file != nil && g.view == nil { // a server waits for this at its start
 		g.saved(file)
 	} else if file != nil {
@@ -75,6 +81,7 @@ func (g *currentGate) update() {
 			g.saved(file)
 		})
 	}
+
 	was := g.view
 	g.view = g.View()
 	switch {

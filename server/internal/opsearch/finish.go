@@ -41,8 +41,10 @@ func (c *cluster) finish() {
 	}
 	c.startMembers()
 	c.runUntil(moveTime, c.idle)
+
 	stuck := c.mustElectUnaided() &&
 		!c.runUntil(recoveryTime, func() bool { return c.leader(0) != nil })
+
 	for _, s := range c.servers {
 		lacksFlag := c.added != nil && !c.Start.Catalog && s.replicas[1] == nil
 		if s.release() < c.Tested || lacksFlag {
@@ -52,6 +54,7 @@ func (c *cluster) finish() {
 			}
 		}
 	}
+
 	for !c.commits() && !c.result.ended() {
 		if c.result.Remedies == maxRemedies || !c.applyRemedy() {
 			if c.lostHalf {
@@ -62,6 +65,7 @@ func (c *cluster) finish() {
 		}
 		c.result.Remedies++
 	}
+
 	if stuck && c.result.Remedies == 0 && !c.lostHalf {
 		c.fail("no dead end", "there was no leader until all servers were upgraded")
 	}
@@ -81,6 +85,7 @@ func (c *cluster) mustElectUnaided() bool {
 		if !c.hasLostHalf(0, h.config) {
 			return false
 		}
+
 		isDoubtful06 := s.release() == Release06 && s.dirs[0].image.Forgot
 		isOldWithLearners := s.release() < Current && len(h.config.Learners) > 0
 		return isDoubtful06 || isOldWithLearners

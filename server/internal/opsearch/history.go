@@ -96,6 +96,7 @@ func (r *replica) checkCommit() {
 	if r.server.stray || r.result.ended() || commit <= h.last() {
 		return
 	}
+
 	if h.last() == 0 {
 		h.founders = r.config.Voters
 		if r.group == 0 {
@@ -105,6 +106,7 @@ func (r *replica) checkCommit() {
 			r.exclude(wrongList)
 		}
 	}
+
 	for h.last() < commit {
 		mark, _ := r.host.Node().MarkAt(h.last() + 1)
 		h.marks = append(h.marks, mark)
@@ -124,10 +126,12 @@ func (r *replica) hasWrongList() bool {
 	if !r.ran06 || !hasOriginalData || h.founders == nil {
 		return false
 	}
+
 	isBehind := st.Last.Index < h.last()
 	if isBehind && r.holders() == nil {
 		return false
 	}
+
 	hasConfigInLog := st.ConfigIndex > st.Snapshot.Index
 	return !hasConfigInLog && !slices.Equal(r.config.Voters, h.founders) &&
 		!slices.Equal(r.config.Voters, h.config.Voters)
@@ -158,6 +162,7 @@ func (r *replica) forkCause() string {
 	hasData := func(id raft.NodeID) bool {
 		return r.cluster.server(id).dirs[r.group].lastIndex() > 0
 	}
+
 	contacted, knewBetter, older := false, false, false
 	for _, id := range r.members {
 		d := &r.cluster.server(id).dirs[r.group]
@@ -173,6 +178,7 @@ func (r *replica) forkCause() string {
 				func(id raft.NodeID) bool { return !r.cluster.server(id).dirs[r.group].wiped }))
 		}
 	}
+
 	switch refounded := r.group > 0 && r.status.Last.Index == 1 && !r.server.stray &&
 		r.server.replicas[0].status.Commit > 0 && slices.ContainsFunc(h.founders, r.wasMember); {
 	case refounded && r.server.release() < r.Tested:

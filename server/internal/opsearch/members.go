@@ -103,10 +103,12 @@ func (c *cluster) continueChange() {
 	if p == nil || leader == nil {
 		return
 	}
+
 	s := leader.server
 	checksGroup := s.release() == Current && s.knowsGroup() &&
 		!groupsync.IsUnused(s.poll, groupName, leader.gate.record(), leader.config.Voters,
 			s.peers())
+
 	if !p.submitted {
 		if checksGroup && groupsync.CheckReady(s.poll, groupName, s.ownConfig(), &p.Change) != nil {
 			return
@@ -115,11 +117,13 @@ func (c *cluster) continueChange() {
 		leader.host.Change(c.now, trace.EventID{}, p.Change)
 		leader.step()
 	}
+
 	want := groupsync.Current(s.poll, s.ownConfig(), nil)
 	if want == nil || !groupsync.Includes(want, &p.Change) ||
 		(checksGroup && groupsync.CheckCommitted(s.poll, groupName, want, s.peers()) != nil) {
 		return
 	}
+
 	c.pending = nil
 	// An inventory may lack a group that an earlier release has left on removed servers.
 	if h := &c.histories[1]; h.last() > 0 && (checksGroup || !c.ranEarlier) &&

@@ -44,11 +44,13 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	c, d := s.cluster, &s.dirs[group]
 	r := &replica{cluster: c, server: s, group: group, dir: d}
 	d.used, d.ranOlder = true, d.ranOlder || s.predatesHolders()
+
 	im := d.image
 	im.Entries = slices.Clone(im.Entries)
 	if im.Term == 0 && !isNew {
 		im.AddDamage(raft.DamageEmpty)
 	}
+
 	cfg := host.ServerConfig(raft.DefaultConfig())
 	cfg.Group, cfg.ID, cfg.Boot = raft.GroupID(group+1), s.id, s.boot
 	cfg.Members, cfg.Seed = list, c.Seed<<1|uint64(group)
@@ -57,6 +59,7 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	cfg.Heartbeat, cfg.CatchUp = 50*raft.Millisecond, 2*raft.Second
 	cfg.LimitCampaigns = s.release() >= Release08
 	cfg.SkipStaleRejections = s.release() == Current
+
 	switch s.release() {
 	case Release06:
 		r.gate = open06(r, &cfg)
@@ -65,12 +68,14 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	case Release08, Current:
 		r.gate = openCurrent(r, &cfg, &im)
 	}
+
 	var err error
 	r.host, err = host.New(cfg, host.Options{}, im, d.snapshot, machine.NewKV(), r)
 	if err != nil {
 		panic(err)
 	}
 	s.replicas[group] = r
+
 	r.observe()
 	r.gate.update()
 	for id, h := range s.hellos {
@@ -79,6 +84,7 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 		}
 	}
 	r.gate.update()
+
 	r.host.Start(c.now, &im)
 	return cfg.Members
 }

@@ -28,9 +28,11 @@ func (c *cluster) restoreFromLearner() bool {
 			best = r
 		}
 	}
+
 	if best == nil {
 		return false
 	}
+
 	c.logf("REMEDY for group %d: restore from %v", best.group, best.server.id)
 	c.deliberate = true // the voters' volumes may only be unmounted
 	c.restore(best.server)
