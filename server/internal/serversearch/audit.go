@@ -44,6 +44,7 @@ func (c *cluster) checkStatus() string {
 		first := c.groups[0]
 		first.viaHTTP(first.begin(false), c.direct, n.id, 300*time.Millisecond)
 	}
+
 	before := c.leadership()
 	output, status := c.command("status")
 	stalled := slices.DeleteFunc(c.stalledGroups(), func(name string) bool {
@@ -54,6 +55,7 @@ func (c *cluster) checkStatus() string {
 	if c.leadership() != before {
 		return output // the cluster is not stable, as can happen with a one-way cut
 	}
+
 	c.count("status checks", 1)
 	switch claimed := strings.Contains(output, canCommit); {
 	case len(stalled) == 0 && !claimed:

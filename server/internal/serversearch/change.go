@@ -91,16 +91,19 @@ func (c *cluster) attemptChange(interrupt bool) (output string) {
 	h := c.pending
 	random := split(c.random)
 	start := time.Now()
+
 	var fault <-chan time.Time
 	if interrupt {
 		fault = time.After(upTo(c.random, 50*time.Millisecond, time.Second))
 	}
+
 	done := make(chan bool)
 	go func() {
 		var succeeded bool
 		output, succeeded = h.route(c, h, random)
 		done <- succeeded
 	}()
+
 	var succeeded bool
 	select {
 	case succeeded = <-done:
@@ -108,10 +111,12 @@ func (c *cluster) attemptChange(interrupt bool) (output string) {
 		c.injectFault()
 		succeeded = <-done
 	}
+
 	if succeeded {
 		c.believeSuccess(h)
 		return output
 	}
+
 	c.count("failed changes", 1)
 	if !interrupt && c.undisturbed() && time.Since(start) >= namingTime {
 		c.checkObstacleIsNamed(h, output)

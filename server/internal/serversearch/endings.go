@@ -53,6 +53,7 @@ func (c *cluster) loseHalfOfTheVoters(n *node) {
 func (c *cluster) splitCluster() {
 	c.monitor.leaveModel()
 	c.allow(causeTwoHistories)
+
 	for _, n := range c.running() {
 		c.kill(n, false)
 	}
@@ -62,6 +63,7 @@ func (c *cluster) splitCluster() {
 	if !c.groups[0].probe() {
 		return
 	}
+
 	c.startAll()
 	time.Sleep(stableTime)
 	g := c.monitor.group(wire.FirstGroup)
@@ -70,10 +72,12 @@ func (c *cluster) splitCluster() {
 	}) {
 		return // a snapshot has replaced the second history
 	}
+
 	c.count("splits", 1)
 	if output, status := c.command("status"); status != 1 || strings.Contains(output, canCommit) {
 		c.failf(honest, "S1 has a second history, but 'status' exits with %d: %s", status, output)
 	}
+
 	// A server may stop when it finds that its committed entries conflict with a leader's.
 	c.mayStop = true
 }

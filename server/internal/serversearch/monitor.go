@@ -113,6 +113,7 @@ func (m *monitor) sample(g *groupState, r *replica) {
 	if st == r.status {
 		return
 	}
+
 	if len(g.captures) > 0 && st.Snapshot != r.status.Snapshot {
 		m.checkSnapshot(g, &st)
 	}
@@ -121,14 +122,17 @@ func (m *monitor) sample(g *groupState, r *replica) {
 	if m.beyondModel {
 		return
 	}
+
 	m.checkModel(g)
 	if st.Commit == 0 {
 		return
 	}
+
 	r.lost = r.lost && st.Doubtful
 	if st.Commit == st.Last.Index {
 		m.checkMark(g, &st)
 	}
+
 	// Until the first change, a follower may take its configuration from its own settings.
 	if (st.ConfigIndex > g.membersIndex && st.ConfigIndex <= st.Commit) ||
 		(!g.exists() && st.Role == raft.Leader) {
@@ -168,8 +172,10 @@ func (m *monitor) commitMembers(g *groupState, r *replica) {
 	if fmt.Sprint(before) == fmt.Sprint(after) {
 		return
 	}
+
 	g.membersSince = time.Now()
 	m.journal.logf("the group %s has committed %+v", g.name, after)
+
 	for id := range raft.NodeID(maxID + 1) {
 		removed := before.Member(id) && !after.Member(id)
 		demoted := before.Voter(id) && !after.Voter(id)

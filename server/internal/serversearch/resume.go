@@ -52,16 +52,19 @@ func (c *cluster) startKept(p *process) error {
 	random := rand.New(rand.NewPCG(c.seed, uint64(n.id)<<32|n.boots.Load()))
 	p.kept = &keptMachine{cluster: c, id: n.id, random: split(random)}
 	p.kept.current.Store(n.database)
+
 	valid, err := c.databaseIsValid(n)
 	if err != nil {
 		return err
 	}
+
 	if err := registerList(p.server, p.kept); err != nil {
 		return err
 	}
 	if err := p.server.Start(context.Background()); err != nil {
 		return err
 	}
+
 	switch reason := p.kept.reset; {
 	case reason == "" && !valid:
 		c.failf(safe, "%v resumes from the invalid position %q", n.id, n.database.position)

@@ -156,6 +156,7 @@ func (s *spaceRun) checkIdle() {
 			s.failf(safe, "%v has stopped: %v; %s", n.id, err, s.describe())
 		}
 	}
+
 	if !eventually(settleTime/2, s.hasQuorumWithoutDoubt) &&
 		len(s.nodesWhere(s.isWithinLimit)) < len(s.inService()) {
 		s.exclude("a server in doubt needs another one that is beyond the limit")
@@ -164,6 +165,7 @@ func (s *spaceRun) checkIdle() {
 		time.Sleep(5 * time.Second)
 		return
 	}
+
 	for _, g := range s.data {
 		if !eventually(settleTime, func() bool { return s.put(g, "probe", "x").reachedMachine() }) {
 			s.excludeIfOverfilled(s.inService()...)
@@ -171,6 +173,7 @@ func (s *spaceRun) checkIdle() {
 			return
 		}
 	}
+
 	goal := s.commits()
 	for _, n := range s.inService() {
 		s.checkCaughtUp(n, goal)

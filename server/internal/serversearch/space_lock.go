@@ -21,6 +21,7 @@ func (s *spaceRun) holdLock() (release func()) {
 	if g.machine != kvMachine || !s.mustAcceptWrites() {
 		return func() {}
 	}
+
 	holder := s.newClient(g.name)
 	ctx, cancel := context.WithTimeout(context.Background(), settleTime)
 	defer cancel()
@@ -29,9 +30,11 @@ func (s *spaceRun) holdLock() (release func()) {
 		s.failf(writesGoOn, "acquiring a lock in %s: %v; %s", g.name, err, s.describe())
 		return func() { holder.Close() }
 	}
+
 	s.slowSnapshots.Store(!oneIn(s.random, 3))
 	s.actionf("hold a lock in %s; slow snapshots: %v", g.name, s.slowSnapshots.Load())
 	speedUp := time.AfterFunc(slowPeriod, func() { s.slowSnapshots.Store(false) })
+
 	watcher := newTasks()
 	watcher.Go(func() {
 		select {
@@ -43,6 +46,7 @@ func (s *spaceRun) holdLock() (release func()) {
 			}
 		}
 	})
+
 	return func() {
 		watcher.stop()
 		speedUp.Stop()

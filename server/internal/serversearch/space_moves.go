@@ -100,10 +100,12 @@ func (s *spaceRun) lag() {
 		s.grow()
 		return
 	}
+
 	n := s.nodes[pick(s.random, 1, 2, 3, 3)]
 	if s.nodes[3].capacity < s.capacity && oneIn(s.random, 2) {
 		n = s.nodes[3]
 	}
+
 	s.updateRecord(n, func(r *diskRecord) { r.wasUnreachable = true })
 	if oneIn(s.random, 4) {
 		s.actionf("cut off %v", n.id)
@@ -115,6 +117,7 @@ func (s *spaceRun) lag() {
 		s.kill(n, oneIn(s.random, 2))
 	}
 	time.Sleep(2 * time.Second)
+
 	switch {
 	case 3*n.capacity < s.capacity && oneIn(s.random, 2): // not even one copy will fit
 		s.startWrites("grow", n.capacity, s.newKeys)()
@@ -125,6 +128,7 @@ func (s *spaceRun) lag() {
 	if oneIn(s.random, 2) {
 		s.compactLogs()
 	}
+
 	link := pick(s.random, 3, 3, 9) * mib
 	s.network.LimitTo(hostName(n.id), link)
 	defer s.network.LimitTo(hostName(n.id), 0)

@@ -67,12 +67,14 @@ func (w *workload) verify() {
 	c := w.cluster
 	w.reconnect()
 	defer w.close()
+
 	last := w.begin(true)
 	w.viaClient(last, recoveryTime)
 	if last.outcome != done {
 		c.failf(recovers, "group %s: a write fails in a healthy cluster: %v", w.group, last)
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), recoveryTime)
 	defer cancel()
 	final, err := w.readAll(ctx, last.index)
@@ -80,6 +82,7 @@ func (w *workload) verify() {
 		c.failf(recovers, "group %s: a read fails in a healthy cluster: %v", w.group, err)
 		return
 	}
+
 	if !w.idle && w.machine != customMachine && w.watcher.ctx.Err() == nil {
 		w.awaitWatch(ctx, last.index)
 		w.watcher.stop()

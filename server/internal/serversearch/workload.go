@@ -70,6 +70,7 @@ func (c *cluster) addWorkload(kind string) {
 	if w.idle {
 		return
 	}
+
 	w.reconnect()
 	random := split(c.random)
 	w.requests.Go(func() {
@@ -79,6 +80,7 @@ func (c *cluster) addWorkload(kind string) {
 			}
 		}
 	})
+
 	if kind != customMachine {
 		w.watcher.Go(func() { w.watch(w.watcher.ctx) })
 	}
