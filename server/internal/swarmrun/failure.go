@@ -40,6 +40,7 @@ func (o *Options) failure(cfg sim.Config, r *swarm.Result) (*Failure, error) {
 	if o.MaxShrinkRuns == 0 {
 		return f, nil
 	}
+
 	judge, broken := scenario.Breaks(r.Check), r.Check
 	if r.Verdict == swarm.NotAlive {
 		judge, broken = swarm.Stuck, ""
@@ -48,9 +49,11 @@ func (o *Options) failure(cfg sim.Config, r *swarm.Result) (*Failure, error) {
 	if err != nil || !failed {
 		return f, err
 	}
+
 	small, _ := scenario.Shrink(k, judge, o.MaxShrinkRuns)
 	title := fmt.Sprintf("Seed %d: %s", r.Seed, r.Check)
 	f.Scenario = filepath.Join(o.Dir, fmt.Sprintf("seed-%d.txt", r.Seed))
+
 	err = os.MkdirAll(o.Dir, 0o755)
 	if err == nil {
 		err = inuse.WriteFile(f.Scenario, []byte(small.Text(title, broken)), 0o644)
