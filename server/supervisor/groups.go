@@ -39,6 +39,7 @@ const groupsTimeout = 500 * time.Millisecond
 func (s *Supervisor) refreshGroups(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, groupsTimeout)
 	defer cancel()
+
 	id, _ := s.entry()
 	if id == 0 {
 		return
@@ -48,6 +49,7 @@ func (s *Supervisor) refreshGroups(ctx context.Context) {
 	if err != nil {
 		return
 	}
+
 	s.learning.Lock() // serialize the requests, so that they share one connection
 	defer s.learning.Unlock()
 	resp, err := s.asker.Do(req)
@@ -55,11 +57,13 @@ func (s *Supervisor) refreshGroups(ctx context.Context) {
 		return // the browser can still show the first group
 	}
 	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
+
 	var all wire.Groups
 	b, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
 	if err != nil || json.Unmarshal(b, &all) != nil {
 		return
 	}
+
 	var names []string
 	for i := range all.Groups {
 		names = append(names, all.Groups[i].Name)
