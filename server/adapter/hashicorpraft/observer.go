@@ -227,8 +227,9 @@ func (w *observer) observe(what any) {
 			w.become(o)
 		case raft.LeaderObservation:
 			s := w.State()
-			if id := number(o.LeaderID); o.LeaderID != "" && id != w.ID && id != s.Leader &&
-				(s.Role == core.Follower || s.Role == core.Learner) {
+			id := number(o.LeaderID)
+			isNewLeader := o.LeaderID != "" && id != w.ID && id != s.Leader
+			if isNewLeader && (s.Role == core.Follower || s.Role == core.Learner) {
 				w.follow(id, core.WhyLeaderFound)
 			}
 		}

@@ -132,8 +132,10 @@ func (w *observer) progress(peer core.NodeID, c *raft.AppendEntriesRequest,
 // ballot records a vote or pre-vote response if this node is still campaigning for that term.
 func (w *observer) ballot(voter core.NodeID, term core.Term, pre, granted bool) {
 	s := w.State()
-	if (pre && (s.Role != core.PreCandidate || term != s.Term+1)) ||
-		(!pre && (s.Role != core.Candidate || term != s.Term)) {
+	awaitsPreVote := pre && s.Role == core.PreCandidate && term == s.Term+1
+	awaitsVote := !pre && s.Role == core.Candidate && term == s.Term
+	isCampaigning := awaitsPreVote || awaitsVote
+	if !isCampaigning {
 		return
 	}
 	if !granted {
