@@ -236,8 +236,10 @@ func (r *memberRecord) refutes(suspect *memberRecord) bool {
 		r.commit < suspect.commit {
 		return false // it is in the suspect's cluster, and may have had no baseline to contradict
 	}
-	return r.evidence == "" && (!suspect.led || r.latest.term >= suspect.term) &&
-		!(r.latest.indirect && suspect.strong)
+	isWitness := r.evidence == ""
+	isInOlderTerm := suspect.led && r.latest.term < suspect.term
+	isOutweighed := r.latest.indirect && suspect.strong
+	return isWitness && !isInOlderTerm && !isOutweighed
 }
 
 func (c *continuity) responding(now time.Time, r *memberRecord) bool {

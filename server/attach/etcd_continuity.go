@@ -19,9 +19,10 @@ func (c *Cluster) admit(w *poller, r *etcd.Raft) bool {
 	if o.hasLeader {
 		o.leader = r.Lead.String()
 	}
+	hadOutage := c.continuity.urls[w.at] && w.err != nil
 	// Without a member list, an unknown ID is expected at a new URL and behind a load balancer.
-	unknown := c.member(r.ID) == nil && (c.listed || (c.continuity.urls[w.at] && w.err != nil) ||
-		w.unknown)
+	expectsKnownID := c.listed || hadOutage || w.unknown
+	unknown := c.member(r.ID) == nil && expectsKnownID
 	w.unknown = unknown && c.member(r.Lead) == nil
 	switch {
 	case w.foreign:

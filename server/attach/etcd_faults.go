@@ -208,7 +208,8 @@ func (s *clusterInfo) linkChanges(cmd *trace.Command) (linkChange, error) {
 		}, nil
 	}
 	return func(from, to raft.NodeID) (bool, bool) {
-		return cmd.Kind == trace.CommandCut, (from == cmd.From && to == cmd.To) ||
-			(cmd.Both && from == cmd.To && to == cmd.From)
+		isForward := from == cmd.From && to == cmd.To
+		isReverse := from == cmd.To && to == cmd.From
+		return cmd.Kind == trace.CommandCut, isForward || (cmd.Both && isReverse)
 	}, nil
 }

@@ -290,9 +290,10 @@ func (p *product) learn(s *productServer) {
 	for i := range p.reported {
 		m := &p.reported[i]
 		seen := p.history[m.ID]
-		leads := (found.State == probe.Leader && isFrom(found, m)) ||
-			(found.State == probe.Follower && found.Leader != "" && found.Leader == m.Address)
-		if leads && found.Term == found.LastTerm {
+		claimsToLead := found.State == probe.Leader && isFrom(found, m)
+		isNamedAsLeader := found.State == probe.Follower && found.Leader != "" &&
+			found.Leader == m.Address
+		if (claimsToLead || isNamedAsLeader) && found.Term == found.LastTerm {
 			seen.leaderTerm = max(seen.leaderTerm, found.Term)
 		}
 		if isFrom(found, m) && p.balanced(s) {

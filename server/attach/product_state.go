@@ -136,8 +136,11 @@ func (p *product) mayLead(n *trace.NodeState) bool {
 	}
 	for id, d := range p.model.views {
 		other := &d.state.Nodes[0]
-		if id != n.ID && other.Role == raft.Leader &&
-			(other.Term == n.Term || (other.Term > n.Term && !other.Silent)) {
+		if id == n.ID || other.Role != raft.Leader {
+			continue
+		}
+		leadsLaterTerm := other.Term > n.Term && !other.Silent
+		if other.Term == n.Term || leadsLaterTerm {
 			return false
 		}
 	}
