@@ -20,8 +20,9 @@ const (
 // until the write is durable.
 func (f fault) split(all []raftpb.Message) (now, later []raftpb.Message) {
 	for _, m := range all {
-		if m.From != m.To && ((f == earlyVotes && m.Type == raftpb.MsgVoteResp) ||
-			(f == earlyAcks && m.Type == raftpb.MsgAppResp)) {
+		isEarlyVote := f == earlyVotes && m.Type == raftpb.MsgVoteResp
+		isEarlyAck := f == earlyAcks && m.Type == raftpb.MsgAppResp
+		if m.From != m.To && (isEarlyVote || isEarlyAck) {
 			now = append(now, m)
 		} else {
 			later = append(later, m)

@@ -193,8 +193,9 @@ func (c *core) receive(in *raft.Message) {
 // of the new term.
 func (c *core) answerStale(m *raftpb.Message) {
 	quiet := !c.cfg.CheckQuorum && !c.cfg.PreVote
-	if raft.Term(m.Term) < c.noted.term && (m.Type == raftpb.MsgVote ||
-		(quiet && (m.Type == raftpb.MsgApp || m.Type == raftpb.MsgHeartbeat))) {
+	isAppend := m.Type == raftpb.MsgApp || m.Type == raftpb.MsgHeartbeat
+	isIgnoredIfStale := m.Type == raftpb.MsgVote || (quiet && isAppend)
+	if raft.Term(m.Term) < c.noted.term && isIgnoredIfStale {
 		c.sendSaved(raftpb.Message{Type: raftpb.MsgAppResp, To: m.From, Term: uint64(c.noted.term)})
 	}
 }
