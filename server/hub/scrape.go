@@ -152,8 +152,9 @@ func (h *Hub) recordScrape(readings map[raft.NodeID]*timeseries.Reading) {
 // currentLeader returns the live leader with the highest term, or nil if there is none.
 func currentLeader(s *trace.State) (leader *trace.NodeState) {
 	for i := range s.Nodes {
-		if n := &s.Nodes[i]; n.Role == raft.Leader && n.Alive && !n.Silent &&
-			(leader == nil || n.Term > leader.Term) {
+		n := &s.Nodes[i]
+		isLiveLeader := n.Role == raft.Leader && n.Alive && !n.Silent
+		if isLiveLeader && (leader == nil || n.Term > leader.Term) {
 			leader = n
 		}
 	}
