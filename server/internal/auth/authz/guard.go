@@ -177,8 +177,10 @@ func (g *Guard) Client(next http.Handler) http.Handler {
 func (g *Guard) Near(r *http.Request) bool {
 	name := address.Host(r.Host)
 	isSet := func(header string) bool { return r.Header.Get(header) != "" }
-	return !g.RequireToken && g.Loopback() && !slices.ContainsFunc(proxyHeaders, isSet) &&
-		(address.Loopback(name) || (!isAddress(name) && r.Host != ""))
+	if g.RequireToken || !g.Loopback() || slices.ContainsFunc(proxyHeaders, isSet) {
+		return false
+	}
+	return address.Loopback(name) || (!isAddress(name) && r.Host != "")
 }
 
 // proxyHeaders are the headers in which reverse proxies report the original client.
@@ -248,8 +250,12 @@ func (g *Guard) hostAllowed(host string) bool {
 	if a, err := netip.ParseAddr(name); err == nil {
 		return !a.Unmap().IsUnspecified()
 	}
-	return host == "" || name == "localhost" || (name != "" && name == address.Host(g.Bind)) ||
-		listed(g.Hosts, name, HostNames)
+	if host == "" || name == "localhost" {
+		return true
+	}
+
+	isBindHost := name != "" && name == address.Host(g.Bind)
+	return isBindHost || listed(g.Hosts, name, HostNames)
 }
 
 func (g *Guard) originAllowed(origin, host string) bool {
@@ -277,8 +283,13 @@ func listed(list []string, value string, parse func([]string) ([]string, error))
 // which some proxies add to Host.
 func sameOrigin(origin, host string) bool {
 	u, err := url.Parse(origin)
-	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" &&
-		u.User == nil && u.Path == "" &&
+	if err != nil {
+		return false
+	}
+
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	isBareHost := u.Host != "" && u.User == nil && u.Path == ""
+	return isHTTP && isBareHost &&
 		strings.EqualFold(trimDefaultPort(u.Scheme, u.Host), trimDefaultPort(u.Scheme, host))
 }
 
