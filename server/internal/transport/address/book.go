@@ -138,8 +138,10 @@ func (b *Book) Learn(addresses map[raft.NodeID]string, source Source) {
 	changed := false
 	for id, addr := range addresses {
 		c := b.contacts[id]
-		if id == b.self || CheckServer(id, addr) != nil || !Dialable(addr) ||
-			(c == nil && len(b.contacts) >= MaxServers) {
+		if id == b.self || CheckServer(id, addr) != nil || !Dialable(addr) {
+			continue
+		}
+		if c == nil && len(b.contacts) >= MaxServers {
 			continue
 		}
 		if c == nil {

@@ -193,10 +193,20 @@ func (l *Limiter) victim(forClient bool) (best *Conn, bestBusy bool) {
 	var oldest time.Duration
 	for c := range l.conns {
 		ok, busy, since := c.evictable(at, minIdle)
-		if !ok || (forClient && !c.admitted.Load()) || (!forClient && busy) {
+		if !ok {
 			continue
 		}
-		if best == nil || (bestBusy && !busy) || (bestBusy == busy && since < oldest) {
+		// Evicting a connection that holds no client slot would not free one.
+		if forClient && !c.admitted.Load() {
+			continue
+		}
+		if !forClient && busy {
+			continue
+		}
+
+		isFirstIdle := bestBusy && !busy
+		winsByAge := bestBusy == busy && since < oldest
+		if best == nil || isFirstIdle || winsByAge {
 			best, bestBusy, oldest = c, busy, since
 		}
 	}

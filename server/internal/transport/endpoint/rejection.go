@@ -54,7 +54,9 @@ func (p *Pool) rejected(addr string, err error) {
 	if wrongHost && worked {
 		e.ErrorBody.Error = addr + ": " + staleName
 	}
-	if wrongHost || (worked && (err == ErrForeign || (e != nil && e.Raw))) {
+	hasNonAPIBody := e != nil && e.Raw
+	isWrongServer := err == ErrForeign || hasNonAPIBody
+	if wrongHost || (worked && isWrongServer) {
 		p.HTTP.CloseIdleConnections()
 	}
 }
