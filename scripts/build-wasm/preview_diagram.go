@@ -157,7 +157,9 @@ func addFigure(pic *scene.Picture, name string, a attributes) {
 	s.Color, s.W = a.color("stroke"), pixels(cmp.Or(a["stroke-width"], "1"))
 	if name == "path" {
 		dash, gap, _ := strings.Cut(a["stroke-dasharray"], " ")
-		s.Kind, s.Dash, s.Gap = scene.Path, pixels(dash), pixels(gap)
+		s.Kind = scene.Path
+		s.Dash = pixels(dash)
+		s.Gap = pixels(gap)
 	}
 	if s.Dash > 0 { // the rasterizer omits dashes that are shorter than the line is wide
 		s.Dash = max(s.Dash, s.W+1)
