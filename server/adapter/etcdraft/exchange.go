@@ -47,7 +47,9 @@ func (w *observer) prepare(d *pendingReady, m *raftpb.Message) {
 // does not report the reason, so refusal infers it from the request where possible.
 func (w *observer) refusal(m *raftpb.Message) raft.Note {
 	s, to := w.State(), number(m.GetTo())
-	r, pre, last := w.voteRequests[to], m.GetType() == raftpb.MsgPreVoteResp, s.Log.Last()
+	r := w.voteRequests[to]
+	pre := m.GetType() == raftpb.MsgPreVoteResp
+	last := s.Log.Last()
 	n := raft.Note{Kind: raft.NoteVoteRefused, Term: raft.Term(m.GetTerm()), Peer: to, Pre: pre}
 	if r.pre != pre {
 		return n
@@ -84,7 +86,9 @@ func (w *observer) step(m *raftpb.Message) {
 	w.Begin()
 	defer w.End()
 	from, term := number(m.GetFrom()), raft.Term(m.GetTerm())
-	kind, index, reject := m.GetType(), raft.Index(m.GetIndex()), m.GetReject()
+	kind := m.GetType()
+	index := raft.Index(m.GetIndex())
+	reject := m.GetReject()
 	switch kind {
 	case raftpb.MsgVote, raftpb.MsgPreVote:
 		w.voteRequests[from] = request{term, kind == raftpb.MsgPreVote,
