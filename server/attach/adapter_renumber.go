@@ -123,6 +123,8 @@ func (r *renumber) packed(p raft.Packed) raft.Packed {
 	if p == "" || err != nil {
 		return p
 	}
-	c.Voters, c.Outgoing, c.Learners = r.list(c.Voters), r.list(c.Outgoing), r.list(c.Learners)
+	c.Voters = r.list(c.Voters)
+	c.Outgoing = r.list(c.Outgoing)
+	c.Learners = r.list(c.Learners)
 	return c.Pack()
 }

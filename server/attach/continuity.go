@@ -177,7 +177,9 @@ func (c *continuity) accept(r *memberRecord, o *observation) {
 	if !o.hasLeader && (r.led || c.successor) {
 		return // the term of an isolated candidate says nothing about the cluster
 	}
-	r.term, r.commit, r.led = max(r.term, o.term), max(r.commit, o.commit), o.hasLeader
+	r.term = max(r.term, o.term)
+	r.commit = max(r.commit, o.commit)
+	r.led = o.hasLeader
 	if o.lagging {
 		r.laggingTerm, r.laggingCommit = max(r.laggingTerm, o.term), max(r.laggingCommit, o.commit)
 		return

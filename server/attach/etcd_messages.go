@@ -127,7 +127,9 @@ func sizeOf(m *tap.Message) uint32 {
 // bodyOf converts an etcd message to the equivalent raft.Body. Fields that etcd does not send stay
 // zero.
 func bodyOf(m *tap.Message) raft.Body {
-	index, term, commit := raft.Index(m.Index), raft.Term(m.LogTerm), raft.Index(m.Commit)
+	index := raft.Index(m.Index)
+	term := raft.Term(m.LogTerm)
+	commit := raft.Index(m.Commit)
 	switch m.Type {
 	case tap.App:
 		return &raft.AppendEntries{PrevIndex: index, PrevTerm: term, Commit: commit,

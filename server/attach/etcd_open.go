@@ -62,7 +62,9 @@ func (c *Cluster) contact(ctx context.Context, at string) contactResult {
 		return contactResult{err: err}
 	case g.member != 0 || (etcd.Responded(err) && !pending):
 		cluster, members, listErr := c.etcd.Members(ctx, at)
-		g.cluster, g.members, g.limit = cmp.Or(g.cluster, cluster), members, cmp.Or(err, listErr)
+		g.cluster = cmp.Or(g.cluster, cluster)
+		g.members = members
+		g.limit = cmp.Or(err, listErr)
 	default:
 		g.limit = err
 	}
