@@ -96,16 +96,20 @@ func (c *core) toEtcdMessage(in *raft.Message) raftpb.Message {
 	switch b := in.Body.(type) {
 	case *raft.AppendEntries:
 		m.Type, m.Commit = raftpb.MsgApp, uint64(b.Commit)
-		m.Index, m.LogTerm, m.Entries = uint64(b.PrevIndex), uint64(b.PrevTerm),
-			toEtcdEntries(b.Entries)
+		m.Index = uint64(b.PrevIndex)
+		m.LogTerm = uint64(b.PrevTerm)
+		m.Entries = toEtcdEntries(b.Entries)
 		if b.Round != 0 {
 			m.Type, m.Context = raftpb.MsgHeartbeat, encodeID(b.Round)
 		}
 	case *raft.AppendEntriesReply:
-		m.Type, m.Index, m.Reject = raftpb.MsgAppResp, uint64(b.Match), !b.Success
+		m.Type = raftpb.MsgAppResp
+		m.Index = uint64(b.Match)
+		m.Reject = !b.Success
 		if m.Reject {
-			m.Index, m.RejectHint, m.LogTerm = uint64(b.Rejected), uint64(b.Hint),
-				uint64(b.HintTerm)
+			m.Index = uint64(b.Rejected)
+			m.RejectHint = uint64(b.Hint)
+			m.LogTerm = uint64(b.HintTerm)
 		}
 		if b.Round != 0 {
 			m.Type, m.Context = raftpb.MsgHeartbeatResp, c.contextOf(b.Round)
@@ -120,7 +124,9 @@ func (c *core) toEtcdMessage(in *raft.Message) raftpb.Message {
 			m.Context = []byte(campaignTransfer)
 		}
 	case *raft.RequestVoteReply:
-		m.Type, m.Term, m.Reject = raftpb.MsgVoteResp, uint64(b.ForTerm), !b.Granted
+		m.Type = raftpb.MsgVoteResp
+		m.Term = uint64(b.ForTerm)
+		m.Reject = !b.Granted
 		if b.Pre {
 			m.Type = raftpb.MsgPreVoteResp
 		}
@@ -129,7 +135,9 @@ func (c *core) toEtcdMessage(in *raft.Message) raftpb.Message {
 	case *raft.TimeoutNow:
 		m.Type = raftpb.MsgTimeoutNow
 	case *raft.ReadIndex:
-		m.Type, m.Term, m.Entries = raftpb.MsgReadIndex, 0, []raftpb.Entry{{Data: encodeID(b.ID)}}
+		m.Type = raftpb.MsgReadIndex
+		m.Term = 0
+		m.Entries = []raftpb.Entry{{Data: encodeID(b.ID)}}
 	case *raft.ReadIndexReply:
 		m.Type, m.Index = raftpb.MsgReadIndexResp, uint64(b.Index)
 		m.Entries = []raftpb.Entry{{Data: encodeID(b.ID)}}

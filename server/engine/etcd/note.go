@@ -102,7 +102,9 @@ func (c *core) noteRole() {
 
 // noteVote emits a raft.Note for a vote response that this candidate is about to count.
 func (c *core) noteVote(m *raftpb.Message) {
-	term, voter, pre := raft.Term(m.Term), raft.NodeID(m.From), m.Type == raftpb.MsgPreVoteResp
+	term := raft.Term(m.Term)
+	voter := raft.NodeID(m.From)
+	pre := m.Type == raftpb.MsgPreVoteResp
 	switch {
 	case m.Type == raftpb.MsgVoteResp && c.noted.role == raft.Candidate && term == c.noted.term:
 	case pre && c.noted.role == raft.PreCandidate && (m.Reject || term == c.noted.term+1):

@@ -125,7 +125,9 @@ func (c *core) finishWrite() {
 		return
 	}
 	st := c.node.BasicStatus()
-	w.Term, w.Vote, w.Commit = raft.Term(st.Term), raft.NodeID(st.Vote), c.hardCommit
+	w.Term = raft.Term(st.Term)
+	w.Vote = raft.NodeID(st.Vote)
+	w.Commit = c.hardCommit
 	if c.fault == forgetsCommits {
 		w.Commit = 0
 	}
