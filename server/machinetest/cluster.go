@@ -19,7 +19,9 @@ func (r *run) simulate() error {
 	defer r.closeFrom(len(r.opened))
 	cfg := sim.DefaultConfig()
 	cfg.Seed, cfg.Nodes = r.seed, 3
-	cfg.Clients, cfg.Think, cfg.Patient = 4, 20*raft.Millisecond, 200*raft.Millisecond
+	cfg.Clients = 4
+	cfg.Think = 20 * raft.Millisecond
+	cfg.Patient = 200 * raft.Millisecond
 	cfg.SnapshotEvery, cfg.Raft.Trailing = uint64(r.stride+2+r.rand.IntN(20)), 2
 	cfg.Nemesis = sim.Nemesis{Every: 200 * raft.Millisecond, Crash: 2, Restart: 10, Bounce: 2,
 		Partition: 2, Heal: 4, Transfer: 1}

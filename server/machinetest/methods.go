@@ -57,7 +57,9 @@ func checkInstall(p *replica, to raft.Index) { p.restore(to, p.run.log[to].state
 // checkClone checks that a clone equals its original, and that neither affects the other.
 func checkClone(p *replica, to raft.Index) {
 	r := p.run
-	trial, follower, fork := p.clone(), p.clone(), p.clone()
+	trial := p.clone()
+	follower := p.clone()
+	fork := p.clone()
 	follower.compare(cloneDiffers)
 	trial.restore(to, r.log[to].state.snapshot)
 	p.note("was cloned after entry %d, and the clone restored a snapshot", p.index)
