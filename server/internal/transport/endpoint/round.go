@@ -29,7 +29,9 @@ func (p *Pool) ProbeAll(ctx context.Context, addresses []string, r Round) []View
 	caller := ctx
 	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
 	defer cancel()
-	begun, took, first := time.Now(), time.Duration(0), make(chan struct{})
+	begun := time.Now()
+	took := time.Duration(0)
+	first := make(chan struct{})
 	startGrace := sync.OnceFunc(func() { took = time.Since(begun); close(first) })
 	if r.Decisive == nil {
 		startGrace()
