@@ -91,6 +91,7 @@ func (b *bench) lab(c caches, path string, flags ...string) (*result, error) {
 	cmd := exec.CommandContext(b.ctx, b.program,
 		slices.Concat([]string{"lab", "--json"}, flags, []string{path})...)
 	cmd.Env = append(os.Environ(), "GOCACHE="+c.build, "XDG_CACHE_HOME="+c.lab)
+
 	// Interrupt the lab instead of killing it, so that it can stop its child processes.
 	// Windows cannot send the signal, but stops the children of a killed lab by itself.
 	cmd.Cancel = func() error {
@@ -100,17 +101,20 @@ func (b *bench) lab(c caches, path string, flags ...string) (*result, error) {
 		return nil
 	}
 	cmd.WaitDelay = 10 * time.Second
+
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	start := time.Now()
 	if err := cmd.Run(); err != nil && cmd.ProcessState.ExitCode() != exitViolation {
 		return nil, fmt.Errorf("testing %s: %w: %s", path, err, bytes.TrimSpace(stderr.Bytes()))
 	}
+
 	r := &result{wall: time.Since(start),
 		cpu: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()}
 	if err := json.Unmarshal(stdout.Bytes(), r); err != nil {
 		return nil, fmt.Errorf("reading the report on %s: %w", path, err)
 	}
+
 	fmt.Fprintf(b.log, "%s: %d runs, %s, %s\n", strings.TrimPrefix(path, b.dir+"/subjects/"),
 		r.Runs, seconds(r.wall), r.finding())
 	return r, nil

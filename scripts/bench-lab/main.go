@@ -65,6 +65,7 @@ func main() {
 	for _, p := range parts {
 		names = append(names, p.name)
 	}
+
 	flag.StringVar(&o.program, "program", "bin/raftarium", "the program to measure")
 	flag.StringVar(&o.baseline, "baseline", "",
 		"another build of the program to compare the speed with")
@@ -75,6 +76,7 @@ func main() {
 	flag.IntVar(&o.seeds, "seeds", 1000, "seeds for each correct program")
 	limit := flag.Duration("limit", 2*time.Hour, "stop after this time, and print what is measured")
 	flag.Parse()
+
 	o.parts, o.paths = strings.Split(*chosen, ","), flag.Args()
 	var err error
 	o.only, err = regexp.Compile(*only)
@@ -86,6 +88,7 @@ func main() {
 	if o.seconds < 1 || o.seeds < 1 || o.speedSeeds < 1 {
 		err = errors.New("-seconds, -seeds and -speed-seeds must be at least 1")
 	}
+
 	if err == nil {
 		err = run(o, *limit)
 	}

@@ -142,6 +142,7 @@ func (b *bench) otherPrograms() error {
 	if len(b.paths) == 0 {
 		return nil
 	}
+
 	var rows [][]string
 	recognized := 0
 	defer func() {
@@ -150,6 +151,7 @@ func (b *bench) otherPrograms() error {
 		b.summarize("other programs that run without a change or a mapping", "9 in 10", "%d of %d",
 			recognized, len(rows))
 	}()
+
 	for i, path := range b.paths {
 		name := strconv.Itoa(i + 1)
 		r, err := b.lab(b.usualCaches(), path, "--seconds", strconv.Itoa(b.seconds))
