@@ -68,6 +68,7 @@ func roundTrip(delay time.Duration) (time.Duration, error) {
 		return 0, err
 	}
 	defer l.Close()
+
 	echoed := make(chan error, 1)
 	go func() {
 		c, err := l.Accept()
@@ -77,6 +78,7 @@ func roundTrip(delay time.Duration) (time.Duration, error) {
 		}
 		echoed <- err
 	}()
+
 	address, tries := l.Addr().String(), baselineSamples
 	if delay > 0 {
 		network := relay.New(func([]byte) raft.NodeID { return anyServer })
@@ -88,10 +90,12 @@ func roundTrip(delay time.Duration) (time.Duration, error) {
 		}
 		address, tries = front.Addr().String(), min(tries, 3+int(time.Second/delay))
 	}
+
 	c, err := net.Dial("tcp", address)
 	if err != nil {
 		return 0, err
 	}
+
 	message := make([]byte, valueSize)
 	median, err := medianTime(tries, func(int) error {
 		if _, err := c.Write(message); err != nil {

@@ -38,6 +38,7 @@ func (b *bench) measure(ctx context.Context) error {
 	if isEmbedded(b.opt.against) {
 		return b.measureEmbedded(ctx)
 	}
+
 	sequential := map[condition][]benchCase{}
 	var conditions []condition
 	var failovers, counts []benchCase
@@ -56,6 +57,7 @@ func (b *bench) measure(ctx context.Context) error {
 			sequential[bc.in] = append(sequential[bc.in], bc)
 		}
 	}
+
 	for _, in := range conditions {
 		if err := b.alternate(ctx, in, sequential[in]); err != nil {
 			return err
@@ -64,6 +66,7 @@ func (b *bench) measure(ctx context.Context) error {
 	if err := b.runConcurrently(ctx, failovers, b.slowFailovers); err != nil {
 		return err
 	}
+
 	b.raftariumOnly(ctx, million, b.million)
 	b.raftariumOnly(ctx, expiry, b.expiry)
 	return b.runConcurrently(ctx, counts, b.elections)
@@ -77,6 +80,7 @@ func (b *bench) alternate(ctx context.Context, in condition, cases []benchCase) 
 	if err != nil {
 		return err
 	}
+
 	for _, c := range pair {
 		defer c.destroy()
 		if err := b.prepare(ctx, c, cases); err != nil {
@@ -85,11 +89,13 @@ func (b *bench) alternate(ctx context.Context, in condition, cases []benchCase) 
 			}
 		}
 	}
+
 	both := func(bc benchCase, round int, f func(*cluster) error) {
 		for _, c := range []*cluster{pair[round%2], pair[1-round%2]} { // swap the order every round
 			b.try(bc, c, func() error { return f(c) })
 		}
 	}
+
 	for round := 0; round < b.opt.rounds && ctx.Err() == nil; round++ {
 		if err := b.measureBaseline(in); err != nil {
 			return err
@@ -100,6 +106,7 @@ func (b *bench) alternate(ctx context.Context, in condition, cases []benchCase) 
 			}
 		}
 	}
+
 	for round := 0; round < b.opt.rounds && ctx.Err() == nil; round++ {
 		for _, bc := range cases {
 			switch {
@@ -192,6 +199,7 @@ func (b *bench) prepare(ctx context.Context, c *cluster, cases []benchCase) erro
 		return err
 	}
 	c.targetLeader(leader)
+
 	number, sized := b.opt.keys, slices.Contains(cases, benchCase{kind: size})
 	switch reading := func(bc benchCase) bool { return bc.kind == reads }; {
 	case sized:
@@ -202,6 +210,7 @@ func (b *bench) prepare(ctx context.Context, c *cluster, cases []benchCase) erro
 	if err := b.fill(ctx, c, number); err != nil || !sized {
 		return err
 	}
+
 	memory, err := c.memory()
 	if err != nil {
 		return err
@@ -210,6 +219,7 @@ func (b *bench) prepare(ctx context.Context, c *cluster, cases []benchCase) erro
 	if err != nil {
 		return err
 	}
+
 	after := fmt.Sprintf("%d writes", number)
 	b.results.add(after, "memory of a server, MB", c.name, float64(memory)/clusterSize/1e6)
 	b.results.add(after, "disk of a server, MB", c.name, float64(disk)/clusterSize/1e6)
@@ -223,6 +233,7 @@ func (b *bench) load(ctx context.Context, bc benchCase, round int, c *cluster) e
 		return err
 	}
 	c.targetLeader(leader)
+
 	operation := b.operation(bc.kind, c)
 	var w *watchers
 	if bc.kind == watched || bc.kind == fanout {
@@ -232,11 +243,13 @@ func (b *bench) load(ctx context.Context, bc benchCase, round int, c *cluster) e
 		defer w.stop()
 		operation = w.write(c, b.opt.keys)
 	}
+
 	l := startLoad(ctx, bc.clients, operation)
 	defer l.finish(time.Time{}, time.Time{}) // stops the clients on early returns
 	if err := harness.Sleep(ctx, warmUp); err != nil {
 		return err
 	}
+
 	profiled := func() error { return nil }
 	if b.opt.profile != "" && round == b.opt.rounds-1 {
 		profiled = b.startProfile(ctx, bc, c, leader)
@@ -245,6 +258,7 @@ func (b *bench) load(ctx context.Context, bc benchCase, round int, c *cluster) e
 	if err != nil {
 		return err
 	}
+
 	times, failed := l.finish(used.at.Add(-used.length), used.at)
 	if len(failed) > 0 {
 		b.results.Notes = append(b.results.Notes, fmt.Sprintf("%v: %d operations of %s failed, "+
@@ -257,6 +271,7 @@ func (b *bench) load(ctx context.Context, bc benchCase, round int, c *cluster) e
 	if err := c.condition.checkDelay(times[0]); err != nil && bc.kind == writes {
 		return err
 	}
+
 	b.record(bc.String(), c.name, times, used)
 	if w != nil {
 		delays, err := w.finish(used)
@@ -267,6 +282,7 @@ func (b *bench) load(ctx context.Context, bc benchCase, round int, c *cluster) e
 		b.results.add(bc.String(), "from a write to its watcher, p50, ms", c.name, millis(p50))
 		b.results.add(bc.String(), "from a write to its watcher, p99, ms", c.name, millis(p99))
 	}
+
 	return profiled()
 }
 

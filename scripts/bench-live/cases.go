@@ -119,6 +119,7 @@ func parseCase(name string) (c benchCase, err error) {
 			return c, fmt.Errorf("-cases: %q: %w", name, err)
 		}
 	}
+
 	c.kind = kind(what)
 	switch c.kind {
 	case failover, elections:
@@ -129,6 +130,7 @@ func parseCase(name string) (c benchCase, err error) {
 		}
 		return c, nil
 	}
+
 	for _, k := range []kind{writes, reads, watched, fanout, databaseWrites, databaseReads} {
 		if number, ok := strings.CutPrefix(what, string(k)); ok {
 			n, err := strconv.Atoi(number)
@@ -137,6 +139,7 @@ func parseCase(name string) (c benchCase, err error) {
 			}
 		}
 	}
+
 	return c, fmt.Errorf("-cases: %q is no case: choose writesN, readsN, watchN or fanoutN with "+
 		"N from 1 to %d, watchers, failover, slow-failover, elections, stability, size, rest, "+
 		"million, expiry, db-writesN, db-readsN or db-restart", name, maxClients)

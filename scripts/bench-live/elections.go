@@ -23,17 +23,20 @@ func (b *bench) elections(ctx context.Context, bc benchCase, c *cluster) error {
 	}
 	c.targetAll()
 	starting := time.Since(start)
+
 	first, took, err := stable.Await(ctx, c)
 	if err != nil {
 		return err
 	}
 	settled := (starting + took).Seconds()
 	progress(bc.String(), c.name, settled, "s until stable")
+
 	p := startProbes(ctx, c, lightLoadInterval, operationTimeout)
 	defer p.finish()
 	if err := harness.Sleep(ctx, b.opt.stableFor); err != nil {
 		return err
 	}
+
 	// Both systems use pre-vote, so a cluster can lose its leader without a term increase. Check
 	// that there still is a leader.
 	if _, err := c.await(ctx); err != nil {
@@ -43,10 +46,12 @@ func (b *bench) elections(ctx context.Context, bc benchCase, c *cluster) error {
 	if last < first {
 		return errors.New("the servers did not report their term")
 	}
+
 	written := p.finish()
 	if len(written) == 0 {
 		return errors.New("no write succeeded")
 	}
+
 	b.results.add(bc.String(), electionsFigure, c.name, float64(last-first))
 	b.results.add(bc.String(), "from the start until stable, s", c.name, settled)
 	b.results.add(bc.String(), "failed writes", c.name, float64(p.failed))

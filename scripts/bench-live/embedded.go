@@ -44,6 +44,7 @@ func (b *bench) alternateEmbedded(ctx context.Context, setup embeddedSetup,
 	if err != nil {
 		return err
 	}
+
 	pair := []*embeddedCluster{{name: ourName}, {name: b.opt.against}}
 	for _, c := range pair {
 		defer c.kill()
@@ -51,6 +52,7 @@ func (b *bench) alternateEmbedded(ctx context.Context, setup embeddedSetup,
 			return fmt.Errorf("preparing %s for %v: %w", c.name, cases[0], err)
 		}
 	}
+
 	rounds := b.opt.rounds
 	if setup.restart {
 		rounds *= restartsPerRound
@@ -82,6 +84,7 @@ func (b *bench) loadEmbedded(ctx context.Context, bc benchCase, round int,
 	if err != nil {
 		return err
 	}
+
 	// These arrays start with the leader.
 	var profiles [clusterSize]string
 	var cores [clusterSize]float64
@@ -90,6 +93,7 @@ func (b *bench) loadEmbedded(ctx context.Context, bc benchCase, round int,
 		prefix := filepath.Join(b.opt.profile, fmt.Sprintf("%v-%s", bc, c.name))
 		profiles[0], profiles[1] = prefix+".pprof", prefix+"-follower.pprof"
 	}
+
 	var observers sync.WaitGroup
 	for i, profile := range profiles {
 		observers.Go(func() {
@@ -97,6 +101,7 @@ func (b *bench) loadEmbedded(ctx context.Context, bc benchCase, round int,
 				ObserveRequest{b.opt.length, profile}, &cores[i])
 		})
 	}
+
 	var r LoadResult
 	err = call(ctx, c.replicas[leader], "Load", LoadRequest{bc.kind, bc.clients, b.opt.length}, &r)
 	observers.Wait()
@@ -106,6 +111,7 @@ func (b *bench) loadEmbedded(ctx context.Context, bc benchCase, round int,
 	if err := bc.in.checkDelay(r.Fastest); err != nil {
 		return err
 	}
+
 	b.recordEmbedded(bc, c.name, &r, cores)
 	if bc.kind != databaseReads {
 		c.succeeded, c.failed = c.succeeded+r.Succeeded, c.failed+r.Failed

@@ -39,12 +39,14 @@ func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, e
 	if err != nil {
 		return nil, err
 	}
+
 	s := &etcd{options: opt}
 	var members []string
 	for i := range clusterSize {
 		s.urls = append(s.urls, "http://"+free[i])
 		members = append(members, fmt.Sprintf("s%d=http://%s", i+1, r.advertised[i]))
 	}
+
 	for range opt.connections {
 		c, err := clientv3.New(clientv3.Config{Endpoints: s.urls, Logger: zap.NewNop()})
 		if err != nil {
@@ -52,10 +54,12 @@ func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, e
 		}
 		s.clients = append(s.clients, c)
 	}
+
 	c, err := newCluster(etcdName, dir, in, s)
 	if err != nil {
 		return nil, errors.Join(err, s.close())
 	}
+
 	for i := range clusterSize {
 		command := []string{p.etcd, "--name", fmt.Sprintf("s%d", i+1), "--data-dir", c.dataDir(i),
 			"--listen-client-urls", s.urls[i], "--advertise-client-urls", s.urls[i],
@@ -68,6 +72,7 @@ func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, e
 		log := filepath.Join(dir, fmt.Sprintf("etcd%d.log", i+1))
 		c.servers = append(c.servers, server{&harness.Process{Log: log}, command, c.dataDir(i)})
 	}
+
 	if err := c.slowDown(r, ""); err != nil {
 		c.destroy()
 		return nil, err

@@ -33,9 +33,11 @@ func (b *bench) expiry(ctx context.Context, c *cluster) error {
 	}); err != nil {
 		return err
 	}
+
 	if err := harness.Sleep(ctx, time.Until(deadline)-time.Second); err != nil {
 		return err
 	}
+
 	first := c.Term(ctx)
 	p := startProbes(ctx, c, 10*time.Millisecond, operationTimeout)
 	defer p.finish()
@@ -43,6 +45,7 @@ func (b *bench) expiry(ctx context.Context, c *cluster) error {
 		return err
 	}
 	took := time.Since(deadline)
+
 	// If the mass expiry triggers an election, give that election time to start.
 	if err := harness.Sleep(ctx, time.Second); err != nil {
 		return err
@@ -50,6 +53,7 @@ func (b *bench) expiry(ctx context.Context, c *cluster) error {
 	if _, err := c.await(ctx); err != nil {
 		return err
 	}
+
 	last, slowest := c.Term(ctx), time.Duration(0)
 	if first == 0 || last < first {
 		return errors.New("the servers did not report their term")
@@ -57,6 +61,7 @@ func (b *bench) expiry(ctx context.Context, c *cluster) error {
 	for _, w := range p.finish() {
 		slowest = max(slowest, w.ended.Sub(w.start))
 	}
+
 	add := func(figure string, v float64) { b.results.add(string(expiry), figure, ourName, v) }
 	add(electionsFigure, float64(last-first))
 	add("from the deadline until all keys are gone, ms", millis(took))

@@ -74,16 +74,19 @@ func (b *bench) failover(ctx context.Context, bc benchCase, c *cluster) error {
 	if c.condition != loopback {
 		every, timeout = slowProbeInterval, operationTimeout
 	}
+
 	c.targetAll()
 	p := startProbes(ctx, c, every, timeout)
 	defer p.finish() // stops the probes on early returns
 	if err := p.await(ctx, time.Time{}); err != nil {
 		return fmt.Errorf("before the leader failed: %w", err)
 	}
+
 	leader, err := c.await(ctx)
 	if err != nil {
 		return err
 	}
+
 	failed := time.Now()
 	if c.condition.roundTrip == 0 {
 		c.servers[leader].Kill()
@@ -93,10 +96,12 @@ func (b *bench) failover(ctx context.Context, bc benchCase, c *cluster) error {
 	if err := p.await(ctx, failed); err != nil {
 		return fmt.Errorf("after the leader failed: %w", err)
 	}
+
 	written := p.finish()
 	if err := c.condition.checkDelay(fastest(written)); err != nil {
 		return err
 	}
+
 	var ends []time.Time
 	for _, w := range written {
 		ends = append(ends, w.ended)
@@ -104,6 +109,8 @@ func (b *bench) failover(ctx context.Context, bc benchCase, c *cluster) error {
 	gap := longestGap(ends, failed)
 	b.results.add(bc.String(), failoverFigure, c.name, millis(gap))
 	progress(bc.String(), c.name, millis(gap), "ms")
+
+	// A leader that was only suspended must exit before it can be restarted.
 	c.servers[leader].Kill()
 	_, err = c.start(ctx)
 	return err

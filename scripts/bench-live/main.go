@@ -37,6 +37,7 @@ func main() {
 		}
 		return
 	}
+
 	opt, err := parse(os.Args[1:])
 	if errors.Is(err, flag.ErrHelp) {
 		return
@@ -45,6 +46,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "bench-live:", err)
 		os.Exit(2)
 	}
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	err = run(ctx, opt)
@@ -85,17 +87,20 @@ func parse(args []string) (*options, error) {
 		"with a connection of its own")
 	f.BoolVar(&o.etcd.everywhere, "etcd-everywhere", false, "spread etcd's requests over all "+
 		"servers, instead of sending them to the leader")
+
 	if err := f.Parse(args); err != nil {
 		return nil, err
 	}
 	if f.NArg() > 0 {
 		return nil, fmt.Errorf("unexpected argument %q", f.Arg(0))
 	}
+
 	o.length = time.Duration(*seconds * float64(time.Second))
 	if o.rounds < 1 || o.length <= 0 || o.stableFor <= 0 || o.keys < 1 || o.etcd.connections < 1 {
 		return nil, errors.New("-rounds, -seconds, -for, -keys and -etcd-connections must be " +
 			"above 0")
 	}
+
 	if isEmbedded(o.against) && *cases == defaultCases {
 		*cases = embeddedCases[o.against]
 	}
@@ -117,6 +122,7 @@ func run(ctx context.Context, opt *options) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if opt.dir == "" {
 		opt.dir = filepath.Join(root, "bin")
 	}
@@ -128,12 +134,14 @@ func run(ctx context.Context, opt *options) (err error) {
 	if err := requireDisk(dir); err != nil {
 		return err
 	}
+
 	b := &bench{opt: opt, dir: dir, programs: programs, results: results{Etcd: programs.etcdVersion,
 		Peer: opt.peerTitle(), peerName: opt.peerName(),
 		Processors: runtime.NumCPU(), Rounds: opt.rounds, Seconds: opt.length.Seconds()}}
 	if err := b.measure(ctx); err != nil {
 		return err
 	}
+
 	b.results.finish(opt.cases)
 	write := b.results.writeTable
 	if opt.json {
@@ -142,6 +150,7 @@ func run(ctx context.Context, opt *options) (err error) {
 	if err := write(os.Stdout); err != nil {
 		return err
 	}
+
 	for _, bc := range opt.cases {
 		// An etcd failure under injected latency is a benchmark result, not an error.
 		name := bc.String()

@@ -89,6 +89,7 @@ func measureRestarts(ctx context.Context, c *cluster, add func(figure string, v 
 		}
 	}
 	add("restart until clients are served, s", slowest.Seconds())
+
 	_ = c.servers[0].Stop(syscall.SIGTERM)
 	if err := os.RemoveAll(c.servers[0].data); err != nil {
 		return err
@@ -98,6 +99,7 @@ func measureRestarts(ctx context.Context, c *cluster, add func(figure string, v 
 		return err
 	}
 	add("start without data until clients are served, s", took.Seconds())
+
 	for _, p := range c.servers {
 		memory, err := p.Memory(harness.PeakRSS)
 		if err != nil {

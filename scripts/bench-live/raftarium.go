@@ -31,6 +31,7 @@ func newRaftarium(dir string, p programs, in condition) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	c, err := newCluster(ourName, dir, in, s)
 	if err != nil {
 		return nil, err
@@ -41,9 +42,11 @@ func newRaftarium(dir string, p programs, in condition) (*cluster, error) {
 		c.servers = append(c.servers, server{&member.Process,
 			member.Command(p.raftarium, "--log-level", "error"), member.Data})
 	}
+
 	if s.client, err = client.New(s.addresses, client.Options{Token: s.token}); err != nil {
 		return nil, err
 	}
+
 	r := routes{listen: s.addresses, advertised: launcher.Addresses()}
 	if err := c.slowDown(r, s.token); err != nil {
 		c.destroy()

@@ -43,11 +43,13 @@ func startHashicorpReplica(cfg *replicaConfig, db *boltkv.Machine) (replica, err
 	if err != nil {
 		return nil, err
 	}
+
 	own := cfg.Peers[cfg.Index]
 	transport, err := raft.NewTCPTransport(own, nil, pooledConnections, operationTimeout, os.Stderr)
 	if err != nil {
 		return nil, err
 	}
+
 	settings := raft.DefaultConfig()
 	settings.LocalID, settings.LogLevel, settings.BatchApplyCh = raft.ServerID(own), "error", true
 	if cfg.Restarted {
@@ -66,6 +68,7 @@ func startHashicorpReplica(cfg *replicaConfig, db *boltkv.Machine) (replica, err
 			return nil, err
 		}
 	}
+
 	r := &hashicorpReplica{}
 	var fsm raft.BatchingFSM = r
 	if db != nil {
@@ -75,6 +78,7 @@ func startHashicorpReplica(cfg *replicaConfig, db *boltkv.Machine) (replica, err
 		}
 		fsm, settings.NoSnapshotRestoreOnStart = kept, true
 	}
+
 	r.node, err = raft.NewRaft(settings, fsm, log, store, snapshots, transport)
 	return r, err
 }

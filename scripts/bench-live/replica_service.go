@@ -59,12 +59,14 @@ func (s replicaService) Load(req LoadRequest, result *LoadResult) error {
 	if err != nil {
 		return err
 	}
+
 	l := startLoad(context.Background(), req.Callers, operation)
 	time.Sleep(warmUp)
 	from := time.Now()
 	time.Sleep(req.Length)
 	to := time.Now()
 	times, failed := l.finish(from, to)
+
 	for _, err := range failed {
 		if errors.Is(err, errWrongResult) {
 			return err
@@ -74,6 +76,7 @@ func (s replicaService) Load(req LoadRequest, result *LoadResult) error {
 		return fmt.Errorf("no call was completed in %v; errors: %v", req.Length,
 			failed[:min(1, len(failed))])
 	}
+
 	*result = LoadResult{PerSecond: float64(len(times)) / to.Sub(from).Seconds(), Fastest: times[0],
 		P50: harness.Percentile(times, 0.5), P99: harness.Percentile(times, 0.99),
 		Succeeded: uint64(len(l.samples)), Failed: uint64(len(failed))}

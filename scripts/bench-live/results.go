@@ -145,6 +145,7 @@ func (r *results) writeTable(w io.Writer) error {
 			row[0] = ""
 		}
 		last = f.Case
+
 		for i, values := range [][]float64{f.Raftarium, f.Etcd} {
 			if len(values) > 0 {
 				row[2+i] = number(spreadOf(values).Median)
@@ -161,8 +162,10 @@ func (r *results) writeTable(w io.Writer) error {
 		}
 		rows = append(rows, row)
 	}
+
 	var text strings.Builder
 	writeRows(&text, rows)
+
 	if len(r.SyncMicros) > 0 {
 		fmt.Fprintf(&text, "\n%d processors. A write of %d bytes with fdatasync takes %s µs, and "+
 			"a round trip over\nloopback %s µs.\n", r.Processors, valueSize,
@@ -175,12 +178,14 @@ func (r *results) writeTable(w io.Writer) error {
 	if r.ElectionSeconds > 0 {
 		fmt.Fprintf(&text, "\nElections were counted for %g s.\n", r.ElectionSeconds)
 	}
+
 	for _, f := range r.Failures {
 		fmt.Fprintf(&text, "\n%s: %s failed: %s\n", f.Case, f.System, f.Error)
 	}
 	for _, note := range r.Notes {
 		fmt.Fprintln(&text, "\n"+note)
 	}
+
 	_, err := io.WriteString(w, text.String())
 	return err
 }

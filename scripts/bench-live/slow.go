@@ -49,9 +49,11 @@ func (c *cluster) slowDown(r routes, clientToken string) (err error) {
 			s.Disk = c.disk
 		}
 	}
+
 	if c.condition.roundTrip == 0 {
 		return nil
 	}
+
 	c.network = relay.New(func(head []byte) raft.NodeID {
 		if clientToken != "" && bytes.Contains(head, []byte(clientToken)) {
 			return relay.Client
@@ -59,6 +61,7 @@ func (c *cluster) slowDown(r routes, clientToken string) (err error) {
 		return anyServer
 	})
 	c.network.SetRoundTrip(c.condition.roundTrip)
+
 	for i := range clusterSize {
 		if _, err := c.network.Listen(raft.NodeID(i+1), r.advertised[i], r.listen[i]); err != nil {
 			return err
