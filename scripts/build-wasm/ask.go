@@ -42,6 +42,7 @@ func writeAsk(static string) (records map[string][]byte, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	site, err := pages.New(content, items, os.DirFS(static))
 	if err != nil {
 		return nil, err
@@ -50,6 +51,7 @@ func writeAsk(static string) (records map[string][]byte, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("generating the pages of Ask: %w", err)
 	}
+
 	if err := inuse.RemoveAll(filepath.Join(static, askDir)); err != nil {
 		return nil, err
 	}
@@ -64,6 +66,7 @@ func writeAsk(static string) (records map[string][]byte, err error) {
 			return nil, err
 		}
 	}
+
 	links := site.Links()
 	return site.Records(links), writeJSON(filepath.Join(static, "dist", askLinksName), links)
 }

@@ -56,6 +56,7 @@ func archiveEngine(root, commit string) error {
 	if err := checkOut(root, commit, tree); err != nil {
 		return fmt.Errorf("reading commit %s: %w", commit, err)
 	}
+
 	dist := filepath.Join(tree, "static", "dist")
 	if err := buildKit(tree, dist); err != nil {
 		return fmt.Errorf("building the kit of commit %s: %w", commit, err)
@@ -64,6 +65,7 @@ func archiveEngine(root, commit string) error {
 	if err != nil {
 		return fmt.Errorf("reading what commit %s built: %w", commit, err)
 	}
+
 	to := filepath.Join(root, "static", earlierDir, strconv.Itoa(version))
 	total := 0
 	for name, body := range files {

@@ -43,6 +43,7 @@ func stageExhibit(s *exhibits.Exhibit, bug *exhibit) (exhibit, error) {
 		Title: s.Run.Lesson, Wrong: bug.Wrong, Rule: bug.Rule, Section: bug.Section, Check: s.Check,
 		Layout: s.Run.Layout, Hidden: slices.Concat(hiddenWhenStaged, s.Hidden), cover: s.Cover}
 	x.report(s.Seen)
+
 	r, err := s.Run.Run()
 	if err != nil {
 		return x, err
@@ -54,6 +55,7 @@ func stageExhibit(s *exhibits.Exhibit, bug *exhibit) (exhibit, error) {
 	if x.URI, err = shared.Address(s.Run, r); err != nil {
 		return x, err
 	}
+
 	step := func(at int64, text, spotlight string) lesson.Step {
 		tokens := strings.Fields("you " + s.Picture + " " + spotlight)
 		return lesson.Step{At: at, Text: text, Named: strings.Join(tokens, " "),
@@ -65,6 +67,7 @@ func stageExhibit(s *exhibits.Exhibit, bug *exhibit) (exhibit, error) {
 			x.Steps = append(x.Steps, step(x.At, v.Step.Text, v.Step.Spotlight))
 		}
 	}
+
 	right := step(int64(r.At), s.Right.Text, "")
 	x.Right = &right
 	x.Seconds, err = playbackSeconds(x.URI, x.Steps, exhibitExcerpt)

@@ -87,6 +87,7 @@ func drawOpening(static string) (map[string]string, error) {
 		return nil, err
 	}
 	languages["en"] = nil
+
 	p, err := playback.Open(run[1], raft.Time(digits(run[2])))
 	if err != nil {
 		return nil, err
@@ -96,6 +97,7 @@ func drawOpening(static string) (map[string]string, error) {
 	if view.Spotlight, err = scene.ParseSpotlight(look[2]); err != nil {
 		return nil, err
 	}
+
 	pictures := map[string]string{}
 	for code, records := range languages {
 		view.Translate = translation.New(records).Translate

@@ -179,6 +179,7 @@ func indexed(img *image.RGBA) *image.Paletted {
 	for c, pixels := range colourRuns(img) {
 		counts[c] += pixels
 	}
+
 	colours := make([]color.RGBA, 0, len(counts))
 	for c := range counts {
 		colours = append(colours, c)
@@ -187,14 +188,17 @@ func indexed(img *image.RGBA) *image.Paletted {
 	slices.SortFunc(colours, func(a, b color.RGBA) int {
 		return cmp.Or(counts[b]-counts[a], key(a)-key(b))
 	})
+
 	var palette color.Palette
 	for _, c := range colours[:min(len(colours), 128)] {
 		palette = append(palette, c)
 	}
+
 	to, paletteIndex := image.NewPaletted(img.Rect, palette), map[color.RGBA]uint8{}
 	for _, c := range colours {
 		paletteIndex[c] = uint8(palette.Index(c))
 	}
+
 	to.Pix = to.Pix[:0]
 	for c, pixels := range colourRuns(img) {
 		to.Pix = append(to.Pix, bytes.Repeat([]byte{paletteIndex[c]}, pixels)...)

@@ -150,10 +150,12 @@ func addFigure(pic *scene.Picture, name string, a attributes) {
 			s.X, s.Y = s.X+point.X/float32(s.Count), s.Y+point.Y/float32(s.Count)
 		}
 	}
+
 	s.Color = a.color("fill")
 	if s.Color.A > 0 {
 		pic.Shapes = append(pic.Shapes, s)
 	}
+
 	s.Color, s.W = a.color("stroke"), pixels(cmp.Or(a["stroke-width"], "1"))
 	if name == "path" {
 		dash, gap, _ := strings.Cut(a["stroke-dasharray"], " ")

@@ -69,6 +69,7 @@ func previewPages(library, museum []byte) ([]previewPage, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	all := []previewPage{frontPage}
 	byName := map[string]*lesson.Lesson{}
 	for i := range tours {
@@ -82,6 +83,7 @@ func previewPages(library, museum []byte) ([]previewPage, error) {
 		}
 		all = append(all, s)
 	}
+
 	for _, x := range bugs {
 		s := previewPage{Name: x.Name, Title: x.Heading, Description: x.Wrong,
 			Query: "?museum=" + x.Name, kind: kindBug, uri: x.URI,
@@ -94,6 +96,7 @@ func previewPages(library, museum []byte) ([]previewPage, error) {
 		}
 		all = append(all, s)
 	}
+
 	return append(all, previewPage{Name: "dare", Title: "Make this cluster lose a write",
 		Query:       "?dare",
 		Description: "Three servers keep each write that they confirm. Break them in five moves.",
@@ -148,6 +151,7 @@ func showFiles(library, museum []byte, address string, images ...previewPage) (m
 	if err != nil {
 		return nil, fmt.Errorf("reading %s and %s: %w", scenariosName, museumName, err)
 	}
+
 	files := map[string][]byte{showDir + "/on.js": showScript}
 	var (
 		mu      sync.Mutex
@@ -155,11 +159,13 @@ func showFiles(library, museum []byte, address string, images ...previewPage) (m
 		working sync.WaitGroup
 	)
 	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
+
 	for _, s := range append(all, images...) {
 		working.Go(func() {
 			slots <- struct{}{}
 			defer func() { <-slots }()
 			page, picture, err := s.files(address)
+
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -171,6 +177,7 @@ func showFiles(library, museum []byte, address string, images ...previewPage) (m
 			}
 		})
 	}
+
 	working.Wait()
 	return files, errors.Join(errs...)
 }

@@ -55,16 +55,19 @@ func (s *site) askFiles(address string, shown map[string][]byte) map[string][]by
 	files := map[string][]byte{"ask/" + workerName: s.files["features/ask/offline-worker.js"]}
 	base := strings.TrimSuffix(address, "/") + "/"
 	sitemap := "<url><loc>" + html.EscapeString(base) + "</loc></url>\n"
+
 	for _, name := range slices.Sorted(maps.Keys(s.ask)) {
 		files["ask/"+name] = s.ask[name]
 		if !strings.HasSuffix(name, "index.html") {
 			continue
 		}
+
 		dir := "ask/" + strings.TrimSuffix(name, "index.html")
 		image := showDir + "/ask-" + path.Base(dir) + ".png"
 		if shown[image] == nil {
 			image = showDir + "/" + frontPage.Name + ".png"
 		}
+
 		page := strings.Replace(string(s.ask[name]), `">`, `" data-site>`, 1) // in the html tag
 		if address != "" {
 			url := html.EscapeString(base + dir)
@@ -74,6 +77,7 @@ func (s *site) askFiles(address string, shown map[string][]byte) map[string][]by
 		}
 		files["ask/"+name] = []byte(withPolicy(page, s.policy))
 	}
+
 	if address != "" {
 		files["sitemap.xml"] = []byte(`<?xml version="1.0" encoding="UTF-8"?>` + "\n" +
 			`<urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9">` + "\n" +
