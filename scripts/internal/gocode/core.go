@@ -50,17 +50,20 @@ func loadCore(root string) (*core, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the source of package raft: %w", err)
 	}
+
 	// Only names within the package need to be resolved, so the imports are not loaded and the
 	// errors that result from that are ignored.
 	config := types.Config{Importer: noImports{}, Error: func(error) {}}
 	checked, _ := config.Check("raft", c.files, files, &c.info)
 	c.scope = checked.Scope()
+
 	for _, file := range files {
 		for d := range nodes[*ast.FuncDecl](file) {
 			c.declare(d)
 		}
 	}
 	c.findRules()
+
 	for _, f := range c.functions {
 		for expr := range nodes[*ast.CallExpr](f.body) {
 			if callee := c.callee(expr); callee != nil {

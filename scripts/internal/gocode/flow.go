@@ -97,10 +97,12 @@ func (c *core) origins(e ast.Expr, result int, path []step, seen []types.Object)
 	then := func(in *function, pos token.Pos) []step {
 		return append(slices.Clip(path), step{in, pos})
 	}
+
 	if value := c.info.Types[e].Value; value != nil {
 		n, _ := constant.Int64Val(value)
 		return []origin{{n, true, path}}
 	}
+
 	if call, ok := e.(*ast.CallExpr); ok && c.callee(call) != nil {
 		callee := c.callee(call)
 		for r := range nodes[*ast.ReturnStmt](callee.body) {
@@ -111,6 +113,7 @@ func (c *core) origins(e ast.Expr, result int, path []step, seen []types.Object)
 		}
 		return found
 	}
+
 	variable := c.object(e)
 	if _, isName := e.(*ast.Ident); !isName || variable == nil {
 		return []origin{{path: path}}
@@ -119,6 +122,7 @@ func (c *core) origins(e ast.Expr, result int, path []step, seen []types.Object)
 		return nil
 	}
 	seen = append(slices.Clip(seen), variable)
+
 	for a := range nodes[*ast.AssignStmt](here.body) {
 		for i, target := range a.Lhs {
 			if c.object(target) != variable || a.Pos() > e.Pos() {
@@ -131,12 +135,14 @@ func (c *core) origins(e ast.Expr, result int, path []step, seen []types.Object)
 			found = append(found, c.origins(from, result, then(here, a.Pos()), seen)...)
 		}
 	}
+
 	for _, caller := range c.callersOn(path) {
 		if i := c.parameter(here, variable); i >= 0 {
 			found = append(found,
 				c.origins(caller.expr.Args[i], 0, then(caller.in, caller.expr.Pos()), seen)...)
 		}
 	}
+
 	if c.isZeroed(here, variable) {
 		found = append(found, origin{known: true, path: path})
 	}

@@ -121,6 +121,7 @@ func (x *Index) addNotes(c *core, all Notes, site noteSite, runs func(step) bool
 	for _, why := range site.reasons {
 		reasons = append(reasons, c.origins(why, 0, start, nil)...)
 	}
+
 	// Functions return WhyNone when they have no objection, and then no note is recorded.
 	reasons = slices.DeleteFunc(reasons, func(o origin) bool { return o.known && o.value == 0 })
 	// The most direct path is usually the common case, so it is shown first.
@@ -128,11 +129,13 @@ func (x *Index) addNotes(c *core, all Notes, site noteSite, runs func(step) bool
 	if len(reasons) == 0 {
 		reasons = []origin{{known: true, path: start}}
 	}
+
 	for _, kind := range c.origins(site.kind, 0, start, nil) {
 		name := raft.NoteKind(kind.value).String()
 		if all[name] == nil {
 			all[name] = map[string][]Excerpt{}
 		}
+
 		for _, why := range reasons {
 			reason := raft.Reason(why.value).Name()
 			if !why.known {

@@ -42,6 +42,7 @@ func newReport(w io.Writer) *report {
 func (r *report) add(line []byte) (progress bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	var ev event
 	if json.Unmarshal(line, &ev) != nil {
 		ev = event{Action: "build-output", Output: string(line)}
@@ -50,11 +51,13 @@ func (r *report) add(line []byte) (progress bool) {
 		r.print(ev.Output)
 		return false
 	}
+
 	name := strings.TrimPrefix(ev.Package, module+"/")
 	if r.running[name] == nil {
 		r.running[name] = map[string][]string{}
 	}
 	tests := r.running[name]
+
 	switch ev.Action {
 	case "run", "cont":
 		if len(tests[ev.Test]) == 0 {

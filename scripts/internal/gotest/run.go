@@ -98,6 +98,7 @@ func (j job) run(r *report, stall time.Duration) error {
 	if err := j.prepare(r); err != nil {
 		return err
 	}
+
 	args := []string{"test", "-json", "-timeout=0", "-vet=off", fmt.Sprint("-p=", packagesAtOnce)}
 	if !j.cached {
 		args = append(args, "-count=1")
@@ -105,6 +106,7 @@ func (j job) run(r *report, stall time.Duration) error {
 	if !slices.Contains(j.flags, "-short") {
 		args = append(args, "-short=false") // see testenv.Short
 	}
+
 	cmd := exec.Command("go", slices.Concat(args, j.flags, j.packages, j.testFlags)...)
 	cmd.Dir, cmd.Stderr = j.dir, os.Stderr
 	cmd.Env = append(os.Environ(), j.env...)
@@ -114,6 +116,7 @@ func (j job) run(r *report, stall time.Duration) error {
 	// Use a process group so that signals also reach the test binaries and the servers that they
 	// start.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
@@ -121,6 +124,7 @@ func (j job) run(r *report, stall time.Duration) error {
 	if err != nil {
 		return err
 	}
+
 	failures := r.failures()
 	// The group may be empty by the time of a signal.
 	stopped := watch(r, readLines(out), stall, func(s syscall.Signal) {
@@ -139,9 +143,11 @@ func watch(r *report, lines <-chan []byte, stall time.Duration,
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	defer signal.Stop(signals)
+
 	watchdog, silence := time.NewTimer(stall), time.NewTicker(time.Second)
 	defer watchdog.Stop()
 	defer silence.Stop()
+
 	for {
 		select {
 		case line, ok := <-lines:

@@ -50,6 +50,7 @@ func (p *plan) addSlow() error {
 	if err := short.addReduced(); err != nil {
 		return err
 	}
+
 	for _, j := range short.jobs {
 		var whole, partial, tests []string
 		for _, pkg := range j.packages {
@@ -63,12 +64,14 @@ func (p *plan) addSlow() error {
 				partial, tests = append(partial, pkg), append(tests, found...)
 			}
 		}
+
 		j.packages, j.env = whole, append(slices.Clone(j.env), testenv.SlowVariable+"=1")
 		selected := j
 		selected.packages = partial
 		selected.flags = append(slices.Clone(j.flags), "-run=^("+strings.Join(tests, "|")+")$")
 		p.jobs = append(p.jobs, selected, j)
 	}
+
 	p.jobs = slices.DeleteFunc(p.jobs, job.isEmpty)
 	p.summary.fullCommand, p.overlap = short.summary.fullCommand, true
 	return nil

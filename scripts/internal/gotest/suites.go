@@ -188,6 +188,7 @@ func (p *plan) addMainModule(selected func(name string) bool) error {
 		p.race = false
 		p.summary.skip("the race detector", "needs a C compiler")
 	}
+
 	var plain, raced, racedAlone []string
 	for _, name := range all {
 		switch {
@@ -200,11 +201,13 @@ func (p *plan) addMainModule(selected func(name string) bool) error {
 			plain = append(plain, name)
 		}
 	}
+
 	p.add(".", slowestFirst(plain))
 	if len(raced) > 0 && len(plain) > 0 { // the packages that test servers are in other jobs
 		last := &p.jobs[len(p.jobs)-1]
 		last.env = append(slices.Clone(last.env), lessGC)
 	}
+
 	err = errors.Join(err, p.addExempted(slices.Concat(raced, racedAlone)))
 	p.add(".", slowestFirst(raced), "-race")
 	// The tests of package server run whole clusters in one process, with the product's deadlines.

@@ -115,12 +115,14 @@ func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed b
 			"were left out: %s.\n'make check' adds the race detector, earlier releases, "+
 			"packaging, Wine, and all browser tests.\n", s.deferred, strings.Join(s.omitted, ", "))
 	}
+
 	if len(s.skipped) > 0 {
 		fmt.Fprintln(w, "Skipped:")
 	}
 	for _, reason := range slices.Sorted(maps.Keys(s.skipped)) {
 		fmt.Fprintf(w, "  %s: %s\n", reason, byPackage(s.skipped[reason]))
 	}
+
 	switch {
 	case len(s.failed) > 0:
 		fmt.Fprintf(w, "FAILED, with the details above:\n  %s\n", strings.Join(s.failed, "\n  "))

@@ -62,12 +62,14 @@ func (p *Process) Start(command []string) error {
 	if p.latest.running() {
 		return fmt.Errorf("starting %s: its previous run has not exited", command[0])
 	}
+
 	log, err := os.OpenFile(p.Log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
 	}
 	defer log.Close() // the child has its own descriptor
 	fmt.Fprintln(log, "-- starting", strings.Join(command, " "))
+
 	r := &run{cmd: exec.Command(command[0], command[1:]...), exited: make(chan struct{})}
 	r.cmd.Dir, r.cmd.Env, r.cmd.Stdout, r.cmd.Stderr = p.Dir, p.Env, log, log
 	r.cmd.SysProcAttr = attributes(slices.Contains(command, withParent))
@@ -75,6 +77,7 @@ func (p *Process) Start(command []string) error {
 	if r.stdin, err = r.cmd.StdinPipe(); err != nil {
 		return err
 	}
+
 	started := make(chan error)
 	go p.supervise(r, started)
 	if err := <-started; err != nil {

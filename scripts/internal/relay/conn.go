@@ -60,6 +60,7 @@ func (n *Network) forward(dst, src net.Conn, from, to raft.NodeID) {
 			}
 		}
 	})
+
 	var t timer
 	defer t.close()
 	for c := range inFlight {
@@ -69,6 +70,7 @@ func (n *Network) forward(dst, src net.Conn, from, to raft.NodeID) {
 			break
 		}
 	}
+
 	_, _ = dst.Close(), src.Close() // the other direction may have closed them
 	for range inFlight {            // unblock the reader
 	}

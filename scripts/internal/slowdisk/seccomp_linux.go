@@ -35,6 +35,7 @@ func New() (*Disk, error) {
 			f()
 		}
 	}()
+
 	var listener *os.File
 	result := make(chan error)
 	d.thread <- func() {
@@ -47,6 +48,7 @@ func New() (*Disk, error) {
 		return nil, fmt.Errorf("installing a seccomp filter, which needs Linux 5.19: %w", err)
 	}
 	d.listener = listener
+
 	raw, err := listener.SyscallConn()
 	if err != nil {
 		d.Close()
