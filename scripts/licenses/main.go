@@ -113,6 +113,7 @@ func notices() (map[string]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("asking go for GOROOT: %w", err)
 	}
+
 	all := map[string]string{}
 	if err := add(all, "Go", strings.TrimSpace(string(root)), ""); err != nil {
 		return nil, err
@@ -120,6 +121,7 @@ func notices() (map[string]string, error) {
 	if err := errors.Join(addNPM(all), addQuickJS(all)); err != nil {
 		return nil, err
 	}
+
 	for _, b := range builds {
 		cmd := exec.Command("go", "list", "-deps", "-json=Dir,Module", b.packages)
 		cmd.Dir = b.dir
@@ -129,6 +131,7 @@ func notices() (map[string]string, error) {
 		if err != nil {
 			return nil, fmt.Errorf("listing what %s is made of: %w", b.packages, err)
 		}
+
 		for dec := json.NewDecoder(bytes.NewReader(out)); ; {
 			var p listedPackage
 			if err := dec.Decode(&p); errors.Is(err, io.EOF) {
@@ -136,6 +139,7 @@ func notices() (map[string]string, error) {
 			} else if err != nil {
 				return nil, err
 			}
+
 			m := p.Module
 			if m == nil || m.Main || (b.only != "" && m.Path != b.only) {
 				continue

@@ -19,6 +19,7 @@ func addNPM(all map[string]string) error {
 	if err != nil {
 		return err
 	}
+
 	current, _ := os.ReadFile(file) // without the file, all packages are installed
 	listed := parse(string(current))
 	missing := map[string]string{}
@@ -33,6 +34,7 @@ func addNPM(all map[string]string) error {
 	if len(missing) == 0 {
 		return nil
 	}
+
 	err = codemirror.WithPackages(context.Background(), func(root string) error {
 		for dir, name := range missing {
 			if err := add(all, name, filepath.Join(root, dir), ""); err != nil {
