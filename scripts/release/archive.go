@@ -105,6 +105,7 @@ func (b *binary) archive() ([]file, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if b.os == "linux" {
 		files = append(files, file{name: "container/data/", mode: 0o755})
 		deploy, err := readTree("scripts/deploy")
@@ -116,6 +117,7 @@ func (b *binary) archive() ([]file, error) {
 		})
 		files = append(files, withPrefix("deploy", deploy)...)
 	}
+
 	docs, err := readTree("docs")
 	return append(files, withPrefix("docs", docs)...), err
 }

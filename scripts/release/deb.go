@@ -74,12 +74,14 @@ func (b *binary) writeDeb(to io.Writer) error {
 	if err != nil {
 		return err
 	}
+
 	if _, err := io.WriteString(to, "!<arch>\n"); err != nil {
 		return err
 	}
 	if err := writeMember(to, "debian-binary", []byte("2.0\n"), b.time); err != nil {
 		return err
 	}
+
 	for _, part := range []struct {
 		name  string
 		files []file

@@ -37,6 +37,7 @@ func run() error {
 		return err
 	}
 	defer os.RemoveAll(work)
+
 	if err := command(nil, "go", "run", "./scripts/licenses", "-check"); err != nil {
 		return err
 	}
@@ -45,9 +46,11 @@ func run() error {
 	if err != nil {
 		return err
 	}
+
 	if err := errors.Join(os.RemoveAll(out), os.MkdirAll(out, 0o755)); err != nil {
 		return err
 	}
+
 	// Package each binary while the next one is being compiled.
 	var packing sync.WaitGroup
 	failed := make([]error, len(platforms)+1)
@@ -62,6 +65,7 @@ func run() error {
 		}
 		packing.Go(func() { failed[i] = b.pack() })
 	}
+
 	packing.Wait()
 	if err := errors.Join(failed...); err != nil {
 		return err
