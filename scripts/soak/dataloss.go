@@ -39,6 +39,7 @@ func (f *faults) loseData(s *server, fresh func(data string) error) {
 	if !f.awaitHealthy() {
 		return
 	}
+
 	alone := f.rand.IntN(2) == 0
 	others := f.cluster.claimRemaining()
 	defer f.releaseAll(others)
@@ -47,15 +48,18 @@ func (f *faults) loseData(s *server, fresh func(data string) error) {
 	if alone || len(others) != len(f.cluster.all())-1 {
 		lagging, upToDate = nil, nil
 	}
+
 	kill := func(s *server) { f.cluster.stop(s, syscall.SIGKILL) }
 	f.each(lagging, kill)
 	if lagging != nil {
 		f.sleepBetween(0.5, 2)
 	}
 	f.each(slices.Concat(upToDate, []*server{s}), kill)
+
 	if err := f.replace(s, fresh); err != nil {
 		f.report.violation("the soak itself", err.Error())
 	}
+
 	f.each(slices.Concat(lagging, []*server{s}), f.start)
 	if upToDate != nil {
 		f.sleepBetween(0.5, 3)

@@ -24,6 +24,7 @@ func isolate() (status int, done bool) {
 	if os.Getenv(namespaceEnv) != "" {
 		return 0, false
 	}
+
 	runtime.LockOSThread() // Pdeathsig fires when the starting thread exits
 	cmd := exec.Command("/proc/self/exe", os.Args[1:]...)
 	cmd.Env = append(os.Environ(), namespaceEnv+"=1")
@@ -35,6 +36,7 @@ func isolate() (status int, done bool) {
 		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: uid, Size: 1}}
 		cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}}
 	}
+
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	if err := cmd.Start(); err != nil {
@@ -46,6 +48,7 @@ func isolate() (status int, done bool) {
 			_ = cmd.Process.Signal(syscall.SIGTERM) // it may have exited already
 		}
 	}()
+
 	err := cmd.Wait()
 	var exit *exec.ExitError
 	if errors.As(err, &exit) {

@@ -26,6 +26,7 @@ func (f *features) expireKey(ctx context.Context, c *client.Client, r *rand.Rand
 	key := fmt.Sprint(ttlPrefix, r.Uint64())
 	ttl := time.Duration(300+r.IntN(2000)) * time.Millisecond
 	renewed := time.Now()
+
 	supported := f.expired.Load() > 0
 	_, err := c.PutTTL(ctx, key, nil, ttl)
 	if refused, ok := errors.AsType[*client.RefusedError](err); ok && supported &&
@@ -37,6 +38,7 @@ func (f *features) expireKey(ctx context.Context, c *client.Client, r *rand.Rand
 		harness.Sleep(ctx, thinkTime)
 		return
 	}
+
 	for renewals := r.IntN(4); !errors.Is(err, client.ErrNotFound); renewals-- {
 		if ctx.Err() != nil {
 			return // awaitExpiry checks later that the key expires
@@ -46,6 +48,7 @@ func (f *features) expireKey(ctx context.Context, c *client.Client, r *rand.Rand
 			_, _, err = c.Get(ctx, key)
 			continue
 		}
+
 		// Some renewals race with the expiry.
 		harness.Sleep(ctx, time.Duration(r.Int64N(int64(ttl+ttl/10))))
 		sent := time.Now()
@@ -53,6 +56,7 @@ func (f *features) expireKey(ctx context.Context, c *client.Client, r *rand.Rand
 			renewed = sent
 		}
 	}
+
 	f.expired.Add(1)
 	if age := time.Since(renewed); age < ttl {
 		f.report.violation("expiry", fmt.Sprintf("%s has a TTL of %v, but was gone %v after its "+

@@ -40,6 +40,7 @@ func startFeatures(ctx context.Context, c *cluster, r *report, seed uint64) *fea
 			})
 		})
 	}
+
 	watching, stop := context.WithCancel(context.Background())
 	f.stopWatchers = stop
 	for i := range 3 {

@@ -32,6 +32,7 @@ func main() {
 	only := flag.String("faults", "", "kinds of faults, separated by commas; empty for all")
 	keep := flag.Bool("keep", false, "keep the logs, data and events also when nothing is broken")
 	flag.Parse()
+
 	if err := selectKinds(*only); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
@@ -39,6 +40,7 @@ func main() {
 	if status, done := isolate(); done {
 		os.Exit(status)
 	}
+
 	path, err := filepath.Abs(*program)
 	if err == nil {
 		_, err = os.Stat(path)
@@ -47,6 +49,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "the program under test:", err)
 		os.Exit(2)
 	}
+
 	dir, err := os.MkdirTemp("", "raftarium-soak-")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -54,6 +57,7 @@ func main() {
 	}
 	fmt.Printf("seed %d, %d servers, %v; what happens is kept in %s\n", *seed, *servers, *length,
 		dir)
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	time.AfterFunc(*length+hangTimeout, func() { panic("the soak hangs") })
@@ -84,9 +88,11 @@ func (s *soak) run(program, dir string, servers int) error {
 	if !slices.ContainsFunc(c.all(), hasSmallDisk) {
 		s.report.note("full disks are left out: small ones cannot be mounted here")
 	}
+
 	if err := c.observer.watch(); err != nil {
 		return err
 	}
+
 	var starting sync.WaitGroup
 	for _, one := range c.all() {
 		starting.Go(func() {
@@ -99,6 +105,7 @@ func (s *soak) run(program, dir string, servers int) error {
 	if !s.awaitWritable() {
 		return nil
 	}
+
 	before := c.memory()
 	h := &history{report: s.report, start: time.Now(), dir: dir}
 	clients, end := context.WithCancel(context.Background())
@@ -106,18 +113,22 @@ func (s *soak) run(program, dir string, servers int) error {
 	l := &load{cluster: c, history: h, report: s.report, seed: s.seed, ctx: clients}
 	l.start()
 	features := startFeatures(clients, c, s.report, s.seed)
+
 	s.injectFaults()
 	alive := s.awaitWritable()
+
 	end()
 	l.wait.Wait()
 	h.close()
 	features.finish(s.ctx, alive)
+
 	read := 0
 	if alive {
 		ctx, cancel := context.WithTimeout(s.ctx, settleTimeout)
 		defer cancel()
 		read = l.readBack(ctx)
 	}
+
 	s.report.summary()
 	fmt.Printf("histories judged: %d keys, %d undecided\n", h.verdicts.keys, h.verdicts.undecided)
 	fmt.Printf("events judged: %d, and %d missed\n", c.observer.events, c.observer.missed)

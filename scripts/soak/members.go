@@ -43,16 +43,19 @@ func (m *members) replace() {
 	}
 	s.busy = true
 	defer m.cluster.release(s)
+
 	late := m.rand.IntN(2) == 0
 	if !late && !m.start(s) {
 		return
 	}
+
 	is := func(list func(*wire.Configuration) []raft.NodeID) func(*wire.Configuration) bool {
 		return func(c *wire.Configuration) bool { return slices.Contains(list(c), s.ID) }
 	}
 	learns := is(func(c *wire.Configuration) []raft.NodeID { return c.Learners })
 	votes := is(func(c *wire.Configuration) []raft.NodeID { return c.Voters })
 	known := func(c *wire.Configuration) bool { return learns(c) || votes(c) }
+
 	added := m.change("learn", s, wire.ChangeRequest{Learn: []raft.NodeID{s.ID},
 		Addresses: map[raft.NodeID]string{s.ID: s.Address}}, known)
 	if late {
@@ -61,10 +64,12 @@ func (m *members) replace() {
 			return
 		}
 	}
+
 	if !added || !m.change("promote", s, wire.ChangeRequest{Vote: []raft.NodeID{s.ID}}, votes) {
 		m.remove(s)
 		return
 	}
+
 	old := m.cluster.claim(m.rand, m.rand.IntN(2) == 0, anyServer)
 	if old == nil {
 		old = m.cluster.claim(m.rand, false, anyServer)

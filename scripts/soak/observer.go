@@ -50,8 +50,10 @@ const emitTimeout = 2 * time.Second
 // the server's missing entries as a violation.
 func (w *observer) watch() error {
 	w.close()
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	var members []trace.Member
 	for _, s := range w.cluster.all() {
 		members = append(members, w.member(s))
@@ -62,11 +64,13 @@ func (w *observer) watch() error {
 	if w.count > 0 {
 		h.Tell(trace.Missed{Count: 1, Why: "the soak listens anew"})
 	}
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		h.Close()
 		return err
 	}
+
 	front := &http.Server{Handler: h, ReadHeaderTimeout: time.Second}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wait sync.WaitGroup
@@ -76,6 +80,7 @@ func (w *observer) watch() error {
 			fmt.Fprintln(w.log, "the recording has ended:", err)
 		}
 	})
+
 	w.hub, w.stop = h, func() {
 		cancel()
 		h.Close()
@@ -139,12 +144,14 @@ func (w *observer) record(ctx context.Context, address string) error {
 	}
 	defer conn.CloseNow()
 	conn.SetReadLimit(wire.MaxDown)
+
 	var failed error
 	remote := wire.NewRemote(1, func(frame []byte) {
 		failed = errors.Join(failed, conn.Write(ctx, websocket.MessageBinary, frame))
 	})
 	remote.Hello("")
 	remote.Open("")
+
 	var out recording
 	defer out.close()
 	events := make([]trace.Event, 0, 4096)
@@ -156,6 +163,7 @@ func (w *observer) record(ctx context.Context, address string) error {
 		if err != nil {
 			return err
 		}
+
 		for got := cap(events); got == cap(events); {
 			if events, _, err = remote.Next(0, events[:0]); err != nil {
 				return err

@@ -50,6 +50,7 @@ func rawRequest(ctx context.Context, method, address, path string, body []byte) 
 		return nil, err
 	}
 	req.Header.Set("Authorization", "Bearer "+token)
+
 	resp, err := rawClient.Do(req)
 	if err != nil && !sent.Load() {
 		return nil, &client.RefusedError{Text: err.Error()}
@@ -58,6 +59,7 @@ func rawRequest(ctx context.Context, method, address, path string, body []byte) 
 		return nil, &client.UnknownError{Err: err}
 	}
 	defer resp.Body.Close()
+
 	b, err := io.ReadAll(resp.Body)
 	if err != nil {
 		return nil, &client.UnknownError{Err: err}
@@ -65,6 +67,7 @@ func rawRequest(ctx context.Context, method, address, path string, body []byte) 
 	if resp.StatusCode < 300 {
 		return b, nil
 	}
+
 	var why wire.ErrorBody
 	if json.Unmarshal(b, &why) != nil {
 		why.Error = fmt.Sprintf("%s: %.200s", resp.Status, b)
