@@ -32,6 +32,7 @@ func (w *observer) prepare(d *pendingReady, m *raftpb.Message) {
 	if !w.Heard() && s.note.Kind == 0 {
 		return
 	}
+
 	s.message, s.size = translate(m)
 	if r, ok := s.message.Body.(*raft.RequestVoteReply); ok {
 		r.Why = s.note.Why
@@ -40,6 +41,7 @@ func (w *observer) prepare(d *pendingReady, m *raftpb.Message) {
 	case raftpb.MsgPreVote, raftpb.MsgPreVoteResp, raftpb.MsgProp, raftpb.MsgReadIndex:
 		s.message.Term = w.State().Term
 	}
+
 	d.sends = append(d.sends, s)
 }
 
@@ -83,8 +85,10 @@ func (w *observer) step(m *raftpb.Message) {
 	if w.Why != "" || m == nil || m.GetFrom() == 0 {
 		return
 	}
+
 	w.Begin()
 	defer w.End()
+
 	from, term := number(m.GetFrom()), raft.Term(m.GetTerm())
 	kind := m.GetType()
 	index := raft.Index(m.GetIndex())
@@ -101,10 +105,12 @@ func (w *observer) step(m *raftpb.Message) {
 			return
 		}
 	}
+
 	heard, message := w.Heard(), raft.Message{}
 	if heard {
 		message, _ = translate(m)
 	}
+
 	w.after(func() {
 		if heard {
 			w.Receive(message)

@@ -112,16 +112,19 @@ func logOf(disk etcd.Storage) (log trace.Log) {
 	if cmp.Or(err, err2) != nil || first == 0 {
 		return log
 	}
+
 	term, err := disk.Term(first - 1)
 	if err != nil {
 		term = 0
 	}
 	log.Base = raft.Mark{Index: raft.Index(first - 1), Term: raft.Term(term)}
+
 	for from := first; from <= last; {
 		term, err := disk.Term(from)
 		if err != nil {
 			return log
 		}
+
 		// Terms never decrease, so binary search for the last entry of this term.
 		to, end := from, last
 		for to < end {
@@ -132,6 +135,7 @@ func logOf(disk etcd.Storage) (log trace.Log) {
 				end = mid - 1
 			}
 		}
+
 		log.Runs = append(log.Runs, trace.Run{From: raft.Index(from), To: raft.Index(to),
 			Term: raft.Term(term)})
 		from = to + 1
@@ -155,12 +159,15 @@ func (w *observer) ready(rd *etcd.Ready) {
 	if w.Why != "" {
 		return
 	}
+
 	w.Begin()
 	defer w.End()
+
 	if !etcd.IsEmptySnap(rd.Snapshot) {
 		w.install(rd.Snapshot)
 	}
 	w.recordDecisions(rd)
+
 	d := &pendingReady{saves: rd.HardState != nil || len(rd.Entries) > 0 ||
 		!etcd.IsEmptySnap(rd.Snapshot)}
 	if !etcd.IsEmptySnap(rd.Snapshot) {
@@ -170,6 +177,7 @@ func (w *observer) ready(rd *etcd.Ready) {
 	for _, m := range rd.Messages {
 		w.prepare(d, m)
 	}
+
 	for _, e := range rd.CommittedEntries {
 		d.to = raft.Index(e.GetIndex())
 		if d.from == 0 {
@@ -179,6 +187,7 @@ func (w *observer) ready(rd *etcd.Ready) {
 			w.confs = append(w.confs, change{d.to, e.GetData()})
 		}
 	}
+
 	w.pending = d
 }
 
@@ -187,13 +196,16 @@ func (w *observer) advance() {
 	if w.Why != "" {
 		return
 	}
+
 	w.Begin()
 	defer w.End()
+
 	d := w.pending
 	w.pending = nil
 	if d == nil {
 		return
 	}
+
 	if d.saves {
 		s := w.State()
 		w.Tell(trace.Saved{Term: s.Term, Vote: s.Vote, Last: s.Log.Last()})
@@ -202,12 +214,14 @@ func (w *observer) advance() {
 	for i := range d.sends {
 		w.sent(&d.sends[i])
 	}
+
 	if d.loads != nil {
 		w.Tell(trace.Loaded{Snapshot: *d.loads})
 	}
 	if d.from != 0 {
 		w.Tell(trace.Applied{From: d.from, To: d.to})
 	}
+
 	for _, record := range w.deferred {
 		record()
 	}

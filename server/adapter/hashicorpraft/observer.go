@@ -53,11 +53,13 @@ func (w *observer) start(r *raft.Raft, logs raft.LogStore, stable raft.StableSto
 	snaps raft.SnapshotStore) {
 	w.Begin()
 	defer w.End()
+
 	w.raft = r
 	conf := core.Packed("")
 	if f := r.GetConfiguration(); f.Error() == nil {
 		conf = w.know(f.Configuration())
 	}
+
 	started := trace.Started{Term: core.Term(r.CurrentTerm())}
 	if all, err := snaps.List(); err == nil && len(all) > 0 {
 		started.Snapshot = core.SnapshotRef{Size: uint64(all[0].Size), Mark: core.Mark{
@@ -66,11 +68,13 @@ func (w *observer) start(r *raft.Raft, logs raft.LogStore, stable raft.StableSto
 	log := logOf(logs, started.Snapshot.Mark)
 	started.Base, started.Runs = log.Base, log.Runs
 	started.Restart = log.Last().Index > 1 || started.Term > 1 // false after a bootstrap
+
 	term, err := stable.GetUint64([]byte(lastVoteTerm))
 	if candidate, e := stable.Get([]byte(lastVoteCand)); err == nil && e == nil &&
 		core.Term(term) == started.Term {
 		started.Vote = number(w.ids[string(candidate)])
 	}
+
 	w.Tell(started)
 	w.configure(0, conf, core.WhyStarted)
 	if state := r.State(); state != raft.Follower {

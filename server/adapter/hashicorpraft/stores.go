@@ -147,6 +147,7 @@ func (w *observer) extend(logs []*raft.Log) {
 	if w.bootstrap(logs) {
 		return
 	}
+
 	for rest := logs; len(rest) > 0; {
 		k := 1
 		for k < len(rest) && rest[k].Term == rest[0].Term {
@@ -155,11 +156,13 @@ func (w *observer) extend(logs []*raft.Log) {
 		w.append(rest[:k])
 		rest = rest[k:]
 	}
+
 	for _, l := range logs {
 		if l.Type == raft.LogConfiguration {
 			w.configure(core.Index(l.Index), w.know(raft.DecodeConfiguration(l.Data)), core.WhyNone)
 		}
 	}
+
 	w.saved(w.State().Vote)
 	w.pollIndexes()
 }

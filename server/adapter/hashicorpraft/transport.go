@@ -138,10 +138,12 @@ func (w *observer) ballot(voter core.NodeID, term core.Term, pre, granted bool) 
 	if !isCampaigning {
 		return
 	}
+
 	if !granted {
 		w.Note(core.Note{Kind: core.NoteVoteDenied, Term: term, Peer: voter, Pre: pre})
 		return
 	}
+
 	count := uint32(1)
 	for _, b := range s.Tally {
 		if b.Granted && b.Peer != voter {
@@ -235,25 +237,30 @@ func (w *observer) serve(rpc raft.RPC, handle func(raft.RPC), async bool) {
 				w.ids[string(h.GetRPCHeader().Addr)] = from
 			}
 		}
+
 		if installs {
 			w.installing = install
 		}
 		if _, ok := rpc.Command.(*raft.TimeoutNowRequest); ok {
 			w.transferring = true
 		}
+
 		heard = w.Heard() && from != ""
 		if heard {
 			m, _ := w.request(from, w.id, rpc.Command)
 			w.Receive(m)
 		}
 	})
+
 	if !heard && !installs {
 		handle(rpc)
 		return
 	}
+
 	responses, to := make(chan raft.RPCResponse, 1), rpc.RespChan
 	rpc.RespChan = responses
 	handle(rpc)
+
 	var response raft.RPCResponse
 	if async {
 		select {
@@ -268,6 +275,7 @@ func (w *observer) serve(rpc raft.RPC, handle func(raft.RPC), async bool) {
 			return
 		}
 	}
+
 	w.record(func() {
 		if installs {
 			w.installing = nil
@@ -281,5 +289,6 @@ func (w *observer) serve(rpc raft.RPC, handle func(raft.RPC), async bool) {
 			w.Send(m, 0)
 		}
 	})
+
 	to <- response
 }

@@ -59,6 +59,7 @@ func Look(t *testing.T, urls ...string) *Viewer {
 		c.Close()
 		front.Close()
 	})
+
 	v := &Viewer{t: t, Seen: map[trace.Class]int{}, sent: map[trace.EventID]trace.Class{},
 		Snapshots: map[raft.NodeID][]raft.Note{}, Offers: map[raft.NodeID]int{}}
 	v.conn, _, err = websocket.Dial(t.Context(), "ws"+strings.TrimPrefix(front.URL, "http"), nil)
@@ -66,11 +67,13 @@ func Look(t *testing.T, urls ...string) *Viewer {
 		t.Fatal(err)
 	}
 	v.conn.SetReadLimit(-1)
+
 	v.remote = wire.NewRemote(1, func(frame []byte) {
 		if err := v.conn.Write(t.Context(), websocket.MessageBinary, frame); err != nil {
 			t.Error(err)
 		}
 	})
+
 	v.remote.Hello("")
 	v.remote.Open("")
 	v.Until("a greeting", v.remote.Ready)
