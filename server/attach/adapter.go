@@ -58,6 +58,7 @@ func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, erro
 			p.urls = append(p.urls, at)
 		}
 	}
+
 	found := p.pollAll(ctx)
 	switch {
 	case len(found) == 0 && etcd.OtherProgram(before):
@@ -66,6 +67,7 @@ func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, erro
 	case len(found) == 0:
 		return nil, before
 	}
+
 	var names []string
 	for _, s := range found {
 		for _, m := range slices.Concat(s.Members, s.Nodes) {
@@ -80,11 +82,13 @@ func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, erro
 		}
 		p.engine = cmp.Or(p.engine, s.Engine)
 	}
+
 	slices.Sort(names)
 	if err := checkMembers(cfg.Members, slices.Compact(names), nil); err != nil {
 		p.http.CloseIdleConnections()
 		return nil, err
 	}
+
 	p.title = "your program, with " + p.engine
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	p.hub = hub.New(hub.Config{Cluster: uuid.NewSHA1(uuid.NameSpaceOID,
@@ -92,6 +96,7 @@ func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, erro
 		Translate: p.numbers.item, TranslateText: p.numbers.text, TLS: p.tls(), Title: p.title,
 		Build: cfg.Build, Log: cfg.Log,
 		May: func(hub.Visitor) string { return whyProgramReadOnly }})
+
 	p.join(found)
 	p.wait.Go(p.refresh)
 	return p.Cluster, nil

@@ -39,6 +39,7 @@ func ReadURL(written string, secure bool) (string, error) {
 		}
 		text = scheme + text
 	}
+
 	u, err := url.Parse(text)
 	switch {
 	case err == nil && u.Scheme != "http" && u.Scheme != "https":
@@ -52,6 +53,7 @@ func ReadURL(written string, secure bool) (string, error) {
 	case strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "":
 		return "", fmt.Errorf("%q: leave out what follows the port", written)
 	}
+
 	if u.Port() == "" {
 		u.Host += ":2379"
 	}

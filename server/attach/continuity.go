@@ -100,16 +100,19 @@ func (c *continuity) observe(now time.Time, o observation, members int) string {
 			return "" // the watched cluster was never at this URL
 		}
 	}
+
 	r := c.records[key]
 	if r == nil {
 		r = &memberRecord{latest: o}
 		c.records[key] = r
 	}
+
 	r.interrupted = r.interrupted || c.missedPoll(now, r)
 	evidence, strong := c.contradiction(now, r, &o)
 	if evidence == "" {
 		c.accept(r, &o)
 	}
+
 	changed := r.evidence == "" || strong != r.strong || o.hasLeader != r.latest.hasLeader
 	if changed {
 		r.since = now
@@ -119,6 +122,7 @@ func (c *continuity) observe(now time.Time, o observation, members int) string {
 	}
 	r.latest, r.seen, r.evidence, r.strong = o, now, evidence, strong
 	r.interrupted = r.interrupted || evidence != ""
+
 	switch {
 	case c.lost != "" && o.hasLeader:
 		return c.lost
@@ -148,6 +152,7 @@ func (c *continuity) contradiction(now time.Time, r *memberRecord,
 	if o.foreign != "" {
 		return o.foreign, !o.indirect
 	}
+
 	term, commit := r.term, r.commit
 	if o.lagging {
 		term, commit = r.laggingTerm, r.laggingCommit
@@ -155,6 +160,7 @@ func (c *continuity) contradiction(now time.Time, r *memberRecord,
 	if o.term != 0 && o.term < term {
 		return fmt.Sprintf("the term went back from %d to %d", term, o.term), !o.indirect
 	}
+
 	known := c.leaders[o.term]
 	otherLeader := !o.lagging && known != "" && o.leader != "" && o.leader != known
 	if index := max(o.commit, o.last); index < commit {
@@ -163,6 +169,7 @@ func (c *continuity) contradiction(now time.Time, r *memberRecord,
 		return fmt.Sprintf("the log index went back from %d to %d", commit, index),
 			otherLeader || (o.leader == o.member && o.last != 0)
 	}
+
 	// Without an interruption, or with both leaders at once, this is a violation of Raft.
 	first := c.records[known]
 	both := first != nil && first.latest.leader == known && !c.missedPoll(now, first)
@@ -211,6 +218,7 @@ func (c *continuity) ended(now time.Time, suspect *memberRecord, members int) bo
 	if majority {
 		grace = settleTime
 	}
+
 	continues := false
 	for _, r := range c.records {
 		if !c.responding(now, r) || !r.refutes(suspect) || (majority && !r.latest.hasLeader) {
@@ -222,6 +230,7 @@ func (c *continuity) ended(now time.Time, suspect *memberRecord, members int) bo
 			suspect.excused = now
 		}
 	}
+
 	o, lasted := &suspect.latest, now.Sub(suspect.since)
 	switch {
 	case continues, !o.hasLeader, !majority && now.Sub(suspect.excused) < takeoverTime:
@@ -238,6 +247,7 @@ func (r *memberRecord) refutes(suspect *memberRecord) bool {
 		r.commit < suspect.commit {
 		return false // it is in the suspect's cluster, and may have had no baseline to contradict
 	}
+
 	isWitness := r.evidence == ""
 	isInOlderTerm := suspect.led && r.latest.term < suspect.term
 	isOutweighed := r.latest.indirect && suspect.strong

@@ -78,6 +78,7 @@ func openRaftarium(ctx context.Context, at string, notFound error) (*upstream.Cl
 		return nil, raftariumError{error: errors.New(host + " is the page of another 'raftarium " +
 			"attach', not a server. Open it in a new tab, or enter the address of a server")}
 	}
+
 	if !found.Found {
 		at = "https://" + host
 		found = upstream.Detect(ctx, []string{at}, nil)
@@ -87,6 +88,7 @@ func openRaftarium(ctx context.Context, at string, notFound error) (*upstream.Cl
 		found = upstream.Detect(ctx, []string{at}, &tls.Config{InsecureSkipVerify: true})
 		flags = []string{"--tls-ca", "ca.crt"}
 	}
+
 	if found.NeedsToken {
 		flags = append(flags, "--token-file", "token")
 	}
@@ -99,6 +101,7 @@ func openRaftarium(ctx context.Context, at string, notFound error) (*upstream.Cl
 			"here. Run this command in a folder with the files that it names, such as the folder " +
 			"'client' that 'raftarium init' creates"), append([]string{at}, flags...)}
 	}
+
 	cluster, err := upstream.Connect(ctx, upstream.Config{URLs: []string{at}, Typed: true})
 	if err != nil {
 		return nil, raftariumError{error: err}

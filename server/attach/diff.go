@@ -61,10 +61,12 @@ func diffLog(was, is *trace.NodeState) (all []trace.Body) {
 			last = r.To
 		}
 	}
+
 	if is.SavedLast != was.SavedLast || is.SavedTerm != was.SavedTerm ||
 		is.SavedVote != was.SavedVote {
 		all = append(all, trace.Saved{Term: is.SavedTerm, Vote: is.SavedVote, Last: is.SavedLast})
 	}
+
 	if is.Commit > was.Commit {
 		all = append(all, trace.Decided{Note: raft.Note{Kind: raft.NoteCommitAdvanced,
 			Index: is.Commit}})
@@ -72,6 +74,7 @@ func diffLog(was, is *trace.NodeState) (all []trace.Body) {
 	if is.Applied > was.Applied {
 		all = append(all, trace.Applied{From: was.Applied + 1, To: is.Applied})
 	}
+
 	for _, g := range is.Progress {
 		if !slices.Contains(was.Progress, g) {
 			all = append(all, trace.Decided{Note: raft.Note{Kind: raft.NoteProgress, Peer: g.Peer,

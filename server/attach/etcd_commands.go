@@ -141,6 +141,7 @@ func (c *Cluster) administer(ctx context.Context, cmd trace.Command) error {
 	if err != nil {
 		return err
 	}
+
 	var send func() error
 	what, at := "", s.urls[s.leader]
 	switch g := &cmd.Change; {
@@ -167,10 +168,12 @@ func (c *Cluster) administer(ctx context.Context, cmd trace.Command) error {
 		what = "add a member at " + cmd.Value
 		send = func() error { return c.etcd.AddLearner(ctx, at, cmd.Value) }
 	}
+
 	request := trace.Invoked{Op: "transfer", Key: cmd.Node.String()}
 	if cmd.Kind == trace.CommandChange {
 		request = trace.Invoked{Op: "change", Value: host.ChangeText(&cmd.Change)}
 	}
+
 	switch err = c.withReceipt(s, at, request, send); {
 	case err == nil:
 		c.printf("the page asked to %s: done", what)

@@ -19,17 +19,20 @@ func (c *Cluster) admit(w *poller, r *etcd.Raft) bool {
 	if o.hasLeader {
 		o.leader = r.Lead.String()
 	}
+
 	hadOutage := c.continuity.urls[w.at] && w.err != nil
 	// Without a member list, an unknown ID is expected at a new URL and behind a load balancer.
 	expectsKnownID := c.listed || hadOutage || w.unknown
 	unknown := c.member(r.ID) == nil && expectsKnownID
 	w.unknown = unknown && c.member(r.Lead) == nil
+
 	switch {
 	case w.foreign:
 		o.foreign = whyClusterID
 	case w.unknown && (c.listed || o.hasLeader): // /debug/vars has no cluster ID
 		o.foreign, o.indirect = whyMemberIDs, true
 	}
+
 	now := time.Now()
 	if why := c.continuity.observe(now, o, len(c.members)); why != "" {
 		c.reattach(w.at, why)

@@ -40,9 +40,11 @@ func (c *Cluster) controlProcess(ctx context.Context, cmd *trace.Command) error 
 	if err != nil {
 		return err
 	}
+
 	if err := c.cfg.Host.Act(ctx, m.Name, cmd.Kind); err != nil {
 		return err
 	}
+
 	published := make(chan struct{})
 	// Publish the resulting process events before the command's reply is sent.
 	c.do(func() {
@@ -56,6 +58,7 @@ func (c *Cluster) controlProcess(ctx context.Context, cmd *trace.Command) error 
 			}
 		}
 	})
+
 	select {
 	case <-published:
 	case <-ctx.Done():
@@ -82,6 +85,7 @@ func (c *Cluster) request(ctx context.Context, cmd *trace.Command) error {
 	if err != nil {
 		return err
 	}
+
 	id := cmp.Or(s.nodes[cmd.Node], s.leader)
 	at := s.urls[id]
 	switch {
@@ -95,16 +99,19 @@ func (c *Cluster) request(ctx context.Context, cmd *trace.Command) error {
 	if at == "" {
 		return errors.New("no member is responding")
 	}
+
 	select {
 	case c.writes <- struct{}{}:
 	default:
 		return fmt.Errorf("%d requests are already waiting for answers; try again later",
 			maxRequests)
 	}
+
 	c.wait.Go(func() {
 		defer func() { <-c.writes }()
 		ctx, cancel := context.WithTimeout(c.ctx, kvTimeout)
 		defer cancel()
+
 		send := func() error { return c.put(ctx, s, at, cmd) }
 		if cmd.Kind == trace.CommandRead {
 			send = func() error { return c.etcd.Get(ctx, at, cmd.Key) }
@@ -154,11 +161,13 @@ func (c *Cluster) setLinks(ctx context.Context, cmd *trace.Command) error {
 	if err != nil {
 		return err
 	}
+
 	var events []trace.Event
 	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(s.nodes)), func(id raft.NodeID) bool {
 		_, err := s.member(id)
 		return err != nil // the member was removed from the cluster
 	})
+
 	for _, from := range ids {
 		for _, to := range ids {
 			cut, affected := isCut(from, to)
@@ -170,6 +179,7 @@ func (c *Cluster) setLinks(ctx context.Context, cmd *trace.Command) error {
 				Body: trace.LinkSet{From: from, To: to, Link: trace.Link{Cut: cut}}})
 		}
 	}
+
 	c.hub.Found(events...)
 	return nil
 }
@@ -197,11 +207,13 @@ func (s *clusterInfo) linkChanges(cmd *trace.Command) (linkChange, error) {
 			}
 		}
 	}
+
 	for _, id := range named {
 		if _, err := s.member(id); err != nil {
 			return nil, err
 		}
 	}
+
 	if cmd.Kind == trace.CommandPartition {
 		return func(from, to raft.NodeID) (bool, bool) {
 			return group[from] == 0 || group[from] != group[to], true

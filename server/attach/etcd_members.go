@@ -24,11 +24,13 @@ func (c *Cluster) setMembers(members []etcd.Member) {
 	if len(members) > 0 {
 		c.dropPlaceholder()
 	}
+
 	before := c.members
 	c.members = members
 	if c.listed { // without the member list, the voters are unknown
 		c.model.setMembers(members)
 	}
+
 	var announced [][]string
 	for _, m := range members {
 		c.hub.Join(trace.Member{ID: c.model.node(m.ID), EngineID: cmp.Or(m.Name, m.ID.String())})
@@ -40,6 +42,7 @@ func (c *Cluster) setMembers(members []etcd.Member) {
 			[]trace.Fact{suffrageFact(c.listed)})...)
 	}
 	c.addresses.shared = sharedURLs(announced)
+
 	for _, m := range before {
 		if c.member(m.ID) == nil {
 			delete(c.states, m.ID)
@@ -49,6 +52,7 @@ func (c *Cluster) setMembers(members []etcd.Member) {
 			c.printf("%s is no member any more", c.name(&m))
 		}
 	}
+
 	c.reconcile()
 }
 

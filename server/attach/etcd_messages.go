@@ -26,6 +26,7 @@ func (p *model) messageEvents(m *tap.Message, fate tap.Fate) []trace.Event {
 		delete(p.inFlight, m)
 		return nil // too many messages are queued, so this one is not shown
 	}
+
 	var events []trace.Event
 	sent, begun := p.inFlight[m]
 	if !begun {
@@ -34,10 +35,12 @@ func (p *model) messageEvents(m *tap.Message, fate tap.Fate) []trace.Event {
 			To: to, Term: p.termOf(m), Body: bodyOf(m)}, Bytes: sizeOf(m)}
 		events, sent = append(events, ev), ev.ID
 	}
+
 	if fate == tap.Started {
 		p.inFlight[m] = sent
 		return events
 	}
+
 	delete(p.inFlight, m)
 	if waits {
 		p.queued[to] = append(p.queued[to], sent)

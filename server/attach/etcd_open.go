@@ -55,6 +55,7 @@ func (c *Cluster) contact(ctx context.Context, at string) contactResult {
 	if err == nil {
 		err = c.etcd.Login(ctx, at)
 	}
+
 	pending := errors.Is(err, etcd.ErrLoginPending)
 	switch {
 	case etcd.BadLogin(err),
@@ -71,6 +72,7 @@ func (c *Cluster) contact(ctx context.Context, at string) contactResult {
 	if g.member != 0 {
 		return g
 	}
+
 	// The status call failed, but /version and /debug/vars may work, because they need no login.
 	var versionErr error
 	if g.version, versionErr = c.etcd.Version(ctx, at); versionErr == nil {
@@ -89,10 +91,12 @@ func (c *Cluster) contact(ctx context.Context, at string) contactResult {
 func (c *Cluster) discover(ctx context.Context) ([]etcd.Member, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.firstTimeout())
 	defer cancel()
+
 	results := make(chan contactResult, len(c.cfg.URLs))
 	for _, at := range c.cfg.URLs {
 		go func() { results <- c.contact(ctx, at) }()
 	}
+
 	var best contactResult
 	var errs, conflicts []error
 	idFrom := ""
@@ -108,6 +112,7 @@ func (c *Cluster) discover(ctx context.Context) ([]etcd.Member, error) {
 			conflicts = append(conflicts, fmt.Errorf("%s belongs to another cluster than %s", g.at,
 				idFrom))
 		}
+
 		if best.at == "" || (best.members == nil && g.members != nil) {
 			best = g
 			defer time.AfterFunc(contactGrace, cancel).Stop()
@@ -116,12 +121,14 @@ func (c *Cluster) discover(ctx context.Context) ([]etcd.Member, error) {
 			c.addresses.responded[g.member] = g.at
 		}
 	}
+
 	if best.at == "" {
 		return nil, errors.Join(errs...)
 	}
 	if len(conflicts) > 0 {
 		return nil, errors.Join(conflicts...)
 	}
+
 	c.title = fmt.Sprintf("%s, sampled %d times a second", strings.TrimSpace("etcd "+best.version),
 		time.Second/pollInterval)
 	if best.limit != nil {
@@ -141,6 +148,7 @@ func openEtcd(ctx context.Context, cfg Config) (*Cluster, error) {
 		Trusted: slices.AppendSeq(slices.Clone(cfg.URLs), maps.Values(cfg.Members))})
 	c.continuity = newContinuity(pollInterval, cfg.pollTimeout())
 	c.model.managed = cfg.Host != nil || len(cfg.Relays) > 0
+
 	discover := c.discover
 	if len(cfg.Relays) > 0 {
 		for _, r := range cfg.Relays {
@@ -148,6 +156,7 @@ func openEtcd(ctx context.Context, cfg Config) (*Cluster, error) {
 		}
 		c.relays, discover = openRelays(&cfg), c.discoverPeers
 	}
+
 	members, err := discover(ctx)
 	if err == nil && members != nil {
 		err = c.checkMapped(members)
@@ -157,6 +166,7 @@ func openEtcd(ctx context.Context, cfg Config) (*Cluster, error) {
 		c.etcd.Close()
 		return nil, err
 	}
+
 	name := c.id.String()
 	if c.id == 0 {
 		name = cfg.URLs[0]
@@ -165,6 +175,7 @@ func openEtcd(ctx context.Context, cfg Config) (*Cluster, error) {
 	c.hub = hub.New(hub.Config{Cluster: uuid.NewSHA1(uuid.NameSpaceOID, []byte("etcd "+name)),
 		Engine: "etcd", Title: c.title, Build: cfg.Build, Tapped: c.relays != nil, May: c.mayAct,
 		Act: c.act, Metrics: c.metrics, Caps: c.capabilities(), Log: cfg.Log})
+
 	c.listed = members != nil
 	c.setMembers(members)
 	c.wait.Go(c.loop)

@@ -123,11 +123,13 @@ func (s *sampler) search(ctx context.Context, r *round, f pollFunc, want int) {
 func (s *sampler) request(ctx context.Context, r *round, f pollFunc, conns ...*connection) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
+
 	type result struct {
 		conn   *connection
 		sample sample
 		err    error
 	}
+
 	results := make(chan result, len(conns))
 	for _, conn := range conns {
 		go func() {
@@ -135,6 +137,7 @@ func (s *sampler) request(ctx context.Context, r *round, f pollFunc, conns ...*c
 			results <- result{conn, got, err}
 		}()
 	}
+
 	for range conns {
 		res := <-results
 		keep := len(s.conns) == 1 && etcd.Responded(res.err)

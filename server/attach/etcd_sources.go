@@ -52,6 +52,7 @@ func (c *Cluster) handleSample(w *poller, got sample) {
 	if !c.admit(w, r) {
 		return
 	}
+
 	if !c.listed {
 		c.inferMembers(r)
 	}
@@ -59,6 +60,7 @@ func (c *Cluster) handleSample(w *poller, got sample) {
 	if m == nil {
 		return
 	}
+
 	c.etcd.Trust(w.at)
 	if !slices.Contains(w.visible, r.ID) {
 		w.visible = append(w.visible, r.ID)
@@ -66,12 +68,14 @@ func (c *Cluster) handleSample(w *poller, got sample) {
 	if slices.Contains(c.cfg.URLs, w.at) && !w.balanced() && c.addresses.responded[r.ID] == "" {
 		c.addresses.responded[r.ID] = w.at
 	}
+
 	if s.source == nil || (s.source.balanced() && !w.balanced()) {
 		s.source = w
 	}
 	if s.source != w {
 		return
 	}
+
 	s.lastAt = w.at
 	if s.reason != "" {
 		s.reason = ""
@@ -119,6 +123,7 @@ func (c *Cluster) reconcile() {
 	maps.DeleteFunc(c.addresses.responded, func(_ etcd.ID, at string) bool {
 		return c.pollers[at] != nil && c.pollers[at].balanced()
 	})
+
 	urls := slices.Clone(c.cfg.URLs)
 	if !c.listed { // --member cannot be matched to members yet, so poll all of its URLs
 		urls = slices.AppendSeq(urls, maps.Values(c.cfg.Members))
@@ -135,6 +140,7 @@ func (c *Cluster) reconcile() {
 			c.etcd.Trust(s.at)
 		}
 	}
+
 	for at, w := range c.pollers {
 		if !slices.Contains(urls, at) {
 			w.stop()
@@ -147,6 +153,7 @@ func (c *Cluster) reconcile() {
 		}
 		c.pollers[at].want.Store(int64(c.wanted(at)))
 	}
+
 	for i := range c.members {
 		c.checkSource(&c.members[i])
 	}
@@ -179,6 +186,7 @@ func (c *Cluster) checkSource(m *etcd.Member) {
 	if s.source != nil && s.source.sees(m.ID) {
 		return
 	}
+
 	s.source = nil
 	pending := false
 	for _, w := range c.pollers {
@@ -191,6 +199,7 @@ func (c *Cluster) checkSource(m *etcd.Member) {
 	if pending {
 		return // a poller's first round may still find the member
 	}
+
 	reason, remedy, err := c.whyNotVisible(m, s)
 	node := c.model.node(m.ID)
 	// The Host already prints a line when one of its processes is down or has not started yet.
@@ -199,6 +208,7 @@ func (c *Cluster) checkSource(m *etcd.Member) {
 	if reason == s.reason || hostKnows {
 		return
 	}
+
 	s.reason = reason
 	switch {
 	case err != nil && c.model.managed:
@@ -218,6 +228,7 @@ func (c *Cluster) whyNotVisible(m *etcd.Member, s *memberState) (reason, remedy 
 	if s.lastAt == "" && c.addresses.mappedURL(m) == "" {
 		remedy = memberFlag(cmp.Or(m.Name, m.ID.String()))
 	}
+
 	w := cmp.Or(c.pollers[s.lastAt], c.pollers[s.at])
 	switch {
 	case w == nil:
@@ -233,6 +244,7 @@ func (c *Cluster) whyNotVisible(m *etcd.Member, s *memberState) (reason, remedy 
 	default:
 		return fmt.Sprintf("a member of another cluster answers at %s", w.at), remedy, nil
 	}
+
 	switch {
 	case !c.listed:
 		return "its URL is unknown without the member list", nameURL("its client URL"), nil
@@ -241,6 +253,7 @@ func (c *Cluster) whyNotVisible(m *etcd.Member, s *memberState) (reason, remedy 
 	case len(s.others) == 0:
 		return reasonSharedURL, remedy, nil
 	}
+
 	if at, err := ReadURL(s.others[0], false); err != nil || address.Loopback(hostOf(at)) {
 		// The advertised URL is invalid or a loopback address, so do not suggest adding it to the
 		// command line.

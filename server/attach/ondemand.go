@@ -101,6 +101,7 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 				"may ask for other addresses"})
 		return
 	}
+
 	cfg := a.cfg
 	cfg.Fallbacks = nil
 	at, err := cfg.ReadURL(r.URL.Query().Get("address"), false)
@@ -109,6 +110,7 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	cfg.URLs = []string{at}
+
 	key := at + " " + cfg.Fallbacks[at]
 	sess, err := a.acquire(key, &cfg)
 	if err == nil {
@@ -120,6 +122,7 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
+
 	switch {
 	case r.Method == http.MethodPost:
 		respond.WriteJSON(w, http.StatusOK, diagnose(at, sess, err))
@@ -163,10 +166,12 @@ func (a *Asked) acquire(at string, cfg *Config) (*session, error) {
 func (a *Asked) release(at string, s *session) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	s.viewers--
 	if s.viewers > 0 || a.closed {
 		return
 	}
+
 	forget := func() {
 		a.mu.Lock()
 		idle := s.viewers == 0 && a.sessions[at] == s
@@ -179,6 +184,7 @@ func (a *Asked) release(at string, s *session) {
 		}
 	}
 	s.idle = time.AfterFunc(sessionIdleTimeout, forget)
+
 	select {
 	case <-s.ready:
 		if s.err != nil {

@@ -123,11 +123,13 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 		model:      newModel(uint32(time.Now().Unix())),
 		continuity: newContinuity(productInterval, requestTimeout),
 		addresses:  addresses{named: cfg.URLs}}
+
 	p.name = recognise(ctx, &cfg)
 	if p.name == "" {
 		return nil, nil
 	}
 	p.program = newProductClient(p.name, &cfg)
+
 	all, version, err := p.firstReport(ctx)
 	var names, ids []string
 	for _, m := range all {
@@ -140,6 +142,7 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 		p.program.Close()
 		return nil, err
 	}
+
 	p.title = strings.TrimSpace(p.name+" "+version) + ", sampled once a second"
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	slices.Sort(ids)
@@ -150,6 +153,7 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 			return nil, errors.New("only the state of its Raft cluster is asked for")
 		},
 		May: func(hub.Visitor) string { return whyProductReadOnly }})
+
 	for _, at := range cfg.URLs {
 		p.startPolling(at)
 	}
@@ -157,6 +161,7 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 		p.startPolling(at)
 	}
 	p.offerReport("", all)
+
 	p.wait.Go(func() {
 		p.loop()
 		p.program.Close()

@@ -25,6 +25,7 @@ func (p *product) trackStatus(s *productServer) {
 	if found.State == "" || found.State == probe.Changing || len(p.reported) == 0 {
 		return
 	}
+
 	o := observation{at: s.at, member: s.statusKey(), term: found.Term, commit: found.Commit,
 		last: max(found.LastIndex, found.Snapshot)}
 	// A follower may name the leader of an earlier term; see learn.
@@ -33,6 +34,7 @@ func (p *product) trackStatus(s *productServer) {
 	if found.State == probe.Leader {
 		o.leader = found.ID
 	}
+
 	for _, m := range p.reported {
 		if found.HasLeader != probe.Yes || m.Address != found.Leader {
 			continue
@@ -42,6 +44,7 @@ func (p *product) trackStatus(s *productServer) {
 			o.leader = m.ID
 		}
 	}
+
 	switch {
 	case p.otherClusterID(s):
 		o.foreign = whyClusterID

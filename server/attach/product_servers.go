@@ -208,6 +208,7 @@ func (p *product) whyNotVisible(m *probe.Member, s *productServer) (reason, reme
 			expected = cmp.Or(expected, at)
 		}
 	}
+
 	polled := p.servers[expected]
 	switch {
 	case s != nil && errors.Is(s.err, probe.ErrBusy):
@@ -229,6 +230,7 @@ func (p *product) whyNotVisible(m *probe.Member, s *productServer) (reason, reme
 	case expected != "":
 		return reasonOtherHost, nameURL(expected)
 	}
+
 	// A server that refuses the request does not identify itself, so it may be this member.
 	for _, at := range slices.Sorted(maps.Keys(p.servers)) {
 		if other := p.servers[at]; other.found.ID == "" && probe.Unauthorized(other.err) {
