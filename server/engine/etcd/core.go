@@ -94,6 +94,7 @@ func newCore(cfg raft.Config, im raft.Image, f fault) (*core, error) {
 		noted: roleState{term: im.Term, vote: im.Vote}}
 	c.log.restore(&im)
 	c.saved = c.log.last().Index
+
 	conf, err := snapshotConf(&cfg, im.Snapshot.Config)
 	if err != nil {
 		return nil, err
@@ -102,6 +103,7 @@ func newCore(cfg raft.Config, im raft.Image, f fault) (*core, error) {
 	if c.disk, err = restoredDisk(&im, conf); err != nil {
 		return nil, err
 	}
+
 	limit := uint64(cfg.MaxBytes)
 	if cfg.MaxBatch == 1 {
 		limit = 0 // etcd sends one entry per message if the size limit is 0
@@ -118,12 +120,14 @@ func newCore(cfg raft.Config, im raft.Image, f fault) (*core, error) {
 // Step implements host.Engine.
 func (c *core) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 	defer c.convertPanic()
+
 	out.Reset()
 	started := c.out != nil
 	c.now, c.out, c.cutFrom, c.newFrom = now, out, 0, 0
 	if !started {
 		c.start()
 	}
+
 	c.tickFollower()
 	for i := range in {
 		c.cause, c.why = in[i].Ref, raft.WhyAsked
@@ -136,12 +140,14 @@ func (c *core) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 			c.processReady()
 		}
 	}
+
 	c.cause, c.why = 0, raft.WhyElectionTimeout
 	if !c.stopped {
 		c.timers()
 		c.processReady()
 		c.answerReads()
 	}
+
 	c.finishWrite()
 	out.Wake = c.wake()
 }

@@ -67,9 +67,11 @@ func difference(was, next *raft.Configuration) (cc raftpb.ConfChangeV2) {
 	if was.Joint() {
 		return cc // in etcd, an empty change exits joint consensus
 	}
+
 	add := func(kind raftpb.ConfChangeType, id raft.NodeID) {
 		cc.Changes = append(cc.Changes, raftpb.ConfChangeSingle{Type: kind, NodeID: uint64(id)})
 	}
+
 	for _, id := range next.Voters {
 		if !slices.Contains(was.Voters, id) {
 			add(raftpb.ConfChangeAddNode, id)
@@ -85,6 +87,7 @@ func difference(was, next *raft.Configuration) (cc raftpb.ConfChangeV2) {
 			add(raftpb.ConfChangeRemoveNode, id)
 		}
 	}
+
 	if next.Joint() {
 		cc.Transition = raftpb.ConfChangeTransitionJointImplicit
 	}

@@ -173,6 +173,7 @@ func (c *core) receive(in *raft.Message) {
 		// Drop the message.
 		return
 	}
+
 	c.received = *in
 	defer func() { c.received = raft.Message{} }()
 	m := c.toEtcdMessage(in)
@@ -180,10 +181,12 @@ func (c *core) receive(in *raft.Message) {
 		(c.readsUnsafe() || slices.Contains(c.rounds, readID(m.Entries))) {
 		return
 	}
+
 	c.answerStale(&m)
 	c.noteVote(&m)
 	c.must(c.node.Step(m))
 	c.processReady()
+
 	st := c.node.BasicStatus()
 	switch m.Type {
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:

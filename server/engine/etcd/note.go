@@ -49,10 +49,12 @@ func (c *core) noteRole() {
 	if is == was {
 		return
 	}
+
 	higher := is.term > was.term
 	if higher && is.vote != c.cfg.ID {
 		c.note(raft.Note{Kind: raft.NoteTermAdvanced, Why: raft.WhyHigherTerm, Term: is.term})
 	}
+
 	if was.role == raft.Leader && (is.role != raft.Leader || higher) {
 		if !higher && c.conf().Voter(c.cfg.ID) {
 			c.note(raft.Note{Kind: raft.NoteQuorumLost, Term: is.term})
@@ -61,6 +63,7 @@ func (c *core) noteRole() {
 		c.endTransfer(raft.OutcomeOK, raft.WhyNone)
 		c.dropRequests(raft.WhyLostLeadership)
 	}
+
 	kind := [...]raft.NoteKind{raft.Follower: raft.NoteBecameFollower,
 		raft.PreCandidate: raft.NoteBecamePreCand, raft.Candidate: raft.NoteBecameCandidate,
 		raft.Leader: raft.NoteBecameLeader, raft.Learner: raft.NoteBecameLearner}[is.role]
@@ -79,6 +82,7 @@ func (c *core) noteRole() {
 	case is.role == raft.Candidate && c.why == raft.WhyHigherTerm:
 		n.Why = raft.WhyTransfer
 	}
+
 	switch {
 	case !higher && is.role == was.role && is.leader == was.leader:
 	case is.role == raft.PreCandidate:
@@ -91,6 +95,7 @@ func (c *core) noteRole() {
 		c.votes = c.votes[:0]
 		c.note(n)
 	}
+
 	if is.leader != 0 && is.leader != was.leader {
 		c.retryReads()
 	}
