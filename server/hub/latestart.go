@@ -65,9 +65,11 @@ func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
 	h, first := in.hub, !in.clock.begun
 	in.tune(sent, came)
 	in.contacted = true
+
 	unseen := slices.IndexFunc(items, func(it wire.StreamItem) bool {
 		return it.Event.ID.Boot != in.boot || it.Event.ID.N > in.heard
 	})
+
 	hold, oldest := len(h.held) > 0, raft.Time(0)
 	if first && unseen >= 0 {
 		oldest = items[unseen].Event.At - sent + came
@@ -77,6 +79,7 @@ func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
 			// checker would see a new server receive entries that no leader has created.
 			h.checker.Observe(&trace.Event{At: h.given, Body: trace.Missed{Count: 1}})
 		}
+
 		if late {
 			items, oldest = fromKeyFrame(items), 0
 		}
@@ -85,10 +88,12 @@ func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
 		}
 		hold = hold || (isReplay && !late && h.connecting(came))
 	}
+
 	if hold {
 		h.held = append(h.held, heldFrame{in, came - h.startedAt, oldest, items})
 		return
 	}
+
 	h.fixEpoch()
 	in.push(items)
 }
@@ -130,19 +135,23 @@ func (h *Hub) mergeReplays() {
 	if len(h.held) == 0 {
 		return
 	}
+
 	uptime := h.now() - h.startedAt
 	for _, in := range h.ingests {
 		if !in.contacted && uptime < h.held[0].came+replayWait {
 			return
 		}
 	}
+
 	h.fixEpoch()
 	if h.cfg.AwaitViewer && len(h.viewers) == 0 && uptime < connectGrace {
 		return
 	}
+
 	for _, f := range h.held {
 		f.from.push(f.items)
 	}
+
 	// A replayed receipt must not wait for the send event of a node that is not connected, or new
 	// events would overtake it.
 	for _, f := range h.held {
@@ -153,5 +162,6 @@ func (h *Hub) mergeReplays() {
 			}
 		}
 	}
+
 	h.held = nil
 }

@@ -67,6 +67,7 @@ func (h *Hub) maybeScrape(now raft.Time) {
 func (h *Hub) scrape(members []trace.Member) map[raft.NodeID]*timeseries.Reading {
 	ctx, cancel := context.WithTimeout(h.ctx, scrapeTimeout)
 	defer cancel()
+
 	fetch := h.cfg.Metrics
 	if fetch == nil {
 		transport, encrypt := h.transport(), tlsconfig.Config(h.cfg.TLS)
@@ -75,6 +76,7 @@ func (h *Hub) scrape(members []trace.Member) map[raft.NodeID]*timeseries.Reading
 				cmp.Or(h.cfg.Group, wire.FirstGroup)))
 		}
 	}
+
 	var mu sync.Mutex
 	var wait sync.WaitGroup
 	all := map[raft.NodeID]*timeseries.Reading{}
@@ -91,6 +93,7 @@ func (h *Hub) scrape(members []trace.Member) map[raft.NodeID]*timeseries.Reading
 			}
 		})
 	}
+
 	wait.Wait()
 	return all
 }
@@ -123,6 +126,7 @@ func (h *Hub) recordScrape(readings map[raft.NodeID]*timeseries.Reading) {
 			lag[leader.ID] = 0
 		}
 	}
+
 	var round []metricSample
 	for _, m := range h.cfg.Members {
 		r := readings[m.ID]
@@ -136,13 +140,16 @@ func (h *Hub) recordScrape(readings map[raft.NodeID]*timeseries.Reading) {
 		round = append(round, metricSample{At: at, Node: m.ID, Values: v})
 	}
 	g.last = readings
+
 	if len(round) == 0 {
 		return
 	}
+
 	g.rounds = append(g.rounds, round)
 	if len(g.rounds) > maxScrapeRounds {
 		g.rounds = slices.Delete(g.rounds, 0, 1)
 	}
+
 	text := encodeAside(aside{Measured: round})
 	for _, v := range h.viewers {
 		v.sendAside(text)
