@@ -30,12 +30,14 @@ func (r *run) checkBatches() {
 		return
 	}
 	defer r.closeFrom(len(r.opened))
+
 	// Only this check needs a log that can fill a batch.
 	simulated := r.last()
 	for r.last() < maxBatchEntries && r.clean() {
 		r.commit(raft.Entry{Index: r.last() + 1, Term: r.log[simulated].entry.Term,
 			Kind: raft.EntryCommand, Data: r.newCommand()})
 	}
+
 	for _, size := range []struct{ min, max int }{{1, 8}, {1, 32}, {1, maxBatchEntries},
 		{maxBatchEntries, maxBatchEntries}} {
 		p := r.newReplica("a replica")
@@ -44,12 +46,14 @@ func (r *run) checkBatches() {
 			p.compare(dependsOnBatch)
 		}
 	}
+
 	p := r.newReplica("a replica")
 	p.note("received its entries through Apply instead of ApplyBatch")
 	p.usesApply = true
 	for p.index < simulated && r.clean() {
 		p.advance(p.index+1, applyDiffers)
 	}
+
 	if r.clean() {
 		r.log = r.log[:simulated+1]
 	}

@@ -17,6 +17,7 @@ const maxSimulatedTime = 3600 * raft.Second
 // fault of the simulation, not of the machine.
 func (r *run) simulate() error {
 	defer r.closeFrom(len(r.opened))
+
 	cfg := sim.DefaultConfig()
 	cfg.Seed, cfg.Nodes = r.seed, 3
 	cfg.Clients = 4
@@ -27,13 +28,16 @@ func (r *run) simulate() error {
 		Partition: 2, Heal: 4, Transfer: 1}
 	cfg.Custom = &cluster{run: r, started: map[raft.NodeID]bool{},
 		snapshots: map[raft.Index][]byte{}}
+
 	c, err := sim.New(cfg)
 	if err != nil {
 		return err
 	}
+
 	// Adding a server puts configuration entries in the log.
 	joinAt := 1 + raft.Index(r.rand.IntN(int(r.length/2)))
 	join := trace.Command{Kind: trace.CommandChange, Change: raft.Change{Learn: []raft.NodeID{4}}}
+
 	var events []trace.Event
 	for r.failure == nil && r.last() < r.length {
 		if r.last() >= joinAt && c.Servers() == cfg.Nodes {
@@ -41,12 +45,14 @@ func (r *run) simulate() error {
 				return err
 			}
 		}
+
 		var happened bool
 		events, happened = c.Step(maxSimulatedTime, events[:0])
 		if !happened {
 			return fmt.Errorf("the simulated cluster stopped after entry %d; check that the "+
 				"commands are not too large for a server", r.last())
 		}
+
 		for _, ev := range events {
 			switch body := ev.Body.(type) {
 			case trace.Loaded:

@@ -29,6 +29,7 @@ func (r *run) crashDuring(count int, operation func(*replica)) {
 		return
 	}
 	defer r.closeFrom(len(r.opened))
+
 	p := r.newReplica("a replica")
 	work := func() {
 		if p.index == r.last() {
@@ -41,14 +42,17 @@ func (r *run) crashDuring(count int, operation func(*replica)) {
 			operation(p)
 		}
 	}
+
 	start := time.Now()
 	work()
 	period := time.Since(start)
+
 	images := make(chan []crashImage, 1)
 	go func() { images <- r.takeImages(p.dir, count, period) }()
 	for len(images) == 0 && r.clean() {
 		work()
 	}
+
 	for _, image := range <-images {
 		if r.clean() {
 			r.checkImage(image)

@@ -127,6 +127,7 @@ func (p *replica) beginSnapshot() (finish func()) {
 	var method string
 	var write func(io.Writer) error
 	var release func()
+
 	views := implements[machine.Viewer](p) || implements[machine.ReleasingViewer](p)
 	streams := implements[machine.Streamer](p) || implements[machine.ReleasingStreamer](p)
 	if streams && (!views || p.run.rand.IntN(2) == 0) {
@@ -145,10 +146,12 @@ func (p *replica) beginSnapshot() (finish func()) {
 	if write == nil {
 		return func() {}
 	}
+
 	at, function := p.index, "the function from "+method
 	p.note("began a snapshot with %s after entry %d", method, at)
 	return func() {
 		defer p.release("a result of "+method, release)
+
 		var got bytes.Buffer
 		var err error
 		p.call(function, func() { err = write(&got) })

@@ -84,6 +84,7 @@ func (r *run) supervise(t *testing.T, timeout time.Duration) error {
 
 func (r *run) execute(t *testing.T) error {
 	defer r.closeFrom(0)
+
 	r.reference = r.newReplica("the reference")
 	r.reference.checkInterface()
 	r.queries = r.newQueries()
@@ -91,21 +92,25 @@ func (r *run) execute(t *testing.T) error {
 	if err := r.simulate(); err != nil {
 		return err
 	}
+
 	r.checkStartsEmpty()
 	r.checkPositions()
 	r.checkBatches()
 	r.checkMethods()
+
 	r.failure = cmp.Or(r.failure, r.snapshotFailure)
 	if r.failure != nil {
 		r.diagnose()
 	} else if !r.cfg.RealClock {
 		r.checkClock(t)
 	}
+
 	r.checkCrashes()
 	r.failure = cmp.Or(r.failure, r.snapshotFailure)
 	if r.failure != nil {
 		return r.report()
 	}
+
 	r.total.entries += int(r.last())
 	return nil
 }

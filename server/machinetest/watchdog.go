@@ -38,8 +38,10 @@ func (w *watchdog) run(timeout time.Duration, f func() error) error {
 		defer func() { done <- err }()
 		err = f()
 	}()
+
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
+
 	var last *activity
 	// Counting ticks excludes the time for which the process is suspended, as in a debugger.
 	for waited := time.Duration(0); waited < timeout; waited += tick {
@@ -53,6 +55,7 @@ func (w *watchdog) run(timeout time.Duration, f func() error) error {
 			last, waited = now, 0
 		}
 	}
+
 	if last.method == advancingClock {
 		return errors.New("could not advance the fake clock, because a goroutine of the machine " +
 			"is busy or waits for I/O; set Config.RealClock")
