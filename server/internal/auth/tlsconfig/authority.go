@@ -155,6 +155,7 @@ func (a *Authority) issue(template *x509.Certificate, base string, valid time.Du
 	if err != nil {
 		return err
 	}
+
 	now := time.Now()
 	template.NotBefore, template.NotAfter = now.Add(-backdate), now.Add(valid)
 	parent, signer := a.cert, a.key
@@ -163,6 +164,7 @@ func (a *Authority) issue(template *x509.Certificate, base string, valid time.Du
 	} else if template.NotAfter.After(parent.NotAfter) {
 		template.NotAfter = parent.NotAfter
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
 	if err != nil {
 		return err
@@ -171,6 +173,7 @@ func (a *Authority) issue(template *x509.Certificate, base string, valid time.Du
 	if err != nil {
 		return err
 	}
+
 	// Write the key first. A server that reloads between the two writes sees a mismatched pair and
 	// keeps using its old certificate.
 	for _, f := range []struct {
@@ -188,6 +191,7 @@ func (a *Authority) issue(template *x509.Certificate, base string, valid time.Du
 			return fmt.Errorf("making %s durable: %w", path, err)
 		}
 	}
+
 	if a.cert == nil {
 		a.key = key
 		a.cert, err = x509.ParseCertificate(der)

@@ -145,10 +145,12 @@ func (i *Identity) read() (*configs, error) {
 	if err := i.checkHost(pair.Leaf); err != nil {
 		return nil, err
 	}
+
 	certs := []tls.Certificate{*pair}
 	// Websockets need HTTP/1.1.
 	c := &configs{leaf: pair.Leaf,
 		server: &tls.Config{Certificates: certs, NextProtos: []string{"http/1.1"}}}
+
 	roots, err := Authorities(i.files.CA)
 	if err != nil {
 		return nil, err
@@ -162,6 +164,7 @@ func (i *Identity) read() (*configs, error) {
 	if roots == nil {
 		return c, nil
 	}
+
 	if c.authorityExpiry, err = verifyOwn(pair, roots); err != nil {
 		return nil, &FileError{"cert", i.files.Cert, err}
 	}

@@ -33,17 +33,20 @@ func readPEM(part, path string) ([]*pem.Block, error) {
 		}
 		return nil, &FileError{part, path, err}
 	}
+
 	// A decoding error is not fatal yet. The PEM blocks may be intact even if the comments around
 	// them use an unknown encoding.
 	text, encodingErr := textfile.Decode(b)
 	if encodingErr != nil {
 		text = b
 	}
+
 	var rest []byte
 	spaced := strings.ReplaceAll(textfile.Spaces(string(text)), "-----BEGIN", "\n-----BEGIN")
 	for line := range strings.Lines(spaced) {
 		rest = append(append(rest, strings.TrimSpace(line)...), '\n')
 	}
+
 	var blocks []*pem.Block
 	for {
 		var block *pem.Block
@@ -53,6 +56,7 @@ func readPEM(part, path string) ([]*pem.Block, error) {
 		}
 		blocks = append(blocks, block)
 	}
+
 	switch {
 	case len(blocks) > 0:
 		return blocks, nil

@@ -68,6 +68,7 @@ func verifyOwn(pair *tls.Certificate, roots *x509.CertPool) (expiry time.Time, e
 			certs = append(certs, c)
 		}
 	}
+
 	chains, err := verifyChain(certs, roots, x509.ExtKeyUsageServerAuth)
 	var invalid x509.CertificateInvalidError
 	switch {
@@ -78,6 +79,7 @@ func verifyOwn(pair *tls.Certificate, roots *x509.CertPool) (expiry time.Time, e
 	case err != nil:
 		return expiry, fmt.Errorf("no authority in --tls-ca has signed it: %w", err)
 	}
+
 	for _, chain := range chains { // one valid chain is enough, so the longest-lived one counts
 		if len(chain) == 1 {
 			continue // the certificate is itself a trusted root

@@ -62,6 +62,7 @@ func create(t testing.TB, template *x509.Certificate, parent *Cert, options []Op
 	for _, option := range options {
 		option(template)
 	}
+
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
@@ -69,6 +70,7 @@ func create(t testing.TB, template *x509.Certificate, parent *Cert, options []Op
 	dir := t.TempDir()
 	c := &Cert{Cert: filepath.Join(dir, "crt"), Key: filepath.Join(dir, "key"), parsed: template,
 		key: key}
+
 	if parent == nil {
 		parent = c
 	}
@@ -77,6 +79,7 @@ func create(t testing.TB, template *x509.Certificate, parent *Cert, options []Op
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	private, keyErr := x509.MarshalPKCS8PrivateKey(key)
 	c.parsed, err = x509.ParseCertificate(der)
 	if err := errors.Join(keyErr, err, write(c.Cert, "CERTIFICATE", der),
