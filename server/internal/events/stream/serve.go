@@ -113,6 +113,7 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 	flush, idleFlush := time.NewTicker(flushInterval), time.NewTicker(idleFlushInterval)
 	defer flush.Stop()
 	defer idleFlush.Stop()
+
 	for {
 		var err error
 		if past {
@@ -121,12 +122,14 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 		if err != nil {
 			return
 		}
+
 		select {
 		case <-sub.Ready():
 		case <-idleFlush.C:
 		case <-ctx.Done():
 			return
 		}
+
 		var last bool
 		frame, last = sub.Take(frame)
 		if len(frame) > 0 {
@@ -138,6 +141,7 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 				return
 			}
 		}
+
 		if sub.Behind() {
 			h.Post(func(raft.Time) { h.Recorder.CatchUp(sub) })
 		}
@@ -146,6 +150,7 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 			_ = conn.Close(websocket.StatusNormalClosure, "the node has stopped")
 			return
 		}
+
 		select {
 		case <-flush.C:
 		case <-ctx.Done():

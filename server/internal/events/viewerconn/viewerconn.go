@@ -27,6 +27,7 @@ func Greet(ctx context.Context, conn *websocket.Conn, timeout time.Duration,
 	accept func(wire.Hello) error) (stream uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	b, _, err := read(ctx, conn, wire.MaxHello)
 	if err != nil {
 		return 0, err
@@ -39,9 +40,11 @@ func Greet(ctx context.Context, conn *websocket.Conn, timeout time.Duration,
 		return 0, fmt.Errorf("the viewer uses major version %d of the protocol, but this server "+
 			"uses version %d", hello.Major, trace.Major)
 	}
+
 	if err := accept(hello); err != nil {
 		return 0, err
 	}
+
 	b, stream, err = read(ctx, conn, wire.MaxHello)
 	if err != nil {
 		return 0, err
