@@ -35,6 +35,7 @@ func Check(addr string) error {
 	if before, _, ok := strings.Cut(addr, "/"); ok {
 		return errors.New("has a path, but an address is host:port: write " + strconv.Quote(before))
 	}
+
 	host, port, err := net.SplitHostPort(addr)
 	switch {
 	case err != nil && strings.Count(addr, ":") > 1 && !strings.HasPrefix(addr, "["):
@@ -46,6 +47,7 @@ func Check(addr string) error {
 		u.Host != net.JoinHostPort(host, "1") || strings.ContainsAny(host, " \t") {
 		return fmt.Errorf("is not host:port: %s is not a host", strconv.Quote(host))
 	}
+
 	if n, err := strconv.Atoi(port); err == nil && n >= 0 && n <= 65535 {
 		return nil
 	}

@@ -144,10 +144,12 @@ func (b *Book) Learn(addresses map[raft.NodeID]string, source Source) {
 		if c == nil && len(b.contacts) >= MaxServers {
 			continue
 		}
+
 		if c == nil {
 			c = &contact{}
 			b.contacts[id] = c
 		}
+
 		old := c.address()
 		c.record(source, addr)
 		if old != c.address() {
@@ -156,6 +158,7 @@ func (b *Book) Learn(addresses map[raft.NodeID]string, source Source) {
 		}
 	}
 	b.mu.Unlock()
+
 	if changed {
 		b.onChange()
 	}

@@ -54,6 +54,7 @@ func (b *Book) Load() {
 		return
 	}
 	b.file.written = string(text)
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for id, n := range all {
@@ -63,6 +64,7 @@ func (b *Book) Load() {
 		if !n.Proof && len(b.legacyAuth) < MaxServers {
 			b.legacyAuth[id] = true
 		}
+
 		if id == b.self || CheckServer(id, n.Address) != nil || len(b.contacts) >= MaxServers {
 			continue
 		}
@@ -98,12 +100,14 @@ func (b *Book) requestSave() {
 func (b *Book) Save() {
 	b.saving.Lock()
 	defer b.saving.Unlock()
+
 	b.mu.Lock()
 	if !b.dirty || b.file.fs == nil {
 		b.mu.Unlock()
 		return
 	}
 	b.dirty = false
+
 	all := map[raft.NodeID]savedPeer{}
 	for id, c := range b.contacts {
 		n := savedPeer{Address: c.candidates[fromFile], Peers: c.candidates[fromFlags]}
@@ -114,6 +118,7 @@ func (b *Book) Save() {
 			all[id] = n
 		}
 	}
+
 	for id, level := range b.levels {
 		if n := all[id]; level > 0 {
 			n.Level = level
@@ -125,6 +130,7 @@ func (b *Book) Save() {
 		all[id] = n
 	}
 	b.mu.Unlock()
+
 	encoded, err := json.Marshal(all)
 	if err != nil {
 		panic(err) // the entries contain only numbers and strings
@@ -133,6 +139,7 @@ func (b *Book) Save() {
 	if text == b.file.written || (len(all) == 0 && b.file.written == "") {
 		return
 	}
+
 	err = metafile.Replace(b.file.fs, filepath.Join(b.file.dir, fileName), []byte(text))
 	if err != nil {
 		b.log.Warn("could not save the addresses of other servers; the next start will use "+

@@ -183,6 +183,7 @@ func (l *Limiter) evict(forClient bool) bool {
 func (l *Limiter) victim(forClient bool) (best *Conn, bestBusy bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	at, minIdle := now(), idleAgeAtAccept
 	if forClient {
 		minIdle = idleAge
@@ -190,6 +191,7 @@ func (l *Limiter) victim(forClient bool) (best *Conn, bestBusy bool) {
 			return nil, false
 		}
 	}
+
 	var oldest time.Duration
 	for c := range l.conns {
 		ok, busy, since := c.evictable(at, minIdle)
@@ -210,6 +212,7 @@ func (l *Limiter) victim(forClient bool) (best *Conn, bestBusy bool) {
 			best, bestBusy, oldest = c, busy, since
 		}
 	}
+
 	if best == nil && forClient {
 		l.nextScan = at + retryInterval
 	}

@@ -61,6 +61,7 @@ func (f *Failover) Do(ctx context.Context, path string,
 	timeout := cmp.Or(f.Timeout, forever)
 	failures := map[string]error{}
 	queue, retried := slices.Clone(f.Addresses), 0
+
 	for deadline := time.Now().Add(timeout); len(queue) > 0 && time.Now().Before(deadline); {
 		address := queue[0]
 		queue = queue[1:]
@@ -68,6 +69,7 @@ func (f *Failover) Do(ctx context.Context, path string,
 		if len(queue) > 0 {
 			limit /= 3
 		}
+
 		w := &watchdog{limit: limit}
 		err := f.attempt(ctx, address, path, w, min(limit, time.Until(deadline)), read)
 		switch {
@@ -80,17 +82,20 @@ func (f *Failover) Do(ctx context.Context, path string,
 		case w.expired || errors.As(err, new(BusyError)):
 			queue, retried = append(queue, address), retried+1
 		}
+
 		// Keep the earlier error if this retry merely ran into the deadline, because that error is
 		// more informative.
 		if failures[address] == nil || !w.expired || !w.received.IsZero() {
 			failures[address] = fmt.Errorf("%s: %w", address, err)
 		}
+
 		f.demote(address)
 		if retried > 0 && retried >= len(queue) {
 			retried = 0
 			timeutil.Sleep(ctx, RetryPause)
 		}
 	}
+
 	var errs []error
 	for _, address := range slices.Sorted(slices.Values(f.Addresses)) {
 		errs = append(errs, failures[address])

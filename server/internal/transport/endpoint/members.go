@@ -86,6 +86,7 @@ func (p *Pool) learn(addr string, st *wire.Metadata, took time.Duration) {
 	for i := range st.Nodes {
 		p.SawCommitted(st.Nodes[i].CommitIndex)
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if s := p.servers[addr]; s != nil {
@@ -93,6 +94,7 @@ func (p *Pool) learn(addr string, st *wire.Metadata, took time.Duration) {
 		s.answered, s.silent, s.failed, s.timedOut = time.Now(), time.Time{}, time.Time{}, false
 	}
 	p.supervised = p.supervised || (st.ID == 0 && slices.Contains(p.seeds, addr))
+
 	switch {
 	case leads(st) && st.Term >= p.term:
 		if p.leader == "" || p.leaderID != st.ID || p.term != st.Term {
@@ -105,6 +107,7 @@ func (p *Pool) learn(addr string, st *wire.Metadata, took time.Duration) {
 	case p.leader == "" && st.Term >= p.listed:
 		p.setMembers(st)
 	}
+
 	p.announce()
 }
 

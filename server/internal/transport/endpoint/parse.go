@@ -58,6 +58,7 @@ func parse(text string) (addr, scheme string, err error) {
 	if strings.ContainsAny(rest, "?#") {
 		return "", "", errors.New("has a query or a fragment: leave out everything from ? or # on")
 	}
+
 	host, path, _ := strings.Cut(rest, "/")
 	port := strings.TrimPrefix(host, ":")
 	_, notPort := strconv.ParseUint(port, 10, 16)
@@ -72,6 +73,7 @@ func parse(text string) (addr, scheme string, err error) {
 	case lacksPort && path != "":
 		return "", "", errors.New("has no port: add one, or start it with http:// or https://")
 	}
+
 	if err := address.Check(host); err != nil {
 		return "", "", err
 	}

@@ -52,16 +52,19 @@ func (p *Pool) Send(ctx context.Context, addr string, r *Request) (*http.Respons
 	if !strings.HasPrefix(r.Path, "/v1/") || strings.HasPrefix(r.Path, "/v1/groups/") {
 		return p.roundTrip(ctx, addr, r, false)
 	}
+
 	reads := r.Method == http.MethodGet
 	if !reads && p.needsProbe(addr) {
 		if err := p.Check(ctx, addr); err != nil {
 			return nil, err
 		}
 	}
+
 	resp, err := p.roundTrip(ctx, addr, r, true)
 	if err != nil {
 		return nil, err
 	}
+
 	reported := resp.Header.Get(wire.HeaderCluster)
 	if reads {
 		err = p.Verify(ctx, addr, reported)

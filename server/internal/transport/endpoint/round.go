@@ -29,6 +29,7 @@ func (p *Pool) ProbeAll(ctx context.Context, addresses []string, r Round) []View
 	caller := ctx
 	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
 	defer cancel()
+
 	begun := time.Now()
 	took := time.Duration(0)
 	first := make(chan struct{})
@@ -36,6 +37,7 @@ func (p *Pool) ProbeAll(ctx context.Context, addresses []string, r Round) []View
 	if r.Decisive == nil {
 		startGrace()
 	}
+
 	views := make([]View, len(addresses))
 	var wait sync.WaitGroup
 	for i, addr := range addresses {
@@ -43,6 +45,7 @@ func (p *Pool) ProbeAll(ctx context.Context, addresses []string, r Round) []View
 		if p.TimedOut(addr) {
 			grace = min(grace, shortGrace)
 		}
+
 		ctx, giveUp := context.WithCancel(ctx)
 		wait.Go(func() {
 			select {
@@ -52,6 +55,7 @@ func (p *Pool) ProbeAll(ctx context.Context, addresses []string, r Round) []View
 			}
 			giveUp()
 		})
+
 		wait.Go(func() {
 			defer giveUp()
 			v := &views[i]
@@ -63,11 +67,13 @@ func (p *Pool) ProbeAll(ctx context.Context, addresses []string, r Round) []View
 			} else if r.Decisive != nil && r.Decisive(v) {
 				startGrace()
 			}
+
 			if caller.Err() != context.Canceled {
 				p.update(addr, func(s *server) { s.timedOut = timedOut })
 			}
 		})
 	}
+
 	wait.Wait()
 	return views
 }

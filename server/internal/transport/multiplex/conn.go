@@ -144,6 +144,7 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Callback) 
 	q := &call{done, min(int64(len(body))+requestOverhead, maxWeight)}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	for c.err == nil && (c.weight+q.weight > maxWeight || c.queued >= maxWeight) {
 		if err := c.awaitCapacity(ctx); err != nil {
 			return 0, fmt.Errorf("%w: too many others wait: %w", ErrUnsent, err)
@@ -152,16 +153,19 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Callback) 
 	if c.err != nil {
 		return 0, fmt.Errorf("%w: %w", ErrUnsent, c.err)
 	}
+
 	c.weight += q.weight
 	c.lastID++
 	id := c.lastID
 	c.pending[id] = q
+
 	r := Request{ID: id, Kind: kind, Body: body}
 	if c.isSequential() && len(body) < maxDirectBytes {
 		c.sentID = id
 		c.writeDirect(&r)
 		return id, nil
 	}
+
 	if k := len(c.frames); k == 0 || len(c.frames[k-1].bytes) >= FullFrame {
 		c.frames = append(c.frames, frame{bytes: c.spare[:0]})
 		c.spare = nil
@@ -170,6 +174,7 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Callback) 
 	before := len(f.bytes)
 	f.bytes, f.lastID = AppendRequest(f.bytes, &r), id
 	c.queued += len(f.bytes) - before
+
 	select {
 	case c.wake <- struct{}{}:
 	default:

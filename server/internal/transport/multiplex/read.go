@@ -70,19 +70,23 @@ func (c *Conn) fail(err error) {
 		c.mu.Unlock()
 		return
 	}
+
 	c.err = err
 	pending, sentID := c.pending, c.sentID
 	if err == errShutdown {
+		// The server has accepted none of the pending requests, so all of them count as unsent.
 		sentID = 0
 	}
 	c.pending, c.frames = nil, nil
 	c.release(c.weight)
 	c.mu.Unlock()
+
 	_ = c.socket.CloseNow() // unblocks readLoop
 	select {
 	case c.wake <- struct{}{}: // writeLoop exits when it sees c.err
 	default:
 	}
+
 	for id, q := range pending {
 		if id > sentID {
 			q.done(nil, fmt.Errorf("%w: %w", ErrUnsent, err))

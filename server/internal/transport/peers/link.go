@@ -176,17 +176,20 @@ func (l *link) connectAndSend(ctx context.Context) error {
 		}
 		return fmt.Errorf("dialling %s: %w", l.address, err)
 	}
+
 	keepalive.OnRoundTrip = l.reportRoundTrip
 	watchdog := time.AfterFunc(writeTimeout, func() { _ = conn.CloseNow() })
 	defer watchdog.Stop()
 	closed := make(chan error, 1)
 	go func() { closed <- awaitClose(ctx, conn, keepalive) }()
+
 	err = conn.Write(context.Background(), websocket.MessageText, l.peers.hello())
 	l.hello.Store(nil) // a message of an earlier process may have raced with the disconnect
 	l.up.Store(err == nil)
 	if resp.Header.Get(headerLanes) == priorityLane {
 		defer l.startPriorityLane(ctx)()
 	}
+
 	stable := time.After(stableAfter)
 	for err == nil {
 		watchdog.Stop()
@@ -194,12 +197,14 @@ func (l *link) connectAndSend(ctx context.Context) error {
 		if l.priorityUp.Load() {
 			priority = nil
 		}
+
 		select {
 		case m := <-priority:
 			err = l.send(conn, keepalive, watchdog, &l.buf, &m)
 			continue
 		default: // no priority message is waiting
 		}
+
 		select {
 		case err = <-closed:
 			return fmt.Errorf("the connection to %s: %w", l.address, err)
@@ -214,6 +219,7 @@ func (l *link) connectAndSend(ctx context.Context) error {
 			err = l.send(conn, keepalive, watchdog, &l.buf, &m)
 		}
 	}
+
 	_ = conn.CloseNow() // the connection has already failed
 	return fmt.Errorf("the connection to %s: %w", l.address, errors.Join(err, <-closed))
 }

@@ -61,10 +61,12 @@ func (p *Peers) Greet(h Hello) error {
 	if err := checkRecords(&h); err != nil {
 		return err
 	}
+
 	if p.Meet != nil {
 		p.Meet(&h)
 	}
 	p.Book.LearnLevel(h.From, h.Level)
+
 	if h.Address != "" {
 		if err := address.CheckServer(h.From, h.Address); err != nil {
 			return err
@@ -121,6 +123,7 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			respond.BadRequest("the query of /v1/peer must name the sender: from=ID"))
 		return
 	}
+
 	// Older servers do not send the "to" parameter.
 	to, err := strconv.ParseUint(r.URL.Query().Get("to"), 10, 32)
 	if err == nil && raft.NodeID(to) != p.Self.From {
@@ -128,22 +131,26 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			Text: "this is " + p.Self.From.String() + ", not " + raft.NodeID(to).String()})
 		return
 	}
+
 	p.Book.LearnAuthMethod(raft.NodeID(from), hmacauth.UsesScheme(r))
 	keepalive := wsconn.ForReceiver()
 	conns := &p.inbound
 	if r.URL.Query().Get("lane") == priorityLane {
 		conns = &p.inboundPriority
 	}
+
 	w.Header().Set(headerLanes, priorityLane)
 	conn, done := p.Sockets.Accept(w, r, maxMessage, keepalive)
 	if conn == nil {
 		return
 	}
 	defer done()
+
 	if conns == &p.inbound { // count each peer once, not once per connection
 		p.Meter.Connections.Inc()
 		defer p.Meter.Connections.Dec()
 	}
+
 	local := address.Loopback(r.RemoteAddr)
 	if err := p.read(conn, keepalive, raft.NodeID(from), local, conns); err != nil {
 		logf := p.inbound.warn
@@ -177,6 +184,7 @@ func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Keepalive, from raf
 	if err := p.Greet(p.dropLoopback(h, local)); err != nil {
 		return err
 	}
+
 	other, ok := conns.register(h.From, connection{conn, incarnation{h.Boot, h.Address}})
 	if !ok {
 		return fmt.Errorf("%d servers are already connected", maxPeers)
@@ -186,10 +194,12 @@ func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Keepalive, from raf
 			"and data may be lost", "node", p.Self.From.String(), "id", h.From.String(),
 			"addresses", other.address+" and "+h.Address)
 	}
+
 	p.scheduleReconcile()
 	defer p.scheduleReconcile()
 	defer p.notifyDisconnect()
 	defer conns.unregister(h.From, conn)
+
 	var buf bytes.Buffer
 	for {
 		t, rd, err := conn.Reader(context.Background()) // returns when the connection is closed
@@ -200,6 +210,7 @@ func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Keepalive, from raf
 		if err != nil {
 			return oversizeError(err)
 		}
+
 		if t != websocket.MessageBinary {
 			if bytes.HasPrefix(buf.Bytes(), legacyQuiescence) {
 				continue
@@ -209,6 +220,7 @@ func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Keepalive, from raf
 			}
 			continue
 		}
+
 		m, err := trace.DecodeMessage(buf.Bytes())
 		if err != nil {
 			return fmt.Errorf("decoding a message: %w", err)

@@ -149,14 +149,17 @@ func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 	var pings sync.WaitGroup
 	defer pings.Wait()
 	defer cancel()
+
 	t := time.NewTicker(h.interval)
 	defer t.Stop()
+
 	if h.role == sender { // an early ping shows the receiver that this sender supports pings
 		pings.Go(func() { h.ping(ctx, conn) })
 	}
 	if h.beats { // the page starts its own timeout at the first one
 		pings.Go(func() { sendBeat(ctx, conn) })
 	}
+
 	// Count ticks instead of elapsed time. Otherwise a process that was suspended would declare all
 	// of its connections dead as soon as it resumed.
 	for seen, quiet := h.activity.Load(), 0; quiet < h.maxMissed(); quiet++ {
@@ -168,6 +171,7 @@ func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 		if now := h.activity.Load(); now != seen || h.timeoutSuspended() {
 			seen, quiet = now, -1
 		}
+
 		if h.role != streamer && (h.role != receiver || h.pinged.Load()) {
 			pings.Go(func() { h.ping(ctx, conn) })
 		}
@@ -175,6 +179,7 @@ func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 			pings.Go(func() { sendBeat(ctx, conn) })
 		}
 	}
+
 	_ = conn.CloseNow() // unblocks the reader
 	return true
 }
