@@ -60,11 +60,13 @@ func (b *builder) build(ctx context.Context, step func(string)) error {
 		return errors.New("building it needs Go, which is not on the PATH; install Go, or a " +
 			"package of Raftarium that has the page")
 	}
+
 	step("fetching the source of " + b.version)
 	source, err := b.source(ctx)
 	if err != nil {
 		return err
 	}
+
 	if err := os.MkdirAll(filepath.Dir(b.cacheDir), 0o755); err != nil {
 		return fmt.Errorf("making the cache: %w", err)
 	}
@@ -76,10 +78,12 @@ func (b *builder) build(ctx context.Context, step func(string)) error {
 	if err := copyTree(source, work); err != nil {
 		return fmt.Errorf("copying the source: %w", err)
 	}
+
 	step("compiling the build tool")
 	if err := b.compile(ctx, work, step); err != nil {
 		return err
 	}
+
 	err = inuse.Rename(filepath.Join(work, "static"), b.cacheDir)
 	if err != nil && !b.done() { // another process may have filled the cache first
 		return fmt.Errorf("keeping the page: %w", err)
@@ -118,6 +122,7 @@ func (b *builder) compile(ctx context.Context, work string, step func(string)) e
 	killGroupOnCancel(cmd)
 	var errOutput strings.Builder
 	cmd.Stderr = &errOutput
+
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		return err
@@ -125,6 +130,7 @@ func (b *builder) compile(ctx context.Context, work string, step func(string)) e
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("starting the build: %w", err)
 	}
+
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if b.notice != nil || strings.HasPrefix(lines.Text(), noticeStart) {
 			b.notice = append(b.notice, lines.Text())
@@ -133,6 +139,7 @@ func (b *builder) compile(ctx context.Context, work string, step func(string)) e
 			step("building " + strings.TrimSpace(lines.Text()))
 		}
 	}
+
 	if err := cmd.Wait(); err != nil {
 		return fmt.Errorf("building it from %s@%s failed: %w\n%s", b.module, b.version, err,
 			errOutput.String())

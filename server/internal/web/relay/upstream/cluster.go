@@ -101,6 +101,7 @@ func (c *Cluster) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, remote.DefaultTimeout)
 	defer cancel()
 	if c.cfg.AllowControl {
@@ -108,6 +109,7 @@ func (c *Cluster) check(ctx context.Context) error {
 			return err
 		}
 	}
+
 	w.Consume = func() error {
 		if w.Stream.Ready() {
 			return remote.OutputError{Err: io.EOF}
@@ -122,6 +124,7 @@ func (c *Cluster) check(ctx context.Context) error {
 	default:
 		return err
 	}
+
 	h := w.Stream.Header()
 	c.title = fmt.Sprintf("cluster %v, %s", uuid.UUID(h.Cluster),
 		humanize.Count(len(h.Members), "server"))

@@ -108,9 +108,11 @@ func (g *controller) survey(ctx context.Context) *servers {
 	if len(s.responding) > 0 && (g.users.Load() > 0 || len(g.own) > 0) {
 		g.lastUsed = time.Now()
 	}
+
 	if len(s.responding) == 0 && g.permissions.Load() != nil {
 		return s // nothing new is known
 	}
+
 	p := permissions{caps: trace.Controlled}
 	if s.machine == "" || control.AcceptsRequests(s.machine) {
 		p.caps |= trace.CanPropose
@@ -118,6 +120,7 @@ func (g *controller) survey(ctx context.Context) *servers {
 	if g.checkFaultsAllowed(s) == nil {
 		p.caps |= trace.CanCampaign
 	}
+
 	err := g.checkCutsExpire(s)
 	if err != nil {
 		p.why = err.Error()
@@ -125,6 +128,7 @@ func (g *controller) survey(ctx context.Context) *servers {
 	if err == nil || len(s.cuts(true)) > 0 { // existing cuts can always be healed
 		p.caps |= trace.CanCut
 	}
+
 	g.permissions.Store(&p)
 	return s
 }
@@ -135,10 +139,12 @@ func (g *controller) act(ctx context.Context, v *viewer, cmd trace.Command) erro
 	defer cancel()
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
 	s := g.survey(ctx)
 	if len(s.responding) == 0 {
 		return errors.New("no server responds")
 	}
+
 	switch cmd.Kind {
 	case trace.CommandPropose, trace.CommandRead:
 		return g.submit(s, v, cmd)

@@ -64,10 +64,12 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 	if err != nil {
 		return err
 	}
+
 	active, own := s.cuts(true), directionsOf(g.own)
 	if cmd.Kind == trace.CommandHealAll {
 		heal = slices.Concat(heal, active, own, s.cuts(false)) // also the links of removed servers
 	}
+
 	if len(cut) > 0 {
 		if err := cmp.Or(g.checkCutsExpire(s), s.checkAnyEndResponds(cut)); err != nil {
 			return err
@@ -78,11 +80,13 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 			"POST an empty JSON object to /v1/admin/cut on each server that has them",
 			survey.FormatLinks(permanent))
 	}
+
 	known := append(s.cutStates(), &wire.CutState{Healed: g.healed})
 	g.healed = cutlease.Merge(g.healed, cutlease.Stamp(heal, time.Now(), known...))
 	g.own = slices.DeleteFunc(g.own, func(c wire.LinkChange) bool {
 		return slices.Contains(heal, c.Direction)
 	})
+
 	held, added := g.heldCuts(s), cutlease.Stamp(cut, time.Now(), known...)
 	err = g.postCuts(ctx, s, cutlease.Merge(held, added), heal,
 		wire.ExpiringCutRequest{Cut: cut, Heal: heal})
@@ -93,6 +97,7 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 		_ = g.postCuts(ctx, s, held, nil, wire.ExpiringCutRequest{Heal: without(cut, active)})
 		return err
 	}
+
 	g.own = cutlease.Merge(g.own, added)
 	g.printCuts()
 	return nil

@@ -32,10 +32,13 @@ func Detect(ctx context.Context, urls []string, config *tls.Config) Detection {
 		return Detection{}
 	}
 	defer pool.HTTP.CloseIdleConnections()
+
 	var probes sync.WaitGroup
+	// This is deferred before cancel, so the probes are canceled before Detect waits for them.
 	defer probes.Wait()
 	ctx, cancel := context.WithTimeout(ctx, detectTimeout)
 	defer cancel()
+
 	results := make(chan Detection, len(pool.Seeds()))
 	for _, address := range pool.Seeds() {
 		probes.Go(func() {
@@ -46,6 +49,7 @@ func Detect(ctx context.Context, urls []string, config *tls.Config) Detection {
 			results <- d
 		})
 	}
+
 	for range cap(results) {
 		if d := <-results; d.Found {
 			return d

@@ -127,6 +127,7 @@ func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, que
 	if query.Has("aside") {
 		watcher.Aside = func(text []byte) error { return v.write(ctx, websocket.MessageText, text) }
 	}
+
 	watcher.Consume = func() error {
 		if v.header == nil && watcher.Stream.Ready() {
 			c.report(nil)
@@ -137,6 +138,7 @@ func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, que
 		return c.checkMissing(ctx, v, pool, watcher.Server)
 	}
 	watcher.Hung = func(id raft.NodeID) { v.markStale(ctx, id) }
+
 	err := watcher.Follow(ctx, from, func(id raft.NodeID) { v.lost[id] = watcher.Stream.Edge() })
 	if errors.As(err, new(remote.TokenError)) {
 		err = errors.New("the cluster no longer accepts the token; restart 'raftarium attach' " +
