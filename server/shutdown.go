@@ -99,10 +99,12 @@ func (s *stopper) await(ctx context.Context, finished <-chan struct{}, expired b
 		return true
 	case <-ctx.Done():
 	}
+
 	// Count ticks instead of elapsed time, so that time in which the process is suspended is
 	// excluded.
 	ticker := time.NewTicker(shutdownPollInterval)
 	defer ticker.Stop()
+
 	var current *stage
 	for waited, grace := time.Duration(0), shortGrace; waited < grace; {
 		select {
@@ -110,6 +112,7 @@ func (s *stopper) await(ctx context.Context, finished <-chan struct{}, expired b
 			return true
 		case <-ticker.C:
 		}
+
 		if next := s.stage.Load(); next != current {
 			current, waited = next, 0
 		}

@@ -115,6 +115,7 @@ func (s *stopper) stepDown(ctx context.Context) {
 	watching, stopWatching := context.WithCancel(ctx)
 	watched := background(func() { s.api.WatchQuorum(watching, share(ctx, quorumTimeout)) })
 	defer func() { stopWatching(); <-watched }()
+
 	if !s.callbacks.Running(callbacks.Handlers) {
 		s.awaitRequests(ctx)
 		s.observe(StepStepDown)
@@ -122,11 +123,13 @@ func (s *stopper) stepDown(ctx context.Context) {
 		s.observe(StepDrain)
 		return
 	}
+
 	// The handlers need a node that serves requests, so it can step down for good only after them.
 	grace := share(ctx, stepTimeout)
 	timeout := time.Now().Add(share(ctx, s.cfg.Timeout))
 	s.observe(StepStepDown)
 	s.limited(ctx, s.groups.HandOver)
+
 	s.observe(StepDrain)
 	s.enter("", false)
 	handedOver := time.Now()
@@ -141,6 +144,7 @@ func (s *stopper) stepDown(ctx context.Context) {
 		s.callbacks.CancelMounted(grace, time.Now().After(timeout))
 		return !s.callbacks.Running(callbacks.Handlers)
 	})
+
 	s.awaitRequests(ctx)
 	s.limited(ctx, s.groups.StepDown)
 }
