@@ -220,8 +220,9 @@ func configured(s *trace.State) *trace.NodeState {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		newest = max(newest, n.Log.Last().Term)
-		if n.Known && n.Alive && n.Role == raft.Leader && facts.Configured(n) && !facts.Stale(n) &&
-			(leader == nil || n.Term > leader.Term) {
+		isConfiguredLeader := n.Known && n.Alive && n.Role == raft.Leader &&
+			facts.Configured(n) && !facts.Stale(n)
+		if isConfiguredLeader && (leader == nil || n.Term > leader.Term) {
 			leader = n
 		}
 	}

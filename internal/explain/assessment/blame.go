@@ -123,8 +123,14 @@ func (f *faultSet) leaveMajority(s *Server) bool {
 	comparesLogs := a.Guarantees.Hold() && !a.Crowned(s) && (s.Obstacle == LogBehind || !s.Member())
 	return facts.Count(s.Config, func(id raft.NodeID) bool {
 		voter := a.Server(id)
-		return voter == nil || (!f.servers[voter.position] && f.between(s, voter) == 0 &&
-			!(comparesLogs && voter.Current && voter.Ahead(s)))
+		if voter == nil {
+			return true
+		}
+		if f.servers[voter.position] || f.between(s, voter) != 0 {
+			return false
+		}
+		refusesVote := comparesLogs && voter.Current && voter.Ahead(s)
+		return !refusesVote
 	}).Enough()
 }
 
@@ -143,8 +149,10 @@ func (f *faultSet) prune(leader *Server) []Fault {
 		return stops
 	}
 	for _, s := range a.filter(func(s *Server) bool {
-		return (leader != nil && s != leader && !leader.Counts(s.ID)) ||
-			(leader == nil && s.Suffrage != Voter)
+		if leader == nil {
+			return s.Suffrage != Voter
+		}
+		return s != leader && !leader.Counts(s.ID)
 	}) {
 		try(func(rest *faultSet) { rest.servers[s.position] = false; rest.healAround(s) })
 	}

@@ -50,7 +50,8 @@ func (l linkSet) busiest(preferred func(*Server) bool) (best *Server) {
 				count++
 			}
 		}
-		if count > most || (count > 0 && count == most && preferred(s) && !preferred(best)) {
+		winsTie := count > 0 && count == most && preferred(s) && !preferred(best)
+		if count > most || winsTie {
 			best, most = s, count
 		}
 	}

@@ -206,8 +206,11 @@ func (a *Assessment) lags(s *Server) bool {
 func (a *Assessment) hiddenLeaderService() Service {
 	l := a.Leader
 	if l != nil && a.Count(a.Voters(), func(s *Server) bool {
-		return s == l ||
-			(s.Follows == l.ID && s.Term == l.Term && s.Connects(l) && !s.Disk.Blocks())
+		if s == l {
+			return true
+		}
+		followsLeader := s.Follows == l.ID && s.Term == l.Term
+		return followsLeader && s.Connects(l) && !s.Disk.Blocks()
 	}).Enough() {
 		return Available
 	}

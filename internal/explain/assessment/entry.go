@@ -131,8 +131,10 @@ func (a *Assessment) Committed(s *Server, i raft.Index) bool {
 // lag is not known. If the source does not report what is saved, every entry in a log counts.
 func (a *Assessment) Lag(s *Server) (lag raft.Index, ok bool) {
 	leader, last := a.Leader, s.Last.Index
-	if !leader.Runs() || s == leader || !s.Known || s.Obscurity == Silent || s.lostDisk() ||
-		(last == 0 && a.Source.RealTime) { // a live server may have a log that it does not report
+	if !leader.Runs() || s == leader || !s.Known || s.Obscurity == Silent || s.lostDisk() {
+		return 0, false
+	}
+	if last == 0 && a.Source.RealTime { // a live server may have a log that it does not report
 		return 0, false
 	}
 	shared := last // the last entry that is the same in both logs

@@ -97,7 +97,8 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 	sameTerm := s != nil && s.Current && s.Term == e.Term
 	switch e.Kind {
 	case Campaign: // a pre-vote that has failed matters until the term changes
-		return (e.Pre && s.Current && s.Term+1 == e.Term) || (sameTerm && s.Role == raft.Candidate)
+		isPreVoteForNextTerm := e.Pre && s.Current && s.Term+1 == e.Term
+		return isPreVoteForNextTerm || (sameTerm && s.Role == raft.Candidate)
 	case Vote:
 		return sameTerm && s.Vote == e.Peer
 	case SecondVote:
@@ -117,7 +118,8 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 	case Install:
 		return s.Runs() && s.Base.Index == e.Entry.Index && s.Follows == e.Peer
 	case VoteLoss:
-		return s.Known && (s.Term < e.Term || (s.Term == e.Term && s.Vote == 0))
+		hasNoVoteInTerm := s.Term == e.Term && s.Vote == 0
+		return s.Known && (s.Term < e.Term || hasNoVoteInTerm)
 	case EntryLoss:
 		return s.Known && s.Last.Index < e.Entry.Index && s.Last.Term <= e.Entry.Term
 	case Heartbeat:

@@ -40,11 +40,15 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 	if a.Service != Available {
 		hub = a.Find(func(s *Server) bool { return s.Obstacle == NoObstacle })
 	}
+	mayWinOrCommit := func(s *Server) bool {
+		if !s.Runs() {
+			return false
+		}
+		mayCommit := s.Role == raft.Leader && (changing || s.Majority == Yes)
+		return a.MayWin(s) || mayCommit
+	}
 	switch {
-	case hub == nil && a.Find(func(s *Server) bool {
-		return s.Runs() &&
-			(a.MayWin(s) || (s.Role == raft.Leader && (changing || s.Majority == Yes)))
-	}) == nil && !a.mayCatchUp(s):
+	case hub == nil && a.Find(mayWinOrCommit) == nil && !a.mayCatchUp(s):
 		return Blocked
 	case hub == nil || changing || a.VotersDisputed || !m.findGroup(hub, s):
 		return Unsure
@@ -66,8 +70,8 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 // mayDepose reports whether a server may start an election before it hears from the leader again.
 func (a *Assessment) mayDepose(s *Server) bool {
 	t := s.Timer
-	return s.Term > a.Leader.Term || !a.Delivers(a.Leader, s) || s.Campaigns() ||
-		(t.Deadline > 0 && 2*(t.Deadline-a.Now) < t.Deadline-t.From)
+	isTimerPastHalf := t.Deadline > 0 && 2*(t.Deadline-a.Now) < t.Deadline-t.From
+	return s.Term > a.Leader.Term || !a.Delivers(a.Leader, s) || s.Campaigns() || isTimerPastHalf
 }
 
 // mayCatchUp reports whether a server that cannot be elected now may still receive the entries, or
@@ -87,8 +91,11 @@ func (a *Assessment) mayCatchUp(state *trace.State) bool {
 // whose disk was wiped is replaced automatically.
 func (a *Assessment) Changing() bool {
 	return a.Config.Joint() || a.requested("change") || a.Find(func(s *Server) bool {
-		return (s.Cause == "wiped" && s.Member()) || (s.Runs() && s.ConfigIndex > s.Commit &&
-			(s.Leads() || s.OtherVoters || a.Leader == nil))
+		if s.Cause == "wiped" && s.Member() {
+			return true
+		}
+		usesUncommittedConfig := s.Runs() && s.ConfigIndex > s.Commit
+		return usesUncommittedConfig && (s.Leads() || s.OtherVoters || a.Leader == nil)
 	}) != nil
 }
 

@@ -125,15 +125,17 @@ func (h *History) Before(k uint64, ev *trace.Event, s *trace.State) {
 
 // started records a restart, or a new server. The founders start before any leader is known.
 func (h *History) started(k uint64, ev *trace.Event, s *trace.State) {
-	switch n := facts.Node(s, ev.ID.Node); {
-	case n != nil && n.Known && n.Down != "":
+	n := facts.Node(s, ev.ID.Node)
+	isKnown := n != nil && n.Known
+	isAfterStartup := h.leader.Server != 0 && ev.At > h.since+StartupTime
+	switch {
+	case isKnown && n.Down != "":
 		h.server(n.ID).remember(n)
 		h.incident(k, ev.At, Restart, n)
 		l := facts.Node(s, h.leader.Server)
 		h.cluster[Incident].latest().NeededSnapshot = l != nil && l.Role == raft.Leader &&
 			n.Log.Last().Index < l.Log.Base.Index
-	case h.leader.Server != 0 && ev.At > h.since+StartupTime && (n == nil || !n.Known) &&
-		ev.ID.Boot <= 1:
+	case isAfterStartup && !isKnown && ev.ID.Boot <= 1:
 		h.incident(k, ev.At, Join, &trace.NodeState{ID: ev.ID.Node})
 	}
 }

@@ -108,8 +108,9 @@ func (h *History) sent(k uint64, ev *trace.Event, m *raft.Message, n *trace.Node
 	}
 	switch body := m.Body.(type) {
 	case *raft.RequestVoteReply:
-		if body.Granted && !body.Pre && body.ForTerm == n.Term &&
-			(n.SavedTerm != n.Term || n.SavedVote != n.Vote) {
+		grantsCurrentVote := body.Granted && !body.Pre && body.ForTerm == n.Term
+		isVoteSaved := n.SavedTerm == n.Term && n.SavedVote == n.Vote
+		if grantsCurrentVote && !isVoteSaved {
 			h.add(k, ev.At, Episode{Kind: EarlyVote, Server: n.ID, Term: n.Term})
 		}
 	case *raft.AppendEntriesReply:
@@ -174,11 +175,12 @@ func (h *History) campaigned(k uint64, at raft.Time, note *raft.Note, n *trace.N
 		Pre: note.Kind == raft.NoteBecamePreCand,
 		TimedOut: note.Why == raft.WhyElectionTimeout ||
 			(note.Why == raft.WhyPreVoteWon && last.TimedOut)}
-	// With pre-vote, a timeout never leads directly to a new term. The server may time out once
-	// more after the network is healed.
-	e.Unheard = !e.Pre && note.Why == raft.WhyElectionTimeout && h.service == Available &&
-		(!facts.Delivers(s, h.leader.Server, n.ID) ||
-			(last.Unheard && last.Term > h.leader.Term && last.Term+1 == e.Term))
+	// With pre-vote, a timeout never leads directly to a new term.
+	timedOutDespiteLeader := !e.Pre && note.Why == raft.WhyElectionTimeout && h.service == Available
+	// The server may time out once more after the network is healed.
+	repeatsUnheard := last.Unheard && last.Term > h.leader.Term && last.Term+1 == e.Term
+	e.Unheard = timedOutDespiteLeader &&
+		(!facts.Delivers(s, h.leader.Server, n.ID) || repeatsUnheard)
 	h.add(k, at, e)
 	if !e.Pre {
 		h.voted(k, at, n.ID, n.ID, note.Term)

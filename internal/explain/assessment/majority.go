@@ -89,14 +89,22 @@ func (a *Assessment) Delivers(from, to *Server) bool {
 // Linked reports whether the network carries messages in both directions. A server that is
 // Unreachable is never linked to one that is not.
 func (a *Assessment) Linked(s, peer *Server) bool {
-	return a.Delivers(s, peer) && a.Delivers(peer, s) &&
-		!((s.Unreachable && peer.Runs()) || (peer.Unreachable && s.Runs()))
+	if !a.Delivers(s, peer) || !a.Delivers(peer, s) {
+		return false
+	}
+	isOneCutOff := (s.Unreachable && peer.Runs()) || (peer.Unreachable && s.Runs())
+	return !isOneCutOff
 }
 
 // Reaches reports whether a server can get a reply from a peer. A server always reaches itself.
 func (a *Assessment) Reaches(s, peer *Server) bool {
-	return s == peer || (a.Linked(s, peer) &&
-		(peer.Runs() || peer.Report == ReportedActive || peer.Report == ReportedBehind))
+	if s == peer {
+		return true
+	}
+	if !a.Linked(s, peer) {
+		return false
+	}
+	return peer.Runs() || peer.Report == ReportedActive || peer.Report == ReportedBehind
 }
 
 // possible counts the voters that a server may reach and that match. A voter whose state is not
@@ -104,8 +112,11 @@ func (a *Assessment) Reaches(s, peer *Server) bool {
 func (a *Assessment) possible(s *Server, matches func(*Server) bool) Tally {
 	return facts.Count(s.Config, func(id raft.NodeID) bool {
 		peer := a.Server(id)
-		return peer == nil || ((peer == s || (peer.MayRun() && a.Linked(s, peer))) &&
-			(!peer.Current || matches(peer)))
+		if peer == nil {
+			return true
+		}
+		mayReach := peer == s || (peer.MayRun() && a.Linked(s, peer))
+		return mayReach && (!peer.Current || matches(peer))
 	})
 }
 

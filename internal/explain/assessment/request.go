@@ -122,12 +122,16 @@ func (a *Assessment) assessRequests(in *Input) {
 	all := in.State.Requests
 	for i := len(all) - 1; i >= 0 && len(a.Others) < maxOthers; i-- {
 		q := &all[i]
+		endedLongAgo := q.Outcome != 0 && a.Now-q.EndAt > raft.Second
+		if q.Outcome == raft.OutcomeOK || endedLongAgo {
+			continue
+		}
 		isOwn := func(r receipts.Receipt) bool { return r.IsAttempt(q) }
-		if q.Outcome == raft.OutcomeOK || (q.Outcome != 0 && a.Now-q.EndAt > raft.Second) ||
-			slices.ContainsFunc(in.Receipts, isOwn) ||
-			(q.Client != 0 && slices.ContainsFunc(all[i+1:], func(later trace.Request) bool {
-				return later.Client == q.Client
-			})) {
+		if slices.ContainsFunc(in.Receipts, isOwn) {
+			continue
+		}
+		hasSameClient := func(later trace.Request) bool { return later.Client == q.Client }
+		if q.Client != 0 && slices.ContainsFunc(all[i+1:], hasSameClient) {
 			continue
 		}
 		a.Others = append(a.Others, a.AttemptOf(q))

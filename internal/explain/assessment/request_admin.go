@@ -19,7 +19,8 @@ func (a *Assessment) assessWork(r *Request, work *receipts.Work) {
 	if !s.Runs() || r.Wait == ForAnswer || r.Wait == ForTimeout {
 		return
 	}
-	working := work.Leader == s.ID && ((work.Term == s.Term && s.Leads()) || work.Told)
+	leadsSameTerm := work.Term == s.Term && s.Leads()
+	working := work.Leader == s.ID && (leadsSameTerm || work.Told)
 	if working && s.ID == r.Server {
 		r.Wait = ForResponse
 	}
@@ -35,12 +36,17 @@ func (a *Assessment) assessWork(r *Request, work *receipts.Work) {
 	case a.Source.Library || a.Source.Sampled: // the leader's steps are not all reported
 	case working && work.Told:
 		r.Wait, r.Worker, r.Peer = ForElection, s.ID, awaited
-	case r.Op == "change" && (working || r.MayRepeat) && s.Leads() && !a.Outdated(s) &&
-		s.ConfigIndex > s.Commit:
+	case r.Op == "change" && (working || r.MayRepeat) && a.awaitsConfigCommit(s):
 		r.Wait, r.Worker, r.Entry = ForConfiguration, s.ID, s.At(s.ConfigIndex)
 	case working && awaited != 0 && s.Match(awaited) < s.Last.Index:
 		r.Wait, r.Worker, r.Peer = ForCatchUp, s.ID, awaited
 	}
+}
+
+// awaitsConfigCommit reports whether a server is a leader that is not outdated, and whose
+// configuration is not committed.
+func (a *Assessment) awaitsConfigCommit(s *Server) bool {
+	return s.Leads() && !a.Outdated(s) && s.ConfigIndex > s.Commit
 }
 
 // laggingVoter returns a learner that must catch up before a leader can make it a voter, or 0 if

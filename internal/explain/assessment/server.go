@@ -291,7 +291,10 @@ func (s *Server) Member() bool { return s.Suffrage != Outsider }
 // RemovedButRuns reports whether a server, which may be nil, is no longer a member, but campaigns
 // or still counts itself as a voter.
 func (s *Server) RemovedButRuns() bool {
-	return s.Runs() && !s.Member() && !s.Leads() && (s.Campaigns() || s.Counts(s.ID))
+	if !s.Runs() || s.Member() || s.Leads() {
+		return false
+	}
+	return s.Campaigns() || s.Counts(s.ID)
 }
 
 // Leads reports whether a server, which may be nil, is running and believes that it is the leader.

@@ -88,8 +88,8 @@ func (a *Assessment) assessReportedLeader() {
 	for i := range a.Servers {
 		s := &a.Servers[i]
 		l := a.Server(s.Follows)
-		if s.Current && l != nil && l.Obscurity == NotVisible &&
-			(a.Leader == nil || s.Term > a.Leader.Term) {
+		followsHiddenLeader := s.Current && l != nil && l.Obscurity == NotVisible
+		if followsHiddenLeader && (a.Leader == nil || s.Term > a.Leader.Term) {
 			a.Leader, l.Role, l.Term, l.Follows = l, raft.Leader, s.Term, l.ID
 		}
 	}
@@ -137,8 +137,9 @@ func (a *Assessment) serviceOf(l *Server) Service {
 // reach never counts as failed, so there is an outage only if the members' reports prove it.
 func (a *Assessment) reportedService() Service {
 	inContact := a.Count(a.Voters(), func(s *Server) bool {
-		return (s.Obscurity == NotVisible && s.Report != ReportedInactive) ||
-			(s.Current && s.Liveness != Paused && s.Follows != 0)
+		isPresumedActive := s.Obscurity == NotVisible && s.Report != ReportedInactive
+		knowsLeader := s.Current && s.Liveness != Paused && s.Follows != 0
+		return isPresumedActive || knowsLeader
 	})
 	votersKnown := a.Find(func(s *Server) bool { return s.Suffrage == SuffrageUnknown }) == nil
 	switch {
@@ -197,8 +198,13 @@ func (a *Assessment) Crowned(s *Server) bool {
 
 // Trouble reports whether there is an outage, or a member is known to have a problem.
 func (a *Assessment) Trouble() bool {
-	return a.Service.Out() || a.Find(func(s *Server) bool {
-		return s.Member() && (s.Obstacle == NotRunning || (s.Runs() && s.Follows == 0) ||
-			s.Report == ReportedBehind || s.Report == ReportedInactive)
-	}) != nil || (a.Leader == nil && a.Find((*Server).Runs) != nil)
+	if a.Service.Out() {
+		return true
+	}
+	hasTroubledMember := a.Find(func(s *Server) bool {
+		lacksLeader := s.Runs() && s.Follows == 0
+		hasBadReport := s.Report == ReportedBehind || s.Report == ReportedInactive
+		return s.Member() && (s.Obstacle == NotRunning || lacksLeader || hasBadReport)
+	}) != nil
+	return hasTroubledMember || (a.Leader == nil && a.Find((*Server).Runs) != nil)
 }

@@ -59,8 +59,8 @@ func (a *Assessment) isUncertain(s *Server) bool {
 		return true
 	}
 	c := a.ConditionOf(s)
-	return s.MissesPolls || (a.lags(s) && a.Linked(a.Leader, s)) ||
-		(c != nil && c.Kind == Restarting)
+	isRestarting := c != nil && c.Kind == Restarting
+	return s.MissesPolls || (a.lags(s) && a.Linked(a.Leader, s)) || isRestarting
 }
 
 func (a *Assessment) findTolerance() Tolerance {
