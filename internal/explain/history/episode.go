@@ -163,8 +163,10 @@ func (p *Episode) includes(e *Event) bool {
 	first := p.Events[0]
 	switch {
 	case e.Kind == Behind: // the lag belongs to the episode that caused it
-		return p.Kind != Elected && p.Title != "" && p.overlaps(e.At, e.Until) &&
-			(slices.Contains(p.Servers, e.Peer) || (p.Concerns(e.Peer) && p.Concerns(e.Node)))
+		if p.Kind == Elected || p.Title == "" || !p.overlaps(e.At, e.Until) {
+			return false
+		}
+		return slices.Contains(p.Servers, e.Peer) || (p.Concerns(e.Peer) && p.Concerns(e.Node))
 	case e.Icon == "doubt" && p.Kind == Started: // that is normal for a server without data
 		return (p.Concerns(e.Peer) || p.Concerns(e.Node)) && e.At >= p.At &&
 			e.At <= p.Until+seriesGap

@@ -58,10 +58,11 @@ func (e *Event) leader() raft.NodeID {
 // electionOf returns the known election that an event is about, or nil.
 func electionOf(known []*Episode, e *Event) *Episode {
 	for k, p := range slices.Backward(known) {
-		// A poll cannot always find the term. A server wins each term once, unless the cluster has
-		// lost all its data.
-		sameTerm := (e.Term != 0 && p.Term == e.Term) ||
-			(k == len(known)-1 && (p.Term == 0 || e.Term == 0))
+		// A poll cannot always find the term.
+		isTermUnknown := p.Term == 0 || e.Term == 0
+		isLatest := k == len(known)-1
+		sameTerm := (e.Term != 0 && p.Term == e.Term) || (isLatest && isTermUnknown)
+		// A server wins each term once, unless the cluster has lost all its data.
 		wonBefore := e.Kind != Follows && !e.Polled && p.Events[0].Kind != Follows
 		if p.Servers[0] == e.leader() && sameTerm && !wonBefore {
 			return p

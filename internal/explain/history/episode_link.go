@@ -56,9 +56,12 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		title = "{server} {has} no connection with {peers}."
 	}
 	events := g.take(func(other *Event) bool {
-		return coincides(e, other) &&
-			((other.Node == server && slices.Contains(peers, other.Peer)) ||
-				(other.Peer == server && slices.Contains(peers, other.Node)))
+		if !coincides(e, other) {
+			return false
+		}
+		isOutgoing := other.Node == server && slices.Contains(peers, other.Peer)
+		isIncoming := other.Peer == server && slices.Contains(peers, other.Node)
+		return isOutgoing || isIncoming
 	})
 	slices.SortStableFunc(events, func(a, b *Event) int { return cmp.Compare(b.Took, a.Took) })
 	// The servers on one side of a partition share an episode.

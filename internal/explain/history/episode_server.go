@@ -67,8 +67,13 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	}
 	// A change of leader, or an action of the visitor, starts a new episode.
 	interrupted := g.latest(func(other *Episode) bool {
-		return other.At >= p.At && other.At <= e.At && (other.Outage != nil ||
-			(other.Events[0].Why == "killed" && other.Servers[0] == e.Node))
+		if other.At < p.At || other.At > e.At {
+			return false
+		}
+		if other.Outage != nil {
+			return true
+		}
+		return other.Events[0].Why == "killed" && other.Servers[0] == e.Node
 	}) != nil
 	return !interrupted && (same || e.Kind == Started)
 }
@@ -136,8 +141,9 @@ func (g *grouper) describeMembers(p *Episode) {
 		}
 	}
 	p.Events = append(p.Events, g.take(func(e *Event) bool {
-		return e.Kind == LinkDown && (e.Peer == first.Peer || e.Node == first.Peer) &&
-			e.At >= p.At && e.At <= p.At+reconnectTime
+		involvesRemoved := e.Peer == first.Peer || e.Node == first.Peer
+		followsRemoval := e.At >= p.At && e.At <= p.At+reconnectTime
+		return e.Kind == LinkDown && involvesRemoved && followsRemoval
 	})...)
 }
 
@@ -147,9 +153,13 @@ func (g *grouper) describeMembers(p *Episode) {
 func (g *grouper) describeStart(p *Episode) {
 	count, id := len(p.Events), p.Servers[0]
 	failures := g.take(func(e *Event) bool {
-		return e.Kind == LinkDown && slices.Contains(p.Servers, e.Peer) && e.At < p.Until &&
-			!g.ongoing(e) && e.Until >= p.At-margin && e.Until <= p.Until+reconnectTime &&
-			(e.Times == 0 || count > 1)
+		if e.Kind != LinkDown || !slices.Contains(p.Servers, e.Peer) {
+			return false
+		}
+		beganBeforeStart := e.At < p.Until
+		endedNearStart := !g.ongoing(e) && e.Until >= p.At-margin &&
+			e.Until <= p.Until+reconnectTime
+		return beganBeforeStart && endedNearStart && (e.Times == 0 || count > 1)
 	})
 	p.Events = append(p.Events, failures...)
 	unexplained := p.Kind == Restarted && len(failures) > 0 && failures[0].At < p.At
@@ -186,9 +196,10 @@ func (g *grouper) describeStall(p *Episode) {
 	}
 	p.cause = p.Title
 	p.Events = append(p.Events, g.take(func(e *Event) bool {
-		return ((e.Kind == LinkDown && e.Until-e.At <= stall.Took+reconnectTime) ||
-			e.Kind == LinkSlow) && (e.Node == stall.Node || e.Peer == stall.Node) &&
-			p.overlaps(e.At, e.At) && e.Until <= p.Until+reconnectTime
+		isShortFailure := e.Kind == LinkDown && e.Until-e.At <= stall.Took+reconnectTime
+		involvesStalled := e.Node == stall.Node || e.Peer == stall.Node
+		isDuringStall := p.overlaps(e.At, e.At) && e.Until <= p.Until+reconnectTime
+		return (isShortFailure || e.Kind == LinkSlow) && involvesStalled && isDuringStall
 	})...)
 }
 

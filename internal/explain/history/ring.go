@@ -160,8 +160,11 @@ func (r *Ring) add(e *Event) {
 func (r *Ring) find(e *Event) int {
 	for k := len(r.events) - 1; k >= 0; k-- {
 		o := &r.events[k]
-		if o.ID == e.ID && (o.Revision == 0 || e.Revision == 0 ||
-			(o.Kind == e.Kind && o.Peer == e.Peer)) {
+		if o.ID != e.ID {
+			continue
+		}
+		isSameCondition := o.Kind == e.Kind && o.Peer == e.Peer
+		if o.Revision == 0 || e.Revision == 0 || isSameCondition {
 			return k
 		}
 	}
