@@ -27,8 +27,13 @@ type Work struct {
 // received records that a server has received the last attempt of a change or a transfer.
 func (l *Log) received(k uint64, ev *trace.Event, b *trace.Requested, s *trace.State) {
 	r := l.Find(func(r *Receipt) bool {
-		return r.Open() && r.Op == b.Op && (r.Last.Request == b.Request ||
-			(r.Client == 0 && Matches(r.invocation(), *b) && r.Work.Leader == 0))
+		if !r.Open() || r.Op != b.Op {
+			return false
+		}
+		if r.Last.Request == b.Request {
+			return true
+		}
+		return r.Client == 0 && Matches(r.invocation(), *b) && r.Work.Leader == 0
 	})
 	n := s.Node(ev.ID.Node)
 	if r == nil || n == nil {

@@ -50,8 +50,11 @@ func fate(r *Receipt, s *trace.State, erased bool) Status {
 		upheld = upheld || (n.Alive && entry.CommittedOn(n))
 		available = available || (n.Alive && !presence.Lacks())
 		served = served || (facts.Leads(n) && presence == facts.Held && onMajority(entry, s, n))
-		if n.Alive && n.Role == raft.Leader && n.Term >= entry.Term &&
-			(leader == nil || n.Term > leader.Term || (n.Term == leader.Term && presence.Lacks())) {
+		leadsEntryTermOrLater := n.Alive && n.Role == raft.Leader && n.Term >= entry.Term
+		if !leadsEntryTermOrLater {
+			continue
+		}
+		if leader == nil || n.Term > leader.Term || (n.Term == leader.Term && presence.Lacks()) {
 			leader = n
 		}
 	}
@@ -61,7 +64,9 @@ func fate(r *Receipt, s *trace.State, erased bool) Status {
 	switch presence := entry.In(leader); {
 	case presence == facts.Held:
 		return Confirmed
-	case presence.Lacks() && ((leader.Commit >= entry.Index && !served) || !available):
+	case presence.Lacks() && leader.Commit >= entry.Index && !served:
+		return Lost
+	case presence.Lacks() && !available:
 		return Lost
 	case erased, contradicted && !upheld:
 		return Lost
@@ -102,8 +107,9 @@ func (l *Log) isStale(read *Receipt) bool {
 	}
 	for _, h := range l.requests {
 		w := h.latest()
-		if w.IsWrite() && w.Key == read.Key && w.Value == read.Value && w.Status != Refused &&
-			(w.Status == Waiting || w.Status == Unknown || w.endedAt > newest.At) {
+		writesResult := w.IsWrite() && w.Key == read.Key && w.Value == read.Value
+		mayFollowNewest := w.Status == Waiting || w.Status == Unknown || w.endedAt > newest.At
+		if writesResult && w.Status != Refused && mayFollowNewest {
 			return false
 		}
 	}
@@ -116,11 +122,20 @@ func (l *Log) newestBefore(read *Receipt) *Receipt {
 	var newest *Receipt
 	for _, h := range l.requests {
 		w := h.latest()
-		if w.IsWrite() && w.Key == read.Key && (w.Status == Confirmed || w.Status == Lost) &&
-			w.endedAt <= read.At && (newest == nil || w.At >= newest.endedAt ||
-			(newest.At < w.endedAt && w.Index > newest.Index)) {
+		writesKey := w.IsWrite() && w.Key == read.Key
+		wasConfirmed := w.Status == Confirmed || w.Status == Lost
+		if !writesKey || !wasConfirmed || w.endedAt > read.At {
+			continue
+		}
+		if newest == nil || isOrderedAfter(w, newest) {
 			newest = w
 		}
 	}
 	return newest
+}
+
+// isOrderedAfter reports whether a confirmed write took effect after another. If the two overlap in
+// time, their log indexes decide.
+func isOrderedAfter(w, newest *Receipt) bool {
+	return w.At >= newest.endedAt || (newest.At < w.endedAt && w.Index > newest.Index)
 }

@@ -24,7 +24,8 @@ func Matches(sent trace.Invoked, report trace.Requested) bool {
 
 // IsAttempt reports whether q is any attempt of the receipt's request.
 func (r *Receipt) IsAttempt(q *trace.Request) bool {
-	return q.Client == r.Client && q.At >= r.At && (!r.ended || q.At <= r.endedAt) &&
+	isDuringRequest := q.At >= r.At && (!r.ended || q.At <= r.endedAt)
+	return q.Client == r.Client && isDuringRequest &&
 		Matches(r.invocation(), trace.Requested{Op: q.Op, Key: q.Key, Value: q.Value})
 }
 

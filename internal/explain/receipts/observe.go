@@ -99,9 +99,11 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.Stat
 		previous.Value == b.Value && ev.At <= previous.endedAt+retryWithin
 	if IsAdmin(b.Op) && !commanded && !retry {
 		// New servers start between a command and its request, so only the time connects the two.
+		followsCommand := l.unclaimed && l.commandAt == ev.At
 		// Replacing a server takes two changes, and the second is sent when the first has ended.
-		commanded = (l.unclaimed && l.commandAt == ev.At) ||
-			(previous.Op == "change" && previous.Status == Confirmed && previous.endedAt == ev.At)
+		followsChange := previous.Op == "change" && previous.Status == Confirmed &&
+			previous.endedAt == ev.At
+		commanded = followsCommand || followsChange
 	}
 	l.unclaimed = false
 	switch {
@@ -157,9 +159,13 @@ func (l *Log) findEntries(k uint64, s *trace.State, leader raft.NodeID) {
 		}
 		for i := range s.Requests {
 			q, n := &s.Requests[i], s.Node(leader)
+			if !last.IsLast(q) || q.Node != leader || n == nil {
+				continue
+			}
+			hasPendingEntry := q.Index != 0 && q.Outcome == 0
 			// A request that a crash left unanswered can stay open into the server's later terms.
-			if last.IsLast(q) && q.Node == leader && n != nil && q.Index != 0 && q.Outcome == 0 &&
-				q.ID != last.appendedFor && (q.Index != last.Index || n.Term != last.Term) {
+			isNewEntry := q.ID != last.appendedFor && (q.Index != last.Index || n.Term != last.Term)
+			if hasPendingEntry && isNewEntry {
 				l.update(k, last.Last.Request, func(r *Receipt) {
 					// A later write of another client can match a live request as well.
 					if r.Client != 0 || r.Term != n.Term {
@@ -178,8 +184,9 @@ func (r *Receipt) liveAnswerer(s *trace.State) (server raft.NodeID) {
 		q := &s.Requests[i]
 		// A forwarded write may be reported without its key, but its index identifies it.
 		same := r.IsAttempt(q) || (r.IsWrite() && q.Op != "get" && q.Op != "read")
-		if r.Status != Confirmed || q.Outcome != raft.OutcomeOK || !same ||
-			(!r.IsAdmin() && q.Index != r.Index) {
+		bothSucceeded := r.Status == Confirmed && q.Outcome == raft.OutcomeOK
+		hasOtherIndex := !r.IsAdmin() && q.Index != r.Index
+		if !bothSucceeded || !same || hasOtherIndex {
 			continue
 		}
 		if server != 0 && server != q.Node {

@@ -60,8 +60,7 @@ func (l *Log) readDecided(k uint64, ev *trace.Event, note *raft.Note, s *trace.S
 				round.ConfirmedAt = ev.At
 			}
 		case round.Leader != 0 || ev.At < last.Last.Due || last.Last.Outcome != 0:
-		case asked == leader || (asked != nil && asked.Leader == leader.ID &&
-			(last.Client == 0 || l.arrival == arrival{asked.ID, leader.ID, ev.At})):
+		case asked == leader || l.mayHaveForwarded(asked, leader, last, ev):
 			// A follower asks its leader for the commit index. A live one may forward the request.
 			round = Round{Leader: leader.ID, Term: leader.Term, At: ev.At, Index: note.Index,
 				ByLease: note.Why == raft.WhyLease, number: note.Round}
@@ -74,6 +73,17 @@ func (l *Log) readDecided(k uint64, ev *trace.Event, note *raft.Note, s *trace.S
 			l.update(k, last.Last.Request, func(r *Receipt) { r.Last.Round = round })
 		}
 	}
+}
+
+// mayHaveForwarded reports whether the server that was asked for a read, which may be nil, may have
+// caused a leader's decision. It must follow that leader. In a simulation, a message from it must
+// also have just arrived there.
+func (l *Log) mayHaveForwarded(asked, leader *trace.NodeState, last *Receipt,
+	ev *trace.Event) bool {
+	if asked == nil || asked.Leader != leader.ID {
+		return false
+	}
+	return last.Client == 0 || l.arrival == arrival{asked.ID, leader.ID, ev.At}
 }
 
 // delivered records a message if it replies to the heartbeats that were sent to confirm a pending
