@@ -225,10 +225,14 @@ func (a *arranger) requestName(q *request, c *cell) string {
 // once the server has decided something without it.
 func (a *arranger) takesReply(c *cell, s *step) bool {
 	isDecision := func(note *step) bool { return !note.isProgress }
-	return c.isOpen() && c.line != nil && c.line.label == a.labelOf(s.message) &&
-		c.incoming[0].kind == Reply && !slices.ContainsFunc(c.incoming, s.message.hasSameLink) &&
-		!slices.ContainsFunc(c.notes, isDecision) &&
-		(a.Summary || s.at-c.updatedAt <= maxLineSpread)
+	if !c.isOpen() || c.line == nil || c.line.label != a.labelOf(s.message) {
+		return false
+	}
+	if c.incoming[0].kind != Reply || slices.ContainsFunc(c.incoming, s.message.hasSameLink) {
+		return false
+	}
+	isSoonEnough := a.Summary || s.at-c.updatedAt <= maxLineSpread
+	return !slices.ContainsFunc(c.notes, isDecision) && isSoonEnough
 }
 
 // joinLine makes a message end in a new cell, and adds that cell to the message's line.

@@ -85,14 +85,15 @@ func (a *arranger) fold(s *step) {
 // before anything that starts a new episode, so that earlier messages do not seem to be part of it.
 func (a *arranger) closeGap(s *step) {
 	// A message that was sent before a fault or a long wait has to start above it.
-	interrupts := (s.details != nil && (s.kind != stepNote || s.origin == fault)) ||
-		s.at-a.gap.since >= a.longWait()
+	isFaultOrBanner := s.details != nil && (s.kind != stepNote || s.origin == fault)
+	interrupts := isFaultOrBanner || s.at-a.gap.since >= a.longWait()
 	if interrupts {
 		a.flush()
 	}
 	isFirst := len(a.d.Rows) == 0 && len(a.pending) == 0
-	isTimeout := s.kind == stepNote && s.origin == spontaneous &&
-		(s.tone == Strong || s.persistent) && a.header.Caps&trace.Looked == 0
+	isSpontaneous := s.kind == stepNote && s.origin == spontaneous
+	isPolled := a.header.Caps&trace.Looked != 0
+	isTimeout := isSpontaneous && (s.tone == Strong || s.persistent) && !isPolled
 	isCall := s.kind == stepSend && s.message.kind == Call && !s.message.request.folded
 	isOpened := a.isUnfolded(s.ordinal) && len(a.gap.ordinals) > 0
 	startsEpisode := (isTimeout || isCall) && s.at-a.gap.since > maxLineSpread

@@ -182,8 +182,9 @@ func (x *excerpt) keep(s *step) bool {
 		s.emphasis = 0
 	}
 	topic := topicOf(&x.run[s.ordinal])
-	isSelected := (topic == "" && !s.routine) ||
-		(selects(f.notes, topic, s.lifeline) && (!s.routine || hasArrow || topic == "role"))
+	isSelectedByDefault := topic == "" && !s.routine
+	isSelectable := !s.routine || hasArrow || topic == "role"
+	isSelected := isSelectedByDefault || (selects(f.notes, topic, s.lifeline) && isSelectable)
 	if s.kind == stepStatus || f.folded || !isSelected {
 		s.kind, s.inCurrentRow = stepStatus, f.folded || hasArrow
 		return true

@@ -27,8 +27,9 @@ func (r *Recorder) isBackground(from, to raft.Index) bool {
 func (r *Recorder) isBackgroundRead(id raft.NodeID) bool {
 	return r.hasLoad && !slices.ContainsFunc(r.state.Requests, func(s trace.Request) bool {
 		q := r.requests[s.ID]
-		return s.Outcome == 0 && s.Taken && (id == 0 || s.Node == id) &&
-			q != nil && !q.folded && q.isRead()
+		isInProgress := s.Outcome == 0 && s.Taken
+		isOnServer := id == 0 || s.Node == id
+		return isInProgress && isOnServer && q != nil && !q.folded && q.isRead()
 	})
 }
 

@@ -60,12 +60,13 @@ func (d *decision) quorum() (replies []*message) {
 func (d *decision) isSupportedBy(reply *raft.Message) bool {
 	switch b := reply.Body.(type) {
 	case *raft.RequestVoteReply:
-		return (d.Kind == raft.NoteBecameLeader && !b.Pre && reply.Term == d.Term) ||
-			(d.Kind == raft.NoteBecameCandidate && b.Pre && b.ForTerm == d.Term)
+		supportsElection := d.Kind == raft.NoteBecameLeader && !b.Pre && reply.Term == d.Term
+		supportsCampaign := d.Kind == raft.NoteBecameCandidate && b.Pre && b.ForTerm == d.Term
+		return supportsElection || supportsCampaign
 	case *raft.AppendEntriesReply:
-		return reply.Term == d.before.Term &&
-			((d.Kind == raft.NoteCommitAdvanced && b.Match >= d.Index) ||
-				(d.Kind == raft.NoteReadConfirmed && d.Round > 0 && b.Round >= d.Round))
+		supportsCommit := d.Kind == raft.NoteCommitAdvanced && b.Match >= d.Index
+		supportsRead := d.Kind == raft.NoteReadConfirmed && d.Round > 0 && b.Round >= d.Round
+		return reply.Term == d.before.Term && (supportsCommit || supportsRead)
 	}
 	return false
 }
@@ -177,8 +178,11 @@ func (n *note) explainsResponse(m *message) bool {
 	case raft.NoteTransferEnded:
 		return isTransfer
 	}
-	return (!isOK || isTransfer) && (n.impliesTerm || n.decision == raft.NoteTermAdvanced ||
-		n.decision == raft.NoteBecameLearner || n.decision == raft.NoteBecamePreCand)
+	if isOK && !isTransfer {
+		return false
+	}
+	return n.impliesTerm || n.decision == raft.NoteTermAdvanced ||
+		n.decision == raft.NoteBecameLearner || n.decision == raft.NoteBecamePreCand
 }
 
 // rejection returns the rejection that has made a leader send m, or nil.

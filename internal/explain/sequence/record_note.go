@@ -133,8 +133,8 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 // reportsFsync reports whether a server's Saved events mark the end of an fsync. That holds for our
 // own file store and for the simulator's disks, except in the lab, which invents these events.
 func (r *Recorder) reportsFsync(n *trace.NodeState) bool {
-	return !r.isLab() && (r.isOurCore() || r.isSimulated()) && n.Store != "memory" &&
-		r.header.Store != "memory"
+	hasReliableEvents := !r.isLab() && (r.isOurCore() || r.isSimulated())
+	return hasReliableEvents && n.Store != "memory" && r.header.Store != "memory"
 }
 
 // completeFsync is the text of an fsync that leaves no change unsaved.

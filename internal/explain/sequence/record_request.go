@@ -236,12 +236,14 @@ func (r *Recorder) returned(ev *trace.Event, b *trace.Returned) {
 	}
 	r.liveCalls = slices.DeleteFunc(r.liveCalls, func(open *request) bool { return open == q })
 	timedOut := b.Outcome == raft.OutcomeUnknown && b.Why == raft.WhyNone
-	switch response := q.response; {
-	case response != nil && response.answer.Outcome == b.Outcome && response.answer.Due <= ev.At &&
-		(!timedOut || response.answer.Why == b.Why):
+	response := q.response
+	hasDueResponse := response != nil && response.answer.Outcome == b.Outcome &&
+		response.answer.Due <= ev.At
+	impliesResponse := q.answered || b.Outcome == raft.OutcomeOK || q.id.Node != trace.Supervisor
+	switch {
+	case hasDueResponse && (!timedOut || response.answer.Why == b.Why):
 		r.addHead(ev, response)
-	case response == nil && q.call != nil && !timedOut &&
-		(q.answered || b.Outcome == raft.OutcomeOK || q.id.Node != trace.Supervisor):
+	case response == nil && q.call != nil && !timedOut && impliesResponse:
 		q.response = r.newClientMessage(Response, q, q.call.to, q.client)
 		q.response.isForwarded = q.leaderResponse != nil &&
 			q.leaderResponse.answer.Outcome == b.Outcome

@@ -155,16 +155,26 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 		u.cutVotes[key] = !b.Pre && isLost && m.lost == trace.DropCut
 		return !b.Pre && m.category != categoryRepeated && !(wasCut && u.cutVotes[key])
 	case *raft.RequestVoteReply:
-		return isAwaited && ((b.Granted && isLost) || (!b.Granted && !m.answers.hasRefusalNote))
+		if !isAwaited {
+			return false
+		}
+		if b.Granted {
+			return isLost
+		}
+		return !m.answers.hasRefusalNote
 	case *raft.AppendEntries:
 		if b.Heartbeat() {
 			return m.confirmsRead
 		}
-		// Older entries may have been sent before the recording started.
 		first, created := b.Entries[0].Index, u.created[m.payload.Term]
 		isNew := u.offers(m, first, b.Entries[len(b.Entries)-1].Index)
 		isNew = isNew && m.category != categoryBackground
-		return m.confirmsRead || (isNew && (!isLost || (created != 0 && first >= created)))
+		if m.confirmsRead {
+			return true
+		}
+		// Older entries may have been sent before the recording started.
+		wasCreatedInRecording := created != 0 && first >= created
+		return isNew && (!isLost || wasCreatedInRecording)
 	case *raft.AppendEntriesReply:
 		return (isAwaited && isLost) || m.isNewMismatch
 	case *raft.InstallSnapshot:
