@@ -125,8 +125,8 @@ func (b *builder) repeatsStop(s *Statement) bool {
 	said := func(earlier Statement) bool {
 		return earlier.Kind == LeaderStopped && s.Servers.IDs()[0] == earlier.Server
 	}
-	return (s.Kind == VotersDown || s.Kind == VotersPaused) && s.Servers.Len == 1 &&
-		(said(b.Title) || slices.ContainsFunc(b.Facts, said))
+	isAboutOneStop := (s.Kind == VotersDown || s.Kind == VotersPaused) && s.Servers.Len == 1
+	return isAboutOneStop && (said(b.Title) || slices.ContainsFunc(b.Facts, said))
 }
 
 // add appends a fact, unless it is the zero Statement, or repeats the title or an earlier fact.

@@ -61,8 +61,9 @@ func justRefused(a *assessment.Assessment) bool {
 		return false
 	}
 	r, incident := &a.Requests[len(a.Requests)-1], a.Episodes.Of(assessment.Incident)
+	hasLaterIncident := incident != nil && incident.At > r.EndedAt
 	return r.Outcome == assessment.Refused && isRecent(a, r.EndedAt) &&
-		!clusterComesFirst(a, r.At) && (incident == nil || incident.At <= r.EndedAt)
+		!clusterComesFirst(a, r.At) && !hasLaterIncident
 }
 
 // isRecent reports whether something that happened at a time is still worth a headline.
@@ -131,17 +132,20 @@ func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 	if a.Title.Condition != 0 || slices.ContainsFunc(a.Facts, isMeasurement) {
 		return kept
 	}
-	if a.Title.Kind == nil || !a.Title.unchanged(now) ||
-		((a.Title.Kind == Waiting || a.Title.Kind == Refused) &&
-			clusterComesFirst(now, a.Title.At)) {
+	if a.Title.Kind == nil || !a.Title.unchanged(now) {
+		return kept
+	}
+	isWaitingOrRefused := a.Title.Kind == Waiting || a.Title.Kind == Refused
+	if isWaitingOrRefused && clusterComesFirst(now, a.Title.At) {
 		return kept
 	}
 	kept.Title, kept.blamedFor = a.Title, a.blamedFor
 	blameHolds := a.blameHolds(now)
 	for i := range a.Facts {
-		// The facts before the blamed ones say what those are the reason for.
 		s := &a.Facts[i]
-		if (s.Blamed && blameHolds && len(kept.Facts) == i) || (!s.Blamed && s.unchanged(now)) {
+		// The facts before the blamed ones say what those are the reason for.
+		isStillBlamed := s.Blamed && blameHolds && len(kept.Facts) == i
+		if isStillBlamed || (!s.Blamed && s.unchanged(now)) {
 			kept.Facts = append(kept.Facts, *s)
 		}
 	}

@@ -187,7 +187,10 @@ func OffersSnapshot(a *assessment.Assessment) bool {
 	return a.Find(func(s *server) bool {
 		lag, _ := a.Lag(s)
 		mayRestart := s.IsDown() && s.Cause != "wiped" && !s.Disk.Lost
-		return mayRestart && s.Suffrage == assessment.Voter &&
-			a.Leader.Runs() && (lag > 0 || s.Last.Index < a.Leader.Commit) && !a.NeedsSnapshot(s)
+		if !mayRestart || s.Suffrage != assessment.Voter || !a.Leader.Runs() {
+			return false
+		}
+		isBehind := lag > 0 || s.Last.Index < a.Leader.Commit
+		return isBehind && !a.NeedsSnapshot(s)
 	}) != nil
 }

@@ -139,9 +139,10 @@ func reach(c on) Statement { return Statement{Count: c.s.Reach} }
 // voters returns the voters that match: those of the subject, or else those of the cluster.
 func (c on) voters(matches func(*server) bool) assessment.List {
 	return c.a.Select(func(s *server) bool {
-		return ((c.s != nil && c.s.Counts(s.ID)) ||
-			(c.s == nil && s.Suffrage == assessment.Voter)) &&
-			matches(s)
+		if c.s == nil {
+			return s.Suffrage == assessment.Voter && matches(s)
+		}
+		return c.s.Counts(s.ID) && matches(s)
 	})
 }
 

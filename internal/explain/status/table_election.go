@@ -41,9 +41,15 @@ func (c on) refuser(byTerm bool) *server {
 		if own.Term < voter.Last.Term {
 			why = raft.WhyLogBehindTerm
 		}
-		return c.s.Campaigns() && c.s.RefusedBy(voter.ID, why) && voter.Ahead(c.s) &&
-			(voter.Term <= c.s.Term || c.s.Role == raft.PreCandidate) &&
-			(!byTerm || (why == raft.WhyLogBehindTerm && own.Index > 0))
+		if !c.s.Campaigns() || !c.s.RefusedBy(voter.ID, why) || !voter.Ahead(c.s) {
+			return false
+		}
+		hasMovedOn := voter.Term > c.s.Term && c.s.Role != raft.PreCandidate
+		if hasMovedOn {
+			return false
+		}
+		hasOlderLastEntry := why == raft.WhyLogBehindTerm && own.Index > 0
+		return !byTerm || hasOlderLastEntry
 	})
 }
 
@@ -123,9 +129,12 @@ var (
 	Tie = &Kind{name: "campaign.tie", about: OfServer,
 		long: "A tie: nobody has a majority", detail: "A new election must decide", short: "A tie",
 		holds: func(c on) bool {
-			return c.counts(raft.Candidate) && !c.s.Config.Joint() && !c.a.VotersDisputed &&
-				c.s.Votes.New.Yes+c.s.Refusals.New.Yes > 1 && c.tied() &&
-				(c.a.Leader == nil || c.a.Leader.Term < c.s.Term)
+			if !c.counts(raft.Candidate) || c.s.Config.Joint() || c.a.VotersDisputed {
+				return false
+			}
+			hasSeveralBallots := c.s.Votes.New.Yes+c.s.Refusals.New.Yes > 1
+			isTermLeaderless := c.a.Leader == nil || c.a.Leader.Term < c.s.Term
+			return hasSeveralBallots && c.tied() && isTermLeaderless
 		}}
 	AsksFirst = &Kind{name: "campaign.asks", about: OfServer,
 		long: "Asks whether it could win", detail: "Its term stays {term}",

@@ -8,9 +8,12 @@ import (
 // unsaved reports whether a follower with a disk has a vote or an entry that is only in memory.
 func (c on) unsaved() bool {
 	s := c.s
-	return c.acts(raft.Follower) && !s.Disk.Volatile && !c.a.Source.Polled &&
-		((s.Disk.VoteUnsaved && s.Vote != 0 && s.Vote != s.ID) ||
-			s.Last.Index > max(s.Saved, s.Base.Index))
+	if !c.acts(raft.Follower) || s.Disk.Volatile || c.a.Source.Polled {
+		return false
+	}
+	hasUnsavedVote := s.Disk.VoteUnsaved && s.Vote != 0 && s.Vote != s.ID
+	hasUnsavedEntry := s.Last.Index > max(s.Saved, s.Base.Index)
+	return hasUnsavedVote || hasUnsavedEntry
 }
 
 // What is on a server's disk, and what a crash has erased.

@@ -360,9 +360,14 @@ var (
 		long: "Restarted: must relearn what is committed", short: "Relearns what is committed",
 		holds: func(c on) bool {
 			s := c.s
-			return s.Runs() && s.Restarted && !s.CommitUnknown && s.Commit <= s.Base.Index &&
-				s.Last.Index > s.Base.Index && !s.Campaigns() &&
-				(s.Follows == 0 || (!c.had(assessment.Compaction) && !c.had(assessment.Install)))
+			if !s.Runs() || !s.Restarted || s.CommitUnknown {
+				return false
+			}
+			logSeemsUncommitted := s.Commit <= s.Base.Index && s.Last.Index > s.Base.Index
+			if !logSeemsUncommitted || s.Campaigns() {
+				return false
+			}
+			return s.Follows == 0 || (!c.had(assessment.Compaction) && !c.had(assessment.Install))
 		}}
 	SkipsRetry = &Kind{name: "log.skipsRetry", about: OfServer,
 		long: "Skips the retry", detail: "Serial {entry} was already applied", short: "Skips the " +

@@ -213,8 +213,10 @@ var (
 // round returns the round of heartbeats for a read, if its leader still leads that term.
 func (c on) round() *assessment.Round {
 	round := &c.r.Round
-	if l := c.a.Server(round.Leader); !l.Leads() || l.Term != round.Term || c.a.Source.Sampled ||
-		(round.ConfirmedAt == 0 && c.r.Wait != assessment.ForRound) {
+	if l := c.a.Server(round.Leader); !l.Leads() || l.Term != round.Term || c.a.Source.Sampled {
+		return nil
+	}
+	if round.ConfirmedAt == 0 && c.r.Wait != assessment.ForRound {
 		return nil
 	}
 	return round

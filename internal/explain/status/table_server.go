@@ -10,7 +10,10 @@ type server = assessment.Server
 // acts reports whether a server is running in a role. A server that is no member can still lead or
 // campaign, but follows nobody.
 func (c on) acts(role raft.Role) bool {
-	return c.s.Runs() && c.s.Role == role && (c.s.Member() || c.s.Leads() || c.s.Campaigns())
+	if !c.s.Runs() || c.s.Role != role {
+		return false
+	}
+	return c.s.Member() || c.s.Leads() || c.s.Campaigns()
 }
 
 func (c on) episode(kind assessment.EpisodeKind) *assessment.Episode {

@@ -223,8 +223,10 @@ func (c on) started() bool {
 // out reports whether writes certainly fail. While a rule is off, a leader may commit without a
 // majority.
 func (c on) out() bool {
-	return !c.a.Source.Disconnected && c.a.Service.Out() && c.a.Service != assessment.DiskFault &&
-		(c.a.Guarantees.Rule == "" || c.a.Find((*server).Leads) == nil)
+	if c.a.Source.Disconnected || !c.a.Service.Out() || c.a.Service == assessment.DiskFault {
+		return false
+	}
+	return c.a.Guarantees.Rule == "" || c.a.Find((*server).Leads) == nil
 }
 
 // outage returns how long the current outage has lasted, or 0 if its start was not observed.

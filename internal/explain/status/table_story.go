@@ -177,14 +177,21 @@ var (
 	ConfirmationOnItsWay = &Kind{name: "story.confirmationOnItsWay", about: OfRequest,
 		long: "{request} is committed, but the confirmation has not arrived yet.",
 		holds: func(c on) bool {
-			return c.write() && (c.waits(assessment.ForAnswer) ||
-				(c.is(assessment.Waiting) && c.r.Committed && c.a.Guarantees.Hold()))
+			if !c.write() {
+				return false
+			}
+			waitsAfterCommit := c.is(assessment.Waiting) && c.r.Committed
+			return c.waits(assessment.ForAnswer) || (waitsAfterCommit && c.a.Guarantees.Hold())
 		}}
 	CannotConfirm = &Kind{name: "story.cannotConfirm", about: OfRequest, predicts: true,
 		long: "{server} cannot reach a majority, so it cannot confirm {request}.",
 		holds: func(c on) bool {
-			return c.write() && (c.waits(assessment.ForCommit) || c.waits(assessment.ForArrival)) &&
-				c.s.Leads() && c.s.Majority == assessment.No && !c.s.CommitsLate
+			isPendingWrite := c.write() &&
+				(c.waits(assessment.ForCommit) || c.waits(assessment.ForArrival))
+			if !isPendingWrite {
+				return false
+			}
+			return c.s.Leads() && c.s.Majority == assessment.No && !c.s.CommitsLate
 		}}
 	BeingCopied = &Kind{name: "story.beingCopied", about: OfRequest, predicts: true, args: reach,
 		long: "The leader copies {request} to the others, and answers when {majority} have it.",

@@ -53,8 +53,11 @@ func listeners(c on) Statement {
 // always grant their leader a lease.
 func (c on) resisted() bool {
 	l := c.heardLeader()
-	return l != nil && (c.a.Settings.PreVote || !c.a.Settings.Known || c.a.Source.Library ||
-		l.Lease > c.a.Now)
+	if l == nil {
+		return false
+	}
+	mayUsePreVote := c.a.Settings.PreVote || !c.a.Settings.Known
+	return mayUsePreVote || c.a.Source.Library || l.Lease > c.a.Now
 }
 
 const hasMajority = "It reaches a majority whose logs are not newer than its own."
@@ -85,9 +88,13 @@ var (
 	WinUnknown = &Kind{name: "win.unknown", about: OfServer,
 		title: "Whether {server} would win is not known here",
 		holds: func(c on) bool {
-			if Stopped.holds(c) || HasNoVote.holds(c) ||
-				(LogIsBehind.holds(c) && !c.a.MayWin(c.s)) ||
-				c.s.Majority == assessment.No || c.a.Stalled() {
+			if Stopped.holds(c) || HasNoVote.holds(c) {
+				return false
+			}
+			if LogIsBehind.holds(c) && !c.a.MayWin(c.s) {
+				return false
+			}
+			if c.s.Majority == assessment.No || c.a.Stalled() {
 				return false
 			}
 			return !c.electable() && (!c.a.Guarantees.Hold() || c.a.MayWin(c.s))

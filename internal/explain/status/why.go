@@ -57,8 +57,10 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 		questions = append(questions, AskLeader)
 	}
 	waits := func(r *assessment.Request) bool {
-		return r != nil && !r.IsAdmin() && r.Outcome == assessment.Waiting &&
-			(!playing || a.Now-r.At >= patience)
+		if r == nil || r.IsAdmin() || r.Outcome != assessment.Waiting {
+			return false
+		}
+		return !playing || a.Now-r.At >= patience
 	}
 	if r := headlineRequest(a, playing); r != nil && r.IsAdmin() {
 		return questions // the button below the headline must not be about another request
@@ -70,8 +72,9 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 		return append(questions, AskCommit)
 	}
 	// The requests of other clients are not on the stage, except as entries of the leader's log.
-	if l := a.Leader; l.Leads() && !l.CommitUnknown && l.Commit < l.Last.Index &&
-		(!playing || waits(a.Unfulfilled(false))) {
+	l := a.Leader
+	hasUncommittedEntry := l.Leads() && !l.CommitUnknown && l.Commit < l.Last.Index
+	if hasUncommittedEntry && (!playing || waits(a.Unfulfilled(false))) {
 		questions = append(questions, AskCommit)
 	}
 	return questions
@@ -153,10 +156,12 @@ func (b *builder) request(r *assessment.Request) {
 // commit says why an entry is not committed, or for index 0 the last write.
 func (b *builder) commit(i raft.Index) {
 	a, l := b.a, b.a.Leader
-	if r := a.Unfulfilled(false); i == 0 && r != nil &&
-		(r.Own || r.EndedAt == 0 || !l.Leads() || l.HandsTo != 0) {
-		b.requestOfAnyone(r)
-		return
+	if r := a.Unfulfilled(false); i == 0 && r != nil {
+		leaderAcceptsWrites := l.Leads() && l.HandsTo == 0
+		if r.Own || r.EndedAt == 0 || !leaderAcceptsWrites {
+			b.requestOfAnyone(r)
+			return
+		}
 	}
 	// The log of a deposed leader does not show what is waiting, or what is committed.
 	if !l.Leads() || a.Outdated(l) || l.CommitUnknown {
