@@ -21,8 +21,10 @@ func LogBehind(candidate, voter raft.Mark) raft.Reason {
 // returns nil if the vote was granted, or if the voter has since moved to a later term.
 func Refuser(s *trace.State, candidate *trace.NodeState, ballot trace.Ballot) *trace.NodeState {
 	voter := Node(s, ballot.Peer)
-	if ballot.Granted || voter == nil || voter.ID == candidate.ID ||
-		(voter.Term > candidate.Term && !candidate.Pre) {
+	if ballot.Granted || voter == nil || voter.ID == candidate.ID {
+		return nil
+	}
+	if voter.Term > candidate.Term && !candidate.Pre {
 		return nil
 	}
 	return voter
@@ -44,8 +46,11 @@ func RefusedForLog(s *trace.State, candidate *trace.NodeState) (*trace.NodeState
 // ReportsMismatch reports whether a reply, which may be nil, rejects an append because the follower
 // lacks the previous entry.
 func ReportsMismatch(r *raft.AppendEntriesReply) bool {
-	return r != nil && !r.Success && (r.Why == raft.WhyLogTooShort ||
-		r.Why == raft.WhyLogConflict || r.Why == raft.WhyLogMismatch)
+	if r == nil || r.Success {
+		return false
+	}
+	return r.Why == raft.WhyLogTooShort || r.Why == raft.WhyLogConflict ||
+		r.Why == raft.WhyLogMismatch
 }
 
 // RefusedAppend reports whether a message rejects an append because the follower lacked the

@@ -36,8 +36,9 @@ func (w *writer) numberRequests() {
 
 // bounds reports whether an arrow is the call that starts a bar, or the response that ends it.
 func bounds(a *sequence.Arrow, bar sequence.Bar) bool {
-	return (a.From == bar.Lifeline && a.Tail.Seen && a.Tail.Row == bar.From) ||
-		(a.To == bar.Lifeline && a.Head.Row == bar.To && a.Fate == "")
+	startsBar := a.From == bar.Lifeline && a.Tail.Seen && a.Tail.Row == bar.From
+	endsBar := a.To == bar.Lifeline && a.Head.Row == bar.To && a.Fate == ""
+	return startsBar || endsBar
 }
 
 // requestsWithoutArrows describes the numbered bars that start or end in a row without an arrow,
