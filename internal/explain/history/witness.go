@@ -127,7 +127,9 @@ func (c *condition) update(now raft.Time, f *observation.Finding) {
 	if c.At == 0 || (c.Kind == Stalled && c.earlierTimes == 0) {
 		c.At = now - f.Age
 	}
-	c.Open, c.Until, c.Took = true, now-f.Age+f.Length, max(c.earlierTook, f.Took)
+	c.Open = true
+	c.Until = now - f.Age + f.Length
+	c.Took = max(c.earlierTook, f.Took)
 	if c.Kind == Stalled {
 		c.Took = c.earlierTook + f.Took
 	}

@@ -77,7 +77,9 @@ func (s *stallSeries) add(one stall) {
 	if one.length() > s.longest.length() {
 		s.longest = one
 	}
-	s.to, s.total, s.count = one.to, s.total+one.length(), s.count+1
+	s.to = one.to
+	s.total += one.length()
+	s.count++
 }
 
 // significant returns the series, or only its longest stall if the others add at most a tenth.

@@ -92,7 +92,9 @@ func Excerpt(h *trace.Header, events []trace.Event, cues []Cue) (*Diagram, error
 // record replays the events, recording those from CueStart on, and evaluates each cue against the
 // cluster's state at that cue.
 func (x *excerpt) record(cues []Cue) (err error) {
-	next, f, start := x.Skip, defaultFilter(), raft.Time(0)
+	next := x.Skip
+	f := defaultFilter()
+	start := raft.Time(0)
 	for i, cue := range cues {
 		for x.events.To < cue.Ordinal {
 			next(&x.run[x.events.To])

@@ -286,7 +286,9 @@ func (r *Recorder) sent(ev *trace.Event, payload *raft.Message) {
 
 // classify sets the category of a new message, and draws the message unless it is routine.
 func (r *Recorder) classify(m *message) {
-	l, class, now := r.link(m.from, m.to), trace.ClassOf(m.payload), signatureOf(m.payload)
+	l := r.link(m.from, m.to)
+	class := trace.ClassOf(m.payload)
+	now := signatureOf(m.payload)
 	repeats := l.previous[class] == now
 	l.previous[class] = now
 	var routine bool
