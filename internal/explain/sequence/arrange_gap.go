@@ -92,8 +92,8 @@ func (a *arranger) closeGap(s *step) {
 	}
 	isFirst := len(a.d.Rows) == 0 && len(a.pending) == 0
 	isSpontaneous := s.kind == stepNote && s.origin == spontaneous
-	isPolled := a.header.Caps&trace.Looked != 0
-	isTimeout := isSpontaneous && (s.tone == Strong || s.persistent) && !isPolled
+	serversArePolled := a.header.Caps&trace.Looked != 0
+	isTimeout := isSpontaneous && (s.tone == Strong || s.persistent) && !serversArePolled
 	isCall := s.kind == stepSend && s.message.kind == Call && !s.message.request.folded
 	isOpened := a.isUnfolded(s.ordinal) && len(a.gap.ordinals) > 0
 	startsEpisode := (isTimeout || isCall) && s.at-a.gap.since > maxLineSpread
