@@ -226,6 +226,7 @@ func configured(s *trace.State) *trace.NodeState {
 			leader = n
 		}
 	}
+
 	if leader != nil && leader.Term >= newest {
 		return leader
 	}

@@ -148,6 +148,7 @@ func (f *faultSet) prune(leader *Server) []Fault {
 		}
 		return stops
 	}
+
 	for _, s := range a.filter(func(s *Server) bool {
 		if leader == nil {
 			return s.Suffrage != Voter
@@ -156,25 +157,30 @@ func (f *faultSet) prune(leader *Server) []Fault {
 	}) {
 		try(func(rest *faultSet) { rest.servers[s.position] = false; rest.healAround(s) })
 	}
+
 	// If the stopped voters alone prevent a majority, blame all of them, because any subset would
 	// be arbitrary. That does not hold if there are several lists of voters.
 	if try(func(rest *faultSet) { rest.links = nil }) && !a.Config.Joint() && !a.VotersDisputed {
 		return f.faults(nil)
 	}
+
 	for _, s := range a.filter((*Server).IsDown) {
 		try(func(rest *faultSet) { rest.healAround(s) }) // healing would not bring it back
 	}
+
 	try(func(rest *faultSet) { clear(rest.servers) })
 	for i := range a.Servers {
 		if f.servers[i] && len(a.Servers) <= maxPruned {
 			try(func(rest *faultSet) { rest.servers[i] = false })
 		}
 	}
+
 	for i := range a.Servers {
 		if s := &a.Servers[i]; f.servers[i] && !s.MayRun() {
 			f.healAround(s) // the links of a stopped server make no difference
 		}
 	}
+
 	groups := f.linkGroups()
 	for i := len(groups) - 1; i >= 0; i-- {
 		if try(func(rest *faultSet) { rest.healGroup(&groups[i]) }) {

@@ -102,6 +102,7 @@ func (a *Assessment) assessContact(state *trace.State) {
 	if !a.Source.Observes {
 		return
 	}
+
 	outnumbered := a.Count(a.Voters(), func(s *Server) bool { return s.Unreachable }).Enough() ||
 		!a.Count(a.Voters(), func(s *Server) bool { return !s.Unreachable }).Enough()
 	for i := range a.Servers {
@@ -116,6 +117,7 @@ func (a *Assessment) assessContact(state *trace.State) {
 			}
 		}
 	}
+
 	a.assessHiddenLeader()
 }
 

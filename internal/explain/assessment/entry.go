@@ -137,12 +137,14 @@ func (a *Assessment) Lag(s *Server) (lag raft.Index, ok bool) {
 	if last == 0 && a.Source.RealTime { // a live server may have a log that it does not report
 		return 0, false
 	}
+
 	shared := last // the last entry that is the same in both logs
 	if leader.Base.Term != 0 && last >= leader.Base.Index && s.Lacks(leader.Base) {
 		shared = s.Commit // the logs differ among the entries that the leader has compacted
 	} else if from := s.Conflict(&leader.Log); from > 0 {
 		shared = max(s.Commit, from-1)
 	}
+
 	agrees := shared == last
 	last = shared
 	if !a.Source.Polled && !a.Source.InfersProgress {
@@ -151,6 +153,7 @@ func (a *Assessment) Lag(s *Server) (lag raft.Index, ok bool) {
 	if agrees && a.Source.RealTime && !s.IsDown() { // the leader's report can be newer than its own
 		last = max(last, leader.Match(s.ID))
 	}
+
 	if last >= leader.Commit {
 		return 0, true
 	}

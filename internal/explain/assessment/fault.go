@@ -158,6 +158,8 @@ func (f *faultSet) widestGroup() (g linkGroup) {
 			g = linkGroup{kind: kind, servers: servers}
 		}
 	}
+
+	// The center is considered first, so that it wins a tie.
 	for _, kind := range [...]FaultKind{LinksCut, RepliesCut, MessagesCut} {
 		if f.center != nil {
 			consider(f.center, kind)
@@ -168,11 +170,13 @@ func (f *faultSet) widestGroup() (g linkGroup) {
 			consider(&f.a.Servers[i], kind)
 		}
 	}
+
 	g.peers = f.a.filter(func(peer *Server) bool {
 		return !slices.ContainsFunc(g.servers, func(s *Server) bool {
 			return f.between(peer, s) != g.kind
 		})
 	})
+
 	// A two-way cut can be described from either side. Describe the others as cut off from the
 	// center or, if it is on neither side, from the larger group.
 	if g.kind == LinksCut && !slices.Contains(g.peers, f.center) &&

@@ -33,6 +33,7 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 	}) != nil {
 		return Unsure
 	}
+
 	// Some server reaches a majority if the cluster can commit at all. A leader uses a new
 	// configuration as soon as it appends it, so a change can give a majority to one that has none.
 	changing := a.Changing()
@@ -40,6 +41,7 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 	if a.Service != Available {
 		hub = a.Find(func(s *Server) bool { return s.Obstacle == NoObstacle })
 	}
+
 	mayWinOrCommit := func(s *Server) bool {
 		if !s.Runs() {
 			return false
@@ -47,6 +49,7 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 		mayCommit := s.Role == raft.Leader && (changing || s.Majority == Yes)
 		return a.MayWin(s) || mayCommit
 	}
+
 	switch {
 	case hub == nil && a.Find(mayWinOrCommit) == nil && !a.mayCatchUp(s):
 		return Blocked
@@ -58,6 +61,7 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 	case a.Service == Available || a.Settings.ManualElections:
 		return Unsure
 	}
+
 	// An election is certain to succeed only if all servers that can disturb it reach each other.
 	for i, s := range m.group {
 		if slices.ContainsFunc(m.group[:i], func(peer *Server) bool { return !a.Linked(s, peer) }) {

@@ -117,6 +117,7 @@ func (a *Assessment) assessHarm(broken []trace.Violation) {
 	if len(broken) == 0 && lost.Index == 0 {
 		return
 	}
+
 	a.assessBlame(broken)
 	for i := range a.Servers {
 		s := &a.Servers[i]
@@ -124,6 +125,7 @@ func (a *Assessment) assessHarm(broken []trace.Violation) {
 			s.Harm.Erased = a.erasedBy(s, e, lost)
 		}
 	}
+
 	var pair [2]*Server
 	index, most := raft.Index(0), -1
 	for i := range min(len(a.Servers), maxDisputants) {
@@ -138,6 +140,7 @@ func (a *Assessment) assessHarm(broken []trace.Violation) {
 			}
 		}
 	}
+
 	for i := 0; i < len(pair) && index > 0; i++ {
 		pair[i].Harm.Disputed, pair[i].Harm.Rival = index, pair[1-i].ID
 	}

@@ -175,12 +175,14 @@ func (h *History) campaigned(k uint64, at raft.Time, note *raft.Note, n *trace.N
 		Pre: note.Kind == raft.NoteBecamePreCand,
 		TimedOut: note.Why == raft.WhyElectionTimeout ||
 			(note.Why == raft.WhyPreVoteWon && last.TimedOut)}
+
 	// With pre-vote, a timeout never leads directly to a new term.
 	timedOutDespiteLeader := !e.Pre && note.Why == raft.WhyElectionTimeout && h.service == Available
 	// The server may time out once more after the network is healed.
 	repeatsUnheard := last.Unheard && last.Term > h.leader.Term && last.Term+1 == e.Term
 	e.Unheard = timedOutDespiteLeader &&
 		(!facts.Delivers(s, h.leader.Server, n.ID) || repeatsUnheard)
+
 	h.add(k, at, e)
 	if !e.Pre {
 		h.voted(k, at, n.ID, n.ID, note.Term)
@@ -205,6 +207,7 @@ func (h *History) findDisruption(k uint64, at raft.Time, leader *trace.NodeState
 	if leader.ID != h.leader.Server {
 		return
 	}
+
 	working := h.service == Available || h.service == Superseded
 	config := facts.ConfigFor(s, leader)
 	found := Episode{Kind: Disruption, Server: leader.ID, Term: term}
@@ -224,6 +227,7 @@ func (h *History) findDisruption(k uint64, at raft.Time, leader *trace.NodeState
 			}
 		}
 	}
+
 	if found.Peer != 0 {
 		h.add(k, at, found)
 	}

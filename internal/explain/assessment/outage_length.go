@@ -66,6 +66,7 @@ func (a *Assessment) MeasureOutages(failovers []Failover) {
 			})
 		known := ignored || f.Length != Length{}
 		seen := false
+
 		for i, p := range observed {
 			if p.To >= 0 && p.From <= f.To+StartupTime && p.To >= f.From-StartupTime {
 				seen, replaced[i] = true, replaced[i] || (known && p.From >= f.From-raft.Second)
@@ -77,6 +78,7 @@ func (a *Assessment) MeasureOutages(failovers []Failover) {
 		case !seen && !known && f.To < start:
 			o.Unseen++
 		}
+
 		if known && !ignored {
 			o.Lengths, measured = append(o.Lengths, f.Length), true
 		}
@@ -84,11 +86,13 @@ func (a *Assessment) MeasureOutages(failovers []Failover) {
 			o.Since = min(o.Since, f.Previous)
 		}
 	}
+
 	for i, p := range observed {
 		if !replaced[i] {
 			o.Lengths = append(o.Lengths, a.observedLength(p))
 		}
 	}
+
 	if measured && o.Longest().AtLeast > 0 { // one unknown length must not hide the known ones
 		o.Lengths, o.Unseen = append(o.Lengths, make([]Length, o.Unseen)...), 0
 	}

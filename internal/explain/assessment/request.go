@@ -119,6 +119,7 @@ func (a *Assessment) assessRequests(in *Input) {
 		a.Example = new(a.requestOf(in.Example, in.State))
 		a.Example.Own = false
 	}
+
 	all := in.State.Requests
 	for i := len(all) - 1; i >= 0 && len(a.Others) < maxOthers; i-- {
 		q := &all[i]
@@ -126,6 +127,7 @@ func (a *Assessment) assessRequests(in *Input) {
 		if q.Outcome == raft.OutcomeOK || endedLongAgo {
 			continue
 		}
+
 		isOwn := func(r receipts.Receipt) bool { return r.IsAttempt(q) }
 		if slices.ContainsFunc(in.Receipts, isOwn) {
 			continue
@@ -134,6 +136,7 @@ func (a *Assessment) assessRequests(in *Input) {
 		if q.Client != 0 && slices.ContainsFunc(all[i+1:], hasSameClient) {
 			continue
 		}
+
 		a.Others = append(a.Others, a.AttemptOf(q))
 	}
 }
@@ -167,6 +170,7 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 	if l := a.Server(receipt.Work.Leader); l != nil {
 		r.taken = l.Current && l.Role == raft.Leader && l.Term == receipt.Work.Term
 	}
+
 	r.Outcome = a.outcomeOf(&r, receipt)
 	r.Succeeded = receipt.Status == receipts.Confirmed || receipt.Status.Broken()
 	if r.Outcome == Refused {
@@ -175,11 +179,13 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 	if receipt.Status != receipts.Waiting {
 		return r
 	}
+
 	r.Committed = a.Find(func(s *Server) bool {
 		return slices.ContainsFunc(r.copies[:], func(e Entry) bool {
 			return s.Holds(e) && e.Index <= s.Commit
 		})
 	}) != nil
+
 	outcome := last.Outcome
 	if outcome == 0 && !receipt.Open() {
 		outcome = raft.OutcomeUnknown // the client's timeout has expired
@@ -195,10 +201,12 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 	} else if known != nil {
 		r.Server = known.Node // a live follower forwards a request to its leader
 	}
+
 	r.Wait = a.waitOf(&r, outcome, last.Due, known)
 	if r.IsAdmin() {
 		a.assessWork(&r, &receipt.Work)
 	}
+
 	switch r.Wait {
 	case ForArrival, ForServer, ForTimeout, AfterRefusal, AfterNoAnswer:
 		r.Refusal = receipt.Refusal
@@ -207,6 +215,7 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 			r.Refusal = receipt.Refusal
 		}
 	}
+
 	if receipt.RedirectedTo != 0 && ((r.Wait == ForArrival && receipt.RedirectedTo == last.Node) ||
 		!receipt.Open()) {
 		r.Referee = receipt.RedirectedTo

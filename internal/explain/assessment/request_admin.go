@@ -19,15 +19,18 @@ func (a *Assessment) assessWork(r *Request, work *receipts.Work) {
 	if !s.Runs() || r.Wait == ForAnswer || r.Wait == ForTimeout {
 		return
 	}
+
 	leadsSameTerm := work.Term == s.Term && s.Leads()
 	working := work.Leader == s.ID && (leadsSameTerm || work.Told)
 	if working && s.ID == r.Server {
 		r.Wait = ForResponse
 	}
+
 	awaited := work.Successor
 	if r.Op == "change" {
 		awaited = laggingVoter(s, r.Value)
 	}
+
 	switch last := a.LastElected(); {
 	case working && last.Term > work.Term:
 		if s.Follows != last.Server {

@@ -152,26 +152,31 @@ func (a *Assessment) assessServer(s *Server, n *trace.NodeState, own raft.Config
 		BadClock: n.Clock != trace.NodeClock{}, Config: own, ConfigIndex: n.ConfigIndex,
 		Log: Log{runs: s.runs[:0]}, Episodes: s.Episodes[:0], position: a.position(n.ID),
 		ballots: s.ballots[:0], progress: s.progress[:0]}
+
 	s.Suffrage = a.suffrageOf(n)
 	s.assessLiveness(n)
 	s.readFacts(n)
+
 	switch n.Role {
 	case raft.Leader:
 		s.Follows = n.ID
 	case raft.Candidate, raft.PreCandidate:
 		s.Follows = 0
 	}
+
 	if len(own.Voters) == 0 {
 		s.Config = a.Voters()
 	} else {
 		s.OtherVoters = !sameIDs(own.Voters, a.Config.Voters) ||
 			!sameIDs(own.Outgoing, a.Config.Outgoing)
 	}
+
 	if a.Source.Library && s.Role == raft.Follower && !s.Counts(s.ID) {
 		s.Role = raft.Learner
 	} else if a.Source.Library && s.Role == raft.Learner && own.Voter(s.ID) {
 		s.Role = raft.Follower
 	}
+
 	a.VotersDisputed = a.VotersDisputed || (s.OtherVoters && s.Runs() && s.Member())
 	a.Source.Partial = a.Source.Partial || s.Obscurity == NotVisible ||
 		n.Fact(trace.FactSuffrage) != ""

@@ -142,6 +142,7 @@ func (a *Assessment) reportedService() Service {
 		return isPresumedActive || knowsLeader
 	})
 	votersKnown := a.Find(func(s *Server) bool { return s.Suffrage == SuffrageUnknown }) == nil
+
 	switch {
 	case a.Find(func(s *Server) bool { return s.Current && s.Alarm != "" }) != nil:
 		return Alarmed
@@ -201,6 +202,7 @@ func (a *Assessment) Trouble() bool {
 	if a.Service.Out() {
 		return true
 	}
+
 	hasTroubledMember := a.Find(func(s *Server) bool {
 		lacksLeader := s.Runs() && s.Follows == 0
 		hasBadReport := s.Report == ReportedBehind || s.Report == ReportedInactive

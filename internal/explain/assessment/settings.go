@@ -39,10 +39,12 @@ func (a *Assessment) assessSettings(in *Input) {
 	if h == nil || h.Settings == (trace.Settings{}) || a.Guarantees.Inferred {
 		return
 	}
+
 	set := h.SettingsAt(s)
 	a.Settings = Settings{Known: true, RoundTrip: set.RoundTrip, ElectionMin: set.ElectionMin,
 		ElectionMax: set.ElectionMax, Loss: set.Loss, ManualElections: set.ManualElections,
 		PreVote: set.PreVote}
+
 	fixed := set.ElectionMin > 0 && !set.Adaptive && !set.ManualElections
 	lossy, short := set.Loss > 0, fixed && set.ElectionMin <= set.RoundTrip
 	narrow := fixed && set.ElectionMax-set.ElectionMin <= set.RoundTrip
@@ -56,6 +58,7 @@ func (a *Assessment) assessSettings(in *Input) {
 		a.Settings.Lossy, a.Settings.TimeoutTooShort, a.Settings.RangeTooNarrow = lossy, short,
 			narrow
 	}
+
 	for i := 0; i < len(a.Servers) && short; i++ {
 		a.Servers[i].MayTimeOut = len(a.Servers[i].Config.Voters) > 1
 	}
@@ -66,6 +69,7 @@ func (a *Assessment) assessSettings(in *Input) {
 			from.MayTimeOut, to.MayTimeOut = true, true
 		}
 	}
+
 	for i := 0; i < len(s.Flights) && a.Service != Available; i++ {
 		switch f := &s.Flights[i]; f.Message.Body.(type) {
 		case *raft.TimeoutNow: // it starts an election, even if the timers do not

@@ -61,10 +61,12 @@ func (a *Assessment) Side(ids []raft.NodeID) Side {
 		}
 		side.StrandedLeader = side.StrandedLeader || (s.Leads() && s.Majority == No)
 		side.CommitsLate = side.CommitsLate || s.CommitsLate
+
 		showsCount, own := (s.Leads() || s.Campaigns()) && len(s.Config.Voters) > 0, a.prospectOf(s)
 		if own < best || (own == best && !showsCount) {
 			continue
 		}
+
 		best, side.Config = own, a.Voters()
 		if showsCount || own >= electable {
 			side.Config = s.Config
@@ -73,6 +75,7 @@ func (a *Assessment) Side(ids []raft.NodeID) Side {
 			side.Leader = s
 		}
 	}
+
 	side.Majority = [...]Answer{hopeless: No, undecided: Unknown, electable: Yes,
 		committing: Yes}[best]
 	side.Running = a.Count(side.Config, func(s *Server) bool {

@@ -69,6 +69,7 @@ func (a *Assessment) findTolerance() Tolerance {
 		(!a.Stalled() && (a.unexplainedLoss || a.Find(a.isUncertain) != nil)) {
 		return Tolerance{Unknown: true}
 	}
+
 	var voters []*Server
 	t, complete := Tolerance{More: -1, Connected: Tally{New: Share{Of: len(a.Config.Voters)},
 		Old: Share{Of: len(a.Config.Outgoing)}}}, true
@@ -81,6 +82,7 @@ func (a *Assessment) findTolerance() Tolerance {
 			}
 		}
 	}
+
 	for _, s := range voters {
 		reach := a.Count(a.Config, func(peer *Server) bool {
 			return peer.MayRun() && a.Saves(peer) && a.Linked(s, peer)
@@ -91,6 +93,7 @@ func (a *Assessment) findTolerance() Tolerance {
 		complete = complete &&
 			!slices.ContainsFunc(voters, func(p *Server) bool { return !a.Linked(s, p) })
 	}
+
 	switch {
 	case !t.Connected.Enough():
 		if a.Find(func(s *Server) bool {
@@ -106,6 +109,7 @@ func (a *Assessment) findTolerance() Tolerance {
 	default:
 		t.More, t.Least = 1, true
 	}
+
 	for i := 0; i < len(voters) && (t.More == 0 || t.Least); i++ {
 		if !a.survives(voters, func(s *Server) bool { return s == voters[i] }) {
 			t.Critical = append(t.Critical, voters[i].ID)
