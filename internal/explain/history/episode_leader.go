@@ -236,6 +236,7 @@ func (g *grouper) cause(p *Episode) string {
 		if found == nil {
 			continue
 		}
+
 		if found.Kind == Stalled && found.Events[0].Times == 0 { // it needs no row of its own
 			p.Events = append(p.Events, found.Events...)
 			p.Until = max(p.Until, found.Until)
@@ -243,6 +244,7 @@ func (g *grouper) cause(p *Episode) string {
 		}
 		return found.cause
 	}
+
 	has := func(matches func(*Event) bool) bool { return g.lastBefore(p, matches) != nil }
 	isTransferCampaign := func(e *Event) bool {
 		return e.Why == "transfer" && e.Node == p.Servers[0] && !g.winnerStartedAfter(p, e)

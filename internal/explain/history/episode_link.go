@@ -49,12 +49,14 @@ func (g *grouper) addLinkEpisode(e *Event) {
 	if max(len(out), len(in)) > max(len(outgoing), len(incoming)) {
 		server, outgoing, incoming = e.Peer, out, in
 	}
+
 	peers, title := outgoing, "{server} {cannot} reach {peers}."
 	if len(incoming) > len(outgoing) {
 		peers, title = incoming, "{peers} {cannot} reach {server}."
 	} else if slices.Equal(incoming, outgoing) {
 		title = "{server} {has} no connection with {peers}."
 	}
+
 	events := g.take(func(other *Event) bool {
 		if !coincides(e, other) {
 			return false
@@ -64,6 +66,7 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		return isOutgoing || isIncoming
 	})
 	slices.SortStableFunc(events, func(a, b *Event) int { return cmp.Compare(b.Took, a.Took) })
+
 	// The servers on one side of a partition share an episode.
 	p := g.latest(func(p *Episode) bool {
 		return coincides(p.Events[0], e) && slices.Equal(p.Peers, peers)
@@ -75,11 +78,13 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		title = "{server} {cannot} reach {peers}."
 	}
 	p.Servers, p.Events = insertID(p.Servers, server), append(p.Events, events...)
+
 	if e.Kind == LinkDown {
 		p.Icon = "cut"
 		g.describeCondition(p, title, reported(p.Events[0]))
 		return
 	}
+
 	worst := p.Events[0]
 	g.describeCondition(p, "Network round trips from {server} to {peers} {are} slow.",
 		say.Textf("Round trips from %v to %v took %s.", worst.Node, worst.Peer, about(worst.Took)))

@@ -65,6 +65,7 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	case e.At-p.Until > seriesGap:
 		return false
 	}
+
 	// A change of leader, or an action of the visitor, starts a new episode.
 	interrupted := g.latest(func(other *Episode) bool {
 		if other.At < p.At || other.At > e.At {
@@ -133,6 +134,7 @@ func (g *grouper) describeMembers(p *Episode) {
 	if first.Why != "removed" {
 		return
 	}
+
 	p.Title = say.Textf("%v was removed.", first.Peer)
 	p.Servers, p.Peers, p.cause = []raft.NodeID{first.Peer}, p.Servers, p.Title
 	for _, e := range g.unassigned {
@@ -140,6 +142,7 @@ func (g *grouper) describeMembers(p *Episode) {
 			e.Until, e.Open = p.At, true
 		}
 	}
+
 	p.Events = append(p.Events, g.take(func(e *Event) bool {
 		involvesRemoved := e.Peer == first.Peer || e.Node == first.Peer
 		followsRemoval := e.At >= p.At && e.At <= p.At+reconnectTime
@@ -162,13 +165,16 @@ func (g *grouper) describeStart(p *Episode) {
 		return beganBeforeStart && endedNearStart && (e.Times == 0 || count > 1)
 	})
 	p.Events = append(p.Events, failures...)
+
 	unexplained := p.Kind == Restarted && len(failures) > 0 && failures[0].At < p.At
 	if unexplained {
 		p.At, p.From, p.Text = failures[0].At, failures[0].At, reported(failures[0])
 		_, p.Peers = linksOf(failures, id, failures[0])
+		// The episodes are ordered by time, so this one has to move.
 		g.remove(p)
 		g.insert(p)
 	}
+
 	switch {
 	case p.Kind == Started:
 		p.Title = p.fill("{server} started without saved data.")
@@ -195,6 +201,7 @@ func (g *grouper) describeStall(p *Episode) {
 			about(stall.Until-stall.At), about(stall.Took))
 	}
 	p.cause = p.Title
+
 	p.Events = append(p.Events, g.take(func(e *Event) bool {
 		isShortFailure := e.Kind == LinkDown && e.Until-e.At <= stall.Took+reconnectTime
 		involvesStalled := e.Node == stall.Node || e.Peer == stall.Node

@@ -97,6 +97,7 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	if kind == "" {
 		return nil
 	}
+
 	if ev.Body.Kind() == trace.KindLinkSet {
 		before = nil // a single server's state does not track links
 	}
@@ -104,10 +105,12 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	if icon == "" {
 		return nil
 	}
+
 	e := &Event{ID: IDOf(ev.ID), At: at, Node: world.Subject(ev), Icon: icon, Kind: kind,
 		Polled: ev.How == trace.Sampled}
 	e.Text, e.Section = world.Sentence(ev, before)
 	e.Text = latencytext.WithoutCause(ev, e.Text)
+
 	switch body := ev.Body.(type) {
 	case trace.Decided:
 		n := &body.Note

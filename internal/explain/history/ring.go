@@ -144,12 +144,15 @@ func (r *Ring) add(e *Event) {
 		}
 		return
 	}
+
+	// Searching for e.At+1 puts the event after any others that have the same time.
 	k, _ := slices.BinarySearchFunc(r.events, e.At+1, func(o Event, at raft.Time) int {
 		return cmp.Compare(o.At, at)
 	})
 	r.events = slices.Insert(r.events, k, *e)
 	r.touch(k)
 	r.unsaved = true
+
 	if len(r.events) > cmp.Or(r.Capacity, ServerCapacity) {
 		r.evict()
 	}
