@@ -39,6 +39,7 @@ func (l *Log) received(k uint64, ev *trace.Event, b *trace.Requested, s *trace.S
 	if r == nil || n == nil {
 		return
 	}
+
 	l.update(k, r.Last.Request, func(r *Receipt) {
 		r.Last.Received = ev.ID
 		if n.Role == raft.Leader && (r.Work.Leader != n.ID || r.Work.Term != n.Term) {

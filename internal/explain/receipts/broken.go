@@ -46,10 +46,12 @@ func fate(r *Receipt, s *trace.State, erased bool) Status {
 		if n.Role == raft.Leader {
 			newest = max(newest, n.Term)
 		}
+
 		contradicted = contradicted || (presence == facts.Replaced && n.Commit >= entry.Index)
 		upheld = upheld || (n.Alive && entry.CommittedOn(n))
 		available = available || (n.Alive && !presence.Lacks())
 		served = served || (facts.Leads(n) && presence == facts.Held && onMajority(entry, s, n))
+
 		leadsEntryTermOrLater := n.Alive && n.Role == raft.Leader && n.Term >= entry.Term
 		if !leadsEntryTermOrLater {
 			continue
@@ -61,6 +63,7 @@ func fate(r *Receipt, s *trace.State, erased bool) Status {
 	if leader != nil && leader.Term < newest {
 		leader = nil
 	}
+
 	switch presence := entry.In(leader); {
 	case presence == facts.Held:
 		return Confirmed
@@ -105,6 +108,7 @@ func (l *Log) isStale(read *Receipt) bool {
 	case read.Client == 0 && newest.Status != Lost, l.load != 0 && read.Value != "":
 		return false // another client may have written the value, or deleted the key
 	}
+
 	for _, h := range l.requests {
 		w := h.latest()
 		writesResult := w.IsWrite() && w.Key == read.Key && w.Value == read.Value
@@ -127,6 +131,7 @@ func (l *Log) newestBefore(read *Receipt) *Receipt {
 		if !writesKey || !wasConfirmed || w.endedAt > read.At {
 			continue
 		}
+
 		if newest == nil || isOrderedAfter(w, newest) {
 			newest = w
 		}

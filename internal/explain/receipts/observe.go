@@ -85,8 +85,10 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.Stat
 	if l.PlannedUntil > 0 && ev.At <= l.PlannedUntil {
 		return
 	}
+
 	bit := uint64(1) << (b.Client - 1)
 	attempt := Attempt{Request: ev.ID, Node: b.Node, SentAt: ev.At, Due: b.Due}
+
 	i := len(l.requests) - 1
 	for i >= 0 && l.requests[i][0].Client != b.Client {
 		i--
@@ -97,6 +99,7 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.Stat
 	}
 	retry := i >= 0 && previous.Status == Waiting && previous.Op == b.Op && previous.Key == b.Key &&
 		previous.Value == b.Value && ev.At <= previous.endedAt+retryWithin
+
 	if IsAdmin(b.Op) && !commanded && !retry {
 		// New servers start between a command and its request, so only the time connects the two.
 		followsCommand := l.unclaimed && l.commandAt == ev.At
@@ -106,6 +109,7 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.Stat
 		commanded = followsCommand || followsChange
 	}
 	l.unclaimed = false
+
 	switch {
 	case ev.ID.Node == trace.Supervisor || (commanded && l.load&bit == 0):
 		l.visitor |= bit
@@ -157,11 +161,13 @@ func (l *Log) findEntries(k uint64, s *trace.State, leader raft.NodeID) {
 		if !last.Open() || !last.IsWrite() {
 			continue
 		}
+
 		for i := range s.Requests {
 			q, n := &s.Requests[i], s.Node(leader)
 			if !last.IsLast(q) || q.Node != leader || n == nil {
 				continue
 			}
+
 			hasPendingEntry := q.Index != 0 && q.Outcome == 0
 			// A request that a crash left unanswered can stay open into the server's later terms.
 			isNewEntry := q.ID != last.appendedFor && (q.Index != last.Index || n.Term != last.Term)
@@ -189,6 +195,7 @@ func (r *Receipt) liveAnswerer(s *trace.State) (server raft.NodeID) {
 		if !bothSucceeded || !same || hasOtherIndex {
 			continue
 		}
+
 		if server != 0 && server != q.Node {
 			return 0
 		}

@@ -53,6 +53,7 @@ func (l *Log) readDecided(k uint64, ev *trace.Event, note *raft.Note, s *trace.S
 		if !last.Open() || !last.IsRead() || leader == nil {
 			continue
 		}
+
 		round, asked := last.Last.Round, facts.Node(s, last.Last.Node)
 		switch {
 		case note.Kind == raft.NoteReadConfirmed && note.Why != raft.WhyLease:
@@ -69,6 +70,7 @@ func (l *Log) readDecided(k uint64, ev *trace.Event, note *raft.Note, s *trace.S
 				round.ConfirmedAt = ev.At
 			}
 		}
+
 		if round != last.Last.Round {
 			l.update(k, last.Last.Request, func(r *Receipt) { r.Last.Round = round })
 		}
