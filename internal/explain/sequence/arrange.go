@@ -70,18 +70,21 @@ func (r *Recorder) arrange(o Options) *arranger {
 		o.Until = r.events.To
 	}
 	o.Until = max(o.Until, r.events.From)
+
 	d := &Diagram{Events: Range{r.events.From, o.Until}, Start: r.startedAt, IsSummary: o.Summary}
 	a := &arranger{Recorder: r, Options: o, d: d,
 		lastCells: map[raft.NodeID]*cell{}, lines: map[lineKey]*line{},
 		sources: map[*message]*cell{}, targets: map[*message]*cell{},
 		noteCells: map[*details]*cell{}, statuses: map[raft.NodeID]Status{}, lastBanner: -1,
 		bars: map[*request]int{}}
+
 	earlier, steps := a.selectSteps()
 	a.addLifelines(earlier, steps)
 	a.gap.since, a.d.End = a.d.Start, a.d.Start
 	if len(steps) > 0 {
 		a.d.End = steps[len(steps)-1].at
 	}
+
 	for i := range steps {
 		a.position = i + 1
 		if s := &steps[i]; s.kind == stepSampled {
@@ -93,6 +96,7 @@ func (r *Recorder) arrange(o Options) *arranger {
 	if len(steps) > 0 {
 		a.finish(&steps[len(steps)-1])
 	}
+
 	a.d.Notices = a.notices()
 	return a
 }
@@ -107,6 +111,7 @@ func (a *arranger) selectSteps() (earlier, steps []step) {
 	if a.Summary {
 		a.summary = a.summarize(a.steps[start:end])
 	}
+
 	if a.MaxEvents > 0 {
 		var drawn []int
 		for i := start; i < end; i++ {
@@ -114,6 +119,7 @@ func (a *arranger) selectSteps() (earlier, steps []step) {
 				drawn = append(drawn, i)
 			}
 		}
+
 		stride := a.MaxEvents/3 + 1
 		if excess := len(drawn) - a.MaxEvents; excess > 0 {
 			start = drawn[min((excess+stride-1)/stride*stride, len(drawn)-1)]
@@ -123,6 +129,7 @@ func (a *arranger) selectSteps() (earlier, steps []step) {
 			}
 		}
 	}
+
 	return a.steps[:start], a.steps[start:end]
 }
 
@@ -186,6 +193,7 @@ func (a *arranger) place(s *step) {
 		a.trackState(s)
 		return
 	}
+
 	if len(a.links) > 0 && !a.continuesLinkAction(s) {
 		a.addLinkBanners()
 	}
@@ -195,6 +203,7 @@ func (a *arranger) place(s *step) {
 	if len(a.links) == 0 {
 		a.closeGap(s)
 	}
+
 	switch s.kind {
 	case stepSend:
 		a.send(s)
@@ -252,12 +261,14 @@ func (a *arranger) notices() (notices []string) {
 	case a.isLab():
 		notices = append(notices, "The program's disk writes are not visible.")
 	}
+
 	if a.d.Start < a.setUpEnd {
 		notices = append(notices, "The client's requests that set up the logs are not drawn.")
 	}
 	if a.hasSampled {
 		notices = append(notices, "While events are sampled, messages and notes are missing.")
 	}
+
 	isInferred := func(r Row) bool {
 		return slices.ContainsFunc(r.Notes, func(n Note) bool {
 			return slices.ContainsFunc(n.Phrases, func(p Phrase) bool { return p.Inferred })

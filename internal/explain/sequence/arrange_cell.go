@@ -140,6 +140,7 @@ func (a *arranger) sourceOf(s *step) *cell {
 		(len(c.incoming) == 1 || slices.ContainsFunc(c.notes, hasSameCause)) {
 		candidates = append(candidates, c)
 	}
+
 	if a.isSameStep(newest.updatedAt, s.at) && m.kind != Call {
 		switch {
 		case newest.isFsyncOnly():
@@ -151,6 +152,7 @@ func (a *arranger) sourceOf(s *step) *cell {
 			candidates = append(candidates, newest)
 		}
 	}
+
 	for _, c := range candidates {
 		// A box that already has a row is above a wait or a fault, which preceded the sending.
 		if c == nil || len(c.notes) == 0 || c.isPlaced {
@@ -161,6 +163,7 @@ func (a *arranger) sourceOf(s *step) *cell {
 			return c
 		}
 	}
+
 	if m.kind == Request && newest.isPoint() && !newest.isPlaced &&
 		s.at-newest.updatedAt <= maxReactionTime && a.labelOf(newest.outgoing[0]) == a.labelOf(m) &&
 		!slices.ContainsFunc(newest.outgoing, m.hasSameLink) {
@@ -305,6 +308,7 @@ func (a *arranger) boxFor(s *step) *cell {
 		}
 		c = a.newest(s.lifeline)
 	}
+
 	isCounted := func(m *message) bool { return slices.Contains(s.quorum, m) }
 	var continues bool
 	switch {
@@ -317,6 +321,7 @@ func (a *arranger) boxFor(s *step) *cell {
 	case s.origin == reaction && s.message == nil && (!s.hasCause || c.hasFsync()), c.line == nil:
 		continues = a.isSameStep(s.at, c.updatedAt)
 	}
+
 	if !continues {
 		return nil
 	}

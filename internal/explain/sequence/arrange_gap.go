@@ -55,10 +55,12 @@ func (a *arranger) fold(s *step) {
 	if s.kind == stepSend && m.tail < a.d.Events.From {
 		return // a copy of an earlier message; it is counted where it ends
 	}
+
 	isRefused := a.isRefusedRetry(m.request)
 	if isRefused && m.kind == Response {
 		return // it was counted with its call
 	}
+
 	if g.fold.Messages() == 0 {
 		g.first, g.firstAt = s.ordinal, s.at
 	}
@@ -67,6 +69,7 @@ func (a *arranger) fold(s *step) {
 		g.fold.addRefusal(reasonText(m.request.result.Why))
 		return
 	}
+
 	if m.lost != 0 && m.head < a.Until {
 		g.fold.Lost++
 	}
@@ -90,6 +93,7 @@ func (a *arranger) closeGap(s *step) {
 	if interrupts {
 		a.flush()
 	}
+
 	isFirst := len(a.d.Rows) == 0 && len(a.pending) == 0
 	isSpontaneous := s.kind == stepNote && s.origin == spontaneous
 	serversArePolled := a.header.Caps&trace.Looked != 0
@@ -100,6 +104,7 @@ func (a *arranger) closeGap(s *step) {
 	if a.Summary { // it has fewer such rows, but refused retries must precede the one that is drawn
 		startsEpisode = isCall && s.message.request.previous != nil && len(a.gap.fold.Refusals) > 0
 	}
+
 	if interrupts || isFirst || startsEpisode || isOpened {
 		a.addGapRow(s)
 	}

@@ -40,6 +40,7 @@ func (b *box) add(s *step, isSummary bool) {
 		previous = b.notes[len(b.notes)-1].details
 	}
 	b.notes, b.emphasis = append(b.notes, s), max(b.emphasis, s.emphasis)
+
 	if isSummary && s.impliesTerm && previous.decision == raft.NoteTermAdvanced {
 		b.phrases = b.phrases[:len(b.phrases)-1]
 	}
@@ -48,9 +49,11 @@ func (b *box) add(s *step, isSummary bool) {
 			b.phrases[i].Tone = Plain
 		}
 	}
+
 	if s.prelude != "" {
 		b.phrases = append(b.phrases, s.phrase(s.prelude, Plain))
 	}
+
 	p := s.phrase(s.text, s.tone)
 	if isSummary && s.summary != "" {
 		p.Text = s.summary
@@ -58,6 +61,7 @@ func (b *box) add(s *step, isSummary bool) {
 	if isSummary || (s.decision != raft.NoteCommitAdvanced && !s.isFsync) {
 		p.Entries, p.Log = slices.Clone(s.entries), slices.Clone(s.log)
 	}
+
 	switch last := len(b.phrases) - 1; {
 	case s.decision == raft.NoteAppended && len(p.Entries) > 0:
 		b.addAppended(p, previous, isSummary)
@@ -66,6 +70,7 @@ func (b *box) add(s *step, isSummary bool) {
 	case !s.isProgress || !previous.isProgress || !b.phrases[last].mergePeers(&p):
 		b.phrases = append(b.phrases, p)
 	}
+
 	if s.reason != "" {
 		b.phrases = append(b.phrases, s.phrase(s.reason, Quiet))
 	}

@@ -142,6 +142,7 @@ func (d *decision) describeCommit() note {
 	if n.minor {
 		return n
 	}
+
 	n.summary = say.Textf("commits up to %d", d.Index)
 	if d.isCurrent {
 		n.entries = EntriesOf(d.before, d.before.Commit+1, d.Index)
@@ -153,9 +154,11 @@ func (d *decision) describeCommit() note {
 	if len(n.entries) > 0 {
 		n.summary = say.Textf("commits %s", rangeOf(n.entries))
 	}
+
 	if !n.routine {
 		n.quorum = d.quorum()
 	}
+
 	// A leader with a bug may report a higher count than it has acknowledgements.
 	config, count := facts.ConfigFor(d.state, d.before), int(d.Count)
 	copies := facts.KnownCopies(config, d.before, d.Index)
@@ -188,11 +191,13 @@ func (d *decision) describeProgress() note {
 	if now, _ := facts.ProgressReportsOf(&d.header).Observed(reported); now != reported {
 		return note{}
 	}
+
 	var old trace.Progress
 	ofPeer := func(p trace.Progress) bool { return p.Peer == d.Peer }
 	if i := slices.IndexFunc(d.before.Progress, ofPeer); i >= 0 {
 		old = d.before.Progress[i]
 	}
+
 	peer, n := d.name(d.Peer), note{isProgress: true, minor: true}
 	switch {
 	case d.Match != old.Match:

@@ -70,6 +70,7 @@ func (f Fold) Phrases() (phrases []string) {
 			phrases = append(phrases, say.Textf("request refused %d times (%s)", r.Count, r.Reason))
 		}
 	}
+
 	if f.Heartbeats > 0 {
 		f.Heartbeats, f.Replies = f.Heartbeats+f.Replies, 0
 	}
@@ -89,10 +90,12 @@ func (f Fold) Phrases() (phrases []string) {
 			phrases = append(phrases, counted(part.count, part.one, part.many))
 		}
 	}
+
 	const maxKinds = 2 // a longer list would draw more attention than the arrows
 	if len(phrases)-len(f.Refusals) > maxKinds {
 		phrases = append(phrases[:len(f.Refusals)], say.Textf("%d routine messages", f.Messages()))
 	}
+
 	if f.Lost > 0 && len(phrases) > 1 {
 		phrases = append(phrases, say.Textf("%d lost in all", f.Lost))
 	} else if f.Lost > 0 {
@@ -122,11 +125,13 @@ func (d *Diagram) Describe(row int) (phrases []string) {
 		}
 		return append(phrases, r.Fold.Phrases()...)
 	}
+
 	for _, text := range []string{Moment(r.At), r.Label.Name, r.Label.Detail} {
 		if text != "" {
 			phrases = append(phrases, text)
 		}
 	}
+
 	for i := range d.Arrows {
 		if a := &d.Arrows[i]; a.Head.Row == row {
 			phrases = append(phrases, d.describeArrow(a)...)
@@ -134,6 +139,7 @@ func (d *Diagram) Describe(row int) (phrases []string) {
 			phrases = append(phrases, cmp.Or(a.Label.Name, a.Label.Detail), d.route(a), inFlight)
 		}
 	}
+
 	for _, n := range r.Notes {
 		phrases = append(phrases, say.Textf("at %s", d.Lifeline(n.Lifeline).Name))
 		for _, p := range n.Phrases {

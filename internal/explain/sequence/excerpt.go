@@ -95,6 +95,7 @@ func (x *excerpt) record(cues []Cue) (err error) {
 	next := x.Skip
 	f := defaultFilter()
 	start := raft.Time(0)
+
 	for i, cue := range cues {
 		for x.events.To < cue.Ordinal {
 			next(&x.run[x.events.To])
@@ -102,6 +103,7 @@ func (x *excerpt) record(cues []Cue) (err error) {
 		if f, err = f.after(&cue); err != nil {
 			return err
 		}
+
 		placed := placedCue{Cue: cue, filter: f}
 		switch cue.Kind {
 		case CueStart:
@@ -121,6 +123,7 @@ func (x *excerpt) record(cues []Cue) (err error) {
 		}
 		x.cues = append(x.cues, placed)
 	}
+
 	x.startedAt = start // a note at the start may be much earlier than the first event
 	return nil
 }

@@ -177,10 +177,12 @@ func (x *excerpt) keep(s *step) bool {
 	default:
 		return !f.folded
 	}
+
 	hasArrow := s.message != nil && s.message.isDrawn()
 	if !hasArrow { // an election whose votes are left out is only the setting of the answer
 		s.emphasis = 0
 	}
+
 	topic := topicOf(&x.run[s.ordinal])
 	isSelectedByDefault := topic == "" && !s.routine
 	isSelectable := !s.routine || hasArrow || topic == "role"
@@ -189,6 +191,7 @@ func (x *excerpt) keep(s *step) bool {
 		s.kind, s.inCurrentRow = stepStatus, f.folded || hasArrow
 		return true
 	}
+
 	if s.message != nil && !hasArrow && s.origin == reaction {
 		s.origin = spontaneous // beside another arrow, it would look like that arrow's effect
 	}
@@ -198,6 +201,7 @@ func (x *excerpt) keep(s *step) bool {
 			s.text = "timeout: outcome unknown"
 		}
 	}
+
 	// Scripts force an election only to pick the candidate, so the note omits "forced election".
 	if s.prelude == forcedElection {
 		s.prelude = ""
@@ -205,6 +209,7 @@ func (x *excerpt) keep(s *step) bool {
 	if s.origin == fault { // an author who needs the restored state adds it with CueState
 		s.text = cmp.Or(s.summary, s.text)
 	}
+
 	s.drawnFrom = 0
 	return true
 }

@@ -20,12 +20,14 @@ func (x *excerpt) labelWith(m *message, fields []string) Label {
 	if m.payload != nil {
 		body = m.payload.Body
 	}
+
 	var parts []string
 	add := func(field string, value uint64) {
 		if slices.Contains(fields, field) {
 			parts = append(parts, say.Textf("%s %d", field, value))
 		}
 	}
+
 	switch b := body.(type) {
 	case *raft.RequestVote:
 		add("term", uint64(b.ForTerm))
@@ -54,6 +56,7 @@ func (x *excerpt) labelWith(m *message, fields []string) Label {
 			parts, l.Outcome = append(parts, "stale"), Stale
 		}
 	}
+
 	if slices.Contains(fields, "delay") && m.kind == Request && m.tail != never && m.head != never {
 		parts = append(parts, say.Textf("sent %s ago", Duration(x.run[m.head].At-m.sentAt)))
 	}

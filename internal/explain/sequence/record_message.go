@@ -407,6 +407,7 @@ func (r *Recorder) ended(ev *trace.Event, id messageID, lost trace.DropWhy) {
 	if m == nil || m.head != never {
 		return
 	}
+
 	m.lost = lost
 	l := r.link(m.from, m.to)
 	if lost == 0 && m.kind == Request {
@@ -417,6 +418,7 @@ func (r *Recorder) ended(ev *trace.Event, id messageID, lost trace.DropWhy) {
 	} else if lost == 0 {
 		r.trackReply(m)
 	}
+
 	// Draw every message that the visitor drops, the first that is lost for a new reason, and the
 	// first retry that arrives afterwards. Random loss is ignored. A reply counts only if it is
 	// lost to a cut, because the crash of its receiver already has a note.
@@ -430,5 +432,6 @@ func (r *Recorder) ended(ev *trace.Event, id messageID, lost trace.DropWhy) {
 		}
 		l.lost = lost
 	}
+
 	r.addHead(ev, m)
 }

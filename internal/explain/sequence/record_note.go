@@ -94,6 +94,7 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 	if before == nil || !isServer(id) {
 		return
 	}
+
 	s, cause := r.server(id), r.arrivals[ev.Cause]
 	switch {
 	case n.Kind == raft.NoteCreated:
@@ -102,6 +103,7 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 		r.link(n.Peer, id).previous[trace.ClassAppend].term != n.Term:
 		r.draw(cause) // a new leader that has no entries to send announces itself with a heartbeat
 	}
+
 	d := decision{Recorder: r, Note: n, before: before, cause: cause, how: ev.How,
 		isCurrent: ev.How == trace.Exact && before.Known && !s.sampled}
 	content := d.describe()
@@ -113,17 +115,20 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 		r.trackEffect(ev)
 		return
 	}
+
 	content.decision, content.peer, content.inferred = n.Kind, n.Peer, ev.How == trace.Inferred
 	changesRole := content.tone == Strong && content.emphasis == 0
 	if cause == nil && (changesRole || n.Kind == raft.NoteTermAdvanced) {
 		content.origin = spontaneous
 	}
+
 	if content.persistent && (!content.routine || (cause != nil && cause.isDrawn())) {
 		if !s.unsynced {
 			s.unsyncedAt = ev.At
 		}
 		s.unsynced, s.unsyncedIndex = true, max(s.unsyncedIndex, n.To)
 	}
+
 	if n.Kind == raft.NoteVoteRefused && cause != nil {
 		cause.hasRefusalNote = true
 	}
@@ -146,12 +151,14 @@ func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
 	if n == nil || ev.How != trace.Exact || !r.reportsFsync(n) {
 		return
 	}
+
 	s, last := r.server(n.ID), n.Log.Last()
 	content := note{text: completeFsync, isFsync: true, routine: !s.unsynced, minor: true}
 	if s.unsynced {
 		content.took = ev.At - s.unsyncedAt
 		content.summary = "disk write ends"
 	}
+
 	if term, held := n.Log.TermAt(b.Last.Index); held && term == b.Last.Term {
 		content.upTo = b.Last.Index
 	}
@@ -161,6 +168,7 @@ func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
 	if len(content.entries) > 0 {
 		content.summary = say.Textf("saves %s", rangeOf(content.entries))
 	}
+
 	// The server may have changed more while the disk was busy.
 	switch {
 	case !n.Known || s.sampled:
@@ -170,6 +178,7 @@ func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
 	case b.Last.Index != last.Index || b.Last.Term != last.Term:
 		content.text = say.Textf("fsync up to entry %d", b.Last.Index)
 	}
+
 	if b.Term == n.Term && b.Vote == n.Vote && b.Last.Index >= min(s.unsyncedIndex, last.Index) {
 		s.unsynced, s.unsyncedIndex = false, 0
 	}

@@ -143,20 +143,24 @@ func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 	if b.Request.None() {
 		r.requests[ev.ID] = q
 	}
+
 	q.receiver = ev.ID.Node
 	if q.isRead() && !q.folded {
 		r.server(ev.ID.Node).hasNewRead = true
 	}
+
 	if q.call != nil && q.call.head == never && q.call.to == ev.ID.Node {
 		r.addHead(ev, q.call)
 		return
 	}
+
 	if q.isForwardedTo(ev.ID.Node) {
 		forwarded := r.newClientMessage(Call, q, q.call.to, ev.ID.Node)
 		forwarded.isForwarded = true
 		r.addHead(ev, forwarded)
 		return
 	}
+
 	text := say.Textf("receives %s", callLabel(q, r.names).String())
 	r.addNote(ev, ev.ID.Node, note{text: text, origin: spontaneous, routine: q.folded})
 }
@@ -192,10 +196,12 @@ func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 		r.addTail(ev, q.response)
 		return
 	}
+
 	q.answered = true
 	if b.Outcome == raft.OutcomeRefused && q.receiver == ev.ID.Node {
 		q.receiver = 0
 	}
+
 	// A live follower forwards a request that it has refused, and relays the leader's response.
 	if q.isForwardedTo(ev.ID.Node) && b.Why != raft.WhyNotLeader {
 		q.leaderResponse = r.newClientMessage(Response, q, ev.ID.Node, q.call.to)
@@ -203,6 +209,7 @@ func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 		r.addTail(ev, q.leaderResponse)
 		return
 	}
+
 	relayed := q.id.Node == trace.Supervisor && (q.call == nil || b.Why == raft.WhyNotLeader)
 	// A real follower may forward another client's request too, instead of refusing it.
 	mayForward := r.header.Epoch != 0 && !q.observed && b.Why == raft.WhyNotLeader && b.Leader != 0
@@ -218,6 +225,7 @@ func (r *Recorder) answered(ev *trace.Event, b *trace.Answered) {
 		}
 		return
 	}
+
 	q.response = r.newClientMessage(Response, q, ev.ID.Node, q.client)
 	q.response.answer = b
 	r.addTail(ev, q.response)
@@ -230,11 +238,13 @@ func (r *Recorder) returned(ev *trace.Event, b *trace.Returned) {
 	if q == nil || !q.observed || q.id != b.Request || q.result != nil {
 		return
 	}
+
 	q.result, q.returnedAt = b, r.events.To
 	if b.Retry {
 		r.retrying[b.Client] = q
 	}
 	r.liveCalls = slices.DeleteFunc(r.liveCalls, func(open *request) bool { return open == q })
+
 	timedOut := b.Outcome == raft.OutcomeUnknown && b.Why == raft.WhyNone
 	response := q.response
 	hasDueResponse := response != nil && response.answer.Outcome == b.Outcome &&

@@ -7,6 +7,7 @@ import "slices"
 func (d *Diagram) Slice(from, to int) *Diagram {
 	to = min(max(to, 0), len(d.Rows))
 	from = min(max(from, 0), to)
+
 	part := *d
 	part.Rows = append([]Row(nil), d.Rows[from:to]...)
 	part.Lifelines, part.Bars = nil, nil
@@ -17,10 +18,12 @@ func (d *Diagram) Slice(from, to int) *Diagram {
 		part.Events.To = max(d.Rows[to].Ordinal, part.Events.From)
 		part.End = d.Rows[max(to-1, 0)].At + d.Rows[max(to-1, 0)].Wait
 	}
+
 	for _, l := range d.Lifelines {
 		l.Spans = sliceSpans(l.Spans, from, to)
 		part.Lifelines = append(part.Lifelines, l)
 	}
+
 	arrows, isComplete := d.sliceArrows(from, to)
 	part.Arrows, part.Notices = arrows, slices.Clone(d.Notices)
 	if !isComplete {
@@ -30,12 +33,14 @@ func (d *Diagram) Slice(from, to int) *Diagram {
 	if slices.ContainsFunc(d.Rows[to:], countsEarlier) {
 		part.Notices = append(part.Notices, "Routine messages and replies are omitted.")
 	}
+
 	for _, bar := range d.Bars {
 		if bar.From < to && bar.To >= from {
 			bar.From, bar.To = max(bar.From-from, -1), min(bar.To, to)-from
 			part.Bars = append(part.Bars, bar)
 		}
 	}
+
 	part.Lifelines = slices.DeleteFunc(part.Lifelines, part.isIdleClient)
 	return &part
 }

@@ -145,6 +145,7 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 	case m.payload == nil || m.original != nil:
 		return false
 	}
+
 	// The loss of a reply explains why an election or a commit has not followed.
 	isAwaited := u.messages[m.answers]
 	switch b := m.payload.Body.(type) {
@@ -166,12 +167,15 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 		if b.Heartbeat() {
 			return m.confirmsRead
 		}
+
+		// offers also records the entries, so it runs before the guard below.
 		first, created := b.Entries[0].Index, u.created[m.payload.Term]
 		isNew := u.offers(m, first, b.Entries[len(b.Entries)-1].Index)
 		isNew = isNew && m.category != categoryBackground
 		if m.confirmsRead {
 			return true
 		}
+
 		// Older entries may have been sent before the recording started.
 		wasCreatedInRecording := created != 0 && first >= created
 		return isNew && (!isLost || wasCreatedInRecording)
