@@ -20,6 +20,7 @@ func (b *builder) worstCondition() bool {
 	if len(a.Conditions) == 0 || (a.HasKnownFault() && !isUrgent) || a.Guarantees.Broken() {
 		return false
 	}
+
 	worst := &a.Conditions[0]
 	b.Title = Evidence(a, worst)
 	if !b.first(Subject{Condition: worst}, ConnectionsFail, LosesDataAtStop) {
@@ -29,13 +30,16 @@ func (b *builder) worstCondition() bool {
 	if a.HasKnownFault() {
 		b.absent(nil)
 	}
+
 	b.first(Subject{Condition: worst}, Lasts)
 	b.first(Subject{Condition: worst}, OthersConnect, RunsButCutOff, NobodyListens, CauseUnknown,
 		CarriesTraffic, UnevenLink)
+
 	b.first(cluster, WritesWait)
 	if len(a.Conditions) > 1 { // any further ones come last, because a headline may lose those
 		b.add(Evidence(a, &a.Conditions[1]))
 	}
+
 	b.first(cluster, CommitsUnderLoad, StillCommits, Impaired, TooManyRefuse, CommitUnknown)
 	b.first(cluster, HasSpare, HasNoSpare)
 	b.first(cluster, WritesThereFail)

@@ -139,6 +139,7 @@ func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 	if isWaitingOrRefused && clusterComesFirst(now, a.Title.At) {
 		return kept
 	}
+
 	kept.Title, kept.blamedFor = a.Title, a.blamedFor
 	blameHolds := a.blameHolds(now)
 	for i := range a.Facts {
@@ -189,6 +190,7 @@ func (b *builder) cluster() {
 	if b.worstCondition() {
 		return
 	}
+
 	b.clusterTitle()
 	if e := a.Episodes.Of(assessment.Disruption); e != nil && !a.Stalled() {
 		if !b.first(cluster, DisruptedByRemoved) && isRecent(a, e.At) {
@@ -199,6 +201,7 @@ func (b *builder) cluster() {
 	if a.Guarantees.Broken() {
 		b.first(cluster, RuleOff)
 	}
+
 	switch {
 	case a.Source.Partial:
 		b.all(cluster, AccordingTo, ReportNoLeader, ReportedInactive, ReportedBehind)
@@ -208,6 +211,7 @@ func (b *builder) cluster() {
 	default:
 		b.election()
 	}
+
 	b.first(cluster, DisruptedByRemoved) // in a stalled cluster, it comes after the faults
 	b.conditions()
 	b.visibility()
@@ -284,20 +288,24 @@ func (b *builder) leader(l *assessment.Server) {
 		b.first(cluster, ManualElections)
 		return
 	}
+
 	b.each(2, StillBelieves)
 	b.first(of(l), Rejected)
 	b.first(cluster, ChangeUnfinished)
 	if b.absent(l) && !b.each(1, PreVoteOff, PreVoteOn) && !a.Guarantees.Broken() {
 		b.first(of(l), EnoughRemain)
 	}
+
 	b.first(cluster, TimeoutTooShort, RangeTooNarrow, Lossy)
 	b.each(1, NeedsSnapshot)
 	if !b.has(DisruptedByRemoved) {
 		b.each(1, MissedRemoval)
 	}
+
 	if len(b.Facts) == 0 && b.Title.Kind == Leads && !b.load() {
 		b.all(of(l), WonWith, CommitsWith, CommitsAlone) // these begin with "It"
 	}
+
 	b.each(1, WillBeReplaced)
 	if next := l.At(l.Commit + 1); next.Term < l.Term && !a.Committed(l, next.Index) {
 		b.first(Subject{Server: l, Entry: next}, NeedsOwnTerm)

@@ -154,12 +154,14 @@ func (k *Kind) statement(c *on) (s Statement) {
 		s = k.args(*c)
 	}
 	s.Kind = k
+
 	if s.Server == 0 && c.s != nil && k.about != OfCluster {
 		s.Server = c.s.ID
 		if s.Term == 0 {
 			s.Term = c.s.Term
 		}
 	}
+
 	switch k.about {
 	case OfEntry:
 		s.Entry = c.e
@@ -172,6 +174,7 @@ func (k *Kind) statement(c *on) (s Statement) {
 	case OfCondition:
 		s.setCondition(c.condition)
 	}
+
 	s.nonVoters = s.Count.New.Of > 0 && a.Find(func(server *assessment.Server) bool {
 		return server.Suffrage == assessment.Learner || (!server.Member() && !server.IsDown())
 	}) != nil

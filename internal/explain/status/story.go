@@ -82,6 +82,7 @@ func (b *builder) partitionStory() bool {
 	if e := a.Episodes.Of(assessment.Election); e != nil && e.At > campaigns.At {
 		campaigns = Statement{} // the new leader comes first, until the next campaign
 	}
+
 	switch {
 	case resignation.Kind == nil && campaigns.Kind == nil:
 		return false

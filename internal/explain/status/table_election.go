@@ -44,10 +44,12 @@ func (c on) refuser(byTerm bool) *server {
 		if !c.s.Campaigns() || !c.s.RefusedBy(voter.ID, why) || !voter.Ahead(c.s) {
 			return false
 		}
+
 		hasMovedOn := voter.Term > c.s.Term && c.s.Role != raft.PreCandidate
 		if hasMovedOn {
 			return false
 		}
+
 		hasOlderLastEntry := why == raft.WhyLogBehindTerm && own.Index > 0
 		return !byTerm || hasOlderLastEntry
 	})

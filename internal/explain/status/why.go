@@ -56,12 +56,14 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 	if a.Service.Out() && a.Find((*server).Leads) == nil {
 		questions = append(questions, AskLeader)
 	}
+
 	waits := func(r *assessment.Request) bool {
 		if r == nil || r.IsAdmin() || r.Outcome != assessment.Waiting {
 			return false
 		}
 		return !playing || a.Now-r.At >= patience
 	}
+
 	if r := headlineRequest(a, playing); r != nil && r.IsAdmin() {
 		return questions // the button below the headline must not be about another request
 	} else if r != nil && r.IsRead() {
@@ -71,6 +73,7 @@ func Questions(a *assessment.Assessment, playing bool) (questions []string) {
 	} else if r != nil {
 		return append(questions, AskCommit)
 	}
+
 	// The requests of other clients are not on the stage, except as entries of the leader's log.
 	l := a.Leader
 	hasUncommittedEntry := l.Leads() && !l.CommitUnknown && l.Commit < l.Last.Index
@@ -103,11 +106,13 @@ func (b *builder) request(r *assessment.Request) {
 		b.all(cluster, RuleOff, Leads)
 		return
 	}
+
 	b.title(subject, Waiting, Refused, Unanswered, AttemptRefused, AttemptUnanswered)
 	if r.Wait != assessment.ForAnswer && b.first(subject, ConfirmationOnItsWay) {
 		b.first(subject, waitKinds...)
 		return
 	}
+
 	// If a leader has refused the request, report its reason instead of the retry in flight.
 	refused := a.Server(r.Refusal.By).Leads() && !r.Refusal.Redirects()
 	if !refused || !b.first(subject, AttemptRefused) {
@@ -117,6 +122,7 @@ func (b *builder) request(r *assessment.Request) {
 	if commits {
 		b.first(Subject{Server: s, Entry: r.Entry}, EntryCopies)
 	}
+
 	switch {
 	case r.Outcome != assessment.Waiting || r.Wait == assessment.ForAnswer:
 	case s.Leads() && s.Majority == assessment.No:
@@ -163,6 +169,7 @@ func (b *builder) commit(i raft.Index) {
 			return
 		}
 	}
+
 	// The log of a deposed leader does not show what is waiting, or what is committed.
 	if !l.Leads() || a.Outdated(l) || l.CommitUnknown {
 		if b.explained(cluster, OnlyLeaders) {
@@ -171,11 +178,13 @@ func (b *builder) commit(i raft.Index) {
 		b.cluster()
 		return
 	}
+
 	if i == 0 && b.explained(of(l), NonePending) {
 		return
 	} else if i == 0 {
 		i = l.Commit + 1
 	}
+
 	entry := Subject{Server: l, Entry: l.At(i)}
 	if b.explained(entry, EntryCommitted, EntryAbsent) {
 		return
@@ -184,6 +193,7 @@ func (b *builder) commit(i raft.Index) {
 		b.cluster() // the source does not report the entry's term
 		return
 	}
+
 	if own := l.First(l.Term); b.first(entry, NeedsOwnTerm) && own > 0 {
 		entry.Entry = l.At(own)
 	}
