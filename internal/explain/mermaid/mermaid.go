@@ -148,6 +148,7 @@ func (w *writer) row(row int) {
 	}
 	statements = append(statements, w.messages(row)...)
 	statements = append(statements, w.notes(row)...)
+
 	// A row's time is that of one of its events, so it belongs to that event's statement.
 	if at := sequence.Moment(r.At); at != w.shownTime && w.hasOwnTime(row) {
 		i := slices.IndexFunc(statements, func(s statement) bool {
@@ -157,11 +158,13 @@ func (w *writer) row(row int) {
 			statements[i].phrases[0], w.shownTime = "["+at+"] "+statements[i].phrases[0], at
 		}
 	}
+
 	for _, m := range w.d.Measurements {
 		if m.Last == row {
 			statements = append(statements, w.banner(m.Label+": "+sequence.Duration(m.Duration)))
 		}
 	}
+
 	for _, s := range statements {
 		w.write(s)
 	}

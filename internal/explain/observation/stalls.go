@@ -79,6 +79,7 @@ func (s *stallLog) report(now raft.Time) Stalls {
 		total += one.length()
 		longest = max(longest, one.length())
 	}
+
 	switch {
 	case total < fewStalls:
 		s.reported = false
@@ -91,10 +92,12 @@ func (s *stallLog) report(now raft.Time) Stalls {
 	if !s.reported {
 		return Stalls{}
 	}
+
 	if total > s.total {
 		s.total = 0 // a total that is still growing must not lag behind
 	}
 	s.total = steady(s.total, total)
+
 	// The window is rounded to the nearest second, so that it stays the same during a series of
 	// short stalls.
 	return Stalls{Count: int64(len(s.recent)), Total: s.total, For: age(now, s.series.from),
