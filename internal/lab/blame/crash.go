@@ -35,8 +35,11 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 	file, line := where[:max(colon, 0)], int(number(where[colon+1:]))
 	at := raft.Time(story[k].At) - 1 // the simulator crashes a server just after its last step
 	x.main = x.latest(len(x.events), func(e *event) bool {
-		return e.statement != nil && (e.at == at || h.Deadlocked) &&
-			path.Base(e.File) == path.Base(file) && e.Number <= line && line < e.nextLine
+		if e.statement == nil || (e.at != at && !h.Deadlocked) {
+			return false
+		}
+		spansLine := e.Number <= line && line < e.nextLine
+		return spansLine && path.Base(e.File) == path.Base(file)
 	})
 	if x.main == nil {
 		if x.code.statement(file, line) != nil { // the recording of lines has stopped earlier

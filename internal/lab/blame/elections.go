@@ -52,11 +52,12 @@ func (x *explainer) secondVote() {
 	first, last := x.latest(x.end(), x.changes(Vote)), x.latest(end, x.changes(Vote))
 	score := 0.7
 	x.refuted = x.tracks(Vote)
-	switch holdsVote := x.changesIf(Vote, isVote); {
+	holdsVote := x.changesIf(Vote, isVote)
+	changedBetweenVotes := first != nil && last != nil && last.index > first.index
+	switch {
 	case x.tracks(Vote) && x.focus.At < x.shown.At && (first == nil || !holdsVote(first)):
 		x.unrecordedVote(first)
-	case first == nil || last == nil || last.index <= first.index ||
-		(holdsVote(last) && overwrites):
+	case !changedBetweenVotes || (holdsVote(last) && overwrites):
 		x.add(last, 0.6)
 		score = 1
 	case x.earliest(x.end(), end, x.changes(Term)) != nil:
@@ -132,9 +133,10 @@ func (x *explainer) wrongLeader() {
 	end := x.end()
 	term := x.latest(end, x.changes(Term))
 	elected := x.latest(end, func(e *event) bool {
-		return e.statement != nil && !e.isCondition && (becomesLeader.MatchString(e.text) ||
-			(x.changes(status)(e) && (strings.Contains(e.text+e.function.name, "lead") ||
-				(e.caller != nil && strings.Contains(e.caller.text, "leader")))))
+		if e.statement == nil || e.isCondition {
+			return false
+		}
+		return becomesLeader.MatchString(e.text) || (x.changes(status)(e) && mentionsLeading(e))
 	})
 	if elected != nil && (term == nil || elected.index > term.index) {
 		x.follow(elected, 1, aboutLeading)
@@ -160,6 +162,12 @@ func (x *explainer) wrongLeader() {
 		score = 0.6 // the request only reveals the violation
 	}
 	x.followRequest(score, aboutLeading, "append", "heartbeat", "snapshot")
+}
+
+// mentionsLeading reports whether a statement, its function's name or its caller mentions leading.
+func mentionsLeading(e *event) bool {
+	return strings.Contains(e.text+e.function.name, "lead") ||
+		(e.caller != nil && strings.Contains(e.caller.text, "leader"))
 }
 
 // followVoteReply proposes the last change of the marked step, such as a count of votes, if that

@@ -80,9 +80,12 @@ func fieldValue(literal, field string) string {
 // increment and the like, that is the whole statement.
 func (s *statement) assignedValue(variable string) string {
 	m := plainAssign.FindStringSubmatch(s.text)
-	if m == nil || strings.HasPrefix(s.text, "for") || (strings.ContainsAny(m[1], "+-") &&
-		!strings.Contains(m[1], "[")) || strings.HasSuffix(m[1], "+") ||
-		strings.HasSuffix(m[1], "-") {
+	if m == nil || strings.HasPrefix(s.text, "for") {
+		return s.text
+	}
+	hasArithmeticOnLeft := strings.ContainsAny(m[1], "+-") && !strings.Contains(m[1], "[")
+	isCompoundAssignment := strings.HasSuffix(m[1], "+") || strings.HasSuffix(m[1], "-")
+	if hasArithmeticOnLeft || isCompoundAssignment {
 		return s.text
 	}
 	right, _, _ := strings.Cut(m[2], ";")

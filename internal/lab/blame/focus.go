@@ -64,10 +64,15 @@ func (x *explainer) reply() *message {
 		if m.at < at || (m.at > at && id == "") {
 			continue
 		}
+		raw := dialect.Parse(m.text)
+		if raw == nil || raw.Dest != requester {
+			continue
+		}
+		if id != "" && raw.InReplyTo() == id {
+			return &x.sent[i]
+		}
 		// Without message IDs, the reply is the first message to the requester in the same step.
-		if raw := dialect.Parse(m.text); raw != nil && raw.Dest == requester &&
-			((id != "" && raw.InReplyTo() == id) || (m.at == at &&
-				(id == "" || raw.InReplyTo() == ""))) {
+		if m.at == at && (id == "" || raw.InReplyTo() == "") {
 			return &x.sent[i]
 		}
 	}
@@ -90,8 +95,11 @@ func (x *explainer) sender(words ...string) (found *event) {
 			continue
 		}
 		raw := dialect.Parse(m.text)
-		if raw == nil || (raw.Dest == step.Service && raw.Type() == step.CourseState) ||
-			(len(words) > 0 && raw.InReplyTo() != "") {
+		if raw == nil {
+			continue
+		}
+		isStateReport := raw.Dest == step.Service && raw.Type() == step.CourseState
+		if isStateReport || (len(words) > 0 && raw.InReplyTo() != "") {
 			continue
 		}
 		matches := slices.ContainsFunc(words,
@@ -109,13 +117,21 @@ func (x *explainer) request() *message {
 		if m.at != raft.Time(x.focus.At) || m.sender == nil || m.sender.statement == nil {
 			continue
 		}
-		if raw := dialect.Parse(m.text); raw != nil && raw.InReplyTo() == "" &&
-			((x.focus.To == 0 && strings.HasPrefix(raw.Dest, "n")) ||
-				raw.Dest == "n"+strconv.Itoa(int(x.focus.To)-1)) {
+		raw := dialect.Parse(m.text)
+		if raw != nil && raw.InReplyTo() == "" && x.goesToReceiver(raw) {
 			return &x.sent[i]
 		}
 	}
 	return nil
+}
+
+// goesToReceiver reports whether a message is addressed to the receiver that x.focus names, or to
+// any server if it names none.
+func (x *explainer) goesToReceiver(raw *dialect.Raw) bool {
+	if x.focus.To == 0 && strings.HasPrefix(raw.Dest, "n") {
+		return true
+	}
+	return raw.Dest == "n"+strconv.Itoa(int(x.focus.To)-1)
 }
 
 // followField adds the statement that sent a message to the lines to show, and returns it. If the

@@ -64,11 +64,13 @@ func (x *explainer) saveAfter(change *event) *event {
 		sites[e.statement] = sites[e.statement] || (e.Saved && e.statement != nil)
 	}
 	return x.earliest(change.index, x.restart.index, func(e *event) bool {
-		return e.boot == change.boot &&
-			(e.saves || (sites[e.statement] && e.Condition != "false")) &&
-			x.earliest(e.index+1, x.since(e.at+1), func(o *event) bool {
-				return o.saves && calledBy(o, e)
-			}) == nil
+		if e.boot != change.boot {
+			return false
+		}
+		maySave := e.saves || (sites[e.statement] && e.Condition != "false")
+		return maySave && x.earliest(e.index+1, x.since(e.at+1), func(o *event) bool {
+			return o.saves && calledBy(o, e)
+		}) == nil
 	})
 }
 
@@ -168,7 +170,8 @@ func (x *explainer) followSave(save *event, score float64) {
 // and if so adds that save to the lines to show.
 func (x *explainer) discardedSnapshot() bool {
 	m := x.history.Messages
-	if m == nil || (x.Check != "snapshotsTrue" && x.Check != "marksInOrder") || x.marked.Inferred ||
+	mayConcernSnapshot := x.Check == "snapshotsTrue" || x.Check == "marksInOrder"
+	if m == nil || !mayConcernSnapshot || x.marked.Inferred ||
 		!m.DiscardedSnapshot(raft.NodeID(x.marked.Server), raft.Time(x.marked.At)) {
 		return false
 	}

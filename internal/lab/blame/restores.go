@@ -97,12 +97,15 @@ func (x *explainer) unrestored(boot *event, role Role, name string) {
 	initial := x.initialStatements()
 	var set, restored *event
 	for _, e := range x.startup(boot) {
-		if (x.changes(role)(e) && (set != nil || !initial[e.statement])) ||
-			(!initial[e.statement] && e.assigns(name)) {
+		isInitial := initial[e.statement]
+		changesVariable := x.changes(role)(e)
+		mayRestore := !isInitial && (changesVariable || e.assigns(name))
+		changesAgain := changesVariable && set != nil
+		if mayRestore || changesAgain {
 			set = e
 			x.follow(e, 0.9, aboutAnything)
-		} else if !initial[e.statement] && (restored == nil || len(e.Changes) > 0 ||
-			e.function == restored.function) {
+		} else if !isInitial &&
+			(restored == nil || len(e.Changes) > 0 || e.function == restored.function) {
 			restored = e
 		}
 		if e.saves {

@@ -116,8 +116,10 @@ func falls(c step.Change) bool { return c.New != "" && number(c.New) < number(c.
 
 // removesEntries reports whether a change of the log shortens it or overwrites an entry.
 func removesEntries(c step.Change) bool {
-	return (c.Length && falls(c)) ||
-		(!c.Length && c.Old != "" && c.New != "" && strings.Contains(c.Name, "["))
+	if c.Length {
+		return falls(c)
+	}
+	return c.Old != "" && c.New != "" && strings.Contains(c.Name, "[")
 }
 
 // paperNames matches the last part of the names that leave no doubt about a variable's role.

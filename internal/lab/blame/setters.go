@@ -142,8 +142,11 @@ func (x *explainer) rangeSetters(message string, indexes, lists []read) (all []s
 func (x *explainer) peerElements(all []setter) []setter {
 	own := "[" + strconv.Itoa(int(x.marked.Server)-1) + "]"
 	return slices.DeleteFunc(slices.Clone(all), func(s setter) bool {
-		return !s.isElement() || (x.Course && strings.HasSuffix(s.change.Name, own) &&
-			(x.roleOf(s.change) == nextIndex || x.roleOf(s.change) == match))
+		if !s.isElement() {
+			return true
+		}
+		hasOwnID := x.Course && strings.HasSuffix(s.change.Name, own)
+		return hasOwnID && (x.roleOf(s.change) == nextIndex || x.roleOf(s.change) == match)
 	})
 }
 
@@ -221,7 +224,11 @@ func bestSetters(all []setter) (best []setter) {
 	const maxSetters = 2
 	slices.SortStableFunc(all, func(a, b setter) int { return b.index - a.index })
 	for _, s := range all {
-		if s.statement == nil || (s.startup && (s.boot <= 1 || s.change.Old == "")) ||
+		if s.statement == nil {
+			continue
+		}
+		isInitialValue := s.startup && (s.boot <= 1 || s.change.Old == "")
+		if isInitialValue ||
 			slices.ContainsFunc(best, func(o setter) bool { return o.statement == s.statement }) {
 			continue
 		}

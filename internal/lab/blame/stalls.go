@@ -175,11 +175,16 @@ func (x *explainer) noVote() {
 // voted for the same candidate again, which is not recorded as a change.
 func (x *explainer) keepsVote(vote, term *event) bool {
 	name := x.changeOf(vote, Vote).Name
-	return (x.Handlers || (x.Variables[Vote] != "" && x.Variables[Term] != "")) &&
-		x.during(func(e *event) bool { return e.statement != nil && e.mentions(name) }) != nil &&
-		x.earliest(x.since(term.at), x.end(), func(e *event) bool {
-			return e.statement != nil && !e.isCondition && e.assigns(name)
-		}) == nil
+	knowsVariables := x.Variables[Vote] != "" && x.Variables[Term] != ""
+	if !x.Handlers && !knowsVariables {
+		return false
+	}
+	if x.during(func(e *event) bool { return e.statement != nil && e.mentions(name) }) == nil {
+		return false
+	}
+	return x.earliest(x.since(term.at), x.end(), func(e *event) bool {
+		return e.statement != nil && !e.isCondition && e.assigns(name)
+	}) == nil
 }
 
 // canBacktrack reports whether a leader's next index can be the reason why it repeats a rejected

@@ -173,9 +173,12 @@ func (s *statement) startsGoroutine() bool { return strings.HasPrefix(s.text, "g
 func (t *timeline) starterOf(e *event) *event {
 	const maxDistance = 500
 	for _, s := range slices.Backward(t.events[max(e.index-maxDistance, 0):e.index]) {
-		if s.statement != nil && s.at == e.at && s.startsGoroutine() &&
-			((e.function.name != "" && s.calls(e.function)) ||
-				e.function.start == position{s.File, s.Number}) {
+		if s.statement == nil || s.at != e.at || !s.startsGoroutine() {
+			continue
+		}
+		callsByName := e.function.name != "" && s.calls(e.function)
+		definesFunction := e.function.start == position{s.File, s.Number}
+		if callsByName || definesFunction {
 			return s
 		}
 	}
