@@ -37,9 +37,8 @@ func (c *calibration) calibrateGuards(name string, f fields, accepted, refused [
 		_, isFlag := f[p].(bool)
 		isStatus := isFlag || (statusStems.match(p) && !isTerm(p))
 		// A hint for the leader, such as conflictIndex, is 0 or -1 while it is unused.
-		isHint := s.Is == Append && len(accepted) > 2 && !isTerm(p) && !stems{"id"}.ends(p) &&
-			!stems{"leader", "commit"}.match(p) &&
-			(sameValue(g.accepted, nil) || g.accepted == -1.0)
+		looksUnused := sameValue(g.accepted, nil) || g.accepted == -1.0
+		isHint := s.Is == Append && len(accepted) > 2 && mayNameHint(p) && looksUnused
 		if k := slices.IndexFunc(refused, differs); k >= 0 && isStatus {
 			g.refused = lookup(refused[k].Body, p)
 		}
@@ -47,6 +46,11 @@ func (c *calibration) calibrateGuards(name string, f fields, accepted, refused [
 			c.guards[name] = append(c.guards[name], g)
 		}
 	}
+}
+
+// mayNameHint reports whether the path p names neither a term, an ID, a leader nor a commit index.
+func mayNameHint(p string) bool {
+	return !isTerm(p) && !stems{"id"}.ends(p) && !stems{"leader", "commit"}.match(p)
 }
 
 // answer returns the meaning of a reply whose OK field says yes. A combination of values that the

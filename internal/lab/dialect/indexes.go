@@ -115,7 +115,9 @@ func (c *calibration) indexesAgree(name string) bool {
 			return
 		}
 		known, seen := indexOf[v]
-		agree = agree && (!seen || known == index) && (valueAt[index] == 0 || valueAt[index] == v)
+		valueHasOneIndex := !seen || known == index
+		indexHasOneValue := valueAt[index] == 0 || valueAt[index] == v
+		agree = agree && valueHasOneIndex && indexHasOneValue
 		indexOf[v], valueAt[index] = index, v
 	})
 	return agree
@@ -159,8 +161,9 @@ func (c *calibration) countsEntries(name, path string) bool {
 			}
 			indexOf[text], end = index, max(end, index)
 		}
-		proven = proven || (len(entries) > 1 && len(indexOf) > len(entries)) ||
-			(len(entries) == 0 && prev == end)
+		isPartialBatch := len(entries) > 1 && len(indexOf) > len(entries)
+		isHeartbeatAtEnd := len(entries) == 0 && prev == end
+		proven = proven || isPartialBatch || isHeartbeatAtEnd
 	}
 	return proven
 }

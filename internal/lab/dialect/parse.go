@@ -101,9 +101,9 @@ func (d *decoder) value(depth int) any {
 			d.skipSpace()
 			before := d.rest
 			value := d.value(depth + 1)
-			if _, isNumber := value.(float64); isNumber && depth == 1 &&
-				len(before)-len(d.rest) > maxExactDigits &&
-				(key == "msg_id" || key == "in_reply_to") {
+			_, isNumber := value.(float64)
+			isLongNumber := isNumber && len(before)-len(d.rest) > maxExactDigits
+			if isLongNumber && depth == 1 && (key == "msg_id" || key == "in_reply_to") {
 				value = before[:len(before)-len(d.rest)]
 			}
 			object[key] = value
@@ -154,8 +154,9 @@ func (d *decoder) literal() any {
 	}
 	token := d.rest[:end]
 	d.rest = d.rest[end:]
+	hasLeadingZero := end > 1 && token[0] == '0'
 	switch {
-	case isInteger && (end == 1 || (end > 1 && end <= maxExactDigits && token[0] != '0')):
+	case isInteger && end > 0 && end <= maxExactDigits && !hasLeadingZero:
 		return integer
 	case token == "true" || token == "false":
 		return token == "true"

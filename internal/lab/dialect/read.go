@@ -121,8 +121,12 @@ func (r *Reader) RequestType(m *Raw) string {
 			return request
 		}
 		extends := strings.HasPrefix(normalize(name), normalize(request))
-		if s.Is != Other && isReplyName(name) && ((kindByName(name) == s.Is && best == "") ||
-			(extends && (kindByName(name) == s.Is || kindByName(name) == Other))) {
+		if s.Is == Other || !isReplyName(name) {
+			continue
+		}
+		hasSameKind := kindByName(name) == s.Is
+		fitsByPrefix := extends && (hasSameKind || kindByName(name) == Other)
+		if fitsByPrefix || (hasSameKind && best == "") {
 			best = request
 		}
 	}
@@ -182,8 +186,8 @@ func (r *Reader) readAppend(m *Raw, s *Shape, out *Meaning) {
 		out.Commit = raft.Index(max(number(m.Body, s.Commit)-r.commitOffset, 0))
 	}
 	entries, _ := lookup(m.Body, s.Entries).([]any)
-	if !r.Logs || s.PrevIndex == "" || s.PrevTerm == "" ||
-		(s.EntryTerm == "" && mayCarryEntries(m.Body)) {
+	canReadPrev := r.Logs && s.PrevIndex != "" && s.PrevTerm != ""
+	if !canReadPrev || (s.EntryTerm == "" && mayCarryEntries(m.Body)) {
 		out.Opaque = mayCarryEntries(m.Body)
 		return
 	}

@@ -179,13 +179,23 @@ func recognizeAs(kind Kind, name string, f fields) *Shape {
 	// request as a candidate. To avoid false reports, a type with an ambiguous name must also have
 	// the typical fields.
 	vague := !stems{"append", "heart", "beat", "install", "vote"}.match(name)
-	if s.Is == Other || (vague && ((s.Is == Append && (s.PrevTerm == "" || s.Commit == "")) ||
-		(s.Is == Snapshot && s.LastTerm == "") ||
-		(s.Is == Vote && s.LastTerm == "" &&
-			!slices.ContainsFunc(f.paths(), stems{"cand"}.match)))) {
+	if s.Is == Other || (vague && s.lacksTypicalFields(f)) {
 		return &Shape{Is: Other}
 	}
 	return s
+}
+
+// lacksTypicalFields reports whether a request lacks the fields that would confirm its kind.
+func (s *Shape) lacksTypicalFields(f fields) bool {
+	switch s.Is {
+	case Append:
+		return s.PrevTerm == "" || s.Commit == ""
+	case Snapshot:
+		return s.LastTerm == ""
+	case Vote:
+		return s.LastTerm == "" && !slices.ContainsFunc(f.paths(), stems{"cand"}.match)
+	}
+	return false
 }
 
 func (s *Shape) recognizeAppend(f fields) {

@@ -96,8 +96,10 @@ func distinguishingField(f fields, accepted, refused []*Sample) (path string, ye
 	for _, p := range f.paths() {
 		_, isFlag := f[p].(bool)
 		r := ReplyShape{OK: p, Yes: lookup(accepted[0].Body, p)}
-		if _, isList := r.Yes.([]any); isList || r.Yes == nil ||
-			(!isFlag && !statusStems.match(p) && !yesStems.match(p)) {
+		if _, isList := r.Yes.([]any); isList || r.Yes == nil {
+			continue
+		}
+		if !isFlag && !statusStems.match(p) && !yesStems.match(p) {
 			continue
 		}
 		isAccepted := func(m *Sample) bool { return r.accepts(m.Raw) }
