@@ -87,12 +87,15 @@ func (j *Judge) misleadingReply(s *server, term raft.Term, index raft.Index, val
 			break
 		}
 		r := d.Request
-		if r == nil || (r.Kind != dialect.Append && r.Kind != dialect.Snapshot) ||
-			d.Answer == dialect.No || slices.Contains(holders, d.From) {
+		if r == nil || (r.Kind != dialect.Append && r.Kind != dialect.Snapshot) {
+			continue
+		}
+		if d.Answer == dialect.No || slices.Contains(holders, d.From) {
 			continue
 		}
 		existed := d.At >= j.createdAfter(l, value)
-		if r.Term < term && (existed || (index > 0 && r.End().Index >= index)) {
+		coversIndex := index > 0 && r.End().Index >= index
+		if r.Term < term && (existed || coversIndex) {
 			return d
 		}
 		if found == nil && existed && !s.resumedAfter(l.since) {

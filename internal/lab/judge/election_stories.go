@@ -55,8 +55,10 @@ func (j *Judge) reportDoubleVote(s *server, term raft.Term, first vote, second s
 func (j *Judge) knownTermSteps(s *server, v vote) []step {
 	var first *Delivery
 	for _, d := range slices.Concat(s.replies, s.requests) {
-		if r := v.request; r != nil && d.Term == r.Term && d.At < r.At &&
-			d.Kind != dialect.PreVote && (first == nil || d.At < first.At) {
+		r := v.request
+		showedTermEarlier := r != nil && d.Term == r.Term && d.At < r.At &&
+			d.Kind != dialect.PreVote
+		if showedTermEarlier && (first == nil || d.At < first.At) {
 			first = d
 		}
 	}
@@ -100,8 +102,9 @@ func (j *Judge) reportNoMajority(s *server, term raft.Term, voters []raft.NodeID
 		leads.Text += " It has never asked for votes in that term."
 	}
 	var story []step
-	if l := j.leaders[led]; l != nil && l.since >= s.bootedAt && led < term &&
-		(counted == nil || counted.At < j.now) {
+	l := j.leaders[led]
+	ledEarlierSinceBoot := l != nil && l.since >= s.bootedAt && led < term
+	if ledEarlierSinceBoot && (counted == nil || counted.At < j.now) {
 		// No reply has just made s a leader, so it may still be acting on its earlier leadership.
 		if !campaigned && raised != nil && led == s.latestCampaign() {
 			j.reportDeposed(s, led, raised, leads)
@@ -156,9 +159,13 @@ func (j *Judge) termStep(d *Delivery) step {
 // start, or nil. Pre-votes are ignored, because their term is one that nobody has reached yet.
 func (s *server) firstOfTerm(term raft.Term) (first *Delivery) {
 	for _, d := range slices.Concat(s.requests, s.replies) {
-		if d.Term == term && d.At >= s.bootedAt && d.Kind != dialect.Other &&
-			(d.Kind != dialect.PreVote || d.Answer == dialect.No) &&
-			(first == nil || d.At < first.At) {
+		if d.Term != term || d.At < s.bootedAt || d.Kind == dialect.Other {
+			continue
+		}
+		if d.Kind == dialect.PreVote && d.Answer != dialect.No {
+			continue
+		}
+		if first == nil || d.At < first.At {
 			first = d
 		}
 	}

@@ -223,8 +223,9 @@ func (j *Judge) voters(candidate *server, term raft.Term) []raft.NodeID {
 	var ids []raft.NodeID
 	for _, s := range j.servers[1:] {
 		if s == candidate || slices.ContainsFunc(s.requests, func(d *Delivery) bool {
-			return (d.Kind == dialect.Vote || d.MayBeVote) && d.From == candidate.id &&
-				d.Term == term && d.answer != dialect.No
+			mayAskForVote := d.Kind == dialect.Vote || d.MayBeVote
+			return mayAskForVote && d.From == candidate.id && d.Term == term &&
+				d.answer != dialect.No
 		}) {
 			ids = append(ids, s.id)
 		}

@@ -92,8 +92,9 @@ func (f Finding) WithObservedTitle() *Finding {
 func (j *Judge) truncatingRequest(s *server, p requiredPrefix,
 	last dialect.Mark) (*Rule, *Delivery) {
 	if d := s.latest(p, func(d *Delivery) bool {
-		return (d.HasPrev && d.End() == last && d.answer != dialect.No) ||
-			(d.Kind == dialect.Snapshot && d.Last == last && d.HasLast)
+		isAppendUpToLast := d.HasPrev && d.End() == last
+		isSnapshotUpToLast := d.Kind == dialect.Snapshot && d.Last == last && d.HasLast
+		return (isAppendUpToLast && d.answer != dialect.No) || isSnapshotUpToLast
 	}); d != nil {
 		switch {
 		case d.Kind == dialect.Snapshot:

@@ -232,8 +232,9 @@ func (j *Judge) straggler() *server {
 	p := &j.progress
 	places := j.History.places[p.commit.value]
 	for _, s := range j.servers[1:] {
-		if (j.Applies && s.service.index < p.index) ||
-			(!j.Applies && len(places) == 1 && !j.mayHave(s, places[0])) {
+		hasNotApplied := j.Applies && s.service.index < p.index
+		hasNotReceived := !j.Applies && len(places) == 1 && !j.mayHave(s, places[0])
+		if hasNotApplied || hasNotReceived {
 			return s
 		}
 	}
@@ -258,16 +259,21 @@ func (j *Judge) CheckProgress() {
 	j.checkSilence()
 	p := &j.progress
 	late := func(from raft.Time) bool { return j.now > max(from, p.repairedAt)+j.Patience() }
-	if settled := j.Settled(); p.faulty || !late(p.since) || j.finding != nil {
+	// Settled also records that a leader has lasted, so it must run before the guard.
+	settled := j.Settled()
+	if p.faulty || !late(p.since) || j.finding != nil {
 		return
-	} else if (!settled && (j.Dialect.Votes || j.Applies || p.first.server == 0)) ||
-		j.keepsElecting() {
+	}
+	expectsLeader := j.Dialect.Votes || j.Applies || p.first.server == 0
+	if (!settled && expectsLeader) || j.keepsElecting() {
 		j.reportNoLeader()
 		return
 	}
-	switch s := j.straggler(); {
-	case !j.Commits() && p.first.server != 0 && late(p.first.at) &&
-		((p.first.term == p.term && p.first.tries == 1) || p.first.tries >= 3):
+	s := j.straggler()
+	hasOverdueWrite := p.first.server != 0 && late(p.first.at)
+	expectsCommit := j.AwaitsOnlyWrite() || p.first.tries >= 3
+	switch {
+	case !j.Commits() && hasOverdueWrite && expectsCommit:
 		j.reportNoCommit()
 	case j.Commits() && s != nil && late(p.commit.at):
 		j.reportStraggler(s)

@@ -15,9 +15,13 @@ func (j *Judge) refusals(since raft.Time) []Omission {
 	for _, d := range j.arrivals(since, dialect.Vote, dialect.PreVote) {
 		s, reply := j.servers[d.To], j.replyTo(d)
 		_, voted := s.votes[d.Term]
-		if (voted && s.votes[d.Term].at <= d.At) || d.floor.term > d.Term || d.At == j.now ||
-			(d.answered && d.answer != dialect.No) || (reply != nil && reply.Term > d.Term) ||
-			j.mayBeAhead(s, d.Last) || j.mayFollowLeader(s, d.At) {
+		mayHaveGranted := d.answered && d.answer != dialect.No
+		if mayHaveGranted || d.At == j.now {
+			continue
+		}
+		hadVoted := voted && s.votes[d.Term].at <= d.At
+		hasLaterTerm := d.floor.term > d.Term || (reply != nil && reply.Term > d.Term)
+		if hadVoted || hasLaterTerm || j.mayBeAhead(s, d.Last) || j.mayFollowLeader(s, d.At) {
 			continue
 		}
 		o := Omission{Action: GrantVote, Step: j.arrival(d, "%v gets %v's vote request for term "+

@@ -21,8 +21,10 @@ type installation struct {
 // forced election in a new term counts.
 func (j *Judge) checkSuffix(s *server, m *Message) {
 	in := s.installed
-	if in.at <= s.bootedAt || s.forcedAt <= in.at || m.Last.Index <= in.index ||
-		(m.Kind == dialect.Vote && m.Term <= s.floor().term) {
+	if in.at <= s.bootedAt || s.forcedAt <= in.at || m.Last.Index <= in.index {
+		return
+	}
+	if m.Kind == dialect.Vote && m.Term <= s.floor().term {
 		return
 	}
 	k := slices.IndexFunc(s.requests, func(d *Delivery) bool {
@@ -60,8 +62,8 @@ func (j *Judge) checkSnapshotTerm(s *server, m *Message) {
 	}
 	var d *Delivery // of the requests that may have been installed, the one with the lowest term
 	for _, r := range s.requests {
-		if r.Kind == dialect.Snapshot && r.At >= s.bootedAt && r.At <= in.at &&
-			(d == nil || r.Term < d.Term) {
+		mayBeInstalled := r.Kind == dialect.Snapshot && r.At >= s.bootedAt && r.At <= in.at
+		if mayBeInstalled && (d == nil || r.Term < d.Term) {
 			d = r
 		}
 	}

@@ -135,6 +135,7 @@ func (j *Judge) reportStored(s *server, m *Message, reveals step) bool {
 		return false
 	}
 	d := s.latest(p, func(d *Delivery) bool { return d.Accepted() && len(d.Entries) > 0 })
+	conflictsWithAcked := m.Last.Term < p.last.Term && m.Last.Index >= p.last.Index
 	switch {
 	case j.isInvented(s, m):
 		accepts := j.claimStep(s, p)
@@ -144,8 +145,7 @@ func (j *Judge) reportStored(s *server, m *Message, reveals step) bool {
 		reveals.Text += " No leader has sent it such an entry."
 		j.violation(&replacesConflict, s.id, textf("%v stored an entry at the wrong index", s.id),
 			inferred(accepts), reveals)
-	case m.Last.Term < p.last.Term && m.Last.Index >= p.last.Index && j.mayHave(s, m.Last) &&
-		(d == nil || d.Term == p.term):
+	case conflictsWithAcked && j.mayHave(s, m.Last) && (d == nil || d.Term == p.term):
 		accepts := j.claimStep(s, p)
 		accepts.Text += " It must also delete its own entries from the first conflict on."
 		j.violation(&replacesConflict, s.id,

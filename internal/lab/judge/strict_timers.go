@@ -34,8 +34,13 @@ func (j *Judge) Stopped(id raft.NodeID, stopped bool) {
 // follows a pre-vote is started by the replies, and not by the timer.
 func (s *server) showsTimeout(m *Message) bool {
 	n := len(s.voteRequests)
-	return m.Kind == dialect.Vote && m.Term > s.reported.term &&
-		(n == 0 || (s.voteRequests[n-1].Kind == dialect.Vote && s.voteRequests[n-1].Term != m.Term))
+	if m.Kind != dialect.Vote || m.Term <= s.reported.term {
+		return false
+	}
+	if n == 0 {
+		return true
+	}
+	return s.voteRequests[n-1].Kind == dialect.Vote && s.voteRequests[n-1].Term != m.Term
 }
 
 // checkEarlyTimeout is called when s starts an election, or leads, in the given term. That is too

@@ -32,9 +32,11 @@ func (j *Judge) checkTimer(s *server) {
 	var first, last *Delivery
 	refusals, next := 0, j.now
 	for _, d := range slices.Backward(s.requests) {
-		if d.At <= max(o.since, s.requestedAt, s.pauses.resumedAt) || next-d.At > maxGap ||
-			d.answer != dialect.No ||
-			(d.Kind != dialect.Vote && d.Kind != dialect.PreVote) {
+		if d.At <= max(o.since, s.requestedAt, s.pauses.resumedAt) || next-d.At > maxGap {
+			break
+		}
+		isVoteRequest := d.Kind == dialect.Vote || d.Kind == dialect.PreVote
+		if !isVoteRequest || d.answer != dialect.No {
 			break
 		}
 		first, next, refusals = d, d.At, refusals+1
