@@ -15,8 +15,7 @@ func (m *marker) expression(i int, single bool) int {
 			return i
 		case afterArrow && !t.is(js.CommaToken, js.ColonToken):
 			return i
-		case i > start && t.newline && (previous.is(js.YieldToken) ||
-			(previous.endsOperand() && !t.continuesOperand())):
+		case i > start && t.newline && newlineEndsExpression(previous, t):
 			return i // a semicolon is implied
 		case t.is(js.QuestionToken):
 			conditionals++
@@ -25,6 +24,11 @@ func (m *marker) expression(i int, single bool) int {
 		}
 		afterArrow, i = t.is(js.ArrowToken), m.element(i)
 	}
+}
+
+// newlineEndsExpression reports whether a line break between two tokens ends an expression.
+func newlineEndsExpression(previous, t *token) bool {
+	return previous.is(js.YieldToken) || (previous.endsOperand() && !t.continuesOperand())
 }
 
 // element marks the functions in what starts at i: one token, brackets with their contents, a

@@ -158,8 +158,11 @@ func (c *code) lineOfKey(line int, name string) int {
 }
 
 func isAssignment(t jsmark.Token) bool {
-	return t.Is(js.IncrToken, js.DecrToken) || (js.IsOperator(t.Kind) &&
-		strings.HasSuffix(t.Text, "=") && !isEquality(t) && !t.Is(js.LtEqToken, js.GtEqToken))
+	if t.Is(js.IncrToken, js.DecrToken) {
+		return true
+	}
+	endsWithEquals := js.IsOperator(t.Kind) && strings.HasSuffix(t.Text, "=")
+	return endsWithEquals && !isEquality(t) && !t.Is(js.LtEqToken, js.GtEqToken)
 }
 
 func isEquality(t jsmark.Token) bool {

@@ -80,8 +80,11 @@ func (p *Probe) MissedField() bool { return p.process.missedField }
 // memory or nested calls.
 func (p *Probe) ExceededLimit() bool {
 	f := p.process.result.Failure
-	return f != nil && (f.Kind == step.BusyLoop || f.Kind == step.Output || f.Kind == step.Memory ||
-		f.Text == endlessRecursion.problem().text)
+	if f == nil {
+		return false
+	}
+	return f.Kind == step.BusyLoop || f.Kind == step.Output || f.Kind == step.Memory ||
+		f.Text == endlessRecursion.problem().text
 }
 
 // Start constructs the server in a cluster of the given size, and calls onStart.

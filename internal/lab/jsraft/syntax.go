@@ -106,8 +106,9 @@ func (c *code) checkBrackets(errorLine int) *SourceError {
 			top = open[len(open)-1]
 		}
 		opener, isCloser := c.token(top.token).Text, strings.Contains(")]}", t.Text)
-		if startsLine && opener == "{" && t.Line <= errorLine && !t.Is(js.CaseToken) &&
-			(indent < top.indent || (indent == top.indent && !isCloser)) {
+		startsLineInBlock := startsLine && opener == "{"
+		isOutdented := indent < top.indent || (indent == top.indent && !isCloser)
+		if startsLineInBlock && isOutdented && t.Line <= errorLine && !t.Is(js.CaseToken) {
 			unclosed = max(unclosed, top.token)
 		}
 		switch {
