@@ -155,10 +155,12 @@ func (e *server) respond(raw *dialect.Raw) {
 		r.response = response{server: e.id, at: e.now, client: raw.Dest}
 	}
 	_, hasValue := raw.Body["value"]
-	switch kind := raw.Type(); {
+	kind := raw.Type()
+	returnsValue := kind == "read_ok" && hasValue
+	reportsMissingKey := kind == "error" && code == codeNoSuchKey
+	switch {
 	case r.finished:
-	case r.value == 0 && ((kind == "read_ok" && hasValue) ||
-		(kind == "error" && code == codeNoSuchKey)):
+	case r.value == 0 && (returnsValue || reportsMissingKey):
 		c.lastReader, c.lastReadFound = r.response, raw.Body["value"] != nil
 		text := c.textOf(raw.Body["value"])
 		r.finish(raft.OutcomeOK, raft.WhyNone, machine.Result{Found: text != "", Value: text})

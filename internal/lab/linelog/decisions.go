@@ -101,7 +101,9 @@ func (s *serverLog) changeFor(n *raft.Note, at raft.Time) (Position, bool) {
 	default:
 		return Position{}, false
 	}
-	if c.Server == 0 || (c.At != at && (!mayBeEarlier || (c.reported != 0 && c.reported != at))) {
+	wasReportedBefore := c.reported != 0 && c.reported != at
+	fitsInTime := c.At == at || (mayBeEarlier && !wasReportedBefore)
+	if c.Server == 0 || !fitsInTime {
 		return Position{}, false
 	}
 	c.reported = at

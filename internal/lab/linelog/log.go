@@ -186,8 +186,10 @@ func (r *record) position(index int) Position { return Position{r.Server, r.Numb
 // isStop reports whether the source view can stop at r.Lines[i]. With effectOnly, the line must
 // also have changed a variable or sent a message. It does not stop in the lab's own calls.
 func (r *record) isStop(i int, effectOnly bool) bool {
-	return r.Lines[i].File != "" && !r.Lines[i].Probe &&
-		(!effectOnly || len(r.Lines[i].Changes) > 0 || r.sendingLines[i])
+	if r.Lines[i].File == "" || r.Lines[i].Probe {
+		return false
+	}
+	return !effectOnly || len(r.Lines[i].Changes) > 0 || r.sendingLines[i]
 }
 
 // stop returns the first stop from r.Lines[from] on, in the direction +1 or -1.

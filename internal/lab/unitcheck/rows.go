@@ -76,10 +76,16 @@ func (l log) row(label string) row { return withLabel(label, entryRow(0, l.entri
 func comparedRow(previous int, required, actual []entry) row {
 	r := entryRow(previous, actual)
 	for i, e := range actual {
-		r.Entries[i].Wrong = i >= len(required) || (e.Term != 0 && e.Term != required[i].Term) ||
-			(e.Command != 0 && e.Command != required[i].Command)
+		r.Entries[i].Wrong = i >= len(required) || contradicts(e, required[i])
 	}
 	return r
+}
+
+// contradicts reports whether e differs from required. It ignores the fields of e that are 0.
+func contradicts(e, required entry) bool {
+	hasWrongTerm := e.Term != 0 && e.Term != required.Term
+	hasWrongCommand := e.Command != 0 && e.Command != required.Command
+	return hasWrongTerm || hasWrongCommand
 }
 
 func (m *message) voteRow() row {
