@@ -81,8 +81,8 @@ func (x *explainer) summarize(changes []step.Change) []step.Change {
 }
 
 func (x *explainer) describe(c step.Change) string {
-	name, before, after := shorten(c.Name, maxName), shorten(c.Old, maxValue), shorten(c.New,
-		maxValue)
+	name := shorten(c.Name, maxName)
+	before, after := shorten(c.Old, maxValue), shorten(c.New, maxValue)
 	count := func(text string) string {
 		switch n := int(number(text)); {
 		case !c.Length:

@@ -44,7 +44,9 @@ func (x *explainer) ran() []*event {
 
 // reply returns the reply to the request that arrives in x.focus, or nil.
 func (x *explainer) reply() *message {
-	at, requester, id := raft.Time(x.focus.At), "n"+strconv.Itoa(int(x.focus.From)-1), ""
+	at := raft.Time(x.focus.At)
+	requester := "n" + strconv.Itoa(int(x.focus.From)-1)
+	id := ""
 	if x.focus.From == 0 {
 		return nil
 	}

@@ -174,7 +174,9 @@ func (c *calibration) baseOf(name string) (base int64, ok bool) {
 	base = maxNumber
 	c.eachEntry(name, func(m *Sample, index int64, entry any) {
 		if m.Phase == Healthy && number(entry, c.Mapping[name].EntryTerm)-c.termOffset > 0 {
-			base, c.lastRaw, ok = min(base, index-1), max(c.lastRaw, index), true
+			base = min(base, index-1)
+			c.lastRaw = max(c.lastRaw, index)
+			ok = true
 		}
 	})
 	return base, ok

@@ -110,10 +110,15 @@ func (j *Judge) led(s *server, term raft.Term) {
 			p.outdated = outdatedLeader{id, term, now}
 			return
 		}
-		p.term, p.firstTerm, p.leader, p.commit = term, min(p.firstTerm, term), 0, firstApply{}
+		p.term = term
+		p.firstTerm = min(p.firstTerm, term)
+		p.leader = 0
+		p.commit = firstApply{}
 	}
 	if p.leader != id || p.leaders == 0 {
-		p.leader, p.ledFrom, p.leaders = id, max(now, p.since), p.leaders+1
+		p.leader = id
+		p.ledFrom = max(now, p.since)
+		p.leaders++
 	}
 	p.ledLast = now
 }
