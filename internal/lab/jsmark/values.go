@@ -80,7 +80,8 @@ func (m *marker) addSite(s Site) int {
 // wrap passes an expression through a hook, and returns the index of the new site. It must be
 // called for an expression before it is called for that expression's parts.
 func (m *marker) wrap(s span, kind SiteKind) int {
-	first, last, hook := m.token(s.first), m.token(s.end-1), "value"
+	first, last := m.token(s.first), m.token(s.end-1)
+	hook := "value"
 	if kind == Object {
 		hook = "object"
 	}

@@ -34,7 +34,8 @@ func (c *code) findNames() {
 	c.names = names{reads: map[string][]int{}, assignments: map[string][]int{},
 		created: map[string]bool{}, keys: map[string]int{}, onServer: map[string]bool{}}
 	for i, t := range c.tokens {
-		previous, next, parent := c.token(i-1), c.token(i+1), c.parents[i]
+		previous, next := c.token(i-1), c.token(i+1)
+		parent := c.parents[i]
 		switch {
 		case t.Is(js.StringToken, js.TemplateToken):
 			c.created[t.Text[1:len(t.Text)-1]] = true

@@ -38,7 +38,8 @@ func (c *code) writes() [][]write {
 
 // writeAt returns the write that a token makes, and reports whether it may change an object.
 func (c *code) writeAt(i int) (write, bool) {
-	t, previous, next := c.token(i), c.token(i-1), c.token(i+1)
+	t := c.token(i)
+	previous, next := c.token(i-1), c.token(i+1)
 	isPrefix := t.Is(js.IncrToken, js.DecrToken) && (previous.Line != t.Line ||
 		!previous.Is(js.IdentifierToken, js.PrivateIdentifierToken, js.CloseBracketToken))
 	switch {
