@@ -111,7 +111,9 @@ func (l *Log) Executed(e *engine.Execution) {
 	}
 	r.indexLines()
 	r.size = r.approximateSize()
-	s.records, s.size, s.total = append(s.records, r), s.size+r.size, s.total+r.size
+	s.records = append(s.records, r)
+	s.size += r.size
+	s.total += r.size
 	s.noteChanges(r)
 	for i := range s.waiting {
 		l.attachInput(&s.waiting[i], r)

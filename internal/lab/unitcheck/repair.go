@@ -56,7 +56,9 @@ func repairExamples() (list []Example) {
 // Further appends would run the code that is being tested. A thorough run commits nothing, because
 // applying a damaged log throws an error in correct code.
 func (c *repairCase) run(w *world) {
-	s, equal, commit := w.start(1, 3), commonPrefixLen(c.own, c.sent), len(c.sent)
+	s := w.start(1, 3)
+	equal := commonPrefixLen(c.own, c.sent)
+	commit := len(c.sent)
 	if w.thorough {
 		commit = 0
 	}

@@ -53,7 +53,9 @@ func (s *style) watchHeartbeats(w *world) {
 
 func (s *style) watchAppends(w *world) {
 	const commands = 5
-	first, peer, last, batch := w.start(1, 3), w.start(2, 3), 0, 0
+	first, peer := w.start(1, 3), w.start(2, 3)
+	last := 0
+	batch := 0
 	first.elect()
 	exchange := func() int {
 		x := first.exchange(peer)
