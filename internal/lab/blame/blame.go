@@ -149,22 +149,26 @@ func (h *History) Explain(v *Violation) []verdict.Step {
 	if k < 0 || v.Source == nil {
 		return story
 	}
+
 	x := h.newExplainer(v, story[k])
 	for _, s := range story {
 		if s.Server == x.marked.Server {
 			x.shown = s
 		}
 	}
+
 	x.findCauses()
 	x.followResumptions()
 	if v.Handlers && x.main == nil {
 		x.findMain()
 	}
+
 	if x.refuted && x.marked.Inferred && x.marked.From != 0 {
 		if plain := x.stepAt(raft.Time(x.marked.At), ""); plain.From != 0 {
 			story[k].Text, story[k].Inferred, story[k].Neutral = plain.Text, false, true
 		}
 	}
+
 	if x.decided != nil {
 		story = x.moveMark(story, k)
 	} else {

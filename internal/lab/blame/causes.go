@@ -33,10 +33,12 @@ func (x *explainer) findCauses() {
 	if x.staleSnapshot() || x.discardedSnapshot() {
 		return
 	}
+
 	x.focus = x.shown
 	if x.loweredTerm() {
 		return
 	}
+
 	switch x.Check {
 	case "votesKept":
 		x.secondVote()
@@ -70,6 +72,7 @@ func (x *explainer) findCauses() {
 		x.focus = x.marked
 		x.follow(x.sender("read"), 1, aboutAnything)
 	}
+
 	x.focus = x.marked
 	if len(x.scores) == 0 {
 		x.follow(x.during(func(e *event) bool { return e.statement != nil && len(e.Changes) > 0 }),

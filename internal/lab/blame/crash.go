@@ -30,6 +30,7 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 	if k < 0 || v.Source == nil {
 		return story
 	}
+
 	x := h.newExplainer(v, story[k])
 	colon := strings.LastIndexByte(where, ':')
 	file, line := where[:max(colon, 0)], int(number(where[colon+1:]))
@@ -41,6 +42,7 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 		spansLine := e.Number <= line && line < e.nextLine
 		return spansLine && path.Base(e.File) == path.Base(file)
 	})
+
 	if x.main == nil {
 		if x.code.statement(file, line) != nil { // the recording of lines has stopped earlier
 			story[k].Lines = []verdict.Line{{File: file, Number: line, At: int64(at),
@@ -48,6 +50,7 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 		}
 		return story
 	}
+
 	story[k].Lines = nil
 	failed, steps := x.main, h.steps[raft.NodeID(x.marked.Server)]
 	var setters []setter
@@ -58,12 +61,14 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 	} else {
 		x.followLoops(failed)
 	}
+
 	for _, s := range setters {
 		story = x.addCause(story, s, at)
 		if s.at == at && x.changesIf(Log, removesEntries)(s.event) {
 			x.main = s.event
 		}
 	}
+
 	// A statement can span several lines, so use the line that the error reports. addLines raises
 	// the score of x.main, which is this statement unless another one has just shortened the log.
 	x.scores[failed.statement] = candidate{event: failed, score: 1, remark: stoppedHere, line: line}
@@ -90,12 +95,14 @@ func (x *explainer) followFailure(failed *event, line int, message string) []set
 			failed.results = append(failed.results, e)
 		}
 	}
+
 	values, text := x.newFlow(true), failed.text
 	if line > failed.Number {
 		text = strings.ToLower(x.code.lines(failed.File)[line-1])
 	} else if body := failed.returnedValue(); body != "" {
 		text = body
 	}
+
 	lists, indexes := subscripts(text)
 	switch g := guard(failed); {
 	case wrongResult.MatchString(message):
@@ -192,6 +199,7 @@ func (x *explainer) addCause(story []verdict.Step, s setter, crashAt raft.Time) 
 	if !s.change.Length {
 		value.trace(s.event, s.assignedValue(s.change.Name), "", setterScore)
 	}
+
 	delivery := x.deliveryAt(s.at)
 	for i, d := range delivery {
 		k := slices.IndexFunc(story, isStep(d))
@@ -203,6 +211,7 @@ func (x *explainer) addCause(story []verdict.Step, s setter, crashAt raft.Time) 
 			story[k].Lines = x.replyLine(d, value.messageFields)
 		}
 	}
+
 	if s.at == crashAt {
 		return story
 	}

@@ -93,11 +93,13 @@ func (f *flow) traceVariable(e *event, path string, score float64) {
 	if f.withChecks {
 		f.traceChecks(e, path, score)
 	}
+
 	root, field, _ := strings.Cut(path, ".")
 	if (field != "" && f.code.isReceiver(e.File, root)) || f.isGlobal(root) {
 		f.reads = append(f.reads, read{e, path})
 		return
 	}
+
 	for d := e.previous; d != nil; d = d.previous {
 		if d.declares(root) || (field != "" && strings.HasPrefix(d.text, path+" =")) {
 			f.add(d, score*flowFactor)
@@ -111,6 +113,7 @@ func (f *flow) traceVariable(e *event, path string, score float64) {
 			return
 		}
 	}
+
 	call, k := cmp.Or(e.caller, e.starter), slices.Index(f.code.parameters(e.function), root)
 	switch {
 	case call != nil && k >= 0:

@@ -109,11 +109,13 @@ func (x *explainer) timerNotReset() {
 	if election == nil || len(handler.events) == 0 || x.appendIsOverdue(election.at) {
 		return
 	}
+
 	path := pathTo(election)
 	fields := x.timerFields(path)
 	uses := slices.DeleteFunc(slices.Clone(handler.events), func(e *event) bool {
 		return !slices.ContainsFunc(fields, e.mentions)
 	})
+
 	for _, p := range slices.DeleteFunc(path, testsNothing) {
 		tests := func(f string) bool { return slices.Contains(inputFields(p, 3), fieldOf(f)) }
 		if p.at == election.at && (fields == nil || strings.Contains(p.text, "<-") ||
@@ -122,13 +124,16 @@ func (x *explainer) timerNotReset() {
 			slicer{x, aboutAnything}.inputs(p, election.index, 0.8)
 		}
 	}
+
 	for _, field := range fields {
 		x.showLastWrite(field, election)
 	}
+
 	if len(uses) > 0 {
 		x.showObstacle(obstacle{event: uses[len(uses)-1]})
 		return
 	}
+
 	if fields != nil && len(handler.events) == len(x.ran()) { // the record has no gap
 		x.note("No line that handles this message uses %s.", strings.Join(fields, ", "))
 	}

@@ -42,14 +42,19 @@ func (x *explainer) secondVote() {
 		}
 		return
 	}
+
 	grant, end := x.granted(), x.start()
 	if grant != nil {
 		end = grant.index
 	}
 	overwrites := x.during(x.changes(Vote)) != nil
+
+	// The focus decides what x.end returns, so first is the last change of the vote up to the end
+	// of the server's first step in the story.
 	x.focus = x.Story[slices.IndexFunc(x.Story,
 		func(s verdict.Step) bool { return s.Server == x.marked.Server })]
 	first, last := x.latest(x.end(), x.changes(Vote)), x.latest(end, x.changes(Vote))
+
 	score := 0.7
 	x.refuted = x.tracks(Vote)
 	holdsVote := x.changesIf(Vote, isVote)
@@ -74,6 +79,7 @@ func (x *explainer) secondVote() {
 		x.focus = x.marked
 		x.refuted = !x.inFocus(last)
 	}
+
 	x.focus = x.shown
 	x.follow(cmp.Or(grant, x.sender()), score, aboutVotes)
 }
@@ -138,6 +144,7 @@ func (x *explainer) wrongLeader() {
 		}
 		return becomesLeader.MatchString(e.text) || (x.changes(status)(e) && mentionsLeading(e))
 	})
+
 	if elected != nil && (term == nil || elected.index > term.index) {
 		x.follow(elected, 1, aboutLeading)
 		if int64(elected.at) > x.marked.At {
@@ -147,15 +154,18 @@ func (x *explainer) wrongLeader() {
 		if term != nil && term.at == elected.at {
 			x.add(term, 0.99)
 		}
+
 		x.follow(x.latest(elected.index, func(e *event) bool { // another thread may have counted
 			return e.at == elected.at && e.Thread != elected.Thread && len(e.Changes) > 0
 		}), 0.99, aboutLeading)
+
 		x.focus = x.marked
 		if x.marked.Neutral && x.marked.From != 0 && x.inFocus(elected) {
 			x.decided = elected
 		}
 		return
 	}
+
 	x.follow(term, 0.9, aboutTerms)
 	score := 1.0
 	if x.followVoteReply(term) {

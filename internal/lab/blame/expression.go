@@ -88,6 +88,7 @@ func (s *statement) assignedValue(variable string) string {
 	if hasArithmeticOnLeft || isCompoundAssignment {
 		return s.text
 	}
+
 	right, _, _ := strings.Cut(m[2], ";")
 	targets, values := splitList(m[1]), splitList(right)
 	k := slices.IndexFunc(targets, func(target string) bool {

@@ -50,9 +50,11 @@ func (x *explainer) reply() *message {
 	if x.focus.From == 0 {
 		return nil
 	}
+
 	if i := x.start(); i < len(x.events) && (i == 0 || x.events[i-1].boot != x.events[i].boot) {
 		at = x.events[i].at // the request waited for the process to start
 	}
+
 	for _, m := range x.received {
 		if m.at != at {
 			continue
@@ -62,10 +64,12 @@ func (x *explainer) reply() *message {
 			id = raw.ID()
 		}
 	}
+
 	for i, m := range x.sent {
 		if m.at < at || (m.at > at && id == "") {
 			continue
 		}
+
 		raw := dialect.Parse(m.text)
 		if raw == nil || raw.Dest != requester {
 			continue
@@ -78,6 +82,7 @@ func (x *explainer) reply() *message {
 			return &x.sent[i]
 		}
 	}
+
 	return nil
 }
 
@@ -91,11 +96,13 @@ func (x *explainer) sender(words ...string) (found *event) {
 	if m := x.request(); m != nil && x.focus.To != 0 {
 		return m.sender
 	}
+
 	preferred := false
 	for _, m := range x.sent {
 		if m.at != raft.Time(x.focus.At) || m.sender == nil {
 			continue
 		}
+
 		raw := dialect.Parse(m.text)
 		if raw == nil {
 			continue
@@ -104,6 +111,7 @@ func (x *explainer) sender(words ...string) (found *event) {
 		if isStateReport || (len(words) > 0 && raw.InReplyTo() != "") {
 			continue
 		}
+
 		matches := slices.ContainsFunc(words,
 			func(word string) bool { return strings.Contains(strings.ToLower(raw.Type()), word) })
 		if matches || !preferred {

@@ -75,6 +75,7 @@ func (x *explainer) openHolds() (all []hold, last map[int]*event) {
 	for _, e := range events {
 		last[e.Thread] = e
 	}
+
 	waiting := map[int]bool{} // the threads whose latest statement waits on a condition variable
 	for _, e := range events {
 		if waiting[e.Thread] {
@@ -82,6 +83,7 @@ func (x *explainer) openHolds() (all []hold, last map[int]*event) {
 			all = slices.DeleteFunc(all, func(h hold) bool { return h.Thread != e.Thread })
 		}
 		waiting[e.Thread] = waitsOnCondition(e)
+
 		takes := takesLock.FindStringSubmatch(e.text)
 		releases := releasesLock.FindStringSubmatch(e.text)
 		passed := e.next != nil || last[e.Thread] != e
@@ -102,6 +104,7 @@ func (x *explainer) openHolds() (all []hold, last map[int]*event) {
 			all = slices.DeleteFunc(all, func(h hold) bool { return h.Thread != e.Thread })
 		}
 	}
+
 	return all, last
 }
 

@@ -75,11 +75,13 @@ func (x *explainer) leaderCommit() {
 		x.followReply(1, aboutCommits)
 		return
 	}
+
 	// A commit index below the entry may be correct, with the mistake in the code that applies.
 	x.unproven = number(x.changeOf(commit, Commit).New) < int64(x.Index)
 	if x.unproven {
 		x.followReply(0.95, aboutApplying)
 	}
+
 	raise, server, value := x.wrongMatch(commit)
 	if raise == nil {
 		x.follow(commit, 1, aboutCommits)
@@ -89,10 +91,12 @@ func (x *explainer) leaderCommit() {
 		}
 		return
 	}
+
 	x.follow(raise, 1, aboutReplies)
 	x.main, x.refuted = raise, int64(raise.at) != x.marked.At
 	x.add(commit, 0.85)
 	slicer{x, aboutCommits}.conditions(commit, 0.66)
+
 	// A Maelstrom program may index a list by the position among its peers.
 	if x.Course || x.Handlers || namesNode.MatchString(x.changeOf(raise, match).Name) ||
 		x.stepAt(raise.at, "").From == uint32(server) {
@@ -107,6 +111,7 @@ var namesNode = pattern(`\bn\d+\b`)
 // time of the commit. It returns the statement that raised the match index that far.
 func (x *explainer) wrongMatch(commit *event) (raise *event, server raft.NodeID, value int64) {
 	index := number(x.changeOf(commit, Commit).New)
+
 	type raised struct {
 		*event
 		value int64
@@ -125,6 +130,7 @@ func (x *explainer) wrongMatch(commit *event) (raise *event, server raft.NodeID,
 			}
 		}
 	}
+
 	for _, id := range x.Lacking {
 		if r := reached[id]; r.event != nil && (raise == nil || r.index > raise.index) {
 			raise, server, value = r.event, id, r.value
@@ -158,10 +164,12 @@ func (x *explainer) appliedOutOfOrder() {
 			return e.at == raft.Time(x.marked.At) && (e.saves || x.changes(snapshot)(e))
 		}), 1, aboutApplying)
 	}
+
 	x.follow(sender, 0.9, aboutApplying)
 	// An assignment that moves the applied index by more than one, or backwards, is more telling
 	// than the increment in the loop that applies.
 	x.follow(x.latest(end, x.changesIf(Commit, falls)), 0.94, aboutApplying)
+
 	index := applied
 	if x.latest(end, x.changesIf(applied, rises)) == nil {
 		index = Commit // it then is the applied index too
@@ -172,6 +180,7 @@ func (x *explainer) appliedOutOfOrder() {
 				(number(c.New) != number(c.Old)+1 || (index == Commit && e.assigns(c.Name)))
 		})(e)
 	}), 0.95, aboutApplying)
+
 	moves := func(e *event) bool { return x.changes(applied)(e) && (e.boot > 1 || !e.startup) }
 	last := x.latest(end, moves)
 	x.follow(last, 0.85, aboutApplying)

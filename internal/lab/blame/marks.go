@@ -98,6 +98,7 @@ func (x *explainer) moveMark(story []verdict.Step, k int) []verdict.Step {
 		}
 		return story
 	}
+
 	story[k].Wrong = false
 	if i := slices.IndexFunc(story, func(o verdict.Step) bool {
 		return o.Restart && o.Server == x.marked.Server && x.decided.startup
@@ -105,6 +106,7 @@ func (x *explainer) moveMark(story []verdict.Step, k int) []verdict.Step {
 		story[i].Wrong, story[i].Inferred, story[i].Neutral = true, false, x.unproven
 		return story
 	}
+
 	s := x.stepAt(x.decided.at, x.decidedStory)
 	s.Wrong, s.Neutral = true, x.unproven
 	if i := slices.IndexFunc(story, func(o verdict.Step) bool {

@@ -30,12 +30,14 @@ func (x *explainer) lostInRestart(role Role) {
 	if x.restart == nil {
 		return
 	}
+
 	change := x.latest(x.restart.index, func(e *event) bool {
 		return x.changes(role)(e) && !e.startup
 	})
 	if change == nil {
 		return
 	}
+
 	c := x.changeOf(change, role)
 	name, _, _ := strings.Cut(c.Name, "[")
 	x.remarked(change, "")
@@ -43,12 +45,14 @@ func (x *explainer) lostInRestart(role Role) {
 	if x.resetAfterRestore(boot, role, name) {
 		return
 	}
+
 	if save := x.saveAfter(change); save == nil {
 		x.unsaved(change)
 	} else if save.statement == nil || !x.checkSave(save, c, name) {
 		x.add(save, 0.8)
 		x.unrestored(boot, role, name)
 	}
+
 	after := x.valueAt(x.since(boot.at+1), name)
 	if x.main != nil && x.scores[x.main.statement].remark == "" && role != Log &&
 		after.New != "" && after.New != c.New {
@@ -63,6 +67,7 @@ func (x *explainer) saveAfter(change *event) *event {
 	for _, e := range x.events {
 		sites[e.statement] = sites[e.statement] || (e.Saved && e.statement != nil)
 	}
+
 	return x.earliest(change.index, x.restart.index, func(e *event) bool {
 		if e.boot != change.boot {
 			return false
@@ -175,6 +180,7 @@ func (x *explainer) discardedSnapshot() bool {
 		!m.DiscardedSnapshot(raft.NodeID(x.marked.Server), raft.Time(x.marked.At)) {
 		return false
 	}
+
 	x.main = x.remarked(x.during(saves), "")
 	if x.main != nil && x.earliest(x.start(), x.end(), saves) == x.main { // the step's only save
 		x.remark(x.main, "overwrites the saved snapshot")

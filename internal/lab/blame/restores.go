@@ -69,6 +69,7 @@ func (x *explainer) resetAfterRestore(boot *event, role Role, name string) bool 
 		}
 		restoring = restoring || !initial[e.statement]
 	}
+
 	// A value that no statement has restored may be the zero value, and equal only by chance.
 	if reset == nil ||
 		(restore == nil && !slices.ContainsFunc(x.startup(boot), func(e *event) bool {
@@ -77,9 +78,11 @@ func (x *explainer) resetAfterRestore(boot *event, role Role, name string) bool 
 		})) {
 		return false
 	}
+
 	x.add(x.remarked(reset, "").caller, 0.9)
 	x.add(guard(reset), 0.9)
 	x.add(restore, 0.95)
+
 	fresh := x.valueAt(x.since(x.events[0].at+1), name).New
 	x.main = reset
 	if restore != nil && x.events[0].boot == 1 && x.holds(reset, role) &&
@@ -108,10 +111,12 @@ func (x *explainer) unrestored(boot *event, role Role, name string) {
 			(restored == nil || len(e.Changes) > 0 || e.function == restored.function) {
 			restored = e
 		}
+
 		if e.saves {
 			x.remarked(cmp.Or(e.caller, e), "changes the saved state")
 		}
 	}
+
 	x.main = set
 	if set == nil {
 		x.main = x.remarked(restored, "")

@@ -101,6 +101,7 @@ func (x *explainer) rangeSetters(message string, indexes, lists []read) (all []s
 	if m := reportedIndex.FindStringSubmatch(message); m != nil {
 		failure.index, failure.hasIndex = number(m[1]), true
 	}
+
 	var offset setter
 	for _, r := range indexes {
 		for _, s := range x.lastChanges(r) {
@@ -109,6 +110,7 @@ func (x *explainer) rangeSetters(message string, indexes, lists []read) (all []s
 			}
 		}
 	}
+
 	// A snapshot lowers the index and the length alike, so it cannot make an index too large.
 	compacts := func(s setter) bool {
 		return failure.hasIndex && failure.index >= 0 && offset.event != nil &&
@@ -124,6 +126,7 @@ func (x *explainer) rangeSetters(message string, indexes, lists []read) (all []s
 			all = append(all, cut)
 		}
 	}
+
 	for _, r := range indexes {
 		last := x.lastChanges(r)
 		for _, s := range last {
@@ -135,6 +138,7 @@ func (x *explainer) rangeSetters(message string, indexes, lists []read) (all []s
 			all = append(all, s)
 		}
 	}
+
 	return all
 }
 
@@ -157,10 +161,12 @@ func (r rangeError) choose(elements []setter) setter {
 	if len(elements) == 1 {
 		return elements[0]
 	}
+
 	elements = slices.DeleteFunc(elements, func(s setter) bool { return !r.fits(s) })
 	if len(elements) == 0 {
 		return setter{}
 	}
+
 	slices.SortFunc(elements, func(a, b setter) int {
 		return cmp.Or(cmp.Compare(a.value(), b.value()), a.index-b.index)
 	})
@@ -173,6 +179,7 @@ func (r rangeError) choose(elements []setter) setter {
 	} else if !r.hasIndex && lowest <= r.offset {
 		return setter{}
 	}
+
 	elements = slices.DeleteFunc(elements, func(s setter) bool { return s.value() != furthest })
 	last := elements[len(elements)-1]
 	if slices.ContainsFunc(elements, func(s setter) bool { return s.statement != last.statement }) {
@@ -223,6 +230,7 @@ func (x *explainer) lengthSetters(reads []read) (all []setter) {
 func bestSetters(all []setter) (best []setter) {
 	const maxSetters = 2
 	slices.SortStableFunc(all, func(a, b setter) int { return b.index - a.index })
+
 	for _, s := range all {
 		if s.statement == nil {
 			continue

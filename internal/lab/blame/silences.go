@@ -25,10 +25,12 @@ func (x *explainer) silentTimer() {
 		x.noElectionEver()
 		return
 	}
+
 	for _, p := range slices.DeleteFunc(slices.Clone(path), testsNothing) {
 		same := func(e *event) bool { return e.statement == p.statement }
 		x.add(x.latest(len(x.events), same), 0.9)
 	}
+
 	var latest *event
 	for _, field := range testedFields(path) {
 		set := x.lastWrite(field)
@@ -37,6 +39,7 @@ func (x *explainer) silentTimer() {
 			latest = set
 		}
 	}
+
 	last := x.latest(len(x.events), func(e *event) bool {
 		return e.statement != nil && !e.onlyPrints() &&
 			slices.ContainsFunc(path, func(p *event) bool { return p.function == e.function })
@@ -46,6 +49,7 @@ func (x *explainer) silentTimer() {
 		x.remarked(last, "last line that ran in the code that starts elections")
 		x.follow(last, 0.9, aboutAnything)
 	}
+
 	x.main = cmp.Or(latest, last)
 	if x.main != nil {
 		x.moveToSilence(x.main, "starts no further election.")

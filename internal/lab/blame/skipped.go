@@ -135,6 +135,7 @@ func (x *explainer) obstacleTo(line int, ran []*event, final bool) obstacle {
 	if closest == nil {
 		return obstacle{}
 	}
+
 	skipped := fmt.Sprintf("so line %d did not run", line)
 	c := x.branchAround(closest, line)
 	if c == nil && leaves.MatchString(closest.text) && closest.Condition != "false" {
@@ -143,6 +144,7 @@ func (x *explainer) obstacleTo(line int, ran []*event, final bool) obstacle {
 			c = guard(c)
 		}
 	}
+
 	switch last := ran[len(ran)-1]; {
 	case c == nil && waits.MatchString(closest.text) && last.statement == closest.statement:
 		if final && slices.Contains(x.lastOfThreads(len(x.events)), last) {

@@ -26,10 +26,12 @@ func (x *explainer) staleSnapshot() bool {
 	if sender == nil || sender.statement == nil {
 		return false
 	}
+
 	x.follow(sender, 0.94, aboutApplying)
 	built := x.latest(sender.index+1, func(e *event) bool {
 		return e.statement != nil && e.boot == sender.boot && buildsSnapshot.MatchString(e.text)
 	})
+
 	// The outer calls score higher, because a helper may also send the snapshots that are correct.
 	var calls []*event
 	for e := cmp.Or(built, sender); e != nil; e = cmp.Or(e.caller, e.starter) {
@@ -42,6 +44,7 @@ func (x *explainer) staleSnapshot() bool {
 			break
 		}
 	}
+
 	// A server that also lowers its applied index may have meant to apply the entries again.
 	x.follow(x.latest(x.since(raft.Time(x.shown.At)+1), func(e *event) bool {
 		return e.boot == sender.boot && x.changesIf(applied, falls)(e)

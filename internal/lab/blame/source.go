@@ -117,6 +117,7 @@ func (c *sourceCode) statement(file string, number int) *statement {
 	if number < 1 || number > len(lines) {
 		return nil
 	}
+
 	text, length := joinStatement(lines[number-1:])
 	s := &statement{text: strings.ToLower(text), indent: indentOf(lines[number-1]),
 		function: c.enclosing(file, number), nextLine: number + length}
@@ -124,6 +125,7 @@ func (c *sourceCode) statement(file string, number int) *statement {
 		s.nextLine++
 	}
 	s.hasIndentedBody = s.nextLine <= len(lines) && indentOf(lines[s.nextLine-1]) > s.indent
+
 	s.isCondition, s.isPrint = condition.MatchString(s.text), c.prints[position{file, number}]
 	if m := assignment.FindStringSubmatch(s.text); m != nil {
 		s.defines = strings.Fields(strings.ReplaceAll(m[1], ",", " "))
@@ -133,6 +135,7 @@ func (c *sourceCode) statement(file string, number int) *statement {
 	}
 	s.words = anyName.FindAllString(s.text, -1)
 	s.targets = anyName.FindAllString(leftSide.FindString(s.text), -1)
+
 	c.statements[position{file, number}] = s
 	return s
 }
@@ -169,6 +172,7 @@ func (c *sourceCode) enclosing(file string, number int) *function {
 		!condition.MatchString(m[1]) && m[1] != "func" {
 		start, name = number, m[1]
 	}
+
 	for i := number - 2; i >= 0 && start == 0; i-- {
 		text := strings.TrimSpace(lines[i])
 		if (indentOf(lines[i]) >= limit && !strings.HasPrefix(lines[i], "func ")) ||
@@ -180,6 +184,7 @@ func (c *sourceCode) enclosing(file string, number int) *function {
 			start, name = i+1, header
 		}
 	}
+
 	key := position{file, start}
 	if c.functions[key] == nil {
 		c.functions[key] = &function{name: strings.ToLower(name), start: key}

@@ -64,6 +64,7 @@ func linkSteps(steps []*engine.Execution, code *sourceCode, withProbes bool) *ti
 	t := &timeline{code: code}
 	latest := map[thread]*event{}
 	var start *event // the first statement of the current process
+
 	for _, s := range steps {
 		trace, first := s.Result.Trace, len(t.events)
 		for i := range trace.Lines {
@@ -74,6 +75,7 @@ func linkSteps(steps []*engine.Execution, code *sourceCode, withProbes bool) *ti
 				e.statement = t.code.statement(line.File, line.Number)
 			}
 			t.events = append(t.events, e)
+
 			if e.statement != nil {
 				key := thread{s.Boot, line.Thread}
 				e.link(latest[key])
@@ -81,6 +83,7 @@ func linkSteps(steps []*engine.Execution, code *sourceCode, withProbes bool) *ti
 					e.starter = t.starterOf(e)
 				}
 				latest[key] = e
+
 				if start == nil || start.boot != e.boot {
 					start = e
 				}
@@ -90,10 +93,12 @@ func linkSteps(steps []*engine.Execution, code *sourceCode, withProbes bool) *ti
 		}
 		t.addMessages(s, t.events[first:])
 	}
+
 	for _, e := range t.events {
 		e.mayHaveThrown = e.next != nil && e.isCondition && e.Condition == "" &&
 			t.code.unwinds(e.File, e.Number, e.next.Number)
 	}
+
 	t.restart = t.earliest(0, len(t.events),
 		func(e *event) bool { return e.boot == t.events[len(t.events)-1].boot })
 	return t

@@ -44,12 +44,14 @@ func (x *explainer) noElection() {
 		}
 		return
 	}
+
 	timesOut := inFunction("onelectiontimeout")
 	if e := x.earliest(from, len(x.events), timesOut); e != nil {
 		x.moveTo(e, "times out, but does not ask for votes.")
 		x.omitted(askingForVotes)
 		return
 	}
+
 	if !x.complete || len(x.events) == 0 {
 		return
 	}
@@ -132,6 +134,7 @@ func (x *explainer) noHeartbeat(until raft.Time) {
 		x.follow(e, 1, aboutTerms)
 		return
 	}
+
 	// If the role is stored as a number, its meaning is unknown. Show the change, but do not claim
 	// that the server stepped down.
 	x.follow(x.earliest(from, end, x.changes(status)), 1, aboutTerms)
@@ -139,12 +142,14 @@ func (x *explainer) noHeartbeat(until raft.Time) {
 		x.silentLeader(end)
 		return
 	}
+
 	fires := inFunction("onheartbeattimeout")
 	if e := x.earliest(from, end, fires); e != nil {
 		x.moveTo(e, "handles its heartbeat timer, but no heartbeat reaches the follower.")
 		x.omitted(sendingAppend)
 		return
 	}
+
 	set, fired := x.latest(from, setsHeartbeatTimer.ran), x.latest(from, fires)
 	switch {
 	case set == nil || (fired != nil && fired.at > set.at) || set.boot != x.events[from-1].boot:
