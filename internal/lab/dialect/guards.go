@@ -25,20 +25,24 @@ func (c *calibration) calibrateGuards(name string, f fields, accepted, refused [
 	saysNo := func(m *Sample) bool { return !s.Reply.accepts(m.Raw) }
 	accepted = slices.DeleteFunc(slices.Clone(accepted), saysNo)
 	refused = slices.DeleteFunc(slices.Clone(refused), saysNo)
+
 	for _, p := range f.paths() {
 		if len(accepted) == 0 || p == s.Reply.OK || p == s.Reply.Term || !isScalar(f[p]) {
 			continue
 		}
+
 		g := guard{path: p, accepted: lookup(accepted[0].Body, p)}
 		differs := func(m *Sample) bool { return !sameValue(lookup(m.Body, p), g.accepted) }
 		if slices.ContainsFunc(accepted, differs) {
 			continue
 		}
+
 		_, isFlag := f[p].(bool)
 		isStatus := isFlag || (statusStems.match(p) && !isTerm(p))
 		// A hint for the leader, such as conflictIndex, is 0 or -1 while it is unused.
 		looksUnused := sameValue(g.accepted, nil) || g.accepted == -1.0
 		isHint := s.Is == Append && len(accepted) > 2 && mayNameHint(p) && looksUnused
+
 		if k := slices.IndexFunc(refused, differs); k >= 0 && isStatus {
 			g.refused = lookup(refused[k].Body, p)
 		}

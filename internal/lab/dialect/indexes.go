@@ -153,6 +153,7 @@ func (c *calibration) countsEntries(name, path string) bool {
 		if len(indexOf) > 0 && prev > end {
 			return false
 		}
+
 		for k, e := range entries {
 			text, index := fmt.Sprint(e), prev+1+int64(k)
 			known, seen := indexOf[text]
@@ -161,6 +162,7 @@ func (c *calibration) countsEntries(name, path string) bool {
 			}
 			indexOf[text], end = index, max(end, index)
 		}
+
 		isPartialBatch := len(entries) > 1 && len(indexOf) > len(entries)
 		isHeartbeatAtEnd := len(entries) == 0 && prev == end
 		proven = proven || isPartialBatch || isHeartbeatAtEnd

@@ -154,6 +154,7 @@ func (d *decoder) literal() any {
 	}
 	token := d.rest[:end]
 	d.rest = d.rest[end:]
+
 	hasLeadingZero := end > 1 && token[0] == '0'
 	switch {
 	case isInteger && end > 0 && end <= maxExactDigits && !hasLeadingZero:

@@ -114,12 +114,14 @@ func (r *Reader) RequestType(m *Raw) string {
 	if r.shapes[name] != nil {
 		return ""
 	}
+
 	best := ""
 	for _, request := range slices.Sorted(maps.Keys(r.shapes)) {
 		s := r.shapes[request]
 		if s.Reply.Type == name {
 			return request
 		}
+
 		extends := strings.HasPrefix(normalize(name), normalize(request))
 		if s.Is == Other || !isReplyName(name) {
 			continue
@@ -158,6 +160,7 @@ func (r *Reader) Request(m *Raw) Meaning {
 		s = recognizeRequest(name, []*Raw{m})
 		r.shapes[name] = s
 	}
+
 	out := Meaning{Name: name, Kind: s.Is, Term: r.term(m.Body, s.Term)}
 	switch s.Is {
 	case Vote, PreVote:
@@ -185,12 +188,14 @@ func (r *Reader) readAppend(m *Raw, s *Shape, out *Meaning) {
 	if r.hasCommit && s.Commit != "" {
 		out.Commit = raft.Index(max(number(m.Body, s.Commit)-r.commitOffset, 0))
 	}
+
 	entries, _ := lookup(m.Body, s.Entries).([]any)
 	canReadPrev := r.Logs && s.PrevIndex != "" && s.PrevTerm != ""
 	if !canReadPrev || (s.EntryTerm == "" && mayCarryEntries(m.Body)) {
 		out.Opaque = mayCarryEntries(m.Body)
 		return
 	}
+
 	out.Prev, out.HasPrev = r.mark(m.Body, s.PrevIndex, s.PrevTerm, r.indexOffset), true
 	index := number(m.Body, s.PrevIndex) - r.indexOffset
 	for _, e := range entries {
@@ -222,6 +227,7 @@ func (r *Reader) Reply(m *Raw, requestType string) Meaning {
 		out.Opaque = !out.Forwarded && mayCarryEntries(m.Body) && out.Name != "error"
 		return out
 	}
+
 	if r.Mapping[requestType] == nil && !r.examined[requestType] {
 		s.Reply, r.examined[requestType] = recognizeReply([]*Raw{m}), true
 		if firstField[bool](fieldsOf([]*Raw{m}),
@@ -229,6 +235,7 @@ func (r *Reader) Reply(m *Raw, requestType string) Meaning {
 			s.Reply.OK = "" // without the trial run, the meaning of a second boolean is unknown
 		}
 	}
+
 	out.Kind, out.Term = s.Is, r.term(m.Body, s.Reply.Term)
 	if s.Reply.OK != "" {
 		out.Answer = No
@@ -236,6 +243,7 @@ func (r *Reader) Reply(m *Raw, requestType string) Meaning {
 			out.Answer = answer(m, r.guards[requestType])
 		}
 	}
+
 	if s.match != "" {
 		out.Match = raft.Index(max(number(m.Body, s.match)-s.matchOffset-r.indexOffset, 0))
 		out.HasMatch = true

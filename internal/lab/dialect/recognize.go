@@ -166,6 +166,7 @@ func recognizeAs(kind Kind, name string, f fields) *Shape {
 	if s.Term == "" || isClientType(name) {
 		return &Shape{Is: Other}
 	}
+
 	switch s.Is {
 	case Vote, PreVote:
 		s.LastIndex, s.LastTerm = entryFields(f, s.Term, stems{"last", "log"})
@@ -175,6 +176,7 @@ func recognizeAs(kind Kind, name string, f fields) *Shape {
 	case Append:
 		s.recognizeAppend(f)
 	}
+
 	// The judge treats the sender of an append or a snapshot as a leader, and the sender of a vote
 	// request as a candidate. To avoid false reports, a type with an ambiguous name must also have
 	// the typical fields.

@@ -93,6 +93,7 @@ func distinguishingField(f fields, accepted, refused []*Sample) (path string, ye
 	if len(refused) == 0 {
 		return "", nil
 	}
+
 	for _, p := range f.paths() {
 		_, isFlag := f[p].(bool)
 		r := ReplyShape{OK: p, Yes: lookup(accepted[0].Body, p)}
@@ -102,6 +103,7 @@ func distinguishingField(f fields, accepted, refused []*Sample) (path string, ye
 		if !isFlag && !statusStems.match(p) && !yesStems.match(p) {
 			continue
 		}
+
 		isAccepted := func(m *Sample) bool { return r.accepts(m.Raw) }
 		if !slices.ContainsFunc(accepted, func(m *Sample) bool { return !isAccepted(m) }) &&
 			!slices.ContainsFunc(refused, isAccepted) {
