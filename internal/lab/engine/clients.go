@@ -154,6 +154,7 @@ func (e *server) respond(raw *dialect.Raw) {
 	if !r.finished {
 		r.response = response{server: e.id, at: e.now, client: raw.Dest}
 	}
+
 	_, hasValue := raw.Body["value"]
 	kind := raw.Type()
 	returnsValue := kind == "read_ok" && hasValue
@@ -212,10 +213,12 @@ func (e *server) fromService(line []byte) {
 	if json.Unmarshal(line, &m) != nil {
 		return
 	}
+
 	b := &m.Body
 	if e.Reported != nil {
 		e.Reported(e.id, b)
 	}
+
 	r := e.clients.byValue[b.Command]
 	term := e.Dialect.Term(b.Term)
 	switch b.Type {

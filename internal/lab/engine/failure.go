@@ -32,15 +32,18 @@ func (e *server) fail(failure *step.Failure) {
 		return
 	}
 	e.failure = failure
+
 	if e.excusedByPause(failure) {
 		e.pauseTooCostly = true
 		return
 	}
+
 	if failure.Denied != "" {
 		limit(&e.limitations.crash, "ended after it tried to %s, which the sandbox does not "+
 			"allow: make it work without that, or build it and put its command after --",
 			failure.Denied)
 	}
+
 	did := failures[failure.Kind].did
 	floods := e.traffic.explains(failure)
 	if floods {
@@ -54,6 +57,7 @@ func (e *server) fail(failure *step.Failure) {
 	if e.handlers && failure.Line != 0 {
 		e.describeHandlerFailure(f, failure)
 	}
+
 	e.Judge.Report(f)
 }
 

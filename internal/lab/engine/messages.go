@@ -57,6 +57,7 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 	if e.exceedsTraffic(line) {
 		return
 	}
+
 	e.dropUnsetReplyID(raw)
 	m := &envelope{line: e.numbered(line), sender: e, sample: dialect.Sample{Raw: raw},
 		Message: judge.Message{From: e.id, To: to, SentAt: e.now}}
@@ -69,6 +70,7 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 			m.sample.RequestType = raw.Type()
 		}
 	}
+
 	if m.sample.RequestType != "" {
 		m.Meaning = e.reader.Reply(raw, m.sample.RequestType)
 		if m.request != nil && m.Kind != dialect.Other {
@@ -87,12 +89,14 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 			e.calls = append(e.calls, m)
 		}
 	}
+
 	e.Messages++
 	if e.Sample != nil {
 		e.Sample(&m.sample)
 	}
 	e.Judge.Sent(&m.Message)
 	e.inferred.sent(&m.Message)
+
 	body := e.inferred.body(&m.Message)
 	e.byBody[body], e.awaitingID = m, append(e.awaitingID, m)
 	term := m.Term

@@ -76,10 +76,12 @@ func (s *Session) reportRead(ruling told.Ruling, now raft.Time) {
 		text = fmt.Sprintf("%v answers the read with a value that no client wrote.",
 			decision.server)
 	}
+
 	if decision.client != "" {
 		f.Client = decision.client
 		text += judge.UnknownCause
 	}
+
 	f.Server, f.At, f.Story = decision.server, decision.at, s.Judge.Leaderships(decision.server)
 	for _, e := range ruling.Evidence {
 		if e.At < now { // the last step says what the client read
@@ -89,5 +91,6 @@ func (s *Session) reportRead(ruling told.Ruling, now raft.Time) {
 	f.Story = append(f.Story,
 		verdict.Step{At: int64(f.At), Server: uint32(f.Server), Text: text, Wrong: true},
 		verdict.Step{At: int64(now), Text: ruling.Text})
+
 	s.Judge.Report(f)
 }

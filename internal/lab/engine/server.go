@@ -67,10 +67,12 @@ func (e *server) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 	if e.failure != nil { // the previous step already emitted the process's last output
 		panic(raft.Broken{Node: e.id, What: e.failure.Text})
 	}
+
 	if e.initAt == 0 {
 		e.queueInit()
 	}
 	e.resumeThreads()
+
 	campaign := false
 	for i := range in {
 		switch input := &in[i]; input.Kind {
@@ -84,6 +86,7 @@ func (e *server) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 			campaign = true
 		}
 	}
+
 	e.failLostCalls()
 	e.running = e.running || now >= e.initAt
 	if e.running {
@@ -94,6 +97,7 @@ func (e *server) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 			e.expireTimeout()
 		}
 	}
+
 	e.inferred.finishStep()
 	out.Answers, e.answers = append(out.Answers, e.answers...), e.answers[:0]
 	out.Wake = e.nextWake()
@@ -157,11 +161,13 @@ func (e *server) run() {
 		e.interrupt(&result)
 		return
 	}
+
 	e.wake = result.Wake
 	if result.Polling != "" {
 		e.Polls[result.Polling]++
 	}
 	e.notePauses(&result)
+
 	if result.Trace != nil {
 		e.Executed(&Execution{At: e.now, Server: e.id, Boot: int(e.boot), Inbox: inbox,
 			Result: &result, ElectionDue: e.electionDue()})
@@ -170,9 +176,11 @@ func (e *server) run() {
 		e.disks[e.id], e.Saves = result.Disk, true
 		e.Judge.Saved(e.id)
 	}
+
 	for _, text := range result.Prints {
 		e.print(text)
 	}
+
 	if e.handlers {
 		e.trackCandidacy(result.Messages)
 	}
@@ -183,6 +191,7 @@ func (e *server) run() {
 			e.route(raw, line)
 		}
 	}
+
 	if result.Failure != nil {
 		e.fail(result.Failure)
 	}
