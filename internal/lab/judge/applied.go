@@ -38,6 +38,7 @@ func (j *Judge) Applied(id raft.NodeID, index, value int64) {
 	if value == 0 && index <= 0 {
 		return // a dummy entry
 	}
+
 	how := textf("applies entry %d", index)
 	if value != 0 {
 		how += textf(" (%d)", value)
@@ -45,6 +46,7 @@ func (j *Judge) Applied(id raft.NodeID, index, value int64) {
 	}
 	applies := j.at(id, "%v %s.", id, how)
 	j.checkOverwritten(index, value, applies)
+
 	wrongStep := wrong(applies)
 	first, seen := j.applied[index]
 	// This is checked before the values, because a log may keep the snapshot's last entry without
@@ -70,6 +72,7 @@ func (j *Judge) Applied(id raft.NodeID, index, value int64) {
 	case index > s.service.index+1:
 		j.checkSkipped(s, index, value, applies)
 	}
+
 	if value != 0 {
 		j.command(value).applied = &indexReport{id, index, j.now}
 		j.checkStartIndex(value)

@@ -54,6 +54,7 @@ func (j *Judge) reportMinorityCommit(s *server, term raft.Term, entry string, in
 		shows.Text += textf(" But in term %d only %s can have confirmed that entry, and a "+
 			"majority is %d.", term, Names(holders), j.majority())
 	}
+
 	story, rule := j.leaderSteps(term), majorityCommit
 	d := j.misleadingReply(s, term, index, value, holders)
 	if d == nil {
@@ -62,6 +63,7 @@ func (j *Judge) reportMinorityCommit(s *server, term raft.Term, entry string, in
 		f.Holders, f.Index = holders, index
 		return
 	}
+
 	r := d.Request
 	counted := j.arrival(d, "%v gets %v's reply to %s, and counts %v as having %s.", s.id, d.From,
 		j.describe(r.Message), d.From, entry)
@@ -71,6 +73,7 @@ func (j *Judge) reportMinorityCommit(s *server, term raft.Term, entry string, in
 		counted.Text = textf("The reply to the request of term %d arrives, and %v counts %v as "+
 			"having %s.", r.Term, s.id, d.From, entry)
 	}
+
 	f := j.violation(&rule, s.id, title, append(story, inferred(counted), shows)...)
 	f.Holders, f.Index = holders, index
 }
@@ -86,6 +89,7 @@ func (j *Judge) misleadingReply(s *server, term raft.Term, index raft.Index, val
 		if l == nil || d.At < l.since {
 			break
 		}
+
 		r := d.Request
 		if r == nil || (r.Kind != dialect.Append && r.Kind != dialect.Snapshot) {
 			continue
@@ -93,6 +97,7 @@ func (j *Judge) misleadingReply(s *server, term raft.Term, index raft.Index, val
 		if d.Answer == dialect.No || slices.Contains(holders, d.From) {
 			continue
 		}
+
 		existed := d.At >= j.createdAfter(l, value)
 		coversIndex := index > 0 && r.End().Index >= index
 		if r.Term < term && (existed || coversIndex) {
@@ -109,6 +114,7 @@ func (j *Judge) misleadingReply(s *server, term raft.Term, index raft.Index, val
 func (j *Judge) reportFollowerCommit(s *server, e dialect.Mark, shows step) {
 	story := []step{j.creation(e)}
 	rule, title := &followerCommit, textf("%v applied an entry that is not committed", s.id)
+
 	if kept, other := j.ignoredConflict(s, e); kept != nil {
 		j.violation(&replacesConflict, s.id,
 			textf("%v kept an entry that conflicts with its leader's", s.id),
@@ -118,6 +124,7 @@ func (j *Judge) reportFollowerCommit(s *server, e dialect.Mark, shows step) {
 				j.entry(other), e.Index)), shows)...)
 		return
 	}
+
 	d := s.latest(requiredPrefix{at: s.bootedAt}, func(d *Delivery) bool {
 		return d.Commit >= e.Index && d.Term >= e.Term
 	})
@@ -125,6 +132,7 @@ func (j *Judge) reportFollowerCommit(s *server, e dialect.Mark, shows step) {
 		j.violation(rule, s.id, title, append(story, wrong(shows))...)
 		return
 	}
+
 	takes := j.arrival(d, "%v gets %s from %v, and takes over its commit index %d.", s.id,
 		j.describe(d.Message), d.From, d.Commit)
 	switch {
@@ -141,6 +149,7 @@ func (j *Judge) reportFollowerCommit(s *server, e dialect.Mark, shows step) {
 			e.Index)
 	}
 	takes = j.trigger(takes)
+
 	if d.Term != e.Term {
 		story = append(story, j.leaderSteps(d.Term)...)
 	}

@@ -17,6 +17,7 @@ func (j *Judge) reportDoubleVote(s *server, term raft.Term, first vote, second s
 	if first.request != nil {
 		voted = j.arrival(first.request, "%v votes for %v in term %d.", s.id, first.candidate, term)
 	}
+
 	if first.at < s.bootedAt {
 		j.violation(&voteSaved, s.id,
 			textf("%v forgot its vote in a restart, and voted again", s.id),
@@ -29,6 +30,7 @@ func (j *Judge) reportDoubleVote(s *server, term raft.Term, first vote, second s
 			wrong(second))
 		return
 	}
+
 	title := textf("%v voted for two candidates in term %d", s.id, term)
 	k := slices.IndexFunc(s.requests, func(d *Delivery) bool {
 		return d.Kind == dialect.Append && d.Term == term && d.At >= first.at &&
@@ -38,6 +40,7 @@ func (j *Judge) reportDoubleVote(s *server, term raft.Term, first vote, second s
 		j.violation(&oneVote, s.id, title, voted, wrong(second))
 		return
 	}
+
 	d := s.requests[k]
 	heard := j.arrival(d, "%v gets %s from %v, the leader of term %d.", s.id, j.describe(d.Message),
 		d.From, term)
@@ -92,15 +95,18 @@ func (j *Judge) reportNoMajority(s *server, term raft.Term, voters []raft.NodeID
 	if !campaigned && raised != nil {
 		since = raised.At
 	}
+
 	counted := j.miscountedVote(s, term, since)
 	led := j.latestLeadership(s)
 	if s.resumedAfter(since) {
 		// The thread that was paused is a likelier cause than any message.
 		counted, led = nil, 0
 	}
+
 	if _, asked := s.pauses.doubtful[term]; !campaigned && !asked {
 		leads.Text += " It has never asked for votes in that term."
 	}
+
 	var story []step
 	l := j.leaders[led]
 	ledEarlierSinceBoot := l != nil && l.since >= s.bootedAt && led < term
@@ -115,6 +121,7 @@ func (j *Judge) reportNoMajority(s *server, term raft.Term, voters []raft.NodeID
 			counted = nil
 		}
 	}
+
 	if campaigned {
 		story = append(story, stepAt(own.at, s.id, "%v asks for votes in term %d.", s.id, term))
 		leads.Text += textf(" It has %s of the %d that it needs.",
@@ -122,6 +129,7 @@ func (j *Judge) reportNoMajority(s *server, term raft.Term, voters []raft.NodeID
 	} else if raised != nil {
 		story = append(story, j.termStep(raised))
 	}
+
 	rule := elected
 	if counted == nil {
 		rule.Exhibit, leads = "", wrong(leads)
@@ -134,6 +142,7 @@ func (j *Judge) reportNoMajority(s *server, term raft.Term, voters []raft.NodeID
 		}
 		story = append(story, j.trigger(j.voteReplyStep(counted, term)))
 	}
+
 	j.violation(&rule, s.id, textf("%v led term %d without a majority", s.id, term),
 		append(story, leads)...)
 }

@@ -38,15 +38,18 @@ func (j *Judge) checkCampaign(s *server, m *Message) {
 	if m.Kind == dialect.Vote {
 		s.lastTerm = max(s.lastTerm, m.Term)
 	}
+
 	if s.campaigns[c] {
 		return
 	}
 	s.campaigns[c] = true
+
 	hasLast := m.HasLast && !j.mayBeStale(s)
 	if hasLast && j.claimIsFresh(s, m) {
 		j.checkSuffix(s, m)
 		j.checkClaim(s, m)
 	}
+
 	if m.Kind == dialect.PreVote || j.doubtCampaign(s, m) {
 		return
 	}
@@ -127,6 +130,7 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 		// have been delayed, and its sender may since have won the election and sent more entries.
 		return
 	}
+
 	candidate := j.servers[d.From]
 	best := j.bestPossible(candidate)
 	switch {
@@ -189,6 +193,7 @@ func (j *Judge) checkLeader(s *server, term raft.Term, how string) {
 		j.led(s, term)
 		return
 	}
+
 	leads := j.at(s.id, "%v acts as the leader of term %d: it %s.", s.id, term, how)
 	j.confirmCampaign(s, term, how)
 	if j.NeedsNoVotes {
@@ -199,11 +204,13 @@ func (j *Judge) checkLeader(s *server, term raft.Term, how string) {
 		j.reportNoMajority(s, term, voters, leads)
 		return
 	}
+
 	if l != nil {
 		j.violation(&oneLeader, s.id, textf("%v and %v both led term %d", l.id, s.id, term),
 			append(j.leaderSteps(j.latestLeadership(s), term), wrong(leads))...)
 		return
 	}
+
 	l = &leadership{id: s.id, since: j.now}
 	j.leaders[term] = l
 	if v := s.votes[term]; v.hasLast && j.mayHave(s, v.last) {
@@ -212,6 +219,7 @@ func (j *Judge) checkLeader(s *server, term raft.Term, how string) {
 	}
 	s.observedTerm.raise(term, j.now, func() string { return textf("leads term %d", term) })
 	j.led(s, term)
+
 	if e := j.committed; e.Index > 0 && e.Term < term && !j.mayHave(s, e) &&
 		j.committedBefore(e, term) {
 		j.reportIncomplete(s, term, e, leads)

@@ -334,11 +334,13 @@ func (j *Judge) checkReply(s *server, reply *Message) {
 	if d.answered {
 		return
 	}
+
 	d.answered, d.answer = true, reply.Answer
 	s.sawReply(reply)
 	if s.resumedAfter(d.At) && j.mayBeStale(s) {
 		d.resumedAt = j.now
 	}
+
 	if d.Kind != dialect.PreVote && reply.Term > d.Term {
 		// a higher term makes the requester step down, even if the reply reports success
 		d.answer = dialect.No
@@ -346,6 +348,7 @@ func (j *Judge) checkReply(s *server, reply *Message) {
 			d.answer = dialect.Unknown // the term may have risen after the request was accepted
 		}
 	}
+
 	if d.HasPrev && !d.prevMatches && d.answer != dialect.No && s.pauses.ever {
 		j.extendBound(s, d) // the preceding entry may have arrived during a pause
 	}
@@ -355,6 +358,7 @@ func (j *Judge) checkReply(s *server, reply *Message) {
 	if d.Kind == dialect.PreVote && d.Accepted() {
 		s.excusedAt = j.now
 	}
+
 	if d.answer != dialect.Yes || (d.Kind != dialect.Vote && d.Kind != dialect.Append) {
 		return
 	}

@@ -38,6 +38,7 @@ func (j *Judge) reportLoss(s *server, p requiredPrefix, last dialect.Mark, revea
 	if p.by == nil {
 		lost = "an entry that it had sent as leader"
 	}
+
 	switch rule, d := j.truncatingRequest(s, p, last); {
 	case d != nil:
 		title, story := textf("%v deleted %s", s.id, lost), j.lateRequest(d, p, last)
@@ -65,6 +66,7 @@ func (j *Judge) reportLoss(s *server, p requiredPrefix, last dialect.Mark, revea
 			neutral(reveals))
 		return
 	}
+
 	if p.by != nil {
 		f.AcknowledgedAt = p.at
 	}
@@ -104,11 +106,13 @@ func (j *Judge) truncatingRequest(s *server, p requiredPrefix,
 		}
 		return &keepsEntries, d
 	}
+
 	if d := s.latest(p, func(d *Delivery) bool {
 		return len(d.Entries) > 0 && d.End() == last && d.Term < d.floor.term
 	}); d != nil && s.bootedAt <= p.at {
 		return &oldTerm, d
 	}
+
 	// After a restart, the log may be an earlier one, whose entries a leader had since replaced.
 	truncated := j.History.Contains(p.last, last)
 	if s.bootedAt > p.at && (truncated || last.Index <= s.upperBound[last.Term]) &&
@@ -117,6 +121,7 @@ func (j *Judge) truncatingRequest(s *server, p requiredPrefix,
 		}) == nil {
 		return &logSaved, nil
 	}
+
 	if d := s.latest(p, func(d *Delivery) bool {
 		return d.HasPrev && (d.answer == dialect.No || d.End().Index < p.last.Index)
 	}); d != nil && truncated && s.snapshotAt < p.at {

@@ -69,6 +69,7 @@ func (j *Judge) omissions(f *Finding) []Omission {
 	if len(j.outage.unreachable) > 0 {
 		since = j.outage.since
 	}
+
 	marked := f.Story[max(slices.IndexFunc(f.Story, func(s step) bool { return s.Wrong }), 0)]
 	switch f.Rule {
 	case &timerWaits:
@@ -83,6 +84,7 @@ func (j *Judge) omissions(f *Finding) []Omission {
 		return []Omission{{Action: StartElection,
 			Step: step{At: marked.At + 1, Server: marked.Server}}}
 	}
+
 	switch f.Rule.Check {
 	case leaderElected.Check:
 		return slices.Concat(j.sequentialCalls(dialect.Vote, dialect.PreVote), j.unusedVotes(since),
@@ -95,6 +97,7 @@ func (j *Judge) omissions(f *Finding) []Omission {
 	case ReadsAnswered.Check:
 		return []Omission{{Action: AnswerRead, Step: marked}}
 	}
+
 	return append(j.sequentialCalls(dialect.Append, dialect.Snapshot),
 		j.replicationOmissions(since)...)
 }

@@ -17,6 +17,7 @@ func (j *Judge) replicationOmissions(since raft.Time) []Omission {
 	if w.server == 0 {
 		return nil
 	}
+
 	leader := j.servers[w.server]
 	if j.Commits() && followers[0] != leader {
 		if all := j.followerOmissions(followers[0], w, since); all != nil {
@@ -24,9 +25,11 @@ func (j *Judge) replicationOmissions(since raft.Time) []Omission {
 		}
 		return j.commitOmissions(followers[0], w)
 	}
+
 	if d := j.majorityAck(leader, w); d != nil {
 		return []Omission{{Action: CommitEntry, Step: j.majorityAckStep(d, w)}}
 	}
+
 	all := []Omission{{Action: AppendCommand, Step: stepAt(w.at, w.server, "%v takes the write %d.",
 		w.server, w.value)}}
 	if d := j.unreadMajorityAck(leader, w); d != nil {
@@ -154,6 +157,7 @@ func (j *Judge) commitOmissions(s *server, w offer) []Omission {
 	if !known || len(later) == 0 {
 		return all
 	}
+
 	announced := false
 	for _, d := range later {
 		announced = announced || d.Commit >= place.Index
@@ -164,6 +168,7 @@ func (j *Judge) commitOmissions(s *server, w offer) []Omission {
 					place.Index, d.From)})
 		}
 	}
+
 	if same := repetition(withoutRoutine(later)); same != nil && same[0].answer == dialect.No {
 		return append(all, Omission{Action: AcceptEntries, Step: j.repetitionSteps(same)[0]})
 	}

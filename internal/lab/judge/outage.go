@@ -107,11 +107,13 @@ func (j *Judge) CheckOutage() {
 	if len(o.unreachable) == 0 || o.committed || len(j.leaders) == 0 || !j.Dialect.Votes {
 		return
 	}
+
 	leader, term := j.MajorityLeader()
 	o.led = o.led || leader != 0
 	late := func(from, limit raft.Time) bool {
 		return j.now > max(from, j.disturbedUntil)+limit
 	}
+
 	switch {
 	case j.finding != nil:
 	case !o.led:

@@ -109,6 +109,7 @@ func (j *Judge) reportNoLeaderInOutage() {
 	o, title := &j.outage, j.duringOutage("No leader is elected")
 	story := []step{j.outageStep()}
 	end := j.at(0, "After %s there is still no leader.", seconds(j.now-o.since))
+
 	if d, elections := j.unusedMajority(o.since, func(*Delivery) bool { return true }); d != nil {
 		if elections > 1 {
 			end.Text += textf(" In %d elections, a candidate has received a majority.", elections)
@@ -118,12 +119,14 @@ func (j *Judge) reportNoLeaderInOutage() {
 			wrong(j.majorityVoteStep(d)), end)...)
 		return
 	}
+
 	for _, s := range j.reachableServers() {
 		if k := slices.IndexFunc(j.blocked, func(c blockedCall) bool {
 			return c.From == s.id && c.SentAt >= o.since
 		}); k >= 0 {
 			story = append(story, j.blockedSteps(s, j.blocked[k].Kind, j.blocked[k].SentAt)...)
 		}
+
 		all := receivedSince(s, o.since, dialect.Vote, dialect.PreVote)
 		yes, no, silent, unread := tally(all)
 		text := textf("%v gets %s: it grants %d, refuses %d and leaves %d unanswered.%s", s.id,
@@ -133,6 +136,7 @@ func (j *Judge) reportNoLeaderInOutage() {
 		}
 		story = append(story, j.at(s.id, "%s", text))
 	}
+
 	end.Text += j.silenceText(o.since)
 	story = j.withRepetition(story, dialect.Vote, dialect.PreVote)
 	j.stall(&majorityElects, 0, title, append(story, end)...)

@@ -105,6 +105,7 @@ func (j *Judge) led(s *server, term raft.Term) {
 	p, now, id := &j.progress, j.now, s.id
 	s.lastTerm = max(s.lastTerm, term)
 	p.sawTerm(term)
+
 	if term < p.term {
 		if j.newestServer().lastTerm > term {
 			p.outdated = outdatedLeader{id, term, now}
@@ -115,6 +116,7 @@ func (j *Judge) led(s *server, term raft.Term) {
 		p.leader = 0
 		p.commit = firstApply{}
 	}
+
 	if p.leader != id || p.leaders == 0 {
 		p.leader = id
 		p.ledFrom = max(now, p.since)
@@ -262,6 +264,7 @@ func (j *Judge) CheckProgress() {
 		return
 	}
 	j.checkSilence()
+
 	p := &j.progress
 	late := func(from raft.Time) bool { return j.now > max(from, p.repairedAt)+j.Patience() }
 	// Settled also records that a leader has lasted, so it must run before the guard.
@@ -269,11 +272,13 @@ func (j *Judge) CheckProgress() {
 	if p.faulty || !late(p.since) || j.finding != nil {
 		return
 	}
+
 	expectsLeader := j.Dialect.Votes || j.Applies || p.first.server == 0
 	if (!settled && expectsLeader) || j.keepsElecting() {
 		j.reportNoLeader()
 		return
 	}
+
 	s := j.straggler()
 	hasOverdueWrite := p.first.server != 0 && late(p.first.at)
 	expectsCommit := j.AwaitsOnlyWrite() || p.first.tries >= 3

@@ -19,22 +19,26 @@ func (j *Judge) refusals(since raft.Time) []Omission {
 		if mayHaveGranted || d.At == j.now {
 			continue
 		}
+
 		hadVoted := voted && s.votes[d.Term].at <= d.At
 		hasLaterTerm := d.floor.term > d.Term || (reply != nil && reply.Term > d.Term)
 		if hadVoted || hasLaterTerm || j.mayBeAhead(s, d.Last) || j.mayFollowLeader(s, d.At) {
 			continue
 		}
+
 		o := Omission{Action: GrantVote, Step: j.arrival(d, "%v gets %v's vote request for term "+
 			"%d. It has not voted in that term, but does not grant the vote.", d.To, d.From,
 			d.Term)}
 		if d.Kind == dialect.PreVote {
 			o.Step = j.Arrival(d)
 		}
+
 		own, isKnown := j.declaredLog(s)
 		if isKnown && d.HasLast && own != d.Last {
 			o.Step.Text += textf(" According to their vote requests, %v's log %s, and %v's log %s.",
 				d.From, endsAt(d.Last), d.To, endsAt(own))
 		}
+
 		if d.Kind == dialect.Vote && reply != nil && reply.Term < d.Term {
 			return []Omission{{Action: AdoptTerm, Step: o.Step}, o}
 		}

@@ -133,6 +133,7 @@ func (j *Judge) repetitionText(same []*Delivery) string {
 	default:
 		what = textf("the same append (%s)", after(d.Prev))
 	}
+
 	reaction := d.answerVerb() + " each"
 	if !d.answered {
 		reaction = "answers none"

@@ -71,6 +71,7 @@ func (j *Judge) reportSkipAfterRestart(s *server, missing, index int64, shows st
 			append(story, inferred(starts), shows)...)
 		return
 	}
+
 	story := []step{stepAt(snapshot.at, s.id, "%v %s.", s.id, snapshot.how)}
 	rule := snapshotSaved
 	switch {
@@ -84,6 +85,7 @@ func (j *Judge) reportSkipAfterRestart(s *server, missing, index int64, shows st
 		story[0].Text += " It has not saved that snapshot when it crashes."
 		story[0] = wrong(story[0])
 	}
+
 	j.violation(&rule, s.id, textf("%v skipped entry %d", s.id, missing),
 		append(story, starts, shows)...)
 }

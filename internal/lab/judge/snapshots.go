@@ -27,6 +27,7 @@ func (j *Judge) checkSuffix(s *server, m *Message) {
 	if m.Kind == dialect.Vote && m.Term <= s.floor().term {
 		return
 	}
+
 	k := slices.IndexFunc(s.requests, func(d *Delivery) bool {
 		l := j.leaders[d.Term]
 		if d.Kind != dialect.Snapshot || !d.HasLast || d.Last.Index != in.index || l == nil ||
@@ -39,6 +40,7 @@ func (j *Judge) checkSuffix(s *server, m *Message) {
 	if k < 0 {
 		return
 	}
+
 	d := s.requests[k]
 	kept := inferred(j.arrival(d, "%v installs %v's snapshot, which ends at entry %d of "+
 		"term %d. Its own entry %d has an earlier term, but it keeps the entries after it.",
@@ -60,6 +62,7 @@ func (j *Judge) checkSnapshotTerm(s *server, m *Message) {
 	if in.at <= s.bootedAt || s.forcedAt <= in.at || j.mayBeStale(s) || m.Term <= s.floor().term {
 		return
 	}
+
 	var d *Delivery // of the requests that may have been installed, the one with the lowest term
 	for _, r := range s.requests {
 		mayBeInstalled := r.Kind == dialect.Snapshot && r.At >= s.bootedAt && r.At <= in.at
@@ -74,6 +77,7 @@ func (j *Judge) checkSnapshotTerm(s *server, m *Message) {
 	if m.Kind == dialect.PreVote && m.Term == d.Term && !j.Strict {
 		return // a pre-vote may carry the current term, and GetState may lag behind
 	}
+
 	stays := j.Arrival(d)
 	stays.Text += textf(" It stays in term %d.", s.reported.term)
 	j.violation(&adoptsTerm, s.id, textf("%v ignored a later term", s.id),

@@ -80,6 +80,7 @@ func (j *Judge) reportNoLeader() {
 				j.silenceText(p.since)))...)
 		return
 	}
+
 	yes, no, silent, unread := tally(requests)
 	title, sentence := j.noLeaderTexts(waited)
 	end := j.at(0, "Of %s, %d were granted, %d refused and %d not answered.%s",
@@ -202,6 +203,7 @@ func (j *Judge) replicationSteps(followers []*server, value int64) (story []step
 			withoutValue = append(withoutValue, all...)
 		}
 	}
+
 	var sentences []string
 	if same := stuckExchange(withoutValue); same != nil {
 		story = j.repetitionSteps(same)
@@ -215,6 +217,7 @@ func (j *Judge) replicationSteps(followers []*server, value int64) (story []step
 	} else if same := stuckExchange(withValue); same != nil {
 		story = j.repetitionSteps(same)
 	}
+
 	if len(accepted) > 0 {
 		sentences = append(sentences, textf("The entry with %d has been accepted by %s.%s", value,
 			Names(accepted), commitText(withValue[len(withValue)-1])))
@@ -222,6 +225,7 @@ func (j *Judge) replicationSteps(followers []*server, value int64) (story []step
 	if len(unreached) > 0 {
 		sentences = append(sentences, textf("No append at all has reached %s.", Names(unreached)))
 	}
+
 	if len(sentences) > 0 {
 		story = append(story, j.at(0, "%s", strings.Join(sentences, " ")))
 	}

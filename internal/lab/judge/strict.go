@@ -134,6 +134,7 @@ func (j *Judge) reportStored(s *server, m *Message, reveals step) bool {
 	if !j.Strict || p.by == nil || s.bootedAt > p.at {
 		return false
 	}
+
 	d := s.latest(p, func(d *Delivery) bool { return d.Accepted() && len(d.Entries) > 0 })
 	conflictsWithAcked := m.Last.Term < p.last.Term && m.Last.Index >= p.last.Index
 	switch {

@@ -113,6 +113,7 @@ func (j *Judge) reportSilence(s *server, since raft.Time) {
 				"own election.", s.id, first.From, first.Term)), end)
 		return
 	}
+
 	rule, title := &timerFires, textf("%v never times out", s.id)
 	last := stepAt(since, s.id, "%v starts.", s.id)
 	if d := s.latest(requiredPrefix{}, func(d *Delivery) bool { return d.At == since }); d != nil {
@@ -120,6 +121,7 @@ func (j *Judge) reportSilence(s *server, since raft.Time) {
 	} else if since > 0 && since == s.reported.at {
 		last.Text = textf("%v is in term %d.", s.id, s.reported.term)
 	}
+
 	var story []step
 	switch since {
 	case 0:
@@ -131,5 +133,6 @@ func (j *Judge) reportSilence(s *server, since raft.Time) {
 		rule, title = &timerRepeats, textf("%v never starts another election", s.id)
 		last.Text = textf("%v asks for votes in term %d, and does not win.", s.id, s.reported.term)
 	}
+
 	j.violation(rule, s.id, title, append(story, inferred(last), end)...)
 }

@@ -29,6 +29,7 @@ func (j *Judge) checkTimer(s *server) {
 		s.pauses.active > 0 {
 		return
 	}
+
 	var first, last *Delivery
 	refusals, next := 0, j.now
 	for _, d := range slices.Backward(s.requests) {
@@ -39,6 +40,7 @@ func (j *Judge) checkTimer(s *server) {
 		if !isVoteRequest || d.answer != dialect.No {
 			break
 		}
+
 		first, next, refusals = d, d.At, refusals+1
 		if last == nil {
 			last = d
@@ -47,6 +49,7 @@ func (j *Judge) checkTimer(s *server) {
 	if first == nil || last.At-first.At <= j.Patience() {
 		return
 	}
+
 	why := ""
 	if p := first.required.last; first.HasLast && lessUpToDate(first.Last, p) {
 		why = textf(" The log of %v is behind that of %v.", first.From, s.id)
