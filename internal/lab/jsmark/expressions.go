@@ -86,6 +86,7 @@ func (m *marker) await(keyword int) int {
 	if m.token(end).is(js.FunctionToken, js.ClassToken, js.AsyncToken) {
 		return keyword + 1
 	}
+
 	for end = m.token(end).last + 1; ; {
 		t := m.token(end)
 		if t.is(js.DotToken, js.OptChainToken) {
@@ -97,6 +98,7 @@ func (m *marker) await(keyword int) int {
 			break
 		}
 	}
+
 	m.before(keyword, frameName+".resume(")
 	m.after(keyword, " "+frameName+".leave(")
 	for i := keyword + 1; i < end; {

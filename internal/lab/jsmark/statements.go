@@ -27,6 +27,7 @@ func (m *marker) statement(i int) int {
 		t.is(js.ExportToken) && next.is(js.OpenBraceToken, js.MulToken):
 		return m.skipImport(i)
 	}
+
 	first := i
 	for m.token(first).is(js.ExportToken, js.DefaultToken) {
 		first++
@@ -40,6 +41,7 @@ func (m *marker) statement(i int) int {
 	case js.ClassToken:
 		return m.class(first)
 	}
+
 	m.before(i, m.at(i)+";")
 	if m.token(first - 1).is(js.DefaultToken) {
 		return m.semicolon(m.expression(first, false))
@@ -90,6 +92,7 @@ func (m *marker) markedStatement(i int) int {
 		m.showDeclaration(span{i, end})
 		return end
 	}
+
 	end := m.semicolon(m.expression(i, false))
 	m.showStatement(span{i, end})
 	if t.is(js.SuperToken) && next.is(js.OpenParenToken) {

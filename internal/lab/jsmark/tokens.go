@@ -74,6 +74,7 @@ func tokenize(source string) ([]token, error) {
 	var open []int
 	var previous token
 	line, newline, startsOperand := 1, false, true
+
 	for {
 		kind, data := lexer.Next()
 		if startsOperand && (kind == js.DivToken || kind == js.DivEqToken) {
@@ -81,6 +82,7 @@ func tokenize(source string) ([]token, error) {
 		}
 		t := token{kind, string(data), in.Offset() - len(data), line, newline, len(tokens)}
 		line += strings.Count(lineEndings.Replace(t.text), "\n")
+
 		switch {
 		case kind == js.ErrorToken && errors.Is(lexer.Err(), io.EOF) && len(open) == 0:
 			t.offset = previous.offset + len(previous.text)
@@ -95,6 +97,7 @@ func tokenize(source string) ([]token, error) {
 		case js.IsIdentifierName(kind) && previous.is(js.DotToken, js.OptChainToken):
 			t.kind = js.IdentifierToken
 		}
+
 		startsOperand = !t.endsOperand()
 		if t.opens() {
 			open = append(open, len(tokens))
@@ -106,6 +109,7 @@ func tokenize(source string) ([]token, error) {
 				(kind == js.CloseParenToken && first > 0 &&
 					tokens[first-1].is(js.IfToken, js.WhileToken, js.ForToken))
 		}
+
 		tokens, previous, newline = append(tokens, t), t, false
 	}
 }

@@ -185,11 +185,13 @@ func (m *marker) showStatement(statement span) {
 	if !m.withValues {
 		return
 	}
+
 	m.statementLine = m.token(statement.first).line
 	s := m.split(statement, js.SemicolonToken)[0]
 	if m.isOpaque(s) || m.find(s, isKind(js.CommaToken)) >= 0 {
 		return
 	}
+
 	root, operator := s.first, m.find(s, isAssignment)
 	if m.token(root).is(js.IncrToken, js.DecrToken) {
 		root++

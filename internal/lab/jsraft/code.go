@@ -33,6 +33,7 @@ func analyze(engine quickjs.Engine, source string) (*code, error) {
 	if len(source) > MaxSource {
 		return nil, &SourceError{Line: 1, Text: sourceTooLarge.format(MaxSource >> 10)}
 	}
+
 	c := &code{text: strings.ToValidUTF8(jsmark.Text(source), "\ufffd"), class: -1}
 	c.lineCount = strings.Count(c.text, "\n") + 1
 	if v, ok := version(c.text); ok && v != Version {
@@ -41,6 +42,7 @@ func analyze(engine quickjs.Engine, source string) (*code, error) {
 	if i := strings.Index(c.text, jsmark.RuntimeName); i >= 0 {
 		return nil, c.errorAtOffset(i, reservedName.format(codeOf(jsmark.RuntimeName)))
 	}
+
 	var err error
 	c.tokens, err = jsmark.Tokens(c.text)
 	if mistake := c.checkPasted(); mistake != nil {
@@ -49,6 +51,7 @@ func analyze(engine quickjs.Engine, source string) (*code, error) {
 	if err != nil {
 		return nil, c.syntaxError(engine, err)
 	}
+
 	c.findParents()
 	if mistake := c.checkKeywords(); mistake != nil {
 		return nil, mistake
@@ -56,6 +59,7 @@ func analyze(engine quickjs.Engine, source string) (*code, error) {
 	if c.marked, err = jsmark.MarkDetailed(c.text, c.guards()); err != nil {
 		return nil, c.syntaxError(engine, err)
 	}
+
 	c.findClass()
 	c.findNames()
 	if mistake := cmp.Or(c.checkMembers(), c.checkAssignments(), c.checkUses()); mistake != nil {

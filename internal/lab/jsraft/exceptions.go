@@ -30,6 +30,7 @@ func (c *code) explainException(r *record) *problem {
 	if json.Unmarshal([]byte(r.fields[0]), &message) != nil {
 		return unreadable.problem()
 	}
+
 	m := newMissing(r.line, r.fields[4:])
 	site, hasSite := wholeNumber(r.fields[1], 0, int64(len(c.sites)-1))
 	named := func(pattern *regexp.Regexp) string { return pattern.ReplaceAllString(message, "$1") }
@@ -140,9 +141,11 @@ func (c *code) explainUndeclared(name string) *problem {
 	case "follower", "candidate", "leader":
 		return misspelledVariable.problem(codeOf(name), codeOf(strconv.Quote(name)))
 	}
+
 	if c.onServer[name] || name == "id" || name == "peers" || slices.Contains(callNames(), name) {
 		return misspelledVariable.problem(codeOf(name), codeOf("this."+name))
 	}
+
 	variables := []string{"true", "false", "null", "this", "Math", "Date", "Set", "Map", "Server",
 		"console", "structuredClone"}
 	for i, t := range c.tokens {
@@ -164,11 +167,13 @@ func (c *code) explainLimit(err error) *problem {
 	if !ok {
 		return thrown.problem(quoted(err.Error(), 200))
 	}
+
 	var lines []int
 	for _, m := range backtraceLine.FindAllStringSubmatch(e.Stack, -1) {
 		line, _ := strconv.Atoi(m[1])
 		lines = append(lines, line)
 	}
+
 	mistake := thrown.problem(quoted(e.Message, 200))
 	switch e.Kind {
 	case quickjs.Steps:
@@ -189,6 +194,7 @@ func (c *code) explainLimit(err error) *problem {
 			}
 		}
 	}
+
 	if len(lines) > 0 {
 		mistake.line = lines[0]
 	}

@@ -140,6 +140,7 @@ func (c *code) explainMissing(m *missing, i int) *problem {
 	if first := c.chainStart(i); first < i {
 		owner = c.sourceOf(first, i-2)
 	}
+
 	meant, retyped := similar(m.name, m.known), c.explainRetyped(m, i)
 	var mistake *problem
 	switch name := codeOf(m.name); {
@@ -162,6 +163,7 @@ func (c *code) explainMissing(m *missing, i int) *problem {
 	default:
 		mistake = noField.problem(owner, name, codeOf(strings.Join(m.known, ", ")))
 	}
+
 	mistake.line = c.token(i).Line
 	return mistake
 }

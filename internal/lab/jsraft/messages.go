@@ -103,6 +103,7 @@ func (p *process) transmit(m *envelope, fields []field, lostKey, lostValue strin
 		p.rateSince, p.rate = p.now, 0
 	}
 	p.rate++
+
 	switch {
 	case len(m.payload) > maxMessageBytes:
 		return messageTooLarge.limit(step.Output, maxMessageBytes>>10)
@@ -113,12 +114,14 @@ func (p *process) transmit(m *envelope, fields []field, lostKey, lostValue strin
 		mistake.line = p.code.lineOfKey(r.line, lostKey)
 		return mistake
 	}
+
 	m.from = p.id
 	line := m.encode()
 	raw := dialect.Parse(line)
 	if raw == nil || !json.Valid(m.payload) {
 		return unreadable.problem()
 	}
+
 	object, _ := raw.Body[dialect.HandlersPayload].(map[string]any)
 	for _, f := range fields {
 		if mistake, key := p.checkField(object, f); mistake != nil {
@@ -126,6 +129,7 @@ func (p *process) transmit(m *envelope, fields []field, lostKey, lostValue strin
 			return mistake
 		}
 	}
+
 	p.emit(line, r.origin)
 	return nil
 }
@@ -147,6 +151,7 @@ func (p *process) checkField(object map[string]any, f field) (*problem, string) 
 	if !exists {
 		return missingField(object, f.name, messageLacks)
 	}
+
 	low, high := 0.0, float64(maxTerm)
 	switch f.kind {
 	case entriesField:
@@ -170,6 +175,7 @@ func (p *process) checkField(object map[string]any, f field) (*problem, string) 
 	case indexField:
 		high = maxIndex
 	}
+
 	switch n, ok := value.(float64); {
 	case !ok || n != math.Trunc(n):
 		return notWhole.problem(codeOf(f.name), jsonOf(value)), f.name

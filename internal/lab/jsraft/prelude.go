@@ -34,16 +34,19 @@ func (c *code) scripts(marked string, sites []jsmark.Site) []quickjs.Script {
 			fields[i] = site.Fields
 		}
 	}
+
 	var names []string
 	for _, r := range rpcs {
 		names = append(names, r.name)
 	}
+
 	settings, _ := json.Marshal([]map[string]any{
 		{"fuel": maxFuel, "lateFuel": maxFuel / 2, "sends": maxSends, "prints": maxPrints,
 			"printed": maxPrinted, "printLength": step.MaxPrint, "lines": maxTraceLines},
 		{"rpcs": names, "reads": c.watchedNames(), "writes": c.writes(), "fields": fields,
 			"hasGetters": mayHaveGetters.MatchString(c.text), "run": nil},
 	})
+
 	var prelude strings.Builder
 	prelude.WriteString(`(function (limits, program) {"use strict";`)
 	for _, name := range preludeOrder {
@@ -51,6 +54,7 @@ func (c *code) scripts(marked string, sites []jsmark.Site) []quickjs.Script {
 		prelude.Write(text)
 	}
 	fmt.Fprintf(&prelude, "})(...%s);", settings)
+
 	program := fmt.Sprintf("%[1]sLoad(function (%[1]s) {var %s; return (() => {%s\n"+
 		`;return typeof Raft === "function" ? Raft : null;})();});`,
 		jsmark.RuntimeName, strings.Join(c.guardVariables, ","), marked)

@@ -93,6 +93,7 @@ func (p *process) Step(now raft.Time, messages [][]byte) step.Result {
 	if p.boot.Trace {
 		p.result.Trace = &step.Trace{}
 	}
+
 	for _, line := range messages {
 		if m, ok := parseEnvelope(line); ok {
 			p.receive(&m)
@@ -100,6 +101,7 @@ func (p *process) Step(now raft.Time, messages [][]byte) step.Result {
 			p.fromLab(line)
 		}
 	}
+
 	for p.result.Failure == nil {
 		next := 0
 		for i, due := range p.timers {
@@ -107,13 +109,16 @@ func (p *process) Step(now raft.Time, messages [][]byte) step.Result {
 				next = i
 			}
 		}
+
 		p.result.Wake = p.timers[next]
 		if p.result.Wake > now {
 			return p.result
 		}
+
 		p.timers[next] = step.Never
 		p.call(&call{handler: "on" + timerNames[next] + "Timeout"})
 	}
+
 	p.result.Wake = step.Never
 	return p.result
 }

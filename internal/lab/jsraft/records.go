@@ -192,6 +192,7 @@ func (p *process) accept(c *call, r *record) *problem {
 	case !isIndex:
 		return badCommandResult.problem(codeOf(value))
 	}
+
 	// The lab must know the entry before it sees the messages that carry it.
 	first := slices.IndexFunc(p.result.Messages, func(m []byte) bool {
 		return strings.Contains(string(m), `"command":`+strconv.FormatInt(c.command, 10))

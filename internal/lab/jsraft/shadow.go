@@ -94,6 +94,7 @@ func (s *shadow) repeat(input, output string, result *step.Result) []origin {
 	if !s.started {
 		input, s.started = strings.Replace(input, `"record":false`, `"record":true`, 1), true
 	}
+
 	var r recording
 	text, err := s.vm.Call(stepFunction, input)
 	text, r.values, _ = strings.Cut(text, "\n")
@@ -102,6 +103,7 @@ func (s *shadow) repeat(input, output string, result *step.Result) []origin {
 		s.close()
 		return nil
 	}
+
 	for _, print := range r.Prints {
 		for line := range strings.SplitSeq(print[:min(len(print), step.MaxPrint)], "\n") {
 			if len(result.Prints) < maxPrints {
@@ -109,6 +111,7 @@ func (s *shadow) repeat(input, output string, result *step.Result) []origin {
 			}
 		}
 	}
+
 	if result.Trace == nil {
 		return nil
 	}
@@ -121,6 +124,7 @@ func (s *shadow) addLines(t *step.Trace, r *recording) []origin {
 	t.Omitted += max(r.Omitted, 0)
 	lines := r.lines()
 	addValues(lines, r.values, s.sites)
+
 	for _, line := range lines {
 		line.File = s.name
 		if line.Number < 1 || line.Number > s.code.lineCount {
@@ -138,6 +142,7 @@ func (s *shadow) addLines(t *step.Trace, r *recording) []origin {
 			t.Lines = append(t.Lines, line)
 		}
 	}
+
 	origins := make([]origin, len(r.Indexes))
 	for i, index := range r.Indexes {
 		origins[i].index = first + index

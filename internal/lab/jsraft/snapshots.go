@@ -63,6 +63,7 @@ func (p *process) saveSnapshot(r *record) *problem {
 	case json.Unmarshal([]byte(text), &snapshot) != nil:
 		return unreadable.problem()
 	}
+
 	value, exists := snapshot["data"]
 	if !exists {
 		return notSnapshotData.problem(codeOf("undefined"))
@@ -71,6 +72,7 @@ func (p *process) saveSnapshot(r *record) *problem {
 	if snapshotIndex(data) < 0 {
 		return notSnapshotData.problem(jsonOf(value))
 	}
+
 	p.disk.snapshot = []byte(text)
 	p.result.Disk = p.disk.encode()
 	p.tellLab(step.CourseBody{Type: step.CourseSnapshotSaved, Holds: snapshotIndex(data)}, r.index)

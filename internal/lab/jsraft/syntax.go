@@ -99,6 +99,7 @@ func (c *code) checkBrackets(errorLine int) *SourceError {
 	// unclosed is the innermost brace whose block seems to have ended, and early is the first brace
 	// that seems to close a block too early.
 	unclosed, early, earlyOpener, statementIndent := -1, -1, -1, 0
+
 	for i, t := range c.tokens {
 		indent, startsLine := c.indentAt(t.Offset), c.token(i-1).Line < t.Line
 		top := bracket{-1, -1}
@@ -106,11 +107,13 @@ func (c *code) checkBrackets(errorLine int) *SourceError {
 			top = open[len(open)-1]
 		}
 		opener, isCloser := c.token(top.token).Text, strings.Contains(")]}", t.Text)
+
 		startsLineInBlock := startsLine && opener == "{"
 		isOutdented := indent < top.indent || (indent == top.indent && !isCloser)
 		if startsLineInBlock && isOutdented && t.Line <= errorLine && !t.Is(js.CaseToken) {
 			unclosed = max(unclosed, top.token)
 		}
+
 		switch {
 		case t.Text == "{" && c.token(i-1).Text == ")": // the condition may have several lines
 			open = append(open, bracket{i, statementIndent})
@@ -129,6 +132,7 @@ func (c *code) checkBrackets(errorLine int) *SourceError {
 			open, statementIndent = open[:len(open)-1], top.indent
 		}
 	}
+
 	switch stop := c.afterTokens(); {
 	case stop == len(c.text) && len(open) > 0 && unclosed >= 0:
 		return c.unclosedError(unclosed)
