@@ -101,11 +101,13 @@ func (s *serverLog) changeFor(n *raft.Note, at raft.Time) (Position, bool) {
 	default:
 		return Position{}, false
 	}
+
 	wasReportedBefore := c.reported != 0 && c.reported != at
 	fitsInTime := c.At == at || (mayBeEarlier && !wasReportedBefore)
 	if c.Server == 0 || !fitsInTime {
 		return Position{}, false
 	}
+
 	c.reported = at
 	return c.Position, true
 }

@@ -103,6 +103,7 @@ func (l *Log) Executed(e *engine.Execution) {
 	if len(t.Lines) == 0 {
 		return
 	}
+
 	r := &record{boot: e.Boot, printed: len(e.Result.Prints) > 0, Execution: Execution{
 		Server: e.Server, Number: 1, At: e.At, Lines: slices.Clone(t.Lines), Omitted: t.Omitted,
 		Received: received(e.Inbox), Sent: sent(e.Result)}}
@@ -111,14 +112,17 @@ func (l *Log) Executed(e *engine.Execution) {
 	}
 	r.indexLines()
 	r.size = r.approximateSize()
+
 	s.records = append(s.records, r)
 	s.size += r.size
 	s.total += r.size
 	s.noteChanges(r)
+
 	for i := range s.waiting {
 		l.attachInput(&s.waiting[i], r)
 	}
 	s.waiting = s.waiting[:0]
+
 	for s.size > l.budget && s.records[0].At < e.At {
 		l.evictOldest(s)
 	}
@@ -132,9 +136,11 @@ func (l *Log) evictOldest(s *serverLog) {
 		delete(l.causes, id)
 		delete(l.sent, id)
 	}
+
 	if e.boot != r.boot {
 		e.boot, e.variables, e.assigned = r.boot, variables.Set{}, map[string]Position{}
 	}
+
 	for i, line := range r.Lines {
 		e.variables.Apply(line.Changes)
 		for _, c := range line.Changes {

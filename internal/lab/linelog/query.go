@@ -67,6 +67,7 @@ func (l *Log) find(q *Query) (Position, bool) {
 	case q.Find == Next && q.Execution == 0:
 		return s.next(len(s.upTo(q.At)), 0, q.EffectOnly), s.covers(q.At)
 	}
+
 	i, ok := s.index(q.Execution)
 	if !ok || q.Index < 0 || q.Index >= len(s.records[i].Lines) {
 		return Position{}, i >= 0

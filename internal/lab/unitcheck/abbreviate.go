@@ -20,6 +20,7 @@ func abbreviate(e *verdict.Example) {
 	for i := range e.Given {
 		rows = append(rows, &e.Given[i])
 	}
+
 	used, kept := map[int]bool{}, map[int]bool{}
 	for _, r := range rows {
 		for _, shown := range r.Entries {
@@ -32,6 +33,7 @@ func abbreviate(e *verdict.Example) {
 	if len(used) <= maxColumns {
 		return
 	}
+
 	if n := len(e.Actual.Entries); n > 0 {
 		kept[e.Actual.Entries[n-1].Index+1] = true // the first entry that is missing
 	}

@@ -87,11 +87,13 @@ func (s *server) campaign() []*request {
 	term, timeout := s.Term(), s.last
 	s.electionTerm = term
 	s.checkVotes(1, term)
+
 	if s.Role() != candidate {
 		s.show()
 		w.require(campaigns, "Your server did not become a candidate", fields("role", candidate),
 			s.state())
 	}
+
 	s.votes = slices.DeleteFunc(s.votes, func(r *request) bool { return r.call != timeout })
 	var requests []*request
 	for peer := 2; peer <= s.size; peer++ {
@@ -105,6 +107,7 @@ func (s *server) campaign() []*request {
 		}
 		requests = append(requests, r)
 	}
+
 	if m := requests[0].message(); m.Term != term {
 		w.show(requests[0].call)
 		w.require(campaigns, "Your vote request does not have the new term", fields("term", term),
@@ -128,6 +131,7 @@ func (s *server) startTerm() {
 	skipIf(s.Role() == leader)
 	s.votes = nil
 	s.pause()
+
 	if !s.wait(maxWait, func() bool {
 		if s.Term() > term || s.Role() == leader {
 			return true
@@ -142,6 +146,7 @@ func (s *server) startTerm() {
 	}) {
 		s.failToCampaign()
 	}
+
 	timeout := s.last
 	for _, r := range s.votes {
 		if s.Term() == term && s.Role() != leader {
@@ -151,6 +156,7 @@ func (s *server) startTerm() {
 	if s.Term() > term {
 		return
 	}
+
 	skipIf(s.Role() != leader) // its pre-vote needs replies of another form
 	s.world.show(timeout)
 	s.world.require(campaigns, "Your server held an election without starting a new term",

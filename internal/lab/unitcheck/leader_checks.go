@@ -90,6 +90,7 @@ func (l *leading) checkProgress() {
 	if l.world.large {
 		l.exchangeWhileCommitting(required)
 	}
+
 	for idle := 0; l.lastApplied() < required; idle++ {
 		if idle == heartbeats+min(required, maxNoOps) { // it may apply only one entry at a time
 			if l.level == 5 {
@@ -98,6 +99,7 @@ func (l *leading) checkProgress() {
 			l.failCommit(commits, "Your leader did not commit an entry that a majority has",
 				l.lastReply, required, l.replicasNote(required))
 		}
+
 		before := l.lastApplied()
 		l.appends = nil
 		l.nextAppend(2)
@@ -105,6 +107,7 @@ func (l *leading) checkProgress() {
 			idle = -1
 		}
 	}
+
 	if l.level != 5 {
 		return
 	}
@@ -175,6 +178,7 @@ func (l *leading) checkRequest(r *request) {
 	m := r.message()
 	l.learnNoOps(m)
 	l.announced[r.To] = max(l.announced[r.To], m.LeaderCommit)
+
 	previous, expected := m.PrevLogIndex, l.expectedPrevious(r.To)
 	termFits := previous == 0 || m.PrevLogTerm == l.termAt(previous)
 	entriesFit := l.hasEntriesAfter(previous, m.Entries)
@@ -195,6 +199,7 @@ func (l *leading) checkRequest(r *request) {
 	default:
 		l.failEntries(describesLog, misplaced, r)
 	}
+
 	if limit := l.maxCommitIndex(); m.LeaderCommit > limit {
 		l.failField(majority, "Your leader announces an entry as committed too early", r,
 			"leaderCommit", fields("leaderCommit", limit))

@@ -122,16 +122,19 @@ func (c leaderCase) run(w *world) {
 	if c.stale {
 		held = append(held, l.staleReply())
 	}
+
 	s.seedLog(c.own)
 	s.enterTerm(c.after, c.own)
 	if c.level == 10 && len(c.own) > 0 {
 		s.campaign() // another server may have led this term, and may have other entries
 	}
 	w.addRows(c.own.row("Its log was"))
+
 	s.elect()
 	l.term, s.afterCall = s.Term(), l.check
 	l.showProgress()
 	l.check()
+
 	for range c.padding {
 		l.addCommand()
 	}
@@ -147,12 +150,14 @@ func (c leaderCase) run(w *world) {
 			}
 		}
 	}
+
 	if c.reversed {
 		slices.Reverse(held)
 	}
 	for _, x := range held {
 		l.confirm(x)
 	}
+
 	l.checkProgress()
 }
 

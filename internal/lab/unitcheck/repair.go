@@ -62,8 +62,10 @@ func (c *repairCase) run(w *world) {
 	if w.thorough {
 		commit = 0
 	}
+
 	s.seedLog(c.own)
 	w.addRows(c.own.row("Its log was"))
+
 	fits := equal >= c.previous
 	accepted := s.receiveAppend(c.term, c.sent, c.previous, commit).Success
 	s.show()
@@ -74,6 +76,7 @@ func (c *repairCase) run(w *world) {
 	if accepted != fits {
 		s.failSuccess(fits)
 	}
+
 	required, minLength := c.own, len(c.own)
 	switch {
 	case !fits:
@@ -86,6 +89,7 @@ func (c *repairCase) run(w *world) {
 	case equal < len(c.own):
 		w.given[1].Note = "This request was delayed, and a later one has already arrived."
 	}
+
 	actual := s.readLog()
 	if shown := comparedRow(0, required.entries(), actual); len(actual) < minLength ||
 		firstWrong(shown) >= 0 {
@@ -157,6 +161,8 @@ func (s *server) readLog() []entry {
 	if !w.thorough {
 		return entries
 	}
+
+	// The rows and calls that reading the log adds are not part of the example.
 	given, shown := w.given, w.shown
 	try(func() {
 		s.grantVotes(requests)
@@ -173,6 +179,7 @@ func (s *server) readLog() []entry {
 			s.deliver(x)
 		}
 	})
+
 	w.given, w.shown = given, shown
 	return entries
 }

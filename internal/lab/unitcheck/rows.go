@@ -120,6 +120,7 @@ func nameCommands(e *verdict.Example) {
 			return digits.ReplaceAllStringFunc(field, letter)
 		})
 	}
+
 	rows := append(slices.Clone(e.Given), e.Required, e.Actual)
 	for i := range rows {
 		r := &rows[i]
@@ -133,6 +134,7 @@ func nameCommands(e *verdict.Example) {
 	}
 	n := len(e.Given)
 	e.Given, e.Required, e.Actual = rows[:n:n], rows[n], rows[n+1]
+
 	for _, c := range e.Calls {
 		for i := range c.Lines {
 			inText(&c.Lines[i].Values)

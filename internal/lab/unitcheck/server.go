@@ -88,6 +88,7 @@ func (s *server) record(e jsraft.Effects, event func() row) {
 	if err := w.ctx.Err(); err != nil {
 		panic(outcome{err: err})
 	}
+
 	w.calls++
 	w.foreign = w.foreign || s.MissedField()
 	s.last = (&call{Effects: e, event: event})
@@ -95,6 +96,7 @@ func (s *server) record(e jsraft.Effects, event func() row) {
 		skipIf(w.large && s.ExceededLimit())
 		w.crash(s.last)
 	}
+
 	for _, r := range e.Requests {
 		switch r.Kind {
 		case requestVote:
@@ -108,6 +110,7 @@ func (s *server) record(e jsraft.Effects, event func() row) {
 			s.applied = append(s.applied, a)
 		}
 	}
+
 	if s.afterCall != nil {
 		s.afterCall()
 	}

@@ -30,12 +30,14 @@ func (w *world) installSnapshot(own, covered log) {
 	if commonPrefixLen(own, covered) == len(covered) {
 		required = own
 	}
+
 	s.seedLog(own)
 	// While it stores entries, the provided code reads a field that its empty snapshot lacks, which
 	// sets w.foreign. Restart the server and clear the flag, so that only later reads of missing
 	// fields count.
 	s, w.foreign = s.restart(), false
 	w.addRows(own.row("Its log was"))
+
 	term := max(own.lastTerm(), covered.lastTerm()) + 1
 	e := s.Receive(3, "InstallSnapshot", fmt.Appendf(nil,
 		`{"term":%d,"leaderId":3,"lastIncludedIndex":%d,"lastIncludedTerm":%d,"data":%q}`,
@@ -48,6 +50,7 @@ func (w *world) installSnapshot(own, covered log) {
 		return withLabel("The leader sends", r)
 	})
 	s.show()
+
 	m := s.campaign()[0].message()
 	w.require(installs, "After the snapshot, your log ends with the wrong entry",
 		fields("lastLogIndex", len(required), "lastLogTerm", required.lastTerm()),

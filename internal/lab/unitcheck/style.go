@@ -57,6 +57,7 @@ func (s *style) watchAppends(w *world) {
 	last := 0
 	batch := 0
 	first.elect()
+
 	exchange := func() int {
 		x := first.exchange(peer)
 		m := x.request.message()
@@ -68,10 +69,12 @@ func (s *style) watchAppends(w *world) {
 		first.deliver(x)
 		return x.confirmed
 	}
+
 	exchange()
 	for i := range commands {
 		last = first.command(firstCommand + i)
 	}
+
 	for range maxExchanges {
 		if exchange() >= last {
 			if batch > 0 && batch < commands-1 {

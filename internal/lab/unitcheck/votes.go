@@ -120,9 +120,11 @@ func (w *world) compareLogs(own, theirs log) {
 	if w.traced { // the candidate's log can be too long to list in every attempt
 		w.addRows(own.row("Its log was"), theirs.row("The candidate's log"))
 	}
+
 	term := max(own.lastTerm(), theirs.lastTerm()) + 1 + len(own)%2
 	granted := s.receiveVoteRequest(2, term, theirs).VoteGranted
 	s.show()
+
 	byTerm, byLength := theirs.lastTerm()-own.lastTerm(), len(theirs)-len(own)
 	reason := "The logs are equally up to date."
 	switch {
@@ -135,6 +137,7 @@ func (w *world) compareLogs(own, theirs log) {
 	case byLength < 0:
 		reason = "The last terms are equal, and the candidate's log is shorter."
 	}
+
 	switch required := cmp.Or(byTerm, byLength) >= 0; {
 	case granted && !required:
 		w.failVote(restriction, "Your server voted for a candidate whose log is behind its own",

@@ -97,6 +97,7 @@ func (w *world) fail(broken rule, title string, required, actual row) {
 	if actual.Label == "" {
 		actual.Label = "Your server"
 	}
+
 	e := &verdict.Example{Given: w.given, Required: required, Actual: actual}
 	v := &verdict.Verdict{Program: w.program.Info().Name, Kind: broken.kind, Check: broken.check,
 		Rule: broken.text, Section: broken.section, Title: title, Example: e, Server: 1,
@@ -104,6 +105,7 @@ func (w *world) fail(broken rule, title string, required, actual row) {
 	for id := range v.Servers {
 		v.Names = append(v.Names, nameOf(id+1))
 	}
+
 	last := verdict.Step{Server: 1, Wrong: true}
 	for _, c := range w.shown {
 		if lines := c.lines(); len(lines) > 0 {
@@ -116,13 +118,16 @@ func (w *world) fail(broken rule, title string, required, actual row) {
 			last.Lines = []verdict.Line{{File: v.Program, Number: c.wrongLine, Main: true}}
 		}
 	}
+
 	abbreviate(e)
 	nameCommands(e)
+
 	last.Text = e.Actual.String()
 	for _, r := range append(slices.Clone(e.Given), e.Required) {
 		v.Story = append(v.Story, verdict.Step{Server: 1, Text: r.String()})
 	}
 	v.Story = append(v.Story, last)
+
 	panic(outcome{verdict: v})
 }
 
