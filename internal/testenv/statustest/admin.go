@@ -25,8 +25,10 @@ type work struct {
 func (o *Oracle) observeWork(ev *trace.Event) {
 	var a *attempt
 	for _, candidate := range o.attempts {
-		if candidate.Node == ev.ID.Node && candidate.received && !candidate.answered &&
-			candidate.Op == "transfer" && (a == nil || a.successor == 0 || a.boot != ev.ID.Boot) {
+		isOpenTransfer := candidate.Node == ev.ID.Node && candidate.received &&
+			!candidate.answered && candidate.Op == "transfer"
+		earlierHasBegun := a != nil && a.successor != 0 && a.boot == ev.ID.Boot
+		if isOpenTransfer && !earlierHasBegun {
 			a = candidate
 		}
 	}

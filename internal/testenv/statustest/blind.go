@@ -270,8 +270,11 @@ func (r *BlindRun) Places(c *assessment.Condition) bool {
 	}
 	switch {
 	case slices.Contains(linkFaults, f.kind):
-		return c.OfLinks() && ((c.Servers == one(f.server) && c.Peers == one(f.peer)) ||
-			(c.Servers == one(f.peer) && c.Peers == one(f.server)))
+		if !c.OfLinks() {
+			return false
+		}
+		return (c.Servers == one(f.server) && c.Peers == one(f.peer)) ||
+			(c.Servers == one(f.peer) && c.Peers == one(f.server))
 	case f.kind != slowReturn && slices.Contains(processFaults, f.kind),
 		slices.Contains(diskFaults, f.kind):
 		return !c.OfLinks() && c.Servers == one(f.server)

@@ -27,9 +27,11 @@ func (v *hubView) recordCommit(ev *trace.Event) {
 	if ok && d.Note.Kind == raft.NoteBecameLeader {
 		v.ledTerm = max(v.ledTerm, d.Note.Term)
 	}
+	if !ok || d.Note.Kind != raft.NoteCommitAdvanced || d.Note.Why != raft.WhyQuorumSaved {
+		return
+	}
 	// A leader that has been replaced is not working, even if it still receives old responses.
-	if !ok || d.Note.Kind != raft.NoteCommitAdvanced || d.Note.Why != raft.WhyQuorumSaved ||
-		(d.Note.LogTerm < v.ledTerm && v.committed(d.Note.LogTerm) >= 0) {
+	if d.Note.LogTerm < v.ledTerm && v.committed(d.Note.LogTerm) >= 0 {
 		return
 	}
 	k := v.committed(d.Note.LogTerm)

@@ -58,9 +58,10 @@ func (c blindClaim) eachLink(matches func(peer, s *server) bool) bool {
 func (c blindClaim) linksFail() bool {
 	return c.Age <= faultAge && c.eachLink(func(peer, s *server) bool {
 		refused := c.delivers(peer, s) && !s.alive
-		return (!s.running || !c.delivers(peer, s)) &&
-			(c.Text != observation.Refused || refused) &&
-			(c.Text != observation.NoAnswer || !refused)
+		fails := !s.running || !c.delivers(peer, s)
+		hasWrongReason := (c.Text == observation.Refused && !refused) ||
+			(c.Text == observation.NoAnswer && refused)
+		return fails && !hasWrongReason
 	})
 }
 
@@ -132,8 +133,11 @@ func (c blindClaim) isBehind(s *server) bool {
 func (c blindClaim) carriesTraffic() bool {
 	var bytes int64
 	for _, m := range c.messages {
-		if m.sentAt > c.now-7*raft.Second && ((c.Peers.Has(m.From) && c.Servers.Has(m.To)) ||
-			(c.Peers.Has(m.To) && c.Servers.Has(m.From))) {
+		if m.sentAt <= c.now-7*raft.Second {
+			continue
+		}
+		if (c.Peers.Has(m.From) && c.Servers.Has(m.To)) ||
+			(c.Peers.Has(m.To) && c.Servers.Has(m.From)) {
 			bytes += bytesOf(&m.Message)
 		}
 	}
@@ -160,9 +164,17 @@ func (c blindClaim) commitsAsStated() bool {
 func (c blindClaim) isAtServer() bool {
 	refused := c.Kind == status.AttemptRefused || c.Kind == status.Refused
 	return slices.ContainsFunc(c.attempts, func(a *attempt) bool {
-		return a.received && a.Op == c.Op && a.Key == c.Key && a.Value == c.Value &&
-			a.confirmedAt == 0 && (!refused || a.answered) &&
-			(c.Kind != status.Appended || (!a.answered && c.has(c.s)))
+		isSameRequest := a.Op == c.Op && a.Key == c.Key && a.Value == c.Value
+		if !a.received || !isSameRequest || a.confirmedAt != 0 {
+			return false
+		}
+		if refused && !a.answered {
+			return false
+		}
+		if c.Kind == status.Appended {
+			return !a.answered && c.has(c.s)
+		}
+		return true
 	})
 }
 

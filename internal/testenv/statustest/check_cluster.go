@@ -14,9 +14,13 @@ import (
 // available reports whether a leader reaches a majority that accepts its term and can save entries.
 // If nothing else is wrong, a write must then be confirmed, by it or by a successor.
 func (m *moment) available(s *server) bool {
-	return s.leads() && !s.diskBlocks() && enough(m.count(s.config, func(v *server) bool {
+	if !s.leads() || s.diskBlocks() {
+		return false
+	}
+	reachesMajority := enough(m.count(s.config, func(v *server) bool {
 		return m.answers(s)(v) && v.Term <= s.Term && !v.diskBlocks()
-	})) && (!m.calm() || m.untouched().commits())
+	}))
+	return reachesMajority && (!m.calm() || m.untouched().commits())
 }
 
 // calm reports whether no rule of Raft is disabled, and the only faults are stopped servers and a
@@ -90,8 +94,13 @@ var clusterChecks = checks{
 	},
 	status.LeaderStopped: func(c claim) bool {
 		led := func(past change) bool { return past.Role == raft.Leader && past.Term == c.Term }
-		return c.stopped() && !c.ledLater(c.Term) &&
-			((c.s.alive && led(change{Status: c.s.Status})) || (!c.s.alive && c.beforeCrash(led)))
+		if !c.stopped() || c.ledLater(c.Term) {
+			return false
+		}
+		if c.s.alive {
+			return led(change{Status: c.s.Status})
+		}
+		return c.beforeCrash(led)
 	},
 	status.NoLeader:      claim.leaderless,
 	status.NoLeaderKnown: claim.leaderless,

@@ -72,11 +72,14 @@ func (m *moment) lost(r request) bool {
 // missed reports whether a read has missed a write of the visitor that was confirmed before it
 // began.
 func (m *moment) missed(read request, value string) bool {
-	return read.succeeded() && read.last().result.Value != value &&
-		slices.ContainsFunc(m.visitors(), func(w request) bool {
-			return w[0].Op != "get" && w[0].Key == read[0].Key && w[0].Value == value &&
-				w.succeeded() && w.last().endedAt <= read[0].at
-		}) && (!m.lawful() || m.volatile())
+	if !read.succeeded() || read.last().result.Value == value {
+		return false
+	}
+	wasConfirmedBefore := slices.ContainsFunc(m.visitors(), func(w request) bool {
+		return w[0].Op != "get" && w[0].Key == read[0].Key && w[0].Value == value &&
+			w.succeeded() && w.last().endedAt <= read[0].at
+	})
+	return wasConfirmedBefore && (!m.lawful() || m.volatile())
 }
 
 func (c claim) returned(r request) bool { return r.succeeded() && r.last().result.Value == c.Value }
@@ -95,9 +98,13 @@ func copiesOf(key, value string, s *server, upTo raft.Index) (n int) {
 var (
 	isWaiting   = of(func(c claim, r request) bool { return c.waiting(r) })
 	isConfirmed = of(func(c claim, r request) bool {
-		return r.succeeded() &&
-			(c.Op == "transfer" || (c.Op == "change" && r.last().tookEffect()) ||
-				(!r.administers() && c.kept(r)))
+		if !r.succeeded() {
+			return false
+		}
+		if c.Op == "transfer" || (c.Op == "change" && r.last().tookEffect()) {
+			return true
+		}
+		return !r.administers() && c.kept(r)
 	})
 	isLost     = of(func(c claim, r request) bool { return c.lost(r) })
 	isOutdated = of(func(c claim, r request) bool { return c.returned(r) && c.missed(r, c.Text) })
@@ -111,9 +118,14 @@ var (
 		return a.result == nil && a.outcome() == raft.OutcomeOK
 	})
 	isAppended = ofAttempt(func(c claim, a *attempt) bool {
-		return a.received && a.outcome() == 0 && c.pending() &&
-			(c.s.Saved < c.Entry.Index || copiesOf(a.Key, a.Value, c.s,
-				c.Entry.Index) > copiesOf(a.Key, a.Value, c.s, c.Entry.Index-1))
+		if !a.received || a.outcome() != 0 || !c.pending() {
+			return false
+		}
+		if c.s.Saved < c.Entry.Index {
+			return true
+		}
+		return copiesOf(a.Key, a.Value, c.s, c.Entry.Index) >
+			copiesOf(a.Key, a.Value, c.s, c.Entry.Index-1)
 	})
 )
 
@@ -273,8 +285,10 @@ var requestChecks = checks{
 		// A replacement takes two changes, of which only the first follows a command.
 		replaces := c.Op == "change" && c.client(c.Client).FieldByName("patient").Bool()
 		yours := c.Text == "You ask"
-		return r.last().Node == c.Server && !r.succeeded() &&
-			(yours == c.beginsRequest(r[0]) || (yours && replaces))
+		if r.last().Node != c.Server || r.succeeded() {
+			return false
+		}
+		return yours == c.beginsRequest(r[0]) || (yours && replaces)
 	}),
 
 	status.ChecksLeadership: ofAttempt(holdsRead),

@@ -77,8 +77,13 @@ var serverChecks = checks{
 	status.DownBecause: func(c claim) bool {
 		killed := c.lastAction(c.s.ID, trace.CommandKill) >= 0
 		wiped := c.lastAction(c.s.ID, trace.CommandWipe) >= 0
-		return !c.s.alive && (c.Text != "killed" || killed) &&
-			(c.Text != "wiped" || (wiped && c.s.gone))
+		if c.s.alive || (c.Text == "killed" && !killed) {
+			return false
+		}
+		if c.Text == "wiped" {
+			return wiped && c.s.gone
+		}
+		return true
 	},
 	status.InDoubt:   func(c claim) bool { return c.s.Doubtful },
 	status.HandsOver: func(c claim) bool { return c.s.leads() && c.s.Transfer == c.Peer },
@@ -111,9 +116,17 @@ var serverChecks = checks{
 		if c.Cluster.Config().Engine != nil || c.Inferred {
 			saved = c.s.Last.Index
 		}
-		return c.newest(c.peer) && (!c.lawful() || (last <= saved &&
-			(!known || c.s.mayHave(last, has)) &&
-			(c.Number == 0 || !nextKnown || last == saved || c.s.mayLack(last+1, next))))
+		if !c.newest(c.peer) {
+			return false
+		}
+		if !c.lawful() {
+			return true
+		}
+		mayHaveLast := last <= saved && (!known || c.s.mayHave(last, has))
+		if !mayHaveLast {
+			return false
+		}
+		return c.Number == 0 || !nextKnown || last == saved || c.s.mayLack(last+1, next)
 	},
 	status.OtherVoters: func(c claim) bool { return c.listsVoters(everyone) },
 	status.MissedRemoval: func(c claim) bool {
@@ -212,8 +225,8 @@ var electionChecks = checks{
 	status.TimedOutEarly: func(c claim) bool {
 		return c.timedOut() &&
 			sent(&c.traffic, func(m *message, reply *raft.RequestVoteReply) bool {
-				return m.To == c.s.ID && m.copies > 0 && reply.Granted && !reply.Pre &&
-					(reply.ForTerm < c.s.Term || c.s.is(raft.PreCandidate))
+				isVoteInFlight := m.To == c.s.ID && m.copies > 0 && reply.Granted && !reply.Pre
+				return isVoteInFlight && (reply.ForTerm < c.s.Term || c.s.is(raft.PreCandidate))
 			})
 	},
 	status.TermRises: func(c claim) bool {
@@ -269,8 +282,11 @@ var electionChecks = checks{
 		restrained = restrained || slices.ContainsFunc(c.messages, func(m *message) bool {
 			return m.To == c.s.ID && m.copies > 0
 		})
-		return c.s.is(raft.Follower) &&
-			((0 < at && at <= c.now+limit) || restrained || !c.lawful()) &&
+		if !c.s.is(raft.Follower) {
+			return false
+		}
+		campaignsInTime := 0 < at && at <= c.now+limit
+		return (campaignsInTime || restrained || !c.lawful()) &&
 			!c.heartbeatAt(func(at raft.Time) bool { return at > c.now-c.settings().ElectionMin/3 })
 	},
 
@@ -287,9 +303,11 @@ var electionChecks = checks{
 		if len(c.s.past) <= 1 {
 			return true // it has not started
 		}
-		return c.hasQuorum(c.s) && (!c.lawful() || !c.winnable(c.s) ||
-			c.some((*server).diskBlocks) ||
-			c.lastAction(0, trace.CommandSet, trace.CommandLink) >= 0)
+		if !c.hasQuorum(c.s) {
+			return false
+		}
+		return !c.lawful() || !c.winnable(c.s) || c.some((*server).diskBlocks) ||
+			c.lastAction(0, trace.CommandSet, trace.CommandLink) >= 0
 	},
 	status.AwaitsTimeout: func(c claim) bool {
 		return c.s.is(raft.Follower) && c.s.Leader == c.Peer && c.peer.leads() &&
@@ -317,9 +335,12 @@ func (c claim) hearsLeader(voter *server) bool {
 
 func (c claim) canWin() bool {
 	set := c.settings()
-	return c.lawful() && c.electable(c.s) &&
-		(set.RoundTrip < set.ElectionMax || set.ManualElections || len(c.s.config.Voters) == 1) &&
-		(c.s.leads() || c.winsUnopposed())
+	if !c.lawful() || !c.electable(c.s) {
+		return false
+	}
+	hasTimeToWin := set.RoundTrip < set.ElectionMax || set.ManualElections ||
+		len(c.s.config.Voters) == 1
+	return hasTimeToWin && (c.s.leads() || c.winsUnopposed())
 }
 
 // cannotWin reports whether a server would lose an election that it began now. If a leader may

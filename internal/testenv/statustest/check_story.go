@@ -122,9 +122,11 @@ var storyChecks = checks{
 	status.NowReplace: func(c claim) bool { return c.s.gone && c.someSnapshot() },
 
 	status.Durable: func(c claim) bool {
-		return isConfirmed(c) && c.lawful() && !c.volatile() &&
-			(c.lastAction(0, trace.CommandChange, trace.CommandWipe, trace.CommandDisk) >= 0 ||
-				enough(c.count(c.s.config, c.saved)))
+		if !isConfirmed(c) || !c.lawful() || c.volatile() {
+			return false
+		}
+		return c.lastAction(0, trace.CommandChange, trace.CommandWipe, trace.CommandDisk) >= 0 ||
+			enough(c.count(c.s.config, c.saved))
 	},
 	status.InMemory:      func(c claim) bool { return isConfirmed(c) && c.volatile() },
 	status.MayTakeEffect: isUnknown,

@@ -205,14 +205,16 @@ var recorded = map[*status.Kind]func(c sighting) bool{
 	status.OutageOfAtLeast:       sighting.outage,
 	status.OutageOfUnknownLength: func(c sighting) bool { return c.outage() && c.past[0].out() },
 	status.ServiceUnknown: func(c sighting) bool {
-		return c.starting() || (c.hidden && c.leaderless()) || (len(c.down)+len(c.paused) > 0 &&
-			c.leaderless())
+		isSomeUnseen := c.hidden || len(c.down)+len(c.paused) > 0
+		return c.starting() || (isSomeUnseen && c.leaderless())
 	},
 	status.OutageBegan: sighting.beganAt,
 	status.OutageBeganEarlier: func(c sighting) bool {
 		all := c.outages()
-		return c.starting() || (c.out() && c.past[0].out()) ||
-			(c.outage() && len(all) > 0 && all[len(all)-1][0] <= c.At)
+		if c.starting() || (c.out() && c.past[0].out()) {
+			return true
+		}
+		return c.outage() && len(all) > 0 && all[len(all)-1][0] <= c.At
 	},
 	status.NoOutage:     func(c sighting) bool { return len(c.outages()) == 0 },
 	status.OneOutage:    sighting.countsOutages,

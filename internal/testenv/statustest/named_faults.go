@@ -81,8 +81,10 @@ func (all faults) blocksDisk(id raft.NodeID) bool {
 
 func (all faults) cuts(from, to raft.NodeID) bool {
 	return slices.ContainsFunc(all, func(f fault) bool {
-		return (f.inbound && slices.Contains(f.peers, from) && slices.Contains(f.servers, to)) ||
-			(f.outbound && slices.Contains(f.peers, to) && slices.Contains(f.servers, from))
+		if f.inbound && slices.Contains(f.peers, from) && slices.Contains(f.servers, to) {
+			return true
+		}
+		return f.outbound && slices.Contains(f.peers, to) && slices.Contains(f.servers, from)
 	})
 }
 

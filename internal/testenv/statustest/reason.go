@@ -132,8 +132,8 @@ func (r reason) blamedLeader() *server {
 // separatesFromLeader reports whether the only fault is a link of the leader.
 func (r reason) separatesFromLeader(named faults) bool {
 	f := named[0]
-	return len(named) == 1 && len(f.servers) == 1 && len(f.peers) == 1 &&
-		(r.server(f.servers[0]).leads() || r.server(f.peers[0]).leads())
+	isOneLink := len(named) == 1 && len(f.servers) == 1 && len(f.peers) == 1
+	return isOneLink && (r.server(f.servers[0]).leads() || r.server(f.peers[0]).leads())
 }
 
 // checkBlame checks faults that are said to stop a leader or, if that is nil, every server.

@@ -144,13 +144,17 @@ func (o *Oracle) beginsRequest(a *attempt) bool {
 	return o.client(a.Client).FieldByName("person").Bool() &&
 		slices.ContainsFunc(o.Cluster.Actions(), func(action sim.Action) bool {
 			c := &action.Command
-			return action.At == a.at && ((c.Key == a.Key &&
-				((c.Kind == trace.CommandRead && a.Op == "get") ||
-					(c.Kind == trace.CommandPropose && c.Value == a.Value))) ||
-				(c.Kind == trace.CommandTransfer && a.Op == "transfer") ||
-				((c.Kind == trace.CommandChange || c.Kind == trace.CommandWipe) &&
-					a.Op == "change"))
+			return action.At == a.at && asksFor(c, a)
 		})
+}
+
+// asksFor reports whether a command asks for the operation of an attempt.
+func asksFor(c *trace.Command, a *attempt) bool {
+	isSameRead := c.Kind == trace.CommandRead && a.Op == "get" && c.Key == a.Key
+	isSameWrite := c.Kind == trace.CommandPropose && c.Key == a.Key && c.Value == a.Value
+	isTransfer := c.Kind == trace.CommandTransfer && a.Op == "transfer"
+	isChange := (c.Kind == trace.CommandChange || c.Kind == trace.CommandWipe) && a.Op == "change"
+	return isSameRead || isSameWrite || isTransfer || isChange
 }
 
 // visitors returns the visitor's writes and reads.

@@ -173,8 +173,15 @@ func (m *moment) electable(s *server) bool {
 // mayLead is like electable, but includes a server that has appended its own removal. It still
 // campaigns if another server counts it and needs its log.
 func (m *moment) mayLead(s *server) bool {
-	return m.electable(s) || (m.hasQuorum(s) && !s.counts(s) && s.ConfigIndex > s.Commit &&
-		m.some(func(peer *server) bool { return peer.running && peer.counts(s) && s.ahead(peer) }))
+	if m.electable(s) {
+		return true
+	}
+	if !m.hasQuorum(s) {
+		return false
+	}
+	isBeingRemoved := !s.counts(s) && s.ConfigIndex > s.Commit
+	return isBeingRemoved &&
+		m.some(func(peer *server) bool { return peer.running && peer.counts(s) && s.ahead(peer) })
 }
 
 // disk returns a field of the faults that were injected into a server's disk.
@@ -281,8 +288,11 @@ func (s *server) votedFor(voter *server) bool {
 func (m *moment) refused(s *server, reasons ...raft.Reason) func(*server) bool {
 	return func(voter *server) bool {
 		return sent(&m.traffic, func(msg *message, reply *raft.RequestVoteReply) bool {
-			return msg.From == voter.ID && msg.To == s.ID && msg.arrivedAt > 0 && !reply.Granted &&
-				reply.ForTerm >= s.Term && (reasons == nil || slices.Contains(reasons, reply.Why))
+			hasArrived := msg.From == voter.ID && msg.To == s.ID && msg.arrivedAt > 0
+			if !hasArrived || reply.Granted || reply.ForTerm < s.Term {
+				return false
+			}
+			return reasons == nil || slices.Contains(reasons, reply.Why)
 		})
 	}
 }
