@@ -168,9 +168,9 @@ func (c *checker) leavesRefusal(a *sequence.Arrow) bool {
 }
 
 func (c *checker) checkArrow(a *sequence.Arrow, m *message) {
+	hasWrongKind := a.Kind != m.kind && (m.rpc != nil || m.request != nil)
 	switch {
-	case a.From != m.from || a.To != m.to ||
-		(a.Kind != m.kind && (m.rpc != nil || m.request != nil)):
+	case a.From != m.from || a.To != m.to || hasWrongKind:
 		c.errorf("%v, of kind %d, is drawn as %+v", m, m.kind, *a)
 	case !c.shows(a.From) || !c.shows(a.To):
 		c.errorf("the arrow %+v lacks a lifeline", *a)

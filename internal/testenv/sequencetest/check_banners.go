@@ -99,16 +99,23 @@ func (c *checker) describesLink(label string, b *trace.LinkSet) bool {
 			slices.Contains(serverName.FindAllString(side, -1), c.name(id))
 	}
 	if m := twoSides.FindStringSubmatch(label); m != nil {
-		return (m[2] == "cut off from") == b.Link.Cut &&
-			((lists(m[1], b.From) && lists(m[3], b.To)) ||
-				(lists(m[1], b.To) && lists(m[3], b.From)))
+		if (m[2] == "cut off from") != b.Link.Cut {
+			return false
+		}
+		return (lists(m[1], b.From) && lists(m[3], b.To)) ||
+			(lists(m[1], b.To) && lists(m[3], b.From))
 	}
 	if m := oneLink.FindStringSubmatch(label); m != nil &&
 		(m[1] != c.name(b.From) || m[2] != c.name(b.To)) {
 		return false
 	}
-	return strings.Contains(label, "change") || (b.Link.Cut && strings.Contains(label, "cut")) ||
-		(!b.Link.Cut && strings.Contains(label, "healed"))
+	if strings.Contains(label, "change") {
+		return true
+	}
+	if b.Link.Cut {
+		return strings.Contains(label, "cut")
+	}
+	return strings.Contains(label, "healed")
 }
 
 // isLive reports whether the run is that of real servers, or a recording of them.

@@ -132,10 +132,11 @@ func (r *Run) counts(k int, reply *message) bool {
 			return b.Granted && n.Why == raft.WhyPreVoteWon && b.ForTerm == n.Term
 		}
 		return b.Granted && n.Kind == raft.NoteBecameLeader && reply.rpc.Term == n.Term
-	case *raft.AppendEntriesReply: // a rejection also confirms that the receiver leads
-		return reply.rpc.Term == s.before.term &&
-			((n.Kind == raft.NoteCommitAdvanced && b.Success && b.Match >= n.Index) ||
-				(n.Kind == raft.NoteReadConfirmed && b.Round >= n.Round))
+	case *raft.AppendEntriesReply:
+		supportsCommit := n.Kind == raft.NoteCommitAdvanced && b.Success && b.Match >= n.Index
+		// A rejection also confirms that the receiver leads.
+		supportsRead := n.Kind == raft.NoteReadConfirmed && b.Round >= n.Round
+		return reply.rpc.Term == s.before.term && (supportsCommit || supportsRead)
 	}
 	return false
 }
@@ -158,8 +159,10 @@ func (r *Run) ledTo(k int, m *message) bool {
 	}
 	switch b := m.rpc.Body.(type) {
 	case *raft.RequestVote:
-		return (n.Kind == raft.NoteBecamePreCand && b.Pre) ||
-			(n.Kind == raft.NoteBecameCandidate && !b.Pre && n.Term == b.ForTerm)
+		if b.Pre {
+			return n.Kind == raft.NoteBecamePreCand
+		}
+		return n.Kind == raft.NoteBecameCandidate && n.Term == b.ForTerm
 	case *raft.InstallSnapshot:
 		return n.Kind == raft.NoteSnapshotOffered && n.Peer == m.to
 	case *raft.ReadIndexReply:
@@ -186,8 +189,13 @@ func answers(reply, request *raft.Message) bool {
 		return ok && vote.Pre == b.Pre
 	case *raft.AppendEntries:
 		result, ok := reply.Body.(*raft.AppendEntriesReply)
-		return ok && ((result.Success && result.Match == b.PrevIndex+raft.Index(len(b.Entries))) ||
-			(!result.Success && result.Rejected == b.PrevIndex))
+		if !ok {
+			return false
+		}
+		if result.Success {
+			return result.Match == b.PrevIndex+raft.Index(len(b.Entries))
+		}
+		return result.Rejected == b.PrevIndex
 	}
 	return trace.ClassOf(request) == trace.ClassSnapshot
 }
@@ -218,9 +226,11 @@ func (r *Run) ledToResponse(k int, m *message) bool {
 	case m.request.op == "transfer" && n.Kind == raft.NoteTransferEnded:
 		return true
 	case answer.Outcome != raft.OutcomeOK || m.request.op == "transfer":
-		return r.isSameStep(k, m.tail) && (s.before.role != s.after.role ||
-			s.before.term != s.after.term || n.Kind == raft.NoteTruncated ||
-			(n.Kind == raft.NoteVoteGranted && !n.Pre)) // in a summary, a vote implies its term
+		changesRoleOrTerm := s.before.role != s.after.role || s.before.term != s.after.term
+		// In a summary, a vote implies its term.
+		grantsVote := n.Kind == raft.NoteVoteGranted && !n.Pre
+		return r.isSameStep(k, m.tail) &&
+			(changesRoleOrTerm || n.Kind == raft.NoteTruncated || grantsVote)
 	case n.Kind == raft.NoteCommitAdvanced:
 		return answer.Index == 0 || (s.before.commit < answer.Index && answer.Index <= n.Index)
 	}

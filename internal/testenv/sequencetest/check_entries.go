@@ -30,8 +30,10 @@ func (c *checker) checkEntries() {
 				c.errorf("the phrase %+v in row %d lacks the log before it", *p, row)
 			}
 		}
-		if (len(p.Entries) > 0 && (p.Entries[0].Index != from || !endsAt(p.Entries, to))) ||
-			(len(p.Log) > 0 && (p.Log[0].Index > from || !endsAt(p.Log, to))) {
+		hasWrongEntries := len(p.Entries) > 0 &&
+			(p.Entries[0].Index != from || !endsAt(p.Entries, to))
+		hasWrongLog := len(p.Log) > 0 && (p.Log[0].Index > from || !endsAt(p.Log, to))
+		if hasWrongEntries || hasWrongLog {
 			c.errorf("the chips of %+v in row %d are not those from %d to %d", *p, row, from, to)
 		}
 		for _, e := range slices.Concat(p.Entries, p.Log) {

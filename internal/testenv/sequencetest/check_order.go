@@ -134,10 +134,12 @@ func (c *checker) mayFollow(m, earlier mark) bool {
 	case m.row > earlier.row, m.role == tailMark && len(at[phraseMark]) > 0:
 		return true
 	case m.row < earlier.row:
-		return m.role == phraseMark && earlier.role == headMark &&
-			slices.Contains(at[headMark], c.cause(m.ordinal)) &&
-			noteOf(&c.Events[m.ordinal]) != nil &&
-			(c.isLive() || !c.actsBetween(earlier.ordinal, m.ordinal))
+		if m.role != phraseMark || earlier.role != headMark {
+			return false
+		}
+		decidesOnArrival := slices.Contains(at[headMark], c.cause(m.ordinal)) &&
+			noteOf(&c.Events[m.ordinal]) != nil
+		return decidesOnArrival && (c.isLive() || !c.actsBetween(earlier.ordinal, m.ordinal))
 	case m.role == headMark && earlier.role == phraseMark:
 		// Equal replies share a row until the server decides something without the later ones.
 		n := noteOf(&c.Events[earlier.ordinal])
@@ -149,8 +151,11 @@ func (c *checker) mayFollow(m, earlier mark) bool {
 // completesMajority reports whether an event is a decision that needed a majority's replies.
 func (r *Run) completesMajority(k int) bool {
 	n := noteOf(&r.Events[k])
-	return n != nil && (n.Kind == raft.NoteBecameLeader || n.Why == raft.WhyQuorumSaved ||
-		n.Why == raft.WhyPreVoteWon || n.Why == raft.WhyQuorumAnswered)
+	if n == nil {
+		return false
+	}
+	return n.Kind == raft.NoteBecameLeader || n.Why == raft.WhyQuorumSaved ||
+		n.Why == raft.WhyPreVoteWon || n.Why == raft.WhyQuorumAnswered
 }
 
 // checkClientOrder checks the order of all clients' calls and responses among each other.
@@ -171,8 +176,9 @@ func (c *checker) checkClientOrder() {
 // hasTimeOf reports whether a time is that of event k, or of the sending if k ends a message in a
 // way that affects no server.
 func (c *checker) hasTimeOf(k int, at raft.Time) bool {
-	if m := c.endedBy[k]; m != nil && (m.dropped != 0 || m.kind == sequence.Response) &&
-		c.inRange(m.tail) && c.Events[m.tail].At == at {
+	m := c.endedBy[k]
+	affectsNoServer := m != nil && (m.dropped != 0 || m.kind == sequence.Response)
+	if affectsNoServer && c.inRange(m.tail) && c.Events[m.tail].At == at {
 		return true
 	}
 	return c.inRange(k) && c.Events[k].At == at

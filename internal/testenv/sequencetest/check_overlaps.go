@@ -95,6 +95,10 @@ func mayJoin(a, b *sequence.Arrow) bool {
 	if a == b || (a.Tail.Seen && a.Tail == b.Tail) {
 		return true
 	}
-	return a.Label == b.Label && ((a.From == b.From && a.Tail.Row == b.Tail.Row) ||
-		(a.Kind == sequence.Reply && a.To == b.To && a.Head.Row == b.Head.Row))
+	if a.Label != b.Label {
+		return false
+	}
+	startTogether := a.From == b.From && a.Tail.Row == b.Tail.Row
+	endTogether := a.To == b.To && a.Head.Row == b.Head.Row
+	return startTogether || (a.Kind == sequence.Reply && endTogether)
 }

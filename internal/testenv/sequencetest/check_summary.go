@@ -52,8 +52,10 @@ func (c *checker) checkBookkeeping() {
 	isWanted := func(ordinal uint64) bool {
 		k := int(ordinal)
 		m := c.endedBy[c.cause(k)]
-		return slices.Contains(evidence, k) || c.isUnfolded(k) ||
-			c.isOpened(m) || (m != nil && m.request != nil && c.isOpened(m.request.response))
+		if slices.Contains(evidence, k) || c.isUnfolded(k) || c.isOpened(m) {
+			return true
+		}
+		return m != nil && m.request != nil && c.isOpened(m.request.response)
 	}
 	c.eachPhrase(func(row int, _ raft.NodeID, p *sequence.Phrase) {
 		if bookkeeping.MatchString(p.Text) && !slices.ContainsFunc(p.Ordinals, isWanted) {
