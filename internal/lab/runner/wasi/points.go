@@ -126,13 +126,18 @@ func (h *pointHooks) locks(s ast.Stmt) bool {
 func saves(s ast.Stmt) (found bool) {
 	inspectNow(runsNow(s), func(node ast.Node) {
 		literal, ok := node.(*ast.BasicLit)
-		found = found || (ok && (literal.Value == `"disk"` ||
-			(strings.HasPrefix(literal.Value, "`") && strings.Contains(literal.Value, `"disk"`))))
+		found = found || (ok && namesDisk(literal))
 	})
 	names := calledNames(runsNow(s))
 	return (found && len(names) > 0) || slices.ContainsFunc(names, func(name string) bool {
 		return slices.Contains(saveMethods, name)
 	})
+}
+
+// namesDisk reports whether a literal is "disk", or a raw string that contains it in quotes.
+func namesDisk(literal *ast.BasicLit) bool {
+	return literal.Value == `"disk"` ||
+		(strings.HasPrefix(literal.Value, "`") && strings.Contains(literal.Value, `"disk"`))
 }
 
 // runsNow returns the part of a simple statement that runs when the statement is reached, or nil.

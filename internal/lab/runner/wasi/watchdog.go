@@ -110,8 +110,9 @@ func explainBlocked(goroutines []goroutine, method, symptom string) *step.Failur
 	contended := slices.ContainsFunc(goroutines, goroutine.waitsForLock)
 	rank := func(g goroutine) int {
 		holds := contended && g.heldLock() != ""
+		sleepsOrAwaitsLock := g.waitsForLock() || g.state == "sleep"
 		return slices.Index([]bool{
-			(holds && !g.waitsForLock() && g.state != "sleep") || (holds && g.isPolling()),
+			holds && (!sleepsOrAwaitsLock || g.isPolling()),
 			holds,
 			isCaller(g) && !g.waitsForLock(),
 			!contended && g.isPolling(),

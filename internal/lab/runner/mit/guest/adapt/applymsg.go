@@ -138,13 +138,14 @@ func (f *ApplyFormat) read(m reflect.Value) (a Applied) {
 	if data, ok := a.Command.([]byte); ok {
 		a.Data = append(a.Data, data)
 	}
+	_, isNumber := a.Command.(int)
+	isImpliedCommand := f.commandValid == nil && (isNumber || a.Index > 0)
 	// The testers until 2017 know only UseSnapshot, so a program for them need not set a
 	// CommandValid that the student has added.
-	_, isNumber := a.Command.(int)
-	a.IsCommand = isSet(f.commandValid) || (f.commandValid == nil && (isNumber || a.Index > 0)) ||
-		(f.isOld && isNumber)
+	a.IsCommand = isSet(f.commandValid) || isImpliedCommand || (f.isOld && isNumber)
 	for _, path := range f.snapshotFlags {
-		a.IsCommand = a.IsCommand && (!isSet(path) || (isNumber && isSet(f.commandValid)))
+		isExplicitCommand := isNumber && isSet(f.commandValid)
+		a.IsCommand = a.IsCommand && (!isSet(path) || isExplicitCommand)
 	}
 	return a
 }

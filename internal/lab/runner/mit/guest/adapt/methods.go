@@ -45,9 +45,12 @@ func PrepareMake(function reflect.Type, peers any, me int, persister any) (*Make
 	isApplyCh := func(t reflect.Type) bool {
 		return isChannel(t) && strings.Contains(t.String(), "Apply")
 	}
+	passApplyCh := func() bool {
+		return assign(isApplyCh, newChannel) || assign(isChannel, newChannel)
+	}
 	if function.NumOut() == 0 || !pass(reflect.TypeOf(peers).AssignableTo, peers) ||
 		!pass(isInteger, me) || !pass(reflect.TypeOf(persister).AssignableTo, persister) ||
-		(!assign(isApplyCh, newChannel) && !assign(isChannel, newChannel)) {
+		!passApplyCh() {
 		return nil, fmt.Errorf("the function Make must take peers, me, persister and applyCh, and "+
 			"return the server, but its type is %v", function)
 	}
