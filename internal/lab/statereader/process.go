@@ -82,8 +82,13 @@ func (p *process) execute(t *step.Trace) {
 }
 
 func (l *logLayout) isChangedBy(c step.Change) bool {
-	return l.name != "" && (c.Name == l.start || c.Name == l.name ||
-		(strings.HasPrefix(c.Name, l.name) && c.Name[len(l.name)] == '['))
+	if l.name == "" {
+		return false
+	}
+	if c.Name == l.start || c.Name == l.name {
+		return true
+	}
+	return strings.HasPrefix(c.Name, l.name) && c.Name[len(l.name)] == '['
 }
 
 func (p *process) readLog() {

@@ -113,8 +113,12 @@ func confirmShift(relevant []evidence, l logLayout) (found []logCandidate) {
 // satisfies reports whether the log in a state has what a message claims.
 func (l *logLayout) satisfies(c *claim, s *variables.Set) bool {
 	b, ok := l.bounds(s)
-	if !ok || (c.isLast && c.end.index != b.last) ||
-		(c.first.index != 0 && c.first.index <= b.base) {
+	if !ok {
+		return false
+	}
+	endsElsewhere := c.isLast && c.end.index != b.last
+	isFirstCompacted := c.first.index != 0 && c.first.index <= b.base
+	if endsElsewhere || isFirstCompacted {
 		return false
 	}
 	for _, m := range c.marks() {
