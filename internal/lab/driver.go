@@ -54,8 +54,10 @@ func (d *driver) finish() {
 
 func (d *driver) stopped() bool {
 	f := d.finding()
-	return d.ctx.Err() != nil || d.session.OverBudget() ||
-		(f != nil && (!d.onlyCrashes || f.Rule.Kind == verdict.Crash))
+	if d.ctx.Err() != nil || d.session.OverBudget() {
+		return true
+	}
+	return f != nil && (!d.onlyCrashes || f.Rule.Kind == verdict.Crash)
 }
 
 func (d *driver) coinFlip() bool { return d.rand.Below(2) == 0 }
@@ -107,8 +109,12 @@ func (d *driver) await(limit raft.Time, match func(*trace.Event) bool) (found *t
 func sends(from, to raft.NodeID, classes ...trace.Class) func(*trace.Event) bool {
 	return func(ev *trace.Event) bool {
 		b, ok := ev.Body.(trace.Sent)
-		return ok && (from == 0 || b.Message.From == from) && (to == 0 || b.Message.To == to) &&
-			slices.Contains(classes, trace.ClassOf(&b.Message))
+		if !ok {
+			return false
+		}
+		isFromSender := from == 0 || b.Message.From == from
+		isToReceiver := to == 0 || b.Message.To == to
+		return isFromSender && isToReceiver && slices.Contains(classes, trace.ClassOf(&b.Message))
 	}
 }
 

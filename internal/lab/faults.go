@@ -27,8 +27,9 @@ func faultsOf(r *Run) []sim.Action {
 			}
 			handled[m] = true
 		}
-		return (c.Kind == trace.CommandMessage && c.Hand.Act == trace.HandRelease) ||
-			(c.Kind == trace.CommandLink && c.Link == normalLink) ||
+		releasesMessage := c.Kind == trace.CommandMessage && c.Hand.Act == trace.HandRelease
+		restoresLink := c.Kind == trace.CommandLink && c.Link == normalLink
+		return releasesMessage || restoresLink ||
 			slices.Contains([]trace.CommandKind{trace.CommandPropose, trace.CommandRead,
 				trace.CommandHeal, trace.CommandHealAll, trace.CommandRestart, trace.CommandResume,
 				commandResumeThreads}, c.Kind)

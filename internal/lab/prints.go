@@ -40,8 +40,9 @@ func printsAround(all []verdict.Print, story []verdict.Step, kind verdict.Kind,
 	marked, late := story[k], 0
 	for _, p := range all {
 		after := raft.Time(p.At - marked.At)
-		if (marked.Server != 0 && p.Server != marked.Server) || after > lag ||
-			(after < -recent && kind != verdict.Liveness) {
+		isFromOtherServer := marked.Server != 0 && p.Server != marked.Server
+		isTooOld := after < -recent && kind != verdict.Liveness
+		if isFromOtherServer || isTooOld || after > lag {
 			continue
 		}
 		if after > 0 {

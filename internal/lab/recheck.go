@@ -21,8 +21,7 @@ type Recheck struct {
 func (l *Lab) Recheck(ctx context.Context, earlier *Failure) (Recheck, error) {
 	was := earlier.lab
 	if l.isRealTime() || was.isRealTime() || l.isCourse() != was.isCourse() ||
-		(was.Replicates && !l.Replicates) || (was.Persists && !l.Persists) ||
-		(was.Snapshots && !l.Snapshots) || !earlier.HasRun() {
+		l.lacksFeatureOf(was) || !earlier.HasRun() {
 		return Recheck{}, nil // the run cannot be repeated, or needs a feature that is now missing
 	}
 	ctx, cancel := l.limitRun(ctx)
@@ -44,4 +43,12 @@ func (l *Lab) Recheck(ctx context.Context, earlier *Failure) (Recheck, error) {
 	o = &Outcome{Seed: o.Seed, Run: run, Finding: c.finding(), Messages: c.session.Messages,
 		cost: c.cost(), warnings: warnings(&c.session.Observed)}
 	return Recheck{Replayed: o}, l.checkSupported(c)
+}
+
+// lacksFeatureOf reports whether an earlier build had a feature that this one does not have.
+func (l *Lab) lacksFeatureOf(was *Lab) bool {
+	lostReplication := was.Replicates && !l.Replicates
+	lostPersistence := was.Persists && !l.Persists
+	lostSnapshots := was.Snapshots && !l.Snapshots
+	return lostReplication || lostPersistence || lostSnapshots
 }

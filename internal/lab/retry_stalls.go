@@ -57,9 +57,10 @@ func (t *retrier) cannotStall(c *cluster, r *Run) func() bool {
 			return true
 		case t.needsReads():
 			return j.AnswersReads()
+		case j.Recovered() || j.MajorityCommits():
+			return true
 		}
-		return j.Recovered() || j.MajorityCommits() || (needsHealth && !t.needsWrite() &&
-			j.HasSettled())
+		return needsHealth && !t.needsWrite() && j.HasSettled()
 	}
 }
 

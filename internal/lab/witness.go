@@ -48,10 +48,12 @@ func (l *Lab) keepTermination(d *driver, o *Outcome) {
 // witness if the replay has one too. The first finding may have been wrong, because the messages
 // were not recognised yet, or because recording variables slows a program down.
 func (l *Lab) keepConfirmed(ctx context.Context, d *driver) error {
-	// The scripts of an exercise avoid the rules of later exercises, and these runs do not.
 	counts := func(f *judge.Finding) bool {
-		return f != nil && !l.isPending(f) &&
-			(f.Rule.Kind == verdict.Crash || (f.Rule.Kind == verdict.Safety && !l.hasScripts()))
+		if f == nil || l.isPending(f) {
+			return false
+		}
+		// The scripts of an exercise avoid the rules of later exercises, and these runs do not.
+		return f.Rule.Kind == verdict.Crash || (f.Rule.Kind == verdict.Safety && !l.hasScripts())
 	}
 	if l.witness.outcome != nil || l.isRealTime() || !counts(d.finding()) {
 		return nil
