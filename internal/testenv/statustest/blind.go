@@ -83,12 +83,18 @@ func NewBlindRun(t testing.TB, seed uint64) *BlindRun {
 	random := rand.New(rand.NewPCG(seed, 1))
 	r := &BlindRun{seed: seed, busy: random.IntN(3) > 0}
 	cfg := sim.DefaultConfig()
-	cfg.Nodes, cfg.Seed, cfg.Clients = 3+2*random.IntN(2), seed+1, 0
+	cfg.Nodes = 3 + 2*random.IntN(2)
+	cfg.Seed = seed + 1
+	cfg.Clients = 0
 	cfg.Link = trace.Link{Delay: raft.Millisecond, Jitter: raft.Millisecond}
-	cfg.Batch, cfg.Reserve, cfg.SnapshotEvery = true, 1<<20, 50
+	cfg.Batch = true
+	cfg.Reserve = 1 << 20
+	cfg.SnapshotEvery = 50
 	cfg.Raft = host.ServerConfig(raft.DefaultConfig())
 	// With these, a server that has been away needs a snapshot that takes many round trips.
-	cfg.Raft.Trailing, cfg.Raft.CatchUpBytes, cfg.Raft.ChunkSize = 20, 1000, 2
+	cfg.Raft.Trailing = 20
+	cfg.Raft.CatchUpBytes = 1000
+	cfg.Raft.ChunkSize = 2
 	if r.busy {
 		cfg.Clients, cfg.Think = 4, 80*raft.Millisecond
 	}

@@ -62,7 +62,9 @@ func ParseFaults(text string) (*Faults, error) {
 		case "alarm":
 			p.alarm, p.disrupted = true, true
 		case "start", "startHidden":
-			f.phases, p.hidden, p.disrupted = nil, action == "startHidden", p.leader == 0
+			f.phases = nil
+			p.hidden = action == "startHidden"
+			p.disrupted = p.leader == 0
 		}
 		f.phases = append(f.phases, p)
 	}
