@@ -118,7 +118,8 @@ func (f *figure) readText(e *element, content string) {
 }
 
 func (f *figure) readRectangle(e *element) {
-	x, y, fill := e.number("x"), e.number("y")+e.offset, e.get("fill")
+	x, y := e.number("x"), e.number("y")+e.offset
+	fill := e.get("fill")
 	b := bounds{x, y, x + e.number("width"), y + e.number("height")}
 	const maxBarWidth = 8
 	switch {
