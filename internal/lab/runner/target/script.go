@@ -59,7 +59,9 @@ func (t *Target) BuildScript(ctx context.Context, level levels.Level) (step.Prog
 	if err != nil {
 		return nil, err
 	}
-	code, name, location := string(text), filepath.Base(t.Path), t.Path
+	code := string(text)
+	name := filepath.Base(t.Path)
+	location := t.Path
 	if isExport(text) {
 		if code, name, err = exportedCode(t.Path, text, level); err != nil {
 			return nil, err
