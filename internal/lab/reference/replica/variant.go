@@ -153,16 +153,24 @@ func (v Variant) withDefaults() Variant {
 // config returns the configuration of raft.Node, with timeouts that are typical for the MIT lab.
 func (r *Replica) config(servers int, seed uint64) raft.Config {
 	v, cfg := r.variant, raft.DefaultConfig()
-	cfg.ID, cfg.Boot, cfg.Seed, cfg.Rules = nodeID(r.me), r.state.Boot, seed, r.rules()
+	cfg.ID = nodeID(r.me)
+	cfg.Boot = r.state.Boot
+	cfg.Seed = seed
+	cfg.Rules = r.rules()
 	for server := range servers {
 		cfg.Members = append(cfg.Members, nodeID(server))
 	}
 	cfg.ElectionMin, cfg.ElectionMax = 300*raft.Millisecond, 600*raft.Millisecond
 	cfg.Heartbeat = 100 * raft.Millisecond
 	cfg.PreVote, cfg.CheckQuorum = v.PreVote, v.CheckQuorum
-	cfg.StrictRollback, cfg.Reelect, cfg.SkipStaleRejections, cfg.Caution = false, false, false, 0
+	cfg.StrictRollback = false
+	cfg.Reelect = false
+	cfg.SkipStaleRejections = false
+	cfg.Caution = 0
 	cfg.MaxBatch, cfg.MaxInflight = v.MaxBatch, v.MaxInflight
-	cfg.ChunkSize, cfg.Trailing, cfg.MaxSnapshot = 1<<30, 0, servers
+	cfg.ChunkSize = 1 << 30
+	cfg.Trailing = 0
+	cfg.MaxSnapshot = servers
 	return cfg
 }
 
