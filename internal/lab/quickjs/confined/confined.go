@@ -174,7 +174,10 @@ func (w *rewriter) readExports(in wasmcode.Reader) bool {
 			continue
 		}
 		for n := r.Unsigned(); n > 0 && r.More(); n-- {
-			if name, kind, index := r.Vector(), r.Byte(), r.Unsigned(); kind == kindFunction {
+			name := r.Vector()
+			kind := r.Byte()
+			index := r.Unsigned()
+			if kind == kindFunction {
 				functions[string(name)] = index
 			}
 		}
