@@ -32,6 +32,7 @@ func (o *Oracle) observeWork(ev *trace.Event) {
 			a = candidate
 		}
 	}
+
 	own := func() raft.Status { s, _ := o.Cluster.Status(ev.ID.Node); return s }
 	switch b := ev.Body.(type) {
 	case trace.Decided:

@@ -82,6 +82,7 @@ type BlindRun struct {
 func NewBlindRun(t testing.TB, seed uint64) *BlindRun {
 	random := rand.New(rand.NewPCG(seed, 1))
 	r := &BlindRun{seed: seed, busy: random.IntN(3) > 0}
+
 	cfg := sim.DefaultConfig()
 	cfg.Nodes = 3 + 2*random.IntN(2)
 	cfg.Seed = seed + 1
@@ -90,6 +91,7 @@ func NewBlindRun(t testing.TB, seed uint64) *BlindRun {
 	cfg.Batch = true
 	cfg.Reserve = 1 << 20
 	cfg.SnapshotEvery = 50
+
 	cfg.Raft = host.ServerConfig(raft.DefaultConfig())
 	// With these, a server that has been away needs a snapshot that takes many round trips.
 	cfg.Raft.Trailing = 20
@@ -98,14 +100,17 @@ func NewBlindRun(t testing.TB, seed uint64) *BlindRun {
 	if r.busy {
 		cfg.Clients, cfg.Think = 4, 80*raft.Millisecond
 	}
+
 	cluster, err := sim.New(cfg)
 	if err != nil {
 		t.Fatalf("seed %d: %v", seed, err)
 	}
+
 	r.Oracle = Watch(cluster, "")
 	r.view = newHubView(r.Oracle, random)
 	r.reader = NewReader(t, r.view)
 	r.reader.Seek(faultsBegin)
+
 	for range 1 + seed%2 {
 		r.faults = append(r.faults, r.randomFault(random))
 	}
@@ -218,12 +223,14 @@ func (f *outsideFault) signal(millis int) trace.CommandKind {
 	default:
 		return 0
 	}
+
 	if f.kind == frozen || f.kind == pausedOnce || f.kind == throttled {
 		commands = [2]trace.CommandKind{trace.CommandPause, trace.CommandResume}
 	}
 	if period > 0 && (f.kind != crashLoop || millis < 4*period) {
 		millis %= period
 	}
+
 	switch millis {
 	case stop:
 		return commands[0]

@@ -27,6 +27,7 @@ func (v *hubView) recordCommit(ev *trace.Event) {
 	if ok && d.Note.Kind == raft.NoteBecameLeader {
 		v.ledTerm = max(v.ledTerm, d.Note.Term)
 	}
+
 	if !ok || d.Note.Kind != raft.NoteCommitAdvanced || d.Note.Why != raft.WhyQuorumSaved {
 		return
 	}
@@ -34,6 +35,7 @@ func (v *hubView) recordCommit(ev *trace.Event) {
 	if d.Note.LogTerm < v.ledTerm && v.committed(d.Note.LogTerm) >= 0 {
 		return
 	}
+
 	k := v.committed(d.Note.LogTerm)
 	if k < 0 {
 		k = len(v.commits)
@@ -107,15 +109,18 @@ func (r *BlindRun) checkLength(p *history.Episode) error {
 		}
 		return nil
 	}
+
 	// The old leader worked at least until its last commit, and until the faults began.
 	previous, span := r.view.commits[k-1], r.view.commits[k]
 	gap := span.first - max(previous.last, faultsBegin)
 	heartbeat := r.Cluster.Config().Raft.Heartbeat
+
 	// No server can know what happens during the time that a message takes.
 	delay := r.Cluster.Config().Link.Delay + r.Cluster.Config().Link.Jitter
 	for _, f := range r.faults {
 		delay += f.delayOfMessages()
 	}
+
 	switch {
 	case span.leader != p.Servers[0]:
 		return fmt.Errorf("%v led that term", span.leader)

@@ -106,6 +106,7 @@ func (m *monitor) tick(now raft.Time) string {
 	if !m.view.runs(m.id) {
 		return ""
 	}
+
 	m.group.Process.Tick(now)
 	var links []observation.LinkState
 	for _, peer := range m.view.monitors[1:] {
@@ -114,15 +115,18 @@ func (m *monitor) tick(now raft.Time) string {
 		}
 	}
 	m.ranAt = now
+
 	if now < m.reportAt {
 		return ""
 	}
+
 	m.reportAt = now + observation.ReportInterval
 	m.group.Process.SetLinks(now, links)
 	report := m.group.Report(now, m.groupState(), &m.writes)
 	// A real server's report is an event with an ID of its own.
 	id := trace.EventID{Node: m.id, Boot: m.view.truth.Node(m.id).Boot, N: 1<<40 + uint64(now)}
 	m.witness.Report(now, id, m.group.Findings(now, report), report.Settling)
+
 	text := report.Encode()
 	m.writes = observation.Latencies{}
 	if text == m.report {
@@ -155,6 +159,7 @@ func (m *monitor) linkState(now raft.Time, id raft.NodeID) observation.LinkState
 		c = &connection{why: observation.NoAnswer}
 		m.connections[id] = c
 	}
+
 	peer, works := v.truth.Node(id), v.delivers(m.id, id) && v.runs(id)
 	jitter := raft.Time(v.random.IntN(int(raft.Second)))
 	switch {
@@ -174,10 +179,12 @@ func (m *monitor) linkState(now raft.Time, id raft.NodeID) observation.LinkState
 		c.why, c.changeAt, c.pings = observation.NoAnswer, 0, nil
 		c.timedOut = true
 	}
+
 	if c.why == "" {
 		c.timedOut = false
 		m.ping(now, id, c)
 	}
+
 	state := observation.LinkState{Peer: id, Why: c.why, SentBytes: c.sentBytes}
 	if c.timedOut {
 		state.SilentBefore = pingTimeout

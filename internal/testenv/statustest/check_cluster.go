@@ -17,6 +17,7 @@ func (m *moment) available(s *server) bool {
 	if !s.leads() || s.diskBlocks() {
 		return false
 	}
+
 	reachesMajority := enough(m.count(s.config, func(v *server) bool {
 		return m.answers(s)(v) && v.Term <= s.Term && !v.diskBlocks()
 	}))

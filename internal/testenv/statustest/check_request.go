@@ -75,6 +75,7 @@ func (m *moment) missed(read request, value string) bool {
 	if !read.succeeded() || read.last().result.Value == value {
 		return false
 	}
+
 	wasConfirmedBefore := slices.ContainsFunc(m.visitors(), func(w request) bool {
 		return w[0].Op != "get" && w[0].Key == read[0].Key && w[0].Value == value &&
 			w.succeeded() && w.last().endedAt <= read[0].at

@@ -111,17 +111,20 @@ var serverChecks = checks{
 		}
 		has, known := c.peer.termAt(last)
 		next, nextKnown := c.peer.termAt(last + 1)
+
 		// An entry that is only in memory does not count. Another library's saves are not reported.
 		saved := max(c.s.Saved, c.s.Base.Index)
 		if c.Cluster.Config().Engine != nil || c.Inferred {
 			saved = c.s.Last.Index
 		}
+
 		if !c.newest(c.peer) {
 			return false
 		}
 		if !c.lawful() {
 			return true
 		}
+
 		mayHaveLast := last <= saved && (!known || c.s.mayHave(last, has))
 		if !mayHaveLast {
 			return false
@@ -275,6 +278,7 @@ var electionChecks = checks{
 	status.TimerRunsDown: func(c claim) bool {
 		f, limit := c.deaf(), raft.Time(c.Number)*raft.Millisecond
 		f.within(limit, func() bool { return f.campaignAt[c.s.ID] > 0 })
+
 		// Some servers hold back at their timeout, such as one whose log is in doubt.
 		at, restrained := f.campaignAt[c.s.ID], c.s.Doubtful || c.s.diskBlocks() ||
 			c.s.Unlisted != 0
@@ -282,6 +286,7 @@ var electionChecks = checks{
 		restrained = restrained || slices.ContainsFunc(c.messages, func(m *message) bool {
 			return m.To == c.s.ID && m.copies > 0
 		})
+
 		if !c.s.is(raft.Follower) {
 			return false
 		}
@@ -338,6 +343,7 @@ func (c claim) canWin() bool {
 	if !c.lawful() || !c.electable(c.s) {
 		return false
 	}
+
 	hasTimeToWin := set.RoundTrip < set.ElectionMax || set.ManualElections ||
 		len(c.s.config.Voters) == 1
 	return hasTimeToWin && (c.s.leads() || c.winsUnopposed())

@@ -40,6 +40,7 @@ func ParseFaults(text string) (*Faults, error) {
 		if strings.HasPrefix(line, "#") {
 			continue
 		}
+
 		before := p
 		var action string
 		var id raft.NodeID
@@ -47,6 +48,7 @@ func ParseFaults(text string) (*Faults, error) {
 			&id); n < 5 {
 			return nil, fmt.Errorf("reading the fault %q: %w", line, err)
 		}
+
 		without := func(ids []raft.NodeID) []raft.NodeID {
 			return slices.DeleteFunc(slices.Clone(ids),
 				func(other raft.NodeID) bool { return other == id })
@@ -66,6 +68,7 @@ func ParseFaults(text string) (*Faults, error) {
 			p.hidden = action == "startHidden"
 			p.disrupted = p.leader == 0
 		}
+
 		f.phases = append(f.phases, p)
 	}
 	return f, nil

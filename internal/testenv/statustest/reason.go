@@ -141,6 +141,7 @@ func (r reason) checkBlame(named faults, leader *server) error {
 	if !r.suffice(named, leader) {
 		return errors.New("with only the named faults, the cluster is not stuck")
 	}
+
 	stuck := func(kept faults) bool {
 		if leader != nil {
 			return !r.keepsMajority(leader, kept)
@@ -151,12 +152,14 @@ func (r reason) checkBlame(named faults, leader *server) error {
 	if stuck(blamed) || r.votersDiffer() {
 		named = blamed
 	}
+
 	// If stopped voters alone leave no majority, all of them are equally to blame.
 	if named.onlyServers() && stuck(named) && !slices.ContainsFunc(named, func(f fault) bool {
 		return !r.some(func(s *server) bool { return s.counts(r.server(f.servers[0])) })
 	}) {
 		return nil
 	}
+
 	for i, f := range named {
 		if !f.mentioned && stuck(slices.Delete(slices.Clone(named), i, i+1)) {
 			return fmt.Errorf("the fault of %v is not needed", f.servers)
@@ -272,6 +275,7 @@ func (c claim) winsUnopposed() bool {
 		{Kind: trace.CommandPartition}}
 	f := c.copy(silence...)
 	f.run(2*set.ElectionMax + set.RoundTrip)
+
 	link := trace.Link{Delay: set.RoundTrip / 2}
 	for _, v := range c.servers[1:] {
 		if c.answers(c.s)(v) {
@@ -279,6 +283,7 @@ func (c claim) winsUnopposed() bool {
 				trace.Command{Kind: trace.CommandLink, From: v.ID, To: c.s.ID, Link: link})
 		}
 	}
+
 	// The first campaign may only learn a higher term, and the second only depose an old leader.
 	for range 3 {
 		f.do(trace.Command{Kind: trace.CommandCampaign, Node: c.s.ID})
@@ -287,6 +292,7 @@ func (c claim) winsUnopposed() bool {
 			return true
 		}
 	}
+
 	return c.some(func(s *server) bool {
 		then, alive := f.cluster.Status(s.ID)
 		return alive != s.alive || (alive && then.Last != s.Last)

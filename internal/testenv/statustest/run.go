@@ -45,6 +45,7 @@ type Run struct {
 // disabled then.
 func NewRun(t testing.TB, seed uint64, engine func(*sim.Config)) *Run {
 	r := &Run{seed: seed, random: rand.New(rand.NewPCG(seed, 0))}
+
 	store, rule := "file", ""
 	if seed%5 == 1 {
 		store = "memory"
@@ -60,6 +61,7 @@ func NewRun(t testing.TB, seed uint64, engine func(*sim.Config)) *Run {
 	} else if seed%7 == 3 && engine == nil {
 		address += "&leaseReads=on"
 	}
+
 	c, _, err := branch.Cluster(address, mutant.Break)
 	if err == nil && engine != nil {
 		cfg := c.Config()
@@ -69,6 +71,7 @@ func NewRun(t testing.TB, seed uint64, engine func(*sim.Config)) *Run {
 	if err != nil {
 		t.Fatalf("opening %s: %v", address, err)
 	}
+
 	r.Oracle = Watch(c, rule)
 	return r
 }

@@ -36,6 +36,7 @@ func subjectsOf(a *assessment.Assessment) map[status.Scope][]status.Subject {
 	add := func(scope status.Scope, s status.Subject) {
 		subjects[scope] = append(subjects[scope], s)
 	}
+
 	for i := range a.Servers {
 		s := &a.Servers[i]
 		add(status.OfServer, status.Subject{Server: s})
@@ -50,6 +51,7 @@ func subjectsOf(a *assessment.Assessment) map[status.Scope][]status.Subject {
 			add(status.OfVoters, status.Subject{Server: s, Side: s.Config.Outgoing})
 		}
 	}
+
 	for i := range a.Conditions {
 		add(status.OfCondition, status.Subject{Condition: &a.Conditions[i]})
 	}
@@ -58,6 +60,7 @@ func subjectsOf(a *assessment.Assessment) map[status.Scope][]status.Subject {
 			add(status.OfRequest, status.Subject{Request: &requests[i]})
 		}
 	}
+
 	var sides facts.Sides
 	sides.SplitBy(len(a.Servers), func(i, j int) bool {
 		return a.Linked(&a.Servers[i], &a.Servers[j])

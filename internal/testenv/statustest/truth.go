@@ -33,6 +33,7 @@ func (o *Oracle) present() *moment {
 	if o.moment != nil {
 		return o.moment
 	}
+
 	m := &moment{Oracle: o, servers: []*server{{}}, futures: map[string]*future{}}
 	for i, disk := range o.Cluster.Disks() {
 		id := raft.NodeID(i + 1)
@@ -41,6 +42,7 @@ func (o *Oracle) present() *moment {
 		if int(id) < len(o.past) {
 			s.past = o.past[id]
 		}
+
 		s.Status, s.alive = o.Cluster.Status(id)
 		if s.alive {
 			s.running = !s.fields.FieldByName("paused").Bool()
@@ -48,12 +50,14 @@ func (o *Oracle) present() *moment {
 		} else {
 			s.readDisk(id, o.volatile() && s.gone)
 		}
+
 		s.config, _ = s.Config.Unpack()
 		for founder := 1; s.Config == "" && founder <= o.Cluster.Config().Nodes; founder++ {
 			s.config.Voters = append(s.config.Voters, raft.NodeID(founder))
 		}
 		m.servers = append(m.servers, s)
 	}
+
 	m.settleTransfers()
 	o.moment = m
 	return m
