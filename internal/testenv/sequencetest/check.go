@@ -60,12 +60,14 @@ func (r *Run) Check(d *sequence.Diagram, unfolded ...sequence.Range) error {
 		return fmt.Errorf("the diagram covers %v, but the run has %d events", d.Events,
 			len(r.Events))
 	}
+
 	// The other checks rely on the matches.
 	c.matchArrows()
 	c.matchPhrases()
 	if len(c.errors) > 0 {
 		return errors.Join(c.errors...)
 	}
+
 	slices.SortStableFunc(c.marks, func(a, b mark) int { return a.ordinal - b.ordinal })
 	for _, m := range c.marks {
 		if c.cells[m.place] == nil {
@@ -73,6 +75,7 @@ func (r *Run) Check(d *sequence.Diagram, unfolded ...sequence.Range) error {
 		}
 		c.cells[m.place][m.role] = append(c.cells[m.place][m.role], m.ordinal)
 	}
+
 	for _, check := range []func(){c.checkCounts, c.checkFoldedEffects, c.checkRows,
 		c.checkLifelineOrder, c.checkClientOrder, c.checkBanners, c.checkTimes, c.checkSpans,
 		c.checkBars, c.checkLabels, c.checkPhrases, c.checkObserved, c.checkCauses, c.checkEntries,
@@ -184,6 +187,7 @@ func (c *checker) checkArrow(a *sequence.Arrow, m *message) {
 		(m.tail == none || a.SentAt != c.Events[m.tail].At):
 		c.errorf("%v was not sent at %d µs", m, a.SentAt)
 	}
+
 	if a.Tail.Seen {
 		c.addMark(mark{m.tail, place{a.Tail.Row, a.From}, tailMark, a})
 	}

@@ -98,6 +98,7 @@ func (c *checker) describesLink(label string, b *trace.LinkSet) bool {
 		return strings.HasSuffix(side, " servers") ||
 			slices.Contains(serverName.FindAllString(side, -1), c.name(id))
 	}
+
 	if m := twoSides.FindStringSubmatch(label); m != nil {
 		if (m[2] == "cut off from") != b.Link.Cut {
 			return false
@@ -105,6 +106,7 @@ func (c *checker) describesLink(label string, b *trace.LinkSet) bool {
 		return (lists(m[1], b.From) && lists(m[3], b.To)) ||
 			(lists(m[1], b.To) && lists(m[3], b.From))
 	}
+
 	if m := oneLink.FindStringSubmatch(label); m != nil &&
 		(m[1] != c.name(b.From) || m[2] != c.name(b.To)) {
 		return false

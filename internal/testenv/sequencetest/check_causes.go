@@ -126,6 +126,7 @@ func (r *Run) counts(k int, reply *message) bool {
 	if n == nil || reply.rpc == nil || reply.to != s.server {
 		return false
 	}
+
 	switch b := reply.rpc.Body.(type) {
 	case *raft.RequestVoteReply:
 		if b.Pre {
@@ -157,6 +158,7 @@ func (r *Run) ledTo(k int, m *message) bool {
 	case m.rpc == nil:
 		return false
 	}
+
 	switch b := m.rpc.Body.(type) {
 	case *raft.RequestVote:
 		if b.Pre {
@@ -172,6 +174,7 @@ func (r *Run) ledTo(k int, m *message) bool {
 	case *raft.TimeoutNow:
 		return n.Peer == m.to || n.Kind == raft.NoteCommitAdvanced || r.stepsDown(k)
 	}
+
 	// Another engine may name a disk write, or nothing, as the cause of a reply.
 	if cause != none && r.cause(cause) != none && r.cause(cause) == r.cause(k) {
 		return true

@@ -17,6 +17,7 @@ func (c *checker) checkEntries() {
 		if n == nil {
 			n = &raft.Note{}
 		}
+
 		from, to, log, until := n.From, s.after.last, &s.after.log, c.endOfBox(place{row, lifeline})
 		if b, ok := c.Events[first].Body.(trace.Saved); ok {
 			from, to = s.before.saved.Index+1, b.Last.Index
@@ -30,12 +31,14 @@ func (c *checker) checkEntries() {
 				c.errorf("the phrase %+v in row %d lacks the log before it", *p, row)
 			}
 		}
+
 		hasWrongEntries := len(p.Entries) > 0 &&
 			(p.Entries[0].Index != from || !endsAt(p.Entries, to))
 		hasWrongLog := len(p.Log) > 0 && (p.Log[0].Index > from || !endsAt(p.Log, to))
 		if hasWrongEntries || hasWrongLog {
 			c.errorf("the chips of %+v in row %d are not those from %d to %d", *p, row, from, to)
 		}
+
 		for _, e := range slices.Concat(p.Entries, p.Log) {
 			id := entryID{e.Index, e.Term}
 			switch {

@@ -63,6 +63,7 @@ func (c *checker) checkBars() {
 		*request
 		sequence.Bar
 	}
+
 	var drawn []drawnRequest
 	bars := slices.Clone(c.d.Bars)
 	for _, q := range c.requests {
@@ -79,6 +80,7 @@ func (c *checker) checkBars() {
 	if len(bars) > 0 {
 		c.errorf("the bars %+v are no requests", bars)
 	}
+
 	for i, a := range drawn {
 		for _, b := range drawn[:i] {
 			// Requests are in the order of their calls, so b started first.

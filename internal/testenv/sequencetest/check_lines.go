@@ -33,19 +33,23 @@ func (p *picture) matchLines() error {
 		from raft.NodeID
 		to   place
 	}
+
 	if len(p.lines) != len(p.d.Arrows) {
 		return fmt.Errorf("the picture has %d lines for %d arrows", len(p.lines), len(p.d.Arrows))
 	}
+
 	arrows := map[route]*sequence.Arrow{}
 	for i, a := range p.d.Arrows {
 		arrows[route{a.From, place{a.Head.Row, a.To}}] = &p.d.Arrows[i]
 	}
+
 	for _, l := range p.lines {
 		for i, corner := range l.points[1:] {
 			if !corner.isAlignedWith(l.points[i]) || corner.y < l.points[i].y {
 				return fmt.Errorf("the line %v slopes or runs upwards", l.points)
 			}
 		}
+
 		from, _ := p.placeOf(l.points[0])
 		to, _ := p.placeOf(l.tip())
 		r := route{from.lifeline, to}

@@ -19,6 +19,7 @@ func (c *checker) checkObserved() {
 		if strings.Contains(p.Text, "fsync") && !c.hasFsync() {
 			c.errorf("row %d says %q, but no fsync was observed", row, p.Text)
 		}
+
 		for _, k := range p.Ordinals {
 			ev := &c.Events[k]
 			if note := noteOf(ev); lab && (ev.Body.Kind() == trace.KindSaved ||
@@ -30,6 +31,7 @@ func (c *checker) checkObserved() {
 			}
 		}
 	})
+
 	if inferred && !c.hasNotice("inferred") {
 		c.errorf("no notice explains the inferred notes: %q", c.d.Notices)
 	}

@@ -98,6 +98,7 @@ func mayJoin(a, b *sequence.Arrow) bool {
 	if a.Label != b.Label {
 		return false
 	}
+
 	startTogether := a.From == b.From && a.Tail.Row == b.Tail.Row
 	endTogether := a.To == b.To && a.Head.Row == b.Head.Row
 	return startTogether || (a.Kind == sequence.Reply && endTogether)

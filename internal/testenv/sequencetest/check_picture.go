@@ -172,16 +172,19 @@ func CheckDocument(d *sequence.Diagram, v sequencesvg.View) error {
 			return fmt.Errorf("the document has %s", feature)
 		}
 	}
+
 	f := readFigure(document)
 	if f.background != "#ffffff" && !v.Dark {
 		return fmt.Errorf("the document's background is %q", f.background)
 	}
+
 	texts := f.texts()
 	_, children, _ := strings.Cut(document, "\n")
 	hasTitle := strings.Contains(texts[0], "Raft") && strings.HasPrefix(children, "<title>Raft")
 	if !hasTitle && !d.IsExcerpt() {
 		return fmt.Errorf("the document has no title, and starts with %q", texts[0])
 	}
+
 	if v.Translate == nil {
 		v.Translate = verbatim.Strip
 	}
@@ -194,6 +197,7 @@ func CheckDocument(d *sequence.Diagram, v sequencesvg.View) error {
 	if len(d.Arrows) > 0 && len(f.lines) <= len(d.Arrows) {
 		return errors.New("the document's key has no arrow")
 	}
+
 	return f.checkOverlaps()
 }
 

@@ -48,6 +48,7 @@ func (c *checker) checkBookkeeping() {
 	if !c.d.IsSummary {
 		return
 	}
+
 	evidence := c.evidence()
 	isWanted := func(ordinal uint64) bool {
 		k := int(ordinal)
@@ -57,6 +58,7 @@ func (c *checker) checkBookkeeping() {
 		}
 		return m != nil && m.request != nil && c.isOpened(m.request.response)
 	}
+
 	c.eachPhrase(func(row int, _ raft.NodeID, p *sequence.Phrase) {
 		if bookkeeping.MatchString(p.Text) && !slices.ContainsFunc(p.Ordinals, isWanted) {
 			c.errorf("row %d of a summary says %q", row, p.Text)

@@ -89,6 +89,7 @@ func (r *Run) Recorder(from, to int) *sequence.Recorder {
 func (r *Run) add(ev *trace.Event) {
 	k := len(r.Events)
 	r.Events, r.ordinals[ev.ID] = append(r.Events, *ev), k
+
 	s := effect{server: subject(ev)}
 	var peer raft.NodeID
 	if note := noteOf(ev); note != nil {
@@ -98,8 +99,10 @@ func (r *Run) add(ev *trace.Event) {
 	if b, ok := ev.Body.(trace.LinkSet); ok {
 		s.cutsOrHeals = b.Link.Cut != r.state.Link(b.From, b.To).Cut
 	}
+
 	world.Apply(&r.state, nil, ev)
 	s.after = r.variablesOf(r.state.Node(s.server), peer)
+
 	r.follow(k)
 	if note := noteOf(ev); note != nil && isServer(s.server) {
 		s.foreground = r.concernsForeground(note, &s)
@@ -112,6 +115,7 @@ func (r *Run) add(ev *trace.Event) {
 		}
 	}
 	r.effects = append(r.effects, s)
+
 	for i := range r.state.Nodes {
 		n := &r.state.Nodes[i]
 		if status := r.statusOf(n); status != r.statusAfter(n.ID, k) {
