@@ -79,6 +79,7 @@ func (c *Client) Once(method, url, body string, header ...string) (r Response) {
 			req.Header.Add(header[i], header[i+1])
 		}
 	}
+
 	resp, err := c.HTTP.Do(req.WithContext(httptrace.WithClientTrace(req.Context(),
 		&httptrace.ClientTrace{GotConn: func(i httptrace.GotConnInfo) { r.reused = i.Reused }})))
 	if err != nil {
@@ -87,6 +88,7 @@ func (c *Client) Once(method, url, body string, header ...string) (r Response) {
 		return r
 	}
 	defer func() { _ = resp.Body.Close() }()
+
 	b, err := io.ReadAll(resp.Body)
 	if err != nil {
 		return Response{Body: err.Error()}
@@ -116,6 +118,7 @@ func (c *Client) Do(method, url, body string, header ...string) Response {
 			wire.HeaderSeq, strconv.FormatUint(s.seq, 10)})
 	}
 	isAppend := !safe && method == http.MethodPost && strings.HasSuffix(path, "/ledger")
+
 	start, last := time.Now(), ""
 	for pause := 2 * time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
 		r := c.Once(method, url, body, header...)
@@ -130,9 +133,11 @@ func (c *Client) Do(method, url, body string, header ...string) Response {
 		if isAppend && r.Status == http.StatusOK {
 			c.setAppended(path, r.index())
 		}
+
 		if !retry {
 			return r
 		}
+
 		if time.Since(start) > retryTime {
 			c.t.Fatalf("%s %s keeps failing: %d %s", method, url, r.Status, r.Body)
 		}

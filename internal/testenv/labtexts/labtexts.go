@@ -43,6 +43,7 @@ func Translate(t testing.TB, language string, texts []string) (translated, missi
 			t.Fatalf("translating the lab's texts: %v", err)
 		}
 	}
+
 	root, err := os.Getwd()
 	must(err)
 	const languages = "static/features/languages"
@@ -51,14 +52,17 @@ func Translate(t testing.TB, language string, texts []string) (translated, missi
 			break
 		}
 	}
+
 	must(os.CopyFS(dir, os.DirFS(filepath.Join(root, languages))))
 	must(os.WriteFile(filepath.Join(dir, "package.json"), []byte(`{"type":"module"}`), 0o644))
+
 	in, err := json.Marshal(map[string]any{"language": language, "texts": texts})
 	must(err)
 	cmd := exec.Command(node, "--input-type=module", "-e", script)
 	cmd.Dir, cmd.Stdin, cmd.Stderr = dir, bytes.NewReader(in), os.Stderr
 	body, err := cmd.Output()
 	must(err)
+
 	var out struct{ Translated, Missing []string }
 	must(json.Unmarshal(body, &out))
 	return out.Translated, out.Missing
