@@ -39,6 +39,7 @@ func (c *checkout) findModule(p *raftPackage, workspace map[string]string) {
 		c.root = workspace[c.module]
 		return
 	}
+
 	prefix := path.Dir(p.importOf("labrpc"))
 	isLocal := prefix == "." || prefix == ".." || strings.HasPrefix(prefix, "../")
 	for dir := c.Dir; !isLocal && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -53,6 +54,7 @@ func (c *checkout) findModule(p *raftPackage, workspace map[string]string) {
 		}
 		break
 	}
+
 	c.root, c.module = filepath.Dir(c.Dir), prefix
 	if isLocal {
 		c.module = "course"
@@ -115,10 +117,12 @@ func (c *checkout) resolveImports(dir string, visited map[string]bool) error {
 		return nil
 	}
 	visited[dir] = true
+
 	goMod := filepath.Join(dir, "go.mod")
 	if _, err := os.Stat(goMod); err == nil && c.Root != "" && dir != c.Root {
 		c.Overlay[goMod] = nil // it would exclude the package from the synthetic module
 	}
+
 	// An existing raftapi package is not replaced: it only declares types, which the student may
 	// extend.
 	if name := standIns[filepath.Base(dir)]; name != "" &&
@@ -126,6 +130,7 @@ func (c *checkout) resolveImports(dir string, visited map[string]bool) error {
 		c.addGuest(name, dir)
 		return nil
 	}
+
 	for _, file := range c.filesIn(dir) {
 		text := c.Overlay[file]
 		if text == nil {
@@ -134,15 +139,18 @@ func (c *checkout) resolveImports(dir string, visited map[string]bool) error {
 				return err
 			}
 		}
+
 		fset := token.NewFileSet()
 		parsed, _ := parser.ParseFile(fset, file, text, parser.SkipObjectResolution)
 		c.parsed = append(c.parsed, parsed) // the compiler reports syntax errors
+
 		for _, spec := range slices.Backward(parsed.Imports) {
 			imported, _ := strconv.Unquote(spec.Path.Value)
 			target := c.locate(dir, imported)
 			if target == "" {
 				continue
 			}
+
 			if canonical := c.importPath(target); canonical != imported {
 				start := fset.File(spec.Pos()).Offset(spec.Path.Pos())
 				text = slices.Concat(text[:start], []byte(strconv.Quote(canonical)),

@@ -47,6 +47,7 @@ func Open(ctx context.Context, dir, cacheDir string) (step.Program, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	workspace, err := wasi.WorkspaceModules(ctx, found)
 	if err != nil {
 		return nil, err
@@ -55,10 +56,12 @@ func Open(ctx context.Context, dir, cacheDir string) (step.Program, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the package in %s: %w", found, err)
 	}
+
 	program, err := wasi.Load(ctx, c.Source, cacheDir)
 	if err != nil {
 		return nil, err
 	}
+
 	// This is checked after the build, because a syntax error can hide methods from the parser.
 	if !slices.Contains(methodNames(c.parsed, 0), "GetState") ||
 		!slices.Contains(methodNames(c.parsed, 1), "Start") {

@@ -88,11 +88,13 @@ func (f *processSet) create(spawn func(stdio [3]*os.File) (*group, func() exitSt
 			ours[i], theirs[i] = w, r
 		}
 	}
+
 	group, wait, err := spawn(theirs)
 	if err != nil {
 		closeAll(ours[:]...)
 		return nil, err
 	}
+
 	c := &child{stdin: ours[0], stdout: ours[1], stderr: ours[2], processes: f, group: group}
 	c.wait = sync.OnceValue(func() exitStatus {
 		defer c.onExit()
@@ -102,6 +104,7 @@ func (f *processSet) create(spawn func(stdio [3]*os.File) (*group, func() exitSt
 		c.close()
 		return nil, errClosed
 	}
+
 	if eager {
 		go c.wait()
 	}

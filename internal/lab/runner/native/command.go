@@ -149,6 +149,7 @@ func lookPath(name string, implied bool) (string, error) {
 	if err == nil {
 		return filepath.Abs(path)
 	}
+
 	stat, statErr := os.Stat(name)
 	bare := filepath.Base(name) == name
 	switch {

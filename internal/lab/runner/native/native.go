@@ -90,11 +90,13 @@ func open(ctx context.Context, words []string, opt Options, limits limits) (*pro
 		return nil, errors.New("a program that implements the step protocol has no real-time " +
 			"mode: leave out one of the two flags")
 	}
+
 	command, err := resolve(words)
 	if err != nil {
 		return nil, err
 	}
 	command.env = opt.Env
+
 	p := &program{command: command, limits: limits,
 		info: step.Info{Name: strings.Join(words, " "), Native: true, Sources: command.sources()}}
 	if p.processes, err = newProcessSet(); err != nil {
@@ -106,6 +108,7 @@ func open(ctx context.Context, words []string, opt Options, limits limits) (*pro
 	}
 	p.processes.removeAtEnd(p.temp)
 	p.stop = context.AfterFunc(ctx, func() { _ = p.release() })
+
 	err = p.chooseMode(opt)
 	if ctx.Err() != nil {
 		err = ctx.Err()

@@ -129,11 +129,13 @@ func (p *program) chooseShim(cache string) error {
 			return p.useRealTime("the shim did not start: " + err.Error())
 		}
 	}
+
 	p.info.Mode = fmt.Sprintf("under the %s shim in virtual time", p.command.language)
 	p.info.Source = p.sources.text
 	if p.command.language == python {
 		p.info.ThreadNoun = "thread"
 	}
+
 	t, err := p.try(mode{clock: shimClock})
 	if err == nil && t.spins {
 		t, err = p.try(mode{clock: shimClock, preempt: true})
@@ -151,11 +153,13 @@ func (p *program) chooseShim(cache string) error {
 		}
 		return nil
 	}
+
 	for _, file := range t.loaded.Files {
 		if file, err := filepath.Abs(file); err == nil && !slices.Contains(p.info.Sources, file) {
 			p.info.Sources = append(p.info.Sources, file)
 		}
 	}
+
 	if p.shim.server == nil {
 		return nil
 	}

@@ -62,6 +62,7 @@ func unpackShims(cache string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	name := fmt.Sprintf("%s%.8x", shimDirPrefix, hash.Sum(nil))
 	dir, err := filepath.Abs(filepath.Join(cache, name))
 	if err != nil {
@@ -70,6 +71,7 @@ func unpackShims(cache string) (string, error) {
 	if _, err := os.Stat(dir); err == nil {
 		return filepath.EvalSymlinks(dir)
 	}
+
 	if err := os.MkdirAll(cache, 0o700); err != nil {
 		return "", err
 	}
@@ -81,6 +83,7 @@ func unpackShims(cache string) (string, error) {
 	if err := os.CopyFS(draft, shimFiles); err != nil {
 		return "", err
 	}
+
 	if err := inuse.Rename(draft, dir); err != nil {
 		// if dir exists, another lab process has just unpacked the shims
 		if _, missing := os.Stat(dir); missing != nil {
@@ -130,6 +133,7 @@ func startShimmed(p *program, m mode, dir string, boot step.Boot) (step.Process,
 	if err != nil {
 		return nil, err
 	}
+
 	s := &steppedProcess{program: p, dir: dir, boot: boot, shim: &shimSettings{
 		Dir: dir, Preempt: m.preempt,
 		// Programs often seed their random numbers with the time or the PID, so both must differ
@@ -144,6 +148,7 @@ func startShimmed(p *program, m mode, dir string, boot step.Boot) (step.Process,
 	if boot.Trace {
 		s.shim.MaxLines = step.MaxLines
 	}
+
 	s.attach(c)
 	return s, nil
 }

@@ -107,6 +107,7 @@ func (s *steppedProcess) Step(now raft.Time, messages [][]byte) step.Result {
 		}
 		s.attach(c)
 	}
+
 	r, failure := s.exchange(now, messages)
 	wake := step.Never
 	if failure == nil {
@@ -117,6 +118,7 @@ func (s *steppedProcess) Step(now raft.Time, messages [][]byte) step.Result {
 		s.output.flush()
 		failure = truncateFailure(failure)
 	}
+
 	result := s.output.take()
 	s.output.resetSize()
 	result.Wake, result.Failure = wake, failure
@@ -167,16 +169,19 @@ func (s *steppedProcess) exchange(now raft.Time, messages [][]byte) (*reply, *st
 	if err != nil {
 		return nil, violation("could not be sent a message: %v", err)
 	}
+
 	s.turns.Add(1)
 	defer s.turns.Add(1)
 	// A write error means that the process has exited. The loop below then finds the cause in its
 	// output.
 	_, _ = s.child.stdin.Write(line)
+
 	for {
 		line, err := readLine(s.replies, 2*s.output.limit)
 		if errors.Is(err, errLongLine) {
 			return nil, s.program.limits.exceeded(step.Output)
 		}
+
 		var r reply
 		if isObject(line) && err == nil {
 			invalid := json.Unmarshal(line, &r)
@@ -184,6 +189,7 @@ func (s *steppedProcess) exchange(now raft.Time, messages [][]byte) (*reply, *st
 				return nil, violation("sent a reply with a field of the wrong type: %s", line)
 			}
 		}
+
 		if r.Wake != nil {
 			return &r, nil
 		}
@@ -191,6 +197,7 @@ func (s *steppedProcess) exchange(now raft.Time, messages [][]byte) (*reply, *st
 			_, _ = s.child.stdin.Write(s.program.mark(*r.Mark))
 			continue
 		}
+
 		if !s.output.write(stdout, line) {
 			return nil, s.program.limits.exceeded(step.Output)
 		}
@@ -226,6 +233,7 @@ func (s *steppedProcess) accept(now raft.Time, r *reply) (raft.Time, *step.Failu
 	if s.shim == nil {
 		s.errors.drain()
 	}
+
 	for _, piece := range r.Output {
 		if r.Trace != nil && strings.HasPrefix(piece, "1") {
 			r.Trace.write(&s.output, piece[1:])
@@ -242,6 +250,7 @@ func (s *steppedProcess) accept(now raft.Time, r *reply) (raft.Time, *step.Failu
 		}
 		s.output.write(stdout, append(m, '\n'))
 	}
+
 	if r.Files != nil {
 		s.loaded = r.loaded
 	}
@@ -251,6 +260,7 @@ func (s *steppedProcess) accept(now raft.Time, r *reply) (raft.Time, *step.Failu
 	if s.output.overflowed() {
 		return step.Never, s.program.limits.exceeded(step.Output)
 	}
+
 	wake := math.Inf(1) // a JSON null leaves wake at infinity
 	if json.Unmarshal(r.Wake, &wake) != nil || wake <= float64(now) {
 		return step.Never, violation("replied with wake %s at time %d, but wake must be null or a "+

@@ -20,6 +20,7 @@ func (s *steppedProcess) watch() {
 	l := s.watchLimits()
 	ticker := time.NewTicker(sampleInterval)
 	defer ticker.Stop()
+
 	var turn uint64
 	var start time.Duration   // CPU time at the step's first sample
 	var mark time.Duration    // CPU time when the process last made progress
@@ -33,8 +34,10 @@ func (s *steppedProcess) watch() {
 			return
 		case <-ticker.C:
 		}
+
 		previous := turn
 		turn = s.turns.Load()
+		// The count is odd during a step, so there is nothing to watch if it is even and unchanged.
 		if turn == previous && turn%2 == 0 {
 			continue
 		}
@@ -42,6 +45,7 @@ func (s *steppedProcess) watch() {
 		if !alive {
 			return
 		}
+
 		if turn != previous {
 			start = use.cpu
 		}
@@ -49,6 +53,7 @@ func (s *steppedProcess) watch() {
 		if turn != previous || use.cpu-mark >= minProgress {
 			mark, silence = use.cpu, 0
 		}
+
 		busy, silent := l.busy, l.silent
 		if turn == 1 && s.shim == nil { // the command may start a JVM or a compiler
 			busy, silent = l.start, l.start

@@ -59,6 +59,7 @@ func (t *Target) BuildScript(ctx context.Context, level levels.Level) (step.Prog
 	if err != nil {
 		return nil, err
 	}
+
 	code := string(text)
 	name := filepath.Base(t.Path)
 	location := t.Path
@@ -72,6 +73,7 @@ func (t *Target) BuildScript(ctx context.Context, level levels.Level) (step.Prog
 		return nil, fmt.Errorf("%s is neither a Raft from the page's levels nor exported work: "+
 			"name a file that has the line %q", t.Path, marker)
 	}
+
 	engine, err := wazerohost.New(ctx)
 	if err != nil {
 		return nil, err

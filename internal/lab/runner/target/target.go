@@ -31,11 +31,13 @@ func (t *Target) Build(ctx context.Context) (step.Program, error) {
 	if len(t.Command) > 0 {
 		return native.Open(ctx, t.Command, t.Options)
 	}
+
 	info, err := os.Stat(t.Path)
 	if err != nil {
 		return nil, fmt.Errorf("%s was not found: name your checkout of the course or a Go "+
 			"program's directory, or put a command after --", t.Path)
 	}
+
 	dir := t.Path
 	if !info.IsDir() {
 		if filepath.Ext(t.Path) != ".go" {
@@ -47,6 +49,7 @@ func (t *Target) Build(ctx context.Context) (step.Program, error) {
 		}
 		dir = filepath.Dir(t.Path)
 	}
+
 	program, err := t.buildGo(ctx, dir)
 	if failed := (*wasi.CompileError)(nil); errors.As(err, &failed) {
 		return nil, fmt.Errorf("%s does not compile:\n%w", t.Path, err)

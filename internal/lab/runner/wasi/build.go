@@ -101,8 +101,10 @@ func (b *builder) chooseModule(ctx context.Context, env goEnv) (err error) {
 			}
 		}
 	}
+
 	b.hooksPath = b.Module + "/" + hooksPackage
 	maps.Copy(b.files, b.Overlay)
+
 	b.Support = maps.Clone(b.Support)
 	if b.Support == nil {
 		b.Support = map[string][]byte{}
@@ -114,6 +116,7 @@ func (b *builder) chooseModule(ctx context.Context, env goEnv) (err error) {
 	for path, text := range b.Support {
 		b.files[path] = bytes.ReplaceAll(text, []byte(HooksImport), []byte(b.hooksPath))
 	}
+
 	if inWorkspace {
 		return nil
 	}
@@ -162,6 +165,7 @@ func (b *builder) build(ctx context.Context) (*buildResult, error) {
 		return nil, fmt.Errorf("%s is not a Go main package: name the directory that has func main",
 			b.Dir)
 	}
+
 	b.files[filepath.Join(b.Main, hooksPackage+".go")] =
 		fmt.Appendf(nil, "package main\n\nimport _ %q\n", b.hooksPath)
 	result, hooked, err := b.instrument(packages)
@@ -171,6 +175,7 @@ func (b *builder) build(ctx context.Context) (*buildResult, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	result.points = b.addPoints(packages, hooked)
 	var marked map[string][]byte
 	result.marked, marked = b.mark(packages, hooked)

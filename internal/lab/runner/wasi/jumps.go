@@ -59,6 +59,7 @@ func (w *rewriter) directJumps(name string, body []wasmcode.Instruction) []wasmc
 	if !ok {
 		return body
 	}
+
 	needed := make([]bool, d.segments+1)
 	needed[0] = true
 	loops := false
@@ -84,11 +85,13 @@ func (w *rewriter) directJumps(name string, body []wasmcode.Instruction) []wasmc
 			if in.Value != uint64(depth+d.segments-1-segment) {
 				break
 			}
+
 			set, constant := body[i-1], body[i-2]
 			if in.Op != wasmcode.OpBr || set.Op != wasmcode.OpLocalSet || set.Value != 0 ||
 				constant.Op != wasmcode.OpI32Const {
 				return body // an unknown kind of jump may need any entry of the table
 			}
+
 			target := int(d.targets[min(constant.Value, uint64(len(d.targets)-1))])
 			if target <= segment {
 				needed[target], loops = true, true
@@ -97,6 +100,7 @@ func (w *rewriter) directJumps(name string, body []wasmcode.Instruction) []wasmc
 			branchDirectly(body, i, uint64(depth+target-segment-1))
 		}
 	}
+
 	table := wasmcode.AppendOp(nil, wasmcode.OpBrTable, uint64(len(d.targets)-1))
 	for _, target := range d.targets {
 		if !needed[target] {
@@ -105,6 +109,7 @@ func (w *rewriter) directJumps(name string, body []wasmcode.Instruction) []wasmc
 		table = binary.AppendUvarint(table, target)
 	}
 	body[d.at].Code = table
+
 	if !loops && !mayRecurse(name) {
 		// Nothing branches back to the loop any more, so turn it into a block, which consumes no
 		// fuel.

@@ -79,10 +79,12 @@ func (p *process) loop(args []uint64) uint64 {
 	if p.failure != nil {
 		return ^uint64(0)
 	}
+
 	site, now := int32(args[0]), p.clock.now
 	if site < 0 {
 		return 0
 	}
+
 	loop := p.loops[site]
 	if loop == nil {
 		loop = &pollingLoop{}
@@ -91,10 +93,12 @@ func (p *process) loop(args []uint64) uint64 {
 	if loop.step != now {
 		loop.step, loop.calls = now, 0
 	}
+
 	loop.calls++
 	if loop.calls < pollsBeforeSleep && now >= loop.until {
 		return 0
 	}
+
 	loop.until = now + pollMemory
 	if int(site) < len(p.program.loops) {
 		p.result.Polling = p.program.loops[site]

@@ -38,6 +38,7 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, name string, tex
 		insertions = append(insertions, insertion{fset.File(at).Offset(at), text})
 	}
 	const count = "raftariumHooks.Count();"
+
 	ast.Inspect(file, func(node ast.Node) bool {
 		switch s := node.(type) {
 		case *ast.RangeStmt:
@@ -60,6 +61,7 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, name string, tex
 				add(s.Body.Lbrace+1, count)
 				break
 			}
+
 			// The counter is local to each execution of the loop, so short loops never call Poll.
 			poll := fmt.Sprintf("raftariumHooks.Poll(%d)", len(h.sites))
 			h.sites = append(h.sites, fmt.Sprintf("%s:%d", name, fset.Position(s.For).Line))
@@ -67,6 +69,7 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, name string, tex
 				add(s.Body.Lbrace+1, "if raftariumHooks.Due() {"+poll+"};")
 				break
 			}
+
 			add(s.For+token.Pos(len("for")), " raftariumCount := 1;")
 			add(s.Body.Lbrace, "; raftariumCount++ ")
 			add(s.Body.Lbrace+1, "if raftariumCount%64 == 0 {"+poll+"};")
@@ -76,8 +79,10 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, name string, tex
 	if len(insertions) == 0 {
 		return nil
 	}
+
 	add(file.Name.End(), fmt.Sprintf("; import raftariumHooks %q", h.importPath))
 	add(file.FileEnd, "\nvar _ = raftariumHooks.Count\n")
+
 	slices.SortStableFunc(insertions, func(a, b insertion) int { return a.offset - b.offset })
 	var out []byte
 	done := 0

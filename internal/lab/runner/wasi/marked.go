@@ -44,6 +44,7 @@ func (b *builder) mark(packages []listedPackage,
 				(b.Interface == step.Course && name == "persister.go") {
 				continue
 			}
+
 			f := &markers.File{Name: filepath.ToSlash(b.relative(path)), Package: p.ImportPath,
 				Text: original}
 			if overlay[path] != nil {
@@ -56,8 +57,10 @@ func (b *builder) mark(packages []listedPackage,
 			code.packages = append(code.packages, p.ImportPath)
 		}
 	}
+
 	code.Table = markers.Insert(markers.Config{Hooks: b.hooksPath, Constructor: b.Constructor},
 		files)
+
 	overlay = maps.Clone(overlay)
 	for i, f := range files {
 		overlay[paths[i]] = f.Text

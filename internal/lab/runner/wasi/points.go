@@ -101,6 +101,7 @@ func (h *pointHooks) insert(file *ast.File, name string, text []byte) []byte {
 		return nil
 	}
 	slices.SortFunc(found, func(a, b ast.Stmt) int { return int(a.Pos() - b.Pos()) })
+
 	source := h.fset.File(file.Pos())
 	done := source.Offset(file.Name.End())
 	out := fmt.Appendf(slices.Clone(text[:done]), "; import raftariumPauses %q", h.importPath)

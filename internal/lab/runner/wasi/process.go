@@ -71,17 +71,20 @@ func (p *process) isCourse() bool { return p.program.info.Interface == step.Cour
 func (p *process) Step(now raft.Time, messages [][]byte) step.Result {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if p.closed && p.failure == nil {
 		p.failure = &step.Failure{Kind: step.Exited, Text: "the process was closed"}
 	}
 	if p.failure != nil {
 		return step.Result{Wake: step.Never, Failure: p.failure}
 	}
+
 	elapsed := p.clock.advance(now)
 	for _, message := range messages {
 		p.input = appendLine(p.input, message)
 	}
 	p.output.written, p.denied = 0, ""
+
 	if p.isCourse() {
 		p.harness.active = len(messages) > 0
 	} else if len(p.pauses.active)+len(p.pauses.resumed) > 0 {
@@ -91,6 +94,7 @@ func (p *process) Step(now raft.Time, messages [][]byte) step.Result {
 	}
 	p.recorder.beginStep()
 	p.updatePointsFlag()
+
 	if p.resume == nil {
 		p.resume, p.stop = iter.Pull(p.run)
 	} else {
@@ -106,6 +110,7 @@ func (p *process) Step(now raft.Time, messages [][]byte) step.Result {
 		}
 		p.result.Wake, p.result.Failure = step.Never, p.failure
 	}
+
 	p.result.Trace = p.recorder.finishStep()
 	result := p.result
 	p.result = step.Result{}

@@ -99,6 +99,7 @@ func Load(ctx context.Context, source Source, cacheDir string) (step.Program, er
 	if err != nil {
 		return nil, err
 	}
+
 	binary, err := rewrite(built.binary)
 	if err != nil {
 		return nil, fmt.Errorf("preparing the module built from %s: %w", source.Dir, err)
@@ -107,6 +108,7 @@ func Load(ctx context.Context, source Source, cacheDir string) (step.Program, er
 	if err != nil {
 		return nil, fmt.Errorf("loading the module built from %s: %w", source.Dir, err)
 	}
+
 	loaded := &program{
 		info: step.Info{Name: source.Name, Interface: source.Interface,
 			Mode: "as a WASI module in virtual time", Sources: built.sources,

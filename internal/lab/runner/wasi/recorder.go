@@ -68,6 +68,7 @@ func (p *process) mark(args []uint64) uint64 {
 	if r == nil || r.full {
 		return 0
 	}
+
 	switch event := markers.Event(args[0]); event {
 	case eventBeforeRoot:
 		r.collect(r.last)
@@ -82,6 +83,7 @@ func (p *process) mark(args []uint64) uint64 {
 			r.record(&p.program.marked.Sites[site], kind)
 		}
 	}
+
 	r.full = len(r.trace.Lines) >= step.MaxLines-reservedLines
 	if r.full {
 		r.counted = uint32(p.memory.uint32(r.shared + offsetExecuted))

@@ -44,6 +44,7 @@ var replacements = map[string]string{"syscall.Exit": "exit", "runtime.notetsleep
 func rewrite(module []byte) ([]byte, error) {
 	in := &wasmcode.Reader{Data: module}
 	out := slices.Clone(in.Bytes(wasmcode.HeaderSize))
+
 	var sections []section
 	w := &rewriter{names: map[uint64]string{}, hooks: map[string]uint64{}}
 	for in.More() {
@@ -54,6 +55,7 @@ func rewrite(module []byte) ([]byte, error) {
 	if in.Failed || len(w.names) == 0 {
 		return nil, errMalformed
 	}
+
 	for _, s := range sections {
 		r := &wasmcode.Reader{Data: s.data}
 		switch s.id {
@@ -75,6 +77,7 @@ func rewrite(module []byte) ([]byte, error) {
 		case wasmcode.SectionData:
 			s.data = mergeData(r)
 		}
+
 		if r.Failed {
 			return nil, errMalformed
 		}

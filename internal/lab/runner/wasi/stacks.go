@@ -151,11 +151,13 @@ func describe(goroutines []goroutine) string {
 		if len(g.frames) > maxFrames {
 			stack += "\n    ..."
 		}
+
 		counts[stack]++
 		if counts[stack] == 1 {
 			stacks, firstID[stack] = append(stacks, stack), g.id
 		}
 	}
+
 	var lines []string
 	for _, stack := range stacks {
 		title := "goroutine " + firstID[stack]

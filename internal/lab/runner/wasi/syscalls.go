@@ -112,6 +112,7 @@ func (p *process) pollOneoff(args []uint64) uint64 {
 			ready = all
 		}
 	}
+
 	wake := step.Never
 	if timer != nil {
 		// The Go scheduler's poll always includes requestFD. A poll without that descriptor is a
@@ -121,6 +122,7 @@ func (p *process) pollOneoff(args []uint64) uint64 {
 			wake = p.clock.after(timeout)
 		}
 	}
+
 	for ready == nil {
 		switch {
 		case stdin != nil && len(p.input) > 0:
@@ -137,6 +139,7 @@ func (p *process) pollOneoff(args []uint64) uint64 {
 			p.suspend(wake)
 		}
 	}
+
 	event := p.memory.slice(args[1], eventSize)
 	clear(event)
 	copy(event, ready[:8])

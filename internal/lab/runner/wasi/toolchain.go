@@ -35,6 +35,7 @@ func findToolchain(ctx context.Context, dir string) (*toolchain, goEnv, error) {
 		return nil, goEnv{}, errors.New("the go command is needed to build this program, but " +
 			"is not in PATH: install Go 1.21 or later from https://go.dev/dl")
 	}
+
 	t := &toolchain{path: path, dir: dir, env: []string{"GO111MODULE=on", "CGO_ENABLED=0"}}
 	// GOOS=wasip1 is set only after this call, because an old toolchain would reject it.
 	out, err := t.run(ctx, "env", "-json", "GOVERSION", "GOMOD", "GOWORK")
@@ -45,11 +46,13 @@ func findToolchain(ctx context.Context, dir string) (*toolchain, goEnv, error) {
 	if err := json.Unmarshal(out, &env); err != nil {
 		return nil, env, fmt.Errorf("reading the output of %s env: %w", path, err)
 	}
+
 	release, _, _ := strings.Cut(env.GOVERSION, " ")
 	if release == "" || (version.IsValid(release) && version.Compare(release, minGo) < 0) {
 		return nil, env, fmt.Errorf("%s is too old to build WASI modules: install Go 1.21 or "+
 			"later from https://go.dev/dl", strings.TrimSpace(path+" "+release))
 	}
+
 	env.GOVERSION, t.release = release, release
 	// The user's GOFLAGS are replaced, because -race or -mod would conflict with this build.
 	t.env = append(t.env, "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=-buildvcs=false")

@@ -103,6 +103,7 @@ func explainBlocked(goroutines []goroutine, method, symptom string) *step.Failur
 	if len(goroutines) == 0 {
 		return failure
 	}
+
 	isCaller := func(g goroutine) bool {
 		outermost := g.frames[len(g.frames)-1].function
 		return outermost == method || strings.HasSuffix(outermost, ")."+method)
@@ -122,10 +123,12 @@ func explainBlocked(goroutines []goroutine, method, symptom string) *step.Failur
 		}, true)
 	}
 	slices.SortStableFunc(goroutines, func(a, b goroutine) int { return rank(a) - rank(b) })
+
 	first := goroutines[0]
 	failure.Where, failure.Detail = first.frames[0].where, describe(goroutines)
 	failure.Text += fmt.Sprintf(": %s %s at %s",
 		first.frames[0].function, first.activity(), failure.Where)
+
 	switch {
 	case contended && first.heldLock() != "":
 		failure.Text += ", and appears to hold the lock that was acquired at " + first.heldLock()

@@ -49,9 +49,11 @@ func (w *Watcher) typeAt(address uint64) *goType {
 		return t
 	}
 	word := func(address uint64) uint64 { return littleEndian(w.constant(address, wordSize)) }
+
 	t := &goType{size: word(address),
 		kind: reflect.Kind(littleEndian(w.constant(address+offsetKind, 1)) & kindMask)}
 	t.direct = t.size == wordSize && word(address+offsetPointerBytes) == wordSize
+
 	switch t.kind {
 	case reflect.Pointer, reflect.Slice:
 		t.elem = word(address + offsetElem)
@@ -72,6 +74,7 @@ func (w *Watcher) typeAt(address uint64) *goType {
 				field{w.nameAt(word(at)), word(at + wordSize), word(at + 2*wordSize)})
 		}
 	}
+
 	w.types[address] = t
 	return t
 }

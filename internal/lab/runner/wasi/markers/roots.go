@@ -147,6 +147,7 @@ func (p *program) watchReceivers() {
 		body     *ast.BlockStmt
 		receiver string
 	}
+
 	methods := map[typeName][]method{}
 	for _, e := range p.files {
 		for _, d := range e.syntax.Decls {
@@ -156,10 +157,12 @@ func (p *program) watchReceivers() {
 			}
 		}
 	}
+
 	ranked := slices.SortedFunc(maps.Keys(methods), func(a, b typeName) int {
 		return cmp.Or(len(methods[b])-len(methods[a]), cmp.Compare(a.name, b.name),
 			cmp.Compare(a.pkg, b.pkg))
 	})
+
 	for _, t := range ranked[:min(len(ranked), maxReceivers)] {
 		if slices.Contains(p.Roots, t.name) {
 			continue

@@ -74,14 +74,17 @@ func (f function) statement(s ast.Stmt, start token.Pos, isLast bool) {
 	default:
 		start = s.Pos() // after the labels, so that goto reaches the marker
 	}
+
 	if f.isSkipped(s) {
 		return
 	}
+
 	site := f.site(s)
 	f.insert(start, "%s", marker(site, Begins))
 	if needsFinished(s, isLast) || slices.Contains(f.declarations, s) {
 		f.insert(s.End(), ";%s.Note(%d)", hooks, event(site, Finished))
 	}
+
 	switch s := s.(type) {
 	case *ast.SendStmt:
 		f.offer(s, start, event(site, Sends))

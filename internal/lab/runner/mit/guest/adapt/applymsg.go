@@ -49,6 +49,7 @@ func NewApplyFormat(element reflect.Type) (*ApplyFormat, error) {
 	if f.typ.Kind() != reflect.Struct {
 		return nil, fmt.Errorf("the apply channel carries %v, which is not a struct", element)
 	}
+
 	f.command = f.find(holdsCommand, "command", "cmd")
 	f.commandValid = f.find(isBool, "commandvalid")
 	f.isOld = f.find(isBool, "usesnapshot") != nil && f.find(isInteger, "index") != nil
@@ -56,6 +57,7 @@ func NewApplyFormat(element reflect.Type) (*ApplyFormat, error) {
 	f.snapshot = f.find(isBytes, "snapshot")
 	f.snapshotIndex = f.find(isInteger, "snapshotindex")
 	f.snapshotTerm = f.find(isInteger, "snapshotterm")
+
 	for _, name := range []string{"commandindex", "index"} {
 		if path := f.find(isInteger, name); path != nil {
 			f.indexes = append(f.indexes, path)
@@ -68,6 +70,7 @@ func NewApplyFormat(element reflect.Type) (*ApplyFormat, error) {
 			f.snapshotFlags = append(f.snapshotFlags, field.Index)
 		}
 	}
+
 	if f.command == nil || f.indexes == nil {
 		return nil, fmt.Errorf("%v needs the field Command, and either CommandIndex or Index",
 			f.typ)
@@ -119,10 +122,12 @@ func (f *ApplyFormat) read(m reflect.Value) (a Applied) {
 		return reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()
 	}
 	isSet := func(path []int) bool { return path != nil && field(path).Bool() }
+
 	if f.HasCourseSnapshots() && isSet(f.snapshotValid) {
 		return Applied{SnapshotValid: true, SnapshotIndex: integer(field(f.snapshotIndex)),
 			SnapshotTerm: integer(field(f.snapshotTerm)), Data: [][]byte{field(f.snapshot).Bytes()}}
 	}
+
 	for _, path := range f.indexes {
 		if a.Index == 0 {
 			a.Index = integer(field(path))
@@ -132,12 +137,14 @@ func (f *ApplyFormat) read(m reflect.Value) (a Applied) {
 	if command := field(f.command); isInteger(command.Type()) {
 		a.Command = integer(command)
 	}
+
 	for _, path := range f.snapshotBytes {
 		a.Data = append(a.Data, field(path).Bytes())
 	}
 	if data, ok := a.Command.([]byte); ok {
 		a.Data = append(a.Data, data)
 	}
+
 	_, isNumber := a.Command.(int)
 	isImpliedCommand := f.commandValid == nil && (isNumber || a.Index > 0)
 	// The testers until 2017 know only UseSnapshot, so a program for them need not set a

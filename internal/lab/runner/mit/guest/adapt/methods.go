@@ -24,6 +24,7 @@ func PrepareMake(function reflect.Type, peers any, me int, persister any) (*Make
 	if function.IsVariadic() {
 		c.Args = c.Args[:len(c.Args)-1]
 	}
+
 	// assign passes a value for the first free parameter that fits.
 	assign := func(fits func(reflect.Type) bool, value func(reflect.Type) reflect.Value) bool {
 		for i := range c.Args {
@@ -37,6 +38,7 @@ func PrepareMake(function reflect.Type, peers any, me int, persister any) (*Make
 	pass := func(fits func(reflect.Type) bool, arg any) bool {
 		return assign(fits, reflect.ValueOf(arg).Convert)
 	}
+
 	newChannel := func(t reflect.Type) reflect.Value {
 		c.ApplyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, t.Elem()), 0)
 		return c.ApplyCh
@@ -48,12 +50,14 @@ func PrepareMake(function reflect.Type, peers any, me int, persister any) (*Make
 	passApplyCh := func() bool {
 		return assign(isApplyCh, newChannel) || assign(isChannel, newChannel)
 	}
+
 	if function.NumOut() == 0 || !pass(reflect.TypeOf(peers).AssignableTo, peers) ||
 		!pass(isInteger, me) || !pass(reflect.TypeOf(persister).AssignableTo, persister) ||
 		!passApplyCh() {
 		return nil, fmt.Errorf("the function Make must take peers, me, persister and applyCh, and "+
 			"return the server, but its type is %v", function)
 	}
+
 	for i := range c.Args {
 		if !c.Args[i].IsValid() {
 			c.Args[i] = reflect.Zero(function.In(i))
@@ -78,6 +82,7 @@ func NewRaft(server reflect.Value) (r Raft, err error) {
 	if !server.IsValid() || (server.Kind() == reflect.Pointer && server.IsNil()) {
 		return r, fmt.Errorf("the function Make returned nil")
 	}
+
 	getState, start := server.MethodByName("GetState"), server.MethodByName("Start")
 	if !hasSignature(getState, 0, isInteger, isBool) {
 		return r, fmt.Errorf("%v needs the method GetState() (int, bool)", server.Type())
@@ -86,6 +91,7 @@ func NewRaft(server reflect.Value) (r Raft, err error) {
 		return r, fmt.Errorf("%v needs the method Start(interface{}) (int, int, bool)",
 			server.Type())
 	}
+
 	r.GetState = func() (int, bool) {
 		out := getState.Call(nil)
 		return integer(out[0]), out[1].Bool()
@@ -94,6 +100,7 @@ func NewRaft(server reflect.Value) (r Raft, err error) {
 		out := start.Call([]reflect.Value{reflect.ValueOf(command).Convert(start.Type().In(0))})
 		return integer(out[0]), integer(out[1]), out[2].Bool()
 	}
+
 	// GetState is called after most steps, and a direct call is much faster than reflection.
 	if direct, ok := server.Interface().(interface{ GetState() (int, bool) }); ok {
 		r.GetState = direct.GetState

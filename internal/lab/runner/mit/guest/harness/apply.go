@@ -70,9 +70,11 @@ func (s *server) applyCommand(index int, value any) {
 	if index > 0 && index <= s.overtaken {
 		return
 	}
+
 	command, _ := value.(int)
 	out := appendInt(s.begin(lab, "applied"), "index", int64(index))
 	s.send(appendInt(out, "command", int64(max(command, 0))), true)
+
 	// Do not grow s.commands for a wildly wrong index, which could exhaust memory. The lab reports
 	// the wrong index as a violation.
 	const maxGap = 1 << 16
@@ -85,10 +87,12 @@ func (s *server) applyCommand(index int, value any) {
 	if command != 0 {
 		s.commands[index] = command
 	}
+
 	raft, ok := s.raft.(snapshotter)
 	if !ok || s.snapshotEvery == 0 || index%s.snapshotEvery != 0 {
 		return
 	}
+
 	snapshot := encodeSnapshot(index, s.commands[:index+1])
 	s.knownSnapshot, s.knownIndex = bytes.Clone(snapshot), index
 	s.send(appendInt(s.begin(lab, "snapshot"), "index", int64(index)), true)

@@ -165,6 +165,7 @@ func (s *server) dispatch(m message) {
 func (s *server) start(init message) {
 	in, _ := init.find("node_id")
 	s.name = in.Text()
+
 	var peers []*ClientEnd
 	me := 0
 	in, _ = init.find("node_ids")
@@ -175,10 +176,12 @@ func (s *server) start(init message) {
 		}
 		peers = append(peers, peer)
 	}
+
 	s.snapshotEvery = init.number("snapshot_every")
 	s.initCalls()
 	s.stateWanted = make(chan struct{}, 1)
 	codec.OnWarning(s.Declarations, func(text string) { s.note("warning", text) })
+
 	go s.watch()
 	go func() {
 		s.restore()

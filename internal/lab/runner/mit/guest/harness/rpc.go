@@ -43,16 +43,19 @@ func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 	if s.handlers != nil {
 		s.checkName(name, method)
 	}
+
 	s.lastID++
 	id := s.lastID
 	request, err := codec.AppendFields(appendInt(s.begin(e.endname, method), "msg_id", id), args)
 	if err != nil {
 		panic(fmt.Sprintf("encoding the arguments of %s: %v", name, err))
 	}
+
 	done := make(chan []byte, 1)
 	mu.Lock()
 	s.calls[id], s.quietTicks = done, 0
 	mu.Unlock()
+
 	if e.isLocal {
 		s.spawn(func() {
 			response := s.handle(parse(append(request, '}')))
@@ -61,6 +64,7 @@ func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 	} else {
 		s.send(request, true)
 	}
+
 	body := <-done
 	if body == nil {
 		return false
