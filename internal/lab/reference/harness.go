@@ -60,6 +60,7 @@ func (h *harness) Receive(now raft.Time, message []byte) (err error) {
 	if err := json.Unmarshal(message, &e); err != nil {
 		return fmt.Errorf("reading a message: %w", err)
 	}
+
 	h.received = true
 	switch kind := e.Text("type"); {
 	case kind == "init":
@@ -78,6 +79,7 @@ func (h *harness) Receive(now raft.Time, message []byte) (err error) {
 	default:
 		err = h.network.Receive(now, h.replica, kind, &e)
 	}
+
 	if err == nil {
 		h.drain(now)
 	}

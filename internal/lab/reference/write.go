@@ -66,6 +66,7 @@ func (c checkout) write(dir string, names ...string) error {
 		return fmt.Errorf("finding %s from the working directory: %w", ourModule, err)
 	}
 	c.Root, c.Schema = root, replica.CourseSchema(c.Variant)
+
 	files := map[string][]byte{}
 	if files["go.mod"], err = c.render("go.mod"); err != nil {
 		return err
@@ -75,6 +76,7 @@ func (c checkout) write(dir string, names ...string) error {
 			return err
 		}
 	}
+
 	adapter, err := fs.Glob(sources, "replica/*.go")
 	if err != nil {
 		return err
@@ -84,6 +86,7 @@ func (c checkout) write(dir string, names ...string) error {
 			return err
 		}
 	}
+
 	for name, data := range files {
 		file := filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {

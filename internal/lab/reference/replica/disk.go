@@ -155,6 +155,7 @@ func DecodeSave(b []byte) (s Save, err error) {
 	if len(b) == 0 {
 		return s, nil
 	}
+
 	fail := func() { b, err = nil, errors.New("the saved state is truncated") }
 	number := func() uint64 {
 		n, size := binary.Uvarint(b)
@@ -174,12 +175,14 @@ func DecodeSave(b []byte) (s Save, err error) {
 		d, b = b[:size:size], b[size:]
 		return d
 	}
+
 	image := &s.State.Image
 	s.State.Boot = uint32(number())
 	image.Term, image.Vote = raft.Term(number()), raft.NodeID(number())
 	image.Base = raft.Mark{Index: raft.Index(number()), Term: raft.Term(number())}
 	image.Snapshot.Mark = raft.Mark{Index: raft.Index(number()), Term: raft.Term(number())}
 	s.Snapshot = data()
+
 	for index, pos := image.Base.Index+1, uint64(0); len(b) > 0; index++ {
 		e := newEntry(index, raft.Term(number()), pos, data())
 		image.Entries, pos = append(image.Entries, e), pos+uint64(len(e.Data))

@@ -93,6 +93,7 @@ func newSchema(v Variant, replySuffix string, spell func(string) string) *Schema
 	for _, slot := range []string{"Index", "LogTerm", "Entries", "Commit"} {
 		unusedSlots[slot] = v.Stage == ElectionsOnly
 	}
+
 	fields := func(list string) (fields []Field) {
 		for word := range strings.FieldsSeq(list) {
 			slot, name, renamed := strings.Cut(word, "=")
@@ -105,6 +106,7 @@ func newSchema(v Variant, replySuffix string, spell func(string) string) *Schema
 		}
 		return fields
 	}
+
 	unusedKinds := map[Kind]bool{PreVote: !v.PreVote || v.PreVoteFlag,
 		InstallSnapshot: v.Stage >= NoSnapshots, ReadIndex: !v.FollowerReads}
 	s := &Schema{Entry: fields(styles[v.Style].entry)}

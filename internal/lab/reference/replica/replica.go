@@ -176,12 +176,14 @@ func (r *Replica) step(in raft.Input) {
 	r.node.Step(r.now, []raft.Input{in}, &r.out)
 	r.wake = r.out.Wake
 	r.printNotes()
+
 	if r.out.Save.ID != 0 {
 		r.startWrite(r.out.Save)
 	}
 	for i := range r.out.Send {
 		r.send(&r.out.Send[i])
 	}
+
 	for _, e := range r.out.Apply {
 		if !r.skipEntry {
 			r.emit(Apply{Index: int(e.Index), Command: e.Data})
@@ -191,6 +193,7 @@ func (r *Replica) step(in raft.Input) {
 	for _, answer := range r.out.Answers {
 		r.emit(answer)
 	}
+
 	var next []raft.Input
 	if s := r.out.Install; s != nil {
 		r.emit(Install{Index: int(s.Index), Term: int(s.Term), Data: r.snapshot})
@@ -201,6 +204,7 @@ func (r *Replica) step(in raft.Input) {
 		gone := ref.Snapshot != r.node.Status().Snapshot
 		next = append(next, raft.Fetched(raft.Chunk{ChunkRef: ref, Data: r.snapshot, Gone: gone}))
 	}
+
 	for _, in := range next {
 		r.step(in)
 	}

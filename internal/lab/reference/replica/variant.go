@@ -160,6 +160,7 @@ func (r *Replica) config(servers int, seed uint64) raft.Config {
 	for server := range servers {
 		cfg.Members = append(cfg.Members, nodeID(server))
 	}
+
 	cfg.ElectionMin, cfg.ElectionMax = 300*raft.Millisecond, 600*raft.Millisecond
 	cfg.Heartbeat = 100 * raft.Millisecond
 	cfg.PreVote, cfg.CheckQuorum = v.PreVote, v.CheckQuorum
@@ -167,6 +168,7 @@ func (r *Replica) config(servers int, seed uint64) raft.Config {
 	cfg.Reelect = false
 	cfg.SkipStaleRejections = false
 	cfg.Caution = 0
+
 	cfg.MaxBatch, cfg.MaxInflight = v.MaxBatch, v.MaxInflight
 	cfg.ChunkSize = 1 << 30
 	cfg.Trailing = 0
@@ -184,6 +186,7 @@ func (r *Replica) rules() *raft.Rules {
 	if r.variant.NoNoop {
 		rules.BeginsTerm = func() bool { return false }
 	}
+
 	// raft.Node drops a RequestVote whose last index and term are inconsistent. requestBody
 	// therefore omits both fields, and this rule reads them from candidateLog instead.
 	isCurrent := rules.LogIsCurrent
@@ -193,9 +196,11 @@ func (r *Replica) rules() *raft.Rules {
 		}
 		return isCurrent(r.candidateLog, voter)
 	}
+
 	if r.variant.Bug == "" {
 		return rules
 	}
+
 	// raft.Node panics if it is asked to delete a committed entry. Delete only uncommitted entries,
 	// so that the bug has to be found by the lab's judge.
 	cutFrom := rules.CutFrom
