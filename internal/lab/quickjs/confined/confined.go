@@ -57,6 +57,7 @@ func rewrite(module []byte) ([]byte, error) {
 	if !w.readExports(*in) {
 		return nil, errUnexpected
 	}
+
 	for in.More() {
 		id, data := in.Byte(), in.Vector()
 		r := &wasmcode.Reader{Data: data}
@@ -79,6 +80,7 @@ func rewrite(module []byte) ([]byte, error) {
 		case wasmcode.SectionCode:
 			data = w.codeSection(r)
 		}
+
 		if r.Failed || in.Failed {
 			return nil, errUnexpected
 		}
@@ -182,6 +184,7 @@ func (w *rewriter) readExports(in wasmcode.Reader) bool {
 			}
 		}
 	}
+
 	for _, export := range quickjs.Exports[addedFunctions:] {
 		index, ok := functions[export.Name]
 		if !ok {
