@@ -91,6 +91,7 @@ func (o *Overlay) Observe(ev *trace.Event) {
 		o.Emit(ev)
 		return
 	}
+
 	s := &o.servers[id-1]
 	switch b := ev.Body.(type) {
 	case trace.Decided, trace.Saved, trace.Applied:
@@ -119,6 +120,7 @@ func (o *Overlay) Observe(ev *trace.Event) {
 	case trace.Answered:
 		o.show(s)
 	}
+
 	o.Emit(ev)
 }
 

@@ -98,10 +98,12 @@ func (t *Trial) Confirm(written []int64) Fields {
 			}
 		}
 	}
+
 	var f Fields
 	f.term = t.confirmNumber(scalars, termName, number.read, func(c *claim) (int64, bool) {
 		return int64(c.likelyTerm), c.likelyTerm != 0
 	})
+
 	readVote := func(n number, s *variables.Set) (int64, bool) {
 		id, ok := n.readServer(s, len(t.servers))
 		return int64(id), ok
@@ -117,11 +119,13 @@ func (t *Trial) Confirm(written []int64) Fields {
 			return int64(c.vote), c.vote != 0
 		})
 	}
+
 	// The last applied index often equals the commit index whenever a message is sent.
 	notApplied := slices.DeleteFunc(slices.Clone(scalars), appliedName.MatchString)
 	f.commit = t.confirmNumber(notApplied, commitName, number.read, func(c *claim) (int64, bool) {
 		return int64(c.commit), c.commit != 0
 	})
+
 	f.log = t.confirmLog(scalars, f.term.offset, written)
 	return f
 }
@@ -137,6 +141,7 @@ func (t *Trial) confirmNumber(names []string, usualName *regexp.Regexp,
 			relevant, values[v] = append(relevant, e), true
 		}
 	}
+
 	var found []number
 	for _, name := range names {
 		if len(values) < 2 || (len(values) == 2 && !usualName.MatchString(name)) {
@@ -154,6 +159,7 @@ func (t *Trial) confirmNumber(names []string, usualName *regexp.Regexp,
 			}
 		}
 	}
+
 	if len(found) > 1 {
 		found = slices.DeleteFunc(found, func(n number) bool {
 			return !usualName.MatchString(n.name)

@@ -30,6 +30,7 @@ func (t *Trial) confirmLog(scalars []string, termOffset int64, written []int64) 
 	if !slices.ContainsFunc(relevant, func(e evidence) bool { return e.first.index > 1 }) {
 		return logLayout{}
 	}
+
 	var found []logCandidate
 	for _, list := range t.lists(written) {
 		starts := slices.Concat([]string{""}, scalars)
@@ -46,6 +47,7 @@ func (t *Trial) confirmLog(scalars []string, termOffset int64, written []int64) 
 	if len(found) == 0 {
 		return logLayout{}
 	}
+
 	// A variable that is constant in the trial run fits wherever no variable is needed, so a layout
 	// without one is preferred. The trial run does not show what such a variable means.
 	rank := func(c logCandidate) int {
@@ -116,11 +118,13 @@ func (l *logLayout) satisfies(c *claim, s *variables.Set) bool {
 	if !ok {
 		return false
 	}
+
 	endsElsewhere := c.isLast && c.end.index != b.last
 	isFirstCompacted := c.first.index != 0 && c.first.index <= b.base
 	if endsElsewhere || isFirstCompacted {
 		return false
 	}
+
 	for _, m := range c.marks() {
 		if m.index > b.last {
 			return false
