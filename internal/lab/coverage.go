@@ -33,12 +33,14 @@ func (l *Lab) NotChecked() []string {
 	if l.hasScripts() {
 		return []string{"the faults and rules of later levels and of the last test"}
 	}
+
 	var list []string
 	add := func(missing bool, text string) {
 		if missing {
 			list = append(list, text)
 		}
 	}
+
 	d := l.Dialect
 	add(!d.Votes, "votes, because no vote request was recognised")
 	add(d.HidesLeader && !l.isCourse(), "leaders and progress, because no append was recognised")
@@ -46,12 +48,14 @@ func (l *Lab) NotChecked() []string {
 	add(l.Replicates && !d.Logs, "logs and acknowledgements, because the appends could not be read")
 	add(d.Logs && !d.LastEntry, "lost entries, because vote requests do not show where a log ends")
 	add(d.Logs && !d.Values, "which write an entry holds, because no entry showed its value")
+
 	hasPersister := l.isCourse() && !l.hasHandlers()
 	add(!l.Persists && hasPersister, "restarts, because "+
 		cmp.Or(l.noRestarts, "the persister was never given any state"))
 	add(!l.Persists && !hasPersister, "restarts, because the program saves nothing")
 	add(l.isCourse() && l.Replicates && !l.Snapshots, "snapshots, because "+
 		cmp.Or(l.noSnapshots, "none was saved"))
+
 	add(l.Replicates && l.hasHandlers() && !l.Program.Info().Reads,
 		"reads, because there is no method onRead")
 	add(l.Replicates && !l.isCourse(), "what followers apply, which their messages do not show")
@@ -59,6 +63,7 @@ func (l *Lab) NotChecked() []string {
 		!slices.ContainsFunc(l.points, func(p pausePoint) bool { return p.Save }),
 		"crashes just before a save, because no call that saves was recognised")
 	add(!l.isRealTime() && !l.hasHandlers(), "data races, because one thread runs at a time")
+
 	return append(list, "election timers that only cause extra or late elections",
 		"membership changes")
 }

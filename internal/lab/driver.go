@@ -327,10 +327,12 @@ func (d *driver) awaitRecovery() {
 	if !d.Replicates {
 		recovered = j.Settled
 	}
+
 	limit := d.Now() + 5*j.Patience()
 	if !j.SeesLeaders() {
 		limit = d.Now() + 4*d.timeout // progress is not checked
 	}
+
 	for !d.stopped() && !recovered() && d.Now() < limit {
 		if d.leader() == 0 && d.seesElections() {
 			d.awaitLeader(0)
@@ -344,6 +346,7 @@ func (d *driver) awaitRecovery() {
 		}
 		d.runUntil(2*d.timeout, recovered)
 	}
+
 	d.read(d.randomServer())
 	if !d.isCourse() && d.Replicates {
 		d.await(d.timeout, func(ev *trace.Event) bool {

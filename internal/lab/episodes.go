@@ -131,6 +131,7 @@ func (all *episodes) changeLink(at raft.Time, c *trace.Command) {
 		links = append(links, [2]raft.NodeID{c.To, c.From})
 		name = fmt.Sprintf("the link between %v and %v", min(c.From, c.To), max(c.From, c.To))
 	}
+
 	active := slices.IndexFunc(*all, func(e *episode) bool {
 		return e.until == step.Never && e.groups != nil && e.affects(c.From, c.To)
 	})
@@ -140,6 +141,7 @@ func (all *episodes) changeLink(at raft.Time, c *trace.Command) {
 		}
 		return
 	}
+
 	all.end(at, func(e *episode) bool {
 		return (e.cut || c.Kind == trace.CommandLink) &&
 			slices.ContainsFunc(links, func(l [2]raft.NodeID) bool {
@@ -149,6 +151,7 @@ func (all *episodes) changeLink(at raft.Time, c *trace.Command) {
 	if active >= 0 && !c.Link.Cut && (*all)[active].exception == "" {
 		(*all)[active].exception = fmt.Sprintf(", but %s works from %s on", name, clock(at))
 	}
+
 	if c.Kind == trace.CommandLink && c.Link != normalLink {
 		all.begin(&episode{from: at, links: links, cut: c.Link.Cut || c.Link.Clog, delays: true,
 			text: name + " is " + cmp.Or(c.Link.Fault(), "slow")})

@@ -44,6 +44,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 	// Runs that exceed a resource limit are not shrunk, because each replay would take seconds.
 	slow := slices.Contains([]step.FailureKind{step.BusyLoop, step.Memory, step.Output},
 		step.FailureKind(o.Finding.Rule.Check))
+
 	if !l.isRealTime() && o.external == nil {
 		if !slow {
 			l.findCauseOfAnswer(ctx, &o)
@@ -51,6 +52,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 			l.findUnstoredEntry(ctx, &o)
 			shrink(ctx, &o)
 		}
+
 		c, err := l.replayRun(ctx, &o.Run, engine.Config{Print: func(p verdict.Print) {
 			o.prints = keepRecent(o.prints, p)
 		}, Executed: executed.Add})
@@ -65,6 +67,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 	} else {
 		o.Finding = o.Finding.WithObservedTitle()
 	}
+
 	f := o.Finding
 	if o.external != nil && l.Program.Info().Source != nil {
 		if err := o.external.Record(ctx, executed.Add); err != nil {
@@ -72,6 +75,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 		}
 	}
 	l.addLines(f, &executed, &o)
+
 	story := l.withPauses(withFaults(f, &o.Run), o.pauses, f.Server)
 	failure := &Failure{lab: l, outcome: &o, Verdict: verdict.Verdict{
 		Program: l.Program.Info().Name, Seed: o.Seed, Kind: f.Rule.Kind, Check: f.Rule.Check,
@@ -82,6 +86,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 		Faults: o.faults(), Messages: o.Messages,
 		OriginalMessages: failed.Messages, Warnings: failed.warnings,
 	}}
+
 	keepProvenMark(&failure.Verdict)
 	l.relabel(&failure.Verdict, f)
 	return failure, ctx.Err()

@@ -27,6 +27,7 @@ func faultsOf(r *Run) []sim.Action {
 			}
 			handled[m] = true
 		}
+
 		releasesMessage := c.Kind == trace.CommandMessage && c.Hand.Act == trace.HandRelease
 		restoresLink := c.Kind == trace.CommandLink && c.Link == normalLink
 		return releasesMessage || restoresLink ||
@@ -159,6 +160,7 @@ func (t *telling) networkSteps(all []*episode) []verdict.Step {
 		return cmp.Compare(a.until, b.until)
 	})[max(len(all)-maxEpisodes, 0):]
 	slices.SortStableFunc(shown, func(a, b *episode) int { return cmp.Compare(a.from, b.from) })
+
 	var groups [][]*episode
 	for i, e := range shown {
 		e.again = slices.ContainsFunc(shown[:i], func(o *episode) bool { return o.text == e.text })
@@ -170,6 +172,7 @@ func (t *telling) networkSteps(all []*episode) []verdict.Step {
 	for len(groups) > maxNetworkSteps {
 		groups = slices.Replace(groups, 0, 2, slices.Concat(groups[:2]...))
 	}
+
 	var steps []verdict.Step
 	for _, group := range groups {
 		var sentences []string
@@ -183,6 +186,7 @@ func (t *telling) networkSteps(all []*episode) []verdict.Step {
 		steps = append(steps, verdict.Step{At: int64(group[0].from),
 			Text: strings.Join(sentences, " ")})
 	}
+
 	if len(shown) < len(all) {
 		steps[0].Text += " (Earlier faults are left out.)"
 	}

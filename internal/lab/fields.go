@@ -19,8 +19,10 @@ func (l *Lab) findFields(ctx context.Context) error {
 	if l.Program.Info().Source == nil || l.isRealTime() {
 		return nil
 	}
+
 	limited, cancel := l.limitRun(ctx)
 	defer cancel()
+
 	r := l.newTrialRun(3)
 	evidence := statereader.NewTrial(r.Config.Nodes, l.Dialect.LastEntry)
 	c, err := l.start(limited, &r, engine.Config{Executed: func(e *engine.Execution) {
@@ -30,6 +32,7 @@ func (l *Lab) findFields(ctx context.Context) error {
 		return err
 	}
 	defer c.session.Close()
+
 	c.observe = evidence.Observe
 	trialCtx, stop := context.WithCancel(limited)
 	defer stop()
@@ -40,6 +43,7 @@ func (l *Lab) findFields(ctx context.Context) error {
 			stop()
 		}
 	}
+
 	t := &trial{driver: l.newDriver(trialCtx, c, &r)}
 	t.onlyCrashes = true
 	t.play()
@@ -49,6 +53,7 @@ func (l *Lab) findFields(ctx context.Context) error {
 			"replays show inferred values. Raise --seconds to see the real ones.")
 		return l.keepConfirmed(ctx, t.driver)
 	}
+
 	l.Fields = evidence.Confirm(t.written)
 	if l.hasHandlers() {
 		l.Fields = evidence.Complete(l.Fields)
@@ -67,12 +72,14 @@ func (l *Lab) startShown(ctx context.Context, r *Run, cfg engine.Config,
 		}
 		return c, err
 	}
+
 	var c *cluster
 	overlay := statereader.NewOverlay(statereader.Config{Fields: l.Fields, Servers: r.Config.Nodes,
 		HasLast: l.Dialect.LastEntry, Applies: l.isCourse(), Emit: emit,
 		Entry: func(index raft.Index, term raft.Term, value int64) raft.Entry {
 			return c.session.Entry(index, term, value)
 		}})
+
 	executed := cfg.Executed
 	cfg.Executed = func(e *engine.Execution) {
 		overlay.Executed(e.Server, uint32(e.Boot), e.Result.Trace)
@@ -81,6 +88,7 @@ func (l *Lab) startShown(ctx context.Context, r *Run, cfg engine.Config,
 			executed(e)
 		}
 	}
+
 	c, err := l.start(ctx, r, cfg)
 	if err == nil {
 		c.observe, c.endStep = overlay.Observe, overlay.EndStep

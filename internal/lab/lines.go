@@ -19,6 +19,7 @@ func (l *Lab) addLines(f *judge.Finding, h *blame.History, o *Outcome) {
 		RewoundTo: f.RewoundTo,
 		Variables: map[blame.Role]string{blame.Term: term, blame.Vote: vote,
 			blame.Log: log, blame.Commit: commit}}
+
 	for id := raft.NodeID(1); f.Holders != nil && int(id) <= o.Run.Config.Nodes; id++ {
 		if !slices.Contains(f.Holders, id) {
 			v.Lacking = append(v.Lacking, id)
@@ -30,6 +31,7 @@ func (l *Lab) addLines(f *judge.Finding, h *blame.History, o *Outcome) {
 				StaleWrite: p.Write != 0 && p.NewTerm > p.OldTerm})
 		}
 	}
+
 	switch f.Rule.Kind {
 	case verdict.Safety:
 		f.Story = h.Explain(v)
@@ -44,6 +46,7 @@ func (l *Lab) addLines(f *judge.Finding, h *blame.History, o *Outcome) {
 			f.Story = h.ExplainCrash(v, f.Where)
 		}
 	}
+
 	if k := slices.IndexFunc(f.Story, func(s verdict.Step) bool { return s.Wrong }); k >= 0 {
 		f.At = raft.Time(f.Story[k].At)
 		if len(f.Story[k].Lines) > 0 {

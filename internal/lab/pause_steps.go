@@ -41,6 +41,7 @@ func (l *Lab) withPauses(story []verdict.Step, pauses []*engine.ThreadPause,
 		}
 	}
 	groups = groups[max(len(groups)-maxPausesInStory, 0):]
+
 	for _, g := range groups {
 		var s verdict.Step
 		if stepOf(story, g.Server, g.Began) < 0 { // otherwise the story already has the input
@@ -52,6 +53,7 @@ func (l *Lab) withPauses(story []verdict.Step, pauses []*engine.ThreadPause,
 		s.At, s.Server = int64(g.Began), uint32(g.Server)
 		s.Text = strings.TrimSpace(s.Text + " " + g.pauseText())
 		story = addStep(story, s)
+
 		if g.Server != faulty || g.Resumed == 0 || g.Resumed > end {
 			continue
 		}
@@ -62,6 +64,7 @@ func (l *Lab) withPauses(story []verdict.Step, pauses []*engine.ThreadPause,
 			story = addStep(story, verdict.Step{At: int64(g.Resumed), Server: s.Server, Text: text})
 		}
 	}
+
 	sortSteps(story)
 	return story
 }

@@ -36,6 +36,7 @@ func printsAround(all []verdict.Print, story []verdict.Step, kind verdict.Kind,
 	if k < 0 {
 		return nil
 	}
+
 	var prints []verdict.Print
 	marked, late := story[k], 0
 	for _, p := range all {
@@ -45,6 +46,7 @@ func printsAround(all []verdict.Print, story []verdict.Step, kind verdict.Kind,
 		if isFromOtherServer || isTooOld || after > lag {
 			continue
 		}
+
 		if after > 0 {
 			late++
 			if late > shownPrints/2 {

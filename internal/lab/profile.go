@@ -58,10 +58,12 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	if l.hasHandlers() {
 		l.Dialect = dialect.Handlers()
 	}
+
 	t, err := l.runTrial(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	l.noSnapshots = t.whyNoSnapshots()
 	if l.noSnapshots != "" &&
 		noted(&t.session.Observed, step.NoteNoSnapshots) == "" {
@@ -76,6 +78,7 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 			return nil, err
 		}
 	}
+
 	seen := &t.session.Observed
 	if err := cmp.Or(l.understood(seen, t.finding()), t.checkSandbox(), t.check()); err != nil {
 		return nil, err
@@ -85,6 +88,7 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 			"trial run, which exceeds its budget: let it sleep longer between polls",
 			program.Info().Name, engine.MaxSteps, t.Now()/raft.Millisecond)
 	}
+
 	l.usesPreVotes = seen.PreVotes
 	l.Timeout, l.Replicates = t.timeout, seen.Applies || seen.Entries
 	if !l.hasHandlers() {
@@ -97,6 +101,7 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	if guess := noted(seen, step.NoteGuessed); guess != "" {
 		l.Warnings = append(l.Warnings, guess+".")
 	}
+
 	if err := l.require(t); err != nil {
 		return nil, err
 	}
@@ -123,6 +128,7 @@ func (l *Lab) newTrialRun(nodes int) Run {
 func (l *Lab) runTrial(ctx context.Context) (*trial, error) {
 	limited, cancel := l.limitRun(ctx)
 	defer cancel()
+
 	t, r := &trial{}, l.newTrialRun(3)
 	var cfg engine.Config
 	if !l.hasHandlers() { // otherwise the message format is known
@@ -133,10 +139,12 @@ func (l *Lab) runTrial(ctx context.Context) (*trial, error) {
 		return nil, err
 	}
 	defer c.session.Close()
+
 	l.retainEvents(c, &t.outcome)
 	t.driver = l.newDriver(limited, c, &r)
 	t.onlyCrashes = true
 	t.play()
+
 	seen := &c.session.Observed
 	switch {
 	case r.snapshotEvery == 0:
@@ -168,6 +176,7 @@ func (t *trial) play() {
 	if leader == 0 {
 		return
 	}
+
 	d.timeout = max(d.Now(), minTimeout)
 	d.wait(d.timeout / 4)
 	for range 3 {
@@ -175,10 +184,12 @@ func (t *trial) play() {
 	}
 	d.commit(d.leader(), 2)
 	d.wait(d.timeout + d.timeout/2) // let heartbeats carry the commit index
+
 	leader = d.leader()
 	if leader == 0 {
 		return
 	}
+
 	lagging := d.randomServer(leader)
 	t.phase = dialect.Campaign
 	d.isolate(lagging)
@@ -190,6 +201,7 @@ func (t *trial) play() {
 	if d.await(firstElection, sends(lagging, 0, timedOut...)) != nil {
 		d.timeout = max(d.timeout, d.Now()-from)
 	}
+
 	t.phase = dialect.Disturbed
 	d.commit(leader, 2)
 	d.isolate(leader)

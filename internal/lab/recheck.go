@@ -24,12 +24,14 @@ func (l *Lab) Recheck(ctx context.Context, earlier *Failure) (Recheck, error) {
 		l.lacksFeatureOf(was) || !earlier.HasRun() {
 		return Recheck{}, nil // the run cannot be repeated, or needs a feature that is now missing
 	}
+
 	ctx, cancel := l.limitRun(ctx)
 	defer cancel()
 	o, err := l.Try(ctx, earlier.outcome.Seed)
 	if err != nil || ctx.Err() != nil || o.Finding != nil || o.Inconclusive {
 		return Recheck{}, err
 	}
+
 	run := earlier.outcome.Run
 	c, err := l.replayRun(ctx, &run, engine.Config{})
 	switch {
@@ -40,6 +42,7 @@ func (l *Lab) Recheck(ctx context.Context, earlier *Failure) (Recheck, error) {
 	case c.finding() == nil:
 		return Recheck{Passes: !c.session.OverBudget()}, nil
 	}
+
 	o = &Outcome{Seed: o.Seed, Run: run, Finding: c.finding(), Messages: c.session.Messages,
 		cost: c.cost(), warnings: warnings(&c.session.Observed)}
 	return Recheck{Replayed: o}, l.checkSupported(c)

@@ -79,6 +79,7 @@ func (l *Lab) plan(seed uint64) (Run, []trap) {
 	if l.exercise != nil && seed <= linkedSeeds {
 		usable = l.usable(traps, exerciseTraps)
 	}
+
 	count := uint64(len(usable))
 	chosen, nodes := []trap{usable[(seed+count-2)%count]}, 3
 	if later := l.usable(laterTraps); l.exercise != nil && seed > linkedSeeds &&
@@ -90,10 +91,12 @@ func (l *Lab) plan(seed uint64) (Run, []trap) {
 		}
 		nodes += 2 * int(r.Below(4)/3)
 	}
+
 	snapshots := seed > count && r.Below(2) == 0
 	for _, t := range chosen {
 		nodes, snapshots = max(nodes, t.nodes), snapshots || t.needs&needsSnapshots != 0
 	}
+
 	run := l.newRun(seed, cmp.Or(l.nodes, nodes))
 	run.slowFailures = slices.ContainsFunc(chosen, func(t trap) bool {
 		return t.needs&slowFailures != 0
@@ -128,12 +131,14 @@ func (l *Lab) try(ctx context.Context, seed uint64, run Run, chosen []trap) (*Ou
 	if l.isRealTime() {
 		cfg.Print = func(p verdict.Print) { o.prints = keepRecent(o.prints, p) }
 	}
+
 	c, err := l.start(ctx, &run, cfg)
 	if err != nil {
 		return nil, err
 	}
 	defer c.session.Close()
 	l.retainEvents(c, o)
+
 	d := l.newDriver(ctx, c, &run)
 	if len(chosen) == 0 {
 		o.Traps = []string{trialName}
@@ -151,9 +156,11 @@ func (l *Lab) try(ctx context.Context, seed uint64, run Run, chosen []trap) (*Ou
 			t.play(d, max(leader, 1))
 		}
 	}
+
 	d.awaitRecovery()
 	d.finish()
 	o.activity = c.activity()
+
 	if f := c.finding(); ctx.Err() != nil && (f == nil || f.Rule.Kind == verdict.Liveness) {
 		return o, nil
 	}
@@ -163,6 +170,7 @@ func (l *Lab) try(ctx context.Context, seed uint64, run Run, chosen []trap) (*Ou
 		again.snapshotEvery = run.snapshotEvery
 		return l.try(ctx, seed, again, chosen)
 	}
+
 	o.Run, o.Finding, o.Messages = run, c.finding(), c.session.Messages
 	o.Inconclusive, o.cost = o.Finding == nil && c.session.OverBudget(), c.cost()
 	_, o.Hash = c.Run()
@@ -204,6 +212,7 @@ func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Tot
 	var mu sync.Mutex
 	var taken, failedAt int
 	totals.Traps = map[string]int{}
+
 	take := func() (seed uint64, order int, ok bool) {
 		mu.Lock()
 		defer mu.Unlock()
@@ -214,6 +223,7 @@ func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Tot
 		seed, ok = s.Next()
 		return seed, taken, ok
 	}
+
 	var jobs sync.WaitGroup
 	for range max(s.Jobs, 1) {
 		jobs.Go(func() {
@@ -240,6 +250,7 @@ func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Tot
 		})
 	}
 	jobs.Wait()
+
 	if failed == nil && err == nil {
 		return l.witness.outcome, totals, l.witness.err
 	}

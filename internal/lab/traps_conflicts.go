@@ -20,12 +20,14 @@ func conflictInBatch(d *driver, old raft.NodeID) {
 		return
 	}
 	d.wait(roundTrip)
+
 	d.isolate(old)
 	d.writeN(old, 1)
 	second = d.replaceLeader(old, second)
 	if second == 0 {
 		return
 	}
+
 	// The third leader's nextIndex starts after the conflict.
 	third := d.randomServer(old, second)
 	if !d.replicate(second, third, 1) {
@@ -37,6 +39,7 @@ func conflictInBatch(d *driver, old raft.NodeID) {
 		// heartbeat carry the commit index.
 		d.wait(d.timeout / 2)
 	}
+
 	if !d.elect(third) {
 		d.nodeCommand(trace.CommandPause, second) // its followers ignore candidates while it leads
 		d.wait(2 * d.timeout)
@@ -46,6 +49,7 @@ func conflictInBatch(d *driver, old raft.NodeID) {
 	if third == 0 {
 		return
 	}
+
 	d.heal()
 	for range 3 {
 		if d.await(d.timeout, sends(old, third, trace.ClassAppendReply)) == nil {
@@ -53,10 +57,12 @@ func conflictInBatch(d *driver, old raft.NodeID) {
 		}
 		d.handleMessages(trace.HandHold, old, third, trace.ClassAppendReply)
 	}
+
 	d.cutOutbound(third, old) // an immediate retry would start exactly at the conflict
 	d.handleMessages(trace.HandRelease, old, third)
 	d.wait(roundTrip)
 	d.heal()
+
 	if d.await(2*d.timeout, acknowledges(old, 1)) != nil {
 		d.wait(d.timeout / 2)
 		d.revealLog(old)
@@ -73,17 +79,20 @@ func lateRepair(d *driver, old raft.NodeID) {
 		return
 	}
 	d.wait(roundTrip)
+
 	d.isolate(old)
 	leader = d.replaceLeader(old, leader)
 	if leader == 0 {
 		return
 	}
+
 	repairs := func(ev *trace.Event) bool {
 		b, _ := ev.Body.(trace.Sent)
 		a, ok := b.Message.Body.(*raft.AppendEntries)
 		return ok && b.Message.To == follower && len(a.Entries) > 0 &&
 			a.Entries[0].Term < b.Message.Term
 	}
+
 	sent := d.await(d.timeout, repairs)
 	if sent == nil { // some leaders repair a log only when they have a new entry
 		d.write(leader)
@@ -92,6 +101,7 @@ func lateRepair(d *driver, old raft.NodeID) {
 	if sent == nil {
 		return
 	}
+
 	d.holdCopy(sent)
 	d.wait(roundTrip)
 	if d.replicate(leader, follower, 1) {

@@ -129,6 +129,7 @@ func (d *driver) repeatVoteRequests(candidate, voter raft.NodeID) (campaigned bo
 				Hand: trace.Handling{Act: act, Message: held}})
 		}
 	}
+
 	j, from := d.session.Judge, d.Now()
 	asks := sends(candidate, voter, votes...)
 	hold := func(request trace.EventID) {
@@ -136,12 +137,14 @@ func (d *driver) repeatVoteRequests(candidate, voter raft.NodeID) (campaigned bo
 		held = request
 		handle(trace.HandHold)
 	}
+
 	if !d.isRealTime() {
 		d.campaign(candidate)
 		if k := slices.IndexFunc(d.buffer, func(ev trace.Event) bool { return asks(&ev) }); k >= 0 {
 			hold(d.buffer[k].ID)
 		}
 	}
+
 	for !campaigned && !d.stopped() && d.Now() < from+j.Patience()+3*d.timeout {
 		if sent := d.await(d.timeout/4, asks); sent != nil {
 			hold(sent.ID)
@@ -149,6 +152,7 @@ func (d *driver) repeatVoteRequests(candidate, voter raft.NodeID) (campaigned bo
 		handle(trace.HandDuplicate)
 		campaigned = j.RequestedAt(voter) >= from
 	}
+
 	handle(trace.HandDrop)
 	return campaigned
 }

@@ -217,28 +217,33 @@ func twoLeadersAtOnce(d *driver, old raft.NodeID) {
 	d.commit(old, 1)
 	d.wait(d.timeout / 4)
 	last := d.lastIndex(old)
+
 	d.isolate(old, follower)
 	d.write(old)
 	if !d.holdNext(old, follower, false, trace.ClassAppend) {
 		return
 	}
+
 	d.isolate(old)
 	d.campaign(leader)
 	d.handleMessages(trace.HandHold, leader, follower, trace.ClassVote)
 	if d.awaitLeader(old) != leader {
 		return
 	}
+
 	d.handleMessages(trace.HandHold, leader, follower, appends...)
 	d.write(leader)
 	if !d.holdNext(leader, follower, false, trace.ClassAppend) {
 		return
 	}
+
 	d.heal()
 	d.handleMessages(trace.HandRelease, old, follower)
 	d.wait(roundTrip / 2)
 	d.handleMessages(trace.HandRelease, leader, follower, trace.ClassVote)
 	d.wait(roundTrip / 2)
 	d.handleMessages(trace.HandRelease, leader, follower)
+
 	if d.await(d.timeout, acknowledges(follower, last)) != nil {
 		d.isolate(follower)
 		d.crashAndRestart(follower)

@@ -87,14 +87,17 @@ func snapshotOverConflict(d *driver, old raft.NodeID) {
 func snapshotOfLaterTerm(d *driver, old raft.NodeID) {
 	follower := d.randomServer(old)
 	d.commit(old, 1)
+
 	d.nodeCommand(trace.CommandKill, follower)
 	d.crashAndRestart(old)
 	leader := d.replaceLeader(old, d.randomServer(old, follower))
 	if leader == 0 {
 		return
 	}
+
 	d.commitSnapshot(leader)
 	d.nodeCommand(trace.CommandRestart, follower)
+
 	answers := sends(follower, 0, trace.ClassSnapshotReply)
 	isAppend := sends(0, follower, appends...)
 	for limit := d.Now() + d.timeout; d.Now() < limit; {

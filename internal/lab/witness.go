@@ -58,17 +58,20 @@ func (l *Lab) keepConfirmed(ctx context.Context, d *driver) error {
 	if l.witness.outcome != nil || l.isRealTime() || !counts(d.finding()) {
 		return nil
 	}
+
 	d.finish()
 	run := *d.run
 	if l.hasScripts() && !l.Snapshots {
 		run.snapshotEvery = 0
 	}
+
 	limited, cancel := l.limitRun(ctx)
 	defer cancel()
 	c, err := l.replayRun(limited, &run, engine.Config{})
 	if err != nil {
 		return err
 	}
+
 	if counts(c.finding()) {
 		l.keep(c, &run, &Outcome{})
 		return nil

@@ -196,6 +196,7 @@ func (c *cluster) describe(a *agreement, reached bool, limit raft.Time) string {
 	repairs := slowest.rejections >= minRepairRounds &&
 		slowest.rejectedAt-a.began > limit-attemptLimit
 	elapsed := seconds(c.now - a.began)
+
 	var text string
 	switch {
 	case repairs && reached:
@@ -214,6 +215,7 @@ func (c *cluster) describe(a *agreement, reached bool, limit raft.Time) string {
 		text = fmt.Sprintf("%d of %d servers had applied a new command after %s",
 			c.applications(a.index, a.command), a.servers, elapsed)
 	}
+
 	if n := c.elections - a.elections; n > 1 {
 		text += ", with " + humanize.Count(n, "change") + " of leader"
 	}

@@ -57,8 +57,10 @@ func conflictingLogs(c *cluster) {
 func leaderChurn(c *cluster) {
 	const rounds, orderedRounds, quorum = 1000, 200, 3
 	const shortPause, longPause = 12 * raft.Millisecond, 500 * raft.Millisecond
+
 	c.lossy = true
 	c.agree(1)
+
 	for round := 0; round < rounds && !c.ended(); round++ {
 		c.reordering = round >= orderedRounds
 		var leader *server
@@ -67,11 +69,13 @@ func leaderChurn(c *cluster) {
 				leader = s
 			}
 		}
+
 		pause := shortPause
 		if c.oneIn(10) {
 			pause = longPause
 		}
 		c.sleep(c.between(0, pause))
+
 		if leader != nil && c.oneIn(2) {
 			leader.connected = false
 		}
@@ -79,6 +83,7 @@ func leaderChurn(c *cluster) {
 			c.servers[c.rand.Below(int64(len(c.servers)))].connected = true
 		}
 	}
+
 	c.connectOnly(c.servers...)
 	c.agree(len(c.servers))
 }

@@ -64,15 +64,18 @@ func burst(c *cluster) bool {
 	// The test does not wait for the last command. It polls with exponential backoff.
 	const commands, maxRequests = 12, 42
 	const firstPoll, maxPoll, maxWait = 10 * raft.Millisecond, raft.Second, 30 * raft.Second
+
 	leader := c.awaitLeader()
 	term, before, began := leader.term, c.requests, c.now
 	changed := func() bool {
 		return slices.ContainsFunc(c.servers, func(s *server) bool { return s.term != term })
 	}
+
 	results := c.startBurst(leader, commands)
 	if slices.ContainsFunc(results, func(r step.CourseBody) bool { return !r.Leader }) {
 		return false
 	}
+
 	awaited := results[commands-2]
 	for poll := firstPoll; c.applications(awaited.Index, awaited.Command) < len(c.servers); {
 		if c.now-began > maxWait {
@@ -87,6 +90,7 @@ func burst(c *cluster) bool {
 	if changed() {
 		return false
 	}
+
 	count := c.requests - before
 	c.limit(count, maxRequests, "the servers sent %d RPCs for %d commands; the test allows %d",
 		count, commands, maxRequests)

@@ -17,6 +17,7 @@ func (t *Test) runExamples(ctx context.Context, program step.Program) (*Result, 
 	if t.SkipExamples {
 		return &Result{}, nil
 	}
+
 	found, err := unitcheck.Run(ctx, program, unitcheck.For(t.Level.Number), t.ExampleProgress)
 	if err != nil {
 		return nil, err
@@ -25,9 +26,11 @@ func (t *Test) runExamples(ctx context.Context, program step.Program) (*Result, 
 	if found.Verdict == nil {
 		return r, nil
 	}
+
 	if t.Failed != nil {
 		t.Failed(&Result{Examples: r.Examples, Failure: t.exampleFailure(*found.Verdict, nil)})
 	}
+
 	earlier := t.blameExample(ctx, found.Failed)
 	if earlier != nil && earlier.Number != found.Verdict.Example.Level {
 		// An example of the bug's own level shows it more directly.
@@ -39,6 +42,7 @@ func (t *Test) runExamples(ctx context.Context, program step.Program) (*Result, 
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+
 	r.Failure = t.exampleFailure(*found.Verdict, earlier)
 	return r, nil
 }

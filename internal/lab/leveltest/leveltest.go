@@ -115,6 +115,7 @@ func (t *Test) runCluster(ctx context.Context, l *lab.Lab, r *Result) (*Result, 
 	case failed == nil:
 		return r, nil
 	}
+
 	if t.Failed != nil {
 		unshrunk, err := l.Describe(ctx, failed)
 		if err != nil {
@@ -123,10 +124,12 @@ func (t *Test) runCluster(ctx context.Context, l *lab.Lab, r *Result) (*Result, 
 		t.Failed(&Result{Lab: l, Examples: r.Examples, Totals: r.Totals,
 			Failure: &Failure{Failure: unshrunk, Traps: failed.Traps, Replayed: replayed}})
 	}
+
 	shrunk, err := l.Explain(ctx, failed)
 	if err != nil {
 		return nil, err
 	}
+
 	r.Failure = &Failure{Failure: shrunk, Traps: failed.Traps, Replayed: replayed}
 	if !replayed {
 		r.Failure.EarlierLevel = t.BlameRun(ctx, shrunk.Verdict.Seed)

@@ -13,6 +13,7 @@ func (t *Trace) Summary() []Value {
 	if t == nil {
 		return nil
 	}
+
 	var summary []Value
 	texts := map[int][]string{}
 	add := func(line int, more ...string) {
@@ -21,6 +22,7 @@ func (t *Trace) Summary() []Value {
 		}
 		texts[line] = append(texts[line], more...)
 	}
+
 	for _, line := range t.Lines {
 		if line.File == "" {
 			continue
@@ -33,6 +35,7 @@ func (t *Trace) Summary() []Value {
 		}
 		add(line.Number, changeTexts(line.Changes)...)
 	}
+
 	for i := range summary {
 		const kept = 3 // at each end of a long list
 		all := texts[summary[i].Line]
