@@ -102,15 +102,18 @@ func quoteLength(rest string, quotes []string) int {
 // nameAt returns the server whose default name starts at text[i] as a word of its own, and the
 // offset after that word. The ID is 0 if there is no such name.
 func nameAt(text string, i int) (id raft.NodeID, end int) {
-	if text[i] != 'S' || (i > 0 && (inWord(text[i-1]) || text[i-1] == '.' || text[i-1] == '"')) {
+	if text[i] != 'S' {
+		return 0, 0
+	}
+	if i > 0 && (inWord(text[i-1]) || text[i-1] == '.' || text[i-1] == '"') {
 		return 0, 0
 	}
 	for end = i + 1; end < len(text) && inWord(text[end]); {
 		end++
 	}
 	number, err := strconv.ParseUint(text[i+1:end], 10, 16)
-	if hasExtension := end+1 < len(text) && text[end] == '.' && inWord(text[end+1]); err != nil ||
-		hasExtension || text[i+1] == '0' {
+	hasExtension := end+1 < len(text) && text[end] == '.' && inWord(text[end+1])
+	if err != nil || hasExtension || text[i+1] == '0' {
 		return 0, 0
 	}
 	return raft.NodeID(number), end
