@@ -77,8 +77,10 @@ func describe(m *raft.Message) (name string, fields []Field) {
 func withoutDefaults(m *raft.Message, fields []Field) []Field {
 	request, _ := m.Body.(*raft.AppendEntries)
 	return slices.DeleteFunc(fields, func(f Field) bool {
-		return (f.Name == "match" && f.Value == "0") ||
-			(request != nil && isBareHeartbeat(request) && strings.HasPrefix(f.Name, "prevLog"))
+		if f.Name == "match" && f.Value == "0" {
+			return true
+		}
+		return request != nil && isBareHeartbeat(request) && strings.HasPrefix(f.Name, "prevLog")
 	})
 }
 

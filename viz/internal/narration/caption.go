@@ -187,8 +187,10 @@ func (t *Narrator) place(n *trace.NodeState, placements []placement) Caption {
 	subject := status.Subject{Server: t.server(n)}
 	for i := range placements {
 		p := &placements[i]
-		if p.needs&^t.met != 0 || t.hides(p.hiddenBy) ||
-			!p.kind.Holds(t.Assessment, subject) || (p.shown != nil && !p.shown(t, n)) {
+		if p.needs&^t.met != 0 || t.hides(p.hiddenBy) || !p.kind.Holds(t.Assessment, subject) {
+			continue
+		}
+		if p.shown != nil && !p.shown(t, n) {
 			continue
 		}
 		if s := p.kind.About(t.Assessment, subject); p.needs&recent == 0 || t.recent(s.At) {
@@ -252,9 +254,10 @@ func justAsked(t *Narrator, n *trace.NodeState) bool {
 // reset it and, in a cluster of more than FewServers, it expires first.
 func expiresFirst(t *Narrator, n *trace.NodeState) bool {
 	return !slices.ContainsFunc(t.nodes, func(other *trace.NodeState) bool {
-		return (t.server(other).Campaigns() &&
-			t.Assessment.Delivers(t.server(other), t.server(n))) ||
-			(len(t.nodes) > FewServers && t.ShowsTimer(other) && other.Deadline < n.Deadline)
+		if t.server(other).Campaigns() && t.Assessment.Delivers(t.server(other), t.server(n)) {
+			return true
+		}
+		return len(t.nodes) > FewServers && t.ShowsTimer(other) && other.Deadline < n.Deadline
 	})
 }
 
@@ -282,10 +285,18 @@ func (t *Narrator) readAt(n *trace.NodeState) *assessment.Request {
 	all := t.Assessment.Requests
 	for i := len(all) - 1; i >= 0 && t.Slow && n.Role == raft.Leader; i-- {
 		r := &all[i]
-		if round := &r.Round; round.Leader == n.ID && round.Term == n.Term &&
-			((round.ConfirmedAt == 0 && r.Wait == assessment.ForRound) ||
-				(round.ConfirmedAt > 0 && i == len(all)-1 &&
-					(t.Spotlight.HasReceipt(&t.Receipts[i]) || t.recent(round.ConfirmedAt)))) {
+		round := &r.Round
+		if round.Leader != n.ID || round.Term != n.Term {
+			continue
+		}
+		if round.ConfirmedAt == 0 && r.Wait == assessment.ForRound {
+			return r
+		}
+		isConfirmedAndNewest := round.ConfirmedAt > 0 && i == len(all)-1
+		if !isConfirmedAndNewest {
+			continue
+		}
+		if t.Spotlight.HasReceipt(&t.Receipts[i]) || t.recent(round.ConfirmedAt) {
 			return r
 		}
 	}

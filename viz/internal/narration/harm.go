@@ -68,9 +68,11 @@ func (t *Narrator) findHarm() {
 func (t *Narrator) otherHarm(n *trace.NodeState) Caption {
 	c := t.place(n, harmCaptions)
 	blamed := t.first(n, status.Blamed)
+	if blamed.Kind == nil || t.hides(HideViolations) || t.Harmed || c.Tone == Alarming {
+		return c
+	}
 	// The checker's finding about a leader explains more than a lost entry does.
-	if blamed.Kind == nil || t.hides(HideViolations) || t.Harmed || c.Tone == Alarming ||
-		(c.Text != "" && t.Assessment.LostEntry().Index == 0) {
+	if c.Text != "" && t.Assessment.LostEntry().Index == 0 {
 		return c
 	}
 	c = t.caption(n, blamed, Alarming)

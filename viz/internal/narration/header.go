@@ -14,7 +14,8 @@ import (
 // RoleText returns the role of a server, and a shorter form for narrow cards.
 func (t *Narrator) RoleText(n *trace.NodeState) (long, brief string) {
 	s := t.server(n)
-	if t.hides(HideRoles) && s.Runs() && (s.Member() || s.Leads() || s.Campaigns()) {
+	isParticipant := s.Runs() && (s.Member() || s.Leads() || s.Campaigns())
+	if t.hides(HideRoles) && isParticipant {
 		return "Server", ""
 	}
 	w := t.word(status.Role(t.Assessment, s))

@@ -177,8 +177,11 @@ func (t *Narrator) RefusalHolds(voter, candidate *trace.NodeState, why raft.Reas
 	case raft.WhyStaleTerm:
 		return voter.Term >= candidate.Term // the reply has raised the candidate's term
 	case raft.WhyLeaderAlive, raft.WhyLeaderKnown, raft.WhyPromised:
-		return facts.Leads(voter) || (facts.Running(voter) && !facts.Campaigns(voter) &&
-			voter.Leader != 0 && voter.Leader != candidate.ID)
+		if facts.Leads(voter) {
+			return true
+		}
+		hasOtherLeader := voter.Leader != 0 && voter.Leader != candidate.ID
+		return facts.Running(voter) && !facts.Campaigns(voter) && hasOtherLeader
 	case raft.WhyWaitsForDisk:
 		return voter.Alive && (voter.SavedLast != voter.Log.Last() ||
 			voter.SavedTerm != voter.Term || voter.SavedVote != voter.Vote)

@@ -120,8 +120,8 @@ func (p *Past) sent(f trace.Flight) {
 		// A reply that repeats a dropped acknowledgement is still news to the leader.
 		last := p.Last(from, to, Hide(trace.ClassAppendReply))
 		dropped := last != nil && last.Fate == trace.Died && !last.Routine
-		m.Routine = body.Success && (body.Match == 0 || entries == nil ||
-			(ok && before.Success && body.Match <= before.Match && !dropped))
+		isRedundant := ok && before.Success && body.Match <= before.Match && !dropped
+		m.Routine = body.Success && (body.Match == 0 || entries == nil || isRedundant)
 		m.probe = body.Success && body.Match > 0 && facts.ReportsMismatch(before)
 		p.markProbes(to, from, body)
 	case *raft.InstallSnapshot:
@@ -133,9 +133,12 @@ func (p *Past) sent(f trace.Flight) {
 		m.Routine = m.Class == trace.ClassHeartbeat
 	}
 	p.Messages = slices.DeleteFunc(p.Messages, func(o PastMessage) bool {
-		return o.Message.From == from && o.Message.To == to && o.Class == m.Class &&
-			o.Routine == m.Routine && o.Checks == m.Checks &&
-			((o.Checks == 0 && !o.delayed) || o.Fate != trace.Flying) // their arrival matters
+		if o.Message.From != from || o.Message.To != to {
+			return false
+		}
+		isSameKind := o.Class == m.Class && o.Routine == m.Routine && o.Checks == m.Checks
+		arrivalMatters := o.Fate == trace.Flying && (o.Checks != 0 || o.delayed)
+		return isSameKind && !arrivalMatters
 	})
 	if len(p.Messages) >= maxPastRecords {
 		p.Messages = slices.Delete(p.Messages, 0, 1)
@@ -186,8 +189,12 @@ func (p *Past) SnapshotFollowed(reply *PastMessage) bool {
 func (p *Past) LastOrDelayed(from, to raft.NodeID, classes Hidden) *PastMessage {
 	last := p.Last(from, to, classes)
 	for i := range p.Messages {
-		if m := &p.Messages[i]; m.delayed && m.Message.From == from && m.Message.To == to &&
-			classes.Has(m.Class) && (m.Fate == trace.Flying || m.FateAt > last.SentAt) {
+		m := &p.Messages[i]
+		isDelayedOnLink := m.delayed && m.Message.From == from && m.Message.To == to
+		if !isDelayedOnLink || !classes.Has(m.Class) {
+			continue
+		}
+		if m.Fate == trace.Flying || m.FateAt > last.SentAt {
 			return m
 		}
 	}
@@ -199,8 +206,10 @@ func (p *Past) LastOrDelayed(from, to raft.NodeID, classes Hidden) *PastMessage 
 func (p *Past) Superseded(i int) bool {
 	m := &p.Messages[i].Message
 	for j := i + 1; j < len(p.Messages); j++ {
-		if o := &p.Messages[j].Message; !p.Messages[j].Routine &&
-			((o.From == m.From && o.To == m.To) || (o.From == m.To && o.To == m.From)) {
+		o := &p.Messages[j].Message
+		isSameDirection := o.From == m.From && o.To == m.To
+		isOppositeDirection := o.From == m.To && o.To == m.From
+		if !p.Messages[j].Routine && (isSameDirection || isOppositeDirection) {
 			return true
 		}
 	}

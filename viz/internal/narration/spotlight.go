@@ -43,7 +43,9 @@ type EntrySelector struct {
 
 // Matches reports whether e selects the entry of a server with the given index and term.
 func (e EntrySelector) Matches(id raft.NodeID, i raft.Index, t raft.Term) bool {
-	return e.Index == i && (e.Server == 0 || e.Server == id) && (e.Term == 0 || e.Term == t)
+	selectsServer := e.Server == 0 || e.Server == id
+	selectsTerm := e.Term == 0 || e.Term == t
+	return e.Index == i && selectsServer && selectsTerm
 }
 
 // ParseSpotlight parses a space-separated list of tokens:
@@ -189,8 +191,13 @@ func (s *Spotlight) HasEntry(id raft.NodeID, i raft.Index, t raft.Term) bool {
 func (s *Spotlight) HasReceipt(r *receipts.Receipt) bool {
 	return slices.ContainsFunc(s.Receipts, func(name string) bool {
 		key, value, isWrite := strings.Cut(name, "=")
-		return !r.IsAdmin() && key == r.Key && isWrite != r.IsRead() &&
-			(!isWrite || value == r.Value)
+		if r.IsAdmin() || key != r.Key {
+			return false
+		}
+		if isWrite {
+			return !r.IsRead() && value == r.Value
+		}
+		return r.IsRead()
 	})
 }
 
