@@ -68,8 +68,9 @@ func (b *Book) History() []history.Event {
 // changes of leader. It reuses the last result for up to a second if no event has changed.
 func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failover {
 	c, epoch := &b.history, raft.Time(b.header.Epoch)
-	if changed, _ := c.ring.Since(c.version); epoch == 0 ||
-		(changed == nil && now/raft.Second == c.second && c.last <= now && now < c.next) {
+	changed, _ := c.ring.Since(c.version)
+	isCached := changed == nil && now/raft.Second == c.second && c.last <= now && now < c.next
+	if epoch == 0 || isCached {
 		return c.failovers
 	}
 	events, version := c.ring.Since(0)

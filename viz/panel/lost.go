@@ -101,10 +101,12 @@ func visibleLoss(s *trace.State, bodies *trace.Bodies, a ack) (seen int) {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		t, held := n.Log.TermAt(a.index)
-		if !held || t == a.term || a.index <= n.Log.Base.Index ||
-			(a.index > n.Commit && n.Role != raft.Leader) {
-			// The server has no conflicting entry, or it is a follower whose conflicting entry is
-			// uncommitted and may yet be replaced by the write.
+		conflicts := held && t != a.term && a.index > n.Log.Base.Index
+		if !conflicts {
+			continue
+		}
+		// A follower's uncommitted entry may yet be replaced by the write.
+		if a.index > n.Commit && n.Role != raft.Leader {
 			continue
 		}
 		if write.Index == 0 {

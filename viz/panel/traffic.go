@@ -75,7 +75,9 @@ func (b *Book) trafficRows(in *Input) (rows []EpisodeRow) {
 	for i := end - 1; i >= 0 && len(rows) < 2*rowsShown; i-- {
 		r := &b.rows[i]
 		recent := !in.Clock.Live && !r.traffic && in.Clock.At-r.At < recentWindow
-		if (r.own || (r.traffic && i >= quiet) || recent) && classOf(r.Icon)&in.Hidden == 0 {
+		isQuietRequest := r.traffic && i >= quiet
+		isWorthListing := r.own || isQuietRequest || recent
+		if isWorthListing && classOf(r.Icon)&in.Hidden == 0 {
 			rows = append(rows, EpisodeRow{Row: r.after(in.Ordinal)})
 		}
 	}

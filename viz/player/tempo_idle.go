@@ -35,8 +35,12 @@ func awaitsTimeout(s *trace.State, interval raft.Time) bool {
 		if facts.Leads(n) && !facts.Reach(s, facts.ConfigFor(s, n), n.ID).Enough() {
 			return true
 		}
-		if facts.Running(n) && n.Role != raft.Leader && n.Deadline > 0 && (facts.Campaigns(n) ||
-			!facts.Delivers(s, n.Leader, n.ID) || s.At-n.DeadlineFrom > 2*interval) {
+		hasElectionTimer := facts.Running(n) && n.Role != raft.Leader && n.Deadline > 0
+		if !hasElectionTimer {
+			continue
+		}
+		if facts.Campaigns(n) || !facts.Delivers(s, n.Leader, n.ID) ||
+			s.At-n.DeadlineFrom > 2*interval {
 			return true
 		}
 	}
