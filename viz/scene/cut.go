@@ -306,9 +306,15 @@ func (p *Picture) partitionText() string {
 func (b *pen) labelCut(handle Spot, text string) {
 	l, partition := &b.p.lay, handle.Target.Kind == TargetScar
 	half := b.width(text, theme.TextSmall, false)/2 + 6
-	allowed := func(r rect) bool { // the label of a partition may interrupt its line
-		return !b.p.onLane(r) && (partition || !b.p.onPartition(r)) &&
-			(text != narration.PartitionText || !r.touches(l.belowReceipts()))
+	allowed := func(r rect) bool {
+		if b.p.onLane(r) {
+			return false
+		}
+		// The label of a partition may interrupt its line.
+		if !partition && b.p.onPartition(r) {
+			return false
+		}
+		return text != narration.PartitionText || !r.touches(l.belowReceipts())
 	}
 	shift := float32(16)
 	if partition && text != narration.PartitionText { // it names exceptions, so it must be placed

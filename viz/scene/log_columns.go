@@ -159,8 +159,7 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 	if d == cramped && !onCard {
 		limit = plan.width / 5
 	}
-	for folded >= from && to-folded < plan.slivers && b.classify(folded) != unheldIndex &&
-		(!onCard || b.classify(folded) == emptyIndex) {
+	for folded >= from && to-folded < plan.slivers && b.mayStayUnfolded(folded, onCard) {
 		folded--
 	}
 	if folded > from || (folded == from && b.classify(from) == unheldIndex) {
@@ -186,6 +185,14 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 		end := &w.cols[w.n-1].right
 		*end = max(*end, min(b.labelWidth(1, max(plan.last, 2), snug), limit))
 	}
+}
+
+// mayStayUnfolded reports whether index i may have a column of its own at the end of a folded run.
+func (b *pen) mayStayUnfolded(i raft.Index, onCard bool) bool {
+	if onCard {
+		return b.classify(i) == emptyIndex
+	}
+	return b.classify(i) != unheldIndex
 }
 
 // fitColumns fills w with the columns of a plan, as wide as the logs allow.

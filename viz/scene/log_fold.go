@@ -62,7 +62,8 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	_, solid := b.termColors(term)
 	oneColour := len(runs) == 1 || b.hides(HideTerms)
 	// The bands of several terms already look like a stack.
-	for i := float32(0); i < 2 && oneColour && r.hw > 12 && (wide || !partly); i++ {
+	needsStackEdges := oneColour && (wide || !partly)
+	for i := float32(0); i < 2 && needsStackEdges && r.hw > 12; i++ {
 		b.box(r.left()+1, r.y, 0.8, r.hh*(0.6+0.2*i), 0.8, 0, solid)
 		r.x, r.hw = r.x+1.5, r.hw-1.5
 	}

@@ -107,8 +107,11 @@ func (b *pen) findExits(place int, n *trace.NodeState) {
 		from, i := b.p.window.indexes(c)
 		term, had := old.log.TermAt(i)
 		compacted := i <= n.Log.Base.Index
-		if from == i && had && i > old.log.Base.Index && i != b.say.Harms[place].Lost.Index &&
-			(compacted || !narration.Holds(n, i, term)) {
+		hadOwnCell := from == i && had && i > old.log.Base.Index
+		if !hadOwnCell || i == b.say.Harms[place].Lost.Index {
+			continue
+		}
+		if compacted || !narration.Holds(n, i, term) {
 			b.p.exits = append(b.p.exits,
 				exit{place, i, term, b.columnRect(place, c), compacted, b.v.Wall})
 		}

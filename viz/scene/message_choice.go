@@ -87,15 +87,24 @@ func (b *pen) propose(p pill) {
 		if !same && (!opposite || p.rank == narration.RankPinned) {
 			continue
 		}
-		if o.rank != narration.RankPinned && ((o.rank == narration.RankRoutine &&
-			p.rank > narration.RankRoutine) ||
-			(p.sentAt > o.sentAt && (p.rank > narration.RankRoutine ||
-				o.rank == narration.RankRoutine))) {
+		if p.replaces(o) {
 			*o = p
 		}
 		return
 	}
 	b.p.pills = append(b.p.pills, p)
+}
+
+// replaces reports whether p takes the place of the pill o on the same link.
+func (p *pill) replaces(o *pill) bool {
+	if o.rank == narration.RankPinned {
+		return false
+	}
+	isNewer := p.sentAt > o.sentAt
+	if o.rank == narration.RankRoutine {
+		return isNewer || p.rank > narration.RankRoutine
+	}
+	return isNewer && p.rank > narration.RankRoutine
 }
 
 // wordless reports whether a message is drawn without words, unless the spotlight pins it. That

@@ -42,8 +42,9 @@ func (b *pen) placePills() {
 		}
 		b.reserve(next.area.grown(2))
 		for _, old := range p.oldPills {
-			if old.from == next.from && old.to == next.to && old.text == next.text &&
-				old.t <= next.t+0.2 && (b.v.Playing || old.area.touches(next.area)) {
+			isSamePill := old.from == next.from && old.to == next.to && old.text == next.text &&
+				old.t <= next.t+0.2
+			if isSamePill && (b.v.Playing || old.area.touches(next.area)) {
 				next.area.x = b.approach(old.area.x, next.area.x, 0.4)
 				next.area.y = b.approach(old.area.y, next.area.y, 0.4)
 				next.shown = old.shown

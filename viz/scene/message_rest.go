@@ -110,8 +110,13 @@ func (b *pen) placeIcon(c *course, t, radius float32, stopped bool) (rect, bool)
 	at := func(u float32) (rect, bool) {
 		x, y := c.at(c.length * u)
 		r := rect{x, y, max(radius, iconRadius+1.5), radius}
-		return r, u == b.limitIcon(c, u) && (stopped || !b.p.onPartition(r)) &&
-			(!stopped || (u <= t && (t-u)*c.length < 48))
+		if u != b.limitIcon(c, u) {
+			return r, false
+		}
+		if stopped {
+			return r, u <= t && (t-u)*c.length < 48
+		}
+		return r, !b.p.onPartition(r)
 	}
 	preferred, _ := at(t)
 	r, ok := preferred, b.vacant(preferred) && (stopped || !b.p.onPartition(preferred))

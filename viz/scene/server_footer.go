@@ -12,8 +12,10 @@ import (
 // valuesText returns a text such as "values: x = 5" that fits into a width, or "".
 func (b *pen) valuesText(n *trace.NodeState, width float32) string {
 	v := b.say.ValuesOf(n)
-	if v == nil || !b.p.lay.shows.logs || b.p.lay.disk.shown() ||
-		(v.Keys == 0 && b.p.lay.gutter > 0) {
+	if v == nil || !b.p.lay.shows.logs || b.p.lay.disk.shown() {
+		return ""
+	}
+	if v.Keys == 0 && b.p.lay.gutter > 0 {
 		return ""
 	}
 	w := b.say

@@ -25,8 +25,7 @@ func (b *pen) applySpotlight() {
 		switch {
 		case comparing && b.v.Compared.involves(n.ID):
 			view.focus, found = inView, true
-		case slices.Contains(sp.Servers, n.ID) || sp.SetsWith(n.ID) > 0 || sp.HasValues(n.ID) ||
-			(n.Known && n.Alive && slices.Contains(sp.Terms, n.Term)):
+		case selectsServer(sp, n):
 			view.focus, found = inView, true
 		case n.Known && !b.hides(HideLogs) && holdsNamed(sp, n):
 			view.focus, found = partlyNamed, true
@@ -39,6 +38,15 @@ func (b *pen) applySpotlight() {
 	for i := 0; i < len(p.servers) && !found; i++ {
 		p.servers[i].focus = inView
 	}
+}
+
+// selectsServer reports whether a spotlight selects a server, a set that contains it, its values,
+// or its current term.
+func selectsServer(sp *Spotlight, n *trace.NodeState) bool {
+	if slices.Contains(sp.Servers, n.ID) || sp.SetsWith(n.ID) > 0 || sp.HasValues(n.ID) {
+		return true
+	}
+	return n.Known && n.Alive && slices.Contains(sp.Terms, n.Term)
 }
 
 // holdsNamed reports whether a server's log contains an entry that the spotlight selects.

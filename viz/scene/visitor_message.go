@@ -157,7 +157,9 @@ func (b *pen) drawVisitorMessages() {
 	for i := range all {
 		r, at := &all[i], b.p.lay.find(all[i].Last.Node)
 		e, _ := b.v.attemptOf(r)
-		if at < 0 || (!e.resting && (!e.flying || (b.hides(HideClients) && !b.v.Playing))) {
+		hidesFlights := b.hides(HideClients) && !b.v.Playing
+		isShown := e.resting || (e.flying && !hidesFlights)
+		if at < 0 || !isShown {
 			continue
 		}
 		text, ink, fill := b.say.AttemptText(r), b.t.Card, b.t.Ink
