@@ -47,7 +47,10 @@ type Process struct {
 // that pipe stops the process, and nil otherwise.
 func (p *Process) SetStarted(cmd *exec.Cmd, stdin io.Closer) {
 	p.stdin = stdin
-	p.Cmd, p.Exited, p.Killed, p.started = cmd, make(chan struct{}), false, time.Now()
+	p.Cmd = cmd
+	p.Exited = make(chan struct{})
+	p.Killed = false
+	p.started = time.Now()
 }
 
 // SetExited records that the process has exited.

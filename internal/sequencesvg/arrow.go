@@ -92,7 +92,9 @@ func (g *drawing) pointsOf(r *route) []point {
 		points = append(points, point{r.x, start.y}, point{r.x, l.track})
 	}
 	x := g.endX(r.To, r.Head.Row)
-	port, hook, tip := x-r.direction*outerPort, x-r.direction*hookWidth, x-r.direction*headInset
+	port := x - r.direction*outerPort
+	hook := x - r.direction*hookWidth
+	tip := x - r.direction*headInset
 	switch {
 	case r.Fate != "":
 		points = append(points, point{port, l.track}, point{port, l.boxTop - 2})

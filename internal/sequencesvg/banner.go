@@ -58,7 +58,9 @@ func (g *drawing) placeAcross(row int, runs []run, at point, inset int) []textLi
 // drawBand paints a row's background, in front of the lifelines and behind the arrows.
 func (g *drawing) drawBand(w *writer, row int) {
 	l := &g.rows[row]
-	left, width, height := g.margin+2, g.Width-g.margin-2-padding, l.bottom-l.boxTop-2
+	left := g.margin + 2
+	width := g.Width - g.margin - 2 - padding
+	height := l.bottom - l.boxTop - 2
 	switch g.d.Rows[row].Kind {
 	case sequence.GapRow:
 		if g.d.IsExcerpt() { // a band would look like an episode, and hide who leads meanwhile

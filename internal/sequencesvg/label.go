@@ -46,7 +46,9 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 	if l.joinsReplies() {
 		near = g.columns[l.ending[0].To].x
 	}
-	lowest, word, fullWidth := math.MaxInt, g.longestWord(runs), g.runsWidth(runs)
+	lowest := math.MaxInt
+	word := g.longestWord(runs)
+	fullWidth := g.runsWidth(runs)
 	track, linePenalty := minTrack, wrapPenalty
 	if fullWidth <= maxShortLabel {
 		linePenalty = coverPenalty
