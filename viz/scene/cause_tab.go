@@ -18,7 +18,9 @@ func (b *pen) drawCauses() {
 	}
 	l := &b.p.lay
 	for i := range b.p.places {
-		n, view, first := b.p.node(b.s, i), &b.p.servers[i], len(b.p.drafts)
+		n := b.p.node(b.s, i)
+		view := &b.p.servers[i]
+		first := len(b.p.drafts)
 		c := b.causeOf(i)
 		if width := 1.7 * b.p.places[i].box.hw; l.style == lanes && l.aside == l.traffic {
 			if values := b.valuesText(n, width); values != "" && b.v.Spotlight.HasValues(n.ID) {

@@ -200,7 +200,9 @@ func (b *pen) neededWidth(c cell) float32 {
 // writeEntry writes the command of an entry, its tick, and on a second line its term.
 func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	w := b.say
-	width, term, detail := 2*r.hw-clamp(0.9*r.hw-17, 6, 12), b.say.EntryTerm(c.entry()), ""
+	width := 2*r.hw - clamp(0.9*r.hw-17, 6, 12)
+	term := b.say.EntryTerm(c.entry())
+	detail := ""
 	label, serial := b.say.Label(c.entry()), b.say.Serial(c.entry())
 	switch {
 	case label.Forms != nil:

@@ -87,7 +87,9 @@ func ringPoint(i, n int, squareness float32) (x, y float32) {
 func (p *Picture) placeCards(size cardSize, squareness float32) bool {
 	l, n := &p.lay, len(p.places)
 	x, y, w, h := l.room()
-	height, margin, cause := size.height(&l.shows), clamp(w/45, 6, 24), float32(causeLine+4)
+	height := size.height(&l.shows)
+	margin := clamp(w/45, 6, 24)
+	cause := float32(causeLine + 4)
 	if (h > 4.6*height && n <= 5) || (h > 3.4*height && n <= narration.FewServers) {
 		cause += causeLine
 	}

@@ -25,7 +25,8 @@ func (p *Picture) asCircles() bool {
 		if min(rx, ry) < 1.5*r || spacing < 3*r {
 			continue
 		}
-		l.style, l.cx, l.cy = circles, (x+w/2)*l.spread, (y+h/2)*l.spread
+		l.style = circles
+		l.cx, l.cy = (x+w/2)*l.spread, (y+h/2)*l.spread
 		for i := range p.places {
 			p.onRing(i).setCircle(l.cx+points[i].X*l.spread, l.cy+points[i].Y*l.spread, r*l.spread)
 		}
@@ -66,7 +67,9 @@ func (p *Picture) inGrid() {
 		p.onRing(i).setCircle((x+12+dx*(float32(i%l.cols)+0.5))*l.spread,
 			(y+12+dy*(float32(i/l.cols)+0.5))*l.spread, r*l.spread)
 	}
-	l.style, l.dx, l.dy, l.cx, l.cy = grid, dx*l.spread, dy*l.spread, l.w/2, l.h/2
+	l.style = grid
+	l.dx, l.dy = dx*l.spread, dy*l.spread
+	l.cx, l.cy = l.w/2, l.h/2
 }
 
 func (pl *Place) setCircle(x, y, r float32) {

@@ -64,7 +64,8 @@ func (p *Picture) useCorners() bool {
 func (l *layout) reserveTopBar() {
 	x, y, w, h := l.room()
 	margin, height := clamp(h/50, 4, edgeMargin), clamp(h/13, 26, visitorHeader)
-	x, y, w = x+edgeMargin, y+margin, w-2*edgeMargin
+	x, y = x+edgeMargin, y+margin
+	w -= 2 * edgeMargin
 	bottom := y - margin
 	if width := min(l.shows.ruleWidth, w); width > 0 {
 		own := min(height-4, ruleHeight)

@@ -38,7 +38,8 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	if l.shows.subjects&narration.SubjectMembers != 0 && len(p.places) <= maxDetailed {
 		gutter = wideGutter
 		if w < wideLane+100 {
-			gutter, y, h = narrowGutter, y+gutterLabels, h-gutterLabels
+			gutter = narrowGutter
+			y, h = y+gutterLabels, h-gutterLabels
 		}
 	}
 	annotation, maxPitch := &l.shows.annotation, float32(150)
@@ -63,10 +64,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	if annotation.any() && w < narrowCanvas {
 		margin = 5
 	}
-	pad := clamp(0.2*height-4, 2, 14)
-	if height <= twoLineLane && !annotation.any() { // a second line would touch an entry's outline
-		pad = max(pad, (height-24)/2)
-	}
+	pad := l.lanePadding(height)
 	x, w = x+margin+gutter, w-2*margin-gutter
 	disks := l.shows.subjects&narration.SubjectDisk != 0 && l.shows.logs && pitch >= minDiskPitch &&
 		w >= 320
@@ -88,16 +86,29 @@ func (p *Picture) inLanes(minPitch float32) bool {
 		pl.log = rectAt(x+header, top+pad, w-header-aside-traffic, height-2*pad).scaled(l.spread)
 		pl.X, pl.Y, pl.R = pl.badge.x, pl.badge.y, pl.badge.hw
 	}
-	l.style, l.dy, l.causeHeight = lanes, pitch*l.spread, (pitch-height-1)*l.spread
+	l.style = lanes
+	l.dy = pitch * l.spread
+	l.causeHeight = (pitch - height - 1) * l.spread
 	l.aside, l.traffic = (x+w-traffic-aside)*l.spread, (x+w-traffic)*l.spread
 	l.trafficEnd = (x + w) * l.spread
-	l.cutsEnd, l.cx, l.cy = l.traffic+cuts*l.spread, (x+w/2)*l.spread, (y+n*pitch/2)*l.spread
+	l.cutsEnd = l.traffic + cuts*l.spread
+	l.cx, l.cy = (x+w/2)*l.spread, (y+n*pitch/2)*l.spread
 	l.gutter = gutter * l.spread
 	if disks {
 		p.divideDiskLanes(cuts)
 	}
 	p.trimLanes()
 	return true
+}
+
+// lanePadding returns the space above and below the log in a lane of the given height.
+func (l *layout) lanePadding(height float32) float32 {
+	pad := clamp(0.2*height-4, 2, 14)
+	if height <= twoLineLane && !l.shows.annotation.any() {
+		// A second line would touch an entry's outline.
+		pad = max(pad, (height-24)/2)
+	}
+	return pad
 }
 
 // divideLane returns the widths of the header, of the values and facts, and of the area for
@@ -125,7 +136,9 @@ func (p *Picture) trimLanes() {
 	l := &p.lay
 	for i := range p.places {
 		pl := &p.places[i]
-		left, top, height, content := pl.box.left(), pl.box.top(), 2*pl.box.hh, pl.log.left()
+		left, top := pl.box.left(), pl.box.top()
+		height := 2 * pl.box.hh
+		content := pl.log.left()
 		if l.disk.shown() {
 			content = l.disk.left
 		}
@@ -156,7 +169,9 @@ func laneHeight(pitch, width float32, cuts bool) (height, gap float32) {
 // lanes share the given height. It is 0 if the gaps are high enough, or if the lanes would become
 // illegible.
 func (p *Picture) sideStrip(height float32) float32 {
-	n, sides, shows := float32(len(p.places)), float32(p.net.groups), &p.lay.shows
+	n := float32(len(p.places))
+	sides := float32(p.net.groups)
+	shows := &p.lay.shows
 	const (
 		forLine      = lineBelowOne + lineAboveLane - captionGap + 1 // the gaps already fit a label
 		forLabel     = lineBelowOne + 2

@@ -80,7 +80,9 @@ func (b *pen) keyButton() (string, rect) {
 	l := &b.p.lay
 	text, right, y := "full legend", l.legend.right(), l.legend.y
 	if l.legend.hw == 0 {
-		text, right, y = "legend", l.bounds().right()+1, l.bounds().bottom()-7
+		text = "legend"
+		right = l.bounds().right() + 1
+		y = l.bounds().bottom() - 7
 	}
 	half := b.width(text, theme.TextSmall, false) / 2
 	return text, rect{right - half, y, half, 7}

@@ -159,8 +159,9 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 // drawSmallLog draws, under a circle, which of the cluster's newest entries the server has.
 func (b *pen) drawSmallLog(area rect, n *trace.NodeState) {
 	count := min(b.p.last, circleEntries)
-	pitch, saved, committed := 2*area.hw/circleEntries, facts.SavedUpTo(n),
-		narration.CommittedUpTo(n)
+	pitch := 2 * area.hw / circleEntries
+	saved := facts.SavedUpTo(n)
+	committed := narration.CommittedUpTo(n)
 	for c := range count {
 		i := b.p.last - count + 1 + c
 		r := rect{area.x + pitch*(float32(c)-float32(count-1)/2), area.y, 0.42 * pitch, area.hh}

@@ -154,7 +154,9 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 	if w.last() < plan.base && plan.base < to {
 		b.addRun(w, plan, plan.base, d)
 	}
-	from, folded, onCard := w.last()+1, to, b.p.lay.style == cards
+	from := w.last() + 1
+	folded := to
+	onCard := b.p.lay.style == cards
 	limit := plan.width / 3
 	if d == cramped && !onCard {
 		limit = plan.width / 5

@@ -17,7 +17,9 @@ const wideFold = 50
 // drawFold draws a run of entries as a stack, in the colours of their terms. If only its start is
 // committed, the rest is a pale box at its end.
 func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
-	w, wide, onCard := b.say, r.hw > wideFold, b.p.lay.style == cards
+	w := b.say
+	wide := r.hw > wideFold
+	onCard := b.p.lay.style == cards
 	if b.mark(markFold, r) {
 		b.p.tip.title = w.Entries(from, to)
 	}

@@ -123,7 +123,9 @@ func (b *pen) findExits(place int, n *trace.NodeState) {
 func (b *pen) drawExits() {
 	for _, e := range b.p.exits {
 		t := float32(b.v.Wall-e.since) / float32(theme.ExitTime)
-		first, r, n := len(b.p.drafts), e.from, b.p.node(b.s, e.place)
+		first := len(b.p.drafts)
+		r := e.from
+		n := b.p.node(b.s, e.place)
 		c := cell{index: e.index, term: e.term, saved: 1, holder: n}
 		if e.compacted {
 			c.committed = 1

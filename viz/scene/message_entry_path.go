@@ -105,7 +105,9 @@ func enter(r, slot rect, door Point, t float32) rect {
 // at returns the area of the cell at the fraction t of its path.
 func (p *cellPath) at(t float32) rect {
 	const merge = 0.3 // the fraction of the path over which a cell joins or leaves the link
-	r, leaving, landing := p.size, clamp(1-t/merge, 0, 1), clamp(1-(1-t)/merge, 0, 1)
+	r := p.size
+	leaving := clamp(1-t/merge, 0, 1)
+	landing := clamp(1-(1-t)/merge, 0, 1)
 	if p.sideways {
 		t = clamp((t-0.2)/0.6, 0, 1)
 	} else if p.start > 0 { // the copies of an entry cross the seats quickly, each on its own way

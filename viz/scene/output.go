@@ -40,7 +40,8 @@ func (p *Picture) publish() {
 		s := &p.Spots[i]
 		s.X, s.Y = s.X*unit-origin.X, s.Y*unit-origin.Y
 		s.X2, s.Y2 = s.X2*unit-origin.X, s.Y2*unit-origin.Y
-		s.R, s.HW, s.HH = s.R*unit, s.HW*unit, s.HH*unit
+		s.R *= unit
+		s.HW, s.HH = s.HW*unit, s.HH*unit
 	}
 	p.Places = append(p.Places[:0], p.places...)
 	for i := range p.Places {
@@ -49,7 +50,8 @@ func (p *Picture) publish() {
 	for i := range p.Sides {
 		a := &p.Sides[i]
 		r := a.label.scaled(unit)
-		a.X, a.Y, a.W, a.H = r.x-origin.X, r.y-origin.Y, r.hw, r.hh
+		a.X, a.Y = r.x-origin.X, r.y-origin.Y
+		a.W, a.H = r.hw, r.hh
 	}
 }
 
@@ -68,11 +70,15 @@ func (p *Picture) publishShapes(unit float32, origin Point) {
 		s := &p.Shapes[next[d.layer]]
 		next[d.layer]++
 		*s = d.Shape
-		s.X, s.Y, s.X2, s.Y2 = s.X*unit-origin.X, s.Y*unit-origin.Y, s.X2*unit, s.Y2*unit
+		s.X, s.Y = s.X*unit-origin.X, s.Y*unit-origin.Y
+		s.X2, s.Y2 = s.X2*unit, s.Y2*unit
 		if s.Kind == Line { // in other shapes, these fields are a size
 			s.X2, s.Y2 = s.X2-origin.X, s.Y2-origin.Y
 		}
-		s.R, s.W, s.Dash, s.Gap = s.R*unit, s.W*unit, s.Dash*unit, s.Gap*unit
+		s.R *= unit
+		s.W *= unit
+		s.Dash *= unit
+		s.Gap *= unit
 		s.Size = int32(d.fontSize*unit + 0.01) // round down, or the text could be too wide
 		if p.view.Playing && s.Spot >= 0 {
 			spot := &p.Spots[s.Spot]
@@ -84,7 +90,8 @@ func (p *Picture) publishShapes(unit float32, origin Point) {
 
 // transform multiplies all lengths of a place by a factor, and then subtracts origin.
 func (pl *Place) transform(factor float32, origin Point) {
-	pl.X, pl.Y, pl.R = pl.X*factor-origin.X, pl.Y*factor-origin.Y, pl.R*factor
+	pl.X, pl.Y = pl.X*factor-origin.X, pl.Y*factor-origin.Y
+	pl.R *= factor
 	for _, r := range [...]*rect{&pl.box, &pl.header, &pl.badge, &pl.log} {
 		*r = rect{r.x*factor - origin.X, r.y*factor - origin.Y, r.hw * factor, r.hh * factor}
 	}

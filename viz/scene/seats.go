@@ -115,7 +115,9 @@ func (b *pen) drawSeated(place, i int, id raft.NodeID, pale, solid theme.Color) 
 // drawHalo surrounds the card of a server that has just won, or the entry that it has just
 // committed.
 func (b *pen) drawHalo(place int, c theme.Color) {
-	r, corner, width := b.p.places[place].box, b.cardCorner(place), float32(5)
+	r := b.p.places[place].box
+	corner := b.cardCorner(place)
+	width := float32(5)
 	if index := b.p.servers[place].seats.Index; index > 0 {
 		r = b.slot(place, index)
 		corner, width = b.corner(r), 3

@@ -57,9 +57,11 @@ func (b *pen) drawFooter(i int, n *trace.NodeState) {
 	if !l.shows.logs {
 		b.drawLargeValues(pl.log, b.say.ValuesOf(n))
 	}
-	x, y, width := pl.log.left(), pl.box.bottom()-11, 2*pl.log.hw+4
+	x, y := pl.log.left(), pl.box.bottom()-11
+	width := 2*pl.log.hw + 4
 	if l.style == lanes {
-		x, y, width = l.aside+10, pl.Y, l.traffic-l.aside-10
+		x, y = l.aside+10, pl.Y
+		width = l.traffic - l.aside - 10
 	}
 	facts, values := b.factsText(n, width), b.valuesText(n, width)
 	if l.style == lanes && width > 0 {

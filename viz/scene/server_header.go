@@ -139,7 +139,9 @@ func (b *pen) drawCrown(i int, n *trace.NodeState, x, y, scale float32, ink them
 		y -= 18 * scale * away
 		b.mark(markCrown, rect{x, y, 11 * scale, 8 * scale})
 	} else {
-		x, y, tilt = x+16*scale*away, y+34*scale*away*away*away, 1.3*away
+		x += 16 * scale * away
+		y += 34 * scale * away * away * away
+		tilt = 1.3 * away
 	}
 	b.crown(x, y, scale, tilt, ink.Alpha(4*shown))
 }

@@ -174,10 +174,12 @@ func (b *pen) drawVisitorMessages() {
 			}
 			fill = b.t.Card
 		}
-		path, area, ok := b.routeTo(&b.p.places[at]), b.pillArea(text, theme.TextPanel), true
+		path := b.routeTo(&b.p.places[at])
+		area := b.pillArea(text, theme.TextPanel)
 		area.x, area.y = path.at(e.part)
 		area = area.inside(b.p.lay.bounds())
 		if !b.v.Playing {
+			var ok bool
 			area, ok = b.restOnRoute(area, &path, e.part, r.Last.Node)
 			if !ok {
 				continue
