@@ -42,7 +42,8 @@ func (b *Batch) cutOut(x, y, w, h float32) {
 	b.Indices = b.Indices[:len(b.Indices)-6]
 	v := b.Vertices[first]
 	for i, c := range [...][2]float32{{-w, -h}, {w, -h}, {w, h}, {-w, h}} {
-		v.DstX, v.DstY, v.OffX, v.OffY = x+c[0], y+c[1], c[0], c[1]
+		v.DstX, v.DstY = x+c[0], y+c[1]
+		v.OffX, v.OffY = c[0], c[1]
 		b.Vertices = append(b.Vertices, v)
 		from, to := first+uint32(i), first+uint32(i+1)%4
 		b.Indices = append(b.Indices, from, to, to+4, from, to+4, from+4)

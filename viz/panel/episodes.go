@@ -74,7 +74,10 @@ func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failov
 		return c.failovers
 	}
 	events, version := c.ring.Since(0)
-	c.version, c.second, c.last, c.next = version, now/raft.Second, 0, now+raft.Second
+	c.version = version
+	c.second = now / raft.Second
+	c.last = 0
+	c.next = now + raft.Second
 	for i := range events {
 		if at := events[i].At - epoch; at <= now {
 			c.last = at
@@ -89,7 +92,9 @@ func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failov
 		c.rows = append(c.rows, b.episodeRow(p))
 		if p.Outage != nil {
 			f := *p.Outage
-			f.From, f.To, f.Previous = f.From-epoch, f.To-epoch, f.Previous-epoch
+			f.From -= epoch
+			f.To -= epoch
+			f.Previous -= epoch
 			c.failovers = append(c.failovers, f)
 		}
 	}

@@ -24,7 +24,9 @@ func (p *planner) link(from, to raft.NodeID) *linkPlan {
 }
 
 func (p *planner) sent(ev *trace.Event, m *raft.Message) {
-	l, class, what := p.link(m.From, m.To), trace.ClassOf(m), ""
+	l := p.link(m.From, m.To)
+	class := trace.ClassOf(m)
+	what := ""
 	switch {
 	case l.slowed[class] == maxSlowPerLink || !p.delivered[ev.ID]:
 	case class.Reply():

@@ -89,7 +89,9 @@ func (s *PastServer) decided(at raft.Time, note *raft.Note) {
 		if r.At != at {
 			r.Before, r.Left = r.At, FractionLeft(r.At, r.deadline, at)
 		}
-		r.At, r.deadline, r.ByLeader = at, at+note.Left, note.Why == raft.WhyHeardLeader
+		r.At = at
+		r.deadline = at + note.Left
+		r.ByLeader = note.Why == raft.WhyHeardLeader
 	case raft.NoteBecameCandidate:
 		s.replies = s.replies[:0]
 	case raft.NoteProgress:

@@ -101,7 +101,9 @@ func (p *Panel) Draw(r Request) []byte {
 	p.end.SeekOrdinal(r.Until)
 
 	view := p.view
-	view.Width, view.Compact, view.Now = r.Width, r.Height < compactHeight, p.end.State()
+	view.Width = r.Width
+	view.Compact = r.Height < compactHeight
+	view.Now = p.end.State()
 	view.Labels = p.labels()
 	options := optionsFor(&r)
 	for {
