@@ -129,6 +129,7 @@ func (g *drawing) drawArrow(w *writer, a *sequence.Arrow, points []point, isBare
 	if a.Tail.Seen && a.Head.Seen {
 		events = append(events, a.Head.Ordinal)
 	}
+
 	w.open("g").item(a.Head.Row, events).set("color", g.inkOf(a).CSS()).
 		set("stroke", "currentColor").set("stroke-width", "1.5").set("fill", "none").begin()
 	w.open("path").set("d", path)
@@ -136,10 +137,12 @@ func (g *drawing) drawArrow(w *writer, a *sequence.Arrow, points []point, isBare
 		w.set("stroke-dasharray", "5 3")
 	}
 	w.end()
+
 	if !w.isStatic {
 		w.open("path").set("d", path).set("stroke", "none").number("stroke-width", clickWidth).
 			set("pointer-events", "stroke").end()
 	}
+
 	start, tip := points[0], points[len(points)-1]
 	if !a.Tail.Seen {
 		w.circle(start.x, start.y, markSize).set("fill", g.theme.Card.CSS()).end()
@@ -147,6 +150,7 @@ func (g *drawing) drawArrow(w *writer, a *sequence.Arrow, points []point, isBare
 		w.circle(start.x, start.y, markSize).set("fill", "currentColor").
 			set("stroke", g.theme.Card.CSS()).end()
 	}
+
 	switch {
 	case a.IsLost():
 		for _, slope := range []int{markSize, -markSize} {
@@ -164,5 +168,6 @@ func (g *drawing) drawArrow(w *writer, a *sequence.Arrow, points []point, isBare
 		}
 		w.end()
 	}
+
 	w.close("g").line()
 }

@@ -61,6 +61,7 @@ func (g *drawing) drawBand(w *writer, row int) {
 	left := g.margin + 2
 	width := g.Width - g.margin - 2 - padding
 	height := l.bottom - l.boxTop - 2
+
 	switch g.d.Rows[row].Kind {
 	case sequence.GapRow:
 		if g.d.IsExcerpt() { // a band would look like an episode, and hide who leads meanwhile
@@ -82,6 +83,7 @@ func (g *drawing) drawBand(w *writer, row int) {
 	default:
 		g.clearBehind(w, l.label)
 	}
+
 	g.clearBehind(w, l.remarks)
 	if g.d.Rows[row].Wait > 0 && !g.d.IsExcerpt() {
 		x := g.marginLeft() + 2

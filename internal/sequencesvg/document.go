@@ -122,6 +122,7 @@ func (g *drawing) keyItems() (items []keyItem) {
 func (g *drawing) drawKey(w *writer) (height int) {
 	const inset, itemHeight = 2 * padding, chipHeight + padding
 	w.path(0, 0, g.Width, 0).set("stroke", g.theme.Hairline.CSS()).end().line()
+
 	x, top, bottom := inset, padding, padding
 	items := g.keyItems()
 	for _, item := range items {
@@ -133,6 +134,7 @@ func (g *drawing) drawKey(w *writer) (height int) {
 		if x+indent+widest(lines) > g.visible-inset {
 			x, top = inset, bottom
 		}
+
 		y := top + itemHeight/2
 		if item.arrow != nil {
 			g.drawArrow(w, item.arrow, []point{{x, y}, {x + sampleWidth, y}}, false)
@@ -141,6 +143,7 @@ func (g *drawing) drawKey(w *writer) (height int) {
 		x += indent + widest(lines) + 3*padding
 		bottom = max(bottom, top+itemHeight+heightOf(lines[1:]))
 	}
+
 	sentences := []string{"The rows are in order, not to scale.",
 		"A colour is a term, and a thick lifeline is a leader."}
 	if slices.ContainsFunc(items, func(item keyItem) bool { return item.arrow == nil }) {
@@ -149,6 +152,7 @@ func (g *drawing) drawKey(w *writer) (height int) {
 	if slices.ContainsFunc(g.d.Rows, func(r sequence.Row) bool { return r.Fold.Messages() > 0 }) {
 		sentences = append(sentences, "Grey rows count messages that are not drawn.")
 	}
+
 	var runs []run
 	for _, sentence := range append(sentences, g.d.Notices...) {
 		runs = append(runs, g.quiet(sentence)...)

@@ -66,6 +66,7 @@ func (g *drawing) placeLifelines() {
 	if g.d.IsExcerpt() {
 		g.useExcerptGutters()
 	}
+
 	g.margin, g.columns = g.marginWidth(), map[raft.NodeID]*column{}
 	var columns []*column
 	used, automatic := g.margin, g.margin
@@ -75,14 +76,17 @@ func (g *drawing) placeLifelines() {
 		used += c.width
 		automatic += max(c.width, min(c.limit, defaultColumn))
 	}
+
 	if isAutomatic {
 		g.Width = max(automatic, narrowWidth)
 	}
 	g.visible = max(g.Width, minWidth)
 	g.Width = max(g.visible, used)
+
 	spare := widen(columns, g.Width-used, func(c *column) int { return c.needed })
 	spare = widen(columns, spare, func(c *column) int { return min(c.preferred, c.limit) })
 	widen(columns, spare, func(c *column) int { return c.limit })
+
 	left := g.margin
 	for _, c := range columns {
 		c.x = left + c.width/2
@@ -101,6 +105,7 @@ func (g *drawing) newColumn(id raft.NodeID) *column {
 	} else if isClient(id) {
 		c = &column{width: minColumn, limit: clientColumn}
 	}
+
 	frame := g.gutter + 2*g.boxPadding()
 	for i := range g.d.Rows {
 		note := g.d.Rows[i].Note(id)
@@ -118,11 +123,13 @@ func (g *drawing) newColumn(id raft.NodeID) *column {
 		}
 	}
 	c.preferred = min(c.preferred, preferredLimit)
+
 	for i := range g.d.Arrows {
 		if a := &g.d.Arrows[i]; a.To == id && a.Fate != "" {
 			c.width = max(c.width, minBox+g.gutter, g.longestWord(g.quiet(a.Fate))+g.gutter)
 		}
 	}
+
 	c.width += c.width % 2 // so that two neighbours agree on the middle of their gutter
 	return c
 }

@@ -40,6 +40,7 @@ func (g *drawing) drawHeads(w *writer) (height int) {
 	} else if g.Compact || narrowest >= minLogCard {
 		lineCount = 2
 	}
+
 	texts := make([][]textLine, len(g.d.Lifelines))
 	for i := range texts {
 		if l := &g.d.Lifelines[i]; g.Now != nil {
@@ -49,12 +50,14 @@ func (g *drawing) drawHeads(w *writer) (height int) {
 			lineCount = max(lineCount, len(texts[i]))
 		}
 	}
+
 	logTop := 2*cardPadding + lineCount*lineHeight
 	showsLogs := g.Now != nil && !g.Compact && narrowest >= minLogCard
 	height = logTop + cardPadding
 	if showsLogs {
 		height += chipHeight + cardPadding
 	}
+
 	for i, l := range g.d.Lifelines {
 		x, width := g.columns[l.ID].x, g.cardWidth(l.ID)
 		w.open("g")
@@ -115,6 +118,7 @@ func (g *drawing) historyLines(l *sequence.Lifeline) []textLine {
 	if first.Health == sequence.Unknown { // a client, or the run has not started
 		return g.wrap(runs, width)
 	}
+
 	role, lastTerm := []run{g.plain(first.RoleName())}, first.Term
 	changesRole := false
 	for _, span := range l.Spans {
@@ -131,6 +135,7 @@ func (g *drawing) historyLines(l *sequence.Lifeline) []textLine {
 	if g.longestWord(role) <= width {
 		runs = append(runs, role...)
 	}
+
 	term := g.quiet(say.Textf("term %d", first.Term))
 	if lastTerm != first.Term {
 		term = g.quiet(say.Textf("term %d → %d", first.Term, lastTerm))

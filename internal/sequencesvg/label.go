@@ -46,6 +46,7 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 	if l.joinsReplies() {
 		near = g.columns[l.ending[0].To].x
 	}
+
 	lowest := math.MaxInt
 	word := g.longestWord(runs)
 	fullWidth := g.runsWidth(runs)
@@ -53,12 +54,14 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 	if fullWidth <= maxShortLabel {
 		linePenalty = coverPenalty
 	}
+
 	places := g.labelPlaces(row)
 	isWideGap := func(p labelPlace) bool { return p.penalty == 0 && p.width() >= fullWidth }
 	// The few arrows of an excerpt are long, and a distant gap would suggest another sender.
 	if slices.ContainsFunc(places, isWideGap) && !g.d.IsExcerpt() {
 		places = slices.DeleteFunc(places, func(p labelPlace) bool { return !isWideGap(p) })
 	}
+
 	for _, place := range places {
 		if place.width() < word {
 			place.penalty += splitPenalty
@@ -66,6 +69,7 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 		if place.width() < 2*g.fontSize || minTrack+place.penalty >= lowest {
 			continue
 		}
+
 		lines := g.wrap(runs, place.width())
 		width, height := widest(lines), heightOf(lines)+labelGap
 		for _, left := range place.starts(width) {
@@ -75,6 +79,7 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 					y = max(y, o.bottom+2+height)
 				}
 			}
+
 			cost := y + place.penalty + len(lines)*linePenalty +
 				abs(left+width/2-near)/distanceDivisor +
 				g.coverCost(row, interval{left, left + width})
@@ -84,6 +89,7 @@ func (g *drawing) layOutLabel(row, minTrack, ceiling int, obstacles []rectangle)
 			}
 		}
 	}
+
 	return track
 }
 
@@ -115,6 +121,7 @@ func (g *drawing) labelPlaces(row int) (places []labelPlace) {
 	for _, lifeline := range g.d.Lifelines {
 		lifelines = append(lifelines, g.columns[lifeline.ID].x)
 	}
+
 	for _, track := range g.tracksOf(row) {
 		for _, free := range g.freeIntervals(row, starts...) {
 			above := free.intersect(track)
@@ -167,6 +174,7 @@ func (g *drawing) labelRuns(row int) (runs []run) {
 			others = append(others, r.Ordinal())
 		}
 	}
+
 	label, arrow := g.d.Rows[row].Label, g.rows[row].ending[0].Arrow
 	if label.Name == "AppendEntries" { // in a summary, the detail starts with bare indexes
 		rest := strings.TrimLeft(label.Detail, "0123456789–")
@@ -174,6 +182,7 @@ func (g *drawing) labelRuns(row int) (runs []run) {
 		indexes := g.Labels.Relabel("#" + strings.TrimSuffix(label.Detail, rest))
 		label.Detail = indexes[len("#"):] + rest
 	}
+
 	name := run{text: label.Name, bold: !arrow.IsReply()}
 	detail := run{text: label.Detail, bold: label.Outcome != 0}
 	for _, r := range []run{name, detail} {

@@ -88,12 +88,14 @@ func Draw(d *sequence.Diagram, v View) *Picture {
 			return scene.EstimateWidth(text, widestFont, bold)
 		}
 	}
+
 	g := &drawing{View: v, d: d, theme: theme.Light()}
 	if v.Dark {
 		g.theme = theme.Dark()
 	}
 	g.placeLifelines()
 	g.height = g.layOutRows()
+
 	head, body := &writer{}, &writer{isStatic: d.IsExcerpt()}
 	p := &Picture{Width: g.Width, HeadHeight: g.drawHeads(head), BodyHeight: g.drawBody(body),
 		drawing: g}

@@ -124,6 +124,7 @@ func (g *drawing) layOutTrack(row, top int) {
 	if followsEvents && top == l.top && !g.startsSection(row) {
 		ceiling, obstacles = min(top, g.rows[row-1].boxTop+padding), g.obstacles(row-1)
 	}
+
 	startsHere := func(r *route) bool { return r.Tail.Row == row }
 	if g.isStraight(row) || (l.joinsReplies() && slices.ContainsFunc(l.ending, startsHere)) {
 		minTrack = top + hookHeight + rowPadding
@@ -136,9 +137,11 @@ func (g *drawing) layOutTrack(row, top int) {
 			minTrack = max(minTrack, g.rows[row-1].boxOf(r.From).bottom+bareDistance)
 		}
 	}
+
 	ceiling = max(ceiling, g.layOutStubs(row, top))
 	l.track = g.layOutLabel(row, minTrack, ceiling, obstacles)
 	l.boxTop = l.track + dropLength
+
 	switch {
 	case g.isStraight(row):
 		l.y = l.track

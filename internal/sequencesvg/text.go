@@ -144,6 +144,7 @@ func (g *drawing) fit(text string, bold bool, width int) (first, rest string) {
 	if g.textWidth(text, bold) <= width {
 		return text, ""
 	}
+
 	const finalBonus = 3 // for a break after which the rest fits on one line
 	best, bestRank := 0, 0
 	for i := range text {
@@ -164,6 +165,7 @@ func (g *drawing) fit(text string, bold bool, width int) (first, rest string) {
 	if best > 0 {
 		return text[:best], strings.TrimPrefix(text[best:], " ")
 	}
+
 	_, end := utf8.DecodeRuneInString(text)
 	for next := range text {
 		if next > end && g.textWidth(text[:next], bold) > width {

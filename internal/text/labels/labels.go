@@ -105,6 +105,7 @@ func (l *Labels) renumber(text string) (result string) {
 			i += max(verbatim.PrefixLen(text[i:])-1, 0)
 			continue
 		}
+
 		before, label := text[copied:i], text[i:end]
 		if before != " → " && before != ", not " { // as in "term 2 → 3"
 			leadIn = before
@@ -125,6 +126,7 @@ func (l *Labels) renumber(text string) (result string) {
 			}
 			label = l.Span(raft.Index(n), raft.Index(last))
 		}
+
 		result += before + label
 		copied = end
 		i = end - 1

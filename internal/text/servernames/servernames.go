@@ -108,9 +108,11 @@ func nameAt(text string, i int) (id raft.NodeID, end int) {
 	if i > 0 && (inWord(text[i-1]) || text[i-1] == '.' || text[i-1] == '"') {
 		return 0, 0
 	}
+
 	for end = i + 1; end < len(text) && inWord(text[end]); {
 		end++
 	}
+
 	number, err := strconv.ParseUint(text[i+1:end], 10, 16)
 	hasExtension := end+1 < len(text) && text[end] == '.' && inWord(text[end+1])
 	if err != nil || hasExtension || text[i+1] == '0' {
