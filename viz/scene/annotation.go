@@ -69,6 +69,7 @@ func (a *Annotation) add(name string, args []string) bool {
 	if name == "name" || name == "indexes" || name == "termNumbers" {
 		return a.addLabel(name, args)
 	}
+
 	valid := true
 	number := func(prefix, word string) uint64 {
 		digits, hasPrefix := strings.CutPrefix(word, prefix)
@@ -76,6 +77,7 @@ func (a *Annotation) add(name string, args []string) bool {
 		valid = valid && hasPrefix && err == nil
 		return n
 	}
+
 	if name == "safe" {
 		a.hasSafe, a.safe, a.safeTerms = true, raft.Index(number("", args[0])), nil
 		for _, word := range args[1:] {
@@ -83,6 +85,7 @@ func (a *Annotation) add(name string, args []string) bool {
 		}
 		return valid && (len(a.safeTerms) == 0 || len(a.safeTerms) == int(a.safe))
 	}
+
 	switch node := raft.NodeID(number("S", args[0])); {
 	case name == "mark" && len(args) == 2:
 		a.marks = append(a.marks, LogPosition{node, raft.Index(number("", args[1]))})

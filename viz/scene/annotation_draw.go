@@ -48,6 +48,7 @@ func (b *pen) drawSafety(safe raft.Index) {
 	if b.width(texts[0], size, true)+b.width(texts[1], size, true) > bounds.hw {
 		size = theme.TextSmall
 	}
+
 	var labels [2]rect
 	for i, span := range ranges {
 		if span[0] > span[1] {
@@ -62,6 +63,7 @@ func (b *pen) drawSafety(safe raft.Index) {
 		half := b.width(texts[i], size, true)/2 + 5
 		labels[i] = rect{r.x, y - 10, half, 7}.inside(bounds)
 	}
+
 	// A label can be wider than its bracket. It then extends away from the other bracket, as far as
 	// the stage allows.
 	if left, right := &labels[0], &labels[1]; left.hw > 0 && right.hw > 0 {
@@ -72,6 +74,7 @@ func (b *pen) drawSafety(safe raft.Index) {
 		*left = left.inside(bounds)
 		right.x = max(right.x, left.right()+right.hw)
 	}
+
 	for i, r := range labels {
 		if r.hw > 0 && r.right() <= bounds.right()+5 {
 			b.reserve(r)

@@ -45,6 +45,7 @@ func (p *Picture) needsOf(a *Annotation, s *trace.State) annotationNeeds {
 	if !needs.any() {
 		return needs
 	}
+
 	needs.cuts = needs.analyzes && len(s.Links) > 0
 	for i := range s.Nodes {
 		needs.columns = max(needs.columns, s.Nodes[i].Log.Last().Index)
@@ -56,12 +57,14 @@ func (p *Picture) needsOf(a *Annotation, s *trace.State) annotationNeeds {
 		needs.columns = max((needs.columns+3)/4*4, 8)
 	}
 	needs.columns = min(needs.columns, maxColumns)
+
 	for _, n := range a.notes {
 		heading := p.say.Relabel(n.heading)
 		needs.headingWidth = max(needs.headingWidth, p.textWidth(heading, theme.TextSmall, true))
 		needs.noteWidth = max(needs.noteWidth, p.textWidth(heading, noteHeading, true),
 			p.textWidth(n.detail, theme.TextSmall, false))
 	}
+
 	for i := raft.Index(1); p.view.Labels != nil && i <= needs.columns; i++ {
 		needs.labelColumn = max(needs.labelColumn,
 			p.textWidth(p.say.Span(i, i), theme.TextSmall, false)+6)
@@ -80,6 +83,7 @@ func (a *annotationNeeds) divide(w, badge, header, traffic float32) (_, notes, _
 		}
 		return header, 0, clamp(w-header-columns*1.3*column, 14, traffic)
 	}
+
 	edge := float32(4) // messages are not expected in an analyzed position
 	if a.cuts {
 		edge = 22

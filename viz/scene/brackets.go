@@ -20,6 +20,7 @@ func (b *pen) drawElectorates() {
 	if l.gutter == 0 {
 		return
 	}
+
 	all, count := b.say.Electorates()
 	lane, pitch := b.p.places[0].box, min(l.gutter/2, 17)
 	for which := range count {
@@ -28,6 +29,7 @@ func (b *pen) drawElectorates() {
 		if len(places) == 0 {
 			continue
 		}
+
 		top, bottom := b.p.places[places[0]].Y, b.p.places[places[len(places)-1]].Y
 		y := lane.top() - (rulerHeight + 7 + 15*float32(which))
 		if l.gutter > narrowGutter {
@@ -39,6 +41,7 @@ func (b *pen) drawElectorates() {
 			b.bold(lane.left()+2, y, size, FromLeft, b.t.Ink, text)
 			b.reserve(rect{lane.x, y, lane.hw, 7})
 		}
+
 		b.stroke(x, min(top, y), x, max(bottom, y), 1.6, b.t.Ink)
 		for _, i := range places {
 			pl, radius := &b.p.places[i], 0.4*pitch

@@ -24,6 +24,7 @@ func (p *Picture) findSides() {
 		w.bridge[i] = w.cuts > 0 && p.lay.shows.sides && i != w.host && p.mayBridge(i)
 	}
 	w.split()
+
 	for i, possible := range w.bridge {
 		if !possible {
 			continue
@@ -36,6 +37,7 @@ func (p *Picture) findSides() {
 			w.split()
 		}
 	}
+
 	sizes := make([]int, w.groups)
 	for i, g := range w.group {
 		if w.bridge[i] {

@@ -16,11 +16,13 @@ func (b *pen) drawCauses() {
 	if b.p.lay.round() {
 		return
 	}
+
 	l := &b.p.lay
 	for i := range b.p.places {
 		n := b.p.node(b.s, i)
 		view := &b.p.servers[i]
 		first := len(b.p.drafts)
+
 		c := b.causeOf(i)
 		if width := 1.7 * b.p.places[i].box.hw; l.style == lanes && l.aside == l.traffic {
 			if values := b.valuesText(n, width); values != "" && b.v.Spotlight.HasValues(n.ID) {
@@ -33,6 +35,7 @@ func (b *pen) drawCauses() {
 		if c.Text != "" {
 			view.cause = c
 		}
+
 		if seats := &view.seats; seats.shown() && l.style == lanes &&
 			!b.hasRoomBesideSeats(b.p.places[i].box, seats.area) {
 			view.causeOpen = 0 // the seats have taken its line
@@ -138,9 +141,11 @@ func (b *pen) causeOnTab(i int, c narration.Caption) bool {
 	} else if c.Tone == narration.Observed {
 		fill, ink = b.t.Ink, b.t.Card
 	}
+
 	if seats := b.p.servers[i].seats.area; l.style == cards && seats.y > box.y {
 		box = seats
 	}
+
 	height := b.tabHeight(i)
 	free := func(r rect) bool { return b.vacant(r) && !b.p.onPartition(r) }
 	for _, c := range [...]narration.Caption{c, {Text: c.Text, Tone: c.Tone},
@@ -153,6 +158,7 @@ func (b *pen) causeOnTab(i int, c narration.Caption) bool {
 		for !free(tab) && tab.right() < box.right()-14 {
 			tab.x += 8
 		}
+
 		if f.Text != "" && free(tab) {
 			b.reserve(tab)
 			b.fillRect(rectAt(tab.left(), tab.top(), 2*tab.hw, 7), 0, fill)

@@ -71,6 +71,7 @@ func (b *pen) drawComparison() {
 	if !b.comparing() {
 		return
 	}
+
 	c := &b.v.Compared
 	one, other := c.A, c.B
 	if b.p.lay.find(one.Node) < 0 {
@@ -80,16 +81,19 @@ func (b *pen) drawComparison() {
 	} else if one.Node > other.Node {
 		one, other = other, one
 	}
+
 	i, j := b.p.lay.find(one.Node), b.p.lay.find(other.Node)
 	from := b.outlinePosition(i, one.Index)
 	to := from
 	if other != one {
 		to = b.outlinePosition(j, other.Index)
 	}
+
 	at := Point{(from.x + to.x) / 2, (from.y + to.y) / 2}
 	if b.p.lay.style == lanes {
 		at.Y = b.joinLanes(i, j, from, to)
 	}
+
 	label, size, ok := b.placeTag(at.X, at.Y, 8, c.Text) // prefer a small label on the line
 	if !ok {
 		label, size, ok = b.placeTag(at.X, at.Y, b.p.lay.h, c.Text)
@@ -97,6 +101,7 @@ func (b *pen) drawComparison() {
 	if ok = ok && c.Text != ""; !ok {
 		label = rect{x: at.X, y: at.Y}
 	}
+
 	if b.p.lay.style != lanes {
 		b.joinCard(from, label)
 		b.joinCard(to, label)

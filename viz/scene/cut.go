@@ -142,6 +142,7 @@ func (b *pen) drawSingleCut(i, j int) bool {
 	if !w.cut[i*w.n+j] {
 		i, j = j, i
 	}
+
 	path, oneWay := b.course(i, j), !w.cut[j*w.n+i]
 	preferred, gaps := w.scarAt(i, j), 0
 	if b.p.lay.style == lanes { // next to one of its own servers
@@ -151,9 +152,11 @@ func (b *pen) drawSingleCut(i, j int) bool {
 	if !ok {
 		return false
 	}
+
 	b.p.traffic.cuts = append(b.p.traffic.cuts, cutPosition{i, j, at})
 	c := path.near(at)
 	x, y := c.at(c.length * at)
+
 	// reach returns the length of a stroke from the handle, which ends before it covers anything.
 	reach := func(dx, dy, longest float32) float32 {
 		length := float32(12)
@@ -162,6 +165,7 @@ func (b *pen) drawSingleCut(i, j int) bool {
 		}
 		return min(length, longest)
 	}
+
 	if oneWay {
 		tail := max(reach(-c.dx, -c.dy, 36), 22)
 		b.arrow(x-c.dx*tail, y-c.dy*tail, x-c.dx*13, y-c.dy*13, b.t.Ink)
@@ -169,12 +173,14 @@ func (b *pen) drawSingleCut(i, j int) bool {
 		b.mark(markBlocked, b.cutArrowhead(&c, x, y))
 		b.reserve(rect{x - c.dx*(tail-6), y - c.dy*(tail-6), 5, 5})
 	}
+
 	if b.p.lay.style != lanes { // among lanes, the dashes would cross the tracks of other links
 		first := b.begin()
 		b.turned(x, y, c.dx, c.dy, Point{0, -reach(c.dy, -c.dx, 30)},
 			Point{0, reach(-c.dy, c.dx, 30)})
 		b.dashes(first, 4)
 	}
+
 	b.drawHandle(t, x, y)
 	return true
 }
@@ -316,10 +322,12 @@ func (b *pen) labelCut(handle Spot, text string) {
 		}
 		return text != narration.PartitionText || !r.touches(l.belowReceipts())
 	}
+
 	shift := float32(16)
 	if partition && text != narration.PartitionText { // it names exceptions, so it must be placed
 		shift = 160
 	}
+
 	switch {
 	case l.style != lanes:
 		if !b.captionIf(handle.X+handle.R+half, handle.Y, 6, b.t.Ink2, text, allowed) {

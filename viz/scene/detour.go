@@ -42,6 +42,7 @@ func (p *Picture) avoidCards(pts []Point, pinned bool) {
 	}) {
 		return
 	}
+
 	const offsets = 2*detourSteps + 1
 	base := slices.Clone(pts)
 	moved := func(i, offset int) Point {
@@ -49,6 +50,7 @@ func (p *Picture) avoidCards(pts []Point, pinned bool) {
 		by := float32(offset-detourSteps) * detourStep * k / max(hypot(b.X-a.X, b.Y-a.Y), 0.01)
 		return Point{base[i].X - (b.Y-a.Y)*by, base[i].Y + (b.X-a.X)*by}
 	}
+
 	var total [offsets]float32 // the cost of the best line that ends at each offset
 	from := make([][offsets]int, len(pts))
 	var at [offsets]Point
@@ -68,6 +70,7 @@ func (p *Picture) avoidCards(pts []Point, pinned bool) {
 			total[o] += p.obstruction(at[o], links) + 0.05*float32((o-detourSteps)*(o-detourSteps))
 		}
 	}
+
 	o := slices.Index(total[:], slices.Min(total[:]))
 	if pinned {
 		o = detourSteps
@@ -75,6 +78,7 @@ func (p *Picture) avoidCards(pts []Point, pinned bool) {
 	for i := len(pts) - 1; i >= 0; i-- {
 		pts[i], o = moved(i, o), from[i][o]
 	}
+
 	for range 3 { // round off the steps
 		for i := 1; i < len(pts)-1; i++ {
 			pts[i] = Point{(pts[i-1].X + 2*pts[i].X + pts[i+1].X) / 4,
@@ -93,6 +97,7 @@ func (p *Picture) obstruction(q Point, links []segment) (cost float32) {
 	}
 	cost = within(min(q.X-l.inset.Left, l.w-l.inset.Right-q.X, q.Y-l.inset.Top,
 		l.h-l.inset.Bottom-q.Y), 14)
+
 	outside := func(r rect) float32 {
 		return r.distance(q.X,
 			q.Y) - r.overlap(rect{x: q.X, y: q.Y})
@@ -108,6 +113,7 @@ func (p *Picture) obstruction(q Point, links []segment) (cost float32) {
 			}
 		}
 	}
+
 	for _, link := range links {
 		cost += 4 * within(link.distance(q), 8)
 	}

@@ -16,6 +16,7 @@ func (b *pen) drawDisk(i int, n *trace.NodeState) {
 	if !l.disk.shown() || !n.Known {
 		return
 	}
+
 	r := l.diskOf(pl)
 	b.reserve(r)
 	if narration.HasDisk(n) {
@@ -26,6 +27,7 @@ func (b *pen) drawDisk(i int, n *trace.NodeState) {
 		b.writeIn(r, theme.TextBody, b.t.Ink2, "empty")
 		return
 	}
+
 	first := len(b.p.drafts)
 	term := w.Number(narration.TermOf, uint64(n.SavedTerm))
 	vote, brief := b.say.VoteText(n.SavedVote)
@@ -37,6 +39,7 @@ func (b *pen) drawDisk(i int, n *trace.NodeState) {
 		b.writeTwoLines(rectAt(r.left()+10, r.top(), pl.log.left()-r.left()-13, 2*r.hh), term,
 			vote, brief)
 	}
+
 	if !narration.HardStateUnsaved(n) { // the new text appears as the box from memory arrives
 		b.fade(first, 1-b.p.servers[i].unsavedVote)
 	}
@@ -63,6 +66,7 @@ func (b *pen) drawMemory(i int, n *trace.NodeState) {
 	if !n.Known {
 		return
 	}
+
 	if b.drawUnsaved(i, n, slot) {
 		r = rectAt(slot.right()+9, r.top(), r.right()-slot.right()-9, 2*r.hh)
 		b.arrow(slot.left(), slot.y, max(l.disk.right-26, min(l.disk.right-4,
@@ -72,12 +76,14 @@ func (b *pen) drawMemory(i int, n *trace.NodeState) {
 		b.writeTwoLines(r, "", "empty")
 		return
 	}
+
 	var applied string
 	if v := b.say.ValuesOf(n); v != nil && v.Keys > 0 {
 		applied = b.listValues(v, theme.TextSmall, true, 2*r.hw)
 	} else if v != nil {
 		applied = "no values"
 	}
+
 	long := w.Around("committed up to entry ", uint64(n.Commit), "")
 	if n.Commit == 0 {
 		long = "knows of no commit"
@@ -95,11 +101,13 @@ func (b *pen) drawUnsaved(i int, n *trace.NodeState, slot rect) bool {
 		view.unsavedVote = 0
 	}
 	waiting := b.toggle(&view.unsavedVote, narration.HardStateUnsaved(n))
+
 	term, _ := n.Log.TermAt(entry)
 	text, brief := b.say.VoteText(n.Vote)
 	if n.Vote == 0 {
 		text, brief = b.say.TermText(n), ""
 	}
+
 	switch first := len(b.p.drafts); {
 	case !narration.HasDisk(n) || !n.Alive:
 		return false

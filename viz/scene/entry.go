@@ -54,6 +54,7 @@ func (b *pen) drawEntry(r rect, c cell) {
 		c.saved = 1
 	}
 	b.fillEntry(r, c)
+
 	text, w := b.say.EntryText(c.entry()), b.say
 	kind := markInMemory
 	switch {
@@ -73,6 +74,7 @@ func (b *pen) drawEntry(r rect, c cell) {
 	case c.saved > 0:
 		kind = markSaved
 	}
+
 	if b.mark(kind, r) {
 		b.p.tip.title = w.Join(w.Entries(c.index, c.index), b.say.EntryTerm(c.entry()))
 		if c.safe {
@@ -81,6 +83,7 @@ func (b *pen) drawEntry(r rect, c cell) {
 			b.p.tip.title = w.Join(b.p.tip.title, text)
 		}
 	}
+
 	ink := b.inkAt(c, 0.7)
 	if b.v.Annotation.terms {
 		b.writeTerm(r, c, ink)
@@ -113,12 +116,14 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 		// Write "t2" for term 2, because "x" above "2" would read as x = 2.
 		term = w.Data(w.Pair("t", "", term))
 	}
+
 	term, _ = b.fit(2*r.hw-2.4, theme.TextSmall, false, term)
 	hasTerm := term != "" && r.hh >= 14 && w.Annotated && w.EntryTerm(c.entry()) != ""
 	if hasTerm {
 		y -= 6
 		b.text(r.x, r.y+7, theme.TextSmall, Centred, b.inkAt(c, 0.3), term)
 	}
+
 	if letter == "" {
 		// An empty entry gets a tick too. Otherwise the last tick would be before the commit index.
 		if ticked && c.index > 1 && r.hh >= 9 {
@@ -129,6 +134,7 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 		b.line(r.x-half, y, r.x+half, y, 1.6, ink)
 		return
 	}
+
 	letter, _ = b.fit(2*r.hw-2, theme.TextSmall, true, letter)
 	if letter == "" || 2*r.hh < minTextCell {
 		if ticked && min(r.hw, r.hh) >= 5 {
@@ -136,6 +142,7 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 		}
 		return
 	}
+
 	if ticked && !hasTerm && r.hh >= 11 {
 		y -= 5
 		b.tick(r.x, y+11, 4.5, 1.5, ink)
@@ -204,6 +211,7 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	term := b.say.EntryTerm(c.entry())
 	detail := ""
 	label, serial := b.say.Label(c.entry()), b.say.Serial(c.entry())
+
 	switch {
 	case label.Forms != nil:
 		text, detail = b.fitForm(label.Forms, width, r.hh >= 13)
@@ -223,12 +231,14 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 		long, brief := b.say.EntryDetail(c.entry(), c.skipped)
 		detail, _ = b.fit(2*r.hw-6, theme.TextSmall, false, long, brief, term)
 	}
+
 	size, y := clamp(0.9*r.hh, theme.TextSmall, max(15, 0.66*r.hh)), r.y
 	if detail != "" {
 		size = clamp(0.68*r.hh, theme.TextSmall, 19)
 		y -= clamp(0.3*r.hh, 6, 8)
 		b.text(r.x, y+size+0.5, theme.TextSmall, Centred, b.inkAt(c, 0.3), detail)
 	}
+
 	bold, tick := text != narration.EmptyText, float32(12)
 	if !bold {
 		size = min(size, theme.TextPanel)
@@ -239,6 +249,7 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	} else if b.width(text, theme.TextSmall, bold) > width-tick {
 		tick, size = 0, theme.TextSmall // match the font size of entries that have a tick
 	}
+
 	if bold {
 		text, size = b.shrink(text, size, width-tick)
 	} else {
@@ -247,6 +258,7 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	if text == "" || w.Unmarked(text) == "…" {
 		text, bold, tick = b.say.Around("#", uint64(c.index), ""), false, 0
 	}
+
 	line := entryLabel{text, r.x - tick/2*c.committed, y, size, bold}
 	if c.committed > 0.6 && tick == 0 && !onCard {
 		b.drawCornerTick(r, &line, detail, ink)

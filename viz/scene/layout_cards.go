@@ -93,17 +93,20 @@ func (p *Picture) placeCards(size cardSize, squareness float32) bool {
 	if (h > 4.6*height && n <= 5) || (h > 3.4*height && n <= narration.FewServers) {
 		cause += causeLine
 	}
+
 	top := clamp(h/36, 10, 20)
 	rx, ry := (w-size.width)/2-margin, (h-height-cause-top-3)/2
 	crowded := n > narration.FewServers && size.width > max(w/3.4, 228) // links would be too short
 	if rx < 0 || ry < 0 || crowded {
 		return false
 	}
+
 	rx = min(rx, size.width*(0.4+0.24*float32(max(n, 3))))
 	ry = min(ry, max(1.05*rx, 2*height))
 	l.style, l.causeHeight = cards, cause*l.spread
 	cx, cy := x+w/2, y+(h+top-cause-3)/2
 	l.cx, l.cy = cx*l.spread, cy*l.spread
+
 	header := size.headerHeight(&l.shows)
 	pad, radius := size.padding(), min(0.44*header, 21)
 	for i := range p.places {
@@ -117,6 +120,7 @@ func (p *Picture) placeCards(size cardSize, squareness float32) bool {
 		pl.log = rectAt(left+pad, top+size.header+indexLine, size.width-2*pad,
 			size.cell).scaled(l.spread)
 		pl.X, pl.Y, pl.R = pl.box.x, pl.box.y, pl.box.hh
+
 		for _, other := range p.places[:i] {
 			if pl.box.grown(size.gap * l.spread).touches(other.box) {
 				return false

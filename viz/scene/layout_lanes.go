@@ -42,6 +42,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 			y, h = y+gutterLabels, h-gutterLabels
 		}
 	}
+
 	annotation, maxPitch := &l.shows.annotation, float32(150)
 	if annotation.brackets {
 		y, h = y+bracketsHeight, h-bracketsHeight
@@ -49,6 +50,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	if annotation.analyzes {
 		maxPitch = 84
 	}
+
 	p.orderServers(false)
 	strip := p.sideStrip(h - rulerHeight - 3)
 	h -= strip * float32(p.net.groups)
@@ -56,24 +58,29 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	if pitch < minPitch || w < 200 {
 		return false
 	}
+
 	height, gap := laneHeight(pitch, w, l.shows.cuts)
 	if annotation.analyzes { // no captions or messages need the space between the lanes
 		height = float32(int(min(pitch-clamp(pitch/7, 3, 12), max(w/7, 44))))
 	}
+
 	margin, radius := clamp(w/40, 9, 24), min(0.4*height, clamp(w/26, 14, 21))
 	if annotation.any() && w < narrowCanvas {
 		margin = 5
 	}
 	pad := l.lanePadding(height)
 	x, w = x+margin+gutter, w-2*margin-gutter
+
 	disks := l.shows.subjects&narration.SubjectDisk != 0 && l.shows.logs && pitch >= minDiskPitch &&
 		w >= 320
 	if disks {
 		height = max(height, clamp(pitch-gap, minDiskPitch-3, 62))
 	}
+
 	stretch, cuts := p.badgeStretch(lanes), p.cutTracksWidth(w)
 	header, aside, traffic := l.divideLane(w-stretch, margin/2+2*max(radius, 12)+4, gutter > 0)
 	header, traffic = header+stretch, traffic+cuts
+
 	y += rulerHeight + float32(int((h-rulerHeight-3-n*pitch)/2+max(pitch-height-40, 0)/2))
 	for i := range p.places {
 		pl, top := &p.places[i], y+pitch*float32(l.row[i])
@@ -86,6 +93,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 		pl.log = rectAt(x+header, top+pad, w-header-aside-traffic, height-2*pad).scaled(l.spread)
 		pl.X, pl.Y, pl.R = pl.badge.x, pl.badge.y, pl.badge.hw
 	}
+
 	l.style = lanes
 	l.dy = pitch * l.spread
 	l.causeHeight = (pitch - height - 1) * l.spread
@@ -94,6 +102,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	l.cutsEnd = l.traffic + cuts*l.spread
 	l.cx, l.cy = (x+w/2)*l.spread, (y+n*pitch/2)*l.spread
 	l.gutter = gutter * l.spread
+
 	if disks {
 		p.divideDiskLanes(cuts)
 	}
@@ -285,10 +294,12 @@ func (p *Picture) crossingLanes(i, j int, stroke []Point) (pair Pair, at Point, 
 	if len(stroke) < 2 {
 		return pair, at, false
 	}
+
 	lo, hi := stroke[0].X, stroke[0].X
 	for _, q := range stroke {
 		lo, hi = min(lo, q.X), max(hi, q.X)
 	}
+
 	a, b := p.places[i], p.places[j]
 	switch {
 	case lo >= p.lay.traffic:
@@ -299,6 +310,7 @@ func (p *Picture) crossingLanes(i, j int, stroke []Point) (pair Pair, at Point, 
 		a.X = clamp(a.X, lo+p.lay.spread, hi-p.lay.spread)
 	}
 	b.X = a.X
+
 	for s := 1; s < len(stroke); s++ {
 		// A stroke that loops around the lanes between i and j crosses twice, which cancels out.
 		if (stroke[s-1].X < a.X) == (stroke[s].X < a.X) {

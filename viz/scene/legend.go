@@ -124,6 +124,7 @@ func (p *Picture) OnKeyButton(x, y float32) bool {
 func (b *pen) drawKey() {
 	bounds := b.p.lay.bounds()
 	maxRows := max(int((2*bounds.hh-legendHeight-16)/keyPitch), 1)
+
 	var marks markSet
 	var area rect
 	var rows int
@@ -143,10 +144,12 @@ func (b *pen) drawKey() {
 			break
 		}
 	}
+
 	area.x = max(bounds.right()-area.hw, bounds.left()+area.hw)
 	area.y = bounds.bottom() - legendHeight - area.hh
 	b.fillRect(area, 8, b.t.Card)
 	b.outlineRect(area, 8, 1, b.t.Ink3)
+
 	for m, i := markLost, 0; m < markCount; m++ {
 		if marks.has(m) {
 			b.drawNamed(m, area.left()+9+column*float32(i/rows),
@@ -154,5 +157,6 @@ func (b *pen) drawKey() {
 			i++
 		}
 	}
+
 	b.p.tip = tooltip{}
 }

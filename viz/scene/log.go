@@ -94,6 +94,7 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 	if last > 0 && b.p.lay.style == lanes {
 		b.reserve(b.columns(place, 1, last))
 	}
+
 	// A live server may have a log that it does not report.
 	if area := b.p.places[place].log; b.p.last == 0 && w.n == 0 && b.p.lay.style == cards &&
 		!b.p.lay.shows.facts && b.say.Incoming(n).Offset == 0 {
@@ -103,6 +104,7 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 	if base > 0 {
 		b.drawCompacted(b.compactedArea(place), n)
 	}
+
 	for c := w.find(base + 1); c < w.n && base < w.last(); c++ {
 		r := b.columnRect(place, c)
 		switch from, to := w.indexes(c); {
@@ -139,6 +141,7 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 		}
 		r = l.unsavedSlot(&b.p.places[place]).mix(r, c.saved)
 	}
+
 	c.safe = b.v.Annotation.isSafe(i, term)
 	c.matters = b.isNamed(i) || b.classify(i) == contestedIndex
 	b.drawEntry(r, c)
@@ -148,6 +151,7 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 		b.drawOwner(r, c)
 	}
 	b.makeSelectable(r, c)
+
 	if b.say.Harms[place].Disputed == i {
 		b.outlineRect(r.grown(3), b.corner(r)+3, 2.4, b.t.Broken)
 	}
@@ -162,6 +166,7 @@ func (b *pen) drawSmallLog(area rect, n *trace.NodeState) {
 	pitch := 2 * area.hw / circleEntries
 	saved := facts.SavedUpTo(n)
 	committed := narration.CommittedUpTo(n)
+
 	for c := range count {
 		i := b.p.last - count + 1 + c
 		r := rect{area.x + pitch*(float32(c)-float32(count-1)/2), area.y, 0.42 * pitch, area.hh}
@@ -172,6 +177,7 @@ func (b *pen) drawSmallLog(area rect, n *trace.NodeState) {
 		if b.classify(i) == emptyIndex {
 			r.hw *= 0.4
 		}
+
 		pale, solid := b.termColors(term)
 		switch corner := 0.35 * r.hw; {
 		case i <= committed && !b.hides(HideCommit):

@@ -154,6 +154,7 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 	if w.last() < plan.base && plan.base < to {
 		b.addRun(w, plan, plan.base, d)
 	}
+
 	from := w.last() + 1
 	folded := to
 	onCard := b.p.lay.style == cards
@@ -161,9 +162,11 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 	if d == cramped && !onCard {
 		limit = plan.width / 5
 	}
+
 	for folded >= from && to-folded < plan.slivers && b.mayStayUnfolded(folded, onCard) {
 		folded--
 	}
+
 	if folded > from || (folded == from && b.classify(from) == unheldIndex) {
 		width := b.labelWidth(from, folded, d)
 		if d <= snug && from == 1 && b.classify(folded) == unheldIndex {
@@ -173,6 +176,7 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 		}
 		w.add(folded, min(width, limit))
 	}
+
 	for i := w.last() + 1; i <= to; i++ {
 		switch {
 		case b.classify(i) == emptyIndex:
@@ -183,6 +187,7 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 			w.add(i, sliverWidth)
 		}
 	}
+
 	if to == plan.base && from <= to { // leave room for the range of a snapshot
 		end := &w.cols[w.n-1].right
 		*end = max(*end, min(b.labelWidth(1, max(plan.last, 2), snug), limit))

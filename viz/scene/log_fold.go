@@ -23,6 +23,7 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	if b.mark(markFold, r) {
 		b.p.tip.title = w.Entries(from, to)
 	}
+
 	ink, committed := b.t.Ink, narration.CommittedUpTo(n)
 	if b.hides(HideCommit) {
 		committed = 0
@@ -33,6 +34,7 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	} else if onCard && r.hw >= 22 { // a card has the range above the fold, so "+2" fits inside
 		split = 1 - 10/r.hw
 	}
+
 	// A wide fold labels its uncommitted part separately, so its range ends at the commit index.
 	named := to
 	if wide && partly {
@@ -41,6 +43,7 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	if onCard {
 		b.labelFold(r, from, named)
 	}
+
 	if partly {
 		rest := r.part(split, 1)
 		b.fillFold(rest, runsOf(&n.Log, committed+1, to), false)
@@ -53,12 +56,14 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 		b.writeIn(rest, theme.TextSmall, ink, w.Number(narration.MoreOf, uint64(to-committed)))
 		to = committed
 	}
+
 	if partly || (wide && b.racing()) { // the width must not change in every frame
 		r = r.part(0, split)
 	}
 	if to <= committed {
 		ink = b.t.OnSolid
 	}
+
 	runs := runsOf(&n.Log, from, to)
 	term, _ := n.Log.TermAt(from)
 	_, solid := b.termColors(term)
@@ -70,6 +75,7 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 		r.x, r.hw = r.x+1.5, r.hw-1.5
 	}
 	b.fillFold(r, runs, to <= committed)
+
 	switch {
 	case onCard && to <= committed:
 		b.writeIn(r, theme.TextSmall, ink, "committed", "…")

@@ -57,11 +57,13 @@ func (b *pen) drawRuler() {
 	if b.p.lay.style != lanes || !b.showsLogs() || b.p.lay.disk.shown() {
 		return
 	}
+
 	w, y := &b.p.window, b.p.places[0].box.top()-9
 	padding := float32(2)
 	if w.narrowGaps {
 		padding = 0.5
 	}
+
 	for _, wide := range [...]bool{true, false} {
 		for c := range w.n {
 			r := b.columnRect(0, c)
@@ -74,6 +76,7 @@ func (b *pen) drawRuler() {
 				b.width(long, size, false) < 2*r.hw-8 && b.vacant(areaOf(long)) {
 				text = long
 			}
+
 			area := areaOf(text)
 			if wide == (2*r.hw > sliverWidth) && text != "" && b.vacant(area) {
 				b.reserve(area)

@@ -23,6 +23,7 @@ func (b *pen) findMismatches() {
 	if !b.showsLogs() || b.flights > busyAt || b.comparing() || b.v.Annotation.analyzes() {
 		return
 	}
+
 	for i := 0; i < len(b.s.Flights) && !b.v.Hidden.Has(trace.ClassAppendReply); i++ {
 		f := &b.s.Flights[i]
 		if g, shown := progress(f, b.v); shown && g.fate == trace.Flying &&
@@ -30,6 +31,7 @@ func (b *pen) findMismatches() {
 			return
 		}
 	}
+
 	for _, e := range b.v.Spotlight.Said {
 		for _, link := range [...][2]raft.NodeID{{e.From, e.To}, {e.To, e.From}} {
 			m := b.say.Past.Last(link[0], link[1], Hide(trace.ClassAppendReply))
@@ -38,6 +40,7 @@ func (b *pen) findMismatches() {
 			}
 		}
 	}
+
 	for i := 0; i < len(p.places) && !b.hides(HideVotes|HideLabels); i++ {
 		n := p.node(b.s, i)
 		if voter, why := facts.RefusedForLog(b.s, n); voter != nil && facts.Campaigns(n) {

@@ -60,16 +60,19 @@ func (b *pen) fitLogs() {
 		return !b.continues || !b.showsLogs() || b.v.Wall < e.since ||
 			b.v.Wall-e.since >= theme.ExitTime
 	})
+
 	plan, current := b.survey()
 	p.last = plan.last
 	if current == nil || !b.showsLogs() {
 		p.window.n = 0
 		return
 	}
+
 	plan.last = max(plan.last, b.pinEntries(), b.pinPositions(b.v.Compared.A, b.v.Compared.B),
 		b.pinPositions(b.v.Annotation.marks...))
 	var goal window
 	b.chooseColumns(&goal, &plan, current)
+
 	// Logs that grow by many entries per frame would never settle, so they are not animated.
 	animated := b.continues && p.windowArea == p.places[0].log && !b.racing() &&
 		goal.last() <= p.window.last()+4
@@ -80,6 +83,7 @@ func (b *pen) fitLogs() {
 		col := &goal.cols[c]
 		col.right = b.approach(p.window.edge(col.to), col.right, 0.4)
 	}
+
 	p.window, p.windowArea = goal, p.places[0].log
 }
 
@@ -111,6 +115,7 @@ func (b *pen) findExits(place int, n *trace.NodeState) {
 		if !hadOwnCell || i == b.say.Harms[place].Lost.Index {
 			continue
 		}
+
 		if compacted || !narration.Holds(n, i, term) {
 			b.p.exits = append(b.p.exits,
 				exit{place, i, term, b.columnRect(place, c), compacted, b.v.Wall})

@@ -60,6 +60,7 @@ func (b *pen) survey() (plan columnPlan, current *trace.NodeState) {
 			current = n
 		}
 	}
+
 	earlier := func(a, b raft.Index) raft.Index { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 	var lacking raft.Index
 	for i := 0; i < len(p.places) && b.showsLogs(); i++ {
@@ -72,6 +73,7 @@ func (b *pen) survey() (plan columnPlan, current *trace.NodeState) {
 		if base := n.Log.Base.Index; base == plan.last || b.classify(base+1) != unheldIndex {
 			plan.base = earlier(plan.base, base)
 		}
+
 		for j := range p.places {
 			other := p.node(b.s, j)
 			switch first := facts.FirstDifference(&n.Log, &other.Log); {
@@ -83,6 +85,7 @@ func (b *pen) survey() (plan columnPlan, current *trace.NodeState) {
 			}
 		}
 	}
+
 	// In lanes, the first entry that a log lacks counts as a conflict if there is no other.
 	plan.conflict = cmp.Or(plan.conflict, lacking)
 	return plan, current
@@ -108,6 +111,7 @@ func (b *pen) chooseColumns(w *window, plan *columnPlan, current *trace.NodeStat
 	plan.lacksValues = current.Log.Base.Index > 0 && b.say.LacksCompactedValues(current)
 	width := b.p.lay.termColumn(area, plan.last)
 	w.narrowGaps = width > 0 && width < roomyTermColumn
+
 	switch {
 	case width > 0:
 		for w.last() < plan.last {
@@ -162,6 +166,7 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 	for i := range b.p.places { // a deposed leader may be counting too
 		b.unfoldIfFits(w, plan, b.say.CountedEntry(b.p.node(b.s, i)), true)
 	}
+
 	last := current.Log.Last().Index
 	newest := last
 	for newest > current.Log.Base.Index && last-newest < searchDepth &&
@@ -174,6 +179,7 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 	for _, i := range [...]raft.Index{newest, plan.conflict, last, b.visitorsWrite(current)} {
 		b.unfoldIfFits(w, plan, i, true)
 	}
+
 	// Unfold the last entry of each log that has diverged from the current one, so that the reader
 	// sees how far the logs differ. Entries that all logs share get the room that is left.
 	for i := range b.p.places {
@@ -185,6 +191,7 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 			b.unfoldIfFits(w, plan, end.Index, false)
 		}
 	}
+
 	for _, span := range [...][2]raft.Index{{cmp.Or(plan.conflict, last), last}, {1, plan.last}} {
 		for i := span[1]; i >= max(span[0], 1) && span[1]-i < searchDepth; i-- {
 			if b.classify(i) >= dataIndex && !b.unfoldIfFits(w, plan, i, false) {
@@ -192,6 +199,7 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 			}
 		}
 	}
+
 	plan.slivers = maxSlivers
 	for plan.slivers > 0 && !b.layOut(w, plan, roomy) {
 		plan.slivers--

@@ -113,6 +113,7 @@ func (b *pen) wordless(f *trace.Flight, routine bool) bool {
 	if b.fadeOf(f) > 0.5 {
 		return true
 	}
+
 	class := narration.ClassOf(&f.Message)
 	if m, ok := f.Message.Body.(*raft.AppendEntries); ok && !b.v.Hidden.Has(class) {
 		// Entries that will be rejected do not land in the log, so the question replaces them.
@@ -125,6 +126,7 @@ func (b *pen) wordless(f *trace.Flight, routine bool) bool {
 	if _, _, cells := b.payload(f); cells || b.v.Hidden.Has(class) || (routine && class.Reply()) {
 		return true
 	}
+
 	is := func(id raft.NodeID, role raft.Role) bool {
 		n := b.s.Node(id)
 		return n != nil && n.Role == role
@@ -186,6 +188,7 @@ func (b *pen) proposeArrivals() {
 			!b.say.RefusalHolds(b.s.Node(m.Message.From), b.s.Node(m.Message.To), reply.Why) {
 			continue
 		}
+
 		end := m.FateAt
 		if m.Due <= m.SentAt {
 			_, shownUntil := b.v.unplanned(&m.Flight)
@@ -194,6 +197,7 @@ func (b *pen) proposeArrivals() {
 		if !b.v.Playing && b.v.Now-m.FateAt > maxPausedAge {
 			continue
 		}
+
 		age := float32(float64(b.v.since(end)) / b.v.span(theme.LabelTime))
 		m.Faded = age >= 1 && b.v.Playing
 		if p, ok := b.pillOf(&m.Flight, false); ok && age >= 0 && age < 1 {

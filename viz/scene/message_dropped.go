@@ -21,6 +21,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 		func(d dropped) bool { return d.from == from && d.to == to }) {
 		return
 	}
+
 	const travel = 0.35 // the part of the animation in which the message still moves
 	stop, age := b.limitIcon(c, b.dropPoint(f, c, to, g)), g.age
 	t := stop
@@ -31,6 +32,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 	if alpha == 0 {
 		return
 	}
+
 	b.shows(targetOf(f), x, y, 10)
 	d, first := dropped{from: from, to: to, why: f.Why, at: Point{x, y}}, len(b.p.drafts)
 	if age < 0 {
@@ -49,6 +51,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 			b.reserve(rect{x, y, 10, 10})
 		}
 	}
+
 	b.fade(first, alpha*mix(1, fadedOpacity, b.fadeOf(f)))
 	d.alpha *= 1 - b.fadeOf(f)
 	b.p.dropped = append(b.p.dropped, d)

@@ -116,6 +116,7 @@ func (b *pen) drawCell(c *flyingCell) {
 			b.p.tip.title = b.say.Entries(c.first, c.last)
 		}
 	}
+
 	if b.picked(targetOf(f)) {
 		b.outlineRect(r.grown(4), b.corner(r)+4, 2, b.t.Accent)
 	} else {

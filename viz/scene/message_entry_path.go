@@ -31,6 +31,7 @@ func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 	if l.disk.shown() && narration.HasDisk(receiver) { // from memory to memory
 		p.src, p.dst = l.unsavedSlot(&b.p.places[from]), l.unsavedSlot(&b.p.places[to])
 	}
+
 	p.size = rect{hw: clamp(p.src.hw, 28, 44), hh: min(p.src.hh, 18)}
 	if b.v.Annotation.terms {
 		p.size.hw = max(p.size.hh, 10)
@@ -47,9 +48,11 @@ func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 	} else if b.say.IsEmpty(b.p.node(b.s, from), i) {
 		p.size.hw = min(p.size.hw, p.src.hw)
 	}
+
 	if first, last, _ := b.payload(f); first < last {
 		p.gap += 2 * stackShift
 	}
+
 	margin := p.size.toEdge(p.link.dx, p.link.dy)
 	if l.style == lanes {
 		p.sideways = true
@@ -64,6 +67,7 @@ func (b *pen) cellPath(f *trace.Flight, from, to int, i raft.Index) cellPath {
 		p.link.dx, p.link.dy, p.link.length = direction(p.src.x, p.src.y, p.dst.x, p.dst.y)
 		return p
 	}
+
 	if l.style == cards {
 		b.avoidTexts(&p, from, to)
 	}

@@ -35,12 +35,14 @@ func (b *pen) placePills() {
 	p := b.p
 	p.pills, p.oldPills = p.oldPills[:0], p.pills
 	b.proposePills()
+
 	placed := p.pills[:0]
 	for _, next := range p.pills {
 		if !b.worthShowing(&next, placed) || !b.placePill(&next) {
 			continue
 		}
 		b.reserve(next.area.grown(2))
+
 		for _, old := range p.oldPills {
 			isSamePill := old.from == next.from && old.to == next.to && old.text == next.text &&
 				old.t <= next.t+0.2
@@ -50,9 +52,11 @@ func (b *pen) placePills() {
 				next.shown = old.shown
 			}
 		}
+
 		b.toggle(&next.shown, true)
 		placed = append(placed, next)
 	}
+
 	p.pills = placed
 	p.traffic.cells = slices.DeleteFunc(p.traffic.cells,
 		func(c flyingCell) bool { return b.hasPill(c.flight) })
@@ -127,6 +131,7 @@ func (b *pen) placePill(p *pill) bool {
 	if b.p.lay.style == cards { // a pill that is farther from its link needs room for its own arrow
 		tries = 6
 	}
+
 	for try := range tries {
 		// Try both font sizes at each distance from the link.
 		p.size = 14 - 2*float32(try%2)
@@ -136,6 +141,7 @@ func (b *pen) placePill(p *pill) bool {
 			b.pillArea(p.text, p.size).hw > b.p.lay.messageArea().hw {
 			p.size = theme.TextSmall
 		}
+
 		p.area = b.pillArea(p.text, p.size)
 		if p.class == trace.ClassHeartbeat {
 			p.area.hw += 8
@@ -144,9 +150,11 @@ func (b *pen) placePill(p *pill) bool {
 			return true
 		}
 	}
+
 	if p.rank <= narration.RankRoutine {
 		return false
 	}
+
 	p.area.x, p.area.y = c.at(c.length / 2)
 	fits, ok := func(r rect) bool { return b.pillFits(p, &c, r) }, false
 	if b.p.lay.style == cards { // prefer an area with room for the arrow around it
@@ -155,6 +163,7 @@ func (b *pen) placePill(p *pill) bool {
 			return true
 		}
 	}
+
 	if p.rank == narration.RankPinned {
 		p.area, ok = b.nearestAllowed(p.area, b.p.lay.h, fits)
 	} else {
@@ -174,6 +183,7 @@ func (b *pen) placeAlong(p *pill, c *course, offset float32) bool {
 		x, y := c.at(c.length * step / float32(steps))
 		return rect{x - c.dy*offset, y + c.dx*offset, p.area.hw, p.area.hh}.inside(bounds)
 	}
+
 	end, longest := 0, 0
 	ends := [...]rect{{x: c.x, y: c.y}, {x: c.x + c.dx*c.length, y: c.y + c.dy*c.length}}
 	for step, run := 0, 0; step <= steps; step++ {
@@ -188,6 +198,7 @@ func (b *pen) placeAlong(p *pill, c *course, offset float32) bool {
 			end, longest = step, run
 		}
 	}
+
 	if longest > 0 {
 		p.area = at(float32(end) - float32(longest-1)*(1-p.t))
 	}
@@ -223,6 +234,7 @@ func (b *pen) drawPillPaths() {
 		c, r := b.pillCourse(p), p.area
 		_, ink := b.termColors(p.term)
 		x, y := c.at(c.length)
+
 		// The line passes through the point of the pill's axis that is nearest to the link.
 		via := Point{r.x, r.y}
 		if abs(c.dy) > 0.5 {
@@ -232,6 +244,7 @@ func (b *pen) drawPillPaths() {
 			b.line(via.X, via.Y, c.x, via.Y, 1.8, ink)
 			via.X = c.x
 		}
+
 		if b.p.lay.style == lanes { // connect both ends to their lanes
 			edge := min(b.p.places[p.from].box.right(), c.x)
 			b.line(edge, c.y, c.x, c.y, 1.2, b.t.Link.Mix(ink, 0.5))
@@ -239,6 +252,7 @@ func (b *pen) drawPillPaths() {
 				b.line(edge, y, x, y, 1.2, b.t.Link.Mix(ink, 0.5))
 			}
 		}
+
 		entry := via
 		if b.p.lay.style == cards && far(via.X, via.Y, c.x, c.y, x, y) > 24 {
 			// The pill did not fit on its link, so its path leaves the link too.
@@ -250,6 +264,7 @@ func (b *pen) drawPillPaths() {
 				x, y = to.edgeTowards(via)
 			}
 		}
+
 		dx, dy, distance := direction(via.X, via.Y, x, y)
 		tip := distance
 		if p.fate != trace.Arrived {
@@ -260,6 +275,7 @@ func (b *pen) drawPillPaths() {
 		}
 		x, y = via.X+dx*tip, via.Y+dy*tip
 		b.reserve(rect{x - 4*dx, y - 4*dy, 5, 5})
+
 		b.disc(c.x, c.y, 3, ink)
 		b.line(c.x, c.y, entry.X, entry.Y, 1.8, ink)
 		if p.fate == trace.Died {
@@ -281,6 +297,7 @@ func (b *pen) drawPills() {
 		if p.fate != trace.Flying {
 			b.done() // it can still be selected, but its text no longer travels
 		}
+
 		_, solid := b.termColors(p.term)
 		fill, ink := solid, b.t.OnSolid
 		if p.class.Reply() {
@@ -293,6 +310,7 @@ func (b *pen) drawPills() {
 		if p.target.Kind != Nothing && b.picked(p.target) {
 			b.outlineRect(r.grown(4), r.hh+4, 2, b.t.Accent)
 		}
+
 		if p.class == trace.ClassHeartbeat {
 			heart := rect{r.left() + 1.2*r.hh, r.y, 5.5, 5.5}
 			b.mark(markHeartbeat, heart)

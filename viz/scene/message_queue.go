@@ -50,6 +50,7 @@ func (b *pen) findQueues() {
 	if len(b.p.places) > maxDetailed && b.flights > denseAt {
 		return
 	}
+
 	for i := range b.s.Flights {
 		f := &b.s.Flights[i]
 		if !b.waits(f) {
@@ -59,12 +60,14 @@ func (b *pen) findQueues() {
 		if !ok {
 			continue
 		}
+
 		shared := b.p.lay.narrowTracks() && b.p.node(b.s, to).Paused // there is room for only one
 		at := slices.IndexFunc(all.queues,
 			func(q queue) bool { return q.to == to && (shared || q.from == from) })
 		if at < 0 {
 			at, all.queues = len(all.queues), append(all.queues, queue{from: from, to: to})
 		}
+
 		q := &all.queues[at]
 		if q.length < maxQueueIcons {
 			q.oldest[q.length] = f
@@ -83,6 +86,7 @@ func (b *pen) drawQueue(q *queue) {
 	if b.p.lay.narrowTracks() {
 		room = 1
 	}
+
 	var last rect
 	drawn := 0
 	for _, f := range q.oldest[:min(q.length, room)] {
@@ -97,6 +101,7 @@ func (b *pen) drawQueue(q *queue) {
 			last.x, last.y = c.at(c.length * t)
 			alpha = 0
 		}
+
 		b.shows(targetOf(f), last.x, last.y, iconRadius)
 		b.drawFlightAt(f, last.x, last.y, alpha)
 		drawn++
@@ -105,6 +110,7 @@ func (b *pen) drawQueue(q *queue) {
 		}
 		b.done()
 	}
+
 	q.drawn, q.end = drawn, Point{last.x, last.y}
 }
 

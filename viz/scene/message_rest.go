@@ -62,6 +62,7 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 	// position shows where it is going.
 	path := c.path
 	path.srcDoor, path.dstDoor = Point{}, Point{}
+
 	for _, maxHeight := range [...]float32{b.p.lay.h, minTextCell + 0.1} {
 		at := func(t float32) (rect, bool) {
 			r := path.at(t)
@@ -69,6 +70,7 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 			whole := rect{r.x - stack, r.y - stack/2, r.hw + stack, r.hh + stack/2}
 			return whole, !b.amongEntries(r, c.from) && !b.p.onPartition(whole)
 		}
+
 		r, ok := b.vacantAlong(c.t, at)
 		// A cell may wait beside its path if that is too short, as it often is before a cut.
 		link := &c.path.link
@@ -79,6 +81,7 @@ func (b *pen) placeCell(c *flyingCell) (rect, bool) {
 				return !b.overshoots(link, r) && !b.p.onPartition(r)
 			})
 		}
+
 		if ok {
 			b.reserve(r.grown(1))
 			return rect{r.x + stack, r.y + stack/2, r.hw - stack, r.hh - stack/2}, true
@@ -118,6 +121,7 @@ func (b *pen) placeIcon(c *course, t, radius float32, stopped bool) (rect, bool)
 		}
 		return r, !b.p.onPartition(r)
 	}
+
 	preferred, _ := at(t)
 	r, ok := preferred, b.vacant(preferred) && (stopped || !b.p.onPartition(preferred))
 	b.p.traffic.searches++
@@ -128,6 +132,7 @@ func (b *pen) placeIcon(c *course, t, radius float32, stopped bool) (rect, bool)
 			ok = b.vacant(r) && !b.p.lay.onCutTracks(r) && r.right() < b.p.lay.w
 		}
 	}
+
 	if ok {
 		b.reserve(r)
 	}
@@ -142,6 +147,7 @@ func (b *pen) iconAt(f *trace.Flight, c *course, t float32) (x, y, alpha float32
 	if b.isToken(f) {
 		radius = tokenRadius
 	}
+
 	all, rest, r := &b.p.traffic, b.restOf(f), rect{x, y, 7, 7}
 	if rest > 0 && b.flights-all.queued <= denseAt {
 		if r, ok := b.placeIcon(c, t, radius, f.Fate == trace.Died); ok {
@@ -149,10 +155,12 @@ func (b *pen) iconAt(f *trace.Flight, c *course, t float32) (x, y, alpha float32
 		}
 		return x, y, 1 - rest
 	}
+
 	alpha = 1
 	if b.p.lay.style != lanes || b.flights-all.queued > busyAt {
 		return x, y, alpha
 	}
+
 	// Tracks can be closer together than an icon is wide, so an icon fades behind another.
 	for _, other := range all.icons {
 		if r.touches(other) {

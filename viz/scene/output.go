@@ -64,12 +64,14 @@ func (p *Picture) publishShapes(unit float32, origin Point) {
 	for l := range layerCount {
 		next[l+1] += next[l]
 	}
+
 	p.Shapes = slices.Grow(p.Shapes[:0], len(p.drafts))[:len(p.drafts)]
 	for i := range p.drafts {
 		d := &p.drafts[i]
 		s := &p.Shapes[next[d.layer]]
 		next[d.layer]++
 		*s = d.Shape
+
 		s.X, s.Y = s.X*unit-origin.X, s.Y*unit-origin.Y
 		s.X2, s.Y2 = s.X2*unit, s.Y2*unit
 		if s.Kind == Line { // in other shapes, these fields are a size
@@ -80,6 +82,7 @@ func (p *Picture) publishShapes(unit float32, origin Point) {
 		s.Dash *= unit
 		s.Gap *= unit
 		s.Size = int32(d.fontSize*unit + 0.01) // round down, or the text could be too wide
+
 		if p.view.Playing && s.Spot >= 0 {
 			spot := &p.Spots[s.Spot]
 			s.Moving = spot.Target.Kind == TargetFlight ||

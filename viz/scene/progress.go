@@ -48,6 +48,7 @@ func (b *pen) drawIndexes(place int, leader raft.NodeID, p *trace.Progress) {
 	// The pointers hang below the cells, and the labels below the lane.
 	top := max(pl.log.bottom()+1, pl.box.bottom()-9)
 	y := max(top+4, pl.box.bottom()+min(9, b.p.lay.causeHeight/2+1))
+
 	for _, isNext := range [...]bool{false, true} {
 		x := match
 		if isNext {
@@ -63,6 +64,7 @@ func (b *pen) drawIndexes(place int, leader raft.NodeID, p *trace.Progress) {
 		}
 		b.reserve(rect{x, top + 4, 5, 4})
 	}
+
 	long, brief := b.say.NextIndexText(leader, p.Next)
 	label := b.say.MatchIndexText(p.Match)
 	// At the right end of the lane, both labels are on the left.

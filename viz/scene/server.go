@@ -16,6 +16,7 @@ func (b *pen) drawServers() {
 	for i := range b.p.places {
 		n, pl, view := b.p.node(b.s, i), &b.p.places[i], &b.p.servers[i]
 		first, target := len(b.p.drafts), Target{Kind: TargetNode, Node: n.ID}
+
 		b.toggle(&view.down, b.say.IsDown(n))
 		b.toggle(&view.crown, b.say.Leads(n))
 		leader := b.v.Assessment.Leader
@@ -26,6 +27,7 @@ func (b *pen) drawServers() {
 		if candidate || b.say.Leads(n) {
 			view.headerTerm = n.Term
 		}
+
 		b.focused = b.v.Focus == target
 		if b.p.lay.round() {
 			b.shows(target, pl.X, pl.Y, pl.R+2)
@@ -36,6 +38,7 @@ func (b *pen) drawServers() {
 			b.drawHeader(i, n)
 		}
 		b.done()
+
 		b.drawDisk(i, n)
 		b.drawLog(i, n)
 		b.drawFooter(i, n)
@@ -98,6 +101,7 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 	if !facts.Running(n) || b.p.lay.outer[i] || b.hides(HideTerms) {
 		fill = b.t.Fog
 	}
+
 	ink := b.t.Ink
 	switch {
 	case b.hasSolidHeader(i) && b.p.lay.round():
@@ -108,6 +112,7 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 	case b.coloursRoles():
 		fill = fill.Mix(b.t.Card, view.colour+view.candidate)
 	}
+
 	if stretch := b.p.badgeStretch(b.p.lay.style); stretch > 0 { // the board has no timers
 		r = rect{r.x + stretch/2, r.y, r.hw - 1 + stretch/2, max(radius, 8)}
 		b.fillRect(r, r.hh, fill.Mix(b.t.Link, view.down))
@@ -115,10 +120,12 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 		b.bold(r.x, r.y, size, Centred, ink, name)
 		return
 	}
+
 	if r.hw < 11 && !b.p.lay.round() { // a thin lane has room only for the name
 		b.bold(r.x, r.y, theme.TextSmall, Centred, b.headerInk(i, ink), name)
 		return
 	}
+
 	if b.say.IsLearner(n) {
 		b.mark(markLearner, r)
 		r = r.grown(-0.14 * r.hw)
@@ -131,6 +138,7 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 	if fill != b.t.Fog && n.Term > 1 {
 		b.mark(markTerm, r.grown(-0.6*r.hw))
 	}
+
 	size := clamp(1.5*radius/b.width(name, 1, true), theme.TextSmall, 15)
 	name, size = b.fitName(n.ID, 2*r.hw-2, size)
 	if r.hw >= 9 {
@@ -157,20 +165,24 @@ func (b *pen) drawCircle(i int, n *trace.NodeState, target Target) {
 		b.reserve(tally)
 		b.drawTally(count, tally, n.Role == raft.PreCandidate, b.t.Ink)
 	}
+
 	scale := clamp(r.hw/24, 0.4, 1)
 	b.drawCrown(i, n, r.x, r.top()-8*scale, scale, b.t.Ink)
 	if view.crown > 0 {
 		b.reserve(rect{r.x, r.top() - 8*scale, 11 * scale, 8 * scale})
 	}
+
 	if b.hasButton(n) {
 		b.reserveButton(n, rect{r.right(), r.top(), 10, 10})
 	}
 	if n.Paused {
 		b.pauseSign(r.x+0.8*r.hw, r.y-0.8*r.hw)
 	}
+
 	b.drawSelection(i, target, r, r.hw)
 	_, lag := b.lagText(i, n)
 	view.overflow = b.say.Join(b.say.Condition(n), lag)
+
 	if b.pointsAt(r) || b.focused {
 		role, _ := b.say.RoleText(n)
 		w := b.say

@@ -18,6 +18,7 @@ func (b *pen) valuesText(n *trace.NodeState, width float32) string {
 	if v.Keys == 0 && b.p.lay.gutter > 0 {
 		return ""
 	}
+
 	w := b.say
 	list := b.listValues(v, theme.TextSmall, true, width-b.width("values", 14, true))
 	text, _ := b.fit(width, theme.TextSmall, true, w.Pair("values", ": ", list), list)
@@ -57,12 +58,14 @@ func (b *pen) drawFooter(i int, n *trace.NodeState) {
 	if !l.shows.logs {
 		b.drawLargeValues(pl.log, b.say.ValuesOf(n))
 	}
+
 	x, y := pl.log.left(), pl.box.bottom()-11
 	width := 2*pl.log.hw + 4
 	if l.style == lanes {
 		x, y = l.aside+10, pl.Y
 		width = l.traffic - l.aside - 10
 	}
+
 	facts, values := b.factsText(n, width), b.valuesText(n, width)
 	if l.style == lanes && width > 0 {
 		b.reserve(rectAt(x, pl.log.top(), width, 2*pl.log.hh))
@@ -72,6 +75,7 @@ func (b *pen) drawFooter(i int, n *trace.NodeState) {
 			y += footerLine / 2
 		}
 	}
+
 	if facts != "" {
 		b.text(x, y, theme.TextSmall, FromLeft, b.t.Ink2, facts)
 		y -= footerLine

@@ -34,6 +34,7 @@ func (b *pen) headerInk(i int, usual theme.Color) theme.Color {
 func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	pl, view := &b.p.places[i], &b.p.servers[i]
 	b.drawBadge(i, n)
+
 	left, right := pl.badge.x+max(1.4*pl.badge.hw, 16), pl.log.right()
 	if stretch := b.p.badgeStretch(b.p.lay.style); stretch > 0 {
 		left += stretch
@@ -47,6 +48,7 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	if b.hasButton(n) {
 		right = b.placeButton(pl, n, left, right)
 	}
+
 	term, detail := b.say.TermText(n), b.say.Status(n, view.seats.shown())
 	lag, briefLag := b.lagText(i, n)
 	// There is no space after the role in a lane, or beside the tally of a candidate.
@@ -54,22 +56,26 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	if (b.p.lay.style == lanes && detail == "" && b.say.Annotated) || campaigns {
 		detail = briefLag
 	}
+
 	both := b.say.Join(term, detail)
 	status, statusSize := b.fit(right-left, theme.TextPanel, false, both, detail, term)
 	if pl.box.hh < 14 {
 		status = ""
 	}
+
 	view.overflow = ""
 	if status != both && status != detail {
 		view.overflow = b.say.Join(b.say.Condition(n), b.say.RateText(n))
 	} else if detail == briefLag {
 		lag, briefLag = "", ""
 	}
+
 	role := b.fitRole(n, right-left, clamp(0.84*pl.badge.hw, 0, 16))
 	if role.text == "" && !b.hasButton(n) {
 		long, _ := b.say.RoleText(n)
 		view.overflow = b.say.Join(long, view.overflow)
 	}
+
 	size := role.size
 	y := pl.badge.y
 	if status != "" {
@@ -81,11 +87,13 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 		}
 		b.text(left, below, statusSize, FromLeft, b.headerInk(i, b.t.Ink2), status)
 	}
+
 	if ink := b.headerInk(i, b.t.Ink.Mix(b.t.Ink2, view.down)); role.bold {
 		b.bold(left, y, size, FromLeft, ink, role.text)
 	} else {
 		b.text(left, y, size, FromLeft, ink, role.text)
 	}
+
 	left += b.width(role.text, size, role.bold) + 5
 	if scale := size / 18; right-left >= 20*scale {
 		b.drawCrown(i, n, left+11*scale, y-1, scale, b.headerInk(i, b.t.Ink))
@@ -93,6 +101,7 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	} else {
 		b.drawCrown(i, n, pl.badge.x, min(pl.badge.top(), pl.badge.y-11), 0.6, b.t.Ink)
 	}
+
 	if !b.v.Annotation.analyzes() {
 		b.drawHeaderEnd(i, n, rectAt(left, y-6, right-left, 12), lag, briefLag)
 	}

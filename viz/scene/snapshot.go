@@ -53,17 +53,20 @@ func (b *pen) drawIncoming(place int, n *trace.NodeState) {
 	if t.Offset == 0 {
 		return
 	}
+
 	r, piece := b.incomingArea(place), b.pieceSize(t.From, n.ID)
 	count := pieceCount(t.Size, piece)
 	b.reserve(r)
 	b.mark(markSnapshot, r)
 	b.outlineRect(r, b.corner(r), 1.5, b.t.Ink2)
+
 	r = r.grown(-min(2, r.hh/2))
 	if count == 0 || r.hh < 4 || 2*r.hw < float32(count)*14 {
 		done := r.part(0, float32(float64(t.Offset)/float64(max(t.Size, 1))))
 		b.fillRect(done, b.corner(done), b.t.Ink2)
 		return
 	}
+
 	for i := range count {
 		part := r.part(float32(i)/float32(count), float32(i+1)/float32(count)).grown(-1)
 		fill, ink := b.t.Stage, b.t.Ink2

@@ -35,6 +35,7 @@ func (b *pen) applySpotlight() {
 			view.focus = ignored
 		}
 	}
+
 	for i := 0; i < len(p.servers) && !found; i++ {
 		p.servers[i].focus = inView
 	}
@@ -105,6 +106,7 @@ func (b *pen) drawCount() {
 	if e.Index == 0 || len(p.places) == 0 {
 		return
 	}
+
 	at := Point{p.lay.cx, p.lay.cy}
 	for i := range p.places {
 		n := p.node(b.s, i)
@@ -118,6 +120,7 @@ func (b *pen) drawCount() {
 			if i+1 < len(p.places) && b.say.HasSaved(p.node(b.s, i+1), e) {
 				end = r.top() + p.lay.dy
 			}
+
 			start := r.bottom()
 			if seats := &p.servers[i].seats; seats.shown() && r.x > seats.area.left() {
 				// The line passes behind the seats.
@@ -127,5 +130,6 @@ func (b *pen) drawCount() {
 			b.line(r.x, start, r.x, max(start, end), 2, b.t.Ink)
 		}
 	}
+
 	b.tag(at.X, at.Y, 400, b.t.Ink, b.t.Card, b.say.SavedText(e))
 }

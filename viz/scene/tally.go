@@ -13,6 +13,7 @@ func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 	if c.Of == 0 || r.hw < 7 || (r.hw < 12 && !b.p.lay.round()) {
 		return
 	}
+
 	pitch := min(2*r.hw/float32(c.Of), 13)
 	r = r.part(1-pitch*float32(c.Of)/(2*r.hw), 1)
 	if pitch < 7 {
@@ -20,6 +21,7 @@ func (b *pen) drawTally(c narration.Tally, r rect, pre bool, ink theme.Color) {
 		b.drawTallyBar(c, r, ink)
 		return
 	}
+
 	kind, faint := markTally, ink.Alpha(0.3)
 	if pre {
 		kind = markPreVote

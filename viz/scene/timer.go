@@ -23,18 +23,21 @@ func (b *pen) drawTimer(i int, n *trace.NodeState, r rect) {
 	default:
 		return
 	}
+
 	b.mark(kind, r)
 	width := b.timerWidth(r)
 	_, ink := b.termColors(n.Term)
 	if b.hasSolidHeader(i) {
 		ink = b.headerInk(i, ink)
 	}
+
 	from, age := b.refill(n)
 	if b.v.ReducedMotion {
 		left = float32(math.Ceil(float64(left*8))) / 8
 	} else if age < 1 && from < left {
 		left = mix(from, left, ease(clamp(2.5*age, 0, 1)))
 	}
+
 	b.drawCountdown(kind, r, width, left, ink)
 	if age < 1 && b.say.Slow && !b.v.ReducedMotion && !b.v.Hidden.Has(trace.ClassHeartbeat) {
 		// A pulse around the ring shows that a message from the leader has just refilled it.

@@ -19,6 +19,7 @@ func (b *pen) drawTooltip() {
 	if i := b.p.lay.find(b.v.Focus.Node); tip.mark == noMark && i >= 0 {
 		marks, tip.at = b.focusedMarks, b.p.places[i].box
 	}
+
 	type line struct {
 		icon mark
 		text string
@@ -34,6 +35,7 @@ func (b *pen) drawTooltip() {
 	if len(lines) == 0 || len(b.v.Drag) > 0 {
 		return
 	}
+
 	const pitch = 19
 	r := rect{x: tip.at.x, hh: pitch*float32(len(lines))/2 + 5}
 	for _, l := range lines {
@@ -44,6 +46,7 @@ func (b *pen) drawTooltip() {
 		r.y = tip.at.top() - r.hh - 8
 	}
 	r = r.inside(b.p.lay.bounds())
+
 	b.fillRect(r, 8, b.t.Card)
 	b.outlineRect(r, 8, 1, b.t.Ink3)
 	for i, l := range lines {

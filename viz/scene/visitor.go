@@ -33,6 +33,7 @@ func (b *pen) drawVisitor() {
 	if !c.shown() {
 		return
 	}
+
 	shown := b.say.PickReceipts(c.rows)
 	area := rectAt(c.area.left(), c.area.top(), 2*c.area.hw,
 		visitorHeader+receiptPitch*float32(len(shown)))
@@ -48,17 +49,20 @@ func (b *pen) drawVisitor() {
 	}
 	b.p.visitor = area
 	b.reserve(area)
+
 	edge, width := b.t.Link, float32(1)
 	if slices.ContainsFunc(shown, func(i int) bool { return b.say.IsHarmed(&b.v.Receipts[i]) }) {
 		edge, width = b.t.Broken, 2
 	}
 	b.fillRect(area, theme.RadiusLarge, b.t.Card)
 	b.outlineRect(area, theme.RadiusLarge, width, edge)
+
 	b.person(area.left()+19, y, 1)
 	b.bold(area.left()+34, y, theme.TextBody, FromLeft, b.t.Ink, title)
 	if omitted := b.say.Omitted(shown); omitted != "" {
 		b.text(area.right()-10, y, theme.TextSmall, ToRight, b.t.Ink3, omitted)
 	}
+
 	for row, i := range shown {
 		r := &b.v.Receipts[i]
 		at := rectAt(area.left(), area.top()+visitorHeader-2+receiptPitch*float32(row),

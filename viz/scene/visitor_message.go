@@ -105,6 +105,7 @@ func (v *View) attemptOf(r *receipts.Receipt) (e attempt, visible bool) {
 			return attempt{part: 1 - ease(v.stepped(part)), flying: true, response: true}, true
 		}
 	}
+
 	part := func(from, to raft.Time) float32 {
 		return ease(v.stepped(clamp(float32(v.Now-from)/float32(max(to-from, 1)), 0, 1)))
 	}
@@ -112,6 +113,7 @@ func (v *View) attemptOf(r *receipts.Receipt) (e attempt, visible bool) {
 	if a.Leader != 0 && r.Status == receipts.Waiting {
 		stop = 0.5
 	}
+
 	switch {
 	case v.Now < a.Due:
 		return attempt{part: part(a.SentAt, a.Due), flying: true}, true
@@ -162,6 +164,7 @@ func (b *pen) drawVisitorMessages() {
 		if at < 0 || !isShown {
 			continue
 		}
+
 		text, ink, fill := b.say.AttemptText(r), b.t.Card, b.t.Ink
 		if e.response {
 			answered := *r
@@ -174,6 +177,7 @@ func (b *pen) drawVisitorMessages() {
 			}
 			fill = b.t.Card
 		}
+
 		path := b.routeTo(&b.p.places[at])
 		area := b.pillArea(text, theme.TextPanel)
 		area.x, area.y = path.at(e.part)
@@ -186,6 +190,7 @@ func (b *pen) drawVisitorMessages() {
 			}
 			b.reserve(area)
 		}
+
 		first := len(b.p.drafts)
 		b.showsArea(Target{Kind: TargetRequest, Node: r.Last.Node, Event: r.Last.Request}, area)
 		b.fillRect(area, area.hh, fill)
