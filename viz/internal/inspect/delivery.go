@@ -70,6 +70,7 @@ func deliveryOf(line *world.Timeline, ev *trace.Event, duplicate uint32) *delive
 	default:
 		return nil
 	}
+
 	sent := find(line, id)
 	body, ok := sent.Body.(trace.Sent)
 	if !ok || body.Message.Body == nil {

@@ -30,10 +30,12 @@ func (x *Inspector) entryReport(in *Input) Report {
 	if !in.observed() {
 		r.Notices = append(r.Notices, inferredNotice)
 	}
+
 	committed := committedOrCompacted(in.State, e)
 	if x.commit == nil && committed {
 		x.commit = searchCommit(in, e)
 	}
+
 	var leader *trace.NodeState
 	if l := in.Assessment.Leader; l.Runs() {
 		leader = facts.Node(in.State, l.ID)
@@ -82,6 +84,7 @@ func holders(in *Input, e facts.Entry) (lines []string) {
 	labels := [...]string{saved: "Saved by", unsaved: "Not saved yet", held: "In the log",
 		replaced: "Another entry at this index", missing: "Missing on",
 		covered: "Covered by a snapshot", unknown: "Unknown for"}
+
 	var servers [len(labels)][]string
 	for i := range in.State.Nodes {
 		n, state := &in.State.Nodes[i], unknown
@@ -101,6 +104,7 @@ func holders(in *Input, e facts.Entry) (lines []string) {
 		}
 		servers[state] = append(servers[state], n.ID.String())
 	}
+
 	for state, names := range servers {
 		if len(names) > 0 {
 			lines = append(lines, labels[state]+": "+strings.Join(names, ", "))

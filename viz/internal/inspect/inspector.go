@@ -80,6 +80,7 @@ func (x *Inspector) Report(in *Input) *Report {
 	if x.report != nil && x.ordinal == in.Ordinal && x.length == in.Line.Len() {
 		return x.report
 	}
+
 	var r Report
 	switch {
 	case in.Selection.Server != 0:
@@ -89,6 +90,7 @@ func (x *Inspector) Report(in *Input) *Report {
 	default:
 		r = x.eventReport(in)
 	}
+
 	r.Key = in.Selection.Key()
 	if off := status.RuleOff.About(in.Assessment, status.Subject{}); off.Kind != nil &&
 		len(r.Checks) > 0 {
@@ -97,6 +99,7 @@ func (x *Inspector) Report(in *Input) *Report {
 	if !in.ownCore() {
 		r.Code = Code{}
 	}
+
 	x.report, x.ordinal, x.length = &r, in.Ordinal, in.Line.Len()
 	return x.report
 }

@@ -34,6 +34,7 @@ func messageReport(in *Input, d *delivery) Report {
 	if !in.ownCore() {
 		fields = withoutDefaults(m, fields)
 	}
+
 	r := Report{Kind: "message", Title: verbatim.Mark(name), At: d.sent.At,
 		Subtitle: say.Textf("from %v to %v", m.From, m.To),
 		Groups:   []Group{{Fields: fields}}, Code: codeOf(m, nil),
@@ -41,11 +42,13 @@ func messageReport(in *Input, d *delivery) Report {
 	if extension := extensionOf(m); extension != "" {
 		r.Notices = append(r.Notices, extension)
 	}
+
 	d.addCause(in, &r)
 	if status := d.status(in, &r); status != "" {
 		r.Notices = append(r.Notices, status)
 		return r
 	}
+
 	if d.checked == nil {
 		d.checked = handle(in, d)
 	}
@@ -55,17 +58,20 @@ func messageReport(in *Input, d *delivery) Report {
 	if len(r.Checks) > 0 {
 		r.Heading = say.Textf("What %v checked (Figure %d of the paper)", m.To, h.figure)
 	}
+
 	if h.decision != nil {
 		r.Code = codeOf(m, noteOf(h.decision))
 		if len(r.Outcome) == 0 {
 			r.Outcome = []Line{unlinked(in.line(h.decision.ordinal))}
 		}
 	}
+
 	if h.stillShown(in.State) {
 		r.Compared = h.compared
 	} else if h.compared.Text != "" && in.State.At > d.handledTime() {
 		r.linkArrival(d.handledTime()) // the logs have changed since
 	}
+
 	if d.reply.found() {
 		r.Links = append(r.Links, Link{"reply", Selection{Event: d.reply.ID}.Key(), d.reply.At})
 	} else if h.awaitsReply(in) {
@@ -125,6 +131,7 @@ func (d *delivery) status(in *Input, r *Report) string {
 		}
 		return ""
 	}
+
 	i := slices.IndexFunc(in.State.Flights, func(f trace.Flight) bool {
 		return f.Msg == d.sent.ID && f.Copy == d.copy && f.Fate == trace.Flying
 	})
@@ -134,6 +141,7 @@ func (d *delivery) status(in *Input, r *Report) string {
 	case i >= 0 && in.State.Flights[i].Due > in.State.At:
 		r.linkArrival(in.State.Flights[i].Due)
 	}
+
 	switch {
 	case !past(&d.sent):
 		return "It has not been sent yet."
@@ -161,9 +169,11 @@ func handle(in *Input, d *delivery) *handling {
 	if h.receiver == nil {
 		h.receiver = &trace.NodeState{ID: d.message.To}
 	}
+
 	// A request always leads to a note or a reply, unless the receiver stops first.
 	silent := isRequest(d.message.Body) && len(d.notes) == 0 && !d.reply.found()
 	h.resultsKnown = in.ownCore() && !d.gap && !silent
+
 	switch b := d.message.Body.(type) {
 	case *raft.RequestVote:
 		h.requestVote(b)
@@ -179,11 +189,13 @@ func handle(in *Input, d *delivery) *handling {
 		h.installSnapshotReply(b)
 	}
 	h.finish()
+
 	for _, kind := range verdictKinds {
 		if h.decision == nil {
 			h.decision = h.event(kind)
 		}
 	}
+
 	if len(h.checks) == 0 || !h.resultsKnown {
 		h.listOutcome(in)
 	}

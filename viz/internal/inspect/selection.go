@@ -42,6 +42,7 @@ func ParseKey(key string) (s Selection, ok bool) {
 	if key == "" {
 		return s, false
 	}
+
 	separator := "."
 	if key[0] == 'e' {
 		separator = "@"
@@ -54,6 +55,7 @@ func ParseKey(key string) (s Selection, ok bool) {
 		}
 		n = append(n, number)
 	}
+
 	switch {
 	case key[0] == 's' && len(n) == 1:
 		s.Server = raft.NodeID(n[0])
@@ -63,6 +65,7 @@ func ParseKey(key string) (s Selection, ok bool) {
 		s.Event = trace.EventID{Node: raft.NodeID(n[0]), Boot: uint32(n[1]), N: n[2]}
 		s.Copy = uint32(append(n, 0)[3])
 	}
+
 	// The comparison rejects zeros, and numbers that overflow their field.
 	return s, strings.EqualFold(s.Key(), key)
 }

@@ -17,22 +17,26 @@ func serverReport(in *Input) Report {
 		r.Notices = []string{"This server does not exist at this moment."}
 		return r
 	}
+
 	persistent := []Field{number("currentTerm", n.Term),
 		{Name: "votedFor", Value: serverOrNull(n.Vote)}, number("len(log)", n.Log.Last().Index)}
 	if n.Snapshot.Index > 0 {
 		persistent = append(persistent, number("lastIncludedIndex", n.Snapshot.Index))
 	}
 	persistent = append(persistent, logField(&n.Log))
+
 	volatile := []Field{number("commitIndex", n.Commit), number("lastApplied", n.Applied)}
 	if !n.Known || !n.Alive || n.CommitUntold() {
 		forget(volatile)
 	}
+
 	if !in.observed() {
 		r.Notices = append(r.Notices, inferredNotice)
 		if n.Vote == 0 {
 			forget(persistent[1:2])
 		}
 	}
+
 	switch {
 	case !n.Known:
 		forget(persistent)
@@ -46,6 +50,7 @@ func serverReport(in *Input) Report {
 		facts.SavedUpTo(n) < n.Log.Last().Index):
 		r.Notices = append(r.Notices, "Some of its persistent state is not on disk yet.")
 	}
+
 	r.Groups = []Group{{"Persistent state", persistent}, {"Volatile state", volatile}}
 	if n.Known && n.Alive && n.Role == raft.Leader && len(n.Progress) > 0 {
 		r.Groups = append(r.Groups, Group{"Volatile state of a leader", progressFields(in, n)})

@@ -129,6 +129,7 @@ func (t *Narrator) CaptionOf(place int, dimmed bool) (c Caption) {
 	if t.hides(HideLabels) || t.Harmed || dimmed || t.Spotlight.question {
 		return c
 	}
+
 	if own := t.Assessment.ConditionOf(t.server(n)); own != nil {
 		return t.ConditionCaption(own)
 	}
@@ -138,6 +139,7 @@ func (t *Narrator) CaptionOf(place int, dimmed bool) (c Caption) {
 			return c
 		}
 	}
+
 	c = cmp.Or(t.place(n, earlyCaptions), t.caption(n, t.readStatement(n), plainTone),
 		t.place(n, logCaptions), t.TallyCaption(n), t.place(n, followerCaptions))
 	// All servers take their snapshots at about the same time, and one explanation is enough.
@@ -205,6 +207,7 @@ func (t *Narrator) caption(n *trace.NodeState, s status.Statement, tone Tone) Ca
 	if s.Kind == nil {
 		return Caption{}
 	}
+
 	entry := Entry{Index: s.Entry.Index, Term: s.Entry.Term, Holder: n}
 	switch {
 	case s.Kind == status.SkipsRetry:
@@ -219,6 +222,7 @@ func (t *Narrator) caption(n *trace.NodeState, s status.Statement, tone Tone) Ca
 		t.EntryTerm(entry) != "" {
 		s.EntryName = t.Pair(s.EntryName, " of ", t.EntryTerm(entry))
 	}
+
 	w := t.word(s)
 	if s.Kind == status.SkipsRetry && s.EntryName == "" {
 		w.Detail = ""
@@ -292,6 +296,7 @@ func (t *Narrator) readAt(n *trace.NodeState) *assessment.Request {
 		if round.ConfirmedAt == 0 && r.Wait == assessment.ForRound {
 			return r
 		}
+
 		isConfirmedAndNewest := round.ConfirmedAt > 0 && i == len(all)-1
 		if !isConfirmedAndNewest {
 			continue

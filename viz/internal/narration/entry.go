@@ -54,6 +54,7 @@ func (t *Narrator) Label(c Entry) *EntryLabel {
 	if !ok || t.TermsOnly {
 		return &unknownLabel
 	}
+
 	description := t.Bodies.Description(c.Index, c.Term)
 	key := labelKey{index: c.Index, Term: c.Term, described: len(description) > 0,
 		serials: t.Subjects&SubjectSerials != 0}
@@ -63,9 +64,11 @@ func (t *Narrator) Label(c Entry) *EntryLabel {
 	if l, ok := t.labels[key]; ok {
 		return l
 	}
+
 	if t.labels == nil || len(t.labels) >= maxLabels {
 		t.labels = map[labelKey]*EntryLabel{}
 	}
+
 	l := &EntryLabel{text: t.describe(&e, c.Holder.Machine)}
 	if key.described {
 		l.text = t.Data(descriptionText(description))
@@ -77,6 +80,7 @@ func (t *Narrator) Label(c Entry) *EntryLabel {
 	if e.Kind == raft.EntryConfig {
 		*l = t.configLabel(&e)
 	}
+
 	t.labels[key] = l
 	return l
 }

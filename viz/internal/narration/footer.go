@@ -23,6 +23,7 @@ func (t *Narrator) ProcessTexts(n *trace.NodeState) (texts [6]string) {
 	if !HasFacts(n) {
 		return texts
 	}
+
 	var process, store string
 	if pid := n.Fact(factProcess); pid != "" && n.Alive {
 		process = t.Pair("pid", " ", Truncate(pid, 10))
@@ -32,6 +33,7 @@ func (t *Narrator) ProcessTexts(n *trace.NodeState) (texts [6]string) {
 	}
 	name := t.Data(Truncate(n.Fact(trace.FactName), 24))
 	first := t.Join(name, process)
+
 	host, port := splitAddress(n.Fact(factAddress))
 	if i := slices.Index(t.hosts.names, host); i >= 0 && len(t.hosts.names) > 1 {
 		address := t.address(host, port)
@@ -39,6 +41,7 @@ func (t *Narrator) ProcessTexts(n *trace.NodeState) (texts [6]string) {
 		return [...]string{t.Join(t.Join(first, address), store), t.Join(named, store), named,
 			address, t.address(t.hosts.long[i], port), t.Data(t.hosts.short[i])}
 	}
+
 	if port != "" {
 		port = t.Pair("port", " ", port)
 	}

@@ -37,6 +37,7 @@ func (t *Narrator) findHarm() {
 	if !a.Guarantees.Broken() && a.LostEntry().Index == 0 {
 		return
 	}
+
 	disputes := !t.hides(HideLogs | HideCommit)
 	for i, n := range t.nodes {
 		s := t.first(n, status.ErasedByOldTerm, status.ErasedByDelay, status.ErasedHere)
@@ -47,6 +48,7 @@ func (t *Narrator) findHarm() {
 			disputes = disputes && t.EntryText(lost) == EmptyText
 		}
 	}
+
 	for i, n := range t.nodes {
 		if s := t.server(n); disputes && s.Harm.Disputed > 0 {
 			statement := t.first(n, status.Disagrees)
@@ -57,6 +59,7 @@ func (t *Narrator) findHarm() {
 			t.Harmed = true
 		}
 	}
+
 	for i, n := range t.nodes {
 		if h := &t.Harms[i]; h.Caption.Text == "" {
 			h.Caption = t.otherHarm(n)
@@ -75,6 +78,7 @@ func (t *Narrator) otherHarm(n *trace.NodeState) Caption {
 	if c.Text != "" && t.Assessment.LostEntry().Index == 0 {
 		return c
 	}
+
 	c = t.caption(n, blamed, Alarming)
 	c.Text = cmp.Or(t.place(n, earlyCaptions).Text, c.Text)
 	return c

@@ -37,6 +37,7 @@ func (t *Narrator) Status(n *trace.NodeState, hasSeats bool) string {
 	if text := t.Condition(n); text != "" || !s.Runs() || t.hides(HideLabels) {
 		return text
 	}
+
 	switch {
 	case s.RemovedButRuns() && s.Campaigns() && !t.hides(HideRoles):
 		return t.word(t.first(n, status.Removed)).Detail
@@ -50,6 +51,7 @@ func (t *Narrator) Status(n *trace.NodeState, hasSeats bool) string {
 	case t.RateText(n) != "":
 		return t.RateText(n)
 	}
+
 	count := t.TallyOf(n)
 	counting := count.Yes < count.Needs && !hasSeats
 	if counting && s.Campaigns() {
@@ -59,6 +61,7 @@ func (t *Narrator) Status(n *trace.NodeState, hasSeats bool) string {
 			return t.word(s).Short
 		}
 	}
+
 	if t.hides(HideTimers) {
 		return ""
 	}
@@ -77,6 +80,7 @@ func (t *Narrator) Condition(n *trace.NodeState) string {
 	case s.Doubtful:
 		return t.short(n, status.InDoubt)
 	}
+
 	var leadership string
 	if t.Leads(n) {
 		leadership = t.short(n, status.HandsOver)
@@ -92,6 +96,7 @@ func (t *Narrator) Condition(n *trace.NodeState) string {
 		}
 		leadership = cmp.Or(leadership, t.short(n, status.BelievesItLeads))
 	}
+
 	text := t.Join(leadership, t.short(n, status.DiskFault, status.WrongClock))
 	return t.Join(text, t.short(n, status.Joining, status.Leaving))
 }

@@ -32,6 +32,7 @@ func (t *Narrator) Electorates() (all [2]Electorate, count int) {
 			rival = n
 		}
 	}
+
 	conf := t.Assessment.Config
 	if newest != nil {
 		conf = newest.Config
@@ -39,6 +40,7 @@ func (t *Narrator) Electorates() (all [2]Electorate, count int) {
 	if conf.Joint() {
 		return jointElectorates(&conf, newest), 2
 	}
+
 	all[0] = Electorate{"Voters", conf.Voters, newest}
 	if rival == nil {
 		return all, 1
@@ -47,6 +49,7 @@ func (t *Narrator) Electorates() (all [2]Electorate, count int) {
 		// Without a name, the count would seem to be the leader's.
 		all[0].Name = t.Pair("Voters for", " ", t.Name(newest.ID))
 	}
+
 	other := rival.Config
 	if other.Joint() || slices.Equal(other.Voters, conf.Voters) {
 		return all, 1

@@ -31,6 +31,7 @@ func (t *Narrator) SideOf(ids, bridges, named []raft.NodeID) (Side, []raft.NodeI
 			stopped = append(stopped, id)
 		}
 	}
+
 	for _, id := range bridges {
 		linked := func(own raft.NodeID) bool { return a.Linked(a.Server(id), a.Server(own)) }
 		if (config.Voter(id) || a.Server(id).Leads()) && a.Server(id).MayRun() &&
@@ -38,6 +39,7 @@ func (t *Narrator) SideOf(ids, bridges, named []raft.NodeID) (Side, []raft.NodeI
 			shared = append(shared, id)
 		}
 	}
+
 	t.counted = append(append(t.counted[:0], ids...), shared...)
 	slices.Sort(t.counted)
 	s := status.First(a, status.Subject{Side: t.counted}, status.SideCommits,
@@ -47,6 +49,7 @@ func (t *Narrator) SideOf(ids, bridges, named []raft.NodeID) (Side, []raft.NodeI
 		// The majority is that of a bridge, which also counts the voters on other sides.
 		s, hasMajority = status.SideRuns.About(a, status.Subject{Side: t.counted}), false
 	}
+
 	w := t.word(s)
 	side := Side{Running: s.Count, Short: w.Detail, Verdict: w.Short, Can: hasMajority}
 	if t.Spotlight.question {
@@ -55,6 +58,7 @@ func (t *Narrator) SideOf(ids, bridges, named []raft.NodeID) (Side, []raft.NodeI
 	if len(shared) > 0 {
 		side.Short = t.Pair(side.Short, " with ", t.someNames(shared))
 	}
+
 	if len(named) == 0 {
 		side.Short = t.stoppedText(stopped)
 		side.Text = side.Short

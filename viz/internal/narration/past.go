@@ -132,6 +132,7 @@ func (p *Past) sent(f trace.Flight) {
 	case *raft.Foreign:
 		m.Routine = m.Class == trace.ClassHeartbeat
 	}
+
 	p.Messages = slices.DeleteFunc(p.Messages, func(o PastMessage) bool {
 		if o.Message.From != from || o.Message.To != to {
 			return false
@@ -140,6 +141,7 @@ func (p *Past) sent(f trace.Flight) {
 		arrivalMatters := o.Fate == trace.Flying && (o.Checks != 0 || o.delayed)
 		return isSameKind && !arrivalMatters
 	})
+
 	if len(p.Messages) >= maxPastRecords {
 		p.Messages = slices.Delete(p.Messages, 0, 1)
 	}

@@ -33,6 +33,7 @@ func (w *Words) Request(q *trace.Request) string {
 		}
 		return w.Pair("change ", "", q.Value)
 	}
+
 	if q.Key == "" {
 		return Truncate(q.Op, 8)
 	}

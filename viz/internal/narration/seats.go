@@ -33,6 +33,7 @@ func (t *Narrator) SeatsOf(n *trace.NodeState) Seats {
 	if tally.Needs == 0 || tally.pre || tally.Of < 2 || tally.Of > MaxDetailed {
 		return Seats{}
 	}
+
 	count := t.leaderCount(n)
 	if n.Role == raft.Candidate {
 		count = t.first(n, status.SavesVote, status.HasVotes)
@@ -40,6 +41,7 @@ func (t *Narrator) SeatsOf(n *trace.NodeState) Seats {
 	if count.Entry.Index > 0 {
 		count.EntryName = t.EntryName(n, count.Entry.Index)
 	}
+
 	seats := Seats{Tally: tally, Index: count.Entry.Index}
 	switch w := t.word(count); count.Kind {
 	case status.SavesVote, status.HasVotes:
@@ -55,6 +57,7 @@ func (t *Narrator) SeatsOf(n *trace.NodeState) Seats {
 	default:
 		return Seats{}
 	}
+
 	seats.JustDecided = seats.Decided && t.Now-count.At <= decisionTime
 	if seats.Index == 0 {
 		t.nameVotes(&seats, n)

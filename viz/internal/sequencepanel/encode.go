@@ -24,10 +24,12 @@ func (p *Panel) encode(picture *sequencesvg.Picture) []byte {
 	b = strconv.AppendInt(append(b, `,"width":`...), int64(picture.Width), 10)
 	b = panel.AppendText(append(b, `,"head":`...), picture.Head)
 	b = panel.AppendText(append(b, `,"body":`...), picture.Body)
+
 	b = append(b, `,"notices":[`...)
 	for _, notice := range picture.Notices {
 		b = panel.AppendText(b, notice)
 	}
+
 	b = append(b, `],"rows":[`...)
 	for i, row := range picture.Rows {
 		if i > 0 {
@@ -45,6 +47,7 @@ func (p *Panel) encode(picture *sequencesvg.Picture) []byte {
 		b = append(panel.AppendText(append(b, `,"text":`...), p.describe(i)), '}')
 	}
 	b = append(b, ']')
+
 	if r.HasSelection {
 		cone := r.Line.Cone(r.Selected, d.Events.From, r.Until, false)
 		b = strconv.AppendUint(append(b, `,"selected":`...), r.Selected, 10)
