@@ -73,6 +73,7 @@ func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failov
 	if epoch == 0 || isCached {
 		return c.failovers
 	}
+
 	events, version := c.ring.Since(0)
 	c.version = version
 	c.second = now / raft.Second
@@ -85,6 +86,7 @@ func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failov
 			c.next = min(c.next, at)
 		}
 	}
+
 	c.episodes = history.Episodes(events,
 		history.Viewpoint{Now: epoch + now, State: s, Heartbeat: b.header.Heartbeat})
 	c.rows, c.failovers = c.rows[:0], c.failovers[:0]

@@ -24,11 +24,13 @@ func writeInspect(w *writer, r *inspect.Report, commands commandTexts) {
 		w.null()
 		return
 	}
+
 	w.open('{')
 	writeStrings(w, "key", r.Key, "kind", r.Kind, "title", r.Title, "subtitle", r.Subtitle,
 		"heading", r.Heading)
 	numberAt(w, "at", r.At)
 	w.texts("notices", r.Notices)
+
 	writeObjects(w, "groups", r.Groups, func(g inspect.Group) {
 		w.textAt("title", g.Title)
 		writeObjects(w, "fields", g.Fields, func(f inspect.Field) { writeField(w, f, commands) })
@@ -38,6 +40,7 @@ func writeInspect(w *writer, r *inspect.Report, commands commandTexts) {
 			"remark", c.Remark)
 		w.boolAt("deciding", c.Deciding)
 	})
+
 	line := func(l inspect.Line) { writeStrings(w, "key", l.Key, "name", l.Name, "text", l.Text) }
 	writeObjects(w, "outcome", r.Outcome, line)
 	writeObjects(w, "causes", r.Causes, line)
@@ -45,6 +48,7 @@ func writeInspect(w *writer, r *inspect.Report, commands commandTexts) {
 		writeStrings(w, "rel", l.Rel, "key", l.Key)
 		numberAt(w, "at", l.At)
 	})
+
 	if c := r.Code; c != (inspect.Code{}) {
 		w.object("code")
 		writeStrings(w, "note", c.Note, "reason", c.Reason, "message", c.Message, "rule", c.Rule)

@@ -52,6 +52,7 @@ func (b *Book) link(k uint64, ev *trace.Event, set trace.LinkSet, before *trace.
 	if set.Link == was {
 		return
 	}
+
 	rewires := set.Link.Cut != was.Cut
 	if i := b.find(w.k); rewires && w.includes(ev.At, set) && i < len(b.rows) &&
 		b.rows[i].K == w.k {
@@ -62,12 +63,14 @@ func (b *Book) link(k uint64, ev *trace.Event, set trace.LinkSet, before *trace.
 		}
 		return
 	}
+
 	row := Row{K: k, At: ev.At, Icon: "heal", id: history.IDOf(ev.ID)}
 	if set.Link.Fault() != "" {
 		row.Icon = "cut"
 	}
 	row.Text, row.Section = world.Sentence(ev, before)
 	b.add(row)
+
 	if rewires {
 		*w = rewiring{k: k, until: ev.At, changes: append(w.changes[:0], set)}
 		if b.header.Clock == trace.Running {
@@ -83,6 +86,7 @@ func rewiringText(changes []trace.LinkSet, before *trace.State) string {
 		changes[0].Link.Cut == last.Link.Cut {
 		return world.CutText(changes) // both directions of one link
 	}
+
 	nodes := before.Nodes
 	isCut := func(a, b int) bool {
 		if nodes[a].ID == last.From && nodes[b].ID == last.To {
@@ -92,6 +96,7 @@ func rewiringText(changes []trace.LinkSet, before *trace.State) string {
 	}
 	var sides facts.Sides
 	sides.SplitBy(len(nodes), func(a, b int) bool { return !isCut(a, b) || !isCut(b, a) })
+
 	var cuts []string
 	onlyBetweenSides := true
 	for a := range nodes {
@@ -108,6 +113,7 @@ func rewiringText(changes []trace.LinkSet, before *trace.State) string {
 			cuts = append(cuts, nodes[a].ID.String()+arrow+nodes[b].ID.String())
 		}
 	}
+
 	switch {
 	case len(cuts) == 0:
 		return "The network is healed: no link is cut"
@@ -116,6 +122,7 @@ func rewiringText(changes []trace.LinkSet, before *trace.State) string {
 	case sides.Count == 2 && len(changes) == 2*len(cuts) && !slices.ContainsFunc(changes, isHeal):
 		return world.CutText(changes) // no link was cut before, so the changes say everything
 	}
+
 	names := make([]string, sides.Count)
 	for side := range names {
 		var members []string

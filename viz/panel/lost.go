@@ -109,12 +109,14 @@ func visibleLoss(s *trace.State, bodies *trace.Bodies, a ack) (seen int) {
 		if a.index > n.Commit && n.Role != raft.Leader {
 			continue
 		}
+
 		if write.Index == 0 {
 			var ok bool
 			if write, ok = bodies.Get(a.index, a.term); !ok || !writes(&write) {
 				return 0
 			}
 		}
+
 		other, ok := bodies.Get(a.index, t)
 		switch {
 		case !ok || !writes(&other):

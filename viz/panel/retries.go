@@ -21,6 +21,7 @@ func (b *Book) followAttempts(k uint64, ev *trace.Event, log *receipts.Log) {
 	byAttempt := func(id trace.EventID) *receipts.Receipt {
 		return log.Find(func(r *receipts.Receipt) bool { return r.Last.Request == id })
 	}
+
 	switch body := ev.Body.(type) {
 	case trace.Invoked:
 		if row := b.failureRow(byAttempt(ev.ID)); row != nil && len(row.retries) < maxRepeats {
@@ -39,6 +40,7 @@ func (b *Book) followAttempts(k uint64, ev *trace.Event, log *receipts.Log) {
 		if r == nil {
 			return
 		}
+
 		b.retract(k)
 		body = r.Result(body)
 		row := Row{K: k, At: ev.At, Icon: "client", Text: resultText(r, &body), own: true}
@@ -90,6 +92,7 @@ func resultText(r *receipts.Receipt, result *trace.Returned) string {
 	if r.IsAdmin() {
 		what = "your request “" + status.Wish(r.Op, r.Key, r.Value) + "”"
 	}
+
 	switch result.Outcome {
 	case raft.OutcomeOK:
 		switch {
@@ -109,6 +112,7 @@ func resultText(r *receipts.Receipt, result *trace.Returned) string {
 		}
 		return text
 	}
+
 	if result.Why == raft.WhyNone {
 		return say.Textf("You get no answer in time: the outcome of %s is unknown", what)
 	}

@@ -81,6 +81,7 @@ func (b *Book) trafficRows(in *Input) (rows []EpisodeRow) {
 			rows = append(rows, EpisodeRow{Row: r.after(in.Ordinal)})
 		}
 	}
+
 	if folded := b.foldedRows(quiet, in.Ordinal); len(folded) > 0 {
 		rows = append(rows, b.fold(folded))
 	}

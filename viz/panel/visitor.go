@@ -88,6 +88,7 @@ func ownership(note *raft.Note, n *trace.NodeState, log *receipts.Log) string {
 	default:
 		return ""
 	}
+
 	var entry receipts.Copy
 	r := log.Find(func(r *receipts.Receipt) (found bool) {
 		entry, found = r.CopyIn(run)

@@ -87,6 +87,7 @@ func (p *planner) replyStep(m *raft.Message, l *linkPlan) string {
 	if l.unanswered == nil {
 		return ""
 	}
+
 	what := "reply"
 	if vote, ok := m.Body.(*raft.RequestVoteReply); ok {
 		what = "no"
@@ -107,6 +108,7 @@ func (p *planner) replyStep(m *raft.Message, l *linkPlan) string {
 			what = "saved"
 		}
 	}
+
 	if chunk, ok := m.Body.(*raft.InstallSnapshotReply); !ok || chunk.Installed {
 		l.unanswered = nil
 	}

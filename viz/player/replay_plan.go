@@ -54,6 +54,7 @@ func planReplay(line *world.Timeline, e Episode, from raft.Time) *Replay {
 	r := &Replay{Episode: e, first: max(first, end-min(end, maxReplayEvents)),
 		flights: map[leg]*flight{}}
 	r.Sampled = r.first > first || e.sampled
+
 	p := planner{Replay: r, ready: map[raft.NodeID]raft.Time{},
 		links: map[[2]raft.NodeID]*linkPlan{}, delivered: map[trace.EventID]bool{}}
 	for k := r.first; k < end; k++ {
@@ -62,6 +63,7 @@ func planReplay(line *world.Timeline, e Episode, from raft.Time) *Replay {
 			p.delivered[d.Msg] = true
 		}
 	}
+
 	slowdown := min(waitSlowdown, float64(maxReplayWait)/float64(e.End+replayTail-from))
 	for k := r.first; k < end; k++ {
 		ev, ok := line.Event(k)
@@ -72,15 +74,18 @@ func planReplay(line *world.Timeline, e Episode, from raft.Time) *Replay {
 		from = ev.At
 		p.schedule(&ev)
 		r.cues = append(r.cues, cue{ev.At, p.wall})
+
 		// The effects of the episode's last message have the same time as its arrival.
 		if ev.At <= e.End || (p.needed > 0 && ev.At == r.cues[p.needed-1].at) {
 			p.needed = len(r.cues)
 		}
 	}
+
 	r.cues = r.cues[:p.needed]
 	if p.needed == 0 {
 		return nil
 	}
+
 	if total := r.cues[p.needed-1].wall; total > maxReplayTime {
 		for i := range r.cues {
 			r.cues[i].wall = r.cues[i].wall * maxReplayTime / total

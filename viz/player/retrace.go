@@ -22,6 +22,7 @@ func (p *Player) Retrace(from, to, frame raft.Time, maxFrames int) []Moment {
 	if !p.started || frame <= 0 {
 		return nil
 	}
+
 	to = min(to, p.edge())
 	at := float64(max(from, p.line.Start()))
 	q := &Player{header: p.header, line: p.line, cursor: p.line.Cursor(), started: true,
@@ -33,11 +34,13 @@ func (p *Player) Retrace(from, to, frame raft.Time, maxFrames int) []Moment {
 		q.cursor.SeekTime(raft.Time(at))
 		q.tempo.seen = q.cursor.Ordinal()
 	}
+
 	var all []Moment
 	for at < float64(to) || q.hold.left > 0 {
 		if len(all)+1 >= maxFrames {
 			return nil
 		}
+
 		if !q.hold.elapse(frame) {
 			q.head, q.place, q.exact = raft.Time(at), 0, false
 		}
@@ -49,6 +52,7 @@ func (p *Player) Retrace(from, to, frame raft.Time, maxFrames int) []Moment {
 		if q.exact {
 			at = float64(q.head)
 		}
+
 		speed := q.speedAt(q.head)
 		all = append(all, Moment{q.head, speed, q.place})
 		at = min(at+float64(frame)*speed, float64(q.head)+q.maxAdvance(q.head))

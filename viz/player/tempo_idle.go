@@ -30,11 +30,13 @@ func awaitsTimeout(s *trace.State, interval raft.Time) bool {
 			return true
 		}
 	}
+
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		if facts.Leads(n) && !facts.Reach(s, facts.ConfigFor(s, n), n.ID).Enough() {
 			return true
 		}
+
 		hasElectionTimer := facts.Running(n) && n.Role != raft.Leader && n.Deadline > 0
 		if !hasElectionTimer {
 			continue
