@@ -16,6 +16,7 @@ const (
 func (g *Game) command(cmd *trace.Command, ticket uint64) {
 	c := *cmd
 	c.ID = ticket
+
 	why := ""
 	switch {
 	case len(c.Key) > keyLimit:
@@ -31,6 +32,7 @@ func (g *Game) command(cmd *trace.Command, ticket uint64) {
 		g.desk.Settle(ticket, false, why)
 		return
 	}
+
 	if c.Kind == trace.CommandMessage {
 		g.grip.rest, g.grip.done = false, true // resume playback, so that the user sees the effect
 	}

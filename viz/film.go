@@ -45,12 +45,14 @@ func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 		Bodies:  p.Bodies(),
 		Measure: g.view.Measure, ExpectsRequests: g.exhibited.expectsRequests()},
 		player: p, book: g.book()}
+
 	if last {
 		f.moments = p.RetraceLast(to, min(from, maxFilmFrames*frame), frame)
 	} else {
 		f.moments = p.Retrace(from, to, frame, maxFilmFrames)
 	}
 	g.film, f.line, f.view.Past = f, p.Line(), &f.past
+
 	b := append([]byte(nil), `{"moments":[`...)
 	for i, m := range f.moments {
 		if i > 0 {
@@ -58,6 +60,7 @@ func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 		}
 		b = strconv.AppendInt(b, int64(m.At), 10)
 	}
+
 	b = append(b, `],"texts":[`...)
 	var previous [2]string
 	for i, m := range f.moments {
@@ -67,6 +70,7 @@ func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 			continue
 		}
 		previous = [2]string{title, text}
+
 		if i > 0 {
 			b = append(b, ',')
 		}

@@ -27,21 +27,25 @@ func scriptIn(uri string) (s script) {
 		return s
 	}
 	b = b[1:]
+
 	number := func() uint64 {
 		v, n := binary.Uvarint(b)
 		b = b[max(n, 0):]
 		return v
 	}
 	skip := func(n uint64) { b = b[min(n, uint64(len(b))):] }
+
 	number() // skip the simulator version and the two numbers of the linked position
 	number()
 	number()
 	skip(number()) // settings
+
 	at, planned := raft.Time(0), 0
 	for n := number(); n > 0 && len(b) > 0; n-- {
 		number() // the event count
 		at += raft.Time(number())
 		s.times = append(s.times, at)
+
 		size := number()
 		c, _ := trace.DecodeCommand(b[:min(size, uint64(len(b)))])
 		if c.Kind == trace.CommandPropose || c.Kind == trace.CommandRead {

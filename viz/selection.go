@@ -87,12 +87,14 @@ func (g *Game) updateReport() {
 	if g.early() {
 		return
 	}
+
 	g.report, v.Compared = nil, scene.Comparison{}
 	selection := g.selection()
 	if selection == (inspect.Selection{}) {
 		g.inspector = inspect.Inspector{}
 		return
 	}
+
 	g.report = g.inspector.Report(&inspect.Input{Selection: selection, Line: p.Line(),
 		State: p.State(), Ordinal: p.Ordinal(), Assessment: v.Assessment,
 		Tell: func(k uint64, ev *trace.Event) (name, text string) {
