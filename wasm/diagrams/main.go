@@ -37,10 +37,12 @@ func draw(request js.Value) (map[string]any, error) {
 		return nil, err
 	}
 	defer run.Close()
+
 	ends := make([]raft.Time, request.Get("ends").Length())
 	for i := range ends {
 		ends[i] = raft.Time(request.Get("ends").Index(i).Int())
 	}
+
 	verbatim.SetEnabled(true) // keys and values are never translated
 	defer verbatim.SetEnabled(false)
 	var phrases, steps []any
@@ -52,6 +54,7 @@ func draw(request js.Value) (map[string]any, error) {
 		phrases = append(phrases, phrase)
 		return verbatim.Strip(phrase)
 	})
+
 	for _, documents := range drawn {
 		var pages []any
 		for _, document := range documents {

@@ -37,11 +37,13 @@ func answerPosition(request js.Value) object {
 	if invalid != nil {
 		return object{"error": invalid.Error(), "line": invalid.Line}
 	}
+
 	verbatim.SetEnabled(true) // the visitor's names are never translated
 	defer verbatim.SetEnabled(false)
 	if !request.Get("run").Truthy() {
 		return analysisObject(r)
 	}
+
 	p := r.Position
 	a := board.Analyse(p)
 	var run *replay.Run
@@ -55,6 +57,7 @@ func answerPosition(request js.Value) object {
 	if err != nil {
 		return object{"error": plain(err)}
 	}
+
 	return object{"uri": run.URI, "position": float64(run.Position), "end": float64(run.End),
 		"steps": mapArray(run.Steps, func(s replay.Step) any {
 			return object{"at": float64(s.At), "text": s.Text, "spotlight": s.Spotlight}
@@ -67,6 +70,7 @@ func analysisObject(r *notation.Reading) object {
 	drawn := cmp.Or(a.Filled, p)
 	given := *p // without the logs that were chosen for unknown ones
 	given.NamedTerm = p.Term()
+
 	var indexes, terms []any
 	for i := range board.MaxEntries + 1 {
 		indexes = append(indexes, p.LastIndex(i))
@@ -74,6 +78,7 @@ func analysisObject(r *notation.Reading) object {
 	for term := range raft.Term(board.MaxTerm + 1) {
 		terms = append(terms, p.OwnTerm(term))
 	}
+
 	return object{
 		"text": r.Source, "query": notation.Query(drawn), "plain": r.IsPlain(),
 		"givenQuery": notation.Query(&given), "indexes": indexes, "terms": terms,

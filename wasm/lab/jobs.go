@@ -82,6 +82,7 @@ func (j *job) test() (*update, error) {
 	if err != nil {
 		seed = 0 // there is none, or it is from a damaged link
 	}
+
 	j.report(&update{State: "running", Total: j.level.Runs})
 	result, err := leveltest.Run(j.ctx, j.program, leveltest.Test{Level: j.level, Source: j.Code,
 		Seed: seed, Previous: j.worker.failures[j.level.ID],
@@ -101,6 +102,7 @@ func (j *job) test() (*update, error) {
 	case result.Failure != nil:
 		return j.failed(result, true), nil
 	}
+
 	delete(j.worker.failures, j.level.ID)
 	return j.passed(result, max(seed, 1)), nil // the run that failed last, or else the first
 }

@@ -78,6 +78,7 @@ func repairConfig(record []byte) ([]byte, error) {
 	if record[firstSPS] != record[firstSPS+1] {
 		return record, nil
 	}
+
 	repaired, rest := slices.Clone(record[:fixed]), record[fixed:]
 	for _, countMask := range []byte{0x1f, 0xff} {
 		if len(rest) == 0 {
@@ -85,6 +86,7 @@ func repairConfig(record []byte) ([]byte, error) {
 		}
 		count := rest[0] & countMask
 		repaired, rest = append(repaired, rest[0]), rest[1:]
+
 		for range count {
 			if len(rest) < 2 {
 				return nil, errConfig
