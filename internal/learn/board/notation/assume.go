@@ -23,12 +23,13 @@ func (r *Reading) chooseTerm(s *sheet) {
 	named.term = m.term
 	p, err := named.position()
 	fits, other := err == nil && m.line > 0 && m.term > r.OwnTerm(lowest), m.term
-	if fits && s.term == none && (m.current || m.term == assumed) &&
-		board.FirstTerm(*p) == p.Term() {
+	isCurrentOrAssumed := m.current || m.term == assumed
+	contradictsAssumed := m.term > assumed || (m.term < assumed && m.current)
+	if fits && s.term == none && isCurrentOrAssumed && board.FirstTerm(*p) == p.Term() {
 		r.Position, other = p, assumed
 		r.Notes = append(r.Notes,
 			say.Textf("The current term is taken to be %d, from line %d.", m.term, m.line))
-	} else if m.line > 0 && (m.term > assumed || (m.term < assumed && m.current)) {
+	} else if m.line > 0 && contradictsAssumed {
 		r.Notes = append(r.Notes, say.Textf("Line %d mentions term %d, but the answers assume "+
 			"term %d.", m.line, m.term, assumed))
 	}

@@ -33,7 +33,9 @@ func (p *post) checkNames() *Error {
 		// Beside "S1 is the leader", a row "Leader" would count that server twice.
 		isAlias := l.role != "" && l.names == nil && slices.ContainsFunc(p.statements,
 			func(s line) bool { return s.names != nil && s.leader && !s.former && l.leader })
-		if isAlias || (servers > 1 && !l.isNamed()) || (labelled > 1 && l.ownNames()[0] == "") {
+		lacksServerName := servers > 1 && !l.isNamed()
+		lacksLabel := labelled > 1 && l.ownNames()[0] == ""
+		if isAlias || lacksServerName || lacksLabel {
 			return errorAt(l.number, "This row has no server name, but the text names servers. "+
 				"Name its server, as in “S3: 1 1 2”, or delete the row.")
 		}
@@ -88,10 +90,13 @@ func (s *sheet) nameAt(ws words, i int, inList bool) (name string, end int) {
 	}
 	isLetter := func(text string) bool { return in(`A B C D E F G`, text) }
 	n, isNumbered := ws.number(i)
+	isServerNumber := isNumber(id) && isNumbered && n <= board.MaxServers
+	isGluedToPrefix := hasPrefix && ws.gluedAt(i)
+	followsNoun := len(noun) > 1 && (hasPrefix || inList)
+	hasNumberSuffix := ws.gluedAt(i+1) && isNumber(ws.at(i+1))
 	switch {
-	case isNumber(id) && isNumbered && n <= board.MaxServers &&
-		((hasPrefix && ws.gluedAt(i)) || (len(noun) > 1 && (hasPrefix || inList))),
-		isLetter(id) && isLetter(ws[i].raw) && !(ws.gluedAt(i+1) && isNumber(ws.at(i+1))):
+	case isServerNumber && (isGluedToPrefix || followsNoun),
+		isLetter(id) && isLetter(ws[i].raw) && !hasNumberSuffix:
 		return strings.TrimSuffix(model.String(), id) + ws[i].raw, i + 1
 	}
 	return "", 0

@@ -83,8 +83,12 @@ func isList(ws words, tuple string) bool {
 		(!isWord(ws.at(next+1)) || ws.at(next+1) == ws.at(1)) {
 		return false
 	}
-	return end == 1 || ws.at(1) == ws.at(0) || ws.at(1) == "{" ||
-		(ws.at(0) != tuple && (ws.at(0) == "[" || !ws[:end].has(termWords)))
+	isEmpty := end == 1
+	isNested := ws.at(1) == ws.at(0) || ws.at(1) == "{"
+	if isEmpty || isNested {
+		return true
+	}
+	return ws.at(0) != tuple && (ws.at(0) == "[" || !ws[:end].has(termWords))
 }
 
 // readEntries reads entries for as long as it can, and returns the remaining words.
@@ -114,9 +118,7 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 		if ws.closing(i) >= 0 {
 			e.opener = text
 		}
-		isRemark := (len(entries) > 0 && text == "(" && entries[0].opener != text) ||
-			(!inList && in(`term currentterm 任期`, text) && !ws.gluedAt(i+1)) ||
-			(!inList && in(termWords, text) && len(entries) > 0 && entries[0].term == none)
+		isRemark := startsRemark(ws, i, entries, inList)
 		switch {
 		case text == "|" && ws.at(i+1) == "|" && !ws.gluedAt(i+1):
 			entries, end = append(entries, entry{mark: "_"}), i+1
@@ -129,7 +131,8 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 				return entries, ws[i:]
 			}
 			entries[len(entries)-1].ellipsis = true
-		case text == "-" && ((ws.gluedAt(i+1) && isNumber(ws.at(i+1))) || ws.at(i+1) == ">"):
+		case text == "-" && ws.gluedAt(i+1) && isNumber(ws.at(i+1)),
+			text == "-" && ws.at(i+1) == ">":
 			return entries, ws[i:]
 		case in(`? unknown 未知`, text):
 			entries, end = append(entries, entry{mark: "?"}), i+1
@@ -138,8 +141,7 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 				end = i + 1
 			}
 			entries = append(entries, entry{mark: "_"})
-		case isRemark && text == "(" && (isNumber(ws.at(end)) ||
-			(ws.at(end) == entries[0].opener && startsEntry(ws[end:]))):
+		case isRemark && text == "(" && resumesEntries(ws, end, entries):
 			entries[len(entries)-1].remark = true
 		case isRemark, !e.hasNumber(), e.opener == "" && !isNumber(text) &&
 			!isWordEntry(ws[i:end], &e):
@@ -150,6 +152,30 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 		i = end
 	}
 	return entries, nil
+}
+
+// startsRemark reports whether the word at a position starts a remark, given the entries so far.
+func startsRemark(ws words, i int, entries []entry, inList bool) bool {
+	text := ws[i].text
+	if len(entries) > 0 && text == "(" && entries[0].opener != text {
+		return true
+	}
+	if inList {
+		return false
+	}
+
+	statesTerm := in(`term currentterm 任期`, text) && !ws.gluedAt(i+1)
+	followsBareEntries := len(entries) > 0 && entries[0].term == none
+	return statesTerm || (followsBareEntries && in(termWords, text))
+}
+
+// resumesEntries reports whether a further entry follows a remark that ends at a position. There
+// must be an entry before the remark.
+func resumesEntries(ws words, end int, entries []entry) bool {
+	if isNumber(ws.at(end)) {
+		return true
+	}
+	return ws.at(end) == entries[0].opener && startsEntry(ws[end:])
 }
 
 // startsEntry reports whether the first of the words, after any separators and check marks, is an

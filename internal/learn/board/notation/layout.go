@@ -103,7 +103,8 @@ func lineNumbers(text string) (numbers []int) {
 // isStatement reports whether a line only assigns a role to a server, as in "S1 is the leader".
 func isStatement(text string) bool {
 	l := readLine(splitWords(text), 0, "")
-	return l.entries == nil && len(l.other) == 0 && len(l.names) > 0 && (l.leader || l.down)
+	hasRole := l.leader || l.down
+	return l.entries == nil && len(l.other) == 0 && len(l.names) > 0 && hasRole
 }
 
 // separateIndexRows moves the indexes of "S1: index 1 2 3" to a line of their own, if the next line

@@ -57,12 +57,26 @@ func nameEnd(ws words, i int, first bool) int {
 		text == "i" && in(`m d`, ws.at(next)): // "for i", "Q:" and "I'm" name no server
 	case text == "(" && ws.closing(i) == i+2 && isLetter(ws.at(next)):
 		return i + 3
-	case isLetter(text) && !(ws.gluedAt(next) && isNumber(ws.at(next))) &&
-		(!isWord(ws.at(next)) || (text != "a" && text != "i") || in(`is log has`, ws.at(next))),
-		isNumber(text) && ws.at(next) == ":" && !(ws.gluedAt(next+1) && ws.at(next+1) != "["):
+	case isLetter(text) && letterNamesServer(text, ws, next),
+		isNumber(text) && isLabelColon(ws, next):
 		return next
 	}
 	return 0
+}
+
+// letterNamesServer reports whether a single letter is a name, given the position after it.
+func letterNamesServer(text string, ws words, next int) bool {
+	if ws.gluedAt(next) && isNumber(ws.at(next)) {
+		return false
+	}
+	mayStartSentence := (text == "a" || text == "i") && isWord(ws.at(next))
+	return !mayStartSentence || in(`is log has`, ws.at(next))
+}
+
+// isLabelColon reports whether the word at a position is a colon that ends a label, unlike the
+// colon in "1:x=3".
+func isLabelColon(ws words, next int) bool {
+	return ws.at(next) == ":" && (!ws.gluedAt(next+1) || ws.at(next+1) == "[")
 }
 
 // hasApostrophe reports whether the word at a position is the "s" of a possessive.
@@ -141,13 +155,10 @@ func cutNumber(name string) (prefix string, number int) {
 func (l *line) startsLog(ws words, i int) bool {
 	text := ws.at(i)
 	switch {
-	case text == "?" &&
-		((ws.gluedAt(i) && !in(`: = |`, ws.at(i-1))) || in(questionWords, ws.at(0)) ||
-			(i == 0 && ws.gluedAt(1))):
-		return false // the end of a question
+	case text == "?" && endsQuestion(ws, i):
+		return false
 	case text == "-": // otherwise a bullet or a dash
-		return i+1 == len(ws) || (in(`| - _ (`, ws.at(i+1)) && l.isNamed()) ||
-			(in(downWords+" "+leaderWords+" "+goneWords, ws.at(i+1)) && !ws[i:].has(":"))
+		return l.hyphenStartsLog(ws, i)
 	case text == "(" && !l.colon && ws.at(skipRemarks(ws, i)) == ":",
 		text == "(" && ws.closing(i) > 0 && isNumber(ws.at(ws.closing(i)+1)),
 		in(`| , ; .`, text), in(termWords, text) && !ws.gluedAt(i+1),
@@ -155,6 +166,26 @@ func (l *line) startsLog(ws words, i int) bool {
 		return false
 	}
 	return len(l.other) == 0 || in(`: = |`, ws.at(i-1)) || text == "["
+}
+
+// endsQuestion reports whether the question mark at a position is the end of a question, and not
+// the mark of an unknown log.
+func endsQuestion(ws words, i int) bool {
+	isGluedToPrevious := ws.gluedAt(i) && !in(`: = |`, ws.at(i-1))
+	isGluedToNext := i == 0 && ws.gluedAt(1)
+	return isGluedToPrevious || in(questionWords, ws.at(0)) || isGluedToNext
+}
+
+// hyphenStartsLog reports whether the hyphen at a position marks an empty log or a missing entry.
+func (l *line) hyphenStartsLog(ws words, i int) bool {
+	if i+1 == len(ws) {
+		return true
+	}
+	if in(`| - _ (`, ws.at(i+1)) && l.isNamed() {
+		return true
+	}
+	precedesRole := in(downWords+" "+leaderWords+" "+goneWords, ws.at(i+1))
+	return precedesRole && !ws[i:].has(":")
 }
 
 // skipRemarks returns the position after the round brackets that start at a position.
@@ -231,13 +262,19 @@ func (l *line) readLabel(ws words, i int) int {
 		return end + 1
 	case text == ":" && !l.colon:
 		l.colon, l.rest = true, ws[i+1:]
-	case isWord(text) && l.isNamed() && in(`= :`, ws.at(i+1)) && isNumber(ws.at(i+2)) &&
-		(l.colon || ws.at(i+1) == "=") && !isNumber(ws.at(i+3)):
+	case isWord(text) && l.isNamed() && l.assignsNumber(ws, i):
 		return i + 3 // another variable, as in "commitIndex=3"
 	case isWord(text), isNumber(text), text == "?":
 		l.other = append(l.other, ws[i])
 	}
 	return i + 1
+}
+
+// assignsNumber reports whether a single number is assigned to the word at a position. A colon
+// assigns it only after the colon of the label.
+func (l *line) assignsNumber(ws words, i int) bool {
+	hasOperator := in(`= :`, ws.at(i+1)) && (l.colon || ws.at(i+1) == "=")
+	return hasOperator && isNumber(ws.at(i+2)) && !isNumber(ws.at(i+3))
 }
 
 // hasCleanEnd reports whether what follows the entries is a remark, and not a part of the log that
@@ -263,6 +300,9 @@ func (l *line) hasCleanEnd() bool {
 		return false // as in "S1 has 3 votes"
 	}
 	more, _ := readEntries(rest[1:], "", false)
-	return (len(more) == 0 || (len(more) == 1 && len(rest.at(0)) > 3)) &&
-		!(len(rest.at(0)) == 1 && isWord(rest.at(0)))
+	startsWithSingleLetter := len(rest.at(0)) == 1 && isWord(rest.at(0))
+	if startsWithSingleLetter {
+		return false
+	}
+	return len(more) == 0 || (len(more) == 1 && len(rest.at(0)) > 3)
 }

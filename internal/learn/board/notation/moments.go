@@ -23,9 +23,11 @@ func (l *line) hasMoments() bool {
 			arrows++
 		}
 	}
-	return l.other.has(`before after`) || (l.names == nil && l.label.has(`before`)) ||
-		(arrows == 1 && (len(l.entries) > 2 ||
-			(len(l.entries) == 2 && len(l.entries[0].numbers) != len(l.entries[1].numbers))))
+	if l.other.has(`before after`) || (l.names == nil && l.label.has(`before`)) {
+		return true
+	}
+	hasTwoForms := len(l.entries) == 2 && len(l.entries[0].numbers) != len(l.entries[1].numbers)
+	return arrows == 1 && (len(l.entries) > 2 || hasTwoForms)
 }
 
 // cutLaterMoments splits the lines after the last log of the first moment. The next moment starts
@@ -53,8 +55,10 @@ func cutLaterMoments(lines []line) (first, later []line) {
 		}
 		// Without a caption, only the first name starts a moment. Another may be mistyped.
 		same, caption := slices.Index(earlier, names[k]), lines[start-1]
-		if (names[k] != "" && (same == 0 || (same > 0 && lines[i].isNamed() && !caption.isLog))) ||
-			(!hasNames && len(names) >= 2*len(earlier) && caption.words.has(laterWords)) {
+		repeatsAfterCaption := same > 0 && lines[i].isNamed() && !caption.isLog
+		repeatsName := names[k] != "" && (same == 0 || repeatsAfterCaption)
+		mayRepeatUnnamed := !hasNames && len(names) >= 2*len(earlier)
+		if repeatsName || (mayRepeatUnnamed && caption.words.has(laterWords)) {
 			end := positions[len(earlier)-1] + 1
 			for end < start && lines[end].names != nil && lines[end].colon &&
 				len(lines[end].words) <= 3 && lines[end].number == lines[end-1].number+1 {

@@ -64,15 +64,17 @@ func (p *post) resolvePairs(read string) (order string) {
 		lead = entries[0]
 	}
 	isPlaceholder := lead.command == "nil" && len(lead.numbers) == 1
-	switch a, b := first.indexScore(), second.indexScore(); {
+	a, b := first.indexScore(), second.indexScore()
+	isFirstMoreLikeTerms := b > a || (b == a && second.largest > first.largest)
+	switch {
 	case read == readTermSecond, read == "" && isPlaceholder && lead.commandFirst:
 	case read == readTermFirst, isPlaceholder, p.mentions(termWords, indexWords+" command"),
-		!p.mentions(indexWords, termWords) && (b > a || (b == a && second.largest > first.largest)):
+		!p.mentions(indexWords, termWords) && isFirstMoreLikeTerms:
 		termAt, other = 0, second
 	}
-	isIndex := (other.countsUp && other.start != none && !other.isCommand()) ||
-		(other.rises && other.start == 1 && other.largest <= 2*board.MaxEntries)
-	isIndex = isIndex && !isPlaceholder
+	countsLikeIndexes := other.countsUp && other.start != none && !other.isCommand()
+	risesLikeIndexes := other.rises && other.start == 1 && other.largest <= 2*board.MaxEntries
+	isIndex := (countsLikeIndexes || risesLikeIndexes) && !isPlaceholder
 	for _, l := range p.logs {
 		for i := range l.entries {
 			switch e := &l.entries[i]; {

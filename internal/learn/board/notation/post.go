@@ -41,8 +41,9 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 		if l.hasMoments() {
 			return nil, errorAt(l.number, oneMoment)
 		}
-		if indexes := l.indexes(i == headerLine || (named && len(p.logs) == 0 &&
-			title == nil)); indexes != nil && !headsLogs(lines[i:], indexes) {
+		isAboveNamed := named && len(p.logs) == 0 && title == nil
+		indexes := l.indexes(i == headerLine || isAboveNamed)
+		if indexes != nil && !headsLogs(lines[i:], indexes) {
 			p.prose = append(p.prose, l)
 			continue
 		} else if indexes != nil {
@@ -54,8 +55,7 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 			title.label, title.unread = l.label, title.unread || l.unread
 			l = *title
 		} else if title != nil {
-			title.unread = title.unread || (!l.isNamed() && (l.words.has(absentWords) ||
-				l.entries != nil || (l.term != none && l.colon)))
+			title.unread = title.unread || (!l.isNamed() && l.mayDescribeLog())
 			p.addEmpty(*title, header)
 		}
 		title = nil
@@ -80,6 +80,12 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 	}
 	p.splitListOfLogs()
 	return p, p.checkUnreadLogs()
+}
+
+// mayDescribeLog reports whether a line has entries, both a term and a colon, or a word such as
+// "unreachable".
+func (l *line) mayDescribeLog() bool {
+	return l.words.has(absentWords) || l.entries != nil || (l.term != none && l.colon)
 }
 
 // readWithoutMarkup removes markup and table borders from a copy of the text, and parses its lines.
@@ -113,9 +119,11 @@ func (p *post) splitListOfLogs() {
 	first, _ := p.column(0)
 	second, _ := p.column(1)
 	parsed, err := Parse(strings.TrimRight(list.words.String(), ".?!。,，- "))
-	if err != nil || len(parsed.Logs) < 2 || !list.words.has("[") || list.words.has("{") ||
-		((first.countsUp || second.countsUp) &&
-			!slices.ContainsFunc(parsed.Logs, func(l board.Log) bool { return len(l) != 2 })) {
+	if err != nil || len(parsed.Logs) < 2 || !list.words.has("[") || list.words.has("{") {
+		return
+	}
+	hasOnlyPairs := !slices.ContainsFunc(parsed.Logs, func(l board.Log) bool { return len(l) != 2 })
+	if hasOnlyPairs && (first.countsUp || second.countsUp) {
 		return
 	}
 	p.logs, p.headers = nil, slices.Repeat(p.headers, len(parsed.Logs))
@@ -181,7 +189,8 @@ func (p *post) markLogs(lines []line) (named bool) {
 		if !l.looksLikeLog() || l.isOtherList() {
 			continue
 		}
-		hasPlainLog = hasPlainLog || (l.indexes(true) == nil && (l.isNamed() || len(l.entries) > 1))
+		hasNameOrList := l.isNamed() || len(l.entries) > 1
+		hasPlainLog = hasPlainLog || (l.indexes(true) == nil && hasNameOrList)
 		if l.names == nil && !l.label.has("=") {
 			unnamed++
 		}
@@ -190,8 +199,8 @@ func (p *post) markLogs(lines []line) (named bool) {
 		l := &lines[i]
 		// Below a name alone, "entries: 1 1" is the log of that server.
 		belowTitle := i > 0 && lines[i-1].isNamed() && lines[i-1].entries == nil
-		l.variable = l.isVariable() || (unnamed > 1 && l.isAssignment()) ||
-			(hasPlainLog && l.isOtherList() && !belowTitle)
+		isExtraList := hasPlainLog && l.isOtherList() && !belowTitle
+		l.variable = l.isVariable() || (unnamed > 1 && l.isAssignment()) || isExtraList
 		if l.variable {
 			continue
 		}
@@ -225,10 +234,13 @@ func (l *line) looksLikeLog() bool {
 	if l.entries == nil || !l.hasCleanEnd() || l.isVariable() {
 		return false
 	}
-	if !l.isNamed() && len(l.entries) == 1 && ((in(`+ # §`, l.words.at(0)) && l.words.gluedAt(1)) ||
-		l.words.at(len(l.words)-1) == ":" ||
-		(isNumber(l.words.at(0)) && l.words.gluedAt(1) && len(l.words.at(1)) > 3)) {
-		return false // as in "#12", "T2:" or "3个节点"
+	if !l.isNamed() && len(l.entries) == 1 {
+		isReference := in(`+ # §`, l.words.at(0)) && l.words.gluedAt(1)
+		isHeading := l.words.at(len(l.words)-1) == ":"
+		hasUnit := isNumber(l.words.at(0)) && l.words.gluedAt(1) && len(l.words.at(1)) > 3
+		if isReference || isHeading || hasUnit {
+			return false // as in "#12", "T2:" or "3个节点"
+		}
 	}
 	if len(l.other) == 0 {
 		return len(l.entries) > 1 || !l.words.has(`lastterm lastlogterm`)
@@ -243,9 +255,13 @@ func (l *line) looksLikeLog() bool {
 // one only above the logs of named servers.
 func (l *line) indexes(aboveNamed bool) (numbers words) {
 	titled := l.words.has(indexWords)
-	if l.isNamed() || l.isVariable() || l.label.has(lengthWords) || (!titled && !aboveNamed) ||
-		(l.words.has(termWords) && !aboveNamed) || l.words.has(`? and or und oder 和`) ||
-		l.inSentence {
+	if l.isNamed() || l.isVariable() || l.label.has(lengthWords) {
+		return nil
+	}
+	if !aboveNamed && (!titled || l.words.has(termWords)) {
+		return nil
+	}
+	if l.words.has(`? and or und oder 和`) || l.inSentence {
 		return nil
 	}
 	for i := range l.words {
@@ -253,18 +269,34 @@ func (l *line) indexes(aboveNamed bool) (numbers words) {
 			if first, _ := numbers.number(0); numbers != nil && n != first+len(numbers) {
 				return nil
 			}
-			if !titled && numbers != nil && ((l.words.has(`servers nodes`) && l.words.has(",")) ||
-				(isWord(l.words.at(i-1)) && !in(`entry log e i`, l.words.at(i-1)))) {
+			if !titled && numbers != nil && l.isNumberInProse(i) {
 				return nil // a sentence, or a list of servers
 			}
 			numbers = append(numbers, l.words[i])
 		}
 	}
-	if len(numbers) < 3 && (len(l.other) > 2*len(numbers) || (!titled &&
-		(len(numbers) < 2 || (!l.words.has("|") && len(l.other)+len(l.rest) > 0)))) {
+	if len(numbers) < 3 && !l.isShortHeader(numbers, titled) {
 		return nil
 	}
 	return numbers
+}
+
+func (l *line) isNumberInProse(i int) bool {
+	listsServers := l.words.has(`servers nodes`) && l.words.has(",")
+	followsProse := isWord(l.words.at(i-1)) && !in(`entry log e i`, l.words.at(i-1))
+	return listsServers || followsProse
+}
+
+// isShortHeader reports whether a line with fewer than three numbers is still a header of indexes.
+func (l *line) isShortHeader(numbers words, titled bool) bool {
+	if len(l.other) > 2*len(numbers) {
+		return false
+	}
+	if titled {
+		return true
+	}
+	hasOtherWords := len(l.other)+len(l.rest) > 0
+	return len(numbers) >= 2 && (l.words.has("|") || !hasOtherWords)
 }
 
 // headsLogs reports whether the indexes on the first line are those of the logs below it. A line
@@ -290,11 +322,15 @@ func (p *post) isAboutEarlierLog(l *line) bool {
 // addEmpty adds a name without a log. With a role or a remark it is a statement, which leaves the
 // log unknown. Otherwise the log is empty.
 func (p *post) addEmpty(l line, header words) {
-	if (l.names == nil && l.words.has(`logs`)) ||
-		(p.logs == nil && len(l.words) == 3 && l.words.at(0) == "(") {
+	isLogsHeading := l.names == nil && l.words.has(`logs`)
+	isPanelHeading := p.logs == nil && len(l.words) == 3 && l.words.at(0) == "("
+	hasRoleOrTerm := l.leader || l.down || l.term != none
+	hasRemark := l.unread || l.rest.skipEllipsis(0) > 0
+	mayLabelLog := l.colon || len(l.names) == 1
+
+	if isLogsHeading || isPanelHeading {
 		p.prose = append(p.prose, l) // a heading, such as "Follower logs:" or "(a)"
-	} else if l.leader || l.down || l.unread || l.rest.skipEllipsis(0) > 0 || l.term != none ||
-		(!l.colon && len(l.names) != 1) {
+	} else if hasRoleOrTerm || hasRemark || !mayLabelLog {
 		p.statements = append(p.statements, l)
 	} else {
 		p.logs, p.headers = append(p.logs, l), append(p.headers, header)
@@ -325,21 +361,41 @@ func (p *post) checkProse(l *line, mayBeBare bool) *Error {
 		rest = l.other
 	}
 	startsLikeLog := l.entries != nil && len(l.other) == 0
+	hasNamedList := l.isNamed() && len(l.entries) > 1
 	switch {
 	case len(rest) == 0, l.variable && l.entries != nil:
-	case l.entries == nil && (nameEnd(rest, 0, false) > 0 || (in(`a i`, rest.at(0)) &&
-		len(rest.at(1)) > 1)): // a sentence, as in "Q: S3 wins?"
+	case l.entries == nil && startsLikeSentence(rest): // a sentence, as in "Q: S3 wins?"
 	case l.isNamed() && p.isAboutEarlierLog(l) && !l.colon:
-	case startsLikeLog && (labelled || (l.isNamed() && len(l.entries) > 1) ||
-		(mayBeBare && !rest.has(clusterWords))),
-		labelled && l.entries == nil && (rest.at(0) == "[" || (len(l.names) > 0 &&
-			((len(l.words)-len(rest) <= 4 && len(rest.at(0)) == 1) || l.words.at(0) == "|"))):
+	case startsLikeLog && (labelled || hasNamedList),
+		startsLikeLog && mayBeBare && !rest.has(clusterWords),
+		labelled && l.entries == nil && l.mayBeUnreadableLog(rest):
 		for len(rest) > 1 && rest.at(0) == "[" {
 			rest = rest[1:]
 		}
 		return notATerm(l.number, rest[:entryEnd(rest, 0)].String())
 	}
 	return nil
+}
+
+// startsLikeSentence reports whether the words start with a server's name, or with "a" or "I"
+// before a longer word.
+func startsLikeSentence(rest words) bool {
+	if nameEnd(rest, 0, false) > 0 {
+		return true
+	}
+	return in(`a i`, rest.at(0)) && len(rest.at(1)) > 1
+}
+
+// mayBeUnreadableLog reports whether the words after the label of a line without entries are laid
+// out like a log.
+func (l *line) mayBeUnreadableLog(rest words) bool {
+	if rest.at(0) == "[" {
+		return true
+	}
+	hasShortLabel := len(l.words)-len(rest) <= 4
+	startsLikeEntry := hasShortLabel && len(rest.at(0)) == 1
+	isTableRow := l.words.at(0) == "|"
+	return len(l.names) > 0 && (startsLikeEntry || isTableRow)
 }
 
 func tooManyServers(line int) *Error {

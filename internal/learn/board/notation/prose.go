@@ -36,11 +36,13 @@ func (l *line) isVariable() bool {
 // isOtherList reports whether a line has a label such as "entries" or "matchIndex". Such a line is
 // a log, or a list of lengths, only if no server has a log without such a label.
 func (l *line) isOtherList() bool {
-	return (l.label.has(lengthWords) && (len(l.entries) > 1 || !l.isNamed())) ||
-		(!l.isNamed() && slices.ContainsFunc(l.label, func(w word) bool {
-			return strings.Contains(w.text, "entry") || strings.Contains(w.text, "entries") ||
-				in(`条目`, w.text)
-		}))
+	if l.label.has(lengthWords) && (len(l.entries) > 1 || !l.isNamed()) {
+		return true
+	}
+	return !l.isNamed() && slices.ContainsFunc(l.label, func(w word) bool {
+		return strings.Contains(w.text, "entry") || strings.Contains(w.text, "entries") ||
+			in(`条目`, w.text)
+	})
 }
 
 // isTermRow reports whether a line has the form of "terms: 1 1 2".
@@ -82,8 +84,11 @@ func (l *line) hasCases() bool {
 		return true
 	}
 	rest := l.rest[skipRemarks(l.rest, 0):]
-	if len(l.other) > 0 || len(l.entries) == 0 || (len(l.entries) == 1 && !l.colon) ||
-		!in(`or vs versus oder 或 或者`, rest.at(0)) {
+	isLoneEntry := len(l.entries) == 1 && !l.colon
+	if len(l.other) > 0 || len(l.entries) == 0 || isLoneEntry {
+		return false
+	}
+	if !in(`or vs versus oder 或 或者`, rest.at(0)) {
 		return false
 	}
 	more, _ := readEntries(rest[1:], "", false)
@@ -94,26 +99,40 @@ func (l *line) hasCases() bool {
 // another log, and something like a log after it.
 func (p *post) checkUnreadLogs() *Error {
 	for _, l := range p.prose {
-		if !l.colon || (l.isCaption() && p.logs != nil) || p.isAboutEarlierLog(&l) ||
-			l.isOtherList() ||
-			(l.isVariable() && !(l.isNamed() && l.label.has(logWords) && len(l.entries) > 1)) {
+		if !l.colon || (l.isCaption() && p.logs != nil) {
+			continue
+		}
+		if p.isAboutEarlierLog(&l) || l.isOtherList() {
+			continue
+		}
+		if l.isVariable() && !l.isLabelledAsLog() {
 			continue
 		}
 		rest := l.rest
+		mayNameServer := l.isNamed() || (len(l.other) <= 2 && !p.numbered)
+		isNameWithText := l.entries == nil && l.isNamed() && len(rest) > 0
 		switch {
 		case l.label.has(logWords) && !l.hasCleanEnd(),
-			len(l.entries) > 1 && !l.hasCleanEnd() &&
-				(l.isNamed() || (len(l.other) <= 2 && !p.numbered)):
+			len(l.entries) > 1 && !l.hasCleanEnd() && mayNameServer:
 		case len(l.entries) > 1 && len(l.other) > 0 && l.isNamed():
 			rest = l.other[:1]
-		case l.entries == nil && l.isNamed() && len(rest) > 0 &&
-			(p.logs == nil || rest.has(`| [`) || (rest.at(1) == "(" && rest.gluedAt(1))):
+		case isNameWithText && (p.logs == nil || hasLogPunctuation(rest)):
 		default:
 			continue
 		}
 		return notATerm(l.number, rest[:entryEnd(rest, 0)].String())
 	}
 	return nil
+}
+
+// isLabelledAsLog reports whether a line has a server, a word such as "log", and several entries.
+func (l *line) isLabelledAsLog() bool {
+	return l.isNamed() && l.label.has(logWords) && len(l.entries) > 1
+}
+
+// hasLogPunctuation reports whether the words have a bar or a square bracket, or start like "x(".
+func hasLogPunctuation(rest words) bool {
+	return rest.has(`| [`) || (rest.at(1) == "(" && rest.gluedAt(1))
 }
 
 // mention is a term that a line of prose names.
@@ -136,8 +155,9 @@ func (p *post) mentionedTerm() (best mention) {
 				!strings.Contains(w.text, "任期")) {
 				continue
 			}
-			current := w.text == "currentterm" || l.words.at(i-1) == "current" ||
-				strings.Contains(w.text, "当前任期") || (l.words.at(i+1) == "=" && !l.isVariable())
+			saysCurrent := w.text == "currentterm" || l.words.at(i-1) == "current" ||
+				strings.Contains(w.text, "当前任期")
+			current := saysCurrent || (l.words.at(i+1) == "=" && !l.isVariable())
 			if (current && !best.current) || (current == best.current && term > best.term) {
 				best = mention{term, l.number, current}
 			}
@@ -214,6 +234,9 @@ func (l *line) isStray() bool {
 
 // isBelowTitle reports whether the previous line is only a name, or a row of indexes.
 func isBelowTitle(lines []line, i int) bool {
-	return i > 0 && (lines[i-1].indexes(false) != nil ||
-		(lines[i-1].isNamed() && lines[i-1].entries == nil && lines[i-1].other == nil))
+	if i <= 0 {
+		return false
+	}
+	isNameOnly := lines[i-1].isNamed() && lines[i-1].entries == nil && lines[i-1].other == nil
+	return lines[i-1].indexes(false) != nil || isNameOnly
 }

@@ -86,11 +86,12 @@ func Read(text string) (*Reading, *Error) {
 		return l.isTermRow()
 	})
 	for i, line := range lines {
-		if key, value, ok := cutDirective(line); ok && key == "term" && i > 0 &&
-			(in(indexWords, splitWords(lines[i-1]).at(0)) ||
-				(hasTermRows && strings.Contains(line, ": "))) {
+		key, value, ok := cutDirective(line)
+		isTerm := ok && key == "term"
+		resemblesTermRows := hasTermRows && strings.Contains(line, ": ")
+		if isTerm && i > 0 && (followsIndexRow(lines, i) || resemblesTermRows) {
 			lines[i] = value // a row of terms with one entry
-		} else if ok && key == "term" && strings.HasSuffix(strings.TrimRight(line, "* "), ":") {
+		} else if isTerm && strings.HasSuffix(strings.TrimRight(line, "* "), ":") {
 			continue // a heading such as "Term 2:"; it is ignored if a log has a later term
 		} else if ok {
 			directives[key], lines[i] = value, ""
@@ -137,14 +138,23 @@ func Read(text string) (*Reading, *Error) {
 	return r, nil
 }
 
+func followsIndexRow(lines []string, i int) bool {
+	return in(indexWords, splitWords(lines[i-1]).at(0))
+}
+
 // ReadCall reads the argument of the page's position(). It agrees with ReadLink, unless that would
 // take a heading or a second row for a server.
 func ReadCall(text string) (*Reading, *Error) {
 	r, err := Read(text)
 	strict, strictErr := Parse(text)
-	if strictErr != nil || (err != nil && (err.excerpt != "" || err.Cause == oneMoment)) ||
-		(err == nil && len(r.post.prose)+len(r.post.later) > 0 &&
-			len(strict.Logs) > len(r.Logs)-len(r.Unknown)) {
+	if strictErr != nil {
+		return r, err
+	}
+
+	mayMisread := err != nil && (err.excerpt != "" || err.Cause == oneMoment)
+	skipsLines := err == nil && len(r.post.prose)+len(r.post.later) > 0
+	strictAddsServers := skipsLines && len(strict.Logs) > len(r.Logs)-len(r.Unknown)
+	if mayMisread || strictAddsServers {
 		return r, err
 	}
 	return ReadLink(text)
@@ -211,16 +221,19 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 	}
 	hasVariable := slices.ContainsFunc(names, hasVariableStem) || (p != nil &&
 		slices.ContainsFunc(p.prose, func(l line) bool { return l.variable }))
-	if err != nil && (hasVariable || (err.Cause == oneMoment && (p == nil || len(p.logs) > 1))) {
-		return nil, err
-	} else if err != nil {
+	if err != nil {
+		hasSeveralMoments := err.Cause == oneMoment && (p == nil || len(p.logs) > 1)
+		if hasVariable || hasSeveralMoments {
+			return nil, err
+		}
 		return strict, nil
 	}
 	loose.fill(0)
 	strict.counts = loose.counts
 	hasHeading := slices.ContainsFunc(strict.rows, func(row sheetRow) bool {
 		l := readLine(splitWords(row.name), 0, "")
-		return (len(l.other) > 0 || (row.name != "" && row.terms == nil)) && len(p.prose) > 0
+		isNameOnly := row.name != "" && row.terms == nil
+		return (len(l.other) > 0 || isNameOnly) && len(p.prose) > 0
 	})
 	strict.fill(0)
 	switch {
@@ -271,8 +284,10 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 			countUp = countUp && term == start+i
 		}
 	}
-	countUp = countUp && (longest > 2 || (longest == 2 && s.commands)) &&
-		(s.firstIndex == 1 || s.firstIndex == start)
+	isLongEnough := longest > 2 || (longest == 2 && s.commands)
+	fitsFirstIndex := s.firstIndex == 1 || s.firstIndex == start
+	countUp = countUp && isLongEnough && fitsFirstIndex
+	prefersIndexes := read == readIndexes || (read == "" && !s.terms)
 	switch {
 	case s.pairs == readTermFirst:
 		r.Notes = append(r.Notes, "The first number of each entry is read as its term.")
@@ -285,8 +300,8 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 		r.offer("Read as lengths", "read", readLengths)
 		r.offer("Read as terms", "read", readTerms)
 	case isList || (single && len(s.rows) > 1 && longest > 0):
-		if read == readLengths || (read == "" && (s.lengths || (!slices.IsSorted(first.terms) &&
-			first.name == ""))) {
+		suggestsLengths := s.lengths || (!slices.IsSorted(first.terms) && first.name == "")
+		if read == readLengths || (read == "" && suggestsLengths) {
 			s.readAsLengths(isList)
 			r.Notes = append(r.Notes, "The numbers are read as lengths of logs, all of one term.")
 			r.offer("Read as terms", "read", readTerms)
@@ -294,7 +309,7 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 			r.Notes = append(r.Notes, "The numbers are read as terms.")
 			r.offer("Read as lengths", "read", readLengths)
 		}
-	case countUp && (read == readIndexes || (read == "" && !s.terms)):
+	case countUp && prefersIndexes:
 		s.firstIndex = start
 		for _, row := range s.rows {
 			for i := range row.terms {

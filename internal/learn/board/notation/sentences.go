@@ -18,17 +18,19 @@ func splitSentences(ws words, number int, tuple string, isItem bool) (parts []li
 		named, sentence := startsNamedLog(ws, i), startsSentence(ws, i)
 		bare := in(sentenceEnds+" :", ws.at(i-1)) && startsEntry(ws[i:]) &&
 			(!ws.gluedAt(i) || len(ws[i-1].raw) > 1) // no space follows full-width punctuation
-		if !named && !bare && !(sentence && ws[max(start, i-6):i].hasNumber()) {
+		isSentenceAfterNumber := sentence && ws[max(start, i-6):i].hasNumber()
+		if !named && !bare && !isSentenceAfterNumber {
 			continue
 		}
 		tries++
 		left := readLine(ws[start:i], number, tuple)
+		hasLogForm := isItem || left.colon || len(left.entries) > 1
 		switch isLog := left.looksLikeLog(); {
 		case !isOutside(left.words):
 			continue
 		case named && left.isNamed() && left.entries != nil && left.endsBefore(ws, i):
 			hasProse = hasProse || left.isVariable()
-		case sentence && isLog && (isItem || left.colon || len(left.entries) > 1),
+		case sentence && isLog && hasLogForm,
 			!isLog && (named || bare) && left.introduces(ws[i:], isItem):
 			hasProse = true
 		default:
@@ -50,8 +52,8 @@ func startsNamedLog(ws words, i int) bool {
 		(!isWord(ws.at(i-1)) || in(`the der`, ws.at(i-1))) {
 		end = i + 1
 	}
-	if end == 0 || isNumber(ws.at(i)) || (ws.at(i-1) == "-" && ws.gluedAt(i)) ||
-		in(nameWords, ws.at(i-1)) {
+	followsHyphen := ws.at(i-1) == "-" && ws.gluedAt(i)
+	if end == 0 || isNumber(ws.at(i)) || followsHyphen || in(nameWords, ws.at(i-1)) {
 		return false
 	}
 	if end == i+1 && ws.at(end) == "=" && !in(`, ;`, ws.at(i-1)) && ws.at(end+1) != "[" {
@@ -64,8 +66,11 @@ func startsNamedLog(ws words, i int) bool {
 	for in(`s log terms has have is hat haben 日志 是 为`, ws.at(end)) {
 		end++
 	}
-	return in(`: =`, ws.at(end)) || (ws.at(end) == "[" && (end > i+1 || !ws.gluedAt(end))) ||
-		(!ws.gluedAt(end) && isNumber(ws.at(end)) && (end > i+1 || in(`, ;`, ws.at(i-1))))
+	hasSeveralWords := end > i+1
+	listFollows := ws.at(end) == "[" && (hasSeveralWords || !ws.gluedAt(end))
+	numberFollows := !ws.gluedAt(end) && isNumber(ws.at(end))
+	isClearlyLabel := hasSeveralWords || in(`, ;`, ws.at(i-1))
+	return in(`: =`, ws.at(end)) || listFollows || (numberFollows && isClearlyLabel)
 }
 
 // startsSentence reports whether a sentence, or the punctuation before one, starts at a position.
@@ -73,8 +78,10 @@ func startsNamedLog(ws words, i int) bool {
 func startsSentence(ws words, i int) bool {
 	text, next := ws.at(i), ws.at(i+1)
 	if in(sentenceEnds, text) {
-		return ws.gluedAt(i) && isWord(next) && (!ws.gluedAt(i+1) || text != ".") &&
-			ws.at(i-1) != "." && (text != "?" || ws.at(i-1) != ":")
+		isInnerDot := text == "." && ws.gluedAt(i+1)
+		followsDot := ws.at(i-1) == "."
+		marksUnknownLog := text == "?" && ws.at(i-1) == ":"
+		return ws.gluedAt(i) && isWord(next) && !isInnerDot && !followsDot && !marksUnknownLog
 	}
 	if !isWord(text) || startsEntry(ws[i+1:]) || (ws.gluedAt(i) && ws.at(i-1) != ",") {
 		return false
@@ -82,8 +89,14 @@ func startsSentence(ws words, i int) bool {
 	if in(questionWords, text) && ws[i:].has("?") {
 		return true
 	}
-	return (&line{}).readFact(ws, i) == 0 && ((in(`? !`, next) && len(text) > 1) ||
-		(isWord(next) && len(text+next) > 2 && (ws.at(i-1) == "," || ws[i].raw != text)))
+	if (&line{}).readFact(ws, i) != 0 {
+		return false
+	}
+	if in(`? !`, next) && len(text) > 1 {
+		return true
+	}
+	startsClause := ws.at(i-1) == "," || ws[i].raw != text
+	return isWord(next) && len(text+next) > 2 && startsClause
 }
 
 // endsBefore reports whether the name at a position starts the next log, and is not a part of this
@@ -105,18 +118,31 @@ func (l *line) introduces(rest words, isItem bool) bool {
 		!ended && l.isVariable() && (len(l.words) <= 4 || len(log.entries) == 1):
 		return false // as in "votes: S1=2"
 	case !log.isNamed():
-		return len(l.other) > 0 && (log.hasCleanEnd() || rest.at(0) == "[") &&
-			(isItem || len(log.entries) > 1) &&
-			(ended || (l.names == nil && !l.words.has(indexWords) &&
-				(len(l.other) > 2 || l.words.has(questionWords+` figure abbildung 如下`))))
+		if len(l.other) == 0 {
+			return false
+		}
+		looksLikeList := log.hasCleanEnd() || rest.at(0) == "["
+		isLongEnough := isItem || len(log.entries) > 1
+		return looksLikeList && isLongEnough && (ended || l.isLeadIn())
 	case ended && len(l.words) > 3:
 		return true
 	case ended, last == ":", last == ")" && len(l.words) == 3:
-		return (log.names != nil && (ended || l.role == "")) || len(l.other) > 0
+		startsOwnLabel := log.names != nil && (ended || l.role == "")
+		return startsOwnLabel || len(l.other) > 0
 	}
 	// One word may be a part of the name, as in "Host A", unless more logs follow.
-	return (len(l.other) > 1 || (len(l.other) == 1 && log.rest.has(":"))) &&
-		(len(log.entries) > 1 || log.colon) && !in(`to from > →`, last)
+	isProse := len(l.other) > 1 || (len(l.other) == 1 && log.rest.has(":"))
+	isClearlyLog := len(log.entries) > 1 || log.colon
+	return isProse && isClearlyLog && !in(`to from > →`, last)
+}
+
+// isLeadIn reports whether a line that does not end a sentence still reads like prose, and not like
+// the label of a log or of a row of indexes.
+func (l *line) isLeadIn() bool {
+	if l.names != nil || l.words.has(indexWords) {
+		return false
+	}
+	return len(l.other) > 2 || l.words.has(questionWords+` figure abbildung 如下`)
 }
 
 // isOutside reports whether the words leave no bracket open.

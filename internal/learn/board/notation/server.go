@@ -52,10 +52,10 @@ func splitServers(r row, onlyLine, nested bool) (servers [][]string, err *Error)
 func splitAtNames(tokens []string) (parts [][]string) {
 	start := 0
 	for i, token := range tokens {
-		isName := serverNumber(token) != "" || slices.Contains(serverWords, token) ||
-			(isWord(token) && !isKeyword(token) && isOneOf(at(tokens, i+1), ":", "=")) ||
-			(token == "(" && len(at(tokens, i+1)) == 1 && isWord(at(tokens, i+1)))
-		if !isName {
+		isServerName := serverNumber(token) != "" || slices.Contains(serverWords, token)
+		isLabel := isWord(token) && !isKeyword(token) && isOneOf(at(tokens, i+1), ":", "=")
+		isBracketedLetter := token == "(" && len(at(tokens, i+1)) == 1 && isWord(at(tokens, i+1))
+		if !isServerName && !isLabel && !isBracketedLetter {
 			continue
 		}
 		if name, body := cutName(tokens[start:i]); name != nil &&
@@ -103,8 +103,7 @@ func onlyRoles(tokens []string) bool {
 
 // cutName splits the tokens of a server into its label, which is nil if it has none, and the rest.
 func cutName(tokens []string) (label, body []string) {
-	if at(tokens, 0) == "|" || (at(tokens, 0) == "-" && ((isWord(at(tokens, 1)) &&
-		!isKeyword(tokens[1])) || (at(tokens, 1) == "leader" && at(tokens, 2) == ":"))) {
+	if at(tokens, 0) == "|" || startsWithBullet(tokens) {
 		tokens = tokens[1:] // the border of a table, or the bullet of a list
 	}
 	first, second := at(tokens, 0), at(tokens, 1)
@@ -112,22 +111,38 @@ func cutName(tokens []string) (label, body []string) {
 		(end == 1 || !isNumber(first)) {
 		return tokens[:end], tokens[end+1:]
 	}
+	isBracketed := first == "(" && at(tokens, 2) == ")" && !isKeyword(second)
+	isListItem := isOneOf(second, ")", ".") && (isWord(first) || isNumber(first))
+	hasServerWord := slices.Contains(serverWords, first) && len(first) > 1
+	hasServerID := isNumber(second) || (len(second) == 1 && isWord(second))
 	switch {
-	case first == "(" && at(tokens, 2) == ")" && !isKeyword(second) &&
-		(isWord(second) || (isNumber(second) && hasContent(tokens[3:]) && !onlyRoles(tokens[3:]) &&
-			!isOneOf(tokens[3], ",", ";", "|", "("))):
+	case isBracketed && isWord(second),
+		isBracketed && isNumber(second) && hasLogAfterBrackets(tokens):
 		return tokens[1:2], tokens[3:]
-	case isOneOf(second, ")", ".") && (isWord(first) || isNumber(first)) &&
-		(second == ")" || len(tokens) > 2):
+	case isListItem && (second == ")" || len(tokens) > 2):
 		return tokens[:1], tokens[2:]
-	case slices.Contains(serverWords, first) && len(first) > 1 &&
-		(isNumber(second) || (len(second) == 1 && isWord(second))):
+	case hasServerWord && hasServerID:
 		return tokens[:2], tokens[2:]
 	case serverNumber(first) != "", len(first) == 1 && isWord(first),
 		isWord(first) && !isKeyword(first) && second == "|":
 		return tokens[:1], tokens[1:]
 	}
 	return nil, tokens
+}
+
+// startsWithBullet reports whether the first token is the bullet of a list, and not the mark of an
+// empty log.
+func startsWithBullet(tokens []string) bool {
+	precedesName := isWord(at(tokens, 1)) && !isKeyword(tokens[1])
+	precedesLeaderLabel := at(tokens, 1) == "leader" && at(tokens, 2) == ":"
+	return at(tokens, 0) == "-" && (precedesName || precedesLeaderLabel)
+}
+
+// hasLogAfterBrackets reports whether a log directly follows the first three tokens, as in
+// "(2) 1 1".
+func hasLogAfterBrackets(tokens []string) bool {
+	return hasContent(tokens[3:]) && !onlyRoles(tokens[3:]) &&
+		!isOneOf(tokens[3], ",", ";", "|", "(")
 }
 
 func parseServer(tokens []string, line int) (server, *Error) {

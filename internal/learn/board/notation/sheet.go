@@ -317,8 +317,9 @@ func (s *sheet) find(name string, line int) *sheetRow {
 	_, number := cutNumber(name)
 	for i := range s.rows {
 		_, own := cutNumber(s.rows[i].name)
-		if sameName(s.rows[i].name, name) || (own == number && own != none) ||
-			(s.rows[i].name == "" && number == i+1) {
+		hasSameNumber := own == number && own != none
+		isUnnamedAtNumber := s.rows[i].name == "" && number == i+1
+		if sameName(s.rows[i].name, name) || hasSameNumber || isUnnamedAtNumber {
 			return &s.rows[i]
 		}
 	}

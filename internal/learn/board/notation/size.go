@@ -58,6 +58,7 @@ func countAt(ws words, i int) serverCount {
 	}
 	noun = strings.TrimLeft(noun, "个台")
 	lead, previous := ws[max(0, i-3):i], ws.at(i-1)
+	isDenominator := in(`of /`, previous) && (isNumber(ws.at(i-2)) || ws.at(i-2) == "out")
 	switch {
 	case strings.HasPrefix(noun, "节点"), strings.HasPrefix(noun, "服务器"),
 		strings.HasPrefix(noun, "机器"):
@@ -80,8 +81,8 @@ func countAt(ws words, i int) serverCount {
 		lead.has(`replication`) && lead.has(`factor`),
 		previous == "are" && noun == "of" && ws.at(next+1) == "them",
 		ws.at(i-2) == "of" && in(`the my our`, previous) && (noun == "logs" || !isWord(noun)),
-		in(`of /`, previous) && (isNumber(ws.at(i-2)) || ws.at(i-2) == "out") &&
-			ws.has(`majority quorum votes acks 多数`) && !in(logWords+" entries", noun):
+		isDenominator && ws.has(`majority quorum votes acks 多数`) &&
+			!in(logWords+" entries", noun):
 		return serverCount{n: n} // as in "N = 5", "two of the five" and "a majority, 3 of 5"
 	}
 	return serverCount{}
@@ -105,6 +106,7 @@ func isWholeCluster(before, after words) bool {
 		return !in(`that which of with without holding having left up alive behind `+downWords,
 			after.at(0))
 	}
-	return (!isWord(after.at(0)) || (after.at(0) == "in" && in(`my our`, after.at(1)))) &&
-		(!isWord(previous) || in(`with my our all assume mit`, previous))
+	hasNeutralSuffix := !isWord(after.at(0)) || (after.at(0) == "in" && in(`my our`, after.at(1)))
+	hasNeutralPrefix := !isWord(previous) || in(`with my our all assume mit`, previous)
+	return hasNeutralSuffix && hasNeutralPrefix
 }

@@ -48,9 +48,8 @@ func stripTable(all []row) (rows []row, err *Error) {
 	if len(rows) < 2 {
 		return rows, nil
 	}
-	if first := rows[0].tokens; countNumbers(first) > 0 && !countsUp(first) &&
-		(slices.Contains(first, "index") || (ruled && len(cells(first)[0]) == 0) ||
-			isBareHeader(rows)) {
+	first := rows[0].tokens
+	if countNumbers(first) > 0 && !countsUp(first) && isMeantAsHeader(first, rows, ruled) {
 		return nil, errorAt(rows[0].line, "The indexes must start at 1, and count up. "+
 			"Or delete this line to number the entries from 1.")
 	}
@@ -74,6 +73,15 @@ func stripTable(all []row) (rows []row, err *Error) {
 	return rows, nil
 }
 
+// isMeantAsHeader reports whether the first row is laid out like a header of indexes.
+func isMeantAsHeader(first []string, rows []row, ruled bool) bool {
+	if slices.Contains(first, "index") {
+		return true
+	}
+	hasEmptyCorner := ruled && len(cells(first)[0]) == 0
+	return hasEmptyCorner || isBareHeader(rows)
+}
+
 // isHeader reports whether the first row lists indexes or titles instead of a log.
 func isHeader(rows []row, ruled bool) bool {
 	first := rows[0]
@@ -90,7 +98,7 @@ func isHeader(rows []row, ruled bool) bool {
 		return true
 	}
 	lead := cells(first.tokens)[0]
-	if len(lead) > 0 && (serverNumber(lead[0]) != "" || (len(lead[0]) == 1 && isWord(lead[0]))) {
+	if len(lead) > 0 && startsWithServerName(lead) {
 		return false
 	}
 	if ruled || len(lead) == 0 {
@@ -106,8 +114,18 @@ func isHeader(rows []row, ruled bool) bool {
 		sameTitle = sameTitle || r.tokens[0] == title
 		sameName = sameName || (r.tokens[0] == title && at(r.tokens, 1) == at(first.tokens, 1))
 	}
-	return (first.indented && isNumber(title)) || (isOneOf(title, "#", "server", "node") &&
-		!slices.Contains(first.tokens, ":") && (!sameTitle || sameName))
+	if first.indented && isNumber(title) {
+		return true
+	}
+	hasTitle := isOneOf(title, "#", "server", "node") && !slices.Contains(first.tokens, ":")
+	isNamedRow := sameTitle && !sameName
+	return hasTitle && !isNamedRow
+}
+
+// startsWithServerName reports whether a cell, which must not be empty, starts with a name such as
+// "s2" or "b".
+func startsWithServerName(lead []string) bool {
+	return serverNumber(lead[0]) != "" || (len(lead[0]) == 1 && isWord(lead[0]))
 }
 
 // isBareHeader reports whether the first row is only consecutive numbers, above rows that all have

@@ -22,13 +22,10 @@ func (p *post) checkUnread(s *sheet, directives map[string]string) *Error {
 			p.isSkippedLog(l),
 			directives["read"] == "" && !l.isLog && s.mayNotHaveTerms(ws):
 			cause = mayBeMisread
-		case s.firstIndex == 1 &&
-			((ws.has(offsetWords) && !ws.hasNear(`no without`, offsetWords)) ||
-				(ws.hasNear(`start starts starting begin begins`, indexWords) && !ws.has(`0 1`)) ||
-				ws.hasNear(`last`, `entries`) || ws.hasNear(`newest latest`, `first`)):
+		case s.firstIndex == 1 && suggestsOffset(ws):
 			cause = "The first index is unclear. Keep only the logs and a row such as “index 7 8”."
-		case ws.has(correctionWords) && l.number > p.logs[0].number && (p.later != nil ||
-			ws.has(`[ empty entry`) || (ws.hasNear(digitWords, digitWords) && !ws.has("("))):
+		case ws.has(correctionWords) && l.number > p.logs[0].number &&
+			(p.later != nil || mentionsEntries(ws)):
 			cause = "This line may correct a log. " + oneMoment
 		case mayLackServers && p.mentionsFurtherServers(l):
 			cause = unclearSize
@@ -40,6 +37,24 @@ func (p *post) checkUnread(s *sheet, directives map[string]string) *Error {
 		return errorAt(l.number, cause)
 	}
 	return nil
+}
+
+// suggestsOffset reports whether the words suggest that the first entry shown is not at index 1.
+func suggestsOffset(ws words) bool {
+	if ws.has(offsetWords) && !ws.hasNear(`no without`, offsetWords) {
+		return true
+	}
+	if ws.hasNear(`start starts starting begin begins`, indexWords) && !ws.has(`0 1`) {
+		return true
+	}
+	return ws.hasNear(`last`, `entries`) || ws.hasNear(`newest latest`, `first`)
+}
+
+func mentionsEntries(ws words) bool {
+	if ws.has(`[ empty entry`) {
+		return true
+	}
+	return ws.hasNear(digitWords, digitWords) && !ws.has("(")
 }
 
 // hasNear reports whether a word of the second list follows one of the first within three words.
@@ -55,16 +70,26 @@ func (ws words) hasNear(first, second string) bool {
 // hasUnreadEntries reports whether a log may continue in its remark, or on an indented line.
 func (p *post) hasUnreadEntries(l line) bool {
 	continues := slices.ContainsFunc(p.prose, func(next line) bool {
-		return next.number == l.number+1 && next.words[0].column > l.words[0].column &&
-			(l.entries == nil || (next.entries != nil && len(next.label) == 0))
+		isIndentedBelow := next.number == l.number+1 && next.words[0].column > l.words[0].column
+		startsWithEntries := next.entries != nil && len(next.label) == 0
+		return isIndentedBelow && (l.entries == nil || startsWithEntries)
 	})
 	if l.entries == nil {
 		return l.isNamed() && l.other == nil && (continues || l.words[:len(l.words)-1].has("="))
 	}
-	return l.isLog && (continues || l.rest.has(`plus + followed more × times too also`) ||
-		(in(`( x`, l.rest.at(0)) && len(l.rest) <= 4 && l.unread && l.rest.hasNumber()) ||
-		(len(l.entries) == 1 && l.words[len(l.label):].has("-") &&
-			(l.unread || len(l.entries[0].numbers) == 2)))
+	if !l.isLog {
+		return false
+	}
+	if continues || l.rest.has(`plus + followed more × times too also`) {
+		return true
+	}
+
+	mayHaveCount := in(`( x`, l.rest.at(0)) && len(l.rest) <= 4 && l.unread && l.rest.hasNumber()
+	if mayHaveCount {
+		return true
+	}
+	mayBeRange := len(l.entries) == 1 && l.words[len(l.label):].has("-")
+	return mayBeRange && (l.unread || len(l.entries[0].numbers) == 2)
 }
 
 // isSkippedLog reports whether a line or a clause that was not read as a log seems to state one.
@@ -72,8 +97,10 @@ func (p *post) isSkippedLog(l line) bool {
 	if l.isLog || p.isAboutEarlierLog(&l) {
 		return false
 	}
-	return (hasLine(p.logs, l.number) && l.words.hasNear(`has have`, `[`)) ||
-		(l.colon && l.isNamed() && l.words.has(`same identical ditto`))
+	if hasLine(p.logs, l.number) && l.words.hasNear(`has have`, `[`) {
+		return true
+	}
+	return l.colon && l.isNamed() && l.words.has(`same identical ditto`)
 }
 
 // hasColumnTitles reports whether a line above the logs looks like column headings, such as
@@ -81,11 +108,18 @@ func (p *post) isSkippedLog(l line) bool {
 func (p *post) hasColumnTitles(l line) bool {
 	first, ws := p.logs[0], l.words
 	isAbove := l.number < first.number && !ws.has(sentenceEnds+" :") && len(first.entries) > 1
-	hasTitles := (len(l.names) > 1 && len(l.other) <= 1) ||
-		(in(indexWords, ws.at(0)) && len(ws) > 2) ||
+	if !isAbove {
+		return false
+	}
+
+	listsServers := len(l.names) > 1 && len(l.other) <= 1
+	hasIndexTitle := in(indexWords, ws.at(0)) && len(ws) > 2
+	mayBeTitles := listsServers || hasIndexTitle ||
 		!slices.ContainsFunc(p.logs, func(log line) bool { return len(log.words) != len(ws) })
-	return isAbove && ((hasTitles && (!first.isNamed() || isNumber(first.ownNames()[0]))) ||
-		(in(clusterWords+` id name`, ws.at(0)) && !ws.has(`|`) && ws.has(`term currentterm`)))
+	if mayBeTitles && (!first.isNamed() || isNumber(first.ownNames()[0])) {
+		return true
+	}
+	return in(clusterWords+` id name`, ws.at(0)) && !ws.has(`|`) && ws.has(`term currentterm`)
 }
 
 // mayNotHaveTerms reports whether a line of prose suggests that the numbers are not entries' terms.
@@ -99,10 +133,20 @@ func (s *sheet) mayNotHaveTerms(ws words) bool {
 	}
 	isBare := !s.terms && !s.commands && s.pairs == ""
 	likeValues := longest > 2 && len(terms) >= longest && !terms[1] && s.firstIndex == 1
-	return len(terms) > 1 && (ws.hasNear(`not`, `terms`) ||
-		(isBare && (likeValues || ws.has(valueWords) || ws.hasNear(`all same single`, `term`))) ||
-		(longest <= 2 && ws.has(`last lastterm lastlogterm`) && !ws.hasNumber()) ||
-		(longest == 1 && !ws.hasNumber() && ws.has(indexWords+` commitindex currentterm`)))
+	if len(terms) <= 1 {
+		return false
+	}
+	if ws.hasNear(`not`, `terms`) {
+		return true
+	}
+	if isBare && (likeValues || ws.has(valueWords) || ws.hasNear(`all same single`, `term`)) {
+		return true
+	}
+
+	if longest <= 2 && ws.has(`last lastterm lastlogterm`) && !ws.hasNumber() {
+		return true
+	}
+	return longest == 1 && !ws.hasNumber() && ws.has(indexWords+` commitindex currentterm`)
 }
 
 // mentionsFurtherServers reports whether a line may stand for servers without a row of their own.
@@ -112,19 +156,47 @@ func (p *post) mentionsFurtherServers(l line) bool {
 		return (l.names == nil && l.label.has(`others rest majority`)) || l.rest.has(`followers`)
 	}
 	isUnreadRow := !l.isNamed() && ws.at(1) == ":" && len(ws) <= 4 && l.rest.has(absentWords)
-	refers := ws.has(`others rest 一样`) || ws.hasNear(furtherWords, clusterWords+" "+groupWords) ||
-		ws.hasNear(groupWords, `more`) || ws.hasNear(`quorum tolerate`, `= 3 4`) ||
-		(isBelow && l.names == nil && (ws.has(`same ditto identical`) || ws.at(1) == "followers"))
-	return isUnreadRow || (refers && (isBelow || l.number <= p.logs[0].number) &&
-		!ws.has(`why how`) && !ws.hasNear(`to from than overwrite`, furtherWords))
+	if isUnreadRow {
+		return true
+	}
+
+	isUnnamedBelow := isBelow && l.names == nil
+	refersToOthers := mentionsOthers(ws) || (isUnnamedBelow && mayStandForRows(ws))
+	isAboveOrBelow := isBelow || l.number <= p.logs[0].number
+	if !refersToOthers || !isAboveOrBelow {
+		return false
+	}
+	return !ws.has(`why how`) && !ws.hasNear(`to from than overwrite`, furtherWords)
+}
+
+// mentionsOthers reports whether the words imply further servers, as in "the other nodes", "two
+// more" or "the quorum is 3".
+func mentionsOthers(ws words) bool {
+	return ws.has(`others rest 一样`) || ws.hasNear(furtherWords, clusterWords+" "+groupWords) ||
+		ws.hasNear(groupWords, `more`) || ws.hasNear(`quorum tolerate`, `= 3 4`)
+}
+
+// mayStandForRows reports whether the words may take the place of further rows, as in "ditto".
+func mayStandForRows(ws words) bool {
+	return ws.has(`same ditto identical`) || ws.at(1) == "followers"
 }
 
 // hasUnclearNames reports whether a label is like "q, s1 and s2", "nodes 1-3" or "east, west".
 func (l *line) hasUnclearNames() bool {
 	differs := func(name string) bool { return splitWords(name).hasNumber() == l.hasLetterName() }
-	return (in(`nodes servers index`, l.words.at(0)) && isNumber(l.words.at(1))) ||
-		(l.isLog &&
-			(slices.ContainsFunc(l.names, differs) || (!l.isNamed() && l.label.has(`and`)) ||
-				(l.label.has(",") && !l.label.has("(") &&
-					(!l.isNamed() || (!l.colon && l.words.has(":"))))))
+	if in(`nodes servers index`, l.words.at(0)) && isNumber(l.words.at(1)) {
+		return true
+	}
+	if !l.isLog {
+		return false
+	}
+	if slices.ContainsFunc(l.names, differs) || (!l.isNamed() && l.label.has(`and`)) {
+		return true
+	}
+
+	isCommaList := l.label.has(",") && !l.label.has("(")
+	if !isCommaList {
+		return false
+	}
+	return !l.isNamed() || (!l.colon && l.words.has(":"))
 }

@@ -138,12 +138,19 @@ func in(list, text string) bool {
 		return false
 	}
 	for option := range strings.FieldsSeq(list) {
-		if text == option || (len(text) > len(option) && option[0] >= 0xe4 && option[0] <= 0xe9 &&
-			len(text) <= len(option)+9 && strings.HasSuffix(text, option)) {
+		if text == option || endsWithChineseWord(text, option) {
 			return true
 		}
 	}
 	return false
+}
+
+// endsWithChineseWord reports whether the option is Chinese, and the text is that option after one
+// to nine further bytes. In UTF-8, a common Chinese character has three bytes, and the first is
+// from 0xe4 to 0xe9.
+func endsWithChineseWord(text, option string) bool {
+	return len(text) > len(option) && option[0] >= 0xe4 && option[0] <= 0xe9 &&
+		len(text) <= len(option)+9 && strings.HasSuffix(text, option)
 }
 
 // The vocabulary of posts.
