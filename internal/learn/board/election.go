@@ -27,8 +27,7 @@ func elections(p *Position) (all []Election) {
 		e, granted, open := Election{Candidate: candidate}, 0, 0
 		for _, voter := range p.Servers() {
 			v := Vote{Voter: voter}
-			v.Undecided = voter != candidate && !p.IsDown(voter) && !p.IsDown(candidate) &&
-				(p.IsUnknown(voter) || (p.IsUnknown(candidate) && p.Log(voter) != ""))
+			v.Undecided = dependsOnUnknownLog(p, candidate, voter)
 			if v.Undecided {
 				v.Why = "One of the two logs is unknown."
 				open++
@@ -45,6 +44,18 @@ func elections(p *Position) (all []Election) {
 		all = append(all, e)
 	}
 	return all
+}
+
+// dependsOnUnknownLog reports whether a vote depends on a log that the position does not show.
+func dependsOnUnknownLog(p *Position, candidate, voter raft.NodeID) bool {
+	if voter == candidate || p.IsDown(voter) || p.IsDown(candidate) {
+		return false
+	}
+	if p.IsUnknown(voter) {
+		return true
+	}
+	// Any log is at least as up to date as an empty one.
+	return p.IsUnknown(candidate) && p.Log(voter) != ""
 }
 
 func vote(p *Position, candidate, voter raft.NodeID) (grants bool, why string) {

@@ -154,8 +154,8 @@ func (s *search) undoTerm(n node, successor int) bool {
 			previous := s.undoTransfers(n, logID(i))
 			// A round is useless if it creates no entry and allows no follower another log.
 			previous.sets[leader] = idle.sets[leader]
-			if !named && previous == idle && idle.sets[leader] != emptySet &&
-				(n.relaxed || l.lastTerm() != n.term) {
+			isLikeIdleTerm := previous == idle && idle.sets[leader] != emptySet
+			if !named && isLikeIdleTerm && (n.relaxed || l.lastTerm() != n.term) {
 				continue
 			}
 			elected := l.before(n.term)

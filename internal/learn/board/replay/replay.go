@@ -133,8 +133,9 @@ func reach(p *board.Position, a *board.Analysis) (*director, *Run, error) {
 	d.caption(d.cluster.Now(), "", text...)
 	d.verify(p.Logs)
 	for _, n := range d.state.Nodes {
-		if n.Term != p.Term() || n.Alive == p.IsDown(n.ID) || d.sending() ||
-			(n.ID == p.Leader && n.Alive && !facts.Leads(&n)) {
+		differsFromPosition := n.Term != p.Term() || n.Alive == p.IsDown(n.ID)
+		failsToLead := n.ID == p.Leader && n.Alive && !facts.Leads(&n)
+		if differsFromPosition || d.sending() || failsToLead {
 			d.fail(n.ID.String())
 		}
 	}
