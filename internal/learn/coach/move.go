@@ -58,8 +58,13 @@ func parseServer(name string) raft.NodeID {
 // toggle returns the opposite of a move whose effect is already in place.
 func (p *position) toggle(m Move) Move {
 	verb, id := m.parts()
-	if n := p.judge.State().Node(id); n != nil &&
-		((verb == "kill" && !n.Alive) || (verb == "cut" && p.isolated(id))) {
+	n := p.judge.State().Node(id)
+	if n == nil {
+		return m
+	}
+
+	isAlreadyDown := verb == "kill" && !n.Alive
+	if isAlreadyDown || (verb == "cut" && p.isolated(id)) {
 		return on(opposites[verb], id)
 	}
 	return m

@@ -47,8 +47,10 @@ func (p *position) answer(before *position, m Move, report goal.Report) []string
 func (p *position) effect(before *position, m Move) string {
 	verb, id := m.parts()
 	for _, old := range before.judge.State().Nodes {
-		switch n := p.judge.State().Node(old.ID); {
-		case !n.Alive && (old.Alive || (n.ID == id && (verb == "restart" || verb == "timeout"))):
+		n := p.judge.State().Node(old.ID)
+		wasToldToStart := n.ID == id && (verb == "restart" || verb == "timeout")
+		switch {
+		case !n.Alive && (old.Alive || wasToldToStart):
 			return say.Textf("%v is down now.", n.ID)
 		case n.Alive && !old.Alive:
 			return say.Textf("%v restarted.", n.ID)

@@ -70,8 +70,9 @@ func (j *Judge) Changes(before *Judge) []string {
 	c := comparison{before: before, now: j}
 	for _, old := range before.requests() {
 		for i, r := range j.requests() {
-			if r.At == old.At && r.Client == old.Client && r.Status != old.Status &&
-				(r.Status == receipts.Confirmed || r.Status.Broken()) {
+			isSameRequest := r.At == old.At && r.Client == old.Client
+			isConfirmedOrBroken := r.Status == receipts.Confirmed || r.Status.Broken()
+			if isSameRequest && r.Status != old.Status && isConfirmedOrBroken {
 				c.text = append(c.text, j.describeLateAnswer(i))
 			}
 		}

@@ -57,8 +57,9 @@ type election struct {
 func (j *Judge) Report(since raft.Time) Report {
 	var best finding
 	consider := func(f finding) {
-		if f.at >= since && ((f.stopped && !best.stopped) ||
-			(f.stopped == best.stopped && f.at >= best.at)) {
+		isFirstFailure := f.stopped && !best.stopped
+		isLaterOfSameKind := f.stopped == best.stopped && f.at >= best.at
+		if f.at >= since && (isFirstFailure || isLaterOfSameKind) {
 			best = f
 		}
 	}
@@ -79,8 +80,7 @@ func (j *Judge) Report(since raft.Time) Report {
 		best = j.damage
 	}
 	// Harm to the visitor's own request is easier to grasp than two different entries.
-	ownHarm := j.damage.text == nil ||
-		(!j.erased && (j.Mentions("receipt lost") || j.Mentions("broken leaderCompleteness")))
+	ownHarm := j.damage.text == nil || (!j.erased && j.mentionsLoss())
 	for i, r := range j.requests() {
 		if j.reached && ownHarm && r.Status.Broken() {
 			best = j.describeRequest(i)
@@ -94,6 +94,11 @@ func (j *Judge) Report(since raft.Time) Report {
 		Text: best.text, Spotlight: strings.Join(best.light, " ")}
 }
 
+// mentionsLoss reports whether the goal mentions the loss of a confirmed write or committed entry.
+func (j *Judge) mentionsLoss() bool {
+	return j.Mentions("receipt lost") || j.Mentions("broken leaderCompleteness")
+}
+
 func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Note) {
 	if note.Kind == raft.NoteBecameCandidate || note.Kind == raft.NoteBecamePreCand {
 		j.elections = append(j.elections, election{at: at, candidate: n.ID, term: note.Term,
@@ -102,9 +107,10 @@ func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Not
 	}
 	for i := range j.elections {
 		e := &j.elections[i]
+		refusesCandidate := note.Kind == raft.NoteVoteRefused && note.Peer == e.candidate &&
+			e.pre == note.Pre
 		switch own := e.candidate == n.ID && e.pre == note.Pre; {
-		case note.Kind == raft.NoteVoteRefused && note.Peer == e.candidate && e.pre == note.Pre &&
-			(e.term == note.Term || note.Why == raft.WhyStaleTerm):
+		case refusesCandidate && (e.term == note.Term || note.Why == raft.WhyStaleTerm):
 			e.refusals = append(e.refusals, trace.Ballot{Peer: n.ID, Why: note.Why})
 		case e.term != note.Term:
 		case note.Kind == raft.NoteTermAdvanced && n.Role == raft.Leader:
