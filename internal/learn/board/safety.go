@@ -202,7 +202,9 @@ func overwrite(rounds []Round, entry Log) []Round {
 }
 
 func (u *Unsafe) describeErasure(p *Position) {
-	rounds, index, term := u.Erasure, p.LastIndex(int(u.Index)), p.OwnTerm(u.Term)
+	rounds := u.Erasure
+	index := p.LastIndex(int(u.Index))
+	term := p.OwnTerm(u.Term)
 	first, last := rounds[0].Leader, rounds[len(rounds)-1].Leader
 	leads := rounds[0].Term == p.Term()
 	needsDown := p.IsDown(last) || (!leads && !hasMajority(p.Logs, p.Log(last), p.IsDown))

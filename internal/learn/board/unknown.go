@@ -21,7 +21,9 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 		return p, history, found
 	}
 	q := *p
-	q.Logs, q.NamedTerm, q.Unknown = slices.Clone(p.Logs), p.Term(), nil
+	q.Logs = slices.Clone(p.Logs)
+	q.NamedTerm = p.Term()
+	q.Unknown = nil
 	// Unknown servers are interchangeable, except for the leader, which is therefore filled first.
 	open := slices.Clone(p.Unknown)
 	if i := slices.Index(open, p.Leader); i > 0 {

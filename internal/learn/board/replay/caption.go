@@ -30,7 +30,9 @@ func (d *director) caption(at raft.Time, spotlight string, sentences ...string) 
 
 func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 	before []serverState) {
-	own, leader, term := d.log(r.Leader), d.labels.Name(r.Leader), d.labels.OwnTerm(r.Term)
+	own := d.log(r.Leader)
+	leader := d.labels.Name(r.Leader)
+	term := d.labels.OwnTerm(r.Term)
 	first, last := d.labels.FirstIndex(len(before[r.Leader-1].log)+1), d.labels.LastIndex(len(own))
 	sentences := []string{say.Textf("%v still leads term %d.", leader, term)}
 	if elected {
