@@ -115,7 +115,9 @@ func (s *Step) inspect(uri string) error {
 	if err != nil {
 		return err
 	}
-	s.State, s.Bodies, s.Receipts = p.State(), p.Bodies(), p.Receipts(nil)
+	s.State = p.State()
+	s.Bodies = p.Bodies()
+	s.Receipts = p.Receipts(nil)
 	s.Assessment = new(assessment.Assessor).Assess(p.Input(nil))
 	s.Line, s.Ordinal = p.Line(), p.Ordinal()
 	if s.expects == 0 {

@@ -94,7 +94,9 @@ func StillView(p *player.Player, v still.View) still.View {
 	in := p.Input(nil)
 	in.Receipts = slices.DeleteFunc(in.Receipts,
 		func(r receipts.Receipt) bool { return r.IsAdmin() })
-	v.Header, v.Bodies, v.Receipts = p.Header(), p.Bodies(), in.Receipts
+	v.Header = p.Header()
+	v.Bodies = p.Bodies()
+	v.Receipts = in.Receipts
 	v.Assessment = new(assessment.Assessor).Assess(in)
 	v.Past = &scene.Past{}
 	v.Past.Follow(p.Line(), p.Ordinal())
