@@ -19,10 +19,12 @@ func (r *Reading) chooseTerm(s *sheet) {
 	if first := board.FirstTerm(*r.Position); first > lowest && !s.statesTerm {
 		r.NamedTerm, r.AssumedTerm = 0, first
 	}
+
 	assumed, named := r.OwnTerm(r.Term()), *s
 	named.term = m.term
 	p, err := named.position()
 	fits, other := err == nil && m.line > 0 && m.term > r.OwnTerm(lowest), m.term
+
 	isCurrentOrAssumed := m.current || m.term == assumed
 	contradictsAssumed := m.term > assumed || (m.term < assumed && m.current)
 	if fits && s.term == none && isCurrentOrAssumed && board.FirstTerm(*p) == p.Term() {
@@ -33,9 +35,11 @@ func (r *Reading) chooseTerm(s *sheet) {
 		r.Notes = append(r.Notes, say.Textf("Line %d mentions term %d, but the answers assume "+
 			"term %d.", m.line, m.term, assumed))
 	}
+
 	if fits && m.term != assumed {
 		r.offerTerm(other)
 	}
+
 	if r.AssumedTerm != 0 {
 		r.Notes = append(r.Notes, say.Textf("The current term is taken to be %d, the first for "+
 			"which a history was found.", assumed))
@@ -53,19 +57,23 @@ func (r *Reading) Heading(a *board.Analysis) string {
 	if a.Verdict != board.Impossible {
 		return ""
 	}
+
 	p, size := *r.Position, len(r.Logs)
 	if a.LaterTerm != 0 {
 		return say.Textf("These logs cannot occur in term %d, but can in term %d",
 			p.OwnTerm(p.Term()), p.OwnTerm(a.LaterTerm))
 	}
+
 	p.Leader = 0
 	if r.Leader != 0 && board.FirstTerm(p) != 0 {
 		return say.Textf("These logs can occur, but %v cannot be the leader of term %d",
 			p.Name(r.Leader), p.OwnTerm(r.Term()))
 	}
+
 	if p.NamedTerm == 0 && board.MayOccurLater(p) {
 		return say.Textf("No history was found with %d servers", size)
 	}
+
 	for p.Names = nil; !r.statesSize && len(p.Logs) < board.MaxServers; {
 		p.Logs = append(slices.Clip(p.Logs), "")
 		p.Unknown = append(slices.Clip(p.Unknown), raft.NodeID(len(p.Logs)))

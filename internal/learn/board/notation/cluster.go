@@ -29,6 +29,7 @@ func (p *post) checkNames() *Error {
 			labelled++
 		}
 	}
+
 	for _, l := range p.logs {
 		// Beside "S1 is the leader", a row "Leader" would count that server twice.
 		isAlias := l.role != "" && l.names == nil && slices.ContainsFunc(p.statements,
@@ -80,6 +81,7 @@ func (s *sheet) nameAt(ws words, i int, inList bool) (name string, end int) {
 	if len(model) == 0 {
 		return "", 0
 	}
+
 	id, noun := model[len(model)-1].raw, model.at(0)
 	hasPrefix := len(model) > 1 && (ws.at(i) == noun || ws.at(i) == noun+"s")
 	if hasPrefix {
@@ -88,6 +90,7 @@ func (s *sheet) nameAt(ws words, i int, inList bool) (name string, end int) {
 	if i >= len(ws) {
 		return "", 0
 	}
+
 	isLetter := func(text string) bool { return in(`A B C D E F G`, text) }
 	n, isNumbered := ws.number(i)
 	isServerNumber := isNumber(id) && isNumbered && n <= board.MaxServers

@@ -75,6 +75,7 @@ func isList(ws words, tuple string) bool {
 	if end < 0 {
 		return false
 	}
+
 	next := end + 1
 	for in(`, | - > →`, ws.at(next)) {
 		next++
@@ -83,6 +84,7 @@ func isList(ws words, tuple string) bool {
 		(!isWord(ws.at(next+1)) || ws.at(next+1) == ws.at(1)) {
 		return false
 	}
+
 	isEmpty := end == 1
 	isNested := ws.at(1) == ws.at(0) || ws.at(1) == "{"
 	if isEmpty || isNested {
@@ -101,6 +103,7 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 		}
 		return append(entries, entry{mark: "_"}), ws[end+1:]
 	}
+
 	for i := 0; i < len(ws); {
 		text, end := ws[i].text, entryEnd(ws, i)
 		if inList && isWord(text) && ws.at(end) == "(" && ws.closing(end) > 0 {
@@ -110,6 +113,7 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 			len(ws.at(i+2)) > 1 && in(leaderWords+" "+downWords, ws.at(i+2)) {
 			end = i + 1 // in "1 2(leader)", the role is not a command
 		}
+
 		e := readEntry(ws[i:end])
 		if inList && isWord(text) && e.term == none && ws.at(end-3) == "(" && len(e.numbers) == 1 {
 			e.term, e.numbers = e.numbers[0], nil // as in "A(2)"
@@ -118,6 +122,7 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 		if ws.closing(i) >= 0 {
 			e.opener = text
 		}
+
 		isRemark := startsRemark(ws, i, entries, inList)
 		switch {
 		case text == "|" && ws.at(i+1) == "|" && !ws.gluedAt(i+1):

@@ -142,10 +142,12 @@ func (s *sheet) termTable() (table []int) {
 	}
 	slices.Sort(used)
 	used = slices.Compact(used)
+
 	if len(used) == 0 ||
 		(used[0] > 0 && used[len(used)-1] <= board.MaxTerm) {
 		return nil
 	}
+
 	for unused := board.MaxTerm; unused > 0; unused-- {
 		table = []int{used[0] - 1}
 		for _, term := range used {
@@ -167,21 +169,25 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 	if p.Names, err = s.names(); err != nil {
 		return nil, err
 	}
+
 	ends, line := s.entryEnds(), max(1, s.rows[0].line)
 	if len(s.rows) > board.MaxServers {
 		return nil, tooManyServers(s.rows[board.MaxServers].line)
 	}
+
 	p.Terms = s.termTable()
 	if len(p.Terms) > board.MaxTerm+1 ||
 		len(ends) > board.MaxEntries+1 {
 		return nil, errorAt(line, say.Textf("These logs do not fit into %d entries and %d terms, "+
 			"even with equal entries merged.", board.MaxEntries, board.MaxTerm))
 	}
+
 	if s.firstIndex != 1 || ends[len(ends)-1] != len(ends)-1 {
 		for _, end := range ends {
 			p.Indexes = append(p.Indexes, s.firstIndex-1+end)
 		}
 	}
+
 	drawn := func(term int) raft.Term {
 		if p.Terms != nil {
 			term = slices.Index(p.Terms, term)
@@ -191,11 +197,13 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 	if s.term != none {
 		p.NamedTerm = drawn(s.term)
 	}
+
 	for i, row := range s.rows {
 		var log board.Log
 		for _, end := range ends[1 : slices.Index(ends, row.size())+1] {
 			log = log.Append(drawn(row.terms[min(end, len(row.terms))-1]))
 		}
+
 		id := raft.NodeID(i + 1)
 		p.Logs = append(p.Logs, log)
 		if row.leader && p.Leader != 0 {
@@ -203,6 +211,7 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 		} else if row.leader {
 			p.Leader = id
 		}
+
 		if row.gap && p.Gap.Node == 0 {
 			p.Gap = board.Cell{Node: id, Index: raft.Index(len(log) + 1)}
 		}

@@ -79,6 +79,7 @@ func parseQuery(query string, line int) (*board.Position, *Error) {
 		key, value, _ := strings.Cut(pair, "=")
 		values[key] = value
 	}
+
 	logs := values["logs"]
 	if term := values["term"]; term != "" {
 		if !isNumber(term) {
@@ -90,6 +91,7 @@ func parseQuery(query string, line int) (*board.Position, *Error) {
 	if err != nil {
 		return nil, err
 	}
+
 	leaders, err := parseServers(p, values["leader"], line)
 	if err != nil {
 		return nil, err
@@ -100,6 +102,7 @@ func parseQuery(query string, line int) (*board.Position, *Error) {
 	if len(leaders) == 1 {
 		p.Leader = leaders[0]
 	}
+
 	if values["down"] != "" {
 		p.Down, err = parseServers(p, values["down"], line)
 	}

@@ -17,11 +17,13 @@ func blankMarkup(line string) string {
 	for tag := range strings.FieldsSeq(`p li ul ol pre code div span b i em strong tt br`) {
 		marks = append(marks, "<"+tag+">", "</"+tag+">", "<"+tag+"/>")
 	}
+
 	body := strings.TrimLeft(line, "> ") // without the marks of a quotation
 	if strings.HasPrefix(body, "```") && !splitWords(body).hasNumber() {
 		return ""
 	}
 	line = strings.Repeat(" ", len(line)-len(body)) + body
+
 	original := line
 	for _, mark := range marks {
 		for start := 0; ; {
@@ -38,6 +40,7 @@ func blankMarkup(line string) string {
 			}
 		}
 	}
+
 	if line != original && strings.Trim(line, " \t-*/#>:") == "" {
 		return "" // a bullet alone would be an empty log
 	}
@@ -61,6 +64,7 @@ func splitLines(text string) []string {
 	if len(filled) != 1 {
 		return lines
 	}
+
 	for _, separator := range []string{" / ", "/", ";"} {
 		parts := strings.Split(filled[0], separator)
 		if _, isQuery := cutQuery(filled[0]); isQuery && strings.Contains(filled[0], "logs=") {
@@ -139,6 +143,7 @@ func rewriteTable(lines []string) {
 	if top < 0 {
 		return
 	}
+
 	titles, servers := tableCells(lines[top]), 0
 	for _, title := range titles {
 		if l := readLine(splitWords(title), 0, ""); l.isNamed() && l.entries == nil &&
@@ -146,12 +151,14 @@ func rewriteTable(lines []string) {
 			servers++
 		}
 	}
+
 	var body []int
 	for i := top + 1; i < len(lines) && (strings.Contains(lines[i], "|") || lines[i] == ""); i++ {
 		if len(tableCells(lines[i])) > 1 {
 			body = append(body, i)
 		}
 	}
+
 	if servers > 1 && servers >= len(titles)-1 && len(body) > 0 {
 		for _, i := range body {
 			cells := append(tableCells(lines[i]), make([]string, len(titles))...)

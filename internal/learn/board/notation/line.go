@@ -38,6 +38,7 @@ func nameEnd(ws words, i int, first bool) int {
 		if in(`- _ # [ (`, ws.at(next)) && ws.gluedAt(next) && ws.gluedAt(next+1) {
 			next++
 		}
+
 		// In "follower 1 1 2", the first number is an entry. In "server 1 1 2", it is a name.
 		spaced := len(text) > 1 && (!in(followerWords, text) || in(`: = | (`, ws.at(next+1)))
 		switch {
@@ -52,6 +53,7 @@ func nameEnd(ws words, i int, first bool) int {
 			return next + 1
 		}
 	}
+
 	switch {
 	case !first, ws.at(i-1) == "for", text == "q" && next+1 == len(ws),
 		text == "i" && in(`m d`, ws.at(next)): // "for i", "Q:" and "I'm" name no server
@@ -248,6 +250,7 @@ func (l *line) readLabel(ws words, i int) int {
 		}
 		return next
 	}
+
 	switch end := ws.closing(i); {
 	case text == "(" && end > 0 && (l.isNamed() || len(l.other) > 0):
 		if name := nameEnd(ws, i+1, false); name > 0 && name <= end && l.names == nil &&
@@ -295,10 +298,12 @@ func (l *line) hasCleanEnd() bool {
 	case isWord(text) && in(`= :`, rest.at(1)):
 		return len(text) > 1
 	}
+
 	if len(l.entries) == 1 && l.entries[0].opener == "" && isWord(rest.at(0)) &&
 		!(l.colon && isNumber(rest.at(1))) {
 		return false // as in "S1 has 3 votes"
 	}
+
 	more, _ := readEntries(rest[1:], "", false)
 	startsWithSingleLetter := len(rest.at(0)) == 1 && isWord(rest.at(0))
 	if startsWithSingleLetter {

@@ -17,12 +17,14 @@ func (l *line) hasMoments() bool {
 		!l.words.gluedAt(3) {
 		return true // as in "t1: 1 1 2"
 	}
+
 	arrows, log := 0, l.words[len(l.label):len(l.words)-len(l.rest)]
 	for i := range log {
 		if isArrow(log, i) && (isNumber(log.at(i-1)) || log.at(i-1) == "]") && !log.gluedAt(i) {
 			arrows++
 		}
 	}
+
 	if l.other.has(`before after`) || (l.names == nil && l.label.has(`before`)) {
 		return true
 	}
@@ -43,16 +45,19 @@ func cutLaterMoments(lines []line) (first, later []line) {
 			names, positions = append(names, strings.ToLower(l.ownNames()[0])), append(positions, i)
 		}
 	}
+
 	hasNames, block := strings.Join(names, "") != "", 0
 	for k, i := range positions {
 		if k > 0 && (!lines[i-1].isLog || lines[i].number > lines[i-1].number+1) {
 			block = k // prose or a blank line starts a block
 		}
+
 		start, earlier := positions[block], names[:block]
 		if len(earlier) < 2 ||
 			(in(followerWords, names[k]) && !lines[start-1].words.has(laterWords)) {
 			continue
 		}
+
 		// Without a caption, only the first name starts a moment. Another may be mistyped.
 		same, caption := slices.Index(earlier, names[k]), lines[start-1]
 		repeatsAfterCaption := same > 0 && lines[i].isNamed() && !caption.isLog

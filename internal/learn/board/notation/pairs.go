@@ -58,12 +58,14 @@ func (p *post) resolvePairs(read string) (order string) {
 	first, found := p.column(0)
 	second, _ := p.column(1)
 	termAt, other := 1, first
+
 	// A placeholder such as {0 <nil>} shows the order of the term and the command.
 	var lead entry
 	if entries := p.logs[0].entries; len(entries) > 0 {
 		lead = entries[0]
 	}
 	isPlaceholder := lead.command == "nil" && len(lead.numbers) == 1
+
 	a, b := first.indexScore(), second.indexScore()
 	isFirstMoreLikeTerms := b > a || (b == a && second.largest > first.largest)
 	switch {
@@ -72,9 +74,11 @@ func (p *post) resolvePairs(read string) (order string) {
 		!p.mentions(indexWords, termWords) && isFirstMoreLikeTerms:
 		termAt, other = 0, second
 	}
+
 	countsLikeIndexes := other.countsUp && other.start != none && !other.isCommand()
 	risesLikeIndexes := other.rises && other.start == 1 && other.largest <= 2*board.MaxEntries
 	isIndex := (countsLikeIndexes || risesLikeIndexes) && !isPlaceholder
+
 	for _, l := range p.logs {
 		for i := range l.entries {
 			switch e := &l.entries[i]; {
@@ -93,6 +97,7 @@ func (p *post) resolvePairs(read string) (order string) {
 			}
 		}
 	}
+
 	if !found {
 		return ""
 	}

@@ -105,6 +105,7 @@ func parseRows(rows []row) (*board.Position, []string, *Error) {
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var servers []server
 	for _, r := range rows {
 		parts, err := splitServers(r, len(rows) == 1, nested)
@@ -125,6 +126,7 @@ func parseRows(rows []row) (*board.Position, []string, *Error) {
 	if len(servers) == 0 {
 		return nil, nil, errorAt(1, "Type one log on each line, as a list of terms.")
 	}
+
 	names := make([]string, len(servers))
 	for i, s := range inOrder(servers) {
 		if s.number() != i+1 {
@@ -199,12 +201,14 @@ func unwrapList(rows []row) (nested bool, err *Error) {
 			}
 		}
 	}
+
 	if len(open) > 0 {
 		return false, unbalanced(open[len(open)-1])
 	}
 	if depth < 2 {
 		return false, nil
 	}
+
 	first, last := &rows[0], &rows[len(rows)-1]
 	start, end := slices.Index(first.tokens, "["), len(last.tokens)-1
 	if isOneOf(last.tokens[end], ";", ",") {
@@ -215,6 +219,7 @@ func unwrapList(rows []row) (nested bool, err *Error) {
 	if outer > 1 || depth > 2 || !atStart || at(last.tokens, end) != "]" {
 		return false, errorAt(first.line, "A nested list must have one list for each server.")
 	}
+
 	last.tokens = last.tokens[:end]
 	first.tokens = first.tokens[start+1:]
 	return true, nil

@@ -32,6 +32,7 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 	named := p.markLogs(lines)
 	lines, p.later = cutLaterMoments(lines)
 	headerLine := p.chooseBareHeader(lines, named, bareHeader)
+
 	var header words
 	var title *line // a name whose log may be on the next line
 	for i, l := range lines {
@@ -41,6 +42,7 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 		if l.hasMoments() {
 			return nil, errorAt(l.number, oneMoment)
 		}
+
 		isAboveNamed := named && len(p.logs) == 0 && title == nil
 		indexes := l.indexes(i == headerLine || isAboveNamed)
 		if indexes != nil && !headsLogs(lines[i:], indexes) {
@@ -50,6 +52,7 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 			header, p.headerLines = indexes, append(p.headerLines, l)
 			continue
 		}
+
 		if title != nil && l.looksLikeLog() && !l.isNamed() && len(l.other) == 0 {
 			title.entries, title.rest, title.isLog = l.entries, l.rest, true
 			title.label, title.unread = l.label, title.unread || l.unread
@@ -59,6 +62,7 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 			p.addEmpty(*title, header)
 		}
 		title = nil
+
 		switch {
 		case l.isLog:
 			p.logs, p.headers = append(p.logs, l), append(p.headers, header)
@@ -75,6 +79,7 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 			p.prose = append(p.prose, l)
 		}
 	}
+
 	if title != nil {
 		p.addEmpty(*title, header)
 	}
@@ -115,6 +120,7 @@ func (p *post) splitListOfLogs() {
 	if len(p.logs) != 1 || p.logs[0].isNamed() || len(p.prose) == 0 {
 		return
 	}
+
 	list := p.logs[0]
 	first, _ := p.column(0)
 	second, _ := p.column(1)
@@ -126,6 +132,7 @@ func (p *post) splitListOfLogs() {
 	if hasOnlyPairs && (first.countsUp || second.countsUp) {
 		return
 	}
+
 	p.logs, p.headers = nil, slices.Repeat(p.headers, len(parsed.Logs))
 	for _, text := range strings.Split(Text(parsed), "\n")[:len(parsed.Logs)] {
 		p.logs = append(p.logs, readLine(splitWords(text), list.number, ""))
@@ -141,6 +148,7 @@ func (p *post) chooseBareHeader(lines []line, named bool, directive string) int 
 		slices.ContainsFunc(lines[:top+1], func(l line) bool { return l.indexes(false) != nil }) {
 		return none
 	}
+
 	indexes := lines[top].indexes(true)
 	start, _ := indexes.number(0)
 	shared, differs := 0, false // the longest common prefix with a log, and whether one departs
@@ -156,6 +164,7 @@ func (p *post) chooseBareHeader(lines []line, named bool, directive string) int 
 	if indexes == nil || !differs {
 		return none
 	}
+
 	p.bareHeader = "no"
 	if directive == "yes" ||
 		(directive == "" && (shared == 0 || len(indexes) > 2*shared+1)) {
@@ -195,6 +204,7 @@ func (p *post) markLogs(lines []line) (named bool) {
 			unnamed++
 		}
 	}
+
 	for i := range lines {
 		l := &lines[i]
 		// Below a name alone, "entries: 1 1" is the log of that server.
@@ -204,6 +214,7 @@ func (p *post) markLogs(lines []line) (named bool) {
 		if l.variable {
 			continue
 		}
+
 		l.isLog = l.looksLikeLog()
 		if l.isLog && l.names != nil {
 			numbered++
@@ -212,6 +223,7 @@ func (p *post) markLogs(lines []line) (named bool) {
 		}
 		named = named || (l.isLog && l.isNamed())
 	}
+
 	for i := range lines {
 		switch l := &lines[i]; {
 		case named && l.isLog && l.colon && !l.isNamed() && len(l.other) == 0:
@@ -223,6 +235,7 @@ func (p *post) markLogs(lines []line) (named bool) {
 			l.isLog = l.hasCleanEnd() && !l.other.has(indexWords)
 		}
 	}
+
 	unmarkProse(lines)
 	p.numbered = numbered > 1
 	return named
@@ -234,6 +247,7 @@ func (l *line) looksLikeLog() bool {
 	if l.entries == nil || !l.hasCleanEnd() || l.isVariable() {
 		return false
 	}
+
 	if !l.isNamed() && len(l.entries) == 1 {
 		isReference := in(`+ # §`, l.words.at(0)) && l.words.gluedAt(1)
 		isHeading := l.words.at(len(l.words)-1) == ":"
@@ -242,6 +256,7 @@ func (l *line) looksLikeLog() bool {
 			return false // as in "#12", "T2:" or "3个节点"
 		}
 	}
+
 	if len(l.other) == 0 {
 		return len(l.entries) > 1 || !l.words.has(`lastterm lastlogterm`)
 	}
@@ -264,6 +279,7 @@ func (l *line) indexes(aboveNamed bool) (numbers words) {
 	if l.words.has(`? and or und oder 和`) || l.inSentence {
 		return nil
 	}
+
 	for i := range l.words {
 		if n, ok := l.words.number(i); ok {
 			if first, _ := numbers.number(0); numbers != nil && n != first+len(numbers) {
@@ -275,6 +291,7 @@ func (l *line) indexes(aboveNamed bool) (numbers words) {
 			numbers = append(numbers, l.words[i])
 		}
 	}
+
 	if len(numbers) < 3 && !l.isShortHeader(numbers, titled) {
 		return nil
 	}
@@ -356,10 +373,12 @@ func (p *post) checkProse(l *line, mayBeBare bool) *Error {
 	if labelled && l.words.has(`lastterm lastlogterm`) {
 		return errorAt(l.number, "The last entry is not enough. Write the term of every entry.")
 	}
+
 	rest := l.rest
 	if l.entries == nil && rest == nil {
 		rest = l.other
 	}
+
 	startsLikeLog := l.entries != nil && len(l.other) == 0
 	hasNamedList := l.isNamed() && len(l.entries) > 1
 	switch {

@@ -83,6 +83,7 @@ func (l *line) hasCases() bool {
 	if titles > 1 && len(l.words) <= 3*titles {
 		return true
 	}
+
 	rest := l.rest[skipRemarks(l.rest, 0):]
 	isLoneEntry := len(l.entries) == 1 && !l.colon
 	if len(l.other) > 0 || len(l.entries) == 0 || isLoneEntry {
@@ -91,6 +92,7 @@ func (l *line) hasCases() bool {
 	if !in(`or vs versus oder 或 或者`, rest.at(0)) {
 		return false
 	}
+
 	more, _ := readEntries(rest[1:], "", false)
 	return more != nil
 }
@@ -108,6 +110,7 @@ func (p *post) checkUnreadLogs() *Error {
 		if l.isVariable() && !l.isLabelledAsLog() {
 			continue
 		}
+
 		rest := l.rest
 		mayNameServer := l.isNamed() || (len(l.other) <= 2 && !p.numbered)
 		isNameWithText := l.entries == nil && l.isNamed() && len(rest) > 0
@@ -155,6 +158,7 @@ func (p *post) mentionedTerm() (best mention) {
 				!strings.Contains(w.text, "任期")) {
 				continue
 			}
+
 			saysCurrent := w.text == "currentterm" || l.words.at(i-1) == "current" ||
 				strings.Contains(w.text, "当前任期")
 			current := saysCurrent || (l.words.at(i+1) == "=" && !l.isVariable())

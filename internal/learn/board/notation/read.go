@@ -79,12 +79,14 @@ func Read(text string) (*Reading, *Error) {
 		_, err := Parse(text)
 		return nil, err
 	}
+
 	lines, directives, sizeLine := splitLines(text), map[string]string{}, 1
 	var terms []int
 	hasTermRows := slices.ContainsFunc(lines, func(text string) bool {
 		l := readLine(splitWords(text), 0, "")
 		return l.isTermRow()
 	})
+
 	for i, line := range lines {
 		key, value, ok := cutDirective(line)
 		isTerm := ok && key == "term"
@@ -103,17 +105,20 @@ func Read(text string) (*Reading, *Error) {
 			}
 		}
 	}
+
 	r, read := &Reading{Source: text}, directives["read"]
 	s, err := r.chooseSheet(lines, read, directives["header"])
 	if err != nil {
 		return nil, err
 	}
+
 	if terms != nil && s.moments {
 		s.term = terms[0]
 	} else if terms != nil {
 		s.term = slices.Max(terms) // each server may have its own
 	}
 	r.Notes = append(r.Notes, s.notes...)
+
 	if read != readLiterally {
 		r.chooseNumbers(s, read)
 		if err := r.chooseSize(s, directives["servers"], sizeLine); err != nil {
@@ -123,12 +128,14 @@ func Read(text string) (*Reading, *Error) {
 			return nil, err.withLines(text, r.post.logs)
 		}
 	}
+
 	if r.Position, err = s.position(); err != nil {
 		return nil, err.withLines(text, r.post.logs)
 	}
 	if terms == nil {
 		r.chooseTerm(s)
 	}
+
 	if r.mayHaveHeader && directives["header"] == "" && board.FirstTerm(*r.Position) == 0 {
 		if other, err := Read(WithDirective(text, "header", "yes")); err == nil &&
 			board.FirstTerm(*other.Position) != 0 {
@@ -198,6 +205,7 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		loose, err = p.sheet(read)
 		r.post = *p
 	}
+
 	if err == nil && read != readLiterally && p.bareHeader == "yes" {
 		r.Notes = append(r.Notes, "The first row is read as indexes.")
 		r.offer("The first row is a log", "header", "no")
@@ -206,6 +214,7 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		r.Notes, r.mayHaveHeader = append(r.Notes, "The first row is read as a log."), true
 		r.offer("The first row has indexes", "header", "yes")
 	}
+
 	parsed, names, strictErr := ParseWithNames(strings.Join(lines, "\n"))
 	if strictErr != nil {
 		if err != nil && p != nil && len(p.logs) == 0 && len(p.prose) == 1 {
@@ -213,12 +222,14 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		}
 		return loose, err
 	}
+
 	strict := sheetOf(parsed, names)
 	if read == readLiterally {
 		r.Notes = append(r.Notes, "Each line is read as a server, and each number as a term.")
 		r.offer("Read as a post", "read", "")
 		return strict, nil
 	}
+
 	hasVariable := slices.ContainsFunc(names, hasVariableStem) || (p != nil &&
 		slices.ContainsFunc(p.prose, func(l line) bool { return l.variable }))
 	if err != nil {
@@ -228,6 +239,7 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		}
 		return strict, nil
 	}
+
 	loose.fill(0)
 	strict.counts = loose.counts
 	hasHeading := slices.ContainsFunc(strict.rows, func(row sheetRow) bool {
@@ -236,6 +248,7 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		return (len(l.other) > 0 || isNameOnly) && len(p.prose) > 0
 	})
 	strict.fill(0)
+
 	switch {
 	case slices.EqualFunc(strict.rows, loose.rows, func(a, b sheetRow) bool {
 		return slices.Equal(a.terms, b.terms) && a.down == b.down
@@ -274,6 +287,7 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 	first := s.rows[0]
 	isList := len(s.rows) == 1 && len(first.terms) > 1 && len(first.terms) <= board.MaxServers &&
 		!first.leader && !first.gap
+
 	single, countUp, longest, start := true, true, 0, none
 	for _, row := range s.rows {
 		single, longest = single && len(row.terms) <= 1 && !row.gap, max(longest, len(row.terms))
@@ -284,9 +298,11 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 			countUp = countUp && term == start+i
 		}
 	}
+
 	isLongEnough := longest > 2 || (longest == 2 && s.commands)
 	fitsFirstIndex := s.firstIndex == 1 || s.firstIndex == start
 	countUp = countUp && isLongEnough && fitsFirstIndex
+
 	prefersIndexes := read == readIndexes || (read == "" && !s.terms)
 	switch {
 	case s.pairs == readTermFirst:
@@ -367,6 +383,7 @@ func (r *Reading) chooseSize(s *sheet, stated string, line int) *Error {
 	if err := r.post.checkNames(); err != nil {
 		return err
 	}
+
 	given := len(s.rows)
 	size, err := strconv.Atoi(stated)
 	if err != nil {
@@ -374,6 +391,7 @@ func (r *Reading) chooseSize(s *sheet, stated string, line int) *Error {
 			s.addMentioned(l)
 		}
 	}
+
 	assumed, inProse, conflict := s.clusterSize()
 	r.statesSize = err == nil || inProse
 	switch {
@@ -386,6 +404,7 @@ func (r *Reading) chooseSize(s *sheet, stated string, line int) *Error {
 	case size < given:
 		return errorAt(line, say.Textf("The text has more than %d logs.", size))
 	}
+
 	if size > given && err != nil {
 		r.Notes = append(r.Notes, say.Textf("The cluster is taken to have %d servers.", size))
 	}
@@ -400,6 +419,7 @@ func (r *Reading) chooseSize(s *sheet, stated string, line int) *Error {
 			}
 		}
 	}
+
 	s.fill(size)
 	return nil
 }

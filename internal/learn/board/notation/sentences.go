@@ -22,6 +22,7 @@ func splitSentences(ws words, number int, tuple string, isItem bool) (parts []li
 		if !named && !bare && !isSentenceAfterNumber {
 			continue
 		}
+
 		tries++
 		left := readLine(ws[start:i], number, tuple)
 		hasLogForm := isItem || left.colon || len(left.entries) > 1
@@ -38,6 +39,7 @@ func splitSentences(ws words, number int, tuple string, isItem bool) (parts []li
 		}
 		parts, start = append(parts, left), i
 	}
+
 	parts = append(parts, readLine(ws[start:], number, tuple))
 	for i := range parts {
 		parts[i].inSentence = hasProse
@@ -52,6 +54,7 @@ func startsNamedLog(ws words, i int) bool {
 		(!isWord(ws.at(i-1)) || in(`the der`, ws.at(i-1))) {
 		end = i + 1
 	}
+
 	followsHyphen := ws.at(i-1) == "-" && ws.gluedAt(i)
 	if end == 0 || isNumber(ws.at(i)) || followsHyphen || in(nameWords, ws.at(i-1)) {
 		return false
@@ -59,6 +62,7 @@ func startsNamedLog(ws words, i int) bool {
 	if end == i+1 && ws.at(end) == "=" && !in(`, ;`, ws.at(i-1)) && ws.at(end+1) != "[" {
 		return false // a command, such as "x=3"
 	}
+
 	for k := 1; k < board.MaxServers && in(`, and und 和`, ws.at(end)); k++ {
 		end = max(end, nameEnd(ws, end+1, false)) // as in "S2 and S3 have [1]"
 	}
@@ -66,6 +70,7 @@ func startsNamedLog(ws words, i int) bool {
 	for in(`s log terms has have is hat haben 日志 是 为`, ws.at(end)) {
 		end++
 	}
+
 	hasSeveralWords := end > i+1
 	listFollows := ws.at(end) == "[" && (hasSeveralWords || !ws.gluedAt(end))
 	numberFollows := !ws.gluedAt(end) && isNumber(ws.at(end))
@@ -83,12 +88,14 @@ func startsSentence(ws words, i int) bool {
 		marksUnknownLog := text == "?" && ws.at(i-1) == ":"
 		return ws.gluedAt(i) && isWord(next) && !isInnerDot && !followsDot && !marksUnknownLog
 	}
+
 	if !isWord(text) || startsEntry(ws[i+1:]) || (ws.gluedAt(i) && ws.at(i-1) != ",") {
 		return false
 	}
 	if in(questionWords, text) && ws[i:].has("?") {
 		return true
 	}
+
 	if (&line{}).readFact(ws, i) != 0 {
 		return false
 	}
@@ -130,6 +137,7 @@ func (l *line) introduces(rest words, isItem bool) bool {
 		startsOwnLabel := log.names != nil && (ended || l.role == "")
 		return startsOwnLabel || len(l.other) > 0
 	}
+
 	// One word may be a part of the name, as in "Host A", unless more logs follow.
 	isProse := len(l.other) > 1 || (len(l.other) == 1 && log.rest.has(":"))
 	isClearlyLog := len(log.entries) > 1 || log.colon

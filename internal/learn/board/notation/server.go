@@ -58,6 +58,7 @@ func splitAtNames(tokens []string) (parts [][]string) {
 		if !isServerName && !isLabel && !isBracketedLetter {
 			continue
 		}
+
 		if name, body := cutName(tokens[start:i]); name != nil &&
 			(countNumbers(body) > 0 || indexOfAny(body, "-", "]") >= 0) {
 			parts, start = append(parts, tokens[start:i]), i
@@ -106,11 +107,13 @@ func cutName(tokens []string) (label, body []string) {
 	if at(tokens, 0) == "|" || startsWithBullet(tokens) {
 		tokens = tokens[1:] // the border of a table, or the bullet of a list
 	}
+
 	first, second := at(tokens, 0), at(tokens, 1)
 	if end := indexOfAny(tokens, ":", "="); end > 0 && countNumbers(tokens[:end]) <= 1 &&
 		(end == 1 || !isNumber(first)) {
 		return tokens[:end], tokens[end+1:]
 	}
+
 	isBracketed := first == "(" && at(tokens, 2) == ")" && !isKeyword(second)
 	isListItem := isOneOf(second, ")", ".") && (isWord(first) || isNumber(first))
 	hasServerWord := slices.Contains(serverWords, first) && len(first) > 1
@@ -153,9 +156,11 @@ func parseServer(tokens []string, line int) (server, *Error) {
 			s.name += token
 		}
 	}
+
 	if label != nil && at(body, 0) == "-" && isNumber(at(body, 1)) {
 		body = body[1:] // as in "S1 - 1 1 2"
 	}
+
 	ended := false // by the mark of an empty log, or by an empty cell
 	for i, token := range body {
 		switch next := at(body, i+1); {
@@ -180,6 +185,7 @@ func parseServer(tokens []string, line int) (server, *Error) {
 			s.log = s.log.Append(term)
 		}
 	}
+
 	switch {
 	case s.log != "" || ended || !hasContent(tokens):
 	case s.name == "":

@@ -47,6 +47,7 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		}
 		return nil, errorAt(number, "Type one log on each line, as a list of terms.")
 	}
+
 	s = &sheet{firstIndex: none, term: none, terms: p.saysTerms(), mention: p.mentionedTerm()}
 	s.counts = p.serverCounts()
 	for _, c := range s.counts {
@@ -57,10 +58,13 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 				"because it is above %d.", c.line, board.MaxServers))
 		}
 	}
+
+	// resolvePairs must run first, because dropSentinels reads the terms that it sets.
 	s.pairs, s.moments = p.resolvePairs(read), p.later != nil
 	if p.dropSentinels() {
 		s.notes = append(s.notes, "The first entry, of term 0, is read as a placeholder.")
 	}
+
 	commands := map[[2]int]string{}
 	var remarks, ellipses []line
 	for i, l := range p.logs {
@@ -68,6 +72,7 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 			l.lacksIndexes() && first.lacksIndexes() {
 			return nil, errorAt(l.number, sameStart)
 		}
+
 		for _, e := range l.entries {
 			l.unread, s.commands = l.unread || e.remark, s.commands || e.command != ""
 			if e.ellipsis {
@@ -77,6 +82,7 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		if l.unread {
 			remarks = append(remarks, l)
 		}
+
 		row, err := s.readRow(&l, p.headers[i], commands)
 		if err != nil {
 			return nil, err
@@ -85,17 +91,20 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 			s.rows = append(s.rows, row)
 		}
 	}
+
 	for _, l := range p.later {
 		for i := 0; l.isLog && i < len(l.names); i++ {
 			s.find(l.names[i], l.number) // a server that appears only later has an unknown log
 		}
 	}
+
 	if s.firstIndex == none {
 		s.firstIndex = 1
 	}
 	for _, l := range slices.Concat(p.logs, p.prose) {
 		s.lengths = s.lengths || (l.words.has(lengthWords) && !(l.variable && l.entries != nil))
 	}
+
 	s.noteLines(p, s.applyRoles(p), remarks)
 	if ellipses != nil {
 		s.notes = append(s.notes, say.Textf("The logs on these lines are taken to end at the "+
@@ -208,10 +217,12 @@ func alignIndexes(entries []entry, header words) {
 func (s *sheet) readRow(l *line, header words, commands map[[2]int]string) (sheetRow, *Error) {
 	row := sheetRow{line: l.number, down: l.down, gone: l.gone}
 	alignIndexes(l.entries, header)
+
 	start, missing := none, false
 	if n, ok := header.number(0); ok {
 		start = n
 	}
+
 	for i, e := range l.entries {
 		if i == 0 && e.mark == "" && e.index != none {
 			start = e.index
@@ -242,6 +253,7 @@ func (s *sheet) readRow(l *line, header words, commands map[[2]int]string) (shee
 			row.terms, commands[key] = append(row.terms, e.term), e.command
 		}
 	}
+
 	if start != none && row.terms != nil {
 		if s.firstIndex != none && s.firstIndex != start {
 			return row, errorAt(l.number, sameStart)
@@ -259,15 +271,18 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 	for _, row := range s.rows {
 		highest = max(highest, slices.Max(append([]int{0}, row.terms...)))
 	}
+
 	lines := slices.Concat(p.logs, p.statements)
 	for _, l := range lines {
 		if l.term >= highest {
 			s.term = max(s.term, l.term)
 		}
 	}
+
 	s.statesTerm = (s.term != none && slices.ContainsFunc(lines, func(l line) bool {
 		return l.term == s.term && ((l.leader && !l.former) || !l.isNamed())
 	})) || !slices.ContainsFunc(p.logs, func(l line) bool { return l.term == none })
+
 	leads := func(l *line) bool {
 		if l.leader && !l.former && l.term != none && l.term != s.term {
 			s.notes = append(s.notes, say.Textf("The leader of term %d counts as a follower, "+
@@ -275,6 +290,7 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 		}
 		return l.leader && !l.former && (l.term == none || l.term == s.term)
 	}
+
 	at := 0
 	for _, l := range p.logs {
 		for range l.ownNames() {
@@ -282,6 +298,7 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 			at++
 		}
 	}
+
 	for _, l := range p.statements {
 		if l.leader && l.term == none && slices.ContainsFunc(lines, func(other line) bool {
 			return other.leader && !other.former && !slices.Equal(other.names, l.names)
@@ -289,6 +306,7 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 			unused = append(unused, l) // the post describes several leaders in turn
 			continue
 		}
+
 		for _, name := range l.names {
 			row := s.find(name, l.number)
 			row.leader = row.leader || leads(&l)
@@ -323,6 +341,7 @@ func (s *sheet) find(name string, line int) *sheetRow {
 			return &s.rows[i]
 		}
 	}
+
 	s.rows = append(s.rows, sheetRow{line: line, name: name, unknown: true})
 	return &s.rows[len(s.rows)-1]
 }

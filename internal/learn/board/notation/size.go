@@ -57,6 +57,7 @@ func countAt(ws words, i int) serverCount {
 		noun = ws.at(next)
 	}
 	noun = strings.TrimLeft(noun, "个台")
+
 	lead, previous := ws[max(0, i-3):i], ws.at(i-1)
 	isDenominator := in(`of /`, previous) && (isNumber(ws.at(i-2)) || ws.at(i-2) == "out")
 	switch {
@@ -95,6 +96,7 @@ func isWholeCluster(before, after words) bool {
 	if in(`only just exactly nur`, previous) {
 		previous = before.at(len(before) - 2)
 	}
+
 	switch {
 	case before.has(`majority minority quorum partition side split splits mehrheit`),
 		before.has(`entry replicated`):
@@ -106,6 +108,7 @@ func isWholeCluster(before, after words) bool {
 		return !in(`that which of with without holding having left up alive behind `+downWords,
 			after.at(0))
 	}
+
 	hasNeutralSuffix := !isWord(after.at(0)) || (after.at(0) == "in" && in(`my our`, after.at(1)))
 	hasNeutralPrefix := !isWord(previous) || in(`with my our all assume mit`, previous)
 	return hasNeutralSuffix && hasNeutralPrefix

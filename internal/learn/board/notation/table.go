@@ -48,6 +48,7 @@ func stripTable(all []row) (rows []row, err *Error) {
 	if len(rows) < 2 {
 		return rows, nil
 	}
+
 	first := rows[0].tokens
 	if countNumbers(first) > 0 && !countsUp(first) && isMeantAsHeader(first, rows, ruled) {
 		return nil, errorAt(rows[0].line, "The indexes must start at 1, and count up. "+
@@ -56,6 +57,7 @@ func stripTable(all []row) (rows []row, err *Error) {
 	if !isHeader(rows, ruled) {
 		return rows, nil
 	}
+
 	header, rows := rows[0], rows[1:]
 	columns := cells(header.tokens)
 	for _, column := range columns[1:] {
@@ -65,6 +67,7 @@ func stripTable(all []row) (rows []row, err *Error) {
 				"column for each index.")
 		}
 	}
+
 	if len(columns) > 1 && countNumbers(columns[0]) == 0 && !isOneOf(at(columns[0], 0), "log") {
 		for i := range rows {
 			rows[i].tokens = labelFirstCell(rows[i].tokens)
@@ -97,6 +100,7 @@ func isHeader(rows []row, ruled bool) bool {
 	if slices.Contains(first.tokens, "index") || isBareHeader(rows) {
 		return true
 	}
+
 	lead := cells(first.tokens)[0]
 	if len(lead) > 0 && startsWithServerName(lead) {
 		return false
@@ -104,6 +108,7 @@ func isHeader(rows []row, ruled bool) bool {
 	if ruled || len(lead) == 0 {
 		return true
 	}
+
 	// Without a rule, indexes are recognized above named rows. They are indented or have a title.
 	// "server 1 2 3" is itself a named row if the others are named like it, but none is "server 1".
 	title, sameTitle, sameName := lead[0], false, false
@@ -114,6 +119,7 @@ func isHeader(rows []row, ruled bool) bool {
 		sameTitle = sameTitle || r.tokens[0] == title
 		sameName = sameName || (r.tokens[0] == title && at(r.tokens, 1) == at(first.tokens, 1))
 	}
+
 	if first.indented && isNumber(title) {
 		return true
 	}
