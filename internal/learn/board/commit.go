@@ -19,6 +19,7 @@ func futureLeaders(p *Position) (leaders []Log, complete bool) {
 	var start [MaxServers]Log
 	copy(start[:], p.Logs)
 	running := p.Leader != 0 && !p.IsDown(p.Leader)
+
 	seen := map[[MaxServers]Log]bool{start: true}
 	for queue := [][MaxServers]Log{start}; len(queue) > 0; queue = queue[1:] {
 		logs := queue[0][:len(p.Logs)]
@@ -30,12 +31,14 @@ func futureLeaders(p *Position) (leaders []Log, complete bool) {
 			if !slices.Contains(leaders, own) {
 				leaders = append(leaders, own)
 			}
+
 			for follower, l := range logs {
 				if l.HasPrefix(own) || own.HasPrefix(l) || p.IsGone(serverAt(follower)) {
 					continue
 				}
 				next := queue[0]
 				next[follower] = own[:commonLength(own, l)+1]
+
 				key := next
 				if len(p.Gone) == 0 {
 					slices.Sort(key[:len(logs)])

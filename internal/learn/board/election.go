@@ -39,6 +39,7 @@ func elections(p *Position) (all []Election) {
 			}
 			e.Votes = append(e.Votes, v)
 		}
+
 		e.Wins = granted >= facts.Majority(len(p.Logs))
 		e.Undecided = !e.Wins && granted+open >= facts.Majority(len(p.Logs))
 		all = append(all, e)

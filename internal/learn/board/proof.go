@@ -207,6 +207,7 @@ func noMajority(p *Position) *proof {
 	if !found {
 		return nil
 	}
+
 	var marked []Cell
 	var holders []raft.NodeID
 	elected := c.log[b.term]
@@ -221,6 +222,7 @@ func noMajority(p *Position) *proof {
 		holders = append(holders, serverAt(s))
 	}
 	slices.Sort(holders)
+
 	term := p.OwnTerm(b.term)
 	text := say.Textf("The leader of term %d must have been elected with an empty log.", term)
 	if elected != "" {
@@ -230,6 +232,7 @@ func noMajority(p *Position) *proof {
 		text = say.Textf("The leader of term %d must have been elected without entry %d.", term,
 			p.FirstIndex(1))
 	}
+
 	votes := say.Textf("But newer entries were already on %s, which leaves at most %d of %d votes.",
 		p.NameList(holders), len(p.Logs)-len(holders), len(p.Logs))
 	if len(b.spread) > 0 {

@@ -206,10 +206,12 @@ func (u *Unsafe) describeErasure(p *Position) {
 	index := p.LastIndex(int(u.Index))
 	term := p.OwnTerm(u.Term)
 	first, last := rounds[0].Leader, rounds[len(rounds)-1].Leader
+
 	leads := rounds[0].Term == p.Term()
 	needsDown := p.IsDown(last) || (!leads && !hasMajority(p.Logs, p.Log(last), p.IsDown))
 	u.Restarts = len(p.Down) > len(p.Gone) &&
 		(needsDown || len(rounds) > 1 || slices.ContainsFunc(u.Holders, p.IsDown))
+
 	switch {
 	case len(rounds) > 1:
 		u.Why = say.Textf("Every possible next leader has entry %d of term %d. But %v can "+

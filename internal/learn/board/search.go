@@ -139,10 +139,12 @@ func (s *search) undoTerm(n node, successor int) bool {
 	if !named && s.solve(idle, successor) {
 		return true
 	}
+
 	leaders := []int{s.named}
 	if !named {
 		leaders = s.leadersToTry(n, successor)
 	}
+
 	for _, leader := range leaders {
 		*s.budget -= len(s.logs) / 32
 		for i, l := range s.logs {
@@ -150,6 +152,7 @@ func (s *search) undoTerm(n node, successor int) bool {
 				(s.mustAppend && !named && l.lastTerm() != n.term) {
 				continue
 			}
+
 			*s.budget -= choiceCost
 			previous := s.undoTransfers(n, logID(i))
 			// A round is useless if it creates no entry and allows no follower another log.
@@ -158,6 +161,7 @@ func (s *search) undoTerm(n node, successor int) bool {
 			if !named && isLikeIdleTerm && (n.relaxed || l.lastTerm() != n.term) {
 				continue
 			}
+
 			elected := l.before(n.term)
 			previous.sets[leader] = s.only[s.ids[elected]]
 			if s.undoElection(previous, leader, elected) {
@@ -233,6 +237,7 @@ func (s *search) undoElection(n node, candidate int, log Log) bool {
 	if needed > len(restricted) || !s.solve(node{n.term, n.sets, true}, -1) {
 		return false
 	}
+
 	for group := range uint(1) << len(restricted) {
 		if bits.OnesCount(group) != max(needed, 0) {
 			continue

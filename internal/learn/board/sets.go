@@ -46,6 +46,7 @@ func newUniverse(final []Log, top raft.Term, hidden bool, budget *int) *universe
 			ends[l.lastTerm()] = max(ends[l.lastTerm()], l)
 		}
 	}
+
 	for _, l := range logs {
 		for term := max(1, l.lastTerm()); hidden && term <= top; term++ {
 			if ends[term] == l || ends[term] == "" {
@@ -53,14 +54,17 @@ func newUniverse(final []Log, top raft.Term, hidden bool, budget *int) *universe
 			}
 		}
 	}
+
 	slices.SortFunc(logs, func(a, b Log) int {
 		return cmp.Or(a.rank()-b.rank(), cmp.Compare(a, b))
 	})
+
 	u := &universe{logs: logs, ids: map[Log]logID{}, setIDs: map[string]setID{}, budget: budget,
 		without: make([]setID, len(logs)), limited: map[[2]int32]setID{},
 		joined: map[[2]int32]setID{}}
 	u.intern(u.newBits())
 	u.all = u.filter(func(Log) bool { return true })
+
 	for i, l := range logs {
 		u.ids[l] = logID(i)
 		u.parent = append(u.parent, u.ids[l[:max(len(l)-1, 0)]])

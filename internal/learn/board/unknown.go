@@ -20,15 +20,18 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 		history, found = findHistory(p, budget)
 		return p, history, found
 	}
+
 	q := *p
 	q.Logs = slices.Clone(p.Logs)
 	q.NamedTerm = p.Term()
 	q.Unknown = nil
+
 	// Unknown servers are interchangeable, except for the leader, which is therefore filled first.
 	open := slices.Clone(p.Unknown)
 	if i := slices.Index(open, p.Leader); i > 0 {
 		open[0], open[i] = open[i], open[0]
 	}
+
 	var fill func(open []raft.NodeID, choices []Log) bool
 	fill = func(open []raft.NodeID, choices []Log) bool {
 		if len(open) == 0 {
@@ -41,6 +44,7 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 			}
 			return found
 		}
+
 		for i := 0; i < len(choices) && *budget > 0; i++ {
 			q.Logs[open[0]-1] = choices[i]
 			rest := choices[i:]
@@ -53,6 +57,7 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 		}
 		return false
 	}
+
 	choices := allEntries(p.Logs)
 	for count := 0; count <= len(open) && !fill(open[:count], choices); count++ {
 	}

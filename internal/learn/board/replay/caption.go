@@ -34,6 +34,7 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 	leader := d.labels.Name(r.Leader)
 	term := d.labels.OwnTerm(r.Term)
 	first, last := d.labels.FirstIndex(len(before[r.Leader-1].log)+1), d.labels.LastIndex(len(own))
+
 	sentences := []string{say.Textf("%v still leads term %d.", leader, term)}
 	if elected {
 		sentences[0] = say.Textf("%v wins term %d.", leader, term)
@@ -45,6 +46,7 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 	} else if first < last {
 		sentences = append(sentences, say.Textf("It appends entries %d to %d.", first, last))
 	}
+
 	var whole, part, crashed []raft.NodeID
 	spotlight := r.Leader.String()
 	for i, now := range d.snapshot() {
@@ -62,6 +64,7 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 			part = append(part, id)
 		}
 	}
+
 	switch {
 	case whole != nil && part != nil:
 		sentences = append(sentences, say.Textf("It copies its log to %s, and a part of it to %s.",
@@ -73,6 +76,7 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 		sentences = append(sentences, say.Textf("It copies a part of its log to %s.",
 			d.labels.NameList(part)))
 	}
+
 	if d.cutOff != nil {
 		sentences = append(sentences, say.Textf("A partition separates it from %s.",
 			d.labels.NameList(facts.Select(d.servers, d.isCutOff))))
@@ -80,6 +84,7 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 	if crashed != nil {
 		sentences = append(sentences, d.describeCrashes(crashed))
 	}
+
 	d.caption(start, spotlight, sentences...)
 }
 

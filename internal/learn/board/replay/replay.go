@@ -54,6 +54,7 @@ func Erasure(p *board.Position, a *board.Analysis, index raft.Index, term raft.T
 	if err != nil {
 		return nil, err
 	}
+
 	k := slices.IndexFunc(a.Unsafe, func(u board.Unsafe) bool {
 		return u.Index == index && u.Term == term && u.Erasure != nil
 	})
@@ -61,6 +62,7 @@ func Erasure(p *board.Position, a *board.Analysis, index raft.Index, term raft.T
 		return nil, userError(say.Textf("These logs have no entry %d of term %d that can be "+
 			"erased.", index, term))
 	}
+
 	d.run(tick)
 	if a.Unsafe[k].Restarts {
 		back := slices.DeleteFunc(slices.Clone(p.Down), p.IsGone)
@@ -70,9 +72,11 @@ func Erasure(p *board.Position, a *board.Analysis, index raft.Index, term raft.T
 		}
 		d.run(tick)
 	}
+
 	for _, r := range a.Unsafe[k].Erasure {
 		d.play(r, nil)
 	}
+
 	logs := slices.Clone(p.Logs)
 	for i, id := range d.servers {
 		logs[i] = d.log(id)
@@ -81,6 +85,7 @@ func Erasure(p *board.Position, a *board.Analysis, index raft.Index, term raft.T
 		}
 	}
 	d.verify(logs)
+
 	span, ownTerm := p.Span(index, index), p.OwnTerm(term)
 	text := say.Textf("No server has entry %s of term %d any more.", span, ownTerm)
 	if len(p.Gone) > 0 {
@@ -103,6 +108,7 @@ func reach(p *board.Position, a *board.Analysis) (*director, *Run, error) {
 	if a.Verdict != board.Possible {
 		return nil, nil, userError("No run is known that produces these logs.")
 	}
+
 	if len(p.Unknown) > 0 {
 		p = a.Filled
 	}
@@ -110,6 +116,7 @@ func reach(p *board.Position, a *board.Analysis) (*director, *Run, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+
 	for _, r := range a.History {
 		if r.Term == p.Term() {
 			d.play(r, p.Down)
@@ -117,6 +124,7 @@ func reach(p *board.Position, a *board.Analysis) (*director, *Run, error) {
 			d.play(r, nil)
 		}
 	}
+
 	faultless := len(a.History) == 1 && a.History[0].Term == p.Term() && d.cutOff == nil &&
 		len(p.Down) == 0
 	d.reachTerm(p)
@@ -124,6 +132,7 @@ func reach(p *board.Position, a *board.Analysis) (*director, *Run, error) {
 		d.depose(id)
 	}
 	d.crash(p)
+
 	text := []string{"These are your logs."}
 	if d.cutOff != nil {
 		text = []string{"The network heals.", text[0]}
@@ -131,6 +140,7 @@ func reach(p *board.Position, a *board.Analysis) (*director, *Run, error) {
 	d.heal()
 	d.run(tick)
 	d.caption(d.cluster.Now(), "", text...)
+
 	d.verify(p.Logs)
 	for _, n := range d.state.Nodes {
 		differsFromPosition := n.Term != p.Term() || n.Alive == p.IsDown(n.ID)
