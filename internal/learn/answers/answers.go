@@ -149,6 +149,7 @@ func (c *Content) checkLinks() error {
 				fmt.Errorf("%s refers to %q, which is not another answer", from, to))
 		}
 	}
+
 	for _, a := range c.Answers {
 		for _, ref := range a.Related {
 			if ref.Kind == KindAnswer {
@@ -158,6 +159,7 @@ func (c *Content) checkLinks() error {
 		for _, f := range a.Facts {
 			check(a.Name, f.See)
 		}
+
 		for _, kind := range a.Explains {
 			if other, ok := explainedBy[kind]; ok {
 				errs = append(errs, fmt.Errorf("the explains lines of both %s and %s have %s; "+
@@ -166,6 +168,7 @@ func (c *Content) checkLinks() error {
 			explainedBy[kind] = a.Name
 		}
 	}
+
 	for _, t := range c.Terms {
 		check("the term "+t.Name, t.Answer)
 	}

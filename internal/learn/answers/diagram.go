@@ -46,9 +46,11 @@ func (b *scriptBuilder) addCue(word, rest string) error {
 		}
 		c.Server, rest = raft.NodeID(id), text
 	}
+
 	if c.Kind >= sequence.CueNote && !b.run.OpensOnDiagram {
 		return fmt.Errorf("a %s line must come after the diagram line", word)
 	}
+
 	isChecked := slices.ContainsFunc(b.lines[max(len(b.lines)-1, 0):], func(line string) bool {
 		return strings.HasPrefix(line, "expect ") || strings.HasPrefix(line, "run until ")
 	})
@@ -56,6 +58,7 @@ func (b *scriptBuilder) addCue(word, rest string) error {
 		return fmt.Errorf("nothing checks the line %q: add an expect line before it",
 			strings.TrimSpace(word+" "+rest))
 	}
+
 	c.Text, c.Names = rest, strings.Fields(rest)
 	b.run.cues = append(b.run.cues, cue{c, len(b.lines)})
 	return nil
@@ -72,10 +75,12 @@ func (r *Run) buildDiagram(a *Answer) error {
 	if err != nil {
 		return err
 	}
+
 	if r.cues[len(r.cues)-1].Kind != sequence.CueSection {
 		return errors.New("the diagram ends at the last caption; " +
 			"move lines such as note and endFold above that caption")
 	}
+
 	var cues []sequence.Cue
 	if !r.OpensOnDiagram {
 		cues = append(cues, sequence.Cue{Kind: sequence.CueStart})
@@ -90,10 +95,12 @@ func (r *Run) buildDiagram(a *Answer) error {
 		}
 		cues = append(cues, c.Cue)
 	}
+
 	header := p.Header()
 	if r.Diagram, err = sequence.Excerpt(&header, events, cues); err != nil {
 		return err
 	}
+
 	for i, rows := range r.Diagram.Sections {
 		switch {
 		case !r.OpensOnDiagram:
@@ -105,6 +112,7 @@ func (r *Run) buildDiagram(a *Answer) error {
 				"after its messages have arrived", i)
 		}
 	}
+
 	// The Mermaid text is shared without the page, so it must say which Raft rule is disabled.
 	titled := *r.Diagram
 	titled.Notices = slices.DeleteFunc(append([]string{r.Title, a.Cannot}, titled.Notices...),

@@ -49,6 +49,7 @@ func loadAnswer(dir fs.FS, file string) (*Answer, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	topic := slices.IndexFunc(Topics, func(t Topic) bool { return t.Name == path.Dir(file) })
 	a := &Answer{Name: nameOf(file), Topic: Topics[topic]}
 	lines := strings.Split(text, "\n")
@@ -64,6 +65,7 @@ func loadAnswer(dir fs.FS, file string) (*Answer, error) {
 			return nil, fmt.Errorf("%s:%d: %w", file, i+1, err)
 		}
 	}
+
 	if err := a.validate(); err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}

@@ -145,6 +145,7 @@ func (r *Run) simulate(name string) error {
 	if err != nil {
 		return err
 	}
+
 	if property, _, _ := strings.Cut(result.Broken, ":"); s.Bug != "" && property != "" {
 		// The bug is meant to cause a violation. The editor shows the script, and must know that
 		// too.
@@ -153,6 +154,7 @@ func (r *Run) simulate(name string) error {
 	if err := result.Err(); err != nil {
 		return fmt.Errorf("%w\n%s", err, result.Text())
 	}
+
 	count, atCaption := 0, false
 	for _, v := range result.Verdicts {
 		switch {
@@ -167,6 +169,7 @@ func (r *Run) simulate(name string) error {
 			atCaption = false
 		}
 	}
+
 	for line := range strings.Lines(r.Script) {
 		if word, subject := splitLine(line); word == "show" {
 			for i := range r.Steps {
@@ -174,6 +177,7 @@ func (r *Run) simulate(name string) error {
 			}
 		}
 	}
+
 	r.Layout = s.Layout
 	r.URI, err = shared.Address(s, result)
 	return err

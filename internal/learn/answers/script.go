@@ -99,6 +99,7 @@ func (b *scriptBuilder) from(args []string) error {
 	if (len(args) != 2 && !fixed) || len(b.lines) > 0 {
 		return errors.New(`the first line may be "from lesson NAME" or "from exhibit NAME [fixed]"`)
 	}
+
 	b.run.From = Ref{args[0], args[1]}
 	text, err := b.source(b.run.From)
 	if err != nil {
@@ -108,6 +109,7 @@ func (b *scriptBuilder) from(args []string) error {
 	if err != nil {
 		return err
 	}
+
 	dropped := []string{"", "title", "lesson", "section", ">", "?", "-", "+", "=", "light",
 		"spotlight"}
 	if fixed {

@@ -54,6 +54,7 @@ func loadTerms(dir fs.FS) ([]Term, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var terms []Term
 	for i, line := range strings.Split(text, "\n") {
 		word, rest := splitLine(line)
@@ -75,6 +76,7 @@ func loadTerms(dir fs.FS) ([]Term, error) {
 				word)
 		}
 	}
+
 	for _, t := range terms {
 		if t.Means == "" {
 			return nil, fmt.Errorf("%s: %q needs a means line", termsFile, t.Name)

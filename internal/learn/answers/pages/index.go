@@ -33,6 +33,7 @@ type entry struct {
 func (s *Site) searchIndex() ([]byte, error) {
 	translate := s.catalog.inAllLanguages
 	index := searchIndex{Languages: s.catalog.languages, Synonyms: slices.Clone(s.content.Synonyms)}
+
 	for _, a := range s.content.Answers {
 		var details []string
 		for _, f := range a.Facts {
@@ -42,12 +43,14 @@ func (s *Site) searchIndex() ([]byte, error) {
 			_, section, _ := strings.Cut(source.Label, ", ")
 			details = append(details, section)
 		}
+
 		index.Entries = append(index.Entries, entry{Kind: answers.KindAnswer, Link: a.Name + "/",
 			Title: translate(a.Question), Summary: translate(a.Sentences[0]),
 			Rest:  translate(strings.Join(a.Sentences[1:], " ")),
 			Names: s.subjectsOf(a), Keywords: a.Search,
 			Details: strings.Join(details, " ")})
 	}
+
 	for _, t := range s.content.Terms {
 		e := entry{Kind: answers.KindTerm, Link: "terms/#" + t.Anchor(), Title: translate(t.Name),
 			Summary: translate(t.Means), Names: strings.Join(t.Synonyms, ", ")}
@@ -57,16 +60,19 @@ func (s *Site) searchIndex() ([]byte, error) {
 		case answers.KindVariable:
 			e.Title = slices.Repeat([]string{t.Name}, len(e.Title))
 		}
+
 		index.Entries = append(index.Entries, e)
 		if t.Kind != answers.KindSetting {
 			index.Synonyms = append(index.Synonyms, append([]string{t.Name}, t.Synonyms...))
 		}
 	}
+
 	for _, item := range s.items {
 		index.Entries = append(index.Entries, entry{Kind: item.Kind, Link: "../" + item.Query,
 			Title: translate(item.Title), Summary: translate(item.Summary),
 			Names: s.namesOf(&item), Details: strings.Join(item.Texts, " ")})
 	}
+
 	return json.Marshal(index)
 }
 

@@ -37,6 +37,7 @@ func (s *Site) Links() *Links {
 			l.Kind[kind] = a.Name
 		}
 	}
+
 	chapters := 0
 	for i := range s.items {
 		item := &s.items[i]
@@ -52,6 +53,7 @@ func (s *Site) Links() *Links {
 			byKey[key] = append(byKey[key], a.Name)
 		}
 	}
+
 	for _, t := range s.content.Terms {
 		if t.Kind == answers.KindVariable {
 			l.Variables[t.Name] = Variable{t.Means, t.Anchor()}
