@@ -45,6 +45,7 @@ func (t *Task) newSearch(p *position) *search {
 func (t *Task) search(p *position, previous []Move) []Move {
 	s, known := t.newSearch(p), t.routes()
 	s.trySuffixes(nil, append([][]Move{previous}, known...))
+
 	repairs := []Move{"heal"}
 	for id := raft.NodeID(1); int(id) <= p.cluster.Servers(); id++ {
 		repairs = append(repairs, on("restart", id))
@@ -53,9 +54,11 @@ func (t *Task) search(p *position, previous []Move) []Move {
 		s.trySuffixes(repairs, known)
 		s.shorten()
 	}
+
 	if s.best != nil && (t.Impossible || p.cluster.Now() == t.At) {
 		return s.best // a known route teaches more than a shortcut
 	}
+
 	for _, m := range s.moves {
 		s.try([]Move{m})
 	}
@@ -64,6 +67,7 @@ func (t *Task) search(p *position, previous []Move) []Move {
 		variants = append(variants, renamings(route, nil, p.cluster.Servers())...)
 	}
 	s.trySuffixes(nil, variants)
+
 	if s.best == nil && p.judge.Assess().Leader == nil {
 		for id := raft.NodeID(1); int(id) <= p.cluster.Servers(); id++ {
 			s.trySuffixes(append(slices.Clip(repairs), on("timeout", id)), known)
@@ -72,6 +76,7 @@ func (t *Task) search(p *position, previous []Move) []Move {
 	if s.best == nil {
 		s.trySuffixes(repairs, variants)
 	}
+
 	s.shorten()
 	if s.best != nil {
 		s.budget = min(s.budget, maxImproving)
@@ -79,6 +84,7 @@ func (t *Task) search(p *position, previous []Move) []Move {
 	for _, m := range s.moves {
 		s.trySuffixes([]Move{m}, known)
 	}
+
 	s.breadthFirst()
 	s.preferRunning()
 	return s.best
@@ -155,11 +161,13 @@ func (s *search) child(n *node, m Move) *node {
 	if next, ok := n.children[m]; ok || s.budget == 0 || !slices.Contains(s.moves, m) {
 		return next
 	}
+
 	p, _ := n.after(m)
 	if p == nil {
 		n.children[m] = nil
 		return nil
 	}
+
 	s.budget--
 	var report goal.Report
 	if verb, _ := m.parts(); verb == s.attempt {
@@ -169,6 +177,7 @@ func (s *search) child(n *node, m Move) *node {
 		n.children[m] = nil
 		return nil
 	}
+
 	next := &node{position: p, route: append(slices.Clip(n.route), m), children: map[Move]*node{}}
 	n.children[m] = next
 	if p.judge.Reached() || report.ByRule {

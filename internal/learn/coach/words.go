@@ -18,6 +18,7 @@ func (p *position) answer(before *position, m Move, report goal.Report) []string
 	if report.Reached && len(report.Text) > 0 {
 		return report.Text
 	}
+
 	text := report.Text
 	if conflict := p.judge.NewConflict(before.judge); conflict != nil {
 		return slices.Concat(text[:min(len(text), 1)], conflict)
@@ -25,6 +26,7 @@ func (p *position) answer(before *position, m Move, report goal.Report) []string
 	if effect := p.effect(before, m); effect != "" {
 		text = append([]string{effect}, text...)
 	}
+
 	changes := p.judge.Changes(before.judge)
 	if verb, _ := m.parts(); len(report.Text) == 0 || verb == "wait" {
 		changes = append(changes, p.judge.TermChanges(before.judge)...)
@@ -32,6 +34,7 @@ func (p *position) answer(before *position, m Move, report goal.Report) []string
 	if len(changes) > 0 && len(text) < 3 && !slices.Contains(text, changes[0]) {
 		text = append(text, changes[0])
 	}
+
 	switch {
 	case len(text) > 0:
 		return text
@@ -60,6 +63,7 @@ func (p *position) effect(before *position, m Move) string {
 			return say.Textf("%v runs again.", n.ID)
 		}
 	}
+
 	switch cuts := p.cuts(0); {
 	case verb == "timeout" && p.usedTerm != 0:
 		return say.Textf("Term %d was taken, so %v tried again.", p.usedTerm, id)

@@ -141,6 +141,7 @@ func build(files fs.FS) (*Course, error) {
 	slices.SortStableFunc(names, func(a, b string) int {
 		return strings.Index(a, "-") - strings.Index(b, "-")
 	})
+
 	var p parser
 	p.course.Messages = []string{"client", "heartbeat", "append", "appendReply", "vote",
 		"voteReply"}
@@ -153,6 +154,7 @@ func build(files fs.FS) (*Course, error) {
 			return nil, err
 		}
 	}
+
 	for _, s := range p.scripts {
 		run, err := s.compile()
 		if err != nil {
@@ -160,6 +162,7 @@ func build(files fs.FS) (*Course, error) {
 		}
 		p.course.Runs = append(p.course.Runs, run)
 	}
+
 	p.setRewinds()
 	return &p.course, nil
 }

@@ -132,6 +132,7 @@ func (s *Step) checkGoal(uri string, later []*Step) error {
 	case len(s.Goal.Moves) == 0:
 		return errors.New("a goal needs moves")
 	}
+
 	outcome := later[0]
 	p, err := playback.Open(uri, outcome.At)
 	if err != nil {
@@ -141,10 +142,12 @@ func (s *Step) checkGoal(uri string, later []*Step) error {
 	if err != nil {
 		return err
 	}
+
 	judge.Advance(p.Line(), p.Line().OrdinalAt(s.At))
 	if judge.Holds() {
 		return fmt.Errorf("the goal %q is reached before the visitor moves", s.Goal.Condition)
 	}
+
 	judge.Advance(p.Line(), p.Ordinal())
 	report := judge.Report(s.At)
 	switch {
@@ -155,6 +158,7 @@ func (s *Step) checkGoal(uri string, later []*Step) error {
 	case !s.Goal.Impossible && !report.Reached:
 		return fmt.Errorf("the recording does not reach the goal %q", s.Goal.Condition)
 	}
+
 	outcome.Evidence = report.Text
 	return s.Task(uri).CheckRoutes()
 }

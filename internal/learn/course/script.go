@@ -46,6 +46,7 @@ func (s *script) compile() (Run, error) {
 		fmt.Fprintln(&text, name, s.settings[name])
 	}
 	text.WriteString(strings.Join(s.lines, "\n"))
+
 	parsed, err := scenario.Parse(s.steps[0].ID, text.String())
 	if err != nil {
 		return Run{}, err
@@ -54,16 +55,19 @@ func (s *script) compile() (Run, error) {
 	if err != nil {
 		return Run{}, err
 	}
+
 	if s.ruleOff != "" {
 		result.Broken = "" // a violation is expected when a rule is switched off
 	}
 	if err := result.Err(); err != nil {
 		return Run{}, fmt.Errorf("%w\n%s", err, result.Text())
 	}
+
 	uri, err := shared.Address(parsed, result)
 	if err != nil {
 		return Run{}, err
 	}
+
 	s.setTimes(result)
 	ruleOn := s.rule != "" && s.ruleOff == ""
 	for i, step := range s.steps {
@@ -74,6 +78,7 @@ func (s *script) compile() (Run, error) {
 		if err != nil {
 			return Run{}, fmt.Errorf("step %q: %w", step.ID, err)
 		}
+
 		if s.subject != "" {
 			step.Spotlight += " show:" + s.subject
 		}
@@ -115,11 +120,13 @@ func (s *Step) inspect(uri string) error {
 	if err != nil {
 		return err
 	}
+
 	s.State = p.State()
 	s.Bodies = p.Bodies()
 	s.Receipts = p.Receipts(nil)
 	s.Assessment = new(assessment.Assessor).Assess(p.Input(nil))
 	s.Line, s.Ordinal = p.Line(), p.Ordinal()
+
 	if s.expects == 0 {
 		return errors.New("nothing checks the caption: add an expect line")
 	}
@@ -130,6 +137,7 @@ func (s *Step) inspect(uri string) error {
 	s.holds = func(conditions string) bool {
 		return scenario.Verify(conditions, p.Header(), events, -1) == nil
 	}
+
 	tokens := slices.Clone(s.light)
 	if s.Action != nil {
 		for _, id := range s.Action.Taps {

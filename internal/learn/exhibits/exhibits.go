@@ -119,6 +119,7 @@ func parse(name, text string) (x Exhibit, err error) {
 			script = append(script, line)
 		}
 	}
+
 	x.Script = strings.Join(script, "\n")
 	x.Run, err = scenario.Parse(name, x.Script)
 	return x, err

@@ -77,6 +77,7 @@ func (j *Judge) Changes(before *Judge) []string {
 			}
 		}
 	}
+
 	var known []string
 	for i := range before.state.Nodes {
 		known = append(known, before.writesIn(&before.state.Nodes[i], 0)...)
@@ -85,9 +86,11 @@ func (j *Judge) Changes(before *Judge) []string {
 		write := firstMissing(j.writesIn(n, old.Log.Base.Index), before.writesIn(old, 0))
 		return when(slices.Contains(known, write), write)
 	})
+
 	c.add("no longer has %s.", "no longer have %s.", func(old, n *trace.NodeState) string {
 		return firstMissing(before.writesIn(old, n.Log.Base.Index), j.writesIn(n, 0))
 	})
+
 	c.add("counts %s voters now.", "count %s voters now.",
 		func(old, n *trace.NodeState) string {
 			voters := len(n.Configuration().Voters)

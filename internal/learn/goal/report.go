@@ -63,6 +63,7 @@ func (j *Judge) Report(since raft.Time) Report {
 			best = f
 		}
 	}
+
 	for i, e := range j.elections {
 		// A candidate's earlier elections are superseded by its last one.
 		if !slices.ContainsFunc(j.elections[i+1:], func(later election) bool {
@@ -71,14 +72,17 @@ func (j *Judge) Report(since raft.Time) Report {
 			consider(j.describeElection(e))
 		}
 	}
+
 	for i, r := range j.requests() {
 		f := j.describeRequest(i)
 		f.byRule = f.stopped && j.Assess().Server(r.Last.Node).Leads()
 		consider(f)
 	}
+
 	if j.reached && j.damage.text != nil {
 		best = j.damage
 	}
+
 	// Harm to the visitor's own request is easier to grasp than two different entries.
 	ownHarm := j.damage.text == nil || (!j.erased && j.mentionsLoss())
 	for i, r := range j.requests() {
@@ -86,6 +90,7 @@ func (j *Judge) Report(since raft.Time) Report {
 			best = j.describeRequest(i)
 		}
 	}
+
 	if best.conflict {
 		best.text = slices.Concat(best.text, j.describeErasures())
 	}
@@ -105,6 +110,7 @@ func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Not
 			pre: note.Kind == raft.NoteBecamePreCand, asked: note.Why == raft.WhyAsked, votes: 1})
 		return
 	}
+
 	for i := range j.elections {
 		e := &j.elections[i]
 		refusesCandidate := note.Kind == raft.NoteVoteRefused && note.Peer == e.candidate &&
@@ -156,10 +162,12 @@ func (j *Judge) describeElection(e election) finding {
 		}
 		return f
 	}
+
 	if j.condition.mentions("deposed") && !e.pre && !e.asked {
 		f.stopped = false // a lost election raises the term, which is a step toward this goal
 	}
 	f.byRule = f.stopped && j.showsRule(e)
+
 	if len(e.refusals) > 0 {
 		f.text = []string{describeRefusals(e)}
 		class := "vote"
@@ -168,6 +176,7 @@ func (j *Judge) describeElection(e election) finding {
 		}
 		f.light = []string{say.Textf("say:%v<>%v:%s", e.candidate, e.refusals[0].Peer, class)}
 	}
+
 	a := j.Assess()
 	waits := status.WaitsForDisk.About(a, status.Subject{Server: a.Server(e.candidate)})
 	if waits.Kind != nil && f.text == nil {
@@ -176,6 +185,7 @@ func (j *Judge) describeElection(e election) finding {
 	if f.text == nil && e.votes == 1 && j.aboutRefusals() {
 		f.unanswered, f.text = true, []string{"No other voter answered."}
 	}
+
 	needed := j.majority(e.candidate)
 	if config := j.state.Node(e.candidate).Configuration(); config.Joint() || e.votes >= needed {
 		f.text = append(f.text, say.Textf("%v has not won term %d.", e.candidate, e.term))

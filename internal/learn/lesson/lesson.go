@@ -62,6 +62,7 @@ func Of(r *scenario.Result, source string) (Lesson, error) {
 	if err != nil {
 		return Lesson{}, err
 	}
+
 	display := parseDisplay(source)
 	l := Lesson{Name: s.Name, Title: s.Title, Lesson: s.Lesson, Section: s.Section, Bug: s.Bug,
 		Layout: s.Layout, URI: uri}
@@ -77,10 +78,12 @@ func Of(r *scenario.Result, source string) (Lesson, error) {
 			}
 		}
 	}
+
 	if len(l.Steps) == 0 {
 		l.add(0, "") // a script without captions plays from its start
 	}
 	l.add(int64(r.At), s.Lesson) // the summary follows the end of the run
+
 	for i := range l.Steps {
 		l.Steps[i].highlight(display.subject)
 	}

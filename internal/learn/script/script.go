@@ -66,9 +66,11 @@ func Run(file []byte) *Result {
 	if len(plain) > maxBytes {
 		return r.refuse(1, tooLong)
 	}
+
 	r.Text = strings.ReplaceAll(string(plain), "\r\n", "\n")
 	lines := strings.Split(r.Text, "\n")
 	r.Expectations = len(linesStartingWith(lines, "expect"))
+
 	for r.Lesson == nil {
 		stop := r.runLines(lines)
 		if stop.Text == "" {
@@ -82,6 +84,7 @@ func Run(file []byte) *Result {
 		}
 		lines = lines[:stop.keep]
 	}
+
 	if len(r.Steps) == 0 && len(r.Problems) == 0 {
 		return r.refuse(1, NoSteps)
 	}
@@ -116,12 +119,14 @@ func (r *Result) runLines(lines []string) stop {
 		}
 		return stopBefore(min(line, len(lines)), message, false)
 	}
+
 	if stop := checkHighlights(lines); stop.Text != "" {
 		return stop
 	}
 	if stop := tryWithinLimits(s, lines); stop.Text != "" {
 		return stop
 	}
+
 	result, err := s.Run()
 	if err != nil {
 		return stop{Problem: Problem{1, err.Error()}, keep: len(lines)}
@@ -130,6 +135,7 @@ func (r *Result) runLines(lines []string) stop {
 	if err != nil { // it has too many commands for a link
 		return stop{Problem{len(lines), tooManyCommands}, len(lines), true}
 	}
+
 	r.Lesson, r.scenario = &l, s
 	r.record(result)
 	return stop{}

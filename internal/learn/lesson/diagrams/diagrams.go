@@ -28,6 +28,7 @@ func Draw(run trace.Source, ends []raft.Time, translate func(string) string) ([]
 	var ordinal uint64
 	steps := make([][]string, len(ends))
 	buffer := make([]trace.Event, 0, 256)
+
 	for step, end := range ends {
 		recorder := sequence.NewRecorder(&header, &state, ordinal)
 		recorder.UseReceipts(&requests)
@@ -36,6 +37,7 @@ func Draw(run trace.Source, ends []raft.Time, translate func(string) string) ([]
 			if err != nil {
 				return nil, err
 			}
+
 			for i := range events {
 				world.Apply(&state, nil, &events[i])
 				requests.Observe(ordinal, &events[i], &state)
@@ -44,6 +46,7 @@ func Draw(run trace.Source, ends []raft.Time, translate func(string) string) ([]
 			}
 			done = len(events) == 0 && reached >= end
 		}
+
 		steps[step] = drawPages(recorder.Diagram(sequence.Options{Summary: true}), translate)
 	}
 	return steps, nil
