@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -38,9 +39,9 @@ func (d *disk) keepCopy(now raft.Time) {
 func (c *Cluster) replaceDisk(s *server, damage trace.Damage) string {
 	switch damage {
 	case trace.DamageReadOnly:
-		return "read-only disk"
+		return downcause.ReadOnlyDisk
 	case trace.DamageForeign:
-		return "disk of another node"
+		return downcause.ForeignDisk
 	case trace.DamageEmpty, trace.DamageCopy:
 		s.disk.replace(damage, c.cfg.DetectCopies)
 		s.conf, s.confIndex = "", 0

@@ -3,6 +3,7 @@ package sim
 import (
 	"errors"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/say"
@@ -78,12 +79,12 @@ func (c *Cluster) survives(s *server, id raft.WriteID, err error) bool {
 	case err == nil:
 		return true
 	case errors.Is(err, ErrPower):
-		c.crashHalf(s, "power lost", true, true)
+		c.crashHalf(s, downcause.PowerLost, true, true)
 	default:
 		s.host.SaveFailed(s.clock.reads(c.now), id, err.Error())
 		c.do(s)
 		if s.host != nil {
-			c.crashHalf(s, "disk error", true, false)
+			c.crashHalf(s, downcause.DiskError, true, false)
 		}
 	}
 	return false
@@ -120,7 +121,7 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 		d.real.Cut(nil)
 		d.image.AddDamage(raft.DamageTornBatch) // the next start may find a torn batch
 		c.tell(trace.Supervisor, trace.EventID{},
-			trace.Crashed{Node: s.id, Why: "power lost", Stays: true})
+			trace.Crashed{Node: s.id, Why: downcause.PowerLost, Stays: true})
 		return damage, true
 	case damage == trace.DamageLog || (err != nil && damage == trace.DamageTail):
 		return trace.DamageLog, false

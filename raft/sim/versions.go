@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -118,7 +119,7 @@ func (c *Cluster) maybeNeverStart(s *server) {
 		return
 	}
 	if r := c.rand.Split("absent", uint64(s.id)); r.Below(3) == 0 {
-		c.crash(s, "never started", true)
+		c.crash(s, downcause.NeverStarted, true)
 		s.gone = "it was added, but never started"
 	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
@@ -148,7 +149,7 @@ func (c *cluster) stop(s *server, sig syscall.Signal) {
 	s.closeProxy()  // refuse connections while the server is down
 	_ = s.Stop(sig) // a server that is killed has no exit status
 	if sig == syscall.SIGKILL {
-		c.observer.emit(trace.Crashed{Node: s.ID, Why: "killed", Stays: true})
+		c.observer.emit(trace.Crashed{Node: s.ID, Why: downcause.Killed, Stays: true})
 	}
 }
 

@@ -13,7 +13,8 @@ func TestAdaptersAreSmall(t *testing.T) {
 	testenv.Slow(t)
 	ours := []string{"raft", "internal/text/wordlist", "internal/explain", "internal/text/verbatim",
 		"server/adapter", "server/wire", "server/internal/events/historyjson",
-		"server/internal/transport/wsconn", "server/internal/events/stream"}
+		"server/internal/transport/wsconn", "server/internal/events/stream",
+		"internal/downcause", "internal/eventicon"}
 	mustMatch(t, "server/adapter", "server/internal/events/historyfile")
 	for _, p := range list(t, platforms[0]) {
 		if p.name() != "server/adapter" {

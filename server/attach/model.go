@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -173,7 +174,7 @@ func (p *model) markSilent(id raft.NodeID) []trace.Event {
 // is down and is not a member, whereas it would show a silent one as a fault.
 func (p *model) remove(id raft.NodeID) []trace.Event {
 	events := slices.Concat(p.visible(id), p.setDownReason(id, ""),
-		p.annotate(id, trace.Crashed{Node: id, Why: "removed", Stays: true}))
+		p.annotate(id, trace.Crashed{Node: id, Why: downcause.Removed, Stays: true}))
 	p.nextBoot(id) // some products let a member join again with the same ID
 	return events
 }

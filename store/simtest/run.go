@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/sim/swarm"
@@ -73,7 +74,7 @@ func (r *run) count(ev *trace.Event) {
 			r.result[acknowledged]++
 		}
 	case trace.Crashed:
-		if b.Why == "wiped" {
+		if b.Why == downcause.Wiped {
 			r.result[replaced]++
 		} else {
 			r.result[kills]++

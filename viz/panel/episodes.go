@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/text/servernames"
@@ -157,7 +158,7 @@ func (e *Events) buildEpisodes(in *Input) {
 		e.Reach = c.rows[first].At
 	}
 	for _, row := range c.rows[first:] {
-		if row.Icon == "leader" && in.CanReplay != nil && in.CanReplay(row.Term) {
+		if row.Icon == eventicon.Leader && in.CanReplay != nil && in.CanReplay(row.Term) {
 			row.Replay = row.Term
 		}
 		if classOf(row.Icon)&in.Hidden == 0 {

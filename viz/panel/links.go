@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
@@ -59,14 +60,14 @@ func (b *Book) link(k uint64, ev *trace.Event, set trace.LinkSet, before *trace.
 		w.changes = append(w.changes, set)
 		b.rows[i].Text = rewiringText(w.changes, before)
 		if set.Link.Cut {
-			b.rows[i].Icon = "cut"
+			b.rows[i].Icon = eventicon.Cut
 		}
 		return
 	}
 
-	row := Row{K: k, At: ev.At, Icon: "heal", id: history.IDOf(ev.ID)}
+	row := Row{K: k, At: ev.At, Icon: eventicon.Heal, id: history.IDOf(ev.ID)}
 	if set.Link.Fault() != "" {
-		row.Icon = "cut"
+		row.Icon = eventicon.Cut
 	}
 	row.Text, row.Section = world.Sentence(ev, before)
 	b.add(row)

@@ -8,6 +8,7 @@ package panel
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
@@ -43,14 +44,14 @@ func (b *Book) followAttempts(k uint64, ev *trace.Event, log *receipts.Log) {
 
 		b.retract(k)
 		body = r.Result(body)
-		row := Row{K: k, At: ev.At, Icon: "client", Text: resultText(r, &body), own: true}
+		row := Row{K: k, At: ev.At, Icon: eventicon.Client, Text: resultText(r, &body), own: true}
 		switch {
 		case row.Text == "", r.Status == receipts.Waiting && b.listsFailure(r):
 			return
 		case r.Status == receipts.Waiting:
 			row.request, row.refusal = r.First, r.Refusal
 		case body.Outcome == raft.OutcomeOK && r.IsWrite():
-			row.Icon, row.Term, row.First, row.Last = "commit", r.Term, r.Index, r.Index
+			row.Icon, row.Term, row.First, row.Last = eventicon.Commit, r.Term, r.Index, r.Index
 		}
 		b.add(row)
 	}

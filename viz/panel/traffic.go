@@ -5,6 +5,7 @@ package panel
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
@@ -34,11 +35,11 @@ func (t *traffic) classify(r *Row, ev *trace.Event, before *trace.State) {
 	switch {
 	case ev.Body.Kind() == trace.KindNewHistory:
 		*t = traffic{}
-	case r.Icon == "leader":
+	case r.Icon == eventicon.Leader:
 		t.hasRequests = false
-	case r.Icon == "client":
+	case r.Icon == eventicon.Client:
 		r.traffic, t.hasRequests = true, true
-	case r.Icon == "commit":
+	case r.Icon == eventicon.Commit:
 		r.traffic = t.hasRequests
 		if n := before.Node(r.Node); r.traffic && t.since == 0 && n != nil {
 			t.since, t.commit = r.At, n.Commit
@@ -102,12 +103,13 @@ func (b *Book) foldedRows(end int, k uint64) (rows []Row) {
 
 func (b *Book) fold(rows []Row) EpisodeRow {
 	t := &b.traffic
-	row := Row{K: noEvent, At: rows[len(rows)-1].At, Icon: "client",
+	row := Row{K: noEvent, At: rows[len(rows)-1].At, Icon: eventicon.Client,
 		Text: "Requests from other clients"}
 	for _, r := range slices.Backward(rows) {
-		if r.Icon == "commit" && t.since > 0 && r.Last > t.commit+1 && r.At >= t.since+raft.Second {
+		if r.Icon == eventicon.Commit && t.since > 0 && r.Last > t.commit+1 &&
+			r.At >= t.since+raft.Second {
 			span := r.At - t.since + raft.Second/2
-			row.Icon, row.Text = "commit", say.Textf("%d entries committed in %s",
+			row.Icon, row.Text = eventicon.Commit, say.Textf("%d entries committed in %s",
 				r.Last-t.commit, status.RoundSpan(span-span%raft.Second))
 			break
 		}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -66,7 +67,7 @@ func (b *Book) Attribute(k uint64, ev *trace.Event, after *trace.State, log *rec
 		if d, ok := ev.Body.(trace.Decided); ok && !log.Empty() && len(after.Broken) == 0 {
 			row.Text += ownership(&d.Note, after.Node(ev.ID.Node), log)
 		}
-		if row.Icon == "leader" && log.ConfirmedBy(k) != nil {
+		if row.Icon == eventicon.Leader && log.ConfirmedBy(k) != nil {
 			row.Text += " (your transfer)"
 		}
 		row.own = row.Text != impersonal

@@ -208,7 +208,7 @@ func (a *Assessment) findDiskTrouble(s *Server) {
 	switch r := cmp.Or(s.Observed, &noReport); {
 	case r.StuckFor > 0:
 		a.addCondition(s, Condition{Kind: DiskStuck, For: r.StuckFor})
-	case s.Runs() && s.Disk.Fault == "full disk": // older servers report this too
+	case s.Runs() && s.Disk.Fault == fullDisk: // older servers report this too
 		a.addCondition(s, Condition{Kind: DiskFull, For: r.FullFor})
 	case r.Fsync.Took > 0:
 		a.addCondition(s, Condition{Kind: DiskSlow, For: r.Fsync.For, Took: r.Fsync.Took,

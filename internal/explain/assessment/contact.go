@@ -4,6 +4,7 @@ package assessment
 // injected fault from the one who injected it, but of any other fault only from these reports.
 
 import (
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -45,7 +46,7 @@ func (m *Assessor) readReports(state *trace.State) {
 
 		s.Observed = report
 		if s.Observed != nil && s.Observed.StuckFor > 0 {
-			s.Disk.Fault = "stuck disk"
+			s.Disk.Fault = stuckDisk
 		}
 		a.Source.Observes = a.Source.Observes || s.Observed != nil
 	}
@@ -181,7 +182,7 @@ func (a *Assessment) failsWith(s *Server, matches func(why string) bool) bool {
 // hasShutDown reports whether a server's own last event was its shutdown, on request or after a
 // fatal error. If the observer cannot reach the server, it may have restarted since.
 func (a *Assessment) hasShutDown(s *Server) bool {
-	return a.Source.Observes && s.Liveness == Down && s.Cause == "stopped"
+	return a.Source.Observes && s.Liveness == Down && s.Cause == downcause.Stopped
 }
 
 // block records that a server's messages do not reach a peer. The other direction is unknown if

@@ -3,6 +3,7 @@ package assessment
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -95,7 +96,7 @@ func (a *Assessment) mayCatchUp(state *trace.State) bool {
 // whose disk was wiped is replaced automatically.
 func (a *Assessment) Changing() bool {
 	return a.Config.Joint() || a.requested("change") || a.Find(func(s *Server) bool {
-		if s.Cause == "wiped" && s.Member() {
+		if s.Cause == downcause.Wiped && s.Member() {
 			return true
 		}
 		usesUncommittedConfig := s.Runs() && s.ConfigIndex > s.Commit

@@ -5,6 +5,7 @@ package assessment
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -81,7 +82,7 @@ func (h *History) findLoss(k uint64, at raft.Time, n *trace.NodeState, started b
 	}
 	if had.last.Index > n.Log.Last().Index {
 		h.add(k, at, Episode{Kind: EntryLoss, Server: n.ID, Entry: had.last,
-			Saved: started || n.Down == "wiped" || n.Down == facts.DataLost})
+			Saved: started || n.Down == downcause.Wiped || n.Down == downcause.DataLost})
 	}
 	had.vote, had.last = 0, Entry{}
 }
@@ -268,7 +269,8 @@ func (h *History) downAndBehind(s *trace.State) *trace.NodeState {
 	config := facts.ConfigFor(s, leader)
 	for i := 0; i < len(s.Nodes) && h.service == Available; i++ {
 		n := &s.Nodes[i]
-		mayRestart := !n.Alive && n.Down != "" && n.Down != "wiped" && n.Down != facts.DataLost
+		mayRestart := !n.Alive && n.Down != "" &&
+			n.Down != downcause.Wiped && n.Down != downcause.DataLost
 		if mayRestart && n.Log.Last().Index < leader.Commit && config.Voter(n.ID) {
 			return n
 		}
@@ -282,11 +284,11 @@ func (h *History) recordInterference(k uint64, ev *trace.Event, s *trace.State) 
 	var servers [2]raft.NodeID
 	switch body := ev.Body.(type) {
 	case trace.Started:
-		if n := facts.Node(s, ev.ID.Node); n != nil && n.Down == "killed" {
+		if n := facts.Node(s, ev.ID.Node); n != nil && n.Down == downcause.Killed {
 			servers[0] = n.ID
 		}
 	case trace.Crashed:
-		if body.Why != "died" && body.Why != facts.DataLost {
+		if body.Why != downcause.Died && body.Why != downcause.DataLost {
 			servers[0] = body.Node
 		}
 	case trace.Paused:

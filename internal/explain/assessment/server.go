@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
@@ -137,11 +138,18 @@ type Disk struct {
 	SnapshotUnsaved   bool   // it has discarded entries for a snapshot that is only in memory
 }
 
+// The values of Disk.Fault that other code depends on.
+const (
+	slowDisk  = "slow disk"
+	stuckDisk = "stuck disk"
+	fullDisk  = "full disk"
+)
+
 // Blocks reports whether the disk cannot save new entries.
-func (d *Disk) Blocks() bool { return d.Fault != "" && d.Fault != "slow disk" }
+func (d *Disk) Blocks() bool { return d.Fault != "" && d.Fault != slowDisk }
 
 // Stuck reports whether nothing becomes durable on the disk, although its writes do not fail.
-func (d *Disk) Stuck() bool { return d.Fault == "stuck disk" }
+func (d *Disk) Stuck() bool { return d.Fault == stuckDisk }
 
 // assessServer fills in what follows from a server's own state.
 func (a *Assessment) assessServer(s *Server, n *trace.NodeState, own raft.Configuration) {
@@ -237,10 +245,10 @@ func (s *Server) assessLiveness(n *trace.NodeState) {
 // A memory store keeps its data only across a graceful shutdown.
 func goneForGood(n *trace.NodeState) bool {
 	switch n.Down {
-	case "wiped", "damaged log", "removed", facts.DataLost:
+	case downcause.Wiped, downcause.DamagedLog, downcause.Removed, downcause.DataLost:
 		return true
 	}
-	return n.Store == "memory" && n.Boot > 0 && n.Down != "stopped"
+	return n.Store == "memory" && n.Boot > 0 && n.Down != downcause.Stopped
 }
 
 // readFacts reads what a real server reports about itself, or what is reported about it.
@@ -263,18 +271,18 @@ func (s *Server) readFacts(n *trace.NodeState) {
 func diskOf(n *trace.NodeState) Disk {
 	d := Disk{Volatile: n.Store == "memory", Replaced: n.Disk.Damage == trace.DamageEmpty,
 		Corrupt:         n.Disk.Damage == trace.DamageTail || n.Disk.Damage == trace.DamageLog,
-		Lost:            n.Down == facts.DataLost,
+		Lost:            n.Down == downcause.DataLost,
 		VoteUnsaved:     n.Alive && (n.Term != n.SavedTerm || n.Vote != n.SavedVote),
 		SnapshotUnsaved: n.Fact(trace.FactUnsavedSnapshot) != ""}
 	switch {
 	case n.Disk.Stuck:
-		d.Fault = "stuck disk"
+		d.Fault = stuckDisk
 	case n.Disk.Full:
-		d.Fault = "full disk"
+		d.Fault = fullDisk
 	case n.Disk.Failing:
 		d.Fault = "failing disk"
 	case n.Disk.Slow > 0:
-		d.Fault = "slow disk"
+		d.Fault = slowDisk
 	}
 	return d
 }

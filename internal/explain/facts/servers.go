@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -16,9 +17,8 @@ func Node(s *trace.State, id raft.NodeID) *trace.NodeState {
 	return s.Node(id)
 }
 
-// DataLost is a value of trace.Crashed.Why. The supervisor sends it after the event for a server's
-// exit, if the server's log files are missing. Unlike a wipe, it starts no replacement.
-const DataLost = "data lost"
+// DataLost is downcause.DataLost, which new code should use instead.
+const DataLost = downcause.DataLost
 
 // Running reports whether a server, which may be nil, is known to be alive and not paused.
 func Running(n *trace.NodeState) bool {

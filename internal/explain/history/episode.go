@@ -3,6 +3,7 @@ package history
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
@@ -167,12 +168,13 @@ func (p *Episode) includes(e *Event) bool {
 			return false
 		}
 		return slices.Contains(p.Servers, e.Peer) || (p.Concerns(e.Peer) && p.Concerns(e.Node))
-	case e.Icon == "doubt" && p.Kind == Started: // that is normal for a server without data
+	case e.Icon == eventicon.Doubt && p.Kind == Started: // normal for a server without data
 		return (p.Concerns(e.Peer) || p.Concerns(e.Node)) && e.At >= p.At &&
 			e.At <= p.Until+seriesGap
 	case p.Title == "" && p.Kind != Elected: // another server reports the same
 		return e.Text == first.Text && e.Icon == first.Icon && e.Node != first.Node &&
-			e.Kind != Stopped && e.Icon != "pause" && e.At >= p.At && e.At-p.At < duplicateWindow
+			e.Kind != Stopped && e.Icon != eventicon.Pause &&
+			e.At >= p.At && e.At-p.At < duplicateWindow
 	case e.Kind == "":
 		return p.Kind == Elected && isRepeatable(e.Icon) && p.overlaps(e.At, max(e.At, e.Last))
 	}
@@ -182,10 +184,11 @@ func (p *Episode) includes(e *Event) bool {
 // IsFault reports whether the episode is a fault or a change that can cause an outage.
 func (p *Episode) IsFault() bool {
 	switch p.Icon {
-	case "kill", "down", "pause", "cut", "config", "transfer", "doubt", "violation":
+	case eventicon.Kill, eventicon.Down, eventicon.Pause, eventicon.Cut, eventicon.Config,
+		eventicon.Transfer, eventicon.Doubt, eventicon.Violation:
 		return true
 	}
-	return p.Outage != nil || (p.Title != "" && (p.Icon == "late" || p.Kind == Restarted))
+	return p.Outage != nil || (p.Title != "" && (p.Icon == eventicon.Late || p.Kind == Restarted))
 }
 
 // about formats an approximate duration, such as "about 1.3 s".

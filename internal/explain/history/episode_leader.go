@@ -6,6 +6,7 @@ package history
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
@@ -34,7 +35,7 @@ func (g *grouper) findElections() {
 			g.add(e)
 		case p == nil:
 			p = g.add(e)
-			p.Kind, p.Icon, p.Term, p.Servers[0] = Elected, "leader", e.Term, e.leader()
+			p.Kind, p.Icon, p.Term, p.Servers[0] = Elected, eventicon.Leader, e.Term, e.leader()
 			if len(known) > 0 {
 				last := known[len(known)-1]
 				p.Peers, p.Outage = last.Servers, &assessment.Failover{Previous: last.At}
@@ -247,14 +248,15 @@ func (g *grouper) cause(p *Episode) string {
 
 	has := func(matches func(*Event) bool) bool { return g.lastBefore(p, matches) != nil }
 	isTransferCampaign := func(e *Event) bool {
-		return e.Why == "transfer" && e.Node == p.Servers[0] && !g.winnerStartedAfter(p, e)
+		return e.Why == raft.WhyTransfer.Name() && e.Node == p.Servers[0] &&
+			!g.winnerStartedAfter(p, e)
 	}
 	switch {
 	case has(isTransferCampaign):
 		return say.Textf("%v handed over leadership.", old) // only the winner has recorded it
 	case has(func(e *Event) bool { return e.Kind == LostQuorum && e.Node == old }):
 		return say.Textf("%v stepped down because it did not hear from a majority.", old)
-	case has(func(e *Event) bool { return e.Icon == "cut" }):
+	case has(func(e *Event) bool { return e.Icon == eventicon.Cut }):
 		return "Links had been cut on purpose."
 	case has(func(e *Event) bool { return e.Kind == Silent && e.Node == old }):
 		return say.Textf("%v had stopped responding.", old)

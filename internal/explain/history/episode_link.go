@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
@@ -80,7 +81,7 @@ func (g *grouper) addLinkEpisode(e *Event) {
 	p.Servers, p.Events = insertID(p.Servers, server), append(p.Events, events...)
 
 	if e.Kind == LinkDown {
-		p.Icon = "cut"
+		p.Icon = eventicon.Cut
 		g.describeCondition(p, title, reported(p.Events[0]))
 		return
 	}

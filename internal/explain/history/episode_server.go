@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
@@ -74,7 +75,7 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 		if other.Outage != nil {
 			return true
 		}
-		return other.Events[0].Why == "killed" && other.Servers[0] == e.Node
+		return other.Events[0].Why == downcause.Killed && other.Servers[0] == e.Node
 	}) != nil
 	return !interrupted && (same || e.Kind == Started)
 }
@@ -87,7 +88,7 @@ func (g *grouper) describe(p *Episode) {
 		g.describeStart(p)
 	case Stopped:
 		p.cause = p.fill("{server} had stopped.")
-		if first.Why == "killed" {
+		if first.Why == downcause.Killed {
 			p.cause = p.fill("{server} had been killed.")
 		}
 		p.Events = append(p.Events, g.take(func(e *Event) bool {
@@ -128,10 +129,10 @@ func (g *grouper) describe(p *Episode) {
 func (g *grouper) describeMembers(p *Episode) {
 	first := p.Events[0]
 	p.Title = "The membership changed."
-	if first.Why == "voter" || first.Why == "learner" {
+	if first.Why == becomesVoter || first.Why == becomesLearner {
 		p.Title = say.Textf("%v became a %s.", first.Peer, first.Why)
 	}
-	if first.Why != "removed" {
+	if first.Why != isRemoved {
 		return
 	}
 

@@ -3,6 +3,7 @@ package history
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/latencytext"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
@@ -88,7 +89,7 @@ const (
 )
 
 // isElection reports whether an event shows which server led a term.
-func (e *Event) isElection() bool { return e.Icon == "leader" || e.Kind == Follows }
+func (e *Event) isElection() bool { return e.Icon == eventicon.Leader || e.Kind == Follows }
 
 // eventOf returns the record of a trace event, or nil if it is not important. at is its wall-clock
 // time, and before is the cluster's state just before it.
@@ -124,24 +125,31 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	case trace.Crashed:
 		e.Why = body.Why
 	case trace.Silent:
-		if icon != "down" { // the fault is on the observer's side
+		if icon != eventicon.Down { // the fault is on the observer's side
 			e.Kind = Other
 		}
 	}
 	return e
 }
 
-// memberChange returns the first server that a configuration affects, and what it becomes: "voter",
-// "learner" or "removed". The step that ends a joint configuration affects none.
+// The values of Event.Why for the kind Members. Servers store them, so they must not change.
+const (
+	becomesVoter   = "voter"
+	becomesLearner = "learner"
+	isRemoved      = "removed"
+)
+
+// memberChange returns the first server that a configuration affects, and what happens to it, as a
+// value of Event.Why. The step that ends a joint configuration affects none.
 func memberChange(old raft.Configuration, packed raft.Packed) (raft.NodeID, string) {
 	standing := func(c *raft.Configuration, id raft.NodeID) string {
 		switch {
 		case slices.Contains(c.Voters, id):
-			return "voter"
+			return becomesVoter
 		case slices.Contains(c.Learners, id):
-			return "learner"
+			return becomesLearner
 		}
-		return "removed"
+		return isRemoved
 	}
 	next, err := packed.Unpack()
 	known := err == nil && len(old.Voters) > 0

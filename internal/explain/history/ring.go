@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -120,7 +121,7 @@ func (r *Ring) mergeLink(set *trace.LinkSet, at raft.Time) bool {
 // isRepeatable reports whether an icon belongs to an event that recurs during failed elections: a
 // server requests votes, or becomes a follower again.
 func isRepeatable(icon string) bool {
-	return icon == "preVote" || icon == "vote" || icon == "follower"
+	return icon == eventicon.PreVote || icon == eventicon.Vote || icon == eventicon.Follower
 }
 
 // add inserts an event in time order, or counts it as a repetition of an earlier event.
@@ -239,7 +240,7 @@ func (r *Ring) Merge(events []Event, offset raft.Time) {
 				*t += offset
 			}
 		}
-		if (e.Icon != "cut" && e.Icon != "heal") || !r.hasSimilar(&e) {
+		if (e.Icon != eventicon.Cut && e.Icon != eventicon.Heal) || !r.hasSimilar(&e) {
 			r.add(&e)
 		}
 	}

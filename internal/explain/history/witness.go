@@ -3,6 +3,7 @@ package history
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
@@ -148,23 +149,23 @@ func (w *Witness) write(c *condition, now raft.Time) {
 	c.Revision, c.writtenAt = c.Revision+1, now
 	switch c.Kind {
 	case Stalled:
-		c.Icon, c.Text = "pause", "did not run for "+about(c.Took)
+		c.Icon, c.Text = eventicon.Pause, "did not run for "+about(c.Took)
 	case DiskStuck:
-		c.Icon, c.Text = "late", "waits for a write to its disk"
+		c.Icon, c.Text = eventicon.Late, "waits for a write to its disk"
 	case DiskFull:
-		c.Icon, c.Text = "down", "has no disk space for new entries"
+		c.Icon, c.Text = eventicon.Down, "has no disk space for new entries"
 	case DiskSlow:
-		c.Icon, c.Text = "late", "reports that fsyncs take "+about(c.Took)
+		c.Icon, c.Text = eventicon.Late, "reports that fsyncs take "+about(c.Took)
 		if c.Why == observation.OutsideFsync {
 			c.Text = "reports that writes to its disk take " + about(c.Took)
 		}
 	case LinkDown:
-		c.Icon, c.Text = "down", say.Textf("cannot connect to %v: %s", c.Peer, c.Why)
+		c.Icon, c.Text = eventicon.Down, say.Textf("cannot connect to %v: %s", c.Peer, c.Why)
 	case LinkSlow:
-		c.Icon = "late"
+		c.Icon = eventicon.Late
 		c.Text = say.Textf("reports that round trips to %v take %s", c.Peer, about(c.Took))
 	case Behind:
-		c.Icon, c.Text = "late", say.Textf("finds that %v lacks committed entries", c.Peer)
+		c.Icon, c.Text = eventicon.Late, say.Textf("finds that %v lacks committed entries", c.Peer)
 	}
 	defer w.Ring.lock()()
 	w.Ring.add(&c.Event)

@@ -5,6 +5,7 @@ package sequence
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
@@ -237,9 +238,10 @@ func (r *Recorder) restoredTexts(b *trace.Started) (text, context string) {
 
 func crashText(b *trace.Crashed) string {
 	switch b.Why {
-	case "killed", "removed", "power lost", "disk error", "damaged log":
+	case downcause.Killed, downcause.Removed, downcause.PowerLost, downcause.DiskError,
+		downcause.DamagedLog:
 		return b.Why
-	case "wiped", facts.DataLost:
+	case downcause.Wiped, downcause.DataLost:
 		return "loses its data"
 	}
 	return "crashes"

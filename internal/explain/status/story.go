@@ -5,6 +5,7 @@ package status
 import (
 	"cmp"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -187,7 +188,7 @@ func ElectionStory(a *assessment.Assessment, winner raft.NodeID) Statement {
 func OffersSnapshot(a *assessment.Assessment) bool {
 	return a.Find(func(s *server) bool {
 		lag, _ := a.Lag(s)
-		mayRestart := s.IsDown() && s.Cause != "wiped" && !s.Disk.Lost
+		mayRestart := s.IsDown() && s.Cause != downcause.Wiped && !s.Disk.Lost
 		if !mayRestart || s.Suffrage != assessment.Voter || !a.Leader.Runs() {
 			return false
 		}

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -104,7 +105,7 @@ func blame(s *server) string {
 		return "Committed too early"
 	case check == "votesLawful" && s.Harm.Candidate != 0:
 		return "Voted for an outdated log"
-	case check == "broken" && s.Cause == "broken":
+	case check == "broken" && s.Cause == downcause.Broken:
 		return "Its program failed"
 	}
 	return "Broken promise"

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -65,7 +66,7 @@ var (
 )
 
 func (c on) cannotStart() bool {
-	return c.s.IsDown() && (c.s.Cause == "damaged log" || c.had(assessment.FailedStart))
+	return c.s.IsDown() && (c.s.Cause == downcause.DamagedLog || c.had(assessment.FailedStart))
 }
 
 var reports = [...]string{assessment.ReportedActive: "reported by the leader",
@@ -83,9 +84,9 @@ var (
 		},
 		args: func(c on) Statement {
 			switch {
-			case c.s.Cause == "broken":
+			case c.s.Cause == downcause.Broken:
 				return Statement{Text: "stopped by an error"}
-			case c.s.Cause == "killed" && c.s.Process:
+			case c.s.Cause == downcause.Killed && c.s.Process:
 				return Statement{Text: "killed with SIGKILL"}
 			}
 			return Statement{Text: c.s.Cause}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -25,7 +26,7 @@ func (l *Log) Observe(ev *trace.Event) {
 		l.attachLike(ev.ID, answerKey(b.Request))
 	case trace.Crashed:
 		if s := l.server(b.Node); s != nil {
-			l.observeCrash(ev, s, b.Why == "broken")
+			l.observeCrash(ev, s, b.Why == downcause.Broken)
 		}
 	default:
 		if s := l.server(ev.ID.Node); s != nil {

@@ -5,6 +5,7 @@ package narration
 import (
 	"cmp"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
@@ -73,7 +74,7 @@ func (t *Narrator) Condition(n *trace.NodeState) string {
 	switch s := t.server(n); {
 	case s.Obscurity == assessment.NotVisible:
 		return cmp.Or(t.short(n, status.Reported), t.word(t.first(n, status.NotVisible)).Detail)
-	case s.IsDown() && t.hides(HideCaptions) && s.Cause != "broken" && !s.Process:
+	case s.IsDown() && t.hides(HideCaptions) && s.Cause != downcause.Broken && !s.Process:
 		return ""
 	case s.IsDown():
 		return t.short(n, status.DownBecause)

@@ -3,6 +3,7 @@ package replay
 import (
 	"io"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -31,7 +32,7 @@ func Still(p *board.Position, uri string) trace.Source {
 			Machine: cfg.Machine, Members: p.Servers(), Role: raft.Follower, Term: p.Term(),
 			SavedTerm: p.Term(), Log: runsOf(p.Log(id)), SavedLast: p.Log(id).Last()}
 		if !n.Alive {
-			n.Stays, n.Down = true, "killed"
+			n.Stays, n.Down = true, downcause.Killed
 		} else if id == p.Leader {
 			n.Role, n.Leader, n.Vote, n.SavedVote = raft.Leader, id, id, id
 		}

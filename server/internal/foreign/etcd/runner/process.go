@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/attach"
@@ -110,9 +111,9 @@ func (c *Cluster) watch(p *member, cmd *exec.Cmd, pipe io.Closer) {
 	_ = pipe.Close()
 
 	c.mu.Lock()
-	l := attach.Life{Member: p.id.String(), What: trace.CommandKill, Why: "died"}
+	l := attach.Life{Member: p.id.String(), What: trace.CommandKill, Why: downcause.Died}
 	if p.Killed {
-		l.Why = "killed"
+		l.Why = downcause.Killed
 	}
 	l.Stays = p.Killed || !c.cfg.Restart
 	exited := p.Exited
