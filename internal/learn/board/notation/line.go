@@ -20,6 +20,7 @@ type line struct {
 	label      words  // what precedes the entries
 	entries    []entry
 	rest       words // what follows the entries, or the colon of the label
+	below      words // the line that has the log, if this one has only the server's name
 
 	leader, former, down, gone bool
 	term                       int
@@ -29,6 +30,14 @@ type line struct {
 }
 
 func (l *line) isNamed() bool { return len(l.names) > 0 || l.role != "" }
+
+// logWords returns the words of which label, entries and rest are parts.
+func (l *line) logWords() words {
+	if l.below != nil {
+		return l.below
+	}
+	return l.words
+}
 
 // nameEnd returns the end of the server's name that starts at a position, or 0.
 func nameEnd(ws words, i int, first bool) int {

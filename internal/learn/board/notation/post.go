@@ -56,6 +56,7 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 		if title != nil && l.looksLikeLog() && !l.isNamed() && len(l.other) == 0 {
 			title.entries, title.rest, title.isLog = l.entries, l.rest, true
 			title.label, title.unread = l.label, title.unread || l.unread
+			title.below = l.words
 			l = *title
 		} else if title != nil {
 			title.unread = title.unread || (!l.isNamed() && l.mayDescribeLog())

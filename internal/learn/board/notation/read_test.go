@@ -184,6 +184,23 @@ func TestPostsThatCannotBeReadNameTheCause(t *testing.T) {
 	}
 }
 
+func TestALogBelowItsNameIsReadLikeOneBesideIt(t *testing.T) {
+	for text, want := range map[string]string{
+		"Why?\nS1\nlog entries: 1\nS2: 1 1":    "S1: 1, S2: 1 1, S3: ?",
+		"node-1:\n(1,1)\nnode-2:\n(1,1) (2,1)": "node-1: 1, node-2: 1 1, node-3: ?",
+		"S1:\n1-3\nS2: 1":                      "Line 1: The logs may have been misread",
+		"S1:\n... 3 3\nS2: 1 3":                "Line 3: All logs must start",
+	} {
+		r, err := Read(text)
+		if err != nil && !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%q: got the error %q, want %q", text, err, want)
+		}
+		if err == nil && describe(r) != want {
+			t.Errorf("%q is read as %q, want %q", text, describe(r), want)
+		}
+	}
+}
+
 func TestWhatIsNotReadIsListed(t *testing.T) {
 	for text, want := range map[string]string{
 		"Ann: 1 1 2\nBob: 1\nRPC: 1 2":                        "These lines are not read as logs: 3.",

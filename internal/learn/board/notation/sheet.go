@@ -170,9 +170,13 @@ const sameStart = "All logs must start at the same index."
 
 // startsWithEllipsis reports whether a log omits its first entries, as in "S1: ... 3 3".
 func (l *line) startsWithEllipsis() bool {
-	for i := 0; i < len(l.words) && len(l.entries) > 0 &&
-		l.words[i].column < l.entries[0].column; i++ {
-		if end := l.words.skipEllipsis(i); end > i && startsEntry(l.words[end:]) {
+	if len(l.entries) == 0 {
+		return false
+	}
+
+	ws := l.logWords()
+	for i := 0; i < len(ws) && ws[i].column < l.entries[0].column; i++ {
+		if end := ws.skipEllipsis(i); end > i && startsEntry(ws[end:]) {
 			return true
 		}
 	}
