@@ -37,6 +37,17 @@ func (p *post) column(k int) (c column, found bool) {
 	return c, found
 }
 
+// firstEntryHasIndex reports whether the first log that is not empty starts with an entry that
+// states its index.
+func (p *post) firstEntryHasIndex() bool {
+	for _, l := range p.logs {
+		if len(l.entries) > 0 {
+			return l.entries[0].index != none
+		}
+	}
+	return false
+}
+
 // isCommand reports whether a column starts like the commands in the tests of the MIT labs.
 func (c column) isCommand() bool { return c.start > 100 && c.start%100 == 1 }
 

@@ -258,7 +258,7 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		}
 		return loose, nil
 	case hasHeading, hasVariable, loose.moments, len(loose.rows) > len(p.logs)+len(p.statements),
-		loose.pairs != "" && p.logs[0].entries[0].index != none,
+		loose.pairs != "" && p.firstEntryHasIndex(),
 		loose.pairs != "" && strings.Contains(strings.Join(lines, ""), "[{"):
 		r.offer("Read each line or list as a server", "read", readLiterally)
 		return loose, nil
