@@ -97,6 +97,19 @@ func TestThePasswordIsNotSentToAnotherCluster(t *testing.T) {
 	eventually(t, "three polls of the other cluster", func() bool { return polls.Load() >= 3 })
 }
 
+func TestAnEmptyPortIsTheDefaultPort(t *testing.T) {
+	for written, want := range map[string]string{
+		"localhost":       "http://localhost:2379",
+		"localhost:":      "http://localhost:2379",
+		"https://[::1]":   "https://[::1]:2379",
+		"https://[::1]:/": "https://[::1]:2379",
+	} {
+		if got, err := ReadURL(written, false); err != nil || got != want {
+			t.Errorf("%q is read as %q, %v; want %q", written, got, err, want)
+		}
+	}
+}
+
 func TestOnlyAURLWithASchemeAndNoPortHasAFallback(t *testing.T) {
 	for written, want := range map[string]string{
 		"https://vault.example":  "https://vault.example:443",
