@@ -189,7 +189,8 @@ func (p *product) serverOf(m *probe.Member) (best *productServer) {
 	for _, at := range slices.Sorted(maps.Keys(p.servers)) {
 		s := p.servers[at]
 		anonymous := s.found.ID == "" && s.found.Address == ""
-		if p.balanced(s) || (!isFrom(&s.found, m) && !(anonymous && at == expected)) {
+		belongs := isFrom(&s.found, m) || (anonymous && at == expected)
+		if p.balanced(s) || !belongs {
 			continue
 		}
 		if best == nil || (s.running() && !best.running()) {
