@@ -41,7 +41,7 @@ type contact struct {
 	reached      bool               // a connection to the address in use has succeeded
 	failingSince time.Time          // zero while connected, and before the first failure
 	lastErr      error              // most recent connection error
-	logged       string             // last address that worked, for logging changes
+	lastWorking  string             // last address that worked since this server started
 }
 
 func (c *contact) address() string { return c.candidates[c.source] }
@@ -175,8 +175,8 @@ func (b *Book) MarkReached(id raft.NodeID, addr string) {
 	}
 	c.reached, c.failingSince, c.lastErr = true, time.Time{}, nil
 	b.requestSave()
-	before, why := cmp.Or(c.logged, c.candidates[fromFlags]), sourceNames[c.source]
-	c.logged = addr
+	before, why := cmp.Or(c.lastWorking, c.candidates[fromFlags]), sourceNames[c.source]
+	c.lastWorking = addr
 	b.mu.Unlock()
 	if before != "" && before != addr {
 		b.log.Warn("a server is reached at a different address than before",

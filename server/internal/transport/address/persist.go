@@ -1,6 +1,7 @@
 package address
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -22,10 +23,11 @@ const fileName = "addresses"
 // maxFileSize is the maximum size of the addresses file, in bytes.
 const maxFileSize = MaxServers * (2*maxLength + 100)
 
-// savedPeer is one entry of the addresses file. Address is the peer's last working address or, if
-// there is no other, an untried one. It is empty if only the feature level (Level) is known. The
-// Peers field holds the address that --peers or --joined specified at the time of saving. The Proof
-// field is false if the peer does not support HMAC authentication.
+// savedPeer is one entry of the addresses file. Address is the peer's last working address. For a
+// peer that this server did not know when it started, it may be an untried one. It is empty if only
+// the feature level (Level) is known. The Peers field holds the address that --peers or --joined
+// specified at the time of saving. The Proof field is false if the peer does not support HMAC
+// authentication.
 type savedPeer struct {
 	Address string `json:"address"`
 	Peers   string `json:"peers,omitempty"`
@@ -110,10 +112,7 @@ func (b *Book) Save() {
 
 	all := map[raft.NodeID]savedPeer{}
 	for id, c := range b.contacts {
-		n := savedPeer{Address: c.candidates[fromFile], Peers: c.candidates[fromFlags]}
-		if c.reached || (n.Address == "" && n.Peers == "") {
-			n.Address = c.address()
-		}
+		n := savedPeer{Address: c.addressToSave(), Peers: c.candidates[fromFlags]}
 		if n.Address != "" && id != b.self {
 			all[id] = n
 		}
@@ -147,6 +146,20 @@ func (b *Book) Save() {
 		return
 	}
 	b.file.written = text
+}
+
+// addressToSave returns the value of savedPeer.Address for a peer. While the peer is down, the
+// address in use rotates through the candidates, and must not displace one that has worked.
+func (c *contact) addressToSave() string {
+	if c.reached {
+		return c.address()
+	}
+
+	isNewPeer := c.candidates[fromFile] == "" && c.candidates[fromFlags] == ""
+	if isNewPeer && (c.lastWorking == "" || c.source == FromAdmin) {
+		return c.address()
+	}
+	return cmp.Or(c.lastWorking, c.candidates[fromFile])
 }
 
 // ReadSaved returns the peer addresses that are saved in a data directory.
