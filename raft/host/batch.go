@@ -46,14 +46,14 @@ func (h *Host) submit(in *raft.Input) {
 	h.noticeStall()
 
 	stalled := b.stalledUntil != 0
-	hasEarlierWrites := len(h.writes) > 0 || len(b.writes) > 0
+	batchesWrites := len(h.writes) > 0 || len(b.writes) > 0
 	batchesReads := b.reading > 0 && !b.slow
 	switch {
 	case !b.leads:
 		h.enqueue(in)
 	// claimSpace has an effect, so it runs only if nothing else holds the write back.
 	case in.Kind == raft.InputPropose &&
-		(stalled || hasEarlierWrites || h.claimSpace(in) != raft.WhyNone):
+		(stalled || batchesWrites || h.claimSpace(in) != raft.WhyNone):
 		b.writes = append(b.writes, *in)
 	case in.Kind == raft.InputRead && (stalled || batchesReads):
 		b.reads = append(b.reads, *in)

@@ -95,8 +95,8 @@ func (c *causes) explain(failed *condition, s *trace.State) (clauses []string) {
 
 	if k := c.preVote; bears(k) {
 		concernsCandidate := id == k.server || (id == 0 && !surplus)
-		wantsLeaderDeposed := id == leaderOf(s) && failed.leads == failed.no
-		if !elections || concernsCandidate || wantsLeaderDeposed {
+		mayWantLeaderDeposed := id == leaderOf(s) && failed.leads == failed.no
+		if !elections || concernsCandidate || mayWantLeaderDeposed {
 			clauses = append(clauses, say.Textf("%v refused to vote for %v because a leader "+
 				`was still active ("preVote off" turns this rule off)`, k.peer, k.server))
 		}
@@ -125,9 +125,9 @@ func (c *causes) timer(failed *condition, s *trace.State) string {
 	}
 
 	if k := c.elected; k.server != 0 && k.server == leaderOf(s) {
-		concernsWinner := elections && (c.asked != 0 || failed.leads)
+		winnerMatters := elections && (c.asked != 0 || failed.leads)
 		anotherWasAsked := c.asked != 0 && c.asked != k.server
-		if concernsWinner || (anotherWasAsked && !k.acknowledged) {
+		if winnerMatters || (anotherWasAsked && !k.acknowledged) {
 			return say.Textf("%v was elected after its timer ran out", k.server)
 		}
 	}

@@ -174,18 +174,17 @@ func (v vocabulary) cutData(fields []string, write bool) (data string, rest []st
 			data, rest = data+" "+strings.Join(rest[:end+1], " "), rest[end+1:]
 			continue
 		}
+		if !write {
+			break
+		}
 
 		next, equals := rest[0], strings.Index(data, "=")
 		isStatus := slices.Contains(statusNames(), v.standard(next)) &&
 			(len(rest) == 1 || !slices.Contains(statusNames(), v.standard(rest[1]))) &&
 			len(fields) == len(rest)+1
-		if !write {
-			break
-		}
-
-		nextHasEquals := equals < 0 && next[0] == '='
+		nextStartsWithEquals := equals < 0 && next[0] == '='
 		nextIsValue := equals == len(data)-1 && !v.endsData(next) && !isStatus
-		if !nextHasEquals && !nextIsValue {
+		if !nextStartsWithEquals && !nextIsValue {
 			break
 		}
 		data, rest = data+next, rest[1:]

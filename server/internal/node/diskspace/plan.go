@@ -185,9 +185,9 @@ func (b *Budget) nextToReclaim(t *totals, wanted int64) (next *Account, waitingH
 		useful := fits && !a.expectsFailure() && a.gain() >= b.minGain
 		waitingHelps = waitingHelps || useful || a.Applying || a.Expired > 0
 
-		needsSnapshot := useful || (fits && a.wantsSnapshot)
+		isEligible := useful || (fits && a.wantsSnapshot)
 		keepsSnapshot := a.Sending && !blocked
-		if needsSnapshot && !keepsSnapshot {
+		if isEligible && !keepsSnapshot {
 			gain += a.gain()
 			if next == nil || a.gain() > next.gain() {
 				next = a

@@ -117,6 +117,10 @@ func (g *Gate) adoptVotersOf(leader raft.NodeID) {
 // find the right initial voters, and know that it may have only a part of the log. A log of one
 // entry cannot be partial, so the first start of a cluster does not wait for the disk.
 func (g *Gate) mayStore(m *raft.Message) bool {
+	if g.settings.Dir == "" {
+		return true
+	}
+
 	a, isAppend := m.Body.(*raft.AppendEntries)
 	suffices := func(f *File) bool {
 		if !slices.Equal(f.Voters, g.file.Voters) {
@@ -126,9 +130,6 @@ func (g *Gate) mayStore(m *raft.Message) bool {
 		return len(f.Holders) > 0 || isFirstStart
 	}
 
-	if g.settings.Dir == "" {
-		return true
-	}
 	d := &g.disk
 	return suffices(&d.saved) && (d.saving == nil || suffices(d.saving))
 }

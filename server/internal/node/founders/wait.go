@@ -62,11 +62,11 @@ func logEndOf(m *raft.Message) (end LogEnd, ok bool) {
 // compareLogs learns from a message whether its sender is a holder.
 func (g *Gate) compareLogs(m *raft.Message) {
 	end, ok := logEndOf(m)
-	listed := g.config.Member(m.From)
 	if !ok {
 		return
 	}
 
+	listed := g.config.Member(m.From)
 	isEstablished := g.hasData() && !g.waiting()
 	if isEstablished && (listed || !g.status.Doubtful) { // rule 10
 		return
