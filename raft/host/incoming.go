@@ -69,8 +69,12 @@ func (a *incomingSnapshot) clone() incomingSnapshot {
 
 // completedBy reports whether a chunk completes a snapshot.
 func (a *incomingSnapshot) completedBy(c *raft.InstallSnapshot) bool {
-	return c.Offset+uint64(len(c.Data)) == c.Snapshot.Size &&
-		(c.Offset == 0 || (a.snapshot == c.Snapshot && a.size == c.Offset))
+	isLast := c.Offset+uint64(len(c.Data)) == c.Snapshot.Size
+	if !isLast {
+		return false
+	}
+	isNext := a.snapshot == c.Snapshot && a.size == c.Offset
+	return c.Offset == 0 || isNext
 }
 
 // open returns a reader for the whole snapshot, of which c is the last chunk.

@@ -132,7 +132,8 @@ func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 	switch {
 	case seq == 0:
 		return plain, false
-	case !known && ((guarded && kv.mayHaveEvicted(since)) || kv.tombstoned(id, seq)):
+	case !known && guarded && kv.mayHaveEvicted(since),
+		!known && kv.tombstoned(id, seq):
 		return nil, true
 	case guarded && pending < kept && decodeSession(b).seq < seq:
 		// The Guard prefix is not needed. No earlier attempt of this write has been applied. If one

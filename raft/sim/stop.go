@@ -84,8 +84,8 @@ func (c *Cluster) stop(s *server) {
 // of the node.
 func (c *Cluster) advanceStop(s *server) {
 	st := s.host.Status()
-	if s.leaving == stopTransferring &&
-		(st.Stopped || (st.Role != raft.Leader && st.Transfer == 0)) {
+	hasSteppedDown := st.Role != raft.Leader && st.Transfer == 0
+	if s.leaving == stopTransferring && (st.Stopped || hasSteppedDown) {
 		s.leaving = stopFlushing
 	}
 	if s.leaving == stopFlushing && len(s.disk.pending) == 0 {

@@ -150,8 +150,11 @@ func (c *Cluster) receiveVersion(s *server, m *raft.Message) {
 
 // auditSaved checks that a server can apply what it writes to its disk.
 func (c *Cluster) auditSaved(s *server, w *raft.Write) {
-	if c.cfg.mixesVersions() && (slices.ContainsFunc(w.Entries, needsTTLs) ||
-		(w.Chunk != nil && c.audit.includesTTL(w.Chunk.Snapshot.Index))) {
+	if !c.cfg.mixesVersions() {
+		return
+	}
+	if slices.ContainsFunc(w.Entries, needsTTLs) ||
+		(w.Chunk != nil && c.audit.includesTTL(w.Chunk.Snapshot.Index)) {
 		s.version.hasTTL = true
 		c.auditOld(s, true)
 	}

@@ -244,12 +244,15 @@ func (a *Account) ClaimIncomingSnapshot(size uint64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	a.Offered, a.wanted, b.credit = bytes, 0, 0
-	// The snapshot may use the reserve if it has already begun, or if waiting would free nothing.
 	missing, pending := a.missingForOffer()
-	if missing <= 0 || (missing <= b.snapshotShare && (a.incoming == bytes || pending == 0)) {
+
+	// The snapshot may use the reserve if it has already begun, or if waiting would free nothing.
+	mayUseReserve := a.incoming == bytes || pending == 0
+	if missing <= 0 || (mayUseReserve && missing <= b.snapshotShare) {
 		a.incoming = bytes
 		return true
 	}
+
 	a.incoming = 0
 	b.requestSample()
 	return false

@@ -106,8 +106,9 @@ func (b *Budget) Plan(s *Sample) Plan {
 	p := Plan{Orders: map[*Account]Order{}, Hurry: low || t.spare <= 2*t.garbage,
 		NearlyFull: b.nearlyFull.holds, WritesWait: b.writesWait.holds}
 	for a := range s.Files {
+		shouldEvict := forced || (low && !a.Sending)
 		o := Order{Level: a.level(free - headroom), Retry: a.wanted > 0,
-			Evict: a.files.Obsolete > 0 && (forced || (low && !a.Sending))}
+			Evict: a.files.Obsolete > 0 && shouldEvict}
 		// Only a snapshot shows whether deletes have made a custom machine smaller.
 		o.Snapshot = a.Failed || (o.Level == AcceptsDeletes && a.MinSnapshot != a.MaxSnapshot)
 		if a == next {

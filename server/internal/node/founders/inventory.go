@@ -83,9 +83,11 @@ func (g *Gate) updateInventory() {
 // That is no protection if this voter may have lost the group's data with its disk.
 func (g *Gate) isProvenNew() bool {
 	inventory := &g.first.Record
+	if slices.Contains(inventory.Groups, g.settings.Name) {
+		return false
+	}
 	mayHaveLostIt := inventory.Latecomer && g.status.Doubtful
-	return !slices.Contains(inventory.Groups, g.settings.Name) &&
-		(inventory.AllGroups || (g.settings.FromCatalog && !mayHaveLostIt))
+	return inventory.AllGroups || (g.settings.FromCatalog && !mayHaveLostIt)
 }
 
 // isConfirmedNew reports whether an operator has confirmed to any member that this group is new.
