@@ -113,6 +113,7 @@ func (n *Node) assessMachine() {
 	if n.applied != m.applied {
 		m.applied, m.activeAt = n.applied, n.now
 	}
+
 	switch {
 	case n.applied >= m.goal.index:
 		next := ownMachine{goal: machineGoal{index: n.applying, setAt: n.now}, applied: n.applied}
@@ -127,6 +128,7 @@ func (n *Node) assessMachine() {
 		}
 		return
 	}
+
 	if n.now < m.deadline() || n.stopping {
 		return
 	}

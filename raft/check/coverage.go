@@ -86,6 +86,7 @@ func (c *Coverage) Observe(ev *trace.Event) {
 	if c.limits&MessagesOnly != 0 {
 		return // inferred events normally indicate a gap, but in 'raftarium lab' they are routine
 	}
+
 	if c.limits&Sampling != 0 {
 		if c.joining { // the header reported the sampling, but not when it started
 			c.sampledUntil = ev.At + sampledFor
@@ -94,10 +95,12 @@ func (c *Coverage) Observe(ev *trace.Event) {
 			c.limits &^= Sampling
 		}
 	}
+
 	if ev.How == trace.Inferred {
 		c.gap(ev.ID.Node)
 		return
 	}
+
 	switch b := ev.Body.(type) {
 	case trace.Missed:
 		c.gap(ev.ID.Node)
@@ -120,6 +123,7 @@ func (c *Coverage) Observe(ev *trace.Event) {
 			c.server(ev.ID.Node).askedFor = r.ForTerm
 		}
 	}
+
 	if c.limits&RealServers != 0 {
 		c.observeChecksums(ev)
 	}

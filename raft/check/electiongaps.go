@@ -19,6 +19,7 @@ func (c *Checker) resumeElections(n *node, f *trace.NodeState) {
 		n.deaf = max(n.deaf, f.Term)
 		return
 	}
+
 	switch {
 	case f.Boot != n.boot || !f.Alive:
 		// The server restarted during the gap, so it may legitimately have lost its votes.
@@ -28,6 +29,7 @@ func (c *Checker) resumeElections(n *node, f *trace.NodeState) {
 	default:
 		c.termTo(n, f.Term, false)
 	}
+
 	if f.Vote != 0 && f.Term > n.gone {
 		// The checker treats the server as doubtful (it may have lost data) only if it was doubtful
 		// both before and after the gap in its events.

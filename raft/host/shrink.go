@@ -142,6 +142,7 @@ func (h *Host) advanceShrink() bool {
 	if st.Stopped {
 		return false
 	}
+
 	// The pause lets entries that are in flight be applied before the snapshot, and reach the
 	// followers before the compaction. A follower would otherwise need the whole snapshot.
 	afterPause := h.now + h.opt.ShrinkAfter/20

@@ -72,17 +72,20 @@ func (h *History) Read(c *Cursor, visit func(Change) bool) error {
 	case c.Next > h.Last:
 		return nil
 	}
+
 	i, offset := c.segment-h.dropped, c.offset
 	if offset == 0 || i < 0 {
 		i = sort.Search(len(h.full), func(i int) bool { return h.full[i].last >= c.Next })
 		offset = 0
 	}
+
 	stopAfter := h.Last
 	for ; ; i, offset = i+1, 0 {
 		data := h.tail.data
 		if i < len(h.full) {
 			data = h.full[i].data
 		}
+
 		for offset < len(data) {
 			change, end := changeAt(data, offset)
 			if change.Index > stopAfter {
@@ -93,6 +96,7 @@ func (h *History) Read(c *Cursor, visit func(Change) bool) error {
 				stopAfter = change.Index
 			}
 		}
+
 		if offset < len(data) || i >= len(h.full) {
 			*c = Cursor{stopAfter + 1, i + h.dropped, offset}
 			return nil

@@ -173,11 +173,13 @@ func (kv *KV) list(l *List) (p Page) {
 	if l.Bytes > 0 {
 		left = min(left, l.Bytes)
 	}
+
 	kv.values.ascend([]byte(max(l.From, l.Prefix)), func(k, value []byte) bool {
 		key := string(k)
 		if !strings.HasPrefix(key, l.Prefix) || (l.To != "" && key >= l.To) {
 			return false
 		}
+
 		if l.NoValues {
 			value = nil
 		}
@@ -186,6 +188,7 @@ func (kv *KV) list(l *List) (p Page) {
 			p.Next = key
 			return false
 		}
+
 		p.Entries = append(p.Entries, KeyValue{Key: key, Value: string(value)})
 		if l.TTLs {
 			p.TTLs = append(p.TTLs, kv.ttl(k))

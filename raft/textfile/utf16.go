@@ -45,10 +45,12 @@ func (o *byteOrder) decode(b []byte) ([]byte, error) {
 			"as UTF-8", LineAt(out, len(out)))
 	}
 	unit := func(i int) rune { return rune(b[i+o.high])<<8 | rune(b[i+o.low]) }
+
 	for i := 0; i < len(b); i += 2 {
 		if i+1 == len(b) {
 			return fail()
 		}
+
 		r := unit(i)
 		switch {
 		case r == 0xfeff && len(out) == 0:

@@ -133,6 +133,7 @@ func (o *ownership) verify(when string) {
 func copiesStreamedData(h *harness) {
 	st := h.st.(store.Streamer)
 	h.grow(1, 2)
+
 	for i, size := range []int{100, 100_000} {
 		var data []byte
 		buffer := make([]byte, size)
@@ -152,11 +153,13 @@ func copiesStreamedData(h *harness) {
 			}
 			return nil
 		})
+
 		want = Ref(want.Mark, data)
 		if err != nil || ref != want {
 			h.Fatalf("WriteSnapshot from a reused buffer returned %+v, %v, want %+v", ref, err,
 				want)
 		}
+
 		h.model.Apply(&Step{Save: &ref, Data: data})
 		h.same(" after a snapshot was written from a reused buffer")
 	}

@@ -58,6 +58,7 @@ func (s *Service) servePlain(w http.ResponseWriter, r *http.Request, cmd machine
 	if cmd.Op == machine.OpGet && r.URL.Query().Has(stale) {
 		do = s.getStale
 	}
+
 	s.serveOrForward(w, r, body, func(ctx context.Context) error {
 		place, res, err := do(ctx, cmd)
 		if err != nil {
@@ -66,6 +67,7 @@ func (s *Service) servePlain(w http.ResponseWriter, r *http.Request, cmd machine
 		if !res.Found && cmd.Op != machine.OpPut {
 			return noKey(place, cmd.Key)
 		}
+
 		respond.SetIndexHeaders(w, place.Index, place.Term)
 		if res.TTL != 0 {
 			w.Header().Set(respond.HeaderTTL, ttl.Format(res.TTL))

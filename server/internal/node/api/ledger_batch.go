@@ -51,8 +51,10 @@ func parseBodies(lines []byte) (all [][]byte, err error) {
 		return nil, respond.BadRequest(
 			"the JSON is not valid UTF-8; send other bytes as bodyBase64")
 	}
+
 	d := json.NewDecoder(bytes.NewReader(lines))
 	d.DisallowUnknownFields()
+
 	for {
 		var e wire.LedgerEntry
 		start := d.InputOffset()
@@ -63,6 +65,7 @@ func parseBodies(lines []byte) (all [][]byte, err error) {
 		if errors.Is(err, io.EOF) {
 			return all, nil
 		}
+
 		var body string
 		if err == nil {
 			body, _, err = textOrBase64("body", e.Body, e.BodyBase64)

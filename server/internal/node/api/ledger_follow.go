@@ -58,6 +58,7 @@ func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
 func (f *ledgerStream) follow(disconnected <-chan struct{}, next raft.Index) {
 	beat := time.NewTicker(followHeartbeat)
 	defer beat.Stop()
+
 	for {
 		changed := f.Node.StatusChanged()
 		was := next
@@ -68,6 +69,7 @@ func (f *ledgerStream) follow(disconnected <-chan struct{}, next raft.Index) {
 		if (err != nil && !errors.Is(err, store.ErrNotYet)) || f.control.Flush() != nil {
 			return // the client gets the error when it reconnects
 		}
+
 		select {
 		case <-changed:
 		case <-beat.C:

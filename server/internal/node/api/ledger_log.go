@@ -50,6 +50,7 @@ func (l *ledger) bytes(pos uint64, size int) (at Place, data []byte, err error) 
 	if pos < l.base.Pos {
 		return at, nil, store.ErrGone
 	}
+
 	i, err := l.store.Find(pos)
 	for err == nil && len(data) < size {
 		var es []raft.Entry
@@ -68,6 +69,7 @@ func (l *ledger) bytes(pos uint64, size int) (at Place, data []byte, err error) 
 		}
 		i += raft.Index(len(es))
 	}
+
 	if len(data) > 0 {
 		return at, data, nil // any error recurs on the client's next read
 	}

@@ -99,11 +99,13 @@ func (p *pipeConn) readLoop() error {
 		if _, err = buf.ReadFrom(p.keepalive.Reader(r)); err != nil {
 			return nil
 		}
+
 		requests, err := multiplex.ReadRequests(buf.Bytes())
 		if err != nil {
 			return err
 		}
 		p.submit(requests)
+
 		p.keepalive.SetBusy(true)
 		for p.full() {
 			select {

@@ -198,6 +198,7 @@ func (s *Service) read(ctx context.Context, a *loop.Request) (Place, []byte, err
 			// index.
 			return Place{}, nil, respond.Refused(raft.WhyDiskFull, st.Leader)
 		}
+
 		hadLeader := st.Leader != 0
 		r, err := s.request(ctx, a)
 		if err != nil {
@@ -208,6 +209,7 @@ func (s *Service) read(ctx context.Context, a *loop.Request) (Place, []byte, err
 		if err == nil || !shouldRetryRead(r.Why, hadLeader) {
 			return placeOf(&r), r.Result, err
 		}
+
 		if deadline.IsZero() {
 			deadline = time.Now().Add(s.Timeout)
 		}

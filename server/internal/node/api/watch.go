@@ -147,6 +147,7 @@ func parseWatch(rawQuery string) (filter watch.Filter, from raft.Index, err erro
 	if err != nil {
 		return filter, 0, err
 	}
+
 	for name, values := range query {
 		switch {
 		case len(values) > 1:
@@ -166,6 +167,7 @@ func parseWatch(rawQuery string) (filter watch.Filter, from raft.Index, err erro
 				"and from", respond.Quote(name))
 		}
 	}
+
 	switch {
 	case query.Has("key") == query.Has("prefix"):
 		err = errors.New("give either key=KEY or prefix=PREFIX; an empty prefix selects all keys")

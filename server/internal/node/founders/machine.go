@@ -53,11 +53,13 @@ func (s *Start) fitsData() (bool, error) {
 	if s.Machine != "kv" {
 		return true, nil
 	}
+
 	valid, foreign, first := 0, 0, raft.Index(0)
 	for _, e := range s.Image.Entries {
 		if e.Kind != raft.EntryCommand || foreign >= maxForeignCommands {
 			continue
 		}
+
 		e, err := s.Whole(e)
 		switch {
 		case err != nil:
@@ -71,6 +73,7 @@ func (s *Start) fitsData() (bool, error) {
 			}
 		}
 	}
+
 	// A program may have proposed some malformed commands to the key-value store.
 	if foreign <= valid || s.Wrapped || s.Image.Snapshot.Index > 0 {
 		return foreign == 0, nil

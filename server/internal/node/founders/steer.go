@@ -72,6 +72,7 @@ func (g *Gate) nextOrder() order {
 	case !g.isProvenNew(): // any voter may still have data, so all of them must vote
 		return order{raft.InputFound, g.first.currentVoters}
 	}
+
 	// If the initial voters are unknown, the servers' lists may differ. A list is then usable only
 	// if it is a majority of the current voters, so that it overlaps every other usable list.
 	switch current, unknown := g.first.currentVoters, g.file.Voters == nil; {
