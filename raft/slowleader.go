@@ -116,6 +116,8 @@ func (n *Node) assessDisk(took Time) {
 	}
 	if p := n.fastSuccessor(took); p != nil {
 		s.recovered = period.shortest / 2
+		// transferAsked would answer the request in n.cause, but no request asked for this
+		// transfer.
 		*period, n.cause = slowPeriod{}, 0
 		n.transferAsked(p.id, WhySlowDisk)
 	}

@@ -40,6 +40,8 @@ func (h *Host) apply() (results []result) {
 		} else if h.levels != nil {
 			h.recordLevel(&es[i])
 		}
+		// Servers end their batches at different indexes, but tend to select the same aligned
+		// index, so its checksums can be compared. recordChecksum covers the last entry.
 		if es[i].Index == aligned && aligned != last {
 			checksums = h.appendChecksum(checksums, aligned)
 		}

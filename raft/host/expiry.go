@@ -99,6 +99,8 @@ func (h *Host) expire() (again bool) {
 		return false
 	}
 
+	// A quiescent server must keep reading its clock, because the TTL clock treats a gap longer
+	// than quiescentTick as a pause of the process.
 	if h.opt.ContinueTTL && st.Quiescent {
 		h.wake = min(h.wake, h.now+quiescentTick)
 	}

@@ -60,6 +60,8 @@ func (kv *KV) write(p *snapshotWriter, consume bool) {
 		return p.flushIfFull()
 	})
 
+	// The level is stored as padding of this varint, so that older releases can still read the
+	// snapshot. A table of TTLs implies LevelExpiry, so that format needs no padding.
 	p.paddedNumber(uint64(kv.sessions.len()), level)
 	kv.sessions.ascend(nil, func(id, session []byte) bool {
 		p.buf = append(append(p.buf, id...), session...)

@@ -49,6 +49,7 @@ func (kv *KV) applyOnce(e *envelope, id [16]byte, seq uint64, do func() Result) 
 		return SessionExpired().Encode()
 	}
 
+	// If this was the least recently used session, the cached index has to be recomputed.
 	if s.used == kv.eviction.oldest {
 		kv.eviction.oldest = 0
 	}

@@ -154,6 +154,8 @@ func (c *Cluster) leaderWillNotice(id raft.NodeID) bool {
 	if !c.mayLose(id) || c.changing() || !c.linkIsHealthy(lead, id) {
 		return false
 	}
+	// The leader must notice the rollback before the fault-free phase starts, because settle may
+	// kill servers.
 	if until > 0 && until < c.now+c.cfg.noticeTime() {
 		return false
 	}

@@ -115,6 +115,7 @@ func (c *backupWriter) write(out *backup.Writer) error {
 	}
 
 	for next := c.After.Index + 1; next <= c.Last; {
+		// Get the channel before the read, so that a change before the wait is not missed.
 		changed := c.Node.StatusChanged()
 		es, err := c.Node.Entries(next, min(c.Last, next+maxReadEntries-1), backup.BlockSize)
 		if errors.Is(err, store.ErrNotYet) { // committed, but not yet persisted on this server

@@ -135,6 +135,8 @@ func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, erro
 		s.Node.Abandon(pending...)
 	}
 
+	// Abandon refuses the appends that have not reached the core, so the replies may be complete
+	// even if ctx has ended.
 	select {
 	case <-replies.done:
 		return replies.places()

@@ -106,6 +106,7 @@ func (p *pipeConn) readLoop() error {
 		}
 		p.submit(requests)
 
+		// This loop reads no traffic while it waits for capacity, so suspend the keepalive timeout.
 		p.keepalive.SetBusy(true)
 		for p.full() {
 			select {
@@ -196,6 +197,8 @@ func (p *pipeConn) writeLoop() {
 		}
 		clear(done)
 
+		// ShutdownFrame tells the client that its unanswered requests were not accepted, so it must
+		// come after the responses to the accepted ones.
 		if draining && p.idle() {
 			draining = false
 			watchdog.Reset(p.StreamTime)

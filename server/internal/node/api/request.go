@@ -50,6 +50,7 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 	begun := time.Now()
 	if len(a.Command) > metrics.SmallBody {
 		size := min(int64(len(a.Command)), maxLargeBytes)
+		// Acquire also fails if ctx has already ended, which would be reported as overload.
 		if ctx.Err() != nil {
 			return Place{}, nil, notSubmitted()
 		}

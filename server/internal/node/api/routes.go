@@ -51,6 +51,8 @@ func (s *Service) Routes() http.Handler {
 	}
 
 	watches := g.Client(http.HandlerFunc(s.serveWatch))
+	// Requests for keys bypass the mux, because it cleans paths: it would redirect a request for
+	// the key a//b to a/b.
 	all := Keys(g.Client(s.Meter.Instrument("", s.serveKV)), KeyWatches(watches, http.HandlerFunc(
 		func(w http.ResponseWriter, r *http.Request) {
 			if _, pattern := mux.Handler(r); pattern == "" {

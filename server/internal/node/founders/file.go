@@ -249,6 +249,8 @@ func (f *File) Encode() []byte {
 	for _, id := range f.Voters {
 		line := id.String()
 		if !slices.Equal(f.Voters, f.Configured) {
+			// Release 0.6 refuses voters that differ from --peers, but it does not read a word in
+			// lower case as a voter.
 			line = strings.ToLower(line)
 		}
 		lines = append(lines, line)

@@ -66,6 +66,8 @@ func (g *Gate) updateView() {
 		}
 	}
 
+	// Keep the old pointer if the content is equal, because the node loop compares pointers to
+	// detect a change.
 	if !reflect.DeepEqual(v, g.view) {
 		g.view = v
 	}

@@ -41,6 +41,7 @@ func (n *Node) Copy(ctx context.Context) (Copy, error) {
 		err error
 	}
 
+	// done is unbuffered, so each result is either received by this call or released.
 	done, left := make(chan result), make(chan struct{})
 	defer close(left)
 	deliver := func(r result) {

@@ -65,6 +65,7 @@ func (m *Meter) newLoopMetrics() loopMetrics {
 		"10 s, in which the process was paused or got no CPU time; 0 if they were brief.",
 	).WithLabelValues()
 
+	// Create the counters now, so that they are exported as 0 before the first campaign ends.
 	for _, how := range []string{"won", "lost", "undecided"} {
 		r.Campaigns.WithLabelValues(how)
 	}
