@@ -39,7 +39,7 @@ func (plan *Plan) Restore(ctx context.Context, t *Target,
 		return err
 	}
 
-	// A restorer handles all groups of one backup, so each backup is read only once.
+	// A restorer handles all planned groups of one backup, so each backup needs only one restorer.
 	var done []*Checked
 	for _, p := range plan.Parts {
 		if slices.Contains(done, p.From) {
