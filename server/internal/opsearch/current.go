@@ -28,8 +28,9 @@ func openCurrent(r *replica, cfg *raft.Config, im *raft.Image) gate {
 	}
 
 	hasVotersFrom07 := r.dir.writer == Release07 && start.HasData() && start.File.Voters != nil
-	r.guessed = r.guessed ||
-		(hasVotersFrom07 && !slices.Equal(start.File.Voters, r.histories[r.group].founders))
+	if hasVotersFrom07 && !slices.Equal(start.File.Voters, r.histories[r.group].founders) {
+		r.guessed = true
+	}
 
 	g, _, err := start.Open()
 	if err != nil {
