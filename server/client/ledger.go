@@ -78,6 +78,7 @@ func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, e
 		ctx, cancel := c.bind(ctx)
 		defer cancel()
 		c.pool.AwaitLeader(ctx)
+
 		var rejected rejections
 		for misses, pause := 0, pauseFirst; c.doneErr(ctx) == nil; pause = min(2*pause, pauseMost) {
 			addr, _ := c.pool.Target(true)
@@ -89,9 +90,11 @@ func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, e
 			if errors.Is(err, errStopped) {
 				return
 			}
+
 			if from > begun {
 				misses, pause, rejected = 0, pauseFirst, rejections{}
 			}
+
 			err = rejected.failOver(ctx, c, addr, err)
 			var refused *RefusedError
 			if isFinal(err) && errors.As(err, &refused) {
@@ -103,9 +106,11 @@ func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, e
 					return
 				}
 			}
+
 			endpoint.ObserverOf(ctx).Interrupted(addr, err)
 			timeutil.Sleep(ctx, pause)
 		}
+
 		yield(Entry{}, c.doneErr(ctx))
 	}
 }

@@ -96,6 +96,7 @@ func (o *deleteOptions) deletePrefix(cmd *cobra.Command, what, prefix string) er
 			if err != nil || len(page.Entries) == 0 {
 				return err
 			}
+
 			writes := make([]machine.Write, len(page.Entries))
 			for i, kv := range page.Entries {
 				writes[i] = machine.Write{Key: kv.Key, Delete: true}
@@ -103,6 +104,7 @@ func (o *deleteOptions) deletePrefix(cmd *cobra.Command, what, prefix string) er
 			if _, err := c.Write(ctx, writes...); err != nil {
 				return err
 			}
+
 			deleted += len(writes)
 			l.From = page.Next
 			if l.From == "" {
@@ -110,6 +112,7 @@ func (o *deleteOptions) deletePrefix(cmd *cobra.Command, what, prefix string) er
 			}
 		}
 	})
+
 	switch {
 	case err != nil && deleted > 0:
 		return fmt.Errorf("%w; %s had been deleted before that, and the same command deletes "+

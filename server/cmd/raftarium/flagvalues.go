@@ -175,10 +175,12 @@ func parsePeers(flag, text string, allowEmpty bool) (map[raft.NodeID]string, err
 			return nil, fmt.Errorf("%s: %q names several servers: put commas between them, as "+
 				"1=host:port,2=host:port", flag, strings.TrimSpace(part))
 		}
+
 		if _, twice := peers[id]; twice {
 			return nil, fmt.Errorf("%s names server %d twice", flag, n)
 		}
 		peers[id] = addr
+
 		if allowEmpty && addr == "" {
 			continue
 		}
@@ -191,5 +193,6 @@ func parsePeers(flag, text string, allowEmpty bool) (map[raft.NodeID]string, err
 		}
 		owner[strings.ToLower(addr)] = id
 	}
+
 	return peers, nil
 }

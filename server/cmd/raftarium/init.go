@@ -56,15 +56,18 @@ func initCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			if err := plan.Create(); err != nil {
 				return err
 			}
+
 			printNextSteps(cmd.OutOrStdout(), &plan)
 			warnOfNames(cmd.ErrOrStderr(), plan.Addresses)
 			warnOfUnusablePorts(cmd.ErrOrStderr(), plan.Addresses)
 			return nil
 		},
 	}
+
 	storeFlag(cmd, &plan.Store)
 	cmd.Flags().BoolVar(&plan.AllowFaults, "allow-faults", false, "allow holders of the token to "+
 		"cut links, force elections and take snapshots")

@@ -94,6 +94,7 @@ func getCommand() *cobra.Command {
 					}
 					return printJSON(cmd.OutOrStdout(), key)
 				}
+
 				value, _, err := a.readValue(ctx, c, args[0])
 				if err != nil {
 					return noValue(err)
@@ -102,6 +103,7 @@ func getCommand() *cobra.Command {
 			})
 		},
 	}
+
 	a.flags(cmd)
 	cmd.Flags().BoolVar(&a.stale, "stale", false, "read from one server without a quorum; the "+
 		"result may be out of date")

@@ -77,6 +77,7 @@ func (o *listOptions) list(ctx context.Context, c *client.Client, prefix string,
 		if err != nil {
 			return err
 		}
+
 		// Print the log index at which the first page was read. A watch that starts after that
 		// index misses no change. The index is valid only in the cluster with this UUID.
 		if o.json && l.From == "" {
@@ -85,6 +86,7 @@ func (o *listOptions) list(ctx context.Context, c *client.Client, prefix string,
 		}
 		o.print(out, &page, printed == 0)
 		printed += uint32(len(page.Entries))
+
 		l.From = page.Next
 		last := l.From == "" || (o.limit > 0 && printed >= o.limit)
 		if last && o.json {

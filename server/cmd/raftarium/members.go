@@ -42,12 +42,14 @@ func membersListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			members := []listedMember{}
 			for i := range s.Servers {
 				if r := &s.Servers[i]; r.Member != "none" {
 					members = append(members, listedMember{r.ID, r.Member, r.Address})
 				}
 			}
+
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), members)
 			}
@@ -58,6 +60,7 @@ func membersListCommand() *cobra.Command {
 			return table.Flush()
 		},
 	}
+
 	a.flags(cmd)
 	return cmd
 }

@@ -45,15 +45,18 @@ func tapCommand() *cobra.Command {
 			if err := p.Choose(cmd.Context(), passwordPrompt(cmd)); err != nil {
 				return err
 			}
+
 			relays, err := connect.OpenRelays(args)
 			if err != nil {
 				return err
 			}
 			p.Chosen.Config.Relays = relays
+
 			fmt.Fprintln(cmd.OutOrStdout(), "waiting for a member at "+strings.Join(args, ", "))
 			return o.run(cmd.OutOrStdout(), &p)
 		},
 	}
+
 	o.flags(cmd)
 	return cmd
 }

@@ -34,10 +34,12 @@ func transferCommand() *cobra.Command {
 				}
 				to = id
 			}
+
 			s, err := a.transfer(cmd.Context(), to)
 			if err != nil {
 				return err
 			}
+
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), struct {
 					Leader raft.NodeID `json:"leader"`
@@ -48,6 +50,7 @@ func transferCommand() *cobra.Command {
 			return nil
 		},
 	}
+
 	a.flags(cmd)
 	return cmd
 }

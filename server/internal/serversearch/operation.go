@@ -124,6 +124,7 @@ func (w *workload) viaHTTP(o *operation, via *http.Client, to raft.NodeID, timeo
 	default:
 		q.method, q.path = http.MethodGet, "/v1/kv/"+o.key
 	}
+
 	switch r := w.cluster.send(via, q); {
 	case r.status == http.StatusOK:
 		w.complete(o, r.body, r.index)

@@ -26,6 +26,7 @@ func Plan(dir string, machines [][]string, replace bool) (plan []Certificate, er
 		return nil, fmt.Errorf("reading %s: %w; correct the file, or move it aside and list all "+
 			"names of each certificate", path, err)
 	}
+
 	for _, names := range machines {
 		host, file := names[0], tlsconfig.FileName(names[0])
 		for _, other := range machines {
@@ -34,6 +35,7 @@ func Plan(dir string, machines [][]string, replace bool) (plan []Certificate, er
 					"HOST with a name that only this machine has", file)
 			}
 		}
+
 		existing, err := tlsconfig.IssuedNames(dir, host)
 		if err != nil {
 			return nil, err
@@ -42,6 +44,7 @@ func Plan(dir string, machines [][]string, replace bool) (plan []Certificate, er
 		if !replace {
 			names = union(previous, names)
 		}
+
 		notes := describeChange(previous, names)
 		if record[host] == nil {
 			notes = append(notes, fmt.Sprintf("%s had no record of this certificate (recorded: "+

@@ -136,6 +136,7 @@ func keyOf(client int) string { return fmt.Sprintf("raftarium-bench/%d", client)
 func (r *run) work(ctx, timed context.Context, key string) {
 	ctx, cancel := context.WithCancel(ctx) // avoids contention on a shared Done channel
 	defer cancel()
+
 	written := false
 	for first := true; first || timed.Err() == nil; first = false {
 		begun, histogram := time.Now(), r.writes
@@ -150,12 +151,14 @@ func (r *run) work(ctx, timed context.Context, key string) {
 			_, err = r.client.Put(ctx, key, r.value)
 			written = written || err == nil
 		}
+
 		if remote.IsClusterError(err) {
 			r.abort(err)
 		}
 		if err != nil && ctx.Err() != nil {
 			return
 		}
+
 		r.record(histogram, time.Since(begun), err)
 		if err != nil {
 			timeutil.Sleep(timed, 10*time.Millisecond) // back off: a rejection can be immediate

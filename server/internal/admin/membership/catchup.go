@@ -55,11 +55,13 @@ func (m *Changer) catchUp(ctx context.Context, id raft.NodeID) error {
 		if ctx.Err() != nil && !endpoint.IsClusterError(err) { // the survey may be incomplete
 			return &CatchUpError{ID: id, Err: errors.New("the wait was ended"), Last: last}
 		}
+
 		var missing uint64
 		var why Obstacle
 		if err == nil {
 			missing, why, err = assessLearner(s, id, &progress)
 		}
+
 		switch {
 		case err == errNoLongerMember && time.Since(begun) < resultTimeout:
 			timeutil.Sleep(ctx, 50*time.Millisecond)
@@ -81,6 +83,7 @@ func (m *Changer) catchUp(ctx context.Context, id raft.NodeID) error {
 				m.Progress.Waiting(id, why)
 			}
 		}
+
 		timeutil.Sleep(ctx, 200*time.Millisecond)
 	}
 }

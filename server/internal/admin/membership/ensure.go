@@ -110,6 +110,7 @@ func (m *Changer) surveyForAdding(ctx context.Context, id raft.NodeID,
 	if err != nil {
 		return nil, err
 	}
+
 	switch r, invalid := member(s, id), address.CheckServer(id, addr); {
 	case s.Local && addr != "":
 		return nil, fmt.Errorf("this is a cluster of 'raftarium run', which starts the new server "+

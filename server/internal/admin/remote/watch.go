@@ -151,11 +151,13 @@ func (w *Watcher) receive(ctx context.Context, address string) error {
 		if err != nil {
 			return err
 		}
+
 		w.frames.Add(1)
 		if w.Stream.Ready() && !w.connected {
 			w.connected = true
 			w.logConnected(first, address)
 		}
+
 		if err := w.Consume(); err != nil {
 			return err
 		}

@@ -34,12 +34,14 @@ func CheckDirs(dirs []string) error {
 		return exit.Usagef("--data names %d directories; a cluster has up to %d servers", len(dirs),
 			raft.MaxMembers)
 	}
+
 	if data := RunDir(dirs); data != "" {
 		if _, err := os.Stat(filepath.Join(data, "cluster.json")); err == nil {
 			return fmt.Errorf("--data %s: %s holds a cluster of 'raftarium run' already; use "+
 				"another directory", dirs[0], data)
 		}
 	}
+
 	seen := map[string]bool{}
 	for _, dir := range dirs {
 		whole, err := filepath.Abs(dir)

@@ -114,6 +114,7 @@ func (s *Server) serveShows(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.close()
+
 	var sent *activeShow
 	for s.ctx.Err() == nil {
 		s.mu.Lock()

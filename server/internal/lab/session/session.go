@@ -90,6 +90,7 @@ func (s *session) loop(ctx context.Context) error {
 				again()
 			}()
 		}
+
 		s.progress.Restart()
 		err := s.round(ctx, round)
 		s.progress.Clear()
@@ -100,6 +101,7 @@ func (s *session) loop(ctx context.Context) error {
 				err = fmt.Errorf("%s could not be tested", s.name())
 			}
 		}
+
 		again()
 		if ctx.Err() != nil || exit.Status(err) == exit.Usage || (!s.Watch && s.page == nil) {
 			if errors.Is(err, context.Canceled) {

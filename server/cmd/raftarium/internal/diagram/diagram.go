@@ -87,6 +87,7 @@ type exporter struct {
 func (e *exporter) read(r *export.Recording) error {
 	source := r.Source() // unlike r.Events, it adds the violations that nobody has recorded
 	defer source.Close()
+
 	previous, nextCheck := raft.Time(-1), 1024
 	for events := make([]trace.Event, 0, 256); ; {
 		var err error
@@ -103,6 +104,7 @@ func (e *exporter) read(r *export.Recording) error {
 				e.times = append(e.times, ev.At)
 			}
 		}
+
 		if errors.Is(err, io.EOF) {
 			err := e.checkRange(previous, End)
 			if err != nil && r.Lost() != "" {
@@ -113,6 +115,7 @@ func (e *exporter) read(r *export.Recording) error {
 		if err != nil {
 			return err
 		}
+
 		if len(e.times) >= nextCheck {
 			d := e.diagram(sequence.Options{})
 			if len(d.Rows) > maxRows(d)+rowMargin || errors.Is(e.checkSize(d), mermaid.ErrTooLong) {

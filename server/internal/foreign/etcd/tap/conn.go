@@ -64,6 +64,7 @@ func (c *conn) serve() {
 		delete(c.relay.tap.conns, c)
 		c.relay.tap.mu.Unlock()
 	}()
+
 	in := &teeReader{from: c.client, paused: true}
 	from := bufio.NewReaderSize(in, 32<<10)
 	for {
@@ -77,11 +78,13 @@ func (c *conn) serve() {
 			c.forwardRaw(in, from, err)
 			return
 		}
+
 		x := c.exchange(r)
 		if fate := c.allow(x); fate != Passed {
 			c.refuse(x, in, fate)
 			return
 		}
+
 		in.to = c.server
 		c.exchanges <- x
 		in.paused = false

@@ -63,6 +63,7 @@ func (a *appendDecoder) read(emit func(*Message)) error {
 		if err != nil {
 			return err
 		}
+
 		var m Message
 		switch kind {
 		case frameKeepalive:
@@ -81,6 +82,7 @@ func (a *appendDecoder) read(emit func(*Message)) error {
 		if err != nil {
 			return err
 		}
+
 		emit(&m)
 	}
 }

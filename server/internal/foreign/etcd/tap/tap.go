@@ -98,12 +98,14 @@ func (r *relay) accept() {
 			r.tap.cfg.Log.Warn("a relay could not take a connection", "to", r.to, "err", err)
 			continue
 		}
+
 		select {
 		case slots <- struct{}{}:
 		default:
 			_ = client.Close() // the dialing member will retry
 			continue
 		}
+
 		c := &conn{relay: r, client: client, exchanges: make(chan *exchange, 16)}
 		if !r.tap.register(c) {
 			_ = client.Close()
