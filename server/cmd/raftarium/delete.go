@@ -69,6 +69,7 @@ func delCommand() *cobra.Command {
 }
 
 func (o *deleteOptions) checkArgs(cmd *cobra.Command, args []string) error {
+	isEmptyArgument := len(args) == 1 && args[0] == ""
 	switch {
 	case cmd.Flags().Changed("if-value") && (o.prefix || o.all):
 		return exit.Usagef("--if-value applies to a single key; leave out --prefix and --all")
@@ -77,7 +78,7 @@ func (o *deleteOptions) checkArgs(cmd *cobra.Command, args []string) error {
 			"some keys, write 'raftarium del --prefix PREFIX'")
 	case o.all:
 		return nil
-	case o.prefix && (len(args) == 0 || (len(args) == 1 && args[0] == "")):
+	case o.prefix && (len(args) == 0 || isEmptyArgument):
 		return exit.Usagef("--prefix needs a prefix that is not empty; to delete every key, " +
 			"write 'raftarium del --all'")
 	}

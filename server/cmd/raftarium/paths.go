@@ -113,9 +113,11 @@ func expandPathArgs(cmd *cobra.Command, args []string) error {
 // checkOutputs returns an error if a command would write its output over a cluster's credentials.
 func checkOutputs(cmd *cobra.Command, args []string) (err error) {
 	verify, _ := cmd.Flags().GetBool("verify")
-	if len(args) > 0 && (cmd.Name() == "record" || (cmd.Name() == "backup" && !verify)) {
+	writesToArgument := cmd.Name() == "record" || (cmd.Name() == "backup" && !verify)
+	if len(args) > 0 && writesToArgument {
 		return clusterinit.CheckOutput(args[0])
 	}
+
 	for _, name := range []string{"out", "junit", "record"} {
 		if f := cmd.Flag(name); f != nil {
 			err = errors.Join(err, clusterinit.CheckOutput(f.Value.String()))

@@ -125,10 +125,15 @@ func (c *cluster) groupCount() int {
 func (c *cluster) recovered() bool {
 	for group := range c.groupCount() {
 		leader := c.leader(group)
-		if leader == nil || (leader.status.Config != c.leader(0).status.Config &&
-			(c.Tested == Current || c.leader(0).config.Member(leader.server.id))) {
+		if leader == nil {
 			return false
 		}
+
+		hasOtherMembers := leader.status.Config != c.leader(0).status.Config
+		if hasOtherMembers && (c.Tested == Current || c.leader(0).config.Member(leader.server.id)) {
+			return false
+		}
+
 		for _, id := range leader.members {
 			if r := c.server(id).replicas[group]; r == nil || !r.follows(leader) ||
 				r.status.Config != leader.status.Config || r.refusesMember() {

@@ -89,8 +89,7 @@ func (r *replica) checkElection() {
 // checkCommit adds the entries that a leader has committed to the history.
 func (r *replica) checkCommit() {
 	h, commit := &r.histories[r.group], r.status.Commit
-	if h.last() > 0 && (!r.agreesUpTo(min(commit, h.last())) ||
-		(h.marks[h.last()-1].Term == r.status.Term && h.leader != r.server.id)) {
+	if h.last() > 0 && r.contradictsHistory(h, commit) {
 		r.forked()
 	}
 	if r.server.stray || r.result.ended() || commit <= h.last() {
@@ -116,6 +115,15 @@ func (r *replica) checkCommit() {
 	if n := len(h.configs); n == 0 || h.configs[n-1] != h.config.Pack() {
 		h.configs = append(h.configs, h.config.Pack())
 	}
+}
+
+// contradictsHistory reports whether a leader's log differs from h, or another server has committed
+// the last entry of h in this leader's term. h must not be empty.
+func (r *replica) contradictsHistory(h *history, commit raft.Index) bool {
+	if !r.agreesUpTo(min(commit, h.last())) {
+		return true
+	}
+	return h.marks[h.last()-1].Term == r.status.Term && h.leader != r.server.id
 }
 
 // hasWrongList reports whether the replica has data, but still takes its voters from a

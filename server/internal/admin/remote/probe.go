@@ -32,8 +32,10 @@ func (c *Cluster) Round(grace time.Duration) endpoint.Round {
 		Grace: min(grace, c.probeTimeout()/4), // leave most of the timeout for the command itself
 		Decisive: func(v *endpoint.View) bool {
 			r, rejected := errors.AsType[*endpoint.StatusError](v.Err)
-			return v.HasStatus() ||
-				(rejected && (r.Status == http.StatusUnauthorized || r.UnknownGroup()))
+			if v.HasStatus() {
+				return true
+			}
+			return rejected && (r.Status == http.StatusUnauthorized || r.UnknownGroup())
 		}}
 }
 
