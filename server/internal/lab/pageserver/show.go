@@ -130,6 +130,7 @@ func (s *Server) serveShows(w http.ResponseWriter, r *http.Request) {
 			c.write(websocket.MessageText, text)
 			sent = current
 		}
+
 		select {
 		case <-current.ctx.Done():
 		case text := <-c.received:
