@@ -169,6 +169,7 @@ func (a *adminCall) Probe(ctx context.Context, grace time.Duration) (*endpoint.P
 	}
 
 	var first error
+	// AdminAddresses lists the seeds first, and ProbeAll keeps that order.
 	for _, v := range views[:len(p.Seeds())] {
 		err := a.client.failOver(ctx, v.Address, notDelivered(ctx, v.Address, v.Err))
 		if isFinal(err) {

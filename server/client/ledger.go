@@ -56,6 +56,7 @@ func (c *Client) AppendAll(ctx context.Context, bodies ...[]byte) ([]Place, erro
 		err = fmt.Errorf("it has %d places for %d bodies", len(all.Entries), len(bodies))
 	}
 	if err != nil {
+		// The server has reported success, so the error must not say that nothing was appended.
 		return nil, &UnknownError{fmt.Errorf("reading the answer: %w", err)}
 	}
 

@@ -101,6 +101,8 @@ func groupsAddCommand() *cobra.Command {
 
 			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
 			defer cancel()
+			// Adding a group also succeeds if it exists, so list the groups first to tell the two
+			// cases apart.
 			var before wire.Groups
 			if err := a.Groups(ctx, http.MethodGet, nil, &before); err != nil {
 				return err

@@ -89,6 +89,7 @@ func (c *cluster) startNewServer(forgetGroups bool) raft.NodeID {
 // interrupt is set, a fault may occur during the attempt.
 func (c *cluster) attemptChange(interrupt bool) (output string) {
 	h := c.pending
+	// The attempt gets its own stream, because injectFault may use c.random concurrently.
 	random := split(c.random)
 	start := time.Now()
 

@@ -86,6 +86,7 @@ func Verify(dir string) (*Report, error) {
 	if d := in.Damage; d != nil {
 		v.Verdict = Damaged
 		v.Damage = append(v.Damage, Damage{d.File, d.Offset, d.Found})
+		// Inspect reports one damaged place. Walk continues after damage, and so finds the others.
 		err = store.Walk(dir, store.ReadOnly(), func(it *store.Item) error {
 			if it.Kind == raft.EntryConfig {
 				config = raft.Packed(it.Data)

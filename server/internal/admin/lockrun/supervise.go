@@ -74,6 +74,7 @@ func (j *Job) runHolding(lock heldLock) (Result, error) {
 	}
 
 	leftovers := g.running()
+	// Stop the processes first, because another client can acquire the lock once it is released.
 	stopped := j.stop(g, lock)
 	released := j.release(lock)
 	result := g.close()

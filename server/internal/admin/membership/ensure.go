@@ -57,6 +57,8 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 	case voter && len(old) == 0:
 		return m.ConfirmVoter(ctx, id, checkNotVoters(s, id))
 	case voter && absent != nil && s.MayHaveHad(old[0]):
+		// An earlier attempt may have ended before every group had removed the old server, so
+		// submit the change again. MayHaveHad keeps an unknown ID from counting as removed.
 		return m.vote(ctx, id, old)
 	case absent != nil:
 		return absent

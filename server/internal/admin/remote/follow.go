@@ -89,6 +89,8 @@ func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft
 
 	isPrevious := func(v endpoint.View) bool { return v.Err == nil && v.ID == previous }
 	for i, view := range views {
+		// Report the previous server as lost once it is not among the remaining candidates. The
+		// next server's hub may never hear from it, so the viewer would still show it as healthy.
 		if previous != 0 && !slices.ContainsFunc(views[i:], isPrevious) {
 			lost(previous)
 			previous = 0

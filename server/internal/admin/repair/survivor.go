@@ -105,6 +105,7 @@ func (s *Survivor) openGroup(dir string) error {
 	}
 
 	in := &backup.Checked{Name: dir}
+	// Add the store before it is verified, so that Close also closes it after an error.
 	s.Inputs, s.stores = append(s.Inputs, in), append(s.stores, saved)
 	if in.Source, err = backup.Saved(saved, group, began.Machine); err == nil {
 		in.Groups, err = backup.Check(in.Source)

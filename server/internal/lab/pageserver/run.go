@@ -37,6 +37,8 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 	public := id == current.publicID
 	if (public || id == current.id) && current.open != nil {
 		ctx, open = current.ctx, current.open
+		// Show replaces s.current under s.mu and then waits for the viewers, so this viewer must be
+		// counted before the lock is released.
 		current.viewers.Add(1)
 		defer current.viewers.Done()
 	}

@@ -87,6 +87,8 @@ func (c *Cluster) open(ports childproc.Ports) (err error) {
 		return cmp.Or(rundir.InUse(c.cfg.Dir), hints.ListenError(c.cfg.Page.Listen, err))
 	}
 	n := c.cfg.Nodes
+	// Each member needs three ports: for its clients, for its relay, and for the peer traffic that
+	// the relay forwards to it.
 	_, err = ports.Addresses(0, 3*n)
 	_ = trial.Close()
 	if err != nil {

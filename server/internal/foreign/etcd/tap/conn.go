@@ -229,6 +229,8 @@ func (c *conn) readRequest(x *exchange) error {
 		cfg.ParseError(x.direction.from, x.direction.to, err)
 	}
 
+	// The teeReader forwards only what is read, so read the rest of the body even if it could not
+	// be parsed.
 	_, err = io.Copy(io.Discard, x.request.Body)
 	return err
 }
