@@ -250,8 +250,9 @@ func (r *memberRecord) refutes(suspect *memberRecord) bool {
 
 	isWitness := r.evidence == ""
 	isInOlderTerm := suspect.led && r.latest.term < suspect.term
-	isOutweighed := r.latest.indirect && suspect.strong
-	return isWitness && !isInOlderTerm && !isOutweighed
+	// Values that may be stale do not refute strong evidence.
+	isTooUncertain := r.latest.indirect && suspect.strong
+	return isWitness && !isInOlderTerm && !isTooUncertain
 }
 
 func (c *continuity) responding(now time.Time, r *memberRecord) bool {

@@ -205,8 +205,8 @@ func (c *core) receive(in *raft.Message) {
 func (c *core) answerStale(m *raftpb.Message) {
 	quiet := !c.cfg.CheckQuorum && !c.cfg.PreVote
 	isAppend := m.Type == raftpb.MsgApp || m.Type == raftpb.MsgHeartbeat
-	isIgnoredIfStale := m.Type == raftpb.MsgVote || (quiet && isAppend)
-	if raft.Term(m.Term) < c.noted.term && isIgnoredIfStale {
+	needsReplyIfStale := m.Type == raftpb.MsgVote || (quiet && isAppend)
+	if raft.Term(m.Term) < c.noted.term && needsReplyIfStale {
 		c.sendSaved(raftpb.Message{Type: raftpb.MsgAppResp, To: m.From, Term: uint64(c.noted.term)})
 	}
 }

@@ -288,9 +288,10 @@ func sameOrigin(origin, host string) bool {
 	}
 
 	isHTTP := u.Scheme == "http" || u.Scheme == "https"
-	isBareHost := u.Host != "" && u.User == nil && u.Path == ""
-	return isHTTP && isBareHost &&
-		strings.EqualFold(trimDefaultPort(u.Scheme, u.Host), trimDefaultPort(u.Scheme, host))
+	if !isHTTP || u.Host == "" || u.User != nil || u.Path != "" {
+		return false
+	}
+	return strings.EqualFold(trimDefaultPort(u.Scheme, u.Host), trimDefaultPort(u.Scheme, host))
 }
 
 // IsRead reports whether r is a GET or HEAD request.
