@@ -105,7 +105,8 @@ func (w *poller) pollRaft() {
 		}
 		// If /debug/vars worked before and is now unreachable, skip the status call, which would
 		// fail in the same way.
-		if !detailed || (err != nil && !(hadVars && probe.Unreachable(err))) {
+		becameUnreachable := hadVars && probe.Unreachable(err)
+		if !detailed || (err != nil && !becameUnreachable) {
 			if err = poll(w.readStatus); detailed && etcd.Responded(err) {
 				w.detailed.Store(false)
 			}

@@ -194,7 +194,8 @@ func (c *Cluster) checkSource(m *etcd.Member) {
 			s.source = w
 			return
 		}
-		pending = pending || (!w.polled && (w.at == s.at || w.want.Load() > 0))
+		mayReachMember := w.at == s.at || w.want.Load() > 0
+		pending = pending || (!w.polled && mayReachMember)
 	}
 	if pending {
 		return // a poller's first round may still find the member

@@ -34,10 +34,12 @@ func (h *Hub) orphanedFlight(f trace.Flight) bool {
 	}
 	to, link := h.state.Node(f.Message.To), h.state.Link(f.Message.From, f.Message.To)
 	overdue := h.given - f.SentAt - link.Delay - link.Jitter
+	isDown := to != nil && to.Known && !to.Alive
+	isUnreachable := to != nil && to.Silent
 	switch {
 	case link.Clog || (to != nil && to.Paused):
 		return false
-	case to != nil && (to.Silent || (to.Known && !to.Alive)):
+	case isDown || isUnreachable:
 		return overdue > silence
 	}
 	return overdue > maxFlightTime

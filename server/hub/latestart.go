@@ -52,8 +52,10 @@ func (h *Hub) connecting(now raft.Time) bool {
 // normally the current time. Read results get h.given instead, so that they do not advance the
 // hub's time. So do measurements while the hub is still connecting or has events to merge.
 func (h *Hub) timeFor(body trace.Body) raft.Time {
-	if body.Kind() == trace.KindReturned ||
-		(body.Kind() == trace.KindMeasured && (h.connecting(h.now()) || h.merger.Held() > 0)) {
+	if body.Kind() == trace.KindReturned {
+		return h.given
+	}
+	if body.Kind() == trace.KindMeasured && (h.connecting(h.now()) || h.merger.Held() > 0) {
 		return h.given
 	}
 	return h.now()

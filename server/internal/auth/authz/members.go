@@ -22,8 +22,10 @@ func (g *Guard) fromMember(r *http.Request) bool {
 
 // hasVerifiedCert reports whether the client presented a verified TLS certificate.
 func (g *Guard) hasVerifiedCert(r *http.Request) bool {
-	return r.TLS != nil &&
-		(len(r.TLS.VerifiedChains) > 0 || (g.Verified && len(r.TLS.PeerCertificates) > 0))
+	if r.TLS == nil {
+		return false
+	}
+	return len(r.TLS.VerifiedChains) > 0 || (g.Verified && len(r.TLS.PeerCertificates) > 0)
 }
 
 // allowsClientAuth reports whether the client presented a certificate whose extended key usage

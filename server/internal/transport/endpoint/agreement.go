@@ -91,7 +91,8 @@ func (p *Pool) AwaitAgreement(ctx context.Context) error {
 func (p *Pool) Identify(ctx context.Context, addr string) error {
 	p.mu.Lock()
 	s := p.servers[addr]
-	known := p.id != "" || (s != nil && (s.opaque || !s.answered.IsZero()))
+	hasResponded := s != nil && (s.opaque || !s.answered.IsZero())
+	known := p.id != "" || hasResponded
 	p.mu.Unlock()
 	if !known {
 		if err := p.Check(ctx, addr); err != nil {
@@ -128,5 +129,8 @@ func (p *Pool) needsProbe(addr string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := p.servers[addr]
-	return p.id != "" && (s == nil || (!s.enforces && !s.opaque))
+	if s != nil && (s.enforces || s.opaque) {
+		return false
+	}
+	return p.id != ""
 }

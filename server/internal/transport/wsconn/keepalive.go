@@ -194,7 +194,8 @@ func (h *Keepalive) maxMissed() int {
 
 // timeoutSuspended reports whether a lack of traffic is expected, and so must not cause a timeout.
 func (h *Keepalive) timeoutSuspended() bool {
-	return h.busy.Load() || ((h.role == receiver || h.role == streamer) && !h.pinged.Load())
+	needsFirstPing := h.role == receiver || h.role == streamer
+	return h.busy.Load() || (needsFirstPing && !h.pinged.Load())
 }
 
 func (h *Keepalive) ping(ctx context.Context, conn *websocket.Conn) {
