@@ -79,6 +79,7 @@ func (b *bench) bugs() error {
 		b.summarize(fmt.Sprintf("planted bugs found within %d s each", b.seconds), "9 in 10",
 			"%d of %d, %d by a panic; %d excluded", found, len(rows), crashes, len(excluded))
 	}()
+
 	for _, bug := range b.subjects.Bugs {
 		if !b.only.MatchString(bug.Name) {
 			continue
@@ -87,6 +88,7 @@ func (b *bench) bugs() error {
 			excluded = append(excluded, []string{bug.Name, bug.Excluded})
 			continue
 		}
+
 		r, err := b.labOn(bug.Name, latestYear, "--seconds", strconv.Itoa(b.seconds))
 		if err != nil {
 			return err

@@ -15,11 +15,13 @@ type rate struct{ runs, simulated float64 }
 func (b *bench) speed() error {
 	baseline := *b
 	baseline.program = b.baseline
+
 	for _, name := range typical {
 		dir, err := b.write(name, latestYear)
 		if err != nil {
 			return err
 		}
+
 		var before rate
 		var baselineErr error
 		var group sync.WaitGroup
@@ -31,6 +33,7 @@ func (b *bench) speed() error {
 		if err != nil || baselineErr != nil {
 			return errors.Join(err, baselineErr)
 		}
+
 		b.summarize("runs and simulated seconds per CPU second, "+name, "", "%.1f and %.1f",
 			now.runs, now.simulated)
 		if b.baseline != "" {

@@ -61,6 +61,7 @@ func (c *embeddedCluster) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for i, cfg := range c.configs {
 		settings, err := json.Marshal(cfg)
 		if err != nil {
@@ -74,6 +75,7 @@ func (c *embeddedCluster) start(ctx context.Context) error {
 		c.processes = append(c.processes, p)
 		c.configs[i].Restarted = true
 	}
+
 	for _, cfg := range c.configs {
 		var client *rpc.Client
 		if err := c.await(ctx, func(context.Context) (err error) {

@@ -126,10 +126,12 @@ func itemsOf(c *course.Course, library []lesson.Lesson, museum []exhibit) []page
 			}
 		}
 	}
+
 	for _, l := range library {
 		items = append(items, pages.Item{Ref: answers.Ref{Kind: answers.KindLesson, Name: l.Name},
 			Title: l.Title, Summary: l.Lesson, Query: "?scenario=" + l.Name + "&calm"})
 	}
+
 	for _, x := range museum {
 		if slices.ContainsFunc(museum,
 			func(staged exhibit) bool { return staged.Stages == x.Name }) {

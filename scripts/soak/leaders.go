@@ -80,11 +80,13 @@ func (f *faults) rotateLeaders(s *server) {
 			panic(err) // the addresses are always valid
 		}
 		defer c.Close()
+
 		ctx, cancel := context.WithTimeout(f.ctx, limit)
 		defer cancel()
 		if _, err := c.PutTTL(ctx, "rotated", nil, ttl); err != nil {
 			return
 		}
+
 		for start := time.Now(); ctx.Err() == nil; harness.Sleep(ctx, ttl/3) {
 			if _, _, err := c.Get(ctx, "rotated"); errors.Is(err, client.ErrNotFound) {
 				f.report.note("a key with a TTL of %v expired after %v of transfers", ttl,
@@ -93,6 +95,7 @@ func (f *faults) rotateLeaders(s *server) {
 			}
 			f.admin(s, "transfer", wire.TransferRequest{})
 		}
+
 		if f.ctx.Err() == nil {
 			f.report.violation("expiry", fmt.Sprintf("a key with a TTL of %v has outlived %v of "+
 				"leadership transfers", ttl, limit))

@@ -32,16 +32,19 @@ func Await(ctx context.Context, c Cluster) (term uint64, took time.Duration, err
 	start := time.Now()
 	var first time.Time // time of the first successful write in term; zero if none
 	var lastErr error
+
 	for {
 		began := time.Now()
 		writeCtx, cancel := context.WithTimeout(ctx, writeTimeout)
 		err := c.Write(writeCtx)
 		cancel()
 		ended := time.Now()
+
 		now := c.Term(ctx)
 		if now > term {
 			term, first = now, time.Time{}
 		}
+
 		switch {
 		case ctx.Err() != nil:
 			return term, 0, ctx.Err()
@@ -53,6 +56,7 @@ func Await(ctx context.Context, c Cluster) (term uint64, took time.Duration, err
 		case began.Sub(first) >= Window:
 			return term, first.Sub(start), nil
 		}
+
 		since := first
 		if since.IsZero() || time.Since(start) > Limit+Window+2*writeTimeout {
 			since = time.Now()
