@@ -178,22 +178,26 @@ func (p *programs) join(found []programStatus) {
 		return cmp.Or(cmp.Compare(shortOf(a.Number), shortOf(b.Number)),
 			cmp.Compare(a.Name, b.Name))
 	})
+
 	for _, m := range slices.Compact(members) {
 		if _, known := p.joined[m.Name]; !known {
 			p.joined[m.Name] = ""
 			p.hub.Join(trace.Member{ID: p.numbers.of(m.Number), EngineID: m.Name})
 		}
 	}
+
 	for _, s := range found {
 		_, host, _ := strings.Cut(s.at, "://")
 		for _, n := range s.Nodes {
 			if !p.shouldMove(n, s.at, found) {
 				continue
 			}
+
 			p.joined[n.Name] = s.at
 			at := fmt.Sprintf("%s%s%d", host, adapter.Path, n.Number)
 			id := p.numbers.of(n.Number)
 			p.hub.Join(trace.Member{ID: id, EngineID: n.Name, Address: at})
+
 			facts := []trace.Fact{{Name: "Address", Value: host}}
 			if id != n.Number { // otherwise the name is the same as the number
 				facts = append(facts, trace.Fact{Name: trace.FactName, Value: n.Name})

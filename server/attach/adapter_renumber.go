@@ -51,6 +51,7 @@ func (r *renumber) text(b []byte) []byte {
 func (r *renumber) item(it *wire.StreamItem) {
 	ev := &it.Event
 	ev.ID.Node, ev.Cause.Node = r.of(ev.ID.Node), r.of(ev.Cause.Node)
+
 	switch b := ev.Body.(type) {
 	case trace.Decided:
 		b.Note.Peer, b.Note.Config = r.of(b.Note.Peer), r.packed(b.Note.Config)
@@ -81,6 +82,7 @@ func (r *renumber) item(it *wire.StreamItem) {
 			}
 		}
 	}
+
 	if it.Received != nil {
 		r.message(it.Received)
 	}

@@ -113,10 +113,12 @@ func (c *Cluster) refresh(listed bool) {
 		case <-c.ctx.Done():
 			return
 		}
+
 		if c.relays != nil {
 			c.listPeers()
 			continue
 		}
+
 		urls := make(chan []string, 1)
 		c.do(func() { urls <- c.listURLs() })
 		select {

@@ -95,6 +95,7 @@ func (w *poller) pollRaft() {
 			w.report(func() { w.c.handleSample(w, got) })
 		})
 	}
+
 	hadVars := false
 	every(w.ctx, pollInterval, w.soon, func() {
 		var err error
@@ -103,6 +104,7 @@ func (w *poller) pollRaft() {
 			err = poll(w.readVars)
 			hadVars = hadVars || err == nil
 		}
+
 		// If /debug/vars worked before and is now unreachable, skip the status call, which would
 		// fail in the same way.
 		becameUnreachable := hadVars && probe.Unreachable(err)
@@ -111,6 +113,7 @@ func (w *poller) pollRaft() {
 				w.detailed.Store(false)
 			}
 		}
+
 		visible := s.visible()
 		w.several.Store(s.balanced())
 		w.report(func() {

@@ -229,6 +229,7 @@ func (c *Cluster) discoverPeers(ctx context.Context) (members []etcd.Member, err
 					continue
 				}
 			}
+
 			switch {
 			case err == nil:
 				c.relays.listLength = len(members)
@@ -241,6 +242,7 @@ func (c *Cluster) discoverPeers(ctx context.Context) (members []etcd.Member, err
 			}
 			errs = append(errs, err)
 		}
+
 		select {
 		case <-time.After(startupRetryInterval):
 		case <-ctx.Done():

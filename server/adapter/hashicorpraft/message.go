@@ -37,6 +37,7 @@ func (w *observer) request(from, to raft.ServerID, command any) (m core.Message,
 	case *raft.TimeoutNowRequest:
 		m.Body = &core.TimeoutNow{}
 	}
+
 	m.ID = adapter.Sum(m)
 	return m, size
 }

@@ -21,8 +21,10 @@ func (c *core) processReady() {
 					c.applies = append(c.applies, m)
 				}
 			}
+
 			c.noteCommit()
 			c.handleReadStates(ready.ReadStates)
+
 			for _, m := range ready.Messages {
 				switch {
 				case m.To == etcd.LocalAppendThread, m.To == etcd.LocalApplyThread:
@@ -35,6 +37,7 @@ func (c *core) processReady() {
 				}
 			}
 		}
+
 		c.apply()
 	}
 }

@@ -93,6 +93,7 @@ func (c *core) change(ch *raft.Change) {
 	m, _ := c.log.mark(c.commit)
 	pending := slices.ContainsFunc(c.log.from(c.confs[len(c.confs)-1].index+1),
 		func(e raft.Entry) bool { return e.Kind == raft.EntryConfig })
+
 	switch {
 	case !c.leads():
 		c.refuse(raft.WhyNotLeader)

@@ -19,6 +19,7 @@ func Links(cmd *trace.Command, servers []raft.NodeID) (cut, heal []wire.Directio
 			return nil, nil, fmt.Errorf("there is no link from server %d to server %d", cmd.From,
 				cmd.To)
 		}
+
 		named := []wire.Direction{{From: cmd.From, To: cmd.To}}
 		if cmd.Both {
 			named = append(named, wire.Direction{From: cmd.To, To: cmd.From})
@@ -28,10 +29,12 @@ func Links(cmd *trace.Command, servers []raft.NodeID) (cut, heal []wire.Directio
 		}
 		return nil, named, nil
 	}
+
 	side, err := sideNumbers(cmd.Groups, servers)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	for _, from := range servers {
 		for _, to := range servers {
 			switch d := (wire.Direction{From: from, To: to}); {

@@ -56,6 +56,7 @@ func Compare(self, peer Server) *wire.Mismatch {
 	if (b.HasData && !a.HasData) || (a.HasData == b.HasData && b.ID < a.ID) {
 		a, b = b, a
 	}
+
 	m := &wire.Mismatch{Peer: peer.ID, Empty: !b.HasData}
 	switch voters := VotersDiffer(&a.Record, &b.Record); {
 	case KindsDiffer(&a.Record, &b.Record):

@@ -102,11 +102,13 @@ func (v *Viewer) drain() {
 	if v.Checker == nil && v.remote.Ready() {
 		v.Checker = check.New(v.remote.Header())
 	}
+
 	for {
 		got, _, err := v.remote.Next(1<<62, make([]trace.Event, 0, 256))
 		if len(got) == 0 || err != nil {
 			return
 		}
+
 		for i := range got {
 			ev := &got[i]
 			world.Apply(&v.State, nil, ev)
@@ -116,6 +118,7 @@ func (v *Viewer) drain() {
 			if debug {
 				v.t.Logf("%d %v %v %+v", ev.At, ev.ID, ev.Body.Kind(), ev.Body)
 			}
+
 			switch b := ev.Body.(type) {
 			case trace.Sent:
 				v.sent[ev.ID] = trace.ClassOf(&b.Message)

@@ -84,6 +84,7 @@ func (g *Guard) Wrap(next http.Handler) http.Handler {
 		if g.handleCORS(w, r) {
 			return
 		}
+
 		if hmacauth.UsesScheme(r) && len(g.secrets()) > 0 {
 			r = g.authenticate(w, r)
 			if r == nil {
@@ -95,6 +96,7 @@ func (g *Guard) Wrap(next http.Handler) http.Handler {
 				Text: "this server needs a client certificate that allows clientAuth"})
 			return
 		}
+
 		if r.Body != nil {
 			r.Body = http.MaxBytesReader(w, r.Body, g.maxBody(r))
 		}

@@ -93,11 +93,13 @@ func (t *transport) send(r *http.Request, secret string) (*http.Response, error)
 		// dials, still try HMAC first, and so detect when the server has been upgraded.
 		return t.Transport.RoundTrip(withAuthorization(r, "Bearer "+secret))
 	}
+
 	for attempt := 1; ; attempt++ {
 		resp, err := t.Transport.RoundTrip(withAuthorization(r, c.header()))
 		if !refused(resp, err) {
 			return resp, err
 		}
+
 		offered := ChallengeIn(resp.Header)
 		s.updateChallenge(addr, c.challenge, offered)
 		legacy := offered == "" && s.needsSecret(addr)
@@ -106,6 +108,7 @@ func (t *transport) send(r *http.Request, secret string) (*http.Response, error)
 		if (offered == "" && !legacy) || wrongSecret {
 			return resp, nil
 		}
+
 		r = rewind(r, resp)
 		switch {
 		case r == nil:

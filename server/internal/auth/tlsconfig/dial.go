@@ -31,6 +31,7 @@ func (c Config) Apply(t *http.Transport) {
 	if c == nil {
 		return
 	}
+
 	dial := t.DialContext
 	if dial == nil {
 		dial = (&net.Dialer{}).DialContext
@@ -44,12 +45,14 @@ func (c Config) Apply(t *http.Transport) {
 		if err != nil {
 			return nil, err
 		}
+
 		config := c().Clone()
 		config.ServerName = cmp.Or(config.ServerName, host)
 		// net/http does not apply TLSHandshakeTimeout to DialTLSContext.
 		ctx, cancel := context.WithTimeout(ctx,
 			cmp.Or(t.TLSHandshakeTimeout, defaultHandshakeTimeout))
 		defer cancel()
+
 		conn := tls.Client(plain, config)
 		if err := conn.HandshakeContext(ctx); err != nil {
 			_ = plain.Close() // report the handshake error instead

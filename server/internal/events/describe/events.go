@@ -41,6 +41,7 @@ func annotated(items []wire.StreamItem, describe func(command string) string) []
 		remaining--
 		return describe(command)
 	}
+
 	bodies := make([]trace.Body, len(items))
 	for i := len(items) - 1; i >= 0; i-- { // viewers look at the newest entries
 		bodies[i] = items[i].Event.Body

@@ -69,10 +69,12 @@ func Serve(ctx context.Context, conn *websocket.Conn, stream uint64, h Handlers)
 		if err != nil {
 			return err
 		}
+
 		t := b.Type()
 		if addressed != stream && t.Up() && t != wire.TypeHello && t != wire.TypeOpen {
 			continue // that stream does not exist
 		}
+
 		switch b := b.(type) {
 		case wire.Credit:
 			h.Grant(b.Bytes)

@@ -196,6 +196,7 @@ func (p *Pool) updateConflict() {
 			s := p.servers[addr]
 			return s.failed.IsZero() && !p.foreign(s.cluster)
 		})
+
 		for _, addr := range p.known {
 			s := p.servers[addr]
 			avoided := (ownResponds || s.answered.IsZero()) && !slices.Contains(p.seeds, addr)
@@ -207,11 +208,13 @@ func (p *Pool) updateConflict() {
 					Source: p.source}
 			}
 		}
+
 		if p.conflict != nil && p.id == "" {
 			p.conflict.Want = p.opt.Cluster.String()
 		}
 		p.permanent = p.conflict != nil && !p.agreed && !p.restricted()
 	}
+
 	if !p.agreed {
 		close(p.changed)
 		p.changed = make(chan struct{})

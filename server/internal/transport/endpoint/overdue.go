@@ -64,6 +64,7 @@ func (p *Pool) monitor(ctx context.Context, a Attempt, cancel context.CancelCaus
 		p.Wake()
 		notify := p.nextResponse()
 		next := time.NewTimer(pause)
+
 		for waiting := true; waiting; {
 			if p.superseded(addr, a.Idempotent, start) {
 				cancel(ErrLeaderChanged)
@@ -73,6 +74,7 @@ func (p *Pool) monitor(ctx context.Context, a Attempt, cancel context.CancelCaus
 				cancel(nil)
 				return
 			}
+
 			select {
 			case <-notify:
 				notify = p.nextResponse()
@@ -82,6 +84,7 @@ func (p *Pool) monitor(ctx context.Context, a Attempt, cancel context.CancelCaus
 				return
 			}
 		}
+
 		pause = min(2*pause, maxPollInterval)
 		if p.statusPending(addr) {
 			pause = minPollInterval

@@ -107,6 +107,7 @@ func (l *link) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		begun := time.Now()
 		err := l.connectAndSend(ctx)
+
 		wasUp := l.up.Swap(false)
 		l.hello.Store(nil)
 		if wasUp {
@@ -116,6 +117,7 @@ func (l *link) run(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
+
 		l.reportFailure(err, wasUp)
 		if wasUp && time.Since(begun) > MaxDialBackoff {
 			backoff, l.outageLogged = minDialBackoff, false
@@ -129,6 +131,7 @@ func (l *link) run(ctx context.Context) {
 			l.peers.log().Log(ctx, level, "no connection to a peer", "to", l.to.String(), "address",
 				l.address, "why", DescribeError(err))
 		}
+
 		// Time spent dialing counts towards the backoff. A dial is slow when packets are lost, and
 		// the network may have recovered in the meantime.
 		timeutil.Sleep(ctx, backoff-time.Since(begun))

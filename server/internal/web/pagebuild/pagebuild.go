@@ -20,6 +20,7 @@ func Provide(ctx context.Context, report func(line string)) {
 	if static.Built() {
 		return
 	}
+
 	begun := time.Now()
 	b, err := newBuilder()
 	if err == nil && !b.done() {
@@ -42,6 +43,7 @@ func Provide(ctx context.Context, report func(line string)) {
 			}
 		}
 	}
+
 	switch {
 	case err == nil:
 		static.Use(os.DirFS(b.cacheDir))

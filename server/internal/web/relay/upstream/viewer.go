@@ -249,6 +249,7 @@ func (v *viewer) forward(ctx context.Context, watcher *remote.Watcher) error {
 	if err := v.sendHeader(ctx, stream.Header()); err != nil {
 		return err
 	}
+
 	for {
 		for v.credit.Load() <= 0 {
 			select {
@@ -257,8 +258,10 @@ func (v *viewer) forward(ctx context.Context, watcher *remote.Watcher) error {
 				return ctx.Err()
 			}
 		}
+
 		events, reached, ended := stream.Next(math.MaxInt64, v.batch)
 		v.mover.Observe(watcher.Server, events)
+
 		var err error
 		v.mu.Lock()
 		if len(events) > 0 || reached > v.reached {
@@ -268,6 +271,7 @@ func (v *viewer) forward(ctx context.Context, watcher *remote.Watcher) error {
 			err = v.sendEvents(ctx, merged)
 		}
 		v.mu.Unlock()
+
 		for _, id := range v.lost.silent(events, reached) {
 			err = cmp.Or(err, v.emit(ctx, trace.Silent{Node: id}))
 		}
