@@ -76,6 +76,7 @@ func startHashicorpReplica(cfg *replicaConfig, db *boltkv.Machine) (replica, err
 		if err := kept.loadIndex(); err != nil {
 			return nil, err
 		}
+		// The database keeps its state and its applied index, so a start needs no snapshot restore.
 		fsm, settings.NoSnapshotRestoreOnStart = kept, true
 	}
 

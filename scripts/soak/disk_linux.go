@@ -52,6 +52,7 @@ func isolate() (status int, done bool) {
 	err := cmd.Wait()
 	var exit *exec.ExitError
 	if errors.As(err, &exit) {
+		// ExitCode returns -1 if a signal has ended the child.
 		return max(exit.ExitCode(), 1), true
 	}
 	return 0, true

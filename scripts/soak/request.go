@@ -52,6 +52,7 @@ func rawRequest(ctx context.Context, method, address, path string, body []byte) 
 	req.Header.Set("Authorization", "Bearer "+token)
 
 	resp, err := rawClient.Do(req)
+	// Without a connection nothing was sent, so the request cannot have had an effect.
 	if err != nil && !sent.Load() {
 		return nil, &client.RefusedError{Text: err.Error()}
 	}

@@ -99,6 +99,8 @@ func (j job) run(r *report, stall time.Duration) error {
 		return err
 	}
 
+	// A timeout for a whole package would fail passing tests on a slow machine. Instead, watch
+	// stops a run that makes no progress.
 	args := []string{"test", "-json", "-timeout=0", "-vet=off", fmt.Sprint("-p=", packagesAtOnce)}
 	if !j.cached {
 		args = append(args, "-count=1")
