@@ -210,6 +210,7 @@ func (c *continuity) accept(r *memberRecord, o *observation) {
 func (c *continuity) ended(now time.Time, suspect *memberRecord, members int) bool {
 	suspects := 0
 	for _, r := range c.records {
+		// The health report is not a member, so it does not count towards the majority.
 		if r.evidence != "" && r.latest.member != reportKey && c.responding(now, r) {
 			suspects++
 		}

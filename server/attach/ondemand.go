@@ -103,6 +103,7 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 
 	cfg := a.cfg
+	// ReadURL writes to this map, so the copy must not share it with a.cfg.
 	cfg.Fallbacks = nil
 	at, err := cfg.ReadURL(r.URL.Query().Get("address"), false)
 	if err != nil {

@@ -85,6 +85,7 @@ func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
 		if late {
 			items, oldest = fromKeyFrame(items), 0
 		}
+		// If a new node's events start with a key frame, it has no replay that can be merged.
 		if in.boot == 0 && items[0].Event.Body.Kind() == trace.KindKeyFrame {
 			h.dropReplays()
 		}

@@ -88,6 +88,7 @@ func difference(was, next *raft.Configuration) (cc raftpb.ConfChangeV2) {
 		}
 	}
 
+	// By default, etcd skips joint consensus where it can. This transition always uses it.
 	if next.Joint() {
 		cc.Transition = raftpb.ConfChangeTransitionJointImplicit
 	}

@@ -177,6 +177,8 @@ func (c *core) receive(in *raft.Message) {
 	c.received = *in
 	defer func() { c.received = raft.Message{} }()
 	m := c.toEtcdMessage(in)
+	// Drop a read request that etcd could answer with a stale index. If a request arrives twice,
+	// etcd would take late heartbeat responses for the first copy as confirmation of later reads.
 	if m.Type == raftpb.MsgReadIndex &&
 		(c.readsUnsafe() || slices.Contains(c.rounds, readID(m.Entries))) {
 		return

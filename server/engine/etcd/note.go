@@ -86,6 +86,7 @@ func (c *core) noteRole() {
 	switch {
 	case !higher && is.role == was.role && is.leader == was.leader:
 	case is.role == raft.PreCandidate:
+		// The note names the term that the pre-candidate would campaign in.
 		n.Term++
 		fallthrough
 	default:

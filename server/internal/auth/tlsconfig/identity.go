@@ -169,6 +169,8 @@ func (i *Identity) read() (*configs, error) {
 		return nil, &FileError{"cert", i.files.Cert, err}
 	}
 	c.server.ClientCAs, c.server.VerifyConnection = roots, verifyClient(roots)
+	// In these two modes, crypto/tls leaves the verification of the chain to verifyClient. Its own
+	// check would reject a member's certificate that allows only serverAuth.
 	c.server.ClientAuth = tls.RequestClientCert
 	if i.require {
 		c.server.ClientAuth = tls.RequireAnyClientCert

@@ -53,6 +53,8 @@ func (p *Pool) Send(ctx context.Context, addr string, r *Request) (*http.Respons
 		return p.roundTrip(ctx, addr, r, false)
 	}
 
+	// A server that ignores wire.HeaderCluster would execute a write that is meant for another
+	// cluster, so it is checked first. A read has no effect, so it is verified afterwards.
 	reads := r.Method == http.MethodGet
 	if !reads && p.needsProbe(addr) {
 		if err := p.Check(ctx, addr); err != nil {

@@ -68,6 +68,8 @@ func (p *Pool) ProbeAll(ctx context.Context, addresses []string, r Round) []View
 				startGrace()
 			}
 
+			// If the caller canceled the round, a missing response does not show that the server is
+			// slow.
 			if caller.Err() != context.Canceled {
 				p.update(addr, func(s *server) { s.timedOut = timedOut })
 			}

@@ -145,6 +145,8 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Callback) 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
+	// An abandoned request releases its weight, but its bytes stay queued until they are written.
+	// The queue therefore needs a limit of its own.
 	for c.err == nil && (c.weight+q.weight > maxWeight || c.queued >= maxWeight) {
 		if err := c.awaitCapacity(ctx); err != nil {
 			return 0, fmt.Errorf("%w: too many others wait: %w", ErrUnsent, err)

@@ -197,6 +197,7 @@ func (l *link) connectAndSend(ctx context.Context) error {
 	for err == nil {
 		watchdog.Stop()
 		priority := l.priority
+		// While the priority connection is up, runPriorityLane sends these messages.
 		if l.priorityUp.Load() {
 			priority = nil
 		}

@@ -172,6 +172,8 @@ func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 			seen, quiet = now, -1
 		}
 
+		// A streamer sends no pings, because its client may read slowly, and the websocket library
+		// closes the connection if a ping is blocked for too long.
 		if h.role != streamer && (h.role != receiver || h.pinged.Load()) {
 			pings.Go(func() { h.ping(ctx, conn) })
 		}

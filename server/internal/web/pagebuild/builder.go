@@ -70,6 +70,7 @@ func (b *builder) build(ctx context.Context, step func(string)) error {
 	if err := os.MkdirAll(filepath.Dir(b.cacheDir), 0o755); err != nil {
 		return fmt.Errorf("making the cache: %w", err)
 	}
+	// Build next to the cache, because the final rename cannot cross file systems.
 	work, err := os.MkdirTemp(filepath.Dir(b.cacheDir), "building-*")
 	if err != nil {
 		return fmt.Errorf("making a folder to build in: %w", err)

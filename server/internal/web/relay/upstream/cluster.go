@@ -110,6 +110,7 @@ func (c *Cluster) check(ctx context.Context) error {
 		}
 	}
 
+	// Only the header is needed. An OutputError makes Follow return instead of reconnecting.
 	w.Consume = func() error {
 		if w.Stream.Ready() {
 			return remote.OutputError{Err: io.EOF}
