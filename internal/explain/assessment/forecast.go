@@ -35,8 +35,7 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 		return Unsure
 	}
 
-	// Some server reaches a majority if the cluster can commit at all. A leader uses a new
-	// configuration as soon as it appends it, so a change can give a majority to one that has none.
+	// Some server reaches a majority if the cluster can commit at all.
 	changing := a.Changing()
 	hub := a.Leader
 	if a.Service != Available {
@@ -47,6 +46,8 @@ func (m *Assessor) forecast(s *trace.State) Forecast {
 		if !s.Runs() {
 			return false
 		}
+		// A leader uses a new configuration as soon as it appends it, so a change can give a
+		// majority to one that has none.
 		mayCommit := s.Role == raft.Leader && (changing || s.Majority == Yes)
 		return a.MayWin(s) || mayCommit
 	}

@@ -184,9 +184,9 @@ func (x *excerpt) keep(s *step) bool {
 	}
 
 	topic := topicOf(&x.run[s.ordinal])
-	isSelectedByDefault := topic == "" && !s.routine
+	needsNoSelection := topic == "" && !s.routine
 	isSelectable := !s.routine || hasArrow || topic == "role"
-	isSelected := isSelectedByDefault || (selects(f.notes, topic, s.lifeline) && isSelectable)
+	isSelected := needsNoSelection || (selects(f.notes, topic, s.lifeline) && isSelectable)
 	if s.kind == stepStatus || f.folded || !isSelected {
 		s.kind, s.inCurrentRow = stepStatus, f.folded || hasArrow
 		return true

@@ -168,7 +168,7 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 			return m.confirmsRead
 		}
 
-		// offers also records the entries, so it runs before the guard below.
+		// offers also records the last index that was sent, so it must run before the guard below.
 		first, created := b.Entries[0].Index, u.created[m.payload.Term]
 		isNew := u.offers(m, first, b.Entries[len(b.Entries)-1].Index)
 		isNew = isNew && m.category != categoryBackground
