@@ -47,7 +47,8 @@ func (l *Log) Holds(e Entry) bool { return l.Known && e.Term != 0 && l.At(e.Inde
 // was compacted.
 func (l *Log) Lacks(e Entry) bool {
 	own := l.At(e.Index)
-	return l.Known && (e.Index > l.Last.Index || (own.Term != 0 && own.Term != e.Term))
+	hasOtherTerm := own.Term != 0 && own.Term != e.Term
+	return l.Known && (e.Index > l.Last.Index || hasOtherTerm)
 }
 
 // HasSaved reports whether the disk has an entry, or a snapshot that covers its index.

@@ -76,8 +76,10 @@ func (h *History) findLoss(k uint64, at raft.Time, n *trace.NodeState, started b
 	if n == nil || !n.Known {
 		return
 	}
+
 	had := h.server(n.ID)
-	if had.vote != 0 && (n.Term < had.term || (n.Term == had.term && n.Vote == 0)) {
+	hasNoVoteInTerm := n.Term == had.term && n.Vote == 0
+	if had.vote != 0 && (n.Term < had.term || hasNoVoteInTerm) {
 		h.add(k, at, Episode{Kind: VoteLoss, Server: n.ID, Peer: had.vote, Term: had.term})
 	}
 	if had.last.Index > n.Log.Last().Index {

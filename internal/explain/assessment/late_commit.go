@@ -40,9 +40,13 @@ func (a *Assessment) assessLateCommits(state *trace.State) {
 // voter can be the leader itself, whose fsync is pending.
 func (a *Assessment) mayAcknowledge(state *trace.State, voter, l *Server, e Entry) bool {
 	canReply := voter.MayRun() && voter.Term <= l.Term && a.Delivers(voter, l)
-	if canReply && (a.Delivers(l, voter) || (voter.Holds(e) && voter.Saved < e.Index)) {
+	if canReply && a.Delivers(l, voter) {
 		return true
 	}
+	if canReply && voter.Holds(e) && voter.Saved < e.Index {
+		return true
+	}
+
 	flights := state.Flights[max(len(state.Flights)-maxScannedFlights, 0):]
 	return slices.ContainsFunc(flights, func(f trace.Flight) bool {
 		m := &f.Message

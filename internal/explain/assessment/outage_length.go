@@ -102,7 +102,12 @@ func (a *Assessment) MeasureOutages(failovers []Failover) {
 // leader, and the time before the observer first saw a leader.
 func (o *Outages) observed() []Period {
 	all := o.Periods
-	if len(all) > 0 && (all[0].Founding || (all[0].To >= 0 && all[0].To <= o.Since+StartupTime)) {
+	if len(all) == 0 {
+		return all
+	}
+
+	endedDuringStartup := all[0].To >= 0 && all[0].To <= o.Since+StartupTime
+	if all[0].Founding || endedDuringStartup {
 		return all[1:]
 	}
 	return all

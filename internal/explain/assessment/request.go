@@ -216,8 +216,8 @@ func (a *Assessment) requestOf(receipt *receipts.Receipt, s *trace.State) Reques
 		}
 	}
 
-	if receipt.RedirectedTo != 0 && ((r.Wait == ForArrival && receipt.RedirectedTo == last.Node) ||
-		!receipt.Open()) {
+	isFollowingRedirect := r.Wait == ForArrival && receipt.RedirectedTo == last.Node
+	if receipt.RedirectedTo != 0 && (isFollowingRedirect || !receipt.Open()) {
 		r.Referee = receipt.RedirectedTo
 	}
 	return r

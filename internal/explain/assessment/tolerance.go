@@ -64,9 +64,11 @@ func (a *Assessment) isUncertain(s *Server) bool {
 }
 
 func (a *Assessment) findTolerance() Tolerance {
+	if len(a.Config.Voters) == 0 {
+		return Tolerance{Unknown: true}
+	}
 	// In a stalled cluster, no majority exists even if all voters of unknown liveness are running.
-	if len(a.Config.Voters) == 0 ||
-		(!a.Stalled() && (a.unexplainedLoss || a.Find(a.isUncertain) != nil)) {
+	if !a.Stalled() && (a.unexplainedLoss || a.Find(a.isUncertain) != nil) {
 		return Tolerance{Unknown: true}
 	}
 

@@ -50,9 +50,11 @@ func (e Entry) CommittedOn(n *trace.NodeState) bool {
 func SavedUpTo(n *trace.NodeState) raft.Index {
 	saved := n.SavedLast
 	t, ok := n.Log.TermAt(saved.Index)
-	if saved.Index <= n.Log.Base.Index || (ok && (t == saved.Term || saved.Term == 0)) {
+	matchesLog := ok && (t == saved.Term || saved.Term == 0)
+	if saved.Index <= n.Log.Base.Index || matchesLog {
 		return saved.Index
 	}
+
 	// The log was truncated in memory, and the disk still has the old suffix. The cluster state
 	// does not record where the two logs diverge. Count an entry as saved only if it is committed,
 	// or precedes the term whose entries replaced the suffix.

@@ -188,7 +188,10 @@ func (p *Episode) IsFault() bool {
 		eventicon.Transfer, eventicon.Doubt, eventicon.Violation:
 		return true
 	}
-	return p.Outage != nil || (p.Title != "" && (p.Icon == eventicon.Late || p.Kind == Restarted))
+	if p.Outage != nil {
+		return true
+	}
+	return p.Title != "" && (p.Icon == eventicon.Late || p.Kind == Restarted)
 }
 
 // about formats an approximate duration, such as "about 1.3 s".

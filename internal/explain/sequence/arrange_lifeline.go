@@ -13,7 +13,10 @@ import (
 func (a *arranger) addLifelines(earlier, steps []step) {
 	var ids []raft.NodeID
 	add := func(id raft.NodeID, s *step) {
-		if !slices.Contains(ids, id) && (isServer(id) || (isLifeline(id) && a.isDrawn(s))) {
+		if slices.Contains(ids, id) {
+			return
+		}
+		if isServer(id) || (isLifeline(id) && a.isDrawn(s)) {
 			ids = append(ids, id)
 		}
 	}

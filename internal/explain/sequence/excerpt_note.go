@@ -30,8 +30,9 @@ func (x *excerpt) insertNote(s step, sectionStart int) {
 			at, other.message.trigger = i, s.details
 			continue
 		}
-		if other.kind == stepNote ||
-			(other.kind == stepEnd && (isSimultaneous || !x.hasNoteAfterSending(other.message))) {
+		canJoinArrival := other.kind == stepEnd &&
+			(isSimultaneous || !x.hasNoteAfterSending(other.message))
+		if other.kind == stepNote || canJoinArrival {
 			s.origin, s.message = reaction, other.message
 		}
 		break

@@ -123,7 +123,8 @@ func (r *Recorder) decided(ev *trace.Event, n *raft.Note) {
 		content.origin = spontaneous
 	}
 
-	if content.persistent && (!content.routine || (cause != nil && cause.isDrawn())) {
+	hasDrawnCause := cause != nil && cause.isDrawn()
+	if content.persistent && (!content.routine || hasDrawnCause) {
 		if !s.unsynced {
 			s.unsyncedAt = ev.At
 		}

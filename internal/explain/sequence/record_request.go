@@ -65,8 +65,11 @@ func (r *Recorder) newRequest(id trace.EventID, b *trace.Invoked, observed bool)
 // announces those, but their clients have higher numbers than all background clients.
 func (r *Recorder) isScripted(client uint32) bool {
 	settings := r.header.SettingsAt(r.state)
-	return settings != (trace.Settings{}) && (settings.Clients == 0 ||
-		(settings.Clients == r.header.Settings.Clients && client > settings.Clients))
+	if settings == (trace.Settings{}) {
+		return false
+	}
+	isCountUnchanged := settings.Clients == r.header.Settings.Clients
+	return settings.Clients == 0 || (isCountUnchanged && client > settings.Clients)
 }
 
 // isOccasional counts a request of another client of a live cluster, and reports whether it is one

@@ -83,7 +83,10 @@ var (
 	CannotWin = &Kind{name: "win.cannot", about: OfServer, predicts: true,
 		title: "{server} cannot win an election",
 		holds: func(c on) bool {
-			return !c.s.Leads() && (!c.a.MayWin(c.s) || (!c.s.Runs() && c.a.Stalled()))
+			if c.s.Leads() {
+				return false
+			}
+			return !c.a.MayWin(c.s) || (!c.s.Runs() && c.a.Stalled())
 		}}
 	WinUnknown = &Kind{name: "win.unknown", about: OfServer,
 		title: "Whether {server} would win is not known here",
