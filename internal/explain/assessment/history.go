@@ -82,6 +82,7 @@ func (h *History) Before(k uint64, ev *trace.Event, s *trace.State) {
 	if !h.begun {
 		h.begun, h.since = true, ev.At
 	}
+
 	h.recordInterference(k, ev, s)
 	switch body := ev.Body.(type) {
 	case trace.Delivered:

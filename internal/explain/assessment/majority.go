@@ -178,6 +178,7 @@ func (a *Assessment) alike(s, other *Server) bool {
 func (a *Assessment) obstacleOf(s *Server) Obstacle {
 	agrees := func(voter *Server) bool { return !voter.Ahead(s) }
 	sure := func(voter *Server) bool { return a.Reaches(s, voter) && voter.Runs() && agrees(voter) }
+
 	switch {
 	case s.Suffrage == SuffrageUnknown && len(a.Config.Voters) > 0:
 		return ObstacleUnknown
@@ -253,16 +254,19 @@ func (a *Assessment) assessMessages(state *trace.State) {
 			s.Messages.Snapshot = in
 		}
 	}
+
 	for i := max(len(state.Flights)-maxScannedFlights, 0); i < len(state.Flights); i++ {
 		f := &state.Flights[i]
 		to, flying := a.Server(f.Message.To), f.Fate == trace.Flying
 		if to == nil || !to.Current {
 			continue
 		}
+
 		if f.Why == trace.DropClosed && to.Runs() {
 			from := a.Server(f.Message.From)
 			a.unexplainedLoss = a.unexplainedLoss || (from.Runs() && from.Observed == nil)
 		}
+
 		switch m := f.Message.Body.(type) {
 		case *raft.RequestVoteReply:
 			if flying && m.Granted && !m.Pre {

@@ -81,10 +81,12 @@ func (g *grouper) explainElections() {
 			p.From = max(p.From, p.Outage.Previous)
 			g.measure(p)
 		}
+
 		term := ""
 		if p.Term != 0 {
 			term = say.Textf(" in term %d", p.Term)
 		}
+
 		switch {
 		case !slices.ContainsFunc(p.Events, func(e *Event) bool { return e.Kind != "" }):
 			continue // release 0.10 has left no evidence

@@ -93,6 +93,7 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 		}
 		c := w.conditions[k]
 		c.Kind, c.Peer = Kind(f.Kind), f.Peer
+
 		switch {
 		case c.Open:
 		case settling && f.Peer != 0:
@@ -103,12 +104,14 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 			*c = condition{term: w.term, Event: Event{ID: IDOf(id), Node: id.Node, Kind: c.Kind,
 				Peer: c.Peer}}
 		}
+
 		c.update(now, f)
 		// Each revision is saved and streamed, so the interval grows with the duration.
 		if now-c.writtenAt >= max(raft.Second, (now-c.At)/2) {
 			w.write(c, now)
 		}
 	}
+
 	for _, c := range w.conditions {
 		if c.Open && !slices.ContainsFunc(findings, func(f observation.Finding) bool {
 			return c.matches(&f)

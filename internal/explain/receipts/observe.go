@@ -13,6 +13,7 @@ import (
 func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 	commanded := l.commanded && l.commandAt == ev.At
 	l.commanded = false
+
 	switch b := ev.Body.(type) {
 	case trace.Accepted:
 		l.commanded, l.unclaimed, l.commandAt = true, true, ev.At

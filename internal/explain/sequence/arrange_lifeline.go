@@ -20,6 +20,7 @@ func (a *arranger) addLifelines(earlier, steps []step) {
 			ids = append(ids, id)
 		}
 	}
+
 	for i := range earlier {
 		if s := &earlier[i]; s.details != nil && isServer(s.lifeline) {
 			a.statuses[s.lifeline] = s.status
@@ -34,6 +35,7 @@ func (a *arranger) addLifelines(earlier, steps []step) {
 			add(s.lifeline, s)
 		}
 	}
+
 	for _, id := range orderLifelines(ids) {
 		l := Lifeline{ID: id, Name: a.name(id)}
 		if isServer(id) {

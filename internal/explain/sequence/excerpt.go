@@ -156,6 +156,7 @@ func (x *excerpt) addSections(a *arranger) error {
 		if cue.Kind != CueSection {
 			continue
 		}
+
 		var rows, tails []int
 		for ; from < cue.position; from++ {
 			if row, ok := a.rowOf(&x.steps[from]); ok && x.steps[from].kind == stepSend {
@@ -167,12 +168,14 @@ func (x *excerpt) addSections(a *arranger) error {
 		if len(rows) == 0 {
 			rows = tails
 		}
+
 		section := RowRange{next, next - 1}
 		if len(rows) > 0 {
 			section = RowRange{min(next, slices.Min(rows)), slices.Max(rows)}
 		}
 		a.d.Sections, next = append(a.d.Sections, section), max(next, section.Last+1)
 	}
+
 	if len(a.d.Rows) == 0 {
 		return say.Errorf("the diagram has no rows; start it earlier")
 	}
@@ -187,6 +190,7 @@ func (x *excerpt) addMeasurements(a *arranger) error {
 		if start.Kind != CueMeasure {
 			continue
 		}
+
 		k := slices.IndexFunc(x.cues[i:], func(c placedCue) bool {
 			return c.Kind == CueEndMeasure && c.Text == start.Text
 		})
@@ -194,6 +198,7 @@ func (x *excerpt) addMeasurements(a *arranger) error {
 			return say.Errorf("the measurement %q has no end", start.Text)
 		}
 		end := x.cues[i+k]
+
 		first := x.rowAt(a, start.At, x.steps[start.position:end.position], slices.Min)
 		if first < 0 {
 			first = x.rowAt(a, start.At, x.steps[:start.position], slices.Max)
@@ -204,6 +209,7 @@ func (x *excerpt) addMeasurements(a *arranger) error {
 				"from %s to %s; move it, or add a note there", start.Text, Moment(start.At),
 				Moment(end.At))
 		}
+
 		a.d.Measurements = append(a.d.Measurements,
 			Measurement{RowRange{first, last}, start.Text, end.At - start.At})
 	}

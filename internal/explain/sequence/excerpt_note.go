@@ -22,6 +22,7 @@ func (x *excerpt) insertNote(s step, sectionStart int) {
 		if !other.isOn(s.lifeline) {
 			continue
 		}
+
 		if other.kind == stepStatus { // the author's note stands for one that is left out
 			s.emphasis = max(s.emphasis, other.emphasis)
 			continue
@@ -30,6 +31,7 @@ func (x *excerpt) insertNote(s step, sectionStart int) {
 			at, other.message.trigger = i, s.details
 			continue
 		}
+
 		canJoinArrival := other.kind == stepEnd &&
 			(isSimultaneous || !x.hasNoteAfterSending(other.message))
 		if other.kind == stepNote || canJoinArrival {
@@ -37,6 +39,7 @@ func (x *excerpt) insertNote(s step, sectionStart int) {
 		}
 		break
 	}
+
 	x.steps = slices.Insert(x.steps, at, s)
 }
 

@@ -98,6 +98,7 @@ func (r *Recorder) findTrigger(ev *trace.Event, m *message) {
 	if cause := r.arrivals[ev.Cause]; cause != nil && cause.to == m.from {
 		m.cause = cause
 	}
+
 	switch {
 	case m.kind == Response:
 		// The event names the client's call as its cause, however long the request has waited.
@@ -141,6 +142,7 @@ func (m *message) followsFrom(s *step) bool {
 	} else if m.payload == nil {
 		return m.answer != nil && s.explainsResponse(m)
 	}
+
 	switch b := m.payload.Body.(type) {
 	case *raft.RequestVote, *raft.InstallSnapshot: // these have triggers
 		return false

@@ -193,6 +193,7 @@ func (r *Recorder) lifecycleChanged(ev *trace.Event) {
 	if !isServer(id) {
 		return
 	}
+
 	n := note{tone: Strong, origin: fault}
 	switch b := ev.Body.(type) {
 	case trace.Started:
@@ -218,6 +219,7 @@ func (r *Recorder) lifecycleChanged(ev *trace.Event) {
 	case trace.SaveFailed:
 		n.text = "disk write failed"
 	}
+
 	r.addNote(ev, id, n)
 }
 

@@ -43,6 +43,7 @@ func Why(a *assessment.Assessment, question string, about uint64) Answer {
 	case question == AskWin:
 		b.win(a.Server(raft.NodeID(about)))
 	}
+
 	if b.Title.Kind != nil {
 		b.conditions()
 		b.all(cluster, RuleOff, Inferred)

@@ -140,6 +140,7 @@ func (s *Statement) argument(name string) string {
 	case "clock":
 		return "{clock}"
 	}
+
 	if one, many, ok := strings.Cut(name, "|"); ok {
 		if s.Number == 1 || (s.Number == 0 && s.Servers.Len == 1) {
 			return one
@@ -178,6 +179,7 @@ func (s *Statement) requestArgument(name string, data Excerpter) string {
 	if data == nil {
 		data = sentenceData{}
 	}
+
 	read := s.Op == "get"
 	switch name {
 	case "key":
@@ -216,6 +218,7 @@ func (s *Statement) countArgument(name string) string {
 	}
 	least := assessment.Tally{New: assessment.Share{Yes: t.New.Needs(), Of: t.New.Of},
 		Old: assessment.Share{Yes: t.Old.Needs(), Of: t.Old.Of}}
+
 	switch name {
 	case "count":
 		if t.Joint() {
@@ -311,10 +314,12 @@ func Command(op, key, value string) string {
 	if op == "propose" && key == "" && value != "" {
 		return verbatim.Mark(truncate(value, maxDescription))
 	}
+
 	key, value = truncate(key, maxData), truncate(value, maxData)
 	if op != "transfer" && op != "change" { // their arguments are servers
 		key, value = verbatim.Mark(key), verbatim.Mark(value)
 	}
+
 	switch op {
 	case "put":
 		return key + " = " + value
