@@ -132,6 +132,8 @@ func (a *Assessment) assessRequests(in *Input) {
 		if slices.ContainsFunc(in.Receipts, isOwn) {
 			continue
 		}
+		// Others has only each client's last attempt. Clients are numbered from 1, so two requests
+		// with the number 0 may be from different clients.
 		hasSameClient := func(later trace.Request) bool { return later.Client == q.Client }
 		if q.Client != 0 && slices.ContainsFunc(all[i+1:], hasSameClient) {
 			continue

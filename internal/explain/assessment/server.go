@@ -179,6 +179,8 @@ func (a *Assessment) assessServer(s *Server, n *trace.NodeState, own raft.Config
 			!sameIDs(own.Outgoing, a.Config.Outgoing)
 	}
 
+	// Another Raft library does not report every change between follower and learner, so the
+	// configuration decides between those two roles.
 	if a.Source.Library && s.Role == raft.Follower && !s.Counts(s.ID) {
 		s.Role = raft.Learner
 	} else if a.Source.Library && s.Role == raft.Learner && own.Voter(s.ID) {

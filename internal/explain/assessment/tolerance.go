@@ -98,6 +98,7 @@ func (a *Assessment) findTolerance() Tolerance {
 
 	switch {
 	case !t.Connected.Enough():
+		// A server that counts other voters than the cluster's may still win an election.
 		if a.Find(func(s *Server) bool {
 			return s.OtherVoters && s.Majority == Yes && a.MayWin(s)
 		}) != nil {
@@ -109,6 +110,8 @@ func (a *Assessment) findTolerance() Tolerance {
 	case len(voters) <= maxEnumerated:
 		t.More = a.enumerate(voters)
 	default:
+		// There are too many sets of failures to try. The loop below tries each single failure, and
+		// corrects this lower bound if one of them leaves no majority.
 		t.More, t.Least = 1, true
 	}
 

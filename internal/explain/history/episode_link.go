@@ -66,6 +66,7 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		isIncoming := other.Peer == server && slices.Contains(peers, other.Node)
 		return isOutgoing || isIncoming
 	})
+	// The text of an episode quotes its first event, so the slowest link goes first.
 	slices.SortStableFunc(events, func(a, b *Event) int { return cmp.Compare(b.Took, a.Took) })
 
 	// The servers on one side of a partition share an episode.

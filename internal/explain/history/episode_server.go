@@ -140,6 +140,8 @@ func (g *grouper) describeMembers(p *Episode) {
 	p.Servers, p.Peers, p.cause = []raft.NodeID{first.Peer}, p.Servers, p.Title
 	for _, e := range g.unassigned {
 		if e.Kind == LinkDown && e.Peer == first.Peer && e.At < p.At && e.Until > p.At {
+			// An event that is open but not ongoing is described as having lasted "at least" that
+			// long, because its end was not observed.
 			e.Until, e.Open = p.At, true
 		}
 	}

@@ -110,6 +110,8 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	e := &Event{ID: IDOf(ev.ID), At: at, Node: world.Subject(ev), Icon: icon, Kind: kind,
 		Polled: ev.How == trace.Sampled}
 	e.Text, e.Section = world.Sentence(ev, before)
+	// On a real server, a long wait does not prove that a disk or a link is slow. The process may
+	// not have been running.
 	e.Text = latencytext.WithoutCause(ev, e.Text)
 
 	switch body := ev.Body.(type) {

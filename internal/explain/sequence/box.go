@@ -41,6 +41,7 @@ func (b *box) add(s *step, isSummary bool) {
 	}
 	b.notes, b.emphasis = append(b.notes, s), max(b.emphasis, s.emphasis)
 
+	// This note or the label of its cause has the new term, so a summary drops the line for it.
 	if isSummary && s.impliesTerm && previous.decision == raft.NoteTermAdvanced {
 		b.phrases = b.phrases[:len(b.phrases)-1]
 	}

@@ -187,6 +187,7 @@ func (d *decision) describeMismatch() note {
 
 // describeProgress describes a new matchIndex, or else a nextIndex that the leader has set back.
 func (d *decision) describeProgress() note {
+	// Some sources do not report these indexes. A value that is only assumed gets no note.
 	reported := trace.Progress{Match: d.Match, Next: d.Next}
 	if now, _ := facts.ProgressReportsOf(&d.header).Observed(reported); now != reported {
 		return note{}

@@ -195,6 +195,8 @@ func (b *builder) commit(i raft.Index) {
 		return
 	}
 
+	// A leader commits an entry of an earlier term only together with one of its own term (section
+	// 5.4.2). The facts below are then about its first such entry, if it has one.
 	if own := l.First(l.Term); b.first(entry, NeedsOwnTerm) && own > 0 {
 		entry.Entry = l.At(own)
 	}
