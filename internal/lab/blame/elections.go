@@ -49,8 +49,8 @@ func (x *explainer) secondVote() {
 	}
 	overwrites := x.during(x.changes(Vote)) != nil
 
-	// The focus decides what x.end returns, so first is the last change of the vote up to the end
-	// of the server's first step in the story.
+	// x.end depends on the focus. So first is the latest change of the vote by the end of the
+	// server's first step in the story, and last is the latest change before the second vote.
 	x.focus = x.Story[slices.IndexFunc(x.Story,
 		func(s verdict.Step) bool { return s.Server == x.marked.Server })]
 	first, last := x.latest(x.end(), x.changes(Vote)), x.latest(end, x.changes(Vote))

@@ -166,10 +166,10 @@ func (x *explainer) appliedOutOfOrder() {
 	}
 
 	x.follow(sender, 0.9, aboutApplying)
-	// An assignment that moves the applied index by more than one, or backwards, is more telling
-	// than the increment in the loop that applies.
 	x.follow(x.latest(end, x.changesIf(Commit, falls)), 0.94, aboutApplying)
 
+	// An assignment that moves the applied index by more than one, or backwards, is more telling
+	// than the increment in the loop that applies.
 	index := applied
 	if x.latest(end, x.changesIf(applied, rises)) == nil {
 		index = Commit // it then is the applied index too

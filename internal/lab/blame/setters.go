@@ -149,8 +149,8 @@ func (x *explainer) peerElements(all []setter) []setter {
 		if !s.isElement() {
 			return true
 		}
-		hasOwnID := x.Course && strings.HasSuffix(s.change.Name, own)
-		return hasOwnID && (x.roleOf(s.change) == nextIndex || x.roleOf(s.change) == match)
+		isOwnElement := x.Course && strings.HasSuffix(s.change.Name, own)
+		return isOwnElement && (x.roleOf(s.change) == nextIndex || x.roleOf(s.change) == match)
 	})
 }
 

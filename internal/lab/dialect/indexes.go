@@ -163,9 +163,9 @@ func (c *calibration) countsEntries(name, path string) bool {
 			indexOf[text], end = index, max(end, index)
 		}
 
-		isPartialBatch := len(entries) > 1 && len(indexOf) > len(entries)
+		isBatchOfLongerLog := len(entries) > 1 && len(indexOf) > len(entries)
 		isHeartbeatAtEnd := len(entries) == 0 && prev == end
-		proven = proven || isPartialBatch || isHeartbeatAtEnd
+		proven = proven || isBatchOfLongerLog || isHeartbeatAtEnd
 	}
 	return proven
 }

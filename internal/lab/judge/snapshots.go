@@ -65,8 +65,8 @@ func (j *Judge) checkSnapshotTerm(s *server, m *Message) {
 
 	var d *Delivery // of the requests that may have been installed, the one with the lowest term
 	for _, r := range s.requests {
-		mayBeInstalled := r.Kind == dialect.Snapshot && r.At >= s.bootedAt && r.At <= in.at
-		if mayBeInstalled && (d == nil || r.Term < d.Term) {
+		mayHaveBeenInstalled := r.Kind == dialect.Snapshot && r.At >= s.bootedAt && r.At <= in.at
+		if mayHaveBeenInstalled && (d == nil || r.Term < d.Term) {
 			d = r
 		}
 	}
