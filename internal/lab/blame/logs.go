@@ -176,8 +176,11 @@ func (x *explainer) appliedOutOfOrder() {
 	}
 	x.follow(x.latest(end, func(e *event) bool {
 		return x.changesIf(index, func(c step.Change) bool {
-			return c.Old != "" &&
-				(number(c.New) != number(c.Old)+1 || (index == Commit && e.assigns(c.Name)))
+			if c.Old == "" {
+				return false
+			}
+			risesByOne := number(c.New) == number(c.Old)+1
+			return !risesByOne || (index == Commit && e.assigns(c.Name))
 		})(e)
 	}), 0.95, aboutApplying)
 

@@ -153,8 +153,7 @@ func (s slicer) input(e *event, score float64) {
 	if routine.MatchString(e.text) {
 		return
 	}
-	if comparison.MatchString(e.text) ||
-		((e.defines != nil || returns(e)) && arithmetic.MatchString(e.text)) {
+	if comparison.MatchString(e.text) || calculatesValue(e) {
 		s.propose(e, score)
 	} else {
 		s.propose(e, score*plainFactor)
@@ -165,6 +164,11 @@ func (s slicer) input(e *event, score float64) {
 		s.inputs(e, len(s.events), score)
 		s.conditions(e, score/definitionFactor)
 	}
+}
+
+// calculatesValue reports whether a statement that defines or returns a value uses arithmetic.
+func calculatesValue(e *event) bool {
+	return (e.defines != nil || returns(e)) && arithmetic.MatchString(e.text)
 }
 
 // isAccessor reports whether e is the result of a short function that several statements use for a

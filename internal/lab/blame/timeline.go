@@ -87,8 +87,9 @@ func linkSteps(steps []*engine.Execution, code *sourceCode, withProbes bool) *ti
 				if start == nil || start.boot != e.boot {
 					start = e
 				}
-				e.startup = e.at == start.at && ((e.Thread == start.Thread && e.Thread != 0) ||
-					!slices.ContainsFunc(s.Inbox, fromServer.Match))
+				isInFirstThread := e.Thread == start.Thread && e.Thread != 0
+				e.startup = e.at == start.at &&
+					(isInFirstThread || !slices.ContainsFunc(s.Inbox, fromServer.Match))
 			}
 		}
 		t.addMessages(s, t.events[first:])

@@ -94,9 +94,15 @@ func isTerm(path string) bool { return termStems.match(lastPart(path)) }
 // senderTerm returns the path of the field that holds the sender's current term.
 func senderTerm(f fields) string {
 	return firstField[float64](f, func(p string) bool {
+		if !isTerm(p) {
+			return false
+		}
+		if !entryStems.match(p) {
+			return true
+		}
 		// Some programs name the term in a pre-vote request "nextTerm".
-		return isTerm(p) && (!entryStems.match(p) || (normalize(p) == "nextterm" &&
-			firstField[float64](f, func(p string) bool { return normalize(p) == "term" }) == ""))
+		return normalize(p) == "nextterm" &&
+			firstField[float64](f, func(p string) bool { return normalize(p) == "term" }) == ""
 	})
 }
 

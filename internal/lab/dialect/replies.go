@@ -19,7 +19,8 @@ func (c *calibration) calibrateReply(name string) {
 	if s.Reply.OK == "" {
 		s.Reply.OK, s.Reply.Yes = distinguishingField(f, accepted, refused)
 	}
-	if s.Reply.OK == "" && (s.Is == Vote || (c.Logs && s.Entries != "")) {
+	hasReadableEntries := c.Logs && s.Entries != ""
+	if s.Reply.OK == "" && (s.Is == Vote || hasReadableEntries) {
 		c.warn("It is not clear which field of the reply to %s means yes.", name)
 	}
 	if s.Reply.OK != "" {

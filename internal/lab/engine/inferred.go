@@ -85,11 +85,12 @@ func (p *inferredState) state(term raft.Term, leader bool) {
 }
 
 func (p *inferredState) campaign(m *judge.Message) {
+	mayVoteInTerm := m.Term > p.term || (m.Term == p.term && p.vote == 0)
 	switch {
 	case m.Kind == dialect.PreVote && m.Term >= p.term && p.role != raft.PreCandidate:
 		p.role, p.leader = raft.PreCandidate, 0
 		p.emitNote(raft.Note{Kind: raft.NoteBecamePreCand, Term: p.term + 1})
-	case m.Kind == dialect.Vote && (m.Term > p.term || (m.Term == p.term && p.vote == 0)):
+	case m.Kind == dialect.Vote && mayVoteInTerm:
 		if m.Term > p.term {
 			p.emitNote(raft.Note{Kind: raft.NoteTermAdvanced, Term: m.Term})
 		}

@@ -109,8 +109,14 @@ func (c *code) isRead(name string) bool {
 
 func (c *code) isReadFromThis(name string) bool {
 	return slices.ContainsFunc(c.reads[name], func(i int) bool {
-		return !c.isAssigned(i) && (c.token(i-2).Is(js.ThisToken) ||
-			(c.chainStart(i) == i && c.token(c.token(c.parents[i]).Last+2).Is(js.ThisToken)))
+		if c.isAssigned(i) {
+			return false
+		}
+		if c.token(i - 2).Is(js.ThisToken) {
+			return true
+		}
+		// The name may also be in a pattern, as in const { name } = this.
+		return c.chainStart(i) == i && c.token(c.token(c.parents[i]).Last+2).Is(js.ThisToken)
 	})
 }
 

@@ -119,7 +119,10 @@ func (l *Log) attachInput(ev *trace.Event, r *record) bool {
 	case trace.Delivered:
 		sender, out := l.causes[b.Msg], l.sent[b.Msg] // out is nil if it has been evicted
 		in := match(r.Received, func(m *Message) bool {
-			return m.Peer == b.Msg.Node && (out == nil || (m.Type == out.Type && m.ids == out.ids))
+			if m.Peer != b.Msg.Node {
+				return false
+			}
+			return out == nil || (m.Type == out.Type && m.ids == out.ids)
 		})
 		if in == nil {
 			return false // the lab discarded the message, or has not passed it on yet

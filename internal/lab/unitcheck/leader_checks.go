@@ -23,8 +23,9 @@ func (l *leading) replicaCount(index int) int {
 // level 10, any entry on a majority may be committed.
 func (l *leading) maxCommitIndex() int {
 	for index := len(l.log); index > 0; index-- {
-		if n := l.replicaCount(index); n == l.size ||
-			(n > l.size/2 && (l.level < 10 || l.log[index-1].Term >= l.term-1)) {
+		n := l.replicaCount(index)
+		majoritySuffices := l.level < 10 || l.log[index-1].Term >= l.term-1
+		if n == l.size || (n > l.size/2 && majoritySuffices) {
 			return index
 		}
 	}
