@@ -132,18 +132,21 @@ func (x *explainer) heldLock() (found *hold) {
 	if len(x.events) == 0 {
 		return nil
 	}
+
 	all, last := x.openHolds()
 	for _, h := range all {
 		waiter := x.earliest(0, len(x.events), func(e *event) bool {
 			return last[e.Thread] == e && e != h.event && takesLock.MatchString(e.text) &&
 				mayAlias(h.lock, takesLock.FindStringSubmatch(e.text)[1])
 		})
+
 		h.end, h.stop = h.event, last[h.Thread]
 		for h.end.next != nil && !returns(h.end) && !h.isLaterCall(h.end.next) {
 			h.end = h.end.next
 		}
 		inside := calledBy(h.stop, h.end)
 		returned := returns(h.end) && (h.end == h.stop || !inside)
+
 		switch {
 		case waiter == nil, h.deferred && (returned || !inside || !blocks.MatchString(h.stop.text)):
 		case waitsOnCondition(h.stop):

@@ -118,6 +118,7 @@ func (x *explainer) examineReplication(o judge.Omission) {
 	request := x.request()
 	kept := func(role Role) bool { return x.during(x.changes(role)) == nil }
 	is := func(actions ...judge.Action) bool { return slices.Contains(actions, o.Action) }
+
 	switch {
 	case is(judge.AppendCommand, judge.StoreEntries, judge.ResetLog) && x.tracks(Log) && kept(Log):
 		x.omitted(storingEntries)
@@ -142,6 +143,7 @@ func (x *explainer) examineReplication(o judge.Omission) {
 	case is(judge.AnswerRead):
 		x.omitted(answeringRead)
 	}
+
 	if is(judge.SendEntry, judge.CommitEntry) {
 		x.showCreation()
 	}

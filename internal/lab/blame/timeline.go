@@ -111,6 +111,7 @@ func (t *timeline) addMessages(s *engine.Execution, events []*event) {
 	for _, text := range s.Inbox {
 		t.received = append(t.received, message{at: s.At, text: text})
 	}
+
 	sentBy := s.Result.Trace.SentBy
 	unattributed := s.Result.Disk != nil &&
 		!slices.ContainsFunc(events, func(e *event) bool { return e.saves })
@@ -124,6 +125,7 @@ func (t *timeline) addMessages(s *engine.Execution, events []*event) {
 			m.fieldLines = lines[i]
 		}
 		t.sent = append(t.sent, m)
+
 		if !isSave(text) {
 			continue
 		}
@@ -132,6 +134,7 @@ func (t *timeline) addMessages(s *engine.Execution, events []*event) {
 			m.sender.saves = true
 		}
 	}
+
 	if unattributed {
 		t.events = append(t.events, &event{Line: &step.Line{}, index: len(t.events), at: s.At,
 			boot: s.Boot, saves: true})

@@ -82,22 +82,26 @@ func (c *calibration) recognize() {
 		s := *shape
 		c.Mapping[name] = &s
 	}
+
 	unnamedVote := c.unnamedVote()
 	for _, name := range slices.Sorted(maps.Keys(c.requests)) {
 		if c.overrides[name] != nil {
 			continue
 		}
+
 		s := recognizeRequest(name, rawMessages(c.requests[name]))
 		if name == unnamedVote {
 			s = recognizeAs(Vote, name, fieldsOf(rawMessages(c.requests[name])))
 		}
 		c.Mapping[name] = s
+
 		if replies := c.replies[name]; s.Is != Other && len(replies) > 0 {
 			s.Reply = recognizeReply(rawMessages(replies))
 			if replies[0].InReplyTo() == "" {
 				s.Reply.Type = replies[0].Type()
 			}
 		}
+
 		f := fieldsOf(rawMessages(c.requests[name]))
 		if s.Is == Other && !isClientType(name) && firstField[float64](f, termStems.match) != "" {
 			c.warn("The purpose of %s is not clear from its name.", name)

@@ -21,6 +21,7 @@ func (c *calibration) calibrateLog() {
 			}
 			continue
 		}
+
 		c.findValue(name)
 		if isVague {
 			s.PrevIndex = c.findPrevIndex(name)
@@ -28,6 +29,7 @@ func (c *calibration) calibrateLog() {
 		if s.EntryTerm == "" {
 			s.EntryTerm = c.findEntryTerm(name)
 		}
+
 		if s.PrevIndex == "" || s.PrevTerm == "" || s.EntryTerm == "" {
 			c.warn("The entries in %s, or the entry before them, were not found.", name)
 			return
@@ -36,10 +38,12 @@ func (c *calibration) calibrateLog() {
 			c.warn("%s in %s is not the index before the entries.", s.PrevIndex, name)
 			return
 		}
+
 		if base, ok := c.baseOf(name); ok {
 			lowest, found = min(lowest, base), true
 		}
 	}
+
 	if found {
 		c.Logs, c.indexOffset = true, lowest
 		c.calibrateCommit()

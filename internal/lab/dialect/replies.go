@@ -10,6 +10,7 @@ func (c *calibration) calibrateReply(name string) {
 	if len(accepted) == 0 {
 		return
 	}
+
 	f := fieldsOf(rawMessages(c.replies[name]))
 	if s.Reply.OK != "" && !slices.ContainsFunc(accepted, func(m *Sample) bool {
 		return s.Reply.accepts(m.Raw)
@@ -19,10 +20,12 @@ func (c *calibration) calibrateReply(name string) {
 	if s.Reply.OK == "" {
 		s.Reply.OK, s.Reply.Yes = distinguishingField(f, accepted, refused)
 	}
+
 	hasReadableEntries := c.Logs && s.Entries != ""
 	if s.Reply.OK == "" && (s.Is == Vote || hasReadableEntries) {
 		c.warn("It is not clear which field of the reply to %s means yes.", name)
 	}
+
 	if s.Reply.OK != "" {
 		c.calibrateGuards(name, f, accepted, refused)
 	}
@@ -40,6 +43,7 @@ func (c *calibration) knownReplies(name string) (accepted, refused []*Sample) {
 		if m.Request == nil {
 			continue
 		}
+
 		req := m.Request.Body
 		entries, _ := lookup(req, s.Entries).([]any)
 		switch {

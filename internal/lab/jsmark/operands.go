@@ -34,6 +34,7 @@ func (m *marker) showParts(s span) {
 		}
 		return
 	}
+
 	operator := m.find(s, func(t *token) bool { return isAssignment(t) || t.is(js.QuestionToken) })
 	switch callee := m.text(span{s.first, s.first + 3}); {
 	case m.isOpaque(s):

@@ -64,6 +64,7 @@ func (o *outliner) Enter(node js.INode) js.IVisitor {
 	case *js.Comment:
 		return nil
 	}
+
 	if !isTransparent(node) {
 		o.nodes = append(o.nodes, fmt.Sprintf("%T", node))
 	}

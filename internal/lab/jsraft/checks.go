@@ -69,6 +69,7 @@ func (c *code) checkAssignments() *SourceError {
 		return !c.isRead(name)
 	}), "currentTerm", "role")
 	known = known[max(len(known)-maxKnownFields, 0):]
+
 	for _, name := range fields {
 		first, meant := c.assignments[name][0], ""
 		switch {
@@ -83,6 +84,7 @@ func (c *code) checkAssignments() *SourceError {
 		default:
 			meant = c.otherCase(name, known)
 		}
+
 		if meant != "" && !c.isAccessor(meant) {
 			return c.errorAt(first, misspelledAssignment.format(codeOf("this."+name),
 				codeOf("this."+meant)))

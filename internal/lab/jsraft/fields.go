@@ -199,6 +199,7 @@ func similar(name string, known []string) string {
 	if meant := misspelled(name, known); meant != "" {
 		return meant
 	}
+
 	for _, group := range equivalents {
 		for _, other := range group {
 			if other != name && slices.Contains(group, name) && slices.Contains(known, other) {
@@ -206,6 +207,7 @@ func similar(name string, known []string) string {
 			}
 		}
 	}
+
 	meant, best := "", 0
 	for _, k := range known {
 		short, long := normalize(name), normalize(k)
@@ -215,6 +217,7 @@ func similar(name string, known []string) string {
 		if len(short) < 3 || len(long) > 2*len(short) || k == name {
 			continue
 		}
+
 		// One name abbreviates the other, as prevIndex does prevLogIndex.
 		extra := len(long) - len(short)
 		if d := spelling.Distance(short, long); d <= max(extra, len(short)/4, 1) &&

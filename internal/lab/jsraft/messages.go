@@ -204,6 +204,7 @@ func checkEntries(value any) *problem {
 	if !ok {
 		return notAList.problem(jsonOf(value))
 	}
+
 	for _, e := range entries {
 		entry, ok := e.(map[string]any)
 		if !ok {
@@ -215,6 +216,7 @@ func checkEntries(value any) *problem {
 				return mistake
 			}
 		}
+
 		if term, _ := entry["term"].(float64); term < 1 || term > maxTerm ||
 			term != math.Trunc(term) {
 			return badEntryTerm.problem(jsonOf(entry["term"]))

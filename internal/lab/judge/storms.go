@@ -25,10 +25,12 @@ func (j *Judge) CheckStorm() {
 	if p.faulty || value == 0 || j.Recovered() || !j.Dialect.Logs || !j.Dialect.Values {
 		return
 	}
+
 	for _, s := range j.servers[1:] {
 		if slices.ContainsFunc(s.requests, func(d *Delivery) bool { return d.delivers(value) }) {
 			continue
 		}
+
 		same := repetition(withoutRoutine(receivedSince(s, max(p.since, p.repairedAt),
 			dialect.Append, dialect.Snapshot)))
 		if len(same) < minStorm || !same[0].answered {
@@ -38,6 +40,7 @@ func (j *Judge) CheckStorm() {
 		if last.Term != p.term || last.At-max(first.At, since) < max(raft.Second, 2*j.Timeout) {
 			continue
 		}
+
 		story := append(j.leaderSteps(last.Term), j.healthyStep())
 		story = append(story, j.repetitionSteps(same)...)
 		j.stall(&noStorm, first.From,

@@ -52,6 +52,7 @@ func topicOf(c *step.Change) topic {
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(name, w) })
 	}
+
 	switch {
 	case c.Length && !isElement && has("log", "entries"):
 		before, _ := strconv.Atoi(c.Old)

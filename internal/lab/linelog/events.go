@@ -115,6 +115,7 @@ func (l *Log) attachInput(ev *trace.Event, r *record) bool {
 	if !ok || r.boot != int(ev.ID.Boot) {
 		return false
 	}
+
 	switch b := ev.Body.(type) {
 	case trace.Delivered:
 		sender, out := l.causes[b.Msg], l.sent[b.Msg] // out is nil if it has been evicted
@@ -127,6 +128,7 @@ func (l *Log) attachInput(ev *trace.Event, r *record) bool {
 		if in == nil {
 			return false // the lab discarded the message, or has not passed it on yet
 		}
+
 		if out != nil {
 			in.Other = &sender
 			if out.Other == nil { // a duplicate arrives twice
@@ -138,6 +140,7 @@ func (l *Log) attachInput(ev *trace.Event, r *record) bool {
 			return false
 		}
 	}
+
 	l.attach(ev.ID, first)
 	return true
 }

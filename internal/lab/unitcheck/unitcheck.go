@@ -105,6 +105,7 @@ func Run(ctx context.Context, program step.Program, list []Example,
 	var r Result
 	base, calls := world{ctx: ctx, program: program}, 0
 	base.style = findStyle(base)
+
 	for i, e := range list {
 		if calls > maxCalls {
 			r.Skipped += len(list) - i
@@ -113,6 +114,7 @@ func Run(ctx context.Context, program step.Program, list []Example,
 		if progress != nil {
 			progress(i, len(list))
 		}
+
 		o := base.attempt(e.run)
 		calls += o.calls
 		switch {

@@ -33,16 +33,19 @@ func voteExamples() (list []Example) {
 func (w *world) voteSequence(size int, events []voteEvent) {
 	s, votedFor := w.start(1, size), map[int]int{}
 	w.addRows(withLabel("It was", s.state()))
+
 	for _, e := range events {
 		if e.from == 0 {
 			s.campaignAndShow()
 			votedFor[s.Term()] = s.id
 			continue
 		}
+
 		term := max(s.Term()+e.jump, 1)
 		s.pause()
 		reply := s.receiveVoteRequest(e.from, term, e.log)
 		s.show()
+
 		switch earlier := votedFor[term]; {
 		case earlier == 0 && !reply.VoteGranted:
 			skipIf(s.Term() < term && s.grantsAfterTimeout(term, e.log))
