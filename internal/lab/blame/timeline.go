@@ -87,6 +87,7 @@ func linkSteps(steps []*engine.Execution, code *sourceCode, withProbes bool) *ti
 				if start == nil || start.boot != e.boot {
 					start = e
 				}
+				// Thread 0 stands for an unknown thread.
 				isInFirstThread := e.Thread == start.Thread && e.Thread != 0
 				e.startup = e.at == start.at &&
 					(isInFirstThread || !slices.ContainsFunc(s.Inbox, fromServer.Match))

@@ -103,6 +103,8 @@ func (d *decoder) value(depth int) any {
 			value := d.value(depth + 1)
 			_, isNumber := value.(float64)
 			isLongNumber := isNumber && len(before)-len(d.rest) > maxExactDigits
+			// A long message ID is kept as text. As a float64 it could be rounded, and a reply
+			// could then be paired with the wrong request.
 			if isLongNumber && depth == 1 && (key == "msg_id" || key == "in_reply_to") {
 				value = before[:len(before)-len(d.rest)]
 			}
@@ -155,6 +157,8 @@ func (d *decoder) literal() any {
 	token := d.rest[:end]
 	d.rest = d.rest[end:]
 
+	// The common tokens are decoded here, because encoding/json is slow. It gets the other tokens,
+	// and rejects the invalid ones, such as an integer with a leading zero.
 	hasLeadingZero := end > 1 && token[0] == '0'
 	switch {
 	case isInteger && end > 0 && end <= maxExactDigits && !hasLeadingZero:

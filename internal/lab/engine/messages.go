@@ -99,6 +99,8 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 
 	body := e.inferred.body(&m.Message)
 	e.byBody[body], e.awaitingID = m, append(e.awaitingID, m)
+	// A raft.Message holds its sender's current term. A pre-vote may carry the next term instead,
+	// and a reply or an unrecognised message may carry no term.
 	term := m.Term
 	if m.Reply || m.Kind == dialect.Other || m.Kind == dialect.PreVote {
 		term = e.inferred.term

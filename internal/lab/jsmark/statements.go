@@ -95,6 +95,7 @@ func (m *marker) markedStatement(i int) int {
 
 	end := m.semicolon(m.expression(i, false))
 	m.showStatement(span{i, end})
+	// The constructor of a derived class cannot use this until it has called super.
 	if t.is(js.SuperToken) && next.is(js.OpenParenToken) {
 		m.after(end-1, ";"+frameName+".self(this);")
 	}

@@ -221,6 +221,7 @@ func checkEntries(value any) *problem {
 			term != math.Trunc(term) {
 			return badEntryTerm.problem(jsonOf(entry["term"]))
 		}
+		// The minimum keeps a huge command from overflowing the conversion to int64.
 		if command, _ := entry["command"].(float64); entry["command"] != nil &&
 			(command != math.Trunc(command) || !isCommand(int64(min(command, 1<<40)))) {
 			return badEntryCommand.problem(jsonOf(entry["command"]))

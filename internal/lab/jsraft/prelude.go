@@ -55,6 +55,8 @@ func (c *code) scripts(marked string, sites []jsmark.Site) []quickjs.Script {
 	}
 	fmt.Fprintf(&prelude, "})(...%s);", settings)
 
+	// The program begins in the first line of its script, so that a backtrace has the program's own
+	// line numbers. The line break after it ends a comment in its last line.
 	program := fmt.Sprintf("%[1]sLoad(function (%[1]s) {var %s; return (() => {%s\n"+
 		`;return typeof Raft === "function" ? Raft : null;})();});`,
 		jsmark.RuntimeName, strings.Join(c.guardVariables, ","), marked)

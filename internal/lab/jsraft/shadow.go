@@ -130,6 +130,7 @@ func (s *shadow) addLines(t *step.Trace, r *recording) []origin {
 		if line.Number < 1 || line.Number > s.code.lineCount {
 			line = step.Line{Changes: line.Changes}
 		}
+		// The last line of a full trace has no file, and collects the changes of the omitted lines.
 		switch len(t.Lines) {
 		case step.MaxLines:
 			last := &t.Lines[step.MaxLines-1]

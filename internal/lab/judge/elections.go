@@ -39,6 +39,7 @@ func (j *Judge) checkCampaign(s *server, m *Message) {
 		s.lastTerm = max(s.lastTerm, m.Term)
 	}
 
+	// A candidate sends the same request to each peer, so the checks below run only once for it.
 	if s.campaigns[c] {
 		return
 	}
@@ -144,6 +145,7 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 			stepAt(d.SentAt, d.From, "%v asks for votes in term %d. Its log %s.", d.From, d.Term,
 				endsAt(best)),
 			wrong(j.arrival(d, "%v votes for %v.", s.id, d.From)))
+		// The voter may instead have lost those entries before it voted.
 		f.Ambiguous = true
 	case d.HasLast && lessUpToDate(best, p.last):
 		j.violation(&honestClaim, d.From,

@@ -70,6 +70,7 @@ func (l *Log) find(q *Query) (Position, bool) {
 
 	i, ok := s.index(q.Execution)
 	if !ok || q.Index < 0 || q.Index >= len(s.records[i].Lines) {
+		// If i is negative, the execution precedes the oldest one that is retained.
 		return Position{}, i >= 0
 	}
 	switch q.Find {
