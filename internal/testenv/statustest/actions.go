@@ -20,6 +20,7 @@ func (r *Run) act() {
 		r.planned = r.planned[1:]
 		return
 	}
+
 	switch n := r.random.IntN(30); {
 	case n < 6:
 		r.writes++

@@ -237,6 +237,7 @@ func (m *moment) deposer() *server {
 			len(actions) == 0 || actions[len(actions)-1].At >= at {
 			continue
 		}
+
 		began := func(s *server) bool {
 			return s.was(func(c change) bool {
 				return c.Role == raft.Candidate && c.Term == after.Term && c.at <= at

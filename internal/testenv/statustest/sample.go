@@ -123,6 +123,7 @@ func CheckRun(t testing.TB, seed uint64, engine func(*sim.Config)) {
 	for range run.Moments(reader) {
 		a := reader.Assess()
 		errs := CheckReasons(run.Oracle, a)
+
 		// During playback, the page keeps what is still true of the previous headline.
 		kept := previous.Again(a)
 		if slices.ContainsFunc(kept.Facts, isBlamed) {
@@ -132,10 +133,12 @@ func CheckRun(t testing.TB, seed uint64, engine func(*sim.Config)) {
 			errs = append(errs, title.checkOrder())
 		}
 		previous = status.Headline(a, true)
+
 		if err := errors.Join(errs...); err != nil && !failed[nil] {
 			failed[nil] = true
 			t.Errorf("%v: %v", run, err)
 		}
+
 		for _, s := range Statements(a, status.Kinds) {
 			if err := run.Check(s); err != nil && !failed[s.Kind] {
 				failed[s.Kind] = true
