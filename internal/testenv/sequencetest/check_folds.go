@@ -21,6 +21,7 @@ func (c *checker) checkCounts() {
 		counted.Replies += row.Fold.Replies
 		counted.Lost += row.Fold.Lost
 	}
+
 	var folded, lost, heartbeats, preVotes, replies int
 	for _, m := range c.messages {
 		if c.drawn[m] != nil || c.endsOf(m) == (ends{none, none}) {
@@ -29,6 +30,7 @@ func (c *checker) checkCounts() {
 		if _, hasBox := c.rowOf[m.head]; hasBox && c.looksLikeTimeout(m) {
 			continue
 		}
+
 		folded++
 		if m.dropped != 0 && c.inRange(m.head) {
 			lost++
@@ -37,6 +39,7 @@ func (c *checker) checkCounts() {
 			!c.mayFold(m.request) {
 			c.errorf("%v is the visitor's, and is not drawn", m)
 		}
+
 		if m.rpc != nil && (trace.ClassOf(m.rpc) == trace.ClassHeartbeat ||
 			trace.ClassOf(m.rpc) == trace.ClassAppendReply) {
 			heartbeats++
@@ -49,6 +52,7 @@ func (c *checker) checkCounts() {
 			replies++
 		}
 	}
+
 	if counted.Messages() != folded || counted.Lost != lost ||
 		counted.Heartbeats > heartbeats || counted.PreVotes > preVotes ||
 		counted.Replies > replies {

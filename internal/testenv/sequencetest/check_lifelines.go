@@ -22,11 +22,13 @@ func (c *checker) checkSpans() {
 				c.statusAfter(l.ID, c.from-1), l.Spans)
 			continue
 		}
+
 		marks := slices.DeleteFunc(slices.Clone(c.marks), func(m mark) bool {
 			return m.lifeline != l.ID || m.role == crossMark ||
 				(m.role == tailMark && len(c.cells[m.place][phraseMark]) > 0)
 		})
 		slices.SortStableFunc(marks, func(a, b mark) int { return a.row - b.row })
+
 		spans, since := l.Spans, c.from-1
 		for row := range c.d.Rows {
 			for len(spans) > 1 && spans[1].Row <= row {
@@ -35,6 +37,7 @@ func (c *checker) checkSpans() {
 			for len(marks) > 0 && marks[0].row <= row {
 				since, marks = max(since, marks[0].ordinal), marks[1:]
 			}
+
 			until := c.to
 			if len(marks) > 0 {
 				until = marks[0].ordinal

@@ -23,9 +23,11 @@ func (c *checker) checkRows() {
 			c.errorf("%v is not in an event row", m)
 		}
 	}
+
 	for _, a := range c.d.Arrows {
 		used[a.Head.Row] = true
 	}
+
 	for i, row := range c.d.Rows {
 		id := identity{row.Kind, row.Ordinal}
 		switch {
@@ -37,6 +39,7 @@ func (c *checker) checkRows() {
 			c.errorf("the gap in row %d has neither a wait nor messages", i)
 		}
 		seen[id] = true
+
 		for j, note := range row.Notes {
 			if slices.ContainsFunc(row.Notes[:j], func(other sequence.Note) bool {
 				return other.Lifeline == note.Lifeline
@@ -191,12 +194,14 @@ func (c *checker) checkTimes() {
 		c.errorf("the diagram starts at %d µs, before its first event at %d", at,
 			c.Events[c.from].At)
 	}
+
 	for i, row := range rows {
 		k := int(row.Ordinal)
 		if row.At < at || (row.At > at && !c.hasTimeOf(k, row.At)) {
 			c.errorf("row %d, for event %d, is at %d µs, after a row at %d", i, k, row.At, at)
 		}
 		at = row.At
+
 		if row.Wait == 0 {
 			continue
 		}

@@ -88,6 +88,7 @@ func (c *checker) checkMajorities() {
 		if count == nil {
 			return
 		}
+
 		n, s, voters := noteOf(&c.Events[k]), &c.effects[k], map[raft.NodeID]bool{}
 		if s.before.config.Voter(lifeline) &&
 			(n.Kind != raft.NoteCommitAdvanced || s.before.saved.Index >= n.Index) {
@@ -102,6 +103,7 @@ func (c *checker) checkMajorities() {
 				voters[m.from] = true
 			}
 		}
+
 		// A leader may ignore a reply, for example that of a server that has lost data.
 		if want, _ := strconv.Atoi(count[1]); len(voters) < want {
 			c.errorf("row %d says %q, but shows the support of %v", row, p.Text, voters)

@@ -103,11 +103,13 @@ func (c *checker) checkLabels() {
 			c.errorf("the lifeline of %s is named %q", c.name(l.ID), l.Name)
 		}
 	}
+
 	for _, m := range c.messages {
 		a := c.drawn[m]
 		if a == nil {
 			continue
 		}
+
 		if a.Label != c.d.Rows[a.Head.Row].Label || a.Label.String() == "" {
 			c.errorf("%v has the label %q in a row with the label %q", m, a.Label,
 				c.d.Rows[a.Head.Row].Label)
@@ -118,6 +120,7 @@ func (c *checker) checkLabels() {
 		if a.Fate == "in flight" && (c.isLive() || a.Head.Seen) {
 			c.errorf("%v is not known to be in flight", m)
 		}
+
 		name, t := c.labelTruths(m)
 		namesRequest := m.kind == sequence.Response && m.request.isNamedBy(a.Label.Name)
 		if name != a.Label.Name && !namesRequest && (m.rpc != nil || m.request != nil) {

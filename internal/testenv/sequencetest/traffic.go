@@ -169,6 +169,7 @@ func (r *Run) requested(k int, b *trace.Requested) {
 			q = r.requests[i]
 		}
 	}
+
 	if q != nil && (q.call.head != none || q.call.to != ev.ID.Node) {
 		r.requestByID[ev.ID] = q // a server has forwarded it, which no event reports
 		if isServer(q.call.to) && q.call.to != ev.ID.Node {
@@ -177,6 +178,7 @@ func (r *Run) requested(k int, b *trace.Requested) {
 		}
 		return
 	}
+
 	if q == nil {
 		q = r.addRequest(k, request{client: sequence.Clients, op: b.Op, key: b.Key, value: b.Value})
 		q.call = r.addMessage(message{kind: sequence.Call, from: q.client, to: ev.ID.Node,

@@ -80,6 +80,7 @@ func (c *checker) labelTruths(m *message) (name string, t truths) {
 		t.addIf(q.isRetry, "retry")
 		return cmp.Or(operationNames[q.op], q.op), t
 	}
+
 	if m.tail != none {
 		b := c.Events[m.tail].Body.(trace.Answered)
 		t.addOutcome(b.Outcome, b.Why, b.Index)
@@ -127,6 +128,7 @@ func requestTruths(m *raft.Message) (name string, t truths) {
 	case *raft.Foreign:
 		name, t = b.Name, truths{b.Text}
 	}
+
 	t.add("term %d", term)
 	return name, t
 }

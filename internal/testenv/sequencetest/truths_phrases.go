@@ -76,6 +76,7 @@ func (c *checker) addElection(t *truths, n *raft.Note, s *effect) {
 	voters := len(s.before.config.Voters)
 	t.addIf(n.Why == raft.WhyElectionTimeout, "times out")
 	t.addIf(n.Why == raft.WhyAsked, "forced election")
+
 	switch n.Kind {
 	case raft.NoteTermAdvanced:
 		t.add("currentTerm %d", n.Term)
