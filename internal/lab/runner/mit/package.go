@@ -100,6 +100,7 @@ func (p *raftPackage) withoutCourseFiles() map[string][]byte {
 		if !f.isHarness {
 			continue
 		}
+
 		name := f.path
 		if f.isTest() {
 			name = strings.TrimSuffix(f.path, ".go") + "_helpers.go"
@@ -109,6 +110,7 @@ func (p *raftPackage) withoutCourseFiles() map[string][]byte {
 		if !slices.ContainsFunc(f.syntax.Decls, func(d ast.Decl) bool { return needed[d] }) {
 			continue
 		}
+
 		text := bytes.Clone(f.text)
 		for _, declaration := range f.syntax.Decls {
 			if group, ok := declaration.(*ast.GenDecl); ok && group.Tok == token.IMPORT &&

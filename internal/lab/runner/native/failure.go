@@ -53,14 +53,17 @@ func exitFailure(status exitStatus, prints []string, l limits) *step.Failure {
 		f.Kind, f.Text = step.Memory, l.exceeded(step.Memory).Text
 		return f
 	}
+
 	for i, line := range slices.Backward(prints) {
 		if !crashLine.MatchString(line) {
 			continue
 		}
+
 		f.Kind, f.Text = step.Panicked, line
 		if strings.HasSuffix(line, ":") && i+1 < len(prints) { // Rust continues on the next line
 			f.Text += " " + prints[i+1]
 		}
+
 		// Most runtimes print the stack after the error, innermost frame first. Python prints it
 		// before the error, innermost frame last.
 		f.Where = userLocation(prints[i:])

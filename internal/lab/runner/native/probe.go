@@ -279,6 +279,7 @@ func (c *probeCluster) run(end raft.Time) {
 			}
 			nextWrite += raft.Second
 		}
+
 		for _, s := range c.servers {
 			if s.wake <= c.now || len(s.inbox) > 0 {
 				steps++
@@ -287,6 +288,7 @@ func (c *probeCluster) run(end raft.Time) {
 				}
 			}
 		}
+
 		next := nextWrite
 		for _, s := range c.servers {
 			next = min(next, s.wake)

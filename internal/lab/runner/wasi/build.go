@@ -242,6 +242,7 @@ func (b *builder) instrument(packages []listedPackage) (*buildResult, map[string
 			if b.Support[path] != nil {
 				continue
 			}
+
 			text, err := b.read(path)
 			if err != nil {
 				return nil, nil, err
@@ -251,10 +252,12 @@ func (b *builder) instrument(packages []listedPackage) (*buildResult, map[string
 			if err != nil {
 				return nil, nil, err
 			}
+
 			shown := filepath.ToSlash(b.relative(path))
 			if changed := loops.insert(fset, file, shown, text); changed != nil {
 				hooked[path] = changed
 			}
+
 			result.code[p.ImportPath+"/"+name] = userFile{name: shown,
 				lockedAt: lockedLines(fset, file)}
 			if !slices.Contains(result.sources, p.Dir) {
@@ -262,6 +265,7 @@ func (b *builder) instrument(packages []listedPackage) (*buildResult, map[string
 			}
 		}
 	}
+
 	result.loops = loops.sites
 	return result, hooked, nil
 }

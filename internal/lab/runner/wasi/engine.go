@@ -45,6 +45,7 @@ func (e *engine) provideImports(ctx context.Context) error {
 		if builders[module] == nil {
 			builders[module] = e.Runtime.NewHostModuleBuilder(module)
 		}
+
 		function := systemCalls[name]
 		if module == "raftarium" {
 			function = labCalls[name]
@@ -52,6 +53,7 @@ func (e *engine) provideImports(ctx context.Context) error {
 		if function == nil {
 			function = denies("use the system call "+name, errnoNoSys)
 		}
+
 		hasResult := len(imported.ResultTypes()) > 0
 		call := func(ctx context.Context, stack []uint64) {
 			if result := function(ctx.Value(processKey{}).(*process), stack); hasResult {
@@ -62,6 +64,7 @@ func (e *engine) provideImports(ctx context.Context) error {
 			WithGoFunction(api.GoFunc(call), imported.ParamTypes(), imported.ResultTypes()).
 			Export(name)
 	}
+
 	for _, builder := range builders {
 		if _, err := builder.Instantiate(ctx); err != nil {
 			return err

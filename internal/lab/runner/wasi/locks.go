@@ -45,12 +45,14 @@ func (w *lockWalker) block(statements []ast.Stmt, held heldLocks) {
 	for _, statement := range statements {
 		first := w.fset.Position(statement.Pos()).Line
 		w.mark(first, w.fset.Position(statement.End()).Line, held)
+
 		switch lock, method := methodCall(statement); {
 		case strings.HasSuffix(method, "unlock"):
 			delete(held, lock)
 		case strings.HasSuffix(method, "lock"):
 			held[lock] = first
 		}
+
 		ast.Inspect(statement, func(node ast.Node) bool {
 			switch n := node.(type) {
 			case *ast.BlockStmt:

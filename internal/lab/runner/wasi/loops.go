@@ -133,6 +133,7 @@ func mayPoll(loop *ast.ForStmt) bool {
 		}
 		return true
 	})
+
 	// Only unconditional statements count: a loop that sometimes increments may still be waiting.
 	for _, statement := range append([]ast.Stmt{loop.Post}, loop.Body.List...) {
 		switch s := statement.(type) {
@@ -144,6 +145,7 @@ func mayPoll(loop *ast.ForStmt) bool {
 			}
 		}
 	}
+
 	return communicates && !isBounded(loop.Cond, counters)
 }
 

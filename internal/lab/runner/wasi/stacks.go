@@ -56,6 +56,7 @@ func (c userCode) parseStacks(dump string) []goroutine {
 			}
 			continue
 		}
+
 		if len(all) == 0 || function == "" {
 			continue
 		}
@@ -66,6 +67,7 @@ func (c userCode) parseStacks(dump string) []goroutine {
 			g.inside = append(g.inside, function)
 		}
 	}
+
 	return slices.DeleteFunc(all, func(g goroutine) bool { return len(g.frames) == 0 })
 }
 

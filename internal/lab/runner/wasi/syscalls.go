@@ -174,6 +174,7 @@ func (p *process) fdRead(args []uint64) uint64 {
 	default:
 		p.denied = "read a file that it had created"
 	}
+
 	p.memory.setUint32(args[3], n)
 	return 0
 }

@@ -79,6 +79,7 @@ func (p *plan) decode(s *Scanner, v reflect.Value) {
 		decodeOpaque(s.bytes(), v)
 		return
 	}
+
 	switch p.kind {
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
 		v.SetInt(s.Int())

@@ -52,6 +52,7 @@ func (p *plan) append(out []byte, v reflect.Value) []byte {
 	if p.opaque {
 		return appendOpaque(out, v)
 	}
+
 	switch p.kind {
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
 		return strconv.AppendInt(out, v.Int(), 10)
@@ -81,6 +82,7 @@ func (p *plan) append(out []byte, v reflect.Value) []byte {
 		}
 		return appendInterface(out, v.Interface())
 	}
+
 	check(fmt.Errorf("gob: cannot encode type %v", p.typ))
 	return nil
 }

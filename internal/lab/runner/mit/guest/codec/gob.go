@@ -142,6 +142,7 @@ func layoutOf(typ reflect.Type, depth int) *layout {
 	if depth > maxDepth || encodesItself(typ) {
 		return nil
 	}
+
 	switch l.kind {
 	case reflect.Bool, reflect.Int, reflect.Int32, reflect.Int64, reflect.Uint, reflect.Uint8,
 		reflect.Uint32, reflect.Uint64, reflect.String:

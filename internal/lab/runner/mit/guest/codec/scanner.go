@@ -76,6 +76,7 @@ func (s *Scanner) Text() string {
 	if bytes.IndexByte(raw, '\\') < 0 {
 		return string(raw)
 	}
+
 	var text []byte
 	for len(raw) > 0 {
 		switch {

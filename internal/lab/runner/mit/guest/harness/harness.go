@@ -109,6 +109,7 @@ func parse(line []byte) (m message) {
 			in.Skip()
 		}
 	}
+
 	in = codec.NewScanner(m.body)
 	for in.Enter('{'); (m.kind == "" || (m.id == 0 && m.inReplyTo == 0)) && in.More(); {
 		switch string(in.Raw()) {

@@ -63,12 +63,14 @@ func (s *server) watch() {
 		if hooks.Paused() {
 			continue
 		}
+
 		s.ticks++
 		s.quietTicks++
 		if len(s.entered) == 0 {
 			s.wantState() // calling GetState detects a deadlock even if no message arrives
 			continue
 		}
+
 		call, limit := s.entered[0], localLimit
 		if len(s.calls) > 0 {
 			limit = remoteLimit
