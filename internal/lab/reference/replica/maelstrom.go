@@ -71,6 +71,7 @@ func (m *Maelstrom) Receive(now raft.Time, line []byte) (err error) {
 	if err := json.Unmarshal(line, &e); err != nil {
 		return fmt.Errorf("reading a message: %w", err)
 	}
+
 	switch kind := e.Text("type"); {
 	case kind == "init":
 		err = m.init(now, &e)
@@ -89,6 +90,7 @@ func (m *Maelstrom) Receive(now raft.Time, line []byte) (err error) {
 	default:
 		err = m.network.Receive(now, m.replica, kind, &e)
 	}
+
 	if err != nil {
 		return err
 	}
