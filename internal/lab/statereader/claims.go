@@ -52,6 +52,7 @@ func claimOf(m *raft.Message, hasLast bool) claim {
 	case *raft.InstallSnapshot:
 		c.term = m.Term
 	}
+
 	c.likelyTerm = max(c.likelyTerm, c.term)
 	return c
 }

@@ -150,6 +150,7 @@ func (o *Overlay) showEntries(s *server, how trace.How, entries []entry, leader 
 		}
 		e.Pos = s.last().Pos
 		s.marks = append(s.marks, s.last().After(e))
+
 		n := raft.Note{Kind: raft.NoteAppended, Peer: leader, LogTerm: e.Term, From: e.Index,
 			To: e.Index, Digest: s.last().Digest, Pos: s.last().Pos}
 		switch k := len(notes) - 1; {
@@ -164,6 +165,7 @@ func (o *Overlay) showEntries(s *server, how trace.How, entries []entry, leader 
 		}
 		notes = append(notes, n)
 	}
+
 	for _, n := range notes {
 		o.note(s, how, n)
 	}
