@@ -87,11 +87,13 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 		limited, cancel = cfg.Limit(ctx)
 		defer cancel()
 	}
+
 	var result Result
 	for _, t := range tests {
 		if !cfg.has(t) {
 			continue
 		}
+
 		name := cfg.nameOf(t)
 		results, suspect, err := cfg.repeat(limited, t)
 		if err != nil {
@@ -103,6 +105,7 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 				return Result{Failed: failed}, err
 			}
 		}
+
 		if warning := results.warning(name); warning != "" {
 			result.Warnings = append(result.Warnings, warning)
 		} else if !results.isComplete() {

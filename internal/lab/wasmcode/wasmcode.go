@@ -169,6 +169,7 @@ func (r *Reader) Instructions(list []Instruction) []Instruction {
 		default:
 			r.Failed = true
 		}
+
 		in.Code = start[:len(start)-len(r.Data)]
 		list = append(list, in)
 	}
