@@ -272,7 +272,8 @@ func (r *BlindRun) linkCommands(f *outsideFault) (commands []trace.Command) {
 // write of an idle run is too little to show a slow disk, or that a server misses entries.
 func (r *BlindRun) Gradable() bool {
 	kind := r.faults[0].kind
-	return len(r.faults) == 1 && (r.busy || (kind != slowDisk && kind != starved))
+	needsLoad := kind == slowDisk || kind == starved
+	return len(r.faults) == 1 && (r.busy || !needsLoad)
 }
 
 // Places reports whether a condition names the server or the link of the run's first fault, and

@@ -274,7 +274,10 @@ var blindChecks = map[*status.Kind]func(c blindClaim) bool{
 	status.WritesThereFail: func(c blindClaim) bool {
 		return c.lists(func(s *server) bool {
 			leader := c.leader()
-			return s.Leader == 0 && (!c.hasQuorum(s) || (leader.ID != 0 && !c.answers(leader)(s)))
+			if s.Leader != 0 {
+				return false
+			}
+			return !c.hasQuorum(s) || (leader.ID != 0 && !c.answers(leader)(s))
 		})
 	},
 	status.TooManyRefuse: func(c blindClaim) bool { return c.blocked() },

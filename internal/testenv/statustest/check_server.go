@@ -165,11 +165,17 @@ func (c claim) timedOut() bool {
 	began := c.s.changed(func(before, after change) bool {
 		return before.Role != after.Role || before.Term != after.Term
 	})
-	return c.s.campaigns() && (c.s.is(raft.PreCandidate) ||
-		(began != c.lastAction(c.s.ID, trace.CommandCampaign) &&
-			!sent(&c.traffic, func(m *message, _ *raft.TimeoutNow) bool {
-				return m.To == c.s.ID && m.arrivedAt == began
-			})))
+	if !c.s.campaigns() {
+		return false
+	}
+	if c.s.is(raft.PreCandidate) {
+		return true
+	}
+
+	return began != c.lastAction(c.s.ID, trace.CommandCampaign) &&
+		!sent(&c.traffic, func(m *message, _ *raft.TimeoutNow) bool {
+			return m.To == c.s.ID && m.arrivedAt == began
+		})
 }
 
 func (c claim) votedForItself() bool { return c.s.is(raft.Candidate) && c.s.Vote == c.s.ID }

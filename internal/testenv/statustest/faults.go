@@ -133,7 +133,8 @@ func (c sighting) outages() (periods [][2]raft.Time) {
 		if p.disrupted {
 			periods = append(periods, [2]raft.Time{p.began, c.now})
 		}
-		if (p.disrupted || (i > 0 && c.past[i-1].out())) && !p.out() {
+		followsOutage := i > 0 && c.past[i-1].out()
+		if (p.disrupted || followsOutage) && !p.out() {
 			periods[len(periods)-1][1] = p.settled
 		}
 	}

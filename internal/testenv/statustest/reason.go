@@ -210,11 +210,13 @@ func (r reason) checkSettings() error {
 // has deposed the last one.
 func (r reason) checkRemoved() error {
 	culprit := r.deposer()
-	if culprit == nil ||
-		(r.question != status.AskLeader &&
-			(r.statements[0].Kind != status.NoLeader || r.stalled())) {
+	if culprit == nil {
 		return nil
 	}
+	if r.question != status.AskLeader && (r.statements[0].Kind != status.NoLeader || r.stalled()) {
+		return nil
+	}
+
 	if !slices.ContainsFunc(r.statements, func(s status.Statement) bool {
 		return s.Peer == culprit.ID && s.Kind == status.DisruptedByRemoved
 	}) {
