@@ -22,8 +22,9 @@ func (c *checker) checkObserved() {
 
 		for _, k := range p.Ordinals {
 			ev := &c.Events[k]
-			if note := noteOf(ev); lab && (ev.Body.Kind() == trace.KindSaved ||
-				(note != nil && note.Kind == raft.NoteProgress)) {
+			note := noteOf(ev)
+			isProgress := note != nil && note.Kind == raft.NoteProgress
+			if lab && (ev.Body.Kind() == trace.KindSaved || isProgress) {
 				c.errorf("row %d says %q, which the lab has invented", row, p.Text)
 			}
 			if p.Inferred != (ev.How == trace.Inferred) {

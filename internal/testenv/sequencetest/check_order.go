@@ -168,9 +168,11 @@ func (c *checker) checkClientOrder() {
 		if isServer(m.lifeline) {
 			continue
 		}
-		if last != nil && (m.row < last.row ||
-			(m.row == last.row && (m.role == tailMark) != (last.role == tailMark))) {
-			c.errorf("%v is not below %v", m, *last)
+		if last != nil {
+			onlyOneIsTail := (m.role == tailMark) != (last.role == tailMark)
+			if m.row < last.row || (m.row == last.row && onlyOneIsTail) {
+				c.errorf("%v is not below %v", m, *last)
+			}
 		}
 		last = &c.marks[i]
 	}
