@@ -111,7 +111,8 @@ func parse(line []byte) (m message) {
 	}
 
 	in = codec.NewScanner(m.body)
-	for in.Enter('{'); (m.kind == "" || (m.id == 0 && m.inReplyTo == 0)) && in.More(); {
+	lacksID := func() bool { return m.id == 0 && m.inReplyTo == 0 }
+	for in.Enter('{'); (m.kind == "" || lacksID()) && in.More(); {
 		switch string(in.Raw()) {
 		case "type":
 			m.kind = in.Text()
