@@ -54,9 +54,11 @@ func (o *Overlay) SetElectionTimer(id raft.NodeID, due raft.Time) {
 func (o *Overlay) showElectionTimer(s *server, shown *trace.NodeState) {
 	due := s.process.electionDue
 	isStopped := due == 0 && shown.Deadline > o.now
-	if shown.Role == raft.Leader || (!isStopped && (due <= o.now || due == shown.Deadline)) {
+	hasNewDeadline := due > o.now && due != shown.Deadline
+	if shown.Role == raft.Leader || (!isStopped && !hasNewDeadline) {
 		return
 	}
+
 	n := raft.Note{Kind: raft.NoteDeadlineSet, Left: max(due-o.now, 0)}
 	if s.answersAppend {
 		n.Why, n.Peer = raft.WhyHeardLeader, shown.Leader
