@@ -80,7 +80,10 @@ func (l *Lab) isRealTime() bool  { return l.Program.Info().RealTime }
 
 // hasReads reports whether the lab's clients send reads.
 func (l *Lab) hasReads() bool {
-	return !l.isCourse() || (l.Program.Info().Reads && (!l.hasScripts() || l.exercise.Reads))
+	if !l.isCourse() {
+		return true
+	}
+	return l.Program.Info().Reads && (!l.hasScripts() || l.exercise.Reads)
 }
 
 // cluster is a run in progress.

@@ -89,8 +89,9 @@ func (t *Test) BlameRun(ctx context.Context, seed uint64) *levels.Level {
 			return unknown
 		case o.Finding != nil:
 			return stillFails
-		case o.Inconclusive ||
-			(confirm && !(t.passesRuns(ctx, l) && t.passesExamples(ctx, program))):
+		case o.Inconclusive:
+			return unknown
+		case confirm && !(t.passesRuns(ctx, l) && t.passesExamples(ctx, program)):
 			return unknown
 		}
 		return cured
