@@ -73,6 +73,7 @@ func (c *Client) Once(method, url, body string, header ...string) (r Response) {
 		c.t.Fatal(err)
 	}
 	for i := 0; i < len(header); i += 2 {
+		// Package http sends req.Host, and ignores a Host in req.Header.
 		if header[i] == "Host" {
 			req.Host = header[i+1]
 		} else {
