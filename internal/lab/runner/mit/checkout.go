@@ -144,6 +144,8 @@ func (c *checkout) resolveImports(dir string, visited map[string]bool) error {
 		parsed, _ := parser.ParseFile(fset, file, text, parser.SkipObjectResolution)
 		c.parsed = append(c.parsed, parsed) // the compiler reports syntax errors
 
+		// Iterate backwards, so that a rewritten path does not shift the offsets of the remaining
+		// imports.
 		for _, spec := range slices.Backward(parsed.Imports) {
 			imported, _ := strconv.Unquote(spec.Path.Value)
 			target := c.locate(dir, imported)

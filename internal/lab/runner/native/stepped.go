@@ -129,6 +129,7 @@ func (s *steppedProcess) Step(now raft.Time, messages [][]byte) step.Result {
 		result.Paused, result.Reached = r.Paused, r.Reached
 	}
 	if failure == nil && r.Disk != nil {
+		// An empty state must not become nil, which would leave the saved state unchanged.
 		result.Disk = append([]byte{}, *r.Disk...)
 	}
 	return result

@@ -81,6 +81,7 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, name string, tex
 	}
 
 	add(file.Name.End(), fmt.Sprintf("; import raftariumHooks %q", h.importPath))
+	// Without this, the import would be unused in a file that needs only time/tzdata.
 	add(file.FileEnd, "\nvar _ = raftariumHooks.Count\n")
 
 	slices.SortStableFunc(insertions, func(a, b insertion) int { return a.offset - b.offset })

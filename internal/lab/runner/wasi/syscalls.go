@@ -140,6 +140,7 @@ func (p *process) pollOneoff(args []uint64) uint64 {
 		}
 	}
 
+	// A WASI event starts with the user data of its subscription, and has its type at offset 10.
 	event := p.memory.slice(args[1], eventSize)
 	clear(event)
 	copy(event, ready[:8])

@@ -40,6 +40,7 @@ func (s *server) initCalls() {
 // course's Call for logging.
 func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 	s, method := e.server, name[strings.LastIndexByte(name, '.')+1:]
+	// The handlers are not known until Make has returned.
 	if s.handlers != nil {
 		s.checkName(name, method)
 	}
