@@ -68,6 +68,7 @@ func rewrite(module []byte) ([]byte, error) {
 			data = w.typeSection(r)
 		case wasmcode.SectionImport:
 			w.readImports(r)
+			// The section is dropped, because each import becomes a stub inside the module.
 			data = nil
 		case wasmcode.SectionFunction:
 			data = w.functionSection(r)
