@@ -337,6 +337,8 @@ func (d *driver) awaitRecovery() {
 		if d.leader() == 0 && d.seesElections() {
 			d.awaitLeader(0)
 		}
+		// In an exercise, a leader that has accepted a single write must commit it without the
+		// help of another.
 		if at := d.leader(); d.Replicates && !j.Commits() &&
 			(d.exercise == nil || !j.AwaitsOnlyWrite()) {
 			if at == 0 {

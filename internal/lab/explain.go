@@ -45,6 +45,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 	slow := slices.Contains([]step.FailureKind{step.BusyLoop, step.Memory, step.Output},
 		step.FailureKind(o.Finding.Rule.Check))
 
+	// A run in real time cannot be replayed, and neither can one from outside the simulator.
 	if !l.isRealTime() && o.external == nil {
 		if !slow {
 			l.findCauseOfAnswer(ctx, &o)

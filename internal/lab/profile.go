@@ -196,6 +196,7 @@ func (t *trial) play() {
 	from := d.Now()
 	timedOut := []trace.Class{trace.ClassVote, trace.ClassPreVote, trace.ClassOther}
 	if d.exercise != nil && d.exercise.NeedsNoVotes {
+		// A server that may lead without an election can show its timeout by an append.
 		timedOut = append(timedOut, appends...)
 	}
 	if d.await(firstElection, sends(lagging, 0, timedOut...)) != nil {

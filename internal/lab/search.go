@@ -77,10 +77,12 @@ func (l *Lab) usable(lists ...[]trap) []trap {
 func (l *Lab) plan(seed uint64) (Run, []trap) {
 	usable, r := l.usableTraps(), rng.New(seed).Split("plan", 0)
 	if l.exercise != nil && seed <= linkedSeeds {
+		// Links to failing runs may contain these seeds, so laterTraps must not change their runs.
 		usable = l.usable(traps, exerciseTraps)
 	}
 
 	count := uint64(len(usable))
+	// Seed 1 repeats the trial run, so the first script belongs to seed 2.
 	chosen, nodes := []trap{usable[(seed+count-2)%count]}, 3
 	if later := l.usable(laterTraps); l.exercise != nil && seed > linkedSeeds &&
 		seed <= ExerciseRuns && len(later) > 0 {

@@ -61,6 +61,8 @@ func (l *Lab) keepConfirmed(ctx context.Context, d *driver) error {
 
 	d.finish()
 	run := *d.run
+	// The trial run may have taken snapshots, but an exercise with scripts uses them only if it
+	// requires them.
 	if l.hasScripts() && !l.Snapshots {
 		run.snapshotEvery = 0
 	}

@@ -131,6 +131,7 @@ func (t *Test) runCluster(ctx context.Context, l *lab.Lab, r *Result) (*Result, 
 	}
 
 	r.Failure = &Failure{Failure: shrunk, Traps: failed.Traps, Replayed: replayed}
+	// BlameRun repeats the seed, which does not reproduce the failure of a replayed run.
 	if !replayed {
 		r.Failure.EarlierLevel = t.BlameRun(ctx, shrunk.Verdict.Seed)
 	}
