@@ -74,7 +74,8 @@ func (t *Narrator) otherHarm(n *trace.NodeState) Caption {
 	if blamed.Kind == nil || t.hides(HideViolations) || t.Harmed || c.Tone == Alarming {
 		return c
 	}
-	// The checker's finding about a leader explains more than a lost entry does.
+	// Keep the caption unless an entry is lost. The checker's finding about a leader explains more
+	// than a lost entry does.
 	if c.Text != "" && t.Assessment.LostEntry().Index == 0 {
 		return c
 	}

@@ -187,7 +187,7 @@ func (p *Past) SnapshotFollowed(reply *PastMessage) bool {
 	return m != nil && max(m.SentAt, m.FateAt) >= reply.SentAt
 }
 
-// LastOrDelayed is like last, but prefers a delayed message that later ones have overtaken.
+// LastOrDelayed is like Last, but prefers a delayed message that later ones have overtaken.
 func (p *Past) LastOrDelayed(from, to raft.NodeID, classes Hidden) *PastMessage {
 	last := p.Last(from, to, classes)
 	for i := range p.Messages {
