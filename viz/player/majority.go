@@ -70,9 +70,13 @@ func (p *Player) driveAndHold(wall raft.Time) {
 // the position back to that decision and starts a hold.
 func (p *Player) holdAtDecision() {
 	c := p.cursor
-	if p.exact || (!p.back && (p.err != nil || p.aim-c.State().At > maxTrail)) {
+	if p.exact {
 		return
 	}
+	if !p.back && (p.err != nil || p.aim-c.State().At > maxTrail) {
+		return
+	}
+
 	for ev, ok := c.Next(); ok && ev.At <= p.head; ev, ok = c.Next() {
 		if (p.stop == 0 || ev.At < p.stop) && p.decides(ev) {
 			p.startHold(ev.ID.Node, ev.At)

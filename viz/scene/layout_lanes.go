@@ -127,11 +127,13 @@ func (l *layout) divideLane(w, badge float32, hasBrackets bool) (header, aside, 
 	if l.shows.annotation.any() {
 		return l.shows.annotation.divide(w, badge, header, traffic)
 	}
+
 	header = max(header, l.shows.roleWidth+badgeSpace)
+	showsValuesOrFacts := (l.shows.values && l.shows.logs) || l.shows.facts
 	switch {
 	case hasBrackets: // configuration entries are wide
 		return header, 0, max(0.5*traffic, minTraffic-5)
-	case w >= asideLane && ((l.shows.values && l.shows.logs) || l.shows.facts):
+	case w >= asideLane && showsValuesOrFacts:
 		return header, 0.18 * w, 0.8 * traffic
 	case w < narrowCanvas && l.shows.shortRoles: // the messages get what the roles do not need
 		return header - shortRoleSaving, 0, max(traffic, min((w-300)/2, 44)) + shortRoleSaving

@@ -195,7 +195,8 @@ func reportedAll(line *world.Timeline, id raft.NodeID, k uint64) bool {
 			// After a gap that is counted, NodeState.Known is false until the next key frame.
 			missed, _ := ev.Body.(trace.Missed)
 			fresh := ev.ID.N == 1 || missed.Count > 0
-			complete = fresh || (complete && (last == 0 || ev.ID.N <= last+1))
+			followsGap := last != 0 && ev.ID.N > last+1
+			complete = fresh || (complete && !followsGap)
 			last = ev.ID.N
 		}
 	}

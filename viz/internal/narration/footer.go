@@ -72,8 +72,8 @@ func (t *Narrator) ValuesOf(n *trace.NodeState) *Values {
 // the log cannot determine them if a faulty state machine may have been restored from a snapshot.
 func (t *Narrator) appliedValues(n *trace.NodeState) *Values {
 	rule := t.Assessment.Guarantees.Rule
-	if t.Bodies == nil || (n.Snapshot.Index > 0 &&
-		(rule == "sessions-not-in-snapshot" || rule == "entry-not-applied")) {
+	isMachineFaulty := rule == "sessions-not-in-snapshot" || rule == "entry-not-applied"
+	if t.Bodies == nil || (n.Snapshot.Index > 0 && isMachineFaulty) {
 		return nil
 	}
 	return t.replay.valuesOf(n, t.Bodies)
