@@ -241,21 +241,25 @@ func (b *pen) drawOneWay(pts []Point) {
 		from, to, t := pts[int(at)], pts[int(at)+1], at-float32(int(at))
 		x, y := mix(from.X, to.X, t), mix(from.Y, to.Y, t)
 		ny, nx, _ := direction(from.X, to.Y, to.X, from.Y)
+
 		// The nearest server shows on which side of the line the blocked senders are.
 		near := p.nearestPlace(x, y)
 		blocked := (p.net.group[near] == 1) == (p.net.oneWay > 0)
 		if pl := &p.places[near]; nx*(pl.X-x)+ny*(pl.Y-y) > 0 != blocked {
 			nx, ny = -nx, -ny
 		}
+
 		if l := &p.lay; l.style == lanes { // one arrow, clear of the logs
 			x = l.cutsEnd + min((l.trafficEnd-l.cutsEnd)/2, 7)
 		} else if !b.vacant(rect{x + nx*14, y + ny*14, 9, 9}) {
 			continue
 		}
+
 		b.arrow(x+nx*26, y+ny*26, x+nx*3, y+ny*3, b.t.Ink)
 		head := rect{x + nx*10, y + ny*10, 8, 8}
 		b.reserve(head)
 		b.mark(markBlocked, head)
+
 		drawn++
 		if drawn == 2 || p.lay.style == lanes {
 			return

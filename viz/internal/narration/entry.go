@@ -117,6 +117,7 @@ func (w *Words) describe(e *raft.Entry, stateMachine string) string {
 	if e.Kind == raft.EntryNoop {
 		return EmptyText
 	}
+
 	if c, err := machine.DecodeCommand(e.Data); err == nil && isKV(stateMachine) {
 		switch c.Op {
 		case machine.OpGet:
@@ -129,12 +130,14 @@ func (w *Words) describe(e *raft.Entry, stateMachine string) string {
 		}
 		return w.assignment(c.Key, c.Value)
 	}
+
 	if batch, err := machine.DecodeBatch(e.Data); err == nil && isKV(stateMachine) {
 		if all := batch.Writes; len(all) == 1 && !all[0].Delete && all[0].If == machine.IfAny {
 			return w.assignment(all[0].Key, all[0].Value)
 		}
 		return "batch"
 	}
+
 	if text := string(e.Data[:min(len(e.Data), 64)]); legible(Truncate(text, maxExcerpt)) {
 		return w.excerpt(text)
 	}

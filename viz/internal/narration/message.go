@@ -58,6 +58,7 @@ func (t *Narrator) MessageText(m *raft.Message, routine bool) (string, Rank) {
 		}
 		return t.Around("Yes, after entry ", uint64(body.Index), ""), rankAnswer
 	}
+
 	switch ClassOf(m) { // for a message from another Raft implementation, only the class is known
 	case trace.ClassHeartbeat:
 		return "Still here", RankRoutine
@@ -169,6 +170,7 @@ func (t *Narrator) RefusalHolds(voter, candidate *trace.NodeState, why raft.Reas
 	if voter == nil || candidate == nil {
 		return false
 	}
+
 	switch why {
 	case raft.WhyLogBehindTerm, raft.WhyLogBehindIndex:
 		return why == facts.LogBehind(candidate.Log.Last(), voter.Log.Last())
