@@ -49,6 +49,7 @@ func scriptIn(uri string) (s script) {
 		size := number()
 		c, _ := trace.DecodeCommand(b[:min(size, uint64(len(b)))])
 		if c.Kind == trace.CommandPropose || c.Kind == trace.CommandRead {
+			// The planner's writes come first, so any other request ends the search for them.
 			if planned >= 0 && c.Key == "x" && c.Value == strconv.Itoa(planned+1) {
 				s.plannedUntil, planned = at, planned+1
 			} else {

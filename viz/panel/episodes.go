@@ -81,6 +81,7 @@ func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failov
 	c.last = 0
 	c.next = now + raft.Second
 	for i := range events {
+		// The times in the history count from 1970, but the argument now counts from the epoch.
 		if at := events[i].At - epoch; at <= now {
 			c.last = at
 		} else {

@@ -38,6 +38,8 @@ func (p *Picture) findSides() {
 		}
 	}
 
+	// Bridges are drawn on the largest side, and split puts them on the host's side. Choose a host
+	// on the largest side, and split again.
 	sizes := make([]int, w.groups)
 	for i, g := range w.group {
 		if w.bridge[i] {

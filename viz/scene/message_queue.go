@@ -99,6 +99,8 @@ func (b *pen) drawQueue(q *queue) {
 			break
 		} else {
 			last.x, last.y = c.at(c.length * t)
+			// There is no space for the icon. At opacity 0, drawFlightAt draws a dot instead,
+			// unless the dot would cover something.
 			alpha = 0
 		}
 

@@ -109,6 +109,8 @@ func (v *View) attemptOf(r *receipts.Receipt) (e attempt, visible bool) {
 	part := func(from, to raft.Time) float32 {
 		return ease(v.stepped(clamp(float32(v.Now-from)/float32(max(to-from, 1)), 0, 1)))
 	}
+	// A response returns to the card, but a redirect stops halfway and stays there until the next
+	// attempt.
 	stop := float32(0)
 	if a.Leader != 0 && r.Status == receipts.Waiting {
 		stop = 0.5

@@ -63,6 +63,8 @@ func deliveryOf(line *world.Timeline, ev *trace.Event, duplicate uint32) *delive
 	case trace.Decided:
 		cause := find(line, ev.Cause)
 		arrival, ok := cause.Body.(trace.Delivered)
+		// A note about the server itself, such as a candidate's count of its own vote, is not the
+		// outcome of the message that led to it.
 		if !ok || !slices.Contains(verdictKinds, b.Note.Kind) || b.Note.Peer == ev.ID.Node {
 			return nil
 		}

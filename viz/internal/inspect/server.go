@@ -32,6 +32,7 @@ func serverReport(in *Input) Report {
 
 	if !in.observed() {
 		r.Notices = append(r.Notices, inferredNotice)
+		// Messages and polls need not reveal a vote, so votedFor is unknown rather than null.
 		if n.Vote == 0 {
 			forget(persistent[1:2])
 		}
