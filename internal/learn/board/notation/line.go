@@ -168,7 +168,7 @@ func (l *line) startsLog(ws words, i int) bool {
 	switch {
 	case text == "?" && endsQuestion(ws, i):
 		return false
-	case text == "-": // otherwise a bullet or a dash
+	case text == "-":
 		return l.hyphenStartsLog(ws, i)
 	case text == "(" && !l.colon && ws.at(skipRemarks(ws, i)) == ":",
 		text == "(" && ws.closing(i) > 0 && isNumber(ws.at(ws.closing(i)+1)),
@@ -188,6 +188,7 @@ func endsQuestion(ws words, i int) bool {
 }
 
 // hyphenStartsLog reports whether the hyphen at a position marks an empty log or a missing entry.
+// Otherwise it is a bullet or a dash.
 func (l *line) hyphenStartsLog(ws words, i int) bool {
 	if i+1 == len(ws) {
 		return true
@@ -313,10 +314,11 @@ func (l *line) hasCleanEnd() bool {
 		return false // as in "S1 has 3 votes"
 	}
 
-	more, _ := readEntries(rest[1:], "", false)
 	startsWithSingleLetter := len(rest.at(0)) == 1 && isWord(rest.at(0))
 	if startsWithSingleLetter {
 		return false
 	}
+
+	more, _ := readEntries(rest[1:], "", false)
 	return len(more) == 0 || (len(more) == 1 && len(rest.at(0)) > 3)
 }

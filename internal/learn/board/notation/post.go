@@ -287,7 +287,7 @@ func (l *line) indexes(aboveNamed bool) (numbers words) {
 				return nil
 			}
 			if !titled && numbers != nil && l.isNumberInProse(i) {
-				return nil // a sentence, or a list of servers
+				return nil
 			}
 			numbers = append(numbers, l.words[i])
 		}
@@ -299,6 +299,8 @@ func (l *line) indexes(aboveNamed bool) (numbers words) {
 	return numbers
 }
 
+// isNumberInProse reports whether the number at a position seems to be a part of a sentence or of a
+// list of servers.
 func (l *line) isNumberInProse(i int) bool {
 	listsServers := l.words.has(`servers nodes`) && l.words.has(",")
 	followsProse := isWord(l.words.at(i-1)) && !in(`entry log e i`, l.words.at(i-1))

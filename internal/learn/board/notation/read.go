@@ -145,6 +145,8 @@ func Read(text string) (*Reading, *Error) {
 	return r, nil
 }
 
+// followsIndexRow reports whether the line before line i starts with a word such as "index". Line i
+// must not be the first.
 func followsIndexRow(lines []string, i int) bool {
 	return in(indexWords, splitWords(lines[i-1]).at(0))
 }

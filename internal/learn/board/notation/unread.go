@@ -50,6 +50,7 @@ func suggestsOffset(ws words) bool {
 	return ws.hasNear(`last`, `entries`) || ws.hasNear(`newest latest`, `first`)
 }
 
+// mentionsEntries reports whether the words seem to describe a log, as in "[1]", "empty" or "1 2".
 func mentionsEntries(ws words) bool {
 	if ws.has(`[ empty entry`) {
 		return true
@@ -131,14 +132,16 @@ func (s *sheet) mayNotHaveTerms(ws words) bool {
 			terms[term] = true
 		}
 	}
-	isBare := !s.terms && !s.commands && s.pairs == ""
-	likeValues := longest > 2 && len(terms) >= longest && !terms[1] && s.firstIndex == 1
+
 	if len(terms) <= 1 {
 		return false
 	}
 	if ws.hasNear(`not`, `terms`) {
 		return true
 	}
+
+	isBare := !s.terms && !s.commands && s.pairs == ""
+	likeValues := longest > 2 && len(terms) >= longest && !terms[1] && s.firstIndex == 1
 	if isBare && (likeValues || ws.has(valueWords) || ws.hasNear(`all same single`, `term`)) {
 		return true
 	}
