@@ -149,8 +149,11 @@ func (p *position) fact(verb string, id raft.NodeID) string {
 		s = cmp.Or(s, about(status.InOldTerm, status.IsLeader, status.NoLeader))
 	}
 	s = cmp.Or(s, about(status.IsLeader))
-	if s.Kind == nil &&
-		(verb == "cut" || (verb == "kill" && n.Snapshot.Index == 0)) {
+	if s.Kind != nil {
+		return s.Sentence()
+	}
+
+	if verb == "cut" || (verb == "kill" && n.Snapshot.Index == 0) {
 		return "Let a server miss what happens next."
 	}
 	return s.Sentence()

@@ -64,7 +64,8 @@ func (s *sheet) addMentioned(l line) {
 		}
 		isComplete := slices.ContainsFunc(s.counts,
 			func(c serverCount) bool { return c.whole && c.n <= len(s.rows) })
-		if !isRoster && (isComplete || (lead.has(otherLetterWords) && isWord(ws.at(i-1)))) {
+		isOtherLetter := lead.has(otherLetterWords) && isWord(ws.at(i-1)) // as in "entry A"
+		if !isRoster && (isComplete || isOtherLetter) {
 			continue
 		}
 		for _, name := range names {

@@ -194,7 +194,8 @@ func unwrapList(rows []row) (nested bool, err *Error) {
 					outer++
 				}
 				depth = max(depth, len(open))
-			case token == "]" && (len(open) == 0 || (len(open) > 1 && open[len(open)-1] != r.line)):
+			case token == "]" && len(open) == 0,
+				token == "]" && len(open) > 1 && open[len(open)-1] != r.line:
 				return false, unbalanced(r.line)
 			case token == "]":
 				open = open[:len(open)-1]

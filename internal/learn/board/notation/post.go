@@ -167,8 +167,8 @@ func (p *post) chooseBareHeader(lines []line, named bool, directive string) int 
 	}
 
 	p.bareHeader = "no"
-	if directive == "yes" ||
-		(directive == "" && (shared == 0 || len(indexes) > 2*shared+1)) {
+	sharesLittleWithLogs := shared == 0 || len(indexes) > 2*shared+1
+	if directive == "yes" || (directive == "" && sharesLittleWithLogs) {
 		p.bareHeader = "yes"
 		return top
 	}

@@ -178,8 +178,13 @@ func (p *post) saysTerms() bool {
 				return true
 			}
 		}
-		if l.isLog && ((l.label.has(termWords) && l.term == none) || slices.ContainsFunc(l.entries,
-			func(e entry) bool { return e.mark == "" && e.term != none })) {
+
+		if !l.isLog {
+			continue
+		}
+		isLabelledAsTerms := l.label.has(termWords) && l.term == none
+		if isLabelledAsTerms || slices.ContainsFunc(l.entries,
+			func(e entry) bool { return e.mark == "" && e.term != none }) {
 			return true
 		}
 	}
@@ -225,8 +230,8 @@ func (l *line) isAssignment() bool { return l.hasLetterName() && l.isStray() }
 func (l *line) hasLetterName() bool { return l.names != nil && !splitWords(l.names[0]).hasNumber() }
 
 func (l *line) isSentence() bool {
-	return l.inSentence ||
-		(!l.colon && (l.unread || l.other != nil))
+	hasUnknownWords := l.unread || l.other != nil
+	return l.inSentence || (!l.colon && hasUnknownWords)
 }
 
 func (l *line) isStray() bool {

@@ -102,7 +102,8 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		s.firstIndex = 1
 	}
 	for _, l := range slices.Concat(p.logs, p.prose) {
-		s.lengths = s.lengths || (l.words.has(lengthWords) && !(l.variable && l.entries != nil))
+		isVariableWithValues := l.variable && l.entries != nil
+		s.lengths = s.lengths || (l.words.has(lengthWords) && !isVariableWithValues)
 	}
 
 	s.noteLines(p, s.applyRoles(p), remarks)
@@ -284,7 +285,8 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 	}
 
 	s.statesTerm = (s.term != none && slices.ContainsFunc(lines, func(l line) bool {
-		return l.term == s.term && ((l.leader && !l.former) || !l.isNamed())
+		claimsToLead := l.leader && !l.former
+		return l.term == s.term && (claimsToLead || !l.isNamed())
 	})) || !slices.ContainsFunc(p.logs, func(l line) bool { return l.term == none })
 
 	leads := func(l *line) bool {
