@@ -84,6 +84,7 @@ func (a *Answer) compileRuns(lines []string) error {
 		if end == 0 {
 			end = len(lines)
 		}
+
 		_, title := splitLine(lines[0])
 		r, err := compile(a, title, lines[1:end])
 		if err != nil {
@@ -91,6 +92,7 @@ func (a *Answer) compileRuns(lines []string) error {
 		}
 		a.Runs, lines = append(a.Runs, r), lines[end:]
 	}
+
 	switch first := a.Runs[0]; {
 	case len(a.Runs) == 1:
 	case len(a.Runs) > maxRuns:

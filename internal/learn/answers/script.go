@@ -53,6 +53,7 @@ func (b *scriptBuilder) add(word, rest string) error {
 	if _, ok := cueKinds[word]; ok {
 		return b.addCue(word, rest)
 	}
+
 	r := b.run
 	switch word {
 	case "":
@@ -89,6 +90,7 @@ func (b *scriptBuilder) add(word, rest string) error {
 		}
 		r.Steps[len(r.Steps)-1].Light = rest
 	}
+
 	b.lines = append(b.lines, strings.TrimSpace(word+" "+rest))
 	return nil
 }

@@ -63,6 +63,7 @@ func vote(p *Position, candidate, voter raft.NodeID) (grants bool, why string) {
 	theirs, own := p.Log(candidate).Last(), p.Log(voter).Last()
 	ownTerm, theirTerm := p.OwnTerm(own.Term), p.OwnTerm(theirs.Term)
 	ownIndex, theirIndex := p.LastIndex(int(own.Index)), p.LastIndex(int(theirs.Index))
+
 	switch behind := facts.LogBehind(theirs, own); {
 	case p.IsDown(voter):
 		return false, "It is down."

@@ -155,6 +155,7 @@ func (c *candidacies) findBlocked(logs []Log, top raft.Term) (blockedElection, b
 			unknownLeader = true
 			continue
 		}
+
 		var older, held [MaxServers]Log
 		var refusers, late [MaxServers]int
 		refusing, lateCount := 0, 0
@@ -170,10 +171,12 @@ func (c *candidacies) findBlocked(logs []Log, top raft.Term) (blockedElection, b
 				refusing++
 			}
 		}
+
 		spare := len(logs) - facts.Majority(len(logs))
 		if refusing+lateCount <= spare {
 			continue
 		}
+
 		slices.SortStableFunc(late[:lateCount], func(a, b int) int {
 			return len(older[b]) - len(older[a])
 		})
@@ -184,6 +187,7 @@ func (c *candidacies) findBlocked(logs []Log, top raft.Term) (blockedElection, b
 				count++
 			}
 		}
+
 		if count > spare {
 			all := slices.Clone(refusers[:count])
 			return blockedElection{term, all[:refusing], all[refusing:]}, true

@@ -111,12 +111,14 @@ func findErasure(p *Position, entry Log) []Round {
 	hasRival := slices.ContainsFunc(p.Logs, func(l Log) bool {
 		return !l.HasPrefix(entry) && l.rank() > entry.rank()
 	})
+
 	leaders, seen := preferredLeaders(p), map[[MaxServers]Log]bool{}
 	for queue := [][]Round{nil}; len(queue) > 0; queue = queue[1:] {
 		rounds, logs := queue[0], p.Logs
 		if len(rounds) > 0 {
 			logs = rounds[len(rounds)-1].Logs
 		}
+
 		for _, leader := range leaders {
 			own := logs[leader-1]
 			leads := leader == p.Leader && !p.IsDown(leader) &&
@@ -127,15 +129,18 @@ func findErasure(p *Position, entry Log) []Round {
 			if !own.HasPrefix(entry) {
 				return overwrite(withRound(p, rounds, leader, logs), entry)
 			}
+
 			for follower, l := range logs {
 				if !hasRival || !l.HasPrefix(entry) || l.HasPrefix(own) || own.HasPrefix(l) ||
 					p.IsGone(serverAt(follower)) {
 					continue
 				}
+
 				// The first conflicting entry lowers the follower's rank as far as possible.
 				var next [MaxServers]Log
 				copy(next[:], logs)
 				next[follower] = own[:commonLength(own, l)+1]
+
 				key := next
 				if len(p.Gone) == 0 {
 					slices.Sort(key[:])

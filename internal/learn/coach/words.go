@@ -138,6 +138,7 @@ func (p *position) fact(verb string, id raft.NodeID) string {
 	about := func(kinds ...*status.Kind) status.Statement {
 		return status.First(a, status.Subject{Server: a.Server(id)}, kinds...)
 	}
+
 	s := about(status.LeadsCutOff)
 	if verb == "kill" {
 		s = cmp.Or(unsaved, s)

@@ -49,6 +49,7 @@ func (s *Step) goalLine(word, rest string) error {
 	if s.Goal == nil {
 		return fmt.Errorf("%q needs a goal, impossible or pick line before it", word)
 	}
+
 	switch word {
 	case "hint":
 		s.Goal.Hint = rest

@@ -54,6 +54,7 @@ func (s *Step) termOf(name string) (term int, visible bool, err error) {
 		_, err := fmt.Sscanf(name+"\n", format+"\n", to...)
 		return err == nil
 	}
+
 	switch {
 	case strings.Contains(name, " = "):
 		term, visible = s.termOfWrite(name)

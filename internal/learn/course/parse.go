@@ -62,10 +62,12 @@ func (p *parser) line(word, rest string) error {
 	case "rewind":
 		return p.rewind(rest)
 	}
+
 	if len(p.scripts) == 0 {
 		return fmt.Errorf("%q needs a cluster line before it", word)
 	}
 	s := p.scripts[len(p.scripts)-1]
+
 	switch word {
 	case "off":
 		s.rule, s.ruleOff, _ = strings.Cut(rest, ": ")

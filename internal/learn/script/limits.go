@@ -37,6 +37,7 @@ func tryWithinLimits(s *scenario.Scenario, lines []string) stop {
 	if err != nil {
 		return stop{Problem: Problem{1, err.Error()}, keep: len(lines)}
 	}
+
 	var (
 		buffer          = make([]trace.Event, 0, 64)
 		events, checked int
@@ -49,6 +50,7 @@ func tryWithinLimits(s *scenario.Scenario, lines []string) stop {
 				return stop{Problem: Problem{v.Step.Line, v.Why}, keep: v.Step.Line}
 			}
 		}
+
 		switch {
 		case p.Over():
 			return stop{}
@@ -57,6 +59,7 @@ func tryWithinLimits(s *scenario.Scenario, lines []string) stop {
 		case reached > maxTime:
 			return stopBefore(s.Steps[checked].Line, tooMuchTime, true)
 		}
+
 		if buffer, reached, err = p.Next(maxTime+1, buffer[:0]); err != nil {
 			return stop{Problem: Problem{1, err.Error()}, keep: len(lines)}
 		}

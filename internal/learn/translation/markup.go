@@ -18,6 +18,7 @@ func Markup(page string, translate func(string) string) string {
 	escaped := func(text string) string {
 		return html.EscapeString(translate(html.UnescapeString(text)))
 	}
+
 	var (
 		out     strings.Builder
 		skipped string // the name of the element that is being skipped
@@ -29,6 +30,7 @@ func Markup(page string, translate func(string) string) string {
 		if depth == 0 {
 			text = escaped(text)
 		}
+
 		switch {
 		case depth > 0 && name == skipped:
 			depth++
@@ -43,6 +45,7 @@ func Markup(page string, translate func(string) string) string {
 				return key + `"` + escaped(value)
 			})
 		}
+
 		out.WriteString(text)
 		if hasTag {
 			out.WriteString("<" + tag)

@@ -67,6 +67,7 @@ func runDataOf(a *answers.Answer, index int, translate func(string) string) runD
 	data := runData{Number: index + 1, Title: r.Title, Mermaid: r.Mermaid,
 		Edit: template.URL(mainPage + "?script=edit" + script.Fragment(r.Script)),
 		Tour: tour{URI: r.URI, Layout: r.Layout, Hidden: r.Hidden, HasLeadIn: r.OpensOnDiagram}}
+
 	if r.OpensOnDiagram {
 		// A step of a diagram covers the time before its caption, so Play starts earlier.
 		data.Tour.Steps = []tourStep{{r.Diagram.Start, r.Steps[0].Light, playback.MessageClasses}}
@@ -76,6 +77,7 @@ func runDataOf(a *answers.Answer, index int, translate func(string) string) runD
 				Scrolls: float32(p.Width) > size.Width*maxShrink}
 		})
 	}
+
 	for i := range r.Steps {
 		moment := &r.Steps[i]
 		query := timeParameter.ReplaceAllString(strings.TrimPrefix(r.URI, "sim:"),
@@ -85,6 +87,7 @@ func runDataOf(a *answers.Answer, index int, translate func(string) string) runD
 			view.Translate = translate
 			return picture{SVG: template.HTML(still.Paper(state, view))}
 		})
+
 		data.Steps = append(data.Steps, step{Number: i + 1, Text: moment.Text,
 			IsCover: i == r.Cover, Explore: template.URL(mainPage + query), Pictures: pictures})
 		data.Tour.Steps = append(data.Tour.Steps,

@@ -87,6 +87,7 @@ func (s *sheet) names() (names []string, err *Error) {
 		}
 		return n, line
 	}
+
 	renamed := false
 	for i, row := range s.rows {
 		name, standard := quote(row.name), raft.NodeID(i+1).String()
@@ -105,6 +106,7 @@ func (s *sheet) names() (names []string, err *Error) {
 		}
 		names, renamed = append(names, name), renamed || name != standard
 	}
+
 	if !renamed {
 		return nil, nil
 	}

@@ -223,6 +223,7 @@ func readLine(ws words, number int, tuple string) line {
 			i = entryEnd(ws, i)
 			continue
 		}
+
 		if end := nameEnd(ws, i, first || (l.role != "" && l.names == nil && !l.colon)); end > 0 &&
 			(!l.colon || l.names == nil) {
 			l.addName(ws[i:end].String(), in(`- ~ .`, ws.at(i-1)))
@@ -232,10 +233,12 @@ func readLine(ws words, number int, tuple string) line {
 			l.other, i = slices.Concat(l.other, ws[i:end]), end // as in "(b) Term 2: S1 crashed"
 			continue
 		}
+
 		if first && isNumber(text) && in(`. )`, ws.at(i+1)) && !ws.gluedAt(i+2) {
 			i += 2 // the number of an item in a list
 			continue
 		}
+
 		if l.startsLog(ws, i) {
 			if entries, rest := readEntries(ws[i:], tuple, false); len(entries) > 0 {
 				l.label, l.entries, l.rest = ws[:i], entries, rest

@@ -155,6 +155,7 @@ func cutTerms(p *board.Position, all []row) (rows []row, err *Error) {
 			rows = append(rows, r)
 			continue
 		}
+
 		term, err := parseTerm(r.tokens[end], r.line)
 		switch {
 		case err != nil:
@@ -166,6 +167,7 @@ func cutTerms(p *board.Position, all []row) (rows []row, err *Error) {
 			return nil, errorAt(r.line, say.Textf("The current term is already %d, and all "+
 				"servers must be in the same term.", p.NamedTerm))
 		}
+
 		if isOneOf(at(r.tokens, start-1), "current", "for", "of", "in", "/") {
 			start--
 		}

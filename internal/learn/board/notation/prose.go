@@ -209,6 +209,7 @@ func unmarkProse(lines []line) {
 			plain.logs = append(plain.logs, l)
 		}
 	}
+
 	for i := range lines {
 		switch l := &lines[i]; {
 		case l.entries == nil && l.hasLetterName() && numbered > 1 && !lettered:

@@ -10,6 +10,7 @@ const mayBeMisread = "The logs may have been misread because of this line. " + l
 func (p *post) checkUnread(s *sheet, directives map[string]string) *Error {
 	mayLackServers := directives["servers"] == "" &&
 		!slices.ContainsFunc(s.counts, func(c serverCount) bool { return c.whole })
+
 	for _, l := range slices.Concat(p.logs, p.statements, p.prose, p.later) {
 		ws, cause := l.words, ""
 		switch {

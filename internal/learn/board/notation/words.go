@@ -40,6 +40,7 @@ func splitWords(line string) (ws words) {
 		case unicode.IsLetter(r):
 			class = 4
 		}
+
 		if class > 1 && class == previous {
 			ws[len(ws)-1].text += text
 			ws[len(ws)-1].raw += string(r)
@@ -48,6 +49,7 @@ func splitWords(line string) (ws words) {
 		}
 		previous, column = class, column+1
 	}
+
 	ws.matchBrackets()
 	return ws
 }
