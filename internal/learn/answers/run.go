@@ -161,6 +161,7 @@ func (r *Run) simulate(name string) error {
 	for _, v := range result.Verdicts {
 		switch {
 		case v.Step.Kind == scenario.Caption:
+			// A caption lasts one Turn, and its verdict has the time at which it ends.
 			r.Steps[count].At = v.At - scenario.Turn
 			count, atCaption = count+1, true
 		case v.Step.Kind == scenario.Expect && atCaption:

@@ -39,6 +39,8 @@ func futureLeaders(p *Position) (leaders []Log, complete bool) {
 				next := queue[0]
 				next[follower] = own[:commonLength(own, l)+1]
 
+				// Sorting merges the states that differ only in the order of the servers. That
+				// order matters if a server is gone, because it cannot vote or lead.
 				key := next
 				if len(p.Gone) == 0 {
 					slices.Sort(key[:len(logs)])

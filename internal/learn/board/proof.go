@@ -177,6 +177,8 @@ func (c *candidacies) findBlocked(logs []Log, top raft.Term) (blockedElection, b
 			continue
 		}
 
+		// A log that is a prefix of another is not counted, because one server may have had both.
+		// The longest logs must therefore come first.
 		slices.SortStableFunc(late[:lateCount], func(a, b int) int {
 			return len(older[b]) - len(older[a])
 		})

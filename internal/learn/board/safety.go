@@ -141,6 +141,8 @@ func findErasure(p *Position, entry Log) []Round {
 				copy(next[:], logs)
 				next[follower] = own[:commonLength(own, l)+1]
 
+				// Sorting merges the states that differ only in the order of the servers. That
+				// order matters if a server is gone, because it cannot vote or lead.
 				key := next
 				if len(p.Gone) == 0 {
 					slices.Sort(key[:])

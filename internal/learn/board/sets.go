@@ -62,6 +62,7 @@ func newUniverse(final []Log, top raft.Term, hidden bool, budget *int) *universe
 	u := &universe{logs: logs, ids: map[Log]logID{}, setIDs: map[string]setID{}, budget: budget,
 		without: make([]setID, len(logs)), limited: map[[2]int32]setID{},
 		joined: map[[2]int32]setID{}}
+	// The empty set is interned first, so that its ID is emptySet.
 	u.intern(u.newBits())
 	u.all = u.filter(func(Log) bool { return true })
 

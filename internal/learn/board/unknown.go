@@ -23,6 +23,7 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 
 	q := *p
 	q.Logs = slices.Clone(p.Logs)
+	// The default term depends on the leader's log, so it could change when that log is filled.
 	q.NamedTerm = p.Term()
 	q.Unknown = nil
 
@@ -37,6 +38,7 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 		if len(open) == 0 {
 			*budget -= fillCost
 			if disprove(&q) == nil {
+				// One search gets half of the budget, so that steps remain for other choices.
 				left := *budget / 2
 				*budget -= left
 				history, found = findHistory(&q, &left)
@@ -47,6 +49,7 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 
 		for i := 0; i < len(choices) && *budget > 0; i++ {
 			q.Logs[open[0]-1] = choices[i]
+			// Interchangeable servers need the same choices in only one order.
 			rest := choices[i:]
 			if open[0] == p.Leader {
 				rest = choices

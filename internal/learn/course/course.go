@@ -138,6 +138,9 @@ func build(files fs.FS) (*Course, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// Glob sorts the names as text, which puts chapter 10 before chapter 2. Sorting by the position
+	// of the hyphen moves the longer numbers to the end.
 	slices.SortStableFunc(names, func(a, b string) int {
 		return strings.Index(a, "-") - strings.Index(b, "-")
 	})

@@ -88,6 +88,7 @@ func (j *Judge) Changes(before *Judge) []string {
 	})
 
 	c.add("no longer has %s.", "no longer have %s.", func(old, n *trace.NodeState) string {
+		// Entries up to the new base are skipped, because they may just have been compacted.
 		return firstMissing(before.writesIn(old, n.Log.Base.Index), j.writesIn(n, 0))
 	})
 

@@ -68,6 +68,7 @@ func Of(r *scenario.Result, source string) (Lesson, error) {
 		Layout: s.Layout, URI: uri}
 	for _, v := range r.Verdicts {
 		if v.Step.Kind == scenario.Caption {
+			// A caption lasts one Turn, and its verdict has the time at which it ends.
 			l.add(int64(v.At-scenario.Turn), v.Step.Text)
 			l.lastCaptionEnd = int64(v.At)
 			step := &l.Steps[len(l.Steps)-1]

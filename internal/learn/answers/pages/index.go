@@ -58,6 +58,7 @@ func (s *Site) searchIndex() ([]byte, error) {
 		case answers.KindSetting:
 			e.Kind, e.Link = t.Kind, "../?explore&setting="+t.Setting
 		case answers.KindVariable:
+			// The name of a variable is not translated.
 			e.Title = slices.Repeat([]string{t.Name}, len(e.Title))
 		}
 

@@ -101,6 +101,7 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 		if len(rest) > 0 {
 			return nil, ws
 		}
+		// The added mark gives even "[]" an entry, which readLine needs to accept it as a log.
 		return append(entries, entry{mark: "_"}), ws[end+1:]
 	}
 

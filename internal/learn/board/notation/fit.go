@@ -184,6 +184,7 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 			"even with equal entries merged.", board.MaxEntries, board.MaxTerm))
 	}
 
+	// The indexes need labels if they do not start at 1, or if entries were merged.
 	if s.firstIndex != 1 || ends[len(ends)-1] != len(ends)-1 {
 		for _, end := range ends {
 			p.Indexes = append(p.Indexes, s.firstIndex-1+end)
@@ -203,6 +204,7 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 	for i, row := range s.rows {
 		var log board.Log
 		for _, end := range ends[1 : slices.Index(ends, row.size())+1] {
+			// A row that was given as a length has only one term, which applies to all its entries.
 			log = log.Append(drawn(row.terms[min(end, len(row.terms))-1]))
 		}
 

@@ -65,6 +65,8 @@ func splitLines(text string) []string {
 		return lines
 	}
 
+	// The slash with spaces is tried first, because an entry may have a slash of its own, as in
+	// "S1: 1/1 1/2 / S2: 1/1".
 	for _, separator := range []string{" / ", "/", ";"} {
 		parts := strings.Split(filled[0], separator)
 		if _, isQuery := cutQuery(filled[0]); isQuery && strings.Contains(filled[0], "logs=") {

@@ -52,6 +52,8 @@ func cutLaterMoments(lines []line) (first, later []line) {
 			block = k // prose or a blank line starts a block
 		}
 
+		// Several servers may be called "Follower", so that name starts a moment only after a word
+		// such as "later".
 		start, earlier := positions[block], names[:block]
 		if len(earlier) < 2 ||
 			(in(followerWords, names[k]) && !lines[start-1].words.has(laterWords)) {

@@ -53,6 +53,8 @@ func (c column) isCommand() bool { return c.start > 100 && c.start%100 == 1 }
 
 // indexScore is higher the more a column looks like indexes, or else like commands.
 func (c column) indexScore() (score int) {
+	// A sign that is listed several times has more weight. A column that falls is unlikely to be
+	// the terms, because the terms in a log never decrease.
 	for _, sign := range []bool{c.countsUp, c.countsUp, c.rises, c.falls, c.falls,
 		c.rises && c.start != none, c.start == 1 && c.countsUp,
 		c.isCommand(), c.isCommand(), c.isCommand()} {

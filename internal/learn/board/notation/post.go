@@ -105,6 +105,9 @@ func readWithoutMarkup(texts []string, numbers []int) []line {
 	}
 	rewriteTable(texts)
 	separateIndexRows(texts)
+
+	// A lone "(1,1)" may be one entry or a list of two terms. If a log has several entries in
+	// brackets, the text is read again, with that kind of bracket as the one for single entries.
 	lines := readLines(texts, numbers, "")
 	for _, l := range lines {
 		if len(l.entries) > 1 && l.entries[1].opener != "" {

@@ -102,6 +102,7 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		s.firstIndex = 1
 	}
 	for _, l := range slices.Concat(p.logs, p.prose) {
+		// A variable such as "matchIndex: 2 1 0" does not mean that the logs are given as lengths.
 		isVariableWithValues := l.variable && l.entries != nil
 		s.lengths = s.lengths || (l.words.has(lengthWords) && !isVariableWithValues)
 	}
@@ -279,6 +280,7 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 
 	lines := slices.Concat(p.logs, p.statements)
 	for _, l := range lines {
+		// The current term cannot be lower than the term of an entry.
 		if l.term >= highest {
 			s.term = max(s.term, l.term)
 		}

@@ -31,6 +31,7 @@ func (p *post) serverCounts() (counts []serverCount) {
 // numeralAt returns the number at a position, in digits or as a word, or 0. Chinese has no spaces,
 // so it also returns the characters that follow a Chinese numeral.
 func numeralAt(ws words, i int) (n int, suffix string) {
+	// The list has the numerals from 2 to 9 for each language. The Chinese ones start at k = 16.
 	for k, numeral := range strings.Fields(`two three four five six seven eight nine ` +
 		`zwei drei vier fünf sechs sieben acht neun 两 三 四 五 六 七 八 九`) {
 		if _, after, ok := strings.Cut(ws.at(i), numeral); (ok && k >= 16) || ws.at(i) == numeral {
@@ -74,6 +75,7 @@ func countAt(ws words, i int) serverCount {
 		!isNumber(ws.at(next+1)):
 		return serverCount{n: n, whole: isWholeCluster(lead, ws[min(next+1, len(ws)):])}
 	case noun == "followers":
+		// The cluster also has a leader.
 		return serverCount{n: n + 1}
 	case n > board.MaxServers:
 	case in(`peers voters members`, ws.at(i)) && ws.at(i+2) == "[" && ws.at(i+4) == ",":

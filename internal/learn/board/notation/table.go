@@ -88,6 +88,7 @@ func isMeantAsHeader(first []string, rows []row, ruled bool) bool {
 // isHeader reports whether the first row lists indexes or titles instead of a log.
 func isHeader(rows []row, ruled bool) bool {
 	first := rows[0]
+	// A row such as "leader 1 2 3" is a log, although its terms count up like indexes.
 	if slices.Contains(first.tokens, "leader") {
 		return false
 	}

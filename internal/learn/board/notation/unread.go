@@ -86,6 +86,7 @@ func (p *post) hasUnreadEntries(l line) bool {
 		return true
 	}
 
+	// "1 1 (x4)" may stand for more entries or servers, and "1-5" for a range of entries.
 	mayHaveCount := in(`( x`, l.rest.at(0)) && len(l.rest) <= 4 && l.unread && l.rest.hasNumber()
 	if mayHaveCount {
 		return true
