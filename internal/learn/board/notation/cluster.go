@@ -57,17 +57,20 @@ func (s *sheet) addMentioned(l line) {
 				end++
 			}
 		}
+
 		isRoster := len(names) >= minAssumedServers && !isWord(ws.at(i)) &&
 			lead.has(clusterWords) && lead.has(`are sind named called : (`)
 		if isRoster {
 			s.counts = append(s.counts, serverCount{n: len(names), line: l.number, whole: true})
 		}
+
 		isComplete := slices.ContainsFunc(s.counts,
 			func(c serverCount) bool { return c.whole && c.n <= len(s.rows) })
 		isOtherLetter := lead.has(otherLetterWords) && isWord(ws.at(i-1)) // as in "entry A"
 		if !isRoster && (isComplete || isOtherLetter) {
 			continue
 		}
+
 		for _, name := range names {
 			s.find(name, l.number)
 		}
