@@ -26,6 +26,10 @@ const missedWrite = `campaign S1; run 200ms; cut S1 S3; propose x=5; run until e
 const unanswered = `campaign S1; run 200ms; propose x=5; run until saved = 2 on S2 S3; kill S1;
 	campaign S2; run 200ms; > go;`
 
+// lateRequest leaves S2 in term 2, while the request of S1 for term 1 is still on its way to S2.
+const lateRequest = `cut S1 S3; link S1 > S2 delay=200ms; campaign S3; run 1ms; campaign S3; run 80ms;
+	> go; campaign S1; run 90ms;`
+
 // play runs a scenario, whose lines are separated by semicolons, as the page does. It returns the
 // events and the time of the scenario's caption.
 func play(t *testing.T, script string) (*world.Timeline, raft.Time) {
@@ -81,6 +85,12 @@ func TestReports(t *testing.T) {
 		{"a used vote", "broken electionSafety", "cut S1 S3; > go; campaign S1; run 5ms; campaign S3; run 60ms",
 			false, true, "Refused by S2: already voted in term 1. S3 got 1 of the 2 votes that it needs.",
 			"say:S3<>S2:vote"},
+		{"a request from an earlier term", "broken electionSafety", lateRequest + "run 130ms",
+			false, true, "Refused by S2: term 1 is over. S1 got 1 of the 2 votes that it needs.",
+			"say:S1<>S2:vote"},
+		{"the refusal of an earlier request does not count for a later election", "broken electionSafety",
+			lateRequest + "campaign S1; run 1ms; campaign S1; run 130ms",
+			false, true, "No other voter answered. S1 got 1 of the 2 votes that it needs.", ""},
 		{"a leader that steps down", "broken electionSafety", "campaign S1; run 200ms; > go; campaign S2; run 100ms",
 			false, true, "S2 won term 2. S1 saw that term and stepped down.", ""},
 		{"a write to a minority", "receipt confirmed",

@@ -116,9 +116,9 @@ func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Not
 		refusesCandidate := note.Kind == raft.NoteVoteRefused && note.Peer == e.candidate &&
 			e.pre == note.Pre
 		switch own := e.candidate == n.ID && e.pre == note.Pre; {
-		case refusesCandidate && (e.term == note.Term || note.Why == raft.WhyStaleTerm):
+		case e.term != note.Term: // the note of a refusal has the term of the request
+		case refusesCandidate:
 			e.refusals = append(e.refusals, trace.Ballot{Peer: n.ID, Why: note.Why})
-		case e.term != note.Term:
 		case note.Kind == raft.NoteTermAdvanced && n.Role == raft.Leader:
 			e.deposed = n.ID
 			if j.condition.mentions("deposed") {
