@@ -31,8 +31,8 @@ type line struct {
 
 func (l *line) isNamed() bool { return len(l.names) > 0 || l.role != "" }
 
-// logWords returns the words of which label, entries and rest are parts.
-func (l *line) logWords() words {
+// wordsWithLog returns the words of the line that has the log. They include label and rest.
+func (l *line) wordsWithLog() words {
 	if l.below != nil {
 		return l.below
 	}

@@ -176,7 +176,7 @@ func (l *line) startsWithEllipsis() bool {
 		return false
 	}
 
-	ws := l.logWords()
+	ws := l.wordsWithLog()
 	for i := 0; i < len(ws) && ws[i].column < l.entries[0].column; i++ {
 		if end := ws.skipEllipsis(i); end > i && startsEntry(ws[end:]) {
 			return true

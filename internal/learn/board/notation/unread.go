@@ -91,7 +91,7 @@ func (p *post) hasUnreadEntries(l line) bool {
 	if mayHaveCount {
 		return true
 	}
-	mayBeRange := len(l.entries) == 1 && l.logWords()[len(l.label):].has("-")
+	mayBeRange := len(l.entries) == 1 && l.wordsWithLog()[len(l.label):].has("-")
 	return mayBeRange && (l.unread || len(l.entries[0].numbers) == 2)
 }
 
