@@ -208,35 +208,31 @@ func TestAddressesOutliveAServer(t *testing.T) {
 
 func TestTheLastWorkingAddressIsSavedWhileAPeerIsDown(t *testing.T) {
 	for _, test := range []struct {
-		name        string
-		peer        raft.NodeID
-		alternative Source // of an address that has never worked
-		want        string
+		name   string
+		peer   raft.NodeID
+		source Source // of an address that has never worked
 	}{
-		{"a peer in --peers", 2, FromGossip, "moved:1"},
-		{"a peer in --peers, with a new address from an administrator", 2, FromAdmin, "moved:1"},
-		{"a later peer", 5, FromGossip, "moved:1"},
-		{"a later peer, with a new address from an administrator", 5, FromAdmin, "untried:1"},
+		{"a peer in --peers", 2, FromGossip},
+		{"a later peer that another server has reported", 5, FromGossip},
+		{"a later peer that an administrator has added", 5, FromAdmin},
 	} {
 		dir := t.TempDir()
 		b := testBook(dir, func() {})
-		b.try(2, fails)
+		b.Learn(map[raft.NodeID]string{test.peer: "wrong:1"}, test.source)
+		b.try(test.peer, fails)
 		b.Learn(map[raft.NodeID]string{test.peer: "moved:1"}, FromPeer)
 		b.try(test.peer, isThere)
 		b.Save()
 
 		// The Book moves on to another address. A connection to any other peer then saves it.
-		b.Learn(map[raft.NodeID]string{test.peer: "untried:1"}, test.alternative)
-		if test.alternative != FromAdmin {
-			b.try(test.peer, failsLong)
-		}
+		b.try(test.peer, failsLong)
 		b.try(4, isThere)
 		b.Save()
 
 		restarted := testBook(dir, func() {})
 		restarted.Load()
-		if got := restarted.Address(test.peer); got != test.want {
-			t.Errorf("%s: the address after a restart is %q, want %q", test.name, got, test.want)
+		if got := restarted.Address(test.peer); got != "moved:1" {
+			t.Errorf("%s: the address after a restart is %q, want moved:1", test.name, got)
 		}
 	}
 }

@@ -23,11 +23,10 @@ const fileName = "addresses"
 // maxFileSize is the maximum size of the addresses file, in bytes.
 const maxFileSize = MaxServers * (2*maxLength + 100)
 
-// savedPeer is one entry of the addresses file. Address is the peer's last working address. For a
-// peer that this server did not know when it started, it may be an untried one. It is empty if only
-// the feature level (Level) is known. The Peers field holds the address that --peers or --joined
-// specified at the time of saving. The Proof field is false if the peer does not support HMAC
-// authentication.
+// savedPeer is one entry of the addresses file. Address is the peer's last working address, or an
+// untried one if the peer has no other. The Peers field holds the address that --peers or --joined
+// specified at the time of saving. Both are empty if only the feature level (Level) is saved. The
+// Proof field is false if the peer does not support HMAC authentication.
 type savedPeer struct {
 	Address string `json:"address"`
 	Peers   string `json:"peers,omitempty"`
@@ -149,17 +148,17 @@ func (b *Book) Save() {
 }
 
 // addressToSave returns the value of savedPeer.Address for a peer. While the peer is down, the
-// address in use rotates through the candidates, and must not displace one that has worked.
+// address in use rotates through the candidates, so the last working address takes precedence.
 func (c *contact) addressToSave() string {
 	if c.reached {
 		return c.address()
 	}
 
-	isNewPeer := c.candidates[fromFile] == "" && c.candidates[fromFlags] == ""
-	if isNewPeer && (c.lastWorking == "" || c.source == FromAdmin) {
+	known := cmp.Or(c.lastWorking, c.candidates[fromFile])
+	if known == "" && c.candidates[fromFlags] == "" {
 		return c.address()
 	}
-	return cmp.Or(c.lastWorking, c.candidates[fromFile])
+	return known
 }
 
 // ReadSaved returns the peer addresses that are saved in a data directory.
