@@ -1,31 +1,33 @@
-// Package downcause names the reasons why a server is down. They are the values of
+// Package downcause defines constants for the reasons why a server is down. They are the values of
 // trace.Crashed.Why and trace.NodeState.Down.
 //
-// Recordings store these words, and servers and the web UI exchange them, so they must not change.
-// Some files still spell them out, and the tests of this package check that those files agree.
+// These strings are stored in recordings, and servers send them to the web UI, so they must not
+// change. Some files still use string literals. The tests of this package check that those literals
+// match the constants.
 package downcause
 
 // The causes of an exit.
 const (
-	Killed    = "killed"     // on purpose, such as by the command kill
-	Died      = "died"       // an unexpected exit, or a random crash in a simulation
-	Broken    = "broken"     // an invariant was violated
-	PowerLost = "power lost" // simulated
+	Killed    = "killed"     // it was killed deliberately, for example by a visitor of the web UI
+	Died      = "died"       // it exited unexpectedly, or a simulation crashed it at random
+	Broken    = "broken"     // it detected a broken invariant
+	PowerLost = "power lost" // a simulation cut its power
 	DiskError = "disk error" // a write to its simulated disk failed
-	DiskFull  = "disk full"  // a write to its simulated disk found no space
-	// Stopped follows a graceful shutdown. It is only a value of trace.NodeState.Down.
+	DiskFull  = "disk full"  // its simulated disk had no space for a write
+	// Stopped means a graceful shutdown. It appears in trace.NodeState.Down, but not in
+	// trace.Crashed.Why.
 	Stopped = "stopped"
 )
 
-// The causes that keep a server from running again as it was.
+// The causes that prevent a server from starting, or from rejoining its cluster.
 const (
 	DamagedLog   = "damaged log"
 	ReadOnlyDisk = "read-only disk"
 	ForeignDisk  = "disk of another node"
-	NeverStarted = "never started" // a simulated server that was added, but never sent a message
-	Removed      = "removed"       // it is no longer a member of an attached cluster
-	Wiped        = "wiped"         // its data was deleted, so that a new server can replace it
-	// DataLost is sent by the supervisor after the event for a server's exit, if the server's log
-	// files are missing. Unlike a wipe, it starts no replacement.
+	NeverStarted = "never started" // a simulated server was added, but never sent a message
+	Removed      = "removed"       // 'raftarium attach' found that it is no longer a member
+	Wiped        = "wiped"         // its data is gone, and a new server is to replace it
+	// DataLost means that the server's log files are missing. The supervisor reports it after the
+	// event for the server's exit. Unlike with Wiped, no replacement server is started.
 	DataLost = "data lost"
 )

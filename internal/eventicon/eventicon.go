@@ -1,5 +1,6 @@
-// Package eventicon names those icons of the event list that other code tests for or sets.
-// world.Icon chooses the icon of an event, and its comment lists all of them.
+// Package eventicon defines constants for the names of icons in the event list. It has the names
+// that other packages compare or assign. The function world.Icon chooses the icon of an event, and
+// its comment has the full list.
 //
 // Servers store these names in their event history and send them to the web UI, so they must not
 // change.
@@ -14,17 +15,17 @@ const (
 	Commit   = "commit"
 	Client   = "client"   // a request, or its failure
 	Config   = "config"   // a membership change
-	Transfer = "transfer" // of leadership
-	Doubt    = "doubt"    // about whether a server has lost data
+	Transfer = "transfer" // a leadership transfer
+	Doubt    = "doubt"    // a server may have lost data, or is trusted again
 )
 
-// The icons of faults, and of their end.
+// The icons for faults and for recovery from them.
 const (
 	Kill      = "kill"  // a server stops, for any reason
 	Pause     = "pause" // a server is paused or resumed
 	Cut       = "cut"
 	Heal      = "heal"
 	Late      = "late" // something is slow
-	Down      = "down" // a leader steps down, or there is a fault without an icon of its own
+	Down      = "down" // for example, a leader steps down or a disk fails
 	Violation = "violation"
 )

@@ -80,7 +80,7 @@ func TestLintFailsOnNewFindingsAndOnCrashes(t *testing.T) {
 		{"staticcheckjs", "1", "b/new.go:1:1: unused (U1000)", false},
 		{"staticcheckjs", "2", "panic: nil map", false},
 		{"readability", "0", "", true},
-		{"readability", "1", "a/new.go:1:1: this header changes state", false},
+		{"readability", "1", "a/new.go:1:1: side effect", false},
 		{"eslint", "2", "Cannot find module", false},
 		{"tsc", "2", "static/old.js(1,1): error TS7006: any\n  a detail", true},
 		{"tsc", "2", "static/new.js(1,1): error TS7006: any", false},

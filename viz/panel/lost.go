@@ -105,7 +105,7 @@ func visibleLoss(s *trace.State, bodies *trace.Bodies, a ack) (seen int) {
 		if !conflicts {
 			continue
 		}
-		// A follower's uncommitted entry may yet be replaced by the write.
+		// The write may still overwrite a follower's uncommitted entry.
 		if a.index > n.Commit && n.Role != raft.Leader {
 			continue
 		}

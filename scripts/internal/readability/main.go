@@ -1,12 +1,13 @@
-// Readability checks Go files against two rules of STYLE.md: && inside || has brackets, and the
-// header of an if or a switch changes no state. scripts/lint.sh runs it on the newer source files.
+// Readability checks Go files against two rules of STYLE.md. First, && inside || has parentheses.
+// Second, the init statement of an if or a switch is a declaration, or assigns err or ok.
+// scripts/lint.sh runs it on the source files that were added after release 0.1.
 //
 // Usage:
 //
 //	go run ./scripts/internal/readability FILE...
 //
-// It prints one line for each finding. The exit status is 1 if there are findings, and 2 if a file
-// cannot be read or parsed. Generated files are skipped.
+// It prints one line for each finding. It fails if there are findings, or if a file cannot be read
+// or parsed. Generated files are skipped.
 package main
 
 import (

@@ -31,21 +31,21 @@ func inFunction(statement string) string {
 
 func TestDenseStatementsAreReported(t *testing.T) {
 	for statement, want := range map[string]string{
-		"_ = a && b || c":                  "3:5: " + missingBrackets,
-		"_ = a || b && c":                  "3:10: " + missingBrackets,
-		"_ = a || b && c || d":             "3:10: " + missingBrackets,
-		"g(!(a || b && c))":                "3:10: " + missingBrackets,
-		"_ = func() { _ = a || b && c }":   "3:23: " + missingBrackets,
-		"if n++; n > 1 {}":                 "3:4: " + changeInHeader,
-		"if n += 2; n > 1 {}":              "3:4: " + changeInHeader,
-		"if s.list = g(); a {}":            "3:4: " + changeInHeader,
-		"if m[err] = 1; a {}":              "3:4: " + changeInHeader,
-		"if g(); a {}":                     "3:4: " + changeInHeader,
-		"if c <- 1; a {}":                  "3:4: " + changeInHeader,
-		"if took = g(); took > 1 {}":       "3:4: " + changeInHeader,
-		"if a {} else if n = g(); b {}":    "3:17: " + changeInHeader,
-		"switch n = g(); n {}":             "3:8: " + changeInHeader,
-		"switch v = g(); w := v.(type) {}": "3:8: " + changeInHeader,
+		"_ = a && b || c":                  "3:5: " + missingParentheses,
+		"_ = a || b && c":                  "3:10: " + missingParentheses,
+		"_ = a || b && c || d":             "3:10: " + missingParentheses,
+		"g(!(a || b && c))":                "3:10: " + missingParentheses,
+		"_ = func() { _ = a || b && c }":   "3:23: " + missingParentheses,
+		"if n++; n > 1 {}":                 "3:4: " + sideEffectInInit,
+		"if n += 2; n > 1 {}":              "3:4: " + sideEffectInInit,
+		"if s.list = g(); a {}":            "3:4: " + sideEffectInInit,
+		"if m[err] = 1; a {}":              "3:4: " + sideEffectInInit,
+		"if g(); a {}":                     "3:4: " + sideEffectInInit,
+		"if c <- 1; a {}":                  "3:4: " + sideEffectInInit,
+		"if took = g(); took > 1 {}":       "3:4: " + sideEffectInInit,
+		"if a {} else if n = g(); b {}":    "3:17: " + sideEffectInInit,
+		"switch n = g(); n {}":             "3:8: " + sideEffectInInit,
+		"switch v = g(); w := v.(type) {}": "3:8: " + sideEffectInInit,
 	} {
 		status, lines := runOn(t, inFunction(statement))
 		if status != exitFindings || !slices.Equal(lines, []string{"sample.go:" + want}) {

@@ -7,12 +7,13 @@ import (
 )
 
 const (
-	missingBrackets = "&& is inside || without brackets; add them, or name the parts (see STYLE.md)"
-	changeInHeader  = "this header changes state; move the statement to a line of its own " +
+	missingParentheses = "&& inside || needs parentheses; add them, or extract named booleans " +
 		"(see STYLE.md)"
+	sideEffectInInit = "side effect in the init statement of an if or a switch; move it to its " +
+		"own line (see STYLE.md)"
 )
 
-// finding is a place that breaks a rule.
+// finding is a violation of a rule, with its position in the source.
 type finding struct {
 	position token.Pos
 	message  string
@@ -23,16 +24,16 @@ func check(file *ast.File) []finding {
 	var findings []finding
 	for node := range ast.Preorder(file) {
 		if or := asBinary(node, token.LOR); or != nil {
-			// An operand in brackets is an ast.ParenExpr, so it does not match here.
+			// A parenthesized operand is an ast.ParenExpr, so it does not match here.
 			for _, operand := range []ast.Expr{or.X, or.Y} {
 				if asBinary(operand, token.LAND) != nil {
-					findings = append(findings, finding{operand.Pos(), missingBrackets})
+					findings = append(findings, finding{operand.Pos(), missingParentheses})
 				}
 			}
 		}
 
-		if statement := headerStatement(node); statement != nil && !isAllowedInHeader(statement) {
-			findings = append(findings, finding{statement.Pos(), changeInHeader})
+		if statement := initStatement(node); statement != nil && !isAllowedAsInit(statement) {
+			findings = append(findings, finding{statement.Pos(), sideEffectInInit})
 		}
 	}
 	return findings
@@ -47,8 +48,8 @@ func asBinary(node ast.Node, operator token.Token) *ast.BinaryExpr {
 	return expression
 }
 
-// headerStatement returns the statement before the semicolon of an if or a switch, or nil.
-func headerStatement(node ast.Node) ast.Stmt {
+// initStatement returns the statement before the semicolon of an if or a switch, or nil.
+func initStatement(node ast.Node) ast.Stmt {
 	switch node := node.(type) {
 	case *ast.IfStmt:
 		return node.Init
@@ -60,9 +61,9 @@ func headerStatement(node ast.Node) ast.Stmt {
 	return nil
 }
 
-// isAllowedInHeader reports whether a statement declares variables, or is one of the idioms
-// "err = f()" and "value, ok = m[key]".
-func isAllowedInHeader(statement ast.Stmt) bool {
+// isAllowedAsInit reports whether a statement may be the init statement of an if or a switch. It
+// may declare variables, or be an assignment such as "err = f()" or "value, ok = m[key]".
+func isAllowedAsInit(statement ast.Stmt) bool {
 	assignment, ok := statement.(*ast.AssignStmt)
 	if !ok {
 		return false
@@ -80,7 +81,7 @@ func isAllowedInHeader(statement ast.Stmt) bool {
 	return false
 }
 
-// isErrOrOK reports whether the last word of a name is "err" or "ok", as in closeErr.
+// isErrOrOK reports whether a name is "err" or "ok", or ends in "Err" or "OK".
 func isErrOrOK(name string) bool {
 	if name == "err" || name == "ok" {
 		return true
