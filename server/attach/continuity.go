@@ -210,7 +210,8 @@ func (c *continuity) accept(r *memberRecord, o *observation) {
 func (c *continuity) ended(now time.Time, suspect *memberRecord, members int) bool {
 	suspects := 0
 	for _, r := range c.records {
-		// The health report is not a member, so it does not count towards the majority.
+		// The leader's health report has a record under reportKey. That record is not a member, so
+		// it does not count towards the majority.
 		if r.evidence != "" && r.latest.member != reportKey && c.responding(now, r) {
 			suspects++
 		}
@@ -251,7 +252,8 @@ func (r *memberRecord) refutes(suspect *memberRecord) bool {
 
 	isWitness := r.evidence == ""
 	isInOlderTerm := suspect.led && r.latest.term < suspect.term
-	// Values that may be stale do not refute strong evidence.
+	// An indirect observation comes from a member list and may be stale, so it cannot refute strong
+	// evidence against the suspect.
 	isTooUncertain := r.latest.indirect && suspect.strong
 	return isWitness && !isInOlderTerm && !isTooUncertain
 }

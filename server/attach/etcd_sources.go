@@ -61,7 +61,7 @@ func (c *Cluster) handleSample(w *poller, got sample) {
 		return
 	}
 
-	// A member of this cluster has responded at the URL, so the password may be sent there.
+	// A member of this cluster has responded at w.at, so the password may be sent to that URL.
 	c.etcd.Trust(w.at)
 	if !slices.Contains(w.visible, r.ID) {
 		w.visible = append(w.visible, r.ID)
@@ -121,7 +121,8 @@ func (c *Cluster) printLeader(r, before *etcd.Raft) {
 // reconcile starts and stops pollers to match the current member list, and reports the members that
 // no poller reaches.
 func (c *Cluster) reconcile() {
-	// The URL of a load balancer does not identify a single member.
+	// Forget the URLs that have turned out to belong to a load balancer, because such a URL does
+	// not identify a single member.
 	maps.DeleteFunc(c.addresses.responded, func(_ etcd.ID, at string) bool {
 		return c.pollers[at] != nil && c.pollers[at].balanced()
 	})

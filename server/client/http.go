@@ -58,9 +58,9 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 	return r, r.err(q, addr)
 }
 
-// proxyMayAlterKey reports whether q would put a key such as a//b or a/../b into its URL. A proxy
-// that removes a path prefix also normalizes the path, so the request would reach a different key.
-// Such a key must be sent in the body instead.
+// proxyMayAlterKey reports whether q would put a key into its URL that path normalization changes,
+// such as a//b or a/../b. A proxy that removes a path prefix may also normalize the path, and the
+// request would then reach a different key. Such a key must be sent in the body instead.
 func (q *request) proxyMayAlterKey() bool {
 	if q.command == nil || q.method == http.MethodPost {
 		return false

@@ -58,7 +58,8 @@ func (w *watcher) stream(ctx context.Context, addr string, deadline time.Time) (
 		if err := line.Decode(lines.Bytes()); err != nil { // also detects a truncated line
 			return accepted, fmt.Errorf("%s sent a malformed line: %w", addr, err)
 		}
-		// A progress line may repeat the index of the previous line, which is From-1.
+		// The index of the previous line is w.opt.From-1. A progress line may repeat that index, so
+		// only a lower index is an error.
 		if line.Index+1 < w.opt.From {
 			return accepted, fmt.Errorf("%s went back to index %d", addr, line.Index)
 		}

@@ -85,7 +85,8 @@ func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
 		if late {
 			items, oldest = fromKeyFrame(items), 0
 		}
-		// If a new node's events start with a key frame, it has no replay that can be merged.
+		// in.boot is 0 if the hub has not accepted any event of this node yet. If the node's events
+		// then start with a key frame, the node has no replay that can be merged.
 		if in.boot == 0 && items[0].Event.Body.Kind() == trace.KindKeyFrame {
 			h.dropReplays()
 		}

@@ -88,7 +88,8 @@ func difference(was, next *raft.Configuration) (cc raftpb.ConfChangeV2) {
 		}
 	}
 
-	// By default, etcd skips joint consensus where it can. This transition always uses it.
+	// By default, etcd skips joint consensus if a change is simple enough. With
+	// ConfChangeTransitionJointImplicit, etcd always uses joint consensus.
 	if next.Joint() {
 		cc.Transition = raftpb.ConfChangeTransitionJointImplicit
 	}

@@ -177,8 +177,10 @@ func (c *core) receive(in *raft.Message) {
 	c.received = *in
 	defer func() { c.received = raft.Message{} }()
 	m := c.toEtcdMessage(in)
-	// Drop a read request that etcd could answer with a stale index. If a request arrives twice,
-	// etcd would take late heartbeat responses for the first copy as confirmation of later reads.
+	// Drop a read request that etcd could answer with a stale index; see readsUnsafe. Also drop a
+	// duplicate of a request whose heartbeat round has already started. Both copies have the same
+	// ID, so etcd would count late heartbeat responses for the first copy as confirmation of the
+	// duplicate, and of all reads that are queued before the duplicate.
 	if m.Type == raftpb.MsgReadIndex &&
 		(c.readsUnsafe() || slices.Contains(c.rounds, readID(m.Entries))) {
 		return

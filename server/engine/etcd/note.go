@@ -86,7 +86,8 @@ func (c *core) noteRole() {
 	switch {
 	case !higher && is.role == was.role && is.leader == was.leader:
 	case is.role == raft.PreCandidate:
-		// The note names the term that the pre-candidate would campaign in.
+		// A pre-candidate has not incremented its term yet. The note reports the term in which the
+		// pre-candidate would campaign.
 		n.Term++
 		fallthrough
 	default:

@@ -117,8 +117,10 @@ func (r *replica) checkCommit() {
 	}
 }
 
-// contradictsHistory reports whether a leader's log differs from h, or another server has committed
-// the last entry of h in this leader's term. h must not be empty.
+// contradictsHistory reports whether the leader r conflicts with h, which must not be empty. That
+// is the case if r disagrees with h at the index min(commit, h.last()); see agreesUpTo. It is also
+// the case if the last entry of h has r's current term, but another server committed that entry,
+// because that term then has two leaders.
 func (r *replica) contradictsHistory(h *history, commit raft.Index) bool {
 	if !r.agreesUpTo(min(commit, h.last())) {
 		return true

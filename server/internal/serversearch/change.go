@@ -89,7 +89,8 @@ func (c *cluster) startNewServer(forgetGroups bool) raft.NodeID {
 // interrupt is set, a fault may occur during the attempt.
 func (c *cluster) attemptChange(interrupt bool) (output string) {
 	h := c.pending
-	// The attempt gets its own stream, because injectFault may use c.random concurrently.
+	// The attempt gets its own random number generator, because it runs in another goroutine while
+	// injectFault may use c.random.
 	random := split(c.random)
 	start := time.Now()
 

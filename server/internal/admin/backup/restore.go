@@ -39,7 +39,8 @@ func (plan *Plan) Restore(ctx context.Context, t *Target,
 		return err
 	}
 
-	// A restorer handles all planned groups of one backup, so each backup needs only one restorer.
+	// Several parts of the plan may come from the same backup. One restorer restores all of those
+	// parts, so skip a backup that has already been restored.
 	var done []*Checked
 	for _, p := range plan.Parts {
 		if slices.Contains(done, p.From) {

@@ -86,7 +86,8 @@ func Verify(dir string) (*Report, error) {
 	if d := in.Damage; d != nil {
 		v.Verdict = Damaged
 		v.Damage = append(v.Damage, Damage{d.File, d.Offset, d.Found})
-		// Inspect reports one damaged place. Walk continues after damage, and so finds the others.
+		// The function Inspect reports only one damaged place. store.Walk continues after damage as
+		// long as complete batches follow, so it can find further damage.
 		err = store.Walk(dir, store.ReadOnly(), func(it *store.Item) error {
 			if it.Kind == raft.EntryConfig {
 				config = raft.Packed(it.Data)

@@ -58,7 +58,8 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 		return m.ConfirmVoter(ctx, id, checkNotVoters(s, id))
 	case voter && absent != nil && s.MayHaveHad(old[0]):
 		// An earlier attempt may have ended before every group had removed the old server, so
-		// submit the change again. MayHaveHad keeps an unknown ID from counting as removed.
+		// submit the change again. If the servers report that they have never heard of old[0],
+		// MayHaveHad is false, and the next case returns an error.
 		return m.vote(ctx, id, old)
 	case absent != nil:
 		return absent
@@ -73,7 +74,8 @@ func (m *Changer) Join(ctx context.Context, s *survey.Survey, id raft.NodeID, ad
 	return m.Promote(ctx, id, old)
 }
 
-// mayBeAt reports whether a member has the address addr, or one of the two addresses is unknown.
+// mayBeAt reports whether the member r may have the address addr. That is the case if addr or
+// r.Address is empty (unknown), or if the two addresses match according to sameAddress.
 func mayBeAt(ctx context.Context, r *survey.Server, addr string) bool {
 	return addr == "" || r.Address == "" || sameAddress(ctx, r.Address, addr)
 }

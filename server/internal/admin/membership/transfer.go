@@ -71,7 +71,8 @@ func awaitLeader(ctx context.Context, c Cluster, before *survey.Survey,
 	}
 }
 
-// hasAwaitedLeader reports whether s shows the leader for which awaitLeader waits.
+// hasAwaitedLeader reports whether the survey s shows the server with the ID to as the leader. If
+// to is 0, it reports whether s shows any leader in a term after before.Term.
 func hasAwaitedLeader(s, before *survey.Survey, to raft.NodeID) bool {
 	if s.Leader == 0 {
 		return false

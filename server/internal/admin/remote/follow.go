@@ -89,8 +89,10 @@ func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft
 
 	isPrevious := func(v endpoint.View) bool { return v.Err == nil && v.ID == previous }
 	for i, view := range views {
-		// Report the previous server as lost once it is not among the remaining candidates. The
-		// next server's hub may never hear from it, so the viewer would still show it as healthy.
+		// Report the previous server as lost once it is not among the remaining servers that
+		// responded to the probe. The hub of the next server may never have heard from the previous
+		// server, and may not report it as silent. The viewer would then still show that server as
+		// healthy.
 		if previous != 0 && !slices.ContainsFunc(views[i:], isPrevious) {
 			lost(previous)
 			previous = 0

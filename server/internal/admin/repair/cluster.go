@@ -71,7 +71,8 @@ func NewCluster(ctx context.Context, plan *backup.Plan, dirs []string) (uuid.UUI
 	now := founders.New(t.Servers, plan.Parts[0].Machine)
 	err := plan.Restore(ctx, &t, func(dir string) error {
 		err := now.Write(store.OS(), dir)
-		// Adopt needs the directories of all servers, so it runs after the last one is complete.
+		// supervisor.Adopt requires the restored directories of all servers, so call it only after
+		// the last directory is complete.
 		if err != nil || dir != dirs[len(dirs)-1] || RunDir(dirs) == "" {
 			return err
 		}

@@ -76,7 +76,8 @@ func newActiveShow(ctx context.Context, show Show) *activeShow {
 	}
 	n.localJSON, _ = json.Marshal(m) // strings and integers cannot fail
 
-	// The other two versions are derived from the local one, and each hides more than the last.
+	// Derive remoteJSON and publicJSON from the same message by removing details. publicJSON also
+	// omits everything that remoteJSON omits.
 	m.NoSource, m.Verdict = cmp.Or(m.NoSource, "notLocal"), withoutEffects(m.Verdict)
 	n.remoteJSON, _ = json.Marshal(m)
 

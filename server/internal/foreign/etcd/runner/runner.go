@@ -87,8 +87,8 @@ func (c *Cluster) open(ports childproc.Ports) (err error) {
 		return cmp.Or(rundir.InUse(c.cfg.Dir), hints.ListenError(c.cfg.Page.Listen, err))
 	}
 	n := c.cfg.Nodes
-	// Each member needs three ports: for its clients, for its relay, and for the peer traffic that
-	// the relay forwards to it.
+	// Each member needs three ports: one for clients, one on which the member's relay listens, and
+	// one on which the member receives the peer traffic that the relay forwards.
 	_, err = ports.Addresses(0, 3*n)
 	_ = trial.Close()
 	if err != nil {

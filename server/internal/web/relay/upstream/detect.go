@@ -34,7 +34,8 @@ func Detect(ctx context.Context, urls []string, config *tls.Config) Detection {
 	defer pool.HTTP.CloseIdleConnections()
 
 	var probes sync.WaitGroup
-	// This is deferred before cancel, so the probes are canceled before Detect waits for them.
+	// Deferred calls run in reverse order, so cancel stops the probes before probes.Wait waits for
+	// them.
 	defer probes.Wait()
 	ctx, cancel := context.WithTimeout(ctx, detectTimeout)
 	defer cancel()
