@@ -116,8 +116,9 @@ func (n *Node) assessDisk(took Time) {
 	}
 	if p := n.fastSuccessor(took); p != nil {
 		s.recovered = period.shortest / 2
-		// transferAsked would answer the request in n.cause, but no request asked for this
-		// transfer.
+		// transferAsked treats n.cause as the request for the transfer, and that request later gets
+		// an answer. Here n.cause refers to the completed disk write, which is not a request, so
+		// clear it.
 		*period, n.cause = slowPeriod{}, 0
 		n.transferAsked(p.id, WhySlowDisk)
 	}

@@ -73,7 +73,8 @@ func (n *Node) wake() Time {
 	case n.transfer.active() && n.role == Leader:
 		at = min(at, n.transfer.deadline)
 	case n.transfer.active():
-		// A former leader waits longer to learn the result of its transfer; see lostTransfer.
+		// A former leader waits beyond the transfer's deadline to learn whether the target won the
+		// election; see lostTransfer.
 		at = min(at, n.transfer.deadline+n.longestElection())
 	case len(n.asks) > 0 && n.role != Leader && n.leader != 0:
 		at = min(at, n.asks[0].sent+n.electionTimeout())

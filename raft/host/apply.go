@@ -40,8 +40,10 @@ func (h *Host) apply() (results []result) {
 		} else if h.levels != nil {
 			h.recordLevel(&es[i])
 		}
-		// Servers end their batches at different indexes, but tend to select the same aligned
-		// index, so its checksums can be compared. recordChecksum covers the last entry.
+		// Checksums of two servers can be compared only at the same log index. Servers end their
+		// batches at different indexes, so also take a checksum at the aligned index, which other
+		// servers are likely to select too (see alignedIndex). The checksum at the last index is
+		// taken by recordChecksum, after the loop.
 		if es[i].Index == aligned && aligned != last {
 			checksums = h.appendChecksum(checksums, aligned)
 		}

@@ -51,7 +51,8 @@ func (h *Host) submit(in *raft.Input) {
 	switch {
 	case !b.leads:
 		h.enqueue(in)
-	// claimSpace has an effect, so it runs only if nothing else holds the write back.
+	// claimSpace reserves disk space as a side effect. It is the last condition, so that no space
+	// is reserved for a write that is held back for another reason.
 	case in.Kind == raft.InputPropose &&
 		(stalled || batchesWrites || h.claimSpace(in) != raft.WhyNone):
 		b.writes = append(b.writes, *in)

@@ -99,8 +99,9 @@ func (h *Host) expire() (again bool) {
 		return false
 	}
 
-	// A quiescent server must keep reading its clock, because the TTL clock treats a gap longer
-	// than quiescentTick as a pause of the process.
+	// A quiescent server must still wake up to read its clock. The TTL clock counts at most
+	// quiescentTick between two readings, because it assumes that the process was paused during a
+	// longer gap.
 	if h.opt.ContinueTTL && st.Quiescent {
 		h.wake = min(h.wake, h.now+quiescentTick)
 	}

@@ -129,8 +129,8 @@ func (h *Host) watchSize() {
 		return
 	}
 
-	// The wait differs between servers, so that their snapshots do not slow all of them down at the
-	// same time.
+	// A large snapshot slows a server down. The wait depends on the server's ID (see turn), so that
+	// the servers do not all take their snapshots at the same time.
 	wait := h.opt.ShrinkAfter + h.opt.ShrinkAfter/32*raft.Time(h.turn())
 	if applied.Pos <= s.startPos { // the data shrank before the restart
 		wait /= 10

@@ -49,7 +49,8 @@ func (kv *KV) applyOnce(e *envelope, id [16]byte, seq uint64, do func() Result) 
 		return SessionExpired().Encode()
 	}
 
-	// If this was the least recently used session, the cached index has to be recomputed.
+	// kv.eviction.oldest caches the log index of the least recently used session. If that session
+	// is the one being used now, invalidate the cache.
 	if s.used == kv.eviction.oldest {
 		kv.eviction.oldest = 0
 	}

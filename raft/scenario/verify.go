@@ -25,8 +25,8 @@ func (s *Step) Conditions() string {
 // results from the given events. Conditions on events consider only events later than since. It
 // returns an error if the conditions are malformed or do not hold.
 func Verify(conditions string, h trace.Header, events []trace.Event, since raft.Time) error {
-	// The events are applied twice. The parser needs the number of servers, and the second pass
-	// needs the parsed conditions.
+	// The events are applied twice. This first pass finds the number of servers, which is needed to
+	// parse the conditions. The second pass collects the data that the parsed conditions refer to.
 	final := &trace.State{}
 	for i := range events {
 		world.Apply(final, nil, &events[i])

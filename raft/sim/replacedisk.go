@@ -154,8 +154,9 @@ func (c *Cluster) leaderWillNotice(id raft.NodeID) bool {
 	if !c.mayLose(id) || c.changing() || !c.linkIsHealthy(lead, id) {
 		return false
 	}
-	// The leader must notice the rollback before the fault-free phase starts, because settle may
-	// kill servers.
+	// The leader needs up to noticeTime to detect the rollback, and no other fault may happen in
+	// that time. At Nemesis.Until, the method settle starts the fault-free phase, and may first
+	// kill servers, even the leader. The rollback must therefore be detected before Nemesis.Until.
 	if until > 0 && until < c.now+c.cfg.noticeTime() {
 		return false
 	}

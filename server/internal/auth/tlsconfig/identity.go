@@ -169,8 +169,9 @@ func (i *Identity) read() (*configs, error) {
 		return nil, &FileError{"cert", i.files.Cert, err}
 	}
 	c.server.ClientCAs, c.server.VerifyConnection = roots, verifyClient(roots)
-	// In these two modes, crypto/tls leaves the verification of the chain to verifyClient. Its own
-	// check would reject a member's certificate that allows only serverAuth.
+	// With either ClientAuth mode below, crypto/tls does not verify the client's certificate chain,
+	// so only verifyClient does. The check in crypto/tls would reject a member's certificate whose
+	// only extended key usage is serverAuth.
 	c.server.ClientAuth = tls.RequestClientCert
 	if i.require {
 		c.server.ClientAuth = tls.RequireAnyClientCert

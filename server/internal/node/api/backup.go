@@ -115,7 +115,8 @@ func (c *backupWriter) write(out *backup.Writer) error {
 	}
 
 	for next := c.After.Index + 1; next <= c.Last; {
-		// Get the channel before the read, so that a change before the wait is not missed.
+		// Get the channel before reading the log. Otherwise a status change between the read and
+		// the select below would be missed.
 		changed := c.Node.StatusChanged()
 		es, err := c.Node.Entries(next, min(c.Last, next+maxReadEntries-1), backup.BlockSize)
 		if errors.Is(err, store.ErrNotYet) { // committed, but not yet persisted on this server

@@ -82,7 +82,10 @@ func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
 	}
 }
 
-// mayForward reports whether a request that failed on this server with p may go to the leader.
+// mayForward reports whether the request r, which failed on this server with the error p, may be
+// forwarded to the leader. It may if p names another server as the leader, r has not been forwarded
+// already, and the leader might succeed. The leader might succeed if shouldForward accepts p.Why,
+// or if the data was compacted on this server (status 410).
 func (s *Service) mayForward(r *http.Request, p *respond.Problem) bool {
 	leaderMayAccept := shouldForward(p.Why) || p.Status == http.StatusGone
 	if !leaderMayAccept || p.Leader == 0 || p.Leader == s.Node.Raft.ID {

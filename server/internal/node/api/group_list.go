@@ -131,7 +131,7 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 	if was := known[g.Name]; was != nil {
 		return checkSameMachine(g.Name, was, &f)
 	}
-	// The limit includes the first group, which is not in the list.
+	// Add 1 for wire.FirstGroup, which counts toward the limit but is not listed in known.
 	if len(known)+1 >= wire.MaxGroups {
 		return &respond.Problem{Status: http.StatusConflict, Text: fmt.Sprintf("the cluster has "+
 			"%d groups already, which is the most", len(known)+1)}

@@ -135,8 +135,8 @@ func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, erro
 		s.Node.Abandon(pending...)
 	}
 
-	// Abandon refuses the appends that have not reached the core, so the replies may be complete
-	// even if ctx has ended.
+	// Even if ctx has ended, every append may have a reply by now, because Abandon normally replies
+	// with a refusal to the appends that have not reached the Raft core.
 	select {
 	case <-replies.done:
 		return replies.places()

@@ -60,8 +60,8 @@ func (f *ledgerStream) follow(disconnected <-chan struct{}, next raft.Index) {
 	defer beat.Stop()
 
 	for {
-		// Get the channel before send reads the log, so that a change before the wait is not
-		// missed.
+		// Get the channel before f.send reads the log. Otherwise a status change between the read
+		// and the select below would be missed.
 		changed := f.Node.StatusChanged()
 		was := next
 		var err error

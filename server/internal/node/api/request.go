@@ -50,7 +50,8 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 	begun := time.Now()
 	if len(a.Command) > metrics.SmallBody {
 		size := min(int64(len(a.Command)), maxLargeBytes)
-		// Acquire also fails if ctx has already ended, which would be reported as overload.
+		// A failure of Acquire is reported as overload below. But Acquire also fails without any
+		// overload if ctx has already ended, so check for that case first.
 		if ctx.Err() != nil {
 			return Place{}, nil, notSubmitted()
 		}
@@ -107,7 +108,8 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 	}
 
 	s.Node.Abandon(a)
-	// Abandon refuses a write that has not reached the core, so there may be a reply now.
+	// If the write has not reached the Raft core, Abandon normally replies with a refusal. Return
+	// that reply, because the error from noReply would leave the outcome unknown.
 	if a.Kind == raft.InputPropose && len(replied) > 0 {
 		return <-replied, nil
 	}

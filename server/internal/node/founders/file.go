@@ -249,8 +249,8 @@ func (f *File) Encode() []byte {
 	for _, id := range f.Voters {
 		line := id.String()
 		if !slices.Equal(f.Voters, f.Configured) {
-			// Release 0.6 refuses voters that differ from --peers, but it does not read a word in
-			// lower case as a voter.
+			// Lower case keeps a downgrade to release 0.6 possible. That release refuses a file
+			// whose voters differ from --peers, but it recognizes a voter only by an upper-case S.
 			line = strings.ToLower(line)
 		}
 		lines = append(lines, line)

@@ -69,7 +69,8 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 	return g, warnings, nil
 }
 
-// neverChangedMembers reports whether the store has neither a snapshot nor a membership change.
+// neverChangedMembers reports whether the store has no snapshot, and no membership change in its
+// log. A snapshot counts because it may have replaced log entries that changed the membership.
 func (s *Start) neverChangedMembers() bool { return s.Image.Snapshot.Index == 0 && !s.hasChange() }
 
 func (s *Start) resolveEmpty(f *File) {

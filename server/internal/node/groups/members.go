@@ -102,8 +102,8 @@ func (s *Set) clusterGroups(ctx context.Context) ([]string, error) {
 	record := s.first.node.Record()
 	names := record.Groups
 	if s.first.api.HoldsGroups() {
-		// The groups in Config.Groups may not be in the catalog while addConfigured is still trying
-		// to add them.
+		// Until addConfigured has returned, the catalog may still lack some groups of
+		// Config.Groups, so include those groups explicitly.
 		if !s.configured.Load() {
 			names = append(names, s.first.cfg.Groups...)
 		}

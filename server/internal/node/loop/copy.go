@@ -41,7 +41,8 @@ func (n *Node) Copy(ctx context.Context) (Copy, error) {
 		err error
 	}
 
-	// done is unbuffered, so each result is either received by this call or released.
+	// The channel done is unbuffered, so that a result cannot be left in it and leak. Either this
+	// call receives the result, or deliver releases the result after this call has returned.
 	done, left := make(chan result), make(chan struct{})
 	defer close(left)
 	deliver := func(r result) {

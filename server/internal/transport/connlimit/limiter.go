@@ -198,7 +198,7 @@ func (l *Limiter) victim(forClient bool) (best *Conn, bestBusy bool) {
 		if !ok {
 			continue
 		}
-		// Evicting a connection that holds no client slot would not free one.
+		// The caller needs a client slot, so skip connections that do not hold a slot.
 		if forClient && !c.admitted.Load() {
 			continue
 		}

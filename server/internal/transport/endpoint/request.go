@@ -53,8 +53,10 @@ func (p *Pool) Send(ctx context.Context, addr string, r *Request) (*http.Respons
 		return p.roundTrip(ctx, addr, r, false)
 	}
 
-	// A server that ignores wire.HeaderCluster would execute a write that is meant for another
-	// cluster, so it is checked first. A read has no effect, so it is verified afterwards.
+	// An old server ignores wire.HeaderCluster, so it would execute a write that is meant for
+	// another cluster. If the server may be that old (see needsProbe), check its cluster before
+	// sending a write. A read has no side effects, so it is sent at once, and the server's cluster
+	// is verified before the response is returned.
 	reads := r.Method == http.MethodGet
 	if !reads && p.needsProbe(addr) {
 		if err := p.Check(ctx, addr); err != nil {

@@ -74,7 +74,8 @@ func (c *Conn) fail(err error) {
 	c.err = err
 	pending, sentID := c.pending, c.sentID
 	if err == errShutdown {
-		// The server has accepted none of the pending requests, so all of them count as unsent.
+		// A ShutdownFrame means that the server has accepted none of the requests that are still
+		// pending. They all fail with ErrUnsent, even those that were written to the socket.
 		sentID = 0
 	}
 	c.pending, c.frames = nil, nil

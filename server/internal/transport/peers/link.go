@@ -197,7 +197,8 @@ func (l *link) connectAndSend(ctx context.Context) error {
 	for err == nil {
 		watchdog.Stop()
 		priority := l.priority
-		// While the priority connection is up, runPriorityLane sends these messages.
+		// While the priority connection is up, runPriorityLane sends the priority messages. A nil
+		// channel disables their cases in the select statements below.
 		if l.priorityUp.Load() {
 			priority = nil
 		}
