@@ -337,8 +337,8 @@ func (d *driver) awaitRecovery() {
 		if d.leader() == 0 && d.seesElections() {
 			d.awaitLeader(0)
 		}
-		// In an exercise, a leader that has accepted a single write must commit it without the
-		// help of another.
+		// In an exercise, send no second write while the leader's only write is uncommitted. The
+		// leader must commit that write without the help of a later write.
 		if at := d.leader(); d.Replicates && !j.Commits() &&
 			(d.exercise == nil || !j.AwaitsOnlyWrite()) {
 			if at == 0 {

@@ -45,7 +45,8 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 	slow := slices.Contains([]step.FailureKind{step.BusyLoop, step.Memory, step.Output},
 		step.FailureKind(o.Finding.Rule.Check))
 
-	// A run in real time cannot be replayed, and neither can one from outside the simulator.
+	// Shrinking and replaying need a deterministic run of the lab's simulator. That excludes runs
+	// in real time and external runs (see Lab.Unreplayable).
 	if !l.isRealTime() && o.external == nil {
 		if !slow {
 			l.findCauseOfAnswer(ctx, &o)

@@ -48,7 +48,8 @@ func (l *Lab) Recheck(ctx context.Context, earlier *Failure) (Recheck, error) {
 	return Recheck{Replayed: o}, l.checkSupported(c)
 }
 
-// lacksFeatureOf reports whether an earlier build had a feature that this one does not have.
+// lacksFeatureOf reports whether the earlier build, was, had log replication, persistence or
+// snapshots, and the build of l lacks that feature.
 func (l *Lab) lacksFeatureOf(was *Lab) bool {
 	lostReplication := was.Replicates && !l.Replicates
 	lostPersistence := was.Persists && !l.Persists

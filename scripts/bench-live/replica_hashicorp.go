@@ -76,7 +76,8 @@ func startHashicorpReplica(cfg *replicaConfig, db *boltkv.Machine) (replica, err
 		if err := kept.loadIndex(); err != nil {
 			return nil, err
 		}
-		// The database keeps its state and its applied index, so a start needs no snapshot restore.
+		// The database persists its state and its applied index, so the library does not have to
+		// restore a snapshot at startup.
 		fsm, settings.NoSnapshotRestoreOnStart = kept, true
 	}
 

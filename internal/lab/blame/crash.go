@@ -36,7 +36,8 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 	file, line := where[:max(colon, 0)], int(number(where[colon+1:]))
 	at := raft.Time(story[k].At) - 1 // the simulator crashes a server just after its last step
 	x.main = x.latest(len(x.events), func(e *event) bool {
-		// In a deadlock, the statement may have been waiting since an earlier step.
+		// The statement must have run in the server's last step. A deadlock is the exception,
+		// because the blocked statement may have been waiting since an earlier step.
 		if e.statement == nil || (e.at != at && !h.Deadlocked) {
 			return false
 		}

@@ -49,8 +49,9 @@ func (x *explainer) secondVote() {
 	}
 	overwrites := x.during(x.changes(Vote)) != nil
 
-	// x.end depends on the focus. So first is the latest change of the vote by the end of the
-	// server's first step in the story, and last is the latest change before the second vote.
+	// Move the focus to the server's first step in the story, so that x.end returns the end of that
+	// step. The variable first is then the latest change of the vote up to that point, and the
+	// variable last is the latest change before the second vote.
 	x.focus = x.Story[slices.IndexFunc(x.Story,
 		func(s verdict.Step) bool { return s.Server == x.marked.Server })]
 	first, last := x.latest(x.end(), x.changes(Vote)), x.latest(end, x.changes(Vote))
@@ -174,7 +175,8 @@ func (x *explainer) wrongLeader() {
 	x.followRequest(score, aboutLeading, "append", "heartbeat", "snapshot")
 }
 
-// mentionsLeading reports whether a statement, its function's name or its caller mentions leading.
+// mentionsLeading reports whether the statement of e seems to concern leadership: the statement or
+// the name of its function contains "lead", or the calling statement contains "leader".
 func mentionsLeading(e *event) bool {
 	return strings.Contains(e.text+e.function.name, "lead") ||
 		(e.caller != nil && strings.Contains(e.caller.text, "leader"))

@@ -135,8 +135,8 @@ func (x *explainer) request() *message {
 	return nil
 }
 
-// goesToReceiver reports whether a message is addressed to the receiver that x.focus names, or to
-// any server if it names none.
+// goesToReceiver reports whether a message is addressed to the server x.focus.To. If x.focus.To is
+// 0, a message to any server matches.
 func (x *explainer) goesToReceiver(raw *dialect.Raw) bool {
 	if x.focus.To == 0 && strings.HasPrefix(raw.Dest, "n") {
 		return true

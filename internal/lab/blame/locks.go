@@ -91,8 +91,8 @@ func (x *explainer) openHolds() (all []hold, last map[int]*event) {
 		case e.truncated:
 			all = nil // a release may be among the lines that were not recorded
 		case takes != nil && passed:
-			// Getting a lock shows that its earlier holders have released it. The exception is a
-			// read lock, which threads can share. For that, takes[2] is "r".
+			// If a thread has acquired a lock, the earlier holders must have released that lock.
+			// This does not follow for a read lock (takes[2] is "r"), which threads can share.
 			all = append(slices.DeleteFunc(all, func(h hold) bool {
 				if h.lock != takes[1] {
 					return h.Thread != e.Thread && mayAlias(h.lock, takes[1])

@@ -166,7 +166,8 @@ func (s slicer) input(e *event, score float64) {
 	}
 }
 
-// calculatesValue reports whether a statement that defines or returns a value uses arithmetic.
+// calculatesValue reports whether the statement of e seems to calculate a value: it assigns a local
+// variable or returns, and its text has + or / between two operands.
 func calculatesValue(e *event) bool {
 	return (e.defines != nil || returns(e)) && arithmetic.MatchString(e.text)
 }

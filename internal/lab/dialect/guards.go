@@ -52,7 +52,9 @@ func (c *calibration) calibrateGuards(name string, f fields, accepted, refused [
 	}
 }
 
-// mayNameHint reports whether the path p names neither a term, an ID, a leader nor a commit index.
+// mayNameHint reports whether the field at the path p may be a hint for the leader, such as
+// conflictIndex. It rules out names that seem to refer to a term, an ID, a leader or a commit
+// index.
 func mayNameHint(p string) bool {
 	return !isTerm(p) && !stems{"id"}.ends(p) && !stems{"leader", "commit"}.match(p)
 }

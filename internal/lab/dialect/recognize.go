@@ -193,7 +193,8 @@ func recognizeAs(kind Kind, name string, f fields) *Shape {
 	return s
 }
 
-// lacksTypicalFields reports whether a request lacks the fields that would confirm its kind.
+// lacksTypicalFields reports whether a request that seems to be an append, a snapshot or a vote
+// request lacks the fields that would confirm this guess. It returns false for other kinds.
 func (s *Shape) lacksTypicalFields(f fields) bool {
 	switch s.Is {
 	case Append:

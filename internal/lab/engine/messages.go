@@ -99,8 +99,9 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 
 	body := e.inferred.body(&m.Message)
 	e.byBody[body], e.awaitingID = m, append(e.awaitingID, m)
-	// A raft.Message holds its sender's current term. A pre-vote may carry the next term instead,
-	// and a reply or an unrecognised message may carry no term.
+	// A raft.Message must hold its sender's current term. A pre-vote may carry the next term
+	// instead, and a reply or an unrecognised message may carry no term. For these messages, use
+	// the term that has been inferred for the sender.
 	term := m.Term
 	if m.Reply || m.Kind == dialect.Other || m.Kind == dialect.PreVote {
 		term = e.inferred.term

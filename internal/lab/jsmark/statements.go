@@ -95,7 +95,8 @@ func (m *marker) markedStatement(i int) int {
 
 	end := m.semicolon(m.expression(i, false))
 	m.showStatement(span{i, end})
-	// The constructor of a derived class cannot use this until it has called super.
+	// The constructor of a derived class cannot use "this" until it has called super(...). So the
+	// frame receives "this" after that call, and not when the constructor starts.
 	if t.is(js.SuperToken) && next.is(js.OpenParenToken) {
 		m.after(end-1, ";"+frameName+".self(this);")
 	}

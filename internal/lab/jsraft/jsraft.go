@@ -59,8 +59,9 @@ func version(text string) (int, bool) {
 	return n, true
 }
 
-// HasMarker reports whether a file starts with a comment such as "// raftarium api 1". It accepts
-// the encodings of textfile.Decode, any letter case and any version, which New then checks.
+// HasMarker reports whether a file starts with a marker comment such as "// raftarium api 1". The
+// file may be in UTF-8 or UTF-16, and the marker may be in upper or lower case. HasMarker accepts
+// any version number; the function New rejects an unsupported version.
 func HasMarker(file []byte) bool {
 	if text, err := textfile.Decode(file); err == nil {
 		file = text

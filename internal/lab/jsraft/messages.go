@@ -221,7 +221,8 @@ func checkEntries(value any) *problem {
 			term != math.Trunc(term) {
 			return badEntryTerm.problem(jsonOf(entry["term"]))
 		}
-		// The minimum keeps a huge command from overflowing the conversion to int64.
+		// Cap the command at 1<<40, so that a huge positive number does not overflow the conversion
+		// to int64. A capped command is still too large for isCommand.
 		if command, _ := entry["command"].(float64); entry["command"] != nil &&
 			(command != math.Trunc(command) || !isCommand(int64(min(command, 1<<40)))) {
 			return badEntryCommand.problem(jsonOf(entry["command"]))

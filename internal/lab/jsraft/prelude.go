@@ -55,8 +55,9 @@ func (c *code) scripts(marked string, sites []jsmark.Site) []quickjs.Script {
 	}
 	fmt.Fprintf(&prelude, "})(...%s);", settings)
 
-	// The program begins in the first line of its script, so that a backtrace has the program's own
-	// line numbers. The line break after it ends a comment in its last line.
+	// The wrapper adds no line break before the program, so that the line numbers in a backtrace
+	// match the user's file. The line break after the program is needed if the program's last line
+	// is a // comment, which would otherwise include the rest of the wrapper.
 	program := fmt.Sprintf("%[1]sLoad(function (%[1]s) {var %s; return (() => {%s\n"+
 		`;return typeof Raft === "function" ? Raft : null;})();});`,
 		jsmark.RuntimeName, strings.Join(c.guardVariables, ","), marked)

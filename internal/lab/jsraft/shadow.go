@@ -130,7 +130,8 @@ func (s *shadow) addLines(t *step.Trace, r *recording) []origin {
 		if line.Number < 1 || line.Number > s.code.lineCount {
 			line = step.Line{Changes: line.Changes}
 		}
-		// The last line of a full trace has no file, and collects the changes of the omitted lines.
+		// A trace holds at most step.MaxLines lines. At that limit, the last line is a placeholder
+		// without a file, which collects the changes of all omitted lines.
 		switch len(t.Lines) {
 		case step.MaxLines:
 			last := &t.Lines[step.MaxLines-1]

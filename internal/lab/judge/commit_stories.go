@@ -58,7 +58,8 @@ func (j *Judge) reportMinorityCommit(s *server, term raft.Term, entry string, in
 	story, rule := j.leaderSteps(term), majorityCommit
 	d := j.misleadingReply(s, term, index, value, holders)
 	if d == nil {
-		// The rule's exhibit is a bug that causes a misleading reply, and none was found here.
+		// The field Exhibit names a similar bug in package mutant. This rule's bug causes a
+		// misleading reply. No such reply was found here, so do not refer to that bug.
 		rule.Exhibit = ""
 		f := j.violation(&rule, s.id, title, append(story, wrong(shows))...)
 		f.Holders, f.Index = holders, index

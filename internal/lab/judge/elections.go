@@ -39,7 +39,7 @@ func (j *Judge) checkCampaign(s *server, m *Message) {
 		s.lastTerm = max(s.lastTerm, m.Term)
 	}
 
-	// A candidate sends the same request to each peer, so the checks below run only once for it.
+	// A candidate sends the same request to each peer. Check only the first copy.
 	if s.campaigns[c] {
 		return
 	}
@@ -145,7 +145,8 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 			stepAt(d.SentAt, d.From, "%v asks for votes in term %d. Its log %s.", d.From, d.Term,
 				endsAt(best)),
 			wrong(j.arrival(d, "%v votes for %v.", s.id, d.From)))
-		// The voter may instead have lost those entries before it voted.
+		// There is a second explanation: the voter may have lost the acknowledged entries before it
+		// voted, and then have compared the logs correctly.
 		f.Ambiguous = true
 	case d.HasLast && lessUpToDate(best, p.last):
 		j.violation(&honestClaim, d.From,

@@ -267,7 +267,8 @@ func (j *Judge) CheckProgress() {
 
 	p := &j.progress
 	late := func(from raft.Time) bool { return j.now > max(from, p.repairedAt)+j.Patience() }
-	// Settled also records that a leader has lasted, so it must run before the guard.
+	// The method Settled has a side effect: it sets p.lasted once a leader has been stable for long
+	// enough. So it must be called before the early return below.
 	settled := j.Settled()
 	if p.faulty || !late(p.since) || j.finding != nil {
 		return

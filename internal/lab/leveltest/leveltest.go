@@ -131,7 +131,8 @@ func (t *Test) runCluster(ctx context.Context, l *lab.Lab, r *Result) (*Result, 
 	}
 
 	r.Failure = &Failure{Failure: shrunk, Traps: failed.Traps, Replayed: replayed}
-	// BlameRun repeats the seed, which does not reproduce the failure of a replayed run.
+	// BlameRun reproduces a failure from its seed. If replayed is set, the seed no longer fails,
+	// and only the replay of the previous failure's commands does.
 	if !replayed {
 		r.Failure.EarlierLevel = t.BlameRun(ctx, shrunk.Verdict.Seed)
 	}

@@ -70,7 +70,8 @@ func (l *Log) find(q *Query) (Position, bool) {
 
 	i, ok := s.index(q.Execution)
 	if !ok || q.Index < 0 || q.Index >= len(s.records[i].Lines) {
-		// If i is negative, the execution precedes the oldest one that is retained.
+		// If i is negative, the execution is older than all retained executions, so the answer is
+		// unknown.
 		return Position{}, i >= 0
 	}
 	switch q.Find {

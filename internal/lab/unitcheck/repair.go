@@ -162,7 +162,8 @@ func (s *server) readLog() []entry {
 		return entries
 	}
 
-	// The rows and calls that reading the log adds are not part of the example.
+	// The exchanges below add rows to w.given and calls to w.shown. They only serve to read the log
+	// and must not appear in the example, so both fields are restored afterwards.
 	given, shown := w.given, w.shown
 	try(func() {
 		s.grantVotes(requests)

@@ -81,7 +81,8 @@ func comparedRow(previous int, required, actual []entry) row {
 	return r
 }
 
-// contradicts reports whether e differs from required. It ignores the fields of e that are 0.
+// contradicts reports whether the entry e has another term or command than the required entry. A
+// field of e that is 0 is not compared, because 0 can mean that the value was not observed.
 func contradicts(e, required entry) bool {
 	hasWrongTerm := e.Term != 0 && e.Term != required.Term
 	hasWrongCommand := e.Command != 0 && e.Command != required.Command

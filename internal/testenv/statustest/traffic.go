@@ -148,7 +148,9 @@ func (o *Oracle) beginsRequest(a *attempt) bool {
 		})
 }
 
-// asksFor reports whether a command asks for the operation of an attempt.
+// asksFor reports whether the command c seems to have caused the attempt a. A read must have the
+// same key, and a write the same key and value. For a leadership transfer or a membership change,
+// only the kind of operation is compared.
 func asksFor(c *trace.Command, a *attempt) bool {
 	isSameRead := c.Kind == trace.CommandRead && a.Op == "get" && c.Key == a.Key
 	isSameWrite := c.Kind == trace.CommandPropose && c.Key == a.Key && c.Value == a.Value

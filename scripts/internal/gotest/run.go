@@ -99,8 +99,8 @@ func (j job) run(r *report, stall time.Duration) error {
 		return err
 	}
 
-	// A timeout for a whole package would fail passing tests on a slow machine. Instead, watch
-	// stops a run that makes no progress.
+	// Disable the timeout of go test: it applies to a whole package, so correct tests could exceed
+	// it on a slow machine. Instead, the function watch stops a run that makes no progress.
 	args := []string{"test", "-json", "-timeout=0", "-vet=off", fmt.Sprint("-p=", packagesAtOnce)}
 	if !j.cached {
 		args = append(args, "-count=1")

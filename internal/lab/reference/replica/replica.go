@@ -194,7 +194,8 @@ func (r *Replica) step(in raft.Input) {
 		r.emit(answer)
 	}
 
-	// The next step empties r.out, so these inputs wait until all of the output has been handled.
+	// A recursive call of r.step would reset r.out. So collect the new inputs in next, and pass
+	// them to the node only after all of r.out has been handled.
 	var next []raft.Input
 	if s := r.out.Install; s != nil {
 		r.emit(Install{Index: int(s.Index), Term: int(s.Term), Data: r.snapshot})

@@ -129,7 +129,8 @@ func (s *steppedProcess) Step(now raft.Time, messages [][]byte) step.Result {
 		result.Paused, result.Reached = r.Paused, r.Reached
 	}
 	if failure == nil && r.Disk != nil {
-		// An empty state must not become nil, which would leave the saved state unchanged.
+		// The copy must not be nil even if the state is empty, because a nil result.Disk means that
+		// the saved state is unchanged.
 		result.Disk = append([]byte{}, *r.Disk...)
 	}
 	return result

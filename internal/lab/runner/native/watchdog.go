@@ -37,7 +37,8 @@ func (s *steppedProcess) watch() {
 
 		previous := turn
 		turn = s.turns.Load()
-		// The count is odd during a step, so there is nothing to watch if it is even and unchanged.
+		// s.turns is odd during a step. If it is even and unchanged, no step has run since the
+		// previous tick, so there is nothing to check.
 		if turn == previous && turn%2 == 0 {
 			continue
 		}

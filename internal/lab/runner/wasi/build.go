@@ -156,8 +156,8 @@ func (b *builder) build(ctx context.Context) (*buildResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Because of its flag -e, go list does not fail if the package cannot be loaded. The build then
-	// reports the reason.
+	// "go list -e" succeeds even if it cannot load the main package. If it has listed no Go files
+	// for that package, run the compiler to get an error that explains why.
 	if len(packages) == 0 || len(packages[len(packages)-1].GoFiles) == 0 {
 		if _, err := b.compile(ctx, b.files); err != nil {
 			return nil, err

@@ -81,7 +81,8 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, name string, tex
 	}
 
 	add(file.Name.End(), fmt.Sprintf("; import raftariumHooks %q", h.importPath))
-	// Without this, the import would be unused in a file that needs only time/tzdata.
+	// Refer to raftariumHooks at least once. Otherwise its import would be unused, which is a
+	// compile error, in a file whose only insertion is the import of time/tzdata.
 	add(file.FileEnd, "\nvar _ = raftariumHooks.Count\n")
 
 	slices.SortStableFunc(insertions, func(a, b insertion) int { return a.offset - b.offset })

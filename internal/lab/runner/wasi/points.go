@@ -135,7 +135,8 @@ func saves(s ast.Stmt) (found bool) {
 	})
 }
 
-// namesDisk reports whether a literal is "disk", or a raw string that contains it in quotes.
+// namesDisk reports whether a literal is the string "disk", or a raw string that contains "disk"
+// with its double quotes, such as `{"dest": "disk"}`.
 func namesDisk(literal *ast.BasicLit) bool {
 	return literal.Value == `"disk"` ||
 		(strings.HasPrefix(literal.Value, "`") && strings.Contains(literal.Value, `"disk"`))

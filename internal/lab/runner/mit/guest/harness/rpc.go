@@ -40,7 +40,8 @@ func (s *server) initCalls() {
 // course's Call for logging.
 func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 	s, method := e.server, name[strings.LastIndexByte(name, '.')+1:]
-	// The handlers are not known until Make has returned.
+	// s.handlers is nil until the program's function Make has returned, so the name in an earlier
+	// call cannot be checked.
 	if s.handlers != nil {
 		s.checkName(name, method)
 	}
