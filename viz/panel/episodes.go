@@ -81,7 +81,8 @@ func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failov
 	c.last = 0
 	c.next = now + raft.Second
 	for i := range events {
-		// The times in the history count from 1970, but the argument now counts from the epoch.
+		// Event times are measured from 1970. Subtract epoch to compare them with the parameter
+		// "now", which is measured from the cluster's time 0.
 		if at := events[i].At - epoch; at <= now {
 			c.last = at
 		} else {

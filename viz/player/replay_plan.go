@@ -50,14 +50,15 @@ type planner struct {
 // planReplay schedules an episode from the given time on. It returns nil if the timeline no longer
 // has its events.
 func planReplay(line *world.Timeline, e Episode, from raft.Time) *Replay {
-	// OrdinalAt also counts the events at the given time, so from-1 keeps those at from.
+	// OrdinalAt counts the events up to and including the given time. Pass from-1, so that the
+	// events at exactly the time from are part of the replay.
 	first, end := line.OrdinalAt(from-1), line.OrdinalAt(e.End+replayTail)
 	r := &Replay{Episode: e, first: max(first, end-min(end, maxReplayEvents)),
 		flights: map[leg]*flight{}}
 	r.Sampled = r.first > first || e.sampled
 
-	// Find the deliveries in a pass of their own. When the planner sees that a message is sent, it
-	// must already know whether that message will arrive.
+	// Collect the delivered messages in a separate, first pass. When the planner schedules the
+	// sending of a message, it must already know whether that message will arrive.
 	p := planner{Replay: r, ready: map[raft.NodeID]raft.Time{},
 		links: map[[2]raft.NodeID]*linkPlan{}, delivered: map[trace.EventID]bool{}}
 	for k := r.first; k < end; k++ {

@@ -37,7 +37,7 @@ func (p *Player) Retrace(from, to, frame raft.Time, maxFrames int) []Moment {
 
 	var all []Moment
 	for at < float64(to) || q.hold.left > 0 {
-		// One more frame, for the time to, is appended after the loop.
+		// The +1 accounts for the final frame, which is appended after the loop.
 		if len(all)+1 >= maxFrames {
 			return nil
 		}

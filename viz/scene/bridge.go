@@ -38,8 +38,9 @@ func (p *Picture) findSides() {
 		}
 	}
 
-	// Bridges are drawn on the largest side, and split puts them on the host's side. Choose a host
-	// on the largest side, and split again.
+	// Bridges must be drawn on the largest side of the partition. The method split puts them on the
+	// same side as the server w.host, so set w.host to a server on the largest side, and split
+	// again.
 	sizes := make([]int, w.groups)
 	for i, g := range w.group {
 		if w.bridge[i] {

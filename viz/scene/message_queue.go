@@ -99,8 +99,9 @@ func (b *pen) drawQueue(q *queue) {
 			break
 		} else {
 			last.x, last.y = c.at(c.length * t)
-			// There is no space for the icon. At opacity 0, drawFlightAt draws a dot instead,
-			// unless the dot would cover something.
+			// There is no free space for an icon of the first queued message. Opacity 0 makes
+			// drawFlightAt draw that message as a small dot instead, or not draw it at all if even
+			// the dot would cover something else.
 			alpha = 0
 		}
 

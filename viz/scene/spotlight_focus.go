@@ -41,8 +41,9 @@ func (b *pen) applySpotlight() {
 	}
 }
 
-// selectsServer reports whether a spotlight selects a server, a set that contains it, its values,
-// or its current term.
+// selectsServer reports whether a spotlight selects the server n, a set of servers that contains n,
+// the applied values of n, or the current term of n. The term counts only if the state of n is
+// known and n is alive (running or paused).
 func selectsServer(sp *Spotlight, n *trace.NodeState) bool {
 	if slices.Contains(sp.Servers, n.ID) || sp.SetsWith(n.ID) > 0 || sp.HasValues(n.ID) {
 		return true

@@ -109,8 +109,8 @@ func (v *View) attemptOf(r *receipts.Receipt) (e attempt, visible bool) {
 	part := func(from, to raft.Time) float32 {
 		return ease(v.stepped(clamp(float32(v.Now-from)/float32(max(to-from, 1)), 0, 1)))
 	}
-	// A response returns to the card, but a redirect stops halfway and stays there until the next
-	// attempt.
+	// A response normally travels all the way back to the visitor's card. A redirect to the leader
+	// stops halfway instead, and stays at that point until the next attempt starts.
 	stop := float32(0)
 	if a.Leader != 0 && r.Status == receipts.Waiting {
 		stop = 0.5

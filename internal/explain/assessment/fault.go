@@ -159,7 +159,8 @@ func (f *faultSet) widestGroup() (g linkGroup) {
 		}
 	}
 
-	// The center is considered first, so that it wins a tie.
+	// The server f.center is considered first, so that its group is chosen if another server's
+	// group has the same size.
 	for _, kind := range [...]FaultKind{LinksCut, RepliesCut, MessagesCut} {
 		if f.center != nil {
 			consider(f.center, kind)

@@ -132,8 +132,9 @@ func (a *Assessment) assessRequests(in *Input) {
 		if slices.ContainsFunc(in.Receipts, isOwn) {
 			continue
 		}
-		// Others has only each client's last attempt. Clients are numbered from 1, so two requests
-		// with the number 0 may be from different clients.
+		// The field Others lists only the last attempt of each client, so skip q if its client has
+		// sent a later request. The number 0 identifies no client (the clients of real servers have
+		// no numbers), so this rule does not apply to a request with that number.
 		hasSameClient := func(later trace.Request) bool { return later.Client == q.Client }
 		if q.Client != 0 && slices.ContainsFunc(all[i+1:], hasSameClient) {
 			continue

@@ -46,8 +46,8 @@ func (a *Assessment) assessWork(r *Request, work *receipts.Work) {
 	}
 }
 
-// awaitsConfigCommit reports whether a server is a leader that is not outdated, and whose
-// configuration is not committed.
+// awaitsConfigCommit reports whether s is a running leader that has not yet committed its latest
+// configuration entry. It returns false if a later term has already had a leader.
 func (a *Assessment) awaitsConfigCommit(s *Server) bool {
 	return s.Leads() && !a.Outdated(s) && s.ConfigIndex > s.Commit
 }

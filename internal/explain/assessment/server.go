@@ -138,7 +138,8 @@ type Disk struct {
 	SnapshotUnsaved   bool   // it has discarded entries for a snapshot that is only in memory
 }
 
-// The values of Disk.Fault that other code depends on.
+// These are the values of Disk.Fault that this package tests for. The function diskOf can also set
+// another value.
 const (
 	slowDisk  = "slow disk"
 	stuckDisk = "stuck disk"
@@ -179,8 +180,9 @@ func (a *Assessment) assessServer(s *Server, n *trace.NodeState, own raft.Config
 			!sameIDs(own.Outgoing, a.Config.Outgoing)
 	}
 
-	// Another Raft library does not report every change between follower and learner, so the
-	// configuration decides between those two roles.
+	// If the simulated servers run another Raft library (etcd's), they do not report every change
+	// between follower and learner. The reported role may then be out of date, so the server's
+	// configuration decides which of these two roles the server has.
 	if a.Source.Library && s.Role == raft.Follower && !s.Counts(s.ID) {
 		s.Role = raft.Learner
 	} else if a.Source.Library && s.Role == raft.Learner && own.Voter(s.ID) {

@@ -98,7 +98,9 @@ func (a *Assessment) findTolerance() Tolerance {
 
 	switch {
 	case !t.Connected.Enough():
-		// A server that counts other voters than the cluster's may still win an election.
+		// No voter reaches a majority of the cluster's configuration. But a server whose own
+		// configuration has different voters needs a majority of those voters instead, so it may
+		// still win an election.
 		if a.Find(func(s *Server) bool {
 			return s.OtherVoters && s.Majority == Yes && a.MayWin(s)
 		}) != nil {
@@ -110,8 +112,9 @@ func (a *Assessment) findTolerance() Tolerance {
 	case len(voters) <= maxEnumerated:
 		t.More = a.enumerate(voters)
 	default:
-		// There are too many sets of failures to try. The loop below tries each single failure, and
-		// corrects this lower bound if one of them leaves no majority.
+		// There are too many combinations of failed voters to try them all. Assume that the cluster
+		// survives at least one failure. The loop below tests this for each voter, and the result
+		// is changed to 0 if the failure of a single voter leaves no majority.
 		t.More, t.Least = 1, true
 	}
 

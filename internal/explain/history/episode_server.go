@@ -140,8 +140,9 @@ func (g *grouper) describeMembers(p *Episode) {
 	p.Servers, p.Peers, p.cause = []raft.NodeID{first.Peer}, p.Servers, p.Title
 	for _, e := range g.unassigned {
 		if e.Kind == LinkDown && e.Peer == first.Peer && e.At < p.At && e.Until > p.At {
-			// An event that is open but not ongoing is described as having lasted "at least" that
-			// long, because its end was not observed.
+			// The link was still down when the server was removed, so the full duration of the
+			// failure is unknown. Setting Open, with an end in the past, makes describeCondition
+			// write "lasted at least" instead of "lasted".
 			e.Until, e.Open = p.At, true
 		}
 	}
@@ -173,7 +174,7 @@ func (g *grouper) describeStart(p *Episode) {
 	if unexplained {
 		p.At, p.From, p.Text = failures[0].At, failures[0].At, reported(failures[0])
 		_, p.Peers = linksOf(failures, id, failures[0])
-		// The episodes are ordered by time, so this one has to move.
+		// The episodes are sorted by time, and p.At has changed, so insert p again.
 		g.remove(p)
 		g.insert(p)
 	}

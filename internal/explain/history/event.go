@@ -110,8 +110,9 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	e := &Event{ID: IDOf(ev.ID), At: at, Node: world.Subject(ev), Icon: icon, Kind: kind,
 		Polled: ev.How == trace.Sampled}
 	e.Text, e.Section = world.Sentence(ev, before)
-	// On a real server, a long wait does not prove that a disk or a link is slow. The process may
-	// not have been running.
+	// The sentence may blame a slow disk or a slow link for a long wait. On a real server, the
+	// cause may instead be that a process was not running for a while, so remove that claim from
+	// the sentence.
 	e.Text = latencytext.WithoutCause(ev, e.Text)
 
 	switch body := ev.Body.(type) {
@@ -134,15 +135,18 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	return e
 }
 
-// The values of Event.Why for the kind Members. Servers store them, so they must not change.
+// These are the values of Event.Why for an event of the kind Members. Servers store events on disk,
+// so the strings must not change.
 const (
 	becomesVoter   = "voter"
 	becomesLearner = "learner"
 	isRemoved      = "removed"
 )
 
-// memberChange returns the first server that a configuration affects, and what happens to it, as a
-// value of Event.Why. The step that ends a joint configuration affects none.
+// memberChange returns the first server whose membership differs between the configurations old and
+// packed, and its new membership as a value of Event.Why. It returns 0 and "" if there is no such
+// server, if old has no voters, or if packed is invalid. The outgoing voters of a joint
+// configuration are ignored, so leaving joint consensus does not count as a change.
 func memberChange(old raft.Configuration, packed raft.Packed) (raft.NodeID, string) {
 	standing := func(c *raft.Configuration, id raft.NodeID) string {
 		switch {

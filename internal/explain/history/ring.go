@@ -138,8 +138,9 @@ func (r *Ring) add(e *Event) {
 		r.events = slices.Delete(r.events, k, k+1) // its time may have changed
 	} else if k := r.findRepeat(e); k >= 0 {
 		o := &r.events[k]
-		// The same repetition can arrive twice, from a merged ring and from the event stream. Count
-		// it only if its ID is after that of the last one counted.
+		// The same repetition can arrive twice: from a merged ring and from the event stream. To
+		// avoid counting it twice, count e only if its ID is greater than the ID of the last
+		// occurrence that was counted.
 		if last := cmp.Or(o.LastID, o.ID); slices.Compare(e.ID[:], last[:]) > 0 {
 			o.Times, o.Last, o.LastID = max(o.Times, 1)+1, e.At, e.ID
 			o.Text = e.Text // the newest text includes the previous attempt's result

@@ -139,8 +139,8 @@ func (l *Log) newestBefore(read *Receipt) *Receipt {
 	return newest
 }
 
-// isOrderedAfter reports whether a confirmed write took effect after another. If the two overlap in
-// time, their log indexes decide.
+// isOrderedAfter reports whether the confirmed write w took effect after the confirmed write
+// newest. If the two requests overlap in time, the write with the higher log index is the later.
 func isOrderedAfter(w, newest *Receipt) bool {
 	return w.At >= newest.endedAt || (newest.At < w.endedAt && w.Index > newest.Index)
 }

@@ -83,7 +83,8 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 
 // invoked starts a receipt, or another attempt of an existing one.
 func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.State, commanded bool) {
-	// The requests that a planner makes to set up the run are not the visitor's.
+	// Receipts are only for the visitor's requests. The requests up to the time PlannedUntil were
+	// made by a planner to set up the run.
 	if l.PlannedUntil > 0 && ev.At <= l.PlannedUntil {
 		return
 	}

@@ -77,9 +77,10 @@ func (l *Log) readDecided(k uint64, ev *trace.Event, note *raft.Note, s *trace.S
 	}
 }
 
-// mayHaveForwarded reports whether the server that was asked for a read, which may be nil, may have
-// caused a leader's decision. It must follow that leader. In a simulation, a message from it must
-// also have just arrived there.
+// mayHaveForwarded reports whether a follower seems to have forwarded a read to the leader, and so
+// caused the leader's decision ev. The parameter asked is the server that received the read; it
+// must be non-nil and follow this leader. In a simulation (last.Client != 0), the last message
+// delivered must also be from that server to the leader, and have arrived at the time of ev.
 func (l *Log) mayHaveForwarded(asked, leader *trace.NodeState, last *Receipt,
 	ev *trace.Event) bool {
 	if asked == nil || asked.Leader != leader.ID {

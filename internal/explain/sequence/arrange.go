@@ -124,7 +124,8 @@ func (a *arranger) selectSteps() (earlier, steps []step) {
 		if excess := len(drawn) - a.MaxEvents; excess > 0 {
 			start = drawn[min((excess+stride-1)/stride*stride, len(drawn)-1)]
 			a.d.Events.From, a.d.Start = a.steps[start].ordinal, a.steps[start].at
-			// An event can have several steps. Start at the first one, so that none is cut off.
+			// An event can have several steps. Move back to the first step of this event, so that
+			// the diagram does not start in the middle of the event.
 			for start > initial && a.steps[start-1].ordinal == a.d.Events.From {
 				start--
 			}

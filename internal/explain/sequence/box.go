@@ -41,7 +41,8 @@ func (b *box) add(s *step, isSummary bool) {
 	}
 	b.notes, b.emphasis = append(b.notes, s), max(b.emphasis, s.emphasis)
 
-	// This note or the label of its cause has the new term, so a summary drops the line for it.
+	// The previous note added a line for the new term. A summary removes that line if the term is
+	// also shown by the note s, or by the label of the message that caused s.
 	if isSummary && s.impliesTerm && previous.decision == raft.NoteTermAdvanced {
 		b.phrases = b.phrases[:len(b.phrases)-1]
 	}

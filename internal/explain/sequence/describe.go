@@ -63,7 +63,8 @@ func (s Status) RoleName() string {
 // Phrases lists what a fold contains, such as "12 heartbeats and replies" and "2 of them lost".
 func (f Fold) Phrases() (phrases []string) {
 	for _, r := range f.Refusals {
-		// Repeated includes the call and the response of each refusal; see addRefusal.
+		// The field Repeated also counts two messages for each refusal, the call and the response
+		// (see addRefusal). Subtract them, because refusals get their own phrase.
 		f.Repeated -= 2 * r.Count
 		if r.Count == 1 {
 			phrases = append(phrases, say.Textf("request refused once more (%s)", r.Reason))

@@ -168,7 +168,8 @@ func (a *arranger) isEssentialMessage(u *summary, m *message) bool {
 			return m.confirmsRead
 		}
 
-		// offers also records the last index that was sent, so it must run before the guard below.
+		// The method offers has a side effect: it records the highest index sent on the link. It
+		// must therefore be called before the early return for m.confirmsRead.
 		first, created := b.Entries[0].Index, u.created[m.payload.Term]
 		isNew := u.offers(m, first, b.Entries[len(b.Entries)-1].Index)
 		isNew = isNew && m.category != categoryBackground

@@ -129,7 +129,10 @@ func (b *builder) repeatsStop(s *Statement) bool {
 	return isAboutOneStop && (said(b.Title) || slices.ContainsFunc(b.Facts, said))
 }
 
-// add appends a fact, unless it is the zero Statement, or repeats the title or an earlier fact.
+// add appends s to the facts, unless s is the zero Statement, is fleeting while b.steady is set,
+// has the same kind and sentence as an earlier fact, or only repeats that the leader has stopped
+// (see repeatsStop). Only that last check considers the title. The result is true unless s is the
+// zero Statement, even if s was not appended.
 func (b *builder) add(s Statement) bool {
 	if s.Kind != nil && b.steady && s.Kind.fleeting {
 		return true

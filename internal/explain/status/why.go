@@ -195,8 +195,9 @@ func (b *builder) commit(i raft.Index) {
 		return
 	}
 
-	// A leader commits an entry of an earlier term only together with one of its own term (section
-	// 5.4.2). The facts below are then about its first such entry, if it has one.
+	// A leader commits an entry of an earlier term only together with an entry of its current term
+	// (section 5.4.2). If the pending entry is from an earlier term, the facts below therefore
+	// describe the leader's first entry of its current term, if there is one.
 	if own := l.First(l.Term); b.first(entry, NeedsOwnTerm) && own > 0 {
 		entry.Entry = l.At(own)
 	}

@@ -105,8 +105,8 @@ func nameAt(text string, i int) (id raft.NodeID, end int) {
 	if text[i] != 'S' {
 		return 0, 0
 	}
-	// The name is the user's own text if it continues an identifier or a path, as in a.S3, or if it
-	// starts a quoted string.
+	// A match that continues an identifier or a path, as in a.S3, or that directly follows a double
+	// quote, is assumed to be the user's own text rather than a server name.
 	if i > 0 && (inWord(text[i-1]) || text[i-1] == '.' || text[i-1] == '"') {
 		return 0, 0
 	}
@@ -117,7 +117,8 @@ func nameAt(text string, i int) (id raft.NodeID, end int) {
 
 	number, err := strconv.ParseUint(text[i+1:end], 10, 16)
 	hasExtension := end+1 < len(text) && text[end] == '.' && inWord(text[end+1])
-	// S1.go is the name of a file, and a default name has no leading zero.
+	// A word with an extension, such as S1.go, is assumed to be a file name. A word such as S01 is
+	// rejected too, because the number in a default name has no leading zero.
 	if err != nil || hasExtension || text[i+1] == '0' {
 		return 0, 0
 	}

@@ -63,8 +63,9 @@ func deliveryOf(line *world.Timeline, ev *trace.Event, duplicate uint32) *delive
 	case trace.Decided:
 		cause := find(line, ev.Cause)
 		arrival, ok := cause.Body.(trace.Delivered)
-		// A note about the server itself, such as a candidate's count of its own vote, is not the
-		// outcome of the message that led to it.
+		// A note whose peer is the server itself does not describe how the delivered message was
+		// handled, even if that message caused the note. An example is a candidate that counts its
+		// own vote.
 		if !ok || !slices.Contains(verdictKinds, b.Note.Kind) || b.Note.Peer == ev.ID.Node {
 			return nil
 		}

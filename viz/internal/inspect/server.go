@@ -32,7 +32,8 @@ func serverReport(in *Input) Report {
 
 	if !in.observed() {
 		r.Notices = append(r.Notices, inferredNotice)
-		// Messages and polls need not reveal a vote, so votedFor is unknown rather than null.
+		// The state was inferred from messages or polls, which do not always reveal a vote. If no
+		// vote was seen, show votedFor as unknown rather than as null.
 		if n.Vote == 0 {
 			forget(persistent[1:2])
 		}

@@ -196,7 +196,7 @@ func (p *Past) LastOrDelayed(from, to raft.NodeID, classes Hidden) *PastMessage 
 		if !isDelayedOnLink || !classes.Has(m.Class) {
 			continue
 		}
-		// last is not nil here, because m is on this link and has one of the classes.
+		// The variable last is not nil here, because m itself meets the conditions of p.Last.
 		if m.Fate == trace.Flying || m.FateAt > last.SentAt {
 			return m
 		}
