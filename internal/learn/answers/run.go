@@ -161,7 +161,8 @@ func (r *Run) simulate(name string) error {
 	for _, v := range result.Verdicts {
 		switch {
 		case v.Step.Kind == scenario.Caption:
-			// A caption lasts one Turn, and its verdict has the time at which it ends.
+			// Verdict.At is the time at which a step ends. A caption step lasts scenario.Turn, so
+			// the caption starts that much earlier.
 			r.Steps[count].At = v.At - scenario.Turn
 			count, atCaption = count+1, true
 		case v.Step.Kind == scenario.Expect && atCaption:

@@ -47,7 +47,8 @@ func elections(p *Position) (all []Election) {
 	return all
 }
 
-// dependsOnUnknownLog reports whether a vote depends on a log that the position does not show.
+// dependsOnUnknownLog reports whether the voter's response to the candidate may depend on a log
+// that the position does not show.
 func dependsOnUnknownLog(p *Position, candidate, voter raft.NodeID) bool {
 	if voter == candidate || p.IsDown(voter) || p.IsDown(candidate) {
 		return false
@@ -55,7 +56,8 @@ func dependsOnUnknownLog(p *Position, candidate, voter raft.NodeID) bool {
 	if p.IsUnknown(voter) {
 		return true
 	}
-	// Any log is at least as up to date as an empty one.
+	// A voter with an empty log grants its vote whatever the candidate's log is, because every log
+	// is at least as up to date as an empty log.
 	return p.IsUnknown(candidate) && p.Log(voter) != ""
 }
 

@@ -177,8 +177,9 @@ func (c *candidacies) findBlocked(logs []Log, top raft.Term) (blockedElection, b
 			continue
 		}
 
-		// A log that is a prefix of another is not counted, because one server may have had both.
-		// The longest logs must therefore come first.
+		// A server in late is not counted if its entries of earlier terms are a prefix of a log
+		// that is already counted, because a single server may have had both at the election.
+		// Sorting puts the longest logs first, so that each log is checked before its prefixes.
 		slices.SortStableFunc(late[:lateCount], func(a, b int) int {
 			return len(older[b]) - len(older[a])
 		})

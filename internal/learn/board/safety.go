@@ -141,8 +141,10 @@ func findErasure(p *Position, entry Log) []Round {
 				copy(next[:], logs)
 				next[follower] = own[:commonLength(own, l)+1]
 
-				// Sorting merges the states that differ only in the order of the servers. That
-				// order matters if a server is gone, because it cannot vote or lead.
+				// Symmetry reduction: the key is sorted, so that states that differ only in which
+				// server has which log are visited once. This is skipped if a server is gone,
+				// because that server cannot vote or lead, so it is not interchangeable with the
+				// others.
 				key := next
 				if len(p.Gone) == 0 {
 					slices.Sort(key[:])

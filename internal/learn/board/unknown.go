@@ -23,7 +23,8 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 
 	q := *p
 	q.Logs = slices.Clone(p.Logs)
-	// The default term depends on the leader's log, so it could change when that log is filled.
+	// Set the current term explicitly. The default that Term computes depends on the leader's log,
+	// so the term could otherwise change when an unknown log of the leader is filled in.
 	q.NamedTerm = p.Term()
 	q.Unknown = nil
 
@@ -38,7 +39,8 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 		if len(open) == 0 {
 			*budget -= fillCost
 			if disprove(&q) == nil {
-				// One search gets half of the budget, so that steps remain for other choices.
+				// Each search gets only half of the remaining budget, so that steps are left for
+				// other choices of logs if this search fails.
 				left := *budget / 2
 				*budget -= left
 				history, found = findHistory(&q, &left)
@@ -49,7 +51,9 @@ func findFilledHistory(p *Position, budget *int) (filled *Position, history []Ro
 
 		for i := 0; i < len(choices) && *budget > 0; i++ {
 			q.Logs[open[0]-1] = choices[i]
-			// Interchangeable servers need the same choices in only one order.
+			// Symmetry reduction: if two interchangeable servers swap their logs, the result is an
+			// equivalent position. So the remaining servers try only choices[i] and later choices.
+			// The leader is not interchangeable, so its choice does not restrict them.
 			rest := choices[i:]
 			if open[0] == p.Leader {
 				rest = choices

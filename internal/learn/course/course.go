@@ -139,8 +139,9 @@ func build(files fs.FS) (*Course, error) {
 		return nil, err
 	}
 
-	// Glob sorts the names as text, which puts chapter 10 before chapter 2. Sorting by the position
-	// of the hyphen moves the longer numbers to the end.
+	// Glob sorts the names as text, which puts "10-snapshots.txt" before "2-log.txt". The position
+	// of the hyphen shows how many digits the number has, so a stable sort by that position puts
+	// the chapters in numerical order.
 	slices.SortStableFunc(names, func(a, b string) int {
 		return strings.Index(a, "-") - strings.Index(b, "-")
 	})

@@ -88,7 +88,8 @@ func (j *Judge) Changes(before *Judge) []string {
 	})
 
 	c.add("no longer has %s.", "no longer have %s.", func(old, n *trace.NodeState) string {
-		// Entries up to the new base are skipped, because they may just have been compacted.
+		// Entries up to the base of the current log (n.Log.Base) are skipped. They may be missing
+		// only because they were compacted into a snapshot.
 		return firstMissing(before.writesIn(old, n.Log.Base.Index), j.writesIn(n, 0))
 	})
 

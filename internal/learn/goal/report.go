@@ -99,7 +99,8 @@ func (j *Judge) Report(since raft.Time) Report {
 		Text: best.text, Spotlight: strings.Join(best.light, " ")}
 }
 
-// mentionsLoss reports whether the goal mentions the loss of a confirmed write or committed entry.
+// mentionsLoss reports whether the goal's condition includes the test "receipt lost" (a confirmed
+// write was lost) or "broken leaderCompleteness" (a leader lacks a committed entry).
 func (j *Judge) mentionsLoss() bool {
 	return j.Mentions("receipt lost") || j.Mentions("broken leaderCompleteness")
 }
@@ -116,7 +117,7 @@ func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Not
 		refusesCandidate := note.Kind == raft.NoteVoteRefused && note.Peer == e.candidate &&
 			e.pre == note.Pre
 		switch own := e.candidate == n.ID && e.pre == note.Pre; {
-		case e.term != note.Term: // the note of a refusal has the term of the request
+		case e.term != note.Term: // in a refusal, note.Term is the term of the vote request
 		case refusesCandidate:
 			e.refusals = append(e.refusals, trace.Ballot{Peer: n.ID, Why: note.Why})
 		case note.Kind == raft.NoteTermAdvanced && n.Role == raft.Leader:

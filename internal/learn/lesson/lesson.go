@@ -68,7 +68,8 @@ func Of(r *scenario.Result, source string) (Lesson, error) {
 		Layout: s.Layout, URI: uri}
 	for _, v := range r.Verdicts {
 		if v.Step.Kind == scenario.Caption {
-			// A caption lasts one Turn, and its verdict has the time at which it ends.
+			// Verdict.At is the time at which a step ends. A caption step lasts scenario.Turn, so
+			// the caption starts that much earlier.
 			l.add(int64(v.At-scenario.Turn), v.Step.Text)
 			l.lastCaptionEnd = int64(v.At)
 			step := &l.Steps[len(l.Steps)-1]

@@ -101,7 +101,8 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 		if len(rest) > 0 {
 			return nil, ws
 		}
-		// The added mark gives even "[]" an entry, which readLine needs to accept it as a log.
+		// readLine accepts a log only if it has at least one entry. The mark "_" (a missing entry)
+		// is appended so that the empty list "[]" is accepted too.
 		return append(entries, entry{mark: "_"}), ws[end+1:]
 	}
 
@@ -160,7 +161,9 @@ func readEntries(ws words, tuple string, inList bool) (entries []entry, rest wor
 	return entries, nil
 }
 
-// startsRemark reports whether the word at a position starts a remark, given the entries so far.
+// startsRemark reports whether the word at position i seems to start a remark that could be
+// mistaken for an entry, such as "(2 votes)" or "term 3" after the log "1 1". The argument entries
+// holds the entries that were read before position i.
 func startsRemark(ws words, i int, entries []entry, inList bool) bool {
 	text := ws[i].text
 	if len(entries) > 0 && text == "(" && entries[0].opener != text {
@@ -175,8 +178,9 @@ func startsRemark(ws words, i int, entries []entry, inList bool) bool {
 	return statesTerm || (followsBareEntries && in(termWords, text))
 }
 
-// resumesEntries reports whether a further entry follows a remark that ends at a position. There
-// must be an entry before the remark.
+// resumesEntries reports whether the log seems to continue at position end, directly after a
+// remark: with a number, or with an entry in the same kind of brackets as the first entry. The
+// slice entries must not be empty.
 func resumesEntries(ws words, end int, entries []entry) bool {
 	if isNumber(ws.at(end)) {
 		return true

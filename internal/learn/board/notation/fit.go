@@ -184,7 +184,8 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 			"even with equal entries merged.", board.MaxEntries, board.MaxTerm))
 	}
 
-	// The indexes need labels if they do not start at 1, or if entries were merged.
+	// p.Indexes maps the drawn entries to the indexes in the text. The mapping is needed only if
+	// the logs do not start at index 1, or if a drawn entry stands for several entries.
 	if s.firstIndex != 1 || ends[len(ends)-1] != len(ends)-1 {
 		for _, end := range ends {
 			p.Indexes = append(p.Indexes, s.firstIndex-1+end)
@@ -204,7 +205,8 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 	for i, row := range s.rows {
 		var log board.Log
 		for _, end := range ends[1 : slices.Index(ends, row.size())+1] {
-			// A row that was given as a length has only one term, which applies to all its entries.
+			// If the text states only the length of a log, row.terms has a single term for all the
+			// entries, so end can exceed len(row.terms).
 			log = log.Append(drawn(row.terms[min(end, len(row.terms))-1]))
 		}
 

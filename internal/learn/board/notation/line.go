@@ -20,7 +20,7 @@ type line struct {
 	label      words  // what precedes the entries
 	entries    []entry
 	rest       words // what follows the entries, or the colon of the label
-	below      words // the line that has the log, if this one has only the server's name
+	below      words // the words of the next line, if the log is written below the server's name
 
 	leader, former, down, gone bool
 	term                       int
@@ -31,7 +31,8 @@ type line struct {
 
 func (l *line) isNamed() bool { return len(l.names) > 0 || l.role != "" }
 
-// wordsWithLog returns the words of the line that has the log. They include label and rest.
+// wordsWithLog returns all the words of the line on which the log is written, including l.label and
+// l.rest. That is the next line if the log is written below the server's name.
 func (l *line) wordsWithLog() words {
 	if l.below != nil {
 		return l.below
@@ -75,7 +76,8 @@ func nameEnd(ws words, i int, first bool) int {
 	return 0
 }
 
-// letterNamesServer reports whether a single letter is a name, given the position after it.
+// letterNamesServer reports whether the single letter in text seems to be the name of a server,
+// unlike the letters in "t2" and "a leader". The argument next is the position after the letter.
 func letterNamesServer(text string, ws words, next int) bool {
 	if ws.gluedAt(next) && isNumber(ws.at(next)) {
 		return false
@@ -84,8 +86,8 @@ func letterNamesServer(text string, ws words, next int) bool {
 	return !mayStartSentence || in(`is log has`, ws.at(next))
 }
 
-// isLabelColon reports whether the word at a position is a colon that ends a label, unlike the
-// colon in "1:x=3".
+// isLabelColon reports whether the word at position next is a colon that is followed by a space, by
+// "[" or by nothing. Such a colon seems to end a label, unlike the colon in the entry "1:x=3".
 func isLabelColon(ws words, next int) bool {
 	return ws.at(next) == ":" && (!ws.gluedAt(next+1) || ws.at(next+1) == "[")
 }
@@ -179,16 +181,16 @@ func (l *line) startsLog(ws words, i int) bool {
 	return len(l.other) == 0 || in(`: = |`, ws.at(i-1)) || text == "["
 }
 
-// endsQuestion reports whether the question mark at a position is the end of a question, and not
-// the mark of an unknown log.
+// endsQuestion reports whether the question mark at position i seems to be punctuation, such as the
+// end of a question, and not the mark of an unknown log.
 func endsQuestion(ws words, i int) bool {
 	isGluedToPrevious := ws.gluedAt(i) && !in(`: = |`, ws.at(i-1))
 	isGluedToNext := i == 0 && ws.gluedAt(1)
 	return isGluedToPrevious || in(questionWords, ws.at(0)) || isGluedToNext
 }
 
-// hyphenStartsLog reports whether the hyphen at a position marks an empty log or a missing entry.
-// Otherwise it is a bullet or a dash.
+// hyphenStartsLog reports whether the hyphen at position i seems to mark an empty log or a missing
+// entry, and not to be a bullet or a dash.
 func (l *line) hyphenStartsLog(ws words, i int) bool {
 	if i+1 == len(ws) {
 		return true
@@ -286,8 +288,9 @@ func (l *line) readLabel(ws words, i int) int {
 	return i + 1
 }
 
-// assignsNumber reports whether a single number is assigned to the word at a position. A colon
-// assigns it only after the colon of the label.
+// assignsNumber reports whether the word at position i is followed by "=" or ":" and a number, as
+// in "commitIndex=3", with no second number directly after the first. A ":" counts only if the
+// colon that ends the label has already been read.
 func (l *line) assignsNumber(ws words, i int) bool {
 	hasOperator := in(`= :`, ws.at(i+1)) && (l.colon || ws.at(i+1) == "=")
 	return hasOperator && isNumber(ws.at(i+2)) && !isNumber(ws.at(i+3))

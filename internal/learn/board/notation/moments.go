@@ -52,8 +52,8 @@ func cutLaterMoments(lines []line) (first, later []line) {
 			block = k // prose or a blank line starts a block
 		}
 
-		// Several servers may be called "Follower", so that name starts a moment only after a word
-		// such as "later".
+		// Several servers may be called "Follower". A repetition of such a name therefore starts a
+		// new moment only if the line before the block has a word such as "later".
 		start, earlier := positions[block], names[:block]
 		if len(earlier) < 2 ||
 			(in(followerWords, names[k]) && !lines[start-1].words.has(laterWords)) {

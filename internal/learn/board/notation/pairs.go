@@ -37,8 +37,9 @@ func (p *post) column(k int) (c column, found bool) {
 	return c, found
 }
 
-// firstEntryHasIndex reports whether the first log that is not empty starts with an entry that
-// states its index.
+// firstEntryHasIndex reports whether the first entry of the post has an index. It skips logs that
+// have no entries, but not an empty log that is written as "-" or "[]", because such a mark is
+// stored as an entry without an index.
 func (p *post) firstEntryHasIndex() bool {
 	for _, l := range p.logs {
 		if len(l.entries) > 0 {
@@ -53,8 +54,9 @@ func (c column) isCommand() bool { return c.start > 100 && c.start%100 == 1 }
 
 // indexScore is higher the more a column looks like indexes, or else like commands.
 func (c column) indexScore() (score int) {
-	// A sign that is listed several times has more weight. A column that falls is unlikely to be
-	// the terms, because the terms in a log never decrease.
+	// Each true condition adds one point, so a condition that is listed several times has more
+	// weight. A column whose numbers decrease gets points because it is unlikely to hold the terms,
+	// which never decrease in a log.
 	for _, sign := range []bool{c.countsUp, c.countsUp, c.rises, c.falls, c.falls,
 		c.rises && c.start != none, c.start == 1 && c.countsUp,
 		c.isCommand(), c.isCommand(), c.isCommand()} {

@@ -88,13 +88,14 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 	return p, p.checkUnreadLogs()
 }
 
-// mayDescribeLog reports whether a line has entries, both a term and a colon, or a word such as
-// "unreachable".
+// mayDescribeLog reports whether a line may say something about the log of a server. That is so if
+// the line has entries, or states a term and has a colon, or has a word such as "unreachable".
 func (l *line) mayDescribeLog() bool {
 	return l.words.has(absentWords) || l.entries != nil || (l.term != none && l.colon)
 }
 
-// readWithoutMarkup removes markup and table borders from a copy of the text, and parses its lines.
+// readWithoutMarkup parses the lines of a text. It first removes markup and table borders, and
+// rewrites tables and rows of indexes into the usual layout. It does not modify the slice texts.
 func readWithoutMarkup(texts []string, numbers []int) []line {
 	texts = slices.Clone(texts)
 	for i := range texts {
@@ -106,8 +107,9 @@ func readWithoutMarkup(texts []string, numbers []int) []line {
 	rewriteTable(texts)
 	separateIndexRows(texts)
 
-	// A lone "(1,1)" may be one entry or a list of two terms. If a log has several entries in
-	// brackets, the text is read again, with that kind of bracket as the one for single entries.
+	// A lone "(1,1)" may be one entry or a list of two terms. If the second entry of some log has
+	// its own brackets, as in "(1,1) (2,1)", the text is read again. In that second reading,
+	// brackets of that kind are taken to enclose a single entry.
 	lines := readLines(texts, numbers, "")
 	for _, l := range lines {
 		if len(l.entries) > 1 && l.entries[1].opener != "" {
@@ -310,7 +312,10 @@ func (l *line) isNumberInProse(i int) bool {
 	return listsServers || followsProse
 }
 
-// isShortHeader reports whether a line with fewer than three numbers is still a header of indexes.
+// isShortHeader reports whether a line with fewer than three numbers seems to be a row of indexes,
+// such as "index 1" or "| 1 | 2 |". A sentence can also contain one or two consecutive numbers, so
+// a line with many other words is rejected. The argument titled is true if the line has a word such
+// as "index". Without such a word, the line needs two numbers.
 func (l *line) isShortHeader(numbers words, titled bool) bool {
 	if len(l.other) > 2*len(numbers) {
 		return false
@@ -402,8 +407,8 @@ func (p *post) checkProse(l *line, mayBeBare bool) *Error {
 	return nil
 }
 
-// startsLikeSentence reports whether the words start with a server's name, or with "a" or "I"
-// before a longer word.
+// startsLikeSentence reports whether the words seem to start a sentence and not a log, as in
+// "S3 wins", "a leader" or "I think".
 func startsLikeSentence(rest words) bool {
 	if nameEnd(rest, 0, false) > 0 {
 		return true
@@ -411,8 +416,8 @@ func startsLikeSentence(rest words) bool {
 	return in(`a i`, rest.at(0)) && len(rest.at(1)) > 1
 }
 
-// mayBeUnreadableLog reports whether the words after the label of a line without entries are laid
-// out like a log.
+// mayBeUnreadableLog reports whether a line in which no entries were found still seems to be meant
+// as a log, as in "S1: a b c". The argument rest holds the words that may be that log.
 func (l *line) mayBeUnreadableLog(rest words) bool {
 	if rest.at(0) == "[" {
 		return true

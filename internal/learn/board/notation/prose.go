@@ -128,12 +128,15 @@ func (p *post) checkUnreadLogs() *Error {
 	return nil
 }
 
-// isLabelledAsLog reports whether a line has a server, a word such as "log", and several entries.
+// isLabelledAsLog reports whether a line has a server's name or role, the word "log" (or another of
+// logWords) in its label, and at least two entries. Such a line, for example
+// "S1 committed log: 1 1 2", may be a log although "committed" suggests a variable.
 func (l *line) isLabelledAsLog() bool {
 	return l.isNamed() && l.label.has(logWords) && len(l.entries) > 1
 }
 
-// hasLogPunctuation reports whether the words have a bar or a square bracket, or start like "x(".
+// hasLogPunctuation reports whether the words contain "|" or "[", or whether the second word is a
+// "(" with no space before it, as in "x(1)".
 func hasLogPunctuation(rest words) bool {
 	return rest.has(`| [`) || (rest.at(1) == "(" && rest.gluedAt(1))
 }

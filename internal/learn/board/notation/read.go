@@ -242,8 +242,8 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		return strict, nil
 	}
 
-	// fill(0) adds no servers. It sorts numbered ones, so that the rows of the two readings can be
-	// compared.
+	// The call fill(0) adds no servers. It only sorts the rows if they have numbered names such as
+	// "S2", so that the two readings can be compared row by row.
 	loose.fill(0)
 	strict.counts = loose.counts
 	hasHeading := slices.ContainsFunc(strict.rows, func(row sheetRow) bool {
@@ -315,13 +315,15 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 	case s.pairs == readTermSecond:
 		r.Notes = append(r.Notes, "The second number of each entry is read as its term.")
 		r.offer("The first is the term", "read", readTermFirst)
-	// splitDigits changes the rows if it returns true, so it must be the last test of its case.
+	// splitDigits has a side effect: it changes the rows if it returns true. It must therefore be
+	// the last condition of this case.
 	case single && len(s.rows) > 1 && read == "" && !s.lengths && s.splitDigits():
 		r.Notes = append(r.Notes, "Each digit is read as the term of an entry.")
 		r.offer("Read as lengths", "read", readLengths)
 		r.offer("Read as terms", "read", readTerms)
 	case isList || (single && len(s.rows) > 1 && longest > 0):
-		// The terms in a log never decrease, so an unnamed list such as "11 8 7" suggests lengths.
+		// The terms in a log never decrease. A list such as "11 8 7" without a server's name is
+		// therefore more likely to hold the lengths of several logs.
 		suggestsLengths := s.lengths || (!slices.IsSorted(first.terms) && first.name == "")
 		if read == readLengths || (read == "" && suggestsLengths) {
 			s.readAsLengths(isList)

@@ -144,8 +144,9 @@ func (l *line) introduces(rest words, isItem bool) bool {
 	return isProse && isClearlyLog && !in(`to from > →`, last)
 }
 
-// isLeadIn reports whether a line that does not end a sentence still reads like prose, and not like
-// the label of a log or of a row of indexes.
+// isLeadIn reports whether a line seems to be prose that introduces a log, as in "see the figure:",
+// and not the label of a log or of a row of indexes. It is called for a line that lacks the
+// punctuation that ends a sentence.
 func (l *line) isLeadIn() bool {
 	if l.names != nil || l.words.has(indexWords) {
 		return false

@@ -133,16 +133,17 @@ func cutName(tokens []string) (label, body []string) {
 	return nil, tokens
 }
 
-// startsWithBullet reports whether the first token is the bullet of a list, and not the mark of an
-// empty log.
+// startsWithBullet reports whether the first token is a hyphen that seems to be the bullet of a
+// list, and not the mark of an empty log. The hyphen is taken for a bullet only if a name follows,
+// as in "- s1: 1 1" or "- leader: 1 1".
 func startsWithBullet(tokens []string) bool {
 	precedesName := isWord(at(tokens, 1)) && !isKeyword(tokens[1])
 	precedesLeaderLabel := at(tokens, 1) == "leader" && at(tokens, 2) == ":"
 	return at(tokens, 0) == "-" && (precedesName || precedesLeaderLabel)
 }
 
-// hasLogAfterBrackets reports whether a log directly follows the first three tokens, as in
-// "(2) 1 1".
+// hasLogAfterBrackets reports whether a log seems to follow directly after the first three tokens,
+// which are a number in round brackets. In "(2) 1 1" a log follows, so "(2)" is a server's name.
 func hasLogAfterBrackets(tokens []string) bool {
 	return hasContent(tokens[3:]) && !onlyRoles(tokens[3:]) &&
 		!isOneOf(tokens[3], ",", ";", "|", "(")

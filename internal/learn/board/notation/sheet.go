@@ -59,7 +59,8 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		}
 	}
 
-	// resolvePairs must run first, because dropSentinels reads the terms that it sets.
+	// resolvePairs sets the terms of the entries. It must run before dropSentinels, which reads
+	// those terms.
 	s.pairs, s.moments = p.resolvePairs(read), p.later != nil
 	if p.dropSentinels() {
 		s.notes = append(s.notes, "The first entry, of term 0, is read as a placeholder.")
@@ -102,7 +103,8 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		s.firstIndex = 1
 	}
 	for _, l := range slices.Concat(p.logs, p.prose) {
-		// A variable such as "matchIndex: 2 1 0" does not mean that the logs are given as lengths.
+		// The list lengthWords includes "matchindex". But a variable with its own values, such as
+		// "matchIndex: 2 1 0", does not mean that the numbers of the logs are lengths.
 		isVariableWithValues := l.variable && l.entries != nil
 		s.lengths = s.lengths || (l.words.has(lengthWords) && !isVariableWithValues)
 	}
@@ -280,7 +282,7 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 
 	lines := slices.Concat(p.logs, p.statements)
 	for _, l := range lines {
-		// The current term cannot be lower than the term of an entry.
+		// A stated term that is lower than the term of some entry cannot be the current term.
 		if l.term >= highest {
 			s.term = max(s.term, l.term)
 		}

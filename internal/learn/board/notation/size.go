@@ -31,7 +31,8 @@ func (p *post) serverCounts() (counts []serverCount) {
 // numeralAt returns the number at a position, in digits or as a word, or 0. Chinese has no spaces,
 // so it also returns the characters that follow a Chinese numeral.
 func numeralAt(ws words, i int) (n int, suffix string) {
-	// The list has the numerals from 2 to 9 for each language. The Chinese ones start at k = 16.
+	// The list has eight numerals, 2 to 9, for each of English, German and Chinese. So numeral k
+	// has the value k%8+2, and the Chinese numerals start at k = 16.
 	for k, numeral := range strings.Fields(`two three four five six seven eight nine ` +
 		`zwei drei vier fünf sechs sieben acht neun 两 三 四 五 六 七 八 九`) {
 		if _, after, ok := strings.Cut(ws.at(i), numeral); (ok && k >= 16) || ws.at(i) == numeral {

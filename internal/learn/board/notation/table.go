@@ -76,7 +76,9 @@ func stripTable(all []row) (rows []row, err *Error) {
 	return rows, nil
 }
 
-// isMeantAsHeader reports whether the first row is laid out like a header of indexes.
+// isMeantAsHeader reports whether the first row seems to be meant as a header of indexes, even if
+// its numbers are not valid indexes. The argument first holds the tokens of that row, and ruled is
+// true if a horizontal line follows the row.
 func isMeantAsHeader(first []string, rows []row, ruled bool) bool {
 	if slices.Contains(first, "index") {
 		return true

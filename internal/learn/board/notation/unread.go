@@ -86,7 +86,8 @@ func (p *post) hasUnreadEntries(l line) bool {
 		return true
 	}
 
-	// "1 1 (x4)" may stand for more entries or servers, and "1-5" for a range of entries.
+	// A count, as in "1 1 (x4)", may stand for more entries or more servers. A single entry such as
+	// "1-5" may stand for a range of entries.
 	mayHaveCount := in(`( x`, l.rest.at(0)) && len(l.rest) <= 4 && l.unread && l.rest.hasNumber()
 	if mayHaveCount {
 		return true
@@ -174,14 +175,15 @@ func (p *post) mentionsFurtherServers(l line) bool {
 	return !ws.has(`why how`) && !ws.hasNear(`to from than overwrite`, furtherWords)
 }
 
-// mentionsOthers reports whether the words imply further servers, as in "the other nodes", "two
-// more" or "the quorum is 3".
+// mentionsOthers reports whether the words seem to refer to more servers than the text shows, as in
+// "the other nodes", "two more" or "the quorum is 3".
 func mentionsOthers(ws words) bool {
 	return ws.has(`others rest 一样`) || ws.hasNear(furtherWords, clusterWords+" "+groupWords) ||
 		ws.hasNear(groupWords, `more`) || ws.hasNear(`quorum tolerate`, `= 3 4`)
 }
 
-// mayStandForRows reports whether the words may take the place of further rows, as in "ditto".
+// mayStandForRows reports whether the words seem to be a shorthand for logs that are not written
+// out, as in "ditto" or "all followers".
 func mayStandForRows(ws words) bool {
 	return ws.has(`same ditto identical`) || ws.at(1) == "followers"
 }

@@ -147,9 +147,10 @@ func in(list, text string) bool {
 	return false
 }
 
-// endsWithChineseWord reports whether the option is Chinese, and the text is that option after one
-// to nine further bytes. In UTF-8, a common Chinese character has three bytes, and the first is
-// from 0xe4 to 0xe9.
+// endsWithChineseWord reports whether option starts with a Chinese character, and text consists of
+// a prefix of one to nine bytes followed by option. In UTF-8, a common Chinese character has three
+// bytes, so the prefix has up to three such characters. A character counts as Chinese if its first
+// byte is from 0xe4 to 0xe9.
 func endsWithChineseWord(text, option string) bool {
 	return len(text) > len(option) && option[0] >= 0xe4 && option[0] <= 0xe9 &&
 		len(text) <= len(option)+9 && strings.HasSuffix(text, option)
