@@ -27,8 +27,7 @@ func (m *marker) expression(i int, single bool) int {
 }
 
 // newlineEndsExpression reports whether a line break between the tokens previous and t seems to end
-// an expression, by JavaScript's automatic semicolon insertion. It looks only at these two tokens,
-// so it takes a ++ or -- before the line break for a postfix operator.
+// an expression, by JavaScript's automatic semicolon insertion. It looks only at these two tokens.
 func newlineEndsExpression(previous, t *token) bool {
 	return previous.is(js.YieldToken) || (previous.endsOperand() && !t.continuesOperand())
 }

@@ -26,6 +26,8 @@ func TestEachStatementIsMarkedWithItsLine(t *testing.T) {
 		"a = /[/{]/\nif (a) /}/.test(b)\nc / d":     "1 2 2 3",
 		"a = `${() =>\nb} \n${c}`\nd":               "1 2 4",
 		"a ? b => c :\nd => ({})\ne":                "1 1 2 3",
+		"function f(x) { return ++\nx }":            "1",
+		"a\n--\nb\nc++\nd":                          "1 2 4 5",
 		"f = () => {}\n++a":                         "1 2",
 		"function* f() { yield\na }":                "1 2",
 		"a = { class: 1, if() { b },\nget c() {d}}": "1 1 2",

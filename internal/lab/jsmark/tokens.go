@@ -17,6 +17,7 @@ type token struct {
 	offset  int
 	line    int  // from 1
 	newline bool // a line break precedes it
+	prefix  bool // it is ++ or --, and its operand follows it
 	// last is the index of the closing token if this token opens brackets or a template, and
 	// otherwise its own index.
 	last int
@@ -41,6 +42,9 @@ func (t *token) closes() bool {
 
 // endsOperand reports whether an expression can end with the token.
 func (t *token) endsOperand() bool {
+	if t.prefix {
+		return false
+	}
 	return t.closes() || js.IsIdentifier(t.kind) || js.IsNumeric(t.kind) ||
 		t.is(js.StringToken, js.TemplateToken, js.RegExpToken, js.PrivateIdentifierToken,
 			js.ThisToken, js.SuperToken, js.NullToken, js.TrueToken, js.FalseToken, js.IncrToken,
@@ -80,7 +84,8 @@ func tokenize(source string) ([]token, error) {
 		if startsOperand && (kind == js.DivToken || kind == js.DivEqToken) {
 			kind, data = lexer.RegExp()
 		}
-		t := token{kind, string(data), in.Offset() - len(data), line, newline, len(tokens)}
+		t := token{kind, string(data), in.Offset() - len(data), line, newline, false, len(tokens)}
+		t.prefix = t.is(js.IncrToken, js.DecrToken) && (startsOperand || newline)
 		line += strings.Count(lineEndings.Replace(t.text), "\n")
 
 		switch {
