@@ -99,9 +99,9 @@ func (h *Host) expire() (again bool) {
 		return false
 	}
 
-	// A quiescent server must still wake up to read its clock. The TTL clock counts at most
-	// quiescentTick between two readings, because it assumes that the process was paused during a
-	// longer gap.
+	// A quiescent server must still wake up to read its clock. During quiescence, the TTL clock
+	// counts at most quiescentTick between two readings, because it assumes that a longer gap means
+	// that the process was paused.
 	if h.opt.ContinueTTL && st.Quiescent {
 		h.wake = min(h.wake, h.now+quiescentTick)
 	}

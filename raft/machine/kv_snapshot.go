@@ -60,9 +60,9 @@ func (kv *KV) write(p *snapshotWriter, consume bool) {
 		return p.flushIfFull()
 	})
 
-	// The feature level is encoded as the number of padding bytes in this varint, so that older
-	// releases can still read the snapshot (see level.go). A snapshot in formatExpiries needs no
-	// padding, because its table of TTLs implies LevelExpiry.
+	// If the feature level is recorded, it is encoded as the number of padding bytes in this
+	// varint, so that older releases can still read the snapshot (see level.go). A snapshot in
+	// formatExpiries needs no padding, because its table of TTLs implies LevelExpiry.
 	p.paddedNumber(uint64(kv.sessions.len()), level)
 	kv.sessions.ascend(nil, func(id, session []byte) bool {
 		p.buf = append(append(p.buf, id...), session...)

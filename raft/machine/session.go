@@ -49,8 +49,8 @@ func (kv *KV) applyOnce(e *envelope, id [16]byte, seq uint64, do func() Result) 
 		return SessionExpired().Encode()
 	}
 
-	// kv.eviction.oldest caches the log index of the least recently used session. If that session
-	// is the one being used now, invalidate the cache.
+	// kv.eviction.oldest caches the log index at which the least recently used session was last
+	// used. If this request uses that session again, invalidate the cache.
 	if s.used == kv.eviction.oldest {
 		kv.eviction.oldest = 0
 	}

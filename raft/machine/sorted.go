@@ -154,8 +154,8 @@ func (s *sorted) set(key, value []byte) (found bool) {
 	case b < len(s.branches)-1 || n < len(leaves)-1 || at+size < len(l.entries):
 		s.split(b, n, 0)
 	default:
-		// The key is the greatest in the map. Splitting just before it keeps the leaves full when
-		// keys are inserted in order.
+		// The key is the greatest in the map. Splitting the leaf just before this key keeps the
+		// leaves full when keys are inserted in ascending order.
 		s.split(b, n, at)
 	}
 	return found

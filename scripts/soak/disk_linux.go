@@ -52,7 +52,7 @@ func isolate() (status int, done bool) {
 	err := cmd.Wait()
 	var exit *exec.ExitError
 	if errors.As(err, &exit) {
-		// ExitCode returns -1 if a signal has ended the child.
+		// ExitCode returns -1 if the child was killed by a signal. Use exit status 1 in that case.
 		return max(exit.ExitCode(), 1), true
 	}
 	return 0, true

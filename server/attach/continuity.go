@@ -252,8 +252,8 @@ func (r *memberRecord) refutes(suspect *memberRecord) bool {
 
 	isWitness := r.evidence == ""
 	isInOlderTerm := suspect.led && r.latest.term < suspect.term
-	// An indirect observation comes from a member list and may be stale, so it cannot refute strong
-	// evidence against the suspect.
+	// An indirect observation may be stale, because it depends on a member list. It therefore
+	// cannot refute strong evidence against the suspect.
 	isTooUncertain := r.latest.indirect && suspect.strong
 	return isWitness && !isInOlderTerm && !isTooUncertain
 }

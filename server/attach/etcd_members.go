@@ -18,8 +18,8 @@ const firstListInterval = 500 * time.Millisecond
 // setMembers replaces the member list, publishes added and removed members to the UI, and updates
 // the pollers.
 func (c *Cluster) setMembers(members []etcd.Member) {
-	// The model assigns a node ID when it first sees a member. Sort the list, so that new members
-	// get their node IDs in the order of their names.
+	// The model assigns a node ID when it first sees a member. Sort the list, so that the members
+	// that have no node ID yet get their node IDs in the order of their names.
 	slices.SortFunc(members, func(x, y etcd.Member) int {
 		return cmp.Or(cmp.Compare(x.Name, y.Name), cmp.Compare(x.ID, y.ID))
 	})

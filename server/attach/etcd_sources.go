@@ -61,7 +61,8 @@ func (c *Cluster) handleSample(w *poller, got sample) {
 		return
 	}
 
-	// A member of this cluster has responded at w.at, so the password may be sent to that URL.
+	// A member in c.members has responded at w.at, so allow the client to send the password to that
+	// URL.
 	c.etcd.Trust(w.at)
 	if !slices.Contains(w.visible, r.ID) {
 		w.visible = append(w.visible, r.ID)

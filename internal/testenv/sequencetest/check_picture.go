@@ -167,9 +167,9 @@ func CheckDocument(d *sequence.Diagram, v sequencesvg.View) error {
 	if err := checkXML(p.Head + p.Body + document); err != nil {
 		return fmt.Errorf("parsing the SVG: %w", err)
 	}
-	// The file must work in LibreOffice and CairoSVG, which rules out paint-order, markers and
-	// nested svg elements. Only the web UI uses data-opens. The search skips the first byte of the
-	// document, so that it does not find the root svg element.
+	// The exported file must work in LibreOffice and CairoSVG, which rules out paint-order, markers
+	// and nested svg elements. The attribute data-opens is useful only in the web UI. The search
+	// skips the first byte of the document, so that it does not find the root svg element.
 	for _, feature := range []string{"paint-order", "<marker", "<svg", "data-opens"} {
 		if strings.Contains(document[1:], feature) {
 			return fmt.Errorf("the document has %s", feature)

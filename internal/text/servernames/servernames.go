@@ -105,8 +105,8 @@ func nameAt(text string, i int) (id raft.NodeID, end int) {
 	if text[i] != 'S' {
 		return 0, 0
 	}
-	// A match that continues an identifier or a path, as in a.S3, or that directly follows a double
-	// quote, is assumed to be the user's own text rather than a server name.
+	// If the S continues an identifier or a path, as in a.S3, or directly follows a double quote,
+	// assume that it is part of the user's own text and not a server name.
 	if i > 0 && (inWord(text[i-1]) || text[i-1] == '.' || text[i-1] == '"') {
 		return 0, 0
 	}

@@ -100,7 +100,7 @@ func (j job) run(r *report, stall time.Duration) error {
 	}
 
 	// Disable the timeout of go test: it applies to a whole package, so correct tests could exceed
-	// it on a slow machine. Instead, the function watch stops a run that makes no progress.
+	// it on a slow machine. Instead, the function watch stops the run if the tests stall.
 	args := []string{"test", "-json", "-timeout=0", "-vet=off", fmt.Sprint("-p=", packagesAtOnce)}
 	if !j.cached {
 		args = append(args, "-count=1")

@@ -1,6 +1,6 @@
-// Readability checks Go files against two rules of STYLE.md. First, && inside || has parentheses.
-// Second, the init statement of an if or a switch is a declaration, or assigns err or ok.
-// scripts/lint.sh runs it on the source files that were added after release 0.1.
+// Readability checks Go files against two rules of STYLE.md. First, an && expression that is an
+// operand of || must be in parentheses. Second, the init statement of an if or a switch must
+// declare variables, or assign to a name such as err or ok. scripts/lint.sh runs this program.
 //
 // Usage:
 //

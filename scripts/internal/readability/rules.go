@@ -24,7 +24,7 @@ func check(file *ast.File) []finding {
 	var findings []finding
 	for node := range ast.Preorder(file) {
 		if or := asBinary(node, token.LOR); or != nil {
-			// A parenthesized operand is an ast.ParenExpr, so it does not match here.
+			// An operand in parentheses is an ast.ParenExpr, so asBinary returns nil for it.
 			for _, operand := range []ast.Expr{or.X, or.Y} {
 				if asBinary(operand, token.LAND) != nil {
 					findings = append(findings, finding{operand.Pos(), missingParentheses})
@@ -62,7 +62,8 @@ func initStatement(node ast.Node) ast.Stmt {
 }
 
 // isAllowedAsInit reports whether a statement may be the init statement of an if or a switch. It
-// may declare variables, or be an assignment such as "err = f()" or "value, ok = m[key]".
+// allows a declaration with :=, and an assignment whose last target is a variable or field with a
+// name that isErrOrOK accepts, such as "err = f()" or "value, ok = m[key]".
 func isAllowedAsInit(statement ast.Stmt) bool {
 	assignment, ok := statement.(*ast.AssignStmt)
 	if !ok {
