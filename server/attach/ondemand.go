@@ -103,7 +103,7 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 
 	cfg := a.cfg
-	// ReadURL writes to this map, so the copy must not share it with a.cfg.
+	// ReadURL may write to the map Fallbacks, so cfg must not share that map with a.cfg.
 	cfg.Fallbacks = nil
 	at, err := cfg.ReadURL(r.URL.Query().Get("address"), false)
 	if err != nil {

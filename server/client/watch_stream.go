@@ -58,8 +58,8 @@ func (w *watcher) stream(ctx context.Context, addr string, deadline time.Time) (
 		if err := line.Decode(lines.Bytes()); err != nil { // also detects a truncated line
 			return accepted, fmt.Errorf("%s sent a malformed line: %w", addr, err)
 		}
-		// The index of the previous line is w.opt.From-1. A progress line may repeat that index, so
-		// only a lower index is an error.
+		// w.opt.From is the next index that the watcher needs. A progress line may report the index
+		// just before w.opt.From, so only a still lower index is an error.
 		if line.Index+1 < w.opt.From {
 			return accepted, fmt.Errorf("%s went back to index %d", addr, line.Index)
 		}

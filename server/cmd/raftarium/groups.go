@@ -101,8 +101,8 @@ func groupsAddCommand() *cobra.Command {
 
 			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
 			defer cancel()
-			// The request to add a group also succeeds if the group already exists. List the groups
-			// first, so that the output can say whether the group is new.
+			// The request to add a group can also succeed if the group already exists. List the
+			// groups first, so that the output can say whether the group is new.
 			var before wire.Groups
 			if err := a.Groups(ctx, http.MethodGet, nil, &before); err != nil {
 				return err

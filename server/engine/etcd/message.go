@@ -179,7 +179,7 @@ func (c *core) receive(in *raft.Message) {
 	m := c.toEtcdMessage(in)
 	// Drop a read request that etcd could answer with a stale index; see readsUnsafe. Also drop a
 	// duplicate of a request whose heartbeat round has already started. Both copies have the same
-	// ID, so etcd would count late heartbeat responses for the first copy as confirmation of the
+	// ID, so etcd could count late heartbeat responses for the first copy as confirmation of the
 	// duplicate, and of all reads that are queued before the duplicate.
 	if m.Type == raftpb.MsgReadIndex &&
 		(c.readsUnsafe() || slices.Contains(c.rounds, readID(m.Entries))) {

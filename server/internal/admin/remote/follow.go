@@ -89,10 +89,9 @@ func (w *Watcher) followAny(ctx context.Context, p *endpoint.Pool, previous raft
 
 	isPrevious := func(v endpoint.View) bool { return v.Err == nil && v.ID == previous }
 	for i, view := range views {
-		// Report the previous server as lost once it is not among the remaining servers that
-		// responded to the probe. The hub of the next server may never have heard from the previous
-		// server, and may not report it as silent. The viewer would then still show that server as
-		// healthy.
+		// Report the previous server as lost if its probe failed, or if this loop has already tried
+		// it without success. The hub of the next server may never have heard from the previous
+		// server, so the viewer could otherwise keep showing that server as healthy.
 		if previous != 0 && !slices.ContainsFunc(views[i:], isPrevious) {
 			lost(previous)
 			previous = 0

@@ -125,7 +125,7 @@ func (r Report) WriteJUnit(w io.Writer) error {
 		text.WriteString(r.Error)
 		suite.Errors, suite.Case.Error = 1, &junitProblem{"error", headline(r.Error), text.String()}
 	case v != nil:
-		// A JUnit file has file names and line numbers, but must not contain the source text.
+		// Without r.Source, WriteResult omits the source text, as docs/lab.md specifies for JUnit.
 		r.Source = nil
 		r.WriteResult(&text)
 		suite.Failures, suite.Case.Failure = 1, &junitProblem{v.Check, v.Title, text.String()}

@@ -70,7 +70,7 @@ func (s *Start) Open() (g *Gate, warnings []string, err error) {
 }
 
 // neverChangedMembers reports whether the store has no snapshot, and no membership change in its
-// log. A snapshot counts because it may have replaced log entries that changed the membership.
+// log. A snapshot may have replaced log entries that changed the membership.
 func (s *Start) neverChangedMembers() bool { return s.Image.Snapshot.Index == 0 && !s.hasChange() }
 
 func (s *Start) resolveEmpty(f *File) {
