@@ -177,9 +177,10 @@ func (c *candidacies) findBlocked(logs []Log, top raft.Term) (blockedElection, b
 			continue
 		}
 
-		// A server in late is not counted if its entries of earlier terms are a prefix of a log
-		// that is already counted, because a single server may have had both at the election.
-		// Sorting puts the longest logs first, so that each log is checked before its prefixes.
+		// A server in the array late may have received its entries of earlier terms after the
+		// election. If those entries are a prefix of a log that is already counted, they may have
+		// come from that log, so the server is not counted. Sorting puts the longest logs first, so
+		// that each log is checked before its prefixes.
 		slices.SortStableFunc(late[:lateCount], func(a, b int) int {
 			return len(older[b]) - len(older[a])
 		})

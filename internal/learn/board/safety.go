@@ -142,9 +142,9 @@ func findErasure(p *Position, entry Log) []Round {
 				next[follower] = own[:commonLength(own, l)+1]
 
 				// Symmetry reduction: the key is sorted, so that states that differ only in which
-				// server has which log are visited once. This is skipped if a server is gone,
-				// because that server cannot vote or lead, so it is not interchangeable with the
-				// others.
+				// server has which log are visited once. The key is not sorted if a server is gone
+				// (permanently down): that server cannot vote or lead, so it is not interchangeable
+				// with the others.
 				key := next
 				if len(p.Gone) == 0 {
 					slices.Sort(key[:])

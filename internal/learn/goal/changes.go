@@ -88,8 +88,8 @@ func (j *Judge) Changes(before *Judge) []string {
 	})
 
 	c.add("no longer has %s.", "no longer have %s.", func(old, n *trace.NodeState) string {
-		// Entries up to the base of the current log (n.Log.Base) are skipped. They may be missing
-		// only because they were compacted into a snapshot.
+		// Skip the entries up to n.Log.Base. A snapshot has replaced them, so their absence from
+		// the log does not show that the server has lost their writes.
 		return firstMissing(before.writesIn(old, n.Log.Base.Index), j.writesIn(n, 0))
 	})
 

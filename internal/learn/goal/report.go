@@ -117,7 +117,7 @@ func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Not
 		refusesCandidate := note.Kind == raft.NoteVoteRefused && note.Peer == e.candidate &&
 			e.pre == note.Pre
 		switch own := e.candidate == n.ID && e.pre == note.Pre; {
-		case e.term != note.Term: // in a refusal, note.Term is the term of the vote request
+		case e.term != note.Term: // in a refusal, note.Term is the term of the election
 		case refusesCandidate:
 			e.refusals = append(e.refusals, trace.Ballot{Peer: n.ID, Why: note.Why})
 		case note.Kind == raft.NoteTermAdvanced && n.Role == raft.Leader:

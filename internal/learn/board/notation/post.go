@@ -88,14 +88,14 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 	return p, p.checkUnreadLogs()
 }
 
-// mayDescribeLog reports whether a line may say something about the log of a server. That is so if
-// the line has entries, or states a term and has a colon, or has a word such as "unreachable".
+// mayDescribeLog reports whether a line seems to say something about the log of a server, as in
+// "1 1 2" or "unreachable".
 func (l *line) mayDescribeLog() bool {
 	return l.words.has(absentWords) || l.entries != nil || (l.term != none && l.colon)
 }
 
-// readWithoutMarkup parses the lines of a text. It first removes markup and table borders, and
-// rewrites tables and rows of indexes into the usual layout. It does not modify the slice texts.
+// readWithoutMarkup parses the lines of a text. It first removes markup and horizontal borders, and
+// applies rewriteTable and separateIndexRows. It does not modify the slice texts.
 func readWithoutMarkup(texts []string, numbers []int) []line {
 	texts = slices.Clone(texts)
 	for i := range texts {
@@ -107,9 +107,9 @@ func readWithoutMarkup(texts []string, numbers []int) []line {
 	rewriteTable(texts)
 	separateIndexRows(texts)
 
-	// A lone "(1,1)" may be one entry or a list of two terms. If the second entry of some log has
-	// its own brackets, as in "(1,1) (2,1)", the text is read again. In that second reading,
-	// brackets of that kind are taken to enclose a single entry.
+	// A lone "(1,1)" may be one entry or a list of two terms. If the second entry on some line has
+	// its own brackets, as in "(1,1) (2,1)", the text is read again, so that a lone pair in the
+	// same kind of brackets is read as one entry.
 	lines := readLines(texts, numbers, "")
 	for _, l := range lines {
 		if len(l.entries) > 1 && l.entries[1].opener != "" {

@@ -242,8 +242,8 @@ func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Err
 		return strict, nil
 	}
 
-	// The call fill(0) adds no servers. It only sorts the rows if they have numbered names such as
-	// "S2", so that the two readings can be compared row by row.
+	// The call fill(0) adds no servers. If all rows have names such as S1 and S2, the call sorts
+	// the rows by number, so that the two readings can be compared row by row.
 	loose.fill(0)
 	strict.counts = loose.counts
 	hasHeading := slices.ContainsFunc(strict.rows, func(row sheetRow) bool {

@@ -134,8 +134,7 @@ func cutName(tokens []string) (label, body []string) {
 }
 
 // startsWithBullet reports whether the first token is a hyphen that seems to be the bullet of a
-// list, and not the mark of an empty log. The hyphen is taken for a bullet only if a name follows,
-// as in "- s1: 1 1" or "- leader: 1 1".
+// list, as in "- s1: 1 1" or "- leader: 1 1", and not the mark of an empty log.
 func startsWithBullet(tokens []string) bool {
 	precedesName := isWord(at(tokens, 1)) && !isKeyword(tokens[1])
 	precedesLeaderLabel := at(tokens, 1) == "leader" && at(tokens, 2) == ":"

@@ -103,8 +103,8 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		s.firstIndex = 1
 	}
 	for _, l := range slices.Concat(p.logs, p.prose) {
-		// The list lengthWords includes "matchindex". But a variable with its own values, such as
-		// "matchIndex: 2 1 0", does not mean that the numbers of the logs are lengths.
+		// The list lengthWords includes "matchindex". But if a line such as "matchIndex: 2 1 0" is
+		// a variable next to the logs, that word describes only the numbers on its own line.
 		isVariableWithValues := l.variable && l.entries != nil
 		s.lengths = s.lengths || (l.words.has(lengthWords) && !isVariableWithValues)
 	}

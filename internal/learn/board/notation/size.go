@@ -76,7 +76,7 @@ func countAt(ws words, i int) serverCount {
 		!isNumber(ws.at(next+1)):
 		return serverCount{n: n, whole: isWholeCluster(lead, ws[min(next+1, len(ws)):])}
 	case noun == "followers":
-		// The cluster also has a leader.
+		// Add one for the leader, which is not among the n followers.
 		return serverCount{n: n + 1}
 	case n > board.MaxServers:
 	case in(`peers voters members`, ws.at(i)) && ws.at(i+2) == "[" && ws.at(i+4) == ",":

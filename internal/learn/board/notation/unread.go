@@ -175,8 +175,8 @@ func (p *post) mentionsFurtherServers(l line) bool {
 	return !ws.has(`why how`) && !ws.hasNear(`to from than overwrite`, furtherWords)
 }
 
-// mentionsOthers reports whether the words seem to refer to more servers than the text shows, as in
-// "the other nodes", "two more" or "the quorum is 3".
+// mentionsOthers reports whether the words have a phrase that may refer to servers whose logs are
+// not shown, such as "the other nodes", "two more" or "the quorum is 3".
 func mentionsOthers(ws words) bool {
 	return ws.has(`others rest 一样`) || ws.hasNear(furtherWords, clusterWords+" "+groupWords) ||
 		ws.hasNear(groupWords, `more`) || ws.hasNear(`quorum tolerate`, `= 3 4`)
