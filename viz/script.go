@@ -49,9 +49,9 @@ func scriptIn(uri string) (s script) {
 		size := number()
 		c, _ := trace.DecodeCommand(b[:min(size, uint64(len(b)))])
 		if c.Kind == trace.CommandPropose || c.Kind == trace.CommandRead {
-			// The planner's writes (x = 1, x = 2 and so on) come before all other requests. At the
-			// first request that does not continue this sequence, planned becomes -1, so that no
-			// later write is attributed to the planner.
+			// Only the initial sequence of writes x = 1, x = 2 and so on is attributed to the
+			// planner; see script.plannedUntil. The first request that does not continue this
+			// sequence sets the variable planned to -1, so that no later write can match.
 			if planned >= 0 && c.Key == "x" && c.Value == strconv.Itoa(planned+1) {
 				s.plannedUntil, planned = at, planned+1
 			} else {

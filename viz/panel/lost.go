@@ -105,7 +105,8 @@ func visibleLoss(s *trace.State, bodies *trace.Bodies, a ack) (seen int) {
 		if !conflicts {
 			continue
 		}
-		// The write may still overwrite a follower's uncommitted entry.
+		// A follower's uncommitted entry does not show that the write was lost, because a leader
+		// that has the write may still overwrite that entry.
 		if a.index > n.Commit && n.Role != raft.Leader {
 			continue
 		}

@@ -51,7 +51,7 @@ type planner struct {
 // has its events.
 func planReplay(line *world.Timeline, e Episode, from raft.Time) *Replay {
 	// OrdinalAt counts the events up to and including the given time. Pass from-1, so that the
-	// events at exactly the time from are part of the replay.
+	// range [first, end) includes the events whose time is equal to the parameter "from".
 	first, end := line.OrdinalAt(from-1), line.OrdinalAt(e.End+replayTail)
 	r := &Replay{Episode: e, first: max(first, end-min(end, maxReplayEvents)),
 		flights: map[leg]*flight{}}

@@ -38,7 +38,7 @@ func (p *Picture) findSides() {
 		}
 	}
 
-	// Bridges must be drawn on the largest side of the partition. The method split puts them on the
+	// Assign the bridges to the largest side of the partition. The method split puts bridges on the
 	// same side as the server w.host, so set w.host to a server on the largest side, and split
 	// again.
 	sizes := make([]int, w.groups)

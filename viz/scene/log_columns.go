@@ -195,8 +195,9 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 }
 
 // mayStayUnfolded reports whether index i, at the end of a run of indexes that are folded into one
-// column, may have its own column instead. Some log must have an entry at i. If the logs are drawn
-// on cards, all entries at i must also be leaders' no-op entries.
+// column, may have its own column instead. Some server whose state is known must have an entry at
+// i. If the logs are drawn on cards, the entries of all such servers at i must also be known to be
+// leaders' no-op entries.
 func (b *pen) mayStayUnfolded(i raft.Index, onCard bool) bool {
 	if onCard {
 		return b.classify(i) == emptyIndex

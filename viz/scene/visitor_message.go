@@ -110,7 +110,7 @@ func (v *View) attemptOf(r *receipts.Receipt) (e attempt, visible bool) {
 		return ease(v.stepped(clamp(float32(v.Now-from)/float32(max(to-from, 1)), 0, 1)))
 	}
 	// A response normally travels all the way back to the visitor's card. A redirect to the leader
-	// stops halfway instead, and stays at that point until the next attempt starts.
+	// stops halfway instead, if the request still has the status Waiting.
 	stop := float32(0)
 	if a.Leader != 0 && r.Status == receipts.Waiting {
 		stop = 0.5

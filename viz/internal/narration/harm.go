@@ -74,9 +74,9 @@ func (t *Narrator) otherHarm(n *trace.NodeState) Caption {
 	if blamed.Kind == nil || t.hides(HideViolations) || t.Harmed || c.Tone == Alarming {
 		return c
 	}
-	// Keep the caption c unless a committed entry was lost. In that case the checker's finding
-	// replaces c. For a leader, a finding such as "Committed too early" explains more than a
-	// caption that only names the missing entry.
+	// If a committed entry was lost, prefer the checker's finding to the caption c. For a leader, a
+	// finding such as "Committed too early" explains more than a caption that only names the
+	// missing entry.
 	if c.Text != "" && t.Assessment.LostEntry().Index == 0 {
 		return c
 	}

@@ -23,10 +23,10 @@ const fileName = "addresses"
 // maxFileSize is the maximum size of the addresses file, in bytes.
 const maxFileSize = MaxServers * (2*maxLength + 100)
 
-// savedPeer is one entry of the addresses file. Address is the peer's last working address, or an
-// untried one if the peer has no other. The Peers field holds the address that --peers or --joined
+// savedPeer is one entry of the addresses file. Address is normally the last working address of the
+// peer; see contact.addressToSave. The field Peers is the address that --peers or --joined
 // specified at the time of saving. Both are empty if only the feature level (Level) is saved. The
-// Proof field is false if the peer does not support HMAC authentication.
+// field Proof is false if the peer is known to use a bearer token instead of HMAC.
 type savedPeer struct {
 	Address string `json:"address"`
 	Peers   string `json:"peers,omitempty"`

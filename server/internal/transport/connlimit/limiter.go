@@ -198,7 +198,8 @@ func (l *Limiter) victim(forClient bool) (best *Conn, bestBusy bool) {
 		if !ok {
 			continue
 		}
-		// The caller needs a client slot, so skip connections that do not hold a slot.
+		// If the caller needs a client slot, evicting a connection that holds no slot does not
+		// help.
 		if forClient && !c.admitted.Load() {
 			continue
 		}

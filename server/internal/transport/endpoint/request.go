@@ -54,9 +54,9 @@ func (p *Pool) Send(ctx context.Context, addr string, r *Request) (*http.Respons
 	}
 
 	// An old server ignores wire.HeaderCluster, so it would execute a write that is meant for
-	// another cluster. If the server may be that old (see needsProbe), check its cluster before
-	// sending a write. A read has no side effects, so it is sent at once, and the server's cluster
-	// is verified before the response is returned.
+	// another cluster. If the server needs a probe (see needsProbe), the probe must therefore come
+	// before a write is sent. A read has no side effects, so the probe can wait until the response
+	// has arrived.
 	reads := r.Method == http.MethodGet
 	if !reads && p.needsProbe(addr) {
 		if err := p.Check(ctx, addr); err != nil {

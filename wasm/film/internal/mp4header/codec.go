@@ -95,7 +95,7 @@ func repairConfig(record []byte) ([]byte, error) {
 			if size == 0 || len(rest) < 2+size {
 				return nil, errConfig
 			}
-			// Copy the set without its first byte, which is the duplicate.
+			// Copy the parameter set without its first byte, which is the duplicate.
 			repaired = binary.BigEndian.AppendUint16(repaired, uint16(size-1))
 			repaired, rest = append(repaired, rest[3:2+size]...), rest[2+size:]
 		}
