@@ -196,9 +196,9 @@ func (t *trial) play() {
 	from := d.Now()
 	timedOut := []trace.Class{trace.ClassVote, trace.ClassPreVote, trace.ClassOther}
 	if d.exercise != nil && d.exercise.NeedsNoVotes {
-		// The first message of a class in timedOut shows that the isolated server's election
-		// timeout has expired. In this exercise, the server may then become leader without asking
-		// for votes, so that message may also be an append or a heartbeat.
+		// In this exercise, a server may become leader without asking for votes. So an append or a
+		// heartbeat is also taken as a sign that the isolated server's election timeout has
+		// expired.
 		timedOut = append(timedOut, appends...)
 	}
 	if d.await(firstElection, sends(lagging, 0, timedOut...)) != nil {

@@ -48,8 +48,8 @@ func (l *Lab) Recheck(ctx context.Context, earlier *Failure) (Recheck, error) {
 	return Recheck{Replayed: o}, l.checkSupported(c)
 }
 
-// lacksFeatureOf reports whether the earlier build, was, had log replication, persistence or
-// snapshots, and the build of l lacks that feature.
+// lacksFeatureOf reports whether log replication, persistence or snapshots are enabled in the Lab
+// of an earlier build (the argument was), but not in l.
 func (l *Lab) lacksFeatureOf(was *Lab) bool {
 	lostReplication := was.Replicates && !l.Replicates
 	lostPersistence := was.Persists && !l.Persists

@@ -77,14 +77,15 @@ func (l *Lab) usable(lists ...[]trap) []trap {
 func (l *Lab) plan(seed uint64) (Run, []trap) {
 	usable, r := l.usableTraps(), rng.New(seed).Split("plan", 0)
 	if l.exercise != nil && seed <= linkedSeeds {
-		// A link to a failing run contains the run's seed, so the seeds up to linkedSeeds must keep
-		// producing the same runs. Leave out laterTraps here, because a longer list would change
-		// which scripts these seeds choose.
+		// A link to a failing run of an exercise contains the run's seed, so the seeds up to
+		// linkedSeeds must keep their fault scripts. Leave out laterTraps here, because a longer
+		// list would change which scripts these seeds choose.
 		usable = l.usable(traps, exerciseTraps)
 	}
 
 	count := uint64(len(usable))
-	// Seed 1 is reserved for the trial run (trialSeed), so seed 2 must choose usable[0].
+	// Subtract 2 so that seed 2 chooses usable[0]. Seed 2 is the first seed that needs a plan,
+	// because seed 1 (trialSeed) repeats the trial run.
 	chosen, nodes := []trap{usable[(seed+count-2)%count]}, 3
 	if later := l.usable(laterTraps); l.exercise != nil && seed > linkedSeeds &&
 		seed <= ExerciseRuns && len(later) > 0 {

@@ -61,8 +61,8 @@ func (l *Lab) keepConfirmed(ctx context.Context, d *driver) error {
 
 	d.finish()
 	run := *d.run
-	// The trial run may have taken snapshots. An exercise with fault scripts uses snapshots only if
-	// Exercise.Snapshots requires them, so otherwise disable them for the replay.
+	// The trial run may have taken snapshots even though this exercise does not use them (see
+	// Exercise.Snapshots). Disable snapshots for the replay.
 	if l.hasScripts() && !l.Snapshots {
 		run.snapshotEvery = 0
 	}

@@ -162,8 +162,8 @@ func (s *server) readLog() []entry {
 		return entries
 	}
 
-	// The exchanges below add rows to w.given and calls to w.shown. They only serve to read the log
-	// and must not appear in the example, so both fields are restored afterwards.
+	// The exchanges below only serve to read the log, and must not appear in the example. They may
+	// add to w.given and w.shown, so both fields are restored afterwards.
 	given, shown := w.given, w.shown
 	try(func() {
 		s.grantVotes(requests)

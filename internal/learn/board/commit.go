@@ -39,10 +39,10 @@ func futureLeaders(p *Position) (leaders []Log, complete bool) {
 				next := queue[0]
 				next[follower] = own[:commonLength(own, l)+1]
 
-				// Symmetry reduction: the key is sorted, so that states that differ only in which
-				// server has which log are visited once. This is skipped if a server is gone,
-				// because that server cannot vote or lead, so it is not interchangeable with the
-				// others.
+				// Symmetry reduction: sorting gives the same key to states that differ only in
+				// which server has which log. The key is not sorted if a server is gone
+				// (permanently down). Such a server cannot vote or lead, so it is not
+				// interchangeable with the others.
 				key := next
 				if len(p.Gone) == 0 {
 					slices.Sort(key[:len(logs)])

@@ -37,8 +37,8 @@ func (s *steppedProcess) watch() {
 
 		previous := turn
 		turn = s.turns.Load()
-		// s.turns is odd during a step. If it is even and unchanged, no step has run since the
-		// previous tick, so there is nothing to check.
+		// s.turns is odd during a step. If s.turns is even and unchanged, no step has run since the
+		// previous tick, so skip this sample.
 		if turn == previous && turn%2 == 0 {
 			continue
 		}

@@ -81,8 +81,8 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, name string, tex
 	}
 
 	add(file.Name.End(), fmt.Sprintf("; import raftariumHooks %q", h.importPath))
-	// Refer to raftariumHooks at least once. Otherwise its import would be unused, which is a
-	// compile error, in a file whose only insertion is the import of time/tzdata.
+	// An unused import is a compile error, so refer to raftariumHooks at least once. This is needed
+	// if the only insertion so far was the import of time/tzdata.
 	add(file.FileEnd, "\nvar _ = raftariumHooks.Count\n")
 
 	slices.SortStableFunc(insertions, func(a, b insertion) int { return a.offset - b.offset })

@@ -135,8 +135,8 @@ func saves(s ast.Stmt) (found bool) {
 	})
 }
 
-// namesDisk reports whether a literal is the string "disk", or a raw string that contains "disk"
-// with its double quotes, such as `{"dest": "disk"}`.
+// namesDisk reports whether a literal seems to name the node "disk". Two examples are the literal
+// "disk" itself, and JSON in a raw string, such as `{"dest": "disk"}`.
 func namesDisk(literal *ast.BasicLit) bool {
 	return literal.Value == `"disk"` ||
 		(strings.HasPrefix(literal.Value, "`") && strings.Contains(literal.Value, `"disk"`))

@@ -60,9 +60,9 @@ func rewrite(module []byte) ([]byte, error) {
 		r := &wasmcode.Reader{Data: s.data}
 		switch s.id {
 		case wasmcode.SectionGlobal:
-			// Add two globals. The first holds the remaining fuel. The second is a temporary, in
-			// which the code from appendBody saves the byte count of a memory.copy or memory.fill
-			// instruction while it subtracts the fuel for that instruction.
+			// Add two globals. The first holds the remaining fuel. The second is a temporary
+			// variable for the byte count of a memory.copy or memory.fill instruction (see
+			// appendBody).
 			s.data = wasmcode.Extend(r, 2,
 				[]byte{wasmcode.TypeI64, 1, wasmcode.OpI64Const, 0, wasmcode.OpEnd,
 					wasmcode.TypeI32, 1, wasmcode.OpI32Const, 0, wasmcode.OpEnd})

@@ -20,7 +20,7 @@ type line struct {
 	label      words  // what precedes the entries
 	entries    []entry
 	rest       words // what follows the entries, or the colon of the label
-	below      words // the words of the next line, if the log is written below the server's name
+	below      words // the words of the log's line, if that line is below the server's name
 
 	leader, former, down, gone bool
 	term                       int
@@ -31,8 +31,8 @@ type line struct {
 
 func (l *line) isNamed() bool { return len(l.names) > 0 || l.role != "" }
 
-// wordsWithLog returns all the words of the line on which the log is written, including l.label and
-// l.rest. That is the next line if the log is written below the server's name.
+// wordsWithLog returns the words from which the log was read, including l.label and l.rest. These
+// are l.below if the log is written below the server's name, and otherwise l.words.
 func (l *line) wordsWithLog() words {
 	if l.below != nil {
 		return l.below

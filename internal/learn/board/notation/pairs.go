@@ -37,9 +37,9 @@ func (p *post) column(k int) (c column, found bool) {
 	return c, found
 }
 
-// firstEntryHasIndex reports whether the first entry of the post has an index. It skips logs that
-// have no entries, but not an empty log that is written as "-" or "[]", because such a mark is
-// stored as an entry without an index.
+// firstEntryHasIndex reports whether the field index of the post's first entry is not none. Logs
+// without entries are skipped. An empty log that is written as "-" or "[]" is not skipped: it is
+// stored as an entry with index 0, so the result is true if such a log comes first.
 func (p *post) firstEntryHasIndex() bool {
 	for _, l := range p.logs {
 		if len(l.entries) > 0 {

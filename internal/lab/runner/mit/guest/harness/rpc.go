@@ -40,8 +40,7 @@ func (s *server) initCalls() {
 // course's Call for logging.
 func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 	s, method := e.server, name[strings.LastIndexByte(name, '.')+1:]
-	// s.handlers is nil until the program's function Make has returned, so the name in an earlier
-	// call cannot be checked.
+	// checkName needs s.handlers, which is nil until the program's function Make has returned.
 	if s.handlers != nil {
 		s.checkName(name, method)
 	}
