@@ -2,20 +2,20 @@
 // trace.Crashed.Why and trace.NodeState.Down.
 //
 // These strings are stored in recordings, and servers send them to the web UI, so they must not
-// change. Some files still use string literals. The tests of this package check that those literals
-// match the constants.
+// change. Some files still use string literals instead of the constants. A test checks the literals
+// in the files that source_test.go lists.
 package downcause
 
 // The causes of an exit.
 const (
-	Killed    = "killed"     // it was killed deliberately, for example by a visitor of the web UI
-	Died      = "died"       // it exited unexpectedly, or a simulation crashed it at random
-	Broken    = "broken"     // it detected a broken invariant
-	PowerLost = "power lost" // a simulation cut its power
-	DiskError = "disk error" // a write to its simulated disk failed
-	DiskFull  = "disk full"  // its simulated disk had no space for a write
-	// Stopped means a graceful shutdown. It appears in trace.NodeState.Down, but not in
-	// trace.Crashed.Why.
+	Killed    = "killed"     // the server was killed deliberately, for example from the web UI
+	Died      = "died"       // an unexpected exit, or a crash that the simulator injected
+	Broken    = "broken"     // a fatal error, such as a broken invariant or a state machine panic
+	PowerLost = "power lost" // a simulated power failure
+	DiskError = "disk error" // a write to the server's simulated disk failed
+	DiskFull  = "disk full"  // the server's simulated disk had no space for a write
+	// Stopped means that the server itself reported that it stopped, as in a graceful shutdown or
+	// after a failed write. This value appears in trace.NodeState.Down, not in trace.Crashed.Why.
 	Stopped = "stopped"
 )
 
@@ -25,9 +25,9 @@ const (
 	ReadOnlyDisk = "read-only disk"
 	ForeignDisk  = "disk of another node"
 	NeverStarted = "never started" // a simulated server was added, but never sent a message
-	Removed      = "removed"       // 'raftarium attach' found that it is no longer a member
-	Wiped        = "wiped"         // its data is gone, and a new server is to replace it
-	// DataLost means that the server's log files are missing. The supervisor reports it after the
-	// event for the server's exit. Unlike with Wiped, no replacement server is started.
+	Removed      = "removed"       // 'raftarium attach' found that the server is no longer a member
+	Wiped        = "wiped"         // the server can never restart, usually because its data is lost
+	// DataLost means that the server's log files are missing. The supervisor reports this cause in
+	// a second trace.Crashed event, after the event for the server's exit.
 	DataLost = "data lost"
 )

@@ -1,6 +1,5 @@
-// Package eventicon defines constants for the names of icons in the event list. It has the names
-// that other packages compare or assign. The function world.Icon chooses the icon of an event, and
-// its comment has the full list.
+// Package eventicon defines constants for some of the icon names in the web UI's event list. The
+// function world.Icon chooses the icon of a trace event, and its comment lists more names.
 //
 // Servers store these names in their event history and send them to the web UI, so they must not
 // change.
@@ -13,7 +12,7 @@ const (
 	Leader   = "leader"
 	Follower = "follower"
 	Commit   = "commit"
-	Client   = "client"   // a request, or its failure
+	Client   = "client"   // a client's request, or the result of a request
 	Config   = "config"   // a membership change
 	Transfer = "transfer" // a leadership transfer
 	Doubt    = "doubt"    // a server may have lost data, or is trusted again
@@ -21,11 +20,11 @@ const (
 
 // The icons for faults and for recovery from them.
 const (
-	Kill      = "kill"  // a server stops, for any reason
-	Pause     = "pause" // a server is paused or resumed
+	Kill      = "kill"  // for example, a server crashes, shuts down or cannot start
+	Pause     = "pause" // a server is paused or resumed, or its process has stalled
 	Cut       = "cut"
 	Heal      = "heal"
-	Late      = "late" // something is slow
-	Down      = "down" // for example, a leader steps down or a disk fails
+	Late      = "late" // for example, a slow disk, a slow link or a lagging follower
+	Down      = "down" // for example, a leader loses its quorum or a disk is full
 	Violation = "violation"
 )

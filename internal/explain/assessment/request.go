@@ -133,8 +133,8 @@ func (a *Assessment) assessRequests(in *Input) {
 			continue
 		}
 		// The field Others lists only the last attempt of each client, so skip q if its client has
-		// sent a later request. The number 0 identifies no client (the clients of real servers have
-		// no numbers), so this rule does not apply to a request with that number.
+		// sent a later request. If q.Client is 0, the client is unknown, as on real servers. A
+		// later request may then come from a different client, so q is not skipped.
 		hasSameClient := func(later trace.Request) bool { return later.Client == q.Client }
 		if q.Client != 0 && slices.ContainsFunc(all[i+1:], hasSameClient) {
 			continue

@@ -47,7 +47,7 @@ func (a *Assessment) assessWork(r *Request, work *receipts.Work) {
 }
 
 // awaitsConfigCommit reports whether s is a running leader that has not yet committed its latest
-// configuration entry. It returns false if a later term has already had a leader.
+// configuration entry. It returns false if a later term is known to have had a leader.
 func (a *Assessment) awaitsConfigCommit(s *Server) bool {
 	return s.Leads() && !a.Outdated(s) && s.ConfigIndex > s.Commit
 }

@@ -138,8 +138,8 @@ type Disk struct {
 	SnapshotUnsaved   bool   // it has discarded entries for a snapshot that is only in memory
 }
 
-// These are the values of Disk.Fault that this package tests for. The function diskOf can also set
-// another value.
+// These are the values that this package compares Disk.Fault with. The function diskOf can also set
+// that field to "failing disk".
 const (
 	slowDisk  = "slow disk"
 	stuckDisk = "stuck disk"

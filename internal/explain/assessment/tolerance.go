@@ -98,9 +98,9 @@ func (a *Assessment) findTolerance() Tolerance {
 
 	switch {
 	case !t.Connected.Enough():
-		// No voter reaches a majority of the cluster's configuration. But a server whose own
-		// configuration has different voters needs a majority of those voters instead, so it may
-		// still win an election.
+		// In the cluster's configuration, no voter reaches a majority that can save entries. But a
+		// server whose own configuration has different voters needs a majority of those voters
+		// instead, so that server may still win an election.
 		if a.Find(func(s *Server) bool {
 			return s.OtherVoters && s.Majority == Yes && a.MayWin(s)
 		}) != nil {

@@ -17,7 +17,7 @@ func Node(s *trace.State, id raft.NodeID) *trace.NodeState {
 	return s.Node(id)
 }
 
-// DataLost is an alias of downcause.DataLost. New code should use that name.
+// DataLost is an alias of downcause.DataLost. New code should use downcause.DataLost directly.
 const DataLost = downcause.DataLost
 
 // Running reports whether a server, which may be nil, is known to be alive and not paused.

@@ -66,8 +66,8 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		isIncoming := other.Peer == server && slices.Contains(peers, other.Node)
 		return isOutgoing || isIncoming
 	})
-	// The text of an episode quotes the episode's first event. Sort the longest round trip first,
-	// so that a new episode quotes the slowest of these links.
+	// For slow links, the text below reports the round-trip time of the episode's first event. Sort
+	// by descending round-trip time, so that a new episode reports the slowest of these links.
 	slices.SortStableFunc(events, func(a, b *Event) int { return cmp.Compare(b.Took, a.Took) })
 
 	// The servers on one side of a partition share an episode.

@@ -140,9 +140,8 @@ func (g *grouper) describeMembers(p *Episode) {
 	p.Servers, p.Peers, p.cause = []raft.NodeID{first.Peer}, p.Servers, p.Title
 	for _, e := range g.unassigned {
 		if e.Kind == LinkDown && e.Peer == first.Peer && e.At < p.At && e.Until > p.At {
-			// The link was still down when the server was removed, so the full duration of the
-			// failure is unknown. Setting Open, with an end in the past, makes describeCondition
-			// write "lasted at least" instead of "lasted".
+			// End the link failure at the time of the removal. Set the field Open to record that
+			// this end is not an observed recovery, so the duration is only a lower bound.
 			e.Until, e.Open = p.At, true
 		}
 	}

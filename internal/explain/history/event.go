@@ -110,9 +110,9 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	e := &Event{ID: IDOf(ev.ID), At: at, Node: world.Subject(ev), Icon: icon, Kind: kind,
 		Polled: ev.How == trace.Sampled}
 	e.Text, e.Section = world.Sentence(ev, before)
-	// The sentence may blame a slow disk or a slow link for a long wait. On a real server, the
-	// cause may instead be that a process was not running for a while, so remove that claim from
-	// the sentence.
+	// The sentence about a leadership transfer may say that the leader's disk is slow. On a real
+	// server, writes also seem slow if the process gets no CPU time, so remove the claim about the
+	// disk from the sentence.
 	e.Text = latencytext.WithoutCause(ev, e.Text)
 
 	switch body := ev.Body.(type) {
@@ -135,8 +135,8 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	return e
 }
 
-// These are the values of Event.Why for an event of the kind Members. Servers store events on disk,
-// so the strings must not change.
+// In an event of the kind Members, Event.Why is one of these values, or is empty. Servers store
+// events on disk, so the strings must not change.
 const (
 	becomesVoter   = "voter"
 	becomesLearner = "learner"
