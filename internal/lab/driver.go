@@ -337,8 +337,8 @@ func (d *driver) awaitRecovery() {
 		if d.leader() == 0 && d.seesElections() {
 			d.awaitLeader(0)
 		}
-		// In an exercise, send no second write while the leader's only write is uncommitted. The
-		// leader must commit that write without the help of a later write.
+		// In an exercise, a leader must commit a write without the help of a later write. So send
+		// no second write while the judge waits for the current leader to commit the first.
 		if at := d.leader(); d.Replicates && !j.Commits() &&
 			(d.exercise == nil || !j.AwaitsOnlyWrite()) {
 			if at == 0 {

@@ -139,8 +139,9 @@ func (l *Log) newestBefore(read *Receipt) *Receipt {
 	return newest
 }
 
-// isOrderedAfter reports whether the confirmed write w took effect after the confirmed write
-// newest. If the two requests overlap in time, the write with the higher log index is the later.
+// isOrderedAfter reports whether the confirmed write w counts as later than the confirmed write
+// newest. If the two requests overlap in time, the write with the higher log index is the later
+// one.
 func isOrderedAfter(w, newest *Receipt) bool {
 	return w.At >= newest.endedAt || (newest.At < w.endedAt && w.Index > newest.Index)
 }

@@ -83,8 +83,8 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 
 // invoked starts a receipt, or another attempt of an existing one.
 func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.State, commanded bool) {
-	// Receipts are only for the visitor's requests. The requests up to the time PlannedUntil were
-	// made by a planner to set up the run.
+	// Receipts are only for the visitor's requests. A request up to the time PlannedUntil counts as
+	// part of the run's setup, so it gets no receipt.
 	if l.PlannedUntil > 0 && ev.At <= l.PlannedUntil {
 		return
 	}

@@ -41,8 +41,8 @@ func (b *box) add(s *step, isSummary bool) {
 	}
 	b.notes, b.emphasis = append(b.notes, s), max(b.emphasis, s.emphasis)
 
-	// The previous note added a line for the new term. A summary removes that line if the term is
-	// also shown by the note s, or by the label of the message that caused s.
+	// In a summary, remove the previous note's line about a new term if the note s makes that line
+	// redundant (see the field impliesTerm).
 	if isSummary && s.impliesTerm && previous.decision == raft.NoteTermAdvanced {
 		b.phrases = b.phrases[:len(b.phrases)-1]
 	}

@@ -187,8 +187,8 @@ func (d *decision) describeMismatch() note {
 
 // describeProgress describes a new matchIndex, or else a nextIndex that the leader has set back.
 func (d *decision) describeProgress() note {
-	// Some sources do not report matchIndex or nextIndex, so these values may only be assumed.
-	// Write no note if d contains an assumed value.
+	// Not every source of events reports nextIndex (see facts.ProgressReports). Write no note if d
+	// has a nextIndex that may be only an assumption.
 	reported := trace.Progress{Match: d.Match, Next: d.Next}
 	if now, _ := facts.ProgressReportsOf(&d.header).Observed(reported); now != reported {
 		return note{}

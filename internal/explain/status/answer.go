@@ -129,10 +129,9 @@ func (b *builder) repeatsStop(s *Statement) bool {
 	return isAboutOneStop && (said(b.Title) || slices.ContainsFunc(b.Facts, said))
 }
 
-// add appends s to the facts, unless s is the zero Statement, is fleeting while b.steady is set,
-// has the same kind and sentence as an earlier fact, or only repeats that the leader has stopped
-// (see repeatsStop). Only that last check considers the title. The result is true unless s is the
-// zero Statement, even if s was not appended.
+// add appends s to the facts and returns true. For the zero Statement, it only returns false. It
+// skips s, but still returns true, if s duplicates a fact or if repeatsStop(s) is true. If b.steady
+// is set, it skips fleeting statements in the same way.
 func (b *builder) add(s Statement) bool {
 	if s.Kind != nil && b.steady && s.Kind.fleeting {
 		return true

@@ -195,9 +195,9 @@ func (b *builder) commit(i raft.Index) {
 		return
 	}
 
-	// A leader commits an entry of an earlier term only together with an entry of its current term
-	// (section 5.4.2). If the pending entry is from an earlier term, the facts below therefore
-	// describe the leader's first entry of its current term, if there is one.
+	// If NeedsOwnTerm applies, the pending entry can be committed only together with an entry of
+	// the leader's current term (section 5.4.2). In that case, describe the first entry of the
+	// current term instead, if the log has that entry.
 	if own := l.First(l.Term); b.first(entry, NeedsOwnTerm) && own > 0 {
 		entry.Entry = l.At(own)
 	}

@@ -91,8 +91,9 @@ func (x *explainer) openHolds() (all []hold, last map[int]*event) {
 		case e.truncated:
 			all = nil // a release may be among the lines that were not recorded
 		case takes != nil && passed:
-			// If a thread has acquired a lock, the earlier holders must have released that lock.
-			// This does not follow for a read lock (takes[2] is "r"), which threads can share.
+			// Assume that the lock is exclusive, unless it is a read lock (takes[2] is "r"). When a
+			// thread acquires an exclusive lock, the earlier holders have released it, so remove
+			// their holds.
 			all = append(slices.DeleteFunc(all, func(h hold) bool {
 				if h.lock != takes[1] {
 					return h.Thread != e.Thread && mayAlias(h.lock, takes[1])

@@ -166,8 +166,8 @@ func (s slicer) input(e *event, score float64) {
 	}
 }
 
-// calculatesValue reports whether the statement of e seems to calculate a value: it assigns a local
-// variable or returns, and its text has + or / between two operands.
+// calculatesValue reports whether the statement of e seems to add or divide, and then to return the
+// result or assign it to a local variable.
 func calculatesValue(e *event) bool {
 	return (e.defines != nil || returns(e)) && arithmetic.MatchString(e.text)
 }

@@ -157,9 +157,9 @@ func (d *decoder) literal() any {
 	token := d.rest[:end]
 	d.rest = d.rest[end:]
 
-	// Short integers, true, false and null are decoded here, because encoding/json is slow. All
-	// other tokens go to encoding/json, which rejects the invalid ones, such as an integer with a
-	// leading zero.
+	// Short integers without a sign, true, false and null are decoded here, because encoding/json
+	// is slow. All other tokens go to encoding/json, which rejects the invalid ones, such as an
+	// integer with a leading zero.
 	hasLeadingZero := end > 1 && token[0] == '0'
 	switch {
 	case isInteger && end > 0 && end <= maxExactDigits && !hasLeadingZero:

@@ -17,7 +17,7 @@ type token struct {
 	offset  int
 	line    int  // from 1
 	newline bool // a line break precedes it
-	prefix  bool // it is ++ or --, and its operand follows it
+	prefix  bool // the token is a prefix ++ or --, as in ++i
 	// last is the index of the closing token if this token opens brackets or a template, and
 	// otherwise its own index.
 	last int

@@ -56,8 +56,8 @@ func (c *code) scripts(marked string, sites []jsmark.Site) []quickjs.Script {
 	fmt.Fprintf(&prelude, "})(...%s);", settings)
 
 	// The wrapper adds no line break before the program, so that the line numbers in a backtrace
-	// match the user's file. The line break after the program is needed if the program's last line
-	// is a // comment, which would otherwise include the rest of the wrapper.
+	// match the user's file. Without the line break after the program, a // comment in the
+	// program's last line would comment out the rest of the wrapper.
 	program := fmt.Sprintf("%[1]sLoad(function (%[1]s) {var %s; return (() => {%s\n"+
 		`;return typeof Raft === "function" ? Raft : null;})();});`,
 		jsmark.RuntimeName, strings.Join(c.guardVariables, ","), marked)

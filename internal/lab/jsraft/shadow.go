@@ -131,7 +131,7 @@ func (s *shadow) addLines(t *step.Trace, r *recording) []origin {
 			line = step.Line{Changes: line.Changes}
 		}
 		// A trace holds at most step.MaxLines lines. At that limit, the last line is a placeholder
-		// without a file, which collects the changes of all omitted lines.
+		// without a file, which collects the changes of the lines that this loop omits.
 		switch len(t.Lines) {
 		case step.MaxLines:
 			last := &t.Lines[step.MaxLines-1]

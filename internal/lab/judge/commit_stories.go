@@ -58,8 +58,9 @@ func (j *Judge) reportMinorityCommit(s *server, term raft.Term, entry string, in
 	story, rule := j.leaderSteps(term), majorityCommit
 	d := j.misleadingReply(s, term, index, value, holders)
 	if d == nil {
-		// The field Exhibit names a similar bug in package mutant. This rule's bug causes a
-		// misleading reply. No such reply was found here, so do not refer to that bug.
+		// The field Exhibit names a similar bug in package mutant. For majorityCommit, that bug is
+		// a follower whose reply acknowledges too many entries. No misleading reply was found here,
+		// so do not cite that bug.
 		rule.Exhibit = ""
 		f := j.violation(&rule, s.id, title, append(story, wrong(shows))...)
 		f.Holders, f.Index = holders, index

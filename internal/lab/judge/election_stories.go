@@ -171,8 +171,8 @@ func (s *server) firstOfTerm(term raft.Term) (first *Delivery) {
 		if d.Term != term || d.At < s.bootedAt || d.Kind == dialect.Other {
 			continue
 		}
-		// A reply that refuses a pre-vote is not ignored, because such a reply carries the voter's
-		// current term.
+		// A reply that refuses a pre-vote does count, because a refusal normally carries the
+		// voter's current term.
 		if d.Kind == dialect.PreVote && d.Answer != dialect.No {
 			continue
 		}

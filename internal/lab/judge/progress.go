@@ -268,7 +268,7 @@ func (j *Judge) CheckProgress() {
 	p := &j.progress
 	late := func(from raft.Time) bool { return j.now > max(from, p.repairedAt)+j.Patience() }
 	// The method Settled has a side effect: it sets p.lasted once a leader has been stable for long
-	// enough. So it must be called before the early return below.
+	// enough. Call Settled before the early return below, so that such a leader is not missed.
 	settled := j.Settled()
 	if p.faulty || !late(p.since) || j.finding != nil {
 		return

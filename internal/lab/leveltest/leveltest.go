@@ -131,8 +131,8 @@ func (t *Test) runCluster(ctx context.Context, l *lab.Lab, r *Result) (*Result, 
 	}
 
 	r.Failure = &Failure{Failure: shrunk, Traps: failed.Traps, Replayed: replayed}
-	// BlameRun reproduces a failure from its seed. If replayed is set, the seed no longer fails,
-	// and only the replay of the previous failure's commands does.
+	// BlameRun needs a seed whose run fails. If replayed is set, the seed's run no longer fails:
+	// the failure was found by replaying the commands of the previous failure.
 	if !replayed {
 		r.Failure.EarlierLevel = t.BlameRun(ctx, shrunk.Verdict.Seed)
 	}
