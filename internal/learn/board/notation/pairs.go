@@ -37,13 +37,14 @@ func (p *post) column(k int) (c column, found bool) {
 	return c, found
 }
 
-// firstEntryHasIndex reports whether the field index of the post's first entry is not none. Logs
-// without entries are skipped. An empty log that is written as "-" or "[]" is not skipped: it is
-// stored as an entry with index 0, so the result is true if such a log comes first.
+// firstEntryHasIndex reports whether the post's first entry states its index. Marks such as the "-"
+// of an empty log are skipped.
 func (p *post) firstEntryHasIndex() bool {
 	for _, l := range p.logs {
-		if len(l.entries) > 0 {
-			return l.entries[0].index != none
+		for _, e := range l.entries {
+			if e.mark == "" {
+				return e.index != none
+			}
 		}
 	}
 	return false

@@ -203,8 +203,10 @@ func TestALogBelowItsNameIsReadLikeOneBesideIt(t *testing.T) {
 
 func TestAnEmptyLogMayComeBeforeOneWithPairs(t *testing.T) {
 	for text, want := range map[string]string{
-		"S1: 1 [2,3]\nS2:": "S1: 1 1 1, S2:, S3: ?",
-		"S1:\nS2: 1 [2,3]": "S1:, S2: 1 1 1, S3: ?",
+		"S1: 1 [2,3]\nS2:":    "S1: 1 1 1, S2:, S3: ?",
+		"S1: -\nS2: 1 [2,3]":  "S1:, S2: 1 1 1, S3: ?",
+		"S1: []\nS2: 1 [2,3]": "S1:, S2: 1 1 1, S3: ?",
+		"S1:\nS2: 1 [2,3]":    "S1:, S2: 1 1 1, S3: ?",
 	} {
 		if r, err := Read(text); err != nil || describe(r) != want {
 			t.Errorf("%q is read as %+v, %v, want %s", text, r, err, want)
