@@ -74,7 +74,11 @@ func (r *Reading) offer(label, key, value string) {
 
 // Read reads logs as people have them: everything that Parse accepts, and posts with prose, other
 // notations for entries, unknown logs, and numbers beyond the limits of a position.
-func Read(text string) (*Reading, *Error) {
+func Read(text string) (*Reading, *Error) { return readText(text, none) }
+
+// readText implements Read. highestTerm is the highest term of an entry, or none if it is to be
+// taken from the numbers in the logs.
+func readText(text string, highestTerm int) (*Reading, *Error) {
 	if len(text) > maxTextBytes {
 		_, err := Parse(text)
 		return nil, err
@@ -107,7 +111,7 @@ func Read(text string) (*Reading, *Error) {
 	}
 
 	r, read := &Reading{Source: text}, directives["read"]
-	s, err := r.chooseSheet(lines, read, directives["header"])
+	s, err := r.chooseSheet(lines, read, directives["header"], highestTerm)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +124,14 @@ func Read(text string) (*Reading, *Error) {
 	r.Notes = append(r.Notes, s.notes...)
 
 	if read != readLiterally {
+		assumedTerm := s.highestTerm
 		r.chooseNumbers(s, read)
+		// applyRoles has compared the stated terms with numbers that have turned out not to be
+		// terms. It may have dropped the leader, so read the text again with the right value.
+		if highestTerm == none && s.highestTerm < assumedTerm {
+			return readText(text, s.highestTerm)
+		}
+
 		if err := r.chooseSize(s, directives["servers"], sizeLine); err != nil {
 			return nil, err.withLines(text, r.post.logs)
 		}
@@ -200,11 +211,12 @@ func (r *Reading) IsPlain() bool {
 
 // chooseSheet prefers the strict notation, unless that would read a heading or a remark as a
 // server, or the entries of one log as servers.
-func (r *Reading) chooseSheet(lines []string, read, header string) (*sheet, *Error) {
+func (r *Reading) chooseSheet(lines []string, read, header string,
+	highestTerm int) (*sheet, *Error) {
 	var loose *sheet
 	p, err := readPost(lines, lineNumbers(r.Source), header)
 	if err == nil {
-		loose, err = p.sheet(read)
+		loose, err = p.sheet(read, highestTerm)
 		r.post = *p
 	}
 
@@ -318,6 +330,7 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 	// splitDigits has a side effect: it changes the rows if it returns true. It must therefore be
 	// the last condition of this case.
 	case single && len(s.rows) > 1 && read == "" && !s.lengths && s.splitDigits():
+		s.highestTerm = s.highestNumber()
 		r.Notes = append(r.Notes, "Each digit is read as the term of an entry.")
 		r.offer("Read as lengths", "read", readLengths)
 		r.offer("Read as terms", "read", readTerms)
@@ -327,6 +340,7 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 		suggestsLengths := s.lengths || (!slices.IsSorted(first.terms) && first.name == "")
 		if read == readLengths || (read == "" && suggestsLengths) {
 			s.readAsLengths(isList)
+			s.highestTerm = 0
 			r.Notes = append(r.Notes, "The numbers are read as lengths of logs, all of one term.")
 			r.offer("Read as terms", "read", readTerms)
 		} else {
@@ -335,6 +349,7 @@ func (r *Reading) chooseNumbers(s *sheet, read string) {
 		}
 	case countUp && prefersIndexes:
 		s.firstIndex = start
+		s.highestTerm = 0
 		for _, row := range s.rows {
 			for i := range row.terms {
 				row.terms[i] = max(1, s.term)

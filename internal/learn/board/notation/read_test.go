@@ -214,6 +214,22 @@ func TestAnEmptyLogMayComeBeforeOneWithPairs(t *testing.T) {
 	}
 }
 
+func TestAStatedTermIsNotComparedWithLengthsOrIndexes(t *testing.T) {
+	for text, want := range map[string]string{
+		"log lengths:\nS1 (leader, term 3): 5\nS2: 4\nS3: 4": "S1: 3x4 3 leader, S2: 3x4, S3: 3x4, term 3",
+		"S1 (leader, term 2): 5 6 7\nS2: 5 6\nS3: 5":         "S1: 2 2 2 leader, S2: 2 2, S3: 2, from 5, term 2",
+		"S1 (leader, term 3): 112\nS2: 11\nS3: 1":            "S1: 1 1 2 leader, S2: 1 1, S3: 1, term 3",
+		"S1 (leader, term 1): 111\nS2: 112\nS3: 1":           "S1: 1 1 1, S2: 1 1 2, S3: 1",
+	} {
+		r, err := Read(text)
+		if err != nil {
+			t.Errorf("%q: %v", text, err)
+		} else if describe(r) != want {
+			t.Errorf("%q is read as %q, want %q", text, describe(r), want)
+		}
+	}
+}
+
 func TestWhatIsNotReadIsListed(t *testing.T) {
 	for text, want := range map[string]string{
 		"Ann: 1 1 2\nBob: 1\nRPC: 1 2":                        "These lines are not read as logs: 3.",

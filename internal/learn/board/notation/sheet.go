@@ -16,6 +16,9 @@ type sheet struct {
 	rows       []sheetRow
 	firstIndex int
 	term       int // the current term, or none
+	// highestTerm is the highest term that the text gives for an entry. A stated term below it is
+	// not taken for the current term.
+	highestTerm int
 	// statesTerm is false if the text has only a follower's term, which may lag the cluster's.
 	statesTerm bool
 	counts     []serverCount
@@ -38,7 +41,7 @@ type sheetRow struct {
 	gap                         bool // an entry is missing after terms, but a later one is not
 }
 
-func (p *post) sheet(read string) (s *sheet, err *Error) {
+func (p *post) sheet(read string, highestTerm int) (s *sheet, err *Error) {
 	if len(p.logs) == 0 {
 		number := 1
 		if i := slices.IndexFunc(p.prose,
@@ -109,6 +112,10 @@ func (p *post) sheet(read string) (s *sheet, err *Error) {
 		s.lengths = s.lengths || (l.words.has(lengthWords) && !isVariableWithValues)
 	}
 
+	s.highestTerm = highestTerm
+	if highestTerm == none {
+		s.highestTerm = s.highestNumber()
+	}
 	s.noteLines(p, s.applyRoles(p), remarks)
 	if ellipses != nil {
 		s.notes = append(s.notes, say.Textf("The logs on these lines are taken to end at the "+
@@ -271,19 +278,23 @@ func (s *sheet) readRow(l *line, header words, commands map[[2]int]string) (shee
 	return row, nil
 }
 
-// applyRoles sets the current term and the leader. Servers may state different terms: the highest
-// one is the current term, and a leader of an earlier term counts as a follower. It returns the
-// statements that it did not use.
-func (s *sheet) applyRoles(p *post) (unused []line) {
+// highestNumber returns the highest number in the rows, or 0 if they are empty.
+func (s *sheet) highestNumber() int {
 	highest := 0
 	for _, row := range s.rows {
 		highest = max(highest, slices.Max(append([]int{0}, row.terms...)))
 	}
+	return highest
+}
 
+// applyRoles sets the current term and the leader. Servers may state different terms: the highest
+// one is the current term, and a leader of an earlier term counts as a follower. It returns the
+// statements that it did not use.
+func (s *sheet) applyRoles(p *post) (unused []line) {
 	lines := slices.Concat(p.logs, p.statements)
 	for _, l := range lines {
 		// A stated term that is lower than the term of some entry cannot be the current term.
-		if l.term >= highest {
+		if l.term >= s.highestTerm {
 			s.term = max(s.term, l.term)
 		}
 	}
