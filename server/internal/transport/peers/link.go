@@ -49,6 +49,7 @@ type link struct {
 	queue         chan raft.Message // messages that must stay in order
 	priority      chan raft.Message // messages that may overtake those in queue
 	helloChanged  chan struct{}     // signals that the hello must be resent
+	priorityDown  chan struct{}     // signals that priorityUp has become false
 	up            atomic.Bool
 	hello         atomic.Pointer[Hello] // of the peer at the other end, or nil; see Peers.LevelOf
 	priorityUp    atomic.Bool           // the priority connection is established
@@ -61,7 +62,7 @@ type link struct {
 func (p *Peers) newLink(to raft.NodeID, address string) *link {
 	return &link{peers: p, to: to, address: address, bodies: store.Bodies{Store: p.Store},
 		queue: make(chan raft.Message, queueLength), priority: make(chan raft.Message, queueLength),
-		helloChanged: make(chan struct{}, 1)}
+		helloChanged: make(chan struct{}, 1), priorityDown: make(chan struct{}, 1)}
 }
 
 // resendHello asks the link to send the hello again because its contents have changed.
@@ -215,6 +216,7 @@ func (l *link) connectAndSend(ctx context.Context) error {
 			return fmt.Errorf("the connection to %s: %w", l.address, err)
 		case <-stable:
 			l.peers.Book.MarkReached(l.to, l.address)
+		case <-l.priorityDown: // the next iteration takes over the priority messages
 		case <-l.helloChanged:
 			watchdog.Reset(writeTimeout)
 			err = conn.Write(context.Background(), websocket.MessageText, l.peers.hello())

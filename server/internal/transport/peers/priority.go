@@ -29,13 +29,23 @@ func (l *link) startPriorityLane(ctx context.Context) (stop func()) {
 	lane.Go(func() {
 		for ctx.Err() == nil {
 			l.runPriorityLane(ctx)
-			l.priorityUp.Store(false)
+			l.markPriorityDown()
 			timeutil.Sleep(ctx, MaxDialBackoff)
 		}
 	})
 	return func() {
 		cancel()
 		lane.Wait()
+	}
+}
+
+// markPriorityDown hands the priority messages back to the main connection, and wakes its send
+// loop, which may be idle.
+func (l *link) markPriorityDown() {
+	l.priorityUp.Store(false)
+	select {
+	case l.priorityDown <- struct{}{}:
+	default: // a signal is already pending
 	}
 }
 
