@@ -142,7 +142,7 @@ func findErasure(p *Position, entry Log) []Round {
 				next[follower] = own[:commonLength(own, l)+1]
 
 				// Symmetry reduction: the key is sorted, so that states that differ only in which
-				// server has which log are visited once. The key is not sorted if a server is gone
+				// server has which log are merged. The key is not sorted if a server is gone
 				// (permanently down): that server cannot vote or lead, so it is not interchangeable
 				// with the others.
 				key := next

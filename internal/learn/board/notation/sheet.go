@@ -16,8 +16,8 @@ type sheet struct {
 	rows       []sheetRow
 	firstIndex int
 	term       int // the current term, or none
-	// highestTerm is the highest term that the text gives for an entry. A stated term below it is
-	// not taken for the current term.
+	// highestTerm is the lower limit for the current term that applyRoles chooses, because the
+	// current term cannot be lower than the term of an entry.
 	highestTerm int
 	// statesTerm is false if the text has only a follower's term, which may lag the cluster's.
 	statesTerm bool
@@ -106,8 +106,8 @@ func (p *post) sheet(read string, highestTerm int) (s *sheet, err *Error) {
 		s.firstIndex = 1
 	}
 	for _, l := range slices.Concat(p.logs, p.prose) {
-		// The list lengthWords includes "matchindex". But if a line such as "matchIndex: 2 1 0" is
-		// a variable next to the logs, that word describes only the numbers on its own line.
+		// A word such as "length" or "matchIndex" suggests that the logs are given as lengths,
+		// unless it labels a separate variable, as in "matchIndex: 2 1 0".
 		isVariableWithValues := l.variable && l.entries != nil
 		s.lengths = s.lengths || (l.words.has(lengthWords) && !isVariableWithValues)
 	}
@@ -293,7 +293,6 @@ func (s *sheet) highestNumber() int {
 func (s *sheet) applyRoles(p *post) (unused []line) {
 	lines := slices.Concat(p.logs, p.statements)
 	for _, l := range lines {
-		// A stated term that is lower than the term of some entry cannot be the current term.
 		if l.term >= s.highestTerm {
 			s.term = max(s.term, l.term)
 		}
