@@ -110,8 +110,8 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	return true
 }
 
-// lanePadding returns the padding above the log in a lane of the given height. The padding below
-// the log is the same.
+// lanePadding returns the padding above and below the log in a lane of the given height. For lanes
+// that show a disk, divideDiskLanes positions the log instead.
 func (l *layout) lanePadding(height float32) float32 {
 	pad := clamp(0.2*height-4, 2, 14)
 	if height <= twoLineLane && !l.shows.annotation.any() {

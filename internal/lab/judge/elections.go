@@ -145,8 +145,8 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 			stepAt(d.SentAt, d.From, "%v asks for votes in term %d. Its log %s.", d.From, d.Term,
 				endsAt(best)),
 			wrong(j.arrival(d, "%v votes for %v.", s.id, d.From)))
-		// There is a second explanation: the voter may have lost the acknowledged entries before it
-		// voted, and then have compared the logs correctly.
+		// The voter may have compared the logs wrongly. But it may also have lost the acknowledged
+		// entries before it voted, and then have compared the logs correctly.
 		f.Ambiguous = true
 	case d.HasLast && lessUpToDate(best, p.last):
 		j.violation(&honestClaim, d.From,

@@ -107,7 +107,7 @@ func (p *post) sheet(read string, highestTerm int) (s *sheet, err *Error) {
 	}
 	for _, l := range slices.Concat(p.logs, p.prose) {
 		// A word such as "length" or "matchIndex" suggests that the logs are given as lengths,
-		// unless it labels a separate variable, as in "matchIndex: 2 1 0".
+		// unless it labels a variable that is listed in addition to the logs.
 		isVariableWithValues := l.variable && l.entries != nil
 		s.lengths = s.lengths || (l.words.has(lengthWords) && !isVariableWithValues)
 	}
