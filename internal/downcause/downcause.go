@@ -6,7 +6,7 @@
 // in the files that source_test.go lists.
 package downcause
 
-// The causes of an exit.
+// The reasons why a running server went down.
 const (
 	Killed    = "killed"     // the server was killed deliberately, for example from the web UI
 	Died      = "died"       // an unexpected exit, or a crash that the simulator injected

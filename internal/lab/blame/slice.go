@@ -167,7 +167,7 @@ func (s slicer) input(e *event, score float64) {
 }
 
 // calculatesValue reports whether the statement of e seems to add or divide, and then to return the
-// result or assign it to a local variable.
+// result or assign it to a variable or a field.
 func calculatesValue(e *event) bool {
 	return (e.defines != nil || returns(e)) && arithmetic.MatchString(e.text)
 }

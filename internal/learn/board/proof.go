@@ -177,7 +177,7 @@ func (c *candidacies) findBlocked(logs []Log, top raft.Term) (blockedElection, b
 			continue
 		}
 
-		// A server in the array late may have received its entries of earlier terms after the
+		// A server in late[:lateCount] may have received its entries of earlier terms after the
 		// election. If those entries are a prefix of a log that is already counted, they may have
 		// come from that log, so the server is not counted. Sorting puts the longest logs first, so
 		// that each log is checked before its prefixes.

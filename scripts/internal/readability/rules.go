@@ -19,7 +19,6 @@ type finding struct {
 	message  string
 }
 
-// check returns the findings in a file.
 func check(file *ast.File) []finding {
 	var findings []finding
 	for node := range ast.Preorder(file) {

@@ -76,8 +76,8 @@ func nameEnd(ws words, i int, first bool) int {
 	return 0
 }
 
-// letterNamesServer reports whether the single letter in text seems to be the name of a server,
-// unlike the letters in "t2" and "a leader". The argument next is the position after the letter.
+// letterNamesServer reports whether text, which is one letter, seems to name a server. The letters
+// in "t2" and "a leader" do not. The argument next is the position after the letter.
 func letterNamesServer(text string, ws words, next int) bool {
 	if ws.gluedAt(next) && isNumber(ws.at(next)) {
 		return false

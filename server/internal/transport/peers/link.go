@@ -49,7 +49,7 @@ type link struct {
 	queue         chan raft.Message // messages that must stay in order
 	priority      chan raft.Message // messages that may overtake those in queue
 	helloChanged  chan struct{}     // signals that the hello must be resent
-	priorityDown  chan struct{}     // signals that priorityUp has become false
+	priorityDown  chan struct{}     // signals that the priority connection is down
 	up            atomic.Bool
 	hello         atomic.Pointer[Hello] // of the peer at the other end, or nil; see Peers.LevelOf
 	priorityUp    atomic.Bool           // the priority connection is established
