@@ -138,7 +138,7 @@ type Disk struct {
 	SnapshotUnsaved   bool   // it has discarded entries for a snapshot that is only in memory
 }
 
-// These are the values that this package compares Disk.Fault with. The function diskOf can also set
+// These are the faults that this package compares Disk.Fault with. The function diskOf can also set
 // that field to "failing disk".
 const (
 	slowDisk  = "slow disk"
