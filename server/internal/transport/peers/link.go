@@ -66,10 +66,14 @@ func (p *Peers) newLink(to raft.NodeID, address string) *link {
 }
 
 // resendHello asks the link to send the hello again because its contents have changed.
-func (l *link) resendHello() {
+func (l *link) resendHello() { signal(l.helloChanged) }
+
+// signal sends on a channel of capacity 1 without blocking. It does nothing if a signal is already
+// pending.
+func signal(c chan<- struct{}) {
 	select {
-	case l.helloChanged <- struct{}{}:
-	default: // a resend is already pending
+	case c <- struct{}{}:
+	default:
 	}
 }
 
@@ -216,7 +220,7 @@ func (l *link) connectAndSend(ctx context.Context) error {
 			return fmt.Errorf("the connection to %s: %w", l.address, err)
 		case <-stable:
 			l.peers.Book.MarkReached(l.to, l.address)
-		case <-l.priorityDown: // the next iteration takes over the priority messages
+		case <-l.priorityDown: // the next iteration also sends the priority messages
 		case <-l.helloChanged:
 			watchdog.Reset(writeTimeout)
 			err = conn.Write(context.Background(), websocket.MessageText, l.peers.hello())

@@ -29,23 +29,15 @@ func (l *link) startPriorityLane(ctx context.Context) (stop func()) {
 	lane.Go(func() {
 		for ctx.Err() == nil {
 			l.runPriorityLane(ctx)
-			l.markPriorityDown()
+			// Fall back to the main connection. Its send loop may be idle, so wake it.
+			l.priorityUp.Store(false)
+			signal(l.priorityDown)
 			timeutil.Sleep(ctx, MaxDialBackoff)
 		}
 	})
 	return func() {
 		cancel()
 		lane.Wait()
-	}
-}
-
-// markPriorityDown hands the priority messages back to the main connection, and wakes its send
-// loop, which may be idle.
-func (l *link) markPriorityDown() {
-	l.priorityUp.Store(false)
-	select {
-	case l.priorityDown <- struct{}{}:
-	default: // a signal is already pending
 	}
 }
 
