@@ -55,7 +55,7 @@ func ReadURL(written string, secure bool) (string, error) {
 	}
 
 	if u.Port() == "" {
-		u.Host = strings.TrimSuffix(u.Host, ":") + ":2379"
+		u.Host = net.JoinHostPort(u.Hostname(), "2379")
 	}
 	return u.Scheme + "://" + u.Host, nil
 }
