@@ -10,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// causeAfter gives S1 of a new simulation one command each second, and returns why S1 is down in
-// the state that results from the events.
+// causeAfter starts a simulation and runs the commands on S1, one per simulated second. It returns
+// the resulting trace.NodeState.Down of S1.
 func causeAfter(t *testing.T, commands []trace.Command) string {
 	t.Helper()
 	cluster, err := sim.New(sim.DefaultConfig())

@@ -14,8 +14,8 @@ import (
 	"github.com/raftarium/raftarium/internal/downcause"
 )
 
-// spelledOut lists the files that have causes as string literals, with those causes.
-var spelledOut = map[string][]string{
+// literalCauses maps each file that uses string literals for causes to the causes that it uses.
+var literalCauses = map[string][]string{
 	"raft/sim/cluster.go": {downcause.Killed},
 	"raft/sim/command.go": {downcause.Killed, downcause.Died},
 	"raft/sim/damage.go":  {downcause.DiskError, downcause.DiskFull},
@@ -38,8 +38,9 @@ var spelledOut = map[string][]string{
 // holdsCause matches the variables and fields that hold a cause in those files.
 var holdsCause = regexp.MustCompile(`^(why|Why|[bc]\.Why|n\.Down|n\.Cause)$`)
 
-// causesIn returns the string literals that a file assigns to a cause, compares with one, or passes
-// to the simulator's function crash. They are sorted, and none is repeated.
+// causesIn returns the causes that a file has as string literals, sorted and without duplicates. It
+// finds them in assignments, comparisons and switch cases, and in calls of the simulator's method
+// crash.
 func causesIn(file *ast.File) []string {
 	var causes []string
 	add := func(values ...ast.Expr) {
@@ -84,8 +85,8 @@ func causesIn(file *ast.File) []string {
 	return slices.Compact(causes)
 }
 
-func TestFilesThatSpellOutCausesAgree(t *testing.T) {
-	for path, causes := range spelledOut {
+func TestStringLiteralsMatchTheConstants(t *testing.T) {
+	for path, causes := range literalCauses {
 		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join("../..", path), nil, 0)
 		if err != nil {
 			t.Fatal(err)

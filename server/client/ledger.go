@@ -56,7 +56,8 @@ func (c *Client) AppendAll(ctx context.Context, bodies ...[]byte) ([]Place, erro
 		err = fmt.Errorf("it has %d places for %d bodies", len(all.Entries), len(bodies))
 	}
 	if err != nil {
-		// The server has reported success, so the error must not say that nothing was appended.
+		// The request succeeded, but its response is malformed. Return an UnknownError, because
+		// the records may be in the ledger, and a caller that retries could append them twice.
 		return nil, &UnknownError{fmt.Errorf("reading the answer: %w", err)}
 	}
 

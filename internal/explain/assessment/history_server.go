@@ -181,7 +181,8 @@ func (h *History) campaigned(k uint64, at raft.Time, note *raft.Note, n *trace.N
 
 	// With pre-vote, a timeout never leads directly to a new term.
 	timedOutDespiteLeader := !e.Pre && note.Why == raft.WhyElectionTimeout && h.service == Available
-	// The server may time out once more after the network is healed.
+	// A server that did not receive the leader's messages may time out once more after the network
+	// is healed. Attribute that election to the same cause as the previous one.
 	repeatsUnheard := last.Unheard && last.Term > h.leader.Term && last.Term+1 == e.Term
 	e.Unheard = timedOutDespiteLeader &&
 		(!facts.Delivers(s, h.leader.Server, n.ID) || repeatsUnheard)

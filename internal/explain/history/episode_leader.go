@@ -63,7 +63,8 @@ func electionOf(known []*Episode, e *Event) *Episode {
 		isTermUnknown := p.Term == 0 || e.Term == 0
 		isLatest := k == len(known)-1
 		sameTerm := (e.Term != 0 && p.Term == e.Term) || (isLatest && isTermUnknown)
-		// A server wins each term once, unless the cluster has lost all its data.
+		// A server wins a given term only once. A second win is therefore a separate episode: the
+		// cluster has lost all its data, and its terms have started over.
 		wonBefore := e.Kind != Follows && !e.Polled && p.Events[0].Kind != Follows
 		if p.Servers[0] == e.leader() && sameTerm && !wonBefore {
 			return p

@@ -117,7 +117,7 @@ func (c *code) isReadFromThis(name string) bool {
 		if c.token(i - 2).Is(js.ThisToken) {
 			return true
 		}
-		// The name may also be in a destructuring pattern, as in "const { name } = this".
+		// A field can also be read from "this" by destructuring, as in "const { name } = this".
 		return c.chainStart(i) == i && c.token(c.token(c.parents[i]).Last+2).Is(js.ThisToken)
 	})
 }

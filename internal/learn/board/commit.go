@@ -39,10 +39,9 @@ func futureLeaders(p *Position) (leaders []Log, complete bool) {
 				next := queue[0]
 				next[follower] = own[:commonLength(own, l)+1]
 
-				// Symmetry reduction: sorting gives the same key to states that differ only in
-				// which server has which log. The key is not sorted if a server is gone
-				// (permanently down). Such a server cannot vote or lead, so it is not
-				// interchangeable with the others.
+				// Symmetry reduction: sort the key, so that states that differ only by a
+				// permutation of the servers are merged. This is valid only if no server is
+				// permanently down (p.Gone), because such a server cannot vote or lead.
 				key := next
 				if len(p.Gone) == 0 {
 					slices.Sort(key[:len(logs)])

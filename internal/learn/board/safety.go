@@ -141,10 +141,9 @@ func findErasure(p *Position, entry Log) []Round {
 				copy(next[:], logs)
 				next[follower] = own[:commonLength(own, l)+1]
 
-				// Symmetry reduction: the key is sorted, so that states that differ only in which
-				// server has which log are merged. The key is not sorted if a server is gone
-				// (permanently down): that server cannot vote or lead, so it is not interchangeable
-				// with the others.
+				// Symmetry reduction: sort the key, so that states that differ only by a
+				// permutation of the servers are merged. This is valid only if no server is
+				// permanently down (p.Gone), because such a server cannot vote or lead.
 				key := next
 				if len(p.Gone) == 0 {
 					slices.Sort(key[:])

@@ -26,7 +26,8 @@ const missedWrite = `campaign S1; run 200ms; cut S1 S3; propose x=5; run until e
 const unanswered = `campaign S1; run 200ms; propose x=5; run until saved = 2 on S2 S3; kill S1;
 	campaign S2; run 200ms; > go;`
 
-// lateRequest leaves S2 in term 2, while the request of S1 for term 1 is still on its way to S2.
+// lateRequest is a script after which S2 is in term 2, and S1's RequestVote for term 1 is still in
+// flight to S2.
 const lateRequest = `cut S1 S3; link S1 > S2 delay=200ms; campaign S3; run 1ms; campaign S3; run 80ms;
 	> go; campaign S1; run 90ms;`
 

@@ -271,8 +271,8 @@ func (r reason) checkWin(s *server) error {
 // client's retry changes a log first, because the claim is about the logs of this moment.
 func (c claim) winsUnopposed() bool {
 	set := c.settings()
-	// A partition without groups isolates each server from all others, so that the voters stop
-	// hearing a leader.
+	// A partition without groups isolates each server from all others, so that no voter receives
+	// heartbeats from a leader.
 	silence := []trace.Command{
 		{Kind: trace.CommandSet, Setting: trace.SettingLoss},
 		{Kind: trace.CommandSet, Setting: trace.SettingElections,

@@ -126,8 +126,9 @@ func readText(text string, highestTerm int) (*Reading, *Error) {
 	if read != readLiterally {
 		assumedTerm := s.highestTerm
 		r.chooseNumbers(s, read)
-		// applyRoles has compared the stated terms with numbers that have turned out not to be
-		// terms. It may have dropped the leader, so read the text again with the right value.
+		// applyRoles assumed that the numbers in the logs are terms, and ignored any stated term
+		// below them. If chooseNumbers has read them as lengths, indexes or digits instead, that
+		// may have dropped the leader, so read the text again with the corrected highestTerm.
 		if highestTerm == none && s.highestTerm < assumedTerm {
 			return readText(text, s.highestTerm)
 		}

@@ -142,7 +142,7 @@ func startsWithBullet(tokens []string) bool {
 }
 
 // hasLogAfterBrackets reports whether a log seems to follow directly after the first three tokens,
-// which are a number in round brackets. In "(2) 1 1" a log follows, so "(2)" is a server's name.
+// which are a number in parentheses. In "(2) 1 1" a log follows, so "(2)" is a server's name.
 func hasLogAfterBrackets(tokens []string) bool {
 	return hasContent(tokens[3:]) && !onlyRoles(tokens[3:]) &&
 		!isOneOf(tokens[3], ",", ";", "|", "(")

@@ -197,8 +197,8 @@ func (p *pipeConn) writeLoop() {
 		}
 		clear(done)
 
-		// ShutdownFrame tells the client that its unanswered requests were not accepted, so it must
-		// come after the responses to the accepted ones.
+		// A client that receives ShutdownFrame treats its pending requests as not accepted, so the
+		// frame must be sent after the responses to all accepted requests.
 		if draining && p.idle() {
 			draining = false
 			watchdog.Reset(p.StreamTime)

@@ -224,7 +224,7 @@ func TestTheLastWorkingAddressIsSavedWhileAPeerIsDown(t *testing.T) {
 		b.try(test.peer, isThere)
 		b.Save()
 
-		// The Book moves on to another address. A connection to any other peer then saves it.
+		// The Book fails over to another address. A connection to peer 4 then triggers a save.
 		b.try(test.peer, failsLong)
 		b.try(4, isThere)
 		b.Save()
