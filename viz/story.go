@@ -22,7 +22,7 @@ type story struct {
 // is described at once.
 func (s *story) update(next status.Answer, in *panel.Input, wall raft.Time) status.Answer {
 	a := in.Assessment
-	incident := a.Episodes.Of(assessment.Incident)
+	incident := a.Occurrences.Of(assessment.Incident)
 	if incident == nil || incident.Incident != assessment.NetworkChange {
 		*s = story{}
 		return next

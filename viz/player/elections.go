@@ -16,7 +16,7 @@ type Election struct {
 	Failover raft.Time
 }
 
-func electionOf(e assessment.Episode) Election {
+func electionOf(e assessment.Occurrence) Election {
 	return Election{Winner: e.Server, At: e.At, Took: e.Took, Failover: e.Failover}
 }
 
@@ -46,7 +46,7 @@ func (p *Player) observeElection(k uint64, ev *trace.Event) {
 	p.complete(episodeOf(won), ev.At)
 }
 
-func episodeOf(won assessment.Episode) Episode {
+func episodeOf(won assessment.Occurrence) Episode {
 	e := Episode{Kind: EpisodeElection, Node: won.Server, Start: won.At - won.Took, End: won.At,
 		election: electionOf(won)}
 	if won.Failover <= maxFailover {

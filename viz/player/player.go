@@ -124,7 +124,7 @@ func (p *Player) Line() *world.Timeline { return p.line }
 // ReceiptLog returns the history of the visitor's requests in the whole timeline.
 func (p *Player) ReceiptLog() *receipts.Log { return &p.yours }
 
-// History returns the episodes of the whole timeline.
+// History returns the occurrences of the whole timeline.
 func (p *Player) History() *assessment.History { return &p.history }
 
 // Input returns what the assessment of the playback position is made from. The receipts are

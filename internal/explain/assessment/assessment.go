@@ -27,7 +27,7 @@ type Input struct {
 	Now      raft.Time
 	Receipts []receipts.Receipt
 	Example  *receipts.Receipt // see receipts.Log.OpenExample
-	// History holds the episodes of the run, of whose events the first Ordinal have happened.
+	// History holds the occurrences of the run, of whose events the first Ordinal have happened.
 	History *History
 	Ordinal uint64
 	// Lost is the entry of any client's write that the property checks have found to be lost.
@@ -101,8 +101,8 @@ type Assessment struct {
 	// Conditions has the conditions of a live cluster, the worst first.
 	Conditions []Condition
 
-	Episodes Episodes // of the whole cluster
-	Outages  Outages
+	Occurrences Occurrences // of the whole cluster
+	Outages     Outages
 
 	blocked   []bool // by the positions of the sender and the receiver; empty if no link is blocked
 	everyone  []raft.NodeID
@@ -162,7 +162,7 @@ func (a *Assessment) assessDetails(in *Input) {
 	a.assessElections()
 	a.assessFormer(in)
 	a.assessRequests(in)
-	a.assessEpisodes(in)
+	a.assessOccurrences(in)
 	a.assessLateCommits(in.State)
 	a.assessHarm(in.State.Broken)
 	a.assessSettings(in)
@@ -183,7 +183,7 @@ func (m *Assessor) assessService(in *Input) *Assessment {
 func (m *Assessor) assessServers(in *Input) *Assessment {
 	a, s := &m.result, in.State
 	*a = Assessment{Now: max(in.Now, s.At), Source: sourceOf(in), Requests: a.Requests[:0],
-		Others: a.Others[:0], Episodes: a.Episodes[:0], blocked: a.blocked[:0],
+		Others: a.Others[:0], Occurrences: a.Occurrences[:0], blocked: a.blocked[:0],
 		everyone: a.everyone[:0], lost: in.Lost, Conditions: a.Conditions[:0],
 		Outages: Outages{Periods: a.Outages.Periods[:0]},
 		Servers: slices.Grow(a.Servers[:0], len(s.Nodes))[:len(s.Nodes)]}

@@ -61,8 +61,8 @@ func TestBlameNamesTheFaultsThatSufficeAndAreNeeded(t *testing.T) {
 func TestARemovedServerThatDeposesTheLeaderIsRecorded(t *testing.T) {
 	a := assess(t, "preVote off\n"+led+"partition S5 | S1 S2 S3 S4\nchange remove S5\nrun 200ms\n"+
 		"healAll\ncampaign S5\nrun 15ms")
-	e := a.Episodes.Of(assessment.Disruption)
+	e := a.Occurrences.Of(assessment.Disruption)
 	if e == nil || !e.Removed || e.Server != 1 || e.Peer != 5 || !a.Server(5).RemovedButRuns() {
-		t.Errorf("got the episode %+v, want one in which the removed S5 deposes S1", e)
+		t.Errorf("got the occurrence %+v, want one in which the removed S5 deposes S1", e)
 	}
 }

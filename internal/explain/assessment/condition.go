@@ -245,6 +245,6 @@ func (a *Assessment) interfered(in *Input, s *Server, within raft.Time) bool {
 	if in.History == nil {
 		return false
 	}
-	e := in.History.server(s.ID).episodes[Interference].before(in.Ordinal)
-	return e != &noEpisode && e.At >= a.Now-within-margin
+	e := in.History.server(s.ID).occurrences[Interference].before(in.Ordinal)
+	return e != &noOccurrence && e.At >= a.Now-within-margin
 }

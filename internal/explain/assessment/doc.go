@@ -15,8 +15,8 @@
 //   - guarantees.go: do Raft's guarantees hold, and which servers show that they do not?
 //   - request.go: what became of each request, and what is it waiting for?
 //   - entry.go: where is a log entry, and is it committed?
-//   - history.go, history_server.go: the episodes of a run, recorded from its events
-//   - episode.go: which of them still matter?
+//   - history.go, history_server.go: the occurrences of a run, recorded from its events
+//   - occurrence.go: which of them still matter?
 //   - condition.go, condition_link.go: which servers and links of a live cluster have a problem?
 //   - settings.go, forecast.go, tolerance.go: what will happen, and what could?
 //   - list.go: the lists of servers that statements name

@@ -152,6 +152,6 @@ func (m *Assessor) findGroup(hub *Server, state *trace.State) bool {
 // Recoverable counts the voters that are running, or can run again.
 func (a *Assessment) Recoverable() Tally {
 	return a.Count(a.Voters(), func(s *Server) bool {
-		return s.Liveness != Gone && s.Episodes.Of(FailedStart) == nil
+		return s.Liveness != Gone && s.Occurrences.Of(FailedStart) == nil
 	})
 }

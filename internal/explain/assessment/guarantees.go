@@ -121,7 +121,7 @@ func (a *Assessment) assessHarm(broken []trace.Violation) {
 	a.assessBlame(broken)
 	for i := range a.Servers {
 		s := &a.Servers[i]
-		if e := s.Episodes.Of(Truncation); e != nil {
+		if e := s.Occurrences.Of(Truncation); e != nil {
 			s.Harm.Erased = a.erasedBy(s, e, lost)
 		}
 	}
@@ -148,7 +148,7 @@ func (a *Assessment) assessHarm(broken []trace.Violation) {
 
 // erasedBy returns a committed entry among those that a server has truncated, or the zero Entry. It
 // prefers the lost write, and then an entry that is not empty.
-func (a *Assessment) erasedBy(s *Server, truncation *Episode, lost Entry) (erased Entry) {
+func (a *Assessment) erasedBy(s *Server, truncation *Occurrence, lost Entry) (erased Entry) {
 	first := truncation.Entry
 	if lost.Term == first.Term && first.Index <= lost.Index && lost.Index <= truncation.Last &&
 		s.Lacks(lost) {

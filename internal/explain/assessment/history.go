@@ -9,18 +9,18 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// maxEpisodes limits the episodes of one kind and server, and the outages. A History forgets older
-// ones.
-const maxEpisodes = 1024
+// maxOccurrences limits the occurrences of one kind and server, and the outages. A History
+// forgets older ones.
+const maxOccurrences = 1024
 
 // never is an ordinal that no event has.
 const never = ^uint64(0)
 
-// History records the episodes of a run, so that any position in it can be assessed. Call Before
+// History records the occurrences of a run, so that any position in it can be assessed. Call Before
 // and After for each event. The zero History is empty and ready to use.
 type History struct {
 	servers []serverHistory
-	cluster [numEpisodeKinds]timeline
+	cluster [numOccurrenceKinds]timeline
 	outages []Period
 	unseen  []uint64 // the ordinals at which a new leader appeared without an observed outage
 	since   raft.Time
@@ -36,11 +36,11 @@ type History struct {
 	servedK      uint64 // the last ordinal after which leader was available
 }
 
-// timeline holds the episodes of one kind in the order of their events.
-type timeline []Episode
+// timeline holds the occurrences of one kind in the order of their events.
+type timeline []Occurrence
 
-// noEpisode stands for an episode that has not happened. It is never written.
-var noEpisode Episode
+// noOccurrence stands for an occurrence that has not happened. It is never written.
+var noOccurrence Occurrence
 
 func (t timeline) count(k uint64) int {
 	if len(t) == 0 || t[len(t)-1].ordinal < k {
@@ -49,30 +49,30 @@ func (t timeline) count(k uint64) int {
 	return sort.Search(len(t), func(i int) bool { return t[i].ordinal >= k })
 }
 
-// before returns the last episode among the first k events, or &noEpisode.
-func (t timeline) before(k uint64) *Episode {
+// before returns the last occurrence among the first k events, or &noOccurrence.
+func (t timeline) before(k uint64) *Occurrence {
 	if n := t.count(k); n > 0 {
 		return &t[n-1]
 	}
-	return &noEpisode
+	return &noOccurrence
 }
 
-func (t timeline) latest() *Episode { return t.before(never) }
+func (t timeline) latest() *Occurrence { return t.before(never) }
 
 // appendBounded appends an item, and forgets the oldest quarter of a list that is full.
 func appendBounded[S ~[]T, T any](list S, item T) S {
-	if len(list) >= maxEpisodes {
-		list = slices.Delete(list, 0, maxEpisodes/4)
+	if len(list) >= maxOccurrences {
+		list = slices.Delete(list, 0, maxOccurrences/4)
 	}
 	return append(list, item)
 }
 
-// add records an episode of the k-th event.
-func (h *History) add(k uint64, at raft.Time, e Episode) {
+// add records an occurrence of the k-th event.
+func (h *History) add(k uint64, at raft.Time, e Occurrence) {
 	e.ordinal, e.At = k, at
 	list := &h.cluster[e.Kind]
 	if e.Kind < Election {
-		list = &h.server(e.Server).episodes[e.Kind]
+		list = &h.server(e.Server).occurrences[e.Kind]
 	}
 	*list = appendBounded(*list, e)
 }
@@ -98,7 +98,7 @@ func (h *History) Before(k uint64, ev *trace.Event, s *trace.State) {
 			h.server(n.ID).remember(n)
 			h.incident(k, ev.At, Crash, n)
 			if n.Role == raft.Leader {
-				h.add(k, ev.At, Episode{Kind: LeaderCrash, Server: n.ID, Term: n.Term})
+				h.add(k, ev.At, Occurrence{Kind: LeaderCrash, Server: n.ID, Term: n.Term})
 			}
 		}
 	case trace.Stopped:
@@ -118,7 +118,7 @@ func (h *History) Before(k uint64, ev *trace.Event, s *trace.State) {
 	case trace.Violation:
 		if body.Check == "broken" && len(body.Nodes) == 1 {
 			if n := facts.Node(s, body.Nodes[0]); n != nil && !n.Alive {
-				h.add(k, ev.At, Episode{Kind: FailedStart, Server: n.ID})
+				h.add(k, ev.At, Occurrence{Kind: FailedStart, Server: n.ID})
 			}
 		}
 	}
@@ -144,7 +144,7 @@ func (h *History) started(k uint64, ev *trace.Event, s *trace.State) {
 // appeared records a new server whose start was not observed: an observer connects to a live server
 // only after it has started. The founders also appear one by one, but before any incident.
 func (h *History) appeared(k uint64, ev *trace.Event, s *trace.State) {
-	if last := h.cluster[Incident].latest(); len(s.Nodes) > h.nodes && last != &noEpisode {
+	if last := h.cluster[Incident].latest(); len(s.Nodes) > h.nodes && last != &noOccurrence {
 		if id := s.Nodes[len(s.Nodes)-1].ID; last.Server != id {
 			h.incident(k, ev.At, Join, &trace.NodeState{ID: id})
 		}
@@ -157,7 +157,7 @@ const StartupTime = 100 * raft.Millisecond
 
 // incident records a fault or a repair of a server, which is nil for the network or a setting.
 func (h *History) incident(k uint64, at raft.Time, kind IncidentKind, n *trace.NodeState) {
-	e := Episode{Kind: Incident, Incident: kind}
+	e := Occurrence{Kind: Incident, Incident: kind}
 	if h.service == Available {
 		e.Peer, e.Term = h.leader.Server, h.leader.Term
 	}
@@ -193,12 +193,12 @@ func (h *History) After(k uint64, ev *trace.Event, s *trace.State) {
 		h.findLoss(k, ev.At, facts.Node(s, body.Node), false)
 	case trace.Started:
 		h.findLoss(k, ev.At, facts.Node(s, ev.ID.Node), true)
-		// An empty episode ends an earlier step-down, which does not explain a restarted follower.
-		h.add(k, ev.At, Episode{Kind: StepDown, Server: ev.ID.Node})
+		// An empty one ends an earlier step-down, which does not explain a restarted follower.
+		h.add(k, ev.At, Occurrence{Kind: StepDown, Server: ev.ID.Node})
 	}
 	if ev.Body.Kind() == trace.KindNewHistory || termWasLost(s, h.leader.Term) {
 		h.leader = Leadership{} // terms and indexes start again
-		h.add(k, ev.At, Episode{Kind: Election})
+		h.add(k, ev.At, Occurrence{Kind: Election})
 	}
 	h.observeService(k, ev, s)
 }
@@ -255,7 +255,7 @@ func hasEntries(s *trace.State) bool {
 
 // elected records the leader of a new term.
 func (h *History) elected(k uint64, ev *trace.Event, l *Server) {
-	e := Episode{Kind: Election, Server: l.ID, Term: l.Term}
+	e := Occurrence{Kind: Election, Server: l.ID, Term: l.Term}
 	var outage Period
 	if n := len(h.outages); n > 0 {
 		outage = h.outages[n-1]
@@ -277,13 +277,13 @@ func (h *History) elected(k uint64, ev *trace.Event, l *Server) {
 
 // LastElection returns the last election up to a time whose campaign was observed, and the ordinal
 // of the event that decided it. Its Server is 0 if there is none. A term of 0 matches any term.
-func (h *History) LastElection(until raft.Time, term raft.Term) (Episode, uint64) {
+func (h *History) LastElection(until raft.Time, term raft.Term) (Occurrence, uint64) {
 	for _, e := range slices.Backward(h.cluster[Election]) {
 		if e.At <= until && e.Took > 0 && (term == 0 || e.Term == term) {
 			return e, e.ordinal
 		}
 	}
-	return Episode{}, 0
+	return Occurrence{}, 0
 }
 
 // Outages returns the outages of the whole run, oldest first. The caller must not modify them.
@@ -307,8 +307,8 @@ func (h *History) Branch(k uint64, s *trace.State) History {
 	}
 	for i := range h.servers {
 		own := b.server(h.servers[i].id)
-		for kind, t := range h.servers[i].episodes {
-			own.episodes[kind] = slices.Clone(t[:t.count(k)])
+		for kind, t := range h.servers[i].occurrences {
+			own.occurrences[kind] = slices.Clone(t[:t.count(k)])
 		}
 	}
 	b.unseen = slices.DeleteFunc(slices.Clone(h.unseen), func(o uint64) bool { return o >= k })

@@ -1,6 +1,6 @@
 package assessment
 
-// This file records the episodes of single servers.
+// This file records the occurrences of single servers.
 
 import (
 	"slices"
@@ -15,9 +15,9 @@ import (
 const maxServers = 512
 
 type serverHistory struct {
-	id       raft.NodeID
-	episodes [Election]timeline
-	received delivery
+	id          raft.NodeID
+	occurrences [Election]timeline
+	received    delivery
 	// These describe its state just before a crash or a start.
 	vote raft.NodeID
 	term raft.Term
@@ -42,7 +42,7 @@ func (h *History) delivered(k uint64, ev *trace.Event, d *trace.Delivered, s *tr
 		if f := &s.Flights[i]; f.Msg == d.Msg && f.Copy == d.Copy {
 			received.term, received.delayed = f.Message.Term, f.Begun > 0
 			if m, ok := f.Message.Body.(*raft.AppendEntries); ok && m.Heartbeat() {
-				h.add(k, ev.At, Episode{Kind: Heartbeat, Server: ev.ID.Node, Peer: received.from,
+				h.add(k, ev.At, Occurrence{Kind: Heartbeat, Server: ev.ID.Node, Peer: received.from,
 					Term: received.term})
 			}
 			return
@@ -80,10 +80,10 @@ func (h *History) findLoss(k uint64, at raft.Time, n *trace.NodeState, started b
 	had := h.server(n.ID)
 	hasNoVoteInTerm := n.Term == had.term && n.Vote == 0
 	if had.vote != 0 && (n.Term < had.term || hasNoVoteInTerm) {
-		h.add(k, at, Episode{Kind: VoteLoss, Server: n.ID, Peer: had.vote, Term: had.term})
+		h.add(k, at, Occurrence{Kind: VoteLoss, Server: n.ID, Peer: had.vote, Term: had.term})
 	}
 	if had.last.Index > n.Log.Last().Index {
-		h.add(k, at, Episode{Kind: EntryLoss, Server: n.ID, Entry: had.last,
+		h.add(k, at, Occurrence{Kind: EntryLoss, Server: n.ID, Entry: had.last,
 			Saved: started || n.Down == downcause.Wiped || n.Down == downcause.DataLost})
 	}
 	had.vote, had.last = 0, Entry{}
@@ -92,7 +92,7 @@ func (h *History) findLoss(k uint64, at raft.Time, n *trace.NodeState, started b
 // campaignStart returns when a server began its campaign for a term, including the pre-vote. It
 // returns 0 if that was not observed.
 func (s *serverHistory) campaignStart(term raft.Term) (start raft.Time) {
-	for _, e := range slices.Backward(s.episodes[Campaign]) {
+	for _, e := range slices.Backward(s.occurrences[Campaign]) {
 		if e.Term != term {
 			break
 		}
@@ -114,12 +114,12 @@ func (h *History) sent(k uint64, ev *trace.Event, m *raft.Message, n *trace.Node
 		grantsCurrentVote := body.Granted && !body.Pre && body.ForTerm == n.Term
 		isVoteSaved := n.SavedTerm == n.Term && n.SavedVote == n.Vote
 		if grantsCurrentVote && !isVoteSaved {
-			h.add(k, ev.At, Episode{Kind: EarlyVote, Server: n.ID, Term: n.Term})
+			h.add(k, ev.At, Occurrence{Kind: EarlyVote, Server: n.ID, Term: n.Term})
 		}
 	case *raft.AppendEntriesReply:
 		if body.Success && body.Match > n.SavedLast.Index {
 			term, _ := n.Log.TermAt(body.Match)
-			h.add(k, ev.At, Episode{Kind: EarlyAck, Server: n.ID,
+			h.add(k, ev.At, Occurrence{Kind: EarlyAck, Server: n.ID,
 				Entry: Entry{Index: body.Match, Term: term}})
 		}
 	}
@@ -128,7 +128,7 @@ func (h *History) sent(k uint64, ev *trace.Event, m *raft.Message, n *trace.Node
 // decided records a decision of the server n. s is the state before the decision.
 func (h *History) decided(k uint64, ev *trace.Event, note *raft.Note, n *trace.NodeState,
 	s *trace.State) {
-	e := Episode{Server: n.ID, Term: note.Term}
+	e := Occurrence{Server: n.ID, Term: note.Term}
 	switch note.Kind {
 	case raft.NoteBecamePreCand, raft.NoteBecameCandidate:
 		h.campaigned(k, ev.At, note, n, s)
@@ -173,8 +173,8 @@ func (h *History) decided(k uint64, ev *trace.Event, note *raft.Note, n *trace.N
 
 func (h *History) campaigned(k uint64, at raft.Time, note *raft.Note, n *trace.NodeState,
 	s *trace.State) {
-	last := h.server(n.ID).episodes[Campaign].latest()
-	e := Episode{Kind: Campaign, Server: n.ID, Term: note.Term,
+	last := h.server(n.ID).occurrences[Campaign].latest()
+	e := Occurrence{Kind: Campaign, Server: n.ID, Term: note.Term,
 		Pre: note.Kind == raft.NoteBecamePreCand,
 		TimedOut: note.Why == raft.WhyElectionTimeout ||
 			(note.Why == raft.WhyPreVoteWon && last.TimedOut)}
@@ -194,8 +194,8 @@ func (h *History) campaigned(k uint64, at raft.Time, note *raft.Note, n *trace.N
 }
 
 func (h *History) voted(k uint64, at raft.Time, id, candidate raft.NodeID, term raft.Term) {
-	e := Episode{Kind: Vote, Server: id, Peer: candidate, Term: term}
-	last := *h.server(id).episodes[Vote].latest()
+	e := Occurrence{Kind: Vote, Server: id, Peer: candidate, Term: term}
+	last := *h.server(id).occurrences[Vote].latest()
 	h.add(k, at, e)
 	if last.Term == term && last.Peer != candidate {
 		e.Kind, e.Other = SecondVote, last.Peer
@@ -214,9 +214,9 @@ func (h *History) findDisruption(k uint64, at raft.Time, leader *trace.NodeState
 
 	working := h.service == Available || h.service == Superseded
 	config := facts.ConfigFor(s, leader)
-	found := Episode{Kind: Disruption, Server: leader.ID, Term: term}
+	found := Occurrence{Kind: Disruption, Server: leader.ID, Term: term}
 	for i := range h.servers {
-		for _, e := range slices.Backward(h.servers[i].episodes[Campaign]) {
+		for _, e := range slices.Backward(h.servers[i].occurrences[Campaign]) {
 			if e.Term < term {
 				break
 			}
@@ -239,7 +239,7 @@ func (h *History) findDisruption(k uint64, at raft.Time, leader *trace.NodeState
 
 // deposed records why a leader has stepped down, as a Resignation. The caller must first call
 // findDisruption for the same event.
-func (h *History) deposed(k uint64, at raft.Time, e Episode) {
+func (h *History) deposed(k uint64, at raft.Time, e Occurrence) {
 	if d := h.cluster[Disruption].latest(); d.ordinal == k && d.Peer != 0 && !d.Removed {
 		e.Peer, e.Unheard = d.Peer, true
 	}
@@ -250,8 +250,8 @@ func (h *History) deposed(k uint64, at raft.Time, e Episode) {
 }
 
 // truncation describes the entries of one term with which a truncation starts.
-func (h *History) truncation(note *raft.Note, n *trace.NodeState) Episode {
-	e := Episode{Kind: Truncation, Server: n.ID, Last: note.From,
+func (h *History) truncation(note *raft.Note, n *trace.NodeState) Occurrence {
+	e := Occurrence{Kind: Truncation, Server: n.ID, Last: note.From,
 		Entry: Entry{Index: note.From, Term: note.LogTerm}}
 	for _, run := range n.Log.Runs {
 		if run.From <= note.From && note.From <= run.To {
@@ -303,7 +303,7 @@ func (h *History) recordInterference(k uint64, ev *trace.Event, s *trace.State) 
 	}
 	for _, id := range servers {
 		if id != 0 {
-			h.add(k, ev.At, Episode{Kind: Interference, Server: id})
+			h.add(k, ev.At, Occurrence{Kind: Interference, Server: id})
 		}
 	}
 }

@@ -23,7 +23,7 @@ func (a *Assessment) assessLateCommits(state *trace.State) {
 		}
 		// For a short time after a late commit, the commit is still on the screen. The label
 		// "cannot commit" would seem to contradict it.
-		if e := l.Episodes.Of(Commit); e != nil && a.Now-e.At <= RecentTime {
+		if e := l.Occurrences.Of(Commit); e != nil && a.Now-e.At <= RecentTime {
 			l.CommitsLate = true
 			continue
 		}

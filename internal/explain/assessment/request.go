@@ -325,7 +325,7 @@ func (a *Assessment) waitOf(r *Request, outcome raft.Outcome, due raft.Time,
 
 // Within reports whether the first or the last entry of a write is among those that a server has
 // truncated.
-func (r *Request) Within(truncation *Episode) bool {
+func (r *Request) Within(truncation *Occurrence) bool {
 	return slices.ContainsFunc(r.copies[:], func(e Entry) bool {
 		return e.Term == truncation.Entry.Term && truncation.Entry.Index <= e.Index &&
 			e.Index <= truncation.Last

@@ -60,7 +60,7 @@ func justRefused(a *assessment.Assessment) bool {
 	if len(a.Requests) == 0 {
 		return false
 	}
-	r, incident := &a.Requests[len(a.Requests)-1], a.Episodes.Of(assessment.Incident)
+	r, incident := &a.Requests[len(a.Requests)-1], a.Occurrences.Of(assessment.Incident)
 	hasLaterIncident := incident != nil && incident.At > r.EndedAt
 	return r.Outcome == assessment.Refused && isRecent(a, r.EndedAt) &&
 		!clusterComesFirst(a, r.At) && !hasLaterIncident
@@ -100,7 +100,7 @@ const electionTime = raft.Second
 // zero Answer. It replaces the Headline in fast playback: the election will be over before its
 // headline can be read, but the trigger stays true.
 func Trigger(a *assessment.Assessment) Answer {
-	b, e := builder{a: a}, a.Episodes.Of(assessment.Incident)
+	b, e := builder{a: a}, a.Occurrences.Of(assessment.Incident)
 	if e == nil || a.Now-e.At >= electionTime || !a.Service.Out() ||
 		a.Forecast == assessment.Blocked || a.Stalled() {
 		return b.Answer
@@ -192,7 +192,7 @@ func (b *builder) cluster() {
 	}
 
 	b.clusterTitle()
-	if e := a.Episodes.Of(assessment.Disruption); e != nil && !a.Stalled() {
+	if e := a.Occurrences.Of(assessment.Disruption); e != nil && !a.Stalled() {
 		if !b.first(cluster, DisruptedByRemoved) && isRecent(a, e.At) {
 			b.first(cluster, Disrupted)
 		}

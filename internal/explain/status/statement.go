@@ -86,7 +86,7 @@ type Statement struct {
 	Entry           assessment.Entry
 	Count           assessment.Tally
 	Number          int64
-	// At is when the episode happened, or the request was made. Span is a duration.
+	// At is when the occurrence happened, or the request was made. Span is a duration.
 	At, Span     raft.Time
 	Text, Remark string
 	Timeouts     Timeouts

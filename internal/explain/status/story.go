@@ -20,7 +20,7 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 		return b.Answer, false
 	}
 
-	incident := a.Episodes.Of(assessment.Incident)
+	incident := a.Occurrences.Of(assessment.Incident)
 	if r := a.Newest(func(r *assessment.Request) bool {
 		// The changes that add or replace a server are part of that incident, unless they fail.
 		failed := r.Outcome == assessment.Refused || r.Outcome == assessment.OutcomeUnknown
@@ -80,7 +80,7 @@ func (b *builder) partitionStory() bool {
 	a := b.a
 	resignation := First(a, cluster, resignationKinds...)
 	campaigns := SmallerSideCampaigns.About(a, cluster)
-	if e := a.Episodes.Of(assessment.Election); e != nil && e.At > campaigns.At {
+	if e := a.Occurrences.Of(assessment.Election); e != nil && e.At > campaigns.At {
 		campaigns = Statement{} // the new leader comes first, until the next campaign
 	}
 
@@ -111,7 +111,7 @@ func (b *builder) partitionStory() bool {
 // made or has ended. If so, the story describes that effect instead of the request. It returns
 // false for a write that a leader is working on, or whose outcome breaks a promise to the client.
 func partitionComesFirst(a *assessment.Assessment, r *assessment.Request) bool {
-	incident := a.Episodes.Of(assessment.Incident)
+	incident := a.Occurrences.Of(assessment.Incident)
 	if incident == nil || incident.Incident != assessment.NetworkChange || r.Outcome.Harmed() {
 		return false
 	}

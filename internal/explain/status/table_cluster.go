@@ -23,7 +23,7 @@ func (c on) stoppedAsLeader(s *server, term raft.Term) bool {
 	if s.Liveness == assessment.Paused {
 		return s.Role == raft.Leader
 	}
-	e := s.Episodes.Of(assessment.LeaderCrash)
+	e := s.Occurrences.Of(assessment.LeaderCrash)
 	return (e != nil && e.Term == term) || !c.a.Outages.HadLeader
 }
 
@@ -102,12 +102,12 @@ var (
 		long:   "{server} stepped down earlier, because it saw a higher term, {term}.",
 		detail: "{peer} had raised its term while it was cut off. Pre-vote prevents this.",
 		holds:  func(c on) bool { e := c.disruption(); return e != nil && !e.Removed },
-		args:   func(c on) Statement { return fromEpisode(c.disruption()) }}
+		args:   func(c on) Statement { return fromOccurrence(c.disruption()) }}
 	DisruptedByRemoved = &Kind{name: "leader.disruptedByRemoved", section: "6, thesis 4.2.3",
 		long: "{peer} was removed, but started an election anyway: its term {term} deposed the " +
 			"leader {server}.",
 		holds: func(c on) bool { e := c.disruption(); return e != nil && e.Removed },
-		args:  func(c on) Statement { return fromEpisode(c.disruption()) }}
+		args:  func(c on) Statement { return fromOccurrence(c.disruption()) }}
 	OnlyLeaders = &Kind{name: "leader.needed", section: "5.3",
 		title: "Nothing can be committed now", long: "Only a leader commits entries.",
 		holds: func(c on) bool { return c.a.Service.Out() && c.a.Find((*server).Leads) == nil }}
@@ -120,7 +120,7 @@ var (
 		args:  func(c on) Statement { return Statement{Remark: c.s.AlarmName, Text: c.s.Alarm} }}
 )
 
-func (c on) disruption() *assessment.Episode { return c.a.Episodes.Of(assessment.Disruption) }
+func (c on) disruption() *assessment.Occurrence { return c.a.Occurrences.Of(assessment.Disruption) }
 
 func (c on) available() bool {
 	return c.s == c.a.Leader && c.s.Runs() && c.a.Service == assessment.Available &&

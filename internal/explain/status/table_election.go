@@ -28,7 +28,7 @@ func (c on) alone() bool {
 }
 
 func (c on) timedOut() bool {
-	e := c.episode(assessment.Campaign)
+	e := c.occurrence(assessment.Campaign)
 	return c.s.Campaigns() && e != nil && e.TimedOut
 }
 
@@ -153,7 +153,7 @@ var (
 		long: "Only asked: no election", detail: "Its term stays {term}",
 		short: "Its term stays {term}",
 		holds: func(c on) bool {
-			e := c.episode(assessment.Campaign)
+			e := c.occurrence(assessment.Campaign)
 			return c.acts(raft.Follower) && e != nil && e.Pre
 		},
 		args: func(c on) Statement { return Statement{At: c.s.Since} }}
@@ -173,10 +173,10 @@ var (
 		long: "Saw a higher term: steps down", detail: "{peer} was in term {term}",
 		short: "Steps down",
 		holds: func(c on) bool {
-			e := c.episode(assessment.StepDown)
+			e := c.occurrence(assessment.StepDown)
 			return e != nil && e.Peer != 0
 		},
-		args: func(c on) Statement { return fromEpisode(c.episode(assessment.StepDown)) }}
+		args: func(c on) Statement { return fromOccurrence(c.occurrence(assessment.StepDown)) }}
 )
 
 func nobody(*server) bool { return false }

@@ -28,7 +28,7 @@ var (
 	RepliedEarly = &Kind{name: "disk.repliedEarly", about: OfServer,
 		long: "Replied before saving {entry}", short: "Replied too early",
 		holds: func(c on) bool { return c.had(assessment.EarlyAck) && !c.a.Guarantees.Hold() },
-		args:  func(c on) Statement { return fromEpisode(c.episode(assessment.EarlyAck)) }}
+		args:  func(c on) Statement { return fromOccurrence(c.occurrence(assessment.EarlyAck)) }}
 	DiscardedEarly = &Kind{name: "disk.discardedEarly", about: OfServer,
 		long: "Discarded entries before saving the snapshot", short: "Discarded too early",
 		holds: func(c on) bool { return c.s.Runs() && c.s.Disk.SnapshotUnsaved }}
@@ -51,18 +51,21 @@ var (
 	VoteLost = &Kind{name: "disk.voteLost", about: OfServer,
 		long: "Lost its vote for {peer} in the crash", short: "Vote lost",
 		holds: func(c on) bool { return c.had(assessment.VoteLoss) },
-		args:  func(c on) Statement { return fromEpisode(c.episode(assessment.VoteLoss)) }}
+		args:  func(c on) Statement { return fromOccurrence(c.occurrence(assessment.VoteLoss)) }}
 	EntryErased = &Kind{name: "disk.entryErased", about: OfServer,
 		long: "The crash erased {entry}", detail: "It was only in memory", short: "Entry lost",
 		holds: func(c on) bool {
-			e := c.episode(assessment.EntryLoss)
+			e := c.occurrence(assessment.EntryLoss)
 			return e != nil && !e.Saved
 		},
-		args: func(c on) Statement { return fromEpisode(c.episode(assessment.EntryLoss)) }}
+		args: func(c on) Statement { return fromOccurrence(c.occurrence(assessment.EntryLoss)) }}
 	DiskLostEntry = &Kind{name: "disk.lostEntry", about: OfServer,
 		long: "Its disk has lost {entry}", short: "Entry lost",
-		holds: func(c on) bool { e := c.episode(assessment.EntryLoss); return e != nil && e.Saved },
-		args:  func(c on) Statement { return fromEpisode(c.episode(assessment.EntryLoss)) }}
+		holds: func(c on) bool {
+			e := c.occurrence(assessment.EntryLoss)
+			return e != nil && e.Saved
+		},
+		args: func(c on) Statement { return fromOccurrence(c.occurrence(assessment.EntryLoss)) }}
 	DataGone = &Kind{name: "disk.dataGone", about: OfServer,
 		long: "Its disk has neither the entries nor the snapshot", short: "Its data is gone",
 		holds: func(c on) bool { return c.cannotStart() && c.s.Disk.SnapshotUnsaved }}
@@ -141,8 +144,8 @@ var (
 		short: "Voted twice",
 		holds: func(c on) bool { return c.had(assessment.SecondVote) },
 		args: func(c on) Statement {
-			e := c.episode(assessment.SecondVote)
-			s := fromEpisode(e)
+			e := c.occurrence(assessment.SecondVote)
+			s := fromOccurrence(e)
 			s.Servers.Add(e.Other)
 			return s
 		}}
@@ -153,16 +156,16 @@ var (
 	ErasedByOldTerm = &Kind{name: "harm.erasedByOldTerm", about: OfServer, short: "Erased",
 		long: "{entry} was erased here", detail: "by a message from old term {otherTerm}",
 		holds: func(c on) bool {
-			return c.s.Harm.Erased.Index > 0 && c.episode(assessment.Truncation).OldTerm > 0
+			return c.s.Harm.Erased.Index > 0 && c.occurrence(assessment.Truncation).OldTerm > 0
 		},
 		args: func(c on) Statement {
 			return Statement{Entry: c.s.Harm.Erased,
-				OtherTerm: c.episode(assessment.Truncation).OldTerm}
+				OtherTerm: c.occurrence(assessment.Truncation).OldTerm}
 		}}
 	ErasedByDelay = &Kind{name: "harm.erasedByDelay", about: OfServer,
 		long: "{entry} was erased here", detail: "by a delayed, older message", short: "Erased",
 		holds: func(c on) bool {
-			return c.s.Harm.Erased.Index > 0 && c.episode(assessment.Truncation).Delayed
+			return c.s.Harm.Erased.Index > 0 && c.occurrence(assessment.Truncation).Delayed
 		},
 		args: func(c on) Statement { return Statement{Entry: c.s.Harm.Erased} }}
 	Disagrees = &Kind{name: "harm.disagrees", about: OfServer,

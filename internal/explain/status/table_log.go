@@ -33,8 +33,8 @@ func knownCopies(c on) Statement {
 }
 
 // committed returns a leader's last commit if that is of a write, and it counted a majority.
-func (c on) committed() *assessment.Episode {
-	e := c.episode(assessment.Commit)
+func (c on) committed() *assessment.Occurrence {
+	e := c.occurrence(assessment.Commit)
 	if e == nil || !c.countable() || 2*e.Count <= len(c.s.Config.Voters) ||
 		e.Entry.Term == 0 || c.a.IsNoop(c.s, e.Entry) { // the term is 0 if the log was not visible
 		return nil
@@ -70,7 +70,7 @@ var (
 				c.a.SavedCopies(c.s, e.Entry).Enough()
 		},
 		args: func(c on) Statement {
-			s := fromEpisode(c.committed())
+			s := fromOccurrence(c.committed())
 			s.Count, s.Number = c.s.KnownCopies(s.Entry.Index), int64(len(c.s.Config.Voters))
 			return s
 		}}
@@ -82,7 +82,7 @@ var (
 				c.a.SavedCopies(c.s, e.Entry).New.Yes < e.Count
 		},
 		args: func(c on) Statement {
-			s := fromEpisode(c.committed())
+			s := fromOccurrence(c.committed())
 			s.Count.New = assessment.Share{Yes: c.committed().Count, Of: len(c.s.Config.Voters)}
 			return s
 		}}
@@ -258,8 +258,8 @@ func (c on) receiver() *server {
 }
 
 // overwrote returns a follower's last truncation, if its leader has put another entry in its place.
-func (c on) overwrote() *assessment.Episode {
-	e := c.episode(assessment.Truncation)
+func (c on) overwrote() *assessment.Occurrence {
+	e := c.occurrence(assessment.Truncation)
 	if e == nil || !c.s.Runs() || c.s.Leads() || e.Entry.Index > c.s.Last.Index {
 		return nil
 	}
@@ -273,7 +273,7 @@ func (c on) removedTry() *assessment.Request {
 }
 
 func removedTry(c on) Statement {
-	s := fromEpisode(c.overwrote())
+	s := fromOccurrence(c.overwrote())
 	r := c.removedTry()
 	s.Op, s.Key, s.Value, s.Client = r.Op, r.Key, r.Value, r.Client
 	return s
@@ -306,7 +306,7 @@ var (
 		short: "Snapshot installed",
 		holds: func(c on) bool { return c.had(assessment.Install) },
 		args: func(c on) Statement {
-			s := fromEpisode(c.episode(assessment.Install))
+			s := fromOccurrence(c.occurrence(assessment.Install))
 			s.Number = int64(s.Entry.Index) // a snapshot starts at entry 1
 			return s
 		}}
@@ -314,14 +314,14 @@ var (
 		long: "A snapshot replaces old entries", detail: "That keeps the log short",
 		short: "New snapshot",
 		holds: func(c on) bool { return c.had(assessment.Compaction) },
-		args:  func(c on) Statement { return fromEpisode(c.episode(assessment.Compaction)) }}
+		args:  func(c on) Statement { return fromOccurrence(c.occurrence(assessment.Compaction)) }}
 	Overwritten = &Kind{name: "log.overwritten", about: OfServer, predicts: true,
 		long: "The leader overwrote {entry} here", detail: "It was never committed",
 		short: "Overwritten",
 		holds: func(c on) bool { return c.overwrote() != nil },
 		args: func(c on) Statement {
 			e := c.overwrote()
-			s := fromEpisode(e)
+			s := fromOccurrence(e)
 			s.Entry.Index = e.Last // the first one may be empty
 			return s
 		}}
@@ -331,7 +331,7 @@ var (
 			return c.overwrote() != nil && c.removedTry() == nil &&
 				c.a.Newest(func(r *assessment.Request) bool { return !r.IsAdmin() }) != nil
 		},
-		args: func(c on) Statement { return fromEpisode(c.overwrote()) }}
+		args: func(c on) Statement { return fromOccurrence(c.overwrote()) }}
 	RetryIsSafe = &Kind{name: "log.retryIsSafe", about: OfServer, predicts: true, args: removedTry,
 		long: "Your {request} is safe", detail: "Only an earlier try was removed",
 		short: "Your write is safe",

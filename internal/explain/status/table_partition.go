@@ -6,9 +6,11 @@ import (
 )
 
 // resignation returns the last time that a leader stepped down since the last incident, or nil.
-func (c on) resignation() *assessment.Episode { return c.a.Episodes.Of(assessment.Resignation) }
+func (c on) resignation() *assessment.Occurrence {
+	return c.a.Occurrences.Of(assessment.Resignation)
+}
 
-func resigned(c on) Statement { return fromEpisode(c.resignation()) }
+func resigned(c on) Statement { return fromOccurrence(c.resignation()) }
 
 // hopelessCampaign returns when a server without a majority last became a candidate, after a cut,
 // which must be the last incident. It returns 0 if there is no such candidate, or if another one
@@ -20,7 +22,7 @@ func (c on) hopelessCampaign() (at raft.Time) {
 		if !s.Runs() || s.Majority != assessment.No {
 			continue
 		}
-		e := s.Episodes.Of(assessment.Campaign)
+		e := s.Occurrences.Of(assessment.Campaign)
 		if e != nil && !e.Pre && e.TimedOut && e.At > cut.At {
 			at = max(at, e.At)
 		} else if c.a.MayWin(s) {

@@ -17,14 +17,14 @@ func (c on) acts(role raft.Role) bool {
 	return c.s.Member() || c.s.Leads() || c.s.Campaigns()
 }
 
-func (c on) episode(kind assessment.EpisodeKind) *assessment.Episode {
-	return c.s.Episodes.Of(kind)
+func (c on) occurrence(kind assessment.OccurrenceKind) *assessment.Occurrence {
+	return c.s.Occurrences.Of(kind)
 }
 
-func (c on) had(kind assessment.EpisodeKind) bool { return c.episode(kind) != nil }
+func (c on) had(kind assessment.OccurrenceKind) bool { return c.occurrence(kind) != nil }
 
-// fromEpisode returns the arguments that an episode provides.
-func fromEpisode(e *assessment.Episode) Statement {
+// fromOccurrence returns the arguments that an occurrence provides.
+func fromOccurrence(e *assessment.Occurrence) Statement {
 	return Statement{Server: e.Server, Peer: e.Peer, Term: e.Term, Entry: e.Entry, At: e.At}
 }
 

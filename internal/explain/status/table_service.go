@@ -345,11 +345,11 @@ var (
 		args:  func(c on) Statement { return Statement{At: c.a.Outages.Since} }}
 	TookOver = &Kind{name: "outage.failover", long: "{server} took over as leader after {span}.",
 		holds: func(c on) bool {
-			e := c.a.Episodes.Of(assessment.Election)
+			e := c.a.Occurrences.Of(assessment.Election)
 			return c.a.Source.RealTime && e != nil && e.Failover > 0
 		},
 		args: func(c on) Statement {
-			e := c.a.Episodes.Of(assessment.Election)
+			e := c.a.Occurrences.Of(assessment.Election)
 			return Statement{Server: e.Server, Term: e.Term, At: e.At, Span: e.Failover}
 		}}
 )

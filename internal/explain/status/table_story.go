@@ -6,27 +6,27 @@ import (
 )
 
 // incident returns the last fault or repair if it is of a kind, and otherwise nil.
-func (c on) incident(kind assessment.IncidentKind) *assessment.Episode {
-	if e := c.a.Episodes.Of(assessment.Incident); e != nil && e.Incident == kind {
+func (c on) incident(kind assessment.IncidentKind) *assessment.Occurrence {
+	if e := c.a.Occurrences.Of(assessment.Incident); e != nil && e.Incident == kind {
 		return e
 	}
 	return nil
 }
 
 func incidentServer(c on) Statement {
-	return Statement{Server: c.a.Episodes.Of(assessment.Incident).Server}
+	return Statement{Server: c.a.Occurrences.Of(assessment.Incident).Server}
 }
 
 // sameLeader reports whether the leader stays, and has led since before the last incident.
 func (c on) sameLeader() bool {
 	return c.a.Forecast == assessment.Commits &&
-		c.a.Leader.Term == c.a.Episodes.Of(assessment.Incident).Term
+		c.a.Leader.Term == c.a.Occurrences.Of(assessment.Incident).Term
 }
 
 func (c on) newLeader() bool {
-	e := c.a.Episodes.Of(assessment.Election)
+	e := c.a.Occurrences.Of(assessment.Election)
 	return c.a.Forecast == assessment.Commits && e != nil &&
-		e.At >= c.a.Episodes.Of(assessment.Incident).At
+		e.At >= c.a.Occurrences.Of(assessment.Incident).At
 }
 
 // returned returns the server that has just been restarted, if it follows a leader that is expected

@@ -41,7 +41,7 @@ const (
 	disks                      // Detail.Disks
 	serials                    // SubjectSerials
 	members                    // SubjectMembers
-	recent                     // the statement's episode is recent
+	recent                     // the statement's occurrence is recent
 )
 
 // placement says when the statements of a kind are shown as captions.

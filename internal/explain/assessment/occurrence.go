@@ -2,28 +2,28 @@ package assessment
 
 import "github.com/raftarium/raftarium/raft"
 
-// EpisodeKind says what happened in an Episode.
-type EpisodeKind uint8
+// OccurrenceKind says what happened in an Occurrence.
+type OccurrenceKind uint8
 
-// The kinds of episode. The comments name the fields that each one sets, besides At and Server.
+// The kinds of occurrence. The comments name the fields that each one sets, besides At and Server.
 const (
 	// Campaign: Server asked for votes in Term, or for pre-votes if Pre is set. TimedOut is set if
 	// its timeout caused that, and Unheard if the leader's messages did not reach it.
-	Campaign    EpisodeKind = iota
-	Vote                    // it voted for Peer in Term
-	SecondVote              // it voted for Peer in Term, after it had voted for Other
-	EarlyVote               // it sent its vote for Term before it had saved the vote
-	EarlyAck                // it acknowledged Entry before it had saved the entry
-	Commit                  // as the leader of Term it committed Entry, and counted Count copies
-	StepDown                // it stopped leading because Peer was in the later Term
-	Truncation              // it deleted Entry and the entries up to Last; OldTerm, Delayed
-	Compaction              // it discarded the entries up to Entry for a snapshot of its own
-	Install                 // it installed the snapshot of Peer up to Entry
-	VoteLoss                // a crash erased its vote for Peer in Term
-	EntryLoss               // a crash erased Entry; Saved if the entry had been on its disk
-	LeaderCrash             // it crashed while it was the leader of Term
-	FailedStart             // it could not start
-	Heartbeat               // a heartbeat of Peer in Term has reset its election timer
+	Campaign    OccurrenceKind = iota
+	Vote                       // it voted for Peer in Term
+	SecondVote                 // it voted for Peer in Term, after it had voted for Other
+	EarlyVote                  // it sent its vote for Term before it had saved the vote
+	EarlyAck                   // it acknowledged Entry before it had saved the entry
+	Commit                     // as the leader of Term it committed Entry, and counted Count copies
+	StepDown                   // it stopped leading because Peer was in the later Term
+	Truncation                 // it deleted Entry and the entries up to Last; OldTerm, Delayed
+	Compaction                 // it discarded the entries up to Entry for a snapshot of its own
+	Install                    // it installed the snapshot of Peer up to Entry
+	VoteLoss                   // a crash erased its vote for Peer in Term
+	EntryLoss                  // a crash erased Entry; Saved if the entry had been on its disk
+	LeaderCrash                // it crashed while it was the leader of Term
+	FailedStart                // it could not start
+	Heartbeat                  // a heartbeat of Peer in Term has reset its election timer
 	// Interference: someone stopped, paused or resumed it on purpose, started it after that, or cut
 	// or healed one of its links.
 	Interference
@@ -44,7 +44,7 @@ const (
 	// the end of Server's log.
 	Incident
 
-	numEpisodeKinds
+	numOccurrenceKinds
 )
 
 // IncidentKind says which fault or repair an Incident is.
@@ -61,9 +61,9 @@ const (
 	SettingChange
 )
 
-// Episode is something that happened in a run, and that the state does not show afterwards.
-type Episode struct {
-	Kind                EpisodeKind
+// Occurrence is something that happened in a run, and that the state does not show afterwards.
+type Occurrence struct {
+	Kind                OccurrenceKind
 	Incident            IncidentKind
 	At, Took, Failover  raft.Time
 	Server, Peer, Other raft.NodeID
@@ -78,11 +78,11 @@ type Episode struct {
 	ordinal uint64 // of the event
 }
 
-// Episodes holds the latest episode of each kind, if it still matters.
-type Episodes []Episode
+// Occurrences holds the latest occurrence of each kind, if it still matters.
+type Occurrences []Occurrence
 
-// Of returns the episode of a kind, or nil.
-func (all Episodes) Of(kind EpisodeKind) *Episode {
+// Of returns the occurrence of a kind, or nil.
+func (all Occurrences) Of(kind OccurrenceKind) *Occurrence {
 	for i := range all {
 		if all[i].Kind == kind {
 			return &all[i]
@@ -91,9 +91,9 @@ func (all Episodes) Of(kind EpisodeKind) *Episode {
 	return nil
 }
 
-// holds reports whether an episode still matters. s is the server that it is about, which is nil
+// holds reports whether an occurrence still matters. s is the server that it is about, which is nil
 // only for an incident that concerns no server.
-func (a *Assessment) holds(e *Episode, s *Server) bool {
+func (a *Assessment) holds(e *Occurrence, s *Server) bool {
 	sameTerm := s != nil && s.Current && s.Term == e.Term
 	switch e.Kind {
 	case Campaign: // a pre-vote that has failed matters until the term changes
@@ -129,7 +129,7 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 	case Election:
 		return sameTerm && s.Leads() && s.Majority != No
 	case Disruption: // until the next incident, or until a second election has followed it
-		undisturbed := a.Episodes.Of(Incident) == nil || a.followsIncident(e)
+		undisturbed := a.Occurrences.Of(Incident) == nil || a.followsIncident(e)
 		if e.Removed { // or for as long as the removed server can depose the next leader too
 			return (undisturbed && a.Leader == nil) || a.disrupts(a.Server(e.Peer))
 		}
@@ -142,9 +142,9 @@ func (a *Assessment) holds(e *Episode, s *Server) bool {
 	return false
 }
 
-// followsIncident reports whether there is an incident, and an episode has happened since.
-func (a *Assessment) followsIncident(e *Episode) bool {
-	last := a.Episodes.Of(Incident)
+// followsIncident reports whether there is an incident, and an occurrence has happened since.
+func (a *Assessment) followsIncident(e *Occurrence) bool {
+	last := a.Occurrences.Of(Incident)
 	return last != nil && last.ordinal < e.ordinal
 }
 
@@ -155,7 +155,7 @@ func (a *Assessment) disrupts(s *Server) bool {
 	}) != nil
 }
 
-func (a *Assessment) incidentHolds(e *Episode, s *Server) bool {
+func (a *Assessment) incidentHolds(e *Occurrence, s *Server) bool {
 	switch e.Incident {
 	case Crash, SnapshotTaken:
 		return s.IsDown()
@@ -165,26 +165,26 @@ func (a *Assessment) incidentHolds(e *Episode, s *Server) bool {
 	return true // until the next incident
 }
 
-// assessEpisodes keeps the episodes that still matter.
-func (a *Assessment) assessEpisodes(in *Input) {
+// assessOccurrences keeps the occurrences that still matter.
+func (a *Assessment) assessOccurrences(in *Input) {
 	h := in.History
 	if h == nil {
 		return
 	}
-	// The incident comes first, because other episodes are compared with it.
-	for _, kind := range [...]EpisodeKind{Incident, Election, Disruption, Resignation} {
+	// The incident comes first, because other occurrences are compared with it.
+	for _, kind := range [...]OccurrenceKind{Incident, Election, Disruption, Resignation} {
 		e := h.cluster[kind].before(in.Ordinal)
-		if s := a.Server(e.Server); e != &noEpisode && (s != nil || kind == Incident) &&
+		if s := a.Server(e.Server); e != &noOccurrence && (s != nil || kind == Incident) &&
 			a.holds(e, s) {
-			a.Episodes = append(a.Episodes, *e)
+			a.Occurrences = append(a.Occurrences, *e)
 		}
 	}
 	for i := range h.servers {
 		s := a.Server(h.servers[i].id)
-		for kind := 0; kind < len(h.servers[i].episodes) && s != nil; kind++ {
-			if e := h.servers[i].episodes[kind].before(in.Ordinal); e != &noEpisode &&
+		for kind := 0; kind < len(h.servers[i].occurrences) && s != nil; kind++ {
+			if e := h.servers[i].occurrences[kind].before(in.Ordinal); e != &noOccurrence &&
 				a.holds(e, s) {
-				s.Episodes = append(s.Episodes, *e)
+				s.Occurrences = append(s.Occurrences, *e)
 			}
 		}
 	}
@@ -223,7 +223,7 @@ const maxPeriods = 200
 
 func (a *Assessment) assessOutages(h *History, k uint64) {
 	o := &a.Outages
-	o.Since, o.HadLeader = h.since, h.cluster[Election].before(k) != &noEpisode
+	o.Since, o.HadLeader = h.since, h.cluster[Election].before(k) != &noOccurrence
 	for _, p := range h.outages[max(h.outagesBefore(k)-maxPeriods, 0):h.outagesBefore(k)] {
 		if p.end >= k {
 			p.To = -1
