@@ -112,7 +112,7 @@ func sourcePhrases(t *testing.T) map[string]bool {
 			t.Fatal(err)
 		}
 	}
-	for _, kind := range status.Kinds {
+	for _, kind := range status.Kinds() {
 		add(strings.Join(wordingsOf(t, kind), "\n"))
 	}
 	return phrases

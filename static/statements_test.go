@@ -145,7 +145,7 @@ func TestEveryKindOfStatementIsTranslated(t *testing.T) {
 	testenv.Slow(t)
 	var texts []string
 	unused := maps.Clone(freeTexts)
-	for _, kind := range status.Kinds {
+	for _, kind := range status.Kinds() {
 		texts = append(texts, wordingsOf(t, kind)...)
 		delete(unused, kind.Name())
 	}

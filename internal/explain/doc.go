@@ -16,6 +16,7 @@
 //     which conditions a live cluster has, and whether Raft's guarantees hold.
 //  5. Package status defines when each kind of statement is true, and its text.
 //
+// Package condition declares the kinds of problem that the first, fourth and fifth of these name.
 // Package ruleoff removes from the sentence about an event a reason that a bug has made untrue.
 // Package latencytext removes a cause that a real server cannot know.
 // Package history stores a live cluster's important events, and groups them into episodes.

@@ -7,7 +7,8 @@ import (
 )
 
 // explainOrder lists the packages that explain a moment. None may depend on a later one.
-var explainOrder = []string{"internal/explain/observation", "internal/explain/facts",
+var explainOrder = []string{"internal/explain/condition", "internal/explain/observation",
+	"internal/explain/facts",
 	"internal/explain/receipts", "internal/explain/assessment", "internal/explain/status",
 	"internal/explain/ruleoff", "internal/explain/latencytext", "raft/world",
 	"internal/explain/history", "internal/explain/sequence", "internal/explain/mermaid"}

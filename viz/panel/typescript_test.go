@@ -81,7 +81,7 @@ func TestEveryFieldOfTheViewIsEncoded(t *testing.T) {
 // each command. It leaves some parts zero, which reveals the optional JSON fields.
 func fillSample(v reflect.Value, n int, random *rand.Rand) {
 	if v.Type() == reflect.TypeFor[*status.Kind]() && v.CanSet() {
-		v.Set(reflect.ValueOf(status.Kinds[random.IntN(len(status.Kinds))]))
+		v.Set(reflect.ValueOf(status.Kinds()[random.IntN(len(status.Kinds()))]))
 		return
 	}
 	if v.Type() == reflect.TypeFor[trace.Caps]() && v.CanSet() && n%2 == 1 {

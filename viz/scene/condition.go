@@ -5,6 +5,7 @@ package scene
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/theme"
 )
@@ -78,7 +79,7 @@ func (b *pen) markLinks(c *assessment.Condition) (first Point, marked bool) {
 				continue
 			}
 			var at Point
-			if c.Kind == assessment.LinkDown {
+			if c.Kind == condition.LinkDown {
 				at = b.crossOut(from, to)
 			} else {
 				at = b.drawWave(from, to)

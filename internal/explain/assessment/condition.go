@@ -4,53 +4,17 @@ package assessment
 
 import (
 	"cmp"
+	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
-)
-
-// ConditionKind says what has been observed in a Condition.
-type ConditionKind uint8
-
-// The kinds of condition, the worst first. The comments name the fields that each one sets, besides
-// Servers.
-const (
-	// LogDeleted: the log files of the servers were deleted, so each loses its data when it stops.
-	LogDeleted ConditionKind = iota + 1
-	// Restarting: the peer in Peers has seen the server restart Count times within Window.
-	Restarting
-	// NotResponding: no other server can connect to the servers, and their events do not arrive.
-	// Peers have tried, and Why is the reason.
-	NotResponding
-	ShutDown  // it has reported its shutdown, and has not restarted
-	DiskStuck // a write to its disk has not finished
-	DiskFull
-	// LinkDown: Peers cannot connect to the servers, for the reason Why.
-	LinkDown
-	// DidNotRun: its process stalled Count times, for Took in total, within Window.
-	DidNotRun
-	// CatchingUp: the leader in Peers is sending it a snapshot of Bytes.
-	CatchingUp
-	// DiskSlow: an fsync takes Took, or a write with its fsync if Why is observation.OutsideFsync.
-	// Uneven is set if many are fast nevertheless.
-	DiskSlow
-	// LinkSlow: a round trip between the peer in Peers and the servers takes up to Took, and all
-	// these processes run without stalls. The links carry Bytes a second. Uneven is set if
-	// many round trips on one of them are fast nevertheless.
-	LinkSlow
-	// RepliesSlow is like LinkSlow, but it is not known whether the servers' processes stall.
-	RepliesSlow
-	// Behind: it lacks entries that the leader in Peers has committed, and no other condition
-	// explains that.
-	Behind
-	// Restarted is like Restarting, for a single restart.
-	Restarted
 )
 
 // Condition is something that has been observed about the servers or the links of a live cluster,
 // with its evidence. A fault that was injected is not a condition, because its cause is known.
 type Condition struct {
-	Kind           ConditionKind
+	Kind           condition.Kind
 	Servers, Peers List
 	// For is how long the condition has lasted, so it began at about Assessment.Now minus For. It
 	// is 0 if that is not known.
@@ -64,9 +28,7 @@ type Condition struct {
 
 // OfLinks reports whether the condition is about the links between Peers and Servers, and not about
 // Servers themselves.
-func (c *Condition) OfLinks() bool {
-	return c.Kind == LinkDown || c.Kind == LinkSlow || c.Kind == RepliesSlow
-}
+func (c *Condition) OfLinks() bool { return c.Kind.Info().OfLinks }
 
 // Concerns reports whether the condition is about a server or one of its links.
 func (c *Condition) Concerns(id raft.NodeID) bool {
@@ -81,6 +43,13 @@ func (a *Assessment) ConditionOf(s *Server) *Condition {
 		}
 	}
 	return nil
+}
+
+// isUnreliable reports whether a server itself has a condition that counts against the tolerance.
+func (a *Assessment) isUnreliable(s *Server) bool {
+	return slices.ContainsFunc(a.Conditions, func(c Condition) bool {
+		return c.Kind.Info().Unreliable && !c.OfLinks() && c.Servers.Has(s.ID)
+	})
 }
 
 // Affected reports whether a server or one of its links has a condition.
@@ -127,13 +96,13 @@ func (m *Assessor) assessConditions(in *Input) {
 func (a *Assessment) findDeletedLogs() {
 	servers := a.Select(func(s *Server) bool { return s.Member() && s.Disk.LogDeleted })
 	if servers.Len > 0 {
-		a.insertCondition(Condition{Kind: LogDeleted, Servers: servers})
+		a.insertCondition(Condition{Kind: condition.LogDeleted, Servers: servers})
 	}
 }
 
 // DeletedLogs returns the condition of the kind LogDeleted, or nil.
 func (a *Assessment) DeletedLogs() *Condition {
-	if len(a.Conditions) == 0 || a.Conditions[0].Kind != LogDeleted {
+	if len(a.Conditions) == 0 || a.Conditions[0].Kind != condition.LogDeleted {
 		return nil
 	}
 	return &a.Conditions[0]
@@ -159,7 +128,7 @@ func (a *Assessment) findShutdown(s *Server) {
 	if !a.hasShutDown(s) {
 		return
 	}
-	c := Condition{Kind: ShutDown}
+	c := Condition{Kind: condition.ShutDown}
 	for i := range a.Servers {
 		if l := a.Servers[i].linkTo(s); l != nil {
 			c.For = max(c.For, l.DownFor)
@@ -170,7 +139,7 @@ func (a *Assessment) findShutdown(s *Server) {
 
 // findRestarts uses the peer that has seen the most restarts of a server.
 func (a *Assessment) findRestarts(s *Server, in *Input) {
-	c := Condition{Kind: Restarting}
+	c := Condition{Kind: condition.Restarting}
 	for i := range a.Servers {
 		peer := &a.Servers[i]
 		if l := peer.Observed.Link(s.ID); l != nil && l.Restarts > c.Count {
@@ -183,7 +152,7 @@ func (a *Assessment) findRestarts(s *Server, in *Input) {
 		return
 	}
 	if c.Count == 1 {
-		c.Kind = Restarted
+		c.Kind = condition.Restarted
 	}
 	a.addCondition(s, c)
 }
@@ -193,7 +162,7 @@ func (a *Assessment) findStalls(s *Server, in *Input) {
 		return
 	}
 	if stalls := &s.Observed.Stalls; !a.interfered(in, s, stalls.Window) {
-		a.addCondition(s, Condition{Kind: DidNotRun, For: stalls.For, Count: stalls.Count,
+		a.addCondition(s, Condition{Kind: condition.DidNotRun, For: stalls.For, Count: stalls.Count,
 			Took: stalls.Total, Window: stalls.Window})
 	}
 }
@@ -207,15 +176,15 @@ var noReport observation.Report
 func (a *Assessment) findDiskTrouble(s *Server) {
 	switch r := cmp.Or(s.Observed, &noReport); {
 	case r.StuckFor > 0:
-		a.addCondition(s, Condition{Kind: DiskStuck, For: r.StuckFor})
+		a.addCondition(s, Condition{Kind: condition.DiskStuck, For: r.StuckFor})
 	case s.Runs() && s.Disk.Fault == fullDisk: // older servers report this too
-		a.addCondition(s, Condition{Kind: DiskFull, For: r.FullFor})
+		a.addCondition(s, Condition{Kind: condition.DiskFull, For: r.FullFor})
 	case r.Fsync.Took > 0:
-		a.addCondition(s, Condition{Kind: DiskSlow, For: r.Fsync.For, Took: r.Fsync.Took,
+		a.addCondition(s, Condition{Kind: condition.DiskSlow, For: r.Fsync.For, Took: r.Fsync.Took,
 			Uneven: r.Fsync.FastPercent >= unevenPercent})
 	case r.Write.Took > 0:
-		a.addCondition(s, Condition{Kind: DiskSlow, For: r.Write.For, Took: r.Write.Took,
-			Uneven: r.Write.FastPercent >= unevenPercent, Why: observation.OutsideFsync})
+		a.addCondition(s, Condition{Kind: condition.DiskWritesSlow, For: r.Write.For,
+			Took: r.Write.Took, Uneven: r.Write.FastPercent >= unevenPercent})
 	}
 }
 
@@ -225,12 +194,13 @@ func (a *Assessment) findLag(s *Server, in *Input) {
 	if !a.lags(s) || !a.Leader.Connects(s) || !a.Linked(a.Leader, s) {
 		return
 	}
-	c := Condition{Kind: Behind, For: a.Leader.linkTo(s).BehindFor, Bytes: a.snapshotBytes(s)}
+	c := Condition{Kind: condition.Behind, For: a.Leader.linkTo(s).BehindFor,
+		Bytes: a.snapshotBytes(s)}
 	c.Peers.Add(a.Leader.ID)
 	switch lag, _ := a.Lag(s); {
 	case a.interfered(in, s, c.For):
 	case c.Bytes > 0:
-		c.Kind = CatchingUp
+		c.Kind = condition.CatchingUp
 		a.addCondition(s, c)
 	case lag > 0 && s.Runs() && !a.Affected(s):
 		a.addCondition(s, c)

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 )
 
@@ -65,9 +66,9 @@ func (m *Assessor) findFailedLinks() {
 	// Say that the leader cannot reach a follower, rather than the reverse.
 	isFollower := func(s *Server) bool { return s != a.Leader }
 	for s := failed.busiest(isFollower); s != nil; s = failed.busiest(isFollower) {
-		c := Condition{Kind: LinkDown}
+		c := Condition{Kind: condition.LinkDown}
 		if s.Unreachable && s.Obscurity == Silent {
-			c.Kind = NotResponding
+			c.Kind = condition.NotResponding
 		}
 		for i := range a.Servers {
 			if peer := &a.Servers[i]; failed.contains(peer, s) {
@@ -125,10 +126,10 @@ func (a *Assessment) slowLink(s, peer *Server) *observation.Link {
 // findSlowLinks adds the conditions LinkSlow and RepliesSlow.
 func (m *Assessor) findSlowLinks() {
 	a := &m.result
-	a.addSlowLinks(LinkSlow, m.linksWhere(func(from, to *Server) bool {
+	a.addSlowLinks(condition.LinkSlow, m.linksWhere(func(from, to *Server) bool {
 		return from.Observed != nil && to.Observed != nil && a.slowLink(from, to) != nil
 	}))
-	a.addSlowLinks(RepliesSlow, m.linksWhere(func(from, to *Server) bool {
+	a.addSlowLinks(condition.RepliesSlow, m.linksWhere(func(from, to *Server) bool {
 		return from.Observed == nil && to.Observed != nil && a.slowLink(from, to) != nil
 	}))
 }
@@ -136,7 +137,7 @@ func (m *Assessor) findSlowLinks() {
 // unevenPercent is the minimum share of fast samples at which a slow link or disk is uneven.
 const unevenPercent = 20
 
-func (a *Assessment) addSlowLinks(kind ConditionKind, slow linkSet) {
+func (a *Assessment) addSlowLinks(kind condition.Kind, slow linkSet) {
 	leads := func(s *Server) bool { return s == a.Leader }
 	for s := slow.busiest(leads); s != nil; s = slow.busiest(leads) {
 		c := Condition{Kind: kind}

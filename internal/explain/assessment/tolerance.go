@@ -58,9 +58,7 @@ func (a *Assessment) isUncertain(s *Server) bool {
 	case s.Disk.LogDeleted: // it still votes, but what it acknowledges is not on any disk
 		return true
 	}
-	c := a.ConditionOf(s)
-	isRestarting := c != nil && c.Kind == Restarting
-	return s.MissesPolls || (a.lags(s) && a.Linked(a.Leader, s)) || isRestarting
+	return s.MissesPolls || (a.lags(s) && a.Linked(a.Leader, s)) || a.isUnreliable(s)
 }
 
 func (a *Assessment) findTolerance() Tolerance {

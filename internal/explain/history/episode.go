@@ -3,8 +3,8 @@ package history
 import (
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -62,7 +62,7 @@ func Episodes(events []Event, v Viewpoint) []*Episode {
 	g.findElections()
 	g.findServerEpisodes()
 	g.findLinkEpisodes()
-	for _, e := range g.take(func(e *Event) bool { return e.Kind == Behind }) {
+	for _, e := range g.take(func(e *Event) bool { return e.is(condition.Behind) }) {
 		g.attach(e)
 	}
 	g.explainElections()
@@ -75,7 +75,7 @@ func Episodes(events []Event, v Viewpoint) []*Episode {
 // clip makes a condition last until now if it had not ended by then. An open condition is current
 // only while the reporting process is running and reachable.
 func (g *grouper) clip(e *Event) {
-	if e.isElection() || e.Kind == Stalled { // a stall is reported only after its end
+	if e.isElection() || e.is(condition.DidNotRun) { // a stall is reported only after its end
 		return
 	}
 	n := g.State.Node(e.Node)
@@ -150,10 +150,10 @@ func (g *grouper) attach(e *Event) {
 	switch {
 	case p != nil:
 		p.Events = append(p.Events, e)
-	case e.Kind == Behind:
+	case e.is(condition.Behind):
 		p = g.add(e)
 		p.Servers = []raft.NodeID{e.Peer}
-		g.describeCondition(p, "{server} {is} behind the leader.", "")
+		g.describeCondition(p, condition.Behind.Info().Row.Title)
 	default:
 		g.add(e)
 	}
@@ -163,36 +163,26 @@ func (g *grouper) attach(e *Event) {
 func (p *Episode) includes(e *Event) bool {
 	first := p.Events[0]
 	switch {
-	case e.Kind == Behind: // the lag belongs to the episode that caused it
+	case e.is(condition.Behind): // the lag belongs to the episode that caused it
 		if p.Kind == Elected || p.Title == "" || !p.overlaps(e.At, e.Until) {
 			return false
 		}
 		return slices.Contains(p.Servers, e.Peer) || (p.Concerns(e.Peer) && p.Concerns(e.Node))
-	case e.Icon == eventicon.Doubt && p.Kind == Started: // normal for a server without data
+	case e.topic() == doubt && p.Kind == Started: // normal for a server without data
 		return (p.Concerns(e.Peer) || p.Concerns(e.Node)) && e.At >= p.At &&
 			e.At <= p.Until+seriesGap
 	case p.Title == "" && p.Kind != Elected: // another server reports the same
 		return e.Text == first.Text && e.Icon == first.Icon && e.Node != first.Node &&
-			e.Kind != Stopped && e.Icon != eventicon.Pause &&
+			e.Kind != Stopped && e.topic() != pause &&
 			e.At >= p.At && e.At-p.At < duplicateWindow
 	case e.Kind == "":
-		return p.Kind == Elected && isRepeatable(e.Icon) && p.overlaps(e.At, max(e.At, e.Last))
+		return p.Kind == Elected && e.topic() == campaign && p.overlaps(e.At, max(e.At, e.Last))
 	}
 	return e.Kind != Other && p.Concerns(e.Node) && p.overlaps(e.At, e.At)
 }
 
 // IsFault reports whether the episode is a fault or a change that can cause an outage.
-func (p *Episode) IsFault() bool {
-	switch p.Icon {
-	case eventicon.Kill, eventicon.Down, eventicon.Pause, eventicon.Cut, eventicon.Config,
-		eventicon.Transfer, eventicon.Doubt, eventicon.Violation:
-		return true
-	}
-	if p.Outage != nil {
-		return true
-	}
-	return p.Title != "" && (p.Icon == eventicon.Late || p.Kind == Restarted)
-}
+func (p *Episode) IsFault() bool { return p.Outage != nil || p.Events[0].isFault() }
 
 // about formats an approximate duration, such as "about 1.3 s".
 func about(t raft.Time) string {

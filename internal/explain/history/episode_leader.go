@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
@@ -230,18 +231,19 @@ var handoverReasons = map[string]string{
 // cause returns what was observed of the old leader when it stopped working.
 func (g *grouper) cause(p *Episode) string {
 	old := p.Peers[0]
-	// The most specific causes come first.
-	for _, kind := range [...]Kind{Members, Stopped, Paused, Stalled, Restarted, Started, DiskStuck,
-		LinkDown, DiskFull, DiskSlow, LinkSlow} {
-		found := g.latest(func(c *Episode) bool {
-			return c.Kind == kind && c.cause != "" && slices.Contains(c.Servers, old) &&
-				c.From <= p.At+margin/4 && c.Until >= max(p.From-margin/2, p.Outage.Previous)
-		})
-		if found == nil {
+	var found *Episode
+	for _, c := range g.episodes {
+		isInOutage := c.From <= p.At+margin/4 && c.Until >= max(p.From-margin/2, p.Outage.Previous)
+		if !isInOutage || c.cause == "" || !slices.Contains(c.Servers, old) {
 			continue
 		}
-
-		if found.Kind == Stalled && found.Events[0].Times == 0 { // it needs no row of its own
+		if weight := c.weight(); weight > 0 && (found == nil || weight >= found.weight()) {
+			found = c
+		}
+	}
+	if found != nil {
+		if found.Events[0].is(condition.DidNotRun) && found.Events[0].Times == 0 {
+			// The stall needs no row of its own.
 			p.Events = append(p.Events, found.Events...)
 			p.Until = max(p.Until, found.Until)
 			g.remove(found)
@@ -259,10 +261,41 @@ func (g *grouper) cause(p *Episode) string {
 		return say.Textf("%v handed over leadership.", old) // only the winner has recorded it
 	case has(func(e *Event) bool { return e.Kind == LostQuorum && e.Node == old }):
 		return say.Textf("%v stepped down because it did not hear from a majority.", old)
-	case has(func(e *Event) bool { return e.Icon == eventicon.Cut }):
+	case has(func(e *Event) bool { return e.topic() == linkCut }):
 		return "Links had been cut on purpose."
 	case has(func(e *Event) bool { return e.Kind == Silent && e.Node == old }):
 		return say.Textf("%v had stopped responding.", old)
 	}
 	return "The cause is not known."
+}
+
+// weight returns how well an episode of the old leader explains a change of leader, or 0.
+func (p *Episode) weight() int {
+	// Each step of this scale leaves room for the ranks of the conditions.
+	const step = int(condition.End)
+	const restarts = int(condition.Interrupts) * step
+	const stops = restarts + 2*step
+
+	switch p.Kind {
+	case Members:
+		return stops + 2
+	case Stopped:
+		return stops + 1
+	case Paused:
+		return stops
+	case Restarted:
+		return restarts + 1
+	case Started:
+		return restarts
+	}
+
+	kind := condition.Stored(string(p.Kind), "")
+	switch cause := kind.Info().Row.Cause; cause {
+	case condition.NoCause:
+		return 0
+	case condition.Interrupts:
+		return stops - int(kind)
+	default:
+		return int(cause)*step - int(kind)
+	}
 }

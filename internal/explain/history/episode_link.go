@@ -8,14 +8,12 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/eventicon"
-	"github.com/raftarium/raftarium/internal/explain/observation"
-	"github.com/raftarium/raftarium/internal/text/verbatim"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 func (g *grouper) findLinkEpisodes() {
-	isLink := func(e *Event) bool { return e.Kind == LinkDown || e.Kind == LinkSlow }
+	isLink := func(e *Event) bool { return e.condition().Info().OfLinks }
 	for slices.ContainsFunc(g.unassigned, isLink) {
 		g.addLinkEpisode(g.unassigned[slices.IndexFunc(g.unassigned, isLink)])
 	}
@@ -51,7 +49,8 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		server, outgoing, incoming = e.Peer, out, in
 	}
 
-	peers, title := outgoing, "{server} {cannot} reach {peers}."
+	reportedTitle := e.condition().Info().Row.Title
+	peers, title := outgoing, reportedTitle
 	if len(incoming) > len(outgoing) {
 		peers, title = incoming, "{peers} {cannot} reach {server}."
 	} else if slices.Equal(incoming, outgoing) {
@@ -78,26 +77,14 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		p = g.add(events[0])
 		p.Servers, p.Peers, p.Events = nil, peers, nil
 	} else if len(incoming) <= len(outgoing) {
-		title = "{server} {cannot} reach {peers}."
+		title = reportedTitle
 	}
 	p.Servers, p.Events = insertID(p.Servers, server), append(p.Events, events...)
 
-	if e.Kind == LinkDown {
+	if e.is(condition.LinkDown) {
 		p.Icon = eventicon.Cut
-		g.describeCondition(p, title, reported(p.Events[0]))
-		return
+	} else {
+		title = reportedTitle // the direction of a slow link does not matter
 	}
-
-	worst := p.Events[0]
-	g.describeCondition(p, "Network round trips from {server} to {peers} {are} slow.",
-		say.Textf("Round trips from %v to %v took %s.", worst.Node, worst.Peer, about(worst.Took)))
-}
-
-// reported returns a sentence about why a connection failed. An error message is not translated.
-func reported(e *Event) string {
-	why := e.Why
-	if observation.IsMessage(why) {
-		why = verbatim.Mark(why)
-	}
-	return say.Textf("%v reported: %s.", e.Node, why)
+	g.describeCondition(p, title)
 }

@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/downcause"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
@@ -18,10 +20,16 @@ import (
 const reconnectTime = 6 * raft.Second
 
 func (g *grouper) findServerEpisodes() {
-	kinds := []Kind{Started, Restarted, Stopped, Paused, Installed, Members, Stalled, DiskStuck,
-		DiskFull, DiskSlow}
+	isOfServer := func(e *Event) bool {
+		switch e.Kind {
+		case Started, Restarted, Stopped, Paused, Installed, Members:
+			return true
+		}
+		return e.condition() != 0 && e.Peer == 0
+	}
+
 	var episodes []*Episode
-	for _, e := range g.take(func(e *Event) bool { return slices.Contains(kinds, e.Kind) }) {
+	for _, e := range g.take(isOfServer) {
 		p := g.latest(func(p *Episode) bool { return g.continues(p, e) })
 		if p == nil {
 			episodes = append(episodes, g.add(e))
@@ -52,7 +60,8 @@ func insertID(ids []raft.NodeID, id raft.NodeID) []raft.NodeID {
 func (g *grouper) continues(p *Episode, e *Event) bool {
 	same := p.Servers[0] == e.Node
 	switch {
-	case p.Kind == DiskStuck && e.Kind == DiskSlow: // the stuck write has finished
+	case p.Kind == KindOf(condition.DiskStuck) && e.is(condition.DiskSlow):
+		// The stuck write has finished.
 		return same && p.overlaps(e.At, e.At) && e.Until <= p.Until+margin
 	case p.Kind != e.Kind:
 		return false
@@ -92,7 +101,7 @@ func (g *grouper) describe(p *Episode) {
 			p.cause = p.fill("{server} had been killed.")
 		}
 		p.Events = append(p.Events, g.take(func(e *Event) bool {
-			return e.Kind == LinkDown && e.Peer == first.Node && p.overlaps(e.At, e.At)
+			return e.is(condition.LinkDown) && e.Peer == first.Node && p.overlaps(e.At, e.At)
 		})...)
 	case Paused:
 		p.cause = p.fill("{server} had been paused.")
@@ -109,18 +118,10 @@ func (g *grouper) describe(p *Episode) {
 		if slices.ContainsFunc(p.Events, func(e *Event) bool { return e.Node != first.Node }) {
 			g.describeMembers(p)
 		}
-	case Stalled:
+	case KindOf(condition.DidNotRun):
 		g.describeStall(p)
-	case DiskStuck:
-		g.describeCondition(p, "The disk of {server} {is} stuck.", "")
-	case DiskFull:
-		g.describeCondition(p, "The disk of {server} {is} full.", "")
-	case DiskSlow:
-		evidence := "The slow fsyncs took " + about(first.Took) + "."
-		if first.Why == observation.OutsideFsync {
-			evidence = "The slow writes took " + about(first.Took) + "."
-		}
-		g.describeCondition(p, "The disk of {server} {is} slow.", evidence)
+	default:
+		g.describeCondition(p, first.condition().Info().Row.Title)
 	}
 }
 
@@ -139,7 +140,7 @@ func (g *grouper) describeMembers(p *Episode) {
 	p.Title = say.Textf("%v was removed.", first.Peer)
 	p.Servers, p.Peers, p.cause = []raft.NodeID{first.Peer}, p.Servers, p.Title
 	for _, e := range g.unassigned {
-		if e.Kind == LinkDown && e.Peer == first.Peer && e.At < p.At && e.Until > p.At {
+		if e.is(condition.LinkDown) && e.Peer == first.Peer && e.At < p.At && e.Until > p.At {
 			// End the link failure at the time of the removal. Set the field Open to record that
 			// this end is not an observed recovery, so the duration is only a lower bound.
 			e.Until, e.Open = p.At, true
@@ -149,7 +150,7 @@ func (g *grouper) describeMembers(p *Episode) {
 	p.Events = append(p.Events, g.take(func(e *Event) bool {
 		involvesRemoved := e.Peer == first.Peer || e.Node == first.Peer
 		followsRemoval := e.At >= p.At && e.At <= p.At+reconnectTime
-		return e.Kind == LinkDown && involvesRemoved && followsRemoval
+		return e.is(condition.LinkDown) && involvesRemoved && followsRemoval
 	})...)
 }
 
@@ -159,7 +160,7 @@ func (g *grouper) describeMembers(p *Episode) {
 func (g *grouper) describeStart(p *Episode) {
 	count, id := len(p.Events), p.Servers[0]
 	failures := g.take(func(e *Event) bool {
-		if e.Kind != LinkDown || !slices.Contains(p.Servers, e.Peer) {
+		if !e.is(condition.LinkDown) || !slices.Contains(p.Servers, e.Peer) {
 			return false
 		}
 		beganBeforeStart := e.At < p.Until
@@ -171,7 +172,7 @@ func (g *grouper) describeStart(p *Episode) {
 
 	unexplained := p.Kind == Restarted && len(failures) > 0 && failures[0].At < p.At
 	if unexplained {
-		p.At, p.From, p.Text = failures[0].At, failures[0].At, reported(failures[0])
+		p.At, p.From, p.Text = failures[0].At, failures[0].At, failures[0].evidence()
 		_, p.Peers = linksOf(failures, id, failures[0])
 		// The episodes are sorted by time, and p.At has changed, so insert p again.
 		g.remove(p)
@@ -196,8 +197,8 @@ func (g *grouper) describeStart(p *Episode) {
 func (g *grouper) describeStall(p *Episode) {
 	stall := p.Events[0]
 	if stall.Times == 0 {
-		p.Title = say.Textf("The process of %v did not run for %s.", stall.Node, about(stall.Took))
-		p.Text = "It was paused or got no CPU time."
+		p.Title = stall.fill(p.fill(condition.DidNotRun.Info().Row.Title), "")
+		p.Text = stall.evidence()
 	} else {
 		p.Title = p.fill("The process of {server} stalled repeatedly.")
 		p.Text = say.Textf("Over %s, it was paused or got no CPU time for %s in total.",
@@ -206,16 +207,16 @@ func (g *grouper) describeStall(p *Episode) {
 	p.cause = p.Title
 
 	p.Events = append(p.Events, g.take(func(e *Event) bool {
-		isShortFailure := e.Kind == LinkDown && e.Until-e.At <= stall.Took+reconnectTime
+		isShortFailure := e.is(condition.LinkDown) && e.Until-e.At <= stall.Took+reconnectTime
 		involvesStalled := e.Node == stall.Node || e.Peer == stall.Node
 		isDuringStall := p.overlaps(e.At, e.At) && e.Until <= p.Until+reconnectTime
-		return (isShortFailure || e.Kind == LinkSlow) && involvesStalled && isDuringStall
+		return (isShortFailure || e.is(condition.LinkSlow)) && involvesStalled && isDuringStall
 	})...)
 }
 
 // describeCondition sets a condition's title and duration. The title is in the present tense while
 // the condition lasts, and in the past tense afterwards.
-func (g *grouper) describeCondition(p *Episode, title, evidence string) {
+func (g *grouper) describeCondition(p *Episode, title string) {
 	first, length := p.Events[0], p.Until-p.At
 	tense := strings.NewReplacer("{is}", "was", "{are}", "were", "{has}", "had",
 		"{cannot}", "could not")
@@ -237,7 +238,7 @@ func (g *grouper) describeCondition(p *Episode, title, evidence string) {
 	default:
 		p.Text = "This lasted " + about(length) + "."
 	}
-	p.Text = strings.TrimSpace(evidence + " " + p.Text)
+	p.Text = strings.TrimSpace(first.evidence() + " " + p.Text)
 }
 
 func (g *grouper) ongoing(e *Event) bool { return e.Open && e.Until == g.Now }
@@ -246,4 +247,14 @@ func (g *grouper) ongoing(e *Event) bool { return e.Open && e.Until == g.Now }
 func (p *Episode) fill(sentence string) string {
 	sentence = strings.ReplaceAll(sentence, "{server}", wordlist.Servers(p.Servers))
 	return strings.ReplaceAll(sentence, "{peers}", wordlist.Servers(p.Peers))
+}
+
+// evidence returns the sentence that follows the title of a condition, or "". An error message in
+// it is not translated.
+func (e *Event) evidence() string {
+	why := e.Why
+	if observation.IsMessage(why) {
+		why = verbatim.Mark(why)
+	}
+	return e.fill(e.condition().Info().Row.Evidence, why)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -135,7 +136,7 @@ func (c *cluster) expect(t *testing.T, want ...string) {
 }
 
 func down(peer raft.NodeID, why string) observation.Finding {
-	return observation.Finding{Kind: observation.LinkDown, Peer: peer, Why: why}
+	return observation.Finding{Kind: condition.LinkDown, Peer: peer, Why: why}
 }
 
 func TestAChangeOfLeaderIsUpdatedWhenThePausedLeaderResumes(t *testing.T) {
@@ -146,8 +147,8 @@ func TestAChangeOfLeaderIsUpdatedWhenThePausedLeaderResumes(t *testing.T) {
 		"There was no working leader for about 1.3 s.")
 	c.now += 5700
 	c.suffer(2, 7000, down(1, observation.NoAnswer))
-	c.suffer(1, 7000, observation.Finding{Kind: observation.Stalled, Took: 7 * raft.Second, Count: 1})
-	c.suffer(2, 5000, observation.Finding{Kind: observation.Behind, Peer: 1})
+	c.suffer(1, 7000, observation.Finding{Kind: condition.DidNotRun, Took: 7 * raft.Second, Count: 1})
+	c.suffer(2, 5000, observation.Finding{Kind: condition.Behind, Peer: 1})
 	c.expect(t, "S2 took over from S1 in term 2. The process of S1 did not run for about 7 s. "+
 		"There was no working leader for about 1.3 s.")
 }
@@ -246,7 +247,7 @@ func TestTheReportsOfBothEndsOfLinksMakeOneEpisode(t *testing.T) {
 	}
 	c.report(3, isolated...)
 	for id := raft.NodeID(1); id <= 2; id++ {
-		c.report(id, observation.Finding{Kind: observation.LinkDown, Peer: 3, Why: "no answer",
+		c.report(id, observation.Finding{Kind: condition.LinkDown, Peer: 3, Why: "no answer",
 			Age: 25 * raft.Second, Length: 25 * raft.Second})
 	}
 	c.now += 5000
@@ -263,7 +264,7 @@ func TestTheReportsOfBothEndsOfLinksMakeOneEpisode(t *testing.T) {
 func TestAConditionOfAServerThatHasCrashedIsNotCurrent(t *testing.T) {
 	c := newCluster()
 	c.now += 9000
-	c.report(3, observation.Finding{Kind: observation.DiskSlow, Took: 400 * raft.Millisecond,
+	c.report(3, observation.Finding{Kind: condition.DiskSlow, Took: 400 * raft.Millisecond,
 		Age: 8500 * raft.Millisecond, Length: 8500 * raft.Millisecond})
 	c.expect(t, "The disk of S3 is slow. The slow fsyncs took about 400 ms. This began about 8.5 s ago.")
 	c.now += 100_000
@@ -275,7 +276,7 @@ func TestAConditionOfAServerThatHasCrashedIsNotCurrent(t *testing.T) {
 func TestASlowWriteIsNotCalledAnFsync(t *testing.T) {
 	c := newCluster()
 	c.now += 9000
-	c.report(3, observation.Finding{Kind: observation.DiskSlow, Why: observation.OutsideFsync,
+	c.report(3, observation.Finding{Kind: condition.DiskWritesSlow,
 		Took: 400 * raft.Millisecond, Age: 8500 * raft.Millisecond, Length: 8500 * raft.Millisecond})
 	c.expect(t, "The disk of S3 is slow. The slow writes took about 400 ms. This began about 8.5 s ago.")
 }
@@ -322,7 +323,7 @@ func TestAFlappingConditionNeverEvictsAnElection(t *testing.T) {
 		c := newCluster()
 		for range 4 * ServerCapacity {
 			c.now += pause
-			c.suffer(2, 3000, observation.Finding{Kind: observation.DiskSlow, Took: raft.Second})
+			c.suffer(2, 3000, observation.Finding{Kind: condition.DiskSlow, Took: raft.Second})
 		}
 		events := all(&c.rings[2])
 		if !slices.ContainsFunc(events, func(e Event) bool { return e.Kind == Follows }) ||
@@ -419,8 +420,8 @@ func TestTheWinnerKnowsOfATransferFromAServerThatIsDown(t *testing.T) {
 func TestASlowLinkHasTheLengthOfItsWorstMeasurement(t *testing.T) {
 	c := newCluster()
 	c.now += 20_000
-	c.suffer(2, 20_000, observation.Finding{Kind: observation.LinkSlow, Peer: 3, Took: 200 * raft.Millisecond})
-	c.suffer(3, 16_000, observation.Finding{Kind: observation.LinkSlow, Peer: 2, Took: 3 * raft.Second})
+	c.suffer(2, 20_000, observation.Finding{Kind: condition.LinkSlow, Peer: 3, Took: 200 * raft.Millisecond})
+	c.suffer(3, 16_000, observation.Finding{Kind: condition.LinkSlow, Peer: 2, Took: 3 * raft.Second})
 	c.expect(t, "Network round trips from S2 to S3 were slow. Round trips from S3 to S2 took about 3 s. "+
 		"This lasted about 16 s.")
 }

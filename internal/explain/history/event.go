@@ -2,10 +2,11 @@ package history
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/eventicon"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/latencytext"
-	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -61,7 +62,7 @@ func IDOf(id trace.EventID) ID { return ID{uint64(id.Node), uint64(id.Boot), id.
 // Kind identifies what an Event is evidence of. It is empty in the events of release 0.10.
 type Kind string
 
-// The kinds of event.
+// The kinds of event, besides those of the conditions; see KindOf.
 const (
 	Elected    Kind = "elected"    // the server has become the leader of Term
 	Follows    Kind = "follows"    // it has learned that Peer leads Term
@@ -77,19 +78,23 @@ const (
 	NewHistory Kind = "newHistory" // see trace.NewHistory
 	Detail     Kind = "detail"     // it is a part of any episode that surrounds it
 	Other      Kind = "other"      // it is an episode by itself
-
-	// The conditions have the fields of an observation.Finding, and last from At to Until.
-	Stalled   = Kind(observation.Stalled)
-	DiskStuck = Kind(observation.DiskStuck)
-	DiskFull  = Kind(observation.DiskFull)
-	DiskSlow  = Kind(observation.DiskSlow)
-	LinkDown  = Kind(observation.LinkDown)
-	LinkSlow  = Kind(observation.LinkSlow)
-	Behind    = Kind(observation.Behind)
 )
 
-// isElection reports whether an event shows which server led a term.
-func (e *Event) isElection() bool { return e.Icon == eventicon.Leader || e.Kind == Follows }
+// condition returns the kind of condition that an event records, or 0. Such an event has the fields
+// of an observation.Finding, and lasts from At to Until.
+func (e *Event) condition() condition.Kind { return condition.Stored(string(e.Kind), e.Why) }
+
+// KindOf returns the kind of the events that record a kind of condition.
+func KindOf(kind condition.Kind) Kind { return Kind(kind.Info().Row.Stored) }
+
+// is reports whether an event records a kind of condition, or a variant of it.
+func (e *Event) is(kind condition.Kind) bool { return e.Kind == KindOf(kind) }
+
+// fill replaces the placeholders of condition.Row.Event and Evidence. why is the event's reason.
+func (e *Event) fill(sentence, why string) string {
+	return strings.NewReplacer("{reporter}", e.Node.String(), "{peer}", e.Peer.String(),
+		"{took}", about(e.Took), "{why}", why).Replace(sentence)
+}
 
 // eventOf returns the record of a trace event, or nil if it is not important. at is its wall-clock
 // time, and before is the cluster's state just before it.

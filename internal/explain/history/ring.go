@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -118,12 +117,6 @@ func (r *Ring) mergeLink(set *trace.LinkSet, at raft.Time) bool {
 	return false
 }
 
-// isRepeatable reports whether an icon belongs to an event that recurs during failed elections: a
-// server requests votes, or becomes a follower again.
-func isRepeatable(icon string) bool {
-	return icon == eventicon.PreVote || icon == eventicon.Vote || icon == eventicon.Follower
-}
-
 // add inserts an event in time order, or counts it as a repetition of an earlier event.
 func (r *Ring) add(e *Event) {
 	if k := r.find(e); k >= 0 {
@@ -179,18 +172,20 @@ func (r *Ring) find(e *Event) int {
 }
 
 // findRepeat returns the index of the earlier event that e repeats, or -1. It searches backwards,
-// and stops at the first event that is not repeatable (see isRepeatable). Repetitions are counted
-// instead of stored, so that many failed elections do not push the fault that caused them out of
-// the ring.
+// and stops at the first event that is not about a campaign. Repetitions are counted instead of
+// stored, so that many failed elections do not push the fault that caused them out of the ring.
 func (r *Ring) findRepeat(e *Event) int {
-	if !isRepeatable(e.Icon) || e.isElection() {
+	if e.topic() != campaign {
 		return -1
 	}
 	for k := len(r.events) - 1; k >= max(len(r.events)-repeatWindow, 0); k-- {
 		switch o := &r.events[k]; {
-		case !isRepeatable(o.Icon) || o.At > e.At:
+		case o.At > e.At:
 			return -1
-		case o.Node == e.Node && o.Icon == e.Icon && o.summary() == e.summary() && !o.isElection():
+		case o.Kind == Follows:
+		case o.topic() != campaign:
+			return -1
+		case o.Node == e.Node && o.Icon == e.Icon && o.summary() == e.summary():
 			return k
 		}
 	}
@@ -205,9 +200,9 @@ func (e *Event) summary() string {
 }
 
 // evict removes one event from a full ring. Elections may fill three fifths of it, and only other
-// elections evict them. Among the other events, it prefers the oldest repeatable one (see
-// isRepeatable), so that a long series of failed elections does not evict the fault that caused
-// them. If the older three quarters of the ring have no repeatable event, it removes the oldest.
+// elections evict them. Among the other events, it prefers the oldest one about a campaign, so that
+// a long series of failed elections does not evict the fault that caused them. If the older three
+// quarters of the ring have no such event, it removes the oldest.
 func (r *Ring) evict() {
 	elections := 0
 	for k := range r.events {
@@ -216,9 +211,7 @@ func (r *Ring) evict() {
 		}
 	}
 	tooManyElections := 5*elections > 3*len(r.events)
-	k := slices.IndexFunc(r.events, func(e Event) bool {
-		return isRepeatable(e.Icon) && !e.isElection()
-	})
+	k := slices.IndexFunc(r.events, func(e Event) bool { return e.topic() == campaign })
 	if tooManyElections || k < 0 || k > len(r.events)*3/4 {
 		k = slices.IndexFunc(r.events, func(e Event) bool {
 			return e.isElection() == tooManyElections
@@ -243,7 +236,8 @@ func (r *Ring) Merge(events []Event, offset raft.Time) {
 				*t += offset
 			}
 		}
-		if (e.Icon != eventicon.Cut && e.Icon != eventicon.Heal) || !r.hasSimilar(&e) {
+		isLinkChange := e.topic() == linkCut || e.topic() == linkHeal
+		if !isLinkChange || !r.hasSimilar(&e) {
 			r.add(&e)
 		}
 	}
@@ -254,7 +248,8 @@ func (r *Ring) Merge(events []Event, offset raft.Time) {
 // it.
 func (r *Ring) hasSimilar(e *Event) bool {
 	return slices.ContainsFunc(r.events, func(o Event) bool {
-		return o.Icon == e.Icon && o.ID != e.ID && max(o.At-e.At, e.At-o.At) < duplicateWindow
+		return o.topic() == e.topic() && o.ID != e.ID &&
+			max(o.At-e.At, e.At-o.At) < duplicateWindow
 	})
 }
 

@@ -1,12 +1,12 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/eventicon"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -25,7 +25,7 @@ type Witness struct {
 	commitAt, contactAt raft.Time
 	idleLeader          bool // it leads workingTerm, and has no uncommitted entries
 
-	conditions []*condition // the latest one of each kind and peer
+	conditions []*tracked // the latest one of each kind and peer
 }
 
 // Observe measures failovers. Call it with each of the server's events, after Ring.Observe. self is
@@ -70,9 +70,9 @@ func (w *Witness) recordFailover(now raft.Time, self *trace.NodeState) {
 	w.Ring.add(&e)
 }
 
-// condition is the event for a finding. It also covers earlier occurrences in the same term, so
+// tracked is the event for a finding. It also covers earlier occurrences in the same term, so
 // that a condition that flaps does not fill the ring.
-type condition struct {
+type tracked struct {
 	Event
 	term      raft.Term // in which the first occurrence began
 	writtenAt raft.Time
@@ -87,12 +87,12 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 	settling bool) {
 	for i := range findings {
 		f := &findings[i]
-		k := slices.IndexFunc(w.conditions, func(c *condition) bool { return c.matches(f) })
+		k := slices.IndexFunc(w.conditions, func(c *tracked) bool { return c.matches(f) })
 		if k < 0 {
-			k, w.conditions = len(w.conditions), append(w.conditions, &condition{})
+			k, w.conditions = len(w.conditions), append(w.conditions, &tracked{})
 		}
 		c := w.conditions[k]
-		c.Kind, c.Peer = Kind(f.Kind), f.Peer
+		c.Kind, c.Peer = KindOf(f.Kind), f.Peer
 
 		switch {
 		case c.Open:
@@ -101,7 +101,7 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 		case c.At != 0 && c.term == w.term && now-f.Age-c.Until <= seriesGap:
 			c.earlierTimes, c.earlierTook, c.writtenAt = max(c.Times, 1), c.Took, 0
 		default:
-			*c = condition{term: w.term, Event: Event{ID: IDOf(id), Node: id.Node, Kind: c.Kind,
+			*c = tracked{term: w.term, Event: Event{ID: IDOf(id), Node: id.Node, Kind: c.Kind,
 				Peer: c.Peer}}
 		}
 
@@ -122,25 +122,25 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 	}
 }
 
-func (c *condition) matches(f *observation.Finding) bool {
-	return c.Kind == Kind(f.Kind) && c.Peer == f.Peer
+func (c *tracked) matches(f *observation.Finding) bool {
+	return c.Kind == KindOf(f.Kind) && c.Peer == f.Peer
 }
 
-func (c *condition) update(now raft.Time, f *observation.Finding) {
+func (c *tracked) update(now raft.Time, f *observation.Finding) {
 	// Keep the first start time. A stall's start can move, because findings drop minor stalls.
-	if c.At == 0 || (c.Kind == Stalled && c.earlierTimes == 0) {
+	if c.At == 0 || (c.is(condition.DidNotRun) && c.earlierTimes == 0) {
 		c.At = now - f.Age
 	}
 	c.Open = true
 	c.Until = now - f.Age + f.Length
 	c.Took = max(c.earlierTook, f.Took)
-	if c.Kind == Stalled {
+	if c.is(condition.DidNotRun) {
 		c.Took = c.earlierTook + f.Took
 	}
 	// A process that is killed first closes its connections, and then refuses them.
 	if c.Why == "" || c.Why == observation.Closed {
 		const maxWhy = 200
-		c.Why = f.Why[:min(len(f.Why), maxWhy)]
+		c.Why = cmp.Or(f.Kind.Info().Row.Variant, f.Why[:min(len(f.Why), maxWhy)])
 	}
 	c.Times = c.earlierTimes + max(f.Count, 1)
 	if c.Times == 1 {
@@ -148,28 +148,12 @@ func (c *condition) update(now raft.Time, f *observation.Finding) {
 	}
 }
 
-func (w *Witness) write(c *condition, now raft.Time) {
+func (w *Witness) write(c *tracked, now raft.Time) {
 	c.Revision, c.writtenAt = c.Revision+1, now
-	switch c.Kind {
-	case Stalled:
-		c.Icon, c.Text = eventicon.Pause, "did not run for "+about(c.Took)
-	case DiskStuck:
-		c.Icon, c.Text = eventicon.Late, "waits for a write to its disk"
-	case DiskFull:
-		c.Icon, c.Text = eventicon.Down, "has no disk space for new entries"
-	case DiskSlow:
-		c.Icon, c.Text = eventicon.Late, "reports that fsyncs take "+about(c.Took)
-		if c.Why == observation.OutsideFsync {
-			c.Text = "reports that writes to its disk take " + about(c.Took)
-		}
-	case LinkDown:
-		c.Icon, c.Text = eventicon.Down, say.Textf("cannot connect to %v: %s", c.Peer, c.Why)
-	case LinkSlow:
-		c.Icon = eventicon.Late
-		c.Text = say.Textf("reports that round trips to %v take %s", c.Peer, about(c.Took))
-	case Behind:
-		c.Icon, c.Text = eventicon.Late, say.Textf("finds that %v lacks committed entries", c.Peer)
-	}
+	row := &c.condition().Info().Row
+	c.Icon = row.Icon
+	c.Text = c.fill(row.Event, c.Why)
+
 	defer w.Ring.lock()()
 	w.Ring.add(&c.Event)
 }

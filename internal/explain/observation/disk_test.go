@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -111,7 +112,7 @@ func TestASlowDiskThatGetsStuckIsStillSlow(t *testing.T) {
 
 	v.expectFsync(t, "while a write is pending", 600*ms)
 	findings := v.Findings(v.now, v.report)
-	if len(findings) != 1 || findings[0].Kind != DiskStuck {
+	if len(findings) != 1 || findings[0].Kind != condition.DiskStuck {
 		t.Errorf("the findings are %+v, want only a stuck disk", findings)
 	}
 }
@@ -133,7 +134,7 @@ func TestTimeOutsideFsyncIsReportedButNotCalledAnFsync(t *testing.T) {
 			t.Errorf("%+v: the report is %q", c, v.report.Encode())
 		}
 		findings := v.Findings(v.now, v.report)
-		if len(findings) != 1 || (findings[0].Why == OutsideFsync) != (c.wantWrite > 0) {
+		if len(findings) != 1 || (findings[0].Kind == condition.DiskWritesSlow) != (c.wantWrite > 0) {
 			t.Errorf("%+v: the findings are %+v", c, findings)
 		}
 	}

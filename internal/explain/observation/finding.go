@@ -1,34 +1,20 @@
 package observation
 
-import "github.com/raftarium/raftarium/raft"
-
-// FindingKind is the type of a Finding. The values are stored in the event history.
-type FindingKind string
-
-// The kinds of finding. The last three are about a peer.
-const (
-	Stalled   FindingKind = "stall"
-	DiskStuck FindingKind = "diskStuck"
-	DiskFull  FindingKind = "diskFull"
-	DiskSlow  FindingKind = "diskSlow"
-	LinkDown  FindingKind = "linkDown"
-	LinkSlow  FindingKind = "linkSlow"
-	Behind    FindingKind = "behind"
+import (
+	"github.com/raftarium/raftarium/internal/explain/condition"
+	"github.com/raftarium/raftarium/raft"
 )
-
-// OutsideFsync is the reason of a slow disk that has Report.Write set, and not Report.Fsync.
-const OutsideFsync = "write"
 
 // Finding is one problem in a Report, with the exact times that the report rounds or omits.
 type Finding struct {
-	Kind FindingKind
+	Kind condition.Kind
 	Peer raft.NodeID
 	// Age is the time since the first sample, and Length the time from the first to the last.
 	Age, Length raft.Time
 	// Took is the total of the stalls, or the mean of the slow writes or round trips.
 	Took  raft.Time
 	Count int64  // of the stalls
-	Why   string // see Link.Why; for DiskSlow, it is OutsideFsync or empty
+	Why   string // see Link.Why
 }
 
 // Findings returns the problems in the report that Report has just returned.
@@ -41,23 +27,24 @@ func (g *Group) Findings(now raft.Time, r *Report) (findings []Finding) {
 	}
 	stalls := g.Process.stalls.series.significant()
 	add(r.Stalls.Count > 0, stalls.from, stalls.to,
-		Finding{Kind: Stalled, Took: stalls.total, Count: stalls.count})
-	add(r.StuckFor > 0, g.writingSince, now, Finding{Kind: DiskStuck})
-	add(r.FullFor > 0, g.fullSince, now, Finding{Kind: DiskFull})
+		Finding{Kind: condition.DidNotRun, Took: stalls.total, Count: stalls.count})
+	add(r.StuckFor > 0, g.writingSince, now, Finding{Kind: condition.DiskStuck})
+	add(r.FullFor > 0, g.fullSince, now, Finding{Kind: condition.DiskFull})
 
-	slowDisk := Finding{Kind: DiskSlow, Took: g.disk.run.mean()}
+	slowDisk := Finding{Kind: condition.DiskSlow, Took: g.disk.run.mean()}
 	if r.Write.Took > 0 {
-		slowDisk.Why = OutsideFsync
+		slowDisk.Kind = condition.DiskWritesSlow
 	}
 	add(r.slowDisk() > 0, g.disk.run.since, g.disk.run.lastSlow, slowDisk)
 
 	for i, l := range g.Process.links {
 		reported := &r.Links[i]
-		add(reported.Why != "", l.downSince, now, Finding{Kind: LinkDown, Peer: l.Peer, Why: l.Why})
+		add(reported.Why != "", l.downSince, now,
+			Finding{Kind: condition.LinkDown, Peer: l.Peer, Why: l.Why})
 		add(reported.RoundTrip.Took > 0, l.roundTrip.since, l.roundTrip.lastSlow,
-			Finding{Kind: LinkSlow, Peer: l.Peer, Took: l.roundTrip.mean()})
+			Finding{Kind: condition.LinkSlow, Peer: l.Peer, Took: l.roundTrip.mean()})
 		add(reported.BehindFor > 0, g.leadership.behindSince[l.Peer], now,
-			Finding{Kind: Behind, Peer: l.Peer})
+			Finding{Kind: condition.Behind, Peer: l.Peer})
 	}
 	return findings
 }

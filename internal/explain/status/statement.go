@@ -2,6 +2,7 @@ package status
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -93,7 +94,7 @@ type Statement struct {
 
 	// Condition is the kind of the condition that the statement is about, if any. Age is how long
 	// that has lasted. Took, Window and Bytes are measurements.
-	Condition         assessment.ConditionKind
+	Condition         condition.Kind
 	Age, Took, Window raft.Time
 	Bytes             int64
 

@@ -63,7 +63,7 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 // deletedLogsStory says whose log files were deleted, and what to do. There is room for three
 // sentences, so the lack of a majority replaces the second.
 func (b *builder) deletedLogsStory(deleted Subject) {
-	b.first(deleted, LogDeleted)
+	b.add(Evidence(b.a, deleted.Condition))
 	if !b.first(cluster, TooFewRunning, NoneReaches) {
 		b.first(deleted, LosesDataAtStop)
 	}

@@ -2,9 +2,9 @@
 
 package status
 
-// Kinds is the table. Its rows are declared in the files table_*.go. They are variables of their
-// own so that a program links only the kinds that it uses.
-var Kinds = []*Kind{
+// declaredKinds lists the kinds that the files table_*.go declare. They are variables of their own
+// so that a program links only the kinds that it uses.
+var declaredKinds = []*Kind{
 	// table_admin.go
 	AwaitsCatchUp,
 	AwaitsElection,
@@ -42,21 +42,6 @@ var Kinds = []*Kind{
 	ReportedBehind,
 	ReportedInactive,
 	// table_condition.go
-	LogDeleted,
-	Restarting,
-	NotResponding,
-	ShutDown,
-	DiskStuck,
-	DiskFull,
-	LinkDown,
-	DidNotRun,
-	ReceivesSnapshot,
-	DiskSlow,
-	DiskWritesSlow,
-	LinkSlow,
-	RepliesSlow,
-	FallenBehind,
-	RestartedOnce,
 	LosesDataAtStop,
 	BackUpFirst,
 	ConnectionsFail,

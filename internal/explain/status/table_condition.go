@@ -1,21 +1,17 @@
 package status
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 )
 
 // observed returns a predicate that matches the conditions of a kind.
-func observed(kind assessment.ConditionKind) func(on) bool {
+func observed(kind condition.Kind) func(on) bool {
 	return func(c on) bool { return c.condition.Kind == kind }
-}
-
-// slowDisk returns a predicate that matches a disk that is slow for the given reason.
-func slowDisk(why string) func(on) bool {
-	return func(c on) bool {
-		return c.condition.Kind == assessment.DiskSlow && c.condition.Why == why
-	}
 }
 
 // setCondition fills in the evidence of a condition.
@@ -37,104 +33,41 @@ func failure(c on) Statement {
 	return Statement{Text: verbatim.Mark(truncate(c.condition.Why, maxMessage))}
 }
 
-// someIfUneven selects the plural wording if only some fsyncs or writes are slow.
-func someIfUneven(c on) Statement {
-	if c.condition.Uneven {
-		return Statement{Number: 2}
+// evidenceOf returns the arguments of the statement that describes a condition.
+func evidenceOf(c on) Statement {
+	s := failure(c)
+	if c.condition.Uneven && !c.condition.OfLinks() {
+		s.Number = 2 // selects the plural wording, as in "Some recent fsyncs"
 	}
-	return Statement{}
+	return s
 }
 
-const (
-	connectionsFail = "Connections from {peers} to {servers} fail: {text}."
-	roundTripTakes  = "A round trip from {peers} to {servers} " +
-		"{takes about|typically takes up to} {took}."
-	roundTripDetail = "from {peers} to {servers}: {about|up to} {took}"
-)
+// evidenceKinds has the kind of statement for each kind of condition.
+var evidenceKinds = func() (kinds [condition.End]Kind) {
+	for k := condition.Kind(1); k < condition.End; k++ {
+		info := k.Info()
+		kinds[k] = Kind{name: "condition." + info.Name, about: OfCondition, holds: observed(k),
+			args: evidenceOf, title: info.Title, long: info.Long, short: info.Short,
+			detail: info.Detail}
+	}
+	return kinds
+}()
 
-// The conditions of a live cluster. The title names a condition, and the long wording has its
-// evidence and can be understood without the title. The short wording and the detail are the two
-// lines of its mark on the stage.
-var (
-	LogDeleted = &Kind{name: "condition.logDeleted", about: OfCondition,
-		title: "The log files of {servers} were deleted",
-		long:  "The log files of {servers} were deleted.",
-		short: "Log files deleted", detail: "loses its data when it stops",
-		holds: observed(assessment.LogDeleted)}
-	Restarting = &Kind{name: "condition.restarting", about: OfCondition,
-		title: "{servers} has restarted repeatedly",
-		long:  "{peers} has seen {servers} restart {number} times in the last {window}.",
-		short: "Restarting", detail: "{number} times in {window}",
-		holds: observed(assessment.Restarting)}
-	NotResponding = &Kind{name: "condition.notResponding", about: OfCondition, args: failure,
-		title: "{servers} {is|are} not responding", long: connectionsFail,
-		short: "Unreachable for {age}", detail: "from {peers}: {text}",
-		holds: observed(assessment.NotResponding)}
-	ShutDown = &Kind{name: "condition.shutDown", about: OfCondition,
-		title: "{servers} is down", long: "{servers} has shut down, and has not restarted.",
-		short: "Shut down", holds: observed(assessment.ShutDown)}
-	DiskStuck = &Kind{name: "condition.diskStuck", about: OfCondition,
-		title: "The disk of {servers} is stuck",
-		long:  "A write to the disk of {servers} has not finished for {age}.",
-		short: "Stuck disk", detail: "one write pending for {age}",
-		holds: observed(assessment.DiskStuck)}
-	DiskFull = &Kind{name: "condition.diskFull", about: OfCondition,
-		title: "The disk of {servers} is full",
-		long:  "{servers} has no disk space for new entries.",
-		short: "Full disk", detail: "no space for new entries",
-		holds: observed(assessment.DiskFull)}
-	LinkDown = &Kind{name: "condition.linkDown", about: OfCondition, args: failure,
-		title: "{peers} cannot reach {servers}", long: connectionsFail,
-		short: "No connection for {age}", detail: "from {peers} to {servers}",
-		holds: observed(assessment.LinkDown)}
-	DidNotRun = &Kind{name: "condition.didNotRun", about: OfCondition,
-		title: "The process of {servers} did not run",
-		long: "{servers} was paused or got no CPU time {once|repeatedly}, for about {took} of " +
-			"the last {window}.",
-		short: "Did not run", detail: "{took} of the last {window}",
-		holds: observed(assessment.DidNotRun)}
-	ReceivesSnapshot = &Kind{name: "condition.catchingUp", about: OfCondition,
-		title: "{servers} is catching up",
-		long:  "{peers} is sending {servers} a snapshot of {bytes}.",
-		short: "Catching up", detail: "a snapshot of {bytes}",
-		holds: observed(assessment.CatchingUp)}
-	DiskSlow = &Kind{name: "condition.diskSlow", about: OfCondition, args: someIfUneven,
-		title: "The disk of {servers} is slow",
-		long:  "{An fsync|Some recent fsyncs} on {servers} {takes|took} about {took}.",
-		short: "Slow disk for {age}", detail: "{an fsync takes|some fsyncs took} {took}",
-		holds: slowDisk("")}
-	DiskWritesSlow = &Kind{name: "condition.diskWritesSlow", about: OfCondition, args: someIfUneven,
-		title: "The disk of {servers} is slow",
-		long:  "{A write|Some recent writes} to the disk of {servers} {takes|took} about {took}.",
-		short: "Slow disk for {age}", detail: "{a write takes|some writes took} {took}",
-		holds: slowDisk(observation.OutsideFsync)}
-	LinkSlow = &Kind{name: "condition.linkSlow", about: OfCondition,
-		title: "{peers} has {a slow link|slow links} to {servers}",
-		long:  roundTripTakes,
-		short: "Slow {link|links} for {age}", detail: roundTripDetail,
-		holds: observed(assessment.LinkSlow)}
-	RepliesSlow = &Kind{name: "condition.repliesSlow", about: OfCondition,
-		title: "{servers} {responds|respond} slowly to {peers}",
-		long:  roundTripTakes,
-		short: "Slow responses for {age}", detail: roundTripDetail,
-		holds: observed(assessment.RepliesSlow)}
-	FallenBehind = &Kind{name: "condition.behind", about: OfCondition,
-		title: "{servers} is behind the leader",
-		long:  "{servers} has been missing committed entries for {age}, according to {peers}.",
-		short: "Behind for {age}", detail: "it lacks committed entries",
-		holds: observed(assessment.Behind)}
-	RestartedOnce = &Kind{name: "condition.restarted", about: OfCondition,
-		title: "{servers} has restarted",
-		long:  "{peers} has seen {servers} restart in the last {window}.",
-		short: "Restarted", detail: "in the last {window}",
-		holds: observed(assessment.Restarted)}
-)
+// KindOf returns the kind of the statements that describe a kind of condition.
+func KindOf(kind condition.Kind) *Kind { return &evidenceKinds[kind] }
 
 // Evidence returns the statement of a condition.
 func Evidence(a *assessment.Assessment, c *assessment.Condition) Statement {
-	return First(a, Subject{Condition: c}, LogDeleted, Restarting, NotResponding, ShutDown,
-		DiskStuck, DiskFull, LinkDown, DidNotRun, ReceivesSnapshot, DiskSlow, DiskWritesSlow,
-		LinkSlow, RepliesSlow, FallenBehind, RestartedOnce)
+	return KindOf(c.Kind).About(a, Subject{Condition: c})
+}
+
+// Kinds returns all kinds of statement.
+func Kinds() []*Kind {
+	all := slices.Clone(declaredKinds)
+	for k := condition.Kind(1); k < condition.End; k++ {
+		all = append(all, KindOf(k))
+	}
+	return all
 }
 
 // What deleted log files mean, and what to do about them.
@@ -142,7 +75,7 @@ var (
 	// LosesDataAtStop replaces the long wording of LogDeleted after its title.
 	LosesDataAtStop = &Kind{name: "deleted.losesData", about: OfCondition,
 		long:  "{servers} {loses its data when it stops|lose their data when they stop}.",
-		holds: observed(assessment.LogDeleted)}
+		holds: observed(condition.LogDeleted)}
 	// BackUpFirst holds only while a majority can still run, because a backup needs a leader.
 	BackUpFirst = &Kind{name: "deleted.backUp", about: OfCondition,
 		long:  "Run “raftarium backup FILE” before you stop any server.",
@@ -176,11 +109,11 @@ const busyLink = 100_000
 var (
 	// ConnectionsFail replaces the long wording of LinkDown after its title.
 	ConnectionsFail = &Kind{name: "cause.connections", about: OfCondition, args: failure,
-		long: "The connections fail: {text}.", holds: observed(assessment.LinkDown)}
+		long: "The connections fail: {text}.", holds: observed(condition.LinkDown)}
 	OthersConnect = &Kind{name: "cause.othersConnect", about: OfCondition,
 		long: "{servers} {is|are} running, and reachable from {peers}.",
 		holds: func(c on) bool {
-			return c.condition.Kind == assessment.LinkDown && c.reachedBy().Len > 0
+			return c.condition.Kind == condition.LinkDown && c.reachedBy().Len > 0
 		},
 		args: func(c on) Statement { return Statement{Peers: c.reachedBy()} }}
 	RunsButCutOff = &Kind{name: "cause.cutOff", about: OfCondition,
@@ -188,7 +121,7 @@ var (
 		holds: func(c on) bool {
 			// If they are a majority, it is the observer's side that is cut off.
 			listed := func(s *server) bool { return c.condition.Servers.Has(s.ID) }
-			return c.condition.Kind == assessment.LinkDown &&
+			return c.condition.Kind == condition.LinkDown &&
 				c.every(func(s *server) bool { return s.Unreachable && s.Answers }) &&
 				!c.a.Count(c.a.Voters(), listed).Enough()
 		}}

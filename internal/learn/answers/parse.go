@@ -151,7 +151,7 @@ func (a *Answer) validate() error {
 	}
 	for _, name := range a.Explains {
 		isNamed := func(k *status.Kind) bool { return k.Name() == name }
-		if !slices.ContainsFunc(status.Kinds, isNamed) {
+		if !slices.ContainsFunc(status.Kinds(), isNamed) {
 			return fmt.Errorf("internal/explain/status has no kind named %q", name)
 		}
 	}

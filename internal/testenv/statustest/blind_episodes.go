@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -82,11 +83,13 @@ func (r *BlindRun) checkBlame(p *history.Episode) error {
 	switch {
 	case p.Kind == history.Elected && strings.Contains(p.Text, "did not run"):
 		id, causes = p.Peers[0], []outsideFaultKind{frozen, pausedOnce, throttled}
-	case p.Kind == history.Stalled:
+	case p.Kind == history.KindOf(condition.DidNotRun):
 		causes = []outsideFaultKind{frozen, pausedOnce, throttled}
 	case p.Kind == history.Restarted:
 		causes = []outsideFaultKind{killed, shutDown, crashLoop, restarted, slowReturn}
-	case p.Kind == history.DiskSlow, p.Kind == history.DiskStuck, p.Kind == history.DiskFull:
+	case p.Kind == history.KindOf(condition.DiskSlow),
+		p.Kind == history.KindOf(condition.DiskStuck),
+		p.Kind == history.KindOf(condition.DiskFull):
 		causes = diskFaults
 	default:
 		return nil

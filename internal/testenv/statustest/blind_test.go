@@ -20,7 +20,7 @@ var blindSeeds = flag.Uint64("blind-seeds", 0, "number of blind runs; 0 means 20
 // checkBlind reports each false statement of a blind run's present moment.
 func checkBlind(t *testing.T, run *BlindRun, a *assessment.Assessment) {
 	t.Helper()
-	for _, s := range Statements(a, status.Kinds) {
+	for _, s := range Statements(a, status.Kinds()) {
 		if err := run.Check(s); err != nil && !errors.Is(err, ErrNoCheck) {
 			t.Errorf("%v: %v", run, err)
 		}

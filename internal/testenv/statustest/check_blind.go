@@ -6,6 +6,7 @@ package statustest
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
@@ -86,7 +87,7 @@ func (c blindClaim) linksAreSlow() bool {
 
 // diskIsSlow reports whether the disks take the stated time, in the stated operation.
 func (c blindClaim) diskIsSlow() bool {
-	blamesWrite := c.Kind == status.DiskWritesSlow
+	blamesWrite := c.Kind == status.KindOf(condition.DiskWritesSlow)
 	return c.lists(func(s *server) bool {
 		return near(c.Took, raft.Time(s.disk("Slow").Int())) &&
 			blamesWrite == spendsTimeInWrite(s.ID)
@@ -215,16 +216,18 @@ func (c blindClaim) logsAreDeleted() bool { return c.lists(c.hasDeletedLog) }
 
 // blindChecks has the checks of the kinds that depend on what the viewer sees.
 var blindChecks = map[*status.Kind]func(c blindClaim) bool{
-	status.LogDeleted:      blindClaim.logsAreDeleted,
-	status.LosesDataAtStop: blindClaim.logsAreDeleted,
-	status.BackUpFirst:     blindClaim.logsAreDeleted,
+	status.KindOf(condition.LogDeleted): blindClaim.logsAreDeleted,
+	status.LosesDataAtStop:              blindClaim.logsAreDeleted,
+	status.BackUpFirst:                  blindClaim.logsAreDeleted,
 
-	status.Restarting:      blindClaim.restarted,
-	status.RestartedOnce:   blindClaim.restarted,
-	status.NotResponding:   func(c blindClaim) bool { return c.linksFail() && c.lists(c.unseen) },
-	status.LinkDown:        blindClaim.linksFail,
-	status.ConnectionsFail: blindClaim.linksFail,
-	status.ShutDown: func(c blindClaim) bool {
+	status.KindOf(condition.Restarting): blindClaim.restarted,
+	status.KindOf(condition.Restarted):  blindClaim.restarted,
+	status.KindOf(condition.NotResponding): func(c blindClaim) bool {
+		return c.linksFail() && c.lists(c.unseen)
+	},
+	status.KindOf(condition.LinkDown): blindClaim.linksFail,
+	status.ConnectionsFail:            blindClaim.linksFail,
+	status.KindOf(condition.ShutDown): func(c blindClaim) bool {
 		return c.lists(func(s *server) bool { return !s.alive && c.suffers(shutDown)(s) })
 	},
 	status.UnevenLink: func(c blindClaim) bool {
@@ -232,19 +235,23 @@ var blindChecks = map[*status.Kind]func(c blindClaim) bool{
 			return c.suffers(lossyLink)(s) || c.suffers(throttled, pausedOnce)(s)
 		})
 	},
-	status.DiskStuck: func(c blindClaim) bool {
+	status.KindOf(condition.DiskStuck): func(c blindClaim) bool {
 		return c.lists(c.suffers(stuckDisk)) && c.Age <= faultAge
 	},
-	status.DiskFull:       func(c blindClaim) bool { return c.lists(c.suffers(fullDisk)) },
-	status.DidNotRun:      func(c blindClaim) bool { return c.lists(c.didNotRun) },
-	status.DiskSlow:       blindClaim.diskIsSlow,
-	status.DiskWritesSlow: blindClaim.diskIsSlow,
-	status.LinkSlow:       blindClaim.linksAreSlow,
-	status.RepliesSlow: func(c blindClaim) bool {
+	status.KindOf(condition.DiskFull): func(c blindClaim) bool {
+		return c.lists(c.suffers(fullDisk))
+	},
+	status.KindOf(condition.DidNotRun): func(c blindClaim) bool {
+		return c.lists(c.didNotRun)
+	},
+	status.KindOf(condition.DiskSlow):       blindClaim.diskIsSlow,
+	status.KindOf(condition.DiskWritesSlow): blindClaim.diskIsSlow,
+	status.KindOf(condition.LinkSlow):       blindClaim.linksAreSlow,
+	status.KindOf(condition.RepliesSlow): func(c blindClaim) bool {
 		return c.linksAreSlow() || c.lists(c.suffers(throttled, pausedOnce))
 	},
-	status.FallenBehind: func(c blindClaim) bool { return c.lists(c.isBehind) },
-	status.ReceivesSnapshot: func(c blindClaim) bool {
+	status.KindOf(condition.Behind): func(c blindClaim) bool { return c.lists(c.isBehind) },
+	status.KindOf(condition.CatchingUp): func(c blindClaim) bool {
 		return c.lists(c.isBehind) && c.eachLink(func(leader, s *server) bool {
 			return s.Last.Index < leader.Base.Index && c.Bytes > 0
 		})

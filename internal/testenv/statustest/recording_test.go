@@ -65,7 +65,7 @@ func TestStatementsAreTrueInRecordings(t *testing.T) {
 	t.Parallel()
 	failed, checked := map[string]bool{}, 0
 	recordings(t, func(name string, a *assessment.Assessment, check func(status.Statement) error) {
-		for _, s := range Statements(a, status.Kinds) {
+		for _, s := range Statements(a, status.Kinds()) {
 			err := check(s)
 			if errors.Is(err, ErrNoCheck) {
 				continue

@@ -139,7 +139,7 @@ func CheckRun(t testing.TB, seed uint64, engine func(*sim.Config)) {
 			t.Errorf("%v: %v", run, err)
 		}
 
-		for _, s := range Statements(a, status.Kinds) {
+		for _, s := range Statements(a, status.Kinds()) {
 			if err := run.Check(s); err != nil && !failed[s.Kind] {
 				failed[s.Kind] = true
 				t.Errorf("%v: %v", run, err)

@@ -57,7 +57,7 @@ func TestATransferIsConfirmedOnlyIfTheSuccessorTakesOver(t *testing.T) {
 			reader.Do(trace.Command{Kind: trace.CommandTransfer, Node: c.to})
 			for after := 2 * ms; after < 600*ms; after += 2*ms + after/8 {
 				reader.Seek(c.askedAt + after)
-				for _, s := range statustest.Statements(reader.Assess(), status.Kinds) {
+				for _, s := range statustest.Statements(reader.Assess(), status.Kinds()) {
 					if err := oracle.Check(s); err != nil {
 						t.Fatalf("after %d µs: %v", after, err)
 					}

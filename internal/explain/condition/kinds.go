@@ -1,0 +1,159 @@
+package condition
+
+import "github.com/raftarium/raftarium/internal/eventicon"
+
+// Kind is a kind of condition. A lower value is a greater threat to writes, and takes precedence in
+// the headline. The values are not stored anywhere, so a new kind can be inserted at its rank.
+type Kind uint8
+
+// The kinds. The comments name the fields of assessment.Condition that each sets, besides Servers.
+const (
+	// LogDeleted: the log files of the servers were deleted, so each loses its data when it stops.
+	LogDeleted Kind = iota + 1
+	// Restarting: the peer in Peers has seen the server restart Count times within Window.
+	Restarting
+	// NotResponding: no other server can connect to the servers, and their events do not arrive.
+	// Peers have tried, and Why is the reason.
+	NotResponding
+	ShutDown  // it has reported its shutdown, and has not restarted
+	DiskStuck // a write to its disk has not finished
+	DiskFull
+	// LinkDown: Peers cannot connect to the servers, for the reason Why.
+	LinkDown
+	// DidNotRun: its process stalled Count times, for Took in total, within Window.
+	DidNotRun
+	// CatchingUp: the leader in Peers is sending it a snapshot of Bytes.
+	CatchingUp
+	// DiskSlow: an fsync takes Took. Uneven is set if many are fast nevertheless.
+	DiskSlow
+	// DiskWritesSlow is like DiskSlow, but much of the time is spent outside fsync.
+	DiskWritesSlow
+	// LinkSlow: a round trip between the peer in Peers and the servers takes up to Took, and all
+	// these processes run without stalls. The links carry Bytes a second. Uneven is set if
+	// many round trips on one of them are fast nevertheless.
+	LinkSlow
+	// RepliesSlow is like LinkSlow, but it is not known whether the servers' processes stall.
+	RepliesSlow
+	// Behind: it lacks entries that the leader in Peers has committed, and no other condition
+	// explains that.
+	Behind
+	// Restarted is like Restarting, for a single restart.
+	Restarted
+
+	// End is one more than the last kind.
+	End
+)
+
+const (
+	connectionsFail = "Connections from {peers} to {servers} fail: {text}."
+	roundTripTakes  = "A round trip from {peers} to {servers} " +
+		"{takes about|typically takes up to} {took}."
+	roundTripDetail = "from {peers} to {servers}: {about|up to} {took}"
+)
+
+var kinds = [End]Info{
+	LogDeleted: {Name: "logDeleted", Unreliable: true,
+		Title: "The log files of {servers} were deleted",
+		Long:  "The log files of {servers} were deleted.",
+		Short: "Log files deleted", Detail: "loses its data when it stops"},
+
+	Restarting: {Name: "restarting", Unreliable: true,
+		Title: "{servers} has restarted repeatedly",
+		Long:  "{peers} has seen {servers} restart {number} times in the last {window}.",
+		Short: "Restarting", Detail: "{number} times in {window}"},
+
+	NotResponding: {Name: "notResponding", Unreliable: true,
+		Title: "{servers} {is|are} not responding",
+		Long:  connectionsFail,
+		Short: "Unreachable for {age}", Detail: "from {peers}: {text}"},
+
+	ShutDown: {Name: "shutDown", Unreliable: true,
+		Title: "{servers} is down",
+		Long:  "{servers} has shut down, and has not restarted.",
+		Short: "Shut down"},
+
+	DiskStuck: {Name: "diskStuck", Unreliable: true,
+		Title: "The disk of {servers} is stuck",
+		Long:  "A write to the disk of {servers} has not finished for {age}.",
+		Short: "Stuck disk", Detail: "one write pending for {age}",
+		Row: Row{Stored: "diskStuck", Icon: eventicon.Late, Cause: Blocks,
+			Event: "waits for a write to its disk",
+			Title: "The disk of {server} {is} stuck."}},
+
+	DiskFull: {Name: "diskFull", Unreliable: true,
+		Title: "The disk of {servers} is full",
+		Long:  "{servers} has no disk space for new entries.",
+		Short: "Full disk", Detail: "no space for new entries",
+		Row: Row{Stored: "diskFull", Icon: eventicon.Down, Cause: Hinders,
+			Event: "has no disk space for new entries",
+			Title: "The disk of {server} {is} full."}},
+
+	LinkDown: {Name: "linkDown", OfLinks: true, Unreliable: true,
+		Title: "{peers} cannot reach {servers}",
+		Long:  connectionsFail,
+		Short: "No connection for {age}", Detail: "from {peers} to {servers}",
+		Row: Row{Stored: "linkDown", Icon: eventicon.Down, Cause: Blocks,
+			Event:    "cannot connect to {peer}: {why}",
+			Title:    "{server} {cannot} reach {peers}.",
+			Evidence: "{reporter} reported: {why}."}},
+
+	DidNotRun: {Name: "didNotRun",
+		Title: "The process of {servers} did not run",
+		Long: "{servers} was paused or got no CPU time {once|repeatedly}, for about {took} of " +
+			"the last {window}.",
+		Short: "Did not run", Detail: "{took} of the last {window}",
+		Row: Row{Stored: "stall", Icon: eventicon.Pause, Cause: Interrupts,
+			Event:    "did not run for {took}",
+			Title:    "The process of {server} did not run for {took}.",
+			Evidence: "It was paused or got no CPU time."}},
+
+	CatchingUp: {Name: "catchingUp", Unreliable: true,
+		Title: "{servers} is catching up",
+		Long:  "{peers} is sending {servers} a snapshot of {bytes}.",
+		Short: "Catching up", Detail: "a snapshot of {bytes}"},
+
+	DiskSlow: {Name: "diskSlow",
+		Title: "The disk of {servers} is slow",
+		Long:  "{An fsync|Some recent fsyncs} on {servers} {takes|took} about {took}.",
+		Short: "Slow disk for {age}", Detail: "{an fsync takes|some fsyncs took} {took}",
+		Row: Row{Stored: "diskSlow", Icon: eventicon.Late, Cause: Hinders,
+			Event:    "reports that fsyncs take {took}",
+			Title:    "The disk of {server} {is} slow.",
+			Evidence: "The slow fsyncs took {took}."}},
+
+	DiskWritesSlow: {Name: "diskWritesSlow",
+		Title: "The disk of {servers} is slow",
+		Long:  "{A write|Some recent writes} to the disk of {servers} {takes|took} about {took}.",
+		Short: "Slow disk for {age}", Detail: "{a write takes|some writes took} {took}",
+		Row: Row{Stored: "diskSlow", Variant: "write", Icon: eventicon.Late, Cause: Hinders,
+			Event:    "reports that writes to its disk take {took}",
+			Title:    "The disk of {server} {is} slow.",
+			Evidence: "The slow writes took {took}."}},
+
+	LinkSlow: {Name: "linkSlow", OfLinks: true,
+		Title: "{peers} has {a slow link|slow links} to {servers}",
+		Long:  roundTripTakes,
+		Short: "Slow {link|links} for {age}", Detail: roundTripDetail,
+		Row: Row{Stored: "linkSlow", Icon: eventicon.Late, Cause: Hinders,
+			Event:    "reports that round trips to {peer} take {took}",
+			Title:    "Network round trips from {server} to {peers} {are} slow.",
+			Evidence: "Round trips from {reporter} to {peer} took {took}."}},
+
+	RepliesSlow: {Name: "repliesSlow", OfLinks: true,
+		Title: "{servers} {responds|respond} slowly to {peers}",
+		Long:  roundTripTakes,
+		Short: "Slow responses for {age}", Detail: roundTripDetail},
+
+	Behind: {Name: "behind", Unreliable: true,
+		Title: "{servers} is behind the leader",
+		Long:  "{servers} has been missing committed entries for {age}, according to {peers}.",
+		Short: "Behind for {age}", Detail: "it lacks committed entries",
+		Row: Row{Stored: "behind", Icon: eventicon.Late,
+			Event: "finds that {peer} lacks committed entries",
+			Title: "{server} {is} behind the leader."}},
+
+	Restarted: {Name: "restarted",
+		Title: "{servers} has restarted",
+		Long:  "{peers} has seen {servers} restart in the last {window}.",
+		Short: "Restarted", Detail: "in the last {window}"},
+}
