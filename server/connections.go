@@ -11,8 +11,8 @@ import (
 // exhaust them.
 const (
 	// filesPerServer is the sum of three allowances of 8 descriptors each. The first is for the
-	// listener, DNS lookups and reads of credentials and /proc. The second is for reading the log
-	// for clients and followers, and the third is for snapshot transfers.
+	// listener, the file "alive", DNS lookups and reads of credentials and /proc. The second is for
+	// reading the log for clients and followers, and the third is for snapshot transfers.
 	filesPerServer = 24
 	// filesPerGroup covers the lock file, the active log segment, a new segment or metadata file, a
 	// snapshot that is being written, and the connection that forwards requests to the leader.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/condition"
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
@@ -49,10 +51,26 @@ func (s *Server) poll(ctx context.Context) {
 			s.secure.Poll(time.Now())
 		}
 		s.connections.accepted.Trim()
+		s.node.Load().SetProcessProblems(s.processProblems())
 		select {
 		case <-ticker.C:
 		case <-ctx.Done():
 			return
 		}
 	}
+}
+
+// processProblems returns what keeps all groups from serving clients. It may read files, so it must
+// not run on a node loop.
+func (s *Server) processProblems() (problems []observation.Problem) {
+	if s.secure != nil {
+		if err := s.secure.Expired(); err != nil {
+			problems = append(problems,
+				observation.Problem{Kind: condition.NotReady, Why: err.Error()})
+		}
+	}
+	if why := s.connections.accepted.Refusing(); why != "" {
+		problems = append(problems, observation.Problem{Kind: condition.Refusing, Why: why})
+	}
+	return problems
 }

@@ -101,6 +101,9 @@ func (s *stopper) interrupt() {
 
 func (s *stopper) refuse() {
 	s.enterStore("the Raft groups")
+	if s.Err() == nil { // an exit after a fatal error is not a clean shutdown
+		s.peers.AnnounceShutdown()
+	}
 	s.stopHandlers()
 	s.stopBackground()
 	s.background.Wait()

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
@@ -38,22 +39,25 @@ var freeTexts = map[string][]string{
 	"setting.loss":          {"2.5"},
 	"tolerance.more":        {"one more failure", "at least one more failure", "2 more failures"},
 	"tolerance.cuts":        {"no more failures", "one more failure", "at least one more failure", "2 more failures"},
-	"tolerance.reported":    {"one more failure", "at least one more failure", "2 more failures"},
 	"writes.spare":          {"one more failure", "at least one more failure", "2 more failures"},
 	"service.outage":        {"s", "min"},
 	"service.outageAtLeast": {"s", "min"},
 	"outage.one":            {"", "at least "},
 	"outage.several":        {"", "at least "},
+	"outage.oneOrMore":      {"", "at least "},
+	"outage.severalOrMore":  {"", "at least "},
 
 	"request.waiting": {"is waiting for an answer", "has an answer on its way", "may be sent again",
 		"was sent again and is waiting"},
 	"request.retryingUnknown": {"was sent again and is waiting"},
 	"request.redirected":      {"may be sent again"},
 
-	"condition.notResponding": {"no answer", "connection refused", assessment.MixedReasons},
-	"cause.connections":       {"no answer", "connection refused", assessment.MixedReasons},
-	"condition.linkDown":      {"no answer", "connection refused", assessment.MixedReasons},
+	"cause.connections": reasons,
+	"cause.reported":    reasons,
 }
+
+// reasons has the examples of {text} for all conditions.
+var reasons = []string{"no answer", "connection refused", assessment.MixedReasons}
 
 // These match the names of the kinds that hold only for reads, or only for writes.
 var (
@@ -76,6 +80,9 @@ var headings = []*status.Kind{status.IsLeader, status.StillBelieves, status.Stop
 func examples(t *testing.T, kind *status.Kind) (all []status.Statement) {
 	w := kind.Templates()
 	texts := freeTexts[kind.Name()]
+	if strings.HasPrefix(kind.Name(), "condition.") {
+		texts = reasons
+	}
 	if free := strings.Contains(w.Long+w.Short+w.Title+w.Detail, "{text}"); !free {
 		texts = []string{"4"} // for {missed}
 	} else if texts == nil {
@@ -162,4 +169,21 @@ func TestEveryKindOfStatementIsTranslated(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestTheRowOfEveryConditionIsTranslated(t *testing.T) {
+	testenv.Slow(t)
+	var texts []string
+	for kind := condition.Kind(1); kind < condition.End; kind++ {
+		row := &kind.Info().Row
+		for _, tense := range [][]string{
+			{"{is}", "is", "{are}", "are", "{cannot}", "cannot"},
+			{"{is}", "was", "{are}", "were", "{cannot}", "could not"},
+		} {
+			fill := strings.NewReplacer(append(tense, "{server}", "S1", "{reporter}", "S1", "{peer}", "S2",
+				"{peers}", "S2 and S3", "{took}", "about 2 s", "{why}", "no answer")...)
+			texts = append(texts, fill.Replace(row.Event), fill.Replace(row.Title), fill.Replace(row.Evidence))
+		}
+	}
+	checkTranslated(t, "episodes.txt", slices.DeleteFunc(texts, func(text string) bool { return text == "" }))
 }

@@ -143,6 +143,8 @@ func (g *Game) fill(in *panel.Input) {
 	in.State, in.Bodies, in.Ordinal = p.State(), p.Bodies(), p.Ordinal()
 	g.assess()
 	in.Assessment, in.Outages = g.view.Assessment, p.History().Outages()
+	in.Silent, in.Undecided = p.History().Gaps()
+	in.CutOff = g.isCutOff()
 	in.Headline, in.Stepped = g.headline.update(in.Assessment, &c, g.now), g.stepped()
 	in.Message, in.Inspect = g.message(), g.report
 	in.Acts, g.exhibited.news = g.exhibited.news, nil

@@ -120,12 +120,20 @@ func (g *Game) assess() {
 	if p != nil && p.State() != nil {
 		in = p.Input(in.Receipts)
 		in.Sampled, in.Lost = v.Sampled, lostIn(g.book(), &in, p.Bodies())
-		in.Disconnected = in.Header.Kind == trace.Live && g.failed != "" && p.Clock().Live
+		in.Disconnected = g.isCutOff() && p.Clock().Live
 	}
 	v.Receipts, v.Assessment = in.Receipts, g.assessor.Assess(in)
 	if v.Assessment.Source.RealTime && g.book() != nil {
-		v.Assessment.MeasureOutages(g.book().UpdateEpisodes(in.Now, in.State))
+		record := g.book().UpdateEpisodes(in.Now, in.State, in.Disconnected)
+		v.Assessment.MeasureOutages(in.State, record)
 	}
+}
+
+// isCutOff reports whether the connection to a live cluster is lost, or has delivered nothing since
+// it was restored.
+func (g *Game) isCutOff() bool {
+	p := g.player
+	return p.Header().Kind == trace.Live && (g.failed != "" || p.AwaitsEvents())
 }
 
 // lostIn returns the value for in.Lost. book may be nil.

@@ -96,7 +96,8 @@ var addition = regexp.MustCompile(
 // its reason. The package is not supported, but it defines the JSON of the HTTP API and the frames
 // of the event stream, whose fields must be exported. Keys have the form "Type.Field".
 var wireAdditions = map[string]string{
-	"NodeStatus.LogDeleted": "'raftarium status' must learn that a server's log files were deleted",
+	"NodeStatus.Observations": "'raftarium status' must learn how long the leader's writes have been pending",
+	"NodeStatus.LogDeleted":   "'raftarium status' must learn that a server's log files were deleted",
 }
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because

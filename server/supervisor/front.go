@@ -157,6 +157,9 @@ func nodeStatus(n *trace.NodeState, store string) wire.NodeStatus {
 	if report := observation.Parse(n.Fact(observation.FactName)); report != nil {
 		ns.LogDeleted = report.LogDeleted && n.Alive
 	}
+	if ns.Alive && !ns.Paused {
+		ns.Observations = n.Fact(observation.FactName)
+	}
 	return ns
 }
 

@@ -115,6 +115,9 @@ type NodeStatus struct {
 	// LogDeleted is set if the log files of any of the server's groups were deleted while it was
 	// running, so that it loses its data when it stops.
 	LogDeleted bool `json:"logDeleted,omitempty"`
+	// Observations is the server's report on itself, for 'raftarium status'. Its format is
+	// internal. Release 0.11 and earlier do not send it.
+	Observations string `json:"observations,omitempty"`
 	// ConfigIndex is the index of the entry or snapshot that holds the server's configuration, or 0
 	// for the initial voters. Release 0.7 and earlier, and 'raftarium run', do not report it.
 	ConfigIndex *raft.Index `json:"configIndex,omitempty"`

@@ -3,6 +3,7 @@
 /// <reference path="../types/view.d.ts" />
 
 import { raf } from "../stage/frames.js";
+import { second } from "../text/format.js";
 
 /** Matches the containers of Explore's panels while another part hides them. They are not updated. */
 const OUTSIDE_EXPLORE = "[data-bare] :is(#side, #foot, page-header > .end)";
@@ -13,13 +14,29 @@ const decoder = new TextDecoder();
 const configuration = c => ({ voters: list(c?.voters), outgoing: list(c?.outgoing),
 	learners: list(c?.learners) });
 
+/**
+ * withClock fills in the time since which nothing is known about a live cluster. Go leaves that to
+ * the web UI, which knows the visitor's time zone.
+ * @param {View} view
+ * @returns {View}
+ */
+function withClock(view) {
+	const { source, service, why, incident } = view;
+	if (service.unknownSince === undefined) return view;
+
+	const clock = second(source.epoch + service.unknownSince);
+	const filled = (/** @type {any} */ part) => ({ ...part, text: part.text.replace("{clock}", clock) });
+	return { ...view, service: filled(service), incident: incident && filled(incident),
+		why: { ...filled(why), facts: why.facts.map(filled) } };
+}
+
 /** complete fills in the missing parts of a view, so that no panel has to check. @returns {View} */
 export function complete(v) {
 	const checks = v.checks ?? {};
 	const log = v.log ?? {};
 	const events = v.events ?? {};
 	const lanes = v.lanes ?? {};
-	return {
+	return withClock({
 		...v,
 		serial: v.serial ?? 0,
 		layout: v.layout ?? "ring",
@@ -51,7 +68,7 @@ export function complete(v) {
 		story: { text: "", failover: "", election: "", refusal: "", leadership: "", deadEnd: "",
 			urgent: false, example: false, offersSnapshot: false, ...v.story },
 		lanes: { from: lanes.from ?? 0, to: lanes.to ?? 0, faults: list(lanes.faults),
-			marks: list(lanes.marks), outages: list(lanes.outages),
+			marks: list(lanes.marks), outages: list(lanes.outages), unknown: list(lanes.unknown),
 			nodes: list(lanes.nodes).map(n => ({ ...n, spans: list(n.spans) })) },
 		sides: list(v.sides),
 		receipts: list(v.receipts),
@@ -61,11 +78,13 @@ export function complete(v) {
 		message: v.message ?? null,
 		inspect: v.inspect ?? null,
 		acts: list(v.acts),
-	};
+	});
 }
 
+const parse = (bytes, n) => JSON.parse(decoder.decode(bytes.subarray(0, n)));
+
 /** decode reads n bytes of JSON. */
-export const decode = (bytes, n) => complete(JSON.parse(decoder.decode(bytes.subarray(0, n))));
+export const decode = (bytes, n) => complete(parse(bytes, n));
 
 /** empty is the view before there is one. */
 export const empty = complete({});
@@ -76,6 +95,7 @@ export const empty = complete({});
  */
 export class Board {
 	view = empty;
+	#received = {}; // the view as the stage has written it
 	#panels = [];
 	#page;
 	#due = false;
@@ -101,11 +121,18 @@ export class Board {
 	/** take accepts a view from the stage; it never throws into Go. */
 	take(bytes, n) {
 		try {
-			this.view = decode(bytes, n);
+			this.#received = parse(bytes, n);
+			this.view = complete(this.#received);
 			this.#urgent(this.view);
 		} catch (error) {
 			console.error("raftarium: reading a view", error);
 		}
+		this.refresh();
+	}
+
+	/** reformat shows the view again after the time zone has changed. */
+	reformat() {
+		this.view = complete(this.#received);
 		this.refresh();
 	}
 

@@ -107,6 +107,7 @@ interface PanelView {
 		began: string;
 		beganAt: number;
 		earlier: boolean;
+		health: string;
 		since: number;
 		summary: string;
 		text: string;
@@ -173,6 +174,7 @@ interface PanelView {
 		}>;
 		outages: Array<[number, number]>;
 		to: number;
+		unknown?: Array<[number, number]>;
 	};
 	links: Array<{
 		clog: boolean;
@@ -322,7 +324,9 @@ interface PanelView {
 	service: {
 		harm: string;
 		kind: string;
+		problem?: string;
 		text: string;
+		unknownSince?: number;
 	};
 	settings?: {
 		checkQuorum: boolean;
@@ -434,6 +438,7 @@ interface PanelView {
 			kind: string;
 			section: string;
 			text: string;
+			vital?: boolean;
 		}>;
 		kind: string;
 		questions: Array<string>;

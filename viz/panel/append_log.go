@@ -93,15 +93,22 @@ func (l *Lanes) write(w *writer) {
 		w.close(']')
 	}
 	w.close(']')
-	w.list("outages")
-	for _, c := range l.Outages {
+	writeStints(w, "outages", l.Outages)
+	if len(l.Unknown) > 0 {
+		writeStints(w, "unknown", l.Unknown)
+	}
+	w.close('}')
+}
+
+func writeStints(w *writer, name string, stints []Stint) {
+	w.list(name)
+	for _, s := range stints {
 		w.open('[')
-		w.number(int64(c.From))
-		w.number(int64(c.To))
+		w.number(int64(s.From))
+		w.number(int64(s.To))
 		w.close(']')
 	}
 	w.close(']')
-	w.close('}')
 }
 
 func (w *writer) quad(a, b, c, d int64) {

@@ -45,6 +45,9 @@ type violation struct {
 func NewBook(h trace.Header) *Book {
 	b := &Book{header: h}
 	b.history.ring.Capacity = history.ClusterCapacity
+	if h.Epoch != 0 {
+		b.lanes.heardAt = map[raft.NodeID]raft.Time{}
+	}
 	return b
 }
 

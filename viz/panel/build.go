@@ -50,6 +50,9 @@ type Input struct {
 	Assessment *assessment.Assessment
 	// Outages are those of the whole run.
 	Outages []assessment.Period
+	// Silent and Undecided are the gaps of the whole run; see assessment.History.Gaps.
+	Silent, Undecided []assessment.Gap
+	CutOff            bool // nothing is known of a live cluster after Clock.Edge
 	// CanReplay reports whether the election of a term can be replayed. It may be nil.
 	CanReplay func(term raft.Term) bool
 }

@@ -24,6 +24,8 @@ type Why struct {
 type Service struct {
 	Writes status.Statement
 	Harm   status.Statement // to a request of the visitor, which no check need have noticed
+	// Problem is set if a live cluster has any problem, even one that does not stop writes.
+	Problem status.Statement
 }
 
 // Bears says how many more failures the cluster can survive.
@@ -59,7 +61,8 @@ const maxClients = 8
 // buildClaims chooses the statements about the whole cluster.
 func (v *View) buildClaims(in *Input, a *assessment.Assessment) {
 	v.Why = Why{in.Headline, status.Questions(a, in.Clock.Playing), in.Stepped}
-	v.Service = Service{status.Service(a), status.Safety(a)}
+	v.Service = Service{status.Service(a), status.Safety(a),
+		status.HasProblem.About(a, status.Subject{})}
 	v.Bears = Bears{a.Tolerance(), status.Tolerance(a)}
 	v.Summary, v.Clients = status.Summary(a), status.Asking(a, maxClients)
 	v.Story = Story{Failover: status.TookOver.About(a, status.Subject{}),
@@ -118,6 +121,9 @@ func writeAnswer(w *writer, a *status.Answer) {
 		if s.Of.Blamed {
 			w.boolAt("blamed", true)
 		}
+		if s.Of.Kind.Vital() {
+			w.boolAt("vital", true)
+		}
 	})
 }
 
@@ -144,6 +150,12 @@ func (v *Why) write(w *writer) {
 func (v *Service) write(w *writer) {
 	w.object("service")
 	writeStrings(w, "kind", kindName(&v.Writes), "text", v.Writes.Short(), "harm", v.Harm.Short())
+	if v.Problem.Kind != nil {
+		w.textAt("problem", v.Problem.Short())
+	}
+	if v.Writes.Kind == status.BlindSince {
+		numberAt(w, "unknownSince", v.Writes.At)
+	}
 	w.close('}')
 }
 
@@ -151,8 +163,7 @@ func (v *Bears) write(w *writer) {
 	w.object("bears")
 	numberAt(w, "more", int64(v.More))
 	w.boolAt("least", v.Least)
-	kind := v.Statement.Kind
-	w.boolAt("unknown", kind == status.ToleranceUnknown || kind == status.Connected)
+	w.boolAt("unknown", v.Unknown || v.Statement.Kind == status.Connected)
 	w.textAt("text", v.Statement.Sentence())
 	w.close('}')
 }
@@ -184,6 +195,7 @@ func writeIncident(w *writer, v *status.Incident) {
 	numberAt(w, "since", v.Summary.At)
 	w.boolAt("earlier", v.Began.Kind == status.OutageBeganEarlier)
 	w.boolAt("trouble", v.Trouble)
+	w.textAt("health", v.Health.String())
 	w.close('}')
 }
 

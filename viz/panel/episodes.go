@@ -40,14 +40,15 @@ type eventHistory struct {
 	// release 0.10, the history is derived from the events.
 	received bool
 
-	// The remaining fields cache the episodes. The first four are the cache key: the version of
-	// the ring, and the playback position.
+	// The remaining fields cache the episodes. The first five are the cache key: the state of
+	// the connection, the version of the ring, and the playback position.
+	isCutOff   bool
 	version    uint64
 	second     raft.Time
 	next, last raft.Time // the times of the events around the position
 	episodes   []*history.Episode
 	rows       []EpisodeRow // one for each episode
-	failovers  []assessment.Failover
+	record     assessment.Record
 }
 
 func (c *eventHistory) observe(ev *trace.Event, epoch raft.Time, before *trace.State) {
@@ -65,18 +66,19 @@ func (b *Book) History() []history.Event {
 	return events
 }
 
-// UpdateEpisodes derives a live cluster's episodes up to a moment with the state s, and returns its
-// changes of leader. It reuses the last result for up to a second if no event has changed.
-func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failover {
+// UpdateEpisodes derives a live cluster's episodes up to a moment with the state s, and returns
+// what they show about outages. isCutOff is set if the connection was lost at that moment. It
+// reuses the last result for up to a second if no event has changed.
+func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State, isCutOff bool) *assessment.Record {
 	c, epoch := &b.history, raft.Time(b.header.Epoch)
 	changed, _ := c.ring.Since(c.version)
 	isCached := changed == nil && now/raft.Second == c.second && c.last <= now && now < c.next
-	if epoch == 0 || isCached {
-		return c.failovers
+	if epoch == 0 || (isCached && isCutOff == c.isCutOff) {
+		return &c.record
 	}
 
 	events, version := c.ring.Since(0)
-	c.version = version
+	c.version, c.isCutOff = version, isCutOff
 	c.second = now / raft.Second
 	c.last = 0
 	c.next = now + raft.Second
@@ -90,20 +92,15 @@ func (b *Book) UpdateEpisodes(now raft.Time, s *trace.State) []assessment.Failov
 		}
 	}
 
-	c.episodes = history.Episodes(events,
-		history.Viewpoint{Now: epoch + now, State: s, Heartbeat: b.header.Heartbeat})
-	c.rows, c.failovers = c.rows[:0], c.failovers[:0]
+	viewpoint := history.Viewpoint{Now: epoch + now, State: s, Heartbeat: b.header.Heartbeat,
+		Disconnected: isCutOff}
+	c.episodes = history.Episodes(events, viewpoint)
+	c.record = history.RecordOf(events, c.episodes, viewpoint, epoch)
+	c.rows = c.rows[:0]
 	for _, p := range c.episodes {
 		c.rows = append(c.rows, b.episodeRow(p))
-		if p.Outage != nil {
-			f := *p.Outage
-			f.From -= epoch
-			f.To -= epoch
-			f.Previous -= epoch
-			c.failovers = append(c.failovers, f)
-		}
 	}
-	return c.failovers
+	return &c.record
 }
 
 func (b *Book) episodeRow(p *history.Episode) EpisodeRow {
@@ -112,7 +109,9 @@ func (b *Book) episodeRow(p *history.Episode) EpisodeRow {
 	if p.Title != "" {
 		row.Row = Row{K: noEvent, At: p.At - raft.Time(b.header.Epoch), Icon: p.Icon, Text: p.Text,
 			Term: p.Term}
-		row.Key = say.Textf("%s %d %d", string(p.Kind), int64(p.Servers[0]), int64(p.At))
+		// The episodes about two links of one server can begin with the same report.
+		row.Key = say.Textf("%s %d %d %s", string(p.Kind), int64(p.Servers[0]), int64(p.At),
+			wordlist.Servers(p.Peers))
 	} else {
 		row.Row = b.historyRow(first)
 		var also []raft.NodeID
@@ -152,7 +151,7 @@ func (b *Book) between(from, to raft.Time) []Row {
 // buildEpisodes lists the episodes and the requests up to the playback position.
 func (e *Events) buildEpisodes(in *Input) {
 	b := in.Book
-	b.UpdateEpisodes(in.Clock.At, in.State)
+	b.UpdateEpisodes(in.Clock.At, in.State, in.CutOff && in.Clock.Live)
 	c := &b.history
 	first := max(len(c.rows)-maxEpisodeRows, 0)
 	e.Reach = in.Clock.Start

@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/condition"
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -29,10 +32,14 @@ func newLiveBook() *liveBook {
 }
 
 func (b *liveBook) note(after raft.Time, id raft.NodeID, n raft.Note) {
-	ev := trace.Event{ID: trace.EventID{Node: id, Boot: 1, N: b.k + 1}, At: b.state.At + after,
-		Body: trace.Decided{Note: n}}
+	b.add(after, id, trace.Decided{Note: n})
+}
+
+func (b *liveBook) add(after raft.Time, id raft.NodeID, body trace.Body) {
+	ev := trace.Event{ID: trace.EventID{Node: id, Boot: 1, N: b.k + 1}, At: b.state.At + after, Body: body}
 	b.Write(b.k, &ev, &b.state)
 	world.Apply(&b.state, nil, &ev)
+	b.Observe(&ev, &b.state)
 	b.k++
 }
 
@@ -90,5 +97,47 @@ func TestTheVisitorsRequestIsNotFolded(t *testing.T) {
 	b.write(2*rowLimit, raft.Millisecond)
 	if rows := b.list(); !slices.ContainsFunc(rows, func(r EpisodeRow) bool { return r.K == own }) {
 		t.Errorf("the rows are %+v", rows)
+	}
+}
+
+func TestTwoLinksThatFailInOneReportHaveTheirOwnKeys(t *testing.T) {
+	b := newLiveBook()
+	b.state.At = 100 * raft.Second
+	at := raft.Time(b.header.Epoch) + 10*raft.Second
+	for peer, length := range map[raft.NodeID]raft.Time{2: 5 * raft.Second, 3: 50 * raft.Second} {
+		b.history.ring.Merge([]history.Event{{ID: [3]uint64{1, 1, 99}, Node: 1, Peer: peer, Revision: 1,
+			Kind: history.KindOf(condition.LinkDown), At: at, Until: at + length, Text: peer.String()}}, 0)
+	}
+
+	var opened []string
+	for _, row := range b.list()[1:] {
+		for _, event := range b.eventsOf(row.Key, b.k) {
+			opened = append(opened, row.Title+" "+event.Text)
+		}
+	}
+	slices.Sort(opened)
+	if want := []string{"S1 could not reach S2. S2", "S1 could not reach S3. S3"}; !slices.Equal(opened, want) {
+		t.Errorf("the rows open to %q, want %q", opened, want)
+	}
+}
+
+func TestALaneEndsAtTheLastEventAndSkipsAGap(t *testing.T) {
+	const s = raft.Second
+	b := newLiveBook()
+	b.write(1, s)
+	b.write(1, 20*s)
+	b.add(s, trace.FirstHub, trace.Silent{Node: 1})
+
+	var v View
+	Build(&v, &Input{Header: b.header, Book: b.Book, State: &b.state, Ordinal: b.k,
+		Clock: Clock{At: 25 * s, Edge: 25 * s, Live: true}, Silent: []assessment.Gap{{From: 2 * s, To: 21 * s}}})
+	var led []Stint
+	for _, span := range v.Lanes.Nodes[slices.IndexFunc(v.Lanes.Nodes, func(l Lane) bool { return l.ID == 1 })].Spans {
+		if span.Kind == SpanLeader {
+			led = append(led, Stint{span.From, span.To})
+		}
+	}
+	if want := []Stint{{s, 2 * s}, {21 * s, 22 * s}}; !slices.Equal(led, want) {
+		t.Errorf("S1 is shown as the leader during %v, want %v", led, want)
 	}
 }

@@ -40,7 +40,10 @@ func (g *Group) build(a *assessment.Assessment) {
 }
 
 // gone reports whether a server is down and no longer a member, so that only the past tells of it.
-func gone(s *assessment.Server) bool { return s.IsDown() && !s.Member() }
+func gone(s *assessment.Server) bool {
+	neverResponded := s.Obscurity == assessment.Silent && !s.Known
+	return (s.IsDown() || neverResponded) && !s.Member()
+}
 
 // present returns the state without the servers that are gone.
 func present(a *assessment.Assessment, s *trace.State) *trace.State {

@@ -25,14 +25,23 @@ const (
 
 // lanes keeps the history of the nodes, a span at a time.
 type lanes struct {
-	nodes  []Lane
-	faults []Fault
-	flags  []Flag
+	nodes   []Lane
+	faults  []Fault
+	flags   []Flag
+	heardAt map[raft.NodeID]raft.Time // the time of each server's latest event; nil in a simulation
 }
 
 // observe looks at the state behind an event. Most kinds of event cannot change a lane.
 func (l *lanes) observe(ev *trace.Event, s *trace.State) {
+	if l.heardAt != nil && ev.How == trace.Exact {
+		l.heardAt[ev.ID.Node] = ev.At
+	}
+
 	switch b := ev.Body.(type) {
+	case trace.Silent:
+		if n := s.Node(b.Node); n != nil {
+			l.span(l.silentSince(n.ID, ev.At), n)
+		}
 	case trace.Sent, trace.Delivered, trace.Dropped, trace.Duplicated, trace.Rescheduled,
 		trace.Flow, trace.Invoked, trace.Requested, trace.Answered, trace.Returned, trace.Saved,
 		trace.Applied, trace.Accepted, trace.Refused, trace.Caption, trace.Printed:
@@ -157,6 +166,7 @@ func (v *Lanes) build(in *Input) {
 		v.From = max(v.From, v.To-liveWindow)
 	}
 	v.Faults, v.Marks, v.Outages = v.Faults[:0], v.Marks[:0], v.Outages[:0]
+	v.Unknown = v.Unknown[:0]
 	nodes := v.Nodes[:0]
 	if in.Book == nil {
 		v.Nodes = nodes
@@ -173,6 +183,7 @@ func (v *Lanes) build(in *Input) {
 		nodes[i].Spans = clip(nodes[i].Spans[:0], l.nodes[i].Spans, v.From, in.Clock.Edge)
 	}
 	v.Nodes = nodes
+	v.addGaps(in)
 	for _, f := range l.faults {
 		if f.To < 0 {
 			f.To = in.Clock.Edge

@@ -39,6 +39,9 @@ func node(in *Input, a *assessment.Assessment, s *trace.State, n *trace.NodeStat
 	if server.Obscurity == assessment.NotVisible {
 		v.markNotVisible(a, server)
 	}
+	if a.Source.Disconnected {
+		v.Known, v.Silent = false, false
+	}
 	v.Disk, v.Clock, v.Facts = n.Disk, n.Clock, n.Facts
 	v.DataLost = server.Disk.Lost
 	v.CanRestart, v.WhyNot = restartable(&in.Header, server)

@@ -287,6 +287,7 @@ type Lanes struct {
 	Faults   []Fault
 	Marks    []Flag
 	Outages  []Stint // in which no write could be committed
+	Unknown  []Stint // in which it is not known whether one could
 }
 
 // Lane is the history of one node.

@@ -35,3 +35,6 @@ func (p *Player) watchConnection() {
 		p.yours.Interrupt(n-1, lostAt)
 	}
 }
+
+// AwaitsEvents reports whether a lost connection has not been followed by any newer event.
+func (p *Player) AwaitsEvents() bool { return p.lostAt > 0 && p.reached <= p.lostAt }

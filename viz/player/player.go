@@ -186,6 +186,7 @@ func (p *Player) start() bool {
 	}
 	p.started = true
 	p.header = p.src.Header()
+	p.history.WatchGaps(&p.header)
 	p.begin()
 	p.beginTempo()
 	if p.sought {

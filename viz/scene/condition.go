@@ -28,6 +28,35 @@ func (b *pen) drawLinkConditions() {
 			b.labelEnd(c, label)
 		}
 	}
+	b.drawDistances()
+}
+
+// drawDistances writes the round-trip time on each link that is slow but harmless, if there is
+// space. The figure is not an alarm, so it has no symbol and a quiet colour.
+func (b *pen) drawDistances() {
+	const maxShift = 40
+	if b.hides(HideLabels) || len(b.p.places) > maxDetailed || b.p.lay.style == grid {
+		return
+	}
+
+	all := b.v.Assessment.Distances
+	for i := range all {
+		from, to := b.p.lay.find(all[i].Peers.IDs()[0]), b.p.lay.find(all[i].Servers.IDs()[0])
+		if from < 0 || to < 0 || b.p.lay.style == lanes {
+			continue
+		}
+
+		path := b.course(from, to)
+		x, y := path.at(path.length / 2)
+		f := b.fitCause(b.say.DistanceCaption(&all[i]), b.p.lay.w-16, causeLine+8, theme.TextPanel)
+		r, ok := b.placeLabel(rect{x, y, f.width/2 + 4, f.height/2 + 1}, maxShift,
+			func(r rect) bool { return b.p.clearFor(r) })
+		if ok && f.Text != "" {
+			b.reserve(r)
+			b.fillRect(r, 7, b.t.Page)
+			b.writeCause(&f, r.x, r.y, Centred, b.t.Ink2)
+		}
+	}
 }
 
 // labelEnd assigns the label of a condition to the first end of its links that has no label. It

@@ -64,8 +64,8 @@ func TestARefusalByARealFollowerIsNotShownAsFinal(t *testing.T) {
 		why              raft.Reason
 		want             string
 	}{
-		{live, 2, 2, raft.WhyNotLeader, "needs the leader"},
-		{live, 2, 2, raft.WhyDiskFull, "needs the leader"},
+		{live, 2, 2, raft.WhyNotLeader, "for the leader"},
+		{live, 2, 2, raft.WhyDiskFull, "for the leader"},
 		{live, 2, 2, raft.WhyTooLarge, "too large"},
 		{live, 1, 1, raft.WhyDiskFull, "disk full"},
 		{live, 2, trace.Clients, raft.WhyNotLeader, "not the leader"},

@@ -52,8 +52,14 @@ type Source struct {
 	InfersProgress bool
 	// Partial is set if the observer cannot count a majority itself, because a member is not
 	// visible or the voters are not known. Conclusions then rest on the members' reports.
-	Partial      bool
-	Disconnected bool // see Input
+	Partial bool
+	// Disconnected is set if the observer has no connection, or had none at the moment that is
+	// assessed. The state of every server is then unknown.
+	Disconnected bool
+	// Blind is set if the observer knows the state of no server of a live cluster, although it once
+	// did. That has been so since BlindSince.
+	Blind      bool
+	BlindSince raft.Time
 	// Observes is set if some server reports its observations; see Server.Observed.
 	Observes bool
 	// TracksVisitor is set if the run was followed event by event, so that a request without a
@@ -100,6 +106,12 @@ type Assessment struct {
 
 	// Conditions has the conditions of a live cluster, the worst first.
 	Conditions []Condition
+	// Distances has one element for each link whose round trips are slow, but harmless. They have
+	// the kind LinkSlow.
+	Distances []Condition
+	// NoCommitFor is how long a live cluster is known to have committed nothing although writes
+	// have waited or failed. It is 0 unless that is an outage.
+	NoCommitFor raft.Time
 
 	Occurrences Occurrences // of the whole cluster
 	Outages     Outages
@@ -157,6 +169,9 @@ func (a *Assessment) assessDetails(in *Input) {
 	a.Guarantees = guaranteesOf(in)
 	for i := range a.Servers {
 		a.Servers[i].copyProgress(&in.State.Nodes[i])
+		if a.Source.Disconnected {
+			a.Servers[i].Known = false
+		}
 	}
 	a.assessMessages(in.State)
 	a.assessElections()
@@ -176,6 +191,7 @@ func (m *Assessor) assessService(in *Input) *Assessment {
 	a.assessLinks(in.State)
 	a.assessContact(in.State)
 	a.assessLeader(in.State)
+	a.assessProgress(in.State)
 	return a
 }
 
@@ -185,8 +201,9 @@ func (m *Assessor) assessServers(in *Input) *Assessment {
 	*a = Assessment{Now: max(in.Now, s.At), Source: sourceOf(in), Requests: a.Requests[:0],
 		Others: a.Others[:0], Occurrences: a.Occurrences[:0], blocked: a.blocked[:0],
 		everyone: a.everyone[:0], lost: in.Lost, Conditions: a.Conditions[:0],
-		Outages: Outages{Periods: a.Outages.Periods[:0]},
-		Servers: slices.Grow(a.Servers[:0], len(s.Nodes))[:len(s.Nodes)]}
+		Distances: a.Distances[:0],
+		Outages:   Outages{Periods: a.Outages.Periods[:0]},
+		Servers:   slices.Grow(a.Servers[:0], len(s.Nodes))[:len(s.Nodes)]}
 	for i := range s.Nodes {
 		a.everyone = append(a.everyone, s.Nodes[i].ID)
 	}
@@ -209,6 +226,19 @@ func sourceOf(in *Input) Source {
 		source.InfersProgress = facts.ProgressReportsOf(h) == facts.ProgressUnreported
 		source.Founders = len(h.Members)
 	}
+
+	if source.RealTime && in.History != nil {
+		var isInGap bool
+		source.BlindSince, isInGap = gapAt(in.History.gaps.silent, in.Now)
+		source.Disconnected = source.Disconnected || isInGap
+
+		if since, isBlind := gapAt(in.History.gaps.blind, in.Now); isBlind {
+			source.Blind, source.BlindSince = true, since
+		} else if in.Disconnected {
+			source.BlindSince = in.History.gaps.lastAt
+		}
+	}
+	source.Blind = source.Blind || source.Disconnected
 	return source
 }
 

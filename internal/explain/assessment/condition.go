@@ -89,14 +89,48 @@ func (m *Assessor) assessConditions(in *Input) {
 			a.findLag(s, in)
 		}
 	}
-	a.findDeletedLogs() // last, because a deleted log does not explain a lag
+
+	// These come last, because they do not explain a lag.
+	a.findDeletedLogs()
+	for i := range a.Servers {
+		a.addProblems(&a.Servers[i], in)
+	}
+	slices.SortStableFunc(a.Conditions, func(c, other Condition) int {
+		return a.rank(&c) - a.rank(&other)
+	})
+}
+
+// addProblems adds the conditions that a member reports about itself. Servers with the same problem
+// share one condition.
+func (a *Assessment) addProblems(s *Server, in *Input) {
+	if s.Observed == nil || !s.Member() {
+		return
+	}
+
+	for _, p := range s.Observed.Problems {
+		if p.Kind == condition.OutOfSync && a.interfered(in, s, p.For) {
+			continue
+		}
+		i := slices.IndexFunc(a.Conditions, func(c Condition) bool {
+			return c.Kind == p.Kind && c.Why == p.Why
+		})
+		if i < 0 {
+			a.addCondition(s, Condition{Kind: p.Kind, Why: p.Why, For: p.For, Count: p.Percent,
+				Window: p.Window})
+			continue
+		}
+
+		same := &a.Conditions[i]
+		same.Servers.Insert(s.ID)
+		same.For, same.Count = min(same.For, p.For), min(same.Count, p.Percent)
+	}
 }
 
 // findDeletedLogs adds one condition for all members whose log files were deleted.
 func (a *Assessment) findDeletedLogs() {
 	servers := a.Select(func(s *Server) bool { return s.Member() && s.Disk.LogDeleted })
 	if servers.Len > 0 {
-		a.insertCondition(Condition{Kind: condition.LogDeleted, Servers: servers})
+		a.Conditions = append(a.Conditions, Condition{Kind: condition.LogDeleted, Servers: servers})
 	}
 }
 
@@ -111,17 +145,25 @@ func (a *Assessment) DeletedLogs() *Condition {
 // addCondition adds a condition of one server.
 func (a *Assessment) addCondition(s *Server, c Condition) {
 	c.Servers.Add(s.ID)
-	a.insertCondition(c)
+	a.Conditions = append(a.Conditions, c)
 }
 
-// insertCondition adds a condition after all that are at least as bad.
-func (a *Assessment) insertCondition(c Condition) {
-	i := len(a.Conditions)
-	a.Conditions = append(a.Conditions, c)
-	for ; i > 0 && a.Conditions[i-1].Kind > c.Kind; i-- {
-		a.Conditions[i] = a.Conditions[i-1]
+// rank returns a lower number for a condition that is a greater threat to writes.
+func (a *Assessment) rank(c *Condition) int {
+	// Deleted log files call for a backup, whichever server has lost them.
+	if a.OnlyOfLearners(c) && c.Kind != condition.LogDeleted {
+		return int(condition.End + c.Kind)
 	}
-	a.Conditions[i] = c
+	return int(c.Kind)
+}
+
+// OnlyOfLearners reports whether a condition affects no voter, and no link between voters.
+func (a *Assessment) OnlyOfLearners(c *Condition) bool {
+	areLearners := func(list *List) bool {
+		mayVote := func(s *Server) bool { return list.Has(s.ID) && s.Suffrage != Learner }
+		return a.Find(mayVote) == nil
+	}
+	return areLearners(&c.Servers) || (c.OfLinks() && areLearners(&c.Peers))
 }
 
 func (a *Assessment) findShutdown(s *Server) {
@@ -181,10 +223,10 @@ func (a *Assessment) findDiskTrouble(s *Server) {
 		a.addCondition(s, Condition{Kind: condition.DiskFull, For: r.FullFor})
 	case r.Fsync.Took > 0:
 		a.addCondition(s, Condition{Kind: condition.DiskSlow, For: r.Fsync.For, Took: r.Fsync.Took,
-			Uneven: r.Fsync.FastPercent >= unevenPercent})
+			Uneven: r.Fsync.FastPercent >= observation.UnevenPercent})
 	case r.Write.Took > 0:
 		a.addCondition(s, Condition{Kind: condition.DiskWritesSlow, For: r.Write.For,
-			Took: r.Write.Took, Uneven: r.Write.FastPercent >= unevenPercent})
+			Took: r.Write.Took, Uneven: r.Write.FastPercent >= observation.UnevenPercent})
 	}
 }
 

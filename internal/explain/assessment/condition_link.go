@@ -111,31 +111,51 @@ func (a *Assessment) addFailedLinks(s *Server, c Condition) {
 
 // slowLink returns the report of either end that the round trips between two servers are slow, or
 // nil. It also returns nil if another condition of an end or of the link would explain that.
-func (a *Assessment) slowLink(s, peer *Server) *observation.Link {
+func (a *Assessment) slowLink(s, peer *Server) (found *observation.Link) {
 	if s.stalls() || peer.stalls() || !s.MayRun() || !peer.MayRun() || !a.Linked(s, peer) {
 		return nil
 	}
+
 	for _, l := range [...]*observation.Link{s.linkTo(peer), peer.linkTo(s)} {
-		if l != nil && l.RoundTrip.Took > 0 {
-			return l
+		if l != nil && l.RoundTrip.Took > 0 && (found == nil || (found.Harmless && !l.Harmless)) {
+			found = l
 		}
 	}
-	return nil
+	return found
+}
+
+// isTooSlow reports whether the round trips between two servers are slow, and not harmless.
+func (a *Assessment) isTooSlow(s, peer *Server) bool {
+	l := a.slowLink(s, peer)
+	return l != nil && !l.Harmless
 }
 
 // findSlowLinks adds the conditions LinkSlow and RepliesSlow.
 func (m *Assessor) findSlowLinks() {
 	a := &m.result
 	a.addSlowLinks(condition.LinkSlow, m.linksWhere(func(from, to *Server) bool {
-		return from.Observed != nil && to.Observed != nil && a.slowLink(from, to) != nil
+		return from.Observed != nil && to.Observed != nil && a.isTooSlow(from, to)
 	}))
 	a.addSlowLinks(condition.RepliesSlow, m.linksWhere(func(from, to *Server) bool {
-		return from.Observed == nil && to.Observed != nil && a.slowLink(from, to) != nil
+		return from.Observed == nil && to.Observed != nil && a.isTooSlow(from, to)
 	}))
+	a.findDistances()
 }
 
-// unevenPercent is the minimum share of fast samples at which a slow link or disk is uneven.
-const unevenPercent = 20
+// findDistances lists the links whose slow round trips are harmless.
+func (a *Assessment) findDistances() {
+	for i := range a.Servers {
+		for j := range i {
+			s, peer := &a.Servers[i], &a.Servers[j]
+			if l := a.slowLink(s, peer); l != nil && l.Harmless {
+				c := Condition{Kind: condition.LinkSlow, Took: l.RoundTrip.Took}
+				c.Servers.Add(s.ID)
+				c.Peers.Add(peer.ID)
+				a.Distances = append(a.Distances, c)
+			}
+		}
+	}
+}
 
 func (a *Assessment) addSlowLinks(kind condition.Kind, slow linkSet) {
 	leads := func(s *Server) bool { return s == a.Leader }
@@ -151,11 +171,11 @@ func (a *Assessment) addSlowLinks(kind condition.Kind, slow linkSet) {
 			c.Servers.Add(peer.ID)
 			c.Took = max(c.Took, roundTrip.Took)
 			c.For = min(cmp.Or(c.For, roundTrip.For), roundTrip.For)
-			c.Uneven = c.Uneven || roundTrip.FastPercent >= unevenPercent
+			c.Uneven = c.Uneven || roundTrip.FastPercent >= observation.UnevenPercent
 			c.Bytes += s.bytesPerSecondTo(peer) + peer.bytesPerSecondTo(s)
 			slow.remove(peer, s)
 		}
-		a.insertCondition(c)
+		a.Conditions = append(a.Conditions, c)
 	}
 }
 

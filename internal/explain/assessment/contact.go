@@ -91,6 +91,10 @@ func (a *Assessment) assessContact(state *trace.State) {
 	a.cutOnPurpose = a.Partitioned()
 	for i := range a.Servers {
 		s := &a.Servers[i]
+		if a.peersSawShutdown(s, state.Nodes[i].Boot) {
+			s.Liveness, s.Obscurity, s.Cause = Down, Observed, downcause.Stopped
+			s.Current, s.Observed = false, nil
+		}
 		// A server that has shut down may have restarted behind a fault of the network.
 		if a.hasShutDown(s) && a.failsWith(s, mayHideRestart) {
 			s.Liveness, s.Obscurity, s.Cause = LivenessUnknown, Unreported, ""
@@ -120,6 +124,28 @@ func (a *Assessment) assessContact(state *trace.State) {
 	}
 
 	a.assessHiddenLeader()
+}
+
+// peersSawShutdown reports whether a server has shut down, although its own last events have not
+// arrived. boot is the boot number of the newest process of which the observer knows.
+func (a *Assessment) peersSawShutdown(s *Server, boot uint32) bool {
+	if !s.Runs() && !s.hidden() {
+		return false
+	}
+
+	var announced int64
+	for i := range a.Servers {
+		if l := a.Servers[i].Observed.Link(s.ID); l != nil {
+			announced = max(announced, l.StoppedBoot)
+		}
+	}
+	if announced == 0 || announced < int64(boot) {
+		return false
+	}
+
+	// A hidden server may have restarted without the observer noticing.
+	isBack := s.hidden() && a.Find(func(peer *Server) bool { return peer.Connects(s) }) != nil
+	return !isBack
 }
 
 // assessHidden decides from the others' reports whether a hidden server does not respond to anyone,

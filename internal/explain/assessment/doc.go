@@ -18,6 +18,7 @@
 //   - history.go, history_server.go: the occurrences of a run, recorded from its events
 //   - occurrence.go: which of them still matter?
 //   - condition.go, condition_link.go: which servers and links of a live cluster have a problem?
+//   - health.go, gap.go, outage_length.go: is it known to be healthy, and when was it not?
 //   - settings.go, forecast.go, tolerance.go: what will happen, and what could?
 //   - list.go: the lists of servers that statements name
 //

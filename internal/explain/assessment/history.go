@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -23,6 +24,7 @@ type History struct {
 	cluster [numOccurrenceKinds]timeline
 	outages []Period
 	unseen  []uint64 // the ordinals at which a new leader appeared without an observed outage
+	gaps    gaps
 	since   raft.Time
 	begun   bool
 
@@ -83,6 +85,10 @@ func (h *History) Before(k uint64, ev *trace.Event, s *trace.State) {
 		h.begun, h.since = true, ev.At
 	}
 
+	if previous := h.gaps.lastAt; h.gaps.observeTime(ev.At, s) {
+		h.interrupt(k, previous)
+	}
+
 	h.recordInterference(k, ev, s)
 	switch body := ev.Body.(type) {
 	case trace.Delivered:
@@ -121,6 +127,25 @@ func (h *History) Before(k uint64, ev *trace.Event, s *trace.State) {
 				h.add(k, ev.At, Occurrence{Kind: FailedStart, Server: n.ID})
 			}
 		}
+	}
+}
+
+// interrupt ends the current outage at the start of a gap, during which it may have ended. k is the
+// ordinal of the first event after the gap.
+func (h *History) interrupt(k uint64, at raft.Time) {
+	if n := len(h.outages); n > 0 && h.outages[n-1].To < 0 {
+		open := &h.outages[n-1]
+		open.To, open.end, open.ByFault = at, k-1, false
+	}
+	h.service = ServiceUnknown
+}
+
+// postponeOutage moves the start of a live cluster's new outage to a commit that disproves it. For
+// example, followers whose disks are nearly full may still save some entries.
+func (h *History) postponeOutage(at raft.Time) {
+	n := len(h.outages)
+	if n > 0 && h.outages[n-1].To < 0 && at-h.outages[n-1].From < observation.MinOutage {
+		h.outages[n-1].From = at
 	}
 }
 
@@ -181,8 +206,13 @@ func (h *History) After(k uint64, ev *trace.Event, s *trace.State) {
 		return // these cannot change the availability
 	case trace.Decided:
 		switch body.Note.Kind {
-		case raft.NoteDeadlineSet, raft.NoteProgress, raft.NoteLeaseHeld, raft.NoteCommitAdvanced,
-			raft.NoteAppended, raft.NoteCreated, raft.NoteReadBegun, raft.NoteReadConfirmed:
+		case raft.NoteCommitAdvanced:
+			if h.gaps.watched && body.Note.Why == raft.WhyQuorumSaved {
+				h.postponeOutage(ev.At)
+			}
+			return
+		case raft.NoteDeadlineSet, raft.NoteProgress, raft.NoteLeaseHeld, raft.NoteAppended,
+			raft.NoteCreated, raft.NoteReadBegun, raft.NoteReadConfirmed:
 			return
 		case raft.NoteTermAdvanced:
 			if facts.Leads(facts.Node(s, ev.ID.Node)) {
@@ -235,6 +265,7 @@ func (h *History) observeService(k uint64, ev *trace.Event, s *trace.State) {
 	case !out && open != nil:
 		open.To, open.end = ev.At, k
 	}
+	h.gaps.observe(ev.At, a)
 	h.service = a.Service
 	if h.service == Available {
 		h.servedK = k

@@ -216,6 +216,8 @@ type Outages struct {
 	Unseen int
 	// Lengths has one element for each outage of a live cluster since Since; see MeasureOutages.
 	Lengths []Length
+	// CompleteSince is the time from which no outage of a live cluster can be missing from Lengths.
+	CompleteSince raft.Time
 }
 
 // maxPeriods limits Outages.Periods.
@@ -224,6 +226,9 @@ const maxPeriods = 200
 func (a *Assessment) assessOutages(h *History, k uint64) {
 	o := &a.Outages
 	o.Since, o.HadLeader = h.since, h.cluster[Election].before(k) != &noOccurrence
+	if a.Source.RealTime {
+		o.CompleteSince = h.watchedSince(a.Now)
+	}
 	for _, p := range h.outages[max(h.outagesBefore(k)-maxPeriods, 0):h.outagesBefore(k)] {
 		if p.end >= k {
 			p.To = -1

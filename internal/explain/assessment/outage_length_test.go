@@ -27,7 +27,7 @@ func TestTheServersMeasurementsReplaceObservedOutages(t *testing.T) {
 		"measured and not earlier":      {[]Failover{before, measured}, 2, 0, "at least 3000000", "-60000000"},
 	} {
 		a := Assessment{Now: 30 * s, Outages: Outages{Periods: observed}}
-		a.MeasureOutages(c.failovers)
+		a.MeasureOutages(nil, &Record{Failovers: c.failovers})
 		o := &a.Outages
 		qualifier, value := o.Longest().Estimate()
 		if len(o.Lengths) != c.count || o.Unseen != c.unseen ||
@@ -50,7 +50,7 @@ func TestRoundingKeepsABoundTrue(t *testing.T) {
 func TestATransferDoesNotEraseTheOutageBeforeIt(t *testing.T) {
 	const s = raft.Second
 	a := Assessment{Now: 50 * s, Outages: Outages{Periods: []Period{{From: 10 * s, To: 40 * s}}}}
-	a.MeasureOutages([]Failover{{From: 35 * s, To: 40 * s}, {From: 40 * s, To: 41 * s, Planned: true}})
+	a.MeasureOutages(nil, &Record{Failovers: []Failover{{From: 35 * s, To: 40 * s}, {From: 40 * s, To: 41 * s, Planned: true}}})
 	if got := a.Outages.Longest(); got != (Length{AtLeast: 30 * s}) {
 		t.Errorf("the longest outage is %+v", got)
 	}
@@ -58,8 +58,20 @@ func TestATransferDoesNotEraseTheOutageBeforeIt(t *testing.T) {
 
 func TestAnUpperBoundSaysNothingAboutAnUnmeasuredOutage(t *testing.T) {
 	a := Assessment{}
-	a.MeasureOutages([]Failover{{From: -90, To: -80}, {From: -20, To: -10, Length: Length{AtMost: 10}}})
+	a.MeasureOutages(nil, &Record{Failovers: []Failover{{From: -90, To: -80}, {From: -20, To: -10, Length: Length{AtMost: 10}}}})
 	if a.Outages.Unseen != 1 {
 		t.Errorf("the outages are %+v, want one of unknown length", a.Outages)
+	}
+}
+
+func TestAnObservedOutageIsNotCountedAgain(t *testing.T) {
+	const s = raft.Second
+	recorded := Failover{From: 15 * s, To: 30 * s, Length: Length{AtLeast: 15 * s}}
+	for _, observed := range []Period{{From: 12 * s, To: 30 * s}, {From: 15 * s, To: -1}} {
+		a := Assessment{Now: 40 * s, Outages: Outages{Periods: []Period{observed}}}
+		a.MeasureOutages(nil, &Record{Failovers: []Failover{recorded}})
+		if len(a.Outages.Lengths) != 1 {
+			t.Errorf("with the observed outage %+v, the lengths are %+v", observed, a.Outages.Lengths)
+		}
 	}
 }

@@ -129,7 +129,7 @@ func (a *Assessment) assessRequests(in *Input) {
 		}
 
 		isOwn := func(r receipts.Receipt) bool { return r.IsAttempt(q) }
-		if slices.ContainsFunc(in.Receipts, isOwn) {
+		if slices.ContainsFunc(in.Receipts, isOwn) || a.Source.Disconnected {
 			continue
 		}
 		// The field Others lists only the last attempt of each client, so skip q if its client has

@@ -163,8 +163,12 @@ func (a *Assessment) assessServer(s *Server, n *trace.NodeState, own raft.Config
 		ballots: s.ballots[:0], progress: s.progress[:0]}
 
 	s.Suffrage = a.suffrageOf(n)
-	s.assessLiveness(n)
-	s.readFacts(n)
+	if a.Source.Disconnected {
+		s.Obscurity = Unreported
+	} else {
+		s.assessLiveness(n)
+		s.readFacts(n)
+	}
 
 	switch n.Role {
 	case raft.Leader:

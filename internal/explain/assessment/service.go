@@ -18,6 +18,7 @@ const (
 	Superseded // it reaches enough voters, but too many of them are in a later term
 	DiskFault  // its own disk, or those of too many voters, cannot save entries
 	Alarmed    // a member reports an alarm
+	NoProgress // none of these applies, but writes wait or fail and nothing is committed
 )
 
 // Out reports whether the cluster is known to be unable to commit a write.
@@ -42,7 +43,7 @@ func (a *Assessment) assessLeader(state *trace.State) {
 		a.deriveReports(state)
 	}
 	switch {
-	case len(a.Servers) == 0:
+	case len(a.Servers) == 0 || a.Source.Disconnected:
 	case a.Source.Partial && a.Source.Observes:
 		a.Service = a.hiddenLeaderService()
 	case a.Source.Partial:
@@ -199,14 +200,14 @@ func (a *Assessment) Crowned(s *Server) bool {
 
 // Trouble reports whether there is an outage, or a member is known to have a problem.
 func (a *Assessment) Trouble() bool {
-	if a.Service.Out() {
-		return true
-	}
+	seesNoLeader := a.Leader == nil && a.Find((*Server).Runs) != nil
+	return a.Service.Out() || a.hasTroubledMember() || seesNoLeader
+}
 
-	hasTroubledMember := a.Find(func(s *Server) bool {
+func (a *Assessment) hasTroubledMember() bool {
+	return a.Find(func(s *Server) bool {
 		lacksLeader := s.Runs() && s.Follows == 0
 		hasBadReport := s.Report == ReportedBehind || s.Report == ReportedInactive
 		return s.Member() && (s.Obstacle == NotRunning || lacksLeader || hasBadReport)
 	}) != nil
-	return hasTroubledMember || (a.Leader == nil && a.Find((*Server).Runs) != nil)
 }

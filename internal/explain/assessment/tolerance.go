@@ -13,7 +13,9 @@ const maxEnumerated = 10
 // Tolerance says how many more failures the cluster can survive.
 type Tolerance struct {
 	// Unknown is set if the answer depends on voters whose liveness is not known or whose log was
-	// deleted, or if the servers disagree about the voters. The other fields are zero then.
+	// deleted, or if the servers disagree about the voters. It is also set if a live cluster may
+	// survive a failure, but there is too little evidence to promise that. The other fields are
+	// zero then.
 	Unknown bool
 	// More is how many of the running voters may fail, whichever they are, so that one of the rest
 	// still reaches a majority that can save entries. It is -1 if none does now.
@@ -33,6 +35,9 @@ type Tolerance struct {
 func (a *Assessment) Tolerance() Tolerance {
 	if a.tolerance == nil {
 		t := a.findTolerance()
+		if a.Source.RealTime && t.More > a.provenTolerance() {
+			t = Tolerance{Unknown: true}
+		}
 		a.tolerance = &t
 	}
 	return *a.tolerance
@@ -58,7 +63,7 @@ func (a *Assessment) isUncertain(s *Server) bool {
 	case s.Disk.LogDeleted: // it still votes, but what it acknowledges is not on any disk
 		return true
 	}
-	return s.MissesPolls || (a.lags(s) && a.Linked(a.Leader, s)) || a.isUnreliable(s)
+	return s.MissesPolls || (a.lags(s) && a.Linked(a.Leader, s))
 }
 
 func (a *Assessment) findTolerance() Tolerance {
@@ -125,6 +130,46 @@ func (a *Assessment) findTolerance() Tolerance {
 		t.More, t.Least = 0, false
 	}
 	return t
+}
+
+// provenTolerance returns how many failures a live cluster survives if only those voters count
+// that are reliable, and are all known to be connected with each other. It is at least 0.
+func (a *Assessment) provenTolerance() int {
+	voters := a.filter(func(s *Server) bool { return s.Suffrage == Voter && a.isReliable(s) })
+	for {
+		// Leave out the voter with the most doubtful links, until there are none.
+		worst, mostDoubts := 0, 0
+		for i, s := range voters {
+			doubts := 0
+			for _, peer := range voters {
+				if peer != s && !(s.confirms(peer) && peer.confirms(s) && a.Linked(s, peer)) {
+					doubts++
+				}
+			}
+			if doubts > mostDoubts {
+				worst, mostDoubts = i, doubts
+			}
+		}
+
+		if mostDoubts == 0 {
+			counted := a.Count(a.Config, func(s *Server) bool { return slices.Contains(voters, s) })
+			return max(counted.Spare(), 0)
+		}
+		voters = slices.Delete(voters, worst, worst+1)
+	}
+}
+
+// isReliable reports whether a server reports that it is ready, follows the leader and keeps up.
+func (a *Assessment) isReliable(s *Server) bool {
+	if s.Observed == nil || !s.Observed.Ready || !a.Leader.Runs() || a.NoCommitFor > 0 {
+		return false
+	}
+	return a.followsLeader(s) && a.Saves(s) && !a.lags(s) && !a.isUnreliable(s)
+}
+
+// confirms reports whether a peer has recently answered a server's pings.
+func (s *Server) confirms(peer *Server) bool {
+	return s.Connects(peer) && !s.linkTo(peer).Unconfirmed
 }
 
 // survives reports whether one of the voters still reaches a majority after some have failed.

@@ -10,9 +10,9 @@ type Info struct {
 	// Unreliable is set if a promise of fault tolerance must not rely on the server or the link.
 	Unreliable bool
 
-	// The wording has the placeholders of package status. Title names the condition, and Long has
-	// its evidence and can be understood without the title. Short and Detail are the two lines of
-	// its mark on the stage.
+	// The wording has the placeholders of package status. Title names the condition, and Long
+	// states the evidence and can be understood without the title. Short and Detail are the two
+	// lines of the condition's mark on the stage.
 	Title, Long, Short, Detail string
 
 	Row Row // zero if the history does not record the kind
@@ -52,6 +52,16 @@ func (k Kind) Info() *Info { return &kinds[k] }
 
 // String returns the name of the kind.
 func (k Kind) String() string { return kinds[k].Name }
+
+// Named returns the kind that has a name, or 0 if this version knows none.
+func Named(name string) Kind {
+	for k := Kind(1); k < End; k++ {
+		if kinds[k].Name == name {
+			return k
+		}
+	}
+	return 0
+}
 
 // Stored returns the kind of an event in the history, given the event's own kind and its reason. It
 // returns 0 if the event is not about a condition that this version knows.

@@ -20,10 +20,18 @@ const (
 	DiskFull
 	// LinkDown: Peers cannot connect to the servers, for the reason Why.
 	LinkDown
+	// NotReady: it fails its readiness check for the reason Why, which lies outside Raft.
+	NotReady
+	// Refusing: it has recently been unable to accept connections, for the reason Why.
+	Refusing
 	// DidNotRun: its process stalled Count times, for Took in total, within Window.
 	DidNotRun
 	// CatchingUp: the leader in Peers is sending it a snapshot of Bytes.
 	CatchingUp
+	// WritesFail: at least Count percent of its clients' writes have failed within Window. Why is
+	// the latest error. ReadsFail is the same for reads.
+	WritesFail
+	ReadsFail
 	// DiskSlow: an fsync takes Took. Uneven is set if many are fast nevertheless.
 	DiskSlow
 	// DiskWritesSlow is like DiskSlow, but much of the time is spent outside fsync.
@@ -37,6 +45,9 @@ const (
 	// Behind: it lacks entries that the leader in Peers has committed, and no other condition
 	// explains that.
 	Behind
+	// OutOfSync is like NotReady, for a server that lacks a leader or entries. That is usually the
+	// effect of another condition.
+	OutOfSync
 	// Restarted is like Restarting, for a single restart.
 	Restarted
 
@@ -45,6 +56,8 @@ const (
 )
 
 const (
+	reported        = "{reporter} reported: {why}."
+	notReady        = "{servers} {is|are} not ready: {text}."
 	connectionsFail = "Connections from {peers} to {servers} fail: {text}."
 	roundTripTakes  = "A round trip from {peers} to {servers} " +
 		"{takes about|typically takes up to} {took}."
@@ -68,7 +81,7 @@ var kinds = [End]Info{
 		Short: "Unreachable for {age}", Detail: "from {peers}: {text}"},
 
 	ShutDown: {Name: "shutDown", Unreliable: true,
-		Title: "{servers} is down",
+		Title: "{servers} has shut down",
 		Long:  "{servers} has shut down, and has not restarted.",
 		Short: "Shut down"},
 
@@ -95,7 +108,25 @@ var kinds = [End]Info{
 		Row: Row{Stored: "linkDown", Icon: eventicon.Down, Cause: Blocks,
 			Event:    "cannot connect to {peer}: {why}",
 			Title:    "{server} {cannot} reach {peers}.",
-			Evidence: "{reporter} reported: {why}."}},
+			Evidence: reported}},
+
+	NotReady: {Name: "notReady", Unreliable: true,
+		Title: "{servers} {is|are} not ready",
+		Long:  notReady,
+		Short: "Not ready for {age}",
+		Row: Row{Stored: "notReady", Icon: eventicon.Late,
+			Event:    "is not ready: {why}",
+			Title:    "{server} {is} not ready.",
+			Evidence: reported}},
+
+	Refusing: {Name: "refusing", Unreliable: true,
+		Title: "{servers} cannot accept some connections",
+		Long:  "{servers} cannot accept some connections: {text}.",
+		Short: "Some connections fail",
+		Row: Row{Stored: "refusing", Icon: eventicon.Late,
+			Event:    "cannot accept some connections: {why}",
+			Title:    "{server} {cannot} accept some connections.",
+			Evidence: reported}},
 
 	DidNotRun: {Name: "didNotRun",
 		Title: "The process of {servers} did not run",
@@ -111,6 +142,26 @@ var kinds = [End]Info{
 		Title: "{servers} is catching up",
 		Long:  "{peers} is sending {servers} a snapshot of {bytes}.",
 		Short: "Catching up", Detail: "a snapshot of {bytes}"},
+
+	WritesFail: {Name: "writesFail", Unreliable: true,
+		Title: "Some writes have failed",
+		Long: "At least {number} % of the writes sent to {servers} in the last {window} " +
+			"failed. The latest error was: {text}.",
+		Short: "Failed writes", Detail: "{number} % in the last {window}",
+		Row: Row{Stored: "writesFail", Icon: eventicon.Late,
+			Event:    "could not complete some writes: {why}",
+			Title:    "Some writes sent to {server} failed.",
+			Evidence: reported}},
+
+	ReadsFail: {Name: "readsFail", Unreliable: true,
+		Title: "Some reads have failed",
+		Long: "At least {number} % of the reads sent to {servers} in the last {window} " +
+			"failed. The latest error was: {text}.",
+		Short: "Failed reads", Detail: "{number} % in the last {window}",
+		Row: Row{Stored: "readsFail", Icon: eventicon.Late,
+			Event:    "could not complete some reads: {why}",
+			Title:    "Some reads sent to {server} failed.",
+			Evidence: reported}},
 
 	DiskSlow: {Name: "diskSlow",
 		Title: "The disk of {servers} is slow",
@@ -151,6 +202,11 @@ var kinds = [End]Info{
 		Row: Row{Stored: "behind", Icon: eventicon.Late,
 			Event: "finds that {peer} lacks committed entries",
 			Title: "{server} {is} behind the leader."}},
+
+	OutOfSync: {Name: "outOfSync", Unreliable: true,
+		Title: "{servers} {is|are} not ready",
+		Long:  notReady,
+		Short: "Not ready for {age}"},
 
 	Restarted: {Name: "restarted",
 		Title: "{servers} has restarted",

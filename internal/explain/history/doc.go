@@ -9,7 +9,9 @@
 //
 //   - event.go: an event, and which trace events become one
 //   - ring.go: the ring buffer
-//   - witness.go: a server's measurements of failovers and of its conditions
+//   - topic.go: the classification of events whose kind does not identify them
+//   - witness.go, witness_outage.go: a server's measurements of failovers, conditions and outages
+//   - coverage.go: the period for which a server's evidence is complete
 //   - facts.go: the encoding of events in a recording
-//   - episode.go, episode_server.go, episode_link.go, episode_leader.go: the episodes
+//   - episode.go, episode_*.go: the episodes
 package history

@@ -26,7 +26,8 @@ type Episode struct {
 	Title, Text string
 	Events      []*Event
 
-	// Term and Outage describe a change of leader. Outage is nil for the first known leader.
+	// Term is set for a change of leader. Outage is set for that too, except for the first known
+	// leader, and for an outage that has ended.
 	Term   raft.Term
 	Outage *assessment.Failover
 
@@ -39,14 +40,19 @@ type Viewpoint struct {
 	Now       raft.Time    // microseconds since 1970; later events are ignored
 	State     *trace.State // at that moment
 	Heartbeat raft.Time    // the cluster's heartbeat interval
+	// Disconnected is set if the observer has lost its connection, so nothing is known to go on.
+	Disconnected bool
 }
 
 // grouper assigns events to episodes.
 type grouper struct {
 	Viewpoint
-	unassigned []*Event // oldest first
-	episodes   []*Episode
-	elections  []*Episode
+	unassigned     []*Event   // oldest first
+	episodes       []*Episode // oldest first
+	long           []*Episode // those that are longer than shortEpisode
+	longestFailure raft.Time  // of a link, among those that have ended
+	elections      []*Episode
+	changes        []*Episode // of members
 }
 
 // Episodes groups events, which must be ordered by time, and returns the episodes in the same
@@ -57,15 +63,24 @@ func Episodes(events []Event, v Viewpoint) []*Episode {
 		if e := &events[i]; e.At <= v.Now {
 			g.clip(e)
 			g.unassigned = append(g.unassigned, e)
+			if e.is(condition.LinkDown) && !g.ongoing(e) {
+				g.longestFailure = max(g.longestFailure, e.Until-e.At)
+			}
 		}
 	}
+
+	blocked := g.take(func(e *Event) bool { return e.Kind == Blocked })
+	symptoms := g.take((*Event).isSymptom)
 	g.findElections()
 	g.findServerEpisodes()
 	g.findLinkEpisodes()
 	for _, e := range g.take(func(e *Event) bool { return e.is(condition.Behind) }) {
 		g.attach(e)
 	}
+
 	g.explainElections()
+	g.findOutages(blocked)
+	g.addSymptoms(symptoms)
 	for _, e := range g.unassigned {
 		g.attach(e)
 	}
@@ -80,7 +95,7 @@ func (g *grouper) clip(e *Event) {
 	}
 	n := g.State.Node(e.Node)
 	heard := n != nil && n.Alive && !n.Silent && !n.Paused && uint64(n.Boot) == e.ID[1]
-	if e.Until > g.Now || (e.Open && heard) {
+	if e.Until > g.Now || (e.Open && heard && !g.Disconnected) {
 		e.Until, e.Open = g.Now, true
 	}
 }
@@ -101,43 +116,11 @@ func (g *grouper) add(e *Event) *Episode {
 	return p
 }
 
-func (g *grouper) insert(p *Episode) {
-	k := len(g.episodes)
-	for k > 0 && g.episodes[k-1].At > p.At {
-		k--
-	}
-	g.episodes = slices.Insert(g.episodes, k, p)
-}
-
-func (g *grouper) remove(p *Episode) {
-	g.episodes = slices.DeleteFunc(g.episodes, func(other *Episode) bool { return other == p })
-}
-
-// take removes the events that match from g.unassigned, and returns them.
-func (g *grouper) take(matches func(*Event) bool) (taken []*Event) {
-	g.unassigned = slices.DeleteFunc(g.unassigned, func(e *Event) bool {
-		if !matches(e) {
-			return false
-		}
-		taken = append(taken, e)
-		return true
-	})
-	return taken
-}
-
-// latest returns the newest episode that matches, or nil.
-func (g *grouper) latest(matches func(*Episode) bool) *Episode {
-	for k := len(g.episodes) - 1; k >= 0; k-- {
-		if matches(g.episodes[k]) {
-			return g.episodes[k]
-		}
-	}
-	return nil
-}
-
-// Concerns reports whether the episode is about a server. A change of leader is about all servers.
+// Concerns reports whether the episode is about a server. A change of leader or an outage is about
+// all servers.
 func (p *Episode) Concerns(id raft.NodeID) bool {
-	return p.Kind == Elected || slices.Contains(p.Servers, id) || slices.Contains(p.Peers, id)
+	isOfCluster := p.Kind == Elected || p.Kind == Outage
+	return isOfCluster || slices.Contains(p.Servers, id) || slices.Contains(p.Peers, id)
 }
 
 func (p *Episode) overlaps(from, until raft.Time) bool {
@@ -146,7 +129,8 @@ func (p *Episode) overlaps(from, until raft.Time) bool {
 
 // attach adds an event that is left over to the episode that surrounds it, or to a plain one.
 func (g *grouper) attach(e *Event) {
-	p := g.latest(func(p *Episode) bool { return p.includes(e) })
+	nearby := g.around(e.At, max(e.end(), e.Last))
+	p := latest(nearby, func(p *Episode) bool { return p.includes(e) })
 	switch {
 	case p != nil:
 		p.Events = append(p.Events, e)
@@ -164,7 +148,8 @@ func (p *Episode) includes(e *Event) bool {
 	first := p.Events[0]
 	switch {
 	case e.is(condition.Behind): // the lag belongs to the episode that caused it
-		if p.Kind == Elected || p.Title == "" || !p.overlaps(e.At, e.Until) {
+		mayCauseLag := p.Kind == Stopped || (p.Kind != Elected && p.Kind != Outage && p.Title != "")
+		if !mayCauseLag || !p.overlaps(e.At, e.Until) {
 			return false
 		}
 		return slices.Contains(p.Servers, e.Peer) || (p.Concerns(e.Peer) && p.Concerns(e.Node))
@@ -182,10 +167,18 @@ func (p *Episode) includes(e *Event) bool {
 }
 
 // IsFault reports whether the episode is a fault or a change that can cause an outage.
-func (p *Episode) IsFault() bool { return p.Outage != nil || p.Events[0].isFault() }
+func (p *Episode) IsFault() bool {
+	if p.Kind == Outage { // it is an effect
+		return false
+	}
+	return p.Outage != nil || p.Events[0].isFault()
+}
 
 // about formats an approximate duration, such as "about 1.3 s".
-func about(t raft.Time) string {
-	qualifier, value := assessment.Length{About: max(t, 1)}.Estimate()
+func about(t raft.Time) string { return estimate(assessment.Length{About: max(t, 1)}) }
+
+// estimate formats a length with its qualifier, such as "at least 1.3 s".
+func estimate(length assessment.Length) string {
+	qualifier, value := length.Estimate()
 	return qualifier + status.RoundSpan(value)
 }

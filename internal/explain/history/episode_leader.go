@@ -83,6 +83,7 @@ func (g *grouper) explainElections() {
 			p.From = max(p.From, p.Outage.Previous)
 			g.measure(p)
 		}
+		g.extended(p)
 
 		term := ""
 		if p.Term != 0 {
@@ -179,18 +180,50 @@ func (g *grouper) explain(p *Episode) string {
 		isToWinner := e.Kind == HandsOver && e.Node == old && e.Peer == p.Servers[0]
 		return isToWinner && !g.winnerStartedAfter(p, e)
 	})
+	isTransferCampaign := func(e *Event) bool {
+		return e.Why == raft.WhyTransfer.Name() && e.Node == p.Servers[0] &&
+			!g.winnerStartedAfter(p, e)
+	}
+
+	// If a transfer has failed, the same server can still win later, after its timeout.
+	isOrdinaryCampaign := func(e *Event) bool {
+		isOfWinner := e.topic() == campaign && e.Node == p.Servers[0] && e.Term == p.Term
+		return isOfWinner && e.Why != "" && e.Why != raft.WhyTransfer.Name()
+	}
+
 	var text string
-	if handover != nil {
+	if g.lastBefore(p, isOrdinaryCampaign) != nil {
+		text = g.cause(p)
+	} else if handover != nil {
 		p.Outage.Planned = slices.Contains([]string{"", "asked", "stopping", "preferred"},
 			handover.Why)
 		text = say.Textf("%v handed over leadership%s.", old, handoverReasons[handover.Why])
+	} else if g.lastBefore(p, isTransferCampaign) != nil { // only the winner has recorded it
+		p.Outage.Planned = g.shutDownDuring(p, old)
+		text = say.Textf("%v handed over leadership.", old)
+		if p.Outage.Planned {
+			text = say.Textf("%v handed over leadership%s.", old, handoverReasons["stopping"])
+		} else if cause := g.cause(p); cause != unknownCause {
+			text = cause + " " + text
+		}
 	} else {
 		text = g.cause(p)
 	}
+
 	if qualifier, value := p.Outage.Length.Estimate(); value > 0 {
 		text += " There was no working leader for " + qualifier + status.RoundSpan(value) + "."
 	}
 	return text
+}
+
+const unknownCause = "The cause is not known."
+
+// shutDownDuring reports whether a server's peers saw it shut down at about the time of the
+// election p.
+func (g *grouper) shutDownDuring(p *Episode, id raft.NodeID) bool {
+	return latest(g.around(p.At, p.At), func(c *Episode) bool {
+		return c.Events[0].isShutdown() && c.Servers[0] == id && c.overlaps(p.At, p.At)
+	}) != nil
 }
 
 // winnerStartedAfter reports whether the winner of the election p has started between an event and
@@ -202,14 +235,15 @@ func (g *grouper) winnerStartedAfter(p *Episode, event *Event) bool {
 		return started && e.Node == p.Servers[0] && e.At > event.At && e.At <= p.At
 	}
 	hasStart := func(other *Episode) bool { return slices.ContainsFunc(other.Events, isStart) }
-	return g.latest(hasStart) != nil
+	return latest(g.around(event.At, p.At), hasStart) != nil
 }
 
 // lastBefore returns the newest unassigned event that matches and falls within the outage before
 // the election p, or nil.
 func (g *grouper) lastBefore(p *Episode, matches func(*Event) bool) *Event {
-	for _, e := range slices.Backward(g.unassigned) {
-		if e.At >= max(p.From-margin, p.Outage.Previous) && e.At <= p.At+margin/2 && matches(e) {
+	from := max(p.From-margin, p.Outage.Previous)
+	for _, e := range slices.Backward(g.between(from, p.At+margin/2)) {
+		if matches(e) {
 			return e
 		}
 	}
@@ -232,8 +266,13 @@ var handoverReasons = map[string]string{
 func (g *grouper) cause(p *Episode) string {
 	old := p.Peers[0]
 	var found *Episode
-	for _, c := range g.episodes {
-		isInOutage := c.From <= p.At+margin/4 && c.Until >= max(p.From-margin/2, p.Outage.Previous)
+	for _, c := range g.around(p.Outage.Previous, p.At) {
+		earliest := max(p.From-margin/2, p.Outage.Previous)
+		if c.Kind == Stopped { // it ends a leadership, however long before the election
+			earliest = p.Outage.Previous
+		}
+
+		isInOutage := c.From <= p.At+margin/4 && c.Until >= earliest
 		if !isInOutage || c.cause == "" || !slices.Contains(c.Servers, old) {
 			continue
 		}
@@ -246,27 +285,23 @@ func (g *grouper) cause(p *Episode) string {
 			// The stall needs no row of its own.
 			p.Events = append(p.Events, found.Events...)
 			p.Until = max(p.Until, found.Until)
+			g.extended(p)
 			g.remove(found)
 		}
 		return found.cause
 	}
 
+	lostQuorum := func(e *Event) bool { return e.Kind == LostQuorum && e.Node == old }
 	has := func(matches func(*Event) bool) bool { return g.lastBefore(p, matches) != nil }
-	isTransferCampaign := func(e *Event) bool {
-		return e.Why == raft.WhyTransfer.Name() && e.Node == p.Servers[0] &&
-			!g.winnerStartedAfter(p, e)
-	}
 	switch {
-	case has(isTransferCampaign):
-		return say.Textf("%v handed over leadership.", old) // only the winner has recorded it
-	case has(func(e *Event) bool { return e.Kind == LostQuorum && e.Node == old }):
+	case slices.ContainsFunc(g.between(p.Outage.Previous, p.At), lostQuorum):
 		return say.Textf("%v stepped down because it did not hear from a majority.", old)
 	case has(func(e *Event) bool { return e.topic() == linkCut }):
 		return "Links had been cut on purpose."
 	case has(func(e *Event) bool { return e.Kind == Silent && e.Node == old }):
 		return say.Textf("%v had stopped responding.", old)
 	}
-	return "The cause is not known."
+	return unknownCause
 }
 
 // weight returns how well an episode of the old leader explains a change of leader, or 0.

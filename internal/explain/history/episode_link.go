@@ -9,13 +9,43 @@ import (
 
 	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/condition"
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 )
 
 func (g *grouper) findLinkEpisodes() {
+	g.addShutdowns()
+
 	isLink := func(e *Event) bool { return e.condition().Info().OfLinks }
-	for slices.ContainsFunc(g.unassigned, isLink) {
-		g.addLinkEpisode(g.unassigned[slices.IndexFunc(g.unassigned, isLink)])
+	// An episode removes only events about links, so those before position k stay in place.
+	for k := 0; k < len(g.unassigned); {
+		if isLink(g.unassigned[k]) {
+			g.addLinkEpisode(g.unassigned[k])
+		} else {
+			k++
+		}
+	}
+}
+
+// isShutdown reports whether an event is about a link that is down because the peer has shut down.
+func (e *Event) isShutdown() bool {
+	return e.is(condition.LinkDown) && e.Why == observation.HasShutDown
+}
+
+// addShutdowns adds an episode for each shutdown that only the server's peers have reported.
+func (g *grouper) addShutdowns() {
+	for _, e := range g.take((*Event).isShutdown) {
+		p := latest(g.around(e.At, e.At), func(p *Episode) bool {
+			return p.Kind == Stopped && p.Servers[0] == e.Peer && p.overlaps(e.At, e.At)
+		})
+		if p != nil {
+			p.Events = append(p.Events, e)
+			continue
+		}
+
+		p = g.add(e)
+		p.Kind, p.Until, p.Servers[0] = Stopped, e.At, e.Peer
+		p.Title, p.cause = p.fill("{server} shut down."), p.fill("{server} had shut down.")
 	}
 }
 
@@ -42,9 +72,10 @@ func linksOf(events []*Event, id raft.NodeID, e *Event) (outgoing, incoming []ra
 
 // addLinkEpisode adds an episode about one of the two ends of an event's link.
 func (g *grouper) addLinkEpisode(e *Event) {
+	from, until := e.At-reconnectTime, e.At+reconnectTime // see coincides
 	server := e.Node
-	outgoing, incoming := linksOf(g.unassigned, server, e)
-	out, in := linksOf(g.unassigned, e.Peer, e)
+	outgoing, incoming := linksOf(g.between(from, until), server, e)
+	out, in := linksOf(g.between(from, until), e.Peer, e)
 	if max(len(out), len(in)) > max(len(outgoing), len(incoming)) {
 		server, outgoing, incoming = e.Peer, out, in
 	}
@@ -57,7 +88,7 @@ func (g *grouper) addLinkEpisode(e *Event) {
 		title = "{server} {has} no connection with {peers}."
 	}
 
-	events := g.take(func(other *Event) bool {
+	events := g.takeBetween(from, until, func(other *Event) bool {
 		if !coincides(e, other) {
 			return false
 		}
@@ -70,7 +101,7 @@ func (g *grouper) addLinkEpisode(e *Event) {
 	slices.SortStableFunc(events, func(a, b *Event) int { return cmp.Compare(b.Took, a.Took) })
 
 	// The servers on one side of a partition share an episode.
-	p := g.latest(func(p *Episode) bool {
+	p := latest(g.around(from, until), func(p *Episode) bool {
 		return coincides(p.Events[0], e) && slices.Equal(p.Peers, peers)
 	})
 	if p == nil {

@@ -28,19 +28,36 @@ func (g *grouper) findServerEpisodes() {
 		return e.condition() != 0 && e.Peer == 0
 	}
 
-	var episodes []*Episode
+	var episodes, changes []*Episode
 	for _, e := range g.take(isOfServer) {
-		p := g.latest(func(p *Episode) bool { return g.continues(p, e) })
+		candidates := g.around(e.At, e.At)
+		if e.Kind == Members {
+			candidates = changes
+		}
+
+		p := latest(candidates, func(p *Episode) bool { return g.continues(p, e) })
 		if p == nil {
-			episodes = append(episodes, g.add(e))
+			p = g.add(e)
+			episodes = append(episodes, p)
+			if e.Kind == Members {
+				changes = append(changes, p)
+			}
 			continue
 		}
+		if e.is(condition.DiskStuck) { // it takes over the episode of its own slow write
+			p.Kind, p.Icon, p.Until = e.Kind, e.Icon, e.Until
+			p.Events = slices.Insert(p.Events, 0, e)
+			g.extended(p)
+			continue
+		}
+
 		p.Events = append(p.Events, e)
 		if e.Kind == Started {
 			p.Servers = insertID(p.Servers, e.Node)
 		}
 		if e.Kind != Members || e.At-p.Until <= seriesGap {
 			p.Until = max(p.Until, e.end())
+			g.extended(p)
 		}
 	}
 	for _, p := range episodes {
@@ -63,6 +80,9 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	case p.Kind == KindOf(condition.DiskStuck) && e.is(condition.DiskSlow):
 		// The stuck write has finished.
 		return same && p.overlaps(e.At, e.At) && e.Until <= p.Until+margin
+	case p.Kind == KindOf(condition.DiskSlow) && e.is(condition.DiskStuck):
+		// The same, but the slow write is listed first, because its start is known more exactly.
+		return same && e.At-p.At <= margin && p.Until <= e.Until+margin
 	case p.Kind != e.Kind:
 		return false
 	case e.Kind == Members:
@@ -77,7 +97,7 @@ func (g *grouper) continues(p *Episode, e *Event) bool {
 	}
 
 	// A change of leader, or an action of the visitor, starts a new episode.
-	interrupted := g.latest(func(other *Episode) bool {
+	interrupted := latest(g.around(p.At, e.At), func(other *Episode) bool {
 		if other.At < p.At || other.At > e.At {
 			return false
 		}
@@ -100,8 +120,8 @@ func (g *grouper) describe(p *Episode) {
 		if first.Why == downcause.Killed {
 			p.cause = p.fill("{server} had been killed.")
 		}
-		p.Events = append(p.Events, g.take(func(e *Event) bool {
-			return e.is(condition.LinkDown) && e.Peer == first.Node && p.overlaps(e.At, e.At)
+		p.Events = append(p.Events, g.takeDuring(p, func(e *Event) bool {
+			return e.is(condition.LinkDown) && e.Peer == first.Node
 		})...)
 	case Paused:
 		p.cause = p.fill("{server} had been paused.")
@@ -117,6 +137,7 @@ func (g *grouper) describe(p *Episode) {
 		// A change that only one server has seen may never commit.
 		if slices.ContainsFunc(p.Events, func(e *Event) bool { return e.Node != first.Node }) {
 			g.describeMembers(p)
+			g.changes = append(g.changes, p)
 		}
 	case KindOf(condition.DidNotRun):
 		g.describeStall(p)
@@ -147,10 +168,8 @@ func (g *grouper) describeMembers(p *Episode) {
 		}
 	}
 
-	p.Events = append(p.Events, g.take(func(e *Event) bool {
-		involvesRemoved := e.Peer == first.Peer || e.Node == first.Peer
-		followsRemoval := e.At >= p.At && e.At <= p.At+reconnectTime
-		return e.is(condition.LinkDown) && involvesRemoved && followsRemoval
+	p.Events = append(p.Events, g.takeBetween(p.At, p.At+reconnectTime, func(e *Event) bool {
+		return e.is(condition.LinkDown) && (e.Peer == first.Peer || e.Node == first.Peer)
 	})...)
 }
 
@@ -159,14 +178,13 @@ func (g *grouper) describeMembers(p *Episode) {
 // the stop's episode instead.
 func (g *grouper) describeStart(p *Episode) {
 	count, id := len(p.Events), p.Servers[0]
-	failures := g.take(func(e *Event) bool {
-		if !e.is(condition.LinkDown) || !slices.Contains(p.Servers, e.Peer) {
-			return false
-		}
-		beganBeforeStart := e.At < p.Until
+	failures := g.takeBetween(p.At-margin-g.longestFailure, p.Until-1, func(e *Event) bool {
 		endedNearStart := !g.ongoing(e) && e.Until >= p.At-margin &&
 			e.Until <= p.Until+reconnectTime
-		return beganBeforeStart && endedNearStart && (e.Times == 0 || count > 1)
+		if !endedNearStart || !e.is(condition.LinkDown) || e.isShutdown() {
+			return false
+		}
+		return slices.Contains(p.Servers, e.Peer) && (e.Times == 0 || count > 1)
 	})
 	p.Events = append(p.Events, failures...)
 
@@ -206,11 +224,11 @@ func (g *grouper) describeStall(p *Episode) {
 	}
 	p.cause = p.Title
 
-	p.Events = append(p.Events, g.take(func(e *Event) bool {
+	p.Events = append(p.Events, g.takeDuring(p, func(e *Event) bool {
 		isShortFailure := e.is(condition.LinkDown) && e.Until-e.At <= stall.Took+reconnectTime
 		involvesStalled := e.Node == stall.Node || e.Peer == stall.Node
-		isDuringStall := p.overlaps(e.At, e.At) && e.Until <= p.Until+reconnectTime
-		return (isShortFailure || e.is(condition.LinkSlow)) && involvesStalled && isDuringStall
+		endsWithStall := e.Until <= p.Until+reconnectTime
+		return (isShortFailure || e.is(condition.LinkSlow)) && involvesStalled && endsWithStall
 	})...)
 }
 
@@ -218,15 +236,11 @@ func (g *grouper) describeStall(p *Episode) {
 // the condition lasts, and in the past tense afterwards.
 func (g *grouper) describeCondition(p *Episode, title string) {
 	first, length := p.Events[0], p.Until-p.At
-	tense := strings.NewReplacer("{is}", "was", "{are}", "were", "{has}", "had",
-		"{cannot}", "could not")
-	p.cause = p.fill(tense.Replace(title))
+	p.cause = p.fill(p.conjugate(title, "was", "were", "had", "could not"))
 	p.Title = p.cause
 	switch {
 	case g.ongoing(first):
-		tense = strings.NewReplacer("{is}", "is", "{are}", "are", "{has}", "has",
-			"{cannot}", "cannot")
-		p.Title = p.fill(tense.Replace(title))
+		p.Title = p.fill(p.conjugate(title, "is", "are", "has", "cannot"))
 		p.Text = "This began " + about(g.Now-p.At) + " ago."
 		if first.Times > 0 {
 			p.Text = "This first happened " + about(g.Now-p.At) + " ago, and has recurred."
@@ -239,6 +253,23 @@ func (g *grouper) describeCondition(p *Episode, title string) {
 		p.Text = "This lasted " + about(length) + "."
 	}
 	p.Text = strings.TrimSpace(first.evidence() + " " + p.Text)
+}
+
+// conjugate replaces the verbs in a title; see condition.Row. The subject of {is} is {server}.
+func (p *Episode) conjugate(title, is, are, has, cannot string) string {
+	if len(p.Servers) > 1 {
+		is = are
+	}
+	return replaceAll(title, "{is}", is, "{are}", are, "{has}", has, "{cannot}", cannot)
+}
+
+// replaceAll replaces each placeholder with the argument that follows it. For a single short text,
+// that is much faster than a strings.Replacer.
+func replaceAll(text string, pairs ...string) string {
+	for i := 0; i < len(pairs); i += 2 {
+		text = strings.ReplaceAll(text, pairs[i], pairs[i+1])
+	}
+	return text
 }
 
 func (g *grouper) ongoing(e *Event) bool { return e.Open && e.Until == g.Now }

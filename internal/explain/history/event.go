@@ -2,7 +2,6 @@ package history
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/condition"
@@ -70,14 +69,19 @@ const (
 	LostQuorum Kind = "lostQuorum" // it steps down as the leader of Term
 	Members    Kind = "members"    // it uses the configuration at Index; see memberChange
 	Started    Kind = "started"    // without saved data
-	Restarted  Kind = "restarted"  // with saved data
+	Restarted  Kind = "restarted"  // with saved data; Took bounds its downtime, if that is known
 	Stopped    Kind = "stopped"    // Why is that of trace.Crashed, or empty after a shutdown
 	Paused     Kind = "paused"     // by a supervisor
 	Silent     Kind = "silent"     // it does not respond to the observer
 	Installed  Kind = "installed"  // a snapshot of Bytes
 	NewHistory Kind = "newHistory" // see trace.NewHistory
-	Detail     Kind = "detail"     // it is a part of any episode that surrounds it
-	Other      Kind = "other"      // it is an episode by itself
+	// Blocked is an observation.Blockage from At to Until, with the slack Took.
+	Blocked Kind = "blocked"
+	// Outage is only a kind of Episode, which is derived from Blocked events.
+	Outage Kind = "outage"
+
+	Detail Kind = "detail" // it is a part of any episode that surrounds it
+	Other  Kind = "other"  // it is an episode by itself
 )
 
 // condition returns the kind of condition that an event records, or 0. Such an event has the fields
@@ -92,8 +96,8 @@ func (e *Event) is(kind condition.Kind) bool { return e.Kind == KindOf(kind) }
 
 // fill replaces the placeholders of condition.Row.Event and Evidence. why is the event's reason.
 func (e *Event) fill(sentence, why string) string {
-	return strings.NewReplacer("{reporter}", e.Node.String(), "{peer}", e.Peer.String(),
-		"{took}", about(e.Took), "{why}", why).Replace(sentence)
+	return replaceAll(sentence, "{reporter}", e.Node.String(), "{peer}", e.Peer.String(),
+		"{took}", about(e.Took), "{why}", why)
 }
 
 // eventOf returns the record of a trace event, or nil if it is not important. at is its wall-clock

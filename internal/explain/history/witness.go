@@ -25,6 +25,7 @@ type Witness struct {
 	commitAt, contactAt raft.Time
 	idleLeader          bool // it leads workingTerm, and has no uncommitted entries
 
+	blockage   tracked    // the latest one that was recorded
 	conditions []*tracked // the latest one of each kind and peer
 }
 
@@ -63,10 +64,7 @@ func (w *Witness) recordFailover(now raft.Time, self *trace.NodeState) {
 	if w.workingTerm != 0 {
 		e.SinceContact, e.SinceCommit = now-w.contactAt, now-w.commitAt
 	}
-	// With joint consensus, the number of voters does not determine a majority.
-	if conf := self.Configuration(); slices.Contains(conf.Voters, self.ID) && !conf.Joint() {
-		e.Voters = int64(len(conf.Voters))
-	}
+	e.Voters = observation.Voters(self.Configuration(), self.ID)
 	w.Ring.add(&e)
 }
 
@@ -98,7 +96,7 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 		case c.Open:
 		case settling && f.Peer != 0:
 			continue // the peer may not be at fault
-		case c.At != 0 && c.term == w.term && now-f.Age-c.Until <= seriesGap:
+		case c.isRepeatedBy(f, now) && c.term == w.term:
 			c.earlierTimes, c.earlierTook, c.writtenAt = max(c.Times, 1), c.Took, 0
 		default:
 			*c = tracked{term: w.term, Event: Event{ID: IDOf(id), Node: id.Node, Kind: c.Kind,
@@ -106,8 +104,7 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 		}
 
 		c.update(now, f)
-		// Each revision is saved and streamed, so the interval grows with the duration.
-		if now-c.writtenAt >= max(raft.Second, (now-c.At)/2) {
+		if c.isDue(now) {
 			w.write(c, now)
 		}
 	}
@@ -120,6 +117,21 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 			w.write(c, now)
 		}
 	}
+}
+
+// isDue reports whether an open event should be written again. Each revision is saved and streamed,
+// so the interval grows with the duration.
+func (c *tracked) isDue(now raft.Time) bool {
+	return now-c.writtenAt >= max(raft.Second, (now-c.At)/2)
+}
+
+// isRepeatedBy reports whether a finding is another occurrence of an event that has ended. A peer's
+// shutdown is never merged with anything, because it is not a failure.
+func (c *tracked) isRepeatedBy(f *observation.Finding, now raft.Time) bool {
+	isShutdown := c.Why == observation.HasShutDown || f.Why == observation.HasShutDown
+	// The event has room for only one reason, and requests can fail for unrelated ones.
+	isOtherSymptom := c.isSymptom() && c.Why != f.Why
+	return c.At != 0 && !isShutdown && !isOtherSymptom && now-f.Age-c.Until <= seriesGap
 }
 
 func (c *tracked) matches(f *observation.Finding) bool {
@@ -149,11 +161,16 @@ func (c *tracked) update(now raft.Time, f *observation.Finding) {
 }
 
 func (w *Witness) write(c *tracked, now raft.Time) {
-	c.Revision, c.writtenAt = c.Revision+1, now
 	row := &c.condition().Info().Row
 	c.Icon = row.Icon
 	c.Text = c.fill(row.Event, c.Why)
+	w.store(c, now)
+}
 
+// store adds a new revision of an event to the ring.
+func (w *Witness) store(c *tracked, now raft.Time) {
+	c.Revision++
+	c.writtenAt = now
 	defer w.Ring.lock()()
 	w.Ring.add(&c.Event)
 }

@@ -15,7 +15,7 @@ const (
 	idleLifetime = 32 * raft.Second
 )
 
-// SlowDisk describes the latest writes to a disk, if they were slow. A Report has only recent
+// SlowDisk describes the latest writes to a disk, if they were slow. Report.Fsync has only recent
 // evidence, because the web UI shows it as the present state. A SlowDisk lasts longer, so that an
 // operator or an alert finds it between rare writes, and also while a write is stuck.
 type SlowDisk struct {

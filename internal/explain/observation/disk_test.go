@@ -11,7 +11,7 @@ import (
 // expectFsync fails the test unless the log and the metrics would show the given time for an fsync.
 func (v *server) expectFsync(t *testing.T, when string, want raft.Time) {
 	t.Helper()
-	if got := v.SlowDisk(); got != (SlowDisk{Took: want}) {
+	if got := v.disk.verdict(); got != (SlowDisk{Took: want}) {
 		t.Errorf("%s, the disk is %+v; want an fsync of %d µs", when, got, want)
 	}
 }

@@ -8,10 +8,11 @@
 // The thresholds and their hysteresis are all in this package. A viewer therefore needs only the
 // latest report, and shows the same whether it has watched from the start or has just connected.
 //
-//   - report.go: the report and its encoding
+//   - report.go, encoding.go: the report and its encoding
 //   - process.go, stalls.go, link.go: what all Raft groups of a server share
 //   - group.go, leadership.go: what each group measures for itself
-//   - slowness.go, disk.go: when round trips or writes to disk count as slow
+//   - slowness.go, disk.go, distance.go: when round trips or writes to disk count as slow
+//   - problems.go, blockage.go: the symptoms that clients experience, whatever their cause
 //   - finding.go: the exact times of a report's findings, for package history
 //
 // The package is deterministic and is not safe for concurrent use. All times come from one

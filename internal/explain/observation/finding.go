@@ -14,7 +14,7 @@ type Finding struct {
 	// Took is the total of the stalls, or the mean of the slow writes or round trips.
 	Took  raft.Time
 	Count int64  // of the stalls
-	Why   string // see Link.Why
+	Why   string // see Link.Why and Problem.Why
 }
 
 // Findings returns the problems in the report that Report has just returned.
@@ -37,12 +37,19 @@ func (g *Group) Findings(now raft.Time, r *Report) (findings []Finding) {
 	}
 	add(r.slowDisk() > 0, g.disk.run.since, g.disk.run.lastSlow, slowDisk)
 
+	for _, p := range g.reported {
+		add(p.Kind.Info().Row.Stored != "", p.since, p.last, Finding{Kind: p.Kind, Why: p.Why})
+	}
+
 	for i, l := range g.Process.links {
-		reported := &r.Links[i]
-		add(reported.Why != "", l.downSince, now,
-			Finding{Kind: condition.LinkDown, Peer: l.Peer, Why: l.Why})
-		add(reported.RoundTrip.Took > 0, l.roundTrip.since, l.roundTrip.lastSlow,
-			Finding{Kind: condition.LinkSlow, Peer: l.Peer, Took: l.roundTrip.mean()})
+		reported, excess := &r.Links[i], &l.distance.excess
+		down := Finding{Kind: condition.LinkDown, Peer: l.Peer, Why: l.Why}
+		if l.hasShutDown() {
+			down.Why = HasShutDown
+		}
+		add(reported.Why != "", l.downSince, now, down)
+		add(reported.RoundTrip.Took > 0 && !reported.Harmless, excess.since, excess.lastSlow,
+			Finding{Kind: condition.LinkSlow, Peer: l.Peer, Took: excess.mean()})
 		add(reported.BehindFor > 0, g.leadership.behindSince[l.Peer], now,
 			Finding{Kind: condition.Behind, Peer: l.Peer})
 	}

@@ -1,12 +1,20 @@
 package observation
 
-import "github.com/raftarium/raftarium/raft"
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
 
 // ReportInterval is how often the server should call Group.Report.
 const ReportInterval = 250 * raft.Millisecond
 
 // minStuckTime is how long a write must be pending before the disk counts as stuck.
 const minStuckTime = 5 * raft.Second
+
+// maxReadyWait is how long a write may be pending before the server no longer reports that it is
+// ready. That withdraws the promise of fault tolerance before the disk is known to be stuck.
+const maxReadyWait = 2 * raft.Second
 
 // GroupState is the state of a Raft group on this server at one moment.
 type GroupState struct {
@@ -20,9 +28,24 @@ type GroupState struct {
 	// election timeout raised, so a slow disk stays reported as the cause.
 	Dormant bool
 
-	// LeaderTerm is the term that this server leads, or 0. Only a leader sets the other fields.
-	LeaderTerm raft.Term
 	Commit     raft.Index
+	HasLog     bool // it has, or has had, at least one entry
+	Pending    bool // it has uncommitted entries, or writes that wait for a result
+	Leaderless bool
+	// Voters is the number of voters if this server is one of them. It is 0 otherwise, and also in
+	// a joint configuration, in which that number does not determine a majority.
+	Voters int64
+
+	// Problems has the kinds and the reasons of the problems that keep the server from serving
+	// clients now.
+	Problems      []Problem
+	Writes, Reads Requests
+	// Refused is set if this leader has refused a valid write since the previous report.
+	// Unlike Writes, it includes the writes that followers have forwarded.
+	Refused bool
+
+	// LeaderTerm is the term that this server leads, or 0. Only a leader sets Followers.
+	LeaderTerm raft.Term
 	Followers  []Follower
 }
 
@@ -41,6 +64,11 @@ type Group struct {
 	writingSince raft.Time
 	fullSince    raft.Time
 	leadership   leadership
+	blockages    blockages
+
+	problems                  []ongoing // those of GroupState.Problems
+	reported                  []ongoing // those of the latest Report
+	failedWrites, failedReads failures
 }
 
 // Saved records a write to disk that has just finished. The argument work is its duration without
@@ -64,6 +92,14 @@ func (g *Group) Report(now raft.Time, state GroupState, writes *Latencies) *Repo
 	r := g.Process.report(now)
 	g.reportDisk(now, &state, r)
 	r.LogDeleted = state.LogDeleted
+	r.KnownSlowDisk = g.disk.verdict()
+
+	r.Symptoms = true
+	g.reportProblems(now, &state, r)
+	r.Ready = len(state.Problems) == 0 && now-g.writingSince < maxReadyWait
+	g.blockages.update(now, &state, g.Process.stalls.latest())
+	r.NoCommit = g.blockages.report(now)
+
 	if state.LeaderTerm != g.last.LeaderTerm {
 		g.leadership = leadership{}
 	}
@@ -73,9 +109,6 @@ func (g *Group) Report(now raft.Time, state GroupState, writes *Latencies) *Repo
 	g.last = state
 	return r
 }
-
-// SlowDisk returns what the server's log and metrics say about the disk, as of the last Report.
-func (g *Group) SlowDisk() SlowDisk { return g.disk.verdict() }
 
 func (g *Group) reportDisk(now raft.Time, state *GroupState, r *Report) {
 	if !state.Writing || !g.last.Writing || state.DiskProgress != g.last.DiskProgress ||
@@ -97,4 +130,12 @@ func (g *Group) reportDisk(now raft.Time, state *GroupState, r *Report) {
 	if state.DiskFull {
 		r.FullFor = age(now, g.fullSince)
 	}
+}
+
+// Voters returns the value of GroupState.Voters for a server.
+func Voters(config raft.Configuration, self raft.NodeID) int64 {
+	if !slices.Contains(config.Voters, self) || config.Joint() {
+		return 0
+	}
+	return int64(len(config.Voters))
 }

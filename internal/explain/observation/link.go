@@ -1,6 +1,10 @@
 package observation
 
-import "github.com/raftarium/raftarium/raft"
+import (
+	"cmp"
+
+	"github.com/raftarium/raftarium/raft"
+)
 
 const (
 	// minDownTime is how long a connection must keep failing before that is reported. A shorter
@@ -10,6 +14,9 @@ const (
 	restartMemory = 60 * raft.Second
 	// restartReportTime is how long restarts are reported after the last one, if the peer stays up.
 	restartReportTime = 10 * raft.Second
+	// confirmationLifetime is how long an answered ping shows that a link works. Pings are sent
+	// every second.
+	confirmationLifetime = 2500 * raft.Millisecond
 	// trafficInterval is the time over which the traffic to a peer is averaged.
 	trafficInterval = 3 * raft.Second
 )
@@ -22,8 +29,11 @@ type LinkState struct {
 	// SilentBefore is how long the peer had already been silent when the connection was closed.
 	SilentBefore raft.Time
 	// Boot is the peer's boot number, or 0 while the peer is not connected to this server.
-	Boot      uint32
-	SentBytes int64 // since the link was created
+	Boot uint32
+	// StoppedBoot is the peer's boot number if it has announced its shutdown, and has not connected
+	// with another one since. It is 0 otherwise.
+	StoppedBoot uint32
+	SentBytes   int64 // since the link was created
 }
 
 // link holds the observations of one peer.
@@ -32,10 +42,13 @@ type link struct {
 	// While Why is set, the connection was closed at closedAt, and has not worked since downSince.
 	closedAt, downSince raft.Time
 	roundTrip           slowness
+	distance            distance
+	confirmedAt         raft.Time // when a ping was last answered, or the connection was last down
 
-	lastBoot   uint32    // the last boot number that was not 0
-	lastBootAt raft.Time // when it was last seen
-	restarts   int64
+	lastBoot    uint32    // the last boot number that was not 0
+	lastBootAt  raft.Time // when it was last seen
+	stoppedBoot uint32    // the last StoppedBoot that was not 0
+	restarts    int64
 	// All counted restarts happened after restartsAfter. The last one was noticed at lastRestart.
 	restartsAfter, lastRestart raft.Time
 
@@ -47,8 +60,14 @@ type link struct {
 func (l *link) update(now raft.Time, state LinkState) {
 	if state.Why != "" && l.Why == "" {
 		l.closedAt, l.downSince, l.roundTrip = now, now-state.SilentBefore, slowness{}
+		l.distance.excess = slowness{}
 	}
+	if state.Why != "" {
+		l.confirmedAt = now
+	}
+
 	l.LinkState = state
+	l.stoppedBoot = cmp.Or(state.StoppedBoot, l.stoppedBoot)
 	if state.Boot != 0 {
 		l.countRestart(now, state.Boot)
 	}
@@ -59,8 +78,9 @@ func (l *link) update(now raft.Time, state LinkState) {
 	}
 }
 
+// countRestart counts a restart of the peer, unless that follows a clean shutdown.
 func (l *link) countRestart(now raft.Time, boot uint32) {
-	if l.lastBoot != 0 && boot != l.lastBoot {
+	if l.lastBoot != 0 && boot != l.lastBoot && l.lastBoot != l.stoppedBoot {
 		if l.restarts == 0 || now-l.lastRestart > restartMemory {
 			l.restarts, l.restartsAfter = 0, l.lastBootAt
 		}
@@ -72,20 +92,38 @@ func (l *link) countRestart(now raft.Time, boot uint32) {
 
 // addRoundTrip records a ping that was answered now. When a paused peer resumes, it answers several
 // pings at once. Those overlap, and count as one sample.
-func (l *link) addRoundTrip(now, took raft.Time) {
+func (l *link) addRoundTrip(now, took, limit raft.Time) {
 	if now-took >= l.roundTrip.lastSlow {
-		l.roundTrip.add(now, took)
+		l.roundTrip.add(now, took, slowThreshold)
+		l.distance.add(now, took, limit)
 	}
+}
+
+// hasShutDown reports whether the connection is down because the peer has shut down. A timeout or
+// an error message would leave open whether it has been started again.
+func (l *link) hasShutDown() bool {
+	return l.StoppedBoot != 0 && (l.Why == Refused || l.Why == Closed || l.Why == Unresolved)
 }
 
 func (l *link) report(now raft.Time) Link {
 	r := Link{Peer: l.Peer, RoundTrip: l.roundTrip.current(now)}
-	if l.Why != "" && now-l.closedAt >= minDownTime {
+	r.Unconfirmed = l.Why != "" || now-l.confirmedAt > confirmationLifetime
+	if l.hasShutDown() {
+		r.StoppedBoot = int64(l.StoppedBoot)
+	}
+	if l.hasShutDown() || (l.Why != "" && now-l.closedAt >= minDownTime) {
 		r.Why, r.DownFor = l.Why, age(now, l.downSince)
 	}
-	if r.RoundTrip.Took > 0 {
-		r.BytesPerSecond = l.bytesPerSecond
+
+	if excess := l.distance.excess.current(now); r.RoundTrip.Took > 0 {
+		r.Harmless = excess.Took == 0
+		r.RoundTrip.For = excess.For
+		if !r.Harmless {
+			r.RoundTrip.FastPercent = excess.FastPercent
+			r.BytesPerSecond = l.bytesPerSecond
+		}
 	}
+
 	sinceRestart := now - l.lastRestart
 	betweenRestarts := l.restarts > 1 && l.Why != "" && sinceRestart < restartMemory
 	if (l.restarts > 0 && sinceRestart < restartReportTime) || betweenRestarts {

@@ -148,7 +148,7 @@ func TestPausesAreNotBlamedOnTheDiskOrALink(t *testing.T) {
 		v.run(100 * ms)
 	}
 	r := v.report
-	if v.SlowDisk().Took != 0 || r.Links[0].RoundTrip != (Slow{}) {
+	if v.disk.verdict().Took != 0 || r.Links[0].RoundTrip != (Slow{}) {
 		t.Errorf("the report blames the disk or the link: %s", r.Encode())
 	}
 	if r.Stalls.Count != 20 || r.Stalls.Total < 7*s || r.Stalls.Total > 8*s || r.Stalls.Window != 10*s ||
@@ -213,7 +213,11 @@ func TestALinkIsDownSinceThePeerFellSilent(t *testing.T) {
 	if v.run(750 * ms); v.report.Links[0].Why != "" {
 		t.Error("a short failure was reported")
 	}
-	if v.run(2 * s); v.report.Links[0] != (Link{Peer: 2, Why: NoAnswer, DownFor: 5 * s}) {
+	if !v.report.Links[0].Unconfirmed {
+		t.Error("a link that is down counts as confirmed")
+	}
+	want := Link{Peer: 2, Why: NoAnswer, DownFor: 5 * s, Unconfirmed: true}
+	if v.run(2 * s); v.report.Links[0] != want {
 		t.Errorf("the link is %+v", v.report.Links[0])
 	}
 }

@@ -15,6 +15,10 @@ const (
 
 // Process holds the observations that all Raft groups of a server share.
 type Process struct {
+	// MaxRoundTrip is the round-trip time from which a link threatens the server's timeouts. If it
+	// is 0, every slow link does.
+	MaxRoundTrip raft.Time
+
 	stalls     stallLog
 	settledAt  raft.Time
 	links      []*link   // by peer
@@ -47,7 +51,7 @@ func (p *Process) SetLinks(now raft.Time, states []LinkState) {
 	for i, state := range states {
 		links[i] = p.link(state.Peer)
 		if links[i] == nil {
-			links[i] = &link{trafficSince: now, sentBefore: state.SentBytes}
+			links[i] = &link{confirmedAt: now, trafficSince: now, sentBefore: state.SentBytes}
 		}
 		links[i].update(now, state)
 	}
@@ -57,10 +61,20 @@ func (p *Process) SetLinks(now raft.Time, states []LinkState) {
 
 // RoundTrip records that a peer has just answered a ping.
 func (p *Process) RoundTrip(now raft.Time, peer raft.NodeID, took raft.Time) {
-	if l := p.link(peer); p.Ran(now, took) && l != nil {
-		l.addRoundTrip(now, took)
+	l := p.link(peer)
+	ran := p.Ran(now, took)
+	if l == nil {
+		return
+	}
+
+	l.confirmedAt = now
+	if ran {
+		l.addRoundTrip(now, took, p.MaxRoundTrip)
 	}
 }
+
+// Stalled returns the total length of all stalls since Start.
+func (p *Process) Stalled() raft.Time { return p.stalls.sum }
 
 func (p *Process) link(peer raft.NodeID) *link {
 	for _, l := range p.links {

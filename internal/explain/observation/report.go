@@ -1,9 +1,7 @@
 package observation
 
 import (
-	"strconv"
-	"strings"
-
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -18,6 +16,9 @@ const (
 	Closed     = "connection closed"   // for example by a proxy in front of the peer
 	Unresolved = "host name not found" // for example because the peer's container has stopped
 )
+
+// HasShutDown is the reason of a Finding about a link whose peer has announced its shutdown.
+const HasShutDown = "it has shut down"
 
 // IsMessage reports whether a value of Link.Why is an error message, and none of these constants.
 func IsMessage(why string) bool {
@@ -39,8 +40,41 @@ type Report struct {
 	FullFor  raft.Time // how long the disk has been full
 	// LogDeleted is set if the log files of any of the server's groups were deleted.
 	LogDeleted bool
-	Writes     Writes
-	Links      []Link // by peer
+	// KnownSlowDisk is what the server's log and metrics say about its disk.
+	KnownSlowDisk SlowDisk
+	Writes        Writes
+
+	// Symptoms is set by a server that reports Ready, Problems, NoCommit and KnownSlowDisk. Release
+	// 0.11 does not.
+	Symptoms bool
+	// Ready is set if the server passes its readiness check, accepts connections, and has not been
+	// waiting for its disk for seconds.
+	Ready    bool
+	Problems []Problem
+	NoCommit NoCommit
+
+	Links []Link // by peer
+}
+
+// Problem is a condition that a server reports about itself, and that needs no further analysis.
+type Problem struct {
+	Kind condition.Kind
+	Why  string // in the server's own words
+	For  raft.Time
+	// Percent is a lower bound of the share of the requests that have failed within Window.
+	Percent int64
+	Window  raft.Time
+}
+
+// NoCommit describes a Blockage that has lasted for MinOutage and has not ended.
+type NoCommit struct {
+	For raft.Time
+	// Commit is the server's commit index. The report is out of date once that has advanced.
+	Commit   int64
+	AsLeader bool // the server has led one term for all that time
+	// PendingFor is how long the server has had uncommitted entries or waiting writes without
+	// seeing a commit.
+	PendingFor raft.Time
 }
 
 // Stalls describes the recent times at which the process did not run.
@@ -73,8 +107,16 @@ type Link struct {
 	// Why says why the server cannot connect to the peer, and DownFor for how long it has failed.
 	Why     string
 	DownFor raft.Time
+	// StoppedBoot is the peer's boot number if the connection is down because the peer has shut
+	// down. It is 0 otherwise.
+	StoppedBoot int64
+	// Unconfirmed is set if the connection is down, however briefly, or if the peer has not
+	// answered the latest pings.
+	Unconfirmed bool
 
-	RoundTrip      Slow
+	RoundTrip Slow
+	// Harmless is set if slow round trips are usual on this link, and do not threaten the timeouts.
+	Harmless       bool
 	BytesPerSecond int64 // sent to the peer; reported only while round trips are slow
 
 	Restarts       int64
@@ -95,123 +137,6 @@ func (r *Report) Link(peer raft.NodeID) *Link {
 		}
 	}
 	return nil
-}
-
-// A report is encoded as one clause for the server and one for each link:
-//
-//	self fsync=400000 fsyncFor=25000000; 2; 3 downFor=7000000 why=connection refused
-//
-// Times are in microseconds, and zero values are left out. The text after "why=" runs to the end of
-// its clause. Parse ignores unknown names, so later versions can add some.
-const (
-	clauseSeparator = "; "
-	whyPrefix       = " why="
-	settlingWord    = "settling"
-	logDeletedWord  = "logDeleted"
-)
-
-// field is a named number of a clause.
-type field struct {
-	name  string
-	value *int64
-}
-
-func timeField(name string, t *raft.Time) field { return field{name, (*int64)(t)} }
-
-func (r *Report) fields() []field {
-	return []field{
-		{"stalls", &r.Stalls.Count},
-		timeField("stalled", &r.Stalls.Total),
-		timeField("stallWindow", &r.Stalls.Window),
-		timeField("stallsFor", &r.Stalls.For),
-		timeField("fsync", &r.Fsync.Took),
-		timeField("fsyncFor", &r.Fsync.For),
-		{"fastPercent", &r.Fsync.FastPercent},
-		timeField("write", &r.Write.Took),
-		timeField("writeFor", &r.Write.For),
-		{"writeFastPercent", &r.Write.FastPercent},
-		timeField("stuckFor", &r.StuckFor),
-		timeField("fullFor", &r.FullFor),
-		{"writesPerSecond", &r.Writes.PerSecond},
-		timeField("writesWithin", &r.Writes.Within),
-	}
-}
-
-func (l *Link) fields() []field {
-	return []field{
-		timeField("downFor", &l.DownFor),
-		timeField("roundTrip", &l.RoundTrip.Took),
-		timeField("roundTripFor", &l.RoundTrip.For),
-		{"fastPercent", &l.RoundTrip.FastPercent},
-		{"bytesPerSecond", &l.BytesPerSecond},
-		{"restarts", &l.Restarts},
-		timeField("restartsWithin", &l.RestartsWithin),
-		timeField("behindFor", &l.BehindFor),
-	}
-}
-
-// Encode returns the report as the value of a fact. The result is never empty.
-func (r *Report) Encode() string {
-	text := "self" + encodeFields(r.fields())
-	if r.Settling {
-		text += " " + settlingWord
-	}
-	if r.LogDeleted {
-		text += " " + logDeletedWord
-	}
-	for i := range r.Links {
-		l := &r.Links[i]
-		text += clauseSeparator + strconv.Itoa(int(l.Peer)) + encodeFields(l.fields())
-		if l.Why != "" {
-			text += whyPrefix + strings.ReplaceAll(l.Why, clauseSeparator, ", ")
-		}
-	}
-	return text
-}
-
-func encodeFields(fields []field) (text string) {
-	for _, f := range fields {
-		if *f.value != 0 {
-			text += " " + f.name + "=" + strconv.FormatInt(*f.value, 10)
-		}
-	}
-	return text
-}
-
-// Parse decodes the value of a fact. It returns nil if the text is not a report.
-func Parse(text string) *Report {
-	clauses := strings.Split(text, clauseSeparator)
-	words := strings.Split(clauses[0], " ")
-	if words[0] != "self" {
-		return nil
-	}
-	r := &Report{Settling: strings.Contains(clauses[0], " "+settlingWord),
-		LogDeleted: strings.Contains(clauses[0], " "+logDeletedWord)}
-	parseFields(words, r.fields())
-	for _, clause := range clauses[1:] {
-		numbers, why, _ := strings.Cut(clause, whyPrefix)
-		words := strings.Split(numbers, " ")
-		peer, err := strconv.ParseUint(words[0], 10, 32)
-		if err != nil {
-			continue // a later version may add other kinds of clause
-		}
-		l := Link{Peer: raft.NodeID(peer), Why: why}
-		parseFields(words, l.fields())
-		r.Links = append(r.Links, l)
-	}
-	return r
-}
-
-func parseFields(words []string, fields []field) {
-	for _, word := range words {
-		name, digits, _ := strings.Cut(word, "=")
-		value, err := strconv.ParseUint(digits, 10, 60)
-		for _, f := range fields {
-			if err == nil && f.name == name {
-				*f.value = int64(value)
-			}
-		}
-	}
 }
 
 // age returns the time since an event, rounded down to seconds and later to minutes, so that a

@@ -30,10 +30,10 @@ type slowness struct {
 	reported raft.Time // the value of Slow.Took; 0 until the run is reported
 }
 
-// add records a sample that ends now.
-func (s *slowness) add(now, took raft.Time) {
+// add records a sample that ends now. It counts as slow if it has reached threshold.
+func (s *slowness) add(now, took, threshold raft.Time) {
 	s.expire(now - took)
-	if took < slowThreshold {
+	if took < threshold {
 		s.addFast()
 	} else {
 		s.addSlow(now, took)

@@ -7,8 +7,9 @@ import (
 )
 
 // A process cannot notice that it is stopped, only that it has been. The server therefore calls
-// Process.Tick regularly, and a gap between two calls is a stall. The cause may be a signal, a
-// paused virtual machine, swapping or a shortage of CPU time; they cannot be told apart here.
+// Process.Tick regularly, and a gap between two calls is a stall. The cause may be a signal,
+// swapping or a shortage of CPU time; they cannot be told apart here. A suspended machine or a
+// paused virtual machine leaves no gap if its monotonic clock stops too.
 
 // TickInterval is how often the server must call Process.Tick.
 const TickInterval = 25 * raft.Millisecond
@@ -34,7 +35,8 @@ func (s stall) length() raft.Time { return s.to - s.from }
 // stallLog holds the recent stalls of a process.
 type stallLog struct {
 	lastTick raft.Time
-	recent   []stall // oldest first
+	recent   []stall   // oldest first
+	sum      raft.Time // the total length of all stalls so far
 
 	reported bool
 	series   stallSeries
@@ -52,10 +54,19 @@ func (s *stallLog) tick(now raft.Time) raft.Time {
 	s.forget(now)
 	from := due - TickInterval/2 // it began at some time after the last tick
 	s.recent = append(s.recent, stall{from, now})
+	s.sum += now - from
 	if s.reported {
 		s.series.add(stall{from, now})
 	}
 	return now - from
+}
+
+// latest returns the newest stall that is still remembered, or the zero stall.
+func (s *stallLog) latest() stall {
+	if len(s.recent) == 0 {
+		return stall{}
+	}
+	return s.recent[len(s.recent)-1]
 }
 
 func (s *stallLog) forget(now raft.Time) {
@@ -98,8 +109,14 @@ func (s *stallLog) report(now raft.Time) Stalls {
 	}
 	s.total = steady(s.total, total)
 
+	// Minor stalls on a busy machine must not turn one long pause into a series.
+	count := int64(len(s.recent))
+	if 10*longest >= 9*total {
+		count = 1
+	}
+
 	// The window is rounded to the nearest second, so that it stays the same during a series of
 	// short stalls.
-	return Stalls{Count: int64(len(s.recent)), Total: s.total, For: age(now, s.series.from),
+	return Stalls{Count: count, Total: s.total, For: age(now, s.series.from),
 		Window: max(window(now, s.recent[0].from+raft.Second/2), stallMemory)}
 }

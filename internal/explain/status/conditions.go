@@ -23,10 +23,10 @@ func (b *builder) worstCondition() bool {
 
 	worst := &a.Conditions[0]
 	b.Title = Evidence(a, worst)
-	if !b.first(Subject{Condition: worst}, ConnectionsFail, LosesDataAtStop) {
+	if !b.first(Subject{Condition: worst}, ConnectionsFail, OwnReason, LosesDataAtStop) {
 		b.add(b.Title)
 	}
-	b.first(Subject{Condition: worst}, BackUpFirst)
+	b.qualify(worst)
 	if a.HasKnownFault() {
 		b.absent(nil)
 	}
@@ -35,12 +35,15 @@ func (b *builder) worstCondition() bool {
 	b.first(Subject{Condition: worst}, OthersConnect, RunsButCutOff, NobodyListens, CauseUnknown,
 		CarriesTraffic, UnevenLink)
 
-	b.first(cluster, WritesWait)
+	isOut := b.first(cluster, WritesWait, NothingCommitted, TooManyRefuse)
 	if len(a.Conditions) > 1 { // any further ones come last, because a headline may lose those
 		b.add(Evidence(a, &a.Conditions[1]))
+		b.qualify(&a.Conditions[1])
 	}
 
-	b.first(cluster, CommitsUnderLoad, StillCommits, Impaired, TooManyRefuse, CommitUnknown)
+	if !isOut {
+		b.first(cluster, CommitsUnderLoad, StillCommits, Impaired, CommitUnknown)
+	}
 	b.first(cluster, HasSpare, HasNoSpare)
 	b.first(cluster, WritesThereFail)
 	b.conditions()
@@ -51,7 +54,25 @@ func (b *builder) worstCondition() bool {
 // condition's age, which changes every second and is also on the stage.
 func (b *builder) shortenCondition() {
 	b.Facts = slices.DeleteFunc(b.Facts, func(s Statement) bool { return s.Kind == Lasts })
-	b.Facts = b.Facts[:min(len(b.Facts), maxConditionFacts)]
+	b.Facts = limitFacts(b.Facts, maxConditionFacts)
+}
+
+// limitFacts removes facts from the end until at most limit remain, but keeps the vital ones.
+func limitFacts(facts []Statement, limit int) []Statement {
+	for i := len(facts) - 1; i >= 0 && len(facts) > limit; i-- {
+		if !facts[i].Kind.Vital() {
+			facts = slices.Delete(facts, i, i+1)
+		}
+	}
+	return facts
+}
+
+// qualify adds what must follow the evidence of a condition.
+func (b *builder) qualify(c *assessment.Condition) {
+	b.first(Subject{Condition: c}, BackUpFirst)
+	for _, id := range c.Servers.IDs() {
+		b.first(of(b.a.Server(id)), DoesNotVote)
+	}
 }
 
 // conditions adds the evidence of each condition that the answer does not have yet.
@@ -59,7 +80,7 @@ func (b *builder) conditions() {
 	for i := range b.a.Conditions {
 		if evidence := Evidence(b.a, &b.a.Conditions[i]); evidence != b.Title {
 			b.add(evidence)
-			b.first(Subject{Condition: &b.a.Conditions[i]}, BackUpFirst)
+			b.qualify(&b.a.Conditions[i])
 		}
 	}
 }
@@ -70,7 +91,7 @@ func (b *builder) load() bool {
 	if !b.first(cluster, CommitsUnderLoad) {
 		return false
 	}
-	b.first(cluster, HasSpare, HasNoSpare)
+	b.first(cluster, HasSpare, HasNoSpare, Following)
 	return true
 }
 

@@ -25,7 +25,7 @@ func newLiveCluster() *liveCluster {
 			Term: 2, SavedTerm: 2, Leader: 1, Commit: 100, SavedLast: raft.Mark{Index: 100, Term: 2},
 			Log: trace.Log{Runs: []trace.Run{{From: 1, To: 100, Term: 2}}}}
 		c.state.Nodes = append(c.state.Nodes, n)
-		c.reports[id] = &observation.Report{}
+		c.reports[id] = &observation.Report{Symptoms: true, Ready: true}
 		for peer := raft.NodeID(1); peer <= 3; peer++ {
 			if peer != id {
 				c.reports[id].Links = append(c.reports[id].Links, observation.Link{Peer: peer})
@@ -120,7 +120,7 @@ func TestTheHeadlineOfALiveCluster(t *testing.T) {
 			c.fail(1, 3, observation.NoAnswer, 4)
 			c.reports[2].Link(3).RoundTrip = observation.Slow{Took: second, For: 3 * second}
 		}, "The process of S3 did not run | S3 was paused or got no CPU time once, for about 4 s of the " +
-			"last 10 s. The leader S1 can still commit writes. The cluster can survive one more failure."},
+			"last 10 s. The leader S1 can still commit writes."},
 		"an injected pause keeps its wording": {func(c *liveCluster) {
 			c.reports[3].Stalls = stalls
 			c.inject(trace.Resumed{Node: 3})
@@ -138,7 +138,7 @@ func TestTheHeadlineOfALiveCluster(t *testing.T) {
 		"a server has shut down": {func(c *liveCluster) {
 			c.node(3).Alive, c.node(3).Down = false, "stopped"
 			c.fail(1, 3, observation.Refused, 9)
-		}, "S3 is down | S3 has shut down, and has not restarted. The leader S1 can still commit writes. " +
+		}, "S3 has shut down | S3 has shut down, and has not restarted. The leader S1 can still commit writes. " +
 			"A single failure could now stop the cluster."},
 		"it has come back with another secret": {func(c *liveCluster) {
 			c.node(3).Alive, c.node(3).Down = false, "stopped"
@@ -188,7 +188,7 @@ func TestTheHeadlineOfALiveCluster(t *testing.T) {
 			c.reports[3] = nil
 			c.reports[1].Link(3).RoundTrip = observation.Slow{Took: 300 * ms, For: 9 * second}
 		}, "S3 responds slowly to S1 | A round trip from S1 to S3 takes about 300 ms. The leader S1 can " +
-			"still commit writes. The cluster can survive one more failure."},
+			"still commit writes."},
 		"all log files were deleted": {func(c *liveCluster) { c.deleteLogs(1, 2, 3) },
 			"The log files of S1, S2 and S3 were deleted | S1, S2 and S3 lose their data when they stop. " +
 				backUpFirst + " The leader S1 can still commit writes."},
@@ -213,19 +213,6 @@ func TestTheHeadlineOfALiveCluster(t *testing.T) {
 	}
 }
 
-func TestOlderServersThatLoseMessagesPromiseNoTolerance(t *testing.T) {
-	c := newLiveCluster()
-	c.reports = [4]*observation.Report{}
-	if kind := Tolerance(c.assess()).Kind; kind != Survives {
-		t.Fatalf("a healthy cluster has the tolerance %s", kind.Name())
-	}
-	c.state.Flights = []trace.Flight{{Fate: trace.Died, Why: trace.DropClosed,
-		Message: raft.Message{From: 1, To: 3, Body: &raft.AppendEntries{}}}}
-	if kind := Tolerance(c.assess()).Kind; kind != ToleranceUnknown {
-		t.Errorf("with a lost connection, the tolerance is %s", kind.Name())
-	}
-}
-
 func TestADeletedLogEndsThePromisesOfDurabilityAndTolerance(t *testing.T) {
 	c := newLiveCluster()
 	write := Subject{Request: &assessment.Request{Op: "put", Key: "a", Value: "1", Own: true,
@@ -235,7 +222,7 @@ func TestADeletedLogEndsThePromisesOfDurabilityAndTolerance(t *testing.T) {
 	}
 
 	c.deleteLogs(2)
-	if kind := Tolerance(c.assess()).Kind; kind != ToleranceUnknown {
+	if kind := Tolerance(c.assess()).Kind; kind != Following {
 		t.Errorf("the tolerance is %s", kind.Name())
 	}
 

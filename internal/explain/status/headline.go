@@ -38,6 +38,9 @@ func Headline(a *assessment.Assessment, playing bool) Answer {
 	last := a.Newest(func(r *assessment.Request) bool { return !r.IsAdmin() })
 	waiting := headlineRequest(a, playing)
 	switch {
+	case a.Source.Blind:
+		b.first(cluster, BlindSince)
+		b.cluster()
 	case waiting != nil && clusterComesFirst(a, waiting.At):
 		b.clusterThenRequest(waiting)
 		return b.Answer
@@ -89,7 +92,7 @@ func (b *builder) shorten() {
 	if end < len(b.Facts) && b.Facts[end].Kind == CutsToo {
 		end++ // without it, the blamed faults would suggest the wrong remedy
 	}
-	b.Facts = b.Facts[:min(len(b.Facts), end)]
+	b.Facts = limitFacts(b.Facts, end)
 }
 
 // electionTime is how long an election usually needs at most, from the fault that makes it
@@ -120,7 +123,13 @@ func Subtitle(a *assessment.Assessment, playing bool) Answer {
 	if b := (builder{a: a}); b.explained(cluster, Violated) {
 		return b.Answer
 	}
-	return Headline(a, playing)
+
+	// Only the web UI can format the time of day.
+	headline := Headline(a, playing)
+	headline.Facts = slices.DeleteFunc(headline.Facts, func(s Statement) bool {
+		return s.Kind == BlindSince
+	})
+	return headline
 }
 
 // Again returns what is still true of an answer at another moment. It returns the zero Answer if
@@ -133,6 +142,10 @@ func (a *Answer) Again(now *assessment.Assessment) (kept Answer) {
 		return kept
 	}
 	if a.Title.Kind == nil || !a.Title.unchanged(now) {
+		return kept
+	}
+	// A title that is still true must not delay the news of an outage or of a lost connection.
+	if now.NoCommitFor > 0 || now.Source.Blind {
 		return kept
 	}
 	isWaitingOrRefused := a.Title.Kind == Waiting || a.Title.Kind == Refused
@@ -183,6 +196,9 @@ func (a *Answer) blameHolds(now *assessment.Assessment) bool {
 // describes those instead.
 func (b *builder) cluster() {
 	a, l := b.a, b.a.Leader
+	if b.title(cluster, NoConnection) {
+		return
+	}
 	if b.explained(cluster, NoneVisible, NothingKnown) {
 		b.visibility()
 		return
@@ -192,6 +208,7 @@ func (b *builder) cluster() {
 	}
 
 	b.clusterTitle()
+	b.first(cluster, NothingCommitted)
 	if e := a.Occurrences.Of(assessment.Disruption); e != nil && !a.Stalled() {
 		if !b.first(cluster, DisruptedByRemoved) && isRecent(a, e.At) {
 			b.first(cluster, Disrupted)
@@ -237,7 +254,8 @@ func (b *builder) clusterTitle() {
 	if a.Service != assessment.Available {
 		b.title(cluster, LeaderStopped)
 	}
-	b.title(cluster, CannotCommit, WithoutMajority, Leads, NoLeader, NoLeaderKnown, OnlyLeaders)
+	b.title(cluster, CannotCommit, WithoutMajority, CommitsNothing, Leads, NoLeader, NoLeaderKnown,
+		OnlyLeaders)
 }
 
 // absent adds statements that name the voters which are down, paused or unreachable from a server.

@@ -25,6 +25,8 @@ type Kind struct {
 	predicts bool
 	// fleeting is set if the claim usually changes before it can be read during playback.
 	fleeting bool
+	// vital is set if the claim says whether a live cluster commits. It is never cut to fit.
+	vital bool
 }
 
 // Name returns the name of the kind, such as "leader.leads". Names do not change.
@@ -38,6 +40,9 @@ func (k *Kind) Section() string { return k.section }
 
 // Setting returns the name of the control that changes what the kind describes, or "".
 func (k *Kind) Setting() string { return k.setting }
+
+// Vital reports whether a surface must keep the statements of the kind when it lacks room.
+func (k *Kind) Vital() bool { return k != nil && k.vital }
 
 // Scope says which fields of a Subject a kind needs.
 type Scope uint8

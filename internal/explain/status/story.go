@@ -153,7 +153,8 @@ func (b *builder) requestStory(r *assessment.Request) {
 }
 
 // leaderKinds say which server leads, or that none does.
-var leaderKinds = []*Kind{CannotCommit, Leads, NoLeader, LeaderStopped, NoLeaderKnown}
+var leaderKinds = []*Kind{CannotCommit, CommitsNothing, Leads, NoLeader, LeaderStopped,
+	NoLeaderKnown}
 
 // changedSince reports whether a leader was elected after a request ended. For a confirmed request,
 // an outage or a newer configuration also counts. It is false for a waiting or harmed request.

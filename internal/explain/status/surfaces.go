@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/raft"
 )
 
 // Role says what a server is.
@@ -39,8 +40,8 @@ func Leadership(a *assessment.Assessment) Statement {
 
 // Service says whether the cluster accepts writes.
 func Service(a *assessment.Assessment) Statement {
-	return First(a, cluster, Available, Starting, Outage, OutageOfAtLeast, OutageOfUnknownLength,
-		WritesWait, Impaired, ServiceUnknown)
+	return First(a, cluster, BlindSince, Available, Starting, Outage, OutageOfAtLeast,
+		OutageOfUnknownLength, WritesWait, Impaired, TooManyRefuse, ServiceUnknown)
 }
 
 // Safety says that a request has come to harm. It returns the zero Statement if none has.
@@ -50,8 +51,8 @@ func Safety(a *assessment.Assessment) Statement {
 
 // Tolerance says how many more failures the cluster can survive.
 func Tolerance(a *assessment.Assessment) Statement {
-	return First(a, cluster, TooFewConnected, ToleranceUnknown, Survives, SurvivesFewer,
-		SurvivesReportedly, MustNotFail, SurvivesNone, Connected)
+	return First(a, cluster, TooFewConnected, Following, ToleranceUnknown, Survives, SurvivesFewer,
+		MustNotFail, SurvivesNone, Connected)
 }
 
 // Summary returns the parts of a sentence for screen readers, which uses their short wordings.
@@ -82,6 +83,10 @@ func Summary(a *assessment.Assessment) []Statement {
 // what the request is waiting for.
 func Asking(a *assessment.Assessment, limit int) (all []Answer) {
 	requests := slices.Concat(a.Requests, a.Others)
+	requests = slices.DeleteFunc(requests, func(r assessment.Request) bool {
+		// A real follower forwards such a request, and does not report the result.
+		return a.Source.RealTime && !r.Own && r.Refusal.Why == raft.WhyNotLeader
+	})
 	slices.SortStableFunc(requests, func(r, other assessment.Request) int {
 		return int(min(max(other.At-r.At, -1), 1))
 	})
@@ -99,18 +104,27 @@ type Incident struct {
 	Answer            // the availability now, and what would restore it
 	Began   Statement // the start of the current outage
 	Summary Statement // the outages so far
-	Trouble bool      // see assessment.Assessment.Trouble
+	Health  assessment.Health
+	Trouble bool // there is an outage, or there may be one that the observer cannot see
 }
 
 // IncidentOf returns the statements of the operator's view.
 func IncidentOf(a *assessment.Assessment) Incident {
-	v := Incident{Began: First(a, cluster, OutageBegan, OutageBeganEarlier),
-		Summary: First(a, cluster, OutageUnseen, NoOutage, OneOutage, Outages)}
-	v.Trouble = a.Service.Out() || (a.Source.Partial && a.Trouble())
-	v.Title = Available.About(a, cluster)
-	if v.Title.Kind == nil || a.Source.Partial || len(a.Conditions) > 0 {
-		v.Answer = Why(a, AskLeader, 0)
-		v.Facts = slices.DeleteFunc(v.Facts, func(s Statement) bool { return s.Kind.fleeting })
+	v := Incident{Began: First(a, cluster, OutageBegan, OutageBeganEarlier), Health: a.Health(),
+		Summary: First(a, cluster, OutageUnseen, NoOutage, OneOutage, Outages, OneOutageOrMore,
+			OutagesOrMore)}
+	v.Trouble = a.Service.Out() || TooManyRefuse.Holds(a, cluster) ||
+		(a.Source.Partial && a.Trouble())
+
+	if v.Health == assessment.Healthy && !a.Source.Partial {
+		v.Title = Available.About(a, cluster)
+		return v
+	}
+
+	v.Answer = Why(a, AskLeader, 0)
+	v.Facts = slices.DeleteFunc(v.Facts, func(s Statement) bool { return s.Kind.fleeting })
+	if since := BlindSince.About(a, cluster); since.Kind != nil {
+		v.Facts = slices.Insert(v.Facts, 0, since)
 	}
 	return v
 }

@@ -55,7 +55,7 @@ var (
 		title: "{server} leads term {term} but cannot commit",
 		holds: func(c on) bool {
 			// The other servers can commit without a leader's own disk.
-			return c.led() && c.a.Service.Out() && c.a.Service != assessment.DiskFault &&
+			return c.led() && c.a.Service.Out() && !c.mayRecover() &&
 				!c.a.MayGainMajority() && !c.a.Leader.CommitsLate
 		}}
 	WithoutMajority = &Kind{name: "leader.withoutMajority", args: leader,

@@ -24,12 +24,13 @@ func (s *Statement) setCondition(c *assessment.Condition) {
 	}
 }
 
-// failure returns the reason why connections fail. An error message is not translated.
+// failure returns the reason of a condition, such as why connections fail. An error message is not
+// translated.
 func failure(c on) Statement {
 	if why := c.condition.Why; !observation.IsMessage(why) || why == assessment.MixedReasons {
 		return Statement{Text: why}
 	}
-	const maxMessage = 120
+	const maxMessage = 140
 	return Statement{Text: verbatim.Mark(truncate(c.condition.Why, maxMessage))}
 }
 
@@ -110,6 +111,12 @@ var (
 	// ConnectionsFail replaces the long wording of LinkDown after its title.
 	ConnectionsFail = &Kind{name: "cause.connections", about: OfCondition, args: failure,
 		long: "The connections fail: {text}.", holds: observed(condition.LinkDown)}
+	// OwnReason replaces the long wording of a server's own report after its title.
+	OwnReason = &Kind{name: "cause.reported", about: OfCondition, args: failure,
+		long: "{servers} reported: {text}.",
+		holds: func(c on) bool {
+			return c.condition.Why != "" && c.condition.Peers.Len == 0 && !c.condition.OfLinks()
+		}}
 	OthersConnect = &Kind{name: "cause.othersConnect", about: OfCondition,
 		long: "{servers} {is|are} running, and reachable from {peers}.",
 		holds: func(c on) bool {
@@ -173,11 +180,11 @@ func (c on) withoutLeader() assessment.List {
 
 // What the conditions of a live cluster mean for writes.
 var (
-	CommitsUnderLoad = &Kind{name: "writes.load", args: load,
+	CommitsUnderLoad = &Kind{name: "writes.load", vital: true, args: load,
 		long: "{server} commits about {number} {write|writes} a second, 99 % within {took} " +
 			"of arrival.",
 		holds: func(c on) bool { return c.writes().Within > 0 }}
-	StillCommits = &Kind{name: "writes.stillCommit", args: leader,
+	StillCommits = &Kind{name: "writes.stillCommit", vital: true, args: leader,
 		long:  "The leader {server} can still commit writes.",
 		holds: func(c on) bool { return c.committing() && len(c.a.Conditions) > 0 }}
 	HasSpare = &Kind{name: "writes.spare", args: tolerance, predicts: true,
@@ -196,17 +203,18 @@ var (
 		long:  "Writes sent to {servers} fail.",
 		holds: func(c on) bool { return c.withoutLeader().Len > 0 && !c.a.Service.Out() },
 		args:  func(c on) Statement { return Statement{Servers: c.withoutLeader()} }}
-	TooManyRefuse = &Kind{name: "writes.tooManyRefuse",
-		long: "The cluster cannot commit, unless a firewall hides servers that are running.",
+	TooManyRefuse = &Kind{name: "writes.tooManyRefuse", vital: true,
+		long:  "The cluster cannot commit, unless a firewall hides servers that are running.",
+		short: "✗ no majority responds",
 		holds: func(c on) bool {
 			return c.a.Service == assessment.ServiceUnknown && len(c.a.Conditions) > 0 &&
 				!c.a.Count(c.a.Voters(), func(s *server) bool {
 					return s.MayRun() && !c.a.RefusesAll(s)
 				}).Enough()
 		}}
-	CommitUnknown = &Kind{name: "writes.unknown",
+	CommitUnknown = &Kind{name: "writes.unknown", vital: true,
 		long: "It is not known here whether the cluster can commit.",
 		holds: func(c on) bool {
-			return c.a.Service == assessment.ServiceUnknown && len(c.a.Conditions) > 0
+			return ServiceUnknown.holds(c) && len(c.a.Conditions) > 0
 		}}
 )

@@ -134,7 +134,8 @@ var (
 	NoReadWaits = &Kind{name: "read.none", title: "No read is waiting at a server",
 		holds: func(c on) bool {
 			r := c.a.Unfulfilled(true)
-			return (r == nil || r.Outcome != assessment.Waiting) && !c.outOfTouch()
+			seesAll := !c.outOfTouch() && !c.a.Source.Disconnected
+			return (r == nil || r.Outcome != assessment.Waiting) && seesAll
 		}}
 )
 

@@ -177,13 +177,6 @@ var (
 				return t.More >= 0 && t.More < t.Connected.Spare() && len(t.Critical) != 1
 			})
 		}}
-	// The leader of an idle etcd does not notice that a follower hangs.
-	SurvivesReportedly = &Kind{name: "tolerance.reported", args: tolerance, predicts: true,
-		long: "According to the leader's reports, the cluster can survive {text}.",
-		holds: func(c on) bool {
-			return c.a.Source.Partial &&
-				c.tolerates(func(t assessment.Tolerance) bool { return t.More > 0 })
-		}}
 	SurvivesNone = &Kind{name: "tolerance.none", args: tolerance, predicts: true,
 		long: "The cluster cannot survive another failure: {shareOf} are {connected}, and " +
 			"{needed}.",
@@ -220,21 +213,26 @@ func (c on) started() bool {
 		c.a.Find(func(s *server) bool { return s.Last.Index > 0 }) != nil
 }
 
+// mayRecover reports whether the next write may succeed in spite of an outage.
+func (c on) mayRecover() bool {
+	return c.a.Service == assessment.DiskFault || c.a.Service == assessment.NoProgress
+}
+
 // out reports whether writes certainly fail. While a rule is off, a leader may commit without a
 // majority.
 func (c on) out() bool {
-	if c.a.Source.Disconnected || !c.a.Service.Out() || c.a.Service == assessment.DiskFault {
+	if !c.a.Service.Out() || c.mayRecover() {
 		return false
 	}
 	return c.a.Guarantees.Rule == "" || c.a.Find((*server).Leads) == nil
 }
 
-// outage returns how long the current outage has lasted, or 0 if its start was not observed.
+// outage returns how long the current outage has lasted at least, or 0 if that is not known.
 func (c on) outage() raft.Time {
 	if p := c.a.Outages.Current(); p != nil && !p.Initial {
-		return c.a.Now - p.From
+		return max(c.a.Now-p.From, c.a.NoCommitFor)
 	}
-	return 0
+	return c.a.NoCommitFor
 }
 
 // startKnown reports whether the current outage was observed from its start.
@@ -243,7 +241,9 @@ func (c on) startKnown() bool {
 	return p != nil && !p.Initial && (p.ByFault || !c.a.Source.RealTime)
 }
 
-func (c on) longOutage() bool { return c.out() && c.started() && c.outage() >= raft.Second }
+func (c on) longOutage() bool {
+	return c.a.NoCommitFor > 0 || (c.out() && c.started() && c.outage() >= raft.Second)
+}
 
 // outageAge omits fractions, which would change too fast.
 func outageAge(c on) Statement {
@@ -256,7 +256,7 @@ func outageAge(c on) Statement {
 func longestOutage(c on) Statement {
 	o := &c.a.Outages
 	s := Statement{At: o.Since, Number: int64(len(o.Lengths))}
-	s.Text, s.Span = o.Longest().Estimate()
+	s.Text, s.Took = o.Longest().Estimate()
 	return s
 }
 
@@ -268,12 +268,10 @@ func (c on) anyOutcome(outcome assessment.Outcome) bool {
 var (
 	Available = &Kind{name: "service.available", title: "Writes can be committed", short: "✓ " +
 		"available",
-		holds: func(c on) bool {
-			return !c.a.Source.Disconnected && c.a.Service == assessment.Available
-		}}
+		holds: func(c on) bool { return c.a.IsAvailable() }}
 	Starting = &Kind{name: "service.starting", short: "no leader yet",
 		holds: func(c on) bool { return c.out() && !c.started() }}
-	WritesWait = &Kind{name: "service.waiting", short: "writes wait",
+	WritesWait = &Kind{name: "service.waiting", vital: true, short: "writes wait",
 		long:  "New writes cannot be committed now.",
 		holds: func(c on) bool { return c.out() }}
 	Outage = &Kind{name: "service.outage", short: "✗ {number} {text} outage", args: outageAge,
@@ -287,13 +285,11 @@ var (
 			p := c.a.Outages.Current()
 			return c.out() && c.started() && p != nil && p.Initial && c.a.Now-p.From >= raft.Second
 		}}
-	Impaired = &Kind{name: "service.impaired", short: "writes in doubt",
+	Impaired = &Kind{name: "service.impaired", vital: true, short: "writes in doubt",
 		long:  "Writes may wait or fail.",
-		holds: func(c on) bool { return !c.a.Source.Disconnected && c.a.Service.Out() && !c.out() }}
+		holds: func(c on) bool { return c.a.Service.Out() && !c.out() }}
 	ServiceUnknown = &Kind{name: "service.unknown", short: "not visible",
-		holds: func(c on) bool {
-			return c.a.Source.Disconnected || c.a.Service == assessment.ServiceUnknown
-		}}
+		holds: func(c on) bool { return !c.a.IsAvailable() && !c.a.Service.Out() }}
 	AWriteIsLost = &Kind{name: "service.writeLost", short: "✗ write lost",
 		holds: func(c on) bool { return c.anyOutcome(assessment.Lost) }}
 	AReadIsOutdated = &Kind{name: "service.readOutdated", short: "✗ outdated read",
@@ -308,10 +304,18 @@ var (
 )
 
 func (c on) liveOutage() *assessment.Period {
-	if !c.a.Source.RealTime {
+	if !c.a.Source.RealTime || c.a.Source.Disconnected {
 		return nil
 	}
 	return c.a.Outages.Current()
+}
+
+// outages returns the number of known outages, or 0 if the length of none is known.
+func (c on) outages() int {
+	if c.a.Outages.Unseen > 0 {
+		return 0
+	}
+	return len(c.a.Outages.Lengths)
 }
 
 // The outages of a live cluster.
@@ -325,20 +329,28 @@ var (
 	OutageBeganEarlier = &Kind{name: "outage.beganEarlier",
 		long:  "This began at {clock} or earlier.",
 		holds: func(c on) bool { return c.liveOutage() != nil && !c.startKnown() },
-		args:  func(c on) Statement { return Statement{At: c.liveOutage().From} }}
+		args: func(c on) Statement {
+			return Statement{At: min(c.liveOutage().From, c.a.Now-c.a.NoCommitFor)}
+		}}
 	NoOutage = &Kind{name: "outage.none", long: "No outage since {clock}.",
 		holds: func(c on) bool {
-			return c.a.Source.RealTime && c.a.Service == assessment.Available &&
-				c.a.Leader.Runs() && c.a.Outages.HadLeader &&
+			return c.committing() && c.a.Leader.Runs() && c.a.Outages.HadLeader &&
 				len(c.a.Outages.Lengths) == 0 && c.a.Outages.Unseen == 0
 		},
 		args: func(c on) Statement { return Statement{At: c.a.Outages.Since} }}
 	OneOutage = &Kind{name: "outage.one", args: longestOutage,
-		long:  "1 outage since {clock}, lasting {text}{span}.",
-		holds: func(c on) bool { return len(c.a.Outages.Lengths) == 1 && c.a.Outages.Unseen == 0 }}
+		long:  "1 outage since {clock}, lasting {text}{took}.",
+		holds: func(c on) bool { return c.outages() == 1 && c.a.HasAllOutages() }}
 	Outages = &Kind{name: "outage.several", args: longestOutage,
-		long:  "{number} outages since {clock}. The longest lasted {text}{span}.",
-		holds: func(c on) bool { return len(c.a.Outages.Lengths) > 1 && c.a.Outages.Unseen == 0 }}
+		long:  "{number} outages since {clock}. The longest lasted {text}{took}.",
+		holds: func(c on) bool { return c.outages() > 1 && c.a.HasAllOutages() }}
+	OneOutageOrMore = &Kind{name: "outage.oneOrMore", args: longestOutage,
+		long:  "1 known outage since {clock}, lasting {text}{took}. There may have been others.",
+		holds: func(c on) bool { return c.outages() == 1 && !c.a.HasAllOutages() }}
+	OutagesOrMore = &Kind{name: "outage.severalOrMore", args: longestOutage,
+		long: "{number} known outages since {clock}. The longest lasted {text}{took}. There may " +
+			"have been others.",
+		holds: func(c on) bool { return c.outages() > 1 && !c.a.HasAllOutages() }}
 	OutageUnseen = &Kind{name: "outage.unseen",
 		long:  "The leader has changed since {clock}. It is not known how long writes had to wait.",
 		holds: func(c on) bool { return c.a.Source.RealTime && c.a.Outages.Unseen > 0 },

@@ -22,7 +22,7 @@ const (
 func Why(a *assessment.Assessment, question string, about uint64) Answer {
 	b := builder{a: a}
 	switch {
-	case NothingKnown.Holds(a, cluster), NoneVisible.Holds(a, cluster):
+	case a.Source.Disconnected, NothingKnown.Holds(a, cluster), NoneVisible.Holds(a, cluster):
 		b.cluster()
 	case question == AskLeader:
 		b.cluster()
@@ -54,7 +54,8 @@ func Why(a *assessment.Assessment, question string, about uint64) Answer {
 // Questions returns the questions that make sense at a moment, the most specific last. During
 // playback it leaves out those that would soon be obsolete.
 func Questions(a *assessment.Assessment, playing bool) (questions []string) {
-	if a.Service.Out() && a.Find((*server).Leads) == nil {
+	hasHiddenLeader := a.Service == assessment.NoProgress && a.Leader != nil
+	if a.Service.Out() && a.Find((*server).Leads) == nil && !hasHiddenLeader {
 		questions = append(questions, AskLeader)
 	}
 

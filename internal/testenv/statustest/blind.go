@@ -23,6 +23,12 @@ const (
 	faultAge    = 10 * raft.Second
 	// In one run of this many, the log files of the hub's server are also deleted.
 	deletionPeriod = 20
+	// In one run of this many, the servers are in distant regions.
+	regionPeriod = 25
+	regionDelay  = 55 * raft.Millisecond
+	// The viewer of some runs loses its connection at this age of the faults, and may regain it.
+	disconnectAge = 500 * raft.Millisecond
+	reconnectAge  = 8 * raft.Second
 )
 
 // outsideFaultKind is a kind of fault that is not reported to the viewer.
@@ -49,15 +55,20 @@ const (
 	oneWayLink outsideFaultKind = "link that is dead in one direction"
 	slowLink   outsideFaultKind = "slow link"
 	lossyLink  outsideFaultKind = "link that must retransmit every other ping"
+	expired    outsideFaultKind = "expired certificate"
+	outOfFiles outsideFaultKind = "no free file descriptors"
 )
 
 var (
-	// processFaults never hit the hub's own server, because the viewer would then move to another.
+	// processFaults hit the hub's own server only if they hit all servers, because the viewer would
+	// otherwise move to another.
 	processFaults = []outsideFaultKind{killed, shutDown, crashLoop, restarted, slowReturn, frozen,
 		pausedOnce, throttled}
-	diskFaults    = []outsideFaultKind{slowDisk, stuckDisk, fullDisk}
-	linkFaults    = []outsideFaultKind{deadLink, oneWayLink, slowLink, lossyLink}
-	outsideFaults = slices.Concat(processFaults, diskFaults, linkFaults,
+	diskFaults = []outsideFaultKind{slowDisk, stuckDisk, fullDisk}
+	linkFaults = []outsideFaultKind{deadLink, oneWayLink, slowLink, lossyLink}
+	// clientFaults keep new clients from connecting, and do not affect Raft.
+	clientFaults  = []outsideFaultKind{expired, outOfFiles}
+	outsideFaults = slices.Concat(processFaults, diskFaults, linkFaults, clientFaults,
 		[]outsideFaultKind{isolated, deaf, starved, distant})
 )
 
@@ -68,14 +79,17 @@ type outsideFault struct {
 	delay        raft.Time // of an fsync, or of a message in one direction
 }
 
-// BlindRun is a simulation with the settings of real servers, and up to two outside faults.
+// BlindRun is a simulation with the settings of real servers. It has up to two outside faults, or
+// one fault of many servers.
 type BlindRun struct {
 	*Oracle
 	seed   uint64
 	busy   bool
 	faults []outsideFault
-	view   *hubView
-	reader *Reader
+	// offlineUntil is the age of the faults until which the viewer has no connection, or 0.
+	offlineUntil raft.Time
+	view         *hubView
+	reader       *Reader
 }
 
 // NewBlindRun returns the run of a seed, at the moment just before its faults begin.
@@ -97,6 +111,10 @@ func NewBlindRun(t testing.TB, seed uint64) *BlindRun {
 	cfg.Raft.Trailing = 20
 	cfg.Raft.CatchUpBytes = 1000
 	cfg.Raft.ChunkSize = 2
+	if seed%regionPeriod == regionPeriod-1 {
+		cfg.Link.Delay = regionDelay
+		cfg.Raft.ChunkSize = 1000 // with more round trips, it would never catch up
+	}
 	if r.busy {
 		cfg.Clients, cfg.Think = 4, 80*raft.Millisecond
 	}
@@ -114,7 +132,34 @@ func NewBlindRun(t testing.TB, seed uint64) *BlindRun {
 	for range 1 + seed%2 {
 		r.faults = append(r.faults, r.randomFault(random))
 	}
+	switch seed % 10 {
+	case 3:
+		r.faults = r.randomClusterFault(random)
+	case 7:
+		r.offlineUntil = []raft.Time{reconnectAge, faultAge}[random.IntN(2)]
+	}
 	return r
+}
+
+// randomClusterFault returns a fault of all servers, of all but the hub's, or of the disks of all
+// followers.
+func (r *BlindRun) randomClusterFault(random *rand.Rand) (faults []outsideFault) {
+	kinds := []outsideFaultKind{killed, shutDown, restarted, pausedOnce, stuckDisk, fullDisk}
+	kind := kinds[random.IntN(len(kinds))]
+
+	var spared raft.NodeID
+	if slices.Contains(diskFaults, kind) {
+		spared = r.present().leader().ID
+	} else if random.IntN(3) == 0 {
+		spared = r.view.hub
+	}
+
+	for _, s := range r.present().servers[1:] {
+		if s.ID != spared {
+			faults = append(faults, outsideFault{kind: kind, server: s.ID})
+		}
+	}
+	return faults
 }
 
 // randomFault returns a fault of a server that has none yet. Half of the faults hit the leader.
@@ -139,7 +184,25 @@ func (r *BlindRun) randomFault(random *rand.Rand) outsideFault {
 }
 
 // Assess returns the viewer's assessment of the present moment.
-func (r *BlindRun) Assess() *assessment.Assessment { return r.reader.Assess() }
+func (r *BlindRun) Assess() *assessment.Assessment {
+	return r.reader.assess(r.record(), !r.view.isConnected)
+}
+
+// AssessLate returns the assessment of a viewer that connects now, or nil if none can.
+func (r *BlindRun) AssessLate() *assessment.Assessment {
+	if !r.view.isConnected {
+		return nil
+	}
+
+	late := NewReader(r.reader.t, r.view)
+	late.take(&trace.Event{At: r.view.reached, Body: trace.KeyFrame{State: r.view.seen.Clone()}})
+	return late.assess(r.record(), false)
+}
+
+// isImpaired reports whether the faults have begun, and have not been repaired.
+func (r *BlindRun) isImpaired() bool {
+	return r.view.reached > faultsBegin && r.view.reached <= faultsBegin+faultAge
+}
 
 // State returns the viewer's state of the cluster.
 func (r *BlindRun) State() *trace.State { return &r.reader.state }
@@ -153,6 +216,7 @@ func (r *BlindRun) Suffer(sample func(age raft.Time)) {
 	}
 
 	for age := raft.Time(0); age < faultAge; {
+		r.view.isOffline = disconnectAge <= age && age < r.offlineUntil
 		for i := range r.faults {
 			for _, c := range r.commands(&r.faults[i], age) {
 				r.reader.Do(c)
@@ -171,7 +235,10 @@ func (r *BlindRun) Suffer(sample func(age raft.Time)) {
 
 // Recover repairs all faults, and advances by twice their age.
 func (r *BlindRun) Recover() {
-	r.view.logDeleted = 0
+	r.view.logDeleted, r.view.isOffline = 0, false
+	for _, m := range r.view.monitors {
+		m.clientFault = ""
+	}
 	for id := raft.NodeID(1); int(id) <= r.Cluster.Servers(); id++ {
 		for _, kind := range []trace.CommandKind{trace.CommandDisk, trace.CommandRestart,
 			trace.CommandResume} {
@@ -192,6 +259,8 @@ func (r *BlindRun) commands(f *outsideFault, age raft.Time) (commands []trace.Co
 	}
 	switch {
 	case age > 0:
+	case slices.Contains(clientFaults, f.kind):
+		r.view.monitors[f.server].clientFault = f.kind
 	case slices.Contains(diskFaults, f.kind):
 		disk := trace.Disk{Stuck: f.kind == stuckDisk, Full: f.kind == fullDisk}
 		if f.kind == slowDisk {
@@ -273,7 +342,9 @@ func (r *BlindRun) linkCommands(f *outsideFault) (commands []trace.Command) {
 func (r *BlindRun) Gradable() bool {
 	kind := r.faults[0].kind
 	needsLoad := kind == slowDisk || kind == starved
-	return len(r.faults) == 1 && (r.busy || !needsLoad)
+	// Between distant regions, a small additional delay is harmless.
+	isHarmless := r.Cluster.Config().Link.Delay == regionDelay && r.faults[0].delayOfMessages() > 0
+	return len(r.faults) == 1 && (r.busy || !needsLoad) && !isHarmless
 }
 
 // Places reports whether a condition names the server or the link of the run's first fault, and
@@ -290,7 +361,7 @@ func (r *BlindRun) Places(c *assessment.Condition) bool {
 		return (c.Servers == one(f.server) && c.Peers == one(f.peer)) ||
 			(c.Servers == one(f.peer) && c.Peers == one(f.server))
 	case f.kind != slowReturn && slices.Contains(processFaults, f.kind),
-		slices.Contains(diskFaults, f.kind):
+		slices.Contains(diskFaults, f.kind), slices.Contains(clientFaults, f.kind):
 		return !c.OfLinks() && c.Servers == one(f.server)
 	}
 	return c.Servers == one(f.server) || (c.OfLinks() && c.Peers == one(f.server))
@@ -298,6 +369,7 @@ func (r *BlindRun) Places(c *assessment.Condition) bool {
 
 // String describes the run.
 func (r *BlindRun) String() string {
-	return fmt.Sprintf("blind seed %d (%d servers, busy %t, hub on %v, tunnel %t, faults %+v)",
-		r.seed, r.Cluster.Servers(), r.busy, r.view.hub, r.view.tunnel, r.faults)
+	return fmt.Sprintf("blind seed %d (%d servers, busy %t, hub on %v, tunnel %t, "+
+		"offline until %d µs, faults %+v)",
+		r.seed, r.Cluster.Servers(), r.busy, r.view.hub, r.view.tunnel, r.offlineUntil, r.faults)
 }

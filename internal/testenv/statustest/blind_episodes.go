@@ -9,8 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -25,15 +27,15 @@ type commitSpan struct {
 // recordCommit updates v.commits with one of the simulation's events.
 func (v *hubView) recordCommit(ev *trace.Event) {
 	d, ok := ev.Body.(trace.Decided)
-	if ok && d.Note.Kind == raft.NoteBecameLeader {
-		v.ledTerm = max(v.ledTerm, d.Note.Term)
-	}
-
 	if !ok || d.Note.Kind != raft.NoteCommitAdvanced || d.Note.Why != raft.WhyQuorumSaved {
 		return
 	}
-	// A leader that has been replaced is not working, even if it still receives old responses.
-	if d.Note.LogTerm < v.ledTerm && v.committed(d.Note.LogTerm) >= 0 {
+	v.commitTimes = append(v.commitTimes, ev.At)
+
+	// Old responses do not show that a leader works, if it has been replaced or has just resumed.
+	hasJustResumed := ev.At-v.monitors[ev.ID.Node].ranAt > 2*observation.TickInterval
+	isStale := hasJustResumed || v.isSuperseded(d.Note.LogTerm)
+	if isStale && v.committed(d.Note.LogTerm) >= 0 {
 		return
 	}
 
@@ -45,6 +47,17 @@ func (v *hubView) recordCommit(ev *trace.Event) {
 	v.commits[k].last = ev.At
 }
 
+// isSuperseded reports whether a majority of the servers are in a later term.
+func (v *hubView) isSuperseded(term raft.Term) bool {
+	later := 0
+	for i := range v.truth.Nodes {
+		if v.truth.Nodes[i].Term > term {
+			later++
+		}
+	}
+	return 2*later > len(v.truth.Nodes)
+}
+
 // committed returns the index of a term in v.commits, or -1.
 func (v *hubView) committed(term raft.Term) int {
 	return slices.IndexFunc(v.commits, func(s commitSpan) bool { return s.term == term })
@@ -53,6 +66,10 @@ func (v *hubView) committed(term raft.Term) int {
 // Episodes returns the episodes of a viewer that connects now. It gets the histories of the servers
 // that the hub can reach.
 func (r *BlindRun) Episodes() []*history.Episode {
+	return history.Episodes(r.pastEvents(), r.viewpoint())
+}
+
+func (r *BlindRun) pastEvents() []history.Event {
 	v, merged := r.view, history.Ring{Capacity: history.ClusterCapacity}
 	for _, m := range v.monitors[1:] {
 		if v.runs(m.id) && v.delivers(v.hub, m.id) {
@@ -61,14 +78,30 @@ func (r *BlindRun) Episodes() []*history.Episode {
 		}
 	}
 	events, _ := merged.Since(0)
-	return history.Episodes(events, history.Viewpoint{Now: v.reached, State: &v.seen,
-		Heartbeat: r.Cluster.Config().Raft.Heartbeat})
+	return events
+}
+
+func (r *BlindRun) viewpoint() history.Viewpoint {
+	now := r.view.reached
+	if !r.view.isConnected { // the histories reach the viewer through the hub
+		now = r.view.sentAt
+	}
+	return history.Viewpoint{Now: now, State: &r.view.seen,
+		Heartbeat: r.Cluster.Config().Raft.Heartbeat}
+}
+
+// record returns what those histories show about outages.
+func (r *BlindRun) record() *assessment.Record {
+	events := r.pastEvents()
+	return new(history.RecordOf(events, history.Episodes(events, r.viewpoint()), r.viewpoint(), 0))
 }
 
 // CheckEpisode returns an error if an episode states something false.
 func (r *BlindRun) CheckEpisode(p *history.Episode) error {
 	err := r.checkBlame(p)
-	if p.Outage != nil {
+	if p.Kind == history.Outage {
+		err = errors.Join(err, r.checkOutage(p))
+	} else if p.Outage != nil {
 		err = errors.Join(err, r.checkLength(p))
 	}
 	if err != nil {
@@ -91,6 +124,8 @@ func (r *BlindRun) checkBlame(p *history.Episode) error {
 		p.Kind == history.KindOf(condition.DiskStuck),
 		p.Kind == history.KindOf(condition.DiskFull):
 		causes = diskFaults
+	case p.Kind == history.KindOf(condition.NotReady), p.Kind == history.KindOf(condition.Refusing):
+		causes = clientFaults
 	default:
 		return nil
 	}
@@ -119,10 +154,7 @@ func (r *BlindRun) checkLength(p *history.Episode) error {
 	heartbeat := r.Cluster.Config().Raft.Heartbeat
 
 	// No server can know what happens during the time that a message takes.
-	delay := r.Cluster.Config().Link.Delay + r.Cluster.Config().Link.Jitter
-	for _, f := range r.faults {
-		delay += f.delayOfMessages()
-	}
+	delay := r.messageSlack()
 
 	switch {
 	case span.leader != p.Servers[0]:

@@ -24,16 +24,21 @@ type hubView struct {
 	// the server runs on as a real one does.
 	logDeleted raft.NodeID
 
-	random   *rand.Rand
-	truth    trace.State  // of all events
-	seen     trace.State  // of those that were sent
-	monitors []*monitor   // by ID; the first is unused
-	commits  []commitSpan // of all terms, in order
-	ledTerm  raft.Term    // the highest term that has had a leader
-	reached  raft.Time
-	queue    []trace.Event
-	told     uint64 // the number of the hub's own events
-	buffer   [256]trace.Event
+	// isOffline is set while the viewer's own network is down. isConnected is set while it receives
+	// events, for which the hub must also run.
+	isOffline, isConnected bool
+	sentAt                 raft.Time // of the last event that the viewer has received
+
+	random      *rand.Rand
+	truth       trace.State  // of all events
+	seen        trace.State  // of those that were sent
+	monitors    []*monitor   // by ID; the first is unused
+	commits     []commitSpan // of all terms, in order
+	commitTimes []raft.Time  // of all leaders, in order
+	reached     raft.Time
+	queue       []trace.Event
+	told        uint64 // the number of the hub's own events
+	buffer      [256]trace.Event
 }
 
 var _ trace.Source = (*hubView)(nil)
@@ -41,7 +46,7 @@ var _ trace.Source = (*hubView)(nil)
 func newHubView(o *Oracle, random *rand.Rand) *hubView {
 	servers := o.Cluster.Servers()
 	v := &hubView{Oracle: o, random: random, hub: raft.NodeID(1 + random.IntN(servers)),
-		tunnel: random.IntN(2) == 0}
+		tunnel: random.IntN(2) == 0, isConnected: true}
 	for id := range raft.NodeID(servers + 1) {
 		v.monitors = append(v.monitors, &monitor{view: v, id: id})
 	}
@@ -52,7 +57,8 @@ func newHubView(o *Oracle, random *rand.Rand) *hubView {
 func (v *hubView) Header() trace.Header {
 	h := v.Oracle.Header()
 	return trace.Header{Major: h.Major, Kind: trace.Live, Engine: "raftarium", Members: h.Members,
-		Clock: trace.Running, Epoch: 1, Store: h.Store, Machine: h.Machine}
+		Clock: trace.Running, Epoch: 1, Heartbeat: v.Cluster.Config().Raft.Heartbeat,
+		Store: h.Store, Machine: h.Machine}
 }
 
 // Next implements trace.Source.
@@ -109,6 +115,12 @@ func (v *hubView) take(ev trace.Event) {
 
 // tick runs the servers' monitors, and the hub's detection of silence.
 func (v *hubView) tick() {
+	wasConnected := v.isConnected
+	v.isConnected = !v.isOffline && v.runs(v.hub)
+	if v.isConnected && !wasConnected {
+		v.tell(trace.KeyFrame{State: v.seen.Clone()})
+	}
+
 	for _, m := range v.monitors[1:] {
 		report, streams := m.tick(v.reached), v.delivers(v.hub, m.id)
 		if report != "" && streams {
@@ -154,7 +166,9 @@ func (v *hubView) sendKeyFrame(m *monitor) {
 
 func (v *hubView) send(ev trace.Event) {
 	world.Apply(&v.seen, nil, &ev)
-	v.queue = append(v.queue, ev)
+	if v.isConnected {
+		v.queue, v.sentAt = append(v.queue, ev), ev.At
+	}
 }
 
 func (v *hubView) tell(body trace.Body) {

@@ -5,6 +5,7 @@ package statustest
 // package server check the measurements themselves.
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
@@ -31,11 +32,17 @@ type monitor struct {
 	writes      observation.Latencies
 	requests    map[trace.EventID]raft.Time // when each open write arrived
 	saves       uint64
-	ranAt       raft.Time // the last tick at which the server was running
-	reportAt    raft.Time
-	report      string
-	past        history.Ring // it survives a restart
-	witness     history.Witness
+	// The requests of clients since the last report, and the open reads.
+	writeCounts, readCounts observation.Requests
+	reads                   map[trace.EventID]bool
+	failures                []raft.Time // when it has failed a request
+	clientFault             outsideFaultKind
+	hasShutDown             bool
+	ranAt                   raft.Time // the last tick at which the server was running
+	reportAt                raft.Time
+	report                  string
+	past                    history.Ring // it survives a restart
+	witness                 history.Witness
 
 	// These are the hub's knowledge of the server.
 	heardAt         raft.Time
@@ -59,11 +66,9 @@ func (m *monitor) observe(ev *trace.Event) {
 	case trace.Decided:
 		m.witness.Observe(ev, &body.Note, m.view.truth.Node(m.id))
 	case trace.Started:
-		m.witness = history.Witness{Ring: &m.past}
-		m.group = observation.Group{Process: &observation.Process{}}
-		m.group.Process.Start(ev.At)
-		m.connections, m.requests = map[raft.NodeID]*connection{}, map[trace.EventID]raft.Time{}
-		m.ranAt, m.reportAt, m.report = ev.At, 0, ""
+		m.start(ev)
+	case trace.Stopped:
+		m.hasShutDown = true
 	case trace.Sent:
 		if c := m.connections[body.Message.To]; c != nil {
 			c.sentBytes += bytesOf(&body.Message)
@@ -81,12 +86,57 @@ func (m *monitor) observe(ev *trace.Event) {
 	case trace.Requested:
 		if body.Op == "put" {
 			m.requests[body.Request] = ev.At
+		} else {
+			m.reads[body.Request] = true
 		}
 	case trace.Answered:
-		if arrived, ok := m.requests[body.Request]; ok && body.Outcome == raft.OutcomeOK {
-			m.writes.Add(ev.At - arrived)
-		}
-		delete(m.requests, body.Request)
+		m.answered(ev.At, &body)
+	}
+}
+
+// start resets what a process keeps in memory, and measures how long the server was down.
+func (m *monitor) start(ev *trace.Event) {
+	m.witness = history.Witness{Ring: &m.past}
+	m.group = observation.Group{Process: &observation.Process{MaxRoundTrip: raft.Second}}
+	m.group.Process.Start(ev.At)
+	m.connections, m.requests = map[raft.NodeID]*connection{}, map[trace.EventID]raft.Time{}
+	m.reads = map[trace.EventID]bool{}
+
+	if m.ranAt > 0 {
+		// A real server records once a second that it is running.
+		down := observation.Downtime{AtMost: ev.At - (m.ranAt - m.ranAt%raft.Second)}
+		down.AtLeast = max(down.AtMost-raft.Second-observation.ReportInterval, 0)
+		m.witness.Restarted(ev.ID.Boot, down)
+		m.group.Restarted(ev.At, down)
+	}
+	m.ranAt, m.reportAt, m.report, m.hasShutDown = ev.At, 0, "", false
+}
+
+// answered counts a request. A real server forwards a request that a simulated one redirects.
+func (m *monitor) answered(now raft.Time, answer *trace.Answered) {
+	arrived, isWrite := m.requests[answer.Request]
+	isRead := m.reads[answer.Request]
+	delete(m.requests, answer.Request)
+	delete(m.reads, answer.Request)
+
+	isRedirect := answer.Outcome == raft.OutcomeRefused && answer.Leader != 0 &&
+		answer.Leader != m.id
+	if isRedirect || !(isWrite || isRead) {
+		return
+	}
+
+	counts := &m.readCounts
+	if isWrite {
+		counts = &m.writeCounts
+	}
+	counts.All++
+	switch {
+	case answer.Outcome != raft.OutcomeOK:
+		counts.Failed++
+		counts.Why = answer.Why.Name()
+		m.failures = append(m.failures, now)
+	case isWrite:
+		m.writes.Add(now - arrived)
 	}
 }
 
@@ -126,9 +176,11 @@ func (m *monitor) tick(now raft.Time) string {
 	// A real server's report is an event with an ID of its own.
 	id := trace.EventID{Node: m.id, Boot: m.view.truth.Node(m.id).Boot, N: 1<<40 + uint64(now)}
 	m.witness.Report(now, id, m.group.Findings(now, report), report.Settling)
+	m.witness.Blocked(now, id, m.group.Blockages(now))
 
 	text := report.Encode()
 	m.writes = observation.Latencies{}
+	m.writeCounts, m.readCounts = observation.Requests{}, observation.Requests{}
 	if text == m.report {
 		return ""
 	}
@@ -142,8 +194,26 @@ func (m *monitor) groupState() observation.GroupState {
 	state := observation.GroupState{DiskProgress: m.saves, DiskFull: status.Full,
 		Writing: status.Saved < status.Last.Index || n.SavedTerm != n.Term || n.SavedVote != n.Vote}
 	state.LogDeleted = m.id == m.view.logDeleted
+
+	state.Commit, state.HasLog, state.Leaderless = n.Commit, status.Last.Index > 0, n.Leader == 0
+	state.Pending = n.Commit < status.Last.Index || len(m.requests) > 0
+	state.Voters = observation.Voters(n.Configuration(), m.id)
+	state.Writes, state.Reads = m.writeCounts, m.readCounts
+
+	problem := observation.Problem{Kind: condition.NotReady, Why: string(m.clientFault)}
+	if m.clientFault == outOfFiles {
+		problem.Kind = condition.Refusing
+	}
+	if m.clientFault != "" {
+		state.Problems = append(state.Problems, problem)
+	}
+	if state.Leaderless {
+		state.Problems = append(state.Problems,
+			observation.Problem{Kind: condition.OutOfSync, Why: "it knows no leader"})
+	}
+
 	if n.Role == raft.Leader {
-		state.LeaderTerm, state.Commit = n.Term, n.Commit
+		state.LeaderTerm = n.Term
 		for _, p := range n.Progress {
 			state.Followers = append(state.Followers,
 				observation.Follower{ID: p.Peer, Match: p.Match})
@@ -191,6 +261,9 @@ func (m *monitor) linkState(now raft.Time, id raft.NodeID) observation.LinkState
 	}
 	if peer != nil && peer.Alive && v.delivers(id, m.id) {
 		state.Boot = peer.Boot
+	}
+	if v.monitors[id].hasShutDown && v.delivers(id, m.id) {
+		state.StoppedBoot = peer.Boot
 	}
 	return state
 }

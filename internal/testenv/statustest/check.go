@@ -17,8 +17,8 @@ type checks map[*status.Kind]func(c claim) bool
 var simulated = merged(serverChecks, electionChecks, logChecks, harmChecks, requestChecks,
 	clusterChecks, serviceChecks, storyChecks)
 
-func merged(parts ...checks) checks {
-	all := checks{}
+func merged[M ~map[*status.Kind]F, F any](parts ...M) M {
+	all := M{}
 	for _, part := range parts {
 		maps.Copy(all, part)
 	}

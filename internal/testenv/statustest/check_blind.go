@@ -43,9 +43,9 @@ func (c blindClaim) suffers(kinds ...outsideFaultKind) func(*server) bool {
 	}
 }
 
-// unseen reports whether a server's events do not reach the hub.
+// unseen reports whether a server's events do not reach the viewer.
 func (c blindClaim) unseen(s *server) bool {
-	return !s.running || !c.delivers(c.server(c.run.view.hub), s)
+	return !c.run.view.isConnected || !s.running || !c.delivers(c.server(c.run.view.hub), s)
 }
 
 // eachLink reports whether all links from the statement's peers to its servers match.
@@ -215,7 +215,7 @@ func (c blindClaim) hasDeletedLog(s *server) bool { return s.ID == c.run.view.lo
 func (c blindClaim) logsAreDeleted() bool { return c.lists(c.hasDeletedLog) }
 
 // blindChecks has the checks of the kinds that depend on what the viewer sees.
-var blindChecks = map[*status.Kind]func(c blindClaim) bool{
+var blindChecks = merged(healthChecks, map[*status.Kind]func(c blindClaim) bool{
 	status.KindOf(condition.LogDeleted): blindClaim.logsAreDeleted,
 	status.LosesDataAtStop:              blindClaim.logsAreDeleted,
 	status.BackUpFirst:                  blindClaim.logsAreDeleted,
@@ -324,8 +324,9 @@ var blindChecks = map[*status.Kind]func(c blindClaim) bool{
 
 	status.ServiceUnknown: blindClaim.cannotTell,
 	status.ToleranceUnknown: func(c blindClaim) bool {
-		return c.cannotTell() || c.some(c.hasDeletedLog)
+		return c.cannotTell() || c.some(c.hasDeletedLog) || c.run.isImpaired()
 	},
+	status.Unreported: func(c blindClaim) bool { return c.unseen(c.s) },
 	status.Silent:     func(c blindClaim) bool { return c.unseen(c.s) },
 	status.NotVisible: func(c blindClaim) bool { return c.unseen(c.s) },
 	status.NotKnown:   func(c blindClaim) bool { return c.lists(c.unseen) },
@@ -340,4 +341,4 @@ var blindChecks = map[*status.Kind]func(c blindClaim) bool{
 	status.NoLeaderKnown: func(c blindClaim) bool {
 		return !c.some(func(s *server) bool { return s.leads() && !c.unseen(s) })
 	},
-}
+})

@@ -62,8 +62,11 @@ var serverChecks = checks{
 	status.Leader:       func(c claim) bool { return c.s.leads() },
 	status.Candidate:    func(c claim) bool { return c.s.is(raft.Candidate) },
 	status.PreCandidate: func(c claim) bool { return c.s.is(raft.PreCandidate) },
-	status.Learner:      func(c claim) bool { return c.s.is(raft.Learner) && !c.s.counts(c.s) },
-	status.Outsider:     func(c claim) bool { return c.s.running && !c.memberFor(c.s, everyone) },
+	status.DoesNotVote: func(c claim) bool {
+		return c.some(func(s *server) bool { return slices.Contains(s.config.Learners, c.Server) })
+	},
+	status.Learner:  func(c claim) bool { return c.s.is(raft.Learner) && !c.s.counts(c.s) },
+	status.Outsider: func(c claim) bool { return c.s.running && !c.memberFor(c.s, everyone) },
 	status.Removed: func(c claim) bool {
 		return c.s.running && !c.memberFor(c.s, everyone) && (c.s.campaigns() || c.s.counts(c.s))
 	},

@@ -18,6 +18,7 @@
 //   - obstacle.go: refusals, and the order of the headline
 //   - faults.go: the checks for recordings
 //   - run.go, actions.go: random runs
-//   - blind*.go, check_blind.go: runs whose faults the viewer must diagnose, as in a live cluster
+//   - blind*.go, check_blind.go, check_health.go: runs whose faults the viewer must diagnose, as in
+//     a live cluster
 //   - sample.go: all statements of a moment
 package statustest

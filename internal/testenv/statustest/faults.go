@@ -147,7 +147,7 @@ func (c sighting) countsOutages() bool {
 	for _, period := range c.outages() {
 		longest = max(longest, period[1]-period[0])
 	}
-	return len(c.outages()) == int(c.Number) && c.Span <= longest+raft.Second
+	return len(c.outages()) == int(c.Number) && c.Took <= longest+raft.Second
 }
 
 // beganAt reports whether the current outage began at the statement's time.
@@ -195,15 +195,18 @@ var recorded = map[*status.Kind]func(c sighting) bool{
 	status.EnoughRemain: func(c sighting) bool {
 		return c.leads() && c.Count.New.Yes == c.running()
 	},
-	status.Survives:           func(c sighting) bool { return c.running() == 3 },
-	status.SurvivesReportedly: func(c sighting) bool { return c.leader != 0 && len(c.down) == 0 },
-	status.SurvivesNone:       func(c sighting) bool { return c.running() == 2 },
-	status.NotKnown:           func(c sighting) bool { return c.starting() || c.all(c.unseen) },
-	status.OutOfSight:         func(c sighting) bool { return c.starting() || c.all(c.unseen) },
-	status.Remedy:             func(c sighting) bool { return c.starting() || c.unseen(c.Server) },
-	status.ReportNoLeader:     sighting.leaderless,
-	status.ReportedInactive:   func(c sighting) bool { return c.all(c.stopped) },
-	status.ReportedBehind:     func(c sighting) bool { return c.all(c.stopped) },
+	status.Survives:         func(c sighting) bool { return c.running() == 3 },
+	status.SurvivesNone:     func(c sighting) bool { return c.running() == 2 },
+	status.NotKnown:         func(c sighting) bool { return c.starting() || c.all(c.unseen) },
+	status.OutOfSight:       func(c sighting) bool { return c.starting() || c.all(c.unseen) },
+	status.Remedy:           func(c sighting) bool { return c.starting() || c.unseen(c.Server) },
+	status.ReportNoLeader:   sighting.leaderless,
+	status.ReportedInactive: func(c sighting) bool { return c.all(c.stopped) },
+	status.ReportedBehind:   func(c sighting) bool { return c.all(c.stopped) },
+
+	status.Following:  func(c sighting) bool { return c.Count.New.Yes <= c.running() },
+	status.BlindSince: func(c sighting) bool { return c.hidden && c.stopped(1) },
+	status.HasProblem: func(c sighting) bool { return c.outage() || c.running() < 3 },
 
 	status.Available:             func(c sighting) bool { return !c.out() },
 	status.WritesWait:            sighting.outage,

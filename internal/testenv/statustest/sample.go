@@ -55,6 +55,9 @@ func subjectsOf(a *assessment.Assessment) map[status.Scope][]status.Subject {
 	for i := range a.Conditions {
 		add(status.OfCondition, status.Subject{Condition: &a.Conditions[i]})
 	}
+	for i := range a.Distances {
+		add(status.OfCondition, status.Subject{Condition: &a.Distances[i]})
+	}
 	for _, requests := range [][]assessment.Request{a.Requests, a.Others} {
 		for i := range requests {
 			add(status.OfRequest, status.Subject{Request: &requests[i]})
@@ -162,7 +165,11 @@ type Reader struct {
 }
 
 // NewReader returns a Reader of a source that has not run yet.
-func NewReader(t testing.TB, source trace.Source) *Reader { return &Reader{t: t, source: source} }
+func NewReader(t testing.TB, source trace.Source) *Reader {
+	r := &Reader{t: t, source: source}
+	r.history.WatchGaps(new(source.Header()))
+	return r
+}
 
 // Seek implements Viewer.
 func (r *Reader) Seek(at raft.Time) {
@@ -172,17 +179,20 @@ func (r *Reader) Seek(at raft.Time) {
 			r.t.Fatal(err)
 		}
 		for i := range events {
-			ev := &events[i]
-			r.history.Before(r.events, ev, &r.state)
-			world.Apply(&r.state, nil, ev)
-			r.history.After(r.events, ev, &r.state)
-			r.receipts.Observe(r.events, ev, &r.state)
-			r.events, r.now = r.events+1, max(r.now, ev.At)
-			if r.observe != nil {
-				r.observe(ev)
-			}
+			r.take(&events[i])
 		}
 		r.now, more = max(reached, r.now), err == nil && (reached < at || len(events) > 0)
+	}
+}
+
+func (r *Reader) take(ev *trace.Event) {
+	r.history.Before(r.events, ev, &r.state)
+	world.Apply(&r.state, nil, ev)
+	r.history.After(r.events, ev, &r.state)
+	r.receipts.Observe(r.events, ev, &r.state)
+	r.events, r.now = r.events+1, max(r.now, ev.At)
+	if r.observe != nil {
+		r.observe(ev)
 	}
 }
 
@@ -193,13 +203,16 @@ func (r *Reader) Do(c trace.Command) {
 }
 
 // Assess returns the assessment of the newest moment.
-func (r *Reader) Assess() *assessment.Assessment {
+func (r *Reader) Assess() *assessment.Assessment { return r.assess(&assessment.Record{}, false) }
+
+// assess is like Assess, for a viewer of a live cluster that has the servers' record of outages.
+func (r *Reader) assess(record *assessment.Record, isDisconnected bool) *assessment.Assessment {
 	header := r.source.Header()
 	a := new(assessment.Assessor).Assess(assessment.Input{State: &r.state, Header: &header,
 		Now: r.now, Receipts: r.receipts.At(nil, r.events, r.now), History: &r.history,
-		Ordinal: math.MaxUint64})
+		Ordinal: math.MaxUint64, Disconnected: isDisconnected})
 	if a.Source.RealTime {
-		a.MeasureOutages(nil)
+		a.MeasureOutages(&r.state, record)
 	}
 	return a
 }

@@ -191,7 +191,7 @@ func warnOfOtherPort(c *server.Config) {
 
 // serverFiles lists the files and directories that a server creates in its data directory.
 var serverFiles = []string{"LOCK", "meta.a", "meta.b", "reserve", "probe.tmp", "origin", "log",
-	"snap", founders.FileName, "addresses", "groups", "past", "ages"}
+	"snap", founders.FileName, "addresses", "groups", "past", "ages", "alive"}
 
 // checkData returns an error if the data directory belongs to a different server or cluster, was
 // created with other flags, or contains unrelated files.

@@ -5,7 +5,7 @@ import { grouped, span } from "../../text/format.js";
 
 /** @import { Measured } from "./metrics.js" */
 
-const STALE_MICROS = 2e7; // older samples are not shown as the current value
+const STALE_MICROS = 12e6; // after two missed samples, the last one is not shown as the current value
 const UNITS = ["B", "KB", "MB", "GB", "TB"];
 
 /** bytes formats a size with a decimal unit, such as "1.5 MB". */
@@ -22,8 +22,10 @@ const seconds = (/** @type {number} */ s) => span(Math.round(s * 1e6));
  * @type {{name: string, text: string, hint: string, say: (n: number) => string}[]}
  */
 export const CURVES = [
-	{ name: "writes", text: "Writes/s", hint: "Writes that clients sent to this server",
+	{ name: "writes", text: "Writes/s", hint: "Successful writes that clients sent to this server",
 		say: n => grouped(Math.round(n)) },
+	{ name: "failed", text: "Failed/s", hint: "Requests that this server refused, or answered without a result",
+		say: n => grouped(Math.ceil(n)) },
 	{ name: "latency", text: "Write latency", hint: "99th percentile", say: seconds },
 	{ name: "fsync", text: "fsync time", hint: "99th percentile", say: seconds },
 	{ name: "lag", text: "Entries behind", hint: "Entries that this server has not confirmed to the leader",
@@ -49,19 +51,22 @@ export function axis(measured) {
  * @param {Measured[]} measured
  * @param {number} node
  * @param {number} [lag] the lag that the stage shows, which replaces the older one of the metrics
+ * @param {number} [now] the present in microseconds since 1970, or Infinity if nothing is known of it
  */
-export function curves(measured, node, lag) {
+export function curves(measured, node, lag, now = measured.at(-1)?.at ?? 0) {
 	const { x } = axis(measured);
 	return CURVES.flatMap(curve => {
 		const own = measured.filter(m => m.node === node && curve.name in m.values);
 		if (own.length === 0) return [];
 		const top = Math.max(...measured.map(m => m.values[curve.name] ?? 0)) || 1;
 		const points = own.map(m => [x(m.at), m.values[curve.name] / top]);
-		const last = own[own.length - 1], old = last.at < measured[measured.length - 1].at - STALE_MICROS;
+		const last = own[own.length - 1], old = last.at < now - STALE_MICROS;
 		if (curve.name === "lag" && lag !== undefined) return [{ ...curve, points, now: curve.say(lag) }];
 		if (curve.name === "lag" && last !== measured.findLast(m => m.node === node)) {
 			return [{ ...curve, points, now: "unknown" }]; // no leader has reached it since
 		}
-		return [{ ...curve, points, now: old ? "–" : curve.say(last.values[curve.name]) }];
+		// A latency exists only for an interval with successful writes.
+		const isOver = curve.name === "latency" && last !== measured.findLast(m => m.node === node);
+		return [{ ...curve, points, now: old || isOver ? "–" : curve.say(last.values[curve.name]) }];
 	});
 }

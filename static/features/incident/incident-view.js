@@ -78,9 +78,10 @@ class IncidentView extends Panel {
 		if (this.#autoScroll) this.#element(".past ol").scrollTop = 1e6;
 	}
 
-	#showStatus(/** @type {ReturnType<typeof incident>} */ { title, text, trouble, began, before, summary },
+	#showStatus(/** @type {ReturnType<typeof incident>} */ { title, text, trouble, health, began, before, summary },
 		/** @type {number} */ epoch) {
 		setAttr(this.#element(".told"), "data-out", trouble);
+		setAttr(this.#element(".told"), "data-health", health);
 		setText(this.#element(".told h3"), title);
 		setText(this.#element(".since"), began);
 		setText(this.#element(".helps"), text);
@@ -104,9 +105,10 @@ class IncidentView extends Panel {
 		});
 	}
 
-	#servers(/** @type {any} */ { nodes, source: { uri, looked } }, /** @type {number[]} */ faults) {
+	#servers(/** @type {any} */ { nodes, service, time, source: { uri, looked, epoch } }, /** @type {number[]} */ faults) {
 		const all = measured(uri), members = nodes.filter((/** @type {any} */ n) => !n.gone);
 		const { from, to, x } = axis(all);
+		const now = service.unknownSince === undefined ? epoch + time.at : Infinity;
 		// The newest fault can be later than the newest metric sample, so clamp its mark to the
 		// chart.
 		const marks = faults.filter(at => at >= from).map(at => `M${Math.min(100, x(at)).toFixed(1)} -0.05v1.1`).join("");
@@ -123,7 +125,7 @@ class IncidentView extends Panel {
 			setText(facts, [opaque(of("Address")), n.alive && !n.silent && of("Process") && `process ${of("Process")}`].filter(Boolean).join(" · "));
 			link.hidden = !looked || !of("Address");
 			setAttr(link, "href", `http://${of("Address")}/metrics`);
-			this.#curves(list, curves(all, n.id, n.lag), marks);
+			this.#curves(list, curves(all, n.id, n.lag, now), marks);
 			times.hidden = list.children.length === 0;
 			[from, to].forEach((at, k) => setText(times.children[k], second(at)));
 		});

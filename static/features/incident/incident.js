@@ -13,17 +13,17 @@ const MAX_CAUSES = 5;
  */
 export function incident({ incident: told, source: { epoch }, events }) {
 	const { title = "", text = "", began = "", beganAt = 0, earlier = false, summary = "", since = 0,
-		trouble = false } = told ?? {};
+		trouble = false, health = "unknown" } = told ?? {};
 	const before = (events.episodes ?? []).filter(r => began && r.fault && r.at < beganAt + AFTER_MICROS
 		&& (earlier || r.at > beganAt - BEFORE_MICROS));
-	return { title, text, trouble, before: before.slice(-MAX_CAUSES),
+	return { title, text, trouble, health, before: before.slice(-MAX_CAUSES),
 		began: began.replace("{clock}", clock(epoch + beganAt)),
 		summary: summary.replace("{clock}", second(epoch + since)) };
 }
 
 /**
  * toggleUTC switches displayed times between UTC and local time, and persists the choice.
- * @param {{refresh: () => void}} board
+ * @param {{reformat: () => void}} board
  */
 export function toggleUTC(board) {
 	zone.utc = !zone.utc;
@@ -33,5 +33,5 @@ export function toggleUTC(board) {
 	} catch {
 		// Storage is blocked, so the choice lasts for this visit only.
 	}
-	board.refresh();
+	board.reformat();
 }

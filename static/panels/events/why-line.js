@@ -11,7 +11,7 @@ export const ASKS = { leader: "Why no leader?", commit: "Why not committed?",
 	read: "Why is the read waiting?", words: "What is a term?" };
 
 class WhyLine extends Panel {
-	/** @type {{title: string, facts: {text: string, kind?: string, section?: string, blamed?: boolean}[], setting?: string}[]} by preference */
+	/** @type {{title: string, facts: {text: string, kind?: string, section?: string, blamed?: boolean, vital?: boolean}[], setting?: string}[]} by preference */
 	#choices = [];
 	#shown = "";
 
@@ -46,7 +46,8 @@ class WhyLine extends Panel {
 	/**
 	 * fit shows the first choice that fits into the box with its first sentence, if necessary in
 	 * smaller type. It also uses smaller type to keep the reason for an outage and the obstacle of a
-	 * request. If no choice fits, it shows the last title alone.
+	 * request. A vital fact, which says whether a live cluster commits, is never left out. If no
+	 * choice fits, it shows the last title with only such facts.
 	 */
 	#fit() {
 		const box = this.find("p"), overflows = () => box.scrollHeight > box.clientHeight + 1;
@@ -59,14 +60,15 @@ class WhyLine extends Panel {
 				for (let n = facts.length; n >= least; n--) {
 					// Blamed faults are a reason only together, so they are never shown in part.
 					if (facts[n - 1]?.blamed && facts[n]?.blamed) continue;
-					this.#show(title, facts.slice(0, n));
+					this.#show(title, facts.filter((fact, i) => i < n || fact.vital));
 					if (overflows()) continue;
 					setAttr(this, "data-small", small || this.#isUnderTabs());
 					return;
 				}
 			}
 		}
-		this.#show(this.#choices.at(-1)?.title ?? "", []);
+		const last = this.#choices.at(-1);
+		this.#show(last?.title ?? "", last?.facts.filter(fact => fact.vital) ?? []);
 	}
 
 	/** On a phone the box has no fixed height, and its end can be hidden by the row of tabs. */

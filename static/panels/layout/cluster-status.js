@@ -3,7 +3,7 @@
 import { fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 
-const NOT_YET = ["service.starting", "service.unknown"];
+const NOT_YET = ["service.starting", "service.unknown", "health.blindSince"];
 
 class ClusterStatus extends Panel {
 	#live = false;
@@ -65,12 +65,15 @@ class ClusterStatus extends Panel {
 	}
 
 	/** @param {View} view */
-	#showAvailability({ service: { kind, text } }) {
-		const down = kind !== "service.available" && !NOT_YET.includes(kind);
-		setAttr(this.find("button"), "data-down", down);
+	#showAvailability({ source, service: { kind, text, problem } }) {
+		const isAvailable = kind === "service.available";
+		const isFailing = !isAvailable && !NOT_YET.includes(kind);
+		// A live cluster is shown without a remark only if it is known to have no problem.
+		const isDoubtful = source.epoch > 0 && (!isAvailable || Boolean(problem));
+		setAttr(this.find("button"), "data-down", isFailing || isDoubtful);
 		setAttr(this.find("button"), "data-new", NOT_YET.includes(kind));
-		setAttr(this.find(".available"), "title", (down || kind === "service.starting") && "Why are writes failing?");
-		setText(this.find(".available"), text);
+		setAttr(this.find(".available"), "title", (isFailing || kind === "service.starting") && "Why are writes failing?");
+		setText(this.find(".available"), isAvailable && problem ? problem : text);
 	}
 }
 

@@ -116,7 +116,7 @@ class AlertBanner extends Panel {
 			: never ? "No cluster is open." : sim ? "The run cannot continue." : "The cluster is no longer reachable.";
 		setText(this.find("b"), retrying ? "Reconnecting to the cluster." : gone);
 		// The first screen's own text already says that.
-		const stale = retrying && page.mode.frame !== "welcome" ? " The page shows the last known state." : "";
+		const stale = retrying && page.mode.frame !== "welcome" ? " Go back in the timeline to see the last known state." : "";
 		setText(this.find("span"), " " + upper(error.replace(/^sim: /, "")) + stale);
 		this.find("button").hidden = retrying || isBuildRun(page.uri);
 		setText(this.find("button"), this.#denial ? "Enter a token" : strayed ? "Continue anyway"

@@ -71,7 +71,7 @@ export function band(pen, c, { left, right, y, height, term, kind }) {
 	pen.stroke();
 }
 
-function hatch(pen, colour, left, width, y, height) {
+export function hatch(pen, colour, left, width, y, height) {
 	pen.save();
 	pen.clip();
 	pen.strokeStyle = colour;

@@ -3,7 +3,7 @@
 import { shownTerm, termColour, time, UNTIL } from "../../text/format.js";
 import { spoken } from "../../text/html.js";
 import { unmarked } from "../../text/opaque.js";
-import { band, LEADER, tickStep } from "./lane-pen.js";
+import { band, hatch, LEADER, tickStep } from "./lane-pen.js";
 
 const LEFT = 36, RIGHT = 26, TOP = 22, FOOT = 20; // CSS pixels around the lanes
 const CLOCK = 64;   // CSS pixels for the time beside the closed timeline
@@ -39,6 +39,7 @@ export function paint(pen, s) {
 	const pitch = Math.min(20, (h - TOP - FOOT) / lanes.nodes.length);
 	const on = { ...s, ...scaleOf(lanes, w, true), pitch, bottom: TOP + pitch * lanes.nodes.length };
 	ticks(pen, on);
+	unknown(pen, on, TOP - 4, on.bottom + 4);
 	const named = Math.ceil(LINE / pitch); // on a low timeline only every second lane has its name
 	lanes.nodes.forEach((lane, i) => {
 		const y = TOP + pitch * (i + 0.5);
@@ -65,6 +66,7 @@ function paintRow(pen, on) {
 		pen.fill();
 	};
 	bar(c.page, x(lanes.from), room, 7);
+	unknown(pen, on, 7, h - 7);
 	const terms = lanes.nodes.flatMap(({ id, spans }) => spans.filter(span => span[3] === LEADER)
 		.map(([from, to, term]) => ({ id, term, left: x(from), right: x(to < 0 ? edge : to) })))
 		.sort((a, b) => a.left - b.left);
@@ -86,7 +88,32 @@ function paintRow(pen, on) {
 	if (w >= NARROW) pen.fillText(time(dragged ?? at, 2), w - CLOCK + 10, h / 2 + 1, CLOCK - 10);
 }
 
-function ticks(pen, { x, length, room, c, view: { lanes: { from, to } } }) {
+// Hatching marks the times at which it is not known whether a live cluster could commit.
+function unknown(pen, { x, c, view: { lanes, service, time: { edge } } }, top, bottom) {
+	const middle = (top + bottom) / 2;
+	for (const [from, to] of lanes.unknown) {
+		const left = x(from);
+		const width = Math.max(2, x(to) - left);
+		pen.beginPath();
+		pen.rect(left, top, width, bottom - top);
+		hatch(pen, c.hatch, left, width, middle, bottom - top);
+
+		const isCurrent = to >= Math.max(edge, lanes.to) && service.unknownSince !== undefined;
+		const labels = [isCurrent && service.text, "unknown", "?"].filter(Boolean).map(text => spoken.text(text));
+		const label = labels.find(text => pen.measureText(text).width < width - 12);
+		if (!label) continue;
+
+		const labelWidth = pen.measureText(label).width;
+		pen.fillStyle = c.page;
+		pen.fillRect(left + (width - labelWidth) / 2 - 3, middle - 7, labelWidth + 6, 14);
+		pen.fillStyle = c.ink;
+		pen.textAlign = "center";
+		pen.fillText(label, left + width / 2, middle + 1);
+	}
+}
+
+function ticks(pen, { x, length, room, c, view: { lanes: { from, to }, time: { edge }, source } }) {
+	if (source.epoch) to = Math.min(to, edge); // the time after a lost connection is not to scale
 	const apart = tickStep(length, room);
 	const digits = apart >= 1e6 ? 0 : Math.min(3, Math.ceil(6 - Math.log10(apart)));
 	pen.fillStyle = c.ink3;

@@ -158,6 +158,12 @@ func (t *Narrator) ConditionCaption(c *assessment.Condition) Caption {
 	return Caption{Text: w.Short, Detail: w.Detail, Brief: w.Short, Tone: Observed}
 }
 
+// DistanceCaption returns the figure on a link in assessment.Assessment.Distances.
+func (t *Narrator) DistanceCaption(c *assessment.Condition) Caption {
+	w := t.word(status.Distance.About(t.Assessment, status.Subject{Condition: c}))
+	return Caption{Text: w.Short, Brief: w.Short, Tone: Quiet}
+}
+
 // TallyCaption explains an election or a commit.
 func (t *Narrator) TallyCaption(n *trace.NodeState) Caption {
 	if t.server(n).Campaigns() && !t.hides(HideRoles|HideVotes) {

@@ -81,7 +81,7 @@ func (t *Narrator) Outcome(q *trace.Request, returned bool) string {
 		return t.Number(okAt, uint64(q.Index))
 	case raft.OutcomeRefused:
 		if t.mayBeForwarded(q) {
-			return "needs the leader"
+			return t.forwardText(q)
 		}
 		if why := reason(q.Why); why != "" {
 			return why
@@ -89,6 +89,15 @@ func (t *Narrator) Outcome(q *trace.Request, returned bool) string {
 		return "refused"
 	}
 	return "unknown"
+}
+
+// forwardText returns the label of a request that a real follower may forward. That is routine, so
+// the label must not read like a problem of the follower.
+func (t *Narrator) forwardText(q *trace.Request) string {
+	if n := t.State.Node(q.Node); n != nil && n.Leader == 0 {
+		return reason(raft.WhyNoLeader)
+	}
+	return "for the leader"
 }
 
 // IsForwardable reports whether a real follower may forward a request to the leader after its core

@@ -9,7 +9,8 @@ import (
 
 // assess sets s.CanCommit, s.Unknown and s.Why. A cluster can commit if it has a leader whose disk
 // is not full and whose state machine is not stuck, and a quorum of voters that are working in the
-// leader's term, are connected to it, and have its committed entries.
+// leader's term, are connected to it, and have its committed entries. Whatever else is
+// known, it cannot commit if the leader has committed nothing for maxPending although writes wait.
 func (s *Survey) assess() {
 	s.CanCommit, s.Unknown, s.Why = false, false, ""
 	leader := s.leader()
@@ -59,6 +60,8 @@ func (s *Survey) assess() {
 		s.leaderStuck = true
 		s.Why = "the leader is waiting for its state machine, in which " + leader.MachineStuck +
 			"; it hands over if the machine of another voter gets further"
+	case leader.pendingFor() >= maxPending:
+		s.Why = s.explainPending(leader)
 	default:
 		s.CanCommit = true
 	}

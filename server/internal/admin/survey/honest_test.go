@@ -87,6 +87,11 @@ func TestTheVerdictFollowsTheBestEvidence(t *testing.T) {
 	doubtful := func(m status) status { m.Nodes[0].Doubtful = true; return m }
 	full := func(m status) status { m.Nodes[0].DiskFull = true; return m }
 	restarted := func(m status) status { m.Nodes[0].CommitIndex = 0; return m }
+	reports := func(report string, m status) status { m.Nodes[0].Observations = report; return m }
+	pending := func(fields string) statuses {
+		return statuses{reports("self symptoms noCommitFor=12000000 "+fields, of3(1, 1)),
+			reports("self stuckFor=9000000", of3(2, 1)), of3(3, 1)}
+	}
 	digest := func(d string, m status) status { m.Digests = map[raft.Index]string{3: d}; return m }
 	learner, waiting := statusOf(2, 1, 1, 5, 1), of3(2, 0)
 	learner.Configuration.Learners = []raft.NodeID{2}
@@ -115,6 +120,10 @@ func TestTheVerdictFollowsTheBestEvidence(t *testing.T) {
 		"the election needs a wiped server":      {statuses{of3(1, 0), doubtful(of3(2, 0))}, nil, false, 1, 1, "all members are needed"},
 		"the quorum needs a lagging server":      {statuses{of3(1, 1), statusOf(2, 1, 2, 4, 1, 2, 3)}, nil, false, 1, 1, "not caught up with the leader: S2"},
 		"full disks":                             {statuses{of3(1, 1), full(of3(2, 1)), full(of3(3, 1))}, nil, false, 1, 1, `S2, S3, so delete keys, or make room"`},
+		"a write has waited for 10 s":            {pending("commit=20 pendingFor=10000000"), nil, false, 1, 1, "has not finished on S2"},
+		"a write has waited for 9 s":             {pending("commit=20 pendingFor=9000000"), nil, false, 0, 0, ""},
+		"it was committed since the report":      {pending("commit=19 pendingFor=10000000"), nil, false, 0, 0, ""},
+		"nothing is pending any longer":          {pending("commit=20"), nil, false, 0, 0, ""},
 		"founded again in the same term":         {statuses{statusOf(1, 1, 1, 3, 1), restarted(statusOf(2, 0, 1, 8, 1))}, nil, false, 1, 1, "two histories"},
 		"founded again and restarted":            {statuses{configuredAt(0, statusOf(1, 1, 5, 50, 1)), configuredAt(7, restarted(of3(2, 0)))}, nil, false, 1, 1, "two histories"},
 		"a follower has committed other entries": {statuses{digest("a", of3(1, 1)), of3(2, 1), digest("b", statusOf(3, 1, 2, 3, 3))}, nil, false, 1, 1, "two histories"},

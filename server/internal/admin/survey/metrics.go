@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/wire"
@@ -66,75 +67,27 @@ func sampleValue(metrics, name string, labels ...string) (float64, bool) {
 	return 0, false
 }
 
-// readLatency reads a server's election timeout from its metrics, and records any slow disk,
-// stall or slow link that they report. label selects the server within the combined metrics of
-// 'raftarium run'; otherwise it is empty.
-func (s *Survey) readLatency(r *Server, metrics, label string) {
-	millis := func(name string, labels ...string) int64 {
-		seconds, _ := sampleValue(metrics, name, labels...) // 0 if an older server lacks the metric
-		return int64(math.Round(seconds * 1000))
-	}
-	r.ElectionTimeoutMillis = millis("raftarium_election_timeout_seconds", label)
-	if took := millis("raftarium_slow_fsync_seconds", label); took > 0 {
-		what := "fsync"
-		if millis("raftarium_slow_write_seconds", label) > 0 {
-			what = "write plus fsync"
-		}
-		s.Slow = append(s.Slow, fmt.Sprintf("%s on %v takes %d ms", what, r.ID, took))
-		r.slowDisk = true
-	}
-	if took := millis("raftarium_stalled_seconds", label); took > 0 {
-		s.Slow = append(s.Slow, fmt.Sprintf("the process of %v recently did not run for %d ms",
-			r.ID, took))
-		s.stalled = append(s.stalled, r.ID)
-	}
-	for _, peer := range s.ids {
-		took := millis("raftarium_slow_round_trip_seconds", label, fmt.Sprintf(`peer="%v"`, peer))
-		if took > 0 {
-			s.slowLinks = append(s.slowLinks, slowLink{r.ID, peer, took})
-		}
-	}
+// durationIn returns a metric that is measured in seconds, or 0 if the server lacks it.
+func durationIn(metrics, name string, labels ...string) raft.Time {
+	seconds, _ := sampleValue(metrics, name, labels...)
+	return raft.Time(math.Round(seconds * float64(raft.Second)))
 }
 
-// slowLink is a server's report of slow round trips.
-type slowLink struct {
-	from, to raft.NodeID
-	millis   int64
-}
+// reportFromMetrics reconstructs the slow disk, the stalls and the slow links of a server of
+// release 0.11 or earlier, whose status has no report.
+func reportFromMetrics(metrics, label string, peers []raft.NodeID) *observation.Report {
+	r := &observation.Report{}
+	r.KnownSlowDisk.Took = durationIn(metrics, "raftarium_slow_fsync_seconds", label)
+	r.KnownSlowDisk.OutsideFsync = durationIn(metrics, "raftarium_slow_write_seconds", label) > 0
+	r.Stalls.Total = durationIn(metrics, "raftarium_stalled_seconds", label)
 
-// addSlowLinks adds the slow round trips to Slow, except those that a stalled process explains. If
-// both ends report a link, it uses the report of the leader, or else of the lower ID.
-func (s *Survey) addSlowLinks() {
-	for _, l := range s.slowLinks {
-		repeated := l.from != s.Leader && (l.to == s.Leader || l.to < l.from) &&
-			slices.ContainsFunc(s.slowLinks, func(other slowLink) bool {
-				return other.from == l.to && other.to == l.from
-			})
-		if !repeated && !slices.Contains(s.stalled, l.from) && !slices.Contains(s.stalled, l.to) {
-			s.Slow = append(s.Slow, fmt.Sprintf("a round trip from %v to %v takes %d ms", l.from,
-				l.to, l.millis))
-		}
+	for _, peer := range peers {
+		link := observation.Link{Peer: peer}
+		link.RoundTrip.Took = durationIn(metrics, "raftarium_slow_round_trip_seconds", label,
+			fmt.Sprintf(`peer="%v"`, peer))
+		r.Links = append(r.Links, link)
 	}
-}
-
-// HasStalls reports whether Slow names a process that did not run.
-func (s *Survey) HasStalls() bool { return len(s.stalled) > 0 }
-
-// SlowLeaderAdvice returns what an operator should know if the leader has a slow disk and another
-// voter does not. Otherwise it returns "".
-func (s *Survey) SlowLeaderAdvice() string {
-	slowLeader, fastVoter := false, false
-	for i := range s.Servers {
-		r := &s.Servers[i]
-		slowLeader = slowLeader || (r.slowDisk && r.ID == s.Leader)
-		fastVoter = fastVoter || (!r.slowDisk && r.Role != "" && r.Member == "voter")
-	}
-	if !slowLeader || !fastVoter {
-		return ""
-	}
-	return fmt.Sprintf("Every write waits for the disk of the leader %v. If a majority without %v "+
-		"is much faster, %v transfers leadership after a few seconds of writes. To do that now, "+
-		"run 'raftarium transfer'.", s.Leader, s.Leader, s.Leader)
+	return r
 }
 
 // readCertificates adds a warning if a server's metrics show that its certificate or the CA

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/wire"
@@ -111,7 +112,8 @@ type Server struct {
 	// OutOfInodes is true if the server's disk has too few free inodes for new files.
 	OutOfInodes bool `json:"outOfInodes,omitempty"`
 
-	lastIndex raft.Index // the end of its log
+	lastIndex raft.Index          // the end of its log
+	observed  *observation.Report // nil if its status has none
 
 	excluded bool // it is refused or too old for the group, and does not count towards a quorum
 	paused   bool
@@ -241,6 +243,8 @@ func (s *Survey) server(m wire.MemberStatus, newest *report, c *collector) Serve
 // for it.
 func (r *Server) setStatus(n *wire.NodeStatus) {
 	r.Problem, r.MachineError, r.MachineStuck = "", n.MachineError, n.MachineStuck
+	r.observed = observation.Parse(n.Observations)
+
 	switch {
 	case !n.Alive:
 		r.Problem, r.stopped = "it does not run", true
@@ -255,6 +259,8 @@ func (r *Server) setStatus(n *wire.NodeStatus) {
 		r.Problem = diskIsFull
 	case n.MachineStuck != "":
 		r.Problem = "it is waiting for its state machine: " + n.MachineStuck
+	default:
+		r.Problem = r.refusal()
 	}
 	r.Role, r.Term, r.CommitIndex, r.AppliedIndex = n.Role, n.Term, n.CommitIndex, n.LastApplied
 	r.DiskFull, r.paused, r.doubtful, r.lastIndex = n.DiskFull, n.Paused, n.Doubtful, n.LastIndex

@@ -19,8 +19,9 @@ import (
 
 // Values holds one sample of a server's time series, keyed by name:
 //
-//	writes          writes per second
-//	latency, fsync  99th percentile of write latency and of fsync duration, in seconds
+//	writes          successful writes per second
+//	failed          requests per second that were refused, or have no result
+//	latency, fsync  99th percentile of successful writes and of fsyncs, in seconds
 //	slowFsync       duration of a write and its fsync in seconds while the disk is slow; else 0
 //	slowRoundTrip   the leader's longest round trip in seconds while a link is slow
 //	free, size      bytes on the data disk, or in the backend quota for etcd
@@ -40,9 +41,9 @@ type source struct {
 }
 
 var sources = []source{
-	{"writes", rate, [2]string{"raftarium_append_seconds",
-		"etcd_server_proposals_committed_total"}},
-	{"latency", p99, [2]string{"raftarium_append_seconds"}},
+	{"writes", rate, [2]string{successfulWrites, "etcd_server_proposals_committed_total"}},
+	{"latency", p99, [2]string{successfulWrites}},
+	{"failed", rate, [2]string{failedRequests}},
 	{"fsync", p99, [2]string{"raftarium_fsync_seconds",
 		"etcd_disk_wal_fsync_duration_seconds"}},
 	{"slowFsync", current, [2]string{"raftarium_slow_fsync_seconds"}},
@@ -72,6 +73,8 @@ func Read(text io.Reader, at time.Time) (*Reading, error) {
 	if err != nil {
 		return nil, err
 	}
+	splitRequests(all)
+
 	r := &Reading{at: at, families: map[string]*dto.MetricFamily{}}
 	for name, f := range all {
 		if name == lagMetric || name == lastMetric || name == usedMetric ||
@@ -168,12 +171,15 @@ func p99(was, is *dto.MetricFamily, _ float64) float64 {
 	}
 	now, before := is.GetMetric()[0].GetHistogram(), was.GetMetric()[0].GetHistogram()
 	count := float64(now.GetSampleCount()) - float64(before.GetSampleCount())
-	if count <= 0 || len(now.GetBucket()) != len(before.GetBucket()) {
+	if count <= 0 {
 		return math.NaN()
 	}
 	low, below := 0.0, 0.0 // upper bound and cumulative count of the previous bucket
 	for i, b := range now.GetBucket() {
-		upTo := float64(b.GetCumulativeCount() - before.GetBucket()[i].GetCumulativeCount())
+		upTo := float64(b.GetCumulativeCount())
+		if i < len(before.GetBucket()) { // a sum of no series has no buckets
+			upTo -= float64(before.GetBucket()[i].GetCumulativeCount())
+		}
 		if upTo >= 0.99*count {
 			if math.IsInf(b.GetUpperBound(), 1) {
 				return low

@@ -20,30 +20,32 @@ func read(t *testing.T, at int64, text string) *Reading {
 }
 
 // serverMetrics returns the metrics text of a server that has served the given number of writes, of
-// which slow took up to 0.2 s.
-func serverMetrics(writes, slow int) string {
-	return fmt.Sprintf(`# TYPE raftarium_append_seconds histogram
-raftarium_append_seconds_bucket{le="0.1"} %d
-raftarium_append_seconds_bucket{le="0.2"} %d
-raftarium_append_seconds_bucket{le="+Inf"} %[2]d
-raftarium_append_seconds_sum 3
-raftarium_append_seconds_count %[2]d
+// which slow took up to 0.2 s. It has also refused some, and has rejected as many that were invalid.
+func serverMetrics(writes, slow, refused int) string {
+	return fmt.Sprintf(`# TYPE raftarium_request_duration_seconds histogram
+raftarium_request_duration_seconds_bucket{kind="put",result="ok",le="0.1"} %d
+raftarium_request_duration_seconds_bucket{kind="put",result="ok",le="0.2"} %d
+raftarium_request_duration_seconds_bucket{kind="put",result="ok",le="+Inf"} %[2]d
+raftarium_request_duration_seconds_count{kind="put",result="ok"} %[2]d
+raftarium_request_duration_seconds_count{kind="get",result="ok"} %[2]d
+raftarium_request_duration_seconds_count{kind="put",result="refused"} %[3]d
+raftarium_request_duration_seconds_count{kind="put",result="invalid"} %[3]d
 # TYPE raftarium_disk_free_bytes gauge
 raftarium_disk_free_bytes 5e9
 # TYPE raftarium_follower_lag_entries gauge
 raftarium_follower_lag_entries{peer="S2"} 7
 # TYPE go_goroutines gauge
 go_goroutines 9
-`, writes-slow, writes)
+`, writes-slow, writes, refused)
 }
 
 func TestWhatAPageShowsOfAServer(t *testing.T) {
-	first, then := read(t, 100, serverMetrics(1000, 0)), read(t, 110, serverMetrics(1200, 4))
+	first, then := read(t, 100, serverMetrics(1000, 0, 0)), read(t, 110, serverMetrics(1200, 4, 0))
 	if v := first.Since(nil); v["free"] != 5e9 || len(v) != 1 {
 		t.Errorf("the first reading says %v", v)
 	}
 	v := then.Since(first)
-	if v["writes"] != 20 || math.Abs(v["latency"]-0.15) > 1e-9 || v["free"] != 5e9 || len(v) != 3 {
+	if v["writes"] != 20 || math.Abs(v["latency"]-0.15) > 1e-9 || v["free"] != 5e9 || v["failed"] != 0 {
 		t.Errorf("200 writes in 10 s, 4 of them slow, are %v", v)
 	}
 	if lag := then.Lag(); len(lag) != 1 || lag[raft.NodeID(2)] != 7 {
@@ -54,6 +56,13 @@ func TestWhatAPageShowsOfAServer(t *testing.T) {
 	}
 	if v := then.Since(then); len(v) != 1 {
 		t.Errorf("no time at all says %v", v)
+	}
+}
+
+func TestRefusedWritesAreNotChartedAsWrites(t *testing.T) {
+	v := read(t, 110, serverMetrics(1000, 0, 100)).Since(read(t, 100, serverMetrics(1000, 0, 0)))
+	if _, hasLatency := v["latency"]; hasLatency || v["writes"] != 0 || v["failed"] != 10 {
+		t.Errorf("100 refused writes in 10 s are %v", v)
 	}
 }
 

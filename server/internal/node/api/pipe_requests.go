@@ -165,7 +165,8 @@ func (p *pipeConn) responseFor(f *completion) *multiplex.Response {
 	// a forwarded request is measured by the server that first received it
 	if p.header.Get(wire.HeaderForwarded) == "" {
 		size := max(len(r.Command), len(a.Body))
-		p.Meter.ObserveRequest(r.Op, int64(size), a.Status, p.Node.Age(r))
+		p.Meter.ObserveRequest(&metrics.Request{Kind: r.Op, Size: int64(size), Status: a.Status,
+			Response: a.Body, Took: p.Node.Age(r), Canceled: p.ctx.Err() != nil})
 	}
 	return a
 }

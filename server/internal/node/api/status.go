@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/condition"
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
@@ -50,6 +52,7 @@ func (s *Service) Metadata() wire.Metadata {
 
 	m.Nodes[0].MachineError, m.Nodes[0].MachineStuck = s.Node.MachineError(), s.Node.MachineStuck()
 	m.Nodes[0].LogDeleted = s.Node.LogDeleted()
+	m.Nodes[0].Observations = s.Node.Observations()
 	if err := s.Node.Err(); err != nil {
 		m.Failed, m.Nodes[0].Alive = err.Error(), false
 	}
@@ -217,4 +220,19 @@ func (s *Service) checkReady() *respond.Problem {
 			"cluster has committed")
 	}
 	return nil
+}
+
+// Readiness implements loop.Config.Readiness with the checks of GET /readyz that concern this
+// group.
+func (s *Service) Readiness() []observation.Problem {
+	p := cmp.Or(s.checkHealth(), s.checkReady())
+	if p == nil {
+		return nil
+	}
+
+	kind := condition.OutOfSync
+	if s.Node.MachineStuck() != "" {
+		kind = condition.NotReady
+	}
+	return []observation.Problem{{Kind: kind, Why: p.Text}}
 }

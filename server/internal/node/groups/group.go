@@ -162,6 +162,7 @@ func (g *group) newNode(ctx context.Context, st store.Store,
 	c := g.cfg.Node
 	c.Store, c.Machine, c.Peers, c.Meter = st, g.machine, transport, g.api.Meter
 	c.Cluster, c.Space = g.cfg.Cluster.String(), g.cfg.space
+	c.Readiness = g.api.Readiness
 	c.CustomStore = g.cfg.CustomStore != nil
 	c.SnapshotBytes = uint64(c.Budget.Segment)
 	if c.Dir != "" {

@@ -91,8 +91,8 @@ func (n *Node) replace(lost raft.SnapshotRef) {
 func (e env) Answer(ref raft.Ref, a trace.Answered, result []byte) raft.Time {
 	if w := e.waiting[ref]; w != nil {
 		delete(e.waiting, ref)
-		if w.Kind == raft.InputPropose && a.Outcome == raft.OutcomeOK {
-			e.observer.writes.Add(e.now - w.Arrived)
+		if w.Kind == raft.InputPropose {
+			e.observeAnswer(w, &a)
 		}
 		e.sendReply(w, Reply{Answered: a, Result: result})
 	}

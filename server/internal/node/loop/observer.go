@@ -4,18 +4,23 @@ package loop
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/events/historyfile"
 )
 
 // processObserver is shared by the nodes of a server, and runs with the first one.
 type processObserver struct {
-	started time.Time
-	mu      sync.Mutex // guards process, and the group of each node's observer
-	process observation.Process
+	started  time.Time
+	mu       sync.Mutex // guards process, problems, and the group of each node's observer
+	process  observation.Process
+	problems []observation.Problem // see SetProcessProblems
+
+	lastAlive historyfile.AliveRecord // of the previous process; set when the first node starts
 }
 
 // now returns the time for package observation. The caller must hold p.mu.
@@ -43,9 +48,38 @@ type observer struct {
 	group observation.Group
 
 	// Only the node loop accesses these fields.
-	writes    observation.Latencies // of the writes committed since the last report
-	next      raft.Time             // when the next report is due, by the node's clock
-	published string                // the last report that was recorded as an event
+	writes  observation.Latencies // of the writes committed since the last report
+	next    raft.Time             // when the next report is due, by the node's clock
+	refused bool                  // this leader has refused a valid write since the last report
+	stalled raft.Time             // the total of the stalls that the metrics have counted
+
+	published atomic.Pointer[string] // the last report that was recorded as an event
+}
+
+// Observations returns the node's latest report, encoded by observation.Report.Encode, or "" before
+// the first one.
+func (n *Node) Observations() string {
+	if text := n.observer.published.Load(); text != nil {
+		return *text
+	}
+	return ""
+}
+
+// SetProcessProblems replaces the problems that keep all groups of the server from serving clients.
+func (n *Node) SetProcessProblems(problems []observation.Problem) {
+	o := &n.observer
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.problems = problems
+}
+
+// maxRoundTrip returns the value of observation.Process.MaxRoundTrip.
+func maxRoundTrip(cfg *raft.Config) raft.Time {
+	if cfg.Adaptive {
+		// The core ignores samples above two seconds, and a connection is closed after three.
+		return raft.Second
+	}
+	return cfg.ElectionMin / 2
 }
 
 // initObserver must be called before the node starts, and for the first node also before its links
@@ -56,6 +90,7 @@ func (n *Node) initObserver() {
 		o.processObserver = n.First.observer.processObserver
 	} else {
 		o.processObserver = &processObserver{started: time.Now()}
+		o.process.MaxRoundTrip = maxRoundTrip(&n.Raft)
 		n.Peers.OnRoundTrip = o.roundTrip
 	}
 	o.group.Process = &o.process
@@ -125,35 +160,74 @@ func (n *Node) observe() {
 	if n.First == nil {
 		o.process.SetLinks(now, links)
 	}
+	state.Problems = append(state.Problems, o.problems...)
 	report := o.group.Report(now, state, &o.writes)
-	findings := o.group.Findings(now, report)
-	slowDisk := o.group.SlowDisk()
+	findings, blockages := o.group.Findings(now, report), o.group.Blockages(now)
+	stalled := o.process.Stalled()
 	o.mu.Unlock()
-	o.writes = observation.Latencies{}
+	o.writes, o.refused = observation.Latencies{}, false
 
-	n.reporter.reportSlowDisk(slowDisk)
-	if text := report.Encode(); text != o.published {
-		o.published = text
+	if n.First == nil {
+		n.Meter.CountStalls(duration(stalled - o.stalled))
+		o.stalled = stalled
+	}
+	n.reporter.reportSlowDisk(report.KnownSlowDisk)
+	if text := report.Encode(); text != n.Observations() {
+		o.published.Store(&text)
 		n.reporter.reportSlowness(report)
 		n.host.Tell(n.now, trace.EventID{}, trace.Measured{Node: n.id,
 			Facts: []trace.Fact{{Name: observation.FactName, Value: text}}})
 	}
+
 	id, _ := n.Recorder.Last()
 	n.witness.Report(n.Clock(), id, findings, report.Settling)
+	n.witness.Blocked(n.Clock(), id, blockages)
+}
+
+// observeAnswer records the outcome of a write.
+func (n *Node) observeAnswer(write *Request, a *trace.Answered) {
+	if a.Outcome == raft.OutcomeOK {
+		n.observer.writes.Add(n.now - write.Arrived)
+	}
+	isOutOfCapacity := a.Why == raft.WhyDiskFull || a.Why == raft.WhyTooMany
+	if isOutOfCapacity && n.status.Load().Role == raft.Leader {
+		n.observer.refused = true
+	}
 }
 
 func (n *Node) groupState() observation.GroupState {
 	st := n.status.Load()
+	config, _ := st.Config.Unpack() // cannot fail: the core has validated the configuration
 	state := observation.GroupState{Writing: n.durable < n.lastWrite,
 		DiskProgress: uint64(n.durable) + n.progressSeen, DiskFull: st.Full,
-		LogDeleted: n.LogDeleted(), Dormant: st.Quiescent || st.Leader == 0}
+		LogDeleted: n.LogDeleted(), Dormant: st.Quiescent || st.Leader == 0,
+		Commit: st.Commit, HasLog: st.Last.Index > 0, Leaderless: st.Leader == 0,
+		Pending: st.Commit < st.Last.Index || n.hasWaitingWrite(),
+		Voters:  observation.Voters(config, n.id), Refused: n.observer.refused}
+
+	state.Writes, state.Reads = n.Meter.TakeRequests()
+	if n.Readiness != nil {
+		state.Problems = n.Readiness()
+	}
+
 	if st.Role == raft.Leader {
-		state.LeaderTerm, state.Commit = st.Term, st.Commit
+		state.LeaderTerm = st.Term
 		n.host.Node().Followers(func(id raft.NodeID, match raft.Index) {
 			state.Followers = append(state.Followers, observation.Follower{ID: id, Match: match})
 		})
 	}
 	return state
+}
+
+// hasWaitingWrite reports whether a write has no result yet. It need not be in the log, because the
+// host holds writes back while it frees disk space.
+func (n *Node) hasWaitingWrite() bool {
+	for _, r := range n.waiting {
+		if r.Kind == raft.InputPropose {
+			return true
+		}
+	}
+	return false
 }
 
 // linkStates returns the states of the server's links. It returns nil in an additional group, which

@@ -21,6 +21,7 @@ type loopMetrics struct {
 	SlowRoundTrip *prometheus.GaugeVec // by peer
 	Stalled       prometheus.Gauge
 
+	stallSeconds                                 prometheus.Counter
 	quiescent, electionTimeout, heartbeatTimeout prometheus.Gauge
 }
 
@@ -79,6 +80,17 @@ func (m *Meter) newLoopMetrics() loopMetrics {
 	r.SnapshotSaved = snapshots.WithLabelValues("save")
 	return r
 }
+
+// exposeStalls registers the counter of the process's stalls.
+func (m *Meter) exposeStalls() {
+	m.stallSeconds = prometheus.NewCounter(prometheus.CounterOpts{Namespace: namespace,
+		Name: "process_stall_seconds_total", Help: "The total length of the stalls of 40 ms or " +
+			"more, in which the process was paused or got no CPU time."})
+	m.process.MustRegister(m.stallSeconds)
+}
+
+// CountStalls adds to the counter of stalls. It may be called only for the server's first group.
+func (m *Meter) CountStalls(length time.Duration) { m.stallSeconds.Add(length.Seconds()) }
 
 // ExposeStuckMachine registers the gauge for a call to the state machine that does not return.
 func (m *Meter) ExposeStuckMachine(stuckFor func() time.Duration) {

@@ -44,6 +44,8 @@ type Meter struct {
 	entries         prometheus.Counter
 	requests        *prometheus.HistogramVec // by kind, size and result
 	series          sync.Map                 // caches the histograms in requests by their labels
+	writeCounts     requestCounter           // see TakeRequests
+	readCounts      requestCounter
 	loopMetrics
 }
 
@@ -128,6 +130,7 @@ func New(r *Config) *Meter {
 	m.reg.MustRegister(lag(r.Lag))
 	if r.Group == "" {
 		m.exposeUsage(r)
+		m.exposeStalls()
 		m.process.MustRegister(buildInfo(r))
 	}
 	return m

@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"bytes"
 	"io"
 	"net/http"
 	"strings"
@@ -37,24 +38,38 @@ func (m *Meter) Instrument(kind string, next http.HandlerFunc) http.HandlerFunc 
 			r.Body = body
 		}
 		next(recorder, r)
-		m.ObserveRequest(kindOf(kind, r.Method), max(body.bytes, recorder.bytes), recorder.status,
-			time.Since(began))
+		m.ObserveRequest(&Request{Kind: kindOf(kind, r.Method),
+			Size: max(body.bytes, recorder.bytes), Status: recorder.status,
+			Response: recorder.errorBody, Took: time.Since(began),
+			Canceled: r.Context().Err() != nil})
 	}
 }
 
-// ObserveRequest records the latency of one client request. size is the size of the request body or
-// the response body in bytes, whichever is larger.
-func (m *Meter) ObserveRequest(kind string, size int64, status int, took time.Duration) {
+// Request describes a client's request that has been completed.
+type Request struct {
+	Kind string
+	// Size is the size of the request body or the response body in bytes, whichever is larger.
+	Size     int64
+	Status   int
+	Response []byte // the body of an error response
+	Took     time.Duration
+	Canceled bool // the client has stopped waiting
+}
+
+// ObserveRequest records the latency and the result of one client request.
+func (m *Meter) ObserveRequest(r *Request) {
+	m.countRequest(r)
+
 	class := "small"
-	if size > SmallBody {
+	if r.Size > SmallBody {
 		class = "large"
 	}
-	is := series{kind, class, resultOf(status)}
+	is := series{r.Kind, class, resultOf(r.Status)}
 	h, known := m.series.Load(is)
 	if !known {
 		h, _ = m.series.LoadOrStore(is, m.requests.WithLabelValues(is.kind, is.class, is.result))
 	}
-	h.(prometheus.Observer).Observe(took.Seconds())
+	h.(prometheus.Observer).Observe(r.Took.Seconds())
 }
 
 // series holds the labels of a request histogram. A map lookup with this key is faster than
@@ -97,8 +112,9 @@ func resultOf(status int) string {
 // responseRecorder records the status and size of a response.
 type responseRecorder struct {
 	http.ResponseWriter
-	status int
-	bytes  int64
+	status    int
+	bytes     int64
+	errorBody []byte // the first write of a response with a server error
 }
 
 // WriteHeader implements http.ResponseWriter.
@@ -109,6 +125,10 @@ func (a *responseRecorder) WriteHeader(status int) {
 
 // Write implements http.ResponseWriter.
 func (a *responseRecorder) Write(b []byte) (int, error) {
+	if a.status >= http.StatusInternalServerError && a.errorBody == nil {
+		a.errorBody = bytes.Clone(b)
+	}
+
 	n, err := a.ResponseWriter.Write(b)
 	a.bytes += int64(n)
 	return n, err

@@ -26,6 +26,7 @@ func (l *Limiter) Handler(next http.Handler) http.Handler {
 		defer c.End(1)
 		if !c.admitted.Load() && !essential(r) && !l.awaitSlot(c, r) {
 			l.count(&l.stats.Refused)
+			l.recordRefusal(noFreeSlots)
 			w.Header().Set("Connection", "close")
 			respond.WriteProblem(w, &respond.Problem{Status: http.StatusServiceUnavailable,
 				Retry: true, Text: "this server has too many busy connections; try again, or " +

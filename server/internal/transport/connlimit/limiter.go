@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -55,8 +56,9 @@ type Stats struct {
 
 // Limiter bounds the connections of one listener. It is safe for concurrent use.
 type Limiter struct {
-	limits func() Limits
-	log    *slog.Logger
+	limits  func() Limits
+	log     *slog.Logger
+	refusal atomic.Pointer[refusal] // the latest one
 
 	mu     sync.Mutex
 	conns  map[*Conn]struct{}
@@ -101,6 +103,7 @@ func (l *listener) Accept() (net.Conn, error) {
 	inner, err := l.Listener.Accept()
 	if err != nil {
 		if outOfFiles(err) { // other code in this process has exceeded its descriptor budget
+			l.limiter.recordRefusal(noFreeFiles)
 			l.limiter.evict(false)
 		}
 		return nil, err

@@ -64,6 +64,9 @@ type Hello struct {
 	// connections can arrive out of order, and the receiver ignores the records of the older one.
 	// Release 0.9 and earlier do not send it.
 	Serial uint64 `json:"serial,omitempty"`
+	// Stopping is set once the sender has begun a clean shutdown. It is only used to describe that
+	// to operators. Release 0.11 and earlier do not send it.
+	Stopping bool `json:"stopping,omitempty"`
 }
 
 // Peers manages one server's connections to the other servers. Its exported fields must be set
@@ -100,6 +103,7 @@ type Peers struct {
 
 	inbound         connections // inbound main connections
 	inboundPriority connections // inbound priority connections
+	shutdowns       shutdowns
 
 	// Once the node loop is running, only it may access these fields.
 	Cut    map[raft.NodeID]bool // peers whose outgoing messages are dropped (fault injection)
@@ -112,6 +116,7 @@ type Peers struct {
 // hello returns this server's encoded Hello, including the current addresses of its peers.
 func (p *Peers) hello() []byte {
 	h := p.Self
+	h.Stopping = p.shutdowns.own.Load()
 	h.Addresses = p.Book.All()
 	delete(h.Addresses, h.From)
 	if p.Announce != nil {

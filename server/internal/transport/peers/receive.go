@@ -66,6 +66,7 @@ func (p *Peers) Greet(h Hello) error {
 		p.Meet(&h)
 	}
 	p.Book.LearnLevel(h.From, h.Level)
+	p.shutdowns.learn(&h)
 
 	if h.Address != "" {
 		if err := address.CheckServer(h.From, h.Address); err != nil {

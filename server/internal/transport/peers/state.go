@@ -17,7 +17,7 @@ func (p *Peers) LinkStates() []observation.LinkState {
 	states := make([]observation.LinkState, len(p.links))
 	for i, l := range p.links {
 		states[i] = observation.LinkState{Peer: l.to, Boot: boots[l.to],
-			SentBytes: l.sentBytes.Load()}
+			StoppedBoot: p.shutdowns.bootOf(l.to), SentBytes: l.sentBytes.Load()}
 		err := p.Book.LastError(l.to)
 		if err != nil || !l.up.Load() {
 			states[i].Why = failureReason(err)
