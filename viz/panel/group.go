@@ -39,20 +39,21 @@ func (g *Group) build(a *assessment.Assessment) {
 	}
 }
 
-// gone reports whether a server is down and no longer a member, so that only the past tells of it.
-func gone(s *assessment.Server) bool {
-	neverResponded := s.Obscurity == assessment.Silent && !s.Known
+// gone reports whether a server is down or was never seen, and is no longer a member, so that only
+// the past tells of it.
+func gone(a *assessment.Assessment, s *assessment.Server) bool {
+	neverResponded := a.Source.Observes && !s.Known
 	return (s.IsDown() || neverResponded) && !s.Member()
 }
 
 // present returns the state without the servers that are gone.
 func present(a *assessment.Assessment, s *trace.State) *trace.State {
-	if a.Find(gone) == nil {
+	if a.Find(func(s *assessment.Server) bool { return gone(a, s) }) == nil {
 		return s
 	}
 	left := *s
 	left.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(n trace.NodeState) bool {
-		return gone(a.Server(n.ID))
+		return gone(a, a.Server(n.ID))
 	})
 	return &left
 }

@@ -20,7 +20,7 @@ func node(in *Input, a *assessment.Assessment, s *trace.State, n *trace.NodeStat
 		Paused: n.Paused, Known: n.Known, Stays: n.Stays, Store: n.Store, Down: n.Down,
 		Selected: n.ID == in.Selected}
 	v.Compacted, v.Isolated = n.Log.Base.Index, facts.Isolated(s, n.ID)
-	v.Config, v.Member, v.Gone = n.Configuration(), server.Member(), gone(server)
+	v.Config, v.Member, v.Gone = n.Configuration(), server.Member(), gone(a, server)
 	v.Doubtful, v.Silent, v.Untold = n.Doubtful, n.Silent, n.CommitUntold()
 	v.LastTerm, v.Saved, v.Leader = n.Log.Last().Term, n.SavedLast.Index, server.Follows
 	v.Seen, v.Followed = seen(&in.Header, a, s, n.ID)

@@ -153,6 +153,8 @@ func (p *Episode) includes(e *Event) bool {
 			return false
 		}
 		return slices.Contains(p.Servers, e.Peer) || (p.Concerns(e.Peer) && p.Concerns(e.Node))
+	case e.Kind == Silent && p.Kind == Stopped: // the silence after a known stop is no news
+		return p.Servers[0] == e.Node && p.overlaps(e.At, e.At)
 	case e.topic() == doubt && p.Kind == Started: // normal for a server without data
 		return (p.Concerns(e.Peer) || p.Concerns(e.Node)) && e.At >= p.At &&
 			e.At <= p.Until+seriesGap

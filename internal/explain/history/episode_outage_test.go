@@ -61,8 +61,8 @@ func TestWritesThatFailForAnotherReasonHaveAnotherRow(t *testing.T) {
 		c.now += 30_000
 		c.suffer(3, 9000, observation.Finding{Kind: condition.WritesFail, Why: why})
 	}
-	c.expect(t, "Some writes sent to S3 failed. S3 reported: no leader. This lasted about 9 s.",
-		"Some writes sent to S3 failed. S3 reported: the disk is full. This lasted about 9 s.")
+	c.expect(t, "Some writes sent to S3 failed. S3 reported: no leader. This happened repeatedly over about 9 s.",
+		"Some writes sent to S3 failed. S3 reported: the disk is full. This happened repeatedly over about 9 s.")
 }
 
 func TestOneServerThatIsCutOffProvesNoOutage(t *testing.T) {
@@ -130,7 +130,7 @@ func TestFailedWritesHaveARowUnlessAnOutageExplainsThem(t *testing.T) {
 	c := newCluster()
 	c.now += 9000
 	c.suffer(3, 9000, failed)
-	c.expect(t, "Some writes sent to S3 failed. S3 reported: no leader. This lasted about 9 s.")
+	c.expect(t, "Some writes sent to S3 failed. S3 reported: no leader. This happened repeatedly over about 9 s.")
 
 	c.blocked(1, 9000, 1)
 	c.expect(t, "The cluster committed nothing for about 9.3 s.")

@@ -238,14 +238,17 @@ func (g *grouper) describeCondition(p *Episode, title string) {
 	first, length := p.Events[0], p.Until-p.At
 	p.cause = p.fill(p.conjugate(title, "was", "were", "had", "could not"))
 	p.Title = p.cause
+
+	// Requests may have succeeded between those that failed.
+	isRepeated := first.Times > 0 || first.isAboutRequests()
 	switch {
 	case g.ongoing(first):
 		p.Title = p.fill(p.conjugate(title, "is", "are", "has", "cannot"))
 		p.Text = "This began " + about(g.Now-p.At) + " ago."
-		if first.Times > 0 {
+		if isRepeated {
 			p.Text = "This first happened " + about(g.Now-p.At) + " ago, and has recurred."
 		}
-	case first.Times > 0:
+	case isRepeated:
 		p.Text = "This happened repeatedly over " + about(length) + "."
 	case first.Open: // nobody has observed its end
 		p.Text = "This lasted at least " + status.RoundSpan(length) + "."

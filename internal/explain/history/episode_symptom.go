@@ -47,6 +47,9 @@ func (p *Episode) accountsFor(e *Event) bool {
 	if p.Outage == nil && p.Kind != Outage {
 		return false
 	}
-	isAboutRequests := e.is(condition.WritesFail) || e.is(condition.ReadsFail)
-	return isAboutRequests && e.At >= p.From-margin && e.Until <= p.Until+reconnectTime
+	return e.isAboutRequests() && e.At >= p.From-margin && e.Until <= p.Until+reconnectTime
+}
+
+func (e *Event) isAboutRequests() bool {
+	return e.is(condition.WritesFail) || e.is(condition.ReadsFail)
 }

@@ -58,6 +58,7 @@ type Follower struct {
 // Group holds the observations of one Raft group on a server.
 type Group struct {
 	Process *Process
+	Name    string // empty for the first group
 
 	last         GroupState
 	disk         disk

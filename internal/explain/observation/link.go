@@ -46,6 +46,7 @@ type link struct {
 	confirmedAt         raft.Time // when a ping was last answered, or the connection was last down
 
 	lastBoot    uint32    // the last boot number that was not 0
+	earlierBoot uint32    // the one before that
 	lastBootAt  raft.Time // when it was last seen
 	stoppedBoot uint32    // the last StoppedBoot that was not 0
 	restarts    int64
@@ -80,14 +81,26 @@ func (l *link) update(now raft.Time, state LinkState) {
 
 // countRestart counts a restart of the peer, unless that follows a clean shutdown.
 func (l *link) countRestart(now raft.Time, boot uint32) {
-	if l.lastBoot != 0 && boot != l.lastBoot && l.lastBoot != l.stoppedBoot {
+	switch boot {
+	case l.lastBoot:
+		l.lastBootAt = now
+		return
+	case l.earlierBoot: // a process never returns, so two of them run with the peer's ID
+		l.restarts = 0
+	default:
+		l.addRestart(now)
+	}
+	l.earlierBoot, l.lastBoot, l.lastBootAt = l.lastBoot, boot, now
+}
+
+func (l *link) addRestart(now raft.Time) {
+	if l.lastBoot != 0 && l.lastBoot != l.stoppedBoot {
 		if l.restarts == 0 || now-l.lastRestart > restartMemory {
 			l.restarts, l.restartsAfter = 0, l.lastBootAt
 		}
 		l.restarts++
 		l.lastRestart = now
 	}
-	l.lastBoot, l.lastBootAt = boot, now
 }
 
 // addRoundTrip records a ping that was answered now. When a paused peer resumes, it answers several

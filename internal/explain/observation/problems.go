@@ -36,6 +36,15 @@ type Requests struct {
 	Why    string // the error of the latest one that failed
 }
 
+// add adds the requests of a later sample.
+func (r *Requests) add(later Requests) {
+	r.All += later.All
+	r.Failed += later.Failed
+	if later.Failed > 0 {
+		r.Why = later.Why
+	}
+}
+
 // ongoing is a problem with the times of its first and its latest evidence.
 type ongoing struct {
 	Problem
@@ -86,10 +95,8 @@ func (f *failures) add(now raft.Time, kind condition.Kind, sample Requests) (ong
 	var sum Requests
 	var first, last raft.Time
 	for _, s := range f.samples {
-		sum.All += s.All
+		sum.add(s.Requests)
 		if s.Failed > 0 {
-			sum.Failed += s.Failed
-			sum.Why = s.Why
 			first, last = cmp.Or(first, s.at), s.at
 		}
 	}
@@ -117,17 +124,36 @@ func (g *Group) reportProblems(now raft.Time, state *GroupState, r *Report) {
 			g.reported = append(g.reported, p)
 		}
 	}
-	if p, found := g.failedWrites.add(now, condition.WritesFail, state.Writes); found {
-		g.reported = append(g.reported, p)
-	}
-	if p, found := g.failedReads.add(now, condition.ReadsFail, state.Reads); found {
-		g.reported = append(g.reported, p)
-	}
+	g.reportFailures(now, condition.WritesFail, state.Writes, &g.failedWrites,
+		&g.Process.otherWrites)
+	g.reportFailures(now, condition.ReadsFail, state.Reads, &g.failedReads, &g.Process.otherReads)
 
 	for i := range g.reported {
 		p := &g.reported[i]
 		p.Why = shortReason(p.Why)
 		p.For = age(now, p.since)
 		r.Problems = append(r.Problems, p.Problem)
+	}
+}
+
+// reportFailures adds a sample of one kind of request, and reports its failures if they persist.
+// Most viewers watch the first group, so the other groups pass on their failures through shared.
+func (g *Group) reportFailures(now raft.Time, kind condition.Kind, sample Requests, own *failures,
+	shared *Requests) {
+	if g.Name == "" {
+		sample.add(*shared)
+		*shared = Requests{}
+	}
+	if p, found := own.add(now, kind, sample); found {
+		g.reported = append(g.reported, p)
+	}
+
+	// The requests of a group without failures would hide those of the first group.
+	hasFailures := slices.ContainsFunc(own.samples, func(s requestSample) bool {
+		return s.Failed > 0
+	})
+	if g.Name != "" && hasFailures {
+		sample.Why = "in the group " + g.Name + ", " + sample.Why
+		shared.add(sample)
 	}
 }

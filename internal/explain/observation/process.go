@@ -23,6 +23,9 @@ type Process struct {
 	settledAt  raft.Time
 	links      []*link   // by peer
 	diskFastAt raft.Time // when some group last finished two fast writes in a row
+
+	// The requests of additional groups that have failures, since the first group's last report.
+	otherWrites, otherReads Requests
 }
 
 // Start records that the server starts to call Tick and to connect to its peers. The time that it

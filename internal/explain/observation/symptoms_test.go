@@ -177,3 +177,30 @@ func TestAMinorStallDoesNotMakeAPauseASeries(t *testing.T) {
 		t.Errorf("the stalls are %+v", v.report.Stalls)
 	}
 }
+
+func TestTwoProcessesWithOneIDAreNoRestarts(t *testing.T) {
+	v := newServer()
+	for i := range uint32(20) {
+		v.link.Boot = 1 + i%2
+		v.run(ReportInterval)
+	}
+	if v.report.Links[0].Restarts != 0 {
+		t.Errorf("the report is %s", v.report.Encode())
+	}
+}
+
+func TestTheFirstGroupReportsTheFailuresOfAnother(t *testing.T) {
+	v := newLeader()
+	v.state.Writes = Requests{All: 3}
+	orders, healthy := Group{Process: v.Process, Name: "orders"}, Group{Process: v.Process, Name: "stock"}
+	for range 20 {
+		orders.Report(v.now, GroupState{Writes: Requests{All: 1, Failed: 1, Why: "no leader"}}, &v.writes)
+		healthy.Report(v.now, GroupState{Writes: Requests{All: 1000}}, &v.writes)
+		v.run(ReportInterval)
+	}
+
+	p := v.report.Problems
+	if len(p) != 1 || p[0].Percent != 25 || p[0].Why != "in the group orders, no leader" || v.report.NoCommit.For != 0 {
+		t.Errorf("the report is %s", v.report.Encode())
+	}
+}

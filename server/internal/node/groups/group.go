@@ -173,6 +173,9 @@ func (g *group) newNode(ctx context.Context, st store.Store,
 		c.SnapshotBytes = g.cfg.Memory / 4 // compact the log before it fills the store
 	}
 	c.Raft.Boot, c.Additional = g.boot, g.name != wire.FirstGroup
+	if c.Additional {
+		c.GroupName = g.name
+	}
 	if api.IsKV(g.machine) {
 		// A command may be prefixed with a machine.Guard and a TTL, which do not count towards its
 		// size limit.

@@ -93,7 +93,7 @@ func (n *Node) initObserver() {
 		o.process.MaxRoundTrip = maxRoundTrip(&n.Raft)
 		n.Peers.OnRoundTrip = o.roundTrip
 	}
-	o.group.Process = &o.process
+	o.group.Process, o.group.Name = &o.process, n.GroupName
 }
 
 // watchProcess detects stalls of the process. It has its own goroutine, so that a node loop that is
