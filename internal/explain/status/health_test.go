@@ -179,3 +179,12 @@ func TestEverySurfaceSaysSinceWhenNothingIsKnown(t *testing.T) {
 		t.Errorf("after the gap, the summary is %s since %d µs", summary.Kind.Name(), summary.At)
 	}
 }
+
+func TestTheIncidentViewSaysThatWritesSurviveAKnownFault(t *testing.T) {
+	c := newLiveCluster()
+	c.node(3).Alive, c.node(3).Down = false, "killed"
+	v := IncidentOf(c.assess())
+	if v.Title.Kind != Available || v.Health != assessment.Unhealthy || !strings.HasPrefix(v.Text(), "S3 is down.") {
+		t.Errorf("the view is %v, and says %s: %s", v.Health, v.Title.Title(), v.Text())
+	}
+}

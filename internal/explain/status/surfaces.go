@@ -123,6 +123,16 @@ func IncidentOf(a *assessment.Assessment) Incident {
 
 	v.Answer = Why(a, AskLeader, 0)
 	v.Facts = slices.DeleteFunc(v.Facts, func(s Statement) bool { return s.Kind.fleeting })
+
+	// With a known fault, the facts name that, and the title says whether it stops writes.
+	isAvailableDespiteFault := a.HasKnownFault() && a.IsAvailable() && v.Title.Kind == Leads
+	if isAvailableDespiteFault && !a.Source.Partial {
+		v.Title = Available.About(a, cluster)
+		v.Facts = slices.DeleteFunc(v.Facts, func(s Statement) bool {
+			return s.Kind == WonWith || s.Kind == CommitsWith // these refer to the leader as "It"
+		})
+	}
+
 	if since := BlindSince.About(a, cluster); since.Kind != nil {
 		v.Facts = slices.Insert(v.Facts, 0, since)
 	}
