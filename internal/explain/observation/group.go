@@ -57,8 +57,8 @@ type Follower struct {
 
 // Group holds the observations of one Raft group on a server.
 type Group struct {
-	Process *Process
-	Name    string // empty for the first group
+	Process    *Process
+	Additional bool // it is not the first group of the server
 
 	last         GroupState
 	disk         disk

@@ -140,7 +140,7 @@ func (g *Group) reportProblems(now raft.Time, state *GroupState, r *Report) {
 // Most viewers watch the first group, so the other groups pass on their failures through shared.
 func (g *Group) reportFailures(now raft.Time, kind condition.Kind, sample Requests, own *failures,
 	shared *Requests) {
-	if g.Name == "" {
+	if !g.Additional {
 		sample.add(*shared)
 		*shared = Requests{}
 	}
@@ -152,8 +152,7 @@ func (g *Group) reportFailures(now raft.Time, kind condition.Kind, sample Reques
 	hasFailures := slices.ContainsFunc(own.samples, func(s requestSample) bool {
 		return s.Failed > 0
 	})
-	if g.Name != "" && hasFailures {
-		sample.Why = "in the group " + g.Name + ", " + sample.Why
+	if g.Additional && hasFailures {
 		shared.add(sample)
 	}
 }

@@ -192,7 +192,7 @@ func TestTwoProcessesWithOneIDAreNoRestarts(t *testing.T) {
 func TestTheFirstGroupReportsTheFailuresOfAnother(t *testing.T) {
 	v := newLeader()
 	v.state.Writes = Requests{All: 3}
-	orders, healthy := Group{Process: v.Process, Name: "orders"}, Group{Process: v.Process, Name: "stock"}
+	orders, healthy := Group{Process: v.Process, Additional: true}, Group{Process: v.Process, Additional: true}
 	for range 20 {
 		orders.Report(v.now, GroupState{Writes: Requests{All: 1, Failed: 1, Why: "no leader"}}, &v.writes)
 		healthy.Report(v.now, GroupState{Writes: Requests{All: 1000}}, &v.writes)
@@ -200,7 +200,7 @@ func TestTheFirstGroupReportsTheFailuresOfAnother(t *testing.T) {
 	}
 
 	p := v.report.Problems
-	if len(p) != 1 || p[0].Percent != 25 || p[0].Why != "in the group orders, no leader" || v.report.NoCommit.For != 0 {
+	if len(p) != 1 || p[0].Percent != 25 || p[0].Why != "no leader" || v.report.NoCommit.For != 0 {
 		t.Errorf("the report is %s", v.report.Encode())
 	}
 }

@@ -93,7 +93,7 @@ func (n *Node) initObserver() {
 		o.process.MaxRoundTrip = maxRoundTrip(&n.Raft)
 		n.Peers.OnRoundTrip = o.roundTrip
 	}
-	o.group.Process, o.group.Name = &o.process, n.GroupName
+	o.group.Process, o.group.Additional = &o.process, n.First != nil
 }
 
 // watchProcess detects stalls of the process. It has its own goroutine, so that a node loop that is
@@ -206,6 +206,10 @@ func (n *Node) groupState() observation.GroupState {
 		Voters:  observation.Voters(config, n.id), Refused: n.observer.refused}
 
 	state.Writes, state.Reads = n.Meter.TakeRequests()
+	if n.GroupName != "" { // the first group reports these errors too
+		state.Writes.Why = "in the group " + n.GroupName + ", " + state.Writes.Why
+		state.Reads.Why = "in the group " + n.GroupName + ", " + state.Reads.Why
+	}
 	if n.Readiness != nil {
 		state.Problems = n.Readiness()
 	}
