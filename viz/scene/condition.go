@@ -66,14 +66,27 @@ func (b *pen) labelEnd(c *assessment.Condition, label narration.Caption) {
 	if c.Peers.Len < c.Servers.Len {
 		ends[0], ends[1] = ends[1], ends[0]
 	}
+
+	chosen := -1
 	for _, list := range ends {
 		for _, id := range list.IDs() {
 			place := b.p.lay.find(id)
-			if place >= 0 && !b.hasCondition(place) && b.p.servers[place].linkLabel.Text == "" {
+			if place < 0 || b.p.servers[place].linkLabel.Text != "" {
+				continue
+			}
+			if !b.hasCondition(place) {
 				b.p.servers[place].linkLabel = label
 				return
 			}
+
+			// The worst condition is in the headline, so it may hide one of the server itself.
+			if chosen < 0 && c == &b.v.Assessment.Conditions[0] {
+				chosen = place
+			}
 		}
+	}
+	if chosen >= 0 {
+		b.p.servers[chosen].linkLabel = label
 	}
 }
 

@@ -59,7 +59,7 @@ func (b *pen) causeOf(i int) narration.Caption {
 	if c.IsCount && view.seats.shown() {
 		c = narration.Caption{}
 	}
-	if view.linkLabel.Text != "" && c.Tone != narration.Alarming {
+	if view.linkLabel.Text != "" && (c.Tone != narration.Alarming || b.hasCondition(i)) {
 		c = view.linkLabel
 	}
 	return cmp.Or(c, narration.Caption{Text: view.overflow, Tone: narration.Quiet})
