@@ -52,8 +52,8 @@ func (r *Ring) LastBoot(id raft.NodeID) (boot uint32) {
 	return boot
 }
 
-// Restarted adds the server's downtime to the event of its restart. That tells a viewer that the
-// evidence of outages has no gap at this restart.
+// Restarted adds the server's downtime to the event of its restart. A viewer infers from it that no
+// outage around this restart is missing.
 func (w *Witness) Restarted(boot uint32, down observation.Downtime) {
 	defer w.Ring.lock()()
 	k := slices.IndexFunc(w.Ring.events, func(e Event) bool {

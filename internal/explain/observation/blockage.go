@@ -33,7 +33,7 @@ type Blockage struct {
 	Open               bool // it has not ended
 	// Term is the term that the server has led for the whole period, or 0.
 	Term raft.Term
-	// WasDown is set if the period began before the process started.
+	// WasDown is set if the blockage includes the downtime before this process started.
 	WasDown bool
 	Voters  int64 // see GroupState
 }

@@ -51,7 +51,8 @@ type ongoing struct {
 	since, last raft.Time
 }
 
-// trackProblems returns the current problems, with the start times of those in previous.
+// trackProblems adds a start time to each current problem. One that is also in previous keeps its
+// start time, and a new one starts now.
 func trackProblems(now raft.Time, previous []ongoing, current []Problem) (all []ongoing) {
 	for _, p := range current {
 		since := now

@@ -59,7 +59,8 @@ func (r *Server) pendingFor() raft.Time {
 	return r.observed.NoCommit.PendingFor
 }
 
-// explainPending says for how long a leader has committed nothing, and what is known of the cause.
+// explainPending returns the reason for the verdict "cannot commit" while writes are pending at a
+// leader: how long they have waited, and any known cause.
 func (s *Survey) explainPending(leader *Server) string {
 	why := fmt.Sprintf("writes have been pending at the leader for %d s, and it has committed "+
 		"nothing in that time", leader.pendingFor()/raft.Second)

@@ -48,8 +48,8 @@ func (f *File) ReadAlive() (record AliveRecord) {
 	return record
 }
 
-// DowntimeUntil returns the time between the end of the process that left s, and a later record. ok
-// is false if the clock was set back in between.
+// DowntimeUntil returns the time between the end of the process that wrote this record, and the
+// record now. ok is false if the clock was set back in between.
 func (s *AliveRecord) DowntimeUntil(now *AliveRecord) (down observation.Downtime, ok bool) {
 	sameMachineBoot := now.Uptime.Since(s.Uptime) > 0
 	down.AtMost = now.At - s.At

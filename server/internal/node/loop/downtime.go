@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/sysclock"
 )
 
-// aliveRecord returns the record that this process is running now.
+// aliveRecord returns the current content of the file "alive".
 func (n *Node) aliveRecord() historyfile.AliveRecord {
 	record := historyfile.AliveRecord{Process: n.Raft.Boot, At: n.Clock()}
 	if n.SystemClock { // the uptime is unrelated to any other clock

@@ -53,7 +53,7 @@ func (m *Meter) TakeRequests() (writes, reads observation.Requests) {
 	return m.writeCounts.take(), m.readCounts.take()
 }
 
-// countRequest counts a request for TakeRequests.
+// countRequest adds a completed write or read to the counters that TakeRequests returns.
 func (m *Meter) countRequest(r *Request) {
 	counter := &m.writeCounts
 	if isRead(r.Kind) {
@@ -79,7 +79,7 @@ func (r *Request) failure() string {
 
 	var response wire.ErrorBody
 	_ = json.Unmarshal(r.Response, &response)    // the status stands in for a missing text
-	if response.Why == raft.WhyStopping.Name() { // a shutdown has its own condition
+	if response.Why == raft.WhyStopping.Name() { // a shutdown is reported separately
 		return ""
 	}
 	return cmp.Or(response.Error, http.StatusText(r.Status))

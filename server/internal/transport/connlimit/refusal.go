@@ -1,7 +1,7 @@
 package connlimit
 
-// This file tells the server's report why new connections fail. Such a client's request never
-// reaches the API, so no other measurement shows it.
+// This file records why new connections fail, for the server's report. Such a client's request
+// never reaches the API, so no other measurement shows it.
 
 import (
 	"os"

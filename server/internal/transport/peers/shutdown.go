@@ -18,7 +18,8 @@ type shutdowns struct {
 	boots map[raft.NodeID]uint32 // the boot numbers of the peers that have announced theirs
 }
 
-// AnnounceShutdown tells the connected peers that this server is shutting down. It does not wait.
+// AnnounceShutdown notifies the connected peers that this server is shutting down. It does not
+// wait.
 func (p *Peers) AnnounceShutdown() {
 	p.shutdowns.own.Store(true)
 	p.ResendHello()
