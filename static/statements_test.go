@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/condition"
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
@@ -52,12 +53,15 @@ var freeTexts = map[string][]string{
 	"request.retryingUnknown": {"was sent again and is waiting"},
 	"request.redirected":      {"may be sent again"},
 
-	"cause.connections": reasons,
-	"cause.reported":    reasons,
+	"cause.connections":      reasons,
+	"cause.reported":         reasons,
+	"cause.polls":            reasons,
+	"inferred.notResponding": reasons,
 }
 
 // reasons has the examples of {text} for all conditions.
-var reasons = []string{"no answer", "connection refused", assessment.MixedReasons}
+var reasons = []string{"no answer", "connection refused", assessment.MixedReasons,
+	observation.NotReceived, observation.NotConnected, observation.OnlyInbound}
 
 // These match the names of the kinds that hold only for reads, or only for writes.
 var (
@@ -175,14 +179,15 @@ func TestTheRowOfEveryConditionIsTranslated(t *testing.T) {
 	testenv.Slow(t)
 	var texts []string
 	for kind := condition.Kind(1); kind < condition.End; kind++ {
-		row := &kind.Info().Row
+		row, inferred := &kind.Info().Row, &kind.Info().Inferred
 		for _, tense := range [][]string{
-			{"{is}", "is", "{are}", "are", "{cannot}", "cannot"},
-			{"{is}", "was", "{are}", "were", "{cannot}", "could not"},
+			{"{is}", "is", "{are}", "are", "{cannot}", "cannot", "{has}", "has"},
+			{"{is}", "was", "{are}", "were", "{cannot}", "could not", "{has}", "had"},
 		} {
 			fill := strings.NewReplacer(append(tense, "{server}", "S1", "{reporter}", "S1", "{peer}", "S2",
 				"{peers}", "S2 and S3", "{took}", "about 2 s", "{why}", "no answer")...)
-			texts = append(texts, fill.Replace(row.Event), fill.Replace(row.Title), fill.Replace(row.Evidence))
+			texts = append(texts, fill.Replace(row.Event), fill.Replace(row.Title), fill.Replace(row.Evidence),
+				fill.Replace(inferred.Event), fill.Replace(inferred.Evidence))
 		}
 	}
 	checkTranslated(t, "episodes.txt", slices.DeleteFunc(texts, func(text string) bool { return text == "" }))

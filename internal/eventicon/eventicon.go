@@ -20,7 +20,8 @@ const (
 
 // The icons for faults and for recovery from them.
 const (
-	Kill      = "kill"  // for example, a server crashes, shuts down or cannot start
+	Kill      = "kill" // for example, a server crashes, shuts down or cannot start
+	Restart   = "restart"
 	Pause     = "pause" // a server is paused or resumed, or its process has stalled
 	Cut       = "cut"
 	Heal      = "heal"

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
@@ -19,6 +18,7 @@ import (
 const (
 	pollInterval   = 250 * time.Millisecond // the Raft status
 	factsInterval  = 2 * time.Second        // the database size and alarms
+	scrapeInterval = 2 * time.Second        // the metrics
 	listInterval   = 3 * time.Second        // the member list
 	requestTimeout = time.Second            // for each request
 	contactTimeout = 5 * time.Second        // for the first response when attaching
@@ -92,10 +92,12 @@ type Cluster struct {
 	members    []etcd.Member
 	// listed is false until the member list has been read. Until then, members contains only the
 	// IDs that appeared in status responses.
-	listed      bool
-	states      map[etcd.ID]*memberState
-	pollers     map[string]*poller // by URL
-	printedTerm raft.Term          // the last term whose leader was printed
+	listed       bool
+	states       map[etcd.ID]*memberState
+	pollers      map[string]*poller // by URL
+	printedTerm  raft.Term          // the last term whose leader was printed
+	metricsPorts []*metricsPort
+	terminal     terminal
 }
 
 // ServeHTTP streams the cluster's events to a browser client over a websocket. It does not
@@ -116,31 +118,6 @@ func (c *Cluster) Close() {
 
 // Title returns a description of the cluster's software and the sampling rate.
 func (c *Cluster) Title() string { return c.title }
-
-// metrics fetches a member's /metrics. It never uses a load balancer's URL, because the response
-// does not identify its sender and could then come from any member.
-func (c *Cluster) metrics(ctx context.Context, m trace.Member) ([]byte, error) {
-	at := make(chan string, 1)
-	c.do(func() {
-		for id, s := range c.states {
-			if w := s.source; c.model.nodes[id] == m.ID && w != nil && w.detailed.Load() &&
-				!w.balanced() {
-				at <- w.at
-				return
-			}
-		}
-		at <- ""
-	})
-	select {
-	case url := <-at:
-		if url == "" {
-			return nil, fmt.Errorf("the metrics of %v are not visible from here", m.ID)
-		}
-		return c.etcd.Metrics(ctx, url)
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-}
 
 // do schedules f to run on the loop goroutine. It does not wait for f.
 func (c *Cluster) do(f func()) {

@@ -72,7 +72,7 @@ func (m *mock) answer(i int, w http.ResponseWriter, r *http.Request) {
 			http.NotFound(w, r)
 			return
 		}
-		_, _ = io.WriteString(w, `{"cmdline":["etcd"],"raft.status":`+status(&found)+`}`)
+		_, _ = io.WriteString(w, `{"cmdline":["etcd"],"raft.status":`+debugVars(&found)+`}`)
 	case "/v3/maintenance/status":
 		fmt.Fprintf(w, `{"header":{"cluster_id":"9", "member_id":"%d", "revision":"1", `+
 			`"raft_term":"2"}, "version":"3.7.4", "dbSize":"20480", "leader":"%d", "raftIndex":"%d", `+
@@ -80,7 +80,8 @@ func (m *mock) answer(i int, w http.ResponseWriter, r *http.Request) {
 			found.Lead,
 			found.Commit, found.Term, found.Applied)
 	case "/metrics":
-		_, _ = io.WriteString(w, "process_resident_memory_bytes 5e7\n")
+		fmt.Fprintf(w, "etcd_server_id{server_id=\"%v\"} 1\nprocess_resident_memory_bytes 5e7\n",
+			found.ID)
 	case "/v3/cluster/member/list":
 		_, _ = io.WriteString(w, `{"header":{"cluster_id":"9"}, "members":[`+m.members()+`]}`)
 	case "/v3/maintenance/transfer-leadership", "/v3/cluster/member/add",
@@ -96,8 +97,8 @@ func (m *mock) answer(i int, w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// status encodes r in the format of etcd's /debug/vars.
-func status(r *etcd.Raft) string {
+// debugVars encodes r in the format of etcd's /debug/vars.
+func debugVars(r *etcd.Raft) string {
 	var progress []string
 	for id, g := range r.Progress {
 		progress = append(progress, fmt.Sprintf(`"%v":{"match":%d,"next":%d,"state":"%s"}`, id,

@@ -5,7 +5,7 @@
 //
 // The files are grouped by the kind of cluster:
 //
-//	etcd_*.go     etcd: polling, relayed messages and commands
+//	etcd_*.go     etcd: polling, metrics, conditions, relayed messages and commands
 //	product*.go   Consul, Nomad, Vault and rqlite, polled through their HTTP APIs
 //	adapter*.go   user programs that embed package adapter and stream their own events
 //

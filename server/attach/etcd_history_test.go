@@ -3,6 +3,7 @@ package attach
 import (
 	"context"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 
@@ -26,6 +27,12 @@ func TestAPageOfAnEtcdBeginsWithWhatHappenedBefore(t *testing.T) {
 	m.set(1, false, two)
 	until(t, c, "the next leader", func(s *trace.State) bool { return node(s, 2).Role == raft.Leader })
 
+	awaitAsides(t, c, `"node":2,"icon":"leader"`, `"memory":5`)
+}
+
+// awaitAsides connects like a browser, and waits until the history and the metrics contain all parts.
+func awaitAsides(t *testing.T, c *Cluster, parts ...string) {
+	t.Helper()
 	s := httptest.NewServer(c)
 	defer s.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
@@ -43,8 +50,8 @@ func TestAPageOfAnEtcdBeginsWithWhatHappenedBefore(t *testing.T) {
 	})
 	r.Hello("")
 	r.Open("")
-	for told := ""; !strings.Contains(told, `"node":2,"icon":"leader"`) ||
-		!strings.Contains(told, `"memory":5`); {
+	told := ""
+	for slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(told, part) }) {
 		kind, text, err := conn.Read(ctx)
 		if err != nil {
 			t.Fatalf("the page was told %s, and then: %v", told, err)

@@ -149,6 +149,10 @@ func openEtcd(ctx context.Context, cfg Config) (*Cluster, error) {
 	c.continuity = newContinuity(pollInterval, cfg.pollTimeout())
 	c.model.managed = cfg.Host != nil || len(cfg.Relays) > 0
 
+	for _, at := range etcd.MetricsURLs(ctx) {
+		c.metricsPorts = append(c.metricsPorts, &metricsPort{at: at})
+	}
+
 	discover := c.discover
 	if len(cfg.Relays) > 0 {
 		for _, r := range cfg.Relays {
@@ -174,11 +178,13 @@ func openEtcd(ctx context.Context, cfg Config) (*Cluster, error) {
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.hub = hub.New(hub.Config{Cluster: uuid.NewSHA1(uuid.NameSpaceOID, []byte("etcd "+name)),
 		Engine: "etcd", Title: c.title, Build: cfg.Build, Tapped: c.relays != nil, May: c.mayAct,
-		Act: c.act, Metrics: c.metrics, Caps: c.capabilities(), Log: cfg.Log})
+		Act: c.act, Caps: c.capabilities(), Log: cfg.Log})
 
 	c.listed = members != nil
 	c.setMembers(members)
 	c.wait.Go(c.loop)
 	c.wait.Go(func() { c.refresh(members != nil) })
+	c.wait.Go(c.scrapeMembers)
+	c.wait.Go(func() { every(c.ctx, printInterval, nil, func() { c.do(c.printConditions) }) })
 	return c, nil
 }

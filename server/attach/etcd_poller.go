@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
@@ -118,6 +119,9 @@ func (w *poller) pollRaft() {
 		w.several.Store(s.balanced())
 		w.report(func() {
 			w.polled, w.visible, w.err = true, visible, err
+			if hints.TimedOut(err) {
+				w.c.handleTimeout(w)
+			}
 			w.c.reconcile()
 		})
 	})

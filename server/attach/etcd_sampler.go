@@ -34,6 +34,7 @@ const (
 type sample struct {
 	raft   etcd.Raft
 	status *etcd.Status // nil if the sample comes from /debug/vars
+	took   time.Duration
 }
 
 // pollFunc fetches one sample, using the given client's connections.
@@ -133,7 +134,9 @@ func (s *sampler) request(ctx context.Context, r *round, f pollFunc, conns ...*c
 	results := make(chan result, len(conns))
 	for _, conn := range conns {
 		go func() {
+			began := time.Now()
 			got, err := f(ctx, conn.Client)
+			got.took = time.Since(began)
 			results <- result{conn, got, err}
 		}()
 	}

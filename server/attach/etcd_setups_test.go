@@ -305,6 +305,7 @@ func (in *installation) healthy(setups ...setup) {
 		for _, line := range v.terminal() {
 			switch {
 			case leads.MatchString(line), s.limited && strings.Contains(line, "less detail"):
+			case strings.Contains(line, "Without the metrics of"): // load balancers and gRPC-only ports
 			case s.visible < 3 && strings.Contains(line, "is not visible from here") &&
 				(s.limited || strings.Contains(line, "--member m")):
 				hidden++

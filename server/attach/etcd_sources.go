@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -29,6 +30,16 @@ type memberState struct {
 	lastAt string       // the URL of the last response; empty if there was none
 	facts  []trace.Fact // from the last status
 	reason string       // the last printed reason why the member is not visible, or ""
+
+	// These fields are the input of the rules; see inference.Sample.
+	errors                  []string
+	latencies               []raft.Time
+	respondedAt, leadsSince raft.Time
+}
+
+// pollerOf returns the poller at which a member last responded or is expected, or nil.
+func (c *Cluster) pollerOf(s *memberState) *poller {
+	return cmp.Or(c.pollers[s.lastAt], c.pollers[s.at])
 }
 
 // handleStatus stores a member's version, database size and alarms, and records whether the
@@ -38,7 +49,16 @@ func (c *Cluster) handleStatus(w *poller, status *etcd.Status) {
 	c.id = cmp.Or(c.id, cluster)
 	w.foreign = cluster != c.id
 	if s := c.states[etcd.ID(status.Header.Member)]; s != nil && !w.foreign {
-		s.facts = facts(status)
+		s.facts, s.errors = facts(status), status.Errors
+	}
+}
+
+// handleTimeout records a poll that has timed out as a slow poll of the member at its URL.
+func (c *Cluster) handleTimeout(w *poller) {
+	for _, s := range c.states {
+		if s.lastAt == w.at && !w.balanced() {
+			s.latencies = append(s.latencies, raft.Time(c.cfg.pollTimeout().Microseconds()))
+		}
 	}
 }
 
@@ -78,7 +98,8 @@ func (c *Cluster) handleSample(w *poller, got sample) {
 		return
 	}
 
-	s.lastAt = w.at
+	s.lastAt, s.respondedAt = w.at, timestamp(time.Now())
+	s.latencies = append(s.latencies, raft.Time(got.took.Microseconds()))
 	if s.reason != "" {
 		s.reason = ""
 		c.printf("%s answers", c.name(m))
@@ -98,6 +119,12 @@ func (c *Cluster) publish(m *etcd.Member, s *memberState, r *etcd.Raft) {
 	if d := c.model.views[node]; d != nil {
 		before = d.sample
 	}
+	if r.Lead != r.ID {
+		s.leadsSince = 0
+	} else if before.Lead != r.ID {
+		s.leadsSince = s.respondedAt
+	}
+
 	events := c.model.observe(*r)
 	c.hub.Found(append(events, c.model.setFacts(node, all)...)...)
 	c.printLeader(r, &before)
@@ -210,7 +237,7 @@ func (c *Cluster) checkSource(m *etcd.Member) {
 	// The Host already prints a line when one of its processes is down or has not started yet.
 	hostKnows := c.cfg.Host != nil && (c.model.views[node] == nil || c.model.down(node))
 	c.hub.Found(c.model.notVisible(node, reason, remedy)...)
-	if reason == s.reason || hostKnows {
+	if reason == s.reason || hostKnows || c.terminal.explainsGaps(node) {
 		return
 	}
 
@@ -234,7 +261,7 @@ func (c *Cluster) whyNotVisible(m *etcd.Member, s *memberState) (reason, remedy 
 		remedy = memberFlag(cmp.Or(m.Name, m.ID.String()))
 	}
 
-	w := cmp.Or(c.pollers[s.lastAt], c.pollers[s.at])
+	w := c.pollerOf(s)
 	switch {
 	case w == nil:
 	case w.err != nil:

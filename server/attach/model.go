@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/downcause"
+	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -37,6 +38,8 @@ type model struct {
 	reporter    raft.NodeID         // the etcd leader whose follower progress is shown; 0 for none
 	lagging     map[raft.NodeID]int // consecutive leader samples in which each follower lagged
 
+	inferences inferences
+
 	// The fields below are only used with relays.
 	inFlight map[*tap.Message]trace.EventID // snapshots that are still being transferred
 	paused   map[raft.NodeID]bool
@@ -60,7 +63,9 @@ func newModel(boot uint32) *model {
 		downReasons: map[raft.NodeID]string{}, visibility: map[raft.NodeID]*visibility{},
 		lagging:  map[raft.NodeID]int{},
 		inFlight: map[*tap.Message]trace.EventID{}, paused: map[raft.NodeID]bool{},
-		queued: map[raft.NodeID][]trace.EventID{}, tallies: map[raft.NodeID]tally{}}
+		queued: map[raft.NodeID][]trace.EventID{}, tallies: map[raft.NodeID]tally{},
+		inferences: inferences{reports: map[raft.NodeID]string{},
+			witnesses: map[raft.NodeID]*history.Witness{}}}
 }
 
 // nextID returns the ID for a member's next event.
@@ -237,6 +242,11 @@ func (p *model) sampledState(id raft.NodeID, d *memberView) trace.NodeState {
 	}
 	n.Log = p.log.slice(d.base, max(n.Commit, p.log.matched[r.ID]))
 	n.SavedTerm, n.SavedVote, n.SavedLast = n.Term, n.Vote, n.Log.Last()
+	if p.hasStuckDisk(id) {
+		// Raft goes on accepting entries in memory. It hands them to etcd only once they are saved.
+		saved := p.log.slice(d.base, min(max(n.Applied, d.base), n.SavedLast.Index))
+		n.SavedLast = saved.Last()
+	}
 	return n
 }
 

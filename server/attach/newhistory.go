@@ -1,6 +1,8 @@
 package attach
 
 import (
+	"time"
+
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -10,6 +12,7 @@ import (
 func (c *Cluster) beginHistory(why string) {
 	text, _ := world.Sentence(&trace.Event{Body: trace.NewHistory{Why: why}}, nil)
 	c.printf("%s", text)
+	c.hub.Found(c.model.flushHistory(timestamp(time.Now()), nil)...)
 	c.hub.BeginHistory(why)
 	boot, managed := c.model.boot, c.model.managed
 	for _, id := range c.model.lastEvent {

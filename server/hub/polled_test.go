@@ -53,3 +53,15 @@ func TestWhatWasFoundAtServersWithoutStreamsIsShown(t *testing.T) {
 		return <-n == 1
 	})
 }
+
+func TestFoundMetricsAreBounded(t *testing.T) {
+	f := start(t, Config{Engine: "etcd", Members: []trace.Member{{ID: 1}}})
+	for range 2 * maxScrapeRounds {
+		f.hub.FoundMetrics(map[raft.NodeID][]byte{1: []byte("process_resident_memory_bytes 5e7\n")})
+	}
+	rounds := make(chan int)
+	f.hub.do(func() { rounds <- len(f.hub.gauges.rounds) })
+	if n := <-rounds; n != maxScrapeRounds {
+		t.Errorf("the hub keeps %d rounds, want %d", n, maxScrapeRounds)
+	}
+}

@@ -23,8 +23,9 @@ const (
 	scrapeInterval  = 5 * raft.Second
 	scrapeTimeout   = 2 * time.Second
 	maxScrapeBytes  = 2 << 20 // the limit on one node's response
-	maxScrapeRounds = 120     // ten minutes of history
-	maxScrapeNodes  = 32      // further members are not scraped
+	scrapeRetention = 600 * raft.Second
+	maxScrapeRounds = 300 // enough for scrapeRetention with a scrape every 2 s
+	maxScrapeNodes  = 32  // further members are not scraped
 )
 
 // metricSample holds one node's metrics at one point in time, for the charts in the web UI.
@@ -36,6 +37,7 @@ type metricSample struct {
 
 // scraper is the state of the metrics scraping. Only the hub's event loop accesses it.
 type scraper struct {
+	isFed    bool // the hub's owner scrapes; see FoundMetrics
 	inFlight bool
 	next     raft.Time // the earliest time for the next scrape
 	last     map[raft.NodeID]*timeseries.Reading
@@ -46,7 +48,7 @@ type scraper struct {
 // connected that wants the results.
 func (h *Hub) maybeScrape(now raft.Time) {
 	g := &h.gauges
-	if g.inFlight || now < g.next ||
+	if g.isFed || g.inFlight || now < g.next ||
 		!slices.ContainsFunc(h.viewers, func(v *viewer) bool { return v.asides }) {
 		return
 	}
@@ -146,7 +148,7 @@ func (h *Hub) recordScrape(readings map[raft.NodeID]*timeseries.Reading) {
 	}
 
 	g.rounds = append(g.rounds, round)
-	if len(g.rounds) > maxScrapeRounds {
+	for len(g.rounds) > maxScrapeRounds || g.rounds[0][0].At < at-scrapeRetention {
 		g.rounds = slices.Delete(g.rounds, 0, 1)
 	}
 

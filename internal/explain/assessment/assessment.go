@@ -62,6 +62,9 @@ type Source struct {
 	BlindSince raft.Time
 	// Observes is set if some server reports its observations; see Server.Observed.
 	Observes bool
+	// Infers is set instead of Observes if the cluster is polled, so that the reports are the
+	// observer's own inferences.
+	Infers bool
 	// TracksVisitor is set if the run was followed event by event, so that a request without a
 	// receipt is known to come from another client.
 	TracksVisitor bool

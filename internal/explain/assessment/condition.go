@@ -73,10 +73,11 @@ func (a *Assessment) HasKnownFault() bool {
 // assessConditions lists the conditions, the worst first.
 func (m *Assessor) assessConditions(in *Input) {
 	a := &m.result
-	if !a.Source.RealTime || a.Source.Polled || a.Source.InfersProgress || a.Source.Disconnected {
+	lacksEvidence := (a.Source.Polled || a.Source.InfersProgress) && !a.Source.Infers
+	if !a.Source.RealTime || lacksEvidence || a.Source.Disconnected {
 		return
 	}
-	if a.Source.Observes {
+	if a.Source.Observes || a.Source.Infers {
 		m.findFailedLinks()
 		m.findSlowLinks()
 	}
@@ -111,18 +112,23 @@ func (a *Assessment) addProblems(s *Server, in *Input) {
 		if p.Kind == condition.OutOfSync && a.interfered(in, s, p.For) {
 			continue
 		}
+		if p.Kind == condition.NotResponding && s.pollFailure() == "" {
+			continue
+		}
+
 		i := slices.IndexFunc(a.Conditions, func(c Condition) bool {
 			return c.Kind == p.Kind && c.Why == p.Why
 		})
 		if i < 0 {
 			a.addCondition(s, Condition{Kind: p.Kind, Why: p.Why, For: p.For, Count: p.Percent,
-				Window: p.Window})
+				Window: p.Window, Took: p.Took})
 			continue
 		}
 
 		same := &a.Conditions[i]
 		same.Servers.Insert(s.ID)
 		same.For, same.Count = min(same.For, p.For), min(same.Count, p.Percent)
+		same.Took = min(same.Took, p.Took)
 	}
 }
 
@@ -179,9 +185,13 @@ func (a *Assessment) findShutdown(s *Server) {
 	a.addCondition(s, c)
 }
 
-// findRestarts uses the peer that has seen the most restarts of a server.
+// findRestarts uses the peer that has seen the most restarts of a server, or the count of an
+// observer that polls.
 func (a *Assessment) findRestarts(s *Server, in *Input) {
 	c := Condition{Kind: condition.Restarting}
+	if r := s.Observed; r != nil {
+		c.Count, c.Window, c.For = r.Restarts, r.RestartsWithin, r.RestartsWithin
+	}
 	for i := range a.Servers {
 		peer := &a.Servers[i]
 		if l := peer.Observed.Link(s.ID); l != nil && l.Restarts > c.Count {

@@ -24,12 +24,14 @@ type parsedReport struct {
 }
 
 // readReports sets Observed for each running server that has sent a report. The last report of any
-// other server is out of date, except that the log of a paused server stays deleted.
+// other server is out of date, except that the log of a paused server stays deleted. In a polled
+// cluster, the observer also keeps the report of a hidden server up to date.
 func (m *Assessor) readReports(state *trace.State) {
 	a := &m.result
 	for i := range a.Servers {
 		s, text := &a.Servers[i], state.Nodes[i].Fact(observation.FactName)
-		if text == "" || (!s.Runs() && s.Liveness != Paused) {
+		isCurrent := s.Runs() || (a.Source.Polled && s.hidden())
+		if text == "" || (!isCurrent && s.Liveness != Paused) {
 			continue
 		}
 		for len(m.reports) <= i {
@@ -40,15 +42,15 @@ func (m *Assessor) readReports(state *trace.State) {
 		}
 		report := m.reports[i].report
 		s.Disk.LogDeleted = report != nil && report.LogDeleted
-		if !s.Runs() {
+		if !isCurrent || report == nil {
 			continue
 		}
 
 		s.Observed = report
-		if s.Observed != nil && s.Observed.StuckFor > 0 {
+		if report.StuckFor > 0 {
 			s.Disk.Fault = stuckDisk
 		}
-		a.Source.Observes = a.Source.Observes || s.Observed != nil
+		a.Source.Observes, a.Source.Infers = !a.Source.Polled, a.Source.Polled
 	}
 }
 
@@ -89,6 +91,11 @@ func (s *Server) failedLink(peer *Server) *observation.Link {
 // failed. It runs after assessLinks, which blocks the links that were cut on purpose.
 func (a *Assessment) assessContact(state *trace.State) {
 	a.cutOnPurpose = a.Partitioned()
+	if a.Source.Infers {
+		a.assessInferredContact(state)
+		return
+	}
+
 	for i := range a.Servers {
 		s := &a.Servers[i]
 		if a.peersSawShutdown(s, state.Nodes[i].Boot) {
@@ -108,22 +115,35 @@ func (a *Assessment) assessContact(state *trace.State) {
 		return
 	}
 
-	outnumbered := a.Count(a.Voters(), func(s *Server) bool { return s.Unreachable }).Enough() ||
-		!a.Count(a.Voters(), func(s *Server) bool { return !s.Unreachable }).Enough()
+	isOutnumbered := a.isOutnumbered()
 	for i := range a.Servers {
-		s := &a.Servers[i]
-		// If too few servers are left, it is more likely that the observer's own side is cut off.
-		if s.Unreachable && outnumbered && !a.RefusesAll(s) {
+		if s := &a.Servers[i]; s.Unreachable && isOutnumbered && !a.RefusesAll(s) {
 			s.Obscurity, s.Cause = NotVisible, causeNoEvents
 		}
+	}
+
+	a.blockFailedLinks()
+	a.assessHiddenLeader()
+}
+
+// isOutnumbered reports whether so many voters are unreachable that it is more likely that the
+// observer's own side is cut off.
+func (a *Assessment) isOutnumbered() bool {
+	return a.Count(a.Voters(), func(s *Server) bool { return s.Unreachable }).Enough() ||
+		!a.Count(a.Voters(), func(s *Server) bool { return !s.Unreachable }).Enough()
+}
+
+// blockFailedLinks blocks each failed link that carries no messages.
+func (a *Assessment) blockFailedLinks() {
+	for i := range a.Servers {
 		for j := range a.Servers {
-			if peer := &a.Servers[j]; !peer.Unreachable && s.failedLink(peer) != nil {
+			s, peer := &a.Servers[i], &a.Servers[j]
+			l := s.failedLink(peer)
+			if l != nil && l.Why != observation.OnlyInbound && !peer.Unreachable {
 				a.block(s, peer)
 			}
 		}
 	}
-
-	a.assessHiddenLeader()
 }
 
 // peersSawShutdown reports whether a server has shut down, although its own last events have not
@@ -188,6 +208,9 @@ func (a *Assessment) assessHiddenLeader() {
 // RefusesAll reports whether a server is unreachable, and its address refuses every connection.
 // That usually means that its process is not running.
 func (a *Assessment) RefusesAll(s *Server) bool {
+	if a.Source.Infers {
+		return s.Unreachable && s.pollFailure() == observation.Refused
+	}
 	return s.Unreachable && !s.Answers &&
 		!a.failsWith(s, func(why string) bool { return why != observation.Refused })
 }

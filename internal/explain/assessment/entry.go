@@ -148,7 +148,7 @@ func (a *Assessment) Lag(s *Server) (lag raft.Index, ok bool) {
 
 	agrees := shared == last
 	last = shared
-	if !a.Source.Polled && !a.Source.InfersProgress {
+	if (!a.Source.Polled && !a.Source.InfersProgress) || s.Disk.Stuck() {
 		last = min(shared, max(s.Saved, s.Base.Index))
 	}
 	if agrees && a.Source.RealTime && !s.IsDown() { // the leader's report can be newer than its own

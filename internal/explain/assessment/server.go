@@ -74,7 +74,8 @@ type Server struct {
 	// Answers is set if its events do not arrive, but it answers the observer's own requests.
 	Unreachable, Answers bool
 	// Observed is what a real server reports about its process, disk and links. It is nil if the
-	// server is not running, or is of a version or a product that does not report them.
+	// server is not running, or is of a version or a product that does not report them. For a
+	// polled server, it is what the observer has inferred; see Source.Infers.
 	Observed *observation.Report
 
 	// Current is set if the fields below describe the present. They describe the last known state
@@ -194,8 +195,12 @@ func (a *Assessment) assessServer(s *Server, n *trace.NodeState, own raft.Config
 	}
 
 	a.VotersDisputed = a.VotersDisputed || (s.OtherVoters && s.Runs() && s.Member())
-	a.Source.Partial = a.Source.Partial || s.Obscurity == NotVisible ||
-		n.Fact(trace.FactSuffrage) != ""
+	a.Source.Partial = a.Source.Partial || s.limitsView(n)
+}
+
+// limitsView reports whether a server keeps the observer from counting a majority itself.
+func (s *Server) limitsView(n *trace.NodeState) bool {
+	return s.Obscurity == NotVisible || n.Fact(trace.FactSuffrage) != ""
 }
 
 // sameIDs is like slices.Equal, but is fast for a slice and itself. Most servers share one decoded

@@ -10,16 +10,26 @@ type Kind uint8
 const (
 	// LogDeleted: the log files of the servers were deleted, so each loses its data when it stops.
 	LogDeleted Kind = iota + 1
+	// CorruptAlarm and NoSpaceAlarm: etcd has an active alarm that names the servers.
+	CorruptAlarm
+	NoSpaceAlarm
 	// Restarting: the peer in Peers has seen the server restart Count times within Window.
 	Restarting
 	// NotResponding: no other server can connect to the servers, and their events do not arrive.
 	// Peers have tried, and Why is the reason.
 	NotResponding
-	ShutDown  // it has reported its shutdown, and has not restarted
+	ShutDown // it has reported its shutdown, and has not restarted
+	// Defragmenting: it is rewriting its database, and cannot apply entries or serve reads.
+	Defragmenting
 	DiskStuck // a write to its disk has not finished
 	DiskFull
 	// LinkDown: Peers cannot connect to the servers, for the reason Why.
 	LinkDown
+	// Unheard: the leader receives no messages from it. Its metrics are not visible, so the cause
+	// may be the link or the server.
+	Unheard
+	// LosesKeepAlives: one of the links to it has failed, and it is not known which one.
+	LosesKeepAlives
 	// NotReady: it fails its readiness check for the reason Why, which lies outside Raft.
 	NotReady
 	// Refusing: it has recently been unable to accept connections, for the reason Why.
@@ -42,6 +52,8 @@ const (
 	LinkSlow
 	// RepliesSlow is like LinkSlow, but it is not known whether the servers' processes stall.
 	RepliesSlow
+	// PollsSlow: many of the observer's requests to it take at least Took, for an unknown reason.
+	PollsSlow
 	// Behind: it lacks entries that the leader in Peers has committed, and no other condition
 	// explains that.
 	Behind
@@ -70,20 +82,56 @@ var kinds = [End]Info{
 		Long:  "The log files of {servers} were deleted.",
 		Short: "Log files deleted", Detail: "loses its data when it stops"},
 
+	CorruptAlarm: {Name: "corruptAlarm", Unreliable: true,
+		Title: "etcd has a CORRUPT alarm for {servers}",
+		Long: "The CORRUPT alarm for {servers} is etcd's signal that the members' data differs. " +
+			"Reads and writes are refused until it is disarmed.",
+		Short: "CORRUPT alarm", Detail: "reads and writes are refused",
+		Row: Row{Stored: "corruptAlarm", Icon: eventicon.Down,
+			Event: "has a CORRUPT alarm",
+			Title: "etcd {has} a CORRUPT alarm for {server}."}},
+
+	NoSpaceAlarm: {Name: "noSpaceAlarm", Unreliable: true,
+		Title: "etcd has a NOSPACE alarm for {servers}",
+		Long: "The NOSPACE alarm for {servers} is etcd's signal that a database has reached its " +
+			"quota. New data is refused until it is disarmed.",
+		Short: "NOSPACE alarm", Detail: "new data is refused",
+		Row: Row{Stored: "noSpaceAlarm", Icon: eventicon.Down,
+			Event: "has a NOSPACE alarm",
+			Title: "etcd {has} a NOSPACE alarm for {server}."}},
+
 	Restarting: {Name: "restarting", Unreliable: true,
 		Title: "{servers} has restarted repeatedly",
 		Long:  "{peers} has seen {servers} restart {number} times in the last {window}.",
-		Short: "Restarting", Detail: "{number} times in {window}"},
+		Short: "Restarting", Detail: "{number} times in {window}",
+		Inferred: Inferred{
+			Long: "The process of {servers} has started at least {number} times in the last " +
+				"{window}."}},
 
 	NotResponding: {Name: "notResponding", Unreliable: true,
 		Title: "{servers} {is|are} not responding",
 		Long:  connectionsFail,
-		Short: "Unreachable for {age}", Detail: "from {peers}: {text}"},
+		Short: "Unreachable for {age}", Detail: "from {peers}: {text}",
+		Row: Row{Stored: "notResponding", Icon: eventicon.Down, Cause: Interrupts,
+			Event: "does not respond: {why}",
+			Title: "{server} {is} not responding."},
+		Inferred: Inferred{
+			Long:     "No visible member receives messages from {servers}.",
+			Detail:   "from here: {text}",
+			Evidence: "Seen from here: {why}."}},
 
 	ShutDown: {Name: "shutDown", Unreliable: true,
 		Title: "{servers} has shut down",
 		Long:  "{servers} has shut down, and has not restarted.",
 		Short: "Shut down"},
+
+	Defragmenting: {Name: "defragmenting", Unreliable: true,
+		Title: "{servers} {is|are} being defragmented",
+		Long:  "Requests to {servers} wait until the defragmentation has finished.",
+		Short: "Defragmenting", Detail: "its requests wait",
+		Row: Row{Stored: "defragmenting", Icon: eventicon.Late, Cause: Hinders,
+			Event: "is being defragmented",
+			Title: "{server} {is} being defragmented."}},
 
 	DiskStuck: {Name: "diskStuck", Unreliable: true,
 		Title: "The disk of {servers} is stuck",
@@ -91,7 +139,12 @@ var kinds = [End]Info{
 		Short: "Stuck disk", Detail: "one write pending for {age}",
 		Row: Row{Stored: "diskStuck", Icon: eventicon.Late, Cause: Blocks,
 			Event: "waits for a write to its disk",
-			Title: "The disk of {server} {is} stuck."}},
+			Title: "The disk of {server} {is} stuck."},
+		Inferred: Inferred{
+			Long: "{servers} has work waiting, but has finished no fsync and sent no message " +
+				"for {age}.",
+			Detail: "no fsync for {age}",
+			Event:  "has work waiting, but finishes no fsync"}},
 
 	DiskFull: {Name: "diskFull", Unreliable: true,
 		Title: "The disk of {servers} is full",
@@ -108,7 +161,25 @@ var kinds = [End]Info{
 		Row: Row{Stored: "linkDown", Icon: eventicon.Down, Cause: Blocks,
 			Event:    "cannot connect to {peer}: {why}",
 			Title:    "{server} {cannot} reach {peers}.",
-			Evidence: reported}},
+			Evidence: reported},
+		Inferred: Inferred{Evidence: "Seen in the metrics: {why}."}},
+
+	Unheard: {Name: "unheard", Unreliable: true,
+		Title: "{servers} {is|are} not responding to the leader",
+		Long:  "The leader sends messages to {servers}, but receives none.",
+		Short: "No response for {age}", Detail: "to the leader",
+		Row: Row{Stored: "unheard", Icon: eventicon.Down,
+			Event: "is not responding to the leader",
+			Title: "{server} {is} not responding to the leader."}},
+
+	LosesKeepAlives: {Name: "losesKeepAlives", Unreliable: true,
+		Title: "A link to {servers} loses messages",
+		Long: "Some keep-alive messages to {servers} do not arrive. The metrics do not show " +
+			"which member sent them.",
+		Short: "Messages lost for {age}", Detail: "from an unknown member",
+		Row: Row{Stored: "losesKeepAlives", Icon: eventicon.Cut,
+			Event: "does not receive all keep-alive messages",
+			Title: "{server} {is} not receiving all keep-alive messages."}},
 
 	NotReady: {Name: "notReady", Unreliable: true,
 		Title: "{servers} {is|are} not ready",
@@ -141,7 +212,13 @@ var kinds = [End]Info{
 	CatchingUp: {Name: "catchingUp", Unreliable: true,
 		Title: "{servers} is catching up",
 		Long:  "{peers} is sending {servers} a snapshot of {bytes}.",
-		Short: "Catching up", Detail: "a snapshot of {bytes}"},
+		Short: "Catching up", Detail: "a snapshot of {bytes}",
+		Row: Row{Stored: "catchingUp", Icon: eventicon.Late,
+			Event: "is receiving a snapshot",
+			Title: "{server} {is} receiving a snapshot."},
+		Inferred: Inferred{
+			Long:   "A snapshot is being sent to {servers}.",
+			Detail: "from a snapshot"}},
 
 	WritesFail: {Name: "writesFail", Unreliable: true,
 		Title: "Some writes have failed",
@@ -170,7 +247,8 @@ var kinds = [End]Info{
 		Row: Row{Stored: "diskSlow", Icon: eventicon.Late, Cause: Hinders,
 			Event:    "reports that fsyncs take {took}",
 			Title:    "The disk of {server} {is} slow.",
-			Evidence: "The slow fsyncs took {took}."}},
+			Evidence: "The slow fsyncs took {took}."},
+		Inferred: Inferred{Event: "has fsyncs that take {took}"}},
 
 	DiskWritesSlow: {Name: "diskWritesSlow",
 		Title: "The disk of {servers} is slow",
@@ -188,12 +266,27 @@ var kinds = [End]Info{
 		Row: Row{Stored: "linkSlow", Icon: eventicon.Late, Cause: Hinders,
 			Event:    "reports that round trips to {peer} take {took}",
 			Title:    "Network round trips from {server} to {peers} {are} slow.",
-			Evidence: "Round trips from {reporter} to {peer} took {took}."}},
+			Evidence: "Round trips from {reporter} to {peer} took {took}."},
+		Inferred: Inferred{
+			Long: "A round trip from {peers} to {servers} took {about|up to} {took} in etcd's " +
+				"latest average, which it updates every 30 s.",
+			Event:    "has round trips to {peer} that take {took}",
+			Evidence: "In etcd's moving average, they took {took}."}},
 
 	RepliesSlow: {Name: "repliesSlow", OfLinks: true,
 		Title: "{servers} {responds|respond} slowly to {peers}",
 		Long:  roundTripTakes,
 		Short: "Slow responses for {age}", Detail: roundTripDetail},
+
+	PollsSlow: {Name: "pollsSlow",
+		Title: "{servers} {responds|respond} slowly",
+		Long: "Many requests from here to {servers} take {took} or longer. The cause is not " +
+			"known.",
+		Short: "Slow responses for {age}", Detail: "{took} or longer",
+		Row: Row{Stored: "pollsSlow", Icon: eventicon.Late, Cause: Hinders,
+			Event:    "responds slowly",
+			Title:    "{server} {is} slow to respond.",
+			Evidence: "The slow requests from here took {took} or longer."}},
 
 	Behind: {Name: "behind", Unreliable: true,
 		Title: "{servers} is behind the leader",
@@ -211,5 +304,6 @@ var kinds = [End]Info{
 	Restarted: {Name: "restarted",
 		Title: "{servers} has restarted",
 		Long:  "{peers} has seen {servers} restart in the last {window}.",
-		Short: "Restarted", Detail: "in the last {window}"},
+		Short: "Restarted", Detail: "in the last {window}",
+		Inferred: Inferred{Long: "The process of {servers} started in the last {window}."}},
 }

@@ -95,6 +95,7 @@ func (g *grouper) clip(e *Event) {
 	}
 	n := g.State.Node(e.Node)
 	heard := n != nil && n.Alive && !n.Silent && !n.Paused && uint64(n.Boot) == e.ID[1]
+	heard = heard || e.Polled // the observer itself is the reporting process
 	if e.Until > g.Now || (e.Open && heard && !g.Disconnected) {
 		e.Until, e.Open = g.Now, true
 	}
@@ -155,6 +156,8 @@ func (p *Episode) includes(e *Event) bool {
 		return slices.Contains(p.Servers, e.Peer) || (p.Concerns(e.Peer) && p.Concerns(e.Node))
 	case e.Kind == Silent && p.Kind == Stopped: // the silence after a known stop is no news
 		return p.Servers[0] == e.Node && p.overlaps(e.At, e.At)
+	case e.isPolledSymptom() && first.Polled && p.Title != "" && p.Kind != Elected:
+		return slices.Contains(p.Servers, e.Node) && p.overlaps(e.At, e.At)
 	case e.topic() == doubt && p.Kind == Started: // normal for a server without data
 		return (p.Concerns(e.Peer) || p.Concerns(e.Node)) && e.At >= p.At &&
 			e.At <= p.Until+seriesGap

@@ -272,7 +272,12 @@ func (g *grouper) cause(p *Episode) string {
 			earliest = p.Outage.Previous
 		}
 
-		isInOutage := c.From <= p.At+margin/4 && c.Until >= earliest
+		latestStart := p.At + margin/4
+		if c.Events[0].Polled { // a poll finds a condition only some time after its start
+			latestStart = p.At + margin
+		}
+
+		isInOutage := c.From <= latestStart && c.Until >= earliest
 		if !isInOutage || c.cause == "" || !slices.Contains(c.Servers, old) {
 			continue
 		}
@@ -287,6 +292,11 @@ func (g *grouper) cause(p *Episode) string {
 			p.Until = max(p.Until, found.Until)
 			g.extended(p)
 			g.remove(found)
+		}
+		if found.Events[0].is(condition.NotResponding) && found.From > p.At-margin/4 {
+			// No election timeout has passed, so it may have handed over while it was shutting
+			// down.
+			return say.Textf("%v stopped responding at about the same time.", old)
 		}
 		return found.cause
 	}

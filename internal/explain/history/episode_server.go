@@ -247,9 +247,15 @@ func (g *grouper) describeCondition(p *Episode, title string) {
 		p.Text = "This began " + about(g.Now-p.At) + " ago."
 		if isRepeated {
 			p.Text = "This first happened " + about(g.Now-p.At) + " ago, and has recurred."
+		} else if first.Polled { // polls find a condition only after a delay
+			p.Text = "This was first seen " + about(g.Now-p.At) + " ago."
 		}
 	case isRepeated:
 		p.Text = "This happened repeatedly over " + about(length) + "."
+	case first.Polled && length < raft.Millisecond:
+		p.Text = "This was seen only once."
+	case first.Polled:
+		p.Text = "This was seen for " + about(length) + "."
 	case first.Open: // nobody has observed its end
 		p.Text = "This lasted at least " + status.RoundSpan(length) + "."
 	default:
@@ -290,5 +296,5 @@ func (e *Event) evidence() string {
 	if observation.IsMessage(why) {
 		why = verbatim.Mark(why)
 	}
-	return e.fill(e.condition().Info().Row.Evidence, why)
+	return e.fill(e.row().Evidence, why)
 }

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/eventicon"
@@ -32,7 +33,8 @@ type Event struct {
 	Kind Kind `json:"kind,omitempty"`
 	// Revision grows whenever the event is amended. The highest revision replaces all others.
 	Revision int64 `json:"revision,omitempty"`
-	// Polled is set if the event was found by polling, so that it happened some time before At.
+	// Polled is set if the event was found by polling, so that it happened some time before At. A
+	// condition that has it set was inferred by the observer.
 	Polled bool        `json:"polled,omitempty"`
 	Peer   raft.NodeID `json:"peer,omitempty"`
 	Why    string      `json:"why,omitempty"`
@@ -87,6 +89,17 @@ const (
 // condition returns the kind of condition that an event records, or 0. Such an event has the fields
 // of an observation.Finding, and lasts from At to Until.
 func (e *Event) condition() condition.Kind { return condition.Stored(string(e.Kind), e.Why) }
+
+// row returns how the history shows the condition that an event records.
+func (e *Event) row() condition.Row {
+	info := e.condition().Info()
+	row := info.Row
+	if e.Polled {
+		row.Event = cmp.Or(info.Inferred.Event, row.Event)
+		row.Evidence = cmp.Or(info.Inferred.Evidence, row.Evidence)
+	}
+	return row
+}
 
 // KindOf returns the kind of the events that record a kind of condition.
 func KindOf(kind condition.Kind) Kind { return Kind(kind.Info().Row.Stored) }

@@ -53,6 +53,13 @@ func (e *Event) topic() topic {
 
 func (e *Event) isElection() bool { return e.topic() == election }
 
+// isPolledSymptom reports whether the event says that a polled server does not respond, to the
+// observer or to the leader, or that it lists an alarm.
+func (e *Event) isPolledSymptom() bool {
+	isBad := e.Icon == eventicon.Down || e.Icon == eventicon.Follower
+	return e.Polled && e.Kind == Other && isBad
+}
+
 // isFault reports whether the event is a fault or a change that can cause an outage.
 func (e *Event) isFault() bool {
 	switch e.topic() {

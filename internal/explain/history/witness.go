@@ -17,6 +17,8 @@ const seriesGap = 60 * raft.Second
 // which a hub does not. It is not safe for concurrent use.
 type Witness struct {
 	Ring *Ring
+	// polls is set if the findings are the inferences of an observer; see ReportInferred.
+	polls bool
 
 	term        raft.Term // the server's current term
 	workingTerm raft.Term // the last term in which it has seen an entry of that term commit
@@ -100,11 +102,13 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 			c.earlierTimes, c.earlierTook, c.writtenAt = max(c.Times, 1), c.Took, 0
 		default:
 			*c = tracked{term: w.term, Event: Event{ID: IDOf(id), Node: id.Node, Kind: c.Kind,
-				Peer: c.Peer}}
+				Peer: c.Peer, Polled: w.polls}}
 		}
 
+		// An observer does not save its events, so it can afford to keep their figures current.
+		took := c.Took
 		c.update(now, f)
-		if c.isDue(now) {
+		if c.isDue(now) || (w.polls && c.Took != took) {
 			w.write(c, now)
 		}
 	}
@@ -117,6 +121,14 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 			w.write(c, now)
 		}
 	}
+}
+
+// ReportInferred is Report for an observer that polls the server, and so does not call Observe.
+// term is the server's current term.
+func (w *Witness) ReportInferred(now raft.Time, id trace.EventID, term raft.Term,
+	findings []observation.Finding) {
+	w.polls, w.term = true, term
+	w.Report(now, id, findings, false)
 }
 
 // isDue reports whether an open event should be written again. Each revision is saved and streamed,
@@ -161,7 +173,7 @@ func (c *tracked) update(now raft.Time, f *observation.Finding) {
 }
 
 func (w *Witness) write(c *tracked, now raft.Time) {
-	row := &c.condition().Info().Row
+	row := c.row()
 	c.Icon = row.Icon
 	c.Text = c.fill(row.Event, c.Why)
 	w.store(c, now)

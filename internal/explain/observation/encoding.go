@@ -58,6 +58,10 @@ func (r *Report) fields() []field {
 		number("commit", &r.NoCommit.Commit),
 		flag("asLeader", &r.NoCommit.AsLeader),
 		duration("pendingFor", &r.NoCommit.PendingFor),
+		number("restarts", &r.Restarts),
+		duration("restartsWithin", &r.RestartsWithin),
+		flag("noMetrics", &r.NoMetrics),
+		flag("hidesCampaigns", &r.HidesCampaigns),
 	}
 }
 
@@ -79,7 +83,7 @@ func (l *Link) fields() []field {
 
 func (p *Problem) fields() []field {
 	return []field{duration("for", &p.For), number("percent", &p.Percent),
-		duration("window", &p.Window)}
+		duration("window", &p.Window), duration("took", &p.Took)}
 }
 
 // Encode returns the report as the value of a fact. The result is never empty.

@@ -17,16 +17,32 @@ const (
 	Unresolved = "host name not found" // for example because the peer's container has stopped
 )
 
+// The values of Link.Why that an observer infers from the metrics of a link's ends.
+const (
+	NotReceived  = "messages sent but not received"
+	NotConnected = "no connection established"
+	// OnlyInbound means that the server cannot open a connection to the peer, but that messages
+	// travel both ways over connections that the peer has opened.
+	OnlyInbound = "only connections in the opposite direction work"
+)
+
 // HasShutDown is the reason of a Finding about a link whose peer has announced its shutdown.
 const HasShutDown = "it has shut down"
 
 // IsMessage reports whether a value of Link.Why is an error message, and none of these constants.
 func IsMessage(why string) bool {
-	return why != "" && why != NoAnswer && why != Refused && why != Closed && why != Unresolved
+	switch why {
+	case "", NoAnswer, Refused, Closed, Unresolved, NotReceived, NotConnected, OnlyInbound:
+		return false
+	}
+	return true
 }
 
 // Report is what one server has observed. A zero field means that there is nothing to report. It
 // has durations instead of timestamps, so the servers' clocks need not agree.
+//
+// For a polled cluster, the observer writes each server's report from what it has inferred. It does
+// so also for a server that does not respond.
 type Report struct {
 	// Settling is set just after the process has started, or has not run for a second or more.
 	// Connections from and to it may then be down although the network works.
@@ -53,6 +69,15 @@ type Report struct {
 	Problems []Problem
 	NoCommit NoCommit
 
+	// The next fields are set only by an observer that polls. The restarts all lie within
+	// RestartsWithin before the report.
+	Restarts       int64
+	RestartsWithin raft.Time
+	// NoMetrics is set if the observer polls the server, but cannot read its metrics.
+	NoMetrics bool
+	// HidesCampaigns is set if the polls show the server as a follower also while it campaigns.
+	HidesCampaigns bool
+
 	Links []Link // by peer
 }
 
@@ -64,6 +89,7 @@ type Problem struct {
 	// Percent is a lower bound of the share of the requests that have failed within Window.
 	Percent int64
 	Window  raft.Time
+	Took    raft.Time // see condition.PollsSlow
 }
 
 // NoCommit describes a Blockage that has lasted for MinOutage and has not ended.
@@ -134,6 +160,17 @@ func (r *Report) Link(peer raft.NodeID) *Link {
 	for i := 0; r != nil && i < len(r.Links); i++ {
 		if r.Links[i].Peer == peer {
 			return &r.Links[i]
+		}
+	}
+	return nil
+}
+
+// Problem returns the problem of a kind in a report, which may be nil. It returns nil if there is
+// none.
+func (r *Report) Problem(kind condition.Kind) *Problem {
+	for i := 0; r != nil && i < len(r.Problems); i++ {
+		if r.Problems[i].Kind == kind {
+			return &r.Problems[i]
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 )
 
 // maxConditionFacts replaces maxHeadlineFacts if the title is a condition. Its sentences are short.
@@ -22,20 +23,17 @@ func (b *builder) worstCondition() bool {
 	}
 
 	worst := &a.Conditions[0]
-	b.Title = Evidence(a, worst)
-	if !b.first(Subject{Condition: worst}, ConnectionsFail, OwnReason, LosesDataAtStop) {
-		b.add(b.Title)
-	}
-	b.qualify(worst)
+	b.describeCondition(worst)
 	if a.HasKnownFault() {
 		b.absent(nil)
 	}
 
-	b.first(Subject{Condition: worst}, Lasts)
-	b.first(Subject{Condition: worst}, OthersConnect, RunsButCutOff, NobodyListens, CauseUnknown,
-		CarriesTraffic, UnevenLink)
+	b.first(Subject{Condition: worst}, Lasts, FirstSeen)
+	b.conditionCause(worst)
 
-	isOut := b.first(cluster, WritesWait, NothingCommitted, TooManyRefuse)
+	// Under an alarm, etcd commits writes and then rejects them. The evidence says so already.
+	isAlarm := worst.Kind == condition.NoSpaceAlarm || worst.Kind == condition.CorruptAlarm
+	isOut := isAlarm || b.first(cluster, WritesWait, NothingCommitted, TooManyRefuse)
 	if len(a.Conditions) > 1 { // any further ones come last, because a headline may lose those
 		b.add(Evidence(a, &a.Conditions[1]))
 		b.qualify(&a.Conditions[1])
@@ -47,13 +45,42 @@ func (b *builder) worstCondition() bool {
 	b.first(cluster, HasSpare, HasNoSpare)
 	b.first(cluster, WritesThereFail)
 	b.conditions()
+	if a.Source.Infers && a.Source.Partial {
+		b.visibility()
+	}
+	b.first(cluster, MetricsMissing)
 	return true
+}
+
+// Explain returns the title, the evidence and the cause of one condition.
+func Explain(a *assessment.Assessment, c *assessment.Condition) Answer {
+	b := builder{a: a}
+	b.describeCondition(c)
+	b.conditionCause(c)
+	return b.Answer
+}
+
+// describeCondition sets the title to a condition, and adds its evidence.
+func (b *builder) describeCondition(c *assessment.Condition) {
+	b.Title = Evidence(b.a, c)
+	if !b.first(Subject{Condition: c}, ConnectionsFail, OwnReason, LosesDataAtStop) {
+		b.add(b.Title)
+	}
+	b.first(Subject{Condition: c}, PollsFail)
+	b.qualify(c)
+}
+
+// conditionCause adds what is known about the cause of a condition.
+func (b *builder) conditionCause(c *assessment.Condition) {
+	b.first(Subject{Condition: c}, OthersConnect, RunsButCutOff, NobodyListens, CauseUnknown,
+		CarriesTraffic, UnevenLink)
 }
 
 // shortenCondition limits the facts of a headline whose title is a condition. It leaves out the
 // condition's age, which changes every second and is also on the stage.
 func (b *builder) shortenCondition() {
-	b.Facts = slices.DeleteFunc(b.Facts, func(s Statement) bool { return s.Kind == Lasts })
+	isAge := func(s Statement) bool { return s.Kind == Lasts || s.Kind == FirstSeen }
+	b.Facts = slices.DeleteFunc(b.Facts, isAge)
 	b.Facts = limitFacts(b.Facts, maxConditionFacts)
 }
 

@@ -224,6 +224,7 @@ func (b *builder) cluster() {
 		b.all(cluster, AccordingTo, ReportNoLeader, ReportedInactive, ReportedBehind)
 		b.absent(nil)
 	case l.Leads() && a.Former.Server == 0:
+		b.first(cluster, ReportNoLeader)
 		b.leader(l)
 	default:
 		b.election()
@@ -232,6 +233,7 @@ func (b *builder) cluster() {
 	b.first(cluster, DisruptedByRemoved) // in a stalled cluster, it comes after the faults
 	b.conditions()
 	b.visibility()
+	b.first(cluster, MetricsMissing)
 	b.first(cluster, Inferred)
 }
 

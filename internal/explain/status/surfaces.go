@@ -11,8 +11,8 @@ import (
 
 // Role says what a server is.
 func Role(a *assessment.Assessment, s *assessment.Server) Statement {
-	return First(a, of(s), Follower, Leader, Removed, Candidate, PreCandidate, Learner, Outsider,
-		Paused, CannotStart, Down, NotVisible, Silent, Unreported)
+	return First(a, of(s), Follower, Leaderless, Leader, Removed, Candidate, PreCandidate, Learner,
+		Outsider, Paused, CannotStart, Down, NotVisible, Silent, Unreported)
 }
 
 // Outcome says what became of a request of the visitor.

@@ -2,6 +2,7 @@ package status
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -225,8 +226,11 @@ var (
 			})}
 		}}
 	Remedy = &Kind{name: "sight.remedy", about: OfServer, long: "To see {server}, {text}.",
-		holds: func(c on) bool { return c.s.Remedy != "" },
-		args:  func(c on) Statement { return Statement{Text: c.s.Remedy} }}
+		holds: func(c on) bool {
+			// A server that waits for a snapshot responds at no URL.
+			return c.s.Remedy != "" && c.s.Observed.Problem(condition.CatchingUp) == nil
+		},
+		args: func(c on) Statement { return Statement{Text: c.s.Remedy} }}
 	AccordingTo = &Kind{name: "sight.accordingTo", section: "5.2",
 		long: "According to {servers}, {server} leads term {term}.",
 		holds: func(c on) bool {
@@ -239,9 +243,11 @@ var (
 			return s
 		}}
 	ReportNoLeader = &Kind{name: "sight.noLeader", section: "5.2",
-		long:  "{servers} {reports that it has|report that they have} no leader.",
-		holds: func(c on) bool { return c.a.Source.Partial && c.following(0).Len > 0 },
-		args:  func(c on) Statement { return Statement{Servers: c.following(0)} }}
+		long: "{servers} {reports that it has|report that they have} no leader.",
+		holds: func(c on) bool {
+			return (c.a.Source.Partial || c.a.Source.Infers) && c.following(0).Len > 0
+		},
+		args: func(c on) Statement { return Statement{Servers: c.following(0)} }}
 	ReportedBehind = &Kind{name: "sight.behind", section: "5.3",
 		long:  "The leader reports {servers} as behind.",
 		holds: func(c on) bool { return c.reported(assessment.ReportedBehind).Len > 0 },

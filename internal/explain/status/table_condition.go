@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
@@ -43,23 +44,39 @@ func evidenceOf(c on) Statement {
 	return s
 }
 
-// evidenceKinds has the kind of statement for each kind of condition.
-var evidenceKinds = func() (kinds [condition.End]Kind) {
+// evidenceKinds has the kind of statement for each kind of condition. inferredKinds has the kinds
+// for a polled cluster, where they differ.
+var evidenceKinds, inferredKinds = func() (reported, inferred [condition.End]Kind) {
 	for k := condition.Kind(1); k < condition.End; k++ {
 		info := k.Info()
-		kinds[k] = Kind{name: "condition." + info.Name, about: OfCondition, holds: observed(k),
+		kind := Kind{name: "condition." + info.Name, about: OfCondition, holds: observed(k),
 			args: evidenceOf, title: info.Title, long: info.Long, short: info.Short,
 			detail: info.Detail}
+		reported[k] = kind
+		if info.Inferred.Long == "" {
+			continue
+		}
+
+		reported[k].holds = func(c on) bool { return c.condition.Kind == k && !c.a.Source.Infers }
+		kind.holds = func(c on) bool { return c.condition.Kind == k && c.a.Source.Infers }
+		kind.name = "inferred." + info.Name
+		kind.long, kind.detail = info.Inferred.Long, cmp.Or(info.Inferred.Detail, info.Detail)
+		inferred[k] = kind
 	}
-	return kinds
+	return reported, inferred
 }()
 
-// KindOf returns the kind of the statements that describe a kind of condition.
+// KindOf returns the kind of the statements that describe a kind of condition, as servers report
+// it.
 func KindOf(kind condition.Kind) *Kind { return &evidenceKinds[kind] }
 
 // Evidence returns the statement of a condition.
 func Evidence(a *assessment.Assessment, c *assessment.Condition) Statement {
-	return KindOf(c.Kind).About(a, Subject{Condition: c})
+	kind := KindOf(c.Kind)
+	if inferred := &inferredKinds[c.Kind]; a.Source.Infers && inferred.name != "" {
+		kind = inferred
+	}
+	return kind.About(a, Subject{Condition: c})
 }
 
 // Kinds returns all kinds of statement.
@@ -67,6 +84,9 @@ func Kinds() []*Kind {
 	all := slices.Clone(declaredKinds)
 	for k := condition.Kind(1); k < condition.End; k++ {
 		all = append(all, KindOf(k))
+		if inferred := &inferredKinds[k]; inferred.name != "" {
+			all = append(all, inferred)
+		}
 	}
 	return all
 }
@@ -95,6 +115,15 @@ func (c on) reachedBy() assessment.List {
 	return c.a.Select(func(s *server) bool { return c.every(s.Connects) })
 }
 
+// runsButIsCutOff reports whether a server responds to the observer, but has no working link.
+func (c on) runsButIsCutOff(s *server) bool {
+	if !c.a.Source.Infers {
+		return s.Unreachable && s.Answers
+	}
+	isLinked := func(peer *server) bool { return peer != s && peer.Member() && c.a.Linked(s, peer) }
+	return s.Runs() && c.a.Find(isLinked) == nil
+}
+
 // outOfTouch reports whether some server may be running although its events do not arrive, as the
 // others' reports or its own answers show.
 func (c on) outOfTouch() bool {
@@ -102,6 +131,8 @@ func (c on) outOfTouch() bool {
 		return s.Obscurity == assessment.NotVisible || (s.Unreachable && !c.a.RefusesAll(s))
 	}) != nil
 }
+
+func (c on) hasAge() bool { return c.condition.For > 0 && c.condition.Window == 0 }
 
 // busyLink is the traffic, in bytes a second, above which a link may be saturated.
 const busyLink = 100_000
@@ -115,7 +146,13 @@ var (
 	OwnReason = &Kind{name: "cause.reported", about: OfCondition, args: failure,
 		long: "{servers} reported: {text}.",
 		holds: func(c on) bool {
-			return c.condition.Why != "" && c.condition.Peers.Len == 0 && !c.condition.OfLinks()
+			isOwn := c.condition.Peers.Len == 0 && !c.condition.OfLinks()
+			return c.condition.Why != "" && isOwn && !c.a.Source.Infers
+		}}
+	PollsFail = &Kind{name: "cause.polls", about: OfCondition, args: failure,
+		long: "Requests from here fail too: {text}.",
+		holds: func(c on) bool {
+			return c.a.Source.Infers && c.condition.Kind == condition.NotResponding
 		}}
 	OthersConnect = &Kind{name: "cause.othersConnect", about: OfCondition,
 		long: "{servers} {is|are} running, and reachable from {peers}.",
@@ -129,7 +166,7 @@ var (
 			// If they are a majority, it is the observer's side that is cut off.
 			listed := func(s *server) bool { return c.condition.Servers.Has(s.ID) }
 			return c.condition.Kind == condition.LinkDown &&
-				c.every(func(s *server) bool { return s.Unreachable && s.Answers }) &&
+				c.every(c.runsButIsCutOff) &&
 				!c.a.Count(c.a.Voters(), listed).Enough()
 		}}
 	NobodyListens = &Kind{name: "cause.refused", about: OfCondition,
@@ -139,11 +176,17 @@ var (
 	CauseUnknown = &Kind{name: "cause.unknown", about: OfCondition,
 		long: "{servers} may be down, paused or cut off.",
 		holds: func(c on) bool {
-			return c.condition.Why == observation.NoAnswer &&
+			// A polled server also stops responding if its disk is stuck.
+			return c.condition.Why == observation.NoAnswer && !c.a.Source.Infers &&
 				c.every(func(s *server) bool { return s.Unreachable && !s.Answers })
 		}}
 	Lasts = &Kind{name: "cause.age", about: OfCondition, long: "This began about {age} ago.",
-		holds: func(c on) bool { return c.condition.For > 0 && c.condition.Window == 0 }}
+		holds: func(c on) bool { return c.hasAge() && !c.a.Source.Infers }}
+	// FirstSeen replaces Lasts if the cluster is polled, which finds a condition only after a
+	// delay.
+	FirstSeen = &Kind{name: "inferred.age", about: OfCondition,
+		long:  "This was first seen about {age} ago.",
+		holds: func(c on) bool { return c.hasAge() && c.a.Source.Infers }}
 	CarriesTraffic = &Kind{name: "cause.traffic", about: OfCondition,
 		long:  "{That link carries|Those links carry} about {bytes} a second.",
 		holds: func(c on) bool { return c.condition.OfLinks() && c.condition.Bytes >= busyLink }}

@@ -8,6 +8,8 @@ import (
 
 func noCommit(c on) Statement { return Statement{Age: c.a.NoCommitFor} }
 
+func lacksMetrics(s *server) bool { return s.Observed != nil && s.Observed.NoMetrics }
+
 // What is known about a live cluster, whatever its faults are.
 var (
 	NoConnection = &Kind{name: "health.noConnection",
@@ -39,6 +41,13 @@ var (
 	NothingCommitted = &Kind{name: "health.nothingCommitted", vital: true, args: noCommit,
 		long:  "No write has been committed for at least {age}.",
 		holds: func(c on) bool { return c.a.NoCommitFor > 0 }}
+
+	// MetricsMissing says what an observer that polls cannot detect.
+	MetricsMissing = &Kind{name: "health.metricsMissing",
+		long: "Without the metrics of {servers}, faults of {its disk|their disks} and links can " +
+			"go unnoticed. To see them, add --metrics-urls to the command.",
+		holds: func(c on) bool { return c.a.Find(lacksMetrics) != nil },
+		args:  func(c on) Statement { return Statement{Servers: c.a.Select(lacksMetrics)} }}
 
 	DoesNotVote = &Kind{name: "health.learner", about: OfServer,
 		long:  "{server} is a learner, and does not vote.",

@@ -17,6 +17,11 @@ func (c on) acts(role raft.Role) bool {
 	return c.s.Member() || c.s.Leads() || c.s.Campaigns()
 }
 
+// mayCampaign reports whether a server that is polled as a follower may really be a candidate.
+func (c on) mayCampaign() bool {
+	return c.s.Follows == 0 && c.s.Observed != nil && c.s.Observed.HidesCampaigns
+}
+
 func (c on) occurrence(kind assessment.OccurrenceKind) *assessment.Occurrence {
 	return c.s.Occurrences.Of(kind)
 }
@@ -32,7 +37,10 @@ func fromOccurrence(e *assessment.Occurrence) Statement {
 // down, and a removed one is also a candidate or not a member.
 var (
 	Follower = &Kind{name: "server.follower", about: OfServer, long: "Follower",
-		holds: func(c on) bool { return c.acts(raft.Follower) }}
+		holds: func(c on) bool { return c.acts(raft.Follower) && !c.mayCampaign() }}
+	Leaderless = &Kind{name: "server.leaderless", about: OfServer, long: "Without a leader",
+		short: "No leader",
+		holds: func(c on) bool { return c.acts(raft.Follower) && c.mayCampaign() }}
 	Leader = &Kind{name: "server.leader", about: OfServer, long: "Leader",
 		holds: func(c on) bool { return c.acts(raft.Leader) }}
 	Candidate = &Kind{name: "server.candidate", about: OfServer, long: "Candidate",

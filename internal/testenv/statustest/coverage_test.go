@@ -105,7 +105,10 @@ func scripts(t *testing.T) (all []*scenario.Scenario) {
 func TestEveryKindIsProduced(t *testing.T) {
 	testenv.Slow(t)
 	t.Parallel()
-	c := &coverage{t, map[*status.Kind]int{}, slices.Clone(status.Kinds())}
+	kinds := slices.DeleteFunc(status.Kinds(), func(k *status.Kind) bool {
+		return slices.Contains(InferredKinds(), k)
+	})
+	c := &coverage{t, map[*status.Kind]int{}, slices.Clone(kinds)}
 	for _, s := range scripts(t) {
 		c.play(s)
 	}
@@ -120,7 +123,7 @@ func TestEveryKindIsProduced(t *testing.T) {
 		})
 		c.sample(run.String(), run.Assess(), run.Check)
 	}
-	for _, k := range status.Kinds() {
+	for _, k := range kinds {
 		if c.checked[k] == 0 {
 			t.Errorf("no sampled moment has a statement of the kind %s; add a script that "+
 				"produces one to internal/testenv/statustest/testdata, or delete the kind", k.Name())

@@ -55,6 +55,9 @@ func (o *attachOptions) command() *cobra.Command {
 				"Other members on the same host are discovered through "+
 				"it. Members on other hosts are polled only if you pass their URLs too, or use "+
 				"--cluster.",
+			"From etcd's metrics, the command infers conditions such as a slow disk or a dead "+
+				"link, and prints a line when one begins or ends. If the client ports serve only "+
+				"gRPC, pass the metrics ports with --metrics-urls.",
 			"Nothing is installed on the etcd servers, and nothing is changed without "+
 				"--allow-admin. Each member is polled four times a second, which costs it less "+
 				"than 1 % of a core. The password is sent once, in exchange for an auth token.",
@@ -72,6 +75,7 @@ func (o *attachOptions) command() *cobra.Command {
     --tls-ca ca.crt --tls-cert client.crt --tls-key client.key
   raftarium attach --endpoints 10.0.0.1:2379 --cluster --cacert ca.crt --user root
   raftarium attach --preset k3s
+  raftarium attach 10.0.0.1:2379 --cluster --metrics-urls 10.0.0.1:2381,10.0.0.2:2381
   raftarium attach 2379 --member infra2=http://127.0.0.1:12379
   raftarium attach http://127.0.0.1:8500 --token-file token`,
 		Args:              cobra.ArbitraryArgs,

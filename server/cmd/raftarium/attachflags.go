@@ -41,8 +41,10 @@ func (o *attachOptions) addEtcdctlFlags(cmd *cobra.Command) {
 		"even without certificate files")
 	f.Duration(etcdctl.DialTimeout, 0, "timeout for the first connection to etcd")
 	f.Duration(etcdctl.CommandTimeout, 0, "timeout for each etcd request; one second by default")
-	choiceFlag(cmd, &o.Preset, "preset", "", etcdctl.Presets, "use the etcd endpoint and "+
-		"certificates of a control plane node of this Kubernetes distribution")
+	f.StringSlice(etcdctl.MetricsURLs, nil, "comma-separated `URLs` of the etcd members' "+
+		"--listen-metrics-urls, if their client ports serve no metrics")
+	choiceFlag(cmd, &o.Preset, "preset", "", etcdctl.Presets, "use the etcd endpoint, metrics "+
+		"port and certificates of a control plane node of this Kubernetes distribution")
 
 	// The first two hidden flags are rejected later with an explanation. The others are accepted
 	// and ignored.
@@ -63,6 +65,7 @@ func (o *attachOptions) addEtcdctlFlags(cmd *cobra.Command) {
 		f.Lookup(name).Hidden = true
 	}
 	commandLineOnly(cmd, "preset")
+	commandLineOnly(cmd, etcdctl.MetricsURLs)
 	for _, name := range etcdctl.Names {
 		if name != etcdctl.User { // --user is also one of our own flags
 			commandLineOnly(cmd, name)
@@ -104,6 +107,12 @@ func (o *attachOptions) flagSettings(cmd *cobra.Command, args []string) (etcdctl
 	if _, given := s[etcdctl.Endpoints]; given || len(args) > 0 {
 		s[etcdctl.Endpoints] = etcdctl.Setting{Source: "--endpoints",
 			Value: strings.Join(append(endpoints, args...), ",")}
+	}
+
+	if cmd.Flags().Changed(etcdctl.MetricsURLs) {
+		urls, _ := cmd.Flags().GetStringSlice(etcdctl.MetricsURLs) // the flag has this type
+		s[etcdctl.MetricsURLs] = etcdctl.Setting{Source: "--metrics-urls",
+			Value: strings.Join(urls, ",")}
 	}
 
 	if o.PasswordFile == "" || s[etcdctl.Password].Value != "" {

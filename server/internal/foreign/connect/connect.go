@@ -15,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/server/attach"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd/etcdctl"
 )
 
@@ -34,6 +35,7 @@ var ErrNoAddress = errors.New("needs the client URL of an etcd, as http://127.0.
 // Target is one set of resolved connection settings. Err is set if the settings are invalid.
 type Target struct {
 	Config      attach.Config
+	metricsURLs []string
 	askPassword bool
 	Err         error
 }
@@ -73,8 +75,9 @@ func (o *Options) Plan(flags etcdctl.Settings, likeEtcdctl bool,
 	if p.Chosen.Err == nil && len(p.Chosen.Config.URLs) == 0 {
 		return p, ErrNoAddress
 	}
-	p.Chosen.Config.EtcdOnly = len(p.variables) > 0 || o.Preset != ""
-	if len(p.variables) > 0 && addressed && o.Preset == "" {
+	namesEtcd := o.Preset != "" || len(p.Chosen.metricsURLs) > 0
+	p.Chosen.Config.EtcdOnly = len(p.variables) > 0 || namesEtcd
+	if len(p.variables) > 0 && addressed && !namesEtcd {
 		if bare := o.Target(flags); bare.Err == nil {
 			p.bare = &bare
 			return p, nil // invalid variables matter only if the cluster turns out to be etcd
@@ -111,6 +114,14 @@ func (o *Options) Target(s etcdctl.Settings) Target {
 		t.Config.Members[name] = read(written)
 	}
 
+	for _, written := range c.MetricsURLs {
+		at, err := readMetricsURL(written)
+		errs = append(errs, err)
+		if !slices.Contains(t.metricsURLs, at) {
+			t.metricsURLs = append(t.metricsURLs, at)
+		}
+	}
+
 	if o.PasswordFile != "" && s[etcdctl.User].Value == "" {
 		errs = append(errs, errors.New("--password-file needs --user"))
 	}
@@ -144,6 +155,7 @@ func (p *Plan) Choose(ctx context.Context, askPassword func(user string) (string
 
 // Open connects to the chosen target.
 func (p *Plan) Open(ctx context.Context) (*attach.Cluster, error) {
+	ctx = etcd.WithMetricsURLs(ctx, p.Chosen.metricsURLs)
 	c, err := attach.Open(ctx, p.Chosen.Config)
 	if err == nil || len(p.variables) == 0 {
 		return c, err

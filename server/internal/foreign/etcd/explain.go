@@ -116,3 +116,19 @@ func Reason(err error) string {
 	}
 	return probe.Reason(err)
 }
+
+// MetricsReason returns a short phrase for why a member's metrics could not be read.
+func MetricsReason(err error) string {
+	var unexpected *probe.ResponseError
+	switch {
+	case hints.Refused(err):
+		return "nothing is listening there"
+	case errors.As(err, &unexpected) && unexpected.WantsTLS():
+		return "the port uses TLS, so its URL must begin with https://"
+	case errors.As(err, &unexpected):
+		return fmt.Sprintf("GET /metrics returns the status %d", unexpected.Code)
+	case errors.Is(err, ErrNoMetrics):
+		return ErrNoMetrics.Error()
+	}
+	return probe.Reason(err)
+}

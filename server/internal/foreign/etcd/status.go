@@ -13,6 +13,9 @@ type ID uint64
 // String returns the ID in hexadecimal, as etcdctl prints it.
 func (i ID) String() string { return strconv.FormatUint(uint64(i), 16) }
 
+// MarshalText is the inverse of UnmarshalText.
+func (i ID) MarshalText() ([]byte, error) { return []byte(i.String()), nil }
+
 // UnmarshalText parses a hexadecimal ID, as used in /debug/vars.
 func (i *ID) UnmarshalText(text []byte) error {
 	n, err := strconv.ParseUint(string(text), 16, 64)
@@ -38,7 +41,7 @@ type Raft struct {
 
 	// Lagging means that the values do not come from Raft itself, but from a Status. Term and
 	// Commit are then lower bounds, and Lead may be the leader of another term than Term.
-	Lagging bool `json:"-"`
+	Lagging bool `json:"lagging,omitempty"`
 }
 
 // Progress is the leader's replication state for one member.
@@ -72,6 +75,9 @@ func (c *Client) Metrics(ctx context.Context, at string) ([]byte, error) {
 	}
 	return body, nil
 }
+
+// ErrNoMetrics means that a response to GET /metrics is not that of an etcd member.
+var ErrNoMetrics = errors.New("the response does not contain the metrics of an etcd member")
 
 // ErrNoRaft means that a member's /debug/vars does not contain a Raft status.
 var ErrNoRaft = errors.New("/debug/vars has no raft.status")

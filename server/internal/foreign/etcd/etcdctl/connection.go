@@ -19,10 +19,11 @@ const DefaultEndpoint = "127.0.0.1:2379"
 
 // Connection holds the resolved settings for connecting to an etcd cluster.
 type Connection struct {
-	Endpoints []string // as written, with or without a scheme
-	Secure    bool     // an endpoint without a scheme uses TLS
-	TLS       *tls.Config
-	Cluster   bool // also use the endpoints in the member list
+	Endpoints   []string // as written, with or without a scheme
+	MetricsURLs []string // as written
+	Secure      bool     // an endpoint without a scheme uses TLS
+	TLS         *tls.Config
+	Cluster     bool // also use the endpoints in the member list
 
 	User, Password string
 	AskPassword    bool // there is a user and no password, so the caller must prompt for it
@@ -35,12 +36,13 @@ type Connection struct {
 func (s Settings) Resolve() (Connection, error) {
 	p := parser{settings: s}
 	c := Connection{
-		Endpoints: strings.FieldsFunc(s[Endpoints].Value, func(r rune) bool {
-			return r == ',' || unicode.IsSpace(r)
-		}),
+		Endpoints:      splitList(s[Endpoints].Value),
 		Cluster:        p.boolean(Cluster, false),
 		DialTimeout:    p.duration(DialTimeout),
 		CommandTimeout: p.duration(CommandTimeout),
+	}
+	if urls, given := s[MetricsURLs]; given {
+		c.MetricsURLs = splitList(urls.Value)
 	}
 	for _, endpoint := range c.Endpoints {
 		if strings.HasPrefix(endpoint, "unix:") || strings.HasPrefix(endpoint, "unixs:") {
@@ -53,6 +55,11 @@ func (s Settings) Resolve() (Connection, error) {
 	p.login(&c)
 	p.encryption(&c)
 	return c, errors.Join(p.errs...)
+}
+
+// splitList splits a value at commas and white space.
+func splitList(value string) []string {
+	return strings.FieldsFunc(value, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 }
 
 // parser converts settings and collects the errors.

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// The names of the settings. Each of them except ServerName is also the name of an etcdctl flag.
+// The names of the settings. Each of them except ServerName and MetricsURLs is also the name of an
+// etcdctl flag.
 const (
 	Endpoints         = "endpoints"
 	Cluster           = "cluster"
@@ -23,6 +24,7 @@ const (
 	DiscoverySRV      = "discovery-srv"
 	JWT               = "auth-jwt-token"
 	ServerName        = "tls-server-name"
+	MetricsURLs       = "metrics-urls"
 )
 
 // Names lists the flags of etcdctl that affect the connection.
