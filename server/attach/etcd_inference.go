@@ -53,6 +53,7 @@ func (c *Cluster) infer(metrics map[etcd.ID]*inference.Metrics) {
 	results, events := c.model.infer(&round)
 	c.hub.Found(events...)
 	c.printOperations(results)
+	c.printAlarms(round.UnattributedAlarms())
 }
 
 // takeSample returns what the pollers have seen of a member since the previous round.

@@ -72,7 +72,8 @@ func (c *Cluster) scrapeURLs() (urls []string) {
 
 // scrapeAll scrapes the URLs concurrently. The requests carry no token and no password.
 func (c *Cluster) scrapeAll(urls []string) []scrape {
-	ctx, cancel := context.WithTimeout(c.ctx, c.cfg.pollTimeout())
+	// A member that hangs must not delay the next round, whatever --command-timeout is.
+	ctx, cancel := context.WithTimeout(c.ctx, min(c.cfg.pollTimeout(), scrapeInterval*3/4))
 	defer cancel()
 
 	type response struct {

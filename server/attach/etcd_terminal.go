@@ -27,8 +27,9 @@ var polledHeader = trace.Header{Clock: trace.Running, Caps: trace.Looked, Engine
 type terminal struct {
 	assessor assessment.Assessor
 	open     []printedCondition
-	// unmeasured has the members of which the terminal has said that their metrics are missing.
+	// unmeasured has the members whose missing metrics have been reported.
 	unmeasured assessment.List
+	alarms     []string // see printAlarms
 }
 
 // printedCondition is a condition whose start has been printed, and whose end has not.
@@ -112,7 +113,8 @@ func (t *terminal) update(a *assessment.Assessment) (lines []string) {
 	return append(ended, lines...)
 }
 
-// printOperations prints what was over before it could become a condition.
+// printOperations prints the transfers of leadership, and the operations that began and ended
+// between two scrapes.
 func (c *Cluster) printOperations(results []inference.Result) {
 	for i := range results {
 		r := &results[i]
@@ -128,6 +130,24 @@ func (c *Cluster) printOperations(results []inference.Result) {
 			c.printf("%s", c.withNames(r.Node.String()+what+status.RoundSpan(f.Length)))
 		}
 	}
+}
+
+// printAlarms prints the start and the end of the alarms that name no member. They are no
+// conditions, because a condition is about a member. The web UI shows them with every member that
+// lists them.
+func (c *Cluster) printAlarms(active []string) {
+	for _, name := range c.terminal.alarms {
+		if !slices.Contains(active, name) {
+			c.printf("no longer seen: etcd has a %s alarm that names no current member", name)
+		}
+	}
+	for _, name := range active {
+		if !slices.Contains(c.terminal.alarms, name) {
+			c.printf("etcd has a %s alarm that names no current member. Writes are refused until "+
+				"it is disarmed.", name)
+		}
+	}
+	c.terminal.alarms = active
 }
 
 var nodePattern = regexp.MustCompile(`\bS\d+\b`)

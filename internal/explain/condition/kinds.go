@@ -85,8 +85,8 @@ var kinds = [End]Info{
 	CorruptAlarm: {Name: "corruptAlarm", Unreliable: true,
 		Title: "etcd has a CORRUPT alarm for {servers}",
 		Long: "The CORRUPT alarm for {servers} is etcd's signal that the members' data differs. " +
-			"Reads and writes are refused until it is disarmed.",
-		Short: "CORRUPT alarm", Detail: "reads and writes are refused",
+			"Writes are refused until it is disarmed.",
+		Short: "CORRUPT alarm", Detail: "writes are refused",
 		Row: Row{Stored: "corruptAlarm", Icon: eventicon.Down,
 			Event: "has a CORRUPT alarm",
 			Title: "etcd {has} a CORRUPT alarm for {server}."}},

@@ -25,8 +25,8 @@ type disk struct {
 
 func (o *Observer) checkDisk(m *member) {
 	d := &m.disk
-	if m.grown != nil {
-		d.countFsyncs(m.grown)
+	if m.delta != nil {
+		d.countFsyncs(m.delta)
 		o.checkProgress(m)
 	}
 	d.stuck.expire(o.now, maxUnconfirmed)
@@ -64,7 +64,7 @@ func (d *disk) countFsyncs(v *interval) {
 // both writes the log and sends Raft messages. While it is blocked, the member still receives
 // messages and sends keep-alives, but responds to nothing.
 func (o *Observer) checkProgress(m *member) {
-	v := m.grown
+	v := m.delta
 	sends := o.anyPeer(m, func(peer *member) bool {
 		return v.sentBytes(peer.ID) > 0 && !v.sentOnlyKeepAlives(peer.ID)
 	})
@@ -74,7 +74,8 @@ func (o *Observer) checkProgress(m *member) {
 		return
 	}
 
-	// The keep-alives show that a response would have been counted as sent.
+	// Require keep-alives to that peer. They prove that the stream is open, so a response would
+	// have been counted.
 	owesResponse := o.anyPeer(m, func(peer *member) bool {
 		return v.hears(peer.ID) && v.sentBytes(peer.ID) > 0
 	})
@@ -87,7 +88,7 @@ func (o *Observer) checkProgress(m *member) {
 // hasUnsavedProposals reports whether a member has proposals that have arrived since its last
 // fsync. Older ones may only be waiting to be applied. It assumes that this round has had no fsync.
 func (m *member) hasUnsavedProposals() bool {
-	was, is := m.grown.was, m.grown.is
+	was, is := m.delta.was, m.delta.is
 	hasNew := is.PendingProposals+is.FailedProposals > was.PendingProposals+was.FailedProposals
 	return is.PendingProposals > 0 && (hasNew || m.disk.stuck.rounds > 0)
 }

@@ -15,7 +15,7 @@ import (
 
 const (
 	// Once in each keepAlivePeriod, a member sends a keep-alive on both of its streams to a peer.
-	// A round is a little longer, so every fifth one has twice as many.
+	// A round of 2 s spans two periods once in five rounds.
 	keepAlivePeriod = 5 * raft.Second / 3
 	streamsPerPeer  = 2
 
@@ -83,7 +83,7 @@ func (v *interval) sentMessages(to etcd.ID) bool {
 
 // sentKeepAlives returns how many keep-alives a quiet peer has sent to a member.
 func sentKeepAlives(peer, to *member) int64 {
-	return peer.grown.sentBytes(to.ID) / peer.grown.keepAliveSize
+	return peer.delta.sentBytes(to.ID) / peer.delta.keepAliveSize
 }
 
 func (o *Observer) checkKeepAlives() {
@@ -115,10 +115,10 @@ func (o *Observer) checkKeepAlives() {
 // countKeepAlives compares the keep-alives that a member has received with a lower bound of those
 // that were sent to it.
 func (o *Observer) countKeepAlives(m *member) {
-	k, v := &m.keepAlives, m.grown
+	k, v := &m.keepAlives, m.delta
 	k.quiet, k.missing = nil, 0
 	k.lossy.expire(o.now, maxUnconfirmed)
-	k.isCounted = v.isPunctual() && v.keepAliveSize > 0
+	k.isCounted = v.isComparable() && v.keepAliveSize > 0
 	if !k.isCounted {
 		return
 	}
@@ -126,14 +126,14 @@ func (o *Observer) countKeepAlives(m *member) {
 	var expected int64
 	isComplete := true // no peer can have sent keep-alives that hide a loss
 	for _, peer := range o.peersOf(m) {
-		switch sender := peer.grown; {
+		switch sender := peer.delta; {
 		case v.hears(peer.ID):
 			// Its keep-alives cannot be told from its Raft messages, so count the minimum.
 			hasStreams := v.isActive(peer.ID) && (sender == nil || sender.isActive(m.ID))
 			if hasStreams {
 				expected += streamsPerPeer * int64(v.length()/keepAlivePeriod)
 			}
-		case !sender.isPunctual():
+		case !sender.isComparable():
 			isComplete = isComplete && peer.has(condition.NotResponding)
 		case sender.sentOnlyKeepAlives(m.ID) && sender.sentBytes(m.ID) > 0:
 			k.quiet = append(k.quiet, peer)
@@ -146,14 +146,15 @@ func (o *Observer) countKeepAlives(m *member) {
 		k.lossy.confirm(v.was.At, v.is.At)
 		for _, peer := range k.quiet {
 			// After a reset by a firewall, a member can go on writing to a half-open connection.
-			if peer.grown.isInactive(m.ID) {
-				peer.links[m.ID].fail(peer.grown, observation.NotConnected)
+			if peer.delta.isInactive(m.ID) {
+				peer.links[m.ID].fail(peer.delta, observation.NotConnected)
 			}
 		}
 		return
 	}
 
-	// A leader's extra keep-alives can hide a loss for one round, but they make no surplus.
+	// Extra keep-alives from the leader can mask a loss, so a balance of zero just after a lossy
+	// round keeps the streak.
 	if k.missing == 0 && k.lossy.last == v.was.At {
 		return
 	}

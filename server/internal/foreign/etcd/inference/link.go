@@ -53,7 +53,7 @@ func (o *Observer) eachLink(f func(from, to *member)) {
 
 // checkMessages judges a link by its Raft messages, and by etcd's own view of the connection.
 func checkMessages(from, to *member) {
-	l, sender, receiver := from.links[to.ID], from.grown, to.grown
+	l, sender, receiver := from.links[to.ID], from.delta, to.delta
 	l.works = false
 
 	isAnswered := receiver == nil && sender.hears(to.ID)
@@ -67,7 +67,7 @@ func checkMessages(from, to *member) {
 		l.down.reset()
 	case sender.hasLost(to.ID) && isMutual:
 		l.fail(sender, observation.NotConnected)
-	case sender.isPunctual() && receiver.isPunctual() && sender.sentMessages(to.ID):
+	case sender.isComparable() && receiver.isComparable() && sender.sentMessages(to.ID):
 		l.fail(sender, observation.NotReceived)
 	}
 }
@@ -79,19 +79,19 @@ func checkMessages(from, to *member) {
 func (o *Observer) checkDialing(from, to *member) {
 	l := from.links[to.ID]
 	l.cannotDial.expire(o.now, dialLifetime)
-	if from.grown == nil || !from.grown.isInactive(to.ID) || l.isDown() {
+	if from.delta == nil || !from.delta.isInactive(to.ID) || l.isDown() {
 		l.cannotDial.reset()
 		return
 	}
 
 	// The peer's stream must be missing too. After an outage, a request that fails late can mark a
 	// peer as inactive for as long as the streams stay open.
-	lacksStream := to.grown != nil && to.grown.sentBytes(from.ID) == 0
-	if from.grown.hears(to.ID) {
+	lacksStream := to.delta != nil && to.delta.sentBytes(from.ID) == 0
+	if from.delta.hears(to.ID) {
 		lacksStream = from.keepAlives.isCounted && from.keepAlives.missing >= 0
 	}
 	if l.works && lacksStream {
-		l.cannotDial.confirm(from.grown.was.At, from.grown.is.At)
+		l.cannotDial.confirm(from.delta.was.At, from.delta.is.At)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
 // maintenance holds the evidence about the operations and alarms that etcd itself reports.
@@ -20,7 +21,7 @@ type maintenance struct {
 }
 
 // alarmPattern matches an alarm in the errors of a status. The member ID is decimal.
-var alarmPattern = regexp.MustCompile(`memberID:(\d+)\s+alarm:(\w+)`)
+var alarmPattern = regexp.MustCompile(`(?:memberID:(\d+)\s+)?alarm:(\w+)`)
 
 func (o *Observer) checkMaintenance(m *member) {
 	o.checkAlarm(m, &m.maintenance.corrupt, "CORRUPT", condition.CorruptAlarm)
@@ -30,11 +31,38 @@ func (o *Observer) checkMaintenance(m *member) {
 	o.checkTransfer(m)
 }
 
+// UnattributedAlarms returns the names of the active alarms that name no member, such as "CORRUPT".
+// etcd uses the ID 0 if it cannot tell whose data is wrong, and keeps the alarm of a removed
+// member.
+func (r *Round) UnattributedAlarms() (names []string) {
+	for _, witness := range r.Members {
+		for _, text := range witness.Errors {
+			id, name := parseAlarm(text)
+			isMember := slices.ContainsFunc(r.Members, func(m Sample) bool { return m.ID == id })
+			if name != "" && !isMember && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+// parseAlarm returns the member and the name of the alarm in an error of a status. The name is
+// empty for any other error.
+func parseAlarm(text string) (member etcd.ID, name string) {
+	match := alarmPattern.FindStringSubmatch(text)
+	if match == nil {
+		return 0, ""
+	}
+	id, _ := strconv.ParseUint(match[1], 10, 64) // an ID of 0 is omitted
+	return etcd.ID(id), match[2]
+}
+
 // checkAlarm reports an alarm for the member that it names. Every member lists all alarms.
 func (o *Observer) checkAlarm(m *member, s *streak, name string, kind condition.Kind) {
 	isAlarm := func(text string) bool {
-		match := alarmPattern.FindStringSubmatch(text)
-		return match != nil && match[1] == strconv.FormatUint(uint64(m.ID), 10) && match[2] == name
+		id, found := parseAlarm(text)
+		return id == m.ID && found == name
 	}
 	isActive := slices.ContainsFunc(o.members, func(witness *member) bool {
 		return slices.ContainsFunc(witness.Errors, isAlarm)
@@ -48,7 +76,7 @@ func (o *Observer) checkAlarm(m *member, s *streak, name string, kind condition.
 
 func (o *Observer) checkDefragmentation(m *member) {
 	var ended Timer
-	if v := m.grown; v != nil {
+	if v := m.delta; v != nil {
 		ended = v.is.Defragmentations.since(v.was.Defragmentations)
 	}
 	isRunning := m.Metrics != nil && m.Metrics.Defragmenting
@@ -62,15 +90,15 @@ func (o *Observer) checkSnapshot(m *member) {
 	isRunning := false
 	for _, peer := range o.peersOf(m) {
 		isRunning = isRunning || (peer.Metrics != nil && peer.Metrics.Peers[m.ID].SendsSnapshot)
-		if v := peer.grown; v != nil && ended.Count == 0 {
+		if v := peer.delta; v != nil && ended.Count == 0 {
 			ended = v.is.Peers[m.ID].Snapshots.since(v.was.Peers[m.ID].Snapshots)
 		}
 	}
 	o.checkOperation(m, &m.maintenance.snapshot, condition.CatchingUp, isRunning, ended)
 }
 
-// checkOperation reports an operation while it runs. ended has those that have ended in this round,
-// which reveals one that was too short for any scrape to see.
+// checkOperation reports an operation while it runs. ended counts the operations that were
+// completed in this round, which reveals one that was too short for any scrape to see.
 func (o *Observer) checkOperation(m *member, s *streak, kind condition.Kind, isRunning bool,
 	ended Timer) {
 	if ended.Count > 0 && s.rounds == 0 {
@@ -89,7 +117,7 @@ func (o *Observer) checkOperation(m *member, s *streak, kind condition.Kind, isR
 func (o *Observer) checkTransfer(m *member) {
 	s := &m.maintenance.transfer
 	s.expire(o.now, maxUnconfirmed)
-	if v := m.grown; v != nil && v.is.Transfers > v.was.Transfers {
+	if v := m.delta; v != nil && v.is.Transfers > v.was.Transfers {
 		s.reset()
 		s.confirm(v.was.At-raft.Second, v.is.At)
 	}

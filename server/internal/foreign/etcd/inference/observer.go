@@ -44,7 +44,7 @@ type Result struct {
 // member holds the evidence about one member.
 type member struct {
 	Sample           // of the current round
-	grown  *interval // nil unless the same process was scraped in this round and the previous one
+	delta  *interval // nil unless the same process was scraped in this round and the previous one
 	result Result
 
 	lastScrape  *Metrics // the latest successful one
@@ -71,7 +71,7 @@ func (o *Observer) Observe(round *Round) (results []Result) {
 	}
 
 	for _, m := range o.members {
-		o.checkSight(m)
+		o.checkMissingSignals(m)
 		slices.SortFunc(m.result.Report.Links, func(a, b observation.Link) int {
 			return int(a.Peer) - int(b.Peer)
 		})
@@ -80,8 +80,8 @@ func (o *Observer) Observe(round *Round) (results []Result) {
 	return results
 }
 
-// checkSight reports which signals are missing for a member that is polled.
-func (o *Observer) checkSight(m *member) {
+// checkMissingSignals reports which signals are missing for a member that is polled.
+func (o *Observer) checkMissingSignals(m *member) {
 	// A member that is down or starved misses scrapes, although its metrics URL is right.
 	respondsWell := m.Raft != nil && m.process.slow.rounds == 0
 	wasNeverScraped := m.RespondedAt != 0 && m.lastScrape == nil
@@ -121,7 +121,7 @@ func (o *Observer) begin(round *Round) {
 // advance makes a sample the current one.
 func (m *member) advance(sample Sample) {
 	was, is := m.Metrics, sample.Metrics
-	m.Sample, m.grown, m.result = sample, nil, Result{Node: sample.Node}
+	m.Sample, m.delta, m.result = sample, nil, Result{Node: sample.Node}
 	if is == nil {
 		return
 	}
@@ -133,9 +133,9 @@ func (m *member) advance(sample Sample) {
 	m.lastScrape = is
 
 	if was != nil {
-		m.grown = &interval{was: was, is: is}
-		m.keepAlives.confirmSize(m.grown)
-		m.grown.keepAliveSize = m.keepAlives.size
+		m.delta = &interval{was: was, is: is}
+		m.keepAlives.confirmSize(m.delta)
+		m.delta.keepAliveSize = m.keepAlives.size
 	}
 }
 
@@ -151,7 +151,7 @@ func (o *Observer) anyPeer(m *member, matches func(peer *member) bool) bool {
 
 // isHeard reports whether another member has received a Raft message from a member in this round.
 func (o *Observer) isHeard(m *member) bool {
-	return o.anyPeer(m, func(peer *member) bool { return peer.grown.hears(m.ID) })
+	return o.anyPeer(m, func(peer *member) bool { return peer.delta.hears(m.ID) })
 }
 
 // report adds a condition to a member's result. It takes the times from the streak.

@@ -3,6 +3,7 @@ package inference
 // The tests of package attach replay real incidents. These cover what is hard to cause on demand.
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/condition"
@@ -125,5 +126,51 @@ func TestALinkThatWasAlwaysLongIsADistance(t *testing.T) {
 	l := results[0].Report.Link(2)
 	if len(found) > 0 || !l.Harmless || l.RoundTrip.Took != 140*raft.Millisecond {
 		t.Errorf("found %v, and the link is %+v", found, l)
+	}
+}
+
+// The observer often runs on the machine of the first member, so its polls use that member's links.
+func TestSlowPollsHideASlowLinkOnlyIfAllLinksOfTheMemberAreSlow(t *testing.T) {
+	for slowPeers, wantLink := range map[etcd.ID]bool{1: true, 2: false} {
+		found, _ := observe(2, func(n int64, r *Round) {
+			setRoundTrips(n, r, func(int64) raft.Time { return raft.Millisecond })
+			if n < 5 {
+				return
+			}
+			third := &r.Members[2]
+			third.Latencies = []raft.Time{400 * raft.Millisecond, 400 * raft.Millisecond}
+			for id := etcd.ID(1); id <= slowPeers; id++ {
+				for m, peer := range map[*Metrics]etcd.ID{third.Metrics: id, r.Members[id-1].Metrics: 3} {
+					p := m.Peers[peer]
+					p.RoundTrips.Total += raft.Time(n/15) * 400 * raft.Millisecond
+					m.Peers[peer] = p
+				}
+			}
+		})
+		if found[condition.LinkSlow] != wantLink || !found[condition.PollsSlow] {
+			t.Errorf("with %d slow links, found %v", slowPeers, found)
+		}
+	}
+}
+
+func TestAMemberThatStartsSlowlyIsReportedAsRestarted(t *testing.T) {
+	_, results := observe(2, func(n int64, r *Round) {
+		if m := &r.Members[2]; n == 59 {
+			m.Metrics.StartedAt, m.Metrics.CPU = r.At-30*raft.Second, raft.Second
+		} else if n > 40 {
+			m.Metrics = nil
+		}
+	})
+	if r := results[2].Report; r.Restarts != 1 || r.RestartsWithin < 30*raft.Second {
+		t.Errorf("the report is %+v", r)
+	}
+}
+
+func TestAlarmsWithoutAMemberAreFound(t *testing.T) {
+	r := healthyRound(0, 2)
+	r.Members[0].Errors = []string{"etcdserver: no leader", "memberID:2 alarm:OTHER ", "alarm:CORRUPT "}
+	r.Members[1].Errors = []string{"alarm:CORRUPT ", "memberID:77  alarm:NOSPACE"}
+	if got := r.UnattributedAlarms(); !slices.Equal(got, []string{"CORRUPT", "NOSPACE"}) {
+		t.Errorf("got %q", got)
 	}
 }

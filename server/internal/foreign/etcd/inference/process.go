@@ -24,10 +24,13 @@ const (
 
 // process holds the evidence about a member's process.
 type process struct {
-	restarts     streak // each round is a restart
-	isNew        bool   // the latest restart was found in this round
-	silent, slow streak
+	restarts streak // its field rounds counts the restarts
+	// restartSeenAt is when the latest restart was found, which can be long after the process
+	// started.
+	restartSeenAt raft.Time
+	silent, slow  streak
 
+	slowAt      raft.Time // the latest slow round
 	fastestPoll raft.Time
 	// slowPolls has the durations of the slow polls in this round, and took is the shortest of the
 	// latest round that had any.
@@ -48,7 +51,7 @@ func (p *process) addRestart(after raft.Time, is *Metrics) {
 	startedAt := min(max(is.StartedAt, after), is.At) // the member's clock may be wrong
 	p.restarts.expire(startedAt, restartMemory)
 	p.restarts.confirm(startedAt, startedAt)
-	p.isNew = true
+	p.restartSeenAt = is.At
 }
 
 func (o *Observer) checkProcesses() {
@@ -64,11 +67,11 @@ func (o *Observer) checkProcesses() {
 
 func (o *Observer) checkRestarts(m *member) {
 	p := &m.process
-	if p.isNew {
-		m.result.RestartedAt, p.isNew = p.restarts.last, false
+	if m.Metrics != nil && m.Metrics.At == p.restartSeenAt {
+		m.result.RestartedAt = p.restarts.last
 	}
 
-	sinceLast := o.now - p.restarts.last
+	sinceLast := o.now - p.restartSeenAt
 	isBetweenRestarts := p.restarts.rounds > 1 && m.Metrics == nil && sinceLast < restartMemory
 	isRecent := p.restarts.rounds > 0 && sinceLast < restartReportTime
 	if isRecent || isBetweenRestarts {
@@ -87,14 +90,14 @@ func (o *Observer) checkSilence(m *member) {
 	}
 
 	ignoresLeader := o.anyPeer(m, func(peer *member) bool {
-		v := peer.grown
+		v := peer.delta
 		return v != nil && v.is.Leads && v.sentMessages(m.ID)
 	})
-	isDisconnected := o.anyPeer(m, func(peer *member) bool { return peer.grown.hasLost(m.ID) })
+	isDisconnected := o.anyPeer(m, func(peer *member) bool { return peer.delta.hasLost(m.ID) })
 	// A peer that receives nothing at all, not even a keep-alive, receives nothing from this
 	// member.
 	isMissed := o.anyPeer(m, func(peer *member) bool {
-		v := peer.grown
+		v := peer.delta
 		if v == nil || v.is.KeepAliveBytes == 0 {
 			return false
 		}
@@ -103,8 +106,9 @@ func (o *Observer) checkSilence(m *member) {
 
 	// A URL at which a member has never responded may simply be wrong.
 	hasStopped := m.Failure != "" && m.RespondedAt != 0
-	isRefusedByAll := m.Failure == observation.Refused && isDisconnected
-	isDown := isRefusedByAll || (hasStopped && (ignoresLeader || isDisconnected || isMissed))
+	isRefusedAndDisconnected := m.Failure == observation.Refused && isDisconnected
+	isLostByPeer := ignoresLeader || isDisconnected || isMissed
+	isDown := isRefusedAndDisconnected || (hasStopped && isLostByPeer)
 
 	switch {
 	case isDown:
@@ -118,7 +122,7 @@ func (o *Observer) checkSilence(m *member) {
 	if p.silent.rounds == 0 {
 		return
 	}
-	if hasStopped || isRefusedByAll {
+	if hasStopped || isRefusedAndDisconnected {
 		o.report(m, &p.silent, observation.Finding{Kind: condition.NotResponding, Why: m.Failure})
 	} else if ignoresLeader && p.silent.rounds >= minRounds {
 		o.report(m, &p.silent, observation.Finding{Kind: condition.Unheard})
@@ -153,7 +157,7 @@ func (o *Observer) checkLatency(m *member) {
 	switch {
 	case slowTime >= minSlowTime && standsOut && hasResponded:
 		p.slow.confirm(o.previous, o.now)
-		p.took = slices.Min(p.slowPolls)
+		p.took, p.slowAt = slices.Min(p.slowPolls), o.now
 	case slowTime < minSlowTime && hasResponded:
 		p.slow.reset()
 	default:

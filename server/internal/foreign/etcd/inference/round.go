@@ -19,7 +19,7 @@ type Sample struct {
 
 	// Raft is the member's latest state, or nil if it does not respond or is not polled.
 	Raft *etcd.Raft `json:",omitzero"`
-	// LeadsSince is the time of the first poll in which it led its current term, or 0.
+	// LeadsSince is when it was first seen as the leader, or 0 if it does not lead.
 	LeadsSince raft.Time `json:",omitzero"`
 	// Errors is the field of that name in its latest status, which lists the cluster's alarms.
 	Errors []string `json:",omitzero"`
@@ -46,9 +46,9 @@ type interval struct {
 	keepAliveSize int64
 }
 
-// isPunctual reports whether an interval, which may be nil, can be compared with those of other
+// isComparable reports whether an interval, which may be nil, can be compared with those of other
 // members.
-func (v *interval) isPunctual() bool {
+func (v *interval) isComparable() bool {
 	return v != nil && max(v.was.Took, v.is.Took) <= maxScrapeTime
 }
 

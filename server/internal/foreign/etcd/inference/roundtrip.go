@@ -15,14 +15,15 @@ import (
 const (
 	// slowRoundTrip is etcd's default heartbeat interval.
 	slowRoundTrip = 100 * raft.Millisecond
-	// A link that has been slow since the members started is only long, up to maxDistance.
-	maxDistance = 200 * raft.Millisecond
+	// A round trip up to maxBaseline that has been constant since the members started is
+	// propagation delay, and not a fault.
+	maxBaseline = 200 * raft.Millisecond
 
 	// A sample is compared with the latest one that is at least minSampleGap older. etcd has two
 	// probers for each peer, whose samples can arrive in different rounds.
 	minSampleGap = 26 * raft.Second
-	// retainedPercent is how much of a sample remains in the next one at most. Each of the seven
-	// or eight probes between them has a weight of an eighth.
+	// retainedPercent is the maximum weight of the previous sample in the moving average. Each of
+	// the seven or eight probes since then has a weight of an eighth.
 	retainedPercent = 40
 	// roundTripLifetime is how long a sample describes a link.
 	roundTripLifetime = 40 * raft.Second
@@ -60,9 +61,9 @@ func (r *roundTrips) add(now, took raft.Time) {
 	r.recent = append(r.recent, roundTrip{now, took})
 }
 
-// isDistance reports whether the slow round trips are usual on this link, and harmless.
-func (r *roundTrips) isDistance() bool {
-	return r.latest() <= maxDistance && 2*r.latest() <= 3*r.usual
+// isBaseline reports whether the slow round trips are usual on this link, and harmless.
+func (r *roundTrips) isBaseline() bool {
+	return r.latest() <= maxBaseline && 2*r.latest() <= 3*r.usual
 }
 
 func (o *Observer) checkRoundTrips() {
@@ -76,9 +77,12 @@ func (o *Observer) reportRoundTrips(from, to *member) {
 	if r.slow.rounds == 0 || back.slow.rounds == 0 {
 		return
 	}
+	if o.mayBeStarved(from, r) || o.mayBeStarved(to, back) {
+		return
+	}
 
 	f := observation.Finding{Kind: condition.LinkSlow, Peer: to.Node, Took: r.latest()}
-	if r.isDistance() {
+	if r.isBaseline() {
 		from.result.Report.AddInferred(&f)
 		from.result.Report.Link(to.Node).Harmless = true
 	} else {
@@ -95,11 +99,11 @@ func (o *Observer) sampleRoundTrips(from, to *member) {
 
 	isDown := from.links[to.ID].down.rounds > 0 || to.links[from.ID].down.rounds > 0
 	isFirstRound := o.previous == 0
-	if !isFirstRound && (isDown || from.mayHaveStalled() || to.mayHaveStalled()) {
+	if !isFirstRound && (isDown || from.delta == nil || to.delta == nil) {
 		r.disturbedAt = o.now
 	}
 
-	if v := from.grown; v != nil {
+	if v := from.delta; v != nil {
 		added := v.is.Peers[to.ID].RoundTrips.since(v.was.Peers[to.ID].RoundTrips)
 		if added.Count > 0 {
 			r.add(o.now, added.mean())
@@ -107,8 +111,20 @@ func (o *Observer) sampleRoundTrips(from, to *member) {
 	}
 }
 
-// mayHaveStalled reports whether a member's process may not have run for a part of this round. Its
-// probes are then slow although the network is fast.
-func (m *member) mayHaveStalled() bool {
-	return m.grown == nil || m.process.slow.rounds > 0
+// mayBeStarved reports whether a member's slow round trips may be due to its process and not to the
+// network. A starved process responds slowly to polls, and all its links are slow. If another link
+// is fast, the polls are probably slow because they share the slow link.
+func (o *Observer) mayBeStarved(m *member, slow *roundTrips) bool {
+	if o.now-m.process.slowAt > settlingTime {
+		return false
+	}
+
+	return !o.anyPeer(m, func(peer *member) bool {
+		other := m.links[peer.ID].roundTrips.recent
+		if len(other) == 0 {
+			return false
+		}
+		last := other[len(other)-1]
+		return last.at >= slow.slow.since && 3*last.took < slow.latest()
+	})
 }
