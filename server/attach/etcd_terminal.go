@@ -62,7 +62,8 @@ func includes(c, other *assessment.Condition) bool {
 // then. A line for each gap would bury that condition.
 func (t *terminal) explainsGaps(id raft.NodeID) bool {
 	return slices.ContainsFunc(t.open, func(p printedCondition) bool {
-		return p.Concerns(id) && (p.Kind == condition.PollsSlow || p.Kind == condition.Restarting)
+		isSlow := p.Kind == condition.PollsSlow || p.Kind == condition.DiskSlow
+		return p.Concerns(id) && (isSlow || p.Kind == condition.Restarting)
 	})
 }
 

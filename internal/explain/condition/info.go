@@ -23,7 +23,7 @@ type Info struct {
 // Inferred is the wording for a condition that an observer has inferred by polling a cluster. Each
 // text that is set replaces the one with the same name in Info or Row, which would present the
 // condition as a server's own report, or would state evidence that polling does not provide.
-type Inferred struct{ Long, Detail, Event, Evidence string }
+type Inferred struct{ Long, Short, Detail, Event, Evidence string }
 
 // Row says how the history stores and shows a kind of condition.
 type Row struct {

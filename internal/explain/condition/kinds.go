@@ -270,6 +270,9 @@ var kinds = [End]Info{
 		Inferred: Inferred{
 			Long: "A round trip from {peers} to {servers} took {about|up to} {took} in etcd's " +
 				"latest average, which it updates every 30 s.",
+			// The link was slow long before the samples showed it, so the mark has no age.
+			Short:    "Slow {link|links}",
+			Detail:   "from {peers} to {servers}: about {took}",
 			Event:    "has round trips to {peer} that take {took}",
 			Evidence: "In etcd's moving average, they took {took}."}},
 

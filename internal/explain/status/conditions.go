@@ -48,8 +48,16 @@ func (b *builder) worstCondition() bool {
 	if a.Source.Infers && a.Source.Partial {
 		b.visibility()
 	}
-	b.first(cluster, MetricsMissing)
+	b.missingMetrics()
 	return true
+}
+
+// missingMetrics says whose metrics are missing, unless the answer says how to see a server at all.
+// A headline has room for only one remedy, and that one comes first.
+func (b *builder) missingMetrics() {
+	if !b.has(Remedy) {
+		b.first(cluster, MetricsMissing)
+	}
 }
 
 // Explain returns the title, the evidence and the cause of one condition.

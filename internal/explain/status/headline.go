@@ -233,7 +233,7 @@ func (b *builder) cluster() {
 	b.first(cluster, DisruptedByRemoved) // in a stalled cluster, it comes after the faults
 	b.conditions()
 	b.visibility()
-	b.first(cluster, MetricsMissing)
+	b.missingMetrics()
 	b.first(cluster, Inferred)
 }
 

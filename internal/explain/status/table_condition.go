@@ -61,6 +61,7 @@ var evidenceKinds, inferredKinds = func() (reported, inferred [condition.End]Kin
 		kind.holds = func(c on) bool { return c.condition.Kind == k && c.a.Source.Infers }
 		kind.name = "inferred." + info.Name
 		kind.long, kind.detail = info.Inferred.Long, cmp.Or(info.Inferred.Detail, info.Detail)
+		kind.short = cmp.Or(info.Inferred.Short, info.Short)
 		inferred[k] = kind
 	}
 	return reported, inferred

@@ -43,7 +43,7 @@ var (
 		holds: func(c on) bool { return c.a.NoCommitFor > 0 }}
 
 	// MetricsMissing says what an observer that polls cannot detect.
-	MetricsMissing = &Kind{name: "health.metricsMissing",
+	MetricsMissing = &Kind{name: "health.metricsMissing", vital: true,
 		long: "Without the metrics of {servers}, faults of {its disk|their disks} and links can " +
 			"go unnoticed. To see them, add --metrics-urls to the command.",
 		holds: func(c on) bool { return c.a.Find(lacksMetrics) != nil },

@@ -79,7 +79,7 @@ func checkMessages(from, to *member) {
 func (o *Observer) checkDialing(from, to *member) {
 	l := from.links[to.ID]
 	l.cannotDial.expire(o.now, dialLifetime)
-	if from.delta == nil || !from.delta.isInactive(to.ID) || l.isDown() {
+	if from.delta == nil || !from.delta.isInactive(to.ID) || l.down.rounds > 0 {
 		l.cannotDial.reset()
 		return
 	}
@@ -90,8 +90,15 @@ func (o *Observer) checkDialing(from, to *member) {
 	if from.delta.hears(to.ID) {
 		lacksStream = from.keepAlives.isCounted && from.keepAlives.missing >= 0
 	}
+
 	if l.works && lacksStream {
 		l.cannotDial.confirm(from.delta.was.At, from.delta.is.At)
+	}
+
+	// A Raft message proves that the link works. The balance of keep-alives needs a second round,
+	// because the leader's extra ones can mask a loss.
+	if l.cannotDial.rounds == 1 && to.delta.hears(from.ID) {
+		l.cannotDial.rounds = minRounds
 	}
 }
 
@@ -105,7 +112,7 @@ func (o *Observer) reportLink(from, to *member) {
 		l.down.reset()
 	case l.isDown():
 		o.report(from, &l.down, failure)
-	case l.cannotDial.rounds > 0:
+	case l.cannotDial.rounds >= minRounds:
 		failure.Why = observation.OnlyInbound
 		o.report(from, &l.cannotDial, failure)
 	case l.works:

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/condition"
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
@@ -172,5 +173,29 @@ func TestAlarmsWithoutAMemberAreFound(t *testing.T) {
 	r.Members[1].Errors = []string{"alarm:CORRUPT ", "memberID:77  alarm:NOSPACE"}
 	if got := r.UnattributedAlarms(); !slices.Equal(got, []string{"CORRUPT", "NOSPACE"}) {
 		t.Errorf("got %q", got)
+	}
+}
+
+// After a reset by a firewall, S2 goes on writing keep-alives to a half-open connection. In the
+// first round, the leader's extra keep-alives make up for them.
+func TestADeadLinkIsNotSaidToWorkInOneDirection(t *testing.T) {
+	var o Observer
+	var frozen *Round
+	for n := range int64(12) {
+		r := healthyRound(n, 2)
+		if n == 5 {
+			frozen = r
+		}
+		if n >= 5 {
+			second, third := r.Members[1].Metrics, r.Members[2].Metrics
+			second.Peers[3] = Peer{SentBytes: second.Peers[3].SentBytes}
+			third.Peers[2] = Peer{SentBytes: frozen.Members[2].Metrics.Peers[2].SentBytes}
+			third.KeepAliveBytes -= 4 * max(n-6, 0)
+		}
+		for _, f := range o.Observe(r)[1].Findings {
+			if f.Why == observation.OnlyInbound {
+				t.Fatalf("round %d has %+v", n, f)
+			}
+		}
 	}
 }

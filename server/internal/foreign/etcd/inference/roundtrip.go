@@ -86,7 +86,9 @@ func (o *Observer) reportRoundTrips(from, to *member) {
 		from.result.Report.AddInferred(&f)
 		from.result.Report.Link(to.Node).Harmless = true
 	} else {
-		o.report(from, &r.slow, f)
+		both := r.slow
+		both.since = max(r.slow.since, back.slow.since)
+		o.report(from, &both, f)
 	}
 }
 
