@@ -125,9 +125,9 @@ func (o *attachOptions) attach(cmd *cobra.Command, args []string) error {
 	}
 
 	if o.allowControl {
-		return exit.Usagef("--allow-control is for Raftarium's servers, but --preset or " +
-			"ETCDCTL_* variables select etcd: remove them, name a Raftarium server, or use " +
-			"--allow-admin for etcd")
+		return exit.Usagef("--allow-control is for Raftarium's servers, but --preset, " +
+			"--metrics-urls or ETCDCTL_* variables select etcd: remove them, name a Raftarium " +
+			"server, or use --allow-admin for etcd")
 	}
 	if err := p.Choose(cmd.Context(), passwordPrompt(cmd)); err != nil {
 		return err
