@@ -26,7 +26,8 @@ var (
 // foreignFlags lists the flags in the docs that belong to curl, kubectl, docker, systemctl or
 // etcdctl, and not to raftarium.
 var foreignFlags = []string{"path-as-is", "fail-with-body", "from-file", "from-literal", "replicas",
-	"no-deps", "now", "consistency", "cacert", "cert", "key", "ssl-no-revoke"}
+	"no-deps", "now", "consistency", "cacert", "cert", "key", "ssl-no-revoke", "data-dir", "wal-dir",
+	"quota-backend-bytes", "etcd-expose-metrics"}
 
 // TestTheNamesOfThePagesExist fails if the docs name a flag, metric, scenario or log message that
 // does not exist in the code.

@@ -54,7 +54,8 @@ func falseError(s status.Statement) error {
 // Unchecked returns the kinds that have no check, for simulations, blind runs or recordings.
 func Unchecked() (kinds []*status.Kind) {
 	for _, k := range status.Kinds() {
-		if simulated[k] == nil && recorded[k] == nil && blindChecks[k] == nil {
+		hasCheck := simulated[k] != nil || recorded[k] != nil || blindChecks[k] != nil
+		if !hasCheck && !slices.Contains(InferredKinds(), k) {
 			kinds = append(kinds, k)
 		}
 	}
