@@ -53,7 +53,7 @@ release: ## Build the release archives and Debian packages in dist. This needs g
 site: ## Build the web UI for a static web host in SITE (default _site). This needs npm.
 	$(GO) run ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
 
-pictures: dev-page build ## Regenerate the README's pictures. This needs Linux, Chromium, npm and fonts-inter.
+pictures: dev-page build ## Regenerate the README's pictures. This needs Linux, Chromium, npm, fonts-inter, etcd and strace.
 	$(GO) test -count=1 -run TestReadme ./scripts/e2e -args -pictures
 
 test: ## Run the fast tests and a sample of the random ones. FULL=1 adds the slow tests.

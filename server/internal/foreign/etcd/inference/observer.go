@@ -85,7 +85,9 @@ func (o *Observer) checkMissingSignals(m *member) {
 	// A member that is down or starved misses scrapes, although its metrics URL is right.
 	respondsWell := m.Raft != nil && m.process.slow.rounds == 0
 	wasNeverScraped := m.RespondedAt != 0 && m.lastScrape == nil
-	m.unscraped.set(m.Metrics == nil && (respondsWell || wasNeverScraped), o.now)
+	// Counting the first round for all members reports them together, even if some respond late.
+	isFirstRound := o.previous == 0
+	m.unscraped.set(m.Metrics == nil && (respondsWell || wasNeverScraped || isFirstRound), o.now)
 
 	m.result.Report.NoMetrics = m.unscraped.rounds >= minRounds
 	m.result.Report.HidesCampaigns = m.Raft != nil && m.Raft.Lagging

@@ -199,3 +199,21 @@ func TestADeadLinkIsNotSaidToWorkInOneDirection(t *testing.T) {
 		}
 	}
 }
+
+func TestMissingMetricsAreReportedForAllMembersInTheSameRound(t *testing.T) {
+	var o Observer
+	for n := range int64(2) {
+		r := healthyRound(n, 2)
+		for i := range r.Members {
+			r.Members[i].Metrics = nil
+		}
+		if n == 0 {
+			r.Members[2] = Sample{ID: 3, Node: 3} // it has not responded yet
+		}
+		for _, result := range o.Observe(r) {
+			if result.Report.NoMetrics != (n == 1) {
+				t.Errorf("round %d: %+v", n, result)
+			}
+		}
+	}
+}
