@@ -180,7 +180,11 @@ func TestAMemberThatDiesBehindALoadBalancerIsReportedOnce(t *testing.T) {
 	until(t, v.Cluster, "all members again", all)
 	want := []string{"S1 (infra1) leads term 2", "S3 (infra3) is not visible from here: it does " +
 		"not answer through the load balancer at " + s.URL, "S3 (infra3) answers"}
-	if !slices.EqualFunc(v.terminal(), want, strings.HasSuffix) {
+	// A load balancer serves no usable metrics, and the line about that follows the second scrape.
+	lines := slices.DeleteFunc(v.terminal(), func(line string) bool {
+		return strings.Contains(line, "Without the metrics of")
+	})
+	if !slices.EqualFunc(lines, want, strings.HasSuffix) {
 		t.Errorf("want the lines %q", want)
 	}
 }
