@@ -32,7 +32,7 @@ type metricsPort struct {
 
 // scrapeMembers scrapes all members once per scrapeInterval until the cluster is closed.
 func (c *Cluster) scrapeMembers() {
-	// The pollers' first round shows which URLs serve metrics.
+	// Wait for the first poll, which detects the client URLs that serve only gRPC.
 	select {
 	case <-time.After(pollInterval):
 	case <-c.ctx.Done():

@@ -133,7 +133,7 @@ func (c *Cluster) printOperations(results []inference.Result) {
 	}
 }
 
-// printAlarms prints the start and the end of the alarms that name no member. They are no
+// printAlarms prints the start and the end of the alarms that name no member. They are not
 // conditions, because a condition is about a member. The web UI shows them with every member that
 // lists them.
 func (c *Cluster) printAlarms(active []string) {

@@ -198,7 +198,8 @@ func (a *Assessment) assessServer(s *Server, n *trace.NodeState, own raft.Config
 	a.Source.Partial = a.Source.Partial || s.limitsView(n)
 }
 
-// limitsView reports whether a server keeps the observer from counting a majority itself.
+// limitsView reports whether a server is not visible, or it is not known whether it votes. The
+// observer then cannot compute a quorum itself.
 func (s *Server) limitsView(n *trace.NodeState) bool {
 	return s.Obscurity == NotVisible || n.Fact(trace.FactSuffrage) != ""
 }

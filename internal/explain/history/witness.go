@@ -123,8 +123,9 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 	}
 }
 
-// ReportInferred is Report for an observer that polls the server, and so does not call Observe.
-// term is the server's current term.
+// ReportInferred records findings like Report, and marks their events as polled. It is for an
+// observer that polls the server, and therefore never calls Observe. term is the server's current
+// term.
 func (w *Witness) ReportInferred(now raft.Time, id trace.EventID, term raft.Term,
 	findings []observation.Finding) {
 	w.polls, w.term = true, term

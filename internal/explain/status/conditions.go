@@ -78,7 +78,7 @@ func (b *builder) describeCondition(c *assessment.Condition) {
 	b.qualify(c)
 }
 
-// conditionCause adds what is known about the cause of a condition.
+// conditionCause appends the statement about the likely cause of a condition, if one holds.
 func (b *builder) conditionCause(c *assessment.Condition) {
 	b.first(Subject{Condition: c}, OthersConnect, RunsButCutOff, NobodyListens, CauseUnknown,
 		CarriesTraffic, UnevenLink)

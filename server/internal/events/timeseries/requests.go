@@ -26,7 +26,7 @@ func splitRequests(families map[string]*dto.MetricFamily) {
 
 	writes, failures := &dto.Histogram{}, &dto.Histogram{}
 	for _, m := range families[requestsMetric].GetMetric() {
-		switch kind := label(m, "kind"); label(m, "result") {
+		switch kind := Label(m, "kind"); Label(m, "result") {
 		case "ok":
 			if metrics.IsWrite(kind) {
 				addHistogram(writes, m.GetHistogram())
@@ -42,7 +42,8 @@ func splitRequests(families map[string]*dto.MetricFamily) {
 	families[failedRequests] = &dto.MetricFamily{Metric: []*dto.Metric{{Histogram: failures}}}
 }
 
-func label(m *dto.Metric, name string) string {
+// Label returns the value of a label of a series, or "" if it has none with that name.
+func Label(m *dto.Metric, name string) string {
 	for _, l := range m.GetLabel() {
 		if l.GetName() == name {
 			return l.GetValue()

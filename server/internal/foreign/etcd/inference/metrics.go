@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/events/timeseries"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
@@ -91,7 +92,7 @@ func ReadMetrics(text []byte) (*Metrics, error) {
 	all := families(parsed)
 	m := &Metrics{
 		ID:               idLabel(all.first("etcd_server_id"), "server_id"),
-		Version:          label(all.first("etcd_server_version"), "server_version"),
+		Version:          timeseries.Label(all.first("etcd_server_version"), "server_version"),
 		PendingProposals: int64(value(all.first("etcd_server_proposals_pending"))),
 		FailedProposals:  int64(value(all.first("etcd_server_proposals_failed_total"))),
 		StartedAt:        seconds(value(all.first("process_start_time_seconds"))),
@@ -106,7 +107,8 @@ func ReadMetrics(text []byte) (*Metrics, error) {
 	}
 
 	for _, series := range all["grpc_server_handled_total"].GetMetric() {
-		if label(series, "grpc_method") == "MoveLeader" && label(series, "grpc_code") == "OK" {
+		isTransfer := timeseries.Label(series, "grpc_method") == "MoveLeader"
+		if isTransfer && timeseries.Label(series, "grpc_code") == "OK" {
 			m.Transfers = int64(value(series))
 		}
 	}
@@ -184,18 +186,9 @@ func timer(m *dto.Metric) Timer {
 
 func seconds(s float64) raft.Time { return raft.Time(math.Round(s * float64(raft.Second))) }
 
-func label(m *dto.Metric, name string) string {
-	for _, l := range m.GetLabel() {
-		if l.GetName() == name {
-			return l.GetValue()
-		}
-	}
-	return ""
-}
-
 // idLabel returns the member ID in a label, or 0 if there is none.
 func idLabel(m *dto.Metric, name string) (id etcd.ID) {
-	if id.UnmarshalText([]byte(label(m, name))) != nil {
+	if id.UnmarshalText([]byte(timeseries.Label(m, name))) != nil {
 		return 0
 	}
 	return id

@@ -59,7 +59,7 @@ func observe(keepAliveSize int64, change func(n int64, r *Round)) (map[condition
 	return found, results
 }
 
-// setRoundTrips gives each link a sample every 30 s. took returns the sample with a number.
+// setRoundTrips records an RTT sample on each link every 30 s. took returns the nth sample.
 func setRoundTrips(n int64, r *Round, took func(sample int64) raft.Time) {
 	var all Timer
 	for ; all.Count <= n/15; all.Count++ {

@@ -46,7 +46,8 @@ func hasRestarted(was, is *Metrics) bool {
 	return is.CPU < was.CPU || !isClockStep
 }
 
-// addRestart counts a restart that has happened after the given time.
+// addRestart records the restart that a scrape has revealed. after is the time of the last scrape
+// of the old process.
 func (p *process) addRestart(after raft.Time, is *Metrics) {
 	startedAt := min(max(is.StartedAt, after), is.At) // the member's clock may be wrong
 	p.restarts.expire(startedAt, restartMemory)
