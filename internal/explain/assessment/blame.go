@@ -54,13 +54,15 @@ func (a *Assessment) Blame(leader *Server) []Fault {
 	return nil
 }
 
-// CutsAlsoStall reports whether cuts would still stall the cluster if every server were running,
-// except those that are gone for good.
+// CutsAlsoStall reports whether cuts alone would still stall the cluster if every server were
+// running, except those that are gone for good. It is false if some member would then reach a
+// majority, even one whose log is too old to win.
 func (a *Assessment) CutsAlsoStall() bool {
 	if !a.Stalled() || !a.Partitioned() {
 		return false
 	}
 	f := a.allFaults(nil)
+	f.countsOnly = true
 	for i := range a.Servers {
 		f.servers[i] = a.Servers[i].Liveness == Gone
 	}
@@ -72,7 +74,8 @@ func (a *Assessment) CutsAlsoStall() bool {
 // allFaults returns the faults that can affect leader. If leader is nil, it returns those that can
 // affect an election.
 func (a *Assessment) allFaults(leader *Server) *faultSet {
-	f := &faultSet{a, a.Leader, make([]bool, len(a.Servers)), slices.Clone(a.blocked)}
+	f := &faultSet{a: a, center: a.Leader, servers: make([]bool, len(a.Servers)),
+		links: slices.Clone(a.blocked)}
 	for i := range a.Servers {
 		// A full disk takes no entries, but may have space reserved for a vote.
 		s := &a.Servers[i]
@@ -120,7 +123,8 @@ func (a *Assessment) contends(s *Server) bool {
 // server, which may still count the old voters because it lacks the entry that removed it.
 func (f *faultSet) leaveMajority(s *Server) bool {
 	a := f.a
-	comparesLogs := a.Guarantees.Hold() && !a.Crowned(s) && (s.Obstacle == LogBehind || !s.Member())
+	isLogBehind := s.Obstacle == LogBehind && !f.countsOnly
+	comparesLogs := a.Guarantees.Hold() && !a.Crowned(s) && (isLogBehind || !s.Member())
 	return facts.Count(s.Config, func(id raft.NodeID) bool {
 		voter := a.Server(id)
 		if voter == nil {

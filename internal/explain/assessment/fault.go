@@ -38,6 +38,8 @@ type faultSet struct {
 	center  *Server
 	servers []bool // the server is stopped, or its disk is blocked
 	links   []bool // the link delivers nothing; empty if there is no such link
+	// countsOnly is set if a member that reaches a majority counts as electable, whatever its log.
+	countsOnly bool
 }
 
 // FaultsAround returns the voters of a server that are stopped, and those that run but are not
@@ -121,7 +123,7 @@ func (f *faultSet) healAround(s *Server) {
 }
 
 func (f *faultSet) clone() faultSet {
-	return faultSet{f.a, f.center, slices.Clone(f.servers), slices.Clone(f.links)}
+	return faultSet{f.a, f.center, slices.Clone(f.servers), slices.Clone(f.links), f.countsOnly}
 }
 
 // linkGroup is a set of links with the same fault, from each of the peers to each of the servers.

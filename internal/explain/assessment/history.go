@@ -223,6 +223,7 @@ func (h *History) After(k uint64, ev *trace.Event, s *trace.State) {
 		h.findLoss(k, ev.At, facts.Node(s, body.Node), false)
 	case trace.Started:
 		h.findLoss(k, ev.At, facts.Node(s, ev.ID.Node), true)
+		h.recordCommitLoss(k, ev.At, facts.Node(s, ev.ID.Node))
 		// An empty one ends an earlier step-down, which does not explain a restarted follower.
 		h.add(k, ev.At, Occurrence{Kind: StepDown, Server: ev.ID.Node})
 	}

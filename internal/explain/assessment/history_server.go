@@ -19,9 +19,10 @@ type serverHistory struct {
 	occurrences [Election]timeline
 	received    delivery
 	// These describe its state just before a crash or a start.
-	vote raft.NodeID
-	term raft.Term
-	last Entry
+	vote   raft.NodeID
+	term   raft.Term
+	last   Entry
+	commit raft.Index
 }
 
 // delivery describes the last message that was delivered to a server.
@@ -68,6 +69,21 @@ func (h *History) server(id raft.NodeID) *serverHistory {
 func (s *serverHistory) remember(n *trace.NodeState) {
 	last := n.Log.Last()
 	s.vote, s.term, s.last = n.Vote, n.Term, Entry{Index: last.Index, Term: last.Term}
+	s.commit = n.Commit
+}
+
+// recordCommitLoss records which entries of its log a server that has just started had known to be
+// committed. The commit index is not saved, so the server must learn it again.
+func (h *History) recordCommitLoss(k uint64, at raft.Time, n *trace.NodeState) {
+	if n == nil || !n.Known {
+		return
+	}
+
+	// The server may have crashed again before it had relearned anything.
+	had := h.server(n.ID)
+	known := max(had.commit, had.occurrences[CommitLoss].latest().Last)
+	h.add(k, at, Occurrence{Kind: CommitLoss, Server: n.ID, Entry: Entry{Index: n.Log.Base.Index},
+		Last: min(known, n.Log.Last().Index)})
 }
 
 // findLoss compares a server with what it had before it crashed or started. What is missing after

@@ -21,6 +21,7 @@ const (
 	Install                    // it installed the snapshot of Peer up to Entry
 	VoteLoss                   // a crash erased its vote for Peer in Term
 	EntryLoss                  // a crash erased Entry; Saved if the entry had been on its disk
+	CommitLoss                 // it restarted with a snapshot up to Entry; Last had been committed
 	LeaderCrash                // it crashed while it was the leader of Term
 	FailedStart                // it could not start
 	Heartbeat                  // a heartbeat of Peer in Term has reset its election timer
@@ -122,6 +123,8 @@ func (a *Assessment) holds(e *Occurrence, s *Server) bool {
 		return s.Known && (s.Term < e.Term || hasNoVoteInTerm)
 	case EntryLoss:
 		return s.Known && s.Last.Index < e.Entry.Index && s.Last.Term <= e.Entry.Term
+	case CommitLoss: // until it has learned of any commit since the restart
+		return s.Runs() && s.Commit <= e.Entry.Index && s.Commit < min(e.Last, s.Last.Index)
 	case Heartbeat:
 		return sameTerm && s.Follows == e.Peer && s.Timer.From == e.At
 	case LeaderCrash, FailedStart:

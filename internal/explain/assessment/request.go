@@ -93,6 +93,8 @@ type Request struct {
 	// RepeatedOn is a server that has applied the write twice. SkippedBy is a leader whose last
 	// applied entry is a second copy of the write, which had no effect.
 	RepeatedOn, SkippedBy raft.NodeID
+	// IsDuplicated is set if the leader's log has more than one copy of the write.
+	IsDuplicated bool
 
 	id     trace.EventID
 	copies [2]Entry // its first and its last entry
@@ -270,12 +272,22 @@ func (a *Assessment) overwritten(receipt *receipts.Receipt) bool {
 func (a *Assessment) findRepeats(r *Request, receipt *receipts.Receipt) {
 	copies := receipt.Copies()
 	for i := 0; i < len(a.Servers) && len(copies) > 1; i++ {
-		s, applied, last := &a.Servers[i], 0, raft.Index(0)
+		s := &a.Servers[i]
+		held, applied, last := 0, 0, raft.Index(0)
 		for _, c := range copies {
-			if s.Current && s.Holds(c.Entry) && c.Index <= s.Applied {
-				applied, last = applied+1, max(last, c.Index)
+			if !s.Current || !s.Holds(c.Entry) {
+				continue
+			}
+			held++
+			if c.Index <= s.Applied {
+				applied++
+				last = max(last, c.Index)
 			}
 		}
+		if s == a.Leader {
+			r.IsDuplicated = held > 1
+		}
+
 		switch {
 		case applied < 2:
 		case a.Guarantees.Rule == "no-serial-numbers":

@@ -21,6 +21,9 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 	}
 
 	incident := a.Occurrences.Of(assessment.Incident)
+	if b.retryStory(incident) {
+		return b.Answer, false
+	}
 	if r := a.Newest(func(r *assessment.Request) bool {
 		// The changes that add or replace a server are part of that incident, unless they fail.
 		failed := r.Outcome == assessment.Refused || r.Outcome == assessment.OutcomeUnknown
@@ -58,6 +61,22 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 		}
 	}
 	return b.Answer, false
+}
+
+// retryStory explains why the visitor's newest write is in the log twice, and reports whether it
+// has done so. The repair that let the retry succeed comes before the write ends, so only a later
+// incident replaces the explanation.
+func (b *builder) retryStory(incident *assessment.Occurrence) bool {
+	r := b.a.Newest(func(r *assessment.Request) bool { return !r.IsRead() })
+	if r == nil || changedSince(b.a, r) {
+		return false
+	}
+
+	hasEnded := r.Outcome != assessment.Waiting
+	if hasEnded && incident != nil && incident.At > r.EndedAt {
+		return false
+	}
+	return b.first(Subject{Request: r}, SentAgain)
 }
 
 // deletedLogsStory says whose log files were deleted, and what to do. There is room for three

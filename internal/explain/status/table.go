@@ -313,6 +313,7 @@ var declaredKinds = []*Kind{
 	NowReplace,
 	Durable,
 	InMemory,
+	SentAgain,
 	MayTakeEffect,
 	ConfirmationOnItsWay,
 	CannotConfirm,

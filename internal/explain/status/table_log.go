@@ -322,7 +322,9 @@ var (
 		args: func(c on) Statement {
 			e := c.overwrote()
 			s := fromOccurrence(e)
-			s.Entry.Index = e.Last // the first one may be empty
+
+			// Name the last removed entry that has a replacement, because the first may be empty.
+			s.Entry.Index = min(e.Last, c.s.Last.Index)
 			return s
 		}}
 	LogRepaired = &Kind{name: "log.repaired", about: OfServer, predicts: true,
@@ -359,19 +361,10 @@ var (
 	Relearns = &Kind{name: "log.relearns", about: OfServer,
 		long: "Restarted: must relearn what is committed", short: "Relearns what is committed",
 		holds: func(c on) bool {
-			s := c.s
-			if !s.Runs() || !s.Restarted || s.CommitUnknown {
-				return false
-			}
-			logSeemsUncommitted := s.Commit <= s.Base.Index && s.Last.Index > s.Base.Index
-			if !logSeemsUncommitted || s.Campaigns() {
-				return false
-			}
-			return s.Follows == 0 || (!c.had(assessment.Compaction) && !c.had(assessment.Install))
+			return c.had(assessment.CommitLoss) && !c.s.CommitUnknown && !c.s.Campaigns()
 		}}
 	SkipsRetry = &Kind{name: "log.skipsRetry", about: OfServer,
-		long: "Skips the retry", detail: "Serial {entry} was already applied", short: "Skips the " +
-			"retry",
+		long: "Skips the retry", detail: "{entry} was already applied", short: "Skips the retry",
 		holds: func(c on) bool {
 			return c.a.Newest(func(r *assessment.Request) bool {
 				return r.SkippedBy == c.s.ID

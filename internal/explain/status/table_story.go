@@ -171,6 +171,13 @@ var (
 		holds: func(c on) bool {
 			return Confirmed.holds(c) && c.inMemory() && c.a.Service == assessment.Available
 		}}
+	SentAgain = &Kind{name: "story.sentAgain", about: OfRequest, predicts: true,
+		long: "{request} was sent again because no confirmation came, and the servers apply only " +
+			"its first copy.",
+		holds: func(c on) bool {
+			mayBeApplied := c.is(assessment.Waiting) || c.is(assessment.Confirmed)
+			return c.write() && c.r.IsDuplicated && mayBeApplied && c.available()
+		}}
 	MayTakeEffect = &Kind{name: "story.mayTakeEffect", about: OfRequest,
 		long:  "No confirmation came for {request}. It may or may not take effect later.",
 		holds: func(c on) bool { return c.write() && c.is(assessment.OutcomeUnknown) }}

@@ -156,7 +156,10 @@ var logChecks = checks{
 	status.Compacted: func(c claim) bool {
 		return c.s.Base.Index == c.Entry.Index && c.s.Snapshot.Index >= c.Entry.Index
 	},
-	status.Overwritten: func(c claim) bool { return c.truncated() && c.neverCommitted() },
+	status.Overwritten: func(c claim) bool {
+		hasReplacement := c.Entry.Index <= c.s.Last.Index
+		return c.truncated() && c.neverCommitted() && hasReplacement
+	},
 	status.LogRepaired: func(c claim) bool { return c.truncated() && c.neverCommitted() },
 	status.RetryIsSafe: func(c claim) bool {
 		r := c.retried()
@@ -174,7 +177,8 @@ var logChecks = checks{
 		})
 	},
 	status.Relearns: func(c claim) bool {
-		return c.s.Boot > 1 && c.s.Commit <= c.s.Base.Index && c.s.Last.Index > c.s.Commit
+		knewMore := c.s.was(func(past change) bool { return past.Commit > c.s.Commit })
+		return c.s.Boot > 1 && knewMore && c.s.Last.Index > c.s.Commit
 	},
 	status.SkipsRetry: func(c claim) bool {
 		return c.lawful() && c.s.Commit >= c.Entry.Index &&

@@ -130,6 +130,13 @@ var storyChecks = checks{
 	},
 	status.InMemory:      func(c claim) bool { return isConfirmed(c) && c.volatile() },
 	status.MayTakeEffect: isUnknown,
+	status.SentAgain: func(c claim) bool {
+		// The oracle reads entries from the disk, so it cannot count unsaved or compacted copies.
+		leader := c.leader()
+		mayHideCopy := leader.Saved < leader.Last.Index || leader.Base.Index > 0
+		return c.lawful() && c.retried() != nil &&
+			(mayHideCopy || copiesOf(c.Key, c.Value, leader, leader.Saved) > 1)
+	},
 	status.ConfirmationOnItsWay: func(c claim) bool {
 		return isAnswered(c) || (isWaiting(c) && c.some(func(s *server) bool {
 			commit := s.Commit

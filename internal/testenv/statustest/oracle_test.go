@@ -34,6 +34,9 @@ func TestStatementsAreTrueInRareRuns(t *testing.T) {
 		452,        // a write is applied twice before it is confirmed
 		1370, 1985, // logs conflict among compacted entries
 		1116, 1249, // a learner is about to become a voter in a partition
+		2234,     // the only server that reaches a majority has an outdated log
+		116, 171, // a log is shorter after a repair than the entries that were removed
+		117, 129, // a restarted server has no commit to relearn
 	} {
 		CheckRun(t, seed, nil)
 	}
