@@ -96,7 +96,7 @@ func (g *Game) updateReport() {
 	}
 
 	g.report = g.inspector.Report(&inspect.Input{Selection: selection, Line: p.Line(),
-		State: p.State(), Ordinal: p.Ordinal(), Assessment: v.Assessment,
+		State: p.State(), Ordinal: p.Ordinal(), Bodies: p.Bodies(), Assessment: v.Assessment,
 		Tell: func(k uint64, ev *trace.Event) (name, text string) {
 			w := panel.Tell(g.book(), k, ev)
 			return w.Name, w.Text

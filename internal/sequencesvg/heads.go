@@ -163,7 +163,7 @@ func (g *drawing) logLine(n *trace.NodeState, width int) []textLine {
 	var runs []run
 	if base.Index > 0 && first == base.Index+1 {
 		snapshot := g.chip(sequence.Entry{Term: base.Term, State: sequence.Committed}, nil)
-		snapshot.text = say.Textf("≤ %d", base.Index)
+		snapshot.text = say.Textf("1–%d", base.Index)
 		runs = append(runs, snapshot)
 	}
 	for _, e := range sequence.EntriesOf(n, first, last) {

@@ -13,8 +13,8 @@ func TestTheLogPanelShortensLongKeysAndLargeIndexes(t *testing.T) {
 		t.Errorf("the cells read %q, want %q", got, want)
 	}
 	got = eval[string](b, `import("./panels/servers/log-panel.js")
-		.then(({ snapshotText }) => [5, 19983, 1234567].map(last => snapshotText(last, 6)).join("|"))`)
-	if want := "1–5|≤19983|≈1.2M"; got != want {
+		.then(({ snapshotText }) => [[5, 6], [19983, 6], [19983, 8], [5, 15]].map(([last, letters]) => snapshotText(last, letters)).join("|"))`)
+	if want := "1–5|…|snapshot|snapshot of 1–5"; got != want {
 		t.Errorf("the snapshots read %q, want %q", got, want)
 	}
 }

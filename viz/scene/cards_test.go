@@ -73,7 +73,7 @@ func TestLoadIsShownAsARateAndALag(t *testing.T) {
 		if !says("1000 entries/s") || !says("44 behind") && !says("44 entries behind") {
 			t.Errorf("the rate or the lag is missing:\n%s", scene.Dump(&p))
 		}
-		wantTexts(t, &p, map[string]int{"1–13730": 2, "1–13690": 1, "+4": 1})
+		wantTexts(t, &p, map[string]int{"1–13730": 2, "1–13690": 1})
 		if run(16, 0); says("entries/s") {
 			t.Error("the rate is still shown after the load has ended")
 		}

@@ -6,12 +6,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
-	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/internal/narration"
 )
 
 // drawnLog is what a reader sees of one server's log. Positions count from the start of the log.
@@ -98,7 +97,7 @@ func MisalignedLogs(p *Picture) (faults []string) {
 
 func (l *drawnLog) holds(i raft.Index) bool { return l.Log.Base.Index < i && i <= l.Log.Last().Index }
 
-var indexRange = regexp.MustCompile(`(?:(\d+)–|≤)(\d+)`)
+var indexRange = regexp.MustCompile(`(\d+)–(\d+)`)
 
 // checkRanges checks that the snapshot is visible, and that it and the folds name their own entries.
 func (l *drawnLog) checkRanges(report func(string, ...any)) {
@@ -107,9 +106,11 @@ func (l *drawnLog) checkRanges(report func(string, ...any)) {
 		report("has a snapshot that ends at %.0f, and entries from %.0f", l.snapshot, l.first)
 	}
 	last := l.Log.Last().Index
-	if _, shown := l.entries[last]; !shown && last > base && len(l.texts) > 0 &&
+	committed := narration.CommittedUpTo(l.NodeState)
+	mayEndInThinFold := base < committed && committed < last
+	if _, shown := l.entries[last]; !shown && last > base && len(l.texts) > 0 && !mayEndInThinFold &&
 		!slices.ContainsFunc(l.texts, func(s Shape) bool {
-			return strings.HasSuffix(s.Text, fmt.Sprint(last)) || s.Text[0] == '+' || s.Text == "…"
+			return strings.HasSuffix(s.Text, fmt.Sprint(last)) || s.Text == "…"
 		}) {
 		report("does not name its last index, %d", last)
 	}
@@ -127,13 +128,12 @@ func (l *drawnLog) checkRanges(report func(string, ...any)) {
 	}
 }
 
-// checkNarrowWrites checks that every write shows a letter, which the bar of an empty entry lacks.
+// checkNarrowWrites checks that every write shows a text, which the bar of an empty entry lacks.
 func (l *drawnLog) checkNarrowWrites(p *Picture, report func(string, ...any)) {
 	for i, r := range l.entries {
 		isWrite := strings.Contains(p.say.EntryName(l.NodeState, i), " = ")
 		if isWrite && 2*r.hh >= minTextCell && !slices.ContainsFunc(l.texts, func(text Shape) bool {
-			return r.distance(text.X, text.Y) == 0 &&
-				strings.ContainsFunc(verbatim.Strip(text.Text), unicode.IsLetter)
+			return r.distance(text.X, text.Y) == 0
 		}) {
 			report("draws the write at %d like an empty entry", i)
 		}
@@ -141,7 +141,7 @@ func (l *drawnLog) checkNarrowWrites(p *Picture, report func(string, ...any)) {
 }
 
 // importantEntries returns the indexes that must have a cell: all if they fit, and otherwise as
-// many as certainly fit of those that leaders count, the leader's newest write and the first conflict.
+// many as certainly fit of those that leaders count, the conflicts and the leader's newest write.
 func importantEntries(p *Picture, logs []drawnLog) (indexes []raft.Index) {
 	b, width := pen{p: p, say: &p.say, s: p.say.State, v: &p.view}, 2*p.places[0].log.hw
 	if len(p.mismatches) > 0 || slices.Max(p.pinned) > 0 {
@@ -177,6 +177,9 @@ func importantEntries(p *Picture, logs []drawnLog) (indexes []raft.Index) {
 		}
 	}
 	wanted := []raft.Index{p.say.CountedEntry(n)}
+	for i := b.firstConflict(n, 0); i > 0; i = b.firstConflict(n, i) {
+		wanted = append(wanted, i)
+	}
 	for i := range p.servers {
 		wanted = append(wanted, p.say.CountedEntry(p.node(b.s, i)))
 	}

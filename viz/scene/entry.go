@@ -23,6 +23,7 @@ type cell struct {
 	term             raft.Term
 	saved, committed float32          // 0 or 1, and in between while the entry fills up
 	matters          bool             // its index is written even in a lesson
+	isCompared       bool             // it shows its term even if nothing else fits
 	skipped          bool             // it is a retry, which the state machine has ignored
 	safe             bool             // an annotation says that it is safe for ever
 	holder           *trace.NodeState // the server that stores or sends the entry
@@ -103,28 +104,24 @@ func (b *pen) inkAt(c cell, height float32) theme.Color {
 	return b.t.Ink
 }
 
-// writeNarrow labels an entry that is too narrow for its command. An empty entry gets a dash, a
-// configuration gets "±", and a write gets its first letter. The term is written below that if it
-// fits. The course omits the term, because a beginner would mistake the number for an index.
+// writeNarrow labels an entry that is too small for its command. An empty entry gets a dash. If
+// logs are compared, an entry gets its term. Any other entry looks like a fold.
 func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
-	w, y, ticked := b.say, r.y, b.p.lay.style == lanes && c.committed > 0.6
-	letter, term := "", w.Term(c.term)
-	if b.isConfig(c) {
-		letter = "±"
-	} else if text != narration.EmptyText {
-		letter = w.Data(narration.Truncate(w.Unmarked(text), 1))
-		// Write "t2" for term 2, because "x" above "2" would read as x = 2.
-		term = w.Data(w.Pair("t", "", term))
-	}
+	y, isEmpty := r.y, text == narration.EmptyText
+	ticked := b.p.lay.style == lanes && c.committed > 0.6
 
-	term, _ = b.fit(2*r.hw-2.4, theme.TextSmall, false, term)
-	hasTerm := term != "" && r.hh >= 14 && w.Annotated && w.EntryTerm(c.entry()) != ""
-	if hasTerm {
-		y -= 6
-		b.text(r.x, r.y+7, theme.TextSmall, Centred, b.inkAt(c, 0.3), term)
-	}
-
-	if letter == "" {
+	term, _ := b.fit(2*r.hw+1, theme.TextSmall, true, b.say.Term(c.term))
+	hasTerm := c.isCompared && term != "" && b.say.EntryTerm(c.entry()) != "" &&
+		2*r.hh >= minTextCell
+	switch {
+	case hasTerm:
+		b.markWithoutWords(markTermOnly)
+		if ticked && r.hh >= 12 {
+			y += 4
+			b.tick(r.x, y-11, 4, 1.4, ink)
+		}
+		b.bold(r.x, y, theme.TextSmall, Centred, ink, term)
+	case isEmpty:
 		// An empty entry gets a tick too. Otherwise the last tick would be before the commit index.
 		if ticked && c.index > 1 && r.hh >= 9 {
 			b.tick(r.x, y-4, 4, 1.4, ink)
@@ -132,22 +129,12 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 		}
 		half := min(3.5, 0.5*r.hw)
 		b.line(r.x-half, y, r.x+half, y, 1.6, ink)
-		return
+	case 2*r.hh >= minTextCell:
+		b.writeEllipsis(r, ink)
+	case ticked && min(r.hw, r.hh) >= 5:
+		b.tick(r.x, y, 4.5, 1.5, ink)
 	}
 
-	letter, _ = b.fit(2*r.hw-2, theme.TextSmall, true, letter)
-	if letter == "" || 2*r.hh < minTextCell {
-		if ticked && min(r.hw, r.hh) >= 5 {
-			b.tick(r.x, y, 4.5, 1.5, ink)
-		}
-		return
-	}
-
-	if ticked && !hasTerm && r.hh >= 11 {
-		y -= 5
-		b.tick(r.x, y+11, 4.5, 1.5, ink)
-	}
-	b.bold(r.x, y, theme.TextSmall, Centred, ink, letter)
 	if c.skipped {
 		b.line(r.x-6, y+3, r.x+6, y-3, 1.5, ink)
 	}

@@ -34,12 +34,18 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 		b.disc(x-0.5*r, y, 0.7*r, b.t.Solid[0])
 		b.disc(x+0.5*r, y, 0.7*r, b.t.Solid[1])
 	case markFold:
-		b.line(x-r, y-0.6*r, x-r, y+0.6*r, 1.5, b.t.Solid[0])
-		b.fillRect(box.part(0.2, 1), 2, b.t.Solid[0])
+		b.fillRect(box, 2, b.t.Solid[0])
+		for _, dot := range [...]float32{-0.55 * r, 0, 0.55 * r} {
+			b.disc(x+dot, y+0.3*r, 1, b.t.OnSolid)
+		}
 	case markLost:
 		b.drawLostEntry(box, "")
 	case markSnapshot:
-		b.box(x, y, 0.9*r, 0.9*r, 2, 0, b.t.Ink2)
+		b.box(x, y, 1.1*r, 0.9*r, 2, 0, b.t.Ink2)
+		b.camera(x, y, 0.75*r)
+	case markTermOnly:
+		b.fillEntry(rect{x, y, 0.8 * r, 1.1 * r}, cell{term: 2, saved: 1})
+		b.bold(x, y, theme.TextSmall, Centred, b.t.Ink, "2")
 	case markUnknown:
 		b.fillRect(box, 2, b.t.Fog)
 	case markCompared:
@@ -131,6 +137,13 @@ func (b *pen) crown(x, y, scale, tilt float32, c theme.Color) {
 		Point{0, -7},
 		Point{5, 0.6}, Point{10.6, -4}, Point{9, 6.5})
 	b.end(first, Shape{Kind: Poly, X: x - 3.5*scale*sin, Y: y + 3.5*scale*cos, Color: c})
+}
+
+// camera draws the icon of a snapshot on its grey block. r is half its width.
+func (b *pen) camera(x, y, r float32) {
+	b.box(x, y-0.55*r, 0.4*r, 0.25*r, 1, 0, b.t.Card)
+	b.box(x, y+0.1*r, r, 0.65*r, 1.5, 0, b.t.Card)
+	b.ring(x, y+0.1*r, 0.45*r, 0.2*r, b.t.Ink2)
 }
 
 // person draws a head and shoulders.

@@ -92,12 +92,17 @@ func (b *pen) drawLegend() {
 	area, marks := b.p.lay.legend, b.legendMarks()
 	text, button := b.keyButton()
 	x, end := area.left(), area.right()-2*button.hw-8
-	for m := markLost; m < markCrown && area.hw > 0; m++ {
-		if marks.has(m) && x+b.nameWidth(m) <= end {
-			b.drawNamed(m, x, area.y)
-			x += b.nameWidth(m) + 10
+
+	// Wordless marks come and go, so they are added at the end, where they shift nothing.
+	reserved := float32(0)
+	for m := markLost; m < markCrown; m++ {
+		if b.wordlessMarks.has(m) {
+			reserved += b.nameWidth(m) + 10
 		}
 	}
+	x = b.drawNames(marks&^b.wordlessMarks, x, end-reserved)
+	b.drawNames(b.wordlessMarks, x, end)
+
 	if text == "" || (area.hw == 0 && !b.vacant(button)) {
 		return
 	}
@@ -105,11 +110,24 @@ func (b *pen) drawLegend() {
 	b.line(button.left(), button.bottom(), button.right(), button.bottom(), 1, b.t.Accent)
 	b.p.keyButton = button.grown(10)
 	if b.pointsAt(b.p.keyButton) && len(b.v.Drag) == 0 {
-		b.p.keyMarks |= b.marks | marks
+		b.p.keyMarks |= b.marks | b.wordlessMarks | marks
 		b.drawKey()
 	} else {
 		b.p.keyMarks = 0
 	}
+}
+
+// drawNames draws those of the marks that fit into the legend between x and end. It returns the
+// position after them.
+func (b *pen) drawNames(marks markSet, x, end float32) float32 {
+	area := b.p.lay.legend
+	for m := markLost; m < markCrown && area.hw > 0; m++ {
+		if marks.has(m) && x+b.nameWidth(m) <= end {
+			b.drawNamed(m, x, area.y)
+			x += b.nameWidth(m) + 10
+		}
+	}
+	return x
 }
 
 // OnKeyButton reports whether a position, in device pixels, is on the button "full legend", which

@@ -8,10 +8,12 @@ import (
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/internal/narration"
+	"github.com/raftarium/raftarium/viz/theme"
 )
 
 // UnnamedEntries lists the columns on the cards that have no letter or digit, other than the bars of
-// empty entries.
+// empty entries. An ellipsis will do if the range of a fold does not fit.
 func UnnamedEntries(p *Picture, s *trace.State) (faults []string) {
 	p = inUnits(p)
 	b := pen{p: p}
@@ -21,7 +23,11 @@ func UnnamedEntries(p *Picture, s *trace.State) (faults []string) {
 			from, to := w.indexes(c)
 			r := b.columnRect(place, c)
 			named := from > n.Log.Last().Index || from <= n.Log.Base.Index || from == to && p.say.IsEmpty(n, from) && r.hw < 17
+			isTooNarrow := p.textWidth(p.say.Span(from, to), theme.TextSmall, false) > 2*r.hw-thinFold
+			committed := narration.CommittedUpTo(n)
+			named = named || isTooNarrow && from <= committed && committed < to // two folds share the column
 			for _, text := range p.Shapes {
+				named = named || isTooNarrow && text.Text == "…" && r.distance(text.X, text.Y) == 0
 				named = named || text.Kind == Text && min(r.distance(text.X, text.Y), b.indexArea(r).distance(text.X, text.Y)) == 0 &&
 					strings.ContainsFunc(verbatim.Strip(text.Text), func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
 			}

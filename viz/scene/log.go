@@ -46,7 +46,13 @@ func (b *pen) heldPart(place, c int, last raft.Index) rect {
 	if last >= to {
 		return r
 	}
-	label := (b.labelWidth(from, last, snug) - columnGap) / (2 * r.hw)
+
+	// The least width must be the same for all logs, or a shorter one could look longer.
+	least := max(b.labelWidth(from, from, snug), b.labelWidth(from, last, snug)) + thinFold
+	if b.p.window.hasSnapshot {
+		least = max(least, b.snapshotWidth(snug)-b.p.window.before(c).right)
+	}
+	label := (least - columnGap) / (2 * r.hw)
 	return r.part(0, clamp(label, mix(0.5, 1, float32(last-from)/float32(to-from)), 1))
 }
 
@@ -115,12 +121,12 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 			b.drawLostEntry(r, "deleted")
 		case from > last:
 			b.drawMismatch(r, place, from, true)
-		case from < to:
+		case from < to || w.cols[c].isFold:
 			if b.p.lay.disk.shown() {
 				to = min(to, facts.SavedUpTo(n))
 			}
 			if from, end := max(from, base+1), min(to, last); from <= end {
-				b.drawFold(b.heldPart(place, c, end), n, from, end)
+				b.drawFolds(b.heldPart(place, c, end), n, from, end)
 			}
 		default:
 			b.drawOwnEntry(r, place, n, from)
@@ -144,6 +150,7 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 
 	c.safe = b.v.Annotation.isSafe(i, term)
 	c.matters = b.isNamed(i) || b.classify(i) == contestedIndex
+	c.isCompared = b.say.Annotated && (b.p.window.comparesTerms || b.isNamed(i))
 	b.drawEntry(r, c)
 	if b.p.lay.style == cards {
 		b.labelEntry(r, c)

@@ -7,7 +7,9 @@ import (
 
 // All logs share their columns, so an index is at the same position on every card and lane. The
 // entries that matter most get a cell with text; log_plan.go chooses them. The entries between them
-// fold into one column, which shows their indexes. In lanes, short runs narrow to slivers instead.
+// fold into one column, which shows their indexes. An empty entry needs only a narrow column,
+// called a sliver. In a lesson that compares logs, a write can have a sliver too, which shows its
+// term.
 
 const maxColumns = 64
 
@@ -15,6 +17,7 @@ const maxColumns = 64
 const (
 	columnGap    = 3
 	sliverWidth  = 18
+	bareFold     = 20  // it fits only an ellipsis
 	narrowCell   = 50  // it still fits a short write or "empty", and a term
 	snapshotCell = 70  // it fits the word "snapshot"
 	maxSnapshot  = 240 // a snapshot grows up to this width if there is space left
@@ -22,15 +25,18 @@ const (
 
 // column shows the entries after those of the previous column, up to the index to.
 type column struct {
-	to    raft.Index
-	right float32 // the distance of its right edge from the start of the log
+	to     raft.Index
+	isFold bool    // it may still have only one index, if that has no room for a cell
+	right  float32 // the distance of its right edge from the start of the log
 }
 
 // window maps the indexes of a log, from 1 on, to columns.
 type window struct {
-	cols       [maxColumns]column
-	n          int
-	narrowGaps bool // the gap after each column is narrowColumnGap instead of columnGap
+	cols          [maxColumns]column
+	n             int
+	hasSnapshot   bool // some log starts with a snapshot
+	comparesTerms bool // see columnPlan
+	narrowGaps    bool // the gap after each column is narrowColumnGap instead of columnGap
 }
 
 func (w *window) last() raft.Index { return w.before(w.n).to }
@@ -46,9 +52,26 @@ func (w *window) before(c int) column {
 
 // add appends a column. If the window is full, it extends the last column instead.
 func (w *window) add(to raft.Index, width float32) {
-	next := column{to, w.width() + width}
+	next := column{to: to, right: w.width() + width}
 	w.n = min(w.n+1, maxColumns)
 	w.cols[w.n-1] = next
+}
+
+func (w *window) widthOf(c int) float32 { return w.cols[c].right - w.before(c).right }
+
+// grow adds extra to the width of column c, unless the window would then be wider than limit.
+func (w *window) grow(c int, extra, limit float32) {
+	if extra <= 0 || w.width()+extra > limit {
+		return
+	}
+	for ; c < w.n; c++ {
+		w.cols[c].right += extra
+	}
+}
+
+// widen is like grow, and gives column c the width that it has in another window.
+func (w *window) widen(c int, wider *window, limit float32) {
+	w.grow(c, wider.widthOf(c)-w.widthOf(c), limit)
 }
 
 // indexes returns the first and last index of a column.
@@ -79,7 +102,8 @@ type density uint8
 const (
 	roomy   density = iota // cells keep their width as the logs grow
 	snug                   // columns are only as wide as their texts
-	tight                  // long texts are truncated, and a fold shows only its last index
+	tight                  // long texts are truncated, and the range of a fold takes two lines
+	bare                   // folds have no range
 	cramped                // the minimum, for entries that must have a cell
 )
 
@@ -106,14 +130,21 @@ func (b *pen) cellWidth() float32 {
 // short logs.
 func (b *pen) hasWideCells() bool { return !b.say.Annotated && b.p.lay.style == lanes }
 
-// labelWidth returns the width of a column that fits a range of indexes, or else "≤" and its end.
+// labelWidth returns the width of a column that fits a range of indexes at a density.
 func (b *pen) labelWidth(from, to raft.Index, d density) float32 {
+	if d >= bare {
+		return bareFold
+	}
+
 	characters := digitCount(to)
-	if d >= tight {
+	if d == tight {
 		characters++
 	} else if from < to {
 		characters += digitCount(from) + 1
+	} else if b.p.lay.style == lanes {
+		characters = max(characters, 4) // for the word "entry" above the index
 	}
+
 	padding := float32(8)
 	if b.p.lay.style == cards { // the label is above the fold
 		padding = 4.5
@@ -131,7 +162,7 @@ func digitCount(i raft.Index) (n float32) {
 // layOut fills w with the columns of a plan, and reports whether they fit.
 func (b *pen) layOut(w *window, plan *columnPlan, d density) bool {
 	w.n = 0
-	cell := [...]float32{b.cellWidth(), narrowCell, narrowCell, 40}[d]
+	cell := [...]float32{b.cellWidth(), narrowCell, narrowCell, narrowCell, 40}[d]
 	for _, i := range plan.unfolded[:plan.n] {
 		b.addRun(w, plan, i-1, d)
 		if b.classify(i) == emptyIndex && !b.isNamed(i) {
@@ -143,6 +174,7 @@ func (b *pen) layOut(w *window, plan *columnPlan, d density) bool {
 			width = max(width, min(b.columnNeeds(i), plan.width))
 		}
 		w.add(i, width)
+		b.reserveSnapshot(w, plan, d)
 	}
 	b.addRun(w, plan, plan.last, d)
 	return w.width() <= plan.width && w.n < maxColumns
@@ -157,98 +189,54 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 
 	from := w.last() + 1
 	folded := to
-	onCard := b.p.lay.style == cards
 	limit := plan.width / 3
-	if d == cramped && !onCard {
-		limit = plan.width / 5
-	}
-
-	for folded >= from && to-folded < plan.slivers && b.mayStayUnfolded(folded, onCard) {
+	for folded >= from && to-folded < plan.slivers && b.mayBeSliver(plan, folded) {
 		folded--
 	}
 
-	if folded > from || (folded == from && b.classify(from) == unheldIndex) {
+	if folded > from || (folded == from && !b.mayBeSliver(plan, from)) {
 		width := b.labelWidth(from, folded, d)
 		if d <= snug && from == 1 && b.classify(folded) == unheldIndex {
 			width = max(width, snapshotCell)
-		} else if d == roomy {
+		} else if d == roomy && from < folded {
 			width = max(width, clamp(plan.width/5.5, 22, 58))
 		}
-		w.add(folded, min(width, limit))
+		w.add(folded, clamp(width, bareFold, max(limit, bareFold)))
+		w.cols[w.n-1].isFold = true
 	}
 
 	for i := w.last() + 1; i <= to; i++ {
 		switch {
-		case b.classify(i) == emptyIndex:
+		case !plan.comparesTerms:
 			w.add(i, b.emptyWidth())
-		case onCard:
-			w.add(i, b.labelWidth(i, i, snug)+3)
+		case d >= tight:
+			w.add(i, sliverWidth-4)
 		default:
-			w.add(i, sliverWidth)
+			w.add(i, sliverWidth+4)
 		}
 	}
 
-	if to == plan.base && from <= to { // leave room for the range of a snapshot
+	b.reserveSnapshot(w, plan, d)
+}
+
+// reserveSnapshot widens the last column of w, if the shortest snapshot ends there and needs it.
+func (b *pen) reserveSnapshot(w *window, plan *columnPlan, d density) {
+	if plan.base > 0 && w.last() == plan.base {
 		end := &w.cols[w.n-1].right
-		*end = max(*end, min(b.labelWidth(1, max(plan.last, 2), snug), limit))
+		*end = max(*end, b.snapshotWidth(d))
 	}
 }
 
-// mayStayUnfolded reports whether index i, at the end of a run of indexes that are folded into one
-// column, may have its own column instead. Some server whose state is known must have an entry at
-// i. If the logs are drawn on cards, the entries of all such servers at i must also be known to be
-// leaders' no-op entries.
-func (b *pen) mayStayUnfolded(i raft.Index, onCard bool) bool {
-	if onCard {
-		return b.classify(i) == emptyIndex
+// snapshotWidth returns the least width of a snapshot: for its word, or else for its icon.
+func (b *pen) snapshotWidth(d density) float32 {
+	if d >= tight {
+		return bareFold + 4
 	}
-	return b.classify(i) != unheldIndex
+	return b.width("snapshot", theme.TextSmall, false) + 4.5 + columnGap
 }
 
-// fitColumns fills w with the columns of a plan, as wide as the logs allow.
-func (b *pen) fitColumns(w *window, plan *columnPlan) {
-	if b.layOut(w, plan, roomy) {
-		b.widenSnapshot(w, plan)
-		return
-	}
-	for d := snug; d <= cramped; d++ {
-		wider := *w
-		if b.layOut(w, plan, d) {
-			part := (plan.width - w.width()) / (wider.width() - w.width())
-			for c := range w.n {
-				w.cols[c].right = mix(w.cols[c].right, wider.cols[c].right, part)
-			}
-			return
-		}
-	}
-	squeeze := min(plan.width/w.width(), 1)
-	for c := range w.n {
-		w.cols[c].right *= squeeze
-	}
-}
-
-// widenSnapshot gives spare width to the last fold within the leader's snapshot, which can then
-// show its values.
-func (b *pen) widenSnapshot(w *window, plan *columnPlan) {
-	end := w.find(plan.leaderBase)
-	for fold := end; fold >= 0 && plan.leaderBase > 0; fold-- {
-		if from, to := w.indexes(fold); (from == to && b.classify(to) != unheldIndex) ||
-			to > plan.leaderBase {
-			continue
-		}
-		// Leave room for the next write, so that the snapshot does not shrink with each one.
-		limit := min(0.8*plan.width, maxSnapshot)
-		if plan.last > plan.leaderBase {
-			limit = min(0.48*plan.width, maxSnapshot)
-		}
-		needed := b.widthWithoutValues() + columnGap + 1
-		if plan.lacksValues && needed-w.cols[end].right <= plan.width-w.width() {
-			limit = max(limit, needed)
-		}
-		extra := max(min(plan.width-w.width(), limit-w.cols[end].right), 0)
-		for c := fold; c < w.n; c++ {
-			w.cols[c].right += extra
-		}
-		return
-	}
+// mayBeSliver reports whether index i may have a sliver instead of being folded.
+func (b *pen) mayBeSliver(plan *columnPlan, i raft.Index) bool {
+	class := b.classify(i)
+	return class == emptyIndex || (plan.comparesTerms && class != unheldIndex)
 }

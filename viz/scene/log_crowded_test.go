@@ -69,8 +69,8 @@ func TestAMostlyCommittedFoldLooksMostlyCommitted(t *testing.T) {
 
 func TestANarrowSkippedRetryIsStruckOut(t *testing.T) {
 	p := pausedAfter(t, retried+strings.Repeat("propose y=1\nrun 50ms\n", 3))
-	p.view.Layout, p.view.Width = scene.LayoutRows, 700
-	pic := p.draw()
+	p.view.Layout, p.view.Width = scene.LayoutRows, 400
+	pic := p.spotlight("e2 e3 e4 e5 e6 e7 e8")
 	// Entries 4 and 5 are narrow writes, and 5 is the retry.
 	for i, want := range map[raft.Index]int{4: 0, 5: 1} {
 		x, y := scene.SlotAt(pic, 2, i)

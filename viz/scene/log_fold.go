@@ -10,82 +10,110 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// wideFold is the half-width, in units, above which a fold (a collapsed range of entries) has
-// space for a text label.
-const wideFold = 50
+// A fold is a box that stands for a range of entries. It has one colour, so that its label is easy
+// to read, and its entries are either all committed or all uncommitted.
 
-// drawFold draws a run of entries as a stack, in the colours of their terms. If only its start is
-// committed, the rest is a pale box at its end.
-func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
-	w := b.say
-	wide := r.hw > wideFold
-	onCard := b.p.lay.style == cards
-	if b.mark(markFold, r) {
-		b.p.tip.title = w.Entries(from, to)
-	}
+// Sizes in units.
+const (
+	thinFold    = 7  // the width of a fold that has no room for a label
+	racingFold  = 34 // the width of the uncommitted entries while the logs grow quickly
+	stripHeight = 3  // of the strip that shows the terms in a fold
+)
 
-	ink, committed := b.t.Ink, narration.CommittedUpTo(n)
+// drawFolds draws the entries of a shared column. If only the first ones are committed, it draws
+// two folds.
+func (b *pen) drawFolds(r rect, n *trace.NodeState, from, to raft.Index) {
+	committed := narration.CommittedUpTo(n)
 	if b.hides(HideCommit) {
 		committed = 0
 	}
-	partly, split := from <= committed && committed < to, max(1-3/r.hw, 0.5)
-	if wide {
-		split = 1 - 17/r.hw
-	} else if onCard && r.hw >= 22 { // a card has the range above the fold, so "+2" fits inside
-		split = 1 - 10/r.hw
+
+	// The commit index of a racing log changes in every frame, and the widths must not.
+	isSteady := b.racing() && 2*r.hw > 3*racingFold
+	if committed < from || (committed >= to && !isSteady) {
+		b.drawFold(r, n, from, to, committed >= to)
+		return
 	}
 
-	// A wide fold labels its uncommitted part separately, so its range ends at the commit index.
-	named := to
-	if wide && partly {
-		named = committed
-	}
-	if onCard {
-		b.labelFold(r, from, named)
-	}
-
-	if partly {
-		rest := r.part(split, 1)
-		b.fillFold(rest, runsOf(&n.Log, committed+1, to), false)
-		if facts.SavedUpTo(n) <= committed && rest.hw > 3 { // a hollow box is not on disk
-			term, _ := n.Log.TermAt(to)
-			_, solid := b.termColors(term)
-			b.fillRect(rest, b.corner(rest), b.t.Card)
-			b.outlineRect(rest.grown(-0.5), b.corner(rest), 1, solid)
-		}
-		b.writeIn(rest, theme.TextSmall, ink, w.Number(narration.MoreOf, uint64(to-committed)))
-		to = committed
+	width := 2 * r.hw
+	first, second := b.labelWidth(from, committed, snug), b.labelWidth(committed+1, to, snug)
+	switch {
+	case isSteady:
+		first = width - racingFold
+	case first+second <= width+2*columnGap:
+		first *= width / (first + second)
+	case committed-from+1 >= to-committed: // the longer part gets the label
+		first = max(width-thinFold, width/2)
+	default:
+		first = min(thinFold, width/2)
 	}
 
-	if partly || (wide && b.racing()) { // the width must not change in every frame
-		r = r.part(0, split)
+	b.drawFold(r.part(0, (first-1)/width), n, from, min(committed, to), true)
+	if committed < to {
+		b.drawFold(r.part(first/width, 1), n, committed+1, to, false)
 	}
-	if to <= committed {
-		ink = b.t.OnSolid
+}
+
+// drawFold draws one fold, in the colour of its last entry.
+func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index, isCommitted bool) {
+	if b.mark(markFold, r) {
+		b.p.tip.title = b.say.Entries(from, to)
 	}
 
 	runs := runsOf(&n.Log, from, to)
-	term, _ := n.Log.TermAt(from)
-	_, solid := b.termColors(term)
-	oneColour := len(runs) == 1 || b.hides(HideTerms)
-	// The bands of several terms already look like a stack.
-	needsStackEdges := oneColour && (wide || !partly)
-	for i := float32(0); i < 2 && needsStackEdges && r.hw > 12; i++ {
-		b.box(r.left()+1, r.y, 0.8, r.hh*(0.6+0.2*i), 0.8, 0, solid)
-		r.x, r.hw = r.x+1.5, r.hw-1.5
+	term, _ := n.Log.TermAt(to)
+	box, ink := cell{term: term}, b.t.Ink
+	if isCommitted {
+		box.committed = 1
+		ink = b.t.OnSolid
 	}
-	b.fillFold(r, runs, to <= committed)
+	if facts.SavedUpTo(n) >= from {
+		box.saved = 1
+	}
+	b.fillEntry(r, box)
 
-	switch {
-	case onCard && to <= committed:
-		b.writeIn(r, theme.TextSmall, ink, "committed", "…")
-	case onCard:
-		b.writeIn(r, theme.TextSmall, ink, "…")
-	case wide && to <= committed && b.writeLines(r, ink, w.Span(from, to), "committed"):
-	default: // the log of a lane can end before the range that the ruler shows
-		b.writeIn(r, theme.TextSmall, ink, w.Span(from, named), w.Around("≤", uint64(named), ""),
-			w.About(named), "…")
+	// In a low fold, the label matters more than the strip.
+	label, aboveStrip := r, rectAt(r.left(), r.top(), 2*r.hw, 2*r.hh-stripHeight-2)
+	displacesLabel := 2*r.hh >= minTextCell && 2*aboveStrip.hh < minTextCell
+	if len(runs) > 1 && !b.hides(HideTerms) && r.hw > thinFold && !displacesLabel {
+		b.drawTermStrip(r, runs)
+		label = aboveStrip
 	}
+
+	isNamedAbove := b.p.lay.style == cards && b.labelFold(r, from, to)
+	switch {
+	case isNamedAbove && isCommitted:
+		b.writeIn(label, theme.TextSmall, ink, "committed", "…")
+	case isNamedAbove:
+		b.writeIn(label, theme.TextSmall, ink, "…")
+	case isCommitted && r.hw > 50 && b.writeLines(label, ink, b.say.Range(from, to), "committed"):
+	case !b.writeRange(label, ink, from, to):
+		b.writeEllipsis(label, ink)
+	}
+}
+
+// writeEllipsis marks r as a fold, if that fits.
+func (b *pen) writeEllipsis(r rect, ink theme.Color) {
+	if 2*r.hh >= minTextCell && b.width("…", theme.TextSmall, false)+3 < 2*r.hw {
+		b.markWithoutWords(markFold)
+		b.text(r.x, r.y, theme.TextSmall, Centred, ink, "…")
+	}
+}
+
+// writeRange writes a range of indexes into the middle of r, on two lines if necessary. It reports
+// whether the range fits.
+func (b *pen) writeRange(r rect, ink theme.Color, from, to raft.Index) bool {
+	text, _ := b.fit(2*r.hw-4, theme.TextSmall, false, b.say.Range(from, to))
+	if text != "" {
+		b.writeIn(r, theme.TextSmall, ink, text)
+		return true
+	}
+
+	first := b.say.Pair(b.say.Span(from, from), "", "–")
+	if from == to {
+		first = "entry"
+	}
+	return b.writeLines(r, ink, first, b.say.Span(to, to))
 }
 
 // runsOf returns the runs of equal terms that a range of entries overlaps.
@@ -95,24 +123,25 @@ func runsOf(log *trace.Log, from, to raft.Index) []trace.Run {
 	return log.Runs[first:max(first, end)]
 }
 
-// fillFold fills an area with one band for each run. Each band overlaps the one to its right. If
-// the bands would be too thin, it leaves out some between the first and the last.
-func (b *pen) fillFold(r rect, runs []trace.Run, committed bool) {
-	bands := min(len(runs), int(clamp(r.hw/2, 2, 12)))
-	for i := bands; i > 0; i-- {
-		fill, solid := b.termColors(runs[(i-1)*(len(runs)-1)/max(bands-1, 1)].Term)
-		if committed {
-			fill = solid
-		}
-		band := r.part(0, float32(i)/float32(bands))
-		b.fillRect(band, min(b.corner(r), band.hw), fill)
+// drawTermStrip draws a band for each run along the bottom of a fold. If the bands would be too
+// thin, it leaves out some between the first and the last.
+func (b *pen) drawTermStrip(fold rect, runs []trace.Run) {
+	strip := rect{fold.x, fold.bottom() - stripHeight, fold.hw - 4, stripHeight / 2.0}
+	b.fillRect(strip.grown(0.8), 2, b.t.Card)
+
+	bands := min(len(runs), int(clamp(strip.hw/2, 2, 12)))
+	for i := range bands {
+		_, solid := b.termColors(runs[i*(len(runs)-1)/(bands-1)].Term)
+		band := strip.part(float32(i)/float32(bands), float32(i+1)/float32(bands))
+		band.hw -= 0.4
+		b.fillRect(band, 1, solid)
 	}
 }
 
 // writeLines writes two lines into the middle of r if both fit, and reports whether they do.
 func (b *pen) writeLines(r rect, ink theme.Color, first, second string) bool {
 	width := max(b.width(first, theme.TextSmall, false), b.width(second, theme.TextSmall, false))
-	if r.hh < 14 || width+2 > 2*r.hw {
+	if r.hh < 12 || width+2 > 2*r.hw {
 		return false
 	}
 	b.text(r.x, r.y-6.5, theme.TextSmall, Centred, ink, first)

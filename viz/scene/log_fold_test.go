@@ -32,8 +32,8 @@ func withTerms(servers int, terms raft.Term, entries raft.Index) *trace.State {
 
 func TestAFoldHasTheColoursOfItsTerms(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
-		// From right to left.
-		for terms, bands := range map[raft.Term][]raft.Term{1: {1}, 2: {2, 1}, 3: {3, 2, 1}, 5: {5, 4, 3, 2, 1}} {
+		// The fold has the colour of its last term, and its strip has one band for each term.
+		for terms, bands := range map[raft.Term][]raft.Term{1: {1}, 2: {2, 1, 2}, 3: {3, 1, 2, 3}, 5: {5, 1, 2, 3, 4, 5}} {
 			v := view(940, 575, 1)
 			v.Layout, v.Bodies = layout, &trace.Bodies{}
 			var p scene.Picture
@@ -41,7 +41,8 @@ func TestAFoldHasTheColoursOfItsTerms(t *testing.T) {
 			x, y := scene.SlotAt(&p, 2, 1)
 			var got, want []theme.Color
 			for _, s := range p.Shapes {
-				if s.Kind == scene.Box && s.Spot < 0 && s.Y == y && s.X2 > 2 && s.X-s.X2 < x && near(s.X, x) < 30 {
+				isInFold := near(s.X, x) < 22 && near(s.Y, y) < 32
+				if s.Kind == scene.Box && s.Spot < 0 && isInFold && s.Color != v.Theme.Card {
 					got = append(got, s.Color)
 				}
 			}

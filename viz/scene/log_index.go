@@ -42,14 +42,15 @@ func (b *pen) labelEntry(r rect, c cell) {
 	}
 }
 
-// labelFold writes the index range of collapsed entries above their column r, such as "4–11". If
-// that does not fit, it writes only the last index, such as "≤11".
-func (b *pen) labelFold(r rect, from, to raft.Index) {
-	w, line := b.say, b.indexArea(r)
-	ends := w.RangeEnds(to)
-	end, _ := b.fit(2*r.hw-1, theme.TextSmall, false, ends[:]...)
-	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, w.Span(from, to), end)
+// labelFold writes the index range of a fold above it, such as "4–11", and reports whether it fits.
+func (b *pen) labelFold(r rect, from, to raft.Index) bool {
+	line := b.indexArea(r)
+	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, b.say.Span(from, to))
+	if text == "" || r.hw < thinFold {
+		return false
+	}
 	b.text(line.x, line.y, size, Centred, b.t.Ink2, text)
+	return true
 }
 
 // drawRuler writes the log indexes above the first lane, starting with the wide columns.

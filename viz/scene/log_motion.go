@@ -111,7 +111,7 @@ func (b *pen) findExits(place int, n *trace.NodeState) {
 		from, i := b.p.window.indexes(c)
 		term, had := old.log.TermAt(i)
 		compacted := i <= n.Log.Base.Index
-		hadOwnCell := from == i && had && i > old.log.Base.Index
+		hadOwnCell := from == i && !b.p.window.cols[c].isFold && had && i > old.log.Base.Index
 		// A lost entry has its own animation, in drawLostEntries.
 		if !hadOwnCell || i == b.say.Harms[place].Lost.Index {
 			continue

@@ -27,6 +27,9 @@ type columnPlan struct {
 	conflict   raft.Index // the first index at which two logs have different entries
 
 	lacksValues bool // the values in the leader's snapshot are not known
+	// comparesTerms is set if a lesson shows logs that differ. An entry that has no cell then shows
+	// its term, as in Figure 7 of the paper.
+	comparesTerms bool
 
 	slivers  raft.Index              // how many entries at the end of a folded run stay visible
 	unfolded [maxUnfolded]raft.Index // in order
@@ -129,9 +132,12 @@ func (b *pen) chooseColumns(w *window, plan *columnPlan, current *trace.NodeStat
 			plan.unfold(i)
 		}
 		if !b.unfoldAll(w, plan) {
+			b.keepComparedEntries(w, plan)
 			b.unfoldImportant(w, plan, current)
 		}
 		b.fitColumns(w, plan)
+		w.comparesTerms = plan.comparesTerms
+		w.hasSnapshot = plan.leaderBase > 0
 	}
 }
 
@@ -157,12 +163,53 @@ func (b *pen) unfoldAll(w *window, plan *columnPlan) bool {
 	return fits
 }
 
+// keepComparedEntries gives every entry a sliver, if a lesson compares the logs and they fit. The
+// course does not, because a beginner would mistake a term for an index.
+func (b *pen) keepComparedEntries(w *window, plan *columnPlan) {
+	isLesson := len(b.v.Spotlight.Servers)+len(b.v.Spotlight.Entries) > 0 && b.say.Annotated
+	if !isLesson || plan.conflict == 0 || b.p.lay.style != lanes || b.hides(HideTerms) {
+		return
+	}
+
+	compared := *plan
+	compared.comparesTerms = true
+	compared.slivers = maxColumns
+	if b.layOut(w, &compared, cramped) {
+		*plan = compared
+	}
+}
+
+// firstConflict returns the first index after the given one at which some log starts to have other
+// entries than the current log. It returns 0 if there is none.
+func (b *pen) firstConflict(current *trace.NodeState, after raft.Index) (first raft.Index) {
+	for place := range b.p.places {
+		n := b.p.node(b.s, place)
+		i := facts.FirstDifference(&n.Log, &current.Log)
+		isConflict := n.Known && i <= min(n.Log.Last().Index, current.Log.Last().Index)
+		if isConflict && i > after && (first == 0 || i < first) {
+			first = i
+		}
+	}
+	return first
+}
+
 // unfoldImportant unfolds entries in the order of their importance, as far as they fit.
 func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeState) {
 	for _, m := range b.p.mismatches {
 		b.unfoldIfFits(w, plan, m.index, true)
 	}
 	b.unfoldIfFits(w, plan, b.say.CountedEntry(current), true)
+
+	// An entry that the leader will erase must not look like a part of the shared history. Its cell
+	// matters more than the labels of the folds.
+	for i := b.firstConflict(current, 0); i > 0; i = b.firstConflict(current, i) {
+		if wider := *plan; wider.unfold(i) && b.layOut(w, &wider, bare) {
+			*plan = wider
+		} else if !plan.comparesTerms {
+			return
+		}
+	}
+
 	for i := range b.p.places { // a deposed leader may be counting too
 		b.unfoldIfFits(w, plan, b.say.CountedEntry(b.p.node(b.s, i)), true)
 	}
@@ -200,6 +247,9 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 		}
 	}
 
+	if plan.comparesTerms {
+		return
+	}
 	plan.slivers = maxSlivers
 	for plan.slivers > 0 && !b.layOut(w, plan, roomy) {
 		plan.slivers--
@@ -207,14 +257,16 @@ func (b *pen) unfoldImportant(w *window, plan *columnPlan, current *trace.NodeSt
 }
 
 // unfoldIfFits unfolds entry i if there is room, and reports whether there is. The first entry
-// always has room. Other cells are truncated only for an important entry, or in the course.
+// always has room, unless the slivers of a comparison need it. Other cells are truncated only for
+// an important entry, or in the course.
 func (b *pen) unfoldIfFits(w *window, plan *columnPlan, i raft.Index, important bool) bool {
 	wider := *plan
 	if !wider.unfold(i) || wider.n == plan.n {
 		return wider.n < maxUnfolded
 	}
-	fits := plan.n == 0 || b.layOut(w, &wider, tight)
-	if fits && plan.n > 0 && !important && !b.hasWideCells() {
+	isFirst := plan.n == 0 && !plan.comparesTerms
+	fits := isFirst || b.layOut(w, &wider, tight)
+	if fits && !isFirst && !important && !b.hasWideCells() {
 		if b.classify(plan.base) != unheldIndex { // a snapshot must not fold the other logs
 			wider.base = 0
 		}

@@ -21,6 +21,7 @@ const (
 	markVote
 	markAcknowledgement
 	markYours
+	markTermOnly // an entry that is labelled only with its term
 	markBlocked
 	markLearner
 	markSnapshot
@@ -50,10 +51,11 @@ var markNames = [markCount]struct{ name, meaning string }{
 	markLost:            {"committed, and lost", "Correct Raft never does this"},
 	markCommitted:       {"committed", "A majority has saved it"},
 	markYours:           {"your write", ""},
+	markTermOnly:        {"term of the entry", ""},
 	markSaved:           {"saved", "Not known here to be committed"},
 	markInMemory:        {"not saved", "In memory or in flight"},
 	markStored:          {"in the memory store", "Not known here to be committed"},
-	markSkipped:         {"skipped retry", "Its serial number was already applied"},
+	markSkipped:         {"skipped retry", "The same write was already applied"},
 	markBlocked:         {"direction that is cut", ""},
 	markLearner:         {"learner", "It gets the log, but has no vote"},
 	markEmpty:           {"empty entry", "Each leader starts its term with one"},
@@ -70,7 +72,7 @@ var markNames = [markCount]struct{ name, meaning string }{
 	markRefusal:         {"refusal", ""},
 	markReply:           {"reply", ""},
 	markCompared:        {"reason for the refusal", "The two logs differ here"},
-	markFold:            {"several entries", ""},
+	markFold:            {"folded entries", ""},
 	markClient:          {"a client’s request", ""},
 	markLease:           {"lease", "Until it runs out, reads need no check"},
 	markRead:            {"check before a read", ""},
@@ -101,6 +103,10 @@ func (b *pen) mark(m mark, r rect) bool {
 	}
 	return over
 }
+
+// markWithoutWords records that a mark has lost its label for lack of space. The legend then names
+// it, in preference to its usual marks.
+func (b *pen) markWithoutWords(m mark) { b.wordlessMarks |= 1 << m }
 
 func (b *pen) pointsAt(r rect) bool {
 	if b.v.Pointer == (Point{}) {

@@ -14,6 +14,9 @@ const maxMovingCells = 48
 // stackShift is the distance between the entries of one message, in units.
 const stackShift = 4
 
+// fadeInDistance is how far a cell has moved when it is fully visible, in units.
+const fadeInDistance = 4
+
 // payload returns the first and last log index that a message carries. ok is false if the message
 // is not drawn as cells.
 func (b *pen) payload(f *trace.Flight) (first, last raft.Index, ok bool) {
@@ -67,7 +70,11 @@ func (b *pen) placeCells() {
 		}
 		c := flyingCell{flight: f, from: from, to: to, first: first, last: last,
 			path: b.cellPath(f, from, to, last), t: ease(g.t)}
-		c.area, c.alpha = c.path.at(c.t), min(12*c.t, 1) // the sender's own entry stays visible
+		c.area = c.path.at(c.t)
+
+		// The cell is translucent only while it lies on the sender's own entry. Anywhere else, its
+		// text would mix with the text under it.
+		c.alpha = min(hypot(c.area.x-c.path.src.x, c.area.y-c.path.src.y)/fadeInDistance, 1)
 		if rest := b.restOf(f); rest > 0 && (c.t > 0 || f.Held || b.picked(targetOf(f))) {
 			if area, ok := b.placeCell(&c); ok {
 				c.area, c.alpha = c.area.mix(area, rest), mix(c.alpha, 1, rest)

@@ -111,7 +111,7 @@ func (c *pictureCheck) checkStage(stage int) {
 		v.Playing = false
 		report := build(p, "paused")
 		report(slices.Concat(scene.Covered(p), scene.Intrusions(p), scene.UnnamedEntries(p, s),
-			scene.MisleadingCuts(p), scene.Misreadable(p), scene.MisalignedLogs(p)))
+			scene.MisleadingCuts(p), scene.Misreadable(p), scene.MisalignedLogs(p), scene.UnclearLogs(p)))
 		if (v.Layout == scene.LayoutRows) == (size[0] < 600) { // the layout that the page chooses
 			report(scene.Crowded(p))
 		}

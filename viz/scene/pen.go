@@ -33,6 +33,7 @@ type pen struct {
 	step float32
 
 	marks, focusedMarks markSet // those drawn so far; those on the server that has the focus
+	wordlessMarks       markSet // see markWithoutWords
 	focused             bool    // the server that has the focus is being drawn
 }
 

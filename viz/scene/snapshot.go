@@ -113,8 +113,7 @@ func (b *pen) drawPiece(f *trace.Flight, m *raft.InstallSnapshot, r rect) {
 	case sender.Log.Base.Index == m.Snapshot.Index:
 		b.drawSnapshot(r, sender)
 	default:
-		ends := b.say.RangeEnds(m.Snapshot.Index)
-		b.drawBlock(r, "snapshot", b.say.Span(1, m.Snapshot.Index), ends[:]...)
+		b.drawBlock(r, "snapshot", b.say.Range(1, m.Snapshot.Index))
 	}
 }
 
@@ -122,15 +121,15 @@ func (b *pen) drawPiece(f *trace.Flight, m *raft.InstallSnapshot, r rect) {
 // snapshot. For a cluster that reports only indexes, it is a pale box for unknown entries.
 func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 	w, base := b.say, n.Log.Base.Index
-	span := w.Span(1, base)
 	if n.Snapshot.Index < base {
 		if b.mark(markUnknown, r) {
 			b.p.tip.title = w.Entries(1, base)
 		}
 		b.fillRect(r, b.corner(r), b.t.Fog)
-		ends := w.RangeEnds(base)
-		end, _ := b.fit(2*r.hw-4, theme.TextSmall, false, ends[:]...)
-		b.writeIn(r, theme.TextPanel, b.t.Ink, w.Entries(1, base), span, end, "…")
+		text, _ := b.fit(2*r.hw-4, theme.TextSmall, false, w.Entries(1, base))
+		if text != "" || !b.writeRange(r, b.t.Ink, 1, base) {
+			b.writeIn(r, theme.TextPanel, b.t.Ink, text, "…")
+		}
 		return
 	}
 	if narration.SnapshotUnsaved(n) && !n.Alive {
@@ -155,7 +154,7 @@ func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
 	}
 
 	w := b.say
-	span := w.Span(1, n.Log.Base.Index)
+	span := w.Range(1, n.Log.Base.Index)
 	title, text := "snapshot", span
 	if long := w.Pair("snapshot of", " ", span); b.v.Bodies != nil && r.hh >= 14 &&
 		b.width(long, theme.TextSmall, false) < 2*r.hw-6 {
@@ -166,11 +165,17 @@ func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
 	if text != span && !b.hides(HideTerms) {
 		title, text = b.withMetadata(n, title, text, 2*r.hw-10)
 	}
-	var ends [4]string
-	if text == span { // otherwise the title has the range
-		ends = w.RangeEnds(n.Log.Base.Index)
+	if !b.drawBlock(r, title, text) {
+		b.labelSnapshot(r, n)
 	}
-	b.drawBlock(r, title, text, ends[:]...)
+}
+
+// labelSnapshot writes the range of a snapshot above it, if it is on a card. Lanes have a ruler.
+func (b *pen) labelSnapshot(r rect, n *trace.NodeState) {
+	isInLog := b.layer == serverLayer // and not in flight
+	if b.p.lay.style == cards && isInLog {
+		b.labelFold(r, 1, n.Log.Base.Index)
+	}
 }
 
 // valuesNotShown takes the place of the values of a snapshot, if they are not known.
@@ -185,7 +190,7 @@ func (b *pen) widthWithoutValues() float32 {
 // would otherwise look empty. If the block is too small for that, only its tooltip does.
 func (b *pen) drawSnapshotWithoutValues(r rect, n *trace.NodeState) {
 	w := b.say
-	span := w.Span(1, n.Log.Base.Index)
+	span := w.Range(1, n.Log.Base.Index)
 	long := w.Pair("snapshot of", " ", span)
 
 	if r.hh >= 14 && 2*r.hw >= b.widthWithoutValues() {
@@ -194,9 +199,8 @@ func (b *pen) drawSnapshotWithoutValues(r rect, n *trace.NodeState) {
 		b.fillRect(r, b.corner(r), b.t.Ink2)
 		b.text(r.x, r.y-0.58*size, size, Centred, b.t.Card, title)
 		b.text(r.x, r.y+0.58*size, size, Centred, b.t.Card, valuesNotShown)
-	} else {
-		ends := w.RangeEnds(n.Log.Base.Index)
-		b.drawBlock(r, "snapshot", span, ends[:]...)
+	} else if !b.drawBlock(r, "snapshot", span) {
+		b.labelSnapshot(r, n)
 	}
 
 	if b.mark(markSnapshot, r) {
@@ -219,23 +223,28 @@ func (b *pen) withMetadata(n *trace.NodeState, title, text string, width float32
 	return title, cmp.Or(long, text)
 }
 
-// drawBlock draws a snapshot or a piece of one, with a title over a text if there is room. If the
-// text is too wide, the first of the brief texts that fits replaces it.
-func (b *pen) drawBlock(r rect, title, text string, brief ...string) {
+// drawBlock draws a snapshot or a piece of one, with a title over a text if there is room. If not
+// even the title fits, an icon takes its place. It reports whether it has written both lines.
+func (b *pen) drawBlock(r rect, title, text string) bool {
 	if b.mark(markSnapshot, r) {
 		b.p.tip.title = b.say.Join(title, text)
 	}
 	b.fillRect(r, b.corner(r), b.t.Ink2)
-	width, size := 2*r.hw-6, min(0.6*r.hh, theme.TextBody)
+
+	width, size := 2*r.hw-4, min(0.6*r.hh, theme.TextBody)
 	first, firstSize := b.fit(width, size, false, title)
-	second, _ := b.fit(width, size, true, brief...)
-	second, size = b.fit(width, size, true, text, second)
-	if r.hh < 14 || first == "" || second == "" {
-		short, _ := b.fit(2*r.hw-4, theme.TextSmall, false, brief...)
-		b.writeIn(r, theme.TextSmall, b.t.Card, b.say.Pair(title, " ", text), title, text, short,
-			"…")
-		return
+	second, size := b.fit(width, size, true, text)
+	hasTwoLines := r.hh >= 14 && second != ""
+	switch {
+	case first == "" || 2*r.hh < minTextCell:
+		b.markWithoutWords(markSnapshot)
+		b.camera(r.x, r.y, min(0.7*r.hw, 0.9*r.hh, 8))
+	case hasTwoLines:
+		b.text(r.x, r.y-0.58*size, firstSize, Centred, b.t.Card, title)
+		b.bold(r.x, r.y+0.58*firstSize, size, Centred, b.t.Card, second)
+		return true
+	default:
+		b.writeIn(r, theme.TextSmall, b.t.Card, b.say.Pair(title, " ", text), title)
 	}
-	b.text(r.x, r.y-0.58*size, firstSize, Centred, b.t.Card, title)
-	b.bold(r.x, r.y+0.58*firstSize, size, Centred, b.t.Card, second)
+	return false
 }

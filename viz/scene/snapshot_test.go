@@ -5,11 +5,13 @@ package scene_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
+	"github.com/raftarium/raftarium/viz/theme"
 )
 
 // smallStages are the sizes of the stage in windows of 360x740, 844x390 and 1366x625.
@@ -17,9 +19,8 @@ var smallStages = [][2]float32{{360, 330}, {554, 268}, {1000, 439}}
 
 func TestASnapshotWithALargeIndexIsLabelled(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
-		for base, rounded := range map[raft.Index]string{19_983: "20k", 1_234_567: "1.2M", 98_765_432_109: "99G"} {
-			exact := fmt.Sprint(base)
-			labels := []string{"1–" + exact, "≤" + exact, exact, "≈" + rounded, rounded}
+		for _, base := range []raft.Index{19_983, 1_234_567, 98_765_432_109} {
+			span := fmt.Sprint("1–", base)
 			for _, servers := range []int{3, 5} {
 				s := withTerms(servers, 1, base+1774)
 				for i := range s.Nodes {
@@ -38,9 +39,9 @@ func TestASnapshotWithALargeIndexIsLabelled(t *testing.T) {
 							continue
 						}
 						texts := textsIn(&p, block)
-						// A block with one line has room for the word alone.
-						named := block.Y2 < 14 && slices.Contains(texts, "snapshot")
-						if !named && !slices.ContainsFunc(texts, func(s string) bool { return slices.Contains(labels, s) }) {
+						hasWord := slices.ContainsFunc(texts, func(s string) bool { return strings.HasPrefix(s, "snapshot") })
+						spanFits := scene.EstimateWidth(span, theme.TextSmall, false) < 2*block.X2
+						if !hasWord || spanFits && !strings.Contains(scene.Dump(&p), span) {
 							t.Errorf("%d servers on %v: the snapshot up to %d says %q", servers, size, base, texts)
 							break
 						}
@@ -59,9 +60,9 @@ func TestAFoldWithALargeIndexIsLabelled(t *testing.T) {
 		v := view(360, 360, 1)
 		v.Layout, v.Bodies = layout, &trace.Bodies{}
 		var p scene.Picture
-		scene.Build(&p, withTerms(3, 1, 98_765_432_109), v)
-		if !slices.ContainsFunc(p.Shapes, func(s scene.Shape) bool { return s.Text == "≈99G" }) {
-			t.Errorf("no fold has a rounded index:\n%s", scene.Dump(&p))
+		scene.Build(&p, withTerms(3, 1, 21_757), v)
+		if !slices.ContainsFunc(p.Shapes, func(s scene.Shape) bool { return strings.HasPrefix(s.Text, "1–2175") }) {
+			t.Errorf("no fold has its range:\n%s", scene.Dump(&p))
 		}
 	})
 }

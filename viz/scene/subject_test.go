@@ -89,9 +89,10 @@ var subjectCases = []struct {
 		"No disk: term, vote and log are gone": 1, "voted for S1": 2, "confirmed": 1}},
 	{"all memory lost", "store memory\n" + firstWrite + "kill S1\nkill S2\nkill S3\nrun 5ms", "",
 		map[string]int{"x = 5": 1, "confirmed, lost": 1}},
-	{"skipped retry", retried, "", map[string]int{"serial A1": 4, "serial B1": 0,
-		"x = 5 · serial A1": 1, "Skips the retry": 1, "applied twice": 0}},
-	{"all serials", retried, "show:serials", map[string]int{"serial A1": 5, "serial B1": 2}},
+	{"skipped retry", retried, "", map[string]int{"serial A1": 0, "serial B1": 0,
+		"x = 5 · serial A1": 0, "x = 5 was already applied": 1, "Skips the retry": 1, "applied twice": 0}},
+	{"all serials", retried, "show:serials", map[string]int{"serial A1": 5, "serial B1": 2,
+		"Serial A1 was already applied": 1}},
 	{"applied retry", "bug no-serial-numbers\n" + retried, "", map[string]int{"serial A1": 0,
 		"Skips the retry": 0, "applied twice": 1, "x = 5 was applied twice": 1}},
 	{"confirmed read", firstWrite + "read x\nrun 45ms", "you:x", map[string]int{

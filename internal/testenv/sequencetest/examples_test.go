@@ -37,7 +37,7 @@ func expectHeads(t *testing.T, d *sequence.Diagram, now *trace.State, want strin
 func TestAHeadHasAChipForItsSnapshot(t *testing.T) {
 	r := playScript(t, "nodes 2\n"+electS1+"propose x=1\nrun 200ms\nsnapshot S1\nrun 200ms\n")
 	expectHeads(t, summaryFrom(t, r, 0), &r.state,
-		"Clients | S1 Leader, term 1 | ≤ 2 | S2 Follower, term 1 | 1 | 2")
+		"Clients | S1 Leader, term 1 | 1–2 | S2 Follower, term 1 | 1 | 2")
 }
 
 func TestHeadsDistinguishALearnerFromARemovedServer(t *testing.T) {

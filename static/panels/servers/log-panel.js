@@ -14,7 +14,6 @@ const NARROWEST = 47; // CSS pixels of a column: "x = 12" fits
 const LETTER = 6.2;   // and of a character in a cell
 const MOST = 40;      // columns
 const MANY = 5;       // nodes; with more the rows are lower
-const COMPACT = new Intl.NumberFormat("en", { notation: "compact" });
 
 /** windowOf is which indexes are shown when there is room for `room` columns. */
 export function windowOf({ from, to, commit, last = to }, room) {
@@ -256,11 +255,10 @@ function erased(cells, { from: first, to, t, text }, from, blocked, byIndex) {
 /** fitting returns the first text that has at most so many letters, or else the last one. */
 const fitting = (texts, letters) => texts.find(text => text.length <= letters) ?? texts.at(-1);
 
-/** snapshotText returns the label of a snapshot, from "snapshot of 1–5" down to a rounded index: "≈20k". */
+/** snapshotText returns the longest label of a snapshot that has at most so many letters. */
 export function snapshotText(last, letters) {
 	const range = `1–${grouped(last)}`;
-	const rounded = COMPACT.format(last).replace("K", "k").replace("B", "G"); // SI prefixes, as on the stage
-	return fitting([`snapshot of ${range}`, range, `≤${last}`, `≈${rounded}`], letters);
+	return fitting([`snapshot of ${range}`, `snapshot ${range}`, "snapshot", range, "…"], letters);
 }
 
 /** keyOf returns the key of a write such as "x = 5", or "" for any other text. */

@@ -54,7 +54,7 @@ export const VARIABLES = [
 		hint: "The term of the last entry" },
 	{ name: "Saved up to", text: n => number(n, "savedIndex"),
 		of: n => (unreported(n, "savedIndex") ? NaN : n.savedIndex), when: (_, source) => !inferred(source) },
-	{ name: "Snapshot", text: n => (n.snapshotIndex > 0 ? "≤ " + grouped(n.snapshotIndex) : "–") },
+	{ name: "Snapshot", text: n => (n.snapshotIndex > 0 ? "1–" + grouped(n.snapshotIndex) : "–") },
 	{ name: "Match index", text: n => (n.seen ? grouped(n.seen.match) : noProgress(n)),
 		hint: "The last entry that the leader knows it has saved" },
 	{ name: "Next index", text: n => (n.seen?.next ? grouped(n.seen.next) : noProgress(n)),

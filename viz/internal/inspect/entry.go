@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -26,6 +27,9 @@ func (x *Inspector) entryReport(in *Input) Report {
 	r := Report{Kind: "entry", Title: say.Textf("Entry %d", e.Index), Code: Code{Rule: "commit"},
 		Groups: []Group{{Fields: []Field{number("index", e.Index), number("term", e.Term),
 			{Name: "command", Entries: []facts.Entry{e}}}}}}
+	if serial := serialNumber(in.Bodies, e); serial > 0 {
+		r.Groups[0].Fields = append(r.Groups[0].Fields, number("serialNumber", serial))
+	}
 	r.Notices, r.Links = holders(in, e), neighbours(in.State, e)
 	if !in.observed() {
 		r.Notices = append(r.Notices, inferredNotice)
@@ -61,6 +65,23 @@ func (x *Inspector) entryReport(in *Input) Report {
 		r.Checks = commitChecks(in, in.State, leader, e.Index, false)
 	}
 	return r
+}
+
+// serialNumber returns the number that a client has given to the write in an entry. A retry has
+// the same number. It returns 0 if there is none, or if the entry's contents are not known.
+func serialNumber(bodies *trace.Bodies, e facts.Entry) uint64 {
+	if bodies == nil {
+		return 0
+	}
+	entry, ok := bodies.Get(e.Index, e.Term)
+	if !ok || entry.Kind != raft.EntryCommand {
+		return 0
+	}
+	command, err := machine.DecodeCommand(entry.Data)
+	if err != nil {
+		return 0
+	}
+	return command.Seq
 }
 
 func anyServer(s *trace.State, matches func(*trace.NodeState) bool) bool {

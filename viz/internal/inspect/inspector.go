@@ -17,8 +17,9 @@ const maxCauses = 2
 type Input struct {
 	Selection Selection
 	Line      *world.Timeline
-	State     *trace.State // at the playback position
-	Ordinal   uint64       // the number of events before the playback position
+	State     *trace.State  // at the playback position
+	Ordinal   uint64        // the number of events before the playback position
+	Bodies    *trace.Bodies // the contents of entries; it may be nil
 	// Assessment is that of State.
 	Assessment *assessment.Assessment
 	// Tell returns the subject and the sentence of the event with an ordinal.

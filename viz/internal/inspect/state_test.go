@@ -4,8 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/internal/inspect"
@@ -55,5 +57,20 @@ func TestAServerHasTheStateOfFigure2(t *testing.T) {
 		if got := strings.Join(fields, " "); got != want {
 			t.Errorf("%v has\n%s, want\n%s", id, got, want)
 		}
+	}
+}
+
+func TestAWriteShowsItsSerialNumber(t *testing.T) {
+	line, bodies := figure8(), &trace.Bodies{}
+	command := machine.Command{Op: machine.OpPut, Key: "x", Value: "5", Session: [16]byte{1}, Seq: 3}
+	bodies.Put(raft.Entry{Index: 2, Term: 2, Kind: raft.EntryCommand, Data: command.Encode()})
+	cursor := line.Cursor()
+	cursor.SeekOrdinal(1)
+	r := new(inspect.Inspector).Report(&inspect.Input{Line: line, State: cursor.State(), Ordinal: 1,
+		Selection: inspect.Selection{Entry: facts.Entry{Index: 2, Term: 2}}, Bodies: bodies,
+		Assessment: assessment.Of(cursor.State())})
+	fields := r.Groups[0].Fields
+	if last := fields[len(fields)-1]; last.Name != "serialNumber" || last.Value != "3" {
+		t.Errorf("got the fields %+v", fields)
 	}
 }

@@ -216,8 +216,8 @@ func (t *Narrator) caption(n *trace.NodeState, s status.Statement, tone Tone) Ca
 
 	entry := Entry{Index: s.Entry.Index, Term: s.Entry.Term, Holder: n}
 	switch {
-	case s.Kind == status.SkipsRetry:
-		s.EntryName = t.Serial(entry)
+	case s.Kind == status.SkipsRetry && t.Serial(entry) != "":
+		s.EntryName = t.Pair("Serial", " ", t.Serial(entry))
 	case s.Kind == status.RefusedForLog:
 		s.EntryName = t.EntryName(t.State.Node(s.Peer), entry.Index)
 	case entry.Term != 0:
@@ -230,9 +230,6 @@ func (t *Narrator) caption(n *trace.NodeState, s status.Statement, tone Tone) Ca
 	}
 
 	w := t.word(s)
-	if s.Kind == status.SkipsRetry && s.EntryName == "" {
-		w.Detail = ""
-	}
 	if s.Kind == status.Elected { // "4 of 7 are enough" alone would look like a count of copies
 		w.Short = w.Title
 	}

@@ -38,18 +38,10 @@ func (t *Narrator) serialOf(e *raft.Entry) string {
 	return string(rune('A'+letter)) + strconv.FormatUint(c.Seq, 10)
 }
 
-// Serial returns the client's serial number in an entry, or "" if it is not shown. Unless the view
-// requests serial numbers, they are shown only for a write by the visitor that appears more than
-// once in the same log.
+// Serial returns the client's serial number in an entry. It returns "" unless serial numbers are
+// the subject of a lesson or of the disabled rule, because nothing else explains them.
 func (t *Narrator) Serial(c Entry) string {
-	if t.Subjects&SubjectSerials == 0 {
-		return ""
-	}
-	copies := 0
-	if r, _ := t.WriteAt(c); r != nil {
-		_, copies = CopiesAt(c.Holder, r)
-	}
-	if copies < 2 && t.requestedSubjects()&SubjectSerials == 0 {
+	if t.Subjects&t.requestedSubjects()&SubjectSerials == 0 {
 		return ""
 	}
 	return t.Label(c).serial

@@ -63,7 +63,6 @@ const (
 	okAt
 	MoreOf
 	indexOf
-	rounded
 )
 
 // maxCached bounds the size of each cache. A full cache is cleared.
@@ -100,8 +99,6 @@ func (f Form) write(n uint64) string {
 		return "+" + d
 	case indexOf:
 		return "#" + d
-	case rounded:
-		return roundedText(n)
 	}
 	return d
 }
@@ -118,6 +115,14 @@ func (w *Words) Name(id raft.NodeID) string { return w.Number(named, uint64(id))
 func (w *Words) Span(from, to raft.Index) string {
 	_, span, _ := strings.Cut(w.Relabel(w.Entries(from, to)), " ")
 	return span
+}
+
+// Range is like Span, but writes "entry 5" for a single index, which could be mistaken for a term.
+func (w *Words) Range(from, to raft.Index) string {
+	if from == to {
+		return w.Entries(from, to)
+	}
+	return w.Span(from, to)
 }
 
 // Around returns the concatenation of before, the number n, and after.
