@@ -22,7 +22,7 @@ func (p *post) checkNames() *Error {
 		if rest := readLine(l.rest, 0, ""); len(termRows) > 1 || rest.isTermRow() {
 			return errorAt(l.number, "This server has two lists. Keep only the list of terms.")
 		}
-		if l.isNamed() {
+		if l.hasServerName() {
 			servers++
 		}
 		if l.ownNames()[0] != "" {

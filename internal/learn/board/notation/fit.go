@@ -24,6 +24,11 @@ func (r *sheetRow) size() int {
 // are nil if the names have another form.
 func (s *sheet) numbering() (prefix string, numbers []int) {
 	prefix, _ = cutNumber(s.rows[0].name)
+	_, subnet := cutNumber(strings.TrimRight(prefix, ".-:"))
+	if subnet != none && len(splitWords(prefix)) >= len("1.1.1.") {
+		return "", nil // the addresses 10.0.0.4 and 10.0.0.7 do not imply seven servers
+	}
+
 	for _, row := range s.rows {
 		own, n := cutNumber(row.name)
 		if n == none || !strings.EqualFold(own, prefix) {
@@ -90,7 +95,7 @@ func (s *sheet) names() (names []string, err *Error) {
 
 	renamed := false
 	for i, row := range s.rows {
-		name, standard := quote(row.name), raft.NodeID(i+1).String()
+		name, standard := row.name, raft.NodeID(i+1).String()
 		total, _ := count(s.rows, row.name)
 		earlier, line := count(s.rows[:i], row.name)
 		switch taken, _ := count(s.rows, standard); {

@@ -87,7 +87,7 @@ func parseQuery(query string, line int) (*board.Position, *Error) {
 		}
 		logs += " term " + term
 	}
-	p, _, err := parseRows([]row{{line: line, tokens: tokenize(logs)}})
+	p, _, err := parseRows([]row{{line: line, tokens: tokenize(logs, nil)}})
 	if err != nil {
 		return nil, err
 	}

@@ -32,8 +32,9 @@ func blankMarkup(line string) string {
 				break
 			}
 			start += i
-			if start > 0 && isWord(mark) && isWord(line[start-1:start]) {
-				start++ // the end of another word, as in "index:"
+			before := strings.TrimRight(line[:start], "-_0123456789")
+			if before != "" && isWord(mark) && isWord(before[len(before)-1:]) {
+				start++ // a part of another word, as in "index:" and "etcd-e.gke.local"
 			} else {
 				line = line[:start] + strings.Repeat(" ",
 					len([]rune(mark))) + line[start+len(mark):]
@@ -148,8 +149,11 @@ func rewriteTable(lines []string) {
 
 	titles, servers := tableCells(lines[top]), 0
 	for _, title := range titles {
-		if l := readLine(splitWords(title), 0, ""); l.isNamed() && l.entries == nil &&
-			len(l.other) == 0 {
+		l := readLine(splitWords(title), 0, "")
+		isName := l.isNamed() && l.entries == nil && len(l.other) == 0
+		isHost := splitWords(titles[0]).has(indexWords) &&
+			l.words.compoundEnd(0) == len(l.words) && looksLikeHost(l.words)
+		if isName || isHost {
 			servers++
 		}
 	}

@@ -16,6 +16,7 @@ type line struct {
 	variable   bool // the line is a message or a variable; see markLogs
 	inSentence bool // prose was cut from the same line; see splitSentences
 	names      []string
+	host       bool   // the names are host names
 	role       string // the word that names the server if nothing else does, such as "Follower"
 	label      words  // what precedes the entries
 	entries    []entry
@@ -44,6 +45,10 @@ func (l *line) wordsWithLog() words {
 func nameEnd(ws words, i int, first bool) int {
 	text, next := ws.at(i), i+1
 	isLetter := func(s string) bool { return len(s) == 1 && isWord(s) }
+	if i < len(ws) && ws[i].isHost && (first || in(`, and`, ws.at(i-1))) {
+		return next
+	}
+
 	if in(nameWords, text) {
 		if in(`- _ # [ (`, ws.at(next)) && ws.gluedAt(next) && ws.gluedAt(next+1) {
 			next++
@@ -229,6 +234,7 @@ func readLine(ws words, number int, tuple string) line {
 		if end := nameEnd(ws, i, first || (l.role != "" && l.names == nil && !l.colon)); end > 0 &&
 			(!l.colon || l.names == nil) {
 			l.addName(ws[i:end].String(), in(`- ~ .`, ws.at(i-1)))
+			l.host = l.host || ws[i].isHost
 			l.leader, i = l.leader || (end == i+1 && text == "l"), end
 			continue
 		} else if end > 0 && !in(`: = [`, ws.at(end)) && !isNumber(ws.at(end)) {
@@ -282,7 +288,7 @@ func (l *line) readLabel(ws words, i int) int {
 		l.colon, l.rest = true, ws[i+1:]
 	case isWord(text) && l.isNamed() && l.assignsNumber(ws, i):
 		return i + 3 // another variable, as in "commitIndex=3"
-	case isWord(text), isNumber(text), text == "?":
+	case isWord(text), isNumber(text), text == "?", ws[i].isHost:
 		l.other = append(l.other, ws[i])
 	}
 	return i + 1

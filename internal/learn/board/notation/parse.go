@@ -12,10 +12,10 @@
 // Servers are numbered in the order of the text, unless their names number them from 1 to n.
 //
 // Read also accepts whole posts. It splits them into lines (layout.go, sentences.go), reads each
-// line (line.go, entries.go), separates logs from prose (post.go, prose.go, moments.go), collects
-// the logs in the visitor's numbers (sheet.go, pairs.go), chooses between readings (read.go,
-// assume.go), checks them against the prose (size.go, cluster.go, unread.go), and fits the result
-// into a position (fit.go).
+// line (hosts.go, line.go, entries.go), separates logs from prose (post.go, prose.go, moments.go),
+// collects the logs in the visitor's numbers (sheet.go, pairs.go), chooses between readings
+// (read.go, assume.go), checks them against the prose (size.go, cluster.go, unread.go), and fits
+// the result into a position (fit.go).
 package notation
 
 import (
@@ -77,9 +77,10 @@ func ParseWithNames(text string) (p *board.Position, names []string, err *Error)
 			"Keep only the part with the logs.", maxTextBytes))
 	}
 	lines := strings.Split(normalize(text), "\n")
+	hosts := findHosts(lines)
 	var rows []row
 	for i, line := range lines {
-		if tokens := tokenize(line); len(tokens) > 0 {
+		if tokens := tokenize(line, hosts); len(tokens) > 0 {
 			rows = append(rows, row{i + 1, tokens, line[0] == ' '})
 		}
 	}

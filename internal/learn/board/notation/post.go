@@ -29,6 +29,7 @@ func readPost(texts []string, numbers []int, bareHeader string) (*post, *Error) 
 	lines := readWithoutMarkup(texts, numbers)
 	p := &post{}
 	lines = p.skipValueRows(lines)
+	markLeaderByName(lines)
 	named := p.markLogs(lines)
 	lines, p.later = cutLaterMoments(lines)
 	headerLine := p.chooseBareHeader(lines, named, bareHeader)
@@ -181,11 +182,12 @@ func (p *post) chooseBareHeader(lines []line, named bool, directive string) int 
 }
 
 func readLines(texts []string, numbers []int, tuple string) (lines []line) {
+	hosts := findHosts(texts)
 	for i, text := range texts {
 		isItem := (i > 0 && numbers[i-1] == numbers[i]) ||
 			(i+1 < len(texts) && numbers[i+1] == numbers[i])
 		for part := range strings.SplitSeq(text, "\n") { // a transposed table has several
-			if ws := splitWords(part); len(ws) > 0 {
+			if ws := hosts.splitWords(part); len(ws) > 0 {
 				lines = append(lines, splitSentences(ws, numbers[i], tuple, isItem)...)
 			}
 		}
@@ -222,9 +224,9 @@ func (p *post) markLogs(lines []line) (named bool) {
 		}
 
 		l.isLog = l.looksLikeLog()
-		if l.isLog && l.names != nil {
+		if l.isLog && l.names != nil && l.hasServerName() {
 			numbered++
-		} else if l.isLog && l.role == "" && len(l.other) > 0 {
+		} else if l.isLog && l.role == "" && (len(l.other) > 0 || l.host) {
 			others++
 		}
 		named = named || (l.isLog && l.isNamed())
@@ -245,6 +247,12 @@ func (p *post) markLogs(lines []line) (named bool) {
 	unmarkProse(lines)
 	p.numbered = numbered > 1
 	return named
+}
+
+// hasServerName reports whether the name of the line can only be that of a server. This is true of
+// "S1" and "east-node-1", but not of "vault-1", beside which "vault" may be a server too.
+func (l *line) hasServerName() bool {
+	return l.isNamed() && (!l.host || splitWords(l.names[0]).has(`server node peer replica member`))
 }
 
 // looksLikeLog reports whether a line by itself is the log of a server. Words without a meaning may

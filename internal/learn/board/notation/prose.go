@@ -215,7 +215,7 @@ func unmarkProse(lines []line) {
 
 	for i := range lines {
 		switch l := &lines[i]; {
-		case l.entries == nil && l.hasLetterName() && numbered > 1 && !lettered:
+		case l.entries == nil && l.hasLetterName() && !l.host && numbered > 1 && !lettered:
 			l.other = l.words // beside S1 and S2, "(c)" is a panel and "A:" is an answer
 		case !l.isLog || isBelowTitle(lines, i):
 		case l.isStray() && len(plain.logs) > 1 && !(assigned && l.isNamed()),

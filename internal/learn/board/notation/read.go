@@ -4,6 +4,7 @@ package notation
 // a directive, which overrides that choice, so each other reading is just another text.
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -160,7 +161,8 @@ func readText(text string, highestTerm int) (*Reading, *Error) {
 // followsIndexRow reports whether the line before line i starts with a word such as "index". Line i
 // must not be the first.
 func followsIndexRow(lines []string, i int) bool {
-	return in(indexWords, splitWords(lines[i-1]).at(0))
+	ws := splitWords(lines[i-1])
+	return in(indexWords, ws.at(0)) && !looksLikeHost(ws[:ws.compoundEnd(0)])
 }
 
 // ReadCall reads the argument of the page's position(). It agrees with ReadLink, unless that would
@@ -238,14 +240,16 @@ func (r *Reading) chooseSheet(lines []string, read, header string,
 		return loose, err
 	}
 
-	strict := sheetOf(parsed, names)
+	hosts := findHosts(lines)
+	strict := sheetOf(parsed, names, hosts)
 	if read == readLiterally {
 		r.Notes = append(r.Notes, "Each line is read as a server, and each number as a term.")
 		r.offer("Read as a post", "read", "")
 		return strict, nil
 	}
 
-	hasVariable := slices.ContainsFunc(names, hasVariableStem) || (p != nil &&
+	isVariable := func(name string) bool { return hasVariableStem(name) && hosts[name] == "" }
+	hasVariable := slices.ContainsFunc(names, isVariable) || (p != nil &&
 		slices.ContainsFunc(p.prose, func(l line) bool { return l.variable }))
 	if err != nil {
 		hasSeveralMoments := err.Cause == oneMoment && (p == nil || len(p.logs) > 1)
@@ -265,6 +269,9 @@ func (r *Reading) chooseSheet(lines []string, read, header string,
 		return (len(l.other) > 0 || isNameOnly) && len(p.prose) > 0
 	})
 	strict.fill(0)
+	hasLogBelowHost := slices.ContainsFunc(p.logs, func(l line) bool {
+		return l.host && l.below != nil
+	})
 
 	switch {
 	case slices.EqualFunc(strict.rows, loose.rows, func(a, b sheetRow) bool {
@@ -274,7 +281,8 @@ func (r *Reading) chooseSheet(lines []string, read, header string,
 			loose.term = strict.term
 		}
 		return loose, nil
-	case hasHeading, hasVariable, loose.moments, len(loose.rows) > len(p.logs)+len(p.statements),
+	case hasHeading, hasVariable, hasLogBelowHost, loose.moments,
+		len(loose.rows) > len(p.logs)+len(p.statements),
 		loose.pairs != "" && p.firstEntryHasIndex(),
 		loose.pairs != "" && strings.Contains(strings.Join(lines, ""), "[{"):
 		r.offer("Read each line or list as a server", "read", readLiterally)
@@ -283,14 +291,14 @@ func (r *Reading) chooseSheet(lines []string, read, header string,
 	return strict, nil
 }
 
-func sheetOf(p *board.Position, names []string) *sheet {
+func sheetOf(p *board.Position, names []string, hosts hostNames) *sheet {
 	s := &sheet{firstIndex: 1, term: none}
 	if p.NamedTerm != 0 {
 		s.term, s.statesTerm = int(p.NamedTerm), true
 	}
 	for i, id := range p.Servers() {
-		row := sheetRow{line: 1, name: strings.ToUpper(at(names, i)), leader: id == p.Leader,
-			down: p.IsDown(id)}
+		name := cmp.Or(hosts[at(names, i)], strings.ToUpper(at(names, i)))
+		row := sheetRow{line: 1, name: name, leader: id == p.Leader, down: p.IsDown(id)}
 		for _, term := range []byte(p.Log(id)) {
 			row.terms = append(row.terms, int(term))
 		}

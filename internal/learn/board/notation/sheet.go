@@ -352,6 +352,12 @@ func sameName(a, b string) bool {
 
 // find returns the row of a server. It adds a row with an unknown log if there is none.
 func (s *sheet) find(name string, line int) *sheetRow {
+	// "east-node-1" and "west-node-1" have the same number, so an equal name takes precedence.
+	isEqual := func(row sheetRow) bool { return strings.EqualFold(row.name, name) }
+	if i := slices.IndexFunc(s.rows, isEqual); i >= 0 {
+		return &s.rows[i]
+	}
+
 	_, number := cutNumber(name)
 	for i := range s.rows {
 		_, own := cutNumber(s.rows[i].name)

@@ -41,9 +41,9 @@ func normalize(text string) string {
 var fences = strings.NewReplacer("\r\n", "\n", "```text", "", "```json", "")
 
 // tokenize splits a normalized line into words, numbers and single punctuation marks.
-func tokenize(line string) (tokens []string) {
+func tokenize(line string, hosts hostNames) (tokens []string) {
 	for line = strings.TrimSpace(line); line != ""; line = strings.TrimSpace(line) {
-		end := wordLength(line)
+		end := max(wordLength(line), hosts.prefixLength(line))
 		if end == 0 {
 			_, end = utf8.DecodeRuneInString(line)
 		}

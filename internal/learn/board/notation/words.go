@@ -16,6 +16,7 @@ type word struct {
 	column int
 	glued  bool // no space precedes it
 	span   int  // the distance to the closing bracket, or 0
+	isHost bool // it is a host name, which may have characters of all kinds; see findHosts
 }
 
 type words []word
@@ -45,7 +46,7 @@ func splitWords(line string) (ws words) {
 			ws[len(ws)-1].text += text
 			ws[len(ws)-1].raw += string(r)
 		} else if class > 0 {
-			ws = append(ws, word{text, string(r), column, previous != 0, 0})
+			ws = append(ws, word{text, string(r), column, previous != 0, 0, false})
 		}
 		previous, column = class, column+1
 	}
