@@ -73,7 +73,7 @@ func (g *Game) Ask(what string, a, b, c float64, text string) []byte {
 		f := g.book().Search(text, uint32(g.view.Hidden), g.player.Ordinal())
 		own := g.labels()
 		for i, r := range f.Rows {
-			f.Rows[i].Name, f.Rows[i].Text = own.Relabel(r.Name), own.Relabel(r.Text)
+			f.Rows[i].Name, f.Rows[i].Text = own.ServerNames().Relabel(r.Name), own.Relabel(r.Text)
 		}
 		return f.Append(nil)
 	case askEpisode:
@@ -126,7 +126,7 @@ func (g *Game) identify(k uint64) []byte {
 	}
 	told := panel.Tell(g.book(), k, &ev)
 	own := g.labels()
-	b = panel.AppendText(b[:len(b)-1], own.Relabel(told.Name))
+	b = panel.AppendText(b[:len(b)-1], own.ServerNames().Relabel(told.Name))
 	b = panel.AppendText(b, own.Relabel(told.Text))
 	return append(b, ']')
 }

@@ -147,7 +147,8 @@ func (r *Row) writeFields(w *writer) {
 	numberAt(w, "k", r.K)
 	numberAt(w, "at", r.At)
 	w.textAt("icon", r.Icon)
-	w.textAt("node", r.Name)
+	w.key("node") // the name starts the row's sentence, so it is written as in a sentence
+	w.b = appendText(w.b, w.own.ServerNames().Relabel(w.names.Relabel(r.Name)))
 	numberAt(w, "nodeId", r.Node)
 	w.textAt("text", r.Text)
 	w.textAt("section", r.Section)

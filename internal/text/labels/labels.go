@@ -71,30 +71,54 @@ func (l *Labels) IsShifted() bool { return l.LastIndex(0) > 0 }
 // Relabel replaces the names, terms and indexes in a finished English text, so that the code that
 // words it needs no labels. It must be applied only once. It does not change marked data.
 func (l *Labels) Relabel(text string) string {
+	for i := range l.Names {
+		if id := raft.NodeID(i + 1); text == id.String() {
+			return l.Name(id) // a name that stands alone needs no quotes
+		}
+	}
+
 	if l.Indexes != nil || l.Terms != nil {
 		text = l.renumber(text)
 	}
 	return l.ServerNames().Relabel(text)
 }
 
-// ServerNames returns the visitor's names, marked as data.
+// ServerNames returns the names of ForRun, marked as data.
 func (l *Labels) ServerNames() (names servernames.Names) {
-	for i, name := range l.Names {
+	for i, name := range l.ForRun().Names {
 		names = append(names, trace.Member{ID: raft.NodeID(i + 1), Name: verbatim.Mark(name)})
 	}
 	return names
 }
 
+// ForRun returns the labels for the texts of a run, in which the roles change. A name such as
+// "leader" is in quotes there, because the server of that name may be a follower.
+func (l *Labels) ForRun() *Labels {
+	quoted := *l
+	quoted.Names = slices.Clone(l.Names)
+	for i, name := range l.Names {
+		lastWord := name[strings.LastIndexByte(name, ' ')+1:]
+		if slices.Contains(roleWords, strings.ToLower(lastWord)) {
+			quoted.Names[i] = "“" + name + "”"
+		}
+	}
+	return &quoted
+}
+
+var roleWords = []string{"leader", "follower", "candidate", "master", "primary", "slave",
+	"领导者", "领导人", "主节点", "跟随者", "候选人"}
+
 // Each constant is a list, separated by "|", of phrases that precede a number on the stage, in
 // statements and in sequence diagrams. The list determines how the number is mapped, such as to the
 // first or the last index of a merged entry.
 const (
-	beforeTerm       = "term |Term |term, |term stays |term to "
-	beforeFirstIndex = "nextIndex |] = |From entry "
+	beforeTerms      = "terms |Terms "
+	beforeEntries    = "entries |Entries "
+	beforeTerm       = beforeTerms + "|term |Term |term, |term is |term stays |term to "
+	beforeFirstIndex = "nextIndex |] = |From entry |starting at "
 	beforeLastIndex  = "Index |] |leaderCommit |hint |up to |up to entry |after entry |" +
-		"last entry |ends at |ends at entry |≤"
-	beforeRange = "entry |Entry |entries |#|AppendEntries |appends |saves |commits |deletes |" +
-		"replaces "
+		"entries after |last entry |ends at |ends at entry |ends with entry |at index |≤"
+	beforeRange = beforeEntries + "|entry |Entry |#|appends |saves |commits |deletes |replaces "
 )
 
 func (l *Labels) renumber(text string) (result string) {
@@ -107,7 +131,7 @@ func (l *Labels) renumber(text string) (result string) {
 		}
 
 		before, label := text[copied:i], text[i:end]
-		if before != " → " && before != ", not " { // as in "term 2 → 3"
+		if !continuesPhrase(leadIn, before) {
 			leadIn = before
 		}
 		switch {
@@ -119,10 +143,16 @@ func (l *Labels) renumber(text string) (result string) {
 			label = strconv.Itoa(l.FirstIndex(n))
 		case endsWithAny(leadIn, beforeLastIndex):
 			label = strconv.Itoa(l.LastIndex(n))
+		case endsWithAny(leadIn, beforeEntries) && hasNumberAfter(text[end:], " to "):
+			var last int
+			last, end = numberAt(text, end+len(" to "))
+			label = strconv.Itoa(l.FirstIndex(n)) + " to " + strconv.Itoa(l.LastIndex(last))
+			leadIn = ""
 		case endsWithAny(leadIn, beforeRange):
 			last := n
-			if strings.HasPrefix(text[end:], "–") {
+			if hasNumberAfter(text[end:], "–") {
 				last, end = numberAt(text, end+len("–"))
+				leadIn = ""
 			}
 			label = l.Span(raft.Index(n), raft.Index(last))
 		}
@@ -132,6 +162,26 @@ func (l *Labels) renumber(text string) (result string) {
 		i = end - 1
 	}
 	return result + text[copied:]
+}
+
+// continuesPhrase reports whether the number after a separator is of the same kind as the previous
+// one, which followed leadIn. Examples are "term 2 → 3" and "terms 2, 3 and 5".
+func continuesPhrase(leadIn, separator string) bool {
+	switch separator {
+	case " → ", ", not ":
+		return true
+	case ", ", " and ":
+		return endsWithAny(leadIn, beforeTerms+"|"+beforeEntries)
+	case " to ", "–":
+		return endsWithAny(leadIn, beforeTerms)
+	}
+	return false
+}
+
+// hasNumberAfter reports whether a text starts with the prefix and a number.
+func hasNumberAfter(text, prefix string) bool {
+	_, end := numberAt(text, len(prefix))
+	return strings.HasPrefix(text, prefix) && end > len(prefix)
 }
 
 // numberAt returns the number that starts at text[i], and the offset after its digits.

@@ -18,6 +18,19 @@ func TestRelabelReplacesNamesIndexesAndTerms(t *testing.T) {
 		"Is your entry 1 from term 1?":        "Is your entry 10 from term 50?",
 		"Save entry 2":                        "Save entry 11–14",
 		"Save entries 2–3":                    "Save entries 11–15",
+		"removes entries 1 to 2 of term 1":    "removes entries 10 to 14 of term 50",
+		"overwrote entries 2 to 3 here":       "overwrote entries 11 to 15 here",
+		"Entries 1–2 are lost":                "Entries 10–14 are lost",
+		"entries 1, 2 and 3":                  "entries 10, 11–14 and 15",
+		"of terms 1, 2 and 3: entry 1":        "of terms 50, 70 and 71: entry 10",
+		"terms 1 to 2, or terms 1–2":          "terms 50 to 70, or terms 50–70",
+		"sends entries 1–2 to 3 servers":      "sends entries 10–14 to 3 servers",
+		"entries 1–2 and 3 heartbeats":        "entries 10–14 and 3 heartbeats",
+		"sends entry 1 to 3 servers":          "sends entry 10 to 3 servers",
+		"sends entries starting at 2":         "sends entries starting at 11",
+		"may have lost entries after 2":       "may have lost entries after 14",
+		"My log ends with entry 2":            "My log ends with entry 14",
+		"the current term is 2":               "the current term is 70",
 		"committed up to entry 2":             "committed up to entry 14",
 		"prevLogIndex 2, prevLogTerm 0":       "prevLogIndex 14, prevLogTerm 49",
 		"matchIndex[S1] 1 → 2":                "matchIndex[S2] 10 → 14",
@@ -42,5 +55,18 @@ func TestAnEmptyLogEndsInTermZero(t *testing.T) {
 	}
 	if got := (&Labels{Terms: []int{-1, 0}}).OwnTerm(0); got != 0 {
 		t.Errorf("the term before a typed term 0 is %d, want 0", got)
+	}
+}
+
+func TestANameThatIsARoleIsQuotedInASentence(t *testing.T) {
+	own := Labels{Names: []string{"leader", "(e)", "Old Leader", "vault-leader-1"}}
+	for text, want := range map[string]string{
+		"S1 follows S2": "“leader” follows (e)",
+		"S3 follows S4": "“Old Leader” follows vault-leader-1",
+		"S1":            "leader",
+	} {
+		if got := own.Relabel(text); got != want {
+			t.Errorf("%q became %q, want %q", text, got, want)
+		}
 	}
 }

@@ -62,7 +62,7 @@ func newDirector(p *board.Position) (*director, error) {
 	}
 	cluster.KeepActions()
 	d := &director{cluster: cluster, checked: check.Watch(cluster), servers: p.Servers(),
-		labels: &p.Labels, events: make([]trace.Event, 0, 64)}
+		labels: p.ForRun(), events: make([]trace.Event, 0, 64)}
 	d.run(0)
 	d.do(trace.Command{Kind: trace.CommandSet, Setting: trace.SettingElections,
 		Settings: trace.Settings{ManualElections: true}})

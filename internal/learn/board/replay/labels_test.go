@@ -2,6 +2,8 @@ package replay
 
 import (
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/scene"
 	stillview "github.com/raftarium/raftarium/viz/still"
 	"github.com/raftarium/raftarium/viz/theme"
@@ -31,8 +34,40 @@ var (
 	counts = regexp.MustCompile(`\d+ of \d+|\d+ (counted|saved|entr|are|routine|message|lost|of them|links|ms|us|vote|heartbeat|repl|repeated|behind)|` +
 		`needs \d|\d\.\d+ s|x ?= ?\d+|\+\d`)
 	unlabelled = regexp.MustCompile(`\b[St]?\d\d?\b`)
-	svgText    = regexp.MustCompile(`>([^<>]+)</t`)
+	// In an event's sentence, every number other than these is an index or a term.
+	otherNumbers = regexp.MustCompile(`(?:[mM]essage|Client|Command|x =) \d+|\d+ (?:of \d+|B\b|ms|vote|servers)`)
+	termNumbers  = regexp.MustCompile(`terms? \d+(?:(?:, | and )\d+)*|higher term, \d+`)
+	number       = regexp.MustCompile(`\b\d+\b`)
+	serverName   = regexp.MustCompile(`\bS\d\b`)
+	svgText      = regexp.MustCompile(`>([^<>]+)</t`)
 )
+
+// typedSentence returns an event's sentence with the names and numbers of labelledLogs. Unlike
+// Relabel, it takes every number for an index unless it is known to be something else.
+func typedSentence(text string) string {
+	add := func(offset int) func(string) string {
+		return func(digits string) string {
+			n, _ := strconv.Atoi(digits)
+			return "_" + strconv.Itoa(n+offset) // the underscore hides it from the next step
+		}
+	}
+	text = otherNumbers.ReplaceAllStringFunc(text, func(s string) string { return number.ReplaceAllStringFunc(s, add(0)) })
+	text = termNumbers.ReplaceAllStringFunc(text, func(s string) string { return number.ReplaceAllStringFunc(s, add(500)) })
+	text = strings.ReplaceAll(number.ReplaceAllStringFunc(text, add(100)), "_", "")
+	return serverName.ReplaceAllStringFunc(text, func(s string) string {
+		return []string{"“leader”", "a", "b", "c", "d"}[s[1]-'1']
+	})
+}
+
+// hasForeignNumber reports whether a text has a number that is not an index or a term of the run.
+func hasForeignNumber(text string) bool {
+	return slices.ContainsFunc(number.FindAllString(text, -1), func(digits string) bool {
+		n, _ := strconv.Atoi(digits)
+		isIndex := 100 <= n && n <= 106
+		isTerm := 500 <= n && n <= 508
+		return !isIndex && !isTerm
+	})
+}
 
 func TestEveryTextOfARunHasTheTypedNamesAndNumbers(t *testing.T) {
 	r, invalid := notation.Read(labelledLogs)
@@ -46,13 +81,17 @@ func TestEveryTextOfARunHasTheTypedNamesAndNumbers(t *testing.T) {
 	}
 	seen := map[string]bool{}
 	check := func(where, text string) {
-		if !seen[text] && unlabelled.MatchString(counts.ReplaceAllString(text, "")) {
+		rest := counts.ReplaceAllString(text, "")
+		if !seen[text] && (unlabelled.MatchString(rest) || hasForeignNumber(rest)) {
 			t.Errorf("%s says %q", where, text)
 		}
 		seen[text] = true
 	}
 	for _, step := range run.Steps {
 		check("a caption", step.Text)
+		if strings.Contains(strings.ReplaceAll(step.Text, "“leader”", ""), "leader") {
+			t.Errorf("the caption %q has a name that reads as a role", step.Text)
+		}
 	}
 
 	p, err := playback.Open(run.URI, 0)
@@ -84,6 +123,20 @@ func TestEveryTextOfARunHasTheTypedNamesAndNumbers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	state := &trace.State{}
+	for i := range events {
+		text, _ := world.Sentence(&events[i], state)
+		if id := world.Subject(&events[i]); id != 0 {
+			text = id.String() + " " + text
+		}
+		got, want := r.Relabel(text), typedSentence(text)
+		if got != want && !seen[got] {
+			t.Errorf("an event says %q, want %q", got, want)
+		}
+		seen[got] = true
+		world.Apply(state, nil, &events[i])
+	}
+
 	header := p.Header()
 	recorder := sequence.NewRecorder(&header, &trace.State{}, 0)
 	recorder.OmitSetUpWrites(run.End)

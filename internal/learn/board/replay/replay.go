@@ -166,7 +166,7 @@ func (d *director) reachTerm(p *board.Position) {
 		func(id raft.NodeID) bool { return id != d.leader() })[0]
 	d.campaign(id, p.Term())
 	text := say.Textf("%v campaigns in term %d, but crashes before it is elected.",
-		p.Name(id), p.OwnTerm(p.Term()))
+		d.labels.Name(id), p.OwnTerm(p.Term()))
 	if !p.IsDown(id) {
 		text += " " + say.Textf("It restarts as a follower.")
 	}
