@@ -70,6 +70,7 @@ func analysisObject(r *notation.Reading) object {
 	drawn := cmp.Or(a.Filled, p)
 	given := *p // without the logs that were chosen for unknown ones
 	given.NamedTerm = p.Term()
+	short := p.Shortened()
 
 	var indexes, terms []any
 	for i := range board.MaxEntries + 1 {
@@ -89,7 +90,8 @@ func analysisObject(r *notation.Reading) object {
 		"laterText": notation.WithDirective(r.Source, "term", strconv.Itoa(p.OwnTerm(a.LaterTerm))),
 		"term":      int(p.Term()), "leader": int(p.Leader),
 		"servers": mapArray(p.Servers(), func(id raft.NodeID) any {
-			return object{"id": int(id), "name": p.Name(id), "log": numbers([]byte(drawn.Log(id))),
+			return object{"id": int(id), "name": p.Name(id), "shortName": short.Name(id),
+				"log":  numbers([]byte(drawn.Log(id))),
 				"down": p.IsDown(id), "gone": p.IsGone(id), "unknown": p.IsUnknown(id)}
 		}),
 		"verdict": string(a.Verdict), "reason": a.Reason, "laterTerm": int(a.LaterTerm),

@@ -1,6 +1,7 @@
 package labels
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/text/verbatim"
@@ -67,6 +68,24 @@ func TestANameThatIsARoleIsQuotedInASentence(t *testing.T) {
 	} {
 		if got := own.Relabel(text); got != want {
 			t.Errorf("%q became %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestShortenedNamesKeepTheirDifferences(t *testing.T) {
+	for names, want := range map[string]string{
+		"consul-server-0 consul-server-1":                                               "consul-server-0 consul-server-1",
+		"etcd-0.etcd-headless.default.svc etcd-1.etcd-headless.default.svc S3":          "etcd-0… etcd-1… S3",
+		"ip-10-0-1-23.ec2.internal ip-10-0-1-24.ec2.internal ip-10-0-2-23.ec2.internal": "ip…1-23… ip…1-24… ip…2…",
+		"gke-prod-default-pool-1a2b3c4d-x7k9 gke-prod-default-pool-1a2b3c4d-q5ms":       "gke…x7k9 gke…q5ms",
+		"aks-nodepool1-12345678-vmss000000 aks-nodepool1-12345678-vmss000001":           "aks…00000 aks…00001",
+		"east.raft.prod.example.com west.raft.prod.example.com":                         "east… west…",
+		"raft-east-node-1 raft-west-node-1":                                             "raft-east… raft-west…",
+		"raft.prod.example.com raft.prod.example.com.eu":                                "raft… raft…com.eu",
+	} {
+		own := Labels{Names: strings.Fields(names)}
+		if got := strings.Join(own.Shortened().Names, " "); got != want {
+			t.Errorf("%q became %q, want %q", names, got, want)
 		}
 	}
 }

@@ -112,7 +112,7 @@ export function renumberingLines(analysis, withNames) {
  * @param {Analysis} analysis
  */
 export function labelDirectives({ servers, indexes, terms }) {
-	const names = servers.map(s => unmarked(s.name));
+	const names = servers.map(s => unmarked(s.shortName));
 	const differs = (/** @type {number[]} */ table) => table.some((own, i) => own !== i);
 	const lines = names.some((name, i) => name !== `S${i + 1}`) ? names.map(name => `name ${name}`) : [];
 	if (differs(indexes)) lines.push(`indexes ${indexes.join(" ")}`);

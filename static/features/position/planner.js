@@ -20,8 +20,10 @@ import { KitWorker } from "../kit/kit-worker.js";
  * @property {{label: string, text: string}[]} alternatives other readings of the text
  * @property {number} term the current term
  * @property {number} leader 0 if none is named
- * @property {{id: number, name: string, log: number[], down: boolean, gone: boolean, unknown: boolean}[]} servers
- * with the visitor's names, marked as data; the log of an unknown server is the one that the run chose
+ * @property {{id: number, name: string, shortName: string, log: number[], down: boolean, gone: boolean,
+ *   unknown: boolean}[]} servers
+ * with the visitor's names, marked as data; shortName is for the picture and for buttons;
+ * the log of an unknown server is the one that the run chose
  * @property {"possible" | "impossible" | "undecided"} verdict
  * @property {string} heading replaces "cannot occur" if the logs may occur with another term, leader or size
  * @property {string} reason

@@ -169,7 +169,7 @@ class PositionCard extends Panel {
 		setText(this.find(".wins h3"), winnersTitle(analysis));
 		this.showOnly({ "[data-act=elect]": election && candidate !== leader });
 
-		const name = servers[candidate - 1]?.name;
+		const name = servers[candidate - 1]?.shortName;
 		const label = election?.wins ? `Elect ${name}` : `Let ${name} campaign`;
 		setText(this.find("[data-act=elect]"), name ? label : "");
 		const withoutElection = name ? `${name} is down, so it cannot campaign.` : "Select a server to see its votes.";
@@ -178,7 +178,7 @@ class PositionCard extends Panel {
 		const buttons = pool(this.find(".wins .segments"), servers.length,
 			(/** @type {number} */ i) => element(html`<button type="button" data-node="${i + 1}"></button>`));
 		servers.forEach((server, i) => {
-			setText(buttons[i], server.name);
+			setText(buttons[i], server.shortName);
 			setAttr(buttons[i], "aria-pressed", String(server.id === candidate));
 		});
 		const refusals = election ? ballots(analysis, election).filter(ballot => !ballot.grants) : [];

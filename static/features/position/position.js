@@ -332,6 +332,7 @@ export class Position extends Mode {
 			const analysis = this.analysis ?? this.#shown?.analysis ?? await analyse(EMPTY_LOGS);
 			const shown = this.#shown;
 			if (analysis.query === shown?.analysis.query && analysis.verdict === shown.analysis.verdict
+				&& analysis.servers.every(({ name }, i) => name === shown.analysis.servers[i].name)
 				&& labelDirectives(analysis) === labelDirectives(shown.analysis)) {
 				shown.analysis = analysis; // the same picture and the same captions
 				this.render(board.view);
