@@ -5,17 +5,18 @@
 // leaves the entry, because history.state can no longer be changed after Back or Forward.
 
 import { markdownSafe } from "./markdown.js";
+import { readRecord, writeRecord } from "./place-records.js";
 import { mannered, withScript } from "./uri.js";
 
 /** @typedef {import("../page/place.js").Place} Place */
-/** @typedef {{href: string, place: Place}} PlaceRecord */
 
-const STORAGE_KEY = "raftarium.watched";
 const FRAMED = window.parent !== window;
 const SECRET = /(#|%23)(token|key)(=|%3D)[^&]*/gi;
 
-/** @type {Map<unknown, PlaceRecord>} the records that could not be written to sessionStorage */
-const unstored = new Map();
+/** How long to wait before the address is set again, after the browser has refused that. */
+const RETRY_MILLIS = 3000;
+
+let retryTimer = 0;
 
 const newId = () => Date.now() + Math.random(); // frames share the storage, and can load at the same time
 
@@ -41,24 +42,33 @@ let transition = null;
 /** @type {() => Place | null} */
 let capture = () => null;
 
-/** @param {unknown} key @returns {PlaceRecord | null} */
-function read(key) {
+/** @param {unknown} key @param {Place} place */
+const write = (key, place) => writeRecord(key, { href: entry.href, place });
+
+/**
+ * changeHistory reports whether the browser has accepted a change. Safari throws after 100 changes
+ * in a few seconds. The page then carries on, and the current entry gets the address later.
+ * @param {"pushState" | "replaceState"} method @param {object} state @param {string} address
+ */
+function changeHistory(method, state, address) {
+	clearTimeout(retryTimer);
 	try {
-		const record = unstored.get(key) ?? JSON.parse(sessionStorage.getItem(`${STORAGE_KEY}.${key}`) ?? "");
-		return typeof record.place.uri === "string" ? record : null;
-	} catch {
-		return null; // storage is blocked, or the record is missing or damaged
+		history[method](state, "", address);
+		return true;
+	} catch (error) {
+		const isThrottled = error instanceof DOMException && error.name === "SecurityError";
+		if (!isThrottled) throw error;
+		retryTimer = window.setTimeout(() => replaceEntry(address), RETRY_MILLIS);
+		return false;
 	}
 }
 
-/** @param {unknown} key @param {Place} place */
-function write(key, place) {
-	unstored.set(key, { href: entry.href, place });
-	try {
-		sessionStorage.removeItem(`${STORAGE_KEY}.${key}`); // an outdated record must not survive a failed write
-		sessionStorage.setItem(`${STORAGE_KEY}.${key}`, JSON.stringify(unstored.get(key)));
-		unstored.delete(key);
-	} catch { /* Storage is blocked or full. */ }
+/** replaceEntry sets the URL and the ID of the current entry, unless it has them. @param {string} address */
+function replaceEntry(address) {
+	const isCurrent = new URL(address, location.href).href === location.href && history.state?.entry === entry.id;
+	if (isCurrent) clearTimeout(retryTimer);
+	else changeHistory("replaceState", { ...history.state, entry: entry.id }, address);
+	entry = entryWith(entry.id);
 }
 
 function save() {
@@ -70,12 +80,12 @@ function save() {
 
 /** savedPlace returns the place of the current entry, as it was when the visitor left it, or null. */
 export function savedPlace() {
-	const record = read(entry.id);
+	const record = readRecord(entry.id);
 	return record?.href === entry.href ? record.place : null;
 }
 
 /** lastSimulation returns the record of the last simulation that the visitor has left, or null. */
-export const lastSimulation = () => read(SIMULATION);
+export const lastSimulation = () => readRecord(SIMULATION);
 
 /** previousQuery returns the query that the previous entry had when the current one was added. */
 export const previousQuery = () => new URLSearchParams(history.state?.from);
@@ -84,20 +94,28 @@ export const previousQuery = () => new URLSearchParams(history.state?.from);
 export function addEntry(address, place) {
 	save();
 	if (transition) transition.addsEntry = false;
-	if (!FRAMED) {
-		history.replaceState({ ...history.state, entry: entry.id }, ""); // it has no ID if nothing could be opened
-		history.pushState({ from: new URL(entry.href).search }, "", address);
-		entry.id = newId();
+	if (FRAMED) {
+		replaceEntry(address);
+	} else {
+		replaceEntry(location.href); // it has no ID if nothing could be opened
+		const state = { entry: newId(), from: new URL(entry.href).search };
+		if (changeHistory("pushState", state, address)) entry = entryWith(state.entry);
 	}
-	setAddress(address);
 	if (place) write(entry.id, place);
 }
 
 /** setAddress changes the current entry's URL. The first call inside withHistoryEntry adds an entry. @param {string} address */
 export function setAddress(address) {
-	if (transition?.addsEntry) return addEntry(address);
-	history.replaceState({ ...history.state, entry: entry.id }, "", address);
-	entry = entryWith(entry.id);
+	if (transition?.addsEntry) addEntry(address);
+	else replaceEntry(address);
+}
+
+/**
+ * markWelcome records that the current entry shows the first screen. Its URL may not say so: "/" opens
+ * Explore once the visitor has been there. start/before-paint.js reads the mark.
+ */
+export function markWelcome() {
+	if (!history.state?.welcome) changeHistory("replaceState", { ...history.state, welcome: true }, location.href);
 }
 
 /** setQuery replaces the URL's query, but retains parameters such as the theme. @param {string} query */
@@ -143,6 +161,7 @@ export function trackPlaces(current, open) {
 	capture = current;
 	/** @param {number} id */
 	const arrive = id => {
+		clearTimeout(retryTimer); // its address is that of the entry that was left
 		save();
 		entry = entryWith(id);
 		open();

@@ -24,8 +24,8 @@ export function openLayer(owner, close, isOpen = () => isVisible(/** @type {Elem
 	layers.set(owner, { close, isOpen, opener: document.activeElement });
 }
 
-/** The layers that do not belong to one source, because they show code or its documentation. */
-const LASTING = "source-view, code-editor, level-help, api-reference";
+/** The layers that do not belong to one source, because they show code, its documentation or the tabs. */
+const LASTING = "details-sheet, source-view, code-editor, level-help, api-reference";
 
 /** closeTools closes the tool, cards and panels that are open. A presentation continues. */
 export function closeTools() {

@@ -120,8 +120,11 @@ const own = {
 	compare: () => toggle(summon("compare/compare-card", find("page-header"), board),
 		of => send("share", args({ type: "share", ...of }))),
 	tree: () => toggle(summon("compare/branch-tree", document.body, board)),
-	why: ({ question }) => (asks(page.mode.tour, board.view.time) ? toast.say(ASKS_FIRST)
-		: toggle(summon("why/why-card", find("#side"), board), question)),
+	why({ question }) {
+		if (asks(page.mode.tour, board.view.time)) return toast.say(ASKS_FIRST);
+		find("details-sheet").close(); // it would hide the answer
+		return toggle(summon("why/why-card", find("#side"), board), question);
+	},
 	servers: () => (board.view.source.lab ? toast.say("The lab cannot change the members of a cluster.")
 		: toggle(summon("servers/server-tray", find("#theatre"), board))),
 	source: () => toggle(summon("source/source-view", document.body, board)),

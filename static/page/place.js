@@ -9,6 +9,7 @@ import { restoreBranches, savedBranches } from "./branches.js";
 import { reported } from "./checkpoint.js";
 import { readAddress } from "./layout.js";
 import { addressedUri, addressTo, ask, board, modes, page, tell, tellLayout, toast } from "./page.js";
+import { returnToWelcome } from "./welcome.js";
 
 /**
  * @typedef {object} Place
@@ -74,6 +75,7 @@ export function openPlace(loading = false) {
 	const reopensFirstMode = !loading && REOPENING_FRAMES.includes(modes.first.frame) && query.has(modes.first.frame);
 	return whileOpening(async signal => {
 		if (!loading && !reopensFirstMode && !canShow(place)) return reload();
+		if (!loading && place?.frame === "welcome") returnToWelcome(place);
 		readAddress();
 		await present(Boolean(place?.presenting) || query.has("present"));
 		if (started) tellLayout();
@@ -112,7 +114,8 @@ export function returnToSimulation() {
 /** canShow reports whether a place can be opened without loading the page again. @param {Place | null} place */
 function canShow(place) {
 	const staysInLesson = place?.frame === "lesson" && page.mode.frame === "lesson";
-	return started && (place?.frame === "" || staysInLesson);
+	const isSimulatedWelcome = place?.frame === "welcome" && !/^wss?:/.test(place.uri);
+	return started && (place?.frame === "" || staysInLesson || isSimulatedWelcome);
 }
 
 /** @returns {Promise<boolean>} never resolves, so that the entry's record is not overwritten */

@@ -1,8 +1,9 @@
 // The mode of the welcome screen. It simplifies the cluster picture, handles taps on servers,
 // and switches to the full view.
 
+import { markWelcome, withHistoryEntry } from "../addresses/history.js";
 import { OPENING_MICROS, OPENING_URI } from "../addresses/opening.js";
-import { fromPage, toQuery } from "../addresses/uri.js";
+import { toQuery } from "../addresses/uri.js";
 import { isCommand } from "../commands/commands.js";
 import { repair } from "../commands/repair.js";
 import { api } from "../start/ready.js";
@@ -40,6 +41,7 @@ class Welcome extends Mode {
 	}
 
 	open() {
+		markWelcome();
 		if (page.uri === OPENING_URI) playOpening();
 		return false;
 	}
@@ -47,7 +49,7 @@ class Welcome extends Mode {
 	observe() { this.#firstUri ||= board.view.source.uri; }
 
 	/** After losing its connection to a live cluster, the page tries the other servers. @param {string} uri */
-	owns(uri) { return uri === this.#firstUri || [this.#firstUri, uri].every(u => /^wss?:/.test(u)); }
+	owns(uri) { return [OPENING_URI, this.#firstUri].includes(uri) || [this.#firstUri, uri].every(u => /^wss?:/.test(u)); }
 
 	/** @param {import("./mode.js").Intent} intent */
 	takes({ type, node }) {
@@ -77,10 +79,25 @@ class Welcome extends Mode {
 /** start shows the welcome screen. */
 export const start = () => modes.start(new Welcome());
 
-// Starts playback at the opening moment, where a link would otherwise stay paused.
-function playOpening() {
+/**
+ * returnToWelcome shows the welcome screen for a simulation, in a page that has shown something else.
+ * @param {import("./place.js").Place} place it has no link if the opening run is about to be opened
+ */
+export function returnToWelcome(place) {
+	delete document.documentElement.dataset.live;
+	markWelcome();
+	modes.switchTo(new Welcome());
+	if (!place.link) playOpening(page.uri);
+}
+
+/**
+ * playOpening starts playback at the opening moment, where a link would otherwise stay paused.
+ * @param {string} [previousUri] the source that is shown until the opening run arrives
+ */
+function playOpening(previousUri) {
 	const off = api.on("view", () => {
 		const { time, source } = board.view;
+		if (source.uri === previousUri && previousUri !== OPENING_URI) return;
 		if (source.uri && source.uri !== OPENING_URI) return off(); // a reload has restored a later moment
 		if (time.at < OPENING_MICROS) return;
 		off();
@@ -93,9 +110,13 @@ function resume() {
 	tell({ type: "play" }); // always, because the view may not show the latest pause yet
 }
 
+// Explore gets a history entry of its own, so that Back returns to the welcome screen.
 function explore() {
-	modes.explore();
-	if (page.uri !== fromPage(location.search)) addressTo(toQuery(page.uri));
+	withHistoryEntry(async () => {
+		modes.explore();
+		addressTo(toQuery(page.uri));
+		return true;
+	});
 }
 
 // Makes the next visit start in the full view. start/before-paint.js reads the stored value.

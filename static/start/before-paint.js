@@ -59,9 +59,9 @@
 		() => new Promise(() => {})).catch(() => {}); // with storage blocked, no build is kept
 	// The picture and little beside it: in a frame, before a class, on paper, two side by side.
 	// The first screen is for an address that asks for nothing but a look, or only says where a visitor
-	// came from, until the visitor has chosen Explore. ?welcome always shows it.
+	// came from, until the visitor has chosen Explore. ?welcome always shows it, and so does Back.
 	// With ?live it shows the cluster that serves the page; a static site has none.
-	const first = (query.has("live") || query.has("welcome") || kept("view") !== "full" && !kept("tried"))
+	const first = (query.has("live") || query.has("welcome") || history.state?.welcome || kept("view") !== "full" && !kept("tried"))
 		&& [...query.keys()].every(key => /^(live|welcome|theme|lang|layout|details|ref|utm_\w+|\w+clid)$/.test(key));
 	if (first && query.has("live") && !("site" in dataset)) dataset.live = "";
 	const bare = ["embed", "present", "print", "compare", "course", "lab", "build", "lessons"].find(name => query.has(name))

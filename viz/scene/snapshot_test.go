@@ -57,7 +57,7 @@ func TestASnapshotWithALargeIndexIsLabelled(t *testing.T) {
 
 func TestAFoldWithALargeIndexIsLabelled(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
-		v := view(360, 360, 1)
+		v := view(554, 308, 1)
 		v.Layout, v.Bodies = layout, &trace.Bodies{}
 		var p scene.Picture
 		scene.Build(&p, withTerms(3, 1, 21_757), v)

@@ -1,6 +1,7 @@
 // The mode of the analysis board. The visitor types logs, the planner answers, and the stage shows a
 // real run that ends in those logs. Logs that cannot occur have no run, so the stage shows them still.
 
+import { withHistoryEntry } from "../../addresses/history.js";
 import { EXPLORE_URI } from "../../addresses/opening.js";
 import { toQuery } from "../../addresses/uri.js";
 import { FILTERS } from "../../commands/filters.js";
@@ -218,7 +219,10 @@ export class Position extends Mode {
 	takes({ type, layout, node, key, byHeader, act }) {
 		if (type === "layout" && layout !== "sequence") this.layout = layout;
 		if (type === "fullView" && byHeader) {
-			this.close();
+			withHistoryEntry(async () => { // Back returns to the board
+				await this.close();
+				return true;
+			});
 			return true;
 		}
 
@@ -382,10 +386,10 @@ export class Position extends Mode {
 	}
 
 	/** close leaves the board. Explore keeps its run, if it has one. */
-	close() {
+	async close() {
 		modes.explore();
 		if (this.#shown?.run) addressTo(toQuery(this.#shown.uri));
-		else ask({ type: "open", uri: EXPLORE_URI });
+		else await ask({ type: "open", uri: EXPLORE_URI });
 	}
 
 	/** @param {() => unknown} work */

@@ -1,9 +1,10 @@
 // Starts a new run with changed settings.
 
 import { withHistoryEntry } from "../../addresses/history.js";
-import { newRunUri, settingsAt, withDependencies } from "../../addresses/new-run.js";
+import { keysOf, newRunUri, settingsAt, withDependencies } from "../../addresses/new-run.js";
 import { carryOut } from "../../page/page-intents.js";
 import { ask, board, page } from "../../page/page.js";
+import { conflict } from "./choices.js";
 
 /** @typedef {import("../../addresses/new-run.js").Keys} Keys */
 
@@ -30,6 +31,9 @@ export async function restart(change) {
 	const changes = { ...pending, ...withDependencies(change) };
 	const notice = { type: "say", text: ENGINE_NOTICES[change.engine] ?? NEW_RUN };
 	const { uri, mode: { tour, closedTour } } = page, settings = settingsAt(board.view);
+	const refusal = change.store && conflict(keysOf(uri, settings), "store", change.store);
+	if (refusal) return carryOut({ type: "say", text: refusal });
+
 	const lesson = tour ?? ("engine" in change ? closedTour : null);
 	if (lesson && Object.keys(changes).every(key => LESSON_KEYS.includes(key))) {
 		const query = new URLSearchParams({ ...Object.fromEntries(new URLSearchParams(location.search)), ...changes });

@@ -86,6 +86,7 @@ class WhyLine extends Panel {
 		const places = [...new Set(facts.flatMap(fact => fact.section?.split(", ") ?? []))].filter(Boolean).join(", ");
 		setAttr(this.find("a"), "href", places ? source(places) : null);
 		setText(this.find("a"), places ? section(places) : "");
+		this.style.setProperty("--link-width", `${this.find("a").offsetWidth}px`); // a phone shows it in the last line
 	}
 }
 

@@ -16,8 +16,10 @@ import { halves } from "./halves.js";
 import { terminalCommand } from "./live-facts.js";
 import { replayStory } from "./welcome-story.js";
 
-const LIVE = "live" in document.documentElement.dataset; // set by start/before-paint.js
+const isLive = () => "live" in document.documentElement.dataset; // set by start/before-paint.js
 
+const TITLE = "Five servers, the same data";
+const STORY_TITLE = "What is happening now";
 const INTRODUCTION = "Raft keeps copies of data identical through crashes and network splits. Kubernetes relies on it. Try to break it.";
 const LIVE_INTRODUCTION = "Nothing here is simulated. Heartbeats show that the leader is alive. Without them, an election starts.";
 const SINGLE_SERVER_INTRODUCTION = "Nothing here is simulated: each server is a running program. Kill one, and its process really ends.";
@@ -51,7 +53,7 @@ class WelcomeScreen extends Panel {
 		const offerContinue = () => rememberedStep() && setText(this.find(".learn"), "Continue the course");
 		offerContinue();
 		addEventListener("pageshow", offerContinue); // the Back button can restore this page unchanged
-		if (LIVE) {
+		if (isLive()) {
 			setText(this.find("h2"), "Live cluster");
 			this.#say("Connecting");
 		}
@@ -61,19 +63,37 @@ class WelcomeScreen extends Panel {
 		this.listen("click", ".attach", () => this.intent("attach"));
 	}
 
-	/** @param {View} view */
-	render(view) {
-		if (document.documentElement.dataset.bare !== "welcome") return;
+	/** @param {View} view @param {Page} page */
+	render(view, page) {
+		if (document.documentElement.dataset.bare !== "welcome") return this.#forgetMove();
 		const toggle = this.find(".toggle"), label = view.time.playing ? "Pause" : "Play";
 		setIcon(toggle, label.toLowerCase());
 		setAttr(toggle, "aria-label", label);
 		setAttr(toggle, "title", label + " (Space)");
-		if (LIVE ? !this.#renderLive(view) : view.time.at < OPENING_MICROS || view.time.seeking) return;
+		if (!(isLive() ? this.#renderLive(view) : this.#renderSimulation(view))) return;
+
+		// A live cluster can have a story about something that happened before the visitor came.
+		const hasActed = isLive() ? page.acts > 0 : Boolean(view.story.text) && !view.story.example;
+		if (hasActed) this.#showTitle(STORY_TITLE);
+		else this.#showTitle(isLive() ? "These are real processes" : TITLE);
+
 		setAttr(this, "data-arrived", true);
 		this.#view = view;
 		if (this.#pending && (leaderOf(view) || view.story.refusal)) this.#press(this.#pending);
 		this.#labelButtons(view);
 		if (!this.#pending) this.#narrate(view);
+	}
+
+	/** showTitle sets the heading. Under STORY_TITLE, the story is the largest text. @param {string} title */
+	#showTitle(title) {
+		setText(this.find("h2"), title);
+		setAttr(this, "data-story-first", title === STORY_TITLE);
+	}
+
+	/** renderSimulation returns false until the run has reached its opening moment. @param {View} view */
+	#renderSimulation({ source, time }) {
+		this.find(".terminal").hidden = true;
+		return source.kind === "simulation" && time.at >= OPENING_MICROS && !time.seeking;
 	}
 
 	/**
@@ -85,8 +105,6 @@ class WelcomeScreen extends Panel {
 		const replaced = view.source.replacement !== this.#replacement; // a hidden page may have missed the outage
 		this.#replacement = view.source.replacement;
 		const why = obstacle(view), replaying = Boolean(view.time.replay?.playing);
-		const [title, sentence] = replaying ? replayStory(view) : [why ? "Live cluster" : "These are real processes", why];
-		setText(this.find("h2"), title);
 		const invitesWrite = !replaying && !view.story.refusal && !view.story.urgent;
 		const command = invitesWrite ? terminalCommand(view) : "";
 		const code = this.find(".terminal code");
@@ -94,6 +112,9 @@ class WelcomeScreen extends Panel {
 		if (code.textContent !== command) code.textContent = command;
 		if (why || replaced) this.#forgetMove();
 		if (!why && !replaying) return true;
+
+		const [title, sentence] = replaying ? replayStory(view) : ["Live cluster", why];
+		this.#showTitle(title);
 		this.#labelButtons(view);
 		const warns = view.story.urgent && !replaying && !view.source.error;
 		this.#say(warns ? view.story.text : sentence);
@@ -116,7 +137,7 @@ class WelcomeScreen extends Panel {
 		else if (this.#refused) this.#say(refusal);
 		else if (this.#storyAtSnapshot !== undefined && !text.includes(ABOUT_SNAPSHOTS)) this.#say(ABOUT_SNAPSHOTS);
 		else if (text) this.#say(example ? `Raft keeps data safe. Another client writes. ${text}` : text);
-		else if (LIVE) this.#say(view.nodes.length > 1 ? LIVE_INTRODUCTION : SINGLE_SERVER_INTRODUCTION);
+		else if (isLive()) this.#say(view.nodes.length > 1 ? LIVE_INTRODUCTION : SINGLE_SERVER_INTRODUCTION);
 		else this.#say(INTRODUCTION);
 	}
 
@@ -129,7 +150,7 @@ class WelcomeScreen extends Panel {
 		const refusals = { write: "", snapshot: snapshotRefusal(view),
 			kill: leaderOf(view) || showsLivePast(view) ? "" : NEEDS_LEADER,
 			cut: votersOf(view).length > 1 || anyCut(view) ? "" : "There is no other server to cut it off from." };
-		for (const [step, why] of Object.entries(refusals)) setRefusal(this.find(`[data-step=${step}]`), (LIVE && obstacle(view)) || why);
+		for (const [step, why] of Object.entries(refusals)) setRefusal(this.find(`[data-step=${step}]`), (isLive() && obstacle(view)) || why);
 		this.#clicks.update(view);
 	}
 

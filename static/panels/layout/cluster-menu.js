@@ -2,11 +2,12 @@
 // and recordings.
 
 import { engineOf, groupOf, home, inGroup, isLabRun, liveUri, placeOf } from "../../addresses/uri.js";
-import { fill, html, setAttr } from "../../text/html.js";
+import { fill, html, setAttr, setText } from "../../text/html.js";
 import { closeMenu, connectMenu, menuItem } from "../menu.js";
 import { define, Panel } from "../panel.js";
 import "./connect-form.js";
 import "./simulation-settings.js";
+import { storeOf } from "./store-choice.js";
 
 /** The address of the cluster that serves the page. A static site has none. */
 const OWN_CLUSTER = document.documentElement.dataset.site === undefined ? home() : "";
@@ -19,8 +20,10 @@ class ClusterMenu extends Panel {
 
 	build() {
 		fill(this, html`<span class="running" title="The servers run etcd’s Raft engine" translate="no" hidden>etcd</span>
+			<span class="store"></span>
 			<button type="button" class="quiet opens more">Cluster</button>
 			<div class="drop-down">
+				<store-choice></store-choice>
 				<simulation-settings></simulation-settings>
 				${menuItem("position", "Set up logs")}
 				<label class="line pick" title="The Raft group that is shown"><span>Group</span>
@@ -50,7 +53,9 @@ class ClusterMenu extends Panel {
 		/** @type {any} */ (this.closest("page-header")).showMode(mode);
 		const run = page.recordings[uri]?.run;
 		setAttr(this.find(".again"), "data-uri", run);
-		this.showOnly({ ".again": run, ".running": engineOf(uri), ".attach": mode === "live",
+		const store = storeOf(uri);
+		setText(this.find(".store"), store && `${store} store`);
+		this.showOnly({ ".store": store, ".again": run, ".running": engineOf(uri), ".attach": mode === "live",
 			".share": mode === "sim" || sequence, ".servers": !source.lab });
 		this.#showGroups(page.groups);
 	}

@@ -39,9 +39,8 @@ class PageHeader extends Panel {
 			else if (ariaPressed !== "true") this.#ifServed(() => this.#loadMode(mode));
 		});
 		document.addEventListener("click", e => this.#followLink(e));
-		new MutationObserver(() => this.#update()).observe(root, { attributeFilter: ["data-bare", "data-board", "data-ready", "lang"] });
+		new MutationObserver(() => this.#update()).observe(root, { attributeFilter: ["data-bare", "data-board", "data-live", "data-ready", "lang"] });
 		this.#update();
-		if (root.dataset.bare) this.showMode("live" in root.dataset ? "live" : "sim");
 	}
 
 	/** showMode sets the source switch. @param {string} mode "sim", "live", or another for neither */
@@ -50,7 +49,7 @@ class PageHeader extends Panel {
 		setAttr(this, "data-lab", mode === "lab");
 	}
 
-	/** loadMode switches the source outside Explore, which loads the page again. @param {string | undefined} mode */
+	/** loadMode switches the source outside Explore. For a live cluster, it loads the page again. @param {string | undefined} mode */
 	#loadMode(mode) {
 		if (mode === "sim" && "ready" in root.dataset) this.intent("returnToSimulation");
 		else location.assign(linkTo(mode === "live" ? "?live" : "?welcome"));
@@ -78,6 +77,7 @@ class PageHeader extends Panel {
 
 	#update() {
 		const { lang, dataset: { bare = "" } } = root;
+		if (bare) this.showMode("live" in root.dataset ? "live" : "sim");
 		const part = currentPart();
 		for (const link of this.find("nav").children) {
 			link.href = link.dataset.part === "ask" ? askAddress() : linkTo(link.search.split("&")[0]);

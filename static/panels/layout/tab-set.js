@@ -61,8 +61,11 @@ class TabSet extends Panel {
 		}
 	}
 
-	/** reveal scrolls the panel of the current tab into view. */
+	/** reveal brings the panel of the current tab into view. */
 	reveal() {
+		const sheet = document.querySelector("details-sheet");
+		if (sheet.isInUse) return sheet.open();
+
 		this.scrollIntoView({ block: "nearest" });
 		// On a phone, the tabs end the page, and only their names stick out above its bottom edge.
 		if (getComputedStyle(this.find(".top")).position === "sticky") scrollTo(0, document.body.scrollHeight);
