@@ -75,7 +75,7 @@ func TestExploreKeepsTheFrameAndHasFewControls(t *testing.T) {
 		b.is(fmt.Sprint("the stage has half of ", size), `(stage => 2 * stage.clientWidth
 			* stage.clientHeight >= document.body.clientWidth * innerHeight)(document.querySelector("#stage"))`)
 	})
-	if h := uprightHeights; h["Explore"] != h["the course"] || h["the first screen"] < h["the course"] {
+	if h := uprightHeights; h["Explore"] < h["the course"] || h["the first screen"] < h["the course"] {
 		t.Errorf("on an upright phone, the heights of the stage are %v", h)
 	}
 

@@ -26,11 +26,15 @@ func TestAPhoneTellsScenarios(t *testing.T) {
 	b.is("nothing reaches out of the page", `document.documentElement.scrollWidth === innerWidth`)
 	b.shot("phone-scenario")
 	open := `document.querySelector("cluster-menu .drop-down").checkVisibility()`
-	b.click("page-header .more")
+	openClusterMenu := func() {
+		b.click("more-sheet > button")
+		b.click(inMore("cluster-menu > .more"))
+	}
+	openClusterMenu()
 	b.is("the menu is open", open)
 	b.strike("Escape")
 	b.is("Escape closes it", "!"+open)
-	b.click("page-header .more")
+	openClusterMenu()
 	b.fingerOn("page-header [data-part=explore]")
 	b.is("so does a touch beside it", "!"+open)
 	b.size(844, 390, 1)

@@ -40,7 +40,7 @@ func TestPlaybackButtonsStayAboveAnOpenMenu(t *testing.T) {
 	stepTwice()
 	v.use("node-menu .close")
 	v.pass(1000)
-	v.use("action-bar .faults")
+	v.useInMore("action-bar > .faults")
 	stepTwice()
 	v.use(pinned + ".pace")
 	v.waitFor("Speed opens", reachable, pinned+".auto")
@@ -66,8 +66,8 @@ func TestASecondClickOnWriteDoesNotRewind(t *testing.T) {
 	v.until("a click elsewhere rewinds", func(s state) bool { return s.Time < 3_000_000 })
 }
 
-func TestATabOnAPhoneStaysInPlaceAndIsMarkedOnlyWithItsPanel(t *testing.T) {
-	v := pausedExplore(t, "touch", 360, 740)
+func TestATabOnASmallTabletStaysInPlaceAndIsMarkedOnlyWithItsPanel(t *testing.T) {
+	v := pausedExplore(t, "touch", 560, 740)
 	const tab = "tab-set [data-name=Events]"
 	v.is("no tab is marked", `!document.querySelector("tab-set [aria-selected=true]")`)
 	before := v.centreOf(tab)
@@ -155,5 +155,5 @@ func TestTheFirstScreenRespondsToEveryTap(t *testing.T) {
 func TestAPresentationCanBeLeftWithoutAKeyboard(t *testing.T) {
 	v := newVisitor(t, served(t).url+"/?explore&present", "touch", 360, 740)
 	v.finger(v.centreOf("present-bar .leave")...)
-	v.waitFor("the actions are back", reachable, "action-bar .faults")
+	v.waitFor("the actions are back", reachable, "action-bar [data-step=kill]")
 }

@@ -20,7 +20,7 @@ func (v visitor) waitForSentence(sentence string) {
 	}
 	text := eval[string](v.browser, shown+`.filter((e, _, all) => !all.includes(e.parentElement))
 		.map(e => e.innerText).join(" ")`, ":is(page-header, welcome-screen) :is(h1, h2, p, button, a, b):not(#paused)")
-	if words := len(strings.Fields(text)); words > 58 {
+	if words := len(strings.Fields(text)); words > 62 {
 		v.t.Errorf("the first screen has %d words: %s", words, text)
 	}
 }

@@ -16,7 +16,13 @@ const SECRET = /(#|%23)(token|key)(=|%3D)[^&]*/gi;
 /** How long to wait before the address is set again, after the browser has refused that. */
 const RETRY_MILLIS = 3000;
 
-let retryTimer = 0;
+/** @type {{address: string, timer: number} | null} the address that the browser has refused */
+let retry = null;
+
+function cancelRetry() {
+	clearTimeout(retry?.timer);
+	retry = null;
+}
 
 const newId = () => Date.now() + Math.random(); // frames share the storage, and can load at the same time
 
@@ -51,14 +57,14 @@ const write = (key, place) => writeRecord(key, { href: entry.href, place });
  * @param {"pushState" | "replaceState"} method @param {object} state @param {string} address
  */
 function changeHistory(method, state, address) {
-	clearTimeout(retryTimer);
+	cancelRetry();
 	try {
 		history[method](state, "", address);
 		return true;
 	} catch (error) {
 		const isThrottled = error instanceof DOMException && error.name === "SecurityError";
 		if (!isThrottled) throw error;
-		retryTimer = window.setTimeout(() => replaceEntry(address), RETRY_MILLIS);
+		retry = { address, timer: window.setTimeout(() => replaceEntry(address), RETRY_MILLIS) };
 		return false;
 	}
 }
@@ -66,7 +72,7 @@ function changeHistory(method, state, address) {
 /** replaceEntry sets the URL and the ID of the current entry, unless it has them. @param {string} address */
 function replaceEntry(address) {
 	const isCurrent = new URL(address, location.href).href === location.href && history.state?.entry === entry.id;
-	if (isCurrent) clearTimeout(retryTimer);
+	if (isCurrent) cancelRetry();
 	else changeHistory("replaceState", { ...history.state, entry: entry.id }, address);
 	entry = entryWith(entry.id);
 }
@@ -139,7 +145,7 @@ export async function whileOpening(open, addsEntry = false) {
 	try {
 		const opened = await open(own.controller.signal);
 		// If open has not changed the URL, this call adds the history entry instead.
-		if (opened && own === transition) setAddress(location.href);
+		if (opened && own === transition) setAddress(retry?.address ?? location.href);
 		return opened;
 	} finally {
 		if (own === transition) transition = null;
@@ -161,7 +167,7 @@ export function trackPlaces(current, open) {
 	capture = current;
 	/** @param {number} id */
 	const arrive = id => {
-		clearTimeout(retryTimer); // its address is that of the entry that was left
+		cancelRetry(); // its address is that of the entry that was left
 		save();
 		entry = entryWith(id);
 		open();

@@ -66,7 +66,6 @@ function position(menu, { left, top, bottom }) {
 	const above = top >= pinned ? top - pinned : top, below = innerHeight - bottom;
 	const x = `clamp(${MARGIN}px, ${left}px, 100% - ${getComputedStyle(menu).width} - ${MARGIN}px)`;
 	menu.style.setProperty("--place", below > above ? `${bottom + MARGIN}px auto auto ${x}` : `auto auto ${innerHeight - top + MARGIN}px ${x}`);
-	menu.style.setProperty("--above-button", `${innerHeight - top + MARGIN / 2}px`);
 	menu.style.setProperty("--space", `${Math.max(above, below) - 2 * MARGIN}px`);
 }
 

@@ -29,12 +29,19 @@ class MoreSheet extends Panel {
 				<div class="controls">${CONTROLS.map(c => html`<button type="button" class="button ${c.opensMenu && "opens"}"
 					value="${c.selector}">${c.text}</button>`)}</div>
 				<store-choice></store-choice></div>`);
-		connectMenu(this, () => this.#copyStates());
+		connectMenu(this, () => this.#update());
 		this.listen("click", ".controls > button", (/** @type {HTMLButtonElement} */ button) => this.#press(controlOf(button)));
 	}
 
-	/** copyStates shows which controls are available, and which are on. */
-	#copyStates() {
+	settle() {
+		if (this.find(":popover-open")) this.#update();
+	}
+
+	/** update places the sheet above its button, and shows which controls are available and which are on. */
+	#update() {
+		const { top } = this.find(":scope > button").getBoundingClientRect();
+		this.style.setProperty("--above-button", `${innerHeight - top + 4}px`);
+
 		for (const button of this.find(".controls").children) {
 			const control = controlOf(button);
 			setAttr(button, "hidden", control.hidden);
