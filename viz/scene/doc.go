@@ -11,8 +11,8 @@
 // # A frame
 //
 // Build arranges the servers (layout*.go), and chooses the columns that all logs share
-// (log_plan.go). It then runs the steps that steps.go lists, each of which draws one kind of mark.
-// Finally, output.go sorts the shapes by layer and scales them.
+// (log_plan.go, log_fit.go). It then runs the steps that steps.go lists, each of which draws one
+// kind of mark. Finally, output.go sorts the shapes by layer and scales them.
 //
 // View and Picture use device pixels, and all drawing code uses logical units. A unit is one CSS
 // pixel, up to two on a large canvas, and more if the user zooms in with a Lens. Zooming moves the
