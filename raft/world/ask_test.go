@@ -99,7 +99,7 @@ func TestWhyNobodyLeads(t *testing.T) {
 func TestWhyAWriteIsNotCommitted(t *testing.T) {
 	for _, a := range []asked{
 		{"it is on its way to the leader", 3, func(l *live) { l.write(l.leader) },
-			world.AskCommit, 0, "x = 9 is waiting\nIt is on its way to S1.\nS1 leads term 1."},
+			world.AskCommit, 0, "x = 9 is waiting\nThe request is on its way to S1.\nS1 leads term 1."},
 		{"it is on its way to the others", 3, func(l *live) { l.write(l.leader); l.run(10) },
 			world.AskCommit, 0, "x = 9 is waiting\nIt is entry 2 in the log of S1, the leader " +
 				"of term 1.\nAs far as S1 knows, entry 2 is saved on 1 of 3 servers, and 2 are " +
@@ -253,7 +253,7 @@ func TestWhyAReadWaits(t *testing.T) {
 			l.read(l.rest[1])
 			l.run(300)
 		}, world.AskRead, 0, "The read of x is waiting\n1 of 3 servers can vote, and 2 are " +
-			"needed. (5.2)\nS1 and S2 are down.\nIt is on its way to S3."},
+			"needed. (5.2)\nS1 and S2 are down.\nThe request is on its way to S3."},
 	} {
 		a.check(t)
 	}

@@ -157,7 +157,7 @@ func TestFate(t *testing.T) {
 			t.Errorf("it says %q of %q, want %q", text, section, want)
 		}
 	}
-	fate("It is on its way to S3. ")
+	fate("The request is on its way to S3. ")
 	st.tell(3, 1, trace.Answered{Request: asked, Outcome: raft.OutcomeRefused, Why: raft.WhyNotLeader})
 	fate("S3 refused the last attempt: this server is not the leader. 8")
 	st.tell(trace.Clients, 1, trace.Returned{Request: asked, Outcome: raft.OutcomeOK})

@@ -92,7 +92,7 @@ func TestAnUnreachableFollowerIsNotReceivingASnapshot(t *testing.T) {
 			compactedLeader(st)
 			fault(st)
 		}, "S1 leads term 1: S3 is " + state + ". 2 of 3 servers remain, and 2 are enough. S3 " +
-			"needs a snapshot: the entries that it lacks are no longer in the leader's log. (5.3, 7)"}
+			"needs a snapshot: it lacks entries that are no longer in the leader's log. (5.3, 7)"}
 		c.check(t)
 	}
 }
@@ -127,7 +127,7 @@ func TestWhyOfLeaders(t *testing.T) {
 		}, "S1 leads term 1: It won with the votes of 6 servers (6 of 7). It commits a new " +
 			"entry once 4 of 7 servers have saved it. (5.2, 5.3)"},
 		{"a follower needs a snapshot", 3, compactedLeader, "S1 leads term 1: S3 needs a " +
-			"snapshot: the entries that it lacks are no longer in the leader's log. (7)"},
+			"snapshot: it lacks entries that are no longer in the leader's log. (7)"},
 		{"many are away for many reasons", 7, func(st *story) {
 			st.leads(1, 1, nodes(1, 2, 3, 4), 2, 3, 4, 5, 6, 7)
 			st.tell(trace.Supervisor, 1, trace.Crashed{Node: 2})

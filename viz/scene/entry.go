@@ -104,11 +104,12 @@ func (b *pen) inkAt(c cell, height float32) theme.Color {
 	return b.t.Ink
 }
 
-// writeNarrow labels an entry that is too small for its command. An empty entry gets a dash. If
-// logs are compared, an entry gets its term. Any other entry looks like a fold.
+// writeNarrow labels an entry that is too small for its command. An empty entry gets a dash. In a
+// lesson, an entry gets its term. Any other entry looks like a fold.
 func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 	y, isEmpty := r.y, text == narration.EmptyText
 	ticked := b.p.lay.style == lanes && c.committed > 0.6
+	half := min(3.5, 0.5*r.hw) // of the dash
 
 	term, _ := b.fit(2*r.hw+1, theme.TextSmall, true, b.say.Term(c.term))
 	hasTerm := c.isCompared && term != "" && b.say.EntryTerm(c.entry()) != "" &&
@@ -116,7 +117,10 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 	switch {
 	case hasTerm:
 		b.markWithoutWords(markTermOnly)
-		if ticked && r.hh >= 12 {
+		if isEmpty && r.hh >= 12 {
+			y += 4
+			b.line(r.x-half, y-11, r.x+half, y-11, 1.6, ink)
+		} else if ticked && r.hh >= 12 {
 			y += 4
 			b.tick(r.x, y-11, 4, 1.4, ink)
 		}
@@ -127,7 +131,6 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 			b.tick(r.x, y-4, 4, 1.4, ink)
 			y += 4
 		}
-		half := min(3.5, 0.5*r.hw)
 		b.line(r.x-half, y, r.x+half, y, 1.6, ink)
 	case 2*r.hh >= minTextCell:
 		b.writeEllipsis(r, ink)

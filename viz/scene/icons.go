@@ -42,7 +42,13 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 		b.drawLostEntry(box, "")
 	case markSnapshot:
 		b.box(x, y, 1.1*r, 0.9*r, 2, 0, b.t.Ink2)
-		b.camera(x, y, 0.75*r)
+		if b.wordlessMarks.has(markSnapshot) {
+			b.camera(x, y, 0.75*r)
+		}
+	case markTermStrip:
+		for i := range 3 {
+			b.box(x+0.75*r*float32(i-1), y, 0.33*r, stripHeight/2.0, 1, 0, b.t.Solid[i])
+		}
 	case markTermOnly:
 		b.fillEntry(rect{x, y, 0.8 * r, 1.1 * r}, cell{term: 2, saved: 1})
 		b.bold(x, y, theme.TextSmall, Centred, b.t.Ink, "2")

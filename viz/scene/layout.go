@@ -70,6 +70,7 @@ type contents struct {
 	logs, values bool
 	facts        bool // some server reports its process, port or name
 	legend       bool
+	fixedLegend  bool // it lists the common marks, and not only those of a step of the course
 	shortRoles   bool // the headers need no room for "Pre-candidate" or "Not a member"
 	visitor      bool
 	cuts         bool // some link is cut
@@ -85,6 +86,7 @@ func (p *Picture) contentsOf(s *trace.State, v *View) contents {
 	c := contents{layout: v.Layout, subjects: p.say.Subjects, facts: p.say.Live,
 		logs: v.Hidden&HideLogs == 0, values: v.Hidden&HideValues == 0 && v.Bodies != nil,
 		legend: v.Hidden&HideLabels == 0, visitor: v.showsVisitor(),
+		fixedLegend: p.say.Annotated && !p.say.TermsOnly,
 		sides:       v.Hidden&HideSides == 0,
 		statusWidth: p.textWidth(narration.LostText, theme.TextPanel, true),
 		ruleWidth:   p.ruleWidth(v), annotation: p.needsOf(&v.Annotation, s)}

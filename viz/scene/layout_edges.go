@@ -12,7 +12,8 @@ const (
 	maxReceipts   = 5
 	ruleHeight    = 28
 	legendHeight  = 22
-	legendGap     = 6 // above the legend
+	legendLine    = 17 // the distance between the lines of a narrow legend
+	legendGap     = 6  // above the legend
 )
 
 // visitorCard is the area that is reserved for the visitor's card. It does not depend on the number
@@ -26,11 +27,18 @@ func (c *visitorCard) shown() bool { return c.area.hw > 0 }
 
 func (l *layout) reserveLegend() {
 	rows := min(len(l.ids), 6)
-	if x, y, w, h := l.room(); l.shows.legend && h >= 230+28*float32(rows) {
-		l.legend = rectAt(x+edgeMargin+4, y+h-legendHeight-2, w-2*edgeMargin-8,
-			legendHeight).scaled(l.spread)
-		l.inset.Bottom += (legendHeight + legendGap) * l.spread
+	x, y, w, h := l.room()
+	if !l.shows.legend || h < 230+28*float32(rows) {
+		return
 	}
+
+	// One line of a phone has room for only three marks. A low stage needs the height more.
+	height := float32(legendHeight)
+	if w < narrowCanvas && h >= 360 && l.shows.fixedLegend {
+		height += legendLine
+	}
+	l.legend = rectAt(x+edgeMargin+4, y+h-height-2, w-2*edgeMargin-8, height).scaled(l.spread)
+	l.inset.Bottom += (height + legendGap) * l.spread
 }
 
 // useCorners puts the visitor's card and the notice about a disabled rule into the corners that a

@@ -78,7 +78,7 @@ func (b *pen) keyButton() (string, rect) {
 		return "", rect{}
 	}
 	l := &b.p.lay
-	text, right, y := "full legend", l.legend.right(), l.legend.y
+	text, right, y := "full legend", l.legend.right(), l.legend.bottom()-legendHeight/2*l.spread
 	if l.legend.hw == 0 {
 		text = "legend"
 		right = l.bounds().right() + 1
@@ -91,17 +91,21 @@ func (b *pen) keyButton() (string, rect) {
 func (b *pen) drawLegend() {
 	area, marks := b.p.lay.legend, b.legendMarks()
 	text, button := b.keyButton()
-	x, end := area.left(), area.right()-2*button.hw-8
+	y := area.bottom() - legendHeight/2*b.p.lay.spread
+	marksLeft := marks &^ b.wordlessMarks
+	if area.hh > legendHeight/2*b.p.lay.spread+1 { // it has two lines
+		marksLeft, _ = b.drawNames(marksLeft, area.left(), area.right(), y-legendLine)
+	}
 
 	// Wordless marks come and go, so they are added at the end, where they shift nothing.
-	reserved := float32(0)
+	end, reserved := area.right()-2*button.hw-8, float32(0)
 	for m := markLost; m < markCrown; m++ {
 		if b.wordlessMarks.has(m) {
 			reserved += b.nameWidth(m) + 10
 		}
 	}
-	x = b.drawNames(marks&^b.wordlessMarks, x, end-reserved)
-	b.drawNames(b.wordlessMarks, x, end)
+	_, x := b.drawNames(marksLeft, area.left(), end-reserved, y)
+	b.drawNames(b.wordlessMarks, x, end, y)
 
 	if text == "" || (area.hw == 0 && !b.vacant(button)) {
 		return
@@ -117,17 +121,17 @@ func (b *pen) drawLegend() {
 	}
 }
 
-// drawNames draws those of the marks that fit into the legend between x and end. It returns the
-// position after them.
-func (b *pen) drawNames(marks markSet, x, end float32) float32 {
-	area := b.p.lay.legend
-	for m := markLost; m < markCrown && area.hw > 0; m++ {
+// drawNames draws those of the marks that fit into a line of the legend between x and end. It
+// returns the other marks, and the position after the last name.
+func (b *pen) drawNames(marks markSet, x, end, y float32) (markSet, float32) {
+	for m := markLost; m < markCrown && b.p.lay.legend.hw > 0; m++ {
 		if marks.has(m) && x+b.nameWidth(m) <= end {
-			b.drawNamed(m, x, area.y)
+			b.drawNamed(m, x, y)
 			x += b.nameWidth(m) + 10
+			marks &^= 1 << m
 		}
 	}
-	return x
+	return marks, x
 }
 
 // OnKeyButton reports whether a position, in device pixels, is on the button "full legend", which

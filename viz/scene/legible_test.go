@@ -23,7 +23,7 @@ func UnnamedEntries(p *Picture, s *trace.State) (faults []string) {
 			from, to := w.indexes(c)
 			r := b.columnRect(place, c)
 			named := from > n.Log.Last().Index || from <= n.Log.Base.Index || from == to && p.say.IsEmpty(n, from) && r.hw < 17
-			isTooNarrow := p.textWidth(p.say.Span(from, to), theme.TextSmall, false) > 2*r.hw-thinFold
+			isTooNarrow := p.textWidth(p.say.Span(from, to), theme.TextSmall, false) > 2*r.hw-thinFold-2
 			committed := narration.CommittedUpTo(n)
 			named = named || isTooNarrow && from <= committed && committed < to // two folds share the column
 			for _, text := range p.Shapes {

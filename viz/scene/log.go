@@ -150,7 +150,7 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 
 	c.safe = b.v.Annotation.isSafe(i, term)
 	c.matters = b.isNamed(i) || b.classify(i) == contestedIndex
-	c.isCompared = b.say.Annotated && (b.p.window.comparesTerms || b.isNamed(i))
+	c.isCompared = b.isLesson() || (b.say.Annotated && b.isNamed(i))
 	b.drawEntry(r, c)
 	if b.p.lay.style == cards {
 		b.labelEntry(r, c)

@@ -32,11 +32,10 @@ type column struct {
 
 // window maps the indexes of a log, from 1 on, to columns.
 type window struct {
-	cols          [maxColumns]column
-	n             int
-	hasSnapshot   bool // some log starts with a snapshot
-	comparesTerms bool // see columnPlan
-	narrowGaps    bool // the gap after each column is narrowColumnGap instead of columnGap
+	cols        [maxColumns]column
+	n           int
+	hasSnapshot bool // some log starts with a snapshot
+	narrowGaps  bool // the gap after each column is narrowColumnGap instead of columnGap
 }
 
 func (w *window) last() raft.Index { return w.before(w.n).to }
@@ -61,17 +60,13 @@ func (w *window) widthOf(c int) float32 { return w.cols[c].right - w.before(c).r
 
 // grow adds extra to the width of column c, unless the window would then be wider than limit.
 func (w *window) grow(c int, extra, limit float32) {
-	if extra <= 0 || w.width()+extra > limit {
+	const roundingError = 0.01
+	if extra <= 0 || w.width()+extra > limit+roundingError {
 		return
 	}
 	for ; c < w.n; c++ {
 		w.cols[c].right += extra
 	}
-}
-
-// widen is like grow, and gives column c the width that it has in another window.
-func (w *window) widen(c int, wider *window, limit float32) {
-	w.grow(c, wider.widthOf(c)-w.widthOf(c), limit)
 }
 
 // indexes returns the first and last index of a column.

@@ -36,7 +36,7 @@ func TestASnapshotInALowLaneNamesItsRange(t *testing.T) {
 	}) {
 		texts = append(texts, verbatim.Strip(s.Text))
 	}
-	if want := []string{"snapshot 1–9"}; !slices.Equal(texts, want) {
+	if want := []string{"snapshot", "1–9"}; !slices.Equal(texts, want) {
 		t.Errorf("the log of S1 says %q, want %q", texts, want)
 	}
 }

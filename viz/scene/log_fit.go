@@ -20,8 +20,9 @@ func (b *pen) fitColumns(w *window, plan *columnPlan) {
 	}
 }
 
-// spendSpareWidth widens the columns of w, which has the density d, until they fill the log. A text
-// needs its whole width, so single columns are widened first, as long as that completes a text.
+// spendSpareWidth widens the columns of w, which has the density d, until they fill the log. A
+// label needs its whole width, so the width goes first to the word of a snapshot, then to the
+// cells, and then to one fold after another.
 func (b *pen) spendSpareWidth(w *window, plan *columnPlan, d density) {
 	var wider window
 	for goal := d - 1; goal >= snug; goal-- {
@@ -30,23 +31,33 @@ func (b *pen) spendSpareWidth(w *window, plan *columnPlan, d density) {
 			c := w.find(plan.base)
 			w.grow(c, b.snapshotWidth(snug)-w.cols[c].right, plan.width)
 		}
-		for _, i := range plan.unfolded[:plan.n] {
-			w.widen(w.find(i), &wider, plan.width)
-		}
+		w.share(&wider, plan.width, false)
 		for c := w.n - 1; c >= 0; c-- {
-			w.widen(c, &wider, plan.width)
+			w.grow(c, wider.widthOf(c)-w.widthOf(c), plan.width)
 		}
 	}
 
-	// Share the rest among the columns that are not yet roomy.
 	b.layOut(&wider, plan, roomy)
-	var missing float32
-	for c := range w.n {
-		missing += max(wider.widthOf(c)-w.widthOf(c), 0)
+	w.share(&wider, plan.width, true)
+}
+
+// share widens the columns of w towards those of a wider window, all by the same fraction, as far
+// as limit allows. It widens folds only if withFolds is set.
+func (w *window) share(wider *window, limit float32, withFolds bool) {
+	missing := func(c int) float32 {
+		if w.cols[c].isFold && !withFolds {
+			return 0
+		}
+		return max(wider.widthOf(c)-w.widthOf(c), 0)
 	}
-	share := min((plan.width-w.width())/max(missing, 1), 1)
+
+	var total float32
 	for c := range w.n {
-		w.grow(c, share*(wider.widthOf(c)-w.widthOf(c)), plan.width+0.01)
+		total += missing(c)
+	}
+	fraction := min((limit-w.width())/max(total, 1), 1)
+	for c := range w.n {
+		w.grow(c, fraction*missing(c), limit)
 	}
 }
 
@@ -68,7 +79,7 @@ func (b *pen) widenSnapshot(w *window, plan *columnPlan) {
 		if plan.lacksValues && needed-w.cols[end].right <= plan.width-w.width() {
 			limit = max(limit, needed)
 		}
-		w.grow(fold, min(plan.width-w.width(), limit-w.cols[end].right), plan.width+0.01)
+		w.grow(fold, min(plan.width-w.width(), limit-w.cols[end].right), plan.width)
 		return
 	}
 }

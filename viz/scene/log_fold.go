@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
@@ -80,6 +81,7 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index, isCommit
 		label = aboveStrip
 	}
 
+	first := len(b.p.drafts)
 	isNamedAbove := b.p.lay.style == cards && b.labelFold(r, from, to)
 	switch {
 	case isNamedAbove && isCommitted:
@@ -89,6 +91,26 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index, isCommit
 	case isCommitted && r.hw > 50 && b.writeLines(label, ink, b.say.Range(from, to), "committed"):
 	case !b.writeRange(label, ink, from, to):
 		b.writeEllipsis(label, ink)
+	}
+
+	if isCommitted && b.p.lay.style == lanes {
+		b.tickFold(label, b.p.drafts[first:], ink)
+	}
+}
+
+// tickFold draws a tick into a right corner of a fold that its lines of text leave free. Between
+// cells with ticks, a fold without one would look uncommitted.
+func (b *pen) tickFold(r rect, lines []draft, ink theme.Color) {
+	for _, y := range [...]float32{r.top() + 4.5, r.bottom() - 5.5} {
+		tick := rect{r.right() - 5, y, 3, 2.5}
+		isTaken := slices.ContainsFunc(lines, func(line draft) bool {
+			half := b.width(line.Text, line.fontSize, false) / 2
+			return tick.touches(rect{line.X, line.Y, half, 4.5})
+		})
+		if !isTaken && r.hw > thinFold {
+			b.tick(tick.x, tick.y, 3.5, 1.3, ink)
+			return
+		}
 	}
 }
 
@@ -128,6 +150,9 @@ func runsOf(log *trace.Log, from, to raft.Index) []trace.Run {
 func (b *pen) drawTermStrip(fold rect, runs []trace.Run) {
 	strip := rect{fold.x, fold.bottom() - stripHeight, fold.hw - 4, stripHeight / 2.0}
 	b.fillRect(strip.grown(0.8), 2, b.t.Card)
+	if b.say.Annotated {
+		b.markWithoutWords(markTermStrip)
+	}
 
 	bands := min(len(runs), int(clamp(strip.hw/2, 2, 12)))
 	for i := range bands {
@@ -141,10 +166,11 @@ func (b *pen) drawTermStrip(fold rect, runs []trace.Run) {
 // writeLines writes two lines into the middle of r if both fit, and reports whether they do.
 func (b *pen) writeLines(r rect, ink theme.Color, first, second string) bool {
 	width := max(b.width(first, theme.TextSmall, false), b.width(second, theme.TextSmall, false))
-	if r.hh < 12 || width+2 > 2*r.hw {
+	if r.hh < 11.5 || width+2 > 2*r.hw {
 		return false
 	}
-	b.text(r.x, r.y-6.5, theme.TextSmall, Centred, ink, first)
-	b.text(r.x, r.y+6.5, theme.TextSmall, Centred, ink, second)
+	offset := min(r.hh/2, 6.5)
+	b.text(r.x, r.y-offset, theme.TextSmall, Centred, ink, first)
+	b.text(r.x, r.y+offset, theme.TextSmall, Centred, ink, second)
 	return true
 }

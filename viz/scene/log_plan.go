@@ -136,7 +136,6 @@ func (b *pen) chooseColumns(w *window, plan *columnPlan, current *trace.NodeStat
 			b.unfoldImportant(w, plan, current)
 		}
 		b.fitColumns(w, plan)
-		w.comparesTerms = plan.comparesTerms
 		w.hasSnapshot = plan.leaderBase > 0
 	}
 }
@@ -166,8 +165,7 @@ func (b *pen) unfoldAll(w *window, plan *columnPlan) bool {
 // keepComparedEntries gives every entry a sliver, if a lesson compares the logs and they fit. The
 // course does not, because a beginner would mistake a term for an index.
 func (b *pen) keepComparedEntries(w *window, plan *columnPlan) {
-	isLesson := len(b.v.Spotlight.Servers)+len(b.v.Spotlight.Entries) > 0 && b.say.Annotated
-	if !isLesson || plan.conflict == 0 || b.p.lay.style != lanes || b.hides(HideTerms) {
+	if !b.isLesson() || plan.conflict == 0 || b.p.lay.style != lanes || b.hides(HideTerms) {
 		return
 	}
 
@@ -177,6 +175,12 @@ func (b *pen) keepComparedEntries(w *window, plan *columnPlan) {
 	if b.layOut(w, &compared, cramped) {
 		*plan = compared
 	}
+}
+
+// isLesson reports whether a lesson or an answer is pointing at the servers. It is false in the
+// course.
+func (b *pen) isLesson() bool {
+	return len(b.v.Spotlight.Servers)+len(b.v.Spotlight.Entries) > 0 && b.say.Annotated
 }
 
 // firstConflict returns the first index after the given one at which some log starts to have other

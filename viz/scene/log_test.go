@@ -238,6 +238,7 @@ func TestEntriesThatTheTextNamesAreNeverFolded(t *testing.T) {
 		p := script(t, 5, diverged(), layout).finish()
 		for i := 2; i < 12; i++ {
 			got := strings.ReplaceAll(fmt.Sprint(cellTexts(p.spotlight(fmt.Sprintf("e%d e30", i)), 4)), " = ", "=")
+			got = strings.Replace(got, "[1 ", "[", 1) // the term of the empty entry
 			if !strings.HasPrefix(got, fmt.Sprintf("[k=%d ", i-2)) || !strings.Contains(got, " k=7") {
 				t.Errorf("with entries %d and 30 named, S4 shows %s", i, got)
 			}

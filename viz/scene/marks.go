@@ -30,6 +30,7 @@ const (
 	markReply
 	markCompared
 	markFold
+	markTermStrip
 	markClient
 	markLease
 	markRead
@@ -73,6 +74,7 @@ var markNames = [markCount]struct{ name, meaning string }{
 	markReply:           {"reply", ""},
 	markCompared:        {"reason for the refusal", "The two logs differ here"},
 	markFold:            {"folded entries", ""},
+	markTermStrip:       {"several terms", "The strip has one colour for each"},
 	markClient:          {"a client’s request", ""},
 	markLease:           {"lease", "Until it runs out, reads need no check"},
 	markRead:            {"check before a read", ""},
@@ -104,8 +106,8 @@ func (b *pen) mark(m mark, r rect) bool {
 	return over
 }
 
-// markWithoutWords records that a mark has lost its label for lack of space. The legend then names
-// it, in preference to its usual marks.
+// markWithoutWords records a mark in a log that no label explains. The legend then names it, in
+// preference to its usual marks.
 func (b *pen) markWithoutWords(m mark) { b.wordlessMarks |= 1 << m }
 
 func (b *pen) pointsAt(r rect) bool {

@@ -140,6 +140,10 @@ func (b *pen) writeSeatsCaption(s *seatsView) {
 	}
 	x := s.area.left() + seatsPadding
 	detail, _ := b.fit(width, theme.TextSmall, false, c.Detail)
+	if s.Index > 0 && c.Brief == "" { // the title names the entry, and matters more than the count
+		rest := width - b.width(c.Text, theme.TextSmall, true) - 6
+		detail, _ = b.fit(rest, theme.TextSmall, false, c.Detail)
+	}
 	b.text(x+width, y, theme.TextSmall, ToRight, b.t.Ink, detail)
 	if detail != "" {
 		width -= b.width(detail, theme.TextSmall, false) + 6

@@ -231,17 +231,17 @@ func (b *pen) drawBlock(r rect, title, text string) bool {
 	}
 	b.fillRect(r, b.corner(r), b.t.Ink2)
 
-	width, size := 2*r.hw-4, min(0.6*r.hh, theme.TextBody)
-	first, firstSize := b.fit(width, size, false, title)
-	second, size := b.fit(width, size, true, text)
-	hasTwoLines := r.hh >= 14 && second != ""
+	size := min(0.6*r.hh, theme.TextBody)
+	first, firstSize := b.fit(2*r.hw-4, size, false, title)
+	second, size := b.fit(2*r.hw-6, size, true, text)
+	hasTwoLines := r.hh >= 12 && second != ""
 	switch {
 	case first == "" || 2*r.hh < minTextCell:
 		b.markWithoutWords(markSnapshot)
 		b.camera(r.x, r.y, min(0.7*r.hw, 0.9*r.hh, 8))
 	case hasTwoLines:
-		b.text(r.x, r.y-0.58*size, firstSize, Centred, b.t.Card, title)
-		b.bold(r.x, r.y+0.58*firstSize, size, Centred, b.t.Card, second)
+		b.text(r.x, r.y-min(0.58*size, r.hh/2), firstSize, Centred, b.t.Card, title)
+		b.bold(r.x, r.y+min(0.58*firstSize, r.hh/2), size, Centred, b.t.Card, second)
 		return true
 	default:
 		b.writeIn(r, theme.TextSmall, b.t.Card, b.say.Pair(title, " ", text), title)

@@ -177,7 +177,7 @@ func TestTheCardCountsTheReceiptsThatItOmits(t *testing.T) {
 				omitted++
 			}
 		}
-		if want := fmt.Sprint("+", omitted); shapeOf(&p, want) == nil {
+		if want := fmt.Sprint("+", omitted, " more"); shapeOf(&p, want) == nil {
 			t.Errorf("on %v, the card lacks %q", size, want)
 		}
 	}

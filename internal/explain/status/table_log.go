@@ -282,7 +282,7 @@ func removedTry(c on) Statement {
 // How a log is repaired and compacted.
 var (
 	NeedsSnapshot = &Kind{name: "log.needsSnapshot", about: OfServer, section: "7",
-		long: "{server} needs a snapshot: the entries that it lacks are no longer in the " +
+		long: "{server} needs a snapshot: it lacks entries that are no longer in the " +
 			"leader's log.",
 		holds: func(c on) bool {
 			return c.a.NeedsSnapshot(c.s) && c.s.Member() && c.s.Liveness != assessment.Gone

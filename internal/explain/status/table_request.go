@@ -142,7 +142,7 @@ var (
 // What a request is waiting for.
 var (
 	OnItsWay = &Kind{name: "wait.arrival", about: OfRequest, fleeting: true,
-		long:  "It is on its way to {server}.",
+		long:  "The request is on its way to {server}.",
 		holds: func(c on) bool { return c.waits(assessment.ForArrival) }}
 	SentToStopped = &Kind{name: "wait.server", about: OfRequest,
 		long: "It was sent to {server}, which is {text}.", short: "{server} is {text}",

@@ -84,7 +84,7 @@ func (t *Narrator) Omitted(shown []int) string {
 	case omitted > 9:
 		return "…"
 	}
-	return t.Number(MoreOf, uint64(omitted))
+	return t.Around("+", uint64(omitted), " more")
 }
 
 // PickReceipts returns the indexes of at most n receipts, in order. It prefers those that the
@@ -115,11 +115,14 @@ func (t *Narrator) PickReceipts(n int) []int {
 
 // RequestText returns a text such as "x = 5", "read x" or "S6 as voter".
 func (t *Narrator) RequestText(r *receipts.Receipt) string {
+	added, removed, _ := strings.Cut(r.Value, " -")
+	isReplacement := strings.HasPrefix(added, "+") && removed != "" &&
+		strings.Count(r.Value, " ") == 1
 	switch {
 	case r.IsRead():
 		return t.Pair("read", " ", t.key(r.Key))
-	case r.Op == "change" && strings.Count(r.Value, " ") == 1 && !strings.Contains(r.Value, "~"):
-		return r.Value // such as "+S4 -S1", because there is no room for words
+	case r.Op == "change" && isReplacement:
+		return t.Pair("replace", " ", removed)
 	case r.Op == "change" && strings.Contains(r.Value, " "):
 		return "change members"
 	case r.IsAdmin():

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -54,6 +55,9 @@ func (t *Narrator) SeatsOf(n *trace.NodeState) Seats {
 	case status.JustCommitted:
 		seats.Caption = Caption{Text: w.Title, Brief: "Committed", Detail: w.Short}
 		seats.Decided = true
+		if t.awaitsAnother(n, seats.Index) {
+			seats.Caption.Brief = "" // "Committed" alone would seem to be about the other write
+		}
 	default:
 		return Seats{}
 	}
@@ -65,6 +69,15 @@ func (t *Narrator) SeatsOf(n *trace.NodeState) Seats {
 		t.nameCopies(&seats, n)
 	}
 	return seats
+}
+
+// awaitsAnother reports whether a leader's log or the visitor has a write that is waiting, other
+// than the committed one at index i.
+func (t *Narrator) awaitsAnother(leader *trace.NodeState, i raft.Index) bool {
+	isAnother := func(r receipts.Receipt) bool {
+		return r.Status == receipts.Waiting && r.Index != i
+	}
+	return i < leader.Log.Last().Index || slices.ContainsFunc(t.Receipts, isAnother)
 }
 
 // nameVotes fills the seats with the votes that a server has counted. A leader no longer counts
