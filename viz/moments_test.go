@@ -142,7 +142,7 @@ var (
 	assignment = regexp.MustCompile(`\b[xyz] = #…?`)
 	serial     = regexp.MustCompile(`^serial [A-Z]#`)
 	// sideNote matches what the label of a side adds to its count, or has in place of a count of 0.
-	sideNote   = regexp.MustCompile(` with( S\d+)+| \(` + stopped + `\)|^(` + stopped + `|no voters)(: |$)`)
+	sideNote   = regexp.MustCompile(` old voters| with( S\d+)+| \(` + stopped + `\)|^(` + stopped + `|no voters)(: |$)`)
 	twoLetters = regexp.MustCompile(`\pL\pL`)
 )
 

@@ -167,7 +167,7 @@ export function trackPlaces(current, open) {
 	capture = current;
 	/** @param {number} id */
 	const arrive = id => {
-		cancelRetry(); // its address is that of the entry that was left
+		cancelRetry(); // it would set the URL of the entry that the visitor has left
 		save();
 		entry = entryWith(id);
 		open();

@@ -46,7 +46,8 @@ function deleteOldRecords(length) {
 	});
 	records.sort((a, b) => b.writtenAt - a.writtenAt);
 
-	// A simulation is written under two keys in a row, so the newest record stays whatever its size.
+	// The newest record stays however large it is. A simulation is saved under two keys, and the second
+	// write must not delete the first.
 	let total = length;
 	for (const [newer, record] of records.entries()) {
 		total += record.length;

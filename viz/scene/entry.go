@@ -23,7 +23,7 @@ type cell struct {
 	term             raft.Term
 	saved, committed float32          // 0 or 1, and in between while the entry fills up
 	matters          bool             // its index is written even in a lesson
-	isCompared       bool             // it shows its term even if nothing else fits
+	showsTerm        bool             // even if its command does not fit
 	skipped          bool             // it is a retry, which the state machine has ignored
 	safe             bool             // an annotation says that it is safe for ever
 	holder           *trace.NodeState // the server that stores or sends the entry
@@ -109,29 +109,21 @@ func (b *pen) inkAt(c cell, height float32) theme.Color {
 func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 	y, isEmpty := r.y, text == narration.EmptyText
 	ticked := b.p.lay.style == lanes && c.committed > 0.6
-	half := min(3.5, 0.5*r.hw) // of the dash
 
-	term, _ := b.fit(2*r.hw+1, theme.TextSmall, true, b.say.Term(c.term))
-	hasTerm := c.isCompared && term != "" && b.say.EntryTerm(c.entry()) != "" &&
+	term, _ := b.fit(2*r.hw+1, theme.TextSmall, false, b.say.Term(c.term))
+	hasTerm := c.showsTerm && term != "" && b.say.EntryTerm(c.entry()) != "" &&
 		2*r.hh >= minTextCell
 	switch {
 	case hasTerm:
 		b.markWithoutWords(markTermOnly)
-		if isEmpty && r.hh >= 12 {
-			y += 4
-			b.line(r.x-half, y-11, r.x+half, y-11, 1.6, ink)
-		} else if ticked && r.hh >= 12 {
-			y += 4
-			b.tick(r.x, y-11, 4, 1.4, ink)
-		}
-		b.bold(r.x, y, theme.TextSmall, Centred, ink, term)
+		b.writeNarrowTerm(r, term, isEmpty, ticked, ink)
 	case isEmpty:
 		// An empty entry gets a tick too. Otherwise the last tick would be before the commit index.
 		if ticked && c.index > 1 && r.hh >= 9 {
 			b.tick(r.x, y-4, 4, 1.4, ink)
 			y += 4
 		}
-		b.line(r.x-half, y, r.x+half, y, 1.6, ink)
+		b.drawDash(r, y, ink)
 	case 2*r.hh >= minTextCell:
 		b.writeEllipsis(r, ink)
 	case ticked && min(r.hw, r.hh) >= 5:
@@ -141,6 +133,32 @@ func (b *pen) writeNarrow(r rect, c cell, text string, ink theme.Color) {
 	if c.skipped {
 		b.line(r.x-6, y+3, r.x+6, y-3, 1.5, ink)
 	}
+}
+
+// writeNarrowTerm writes the term of a narrow entry. As far as they fit, the dash of an empty entry
+// and the tick of a committed one go above it.
+func (b *pen) writeNarrowTerm(r rect, term string, isEmpty, ticked bool, ink theme.Color) {
+	y := r.y
+	switch {
+	case r.hh < 12:
+	case isEmpty && ticked && r.hh >= 14:
+		b.tick(r.x, y-9, 4, 1.4, ink)
+		b.drawDash(r, y-2, ink)
+		y += 7
+	case ticked:
+		b.tick(r.x, y-7, 4, 1.4, ink)
+		y += 4
+	case isEmpty:
+		b.drawDash(r, y-7, ink)
+		y += 4
+	}
+	b.text(r.x, y, theme.TextSmall, Centred, ink, term)
+}
+
+// drawDash draws the mark of the empty entry r at the height y.
+func (b *pen) drawDash(r rect, y float32, ink theme.Color) {
+	half := min(3.5, 0.5*r.hw)
+	b.line(r.x-half, y, r.x+half, y, 1.6, ink)
 }
 
 // fillEntry draws the box of an entry. It fills from the bottom, first pale and then solid.

@@ -32,7 +32,7 @@ func (l *layout) reserveLegend() {
 		return
 	}
 
-	// One line of a phone has room for only three marks. A low stage needs the height more.
+	// On a phone, only three marks fit on a line. Use two lines, unless the stage is too low.
 	height := float32(legendHeight)
 	if w < narrowCanvas && h >= 360 && l.shows.fixedLegend {
 		height += legendLine

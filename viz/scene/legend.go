@@ -97,7 +97,8 @@ func (b *pen) drawLegend() {
 		marksLeft, _ = b.drawNames(marksLeft, area.left(), area.right(), y-legendLine)
 	}
 
-	// Wordless marks come and go, so they are added at the end, where they shift nothing.
+	// Marks without a label are listed only while they are drawn. They come last, so that the other
+	// names do not move.
 	end, reserved := area.right()-2*button.hw-8, float32(0)
 	for m := markLost; m < markCrown; m++ {
 		if b.wordlessMarks.has(m) {

@@ -47,7 +47,7 @@ func (b *pen) heldPart(place, c int, last raft.Index) rect {
 		return r
 	}
 
-	// The least width must be the same for all logs, or a shorter one could look longer.
+	// The minimum width must be the same for all logs, or a shorter one could look longer.
 	least := max(b.labelWidth(from, from, snug), b.labelWidth(from, last, snug)) + thinFold
 	if b.p.window.hasSnapshot {
 		least = max(least, b.snapshotWidth(snug)-b.p.window.before(c).right)
@@ -150,7 +150,7 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 
 	c.safe = b.v.Annotation.isSafe(i, term)
 	c.matters = b.isNamed(i) || b.classify(i) == contestedIndex
-	c.isCompared = b.isLesson() || (b.say.Annotated && b.isNamed(i))
+	c.showsTerm = b.isLesson() || (b.say.Annotated && b.isNamed(i))
 	b.drawEntry(r, c)
 	if b.p.lay.style == cards {
 		b.labelEntry(r, c)

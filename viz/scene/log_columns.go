@@ -222,7 +222,8 @@ func (b *pen) reserveSnapshot(w *window, plan *columnPlan, d density) {
 	}
 }
 
-// snapshotWidth returns the least width of a snapshot: for its word, or else for its icon.
+// snapshotWidth returns the minimum width of a snapshot. It fits the label "snapshot", or from the
+// density tight on, only the icon.
 func (b *pen) snapshotWidth(d density) float32 {
 	if d >= tight {
 		return bareFold + 4

@@ -21,13 +21,13 @@ func (b *pen) fitColumns(w *window, plan *columnPlan) {
 }
 
 // spendSpareWidth widens the columns of w, which has the density d, until they fill the log. A
-// label needs its whole width, so the width goes first to the word of a snapshot, then to the
+// label needs its whole width, so the width goes first to the label "snapshot", then to the
 // cells, and then to one fold after another.
 func (b *pen) spendSpareWidth(w *window, plan *columnPlan, d density) {
 	var wider window
 	for goal := d - 1; goal >= snug; goal-- {
 		b.layOut(&wider, plan, goal)
-		if plan.base > 0 && goal <= tight { // the cells have their least legible width by now
+		if plan.base > 0 && goal <= tight { // the cells have their minimum legible width by now
 			c := w.find(plan.base)
 			w.grow(c, b.snapshotWidth(snug)-w.cols[c].right, plan.width)
 		}

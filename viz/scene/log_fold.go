@@ -29,7 +29,8 @@ func (b *pen) drawFolds(r rect, n *trace.NodeState, from, to raft.Index) {
 		committed = 0
 	}
 
-	// The commit index of a racing log changes in every frame, and the widths must not.
+	// While the logs grow quickly, the commit index changes in every frame. Fixed widths keep the
+	// folds from jittering.
 	isSteady := b.racing() && 2*r.hw > 3*racingFold
 	if committed < from || (committed >= to && !isSteady) {
 		b.drawFold(r, n, from, to, committed >= to)
@@ -105,7 +106,7 @@ func (b *pen) tickFold(r rect, lines []draft, ink theme.Color) {
 		tick := rect{r.right() - 5, y, 3, 2.5}
 		isTaken := slices.ContainsFunc(lines, func(line draft) bool {
 			half := b.width(line.Text, line.fontSize, false) / 2
-			return tick.touches(rect{line.X, line.Y, half, 4.5})
+			return tick.touches(rect{line.X, line.Y, half + 1, 5.5})
 		})
 		if !isTaken && r.hw > thinFold {
 			b.tick(tick.x, tick.y, 3.5, 1.3, ink)

@@ -117,8 +117,8 @@ func (b *pen) drawCell(c *flyingCell) {
 			b.fillEntry(rect{r.x - shift, r.y - shift/2, r.hw, r.hh},
 				cell{term: m.Entries[top-depth].Term})
 		}
-		b.drawEntry(r,
-			cell{index: c.last, term: m.Entries[top].Term, holder: b.p.node(b.s, c.from)})
+		b.drawEntry(r, cell{index: c.last, term: m.Entries[top].Term, showsTerm: b.isLesson(),
+			holder: b.p.node(b.s, c.from)})
 		if b.pointsAt(r) && c.first < c.last {
 			b.p.tip.title = b.say.Entries(c.first, c.last)
 		}

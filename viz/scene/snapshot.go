@@ -2,6 +2,7 @@ package scene
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -170,7 +171,8 @@ func (b *pen) drawSnapshot(r rect, n *trace.NodeState) {
 	}
 }
 
-// labelSnapshot writes the range of a snapshot above it, if it is on a card. Lanes have a ruler.
+// labelSnapshot writes the index range above a snapshot on a card. Above lanes, the ruler already
+// shows the indexes.
 func (b *pen) labelSnapshot(r rect, n *trace.NodeState) {
 	isInLog := b.layer == serverLayer // and not in flight
 	if b.p.lay.style == cards && isInLog {
@@ -234,7 +236,8 @@ func (b *pen) drawBlock(r rect, title, text string) bool {
 	size := min(0.6*r.hh, theme.TextBody)
 	first, firstSize := b.fit(2*r.hw-4, size, false, title)
 	second, size := b.fit(2*r.hw-6, size, true, text)
-	hasTwoLines := r.hh >= 12 && second != ""
+	isRange := strings.ContainsRune(text, '–') // digits need less height than letters
+	hasTwoLines := second != "" && (r.hh >= 14 || (isRange && r.hh >= 12))
 	switch {
 	case first == "" || 2*r.hh < minTextCell:
 		b.markWithoutWords(markSnapshot)

@@ -72,8 +72,8 @@ func (s *serverHistory) remember(n *trace.NodeState) {
 	s.commit = n.Commit
 }
 
-// recordCommitLoss records which entries of its log a server that has just started had known to be
-// committed. The commit index is not saved, so the server must learn it again.
+// recordCommitLoss records the commit index that a restarted server had before its crash. The
+// commit index is not saved, so the server must learn it again.
 func (h *History) recordCommitLoss(k uint64, at raft.Time, n *trace.NodeState) {
 	if n == nil || !n.Known {
 		return

@@ -8,6 +8,8 @@ type Side struct {
 	// determines Majority, or else from the side's leader or candidate, so that both show the same
 	// number of voters. It differs from the cluster's if that server has missed a change.
 	Config raft.Configuration
+	// IsOutdated is set if Config is older than the cluster's.
+	IsOutdated bool
 	// Running counts the voters on the side that are running, or may be.
 	Running Tally
 	// Majority says whether one of its servers reaches a majority. A side can be a chain in which
@@ -68,9 +70,11 @@ func (a *Assessment) Side(ids []raft.NodeID) Side {
 		}
 
 		best, side.Config = own, a.Voters()
-		if showsCount || own >= electable {
+		usesOwnConfig := showsCount || own >= electable
+		if usesOwnConfig {
 			side.Config = s.Config
 		}
+		side.IsOutdated = usesOwnConfig && s.OtherVoters && s.ConfigIndex < a.ConfigIndex
 		if own == committing {
 			side.Leader = s
 		}

@@ -64,8 +64,8 @@ func Story(a *assessment.Assessment) (story Answer, example bool) {
 }
 
 // retryStory explains why the visitor's newest write is in the log twice, and reports whether it
-// has done so. The repair that let the retry succeed comes before the write ends, so only a later
-// incident replaces the explanation.
+// has done so. The cluster recovers before a retried write completes, so only an incident after the
+// write replaces the explanation.
 func (b *builder) retryStory(incident *assessment.Occurrence) bool {
 	r := b.a.Newest(func(r *assessment.Request) bool { return !r.IsRead() })
 	if r == nil || changedSince(b.a, r) {

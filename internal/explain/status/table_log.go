@@ -323,7 +323,8 @@ var (
 			e := c.overwrote()
 			s := fromOccurrence(e)
 
-			// Name the last removed entry that has a replacement, because the first may be empty.
+			// Name the last entry that was overwritten, because the first may be a no-op. Removed
+			// entries beyond the end of the log have not been overwritten.
 			s.Entry.Index = min(e.Last, c.s.Last.Index)
 			return s
 		}}

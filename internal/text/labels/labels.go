@@ -83,7 +83,8 @@ func (l *Labels) Relabel(text string) string {
 	return l.ServerNames().Relabel(text)
 }
 
-// ServerNames returns the names of ForRun, marked as data.
+// ServerNames returns the names as ForRun writes them. They are marked as the visitor's text, so
+// that they are not translated.
 func (l *Labels) ServerNames() (names servernames.Names) {
 	for i, name := range l.ForRun().Names {
 		names = append(names, trace.Member{ID: raft.NodeID(i + 1), Name: verbatim.Mark(name)})

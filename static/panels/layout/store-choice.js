@@ -14,7 +14,7 @@ const STORES = ["file", "memory", "browser"];
  * @param {string} uri
  */
 export function storeOf(uri) {
-	const { store, scenario } = simOf(uri);
+	const { store, scenario } = /** @type {Record<string, string>} */ (simOf(uri));
 	return uri.startsWith("sim:") && STORES.includes(store) && scenario !== "swarm" ? store : "";
 }
 

@@ -22,7 +22,8 @@ type Side struct {
 // to named: the side's running voters, or all its servers if there are none.
 func (t *Narrator) SideOf(ids, bridges, named []raft.NodeID) (Side, []raft.NodeID) {
 	a := t.Assessment
-	config := a.Side(ids).Config
+	assessed := a.Side(ids)
+	config := assessed.Config
 	shared, stopped := make([]raft.NodeID, 0, MaxDetailed), make([]raft.NodeID, 0, MaxDetailed)
 	for _, id := range ids {
 		if config.Voter(id) && a.Server(id).MayRun() {
@@ -54,6 +55,9 @@ func (t *Narrator) SideOf(ids, bridges, named []raft.NodeID) (Side, []raft.NodeI
 	side := Side{Running: s.Count, Short: w.Detail, Verdict: w.Short, Can: hasMajority}
 	if t.Spotlight.question {
 		side.Verdict = ""
+	}
+	if assessed.IsOutdated && !config.Joint() { // the other sides count different voters
+		side.Short = t.Pair(side.Short, " ", "old voters")
 	}
 	if len(shared) > 0 {
 		side.Short = t.Pair(side.Short, " with ", t.someNames(shared))

@@ -71,8 +71,8 @@ func (t *Narrator) SeatsOf(n *trace.NodeState) Seats {
 	return seats
 }
 
-// awaitsAnother reports whether a leader's log or the visitor has a write that is waiting, other
-// than the committed one at index i.
+// awaitsAnother reports whether a write other than the committed one at index i is pending, either
+// in the leader's log or as a request of the visitor.
 func (t *Narrator) awaitsAnother(leader *trace.NodeState, i raft.Index) bool {
 	isAnother := func(r receipts.Receipt) bool {
 		return r.Status == receipts.Waiting && r.Index != i

@@ -38,8 +38,8 @@ func (t *Narrator) serialOf(e *raft.Entry) string {
 	return string(rune('A'+letter)) + strconv.FormatUint(c.Seq, 10)
 }
 
-// Serial returns the client's serial number in an entry. It returns "" unless serial numbers are
-// the subject of a lesson or of the disabled rule, because nothing else explains them.
+// Serial returns the client's serial number in an entry. It returns "" unless a lesson is about
+// serial numbers, or the rule that checks them is off. Elsewhere, the web UI does not explain them.
 func (t *Narrator) Serial(c Entry) string {
 	if t.Subjects&t.requestedSubjects()&SubjectSerials == 0 {
 		return ""

@@ -173,7 +173,7 @@ func isNotation(ws words) bool {
 			return false
 		case name > 0 && (isFirstOrRange || isShortName):
 			i = name
-		case name == 0 && fact > 0 && ws.at(i) != "a": // "master-a" has no article
+		case name == 0 && fact > 0 && ws.at(i) != "a": // in "master-a", "a" is not the article
 			i = fact
 		case in(`- . _`, ws.at(i)):
 			i++
@@ -191,7 +191,7 @@ func (ws words) join() word {
 		isHost: true}
 }
 
-// splitWords splits a line like the function splitWords, but keeps each host name in one word.
+// splitWords is like the package-level splitWords, but keeps each host name as one word.
 func (h hostNames) splitWords(line string) (result words) {
 	ws := splitWords(line)
 	for i := 0; i < len(ws); {

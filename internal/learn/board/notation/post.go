@@ -249,8 +249,9 @@ func (p *post) markLogs(lines []line) (named bool) {
 	return named
 }
 
-// hasServerName reports whether the name of the line can only be that of a server. This is true of
-// "S1" and "east-node-1", but not of "vault-1", beside which "vault" may be a server too.
+// hasServerName reports whether the label of the line says that it is a server, as "S1" and
+// "east-node-1" do. Beside such lines, checkNames rejects a row with a plain label. "vault-1" does
+// not count, because a row "vault" beside it is probably a server too.
 func (l *line) hasServerName() bool {
 	return l.isNamed() && (!l.host || splitWords(l.names[0]).has(`server node peer replica member`))
 }
