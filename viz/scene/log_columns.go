@@ -184,7 +184,7 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 
 	from := w.last() + 1
 	folded := to
-	limit := plan.width / 3
+	limit := max(plan.width/3, b.snapshotWidth(d))
 	for folded >= from && to-folded < plan.slivers && b.mayBeSliver(plan, folded) {
 		folded--
 	}
@@ -196,7 +196,7 @@ func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index, d density) {
 		} else if d == roomy && from < folded {
 			width = max(width, clamp(plan.width/5.5, 22, 58))
 		}
-		w.add(folded, clamp(width, bareFold, max(limit, bareFold)))
+		w.add(folded, clamp(width, bareFold, limit))
 		w.cols[w.n-1].isFold = true
 	}
 
