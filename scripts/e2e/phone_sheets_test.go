@@ -91,3 +91,19 @@ func useTheSheets(v visitor) {
 	v.waitFor("the new run has the memory store", `location.search.includes("store=memory")`)
 	v.quiet()
 }
+
+func TestASelectionOnAPhoneOpensAndClosesTheDetails(t *testing.T) {
+	v := pausedExplore(t, "touch", 390, 664)
+	v.use("details-sheet > button")
+	v.useServer(2)
+	v.waitFor("the server's menu is in front of the sheet", reachable, "node-menu [data-type=kill]")
+	v.use("node-menu .close")
+	v.use("details-sheet > button")
+	v.waitFor("the sheet is closed", reachable, "action-bar [data-step=kill]")
+
+	eval[any](v.browser, `document.querySelector("tab-set").intent("inspect", {key: "S1"})`)
+	v.waitFor("the selection is shown", reachable, "inspect-panel .close")
+	v.use("inspect-panel .close")
+	v.waitFor("the actions are back", reachable, "action-bar [data-step=kill]")
+	v.quiet()
+}

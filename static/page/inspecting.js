@@ -7,6 +7,7 @@ import { ask, board, find, page, stageBox, toast } from "./page.js";
 
 let previousTab = ""; // the tab that a selection has replaced; "" if the visitor chose Inspect
 let scrollBefore = 0; // how far the page of a phone was scrolled then
+let hasOpenedSheet = false; // a selection has opened the Details sheet of a phone
 let openMessage = ""; // the key of the message that was open in the previous view
 
 /** hasTabs reports whether the side column is shown. An embedded frame and most modes have none. */
@@ -31,7 +32,11 @@ export async function showInspect({ focus = false, scroll = true } = {}) {
 	panel.dataset.opened = board.view.inspect?.key ?? "";
 	for (const shown of [tabs, panel]) shown.render(board.view, page); // a hidden element cannot take the focus
 	if (focus) panel.focus({ preventScroll: true });
-	if (scroll && hasTabs()) tabs.reveal();
+	if (!scroll || !hasTabs()) return;
+
+	hasOpenedSheet ||= !find("details-sheet").isOpen;
+	tabs.reveal();
+	if (focus) panel.focus({ preventScroll: true }); // it was hidden if the sheet was closed
 }
 
 /** isInspecting reports whether a selection is shown, in its tab or over the stage. */
@@ -51,6 +56,8 @@ function leaveInspect() {
 		page.tab = previousTab;
 		scrollTo(0, scrollBefore);
 	}
+	if (hasOpenedSheet) find("details-sheet").close();
+	hasOpenedSheet = false;
 	previousTab = "";
 	find("inspect-panel")?.removeAttribute("data-opened");
 	find("tab-set").render(board.view, page);
