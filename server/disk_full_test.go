@@ -1,14 +1,22 @@
 package server_test
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
+	"log/slog"
 	"math"
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/memnet"
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/crashfs"
@@ -107,23 +115,48 @@ func TestWritesAfterOneThatIsStuckInTheStoreAreRefused(t *testing.T) {
 	}
 }
 
+// The test runs in virtual time. In real time, a stalled machine can keep the node loop from
+// withdrawing a write in time, and the server then rightly reports an unknown outcome.
 func TestAWriteThatTimesOutIsUnknownOnlyIfItWasAppended(t *testing.T) {
 	t.Parallel()
-	disk := &badDisk{FS: store.OS()}
-	c := newCluster(t, 1, func(cfg *server.Config) {
-		cfg.FS, cfg.Machine, cfg.Timeout = disk, "ledger", time.Second
+	synctest.Test(t, func(t *testing.T) {
+		const address = "127.0.0.1:1"
+		disk := &badDisk{FS: store.OS()}
+		host := memnet.New(1, 0, time.Millisecond).Boot("127.0.0.1")
+		defer host.Kill()
+		s, err := server.New(server.Config{ID: 1, Members: map[raft.NodeID]string{1: address},
+			Listener: host.Listen(address), Cluster: uuid.New(), Secret: "members only", New: true,
+			Dir: t.TempDir(), FS: disk, Machine: "ledger", Timeout: time.Second,
+			Log: slog.New(slog.DiscardHandler)})
+		if err == nil {
+			err = s.Start(t.Context())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer s.Shutdown(t.Context())
+		time.Sleep(5 * time.Second) // it elects itself
+		before := s.Status().Last.Index
+
+		client := http.Client{Transport: &http.Transport{DialContext: host.DialContext, DisableKeepAlives: true}}
+		disk.held.Lock()
+		var outcomes []string
+		for _, path := range []string{"/v1/ledger", "/v1/ledger", "/v1/ledger/batch"} {
+			var problem struct{ Outcome string }
+			response, err := client.Post("http://"+address+path, "", strings.NewReader(`{"body":"a"}{"body":"b"}`))
+			if err == nil {
+				err = errors.Join(json.NewDecoder(response.Body).Decode(&problem), response.Body.Close())
+			}
+			if err != nil {
+				t.Errorf("%s: %v", path, err)
+			}
+			outcomes = append(outcomes, problem.Outcome)
+		}
+		disk.held.Unlock()
+
+		time.Sleep(time.Second)
+		if appended := s.Status().Last.Index - before; appended != 1 || fmt.Sprint(outcomes) != "[unknown refused refused]" {
+			t.Errorf("the outcomes are %v, and %d entries were appended", outcomes, appended)
+		}
 	})
-	s := c.servers[c.leader()]
-	c.until("its first entry is applied", func() bool { return s.Status().Applied > 0 })
-	before := s.Status().Last.Index
-	disk.held.Lock()
-	var outcomes []string
-	for _, path := range []string{"/v1/ledger", "/v1/ledger", "/v1/ledger/batch"} {
-		outcomes = append(outcomes, c.ask(1, "POST", path, `{"body":"a"}{"body":"b"}`).problem(t).Outcome)
-	}
-	disk.held.Unlock()
-	c.until("the disk is idle", func() bool { return s.Status().Applied == s.Status().Last.Index })
-	if appended := s.Status().Last.Index - before; appended != 1 || fmt.Sprint(outcomes) != "[unknown refused refused]" {
-		t.Errorf("the outcomes are %v, and %d entries were appended", outcomes, appended)
-	}
 }

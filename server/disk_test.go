@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/chanlock"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
@@ -21,7 +22,7 @@ import (
 type badDisk struct {
 	store.FS
 	broken atomic.Bool
-	held   sync.Mutex
+	held   chanlock.Mutex
 }
 
 type badFile struct {
