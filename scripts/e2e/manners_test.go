@@ -104,6 +104,15 @@ func TestThePageIsReadable(t *testing.T) {
 			b.waitFor("the toast has gone", `!document.querySelector("quick-toast[data-on]")`)
 			b.act(`{type: "propose", key: "x", value: "7"}`)
 			b.standAt(1_200_000)
+			checkShifts := func() {
+				if s := eval[[]string](b, `shifts`); len(s) > 0 {
+					t.Errorf("moved on its own: %s", strings.Join(s, "; "))
+				}
+			}
+			// On a phone, a tab opens a sheet and a menu moves the playback buttons. The browser does not
+			// count the scripted clicks below as input, and would report those moves.
+			isPhone := size[0] < size[1]
+			checkShifts()
 			for _, tab := range []string{"Logs", "Servers", "Checks", "Events"} {
 				eval[any](b, `[...document.querySelectorAll("[role=tab]")].find(x =>
 					x.textContent.trim() === %q)?.click()`, tab)
@@ -113,8 +122,8 @@ func TestThePageIsReadable(t *testing.T) {
 			b.strike("Enter")
 			b.is("the card of a node is open", `!document.querySelector("node-menu").hidden`)
 			b.readable("a node's card")
-			if s := eval[[]string](b, `shifts`); len(s) > 0 {
-				t.Errorf("moved on its own: %s", strings.Join(s, "; "))
+			if !isPhone {
+				checkShifts()
 			}
 			b.quiet()
 		})
