@@ -39,7 +39,6 @@ func TestEveryMenuPanelDialogAndToastFits(t *testing.T) {
 			b.act(`{type: "kill", node: 2}`) // in the past, so that there is a branch
 			b.act(`{type: "play"}`)
 			b.takeOne()
-			b.strike("Escape") // a dialog below selects the first message again
 		}, slices.Concat(exploreDialogs, []dialog{
 			// These two close with the next frame, because they are for other kinds of cluster.
 			byIntent(`"token"`, "token-card"),

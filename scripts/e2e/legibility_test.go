@@ -30,6 +30,10 @@ var exploreDialogs = []dialog{
 	{Key: "g", Shows: "server-tray"},
 	{Key: "c", Shows: "compare-card"},
 	{Key: "q", Shows: "branch-tree"},
+	// A phone hides the buttons of these three menus.
+	{Click: inMore("cluster-menu > .more"), Shows: "cluster-menu .drop-down"},
+	{Click: inMore("transport-bar > .pace"), Shows: "transport-bar .drop-down"},
+	{Click: inMore("action-bar > .faults"), Shows: "action-bar .drop-down"},
 	{Click: "action-bar .message", Shows: "inspect-panel [data-act]"},
 	{Key: "?", Shows: "help-sheet dialog"},
 	{Click: "more-menu .table", Shows: "node-table"},
