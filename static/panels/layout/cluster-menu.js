@@ -23,8 +23,8 @@ class ClusterMenu extends Panel {
 			<span class="store"></span>
 			<button type="button" class="quiet opens more">Cluster</button>
 			<div class="drop-down">
-				<store-choice></store-choice>
 				<simulation-settings></simulation-settings>
+				<store-choice></store-choice>
 				${menuItem("position", "Set up logs")}
 				<label class="line pick" title="The Raft group that is shown"><span>Group</span>
 					<select name="group" translate="no"></select></label>
