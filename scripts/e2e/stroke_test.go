@@ -71,11 +71,12 @@ func TestByTouchAlone(t *testing.T) {
 	b.until("S2 is down", func(s state) bool { return !s.Nodes[1].Alive })
 	const lefts = `[...document.querySelectorAll("node-layer button")]
 		.map(e => e.getBoundingClientRect().x)`
-	b.fingerOn(`action-bar [value=ring]`)
+	phone := visitor{b, "touch"}
+	phone.useInMore("action-bar [value=ring]")
 	b.is("the servers move from rows to a ring", `(x => x[2] + 40 < x[0])(`+lefts+`)`)
-	b.fingerOn(`action-bar [value=rows]`)
+	phone.useInMore("action-bar [value=rows]")
 	b.is("they are in rows again", `new Set(`+lefts+`).size === 1`)
-	b.fingerOn(`action-bar .faults`)
+	phone.useInMore("action-bar > .faults")
 	b.fingerOn(`action-bar .cut`)
 	_, y3, _ := b.place(3)
 	gap := (y + y3) / 2

@@ -20,7 +20,7 @@ export function storeOf(uri) {
 
 class StoreChoice extends Panel {
 	build() {
-		fill(this, html`<span aria-hidden="true">Store</span><div class="segments" role="group" aria-label="Store">
+		fill(this, html`<span aria-hidden="true">Store</span><div class="stores" role="group" aria-label="Store">
 			${STORES.map(store => html`<button type="button" value="${store}">${store}</button>`)}</div>`);
 		this.listen("click", "button", (/** @type {HTMLButtonElement} */ button) => {
 			closeMenu();
