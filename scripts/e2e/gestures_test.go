@@ -115,6 +115,7 @@ func TestScrollingMovesNoSlider(t *testing.T) {
 	swipe(track, 0.9, 4, 120) // downwards, so the page stays at its top
 
 	const loss = "settings-tab [name=loss]"
+	b.mouseOn("details-sheet > button")
 	b.mouseOn("tab-set [data-name=Settings]")
 	b.waitFor("the slider is in view", reachable, loss)
 	if now := b.state().Time; now != tapped {
