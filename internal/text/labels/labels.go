@@ -118,7 +118,7 @@ const (
 	beforeTerm       = beforeTerms + "|term |Term |term, |term is |term stays |term to "
 	beforeFirstIndex = "nextIndex |] = |From entry |starting at "
 	beforeLastIndex  = "Index |] |leaderCommit |hint |up to |up to entry |after entry |" +
-		"entries after |last entry |ends at |ends at entry |ends with entry |at index |≤"
+		"entries after |last entry |ends at |ends at entry |ends with entry |at index "
 	beforeRange = beforeEntries + "|entry |Entry |#|appends |saves |commits |deletes |replaces "
 )
 
