@@ -24,9 +24,14 @@ func (r *sheetRow) size() int {
 // are nil if the names have another form.
 func (s *sheet) numbering() (prefix string, numbers []int) {
 	prefix, _ = cutNumber(s.rows[0].name)
-	_, subnet := cutNumber(strings.TrimRight(prefix, ".-:"))
-	if subnet != none && len(splitWords(prefix)) >= len("1.1.1.") {
-		return "", nil // the addresses 10.0.0.4 and 10.0.0.7 do not imply seven servers
+
+	// The last number of an IP address is no server number: 10.0.0.4 and 10.0.0.7 do not imply
+	// seven servers.
+	const subnetWords = 6 // three numbers, each followed by a separator
+	_, previousNumber := cutNumber(strings.TrimRight(prefix, ".-:"))
+	isAddress := previousNumber != none && len(splitWords(prefix)) >= subnetWords
+	if isAddress {
+		return "", nil
 	}
 
 	for _, row := range s.rows {
