@@ -117,7 +117,7 @@ export function setAddress(address) {
 }
 
 /**
- * markWelcome records that the current entry shows the first screen. Its URL may not say so: "/" opens
+ * markWelcome records that the current entry shows the welcome screen. Its URL may not say so: "/" opens
  * Explore once the visitor has been there. start/before-paint.js reads the mark.
  */
 export function markWelcome() {

@@ -91,7 +91,7 @@ export function returnToWelcome(place) {
 }
 
 /**
- * playOpening plays the first screen's run once it has reached its opening moment. A link opens paused.
+ * playOpening plays the welcome screen's run once it has reached its opening moment. A link opens paused.
  * @param {string} [previousUri] the source that is shown until the opening run arrives
  */
 function playOpening(previousUri) {

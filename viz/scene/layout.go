@@ -70,7 +70,7 @@ type contents struct {
 	logs, values bool
 	facts        bool // some server reports its process, port or name
 	legend       bool
-	fixedLegend  bool // it lists the common marks, and not only those of a step of the course
+	fixedLegend  bool // the legend lists the common marks, unlike in the course
 	shortRoles   bool // the headers need no room for "Pre-candidate" or "Not a member"
 	visitor      bool
 	cuts         bool // some link is cut

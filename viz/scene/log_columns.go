@@ -26,7 +26,7 @@ const (
 // column shows the entries after those of the previous column, up to the index to.
 type column struct {
 	to     raft.Index
-	isFold bool    // it may still have only one index, if that has no room for a cell
+	isFold bool    // it is drawn as a fold, even if it has only one index
 	right  float32 // the distance of its right edge from the start of the log
 }
 

@@ -21,8 +21,8 @@ func (b *pen) fitColumns(w *window, plan *columnPlan) {
 }
 
 // spendSpareWidth widens the columns of w, which has the density d, until they fill the log. A
-// label needs its whole width, so the width goes first to the label "snapshot", then to the
-// cells, and then to one fold after another.
+// label is drawn only if it fits completely, so an even distribution would waste the width. The
+// snapshot is widened first, then the cells, and then one fold at a time.
 func (b *pen) spendSpareWidth(w *window, plan *columnPlan, d density) {
 	var wider window
 	for goal := d - 1; goal >= snug; goal-- {
@@ -61,8 +61,8 @@ func (w *window) share(wider *window, limit float32, withFolds bool) {
 	}
 }
 
-// widenSnapshot gives spare width to the last fold within the leader's snapshot, which can then
-// show its values.
+// widenSnapshot adds the unused width to the last fold within the leader's snapshot, so that the
+// snapshot can show its values.
 func (b *pen) widenSnapshot(w *window, plan *columnPlan) {
 	end := w.find(plan.leaderBase)
 	for fold := end; fold >= 0 && plan.leaderBase > 0; fold-- {

@@ -162,9 +162,9 @@ func (b *pen) unfoldAll(w *window, plan *columnPlan) bool {
 	return fits
 }
 
-// keepComparedEntries gives every entry a narrow column that shows its term, if a lesson compares
-// the logs and all columns fit. It does nothing in the course, where a beginner would mistake a
-// term for an index.
+// keepComparedEntries changes the plan so that entries are drawn as slivers with their term instead
+// of being folded, if a lesson compares the logs and all slivers fit. It does nothing in the
+// course, where a beginner would mistake a term for an index.
 func (b *pen) keepComparedEntries(w *window, plan *columnPlan) {
 	if !b.isLesson() || plan.conflict == 0 || b.p.lay.style != lanes || b.hides(HideTerms) {
 		return

@@ -106,8 +106,8 @@ func (b *pen) mark(m mark, r rect) bool {
 	return over
 }
 
-// markWithoutWords records a mark in a log that no label explains. The legend then names it, in
-// preference to its usual marks.
+// markWithoutWords records that a mark was drawn in a log without a label that explains it. The
+// legend then lists that mark, and omits other marks if it needs the space.
 func (b *pen) markWithoutWords(m mark) { b.wordlessMarks |= 1 << m }
 
 func (b *pen) pointsAt(r rect) bool {

@@ -14,7 +14,8 @@ const maxMovingCells = 48
 // stackShift is the distance between the entries of one message, in units.
 const stackShift = 4
 
-// fadeInDistance is how far a cell has moved when it is fully visible, in units.
+// fadeInDistance is the distance from the sender's log, in logical units, over which an entry in
+// flight fades from transparent to opaque.
 const fadeInDistance = 4
 
 // payload returns the first and last log index that a message carries. ok is false if the message

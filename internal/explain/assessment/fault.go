@@ -38,7 +38,8 @@ type faultSet struct {
 	center  *Server
 	servers []bool // the server is stopped, or its disk is blocked
 	links   []bool // the link delivers nothing; empty if there is no such link
-	// countsOnly is set if a member that reaches a majority counts as electable, whatever its log.
+	// countsOnly disables the election restriction for members: one that can reach a majority is
+	// treated as electable, even if its log is too old to win their votes.
 	countsOnly bool
 }
 

@@ -73,7 +73,7 @@ func (s *serverHistory) remember(n *trace.NodeState) {
 }
 
 // recordCommitLoss records the commit index that a restarted server had before its crash. The
-// commit index is not saved, so the server must learn it again.
+// commit index is volatile state, so the server must learn it from a leader again.
 func (h *History) recordCommitLoss(k uint64, at raft.Time, n *trace.NodeState) {
 	if n == nil || !n.Known {
 		return

@@ -93,7 +93,7 @@ type Request struct {
 	// RepeatedOn is a server that has applied the write twice. SkippedBy is a leader whose last
 	// applied entry is a second copy of the write, which had no effect.
 	RepeatedOn, SkippedBy raft.NodeID
-	// IsDuplicated is set if the leader's log has more than one copy of the write.
+	// IsDuplicated is set if a client's retry has put this write into the leader's log again.
 	IsDuplicated bool
 
 	id     trace.EventID

@@ -1,5 +1,5 @@
-// The More sheet of Explore on a phone. styles/phone.css hides the less common controls, and each
-// button of this sheet presses one of them, so that they have only one implementation.
+// The More sheet of Explore on a phone. styles/phone.css hides the less common controls. Each button
+// of this sheet forwards its click to one of those hidden controls, so their logic is not duplicated.
 
 import { fill, html, setAttr } from "../../text/html.js";
 import { connectMenu } from "../menu.js";

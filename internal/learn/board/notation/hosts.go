@@ -11,10 +11,12 @@ import (
 )
 
 const (
-	// fieldWords end the label of something that a server has, as in "rf.log" or "cluster-size".
+	// fieldWords mark a label as a variable or a setting, and not a host name, if they are its last
+	// part. Examples are "rf.log" and "cluster-size".
 	fieldWords = termWords + " " + indexWords + " " + lengthWords + " " + logWords + " " +
 		settingWords + " " + downWords + " " + goneWords + ` entries id size count nodes servers`
-	// itemWords precede the number of something other than a server, as in "step-2".
+	// itemWords mark a numbered label as something other than a host name, if they are its first
+	// part. Examples are "step-2" and "round-1".
 	itemWords = otherLetterWords + " " + indexWords + ` cmd step phase figure example round attempt`
 )
 
@@ -29,7 +31,8 @@ type hostLabel struct {
 	colon  bool
 }
 
-// findHosts returns the host names that label the logs of a text.
+// findHosts returns the host names that the lines of the visitor's input use as labels of logs,
+// such as "etcd-0" in "etcd-0: 1 1 2".
 func findHosts(texts []string) hostNames {
 	var labels []hostLabel
 	var logs []line // the logs that certainly have no host name
@@ -79,7 +82,7 @@ func (h hostLabel) resembles(other hostLabel) bool {
 
 func hasVariablePart(parts []string) bool { return slices.ContainsFunc(parts, hasVariableStem) }
 
-// hostLabels returns the words of a line that look like host names and stand in the place of a
+// hostLabels returns the words of a line that look like host names and are in the position of a
 // label: before a colon, or first on the line and before a log.
 func hostLabels(ws words) (labels []hostLabel) {
 	isFirst := true
@@ -108,8 +111,8 @@ func hostLabels(ws words) (labels []hostLabel) {
 	return labels
 }
 
-// precedesColon reports whether the colon of a label is at a position, or follows after remarks and
-// further names. Only the first label of a line may lack a space after its colon.
+// precedesColon reports whether word i is the colon that ends a label, or only remarks and further
+// names come before that colon. Only the first label of a line may lack a space after its colon.
 func (ws words) precedesColon(i int, isFirst bool) bool {
 	for range board.MaxServers {
 		if in(`, and`, ws.at(i)) && looksLikeHost(ws[i+1:ws.compoundEnd(i+1)]) {
@@ -122,8 +125,9 @@ func (ws words) precedesColon(i int, isFirst bool) bool {
 
 func isSeparator(r rune) bool { return r == '-' || r == '.' || r == '_' }
 
-// compoundEnd returns the end of the letters, digits and single separators that start at a
-// position. It includes the port in "10.0.0.1:2379: 1 1".
+// compoundEnd returns the index after the compound that begins at word start. A compound consists
+// of letters, digits and single separators without spaces, such as "etcd-0.local". It includes the
+// port in "10.0.0.1:2379: 1 1".
 func (ws words) compoundEnd(start int) int {
 	isPart := func(i int) bool {
 		isLetters := isWord(ws.at(i)) && ws.at(i)[0] < 0xe4 // Chinese has no spaces between words
@@ -210,8 +214,9 @@ func (h hostNames) splitWords(line string) (result words) {
 	return result
 }
 
-// prefixLength returns the length of the host name at the start of a normalized text, or 0. A name
-// such as "raft-leader" does not count, because the strict notation reads its last part as a role.
+// prefixLength returns the length of the host name at the start of a normalized text, or 0 if there
+// is none. It ignores names that end in "-leader", because Parse reads "raft-leader" as the server
+// "raft" with the role of leader.
 func (h hostNames) prefixLength(text string) (length int) {
 	for name := range h {
 		rest, found := strings.CutPrefix(text, name)

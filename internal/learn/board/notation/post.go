@@ -249,9 +249,10 @@ func (p *post) markLogs(lines []line) (named bool) {
 	return named
 }
 
-// hasServerName reports whether the label of the line says that it is a server, as "S1" and
-// "east-node-1" do. Beside such lines, checkNames rejects a row with a plain label. "vault-1" does
-// not count, because a row "vault" beside it is probably a server too.
+// hasServerName reports whether the line's label explicitly names a server, as "S1" and
+// "east-node-1" do. If several lines have such a label, checkNames rejects any row without a name.
+// The result is false for a host name such as "vault-1", so that a row "vault" in the same input is
+// still accepted as a server.
 func (l *line) hasServerName() bool {
 	return l.isNamed() && (!l.host || splitWords(l.names[0]).has(`server node peer replica member`))
 }
