@@ -39,15 +39,20 @@ func (f *front) metrics(w http.ResponseWriter, r *http.Request) {
 		if texts[i] != "" {
 			up = 1
 		}
-		all.add(id, fmt.Sprintf("# HELP raftarium_up Whether the node returned its metrics.\n"+
-			"# TYPE raftarium_up gauge\n"+
-			"raftarium_up %d\n", up))
+		all.add(id, upMetric(up))
 		all.add(id, texts[i])
 	}
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
 	// What cannot be written any more is the client's loss.
 	_, _ = io.WriteString(w, all.text()+s.certificateMetric()+droppedLinesMetric())
+}
+
+// upMetric returns the gauge that is 1 if a server has returned its metrics, and otherwise 0.
+func upMetric(up int) string {
+	return fmt.Sprintf("# HELP raftarium_up Whether the server returned its metrics.\n"+
+		"# TYPE raftarium_up gauge\n"+
+		"raftarium_up %d\n", up)
 }
 
 // droppedLinesMetric returns how many lines of its own output the supervisor has dropped.

@@ -44,9 +44,9 @@ func (o *attachOptions) command() *cobra.Command {
 		Short: "Show a running Raftarium, etcd, Consul, Nomad, Vault or rqlite cluster",
 		Long: paragraphs("Show a running cluster in the web UI. For Raftarium, pass the --config "+
 			"file that 'raftarium init' has written for clients, or the host:port of any server "+
-			"with the --token-file and TLS flags of the client commands. The page is visible only "+
-			"on this machine. A program that embeds the server must call hub.Mount.",
-			"The page is read-only unless you pass --allow-control and the full token. It can "+
+			"with the --token-file and TLS flags of the client commands. The web UI is visible "+
+			"only on this machine. A program that embeds the server must call hub.Mount.",
+			"The web UI is read-only unless you pass --allow-control and the full token. It can "+
 				"then write, read and transfer leadership, at an address with a random key. If "+
 				"the servers have --allow-faults, it can also cut links, force elections and take "+
 				"snapshots. Its cuts end with this command, at most 30 s later if it is killed, "+

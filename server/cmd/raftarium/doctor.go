@@ -262,8 +262,8 @@ func explainDamage(out io.Writer, v *datadir.Report) {
 			"and %s does not run.", v.Name())
 	}
 	if v.Supervised() {
-		chapter(out, "What you can do", "Wipe %s in the page of 'raftarium run', or with POST "+
-			"/v1/admin/wipe {\"node\":%d}. A new server then replaces it.", v.Name(), v.Node)
+		chapter(out, "What you can do", "Wipe %s in the web UI of 'raftarium run', or with "+
+			"POST /v1/admin/wipe {\"node\":%d}. A new server then replaces it.", v.Name(), v.Node)
 		return
 	}
 	chapter(out, "What you can do", "Replace it with a new server, with an id that the cluster "+
@@ -297,8 +297,8 @@ func (r *remedy) refusal(d *diagnosis) error {
 		return fmt.Errorf("%s is %s: %v can start on it and need not be replaced", v.Directory,
 			v.Verdict, v.Node)
 	case v.Supervised():
-		return fmt.Errorf("%s belongs to 'raftarium run': wipe %v in its page, and a new server "+
-			"replaces it", v.Directory, v.Node)
+		return fmt.Errorf("%s belongs to 'raftarium run': wipe %v in its web UI, and a new "+
+			"server replaces it", v.Directory, v.Node)
 	case len(v.Config.Voters) == 1:
 		return fmt.Errorf("%v is the only voter of its cluster: no other server has its data",
 			v.Node)

@@ -104,7 +104,7 @@ func printNextSteps(out io.Writer, p *clusterinit.Plan) {
 	fmt.Fprintln(out, "\nThen run this, and open the address that it prints:")
 	command("attach", clusterinit.ClientFolder, "--allow-control")
 	if !p.AllowFaults {
-		fmt.Fprintln(out, "\nTo cut links from the page too, set allow-faults to true in the "+
+		fmt.Fprintln(out, "\nTo cut links from the web UI too, set allow-faults to true in the "+
 			"settings of each server.")
 	}
 }

@@ -140,7 +140,7 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 	case o.Seeds > 0 && o.Seeds <= o.ShardIndex:
 		return exit.Usagef("--seeds %d leaves no seed for shard %s: raise it", o.Seeds, o.Shard)
 	case o.Play && (o.NoPage || wantsResult):
-		return exit.Invalid(errors.New("--play shows the page and has no result: leave out " +
+		return exit.Invalid(errors.New("--play shows the web UI and has no result: leave out " +
 			"--no-page, --json, --junit and --record"))
 	case o.Target.Step && o.Target.RealTime:
 		return exit.Invalid(errors.New("--step and --real-time exclude each other: leave one out"))

@@ -37,7 +37,7 @@ func printRemoteAccess(out io.Writer, s *supervisor.Supervisor) {
 func printClassroom(out io.Writer, s *supervisor.Supervisor) {
 	outside := s.Outside()
 	if len(outside) == 0 {
-		fmt.Fprint(out, "\n  Class: other machines cannot reach this page. Connect this "+
+		fmt.Fprint(out, "\n  Class: other machines cannot reach this web UI. Connect this "+
 			"machine to the network of the class, and do not name it in --listen as 127.0.0.1.\n")
 		return
 	}

@@ -64,7 +64,7 @@ func (o *serveOptions) logAttachCommand(cfg *server.Config) {
 		add("--tls-key", o.files.Key)
 	}
 	add("--listen", "127.0.0.1:0")
-	cfg.Log.Info("to open the page, run this command; with the token and --allow-control, the "+
-		"page can also act on the cluster", "node", cfg.ID.String(),
+	cfg.Log.Info("to open the web UI, run this command; with the token and --allow-control, "+
+		"the web UI can also act on the cluster", "node", cfg.ID.String(),
 		"command", commandLine(args...))
 }

@@ -59,7 +59,7 @@ func simCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.remarks = cmd.ErrOrStderr()
 			if cmd.Flags().Changed("link") && strings.TrimSpace(o.link) == "" {
-				return exit.Invalid(errors.New("--link is empty: give it a link of the page"))
+				return exit.Invalid(errors.New("--link is empty: give it a link from the web UI"))
 			}
 			return o.run(cmd.OutOrStdout(), cmd.Flags().Changed("for"))
 		},

@@ -83,7 +83,7 @@ func (r *Recorder) Record(ctx context.Context) error {
 	}
 
 	err = errors.Join(err, r.close())
-	fmt.Fprintf(r.Log, "%s has %s. Open it in the page, or look for broken properties with "+
+	fmt.Fprintf(r.Log, "%s has %s. Open it in the web UI, or look for broken properties with "+
 		"'raftarium check %s'.\n", r.Path, humanize.Count(r.Events, "event"),
 		humanize.Shell(r.Path))
 	return err

@@ -27,16 +27,15 @@ type loopMetrics struct {
 
 func (m *Meter) newLoopMetrics() loopMetrics {
 	r := loopMetrics{
-		Campaigns: m.counters("campaigns_total", "Elections in which this node was a candidate "+
-			"or asked whether it would win, each counted once, at its end: won; lost when "+
-			"another server leads or has a higher term; undecided when no majority answered in "+
-			"time.", "result"),
-		Leaders: m.counters("leader_changes_total", "How often this node learned of the leader "+
+		Campaigns: m.counters("campaigns_total", "Elections and pre-votes that this server "+
+			"started, each counted once, at its end: won; lost when another server leads or has "+
+			"a higher term; undecided when no majority responded in time.", "result"),
+		Leaders: m.counters("leader_changes_total", "How often this server learned of the leader "+
 			"of a new term.").WithLabelValues(),
-		Turns: m.histogram("loop_turn_duration_seconds", "Duration of the node loop's turns. "+
-			"During a turn the node neither receives nor sends messages, so one longer than a "+
-			"heartbeat is too long."),
-		Delays: m.histogram("loop_wake_delay_seconds", "How much later than planned the node "+
+		Turns: m.histogram("loop_turn_duration_seconds", "Duration of one iteration of the Raft "+
+			"loop. The server neither receives nor sends messages meanwhile, so it should be "+
+			"shorter than the heartbeat interval."),
+		Delays: m.histogram("loop_wake_delay_seconds", "How much later than planned the Raft "+
 			"loop woke up, because the machine was busy or the process was stopped."),
 	}
 
@@ -49,14 +48,14 @@ func (m *Meter) newLoopMetrics() loopMetrics {
 
 	r.quiescent = gauges("resting", "1 while the group is quiescent: it is idle and sends no "+
 		"heartbeats. Always 0 for the first group.").WithLabelValues()
-	r.electionTimeout = gauges("election_timeout_seconds", "The minimum time that this node "+
-		"allows for an election. It grows above --election-timeout on slow disks and long "+
-		"links, and after failed elections.").WithLabelValues()
-	r.heartbeatTimeout = gauges("heartbeat_timeout_seconds", "The minimum time that this node "+
-		"waits for its leader before it starts an election. It grows above --election-timeout "+
-		"on long links.").WithLabelValues()
+	r.electionTimeout = gauges("election_timeout_seconds", "The minimum time that this server "+
+		"allows for an election. It grows above --election-timeout on slow disks and long links, "+
+		"and after failed elections.").WithLabelValues()
+	r.heartbeatTimeout = gauges("heartbeat_timeout_seconds", "The minimum time that this server "+
+		"waits for its leader before it starts an election. It grows above --election-timeout on "+
+		"long links.").WithLabelValues()
 
-	r.SlowSync = gauges("slow_fsync_seconds", "Roughly how long this node takes to write and "+
+	r.SlowSync = gauges("slow_fsync_seconds", "Roughly how long this server takes to write and "+
 		"fsync its log while that is slow; otherwise 0.").WithLabelValues()
 	r.SlowWrite = gauges("slow_write_seconds", "The same as slow_fsync_seconds while more than a "+
 		"fifth of that time is spent outside fsync; otherwise 0.").WithLabelValues()

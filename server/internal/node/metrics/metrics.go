@@ -78,32 +78,33 @@ func New(r *Config) *Meter {
 		m.sentBy[c] = sent.WithLabelValues(trace.Class(c).String())
 		m.receivedBy[c] = received.WithLabelValues(trace.Class(c).String())
 	}
-	dropped := m.counters("messages_dropped_total", "Messages that this node dropped.", "why")
+	dropped := m.counters("messages_dropped_total", "Messages that this server dropped.", "why")
 	for why := range m.droppedBy {
 		if why > 0 {
 			m.droppedBy[why] = dropped.WithLabelValues(trace.DropWhy(why).String())
 		}
 	}
 
-	elections := m.counters("elections_total", "Steps of elections: preVote when the node asked "+
-		"whether it would win, candidate when it stood for election, won. One election has up to "+
-		"three steps; campaigns_total counts each election once.", "kind")
+	elections := m.counters("elections_total", "Steps of this server's elections: preVote when "+
+		"it started a pre-vote, candidate when it became a candidate, and won. One election has "+
+		"up to three steps; campaigns_total counts each election once.", "kind")
 	m.preVotes = elections.WithLabelValues("preVote")
 	m.candidacies = elections.WithLabelValues("candidate")
 	m.wins = elections.WithLabelValues("won")
 
-	reads := m.counters("reads_total", "Reads that this node answered.", "outcome")
+	reads := m.counters("reads_total", "Linearizable reads that this server completed.", "outcome")
 	for o := range m.reads {
 		if o > 0 {
 			m.reads[o] = reads.WithLabelValues(raft.Outcome(o).String())
 		}
 	}
-	proofs := m.counters("read_proofs_total", "How often this node, as leader, confirmed that it "+
-		"may answer reads: by a round of heartbeats for all that wait, or by its lease.", "by")
+	proofs := m.counters("read_proofs_total", "How often this server, as leader, confirmed that "+
+		"it may serve reads: by a round of heartbeats for all waiting reads, or by its "+
+		"lease.", "by")
 	m.byRound, m.byLease = proofs.WithLabelValues("round"), proofs.WithLabelValues("lease")
 
 	transfers := m.counters("transfers_total", "Steps of leadership transfers: begun, sent when "+
-		"the other server was told to stand for election, failed. One transfer has up to three.",
+		"the target was told to campaign, and failed. One transfer has up to three.",
 		"kind")
 	m.transfersBegun = transfers.WithLabelValues("begun")
 	m.transfersSent = transfers.WithLabelValues("sent")
@@ -112,17 +113,17 @@ func New(r *Config) *Meter {
 	m.problems = m.counters("problems_total", "Requests that did not succeed, by their HTTP "+
 		"status.",
 		"status")
-	m.batches = m.counters("batches_total", "Batches, each written with one sync.").
+	m.batches = m.counters("batches_total", "Batches, each written with one fsync.").
 		WithLabelValues()
 	m.entries = m.counters("batch_entries_total", "Entries in all batches.").WithLabelValues()
 	m.Connections = prometheus.NewGauge(prometheus.GaugeOpts{Namespace: namespace,
 		Name: "connections", Help: "Open websockets of peers and hubs."})
 	m.reg.MustRegister(m.Connections)
 
-	m.Append = m.histogram("append_seconds", "Time from a proposal to its answer.")
-	m.write = m.histogram("write_seconds", "Time in which the store wrote a batch, without its "+
-		"sync.")
-	m.sync = m.histogram("fsync_seconds", "Time in which a batch that changed the log was synced.")
+	m.Append = m.histogram("append_seconds", "Time from a proposal to its result.")
+	m.write = m.histogram("write_seconds", "Time that the store took to write a batch, without "+
+		"its fsync.")
+	m.sync = m.histogram("fsync_seconds", "Duration of the fsync of a batch that changed the log.")
 
 	m.requests = m.newRequests()
 	m.loopMetrics = m.newLoopMetrics()

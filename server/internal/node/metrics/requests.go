@@ -15,9 +15,10 @@ import (
 // newRequests registers the histogram of client request latency.
 func (m *Meter) newRequests() *prometheus.HistogramVec {
 	v := prometheus.NewHistogramVec(prometheus.HistogramOpts{Namespace: namespace,
-		Name: "request_duration_seconds", Help: "Duration of clients' requests at the server " +
-			"that they asked, from the request's head to the end of the answer, by kind, size " +
-			"(large is over 64 KiB) and result (refused is 503, unknown 504).",
+		Name: "request_duration_seconds", Help: "Duration of a client's request at the server " +
+			"that received it, from its headers to the end of the response, by kind (such as put " +
+			"or get), size (large is over 64 KiB) and result (refused is status 503, unknown is " +
+			"504).",
 		Buckets: prometheus.ExponentialBuckets(0.5e-3, 2, 15)}, []string{"kind", "size", "result"})
 	m.reg.MustRegister(v)
 	return v

@@ -12,10 +12,10 @@ func (m *Meter) exposeStatus(status func() raft.Status) {
 		name, help string
 		value      func(*raft.Status) uint64
 	}{
-		{"role", "The node's role: 0 follower, 1 pre-candidate, 2 candidate, 3 leader, 4 learner.",
+		{"role", "The role: 0 follower, 1 pre-candidate, 2 candidate, 3 leader, 4 learner.",
 			func(s *raft.Status) uint64 { return uint64(s.Role) }},
 		{"term", "The current term.", func(s *raft.Status) uint64 { return uint64(s.Term) }},
-		{"leader", "The ID of the leader, as far as the node knows; 0 for none.",
+		{"leader", "The ID of the leader, as far as the server knows; 0 for none.",
 			func(s *raft.Status) uint64 { return uint64(s.Leader) }},
 		{"commit_index", "The commit index.",
 			func(s *raft.Status) uint64 { return uint64(s.Commit) }},
@@ -35,9 +35,9 @@ func (m *Meter) exposeStatus(status func() raft.Status) {
 			func(s *raft.Status) uint64 { return uint64(s.Snapshot.Index) }},
 		{"snapshot_size_bytes", "The size of the newest snapshot.",
 			func(s *raft.Status) uint64 { return s.Snapshot.Size }},
-		{"doubtful", "1 while the log may lack entries that the node acknowledged.",
+		{"doubtful", "1 while the log may lack entries that the server acknowledged.",
 			func(s *raft.Status) uint64 { return boolValue(s.Doubtful) }},
-		{"disk_full", "1 while the disk is full and the node takes at most deletes and renewals.",
+		{"disk_full", "1 while the disk is full and at most deletes and renewals are accepted.",
 			func(s *raft.Status) uint64 { return boolValue(s.Full) }},
 		{"transfer_target", "The ID of the server to which leadership is being transferred; 0 " +
 			"for none.",
@@ -49,7 +49,7 @@ func (m *Meter) exposeStatus(status func() raft.Status) {
 			func(s *raft.Status) uint64 { return memberCount(s, 1) }},
 		{"learners", "Learners in the current configuration.",
 			func(s *raft.Status) uint64 { return memberCount(s, 2) }},
-		{"waiting_reads", "Reads that wait for their answer.",
+		{"waiting_reads", "Reads that wait for their result.",
 			func(s *raft.Status) uint64 { return uint64(s.Reads) }},
 		{"waiting_proposals", "Proposals that wait to be committed.",
 			func(s *raft.Status) uint64 { return uint64(s.Waiting) }},
