@@ -4,7 +4,7 @@ package raft
 // the simulator all pass their findings to Classify, so that they recover by the same rules.
 type Damage uint8
 
-// The kinds of damage. docs/failure-model.md explains each of them.
+// The kinds of damage. RECOVERY.md explains each of them.
 const (
 	// DamageTornBatch means that the last batch of the log is unreadable and was dropped, and that
 	// the term and the vote are known to be intact.

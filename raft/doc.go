@@ -65,7 +65,7 @@
 // in parentheses is the field of [Config] that enables the mechanism.
 //
 // Recovery from lost data. Raft assumes that a disk never loses what it has synced. These rules
-// handle disks that do. They affect safety, and docs/failure-model.md has the argument for them.
+// handle disks that do. They affect safety, and RECOVERY.md has the argument for them.
 // [DefaultConfig] enables all of their settings.
 //
 //   - Damage classification, damage.go: maps what a store finds at startup to the next two states.

@@ -10,7 +10,7 @@ import "github.com/raftarium/raftarium/raft/quorum"
 // too, as what was lost may be the configuration that gave them their vote: a server is a learner
 // before it is a voter, so whoever holds the entry is a member for all who do not. Doubt ends
 // when the log has caught up with what a leader's log held at first contact. reelect.go has the one
-// exception to the rule about votes, and docs/failure-model.md the safety argument.
+// exception to the rule about votes, and RECOVERY.md the safety argument.
 //
 // A learner campaigns if the voters cannot win without it: if all voters have lost entries that it
 // still has, it would otherwise reject them forever. It transfers leadership once it has committed

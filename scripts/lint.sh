@@ -200,7 +200,7 @@ lint_python() {
 
 lint_workflows() {
 	if command -v actionlint >/dev/null; then
-		actionlint
+		actionlint .github/workflows/*.yml docs/examples/grade-workflow.yaml
 	else
 		skipped "the linter of the workflows: actionlint is missing"
 	fi

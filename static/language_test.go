@@ -306,7 +306,7 @@ func checkTranslated(t *testing.T, file string, texts []string) map[string][]str
 	}
 	if len(missing) > 0 {
 		t.Errorf("translate these texts in static/features/languages/texts/%s. Write {1}, {2} and so "+
-			"on for servers and numbers that vary; see Languages in docs/teaching.md.\nen: %s", file,
+			"on for servers and numbers that vary; see static/EXTENDING.md.\nen: %s", file,
 			strings.Join(slices.Sorted(maps.Keys(missing)), "\nen: "))
 	}
 	return said

@@ -3,7 +3,8 @@
 //
 // The lab runs the program in the simulator (raft/sim) in place of our Raft core, injects faults,
 // and checks the program's messages. It shrinks a run that violates a rule, and explains the run
-// with the source lines that made the wrong decision.
+// with the source lines that made the wrong decision. README.md has the details of its behaviour
+// that the manual leaves out.
 //
 // # Reading order
 //
@@ -67,6 +68,10 @@
 // on every machine. A caller's time limit can only interrupt a run, which then has no result
 // (interruption.go).
 //
+// The lab limits a program by counting its work, not by elapsed time. A busy loop therefore stops
+// at the same instruction on every machine. Cancelling wazero through a context would depend on a
+// real timer, and would leave the compiled code on every loop iteration.
+//
 // Recording does not change a run. A program is always built with line markers, and records a
 // step.Trace only in a replay. In a Go program a marker calls the host, which reads the variables
 // from the module's memory without running any code there. In QuickJS a second VM repeats each call
@@ -78,4 +83,17 @@
 //
 // The lab is in the top-level folder internal, so that both the command and the web UI can import
 // it without making it public API.
+//
+// # Adding a check or a fault script
+//
+//  1. Declare the check in internal/lab/judge/rules.go, and implement it in that package.
+//  2. Translate its texts in the translation folder lab (see static/EXTENDING.md).
+//  3. List a mutant that triggers the check in internal/lab/reference/bugs.go. 'make bench-lab'
+//     shows whether the lab finds that bug, and whether it wrongly fails a correct program.
+//
+// A fault script, which the code calls a *trap*, injects a planned series of faults. Write it as a
+// function in one of the files internal/lab/traps_*.go, and add its row to laterTraps in
+// internal/lab/traps.go. Adding it to another list would change which fault scripts the first 150
+// seeds of a level run, and shared links contain those seeds. This avoids needless changes, but is
+// no guarantee that a seed keeps its run.
 package lab

@@ -53,4 +53,29 @@
 // The packages course, answers and playback run only in the build and in tests. The visitor's
 // browser runs goal, coach and board in wasm/kit, script and lesson in wasm/script, and
 // lesson/diagrams in wasm/diagrams, so their imports add to the download.
+//
+// # Adding a lesson
+//
+//  1. Write it in raft/scenario/library, as docs/teaching.md describes, and list it in
+//     raft/scenario/library.go.
+//  2. Run 'go test ./raft/scenario -rewrite' and 'go test ./internal/learn/lesson'.
+//  3. Translate it in scenarios.txt (see static/EXTENDING.md).
+//
+// # Why the board replays logs
+//
+// The analysis board reaches typed logs by a real run, and never sets a server's state. The run
+// proves that the logs can occur, and links, rewinding and the checks work on it unchanged. Its
+// leaders append no entry of their own, as in the paper's Figure 7.
+//
+// # Where the board shows the simulation's numbers
+//
+// The board uses the visitor's names, indexes and terms, but the simulation numbers all three from
+// 1.
+//
+//   - After Play from here, or any other change to the run, the card lists the differences.
+//   - During Watch how, the side panels use the visitor's names. They are hidden if the indexes or
+//     terms differ.
+//   - Inspect uses the visitor's names, and the card lists the other differences.
+//   - Explore, after the visitor has left the board, uses the simulation's numbers and lists no
+//     differences. So do the parameters inspect and watch of a link.
 package learn

@@ -6,6 +6,29 @@
 //
 // Each store.File owns a Watch, and notifies it of its segments. The Watch is inactive until a
 // server calls Start, so a store that a program has opened itself is not affected.
+//
+// # What a server does after the deletion
+//
+//   - It appends writes and votes to the deleted segment, and starts no new one. Once that segment
+//     reaches 3 GiB, a write stops the server if the directory is missing.
+//   - If it cannot create a snapshot, it logs a warning and retries. The log is then not compacted.
+//   - A backup reads the state machine from memory. A ledger is read from the deleted segments,
+//     which the server keeps memory-mapped. That needs a 64-bit system with an unlimited address
+//     space, and at most 16,384 segments. Otherwise the backup fails.
+//   - It cannot send a deleted snapshot, or entries from an older segment of a key-value store. A
+//     follower that needs them waits for another leader.
+//   - It stops if it falls so far behind that it needs the leader's snapshot, or if it has yet to
+//     apply entries from a deleted older segment. The leader still has the data.
+//   - It cannot save changes to the initial voters, the addresses or the event history, and
+//     continues.
+//
+// # What is not detected
+//
+// A deletion is detected if the segment that is being written had a hard link when it was opened,
+// and now has none. That misses a renamed directory, a segment that has another hard link, the
+// deletion of older segments or snapshots alone, and any deletion in a custom store. A file system
+// can also hide a deletion, as NFS does by renaming open files. In those cases, the server stops
+// when it fails to create a segment or a snapshot. Windows refuses to delete an open segment.
 package logwatch
 
 import (

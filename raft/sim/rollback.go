@@ -9,7 +9,7 @@ import (
 // A server that restarts from an older copy of its disk cannot distinguish that from an ordinary
 // restart. Suppose that the server can form a quorum with servers that are equally out of date, and
 // that no leader reaches it before it campaigns. These servers then elect a second leader. No
-// algorithm can prevent that (see docs/failure-model.md), so the fault injector skips such
+// algorithm can prevent that (see raft/RECOVERY.md), so the fault injector skips such
 // rollbacks.
 
 // leaderArrivesFirst reports whether the leader is certain to reach server id after a restart

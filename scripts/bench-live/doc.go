@@ -97,6 +97,10 @@
 // returns, and the CPU time and bytes read until the write. The bytes exclude bbolt's memory map.
 // Otherwise both libraries keep their default timeouts, batch limits and snapshot intervals.
 //
+// Raftarium's defaults include snapshots. hashicorp/raft is tuned with BatchApplyCh and, as in
+// Consul, a log cache of 512 entries. raft-wal uses its defaults, and raft-boltdb uses
+// NoFreelistSync.
+//
 // After each round, the counts of writes in every replica's state are checked against the
 // acknowledged calls. Each read is compared with the written value, and so is a sample of the
 // 200 MB after each restart.

@@ -53,6 +53,16 @@ func pages(t *testing.T) []string {
 	return append(all, checkout+"/README.md", checkout+"/CONTRIBUTING.md")
 }
 
+// exampleFiles returns the paths of the examples that are too long for a page.
+func exampleFiles(t *testing.T) []string {
+	t.Helper()
+	all, err := filepath.Glob(checkout + "/docs/examples/*")
+	if err != nil || len(all) == 0 {
+		t.Fatalf("found no files under docs/examples/: %v", err)
+	}
+	return all
+}
+
 // slowPages are the pages whose commands run only in 'make check' and 'make test FULL=1'.
 var slowPages = []string{"build-api.md", "compatibility.md", "data.md", "database.md", "embedding.md",
 	"go-packages.md", "groups.md", "http-api.md", "your-own-raft.md"}

@@ -23,11 +23,31 @@ func documents() []string {
 	return append(root, manual...)
 }
 
+// packageDocuments returns the Markdown files and doc.go files beside the code to which a document
+// links, such as the recipes that CONTRIBUTING.md lists.
+func packageDocuments(t *testing.T) []string {
+	t.Helper()
+	manual := documents()
+	var found []string
+	for _, path := range manual {
+		for _, m := range link.FindAllStringSubmatch(read(t, path), -1) {
+			target := filepath.Join(filepath.Dir(path), m[1])
+			isDocument := filepath.Ext(m[1]) == ".md" || filepath.Base(m[1]) == "doc.go"
+			if isDocument && !slices.Contains(manual, target) {
+				found = append(found, target)
+			}
+		}
+	}
+
+	slices.Sort(found)
+	return slices.Compact(found)
+}
+
 // link matches a relative Markdown link, and captures its path and its anchor.
 var link = regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`)
 
 func TestTheLinksOfThePagesLead(t *testing.T) {
-	for _, path := range documents() {
+	for _, path := range append(documents(), packageDocuments(t)...) {
 		for _, m := range link.FindAllStringSubmatch(read(t, path), -1) {
 			to := path
 			if m[1] != "" {
@@ -76,9 +96,11 @@ func TestTheIndexListsEveryPage(t *testing.T) {
 
 func TestThePagesThatReleasedProgramsLinkToExist(t *testing.T) {
 	for _, name := range []string{"lab", "build-api", "etcd", "attaching", "your-own-raft",
-		"step-protocol", "compatibility", "go-packages"} {
+		"step-protocol", "compatibility", "go-packages", "members", "running-a-cluster",
+		"installing", "observing"} {
 		checkLink(t, "a released program", checkout+"/docs/"+name+".md", "")
 	}
+	checkLink(t, "a released program", checkout+"/docs/lab.md", "other-interfaces")
 }
 
 var (
@@ -131,7 +153,7 @@ var (
 )
 
 func TestThePathsInTheDocumentsExist(t *testing.T) {
-	for _, document := range documents() {
+	for _, document := range append(documents(), packageDocuments(t)...) {
 		for _, m := range namedPath.FindAllStringSubmatch(read(t, document), -1) {
 			path := notOfThePath.ReplaceAllString(m[1], "")
 			if matches, _ := filepath.Glob(filepath.Join(checkout, path)); len(matches) == 0 {

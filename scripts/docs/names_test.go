@@ -34,7 +34,7 @@ var foreignFlags = []string{"path-as-is", "fail-with-body", "from-file", "from-l
 func TestTheNamesOfThePagesExist(t *testing.T) {
 	testenv.Slow(t)
 	help, code := helps(t), sources(t)
-	for _, path := range pages(t) {
+	for _, path := range append(pages(t), exampleFiles(t)...) {
 		text := read(t, path)
 		for _, m := range flag.FindAllStringSubmatch(text, -1) {
 			if !strings.Contains(help, "--"+m[1]) && !slices.Contains(foreignFlags, m[1]) {

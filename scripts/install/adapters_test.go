@@ -54,7 +54,7 @@ func TestAProgramThatImportsAnAdapterBuilds(t *testing.T) {
 				if out, err := cmd.CombinedOutput(); err != nil {
 					t.Fatalf("%v: %v\n%s\nIf the adapter needs a newer main module than %s, "+
 						"require "+
-						"one in its go.mod: see CONTRIBUTING.md.", cmd.Args, err, out, required)
+						"one in its go.mod: see scripts/release/README.md.", cmd.Args, err, out, required)
 				}
 			}
 		})

@@ -4,6 +4,8 @@
 // build it from the git history, and are skipped without it. With -short, only the latest release
 // is built; the samples and the API of every release are still tested.
 //
+// FORMATS.md lists the release and the commit that introduced each format.
+//
 // testdata/VERSION.tar.gz contains files that the binary of that release wrote. Data directories
 // are stored without the files named reserve, LOCK and addresses. Each archive contains one
 // recording in two formats, run.raftrace and run.ndjson, and also:
@@ -59,5 +61,7 @@
 //     table wireAdditions there.
 //  3. Run the released binary to write a recording and a sample of each new format. Save them as
 //     testdata/VERSION.tar.gz, describe them above, and add a test that opens them.
-//  4. Add the release with its formats and upgrade steps to docs/compatibility.md.
+//  4. In FORMATS.md, add the release and name it in the rows marked "unreleased".
+//  5. Move the steps for the previous release from docs/compatibility.md to
+//     docs/older-releases.md.
 package released

@@ -48,4 +48,25 @@
 // Apart from these time limits, slowness does not fail the test. The final summary shows the
 // operations by outcome, their latencies, the servers' memory, and for each kind of fault the
 // longest time without a successful operation.
+//
+// # Reproducing a failure
+//
+//	SEED=7 make soak-live
+//
+// This repeats the same faults and requests. A seed does not determine which server leads, so
+// reproducing a failure may take several runs. 'bin/soak -faults "older copy,SIGTERM"' injects only
+// the named faults.
+//
+// After a failure, or with -keep, the command keeps the directory that the first line of its output
+// names, with the servers' logs and data, the non-linearizable histories, and a recording for
+// 'raftarium check' or the web UI.
+//
+// # Embedded servers
+//
+// A second soak test kills, stops, partitions and replaces processes that embed the server, with a
+// state machine that stalls, hangs and reuses its buffers. It checks that the states are equal,
+// reads are not stale, every acknowledged command was applied once, and no refused one was. .ci/run
+// injects each kind of fault once. For a longer run, with the race detector in the servers:
+//
+//	go test -race -v -timeout 0 -run Embedded ./scripts/soak -embedded-for 10m
 package main

@@ -4,16 +4,16 @@ const (
 	releasedNames = "scripts/released/testdata/names/"
 	recordName    = "record its name: go test ./scripts/released -run NamesOf -args -add"
 	rewriteCLI    = "run: go test ./server/cmd/raftarium -args -rewrite"
+	formatTable   = "scripts/released/FORMATS.md"
 	commandLine   = "server/cmd/raftarium/*.go"
 	promisedFlags = "server/cmd/raftarium/testdata/promises.txt"
 )
 
-// formatRow returns the step that lists a new numbered format, such as a command, in the manual.
+// formatRow returns the step that lists a new numbered format, such as a command, in formatTable.
 // The numbers up to after need no row of their own.
 func formatRow(noun string, after int) step {
-	return step{files: "docs/compatibility.md", after: after, want: noun + `s? [^|]*\(NUMBER\b`,
-		do: "add a row with \"the " + noun + " `name` (NUMBER)\" to the formats in " +
-			"docs/compatibility.md"}
+	return step{files: formatTable, after: after, want: noun + `s? [^|]*\(NUMBER\b`,
+		do: "add a row with \"the " + noun + " `name` (NUMBER)\" to " + formatTable}
 }
 
 // usedTwice returns the step that a name occurs in files once more, besides its declaration.
@@ -58,7 +58,7 @@ var recipes = []recipe{
 	{"the note", "raft/note.go", `(?m)^\s*(Note\w+) +NoteKind = (\d+)`, []step{
 		{files: "raft/note.go", within: []string{"noteSpecs"}, want: `NAME:`,
 			except: []string{"NoteOther"}, do: "add its row to noteSpecs in raft/note.go"},
-		{files: "docs/compatibility.md", want: `notes? [^|]*\(NUMBER\b`, after: 46,
+		{files: formatTable, want: `notes? [^|]*\(NUMBER\b`, after: 46,
 			except: []string{"NoteOther"}, do: formatRow("note", 46).do},
 	}},
 

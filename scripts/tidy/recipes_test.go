@@ -1,8 +1,8 @@
 package tidy
 
-// This file finds forgotten steps of the recipes in CONTRIBUTING.md by searching the source. It has
-// the steps that the compiler and the packages' own tests cannot see, and those whose real tests are
-// too slow for 'make quick'. recipe_steps_test.go lists them.
+// This file finds forgotten steps of the recipes that CONTRIBUTING.md lists, by searching the source.
+// It has the steps that the compiler and the packages' own tests cannot see, and those whose real
+// tests are too slow for 'make quick'. recipe_steps_test.go lists them.
 
 import (
 	"os"
@@ -103,7 +103,7 @@ func TestNoStepOfARecipeIsMissing(t *testing.T) {
 			text := s.text(t)
 			for _, m := range additions {
 				if name, number := m[1], strings.Join(m[2:], ""); !s.isDone(text, name, number) {
-					t.Errorf("%s %s lacks a step of CONTRIBUTING.md: %s", r.what, name,
+					t.Errorf("%s %s lacks a step of its recipe (see CONTRIBUTING.md): %s", r.what, name,
 						strings.ReplaceAll(s.do, "NUMBER", number))
 				}
 			}

@@ -15,13 +15,12 @@ func TestEveryGitHubJobHasARunnerAndATimeLimit(t *testing.T) {
 		t.Fatalf("found no workflows: %v", err)
 	}
 	jobName := regexp.MustCompile(`(?m)^  [\w-]+:`)
-	for _, file := range append(files, "../../docs/lab.md") {
+	for _, file := range append(files, "../../docs/examples/grade-workflow.yaml") {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
 		_, jobs, _ := strings.Cut(string(text), "\njobs:\n")
-		jobs, _, _ = strings.Cut(jobs, "```")
 		if !jobName.MatchString(jobs) {
 			t.Errorf("%s has no jobs", file)
 		}

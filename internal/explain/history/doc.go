@@ -14,4 +14,36 @@
 //   - coverage.go: the period for which a server's evidence is complete
 //   - facts.go: the encoding of events in a recording
 //   - episode.go, episode_*.go: the episodes
+//
+// # Retention and rows
+//
+// A server persists its ring in the file named past. Up to 150 of the ring's slots are reserved for
+// elections, so other events are evicted first, including those that explain an election.
+// Repetitions within a minute share a row. Above about 1.5 requests a second, the requests of other
+// clients fold into one row.
+//
+// # The length of a failover
+//
+// Each server measures a failover on its own clock. It starts at the last time at which the old
+// leader committed or had nothing to commit, and ends with the first commit of the new term. The
+// row of a leader change is updated when evidence arrives late, as from a server that was paused.
+// It has one of these forms:
+//
+//   - "about 1.3 s": The true length is within 20 % or two heartbeat intervals of that. This needs
+//     steady writes.
+//   - "at least 1.1 s": There were few or no writes, so it is not known exactly when the leader
+//     stopped working.
+//   - "at most 220 ms": The failover was brief, or too few of the servers that measured it can be
+//     reached.
+//   - No length: No server measured it, because all of them restarted, or they run release 0.10 or
+//     another product.
+//
+// # Outages
+//
+// The report of one server that is cut off proves nothing. An outage must therefore be reported by
+// a majority of the voters, or by a leader before any successor was elected.
+//
+// To measure the time in which no server ran, each server writes the current time to the file named
+// alive once a second. Only an upper bound is known after a machine has crashed, or if the process
+// was killed on a system other than Linux.
 package history

@@ -34,4 +34,17 @@
 // They name a reason only if the event reports one. None is derived from Raft's rules, because a
 // run may have a rule switched off. What a source only invents to fill the state, such as the lab's
 // Saved events, is left out.
+//
+// # Why the diagram is not to scale
+//
+// The sequence diagram is in order, and not to scale. On a time axis, an election takes a few
+// milliseconds between waits that are a hundred times longer, which leaves no room for labels. The
+// Perfetto export has a scale. The diagram is SVG that Go writes, and is not drawn on the stage, so
+// that the web UI and the exports share one drawing and the browser does the scrolling. Its lines
+// are horizontal or vertical, because sloping arrows cannot avoid labels.
+//
+// The margin has the time of a row's first box or arrival; a lost message or a response may be
+// drawn at the time of its sending. A broadcast takes several rows if its arrivals are far apart,
+// or if something else happens between them. The web UI's panel holds about a hundred rows at a
+// time.
 package sequence

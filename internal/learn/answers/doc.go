@@ -83,4 +83,11 @@
 //
 // content/terms.txt defines Raft's terms and the simulator's settings; see Term. Each text that is
 // shown needs a record in static/features/languages/texts/ask.
+//
+// # Adding an answer
+//
+//  1. Write it as described above. An answer about messages, order or time needs a sequence
+//     diagram.
+//  2. Run 'go test ./internal/learn/answers', which reports failed claims, broken links and missing
+//     translations. Add -shots DIR to save the pictures, and check them.
 package answers

@@ -11,7 +11,7 @@ import (
 const TranslationsDir = "static/features/languages/texts"
 
 // Translations maps the code of a language and an English text to the translation. The English text
-// may have placeholders; see "Languages" in docs/teaching.md.
+// may have placeholders; see "Translation records" in static/EXTENDING.md.
 type Translations map[string]map[string]string
 
 var recordField = regexp.MustCompile(`^\s+([\w-]+): (.*)`)

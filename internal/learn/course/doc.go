@@ -78,4 +78,18 @@
 //
 // The exam's first step offers the tasks. Each task is a step with a goal, followed by its outcome.
 // static/features/course/exam.js names the tasks and leads from one to another.
+//
+// # Adding a step
+//
+//  1. Write it as described above, and add its ID to internal/learn/course/testdata/addresses.txt.
+//     IDs appear in URLs and must keep working.
+//  2. Translate it in course.txt or course-two.txt (see static/EXTENDING.md).
+//  3. Run 'go test ./internal/learn/course -short=false', which checks its claims, length, terms
+//     and pictures.
+//
+// # Recorded runs
+//
+// The course's recorded runs already contain the learner's commands. The requested command simply
+// continues the run, and any other starts a branch. Every step therefore has a fixed simulated
+// time, to which tests, URLs and pictures can refer.
 package course

@@ -3,7 +3,7 @@ module github.com/raftarium/raftarium/server/adapter/hashicorpraft
 go 1.26.0
 
 // Go ignores this line in programs that import the adapter. They get the version that is required
-// below, so it must be a published one: see "Make a release" in CONTRIBUTING.md.
+// below, so it must be a published one: see scripts/release/README.md.
 replace github.com/raftarium/raftarium => ../../..
 
 require (

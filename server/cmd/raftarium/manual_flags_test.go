@@ -11,9 +11,6 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// maxInlineFlags is how many flags of its own a command can have before they get a table.
-const maxInlineFlags = 6
-
 // flagRow is a flag as the manual shows it. defaultNote is empty if the default is the zero value.
 type flagRow struct{ syntax, usage, defaultNote string }
 
@@ -33,7 +30,7 @@ func sharedFlagSets(t *testing.T, root *cobra.Command) []sharedFlags {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all, rows := flagRowsOf(c), flagRows{}
+		all, rows := flagRowsOf(c.LocalFlags()), flagRows{}
 		for name := range strings.FieldsSeq(flagNames) {
 			rows[name] = all[name]
 			if rows[name].syntax == "" {
@@ -54,10 +51,10 @@ func sharedFlagSets(t *testing.T, root *cobra.Command) []sharedFlags {
 	}
 }
 
-// flagRowsOf returns a row for each flag in the help of a command.
-func flagRowsOf(c *cobra.Command) flagRows {
+// flagRowsOf returns a row for each flag that the help shows.
+func flagRowsOf(flags *pflag.FlagSet) flagRows {
 	rows := flagRows{}
-	c.Flags().VisitAll(func(f *pflag.Flag) {
+	flags.VisitAll(func(f *pflag.Flag) {
 		if f.Hidden || f.Name == "help" {
 			return
 		}
@@ -66,7 +63,7 @@ func flagRowsOf(c *cobra.Command) flagRows {
 		if f.Shorthand != "" {
 			flag = "-" + f.Shorthand + ", " + flag
 		}
-		row := flagRow{syntax: "`" + flag + "`", usage: usage}
+		row := flagRow{syntax: "`" + flag + "`", usage: escapeMarkdown(usage)}
 		value := f.DefValue
 		if strings.Trim(value, "0") != "" && value != "false" && value != "[]" {
 			row.defaultNote = " (default `" + value + "`)"
@@ -76,31 +73,12 @@ func flagRowsOf(c *cobra.Command) flagRows {
 	return rows
 }
 
-// markdown returns a line that lists the flags and their defaults, or a table if there are many.
-func (r flagRows) markdown() string {
+// table returns the rows as a table that is sorted by name, or "" if there are none.
+func (r flagRows) table() string {
 	if len(r) == 0 {
 		return ""
 	}
-	if len(r) > maxInlineFlags {
-		return r.table()
-	}
-	var flags []string
-	for _, name := range slices.Sorted(maps.Keys(r)) {
-		row := r[name]
-		note := row.defaultNote
-		for clause := range strings.SplitSeq(row.usage, "; ") {
-			if strings.Contains(clause, "by default") { // a default that is not a literal value
-				note = " (" + clause + ")"
-			}
-		}
-		flags = append(flags, row.syntax+note)
-	}
-	return "\nFlags: " + strings.Join(flags, ", ") + ".\n"
-}
-
-// table returns the rows as a table that is sorted by name.
-func (r flagRows) table() string {
-	table := "\n| flag | |\n|---|---|\n"
+	table := "\n| flag | meaning |\n|---|---|\n"
 	for _, name := range slices.Sorted(maps.Keys(r)) {
 		row := r[name]
 		table += fmt.Sprintf("| %s | %s%s |\n", strings.ReplaceAll(row.syntax, "|", `\|`),
@@ -138,7 +116,7 @@ func describeFlags(rows flagRows, sets []sharedFlags) string {
 		links = append(links, link)
 	}
 	if len(links) == 0 {
-		return own.markdown()
+		return own.table()
 	}
-	return own.markdown() + "\nShared flags: " + strings.Join(links, ", ") + ".\n"
+	return own.table() + "\nShared flags: " + strings.Join(links, ", ") + ".\n"
 }

@@ -14,39 +14,42 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
-// manual is the command-line documentation. Everything after the reference heading is generated
-// from the commands.
+// The pages of the manual about the command line. The reference is generated from the commands.
 const (
-	manual    = "../../../docs/command-line.md"
-	reference = "\n## Commands\n"
+	conventionsPage = "../../../docs/command-line.md"
+	referencePage   = "../../../docs/commands.md"
+	regenerate      = "go test ./server/cmd/raftarium -run TheManualSays -args -rewrite"
 )
 
-// TestTheManualSaysWhatTheProgramDoes checks that docs/command-line.md matches the commands, flags
-// and exit statuses. Run it with -rewrite to regenerate the reference section.
-func TestTheManualSaysWhatTheProgramDoes(t *testing.T) {
-	b, err := os.ReadFile(manual)
+func TestTheManualExplainsEveryExitStatus(t *testing.T) {
+	page, err := os.ReadFile(conventionsPage)
 	if err != nil {
 		t.Fatal(err)
 	}
-	byHand, written, ok := strings.Cut(string(b), reference)
-	if !ok {
-		t.Fatalf("%s has no part %q", manual, strings.TrimSpace(reference))
-	}
 	for status := range exit.Undecided + 1 {
-		if !strings.Contains(byHand, fmt.Sprintf("\n| %d | ", status)) {
-			t.Errorf("%s does not explain exit status %d", manual, status)
+		if !strings.Contains(string(page), fmt.Sprintf("\n| %d | ", status)) {
+			t.Errorf("%s does not explain exit status %d", conventionsPage, status)
 		}
 	}
-	now := describeProgram(t)
-	if now == written {
-		return
+}
+
+// TestTheManualSaysWhatTheProgramDoes checks that docs/commands.md matches the commands and their
+// flags. Run it with -rewrite to regenerate the page.
+func TestTheManualSaysWhatTheProgramDoes(t *testing.T) {
+	want := describeProgram(t)
+	if *rewrite {
+		if err := os.WriteFile(referencePage, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
 	}
-	if !*rewrite {
-		t.Fatalf("%s differs from what the program says of itself; write it anew with\n"+
-			"  go test ./server/cmd/raftarium -run %s -args -rewrite", manual, t.Name())
-	}
-	if err := os.WriteFile(manual, []byte(byHand+reference+now), 0o644); err != nil {
+
+	got, err := os.ReadFile(referencePage)
+	if err != nil {
 		t.Fatal(err)
+	}
+	if string(got) != want {
+		t.Errorf("%s differs from the program's help; regenerate it with\n  %s",
+			referencePage, regenerate)
 	}
 }
 
@@ -61,41 +64,13 @@ func TestNoHelpCallsAServerANode(t *testing.T) {
 	})
 }
 
-// describeProgram returns the generated part of the manual: the commands, then the shared flags.
-func describeProgram(t *testing.T) string {
-	root := command()
-	shared := sharedFlagSets(t, root)
-	var out strings.Builder
-	for _, g := range root.Groups() {
-		fmt.Fprintf(&out, "\n### %s\n", strings.TrimSuffix(g.Title, ":"))
-		for _, c := range root.Commands() {
-			if c.GroupID == g.ID {
-				describeCommand(&out, c, shared)
-			}
+func TestNoHelpCallsTheWebUIThePage(t *testing.T) {
+	thePage := regexp.MustCompile(`(?i)\b(the|this|its)\s+page\b`)
+	eachCommand(command(), func(cmd *cobra.Command) {
+		if found := thePage.FindString(cmd.Short + "\n" + cmd.Long + "\n" + cmd.UsageString()); found != "" {
+			t.Errorf(`%s: write "the web UI" instead of %q`, cmd.CommandPath(), found)
 		}
-	}
-	out.WriteString("\n## Shared flags\n\n" +
-		"If a command lists one of these flags itself, see its help for the meaning.\n")
-	for _, set := range shared {
-		fmt.Fprintf(&out, "\n### %s flags\n%s", set.title, set.rows.table())
-	}
-	return out.String()
-}
-
-// describeCommand writes the arguments, summary and flags of a command and its subcommands as
-// Markdown. Long descriptions and examples are only in the program's help.
-func describeCommand(out *strings.Builder, c *cobra.Command, shared []sharedFlags) {
-	if c.HasSubCommands() && c.Name() != "completion" {
-		for _, sub := range c.Commands() {
-			describeCommand(out, sub, shared)
-		}
-		return
-	}
-	fmt.Fprintf(out, "\n#### %s\n\n", strings.TrimPrefix(c.CommandPath(), "raftarium "))
-	if _, arguments, ok := strings.Cut(c.Use, " "); ok {
-		fmt.Fprintf(out, "`%s %s`\n\n", c.CommandPath(), arguments)
-	}
-	fmt.Fprintf(out, "%s.\n%s", c.Short, describeFlags(flagRowsOf(c), shared))
+	})
 }
 
 // TestExamplesCanBeTyped parses each example of the help texts.

@@ -1,5 +1,5 @@
 // Package opsearch searches the sequences of an operator's actions for one that breaks a cluster.
-// It is used only by its tests; docs/testing.md has the commands.
+// It is used only by its tests.
 //
 // A simulated server runs the real core, host, founders.Gate and groupsync (members.go). Its disk
 // and its connections are modelled (replica.go, cluster.go), and so are the rules of releases 0.6
@@ -22,4 +22,19 @@
 //   - Reversible: every release starts on the directory with unchanged flags.
 //
 // A run that leaves the failure model ends with the name of the model's entry (history.go).
+//
+// # Running the search
+//
+// A move starts, stops, isolates, wipes, adds, removes, upgrades or downgrades a server. After a
+// change to founders, groupsync or elections, run all sequences of three moves from each initial
+// state, and random sequences of up to 20 moves:
+//
+//	go test ./server/internal/opsearch -v -timeout 1h -run Short -depth 3
+//	go test ./server/internal/opsearch -v -timeout 1h -run Random -duration 20m
+//
+// A failure prints a minimal sequence of moves. With -v, the search counts the runs that each entry
+// of the failure model excludes.
+//
+// The search does not cover the memory store, copied directories, quiescent groups, or servers with
+// different kinds of state machine.
 package opsearch

@@ -12,7 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/mismatch"
 )
 
-// The entries of "Failures that are not tolerated" in docs/failure-model.md.
+// The entries of "Failures that are not tolerated" in docs/failure-model.md and
+// docs/older-releases.md.
 const (
 	allCopiesLost  = "Every server that stored a write loses it"
 	noContact      = "lose their data, and no current member contacts"

@@ -26,7 +26,7 @@ func (c *cluster) applyRemedy() bool {
 	return c.restoreFromLearner() || c.restartWaiting() || c.restartAfterOldLearner()
 }
 
-// restartAfterOldLearner follows the advice of docs/compatibility.md for a group in which all
+// restartAfterOldLearner follows the advice of docs/older-releases.md for a group in which all
 // voters have lost their data. A learner of release 0.7 or earlier then becomes the leader, but may
 // step down before the voters have recovered. The function restarts the members that are still in
 // doubt, and reports whether there were any.

@@ -161,16 +161,22 @@ func TestRareSequencesKeepTheProperties(t *testing.T) {
 }
 
 func TestEveryExclusionIsAnEntryOfTheFailureModel(t *testing.T) {
-	text, err := os.ReadFile("../../../docs/failure-model.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(strings.Join(strings.Fields(string(text)), " "), "are not tolerated")
-	section, _, _ = strings.Cut(section, "## ")
-	for _, entry := range []string{allCopiesLost, noContact, halfLost, secondCluster, wrongList,
-		earlierRelease, olderGroups} {
-		if !strings.Contains(section, entry) {
-			t.Errorf("the failure model lacks the entry %q", entry)
+	for page, entries := range map[string][]string{
+		"docs/failure-model.md":  {allCopiesLost, noContact, halfLost, secondCluster},
+		"docs/older-releases.md": {wrongList, earlierRelease, olderGroups},
+	} {
+		text, err := os.ReadFile("../../../" + page)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		oneLine := strings.Join(strings.Fields(string(text)), " ")
+		_, section, _ := strings.Cut(oneLine, "# Failures that are not tolerated")
+		section, _, _ = strings.Cut(section, "## ")
+		for _, entry := range entries {
+			if !strings.Contains(section, entry) {
+				t.Errorf("%s lacks the entry %q", page, entry)
+			}
 		}
 	}
 }

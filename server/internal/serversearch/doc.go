@@ -31,7 +31,8 @@
 //
 // With Options.FullDisks, a seed instead limits the disks' capacity (space.go). Clients grow,
 // overwrite and delete data, while servers are slow or down, and other programs fill their disks.
-// "The limit" is the formula in docs/data.md, and these properties must hold (space_checks.go):
+// "The limit" is the formula in docs/disk-space.md, and these properties must hold
+// (space_checks.go):
 //
 //   - Safe. No acknowledged write is lost, and no server stops.
 //   - Writes go on. While a majority is within the limit, no write is refused for space, and only a
@@ -48,4 +49,19 @@
 //
 // Virtual time stops while a goroutine waits for a sync.Mutex. A mutex that is held across network
 // I/O or an fsync of the store must therefore be a chanlock.Mutex.
+//
+// # Running the search
+//
+// Clients write, read, watch and lock, while the operator injects faults, unmounts volumes, takes
+// backups and changes the members. .ci/run runs 12 seeds of TestSearch, and 40 of
+// TestSearchWithFullDisks, which takes the same flags. The first command below searches for longer,
+// on one processor. The second plants 13 bugs, one at a time, which the search must find within 200
+// seeds.
+//
+//	go test ./server/cmd/raftarium -v -timeout 0 -run '^TestSearch$' \
+//		-search.seed 1000 -search.duration 1h
+//	go test ./server/internal/serversearch -v -timeout 0 -run Planted -planted
+//
+// The search does not cover older releases, corrupted disks, clock faults, lease reads, or the
+// flags and signals of 'raftarium serve'.
 package serversearch

@@ -1,6 +1,6 @@
 package serversearch
 
-// This file checks the promises that docs/data.md makes about disk space. It computes the limit
+// This file checks the promises that docs/disk-space.md makes. It computes the limit
 // from what the clients have written, and not from the servers' own accounting.
 
 import (
@@ -218,9 +218,9 @@ func (s *spaceRun) checkCaughtUp(n *node, goal map[string]raft.Index) {
 	})
 }
 
-// excludeIfOverfilled excludes the run if the exception in docs/data.md for uncommitted writes
-// applies: a server was beyond the limit, leaders of several groups had more space than it, and its
-// files now leave no space for a snapshot.
+// excludeIfOverfilled excludes the run if the exception in docs/disk-space.md for uncommitted
+// writes applies: a server was beyond the limit, leaders of several groups had more space than it,
+// and its files now leave no space for a snapshot.
 func (s *spaceRun) excludeIfOverfilled(nodes ...*node) {
 	largest := 0
 	for _, g := range s.data {

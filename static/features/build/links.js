@@ -1,5 +1,5 @@
 // Links that carry a solution or a failing run. The code is in the URL's fragment, which browsers
-// do not send to servers. docs/compatibility.md describes the format.
+// do not send to servers. static/testdata/work/README.md describes the format.
 
 import { isLevelId, isTooLarge, MAX_CODE_BYTES, parseObject } from "./work-limits.js";
 

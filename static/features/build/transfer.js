@@ -1,5 +1,5 @@
 // Moves work between the browser and files: one Raft as a .js file, or all work as JSON.
-// docs/compatibility.md describes the JSON format.
+// static/testdata/work/README.md describes the JSON format.
 
 import { saveFile } from "../files/save-file.js";
 import { decodeFile } from "./decode-file.js";

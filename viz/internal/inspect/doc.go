@@ -15,4 +15,9 @@
 //   - checklist.go: combining recorded results with values
 //   - votes.go, appends.go, snapshots.go: the checks for each kind of message
 //   - server.go, entry.go: the reports about a server and an entry
+//
+// # Adding a field or a check
+//
+// Add it to this package, and translate it in inspect.txt (see static/EXTENDING.md). Take a check's
+// result from the notes that the core has recorded (h.noted), instead of computing it again.
 package inspect

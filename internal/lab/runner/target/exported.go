@@ -19,7 +19,8 @@ const exportFormat, exportVersion = "raftarium-work", 1
 
 var exportMarker = regexp.MustCompile(`"format"\s*:\s*"` + exportFormat + `"`)
 
-// exportedWork has the fields of an exported file that the lab needs; see docs/compatibility.md.
+// exportedWork has the fields of an exported file that the lab needs. The format is described in
+// static/testdata/work/README.md.
 type exportedWork struct {
 	Format  string            `json:"format"`
 	Version float64           `json:"version"`

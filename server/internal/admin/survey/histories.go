@@ -6,6 +6,19 @@ package survey
 // or removed. Servers are therefore compared only with a confirmed leader: one whose term is also
 // the term of a quorum of its voters. In one history, no leader of a later term was elected before
 // those voters reported, and the confirmed leader has every entry that was committed until then.
+//
+// A group is split if it shows one of these:
+//
+//   - Two servers with data, members or not, refuse each other because of their initial voters or
+//     their state machine.
+//   - Two servers lead in the same term.
+//   - Two logs differ in entries that both servers have committed, or differ although they end in
+//     the same term.
+//   - Another server contradicts a confirmed leader. It leads in a later term, has committed
+//     different voters at the same index, or has entries that the leader lacks although Raft
+//     guarantees that it has them.
+//
+// A removed server that still runs is not a second history.
 
 import (
 	"errors"

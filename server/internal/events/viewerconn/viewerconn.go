@@ -1,5 +1,12 @@
 // Package viewerconn reads and validates the frames that a viewer sends to /v1/watch. The hub and
 // the relay of 'raftarium attach' share it.
+//
+// The route GET /v1/watch takes two parameters:
+//
+//   - With aside, it also sends JSON text frames with the recent event history and the servers'
+//     metrics.
+//   - Its periodic key frames, which are full states, repeat up to 1 MiB of the newest log entries.
+//     With lean, it omits those entries, for readers that remember them.
 package viewerconn
 
 import (

@@ -63,4 +63,17 @@
 // gone for good, an operator ends it as View.Mismatches says. Unknown initial voters match any
 // others, and so does a peer of release 0.6, which announces no record. Servers that refuse each
 // other stay connected, so that both can name both sides.
+//
+// # The inventory
+//
+// Each server keeps an inventory of the groups that have had data, and merges those of its peers,
+// even for groups that it does not run. A group in the inventory waits for its data. A group in the
+// catalog starts only with the voters that the catalog names. Any other group counts as new only if
+// the inventory is complete.
+//
+// An inventory is complete if it was started by a server that has seen every group. That server
+// must have been an initial voter that was still a voter and still had its original disk.
+//
+// The inventory is gossiped, and not logged, because a ledger or a custom machine has no place for
+// it in the log, and earlier releases could not read a new kind of entry.
 package founders
