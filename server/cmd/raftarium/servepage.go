@@ -27,8 +27,8 @@ Otherwise, with the address of this server, and with the files that its clients 
 
     raftarium attach HOST:PORT --token-file FILE --tls-ca FILE
 
-Add --allow-control to write and read from the page. Cutting links also needs --allow-faults on the
-servers.
+Add --allow-control to write and read from the web UI. Cutting links also needs --allow-faults on
+the servers.
 `
 
 // serveRoot responds to browsers with rootText. Other clients get 404.
