@@ -18,7 +18,7 @@ help: ## List these targets.
 # Go 1.21 and later fetch the version that go.mod names. Older ones, like that of Debian 12, cannot
 # even read the file.
 need-go:
-	@$(GO) list -m >/dev/null || { echo "Raftarium needs Go 1.26: install it from https://go.dev/dl" \
+	@$(GO) list -m >/dev/null || { echo "Raftarium needs Go 1.27: install it from https://go.dev/dl" \
 		"and add its bin directory to PATH" >&2; exit 1; }
 
 run build page dev-page site test check quick e2e: need-go

@@ -12,7 +12,7 @@ cd -P "$(dirname "$0")/.."
 base=aa2e095f984d5d19c85125181560987aabdf0c6e
 moved=ce079340d2cc4252e78dfb421e7b1881a6dd193e
 staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
-npm=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.15.0 typescript@7.1.2 @types/node@20.19.0)
+npm=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0 typescript@7.1.2 @types/node@26.6.13)
 PATH=$PWD/bin/tools/bin:$PATH
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftarium/lint
@@ -120,8 +120,8 @@ lint_js() {
 	local files
 	files=$(added 'static/*.js')
 	[ -n "$files" ] || return 0
-	if ! node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null; then
-		skipped "the linters of the page's modules: ESLint needs Node.js 20 or later"
+	if ! node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; then
+		skipped "the linters of the page's modules: they need Node.js 26 or later"
 		return 0
 	fi
 	if [ "$(cat "$tools/installed" 2>/dev/null)" != "${npm[*]}" ]; then

@@ -24,7 +24,7 @@ have() {
 	mypy) mypy --version | cut -d' ' -f2 | at_least 1.15 ;;
 	python3) python3 --version | cut -d' ' -f2 | at_least 3.8 ;;
 	ruff) ruff --version | cut -d' ' -f2 | at_least 0.9 ;;
-	node) node --version | at_least 20 ;;
+	node) node --version | at_least 26 ;;
 	*) command -v "$1" ;;
 	esac >/dev/null 2>&1
 }
@@ -79,7 +79,7 @@ from_conda() {
 		compose) names+=(docker-compose) ;;
 		kubectl) names+=(kubernetes-client) ;;
 		mypy) names+=('mypy=2.3') ;;
-		node) names+=('nodejs>=20') ;;
+		node) names+=('nodejs>=26') ;;
 		ruff) names+=('ruff=0.16') ;;
 		esac
 	done

@@ -8,7 +8,7 @@ cd "$(dirname "$0")/.."
 # go command downloads it if necessary. Update it with each Go security release. A toolchain line
 # in go.mod would break offline builds with any other patch release, and 'go install' of a version
 # ignores it.
-version=go1.27.3
+version=go1.27.5
 
 for tool in go git npm; do
 	if ! command -v "$tool" >/dev/null; then

@@ -1,4 +1,4 @@
-# Runs .ci/run on Linux with Go 1.26, and 'make test' with Go 1.27 and on macOS.
+# Runs .ci/run on Debian, and 'make test' on Ubuntu and macOS.
 name: Check
 
 on:
@@ -20,7 +20,7 @@ jobs:
     # scripts/prerequisites.sh installs Debian's packages if it runs as root. Some tests create network
     # and mount namespaces, which an unprivileged container forbids.
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init --shm-size=1g
     steps:
       - uses: actions/checkout@v6
@@ -44,16 +44,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { os: ubuntu-latest, go: "1.27" }
-          - { os: macos-latest, go: "1.26" }
-          - { os: macos-latest, go: "1.27" }
+        os: [ubuntu-latest, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
-          go-version: ${{ matrix.go }}
+          go-version: "1.27"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       - run: make test
       - run: make test FULL=1

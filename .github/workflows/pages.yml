@@ -25,10 +25,10 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
       - uses: actions/setup-node@v6 # for the code editor
         with:
-          node-version: "24"
+          node-version: "26"
       - id: pages
         uses: actions/configure-pages@v6
       - run: make site URL="$BASE_URL/"

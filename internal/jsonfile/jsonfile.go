@@ -21,7 +21,7 @@ func UnmarshalStrict(text []byte, v any) error {
 	if err := Unmarshal(text, new(json.RawMessage)); err != nil {
 		return err
 	}
-	// A Decoder's offsets include leading white space in Go 1.26, but not in Go 1.27.
+	// A Decoder's offsets include leading white space only with GOEXPERIMENT=nojsonv2.
 	value := bytes.TrimLeft(text, " \t\r\n")
 	dec := json.NewDecoder(bytes.NewReader(value))
 	dec.DisallowUnknownFields()

@@ -72,17 +72,17 @@ func HeadlessChromium() string {
 	return cmp.Or(find("chromium-headless-shell", "chrome-headless-shell"), Chromium())
 }
 
-// Node returns the path of Node.js, and skips the test unless that is version 20 or later.
+// Node returns the path of Node.js, and skips the test unless that is version 26 or later.
 func Node(t testing.TB) string {
 	t.Helper()
 	if !hasNode() {
-		Missing(t, "Node.js 20 or later")
+		Missing(t, "Node.js 26 or later")
 	}
 	return find("node")
 }
 
 var hasNode = sync.OnceValue(func() bool {
-	const script = "process.exit(+(parseInt(process.versions.node) < 20))"
+	const script = "process.exit(+(parseInt(process.versions.node) < 26))"
 	return exec.Command("node", "-e", script).Run() == nil
 })
 

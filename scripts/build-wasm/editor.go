@@ -31,7 +31,7 @@ func writeCodeMirror(o options, dist string) (p Program, notice string, err erro
 	if err != nil {
 		remedy := "Check that npm works and can reach its registry"
 		if errors.Is(err, codemirror.ErrNoNPM) {
-			remedy = "Install Node.js 18 or later with npm"
+			remedy = "Install Node.js 26 or later with npm"
 		}
 		if o.site != "" {
 			return Program{}, "", fmt.Errorf("the site and releases need the CodeMirror editor, "+

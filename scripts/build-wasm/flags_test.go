@@ -19,7 +19,7 @@ func TestVetAndLintUseTheCompilerFlagsOfTheBuild(t *testing.T) {
 
 func TestOnlyGo127IsAskedForThePreviousJSON(t *testing.T) {
 	t.Setenv("GOEXPERIMENT", "nogreenteagc")
-	for version, want := range map[string]string{"go1.26.8": "", "go1.28.0": "",
+	for version, want := range map[string]string{"go1.28.0": "",
 		"go1.27.3": "nojsonv2,nogreenteagc", "go1.27rc1": "nojsonv2,nogreenteagc"} {
 		_, got, _ := strings.Cut(strings.Join(wasmEnv(version), " "), "GOEXPERIMENT=")
 		if got != want {

@@ -37,7 +37,7 @@ var pcHeader = []byte{0xf1, 0xff, 0xff, 0xff, 0, 0, 1, 8}
 // partMore holds the releases of Go whose tables are known here, and where each has the tables of
 // pointers in its list of a program's parts. Before the next release is added, compare package
 // runtime (symtab.go) of both, and run the tests with it.
-var partMore = map[string]int{"go1.26": 320, "go1.27": 344}
+var partMore = map[string]int{"go1.27": 344}
 
 // withoutPlaces returns a program of a version of Go without its line tables. The error says what
 // in it is not known here.

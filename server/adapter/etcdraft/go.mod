@@ -1,6 +1,6 @@
 module github.com/raftarium/raftarium/server/adapter/etcdraft
 
-go 1.26.0
+go 1.27.0
 
 // Go ignores this line in programs that import the adapter. They get the version that is required
 // below, so it must be a published one: see scripts/release/README.md.
@@ -13,5 +13,5 @@ require (
 
 require (
 	github.com/coder/websocket v1.8.17 // indirect
-	google.golang.org/protobuf v1.36.11 // indirect
+	google.golang.org/protobuf v1.36.12 // indirect
 )

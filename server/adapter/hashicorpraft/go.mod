@@ -1,13 +1,13 @@
 module github.com/raftarium/raftarium/server/adapter/hashicorpraft
 
-go 1.26.0
+go 1.27.0
 
 // Go ignores this line in programs that import the adapter. They get the version that is required
 // below, so it must be a published one: see scripts/release/README.md.
 replace github.com/raftarium/raftarium => ../../..
 
 require (
-	github.com/hashicorp/go-hclog v1.6.2
+	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/raft v1.7.3
 	github.com/raftarium/raftarium v0.0.0-20261225055621-ce079340d2cc
 )
@@ -22,5 +22,5 @@ require (
 	github.com/hashicorp/golang-lru v0.5.0 // indirect
 	github.com/mattn/go-colorable v0.1.12 // indirect
 	github.com/mattn/go-isatty v0.0.14 // indirect
-	golang.org/x/sys v0.49.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 )

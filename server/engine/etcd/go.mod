@@ -1,6 +1,6 @@
 module github.com/raftarium/raftarium/server/engine/etcd
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/raftarium/raftarium => ../../..
 
@@ -12,5 +12,5 @@ require (
 require (
 	github.com/gogo/protobuf v1.3.2 // indirect
 	github.com/golang/protobuf v1.5.4 // indirect
-	google.golang.org/protobuf v1.36.11 // indirect
+	google.golang.org/protobuf v1.36.12 // indirect
 )
