@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -174,6 +175,17 @@ func TestNamesThatGoVerifiesAreIssuedAndRenewedWithAWarning(t *testing.T) {
 	out := mustCall(t, "certs", t.TempDir(), "db1,my_db,*.db.example,10.0.0.1,fd00::1")
 	if strings.Contains(out, "warning") {
 		t.Errorf("ordinary names cause a warning:\n%s", out)
+	}
+}
+
+func TestAnAddressWithAZoneIsIssuedAsAnAddressAndAsAName(t *testing.T) {
+	t.Chdir(t.TempDir())
+	mustCall(t, "certs", ".", "db,fe80::1%eth0")
+
+	leaf := leafAt(t, "db")
+	noError(t, leaf.VerifyHostname("fe80::1"))
+	if !slices.Contains(leaf.DNSNames, "fe80::1%eth0") {
+		t.Errorf("clients built with Go 1.26 need the name with its zone; got %q", leaf.DNSNames)
 	}
 }
 

@@ -78,7 +78,8 @@ func Warning(name string) string {
 	case net.ParseIP(name) != nil:
 		return ""
 	case strings.Contains(name, "%"):
-		return "it has an IPv6 zone; also list the address without the % and what follows it"
+		return "it has an IPv6 zone, which is valid only on one machine; leave out the % and " +
+			"what follows it"
 	case wildcard && (!strings.Contains(domain, ".") || strings.Contains(domain, "_")):
 		return "OpenSSL accepts * only as the first of three or more labels without " +
 			"underscores, as in '*.db.example'"

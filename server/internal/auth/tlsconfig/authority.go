@@ -9,7 +9,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -139,9 +139,14 @@ func (a *Authority) Issue(dir string, hosts []string, valid time.Duration) (stri
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
 	for _, host := range all {
-		if ip := net.ParseIP(host); ip != nil {
-			template.IPAddresses = append(template.IPAddresses, ip)
-		} else {
+		addr, err := netip.ParseAddr(host)
+		if err == nil {
+			template.IPAddresses = append(template.IPAddresses, addr.AsSlice())
+		}
+
+		// An IPv6 address with a zone is listed in both forms. Go 1.27 verifies it as an address
+		// without its zone, but clients that were built with an earlier Go verify it as a name.
+		if err != nil || addr.Zone() != "" {
 			template.DNSNames = append(template.DNSNames, host)
 		}
 	}
