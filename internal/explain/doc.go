@@ -27,4 +27,24 @@
 //
 // These packages are deterministic, like those under raft/. The property checks (raft/check) and
 // the lab's judge do not use them, so that a bug here cannot hide a violation.
+//
+// # Live clusters
+//
+// On a live cluster, nothing announces a fault to the web UI. Instead, each server measures its own
+// process, disk and links (internal/explain/observation), and streams a report of the results. The
+// assessment derives conditions, such as a slow disk, from those reports. Nothing in Raft depends
+// on the reports or the conditions. internal/explain/condition declares each kind of condition
+// once. For etcd, attach writes the same reports from the members' metrics
+// (server/internal/foreign/etcd/inference). Some faults match no condition. The web UI therefore
+// reports that a cluster is healthy or can tolerate a fault only if it has positive evidence of
+// that. It detects outages from the absence of commits.
+//
+// Each server also keeps a history of its important events, with its measurements of failovers and
+// conditions. The hub merges these histories, and the web UI groups their events into episodes
+// (internal/explain/history).
+//
+// # What is not a statement
+//
+// Sentences about a past event or episode, the checks of Inspect and the notes of the sequence
+// diagram are not statements.
 package explain
