@@ -212,7 +212,6 @@ func unknownFlag(cmd *cobra.Command, e *pflag.NotExistError) error {
 // whyInvalid describes the valid values of a flag whose value could not be parsed.
 func whyInvalid(e *pflag.InvalidValueError) string {
 	value := strings.TrimSpace(e.GetValue())
-	tooLarge := errors.Is(e, strconv.ErrRange)
 	switch kind := e.GetFlag().Value.Type(); {
 	case kind == "bool" && e.GetFlag().Name == "prefix":
 		return "takes no value after =; write --prefix " + humanize.Shell(e.GetValue())
@@ -222,7 +221,7 @@ func whyInvalid(e *pflag.InvalidValueError) string {
 		return fmt.Sprintf("needs a unit, as %[1]sms, %[1]ss, %[1]sm or %[1]sh", value)
 	case kind == "duration":
 		return "must be a number with a unit (ms, s, m, h or d), as 500ms, 5s or 1h30m"
-	case strings.Contains(kind, "int") && tooLarge:
+	case strings.Contains(kind, "int") && isOutOfRange(kind, e.GetValue()):
 		return "the number is out of range"
 	case strings.HasPrefix(kind, "uint") && strings.HasPrefix(value, "-"):
 		return "must not be negative"
@@ -232,4 +231,14 @@ func whyInvalid(e *pflag.InvalidValueError) string {
 		return "must be a whole number, as 5"
 	}
 	return e.Unwrap().Error()
+}
+
+// isOutOfRange reports whether a value that an integer flag has rejected is well formed, and so
+// must be too large or too small for the flag's kind. pflag's error does not distinguish the cases.
+func isOutOfRange(kind, value string) bool {
+	_, err := strconv.ParseInt(value, 0, 64)
+	if strings.HasPrefix(kind, "uint") {
+		_, err = strconv.ParseUint(value, 0, 64)
+	}
+	return err == nil || errors.Is(err, strconv.ErrRange)
 }
