@@ -70,7 +70,7 @@
 //
 // The lab limits a program by counting its work, not by elapsed time. A busy loop therefore stops
 // at the same instruction on every machine. Cancelling wazero through a context would depend on a
-// real timer, and would leave the compiled code on every loop iteration.
+// real timer, and would exit from the compiled code to Go on every loop iteration.
 //
 // Recording does not change a run. A program is always built with line markers, and records a
 // step.Trace only in a replay. In a Go program a marker calls the host, which reads the variables
@@ -91,9 +91,9 @@
 //  3. List a mutant that triggers the check in internal/lab/reference/bugs.go. 'make bench-lab'
 //     shows whether the lab finds that bug, and whether it wrongly fails a correct program.
 //
-// A fault script, which the code calls a *trap*, injects a planned series of faults. Write it as a
-// function in one of the files internal/lab/traps_*.go, and add its row to laterTraps in
-// internal/lab/traps.go. Adding it to another list would change which fault scripts the first 150
-// seeds of a level run, and shared links contain those seeds. This avoids needless changes, but is
-// no guarantee that a seed keeps its run.
+// A fault script injects a planned series of faults. Write it as a function in one of the files
+// internal/lab/traps_*.go, and add its row to laterTraps in internal/lab/traps.go. Adding it to
+// another list would change which fault scripts the first 150 seeds of a level run, and shared
+// links contain those seeds. Using laterTraps avoids that, but does not guarantee that a seed keeps
+// its run.
 package lab

@@ -72,10 +72,11 @@
 // The board uses the visitor's names, indexes and terms, but the simulation numbers all three from
 // 1.
 //
-//   - After Play from here, or any other change to the run, the card lists the differences.
-//   - During Watch how, the side panels use the visitor's names. They are hidden if the indexes or
-//     terms differ.
+//   - After "Play from here", or any other change to the run, the board's card lists how the two
+//     numberings differ.
+//   - During "Watch how", the side panels use the visitor's names. They are hidden if the indexes
+//     or terms differ.
 //   - Inspect uses the visitor's names, and the card lists the other differences.
 //   - Explore, after the visitor has left the board, uses the simulation's numbers and lists no
-//     differences. So do the parameters inspect and watch of a link.
+//     differences. A link's parameters "inspect" and "watch" also use the simulation's numbers.
 package learn

@@ -9,8 +9,8 @@
 //
 // # What a server does after the deletion
 //
-//   - It appends writes and votes to the deleted segment, and starts no new one. Once that segment
-//     reaches 3 GiB, a write stops the server if the directory is missing.
+//   - It appends writes and votes to the deleted segment, and starts a new one only at 3 GiB. If
+//     the directory is missing then, the server stops.
 //   - If it cannot create a snapshot, it logs a warning and retries. The log is then not compacted.
 //   - A backup reads the state machine from memory. A ledger is read from the deleted segments,
 //     which the server keeps memory-mapped. That needs a 64-bit system with an unlimited address
@@ -24,11 +24,11 @@
 //
 // # What is not detected
 //
-// A deletion is detected if the segment that is being written had a hard link when it was opened,
-// and now has none. That misses a renamed directory, a segment that has another hard link, the
-// deletion of older segments or snapshots alone, and any deletion in a custom store. A file system
-// can also hide a deletion, as NFS does by renaming open files. In those cases, the server stops
-// when it fails to create a segment or a snapshot. Windows refuses to delete an open segment.
+// A deletion is detected if the link count of the segment that is being written was above 0 when it
+// was opened, and is now 0. That misses a renamed directory, a segment that has another hard link,
+// the deletion of older segments or snapshots alone, and any deletion in a custom store. A file
+// system can also hide a deletion, as NFS does by renaming open files. In those cases, the server
+// stops when it fails to create a segment or a snapshot. Windows refuses to delete an open segment.
 package logwatch
 
 import (

@@ -9,11 +9,11 @@
 //
 // # The injected bugs
 //
-// Of the bugs that docs/benchmarks.md counts, the lab finds 41 of 43 from the museum, and five that
-// are common among students. It misses two that only delay progress: old-term-unanswered and
-// time-out-by-success. The museum's other 32 bugs are not counted. Figure 2 of the paper allows two
-// of them. The rest need what the lab lacks: membership changes (15), disk faults (8), leases (4),
-// quiescence (2) or leadership transfer (1).
+// docs/benchmarks.md counts 43 bugs from the museum (raft/mutant), and five that are common among
+// students. The lab finds all but two of the museum's, which only delay progress:
+// old-term-unanswered and time-out-by-success. The museum's other 32 bugs are not counted. Figure 2
+// of the paper allows two of them. The rest need what the lab lacks: membership changes (15), disk
+// faults (8), leases (4), quiescence (2) or leadership transfer (1).
 package main
 
 import (

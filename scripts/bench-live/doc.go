@@ -97,7 +97,7 @@
 // returns, and the CPU time and bytes read until the write. The bytes exclude bbolt's memory map.
 // Otherwise both libraries keep their default timeouts, batch limits and snapshot intervals.
 //
-// Raftarium's defaults include snapshots. hashicorp/raft is tuned with BatchApplyCh and, as in
+// Raftarium therefore takes snapshots. The only tuning of hashicorp/raft is BatchApplyCh and, as in
 // Consul, a log cache of 512 entries. raft-wal uses its defaults, and raft-boltdb uses
 // NoFreelistSync.
 //

@@ -23,8 +23,8 @@ func documents() []string {
 	return append(root, manual...)
 }
 
-// packageDocuments returns the Markdown files and doc.go files beside the code to which a document
-// links, such as the recipes that CONTRIBUTING.md lists.
+// packageDocuments returns the Markdown files and doc.go files outside the manual that the manual
+// links to, such as the recipes that CONTRIBUTING.md lists.
 func packageDocuments(t *testing.T) []string {
 	t.Helper()
 	manual := documents()

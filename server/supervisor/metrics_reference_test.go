@@ -38,7 +38,7 @@ const (
 		"or the followers' lag on a server that is not the leader.\n"
 	supervisorHead = "\n## Metrics of `raftarium run`\n\n" +
 		"`run` combines the metrics of its servers, with the label `node` for the server's name. " +
-		"It adds these, and with\n`--tls-cert` the expiry of that certificate:\n"
+		"With `--tls-cert`, it\nreports that certificate's expiry. It also adds the following metrics:\n"
 )
 
 func TestTheReferenceOfMetricsIsCurrent(t *testing.T) {
@@ -61,7 +61,7 @@ func TestTheReferenceOfMetricsIsCurrent(t *testing.T) {
 	}
 }
 
-// The tests of scripts/released compare this list with the metrics of real servers.
+// The tests of scripts/released compare metrics.txt with the metrics of real servers.
 func TestTheReferenceHasEveryMetricOfRealServers(t *testing.T) {
 	recorded, err := os.ReadFile("../../scripts/released/testdata/names/metrics.txt")
 	if err != nil {

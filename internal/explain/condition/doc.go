@@ -2,9 +2,9 @@
 // disk. Each kind is declared once, in kinds.go, with its rank, its effect on the promise of fault
 // tolerance, its wording, and its row in the history. The other packages read that table.
 //
-// The headline names the worst condition. A fault that was injected through the web UI, or a
-// process that 'raftarium run' has seen exit, takes precedence over it. Deleted log files give way
-// to such a fault only during an outage. A learner's conditions come after those of voters.
+// The web UI's headline names the worst condition. A fault that was injected through the web UI, or
+// a process that 'raftarium run' has seen exit, takes precedence over it. Deleted log files outrank
+// even such a fault, except during an outage. A learner's conditions come after those of voters.
 //
 // # Adding a kind
 //
@@ -23,6 +23,7 @@
 //     check it in check_health.go.
 //
 // For etcd, detect the condition in server/internal/foreign/etcd/inference, and list it in
-// docs/etcd.md. Set Inferred in the table where the usual wording would not be true. Instead of
-// step 4, record an incident, as server/attach/testdata/incidents/README.md describes.
+// docs/etcd.md. In kinds.go, set the kind's Inferred wording where the usual wording would not be
+// true. Instead of step 4, record an incident, as server/attach/testdata/incidents/README.md
+// describes.
 package condition

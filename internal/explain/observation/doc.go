@@ -26,13 +26,14 @@
 //     time plus 50 ms. After ten minutes of consistently slow pings, their time becomes the usual
 //     one. A ping of a second or more is always slow. With a fixed election timeout, so is a ping
 //     that takes half of that timeout.
-//   - Failed requests must be spread over at least a second. Invalid requests, failed
+//   - Failed requests are reported only if they span at least a second. Invalid requests, failed
 //     preconditions, missing keys and wrong tokens do not count. The first group also reports the
 //     failures of the other groups.
-//   - A slow disk or link is cleared after 5 s of fast samples, and a stall after 10 s. Restarts
-//     are cleared after the server has stayed up for 10 s, or down for a minute.
+//   - A slow disk or link is cleared after 5 s of fast samples, and a stall after 10 s. The
+//     condition about restarts is cleared after the server has stayed up for 10 s, or down for a
+//     minute.
 //   - For 'raftarium status', the logs and the metrics, a disk is slow after two slow writes in a
-//     row. It is cleared after two writes in a row under 50 ms, or after 32 s without writes. That
-//     timer pauses while a group is quiescent or has no leader, unless another group has since
-//     found the disk fast.
+//     row. It is cleared after two writes in a row under 50 ms, or after 32 s without writes. Those
+//     32 s do not include time in which a group is quiescent or has no leader, unless another group
+//     has since found the disk fast.
 package observation

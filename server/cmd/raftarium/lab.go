@@ -46,7 +46,8 @@ func labCommand() *cobra.Command {
 				"lin-kv protocol, or a JavaScript file from the web UI's levels. These run in a "+
 				"sandbox, without access to files or the network. COMMAND is any other program "+
 				"that speaks Maelstrom's protocol. It runs unsandboxed, with your permissions.",
-			"The exit status is 0 if nothing was found, and 3 if a rule was broken."),
+			"The exit status is 0 if nothing was found, 3 if a rule was broken, and 1 if the "+
+				"program could not be tested."),
 		Example: `  raftarium lab ~/6.5840
   raftarium lab ./myraft --watch
   raftarium lab --level 3 myraft.js

@@ -49,10 +49,10 @@ func restoreCommand() *cobra.Command {
 				"what it has created.",
 			"Use --from-node when a cluster has permanently lost its quorum. The new cluster "+
 				"starts with everything that one surviving server had persisted, in all groups. "+
-				"Writes that reached only the lost servers are missing. The command refuses "+
-				"while a quorum of the old cluster is reachable, and does not modify the old "+
-				"directory. A member whose address is not stored in the directory counts as "+
-				"running, unless you name it in --lost.",
+				"Writes that reached only the lost servers are missing. The command does not "+
+				"modify the old directory. It refuses while a quorum of the old cluster is "+
+				"reachable. A member whose address is not stored in the directory counts as "+
+				"reachable, unless you name it in --lost.",
 			"Use --bump-index if clients use fencing tokens or resume watches. Without it, the "+
 				"new cluster reuses the log indexes of the writes that were lost, so tokens go "+
 				"backwards. Choose more than the number of entries that the old cluster can have "+

@@ -12,11 +12,10 @@ package survey
 //   - Two servers with data, members or not, refuse each other because of their initial voters or
 //     their state machine.
 //   - Two servers lead in the same term.
-//   - Two logs differ in entries that both servers have committed, or differ although they end in
-//     the same term.
-//   - Another server contradicts a confirmed leader. It leads in a later term, has committed
-//     different voters at the same index, or has entries that the leader lacks although Raft
-//     guarantees that it has them.
+//   - Two logs differ at an index that both servers have committed. If their last entries have the
+//     same term, a difference at any index that both hold counts too.
+//   - A server contradicts a confirmed leader: it leads in a later term, has committed different
+//     voters at the same index, or has entries that the leader must have but lacks.
 //
 // A removed server that still runs is not a second history.
 

@@ -3,10 +3,10 @@
 //
 // The route GET /v1/watch takes two parameters:
 //
-//   - With aside, it also sends JSON text frames with the recent event history and the servers'
+//   - With ?aside, it also sends JSON text frames with the recent event history and the servers'
 //     metrics.
 //   - Its periodic key frames, which are full states, repeat up to 1 MiB of the newest log entries.
-//     With lean, it omits those entries, for readers that remember them.
+//     With ?lean, it omits those entries, for readers that remember them.
 package viewerconn
 
 import (

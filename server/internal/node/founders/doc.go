@@ -72,7 +72,8 @@
 // the inventory is complete.
 //
 // An inventory is complete if it was started by a server that has seen every group. That server
-// must have been an initial voter that was still a voter and still had its original disk.
+// must have been an initial voter that was still a voter and still had its original disk. Merging a
+// complete inventory also completes one.
 //
 // The inventory is gossiped, and not logged, because a ledger or a custom machine has no place for
 // it in the log, and earlier releases could not read a new kind of entry.

@@ -33,8 +33,8 @@ func (m *Meter) newLoopMetrics() loopMetrics {
 		Leaders: m.counters("leader_changes_total", "How often this server learned of the leader "+
 			"of a new term.").WithLabelValues(),
 		Turns: m.histogram("loop_turn_duration_seconds", "Duration of one iteration of the Raft "+
-			"loop. The server neither receives nor sends messages meanwhile, so it should be "+
-			"shorter than the heartbeat interval."),
+			"loop. The server neither receives nor sends messages meanwhile, so an iteration "+
+			"should be shorter than the heartbeat interval."),
 		Delays: m.histogram("loop_wake_delay_seconds", "How much later than planned the Raft "+
 			"loop woke up, because the machine was busy or the process was stopped."),
 	}

@@ -85,8 +85,8 @@ func New(r *Config) *Meter {
 		}
 	}
 
-	elections := m.counters("elections_total", "Steps of this server's elections: preVote when "+
-		"it started a pre-vote, candidate when it became a candidate, and won. One election has "+
+	elections := m.counters("elections_total", "Steps of this server's elections, by kind: "+
+		"preVote (it started a pre-vote), candidate (it campaigned) or won. One election has "+
 		"up to three steps; campaigns_total counts each election once.", "kind")
 	m.preVotes = elections.WithLabelValues("preVote")
 	m.candidacies = elections.WithLabelValues("candidate")
@@ -103,8 +103,8 @@ func New(r *Config) *Meter {
 		"lease.", "by")
 	m.byRound, m.byLease = proofs.WithLabelValues("round"), proofs.WithLabelValues("lease")
 
-	transfers := m.counters("transfers_total", "Steps of leadership transfers: begun, sent when "+
-		"the target was told to campaign, and failed. One transfer has up to three.",
+	transfers := m.counters("transfers_total", "Steps of leadership transfers, by kind: begun, "+
+		"sent (the target was told to campaign) or failed. One transfer has up to three.",
 		"kind")
 	m.transfersBegun = transfers.WithLabelValues("begun")
 	m.transfersSent = transfers.WithLabelValues("sent")

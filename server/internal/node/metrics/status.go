@@ -37,7 +37,7 @@ func (m *Meter) exposeStatus(status func() raft.Status) {
 			func(s *raft.Status) uint64 { return s.Snapshot.Size }},
 		{"doubtful", "1 while the log may lack entries that the server acknowledged.",
 			func(s *raft.Status) uint64 { return boolValue(s.Doubtful) }},
-		{"disk_full", "1 while the disk is full and at most deletes and renewals are accepted.",
+		{"disk_full", "1 while the disk is full. Only deletes and renewals may then succeed.",
 			func(s *raft.Status) uint64 { return boolValue(s.Full) }},
 		{"transfer_target", "The ID of the server to which leadership is being transferred; 0 " +
 			"for none.",
