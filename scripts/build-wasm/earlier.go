@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -106,7 +107,9 @@ func buildKit(tree, dist string) error {
 	if err := writeManifest(dist, m); err != nil {
 		return err
 	}
-	cmd := exec.Command("go", "run", "./scripts/build-wasm", "-only", "kit")
+
+	// An earlier build script cannot remove the line tables of a later Go, so engineFiles does.
+	cmd := exec.Command("go", "run", "./scripts/build-wasm", "-only", "kit", "-lines")
 	cmd.Dir = tree
 	cmd.Env = append(os.Environ(), "GOFLAGS=", "GOWORK=off", "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -127,6 +130,10 @@ func engineFiles(dist string) (files map[string][]byte, version int, err error) 
 	program, err := os.ReadFile(filepath.Join(dist, readManifest(dist).Kit.File))
 	if err != nil {
 		return nil, 0, err
+	}
+	program, err = withoutPlaces(program, runtime.Version())
+	if err != nil {
+		return nil, 0, fmt.Errorf("removing the kit's line tables: %w", err)
 	}
 	if files[kitName], err = gzipped(program); err != nil {
 		return nil, 0, err
