@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -108,7 +107,8 @@ func buildKit(tree, dist string) error {
 		return err
 	}
 
-	// An earlier build script cannot remove the line tables of a later Go, so engineFiles does.
+	// Keep the line tables, because the commit's build script may not know their layout in the
+	// installed version of Go. engineFiles removes them afterwards.
 	cmd := exec.Command("go", "run", "./scripts/build-wasm", "-only", "kit", "-lines")
 	cmd.Dir = tree
 	cmd.Env = append(os.Environ(), "GOFLAGS=", "GOWORK=off", "CGO_ENABLED=0")
@@ -131,10 +131,7 @@ func engineFiles(dist string) (files map[string][]byte, version int, err error) 
 	if err != nil {
 		return nil, 0, err
 	}
-	program, err = withoutPlaces(program, runtime.Version())
-	if err != nil {
-		return nil, 0, fmt.Errorf("removing the kit's line tables: %w", err)
-	}
+	program = stripped(options{}, "wasm/kit", program)
 	if files[kitName], err = gzipped(program); err != nil {
 		return nil, 0, err
 	}

@@ -9,13 +9,13 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
-// command adds to the counter. Each client numbers its commands from 1.
+// command is a request to add to the counter. Seq numbers each client's commands, starting at 1.
 type command struct {
 	Client   string
 	Seq, Add int64
 }
 
-// receipt is the number and the result of a client's latest command.
+// receipt is the sequence number and the result of a client's latest command.
 type receipt struct{ Seq, Total int64 }
 
 type counter struct {
