@@ -21,9 +21,23 @@ const (
 // not covered by the compatibility promise.
 var unpromised = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scripts)\b`)
 
-// newestReach is apidiff's finding for sim.NewestReach, the version number of the simulator's
-// generator of random settings. That constant is documented to increase between releases.
-const newestReach = "- ./raft/sim.NewestReach: value changed"
+// deliberateChanges lists the exported names that were removed or changed on purpose, each with its
+// reason. Only names that the latest release's manual does not show belong here. A key is the start
+// of apidiff's finding, after "./".
+var deliberateChanges = map[string]string{
+	"raft/sim.NewestReach: value changed": "it is documented to increase between releases",
+	"server.Config.Forgetful: removed":    "a memory store must be safe without a setting",
+}
+
+// isDeliberate reports whether deliberateChanges has a line of apidiff's output.
+func isDeliberate(line string) bool {
+	for finding := range deliberateChanges {
+		if strings.HasPrefix(line, "- ./"+finding) {
+			return true
+		}
+	}
+	return false
+}
 
 // TestExportedNamesKeepWorking compares today's API with each release. testdata/VERSION.api.gz is
 // the output of 'apidiff -m -w FILE MODULE' in a checkout of that release. Despite its name, the
@@ -39,7 +53,7 @@ func TestExportedNamesKeepWorking(t *testing.T) {
 			incompatible, compatible, _ := strings.Cut(report, "Compatible changes:\n")
 			for line := range strings.Lines(incompatible) {
 				if strings.HasPrefix(line, "- ") && !unpromised.MatchString(line) &&
-					!isAlias(line) && !strings.HasPrefix(line, newestReach) {
+					!isAlias(line) && !isDeliberate(line) {
 					t.Errorf("a program written against %s breaks: %s", r.version, line[2:])
 				}
 			}
