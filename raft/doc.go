@@ -66,7 +66,7 @@
 //
 // Recovery from lost data. Raft assumes that a disk never loses what it has synced. These rules
 // handle disks that do. They affect safety, and RECOVERY.md has the argument for them.
-// [DefaultConfig] enables all of their settings.
+// Their settings are on unless they are turned off (fixes.go).
 //
 //   - Damage classification, damage.go: maps what a store finds at startup to the next two states.
 //   - Doubt, doubt.go: a server that may have lost acknowledged entries, for example in a torn

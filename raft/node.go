@@ -156,6 +156,7 @@ func New(cfg Config, image Image) (*Node, error) {
 	if err := image.validate(); err != nil {
 		return nil, say.Errorf("raft: restoring %v: %w", cfg.ID, err)
 	}
+	cfg = cfg.WithFixes()
 	cfg.Members, cfg.Adaptive = slices.Clone(cfg.Members), cfg.Adaptive && cfg.PreVote
 	n := &Node{
 		cfg: cfg, rules: cfg.Rules,

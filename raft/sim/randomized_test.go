@@ -26,6 +26,7 @@ var notDrawn = map[string]string{
 	"raft.Config.Rules":     "the swarm tests the standard rules; package mutant has others",
 
 	"raft.Config.StrictRollback": "always on, as in a server; it is off only in links of earlier releases",
+	"raft.Config.fixesAreSet":    "it is no setting: it records that the fixes have their defaults",
 
 	"host.Options.Engine":       "as sim.Config.Engine",
 	"host.Options.Checksums":    "it only adds events; package server tests it with real servers",
