@@ -2,8 +2,6 @@ package main
 
 import (
 	"bufio"
-	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,11 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/explain/mermaid"
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/export"
 	"github.com/raftarium/raftarium/server/cmd/raftarium/internal/diagram"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/outfile"
 	"github.com/raftarium/raftarium/server/internal/admin/recording"
 	"github.com/raftarium/raftarium/server/internal/console"
 	"github.com/raftarium/raftarium/viz/still"
@@ -31,6 +29,7 @@ type exportOptions struct {
 	from, to time.Duration
 	dark     bool
 	summary  bool
+	force    bool
 	given    func(flag string) bool
 }
 
@@ -84,6 +83,7 @@ func exportCommand() *cobra.Command {
 	choiceFlag(cmd, &o.as, "as", "ndjson", exportNames(), "`format` to write: "+
 		or(exportNames()))
 	f.StringVarP(&o.out, "out", "o", "", "output `file`; standard output by default")
+	forceFlag(cmd, &o.force, "--out")
 	f.DurationVar(&o.at, "at", 0, "time in the run that an svg shows, e.g. 1.5s; the end by "+
 		"default")
 	f.DurationVar(&o.from, "from", 0, "time in the run at which a sequence diagram starts, e.g. "+
@@ -149,20 +149,13 @@ func (o *exportOptions) run(out, warnings io.Writer, path string) (err error) {
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	// A diagram is drawn first, so that a refusal leaves an existing file as it is.
 	drawn, err := o.drawDiagram(r)
 	if err != nil {
 		return fmt.Errorf("exporting %s: %w", path, err)
 	}
 	if o.out != "" {
-		f, err := recording.Create(o.out, r.Header())
-		if err != nil {
+		if err := o.writeFile(r, drawn); err != nil {
 			return fmt.Errorf("exporting %s: %w", path, err)
-		}
-		err = cmp.Or(o.write(f, r, drawn), f.Close())
-		if err != nil {
-			return fmt.Errorf("exporting %s to %s: %w", path, o.out, errors.Join(err,
-				inuse.Remove(o.out)))
 		}
 		o.warnOfExtension(warnings)
 	} else if err := o.write(out, r, drawn); err != nil {
@@ -172,6 +165,27 @@ func (o *exportOptions) run(out, warnings io.Writer, path string) (err error) {
 		return exit.Error{Status: exit.Undecided, Err: fmt.Errorf("%s: %s", path, r.Lost())}
 	}
 	return nil
+}
+
+// writeFile writes the export to the file of --out.
+func (o *exportOptions) writeFile(r *export.Recording, drawn string) error {
+	f, cleanUp, err := createOutput(&outfile.Target{Path: o.out, Force: o.force},
+		recording.Mode(r.Header()))
+	if err != nil {
+		return err
+	}
+	defer cleanUp()
+
+	if err := o.write(f, r, drawn); err != nil {
+		return err
+	}
+
+	// A file in ndjson is a recording, and so is protected. Like any other export to text, this one
+	// may still be repeated, as long as that changes nothing.
+	if o.as == "ndjson" && !o.force && f.Unchanged() {
+		return nil
+	}
+	return f.Commit()
 }
 
 // drawDiagram returns the text of a sequence diagram, or "" for any other format.

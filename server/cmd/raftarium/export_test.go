@@ -40,7 +40,7 @@ func TestExportWritesAllForms(t *testing.T) {
 		if err != nil || !strings.HasPrefix(got, begins) {
 			t.Errorf("%s: %v, and it begins with %.60q", as, err, got)
 		}
-		file := filepath.Join(dir, "out")
+		file := filepath.Join(dir, "out-"+as)
 		said, err := exported("--as", as, "-o", file, lines)
 		body, _ := os.ReadFile(file)
 		if err != nil || said != "" || string(body) != got {

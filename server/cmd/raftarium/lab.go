@@ -22,6 +22,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/runner/wasmcache"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/outfile"
 	"github.com/raftarium/raftarium/server/internal/lab/pageserver"
 	"github.com/raftarium/raftarium/server/internal/lab/session"
 )
@@ -31,6 +32,7 @@ type labOptions struct {
 	session.Options
 	listen, skeleton, level string
 	env                     []string
+	force                   bool
 }
 
 const maxLabNodes = 9
@@ -84,8 +86,9 @@ func labCommand() *cobra.Command {
 	f.BoolVar(&o.JSON, "json", false, "print the result as a line of JSON")
 	f.BoolVar(&o.Verbose, "verbose", false, "also list the recognised messages, the faults that "+
 		"were tried, and all skipped checks")
-	f.StringVar(&o.JUnit, "junit", "", "write the result to a `file` as JUnit XML")
-	f.StringVar(&o.Record, "record", "", "write a failing run to a `file` as a recording")
+	f.StringVar(&o.JUnit.Path, "junit", "", "write the result to a `file` as JUnit XML")
+	f.StringVar(&o.Record.Path, "record", "", "write a failing run to a `file` as a recording")
+	forceFlag(cmd, &o.force, "--record or --junit")
 	f.StringVar(&o.Mapping, "mapping", "", "`file` that names the fields of the program's messages")
 	f.StringArrayVar(&o.env, "env", nil, "pass an environment variable, as `NAME` or NAME=VALUE; "+
 		"repeatable; VERBOSE and DEBUG are always passed")
@@ -128,7 +131,7 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 		return err
 	}
 
-	wantsResult := o.JSON || o.JUnit != "" || o.Record != ""
+	wantsResult := o.JSON || o.JUnit.Path != "" || o.Record.Path != ""
 	switch n := o.Lab.Nodes; {
 	case changed("nodes") && (n < 1 || n > maxLabNodes):
 		return exit.Usagef("--nodes %d: must be between 1 and %d", n, maxLabNodes)
@@ -151,14 +154,29 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 		o.Jobs = runtime.GOMAXPROCS(0)
 	}
 
-	for _, file := range []string{o.JUnit, o.Record} {
-		if info, err := os.Stat(filepath.Dir(file)); file != "" && (err != nil || !info.IsDir()) {
-			return exit.Usagef("%s cannot be written: create its directory first", file)
+	o.Target.CacheDir = wasmcache.Dir()
+	return cmp.Or(o.checkOutput(&o.JUnit), o.checkOutput(&o.Record))
+}
+
+// checkOutput applies --force to the file of --junit or --record. It returns an error if the file
+// cannot be written, so that the user does not find that out only after the search.
+func (o *labOptions) checkOutput(file *outfile.Target) error {
+	if file.Path == "" {
+		return nil
+	}
+	if info, err := os.Stat(filepath.Dir(file.Path)); err != nil || !info.IsDir() {
+		return exit.Usagef("%s cannot be written: create its directory first", file.Path)
+	}
+
+	for _, input := range append([]string{o.Target.Path, o.Mapping}, o.Target.Command...) {
+		if same(input, file.Path) {
+			return exit.Usagef("%s is an input of this command: name another output file",
+				file.Path)
 		}
 	}
 
-	o.Target.CacheDir = wasmcache.Dir()
-	return nil
+	file.Force = o.force
+	return file.Check()
 }
 
 // parseLevel checks --level, and notes whether other flags replace the runs of the page's test.

@@ -68,7 +68,7 @@ func TestTheRecordingOfALinkCanBeRunAgain(t *testing.T) {
 		"http://x/?scenario=figure8&checkQuorum=off",
 		"http://x/?scenario=figure8-bug",
 	} {
-		if _, status, err := call("sim", "--link", link, "--out", path); err != nil && status != 3 {
+		if _, status, err := call("sim", "--link", link, "--force", "--out", path); err != nil && status != 3 {
 			t.Errorf("%s: %v", link, err)
 		}
 		for as, want := range map[string]string{"gotest": `const address = "sim:?nodes=5`,

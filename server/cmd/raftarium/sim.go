@@ -16,7 +16,6 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
@@ -27,6 +26,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/outfile"
 )
 
 // simOptions is what the command line says of a simulation.
@@ -36,7 +36,7 @@ type simOptions struct {
 	faults bool
 	json   bool
 	events bool
-	out    string
+	out    outfile.Target
 	link   string
 
 	address string    // of the run that link leads to
@@ -77,7 +77,8 @@ func simCommand() *cobra.Command {
 		"messages")
 	f.BoolVar(&o.json, "json", false, "print the result as JSON")
 	f.BoolVar(&o.events, "events", false, "print a line for each important event")
-	f.StringVar(&o.out, "out", "", "write a recording to this `file`")
+	f.StringVar(&o.out.Path, "out", "", "write a recording to this `file`")
+	forceFlag(cmd, &o.out.Force, "--out")
 	f.StringVar(&o.link, "link", "", "replay this `link` from the web UI, up to the same moment; "+
 		"replaces the flags that describe the cluster")
 	return cmd
@@ -162,15 +163,14 @@ func (o *simOptions) run(out io.Writer, spanGiven bool) (err error) {
 	if o.events {
 		r.lines = w
 	}
-	if o.out != "" {
-		closeFile, err := r.record(o.out, o.address)
-		if err != nil {
-			return err
-		}
-		defer func() { err = cmp.Or(err, closeFile()) }()
-	}
+	play := func() error { return r.to(raft.Time(o.span.Microseconds())) }
 	began := time.Now()
-	if err := r.to(raft.Time(o.span.Microseconds())); err != nil {
+	if o.out.Path != "" {
+		err = r.record(&o.out, o.address, play)
+	} else {
+		err = play()
+	}
+	if err != nil {
 		return err
 	}
 	return o.report(w, r.result(o, time.Since(began)))
@@ -188,24 +188,33 @@ type simRun struct {
 	violations []violationLine
 }
 
-// record begins a recording of the run that has an address, empty for that of its cluster. The
-// function that it gives completes the file.
-func (r *simRun) record(path, address string) (func() error, error) {
-	f, err := inuse.Create(path)
-	if err != nil {
-		return nil, fmt.Errorf("writing the recording: %w", err)
+// record calls play, and writes a recording of the run. address is the run's address, or empty for
+// that of its cluster. The file is written only if play succeeds.
+func (r *simRun) record(target *outfile.Target, address string, play func() error) error {
+	if err := target.Check(); err != nil {
+		return err
 	}
+	f, cleanUp, err := createOutput(target, outfile.Shared)
+	if err != nil {
+		return err
+	}
+	defer cleanUp()
+
 	h := r.cluster.Header()
 	if address != "" {
 		h.URI = address // with all that was done, so that the recording can be run again
 	}
 	if r.recording, err = trace.NewWriter(f, h); err != nil {
-		f.Close()
-		return nil, fmt.Errorf("writing the recording %s: %w", path, err)
+		return err
 	}
-	return func() error {
-		return cmp.Or(r.recording.Close(), f.Close())
-	}, nil
+
+	if err := play(); err != nil {
+		return err
+	}
+	if err := r.recording.Close(); err != nil {
+		return err
+	}
+	return f.Commit()
 }
 
 func (r *simRun) to(until raft.Time) error {

@@ -1,17 +1,18 @@
 package swarmrun
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/sim/swarm"
+	"github.com/raftarium/raftarium/server/internal/admin/outfile"
 )
 
 // Failure describes a seed that failed. The seed and the hash are strings, because many JSON
@@ -56,7 +57,12 @@ func (o *Options) failure(cfg sim.Config, r *swarm.Result) (*Failure, error) {
 
 	err = os.MkdirAll(o.Dir, 0o755)
 	if err == nil {
-		err = inuse.WriteFile(f.Scenario, []byte(small.Text(title, broken)), 0o644)
+		file := outfile.Target{Path: f.Scenario}
+		err = file.WriteFile([]byte(small.Text(title, broken)), outfile.Shared)
+	}
+	if kept, ok := errors.AsType[*outfile.ProtectedError](err); ok { // swarm has no --force
+		err = fmt.Errorf("%s %s; move it, or name another directory with --out", kept.Path,
+			kept.Reason)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("writing the scenario of seed %d: %w", r.Seed, err)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/outfile"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 )
 
@@ -31,6 +33,7 @@ type Recorder struct {
 
 	stop      context.CancelCauseFunc // stops recording, with the write error as the cause
 	file      *os.File
+	rotated   bool // the file at RotatedPath was written by this recorder
 	out       *trace.Writer
 	state     trace.State
 	bodies    trace.Bodies
@@ -52,8 +55,8 @@ func (r *Recorder) Record(ctx context.Context) error {
 		files = append(files, RotatedPath(r.Path))
 	}
 	for _, file := range files {
-		if _, err := os.Stat(file); err == nil && !r.Force {
-			return fmt.Errorf("%s exists; name another file, or replace it with --force", file)
+		if err := r.target(file).Check(); err != nil {
+			return err
 		}
 	}
 
@@ -90,7 +93,7 @@ func (r *Recorder) Record(ctx context.Context) error {
 }
 
 // ErrWrite is wrapped by errors that occur while writing the file.
-var ErrWrite = errors.New("writing the recording")
+var ErrWrite = errors.New("the recording has stopped")
 
 // write appends all events that have been received so far.
 func (r *Recorder) write() error {
@@ -99,7 +102,7 @@ func (r *Recorder) write() error {
 		events, err := r.Next(buf[:0])
 		for i := range events {
 			if err := r.put(&events[i]); err != nil {
-				r.stop(fmt.Errorf("%w %s: %w", ErrWrite, r.Path, err))
+				r.stop(fmt.Errorf("%w: %w", ErrWrite, err))
 				return err
 			}
 		}
@@ -118,7 +121,7 @@ func (r *Recorder) flush() error {
 	}
 	r.lastFlush = time.Now()
 	if err := r.out.Flush(); err != nil {
-		r.stop(fmt.Errorf("%w %s: %w", ErrWrite, r.Path, err))
+		r.stop(fmt.Errorf("%w: %w", ErrWrite, err))
 		return err
 	}
 	return nil
@@ -130,10 +133,7 @@ func (r *Recorder) put(ev *trace.Event) error {
 	_, key := ev.Body.(trace.KeyFrame)
 	full := r.Last > 0 && r.out != nil && ev.At-r.began >= raft.Time(r.Last/time.Microsecond)
 	if key && full {
-		if err := r.close(); err != nil {
-			return err
-		}
-		if err := inuse.Rename(r.Path, RotatedPath(r.Path)); err != nil {
+		if err := r.rotate(); err != nil {
 			return err
 		}
 	}
@@ -186,14 +186,49 @@ func (r *Recorder) writeHistory() error {
 // at the start of a file.
 const keyFrameBodyBytes = 1 << 20
 
-// create creates the file and writes its header.
-func (r *Recorder) create(at raft.Time) (err error) {
-	if r.file, err = Create(r.Path, r.Stream.Header()); err != nil {
+// target returns the output file at path.
+func (r *Recorder) target(path string) *outfile.Target {
+	return &outfile.Target{Path: path, Force: r.Force, OnlyNew: true}
+}
+
+// create creates the file and writes its header. An older file is replaced only after the header
+// has been written.
+func (r *Recorder) create(at raft.Time) error {
+	header := r.Stream.Header()
+	f, err := r.target(r.Path).Create(Mode(header))
+	if err != nil {
 		return err
 	}
+	defer f.Discard()
+
+	destination := &struct{ io.Writer }{f}
+	out, err := trace.NewWriter(destination, header)
+	if err != nil {
+		return err
+	}
+	if r.file, err = f.Publish(); err != nil {
+		return err
+	}
+	destination.Writer = r.file
+
+	r.out = out
 	r.began, r.lastFlush, r.pastWritten = at, time.Now(), 0
-	r.out, err = trace.NewWriter(r.file, r.Stream.Header())
-	return err
+	return nil
+}
+
+// rotate closes the file, and renames it to RotatedPath.
+func (r *Recorder) rotate() error {
+	// Another program may have created that file since Record checked it.
+	if !r.rotated {
+		if err := r.target(RotatedPath(r.Path)).Check(); err != nil {
+			return err
+		}
+	}
+	if err := r.close(); err != nil {
+		return err
+	}
+	r.rotated = true
+	return inuse.Rename(r.Path, RotatedPath(r.Path))
 }
 
 // close writes the trailer and closes the file, if it is open.

@@ -126,13 +126,13 @@ func (s *session) testLevel(ctx context.Context, l *lab.Lab,
 func (s *session) addExample(ctx context.Context, l *lab.Lab, r *report.Report,
 	f *leveltest.Failure) (run *lab.Failure) {
 	test := s.levelTest()
-	if s.Record != "" || s.showsFailures() {
+	if s.Record.Path != "" || s.showsFailures() {
 		s.progress.Update("Searching for a run that shows the failure in a cluster")
 		test.SkipExamples, test.Build = true, nil
 		if result, err := leveltest.RunIn(ctx, l, test); err == nil && result.Failure != nil {
 			s.levelFailure, run = result.Failure, result.Failure.Failure
 			s.addFailure(ctx, r, run)
-		} else if s.Record != "" {
+		} else if s.Record.Path != "" {
 			s.progress.Step("raftarium: nothing was recorded, because no cluster run failed")
 		}
 	}

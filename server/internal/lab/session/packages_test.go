@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/raftarium/raftarium/server/internal/admin/outfile"
 )
 
 func TestEveryFormatNamesTheRaftPackagesEvenIfTheBuildFails(t *testing.T) {
@@ -26,13 +28,13 @@ func TestEveryFormatNamesTheRaftPackagesEvenIfTheBuildFails(t *testing.T) {
 		"To test another, pass its directory: course/lab3, course/old/src/raft1")
 	unescape := strings.NewReplacer("&#xA;", " ", `\\`, `\`)
 	for _, asJSON := range []bool{false, true} {
-		o := &Options{JSON: asJSON, JUnit: "report.xml"}
+		o := &Options{JSON: asJSON, JUnit: outfile.Target{Path: "report.xml"}}
 		o.Target.Path = "course"
 		var out strings.Builder
 		if Run(t.Context(), o, &out, io.Discard) == nil {
 			t.Fatal("the build did not fail")
 		}
-		junit, _ := os.ReadFile(o.JUnit)
+		junit, _ := os.ReadFile(o.JUnit.Path)
 		for _, text := range []string{out.String(), string(junit)} {
 			unwrapped := strings.Join(strings.Fields(unescape.Replace(text)), " ")
 			if strings.Count(unwrapped, want) != 1 {

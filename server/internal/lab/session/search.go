@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/boundedfile"
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/lab"
 	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/outfile"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
 )
 
@@ -119,13 +119,13 @@ func (s *session) addFailure(ctx context.Context, r *report.Report, failure *lab
 	// The failure keeps the program's short name, because a recording should not reveal a path.
 	verdict := failure.Verdict
 	verdict.Program, r.Verdict, s.unfixed = r.Program, &verdict, failure
-	if s.Record != "" && !failure.HasRun() {
+	if s.Record.Path != "" && !failure.HasRun() {
 		s.progress.Step("raftarium: nothing was recorded, because the run cannot be replayed")
-	} else if s.Record != "" {
+	} else if s.Record.Path != "" {
 		if err := s.writeRecording(ctx, failure); err != nil {
 			s.progress.Step("raftarium: writing the recording: %v", err)
 		} else {
-			r.Recording = s.Record
+			r.Recording = s.Record.Path
 		}
 	}
 }
@@ -136,7 +136,7 @@ func (s *session) writeRecording(ctx context.Context, failure *lab.Failure) erro
 	if err := failure.Record(ctx, &recording); err != nil {
 		return err
 	}
-	return inuse.WriteFile(s.Record, recording.Bytes(), 0o666)
+	return s.Record.WriteFile(recording.Bytes(), outfile.Shared)
 }
 
 // repeatCommand returns the command line that reproduces the run with the given seed.

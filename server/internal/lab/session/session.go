@@ -24,6 +24,7 @@ import (
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/outfile"
 	"github.com/raftarium/raftarium/server/internal/console"
 	"github.com/raftarium/raftarium/server/internal/lab/pageserver"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
@@ -45,7 +46,8 @@ type Options struct {
 	ForcePage              bool // serve the page even if the output is not a terminal
 
 	Watch, Play, JSON, NoPage, Verbose bool
-	JUnit, Record, Mapping             string // file paths; empty if unused
+	Mapping                            string         // a file path; empty if unused
+	JUnit, Record                      outfile.Target // the paths are empty if unused
 
 	// OpenPage starts serving the page. It is called when there is first something to show.
 	OpenPage func(context.Context) (*pageserver.Server, error)
@@ -249,10 +251,10 @@ func (s *session) report(r *report.Report, err error) error {
 	} else if err == nil {
 		r.WriteResult(s.out)
 	}
-	if s.JUnit != "" {
+	if s.JUnit.Path != "" {
 		var document bytes.Buffer
 		_ = r.WriteJUnit(&document) // writing to a buffer cannot fail
-		err = cmp.Or(err, inuse.WriteFile(s.JUnit, document.Bytes(), 0o666))
+		err = cmp.Or(err, s.JUnit.WriteFile(document.Bytes(), outfile.Shared))
 	}
 	return err
 }
