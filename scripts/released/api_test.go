@@ -109,10 +109,7 @@ var addition = regexp.MustCompile(
 // wireAdditions lists the fields that server/wire has gained since the latest release, each with
 // its reason. The package is not supported, but it defines the JSON of the HTTP API and the frames
 // of the event stream, whose fields must be exported. Keys have the form "Type.Field".
-var wireAdditions = map[string]string{
-	"NodeStatus.Observations": "'raftarium status' must learn how long the leader's writes have been pending",
-	"NodeStatus.LogDeleted":   "'raftarium status' must learn that a server's log files were deleted",
-}
+var wireAdditions = map[string]string{}
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because
 // every exported name has to keep working.

@@ -53,6 +53,17 @@
 //     event history. S1 was killed before it starts. S2 and S3 wait for disk space, and S3 is then
 //     paused for 2 s. The file past of S3 is in server/internal/events/historyfile/testdata, and
 //     samples of the places that a tab saves are in scripts/e2e/testdata.
+//   - 0.12: its run is a complete recording of three healthy servers, and ledger.raftrace and
+//     ledger.ndjson are one of their group "log", a ledger with 20 entries. init is their folder
+//     from 'raftarium init', with the data directories, but no secrets or certificates.
+//     all.backup.gz is their backup while the lock jobs/report was held, and 'raftarium restore'
+//     wrote restored/1 to restored/3 from it. shared.link is a share link in which S2 gets an empty
+//     disk, and shared.raftrace and shared.ndjson are its recording. The recording symptoms has
+//     slow writes, a lost quorum, busy connections, a deleted log, and a gap where the recorder
+//     reconnected. symptoms.json and deleted.json are statuses from that run. The recording etcd
+//     has a NOSPACE alarm and a killed member. The files past and alive are in
+//     server/internal/events/historyfile/testdata, and a hello is in
+//     server/internal/transport/peers/testdata.
 //
 // # Adding a release
 //

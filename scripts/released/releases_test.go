@@ -35,7 +35,8 @@ var (
 	v09      = &release{version: "0.9", commit: "2b3f7b6494aab66738245f943153a882110cb2c1"}
 	v010     = &release{version: "0.10", commit: "6a46192af1b983f254f8ee05c10f452774b4e82b"}
 	v011     = &release{version: "0.11", commit: "54fd5520ab75037b05156d62e5906ad8b3efd4c8"}
-	releases = []*release{v01, v02, v03, v04, v05, v06, v07, v08, v09, v010, v011}
+	v012     = &release{version: "0.12", commit: "7cd2dae633f9f5d7ca6ee34d8d3b9892f92d0246"}
+	releases = []*release{v01, v02, v03, v04, v05, v06, v07, v08, v09, v010, v011, v012}
 	latest   = releases[len(releases)-1]
 )
 

@@ -47,6 +47,9 @@ func TestServersAreUpgradedOneByOne(t *testing.T) {
 	t.Run("0.11 with TTLs in a second group", func(t *testing.T) {
 		upgrade(t, v011, "orders", 24*time.Hour)
 	})
+	t.Run("0.12 with TTLs in a second group", func(t *testing.T) {
+		upgrade(t, v012, "orders", 24*time.Hour)
+	})
 }
 
 // upgrade upgrades a cluster from a release and downgrades it again. The client writes to the named
