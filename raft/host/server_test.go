@@ -15,6 +15,9 @@ func TestDefaultConfigHasEverySafetySettingOfAServer(t *testing.T) {
 		"TrackMachines", "CatchUpBytes", "KeepBytes", "MaxApply"}
 	server := reflect.ValueOf(host.ServerConfig(raft.DefaultConfig()))
 	for field, value := range reflect.ValueOf(raft.DefaultConfig()).Fields() {
+		if !field.IsExported() {
+			continue
+		}
 		want := server.FieldByName(field.Name)
 		if !reflect.DeepEqual(value.Interface(), want.Interface()) && !slices.Contains(optional, field.Name) {
 			t.Errorf("%s is %v by default, but %v on a server. Set it in raft.DefaultConfig, or list "+

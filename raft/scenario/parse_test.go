@@ -213,7 +213,7 @@ func TestEverySetting(t *testing.T) {
 		typ := reflect.TypeOf(part(&plain)).Elem()
 		for i := range typ.NumField() {
 			cfg := defaults()
-			if !change(reflect.ValueOf(part(&cfg)).Elem().Field(i)) {
+			if !typ.Field(i).IsExported() || !change(reflect.ValueOf(part(&cfg)).Elem().Field(i)) {
 				continue
 			}
 			set := differing(&cfg, &plain)
