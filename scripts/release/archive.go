@@ -94,6 +94,7 @@ func (b *binary) archive() ([]file, error) {
 	sources := []source{
 		{b.program, program, 0o755},
 		{filesDir + "README.txt", "README.txt", 0o644},
+		{"CHANGELOG.md", "CHANGELOG.md", 0o644},
 		{"LICENSE", "LICENSE", 0o644},
 		{"static/licenses.txt", "LICENSES.txt", 0o644},
 	}

@@ -33,12 +33,33 @@ func (b *binary) installed() ([]file, error) {
 	if err != nil {
 		return nil, err
 	}
+	docs, err := flatManual()
+	return append(files, withPrefix("usr/share/doc/raftarium", docs)...), err
+}
+
+// flatManual returns the manual and the changelog as the contents of one directory, with the links
+// between them adjusted. In the repository, the changelog is one level above the manual.
+func flatManual() ([]file, error) {
 	docs, err := readTree("docs")
+	if err != nil {
+		return nil, err
+	}
 	// Only the README shows the pictures, and the package does not include it.
 	docs = slices.DeleteFunc(docs, func(f file) bool {
 		return strings.HasPrefix(f.name, "pictures/")
 	})
-	return append(files, withPrefix("usr/share/doc/raftarium", docs)...), err
+
+	changelog, err := read(source{"CHANGELOG.md", "CHANGELOG.md", 0o644})
+	if err != nil {
+		return nil, err
+	}
+	docs = append(docs, changelog...)
+
+	relink := strings.NewReplacer("](../CHANGELOG.md", "](CHANGELOG.md", "](docs/", "](")
+	for i := range docs {
+		docs[i].body = []byte(relink.Replace(string(docs[i].body)))
+	}
+	return docs, nil
 }
 
 // control returns the package's control files: its description, checksums and maintainer scripts.

@@ -112,7 +112,7 @@ var addition = regexp.MustCompile(
 var wireAdditions = map[string]string{}
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because
-// every exported name has to keep working.
+// programs should have no reason to import the others.
 func checkAdditions(t *testing.T, changes string) {
 	supported := supportedPackages(t)
 	for line := range strings.Lines(changes) {

@@ -73,6 +73,4 @@
 //  3. Run the released binary to write a recording and a sample of each new format. Save them as
 //     testdata/VERSION.tar.gz, describe them above, and add a test that opens them.
 //  4. In FORMATS.md, add the release and name it in the rows marked "unreleased".
-//  5. Move the section "Upgrading from" of the previous release from docs/compatibility.md to
-//     docs/older-releases.md.
 package released
