@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -178,14 +179,14 @@ func TestStaleReadsNeedNoLeader(t *testing.T) {
 }
 
 // The spellings are tested in package writeparams. This test checks that every write route uses it.
-func TestNoWriteRouteIgnoresAMisspelledCondition(t *testing.T) {
+func TestNoWriteRouteIgnoresWhatItDoesNotUnderstand(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 2, fixedLeader)
+	c := newCluster(t, 2, func(cfg *server.Config) { fixedLeader(cfg); cfg.AllowFaults = true })
 	c.leader()
 	token := []string{"Authorization", "Bearer a token"}
 	c.must(1, "POST", "/v1/groups", `{"name":"log","machine":"ledger"}`, token...)
-	c.must(2, "POST", "/v1/groups/log/ledger/batch", `{"body":"first","note":"ignored"}`)
-	c.must(2, "PUT", "/v1/kv/lock?if-absent=true&ttl=1h&iframe=ignored", "first")
+	c.must(2, "POST", "/v1/groups/log/ledger/batch", `{"index":9,"term":1,"pos":"5","body":"first"}`)
+	c.must(2, "PUT", "/v1/kv/lock?if-absent=true&ttl=1h", "first", "X-Trace-Id", "7")
 	refused := func(target, body, says string, header ...string) {
 		t.Helper()
 		method, path, _ := strings.Cut(target, " ")
@@ -204,16 +205,32 @@ func TestNoWriteRouteIgnoresAMisspelledCondition(t *testing.T) {
 		"POST /v1/call/echo":               "second",
 		"POST /v1/admin/transfer":          `{"node":1}`,
 		"POST /v1/admin/change":            `{"vote":[1]}`,
+		"POST /v1/admin/cut":               `{"from":[]}`, "POST /v1/admin/expiring-cut": `{"cut":[]}`,
+		"POST /v1/admin/campaign": "", "POST /v1/admin/snapshot": "", "GET /v1/pipe": "",
 	} {
+		refused(target+"?dry-run", body, "is not supported here")
+		refused(target+"?a=1;b=2", body, "malformed")
+		if strings.HasPrefix(body, "{") {
+			refused(target, `{"dryRun":true,`+body[1:], "unknown field")
+			refused(target, body+"}", "invalid")
+		}
 		refused(target+"?ifValue=second", body, "is not supported here")
-		refused(target+"?lease=10", body, "ttl")
 		refused(target, body, "is not supported here", "If-None-Match", "*")
 	}
 	refused("PUT /v1/kv/lock?if-absent=false", "second", "leave it out")
+	refused("POST /v1/kv", `{"writes":[{"key":"lock","value":"2","ifValue":null}]}`, "is null")
+	refused("POST /v1/kv?stale", `{"writes":[{"key":"lock","value":"2"}]}`, "not supported")
+	refused("POST /v1/admin/campaign", `{"node":1}`, "takes no body")
+	refused("POST /v1/admin/snapshot", `{"node":1}`, "takes no body")
+	refused("POST /v1/admin/change", `{"learn":[3],"addresses":{"3":"<b>\"x:7001"}}`, "not a host")
 	refused("DELETE /v1/kv/lock", "prevValue=second", "?if-value=VALUE")
 	refused("POST /v1/kv", `{"writes":[{"key":"lock","value":"2","if-absent":true}]}`, "ifAbsent")
 	refused("POST /v1/groups/log/ledger/batch", `{"body":"2"} {"note":1,"body":"3","ttl":"1s"}`,
 		"line 2")
+	tooLarge := `{"body":"` + strings.Repeat("x", 1<<20+1) + `"}`
+	if a := c.request(2, "POST", "/v1/groups/log/ledger/batch", tooLarge); a.status != 413 {
+		t.Errorf("an entry over 1 MiB in a batch: %d %s", a.status, a.body)
+	}
 	if a := c.request(2, "PUT", "/v1/kv/lock?if-absent=true", "second"); a.status != 412 {
 		t.Errorf("if-absent=true: %d %s", a.status, a.body)
 	}

@@ -11,7 +11,7 @@ import (
 // accepts a request.
 const (
 	MaxBatch      = 1024    // maximum number of writes
-	MaxBatchBytes = 2 << 20 // maximum encoded size; equal to the default raft.Config.MaxEntry
+	MaxBatchBytes = 2 << 20 // maximum total size of the keys, values and expected values
 )
 
 // Batch is a command with several writes that are applied atomically.

@@ -12,6 +12,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/control"
 	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/node/writeparams"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -129,12 +130,12 @@ func (f *front) admin(w http.ResponseWriter, r *http.Request) {
 	switch what := r.PathValue("what"); what {
 	case "transfer":
 		var t wire.TransferRequest
-		if err = decode(r, &t); err == nil {
+		if err = decode(r, writeparams.Plain, &t); err == nil {
 			err = f.super.transfer(ctx, t.Node, byAdmin)
 		}
 	case "change":
 		var c wire.ChangeRequest
-		if err = decode(r, &c); err == nil && len(c.Addresses) > 0 {
+		if err = decode(r, writeparams.Change, &c); err == nil && len(c.Addresses) > 0 {
 			err = respond.BadRequest("leave out addresses: 'raftarium run' chooses them itself")
 		}
 		if err == nil {
@@ -143,7 +144,7 @@ func (f *front) admin(w http.ResponseWriter, r *http.Request) {
 		}
 	case "wipe":
 		var t wire.TransferRequest
-		if err = decode(r, &t); err == nil {
+		if err = decode(r, writeparams.Plain, &t); err == nil {
 			err = f.super.wipe(ctx, t.Node, byAdmin)
 		}
 	default:
@@ -166,8 +167,11 @@ func (f *front) answered(w http.ResponseWriter, err error) {
 	respond.WriteProblem(w, p)
 }
 
-// decode reads a request's body, which must be what v is and no more.
-func decode(r *http.Request, v any) error {
+// decode checks a request's query, and reads its body, which must be what v is and no more.
+func decode(r *http.Request, route writeparams.Route, v any) error {
+	if err := route.Check(r); err != nil {
+		return err
+	}
 	_, err := api.ReadJSON(r, "the request body", v)
 	return err
 }

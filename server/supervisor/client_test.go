@@ -73,3 +73,40 @@ func TestAChangeWithoutALeaderMayBeRetried(t *testing.T) {
 		t.Errorf("got %#v, want status 503 and a retry", err)
 	}
 }
+
+func TestTheEntryChecksWritesAsAServerDoes(t *testing.T) {
+	p := run(t, t.TempDir(), "--nodes", "1", "--groups", "orders")
+	token, err := os.ReadFile(filepath.Join(p.dir, "token"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	until(t, "the group has a leader", func() bool {
+		status, _, _ := p.do("PUT", "/v1/groups/orders/kv/k", "v")
+		return status == 200
+	})
+
+	value := strings.Repeat("v", 600<<10)
+	batch := `{"writes":[{"key":"a","value":"` + value + `"},{"key":"b","value":"` + value + `"}]}`
+	for _, c := range []struct {
+		target, body string
+		status       int
+		says         string
+	}{
+		{"POST /v1/groups/orders/kv", batch, 200, "index"},
+		{"POST /v1/groups/first/kv", batch, 200, "index"},
+		{"POST /v1/kv", batch + strings.Repeat(" ", 3<<20), 413, "4194304 bytes"},
+		{"PUT /v1/groups/orders/kv/kv", value + value, 413, "1048576 bytes"},
+		{"PUT /v1/kv/k?overwrite=false", "", 400, "not supported"},
+		{"PUT /v1/kv/k?a=1;b", "", 400, "malformed"},
+		{"POST /v1/admin/wipe?dry-run", `{"node":1}`, 400, "not supported"},
+		{"POST /v1/admin/transfer?brief", `{"node":1}`, 400, "not supported"},
+		{"POST /v1/admin/change?dry-run", `{"learn":[2]}`, 400, "not supported"},
+	} {
+		method, path, _ := strings.Cut(c.target, " ")
+		status, body, _ := p.do(method, path, c.body, "Authorization",
+			"Bearer "+strings.TrimSpace(string(token)))
+		if status != c.status || !strings.Contains(body, c.says) {
+			t.Errorf("%s: %d %s", c.target, status, body)
+		}
+	}
+}

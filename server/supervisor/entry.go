@@ -138,8 +138,7 @@ func (f *front) failed(w http.ResponseWriter, r *http.Request, err error) {
 	var tooLarge *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLarge):
-		p = &respond.Problem{Status: http.StatusRequestEntityTooLarge,
-			Text: "the value is over 1 MiB"}
+		p = respond.ProblemOf(tooLarge)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead && !neverSent(err):
 		p = &respond.Problem{Status: http.StatusGatewayTimeout, Outcome: raft.OutcomeUnknown,
 			Text: "the node stopped before it answered; whether the request took effect is unknown"}

@@ -64,7 +64,7 @@ func newFront(s *Supervisor) (*front, error) {
 	mux.HandleFunc("GET /healthz", f.health)
 	mux.HandleFunc("GET /readyz", f.ready)
 	mux.Handle("POST /v1/admin/{what}", api.RequireCluster(s.cluster.UUID,
-		f.guard.Admin(api.RejectConditions(f.answered, f.admin))))
+		f.guard.Admin(http.HandlerFunc(f.admin))))
 	mux.HandleFunc(others, func(w http.ResponseWriter, r *http.Request) {
 		respond.WriteProblem(w, api.NoRoute(mux, r, others))
 	})

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -104,12 +105,16 @@ func (g *Guard) Wrap(next http.Handler) http.Handler {
 	})
 }
 
+// batchPath matches the routes that take a batch. The entry of 'raftarium run' sees them with the
+// prefix of their group.
+var batchPath = regexp.MustCompile(`^/v1/(groups/[^/]+/)?(kv|ledger/batch)$`)
+
 // maxBody returns the size limit for the body of r, in bytes.
 func (g *Guard) maxBody(r *http.Request) int64 {
 	switch {
 	case g.MaxBody != 0:
 		return g.MaxBody
-	case r.URL.Path == "/v1/kv", r.URL.Path == "/v1/ledger/batch", g.fromMember(r):
+	case batchPath.MatchString(r.URL.Path), g.fromMember(r):
 		return 2 * machine.MaxBatchBytes // allow for the overhead of JSON encoding
 	}
 	return machine.MaxValue

@@ -1,9 +1,7 @@
 package api
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -11,6 +9,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/node/writeparams"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
@@ -118,13 +117,19 @@ func unmarshalStrictly(b []byte, v any) error {
 	if err != nil {
 		return err
 	}
-	dec := json.NewDecoder(bytes.NewReader(text))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(v); err != nil {
-		return err
+	return writeparams.DecodeJSON(text, v)
+}
+
+// checkNoBody returns an error if a request that takes no body has one. The parameter what names
+// the request.
+func checkNoBody(r *http.Request, what string) error {
+	b, err := io.ReadAll(io.LimitReader(r.Body, maxAdminBody))
+	if err != nil {
+		return bodyReadError(err)
 	}
-	if dec.More() {
-		return errors.New("there is more text after the JSON value")
+	if !writeparams.IsEmptyBody(b) {
+		return respond.BadRequest(what + " takes no body; it applies to the server that " +
+			"receives the request")
 	}
 	return nil
 }

@@ -73,6 +73,10 @@ func malformed(what string, err error) error {
 	return respond.BadRequest("the " + what + " is malformed: " + err.Error())
 }
 
+// MaxBatchOverhead is an upper bound for the bytes that the encoding adds to the keys and values of
+// a batch: a flag byte and three lengths for each write, and the count and the session.
+const MaxBatchOverhead = machine.MaxBatch*(1+3*3) + 32
+
 // checkBatch validates a batch. For tracing, it copies the key and value of the first write into
 // the request.
 func checkBatch(b *machine.Batch, a *loop.Request) error {
@@ -82,17 +86,22 @@ func checkBatch(b *machine.Batch, a *loop.Request) error {
 	case len(b.Writes) > machine.MaxBatch:
 		return respond.BadRequest(fmt.Sprintf("the batch has %d writes; at most %d are allowed",
 			len(b.Writes), machine.MaxBatch))
-	case unprefixedSize(a.Command) > machine.MaxBatchBytes:
-		return respond.TooLarge("the batch", unprefixedSize(a.Command), machine.MaxBatchBytes)
 	}
+
+	size := 0
 	for i := range b.Writes {
 		w := &b.Writes[i]
+		size += len(w.Key) + len(w.Value) + len(w.Expect)
 		if err := checkCommand(&machine.Command{Key: w.Key, Value: w.Value}); err != nil {
 			p := respond.ProblemOf(err)
 			p.Text = fmt.Sprintf("write %d: %s", i+1, p.Text)
 			return p
 		}
 	}
+	if size > machine.MaxBatchBytes {
+		return respond.TooLarge("the batch", size, machine.MaxBatchBytes)
+	}
+
 	a.Key, a.Value = b.Writes[0].Key, b.Writes[0].Value
 	return nil
 }

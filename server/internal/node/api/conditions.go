@@ -12,12 +12,12 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// RejectConditions wraps the handler of a write route that takes no condition and no TTL, so that
-// a request that has one is not executed without it.
-func RejectConditions(writeError func(http.ResponseWriter, error),
+// CheckParameters wraps the handler of a write route, so that a request with a parameter that the
+// route does not take is refused instead of being executed without it.
+func CheckParameters(route writeparams.Route, writeError func(http.ResponseWriter, error),
 	next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if err := writeparams.Reject(r, writeparams.Unconditional); err != nil {
+		if err := route.Check(r); err != nil {
 			writeError(w, err)
 			return
 		}

@@ -3,7 +3,6 @@ package api
 // This file has the routes that need --allow-faults.
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -30,10 +29,8 @@ func (s *Service) requireFaults(next http.HandlerFunc) http.Handler {
 // serveCut handles POST /v1/admin/cut, which replaces the permanent cuts of this server.
 func (s *Service) serveCut(w http.ResponseWriter, r *http.Request) {
 	var c wire.Cut
-	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&c); err != nil {
-		s.Meter.WriteError(w, respond.BadRequest("the cut is malformed: "+err.Error()))
+	if _, err := ReadJSON(r, "the cut", &c); err != nil {
+		s.Meter.WriteError(w, err)
 		return
 	}
 	if err := s.checkPeers(&c); err != nil {
@@ -104,6 +101,10 @@ func (s *Service) checkPeers(c *wire.Cut) error {
 // serveCampaign handles POST /v1/admin/campaign, which makes the node start an election
 // immediately.
 func (s *Service) serveCampaign(w http.ResponseWriter, r *http.Request) {
+	if err := checkNoBody(r, "a campaign"); err != nil {
+		s.Meter.WriteError(w, err)
+		return
+	}
 	if !s.Node.Campaign(r.Context().Done()) {
 		s.Meter.WriteError(w, respond.Stopping())
 		return
@@ -114,6 +115,10 @@ func (s *Service) serveCampaign(w http.ResponseWriter, r *http.Request) {
 // serveSnapshot handles POST /v1/admin/snapshot, which makes the node take a snapshot and discard
 // the entries that it covers. It does not wait until the snapshot is durable.
 func (s *Service) serveSnapshot(w http.ResponseWriter, r *http.Request) {
+	if err := checkNoBody(r, "a snapshot"); err != nil {
+		s.Meter.WriteError(w, err)
+		return
+	}
 	switch ran, err := s.Node.Compact(r.Context().Done()); {
 	case !ran:
 		s.Meter.WriteError(w, respond.Stopping())

@@ -196,7 +196,7 @@ func (s *Service) ServeAddGroup(check func(*wire.GroupRequest) error, confirm fu
 		var g wire.GroupRequest
 		body, err := ReadJSON(r, "the group", &g)
 		if err == nil {
-			err = writeparams.Reject(r, writeparams.Unconditional)
+			err = writeparams.Plain.Check(r)
 		}
 		if err == nil {
 			err = check(&g)

@@ -1,14 +1,10 @@
 package api
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/raftarium/raftarium/raft/machine"
@@ -27,10 +23,15 @@ const encodedType = "application/octet-stream"
 func (s *Service) serveWrites(w http.ResponseWriter, r *http.Request) {
 	body, release, err := s.readCommand(r)
 	defer release()
-	if err == nil {
-		err = writeparams.Reject(r, writeparams.Batch)
+
+	route, encoded := writeparams.Batch, r.Header.Get("Content-Type") == encodedType
+	if encoded && len(body) > 0 && isRead(machine.Op(body[0])) {
+		route = writeparams.EncodedRead
 	}
-	if err == nil && r.Header.Get("Content-Type") == encodedType {
+	if err == nil {
+		err = route.Check(r)
+	}
+	if err == nil && encoded {
 		s.serveEncoded(w, r, body)
 		return
 	}
@@ -76,8 +77,7 @@ func (s *Service) serveEncoded(w http.ResponseWriter, r *http.Request, body []by
 
 func isRead(op machine.Op) bool { return op == machine.OpGet || op == machine.OpList }
 
-// parseBatch parses a JSON batch of writes. It rejects unknown fields, because ignoring a
-// misspelled condition would make a write unconditional.
+// parseBatch parses a JSON batch of writes.
 func parseBatch(body []byte) (b machine.Batch, err error) {
 	if !utf8.Valid(body) {
 		return b, respond.BadRequest("the JSON is not valid UTF-8; send other bytes as keyBase64 " +
@@ -85,20 +85,13 @@ func parseBatch(body []byte) (b machine.Batch, err error) {
 	}
 
 	var all wire.KeyWrites
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.DisallowUnknownFields()
-	if err = d.Decode(&all); err == nil && d.More() {
-		err = errors.New("there is more after the JSON")
-	}
-	if errors.Is(err, io.EOF) {
-		err = errors.New("the body is empty")
-	}
-	if name, ok := unknownField(err); ok && writeparams.Batch.For(name) != "" {
-		err = fmt.Errorf("%w; %s", err, writeparams.Batch.For(name))
+	err = writeparams.DecodeJSON(body, &all)
+	if _, unknown := errors.AsType[*writeparams.UnknownFieldError](err); unknown {
+		err = fmt.Errorf(`%w; a batch has "writes" and "ttl", and a write has "key", "value" or `+
+			`"delete", and "ifAbsent" or "ifValue"`, err)
 	}
 	if err != nil {
-		return b, respond.BadRequest(`the body is not {"writes":[...]}: ` +
-			strings.TrimPrefix(err.Error(), "json: "))
+		return b, respond.BadRequest("the batch is malformed: " + err.Error())
 	}
 
 	if all.TTL != nil {
@@ -114,16 +107,6 @@ func parseBatch(body []byte) (b machine.Batch, err error) {
 		}
 	}
 	return b, nil
-}
-
-// unknownField returns the name in the error that json.Decoder.DisallowUnknownFields causes. ok is
-// false for any other error.
-func unknownField(err error) (name string, ok bool) {
-	if err == nil {
-		return "", false
-	}
-	name, ok = strings.CutPrefix(err.Error(), "json: unknown field ")
-	return strings.Trim(name, `"`), ok
 }
 
 // parseWrite validates and converts one write of a JSON batch.

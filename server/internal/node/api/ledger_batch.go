@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -52,47 +52,47 @@ func parseBodies(lines []byte) (all [][]byte, err error) {
 			"the JSON is not valid UTF-8; send other bytes as bodyBase64")
 	}
 
-	d := json.NewDecoder(bytes.NewReader(lines))
-	d.DisallowUnknownFields()
-
+	// parseLine reports duplicate fields, in the words of the other routes.
+	d := jsontext.NewDecoder(bytes.NewBuffer(lines), jsontext.AllowDuplicateNames(true))
 	for {
-		var e wire.LedgerEntry
-		start := d.InputOffset()
-		err := d.Decode(&e)
-		if _, ok := unknownField(err); ok {
-			err = parseWithUnknownFields(lines[start:d.InputOffset()], &e)
-		}
+		line, err := d.ReadValue()
 		if errors.Is(err, io.EOF) {
 			return all, nil
 		}
 
-		var body string
+		var body []byte
 		if err == nil {
-			body, _, err = textOrBase64("body", e.Body, e.BodyBase64)
-		}
-		if err == nil {
-			err = checkBody([]byte(body))
+			body, err = parseLine(line)
 		}
 		if err != nil {
-			return nil, respond.BadRequest(fmt.Sprintf("line %d: %v", len(all)+1, err))
+			p := respond.BadRequest(fmt.Sprintf("line %d: %v", len(all)+1, err))
+			if invalid, ok := errors.AsType[*respond.Problem](err); ok {
+				p.Status, p.Why = invalid.Status, invalid.Why
+			}
+			return nil, p
 		}
-		all = append(all, []byte(body))
+		all = append(all, body)
 	}
 }
 
-// parseWithUnknownFields parses a line of a batch append. It ignores unknown fields, unless they
-// resemble a condition or a TTL.
-func parseWithUnknownFields(line []byte, e *wire.LedgerEntry) error {
-	var fields map[string]json.RawMessage
-	if err := json.Unmarshal(line, &fields); err != nil {
-		return err
+// parseLine returns the data of one line of a batch append. The line may also have an entry's
+// index, term and position, so that the output of one ledger can be appended to another.
+func parseLine(line []byte) ([]byte, error) {
+	var e wire.LedgerEntry
+	err := writeparams.DecodeJSON(line, &e)
+	if _, unknown := errors.AsType[*writeparams.UnknownFieldError](err); unknown {
+		return nil, fmt.Errorf(`%w; an entry has "body" or "bodyBase64"`, err)
 	}
-	for name := range fields {
-		if err := writeparams.Unconditional.Check("field", name); err != nil {
-			return err
-		}
+	if err != nil {
+		return nil, err
 	}
-	return json.Unmarshal(line, e)
+
+	text, _, err := textOrBase64("body", e.Body, e.BodyBase64)
+	if err != nil {
+		return nil, err
+	}
+	body := []byte(text)
+	return body, checkBody(body)
 }
 
 // AppendAll appends each body to the ledger as one entry, in order. The batch is not atomic: only

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/server/internal/events/stream"
+	"github.com/raftarium/raftarium/server/internal/node/writeparams"
 	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
@@ -16,10 +17,10 @@ func (s *Service) Routes() http.Handler {
 	g, mux := s.Guard, http.NewServeMux()
 	client := func(pattern string, f http.HandlerFunc) { mux.Handle(pattern, g.Client(f)) }
 	plain := func(f http.HandlerFunc) http.HandlerFunc {
-		return RejectConditions(s.Meter.WriteError, f)
+		return CheckParameters(writeparams.Plain, s.Meter.WriteError, f)
 	}
 
-	client("GET "+multiplex.Path, s.servePipe)
+	client("GET "+multiplex.Path, plain(s.servePipe))
 	client("GET "+keysPath, s.Meter.Instrument("list", s.serveList))
 	client("POST "+keysPath, s.Meter.Instrument("batch", s.serveWrites))
 	client("POST "+ledgerPath, s.Meter.Instrument("append", plain(s.serveAppend)))
@@ -31,7 +32,7 @@ func (s *Service) Routes() http.Handler {
 	client("GET /v1/status", s.orMember(s.serveStatus))
 	client("GET /v1/backup", s.serveBackup)
 
-	mux.Handle("POST "+proposePath, g.Member(http.HandlerFunc(s.servePropose)))
+	mux.Handle("POST "+proposePath, g.Member(plain(s.servePropose)))
 	mux.Handle("GET /v1/stream", g.Member(&stream.Handler{Recorder: s.Node.Recorder, Do: s.Node.Do,
 		Post: s.Node.Post, Header: s.header, Clock: s.Node.Clock, WriteTimeout: s.StreamTime,
 		Sockets: s.Node.Peers.Sockets, Connections: s.Meter.Connections, Annotate: s.Annotate}))
@@ -41,7 +42,8 @@ func (s *Service) Routes() http.Handler {
 	mux.Handle("POST /v1/admin/campaign", g.Admin(s.requireFaults(plain(s.serveCampaign))))
 	mux.Handle("POST /v1/admin/snapshot", g.Admin(s.requireFaults(plain(s.serveSnapshot))))
 	mux.Handle("POST /v1/admin/transfer", g.Admin(plain(s.serveTransfer)))
-	mux.Handle("POST /v1/admin/change", g.Admin(plain(s.serveChange)))
+	mux.Handle("POST /v1/admin/change", g.Admin(CheckParameters(writeparams.Change,
+		s.Meter.WriteError, s.serveChange)))
 
 	if s.Group == "" {
 		s.addServerRoutes(mux)

@@ -1,17 +1,14 @@
-// Package writeparams parses the condition and the TTL of an HTTP write request.
+// Package writeparams parses the query, and the JSON body, of an HTTP write request.
 //
-// Unknown query parameters and headers are ignored, because existing programs may send them. But if
-// a misspelled condition were ignored, the write would be unconditional and could take another
-// client's lock. With a misspelled TTL, the key would never expire. The package therefore rejects
-// every name that resembles a condition or a TTL (see lookalikes.go).
+// A write is refused if any part of it is not understood. If a misspelled condition were ignored,
+// the write would be unconditional and could take another client's lock. With a misspelled TTL, the
+// key would never expire. Only unknown headers are ignored.
 package writeparams
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
@@ -36,55 +33,46 @@ type Params struct {
 
 // Parse returns the parameters of a PUT, PATCH or DELETE of one key. Any error has status 400.
 func Parse(r *http.Request) (p Params, err error) {
-	advice := keyAdvice(r.Method)
-	if err := checkHeaders(r.Header, advice); err != nil {
+	query, err := keyRoute(r.Method).parse(r)
+	if err != nil {
 		return p, err
 	}
-	if r.URL.RawQuery == "" {
-		return p, nil
-	}
-	// Split the query by hand, because url.ParseQuery drops the parameters that it cannot parse.
-	for parameter := range strings.SplitSeq(r.URL.RawQuery, "&") {
-		name, value, _ := strings.Cut(parameter, "=")
-		name = unescape(name)
-		if name != ifAbsent && name != ifValue && !isTTL(name) {
-			if err := checkParameter(parameter, advice); err != nil {
-				return p, err
+
+	for _, name := range keyParameters {
+		for _, value := range query[name] {
+			if err := p.set(name, value); err != nil {
+				return p, respond.BadRequest(err.Error())
 			}
-		} else if err := p.set(name, unescape(value)); err != nil {
-			return p, cmp.Or[error](malformed(parameter), respond.BadRequest(err.Error()))
 		}
 	}
-	if p != (Params{}) {
-		err = cmp.Or(malformed(r.URL.RawQuery), p.checkMethod(r.Method))
+	return p, p.checkMethod(r.Method)
+}
+
+var keyParameters = []string{ifAbsent, ifValue, ttlName}
+
+const deleteTTL = "to make the key expire, use PATCH with ?ttl=10s"
+
+// keyRoute returns the route of a request to one key. checkMethod rejects the parameters that do
+// not apply to the method.
+func keyRoute(method string) Route {
+	switch method {
+	case http.MethodDelete:
+		return Route{keyParameters, "a delete takes only ?if-value=VALUE or ?if-absent; " + deleteTTL}
+	case http.MethodPatch:
+		return Route{keyParameters, "a renewal takes only ?if-value=VALUE, and a TTL as in ?ttl=10s"}
 	}
-	return p, err
+	return Route{keyParameters, "a write takes only ?if-absent or ?if-value=VALUE, and a TTL as " +
+		"in ?ttl=10s"}
 }
 
 func isTTL(name string) bool { return strings.EqualFold(strings.TrimSpace(name), ttlName) }
 
-// unescape decodes a name or value of a query. It returns malformed text unchanged.
-func unescape(text string) string {
-	if plain, err := url.QueryUnescape(text); err == nil {
-		return plain
-	}
-	return text
-}
-
-// malformed returns an error if a query, or a part of one, cannot be parsed.
-func malformed(query string) error {
-	if _, err := url.ParseQuery(query); err != nil {
-		return respond.BadRequest("the query of the request is malformed: " + err.Error())
-	}
-	return nil
-}
-
 // set records one of the known parameters.
 func (p *Params) set(name, value string) (err error) {
 	switch {
-	case isTTL(name) && p.TTL != 0:
+	case name == ttlName && p.TTL != 0:
 		return errors.New("a write can have one TTL, not several")
-	case isTTL(name):
+	case name == ttlName:
 		p.TTL, err = ttl.Parse(value)
 	case p.If != machine.IfAny:
 		return errors.New("a write can have one condition, not several")
@@ -112,13 +100,11 @@ func (p *Params) checkMethod(method string) error {
 	return nil
 }
 
-// Reject is for write routes that take no condition and no TTL in the query. It returns a status
-// 400 error if the request has one, in any spelling.
-func Reject(r *http.Request, advice Advice) error {
-	for parameter := range strings.SplitSeq(r.URL.RawQuery, "&") {
-		if err := checkParameter(parameter, advice); err != nil {
-			return err
-		}
+// CheckDeleteBody returns a status 400 error if a DELETE has a body, which may hold a condition.
+func CheckDeleteBody(body []byte) error {
+	if IsEmptyBody(body) {
+		return nil
 	}
-	return checkHeaders(r.Header, advice)
+	return respond.BadRequest("DELETE takes no body; to delete the key only if it has a certain " +
+		"value, use ?if-value=VALUE")
 }
