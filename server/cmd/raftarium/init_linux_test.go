@@ -76,7 +76,7 @@ func TestInitNamesTheRemedyAndChangesNothing(t *testing.T) {
 		{"can only be listened on", fresh, "0.0.0.0:7001"},
 		{"can only be listened on", fresh, "a:0"},
 		{"could not reach the loopback address", fresh, "127.0.0.1:1", "10.0.0.2:1"},
-		{"valid host", fresh, "*.example:1"},
+		{"not a host", fresh, "*.example:1"},
 		{"more than 9", fresh, "a:1 a:2 a:3 a:4 a:5 a:6 a:7 a:8 a:9 a:10"},
 	} {
 		if _, _, err := call(append([]string{"init"}, c[1:]...)...); err == nil ||

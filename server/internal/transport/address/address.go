@@ -25,6 +25,18 @@ const maxLength = 255
 // Check returns an error unless addr has the form host:port. The host is a name or an IP address.
 // The port is a number from 0 to 65535, or a service name such as "http".
 func Check(addr string) error {
+	if err := checkForm(addr); err != nil {
+		return err
+	}
+	host, _, _ := net.SplitHostPort(addr) // checkForm has split it
+	if err := checkHost(host); err != nil {
+		return fmt.Errorf("is not host:port: %s is not a host; %w", strconv.Quote(host), err)
+	}
+	return nil
+}
+
+// checkForm is like Check, but accepts any host that a URL can contain.
+func checkForm(addr string) error {
 	if len(addr) > maxLength {
 		return fmt.Errorf("is not host:port of at most %d bytes", maxLength)
 	}
@@ -63,11 +75,17 @@ func Check(addr string) error {
 }
 
 // CheckServer returns an error if the ID or the address of a server is invalid.
-func CheckServer(id raft.NodeID, addr string) error {
+func CheckServer(id raft.NodeID, addr string) error { return checkServer(id, addr, Check) }
+
+// CheckKnown is like CheckServer, for an address that was stored or comes from another server. It
+// accepts the unusual hosts that users could enter up to release 0.12.
+func CheckKnown(id raft.NodeID, addr string) error { return checkServer(id, addr, checkForm) }
+
+func checkServer(id raft.NodeID, addr string, check func(string) error) error {
 	if id == 0 || id >= raft.FirstOutsider {
 		return fmt.Errorf("%d is not a valid server ID", id)
 	}
-	if err := Check(addr); err != nil {
+	if err := check(addr); err != nil {
 		return fmt.Errorf("the address %s of %v %w", strconv.Quote(addr), id, err)
 	}
 	return nil

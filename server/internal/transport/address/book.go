@@ -138,7 +138,7 @@ func (b *Book) Learn(addresses map[raft.NodeID]string, source Source) {
 	changed := false
 	for id, addr := range addresses {
 		c := b.contacts[id]
-		if id == b.self || CheckServer(id, addr) != nil || !Dialable(addr) {
+		if id == b.self || CheckKnown(id, addr) != nil || !Dialable(addr) {
 			continue
 		}
 		if c == nil && len(b.contacts) >= MaxServers {

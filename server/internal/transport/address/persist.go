@@ -66,7 +66,7 @@ func (b *Book) Load() {
 			b.legacyAuth[id] = true
 		}
 
-		if id == b.self || CheckServer(id, n.Address) != nil || len(b.contacts) >= MaxServers {
+		if id == b.self || CheckKnown(id, n.Address) != nil || len(b.contacts) >= MaxServers {
 			continue
 		}
 		c := b.contacts[id]
@@ -172,7 +172,7 @@ func ReadSaved(fs store.FS, dir string) (map[raft.NodeID]string, error) {
 		return nil, fmt.Errorf("reading %s: %w", filepath.Join(dir, fileName), err)
 	}
 	for id, n := range all {
-		if CheckServer(id, n.Address) == nil {
+		if CheckKnown(id, n.Address) == nil {
 			kept[id] = n.Address
 		}
 	}

@@ -69,7 +69,7 @@ func (p *Peers) Greet(h Hello) error {
 	p.shutdowns.learn(&h)
 
 	if h.Address != "" {
-		if err := address.CheckServer(h.From, h.Address); err != nil {
+		if err := address.CheckKnown(h.From, h.Address); err != nil {
 			return err
 		}
 		p.Book.Learn(map[raft.NodeID]string{h.From: h.Address}, address.FromPeer)
