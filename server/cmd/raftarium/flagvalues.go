@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -117,12 +118,17 @@ func parseID(text string) (raft.NodeID, error) {
 	return raft.NodeID(n), nil
 }
 
-// normalizedValue wraps a pflag.Value, and trims and lowercases the text before it is parsed.
-type normalizedValue struct{ pflag.Value }
+// integerValue wraps the pflag.Value of an integer. It trims and lowercases the text before it is
+// parsed, and removes leading zeros, which pflag takes for the prefix of an octal number.
+type integerValue struct{ pflag.Value }
+
+var leadingZeros = regexp.MustCompile(`^([-+]?)0[0_]*([0-9][0-9_]*)$`)
 
 // Set implements pflag.Value.
-func (s normalizedValue) Set(text string) error {
-	return s.Value.Set(strings.ToLower(strings.TrimSpace(text)))
+func (v integerValue) Set(text string) error { return v.Value.Set(normalizeInteger(text)) }
+
+func normalizeInteger(text string) string {
+	return leadingZeros.ReplaceAllString(strings.ToLower(strings.TrimSpace(text)), "$1$2")
 }
 
 // durationValue wraps the pflag.Value of a duration, so that it has the same syntax as a TTL in the
@@ -139,12 +145,13 @@ func (v durationValue) Set(text string) error {
 }
 
 // normalizeFlags makes the integer and duration flags of a command and all its subcommands ignore
-// surrounding spaces and letter case. Durations also accept days, as in 7d.
+// surrounding spaces and letter case. Integers may have leading zeros, and durations also accept
+// days, as in 7d.
 func normalizeFlags(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		switch f.Value.Type() {
-		case "int", "uint32", "uint64":
-			f.Value = normalizedValue{f.Value}
+		case "int", "int32", "int64", "uint", "uint32", "uint64":
+			f.Value = integerValue{f.Value}
 		case "duration":
 			f.Value = durationValue{f.Value}
 			if f.DefValue == "0s" {

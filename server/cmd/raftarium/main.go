@@ -124,6 +124,7 @@ func command() *cobra.Command {
 		}
 	}
 	normalizeFlags(root)
+	plainBooleans(root)
 	return root
 }
 

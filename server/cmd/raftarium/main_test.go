@@ -87,7 +87,7 @@ func TestWhatIsRefused(t *testing.T) {
 		bare("1=h:nowhere"), bare("1=::1:7001"),
 		bare("1=h:1,2=H:1"), bare("1=a b:1"),
 		bare("1=h:1,,2=h:2"), bare("1=h:1;2=h:2"),
-		{"check", ""}, {"sim", "--seed", "08"}, bare(" 1=h:1, 2=h:2,", "--id", "3"),
+		{"check", ""}, {"sim", "--seed", "8.0"}, bare(" 1=h:1, 2=h:2,", "--id", "3"),
 		{"serve", "--peers", peers, "--id", "7"},
 		{"serve", "--peers", peers, "--id", "7", "--joined", "8=127.0.0.1:1"},
 		{"serve", "--peers", peers, "--id", "7", "--joined", "7="},

@@ -43,3 +43,18 @@ func TestAllWrongSettingsAreNamed(t *testing.T) {
 		t.Errorf("a command without settings: %v", err)
 	}
 }
+
+func TestLeadingZerosDoNotMeanOctal(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "raftarium.yaml")
+	write(t, file, []byte("nodes: 010\nfor: 1ms\n"))
+	t.Setenv("RAFTARIUM_SEED", "0019")
+	if got := simulate(t, "--config", file); got.Nodes != 10 || got.Seed != "19" {
+		t.Errorf("it runs %d nodes with seed %s", got.Nodes, got.Seed)
+	}
+
+	for text, want := range map[string]string{"010": "10", "08": "8", "000": "0", "0_10": "10"} {
+		if got := simulate(t, "--config", file, "--seed", text); got.Seed != want {
+			t.Errorf("--seed %s runs seed %s", text, got.Seed)
+		}
+	}
+}

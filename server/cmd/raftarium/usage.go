@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 )
 
 // namedArgs returns a validator for positional arguments, given their names as shown in the help.
@@ -144,6 +145,20 @@ func help(cmd *cobra.Command, args []string) error {
 	return found.Help()
 }
 
+// plainBooleans makes the help of all commands show a boolean flag as --name. pflag adds
+// "[=true|false]" to a flag whose value has the method IsBoolFlag, which the wrapper hides.
+func plainBooleans(root *cobra.Command) {
+	printUsage := root.UsageFunc()
+	root.SetUsageFunc(func(cmd *cobra.Command) error {
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			if f.Value.Type() == "bool" {
+				f.Value = struct{ pflag.Value }{f.Value}
+			}
+		})
+		return printUsage(cmd)
+	})
+}
+
 // flagError converts a flag parsing error into a usage error that shows the correct form.
 func flagError(cmd *cobra.Command, err error) error {
 	if args := cmd.Flags().Args(); cmd.HasSubCommands() && len(args) > 0 {
@@ -219,14 +234,16 @@ func whyInvalid(e *pflag.InvalidValueError) string {
 		return "must be true or false"
 	case kind == "duration" && strings.Trim(value, "0123456789") == "" && value != "":
 		return fmt.Sprintf("needs a unit, as %[1]sms, %[1]ss, %[1]sm or %[1]sh", value)
+	case errors.Is(e, timeutil.ErrTooLong) && strings.HasSuffix(e.GetFlag().Name, "ttl"):
+		return "the TTL is longer than the maximum of ten years"
+	case errors.Is(e, timeutil.ErrTooLong):
+		return "the duration is too long"
 	case kind == "duration":
 		return "must be a number with a unit (ms, s, m, h or d), as 500ms, 5s or 1h30m"
-	case strings.Contains(kind, "int") && isOutOfRange(kind, e.GetValue()):
+	case strings.Contains(kind, "int") && isOutOfRange(kind, normalizeInteger(value)):
 		return "the number is out of range"
 	case strings.HasPrefix(kind, "uint") && strings.HasPrefix(value, "-"):
 		return "must not be negative"
-	case strings.Contains(kind, "int") && len(value) > 1 && value[0] == '0':
-		return "must be a whole number without a 0 in front" // a leading 0 means octal
 	case strings.Contains(kind, "int"):
 		return "must be a whole number, as 5"
 	}

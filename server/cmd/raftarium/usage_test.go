@@ -100,3 +100,26 @@ func TestANoBreakSpaceInTheSettingsIsReportedInItsLine(t *testing.T) {
 		t.Errorf("within a value: %v", err)
 	}
 }
+
+func TestADurationThatIsTooLongIsToldSo(t *testing.T) {
+	for line, says := range map[string]string{
+		"put a b --ttl 999999d":       "maximum of ten years",
+		"put a b --ttl 99999999h":     "maximum of ten years",
+		"sim --for 1d99999999999999s": "too long",
+		"sim --for 5x":                "a number with a unit",
+	} {
+		if _, _, err := call(strings.Fields(line)...); err == nil ||
+			!strings.Contains(err.Error(), says) {
+			t.Errorf("%s: got %v, want %q", line, err, says)
+		}
+	}
+}
+
+func TestTheHelpShowsABooleanFlagWithoutAValue(t *testing.T) {
+	for _, line := range []string{"--help", "get --help", "help members add", "help"} {
+		out, _, err := call(strings.Fields(line)...)
+		if err != nil || !strings.Contains(out, "--help ") || strings.Contains(out, "false") {
+			t.Errorf("%s: %v\n%s", line, err, out)
+		}
+	}
+}

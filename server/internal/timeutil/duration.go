@@ -1,6 +1,7 @@
 package timeutil
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"regexp"
@@ -12,10 +13,25 @@ import (
 // and the rest.
 var withDays = regexp.MustCompile(`^([-+]?)([0-9.]+)d([0-9.].*)?$`)
 
+// wellFormed matches the syntax of a duration, whatever its size.
+var wellFormed = regexp.MustCompile(
+	`^[-+]?([0-9]+(\.[0-9]*)?d)?([0-9]+(\.[0-9]*)?([nuµμm]?s|m|h))*$`)
+
+// ErrTooLong is the error of ParseDuration for a duration that a time.Duration cannot hold.
+var ErrTooLong = errors.New("the duration is longer than 292 years")
+
 // ParseDuration is like time.ParseDuration, but ignores letter case and surrounding spaces, and
 // also accepts a leading number of days, as in 7d or 1d12h. A day has 24 hours.
 func ParseDuration(text string) (time.Duration, error) {
 	text = strings.ToLower(strings.TrimSpace(text))
+	d, err := parseWithDays(text)
+	if err != nil && strings.Trim(text, "+-") != "" && wellFormed.MatchString(text) {
+		return 0, ErrTooLong
+	}
+	return d, err
+}
+
+func parseWithDays(text string) (time.Duration, error) {
 	m := withDays.FindStringSubmatch(text)
 	if m == nil {
 		return time.ParseDuration(text)
