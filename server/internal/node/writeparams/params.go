@@ -57,9 +57,11 @@ const deleteTTL = "to make the key expire, use PATCH with ?ttl=10s"
 func keyRoute(method string) Route {
 	switch method {
 	case http.MethodDelete:
-		return Route{keyParameters, "a delete takes only ?if-value=VALUE or ?if-absent; " + deleteTTL}
+		return Route{keyParameters, "a delete takes only ?if-value=VALUE or ?if-absent; " +
+			deleteTTL}
 	case http.MethodPatch:
-		return Route{keyParameters, "a renewal takes only ?if-value=VALUE, and a TTL as in ?ttl=10s"}
+		return Route{keyParameters, "a renewal takes only ?if-value=VALUE, and a TTL as in " +
+			"?ttl=10s"}
 	}
 	return Route{keyParameters, "a write takes only ?if-absent or ?if-value=VALUE, and a TTL as " +
 		"in ?ttl=10s"}
