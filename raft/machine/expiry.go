@@ -98,14 +98,22 @@ func ExpireCommand(due []Expiry) []byte {
 	return b
 }
 
-// expire applies an encoded ExpireCommand. A malformed command changes nothing.
-func (kv *KV) expire(b []byte) error {
-	var due []Expiry
+// decodeExpire decodes an ExpireCommand.
+func decodeExpire(b []byte) (due []Expiry, err error) {
 	for r := (reader{rest: b[1:]}); len(r.rest) > 0; {
 		due = append(due, Expiry{Key: string(r.text()), Renewed: raft.Index(r.number())})
 		if r.err != nil {
-			return say.Errorf("reading expired key %d: %w", len(due), r.err)
+			return nil, say.Errorf("reading expired key %d: %w", len(due), r.err)
 		}
+	}
+	return due, nil
+}
+
+// expire applies an encoded ExpireCommand. A malformed command changes nothing.
+func (kv *KV) expire(b []byte) error {
+	due, err := decodeExpire(b)
+	if err != nil {
+		return err
 	}
 	for _, d := range due {
 		if e, ok := kv.Expiry(d.Key); ok && e.Renewed == d.Renewed {
