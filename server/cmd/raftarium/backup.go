@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -90,6 +91,8 @@ func (o *backupOptions) save(ctx context.Context, out io.Writer, path string) er
 	if err := o.checkOverwrite(path); err != nil {
 		return err
 	}
+	ctx, stop := signal.NotifyContext(ctx, disconnectSignals()...)
+	defer stop()
 	f, err := backup.Create(path)
 	if err != nil {
 		return fmt.Errorf("creating %s: %w", path, remote.Reason(err))

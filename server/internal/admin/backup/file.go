@@ -25,7 +25,8 @@ type File struct {
 
 // Create starts a backup file that only its owner can read. The caller must call Commit or Discard.
 func Create(path string) (*File, error) {
-	temp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".part-")
+	removeAbandoned(path)
+	temp, err := createTemp(path)
 	if err != nil {
 		return nil, err
 	}

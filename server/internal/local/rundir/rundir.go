@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/raftarium/raftarium/internal/filelock"
 	"github.com/raftarium/raftarium/internal/fileowner"
 	"github.com/raftarium/raftarium/internal/jsonfile"
 	"github.com/raftarium/raftarium/server"
@@ -19,8 +20,6 @@ const (
 	lockName         = "run.lock"
 	maxSettingsBytes = 1 << 20
 )
-
-var errLocked = errors.New("another process has locked it")
 
 // Lock creates the data directory if necessary, accessible only to its owner, and locks it against
 // other processes. The operating system releases the lock when this process exits or crashes.
@@ -33,9 +32,9 @@ func Lock(dir string) (unlock func(), err error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening %s: %w", path, err)
 	}
-	if err := lockFile(f); err != nil {
+	if err := filelock.Lock(f); err != nil {
 		f.Close()
-		if errors.Is(err, errLocked) {
+		if errors.Is(err, filelock.ErrLocked) {
 			return nil, inUseError(dir)
 		}
 		return nil, fmt.Errorf("locking %s: %w", path, err)
@@ -51,7 +50,7 @@ func InUse(dir string) error {
 		return nil
 	}
 	defer f.Close()
-	if errors.Is(lockFile(f), errLocked) {
+	if errors.Is(filelock.Lock(f), filelock.ErrLocked) {
 		return inUseError(dir)
 	}
 	return nil

@@ -1,6 +1,6 @@
 //go:build unix
 
-package rundir
+package filelock
 
 import (
 	"errors"
@@ -8,11 +8,11 @@ import (
 	"syscall"
 )
 
-// lockFile takes an exclusive lock on f without blocking. Closing f releases the lock.
-func lockFile(f *os.File) error {
+// Lock takes an exclusive lock on f without blocking. Closing f releases the lock.
+func Lock(f *os.File) error {
 	err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
-		return errLocked
+		return ErrLocked
 	}
 	return err
 }
