@@ -18,6 +18,7 @@ import (
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/admin/backup"
 	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/store"
 )
 
 // restored restores a backup into a new cluster of n servers, and starts the cluster.
@@ -25,7 +26,8 @@ func restored(t *testing.T, file string, n int, adjust func(*server.Config)) *cl
 	t.Helper()
 	c := newCluster(t, 0, adjust)
 	c.uuid = uuid.New()
-	target := backup.Target{Cluster: c.uuid}
+	target := backup.Target{Cluster: c.uuid, FS: store.OS(), Finish: func() error { return nil },
+		Disown: func(string, uuid.UUID) error { return nil }}
 	for i := range n {
 		id := raft.NodeID(i + 1)
 		c.listenFor(id)
@@ -40,7 +42,7 @@ func restored(t *testing.T, file string, n int, adjust func(*server.Config)) *cl
 	}
 	plan, err := backup.NewPlan([]*backup.Checked{{Source: source, Groups: groups}}, nil)
 	if err == nil {
-		err = plan.Restore(t.Context(), &target, func(string) error { return nil })
+		err = plan.Restore(t.Context(), &target)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/groups"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
+	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
@@ -97,6 +98,9 @@ var ErrStarted = errors.New("the server has already been started")
 
 // New returns a server, or an error that says what is wrong with the configuration.
 func New(cfg Config) (*Server, error) {
+	if err := cfg.checkRestoreFinished(); err != nil {
+		return nil, fmt.Errorf("server: configuring %v: %w", cfg.ID, err)
+	}
 	c, err := cfg.detached().complete()
 	if err != nil {
 		return nil, fmt.Errorf("server: configuring %v: %w", cfg.ID, err)
@@ -136,6 +140,18 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.limitConnections()
 	return s, nil
+}
+
+// checkRestoreFinished returns an error if Dir belongs to a restore that has not finished,
+// whichever store the server uses.
+func (c *Config) checkRestoreFinished() error {
+	if c.Dir == "" {
+		return nil
+	}
+	if c.FS == nil {
+		return unfinished.Check(store.ReadOnly(), c.Dir)
+	}
+	return unfinished.Check(c.FS, c.Dir)
 }
 
 // RegisterStateMachine sets the server's state machine, which must be empty unless it is a

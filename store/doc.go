@@ -69,6 +69,9 @@
 //	56  node u32; its last boot u32; zero u32
 //	68  CRC of the 68 bytes before, u32
 //
+// While a restore fills the directory, meta.a has the highest possible format and generation, so
+// that no release opens it.
+//
 // A digest is 0 for the empty log. That behind an entry is made of the one before, xored with x =
 // 9e3779b97f4a7c15, by folding in, as a u64 each, the entry's term, its kind + 256 times the length
 // of its body, and its body, with zeros behind the last bytes. To fold w into h is to multiply h ^

@@ -74,7 +74,9 @@ type meta struct {
 	keepsCause bool
 }
 
-func (m *meta) encode() []byte {
+func (m *meta) encode() []byte { return m.encodeAs(format) }
+
+func (m *meta) encodeAs(format uint32) []byte {
 	b := make([]byte, 0, metaSize)
 	b = append(b, metaMagic...)
 	b = le.AppendUint32(b, format)
@@ -183,6 +185,9 @@ func openMeta(fsys FS, dir string, rep *Report) (m meta, found bool, err error) 
 	}
 	if !found && bad != nil {
 		return m, false, bad
+	}
+	if found && m.format == unfinishedFormat {
+		return m, false, fmt.Errorf("store: %s %w: repeat it", dir, ErrUnfinished)
 	}
 	if found && m.format != format {
 		return m, false, &FormatError{Dir: dir, Format: m.format}

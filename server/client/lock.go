@@ -100,7 +100,7 @@ func (l *Lock) lost(why string) error {
 // after Err has returned nil. Therefore pass the token to the resource that the lock protects, and
 // make that resource reject any token below the highest that it has seen.
 //
-// The exception is a cluster that was restored without 'raftarium restore --bump-index'. It reuses
+// The exception is a cluster that was restored with 'raftarium restore --bump-index 0'. It reuses
 // the indexes of lost writes, so its tokens can be smaller than earlier ones.
 func (l *Lock) Token() raft.Index { return l.token }
 

@@ -22,8 +22,9 @@ type WatchOptions struct {
 	Prefix string // watch all keys with this prefix; must be empty if Key is set
 	// From is the first log index whose changes are returned. If it is 0, the watch starts after
 	// all writes that were acknowledged before Watch was called. If the cluster has not yet
-	// committed the entry at From-1, for example because it was restored from a backup, the watch
-	// fails with a *RefusedError with status 409. Set Options.Cluster to detect every restore.
+	// committed the entry at From-1, the watch fails with a *RefusedError with status 409. An index
+	// from before a restore fails with a *CompactedError, unless the restore has kept the old
+	// indexes. Set Options.Cluster to detect that too.
 	From raft.Index
 }
 

@@ -42,6 +42,9 @@ type cluster struct {
 // machine have no business in it: it holds secrets and values. A cluster on the memory store is a
 // new one each time, as what its nodes knew is gone.
 func openCluster(cfg Config) (c cluster, unlock func(), err error) {
+	if err := checkRestoreFinished(cfg.Dir); err != nil {
+		return c, nil, err
+	}
 	if err := checkDir(cfg.Dir); err != nil {
 		return c, nil, err
 	}

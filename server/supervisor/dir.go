@@ -7,10 +7,27 @@ import (
 	"regexp"
 
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/node/unfinished"
+	"github.com/raftarium/raftarium/store"
 )
 
 // ownFiles matches the names of the files that the supervisor creates in its data directory.
 var ownFiles = regexp.MustCompile(`^(cluster\.json|run\.lock|secret|token|read-token|S\d+)$`)
+
+// checkRestoreFinished returns an error if dir, or the directory of a server in it, belongs to a
+// restore that has not finished.
+func checkRestoreFinished(dir string) error {
+	entries, _ := os.ReadDir(dir) // opening the directory reports the error
+	for _, e := range entries {
+		if !ownFiles.MatchString(e.Name()) {
+			continue
+		}
+		if err := unfinished.Check(store.ReadOnly(), filepath.Join(dir, e.Name())); err != nil {
+			return err
+		}
+	}
+	return unfinished.Check(store.ReadOnly(), dir)
+}
 
 // checkDir returns an error if dir contains unrelated files instead of a local Raftarium cluster.
 // It does not modify dir.

@@ -33,8 +33,8 @@ func watchCommand() *cobra.Command {
 			"Each line shows the log index, the operation (put, delete or expire), the key and, "+
 			"for a put, the value. Ambiguous text is quoted. With --prefix, KEY is a prefix; "+
 			"omit it to watch all keys.", "The command fails over to another server when one "+
-			"fails. The exit status is 1 if no server still retains the requested changes, or if "+
-			"--from is beyond the end of the log, as it can be after a restore.",
+			"fails. The exit status is 1 if no server still retains the requested changes, as "+
+			"after a restore, or if --from is beyond the end of the log.",
 			"If the cluster is unavailable for more than a few seconds, the command says so on "+
 				"standard error and keeps trying. To resume later, save the index together with "+
 				"the cluster's UUID, which 'raftarium status' and 'raftarium list --json' print. "+

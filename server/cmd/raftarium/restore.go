@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -9,15 +11,19 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
+	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/backup"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/admin/repair"
 	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 )
 
 // restoreOptions holds the flags of the restore command.
@@ -29,6 +35,7 @@ type restoreOptions struct {
 	fromNode string
 	lost     nodeList
 	bump     uint64
+	noBump   bool // --bump-index 0
 	asJSON   bool
 }
 
@@ -46,29 +53,28 @@ func restoreCommand() *cobra.Command {
 			"'raftarium run --data DATA', name the directories DATA/S1, DATA/S2 and so on.",
 			"FILE may be gzipped, a pipe, or - for standard input. Several files with groups of "+
 				"the same cluster are restored as one cluster. If the command fails, it removes "+
-				"what it has created.",
+				"what it has created. If it is killed, no server starts on what it leaves, and "+
+				"you can repeat it.",
 			"Use --from-node when a cluster has permanently lost its quorum. The new cluster "+
 				"starts with everything that one surviving server had persisted, in all groups. "+
 				"Writes that reached only the lost servers are missing. The command does not "+
 				"modify the old directory. It refuses while a quorum of the old cluster is "+
 				"reachable. A member whose address is not stored in the directory counts as "+
 				"reachable, unless you name it in --lost.",
-			"Use --bump-index if clients use fencing tokens or resume watches. Without it, the "+
-				"new cluster reuses the log indexes of the writes that were lost, so tokens go "+
-				"backwards. Choose more than the number of entries that the old cluster can have "+
-				"written since, such as 1000000000. The flag applies to every key-value group, "+
-				"and needs enough memory to load one. Ledgers and custom state machines keep "+
-				"their indexes."),
+			"Key-value groups continue at a log index that comes from this machine's clock, and "+
+				"is above any that the old cluster has used so far. Fencing tokens therefore keep "+
+				"increasing, and a resumed watch fails instead of missing changes. Ledgers and "+
+				"custom state machines keep their indexes."),
 		Example: `  raftarium restore monday.backup --data d1 d2 d3
   ssh vault cat monday.backup.gz | raftarium restore - --data d1 d2 d3
   raftarium restore first.backup orders.backup --data d1 d2 d3
-  raftarium restore monday.backup --bump-index 1000000000 --data d1 d2 d3
   raftarium restore --from-node d2 --data new1`,
 		// The run method validates the arguments together with --data.
 		Args: func(*cobra.Command, []string) error { return nil },
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.Out = cmd.ErrOrStderr()
-			ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
+			ctx, stop := signal.NotifyContext(cmd.Context(),
+				append(disconnectSignals(), os.Interrupt, syscall.SIGTERM)...)
 			defer stop()
 			return r.run(ctx, cmd, args)
 		},
@@ -88,8 +94,8 @@ func restoreCommand() *cobra.Command {
 		"instead of a backup")
 	f.Var(&r.lost, "lost", "with --from-node: `ids` of permanently lost servers whose addresses "+
 		"are not stored in the directory, e.g. 1,3")
-	f.Uint64Var(&r.bump, "bump-index", 0, "advance the log index of key-value groups by this "+
-		"`number`, so that fencing tokens keep increasing, e.g. 1000000000")
+	f.Uint64Var(&r.bump, "bump-index", 0, "advance the log index of key-value groups by at "+
+		"least this `number`, and never by less than the default; 0 keeps the old indexes")
 	jsonFlag(cmd, &r.asJSON)
 	return cmd
 }
@@ -133,9 +139,10 @@ func (r *restoreOptions) run(ctx context.Context, cmd *cobra.Command, args []str
 	if err := r.checkSource(files); err != nil {
 		return err
 	}
-	if cmd.Flags().Changed("bump-index") && (r.bump == 0 || r.bump >= backup.MaxBumpedIndex) {
-		return exit.Usagef("--bump-index %d: must be at least 1 and less than %d, e.g. %d", r.bump,
-			uint64(backup.MaxBumpedIndex), suggestedBump)
+	r.noBump = cmd.Flags().Changed("bump-index") && r.bump == 0
+	if r.bump >= backup.MaxBumpedIndex {
+		return exit.Usagef("--bump-index %d: must be less than %d", r.bump,
+			uint64(backup.MaxBumpedIndex))
 	}
 	if len(r.data) == 0 {
 		hint := ""
@@ -179,19 +186,10 @@ func (r *restoreOptions) run(ctx context.Context, cmd *cobra.Command, args []str
 	if err != nil {
 		return err
 	}
-	c, err := r.create(ctx, plan, dirs)
-	if err != nil {
-		return err
-	}
-
-	if r.asJSON {
-		return printJSON(cmd.OutOrStdout(), c)
-	}
-	c.printOrigin(cmd.OutOrStdout(), inputs)
-	c.printGroups(cmd.OutOrStdout())
-	c.printIndexes(cmd.OutOrStdout(), r.bump)
-	c.printNext(cmd.OutOrStdout())
-	return nil
+	return r.create(ctx, cmd.OutOrStdout(), plan, dirs, func(out io.Writer, c *restored) {
+		c.printOrigin(out, inputs)
+		c.printGroups(out)
+	})
 }
 
 // checkSource validates the arguments that name the data to restore.
@@ -230,37 +228,58 @@ func (r *restoreOptions) fromSurvivor(ctx context.Context, out io.Writer, dirs [
 		return err
 	}
 	plan.Expect(s.Inventory)
-	c, err := r.create(ctx, plan, dirs)
-	if err != nil {
-		return err
-	}
-	if r.asJSON {
-		return printJSON(out, c)
-	}
-	fmt.Fprintf(out, "%s with all that %v had saved, up to index %d (term %d).\n",
-		describeDirs(dirs), s.Node, plan.Parts[0].Last, plan.Parts[0].Term)
-	c.printGroups(out)
-	printLossWarning(out, s)
-	c.printIndexes(out, r.bump)
-	c.printNext(out)
-	return nil
+	return r.create(ctx, out, plan, dirs, func(out io.Writer, c *restored) {
+		fmt.Fprintf(out, "%s with all that %v had saved, up to index %d (term %d).\n",
+			describeDirs(dirs), s.Node, plan.Parts[0].Last, plan.Parts[0].Term)
+		c.printGroups(out)
+		printLossWarning(out, s)
+	})
 }
 
-// create writes the data directories of the new cluster, and returns its summary.
-func (r *restoreOptions) create(ctx context.Context, plan *backup.Plan,
-	dirs []string) (*restored, error) {
-	if r.bump > 0 {
-		if err := plan.BumpIndex(r.bump); err != nil {
-			return nil, exit.Usagef("--bump-index %d: %w", r.bump, err)
+// create writes the data directories of the new cluster, and prints its summary. describe prints
+// the part of the summary that depends on the source.
+func (r *restoreOptions) create(ctx context.Context, out io.Writer, plan *backup.Plan,
+	dirs []string, describe func(io.Writer, *restored)) error {
+	if !r.noBump {
+		err := plan.BumpIndex(time.Now(), r.bump)
+		if err != nil && r.bump > 0 {
+			return exit.Usagef("--bump-index %d: %w", r.bump, err)
+		}
+		if err != nil {
+			return err
 		}
 	}
+
 	r.Update("writing %s", strings.Join(dirs, ", "))
-	defer r.Clear()
-	id, err := repair.NewCluster(ctx, plan, dirs)
-	c := &restored{Cluster: id.String(), Directories: dirs, Missing: plan.Missing, plan: plan}
-	for _, p := range plan.Parts {
-		c.Groups = append(c.Groups, restoredGroup{p.Name, p.Machine, p.Last, p.From.Name,
-			p.BumpedIndex})
+	err := repair.NewCluster(ctx, plan, dirs, func(cluster uuid.UUID) error {
+		r.Clear()
+		return r.report(ctx, out, newRestored(cluster, dirs, plan), describe)
+	})
+	if errors.As(err, new(*unfinished.LeftoverError)) {
+		r.Step("raftarium: warning: %v", err)
+		return nil
 	}
-	return c, err
+	return err
+}
+
+// report prints the summary with one write, so that a reader such as head, which exits after the
+// first lines, does not make the restore fail.
+func (r *restoreOptions) report(ctx context.Context, out io.Writer, c *restored,
+	describe func(io.Writer, *restored)) error {
+	var text bytes.Buffer
+	if r.asJSON {
+		_ = printJSON(&text, c) // never fails
+	} else {
+		describe(&text, c)
+		c.printIndexes(&text)
+		c.printNext(&text)
+	}
+
+	_, err := backup.Interruptible(ctx, out).Write(text.Bytes())
+	if err == nil || errors.Is(err, context.Canceled) {
+		return err
+	}
+	// The cause is not wrapped, because a full disk here is not that of the data directories.
+	return fmt.Errorf("printing the new cluster's UUID: %v; nothing was restored",
+		remote.Reason(err))
 }

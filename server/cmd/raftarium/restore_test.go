@@ -11,15 +11,15 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
-// TestIndexesAfterARestore restores a backup that lacks the last writes, with and without
-// --bump-index. It then restores a backup of the bumped cluster.
+// TestIndexesAfterARestore restores a backup that lacks the last writes, with and without a
+// bump. It then restores the same backup again, and a backup and the directory of a restored cluster.
 func TestIndexesAfterARestore(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()
 	s := serveThree(t)
-	restore := func(file, dir string, flags ...string) (*served, string) {
+	restore := func(source, dir string, flags ...string) (*served, string) {
 		t.Helper()
-		said, _, err := call(append([]string{"restore", file, "--data", filepath.Join(s.dir, dir)},
+		said, _, err := call(append([]string{"restore", source, "--data", filepath.Join(s.dir, dir)},
 			flags...)...)
 		if err != nil {
 			t.Fatal(err)
@@ -40,32 +40,46 @@ func TestIndexesAfterARestore(t *testing.T) {
 	}
 	resume := []string{"watch", "x", "--from", fmt.Sprint(token + 1)}
 
-	plain, said := restore(file, "plain")
-	if index := put(plain); index >= token || !strings.Contains(said, "--bump-index") {
+	plain, said := restore(file, "plain", "--bump-index", "0")
+	if index := put(plain); index >= token || !strings.Contains(said, "tokens can repeat") {
 		t.Errorf("the index went from %d to %d, and restore printed:\n%s", token, index, said)
 	}
 	_, _, err := plain.operate("", resume...)
 	refusedWith(t, err, exit.Failed, "from before a restore")
 
-	for _, bad := range []string{"0", "-1", "1e9", "1000000000000000", "999999999999999",
+	for _, bad := range []string{"-1", "1e9", "1000000000000000", "999999999999999",
 		"18446744073709551615"} {
 		_, _, err := call("restore", file, "--bump-index", bad, "--data", filepath.Join(s.dir, "no"))
 		refusedWith(t, err, exit.Usage, "--bump-index")
 	}
-	bumped, said := restore(file, "bumped", "--bump-index", "5000000000")
-	index := put(bumped)
-	if index <= 5e9 || !strings.Contains(said, "continues after index 50000000") {
-		t.Errorf("the index is %d, and restore printed:\n%s", index, said)
-	}
-	_, _, err = bumped.operate("", resume...)
-	refusedWith(t, err, exit.Failed, "no longer retained")
 
-	bumped.must("backup", file, "--force")
-	again, _ := restore(file, "again", "--bump-index", "100")
-	if next := put(again); next <= index+100 {
-		t.Errorf("the index went from %d to %d", index, next)
+	// check restores a cluster, which must continue above the last token.
+	check := func(source, dir string, flags ...string) *served {
+		t.Helper()
+		next, said := restore(source, dir, flags...)
+		index := put(next)
+		if index <= token || index >= 1e15 || !strings.Contains(said, "continues after index") {
+			t.Errorf("%s: the index went from %d to %d, and restore printed:\n%s", dir, token, index, said)
+		}
+		_, _, err = next.operate("", "watch", "x", "--from", fmt.Sprint(token+1))
+		refusedWith(t, err, exit.Failed, "no longer retained")
+		if key := decoded[keyJSON](next, "get", "lock"); key.TTL != "24h" {
+			t.Errorf("%s: the lock has the TTL %q", dir, key.TTL)
+		}
+		token = index
+		return next
 	}
-	if key := decoded[keyJSON](again, "get", "lock"); key.TTL != "24h" {
-		t.Errorf("the lock has the TTL %q", key.TTL)
+	later := filepath.Join(s.dir, "later")
+	check(file, "default").must("backup", later)
+	check(file, "second")
+	check(later, "restored")
+	check(file, "small", "--bump-index", "1")
+
+	ahead := check(file, "ahead", "--bump-index", "900000000000000")
+	if token <= 9e14 {
+		t.Errorf("the index is only %d", token)
 	}
+	ahead.must("backup", later, "--force")
+	check(later, "still-ahead").kill(1)
+	check("--from-node="+filepath.Join(s.dir, "still-ahead"), "survivor")
 }

@@ -3,9 +3,10 @@ package main
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"text/tabwriter"
+
+	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
@@ -30,8 +31,17 @@ type restoredGroup struct {
 	Machine string     `json:"machine"`
 	Index   raft.Index `json:"index"` // last log index taken from the old cluster
 	From    string     `json:"from"`
-	// BumpedIndex is the index to which --bump-index has advanced the group.
+	// BumpedIndex is the index after which the group continues, or 0 if it keeps its indexes.
 	BumpedIndex raft.Index `json:"bumpedIndex,omitempty"`
+}
+
+func newRestored(cluster uuid.UUID, dirs []string, plan *backup.Plan) *restored {
+	c := &restored{Cluster: cluster.String(), Directories: dirs, Missing: plan.Missing, plan: plan}
+	for _, p := range plan.Parts {
+		c.Groups = append(c.Groups, restoredGroup{p.Name, p.Machine, p.Last, p.From.Name,
+			p.BumpedIndex})
+	}
+	return c
 }
 
 // printOrigin prints which directories were made from which backups.
@@ -58,7 +68,7 @@ func (c *restored) printGroups(out io.Writer) {
 		for _, g := range c.Groups {
 			fmt.Fprintf(table, "%s\t%s\t%d\t%s\n", g.Name, g.Machine, g.Index, g.From)
 		}
-		_ = table.Flush() // the restore has succeeded even if printing fails
+		_ = table.Flush() // out is a buffer
 	}
 	for _, p := range c.plan.Superseded {
 		fmt.Fprintf(out, "The group %s in %s, up to index %d, was not used: another file has it "+
@@ -72,28 +82,20 @@ func (c *restored) printGroups(out io.Writer) {
 	}
 }
 
-// suggestedBump is the value of --bump-index that messages recommend.
-const suggestedBump = 1_000_000_000
-
-// printIndexes prints the effect of --bump-index, or when that flag is needed if it was not used.
-func (c *restored) printIndexes(out io.Writer, bump uint64) {
-	if bump == 0 {
-		if slices.ContainsFunc(c.plan.Parts, func(p backup.Part) bool { return p.HasKeys() }) {
-			chapter(out, "Locks and watches", "The new cluster reuses the log indexes of any "+
-				"writes that were lost. If clients use fencing tokens or resume watches, do not "+
-				"start it: restore again into empty directories, with --bump-index %d. Otherwise "+
-				"tokens can go backwards, and a resumed watch can skip changes.", suggestedBump)
-		}
-		return
-	}
+// printIndexes prints at which index each group continues.
+func (c *restored) printIndexes(out io.Writer) {
 	fmt.Fprintln(out)
-	for _, g := range c.Groups {
-		if g.BumpedIndex == 0 {
-			fmt.Fprintf(out, "The group %s keeps its indexes, because --bump-index applies only "+
-				"to key-value groups.\n", g.Name)
-		} else {
+	for _, p := range c.plan.Parts {
+		switch {
+		case !p.HasKeys():
+			fmt.Fprintf(out, "The group %s keeps its indexes, because it is not a key-value "+
+				"group.\n", p.Name)
+		case p.BumpedIndex == 0:
+			fmt.Fprintf(out, "The group %s keeps its indexes (--bump-index 0): fencing tokens can "+
+				"repeat, and a resumed watch can miss changes.\n", p.Name)
+		default:
 			fmt.Fprintf(out, "The group %s continues after index %d; watches from earlier "+
-				"indexes fail.\n", g.Name, g.BumpedIndex)
+				"indexes fail.\n", p.Name, p.BumpedIndex)
 		}
 	}
 }

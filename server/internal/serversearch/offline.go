@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/raftarium/raftarium/store/crashfs"
 )
@@ -26,6 +27,7 @@ func (c *cluster) exportDisk(n *node) string {
 		path := filepath.Join(dir, strings.TrimPrefix(name, dataDir))
 		must(os.MkdirAll(filepath.Dir(path), 0o700))
 		must(os.WriteFile(path, n.disk.Bytes(name), 0o600))
+		must(os.Chtimes(path, time.Now(), time.Now())) // a restore compares it with the clock
 	}
 	return dir
 }

@@ -1,6 +1,6 @@
 // Package testhook holds the values that package serversearch replaces in order to run servers
 // and clients on an in-memory network. They are used only when a server, a group or a client is
-// created. No other package may assign to them.
+// created, or a restore begins. No other package may assign to them.
 package testhook
 
 import (
@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/transport/tcpdial"
+	"github.com/raftarium/raftarium/store"
 )
 
 // DialFunc opens a connection, like net.Dialer.DialContext.
@@ -23,6 +24,8 @@ var (
 	// MiB is the unit of the sizes that decide how a server uses its disk. A smaller unit makes a
 	// disk cheaper to fill.
 	MiB uint64 = 1 << 20
+	// RestoreFS returns the file system to which a restore writes its data directories.
+	RestoreFS = store.OS
 	// GroupStarted receives the status function of each group that a server has started.
 	GroupStarted = func(name string, status func() raft.Status) {}
 )

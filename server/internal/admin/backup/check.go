@@ -23,11 +23,12 @@ type Summary struct {
 	// In a ledger, these entries are the user's data.
 	Commands, CommandBytes uint64
 
-	ordinal   int      // number of earlier headers in the same source
-	listed    []string // other groups named in the first group's snapshot
-	crc       uint32   // checksum of the snapshot
-	hasConfig bool     // the log has configuration entries of the old cluster
-	stateErr  error    // error from parsing the snapshot
+	ordinal    int      // number of earlier headers in the same source
+	listed     []string // other groups named in the first group's snapshot
+	crc        uint32   // checksum of the snapshot
+	hasConfig  bool     // the log has configuration entries of the old cluster
+	stateStart []byte   // the first bytes of the snapshot, for renumbering it
+	stateErr   error    // error from parsing the snapshot
 }
 
 // Check reads a whole backup in bounded memory and returns a summary of each group. It parses the
@@ -117,6 +118,8 @@ func (c *checker) endState() {
 
 // State implements Sink.
 func (c *checker) State(piece []byte) error {
+	missing := machine.SnapshotPrefixBytes - len(c.current.stateStart)
+	c.current.stateStart = append(c.current.stateStart, piece[:min(missing, len(piece))]...)
 	c.current.StateSize += uint64(len(piece))
 	c.current.crc = crc32.Update(c.current.crc, castagnoli, piece)
 	if c.state != nil {

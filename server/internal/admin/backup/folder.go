@@ -1,5 +1,8 @@
 package backup
 
+// This file checks and creates the directories of a restore. Package unfinished handles their
+// contents.
+
 import (
 	"errors"
 	"fmt"
@@ -7,43 +10,59 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/inuse"
-	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/store"
 )
 
-// folder records the state of a target directory before a restore, so that it can be rolled back.
-type folder struct {
-	dir     string
-	info    os.FileInfo
-	created []string        // the directory and its parents, if they did not exist; deepest first
-	names   map[string]bool // entries before the restore; if nil, rollback deletes nothing
+// CheckDir returns an error unless dir is missing, is empty, or has only the files of an unfinished
+// restore.
+func CheckDir(dir string) error {
+	if _, is := unfinished.Find(store.ReadOnly(), dir); is {
+		return hints.Folder(dir, unfinished.Owns)
+	}
+	if id, _, err := store.ReadIdentity(dir, store.ReadOnly()); err == nil {
+		return fmt.Errorf("--data %s: the directory already holds the data of %v; use an empty "+
+			"or a new one", dir, id)
+	}
+	return hints.Folder(dir, func(string) bool { return false })
 }
 
-// prepare creates the target directories and checks that they are distinct and hold no data. It
-// returns the directories to roll back even if it fails.
-func prepare(dirs []string) (all []folder, err error) {
-	for _, dir := range dirs {
-		all = append(all, folder{dir: dir})
-		f := &all[len(all)-1]
-		_, f.created = existingAncestor(dir)
+// prepare creates the target directories, checks that they are distinct, and adds them to tx. It
+// returns the directories that it has created, parents first, even if it fails.
+//
+// It locks each directory before it creates the next. Of two restores that start together, the one
+// that fails therefore removes no directory that the other is about to use.
+func prepare(tx *unfinished.Transaction, dirs []string) (created []string, err error) {
+	for i, dir := range dirs {
+		_, missing := existingAncestor(dir)
+		slices.Reverse(missing)
+		created = append(created, missing...)
 		if err := store.OS().MkdirAll(dir); err != nil {
-			return all, fmt.Errorf("creating %s: %w", dir, err)
+			return created, fmt.Errorf("creating %s: %w", dir, err)
 		}
-		if f.info, err = os.Stat(dir); err != nil {
-			return all, err
-		}
-		for _, other := range all[:len(all)-1] {
-			if os.SameFile(f.info, other.info) || within(dir, other.dir) || within(other.dir, dir) {
-				return all, fmt.Errorf("%s and %s overlap: each server needs a directory of its "+
-					"own", other.dir, dir)
+
+		for _, other := range dirs[:i] {
+			if isSameDir(dir, other) || within(dir, other) || within(other, dir) {
+				return created, fmt.Errorf("%s and %s overlap: each server needs a directory of "+
+					"its own", other, dir)
 			}
 		}
-		if err := f.recordEntries(); err != nil {
-			return all, err
+
+		if err := CheckDir(dir); err != nil {
+			return created, err
+		}
+		if err := tx.Add(dir); err != nil {
+			return created, err
 		}
 	}
-	return all, nil
+	return created, nil
+}
+
+func isSameDir(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
 
 // within reports whether dir is parent or lies below it.
@@ -54,48 +73,9 @@ func within(dir, parent string) bool {
 	return errors.Join(err1, err2, err3) == nil && filepath.IsLocal(path)
 }
 
-// recordEntries records the entries of the directory, or returns an error if it holds a server's
-// data.
-func (f *folder) recordEntries() error {
-	holds, err := store.Holds(f.dir, store.ReadOnly())
-	if err != nil {
-		return err
+// removeEmpty removes the directories that prepare has created.
+func removeEmpty(created []string) {
+	for _, dir := range slices.Backward(created) {
+		_ = os.Remove(dir) // fails, as intended, if the directory is not empty
 	}
-	entries, err := os.ReadDir(f.dir)
-	if err != nil {
-		return err
-	}
-	names := map[string]bool{}
-	for _, e := range entries {
-		names[e.Name()] = true
-	}
-	if holds || names[catalog.Folder] {
-		return fmt.Errorf("%s holds data already", f.dir)
-	}
-	f.names = names
-	return nil
-}
-
-// rollBack removes what a restore has created.
-func rollBack(folders []folder) (err error) {
-	for _, f := range slices.Backward(folders) {
-		if f.names != nil {
-			err = errors.Join(err, f.clear())
-		}
-		for _, dir := range f.created {
-			_ = os.Remove(dir) // fails, as intended, if the directory is not empty
-		}
-	}
-	return err
-}
-
-// clear removes the entries that were added to the directory.
-func (f *folder) clear() error {
-	entries, err := os.ReadDir(f.dir)
-	for _, e := range entries {
-		if !f.names[e.Name()] {
-			err = errors.Join(err, inuse.RemoveAll(filepath.Join(f.dir, e.Name())))
-		}
-	}
-	return err
 }

@@ -147,6 +147,11 @@ type interruptibleWriter struct {
 	to  io.Writer
 }
 
+// Interruptible returns a writer that fails as soon as ctx ends, even if it is blocked on a pipe.
+func Interruptible(ctx context.Context, to io.Writer) io.Writer {
+	return interruptibleWriter{ctx: ctx, to: to}
+}
+
 // Write implements io.Writer.
 func (w interruptibleWriter) Write(b []byte) (int, error) {
 	return await(w.ctx, func() (int, error) { return w.to.Write(b) })

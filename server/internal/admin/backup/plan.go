@@ -25,8 +25,8 @@ type Part struct {
 	*Summary
 	Name string // the group's name in the new cluster
 	From *Checked
-	// BumpedIndex is the index after which the group's log continues, or 0 if it continues after
-	// Last. See Plan.BumpIndex.
+	// BumpedIndex is the new index of the group's snapshot, which its entries follow. It is 0 if
+	// the group keeps its indexes. See Plan.BumpIndex.
 	BumpedIndex raft.Index
 }
 

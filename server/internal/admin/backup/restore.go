@@ -12,6 +12,9 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/founders"
+	"github.com/raftarium/raftarium/server/internal/node/metafile"
+	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )
@@ -22,23 +25,53 @@ type Target struct {
 	Cluster uuid.UUID
 	Servers []raft.NodeID // all are voters
 	Dirs    []string      // the data directory of each server, in the same order
+	FS      store.FS      // holds the files in Dirs
+
+	// Finish is called when all stores are written. The restore takes effect only if it succeeds.
+	Finish func() error
+	// Disown removes what Finish has written outside the directories, in this restore or an earlier
+	// one. See unfinished.Transaction.
+	Disown func(dir string, cluster uuid.UUID) error
 }
 
-// Restore creates the data directories of a new cluster with all groups of the plan, and then calls
-// finish for each directory. The directories must be empty or not exist. If Restore fails or ctx is
-// cancelled, it removes everything that it has created.
-func (plan *Plan) Restore(ctx context.Context, t *Target,
-	finish func(dir string) error) (err error) {
-	var before []folder
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, rollBack(before))
-		}
-	}()
-	if before, err = prepare(t.Dirs); err != nil {
+// Restore creates the data directories of a new cluster with all groups of the plan. They must pass
+// CheckDir. If Restore fails or ctx is cancelled, it removes everything that it has created. If the
+// process dies, no server starts on what is left, and Restore can be repeated.
+//
+// The restore has succeeded if the error is an *unfinished.LeftoverError.
+func (plan *Plan) Restore(ctx context.Context, t *Target) error {
+	tx := &unfinished.Transaction{FS: t.FS, Disown: t.Disown}
+	created, err := prepare(tx, t.Dirs)
+	if err == nil {
+		err = tx.Begin(t.Cluster, plan.Others())
+	}
+	if err == nil {
+		err = plan.write(ctx, t)
+	}
+	if err == nil {
+		err = tx.Commit()
+	}
+	if err == nil || errors.As(err, new(*unfinished.LeftoverError)) {
 		return err
 	}
 
+	if cleanup := tx.RollBack(); cleanup != nil && cleanup.Error() != err.Error() {
+		err = &CleanupError{Err: err, Cleanup: cleanup}
+	}
+	removeEmpty(created)
+	return err
+}
+
+// CleanupError reports that a restore has failed, and could not remove all of its files.
+type CleanupError struct{ Err, Cleanup error }
+
+// Error implements error.
+func (e *CleanupError) Error() string {
+	return fmt.Sprintf("%v; removing the restore's files failed too: %v", e.Err, e.Cleanup)
+}
+
+// write writes all files of the new cluster.
+func (plan *Plan) write(ctx context.Context, t *Target) error {
 	// Several parts of the plan may come from the same backup. One restorer restores all of those
 	// parts, so skip a backup that has already been restored.
 	var done []*Checked
@@ -57,11 +90,11 @@ func (plan *Plan) Restore(ctx context.Context, t *Target,
 		if err := plan.writeFoundings(dir, t); err != nil {
 			return err
 		}
-		if err := finish(dir); err != nil {
-			return err
-		}
 	}
-	return nil
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return t.Finish()
 }
 
 // founding returns the initial configuration of a restored group, as JSON.
@@ -70,16 +103,17 @@ func (p *Part) founding(t *Target) []byte {
 	return text
 }
 
-// writeFoundings writes the initial configuration file of each additional group. A server opens the
+// writeFoundings writes the initial configuration file of each group. A server opens the additional
 // groups for which it finds such a file.
 func (plan *Plan) writeFoundings(dir string, t *Target) error {
 	for _, p := range plan.Parts[1:] {
 		path := catalog.Dir(dir, p.Name) + ".json"
-		if err := store.WriteWhole(path, append(p.founding(t), '\n'), 0o600); err != nil {
-			return err
+		if err := metafile.Replace(t.FS, path, append(p.founding(t), '\n')); err != nil {
+			return fmt.Errorf("writing %s: %w", path, err)
 		}
 	}
-	return nil
+	first := founders.New(t.Servers, plan.Parts[0].Machine)
+	return first.Write(t.FS, dir)
 }
 
 // listCommands returns the put commands that register the additional groups in the first group,

@@ -93,7 +93,9 @@ func TestFilesAreCombined(t *testing.T) {
 }
 
 func targetOf(dirs ...string) *Target {
-	return &Target{Cluster: uuid.New(), Servers: []raft.NodeID{1, 2}[:len(dirs)], Dirs: dirs}
+	return &Target{Cluster: uuid.New(), Servers: []raft.NodeID{1, 2}[:len(dirs)], Dirs: dirs,
+		FS: store.OS(), Finish: func() error { return nil },
+		Disown: func(string, uuid.UUID) error { return nil }}
 }
 
 func planOf(t *testing.T, b []byte) *Plan {
@@ -121,7 +123,7 @@ func TestAllGroupsAreRestored(t *testing.T) {
 	}
 	plan := planOf(t, fetchTo(t, c.fetcher("a", "b"), "stream"))
 	target := targetOf(filepath.Join(t.TempDir(), "new"))
-	if err := plan.Restore(t.Context(), target, func(string) error { return nil }); err != nil {
+	if err := plan.Restore(t.Context(), target); err != nil {
 		t.Fatal(err)
 	}
 	got := map[string]*memorySink{}
@@ -189,14 +191,14 @@ func TestAFailedRestoreLeavesEverythingAsItWas(t *testing.T) {
 		"the last step fails": {b, []string{fresh, mounted}},
 		"cut short":           {b[:len(b)-20], []string{mounted}},
 		"was changed while":   {threeGroups(otherCluster)["first"].bytes(t), []string{fresh}},
-		"holds data already":  {b, []string{fresh, used}},
+		"holds other files":   {b, []string{fresh, used}},
 		"overlap":             {b, []string{fresh, filepath.Join(fresh, "inner")}},
 	} {
 		plan := planOf(t, b)
 		plan.Parts[0].From.Source = sourceOf(c.second)
-		err := plan.Restore(t.Context(), targetOf(c.dirs...), func(string) error {
-			return errors.New("the last step fails")
-		})
+		target := targetOf(c.dirs...)
+		target.Finish = func() error { return errors.New("the last step fails") }
+		err := plan.Restore(t.Context(), target)
 		if after := tree(); !strings.Contains(fmt.Sprint(err), says) || !slices.Equal(after,
 			before) {
 			t.Errorf("%s: %v; there is now %v", says, err, after)

@@ -1,12 +1,12 @@
 package backup
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -22,9 +22,7 @@ type groupWriter struct {
 	offset uint64           // how much of the snapshot has been written
 	begun  bool             // the snapshot is finished, and the log has begun
 	last   raft.Mark        // the end of the log, without its digest
-	// replayer receives the snapshot and the entries instead of the stores, until saveBumped is
-	// called. It is nil if the group keeps its indexes.
-	replayer *replayer
+	skip   int              // bytes of the backup's snapshot that openRenumbered has replaced
 }
 
 // open creates the stores. The caller must call close even after an error.
@@ -34,15 +32,14 @@ func (g *groupWriter) open(t *Target) error {
 	g.config, g.last = config.Pack(), p.After.mark()
 	for i, dir := range t.Dirs {
 		id := store.Identity{Cluster: catalog.ID(t.Cluster, p.Name), Node: t.Servers[i]}
-		f, err := store.OpenFile(catalog.Dir(dir, p.Name), id, store.OS())
+		f, err := store.OpenFile(unfinished.StoreDir(dir, p.Name), id, t.FS)
 		if err != nil {
 			return err
 		}
 		g.stores = append(g.stores, f)
 	}
 	if p.BumpedIndex != 0 {
-		g.replayer = newReplayer(p.After.mark())
-		return nil
+		return g.openRenumbered()
 	}
 	if p.After.Index == 0 {
 		return nil
@@ -65,9 +62,9 @@ func (g *groupWriter) write(w raft.Write) error {
 }
 
 func (g *groupWriter) state(piece []byte) error {
-	if g.replayer != nil {
-		return cmp.Or(g.ctx.Err(), g.replayer.load(piece))
-	}
+	skipped := min(g.skip, len(piece))
+	piece, g.skip = piece[skipped:], g.skip-skipped
+
 	c := raft.Chunk{ChunkRef: raft.ChunkRef{Snapshot: g.ref, Offset: g.offset,
 		Size: uint64(len(piece))}, Data: piece}
 	g.offset += c.Size
@@ -81,7 +78,7 @@ func (g *groupWriter) beginLog() error {
 		return nil
 	}
 	g.begun = true
-	w := raft.Write{ID: 2, HardState: true, Term: g.part.Term}
+	w := raft.Write{ID: 2, HardState: true, Term: max(g.part.Term, g.ref.Term)}
 	if g.ref.Index > 0 {
 		w.Finish = &raft.FinishedSave{Snapshot: g.ref}
 	}
@@ -89,9 +86,13 @@ func (g *groupWriter) beginLog() error {
 }
 
 func (g *groupWriter) entries(es []raft.Entry) error {
-	if g.replayer != nil {
-		return cmp.Or(g.ctx.Err(), g.replayer.apply(es))
+	if g.part.BumpedIndex != 0 {
+		es = g.renumber(es)
 	}
+	return g.append(es)
+}
+
+func (g *groupWriter) append(es []raft.Entry) error {
 	if err := g.beginLog(); err != nil || len(es) == 0 {
 		return err
 	}
@@ -107,30 +108,22 @@ func (g *groupWriter) advance(e *raft.Entry) {
 // log contains configurations of the old cluster, and then g.commands. Every new server has these
 // entries, so the first leader commits them.
 func (g *groupWriter) end() error {
-	if g.replayer != nil {
-		if err := g.saveBumped(); err != nil {
-			return err
-		}
-	}
 	var es []raft.Entry
 	add := func(kind raft.EntryKind, data []byte) {
 		es = append(es, raft.Entry{Index: g.last.Index + 1, Term: g.last.Term, Kind: kind,
 			Pos: g.last.Pos, Data: data})
 		g.advance(&es[len(es)-1])
 	}
-	if g.part.hasConfig && g.part.BumpedIndex == 0 {
+	if g.part.hasConfig {
 		add(raft.EntryConfig, []byte(g.config))
 	}
 	for _, command := range g.commands {
 		add(raft.EntryCommand, command)
 	}
-	return g.entries(es)
+	return g.append(es)
 }
 
 func (g *groupWriter) close() (err error) {
-	if g.replayer != nil {
-		_ = g.replayer.endState() // the restore has already failed for another reason
-	}
 	for _, f := range g.stores {
 		err = errors.Join(err, f.Close())
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/backup"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/node/metafile"
+	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -120,6 +121,9 @@ func Inspect(dir string) (*store.Inspection, error) {
 	}
 	if !info.IsDir() {
 		return nil, fmt.Errorf("%s is a file, not a data directory", dir)
+	}
+	if err := unfinished.Check(store.ReadOnly(), dir); err != nil {
+		return nil, exit.Error{Status: exit.Violation, Err: err}
 	}
 	if metafile.HasCustomStore(store.ReadOnly(), dir) {
 		return nil, fmt.Errorf("%s has only the identity of a server whose data is in a custom "+

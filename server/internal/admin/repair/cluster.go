@@ -19,8 +19,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/backup"
 	"github.com/raftarium/raftarium/server/internal/admin/datadir"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/hints"
-	"github.com/raftarium/raftarium/server/internal/node/founders"
+	"github.com/raftarium/raftarium/server/internal/node/unfinished"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/supervisor"
 	"github.com/raftarium/raftarium/store"
 )
@@ -35,11 +35,9 @@ func CheckDirs(dirs []string) error {
 			raft.MaxMembers)
 	}
 
-	if data := RunDir(dirs); data != "" {
-		if _, err := os.Stat(filepath.Join(data, "cluster.json")); err == nil {
-			return fmt.Errorf("--data %s: %s holds a cluster of 'raftarium run' already; use "+
-				"another directory", dirs[0], data)
-		}
+	if data := RunDir(dirs); data != "" && holdsLocalCluster(data, dirs[0]) {
+		return fmt.Errorf("--data %s: %s holds a cluster of 'raftarium run' already; use "+
+			"another directory", dirs[0], data)
 	}
 
 	seen := map[string]bool{}
@@ -53,45 +51,57 @@ func CheckDirs(dirs []string) error {
 				dir)
 		}
 		seen[whole] = true
-		if err := hints.Folder(dir, func(string) bool { return false }); err != nil {
+		if err := backup.CheckDir(dir); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// holdsLocalCluster reports whether data has the settings of 'raftarium run', apart from those that
+// an unfinished restore to firstDir has written.
+func holdsLocalCluster(data, firstDir string) bool {
+	if _, err := os.Stat(filepath.Join(data, "cluster.json")); err != nil {
+		return false
+	}
+	record, isUnfinished := unfinished.Find(store.ReadOnly(), firstDir)
+	return !isUnfinished || !supervisor.HasAdopted(data, record.Cluster)
+}
+
 // NewCluster restores the plan into dirs, which become the data directories of servers S1, S2 and
-// so on in a cluster with a new UUID. On failure it removes everything that it has created.
-func NewCluster(ctx context.Context, plan *backup.Plan, dirs []string) (uuid.UUID, error) {
-	t := backup.Target{Cluster: uuid.New(), Dirs: dirs}
+// so on in a cluster with a new UUID. It passes that UUID to report just before the restore takes
+// effect, so that no cluster is created of which the operator was not told. See backup.Plan.Restore
+// for the errors.
+func NewCluster(ctx context.Context, plan *backup.Plan, dirs []string,
+	report func(uuid.UUID) error) error {
+	t := backup.Target{Cluster: uuid.New(), Dirs: dirs, FS: testhook.RestoreFS()}
 	for i := range dirs {
 		t.Servers = append(t.Servers, raft.NodeID(i+1))
 	}
 
-	now := founders.New(t.Servers, plan.Parts[0].Machine)
-	err := plan.Restore(ctx, &t, func(dir string) error {
-		err := now.Write(store.OS(), dir)
-		// supervisor.Adopt requires the restored directories of all servers, so call it only after
-		// the last directory is complete.
-		if err != nil || dir != dirs[len(dirs)-1] || RunDir(dirs) == "" {
-			return err
+	t.Finish = func() error {
+		// 'raftarium run' cannot start a custom state machine.
+		if first := plan.Parts[0]; RunDir(dirs) != "" && !first.CustomMachine() {
+			err := supervisor.Adopt(RunDir(dirs), t.Cluster, first.Machine, len(dirs))
+			if err != nil {
+				return err
+			}
 		}
-		if plan.Parts[0].CustomMachine() {
-			return nil // 'raftarium run' cannot start it
-		}
-		return supervisor.Adopt(RunDir(dirs), t.Cluster, now.Machine, len(dirs))
-	})
+		return report(t.Cluster)
+	}
+	t.Disown = func(dir string, cluster uuid.UUID) error {
+		return supervisor.Disown(filepath.Join(dir, ".."), cluster)
+	}
 
+	err := plan.Restore(ctx, &t)
 	switch {
-	case err == nil:
-		return t.Cluster, nil
-	case ctx.Err() != nil:
-		err = errInterrupted
+	case errors.Is(err, context.Canceled):
+		return errInterrupted
 	case errors.Is(err, syscall.ENOSPC):
-		err = fmt.Errorf("--data %s: the disk is full, and nothing was restored",
+		return fmt.Errorf("--data %s: the disk is full, and nothing was restored",
 			strings.Join(dirs, " "))
 	}
-	return uuid.Nil, err
+	return err
 }
 
 // maxLocalNodes is the largest cluster that 'raftarium run' starts.
@@ -100,7 +110,7 @@ const maxLocalNodes = 9
 // RunDir returns DATA if dirs are DATA/S1, DATA/S2 and so on, which is the layout that 'raftarium
 // run --data DATA' uses. Otherwise it returns "".
 func RunDir(dirs []string) string {
-	parent := filepath.Dir(dirs[0])
+	parent := filepath.Dir(filepath.Clean(dirs[0]))
 	for i, dir := range dirs {
 		if filepath.Clean(dir) != filepath.Join(parent, fmt.Sprintf("S%d", i+1)) {
 			return ""

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -110,10 +111,32 @@ func (s *Survivor) openGroup(dir string) error {
 	if in.Source, err = backup.Saved(saved, group, began.Machine); err == nil {
 		in.Groups, err = backup.Check(in.Source)
 	}
+	if err == nil {
+		in.Groups[0].Time, err = lastWritten(dir)
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", dir, err)
 	}
 	return nil
+}
+
+// lastWritten returns when the log of a store was last modified. It stands in for the time of a
+// backup.
+func lastWritten(dir string) (last time.Time, err error) {
+	segments, err := os.ReadDir(filepath.Join(dir, "log"))
+	if err != nil {
+		return last, err
+	}
+	for _, segment := range segments {
+		info, err := segment.Info()
+		if err != nil {
+			return last, err
+		}
+		if info.ModTime().After(last) {
+			last = info.ModTime()
+		}
+	}
+	return last, nil
 }
 
 // dialTimeout is how long a server of the old cluster may take to accept a connection.
