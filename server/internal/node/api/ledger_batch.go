@@ -61,7 +61,9 @@ func parseBodies(lines []byte) (all [][]byte, err error) {
 		}
 
 		var body []byte
-		if err == nil {
+		if syntax, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
+			err = fmt.Errorf("invalid JSON: %w", syntax.Err)
+		} else if err == nil {
 			body, err = parseLine(line)
 		}
 		if err != nil {
