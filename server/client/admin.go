@@ -154,7 +154,10 @@ func (a *adminCall) Probe(ctx context.Context, grace time.Duration) (*endpoint.P
 	}
 	views := p.ProbeAll(ctx, p.AdminAddresses(), round)
 
-	if err := p.AwaitAgreement(ctx); endpoint.IsClusterError(err) {
+	agreeing, cancel := context.WithTimeout(ctx, a.client.opt.Give)
+	defer cancel()
+	err := p.AwaitAgreement(agreeing)
+	if endpoint.IsClusterError(err) || errors.As(err, new(*endpoint.UnconfirmedError)) {
 		return nil, nil, notDelivered(ctx, "", err)
 	}
 	if ctx.Err() != nil {

@@ -220,6 +220,9 @@ func (c *Client) Status(ctx context.Context) (wire.Metadata, error) {
 	}
 	bound, cancel := c.bind(ctx)
 	defer cancel()
+	bound, giveUp := context.WithTimeout(bound, c.opt.Give)
+	defer giveUp()
+
 	views := c.pool.ProbeAll(bound, c.pool.Addresses(), endpoint.Round{
 		Timeout: endpoint.ProbeTimeout, Grace: endpoint.LeaderGrace,
 		Decisive: func(v *endpoint.View) bool { return v.Err == nil && v.IsLeader() }})

@@ -47,6 +47,10 @@ func notDelivered(ctx context.Context, addr string, err error) error {
 		return &RefusedError{Status: http.StatusConflict, Why: wire.WhyWrongCluster,
 			Text: e.Error(), cause: &e}
 	}
+	if _, ok := errors.AsType[*endpoint.UnconfirmedError](err); ok {
+		return &RefusedError{Text: err.Error() + "; correct the addresses, or name the cluster " +
+			"in Options.Cluster", cause: ctx.Err()}
+	}
 	if rejected, ok := errors.AsType[*endpoint.StatusError](err); ok { // by the preceding probe
 		if refused, ok := errors.AsType[*RefusedError](outcomeOf(rejected,
 			&request{method: http.MethodPost}, addr)); ok {

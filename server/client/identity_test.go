@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -157,12 +158,38 @@ func TestOptionsNameTheCluster(t *testing.T) {
 	}
 }
 
+func TestNoCallUsesAnotherClusterWhileTheRightOneIsSilent(t *testing.T) {
+	t.Parallel()
+	other := newSingle(t, "127.0.0.1:0", "kv", nil)
+	wantNoKeys(t, other.addr, "")
+	frozen := listen(t, "127.0.0.1:0")
+	defer frozen.Close()
+
+	// The calls outlast both the wait for the seeds and the timeout of a probe.
+	c := dial(t, client.Options{}, other.addr, frozen.Addr().String())
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	defer cancel()
+	var calls sync.WaitGroup
+	for method, call := range everyCall(c) {
+		calls.Go(func() {
+			err := call(ctx)
+			if !errors.Is(err, context.DeadlineExceeded) || errors.As(err, new(*client.UnknownError)) {
+				t.Errorf("%s returned %v, want a timeout without effect", method, err)
+			}
+		})
+	}
+	calls.Wait()
+	wantNoKeys(t, other.addr, "")
+}
+
 func TestAFrozenEndpointDelaysOnlyTheFirstRequest(t *testing.T) {
 	t.Parallel()
 	s := newSingle(t, "127.0.0.1:0", "kv", nil)
 	frozen := listen(t, "127.0.0.1:0") // the kernel accepts connections, but nobody reads from them
 	defer frozen.Close()
-	c := dial(t, longTimeouts, frozen.Addr().String(), s.addr)
+	opt := longTimeouts
+	opt.Cluster = s.id // the frozen address is not a member's
+	c := dial(t, opt, frozen.Addr().String(), s.addr)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	for range 200 { // if each write were delayed, the test would time out

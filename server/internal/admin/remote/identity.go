@@ -23,6 +23,10 @@ func (*clusterError) Is(target error) bool { return target == endpoint.ErrWrongC
 // IsClusterError reports whether err means that a server belongs to a different cluster.
 func IsClusterError(err error) bool { return endpoint.IsClusterError(err) }
 
+// isUnconfirmed reports whether err means that silent endpoints may belong to a different cluster
+// than those that have responded.
+func isUnconfirmed(err error) bool { return errors.As(err, new(*endpoint.UnconfirmedError)) }
+
 // WrongCluster returns the command line's message for a server of a different cluster.
 func (c *Cluster) WrongCluster(e *endpoint.ClusterError) error {
 	if c.UUID != uuid.Nil {

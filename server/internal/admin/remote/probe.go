@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"slices"
@@ -40,8 +41,8 @@ func (c *Cluster) Round(grace time.Duration) endpoint.Round {
 }
 
 // Responsive probes all endpoints in parallel and returns those that responded, with the leader
-// first. It fails if none responds within the timeout, or if they belong to different clusters. All
-// later requests are pinned to the cluster that responded.
+// first. It fails if none responds within the timeout, or if they may belong to different
+// clusters. All later requests are pinned to the cluster that responded.
 func (c *Cluster) Responsive(ctx context.Context) (up []string, err error) {
 	p, err := c.Pool()
 	if err != nil {
@@ -72,7 +73,7 @@ func (c *Cluster) probe(ctx context.Context, p *endpoint.Pool) []endpoint.View {
 		return !ok || dial.Op != "dial"
 	}
 	for end := time.Now().Add(min(startupTimeout, c.probeTimeout()/2)); ; {
-		views := p.ProbeAll(ctx, p.Seeds(), c.Round(probeGrace))
+		views := c.probeSeeds(ctx, p, probeGrace)
 		if slices.ContainsFunc(views, connected) || time.Now().After(end) ||
 			!timeutil.Sleep(ctx, 50*time.Millisecond) {
 			return views
@@ -80,10 +81,27 @@ func (c *Cluster) probe(ctx context.Context, p *endpoint.Pool) []endpoint.View {
 	}
 }
 
+// probeSeeds probes the endpoints once. If silent endpoints may belong to a different cluster than
+// those that have responded, it marks all responses as failed, so that no caller uses them.
+func (c *Cluster) probeSeeds(ctx context.Context, p *endpoint.Pool,
+	grace time.Duration) []endpoint.View {
+	views := p.ProbeAll(ctx, p.Seeds(), c.Round(grace))
+	if err := p.Settle(); isUnconfirmed(err) {
+		for i := range views {
+			views[i].Err = cmp.Or(views[i].Err, err)
+		}
+	}
+	return views
+}
+
 // Check returns an error if the views of the endpoints show a different cluster than the pinned
-// one, or if none of them is successful.
+// one, if silent endpoints may belong to a different one, or if no view is successful.
 func (c *Cluster) Check(p *endpoint.Pool, views []endpoint.View) error {
-	if conflict, ok := errors.AsType[*endpoint.ClusterError](p.Settle()); ok {
+	err := p.Settle()
+	if isUnconfirmed(err) {
+		return fmt.Errorf("%w; correct --endpoints, or name the cluster with --cluster", err)
+	}
+	if conflict, ok := errors.AsType[*endpoint.ClusterError](err); ok {
 		if len(endpoint.ClustersOf(views)) > 1 {
 			return mixedClusters(views)
 		}

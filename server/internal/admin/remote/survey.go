@@ -23,7 +23,7 @@ func (c *Cluster) Probe(ctx context.Context, grace time.Duration) (*endpoint.Poo
 	if err != nil {
 		return nil, nil, err
 	}
-	views := p.ProbeAll(ctx, p.Seeds(), c.Round(grace))
+	views := c.probeSeeds(ctx, p, grace)
 	if exit.Interrupted(ctx) {
 		return nil, nil, exit.ErrInterrupted
 	}

@@ -45,7 +45,8 @@ func (p *Pool) agreement(waited time.Duration) (changed <-chan struct{}, err err
 		s := p.servers[seed]
 		return s.cluster == "" && (s.failed.IsZero() || p.failedEarlier(seed))
 	}
-	if waited < p.maxWait && slices.ContainsFunc(p.seeds, awaited) {
+	isInGrace := waited < p.maxWait && slices.ContainsFunc(p.seeds, awaited)
+	if isInGrace || p.unconfirmed() != nil {
 		return p.changed, nil
 	}
 	p.agreed = true
@@ -54,14 +55,27 @@ func (p *Pool) agreement(waited time.Duration) (changed <-chan struct{}, err err
 }
 
 // Settle ends the wait for the seed addresses, for a caller that has probed them all itself. It
-// returns a *ClusterError if the addresses lead to a different cluster.
+// returns a *ClusterError if the addresses lead to a different cluster, and an *UnconfirmedError if
+// they may.
 func (p *Pool) Settle() error {
 	_, err := p.agreement(math.MaxInt64)
+	return p.orUnconfirmed(err)
+}
+
+// orUnconfirmed returns an *UnconfirmedError if the pool is waiting for silent seeds, and
+// otherwise err.
+func (p *Pool) orUnconfirmed(err error) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if e := p.unconfirmed(); e != nil {
+		return e
+	}
 	return err
 }
 
 // AwaitAgreement waits until every seed address has reported its cluster, failed or timed out. It
-// returns a *ClusterError if the seeds disagree, or the error of ctx.
+// returns a *ClusterError if the seeds disagree. If ctx ends first, it returns an
+// *UnconfirmedError or the error of ctx.
 //
 // The timeout counts ticks instead of reading the clock, so time during which the process is
 // suspended does not count. After resuming, the client can still read the responses that arrived
@@ -79,8 +93,11 @@ func (p *Pool) AwaitAgreement(ctx context.Context) error {
 		case <-changed:
 		case <-ticks.C:
 			waited += step
+			if waited%agreeTimeout == 0 && p.isUnconfirmed() {
+				p.Wake() // the probe of a silent seed may have timed out
+			}
 		case <-ctx.Done():
-			return ctx.Err()
+			return p.orUnconfirmed(ctx.Err())
 		}
 	}
 	return err

@@ -14,6 +14,7 @@ import (
 // This file prevents a client from sending requests to the wrong cluster. The first status response
 // pins the cluster's UUID. The client then sends no request until each of the other seeds (the
 // addresses passed to New) has confirmed the UUID, has failed, or has timed out (agreement.go).
+// A seed that may belong to another cluster never times out (unconfirmed.go).
 // From then on every request carries the UUID in a header, and a server of another cluster rejects
 // the request.
 //
@@ -163,14 +164,14 @@ func (p *Pool) record(addr, cluster string) error {
 	return ErrForeign
 }
 
-// probeFailed records that a status request failed. reached is true if the server sent an error
-// response. If the server was unreachable, the client forgets the server's cluster UUID, because a
-// different server may start at the same address.
-func (p *Pool) probeFailed(addr string, reached bool) {
+// probeFailed records that a status request failed. If the server was unreachable, the client
+// forgets the server's cluster UUID, because a different server may start at the same address.
+func (p *Pool) probeFailed(addr string, err error, took time.Duration) {
+	_, reached := errors.AsType[*StatusError](err)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if s := p.servers[addr]; s != nil {
-		s.failed = time.Now()
+		s.failed, s.slow = time.Now(), isSlow(err, took)
 		if !reached {
 			s.cluster, s.enforces, s.opaque = "", false, false
 		} else if time.Since(p.begun) < startupWait {

@@ -47,6 +47,8 @@ type server struct {
 	cluster  string // the UUID that it last reported; empty if unknown
 	enforces bool   // its last response had wire.HeaderCluster, so it also checks that header
 	opaque   bool   // something else answers for /v1/status, and no response names a cluster
+	slow     bool   // its last failed probe timed out
+	listed   bool   // a server has named this seed as a member; see unconfirmed.go
 }
 
 // Addresses returns the seeds, followed by the addresses of the other members.

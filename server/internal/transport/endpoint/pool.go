@@ -171,7 +171,11 @@ func (p *Pool) startPolling() map[string]*server {
 }
 
 func (p *Pool) poll(ctx context.Context, addr string, s *server) {
-	ctx, cancel := context.WithTimeout(ctx, ProbeTimeout)
+	timeout := ProbeTimeout
+	if p.isUnconfirmed() {
+		timeout = slowProbeTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	p.Probe(ctx, addr) // records its result in the pool
 	p.mu.Lock()

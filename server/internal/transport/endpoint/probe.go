@@ -67,6 +67,7 @@ func (p *Pool) Probe(ctx context.Context, addr string) View {
 	var rejected *StatusError
 	switch v.Err = p.fetchStatus(ctx, &v); {
 	case v.Err == nil:
+		p.markListedSeeds(addr, &v.Metadata)
 		v.Err = p.pin(addr, v.Cluster, time.Since(begun))
 	case errors.As(v.Err, &rejected) && rejected.fromProxy():
 		v.Err = cmp.Or(p.pinByRead(ctx, &v), v.Err)
@@ -75,7 +76,7 @@ func (p *Pool) Probe(ctx context.Context, addr string) View {
 	case v.Err == nil:
 		p.learn(addr, &v.Metadata, time.Since(begun))
 	case v.Err != ErrForeign && !errors.Is(ctx.Err(), context.Canceled):
-		p.probeFailed(addr, errors.As(v.Err, &rejected))
+		p.probeFailed(addr, v.Err, time.Since(begun))
 	}
 	if v.Err != nil {
 		p.rejected(addr, v.Err)

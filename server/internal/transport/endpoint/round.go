@@ -15,6 +15,7 @@ const shortGrace = 100 * time.Millisecond
 // Round describes how long ProbeAll waits. After the first decisive response, the remaining
 // addresses get the grace period plus twice the latency of that response, which allows for slow
 // links and busy machines. A hung server therefore delays a round by little more than Grace.
+// The round lasts longer while the cluster that has responded is unconfirmed (unconfirmed.go).
 type Round struct {
 	Timeout time.Duration // limits the whole round
 	Grace   time.Duration
@@ -51,6 +52,7 @@ func (p *Pool) ProbeAll(ctx context.Context, addresses []string, r Round) []View
 			select {
 			case <-first:
 				timeutil.Sleep(ctx, grace+2*took)
+				p.awaitConfirmation(ctx)
 			case <-ctx.Done():
 			}
 			giveUp()
