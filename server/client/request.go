@@ -306,6 +306,8 @@ func outcomeOf(e *endpoint.StatusError, q *request, addr string) error {
 		status = http.StatusConflict
 		b.Error = addr + " has an older version, which does not know this kind of write; upgrade " +
 			"it first"
+	case b.Outcome == "" || b.Why == errcode.UnknownPath:
+		// The response comes from a proxy, or is about the route, so it says nothing of the key.
 	case status == http.StatusNotFound && q.method != http.MethodPost:
 		return ErrNotFound
 	}

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -31,7 +30,7 @@ func casCommand() *cobra.Command {
 			"Otherwise nothing changes, the exit status is 1, and the error shows the current "+
 			"value. With --absent, omit OLD: the key must not exist. With --value-file, omit "+
 			"NEW. Values that start with a hyphen need -- before the key; a single - is an "+
-			"ordinary value here.", ttlHelp, kvHelp),
+			"ordinary value here.", ttlHelp, writeFailureHelp, kvHelp),
 		Example: `  raftarium cas colour blue green
   raftarium cas --absent --ttl 30s owner "$HOSTNAME"`,
 		ValidArgsFunction: o.completeKeys,
@@ -43,7 +42,7 @@ func casCommand() *cobra.Command {
 	refuseHelpAsValue(cmd, func() int { return o.arguments(cmd) })
 	ttlFlag(cmd, &o.ttl)
 	cmd.Flags().BoolVar(&o.absent, "absent", false, "set the key only if it does not exist")
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 // arguments returns how many arguments the command takes with its flags.
@@ -96,12 +95,12 @@ func conditionError(err error) error {
 	case !errors.As(err, &other):
 		return err
 	case !other.Found:
-		return errors.New("nothing was changed: the key has no value")
+		return exit.No("nothing was changed: the key has no value")
 	case other.ValueOmitted:
-		return errors.New("nothing was changed: the key has another value, which is too long to " +
+		return exit.No("nothing was changed: the key has another value, which is too long to " +
 			"be reported after a retry; 'raftarium get' prints it")
 	}
-	return fmt.Errorf("nothing was changed: the value is %s", quote(string(other.Value)))
+	return exit.No("nothing was changed: the value is %s", quote(string(other.Value)))
 }
 
 // set performs the conditional write. args holds the key and, unless --absent is set, the expected

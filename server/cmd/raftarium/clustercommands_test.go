@@ -143,6 +143,15 @@ func mockCluster(t *testing.T, identity func() string, carriedOut *atomic.Int32)
 	return s.Listener.Addr().String()
 }
 
+// failureStatus returns the exit status of a command line whose request is not carried out.
+func failureStatus(line string) int {
+	switch strings.Fields(line)[0] {
+	case "get", "put", "cas", "del", "renew", "append", "read", "lock":
+		return exit.NotDone
+	}
+	return exit.Failed
+}
+
 func namesBothClusters(text string) bool {
 	return strings.Contains(text, servedCluster) && strings.Contains(text, otherCluster)
 }
@@ -154,7 +163,7 @@ func TestEveryClusterCommandRefusesEndpointsOfTwoClusters(t *testing.T) {
 	for _, line := range slices.Concat(clusterCommands, []string{"status --json"}) {
 		var out lines
 		err := execute(t, &out, line, "--endpoints", endpoints)
-		if exit.Status(err) != exit.Failed || !namesBothClusters(err.Error()) {
+		if exit.Status(err) != failureStatus(line) || !namesBothClusters(err.Error()) {
 			t.Errorf("%s: %v", line, err)
 		}
 		if strings.HasPrefix(line, "status") != namesBothClusters(out.String()) {
@@ -172,7 +181,7 @@ func TestEveryClusterCommandRefusesAClusterOtherThanTheNamedOne(t *testing.T) {
 	concurrently(clusterCommands, func(line string) {
 		var out lines
 		err := execute(t, &out, line, "--endpoints", address, "--cluster", servedCluster)
-		if exit.Status(err) != exit.Failed || !namesBothClusters(err.Error()) ||
+		if exit.Status(err) != failureStatus(line) || !namesBothClusters(err.Error()) ||
 			!strings.Contains(err.Error(), "--cluster") || out.String() != "" {
 			t.Errorf("%s: %v, after the output %q", line, err, out.String())
 		}
@@ -206,7 +215,7 @@ func TestEveryClusterCommandFailsWhenTheIdentityChanges(t *testing.T) {
 			line += " --wait 1h"
 		}
 		err := execute(t, io.Discard, line, "--endpoints", address)
-		if exit.Status(err) != exit.Failed || !namesBothClusters(err.Error()) || carriedOut.Load() > 0 {
+		if exit.Status(err) != failureStatus(line) || !namesBothClusters(err.Error()) || carriedOut.Load() > 0 {
 			t.Errorf("%s: %v, after %d requests to the new cluster", line, err, carriedOut.Load())
 		}
 	})
@@ -217,7 +226,7 @@ func TestEveryClusterCommandEndsAtItsTimeout(t *testing.T) {
 	concurrently(clusterCommands, func(line string) {
 		begun := time.Now()
 		err := execute(t, io.Discard, line, "--endpoints", address, "--timeout", "100ms")
-		if took := time.Since(begun); exit.Status(err) != exit.Failed || took >= remote.DefaultTimeout ||
+		if took := time.Since(begun); exit.Status(err) != failureStatus(line) || took >= remote.DefaultTimeout ||
 			!strings.Contains(err.Error(), address+" does not answer") {
 			t.Errorf("%s: %v, after %v", line, err, took)
 		}

@@ -34,7 +34,7 @@ func delCommand() *cobra.Command {
 				"may be zero. Keys are listed and deleted in batches of up to 1000, and only "+
 				"each batch is atomic: readers can see a partial deletion, and keys that are "+
 				"written meanwhile may remain. --timeout applies to each request. An empty "+
-				"prefix is refused; --all deletes every key.", kvHelp),
+				"prefix is refused; --all deletes every key.", writeFailureHelp, kvHelp),
 		Example: `  raftarium del colour
   raftarium del --if-value blue colour
   raftarium del --prefix sessions/`,
@@ -65,7 +65,7 @@ func delCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&o.all, "all", false, "delete every key; takes no KEY")
 	cmd.Flags().StringVar(&o.ifValue, "if-value", "", "delete the key only if it has this `value`")
 	commandLineOnly(cmd, "prefix", "all", "if-value")
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 func (o *deleteOptions) checkArgs(cmd *cobra.Command, args []string) error {
@@ -116,15 +116,12 @@ func (o *deleteOptions) deletePrefix(cmd *cobra.Command, what, prefix string) er
 
 	switch {
 	case err != nil && deleted > 0:
-		return fmt.Errorf("%w; %s had been deleted before that, and the same command deletes "+
-			"the rest", err, humanize.Count(deleted, "key"))
+		return exit.Error{Status: exit.Undecided, Err: fmt.Errorf("%w; %s had been deleted before "+
+			"that, and the same command deletes the rest", err, humanize.Count(deleted, "key"))}
 	case err != nil:
 		return err
-	case o.json:
-		return printJSON(cmd.OutOrStdout(), struct {
-			Deleted int `json:"deleted"`
-		}{deleted})
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "deleted %s\n", humanize.Count(deleted, "key"))
-	return err
+	return printCommitted(cmd, o.json, struct {
+		Deleted int `json:"deleted"`
+	}{deleted}, "deleted "+humanize.Count(deleted, "key"))
 }

@@ -125,12 +125,8 @@ func groupsAddCommand() *cobra.Command {
 					"status' shows why", args[0], how)
 			}
 
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), added)
-			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "The group %s %s. %v leads it.\n", args[0], how,
-				*added.Leader)
-			return err
+			return printCommitted(cmd, a.json, added,
+				fmt.Sprintf("The group %s %s. %v leads it.", args[0], how, *added.Leader))
 		},
 	}
 

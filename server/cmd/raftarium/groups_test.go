@@ -75,7 +75,7 @@ func TestAllGroupsAreSavedAndRestored(t *testing.T) {
 	s.kill(1)
 	s.kill(2)
 	_, _, err = s.operate("", "get", "x", "--timeout", "2s")
-	refusedWith(t, err, exit.Failed, "a majority of the voters is needed")
+	refusedWith(t, err, exit.NotDone, "a majority of the voters is needed")
 	s.kill(3)
 	out, _, err := call("restore", "--from-node", filepath.Join(s.dir, "3"), "--data",
 		filepath.Join(s.dir, "new"))

@@ -30,7 +30,7 @@ func putCommand() *cobra.Command {
 			"from standard input, byte for byte. A value that starts with a hyphen needs -- "+
 			"before the key, as in 'put -- t -5'. The command waits until the write is committed "+
 			"and prints its log index.",
-			ttlHelp, kvHelp),
+			ttlHelp, writeFailureHelp, kvHelp),
 		Example: `  raftarium put colour blue
   raftarium put picture < picture.png
   raftarium put picture --value-file picture.png
@@ -62,7 +62,7 @@ func putCommand() *cobra.Command {
 	input.flags(cmd, "VALUE")
 	refuseHelpAsValue(cmd, func() int { return 2 })
 	ttlFlag(cmd, &ttl)
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 func getCommand() *cobra.Command {
@@ -80,7 +80,7 @@ func getCommand() *cobra.Command {
 			"terminal, control characters are escaped and a newline is added. The read is "+
 			"linearizable: it sees every write that was acknowledged before it started. The exit "+
 			"status is 1 if the key does not exist.",
-			jsonTTLHelp, kvHelp),
+			readFailureHelp, jsonTTLHelp, kvHelp),
 		Example: `  raftarium get colour
   raftarium get picture > picture.png`,
 		Args:              namedArgs("KEY"),
@@ -107,12 +107,12 @@ func getCommand() *cobra.Command {
 	a.flags(cmd)
 	cmd.Flags().BoolVar(&a.stale, "stale", false, "read from one server without a quorum; the "+
 		"result may be out of date")
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 func noValue(err error) error {
 	if errors.Is(err, client.ErrNotFound) {
-		return errors.New("the key has no value")
+		return exit.No("the key has no value")
 	}
 	return err
 }
@@ -170,7 +170,7 @@ func renewCommand() *cobra.Command {
 			"expired or does not exist.",
 			"The command renews the key no matter who wrote it. To renew it only while it has "+
 				"your value, use 'raftarium cas --ttl 30s KEY OWNER OWNER'. 'raftarium lock' "+
-				"renews its lock by itself.", kvHelp),
+				"renews its lock by itself.", writeFailureHelp, kvHelp),
 		Example: `  raftarium renew sessions/42
   raftarium renew sessions/42 --ttl 5m`,
 		Args:              namedArgs("KEY"),
@@ -191,7 +191,7 @@ func renewCommand() *cobra.Command {
 	a.flags(cmd)
 	cmd.Flags().DurationVar(&d, "ttl", 0, "the new time to live, e.g. 30s or 24h; by default the "+
 		"key's current TTL")
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 // renewalError rewrites the errors of Client.Renew as messages for the command line.
@@ -199,7 +199,7 @@ func renewalError(err error) error {
 	var refused *client.RefusedError
 	switch {
 	case errors.Is(err, client.ErrNotFound):
-		return errors.New("the key has expired or does not exist")
+		return exit.No("the key has expired or does not exist")
 	case errors.As(err, &refused) && refused.Why == errcode.NoTTL:
 		return errors.New("the key has no TTL to renew; give it one with --ttl")
 	}

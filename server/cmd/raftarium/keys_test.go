@@ -48,6 +48,7 @@ func TestEverydayTasks(t *testing.T) {
 	t.Run("keys expire unless they are renewed", on(checkExpiry))
 	t.Run("JSON shows the TTL of a key", on(checkTTLsInJSON))
 	t.Run("events need no status, as at raftarium attach", on(checkEventsWithoutStatus))
+	t.Run("status 1 means only no", on(checkStatuses))
 	t.Run("an unknown group is named", on(checkUnknownGroup))
 	t.Run("commands move on from a frozen server", on(checkFrozenServer))
 }
@@ -181,7 +182,7 @@ func checkExpiry(t *testing.T, s *served) {
 		s.must("put", key, "v")
 	}
 	_, _, err := s.operate("", "renew", "ttl/renewed")
-	refusedWith(t, err, exit.Failed, "--ttl")
+	refusedWith(t, err, exit.NotDone, "--ttl")
 	s.must("cas", "ttl/swapped", "v", "w", "--ttl", "50ms")
 	s.must("renew", "ttl/renewed", "--ttl", "50ms")
 	until(t, "the keys have expired", func() bool { return s.must("list", "ttl/") == "ttl/kept\n" })
@@ -284,7 +285,7 @@ func checkRoundTrips(t *testing.T, s *served) {
 	if _, status, err := s.operate("", "del", "none"); status != exit.Failed {
 		t.Errorf("deleting what there is not: %d, %v", status, err)
 	}
-	if _, status, err := s.operate("", "append", "x"); status != exit.Failed ||
+	if _, status, err := s.operate("", "append", "x"); status != exit.NotDone ||
 		!strings.Contains(fmt.Sprint(err), "ledger") {
 		t.Errorf("appending without a ledger: %d, %v", status, err)
 	}
@@ -328,7 +329,7 @@ func checkUnknownGroup(t *testing.T, s *served) {
 		{"cas", "x", "1", "2"}, {"status"}, {"transfer"}, {"members", "list"}, {"backup", file},
 		{"bench", "--for", "1s"}, {"events"}, {"record", file, "--for", "1s"}} {
 		_, _, err := s.operate("", append(args, "--group", "none")...)
-		refusedWith(t, err, exit.Failed, `there is no group "none"; there are: first`)
+		refusedWith(t, err, failureStatus(args[0]), `there is no group "none"; there are: first`)
 		if err != nil && strings.Contains(err.Error(), "does not answer") {
 			t.Errorf("%v: %v", args, err)
 		}

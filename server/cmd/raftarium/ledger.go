@@ -29,7 +29,8 @@ func appendCommand() *cobra.Command {
 		Short: "Append an entry to the ledger",
 		Long: paragraphs("Append an entry to the ledger. Without BODY, or with -, the body is "+
 			"read from standard input, byte for byte. The command waits until the entry is "+
-			"committed and prints its index, which you can pass to 'raftarium read'.", ledgerHelp),
+			"committed and prints its index, which you can pass to 'raftarium read'.",
+			writeFailureHelp, ledgerHelp),
 		Example: `  raftarium append hello
   raftarium append < order.json`,
 		Args: namedArgs("[BODY|-]"), RunE: func(cmd *cobra.Command, args []string) error {
@@ -40,22 +41,19 @@ func appendCommand() *cobra.Command {
 
 			return a.call(cmd, "appending", func(ctx context.Context, c *client.Client) error {
 				at, err := c.Append(ctx, body)
-				switch {
-				case err != nil:
-				case a.json:
-					err = printJSON(cmd.OutOrStdout(),
-						wire.LedgerEntry{Index: at.Index, Term: at.Term, Pos: at.Pos})
-				default:
-					_, err = fmt.Fprintln(cmd.OutOrStdout(), uint64(at.Index))
+				if err != nil {
+					return err
 				}
-				return err
+				return printCommitted(cmd, a.json,
+					wire.LedgerEntry{Index: at.Index, Term: at.Term, Pos: at.Pos},
+					fmt.Sprint(uint64(at.Index)))
 			})
 		},
 	}
 
 	a.flags(cmd)
 	input.flags(cmd, "BODY")
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 func readCommand() *cobra.Command {
@@ -69,7 +67,7 @@ func readCommand() *cobra.Command {
 			"The exit status is 1 if there is no such entry.",
 			"With --follow, also print all later entries as they are committed, each followed "+
 				"by a newline, until Ctrl-C. 'read 0 --follow' starts at the oldest retained "+
-				"entry.", ledgerHelp),
+				"entry.", readFailureHelp, ledgerHelp),
 		Example: `  raftarium read 5
   raftarium read 0 --follow`,
 		Args: namedArgs("INDEX"), RunE: func(cmd *cobra.Command, args []string) error {
@@ -91,7 +89,7 @@ func readCommand() *cobra.Command {
 	cmd.Flag("json").Usage = "print each entry as a line of JSON"
 	cmd.Flags().BoolVar(&follow, "follow", false, "also print all later entries, and wait for "+
 		"new ones")
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 // read prints the body of the ledger entry at an index.
@@ -100,7 +98,7 @@ func (a *connection) read(cmd *cobra.Command, index raft.Index) error {
 	return a.call(cmd, what, func(ctx context.Context, c *client.Client) error {
 		body, at, err := c.Entry(ctx, index)
 		if errors.Is(err, client.ErrNotFound) {
-			return errors.New("the ledger has no body there")
+			return exit.No("the ledger has no body there")
 		}
 		if err != nil {
 			return err

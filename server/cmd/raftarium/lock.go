@@ -42,8 +42,9 @@ func lockCommand() *cobra.Command {
 				"is killed.",
 			fmt.Sprintf("The exit status is that of the command, or 128+N if signal N ended it. "+
 				"It is %d if the lock was not acquired within --wait, %d if the lock was lost, "+
+				"%d if the cluster did not answer or refused the request, "+
 				"and %d or %d if the command could not be started.",
-				exit.LockBusy, exit.LockLost,
+				exit.LockBusy, exit.LockLost, exit.NotDone,
 				exit.CannotRun, exit.NotFound), kvHelp),
 		Example: `  raftarium lock jobs/report -- ./report.sh
   raftarium lock jobs/cleanup --wait 0 -- ./cleanup.sh
@@ -65,7 +66,7 @@ func lockCommand() *cobra.Command {
 	f.Lookup("timeout").Usage = "how long to wait for the cluster, e.g. 500ms or 1m; see --wait " +
 		"for another holder"
 	_ = f.MarkHidden("json") // only the command writes to standard output
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 func checkLockArgs(cmd *cobra.Command, args []string) error {

@@ -223,11 +223,8 @@ func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange)
 
 	members, err := m.changer.Result(ctx)
 	if err != nil {
-		return err
-	}
-
-	if m.json {
-		return printJSON(cmd.OutOrStdout(), members)
+		return exit.Error{Status: exit.Unreported, Err: fmt.Errorf("the change was committed, "+
+			"but listing the members failed: %w", err)}
 	}
 
 	text := fmt.Sprintf("%s: %s", humanize.Count(len(members.Voters), "voter"),
@@ -236,8 +233,7 @@ func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange)
 		text += fmt.Sprintf("; %s: %s", humanize.Count(len(members.Learners), "learner"),
 			humanize.List(members.Learners))
 	}
-	fmt.Fprintln(cmd.OutOrStdout(), text)
-	return nil
+	return printCommitted(cmd, m.json, members, text)
 }
 
 func parseMember(text string) (raft.NodeID, error) {

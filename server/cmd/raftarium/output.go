@@ -41,17 +41,13 @@ func entryJSON(e client.Entry) wire.LedgerEntry {
 // printCommit prints the log position of a committed write. If err is not nil, it returns err and
 // prints nothing.
 func printCommit(cmd *cobra.Command, asJSON bool, at client.Place, err error) error {
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case asJSON:
-		return printJSON(cmd.OutOrStdout(), struct {
-			Index raft.Index `json:"index"`
-			Term  raft.Term  `json:"term"`
-		}{at.Index, at.Term})
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "committed at index %d\n", at.Index)
-	return err
+	return printCommitted(cmd, asJSON, struct {
+		Index raft.Index `json:"index"`
+		Term  raft.Term  `json:"term"`
+	}{at.Index, at.Term}, fmt.Sprintf("committed at index %d", at.Index))
 }
 
 // quote quotes a key or value for an error message, and truncates it if it is long.

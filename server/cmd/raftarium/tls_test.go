@@ -65,7 +65,7 @@ func TestCommandsUseTLS(t *testing.T) {
 
 	for _, args := range [][]string{{"get", "x"}, {"status"}, {"backup", filepath.Join(s.dir, "c")}} {
 		_, _, err := s.operate("", args...)
-		refusedWith(t, err, exit.Failed, "it uses TLS: name the certificate of its authority")
+		refusedWith(t, err, failureStatus(args[0]), "it uses TLS: name the certificate of its authority")
 	}
 	_, _, err := call("status", "--endpoints", "https://"+s.addrs[0], "--token-file", s.secret)
 	refusedWith(t, err, exit.Failed, "name the certificate of its authority with --tls-ca")
@@ -86,7 +86,7 @@ func TestAServerCanWantACertificate(t *testing.T) {
 	})
 	for _, args := range [][]string{{"get", "x"}, {"status"}, {"events"}} {
 		_, _, err := s.operate("", append(args, clients...)...)
-		refusedWith(t, err, exit.Failed, "name one with --tls-cert and --tls-key")
+		refusedWith(t, err, failureStatus(args[0]), "name one with --tls-cert and --tls-key")
 	}
 }
 

@@ -40,14 +40,10 @@ func transferCommand() *cobra.Command {
 				return err
 			}
 
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), struct {
-					Leader raft.NodeID `json:"leader"`
-					Term   raft.Term   `json:"term"`
-				}{s.Leader, s.Term})
-			}
-			fmt.Fprintf(cmd.OutOrStdout(), "%v leads in term %d\n", s.Leader, s.Term)
-			return nil
+			return printCommitted(cmd, a.json, struct {
+				Leader raft.NodeID `json:"leader"`
+				Term   raft.Term   `json:"term"`
+			}{s.Leader, s.Term}, fmt.Sprintf("%v leads in term %d", s.Leader, s.Term))
 		},
 	}
 

@@ -82,7 +82,7 @@ func TestValuesBeyondTheLimitAreRefusedWithoutReadingThem(t *testing.T) {
 	for file, want := range map[string]string{large: "more than the 1048576 bytes", dir: dir,
 		large + ".none": large + ".none"} {
 		_, _, err := call("append", "--value-file", file, "--endpoints", address)
-		refusedWith(t, err, exit.Failed, want)
+		refusedWith(t, err, exit.NotDone, want)
 	}
 }
 

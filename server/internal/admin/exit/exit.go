@@ -9,12 +9,19 @@ import (
 	"fmt"
 )
 
-// The exit statuses. Scripts and CI rely on them, so their meanings must not change.
+// The exit statuses. Scripts and CI rely on them; see docs/command-line.md.
 const (
-	Failed    = 1 // any other error
+	Failed    = 1 // a definite "no", or any other error of a command that does not use NotDone
 	Usage     = 2 // the command line is wrong
 	Violation = 3 // a check found a violation or damaged data
 	Undecided = 4 // the outcome or the verdict is unknown
+
+	// NotDone replaces Failed for a request to a key or a ledger entry that has no result and has
+	// changed nothing, so that Failed means only the definite "no".
+	NotDone = 5
+
+	// Unreported means that a change was committed, but the command could not print its result.
+	Unreported = 6
 )
 
 // The exit statuses of 'raftarium lock'. They are high so that they differ from the usual statuses
@@ -54,6 +61,20 @@ func Invalid(err error) error { return Error{Status: Usage, Err: err} }
 
 // Usagef formats an error and marks it as a command-line mistake.
 func Usagef(format string, a ...any) error { return Invalid(fmt.Errorf(format, a...)) }
+
+// No formats an error and marks it as the cluster's definite answer, such as that a key does not
+// exist.
+func No(format string, a ...any) error {
+	return Error{Status: Failed, Err: fmt.Errorf(format, a...)}
+}
+
+// OrNotDone gives the status NotDone to an error that has no status yet. It returns nil for nil.
+func OrNotDone(err error) error {
+	if _, hasStatus := errors.AsType[Error](err); err == nil || hasStatus {
+		return err
+	}
+	return Error{Status: NotDone, Err: err}
+}
 
 // ErrInterrupted reports that the user stopped a command before it finished.
 var ErrInterrupted = errors.New("it was interrupted")
