@@ -129,6 +129,9 @@ func (n *Node) checkHealth() {
 
 // objection returns the reason why a leader should not choose p as its successor now, or WhyNone.
 func (n *Node) objection(p *progress) Reason {
+	if p.logDeleted {
+		return WhyLogDeleted
+	}
 	if n.machineIsBehind(p) {
 		return WhySuccessorBehind
 	}

@@ -87,6 +87,8 @@ func (n *Node) mayChange(ch *Change) Reason {
 		return WhyTooMany
 	case !slices.Equal(want.Voters, n.conf().Voters) && !n.wouldGoOn(&want):
 		return WhyWouldStall
+	case n.deletionPreventsChange(&want):
+		return WhyLogDeleted
 	}
 	return WhyNone
 }

@@ -37,6 +37,7 @@ func (n *Node) commitAsLeader() {
 			index, count = all, len(n.conf().Members())
 		}
 	}
+	index = n.limitCommit(index)
 	if index <= n.commit || !n.rules.MayCommit(n.log.term(index), n.term) {
 		return
 	}

@@ -101,6 +101,8 @@
 //   - Space, space.go: entries and snapshots wait until a budget grants them disk space.
 //   - Waiting for space, space_wait.go: while a quorum waits for disk space, a leader holds back
 //     ordinary commands, so that renewals do not queue behind them in the log.
+//   - Deleted logs, deleted_log.go: a server whose files were deleted keeps replicating, but does
+//     not count towards the quorum that a reply to a client needs.
 //   - Stuck disks (CheckQuorum), checkquorum.go and timeouts.go: a leader steps down if its own
 //     disk makes no progress.
 //   - Prompt heartbeats (PromptBeats), prompt.go: a leader also sends heartbeats at a follower's

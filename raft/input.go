@@ -51,6 +51,9 @@ const (
 	// InputServedReads, and also while the call is still running.
 	InputMachineBusy
 	InputStandIn // see StandIn
+	// InputLogDeleted reports that the node's log files were deleted, so that it loses its data
+	// when it stops. The host passes it before the InputSaved of any write that is affected.
+	InputLogDeleted
 )
 
 // Input is one thing that happened to a node. Each kind uses the fields named at it, and no other.

@@ -23,6 +23,8 @@ type Message struct {
 	// NextToApply is the sender's applied index plus one, in an AppendEntriesReply. It is 0 if the
 	// sender does not report it; see Config.TrackMachines.
 	NextToApply Index
+	// LogDeleted reports that the sender's log files were deleted; see InputLogDeleted.
+	LogDeleted bool
 
 	// Cause is the sender's input that this message follows from. It stays with the sender.
 	Cause Ref

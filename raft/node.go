@@ -95,6 +95,7 @@ type Node struct {
 	diskProbe    diskProbe    // see slowleader.go
 	ownMachine   ownMachine   // see slowmachine.go
 	availability availability // see availability.go
+	deletion     deletion     // see deleted_log.go
 
 	lastWrite  WriteID
 	durable    WriteID
@@ -309,6 +310,7 @@ func (n *Node) lead() {
 		n.sendAsks()
 		return
 	}
+	n.abandonWithoutIntactQuorum()
 	n.beginReads()
 	if n.transfer.active() {
 		n.steerTransfer()
@@ -374,6 +376,8 @@ func (n *Node) take(in *Input) {
 		n.roomChanged(in.Kind == InputFull)
 	case InputShort:
 		n.roomShort(in.Spare)
+	case InputLogDeleted:
+		n.deletion = deletion{own: true, seen: true}
 	case InputUnsent:
 		n.unsent(in.Peer)
 	case InputProgress:

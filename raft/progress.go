@@ -37,6 +37,7 @@ type progress struct {
 
 	responded     bool // it has sent a response since beginPoll
 	waitsForSpace bool // according to its last acknowledgement; see space_wait.go
+	logDeleted    bool // according to a reply of this incarnation; see deleted_log.go
 
 	// Replicate: the appends with entries that are not answered, in order.
 	inflight []sentRun

@@ -92,6 +92,7 @@ const (
 	WhyAbandoned        Reason = 81 // the caller no longer waits for the request
 	WhyNotAdded         Reason = 82 // it waits to be added to an existing cluster
 	WhyLogMismatch      Reason = 83 // WhyLogTooShort or WhyLogConflict, in a reply without a hint
+	WhyLogDeleted       Reason = 84 // the log files of a running server were deleted
 )
 
 type reasonSpec struct{ name, text, section string }
@@ -199,6 +200,7 @@ var reasonSpecs = [...]reasonSpec{
 	WhyAbandoned:       {"abandoned", "the client no longer waits for the request", ours},
 	WhyNotAdded:        {"notAdded", "it waits to be added to an existing cluster", ours},
 	WhyLogMismatch:     {"logMismatch", "the logs do not match", "5.3"},
+	WhyLogDeleted:      {"logDeleted", "a server's log files were deleted", ours},
 }
 
 // Name gives the reason's name as encodings write it; empty for none.

@@ -40,6 +40,8 @@ func (n *Node) propose(data []byte) {
 	switch {
 	case n.role != Leader:
 		why = WhyNotLeader
+	case n.lacksIntactQuorum(n.conf()):
+		why = WhyLogDeleted
 	case !n.hasRoomFor(data):
 		why = WhyDiskFull
 	case n.rules.MayPropose(n.transfer.active()) != WhyNone:
@@ -313,6 +315,7 @@ func (n *Node) heardFollower(m *Message) *progress {
 		p.remind = p.remind || n.cfg.StrictRollback && p.acked > 0
 		n.noteProgress(p)
 	}
+	n.learnDeletion(p, m)
 	p.boot = m.FromBoot
 	if n.cfg.Adaptive {
 		n.learnFromFollower(p, m)

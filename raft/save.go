@@ -10,7 +10,7 @@ type heldMessage struct {
 // send forms a message that may leave when the write need is durable.
 func (n *Node) send(to NodeID, body Body, need WriteID) {
 	m := Message{Group: n.cfg.Group, From: n.cfg.ID, FromBoot: n.cfg.Boot, To: to, Term: n.term,
-		Body: body, Quiescence: n.quiescence.counter, Cause: n.cause}
+		Body: body, Quiescence: n.quiescence.counter, LogDeleted: n.deletion.own, Cause: n.cause}
 	p := n.peer(to)
 	if p != nil {
 		m.ToBoot = p.boot
@@ -105,6 +105,7 @@ func (n *Node) release() {
 			k++
 		case h.term == n.term:
 			n.clearStaleForgot(&h.msg)
+			h.msg.LogDeleted = n.deletion.own // the write may have revealed the deletion
 			if h.msg.NextToApply != 0 {
 				h.msg.NextToApply = n.applied + 1
 			}

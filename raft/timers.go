@@ -35,9 +35,13 @@ func (n *Node) leaderTimers() {
 	if n.role == Leader && n.due(n.resignAt()) {
 		n.resign()
 	}
-	if n.role == Leader && n.full {
+	switch {
+	case n.role != Leader:
+	case n.full:
 		n.steerRoom()
-	} else if n.role == Leader {
+	case n.deletion.own:
+		n.transferToIntact()
+	default:
 		n.steerPreference()
 	}
 	if n.role == Leader && n.now >= n.heartbeatAt {

@@ -97,6 +97,8 @@ func (n *Node) betterSuccessor(p, other *progress) bool {
 	switch behind := n.machineIsBehind(p); {
 	case behind != n.machineIsBehind(other):
 		return !behind
+	case p.logDeleted != other.logDeleted:
+		return other.logDeleted
 	case behind && p.machine.next != other.machine.next:
 		return p.machine.next > other.machine.next
 	case p.match != other.match:

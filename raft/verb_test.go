@@ -48,6 +48,7 @@ func verbs() map[string]func(*rig, *doing) {
 		"confuse": func(r *rig, d *doing) {
 			r.m(d.id(0)).cannotRead = !r.m(d.id(0)).cannotRead
 		},
+		"unlink":  func(r *rig, d *doing) { r.step(d.id(0), logDeleted) },
 		"abstain": func(r *rig, d *doing) { r.step(d.id(0), raft.Abstain()) },
 		"join":    func(r *rig, d *doing) { r.step(d.id(0), raft.Join([]raft.NodeID{d.id(1)})) },
 		"suspend": func(r *rig, d *doing) { r.step(d.id(0), raft.Suspend(nil)) },

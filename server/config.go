@@ -48,14 +48,16 @@ type Config struct {
 	// must be empty. Dir still holds the server's identity and boot numbers, so keep the store's
 	// files elsewhere. A server with an empty store starts in doubt unless New is set.
 	CustomStore store.Store
-	// Forgetful states that a server with the memory store may have run before under its ID. It has
-	// then lost its vote and its log, so it starts in doubt: until it has caught up with a leader,
-	// its vote counts only if every member grants its own.
-	Forgetful bool
-	// New states that no server ever ran under this ID in this cluster. Without it, a server whose
-	// data directory is empty may have lost its data, so it starts in doubt, as with Forgetful: the
-	// first leader of a new cluster needs the votes of all Members, later ones need a majority. Set
-	// it only for the very first start. It has no effect on existing data.
+	// MarkerDir, if set, is a directory outside the volume of Dir. Once the server has stored an
+	// entry, it creates a data marker there. If Dir is empty at a later start, the server then
+	// waits for a member that has the data, and does not help to start an empty cluster. The memory
+	// store ignores MarkerDir.
+	MarkerDir string
+	// New states that no server ever ran under this ID in this cluster. Without it, a server with
+	// the memory store or an empty data directory may have lost its data, so it starts in doubt:
+	// until it has caught up with a leader, its vote counts only if every member grants its own.
+	// The first leader of a new cluster therefore needs the votes of all Members. Set New only for
+	// the very first start. It has no effect on existing data.
 	New     bool
 	FS      store.FS // nil means the operating system's
 	Machine string   // kv (also when empty) or ledger; RegisterStateMachine goes before it

@@ -60,13 +60,10 @@ func TestAFollowerReportsTheDeletedLogOfAQuiescentGroup(t *testing.T) {
 	}
 }
 
-func TestServersWithDeletedDirectoriesOutliveASnapshotAndAnElection(t *testing.T) {
+func TestServersWithDeletedDirectoriesRefuseWritesAndAreBackedUpAfterAnElection(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()
-	var log logLines
-	c := newCluster(t, 3, func(cfg *server.Config) {
-		cfg.SnapshotEvery, cfg.Log = 10, slog.New(slog.NewTextHandler(&log, nil))
-	})
+	c := newCluster(t, 3, func(cfg *server.Config) { cfg.SnapshotEvery = 10 })
 	keys := 0
 	put := func() {
 		keys++
@@ -88,9 +85,13 @@ func TestServersWithDeletedDirectoriesOutliveASnapshotAndAnElection(t *testing.T
 		c.deleteFiles(id.String())
 		c.awaitDeletion(id)
 	}
-	c.until("a snapshot fails", func() bool {
-		put()
-		return log.has("could not save a snapshot, because the data directory was deleted")
+	c.until("writes are refused", func() bool {
+		a := c.ask(c.leader(), "PUT", "/v1/kv/key1", "value")
+		if a.status == http.StatusOK {
+			t.Fatal("a write was acknowledged, although no server can keep it")
+		}
+		p := a.problem(t)
+		return p.Why == "logDeleted" && p.Outcome == "refused"
 	})
 	c.shutdown(c.leader())
 
@@ -98,6 +99,26 @@ func TestServersWithDeletedDirectoriesOutliveASnapshotAndAnElection(t *testing.T
 	if got := len(r.values()); got != keys {
 		t.Errorf("the restored cluster has %d of %d keys", got, keys)
 	}
+}
+
+func TestAnIntactMajorityTakesOverFromALeaderWithADeletedDirectory(t *testing.T) {
+	testenv.SkipIfShort(t)
+	t.Parallel()
+	var log logLines
+	c := newCluster(t, 3, func(cfg *server.Config) {
+		cfg.SnapshotEvery, cfg.Log = 10, slog.New(slog.NewTextHandler(&log, nil))
+	})
+	deleted := c.leader()
+	c.deleteFiles(deleted.String())
+	c.awaitDeletion(deleted)
+
+	c.until("a snapshot fails, and another server leads", func() bool {
+		c.must(deleted, "PUT", "/v1/kv/x", "1")
+		return log.has("could not save a snapshot, because the data directory was deleted") &&
+			c.leader() != deleted
+	})
+	c.must(deleted, "PUT", "/v1/kv/x", "2")
+	c.wantEverywhere("/v1/kv/x", "2")
 }
 
 func TestALedgerOfSeveralDeletedSegmentsIsBackedUp(t *testing.T) {
@@ -119,7 +140,10 @@ func TestALedgerOfSeveralDeletedSegmentsIsBackedUp(t *testing.T) {
 	}
 
 	c.deleteFiles("S1")
-	appendBodies()
+	// No poll has to find the deletion first, because the write's own fsync does.
+	if a := c.ask(1, "POST", "/v1/ledger", "late"); a.problem(t).Why != "logDeleted" {
+		t.Errorf("an append directly after the deletion returns %d %s", a.status, a.body)
+	}
 	c.awaitDeletion(1)
 
 	r := restored(t, c.must(1, "GET", "/v1/backup", "").body, 1, ledger)

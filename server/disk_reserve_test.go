@@ -135,15 +135,15 @@ func TestMemoryDropsItsLogInTime(t *testing.T) {
 
 // Who comes back with an empty memory under its old name begins in doubt, and so do all that may have;
 // together they elect, as nobody has anything to lose.
-func TestAForgetfulServerBeginsInDoubt(t *testing.T) {
+func TestAMemoryStoreBeginsInDoubtUnlessItIsNew(t *testing.T) {
 	t.Parallel()
 	var told lockedBuffer
 	c := newCluster(t, 3, func(cfg *server.Config) {
 		inMemory(cfg)
-		cfg.Forgetful, cfg.Log = true, slog.New(slog.NewTextHandler(&told, nil))
+		cfg.New, cfg.Log = false, slog.New(slog.NewTextHandler(&told, nil))
 	})
 	c.must(c.leader(), "PUT", "/v1/kv/x", "1")
-	if n := strings.Count(told.String(), "the node is in doubt"); n != 3 {
+	if n := strings.Count(told.String(), "so it is in doubt"); n != 3 {
 		t.Errorf("%d of 3 servers began in doubt", n)
 	}
 }

@@ -316,8 +316,7 @@ func TestANewClusterNeedsAllItsServersOnce(t *testing.T) {
 	c.start(2)
 	c.wantNoElection()
 	for _, id := range []string{"S1", "S2"} {
-		if !logs.has(id+" has an empty data directory", "reaches all of S1, S2, S3",
-			"If the volume of "+id+" is not mounted") {
+		if !logs.has(id+" has an empty data directory", "reaches all of S1, S2, S3") {
 			t.Errorf("%s does not say what it waits for: %s", id, logs.all)
 		}
 	}

@@ -18,12 +18,12 @@ func TestAnEmptyServerWarnsOnlyIfItsClusterIsNotNew(t *testing.T) {
 		for servers := 1; servers <= 3; servers++ {
 			t.Run(fmt.Sprint(kind, servers), func(t *testing.T) {
 				t.Parallel()
-				warnings := &logLines{}
+				warnings, all := &logLines{}, &logLines{}
 				c := newCluster(t, servers, func(cfg *server.Config) {
-					cfg.Store, cfg.New, cfg.Forgetful = kind, false, kind == store.KindMemory
+					cfg.Store, cfg.New = kind, false
 					cfg.Groups = []string{"orders"}
-					cfg.Log = slog.New(slog.NewTextHandler(warnings,
-						&slog.HandlerOptions{Level: slog.LevelWarn}))
+					cfg.Log = slog.New(slog.NewMultiHandler(slog.NewTextHandler(all, nil),
+						slog.NewTextHandler(warnings, &slog.HandlerOptions{Level: slog.LevelWarn})))
 				})
 				for _, path := range []string{"/v1/kv/x", "/v1/groups/orders/kv/x"} {
 					c.must(c.leader(), "PUT", path, "1")
@@ -36,6 +36,9 @@ func TestAnEmptyServerWarnsOnlyIfItsClusterIsNotNew(t *testing.T) {
 				if warnings.has("in doubt") || warnings.has("empty") || warnings.has("without data") {
 					t.Errorf("the first start logged %s", warnings.all)
 				}
+				if all.has("volume") {
+					t.Errorf("the first start mentions a volume: %s", all.all)
+				}
 				if servers == 1 || t.Failed() {
 					return
 				}
@@ -45,6 +48,10 @@ func TestAnEmptyServerWarnsOnlyIfItsClusterIsNotNew(t *testing.T) {
 					return warnings.has("S1 started without data") &&
 						warnings.has("S1 has caught up")
 				})
+				blamesDisk := all.has("directory") || all.has("volume") || all.has("older copy")
+				if kind == store.KindMemory && blamesDisk {
+					t.Errorf("the restart of a memory store is blamed on a disk: %s", all.all)
+				}
 			})
 		}
 	}

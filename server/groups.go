@@ -65,7 +65,7 @@ const minBacklogBytes = 4 << 20
 // groupsConfig returns the subset of the settings that package groups needs.
 func (c *Config) groupsConfig() *groups.Config {
 	return &groups.Config{Cluster: c.Cluster, Store: c.Store, CustomStore: c.CustomStore,
-		Memory: c.Memory, Forgetful: c.Forgetful, New: c.New, Machine: c.Machine, Groups: c.Groups,
+		Memory: c.Memory, MarkerDir: c.MarkerDir, New: c.New, Machine: c.Machine, Groups: c.Groups,
 		Node: loop.Config{Raft: c.Raft, Log: c.Log, Clock: c.Clock, SnapshotEvery: c.SnapshotEvery,
 			SystemClock: c.systemClock,
 			RetainBytes: c.RetainBytes, RetainAge: c.RetainAge, Withhold: c.Withhold, Cut: c.Cut,

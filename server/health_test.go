@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server"
 )
 
 // This test stops the servers of a cluster one at a time, and checks the health endpoints of the
@@ -62,10 +61,7 @@ func (c *cluster) unready(id raft.NodeID, why, says string) {
 // caught up.
 func TestNotReadyInDoubt(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, func(cfg *server.Config) {
-		inMemory(cfg)
-		cfg.Forgetful = true
-	})
+	c := newCluster(t, 3, inMemory)
 	c.leader()
 	for id := range raft.NodeID(3) {
 		c.shutdown(id + 1)

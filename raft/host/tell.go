@@ -37,6 +37,9 @@ func (h *Host) Short(now raft.Time, spare uint64) {
 	h.queue = append(h.queue, raft.Short(ref, spare))
 }
 
+// LogDeleted reports that the node's log files were deleted; see raft.InputLogDeleted. Do follows.
+func (h *Host) LogDeleted() { h.queue = append(h.queue, raft.Input{Kind: raft.InputLogDeleted}) }
+
 func (h *Host) tellDisk(now raft.Time, full bool) raft.Ref {
 	return raft.Ref(h.Tell(now, trace.EventID{},
 		trace.DiskSet{Node: h.cfg.ID, Disk: trace.Disk{Full: full}}).N)

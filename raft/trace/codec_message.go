@@ -34,10 +34,10 @@ func DecodeMessage(src []byte) (raft.Message, error) {
 // snapshot's chunk to nothing. The number is how many bytes were cut away. The message that was
 // given is not changed.
 //
-// NextToApply is omitted too. Up to 0.6, the checker skips an event with a field that it does not
-// know, and reports false violations if that event was an acknowledgement.
+// NextToApply and LogDeleted are omitted too. The checker of an earlier release skips an event with
+// a field that it does not know, and may report false violations if that was an acknowledgement.
 func Cut(m raft.Message) (raft.Message, uint32) {
-	m.NextToApply = 0
+	m.NextToApply, m.LogDeleted = 0, false
 	var bytes int
 	switch b := m.Body.(type) {
 	case *raft.AppendEntries:
@@ -99,6 +99,7 @@ func (p *pass) messageFields(m *raft.Message) {
 	p.timingFields(&m.Timing)
 	num(p, "quiescence", &m.Quiescence)
 	num(p, "nextToApply", &m.NextToApply)
+	p.bool("logDeleted", &m.LogDeleted)
 }
 
 // timingFields are the fields of a message's Timing. A Timing that is all zero decodes as nil.

@@ -323,6 +323,9 @@ func foldMessage(h uint64, m *raft.Message) uint64 {
 	if m.NextToApply != 0 {
 		h = fold(h, uint64(m.NextToApply))
 	}
+	if m.LogDeleted {
+		h = fold(h, 1)
+	}
 	if m.Body == nil {
 		return fold(h, 0)
 	}

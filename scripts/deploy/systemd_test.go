@@ -79,6 +79,36 @@ func TestMachinesFormACluster(t *testing.T) {
 	}
 }
 
+// TestTheUnitRequiresTheMountsOfItsData reads the dependencies that systemd derives from the unit.
+func TestTheUnitRequiresTheMountsOfItsData(t *testing.T) {
+	analyze := testenv.Program(t, "systemd-analyze")
+	for mount, where := range map[string]string{
+		"var-lib-raftarium.mount":         "/var/lib/raftarium",
+		"var-lib-private-raftarium.mount": "/var/lib/private/raftarium",
+		"var-lib-private.mount":           "/var/lib/private",
+	} {
+		dir := t.TempDir()
+		for name, text := range map[string]string{
+			mount: "[Mount]\nWhat=/dev/missing\nWhere=" + where + "\n",
+			"raftarium.service": strings.ReplaceAll(read(t, "systemd/raftarium.service"),
+				"/usr/bin/raftarium", "/bin/true"),
+		} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		cmd := exec.Command(analyze, "verify", "--man=no", filepath.Join(dir, "raftarium.service"))
+		cmd.Env = append(os.Environ(), "SYSTEMD_UNIT_PATH="+dir+":", "SYSTEMD_LOG_LEVEL=debug")
+		dump := output(t, cmd)
+		for _, dependency := range []string{"Requires: ", "After: "} {
+			if !strings.Contains(dump, dependency+mount) {
+				t.Errorf("the service lacks %q", dependency+mount)
+			}
+		}
+	}
+}
+
 // TestSystemdKnowsEachSetting runs systemd-analyze, because systemd silently ignores unknown
 // settings.
 func TestSystemdKnowsEachSetting(t *testing.T) {

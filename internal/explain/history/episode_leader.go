@@ -259,6 +259,7 @@ var handoverReasons = map[string]string{
 	"waitsForDisk": " because a write to its disk had not finished",
 	"diskFull":     " because its disk was full",
 	"saveFailed":   " because its disk had failed",
+	"logDeleted":   " because its log files were deleted",
 	"slowMachine":  " because its state machine was stuck or too slow",
 }
 

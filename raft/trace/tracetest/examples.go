@@ -248,6 +248,9 @@ func Events() []trace.Event {
 	reply := Message(&raft.AppendEntriesReply{Success: true, Match: 44})
 	reply.NextToApply = 40
 	add(trace.Sent{Message: reply})
+	deleted := Message(&raft.AppendEntriesReply{Success: true, Match: 45})
+	deleted.LogDeleted = true
+	add(trace.Sent{Message: deleted})
 	// This call also covers future kinds of note. Before you add an example below it, replace
 	// NoteOther with the newest kind, so that later kinds do not shift that example.
 	notes(raft.NoteRetentionEnded+1, raft.NoteOther)

@@ -65,6 +65,7 @@ type serveOptions struct {
 	files        tlsconfig.Files
 	requireCert  bool
 	logLevel     string
+	settingsDir  string // the folder of the settings file, or ""
 }
 
 func serveCommand() *cobra.Command {
@@ -76,6 +77,8 @@ func serveCommand() *cobra.Command {
 			"writes a --config file for each server. Without it, give all servers the same "+
 			"--peers, --cluster and secret. A new cluster elects its first leader once all "+
 			"servers in --peers are running; after that a quorum is enough.",
+			"A server that has stored data creates a has-data file beside its --config file. It "+
+				"then does not start an empty cluster if --data is empty later.",
 			"To add a server later, list it in --joined, start it with an empty --data, and run "+
 				"'raftarium members add'. To watch the cluster, run 'raftarium attach' with "+
 				"the host:port of any server.",
@@ -86,7 +89,10 @@ func serveCommand() *cobra.Command {
     --cluster 5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11 --secret-file secret --token-file token \
     --data d1`,
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.OutOrStdout()) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			o.settingsDir = settingsDir(cmd)
+			return o.run(cmd.OutOrStdout())
+		},
 	}
 	o.flags(cmd)
 	return cmd

@@ -42,12 +42,7 @@ func (o *serveOptions) config() (server.Config, error) {
 		Build: version(), Log: logger(o.logLevel), TLS: server.TLSFiles{Cert: o.files.Cert,
 			Key: o.files.Key, CA: o.files.CA, RequireCert: o.requireCert}}
 	c.Raft.LeaseReads, c.Raft.Preferred = o.leaseReads, o.preferred
-
-	// The memory store loses everything at a restart, and a server cannot tell whether it has run
-	// before. It must therefore assume that it has lost data. The exception is a server started by
-	// 'raftarium run', which never restarts servers with the memory store.
-	c.Forgetful = o.store == store.KindMemory && !o.withParent
-	c.Cut.To = o.cut
+	c.Cut.To, c.MarkerDir = o.cut, o.settingsDir
 
 	if peersErr == nil {
 		c.Listen, err = o.address(&c)

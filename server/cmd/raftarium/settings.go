@@ -150,6 +150,11 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 			"no endpoints: use client/raftarium.yaml, or add --endpoints\n", path)
 	}
 
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() { // a pipe has no folder
+		cmd.Flag("config").Annotations = map[string][]string{
+			settingsDirKey: {filepath.Clean(folderOf(path, file))}}
+	}
+
 	dir, err := baseDirectory(path, file)
 	if target, err := os.Readlink(path); err == nil {
 		path += " (a link to " + target + ")"
@@ -187,18 +192,31 @@ func baseDirectory(path string, file map[string]setting) (string, error) {
 	case !given, word == "cwd":
 		return "", nil
 	case word == "file":
-		dir, _ := filepath.Split(path)
-		// Files beside a link take precedence. Kubernetes links each file of a volume into a folder
-		// that it deletes at the next update, and a server must not lose sight of its data.
-		target, err := filepath.EvalSymlinks(path)
-		targetDir, _ := filepath.Split(target)
-		if err == nil && !hasNamedFile(dir, file) && hasNamedFile(targetDir, file) {
-			return targetDir, nil
-		}
-		return dir, nil
+		return folderOf(path, file), nil
 	}
 	return "", fmt.Errorf("%s: %s %q: must be file, for the folder of this file, or cwd, for the "+
 		"current directory", path, relativeTo, value)
+}
+
+// folderOf returns the folder of a settings file. The result is empty or ends with a separator.
+func folderOf(path string, file map[string]setting) string {
+	dir, _ := filepath.Split(path)
+	// Files beside a link take precedence. Kubernetes links each file of a volume into a folder
+	// that it deletes at the next update, and a server must not lose sight of its data.
+	target, err := filepath.EvalSymlinks(path)
+	targetDir, _ := filepath.Split(target)
+	if err == nil && !hasNamedFile(dir, file) && hasNamedFile(targetDir, file) {
+		return targetDir
+	}
+	return dir
+}
+
+// settingsDirKey is the annotation of --config that holds the result of settingsDir.
+const settingsDirKey = "raftarium-settings-dir"
+
+// settingsDir returns the folder of a command's settings file, or "" if it has no such file.
+func settingsDir(cmd *cobra.Command) string {
+	return strings.Join(cmd.Flag("config").Annotations[settingsDirKey], "")
 }
 
 // hasNamedFile reports whether dir has the data or a credential that a settings file names.

@@ -45,6 +45,7 @@ type cluster struct {
 	histories [groups]history
 	added     *addedGroup    // nil until a move adds the second group
 	pending   *pendingChange // the last membership change, until it has succeeded
+	saved     map[savedEntry]bool
 
 	deliberate bool // a remedy was needed where earlier releases take a risk instead
 	ranEarlier bool // a server has run any earlier release
@@ -63,7 +64,8 @@ type task struct {
 type link struct{ up bool }
 
 func newCluster(s *Sequence, log io.Writer) *cluster {
-	c := &cluster{Sequence: s, log: log, now: raft.Second, writesLeft: -1}
+	c := &cluster{Sequence: s, log: log, now: raft.Second, writesLeft: -1,
+		saved: map[savedEntry]bool{}}
 	for id := raft.NodeID(1); id <= maxServers; id++ {
 		c.servers = append(c.servers, &server{cluster: c, id: id, installed: s.Start.Release})
 		if int(id) <= s.Start.Founders {

@@ -22,7 +22,8 @@ func openCurrent(r *replica, cfg *raft.Config, im *raft.Image) gate {
 	start := founders.Start{File: founders.Parse(r.dir.founders, "kv"), Image: im,
 		Whole: func(e raft.Entry) (raft.Entry, error) { return e, nil },
 		Settings: founders.Settings{Raft: *cfg, Dir: dirName, Machine: "kv", Name: groupName,
-			Additional: r.group > 0, FromCatalog: r.group > 0 && r.Start.Catalog}}
+			Marker: r.markerPath(), Additional: r.group > 0,
+			FromCatalog: r.group > 0 && r.Start.Catalog}}
 	if r.checksFlags() && start.File.Contradicts(cfg.Members) != nil {
 		r.refuseFlags()
 	}

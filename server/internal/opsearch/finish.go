@@ -41,6 +41,7 @@ func (c *cluster) finish() {
 	}
 	c.startMembers()
 	c.runUntil(moveTime, c.idle)
+	c.recoverFromDeletion()
 
 	stuck := c.mustElectUnaided() &&
 		!c.runUntil(recoveryTime, func() bool { return c.leader(0) != nil })

@@ -45,6 +45,7 @@ func (m Move) String() string {
 // moves returns the moves that are possible now. Of the unused servers, which are all alike, it
 // uses only the first.
 func (c *cluster) moves() (all []Move) {
+	all = c.volumeMoves()
 	if c.leader(0) != nil {
 		all = append(all, Move{Verb: "write"})
 	}
@@ -110,7 +111,11 @@ func (s *server) machineMoves() (all []Move) {
 	offer("stop", r != nil)
 	offer("isolate", s.list != nil && !s.isolated)
 	offer("reconnect", s.isolated)
+	if s.cluster.isUnmounted() {
+		return all // the other moves could hide that the volumes still have the data
+	}
 	offer("wipe", s.dirs[0].used)
+	offer("delete-log", r != nil && !s.logDeleted && s.cluster.runsOnlyCurrent())
 	offer("snapshot", r != nil && r.status.Commit > r.status.Base.Index)
 	offer("upgrade", s.installed != Current)
 	offer("omit-group", !s.cluster.Start.Catalog && !s.omitsGroup && !s.dirs[0].used)
@@ -169,6 +174,10 @@ func (c *cluster) apply(m Move) {
 	switch m.Verb {
 	case "write":
 		c.writeAll()
+	case "unmount-all":
+		c.unmountAll()
+	case "mount-all":
+		c.mountAll()
 	case "add-group":
 		c.addGroup()
 	case "add":
@@ -207,6 +216,8 @@ func (s *server) apply(m Move) {
 		s.cluster.disconnect(s.id)
 	case "wipe":
 		s.wipe()
+	case "delete-log":
+		s.deleteLog()
 	case "snapshot":
 		for _, r := range s.replicas {
 			if r != nil && r.host.Compact() == nil {

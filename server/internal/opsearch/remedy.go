@@ -13,6 +13,9 @@ import (
 
 // applyRemedy follows the advice in one message of a member, and reports whether there was any.
 func (c *cluster) applyRemedy() bool {
+	if c.mountAsAdvised() || c.startOverAsAdvised() {
+		return true
+	}
 	for _, refused := range []bool{true, false} {
 		for r := range c.replicas {
 			for _, m := range r.gate.mismatches() {
@@ -131,6 +134,7 @@ func (r *replica) endWait(onlyFile bool) {
 		r.dir.founders = ""
 	case r.group == 0:
 		r.server.wipe()
+		r.server.marked = false
 	default:
 		*r.dir = directory{founding: r.dir.founding}
 	}

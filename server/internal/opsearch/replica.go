@@ -25,6 +25,9 @@ type replica struct {
 	members  []raft.NodeID      // of config
 	incoming []byte             // the received part of a snapshot
 	syncing  bool               // see syncMembers
+
+	// answers has the reply to each request. A write has an entry from the time it is proposed.
+	answers map[raft.Ref]trace.Answered
 }
 
 var _ host.Env = (*replica)(nil)
@@ -42,13 +45,17 @@ type gate interface {
 // open starts a replica, and returns the initial voters that its core uses.
 func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	c, d := s.cluster, &s.dirs[group]
-	r := &replica{cluster: c, server: s, group: group, dir: d}
+	r := &replica{cluster: c, server: s, group: group, dir: d,
+		answers: map[raft.Ref]trace.Answered{}}
 	d.used, d.ranOlder = true, d.ranOlder || s.predatesHolders()
 
 	im := d.image
 	im.Entries = slices.Clone(im.Entries)
 	if im.Term == 0 && !isNew {
 		im.AddDamage(raft.DamageEmpty)
+	}
+	if d.lastIndex() > 0 {
+		r.createMarker()
 	}
 
 	cfg := host.ServerConfig(raft.DefaultConfig())
@@ -86,6 +93,9 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	r.gate.update()
 
 	r.host.Start(c.now, &im)
+	if s.logDeleted {
+		s.noticeDeletion()
+	}
 	return cfg.Members
 }
 
@@ -115,6 +125,7 @@ func (r *replica) observe() {
 		r.members = r.config.Members()
 	}
 	if r.status.Role == raft.Leader && role != raft.Leader {
+		r.checkMarkers()
 		r.checkElection()
 	}
 	// A leader commits its own removal and steps down in one step.
@@ -180,10 +191,12 @@ func fromLeader(m *raft.Message) bool {
 }
 
 // write proposes a command.
-func (r *replica) write() {
+func (r *replica) write() raft.Ref {
 	command := machine.Command{Op: machine.OpPut, Key: "writer", Value: r.server.id.String()}
-	r.host.Request(r.now, trace.EventID{}, "put", "", "", command.Encode())
+	request := r.host.Request(r.now, trace.EventID{}, "put", "", "", command.Encode())
+	r.answers[request] = trace.Answered{}
 	r.step()
+	return request
 }
 
 // later calls f and steps the host after a delay, unless the server has stopped by then.
@@ -217,6 +230,11 @@ func (r *replica) Save(w raft.Write) {
 			r.dir.snapshot = r.incoming
 		}
 		r.dir.image.Save(&w)
+		r.recordSaved(&w)
+		if founders.NeedsMarker(&w) {
+			r.createMarker()
+		}
+		r.server.noticeDeletion()
 		r.host.Saved(r.now, w.ID)
 		r.writesLeft--
 	})
@@ -237,6 +255,7 @@ func (r *replica) SaveSnapshot(ref raft.SnapshotRef, data []byte) {
 func (r *replica) Fetch(ref raft.ChunkRef) {
 	r.later(logWriteDelay, func() {
 		chunk := raft.Chunk{ChunkRef: ref, Gone: ref.Snapshot != r.dir.image.Snapshot}
+		chunk.Gone = chunk.Gone || r.server.logDeleted
 		if !chunk.Gone {
 			chunk.Data = r.dir.snapshot[ref.Offset:]
 		}
@@ -251,7 +270,13 @@ func (r *replica) Load(raft.SnapshotRef) ([]byte, error) { return r.dir.snapshot
 func (r *replica) Record(trace.Event) {}
 
 // Answer implements host.Env. The search treats every committed entry as acknowledged.
-func (r *replica) Answer(raft.Ref, trace.Answered, []byte) raft.Time { return 0 }
+func (r *replica) Answer(request raft.Ref, a trace.Answered, _ []byte) raft.Time {
+	if _, isWrite := r.answers[request]; isWrite && a.Outcome == raft.OutcomeOK {
+		r.checkAcknowledged(&a)
+	}
+	r.answers[request] = a
+	return 0
+}
 
 // Broken implements host.Env.
 func (r *replica) Broken(b raft.Broken) {

@@ -58,7 +58,8 @@ func Random(seed uint64, tested Release) (Sequence, Result) {
 	verbs := []string{"start", "start", "start", "add", "reconnect", "upgrade"}
 	for _, verb := range []string{"stop", "isolate", "wipe", "wipe", "write", "snapshot", "add",
 		"remove", "replace", "add-group", "install-0.7", "install-0.6", "restart", "power-cut",
-		"install-0.8", "add-learner", "omit-group", "list-group", "lead-group", "lag"} {
+		"install-0.8", "add-learner", "omit-group", "list-group", "lead-group", "lag",
+		"delete-log", "delete-log", "unmount-all", "mount-all"} {
 		if random.IntN(2) == 0 {
 			verbs = append(verbs, verb)
 		}

@@ -17,6 +17,7 @@ type Start struct {
 	Release  Release // initially installed on all servers
 	Catalog  bool    // groups are added to the catalog, and not to each server's settings
 	Embedded bool    // the servers are Go programs, and not 'raftarium serve'
+	Markers  bool    // the servers have a folder for their data markers, as after 'init'
 	Setup    []Move
 }
 
@@ -47,6 +48,13 @@ var Starts = []*Start{
 		", add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1")},
 	{Name: "previous", Founders: 1, Release: Release08, Catalog: true,
 		Setup: ParseMoves(startOne + ", add-group, write, start S2 list=founders")},
+	{Name: "init", Founders: 3, Release: Current, Catalog: true, Markers: true},
+	{Name: "init-three", Founders: 3, Release: Current, Catalog: true, Markers: true,
+		Setup: ParseMoves(startThree + ", add-group")},
+	{Name: "init-learner", Founders: 1, Release: Current, Markers: true,
+		Setup: ParseMoves(startOne + ", start S2 list=founders, add-learner S2")},
+	{Name: "init-grown", Founders: 1, Release: Current, Catalog: true, Markers: true,
+		Setup: ParseMoves(startOne + grow)},
 }
 
 // ParseMoves reads moves that are separated by commas. It panics on an unknown argument.

@@ -33,6 +33,10 @@ type server struct {
 	omitsGroup bool          // its settings lack the second group; unused with a catalog
 	dirs       [groups]directory
 
+	marked     bool               // its data marker exists
+	volume     *[groups]directory // the directories on its volume, while that is not mounted
+	logDeleted bool               // dirs exist only until the process stops
+
 	boot      uint32
 	startedAt raft.Time
 	replicas  [groups]*replica
@@ -105,6 +109,10 @@ func (s *server) stop() {
 	clear(s.replicas[:])
 	clear(s.hellos[:])
 	s.cluster.disconnect(s.id)
+	if s.logDeleted {
+		s.logDeleted = false
+		s.wipe()
+	}
 }
 
 func (s *server) restart() {

@@ -67,11 +67,9 @@ func (s *Survey) adviseAfterBackup() string {
 		return "Then restart each such server with an empty data directory, so that it copies " +
 			"the data from the others"
 	case s.hasQuorum(mayBeIntact):
-		return "Then start the other voters, and check again. If one does not catch up, use " +
-			"'raftarium transfer' to choose a leader that has its files"
+		return "Then start the other voters, and check again"
 	}
-	return "Then stop the clients, repeat the backup, and replace the cluster with 'raftarium " +
-		"restore'"
+	return "Then replace the cluster with 'raftarium restore'"
 }
 
 // checkLogsExist returns an error if the log files of a member were deleted.

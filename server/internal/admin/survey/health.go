@@ -9,8 +9,9 @@ import (
 
 // assess sets s.CanCommit, s.Unknown and s.Why. A cluster can commit if it has a leader whose disk
 // is not full and whose state machine is not stuck, and a quorum of voters that are working in the
-// leader's term, are connected to it, and have its committed entries. Whatever else is
-// known, it cannot commit if the leader has committed nothing for maxPending although writes wait.
+// leader's term, are connected to it, have its committed entries, and still have their log files.
+// Whatever else is known, it cannot commit if the leader has committed nothing for maxPending
+// although writes wait.
 func (s *Survey) assess() {
 	s.CanCommit, s.Unknown, s.Why = false, false, ""
 	leader := s.leader()
@@ -54,6 +55,9 @@ func (s *Survey) assess() {
 	case !s.hasQuorum(current):
 		s.Why = "a majority of the voters is needed, and these have not caught up with the " +
 			"leader: " + s.names(func(r *Server) bool { return r.behind && r.Member != "learner" })
+	case !s.hasQuorum(func(r *Server) bool { return current(r) && !r.LogDeleted }):
+		s.Why = "a write needs a majority of voters that still have their log files, and those " +
+			"of " + s.withDeletedLog() + " were deleted"
 	case leader.DiskFull:
 		s.Why = explainFullLeader(leader)
 	case leader.MachineStuck != "":

@@ -149,7 +149,7 @@ func (s *Service) serveReady(w http.ResponseWriter, _ *http.Request) {
 }
 
 // checkLogExists returns an error if the server's log files were deleted. It is not a part of
-// checkReady, because such a server still serves every request.
+// checkReady, because such a server still serves reads and forwards writes.
 func (s *Service) checkLogExists() *respond.Problem {
 	if !s.Node.LogDeleted() {
 		return nil

@@ -56,6 +56,10 @@
 //	27  established  the same, but every empty voter uses    campaigns in their place
 //	                 the memory store
 //
+//	    with a data marker (marker.go):
+//	28  empty        the marker shows that it has had data   does not campaign, and votes only for
+//	                                                         candidates with data
+//
 // The tests of opsearch fail if any one of these rules is removed, except for 4, 8, 9, 10, 14, 15
 // and 27. The tests of this package cover those.
 //

@@ -18,6 +18,9 @@ type Settings struct {
 	// Wrapped is true unless the machine is a built-in one itself. A wrapper may have commands of
 	// its own, even if it has the name and the snapshots of a built-in machine.
 	Wrapped bool
+	// Marker is the path of the server's data marker if that file exists, and otherwise "". Only
+	// the first group has one.
+	Marker string
 
 	Name        string // of the group
 	Additional  bool   // this is not the server's first group

@@ -57,7 +57,7 @@ func (g *Gate) expectedVoters() []raft.NodeID {
 func (g *Gate) nextOrder() order {
 	voters := g.InitialVoters()
 	switch {
-	case g.waiting():
+	case g.waiting(), g.isMissingData(): // rule 28
 		return order{raft.InputSuspend, voters}
 	case g.mustStandIn(): // rule 27
 		return order{raft.InputStandIn, nil}

@@ -43,6 +43,9 @@ func (g *Gate) updateView() {
 			v.sender = g.status.Leader
 		}
 	}
+	if !g.waiting() && g.isMissingData() && g.config.Voter(g.id) {
+		v.waitText = DescribeMissingData(g.id, g.settings.Marker)
+	}
 	if g.hasData() {
 		v.Record.Members = members
 	}
@@ -127,6 +130,9 @@ func (g *Gate) describeWait() string {
 		restartAdvice = fmt.Sprintf(" If they all run but elect no leader, restart %v.", id)
 		if g.hasData() {
 			dir = filepath.Join(dir, FileName)
+		}
+		if g.isMissingData() {
+			dir += " and " + g.settings.Marker
 		}
 		remedy = fmt.Sprintf("stop %v, move %s aside, and start it again", id, dir)
 	}

@@ -22,13 +22,14 @@ type Config struct {
 	// transport and the metrics.
 	Node loop.Config
 
-	Cluster        uuid.UUID
-	Store          string
-	CustomStore    store.Store
-	Memory         uint64
-	Forgetful, New bool
-	Machine        string
-	Groups         []string
+	Cluster     uuid.UUID
+	Store       string
+	CustomStore store.Store
+	Memory      uint64
+	New         bool
+	MarkerDir   string
+	Machine     string
+	Groups      []string
 }
 
 // RaftID derives, from a group's UUID, the ID that identifies the group in Raft messages. The ID is
@@ -43,6 +44,7 @@ func (c Config) forGroup(name string, f *catalog.Founding, boot uint32) Config {
 	n := &c.Node
 	c.Cluster = catalog.ID(c.Cluster, name)
 	c.Machine = f.Machine
+	c.MarkerDir, n.NewMarker = "", "" // only the first group has a data marker
 	c.New = c.New || boot == f.Boots[n.Raft.ID]
 	if c.Machine != "ledger" {
 		n.RetainBytes, n.RetainAge = 0, 0

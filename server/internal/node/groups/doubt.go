@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
@@ -28,25 +28,17 @@ func isEmpty(im *raft.Image) bool {
 
 // mayHaveLostData reports whether this server may have run before and lost its entire store.
 func (g *group) mayHaveLostData(im *raft.Image) bool {
-	if g.cfg.Store == store.KindMemory {
-		return g.cfg.Forgetful
-	}
 	return isEmpty(im) && !g.cfg.New
 }
 
 // logDoubt logs that the node may have lost data, and explains how that restricts its vote. It is a
-// warning unless the cluster may be new. The node loop then warns if the cluster proves to be old.
+// warning unless the server may be new.
 func (g *group) logDoubt(st store.Store, im *raft.Image) {
 	log, id := g.cfg.Node.Log, g.cfg.Node.Raft.ID
-	report := log.Warn
-	if isEmpty(im) && slices.Contains(g.cfg.Node.Raft.Members, id) {
-		report = log.Info
-	}
-
-	if g.cfg.Store == store.KindFile && isEmpty(im) {
+	if isEmpty(im) {
 		// An additional group is usually empty because it was just created, so it logs nothing.
 		if g.name == wire.FirstGroup {
-			report(g.describeEmptyDir(), "dir", g.cfg.Node.Dir)
+			g.logEmptyStart()
 		}
 		return
 	}
@@ -67,37 +59,40 @@ func (g *group) logDoubt(st store.Store, im *raft.Image) {
 		return
 	}
 
-	cause := "it may have lost its vote and entries that it acknowledged"
-	if isEmpty(im) {
-		cause = "it has no data, and cannot tell a first start from a restart"
-	}
-	report("the node is in doubt: "+cause+"; until it has caught up with a leader, it does not "+
-		"count towards commits, and its vote counts only if every member grants its own", "node",
-		id.String())
+	log.Warn("the node is in doubt: it may have lost its vote and entries that it acknowledged; "+
+		"until it has caught up with a leader, it does not count towards commits, and its vote "+
+		"counts only if every member grants its own", "node", id.String())
 }
 
-// describeEmptyDir explains that the data directory is empty, and what the server will wait for.
-func (g *group) describeEmptyDir() string {
-	id, founders := g.cfg.Node.Raft.ID, g.cfg.Node.Raft.Members
-	lost := fmt.Sprintf("If %v has run before, its data is missing. %s", id,
-		mismatch.VolumeAdvice(id.String()))
+// logEmptyStart logs what a server with an empty store will wait for. Without a data marker, that
+// is usually a first start. The node loop warns later if the cluster proves to be older.
+func (g *group) logEmptyStart() {
+	n := &g.cfg.Node
+	id, voters := n.Raft.ID, n.Raft.Members
+	if g.marker != "" {
+		n.Log.Warn(founders.DescribeMissingData(id, g.marker), "dir", n.Dir)
+		return
+	}
+
 	var next string
 	switch {
 	case g.cfg.soleFounder():
-		next = fmt.Sprintf("%v starts a new cluster, unless another server has data of this one",
-			id)
-	case slices.Contains(founders, id):
-		next = fmt.Sprintf("%v waits until it reaches all of %s, or a leader that they have "+
-			"elected; this is normal at the first start of a cluster", id, humanize.List(founders))
+		next = "It starts a new cluster, unless another server has data of this one"
+	case slices.Contains(voters, id):
+		next = "It waits until it reaches all of " + humanize.List(voters) + ", or a leader that " +
+			"they have elected; this is normal at the first start of a cluster"
 	default:
-		next = fmt.Sprintf("%v waits for a leader; this is normal for a server that joins a "+
-			"cluster", id)
+		next = "It waits for a leader; this is normal for a server that joins a cluster"
 	}
-	what := "data directory"
-	if g.cfg.CustomStore != nil {
-		what = "custom store"
+
+	switch {
+	case g.cfg.Store == store.KindMemory:
+		n.Log.Info(fmt.Sprintf("%v has an empty memory store, so it is in doubt. %s", id, next))
+	case g.cfg.CustomStore != nil:
+		n.Log.Info(fmt.Sprintf("%v has an empty custom store. %s", id, next), "dir", n.Dir)
+	default:
+		n.Log.Info(fmt.Sprintf("%v has an empty data directory. %s", id, next), "dir", n.Dir)
 	}
-	return fmt.Sprintf("%v has an empty %s. %s. %s", id, what, next, lost)
 }
 
 // awaitNextSecond sleeps until the clock reaches the next full second, and returns that Unix time.

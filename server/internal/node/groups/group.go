@@ -36,7 +36,8 @@ type group struct {
 
 	identity *store.File // holds the data directory of a custom store; otherwise nil
 
-	unknownMachine bool // its directory has data, but does not record the machine
+	unknownMachine bool   // its directory has data, but does not record the machine
+	marker         string // the path of the data marker, if that existed at the start
 
 	handlerOnce sync.Once
 	handler     http.Handler // see routes
@@ -47,6 +48,7 @@ type group struct {
 // transport. If open fails, it closes the store.
 func (g *group) open(ctx context.Context, loaded func() error,
 	connect func(store.Store) *peers.Peers) (err error) {
+	g.findMarker()
 	st, err := g.openStore(ctx)
 	if err != nil {
 		return err

@@ -17,6 +17,21 @@ import (
 
 // This file gives each group its founders.Gate, and connects the gates to the peers' hellos.
 
+// findMarker looks for the server's data marker, and lets the node create it if there is none.
+func (g *group) findMarker() {
+	c := &g.cfg
+	if c.MarkerDir == "" || c.Store == store.KindMemory {
+		return
+	}
+
+	path := founders.MarkerPath(c.MarkerDir, c.Node.Raft.ID, c.Cluster)
+	if founders.HasMarker(c.Node.FS, path) {
+		g.marker, c.New = path, false // the marker proves that the server has run before
+	} else {
+		c.Node.NewMarker = path
+	}
+}
+
 // openGate compares the group's settings with its founders file and its data.
 func (g *group) openGate(st store.Store, im *raft.Image) (err error) {
 	n := &g.cfg.Node
@@ -25,7 +40,7 @@ func (g *group) openGate(st store.Store, im *raft.Image) (err error) {
 	bodies := store.Bodies{Store: st}
 	start := founders.Start{Image: im, Whole: bodies.Whole, Settings: founders.Settings{
 		Raft: n.Raft, Dir: n.Dir, Machine: n.MachineType.BackupName, Wraps: n.MachineType.Wraps,
-		Wrapped: !isKV, Name: g.name, Additional: n.First != nil,
+		Wrapped: !isKV, Marker: g.marker, Name: g.name, Additional: n.First != nil,
 		FromCatalog: n.First != nil && n.First.MachineType.Name == "kv"}}
 	if n.Dir != "" {
 		if start.File, err = founders.Read(n.FS, n.Dir, start.Machine); err != nil {

@@ -65,7 +65,7 @@ func (m *diskMonitor) poll() {
 	nodes := m.nodes
 	m.mu.Unlock()
 
-	m.checkDeletion(nodes)
+	m.pollDeletion(nodes)
 	if m.first.space.account == nil { // each store has its own limit, and reports when it is full
 		for _, n := range nodes {
 			n.restoreReserve()

@@ -5,6 +5,7 @@ package loop
 import (
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftarium/raftarium/internal/logwatch"
@@ -44,7 +45,8 @@ type diskState struct {
 	sent      diskspace.Level // in the last order; only the monitor accesses it
 
 	watch          *logwatch.Watch // nil unless the store is the server's own file store
-	loggedDeletion bool            // only the monitor accesses it
+	loggedDeletion atomic.Bool
+	passedDeletion atomic.Bool // see passDeletion
 
 	// Only the node loop accesses these fields.
 	ordered, level diskspace.Level // the budget's level, and the one that the core has

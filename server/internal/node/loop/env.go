@@ -51,6 +51,7 @@ func (e env) Send(m raft.Message) raft.Time {
 // Save implements host.Env.
 func (e env) Save(w raft.Write) {
 	e.lastWrite = w.ID
+	e.noteWriteForMarker(&w)
 	e.saves.Submit(w)
 }
 

@@ -6,15 +6,16 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/store"
 )
 
 // logUnlisted logs that the node received a message from a member that is missing from its stored
 // configuration, which implies data loss. The core then refrains from campaigning
 // (raft/caution.go).
 func (n *Node) logUnlisted(member raft.NodeID) {
-	n.Log.Error(fmt.Sprintf("%v has lost data: %v is a member of this cluster, but the data "+
-		"directory of %v does not list it. %v will not stand for election until it has caught up "+
-		"with a leader", n.id, member, n.id, n.id))
+	n.Log.Error(fmt.Sprintf("%v has lost data: %v is a member of this cluster, but the log of %v "+
+		"does not list it. %v will not stand for election until it has caught up with a leader",
+		n.id, member, n.id, n.id))
 }
 
 // firstStart tracks whether an initial member that started empty and in doubt is founding its
@@ -35,15 +36,23 @@ func (n *Node) logRecovery(was, is *raft.Status) {
 		oldest, _ := n.host.Node().MarkAt(max(is.Base.Index, 1))
 		if first.votedIn == 0 || oldest.Term < first.votedIn {
 			first.possible = false
-			n.Log.Warn(fmt.Sprintf("%v started without data, and is copying the existing data "+
-				"from its leader. Any unmounted volume of this server is now an older copy: %s",
-				n.id, mismatch.OlderCopyAdvice))
+			n.logCopying()
 		}
 	}
 	if was.Doubtful && !is.Doubtful {
 		n.logTrusted(is)
 		first.possible = false
 	}
+}
+
+// logCopying warns that a server which started empty is receiving the data of an existing group.
+func (n *Node) logCopying() {
+	text := n.id.String() + " started without data, and is copying the existing data from its leader"
+	if n.StoreKind != store.KindMemory {
+		text += ". Any unmounted volume of this server is now an older copy: " +
+			mismatch.OlderCopyAdvice
+	}
+	n.Log.Warn(text)
 }
 
 // logTrusted logs that the node has recovered from possible data loss.

@@ -134,11 +134,14 @@ func round(d time.Duration) time.Duration {
 
 // logLostEntries logs that this server has lost entries that it had acknowledged to the leader.
 func (r *reporter) logLostEntries(n *raft.Note) {
-	r.log.Warn("this server has lost entries that it had acknowledged, probably because its data "+
-		"directory was restored from an older copy; it does not count towards majorities until "+
-		"the leader has sent them again", "acknowledged", uint64(n.Index), "logEnds", uint64(n.To),
-		"leader",
-		n.Peer.String())
+	cause := "probably because its data directory was restored from an older copy"
+	if r.dir == "" {
+		cause = "because it restarted with the memory store and with Config.New, which is safe " +
+			"only at the first start"
+	}
+	r.log.Warn("this server has lost entries that it had acknowledged, "+cause+"; it does not "+
+		"count towards majorities until the leader has sent them again", "acknowledged",
+		uint64(n.Index), "logEnds", uint64(n.To), "leader", n.Peer.String())
 }
 
 // logMemberLostEntries logs, on the leader, that a member has lost entries that it had
@@ -155,10 +158,15 @@ func (r *reporter) logMemberLostEntries(n *raft.Note) {
 			"when it has caught up", "member", n.Peer.String())
 		return
 	}
-	r.log.Warn("a member has lost entries that it had acknowledged, probably because its data "+
-		"was erased or restored from an older copy; it does not count towards majorities until "+
-		"it has caught up", "member",
-		n.Peer.String(), "acknowledged", uint64(n.Index), "logEnds", uint64(n.To))
+
+	// The leader does not know the member's kind of store.
+	cause := "probably because its data was restored from an older copy"
+	if n.To == 0 {
+		cause = "and has started with an empty log"
+	}
+	r.log.Warn("a member has lost entries that it had acknowledged, "+cause+"; it does not count "+
+		"towards majorities until it has caught up", "member", n.Peer.String(), "acknowledged",
+		uint64(n.Index), "logEnds", uint64(n.To))
 }
 
 // campaign is one attempt by this node to become the leader, including its pre-vote.
