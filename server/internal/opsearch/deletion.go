@@ -28,6 +28,10 @@ func (s *server) deleteLog() {
 	s.replicas[0].later(deletionPollInterval, s.noticeDeletion)
 }
 
+func (c *cluster) hasDeletedLog() bool {
+	return slices.ContainsFunc(c.servers, func(s *server) bool { return s.logDeleted })
+}
+
 // noticeDeletion informs all groups of the server, if its log was deleted.
 func (s *server) noticeDeletion() {
 	for _, r := range s.replicas {
@@ -62,10 +66,8 @@ func (r *replica) checkAcknowledged(a *trace.Answered) {
 			return
 		}
 	}
-	if r.runsOnlyCurrent() {
-		r.fail("safe", "%v has acknowledged entry %d of group %d, which only deleted logs have",
-			r.server.id, a.Index, r.group)
-	}
+	r.fail("safe", "%v has acknowledged entry %d of group %d, which no quorum has on a disk",
+		r.server.id, a.Index, r.group)
 }
 
 // hasIntactQuorum reports whether a quorum of the replica's voters has its files.
@@ -81,11 +83,12 @@ func (r *replica) hasIntactQuorum() bool {
 // must be possible, and writes must succeed exactly if a quorum has its files.
 func (c *cluster) recoverFromDeletion() {
 	isAffected := func(s *server) bool { return s.logDeleted && c.isMember(s.id) }
-	if !slices.ContainsFunc(c.servers, isAffected) || !c.runsOnlyCurrent() {
+	if !slices.ContainsFunc(c.servers, isAffected) {
 		return
 	}
 	c.deliberate = true // earlier releases acknowledge writes that they cannot keep
 	c.runUntil(recoveryTime, c.recovered)
+	c.runUntil(moveTime, func() bool { return false }) // an affected leader may still hand over
 	leader := c.leader(0)
 	if leader == nil {
 		return // another fault needs its remedy first
@@ -94,6 +97,8 @@ func (c *cluster) recoverFromDeletion() {
 	read := leader.outcomeOf(leader.host.Barrier(c.now, trace.EventID{}, "backup"))
 	write := leader.outcomeOf(leader.write())
 	switch isIntact := leader.hasIntactQuorum(); {
+	case read.Outcome != raft.OutcomeOK && c.hasLostHalf(0, leader.config):
+		c.exclude(lostBeforeBackup)
 	case read.Outcome != raft.OutcomeOK:
 		c.fail("no dead end", "a backup fails after a deletion: %v", read.Why)
 	case isIntact && write.Outcome != raft.OutcomeOK:

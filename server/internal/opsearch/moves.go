@@ -123,6 +123,9 @@ func (s *server) machineMoves() (all []Move) {
 	offer("lead-group", s.replicas[1] != nil && s.replicas[1].status.Role == raft.Follower &&
 		s.cluster.leader(1) != nil)
 	offer("lag", s.list != nil && s.cluster.added != nil)
+	if s.cluster.hasDeletedLog() {
+		return all // earlier releases do not report a deletion to their leader
+	}
 	offer("install-0.8", s.installed != Release08)
 	offer("install-0.7", s.installed != Release07)
 	offer("install-0.6", s.installed != Release06)

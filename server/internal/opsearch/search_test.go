@@ -110,6 +110,7 @@ func TestEachOfTheseRulesAvoidsARemedyOrAnExclusion(t *testing.T) {
 		23: "one 0: add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1, list-group S2",
 		24: "one 0: start S2 list=founders, replace S1 S2, wipe S1, start S3 list=founders, replace S2 S3, wipe S2, add-group",
 		25: "moved 0: upgrade S2, list-group S2",
+		28: "init-three 0: write, unmount-all, mount-all",
 	} {
 		if r := parse(t, text).Run(nil); r != (Result{}) {
 			t.Errorf("rule %d: %s: %+v", rule, text, r)
@@ -162,7 +163,7 @@ func TestRareSequencesKeepTheProperties(t *testing.T) {
 
 func TestEveryExclusionIsAnEntryOfTheFailureModel(t *testing.T) {
 	for page, entries := range map[string][]string{
-		"docs/failure-model.md":  {allCopiesLost, noContact, halfLost, secondCluster},
+		"docs/failure-model.md":  {allCopiesLost, noContact, halfLost, secondCluster, lostBeforeBackup},
 		"docs/older-releases.md": {wrongList, earlierRelease, olderGroups},
 	} {
 		text, err := os.ReadFile("../../../" + page)

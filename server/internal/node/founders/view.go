@@ -43,7 +43,7 @@ func (g *Gate) updateView() {
 			v.sender = g.status.Leader
 		}
 	}
-	if !g.waiting() && g.isMissingData() && g.config.Voter(g.id) {
+	if !g.waiting() && g.isMissingData() {
 		v.waitText = DescribeMissingData(g.id, g.settings.Marker)
 	}
 	if g.hasData() {
