@@ -82,13 +82,20 @@ func (c *cluster) restoreFromLearner(learner *node) {
 		c.failf(recovers, "only learners have data, but 'status' names no restore: %s", output)
 		return
 	}
+	c.kill(learner, false)
+	c.restoreCluster(learner.groups, "--from-node", c.exportDisk(learner))
+}
+
+// restoreCluster stops all servers, and sets up a new cluster with 'raftarium restore'. groups is
+// the new servers' value of --groups, and source has the arguments that name the data.
+func (c *cluster) restoreCluster(groups []string, source ...string) {
 	for _, n := range c.inService() {
 		c.kill(n, false)
 		n.inService.Store(false)
 	}
 	dirs := []string{c.tempDir(), c.tempDir()}
 	output, _ := c.offlineCommand(slices.Concat(
-		[]string{"restore", "--json", "--from-node", c.exportDisk(learner), "--data"}, dirs)...)
+		[]string{"restore", "--json"}, source, []string{"--data"}, dirs)...)
 	var result struct{ Cluster uuid.UUID }
 	_, report, _ := strings.Cut(output, "{") // lines of progress may precede the JSON
 	if err := json.Unmarshal([]byte("{"+report), &result); err != nil {
@@ -99,6 +106,6 @@ func (c *cluster) restoreFromLearner(learner *node) {
 	c.id, c.plan.founders, c.plan.markNew, c.lastID = result.Cluster, len(dirs), false, 0
 	for _, dir := range dirs {
 		n := c.newNode()
-		n.disk, n.groups = c.importDisk(dir), learner.groups
+		n.disk, n.groups = c.importDisk(dir), groups
 	}
 }

@@ -1,7 +1,7 @@
 package serversearch
 
 // This file has the experiments that end a run. They need a healthy cluster without clients, and
-// two of them leave the failure model.
+// most of them leave the failure model.
 
 import (
 	"slices"
@@ -17,6 +17,8 @@ func (c *cluster) ending() {
 	members := c.monitor.group(wire.FirstGroup).members
 	voters := members.Voters
 	switch {
+	case detectsDeletion && !c.plan.memory && oneIn(c.random, 4):
+		c.deleteMostDirectories()
 	case len(voters) <= 2 && len(members.Members()) > 1:
 		c.loseHalfOfTheVoters(c.nodes[pick(c.random, voters...)])
 	case len(voters) < 3:

@@ -45,6 +45,12 @@ func (m *monitor) forget(id raft.NodeID) {
 // leaveModel turns off the monitor's checks.
 func (m *monitor) leaveModel() { m.update(func() { m.beyondModel = true }) }
 
+// suspendModel turns off the monitor's checks until the returned function is called.
+func (m *monitor) suspendModel() (resume func()) {
+	m.leaveModel()
+	return func() { m.update(func() { m.beyondModel = false }) }
+}
+
 // mayLoseData reports whether all groups tolerate the loss of a server's data now.
 func (m *monitor) mayLoseData(id raft.NodeID) bool {
 	for _, name := range groupNames {

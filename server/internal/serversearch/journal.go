@@ -37,6 +37,7 @@ type violation struct {
 const (
 	causeLostEntries  = "has lost entries that it had acknowledged"
 	causeTwoHistories = "two histories"
+	causeDeletedLog   = "were deleted"
 )
 
 // falseCauses are phrases that name a fault which a run does not contain, unless it allows them.
@@ -44,7 +45,8 @@ var falseCauses = []string{"different secret", "disk is full", "too little room"
 	"was not signed by", "does not accept the certificate", "does not use TLS", "it uses TLS",
 	"may not be a Raftarium server", "has an older version", "was copied or restored",
 	"state machine is stuck", "state machine failed", "saves entries much more slowly",
-	"too many connections", "wrong initial voters", "panicked", causeLostEntries, causeTwoHistories}
+	"too many connections", "wrong initial voters", "panicked", causeLostEntries, causeTwoHistories,
+	causeDeletedLog}
 
 // journal is safe for concurrent use. Its fields may be read once the run has ended.
 type journal struct {

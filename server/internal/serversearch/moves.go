@@ -24,7 +24,8 @@ func (c *cluster) makeMoves() {
 	moves := []func(){c.changeMembers, c.changeMembers, c.changeMembers, c.changeMembers,
 		c.injectFault, c.injectFault, c.injectFault, c.injectFault, c.repair, c.repair,
 		c.restartOne, c.replaceDisk, c.replaceDisk, c.transfer, c.cutOneGroup, c.addGroup, c.audit,
-		c.powerCycleAll, c.forgetVolume, c.forgetVolume, c.backUp}
+		c.powerCycleAll, c.forgetVolume, c.forgetVolume, c.backUp, c.forgetAllVolumes,
+		c.deleteOneDirectory}
 	if c.plan.kept && !c.plan.memory {
 		moves = append(moves, slices.Repeat([]func(){c.crashAndReopen}, 9)...)
 	}

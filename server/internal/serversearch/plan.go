@@ -27,6 +27,7 @@ type plan struct {
 	largeGroup                  string // takes several seconds to copy; "" for none
 	tls, memory                 bool
 	markNew                     bool // sets Config.New at the first start of the founders
+	markers                     bool // sets Config.MarkerDir, as a settings file does
 	slowTimers                  bool // fewer heartbeats make a run cheaper
 	snapshotEvery               uint64
 	maxDelayMicros, fsyncMicros int
@@ -44,6 +45,7 @@ func newPlan(seed uint64, r *rand.Rand) plan {
 		tls:            oneIn(r, 6),
 		memory:         oneIn(r, 8),
 		markNew:        oneIn(r, 2),
+		markers:        seed%6 < 3,
 		slowTimers:     !oneIn(r, 4),
 		snapshotEvery:  pick[uint64](r, 20, 100, 10_000),
 		maxDelayMicros: pick(r, 1000, 5000, 25_000),

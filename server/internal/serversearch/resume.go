@@ -83,7 +83,7 @@ func (c *cluster) startKept(p *process) error {
 // entry of its log. It reads a copy of the disk.
 func (c *cluster) databaseIsValid(n *node) (bool, error) {
 	f, err := store.OpenFile(dataDir, store.Identity{Cluster: c.id, Node: n.id},
-		disk{FS: n.disk.IfLost(crashfs.KeepAll)})
+		disk{FS: n.disk.IfLost(crashfs.KeepAll), deletion: &deletion{}})
 	if err != nil {
 		return false, err
 	}

@@ -13,7 +13,6 @@ import (
 // The phrases from which the operator learns what to do with a volume.
 const (
 	olderCopyAdvice = "is now an older copy"
-	doctorAdvice    = "'raftarium doctor"
 	unusedVerdict   = "is unused"
 	restoreAdvice   = "restore --from-node"
 )
@@ -87,8 +86,8 @@ func (c *cluster) unmount(n *node) (mount func()) {
 	}
 }
 
-// followVolumeAdvice reads the server's latest message about its volume. It starts the server on
-// that volume, unless the message or a check that it asks for advises against that.
+// followVolumeAdvice starts a server on its volume again, unless its latest message about that
+// volume or 'raftarium doctor' advises against that. The manual asks for the latter check.
 func (c *cluster) followVolumeAdvice(n *node, mount func()) {
 	p := n.process.Load()
 	if p == nil {
@@ -100,7 +99,7 @@ func (c *cluster) followVolumeAdvice(n *node, mount func()) {
 	}
 	time.Sleep(upTo(c.random, time.Millisecond, time.Second)) // the server may vote meanwhile
 	c.kill(n, false)
-	if !strings.Contains(advice, doctorAdvice) || c.isUnused(n) {
+	if c.isUnused(n) {
 		if use := c.monitor.describeUse(n); use != "" {
 			c.failf(honest, "%v has %s without its volume, but the advice leads to starting on "+
 				"that volume: %s", n.id, use, advice)
