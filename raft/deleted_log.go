@@ -134,8 +134,8 @@ func (n *Node) abandonWithoutIntactQuorum() {
 }
 
 // transferToIntact makes a leader whose log was deleted transfer leadership to an intact server.
-// This leader may be unable to read its snapshot or its older entries, so a follower that needs
-// them would never catch up.
+// On some systems, this leader cannot read its snapshot or its older entries any more, so a
+// follower that needs them would never catch up.
 func (n *Node) transferToIntact() {
 	if n.transfer.active() || n.stopping || n.now < n.preferAt {
 		return

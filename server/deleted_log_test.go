@@ -101,6 +101,28 @@ func TestServersWithDeletedDirectoriesRefuseWritesAndAreBackedUpAfterAnElection(
 	}
 }
 
+func TestTheLastProcessWithTheDataSendsItsDeletedSnapshot(t *testing.T) {
+	testenv.SkipIfShort(t)
+	t.Parallel()
+	c := newCluster(t, 2, func(cfg *server.Config) {
+		fixedLeader(cfg)
+		cfg.SnapshotEvery, cfg.Raft.Trailing = 10, 1
+	})
+	c.until("the log is compacted", func() bool {
+		c.must(1, "PUT", "/v1/kv/x", "1")
+		return c.servers[1].Status().Base.Index > 0
+	})
+
+	c.deleteFiles("S1")
+	c.awaitDeletion(1)
+	c.loseData(2)
+	c.start(2)
+	c.wantEverywhere("/v1/kv/x", "1")
+	if r := restored(t, c.must(1, "GET", "/v1/backup", "").body, 1, nil); len(r.values()) != 1 {
+		t.Errorf("the restored cluster has %v", r.values())
+	}
+}
+
 func TestAnIntactMajorityTakesOverFromALeaderWithADeletedDirectory(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()

@@ -4,7 +4,11 @@ package store
 // store of such a server therefore avoids what would fail and stop it: it stays in its open
 // segment, reads through package logwatch, and survives a snapshot that cannot be created.
 
-import "github.com/raftarium/raftarium/internal/logwatch"
+import (
+	"io"
+
+	"github.com/raftarium/raftarium/internal/logwatch"
+)
 
 // maxDeletedSegment is the size up to which a deleted segment is extended. It exceeds maxFile,
 // because the segment is never recovered, but leaves space for a batch within the 32 bits that a
@@ -14,19 +18,60 @@ const maxDeletedSegment = 3 << 30
 // watchHook is an alias, so that the field in which File embeds it is not exported.
 type watchHook = logwatch.Hook
 
-// retainOlderSegments registers the segments from earlier runs with package logwatch, so that they
-// stay readable if their files are deleted.
-func (f *File) retainOlderSegments() {
+// retainOlderFiles registers the segments and snapshots from earlier runs with package logwatch.
+func (f *File) retainOlderFiles() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, older := range f.segs[:len(f.segs)-1] {
-		// The server can run without retaining a segment, so errors are ignored.
-		if file, err := f.fs.Open(older.path); err == nil {
-			f.watch.Retain(older.path, file)
-			_ = file.Close()
-		}
+		retain(&f.watch, f.fs, older.path)
+	}
+	for _, ref := range f.snaps.refs() {
+		retain(&f.watch, f.fs, f.snaps.path(ref))
 	}
 }
+
+// retain keeps a complete file readable in case it is deleted. The server can run without that, so
+// errors are ignored.
+func retain(watch *logwatch.Watch, fsys FS, path string) {
+	if !watch.IsActive() {
+		return
+	}
+	if file, err := fsys.Open(path); err == nil {
+		watch.Retain(path, file)
+		_ = file.Close()
+	}
+}
+
+// openFile opens a snapshot for reading, even if it was deleted together with the log.
+func (s *snapshots) openFile(path string) (Handle, error) {
+	file, err := s.fs.Open(path)
+	if !gone(err) {
+		return file, err
+	}
+	if size, ok := s.watch.DeletedSize(path); ok {
+		return deletedFile{s.watch, path, size}, nil
+	}
+	return nil, err
+}
+
+// deletedFile is a read-only Handle for a file that package logwatch has retained.
+type deletedFile struct {
+	watch *logwatch.Watch
+	path  string
+	size  int64
+}
+
+func (d deletedFile) ReadAt(b []byte, at int64) (int, error) {
+	if !d.watch.ReadDeleted(d.path, b, at) {
+		return 0, io.ErrUnexpectedEOF
+	}
+	return len(b), nil
+}
+
+func (d deletedFile) Size() (int64, error)             { return d.size, nil }
+func (deletedFile) WriteAt([]byte, int64) (int, error) { return 0, logwatch.ErrDeleted }
+func (deletedFile) Sync() error                        { return logwatch.ErrDeleted }
+func (deletedFile) Close() error                       { return nil }
 
 // mustStayInSegment reports whether the store must not start a new segment, because its log was
 // deleted. Even if one could be created, it would be useless without the earlier ones.

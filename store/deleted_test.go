@@ -37,7 +37,7 @@ func (s *watchedStore) open(fsys store.FS) {
 	f, err := store.OpenFileWith(s.dir, self(), fsys, store.FileOptions{SegmentSize: 1000})
 	s.must(err)
 	s.t.Cleanup(func() { _ = f.Close() })
-	s.File, s.watch = f, logwatch.Start(f, true)
+	s.File, s.watch = f, logwatch.Start(f)
 }
 
 func (s *watchedStore) must(err error) {
@@ -97,6 +97,41 @@ func TestAStoreWhoseDirectoryWasDeletedKeepsWritingAndReading(t *testing.T) {
 		if !bytes.Equal(e.Data, s.entries[i].Data) {
 			t.Errorf("entry %d has changed", e.Index)
 		}
+	}
+}
+
+func TestADeletedSnapshotCanStillBeSent(t *testing.T) {
+	for _, isFromEarlierRun := range []bool{false, true} {
+		s := newWatchedStore(t, store.OS())
+		s.append(1)
+		s.must(s.snapshot())
+		if isFromEarlierRun {
+			s.must(s.Close())
+			s.open(store.OS())
+		}
+
+		s.must(os.RemoveAll(s.dir))
+		chunk, err := s.Chunk(raft.ChunkRef{Snapshot: storetest.Ref(s.last, []byte("state")), Size: 5})
+		if err != nil || string(chunk.Data) != "state" {
+			t.Errorf("from an earlier run: %t; the chunk is %+v: %v", isFromEarlierRun, chunk, err)
+		}
+	}
+}
+
+func TestSnapshotsThatTheStoreRemovesAreNotRetained(t *testing.T) {
+	s := newWatchedStore(t, store.OS())
+	s.append(1)
+	s.must(s.snapshot())
+	oldest, err := filepath.Glob(filepath.Join(s.dir, "snap", "*.snap"))
+	s.must(err)
+	for range 2 {
+		s.append(1)
+		s.must(s.snapshot())
+	}
+
+	s.must(os.RemoveAll(s.dir))
+	if _, ok := s.watch.DeletedSize(oldest[0]); ok {
+		t.Error("a snapshot that the store has removed still takes disk space")
 	}
 }
 

@@ -70,7 +70,7 @@ func (in *Inspection) look(dir string, fsys FS) error {
 		return err
 	}
 	f.id, in.Identity, in.Boot = m.id, m.id, m.boot
-	f.meta, f.snaps = m, &snapshots{fs: fsys, dir: f.snapDir(), id: m.id}
+	f.meta, f.snaps = m, &snapshots{fs: fsys, dir: f.snapDir(), id: m.id, watch: &f.watch}
 	noted, _, err := f.detectCopy(&in.Report)
 	if err != nil {
 		return err

@@ -15,7 +15,8 @@ func (f *File) open() error {
 	if err := f.identify(); err != nil {
 		return err
 	}
-	f.snaps = &snapshots{fs: f.fs, dir: f.snapDir(), id: f.id, mayWrite: f.mayWrite}
+	f.snaps = &snapshots{fs: f.fs, dir: f.snapDir(), id: f.id, mayWrite: f.mayWrite,
+		watch: &f.watch}
 	noted, known, err := f.detectCopy(&f.report)
 	if err != nil {
 		return err

@@ -23,6 +23,7 @@ func removeNow(fsys FS, path string) error {
 // removeFile removes an obsolete snapshot file, or postpones the removal if the file is open. The
 // caller must hold s.mu.
 func (s *snapshots) removeFile(path string) error {
+	s.watch.Release(path)
 	switch err := s.fs.Remove(path); {
 	case inuse.Is(err):
 		s.postponed = append(s.postponed, path)

@@ -44,7 +44,7 @@ func (f *File) readSaved() error {
 		return err
 	}
 	f.meta, f.id = m, m.id
-	f.snaps = &snapshots{fs: f.fs, dir: f.snapDir(), id: f.id}
+	f.snaps = &snapshots{fs: f.fs, dir: f.snapDir(), id: f.id, watch: &f.watch}
 	rec, refs, _, err := f.read(&f.report)
 	if err == nil {
 		err = f.complete(rec, refs)

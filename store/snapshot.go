@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"github.com/raftarium/raftarium/internal/chanlock"
+	"github.com/raftarium/raftarium/internal/logwatch"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -30,6 +31,8 @@ type snapshots struct {
 	fs  FS
 	dir string
 	id  Identity
+
+	watch *logwatch.Watch // see deleted.go
 
 	mu   sync.Mutex
 	list []raft.SnapshotRef // oldest first, all of them good when they were opened or written
@@ -142,6 +145,7 @@ func (s *snapshots) settle(aside string, ref raft.SnapshotRef,
 func (s *snapshots) adopt(ref raft.SnapshotRef) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	retain(s.watch, s.fs, s.path(ref))
 	var gone []raft.SnapshotRef
 	s.list, gone = keepNewest(s.list, ref)
 	if k := len(s.list) - 1; s.thrift.Load() && k > 0 {
@@ -244,7 +248,7 @@ func (s *snapshots) open(ref raft.SnapshotRef) (Handle, error) {
 	if !slices.Contains(s.list, ref) {
 		return nil, ErrGone
 	}
-	f, err := s.fs.Open(s.path(ref))
+	f, err := s.openFile(s.path(ref))
 	if err != nil {
 		return nil, fmt.Errorf("opening snapshot %s: %w", s.path(ref), err)
 	}

@@ -7,15 +7,15 @@ type Hook struct {
 	retainOlder func()
 }
 
-// NewHook returns the Hook of a store. retainOlder must call Watch.Retain for each segment that is
-// no longer written.
+// NewHook returns the Hook of a store. retainOlder must call Watch.Retain for each snapshot, and
+// for each segment that is no longer written.
 func NewHook(w *Watch, retainOlder func()) Hook { return Hook{w, retainOlder} }
 
 func (h Hook) hook() Hook { return h }
 
 // Start activates and returns the Watch of a store that embeds a Hook, and otherwise returns nil.
-// If retain is set, the Watch also keeps the older segments readable. The store must be idle.
-func Start(store any, retain bool) *Watch {
+// The store must be idle.
+func Start(store any) *Watch {
 	hooked, ok := store.(interface{ hook() Hook })
 	if !ok {
 		return nil
@@ -23,9 +23,6 @@ func Start(store any, retain bool) *Watch {
 	h := hooked.hook()
 
 	h.watch.active.Store(true)
-	if retain {
-		h.watch.retains.Store(true)
-		h.retainOlder()
-	}
+	h.retainOlder()
 	return h.watch
 }

@@ -12,13 +12,12 @@
 //   - It appends writes and votes to the deleted segment, and starts a new one only at 3 GiB. If
 //     the directory is missing then, the server stops.
 //   - If it cannot create a snapshot, it logs a warning and retries. The log is then not compacted.
-//   - A backup reads the state machine from memory. A ledger is read from the deleted segments,
-//     which the server keeps memory-mapped. That needs a 64-bit system with an unlimited address
-//     space, and at most 16,384 segments. Otherwise the backup fails.
-//   - It cannot send a deleted snapshot, or entries from an older segment of a key-value store. A
-//     follower that needs them waits for another leader.
-//   - It stops if it falls so far behind that it needs the leader's snapshot, or if it has yet to
-//     apply entries from a deleted older segment. The leader still has the data.
+//   - It reads its deleted snapshots and older segments from memory mappings, for its followers and
+//     for the backup of a ledger. That needs a 64-bit system with an unlimited address space, and
+//     at most 16,384 files. Otherwise such a follower waits for another leader, and such a backup
+//     fails. Other backups read the state machine from memory.
+//   - It stops if it falls so far behind that it needs the leader's snapshot. The leader still has
+//     the data.
 //   - It cannot save changes to the initial voters, the addresses or the event history, and
 //     continues.
 //
@@ -46,12 +45,11 @@ var ErrDeleted = errors.New("the log files were deleted")
 
 // Watch watches the log of one store. It is safe for concurrent use.
 type Watch struct {
-	active, retains atomic.Bool
-	deleted         atomic.Bool
+	active, deleted atomic.Bool
 	tail            atomic.Pointer[tail] // nil if the segment cannot be watched
 
 	mu       sync.RWMutex
-	retained map[string][]byte // the mapped segments, by path
+	retained map[string][]byte // the mapped files, by path
 }
 
 // tail is the segment that is being written.
@@ -111,7 +109,7 @@ func (w *Watch) AwaitDeletion() bool {
 	return w.Deleted()
 }
 
-// ReadDeleted fills b from a segment of a deleted log, and reports whether it could.
+// ReadDeleted fills b from a file of a deleted log, and reports whether it could.
 func (w *Watch) ReadDeleted(path string, b []byte, at int64) bool {
 	if !w.Deleted() {
 		return false
@@ -123,7 +121,7 @@ func (w *Watch) ReadDeleted(path string, b []byte, at int64) bool {
 	return w.readRetained(path, b, at)
 }
 
-// Close forgets all segments.
+// Close forgets all files.
 func (w *Watch) Close() {
 	w.tail.Store(nil)
 

@@ -97,8 +97,6 @@ func (c *cluster) recoverFromDeletion() {
 	read := leader.outcomeOf(leader.host.Barrier(c.now, trace.EventID{}, "backup"))
 	write := leader.outcomeOf(leader.write())
 	switch isIntact := leader.hasIntactQuorum(); {
-	case read.Outcome != raft.OutcomeOK && c.hasLostHalf(0, leader.config):
-		c.exclude(lostBeforeBackup)
 	case read.Outcome != raft.OutcomeOK:
 		c.fail("no dead end", "a backup fails after a deletion: %v", read.Why)
 	case isIntact && write.Outcome != raft.OutcomeOK:

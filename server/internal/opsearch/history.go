@@ -22,8 +22,6 @@ const (
 	wrongList      = "A member lists the wrong initial voters in a cluster that has run release 0.6"
 	earlierRelease = "A server that lacks data runs release 0.7 or earlier"
 	olderGroups    = "A member of a cluster with several groups runs release 0.8 or earlier"
-
-	lostBeforeBackup = "half of the voters stop or lose their disks before you take a backup"
 )
 
 // history is what one group of the original cluster has committed.

@@ -255,7 +255,6 @@ func (r *replica) SaveSnapshot(ref raft.SnapshotRef, data []byte) {
 func (r *replica) Fetch(ref raft.ChunkRef) {
 	r.later(logWriteDelay, func() {
 		chunk := raft.Chunk{ChunkRef: ref, Gone: ref.Snapshot != r.dir.image.Snapshot}
-		chunk.Gone = chunk.Gone || r.server.logDeleted
 		if !chunk.Gone {
 			chunk.Data = r.dir.snapshot[ref.Offset:]
 		}

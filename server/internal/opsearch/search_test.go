@@ -163,7 +163,7 @@ func TestRareSequencesKeepTheProperties(t *testing.T) {
 
 func TestEveryExclusionIsAnEntryOfTheFailureModel(t *testing.T) {
 	for page, entries := range map[string][]string{
-		"docs/failure-model.md":  {allCopiesLost, noContact, halfLost, secondCluster, lostBeforeBackup},
+		"docs/failure-model.md":  {allCopiesLost, noContact, halfLost, secondCluster},
 		"docs/older-releases.md": {wrongList, earlierRelease, olderGroups},
 	} {
 		text, err := os.ReadFile("../../../" + page)

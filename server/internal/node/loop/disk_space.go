@@ -79,7 +79,7 @@ func (n *Node) initSpace(cfg *raft.Config) {
 	s.reserver, _ = n.Store.(reserver)
 	s.files, _ = n.Store.(fileStore)
 	if !n.CustomStore {
-		s.watch = logwatch.Start(n.Store, n.isLedger())
+		s.watch = logwatch.Start(n.Store)
 	}
 	_, s.canDelete = n.Machine.(machine.Freer)
 	if s.canDelete {
