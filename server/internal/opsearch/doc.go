@@ -9,13 +9,15 @@
 //
 //   - Safe: no server leads without the committed entries, and all members end with the same log
 //     and the same configuration.
+//     A quorum has each acknowledged write in files that exist (deletion.go), and a server with a
+//     data marker elects no empty log (volumes.go).
 //   - No stale decision: the second group follows only committed configurations of the first group,
 //     and never an older one than it has followed before.
 //   - Success is true: a membership change succeeds only when every group has committed it.
 //   - No false refusal: servers with one history refuse each other only if release 0.7 has guessed
 //     their initial voters.
 //   - No dead end: every group commits, if necessary after a remedy that a message or the manual
-//     names.
+//     names. After log files were deleted, a backup is possible.
 //   - No regression: a remedy is needed only if the earlier releases needed one too, or would
 //     take a risk instead.
 //   - Honest: 'raftarium status' reports a second cluster, which does not disturb a healthy one.
@@ -25,9 +27,10 @@
 //
 // # Running the search
 //
-// A move starts, stops, isolates, wipes, adds, removes, upgrades or downgrades a server. After a
-// change to founders, groupsync or elections, run all sequences of three moves from each initial
-// state, and random sequences of up to 20 moves:
+// A move starts, stops, isolates, wipes, adds, removes, upgrades or downgrades a server, deletes
+// its files while it runs, or unmounts all volumes. After a change to founders, groupsync or
+// elections, run all sequences of three moves from each initial state, and random sequences of up
+// to 20 moves:
 //
 //	go test ./server/internal/opsearch -v -timeout 1h -run Short -depth 3
 //	go test ./server/internal/opsearch -v -timeout 1h -run Random -duration 20m

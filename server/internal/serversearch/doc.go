@@ -24,7 +24,12 @@
 //     20 s, or a message names a remedy, which the operator carries out.
 //
 // Sometimes a server starts without its volume. The operator then mounts it or sets it aside, as
-// the messages advise (volume.go), and all properties must still hold.
+// the messages advise (volume.go), and all properties must still hold. If the servers have data
+// markers, all of them may start without their volumes at once (markers.go).
+//
+// The directories of running servers are deleted too (deletion.go). A write must then succeed only
+// if a quorum has its files. If a majority has lost them, a backup must have every acknowledged
+// write. Unlike a real server, a server here cannot read its deleted snapshots.
 //
 // The operator wipes a disk only if the failure model allows it. If a run leaves the model anyway,
 // it is counted as excluded, and later violations are ignored (failuremodel.go).

@@ -68,6 +68,9 @@
 // others, and so does a peer of release 0.6, which announces no record. Servers that refuse each
 // other stay connected, so that both can name both sides.
 //
+// Rule 28 is the only one that needs no contact with a peer. It covers a cluster in which every
+// server starts empty, and a sole voter that cannot reach its learners.
+//
 // # The inventory
 //
 // Each server keeps an inventory of the groups that have had data, and merges those of its peers,

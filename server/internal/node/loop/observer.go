@@ -190,7 +190,7 @@ func (n *Node) observeAnswer(write *Request, a *trace.Answered) {
 		n.observer.writes.Add(n.now - write.Arrived)
 	}
 	isOutOfCapacity := a.Why == raft.WhyDiskFull || a.Why == raft.WhyTooMany
-	if isOutOfCapacity && n.status.Load().Role == raft.Leader {
+	if (isOutOfCapacity || a.Why == raft.WhyLogDeleted) && n.status.Load().Role == raft.Leader {
 		n.observer.refused = true
 	}
 }
