@@ -174,6 +174,9 @@ func TestARepeatedMembershipChangeWaitsForAQuorumOfIntactServers(t *testing.T) {
 	r.step(2, logDeleted)
 	r.step(1, remove)
 	r.settle(3, 4)
+	if answers := r.take(1).answers; len(answers) > 0 {
+		t.Fatalf("only S1 has the change on a disk, but it answered %+v", answers)
+	}
 
 	// No client waits in the next term, so S1 and S2 commit the change.
 	r.restart(1)

@@ -60,7 +60,7 @@
 // Clients write, read, watch and lock, while the operator injects faults, unmounts volumes, takes
 // backups and changes the members. .ci/run runs 12 seeds of TestSearch, and 40 of
 // TestSearchWithFullDisks. Both tests take the -search flags. The first command below searches for
-// longer, on one processor. The second plants 13 bugs, one at a time, which the search must find
+// longer, on one processor. The second plants 15 bugs, one at a time, which the search must find
 // within 200 seeds.
 //
 //	go test ./server/cmd/raftarium -v -timeout 0 -run '^TestSearch$' \

@@ -35,7 +35,8 @@ func (c *cluster) forgetAllVolumes() {
 		c.failf(safe, "no server has its volume, but only the groups %v refuse writes", stalled)
 	}
 	output, status := c.command("status")
-	if status == 0 || !strings.Contains(output, "mount") || !strings.Contains(output, "start over") {
+	namesRemedies := strings.Contains(output, "mount") && strings.Contains(output, "start over")
+	if status == 0 || !namesRemedies {
 		c.failf(honest, "no server has its volume, but 'status' lacks a remedy: %s", output)
 	}
 

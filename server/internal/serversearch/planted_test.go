@@ -37,6 +37,18 @@ var plantedBugs = []plantedBug{
 		wrong:     "if true {",
 		violation: `"safe".*(a refused write was applied|not linearizable)`,
 	}, {
+		// The core is not informed of a deleted log.
+		name: "deletion", file: "server/internal/node/loop/deleted_log.go",
+		correct:   "n.host.LogDeleted()",
+		wrong:     "",
+		violation: `"safe".*no quorum has on a disk`,
+	}, {
+		// A server ignores its data marker.
+		name: "marker", file: "server/internal/node/founders/steer.go",
+		correct:   "case g.waiting(), g.isMissingData():",
+		wrong:     "case g.waiting():",
+		violation: `"safe".*no server has its volume`,
+	}, {
 		// The client forgets that an earlier attempt may have been applied.
 		name: "retry", file: "server/client/request.go",
 		correct:   "if doubt != nil {\n\t\treturn doubt",

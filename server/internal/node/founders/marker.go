@@ -61,9 +61,9 @@ func (g *Gate) isMissingData() bool { return g.settings.Marker != "" && !g.hasDa
 // the first server that has its volume again, and that server may lack acknowledged writes.
 func DescribeMissingData(id raft.NodeID, marker string) string {
 	return fmt.Sprintf("%v has had data, but its data directory is empty. It waits for a member "+
-		"that has the data, and does not start an empty cluster. If volumes are not mounted, first "+
-		"stop every server that lacks its volume. Then mount the volume where 'raftarium doctor "+
-		"DIR' calls the directory unused, and start the servers. To start over without the data, "+
-		"stop all servers, delete %s and the other servers' has-data files, and start the servers "+
-		"again", id, marker)
+		"that has the data, and does not start an empty cluster. If volumes are not mounted, "+
+		"first stop every server that lacks its volume. Then mount a server's volume only if "+
+		"'raftarium doctor DIR' calls its empty directory unused, and start the servers. To "+
+		"start over without the data, stop all servers, delete %s and the other servers' "+
+		"has-data files, and start the servers again", id, marker)
 }

@@ -47,7 +47,8 @@ func (n *Node) logRecovery(was, is *raft.Status) {
 
 // logCopying warns that a server which started empty is receiving the data of an existing group.
 func (n *Node) logCopying() {
-	text := n.id.String() + " started without data, and is copying the existing data from its leader"
+	text := n.id.String() + " started without data, and is copying the existing data from its " +
+		"leader"
 	if n.StoreKind != store.KindMemory {
 		text += ". Any unmounted volume of this server is now an older copy: " +
 			mismatch.OlderCopyAdvice

@@ -131,8 +131,8 @@ func Refused(why raft.Reason, leader raft.NodeID) *Problem {
 		text += "; delete data, or enlarge the disks that 'raftarium status' shows as full, " +
 			"unless it gives other advice"
 	case why == raft.WhyLogDeleted:
-		text += ", and the voters that still have their files do not form a reachable quorum; run " +
-			"'raftarium backup FILE' before you stop or restart any server, and then see " +
+		text += ", and the voters that still have their files do not form a reachable quorum; " +
+			"run 'raftarium backup FILE' before you stop or restart any server, and then see " +
 			"'raftarium status'"
 	}
 	return &Problem{Status: http.StatusServiceUnavailable, Outcome: raft.OutcomeRefused, Why: why,
