@@ -45,8 +45,12 @@ func Decode(b []byte) ([]byte, error) {
 // Whole removes an incomplete character from the end of b, so that a truncated file can still be
 // decoded.
 func Whole(b []byte) []byte {
-	if detectUTF16(b) != nil {
-		return b[:len(b)&^1]
+	if order := detectUTF16(b); order != nil {
+		b = b[:len(b)&^1]
+		if high := b[len(b)-2+order.high]; high >= 0xd8 && high < 0xdc { // half a surrogate pair
+			return b[:len(b)-2]
+		}
+		return b
 	}
 	for n := 1; n < utf8.UTFMax && n <= len(b); n++ {
 		if rest := b[len(b)-n:]; utf8.RuneStart(rest[0]) {

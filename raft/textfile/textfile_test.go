@@ -61,6 +61,7 @@ func TestWhatWasCutOffInACharacterIsReadUpToThere(t *testing.T) {
 	for file, want := range map[string]string{
 		"": "", "ab": "ab", "aö": "aö", "a\xc3": "a", "a\xf0\x9f\xa6": "a", "a🦁": "a🦁",
 		wide("ab", binary.LittleEndian) + "c": wide("ab", binary.LittleEndian),
+		wide("a🦁", binary.BigEndian)[:4]:      wide("a", binary.BigEndian),
 	} {
 		if got := Whole([]byte(file)); string(got) != want {
 			t.Errorf("%q gives %q, want %q", file, got, want)

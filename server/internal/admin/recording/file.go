@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 
 	"github.com/raftarium/raftarium/raft/export"
@@ -17,6 +18,10 @@ import (
 // maxFileBytes limits the size of a recording, which is read into memory completely.
 const maxFileBytes = 4 << 30
 
+// headBytes is how much of a larger file is parsed before the rest is read. It exceeds the size of
+// any header.
+const headBytes = 8 << 20
+
 // File is a recording that is open for reading, in either the binary or the NDJSON format.
 type File struct {
 	Header   trace.Header
@@ -27,8 +32,8 @@ type File struct {
 	Trailing int
 }
 
-// ReadFile returns the contents of a recording file. It rejects backups, special files and files
-// that are too large.
+// ReadFile returns the contents of a recording file. It rejects backups, special files, files
+// that are too large, and large files that do not start like a recording.
 func ReadFile(path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -46,11 +51,33 @@ func ReadFile(path string) ([]byte, error) {
 		return nil, fmt.Errorf("opening the recording %s: it has %d bytes; the limit is %d",
 			path, info.Size(), int64(maxFileBytes))
 	}
+	if info.Size() > headBytes {
+		if err := checkHeader(path); err != nil {
+			return nil, err
+		}
+	}
+
 	b, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("opening the recording: %w", err)
 	}
 	return b, nil
+}
+
+// checkHeader returns an error if a large file does not start like a recording.
+func checkHeader(path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return fmt.Errorf("opening the recording: %w", err)
+	}
+	defer f.Close() //nolint:errcheck // it was only read
+
+	head := make([]byte, headBytes)
+	if _, err := io.ReadFull(f, head); err != nil {
+		return fmt.Errorf("reading the recording %s: %w", path, err)
+	}
+	_, err = parse(path, head)
+	return err
 }
 
 // Open opens a recording in either format.
@@ -59,7 +86,13 @@ func Open(path string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if b, err = export.Plain(b); err != nil {
+	return parse(path, b)
+}
+
+// parse reads the header of a recording, which may be truncated.
+func parse(path string, b []byte) (*File, error) {
+	b, err := export.Plain(b)
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if bytes.HasPrefix(b, []byte("{")) {

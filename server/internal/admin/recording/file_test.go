@@ -2,11 +2,15 @@ package recording
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/trace/ndjson"
 )
 
 func TestOpenFindsTheEndOfARecording(t *testing.T) {
@@ -30,6 +34,56 @@ func TestOpenFindsTheEndOfARecording(t *testing.T) {
 		}
 		if f, err := Open(path); err != nil || f.Complete != c.complete || f.Trailing != c.trailing {
 			t.Errorf("%d of %d bytes: got %+v, %v", len(c.data), len(whole), f, err)
+		}
+	}
+}
+
+func TestALargeFileIsRefusedByItsStart(t *testing.T) {
+	for start, want := range map[string]string{
+		"":                   "this is no recording",
+		"RAFTTRC1":           "header cannot be read",
+		"RAFTTRC2":           "major version 2",
+		`{"hello":1}` + "\n": "line 1: the format is",
+	} {
+		path := filepath.Join(t.TempDir(), "large")
+		if err := errors.Join(os.WriteFile(path, []byte(start), 0o600), os.Truncate(path, 16*headBytes)); err != nil {
+			t.Fatal(err)
+		}
+
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := ReadFile(path)
+		runtime.ReadMemStats(&after)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", start, err, want)
+		}
+		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 2*headBytes {
+			t.Errorf("%q: it allocated %d bytes", start, allocated)
+		}
+	}
+}
+
+func TestALargeRecordingOpens(t *testing.T) {
+	var binary, lines bytes.Buffer
+	header := trace.Header{Major: trace.Major}
+	w, err := trace.NewWriter(&binary, header)
+	n, linesErr := ndjson.NewWriter(&lines, header)
+	err = errors.Join(err, linesErr)
+	caption := trace.Event{Body: trace.Caption{Text: strings.Repeat("ä", 30_000)}}
+	for err == nil && binary.Len() <= headBytes {
+		err = errors.Join(w.Append(&caption), n.Append(&caption))
+	}
+	if err := errors.Join(err, w.Close()); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, data := range []*bytes.Buffer{&binary, &lines} {
+		path := filepath.Join(t.TempDir(), "large")
+		if err := os.WriteFile(path, data.Bytes(), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if f, err := Open(path); err != nil || !f.Complete || f.End != data.Len() {
+			t.Errorf("%.8q: got %+v, %v", data, f, err)
 		}
 	}
 }
