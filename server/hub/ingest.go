@@ -313,8 +313,7 @@ func (in *ingest) hear(ev *trace.Event) bool {
 // stream, or those from its start on. It is told at once, behind all that was heard: from now on
 // nobody waits for these events, and who judges must not go on without them as if nothing had been.
 func (in *ingest) noticeGap(upTo trace.EventID, count uint64) {
-	gap := trace.Missed{Count: count, Why: in.member.ID.String() + " started before the hub " +
-		"connected to it"}
+	gap := trace.Missed{Count: count, Why: whyStartedEarlier(in.member.ID)}
 	if upTo.Boot == in.boot {
 		gap.Why = in.member.ID.String() + " was unreachable for a while"
 	}

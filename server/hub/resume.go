@@ -230,3 +230,27 @@ func (h *Hub) sifted(v *viewer, events []byte) []byte {
 	}
 	return p.frame(v.stream)
 }
+
+// reportGapToResumed handles a server whose stream starts with a key frame that ends at the given
+// event. A viewer may have resumed before that arrived, and have older events of the server from
+// another hub. Such a viewer lacks the events in between. The other viewers have missed nothing.
+func (h *Hub) reportGapToResumed(upTo trace.EventID) {
+	var first wire.Place
+	first.Reach(upTo)
+
+	for _, v := range h.viewers {
+		if v.from.Of(upTo.Node).None() || v.from.HasAll(upTo) {
+			continue
+		}
+
+		h.flush()
+		p := parcel{first: h.first, reached: h.given}
+		p.put(&trace.Event{ID: upTo, At: h.given, Body: trace.Missed{
+			Count: between(&v.from, &first), Why: whyStartedEarlier(upTo.Node)}})
+		h.give(v, p.frame(v.stream), 1)
+	}
+}
+
+func whyStartedEarlier(id raft.NodeID) string {
+	return id.String() + " started before the hub connected to it"
+}

@@ -407,3 +407,39 @@ func TestToGoOnTakesCreditToo(t *testing.T) {
 	}
 	v.until("how the cluster stands", func() bool { return v.node(1).Known })
 }
+
+// A hub that starts for a viewer may hear from a server only after the viewer has resumed. If that
+// server has no replay, the viewer lacks its events up to the key frame.
+func TestAViewerThatResumesAtANewHubIsToldOfTheGap(t *testing.T) {
+	f, one, _ := two(t, Config{})
+	v := f.watch()
+	one.send(event(2, trace.Saved{Write: 1}))
+	v.await("the last before", numbered(1, 2))
+	v.lose()
+	before := len(v.events)
+
+	a, b := newFakeNode(t, 1), newFakeNode(t, 2)
+	g := start(t, Config{}, a, b)
+	v.goOn(g)
+	newcomer := g.watch()
+	ahead, unchanged := a.next(), b.next()
+	unchanged.send(unchanged.keyFrame(1, 1))
+	ahead.send(ahead.keyFrame(1, 9), event(10, trace.Saved{Write: 5}))
+
+	v.await("what happens then", numbered(1, 10))
+	gap := v.place(ofKind(trace.KindMissed))
+	if v.count(trace.KindMissed, before) != 1 {
+		t.Fatalf("want one gap, got %+v", v.events[before:])
+	}
+	if ev := v.events[gap]; ev.ID.Node != 1 || ev.Body.(trace.Missed).Count != 7 {
+		t.Errorf("the gap is %+v, want 7 events of S1", ev)
+	}
+	if v.count(trace.KindKeyFrame, gap) == 0 || !v.node(1).Known {
+		t.Errorf("no key frame ends the gap: %+v", v.events[gap:])
+	}
+
+	newcomer.await("what happens then", numbered(1, 10))
+	if newcomer.count(trace.KindMissed, 0) != 0 {
+		t.Errorf("a viewer that has not resumed is told of a gap: %+v", newcomer.events)
+	}
+}

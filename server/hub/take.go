@@ -138,7 +138,8 @@ func (h *Hub) takeNode(k *trace.KeyFrame, ev *trace.Event) {
 	if told == nil {
 		return
 	}
-	if !h.place.HasAll(ev.ID) { // nobody was told of what was before, and nobody missed it
+	if !h.place.HasAll(ev.ID) { // this hub has sent none of the node's earlier events
+		h.reportGapToResumed(ev.ID)
 		h.place.Reach(ev.ID)
 		h.history.base.Reach(ev.ID)
 	}
