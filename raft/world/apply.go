@@ -143,13 +143,15 @@ func other(s *trace.State, b *trace.Bodies, ev *trace.Event) {
 }
 
 // keyFrame replaces the state. What this viewer missed or did not understand it has still missed.
+// Violations stay too: the hub that made the key frame may not have seen their evidence.
 func keyFrame(s *trace.State, b *trace.Bodies, ev *trace.Event, k *trace.KeyFrame) {
 	if k.State == nil {
 		s.Odd++
 		return
 	}
-	at, missed, odd := s.At, s.Missed, s.Odd
+	at, missed, odd, broken := s.At, s.Missed, s.Odd, s.Broken
 	*s = *k.State.Clone()
+	s.Broken = mergeViolations(broken, s.Broken)
 	s.At = max(at, ev.At)
 	s.Missed, s.Odd = max(s.Missed, missed), max(s.Odd, odd)
 	if b != nil {
@@ -157,6 +159,20 @@ func keyFrame(s *trace.State, b *trace.Bodies, ev *trace.Event, k *trace.KeyFram
 			b.Put(k.Bodies[i])
 		}
 	}
+}
+
+// mergeViolations returns the known violations, followed by those of a key frame that are new.
+func mergeViolations(known, reported []trace.Violation) []trace.Violation {
+	merged := slices.Clip(known)
+	for _, v := range reported {
+		isKnown := slices.ContainsFunc(known, func(o trace.Violation) bool {
+			return o.Check == v.Check && o.Text == v.Text
+		})
+		if !isKnown && len(merged) < maxBroken {
+			merged = append(merged, v)
+		}
+	}
+	return merged
 }
 
 // missed forgets what the events that are not told may have changed: of one node if it is that

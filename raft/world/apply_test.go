@@ -170,6 +170,19 @@ func TestKeyFrameIsCopied(t *testing.T) {
 	}
 }
 
+// After a failover, the key frames come from a hub that has not seen the violation.
+func TestKeyFrameKeepsViolations(t *testing.T) {
+	own, hubs := trace.Violation{Check: "restartsTrue"}, trace.Violation{Check: "votesKept"}
+	st, frame := led(), led().s.Clone()
+	frame.Broken = []trace.Violation{hubs}
+	st.tell(trace.Checker, 1, own)
+	st.tell(trace.FirstHub, 1, trace.KeyFrame{State: frame})
+	st.tell(trace.FirstHub, 1, trace.KeyFrame{State: frame})
+	if got := st.s.Broken; len(got) != 2 || got[0].Check != own.Check || got[1].Check != hubs.Check {
+		t.Errorf("the violations are %+v", got)
+	}
+}
+
 func TestCrashAndStart(t *testing.T) {
 	st := led()
 	st.note(1, raft.Note{Kind: raft.NoteCreated, Why: raft.WhyProposed, Term: 1, From: 2, To: 2,
