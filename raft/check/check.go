@@ -81,6 +81,7 @@ func (c *Checker) Clone() *Checker {
 	}
 	d.facts = c.facts.clone()
 	d.cover.servers, d.elections = slices.Clone(c.cover.servers), slices.Clone(c.elections)
+	d.cover.revealed = nil
 	d.told, d.found = maps.Clone(c.told), nil
 	return &d
 }
@@ -129,8 +130,10 @@ func (c *Checker) Observe(ev *trace.Event) []trace.Violation {
 		ev = &known
 	}
 	c.found, c.at, c.cause, c.now = nil, ev.ID, ev.Cause, ev.At
+	if !c.updateCoverage(ev) {
+		return nil
+	}
 	n := c.nodeOf(ev.ID.Node)
-	c.cover.Observe(ev)
 	if c.facts.gap && c.now >= c.gapUntil {
 		c.closeGap()
 	}
@@ -194,10 +197,19 @@ func (c *Checker) ownEvent(n *node, ev *trace.Event) {
 		return
 	}
 	if ev.ID.Boot > n.boot { // its start was not told
-		*n = node{id: n.id, boot: ev.ID.Boot, deaf: max(n.deaf, n.term), gone: n.gone}
+		*n = node{id: n.id, boot: ev.ID.Boot, deaf: max(n.deaf, n.term), gone: n.gone,
+			floor: n.floor, startUnseen: true}
 	}
 	if ev.ID.Boot < n.boot {
 		return
+	}
+	// On Raftarium's own servers, a gap that may hide the first words clears n.starting.
+	if n.starting && (n.armed || c.ownServers) {
+		c.firstWords(n, ev.Body)
+	}
+	if c.ownServers {
+		_, n.stopped = ev.Body.(trace.Stopped)
+		c.trackSaved(n, ev.Body)
 	}
 	if n.armed {
 		c.look(n, ev)
@@ -208,9 +220,6 @@ func (c *Checker) ownEvent(n *node, ev *trace.Event) {
 
 // look takes an event of a server of which enough is known.
 func (c *Checker) look(n *node, ev *trace.Event) {
-	if n.starting {
-		c.firstWords(n, ev.Body)
-	}
 	switch b := ev.Body.(type) {
 	case trace.Decided:
 		c.decided(n, &b.Note)

@@ -19,7 +19,8 @@ func checksumOf(id raft.NodeID, index raft.Index, log raft.Digest, sum uint64) t
 func keyFrameWith(sums ...uint64) trace.KeyFrame {
 	state := &trace.State{}
 	for i, sum := range sums {
-		n := trace.NodeState{ID: raft.NodeID(i + 1), Boot: 1, Known: true, Alive: true, Applied: 5}
+		n := trace.NodeState{ID: raft.NodeID(i + 1), Boot: 1, Known: true, Alive: true, Applied: 5,
+			LastN: 1}
 		if sum != 0 {
 			n.Facts = checksumOf(n.ID, 5, 1, sum).Facts
 		}

@@ -19,6 +19,11 @@ type Coverage struct {
 	servers []electionState
 	// uncompared is set once a server has applied entries without reporting a checksum.
 	uncompared bool
+
+	// The remaining fields are for continuity.go.
+	numbered    bool          // each server numbers all its events consecutively
+	hubKeyFrame trace.EventID // the last key frame that a hub has made
+	revealed    []raft.NodeID // the servers whose unannounced gaps the last event has revealed
 }
 
 // electionState is the last reported term, vote and leadership of a server. After a gap in the
@@ -34,7 +39,14 @@ type electionState struct {
 	leads    bool
 	askedFor raft.Term // the last term in which the server requested votes
 	checksum checksumState
+	stream   streamPosition
+	inGap    bool // its state is not known, until the next key frame or start
+	// restartLoss is the limit that applies if the server reports that it is in doubt.
+	restartLoss Limits
 }
+
+// memoryStore is the name of the log store that keeps nothing across a restart.
+const memoryStore = "memory"
 
 // sampledFor is how long Coverage assumes that a server keeps sampling its events after it last
 // reported doing so. A busy server reports this several times per second.
@@ -42,7 +54,7 @@ const sampledFor = raft.Second
 
 // NewCoverage returns the initial Coverage for the event stream with header h.
 func NewCoverage(h trace.Header) *Coverage {
-	c := &Coverage{limits: Reported}
+	c := &Coverage{limits: Reported, numbered: ownEngine(h)}
 	c.add(MessagesOnly, h.Engine == trace.LabEngine)
 	c.add(noHistory, h.Origin == "logs")
 	c.add(Polled, h.Caps&trace.Looked != 0)
@@ -59,7 +71,7 @@ func NewViewerCoverage(h trace.Header) *Coverage {
 	c := NewCoverage(h)
 	if h.Kind == trace.Live {
 		c.limits &^= Reported | ComparesChecksums
-		c.limits |= Limits(h.CheckLimits) &^ (ServerUnknown | NothingKnown)
+		c.limits |= Limits(h.CheckLimits) &^ (ServerUnknown | NothingKnown | ServerSilent)
 		c.joining, c.uncompared = true, c.limits&NoChecksums != 0
 	}
 	return c
@@ -73,7 +85,12 @@ func hasOwnServers(h trace.Header) bool {
 }
 
 // Limits returns the limits that apply after the last observed event.
-func (c *Coverage) Limits() Limits { return c.limits }
+func (c *Coverage) Limits() Limits {
+	if c.hasSilentServer() {
+		return c.limits | ServerSilent
+	}
+	return c.limits
+}
 
 func (c *Coverage) add(l Limits, applies bool) {
 	if applies {
@@ -82,11 +99,25 @@ func (c *Coverage) add(l Limits, applies bool) {
 }
 
 // Observe updates the limits with the next event of the stream.
-func (c *Coverage) Observe(ev *trace.Event) {
+func (c *Coverage) Observe(ev *trace.Event) { c.observe(ev) }
+
+// observe is like Observe. It returns false for an event that must be ignored, because later events
+// of its server were already seen.
+func (c *Coverage) observe(ev *trace.Event) (isNew bool) {
 	if c.limits&MessagesOnly != 0 {
-		return // inferred events normally indicate a gap, but in 'raftarium lab' they are routine
+		return true // inferred events normally indicate a gap, but in the lab they are routine
 	}
 
+	c.revealed = c.revealed[:0]
+	hasStreams := c.limits&RealServers != 0 && c.limits&Polled == 0
+	if hasStreams && !c.checkContinuity(ev) {
+		return false
+	}
+	c.update(ev)
+	return true
+}
+
+func (c *Coverage) update(ev *trace.Event) {
 	if c.limits&Sampling != 0 {
 		if c.joining { // the header reported the sampling, but not when it started
 			c.sampledUntil = ev.At + sampledFor
@@ -144,7 +175,9 @@ func (c *Coverage) server(id raft.NodeID) *electionState {
 func (c *Coverage) gap(id raft.NodeID) {
 	for i := range c.servers {
 		s := &c.servers[i]
-		s.hadGap = s.hadGap || s.id == id || id == 0 || id >= raft.FirstOutsider
+		if s.id == id || !isServer(id) {
+			s.hadGap, s.inGap = true, true
+		}
 	}
 	if slices.ContainsFunc(c.servers, func(s electionState) bool { return s.known }) {
 		c.limits |= Gaps
@@ -160,9 +193,25 @@ func (c *Coverage) started(ev *trace.Event, b *trace.Started) {
 	missedTerm := b.Term > s.term
 	missedVote := b.Term == s.term && b.Vote != 0 && b.Vote != s.vote
 	missedChange := missedTerm || missedVote
-	c.add(ElectionGaps, s.known && c.limits&RealServers != 0 && missedChange)
+	logEnd := (&trace.Log{Base: b.Base, Runs: b.Runs}).Last().Index
+	if s.known && c.limits&RealServers != 0 {
+		mayHaveWon := s.inGap && s.vote == s.id && !s.leads
+		c.add(ElectionGaps, missedChange || mayHaveWon)
+		c.add(Gaps, missedChange || logEnd > s.stream.logEnd)
+	}
 
-	*s = electionState{id: s.id, known: true, term: b.Term, vote: b.Vote, askedFor: s.askedFor}
+	var restartLoss Limits
+	switch {
+	case c.limits&RealServers == 0, s.term == 0 && b.Term == 0: // it had nothing to lose
+	case b.Store == memoryStore:
+		restartLoss = RestartedEmpty
+	default:
+		restartLoss = RestartedInDoubt
+	}
+
+	*s = electionState{id: s.id, known: true, term: b.Term, vote: b.Vote, askedFor: s.askedFor,
+		stream: s.stream, restartLoss: restartLoss}
+	s.stream.logEnd = logEnd
 }
 
 func (c *Coverage) keyFrame(state *trace.State) {
@@ -181,6 +230,10 @@ func (c *Coverage) keyFrame(state *trace.State) {
 		}
 
 		s, leads := c.server(n.ID), n.Role == raft.Leader
+		if s.stream.isAheadOf(n) {
+			continue
+		}
+
 		// A server that first appears in a key frame (full state) started before the stream did.
 		// The first key frame of a browser client is an exception if the stream header reported the
 		// limits, because the header then already says whether MidRun applies.
@@ -190,14 +243,32 @@ func (c *Coverage) keyFrame(state *trace.State) {
 		missedChange := n.Term > s.term || (n.Alive && stateDiffers)
 		c.add(ElectionGaps, s.known && s.hadGap && missedChange)
 		s.known, s.term, s.vote, s.leads = true, n.Term, n.Vote, leads
+		s.inGap, s.stream.logEnd = false, n.Log.Last().Index
 	}
 
 	c.joining = false
 }
 
 func (c *Coverage) decided(id raft.NodeID, note *raft.Note) {
+	if c.limits&Gaps != 0 && changesElectionState(note) {
+		// Without the server's log, neither its vote nor its election can be checked.
+		c.add(ElectionGaps, c.server(id).inGap)
+	}
+
 	switch note.Kind {
+	case raft.NoteDoubtful:
+		c.limits |= c.server(id).restartLoss
+	case raft.NoteForgot:
+		c.add(RestartedInDoubt, c.limits&RealServers != 0)
+	case raft.NoteOther: // the checker discards the state of the server
+		c.gap(id)
+	case raft.NoteSnapshotInstalled:
+		p := &c.server(id).stream
+		p.logEnd = max(p.logEnd, note.Index)
 	case raft.NoteCreated, raft.NoteAppended:
+		if c.limits&RealServers != 0 {
+			c.server(id).stream.logEnd = note.To
+		}
 		c.add(NoDigests, note.Digest == 0)
 		c.add(NoConfigs, slices.ContainsFunc(note.Entries, func(e raft.Entry) bool {
 			return e.Kind == raft.EntryConfig && len(e.Data) == 0
@@ -220,4 +291,12 @@ func (c *Coverage) decided(id raft.NodeID, note *raft.Note) {
 			s.term, s.vote = note.Term, note.Peer
 		}
 	}
+}
+
+func changesElectionState(note *raft.Note) bool {
+	switch note.Kind {
+	case raft.NoteTermAdvanced, raft.NoteBecameCandidate, raft.NoteBecameLeader:
+		return true
+	}
+	return note.Kind == raft.NoteVoteGranted && !note.Pre
 }

@@ -24,7 +24,7 @@ func TestARealServerMayRestartEmptyIfItIsInDoubt(t *testing.T) {
 		{"not in doubt", "raftarium", led().tell(2, empty, follows), "S2 has restarted with an empty disk"},
 		{"another engine", "etcd", led().tell(2, empty, follows), "came back with term 0"},
 		{"a later start with an old term", "raftarium", led().tell(2, empty, inDoubt, saved(4, 0, 0, 0),
-			trace.Started{Members: members, Term: 3}), "had saved term 4 and came back with term 3"},
+			trace.Started{Members: members, Term: 3}, follows), "had saved term 4 and came back with term 3"},
 	} {
 		said, _ := test.story.judgeWith(trace.Header{Kind: trace.Live, Engine: test.engine})
 		if all := strings.Join(said, "\n"); test.want == "" && all != "" || !strings.Contains(all, test.want) {

@@ -47,6 +47,27 @@ func (c *Checker) gapReported(n *node, m *trace.Missed) {
 	}
 }
 
+// updateCoverage passes an event to the Coverage, and handles the gaps that it reveals. It returns
+// false if the event must be ignored.
+func (c *Checker) updateCoverage(ev *trace.Event) (isNew bool) {
+	isNew = c.cover.observe(ev)
+	for _, id := range c.cover.revealed {
+		c.gapRevealed(id)
+	}
+	return isNew
+}
+
+// gapRevealed handles a gap that no event has announced. The other servers' events that depend on
+// the missing ones may follow at any time.
+func (c *Checker) gapRevealed(id raft.NodeID) {
+	n := c.nodeOf(id)
+	c.missed(n)
+	c.orderedFrom = c.now + reorderFor
+	if n != nil && n.starting && c.at.Node == id { // it may have reported that it is in doubt
+		n.starting, n.lost, n.lostVote, n.floor = false, lostLog{}, lostLog{}, savedFloor{}
+	}
+}
+
 // inferred handles a message that is known only from its receipt. What led to it, such as a vote or
 // a save, was not reported either, and a key frame that ends before it is out of date.
 func (c *Checker) inferred(n *node, id trace.EventID) {
@@ -82,6 +103,9 @@ func (c *Checker) keyFrame(s *trace.State) {
 			f.Boot == n.boot && f.LastN < n.reached {
 			continue
 		}
+		if c.cover.server(f.ID).stream.isAheadOf(f) {
+			continue
+		}
 		// If a hub has missed events, it may have made this key frame during a gap of a server that
 		// was announced before a recording began.
 		if n.resumes || s.Missed > 0 {
@@ -89,6 +113,9 @@ func (c *Checker) keyFrame(s *trace.State) {
 		}
 		c.openGap()
 		c.resumeElections(n, f)
+		if c.ownServers {
+			c.floorAtKeyFrame(n, f)
+		}
 		c.resume(n, f)
 	}
 	c.toldAgain()
@@ -103,7 +130,7 @@ func (c *Checker) resume(n *node, f *trace.NodeState) {
 		role: f.Role, term: f.Term, commit: f.Commit, applied: f.Applied,
 		snapshot: f.Snapshot.Index, log: nodeLog{base: f.Log.Base, runs: slices.Clone(f.Log.Runs)},
 		savedTerm: f.SavedTerm, savedVote: f.SavedVote, savedBy: c.at,
-		doubtful: f.Doubtful, needed: true, echoesLost: true}
+		doubtful: f.Doubtful, needed: true, echoesLost: true, floor: n.floor}
 	n.durable = min(f.SavedLast.Index, n.log.last().Index)
 	n.durableUnsure = !n.log.agrees(f.SavedLast.Index, f.SavedLast.Term)
 	config := f.Config
@@ -114,7 +141,19 @@ func (c *Checker) resume(n *node, f *trace.NodeState) {
 	if config != "" {
 		c.takeConfig(n, config, f.ConfigIndex)
 	}
+	if c.ownServers && f.Alive {
+		c.checkResumedLog(n)
+	}
 	c.facts.choose(n, min(f.Commit, n.log.last().Index), c.at)
+}
+
+// checkResumedLog compares the log in a key frame with the entries that are known to be committed.
+// The result does not depend on the order of events.
+func (c *Checker) checkResumedLog(n *node) {
+	c.agreesWithChosen(n, 1, min(n.commit, n.log.last().Index), "committed")
+	if n.role == raft.Leader {
+		c.electedComplete(n)
+	}
 }
 
 // toldAgain notes, when enough is known of every server, up to where a leader may have made a

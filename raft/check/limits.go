@@ -53,6 +53,15 @@ const (
 	ComparesChecksums
 	// noHistory means that the source shows logs that a user typed, and has no events to check.
 	noHistory
+	// ServerSilent means that the events of a real server no longer arrive, although it is not
+	// known to have stopped.
+	ServerSilent
+	// RestartedInDoubt means that a real server with the file store has reported after a restart
+	// that it may have lost data, for example because its directory is a copy.
+	RestartedInDoubt
+	// RestartedEmpty means that a real server with the memory store has restarted, and thereby lost
+	// its log.
+	RestartedEmpty
 )
 
 // checkedByLab are the properties that the lab checks on the messages of a program.
@@ -155,6 +164,8 @@ func (l Limits) whyPartial(p property) string {
 		return "Servers that were only polled are not checked."
 	case l&ServerUnknown != 0:
 		return "The state of a server is not known, so only the other servers are checked."
+	case l&ServerSilent != 0:
+		return "A server's events no longer arrive, so only the other servers are checked."
 	case loadSpecs[p] == complete && l&ElectionGaps != 0:
 		return "Some changes of term, vote or leader were not reported, and were not checked."
 	case loadSpecs[p] == complete && l&Gaps != 0 && l&Reported == 0:
@@ -179,6 +190,11 @@ func (l Limits) missingEvidence(p property) string {
 	switch {
 	case l&RealServers != 0 && p == damageTold:
 		return "Only what a real server reports about its own disk is checked."
+	case l&RestartedInDoubt != 0 && p == restartsTrue:
+		return "A server reported after a restart that it may have lost data, so its log was " +
+			"not compared with what it had saved."
+	case l&RestartedEmpty != 0 && p == restartsTrue:
+		return "A server with the memory store keeps no log when it restarts."
 	case l&NoDigests != 0 && (p == stateMachineSafety || p == restartsTrue || p == snapshotsTrue),
 		l&NoConfigs != 0 && (p == configInForce || p == snapshotsTrue):
 		return whyPartlyReported

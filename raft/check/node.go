@@ -25,6 +25,14 @@ type node struct {
 	lost      lostLog
 	harm      harm
 
+	// These are used only for Raftarium's real servers.
+	lostVote lostLog // the term or vote that it came back without, until its first words
+	// goneIfForgot becomes gone if its first words are that it may have lost its term and vote.
+	goneIfForgot raft.Term
+	floor        savedFloor
+	stopped      bool // its last event is a shutdown
+	startUnseen  bool // the start of this incarnation fell into a gap that is still open
+
 	role      raft.Role
 	term      raft.Term
 	ledBy     trace.EventID // the event by which it became leader

@@ -256,7 +256,7 @@ func Names() []string {
 
 // Limits returns what restricts the checks after the last event.
 func (c *Checker) Limits() Limits {
-	l, known := c.cover.limits, 0
+	l, known := c.cover.Limits(), 0
 	for i := range c.nodes {
 		if n := &c.nodes[i]; n.armed || n.skipping && l&Sampling != 0 {
 			known++

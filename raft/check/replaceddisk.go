@@ -31,7 +31,7 @@ func (h *harm) inferEmptyDisk(s *trace.Started, event trace.EventID) {
 func (c *Checker) diskReplaced(n, fresh *node) {
 	if d := n.harm.damage; d == trace.DamageEmpty || d == trace.DamageCopy {
 		fresh.gone = max(n.gone, n.term, n.savedTerm)
-		n.votes, n.savedTerm, n.savedVote = nil, 0, 0
+		n.votes, n.savedTerm, n.savedVote, n.floor = nil, 0, 0, savedFloor{}
 		fresh.campaigns = [maxCampaigns]campaign{}
 	}
 }

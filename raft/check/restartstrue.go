@@ -24,10 +24,14 @@ func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
 	c.diskReplaced(n, &fresh)
 	if c.lostLastEvents(n, s) {
 		c.openGap()
+		c.cover.limits |= Gaps
 		fresh.deaf, c.facts.untold = max(n.deaf, s.Term), nobodyKnows
 	}
 	if n.armed || c.cover.limits&SomePolled == 0 { // what was saved before a gap is a lower bound
-		c.termAndVoteKept(n, s)
+		fresh.lostVote = n.lostTermOrVote(s)
+	}
+	if !c.ownServers { // a real server may still report that its directory is a copy
+		c.reportLostVote(&fresh)
 	}
 	if n.armed {
 		if fresh.lost = c.logKept(n, s); fresh.lost.text != "" && fresh.harm.owedTo < n.durable {
@@ -38,6 +42,9 @@ func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
 		fresh.harm = harm{damage: n.harm.damage, by: n.harm.by}
 		c.facts.since = max(c.facts.since, s.Term)
 		c.facts.sinceIndex = max(c.facts.sinceIndex, fresh.log.last().Index)
+	}
+	if c.ownServers {
+		c.keepProvenLoss(n, &fresh)
 	}
 	n.forgetVotes(s.Term, s.Vote)
 	fresh.votes = n.votes
@@ -51,6 +58,33 @@ func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
 	c.configAtStart(n, s)
 	c.committed(n, s.Snapshot.Index)
 	c.toldAgain()
+}
+
+// keepProvenLoss decides what a real server has lost, given its state before and after a restart.
+// Unless all its events up to a shutdown were seen, only the floor proves a loss.
+func (c *Checker) keepProvenLoss(n, fresh *node) {
+	end := fresh.log.last()
+	proven := c.belowFloor(n, fresh.term, end.Index)
+	switch {
+	case fresh.lost.text == "":
+		fresh.lost = proven
+	case proven.text == "" && !n.stopped: // a truncation may have been among its last events
+		fresh.lost, fresh.harm.owed, fresh.harm.owedTo = lostLog{}, nodeLog{}, 0
+		c.cover.limits |= Gaps
+	}
+
+	if fresh.lost.text == "" {
+		fresh.floor = n.floor
+	}
+	c.raiseFloor(fresh, end.Term, end.Index)
+	fresh.goneIfForgot = max(n.term, n.savedTerm)
+}
+
+func (c *Checker) reportLostVote(n *node) {
+	if lost := n.lostVote; lost.text != "" {
+		c.violate(votesKept, n, lost.text, nil, lost.event)
+	}
+	n.lostVote = lostLog{}
 }
 
 // lostLog is what a server came back without. A doubtful one says so itself, with its first words.
@@ -71,8 +105,7 @@ func (c *Checker) logKept(n *node, s *trace.Started) lostLog {
 	is, held := now.term(i)
 	switch {
 	case ok && !held:
-		return lostLog{say.Textf("%v had saved its log up to index %d and came back with a log "+
-			"that ends at %d.", n.id, i, now.last().Index), c.at}
+		return lostLog{shortLogText(n.id, i, now.last().Index), c.at}
 	case ok && is != was:
 		return lostLog{say.Textf("%v had saved an entry of term %d at index %d and came back "+
 			"with one of term %d there.", n.id, was, i, is), c.at}
@@ -89,11 +122,17 @@ func (c *Checker) firstWords(n *node, body trace.Body) {
 		case raft.NoteDoubtful:
 			n.doubtful, n.starting, n.lost = true, false, lostLog{}
 			n.harm.startedFrom()
+			if c.ownServers && d.Note.Why == raft.WhyForgot {
+				n.lostVote, n.votes, n.gone = lostLog{}, nil, max(n.gone, n.goneIfForgot)
+				n.campaigns = [maxCampaigns]campaign{}
+			}
+			c.reportLostVote(n)
 			return
 		}
 	}
 	lost := n.lost
 	n.starting, n.doubtful, n.lost = false, false, lostLog{}
+	c.reportLostVote(n)
 	if lost.text != "" {
 		c.violate(restartsTrue, n, lost.text, nil, lost.event)
 	}

@@ -42,15 +42,17 @@ func (c *Checker) ownVoteCounts(n *node) {
 	}
 }
 
-// termAndVoteKept compares what a server knows behind a restart with what it had saved.
-func (c *Checker) termAndVoteKept(n *node, s *trace.Started) {
+// lostTermOrVote compares what a server knows after a restart with what it had saved.
+func (n *node) lostTermOrVote(s *trace.Started) lostLog {
 	switch {
 	case s.Term < n.savedTerm:
-		c.violate(votesKept, n, say.Textf("%v had saved term %d and came back with term %d.",
-			n.id, n.savedTerm, s.Term), nil, n.savedBy)
+		return lostLog{olderTermText(n.id, n.savedTerm, s.Term), n.savedBy}
+	case s.Term < n.floor.term:
+		return lostLog{olderTermText(n.id, n.floor.term, s.Term), n.floor.by}
 	case s.Term == n.savedTerm && n.savedVote != 0 && s.Vote != n.savedVote:
-		c.violate(votesKept, n, say.Textf(
+		return lostLog{say.Textf(
 			"%v had saved its vote for %v in term %d and came back with a vote for %v.",
-			n.id, n.savedVote, n.savedTerm, s.Vote), nil, n.savedBy)
+			n.id, n.savedVote, n.savedTerm, s.Vote), n.savedBy}
 	}
+	return lostLog{}
 }

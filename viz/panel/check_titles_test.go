@@ -61,14 +61,16 @@ func TestATitleClaimsNoMoreThanTheViolation(t *testing.T) {
 // A reworded violation would otherwise get the title of its check again without notice.
 func TestThePhrasesOfRuleTitlesAreInTheChecks(t *testing.T) {
 	files, _ := filepath.Glob("../../raft/check/*.go")
-	var source []byte
+	var sources []string
 	for _, file := range files {
 		if text, err := os.ReadFile(file); err == nil && !strings.HasSuffix(file, "_test.go") {
-			source = append(source, regexp.MustCompile(`"\+\s+"`).ReplaceAll(text, nil)...)
+			sources = append(sources, string(regexp.MustCompile(`"\+\s+"`).ReplaceAll(text, nil)))
 		}
 	}
 	for _, r := range ruleTitles {
-		if !regexp.MustCompile(`violate\(` + r.check + `, .*` + r.phrase).Match(source) {
+		// The text follows in the call, or in a helper in the same file.
+		reports := regexp.MustCompile(`(?s)violate\(` + r.check + `, .*"[^"\n]*` + r.phrase)
+		if !slices.ContainsFunc(sources, reports.MatchString) {
 			t.Errorf("no violation of %s says %q", r.check, r.phrase)
 		}
 	}
