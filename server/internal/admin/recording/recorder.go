@@ -85,11 +85,32 @@ func (r *Recorder) Record(ctx context.Context) error {
 		return err
 	}
 
+	if r.Disconnected && r.out != nil {
+		err = errors.Join(err, r.markServersSilent())
+	}
 	err = errors.Join(err, r.close())
 	fmt.Fprintf(r.Log, "%s has %s. Open it in the web UI, or look for broken properties with "+
 		"'raftarium check %s'.\n", r.Path, humanize.Count(r.Events, "event"),
 		humanize.Shell(r.Path))
 	return err
+}
+
+// markServersSilent ends a recording whose connection was lost. The servers may have continued to
+// run, so the recording must not look complete.
+func (r *Recorder) markServersSilent() error {
+	for i := range r.state.Nodes {
+		n := &r.state.Nodes[i]
+		if !n.Alive || n.Silent {
+			continue
+		}
+
+		id := trace.EventID{Node: trace.FirstHub, Boot: 1, N: uint64(r.Events)}
+		silent := trace.Event{ID: id, At: r.state.At, Body: trace.Silent{Node: n.ID}}
+		if err := r.put(&silent); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // ErrWrite is wrapped by errors that occur while writing the file.

@@ -76,6 +76,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 func (w *Watcher) Next(dst []trace.Event) ([]trace.Event, error) {
 	events, _, err := w.Stream.Next(world.Never, dst)
 	w.mover.Observe(w.Server, events)
+	w.Disconnected = w.Disconnected && len(events) == 0
 	return events, err
 }
 
@@ -111,6 +112,7 @@ func (w *Watcher) round(ctx context.Context, p *endpoint.Pool, withMembers bool)
 		w.connected = false
 		if connected {
 			w.needsKeyFrame = errors.Is(err, ErrKeyFrame)
+			w.Disconnected = w.Disconnected || ctx.Err() == nil
 		}
 
 		switch {

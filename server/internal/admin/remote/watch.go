@@ -55,6 +55,9 @@ type Watcher struct {
 	// needsKeyFrame reports whether the last connection has ended with ErrKeyFrame.
 	needsKeyFrame bool
 
+	// Disconnected is set by Run from the loss of a connection until events arrive again.
+	Disconnected bool
+
 	// Only Run uses these.
 	mover     Mover
 	checkMove func() error // called after Consume
